@@ -80,6 +80,9 @@ func (r *region) Again(d sim.Duration) sim.Ref {
 	if r.msg.Event() == sim.StartEvent {
 		r.breach("an entity's start handler cannot be repeated: schedule a separate event")
 	}
+	if r.msg.Priority() > sim.Statistics {
+		r.breach("a phase, a claim or an answer cannot be repeated: schedule a separate event")
+	}
 	return r.Schedule(d, r.msg.Event(), r.msg.Priority(), b)
 }
 
@@ -203,9 +206,6 @@ func (r *region) Cancel(ref sim.Ref) bool {
 func (r *region) Spawn(kind uint16, pos sim.Vec) (sim.EntityID, unsafe.Pointer) {
 	id := sim.ChildID(r.self.id, r.nextSeq())
 	w := r.world
-	if w.dir.spawned(id) {
-		r.breach("the id of the spawned entity is in use: entity %d spawned it twice", r.self.id)
-	}
 	lead := 0.0
 	if w.space != nil {
 		lead = r.checkSpawnPosition(pos)
@@ -226,7 +226,9 @@ func (r *region) Spawn(kind uint16, pos sim.Vec) (sim.EntityID, unsafe.Pointer) 
 	store := r.kinds[kind].store
 	e.state = store.Add()
 	e.last, e.zeroDelays = r.msg.Time, depth
-	w.dir.set(id, makePlace(r.id, slot, e.gen))
+	if !w.dir.setSpawned(id, makePlace(r.id, slot, e.gen)) {
+		r.breach("the id of the spawned entity is in use: entity %d spawned it twice", r.self.id)
+	}
 	if w.hasOtherMembers() {
 		r.births = append(r.births, birth{id, r.msg.Time})
 	}

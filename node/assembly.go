@@ -51,6 +51,7 @@ func (p *Part) summary(at sim.Time) ([]byte, error) {
 		if next := r.next(); next < at && p.failure == nil {
 			return nil, fmt.Errorf("internal error: the run ended at %v while region %d is at %v", at, r.id, next)
 		}
+		r.applyWrites(at)
 		sum, err := r.digest()
 		if err != nil {
 			return nil, err
@@ -242,6 +243,7 @@ func (a *Assembly) Outcome(at sim.Time, how control.Ending) (*Outcome, error) {
 		return 1
 	})
 	o := a.out
+	o.Entities -= len(a.prog.Tiles)
 	o.Warnings = a.warnings.lines(a.prog)
 	o.End = min(at, a.prog.End)
 	o.Stopped = how == control.EndStopped

@@ -49,6 +49,7 @@ type regionCapture struct {
 	waiting  []publication
 	remnants []remnant
 	orphans  []sim.Time
+	writes   writes
 	entities int
 	// events collects the pending events of the entities in this increment, and added the events of
 	// other entities that were queued after era held.
@@ -130,11 +131,14 @@ func (c *scheduler) capture(n uint64, t sim.Time) (*Capture, error) {
 // freeze starts the region's share of checkpoint n at time at.
 func (r *region) freeze(n uint64, at sim.Time) *regionCapture {
 	t := r.track
+	r.applyWrites(at)
 	r.startIncrement(n, at)
+	r.ctx.Protect()
 	s := &regionCapture{
 		r: r, queue: r.queue.freeze(), blobs: slices.Clone(r.blobs.data), taken: t.taken, used: r.ents.used,
 		counts:   counts{r.events, r.dropped, r.removedDigest, r.stopAsked, r.warnings},
 		entities: r.ents.len(), events: eventChunk{kind: ChunkEvents}, added: eventChunk{kind: ChunkAdded}, held: t.held,
+		writes: r.ownWrites(),
 	}
 	s.info = CapturedRegion{Region: r.id, Base: t.base(), Entities: uint64(s.entities), Events: uint64(s.queue.n)}
 	if r.view != nil {
@@ -365,7 +369,8 @@ func (s *regionCapture) saveBatch() (more bool, err error) {
 	return s.r.saveDue(batchEntities), nil
 }
 
-// writeRest writes the region's counts, remnants, pending publications and orphaned events.
+// writeRest writes the region's counts, remnants, pending publications and writes, and orphaned
+// events.
 func (s *regionCapture) writeRest(put Put) error {
 	var err error
 	buf := s.counts.append(nil)
@@ -384,6 +389,10 @@ func (s *regionCapture) writeRest(put Put) error {
 		buf = appendPublication(append(buf, savedWaiting), &s.waiting[i])
 		full()
 	}
+	s.writes.eachPiece(func(piece *writes) {
+		buf = piece.append(append(buf, savedWrites))
+		full()
+	})
 	for _, t := range s.orphans {
 		buf = le.AppendUint64(append(buf, savedOrphan), uint64(t))
 		full()

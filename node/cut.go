@@ -62,6 +62,16 @@ func (w *world) reshape(t sim.Time) (migrated int, out []*parcel) {
 			out[i] = new(parcel)
 		}
 	}
+	if len(w.prog.Tiles) > 0 {
+		defer w.linkTiles()
+		for _, r := range w.local() {
+			r.applyWrites(t)
+		}
+		if w.remapped || w.unshared {
+			w.unshared = false
+			w.shareTiles(out)
+		}
+	}
 	if w.space == nil {
 		return 0, out
 	}
@@ -263,8 +273,8 @@ func (r *region) survey(t sim.Time) (leaving []migrant, renewals []ghostListChan
 	return leaving, renewals
 }
 
-// stranded returns the entities that have never published and lie in another region, either because
-// the map has changed or because their parent spawned them outside its region.
+// stranded returns the entities that have never published and lie in another region, because the map
+// has changed, they have moved on a grid, or their parent spawned them outside its region.
 func (r *region) stranded() (leaving []migrant) {
 	v := r.view
 	check := func(slot uint32) {
@@ -275,7 +285,7 @@ func (r *region) stranded() (leaving []migrant) {
 			leaving = append(leaving, migrant{slot, to})
 		}
 	}
-	if r.world.remapped {
+	if r.world.remapped || r.world.hasGrid {
 		for slot := range r.ents.used {
 			check(slot)
 		}

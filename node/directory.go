@@ -3,6 +3,7 @@ package node
 import (
 	"sync"
 
+	"github.com/simnode/simnode/internal/idmap"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -22,11 +23,13 @@ type directory struct {
 	// this array is a quarter of the size of dense.
 	regions []uint16
 	shards  []shard
+	// exclusive is set if the run has one region, whose worker then needs no locks.
+	exclusive bool
 }
 
 type shard struct {
 	sync.RWMutex
-	places map[sim.EntityID]place
+	places idmap.Map
 }
 
 const directoryShards = 64
@@ -35,9 +38,6 @@ func newDirectory(entities int, several bool) *directory {
 	d := &directory{dense: make([]place, entities), shards: make([]shard, directoryShards)}
 	if several {
 		d.regions = make([]uint16, entities)
-	}
-	for i := range d.shards {
-		d.shards[i].places = make(map[sim.EntityID]place)
 	}
 	return d
 }
@@ -85,14 +85,23 @@ func (d *directory) find(id sim.EntityID) place {
 	if i := uint64(id) - 1; i < uint64(len(d.dense)) {
 		return d.dense[i]
 	}
-	s := &d.shards[id%directoryShards]
-	s.RLock()
-	p, ok := s.places[id]
-	s.RUnlock()
-	if !ok {
-		return nowhere
+	s := d.shardOf(id)
+	if !d.exclusive {
+		s.RLock()
+		defer s.RUnlock()
 	}
-	return p
+	if p, ok := s.places.Get(uint64(id)); ok {
+		return place(p)
+	}
+	return nowhere
+}
+
+// shardOf returns the shard of a spawned entity, by bits of its ID that idmap.Map does not use.
+func (d *directory) shardOf(id sim.EntityID) *shard {
+	if d.exclusive {
+		return &d.shards[0]
+	}
+	return &d.shards[id>>48%directoryShards]
 }
 
 // away returns the region of a scenario entity and reports whether another member owns it. It
@@ -117,14 +126,18 @@ func (d *directory) set(id sim.EntityID, p place) {
 		}
 		return
 	}
-	s := &d.shards[id%directoryShards]
-	s.Lock()
-	s.places[id] = p
-	s.Unlock()
+	d.setSpawned(id, p)
 }
 
-// spawned reports whether a spawned entity of this id exists.
-func (d *directory) spawned(id sim.EntityID) bool { return d.find(id) != nowhere }
+// setSpawned records the place of a spawned entity, and reports whether its ID is new.
+func (d *directory) setSpawned(id sim.EntityID, p place) bool {
+	s := d.shardOf(id)
+	if !d.exclusive {
+		s.Lock()
+		defer s.Unlock()
+	}
+	return s.places.Set(uint64(id), uint64(p))
+}
 
 // forget deletes the entry of a removed spawned entity. A scenario entity keeps its last place; the
 // slot's generation shows that it was removed.
@@ -132,8 +145,10 @@ func (d *directory) forget(id sim.EntityID) {
 	if id < 1<<60 {
 		return
 	}
-	s := &d.shards[id%directoryShards]
-	s.Lock()
-	delete(s.places, id)
-	s.Unlock()
+	s := d.shardOf(id)
+	if !d.exclusive {
+		s.Lock()
+		defer s.Unlock()
+	}
+	s.places.Delete(uint64(id))
 }

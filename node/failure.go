@@ -17,7 +17,7 @@ type Failure struct {
 	Kind string
 	// Event is the name of the event.
 	Event string
-	// Source is the event's sender.
+	// Source is the event's sender, or 0 for a phase or a claim.
 	Source sim.EntityID
 	// Time is the event's simulated time.
 	Time sim.Time
@@ -41,8 +41,12 @@ func (f *Failure) Error() string {
 	if f.Where != "" {
 		at = " at " + f.Where
 	}
-	return fmt.Sprintf("%s (in entity %d of kind %s, handling event %s from entity %d at simulated time %v%s)",
-		f.Reason, f.Entity, f.Kind, f.Event, f.Source, f.Time, at)
+	from := ""
+	if f.Source != 0 {
+		from = fmt.Sprintf(" from entity %d", f.Source)
+	}
+	return fmt.Sprintf("%s (in entity %d of kind %s, handling event %s%s at simulated time %v%s)",
+		f.Reason, f.Entity, f.Kind, f.Event, from, f.Time, at)
 }
 
 // before orders failures by the events that caused them, so that the same one is reported for any
@@ -100,7 +104,7 @@ func (r *region) currentFailure() *Failure {
 // lookahead 0 it stops at once: those events may depend on the failed one, and there is only one
 // region.
 func (r *region) stopped() bool {
-	return r.world.lookahead == 0 || r.queue.peek() > r.failure.Time
+	return r.world.lookahead == 0 || r.next() > r.failure.Time
 }
 
 // pastEvent returns the error for a causality violation, which only a bug in the engine can cause.
@@ -116,7 +120,8 @@ func modelLine() string {
 	var list []runtime.Frame
 	for more := true; more; {
 		var f runtime.Frame
-		if f, more = frames.Next(); strings.HasSuffix(f.Function, ".(*region).handle") {
+		if f, more = frames.Next(); strings.HasSuffix(f.Function, ".(*region).handle") ||
+			strings.HasSuffix(f.Function, ".(*region).activate") {
 			break
 		}
 		if f.Function != "" && !engineFrame(f.Function, f.File) {

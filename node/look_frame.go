@@ -104,6 +104,10 @@ func (c *scheduler) frame(q *FrameQuestion, t sim.Time) *Frame {
 			if q.Kinds&(1<<e.kind) == 0 || public && !v.shows(slot) || q.Published && !public {
 				return
 			}
+			if w.prog.Kinds[e.kind].Tiles {
+				f.addCells(r, e, max(t, r.now), q.Box != nil)
+				return
+			}
 			at := r.drawnAt(slot, t)
 			if _, inside := f.cell(at.X, at.Y); !inside && q.Box != nil {
 				return
@@ -127,6 +131,16 @@ func (c *scheduler) frame(q *FrameQuestion, t sim.Time) *Frame {
 	return f
 }
 
+// addCells adds a dot for each cell of a field's tile whose value is not 0, coloured by that value.
+func (f *Frame) addCells(r *region, e *entity, t sim.Time, clipped bool) {
+	p := r.world.prog
+	p.Tiles[e.id-p.FirstTile].EachValue(r.kinds[e.kind].store.At(e.state), t, func(_ sim.Cell, at sim.Vec, v float64) {
+		if _, inside := f.cell(at.X, at.Y); v != 0 && (inside || !clipped) {
+			f.add(Dot{ID: e.id, X: at.X, Y: at.Y, Z: at.Z, Colour: float32(v), Size: float32(math.NaN()), Kind: uint32(e.kind)})
+		}
+	})
+}
+
 // drift sets the velocity of a dot and how long it lasts.
 func (v *view) drift(d *Dot, slot uint32, t sim.Time) {
 	m := v.latest(slot)
@@ -147,7 +161,7 @@ func (v *view) drift(d *Dot, slot uint32, t sim.Time) {
 func (r *region) links(inbox []*outbox, regions int) (list [][2]sim.EntityID) {
 	left := linkSearch / regions
 	r.eachPending(inbox, func(m *sim.Message, _ [][]byte) bool {
-		if to := r.ents.at(place(m.Dst).slot()).id; to != m.Source() {
+		if to := r.ents.at(place(m.Dst).slot()).id; to != m.Source() && m.Source() != 0 {
 			list = append(list, [2]sim.EntityID{m.Source(), to})
 		}
 		left--

@@ -63,7 +63,7 @@ func (r *region) ObserveRow(series uint16, size int) []byte {
 
 func (r *region) observe(series uint16, op sim.Op, v float64, row []byte) {
 	m := r.msg
-	r.obs.obs = append(r.obs.obs, sim.Observation{})
+	r.obs.obs = append(withRoom(r.obs.obs, 1), sim.Observation{})
 	o := &r.obs.obs[len(r.obs.obs)-1]
 	o.Time, o.Key, o.Seq, o.Entity, o.Value, o.Row = m.Time, m.Key, m.Seq, r.self.id, v, row
 	o.Index, o.Series, o.Kind, o.Op = r.observed, series, r.self.kind, op
@@ -71,6 +71,15 @@ func (r *region) observe(series uint16, op sim.Op, v float64, row []byte) {
 	if len(r.obs.obs) >= fullObservations {
 		r.sliceEnd.Store(0)
 	}
+}
+
+// withRoom makes room for n more observations by doubling. Append alone grows a long list by a
+// quarter, which would allocate five times its final size in every run of a sweep.
+func withRoom(list []sim.Observation, n int) []sim.Observation {
+	if cap(list)-len(list) < n {
+		return slices.Grow(list, max(n, len(list)))
+	}
+	return list
 }
 
 // collector merges the observations of all regions into event order and passes them to the sink.
@@ -109,7 +118,7 @@ func (c *collector) add(region int, obs []sim.Observation) {
 		c.waiting = append(c.waiting, nil)
 		c.heads, c.ends = append(c.heads, 0), append(c.ends, 0)
 	}
-	c.waiting[region] = append(c.waiting[region], obs...)
+	c.waiting[region] = append(withRoom(c.waiting[region], len(obs)), obs...)
 }
 
 // take passes all observations before floor to sink, in order, and returns their number.

@@ -20,6 +20,8 @@ type parcel struct {
 	arrivals []*packedEntity
 	// remnants lists removed entities that are still visible. It is set only when the map changes.
 	remnants []*ghost
+	// shares holds the copies of tiles. It is set only after a restore or when the map changes.
+	shares []addressedShare
 }
 
 type move struct {
@@ -202,6 +204,9 @@ func (w *world) unpack(from int, data []byte, t sim.Time) error {
 	}
 	if d.Err() == nil && w.space != nil {
 		w.showRemnants(remnants, t)
+	}
+	if len(w.prog.Tiles) > 0 {
+		w.readShares(d)
 	}
 	if err := d.done(); err != nil {
 		return fmt.Errorf("parcel of member %d for the cut at %v: %w", from, t, err)

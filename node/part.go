@@ -518,7 +518,9 @@ func (p *Part) Cut(t sim.Time) ([][]byte, error) {
 	parcels := make([][]byte, len(out))
 	for m, parcel := range out {
 		if m != p.options.Me {
-			parcels[m] = parcel.append(nil)
+			if parcels[m] = parcel.append(nil); len(p.w.prog.Tiles) > 0 {
+				parcels[m] = appendShares(parcels[m], parcel.shares)
+			}
 		}
 	}
 	return parcels, nil
@@ -549,6 +551,7 @@ func (p *Part) EndCut() ([]sim.Time, error) {
 	if p.cutting < 0 {
 		return nil, errors.New("internal error: the end of a cut that was not begun")
 	}
+	p.w.linkTiles()
 	p.setCap(p.cutting)
 	p.cutting = -1
 	p.captureBlocked = false

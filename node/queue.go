@@ -250,7 +250,7 @@ func (q *queue) peek() sim.Time {
 	if len(q.late) > 0 {
 		t = min(t, q.late[0].t)
 	}
-	if t != sim.Never {
+	if t != sim.Never || q.n == 0 {
 		return t
 	}
 	if d := q.nextDay(); d >= 0 {

@@ -32,6 +32,8 @@ type recipe struct {
 	Antithetic bool
 	// Rush is true for the models of drawRush.
 	Rush bool
+	// Layers is nil but for the models of drawLayeredRecipe.
+	Layers *layerRecipe
 }
 
 // behaviour describes the behaviour of the entities of one kind.

@@ -86,6 +86,7 @@ type (
 // randomModel is a recipe together with the kinds, events and series declared for it.
 type randomModel struct {
 	*recipe
+	*layers
 	space *spatial.Space
 
 	tick, loop, orphan sim.Event[sim.None]
@@ -124,6 +125,8 @@ type agent struct {
 	habits   *behaviour
 	rich     *rich
 	resource *sim.Resource[rich, uint32]
+	// isWalker is set for an entity on the grid.
+	isWalker bool
 }
 
 func setUpRandom(b *sim.Builder, p *recipe) (err error) {
@@ -138,7 +141,9 @@ func setUpRandom(b *sim.Builder, p *recipe) (err error) {
 			return err
 		}
 	}
-	m.declare(b)
+	if m.declare(b); p.Layers != nil {
+		m.declareLayers(b)
+	}
 	for i := range p.Kinds {
 		if p.Kinds[i].Rich {
 			m.declareRich(b, i)
@@ -155,6 +160,9 @@ func setUpRandom(b *sim.Builder, p *recipe) (err error) {
 		if r.Bernoulli(0.3) {
 			oneOf(r, m.notes...).Init(b, id, oneOf(r, 0, sim.Time(p.Step), p.End-1, p.End, sim.Never), letter{Small: 5})
 		}
+	}
+	if p.Layers != nil && p.Layers.HasGrid {
+		m.declareWalkers(b)
 	}
 	return nil
 }
@@ -184,7 +192,7 @@ func (m *randomModel) declare(b *sim.Builder) {
 
 func (m *randomModel) declarePlain(b *sim.Builder, i int) {
 	k := sim.DefineKind[core](b, fmt.Sprint("plain", i), "")
-	handleAll(m, k, func(c *sim.Context, s *core) agent { return agent{m, s, c, c.Rand(), &m.Kinds[i], nil, nil} })
+	handleAll(m, k, func(c *sim.Context, s *core) agent { return agent{m, s, c, c.Rand(), &m.Kinds[i], nil, nil, false} })
 	m.kinds = append(m.kinds, randomKind{
 		add:   func(at sim.Vec) sim.EntityID { return sim.Add(k, at, core{}) },
 		spawn: func(c *sim.Context, at sim.Vec, s core, _ *rich) sim.EntityID { return sim.Spawn(c, k, at, s) },
@@ -204,7 +212,9 @@ func (m *randomModel) declareRich(b *sim.Builder, i int) {
 		Renege: func(_ *sim.Context, s *rich, job uint32) { s.Core.fold(uint64(job)) },
 	})
 	sim.Handle(k, m.served, func(c *sim.Context, s *rich, _ uint32) { resource.Release(c, s) })
-	handleAll(m, k, func(c *sim.Context, s *rich) agent { return agent{m, &s.Core, c, c.Rand(), &m.Kinds[i], s, resource} })
+	handleAll(m, k, func(c *sim.Context, s *rich) agent {
+		return agent{m, &s.Core, c, c.Rand(), &m.Kinds[i], s, resource, false}
+	})
 	template := rich{List: make([]int16, 2, 4), Nested: []struct{ Inner [2][]uint32 }{{[2][]uint32{{1}, {2, 3}}}}, Tally: tally{map[uint8]uint8{}}}
 	m.kinds = append(m.kinds, randomKind{
 		add: func(at sim.Vec) sim.EntityID { return sim.Add(k, at, template) },
@@ -220,7 +230,9 @@ func (m *randomModel) declareRich(b *sim.Builder, i int) {
 }
 
 func handleAll[S any](m *randomModel, k sim.Kind[S], as func(*sim.Context, *S) agent) {
-	m.sets = append(m.sets, k.Set())
+	if m.sets = append(m.sets, k.Set()); m.layers != nil {
+		handleLayers(m.layers, k, as)
+	}
 	sim.OnStart(k, func(c *sim.Context, s *S) { as(c, s).start() })
 	sim.Handle(k, m.tick, func(c *sim.Context, s *S, _ sim.None) { as(c, s).onTick() })
 	sim.Handle(k, m.loop, func(c *sim.Context, _ *S, _ sim.None) { c.Again(0) })
@@ -275,6 +287,7 @@ func (a agent) start() {
 	if !a.r.Bernoulli(a.habits.Shy) {
 		a.do([]action{glide, hop}[a.r.Pick([]float64{0.1 + a.habits.Weights[glide], a.habits.Weights[hop]})])
 	}
+	a.useLayers()
 	a.tick.Schedule(a.c, oneOf(a.r, 0, a.pause()), sim.None{})
 }
 
@@ -300,7 +313,7 @@ func (a agent) onTick() {
 	for range 1 + a.r.IntN(a.habits.PerTick) {
 		a.do(action(a.r.Pick(a.habits.Weights)))
 	}
-	if a.Rush {
+	if a.useLayers(); a.Rush {
 		a.see(a.c.Near(a.Limits.Range, sim.AnyKind))
 	}
 	a.c.Again(a.pause())

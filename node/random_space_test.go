@@ -66,6 +66,9 @@ func (a agent) see(list []sim.Seen) {
 }
 
 func (a agent) publish(m sim.Motion) {
+	if a.isWalker {
+		return
+	}
 	switch a.r.IntN(int64(a.PublicTypes) + 1) {
 	case 0:
 		a.c.Publish(m)

@@ -34,12 +34,18 @@ func randomSeeds(usual uint64) (first, end uint64) {
 
 // TestRandomModelsEqualReference runs each random model in one region, and then in two random
 // layouts, of which the second mostly resumes from a checkpoint of the first.
-func TestRandomModelsEqualReference(t *testing.T) {
+func TestRandomModelsEqualReference(t *testing.T) { compareSeeds(t, 400, drawRecipe) }
+
+// TestRandomModelsEqualReferenceWithLayers does the same with steps, grids, fields, totals and
+// claims.
+func TestRandomModelsEqualReferenceWithLayers(t *testing.T) { compareSeeds(t, 150, drawLayeredRecipe) }
+
+func compareSeeds(t *testing.T, usual uint64, draw func(seed uint64) *recipe) {
 	t.Parallel()
-	first, end := randomSeeds(400)
+	first, end := randomSeeds(usual)
 	met, wrong := map[string]int{}, 0
 	for seed := first; seed < end && wrong < 10; seed++ {
-		if err := compareLayouts(t, drawRecipe(seed), met); err != nil {
+		if err := compareLayouts(t, draw(seed), met); err != nil {
 			t.Errorf("seed %d (repeat with SIMNODE_SEEDS=%d-%d): %v", seed, seed, seed+1, err)
 			wrong++
 		}

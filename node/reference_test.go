@@ -22,6 +22,11 @@ type reference struct {
 	ents  map[sim.EntityID]*refEntity
 	order []*refEntity
 	large [][]byte
+	// phasesFrom is the time from which phases have not been opened.
+	phasesFrom sim.Time
+	// patches and changes are not visible yet.
+	patches []sim.Patch
+	changes []sim.Change
 
 	// The event being handled, its entity, and the observations that it has made.
 	msg   sim.Message
@@ -102,17 +107,23 @@ func runReference(p *sim.Program) refOutcome {
 		}
 		r.add(sim.EntityID(i+1), kind, pos).load(p.Kinds[kind].InitialStore().Append(nil, p.EntityState[i]))
 	}
+	for i, tiles := 0, r.ctx.Bind(p, r); i < len(tiles); i++ {
+		tiles[i] = r.ents[p.FirstTile+sim.EntityID(i)].state.At(0)
+	}
 	for _, ev := range p.Initial {
 		r.self = r.ents[ev.Entity]
 		r.post(ev.Entity, ev.At, ev.Event, p.Events[ev.Event].Priority, ev.Body)
 	}
-	for len(r.queue) > 0 && r.queue[0].Time < r.end {
+	for r.openPhase(); len(r.queue) > 0 && r.queue[0].Time < r.end; r.openPhase() {
 		// The other events at the time of a failure still run: one that fails too may come first.
 		if r.failure != nil && (r.queue[0].Time > r.failure.Time || p.Limits.Lookahead == 0) {
 			break
 		}
 		ev := r.queue[0]
 		r.queue = r.queue[1:]
+		// So that every write takes the way through the engine's interface.
+		r.ctx.Protect()
+		r.applyWrites(ev.Time + 1)
 		r.handle(ev)
 	}
 	return r.finish()
@@ -122,6 +133,8 @@ func (r *reference) finish() refOutcome {
 	if r.failure != nil {
 		r.end, r.stopped = r.failure.Time, false
 	}
+	r.applyWrites(r.end)
+	r.entities -= len(r.prog.Tiles)
 	for _, e := range r.order {
 		if !e.gone {
 			r.digest += e.sum()
@@ -170,7 +183,9 @@ func (r *reference) push(ev refEvent) {
 func (r *reference) handle(ev refEvent) {
 	e := r.ents[ev.to]
 	if e == nil || e.gone {
-		r.dropped++
+		if ev.Key < sim.PhaseKey(0) { // a removed entity just misses its turn
+			r.dropped++
+		}
 		return
 	}
 	r.msg, r.self, r.index = ev.Message, e, 0
@@ -194,6 +209,9 @@ func (r *reference) handle(ev refEvent) {
 	e.load(e.state.Append(nil, 0))
 	handler(r.ctx, e.state.At(0), &r.msg)
 	if e.removing {
+		if k.Leave != nil {
+			k.Leave(r.ctx)
+		}
 		if len(e.pubs) > 0 {
 			r.announce(refPub{hidden: true})
 		}
@@ -251,7 +269,7 @@ func (r *reference) Schedule(d sim.Duration, event uint16, p sim.Priority, b sim
 }
 
 func (r *reference) Again(d sim.Duration) sim.Ref {
-	r.require(r.msg.Event() != sim.StartEvent, "cannot be repeated")
+	r.require(r.msg.Event() != sim.StartEvent && r.msg.Priority() <= sim.Statistics, "cannot be repeated")
 	return r.Schedule(d, r.msg.Event(), r.msg.Priority(), r.msg.Body)
 }
 
@@ -300,8 +318,9 @@ func (r *reference) Publish(m sim.Motion, public sim.Body) {
 	if l.Speed > 0 {
 		r.require(r.space.Speed(m) <= l.Speed*(1+1e-9), "is above")
 		far := r.space.Distance(r.space.Position(e.motion, e.at), r.space.Position(m, now))
-		r.require(far <= l.Speed*now.Sub(e.at).Seconds()+tolerance(r.prog.Space, l), "jumps")
+		r.require(far <= l.Speed*(now.Sub(e.at)+r.prog.Steps.Every).Seconds()+tolerance(r.prog.Space, l), "jumps")
 	}
+	r.require(r.prog.Kinds[e.kind].Leave == nil, "cannot publish")
 	e.motion, e.at = m, now
 	p := refPub{motion: m, public: public}
 	if r.prog.PublicTypes() > 1 {

@@ -41,10 +41,12 @@ type region struct {
 	deaths []sim.EntityID
 	// view holds the publications that the region can see and those of its own entities. It is nil
 	// without a space.
-	view *view
+	view  *view
+	steps stepping
+	tiles tiles
 
-	// needsSlowPath is set if every event needs slowPath, because it is traced or may have a large
-	// payload.
+	// needsSlowPath is set if every event needs slowPath, because it is traced, may have a large
+	// payload, or may follow a write to a tile.
 	needsSlowPath bool
 	// digested stands in for a large payload in the digest.
 	digested sim.Body
@@ -94,6 +96,7 @@ type regionKind struct {
 	handlers []sim.Handler
 	start    sim.Handler
 	store    *sim.Store
+	leave    func(*sim.Context)
 }
 
 // handler returns the handler for an event type, or nil.
@@ -107,13 +110,14 @@ func (k *regionKind) handler(event uint16) sim.Handler {
 	return nil
 }
 
-// outbox collects the events, large payloads and publications for one other region.
+// outbox collects the events, large payloads, publications and writes for one other region.
 type outbox struct {
-	_     padding
-	msgs  []sim.Message
-	blobs [][]byte
-	pubs  []publication
-	least sim.Time
+	_      padding
+	msgs   []sim.Message
+	blobs  [][]byte
+	pubs   []publication
+	writes writes
+	least  sim.Time
 	// away holds the encoded events instead of msgs if the region belongs to another member.
 	away []byte
 	// sent is the number of events in away.
@@ -157,6 +161,7 @@ func (r *region) applyBatches(in []*outbox) {
 		for i := range o.pubs {
 			r.view.receive(&o.pubs[i])
 		}
+		r.tiles.receive(&o.writes)
 		o.reset()
 	}
 }
@@ -167,11 +172,16 @@ func newRegion(w *world, id int) *region {
 	if w.regions == 1 && !w.localSends {
 		r.byID = uint64(w.scenarioEntities)
 	}
-	r.needsSlowPath = w.trace || w.large
+	r.tiles = tiles{
+		states: r.ctx.Bind(w.prog, r), slots: make([]uint32, len(w.prog.Tiles)),
+		copies: make([]*sim.Store, len(w.prog.Kinds)), due: sim.Never,
+	}
+	r.steps.seek(w.prog, 0)
+	r.needsSlowPath = w.trace || w.large || w.prog.DefersWrites()
 	r.queue.prefetch = r.prefetch
 	r.queue.dropped = func(m *sim.Message) { r.freeBlob(m) }
 	for _, k := range w.prog.Kinds {
-		r.kinds = append(r.kinds, regionKind{k.Handlers, k.Start, nil})
+		r.kinds = append(r.kinds, regionKind{k.Handlers, k.Start, nil, k.Leave})
 	}
 	r.obs = new(obsBatch)
 	r.load = newLoad(w.bins, w.prog.End)
@@ -182,17 +192,26 @@ func newRegion(w *world, id int) *region {
 // stops at the end of the queue's current day. It stops earlier at r.sliceEnd, which limits days
 // with very many events.
 func (r *region) run(bound sim.Time, budget uint64) {
-	first := r.events
 	defer r.recoverFailure()
-	for r.events-first < budget && r.events < r.sliceEnd.Load() {
+	r.ctx.Seal() // the patches of the last time slice may have gone to other regions
+	if r.steps.at == sim.Never {
+		r.runDays(bound, budget)
+	} else {
+		r.runSteps(bound)
+	}
+	r.msg = nil
+	r.progressEvents.Store(r.events)
+}
+
+// runDays is run for a model without phases.
+func (r *region) runDays(bound sim.Time, budget uint64) {
+	for first := r.events; r.events-first < budget && r.events < r.sliceEnd.Load(); {
 		end := min(bound, r.queue.dayEnd())
 		r.handle(end)
 		if end == bound || r.queue.peek() >= bound {
 			break
 		}
 	}
-	r.msg = nil
-	r.progressEvents.Store(r.events)
 }
 
 // prefetchFrom is the number of entities from which prefetching pays: their headers and states then
@@ -285,8 +304,8 @@ func (r *region) handle(end sim.Time) {
 	}
 }
 
-// slowPath does the work that only some events need: change tracking, load bins, tracing and
-// hashing a large payload. It returns the body to add to the digest.
+// slowPath does the work that only some events need: change tracking, load bins, writes to
+// tiles, tracing and hashing a large payload. It returns the body to add to the digest.
 func (r *region) slowPath() *sim.Body {
 	m := r.msg
 	if r.self.last < r.checkpointedAt {
@@ -294,6 +313,9 @@ func (r *region) slowPath() *sim.Body {
 	}
 	if m.Time >= r.load.next {
 		r.load.open(m.Time, r.events)
+	}
+	if m.Time >= r.tiles.due {
+		r.applyWrites(m.Time + 1)
 	}
 	if r.world.trace {
 		r.trace()
@@ -336,7 +358,9 @@ func mum(a, b uint64) uint64 {
 
 // remove deletes an entity and adds its digest to r.removedDigest.
 func (r *region) remove(slot uint32, e *entity) {
-	if r.view != nil {
+	if leave := r.kinds[e.kind].leave; leave != nil {
+		leave(r.ctx)
+	} else if r.view != nil {
 		r.unpublish()
 	}
 	r.removedDigest += r.entityDigest(e)
@@ -376,5 +400,5 @@ func (r *region) digest() (sum uint64, err error) {
 	return sum, nil
 }
 
-// next returns the time of the next event.
-func (r *region) next() sim.Time { return r.queue.peek() }
+// next returns the time of the next event or phase.
+func (r *region) next() sim.Time { return min(r.queue.peek(), r.steps.at) }

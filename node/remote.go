@@ -9,8 +9,8 @@ import (
 
 // At the end of a time slice, and outside scheduler.mu, a region seals its output for other
 // members: it encodes one piece for each member. An event frame is a sequence of pieces, and a
-// piece is a sequence of segments. A segment holds the events and publications from one region to
-// another, the entities that a region has spawned (births), or the spawned entities that it has
+// piece is a sequence of segments. A segment holds the events, publications and writes from one
+// region to another, the entities that a region has spawned (births), or the spawned entities that it has
 // removed (deaths).
 //
 // Births let every member locate a spawned entity. An ID can only be learned from a message or
@@ -71,12 +71,14 @@ func (r *region) seal() {
 		return
 	}
 	for j, o := range r.out {
-		if o == nil || o.sent+len(o.pubs) == 0 || w.isLocal(j) {
+		if o == nil || o.sent+len(o.pubs)+o.writes.len() == 0 || w.isLocal(j) {
 			continue
 		}
 		p := r.pieceFor(w.members.owner[j])
 		p.sent = append(p.sent, sentTo{j, r.least(o, j)})
-		p.data = appendSegment(p.data, r.id, j, o)
+		if p.data = appendSegment(p.data, r.id, j, o); len(w.prog.Tiles) > 0 {
+			p.data = o.writes.append(p.data)
+		}
 		o.reset()
 	}
 	if len(r.births)+len(r.deaths) > 0 {
@@ -106,7 +108,7 @@ func (r *region) pieceFor(member int) *piece {
 // becomes visible.
 func (r *region) least(o *outbox, to int) sim.Time {
 	w := r.world
-	least := o.least
+	least := min(o.least, o.writes.least())
 	for i := range o.pubs {
 		published := o.pubs[i].visible - sim.Time(w.lookahead)
 		least = min(least, published.Add(w.members.lookahead.At(r.id, to)))
@@ -118,6 +120,7 @@ func (o *outbox) reset() {
 	clear(o.blobs)
 	o.msgs, o.blobs, o.pubs, o.least = o.msgs[:0], o.blobs[:0], o.pubs[:0], sim.Never
 	o.away, o.sent = o.away[:0], 0
+	o.writes.reset()
 }
 
 func appendSegment(dst []byte, from, to int, o *outbox) []byte {
@@ -176,7 +179,7 @@ func (r *region) toAll(sent []sentTo, member int, first sim.Time) []sentTo {
 }
 
 // arrival describes one batch of an event frame, from a remote region to a local one. least is its
-// earliest event time, and published is set if it holds publications.
+// earliest event time, and published is set if it holds publications or writes.
 type arrival struct {
 	from, to  int
 	least     sim.Time
@@ -277,6 +280,13 @@ func (w *world) readBatch(d *reader, a *arrival, to recipient) {
 	}
 	for range n {
 		o.pubs = append(o.pubs, d.publication(kindsOf(w.prog)))
+	}
+	if len(w.prog.Tiles) > 0 {
+		if o == nil {
+			o = to.inboxOf(a.to)
+		}
+		d.writes(w.prog, w.heldBy(a.to), &o.writes)
+		a.published = a.published || o.writes.len() > 0
 	}
 }
 

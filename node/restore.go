@@ -41,6 +41,7 @@ const (
 	restorePlace                       // the ID and region of an entity that a third member owns
 	restorePublication                 // a publication that is not visible yet
 	restoreRemnant                     // a remnant, encoded as in a chunk
+	restoreWrites                      // pending writes to one tile
 )
 
 // fullPiece is the size in bytes at which the records for a member are sent.
@@ -100,7 +101,10 @@ func (w *world) finishRestore(at sim.Time) {
 			}
 		}
 		r.now = max(at-1, 0)
+		r.steps.seek(w.prog, at)
 	}
+	w.linkTiles()
+	w.unshared = true
 }
 
 func newRestorer(w *world, at sim.Time) *restorer {
@@ -291,6 +295,10 @@ func (x *restorer) rest(d *reader) {
 				}
 			}
 		}
+	case savedWrites:
+		if away, to := w.restoreWrites(d); away != nil {
+			x.setOutput(to, away.append(append(x.out[to], restoreWrites)))
+		}
 	case savedOrphan:
 		if t := d.time(); d.Err() == nil {
 			x.orphan(t)
@@ -394,6 +402,10 @@ func (w *world) applyRestoreRecord(d *reader, heard map[publicationID]bool, at s
 		p := d.publication(kinds)
 		if d.Err() == nil {
 			w.takePublication(heard, &p)
+		}
+	case restoreWrites:
+		if away, _ := w.restoreWrites(d); away != nil {
+			d.fail("writes to a tile of another member")
 		}
 	case restoreRemnant:
 		if d.Uint8() != savedRemnant {

@@ -129,6 +129,9 @@ func Check(p *sim.Program, o Options) error {
 		return fmt.Errorf("%d bins: must be from 0 to %d", o.Bins, maxBins)
 	case o.Workers < 0:
 		return fmt.Errorf("%d workers: at least 1 is needed", o.Workers)
+	case o.Regions > 1 && p.Steps.Activation == sim.OneAfterAnother:
+		return fmt.Errorf("model %s activates its entities one after another, which needs one region, not %d: run it in 1 region, or with the activation %s",
+			p.Model.Name, o.Regions, sim.AllAtOnce)
 	case o.Regions > 1 && p.Limits.Lookahead == 0:
 		return fmt.Errorf("model %s has lookahead 0 and runs in one region only: with %d regions, region 0 could send to region 1 and region 1 back without delay, and neither could ever advance; run it with 1 region or declare a lookahead",
 			p.Model.Name, o.Regions)
@@ -303,6 +306,8 @@ func (c *localRun) outcome() (*Outcome, error) {
 	digests, broken := make([]uint64, w.regions), make([]error, w.regions)
 	var group sync.WaitGroup
 	for i, r := range w.rs {
+		c.takeInbox(r)
+		r.applyWrites(out.End)
 		group.Go(func() { digests[i], broken[i] = r.digest() })
 		out.Events += r.events
 		out.Dropped += r.dropped
@@ -310,6 +315,7 @@ func (c *localRun) outcome() (*Outcome, error) {
 		out.Entities += r.ents.len()
 		out.Regions = append(out.Regions, RegionLoad{r.events, r.ents.len(), time.Duration(r.busy), r.load.close(r.events)})
 	}
+	out.Entities -= len(w.prog.Tiles)
 	out.Warnings = all.lines(w.prog)
 	group.Wait()
 	for _, d := range digests {

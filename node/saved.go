@@ -235,6 +235,8 @@ const (
 	savedOrphan
 	// savedWarnings: the warnings of the region, if it has any.
 	savedWarnings
+	// savedWrites: writes to one tile that are not visible yet.
+	savedWrites
 )
 
 // counts holds the totals of a region that belong to no live entity.

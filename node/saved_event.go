@@ -22,7 +22,7 @@ func appendPending(dst []byte, near *deltaBase, m *sim.Message, blob []byte, can
 		mask |= maskGen
 		dst = binary.AppendUvarint(dst, uint64(to.gen()))
 	}
-	dst = binary.AppendUvarint(dst, uint64(m.Source()))
+	dst = binary.AppendUvarint(dst, m.Key&^sim.MakeKey(m.Priority(), 0))
 	if m.Priority() != 0 {
 		mask |= maskPriority
 		dst = append(dst, byte(m.Priority()))

@@ -124,6 +124,8 @@ func (r *savedReader) rest(d *reader) {
 		d.publication(kinds)
 	case savedRemnant:
 		d.remnant(kinds)
+	case savedWrites:
+		d.writes(r.prog, anyTile, new(writes))
 	case savedOrphan:
 		d.time()
 		r.sum.Events++

@@ -241,7 +241,7 @@ func (c *scheduler) budget(r *region) (least, limit uint64) {
 func (c *scheduler) finishSlice(r *region) {
 	for j := range r.out {
 		o := r.out[j]
-		if o == nil || len(o.msgs)+len(o.pubs) == 0 {
+		if o == nil || len(o.msgs)+len(o.pubs)+o.writes.len() == 0 {
 			continue
 		}
 		if len(o.msgs) > 0 {

@@ -68,6 +68,7 @@ func NewStepper(ctx context.Context, p *sim.Program, from *Restore, sink sim.Sin
 // Count enables watchers and the event count that Now returns, at a small cost per event. Call it
 // once, before Run.
 func (s *Stepper) Count() {
+	s.c.w.stepwise = true
 	for i := range s.r.kinds {
 		k := &s.r.kinds[i]
 		k.handlers, k.start = slices.Clone(k.handlers), s.counted(k.start)
@@ -154,6 +155,7 @@ func (s *Stepper) run(until sim.Time, last uint64) error {
 	if end := min(until, s.End()); r.next() >= end && end > s.now && !s.stopped {
 		s.now, s.done = end, 0
 	}
+	r.applyWrites(s.now)
 	return s.deliver(s.now)
 }
 

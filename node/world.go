@@ -61,6 +61,18 @@ type world struct {
 	// cutEvery is the time between cuts; Forever if none are needed.
 	cutEvery sim.Duration
 
+	// holders holds, by tile, the set of regions that hold it.
+	holders []uint64
+	// tileKinds are the kinds whose entities are tiles.
+	tileKinds sim.KindSet
+	// unshared is set from a restore to the next cut, which copies the tiles to their holders.
+	unshared bool
+	// hasGrid is set if entities may move without publishing.
+	hasGrid bool
+	// stepwise is set if the order of activations must not depend on the slots, because a replay
+	// counts them.
+	stepwise bool
+
 	// past holds the totals from the checkpoint that the run resumed from.
 	past counts
 	// atCut, if not nil, is called at the end of each cut. Only tests set it.
@@ -114,7 +126,13 @@ func newWorld(ctx context.Context, p *sim.Program, o Options, m *members) (*worl
 		tagged: p.PublicTypes() > 1, hop: max(p.Limits.Hop, o.hop), maxLead: math.Inf(1),
 	}
 	w.large = slices.ContainsFunc(p.Events, func(e *sim.EventInfo) bool { return e.Size > sim.InlinePayload })
+	for i, k := range p.Kinds {
+		if w.hasGrid = w.hasGrid || k.Leave != nil; k.Tiles {
+			w.tileKinds |= 1 << i
+		}
+	}
 	w.dir = newDirectory(w.scenarioEntities, w.hasOtherMembers())
+	w.dir.exclusive = w.regions == 1
 	if p.Space.Kind != sim.NoSpace {
 		s, err := newSpace(p)
 		if err != nil {
@@ -129,6 +147,7 @@ func newWorld(ctx context.Context, p *sim.Program, o Options, m *members) (*worl
 	if w.space != nil {
 		w.computeMargins()
 	}
+	w.findHolders()
 	if m != nil {
 		w.computeDigest(owner)
 	}
@@ -213,6 +232,10 @@ func (w *world) assignByID(owner []int32) {
 	}
 }
 
+// stepsPerCut is the number of steps between two cuts without a speed limit. An entity that moves a
+// cell in each step then stays among the tiles that its region holds.
+const stepsPerCut = 16
+
 // computeMargins computes the tolerance, the slack, the margin and the time between cuts.
 func (w *world) computeMargins() {
 	l := w.limits
@@ -227,6 +250,9 @@ func (w *world) computeMargins() {
 	if l.Speed <= 0 {
 		w.slack, w.margin = math.Inf(1), math.Inf(1)
 		w.cutEvery = max(sim.Duration(w.prog.End)/128, w.lookahead, 1)
+		if step := w.prog.Steps.Every; step > 0 {
+			w.cutEvery = step.Mul(stepsPerCut)
+		}
 		return
 	}
 	aged := fp.Unfused(l.Speed * l.Lookahead.Seconds())
@@ -270,6 +296,9 @@ func (w *world) populate(ctx context.Context, owner []int32) error {
 			}
 		}
 	}
+	if err := w.copyInitialTiles(); err != nil {
+		return err
+	}
 	w.reservePlaces(owner)
 	for i, kind := range p.EntityKind {
 		if i&(1<<16-1) == 0 && ctx.Err() != nil {
@@ -298,6 +327,7 @@ func (w *world) populate(ctx context.Context, owner []int32) error {
 		}
 	}
 	w.queueInitialEvents()
+	w.linkTiles()
 	return nil
 }
 
@@ -365,6 +395,9 @@ func (w *world) addGhostRegions(p sim.Vec, set regionSet) {
 // hasSpatialLookahead reports whether the lookahead between two regions depends on how far apart
 // they are.
 func (w *world) hasSpatialLookahead() bool {
+	if w.prog.HasClaims || len(w.prog.Tiles) > 0 {
+		return false // claims and writes reach any region after one lookahead
+	}
 	return w.localSends && w.space != nil && !math.IsInf(w.margin, 1) && w.regions > 1
 }
 

@@ -34,7 +34,7 @@ func (r *Recorder) trace(o *sim.Observation) error {
 func (r *Recorder) eventRow(o *sim.Observation) []cell {
 	m := sim.Message{Key: o.Key, Seq: o.Seq}
 	r.names.text = r.names.text[:0]
-	r.row = append(r.row[:0], intCell(int64(o.Time)), r.names.cell(m.Priority().String()), uintCell(uint64(m.Source())),
+	r.row = append(r.row[:0], intCell(int64(o.Time)), r.names.cell(m.Class()), uintCell(uint64(m.Source())),
 		uintCell(o.Seq>>16), uintCell(uint64(o.Entity)), r.names.cell(r.kindName(o.Kind)), r.names.cell(r.prog.EventName(m.Event())))
 	if r.prog.TraceDetails {
 		payload, log := o.Details()

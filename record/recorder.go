@@ -1,6 +1,7 @@
 package record
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -99,10 +100,10 @@ func prepare(p *sim.Program, o Options) (*Recorder, error) {
 	case o.Rebin && !o.Resumable:
 		return nil, errors.New("option Rebin without Resumable: set both or neither")
 	}
-	if o.Bins == 0 {
-		o.Bins = defaultBins
+	g := newGrid(cmp.Or(o.Bins, defaultBins), p.End)
+	if o.Bins == 0 && p.Steps.Every > 0 {
+		g = newGrid(p.Steps.Rows(p.End))
 	}
-	g := newGrid(o.Bins, p.End)
 	r := &Recorder{prog: p, options: o, cursor: g.cursor()}
 	for _, info := range p.Series {
 		if info.Kind == sim.GaugeSeries && !slices.IsSorted(info.At) {
@@ -277,7 +278,7 @@ func (r *Recorder) observe(o *sim.Observation) error {
 	if reason := s.check(o); reason != "" {
 		return r.reject(o, reason)
 	}
-	s.meter.observe(o, r.cursor.at(o.Time))
+	r.measure(s, o)
 	if r.spool != nil && r.spools(s) {
 		if err := r.spool.add(o); err != nil {
 			return err
@@ -456,6 +457,22 @@ func (r *Recorder) fill(late []*output) error {
 		}
 		return true, nil
 	})
+}
+
+// measure adds an observation to the statistics of its series.
+func (r *Recorder) measure(s *series, o *sim.Observation) {
+	bin := r.cursor.at(o.Time)
+	if step := sim.Time(r.prog.Steps.Every); step > 0 && s.info.Kind == sim.GaugeSeries {
+		// The phases of a step follow its start by nanoseconds. Weighting the old level by those
+		// would turn a whole number into 7999.999998.
+		if late := o.Time % step; late < min(step/1000, sim.Time(sim.Microsecond)) {
+			early := *o
+			early.Time -= late
+			s.meter.observe(&early, bin)
+			return
+		}
+	}
+	s.meter.observe(o, bin)
 }
 
 // blank sets the bins that an interrupted run did not reach to NaN.

@@ -267,7 +267,7 @@ func (r *Recorder) restore(s *saved) error {
 		}
 		to := r.series[o.Series]
 		if recompute {
-			to.meter.observe(o, r.cursor.at(o.Time))
+			r.measure(to, o)
 		}
 		if o.Op == sim.OpRow && len(to.kept.times) < s.series[o.Series].kept {
 			to.kept.add(o)

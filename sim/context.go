@@ -2,9 +2,12 @@ package sim
 
 import (
 	"fmt"
+	"math"
 	"reflect"
 	"slices"
 	"unsafe"
+
+	"github.com/simnode/simnode/fp"
 )
 
 // Context is what a handler acts through. It is valid until the handler returns.
@@ -20,6 +23,7 @@ type Context struct {
 	eng  Engine
 	// public is the type of the attributes in the last call of Engine.Publish.
 	public uint16
+	shared *shared
 }
 
 // Ref names a scheduled event, for Cancel. It is plain data and may be kept in the state; the zero
@@ -38,7 +42,15 @@ func (c *Context) Now() Time { return c.now }
 func (c *Context) Self() EntityID { return c.self }
 
 // Source returns the entity that sent the event being handled.
-func (c *Context) Source() EntityID { return c.cur.Source() }
+func (c *Context) Source() EntityID {
+	switch c.cur.Priority() {
+	case claimClass:
+		return EntityID(c.cur.Body.A)
+	case phaseClass:
+		return c.self
+	}
+	return c.cur.Source()
+}
 
 // Rand returns the entity's own random stream.
 func (c *Context) Rand() *Rand { return c.rng }
@@ -105,6 +117,21 @@ func (c *Context) Hide() { c.eng.Hide() }
 // Position returns where the entity is now, by what it published or where it was added.
 func (c *Context) Position() Vec { return c.eng.Position() }
 
+// Offset returns the displacement from one position to another, along the axes. On a torus it goes
+// the short way round, across the seam if that is shorter. On the earth it is in degrees, and
+// crosses the antimeridian likewise.
+func (c *Context) Offset(from, to Vec) Vec {
+	d, p := Vec{to.X - from.X, to.Y - from.Y, to.Z - from.Z}, &c.shared.period
+	return Vec{shortWay(d.X, p.X), shortWay(d.Y, p.Y), shortWay(d.Z, p.Z)}
+}
+
+func shortWay(d, period float64) float64 {
+	if d+d > period || d+d < -period {
+		return d - fp.Unfused(period*math.RoundToEven(d/period))
+	}
+	return d
+}
+
 // Seen is an entity as another one sees it: the state that it published at least one lookahead ago,
 // extrapolated to now.
 type Seen struct {
@@ -145,10 +172,17 @@ func (c *Context) Within(box Box, kinds KindSet) []Seen { return c.eng.Within(bo
 // this time. Its id derives from the parent's id and sequence. It gets its own copy of the state,
 // with every slice in it.
 func Spawn[S any](c *Context, k Kind[S], pos Vec, state S) EntityID {
+	info := k.b.prog.Kinds[k.id]
+	if info.grid != nil {
+		pos = info.grid.snap(c, pos)
+	}
 	id, p := c.eng.Spawn(k.id, pos)
-	*(*S)(p) = state
-	if codec := k.b.prog.Kinds[k.id].codec; !codec.plain() {
-		codec.detach(p)
+	*(*S)(p), c.shared.own.id = state, 0 // the engine may have moved own.place
+	if !info.codec.plain() {
+		info.codec.detach(p)
+	}
+	if info.grid != nil {
+		info.grid.arrive(c, id, k.id, pos, p)
 	}
 	return id
 }
@@ -191,11 +225,7 @@ func DefinePublic[A any](b *Builder) Public[A] {
 		}
 		b.prog.public = append(b.prog.public, t)
 	}
-	p := Public[A]{id: uint16(slices.Index(b.prog.public, t) + 1)}
-	if c, err := newCodec(t); err == nil && c.fixedSize != int(t.Size()) {
-		p.padded = c
-	}
-	return p
+	return Public[A]{paddedCodec[A](), uint16(slices.Index(b.prog.public, t) + 1)}
 }
 
 // Publish is Context.Publish with attributes.

@@ -39,11 +39,25 @@ const keyBits = 61
 // MakeKey packs priority and source.
 func MakeKey(p Priority, source EntityID) uint64 { return uint64(p)<<keyBits | uint64(source) }
 
-// Source returns the entity that sent m.
-func (m *Message) Source() EntityID { return EntityID(m.Key & (1<<keyBits - 1)) }
+// Source returns the entity that sent m. It is 0 for a phase and for a claim, whose keys hold a lot
+// instead.
+func (m *Message) Source() EntityID {
+	if p := m.Priority(); p == claimClass || p == phaseClass {
+		return 0
+	}
+	return EntityID(m.Key & (1<<keyBits - 1))
+}
 
 // Priority returns the class of m.
 func (m *Message) Priority() Priority { return Priority(m.Key >> keyBits) }
+
+// Class returns the name of the priority of m, which may be one that package sim reserves.
+func (m *Message) Class() string {
+	if p := m.Priority(); p > Statistics {
+		return [...]string{"claim", "answer", "phase"}[p-claimClass]
+	}
+	return m.Priority().String()
+}
 
 // Event returns the type of m.
 func (m *Message) Event() uint16 { return uint16(m.Seq) }
@@ -103,8 +117,10 @@ func NewContext(e Engine) *Context {
 	padded := &struct {
 		_ [128]byte
 		Context
-		_ [128]byte
-	}{Context: Context{eng: e}}
+		rest shared
+		_    [128]byte
+	}{Context: Context{eng: e}, rest: shared{period: new(Space).period()}}
+	padded.shared = &padded.rest
 	return &padded.Context
 }
 
@@ -137,6 +153,10 @@ type KindInfo struct {
 	// Start is the OnStart handler, or nil.
 	Start Handler
 	Style KindStyle
+	// Tiles is set if the kind's entities are the tiles of a grid, a field or totals.
+	Tiles bool
+	// Leave is set if the kind occupies a grid. The engine calls it before it removes an entity.
+	Leave func(c *Context)
 
 	size     uintptr
 	codec    *codec
@@ -144,6 +164,8 @@ type KindInfo struct {
 	initial  *Store
 	// given holds, during setup, the states that were passed to Add, if they can share slices.
 	given *Store
+	// grid is the grid that the kind occupies, or nil.
+	grid occupancy
 }
 
 // EventInfo is a declared type of event.
@@ -152,6 +174,8 @@ type EventInfo struct {
 	Priority Priority
 	// Size is the size of the payload in bytes.
 	Size int
+	// Optional is set for an event that package sim declares whether or not the model uses it.
+	Optional bool
 
 	codec *codec
 }
@@ -187,6 +211,13 @@ type Program struct {
 	Plots     []Plot
 	Layout    Layout
 	WallClock []WallClockEvent
+	Steps     Steps
+	// Tiles lists the tiles of all grids, fields and totals. Tile i is the state of entity
+	// FirstTile + i.
+	Tiles     []Tile
+	FirstTile EntityID
+	// HasClaims is set if the model may use TileEngine.Post, which ignores Limits.LocalSends.
+	HasClaims bool
 	// Warnings name what setup did that is allowed but probably not meant, one line each.
 	Warnings []string
 
@@ -204,7 +235,10 @@ type Program struct {
 
 	taken  bool
 	public []reflect.Type
-	// input is what Rebuild passes to setup. It is nil unless the model declares a speed.
+	// totals is the number of totals.
+	totals      int
+	hasStencils bool
+	// input is what Rebuild passes to setup. It is nil unless the model has a speed or tiles.
 	input *setupInput
 	// audit applies this program's Audit to a rebuilt one. It is nil without an audit.
 	audit    func(*Program)

@@ -35,6 +35,8 @@ const (
 	entryState
 	entryStream
 	entryLog
+	// entryShared is a write to a grid, a field or a total, as text.
+	entryShared
 )
 
 // Audit makes the handlers of one entity, or of all if entity is 0, record their accounts, each as
@@ -321,6 +323,8 @@ func (p *Program) entryText(tag byte, which uint16, data []byte) string {
 		return fmt.Sprintf("cancels %s at %v (its number %d)", p.EventName(which), Time(at(0)), at(1))
 	case entryPublish:
 		return fmt.Sprintf("publishes %+v%s", Motion{Time(at(0)), Time(at(1)), vec(2), vec(5)}, p.publicText(which, Body{at(8), at(9), at(10), at(11)}))
+	case entryShared:
+		return string(data)
 	case entryLog:
 		return "logs " + string(data)
 	case entrySpawn:

@@ -14,7 +14,7 @@ func (p *Program) StateFlaw(entity EntityID, states func(yield func(EntityID, ui
 	var flaw string
 	states(func(id EntityID, kind uint16, state unsafe.Pointer) bool {
 		k := p.Kinds[kind]
-		if entity == 0 || id == entity {
+		if !k.Tiles && (entity == 0 || id == entity) {
 			if name, ok := k.codec.lossyHook(state); ok {
 				flaw = fmt.Sprintf("AppendState and LoadState do not restore all of %s of entity %d of kind %s: encode every field", name, id, k.Name)
 			}

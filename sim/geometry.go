@@ -1,5 +1,7 @@
 package sim
 
+import "math"
+
 // EntityID names an entity for the whole run. Entities of the scenario are numbered from 1 in the
 // order in which the model added them; the id of a spawned entity derives from its parent's id and
 // the parent's own sequence, so that it is the same for any number of regions. 0 is no entity.
@@ -40,6 +42,22 @@ type Space struct {
 	Bounds Box
 	// Periodic tells which axes of a torus wrap around.
 	Periodic [3]bool
+}
+
+// period returns the length after which each axis wraps around, or infinity.
+func (s *Space) period() Vec {
+	axis := func(i int, length float64) float64 {
+		if s.Kind == Torus && s.Periodic[i] {
+			return length
+		}
+		return math.Inf(1)
+	}
+	least, most := s.Bounds.Min, s.Bounds.Max
+	p := Vec{axis(0, most.X-least.X), axis(1, most.Y-least.Y), axis(2, most.Z-least.Z)}
+	if s.Kind == Earth {
+		p.X = 360
+	}
+	return p
 }
 
 // Motion is a segment of movement: where something is at any time from Start to Stop, with no

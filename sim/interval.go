@@ -84,6 +84,11 @@ type history struct {
 
 func (f *Final) history(series int) (h history) {
 	st, end := f.Measured.Stats(series), f.Program.End
+	if steps := &f.Program.Steps; steps.Every > 0 {
+		if rows, span := steps.Rows(end); rows == len(st.Bins) {
+			end = span
+		}
+	}
 	n := Time(len(st.Bins))
 	start := func(bin int) Time { return end/n*Time(bin) + (end%n*Time(bin)+n-1)/n }
 	for bin := 0; bin < len(st.Bins) && start(bin+1) <= f.End; bin++ {

@@ -28,6 +28,9 @@ const maxKinds = 64
 // Set returns the set that holds this kind alone.
 func (k Kind[S]) Set() KindSet { return 1 << k.id }
 
+// Number returns the number of the kind, as in Seen.Kind and Occupant.Kind.
+func (k Kind[S]) Number() uint16 { return k.id }
+
 // StateCodec is the hook for states that are not plain data. AppendState appends a canonical
 // encoding: equal states give equal bytes. LoadState replaces the state by what the bytes say.
 type StateCodec interface {
@@ -45,6 +48,13 @@ const (
 	State
 	Planned
 	Statistics
+)
+
+// The classes of the events that package sim makes itself, which follow those of the model.
+const (
+	claimClass = Statistics + 1 + iota
+	answerClass
+	phaseClass
 )
 
 // String returns the name of the class.
@@ -103,6 +113,14 @@ func DefineKind[S any](b *Builder, name, doc string) Kind[S] {
 
 // DefineEvent declares a type of event. The name appears in records and messages.
 func DefineEvent[P any](b *Builder, name string, prio Priority) Event[P] {
+	if prio > Statistics {
+		b.faultf("event %s: priority %d: use one of the five classes", name, prio)
+	}
+	return Event[P]{defineEvent[P](b, name, prio), prio, paddedCodec[P]()}
+}
+
+// defineEvent declares a type of event of any class, and returns its number.
+func defineEvent[P any](b *Builder, name string, prio Priority) uint16 {
 	p := b.prog
 	codec, err := newCodec(reflect.TypeFor[P]())
 	switch {
@@ -110,38 +128,36 @@ func DefineEvent[P any](b *Builder, name string, prio Priority) Event[P] {
 		b.faultf("event %s: payload %v: %w", name, reflect.TypeFor[P](), err)
 	case !codec.plain():
 		b.faultf("event %s: payload %v must have a fixed size: no strings, slices or hooks", name, reflect.TypeFor[P]())
-	case prio > Statistics:
-		b.faultf("event %s: priority %d: use one of the five classes", name, prio)
 	case len(p.Events) == StartEvent:
 		b.faultf("event %s: a model has at most %d types of event", name, StartEvent)
 	}
 	size := unsafe.Sizeof(*new(P))
 	p.Events = append(p.Events, &EventInfo{Name: name, Priority: prio, Size: int(size), codec: codec})
-	e := Event[P]{id: uint16(len(p.Events) - 1), prio: prio}
-	if codec.fixedSize != int(size) {
-		e.padded = codec
-	}
-	return e
+	return uint16(len(p.Events) - 1)
 }
 
 // Handle sets what entities of kind k do on event e. An event that reaches a kind without a handler
 // for it ends the run with an error.
 func Handle[S, P any](k Kind[S], e Event[P], h func(c *Context, s *S, p P)) {
-	info := k.b.prog.Kinds[k.id]
-	for len(info.Handlers) <= int(e.id) {
-		info.Handlers = append(info.Handlers, nil)
-	}
-	if info.Handlers[e.id] != nil {
-		k.b.faultf("kind %s handles event %s twice", info.Name, k.b.prog.Events[e.id].Name)
-	}
-	info.Handlers[e.id] = func(c *Context, state unsafe.Pointer, m *Message) {
+	k.b.setHandler(k.id, e.id, func(c *Context, state unsafe.Pointer, m *Message) {
 		if unsafe.Sizeof(*new(P)) <= InlinePayload {
 			h(c, (*S)(state), *(*P)(unsafe.Pointer(&m.Body)))
 			return
 		}
 		blob := c.eng.Payload(m)
 		h(c, (*S)(state), *(*P)(unsafe.Pointer(unsafe.SliceData(blob))))
+	})
+}
+
+func (b *Builder) setHandler(kind, event uint16, h Handler) {
+	info := b.prog.Kinds[kind]
+	for len(info.Handlers) <= int(event) {
+		info.Handlers = append(info.Handlers, nil)
 	}
+	if info.Handlers[event] != nil {
+		b.faultf("kind %s handles event %s twice", info.Name, b.prog.Events[event].Name)
+	}
+	info.Handlers[event] = h
 }
 
 // OnStart sets what an entity of kind k does first: at time 0 for the scenario's entities, at the
@@ -225,4 +241,12 @@ func putPlain[T any](dst unsafe.Pointer, v *T, padded *codec) {
 		copy(unsafe.Slice((*byte)(unsafe.Add(dst, r.offset)), r.size),
 			unsafe.Slice((*byte)(unsafe.Add(unsafe.Pointer(v), r.offset)), r.size))
 	}
+}
+
+// paddedCodec returns the codec of a plain type that has padding, and nil for any other type.
+func paddedCodec[T any]() *codec {
+	if c, err := newCodec(reflect.TypeFor[T]()); err == nil && c.plain() && c.fixedSize != int(c.typ.Size()) {
+		return c
+	}
+	return nil
 }

@@ -107,6 +107,13 @@ type Builder struct {
 	streamWarned bool
 	// endSet and spaceSet are true once a call of SetEnd or SetSpace has taken effect.
 	endSet, spaceSet bool
+	// later holds what must wait until all kinds, phases and entities are declared.
+	later []func()
+	// done is set once setup has returned.
+	done    bool
+	hasGrid bool
+	// totals is the kind of the tiles of totals, or nil if there are none.
+	totals *Kind[totalTile]
 }
 
 // Seed returns the seed of the run. To draw initial conditions, use Stream.
@@ -239,11 +246,10 @@ func build(p *Program, params any) (*Program, error) {
 	if err := b.runSetup(params); err != nil {
 		b.errs = append(b.errs, err)
 	}
-	if len(b.errs) == 0 {
-		b.resolveAddedSlices()
+	if b.done = true; len(b.errs) == 0 {
 		b.check()
 	}
-	if p.Limits.Speed > 0 {
+	if p.Limits.Speed > 0 || len(p.Tiles) > 0 {
 		p.input = given
 	}
 	return b.prog, errors.Join(b.errs...)
@@ -290,7 +296,17 @@ func (b *Builder) runSetup(params any) (err error) {
 			panic(r)
 		}
 	}()
-	return b.prog.Model.setup(b, params)
+	if err := b.prog.Model.setup(b, params); err != nil || len(b.errs) > 0 {
+		return err
+	}
+	b.resolveAddedSlices()
+	b.settleSteps()
+	b.recordTotals()
+	for _, settle := range b.later {
+		settle()
+	}
+	b.settleTiles()
+	return nil
 }
 
 func (b *Builder) check() {

@@ -99,6 +99,14 @@ func (r *Rand) IntN(n int64) int64 {
 	return int64(hi)
 }
 
+// Shuffle puts a list into a random order, each of which is equally likely.
+func Shuffle[T any](r *Rand, list []T) {
+	for i := len(list) - 1; i > 0; i-- {
+		j := r.IntN(int64(i + 1))
+		list[i], list[j] = list[j], list[i]
+	}
+}
+
 // Bernoulli returns true with probability p.
 func (r *Rand) Bernoulli(p float64) bool { return r.Float64() < p }
 

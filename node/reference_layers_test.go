@@ -1,0 +1,81 @@
+package node_test
+
+import (
+	"slices"
+	"unsafe"
+
+	"github.com/simnode/simnode/internal/lots"
+	"github.com/simnode/simnode/sim"
+)
+
+// The reference has one copy of each tile, and queues an event for each activation.
+
+// openPhase queues the activations of the next phase if all earlier events have run.
+func (r *reference) openPhase() {
+	steps := &r.prog.Steps
+	for {
+		phase, at := steps.NextPhase(r.phasesFrom)
+		if at >= r.end || len(r.queue) > 0 && r.queue[0].Time <= at {
+			return
+		}
+		r.phasesFrom = at + 1
+		for _, e := range r.order {
+			if rank := uint64(e.id); !e.gone && steps.Phases[phase].Kinds>>e.kind&1 != 0 {
+				if steps.Activation == sim.OneAfterAnother {
+					rank = lots.Draw(r.prog.LotSeed(at), rank)
+				}
+				r.push(refEvent{sim.Message{Time: at, Key: sim.PhaseKey(rank), Seq: uint64(steps.Phases[phase].Event)}, e.id})
+			}
+		}
+	}
+}
+
+// applyWrites applies the writes that become visible before t.
+func (r *reference) applyWrites(t sim.Time) {
+	r.ctx.Seal()
+	for {
+		first := t
+		for _, p := range r.patches {
+			first = min(first, p.Visible)
+		}
+		for _, ch := range r.changes {
+			first = min(first, ch.Visible)
+		}
+		if first == t {
+			return
+		}
+		r.ctx.Apply(first, extract(&r.patches, func(p sim.Patch) bool { return p.Visible == first }),
+			extract(&r.changes, func(ch sim.Change) bool { return ch.Visible == first }))
+	}
+}
+
+// extract removes and returns the elements of a list that match.
+func extract[T any](list *[]T, match func(T) bool) []T {
+	taken := slices.DeleteFunc(slices.Clone(*list), func(x T) bool { return !match(x) })
+	*list = slices.DeleteFunc(*list, match)
+	return taken
+}
+
+func (r *reference) Self() (uint16, unsafe.Pointer, *sim.Vec) {
+	return r.self.kind, r.self.state.At(0), &r.self.motion.From
+}
+
+func (r *reference) Post(to sim.EntityID, d sim.Duration, key uint64, event uint16, b sim.Body) uint64 {
+	e := r.ents[to]
+	if r.require(e != nil || to >= 1<<60, "never existed"); d == 0 && e != nil && !e.gone {
+		r.countInstant(e)
+	}
+	r.self.seq++
+	seq := r.self.seq<<16 | uint64(event)
+	r.push(refEvent{sim.Message{Time: r.msg.Time.Add(d), Key: key, Seq: seq, Body: b}, to})
+	return seq
+}
+
+func (r *reference) MissTile(uint32)       { panic("the reference holds every tile") }
+func (r *reference) TouchTile(uint32)      {}
+func (r *reference) Change(ch *sim.Change) { r.changes = append(r.changes, *ch) }
+
+func (r *reference) Patch(p sim.Patch) {
+	p.Shared = true
+	r.patches = append(r.patches, p)
+}

@@ -1,0 +1,384 @@
+package node
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"math/bits"
+	"slices"
+	"unsafe"
+
+	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/spatial"
+)
+
+// This file implements sim.TileEngine. A region holds the tiles of its own entities and a copy of
+// each tile nearby. What counts as nearby is a guess: a handler that needs any other tile stops the
+// region, and the run rolls back and reaches farther, as after a long jump.
+
+// tiles is what a region holds of the tiles of grids, fields and totals.
+type tiles struct {
+	// states is the table of sim.Context.Bind.
+	states []unsafe.Pointer
+	// slots holds, by tile, the slot of its entity, or maxSlots if another region owns it.
+	slots []uint32
+	// own lists the slots of the region's tiles.
+	own []uint32
+	// copies holds, by kind, the states of the tiles that other regions own.
+	copies []*sim.Store
+	// pending holds the writes that are not visible yet, in the order of their times.
+	pending []*dueWrites
+	// due is the time of the first of them, or Never.
+	due   sim.Time
+	spare []*dueWrites
+}
+
+// writes is a list of writes to tiles.
+type writes struct {
+	patches []sim.Patch
+	changes []sim.Change
+}
+
+func (w *writes) len() int { return len(w.patches) + len(w.changes) }
+
+func (w *writes) reset() {
+	clear(w.patches)
+	w.patches, w.changes = w.patches[:0], w.changes[:0]
+}
+
+// least returns the earliest time at which one of the writes becomes visible, or Never.
+func (w *writes) least() sim.Time {
+	t := sim.Never
+	for i := range w.patches {
+		t = min(t, w.patches[i].Visible)
+	}
+	for i := range w.changes {
+		t = min(t, w.changes[i].Visible)
+	}
+	return t
+}
+
+// dueWrites holds the writes that become visible at one time.
+type dueWrites struct {
+	at sim.Time
+	writes
+}
+
+// at returns the pending writes of time t.
+func (t *tiles) at(visible sim.Time) *dueWrites {
+	if n := len(t.pending); n > 0 && t.pending[n-1].at == visible {
+		return t.pending[n-1]
+	}
+	i, found := slices.BinarySearchFunc(t.pending, visible, func(d *dueWrites, t sim.Time) int { return cmp.Compare(d.at, t) })
+	if !found {
+		d := (*dueWrites)(nil)
+		if n := len(t.spare); n > 0 {
+			d, t.spare = t.spare[n-1], t.spare[:n-1]
+		} else {
+			d = new(dueWrites)
+		}
+		d.at, t.due = visible, min(t.due, visible)
+		t.pending = slices.Insert(t.pending, i, d)
+	}
+	return t.pending[i]
+}
+
+// receive makes writes pending.
+func (t *tiles) receive(w *writes) {
+	for _, p := range w.patches {
+		d := t.at(p.Visible)
+		d.patches = append(d.patches, p)
+	}
+	for rest := w.changes; len(rest) > 0; {
+		d, n := t.at(rest[0].Visible), 1
+		for n < len(rest) && rest[n].Visible == d.at {
+			n++
+		}
+		d.changes, rest = append(d.changes, rest[:n]...), rest[n:]
+	}
+}
+
+// applyWrites applies the writes that become visible before time t.
+func (r *region) applyWrites(t sim.Time) {
+	for p := &r.tiles; p.due < t; {
+		d := p.pending[0]
+		if r.track != nil {
+			for i := range d.patches {
+				r.TouchTile(d.patches[i].Tile)
+			}
+			for i := range d.changes {
+				r.TouchTile(d.changes[i].Tile)
+			}
+		}
+		r.ctx.Apply(d.at, d.patches, d.changes)
+		d.reset()
+		p.spare, p.pending, p.due = append(p.spare, d), p.pending[1:], sim.Never
+		if len(p.pending) > 0 {
+			p.due = p.pending[0].at
+		}
+	}
+}
+
+// ownWrites returns the pending writes to the region's own tiles, for a capture or other regions.
+func (r *region) ownWrites() (list writes) {
+	for _, d := range r.tiles.pending {
+		for i := range d.patches {
+			if p := &d.patches[i]; r.tiles.slots[p.Tile] != maxSlots {
+				p.Shared = true
+				list.patches = append(list.patches, *p)
+			}
+		}
+		for _, ch := range d.changes {
+			if r.tiles.slots[ch.Tile] != maxSlots {
+				list.changes = append(list.changes, ch)
+			}
+		}
+	}
+	return list
+}
+
+// Self implements sim.TileEngine.
+func (r *region) Self() (kind uint16, state unsafe.Pointer, place *sim.Vec) {
+	e := r.self
+	return e.kind, r.kinds[e.kind].store.At(e.state), &r.view.places[r.slot]
+}
+
+// Post implements sim.TileEngine.
+func (r *region) Post(to sim.EntityID, d sim.Duration, key uint64, event uint16, b sim.Body) uint64 {
+	seq := r.nextSeq()<<16 | uint64(event)
+	if to != r.self.id {
+		r.route(to, r.now.Add(d), key, seq, b)
+		return seq
+	}
+	if d == 0 {
+		r.checkDelay(0, event, r.self)
+	}
+	r.enqueue(r.now.Add(d), key, seq, place(r.msg.Dst), b)
+	return seq
+}
+
+// TouchTile implements sim.TileEngine.
+func (r *region) TouchTile(tile uint32) { r.touch(r.tiles.slots[tile]) }
+
+// MissTile implements sim.TileEngine.
+func (r *region) MissTile(tile uint32) {
+	w := r.world
+	t := &w.prog.Tiles[tile]
+	far := max(w.space.BoxDistance(t.Centre, w.pmap.Box(r.id)), w.tileReach(t))
+	reason := fmt.Sprintf("an entity uses %s %.3g m from its region at %v", w.prog.Kinds[t.Kind].Name, far, r.now)
+	r.fail(&Failure{Time: r.now, Reason: reason, hop: wider(far)}) // recorded first, in case the model recovers the panic
+	r.breach("%s", reason)
+}
+
+// Change implements sim.TileEngine.
+func (r *region) Change(ch *sim.Change) {
+	if ch.Visible == sim.Never {
+		return
+	}
+	for w, set := range r.world.holdersOf(ch.Tile) {
+		for ; set != 0; set &= set - 1 {
+			list := r.writesTo(w<<6+bits.TrailingZeros64(set), ch.Visible)
+			list.changes = append(list.changes, *ch)
+		}
+	}
+}
+
+// Patch implements sim.TileEngine.
+func (r *region) Patch(p sim.Patch) {
+	if p.Visible == sim.Never {
+		return
+	}
+	holders := r.world.holdersOf(p.Tile)
+	p.Shared = slotSet(holders).len() > 1
+	for i := range r.world.regions {
+		if holders.has(i) {
+			list := r.writesTo(i, p.Visible)
+			list.patches = append(list.patches, p)
+		}
+	}
+}
+
+// writesTo returns the list for a write to a region, which may be r itself.
+func (r *region) writesTo(region int, visible sim.Time) *writes {
+	if region == r.id {
+		return &r.tiles.at(visible).writes
+	}
+	return &r.outTo(region).writes
+}
+
+// holdersOf returns the regions that hold a tile.
+func (w *world) holdersOf(tile uint32) regionSet {
+	words := (w.regions + 63) >> 6
+	return w.holders[int(tile)*words:][:words]
+}
+
+// tileReach returns how far from the centre of a tile the regions that hold it may be, in metres.
+// That includes the owners of the eight tiles around it, as a stencil needs.
+func (w *world) tileReach(t *sim.Tile) float64 {
+	around := fp.Unfused(1.42 * t.Side)
+	if w.prog.Space.Kind == sim.Earth {
+		around = fp.Unfused(around * spatial.EarthRadius * math.Pi / 180)
+	}
+	if w.limits.Speed > 0 {
+		return around + w.margin
+	}
+	return around + w.limits.Range + w.hop
+}
+
+// findHolders computes the holders of all tiles for the current map.
+func (w *world) findHolders() {
+	w.holders = make([]uint64, len(w.prog.Tiles)*((w.regions+63)>>6))
+	var near []int
+	for i := range w.prog.Tiles {
+		t, set := &w.prog.Tiles[i], w.holdersOf(uint32(i))
+		if t.Side == 0 || w.regions == 1 {
+			for region := range w.regions {
+				set.add(region)
+			}
+			continue
+		}
+		near = w.pmap.Near(t.Centre, w.tileReach(t), near[:0])
+		for _, region := range near {
+			set.add(region)
+		}
+	}
+}
+
+// tileOwner returns the region that owns a tile under the current map.
+func (w *world) tileOwner(tile int) int {
+	if w.pmap != nil {
+		return w.pmap.Region(w.prog.Tiles[tile].Centre)
+	}
+	return w.dir.find(w.prog.FirstTile + sim.EntityID(tile)).region()
+}
+
+// copyInitialTiles gives the local regions their copies of the tiles as setup left them. It must
+// run before populate takes the states.
+func (w *world) copyInitialTiles() error {
+	p := w.prog
+	var state []byte
+	for i := range p.Tiles {
+		state = state[:0]
+		for _, r := range w.local() {
+			if !w.holdersOf(uint32(i)).has(r.id) || w.tileOwner(i) == r.id {
+				continue
+			}
+			if len(state) == 0 {
+				state = p.Kinds[p.Tiles[i].Kind].InitialStore().Append(state, p.EntityState[int(p.FirstTile)-1+i])
+			}
+			if err := r.addCopy(uint32(i), state); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// addCopy adds the copy of another region's tile, from its encoded state.
+func (r *region) addCopy(tile uint32, state []byte) error {
+	kind := r.world.prog.Tiles[tile].Kind
+	if r.tiles.copies[kind] == nil {
+		r.tiles.copies[kind] = r.world.prog.Kinds[kind].NewStore()
+	}
+	store := r.tiles.copies[kind]
+	i := store.Add()
+	r.tiles.states[tile] = store.At(i)
+	return store.Load(i, state)
+}
+
+// linkTiles enters the tiles that local regions own into their tables, after the entities of tiles
+// have been added or have migrated.
+func (w *world) linkTiles() {
+	for _, r := range w.local() {
+		r.tiles.own = r.tiles.own[:0]
+		r.ctx.Protect()
+		for i := range r.tiles.slots {
+			r.tiles.slots[i] = maxSlots
+		}
+	}
+	for i := range w.prog.Tiles {
+		if r, slot := w.locate(w.prog.FirstTile + sim.EntityID(i)); r != nil {
+			e := r.ents.at(slot)
+			r.tiles.states[i], r.tiles.slots[i] = r.kinds[e.kind].store.At(e.state), slot
+			r.tiles.own = append(r.tiles.own, slot)
+		}
+	}
+}
+
+// shareTiles replaces all copies of tiles and all pending writes by those that the current map
+// calls for, at a cut that follows a restore or adopts a map. It must run before the entities of
+// tiles migrate. What other members need goes into their parcels.
+func (w *world) shareTiles(out []*parcel) {
+	w.findHolders()
+	shares := make([]tileShare, w.regions)
+	for _, r := range w.local() {
+		r.shareOwnTiles(shares)
+	}
+	for _, r := range w.local() {
+		clear(r.tiles.states)
+		clear(r.tiles.copies)
+		r.tiles.pending, r.tiles.due = nil, sim.Never
+	}
+	for i := range shares {
+		if !w.isLocal(i) {
+			p := out[w.members.owner[i]]
+			p.shares = append(p.shares, addressedShare{i, &shares[i]})
+		} else if err := w.rs[i].takeShare(&shares[i]); err != nil {
+			panic(err) // package sim cannot read a state that it has just written
+		}
+	}
+}
+
+// tileShare holds the copies of tiles and the pending writes that one region is to get.
+type tileShare struct {
+	copies []tileCopy
+	writes
+}
+
+type tileCopy struct {
+	tile  uint32
+	state []byte
+}
+
+// shareOwnTiles adds the region's tiles and their pending writes to the shares of their holders.
+func (r *region) shareOwnTiles(shares []tileShare) {
+	w := r.world
+	toHolders := func(tile uint32, add func(region int, s *tileShare)) {
+		for i := range shares {
+			if w.holdersOf(tile).has(i) {
+				add(i, &shares[i])
+			}
+		}
+	}
+	for _, slot := range r.tiles.own {
+		e := r.ents.at(slot)
+		c := tileCopy{tile: uint32(e.id - w.prog.FirstTile)}
+		toHolders(c.tile, func(region int, s *tileShare) {
+			if region == w.tileOwner(int(c.tile)) {
+				return
+			}
+			if c.state == nil {
+				c.state = r.kinds[e.kind].store.Append(nil, e.state)
+			}
+			s.copies = append(s.copies, c)
+		})
+	}
+	own := r.ownWrites()
+	for _, p := range own.patches {
+		toHolders(p.Tile, func(_ int, s *tileShare) { s.patches = append(s.patches, p) })
+	}
+	for _, ch := range own.changes {
+		toHolders(ch.Tile, func(_ int, s *tileShare) { s.changes = append(s.changes, ch) })
+	}
+}
+
+func (r *region) takeShare(s *tileShare) error {
+	for _, c := range s.copies {
+		if err := r.addCopy(c.tile, c.state); err != nil {
+			return err
+		}
+	}
+	r.tiles.receive(&s.writes)
+	return nil
+}

@@ -1,0 +1,159 @@
+package sim
+
+import (
+	"math"
+	"unsafe"
+
+	"github.com/simnode/simnode/internal/lots"
+)
+
+// Answer is the outcome of a claim. Besides Won, it repeats what was claimed.
+type Answer struct {
+	Won bool
+	// Cell is the cell of a claim on a grid or a field.
+	Cell Cell
+	// Amount is what was claimed of a field.
+	Amount float64
+	// Target is the entity of a Claim.
+	Target EntityID
+}
+
+// request is the payload of the event that answers a claim.
+type request struct {
+	Target EntityID
+	Amount float64
+	X, Y   int32
+	// Won or Lost is set if the claim was decided at once.
+	Won, Lost bool
+}
+
+func (r *request) body() Body {
+	decided := uint64(0)
+	if r.Won {
+		decided = 1
+	} else if r.Lost {
+		decided = 1 << 8
+	}
+	return Body{uint64(r.Target), math.Float64bits(r.Amount), uint64(uint32(r.X)) | uint64(uint32(r.Y))<<32, decided}
+}
+
+// Claimable is what an entity can make a claim on: a Grid, a CellField or a Claim.
+type Claimable interface{ answers() *answering }
+
+// answering is the part of a Claimable that delivers answers.
+type answering struct {
+	event uint16
+	// decide reports whether a claim has won, at the time of its answer.
+	decide func(c *Context, cell Cell, ticket uint64) bool
+}
+
+func (a *answering) answers() *answering { return a }
+
+func newAnswering(b *Builder, name string) answering {
+	b.prog.HasClaims = true
+	event := defineEvent[request](b, name+"-answer", answerClass)
+	b.prog.Events[event].Optional = true
+	return answering{event: event}
+}
+
+// await schedules the answer to a claim of the current entity, and returns the claim's ticket.
+func (a *answering) await(c *Context, d Duration, r request) uint64 {
+	return ticket(c.self, c.post(c.self, d, MakeKey(answerClass, c.self), a.event, r.body()))
+}
+
+// ticket identifies a claim by the event that will answer it.
+func ticket(source EntityID, seq uint64) uint64 { return uint64(ChildID(source, seq)) }
+
+func (c *Context) post(to EntityID, d Duration, key uint64, event uint16, b Body) uint64 {
+	if a, ok := c.eng.(*auditor); ok {
+		a.put(entrySend, event, a.payload(a.words(uint64(to), uint64(d)), event, b))
+	}
+	return c.shared.engine.Post(to, d, key, event, b)
+}
+
+// win records a ticket that succeeded at time t, and reports whether it is new. A claim is answered
+// at the time of its success, so nothing of it has to outlive a cut.
+func (s *shared) win(ticket uint64, t Time) bool {
+	if s.wonAt != t {
+		s.won.Clear()
+		s.wonAt = t
+	}
+	return s.won.Set(ticket, 0)
+}
+
+func (s *shared) hasWon(ticket uint64, t Time) bool {
+	_, ok := s.won.Get(ticket)
+	return ok && s.wonAt == t
+}
+
+// OnAnswer sets what entities of kind k do when a claim that they made on a grid, a field or an
+// entity is answered. Every claim is answered once, before the next phase, or with OneAfterAnother
+// before the next entity's turn.
+func OnAnswer[S any](k Kind[S], on Claimable, h func(c *Context, s *S, a Answer)) {
+	from := on.answers()
+	k.b.setHandler(k.id, from.event, func(c *Context, state unsafe.Pointer, m *Message) {
+		r := (*request)(unsafe.Pointer(&m.Body))
+		a := Answer{r.Won, Cell{int(r.X), int(r.Y)}, r.Amount, r.Target}
+		if !a.Won && !r.Lost {
+			a.Won = from.decide(c, a.Cell, ticket(c.self, m.Seq))
+		}
+		h(c, (*S)(state), a)
+		c.shared.hasReserved = false
+	})
+}
+
+// Claim is a type of claim that entities make on other entities, such as to eat them or to hire
+// them. Of the claims that reach an entity at one time, at most one wins.
+type Claim struct {
+	answering
+	// claimed is the event at the target, and granted the one that tells the winner.
+	claimed, granted uint16
+}
+
+// claimant is the payload of the events of a Claim.
+type claimant struct {
+	Source EntityID
+	Ticket uint64
+}
+
+// DefineClaim declares a type of claim on entities.
+func DefineClaim(b *Builder, name string) *Claim {
+	cl := &Claim{answering: newAnswering(b, name)}
+	cl.decide = func(c *Context, _ Cell, ticket uint64) bool { return c.shared.hasWon(ticket, c.now) }
+	cl.claimed = defineEvent[claimant](b, name, claimClass)
+	cl.granted = defineEvent[claimant](b, name+"-granted", System)
+	b.later = append(b.later, func() {
+		b.handleInAllKinds(cl.granted, func(c *Context, _ unsafe.Pointer, m *Message) { c.shared.win(m.Body.B, c.now) })
+	})
+	return cl
+}
+
+// On claims an entity. The claim reaches it after one lookahead, and the answer comes after two.
+// The claim is lost if the entity is gone by then, refuses it, or has granted another.
+func (cl *Claim) On(c *Context, target EntityID) {
+	s := c.shared
+	ticket := cl.await(c, s.lookahead.Mul(2), request{Target: target})
+	lot := lots.Draw(s.prog.LotSeed(c.now), uint64(c.self))
+	c.post(target, s.lookahead, MakeKey(claimClass, EntityID(lot)), cl.claimed, Body{A: uint64(c.self), B: ticket})
+}
+
+// OnClaim sets how entities of kind k decide on a claim. The claims of one time come in an order
+// drawn by lot, until h grants one by returning true. Context.Source is the claimant. If h removes
+// the entity, all later claims are lost.
+func OnClaim[S any](k Kind[S], cl *Claim, h func(c *Context, s *S) bool) {
+	k.b.setHandler(k.id, cl.claimed, func(c *Context, state unsafe.Pointer, m *Message) {
+		s, taken := c.shared, ticket(c.self, uint64(cl.claimed))
+		if s.hasWon(taken, c.now) || !h(c, (*S)(state)) {
+			return
+		}
+		s.win(taken, c.now)
+		c.post(EntityID(m.Body.A), s.lookahead, MakeKey(System, c.self), cl.granted, Body{A: uint64(c.self), B: m.Body.B})
+	})
+}
+
+// handleInAllKinds gives every kind the handler of an event that package sim sends.
+func (b *Builder) handleInAllKinds(event uint16, h Handler) {
+	for kind := range b.prog.Kinds {
+		b.setHandler(uint16(kind), event, h)
+	}
+}

@@ -1,0 +1,399 @@
+package sim
+
+import (
+	"fmt"
+	"slices"
+	"unsafe"
+
+	"github.com/simnode/simnode/internal/idmap"
+	"github.com/simnode/simnode/internal/lots"
+)
+
+// Grids, fields and totals are layers: data that all entities share. A layer is stored in tiles,
+// and each tile is the state of an entity that setup adds after the model's own. So tiles are
+// partitioned, migrated, saved and digested like any state. Regions near a tile hold a copy of it.
+//
+// A handler reads its region's copy, and writes by a Change or a Patch, which all holders apply one
+// lookahead later and in the same order. The effect of a change depends only on its own tile, so
+// the copies stay equal, and every holder knows who won a claim without asking.
+
+const (
+	tileShift = 6
+	tileSide  = 1 << tileShift
+	tileCells = tileSide * tileSide
+)
+
+// Tile describes one tile of a layer.
+type Tile struct {
+	// Kind is the kind of the tile's entity.
+	Kind uint16
+	// Centre is the position of that entity.
+	Centre Vec
+	// Side is the side of a whole tile, in the units of positions. It is 0 for a tile that every
+	// region must hold.
+	Side float64
+	// PatchWords is the length of Patch.Words for this tile.
+	PatchWords int
+
+	layer layer
+	// corner is the tile's first cell.
+	corner Cell
+	// state is the index of the tile's state in the initial store of its kind.
+	state  uint32
+	weight float32
+}
+
+// layer is what a grid, a field or a total does with its tiles.
+type layer interface {
+	// apply applies a change to the state of its tile, and reports whether it succeeded.
+	apply(state unsafe.Pointer, ch *Change) bool
+	patch(s *shared, state unsafe.Pointer, p *Patch)
+	// describe says what a change of a cell does, as a phrase for a trace.
+	describe(cell Cell, ch *Change) string
+}
+
+// Change is a write to one cell of a tile.
+type Change struct {
+	// Visible is the time from which handlers see it.
+	Visible Time
+	// Source is the entity whose lot orders the change among those of the same time.
+	Source EntityID
+	// Ticket identifies a claim, and is 0 in other changes.
+	Ticket uint64
+	Value  [2]uint64
+	Tile   uint32
+	// Cell is the index of the cell within the tile.
+	Cell uint16
+	Op   uint8
+	// Kind is the kind of an occupant of a grid.
+	Kind uint8
+}
+
+// The values of Change.Op.
+const (
+	opSet uint8 = iota
+	opAdd
+	opTake
+	opEnter
+	opTryEnter
+	opReserve
+	opLeave
+	// opVacate is opLeave on a grid with one entity per cell. It precedes the other changes of its
+	// time, so that an entity can follow another.
+	opVacate
+	opShow
+)
+
+// Patch is a write to a whole tile. It precedes the changes of the same time, and the order among
+// patches does not matter.
+type Patch struct {
+	// Visible is the time from which handlers see it.
+	Visible Time
+	Tile    uint32
+	// Words may still change until Context.Seal.
+	Words []uint64
+	// Shared is set by the engine if it keeps Words anywhere else. Otherwise the tile may take them
+	// over.
+	Shared bool
+}
+
+// TileEngine is an Engine that runs models with layers and claims.
+type TileEngine interface {
+	// Self returns the kind and the state of the entity that handles the event, and the position of
+	// an entity that has not published, which the caller may change.
+	Self() (kind uint16, state unsafe.Pointer, place *Vec)
+	// Post sends an event with a given Message.Key, and returns its Message.Seq. The delay must be
+	// at least the lookahead, unless the receiver is the entity itself.
+	Post(to EntityID, d Duration, key uint64, event uint16, b Body) (seq uint64)
+	// MissTile is called for a tile that the region does not hold. It does not return.
+	MissTile(tile uint32)
+	// TouchTile is called before a tile changes at once, which happens only with lookahead 0. It is
+	// not called again for the tile until Context.Protect.
+	TouchTile(tile uint32)
+	// Change and Patch pass a write to all holders of its tile, for Context.Apply at its time.
+	Change(ch *Change)
+	Patch(p Patch)
+}
+
+// shared is the part of a Context that concerns steps, layers and claims.
+type shared struct {
+	prog   *Program
+	engine TileEngine
+	// tiles holds the state of each tile, or nil if the region has no copy.
+	tiles []unsafe.Pointer
+	// writable holds the states that a handler may change in place, without telling the engine.
+	writable  []unsafe.Pointer
+	lookahead Duration
+	// period is that of each axis of the space, or infinite.
+	period Vec
+
+	// won holds the tickets of the claims that succeeded at time wonAt.
+	won   idmap.Map
+	wonAt Time
+	// reserved is the cell that the claim being answered has won, while hasReserved is set.
+	reserved    Cell
+	hasReserved bool
+	// own caches the entity on the grid that last handled an event.
+	own occupier
+	// shown is the value with which the current entity last appeared on the grid.
+	shown [2]uint64
+	// partials holds, by total, what was added since the last Seal.
+	partials []partial
+
+	// The rest is memory for reuse.
+	change  Change
+	found   unsafe.Pointer
+	entries []lots.Entry
+	ends    []int
+	sorted  []lots.Entry
+	sorter  *lots.Sorter
+	window  *Window
+	// spare holds memory for the values of tiles, and made counts how much has been allocated.
+	spare [][]float64
+	made  int
+}
+
+// Bind prepares the context for a program, and returns the table of tiles by number. The engine
+// keeps in it the state of each tile that the region holds.
+func (c *Context) Bind(p *Program, e TileEngine) (tiles []unsafe.Pointer) {
+	*c.shared = shared{
+		prog: p, engine: e, lookahead: p.Limits.Lookahead, period: p.Space.period(), partials: make([]partial, p.totals),
+		tiles: make([]unsafe.Pointer, len(p.Tiles)), writable: make([]unsafe.Pointer, len(p.Tiles)),
+	}
+	return c.shared.tiles
+}
+
+// Protect makes the next immediate write to each tile call TileEngine.TouchTile.
+func (c *Context) Protect() { clear(c.shared.writable) }
+
+// Seal makes the context let go of what the engine has been given or has given it: the words of
+// patches, and the results of TileEngine.Self. The engine calls it before each time slice.
+func (c *Context) Seal() {
+	clear(c.shared.partials)
+	c.shared.own.id = 0
+}
+
+// Expect appends the addresses of the cells that an entity of a kind at a place is likely to use
+// soon, for the engine to prefetch.
+func (c *Context) Expect(kind uint16, place *Vec, lines []uintptr) []uintptr {
+	if g := c.shared.prog.Kinds[kind].grid; g != nil {
+		return g.expect(c.shared, place, lines)
+	}
+	return lines
+}
+
+// tile returns the state of a tile for reading.
+func (s *shared) tile(i uint32) unsafe.Pointer {
+	p := s.tiles[i]
+	if p == nil {
+		s.engine.MissTile(i)
+	}
+	return p
+}
+
+// open returns the state of a tile for an immediate write.
+func (s *shared) open(i uint32) unsafe.Pointer {
+	s.engine.TouchTile(i)
+	return s.tiles[i]
+}
+
+// write makes the change in s.change, and reports whether it has succeeded already. direct lets
+// later handlers write to the tile in place.
+func (c *Context) write(direct bool) bool {
+	s := c.shared
+	ch := &s.change
+	if s.prog.audit != nil {
+		c.auditChange(ch)
+		direct = false
+	}
+	if ch.Visible > c.now {
+		s.engine.Change(ch)
+		return false
+	}
+	state := s.open(ch.Tile)
+	if direct {
+		s.writable[ch.Tile] = state
+	}
+	return s.prog.Tiles[ch.Tile].layer.apply(state, ch)
+}
+
+// Apply applies all writes that become visible at time t to the tiles, which the region must hold.
+// The changes of one source must be in the order in which they were made.
+func (c *Context) Apply(t Time, patches []Patch, changes []Change) {
+	s := c.shared
+	tiles := s.prog.Tiles
+	for i := range patches {
+		p := &patches[i]
+		tiles[p.Tile].layer.patch(s, s.tiles[p.Tile], p)
+	}
+	seed := s.prog.LotSeed(t)
+	entry := func(i int) lots.Entry {
+		return lots.Entry{Lot: lots.Draw(seed, uint64(changes[i].Source)), Value: uint64(i)}
+	}
+	list := slices.Grow(s.entries[:0], len(changes))[:len(changes)]
+	if s.entries = list; len(changes) < 4*len(tiles) {
+		for i := range changes {
+			list[i] = entry(i)
+		}
+		s.applyByLot(changes, list)
+		return
+	}
+	// Only the order within a tile matters, and one tile at a time fits into the cache.
+	ends := slices.Grow(s.ends[:0], len(tiles)+1)[:len(tiles)+1]
+	s.ends = ends
+	clear(ends)
+	for i := range changes {
+		ends[changes[i].Tile+1]++
+	}
+	for i := range tiles {
+		ends[i+1] += ends[i]
+	}
+	for i := range changes {
+		at := &ends[changes[i].Tile]
+		list[*at] = entry(i)
+		*at++
+	}
+	start := 0
+	for _, end := range ends[:len(tiles)] {
+		s.applyByLot(changes, list[start:end])
+		start = end
+	}
+}
+
+// applyByLot applies the changes that list holds the indexes of, in the order of their lots.
+func (s *shared) applyByLot(changes []Change, list []lots.Entry) {
+	if len(list) == 0 {
+		return
+	}
+	tiles := s.prog.Tiles
+	for _, e := range list {
+		if ch := &changes[e.Value]; ch.Op == opVacate {
+			// It is applied again in its turn, in case the entity has entered the cell by then.
+			tiles[ch.Tile].layer.apply(s.tiles[ch.Tile], ch)
+		}
+	}
+	if s.sorter == nil {
+		s.sorter = new(lots.Sorter)
+	}
+	s.sorted = s.sorter.Sort(append(s.sorted[:0], list...))
+	for _, e := range s.sorted {
+		ch := &changes[e.Value]
+		if tiles[ch.Tile].layer.apply(s.tiles[ch.Tile], ch) && ch.Ticket != 0 {
+			s.win(ch.Ticket, ch.Visible)
+		}
+	}
+}
+
+// Valid reports whether a decoded change can be applied to the program's tiles.
+func (ch *Change) Valid(p *Program) bool {
+	return int(ch.Tile) < len(p.Tiles) && ch.Cell < tileCells && ch.Op <= opShow && int(ch.Kind) < len(p.Kinds)
+}
+
+// tiling is a lattice that is stored in tiles.
+type tiling struct {
+	Lattice
+	// what names the layer in messages, such as "field grass".
+	what string
+	// first is the number of the first tile, and across how many tiles a row has.
+	first, across int
+	kind          uint16
+}
+
+// newTiling declares the kind, of state T, and the tiles of a layer. If the model has no space yet,
+// it gets that of the lattice.
+func newTiling[T any](b *Builder, sort, name, doc string, l Lattice, of layer, empty func() T) tiling {
+	l.mustBeValid()
+	l.Size = l.size()
+	p := b.prog
+	t := tiling{Lattice: l, what: sort + " " + name, first: len(p.Tiles), across: (l.Width + tileSide - 1) / tileSide}
+	if p.Space.Kind == NoSpace {
+		b.SetSpace(l.space())
+	} else if !l.fits(p.Space) {
+		b.errorf("%s covers %v to %v, which runs over the edge of the space: enlarge the space, or omit it", t.what, l.Bounds().Min, l.Bounds().Max)
+	}
+	t.kind = DefineKind[T](b, name, doc).id
+	p.Kinds[t.kind].Style.label = func(id EntityID, _ unsafe.Pointer) string {
+		corner := p.Tiles[id-p.FirstTile].corner
+		width, height := t.extent(corner)
+		return fmt.Sprintf("%v to %v", corner, Cell{corner.X + width - 1, corner.Y + height - 1})
+	}
+	for y := 0; y < l.Height; y += tileSide {
+		for x := 0; x < l.Width; x += tileSide {
+			middle := Cell{(x + min(x+tileSide, l.Width)) / 2, (y + min(y+tileSide, l.Height)) / 2}
+			*(*T)(b.addTile(Tile{Kind: t.kind, Centre: l.Centre(middle), Side: tileSide * l.Size, layer: of, corner: Cell{x, y}})) = empty()
+		}
+	}
+	return t
+}
+
+// addTile adds a tile and returns its state.
+func (b *Builder) addTile(t Tile) unsafe.Pointer {
+	k := b.prog.Kinds[t.Kind]
+	k.Tiles, k.given, t.state = true, nil, k.initial.Add()
+	b.prog.Tiles = append(b.prog.Tiles, t)
+	return k.initial.At(t.state)
+}
+
+// initial returns the state of a tile during setup.
+func (b *Builder) initial(tile uint32) unsafe.Pointer {
+	t := &b.prog.Tiles[tile]
+	return b.prog.Kinds[t.Kind].initial.At(t.state)
+}
+
+// locate returns the tile of a cell, which must be inside the lattice, and its index in that tile.
+func (t *tiling) locate(c Cell) (tile uint32, i uint16) {
+	return uint32(t.first + c.Y>>tileShift*t.across + c.X>>tileShift), uint16(c.Y&(tileSide-1)<<tileShift | c.X&(tileSide-1))
+}
+
+// count returns the number of tiles.
+func (t *tiling) count() int { return t.across * ((t.Height + tileSide - 1) / tileSide) }
+
+// extent returns the numbers of columns and rows of the tile that starts at corner.
+func (t *tiling) extent(corner Cell) (width, height int) {
+	return min(tileSide, t.Width-corner.X), min(tileSide, t.Height-corner.Y)
+}
+
+func (t *Tile) cell(i uint16) Cell {
+	return Cell{t.corner.X + int(i%tileSide), t.corner.Y + int(i/tileSide)}
+}
+
+// settleTiles adds the entities of the tiles.
+func (b *Builder) settleTiles() {
+	p := b.prog
+	p.FirstTile = EntityID(len(p.EntityKind) + 1)
+	for i := range p.Tiles {
+		t := &p.Tiles[i]
+		if t.Side == 0 {
+			t.Centre = p.Space.Bounds.Min
+		}
+		p.EntityKind, p.EntityState = append(p.EntityKind, t.Kind), append(p.EntityState, t.state)
+		if p.Space.Kind != NoSpace {
+			p.EntityPos = append(p.EntityPos, t.Centre)
+		}
+		b.SetWeight(p.FirstTile+EntityID(i), float64(t.weight))
+	}
+}
+
+// eachFinalTile yields the tiles of one kind at the end of a run.
+func eachFinalTile(f *Final, kind uint16, yield func(t *Tile, state unsafe.Pointer)) {
+	p := f.Program
+	f.States(func(id EntityID, k uint16, state unsafe.Pointer) bool {
+		if k == kind {
+			yield(&p.Tiles[id-p.FirstTile], state)
+		}
+		return true
+	})
+}
+
+// auditChange adds a change to the account of the handler, if that is audited.
+func (c *Context) auditChange(ch *Change) {
+	if a, ok := c.eng.(*auditor); ok {
+		t := &a.prog.Tiles[ch.Tile]
+		a.put(entryShared, 0, fmt.Append(a.words(), t.layer.describe(t.cell(ch.Cell), ch)))
+	}
+}
+
+// DefersWrites reports whether the model may call TileEngine.Change or TileEngine.Patch.
+func (p *Program) DefersWrites() bool {
+	return len(p.Tiles) > 0 && (p.Limits.Lookahead > 0 || p.hasStencils)
+}

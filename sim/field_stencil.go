@@ -1,0 +1,213 @@
+package sim
+
+import (
+	"bytes"
+	"fmt"
+	"unsafe"
+
+	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/prefetch"
+)
+
+// MaxStencilRadius is the largest radius of a stencil, in cells.
+const MaxStencilRadius = 32
+
+const (
+	// windowStride is the length of a row of Window.values. It is not a power of two, so that rows
+	// do not compete for the same cache lines.
+	windowStride = tileSide + 2*MaxStencilRadius + 8
+	// windowOrigin is the index of the tile's first cell in Window.values.
+	windowOrigin = MaxStencilRadius*windowStride + MaxStencilRadius
+	// stencilWeight is the work of a stencil for one tile, in events.
+	stencilWeight = 100
+)
+
+// Window is what a stencil sees of its field: the values around one cell, from before the phase.
+type Window struct {
+	// Cell is the cell whose new value the stencil computes.
+	Cell Cell
+
+	// index is that of the cell in values. A pointer would cost a write barrier for each cell.
+	index  int
+	radius int
+	// values holds a tile and the cells around it.
+	values [(tileSide + 2*MaxStencilRadius) * windowStride]float64
+}
+
+// At returns the value of the cell that is dx columns and dy rows from w.Cell. Neither may exceed
+// the stencil's radius. Beyond the edge of a bounded lattice, the value is 0.
+func (w *Window) At(dx, dy int) float64 {
+	if max(dx, -dx, dy, -dy) > w.radius {
+		panic(windowError{dx, dy}) // not a Breach, whose formatting would prevent inlining
+	}
+	return *(*float64)(unsafe.Add(unsafe.Pointer(&w.values), 8*(w.index+dy*windowStride+dx)))
+}
+
+type windowError Cell
+
+func (e windowError) Error() string {
+	return fmt.Sprintf("Window.At(%d, %d) reaches beyond the radius of the stencil: declare a larger one", e.X, e.Y)
+}
+
+// Stencil replaces all values in phase p of every step: next returns the new value of w.Cell. The
+// new values are visible from the next phase on, with either kind of activation.
+//
+// The Context is that of the tile of 64 x 64 cells that is being computed. next may use it to draw
+// random numbers, to read other fields and to add to totals.
+func (f *CellField) Stencil(p Phase, radius int, next func(c *Context, w *Window) float64) {
+	if radius < 0 || radius > MaxStencilRadius {
+		f.b.errorf("the stencil of %s has the radius %d: it must be from 0 to %d", f.what, radius, MaxStencilRadius)
+	}
+	f.addStencil(p, radius, false, func(c *Context, w *Window, first int, row []float64) {
+		w.index = first
+		for x := range row {
+			row[x] = next(c, w)
+			w.Cell.X++
+			w.index++
+		}
+	})
+}
+
+// Diffuse spreads the values in phase p of every step: each cell passes a share of its value, from
+// 0 to 1, in equal parts to its four neighbours. What would leave a bounded lattice stays.
+func (f *CellField) Diffuse(p Phase, share float64) {
+	if !(share >= 0 && share <= 1) {
+		f.b.errorf("%s diffuses a share of %g: it must be from 0 to 1", f.what, share)
+	}
+	kept, part := 1-share, share/4
+	f.addStencil(p, 1, true, func(_ *Context, w *Window, first int, row []float64) {
+		n := len(row)
+		below, above := w.values[first-windowStride:][:n], w.values[first+windowStride:][:n]
+		left, here, right := w.values[first-1:][:n], w.values[first:][:n], w.values[first+1:][:n]
+		for x := range row {
+			row[x] = fp.Unfused(kept*here[x]) + fp.Unfused(part*((left[x]+right[x])+(below[x]+above[x])))
+		}
+	})
+}
+
+// stencilRow computes one row of a tile. It starts at w.Cell, which is w.values[first].
+type stencilRow func(c *Context, w *Window, first int, row []float64)
+
+// addStencil declares a stencil. With clamp, a cell beyond the edge has the value of the nearest.
+func (f *CellField) addStencil(p Phase, radius int, clamp bool, compute stencilRow) {
+	f.mustBeInSetup("Stencil")
+	b := f.b
+	b.prog.hasStencils = true
+	b.onPhase(f.kind, p, func(c *Context, state unsafe.Pointer, _ *Message) {
+		f.compute(c, (*fieldTile)(state), radius, clamp, compute)
+	})
+	for i := range f.count() {
+		b.prog.Tiles[f.first+i].weight += stencilWeight
+	}
+	b.later = append(b.later, func() {
+		for i := range b.prog.Steps.Phases {
+			if phase := &b.prog.Steps.Phases[i]; phase.Event == p.event {
+				f.stencils = append(f.stencils, phase)
+			}
+		}
+	})
+}
+
+// compute runs a stencil over the tile that handles the event, and makes a patch of the result.
+func (f *CellField) compute(c *Context, t *fieldTile, radius int, clamp bool, compute stencilRow) {
+	s := c.shared
+	tile := uint32(c.self - s.prog.FirstTile)
+	corner := s.prog.Tiles[tile].corner
+	width, height := f.extent(corner)
+	if s.window == nil {
+		s.window = new(Window)
+	}
+	w := s.window
+	w.radius = radius
+	s.expectNext(tile)
+	for y := -radius; y < height+radius; y++ {
+		f.gather(c, w.values[windowOrigin+y*windowStride-radius:][:width+2*radius], Cell{corner.X - radius, corner.Y + y}, clamp)
+	}
+	values := s.spareValues(width*height < tileCells)
+	for y := range height {
+		w.Cell = Cell{corner.X, corner.Y + y}
+		compute(c, w, windowOrigin+y*windowStride, values[y*tileSide:][:width])
+	}
+	// A tile that stays as it is need not be sent or saved.
+	if f.rate == 0 && bytes.Equal(sliceAs[byte](values), sliceAs[byte](t.Values)) {
+		s.spare = append(s.spare, values)
+		return
+	}
+	s.engine.Patch(Patch{Visible: c.now.Add(max(s.lookahead, 1)), Tile: tile, Words: sliceAs[uint64](values)})
+}
+
+// expectNext prefetches the nearest column of the next tile, which is most often the one to the
+// right. Each of its cells would otherwise be a cache miss of its own.
+func (s *shared) expectNext(tile uint32) {
+	if int(tile+1) < len(s.tiles) && s.prog.Tiles[tile+1].layer == s.prog.Tiles[tile].layer && s.tiles[tile+1] != nil {
+		var lines [tileSide]uintptr
+		values := (*fieldTile)(s.tiles[tile+1]).Values
+		for y := range lines {
+			lines[y] = uintptr(unsafe.Pointer(&values[y*tileSide]))
+		}
+		prefetch.Lines(lines[:])
+	}
+}
+
+// spareValues returns memory for the values of a tile. It is all 0 if cleared is set.
+func (s *shared) spareValues(cleared bool) []float64 {
+	n := len(s.spare)
+	if n == 0 {
+		s.made = min(s.made+1, len(s.tiles))
+		return make([]float64, tileCells)
+	}
+	values := s.spare[n-1]
+	if s.spare = s.spare[:n-1]; cleared {
+		clear(values)
+	}
+	return values
+}
+
+// gather fills dst with the values of a row from a cell on, which may lie outside the lattice.
+func (f *CellField) gather(c *Context, dst []float64, from Cell, clamp bool) {
+	for len(dst) > 0 {
+		cell, n := from, 1
+		switch {
+		case f.Periodic || f.inside(cell):
+			cell = f.own(cell, f.what)
+			n = min(len(dst), tileSide-cell.X&(tileSide-1), f.Width-cell.X)
+		case clamp:
+			cell = Cell{min(max(cell.X, 0), f.Width-1), min(max(cell.Y, 0), f.Height-1)}
+		default:
+			dst[0] = 0
+			dst, from.X = dst[1:], from.X+1
+			continue
+		}
+		tile, i := f.locate(cell)
+		if t := (*fieldTile)(c.shared.tile(tile)); f.rate == 0 && n > 1 {
+			copy(dst[:n], t.Values[i:])
+		} else {
+			for k := range n {
+				dst[k] = f.value(t, i+uint16(k), c.now)
+			}
+		}
+		dst, from.X = dst[n:], from.X+n
+	}
+}
+
+func (f *CellField) patch(s *shared, state unsafe.Pointer, p *Patch) {
+	t, values := (*fieldTile)(state), sliceAs[float64](p.Words)
+	if p.Shared {
+		copy(t.Values, values)
+	} else {
+		// A region keeps no more memory than its own stencils have asked for.
+		if len(s.spare) < s.made {
+			s.spare = append(s.spare, t.Values)
+		}
+		t.Values = values
+	}
+	for i := range t.Since {
+		t.Since[i] = p.Visible - Time(max(s.lookahead, 1))
+	}
+}
+
+// sliceAs returns the memory of a slice as elements of another type, which holds no pointers.
+func sliceAs[To, From any](list []From) []To {
+	n := uintptr(len(list)) * unsafe.Sizeof(*new(From)) / unsafe.Sizeof(*new(To))
+	return unsafe.Slice((*To)(unsafe.Pointer(unsafe.SliceData(list))), n)
+}

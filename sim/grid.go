@@ -1,0 +1,499 @@
+package sim
+
+import (
+	"fmt"
+	"unsafe"
+)
+
+// Capacity says how many entities a cell of a grid can hold.
+type Capacity uint8
+
+// The capacities of a cell.
+const (
+	ManyPerCell Capacity = iota
+	OnePerCell
+)
+
+// MaxGridValue is the size in bytes of the largest value that an entity can show on a grid.
+const MaxGridValue = 16
+
+// Grid is a lattice whose cells entities occupy. Each shows its neighbours a value of type A.
+//
+// An entity's own cell changes at once when it moves. Others see the move, and a new value, one
+// lookahead later.
+type Grid[A comparable] struct {
+	tiling
+	answering
+	b      *Builder
+	single bool
+	// perSize is the reciprocal of the size of a cell.
+	perSize float64
+	// kinds are those that occupy the grid.
+	kinds KindSet
+	// show holds, by kind, the function that gives an entity's value, or nil.
+	show [maxKinds]func(state unsafe.Pointer) A
+	// padded lists the memory ranges that hold data. It is nil if A has no padding.
+	padded *codec
+	// check is the event that fails the run if an entity has not got the cell that it moved to.
+	check uint16
+}
+
+// Occupant is an entity on a grid, as others see it.
+type Occupant[A any] struct {
+	ID   EntityID
+	Cell Cell
+	// Kind is the number of its kind; Kind.Number gives that of a Kind.
+	Kind  uint16
+	Value A
+}
+
+// occupancy is a Grid of any type of value.
+type occupancy interface {
+	// arrive puts a spawned entity on the cell at pos.
+	arrive(c *Context, id EntityID, kind uint16, pos Vec, state unsafe.Pointer)
+	// expect appends the addresses of the cells around that at place.
+	expect(s *shared, place *Vec, lines []uintptr) []uintptr
+	// snap returns the centre of the cell at pos.
+	snap(c *Context, pos Vec) Vec
+}
+
+// DefineGrid declares the model's grid; a model has at most one. A is plain data of at most
+// MaxGridValue bytes, or None. If there is no space yet, the lattice becomes the space.
+func DefineGrid[A comparable](b *Builder, name string, l Lattice, capacity Capacity) *Grid[A] {
+	g := &Grid[A]{b: b, single: capacity == OnePerCell}
+	if b.hasGrid {
+		b.faultf("grid %s: a model has at most one grid", name)
+	}
+	b.hasGrid = true
+	if b.mustBePlain("the value of grid "+name, *new(A)); unsafe.Sizeof(*new(A)) > MaxGridValue {
+		b.faultf("the value of grid %s, a %T: at most %d bytes", name, *new(A), MaxGridValue)
+	}
+	g.padded = paddedCodec[A]()
+	g.tiling = newTiling(b, "grid", name, "a tile of the grid", l, g, newGridTile[A])
+	g.perSize = 1 / g.Size
+	b.prog.Kinds[g.kind].Style.Hidden = true
+	g.answering = newAnswering(b, name)
+	g.decide = g.decideClaim
+	g.check = defineEvent[request](b, name+"-check", answerClass)
+	b.later = append(b.later, g.settle)
+	return g
+}
+
+// Occupy makes every entity of kind k occupy the cell in which it is added or spawned, until it is
+// removed. Its position is the centre of its cell, and it cannot publish. Others see show of its
+// state, as each of its handlers leaves it; show may be nil.
+func Occupy[A comparable, S any](g *Grid[A], k Kind[S], show func(s *S) A) {
+	info := g.b.prog.Kinds[k.id]
+	if info.grid != nil {
+		g.b.faultf("kind %s occupies %s twice", info.Name, g.what)
+	}
+	info.grid, info.Leave = g, g.leaveAtRemoval
+	if g.kinds |= k.Set(); show != nil {
+		g.show[k.id] = *(*func(unsafe.Pointer) A)(unsafe.Pointer(&show))
+	}
+}
+
+// settle puts the entities of the scenario on the grid, and makes their handlers show new values.
+func (g *Grid[A]) settle() {
+	b, p := g.b, g.b.prog
+	if p.Limits.Speed > 0 {
+		b.faultf("%s: entities on a grid may move anywhere, so the model cannot declare Limits.Speed", g.what)
+	}
+	for i, kind := range p.EntityKind {
+		if g.kinds>>kind&1 == 0 {
+			continue
+		}
+		id, cell := EntityID(i+1), g.CellAt(p.EntityPos[i])
+		if !g.inside(cell) {
+			b.errorf("entity %d of kind %s at %v: %s", id, p.Kinds[kind].Name, p.EntityPos[i], g.outside(cell, g.what))
+			return
+		}
+		tile, at := g.locate(cell)
+		t := (*gridTile[A])(b.initial(tile))
+		if g.single && t.faces[at].tag != 0 {
+			b.errorf("entities %d and %d are both added in cell %v of %s, which holds one entity per cell: "+
+				"take their cells from Shuffled", t.links[at].id, id, cell, g.what)
+			return
+		}
+		p.EntityPos[i] = g.centre(cell, g.Size)
+		t.add(at, id, kind, g.value(kind, p.Kinds[kind].initial.At(p.EntityState[i])))
+	}
+	for kind, k := range p.Kinds {
+		if show := g.show[kind]; show != nil {
+			for event, h := range k.Handlers {
+				k.Handlers[event] = g.showing(h, show)
+			}
+			k.Start = g.showing(k.Start, show)
+		}
+	}
+	b.handleInAllKinds(g.check, g.checkEntry)
+}
+
+func (g *Grid[A]) value(kind uint16, state unsafe.Pointer) (v A) {
+	if show := g.show[kind%maxKinds]; show != nil {
+		v = show(state)
+	}
+	return v
+}
+
+// showing returns a handler that calls h, and then updates the entity's value if that has changed.
+func (g *Grid[A]) showing(h Handler, show func(unsafe.Pointer) A) Handler {
+	if h == nil {
+		return nil
+	}
+	return func(c *Context, state unsafe.Pointer, m *Message) {
+		shown := (*A)(unsafe.Pointer(&c.shared.shown))
+		*shown = show(state)
+		h(c, state, m)
+		if v := show(state); v != *shown {
+			own := g.self(c)
+			g.write(c, opShow, own.cell, c.self, own.kind, v, 0)
+		}
+	}
+}
+
+// cellOf returns the cell whose centre is at place.
+func (g *Grid[A]) cellOf(place *Vec) Cell {
+	return Cell{int((place.X - g.Origin.X) * g.perSize), int((place.Y - g.Origin.Y) * g.perSize)}
+}
+
+// occupier is an entity on the grid, as TileEngine.Self gave it.
+type occupier struct {
+	id    EntityID
+	cell  Cell
+	kind  uint16
+	state unsafe.Pointer
+	place *Vec
+}
+
+// self returns the entity that handles the event, which must be on the grid.
+func (g *Grid[A]) self(c *Context) *occupier {
+	if c.shared.own.id != c.self {
+		g.findSelf(c)
+	}
+	return &c.shared.own
+}
+
+func (g *Grid[A]) findSelf(c *Context) {
+	s := c.shared
+	kind, state, place := s.engine.Self()
+	if g.kinds>>(kind%maxKinds)&1 == 0 {
+		panic(breach("kind %s is not on %s: declare it with Occupy", s.prog.Kinds[kind].Name, g.what))
+	}
+	s.own.id, s.own.cell, s.own.kind, s.own.state, s.own.place = c.self, g.cellOf(place), kind, state, place
+}
+
+// Cell returns the entity's own cell.
+func (g *Grid[A]) Cell(c *Context) Cell { return g.self(c).cell }
+
+// Move moves the entity to a cell. With OnePerCell, the run fails if the cell is taken when the
+// move becomes visible; where entities may want the same cell, use Claim first.
+func (g *Grid[A]) Move(c *Context, to Cell) {
+	own := g.self(c)
+	from := own.cell
+	if to = g.own(to, g.what); to == from {
+		return
+	}
+	v := g.value(own.kind, own.state)
+	own.cell, *own.place, *(*A)(unsafe.Pointer(&c.shared.shown)) = to, g.centre(to, g.Size), v
+	g.leave(c, from)
+	g.enter(c, to, c.self, own.kind, v)
+}
+
+func (g *Grid[A]) leave(c *Context, from Cell) {
+	tile, i := g.locate(from)
+	if t := c.shared.writable[tile]; t != nil {
+		(*gridTile[A])(t).removePresent(i, c.self)
+	} else if g.single {
+		g.write(c, opVacate, from, c.self, 0, *new(A), 0)
+	} else {
+		g.write(c, opLeave, from, c.self, 0, *new(A), 0)
+	}
+}
+
+func (g *Grid[A]) leaveAtRemoval(c *Context) { g.leave(c, g.Cell(c)) }
+
+func (g *Grid[A]) enter(c *Context, to Cell, id EntityID, kind uint16, v A) {
+	s := c.shared
+	tile, i := g.locate(to)
+	if t := (*gridTile[A])(s.writable[tile]); t != nil && (!g.single || t.faces[i%tileCells].tag == 0) {
+		t.add(i, id, kind, v)
+		return
+	}
+	switch {
+	case !g.single:
+		g.write(c, opEnter, to, id, kind, v, 0)
+	case s.hasReserved && s.reserved == to:
+		s.hasReserved = false
+		g.write(c, opEnter, to, id, kind, v, 0)
+	case s.lookahead == 0:
+		if !g.write(c, opTryEnter, to, id, kind, v, 0) {
+			g.refuse(c, to)
+		}
+	default:
+		s.tile(tile) // the region must hold it to learn the outcome
+		seq := c.post(id, s.lookahead, MakeKey(answerClass, c.self), g.check, (&request{X: int32(to.X), Y: int32(to.Y)}).body())
+		g.write(c, opTryEnter, to, id, kind, v, ticket(c.self, seq))
+	}
+}
+
+func (g *Grid[A]) checkEntry(c *Context, _ unsafe.Pointer, m *Message) {
+	r := (*request)(unsafe.Pointer(&m.Body))
+	if cell := (Cell{int(r.X), int(r.Y)}); !g.succeeded(c, cell, ticket(m.Source(), m.Seq)) {
+		g.refuse(c, cell)
+	}
+}
+
+func (g *Grid[A]) refuse(c *Context, cell Cell) {
+	by := "another entity's claim"
+	if list := g.In(c, cell, AnyKind); len(list) > 0 {
+		by = fmt.Sprint("entity ", list[0].ID)
+	}
+	panic(breach("cell %v of %s is taken by %s, and holds one entity: "+
+		"use Claim, and move or spawn there when the answer is that it is won", cell, g.what, by))
+}
+
+// succeeded reports whether the change with a ticket succeeded just now.
+func (t *tiling) succeeded(c *Context, cell Cell, ticket uint64) bool {
+	tile, _ := t.locate(cell)
+	c.shared.tile(tile) // the entity may have migrated since it made the change
+	return c.shared.hasWon(ticket, c.now)
+}
+
+func (g *Grid[A]) snap(c *Context, pos Vec) Vec {
+	if own := &c.shared.own; own.id == c.self && pos == *own.place {
+		return pos
+	}
+	return g.centre(g.own(g.CellAt(pos), g.what), g.Size)
+}
+
+func (g *Grid[A]) expect(s *shared, place *Vec, lines []uintptr) []uintptr {
+	cell := g.cellOf(place)
+	if !g.inside(cell) {
+		return lines // an entity that is not on the grid
+	}
+	tile, i := g.locate(cell)
+	t := (*gridTile[A])(s.tiles[tile])
+	if t == nil {
+		return lines
+	}
+	// Any address may be prefetched, so the edges of the tile need no care.
+	rows := func(p unsafe.Pointer, size uintptr, radius uintptr) {
+		for at, end := uintptr(p)-radius*tileSide*size, uintptr(p)+radius*tileSide*size; at <= end; at += tileSide * size {
+			lines = append(lines, at)
+		}
+	}
+	if g.single {
+		rows(unsafe.Pointer(&t.faces[i]), unsafe.Sizeof(t.faces[0]), 2)
+		return lines
+	}
+	rows(unsafe.Pointer(&t.faces[i]), unsafe.Sizeof(t.faces[0]), 1)
+	rows(unsafe.Pointer(&t.links[i]), unsafe.Sizeof(t.links[0]), 1)
+	return lines
+}
+
+func (g *Grid[A]) arrive(c *Context, id EntityID, kind uint16, pos Vec, state unsafe.Pointer) {
+	g.enter(c, g.cellOf(&pos), id, kind, g.value(kind, state))
+}
+
+func (g *Grid[A]) write(c *Context, op uint8, cell Cell, id EntityID, kind uint16, v A, ticket uint64) bool {
+	ch := &c.shared.change
+	*ch = Change{Visible: c.now.Add(c.shared.lookahead), Source: id, Ticket: ticket, Op: op, Kind: uint8(kind)}
+	ch.Tile, ch.Cell = g.locate(cell)
+	putPlain(unsafe.Pointer(&ch.Value), &v, g.padded)
+	return c.write(true)
+}
+
+// Claim claims an empty cell of a grid with OnePerCell. The answer comes after one lookahead; see
+// OnAnswer. If it is won, the handler of the answer may move to the cell or spawn an entity there.
+func (g *Grid[A]) Claim(c *Context, cell Cell) {
+	if !g.single {
+		panic(breach("a cell of %s holds many entities, so it needs no claim: just move there", g.what))
+	}
+	s := c.shared
+	cell = g.own(cell, g.what)
+	if ticket := g.await(c, s.lookahead, request{X: int32(cell.X), Y: int32(cell.Y)}); s.lookahead > 0 {
+		g.write(c, opReserve, cell, c.self, 0, *new(A), ticket)
+	}
+}
+
+// decideClaim needs no reservation with lookahead 0: the handler runs before anything else.
+func (g *Grid[A]) decideClaim(c *Context, cell Cell, ticket uint64) bool {
+	s := c.shared
+	if s.lookahead == 0 {
+		return g.Empty(c, cell)
+	}
+	s.reserved, s.hasReserved = cell, g.succeeded(c, cell, ticket)
+	return s.hasReserved
+}
+
+// Empty reports whether no entity is visible in a cell.
+func (g *Grid[A]) Empty(c *Context, cell Cell) bool {
+	tile, i := g.locate(g.own(cell, g.what))
+	return (*gridTile[A])(c.shared.tile(tile)).faces[i%tileCells].tag&occupied == 0
+}
+
+// RandomEmpty returns an empty cell drawn uniformly from the whole grid, or false if there is none.
+func (g *Grid[A]) RandomEmpty(c *Context) (Cell, bool) {
+	const tries = 64
+	for range tries {
+		if cell := randomCell(c.rng, g.Width, g.Height); g.Empty(c, cell) {
+			return cell, true
+		}
+	}
+	// The grid is nearly full, so count.
+	tiles, empty := c.shared.prog.Tiles[g.first:][:g.count()], 0
+	emptyIn := func(i int) int {
+		width, height := g.extent(tiles[i].corner)
+		return width*height - (*gridTile[A])(c.shared.tile(uint32(g.first+i))).taken
+	}
+	for i := range tiles {
+		empty += emptyIn(i)
+	}
+	if empty == 0 {
+		return Cell{}, false
+	}
+	skip, i := int(c.rng.IntN(int64(empty))), 0
+	for ; skip >= emptyIn(i); i++ {
+		skip -= emptyIn(i)
+	}
+	for at := uint16(0); ; at++ {
+		if cell := tiles[i].cell(at); g.inside(cell) && g.Empty(c, cell) {
+			if skip--; skip < 0 {
+				return cell, true
+			}
+		}
+	}
+}
+
+// Neighbours returns the entities of the given kinds in the neighbourhood of the entity's cell and
+// in that cell, itself left out. They are ordered by rows. The slice is valid until the next query
+// of the grid or the end of the handler.
+func (g *Grid[A]) Neighbours(c *Context, n Neighbourhood, kinds KindSet) []Occupant[A] {
+	return g.Near(c, g.Cell(c), n, kinds)
+}
+
+// In is Neighbours for one cell.
+func (g *Grid[A]) In(c *Context, cell Cell, kinds KindSet) []Occupant[A] {
+	cell = g.own(cell, g.what)
+	tile, i := g.locate(cell)
+	t := (*gridTile[A])(c.shared.tile(tile))
+	if t.faces[i%tileCells].tag == 0 {
+		return nil
+	}
+	found := g.found(c)
+	*found = t.collect((*found)[:0], int(i), 1, cell, kinds, c.self)
+	return *found
+}
+
+// Near is Neighbours around any cell. An entity need not be on the grid to call it.
+func (g *Grid[A]) Near(c *Context, at Cell, n Neighbourhood, kinds KindSet) []Occupant[A] {
+	found := g.found(c)
+	list := (*found)[:0]
+	g.eachRun(c, g.own(at, g.what), n, func(t *gridTile[A], i uint16, run int, first Cell) {
+		list = t.collect(list, int(i), run, first, kinds, c.self)
+	})
+	*found = list
+	return list
+}
+
+// found returns the memory for the result of a query.
+func (g *Grid[A]) found(c *Context) *[]Occupant[A] {
+	if c.shared.found == nil {
+		c.shared.found = unsafe.Pointer(new([]Occupant[A]))
+	}
+	return (*[]Occupant[A])(c.shared.found)
+}
+
+// eachRun divides a neighbourhood into runs of cells that lie in one row of one tile.
+func (g *Grid[A]) eachRun(c *Context, at Cell, n Neighbourhood, yield func(t *gridTile[A], i uint16, run int, first Cell)) {
+	n.mustBeValid()
+	for dy, top := g.span(at.Y, n.radius, g.Height); dy <= top; dy++ {
+		y := fold(at.Y+dy, g.Height)
+		for dx, right := g.span(at.X, n.reach(dy), g.Width); dx <= right; {
+			first := Cell{fold(at.X+dx, g.Width), y}
+			run := min(right-dx+1, tileSide-first.X&(tileSide-1), g.Width-first.X)
+			tile, i := g.locate(first)
+			yield((*gridTile[A])(c.shared.tile(tile)), i, run, first)
+			dx += run
+		}
+	}
+}
+
+// Count returns how many entities of the given kinds show the value v in the cells of Around, for
+// the entity's own cell. It is several times as fast as a loop over Neighbours.
+func (g *Grid[A]) Count(c *Context, n Neighbourhood, kinds KindSet, v A) (count int) {
+	at := g.Cell(c)
+	tile, i := g.locate(at)
+	t := (*gridTile[A])(c.shared.tile(tile))
+	x, y := int(i%tileSide), int(i/tileSide)
+	room := min(x, y, tileSide-1-max(x, y), g.Width-1-at.X, g.Height-1-at.Y)
+	if r := n.radius; !n.diamond && uint(r) <= uint(room) {
+		count = g.countIn(t, int(i)-r*(tileSide+1), 2*r+1, 2*r+1, kinds, v)
+	} else {
+		g.eachRun(c, at, n, func(t *gridTile[A], i uint16, run int, _ Cell) { count += g.countIn(t, int(i), run, 1, kinds, v) })
+	}
+	if f := t.faces[i]; f.tag&continued != 0 {
+		count -= t.count(int(i), 1, 1, kinds, v)
+	} else if f.value == v {
+		count -= f.tag.in(kinds)
+	}
+	return count
+}
+
+// countIn is gridTile.count, by the fastest way that applies.
+func (g *Grid[A]) countIn(t *gridTile[A], i, width, height int, kinds KindSet, v A) int {
+	if unsafe.Sizeof(v) == 1 && g.single && g.padded == nil && g.kinds&^kinds == 0 {
+		const tagShift = 8
+		return t.countBytes(i, width, height, uint16(occupied)<<tagShift|uint16(*(*byte)(unsafe.Pointer(&v))), uint16(occupied)<<tagShift|0xff)
+	}
+	return t.count(i, width, height, kinds, v)
+}
+
+// Each calls yield for every entity on the grid at the end of the run.
+func (g *Grid[A]) Each(f *Final, yield func(o Occupant[A])) {
+	var list []Occupant[A]
+	eachFinalTile(f, g.kind, func(t *Tile, state unsafe.Pointer) {
+		for i := uint16(0); i < tileCells; i += tileSide {
+			list = (*gridTile[A])(state).collect(list[:0], int(i), tileSide, t.cell(i), AnyKind, 0)
+			for _, o := range list {
+				yield(o)
+			}
+		}
+	})
+}
+
+func (g *Grid[A]) apply(state unsafe.Pointer, ch *Change) bool {
+	t, v := (*gridTile[A])(state), *(*A)(unsafe.Pointer(&ch.Value))
+	switch ch.Op {
+	case opLeave, opVacate:
+		t.remove(ch.Cell, ch.Source)
+	case opShow:
+		t.show(ch.Cell, ch.Source, v)
+	case opReserve:
+		return t.reserve(ch.Cell, ch.Visible, ch.Visible.Add(g.b.prog.Limits.Lookahead))
+	case opTryEnter:
+		if !t.isFree(ch.Cell, ch.Visible) {
+			return false
+		}
+		fallthrough
+	case opEnter:
+		t.add(ch.Cell, ch.Source, uint16(ch.Kind), v)
+	}
+	return true
+}
+
+func (g *Grid[A]) patch(*shared, unsafe.Pointer, *Patch) {}
+
+func (g *Grid[A]) describe(cell Cell, ch *Change) string {
+	v := *(*A)(unsafe.Pointer(&ch.Value))
+	switch ch.Op {
+	case opLeave, opVacate:
+		return fmt.Sprintf("leaves cell %v of %s", cell, g.what)
+	case opShow:
+		return fmt.Sprintf("shows %+v in cell %v of %s", v, cell, g.what)
+	case opReserve:
+		return fmt.Sprintf("claims cell %v of %s", cell, g.what)
+	}
+	return fmt.Sprintf("puts entity %d into cell %v of %s, showing %+v", ch.Source, cell, g.what, v)
+}

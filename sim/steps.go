@@ -1,0 +1,151 @@
+package sim
+
+import "unsafe"
+
+// Activation is the way in which the entities of a phase take their turns. As a parameter, it needs
+// the tag enum:"one-after-another,all-at-once".
+type Activation string
+
+const (
+	// OneAfterAnother activates entities in a new random order in each phase, and each sees what
+	// those before it did. The lookahead is 0, so the model runs in one region.
+	OneAfterAnother Activation = "one-after-another"
+	// AllAtOnce activates entities independently, and each sees the world as the previous phase
+	// left it. The model runs in any number of regions.
+	AllAtOnce Activation = "all-at-once"
+)
+
+// Phase is a part of every step.
+type Phase struct{ event uint16 }
+
+// Steps describes the steps of a program to the engine.
+type Steps struct {
+	// Every is the length of a step, or 0 if the model has none.
+	Every      Duration
+	Activation Activation
+	// Phases are in the order of their offsets.
+	Phases []PhaseInfo
+}
+
+// PhaseInfo is a declared phase.
+type PhaseInfo struct {
+	// Event is the type of the event by which the phase activates an entity.
+	Event uint16
+	// Offset is the time from the start of a step to the phase.
+	Offset Duration
+	// Kinds are those that take part.
+	Kinds KindSet
+}
+
+// lookaheadsPerPhase is the distance between two phases. It lets a claim on an entity be answered,
+// and then one on a cell, and the move into that cell be visible to the next phase.
+const lookaheadsPerPhase = 4
+
+// SetSteps divides time into steps of a fixed length. Step n starts at n × every. Its phases follow
+// within a few lookaheads, and events may happen at any time between them or after them.
+//
+// A model with steps need not declare a lookahead: it is then 1 ns for AllAtOnce. It is always 0
+// for OneAfterAnother.
+func (b *Builder) SetSteps(every Duration, how Activation) {
+	switch {
+	case b.prog.Steps.Every > 0:
+		b.faultf("setup calls SetSteps twice: call it once")
+	case every <= 0:
+		b.errorf("step %v: the length must be above 0", every)
+	case how != OneAfterAnother && how != AllAtOnce:
+		b.errorf("activation %q: use %s or %s", how, OneAfterAnother, AllAtOnce)
+	default:
+		b.prog.Steps.Every, b.prog.Steps.Activation = every, how
+	}
+}
+
+// DefinePhase adds a phase to the end of every step.
+func DefinePhase(b *Builder, name string) Phase {
+	p := Phase{defineEvent[None](b, name, phaseClass)}
+	b.prog.Steps.Phases = append(b.prog.Steps.Phases, PhaseInfo{Event: p.event})
+	return p
+}
+
+// OnPhase sets what each entity of kind k does in phase p. The entities of all kinds in a phase
+// share one order. An entity that is spawned during a phase takes part from the next phase on.
+func OnPhase[S any](k Kind[S], p Phase, h func(c *Context, s *S)) {
+	k.b.onPhase(k.id, p, func(c *Context, state unsafe.Pointer, _ *Message) { h(c, (*S)(state)) })
+}
+
+func (b *Builder) onPhase(kind uint16, p Phase, h Handler) {
+	for i := range b.prog.Steps.Phases {
+		if phase := &b.prog.Steps.Phases[i]; phase.Event == p.event {
+			phase.Kinds |= 1 << kind
+			b.setHandler(kind, p.event, h)
+			return
+		}
+	}
+	b.faultf("kind %s takes part in a phase that DefinePhase did not return", b.prog.Kinds[kind].Name)
+}
+
+// Step returns the number of the current step, from 0.
+func (c *Context) Step() int64 {
+	every := c.shared.prog.Steps.Every
+	if every == 0 {
+		panic(breach("Step: the model has no steps: declare them with SetSteps"))
+	}
+	return int64(c.now) / int64(every)
+}
+
+// settleSteps gives the phases their times, and the limits their values for a model with steps.
+func (b *Builder) settleSteps() {
+	s, l := &b.prog.Steps, &b.prog.Limits
+	if s.Every == 0 {
+		if len(s.Phases) > 0 {
+			b.faultf("phase %s needs steps: call SetSteps", b.prog.Events[s.Phases[0].Event].Name)
+		}
+		return
+	}
+	unit := max(l.Lookahead, 1)
+	if most := (s.Every - 1) / Duration(lookaheadsPerPhase*max(len(s.Phases), 1)); unit > most {
+		b.errorf("a step of %v is too short for %d phases with a lookahead of %v, since each takes %d lookaheads: "+
+			"lengthen the step, or declare a lookahead of at most %v", s.Every, len(s.Phases), unit, lookaheadsPerPhase, most)
+		return
+	}
+	for i := range s.Phases {
+		s.Phases[i].Offset = unit * Duration(lookaheadsPerPhase*i+1)
+	}
+	if l.Lookahead = unit; s.Activation == OneAfterAnother {
+		l.Lookahead = 0
+	}
+	l.Hop = max(l.Hop, l.Speed*s.Every.Seconds())
+}
+
+// NextPhase returns the index and the time of the first phase at or after t. The time is Never if
+// there is none.
+func (s *Steps) NextPhase(t Time) (phase int, at Time) {
+	if len(s.Phases) == 0 {
+		return 0, Never
+	}
+	start := t - t%Time(s.Every)
+	for i := range s.Phases {
+		if at := start.Add(s.Phases[i].Offset); at >= t {
+			return i, at
+		}
+	}
+	return 0, start.Add(s.Every).Add(s.Phases[0].Offset)
+}
+
+// maxRows is the most rows that the timeline of a model with steps has.
+const maxRows = 100_000
+
+// Rows returns the number of rows in the timeline of a run up to end, and the time that they span.
+// A row is one step, or several if there are more than 100,000. The model must have steps.
+func (s *Steps) Rows(end Time) (n int, span Time) {
+	steps := (int64(max(end, 1))-1)/int64(s.Every) + 1
+	each := (steps-1)/maxRows + 1
+	rows := (steps-1)/each + 1
+	return int(rows), Time(s.Every.Mul(rows * each))
+}
+
+// LotSeed returns the seed of the lots that are drawn at time t.
+func (p *Program) LotSeed(t Time) uint64 { return mix64(mix64(p.Seed^0x5851f42d4c957f2d) + uint64(t)) }
+
+// PhaseKey returns the Message.Key of the event that activates an entity. rank is the entity's ID
+// with AllAtOnce, and its lot with OneAfterAnother.
+func PhaseKey(rank uint64) uint64 { return MakeKey(phaseClass, EntityID(rank)) }

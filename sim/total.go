@@ -1,0 +1,255 @@
+package sim
+
+import (
+	"fmt"
+	"unsafe"
+
+	"github.com/simnode/simnode/internal/exactsum"
+)
+
+// Total collects numbers from any entities, for all of them to read. A number counts from one
+// lookahead after it is added, and the result does not depend on the order of the numbers.
+//
+// In a model with steps, the sum at the end of each step is recorded as a sample of the same name.
+type Total struct {
+	name string
+	// tile holds the total, and index numbers it among the totals.
+	tile  uint32
+	index int
+	kind  uint16
+	// perStep is set if the total starts anew with each step.
+	perStep bool
+	series  Sample
+	steps   *Steps
+}
+
+// Tally describes the numbers of a Total. All of it is 0 if there are none.
+type Tally struct {
+	Count int64
+	// Sum is exact, but for one rounding.
+	Sum      float64
+	Min, Max float64
+}
+
+// Mean returns the mean of the numbers, or 0 if there are none.
+func (t Tally) Mean() float64 { return t.Sum / float64(max(t.Count, 1)) }
+
+// DefineTotal declares a total over the whole run.
+func DefineTotal(b *Builder, name, unit, doc string) *Total {
+	p := b.prog
+	if b.totals == nil {
+		k := DefineKind[totalTile](b, "totals", "holds a total")
+		Draw(k, Style[totalTile]{Hidden: true, Label: func(id EntityID, _ *totalTile) string { return p.Tiles[id-p.FirstTile].layer.(*Total).name }})
+		b.totals = &k
+	}
+	t := &Total{name: name, tile: uint32(len(p.Tiles)), index: p.totals, kind: b.totals.id, steps: &p.Steps}
+	p.totals++
+	b.addTile(Tile{Kind: t.kind, PatchWords: int(unsafe.Sizeof(accumulator{}) / 8), layer: t})
+	b.later = append(b.later, func() {
+		if p.Steps.Every > 0 {
+			t.series = DefineSample(b, name, unit, doc)
+		} else if t.perStep {
+			b.faultf("total %s starts anew with each step, but the model has none: call SetSteps, or use DefineTotal", name)
+		}
+	})
+	return t
+}
+
+// DefineStepTotal declares a total that starts anew with each step.
+func DefineStepTotal(b *Builder, name, unit, doc string) *Total {
+	t := DefineTotal(b, name, unit, doc)
+	t.perStep = true
+	return t
+}
+
+// recordTotals adds a phase at the last instant of each step, in which the totals are recorded.
+func (b *Builder) recordTotals() {
+	p := b.prog
+	if b.totals == nil || p.Steps.Every == 0 {
+		return
+	}
+	OnPhase(*b.totals, DefinePhase(b, "end-of-step"), func(c *Context, _ *totalTile) {
+		t := p.Tiles[c.self-p.FirstTile].layer.(*Total)
+		t.series.Observe(c, t.Read(c).Sum)
+	})
+	p.Steps.Phases[len(p.Steps.Phases)-1].Offset = p.Steps.Every - 1
+}
+
+// Add adds a finite number. To count, add 1.
+func (t *Total) Add(c *Context, v float64) {
+	s := c.shared
+	if v-v != 0 {
+		panic(breach("%g was added to total %s: the numbers must be finite", v, t.name))
+	}
+	if state := (*totalTile)(s.writable[t.tile]); state != nil && c.now < state.until {
+		state.current.add(v)
+		state.isRounded = false
+		return
+	}
+	if a, ok := c.eng.(*auditor); ok {
+		a.put(entryShared, 0, fmt.Appendf(a.words(), "adds %v to total %s", v, t.name))
+	}
+	if s.lookahead == 0 {
+		state := s.open(t.tile)
+		if t.turn((*totalTile)(state), c.now).add(v); s.prog.audit == nil {
+			s.writable[t.tile] = state
+		}
+		return
+	}
+	p := &s.partials[t.index]
+	if visible := c.now.Add(s.lookahead); p.numbers == nil || p.visible != visible {
+		*p = partial{visible, new(accumulator)}
+		s.engine.Patch(Patch{Visible: visible, Tile: t.tile, Words: sliceAs[uint64](unsafe.Slice(p.numbers, 1))})
+	}
+	p.numbers.add(v)
+}
+
+// Read returns the numbers of the run so far or, for a total of DefineStepTotal, those of the
+// current step so far.
+func (t *Total) Read(c *Context) Tally { return (*totalTile)(c.shared.tile(t.tile)).read(c.now) }
+
+// Previous returns the numbers of the previous step, for a total of DefineStepTotal.
+func (t *Total) Previous(c *Context) Tally {
+	if !t.perStep {
+		panic(breach("Previous: total %s covers the whole run: declare it with DefineStepTotal", t.name))
+	}
+	switch state := (*totalTile)(c.shared.tile(t.tile)); {
+	case c.now < state.until:
+		return state.previous
+	case c.now.Sub(state.until) < t.steps.Every:
+		return state.read(0)
+	}
+	return Tally{}
+}
+
+// Of returns what Read would have returned at the last instant of the run.
+func (t *Total) Of(f *Final) (last Tally) {
+	eachFinalTile(f, t.kind, func(tile *Tile, state unsafe.Pointer) {
+		if tile.layer == t {
+			last = (*totalTile)(state).read(f.End - 1)
+		}
+	})
+	return last
+}
+
+// turn returns the accumulator for the numbers that become visible at time now.
+func (t *Total) turn(state *totalTile, now Time) *accumulator {
+	switch {
+	case now < state.until:
+	case !t.perStep:
+		state.until = Never
+	default:
+		if state.previous = state.read(0); now.Sub(state.until) >= t.steps.Every {
+			state.previous = Tally{}
+		}
+		state.current, state.until = accumulator{}, (now - now%Time(t.steps.Every)).Add(t.steps.Every)
+	}
+	state.isRounded = false
+	return &state.current
+}
+
+func (t *Total) patch(_ *shared, state unsafe.Pointer, p *Patch) {
+	t.turn((*totalTile)(state), p.Visible).merge(&sliceAs[accumulator](p.Words)[0])
+}
+
+func (t *Total) apply(unsafe.Pointer, *Change) bool { return false }
+func (t *Total) describe(Cell, *Change) string      { return "" }
+
+// partial holds the numbers that one region has added to a total at one time.
+type partial struct {
+	visible Time
+	numbers *accumulator
+}
+
+// accumulator is a Tally whose sum has not been rounded.
+type accumulator struct {
+	count    int64
+	min, max float64
+	sum      exactsum.Sum
+	// ones counts the numbers that are 1 and are not in the other fields yet.
+	ones int64
+}
+
+func (a *accumulator) add(v float64) {
+	if v == 1 {
+		a.ones++
+	} else {
+		a.addOther(v)
+	}
+}
+
+// settle moves the ones into the other fields.
+func (a *accumulator) settle() {
+	if a.ones > 0 {
+		a.extend(1, 1)
+		a.sum.Add(float64(a.ones))
+		a.count, a.ones = a.count+a.ones, 0
+	}
+}
+
+func (a *accumulator) addOther(v float64) {
+	a.extend(v, v)
+	a.count++
+	a.sum.Add(v)
+}
+
+func (a *accumulator) merge(o *accumulator) {
+	if a.ones += o.ones; o.count > 0 {
+		a.extend(o.min, o.max)
+		a.count += o.count
+		a.sum.Merge(&o.sum)
+	}
+}
+
+// extend uses min and max because they order -0 before 0.
+func (a *accumulator) extend(least, most float64) {
+	if a.count > 0 {
+		least, most = min(a.min, least), max(a.max, most)
+	}
+	a.min, a.max = least, most
+}
+
+// totalTile is the state of a total.
+type totalTile struct {
+	// until is the end of the step that current belongs to, Never in a total over the whole run, or
+	// 0 before the first number.
+	until   Time
+	current accumulator
+	// previous belongs to the step before that of current.
+	previous Tally
+
+	// rounded caches the sum of current while isRounded is set.
+	rounded   float64
+	isRounded bool
+}
+
+// totalSize is the size of the part of a totalTile that is saved.
+const totalSize = unsafe.Offsetof(totalTile{}.rounded)
+
+func (t *totalTile) read(now Time) Tally {
+	if now >= t.until {
+		return Tally{}
+	}
+	if !t.isRounded {
+		t.current.settle()
+		t.rounded, t.isRounded = t.current.sum.Value(), true
+	}
+	return Tally{t.current.count, t.rounded, t.current.min, t.current.max}
+}
+
+// AppendState implements StateCodec.
+func (t *totalTile) AppendState(dst []byte) []byte {
+	normal := *t
+	normal.current.settle()
+	normal.current.sum.Normalize()
+	return append(dst, unsafe.Slice((*byte)(unsafe.Pointer(&normal)), totalSize)...)
+}
+
+// LoadState implements StateCodec.
+func (t *totalTile) LoadState(data []byte) error {
+	if *t = (totalTile{}); len(data) != int(totalSize) {
+		return errShort
+	}
+	copy(unsafe.Slice((*byte)(unsafe.Pointer(t)), totalSize), data)
+	return nil
+}
