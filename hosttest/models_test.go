@@ -16,6 +16,10 @@ func TestShippedScenariosAgree(t *testing.T) {
 	slow(t)
 	short := map[string][]string{
 		"airspace-us":      {"--end", "15 min"},
+		"boids":            {"--end", "10 s", "--set", "params.activation=all-at-once"},
+		"schelling":        {"--end", "3 s", "--set", "params.activation=all-at-once"},
+		"wildfire":         {"--end", "20 min"},
+		"wolf-sheep":       {"--end", "5 s", "--set", "params.activation=all-at-once"},
 		"crowd":            {"--end", "20 s", "--set", "params.people=1000", "--balance", "every=3s"},
 		"epidemic-town":    {"--end", "3 d"},
 		"epidemic-world":   {"--end", "5 d", "--set", "params.infected=200", "--set", "params.travel=0.2"},
@@ -31,13 +35,16 @@ func TestShippedScenariosAgree(t *testing.T) {
 		"--set", "params.height=100", "--set", "params.column=48", "--set", "params.row=48")
 	counts := []int{1, 2, 3, 4, 8}
 	// To save time.
-	threeOnly := []string{"epidemic-town", "epidemic-world", "grid-fault", "grid-rts79"}
+	threeOnly := []string{"boids", "epidemic-town", "epidemic-world", "grid-fault", "grid-rts79", "schelling", "wildfire", "wolf-sheep"}
 	if os.Getenv(longTests) != "" {
 		threeOnly = nil
 		for name := range short {
 			short[name] = nil
 		}
 		short["airspace-us"] = []string{"--end", "4 h"}
+		for _, name := range []string{"boids", "schelling", "wolf-sheep"} {
+			short[name] = []string{"--set", "params.activation=all-at-once"}
+		}
 	}
 	files, err := filepath.Glob("../scenarios/*.yaml")
 	if err != nil || len(files) != len(short) {

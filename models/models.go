@@ -3,16 +3,23 @@ package models
 
 import (
 	"github.com/simnode/simnode/models/airspace"
+	"github.com/simnode/simnode/models/boids"
 	"github.com/simnode/simnode/models/crowd"
 	"github.com/simnode/simnode/models/epidemic"
 	"github.com/simnode/simnode/models/grid"
 	"github.com/simnode/simnode/models/life"
 	"github.com/simnode/simnode/models/phold"
 	"github.com/simnode/simnode/models/queue"
+	"github.com/simnode/simnode/models/schelling"
+	"github.com/simnode/simnode/models/wildfire"
+	"github.com/simnode/simnode/models/wolfsheep"
 	"github.com/simnode/simnode/sim"
 )
 
 // All returns the built-in models, sorted by name.
 func All() []sim.Model {
-	return []sim.Model{airspace.Model(), crowd.Model(), epidemic.Model(), grid.Model(), life.Model(), phold.Model(), queue.Model()}
+	return []sim.Model{
+		airspace.Model(), boids.Model(), crowd.Model(), epidemic.Model(), grid.Model(), life.Model(),
+		phold.Model(), queue.Model(), schelling.Model(), wildfire.Model(), wolfsheep.Model(),
+	}
 }

@@ -25,6 +25,7 @@ func All() []Example {
 	return []Example{
 		{"airspace-us", "airspace", "a day of US air traffic, from real tables of airports and flights",
 			[]string{"data/us-air/airports.csv", "data/us-air/flights-airport.csv", "data/us-air/README.md"}},
+		{"boids", "boids", "400 birds that form flocks, step by step", nil},
 		{"crowd", "crowd", "groups of people who drift across a square: uneven load that moves", nil},
 		{"epidemic-town", "epidemic", "one case in a town of 50, who infects nobody in a third of the runs", nil},
 		{"epidemic-world", "epidemic", "an epidemic that travels between the world's 500 largest cities",
@@ -38,6 +39,9 @@ func All() []Example {
 		{"queue-mm1", "queue", "one server at load 0.8, with 4 customers in the system on average", nil},
 		{"queue-network", "queue", "a repair shop as a network of four queueing stations",
 			[]string{"data/queue-network/stations.csv", "data/queue-network/routes.csv"}},
+		{"schelling", "schelling", "a town whose two groups of people move apart", nil},
+		{"wildfire", "wildfire", "a fire that crosses a forest, as a stencil on a field", nil},
+		{"wolf-sheep", "wolf-sheep", "wolves, sheep and grass on a grid", nil},
 	}
 }
 

@@ -2,6 +2,7 @@
 package modeltest
 
 import (
+	"math"
 	"os"
 	"path/filepath"
 	"testing"
@@ -10,6 +11,7 @@ import (
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/stats"
 )
 
 // Open reads a shipped scenario once, for any number of runs. Each element of set is an override in
@@ -54,5 +56,13 @@ func check(t testing.TB, err error) {
 	t.Helper()
 	if err != nil {
 		t.Fatal(err)
+	}
+}
+
+// SameMean fails the test if two means differ by more than four standard errors.
+func SameMean(t testing.TB, what string, got, want *stats.Moments) {
+	t.Helper()
+	if err := math.Hypot(got.StdErr(), want.StdErr()); got.N < 2 || !(math.Abs(got.Mean-want.Mean) <= 4*err) {
+		t.Errorf("%s: the mean is %.6g, not %.6g +- %.2g", what, got.Mean, want.Mean, 4*err)
 	}
 }

@@ -1,0 +1,159 @@
+package boids
+
+import (
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"slices"
+	"testing"
+
+	"github.com/simnode/simnode/internal/lots"
+	"github.com/simnode/simnode/models/internal/modeltest"
+	"github.com/simnode/simnode/sim"
+)
+
+const sight = 15
+
+type flier struct{ x, y, vx, vy float64 }
+
+// loops is the model as plain loops, with the birds in cells of at least the sight.
+type loops struct {
+	side  float64
+	birds []flier
+	n     int
+	cells [][]int32
+}
+
+func newLoops(side float64, birds []flier) *loops {
+	l := &loops{side: side, birds: birds, n: int(side / sight)}
+	l.cells = make([][]int32, l.n*l.n)
+	for i := range birds {
+		cell := l.cellOf(&birds[i])
+		*cell = append(*cell, int32(i))
+	}
+	return l
+}
+
+func (l *loops) index(x float64) int      { return min(int(x/l.side*float64(l.n)), l.n-1) }
+func (l *loops) cellOf(b *flier) *[]int32 { return &l.cells[l.index(b.y)*l.n+l.index(b.x)] }
+
+func (l *loops) short(d float64) float64 {
+	if d > l.side/2 {
+		return d - l.side
+	} else if d < -l.side/2 {
+		return d + l.side
+	}
+	return d
+}
+
+// steer returns bird i after its turn.
+func (l *loops) steer(i int32) flier {
+	b, x, y, seen := l.birds[i], 0.0, 0.0, 0
+	for row := l.index(b.y) + l.n - 1; row <= l.index(b.y)+l.n+1; row++ {
+		for column := l.index(b.x) + l.n - 1; column <= l.index(b.x)+l.n+1; column++ {
+			for _, j := range l.cells[row%l.n*l.n+column%l.n] {
+				o, pull := &l.birds[j], 0.03
+				dx, dy := l.short(o.x-b.x), l.short(o.y-b.y)
+				squared := dx*dx + dy*dy
+				if squared > sight*sight || j == i {
+					continue
+				}
+				if seen++; squared < 1 {
+					pull -= 0.015
+				}
+				x, y = x+pull*dx+0.05*o.vx, y+pull*dy+0.05*o.vy
+			}
+		}
+	}
+	x, y = b.vx+x/float64(max(seen, 1)), b.vy+y/float64(max(seen, 1))
+	length := math.Sqrt(x*x + y*y)
+	x, y = x/length, y/length
+	return flier{l.side/2 + l.short(b.x+x-l.side/2), l.side/2 + l.short(b.y+y-l.side/2), x, y}
+}
+
+func (l *loops) put(i int32, b flier) {
+	if from, to := l.cellOf(&l.birds[i]), l.cellOf(&b); from != to {
+		at := slices.Index(*from, i)
+		*from, *to = slices.Delete(*from, at, at+1), append(*to, i)
+	}
+	l.birds[i] = b
+}
+
+// initial returns the birds of a program that has not run.
+func initial(p *sim.Program) (birds []flier) {
+	for i, at := range p.EntityPos[:p.FirstTile-1] {
+		s := (*bird)(p.Kinds[0].InitialStore().At(p.EntityState[i]))
+		birds = append(birds, flier{at.X, at.Y, s.VX, s.VY})
+	}
+	return birds
+}
+
+func TestHeadingsEqualPlainLoops(t *testing.T) {
+	const steps = 12
+	for _, activation := range []sim.Activation{sim.OneAfterAnother, sim.AllAtOnce} {
+		v := modeltest.Open(t, Model(), "boids", "params.activation="+string(activation), modeltest.Steps(steps))
+		p, err := v.Program(7, false)
+		if err != nil {
+			t.Fatal(err)
+		}
+		l, regions := newLoops(150, initial(p)), 4
+		for step := range sim.Duration(steps) {
+			var order []lots.Entry
+			var next []flier
+			for i := range l.birds {
+				order = append(order, lots.Entry{Lot: lots.Draw(p.LotSeed(sim.Time(step*sim.Second+1)), uint64(i+1)), Value: uint64(i)})
+				next = append(next, l.steer(int32(i)))
+			}
+			for _, turn := range new(lots.Sorter).Sort(order) {
+				i := int32(turn.Value)
+				if activation == sim.OneAfterAnother {
+					next[i], regions = l.steer(i), 1
+				}
+				l.put(i, next[i])
+			}
+		}
+		_, f := modeltest.Run(t, v, 7, regions)
+		compared := 0
+		sim.Each(f, sim.Kind[bird]{}, func(id sim.EntityID, s *bird) {
+			if want := l.birds[id-1]; math.Hypot(s.VX-want.vx, s.VY-want.vy) > 1e-9 {
+				t.Fatalf("%s: bird %d has the heading %v, not (%v, %v)", activation, id, *s, want.vx, want.vy)
+			}
+			compared++
+		})
+		if compared != len(l.birds) {
+			t.Errorf("%s: %d birds at the end", activation, compared)
+		}
+	}
+}
+
+func BenchmarkStandard(b *testing.B) {
+	for _, size := range []struct {
+		name               string
+		side, birds, steps int
+	}{{"large", 150, 400, 100}, {"100-times", 1500, 40_000, 10}} {
+		if testing.Short() && size.side > 150 {
+			break
+		}
+		set := []string{fmt.Sprint("params.side=", size.side, " m"), fmt.Sprint("params.birds=", size.birds), modeltest.Steps(size.steps)}
+		b.Run(size.name, func(b *testing.B) {
+			v := modeltest.Open(b, Model(), "boids", set...)
+			modeltest.AgainstLoops(b, v, func(seed int) func() {
+				p, err := v.Program(uint64(seed), false)
+				if err != nil {
+					b.Fatal(err)
+				}
+				l, r := newLoops(float64(size.side), initial(p)), rand.New(rand.NewPCG(uint64(seed), 1))
+				return func() {
+					for range size.steps {
+						for _, i := range r.Perm(size.birds) {
+							l.put(int32(i), l.steer(int32(i)))
+						}
+					}
+				}
+			})
+		})
+		b.Run(size.name+"-all-at-once", func(b *testing.B) {
+			modeltest.TwoWorkers(b, modeltest.Open(b, Model(), "boids", append(set, modeltest.AllAtOnce)...))
+		})
+	}
+}

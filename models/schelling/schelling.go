@@ -1,0 +1,46 @@
+package schelling
+
+import "github.com/simnode/simnode/sim"
+
+// Params are the parameters of the model.
+type Params struct {
+	Activation sim.Activation `default:"one-after-another" enum:"one-after-another,all-at-once" doc:"how the people take their turns"`
+	Side       int            `default:"100" min:"1" max:"8192" doc:"cells along each side of the town"`
+	People     int            `default:"8000" min:"1" doc:"number of people, in two groups of equal size"`
+	Radius     int            `default:"2" min:"0" max:"100" doc:"how many cells away, in each direction, a neighbour may live"`
+	Wanted     int            `default:"8" min:"0" doc:"neighbours of the same group that make a person happy"`
+}
+
+type person struct {
+	Group int8
+	Happy bool
+}
+
+func setup(b *sim.Builder, p *Params) error {
+	if p.People > p.Side*p.Side {
+		return sim.BadParam("params.people", "%d people do not fit into %d cells: lower people, or raise side", p.People, p.Side*p.Side)
+	}
+	b.SetSteps(sim.Second, p.Activation)
+	b.SetLimits(sim.Limits{Range: float64(2 * p.Side)}) // a person may move anywhere
+	town := sim.DefineGrid[int8](b, "town", sim.Lattice{Width: p.Side, Height: p.Side}, sim.OnePerCell)
+	people := sim.DefineKind[person](b, "person", "moves until enough neighbours are of the same group")
+	happy := sim.DefineStepTotal(b, "happy", "1", "people who stay where they are")
+	sim.Occupy(town, people, func(s *person) int8 { return s.Group })
+	sim.OnPhase(people, sim.DefinePhase(b, "choose"), func(c *sim.Context, s *person) {
+		if s.Happy = town.Count(c, sim.Moore(p.Radius), people.Set(), s.Group) >= p.Wanted; s.Happy {
+			happy.Add(c, 1)
+		} else if cell, ok := town.RandomEmpty(c); ok {
+			town.Claim(c, cell)
+		}
+	})
+	sim.OnAnswer(people, town, func(c *sim.Context, _ *person, a sim.Answer) {
+		if a.Won {
+			town.Move(c, a.Cell)
+		}
+	})
+	for i, cell := range town.Shuffled(b.Stream("homes"))[:p.People] {
+		sim.Add(people, town.Centre(cell), person{Group: int8(1 + i%2)})
+	}
+	sim.Draw(people, sim.Style[person]{Colour: "Group", Side: 1})
+	return nil
+}

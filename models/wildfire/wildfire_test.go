@@ -1,0 +1,74 @@
+package wildfire
+
+import (
+	"fmt"
+	"math"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/simnode/simnode/models/internal/modeltest"
+)
+
+// crossings returns the share of runs in which the fire crosses a square of 66 cells a side.
+func crossings(t *testing.T, runs int, set ...string) float64 {
+	v, sum := modeltest.Open(t, Model(), "wildfire", append(set, "params.side=66")...), 0
+	for seed := range runs {
+		results, _ := modeltest.Run(t, v, seed, 1)
+		sum += results["crossed"].(int)
+	}
+	return float64(sum) / float64(runs)
+}
+
+// At the threshold, half of all squares are crossed. With eight neighbours, it is 1 minus that with
+// four, since the two lattices are a matching pair.
+func TestFireCrossesAboveTheThresholdOfPercolation(t *testing.T) {
+	const runs, threshold = 150, 0.5927
+	for neighbours, at := range map[int]float64{4: threshold, 8: 1 - threshold} {
+		for offset, want := range map[float64]float64{-0.08: 0, 0: 0.5, 0.08: 1} {
+			n := runs
+			if offset != 0 {
+				n /= 5
+			}
+			got := crossings(t, n, fmt.Sprint("params.density=", at+offset), fmt.Sprint("params.neighbours=", neighbours))
+			if math.Abs(got-want) > 3*0.5/math.Sqrt(runs) {
+				t.Errorf("%d neighbours, density %.4f: the fire crosses in %.2f of the runs, not %v", neighbours, at+offset, got, want)
+			}
+		}
+	}
+}
+
+// In a single row of trees, the number that catch fire is geometric in the probability of a step.
+func TestWindAndSlopeScaleTheSpread(t *testing.T) {
+	const runs, spread = 400, 0.4
+	for _, c := range []struct {
+		rise, wind, from, factor float64
+	}{
+		{0, 0, 0, 1},
+		{0, 10, 270, math.Exp(0.45)},
+		{0, 10, 90, math.Exp(0.45 - 2*1.31)},
+		{0, 10, 0, math.Exp(0.45 - 1.31)},
+		{10 * math.Tan(5*math.Pi/180), 0, 0, math.Exp(0.39)},
+		{-10, 0, 0, math.Exp(-3.51)},
+	} {
+		var heights []string
+		for x := range 40 {
+			heights = append(heights, fmt.Sprint(float64(x)*c.rise))
+		}
+		path := filepath.Join(t.TempDir(), "slope.asc")
+		if err := os.WriteFile(path, []byte("ncols 40\nnrows 1\nxllcorner 5e5\nyllcorner 4e6\ncellsize 10\n"+strings.Join(heights, " ")), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		v := modeltest.Open(t, Model(), "wildfire", "params.terrain="+path, "params.density=1", fmt.Sprint("params.spread=", spread),
+			fmt.Sprint("params.wind=", c.wind, " m/s"), fmt.Sprint("params.wind_from=", c.from, " deg"), "end=1 h")
+		sum, p := 0, spread*c.factor
+		for seed := range runs {
+			results, _ := modeltest.Run(t, v, seed, 1)
+			sum += results["burnt"].(int)
+		}
+		if got, want := float64(sum)/runs, 1/(1-p); math.Abs(got-want) > 4*math.Sqrt(p/runs)/(1-p) {
+			t.Errorf("%+v: %.3f trees burn on average, not %.3f", c, got, want)
+		}
+	}
+}
