@@ -34,8 +34,8 @@ func (r *region) nextSeq() uint64 {
 	return r.self.seq
 }
 
-// checkDelay rejects a negative delay and counts zero-delay events, since an endless chain of them
-// would keep simulated time from advancing.
+// checkDelay checks a delay that is not positive. It rejects a negative one, and a zero delay
+// beyond the chain limit, since an endless chain would keep simulated time from advancing.
 func (r *region) checkDelay(d sim.Duration, event uint16, to *entity) {
 	if d < 0 {
 		r.breach("event %s scheduled %v in the past, for %v: the earliest time is now",
@@ -51,9 +51,10 @@ func (r *region) checkDelay(d sim.Duration, event uint16, to *entity) {
 	}
 }
 
-// checkChain counts all zero-delay events at the current time. With lookahead 0, a chain can pass
-// through so many entities that none of them reaches its own limit. Such a run has only one region,
-// so the count is deterministic.
+// checkChain counts the region's zero-delay events at the current time, and fails the run if there
+// are too many. It is used with lookahead 0, where a chain can pass through so many entities that
+// none of them reaches its own limit. Such a run has only one region, so the count is
+// deterministic.
 func (r *region) checkChain(event uint16) {
 	if r.chainedAt != r.msg.Time {
 		r.chainedAt, r.chained = r.msg.Time, 0
@@ -165,7 +166,8 @@ func (r *region) route(to sim.EntityID, t sim.Time, key, seq uint64, b sim.Body)
 	r.enqueue(t, key, seq, at, b)
 }
 
-// checkExists rejects an ID that belongs neither to a scenario entity nor to a spawned one.
+// checkExists is called for a receiver that the directory lacks. It fails the run unless the ID is
+// in the range of spawned entities, whose entries are deleted when they are removed.
 func (r *region) checkExists(to sim.EntityID, event uint16) {
 	if to == 0 || to < 1<<60 {
 		r.breach("event %s sent to entity %d, which never existed: the scenario's entities are 1 to %d",
@@ -173,7 +175,8 @@ func (r *region) checkExists(to sim.EntityID, event uint16) {
 	}
 }
 
-// post puts a message into the outbox of another region, which may belong to another member.
+// post puts a message into the outbox for another region; away says that the region belongs to
+// another member. A message at sim.Never is discarded.
 func (r *region) post(region int, away bool, m *sim.Message) {
 	if m.Time == sim.Never {
 		r.freeBlob(m)

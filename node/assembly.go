@@ -230,8 +230,8 @@ func (a *Assembly) readState(d *reader) {
 	a.final = append(a.final, s)
 }
 
-// Outcome returns the outcome of a run that ended at time at, as Run would. The caller sets
-// Elapsed.
+// Outcome returns the outcome of a run that ended at time at, as Run would, or an error if a
+// member's result is incomplete. The caller sets Elapsed.
 func (a *Assembly) Outcome(at sim.Time, how control.Ending) (*Outcome, error) {
 	if i := slices.Index(a.ended, false); i >= 0 {
 		return nil, fmt.Errorf("the result of member %d is not complete", i)

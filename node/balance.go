@@ -20,7 +20,7 @@ type Balanced struct {
 	// Moved is the number of entities that migrated at cuts that adopted a new map, and MostMoved
 	// the largest number at one such cut. On several nodes, MostMoved is an upper bound.
 	Moved, MostMoved int
-	// LongestPause is the wall time of the longest of those cuts.
+	// LongestPause is the wall time of the longest cut that adopted a new map.
 	LongestPause time.Duration
 }
 
@@ -101,7 +101,8 @@ func (c *localRun) resetSolver(ctx context.Context, t sim.Time) error {
 	return s.Resume(slices.Repeat([]sim.Time{t}, c.w.regions), c.nextTimes())
 }
 
-// Remap sets the encoded map that the next call of Cut adopts. No region may be running.
+// Remap replaces the map with the encoded one. The next call of Cut moves entities and ghosts to
+// match it. No region may be running.
 func (p *Part) Remap(encoded []byte) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -156,9 +157,9 @@ func (w *world) decodeMap(encoded []byte) (*partition.Map, error) {
 // it, before any event runs.
 func (w *world) remap(m *partition.Map) { w.pmap, w.remapped = m, true }
 
-// remnants lists the removed entities that local regions still show. They have no owner to update
-// their ghost lists, so after a change of map every region gets a ghost of them, as after a
-// restore. They disappear within one lookahead.
+// remnants lists the removed entities whose removal is not yet visible in some local region. They
+// have no owner to update their ghost lists, so after a change of map every region gets a ghost of
+// them, as after a restore. They disappear within one lookahead.
 func (w *world) remnants() (list []*ghost) {
 	listed := map[sim.EntityID]bool{} // looked up, never iterated
 	for _, r := range w.local() {

@@ -20,8 +20,8 @@ type Capture struct {
 	number    uint64
 	at        sim.Time
 	regions   []*regionCapture
-	// current is the index of the region being written. The events of all regions are written
-	// first, so that their queues thaw early; then the rest, one region at a time.
+	// current is the index in regions of the one being written. The events of all regions are
+	// written first, so that their queues thaw early; then the rest, one region at a time.
 	current int
 	ended   bool
 	// compressBuf is a scratch buffer for compressing chunks.
@@ -39,7 +39,8 @@ type regionCapture struct {
 	r     *region
 	phase phase
 	queue *frozenQueue
-	// bucket is the index of the next frozen bucket to write. The late events follow the last.
+	// bucket is the index of the next frozen bucket to write. The late events are written after the
+	// last bucket.
 	bucket int
 	blobs  [][]byte
 	taken  slotSet
@@ -51,8 +52,8 @@ type regionCapture struct {
 	orphans  []sim.Time
 	writes   writes
 	entities int
-	// events collects the pending events of the entities in this increment, and added the events of
-	// other entities that were queued after era held.
+	// events collects the pending events of the entities in this increment. added collects those of
+	// other entities, if they were queued after era held, the last that is already committed.
 	events, added eventChunk
 	held          place
 	info          CapturedRegion
@@ -81,7 +82,7 @@ type CapturedRegion struct {
 	// Entities and Events count the live entities and the pending events.
 	Entities, Events uint64
 	// Digest is the digest of the region's state. The digests of all regions add up to that of a
-	// run that ends at this time.
+	// run that ends at the checkpoint's time.
 	Digest uint64
 }
 
@@ -148,8 +149,9 @@ func (r *region) freeze(n uint64, at sim.Time) *regionCapture {
 	return s
 }
 
-// freezeView copies into s the pending publications of the region's own entities, and what is still
-// visible of removed entities. Publications of other regions' entities are saved by their owners.
+// freezeView copies into s the pending publications of the region's own entities and of removed
+// entities, and what is still visible of the removed ones. The publications of other regions' live
+// entities are saved by their owners.
 func (r *region) freezeView(s *regionCapture) {
 	gone := map[sim.EntityID]bool{} // looked up, never iterated
 	r.view.eachPending(func(p *publication) {
@@ -171,8 +173,8 @@ func (r *region) remnant(id sim.EntityID) remnant {
 	return m
 }
 
-// beforeShown is called before an entity's visible state changes. That state is saved with the
-// entity, so the owning region must mark the entity as changed.
+// beforeShown is called before an entity's visible state changes. A checkpoint saves the visible
+// state with the entity, so if r owns the entity, it marks it as changed.
 func (r *region) beforeShown(id sim.EntityID) {
 	if at := r.world.dir.find(id); at != nowhere && at.region() == r.id && at.slot() < r.ents.used {
 		r.touch(at.slot())
@@ -194,8 +196,9 @@ func (k *Capture) Base() uint64 {
 	return base
 }
 
-// Pauses returns each period for which the capture kept a region from running: one per region at
-// the cut, and one per batch of entities. It exists for the benchmark.
+// Pauses returns the periods for which the capture kept a region from running: one per region at
+// the cut, and one each time that it reserved a region to save entities. It exists for the
+// benchmark.
 func (k *Capture) Pauses() []time.Duration { return k.pauses }
 
 // Write writes the checkpoint and returns what it holds, region by region.
@@ -296,7 +299,9 @@ func (s *regionCapture) writeEvents(put Put) error {
 	return err
 }
 
-// writeEvent writes a pending event, unless an earlier increment that still applies holds it.
+// writeEvent adds a pending event to a chunk, and writes the chunk once it is full. It skips an
+// event that an earlier increment still supplies. If the receiver has no slot, it only notes the
+// event's time in s.orphans.
 func (s *regionCapture) writeEvent(m *sim.Message, put Put) error {
 	to, c := place(m.Dst), &s.events
 	switch slot := to.slot(); {
@@ -325,8 +330,8 @@ func (s *regionCapture) writeEvent(m *sim.Message, put Put) error {
 	return err
 }
 
-// writeEntities locks a region against workers, saves a batch of its entities, and then writes the
-// chunks that are full.
+// writeEntities reserves a region, saves one or more batches of its entities, and releases it. It
+// then writes the chunks that are full or, after the last batch, all that remain.
 func (k *Capture) writeEntities(s *regionCapture, put Put) error {
 	c := k.scheduler
 	waited := c.reserve(s.r.id)

@@ -12,9 +12,9 @@ func (w *world) cutSchedule() lbts.Cuts {
 	return lbts.Cuts{Regions: w.regions, End: w.prog.End, Every: w.cutEvery, StopEvery: w.prog.StopEvery}
 }
 
-// cut performs a cut at time t: entities that have left their region migrate with their pending
-// events, and the ghost lists are rebuilt. All events before t must have run, and no region may be
-// running.
+// cut performs a cut at time t. Depending on what is due, it adopts a new map, migrates entities
+// and rebuilds the ghost lists, and starts a checkpoint. All events before t must have run, and no
+// region may be running.
 func (c *localRun) cut(t sim.Time) {
 	w := c.w
 	for _, r := range w.rs {
@@ -43,7 +43,7 @@ func (c *localRun) reshape(t sim.Time) int {
 	return migrated
 }
 
-// nextTimes lists the next event of every region.
+// nextTimes returns the next event time of each region.
 func (c *localRun) nextTimes() []sim.Time {
 	next := make([]sim.Time, len(c.w.rs))
 	for i, r := range c.w.rs {
@@ -54,7 +54,7 @@ func (c *localRun) nextTimes() []sim.Time {
 
 // reshape performs this process's share of a cut at time t. It rebuilds the ghost lists for the
 // period until the next cut, and migrates the entities that have left their region. It returns the
-// number of migrations and a parcel for each member.
+// number of migrations and, in a cluster, a parcel for each member.
 func (w *world) reshape(t sim.Time) (migrated int, out []*parcel) {
 	if w.members != nil {
 		out = make([]*parcel, w.members.n)
@@ -221,7 +221,8 @@ func (r *region) forward(m *sim.Message, d *destination, cancelled bool) {
 	}
 }
 
-// vacate frees the slot of an entity that has migrated.
+// vacate frees the slot of an entity that has migrated. If the entity's ghost list includes r, it
+// stays in r's view as a ghost.
 func (r *region) vacate(slot uint32) {
 	if r.view.published(slot) {
 		if !r.view.ghostList(slot).has(r.id) {
@@ -273,8 +274,8 @@ func (r *region) survey(t sim.Time) (leaving []migrant, renewals []ghostListChan
 	return leaving, renewals
 }
 
-// stranded returns the entities that have never published and lie in another region, because the map
-// has changed, they have moved on a grid, or their parent spawned them outside its region.
+// stranded returns the entities that have never published and lie in another region, because the
+// map has changed, they have moved on a grid, or their parent spawned them outside its region.
 func (r *region) stranded() (leaving []migrant) {
 	v := r.view
 	check := func(slot uint32) {
@@ -317,7 +318,8 @@ func (r *region) pendingOf(renewals []ghostListChange) map[sim.EntityID][]public
 	return lists
 }
 
-// setGhostList sets an entity's ghost list to want, and adds and removes ghosts to match.
+// setGhostList sets an entity's ghost list to want, and adds and removes ghosts to match: directly
+// in local regions, and through the parcels in out for the others.
 func (w *world) setGhostList(r *region, slot uint32, want regionSet, waiting map[sim.EntityID][]publication, t sim.Time, out []*parcel) {
 	id, list := r.ents.at(slot).id, r.view.ghostList(slot)
 	g := ghost{id: id, waiting: waiting[id]}
@@ -333,7 +335,7 @@ func (w *world) setGhostList(r *region, slot uint32, want regionSet, waiting map
 	}
 	for i := range w.regions {
 		if w.isLocal(i) && i != r.id && list.has(i) && !want.has(i) {
-			// The owner needs the entity until it has migrated.
+			// r is excepted because it needs the entity until it has migrated; see vacate.
 			w.rs[i].view.dropGhost(g.id)
 		}
 	}

@@ -7,16 +7,17 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// directory maps entity IDs to places. The scenario's entities are in an array that changes only at
-// cuts. Spawned entities are in sharded maps, which the region that spawns or removes one writes
-// while others read. No region looks up a spawned entity before its entry is written, since the ID
-// can only be learned from a later message or publication.
+// directory maps entity IDs to places. The places of scenario entities are computed, or kept in an
+// array that does not change while regions run. Spawned entities are in sharded maps, which the
+// region that spawns or removes one writes while others read. No region looks up a spawned entity
+// before its entry is written, since the ID can only be learned from a later message or
+// publication.
 type directory struct {
 	dense []place
 	// starts is set if entities are partitioned by ID. It holds the index of each region's first
 	// entity, followed by the total. Places are then computed, and dense is nil.
 	starts []uint64
-	// scale is regions/entities, in units of 2^-32.
+	// scale is regions/entities, in units of 2^-32. computed uses it to guess an entity's region.
 	scale uint64
 	// regions holds the region of each scenario entity if the run has several members, and is nil
 	// otherwise. Most messages then go to remote entities, for which only the region is needed, and
@@ -77,7 +78,8 @@ func (d *directory) computedIn(id sim.EntityID, r int) place {
 	return nowhere
 }
 
-// find returns the place of an entity, nowhere if it does not exist.
+// find returns the place of an entity, or nowhere if the ID has no entry. A removed entity may
+// still have one. For another member's entity, only the region is meaningful.
 func (d *directory) find(id sim.EntityID) place {
 	if n := len(d.starts); n > 0 && uint64(id)-1 < d.starts[n-1] {
 		return d.computed(uint64(id) - 1)
@@ -105,7 +107,7 @@ func (d *directory) shardOf(id sim.EntityID) *shard {
 }
 
 // away returns the region of a scenario entity and reports whether another member owns it. It
-// reports false for any entity that regions does not cover.
+// reports false for a spawned entity, and for any entity if d.regions is nil.
 func (d *directory) away(id sim.EntityID, w *world) (region int, away bool) {
 	if i := uint64(id) - 1; i < uint64(len(d.regions)) {
 		region = int(d.regions[i])
@@ -114,7 +116,7 @@ func (d *directory) away(id sim.EntityID, w *world) (region int, away bool) {
 	return 0, false
 }
 
-// set records the place of an entity. The places of scenario entities are set only at cuts.
+// set records the place of an entity. For a scenario entity, no region may be running.
 func (d *directory) set(id sim.EntityID, p place) {
 	if n := len(d.starts); n > 0 && uint64(id)-1 < d.starts[n-1] {
 		return // the place is computed

@@ -49,7 +49,8 @@ type table struct {
 	pages  []*entityPage
 	memory hugepages.Arena
 	used   uint32
-	// free slots are reused first in, first out, so that generations grow slowly.
+	// free lists the free slots, from freeHead on. They are reused first in, first out, so that
+	// generations grow slowly.
 	free     []uint32
 	freeHead int
 }
@@ -110,7 +111,7 @@ const (
 	genMask    = 1<<genBits - 1
 	maxSlots   = 1<<slotBits - 1
 	maxRegions = 1 << 10
-	// nowhere is the place of an entity that does not exist or was removed.
+	// nowhere is the place of an entity that the directory does not know.
 	nowhere = place(maxSlots)
 )
 
@@ -120,8 +121,9 @@ func makePlace(region int, slot, gen uint32) place {
 
 func (p place) region() int { return int(p >> (slotBits + genBits)) }
 
-// In a queued event, the region bits of the place hold an era instead. Each checkpoint ends an era,
-// so the events that no checkpoint holds yet are those of eras after the last committed one.
+// In a queued event, the region bits of the place hold the era in which it was queued. Each
+// checkpoint starts a new era, so an event's era tells whether it was queued after the last
+// committed checkpoint.
 const (
 	firstEra place = 1 << (slotBits + genBits)
 	lastEra  place = (1<<16 - 1) << (slotBits + genBits)

@@ -28,8 +28,8 @@ type Failure struct {
 
 	// key and seq, together with Time, give the event's position in event order.
 	key, seq uint64
-	// hop, if not 0, marks a jump beyond the margins rather than a fault of the model. The run must
-	// roll back and allow for jumps of this length, in metres.
+	// hop, if not 0, marks a jump or a use of a tile beyond the margins, which is no fault of the
+	// model. The run must roll back and allow for jumps of this length, in metres.
 	hop float64
 }
 
@@ -101,8 +101,8 @@ func (r *region) currentFailure() *Failure {
 
 // stopped reports whether a failed region has nothing left to run. It still runs the other events
 // at the time of the failure, since one of them may also fail and be earlier in event order. With
-// lookahead 0 it stops at once: those events may depend on the failed one, and there is only one
-// region.
+// lookahead 0 it stops at once: the other events may depend on the failed one, and there is only
+// one region.
 func (r *region) stopped() bool {
 	return r.world.lookahead == 0 || r.next() > r.failure.Time
 }

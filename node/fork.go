@@ -49,19 +49,20 @@ func (m *Image) Restore() *Restore {
 
 // Until describes a run that ends on a condition.
 type Until struct {
-	// Restore and Sink are as in Options.
+	// Restore is the checkpoint to resume from, and Sink receives the observations. Either may be
+	// nil.
 	Restore *Restore
 	Sink    sim.Sink
 	// Every is the interval of simulated time at which Reached is checked.
 	Every sim.Duration
-	// Reached reports whether the condition holds. It is called at each multiple of Every that
-	// follows an event, when the sink has received all earlier observations.
+	// Reached reports whether the condition holds. It is called at the first multiple of Every
+	// after an event, when the sink has received all earlier observations.
 	Reached func() bool
 }
 
 // RunUntil runs a program in one region until the condition holds, and returns an image of that
-// moment. The image is nil if the run ends first. Neither depends on wall time. Outcome.Events
-// leaves out those before u.Restore.
+// moment. The image is nil if the run ends first. Neither the outcome nor the image depends on wall
+// time. Outcome.Events leaves out the events before u.Restore.
 func RunUntil(ctx context.Context, p *sim.Program, u Until) (*Outcome, *Image, error) {
 	s, err := NewStepper(ctx, p, u.Restore, u.Sink)
 	if err != nil {

@@ -26,8 +26,8 @@ type frozenBucket struct {
 	refs   []ref
 }
 
-// freeze returns a snapshot that is valid until thaw. It copies only pointers to chunks, apart from
-// the open bucket's refs, the late events and the cancelled set.
+// freeze returns a snapshot that is valid until thaw. It shares the queue's chunks, and copies the
+// open bucket's refs, the late events and the cancelled set.
 func (q *queue) freeze() *frozenQueue {
 	f := &frozenQueue{cancelled: maps.Clone(q.cancelled), n: q.n}
 	for i := range q.ring {
@@ -101,7 +101,7 @@ func (q *queue) release(b *bucket, i int) {
 	q.pool = append(q.pool, b.chunks[i])
 }
 
-// each calls f for the events of a bucket until it returns false.
+// each calls f for the bucket's events until f returns false, and reports whether f never did.
 func (b *frozenBucket) each(f func(m *sim.Message) bool) bool {
 	at := func(i uint32) *sim.Message { return &b.chunks[i/chunkEvents][i%chunkEvents] }
 	for _, r := range b.refs {

@@ -48,8 +48,8 @@ func (r *region) checkJump(to sim.Vec, now sim.Time) {
 	}
 }
 
-// checkLead aborts the handler if the margins do not cover lead. It records a lead that some other
-// partition might not cover, because a checkpoint may be resumed with a different one.
+// checkLead aborts the handler if the margins do not cover lead. Otherwise it records the largest
+// lead beyond the declared hop, because a checkpoint may be resumed with narrower margins.
 func (r *region) checkLead(lead float64) {
 	w := r.world
 	if lead > w.maxLead {
@@ -72,7 +72,7 @@ func overshoot(lead float64, t sim.Time) *Failure {
 // wider returns the hop to allow for after an overshoot. Doubling limits the number of rollbacks.
 func wider(lead float64) float64 { return min(2*lead, math.MaxFloat64) }
 
-// overshot reports whether the run stopped only because of an overshoot.
+// overshot reports whether the run stopped with err only because its margins were too narrow.
 func (c *localRun) overshot(err error) bool {
 	f, ok := errors.AsType[*Failure](err)
 	return ok && f.hop > 0 && c.fault == nil
@@ -119,7 +119,8 @@ func (c *localRun) rollBack(ctx context.Context, o Options) (*localRun, error) {
 	return next, nil
 }
 
-// catchUp returns a new world in which all events before t have run.
+// catchUp sets the program up again, and reruns it up to time t without recording or taking
+// checkpoints. It returns the new world.
 func (c *localRun) catchUp(ctx context.Context, o Options, t sim.Time) (*world, error) {
 	quiet := Options{
 		Regions: o.Regions, Workers: o.Workers, Trace: o.Trace, Bins: o.Bins, ChainLimit: o.ChainLimit,

@@ -54,7 +54,7 @@ func (d *reader) content(kinds kindLimits) Content {
 }
 
 // Unsent yields, as event frames, the data for other members that Collect has not taken yet. The
-// caller must not modify it.
+// caller must not modify the data.
 func (p *Part) Unsent(yield func(to int, data []byte)) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -11,11 +11,11 @@ import (
 type load struct {
 	end  sim.Time
 	bins []uint64
-	// bin is the index of the open bin.
+	// bin is the index of the open bin, the one in which events are being counted.
 	bin int
 	// next is the time at which the open bin ends.
 	next sim.Time
-	// from is the region's event count when the bin opened.
+	// from is the region's event count when bins was last brought up to date.
 	from uint64
 }
 

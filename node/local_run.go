@@ -26,15 +26,16 @@ type localRun struct {
 	created, started time.Time
 	// speed is the most recently requested speed.
 	speed Speed
-	// speedPending is set while speed has not been applied yet.
+	// speedPending is set while the requested speed has not been applied yet.
 	speedPending bool
-	// stopAt is the next time at which entities may stop the run.
+	// stopAt is the next time at which the run ends if an entity has called Stop.
 	stopAt sim.Time
 	// stopped is set if an entity has stopped the run.
 	stopped bool
 	// interrupted is set if the run was interrupted. It then ends early, at goal.
 	interrupted bool
-	// until is the end of the program or, after a rollback, the time to catch up to.
+	// until is the end of the program or, in the run that catches up during a rollback, the time to
+	// catch up to.
 	until sim.Time
 
 	// saver takes checkpoints. It is nil if the run takes none.
@@ -98,8 +99,8 @@ func (c *localRun) report(r *region, next sim.Time) {
 // eager implements grantSource. If no region is running, waiting cannot produce a higher bound.
 func (c *localRun) eager(*region) bool { return c.running == 0 }
 
-// held implements grantSource. With no region running, it can set the time of the cut that an
-// interrupt, checkpoint or change of speed needs.
+// held implements grantSource. With no region running, it sets the time of the cut that an
+// interrupt, checkpoint, new map or change of speed needs, and clears the hold flag.
 func (c *localRun) held() {
 	c.capHere()
 	if c.speedPending {
@@ -166,8 +167,9 @@ func (c *localRun) interrupt() {
 	c.mu.Unlock()
 }
 
-// capHere caps the run just after the time of the region that is farthest ahead. The others catch
-// up, so that states, statistics and recorded rows all refer to the same time.
+// capHere brings the next cut forward to just after the time of the region that is farthest ahead.
+// The other regions catch up, so that states, statistics and recorded rows all refer to the same
+// time.
 func (c *localRun) capHere() {
 	reached := sim.Time(0)
 	for _, r := range c.w.rs {

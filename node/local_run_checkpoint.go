@@ -30,8 +30,8 @@ type Checkpoints struct {
 	Save func(k *Capture, sink []byte) error
 	// Newest calls read with the newest checkpoint that Save has committed, or else with the one
 	// that the run resumed from. If there is neither, it does not call read. The run rolls back to
-	// that checkpoint after a jump longer than Limits.Hop. If Newest is nil or fails, the run rolls
-	// back to where it started.
+	// that checkpoint after a jump that the margins do not cover. If Newest is nil or fails, the
+	// run rolls back to where it started.
 	Newest func(read func(*Restore) error) error
 }
 
@@ -137,7 +137,8 @@ func (c *localRun) startWriter() {
 }
 
 // writeCheckpoint calls Save, then keeps or abandons the capture. broken is the error from
-// Snapshot.
+// Snapshot; if it is not nil, Capture.Write returns it and the capture is abandoned. No error stops
+// the run.
 func (c *localRun) writeCheckpoint(k *Capture, state []byte, broken error) {
 	k.sinkErr = broken
 	err := c.saver.Save(k, state)
@@ -152,7 +153,8 @@ func (c *localRun) writeCheckpoint(k *Capture, state []byte, broken error) {
 }
 
 // finishCheckpoints finishes checkpointing after the run has ended. It waits for the writer,
-// abandons a capture that has none yet, and takes the final checkpoint of an interrupted run.
+// abandons a capture whose writer has not started, and takes the final checkpoint if Final is set
+// and an interrupt has stopped all regions at the same time.
 func (c *localRun) finishCheckpoints() error {
 	s := c.saver
 	if s == nil {

@@ -11,8 +11,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// A look reads the local regions between their time slices. It writes nothing, so it cannot change
-// a result.
+// A look reads the local regions between their time slices. It changes no simulation state, so it
+// cannot change a result.
 
 // Question says what to look at. Like its Answer, it can be sent as JSON.
 type Question struct {
@@ -38,7 +38,7 @@ type Answer struct {
 	Entity *Inspection
 	// Briefs holds the named entities and the first matches of the search.
 	Briefs []Brief
-	// Found is the total number of matches.
+	// Found counts all matches of the search, including those that Briefs omits.
 	Found   int
 	Regions []RegionView
 }
@@ -54,13 +54,13 @@ type Brief struct {
 // RegionView holds a region's statistics and extent.
 type RegionView struct {
 	RegionStats
-	// Node is filled in by Merge.
+	// Node names the node that runs the region. Answer.Merge fills it in.
 	Node string
 	// Box is nil without a space.
 	Box *sim.Box
 }
 
-// maxFound is the maximum number of search results for each SearchRank.
+// maxFound is the maximum number of search results that one process returns for each SearchRank.
 const maxFound = 50
 
 // Merge adds the answer b of one node to a. The zero Answer is a valid starting point.
@@ -203,7 +203,7 @@ func (c *scheduler) search(text string, a *Answer) {
 	a.Briefs = append(a.Briefs, slices.Concat(found[:]...)...)
 }
 
-// searchRanks bounds SearchRank.
+// searchRanks is the number of values that SearchRank can return.
 const searchRanks = 3
 
 // SearchRank ranks a search result, lowest first: an exact match of the label, then kinds that are
@@ -231,7 +231,8 @@ func (c *scheduler) regionViews() (list []RegionView) {
 }
 
 // eachPending yields the region's pending events, including those in its inbox, in no particular
-// order until yield returns false. blobs holds the event's payload if that is large.
+// order until yield returns false. It skips cancelled events and those for removed entities. blobs
+// holds the event's payload if that is large.
 func (r *region) eachPending(inbox []*outbox, yield func(m *sim.Message, blobs [][]byte) bool) {
 	more := true
 	visit := func(m *sim.Message, blobs [][]byte) {

@@ -93,7 +93,8 @@ func speedOf(r *region, slot uint32, t sim.Time) float64 {
 	return 0
 }
 
-// gaugesOf returns, for each kind, a Gauge for the attribute names[kind].
+// gaugesOf returns, for each kind, a Gauge for the attribute names[kind], or one that returns NaN
+// if there is no such attribute.
 func (w *world) gaugesOf(names []string) []Gauge {
 	list := make([]Gauge, len(w.prog.Kinds))
 	for kind := range list {

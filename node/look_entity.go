@@ -7,14 +7,14 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// maxPending and maxSeen bound the lists of an Inspection.
+// maxPending and maxSeen are the maximum lengths of Inspection.Pending and Inspection.Sees.
 const maxPending, maxSeen = 50, 50
 
 // Inspection describes one entity in full.
 type Inspection struct {
 	Brief
 	Region int
-	// Node is filled in by Answer.Merge.
+	// Node names the node that holds the entity. Answer.Merge fills it in.
 	Node  string
 	State []sim.Field
 	// Motion is the last motion published. It is nil if the entity has not published, or has hidden
@@ -105,8 +105,8 @@ func (v *view) latestPublic(slot uint32) (uint16, sim.Body) {
 }
 
 // seenFrom returns what a query over the whole range would find at time t. A real query would
-// advance the view to t, which the region may not reach for a long time. So seenFrom scans all
-// entities, and applies the publications that are due by t without changing the view.
+// advance the view to t, which the region may not reach for a long time. So seenFrom scans the
+// whole scene, and takes into account the publications that are due by t without changing the view.
 func (v *view) seenFrom(self Brief, t sim.Time, inbox []*outbox) (list []Neighbour) {
 	w := v.world
 	if w.limits.Range == 0 {

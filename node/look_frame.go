@@ -13,7 +13,7 @@ import (
 const (
 	// DensityWidth and DensityHeight are the dimensions of Frame.Density, in cells.
 	DensityWidth, DensityHeight = 384, 256
-	// maxLinks is the maximum size of Frame.Links for one process, and linkSearch the maximum
+	// maxLinks is the maximum length of Frame.Links for one process, and linkSearch the maximum
 	// number of events scanned to fill it.
 	maxLinks, linkSearch = 4000, 100_000
 )
@@ -27,7 +27,7 @@ type FrameQuestion struct {
 	Colour, Size []string
 	// Box, if not nil, omits the entities that are outside it in x or y.
 	Box *sim.Box
-	// Limit is the maximum number of dots.
+	// Limit is the maximum number of dots. With more, the frame holds a density grid instead.
 	Limit int
 	Links bool
 }
@@ -189,7 +189,8 @@ func (f *Frame) condense() {
 	}
 }
 
-// cell returns the index of a position in Density. The edges of the box are inside it.
+// cell returns the index in Density of a position, and whether the position is inside f.Box or on
+// its edge.
 func (f *Frame) cell(x, y float64) (i int, inside bool) {
 	x, width := x-f.Box.Min.X, f.Box.Max.X-f.Box.Min.X
 	if width < 0 { // across the antimeridian
@@ -204,7 +205,7 @@ func (f *Frame) cell(x, y float64) (i int, inside bool) {
 	return min(int(y*DensityHeight), DensityHeight-1)*DensityWidth + min(int(x*DensityWidth), DensityWidth-1), true
 }
 
-// merge adds the frame of another process to f, which may be nil.
+// merge adds g, the frame of another process, to f and returns f. If f is nil, it returns g.
 func (f *Frame) merge(g *Frame) *Frame {
 	if f == nil {
 		return g

@@ -54,10 +54,10 @@ type Merger struct {
 	prog    *sim.Program
 	sink    sim.Sink
 	collect collector
-	// received counts the frames of each member.
+	// received counts the frames that have arrived from each member.
 	received []uint64
 	waiting  int
-	// floor is the latest floor announced.
+	// floor is the highest time that Floor has announced.
 	floor sim.Time
 	// frames is the number of frames from each member that must arrive before floor applies.
 	frames []uint64
@@ -104,8 +104,8 @@ func (m *Merger) Take(from int, n uint64, data []byte) error {
 }
 
 // Floor announces that all events before at have run, and that their observations are in the first
-// frames[i] frames of each member i. The sink receives them once those frames have arrived. A later
-// call replaces an earlier one.
+// frames[i] frames of each member i. The sink receives them once those frames have arrived. A call
+// replaces the previous announcement, unless at is lower, in which case it is ignored.
 func (m *Merger) Floor(at sim.Time, frames []uint64) error {
 	if len(frames) != len(m.received) {
 		return fmt.Errorf("floor of %d members, %d are there", len(frames), len(m.received))

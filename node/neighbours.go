@@ -12,12 +12,14 @@ import (
 // queryState is the state that a view keeps between queries.
 type queryState struct {
 	query spatial.Query
-	// earth is set in an Earth space, where positions are expensive to compute. A query then leaves
-	// its centre to the scene, which may not need it.
+	// earth is set in an Earth space, where positions are expensive to compute. A query then lets
+	// the scene compute the querying entity's position, if the scene needs it.
 	earth bool
-	// event is the region's event count at the last query.
+	// event is the region's event count at the last query. When the count has changed, the results
+	// of earlier queries can be released.
 	event uint64
-	// radii holds the last query radius by event type, indexed by the type's low bits.
+	// radii holds the last radius of Near by event type, indexed by the type's low bits. expectNear
+	// uses it to prefetch.
 	radii [16]float64
 }
 
@@ -30,8 +32,8 @@ func (r *region) checkReach(to sim.EntityID, event uint16) {
 		far = r.world.space.Distance(r.Position(), v.scene.Position(h, r.msg.Time))
 	}
 	if far > r.world.limits.Range {
-		// Both causes share one message, because whether a region knows a distant entity depends on
-		// the partition.
+		// An unpublished receiver and a distant one get the same message, because whether a region
+		// knows a distant entity depends on the partition.
 		r.breach("event %s sent to entity %d, which is not visible within the range of %g m: with Limits.LocalSends the receiver "+
 			"must be in range and must have published its position at least one lookahead (%v) earlier, even if it never moves; "+
 			"call Context.Publish in its OnStart handler, raise Limits.Range, or turn LocalSends off",

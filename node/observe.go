@@ -13,7 +13,7 @@ type obsBatch struct {
 	_    padding
 	obs  []sim.Observation
 	rows []byte
-	// spare holds empty lists, whose memory is likely to be in the cache.
+	// spare holds recycled slices for obs, whose memory is likely to be in the cache.
 	spare sync.Pool
 }
 
@@ -121,7 +121,8 @@ func (c *collector) add(region int, obs []sim.Observation) {
 	c.waiting[region] = append(withRoom(c.waiting[region], len(obs)), obs...)
 }
 
-// take passes all observations before floor to sink, in order, and returns their number.
+// take removes the observations before floor, passes them to sink in order, and returns their
+// number. At the sink's first error, it discards the rest of them and returns the error.
 func (c *collector) take(floor sim.Time, sink sim.Sink) (n int, err error) {
 	for i, w := range c.waiting {
 		part := w[:sort.Search(len(w), func(k int) bool { return w[k].Time >= floor })]
@@ -145,9 +146,9 @@ func (c *collector) take(floor sim.Time, sink sim.Sink) (n int, err error) {
 	return n, err
 }
 
-// merge returns the next batch of the left observations between heads and ends. The batch is small
-// enough to stay in the cache, unless all remaining observations are from one region and need no
-// copy.
+// merge returns, in event order, the next batch of the observations between heads and ends; left is
+// how many remain there. The batch is small enough to stay in the cache, unless all remaining
+// observations are from one region and need no copy.
 func (c *collector) merge(left int) []sim.Observation {
 	for i, end := range c.ends {
 		if end-c.heads[i] == left {

@@ -11,17 +11,17 @@ import (
 // owned is a view's data about the region's own entities, by slot.
 //
 // An entity's latest motion has no storage of its own. It is in view.sent until it becomes visible,
-// and then in the scene. Only the motion of an entity that migrated here may be in neither, and is
-// then kept in a separate map.
+// and then in the scene. Only the motion of an entity that migrated or was restored here may be in
+// neither, and is then kept in aside.
 type owned struct {
 	// places holds an entity's position until it first publishes. From then on the same memory
 	// holds an own struct.
 	places []sim.Vec
 	// marks holds flags by slot, up to the last entity that has published.
 	marks []marks
-	// count is the number of entities that have published.
+	// count is the number of the region's own entities that have published.
 	count int
-	// ghostLists holds the ghost lists, one after another.
+	// ghostLists holds the entities' ghost lists by slot, as bit sets of equal length.
 	ghostLists []uint64
 	// words is the length of one ghost list in words; 0 if there is only one region.
 	words int
@@ -39,9 +39,10 @@ type owned struct {
 
 // own is the record of an entity that has published.
 type own struct {
-	// at is the time of its latest publication.
+	// at is the time at which the entity last published a motion.
 	at sim.Time
-	// sent is 1 + that publication's number in view.sent, or 0 if it was made in another region.
+	// sent locates the entity's latest motion: it is publication number sent - 1 of view.sent. It
+	// is 0 if the entity has published no motion since it migrated or was restored here.
 	sent   uint64
 	handle spatial.Handle
 }
@@ -52,7 +53,7 @@ func (o *owned) own(slot uint32) *own { return (*own)(unsafe.Pointer(&o.places[s
 
 type marks uint8
 
-// The values of the first three flags are part of the parcel encoding.
+// The values of published, hidden and settled are part of the parcel encoding.
 const (
 	published marks = 1 << iota
 	hidden          // the entity has hidden since it last published
@@ -115,7 +116,8 @@ func (v *view) markPublished(slot uint32, id sim.EntityID, at sim.Time) {
 	*v.own(slot) = own{at: at, handle: v.scene.Enter(id)}
 }
 
-// adopt is like markPublished, for an entity that published in another region.
+// adopt marks a migrated or restored entity as having published motion m at time at, and enters it
+// in the scene. It keeps the hidden and settled flags of was.
 func (v *view) adopt(slot uint32, id sim.EntityID, m *sim.Motion, at sim.Time, was marks) {
 	v.markPublished(slot, id, at)
 	v.marks[slot] |= was & (hidden | settled)

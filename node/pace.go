@@ -27,7 +27,8 @@ type Speed struct {
 	Until sim.Time
 }
 
-// factor returns the factor for lbts.NewPace. A pause is a pace that never advances.
+// factor returns the factor for lbts.NewPace. For a pause it returns 1, which only turns pacing on:
+// a paused run never advances its pace with wall time.
 func (s Speed) factor() float64 {
 	if s.Paused {
 		return 1
@@ -44,7 +45,8 @@ func (s Speed) steps() <-chan time.Time {
 	return time.Tick(stepEvery)
 }
 
-// steer requests a new speed, which takes effect as soon as no region is running.
+// steer requests a new speed. It takes effect as soon as no region is running, or at once if it
+// only lets a paused run go further. It has no effect after an interrupt or the end.
 func (c *localRun) steer(s Speed) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -45,7 +45,8 @@ type packedEntity struct {
 	header entity
 	state  []byte
 	lead   float64
-	// The entity's position and latest publication.
+	// If the entity has published, motion is its latest motion, published at time anchorAt from
+	// position anchor. Otherwise only anchor is set, to the entity's position.
 	marks     marks
 	motion    sim.Motion
 	anchor    sim.Vec

@@ -24,13 +24,15 @@ type PartOptions struct {
 	Workers int
 	// Map is the encoded initial map. If it is nil, the map is computed from the scenario.
 	Map []byte
-	// Hop is control.Job.Hop.
+	// Hop is the longest jump to allow for, in metres, if it exceeds Limits.Hop. See
+	// control.Job.Hop.
 	Hop float64
-	// Capacity is that of loadbalance.Node.
+	// Capacity is the relative speed of one of the member's workers, for load balancing; 0 means
+	// unspecified.
 	Capacity float64
 	// Observe enables the collection of observations, and Trace adds one for every event handled.
 	Observe, Trace bool
-	// Bins and ChainLimit are those of Options.
+	// Bins and ChainLimit have the same meaning as Options.Bins and Options.ChainLimit.
 	Bins       int
 	ChainLimit uint32
 	// Restore is the checkpoint to resume from, or nil to start from the scenario. Its entities are
@@ -65,7 +67,7 @@ type Part struct {
 	// by region, and the entries of remote regions are unused.
 	next   []sim.Time
 	bounds []sim.Time
-	// waits holds the grants that need batches which have not arrived, largest bound last.
+	// waits holds, by region, the grants that need batches which have not arrived yet.
 	waits [][]lbts.Grant
 	// dirty marks the regions that have something to report.
 	dirty []bool
@@ -87,7 +89,7 @@ type Part struct {
 	changes   bool
 	// flushed is the wall time of the last Collect.
 	flushed time.Time
-	// flushedAt is the earliest next event time of the local regions at that moment.
+	// flushedAt is the earliest next event time of the local regions at the last Collect.
 	flushedAt sim.Time
 	// granted is the wall time at which a bound was last raised.
 	granted time.Time
@@ -97,8 +99,8 @@ type Part struct {
 	boundTimer *time.Timer
 	// receiptTimer triggers a report of received frames, if nothing else has caused one in time.
 	receiptTimer *time.Timer
-	// restoring deduplicates publications that several members restore. It is nil after the
-	// restore.
+	// restoring holds the publications of removed entities that a restore has queued so far, since
+	// several regions may have saved the same one. It is nil after the restore.
 	restoring map[publicationID]bool
 	// cutting is the time of the cut in progress, or -1.
 	cutting  sim.Time
@@ -106,7 +108,7 @@ type Part struct {
 	migrated int
 	// remapping is the wall time at which the cut in progress started, if it adopts a new map.
 	remapping time.Time
-	// leaving is the number of entities that migrate from local regions at that cut.
+	// leaving is the number of entities that migrate from local regions at the cut in progress.
 	leaving int
 }
 
@@ -144,8 +146,8 @@ func NewPart(ctx context.Context, p *sim.Program, o PartOptions) (*Part, error) 
 	return newPart(w, shape, o), nil
 }
 
-// placeholderSink is a placeholder sink that only enables observations. A Part sends them to the
-// recorder instead.
+// placeholderSink makes the regions collect observations, but never receives any: a Part sends them
+// to the recorder.
 type placeholderSink struct{}
 
 // Observe implements sim.Sink.
@@ -385,7 +387,8 @@ func (p *Part) retryGrants() {
 	}
 }
 
-// Hold suspends the running of regions if on is true, and releases it otherwise.
+// Hold(true) preempts the running regions and keeps workers from starting time slices, until
+// Hold(false).
 func (p *Part) Hold(on bool) {
 	p.mu.Lock()
 	p.setHold(on)
@@ -431,10 +434,10 @@ func (p *Part) Receive(from int, n uint64, data []byte) error {
 // scheduleReceipt schedules the report of a received frame. The coordinator learns of the frame
 // from its sender, and counts the frame's earliest time stamp until the receiver reports. If the
 // frame holds only events, the receiver's next event time includes that time stamp too, so the
-// report cannot raise any bound and may be delayed. It is sent at once if the frame holds more than
-// events, or if all local regions are at the cap, where a cut waits for empty channels. The delay
-// is always short, because the Part cannot foresee the cuts that the coordinator forces for a
-// checkpoint.
+// report cannot raise any bound and may be delayed. The report is due at once if the frame holds
+// more than events (more is set), or if all local regions are at the cap, where a cut waits for
+// empty channels. The delay is always short, because the Part cannot foresee the cuts that the
+// coordinator forces for a checkpoint.
 func (p *Part) scheduleReceipt(more bool) {
 	for _, r := range p.own {
 		if !more && p.workersStarted && p.next[r.id] < p.cap {
@@ -482,7 +485,8 @@ func (p *Part) inboxOf(i int) *outbox {
 	return o
 }
 
-// State returns the state of the member's regions.
+// State returns, for each of the member's regions, its next event time and the highest bound that
+// it has been granted, even if that grant still waits for batches.
 func (p *Part) State() (list []control.RegionState) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

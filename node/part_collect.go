@@ -11,9 +11,9 @@ import (
 // This file produces a Part's output: event frames for other members, and reports for the
 // coordinator.
 
-// A busy Part flushes its frames and reports after flushAfter. It flushes earlier, but not before
-// flushNext, once it has advanced by half a lookahead. Other members then get their next grants
-// while they still have work, which hides the round trip to the coordinator.
+// A busy Part flushes its frames and reports when flushAfter has passed since the last flush. If it
+// has advanced by half a lookahead, it flushes as soon as flushNext has passed. Other members then
+// get their next grants while they still have work, which hides the round trip to the coordinator.
 const (
 	flushAfter = 5 * time.Millisecond
 	flushNext  = 300 * time.Microsecond

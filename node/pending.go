@@ -15,10 +15,12 @@ type publication struct {
 	visible sim.Time
 	id      sim.EntityID
 	seq     uint64
-	// handle is the entity's handle in its own region's scene; 0 once it has migrated away.
+	// handle is the entity's handle in the scene of the region where it published. It is set to 0
+	// when the entity migrates away, so that sentQueue skips the publication.
 	handle spatial.Handle
 	kind   taggedKind
-	// hide withdraws the entity's previous publication; final also marks the entity as removed.
+	// hide makes the entity invisible instead of showing a motion. final is set with hide if the
+	// entity was removed.
 	hide, final bool
 	motion      sim.Motion
 	public      sim.Body

@@ -5,9 +5,9 @@ import (
 	"time"
 )
 
-// preemptAfter is the wall time after which a time slice is preempted, whatever remains of its
-// event budget. Progress, reports and checkpoints happen between time slices, and a handler can be
-// much slower than the budget assumed.
+// preemptAfter is the interval of wall time at which running time slices are preempted, whatever
+// remains of their event budgets. Progress, reports and checkpoints happen between time slices, and
+// a handler can be much slower than the budget assumed.
 const preemptAfter = 25 * time.Millisecond
 
 // start starts the workers and the goroutine that preempts long time slices. All exit when the run

@@ -131,8 +131,8 @@ func (r *region) checkTimes(m *sim.Motion, now sim.Time) {
 }
 
 // checkSpawnPosition rejects a spawn position that is not finite or, with a speed limit, not the
-// parent's: the region might lack the ghosts around it until the next cut. It returns the child's
-// initial lead; see checkJump.
+// parent's: the region might lack the ghosts around any other position until the next cut. It
+// returns the child's initial lead; see checkJump.
 func (r *region) checkSpawnPosition(pos sim.Vec) (lead float64) {
 	if !finite(pos) {
 		r.breach("entity spawned at %v, which is not finite", pos)

@@ -31,12 +31,13 @@ const (
 
 type chunk [chunkEvents]sim.Message
 
-// at returns event i of a bucket, which must lie in this chunk. Like table.at, it reads no memory.
+// at returns event i of a bucket; the event must lie in this chunk. It uses pointer arithmetic to
+// avoid a nil check, which would read the start of the chunk.
 func (c *chunk) at(i uint32) *sim.Message {
 	return (*sim.Message)(unsafe.Add(unsafe.Pointer(c), uintptr(i%chunkEvents)*unsafe.Sizeof(c[0])))
 }
 
-// bucket holds the events of one day of the ring, unsorted.
+// bucket holds events unsorted: those of one day, or the far events.
 type bucket struct {
 	// tail is the last chunk, which is being filled.
 	tail *chunk
@@ -72,7 +73,7 @@ type queue struct {
 	widest sim.Duration
 	// day is the open day; events of days up to it are in open or late.
 	day int64
-	// limit is the first day that the ring does not hold.
+	// limit is the first day beyond the ring; events from that day on go into far.
 	limit int64
 	ring  *[ringDays]bucket
 	// filled has a bit for each bucket of the ring that holds events.
@@ -108,17 +109,17 @@ type queue struct {
 	prefetch func(refs []ref) int
 	// prefetched is the index in refs up to which prefetch has run.
 	prefetched int
-	// fastEnd is the index in refs before which takeNext may replace pop: there are no late or
-	// cancelled events, and prefetch has run that far.
+	// fastEnd is the index in refs before which a caller may use takeNext instead of pop, because
+	// there are no late or cancelled events and prefetch has run that far.
 	fastEnd int
-	// dropped is called when a cancelled event reaches the front of the queue.
+	// dropped, if not nil, is called for each cancelled event that pop discards.
 	dropped func(m *sim.Message)
 
 	// opened, ran and ranLate count the buckets opened, the events run and the late events run
 	// since the width was last evaluated.
 	opened, ran, ranLate int
-	// moved and spreads count the far events redistributed and the calls of spread in the same
-	// period.
+	// moved and spreads count the far events redistributed and the calls of spread since the width
+	// was last evaluated.
 	moved, spreads int
 	// narrowCooldown is the number of buckets to open before narrow may shorten the days again.
 	narrowCooldown int
@@ -128,8 +129,8 @@ type queue struct {
 // eventID identifies an event uniquely, by its key (priority and source) and sequence number.
 type eventID struct{ key, seq uint64 }
 
-// newQueue returns an empty queue. Days have the width widest, or a half, a quarter and so on of
-// it, so that a whole number of days fits into a lookahead that is a multiple of widest.
+// newQueue returns an empty queue. Days normally have the width widest, or a half, a quarter and so
+// on of it, so that a whole number of days fits into a lookahead that is a multiple of widest.
 func newQueue(widest sim.Duration) *queue {
 	q := &queue{
 		widest:    min(max(widest, 1), widestDay),
@@ -222,7 +223,7 @@ func (q *queue) newChunk() *chunk {
 	}))
 }
 
-// drain releases the chunks of b and resets it.
+// drain releases the chunks of b and resets b.
 func (q *queue) drain(b *bucket) {
 	q.releaseAll(b)
 	q.empty(b)
@@ -302,8 +303,8 @@ func (q *queue) nextDay() int64 {
 	return -1
 }
 
-// pop removes and returns the first event if it is before bound, and nil otherwise. The message is
-// valid until the next call of pop.
+// pop removes and returns the first event if it is before bound, and returns nil otherwise. It
+// discards cancelled events on the way. The message is valid until the next call of pop.
 func (q *queue) pop(bound sim.Time) *sim.Message {
 	for {
 		m := q.popAny(bound)
@@ -321,8 +322,8 @@ func (q *queue) upcoming() *sim.Message {
 	return q.open.at(q.refs[q.next+1].i)
 }
 
-// takeNext removes and returns the next event of the open bucket. It equals pop if q.next <
-// q.fastEnd.
+// takeNext removes and returns the next event of the open bucket. If q.next < q.fastEnd, that is
+// the event that pop would return, but takeNext checks no bound.
 func (q *queue) takeNext() *sim.Message {
 	i := q.refs[q.next].i
 	q.next++
@@ -484,7 +485,7 @@ func (q *queue) pour(b *bucket, f func(m *sim.Message)) {
 	q.empty(b)
 }
 
-// bytes returns how much memory the queue holds.
+// bytes estimates how much memory the queue holds.
 func (q *queue) bytes() int {
 	chunks := len(q.pool) + len(q.open.chunks) + len(q.far.chunks)
 	lists := cap(q.open.chunks) + cap(q.far.chunks) + cap(q.pool) + 3*cap(q.lists)

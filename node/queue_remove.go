@@ -2,9 +2,11 @@ package node
 
 import "github.com/simnode/simnode/sim"
 
-// This file removes events from the queue without handling them.
+// This file cancels queued events, and extracts those that migrate.
 
-// cancel cancels the event id at time at, and reports whether it was still pending at time now.
+// cancel marks the event id, which is scheduled for time at, as cancelled. The event stays queued
+// until pop discards it. cancel returns false and does nothing if the event has already run or been
+// cancelled; now is the current simulated time.
 func (q *queue) cancel(id eventID, at, now sim.Time) bool {
 	if at < now {
 		return false

@@ -43,7 +43,7 @@ func (d *days) of(t sim.Time) int64 {
 func (d *days) start(day int64) sim.Time { return sim.Time(uint64(day) * d.width) }
 
 // narrow shortens the days because b holds far too many events, and reports whether it did. It does
-// not if it ran recently, or if the events are all at nearly the same time.
+// nothing if it shortened them recently, or if b's events are all at nearly the same time.
 func (q *queue) narrow(b *bucket) bool {
 	over := bits.Len32(uint32(b.n) / bucketTarget)
 	if q.days.width == 1 || q.narrowCooldown > 0 {
@@ -113,8 +113,9 @@ func (q *queue) widen() bool {
 	return true
 }
 
-// setWidth changes the width of a day. The open bucket is left as it is: its events and the late
-// ones run first, so they must lie before the first day of the new ring.
+// setWidth changes the width of a day. The open bucket and the late events are left as they are.
+// They run first, so the new ring starts with the day that contains the first time after the open
+// day.
 func (q *queue) setWidth(width sim.Duration) {
 	end := q.openEnd()
 	all := q.takeBuckets(nil)

@@ -18,8 +18,8 @@ type region struct {
 	ents  table
 	kinds []regionKind
 	ctx   *sim.Context
-	// byID is the largest ID for which Send may skip all checks and use slot ID - 1; 0 disables
-	// that.
+	// byID is the largest ID for which Send may skip the directory and use slot ID - 1. It is 0 if
+	// there are several regions or sends must be checked for range.
 	byID uint64
 
 	// msg, slot and self are the event being handled, and the slot and header of its receiver.
@@ -48,12 +48,14 @@ type region struct {
 	// needsSlowPath is set if every event needs slowPath, because it is traced, may have a large
 	// payload, or may follow a write to a tile.
 	needsSlowPath bool
-	// digested stands in for a large payload in the digest.
+	// digested holds the hash of the current event's large payload, and replaces the event's body
+	// in the digest.
 	digested sim.Body
 	blobs    blobs
 	obs      *obsBatch
 
-	// events and dropped count the events handled and those whose receiver was removed.
+	// events counts the events handled, and dropped those discarded because their receiver was
+	// removed.
 	events, dropped uint64
 	// busy is the wall time spent running the region, in nanoseconds.
 	busy int64
@@ -73,15 +75,17 @@ type region struct {
 	// identifies. due holds the slots that the current capture has yet to save; it is nil without a
 	// capture.
 	changed, due slotSet
-	// track holds the rest of the state for change tracking.
+	// track holds the state for change tracking other than changed and due. It is nil if the run
+	// takes no checkpoints.
 	track *tracker
-	// checkpointedAt is the time of the last checkpoint, at least 1, or 0 before the first, which
-	// is a full one. Only an entity's first event from that time on has to call touch.
+	// checkpointedAt is the time of the last checkpoint, but at least 1. Only an entity's first
+	// event from that time on has to call touch. Before the first checkpoint it is 0, and no event
+	// has to, since that checkpoint saves all entities.
 	checkpointedAt sim.Time
 	// stopAsked is set once an entity has called Stop.
 	stopAsked bool
 	warnings  warnings
-	// failure is set when a handler has broken a rule.
+	// failure is the region's earliest failure in event order, or nil.
 	failure *Failure
 
 	// progressEvents is a copy of events for progress reports. Any goroutine may read it.
@@ -89,7 +93,7 @@ type region struct {
 	_              padding
 }
 
-// padding is padding that prevents false sharing between workers.
+// padding keeps the data of different workers on separate cache lines.
 type padding [128]byte
 
 type regionKind struct {
@@ -203,7 +207,7 @@ func (r *region) run(bound sim.Time, budget uint64) {
 	r.progressEvents.Store(r.events)
 }
 
-// runDays is run for a model without phases.
+// runDays does the work of region.run for a model without phases.
 func (r *region) runDays(bound sim.Time, budget uint64) {
 	for first := r.events; r.events-first < budget && r.events < r.sliceEnd.Load(); {
 		end := min(bound, r.queue.dayEnd())
@@ -220,7 +224,7 @@ const prefetchFrom = 20_000
 
 // prefetch loads the headers, then the states, then the positions of the receivers of upcoming
 // events. Nothing depends on these reads, so the processor overlaps their cache misses, which the
-// handlers would suffer one by one. It returns the number of events covered.
+// handlers would suffer one by one. It returns the number of events after which to call it again.
 func (r *region) prefetch(refs []ref) (n int) {
 	v := r.view
 	placed := v != nil && v.scene.Large()
@@ -253,8 +257,8 @@ func (r *region) prefetch(refs []ref) (n int) {
 	return max(1, n-2) // expectNear looks two ahead
 }
 
-// handle runs the handlers of the events before end, until r.sliceEnd is reached. A typical event
-// makes no function call except to its handler.
+// handle runs the handlers of the events before end, until r.sliceEnd is reached. For a typical
+// event, all calls but the one to the handler are inlined.
 func (r *region) handle(end sim.Time) {
 	for r.events < r.sliceEnd.Load() {
 		var m *sim.Message

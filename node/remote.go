@@ -10,13 +10,14 @@ import (
 // At the end of a time slice, and outside scheduler.mu, a region seals its output for other
 // members: it encodes one piece for each member. An event frame is a sequence of pieces, and a
 // piece is a sequence of segments. A segment holds the events, publications and writes from one
-// region to another, the entities that a region has spawned (births), or the spawned entities that it has
-// removed (deaths).
+// region to another, the entities that a region has spawned (births), or the spawned entities that
+// it has removed (deaths).
 //
 // Births let every member locate a spawned entity. An ID can only be learned from a message or
 // publication sent after the spawn, so no region can use it before the spawn time plus the
-// lookahead to that region. A birth therefore counts as a message for that time, and grants wait
-// for it. Deaths only save memory: a message to a removed entity is dropped wherever it arrives.
+// lookahead to that region. A birth therefore counts as a message with that sum as its time stamp,
+// and grants wait for it. Deaths only save memory: a message to a removed entity is dropped
+// wherever it arrives.
 const (
 	segmentEvents byte = iota + 1
 	segmentBirths
@@ -102,10 +103,10 @@ func (r *region) pieceFor(member int) *piece {
 	return p
 }
 
-// least returns the earliest time at which a batch can affect region to. An entity that first
-// publishes while outside its region may have distant regions in its ghost list. They cannot query
-// it before the lookahead between the regions has passed, which is later than the publication
-// becomes visible.
+// least returns the earliest time at which the batch o can affect region to. A publication counts
+// from when it was made plus the lookahead between the two regions, which may be after it becomes
+// visible. An entity that first publishes while outside its region may have distant regions in its
+// ghost list, but they cannot query it any sooner.
 func (r *region) least(o *outbox, to int) sim.Time {
 	w := r.world
 	least := min(o.least, o.writes.least())
@@ -167,7 +168,8 @@ func (r *region) sealBirthsAndDeaths() {
 	r.births, r.deaths = r.births[:0], r.deaths[:0]
 }
 
-// toAll records births, the earliest at time first, as sent to every region of a member.
+// toAll appends to sent an entry for each region of a member, for births of which the earliest was
+// at time first. The entry's time stamp is first plus the lookahead to that region.
 func (r *region) toAll(sent []sentTo, member int, first sim.Time) []sentTo {
 	w := r.world
 	for j, owner := range w.members.owner {
@@ -187,7 +189,8 @@ type arrival struct {
 }
 
 // recipient gives readFrame access to the local regions. An idle region takes events directly into
-// its queue; a busy one gets them through its inbox.
+// its queue; a busy one gets them through its inbox. Publications and writes always go through the
+// inbox.
 type recipient interface {
 	idleRegion(i int) *region
 	inboxOf(i int) *outbox
@@ -243,7 +246,8 @@ func (d *reader) spawned() sim.EntityID {
 	return id
 }
 
-// readBatch reads the events and publications of a batch.
+// readBatch decodes the events, publications and writes of a batch, passes them to region a.to, and
+// sets a.least and a.published. It records errors in d.
 func (w *world) readBatch(d *reader, a *arrival, to recipient) {
 	r := to.idleRegion(a.to)
 	var o *outbox
@@ -290,7 +294,8 @@ func (w *world) readBatch(d *reader, a *arrival, to recipient) {
 	}
 }
 
-// resolve returns the place of an entity in region to, or nowhere if it is not there.
+// resolve returns the place of an entity in region to, or nowhere if the directory does not place
+// it there.
 func (w *world) resolve(id sim.EntityID, to int) place {
 	if at := w.dir.computedIn(id, to); at != nowhere {
 		return at

@@ -19,7 +19,7 @@ type restorer struct {
 	// seenPublications deduplicates the publications of removed entities, which several regions may
 	// have saved.
 	seenPublications map[publicationID]bool
-	// full holds the pieces of out that are ready to be sent.
+	// full holds the pieces that have been taken from out and are ready to be sent.
 	full []restorePiece
 }
 
@@ -47,8 +47,8 @@ const (
 // fullPiece is the size in bytes at which the records for a member are sent.
 const fullPiece = 256 << 10
 
-// prepareRestore prepares empty regions for a restore to fill. It reserves the fixed slots, and
-// marks every scenario entity as removed until it is restored.
+// prepareRestore prepares empty regions for a restore to fill. It reserves the slots that follow
+// from scenario entities' IDs, and marks every scenario entity as removed until it is restored.
 func (w *world) prepareRestore() {
 	for _, r := range w.local() {
 		for k := range r.kinds {
@@ -158,7 +158,7 @@ func (x *restorer) event(d *reader, m *sim.Message, blob []byte, cancelled bool)
 	x.setOutput(owner, appendMessage(append(x.out[owner], restoreEvent), m, blob, cancelled))
 }
 
-// setOutput stores the extended buffer for member to, and makes it a piece if it is full.
+// setOutput sets x.out[to] to data or, if data has reached fullPiece bytes, moves it to x.full.
 func (x *restorer) setOutput(to int, data []byte) {
 	if len(data) >= fullPiece {
 		x.full = append(x.full, restorePiece{to, data, false})
@@ -167,8 +167,8 @@ func (x *restorer) setOutput(to int, data []byte) {
 	x.out[to] = data
 }
 
-// entity adds an entity to its region if that is local, and sends the other members either the
-// entity or its new region.
+// entity adds a saved entity to its region if that is local, and otherwise encodes it for the
+// region's member. For each remaining member it encodes only the entity's ID and region.
 func (x *restorer) entity(d *reader, s *saved) {
 	w := x.w
 	to := x.home(s)

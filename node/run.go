@@ -39,7 +39,7 @@ type Options struct {
 	Steer <-chan Speed
 	// Paused starts the run in the paused state.
 	Paused bool
-	// Lens, if not nil, is attached to the run.
+	// Lens, if not nil, is attached to the run, so that other goroutines can look at it.
 	Lens *Lens
 	// Balance is the load-balancing policy. The zero value never moves a border.
 	Balance loadbalance.Policy
@@ -54,7 +54,8 @@ type Options struct {
 	// simulated time; 0 means 1,000,000.
 	ChainLimit uint32
 
-	// hop overrides Limits.Hop if it is larger.
+	// hop is the longest jump to allow for, in metres, if it exceeds Limits.Hop. A rollback sets
+	// it.
 	hop float64
 }
 
@@ -86,7 +87,8 @@ type Outcome struct {
 	Warnings []string
 	// Entities is the number of live entities at the end.
 	Entities int
-	// Digest covers every event handled, in the order of each entity, and every final state.
+	// Digest is a hash of every final state and of each entity's events in the order it handled
+	// them.
 	Digest uint64
 	// Map is the initial map, or nil without a space. Models see only this one, since later maps
 	// depend on wall time.
@@ -94,9 +96,9 @@ type Outcome struct {
 	Balanced Balanced
 	// Regions holds the load of each region, by number.
 	Regions []RegionLoad
-	// Elapsed is the wall time from the first event to the last, without the time to set up.
+	// Elapsed is the wall time of the run after setup, including pauses and rollbacks.
 	Elapsed time.Duration
-	// Cuts counts the cuts, and Migrated the migrations at them.
+	// Cuts counts the cuts at which entities could migrate, and Migrated the migrations.
 	Cuts, Migrated int
 
 	prog *sim.Program

@@ -6,8 +6,8 @@ import (
 	"github.com/simnode/simnode/spatial"
 )
 
-// The maximum sample sizes for one region and for the whole run. Small samples suffice, since each
-// region's totals are exact.
+// The maximum numbers of active entities that are sampled in one region and in the whole run. Small
+// samples suffice, since each region's totals are exact.
 const (
 	regionSamples = 384
 	runSamples    = 32 << 10
@@ -56,7 +56,7 @@ func (r *region) pick(slots []uint32, t sim.Time, n int) []loadbalance.Sample {
 }
 
 // pairs counts the entities around a position, within the radius of the region's latest query or,
-// failing that, the range of local sends.
+// if it has made none, within the range if sends are local. It returns 0 if neither applies.
 func (r *region) pairs(at sim.Vec, t sim.Time) int {
 	v := r.view
 	radius := v.queries.query.Radius

@@ -13,10 +13,10 @@ const (
 	// applies.
 	ChunkEntities byte = 1
 	// ChunkEvents holds all pending events of the entities in the same increment, by the receiver's
-	// slot. They apply only if no newer increment holds that slot.
+	// slot. An event applies only if no newer increment holds its receiver's slot.
 	ChunkEvents byte = 2
 	// ChunkAdded holds new events for unchanged entities, which the increment does not hold. They
-	// add to the events from older increments, unless a newer increment holds the entity.
+	// add to the events from older increments, unless a newer increment holds the receiver.
 	ChunkAdded byte = 4
 	// ChunkRegion holds the rest of a region's state. Every increment has it in full, and the
 	// newest applies.
@@ -143,7 +143,7 @@ func (s *saved) append(dst []byte, near *deltaBase) []byte {
 	offset := uint64(s.id) - uint64(s.slot)
 	dst = binary.AppendVarint(dst, int64(offset-near.offset))
 	near.offset = offset
-	// Includes the public type of the visible publication.
+	// The kind is written as a taggedKind, with the attribute type of the visible publication.
 	dst = binary.AppendUvarint(dst, uint64(s.kind)|uint64(s.seen.kind))
 	dst = binary.AppendUvarint(dst, s.seq)
 	dst = le.AppendUint64(dst, s.digest)

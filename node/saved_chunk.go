@@ -16,7 +16,8 @@ const (
 	chunkCompressed
 )
 
-// maxCompressed is the size in bytes of the largest chunk that is compressed.
+// maxCompressed is the size in bytes of the largest chunk that is compressed. It limits the memory
+// that expand allocates for a damaged chunk.
 const maxCompressed = 64 << 20
 
 // compress returns a chunk in its stored form, compressed if that makes it smaller. buf is a
@@ -56,7 +57,8 @@ func expand(buf *[]byte, data []byte) ([]byte, error) {
 // deltaBase is the base for delta-encoding the records of a chunk, most of which differ little from
 // the previous one. A record outside a chunk uses the zero value.
 type deltaBase struct {
-	// at is the time in the chunk's header.
+	// at is the base time, from the chunk's header. The records' event times are stored as offsets
+	// from it.
 	at   sim.Time
 	slot uint32
 	// offset is the previous entity's ID minus its slot.

@@ -13,7 +13,7 @@ type SavedEntity struct {
 	Kind uint16
 	// Sequence is the last sequence number that the entity used.
 	Sequence uint64
-	// Last is the time of its last event.
+	// Last is the time of the last event that the entity handled.
 	Last sim.Time
 	// Published is set if Motion holds the entity's latest publication, and Hidden if the entity
 	// has hidden since.
@@ -37,12 +37,13 @@ type SavedEvent struct {
 }
 
 // SavedRegion holds the totals of a region that was read, for comparison with its CapturedRegion.
-// Events may be lower, since not all events for removed entities are kept.
+// Events may be lower than CapturedRegion.Events, since not all events for removed entities are
+// kept.
 type SavedRegion struct{ Entities, Events, Digest uint64 }
 
-// ReadSaved reads one region of the checkpoint at time at. It calls entity for each entity, and
-// event for each pending event after its receiver. Either callback may be nil. An error from a
-// callback stops the reading.
+// ReadSaved reads one region of the checkpoint at time at. It calls entity for each live entity,
+// and event for each of their pending events; an entity comes before its events. Either callback
+// may be nil. An error from a callback stops the reading and is returned.
 func ReadSaved(ctx context.Context, p *sim.Program, at sim.Time, chunks RegionChunks, entity func(*SavedEntity) error, event func(*SavedEvent) error) (SavedRegion, error) {
 	s := &savedReader{prog: p, at: at, onEntity: entity, onEvent: event}
 	if p.Space.Kind != sim.NoSpace {

@@ -40,7 +40,7 @@ func readRegion(ctx context.Context, kinds kindLimits, at sim.Time, chunks Regio
 	return err
 }
 
-// runDirectly runs a step of readRegion directly.
+// runDirectly runs a step of readRegion without taking a lock.
 func runDirectly(f func() error) error { return f() }
 
 type regionReading struct {
@@ -115,7 +115,8 @@ func (g *regionReading) chunk(number uint64, kind byte, data []byte) error {
 	return nil
 }
 
-// entities passes on the entities of a chunk, except those in slots that a newer increment holds.
+// entities passes a chunk's live entities to the visitor, except those in slots that a newer
+// increment holds.
 func (g *regionReading) entities(data []byte) error {
 	d := newReader(data)
 	for near := d.begin(); d.Len() > 0; {
@@ -135,7 +136,8 @@ func (g *regionReading) entities(data []byte) error {
 	return d.done()
 }
 
-// flush passes on the events of the current increment, after all of its entities have been read.
+// flush passes the current increment's events to the visitor, except those whose receiver's slot a
+// newer increment holds. All of the increment's entities must have been read.
 func (g *regionReading) flush() error {
 	events := g.events
 	g.events = nil
@@ -147,9 +149,9 @@ func (g *regionReading) flush() error {
 	return nil
 }
 
-// pending passes on the events of a chunk for which counts accepts the receiver's slot. It skips
-// events before the checkpoint's time: a cancelled event, or one for a removed entity, leaves the
-// queue without changing an entity, so an old increment may still hold it.
+// pending passes a chunk's events to the visitor, if counts returns true for the receiver's slot.
+// It skips events before the checkpoint's time: a cancelled event, or one for a removed entity,
+// leaves the queue without changing an entity, so an old increment may still hold it.
 func (g *regionReading) pending(data []byte, counts func(*slotRead) bool) error {
 	d := newReader(data)
 	for near := d.begin(); d.Len() > 0; {
@@ -173,8 +175,8 @@ func (g *regionReading) pending(data []byte, counts func(*slotRead) bool) error 
 	return d.done()
 }
 
-// end passes on the oldest increment's events, then the added events, then the region's other
-// records.
+// end passes to the visitor the oldest increment's events, then the added events, then the region's
+// other records.
 func (g *regionReading) end() error {
 	if err := g.flush(); err != nil {
 		return err

@@ -80,7 +80,7 @@ func streamState(encoded []byte) uint128 {
 }
 
 // drawn returns the number of draws that lead from an entity's original stream to the encoded one.
-// ok is false if the encoded stream does not derive from the original.
+// ok is false if the encoded stream is antithetic, or not within 2^64 draws of the original.
 func drawn(seed uint64, id sim.EntityID, encoded []byte) (n uint64, ok bool) {
 	if string(encoded[:len(streamMark)]) != streamMark {
 		return 0, false

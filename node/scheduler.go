@@ -15,13 +15,14 @@ const (
 	// report. It is long compared with a report, and short compared with running one lookahead of
 	// events.
 	minSliceTime = 20 * time.Microsecond
-	// maxSliceTime is the target maximum duration of such a time slice.
+	// maxSliceTime is the target maximum duration of a time slice in a run with several regions.
 	maxSliceTime = 2 * time.Millisecond
-	// minBudget and maxBudget bound the event budget of a time slice.
+	// minBudget and maxBudget bound the event budget that is derived from minSliceTime.
 	minBudget, maxBudget = 16, 4096
-	// singleRegionBudget is the budget in a run with one region, where nothing waits for reports.
+	// singleRegionBudget is the event budget of a time slice in a run with one region, where
+	// nothing waits for reports.
 	singleRegionBudget = 1 << 15
-	// captureBudget is the budget while a capture still has entities of the region to save.
+	// captureBudget is the event budget of a time slice while a checkpoint is in progress.
 	captureBudget = 1 << 11
 	// fullObservations is the number of pending observations that wakes the goroutine that delivers
 	// them. Workers block at four times this number.
@@ -54,8 +55,8 @@ type grantSource interface {
 	held()
 }
 
-// scheduler assigns regions to workers. mu guards all of its state, except that a running region
-// belongs to its worker.
+// scheduler assigns regions to workers. mu guards the scheduler's state, except that a running
+// region belongs to its worker.
 type scheduler struct {
 	w      *world
 	mu     sync.Mutex
@@ -219,8 +220,9 @@ func (c *scheduler) runSlice(i int, bound sim.Time) {
 	}
 }
 
-// budget returns the minimum and maximum number of events for r's next time slice, based on the
-// mean cost of its events so far. It does not affect results.
+// budget returns two event counts for r's next time slice: after least it ends with the current
+// bucket, and at limit it ends at once. With several regions, they normally follow the mean cost of
+// r's events so far. They do not affect results.
 func (c *scheduler) budget(r *region) (least, limit uint64) {
 	const overrun = 8 // the factor allowed for finishing a bucket
 	switch {
@@ -278,8 +280,8 @@ func (c *scheduler) newOutbox() *outbox {
 
 // choose returns the region that worker id should run and its bound, or -1 if there is none. It
 // prefers a region whose grant covers the whole bucket of its next event, and among those the
-// worker's own regions. Any other runnable region is chosen only if the grantSource is eager. Ties
-// go to the region that is farthest behind.
+// worker's own regions. A region whose grant ends inside that bucket is chosen only if the
+// grantSource is eager. Ties go to the region that is farthest behind.
 func (c *scheduler) choose(id int) (int, sim.Time) {
 	if c.hold || c.looking > 0 {
 		return -1, 0
@@ -310,7 +312,8 @@ func (c *scheduler) choose(id int) (int, sim.Time) {
 }
 
 // rank returns a worker's preference for running r: higher is better, and 0 means not at all. whole
-// is the end of the bucket of r's next event.
+// is the bound that r needs to run a whole bucket, and mine says that r is one of the worker's own
+// regions.
 func (c *scheduler) rank(r *region, mine bool, bound, whole sim.Time) int {
 	switch {
 	case bound >= min(whole, c.cap) && mine:
@@ -323,7 +326,7 @@ func (c *scheduler) rank(r *region, mine bool, bound, whole sim.Time) int {
 	return 0
 }
 
-// end ends the run and keeps the first fault. The caller holds mu.
+// end ends the run, and records fault unless an earlier one is recorded. The caller holds mu.
 func (c *scheduler) end(fault error) {
 	if c.fault == nil {
 		c.fault = fault
@@ -351,8 +354,8 @@ func (c *scheduler) changed() {
 	}
 }
 
-// wait blocks until the next call of changed. It spins before it sleeps, since a change comes soon
-// while other workers are running.
+// wait blocks until the next call of changed. If c.spin is set, it spins before it sleeps, since a
+// change comes soon while other workers are running.
 func (c *scheduler) wait() {
 	seen := c.version.Load()
 	if c.spin {

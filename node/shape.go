@@ -39,9 +39,10 @@ func (w *world) shape(ctx context.Context) control.Shape {
 	return s
 }
 
-// computeDigest computes the digest of the program and its partition. It must run while all
-// scenario entities are still present. The digest includes the CPU architecture, since
-// floating-point results may differ between architectures.
+// computeDigest sets members.digest, a hash of the program and its partition by which members check
+// that they have set up the same run. It must run while all scenario entities are still present.
+// The digest includes the CPU architecture, since floating-point results may differ between
+// architectures.
 func (w *world) computeDigest(owner []int32) {
 	p := w.prog
 	h := sim.DigestBytes(0, []byte(runtime.GOARCH+" "+p.Model.Name))

@@ -16,7 +16,7 @@ type RegionStats struct {
 	Events uint64
 	// Queued, Entities and Ghosts count the region's pending events, own entities and ghosts.
 	Queued, Entities, Ghosts int
-	// Busy is the wall time for which workers have run it.
+	// Busy is the wall time for which workers have run the region.
 	Busy time.Duration
 }
 

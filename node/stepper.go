@@ -39,7 +39,7 @@ type Handled struct {
 	Message *sim.Message
 	Entity  sim.EntityID
 	Kind    uint16
-	// Observations are those that the handler has made.
+	// Observations holds what the handler has recorded. It is set for Watcher.After only.
 	Observations []sim.Observation
 
 	r *region
@@ -48,7 +48,7 @@ type Handled struct {
 // Read returns the value of an attribute of the event's entity.
 func (e *Handled) Read(g Gauge) float64 { return g(e.r, e.r.slot, e.Message.Time) }
 
-// Event describes the event.
+// Event describes the event, with its payload decoded.
 func (e *Handled) Event() Event { return e.r.describe(e.r.self, e.Message, e.r.blobs.data) }
 
 // NewStepper sets a program up at its start or, if from is not nil, at that checkpoint. The sink
@@ -176,7 +176,8 @@ func (s *Stepper) Withheld() []sim.Observation {
 	return s.c.collect.waiting[0]
 }
 
-// Fatal returns the last observation before a failure, or nil.
+// Fatal returns the last observation of the time slice that failed. It returns nil if that slice
+// made none, or nothing has failed.
 func (s *Stepper) Fatal() *sim.Observation {
 	if obs := s.r.obs.obs; s.r.failure != nil && len(obs) > 0 {
 		return &obs[len(obs)-1]
@@ -203,7 +204,7 @@ func (s *Stepper) warnings() []string {
 	return all.lines(s.c.w.prog)
 }
 
-// Digest returns the digest of a run that ends at the current event.
+// Digest returns the digest of a run that ends after the last event handled.
 func (s *Stepper) Digest() (uint64, error) {
 	d, err := s.r.digest()
 	return d + s.c.w.past.removedDigest, err

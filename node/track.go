@@ -43,10 +43,11 @@ func newSlotSet(slots uint32) slotSet { return make(slotSet, (slots+63)/64) }
 
 const (
 	// rollingShare sets the minimum share of unchanged slots that each checkpoint rewrites: one in
-	// rollingShare. An increment is therefore obsolete after at most that many checkpoints.
+	// rollingShare. An increment is therefore obsolete after at most rollingShare checkpoints.
 	rollingShare = 256
-	// rollingPart is the number of unchanged slots rewritten per changed slot, if that gives a
-	// larger share. A smaller value spreads the state over more increments.
+	// rollingPart is the number of unchanged slots that a checkpoint rewrites per changed slot, if
+	// that comes to more than rollingShare requires. A smaller value spreads the state over more
+	// increments.
 	rollingPart = 0.18
 )
 
@@ -59,7 +60,7 @@ type tracker struct {
 	taken slotSet
 	// digests holds, by slot, the entity's digest when it was last saved, or 0.
 	digests []uint64
-	// sum is the sum of digests.
+	// sum is the sum of the entries of digests.
 	sum uint64
 
 	rolling
@@ -85,8 +86,8 @@ type tracker struct {
 type rolling struct {
 	// next is the first slot of the next range.
 	next uint32
-	// shares lists the ranges that have not been rewritten since, starting at next, so the oldest
-	// comes first.
+	// shares lists the ranges that earlier checkpoints rewrote and no later range has covered yet,
+	// oldest first. The first includes slot next.
 	shares []rolled
 }
 
@@ -115,7 +116,7 @@ func (r *rolling) wrote(number uint64, end uint32) {
 	}
 }
 
-// base is the oldest checkpoint that is needed.
+// base returns the number of the oldest checkpoint whose increment a restore still needs.
 func (r *rolling) base() uint64 { return r.shares[0].number }
 
 // grow extends the tracking state to the given number of slots.
@@ -154,8 +155,8 @@ func (r *region) startIncrement(n uint64, at sim.Time) {
 	t.taken = append(t.taken[:0], due...)
 }
 
-// roll adds the next range of slots to due. Slots that are already due do not count towards its
-// size.
+// roll adds to due the next range of slots, for checkpoint n to rewrite. Slots that are already due
+// do not count towards the range's size.
 func (t *tracker) roll(due slotSet, n uint64, used uint32) {
 	share := max(used/rollingShare+1, uint32(rollingPart*float64(due.len())))
 	slot := t.next

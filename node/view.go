@@ -18,9 +18,10 @@ type view struct {
 	// before, if not nil, is called before an entity's visible state changes.
 	before func(id sim.EntityID)
 
-	// sent holds the region's own publications that are not visible yet.
+	// sent holds the publications that were made in this region and are not visible yet.
 	sent sentQueue
-	// remote holds the pending publications from other regions.
+	// remote holds the pending publications that came from other regions or a checkpoint, and those
+	// of entities that have migrated away.
 	remote publicationHeap
 	// due is a time before which no pending publication becomes visible.
 	due sim.Time
@@ -147,7 +148,7 @@ func (v *view) seen(id sim.EntityID) (s seenEntity, ok bool) {
 // ghosts returns the number of entities in the scene that the region does not own.
 func (v *view) ghosts() int { return v.scene.Len() - v.count }
 
-// dropGhost drops a ghost.
+// dropGhost removes a ghost from the scene, and marks its pending publications for purge.
 func (v *view) dropGhost(id sim.EntityID) {
 	v.scene.Remove(v.scene.Find(id))
 	v.droppedGhosts[id], v.due = true, 0
@@ -165,7 +166,8 @@ func (v *view) purge() {
 	clear(v.droppedGhosts)
 }
 
-// disown moves the pending publications of entities that migrate away from sent to remote.
+// disown copies the pending publications of the leaving entities from v.sent to v.remote, and
+// clears their handles so that v.sent skips them.
 func (v *view) disown(leaving []migrant) {
 	leaves := make(map[spatial.Handle]bool, len(leaving)) // looked up, never iterated
 	for _, l := range leaving {

@@ -26,8 +26,8 @@ const (
 // those of all regions therefore gives the same result for any partition.
 type warnings struct {
 	first [topics]warning
-	// hop is the longest jump beyond Limits.Hop, and lead the largest lead beyond it, in metres; 0
-	// if there was none. See checkJump.
+	// hop is the longest jump and lead the largest lead, in metres. Each is 0 unless it exceeded
+	// Limits.Hop + freeHop. See checkJump.
 	hop, lead float64
 }
 
@@ -62,7 +62,7 @@ func (w *warnings) add(o *warnings) {
 	w.hop, w.lead = max(w.hop, o.hop), max(w.lead, o.lead)
 }
 
-// lines returns Outcome.Warnings.
+// lines returns the program's warnings and those in w as text, for Outcome.Warnings.
 func (w *warnings) lines(p *sim.Program) []string {
 	list := slices.Clone(p.Warnings)
 	for _, x := range w.first {

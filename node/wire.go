@@ -15,7 +15,7 @@ import (
 // events, whose times, keys and sequence numbers would rarely be shorter as varints. Every length
 // is checked against the rest of the frame before anything is allocated.
 
-// errFrame is wrapped by every error about a malformed frame.
+// errFrame is wrapped by errors about a malformed frame or checkpoint chunk.
 var errFrame = errors.New("malformed frame from another member")
 
 // reader decodes a frame, or a chunk of a checkpoint.
@@ -160,7 +160,8 @@ func (d *reader) message(m *sim.Message) (blob []byte, cancelled bool) {
 	return blob, mask&maskCancelled != 0
 }
 
-// checkBlob rejects a large payload whose size differs from that of the message's event type.
+// checkBlob returns an error unless blob has the payload size of m's event type or, if that type's
+// payload fits into a message, is empty.
 func (w *world) checkBlob(m *sim.Message, blob []byte) error {
 	size := 0
 	if e := int(m.Event()); e < len(w.prog.Events) && w.prog.Events[e].Size > sim.InlinePayload {

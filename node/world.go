@@ -14,8 +14,9 @@ import (
 	"github.com/simnode/simnode/spatial"
 )
 
-// world is the state that all regions of a run share. It does not change while events run; the map
-// and the ownership of entities change at cuts.
+// world is the state that all regions of a run share. While events run, only the directory's
+// spawned entities and the scratch buffers change. The map and the ownership of entities change at
+// cuts.
 type world struct {
 	prog *sim.Program
 	// rs holds the regions by number. The entries for other members' regions are nil.
@@ -47,11 +48,11 @@ type world struct {
 	firstMap *partition.Map
 	// remapped is set if pmap has changed since the last reshape.
 	remapped bool
-	// sampled is when samples were last taken.
+	// sampled is the simulated time at which load samples were last taken.
 	sampled sim.Time
 	// slack is how far an entity can stray from its region before the next cut, and margin how far
-	// from a region an entity can be and still need a ghost there. Both are in metres, and infinite
-	// without a speed limit.
+	// from a region an entity can be and still need a ghost there. Both are in metres. They are 0
+	// with one region, and otherwise infinite without a speed limit.
 	slack, margin float64
 	// tolerance is the rounding error allowed in a published position, in metres.
 	tolerance float64
@@ -61,7 +62,7 @@ type world struct {
 	// cutEvery is the time between cuts; Forever if none are needed.
 	cutEvery sim.Duration
 
-	// holders holds, by tile, the set of regions that hold it.
+	// holders holds, by tile, the set of regions that own the tile or have a copy. See holdersOf.
 	holders []uint64
 	// tileKinds are the kinds whose entities are tiles.
 	tileKinds sim.KindSet
@@ -90,7 +91,7 @@ type members struct {
 	me    int
 	// n is how many members there are.
 	n int
-	// lookahead is the lookahead between regions, closed over shortest paths.
+	// lookahead is the lookahead between each pair of regions along the shortest path.
 	lookahead *lbts.Matrix
 	// digest covers the program and its partition. All members must agree on it.
 	digest uint64
@@ -232,8 +233,8 @@ func (w *world) assignByID(owner []int32) {
 	}
 }
 
-// stepsPerCut is the number of steps between two cuts without a speed limit. An entity that moves a
-// cell in each step then stays among the tiles that its region holds.
+// stepsPerCut is the number of steps between two cuts in a stepped model without a speed limit. An
+// entity that moves a cell in each step then stays among the tiles that its region holds.
 const stepsPerCut = 16
 
 // computeMargins computes the tolerance, the slack, the margin and the time between cuts.
@@ -266,7 +267,8 @@ func (w *world) computeMargins() {
 	w.margin = l.Range + 2*w.slack + 2*aged + fp.Unfused(0.1*w.slack) + fp.Unfused(100*w.tolerance) + 2*w.hop
 }
 
-// freeHop is the jump in metres that every margin covers, and that a model need not declare.
+// freeHop returns the length in metres of a jump that every margin covers, and that a model need
+// not declare.
 func (w *world) freeHop() float64 {
 	l := w.limits
 	return fp.Unfused(l.Speed*l.Lookahead.Seconds()) + l.Range/100 + fp.Unfused(40*w.tolerance)
@@ -378,7 +380,7 @@ func (w *world) maxDayWidth() sim.Duration {
 	return max(w.lookahead/4, 1)
 }
 
-// addGhostRegions adds the regions that need a ghost of an entity at p.
+// addGhostRegions adds to set the regions that need a ghost of an entity at p.
 func (w *world) addGhostRegions(p sim.Vec, set regionSet) {
 	if w.regions == 1 || math.IsInf(w.margin, 1) {
 		for i := range w.regions {
@@ -401,8 +403,8 @@ func (w *world) hasSpatialLookahead() bool {
 	return w.localSends && w.space != nil && !math.IsInf(w.margin, 1) && w.regions > 1
 }
 
-// matrix returns the direct lookahead between regions, before closure. It is incomplete if ctx is
-// done.
+// matrix returns the direct lookahead between each pair of regions, ignoring paths through others.
+// It is incomplete if ctx is done.
 func (w *world) matrix(ctx context.Context) *lbts.Matrix {
 	if w.hasSpatialLookahead() {
 		gap := func(i, j int) float64 {
@@ -424,7 +426,8 @@ func (w *world) matrix(ctx context.Context) *lbts.Matrix {
 	return m
 }
 
-// closedMatrix is the lookahead closed over shortest paths.
+// closedMatrix returns the lookahead between each pair of regions along the shortest path, which
+// may lead through other regions.
 func (w *world) closedMatrix(ctx context.Context) (*lbts.Matrix, error) {
 	m := w.matrix(ctx)
 	if err := ctx.Err(); err != nil {
