@@ -283,4 +283,7 @@ func (r *region) Stop() {
 }
 
 // Remove implements sim.Engine.
-func (r *region) Remove() { r.self.flags |= flagRemoving }
+func (r *region) Remove() {
+	r.refuseTile("remove its tile: return the new value of the cell")
+	r.self.flags |= flagRemoving
+}

@@ -139,7 +139,12 @@ func (c *localRun) catchUp(ctx context.Context, o Options, t sim.Time) (*world, 
 	}
 	again.until = t
 	again.setCut(again.lastReshape)
-	if err := again.execute(ctx, quiet); err != nil {
+	if err = again.execute(ctx, quiet); again.overshot(err) {
+		// Which tiles a region holds depends on the map and the cuts, and those are not repeated.
+		o.hop = again.failure.hop
+		return c.catchUp(ctx, o, t)
+	}
+	if err != nil {
 		return nil, fmt.Errorf("the model is not deterministic; try check: %v", err)
 	}
 	for _, r := range again.w.rs {

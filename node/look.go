@@ -134,6 +134,9 @@ func (c *scheduler) Look(q Question) (a *Answer, err error) {
 }
 
 func (c *scheduler) answer(q Question) *Answer {
+	if len(c.w.prog.Tiles) > 0 && !c.over {
+		c.showWrites(q.At)
+	}
 	a := &Answer{At: sim.Never}
 	for _, r := range c.own {
 		a.At = min(a.At, max(r.now, q.At))

@@ -34,7 +34,7 @@ func (r *region) Publish(m sim.Motion, public sim.Body) {
 		kind |= taggedKind(r.ctx.PublicType() << kindBits)
 	}
 	if !v.published(slot) {
-		if r.kinds[r.self.kind].leave != nil {
+		if r.refuseTile("publish"); r.kinds[r.self.kind].leave != nil {
 			r.breach("an entity on a grid cannot publish: others see its cell, and the value that Occupy gives it")
 		}
 		v.markPublished(slot, r.self.id, now)

@@ -178,7 +178,7 @@ func newRegion(w *world, id int) *region {
 	}
 	r.tiles = tiles{
 		states: r.ctx.Bind(w.prog, r), slots: make([]uint32, len(w.prog.Tiles)),
-		copies: make([]*sim.Store, len(w.prog.Kinds)), due: sim.Never,
+		copies: make([]*sim.Store, len(w.prog.Kinds)), byTime: map[sim.Time]*dueWrites{}, due: sim.Never,
 	}
 	r.steps.seek(w.prog, 0)
 	r.needsSlowPath = w.trace || w.large || w.prog.DefersWrites()

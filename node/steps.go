@@ -38,7 +38,7 @@ func (s *stepping) seek(p *sim.Program, t sim.Time) {
 	s.isOpen = false
 }
 
-// runSteps is run for a model with phases.
+// runSteps does the work of region.run for a model with phases.
 func (r *region) runSteps(bound sim.Time) {
 	s := &r.steps
 	for {

@@ -1,11 +1,10 @@
 package node
 
 import (
-	"cmp"
+	"container/heap"
 	"fmt"
 	"math"
 	"math/bits"
-	"slices"
 	"unsafe"
 
 	"github.com/simnode/simnode/fp"
@@ -27,9 +26,12 @@ type tiles struct {
 	own []uint32
 	// copies holds, by kind, the states of the tiles that other regions own.
 	copies []*sim.Store
-	// pending holds the writes that are not visible yet, in the order of their times.
-	pending []*dueWrites
-	// due is the time of the first of them, or Never.
+	// pending holds the writes that are not visible yet, and byTime finds them by their time.
+	pending writesHeap
+	byTime  map[sim.Time]*dueWrites
+	// last is the entry of pending that was used last, or nil.
+	last *dueWrites
+	// due is the earliest time in pending, or Never.
 	due   sim.Time
 	spare []*dueWrites
 }
@@ -65,23 +67,35 @@ type dueWrites struct {
 	writes
 }
 
-// at returns the pending writes of time t.
+// writesHeap is a heap with the earliest writes first.
+type writesHeap []*dueWrites
+
+func (h writesHeap) Len() int           { return len(h) }
+func (h writesHeap) Less(i, j int) bool { return h[i].at < h[j].at }
+func (h writesHeap) Swap(i, j int)      { h[i], h[j] = h[j], h[i] }
+func (h *writesHeap) Push(d any)        { *h = append(*h, d.(*dueWrites)) }
+
+func (h *writesHeap) Pop() any {
+	d := (*h)[len(*h)-1]
+	*h = (*h)[:len(*h)-1]
+	return d
+}
+
+// at returns the list of the writes that become visible at a time, and adds it if it is missing.
 func (t *tiles) at(visible sim.Time) *dueWrites {
-	if n := len(t.pending); n > 0 && t.pending[n-1].at == visible {
-		return t.pending[n-1]
+	if t.last == nil || t.last.at != visible {
+		t.last = t.byTime[visible]
 	}
-	i, found := slices.BinarySearchFunc(t.pending, visible, func(d *dueWrites, t sim.Time) int { return cmp.Compare(d.at, t) })
-	if !found {
-		d := (*dueWrites)(nil)
+	if t.last == nil {
 		if n := len(t.spare); n > 0 {
-			d, t.spare = t.spare[n-1], t.spare[:n-1]
+			t.last, t.spare = t.spare[n-1], t.spare[:n-1]
 		} else {
-			d = new(dueWrites)
+			t.last = new(dueWrites)
 		}
-		d.at, t.due = visible, min(t.due, visible)
-		t.pending = slices.Insert(t.pending, i, d)
+		t.last.at, t.due, t.byTime[visible] = visible, min(t.due, visible), t.last
+		heap.Push(&t.pending, t.last)
 	}
-	return t.pending[i]
+	return t.last
 }
 
 // receive makes writes pending.
@@ -102,7 +116,8 @@ func (t *tiles) receive(w *writes) {
 // applyWrites applies the writes that become visible before time t.
 func (r *region) applyWrites(t sim.Time) {
 	for p := &r.tiles; p.due < t; {
-		d := p.pending[0]
+		d := heap.Pop(&p.pending).(*dueWrites)
+		delete(p.byTime, d.at)
 		if r.track != nil {
 			for i := range d.patches {
 				r.TouchTile(d.patches[i].Tile)
@@ -113,7 +128,7 @@ func (r *region) applyWrites(t sim.Time) {
 		}
 		r.ctx.Apply(d.at, d.patches, d.changes)
 		d.reset()
-		p.spare, p.pending, p.due = append(p.spare, d), p.pending[1:], sim.Never
+		p.spare, p.last, p.due = append(p.spare, d), nil, sim.Never
 		if len(p.pending) > 0 {
 			p.due = p.pending[0].at
 		}
@@ -136,6 +151,22 @@ func (r *region) ownWrites() (list writes) {
 		}
 	}
 	return list
+}
+
+// refuseTile fails the run if the entity that handles the event is a tile.
+func (r *region) refuseTile(action string) {
+	if r.world.tileKinds>>(r.self.kind&63)&1 != 0 {
+		r.breach("a stencil cannot %s", action)
+	}
+}
+
+// showWrites applies the writes before t that no event can precede, for a look. The run must have
+// reached t, and no region may be running.
+func (c *scheduler) showWrites(t sim.Time) {
+	for _, r := range c.own {
+		c.takeInbox(r)
+		r.applyWrites(min(t, c.grants.bound(r.id), r.next()))
+	}
 }
 
 // Self implements sim.TileEngine.
@@ -318,7 +349,8 @@ func (w *world) shareTiles(out []*parcel) {
 	for _, r := range w.local() {
 		clear(r.tiles.states)
 		clear(r.tiles.copies)
-		r.tiles.pending, r.tiles.due = nil, sim.Never
+		clear(r.tiles.byTime)
+		r.tiles.pending, r.tiles.last, r.tiles.due = nil, nil, sim.Never
 	}
 	for i := range shares {
 		if !w.isLocal(i) {

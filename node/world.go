@@ -147,6 +147,8 @@ func newWorld(ctx context.Context, p *sim.Program, o Options, m *members) (*worl
 	}
 	if w.space != nil {
 		w.computeMargins()
+	} else if len(p.Tiles) > 0 && w.regions > 1 {
+		w.cutEvery = w.usualCutEvery() // a region without events applies its writes only at cuts
 	}
 	w.findHolders()
 	if m != nil {
@@ -233,9 +235,14 @@ func (w *world) assignByID(owner []int32) {
 	}
 }
 
-// stepsPerCut is the number of steps between two cuts in a stepped model without a speed limit. An
-// entity that moves a cell in each step then stays among the tiles that its region holds.
-const stepsPerCut = 16
+// usualCutEvery returns the time between cuts where no speed limit sets it.
+func (w *world) usualCutEvery() sim.Duration {
+	if step := w.prog.Steps.Every; step > 0 {
+		// An entity that moves a cell in each step stays among the tiles that its region holds.
+		return step.Mul(16)
+	}
+	return max(sim.Duration(w.prog.End)/128, w.lookahead, 1)
+}
 
 // computeMargins computes the tolerance, the slack, the margin and the time between cuts.
 func (w *world) computeMargins() {
@@ -250,10 +257,7 @@ func (w *world) computeMargins() {
 	}
 	if l.Speed <= 0 {
 		w.slack, w.margin = math.Inf(1), math.Inf(1)
-		w.cutEvery = max(sim.Duration(w.prog.End)/128, w.lookahead, 1)
-		if step := w.prog.Steps.Every; step > 0 {
-			w.cutEvery = step.Mul(stepsPerCut)
-		}
+		w.cutEvery = w.usualCutEvery()
 		return
 	}
 	aged := fp.Unfused(l.Speed * l.Lookahead.Seconds())

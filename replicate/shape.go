@@ -9,7 +9,7 @@ import (
 
 // shape holds the properties of a program that a checkpoint's entities and events depend on.
 type shape struct {
-	kinds, events []string
+	kinds, events, layers []string
 	// entities holds the kind of each initial entity; initial counts the initial events.
 	entities []uint16
 	initial  int
@@ -18,7 +18,7 @@ type shape struct {
 }
 
 func shapeOf(p *sim.Program) shape {
-	s := shape{entities: p.EntityKind, initial: len(p.Initial), space: p.Space, limits: p.Limits}
+	s := shape{entities: p.EntityKind, initial: len(p.Initial), space: p.Space, limits: p.Limits, layers: p.Layers()}
 	for _, k := range p.Kinds {
 		s.kinds = append(s.kinds, k.Name)
 	}
@@ -38,6 +38,8 @@ func (s shape) admits(now shape) error {
 		return changed("the list of kinds", s.kinds, now.kinds)
 	case !slices.Equal(s.events, now.events):
 		return changed("the list of event types", s.events, now.events)
+	case !slices.Equal(s.layers, now.layers):
+		return changed("the list of steps, grids, fields and totals", s.layers, now.layers)
 	case len(s.entities) != len(now.entities):
 		return changed("the number of initial entities", len(s.entities), len(now.entities))
 	case s.initial != now.initial:

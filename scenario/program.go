@@ -154,7 +154,7 @@ func (l *loader) checkProgram(p *sim.Program) {
 // not handle.
 func (l *loader) checkEvents(p *sim.Program, model place) {
 	for e, info := range p.Events {
-		handled := info.Optional
+		handled := false
 		for _, k := range p.Kinds {
 			handled = handled || handles(k, e)
 		}

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"fmt"
 	"math"
 	"unsafe"
 
@@ -23,18 +24,20 @@ type request struct {
 	Target EntityID
 	Amount float64
 	X, Y   int32
-	// Won or Lost is set if the claim was decided at once.
-	Won, Lost bool
 }
 
-func (r *request) body() Body {
-	decided := uint64(0)
-	if r.Won {
-		decided = 1
-	} else if r.Lost {
-		decided = 1 << 8
-	}
-	return Body{uint64(r.Target), math.Float64bits(r.Amount), uint64(uint32(r.X)) | uint64(uint32(r.Y))<<32, decided}
+// verdict is the last word of the Body of an answer. It follows the request, so traces omit it.
+type verdict = uint64
+
+// The outcome of a claim is open when it is made, unless it takes effect at once.
+const (
+	open verdict = iota
+	won
+	lost
+)
+
+func (r request) body(v verdict) Body {
+	return Body{uint64(r.Target), math.Float64bits(r.Amount), uint64(uint32(r.X)) | uint64(uint32(r.Y))<<32, v}
 }
 
 // Claimable is what an entity can make a claim on: a Grid, a CellField or a Claim.
@@ -52,13 +55,27 @@ func (a *answering) answers() *answering { return a }
 func newAnswering(b *Builder, name string) answering {
 	b.prog.HasClaims = true
 	event := defineEvent[request](b, name+"-answer", answerClass)
-	b.prog.Events[event].Optional = true
+	b.handleByDefault(event, "has made a claim on %s, but has no handler for the answer: set one with OnAnswer", name)
 	return answering{event: event}
 }
 
+// handleByDefault makes an event fail the run in the kinds that setup gives no handler for it. The
+// message starts with the kind.
+func (b *Builder) handleByDefault(event uint16, format string, args ...any) {
+	b.later = append(b.later, func() {
+		for kind, k := range b.prog.Kinds {
+			if int(event) >= len(k.Handlers) || k.Handlers[event] == nil {
+				b.setHandler(uint16(kind), event, func(*Context, unsafe.Pointer, *Message) {
+					panic(breach("kind %s %s", k.Name, fmt.Sprintf(format, args...)))
+				})
+			}
+		}
+	})
+}
+
 // await schedules the answer to a claim of the current entity, and returns the claim's ticket.
-func (a *answering) await(c *Context, d Duration, r request) uint64 {
-	return ticket(c.self, c.post(c.self, d, MakeKey(answerClass, c.self), a.event, r.body()))
+func (a *answering) await(c *Context, d Duration, r request, v verdict) uint64 {
+	return ticket(c.self, c.post(c.self, d, MakeKey(answerClass, c.self), a.event, r.body(v)))
 }
 
 // ticket identifies a claim by the event that will answer it.
@@ -93,9 +110,12 @@ func OnAnswer[S any](k Kind[S], on Claimable, h func(c *Context, s *S, a Answer)
 	from := on.answers()
 	k.b.setHandler(k.id, from.event, func(c *Context, state unsafe.Pointer, m *Message) {
 		r := (*request)(unsafe.Pointer(&m.Body))
-		a := Answer{r.Won, Cell{int(r.X), int(r.Y)}, r.Amount, r.Target}
-		if !a.Won && !r.Lost {
+		a := Answer{m.Body.D == won, Cell{int(r.X), int(r.Y)}, r.Amount, r.Target}
+		if m.Body.D == open {
 			a.Won = from.decide(c, a.Cell, ticket(c.self, m.Seq))
+		}
+		if s := c.shared; s.prog.TraceDetails || s.prog.audit != nil {
+			c.Logf("won: %t", a.Won)
 		}
 		h(c, (*S)(state), a)
 		c.shared.hasReserved = false
@@ -122,6 +142,7 @@ func DefineClaim(b *Builder, name string) *Claim {
 	cl.decide = func(c *Context, _ Cell, ticket uint64) bool { return c.shared.hasWon(ticket, c.now) }
 	cl.claimed = defineEvent[claimant](b, name, claimClass)
 	cl.granted = defineEvent[claimant](b, name+"-granted", System)
+	b.handleByDefault(cl.claimed, "is the target of claim %s, but cannot decide on it: set a handler with OnClaim", name)
 	b.later = append(b.later, func() {
 		b.handleInAllKinds(cl.granted, func(c *Context, _ unsafe.Pointer, m *Message) { c.shared.win(m.Body.B, c.now) })
 	})
@@ -132,7 +153,7 @@ func DefineClaim(b *Builder, name string) *Claim {
 // The claim is lost if the entity is gone by then, refuses it, or has granted another.
 func (cl *Claim) On(c *Context, target EntityID) {
 	s := c.shared
-	ticket := cl.await(c, s.lookahead.Mul(2), request{Target: target})
+	ticket := cl.await(c, s.lookahead.Mul(2), request{Target: target}, open)
 	lot := lots.Draw(s.prog.LotSeed(c.now), uint64(c.self))
 	c.post(target, s.lookahead, MakeKey(claimClass, EntityID(lot)), cl.claimed, Body{A: uint64(c.self), B: ticket})
 }

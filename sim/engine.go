@@ -174,8 +174,6 @@ type EventInfo struct {
 	Priority Priority
 	// Size is the size of the payload in bytes.
 	Size int
-	// Optional is set for an event that package sim declares whether or not the model uses it.
-	Optional bool
 
 	codec *codec
 }

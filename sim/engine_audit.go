@@ -95,6 +95,8 @@ type auditor struct {
 	rows []auditedRow
 	// children holds the spawned entities, whose states are recorded then too.
 	children []auditedChild
+	// totals is put into the account when the handler has returned.
+	totals []*auditedTotal
 }
 
 type (
@@ -118,7 +120,11 @@ func (a *auditor) handle(h Handler, kind uint16, c *Context, state unsafe.Pointe
 	}()
 	a.account, a.rows, a.children, a.removed = a.account[:0], a.rows[:0], a.children[:0], false
 	a.put(entryPayload, m.Event(), a.payload(a.words(), m.Event(), m.Body))
+	a.totals = a.totals[:0]
 	h(c, state, m)
+	for _, t := range a.totals {
+		a.put(entryShared, 0, append(a.words(), t.String()...))
+	}
 	for _, row := range a.rows {
 		a.put(entryRow, row.series, append(a.words(), row.data...))
 	}

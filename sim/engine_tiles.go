@@ -21,6 +21,8 @@ const (
 	tileShift = 6
 	tileSide  = 1 << tileShift
 	tileCells = tileSide * tileSide
+	// maxTiles bounds the memory of a layer whose lattice is so thin that it fills no tile.
+	maxTiles = 2 * MaxCells / tileCells
 )
 
 // Tile describes one tile of a layer.
@@ -50,6 +52,8 @@ type layer interface {
 	patch(s *shared, state unsafe.Pointer, p *Patch)
 	// describe says what a change of a cell does, as a phrase for a trace.
 	describe(cell Cell, ch *Change) string
+	// shape describes what gives the states of the tiles their meaning.
+	shape() string
 }
 
 // Change is a write to one cell of a tile.
@@ -191,8 +195,8 @@ func (s *shared) tile(i uint32) unsafe.Pointer {
 	return p
 }
 
-// open returns the state of a tile for an immediate write.
-func (s *shared) open(i uint32) unsafe.Pointer {
+// touch returns the state of a tile for an immediate write.
+func (s *shared) touch(i uint32) unsafe.Pointer {
 	s.engine.TouchTile(i)
 	return s.tiles[i]
 }
@@ -210,7 +214,7 @@ func (c *Context) write(direct bool) bool {
 		s.engine.Change(ch)
 		return false
 	}
-	state := s.open(ch.Tile)
+	state := s.touch(ch.Tile)
 	if direct {
 		s.writable[ch.Tile] = state
 	}
@@ -306,6 +310,9 @@ func newTiling[T any](b *Builder, sort, name, doc string, l Lattice, of layer, e
 	l.Size = l.size()
 	p := b.prog
 	t := tiling{Lattice: l, what: sort + " " + name, first: len(p.Tiles), across: (l.Width + tileSide - 1) / tileSide}
+	if t.count() > maxTiles {
+		panic(breach("%s of %d x %d cells needs %d tiles of %d x %[5]d: at most %[6]d are allowed", t.what, l.Width, l.Height, t.count(), tileSide, maxTiles))
+	}
 	if p.Space.Kind == NoSpace {
 		b.SetSpace(l.space())
 	} else if !l.fits(p.Space) {
@@ -396,4 +403,18 @@ func (c *Context) auditChange(ch *Change) {
 // DefersWrites reports whether the model may call TileEngine.Change or TileEngine.Patch.
 func (p *Program) DefersWrites() bool {
 	return len(p.Tiles) > 0 && (p.Limits.Lookahead > 0 || p.hasStencils)
+}
+
+// Layers describes the steps and each layer of the program, one line each. A checkpoint fits only a
+// program with the same lines.
+func (p *Program) Layers() (lines []string) {
+	if s := &p.Steps; s.Every > 0 {
+		lines = append(lines, fmt.Sprintf("steps of %v, %s", s.Every, s.Activation))
+	}
+	for i, t := range p.Tiles {
+		if i == 0 || t.layer != p.Tiles[i-1].layer {
+			lines = append(lines, t.layer.shape())
+		}
+	}
+	return lines
 }

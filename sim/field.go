@@ -109,17 +109,21 @@ func (f *CellField) Take(c *Context, cell Cell, amount float64) {
 	}
 	cell = f.own(cell, f.what)
 	r := request{Amount: amount, X: int32(cell.X), Y: int32(cell.Y)}
-	if d := f.visible(c).Sub(c.now); d > 0 {
-		f.write(c, opTake, cell, amount, f.await(c, d, r))
-		return
+	switch d := f.visible(c).Sub(c.now); {
+	case d > 0:
+		f.write(c, opTake, cell, amount, f.await(c, d, r, open))
+	case f.write(c, opTake, cell, amount, 0):
+		f.await(c, 0, r, won)
+	default:
+		f.await(c, 0, r, lost)
 	}
-	r.Won = f.write(c, opTake, cell, amount, 0)
-	r.Lost = !r.Won
-	f.await(c, 0, r)
 }
 
 // write changes a cell, and reports whether that has succeeded already.
 func (f *CellField) write(c *Context, op uint8, cell Cell, v float64, ticket uint64) bool {
+	if math.IsNaN(v) {
+		panic(breach("NaN was written to cell %v of %s", cell, f.what))
+	}
 	s := c.shared
 	tile, i := f.locate(cell)
 	if t := s.writable[tile]; t != nil {
@@ -162,6 +166,10 @@ func (f *CellField) change(t *fieldTile, i uint16, op uint8, v float64, now Time
 func (f *CellField) apply(state unsafe.Pointer, ch *Change) bool {
 	made := ch.Visible - Time(f.b.prog.Limits.Lookahead)
 	return f.change((*fieldTile)(state), ch.Cell, ch.Op, math.Float64frombits(ch.Value[0]), made)
+}
+
+func (f *CellField) shape() string {
+	return fmt.Sprintf("%s %+v (regrowing by %g up to %g)", f.what, f.Lattice, f.rate, f.limit)
 }
 
 func (f *CellField) describe(cell Cell, ch *Change) string {

@@ -92,6 +92,10 @@ type stencilRow func(c *Context, w *Window, first int, row []float64)
 func (f *CellField) addStencil(p Phase, radius int, clamp bool, compute stencilRow) {
 	f.mustBeInSetup("Stencil")
 	b := f.b
+	if handlers := b.prog.Kinds[f.kind].Handlers; int(p.event) < len(handlers) && handlers[p.event] != nil {
+		b.faultf("%s has two stencils in phase %s: give each a phase of its own", f.what, b.prog.Events[p.event].Name)
+		return
+	}
 	b.prog.hasStencils = true
 	b.onPhase(f.kind, p, func(c *Context, state unsafe.Pointer, _ *Message) {
 		f.compute(c, (*fieldTile)(state), radius, clamp, compute)

@@ -89,7 +89,7 @@ func Occupy[A comparable, S any](g *Grid[A], k Kind[S], show func(s *S) A) {
 	}
 	info.grid, info.Leave = g, g.leaveAtRemoval
 	if g.kinds |= k.Set(); show != nil {
-		g.show[k.id] = *(*func(unsafe.Pointer) A)(unsafe.Pointer(&show))
+		g.show[k.id%maxKinds] = *(*func(unsafe.Pointer) A)(unsafe.Pointer(&show))
 	}
 }
 
@@ -232,7 +232,7 @@ func (g *Grid[A]) enter(c *Context, to Cell, id EntityID, kind uint16, v A) {
 		}
 	default:
 		s.tile(tile) // the region must hold it to learn the outcome
-		seq := c.post(id, s.lookahead, MakeKey(answerClass, c.self), g.check, (&request{X: int32(to.X), Y: int32(to.Y)}).body())
+		seq := c.post(id, s.lookahead, MakeKey(answerClass, c.self), g.check, request{X: int32(to.X), Y: int32(to.Y)}.body(open))
 		g.write(c, opTryEnter, to, id, kind, v, ticket(c.self, seq))
 	}
 }
@@ -312,7 +312,7 @@ func (g *Grid[A]) Claim(c *Context, cell Cell) {
 	}
 	s := c.shared
 	cell = g.own(cell, g.what)
-	if ticket := g.await(c, s.lookahead, request{X: int32(cell.X), Y: int32(cell.Y)}); s.lookahead > 0 {
+	if ticket := g.await(c, s.lookahead, request{X: int32(cell.X), Y: int32(cell.Y)}, open); s.lookahead > 0 {
 		g.write(c, opReserve, cell, c.self, 0, *new(A), ticket)
 	}
 }
@@ -484,6 +484,10 @@ func (g *Grid[A]) apply(state unsafe.Pointer, ch *Change) bool {
 }
 
 func (g *Grid[A]) patch(*shared, unsafe.Pointer, *Patch) {}
+
+func (g *Grid[A]) shape() string {
+	return fmt.Sprintf("%s %+v (one per cell: %t, kinds %b, values %T)", g.what, g.Lattice, g.single, g.kinds, *new(A))
+}
 
 func (g *Grid[A]) describe(cell Cell, ch *Change) string {
 	v := *(*A)(unsafe.Pointer(&ch.Value))

@@ -587,11 +587,29 @@ func TestBadUseNamesThePlace(t *testing.T) {
 			"cell (0, -1) is outside field heat":                                     func(x trap) { x.do(func(c *sim.Context) { x.field.AtPosition(c, sim.Vec{Y: -0.1}) }) },
 			"has no cell":                                                            func(x trap) { x.do(func(c *sim.Context) { x.field.AtPosition(c, sim.Vec{Y: math.NaN()}) }) },
 			"the amount must be 0 or more":                                           func(x trap) { x.do(func(c *sim.Context) { x.field.Take(c, sim.Cell{}, -1) }) },
-			"has no handler for this event":                                          func(x trap) { x.do(func(c *sim.Context) { x.field.Take(c, sim.Cell{}, 1) }) },
+			"kind body has made a claim on heat, but has no handler for the answer":  func(x trap) { x.do(func(c *sim.Context) { x.field.Take(c, sim.Cell{}, 1) }) },
 			"Fill may only be called in setup":                                       func(x trap) { x.do(func(*sim.Context) { x.field.Fill(nil) }) },
 			"the radius -1":                                                          func(x trap) { x.do(func(c *sim.Context) { x.grid.Count(c, sim.Moore(-1), sim.AnyKind, sim.None{}) }) },
 			"on a grid cannot publish":                                               func(x trap) { x.do(func(c *sim.Context) { c.Publish(sim.At(sim.Vec{})) }) },
 			"a phase, a claim or an answer cannot be repeated":                       func(x trap) { x.do(func(c *sim.Context) { c.Again(1) }) },
+			"NaN was written to cell (1, 2) of field heat":                           func(x trap) { x.do(func(c *sim.Context) { x.field.Add(c, sim.Cell{X: 1, Y: 2}, math.NaN()) }) },
+			"field heat has two stencils in phase act":                               func(x trap) { x.field.Diffuse(x.phase, 1); x.field.Diffuse(x.phase, 1) },
+			"kind body is the target of claim hire, but cannot decide": func(x trap) {
+				hire := sim.DefineClaim(x.b, "hire")
+				x.do(func(c *sim.Context) { hire.On(c, 1) })
+			},
+			"a stencil cannot remove its tile": func(x trap) {
+				x.field.Stencil(x.phase, 0, func(c *sim.Context, _ *sim.Window) float64 { c.Remove(); return 0 })
+			},
+			"a stencil cannot publish": func(x trap) {
+				x.field.Stencil(x.phase, 0, func(c *sim.Context, _ *sim.Window) float64 { c.Publish(sim.At(sim.Vec{})); return 0 })
+			},
+			"needs 4194304 tiles of 64 x 64: at most 131072": func(x trap) { sim.DefineField(x.b, "thin", "", sim.Lattice{Width: sim.MaxCells, Height: 1}) },
+			"at most 64 kinds": func(x trap) {
+				for i := range 64 {
+					sim.Occupy(x.grid, sim.DefineKind[body](x.b, fmt.Sprint(i), ""), func(*body) sim.None { return sim.None{} })
+				}
+			},
 			"Window.At(2, 0) reaches beyond the radius": func(x trap) {
 				x.field.Stencil(x.phase, 1, func(_ *sim.Context, w *sim.Window) float64 { return w.At(2, 0) })
 			},

@@ -74,6 +74,8 @@ type rasterParser struct {
 	count  int
 	// ragged describes the first line whose length is not that of a row, or is empty.
 	ragged string
+	// uneven is set once a line has had another length than a column.
+	uneven bool
 }
 
 const noData = "nodata_value"
@@ -114,7 +116,9 @@ func (p *rasterParser) parseLine(line []byte) error {
 			return err
 		}
 	}
-	if n := p.count - before; n != 0 && n != p.raster.Width && p.ragged == "" {
+	n := p.count - before
+	p.uneven = p.uneven || n != 0 && n != p.raster.Height
+	if n != 0 && n != p.raster.Width && p.ragged == "" {
 		p.ragged = fmt.Sprintf("; line %d has %d values, and ncols is %d", p.line, n, p.raster.Width)
 	}
 	return nil
@@ -194,11 +198,11 @@ func (p *rasterParser) parseValue(word string) error {
 	cell := Cell{column, r.Height - 1 - row}
 	v, err := rasterNumber(word)
 	if err != nil {
-		return fmt.Errorf("%.40q in row %d, column %d is %w: values are separated by spaces", word, row+1, column+1, err)
+		return fmt.Errorf("%.40q in row %d from the top, column %d is %w: values are separated by spaces", word, row+1, column+1, err)
 	}
 	if hole, ok := p.header[noData]; ok && v == hole || math.IsNaN(v) {
 		if p.fill == nil {
-			return fmt.Errorf("row %d, column %d has no data (%s), at position %g, %g: fill the hole, or crop the raster",
+			return fmt.Errorf("row %d from the top, column %d has no data (%s), at position %g, %g: fill the hole, or crop the raster",
 				row+1, column+1, word, r.Centre(cell).X, r.Centre(cell).Y)
 		}
 		v = *p.fill
@@ -214,6 +218,10 @@ func (p *rasterParser) finish() error {
 	}
 	if r := p.raster; p.count < len(r.Values) {
 		return fmt.Errorf("there are %d values, but the header announces %d x %d%s", p.count, r.Width, r.Height, p.ragged)
+	}
+	if r := p.raster; !p.uneven && r.Width != r.Height && min(r.Width, r.Height) > 1 {
+		return fmt.Errorf("there are %d lines of %d values, but the header has ncols %d and nrows %d: swap them, or write one row on each line",
+			r.Width, r.Height, r.Width, r.Height)
 	}
 	return nil
 }

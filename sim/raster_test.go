@@ -44,12 +44,13 @@ func TestRasterErrorsNameThePlace(t *testing.T) {
 	const values = "1 2 3\n4 5 6\n"
 	change := func(from, to string) string { return strings.Replace(rasterHead, from, to, 1) + values }
 	for _, c := range [][2]string{
-		{rasterHead + "1 2 3\n4 -9999 6", "a.asc:8: row 2, column 2 has no data (-9999), at position 115, -15"},
+		{rasterHead + "1 2 3\n4 -9999 6", "a.asc:8: row 2 from the top, column 2 has no data (-9999), at position 115, -15"},
 		{rasterHead + "1 2\n4 5 6", "there are 5 values, but the header announces 3 x 2; line 7 has 2 values"},
 		{rasterHead + "1 2 3 0\n4 5 6", "a.asc:8: there are more than the 3 x 2 values that the header announces; line 7 has 4"},
-		{rasterHead + "1 2 3\n4 x 6", `a.asc:8: "x" in row 2, column 2 is not a finite number`},
+		{rasterHead + "1 2 3\n4 x 6", `a.asc:8: "x" in row 2 from the top, column 2 is not a finite number`},
 		{rasterHead + "1 2 3\n4 1e999 6", "not a finite number"},
 		{rasterHead + "1,2,3\n4,5,6", "values are separated by spaces"},
+		{rasterHead + "1 2\n3 4\n5 6", "3 lines of 2 values, but the header has ncols 3 and nrows 2: swap them"},
 		{rasterHead, "there are no values"},
 		{"", "there are no values"},
 		{values, "a.asc:1: the header lacks ncols"},

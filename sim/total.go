@@ -2,6 +2,8 @@ package sim
 
 import (
 	"fmt"
+	"math"
+	"slices"
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/exactsum"
@@ -87,13 +89,18 @@ func (t *Total) Add(c *Context, v float64) {
 		return
 	}
 	if a, ok := c.eng.(*auditor); ok {
-		a.put(entryShared, 0, fmt.Appendf(a.words(), "adds %v to total %s", v, t.name))
+		a.added(t, v)
 	}
 	if s.lookahead == 0 {
-		state := s.open(t.tile)
+		state := s.touch(t.tile)
 		if t.turn((*totalTile)(state), c.now).add(v); s.prog.audit == nil {
 			s.writable[t.tile] = state
 		}
+		return
+	}
+	if c.cur.Priority() < answerClass { // an event, which may be the only one of its time
+		s.change = Change{Visible: c.now.Add(s.lookahead), Source: c.self, Value: [2]uint64{math.Float64bits(v)}, Tile: t.tile, Op: opAdd}
+		s.engine.Change(&s.change)
 		return
 	}
 	p := &s.partials[t.index]
@@ -152,8 +159,37 @@ func (t *Total) patch(_ *shared, state unsafe.Pointer, p *Patch) {
 	t.turn((*totalTile)(state), p.Visible).merge(&sliceAs[accumulator](p.Words)[0])
 }
 
-func (t *Total) apply(unsafe.Pointer, *Change) bool { return false }
-func (t *Total) describe(Cell, *Change) string      { return "" }
+func (t *Total) apply(state unsafe.Pointer, ch *Change) bool {
+	t.turn((*totalTile)(state), ch.Visible).add(math.Float64frombits(ch.Value[0]))
+	return true
+}
+
+// describe is not called, since an audit sums up what a handler adds.
+func (t *Total) describe(Cell, *Change) string { return "" }
+
+func (t *Total) shape() string { return fmt.Sprintf("total %s (per step: %t)", t.name, t.perStep) }
+
+// auditedTotal is what one handler has added to a total. A stencil may add thousands of numbers.
+type auditedTotal struct {
+	total   *Total
+	numbers accumulator
+}
+
+func (a *auditor) added(t *Total, v float64) {
+	i := slices.IndexFunc(a.totals, func(x *auditedTotal) bool { return x.total == t })
+	if i < 0 {
+		i, a.totals = len(a.totals), append(a.totals, &auditedTotal{total: t})
+	}
+	a.totals[i].numbers.addOther(v)
+}
+
+func (t *auditedTotal) String() string {
+	n := &t.numbers
+	if n.count == 1 {
+		return fmt.Sprintf("adds %v to total %s", n.min, t.total.name)
+	}
+	return fmt.Sprintf("adds %d numbers from %v to %v to total %s, in all %v", n.count, n.min, n.max, t.total.name, n.sum.Value())
+}
 
 // partial holds the numbers that one region has added to a total at one time.
 type partial struct {

@@ -1,0 +1,87 @@
+package node_test
+
+import (
+	"testing"
+
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/sim"
+)
+
+func steppedProgram(t *testing.T, steps int64, setup func(b *sim.Builder)) *sim.Program {
+	t.Helper()
+	model := sim.Define(sim.Model{Name: "stepped"}, func(b *sim.Builder, _ *struct{}) error {
+		b.SetSteps(sim.Second, sim.AllAtOnce)
+		setup(b)
+		return nil
+	})
+	p, err := sim.NewProgram(model, model.NewParams(), sim.Space{}, 1, sim.Time(sim.Second.Mul(steps)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return p
+}
+
+// An entity jumps far in step 15, and migrates at the cut after it. A later miss makes the run go
+// back to the checkpoint at step 10, from where the next cut is too late for that entity.
+func TestCatchingUpMayMissATileToo(t *testing.T) {
+	program := func() *sim.Program {
+		return steppedProgram(t, 20, func(b *sim.Builder) {
+			g := sim.DefineGrid[sim.None](b, "strip", sim.Lattice{Width: 6400, Height: 1}, sim.ManyPerCell)
+			k := sim.DefineKind[int64](b, "walker", "")
+			sim.Occupy(g, k, nil)
+			for _, x := range []int{0, 3100, 3300, 6399} {
+				sim.Add(k, g.Centre(sim.Cell{X: x}), 0)
+			}
+			sim.OnPhase(k, sim.DefinePhase(b, "act"), func(c *sim.Context, seen *int64) {
+				switch *seen += int64(len(g.Neighbours(c, sim.Moore(1), sim.AnyKind))); {
+				case c.Self() == 1 && c.Step() == 15:
+					g.Move(c, sim.Cell{X: 6398})
+				case c.Self() == 2 && c.Step() == 18:
+					*seen += int64(len(g.In(c, sim.Cell{X: 3400}, sim.AnyKind)))
+				}
+			})
+		})
+	}
+	taken := &memoryStore{}
+	saving := &node.Checkpoints{
+		Every: 10 * sim.Second, Number: taken.next,
+		Save: func(k *node.Capture, _ []byte) error { return taken.save(k, 0, false) },
+		Newest: func(read func(*node.Restore) error) error {
+			return read(taken.restore(taken.taken[len(taken.taken)-1]))
+		},
+	}
+	out, err := node.RunPatient(t.Context(), program(), node.Options{Regions: 2, Checkpoints: saving})
+	if want := mustRun(t, program(), node.Options{}); err != nil || out.Digest != want.Digest {
+		t.Errorf("digest %x, not %x: %v", out.Digest, want.Digest, err)
+	}
+}
+
+func TestPausedRunShowsTheCellsOfItsLastStep(t *testing.T) {
+	p := steppedProgram(t, 5, func(b *sim.Builder) {
+		f := sim.DefineField(b, "count", "", sim.Lattice{Width: 130, Height: 2})
+		f.Stencil(sim.DefinePhase(b, "count"), 0, func(_ *sim.Context, w *sim.Window) float64 { return w.At(0, 0) + float64(w.Cell.Y) })
+	})
+	const at = sim.Time(3 * sim.Second)
+	lens, steer := new(node.Lens), make(chan node.Speed, 1)
+	steer <- node.Speed{Paused: true, Until: at}
+	var dots node.Dots
+	mustRun(t, p, node.Options{Regions: 2, Paused: true, Steer: steer, Lens: lens, Progress: func(p node.Progress) {
+		if p.Held && p.Now == at && dots == nil {
+			a, err := lens.Look(node.Question{At: at, Frame: &node.FrameQuestion{Kinds: sim.AnyKind, Limit: 1000}})
+			if err != nil {
+				t.Error(err)
+				a = &node.Answer{Frame: &node.Frame{Dots: node.Dots{}}}
+			}
+			dots = a.Frame.Dots
+			steer <- node.Speed{}
+		}
+	}})
+	for _, d := range dots {
+		if d.Y != 1.5 || d.Colour != 3 {
+			t.Fatalf("after three steps, a cell is shown as %+v", d)
+		}
+	}
+	if len(dots) != 130 {
+		t.Errorf("%d cells are shown, not those of one row", len(dots))
+	}
+}
