@@ -101,7 +101,7 @@ type Server struct {
 	close   context.CancelFunc
 }
 
-// New returns a server. It does nothing until Serve is called.
+// New returns a server that is not listening yet. Call Serve, or use Handler in another server.
 func New(c Config) *Server {
 	s := &Server{config: c, limits: c.Limits.withDefaults(), log: c.Log, rules: rules(), errors: connect.NewErrorWriter(strict())}
 	if s.log == nil {

@@ -61,8 +61,9 @@ func (l *lease) heartbeat(name string, term uint64, resp *raft.AppendEntriesResp
 	return b.err
 }
 
-// begin sends a heartbeat to a follower unless one is in flight. It returns the heartbeat now in
-// flight and the time at which the follower's extended lease expires.
+// begin sends a heartbeat to a follower unless one of this term is in flight. It returns the
+// heartbeat now in flight, and the time until which the leader may count the follower as in contact
+// without a new response.
 func (l *lease) begin(name string, term uint64, send func(*raft.AppendEntriesResponse) error) (*beat, time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -140,9 +140,10 @@ func (c *Coordinator) absent(n Node) bool {
 type holderWait struct{ archive, older bool }
 
 // planRecovery computes the next epoch of a job from the available nodes: its checkpoint, the
-// reader of each part, the members and the region owners. It uses an older checkpoint if a part of
-// the newest has no good copy left, or none within reach once wait.older is false. If no epoch is
-// possible, it returns what is missing.
+// reader of each part, the members and the region owners. It falls back to an older checkpoint at
+// once if a part has no good copy left. If good copies are only out of reach, it falls back only
+// when the wait for them is over (wait.older is false). If no epoch is possible, it returns what is
+// missing.
 func planRecovery(job *Job, there []Node, damaged []Damage, wait holderWait) (*Recover, *shortfall) {
 	able := ableOf(there)
 	if len(able) == 0 {

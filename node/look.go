@@ -11,13 +11,14 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// A look reads the local regions between their time slices. It changes no simulation state, so it
-// cannot change a result.
+// A look reads the local regions between their time slices. It may apply writes to tiles that are
+// due, which changes no result. It changes no other simulation state.
 
 // Question says what to look at. Like its Answer, it can be sent as JSON.
 type Question struct {
 	// At is a time that the run is known to have reached. Positions are computed for it, or for a
-	// later time that all local regions have reached.
+	// later time that all local regions have reached. The inspected entity uses its own region's
+	// time if that is later.
 	At sim.Time
 	// Frame asks for the positions of entities.
 	Frame *FrameQuestion

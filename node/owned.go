@@ -117,7 +117,8 @@ func (v *view) markPublished(slot uint32, id sim.EntityID, at sim.Time) {
 }
 
 // adopt marks a migrated or restored entity as having published motion m at time at, and enters it
-// in the scene. It keeps the hidden and settled flags of was.
+// in the scene without making it visible. Of the entity's earlier marks, given in was, it keeps
+// hidden and settled.
 func (v *view) adopt(slot uint32, id sim.EntityID, m *sim.Motion, at sim.Time, was marks) {
 	v.markPublished(slot, id, at)
 	v.marks[slot] |= was & (hidden | settled)

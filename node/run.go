@@ -85,7 +85,7 @@ type Outcome struct {
 	Events, Dropped uint64
 	// Warnings lists actions of the model that are allowed but probably unintended, one line each.
 	Warnings []string
-	// Entities is the number of live entities at the end.
+	// Entities is the number of live entities at the end, not counting tiles.
 	Entities int
 	// Digest is a hash of every final state and of each entity's events in the order it handled
 	// them.

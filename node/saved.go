@@ -239,7 +239,8 @@ const (
 	savedWrites
 )
 
-// counts holds the totals of a region that belong to no live entity.
+// counts holds the totals of a region that belong to no live entity, and also its stop request and
+// warnings.
 type counts struct {
 	events, dropped, removedDigest uint64
 	stop                           bool

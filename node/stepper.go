@@ -45,7 +45,7 @@ type Handled struct {
 	r *region
 }
 
-// Read returns the value of an attribute of the event's entity.
+// Read returns the value of an attribute of the event's entity, or NaN if it has no such attribute.
 func (e *Handled) Read(g Gauge) float64 { return g(e.r, e.r.slot, e.Message.Time) }
 
 // Event describes the event, with its payload decoded.

@@ -47,7 +47,7 @@ type archiver struct {
 	mu sync.Mutex
 	// newest is the number of the epoch's newest committed checkpoint.
 	newest uint64
-	// wall is the run's wall time at the newest committed checkpoint.
+	// wall is the run's wall time at the checkpoint that newest names.
 	wall time.Duration
 	// put is the set of checkpoints for which this member's part is in the archive, with all
 	// increments that it needs.

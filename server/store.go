@@ -36,7 +36,7 @@ type result struct {
 	Failure string `json:"failure,omitempty"`
 	// Reached is the simulated time that the run reached.
 	Reached sim.Time `json:"reached"`
-	// End is the scenario's end time.
+	// End is the scenario's end time, or 0 if it has none.
 	End    sim.Time `json:"end"`
 	Events uint64   `json:"events"`
 	// Interrupted is set if a user stopped the run early.

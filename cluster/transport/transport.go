@@ -138,8 +138,8 @@ func (t *Transport) Counts() Counts {
 	return c
 }
 
-// Close closes the port, the Mesh and all layers, and waits for their goroutines. Streams that
-// Accept or Dial has returned stay open.
+// Close closes the port, the Mesh and all listeners that Layer has returned, and waits for their
+// goroutines. Streams that Accept or Dial has returned stay open.
 func (t *Transport) Close() error {
 	t.mu.Lock()
 	if t.closed {
