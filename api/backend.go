@@ -45,7 +45,8 @@ type Backend interface {
 	// Archives lists the runs in this node's archive, sorted by name. where is the archive's
 	// location, or empty if the node has none.
 	Archives(ctx context.Context) (where string, runs []ArchivedRun, err error)
-	// ArchiveTrouble returns the current error in archiving a job's checkpoints, or "".
+	// ArchiveTrouble returns the current error in copying a job's checkpoints to the archive or
+	// in reading one back, or "".
 	ArchiveTrouble(ctx context.Context, job string) string
 	// Nodes returns the cluster's nodes, sorted by name.
 	Nodes() []NodeStatus

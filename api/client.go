@@ -46,7 +46,7 @@ type JobStatus struct {
 	LastLoss string
 	// Archived is the number of the newest archived checkpoint, or 0.
 	Archived uint64
-	// ArchiveTrouble is the current error in archiving, or empty.
+	// ArchiveTrouble is the current error in writing to the archive or reading from it, or empty.
 	ArchiveTrouble string
 	// From is the archived run and checkpoint that the job resumed from, or empty.
 	From string

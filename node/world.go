@@ -247,7 +247,8 @@ func (w *world) usualCutEvery() sim.Duration {
 // computeMargins computes the tolerance, the slack, the margin and the time between cuts.
 func (w *world) computeMargins() {
 	l := w.limits
-	// The tolerance must not depend on the number of regions, since it decides what is rejected.
+	// The tolerance follows from the space and the limits alone. It must not depend on the number
+	// of regions, since it decides what is rejected.
 	w.tolerance = 1e-6 * (l.Range + l.Speed)
 	if w.space.Spec().Kind == sim.Earth {
 		w.tolerance = 2

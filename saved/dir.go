@@ -42,7 +42,7 @@ type Dir struct {
 	Disk checkpoint.Disk
 
 	lock *flock.Flock
-	// store is nil until OpenStore.
+	// store is the checkpoint store while it is open, and otherwise nil.
 	store *checkpoint.Store
 	// sample is the program's spot-check sample. NewWriter sets it, and Finish writes it to
 	// endFile.

@@ -290,8 +290,8 @@ func (r *configReader) boolean(name string) bool {
 	return yes
 }
 
-// archive reads the archive's location and, if it is a URL, checks its form. It does not check that
-// the archive is reachable.
+// archive reads the archive's location. It checks a URL by opening it, which creates the directory
+// of a file:// URL but does not contact an object store. A plain path is not checked.
 func (r *configReader) archive() string {
 	where := r.text("archive", "")
 	if !archive.IsURL(where) {

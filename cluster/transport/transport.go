@@ -46,7 +46,8 @@ type Options struct {
 // Event is something that happened to a connection.
 type Event struct {
 	What What
-	// Peer is the other node's name, if known, and Addr is its address.
+	// Peer is the other node's name, if known. Addr is the address of the connection's other end;
+	// it is empty for Unreachable and AcceptFailed.
 	Peer, Addr string
 	// Err is the cause. It is nil for LinkUp.
 	Err error
