@@ -186,3 +186,33 @@ func ExampleDefineResource() {
 	})
 	// Output: {"longest_wait_s":120,"mean_wait_s":60}
 }
+
+// Ten sheep share a pasture of four cells, whose grass needs two steps to grow again. In every
+// other step, one sheep in each cell wins a meal.
+func ExampleCellField_Take() {
+	type sheep struct{ Cell sim.Cell }
+	simulate(6*sim.Second, func(b *sim.Builder) {
+		b.SetSteps(sim.Second, sim.AllAtOnce)
+		grass := sim.DefineField(b, "grass", "height", sim.Lattice{Width: 4, Height: 1})
+		grass.Fill(func(sim.Cell) float64 { return 2 })
+		grass.Regrow(1, 2)
+		meals := sim.DefineTotal(b, "meals", "1", "meals of all sheep")
+		flock := sim.DefineKind[sheep](b, "sheep", "grazes")
+		sim.OnPhase(flock, sim.DefinePhase(b, "graze"), func(c *sim.Context, s *sheep) {
+			grass.Take(c, s.Cell, 2)
+		})
+		sim.OnAnswer(flock, grass, func(c *sim.Context, _ *sheep, a sim.Answer) {
+			if a.Won {
+				meals.Add(c, 1)
+			}
+		})
+		for i := range 10 {
+			cell := sim.Cell{X: i % 4}
+			sim.Add(flock, grass.Centre(cell), sheep{cell})
+		}
+		b.Results(func(f *sim.Final) (map[string]any, error) {
+			return map[string]any{"meals": meals.Of(f).Sum}, nil
+		})
+	})
+	// Output: {"meals":12}
+}
