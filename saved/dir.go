@@ -205,8 +205,8 @@ func (d *Dir) remove(names []string) error {
 }
 
 // discard undoes a failed import or restore. If created is set, the directory was made for the
-// attempt and is removed whole. Otherwise only the run's entries are removed, and the results unless
-// they were there before the attempt.
+// attempt and is removed whole. Otherwise only the run's entries are removed, and the results
+// unless they were there before the attempt.
 func (d *Dir) discard(created, hadResults bool) error {
 	switch {
 	case created:
