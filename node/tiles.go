@@ -198,7 +198,8 @@ func (r *region) MissTile(tile uint32) {
 	t := &w.prog.Tiles[tile]
 	far := max(w.space.BoxDistance(t.Centre, w.pmap.Box(r.id)), w.tileReach(t))
 	reason := fmt.Sprintf("an entity uses %s %.3g m from its region at %v", w.prog.Kinds[t.Kind].Name, far, r.now)
-	r.fail(&Failure{Time: r.now, Reason: reason, hop: wider(far)}) // recorded first, in case the model recovers the panic
+	// Record the failure first, in case the model recovers the panic.
+	r.fail(&Failure{Time: r.now, Reason: reason, hop: wider(far)})
 	r.breach("%s", reason)
 }
 

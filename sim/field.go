@@ -9,9 +9,9 @@ import (
 	"github.com/simnode/simnode/fp"
 )
 
-// CellField is a number in each cell of a lattice, which starts as 0. Any entity may read and change
-// any cell. A change is visible one lookahead later, to its author too. The changes of one time
-// take effect in an order that is drawn by lot among their authors.
+// CellField is a number in each cell of a lattice, which starts as 0. Any entity may read and
+// change any cell. A change is visible one lookahead later, to its author too. The changes of one
+// time take effect in an order that is drawn by lot among their authors.
 type CellField struct {
 	tiling
 	answering

@@ -10,8 +10,8 @@ import (
 // gridTile holds the occupants of one tile of a grid, in a list for each cell. The order in a list
 // depends only on the changes that the tile has seen.
 //
-// The first entry of each list is split between faces and links. Most reads and most departures need
-// only the faces, which are small enough to stay in the cache.
+// The first entry of each list is split between faces and links. Most reads and most departures
+// need only the faces, which are small enough to stay in the cache.
 type gridTile[A comparable] struct {
 	// faces has room for countBytes to read a whole word at the last cell.
 	faces *[tileCells + 3]face[A]
@@ -183,7 +183,8 @@ func (t *gridTile[A]) count(i, width, height int, kinds KindSet, v A) (n int) {
 }
 
 // countBytes is count for values of one byte in cells that hold one entity, with four cells in each
-// word. A cell counts if its face, as 16 bits, equals want in the bits of mask. width is at most 64.
+// word. A cell counts if its face, as 16 bits, equals want in the bits of mask. The width is at
+// most 64.
 func (t *gridTile[A]) countBytes(i, width, height int, want, mask uint16) int {
 	const lanes, tops = 0x0001_0001_0001_0001, 0x8000_8000_8000_8000
 	wants, masks, sums := uint64(want)*lanes, uint64(mask)*lanes, uint64(0)
