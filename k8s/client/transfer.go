@@ -25,6 +25,7 @@ import (
 	"k8s.io/klog/v2"
 	"k8s.io/streaming/pkg/httpstream"
 
+	"github.com/simnode/simnode/internal/bytesize"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"
@@ -102,7 +103,7 @@ func withOutputs(text []byte, dir string, names []string) ([]byte, error) {
 
 func (c *Client) upload(ctx context.Context, job *batchv1.Job, u *Upload) error {
 	place, _, query := splitPlace(job.Annotations[resultsAnnotation])
-	c.notify(fmt.Sprintf("uploading %.1f MB to %s", float64(len(u.Data))/1e6, place+u.Name))
+	c.notify(fmt.Sprintf("uploading %s to %s", bytesize.Format(uint64(len(u.Data))), place+u.Name))
 	stream, err := packFile(u.Data)
 	if err == nil {
 		err = c.inStore(ctx, job, []string{"put", place + u.Name + query}, stream, io.Discard)
