@@ -54,7 +54,7 @@ To remove a node permanently, use simnode drain.
 With --job FILE the node is a rank of a batch job: --expect ranks find each other, run this one scenario, write its
 results and exit. Whatever happens to them, the same command continues from the newest checkpoint in --archive.
 
-Exit codes: 0 graceful shutdown, 1 fatal error or unusable data directory, 2 bad usage.
+Exit codes: 0 graceful shutdown, 1 fatal error or unusable data directory, 2 bad usage, 130 a second signal.
 With --job: 0 done, 1 the run failed, 2 bad usage or scenario, 74 this rank or its storage failed,
 75 told to end before the run was done, 130 the job was stopped.`,
 		Args: noArguments,
