@@ -29,7 +29,20 @@ func TestCheckpointsThatCannotBeStored(t *testing.T) {
 		t.Errorf("%v nodes measure trouble", got)
 	}
 	removeFile(t, blocked)
-	s = await(t, c, job, "no trouble", func(j *api.JobStatus) bool { return !troubled(j) })
+	// Progress with a reason may be that of a coordinator that did not answer.
+	await(t, c, job, "no trouble", func(j *api.JobStatus) bool { return j.Progress != nil && j.Progress.Reason == "" && !troubled(j) })
+	// An answer's progress is newer than its checkpoint, so only the next fresh answer must have one.
+	fresh := poll(func() bool {
+		k, jobs, err := c.Status(t.Context(), job)
+		if err != nil || k.Old != "" {
+			return false
+		}
+		s = jobs[0]
+		return true
+	})
+	if !fresh {
+		t.Fatal("timed out waiting for a fresh status")
+	}
 	if s.Checkpoint == nil {
 		t.Errorf("the trouble is over without a checkpoint: %+v", s)
 	}
