@@ -2,7 +2,6 @@ package node
 
 import (
 	"fmt"
-	"unsafe"
 
 	"github.com/simnode/simnode/sim"
 )
@@ -205,85 +204,10 @@ func (r *region) Cancel(ref sim.Ref) bool {
 	return ref.At != sim.Never && r.queue.cancel(eventID{ref.Key, ref.Seq}, ref.At, r.msg.Time)
 }
 
-// Spawn implements sim.Engine.
-func (r *region) Spawn(kind uint16, pos sim.Vec) (sim.EntityID, unsafe.Pointer) {
-	id := sim.ChildID(r.self.id, r.nextSeq())
-	w := r.world
-	lead := 0.0
-	if w.space != nil {
-		lead = r.checkSpawnPosition(pos)
-		pos = w.space.Wrap(pos)
-	}
-	depth := uint32(0)
-	if r.kinds[kind].start != nil {
-		depth = r.checkSpawnChain()
-	}
-	slot := r.addEntity(id, kind, pos)
-	if w.space != nil {
-		r.view.setLead(slot, lead)
-		if w.regions > 1 {
-			r.view.spawned = append(r.view.spawned, slot)
-		}
-	}
-	e := r.ents.at(slot)
-	store := r.kinds[kind].store
-	e.state = store.Add()
-	e.last, e.zeroDelays = r.msg.Time, depth
-	if !w.dir.setSpawned(id, makePlace(r.id, slot, e.gen)) {
-		r.breach("the id of the spawned entity is in use: entity %d spawned it twice", r.self.id)
-	}
-	if w.hasOtherMembers() {
-		r.births = append(r.births, birth{id, r.msg.Time})
-	}
-	if r.kinds[kind].start != nil {
-		r.queue.push(startMessage(r.msg.Time, makePlace(r.id, slot, e.gen), id))
-	}
-	return id, store.At(e.state)
-}
-
-// checkSpawnChain treats entities that spawn one another at the same time as a chain of zero-delay
-// events. It enforces the chain limit and returns the chain's new length.
-func (r *region) checkSpawnChain() uint32 {
-	if r.self.zeroDelays >= r.world.chainLimit {
-		r.breach("entities spawned one another more than %d times at the same simulated time: an endless chain; add a delay before spawning",
-			r.world.chainLimit)
-	}
-	return r.self.zeroDelays + 1
-}
-
-// startMessage returns the start event of an entity.
-func startMessage(t sim.Time, at place, id sim.EntityID) *sim.Message {
-	return &sim.Message{Time: t, Key: sim.MakeKey(sim.System, id), Seq: sim.StartEvent, Dst: uint64(at)}
-}
-
-// addEntity allocates and initializes a slot for an entity that is new to the region.
-func (r *region) addEntity(id sim.EntityID, kind uint16, pos sim.Vec) uint32 {
-	slot := r.ents.add()
-	if slot >= maxSlots {
-		r.breach("region %d is full: it holds %d entities", r.id, maxSlots)
-	}
-	if r.track != nil {
-		r.grow(slot + 1)
-		r.touch(slot)
-	}
-	e := r.ents.at(slot)
-	*e = entity{id: id, kind: kind, rng: r.world.prog.Stream(id), gen: e.gen, flags: flagLive}
-	if r.view != nil {
-		r.view.place(slot, pos)
-	}
-	return slot
-}
-
 // Stop implements sim.Engine.
 func (r *region) Stop() {
 	if r.world.prog.StopEvery == 0 {
 		r.breach("Stop: the model must declare with SetStopEvery when a run may be stopped")
 	}
 	r.stopAsked = true
-}
-
-// Remove implements sim.Engine.
-func (r *region) Remove() {
-	r.refuseTile("remove its tile: return the new value of the cell")
-	r.self.flags |= flagRemoving
 }

@@ -360,22 +360,6 @@ func mum(a, b uint64) uint64 {
 	return hi ^ lo
 }
 
-// remove deletes an entity and adds its digest to r.removedDigest.
-func (r *region) remove(slot uint32, e *entity) {
-	if leave := r.kinds[e.kind].leave; leave != nil {
-		leave(r.ctx)
-	} else if r.view != nil {
-		r.unpublish()
-	}
-	r.removedDigest += r.entityDigest(e)
-	r.kinds[e.kind].store.Free(e.state)
-	r.world.dir.forget(e.id)
-	if r.world.hasOtherMembers() && e.id >= 1<<60 {
-		r.deaths = append(r.deaths, e.id)
-	}
-	r.ents.remove(slot)
-}
-
 // entityDigest hashes the events that an entity handled, its final state, its random stream and its
 // sequence number. Entity digests are summed, so that the partition does not matter.
 func (r *region) entityDigest(e *entity) uint64 {

@@ -214,6 +214,9 @@ type Program struct {
 	// FirstTile + i.
 	Tiles     []Tile
 	FirstTile EntityID
+	Networks  []*Network
+	// Placed is the network at whose nodes entities were placed, or nil.
+	Placed *Network
 	// HasClaims is set if the model may use TileEngine.Post, which ignores Limits.LocalSends.
 	HasClaims bool
 	// Warnings name what setup did that is allowed but probably not meant, one line each.
