@@ -125,8 +125,12 @@ func (r *region) send(to sim.EntityID, d sim.Duration, event uint16, p sim.Prior
 		r.breach("event %s sent to entity %d for %v, %v from now: less than the lookahead of %v that the model declares",
 			w.prog.EventName(event), to, r.msg.Time.Add(d), d, w.lookahead)
 	}
-	if w.localSends {
+	switch {
+	case !w.localSends || w.limits.Distant > 0 && d >= w.limits.Distant:
+	case r.view != nil:
 		r.checkReach(to, event)
+	default:
+		r.checkEdge(to, d, event)
 	}
 	r.self.seq++
 	r.route(to, r.msg.Time.Add(d), sim.MakeKey(p, r.self.id), r.self.seq<<16|uint64(event), b)

@@ -14,8 +14,8 @@ import (
 
 // Balanced describes what load balancing did since the run started or last resumed.
 type Balanced struct {
-	// Map is the map in use at the end, or nil without a space. Its version is the number of
-	// changes plus 1.
+	// Map is the map in use at the end, or nil without a space or a network. Its version is the
+	// number of changes plus 1.
 	Map *partition.Map
 	// Moved is the number of entities that migrated at cuts that adopted a new map, and MostMoved
 	// the largest number at one such cut. On several nodes, MostMoved is an upper bound.
@@ -52,7 +52,7 @@ func (c *scheduler) recount() {
 // newBalancer returns the balancer of a run in one process that starts at time t.
 func (c *localRun) newBalancer(p loadbalance.Policy, t sim.Time) *loadbalance.Balancer {
 	w := c.w
-	if w.space == nil || w.regions == 1 {
+	if w.pmap == nil || w.regions == 1 {
 		p = loadbalance.Policy{}
 	}
 	b := loadbalance.New(p.AtLeast(w.lookahead), []loadbalance.Node{{Regions: w.regions, Workers: c.workers}}, w.margin, t)
@@ -145,7 +145,7 @@ func (w *world) decodeMap(encoded []byte) (*partition.Map, error) {
 	switch err := m.UnmarshalBinary(encoded); {
 	case err != nil:
 		return nil, err
-	case w.space == nil || m.Space().Spec() != w.space.Spec():
+	case w.firstMap == nil || m.Space().Spec() != w.firstMap.Space().Spec():
 		return nil, errors.New("internal error: the new map is of another space")
 	case m.Len() != w.regions:
 		return nil, fmt.Errorf("internal error: a map of %d regions for a run with %d", m.Len(), w.regions)
@@ -155,7 +155,10 @@ func (w *world) decodeMap(encoded []byte) (*partition.Map, error) {
 
 // remap replaces the map. The caller must call reshape, which moves entities and ghosts to match
 // it, before any event runs.
-func (w *world) remap(m *partition.Map) { w.pmap, w.remapped = m, true }
+func (w *world) remap(m *partition.Map) {
+	w.pmap, w.remapped = m, true
+	w.findWideRegions()
+}
 
 // remnants lists the removed entities whose removal is not yet visible in some local region. They
 // have no owner to update their ghost lists, so after a change of map every region gets a ghost of

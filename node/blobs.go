@@ -38,7 +38,7 @@ func (b *blobs) take(i uint64) []byte {
 // isLarge reports whether the payload of m is kept among the blobs.
 func (r *region) isLarge(m *sim.Message) bool {
 	e := int(m.Event())
-	return e < len(r.world.prog.Events) && r.world.prog.Events[e].Size > sim.InlinePayload
+	return e < len(r.world.prog.Events) && r.world.prog.Events[e].Large()
 }
 
 // NewPayload implements sim.Engine.
@@ -55,7 +55,8 @@ func (r *region) Payload(m *sim.Message) []byte { return r.blobs.data[m.Body.A] 
 // payloadAt returns a pointer to the payload of m: into its body or, if it is large, into blobs.
 func (r *region) payloadAt(m *sim.Message, blobs [][]byte) unsafe.Pointer {
 	if r.isLarge(m) {
-		return unsafe.Pointer(unsafe.SliceData(blobs[m.Body.A]))
+		payload, _ := r.world.prog.Events[m.Event()].Decode(blobs[m.Body.A]) // its handler reports damage
+		return payload
 	}
 	return unsafe.Pointer(&m.Body)
 }

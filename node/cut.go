@@ -72,6 +72,10 @@ func (w *world) reshape(t sim.Time) (migrated int, out []*parcel) {
 			w.shareTiles(out)
 		}
 	}
+	if w.line != nil && w.remapped {
+		w.remapped = false
+		return w.migrateAlongLine(out), out
+	}
 	if w.space == nil {
 		return 0, out
 	}
@@ -104,6 +108,10 @@ func (w *world) reshape(t sim.Time) (migrated int, out []*parcel) {
 func (w *world) eachView(t sim.Time, f func(k int, r *region)) {
 	var group sync.WaitGroup
 	for k, r := range w.local() {
+		if r.view == nil {
+			f(k, r)
+			continue
+		}
 		do := func() {
 			r.view.advance(t)
 			f(k, r)
@@ -139,7 +147,9 @@ func (w *world) migrate(r *region, leaving []migrant, out []*parcel) {
 		leaves.add(l.slot)
 		to[l.slot] = w.migrateEntity(r, l, out)
 	}
-	r.view.disown(leaving)
+	if r.view != nil {
+		r.view.disown(leaving)
+	}
 	r.queue.extract(leaves, func(m *sim.Message, cancelled bool) bool {
 		if slot := place(m.Dst).slot(); leaves.has(slot) && r.ents.at(slot).gen == place(m.Dst).gen() {
 			r.forward(m, to[slot], cancelled)
@@ -181,21 +191,29 @@ func (w *world) migrateEntity(r *region, l migrant, out []*parcel) *destination 
 // its new place. The old slot stays in use until its events have been forwarded.
 func (r *region) copyEntityTo(slot uint32, to *region) place {
 	e := r.ents.at(slot)
-	there := to.addEntity(e.id, e.kind, r.view.places[slot])
+	there := to.addEntity(e.id, e.kind, sim.Vec{})
 	n := to.ents.at(there)
 	gen := n.gen
 	*n = *e
 	n.gen = gen
 	n.state = to.kinds[e.kind].store.Take(r.kinds[e.kind].store, e.state)
-	to.view.setLead(there, r.view.lead(slot))
-	if r.view.published(slot) {
-		m := r.view.latest(slot)
-		to.view.adopt(there, e.id, &m, r.view.own(slot).at, r.view.marks[slot])
-		copy(to.view.ghostList(there), r.view.ghostList(slot))
+	if r.view != nil {
+		r.view.copyTo(slot, e.id, to.view, there)
 	}
 	at := makePlace(to.id, there, gen)
 	r.world.dir.set(e.id, at)
 	return at
+}
+
+// copyTo copies an entity's position or publication to a slot of another region.
+func (v *view) copyTo(slot uint32, id sim.EntityID, to *view, there uint32) {
+	to.places[there] = v.places[slot]
+	to.setLead(there, v.lead(slot))
+	if v.published(slot) {
+		m := v.latest(slot)
+		to.adopt(there, id, &m, v.own(slot).at, v.marks[slot])
+		copy(to.ghostList(there), v.ghostList(slot))
+	}
 }
 
 // forward moves a pending event to its receiver's destination. Cancelled events move too, so that a
@@ -224,7 +242,7 @@ func (r *region) forward(m *sim.Message, d *destination, cancelled bool) {
 // vacate frees the slot of an entity that has migrated. If the entity's ghost list includes r, it
 // stays in r's view as a ghost.
 func (r *region) vacate(slot uint32) {
-	if r.view.published(slot) {
+	if r.view != nil && r.view.published(slot) {
 		if !r.view.ghostList(slot).has(r.id) {
 			r.view.dropGhost(r.ents.at(slot).id)
 		}
@@ -246,7 +264,9 @@ func (r *region) survey(t sim.Time) (leaving []migrant, renewals []ghostListChan
 	if v.words == 0 {
 		return nil, nil
 	}
-	leaving = r.stranded()
+	if leaving = r.stranded(); w.limits.SpawnRadius > 0 {
+		v.forgetLeads(t)
+	}
 	want := make(regionSet, v.words)
 	for i, m := range v.marks {
 		slot := uint32(i)

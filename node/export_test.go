@@ -189,3 +189,8 @@ func (in Inside) Kept() (n int) {
 	}
 	return n
 }
+
+// Lookahead returns the direct lookahead from one region to another.
+func (in Inside) Lookahead(from, to int) sim.Duration {
+	return in.w.matrix(context.Background()).At(from, to)
+}

@@ -48,6 +48,16 @@ func (r *region) checkJump(to sim.Vec, now sim.Time) {
 	}
 }
 
+// forgetLeads clears the leads that no longer count at a cut at time t, so that they do not add up
+// from each generation to the next.
+func (v *view) forgetLeads(t sim.Time) {
+	for slot := range uint32(len(v.leads)) {
+		if !v.published(slot) || v.own(slot).at.Add(v.world.lookahead) <= t {
+			v.leads[slot] = 0
+		}
+	}
+}
+
 // checkLead aborts the handler if the margins do not cover lead. Otherwise it records the largest
 // lead beyond the declared hop, because a checkpoint may be resumed with narrower margins.
 func (r *region) checkLead(lead float64) {
@@ -56,7 +66,7 @@ func (r *region) checkLead(lead float64) {
 		r.fail(overshoot(lead, r.now)) // recorded first, in case the model recovers the panic
 		r.breach("%s", r.failure.Reason)
 	}
-	if lead > r.warnings.lead && lead > w.limits.Hop+w.freeHop() {
+	if lead > r.warnings.lead && lead > w.declaredHop()+w.freeHop() {
 		r.warnings.lead = lead
 	}
 }

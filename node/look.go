@@ -226,7 +226,7 @@ func (c *scheduler) regionViews() (list []RegionView) {
 	for _, r := range c.own {
 		v := RegionView{RegionStats: r.stats()}
 		v.Next = c.grants.effective(r.id)
-		if c.w.pmap != nil {
+		if c.w.space != nil {
 			v.Box = new(c.w.pmap.DrawBox(r.id))
 		}
 		list = append(list, v)

@@ -108,8 +108,8 @@ func (v *view) latestPublic(slot uint32) (uint16, sim.Body) {
 // advance the view to t, which the region may not reach for a long time. So seenFrom scans the
 // whole scene, and takes into account the publications that are due by t without changing the view.
 func (v *view) seenFrom(self Brief, t sim.Time, inbox []*outbox) (list []Neighbour) {
-	w := v.world
-	if w.limits.Range == 0 {
+	w, sight := v.world, v.world.prog.Range(self.Kind)
+	if sight == 0 {
 		return nil
 	}
 	due := map[sim.EntityID]*publication{}
@@ -130,7 +130,7 @@ func (v *view) seenFrom(self Brief, t sim.Time, inbox []*outbox) (list []Neighbo
 		}
 	}
 	add := func(id sim.EntityID, kind uint16, at sim.Vec) {
-		if d := w.space.Distance(self.Position, at); d <= w.limits.Range && id != self.ID {
+		if d := w.space.Distance(self.Position, at); d <= sight && id != self.ID {
 			list = append(list, Neighbour{Brief{ID: id, Kind: kind, Position: at}, d})
 		}
 	}

@@ -1,8 +1,6 @@
 package node
 
 import (
-	"math"
-
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
 )
@@ -18,34 +16,66 @@ type queryState struct {
 	// event is the region's event count at the last query. When the count has changed, the results
 	// of earlier queries can be released.
 	event uint64
+	// motions holds those that See has returned in the current event.
+	motions []sim.Motion
 	// radii holds the last radius of Near by event type, indexed by the type's low bits. expectNear
 	// uses it to prefetch.
 	radii [16]float64
 }
 
+// sight returns the range of the entity that handles the event, in metres.
+func (r *region) sight() float64 { return r.kinds[r.self.kind].sight }
+
+// find returns the handle of an entity that is visible within the range, with its position and
+// distance. The handle is 0 for any other.
+func (r *region) find(id sim.EntityID) (h spatial.Handle, at sim.Vec, far float64) {
+	v, sight := r.view, r.sight()
+	r.needSight(sight)
+	v.advance(r.msg.Time)
+	if h = v.scene.Find(id); v.scene.Visible(h) {
+		at = v.scene.Position(h, r.msg.Time)
+		if far = r.world.space.Distance(v.position(r.slot, r.msg.Time), at); far <= sight {
+			return h, at, far
+		}
+	}
+	return 0, sim.Vec{}, 0
+}
+
 // checkReach rejects a send to an entity that is not visible within the range.
 func (r *region) checkReach(to sim.EntityID, event uint16) {
-	v := r.view
-	v.advance(r.msg.Time)
-	far := math.Inf(1)
-	if h := v.scene.Find(to); v.scene.Visible(h) {
-		far = r.world.space.Distance(r.Position(), v.scene.Position(h, r.msg.Time))
-	}
-	if far > r.world.limits.Range {
+	if h, _, _ := r.find(to); h == 0 {
 		// An unpublished receiver and a distant one get the same message, because whether a region
 		// knows a distant entity depends on the partition.
 		r.breach("event %s sent to entity %d, which is not visible within the range of %g m: with Limits.LocalSends the receiver "+
 			"must be in range and must have published its position at least one lookahead (%v) earlier, even if it never moves; "+
-			"call Context.Publish in its OnStart handler, raise Limits.Range, or turn LocalSends off",
-			r.world.prog.EventName(event), to, r.world.limits.Range, r.world.lookahead)
+			"call Context.Publish in its OnStart handler, raise Limits.Range, %s",
+			r.world.prog.EventName(event), to, r.sight(), r.world.lookahead, r.world.otherWays())
 	}
+}
+
+// See implements sim.Seer.
+func (r *region) See(id sim.EntityID) (sim.Seen, bool) {
+	r.needSpace("See")
+	if id == 0 || id == r.self.id {
+		return sim.Seen{}, false
+	}
+	h, at, far := r.find(id)
+	if h == 0 {
+		return sim.Seen{}, false
+	}
+	r.releaseResults()
+	q := &r.view.queries
+	motion, kind, public := r.view.scene.Shown(h)
+	q.motions = append(q.motions, motion)
+	return sim.Seen{ID: id, Distance: far, Position: at, Motion: &q.motions[len(q.motions)-1],
+		Kind: taggedKind(kind).kind(), PublicType: taggedKind(kind).publicType(), Public: public}, true
 }
 
 // Near implements sim.Engine.
 func (r *region) Near(radius float64, kinds sim.KindSet) []sim.Seen {
 	r.needSpace("Near")
-	if !(radius <= r.world.limits.Range) {
-		r.breach("query radius %g m exceeds the range of %g m that the model declares", radius, r.world.limits.Range)
+	if !(radius <= r.sight()) {
+		r.breach("query radius %g m exceeds the range of %g m that the model declares", radius, r.sight())
 	}
 	q := r.query(radius, kinds)
 	if r.view.scene.Large() {
@@ -57,7 +87,7 @@ func (r *region) Near(radius float64, kinds sim.KindSet) []sim.Seen {
 // Nearest implements sim.Engine.
 func (r *region) Nearest(k int, kinds sim.KindSet) []sim.Seen {
 	r.needSpace("Nearest")
-	return r.untag(r.view.scene.Nearest(r.query(r.world.limits.Range, kinds), k))
+	return r.untag(r.view.scene.Nearest(r.query(r.sight(), kinds), k))
 }
 
 // Within implements sim.Engine.
@@ -65,16 +95,16 @@ func (r *region) Within(box sim.Box, kinds sim.KindSet) []sim.Seen {
 	r.needSpace("Within")
 	w := r.world
 	if r.wantsWarning(clippedBox) {
-		if far := w.space.Farthest(r.Position(), box); far > w.limits.Range+w.tolerance {
+		if far := w.space.Farthest(r.Position(), box); far > r.sight()+w.tolerance {
 			r.warn(clippedBox, "Within was given a box that reaches %.4g m, but finds only what is within the range of %g m: "+
-				"raise Limits.Range to %g or shrink the box", far, w.limits.Range, roundUp(far))
+				"raise Limits.Range to %g or shrink the box", far, r.sight(), roundUp(far))
 		}
 	}
 	if isInverted(box, w.prog.Space) && r.wantsWarning(invertedBox) {
 		r.warn(invertedBox, "Within was given a box from %v to %v, which is empty because its Min exceeds its Max: "+
 			"swap them; on a torus, let the box run over the edge instead of wrapping its corners", box.Min, box.Max)
 	}
-	return r.untag(r.view.scene.Within(r.query(w.limits.Range, kinds), box))
+	return r.untag(r.view.scene.Within(r.query(r.sight(), kinds), box))
 }
 
 // isInverted reports whether Min exceeds Max on an axis. On the earth, that is allowed for
@@ -101,11 +131,11 @@ func (r *region) query(radius float64, kinds sim.KindSet) *spatial.Query {
 		r.warn(noKinds, "a query was given an empty set of kinds, so it finds nothing: pass sim.AnyKind, or join sets with |")
 	}
 	v := r.view
-	v.advance(r.msg.Time)
-	if v.queries.event != r.events {
-		v.queries.event = r.events
-		v.scene.Release()
+	if radius > r.world.usualSight {
+		r.needSight(radius)
 	}
+	v.advance(r.msg.Time)
+	r.releaseResults()
 	q := &v.queries.query
 	q.Now, q.Radius, q.Kinds, q.Self, q.FromSelf = r.msg.Time, radius, kinds, 0, false
 	if v.published(r.slot) {
@@ -115,6 +145,14 @@ func (r *region) query(radius float64, kinds sim.KindSet) *spatial.Query {
 		q.Center = v.position(r.slot, q.Now)
 	}
 	return q
+}
+
+// releaseResults frees the results of the queries of earlier events.
+func (r *region) releaseResults() {
+	if q := &r.view.queries; q.event != r.events {
+		q.event, q.motions = r.events, q.motions[:0]
+		r.view.scene.Release()
+	}
 }
 
 // expectNear lets the scene prefetch for an upcoming event, assuming that it will query the same

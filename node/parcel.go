@@ -75,10 +75,13 @@ func (p *parcel) ghost(region int, comes bool, g *ghost) {
 // pack copies an entity with its state and publication for a parcel, and frees the state.
 func (r *region) pack(slot uint32, to int) *packedEntity {
 	e := r.ents.at(slot)
-	a := &packedEntity{to: to, header: *e, lead: r.view.lead(slot)}
+	a := &packedEntity{to: to, header: *e}
 	a.state = r.kinds[e.kind].store.Append(nil, e.state)
 	r.kinds[e.kind].store.Free(e.state)
-	if !r.view.published(slot) {
+	if r.view == nil {
+		return a
+	}
+	if a.lead = r.view.lead(slot); !r.view.published(slot) {
 		a.anchor = r.view.places[slot]
 		return a
 	}
@@ -239,7 +242,10 @@ const minPackedSize = 2 + 8 + 2 + 4 + 8 + 8 + 8 + 4 + 24 + 8 + 4 + 1 + 4
 
 // readPacked decodes a migrating entity and adds it to its new local region.
 func (w *world) readPacked(d *reader) {
-	to := d.localRegion(w)
+	to := d.region(w.regions)
+	if d.Err() == nil && (!w.isLocal(to) || w.pmap == nil) {
+		d.fail("region %d is not one of this member's that takes entities", to)
+	}
 	e := entity{id: sim.EntityID(d.Uint64()), kind: d.kind(len(w.prog.Kinds)), flags: flagLive}
 	rng := d.blob()
 	e.seq, e.digest, e.last, e.zeroDelays = d.Uint64(), d.Uint64(), d.time(), d.Uint32()
@@ -253,7 +259,9 @@ func (w *world) readPacked(d *reader) {
 	}
 	r := w.rs[to]
 	slot := r.addEntity(e.id, e.kind, pos)
-	r.view.setLead(slot, lead)
+	if r.view != nil {
+		r.view.setLead(slot, lead)
+	}
 	n := r.ents.at(slot)
 	e.gen = n.gen
 	store := r.kinds[e.kind].store
@@ -273,6 +281,10 @@ func (w *world) readPacked(d *reader) {
 func (r *region) readOwn(d *reader, slot uint32, id sim.EntityID) {
 	m := marks(d.Uint8())
 	if m&published == 0 {
+		return
+	}
+	if r.view == nil {
+		d.fail("entity %d has published, and the program has no space", id)
 		return
 	}
 	motion := d.motion()

@@ -125,7 +125,7 @@ func (p *Part) reports() (list []lbts.Report) {
 // flushDue reports whether a busy Part should flush now. See flushAfter.
 func (p *Part) flushDue() bool {
 	since := time.Since(p.flushed)
-	return since > flushAfter || since > flushNext && p.slowest() >= p.flushedAt.Add(p.w.lookahead/2)
+	return since > flushAfter || since > flushNext && p.slowest() >= p.flushedAt.Add(p.w.apart/2)
 }
 
 // slowest returns the earliest next event time of the member's regions.

@@ -130,9 +130,9 @@ func (r *region) checkTimes(m *sim.Motion, now sim.Time) {
 	}
 }
 
-// checkSpawnPosition rejects a spawn position that is not finite or, with a speed limit, not the
-// parent's: the region might lack the ghosts around any other position until the next cut. It
-// returns the child's initial lead; see checkJump.
+// checkSpawnPosition rejects a spawn position that is not finite or, with a speed limit, beyond the
+// spawn radius: the region might lack the ghosts around it until the next cut. It returns the
+// child's initial lead; see checkJump.
 func (r *region) checkSpawnPosition(pos sim.Vec) (lead float64) {
 	if !finite(pos) {
 		r.breach("entity spawned at %v, which is not finite", pos)
@@ -141,8 +141,12 @@ func (r *region) checkSpawnPosition(pos sim.Vec) (lead float64) {
 		return 0
 	}
 	far := r.world.space.Distance(r.Position(), pos)
-	if far > r.world.tolerance {
-		r.breach("entity spawned %g m away from its parent: with a declared speed, entities are spawned where the parent is", far)
+	if radius := r.world.limits.SpawnRadius; far > radius+r.world.tolerance {
+		r.breach("entity spawned %g m away from its parent, beyond the Limits.SpawnRadius of %g m: with a declared speed, "+
+			"spawn it nearer or raise that limit", far, radius)
+	}
+	if r.world.regions == 1 {
+		far = min(far, r.world.tolerance) // there are no cuts that would forget it
 	}
 	lead = r.view.lead(r.slot) + far
 	r.checkLead(lead)

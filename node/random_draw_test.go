@@ -34,6 +34,8 @@ type recipe struct {
 	Rush bool
 	// Layers is nil but for the models of drawLayeredRecipe.
 	Layers *layerRecipe
+	// Reach is nil but for the models of drawReachRecipe.
+	Reach *reachRecipe
 }
 
 // behaviour describes the behaviour of the entities of one kind.

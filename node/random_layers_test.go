@@ -161,7 +161,7 @@ func (m *randomModel) declareWalkers(b *sim.Builder) {
 	for i, show := range []func(*core) badge{nil, func(s *core) badge { return badge{s.Flag, s.Kin} }} {
 		k := sim.DefineKind[core](b, fmt.Sprint("walker", i), "")
 		handleAll(m, k, func(c *sim.Context, s *core) agent {
-			return agent{randomModel: m, core: s, c: c, r: c.Rand(), habits: &m.Kinds[i%len(m.Kinds)], isWalker: true}
+			return agent{randomModel: m, core: s, c: c, r: c.Rand(), habits: &m.Kinds[i%len(m.Kinds)], isWalker: true, sight: m.Limits.Range}
 		})
 		sim.Occupy(l.grid, k, show)
 		l.walkers = append(l.walkers, k)

@@ -87,6 +87,7 @@ type (
 type randomModel struct {
 	*recipe
 	*layers
+	reach
 	space *spatial.Space
 
 	tick, loop, orphan sim.Event[sim.None]
@@ -127,6 +128,8 @@ type agent struct {
 	resource *sim.Resource[rich, uint32]
 	// isWalker is set for an entity on the grid.
 	isWalker bool
+	// sight is the range of the entity's kind.
+	sight float64
 }
 
 func setUpRandom(b *sim.Builder, p *recipe) (err error) {
@@ -154,8 +157,8 @@ func setUpRandom(b *sim.Builder, p *recipe) (err error) {
 	m.breeder = sim.DefineKind[sim.None](b, "breeder", "")
 	sim.OnStart(m.breeder, func(c *sim.Context, _ *sim.None) { sim.Spawn(c, m.breeder, m.position(c), sim.None{}) })
 	r := b.Stream("places")
-	for range p.Entities {
-		id := oneOf(r, m.kinds...).add(m.place(r))
+	for i := range p.Entities {
+		id := m.someKind(r, i).add(m.place(r))
 		b.SetWeight(id, oneOf(r, 1, 1, 0, 9.0))
 		if r.Bernoulli(0.3) {
 			oneOf(r, m.notes...).Init(b, id, oneOf(r, 0, sim.Time(p.Step), p.End-1, p.End, sim.Never), letter{Small: 5})
@@ -163,6 +166,9 @@ func setUpRandom(b *sim.Builder, p *recipe) (err error) {
 	}
 	if p.Layers != nil && p.Layers.HasGrid {
 		m.declareWalkers(b)
+	}
+	if p.Reach != nil {
+		return m.declareReach(b)
 	}
 	return nil
 }
@@ -176,6 +182,9 @@ func (m *randomModel) declare(b *sim.Builder) {
 	}
 	m.parcel = sim.DefineEvent[parcel](b, "parcel", sim.State)
 	m.served = sim.DefineEvent[uint32](b, "served", sim.State)
+	if m.Reach != nil {
+		m.story = sim.DefineEvent[story](b, "story", sim.State)
+	}
 	m.mood = sim.DefinePublic[mood](b)
 	if m.PublicTypes > 1 {
 		m.wealth = sim.DefinePublic[wealth](b)
@@ -192,7 +201,10 @@ func (m *randomModel) declare(b *sim.Builder) {
 
 func (m *randomModel) declarePlain(b *sim.Builder, i int) {
 	k := sim.DefineKind[core](b, fmt.Sprint("plain", i), "")
-	handleAll(m, k, func(c *sim.Context, s *core) agent { return agent{m, s, c, c.Rand(), &m.Kinds[i], nil, nil, false} })
+	sight := setRange(m, k, i)
+	handleAll(m, k, func(c *sim.Context, s *core) agent {
+		return agent{m, s, c, c.Rand(), &m.Kinds[i], nil, nil, false, sight}
+	})
 	m.kinds = append(m.kinds, randomKind{
 		add:   func(at sim.Vec) sim.EntityID { return sim.Add(k, at, core{}) },
 		spawn: func(c *sim.Context, at sim.Vec, s core, _ *rich) sim.EntityID { return sim.Spawn(c, k, at, s) },
@@ -212,8 +224,9 @@ func (m *randomModel) declareRich(b *sim.Builder, i int) {
 		Renege: func(_ *sim.Context, s *rich, job uint32) { s.Core.fold(uint64(job)) },
 	})
 	sim.Handle(k, m.served, func(c *sim.Context, s *rich, _ uint32) { resource.Release(c, s) })
+	sight := setRange(m, k, i)
 	handleAll(m, k, func(c *sim.Context, s *rich) agent {
-		return agent{m, &s.Core, c, c.Rand(), &m.Kinds[i], s, resource, false}
+		return agent{m, &s.Core, c, c.Rand(), &m.Kinds[i], s, resource, false, sight}
 	})
 	template := rich{List: make([]int16, 2, 4), Nested: []struct{ Inner [2][]uint32 }{{[2][]uint32{{1}, {2, 3}}}}, Tally: tally{map[uint8]uint8{}}}
 	m.kinds = append(m.kinds, randomKind{
@@ -232,6 +245,9 @@ func (m *randomModel) declareRich(b *sim.Builder, i int) {
 func handleAll[S any](m *randomModel, k sim.Kind[S], as func(*sim.Context, *S) agent) {
 	if m.sets = append(m.sets, k.Set()); m.layers != nil {
 		handleLayers(m.layers, k, as)
+	}
+	if m.Reach != nil {
+		sim.Handle(k, m.story, func(c *sim.Context, s *S, p story) { as(c, s).onStory(p) })
 	}
 	sim.OnStart(k, func(c *sim.Context, s *S) { as(c, s).start() })
 	sim.Handle(k, m.tick, func(c *sim.Context, s *S, _ sim.None) { as(c, s).onTick() })
@@ -313,8 +329,9 @@ func (a agent) onTick() {
 	for range 1 + a.r.IntN(a.habits.PerTick) {
 		a.do(action(a.r.Pick(a.habits.Weights)))
 	}
+	a.useReach()
 	if a.useLayers(); a.Rush {
-		a.see(a.c.Near(a.Limits.Range, sim.AnyKind))
+		a.see(a.c.Near(a.sight, sim.AnyKind))
 	}
 	a.c.Again(a.pause())
 }
@@ -334,12 +351,12 @@ func (a agent) do(what action) {
 	c, r := a.c, a.r
 	switch what {
 	case tell:
-		if to, ok := a.receiver(); ok {
-			oneOf(r, a.notes...).Send(c, to, a.delay(), letter{a.Hash, 7, oneOf(r, c.Self(), a.Known[0])})
+		if to, d, ok := a.route(); ok {
+			oneOf(r, a.notes...).Send(c, to, d, letter{a.Hash, 7, oneOf(r, c.Self(), a.Known[0])})
 		}
 	case sendLarge:
-		if to, ok := a.receiver(); ok {
-			a.parcel.Send(c, to, a.delay(), parcel{Words: [40]uint64{0: a.Hash, 39: 2}, Small: 9})
+		if to, d, ok := a.route(); ok {
+			a.parcel.Send(c, to, d, parcel{Words: [40]uint64{0: a.Hash, 39: 2}, Small: 9})
 		}
 	case setTimer:
 		timer, d := &a.Timers[r.IntN(3)], oneOf(r, 0, 1, a.Step, r.ExpDuration(3*a.Step), sim.Forever)
@@ -399,7 +416,7 @@ func (a agent) delay() sim.Duration {
 // receiver returns an entity that may be sent to. It may have been removed.
 func (a agent) receiver() (sim.EntityID, bool) {
 	if a.space != nil && (a.Limits.LocalSends || a.r.Bernoulli(0.3)) {
-		seen := a.c.Near(a.Limits.Range, sim.AnyKind)
+		seen := a.c.Near(a.sight, sim.AnyKind)
 		if len(seen) == 0 {
 			return a.c.Self(), true
 		}
@@ -421,7 +438,7 @@ func (a agent) spawn(at sim.Vec) {
 	if a.r.Bernoulli(0.3) {
 		child.Kin, a.Kin = a.Kin-1, 3
 	}
-	id := oneOf(a.r, a.kinds...).spawn(a.c, at, child, a.rich)
+	id := a.someKind(a.r, math.MaxInt).spawn(a.c, a.nearby(at), child, a.rich)
 	if a.learn(id); a.rich != nil {
 		a.doRich(scribble)
 	}

@@ -26,11 +26,11 @@ func (a agent) doInSpace(what action) {
 	case hide:
 		c.Hide()
 	case lookNear:
-		a.see(c.Near(l.Range*oneOf(r, 1, 1, 1, r.Float64(), 0), a.someKinds()))
+		a.see(c.Near(a.sight*oneOf(r, 1, 1, 1, r.Float64(), 0), a.someKinds()))
 	case lookNearest:
 		a.see(c.Nearest(int(r.IntN(6))-1, a.someKinds()))
 	case lookWithin:
-		at, half := c.Position(), l.Range*oneOf(r, 0.3, 0.5, 1, 3)
+		at, half := c.Position(), a.sight*oneOf(r, 0.3, 0.5, 1, 3)
 		if a.Space.Kind == sim.Earth {
 			half /= metresPerDegree
 		}
@@ -159,7 +159,7 @@ func (a agent) commitInSpace(f violation) {
 	here := c.Position()
 	switch f {
 	case wideQuery:
-		c.Near(oneOf(a.r, math.Nextafter(a.Limits.Range, math.Inf(1)), math.NaN()), sim.AnyKind)
+		c.Near(oneOf(a.r, math.Nextafter(a.sight, math.Inf(1)), math.NaN()), sim.AnyKind)
 	case speeding:
 		a.publish(sim.Motion{Start: c.Now(), Stop: sim.Never, From: here, Vel: a.velocity(a.speed() * (1 + 1e-8))})
 	case farJump:
@@ -170,6 +170,6 @@ func (a agent) commitInSpace(f violation) {
 	case infiniteMotion:
 		a.publish(sim.At(sim.Vec{X: oneOf(a.r, math.NaN(), math.Inf(1))}))
 	case farSpawn:
-		a.spawn(a.shift(here, 2*tolerance(a.Space, a.Limits)))
+		a.spawn(a.shift(here, a.Limits.SpawnRadius+2*tolerance(a.Space, a.Limits)))
 	}
 }

@@ -40,6 +40,9 @@ func TestRandomModelsEqualReference(t *testing.T) { compareSeeds(t, 400, drawRec
 // claims.
 func TestRandomModelsEqualReferenceWithLayers(t *testing.T) { compareSeeds(t, 150, drawLayeredRecipe) }
 
+// TestRandomModelsEqualReferenceWithReach does the same with what a reachRecipe adds.
+func TestRandomModelsEqualReferenceWithReach(t *testing.T) { compareSeeds(t, 200, drawReachRecipe) }
+
 func compareSeeds(t *testing.T, usual uint64, draw func(seed uint64) *recipe) {
 	t.Parallel()
 	first, end := randomSeeds(usual)
@@ -215,7 +218,7 @@ func (x *trial) inOneProcess(regions int, taken *memoryStore) ending {
 // coordinator would.
 func (x *trial) inCluster(regions int, taken *memoryStore) ending {
 	members := min(regions, 1+int(x.rand.IntN(4)))
-	balanced := x.rand.Bernoulli(0.4) && x.recipe.Space.Kind != sim.NoSpace
+	balanced := x.rand.Bernoulli(0.4) && (x.recipe.Space.Kind != sim.NoSpace || x.recipe.Reach != nil && regions > 1)
 	e := ending{layout: fmt.Sprintf("%d members with %d regions each, balanced %t", members, regions/members, balanced)}
 	x.count("clusters", true)
 	for hop, from, on := 0.0, x.from, x.shelf; ; {

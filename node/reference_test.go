@@ -193,7 +193,7 @@ func (r *reference) handle(ev refEvent) {
 		e.last, e.chain = ev.Time, 0
 	}
 	body, k, event := ev.Body, r.prog.Kinds[e.kind], ev.Event()
-	if event != sim.StartEvent && r.prog.Events[event].Size > sim.InlinePayload {
+	if event != sim.StartEvent && r.prog.Events[event].Large() {
 		body = sim.Body{A: sim.DigestBytes(0, r.Payload(&ev.Message))}
 	}
 	e.digest = node.FoldEvent(e.digest, &ev.Message, &body)
@@ -279,14 +279,29 @@ func (r *reference) Send(to sim.EntityID, d sim.Duration, event uint16, p sim.Pr
 		return
 	}
 	l := r.prog.Limits
-	if r.require(d >= l.Lookahead, "less than the lookahead"); l.LocalSends {
-		r.require(slices.ContainsFunc(r.Near(l.Range, sim.AnyKind), func(s sim.Seen) bool { return s.ID == to }), "not visible within the range")
+	switch r.require(d >= l.Lookahead, "less than the lookahead"); {
+	case !l.LocalSends || l.Distant > 0 && d >= l.Distant:
+	case r.space != nil:
+		_, isVisible := r.See(to)
+		r.require(isVisible, "not visible within the range")
+	default:
+		r.requireEdge(to, d)
 	}
 	e := r.ents[to]
 	if r.require(e != nil || to >= 1<<60, "never existed"); d == 0 && e != nil && !e.gone {
 		r.countInstant(e)
 	}
 	r.post(to, r.msg.Time.Add(d), event, p, b)
+}
+
+func (r *reference) requireEdge(to sim.EntityID, d sim.Duration) {
+	net := r.prog.Placed
+	from, isPlaced := net.NodeOf(r.self.id)
+	there, reachesNode := net.NodeOf(to)
+	if r.require(isPlaced && reachesNode, "at no node"); from != there {
+		r.require(slices.ContainsFunc(net.Arcs(from), func(a sim.Arc) bool { return a.To == there }), "no edge leads")
+		r.require(slices.ContainsFunc(net.Arcs(from), func(a sim.Arc) bool { return a.To == there && a.Delay <= d }), "sooner than the edge")
+	}
 }
 
 func (r *reference) Cancel(ref sim.Ref) bool {
@@ -349,7 +364,7 @@ func (r *reference) Position() sim.Vec {
 
 func (r *reference) Near(radius float64, kinds sim.KindSet) (list []sim.Seen) {
 	here := r.Position()
-	r.require(radius <= r.prog.Limits.Range, "exceeds the range")
+	r.require(radius <= r.prog.Range(r.self.kind), "exceeds the range")
 	for _, e := range r.order {
 		n := len(e.pubs)
 		for n > 0 && e.pubs[n-1].visible > r.msg.Time {
@@ -368,13 +383,22 @@ func (r *reference) Near(radius float64, kinds sim.KindSet) (list []sim.Seen) {
 	return list
 }
 
+func (r *reference) See(id sim.EntityID) (sim.Seen, bool) {
+	for _, s := range r.Near(r.prog.Range(r.self.kind), sim.AnyKind) {
+		if s.ID == id {
+			return s, true
+		}
+	}
+	return sim.Seen{}, false
+}
+
 func (r *reference) Nearest(k int, kinds sim.KindSet) []sim.Seen {
-	list := r.Near(r.prog.Limits.Range, kinds)
+	list := r.Near(r.prog.Range(r.self.kind), kinds)
 	return list[:max(min(k, len(list)), 0)]
 }
 
 func (r *reference) Within(box sim.Box, kinds sim.KindSet) []sim.Seen {
-	list := slices.DeleteFunc(r.Near(r.prog.Limits.Range, kinds), func(s sim.Seen) bool { return !r.space.Contains(box, s.Position) })
+	list := slices.DeleteFunc(r.Near(r.prog.Range(r.self.kind), kinds), func(s sim.Seen) bool { return !r.space.Contains(box, s.Position) })
 	slices.SortFunc(list, func(a, b sim.Seen) int { return cmp.Compare(a.ID, b.ID) })
 	return list
 }
@@ -382,7 +406,7 @@ func (r *reference) Within(box sim.Box, kinds sim.KindSet) []sim.Seen {
 func (r *reference) Spawn(kind uint16, pos sim.Vec) (sim.EntityID, unsafe.Pointer) {
 	if l := r.prog.Limits; r.space != nil {
 		r.require(isFinite(pos), "not finite")
-		r.require(l.Speed == 0 || r.space.Distance(r.Position(), pos) <= tolerance(r.prog.Space, l), "away from its parent")
+		r.require(l.Speed == 0 || r.space.Distance(r.Position(), pos) <= l.SpawnRadius+tolerance(r.prog.Space, l), "away from its parent")
 	}
 	starts := r.prog.Kinds[kind].Start != nil
 	r.require(!starts || r.self.chain < chainLimit, "endless chain")

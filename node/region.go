@@ -101,6 +101,8 @@ type regionKind struct {
 	start    sim.Handler
 	store    *sim.Store
 	leave    func(*sim.Context)
+	// sight is the kind's range in metres.
+	sight float64
 }
 
 // handler returns the handler for an event type, or nil.
@@ -184,8 +186,8 @@ func newRegion(w *world, id int) *region {
 	r.needsSlowPath = w.trace || w.large || w.prog.DefersWrites()
 	r.queue.prefetch = r.prefetch
 	r.queue.dropped = func(m *sim.Message) { r.freeBlob(m) }
-	for _, k := range w.prog.Kinds {
-		r.kinds = append(r.kinds, regionKind{k.Handlers, k.Start, nil, k.Leave})
+	for i, k := range w.prog.Kinds {
+		r.kinds = append(r.kinds, regionKind{k.Handlers, k.Start, nil, k.Leave, w.prog.Range(uint16(i))})
 	}
 	r.obs = new(obsBatch)
 	r.load = newLoad(w.bins, w.prog.End)

@@ -125,6 +125,8 @@ func (x *restorer) home(s *saved) int {
 		return w.pmap.Region(w.space.Position(s.motion, x.at))
 	case w.space != nil:
 		return w.pmap.Region(s.pos)
+	case w.line != nil:
+		return w.pmap.Region(w.line.place(s.id))
 	case len(w.dir.starts) > 0 && uint64(s.id)-1 < uint64(w.scenarioEntities):
 		return w.dir.computed(uint64(s.id) - 1).region()
 	}

@@ -50,7 +50,11 @@ func (r *region) pick(slots []uint32, t sim.Time, n int) []loadbalance.Sample {
 	for i := range list {
 		stretch := slots[i*len(slots)/len(list) : (i+1)*len(slots)/len(list)]
 		slot := stretch[chain(uint64(t), uint64(i))%uint64(len(stretch))]
-		list[i] = loadbalance.Sample{Pos: r.world.space.Wrap(r.view.position(slot, t)), Entities: float64(len(stretch))}
+		if list[i].Entities = float64(len(stretch)); r.view != nil {
+			list[i].Pos = r.world.space.Wrap(r.view.position(slot, t))
+		} else {
+			list[i].Pos = r.world.line.place(r.ents.at(slot).id)
+		}
 	}
 	return list
 }
@@ -59,7 +63,10 @@ func (r *region) pick(slots []uint32, t sim.Time, n int) []loadbalance.Sample {
 // if it has made none, within the range if sends are local. It returns 0 if neither applies.
 func (r *region) pairs(at sim.Vec, t sim.Time) int {
 	v := r.view
-	radius := v.queries.query.Radius
+	if v == nil {
+		return 0
+	}
+	radius := min(v.queries.query.Radius, r.world.limits.Range)
 	if radius == 0 && r.world.localSends {
 		radius = r.world.limits.Range
 	}

@@ -22,7 +22,7 @@ func (w *world) shape(ctx context.Context) control.Shape {
 	if w.regions == 1 {
 		s.CutEvery = sim.Forever
 	}
-	if !w.hasSpatialLookahead() {
+	if !w.hasLocalLookahead() {
 		return s
 	}
 	m := w.matrix(ctx)
@@ -50,6 +50,9 @@ func (w *world) computeDigest(owner []int32) {
 	h = sim.Digest(h, uint64(w.lookahead), uint64(p.StopEvery))
 	h = sim.Digest(h, math.Float64bits(w.limits.Range), math.Float64bits(w.limits.Speed))
 	h = sim.Digest(h, math.Float64bits(w.margin), uint64(w.cutEvery))
+	if w.limits.Distant > 0 || len(w.watchers) > 0 {
+		h = sim.Digest(h, uint64(w.limits.Distant), math.Float64bits(p.LongestRange()))
+	}
 	for _, k := range p.Kinds {
 		h = sim.DigestBytes(h, []byte(k.Name))
 	}

@@ -279,10 +279,13 @@ func (w *world) findHolders() {
 
 // tileOwner returns the region that owns a tile under the current map.
 func (w *world) tileOwner(tile int) int {
-	if w.pmap != nil {
-		return w.pmap.Region(w.prog.Tiles[tile].Centre)
+	switch id := w.prog.FirstTile + sim.EntityID(tile); {
+	case w.line != nil:
+		return w.pmap.Region(w.line.place(id))
+	case w.pmap == nil:
+		return w.dir.find(id).region()
 	}
-	return w.dir.find(w.prog.FirstTile + sim.EntityID(tile)).region()
+	return w.pmap.Region(w.prog.Tiles[tile].Centre)
 }
 
 // copyInitialTiles gives the local regions their copies of the tiles as setup left them. It must

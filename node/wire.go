@@ -160,12 +160,14 @@ func (d *reader) message(m *sim.Message) (blob []byte, cancelled bool) {
 	return blob, mask&maskCancelled != 0
 }
 
-// checkBlob returns an error unless blob has the payload size of m's event type or, if that type's
-// payload fits into a message, is empty.
+// checkBlob returns an error unless blob has a size that m's type of event allows or, if that
+// type's payload fits into a message, is empty.
 func (w *world) checkBlob(m *sim.Message, blob []byte) error {
 	size := 0
-	if e := int(m.Event()); e < len(w.prog.Events) && w.prog.Events[e].Size > sim.InlinePayload {
-		size = w.prog.Events[e].Size
+	if e := int(m.Event()); e < len(w.prog.Events) && w.prog.Events[e].Large() {
+		if size = w.prog.Events[e].Size; w.prog.Events[e].Variable {
+			size = min(max(len(blob), 1), sim.MaxPayload)
+		}
 	}
 	if len(blob) != size {
 		return fmt.Errorf("%w: event %s with a payload of %d bytes outside, %d expected", errFrame, w.prog.EventName(m.Event()), len(blob), size)

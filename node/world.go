@@ -2,11 +2,9 @@ package node
 
 import (
 	"context"
-	"fmt"
 	"math"
 	"slices"
 
-	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/hugepages"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/partition"
@@ -28,8 +26,11 @@ type world struct {
 	// scenarioEntities is the number of scenario entities. Their IDs start at 1.
 	scenarioEntities int
 
-	limits     sim.Limits
-	lookahead  sim.Duration
+	limits    sim.Limits
+	lookahead sim.Duration
+	// apart is the least lookahead between two regions at the start. It only guides how often they
+	// report.
+	apart      sim.Duration
 	localSends bool
 	chainLimit uint32
 	trace      bool
@@ -41,9 +42,14 @@ type world struct {
 	// apart.
 	tagged bool
 
-	// space and pmap are nil without a space.
+	// space is nil without a space.
 	space *spatial.Space
-	pmap  *partition.Map
+	// line is nil unless a model without a space runs in several regions along its network.
+	line *line
+	// neighbours holds the arcs of that network, if sends must follow them. See neighboursOf.
+	neighbours [][]neighbour
+	// pmap divides the space or the line. It is nil without either.
+	pmap *partition.Map
 	// firstMap is the map computed from the scenario.
 	firstMap *partition.Map
 	// remapped is set if pmap has changed since the last reshape.
@@ -54,6 +60,12 @@ type world struct {
 	// from a region an entity can be and still need a ghost there. Both are in metres. They are 0
 	// with one region, and otherwise infinite without a speed limit.
 	slack, margin float64
+	// usualSight is the range that the margin allows for, in metres. sight holds that of each
+	// region, and wide lists those where it is longer, because of watchers.
+	usualSight float64
+	sight      []float64
+	wide       []int
+	watchers   []watcher
 	// tolerance is the rounding error allowed in a published position, in metres.
 	tolerance float64
 	// hop is the longest jump that the margin allows for, in metres: the declared one, or more
@@ -121,12 +133,12 @@ func newWorld(ctx context.Context, p *sim.Program, o Options, m *members) (*worl
 	w := &world{
 		members: m,
 		prog:    p, regions: o.Regions, scenarioEntities: len(p.EntityKind), limits: p.Limits,
-		lookahead: p.Limits.Lookahead, localSends: p.Limits.LocalSends,
+		lookahead: p.Limits.Lookahead, localSends: p.Limits.LocalSends && (p.Space.Kind != sim.NoSpace || p.Placed != nil),
 		chainLimit: o.ChainLimit, trace: o.Trace && o.Sink != nil, sink: o.Sink, bins: o.Bins,
 		cutEvery: sim.Forever, buffers: make([][]byte, o.Regions),
-		tagged: p.PublicTypes() > 1, hop: max(p.Limits.Hop, o.hop), maxLead: math.Inf(1),
+		tagged: p.PublicTypes() > 1, maxLead: math.Inf(1), sight: make([]float64, o.Regions),
 	}
-	w.large = slices.ContainsFunc(p.Events, func(e *sim.EventInfo) bool { return e.Size > sim.InlinePayload })
+	w.hop, w.large = max(w.declaredHop(), o.hop), slices.ContainsFunc(p.Events, (*sim.EventInfo).Large)
 	for i, k := range p.Kinds {
 		if w.hasGrid = w.hasGrid || k.Leave != nil; k.Tiles {
 			w.tileKinds |= 1 << i
@@ -134,22 +146,20 @@ func newWorld(ctx context.Context, p *sim.Program, o Options, m *members) (*worl
 	}
 	w.dir = newDirectory(w.scenarioEntities, w.hasOtherMembers())
 	w.dir.exclusive = w.regions == 1
-	if p.Space.Kind != sim.NoSpace {
-		s, err := newSpace(p)
-		if err != nil {
-			return nil, err
-		}
-		w.space = s
+	if err := w.setGeometry(); err != nil {
+		return nil, err
 	}
 	owner, err := w.assign(ctx)
 	if err != nil {
 		return nil, err
 	}
 	if w.space != nil {
+		w.listWatchers()
 		w.computeMargins()
 	} else if len(p.Tiles) > 0 && w.regions > 1 {
 		w.cutEvery = w.usualCutEvery() // a region without events applies its writes only at cuts
 	}
+	w.apart = w.leastApart(ctx)
 	w.findHolders()
 	if m != nil {
 		w.computeDigest(owner)
@@ -173,12 +183,31 @@ func newWorld(ctx context.Context, p *sim.Program, o Options, m *members) (*worl
 	return w, nil
 }
 
-// assign returns the region of each scenario entity. With a space it uses the map; otherwise it
-// splits the IDs into ranges of equal weight.
-func (w *world) assign(ctx context.Context) ([]int32, error) {
+// setGeometry sets the space, or else what a model needs of the network that its entities are on.
+func (w *world) setGeometry() (err error) {
 	p := w.prog
+	if p.Space.Kind != sim.NoSpace {
+		w.space, err = newSpace(p)
+		return err
+	}
+	if w.localSends {
+		w.neighbours = neighboursOf(p.Placed)
+	}
+	if p.Placed != nil && w.regions > 1 {
+		w.line, err = w.newLine()
+	}
+	return err
+}
+
+// assign returns the region of each scenario entity. With a space or a line it uses the map;
+// otherwise it splits the IDs into ranges of equal weight.
+func (w *world) assign(ctx context.Context) ([]int32, error) {
 	owner := make([]int32, w.scenarioEntities)
-	if w.space == nil {
+	space, position := w.space, func(i int) sim.Vec { return w.prog.EntityPos[i] }
+	if w.line != nil {
+		space, position = w.line.space, func(i int) sim.Vec { return w.line.place(sim.EntityID(i + 1)) }
+	}
+	if space == nil {
 		w.assignByID(owner)
 		w.dir.byID(owner, w.regions)
 		return owner, nil
@@ -191,9 +220,9 @@ func (w *world) assign(ctx context.Context) ([]int32, error) {
 		if i&(1<<16-1) == 0 && ctx.Err() != nil {
 			return nil, ctx.Err()
 		}
-		points[i] = partition.Point{Pos: w.space.Wrap(p.EntityPos[i]), Weight: w.weight(i)}
+		points[i] = partition.Point{Pos: space.Wrap(position(i)), Weight: w.weight(i)}
 	}
-	m, err := partition.Cut(ctx, w.space, points, w.regions)
+	m, err := partition.Cut(ctx, space, points, w.regions)
 	if err != nil {
 		return nil, err
 	}
@@ -206,7 +235,7 @@ func (w *world) assign(ctx context.Context) ([]int32, error) {
 	w.pmap = m
 	if w.regions > 1 {
 		for i := range owner {
-			owner[i] = int32(m.Region(p.EntityPos[i]))
+			owner[i] = int32(m.Region(position(i)))
 		}
 	}
 	return owner, nil
@@ -233,61 +262,6 @@ func (w *world) assignByID(owner []int32) {
 		owner[i] = int32(min(int(share*float64(w.regions)), w.regions-1))
 		sum += w.weight(i)
 	}
-}
-
-// usualCutEvery returns the time between cuts where no speed limit sets it.
-func (w *world) usualCutEvery() sim.Duration {
-	if step := w.prog.Steps.Every; step > 0 {
-		// An entity that moves a cell in each step stays among the tiles that its region holds.
-		return step.Mul(16)
-	}
-	return max(sim.Duration(w.prog.End)/128, w.lookahead, 1)
-}
-
-// computeMargins computes the tolerance, the slack, the margin and the time between cuts.
-func (w *world) computeMargins() {
-	l := w.limits
-	// The tolerance follows from the space and the limits alone. It must not depend on the number
-	// of regions, since it decides what is rejected.
-	w.tolerance = 1e-6 * (l.Range + l.Speed)
-	if w.space.Spec().Kind == sim.Earth {
-		w.tolerance = 2
-	}
-	if w.regions == 1 {
-		return
-	}
-	if l.Speed <= 0 {
-		w.slack, w.margin = math.Inf(1), math.Inf(1)
-		w.cutEvery = w.usualCutEvery()
-		return
-	}
-	aged := fp.Unfused(l.Speed * l.Lookahead.Seconds())
-	w.slack = max(l.Range/4, w.width()/64, 8*aged)
-	w.cutEvery = max(sim.FromSeconds(w.slack/l.Speed), 1)
-	// Between cuts, both the observer and the observed entity can move by up to slack + maxLead.
-	// The visible state was published one lookahead earlier and is no farther off, since the slack
-	// is several times the distance covered in a lookahead. The margin is slightly larger than
-	// necessary.
-	w.maxLead = w.hop + w.freeHop()
-	w.margin = l.Range + 2*w.slack + 2*aged + fp.Unfused(0.1*w.slack) + fp.Unfused(100*w.tolerance) + 2*w.hop
-}
-
-// freeHop returns the length in metres of a jump that every margin covers, and that a model need
-// not declare.
-func (w *world) freeHop() float64 {
-	l := w.limits
-	return fp.Unfused(l.Speed*l.Lookahead.Seconds()) + l.Range/100 + fp.Unfused(40*w.tolerance)
-}
-
-// width is the mean side of a region in metres.
-func (w *world) width() float64 {
-	sum := 0.0
-	for i := range w.regions {
-		b := w.firstMap.DrawBox(i)
-		sum += w.space.Distance(b.Min, sim.Vec{X: b.Max.X, Y: b.Min.Y, Z: b.Min.Z}) +
-			w.space.Distance(b.Min, sim.Vec{X: b.Min.X, Y: b.Max.Y, Z: b.Min.Z})
-	}
-	return sum / float64(2*w.regions)
 }
 
 // populate adds the scenario's entities and initial events to the local regions. It stops early if
@@ -370,87 +344,6 @@ func (w *world) reservePlaces(owner []int32) {
 	for _, r := range w.local() {
 		r.view.places = hugepages.Resize(r.view.places, counts[r.id])
 	}
-}
-
-// maxDayWidth returns the limit on the width of a queue's day. With several regions it is a
-// fraction of the lookahead, so that regions report several times per lookahead and need not wait
-// for one another.
-func (w *world) maxDayWidth() sim.Duration {
-	switch {
-	case w.lookahead == 0:
-		return sim.Forever
-	case w.regions == 1:
-		return w.lookahead
-	}
-	return max(w.lookahead/4, 1)
-}
-
-// addGhostRegions adds to set the regions that need a ghost of an entity at p.
-func (w *world) addGhostRegions(p sim.Vec, set regionSet) {
-	if w.regions == 1 || math.IsInf(w.margin, 1) {
-		for i := range w.regions {
-			set.add(i)
-		}
-		return
-	}
-	var room [16]int
-	for _, i := range w.pmap.Near(p, w.margin, room[:0]) {
-		set.add(i)
-	}
-}
-
-// hasSpatialLookahead reports whether the lookahead between two regions depends on how far apart
-// they are.
-func (w *world) hasSpatialLookahead() bool {
-	if w.prog.HasClaims || len(w.prog.Tiles) > 0 {
-		return false // claims and writes reach any region after one lookahead
-	}
-	return w.localSends && w.space != nil && !math.IsInf(w.margin, 1) && w.regions > 1
-}
-
-// matrix returns the direct lookahead between each pair of regions, ignoring paths through others.
-// It is incomplete if ctx is done.
-func (w *world) matrix(ctx context.Context) *lbts.Matrix {
-	if w.hasSpatialLookahead() {
-		gap := func(i, j int) float64 {
-			if ctx.Err() != nil {
-				return 0
-			}
-			return w.pmap.Gap(i, j)
-		}
-		return lbts.Spatial(w.regions, w.lookahead, gap, w.margin, 0, w.limits.Speed)
-	}
-	m := lbts.NewMatrix(w.regions)
-	for i := range w.regions {
-		for j := range w.regions {
-			if i != j {
-				m.Set(i, j, w.lookahead)
-			}
-		}
-	}
-	return m
-}
-
-// closedMatrix returns the lookahead between each pair of regions along the shortest path, which
-// may lead through other regions.
-func (w *world) closedMatrix(ctx context.Context) (*lbts.Matrix, error) {
-	m := w.matrix(ctx)
-	if err := ctx.Err(); err != nil {
-		return nil, err
-	}
-	if err := m.Close(); err != nil {
-		return nil, fmt.Errorf("model %s on %d regions: %w", w.prog.Model.Name, w.regions, err)
-	}
-	return m, nil
-}
-
-// solver returns a new grant solver for a single-process run.
-func (w *world) solver(ctx context.Context) (*lbts.Solver, error) {
-	m, err := w.closedMatrix(ctx)
-	if err != nil {
-		return nil, err
-	}
-	return lbts.New(m)
 }
 
 // scratch lends a region a buffer; keepScratch gives it back.

@@ -140,8 +140,8 @@ func (l *loader) checkProgram(p *sim.Program) {
 	}
 	l.checkEvents(p, model)
 	if p.Space.Kind == sim.NoSpace {
-		if p.Limits.Range > 0 {
-			l.add(model, "space", faultf("add a space to the scenario", "model %s declares a range of %g m but has no space", p.Model.Name, p.Limits.Range))
+		if p.LongestRange() > 0 {
+			l.add(model, "space", faultf("add a space to the scenario", "model %s declares a range of %g m but has no space", p.Model.Name, p.LongestRange()))
 		}
 		return
 	}
@@ -181,7 +181,7 @@ func handles(k *sim.KindInfo, event int) bool {
 
 // checkPlaces checks the range and the position of every entity.
 func (l *loader) checkPlaces(p *sim.Program, space *spatial.Space) {
-	if err := space.CheckRange(p.Limits.Range); err != nil {
+	if err := space.CheckRange(p.LongestRange()); err != nil {
 		l.add(l.place("space"), "space", faultf("make the space larger or the range smaller", "%s", err.Error()))
 	}
 	const shown = 5

@@ -79,19 +79,6 @@ func (e Event[P]) Send(c *Context, to EntityID, d Duration, payload P) {
 	c.eng.Send(to, d, e.id, e.prio, b)
 }
 
-func (e Event[P]) body(c *Context, payload *P) (b Body) {
-	if unsafe.Sizeof(*payload) <= InlinePayload {
-		e.put(unsafe.Pointer(&b), payload)
-		return b
-	}
-	return e.largeBody(c, payload)
-}
-
-func (e Event[P]) largeBody(c *Context, payload *P) (b Body) {
-	e.put(unsafe.Pointer(unsafe.SliceData(c.eng.NewPayload(&b, int(unsafe.Sizeof(*payload))))), payload)
-	return b
-}
-
 // Again schedules the event being handled once more for the entity itself after d, with the same
 // payload.
 func (c *Context) Again(d Duration) Ref { return c.eng.Again(d) }
@@ -168,6 +155,9 @@ func (c *Context) Nearest(k int, kinds KindSet) []Seen { return c.eng.Nearest(k,
 // that reaches beyond the range gets a warning, once in a run.
 func (c *Context) Within(box Box, kinds KindSet) []Seen { return c.eng.Within(box, kinds) }
 
+// See returns the entity with an ID as Near would, and false if it is not visible within the range.
+func (c *Context) See(id EntityID) (Seen, bool) { return c.shared.engine.See(id) }
+
 // Spawn adds an entity of kind k at pos, with the given state, now. Its OnStart handler runs at
 // this time. Its id derives from the parent's id and sequence. It gets its own copy of the state,
 // with every slice in it.
@@ -184,12 +174,20 @@ func Spawn[S any](c *Context, k Kind[S], pos Vec, state S) EntityID {
 	if info.grid != nil {
 		info.grid.arrive(c, id, k.id, pos, p)
 	}
+	if groups := k.b.prog.groups; groups != nil {
+		groups.spawned(c, id, k.id)
+	}
 	return id
 }
 
 // Remove takes the entity out of the run when the handler returns. Events still to come for it are
 // dropped; others stop seeing it from now + lookahead on.
-func (c *Context) Remove() { c.eng.Remove() }
+func (c *Context) Remove() {
+	c.eng.Remove()
+	if p := c.shared.prog; p != nil && p.groups != nil {
+		p.groups.removed(c)
+	}
+}
 
 // Stop ends the run at the next multiple of what Builder.SetStopEvery declared that lies after now,
 // for all entities alike.

@@ -111,6 +111,11 @@ type Logger interface {
 	Log(line string)
 }
 
+// Seer is an Engine that has Context.See.
+type Seer interface {
+	See(id EntityID) (Seen, bool)
+}
+
 // NewContext returns a context of e, on cache lines of its own: it is written for every event, and
 // a line shared with another region's context would travel between processors each time.
 func NewContext(e Engine) *Context {
@@ -166,14 +171,18 @@ type KindInfo struct {
 	given *Store
 	// grid is the grid that the kind occupies, or nil.
 	grid occupancy
+	// ownRange is what Kind.SetRange has set, or nil.
+	ownRange *float64
 }
 
 // EventInfo is a declared type of event.
 type EventInfo struct {
 	Name     string
 	Priority Priority
-	// Size is the size of the payload in bytes.
+	// Size is the size of the payload in bytes, without the contents of its strings and slices.
 	Size int
+	// Variable is set if the payload has strings or slices.
+	Variable bool
 
 	codec *codec
 }
@@ -239,12 +248,31 @@ type Program struct {
 	// totals is the number of totals.
 	totals      int
 	hasStencils bool
+	// groups is nil if the model has none.
+	groups *groups
 	// input is what Rebuild passes to setup. It is nil unless the model has a speed or tiles.
 	input *setupInput
 	// audit applies this program's Audit to a rebuilt one. It is nil without an audit.
 	audit    func(*Program)
 	results  func(*Final) (map[string]any, error)
 	pictures func(*Final) ([]Picture, error)
+}
+
+// Range returns how far the entities of a kind can look, in metres.
+func (p *Program) Range(kind uint16) float64 {
+	if own := p.Kinds[kind].ownRange; own != nil {
+		return *own
+	}
+	return p.Limits.Range
+}
+
+// LongestRange returns the largest of Limits.Range and the ranges of the kinds.
+func (p *Program) LongestRange() float64 {
+	longest := p.Limits.Range
+	for kind := range p.Kinds {
+		longest = max(longest, p.Range(uint16(kind)))
+	}
+	return longest
 }
 
 // InitialStore returns the states that setup made. An engine may use the store as its own.
@@ -300,11 +328,6 @@ func (p *Program) Pictures(f *Final) ([]Picture, error) {
 		return nil, nil
 	}
 	return p.pictures(f)
-}
-
-// AppendPayload appends the canonical encoding of a payload of m larger than a Body.
-func (e *EventInfo) AppendPayload(dst []byte, payload []byte) []byte {
-	return e.codec.append(dst, unsafe.Pointer(unsafe.SliceData(payload)))
 }
 
 // Op is what an observation does to its series.

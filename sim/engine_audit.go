@@ -196,7 +196,7 @@ func (a *auditor) payload(dst []byte, event uint16, b Body) []byte {
 	if int(event) >= len(a.prog.Events) {
 		return dst
 	}
-	if e := a.prog.Events[event]; e.Size > InlinePayload {
+	if e := a.prog.Events[event]; e.Large() {
 		return e.AppendPayload(dst, a.Payload(&Message{Body: b}))
 	}
 	return a.prog.Events[event].codec.append(dst, unsafe.Pointer(&b))

@@ -13,7 +13,7 @@ import (
 // JSON, empty if it has none, and then the lines that its handler has logged.
 
 // PayloadLine returns the first line of the Row of a traced event. payload points to the event's
-// Body, or to the result of Engine.Payload for a large payload.
+// Body, or is the result of EventInfo.Decode for a large payload.
 func (p *Program) PayloadLine(event uint16, payload unsafe.Pointer) []byte {
 	if int(event) >= len(p.Events) || p.Events[event].Size == 0 {
 		return nil
@@ -36,8 +36,10 @@ func appendJSON(dst []byte, v reflect.Value) []byte {
 	switch {
 	case v.Kind() == reflect.Struct:
 		return appendObject(dst, v)
-	case v.Kind() == reflect.Array:
+	case v.Kind() == reflect.Array || v.Kind() == reflect.Slice:
 		return appendArray(dst, v)
+	case v.Kind() == reflect.String:
+		return appendText(dst, v.String())
 	case v.Kind() == reflect.Bool:
 		return strconv.AppendBool(dst, v.Bool())
 	case v.CanInt():
@@ -71,8 +73,7 @@ func appendObject(dst []byte, v reflect.Value) []byte {
 // appendArray writes bytes that hold text, padded with zeros as in tables, as a string.
 func appendArray(dst []byte, v reflect.Value) []byte {
 	if text, ok := textIn(v); ok {
-		quoted, _ := json.Marshal(text) // never fails for a string
-		return append(dst, quoted...)
+		return appendText(dst, text)
 	}
 	dst = append(dst, '[')
 	for i := range v.Len() {
@@ -82,4 +83,9 @@ func appendArray(dst []byte, v reflect.Value) []byte {
 		dst = appendJSON(dst, v.Index(i))
 	}
 	return append(dst, ']')
+}
+
+func appendText(dst []byte, text string) []byte {
+	quoted, _ := json.Marshal(text) // never fails for a string
+	return append(dst, quoted...)
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/simnode/simnode/internal/lots"
 )
 
-// Grids, fields and totals are layers: data that all entities share. A layer is stored in tiles,
+// Grids, fields, totals and groups are layers: data that entities share. A layer is stored in tiles,
 // and each tile is the state of an entity that setup adds after the model's own. So tiles are
 // partitioned, migrated, saved and digested like any state. Regions near a tile hold a copy of it.
 //
@@ -103,6 +103,7 @@ type Patch struct {
 
 // TileEngine is an Engine that runs models with layers and claims.
 type TileEngine interface {
+	Seer
 	// Self returns the kind and the state of the entity that handles the event, and the position of
 	// an entity that has not published, which the caller may change.
 	Self() (kind uint16, state unsafe.Pointer, place *Vec)
@@ -141,11 +142,14 @@ type shared struct {
 	own occupier
 	// shown is the value with which the current entity last appeared on the grid.
 	shown [2]uint64
+	// removed is the entity that last called Remove, in a model with groups.
+	removed EntityID
 	// partials holds, by total, what was added since the last Seal.
 	partials []partial
 
 	// The rest is memory for reuse.
 	change  Change
+	encoded []byte
 	found   unsafe.Pointer
 	entries []lots.Entry
 	ends    []int

@@ -31,6 +31,16 @@ func (k Kind[S]) Set() KindSet { return 1 << k.id }
 // Number returns the number of the kind, as in Seen.Kind and Occupant.Kind.
 func (k Kind[S]) Number() uint16 { return k.id }
 
+// SetRange gives the kind a range in metres that replaces Limits.Range. Declare there the range of
+// most entities, and here that of the few that see farther, such as radars.
+func (k Kind[S]) SetRange(metres float64) {
+	info := k.b.prog.Kinds[k.id]
+	if !(metres >= 0 && finite(metres)) {
+		k.b.errorf("range %g m of kind %s must be 0 or more, and finite", metres, info.Name)
+	}
+	info.ownRange = &metres
+}
+
 // StateCodec is the hook for states that are not plain data. AppendState appends a canonical
 // encoding: equal states give equal bytes. LoadState replaces the state by what the bytes say.
 type StateCodec interface {
@@ -77,13 +87,14 @@ func (p Priority) String() string {
 // None is the payload of an event that carries nothing.
 type None struct{}
 
-// Event is a type of event whose payload is a P: plain data of fixed size, without strings and
-// slices. Payloads of at most 32 bytes travel inside the event; larger ones cost an allocation.
+// Event is a type of event whose payload is a P: plain data, like a state. Payloads of at most 32
+// bytes travel inside the event; larger ones cost an allocation. Strings and slices are copied when
+// the event is sent, so each receiver has its own.
 type Event[P any] struct {
 	id   uint16
 	prio Priority
-	// padded lists the memory ranges that hold data. It is nil if P has no padding.
-	padded *codec
+	// codec is nil if P can be copied as it is: it has no padding, strings or slices.
+	codec *codec
 }
 
 // DefineKind declares a kind of entities.
@@ -116,7 +127,11 @@ func DefineEvent[P any](b *Builder, name string, prio Priority) Event[P] {
 	if prio > Statistics {
 		b.faultf("event %s: priority %d: use one of the five classes", name, prio)
 	}
-	return Event[P]{defineEvent[P](b, name, prio), prio, paddedCodec[P]()}
+	e := Event[P]{id: defineEvent[P](b, name, prio), prio: prio}
+	if c := b.prog.Events[e.id].codec; !c.unpadded() {
+		e.codec = c
+	}
+	return e
 }
 
 // defineEvent declares a type of event of any class, and returns its number.
@@ -126,26 +141,32 @@ func defineEvent[P any](b *Builder, name string, prio Priority) uint16 {
 	switch {
 	case err != nil:
 		b.faultf("event %s: payload %v: %w", name, reflect.TypeFor[P](), err)
-	case !codec.plain():
-		b.faultf("event %s: payload %v must have a fixed size: no strings, slices or hooks", name, reflect.TypeFor[P]())
+	case codec.containsHooks():
+		b.faultf("event %s: payload %v cannot use AppendState and LoadState: send strings and slices instead", name, reflect.TypeFor[P]())
 	case len(p.Events) == StartEvent:
 		b.faultf("event %s: a model has at most %d types of event", name, StartEvent)
 	}
 	size := unsafe.Sizeof(*new(P))
-	p.Events = append(p.Events, &EventInfo{Name: name, Priority: prio, Size: int(size), codec: codec})
+	p.Events = append(p.Events, &EventInfo{Name: name, Priority: prio, Size: int(size), Variable: !codec.plain(), codec: codec})
 	return uint16(len(p.Events) - 1)
 }
 
 // Handle sets what entities of kind k do on event e. An event that reaches a kind without a handler
 // for it ends the run with an error.
 func Handle[S, P any](k Kind[S], e Event[P], h func(c *Context, s *S, p P)) {
-	k.b.setHandler(k.id, e.id, func(c *Context, state unsafe.Pointer, m *Message) {
-		if unsafe.Sizeof(*new(P)) <= InlinePayload {
+	if int(e.id) >= len(k.b.prog.Events) || !k.b.prog.Events[e.id].Large() {
+		k.b.setHandler(k.id, e.id, func(c *Context, state unsafe.Pointer, m *Message) {
 			h(c, (*S)(state), *(*P)(unsafe.Pointer(&m.Body)))
-			return
+		})
+		return
+	}
+	info := k.b.prog.Events[e.id]
+	k.b.setHandler(k.id, e.id, func(c *Context, state unsafe.Pointer, m *Message) {
+		payload, err := info.Decode(c.eng.Payload(m))
+		if err != nil {
+			panic(breach("the payload is damaged: %v", err))
 		}
-		blob := c.eng.Payload(m)
-		h(c, (*S)(state), *(*P)(unsafe.Pointer(unsafe.SliceData(blob))))
+		h(c, (*S)(state), *(*P)(payload))
 	})
 }
 
@@ -218,35 +239,11 @@ func (e Event[P]) Init(b *Builder, id EntityID, at Time, payload P) {
 			p.Events[e.id].Name, id, at)
 		return
 	}
-	if unsafe.Sizeof(payload) > InlinePayload {
-		b.faultf("initial event %s: payloads of initial events are at most %d bytes", p.Events[e.id].Name, InlinePayload)
+	if p.Events[e.id].Large() {
+		b.faultf("initial event %s: payloads of initial events are at most %d bytes, without strings and slices", p.Events[e.id].Name, InlinePayload)
 		return
 	}
 	ev := InitialEvent{At: at, Entity: id, Event: e.id}
 	e.put(unsafe.Pointer(&ev.Body), &payload)
 	p.Initial = append(p.Initial, ev)
-}
-
-// put copies a payload to zeroed memory.
-func (e Event[P]) put(dst unsafe.Pointer, payload *P) { putPlain(dst, payload, e.padded) }
-
-// putPlain copies a plain value to zeroed memory without its padding, because the content of
-// padding is arbitrary and payloads are part of the digest. padded is nil if there is no padding.
-func putPlain[T any](dst unsafe.Pointer, v *T, padded *codec) {
-	if padded == nil {
-		*(*T)(dst) = *v
-		return
-	}
-	for _, r := range padded.fields {
-		copy(unsafe.Slice((*byte)(unsafe.Add(dst, r.offset)), r.size),
-			unsafe.Slice((*byte)(unsafe.Add(unsafe.Pointer(v), r.offset)), r.size))
-	}
-}
-
-// paddedCodec returns the codec of a plain type that has padding, and nil for any other type.
-func paddedCodec[T any]() *codec {
-	if c, err := newCodec(reflect.TypeFor[T]()); err == nil && c.plain() && c.fixedSize != int(c.typ.Size()) {
-		return c
-	}
-	return nil
 }

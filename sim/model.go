@@ -82,19 +82,25 @@ type Limits struct {
 	// Lookahead is the least delay of any effect of one entity on another: of a send, and of a
 	// publication becoming visible. With 0 the model runs in one region only.
 	Lookahead Duration
-	// Range is how far an entity can look or act, in metres.
+	// Range is how far an entity can look or act, in metres, unless Kind.SetRange says otherwise.
 	Range float64
 	// Speed bounds how fast a published position moves, in metres per second. 0 means that
 	// positions may jump: every region then holds a ghost of every published entity.
 	Speed float64
-	// LocalSends says that sends go only to entities that are visible within Range; a farther send
-	// is an error. Far regions may then run farther apart in time.
+	// LocalSends says that sends go only to entities that are visible within Range or, without a
+	// space, along an edge of a Network and no faster than its delay. Any other send is an error.
+	// Far regions may then run farther apart in time.
 	LocalSends bool
 	// Hop is the longest jump in metres: the distance from where an entity is to the position that
 	// it publishes, as when it steps from cell to cell of a grid. It needs a Speed, which bounds
 	// the jumps too. Unlike the other limits it may be exceeded: the results are the same, but a
 	// run in several regions has to roll back and repeat work, and the summary warns of it.
 	Hop float64
+	// SpawnRadius is how far from its parent an entity may be spawned, in metres. It needs a Speed;
+	// without one, entities may be spawned anywhere.
+	SpawnRadius float64
+	// Distant, if not 0, exempts from LocalSends the sends whose delay is at least this.
+	Distant Duration
 }
 
 // Builder is what setup declares a model with. Faults are collected and reported together.
@@ -199,6 +205,18 @@ func (b *Builder) SetLimits(l Limits) {
 		b.errorf("hop %g m must be 0 or more, and finite", l.Hop)
 	case l.Hop > 0 && l.Speed == 0:
 		b.errorf("hop %g m needs a speed: declare the length of a jump divided by the shortest time between two", l.Hop)
+	}
+	switch {
+	case !(l.SpawnRadius >= 0 && l.SpawnRadius <= math.MaxFloat64):
+		b.errorf("spawn radius %g m must be 0 or more, and finite", l.SpawnRadius)
+	case l.SpawnRadius > 0 && l.Speed == 0:
+		b.errorf("spawn radius %g m needs a speed: declare one, or omit the radius, since entities may then be spawned anywhere", l.SpawnRadius)
+	}
+	switch {
+	case l.Distant != 0 && !l.LocalSends:
+		b.errorf("the delay %v of distant sends needs LocalSends: without it, any send may go anywhere", l.Distant)
+	case l.Distant != 0 && l.Distant < l.Lookahead:
+		b.errorf("the delay %v of distant sends must be at least the lookahead of %v", l.Distant, l.Lookahead)
 	}
 	b.prog.Limits = l
 }
@@ -326,6 +344,9 @@ func (b *Builder) check() {
 			b.faultf("event %s is declared twice", e.Name)
 		}
 		names[e.Name] = true
+	}
+	if p.Limits.LocalSends && p.Space.Kind == NoSpace && p.Placed == nil {
+		b.warn("Limits.LocalSends has no effect without a space or a network: place the entities with Network.Place, or turn it off")
 	}
 	b.checkEntities()
 	b.checkDrawing()

@@ -39,7 +39,7 @@ func describe(source *Source) (*description, error) {
 	}
 	for i, k := range p.Kinds {
 		s := k.Style
-		d.about.Kinds = append(d.about.Kinds, Kind{k.Name, k.Doc, node.Attributes(p, uint16(i)), s.Colour, s.Size, s.Side, cmp.Or(s.Ring, p.Limits.Range), s.Hidden})
+		d.about.Kinds = append(d.about.Kinds, Kind{k.Name, k.Doc, node.Attributes(p, uint16(i)), s.Colour, s.Size, s.Side, cmp.Or(s.Ring, p.Range(uint16(i))), s.Hidden})
 	}
 	for _, e := range p.Events {
 		d.about.Events = append(d.about.Events, e.Name)

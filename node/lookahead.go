@@ -1,0 +1,100 @@
+package node
+
+import (
+	"context"
+	"fmt"
+	"math"
+
+	"github.com/simnode/simnode/lbts"
+	"github.com/simnode/simnode/sim"
+)
+
+// hasLocalLookahead reports whether the lookahead between two regions depends on how far apart they
+// are, in the space or in the network.
+func (w *world) hasLocalLookahead() bool {
+	if !w.localSends || w.regions == 1 || w.prog.HasClaims || len(w.prog.Tiles) > 0 {
+		return false // claims and writes reach any region after one lookahead
+	}
+	return w.line != nil || w.space != nil && !math.IsInf(w.margin, 1)
+}
+
+// matrix returns the direct lookahead between each pair of regions, ignoring paths through others.
+// It is incomplete if ctx is done.
+func (w *world) matrix(ctx context.Context) *lbts.Matrix {
+	var m *lbts.Matrix
+	most := w.limits.Distant
+	switch {
+	case !w.hasLocalLookahead():
+		m, most = lbts.NewMatrix(w.regions), w.lookahead
+	case w.line != nil:
+		m = w.cutEdges()
+	default:
+		gap := func(i, j int) float64 {
+			if ctx.Err() != nil {
+				return 0
+			}
+			return w.pmap.Gap(i, j) - (max(w.sight[i], w.sight[j]) - w.usualSight)
+		}
+		m = lbts.Spatial(w.regions, w.lookahead, gap, w.margin, 0, w.limits.Speed)
+	}
+	if most == 0 && w.hasLocalLookahead() {
+		return m
+	}
+	for i := range w.regions {
+		for j := range w.regions {
+			if i != j {
+				m.Set(i, j, min(m.At(i, j), most))
+			}
+		}
+	}
+	return m
+}
+
+// closedMatrix returns the lookahead between each pair of regions along the shortest path, which
+// may lead through other regions.
+func (w *world) closedMatrix(ctx context.Context) (*lbts.Matrix, error) {
+	m := w.matrix(ctx)
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
+	if err := m.Close(); err != nil {
+		return nil, fmt.Errorf("model %s on %d regions: %w", w.prog.Model.Name, w.regions, err)
+	}
+	return m, nil
+}
+
+// solver returns a new grant solver for a single-process run.
+func (w *world) solver(ctx context.Context) (*lbts.Solver, error) {
+	m, err := w.closedMatrix(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return lbts.New(m)
+}
+
+// maxDayWidth returns the limit on the width of a queue's day. With several regions it is a
+// fraction of the lookahead, so that regions report several times per lookahead and need not wait
+// for one another.
+func (w *world) maxDayWidth() sim.Duration {
+	switch {
+	case w.lookahead == 0:
+		return sim.Forever
+	case w.regions == 1:
+		return w.lookahead
+	}
+	return max(w.apart/4, 1)
+}
+
+// leastApart returns the value of w.apart for the current map.
+func (w *world) leastApart(ctx context.Context) sim.Duration {
+	if w.line == nil || !w.hasLocalLookahead() {
+		return w.lookahead
+	}
+	least, m := sim.Duration(w.prog.End), w.matrix(ctx)
+	for i := range w.regions {
+		for j := range w.regions {
+			least = min(least, m.At(i, j))
+		}
+	}
+	return max(least, w.lookahead)
+}

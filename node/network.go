@@ -1,0 +1,149 @@
+package node
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/simnode/simnode/lbts"
+	"github.com/simnode/simnode/partition"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/spatial"
+)
+
+// A model without a space whose entities are placed on a network is partitioned along a line. Each
+// node has a point on the line, near those of its neighbours, and the map divides the line as it
+// would a space. So balancing, logging and restoring a map need nothing new. The line depends on
+// the number of regions, and no handler or checkpoint sees it.
+
+// line holds the points of a network's nodes.
+type line struct {
+	net   *sim.Network
+	space *spatial.Space
+	// at holds the coordinate of each node, between 0 and 1.
+	at []float64
+}
+
+// lineWidth is the width of the strip as which a report draws the line.
+const lineWidth = 0.25
+
+// newLine arranges the network on which the entities are placed. They must still be present.
+func (w *world) newLine() (*line, error) {
+	net := w.prog.Placed
+	weights, links := make([]float64, net.Nodes()), make([]partition.Link, len(net.Edges()))
+	for i := range w.scenarioEntities {
+		if node, ok := net.NodeOf(sim.EntityID(i + 1)); ok {
+			weights[node] += w.weight(i)
+		}
+	}
+	for i, e := range net.Edges() {
+		if links[i] = (partition.Link{A: e.From, B: e.To}); w.localSends {
+			links[i].Delay = max(e.Delay, w.lookahead)
+		}
+	}
+	space, err := spatial.New(sim.Space{Kind: sim.Plane, Dims: 2, Bounds: sim.Box{Max: sim.Vec{X: 1, Y: lineWidth}}})
+	return &line{net, space, partition.Line(weights, links, w.regions)}, err
+}
+
+// place returns the point of an entity. Those that are at no node are spread evenly by their IDs.
+func (l *line) place(id sim.EntityID) sim.Vec {
+	if node, ok := l.net.NodeOf(id); ok {
+		return l.point(node)
+	}
+	const golden = 0x9e3779b97f4a7c15
+	return sim.Vec{X: float64(uint64(id)*golden>>11) / (1 << 53), Y: lineWidth / 2}
+}
+
+func (l *line) point(node int) sim.Vec { return sim.Vec{X: l.at[node], Y: lineWidth / 2} }
+
+// cutEdges returns the shortest delay of the arcs from each region to each other.
+func (w *world) cutEdges() *lbts.Matrix {
+	m, net := lbts.NewMatrix(w.regions), w.line.net
+	owner := make([]int, net.Nodes())
+	for node := range owner {
+		owner[node] = w.pmap.Region(w.line.point(node))
+	}
+	for node, from := range owner {
+		for _, a := range net.Arcs(node) {
+			if to := owner[a.To]; to != from {
+				m.Set(from, to, min(m.At(from, to), max(a.Delay, w.lookahead)))
+			}
+		}
+	}
+	return m
+}
+
+// migrateAlongLine moves the entities to the regions that a new map gives them, and returns their
+// number.
+func (w *world) migrateAlongLine(out []*parcel) (migrated int) {
+	leaving := make([][]migrant, w.regions)
+	for _, r := range w.local() {
+		r.ents.each(func(slot uint32, e *entity) {
+			if to := w.pmap.Region(w.line.place(e.id)); to != r.id {
+				leaving[r.id] = append(leaving[r.id], migrant{slot, to})
+			}
+		})
+	}
+	// The last region of a removed entity may now be too far away to send to; see route. So mark
+	// all that the map moves as removed. Migration then enters the live ones again.
+	removed := makePlace(w.local()[0].id, maxSlots, 1)
+	for id := sim.EntityID(1); int(id) <= w.scenarioEntities; id++ {
+		if w.dir.find(id).region() != w.pmap.Region(w.line.place(id)) {
+			w.dir.set(id, removed)
+		}
+	}
+	for _, r := range w.local() {
+		migrated += len(leaving[r.id])
+		w.migrate(r, leaving[r.id], out)
+	}
+	return migrated
+}
+
+// neighbour is a node that an arc leads to, with the arc's delay.
+type neighbour struct {
+	node  int
+	delay sim.Duration
+}
+
+// neighboursOf returns the neighbours of each node of a network, by number and then by delay.
+func neighboursOf(net *sim.Network) [][]neighbour {
+	all := make([][]neighbour, net.Nodes())
+	for node := range all {
+		for _, a := range net.Arcs(node) {
+			all[node] = append(all[node], neighbour{a.To, a.Delay})
+		}
+		slices.SortFunc(all[node], func(a, b neighbour) int { return cmp.Or(a.node-b.node, cmp.Compare(a.delay, b.delay)) })
+	}
+	return all
+}
+
+// checkEdge rejects a send that neither stays at a node nor takes the time of an arc.
+func (r *region) checkEdge(to sim.EntityID, d sim.Duration, event uint16) {
+	w, net := r.world, r.world.prog.Placed
+	from, isPlaced := net.NodeOf(r.self.id)
+	there, reachesNode := net.NodeOf(to)
+	if !isPlaced || !reachesNode {
+		r.breach("event %s sent to entity %d, but the sender or the receiver is at no node: with Limits.LocalSends and no space, "+
+			"place both with Network.Place in setup, or %s", w.prog.EventName(event), to, w.otherWays())
+	}
+	if from == there {
+		return
+	}
+	list := w.neighbours[from]
+	i, ok := slices.BinarySearchFunc(list, there, func(n neighbour, node int) int { return n.node - node })
+	if !ok {
+		r.breach("event %s sent to entity %d, but no edge leads from node %s to its node %s: add one, or %s",
+			w.prog.EventName(event), to, net.Name(from), net.Name(there), w.otherWays())
+	}
+	if d < list[i].delay {
+		r.breach("event %s sent to entity %d after %v, sooner than the edge from node %s to node %s allows: send it after at least %v",
+			w.prog.EventName(event), to, d, net.Name(from), net.Name(there), list[i].delay)
+	}
+}
+
+// otherWays says how to make a send that Limits.LocalSends forbids.
+func (w *world) otherWays() string {
+	if d := w.limits.Distant; d > 0 {
+		return "send it after at least " + d.String() + ", which is Limits.Distant"
+	}
+	return "declare a delay for such sends as Limits.Distant, or turn LocalSends off"
+}
