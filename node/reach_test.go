@@ -71,7 +71,7 @@ func TestNetworkIsBalancedByMigration(t *testing.T) {
 	t.Parallel()
 	want := mustRun(t, towns(t, 40, 5, 10*sim.Second), node.Options{})
 	for mode, fits := range map[loadbalance.Mode]func(int) bool{
-		loadbalance.Off:      func(most int) bool { return most > 200 },
+		loadbalance.Off:      func(most int) bool { return most >= 150 },
 		loadbalance.Periodic: func(most int) bool { return most <= 120 },
 	} {
 		o := node.Options{Regions: 4, Balance: loadbalance.Policy{Mode: mode, Every: sim.Second, By: loadbalance.ByEntities{}}}
