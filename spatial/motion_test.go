@@ -179,7 +179,6 @@ func TestCrossingsKnown(t *testing.T) {
 	perDegree := degree * EarthRadius
 	s := func(x float64) sim.Time { return sim.Time(sim.FromSeconds(x)) }
 	ground := func(x0, y0, x1, y1 float64) sim.Box { return box(x0, y0, -inf, x1, y1, inf) }
-	forever := func(from, vel sim.Vec) sim.Motion { return sim.Motion{Stop: sim.Never, From: from, Vel: vel} }
 	for _, c := range []struct {
 		name         string
 		s            *Space

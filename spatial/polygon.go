@@ -1,0 +1,292 @@
+package spatial
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+
+	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/sim"
+)
+
+const (
+	// borderWidth is the distance from a side within which a point is on it, as a share of the
+	// largest coordinate. It exceeds the rounding of positions, so a motion along a side stays on it.
+	borderWidth = 0x1p-46
+	// maxSpread is the largest angle in degrees between the middle of a polygon on the earth and a
+	// vertex. The projection of its outline grows without bound towards 90.
+	maxSpread = 85
+)
+
+// point is a point or a displacement in the plane of an outline.
+type point struct{ x, y float64 }
+
+func (p point) minus(q point) point   { return point{p.x - q.x, p.y - q.y} }
+func (p point) dot(q point) float64   { return fp.Unfused(p.x*q.x) + fp.Unfused(p.y*q.y) }
+func (p point) cross(q point) float64 { return fp.Unfused(p.x*q.y) - fp.Unfused(p.y*q.x) }
+
+// outline is a polygon in a plane whose origin is the middle of the polygon. On the earth, that
+// plane is the gnomonic projection, in which great circles are straight.
+type outline struct {
+	vertices []point
+	// reach is the largest absolute coordinate on each axis, with the border.
+	reach point
+	// border is the distance from a side within which a point is on it.
+	border float64
+	// up, east and north are the frame of the middle, on the earth.
+	up, east, north vec3
+}
+
+// Polygon returns the shape with the given vertices, in either direction; the last may repeat the
+// first. It may be concave, but its sides must not cross or touch. Z does not count.
+//
+// On a torus, let a polygon run over the seam rather than wrapping its vertices; it must be
+// narrower than the torus. On the earth, a side is the shorter arc of a great circle, and the
+// polygon may cover the antimeridian or a pole; it must lie within 85 degrees of its middle.
+//
+// The border is as wide as the rounding of positions needs: about 1e-14 of the largest coordinate,
+// or 0.1 µm on the earth. The error is an *Error that names a vertex, counting from 1.
+func (s *Space) Polygon(vertices []sim.Vec) (*Shape, error) {
+	vs := slices.Clone(vertices)
+	for i := range vs {
+		vs[i].Z = 0
+		if err := s.CheckPosition(vs[i]); err != nil {
+			return nil, vertexFault(vs, i, "%v", err)
+		}
+	}
+	if n := len(vs); n > 1 && vs[0] == vs[n-1] {
+		vs = vs[:n-1]
+	}
+	if len(vs) < 3 {
+		return nil, fault("vertices", "%d given: a polygon needs at least 3 different ones", len(vs))
+	}
+	h, place := &Shape{space: s, outline: &outline{}}, (*Shape).placeFlat
+	if s.spec.Kind == sim.Earth {
+		place = (*Shape).placeOnEarth
+	}
+	if err := place(h, vs); err != nil {
+		return nil, err
+	}
+	o := h.outline
+	for _, v := range o.vertices {
+		o.reach = point{max(o.reach.x, math.Abs(v.x)+o.border), max(o.reach.y, math.Abs(v.y)+o.border)}
+	}
+	if err := o.checkSimple(vs); err != nil {
+		return nil, err
+	}
+	return h, nil
+}
+
+func vertexName(vs []sim.Vec, i int) string {
+	i %= len(vs)
+	return fmt.Sprintf("vertex %d (%v, %v)", i+1, vs[i].X, vs[i].Y)
+}
+
+func vertexFault(vs []sim.Vec, i int, format string, args ...any) error {
+	return fault(vertexName(vs, i), format, args...)
+}
+
+// placeFlat sets the centre, the vertices and the border of a polygon on a plane or torus.
+func (h *Shape) placeFlat(vs []sim.Vec) error {
+	var middle sim.Vec
+	o := h.outline
+	for i, a := range h.space.axes[:2] {
+		first, last := 0, 0
+		for j, v := range vs {
+			if at(v, i) < at(vs[first], i) {
+				first = j
+			} else if at(v, i) > at(vs[last], i) {
+				last = j
+			}
+		}
+		lo, hi := at(vs[first], i), at(vs[last], i)
+		set(&middle, i, fp.Unfused(lo/2)+fp.Unfused(hi/2))
+		o.border = max(o.border, borderWidth*max(-lo, hi))
+		if !a.periodic {
+			continue
+		}
+		o.border = max(o.border, borderWidth*max(-a.lo, a.hi))
+		if hi-lo >= a.period {
+			return vertexFault(vs, last, "is %v m from %s along axis %s: a polygon must be narrower than the torus, which is %v m",
+				hi-lo, vertexName(vs, first), axisName(i), a.period)
+		}
+	}
+	for _, v := range vs {
+		o.vertices = append(o.vertices, point{v.X - middle.X, v.Y - middle.Y})
+	}
+	h.centre = h.space.Wrap(middle)
+	return nil
+}
+
+// placeOnEarth sets the centre, the frame, the vertices and the border of a polygon on the earth.
+func (h *Shape) placeOnEarth(vs []sim.Vec) error {
+	ups := make([]vec3, len(vs))
+	for i, v := range vs {
+		ups[i], _, _ = frame(v.X, v.Y)
+	}
+	o := h.outline
+	h.centre.X, h.centre.Y = lonLat(middleOf(ups))
+	o.up, o.east, o.north = frame(h.centre.X, h.centre.Y)
+	far := farthestFrom(o.up, ups)
+	cos := dot(ups[far], o.up)
+	if cos < fp.Cos(maxSpread*degree) {
+		return vertexFault(vs, far, "is more than %d degrees from the middle of the polygon: divide the polygon", maxSpread)
+	}
+	o.border = borderWidth / (cos * cos) // the projection magnifies by so much
+	for _, up := range ups {
+		o.vertices = append(o.vertices, o.project(up))
+	}
+	return nil
+}
+
+// middleOf approximates the centre of the smallest ball around the points (M. Bădoiu and K. L.
+// Clarkson, "Smaller core-sets for balls", 2003). Unlike their mean, it does not depend on where
+// they are dense.
+func middleOf(points []vec3) vec3 {
+	const steps = 256
+	middle := points[0]
+	for i := range steps {
+		middle = middle.plus(points[farthestFrom(middle, points)].minus(middle).times(1 / float64(i+2)))
+	}
+	return middle
+}
+
+func farthestFrom(p vec3, points []vec3) (index int) {
+	most := 0.0
+	for i, q := range points {
+		if d := dot(q.minus(p), q.minus(p)); d > most {
+			index, most = i, d
+		}
+	}
+	return index
+}
+
+// project returns the point of a direction that is less than 90 degrees from the middle.
+func (o *outline) project(p vec3) point {
+	height := dot(p, o.up)
+	return point{dot(p, o.east) / height, dot(p, o.north) / height}
+}
+
+// side returns the ends of the side that begins at vertex i.
+func (o *outline) side(i int) (a, b point) { return o.vertices[i], o.vertices[(i+1)%len(o.vertices)] }
+
+// checkSimple refuses an outline that meets itself. vs are the vertices as the caller gave them.
+func (o *outline) checkSimple(vs []sim.Vec) error {
+	order := make([]int, len(vs))
+	for i := range order {
+		if a, b := o.side(i); o.onSide(a, a, b) {
+			return vertexFault(vs, i+1, "is at the same place as %s: remove one of them", vertexName(vs, i))
+		}
+		order[i] = i
+	}
+	left := func(i int) float64 {
+		a, b := o.side(i)
+		return min(a.x, b.x)
+	}
+	slices.SortStableFunc(order, func(i, j int) int { return cmp.Compare(left(i), left(j)) })
+	for k, i := range order {
+		a, b := o.side(i)
+		for _, j := range order[k+1:] {
+			if left(j) > max(a.x, b.x)+o.border {
+				break
+			}
+			if err := o.checkSides(vs, min(i, j), max(i, j)); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// checkSides refuses sides i < j if they meet anywhere but at a common vertex.
+func (o *outline) checkSides(vs []sim.Vec, i, j int) error {
+	const help = "list the vertices in their order around the polygon, whose sides must not cross or touch"
+	a, b := o.side(i)
+	c, d := o.side(j)
+	jFollows, iFollows := j == i+1, (j+1)%len(vs) == i
+	touch := func(vertex, side int) error {
+		return vertexFault(vs, vertex, "lies on the side from %s to %s: %s", vertexName(vs, side), vertexName(vs, side+1), help)
+	}
+	switch {
+	case !jFollows && o.onSide(a, b, c):
+		return touch(j, i)
+	case !iFollows && o.onSide(c, d, a):
+		return touch(i, j)
+	case !jFollows && !iFollows && o.separates(a, b, c, d) && o.separates(c, d, a, b):
+		return vertexFault(vs, i, "the side to %s crosses the side from %s to %s: %s",
+			vertexName(vs, i+1), vertexName(vs, j), vertexName(vs, j+1), help)
+	}
+	return nil
+}
+
+// hand returns 1 if p is to the left of the line from a to b, -1 if it is to the right, and 0 if it
+// is on the line.
+func (o *outline) hand(a, b, p point) int {
+	d := b.minus(a)
+	cross := d.cross(p.minus(a))
+	if math.Abs(cross) <= o.border*(math.Abs(d.x)+math.Abs(d.y)) {
+		return 0
+	}
+	return cmp.Compare(cross, 0)
+}
+
+// separates reports whether p and q are on opposite sides of the line through a and b.
+func (o *outline) separates(a, b, p, q point) bool { return o.hand(a, b, p)*o.hand(a, b, q) < 0 }
+
+func (o *outline) onSide(a, b, p point) bool {
+	return o.between(a.y, b.y, p.y) && o.between(a.x, b.x, p.x) && o.hand(a, b, p) == 0
+}
+
+func (o *outline) between(a, b, x float64) bool {
+	return min(a, b)-o.border <= x && x <= max(a, b)+o.border
+}
+
+// contains counts the sides that cross the ray from p to the right.
+func (o *outline) contains(p point) (inside bool) {
+	if !(math.Abs(p.x) <= o.reach.x && math.Abs(p.y) <= o.reach.y) {
+		return false
+	}
+	a := o.vertices[len(o.vertices)-1]
+	for _, b := range o.vertices {
+		if o.onSide(a, b, p) {
+			return true
+		}
+		if (a.y > p.y) != (b.y > p.y) && (b.minus(a).cross(p.minus(a)) > 0) == (b.y > a.y) {
+			inside = !inside
+		}
+		a = b
+	}
+	return inside
+}
+
+// meetings returns, appended to out and sorted with it, each x at which the line from + x × way
+// crosses a side or comes close to a vertex.
+func (o *outline) meetings(from, way point, out []float64) []float64 {
+	square := way.dot(way)
+	near := 1024 * o.border * math.Sqrt(square)
+	locate := func(v point) (x, off float64) { return way.dot(v.minus(from)) / square, way.cross(v.minus(from)) }
+	x0, off0 := locate(o.vertices[len(o.vertices)-1])
+	for _, v := range o.vertices {
+		x, off := locate(v)
+		if math.Abs(off) <= near {
+			out = append(out, x)
+		}
+		if (off < 0) != (off0 < 0) {
+			out = append(out, x0+fp.Unfused((x-x0)*(off0/(off0-off))))
+		}
+		x0, off0 = x, off
+	}
+	slices.Sort(out)
+	return out
+}
+
+// shadow returns the range of the dot products of n with the points of the outline.
+func (o *outline) shadow(n point) (lo, hi float64) {
+	lo, hi = math.Inf(1), math.Inf(-1)
+	for _, v := range o.vertices {
+		lo, hi = min(lo, n.dot(v)), max(hi, n.dot(v))
+	}
+	border := fp.Unfused(o.border * (math.Abs(n.x) + math.Abs(n.y)))
+	return lo - border, hi + border
+}
