@@ -180,7 +180,11 @@ func (p *randomParams) declare(b *sim.Builder) {
 	b.Results(func(f *sim.Final) (map[string]any, error) {
 		h := uint64(0)
 		for _, k := range []sim.Kind[personState]{m.walker, m.post} {
-			sim.Each(f, k, func(id sim.EntityID, s *personState) { h = sim.Digest(h, uint64(id), s.Hash^uint64(len(s.List))) })
+			sim.Each(f, k, func(id sim.EntityID, s *personState) {
+				if h = sim.Digest(h, uint64(id), s.Hash^uint64(len(s.List))); m.spatial {
+					h = sim.DigestBytes(h, fmt.Append(nil, f.Position(id)))
+				}
+			})
 		}
 		return map[string]any{"hash": fmt.Sprintf("%016x", h)}, nil
 	})

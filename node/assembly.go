@@ -16,9 +16,9 @@ import (
 const pieceSize = 256 << 10
 
 // Result encodes this member's part of the result: first the digest and counts, then the final
-// states if the model's results or pictures read them. The run must have ended at time at, and no
-// region may be running. Result yields the pieces in order and stops at the first error. The caller
-// may retain them.
+// states and positions if the model's results or pictures read them. The run must have ended at
+// time at, and no region may be running. Result yields the pieces in order and stops at the first
+// error. The caller may retain them.
 func (p *Part) Result(at sim.Time, yield func(piece []byte, last bool) error) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -32,7 +32,7 @@ func (p *Part) Result(at sim.Time, yield func(piece []byte, last bool) error) er
 	}
 	if p.w.prog.ReadsStates() {
 		for _, r := range p.own {
-			if piece, err = r.states(piece, yield); err != nil {
+			if piece, err = r.states(piece, min(at, p.w.prog.End), yield); err != nil {
 				return err
 			}
 		}
@@ -118,15 +118,15 @@ func appendLoad(dst []byte, r *region) []byte {
 	return dst
 }
 
-// states appends the states of the region's entities to piece and yields each piece that fills up.
-// It returns the unfinished last piece.
-func (r *region) states(piece []byte, yield func([]byte, bool) error) (rest []byte, err error) {
+// states appends the states of the region's entities to piece, each with its position at end if
+// there is a space. It yields each piece that fills up, and returns the unfinished last one.
+func (r *region) states(piece []byte, end sim.Time, yield func([]byte, bool) error) (rest []byte, err error) {
 	defer func() {
 		if v := recover(); v != nil {
 			err = fmt.Errorf("a state could not be encoded at the end of the run: %v", v)
 		}
 	}()
-	r.ents.each(func(_ uint32, e *entity) {
+	r.ents.each(func(slot uint32, e *entity) {
 		if err != nil {
 			return
 		}
@@ -138,6 +138,9 @@ func (r *region) states(piece []byte, yield func([]byte, bool) error) (rest []by
 		at := len(piece)
 		piece = r.kinds[e.kind].store.Append(le.AppendUint32(piece, 0), e.state)
 		le.PutUint32(piece[at:], uint32(len(piece)-at-4))
+		if r.view != nil {
+			piece = appendVec(piece, r.view.position(slot, end))
+		}
 	})
 	return piece, err
 }
@@ -151,6 +154,8 @@ type Assembly struct {
 	warnings warnings
 	stores   []*sim.Store
 	final    []finalState
+	// positions holds the final positions by kind, in the order of stores. It is nil without a space.
+	positions [][]sim.Vec
 }
 
 type finalState struct {
@@ -164,6 +169,9 @@ func NewAssembly(p *sim.Program, members int) *Assembly {
 	a := &Assembly{prog: p, started: make([]bool, members), ended: make([]bool, members)}
 	for _, k := range p.Kinds {
 		a.stores = append(a.stores, k.NewStore())
+	}
+	if p.Space.Kind != sim.NoSpace {
+		a.positions = make([][]sim.Vec, len(p.Kinds))
 	}
 	return a
 }
@@ -223,6 +231,9 @@ func (a *Assembly) readState(d *reader) {
 		return
 	}
 	s := finalState{id, kind, a.stores[kind].Add()}
+	if a.positions != nil {
+		a.positions[kind] = append(a.positions[kind], d.vec())
+	}
 	if err := a.stores[kind].Load(s.at, state); err != nil {
 		d.fail("entity %d: %v", id, err)
 		return
@@ -248,7 +259,7 @@ func (a *Assembly) Outcome(at sim.Time, how control.Ending) (*Outcome, error) {
 	o.End = min(at, a.prog.End)
 	o.Stopped = how == control.EndStopped
 	o.Interrupted = !o.Stopped && o.End < a.prog.End
-	o.prog, o.states = a.prog, a.each
+	o.prog, o.states, o.position = a.prog, a.each, a.position
 	return &o, nil
 }
 

@@ -78,7 +78,7 @@ func RunUntil(ctx context.Context, p *sim.Program, u Until) (*Outcome, *Image, e
 	if err != nil {
 		return nil, nil, err
 	}
-	out := &Outcome{End: s.now, Interrupted: reached, Events: s.r.events, prog: p, states: s.c.w.states}
+	out := &Outcome{End: s.now, Interrupted: reached, Events: s.r.events, prog: p, states: s.c.w.states, position: s.c.w.position}
 	out.Warnings = s.warnings()
 	if out.Digest, err = s.r.digest(); err != nil || !reached {
 		return out, nil, err

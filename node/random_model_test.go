@@ -133,6 +133,7 @@ type agent struct {
 }
 
 func setUpRandom(b *sim.Builder, p *recipe) (err error) {
+	withResults(b)
 	m := &randomModel{recipe: p}
 	b.SetSpace(p.Space)
 	b.SetLimits(p.Limits)

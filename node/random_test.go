@@ -3,6 +3,7 @@ package node_test
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"slices"
 	"strconv"
@@ -143,6 +144,9 @@ func (x *trial) compare(got, one ending, want *refOutcome) error {
 	have := fmt.Sprintf(format, o.Digest, o.Events, o.Dropped, o.Entities, o.End, o.Stopped, o.Warnings)
 	if right := fmt.Sprintf(format, want.digest, want.events, want.dropped, want.entities, want.end, want.stopped, one.out.Warnings); have != right {
 		return fmt.Errorf("%s\nwant %s", have, right)
+	}
+	if have := finalPositions(x.t, o); !maps.Equal(have, want.positions) {
+		return fmt.Errorf("final positions %v\nwant %v", have, want.positions)
 	}
 	x.count("migrations", o.Migrated > 0)
 	x.count("new maps", o.Balanced.Moved > 0)

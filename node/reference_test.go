@@ -78,6 +78,8 @@ type refOutcome struct {
 	end                     sim.Time
 	stopped                 bool
 	tape                    tape
+	// positions holds the final positions, without those of tiles.
+	positions map[sim.EntityID]sim.Vec
 	// failure has a phrase of the engine's message as its Reason, and no source line.
 	failure *node.Failure
 	// failed is the event of the failure.
@@ -135,10 +137,14 @@ func (r *reference) finish() refOutcome {
 	}
 	r.applyWrites(r.end)
 	r.entities -= len(r.prog.Tiles)
+	r.positions = map[sim.EntityID]sim.Vec{}
 	for _, e := range r.order {
 		if !e.gone {
 			r.digest += e.sum()
 			r.entities++
+			if r.space != nil && uint64(e.id-r.prog.FirstTile) >= uint64(len(r.prog.Tiles)) {
+				r.positions[e.id] = r.space.Position(e.motion, r.end)
+			}
 		}
 	}
 	slices.SortFunc(r.observed, func(a, b sim.Observation) int {

@@ -104,6 +104,8 @@ type Outcome struct {
 	prog *sim.Program
 	// states yields the final states, in the order of ids.
 	states func(yield func(id sim.EntityID, kind uint16, state unsafe.Pointer) bool)
+	// position returns where an entity is at End, which it is given. It needs a space.
+	position func(id sim.EntityID, end sim.Time) (sim.Vec, bool)
 }
 
 // RegionLoad describes the work of one region.
@@ -295,7 +297,7 @@ func (c *localRun) eventLoop(ctx context.Context, o Options) error {
 func (c *localRun) outcome() (*Outcome, error) {
 	w := c.w
 	out := &Outcome{End: min(c.reached(), w.prog.End), Map: w.firstMap, Balanced: c.balanced, Cuts: c.cuts, Migrated: c.migrated, prog: w.prog, states: w.states}
-	out.Balanced.Map = w.pmap
+	out.Balanced.Map, out.position = w.pmap, w.position
 	if c.stopped {
 		out.Stopped, out.End = true, c.stopAt
 	}
@@ -358,6 +360,9 @@ func (w *world) states(yield func(id sim.EntityID, kind uint16, state unsafe.Poi
 // Final returns the end of the run as the model's results and pictures see it.
 func (o *Outcome) Final(m sim.Measured) *sim.Final {
 	f := &sim.Final{End: o.End, Events: o.Events, Program: o.prog, States: o.States, Measured: m}
+	if o.position != nil && o.prog.Space.Kind != sim.NoSpace {
+		f.Positions = func(id sim.EntityID) (sim.Vec, bool) { return o.position(id, o.End) }
+	}
 	if o.Map != nil {
 		for i := range o.Map.Len() {
 			f.Regions = append(f.Regions, o.Map.DrawBox(i))

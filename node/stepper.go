@@ -195,7 +195,7 @@ func (s *Stepper) Look(q Question) (*Answer, error) {
 func (s *Stepper) Outcome() *Outcome {
 	w := s.c.w
 	return &Outcome{End: s.now, Interrupted: s.now < s.End(), Events: s.Events(), Map: w.firstMap, prog: w.prog, states: w.states,
-		Dropped: w.past.dropped + s.r.dropped, Warnings: s.warnings()}
+		position: w.position, Dropped: w.past.dropped + s.r.dropped, Warnings: s.warnings()}
 }
 
 func (s *Stepper) warnings() []string {

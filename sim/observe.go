@@ -192,6 +192,9 @@ type Final struct {
 	Regions []Box
 	// States gives the entities that exist at the end, in the order of ids.
 	States func(yield func(id EntityID, kind uint16, state unsafe.Pointer) bool)
+	// Positions is Position, but returns false for an entity that does not exist at the end. It is
+	// nil without a space.
+	Positions func(id EntityID) (Vec, bool)
 	// Measured holds what was observed.
 	Measured Measured
 }
@@ -213,6 +216,21 @@ func Each[S any](f *Final, k Kind[S], yield func(id EntityID, s *S)) {
 		}
 		return true
 	})
+}
+
+// Position returns where an entity is at f.End, as Context.Position would: by its last publication,
+// even if that is hidden or not visible yet, by its cell, or else where it was added or spawned.
+// The run fails if it has no space, or the entity does not exist at the end.
+func (f *Final) Position(id EntityID) Vec {
+	if f.Positions == nil {
+		panic(breach("Position needs a space: the scenario or the model must set one"))
+	}
+	p, ok := f.Positions(id)
+	if !ok {
+		panic(breach("entity %d has no position, since it does not exist at the end of the run: "+
+			"take IDs from sim.Each, or ask Final.Positions, which tells whether it exists", id))
+	}
+	return p
 }
 
 // Of returns the statistics of the counter.
