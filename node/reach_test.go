@@ -20,7 +20,8 @@ func programOf(t testing.TB, end sim.Duration, setup func(b *sim.Builder) error)
 }
 
 // towns is a ring of towns of ten nodes, with 1 ms between nodes and 1 s between towns. Tokens walk
-// at random. Consecutive IDs are in different towns, and the first towns have a false weight.
+// at random. Consecutive IDs are in different towns, and the first towns have a false weight. A few
+// entities remove themselves.
 func towns(t testing.TB, n int, weight float64, end sim.Duration) *sim.Program {
 	return programOf(t, end, func(b *sim.Builder) error {
 		b.SetLimits(sim.Limits{Lookahead: sim.Millisecond, LocalSends: true})
@@ -40,6 +41,9 @@ func towns(t testing.TB, n int, weight float64, end sim.Duration) *sim.Program {
 		sim.Handle(k, token, func(c *sim.Context, _ *sim.None, _ sim.None) {
 			here, _ := net.NodeOf(c.Self())
 			arc := oneOf(c.Rand(), net.Arcs(here)...)
+			if here%70 == 35 {
+				c.Remove()
+			}
 			token.Send(c, net.Entity(arc.To), arc.Delay+c.Rand().ExpDuration(sim.Millisecond), sim.None{})
 		})
 		for i := range 10 * n {
@@ -71,7 +75,7 @@ func TestNetworkIsBalancedByMigration(t *testing.T) {
 	t.Parallel()
 	want := mustRun(t, towns(t, 40, 5, 10*sim.Second), node.Options{})
 	for mode, fits := range map[loadbalance.Mode]func(int) bool{
-		loadbalance.Off:      func(most int) bool { return most >= 150 },
+		loadbalance.Off:      func(most int) bool { return most >= 140 },
 		loadbalance.Periodic: func(most int) bool { return most <= 120 },
 	} {
 		o := node.Options{Regions: 4, Balance: loadbalance.Policy{Mode: mode, Every: sim.Second, By: loadbalance.ByEntities{}}}
@@ -81,6 +85,17 @@ func TestNetworkIsBalancedByMigration(t *testing.T) {
 		}
 		if out.Digest != want.Digest || !fits(most) {
 			t.Errorf("mode %d: digest %x, want %x; the largest region has %d of 400 entities", mode, out.Digest, want.Digest, most)
+		}
+	}
+}
+
+func TestSendsToRemovedEntitiesSurviveNewMaps(t *testing.T) {
+	t.Parallel()
+	want := mustRun(t, towns(t, 40, 1, 8*sim.Second), node.Options{})
+	for seed := range uint64(3) {
+		out := mustRun(t, towns(t, 40, 1, 8*sim.Second), node.Options{Regions: 16, Balance: erraticPolicy(seed)})
+		if out.Digest != want.Digest || out.Dropped != want.Dropped || out.Dropped == 0 || changes(out) == 0 {
+			t.Errorf("seed %d: digest %x and %d dropped after %d maps, want %x and %d", seed, out.Digest, out.Dropped, changes(out), want.Digest, want.Dropped)
 		}
 	}
 }
@@ -128,31 +143,34 @@ func TestOnlyTheRegionOfARadarHoldsDistantGhosts(t *testing.T) {
 	}
 }
 
-// Each plant seeds one child farther on, so the generations soon cover many times the margin.
-func TestSpawnRadiusDoesNotAddUpOverGenerations(t *testing.T) {
+// Each plant seeds one child farther on, so the generations soon cover many times the margin. If
+// they do so between two cuts, the run must go back. Otherwise the margin must stay narrow.
+func TestSpawnRadiusOverGenerations(t *testing.T) {
 	t.Parallel()
-	plants := func() *sim.Program {
-		return programOf(t, 100*sim.Second, func(b *sim.Builder) error {
+	plants := func(generation sim.Duration) *sim.Program {
+		return programOf(t, 100*generation, func(b *sim.Builder) error {
 			b.SetSpace(sim.Space{Kind: sim.Plane, Dims: 2, Bounds: sim.Box{Max: sim.Vec{X: 1000, Y: 10}}})
-			b.SetLimits(sim.Limits{Lookahead: 100 * sim.Millisecond, Range: 10, Speed: 5, SpawnRadius: 5})
+			b.SetLimits(sim.Limits{Lookahead: sim.Millisecond, Range: 10, Speed: 5, SpawnRadius: 5})
 			k, seed := sim.DefineKind[int](b, "plant", ""), sim.DefineEvent[sim.None](b, "seed", sim.Planned)
 			sim.OnStart(k, func(c *sim.Context, _ *int) {
 				c.Publish(sim.At(c.Position()))
-				seed.Schedule(c, sim.Second, sim.None{})
+				seed.Schedule(c, generation, sim.None{})
 			})
 			sim.Handle(k, seed, func(c *sim.Context, seen *int, _ sim.None) {
 				*seen = len(c.Near(10, sim.AnyKind))
 				sim.Spawn(c, k, sim.Vec{X: c.Position().X + 5}, 0)
 			})
 			sim.Add(k, sim.Vec{}, 0)
-			sim.Add(k, sim.Vec{X: 500}, 0)
+			sim.Add(k, sim.Vec{X: 400}, 0)
 			return nil
 		})
 	}
-	want, shown := mustRun(t, plants(), node.Options{}), 0
-	out, err := node.RunInside(t.Context(), plants(), node.Options{Regions: 2}, func(in node.Inside, _ sim.Time) { shown = in.Shown(0) })
-	if err != nil || out.Digest != want.Digest || shown > 70 || len(out.Warnings) > 0 {
-		t.Errorf("digest %x, want %x; region 0 has 50 plants and shows %d; warnings %q: %v", out.Digest, want.Digest, shown, out.Warnings, err)
+	for generation, most := range map[sim.Duration]int{sim.Second: 60, 5 * sim.Millisecond: 200} {
+		want, shown := mustRun(t, plants(generation), node.Options{}), 0
+		out, err := node.RunInside(t.Context(), plants(generation), node.Options{Regions: 2}, func(in node.Inside, _ sim.Time) { shown = in.Shown(0) })
+		if err != nil || out.Digest != want.Digest || shown > most || len(out.Warnings) > 0 {
+			t.Errorf("every %v: digest %x, want %x; region 0 shows %d plants; warnings %q: %v", generation, out.Digest, want.Digest, shown, out.Warnings, err)
+		}
 	}
 }
 

@@ -363,7 +363,7 @@ func (o *Outcome) Final(m sim.Measured) *sim.Final {
 	if o.position != nil && o.prog.Space.Kind != sim.NoSpace {
 		f.Positions = func(id sim.EntityID) (sim.Vec, bool) { return o.position(id, o.End) }
 	}
-	if o.Map != nil {
+	if o.Map != nil && o.prog.Space.Kind != sim.NoSpace {
 		for i := range o.Map.Len() {
 			f.Regions = append(f.Regions, o.Map.DrawBox(i))
 		}
