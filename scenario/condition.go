@@ -102,7 +102,7 @@ func (c condition) holds(v reflect.Value) bool {
 	switch {
 	case c.column != nil:
 		for i := range v.Len() {
-			if v.Index(i).Field(c.column.index).String() == c.word {
+			if v.Index(i).FieldByIndex(c.column.path).String() == c.word {
 				return true
 			}
 		}

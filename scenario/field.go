@@ -33,8 +33,10 @@ type field struct {
 	name, doc string
 	kind      fieldKind
 	typ       reflect.Type
-	// index is the field's index in its Go struct.
-	index   int
+	// index is a parameter's index in its Go struct.
+	index int
+	// path leads to a column in the Go struct of a row, as for reflect.Value.FieldByIndex.
+	path    []int
 	measure measure
 	// defaultText is the default, as a scenario would write it.
 	defaultText string
@@ -199,9 +201,8 @@ func (f *field) setColumns(row reflect.Type) error {
 	if row.Kind() != reflect.Struct {
 		return fmt.Errorf("rows of a table are structs, not %v", row)
 	}
-	for i := range row.NumField() {
-		sf := row.Field(i)
-		if !sf.IsExported() || sf.Tag.Get("col") == "" {
+	for _, sf := range reflect.VisibleFields(row) {
+		if !sf.IsExported() || sf.Tag.Get("col") == "" || len(sf.Index) > 1 && !lendsColumns(row.Field(sf.Index[0]).Type) {
 			continue
 		}
 		c, err := newField(sf, "col")
@@ -211,7 +212,7 @@ func (f *field) setColumns(row reflect.Type) error {
 		if c.kind > durationField {
 			return fmt.Errorf("column %s: type %v does not fit a cell", c.name, c.typ)
 		}
-		c.index = i
+		c.path = sf.Index
 		f.columns = append(f.columns, c)
 	}
 	if len(f.columns) == 0 {
@@ -219,6 +220,10 @@ func (f *field) setColumns(row reflect.Type) error {
 	}
 	return nil
 }
+
+// lendsColumns reports whether a row that embeds t gets its columns. That holds for the row types of
+// package sim, such as sim.Edge.
+func lendsColumns(t reflect.Type) bool { return t.PkgPath() == reflect.TypeFor[sim.Edge]().PkgPath() }
 
 // checkDefault verifies that the default parses. A default file name is relative to the scenario,
 // so it is checked only when a scenario is loaded.

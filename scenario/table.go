@@ -218,7 +218,7 @@ func (t *tableReader) readRow(row []cell, to reflect.Value) bool {
 		if fault != nil {
 			t.cellProblem(c, row, fault)
 		} else if v.IsValid() {
-			to.Field(c.index).Set(v)
+			to.FieldByIndex(c.path).Set(v)
 			if !c.isMissing(at.text) {
 				c.total += magnitude(v)
 				c.subtotal += magnitude(v)

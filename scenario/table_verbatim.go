@@ -73,7 +73,7 @@ func (t *tableReader) verbatimRow(record []string, at []int, line int) reflect.V
 		if v, fault := c.parse(text, true); fault != nil {
 			t.problem(line, 1, c.name, fault)
 		} else {
-			row.Field(c.index).Set(v)
+			row.FieldByIndex(c.path).Set(v)
 		}
 	}
 	return row

@@ -134,13 +134,13 @@ func (l *loader) latePoints(end sim.Time) (warnings []Problem) {
 		for _, c := range f.columns {
 			var first, count int
 			for i := v.Len() - 1; i >= 0 && c.time == pointInTime; i-- {
-				if late(c, v.Index(i).Field(c.index)) {
+				if late(c, v.Index(i).FieldByIndex(c.path)) {
 					first, count = i, count+1
 				}
 			}
 			if count > 0 {
 				at := l.rowPlace(&sim.ParamError{Path: path, Row: first + 1}, l.place(path))
-				warn(at, join(path, c.name), v.Index(first).Field(c.index), count)
+				warn(at, join(path, c.name), v.Index(first).FieldByIndex(c.path), count)
 			}
 		}
 	}
