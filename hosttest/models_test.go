@@ -18,6 +18,8 @@ func TestShippedScenariosAgree(t *testing.T) {
 		"airspace-us":      {"--end", "15 min"},
 		"boids":            {"--end", "10 s", "--set", "params.activation=all-at-once"},
 		"schelling":        {"--end", "3 s", "--set", "params.activation=all-at-once"},
+		"traffic":          {"--end", "20 s", "--set", "params.warmup=0s"},
+		"traffic-town":     {"--end", "1 min", "--set", "params.warmup=0s"},
 		"wildfire":         {"--end", "20 min"},
 		"wolf-sheep":       {"--end", "5 s", "--set", "params.activation=all-at-once"},
 		"crowd":            {"--end", "20 s", "--set", "params.people=1000", "--balance", "every=3s"},
@@ -35,7 +37,7 @@ func TestShippedScenariosAgree(t *testing.T) {
 		"--set", "params.height=100", "--set", "params.column=48", "--set", "params.row=48")
 	counts := []int{1, 2, 3, 4, 8}
 	// To save time.
-	threeOnly := []string{"boids", "epidemic-town", "epidemic-world", "grid-fault", "grid-rts79", "schelling", "wildfire", "wolf-sheep"}
+	threeOnly := []string{"boids", "epidemic-town", "epidemic-world", "grid-fault", "grid-rts79", "schelling", "traffic", "traffic-town", "wildfire", "wolf-sheep"}
 	if os.Getenv(longTests) != "" {
 		threeOnly = nil
 		for name := range short {

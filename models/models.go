@@ -11,6 +11,7 @@ import (
 	"github.com/simnode/simnode/models/phold"
 	"github.com/simnode/simnode/models/queue"
 	"github.com/simnode/simnode/models/schelling"
+	"github.com/simnode/simnode/models/traffic"
 	"github.com/simnode/simnode/models/wildfire"
 	"github.com/simnode/simnode/models/wolfsheep"
 	"github.com/simnode/simnode/sim"
@@ -20,6 +21,6 @@ import (
 func All() []sim.Model {
 	return []sim.Model{
 		airspace.Model(), boids.Model(), crowd.Model(), epidemic.Model(), grid.Model(), life.Model(),
-		phold.Model(), queue.Model(), schelling.Model(), wildfire.Model(), wolfsheep.Model(),
+		phold.Model(), queue.Model(), schelling.Model(), traffic.Model(), wildfire.Model(), wolfsheep.Model(),
 	}
 }

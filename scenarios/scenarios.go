@@ -40,6 +40,9 @@ func All() []Example {
 		{"queue-network", "queue", "a repair shop as a network of four queueing stations",
 			[]string{"data/queue-network/stations.csv", "data/queue-network/routes.csv"}},
 		{"schelling", "schelling", "a town whose two groups of people move apart", nil},
+		{"traffic", "traffic", "cars on a ring road, with a flow of 0.25 vehicles a second", nil},
+		{"traffic-town", "traffic", "cars that take the quickest ways through a small town",
+			[]string{"data/traffic-town/junctions.csv", "data/traffic-town/roads.csv"}},
 		{"wildfire", "wildfire", "a fire that crosses a forest, as a stencil on a field", nil},
 		{"wolf-sheep", "wolf-sheep", "wolves, sheep and grass on a grid", nil},
 	}

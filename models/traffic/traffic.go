@@ -1,0 +1,278 @@
+package traffic
+
+import (
+	"math"
+	"slices"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// Params are the parameters of the model.
+type Params struct {
+	Roads        []Road       `table:"yes" default:"" doc:"the roads; a ring without them"`
+	Junctions    []sim.Node   `table:"yes" default:"" needs:"roads" doc:"positions of the junctions, for the map and for missing lengths"`
+	Cells        int64        `default:"10000" min:"1" max:"100000000" unless:"roads" doc:"cells of the ring"`
+	Stretches    int64        `default:"32" min:"1" max:"1000000" unless:"roads" doc:"most roads that the ring is cut into"`
+	Density      float64      `default:"0.1" min:"0" max:"1" doc:"share of the cells that hold a vehicle"`
+	TopSpeed     int32        `param:"top_speed" default:"5" min:"1" max:"100" doc:"highest speed in cells per step, of 27 km/h each"`
+	Slowdown     float64      `default:"0.25" min:"0" max:"1" doc:"probability that a vehicle slows down in a step"`
+	Destinations int          `default:"200" min:"2" max:"1000000" needs:"roads" doc:"most junctions that are destinations, drawn at random"`
+	Patience     sim.Duration `default:"30 s" min:"1 s" needs:"roads" doc:"wait at a junction after which a driver takes any road"`
+	Warmup       sim.Duration `default:"0 s" min:"0 s" time:"point" doc:"start of the time that the results cover"`
+}
+
+// lookahead is the delay of every event between junctions. They arrive before the next step.
+const lookahead = 200 * sim.Millisecond
+
+// none is the destination of a vehicle that has no way to one.
+const none = -1
+
+type vehicle struct {
+	// Cell counts from the start of its lane.
+	Cell int32
+	// Speed is in cells per step.
+	Speed int32
+	// Next is the lane that it will take at the junction ahead.
+	Next int32
+	// Destination is a junction, or none.
+	Destination int32
+	// Departed is the step in which its trip began.
+	Departed int64
+	// Arriving is set if its trip ends at the junction ahead. Destination is then that of the next.
+	Arriving bool
+}
+
+// approach is a lane as the junction at its end holds it.
+type approach struct {
+	Lane int32
+	// Room is the lane's room as the junction at its start knows it.
+	Room int32
+	// Waited is how long the first vehicle has stood in the last cell.
+	Waited sim.Duration
+	// Vehicles start with the one nearest to the junction.
+	Vehicles []vehicle
+}
+
+// exit is a lane as the junction at its start knows it.
+type exit struct {
+	Lane int32
+	// Room is the number of free cells at the start of the lane, up to the top speed.
+	Room int32
+	// Entered is the last step in which a vehicle entered the lane, or -1.
+	Entered int64
+}
+
+type junction struct {
+	Approaches []approach
+	Exits      []exit
+	// Measured covers the time since the warm-up.
+	Measured tally
+}
+
+type roomNews struct{ Lane, Room int32 }
+
+type traffic struct {
+	*Params
+	*roads
+	routes       *sim.Routes
+	destinations []int32
+	vehicles     int64
+
+	junctions sim.Kind[junction]
+	enter     sim.Event[vehicle]
+	room      sim.Event[roomNews]
+
+	moved, unreachable sim.Counter
+	trip               sim.Sample
+}
+
+func setup(b *sim.Builder, p *Params) error {
+	if b.Space().Kind != sim.NoSpace {
+		return sim.BadParam("space", "the model has no space: remove it, and give positions in params.junctions")
+	}
+	r, err := newRoads(b, p)
+	if err != nil {
+		return err
+	}
+	b.SetSteps(sim.Second, sim.AllAtOnce)
+	b.SetLimits(sim.Limits{Lookahead: lookahead})
+	t := &traffic{
+		Params: p, roads: r, routes: r.net.Routes(r.steps), vehicles: int64(math.Round(p.Density * float64(r.cells))),
+		junctions:   sim.DefineKind[junction](b, "junction", "moves the vehicles on the lanes that lead to it"),
+		enter:       sim.DefineEvent[vehicle](b, "enter", sim.Planned),
+		room:        sim.DefineEvent[roomNews](b, "room", sim.Planned),
+		moved:       sim.DefineCounter(b, "moved", "1", "cells that vehicles move"),
+		unreachable: sim.DefineCounter(b, "unreachable", "1", "destinations that are given up because no road leads there"),
+		trip:        sim.DefineSample(b, "trip", "s", "time from one destination to the next"),
+	}
+	sim.OnStart(t.junctions, t.start)
+	sim.OnPhase(t.junctions, sim.DefinePhase(b, "drive"), t.drive)
+	sim.Handle(t.junctions, t.enter, t.onEnter)
+	sim.Handle(t.junctions, t.room, t.onRoom)
+	t.populate(b)
+	t.draw(b)
+	b.Results(t.results)
+	return nil
+}
+
+// populate adds the junctions, with vehicles at rest in cells that are drawn at random.
+func (t *traffic) populate(b *sim.Builder) {
+	junctions := make([]junction, t.net.Nodes())
+	r, cells, vehicles := b.Stream("vehicles"), t.cells, t.vehicles
+	for i, l := range t.lanes {
+		if l.cells == 0 {
+			continue
+		}
+		a := approach{Lane: int32(i)}
+		for cell := range l.cells {
+			if r.IntN(cells) < vehicles {
+				a.Vehicles = append(a.Vehicles, vehicle{Cell: cell, Destination: none})
+				vehicles--
+			}
+			cells--
+		}
+		slices.Reverse(a.Vehicles)
+		a.Room = t.roomOf(&a)
+		junctions[l.to].Approaches = append(junctions[l.to].Approaches, a)
+		junctions[l.from].Exits = append(junctions[l.from].Exits, exit{Lane: a.Lane, Room: a.Room, Entered: -1})
+	}
+	for node, j := range junctions {
+		id := sim.Add(t.junctions, sim.Vec{}, j)
+		t.net.Place(id, node)
+		b.SetWeight(id, 1+float64(j.vehicles())/10)
+		if len(j.Approaches) > 0 {
+			t.destinations = append(t.destinations, int32(node))
+		}
+	}
+	sim.Shuffle(b.Stream("destinations"), t.destinations)
+	t.destinations = t.destinations[:min(len(t.destinations), t.Destinations)]
+}
+
+func (t *traffic) roomOf(a *approach) int32 {
+	if n := len(a.Vehicles); n > 0 {
+		return min(a.Vehicles[n-1].Cell, t.TopSpeed)
+	}
+	return min(t.lanes[a.Lane].cells, t.TopSpeed)
+}
+
+func (t *traffic) start(c *sim.Context, s *junction) {
+	for _, a := range s.Approaches {
+		for i := range a.Vehicles {
+			t.plan(c, s, t.lanes[a.Lane].to, &a.Vehicles[i])
+		}
+	}
+}
+
+// plan chooses the lane that a vehicle will take at the junction here.
+func (t *traffic) plan(c *sim.Context, s *junction, here int, v *vehicle) {
+	v.Arriving = int(v.Destination) == here
+	if v.Destination == none {
+		v.Departed = c.Step()
+	}
+	for len(t.destinations) > 1 && (v.Destination == none || int(v.Destination) == here) {
+		v.Destination = t.destinations[c.Rand().IntN(int64(len(t.destinations)))]
+	}
+	if len(s.Exits) == 1 { // no search, so that a ring can have any number of junctions
+		v.Next = s.Exits[0].Lane
+		return
+	}
+	if v.Destination != none {
+		if arc, ok := t.routes.Next(here, int(v.Destination)); ok {
+			v.Next = t.laneOf(arc)
+			return
+		}
+		t.unreachable.Add(c, 1)
+	}
+	v.Destination, v.Next = none, anyExit(c, s)
+}
+
+func anyExit(c *sim.Context, s *junction) int32 {
+	return s.Exits[c.Rand().IntN(int64(len(s.Exits)))].Lane
+}
+
+// drive moves the vehicles of all approaches. The order of those is the lot by which they merge.
+func (t *traffic) drive(c *sim.Context, s *junction) {
+	order := make([]int, 0, 8)
+	for i := range s.Approaches {
+		if len(s.Approaches[i].Vehicles) > 0 {
+			order = append(order, i)
+		}
+	}
+	sim.Shuffle(c.Rand(), order)
+	var moved int64
+	for _, i := range order {
+		a := &s.Approaches[i]
+		moved += t.advance(c, s, a)
+		if room := t.roomOf(a); room != a.Room {
+			a.Room = room
+			t.room.Send(c, t.net.Entity(t.lanes[a.Lane].from), lookahead, roomNews{a.Lane, room})
+		}
+	}
+	if moved > 0 {
+		t.moved.Add(c, moved)
+	}
+	if t.measures(c) {
+		s.Measured.Steps++
+		s.Measured.Moved += moved
+	}
+}
+
+// advance applies the automaton to a lane with vehicles, and returns the cells that they move. Each
+// brakes for where the one ahead was before the step, so only the first can leave the lane.
+func (t *traffic) advance(c *sim.Context, s *junction, a *approach) (moved int64) {
+	l, first, r := &t.lanes[a.Lane], &a.Vehicles[0], c.Rand()
+	if a.Waited >= t.Patience {
+		first.Next = anyExit(c, s)
+	}
+	out, obstacle := &s.Exits[t.lanes[first.Next].exit], l.cells
+	if out.Entered != c.Step() {
+		obstacle += out.Room
+	}
+	for i := range a.Vehicles {
+		v := &a.Vehicles[i]
+		v.Speed = min(v.Speed+1, l.limit, obstacle-v.Cell-1)
+		if v.Speed > 0 && r.Bernoulli(t.Slowdown) {
+			v.Speed--
+		}
+		obstacle = v.Cell
+		v.Cell += v.Speed
+		moved += int64(v.Speed)
+	}
+	if a.Waited += sim.Second; first.Speed > 0 || first.Cell < l.cells-1 {
+		a.Waited = 0
+	}
+	if first.Cell >= l.cells {
+		first.Cell -= l.cells
+		t.pass(c, s, out, *first)
+		a.Vehicles = slices.Delete(a.Vehicles, 0, 1)
+	}
+	return moved
+}
+
+// pass hands a vehicle to the junction at the end of the lane that it has entered.
+func (t *traffic) pass(c *sim.Context, s *junction, out *exit, v vehicle) {
+	if v.Arriving {
+		steps := c.Step() - v.Departed
+		t.trip.Observe(c, float64(steps))
+		if v.Departed = c.Step(); t.measures(c) {
+			s.Measured.Trips++
+			s.Measured.TripSteps += steps
+		}
+	}
+	out.Room, out.Entered = v.Cell, c.Step()
+	t.enter.Send(c, t.net.Entity(t.lanes[v.Next].to), lookahead, v)
+}
+
+func (t *traffic) onEnter(c *sim.Context, s *junction, v vehicle) {
+	l := &t.lanes[v.Next]
+	t.plan(c, s, l.to, &v)
+	a := &s.Approaches[l.approach]
+	a.Vehicles, a.Room = append(a.Vehicles, v), v.Cell
+}
+
+func (t *traffic) onRoom(c *sim.Context, s *junction, news roomNews) {
+	// The sender knew nothing yet of a vehicle that entered in this step.
+	if out := &s.Exits[t.lanes[news.Lane].exit]; out.Entered != c.Step() {
+		out.Room = news.Room
+	}
+}
