@@ -49,17 +49,19 @@ func Draw[S any](k Kind[S], s Style[S]) {
 type Layout struct {
 	Space Space
 	Place func(id EntityID) Vec
+
+	edgeStyles map[*Network]*NetworkStyle
 }
 
-// DrawIn makes the live view draw each entity at the given position instead of by ID. The positions
-// affect only the drawing, not queries or regions. In a run that has a space, entities are drawn
-// where they are.
+// DrawIn makes the live view draw each entity at the given position instead of by ID or on its
+// network. The positions affect only the drawing, not queries or regions. In a run that has a
+// space, entities are drawn where they are.
 func (b *Builder) DrawIn(s Space, place func(id EntityID) Vec) {
 	low, high := s.Bounds.Min, s.Bounds.Max
 	if s.Kind == NoSpace || s.Kind > Earth || place == nil || !finite(high.X-low.X) || !finite(high.Y-low.Y) {
 		b.faultf("DrawIn needs a plane, a torus or the earth with finite bounds, and a function")
 	}
-	b.prog.Layout = Layout{s, place}
+	b.prog.Layout.Space, b.prog.Layout.Place = s, place
 }
 
 // DrawnSpace returns the space of the live view's map.
@@ -85,6 +87,7 @@ func (b *Builder) Plot(title string, series ...string) {
 // checkDrawing runs after setup, since styles and plots may name what is declared later.
 func (b *Builder) checkDrawing() {
 	p := b.prog
+	b.checkEdgeStyles()
 	for _, plot := range p.Plots {
 		if len(plot.Series) == 0 {
 			b.faultf("plot %q has no series", plot.Title)
