@@ -1,6 +1,8 @@
 package traffic
 
 import (
+	"math"
+
 	"github.com/simnode/simnode/sim"
 )
 
@@ -48,25 +50,26 @@ func (t *traffic) results(f *sim.Final) (map[string]any, error) {
 }
 
 func (t *traffic) draw(b *sim.Builder) {
-	node := func(id sim.EntityID) int {
-		node, _ := t.net.NodeOf(id)
-		return node
-	}
 	sim.Draw(t.junctions, sim.Style[junction]{
-		Label:   func(id sim.EntityID, _ *junction) string { return t.net.Name(node(id)) },
+		Label: func(id sim.EntityID, _ *junction) string {
+			node, _ := t.net.NodeOf(id)
+			return t.net.Name(node)
+		},
 		Derived: map[string]func(*junction) float64{"vehicles": func(s *junction) float64 { return float64(s.vehicles()) }},
-		Size:    "vehicles",
+	})
+	sim.DrawEdges(t.net, t.junctions, sim.EdgeStyle[junction]{
+		Name:   "density",
+		Entity: func(a sim.Arc) sim.EntityID { return t.net.Entity(a.To) },
+		Value:  t.density,
 	})
 	b.Plot("Cells moved", "moved")
-	if !t.net.HasPositions() {
-		return
+}
+
+// density returns the share of a lane's cells that hold a vehicle, or NaN against a one-way road.
+func (t *traffic) density(a sim.Arc, end *junction) float64 {
+	l := t.lanes[t.laneOf(a)]
+	if l.cells == 0 {
+		return math.NaN()
 	}
-	low, high := t.net.Position(0), t.net.Position(0)
-	for i := range t.net.Nodes() {
-		at := t.net.Position(i)
-		low, high = sim.Vec{X: min(low.X, at.X), Y: min(low.Y, at.Y)}, sim.Vec{X: max(high.X, at.X), Y: max(high.Y, at.Y)}
-	}
-	margin := max(high.X-low.X, high.Y-low.Y, 100) / 20
-	bounds := sim.Box{Min: sim.Vec{X: low.X - margin, Y: low.Y - margin}, Max: sim.Vec{X: high.X + margin, Y: high.Y + margin}}
-	b.DrawIn(sim.Space{Kind: sim.Plane, Dims: 2, Bounds: bounds}, func(id sim.EntityID) sim.Vec { return t.net.Position(node(id)) })
+	return float64(len(end.Approaches[l.approach].Vehicles)) / float64(l.cells)
 }

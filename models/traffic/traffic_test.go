@@ -228,3 +228,24 @@ func TestBadRoadsAreNamed(t *testing.T) {
 		}
 	}
 }
+
+func TestDrawnDensitiesAddUpToAllVehicles(t *testing.T) {
+	results, f := modeltest.Run(t, modeltest.Open(t, Model(), "traffic-town", "params.warmup=0s", "end=1 min"), 1, 1)
+	net, drawn := f.Program.DrawnNetworks()[0], 0.0
+	f.States(func(id sim.EntityID, _ uint16, state unsafe.Pointer) bool {
+		for node := range net.Nodes() {
+			for _, a := range net.Arcs(node) {
+				if net.Holder(a) != id {
+					continue
+				}
+				if density, _ := net.Style.Read(a, state); !math.IsNaN(density) {
+					drawn += density * math.Round(a.Length/cellLength)
+				}
+			}
+		}
+		return true
+	})
+	if int64(math.Round(drawn)) != results["vehicles"] {
+		t.Errorf("%v of %v vehicles are drawn", drawn, results["vehicles"])
+	}
+}
