@@ -221,8 +221,8 @@ func (f *field) setColumns(row reflect.Type) error {
 	return nil
 }
 
-// lendsColumns reports whether a row that embeds t gets its columns. That holds for the row types of
-// package sim, such as sim.Edge.
+// lendsColumns reports whether a row that embeds t gets its columns. That holds for the row types
+// of package sim, such as sim.Edge.
 func lendsColumns(t reflect.Type) bool { return t.PkgPath() == reflect.TypeFor[sim.Edge]().PkgPath() }
 
 // checkDefault verifies that the default parses. A default file name is relative to the scenario,

@@ -102,8 +102,8 @@ func (r *Routes) Path(from, to int) (path []Arc, ok bool) {
 	return path, ok
 }
 
-// Cost returns the sum of the costs along the path from one node to another. ok is false if there is
-// no path.
+// Cost returns the sum of the costs along the path from one node to another. ok is false if there
+// is no path.
 func (r *Routes) Cost(from, to int) (sum float64, ok bool) {
 	next, ok := r.find(from, to)
 	for ; ok && from != to; from = r.net.arcs[next[from]-1].To {
@@ -112,7 +112,8 @@ func (r *Routes) Cost(from, to int) (sum float64, ok bool) {
 	return sum, ok
 }
 
-// find reports whether there is a path. If that has any arcs, it returns a routeTree.next with them.
+// find reports whether there is a path. If that has any arcs, it returns a routeTree.next with
+// them.
 func (r *Routes) find(from, to int) (next []int32, ok bool) {
 	if r.net.check(from) == r.net.check(to) {
 		return nil, true
@@ -153,8 +154,8 @@ func (r *Routes) keep(target int, t *routeTree) *routeTree {
 }
 
 // search runs Dijkstra's algorithm backwards from target, until it has the path of the node until.
-// A path ranks strictly after its tail, even over an arc that costs nothing, so all that can offer a
-// node its best path are settled before it. Where the search ends therefore changes no path.
+// A path ranks strictly after its tail, even over an arc that costs nothing, so all that can offer
+// a node its best path are settled before it. Where the search ends therefore changes no path.
 func (r *Routes) search(target, until int) *routeTree {
 	t := &routeTree{next: make([]int32, len(r.trees))}
 	s, ok := r.scratch.Get().(*searchScratch)

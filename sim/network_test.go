@@ -19,7 +19,8 @@ func mustNetwork(t testing.TB, spec NetworkSpec) *Network {
 	return n
 }
 
-// someNetwork draws a network with loops, parallel edges, lone nodes and many paths of equal length.
+// someNetwork draws a network with loops, parallel edges, lone nodes and many paths of equal
+// length.
 func someNetwork(r *Rand, nodes, edges int64) (spec NetworkSpec) {
 	for i := range nodes {
 		spec.Nodes = append(spec.Nodes, fmt.Sprint(i))

@@ -7,8 +7,8 @@ import (
 )
 
 // Along returns the motion that leaves the first node of an arc at start, and stops at its far node
-// after the arc's length divided by speed, rounded up to a tick. It takes the same way as Toward, so
-// on the map it is slower than speed if the arc is longer than that way, and faster if it is
+// after the arc's length divided by speed, rounded up to a tick. It takes the same way as Toward,
+// so on the map it is slower than speed if the arc is longer than that way, and faster if it is
 // shorter. Without a positive speed it stands at the first node for ever.
 func (s *Space) Along(n *sim.Network, a sim.Arc, speed float64, start sim.Time) sim.Motion {
 	from, to := s.ends(n, a)
@@ -44,7 +44,8 @@ func (s *Space) ends(n *sim.Network, a sim.Arc) (from, to sim.Vec) {
 	return s.Wrap(n.Position(a.From)), s.Wrap(n.Position(a.To))
 }
 
-// between returns the motion from one canonical position at start to another at stop, which is later.
+// between returns the motion from one canonical position at start to another at stop, which is
+// later.
 func (s *Space) between(from, to sim.Vec, start, stop sim.Time) sim.Motion {
 	m, seconds := sim.Motion{Start: start, Stop: stop, From: from}, stop.Sub(start).Seconds()
 	if s.spec.Kind == sim.Earth {

@@ -1,8 +1,8 @@
 // Package traffic is the Nagel-Schreckenberg automaton on a network of single-lane roads.
 //
 // Each junction is an entity that holds the lanes which lead to it, so it alone decides who enters
-// the lanes which leave it. All that it needs from others is how many cells are free at the start of
-// those lanes.
+// the lanes which leave it. All that it needs from others is how many cells are free at the start
+// of those lanes.
 package traffic
 
 import "github.com/simnode/simnode/sim"

@@ -100,7 +100,8 @@ func (p *Params) limit(road Road) int32 {
 	return inCells(cmp.Or(road.Limit, math.Inf(1)), p.TopSpeed)
 }
 
-// ring returns the tables of a circle. It has so few roads that none is shorter than a step's drive.
+// ring returns the tables of a circle. It has so few roads that none is shorter than a step's
+// drive.
 func ring(p *Params) (junctions []sim.Node, table []Road) {
 	n := max(min(p.Stretches, p.Cells/int64(p.TopSpeed)), 1)
 	radius := float64(p.Cells) * cellLength / (2 * math.Pi)
