@@ -95,7 +95,7 @@ func setup(b *sim.Builder, p *Params) error {
 		return err
 	}
 	b.SetSteps(sim.Second, sim.AllAtOnce)
-	b.SetLimits(sim.Limits{Lookahead: lookahead})
+	b.SetLimits(sim.Limits{Lookahead: lookahead, LocalSends: true})
 	t := &traffic{
 		Params: p, roads: r, routes: r.net.Routes(r.steps), vehicles: int64(math.Round(p.Density * float64(r.cells))),
 		junctions:   sim.DefineKind[junction](b, "junction", "moves the vehicles on the lanes that lead to it"),
