@@ -46,6 +46,8 @@ type randomParams struct {
 	limits    sim.Limits
 	step      sim.Duration
 	clustered bool
+	// onRing places the entities of a model without a space on a network, which sends follow.
+	onRing bool
 	// hops makes entities jump instead of moving continuously. The jumps grow and are undeclared.
 	hops bool
 	end  sim.Time
@@ -68,7 +70,7 @@ func drawRandomParams(r *stream) *randomParams {
 	}
 	p.drawSpace(r)
 	if p.space.Kind == sim.NoSpace {
-		l.LocalSends = false
+		p.onRing = l.LocalSends
 	}
 	if r.Bernoulli(0.15) {
 		p.stopEvery = pick(r, sim.Second, 1700*sim.Millisecond)
@@ -131,9 +133,24 @@ func (s *personState) fold(x uint64) { s.Hash = sim.Digest(s.Hash, x, s.Hash>>7)
 
 func randomModel() sim.Model {
 	return sim.Define(sim.Model{Name: "crowd", Summary: "does all that an entity may do"}, func(b *sim.Builder, p *randomParams) error {
-		p.declare(b)
+		if p.declare(b); p.onRing {
+			return p.placeOnRing(b)
+		}
 		return nil
 	})
+}
+
+// placeOnRing gives each entity a node, with a one-way edge of two lookaheads to the next.
+func (p *randomParams) placeOnRing(b *sim.Builder) error {
+	spec := sim.NetworkSpec{Name: "ring"}
+	for i := range p.entities {
+		spec.Edges = append(spec.Edges, sim.Edge{From: fmt.Sprint(i), To: fmt.Sprint((i + 1) % p.entities), Delay: 2 * p.limits.Lookahead, OneWay: true})
+	}
+	ring, err := sim.DefineNetwork(b, spec)
+	for i := 0; err == nil && i < p.entities; i++ {
+		ring.Place(sim.EntityID(i+1), i)
+	}
+	return err
 }
 
 // randomDefs holds the definitions that the model's handlers share.
@@ -276,6 +293,10 @@ func (m *randomDefs) act(c *sim.Context, s *personState) {
 		c.Remove()
 	case x == 11 && m.spatial:
 		c.Hide()
+	case m.onRing:
+		if int(c.Self()) <= m.entities {
+			m.poke.Send(c, sim.EntityID(int(c.Self())%m.entities+1), m.limits.Lookahead+m.delay(c), uint32(s.Hash))
+		}
 	case !m.limits.LocalSends:
 		to := sim.EntityID(r.IntN(int64(m.entities)) + 1)
 		m.box.Send(c, to, m.delay(c), letter{Words: [6]uint64{s.Hash, 1, 2}, Small: 9})
