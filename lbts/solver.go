@@ -138,6 +138,17 @@ func (s *Solver) setEffective(i int, t sim.Time) {
 // Regions returns the number of regions.
 func (s *Solver) Regions() int { return s.n }
 
+// Lookahead returns the shortest lookahead from any other region to region i, or sim.Forever.
+func (s *Solver) Lookahead(i int) sim.Duration {
+	least := sim.Forever
+	for from := range s.n {
+		if from != i {
+			least = min(least, s.closed.At(from, i))
+		}
+	}
+	return least
+}
+
 // Grant returns a grant for region i. It appends the batches that the grant needs to needs; callers
 // can pass needs[:0] to avoid allocation. Grant takes time linear in the number of regions.
 func (s *Solver) Grant(i int, needs []Need) Grant {

@@ -33,6 +33,18 @@ func RunInside(ctx context.Context, p *sim.Program, o Options, watch func(in Ins
 	return out, err
 }
 
+// RunRestless is like Run, but changes to the number of regions that pick returns at every review.
+// o.ChooseRegions must be set.
+func RunRestless(ctx context.Context, p *sim.Program, o Options, pick func() int) (*Outcome, error) {
+	c, err := prepare(ctx, p, o)
+	if err != nil {
+		return nil, err
+	}
+	c.finishCapture, c.chooser.pick = true, pick
+	c.chooser.interval = sim.Duration(p.End) / 16
+	return c.runToEnd(ctx, o)
+}
+
 // EndErasSoon makes the regions renumber their eras at the second checkpoint.
 func (p *Part) EndErasSoon() { p.w.endErasSoon() }
 

@@ -118,14 +118,7 @@ func (c *localRun) rollBack(ctx context.Context, o Options) (*localRun, error) {
 	if err != nil {
 		return nil, err
 	}
-	next.cuts, next.migrated, next.balanced, next.finishCapture = c.cuts, c.migrated, c.balanced, c.finishCapture
-	if next.speed = c.speed; c.speed.Paused {
-		next.pace.Lift(max(c.speed.Until, min(c.pace.Line(), c.goal)))
-		next.updateCap()
-	}
-	if s := next.saver; s != nil {
-		s.wanted = c.saver.wanted || c.saver.lost
-	}
+	next.takeOver(c, t)
 	return next, nil
 }
 

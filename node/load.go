@@ -7,24 +7,37 @@ import (
 )
 
 // load is a histogram of a region's events over simulated time, with equal bins from 0 to the end
-// of the run. Events run in time order, so it needs an update only when a new bin opens.
+// of the run. Events run in time order, so it needs an update only when a new bin opens. It can
+// also count windows in that way; see chooser.
 type load struct {
 	end  sim.Time
 	bins []uint64
 	// bin is the index of the open bin, the one in which events are being counted.
 	bin int
-	// next is the time at which the open bin ends.
+	// binEnd and windowEnd are the times at which the open bin and the open window end.
+	binEnd, windowEnd sim.Time
+	// next is the earlier of the two. The first event from then on must call open.
 	next sim.Time
 	// from is the region's event count when bins was last brought up to date.
 	from uint64
+	// window is the length of a window.
+	window sim.Duration
+	// windows counts the windows that were opened.
+	windows uint64
 }
 
 func newLoad(bins int, end sim.Time) load {
-	l := load{end: end, bins: make([]uint64, bins), next: sim.Never}
+	l := load{end: end, bins: make([]uint64, bins), binEnd: sim.Never, windowEnd: sim.Never}
 	if bins > 0 {
-		l.next = l.start(1)
+		l.binEnd = l.start(1)
 	}
+	l.next = l.binEnd
 	return l
+}
+
+// countWindows counts windows of the given length from 0, beginning with the next event.
+func (l *load) countWindows(window sim.Duration) {
+	l.window, l.windows, l.windowEnd, l.next = window, 0, 0, 0
 }
 
 // start returns the first time of a bin: bin × end / bins, rounded up.
@@ -35,17 +48,29 @@ func (l *load) start(bin int) sim.Time {
 	return sim.Time(q)
 }
 
-// open closes the open bin and opens the one that contains t. events is the region's event count so
+// open opens the bin and the window of an event at time t. events is the region's event count so
 // far.
 func (l *load) open(t sim.Time, events uint64) {
+	if t >= l.windowEnd {
+		l.windows++
+		l.windowEnd = t.Add(l.window)
+	}
+	if t >= l.binEnd {
+		l.openBin(t, events)
+	}
+	l.next = min(l.binEnd, l.windowEnd)
+}
+
+// openBin closes the open bin and opens the one that contains t.
+func (l *load) openBin(t sim.Time, events uint64) {
 	l.bins[l.bin] += events - l.from
 	l.from = events
 	for l.bin+1 < len(l.bins) && t >= l.start(l.bin+1) {
 		l.bin++
 	}
-	l.next = sim.Never
+	l.binEnd = sim.Never
 	if l.bin+1 < len(l.bins) {
-		l.next = l.start(l.bin + 1)
+		l.binEnd = l.start(l.bin + 1)
 	}
 }
 

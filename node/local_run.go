@@ -44,6 +44,10 @@ type localRun struct {
 	lastReshape sim.Time
 
 	balancer *loadbalance.Balancer
+	// chooser is nil if the number of regions is fixed.
+	chooser *chooser
+	// changeAt is the time at which the run has ended to change its number of regions, or 0.
+	changeAt sim.Time
 
 	collect        collector
 	cuts, migrated int
@@ -60,7 +64,7 @@ func newLocalRun(ctx context.Context, w *world, o Options, t sim.Time) (*localRu
 	if pace := c.speed.factor(); pace > 0 {
 		c.pace, c.spin = lbts.NewPace(pace, t, 0), false
 	}
-	if c.saver != nil {
+	if c.saver != nil && w.rs[0].track == nil {
 		w.trackChanges()
 	}
 	if t > 0 {
@@ -72,6 +76,19 @@ func newLocalRun(ctx context.Context, w *world, o Options, t sim.Time) (*localRu
 	c.balancer = c.newBalancer(o.Balance, t)
 	c.setCut(t)
 	return c, nil
+}
+
+// takeOver carries the state of a run over from old, which c continues at time t.
+func (c *localRun) takeOver(old *localRun, t sim.Time) {
+	c.cuts, c.migrated, c.balanced, c.finishCapture = old.cuts, old.migrated, old.balanced, old.finishCapture
+	c.chooseWith(old.chooser, t)
+	if c.speed = old.speed; c.speed.Paused {
+		c.pace.Lift(max(c.speed.Until, min(old.pace.Line(), old.goal)))
+		c.updateCap()
+	}
+	if s := c.saver; s != nil {
+		s.wanted = old.saver.wanted || old.saver.lost
+	}
 }
 
 // effective implements grantSource.
@@ -117,6 +134,9 @@ func (c *localRun) setCut(t sim.Time) {
 	if c.saver != nil {
 		c.goal = min(c.goal, c.saver.next)
 	}
+	if c.chooser != nil {
+		c.goal = min(c.goal, c.chooser.due)
+	}
 	c.updateCap()
 }
 
@@ -153,6 +173,11 @@ func (c *localRun) advance() {
 	case c.interrupted || c.goal >= c.until || floor >= c.until:
 		c.end(nil)
 	default:
+		if c.review(floor); c.isChangeDue() {
+			c.changeAt = floor
+			c.end(nil)
+			return
+		}
 		c.cut(floor)
 	}
 }

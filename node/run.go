@@ -20,6 +20,9 @@ import (
 type Options struct {
 	// Regions is the number of regions; 0 means 1.
 	Regions int
+	// ChooseRegions makes Regions the number at the start, and the largest. The run has fewer while
+	// a lookahead holds too few events to keep them busy.
+	ChooseRegions bool
 	// Workers is the number of workers; 0 means one per processor. It is limited to one per region.
 	Workers int
 	// Sink receives the observations in event order. If it is nil, none are collected.
@@ -90,8 +93,9 @@ type Outcome struct {
 	// Digest is a hash of every final state and of each entity's events in the order it handled
 	// them.
 	Digest uint64
-	// Map is the initial map, or nil without a space. Models see only this one, since later maps
-	// depend on wall time.
+	// Choice is nil if the number of regions was fixed.
+	Choice *Choice
+	// Map is the first map with the final number of regions, or nil without a space.
 	Map      *partition.Map
 	Balanced Balanced
 	// Regions holds the load of each region, by number.
@@ -102,6 +106,9 @@ type Outcome struct {
 	Cuts, Migrated int
 
 	prog *sim.Program
+	// drawn holds the regions at the start, if their number was chosen. Models see only the first
+	// regions, since later ones depend on wall time and on resumes.
+	drawn []sim.Box
 	// states yields the final states, in the order of ids.
 	states func(yield func(id sim.EntityID, kind uint16, state unsafe.Pointer) bool)
 	// position returns where an entity is at End, which it is given. It needs a space.
@@ -178,10 +185,11 @@ func prepare(ctx context.Context, p *sim.Program, o Options) (*localRun, error) 
 	if err := Check(p, o); err != nil {
 		return nil, err
 	}
+	o = o.withDefaults()
+	ch := newChooser(p, o)
 	if err := p.Take(); err != nil {
 		return nil, err
 	}
-	o = o.withDefaults()
 	w, err := newWorld(ctx, p, o, nil)
 	if err != nil {
 		return nil, err
@@ -199,17 +207,26 @@ func prepare(ctx context.Context, p *sim.Program, o Options) (*localRun, error) 
 			w.computeMargins()
 		}
 	}
-	return newLocalRun(ctx, w, o, at)
+	c, err := newLocalRun(ctx, w, o, at)
+	if err == nil {
+		c.chooseWith(ch, at)
+	}
+	return c, err
 }
 
-// runToEnd runs the program to its end, with a rollback after each overshoot.
+// runToEnd runs the program to its end, with a rollback after each overshoot, and with the changes
+// of regions that its chooser wants.
 func (c *localRun) runToEnd(ctx context.Context, o Options) (*Outcome, error) {
 	o = o.withDefaults()
 	start := time.Now()
 	err := c.execute(ctx, o)
-	for c.overshot(err) {
+	for c.overshot(err) || err == nil && c.changeAt > 0 && !c.interrupted {
 		var next *localRun
-		if next, err = c.rollBack(ctx, o); next == nil {
+		if err == nil {
+			if next, err = c.changeRegions(ctx, &o); err != nil {
+				return nil, err
+			}
+		} else if next, err = c.rollBack(ctx, o); next == nil {
 			break
 		}
 		c = next
@@ -316,6 +333,9 @@ func (c *localRun) outcome() (*Outcome, error) {
 		out.Entities += r.ents.len()
 		out.Regions = append(out.Regions, RegionLoad{r.events, r.ents.len(), time.Duration(r.busy), r.load.close(r.events)})
 	}
+	if c.chooser != nil {
+		c.chooser.complete(out, w)
+	}
 	out.Entities -= len(w.prog.Tiles)
 	out.Warnings = all.lines(w.prog)
 	group.Wait()
@@ -363,10 +383,19 @@ func (o *Outcome) Final(m sim.Measured) *sim.Final {
 	if o.position != nil && o.prog.Space.Kind != sim.NoSpace {
 		f.Positions = func(id sim.EntityID) (sim.Vec, bool) { return o.position(id, o.End) }
 	}
-	if o.Map != nil && o.prog.Space.Kind != sim.NoSpace {
-		for i := range o.Map.Len() {
-			f.Regions = append(f.Regions, o.Map.DrawBox(i))
-		}
+	if o.prog.Space.Kind == sim.NoSpace {
+		return f
+	}
+	if f.Regions = o.drawn; o.drawn == nil {
+		f.Regions = boxes(o.Map)
 	}
 	return f
+}
+
+// boxes returns the extent of each region of a map, which may be nil.
+func boxes(m *partition.Map) (list []sim.Box) {
+	for i := 0; m != nil && i < m.Len(); i++ {
+		list = append(list, m.DrawBox(i))
+	}
+	return list
 }

@@ -211,19 +211,4 @@ func (s *Stepper) Digest() (uint64, error) {
 }
 
 // Image captures the current state. No event at the current time may have run yet.
-func (s *Stepper) Image() (*Image, error) {
-	if s.r.track == nil {
-		s.c.w.trackChanges()
-	}
-	k, err := s.c.capture(1, s.now)
-	if err != nil {
-		return nil, err
-	}
-	defer k.Abandon() // so that the next image is also a full one
-	m := &Image{At: s.now, Regions: make([][]ImageChunk, 1)}
-	_, err = k.Write(func(region int, kind byte, data []byte) error {
-		m.Regions[region] = append(m.Regions[region], ImageChunk{k.number, kind, data})
-		return nil
-	})
-	return m, err
-}
+func (s *Stepper) Image() (*Image, error) { return s.c.image(s.now) }

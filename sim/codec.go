@@ -95,6 +95,11 @@ func join(path, name string) string {
 // plain reports whether the type holds only numbers and booleans, at fixed offsets.
 func (c *codec) plain() bool { return !c.hook && c.fixedSize >= 0 }
 
+// usesHooks reports whether the type or a part of it implements StateCodec.
+func (c *codec) usesHooks() bool {
+	return c.hook || slices.ContainsFunc(c.fields, func(f codecField) bool { return f.elem != nil && f.elem.usesHooks() })
+}
+
 // unpadded reports whether values are one range of memory without padding.
 func (c *codec) unpadded() bool { return c.plain() && uintptr(c.fixedSize) == c.typ.Size() }
 

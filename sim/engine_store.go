@@ -28,6 +28,9 @@ type Store struct {
 // NewStore returns an empty store of the kind.
 func (k *KindInfo) NewStore() *Store { return &Store{size: k.size, kind: k} }
 
+// HasStateCodec reports whether the kind's state, or a part of it, is encoded by a StateCodec.
+func (k *KindInfo) HasStateCodec() bool { return k.codec.usesHooks() }
+
 // At returns the state at index i. It is inlined in the event loop.
 func (s *Store) At(i uint32) unsafe.Pointer {
 	return unsafe.Add(s.pages[i>>pageShift], uintptr(i&(pageSize-1))*s.size)

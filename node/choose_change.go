@@ -1,0 +1,142 @@
+package node
+
+import (
+	"context"
+	"fmt"
+	"runtime"
+	"slices"
+	"time"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// A run changes its number of regions as a resume does: it ends at a cut, and a new localRun
+// restores an image of that moment. The model is not set up again, and no event is repeated.
+
+// collectFrom is the cost of a change from which the old regions are collected first.
+const collectFrom = 100_000
+
+// changeRegions returns a localRun that continues c, which has ended at c.changeAt, in the number
+// of regions that its chooser wants. It updates o to match. After an error, c is unusable.
+func (c *localRun) changeRegions(ctx context.Context, o *Options) (*localRun, error) {
+	ch, t := c.chooser, c.changeAt
+	ctx = context.WithoutCancel(ctx) // the next localRun handles an interrupt
+	o.Pace, o.Paused = c.speed.Pace, c.speed.Paused
+	changed := *o
+	changed.Regions, changed.Workers, changed.ChooseRegions = ch.wanted, min(ch.workers, ch.wanted), false
+
+	// Only a model's own encoding of its states can fail, or lose a part of them.
+	ownCodec := slices.ContainsFunc(c.w.prog.Kinds, hasOwnCodec)
+	load := c.totalLoad()
+	var next *localRun
+	image, err := c.image(t)
+	if err == nil {
+		if !ownCodec && o.Lens == nil {
+			c.free()
+		}
+		prog := ch.prog
+		changed.Restore = image.Restore()
+		next, err = prepare(ctx, &prog, changed)
+	}
+	switch {
+	case err == nil:
+		if ownCodec {
+			c.exchangeStates(next.w)
+		}
+		o.Regions, o.Workers = changed.Regions, changed.Workers
+		ch.Choice, ch.earlier = Choice{PerLookahead: ch.wantedFor, Changes: ch.Changes + 1, At: t}, load
+	case ownCodec:
+		ch.stuck = true
+		if next, err = c.inSameRegions(ctx, *o, t); err != nil {
+			return nil, err
+		}
+	default:
+		return nil, fmt.Errorf("internal error: changing to %d regions at %v: %w; please report it, and set the number of regions", ch.wanted, t, err)
+	}
+	next.takeOver(c, t)
+	if s := next.saver; s != nil {
+		if s.next = c.saver.next; s.isDue(t) {
+			next.startCheckpoint(t)
+		}
+		next.setCut(t)
+	}
+	return next, nil
+}
+
+// inSameRegions returns a localRun that continues at time t in the regions of c.
+func (c *localRun) inSameRegions(ctx context.Context, o Options, t sim.Time) (*localRun, error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.captureBlocked = true // looks must not use these regions under the old lock
+	return newLocalRun(ctx, c.w, o, t)
+}
+
+func hasOwnCodec(k *sim.KindInfo) bool { return !k.Tiles && k.HasStateCodec() }
+
+// totalLoad returns the sum of the loads of all regions, including those before earlier changes.
+func (c *localRun) totalLoad() RegionLoad {
+	sum := c.chooser.earlier
+	sum.Events, sum.Bins = min(sum.Events, c.w.past.events), make([]uint64, c.w.bins)
+	copy(sum.Bins, c.chooser.earlier.Bins)
+	for _, r := range c.w.rs {
+		sum.Events += r.events
+		sum.Busy += time.Duration(r.busy)
+		for bin, count := range r.load.close(r.events) {
+			sum.Bins[bin] += count
+		}
+	}
+	return sum
+}
+
+// image captures all of the state at time t. All earlier events must have run, and no worker may be
+// running. The next checkpoint of these regions is a full one.
+func (c *localRun) image(t sim.Time) (*Image, error) {
+	c.mu.Lock() // excludes looks
+	if c.w.rs[0].track == nil {
+		c.w.trackChanges()
+	}
+	for _, r := range c.w.rs {
+		c.takeInbox(r)
+		r.track.rolling = rolling{}
+	}
+	k, err := c.capture(1, t)
+	c.mu.Unlock()
+	if err != nil {
+		return nil, err
+	}
+	defer k.Abandon()
+	k.final = true
+	m := &Image{At: t, Regions: make([][]ImageChunk, c.w.regions)}
+	_, err = k.Write(func(region int, kind byte, data []byte) error {
+		m.Regions[region] = append(m.Regions[region], ImageChunk{k.number, kind, data})
+		return nil
+	})
+	return m, err
+}
+
+// free drops the regions, so that a large model does not take its memory twice.
+func (c *localRun) free() {
+	cost := c.w.changeCost()
+	c.w.rs, c.w.dir, c.own, c.spare, c.spareInbox = nil, nil, nil, nil, nil
+	if cost >= collectFrom {
+		runtime.GC()
+	}
+}
+
+// exchangeStates gives w the original of each state that the model encodes itself, and keeps the
+// restored one for looks. A fault in that encoding thus cannot make results depend on the choice.
+func (c *localRun) exchangeStates(w *world) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, old := range c.w.rs {
+		old.ents.each(func(_ uint32, was *entity) {
+			if !hasOwnCodec(w.prog.Kinds[was.kind]) {
+				return
+			}
+			r, slot := w.locate(was.id)
+			e := r.ents.at(slot)
+			from, to := old.kinds[e.kind].store, r.kinds[e.kind].store
+			e.state, was.state = to.Take(from, was.state), from.Take(to, e.state)
+		})
+	}
+}
