@@ -38,7 +38,7 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 74 checkpoint dis
 		ValidArgsFunction: scenarioFiles,
 	}
 	flags := cmd.Flags()
-	flags.Var(&f.regions, "regions", "number of regions (default: two per worker; 1 with a single worker or zero lookahead)")
+	flags.Var(&f.regions, "regions", "number of regions (default: chosen from the events per lookahead, at most two per worker)")
 	flags.Var(&f.workers, "workers", "number of regions to run in parallel (default: number of CPUs, at most one per region)")
 	flags.Var(&f.nodes, "nodes", "number of node processes, which share the workers")
 	f.balance.add(flags, "auto")

@@ -9,6 +9,7 @@ import (
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/sim"
 )
 
 func TestScheduleOfCheckpoints(t *testing.T) {
@@ -49,21 +50,25 @@ func TestScheduleOfCheckpoints(t *testing.T) {
 }
 
 func TestDefaultRegions(t *testing.T) {
-	f := control.Spec{}
-	if r, w := regionsAndWorkers(f, 0); r != 1 || w != 1 {
+	f, serial, parallel := control.Spec{}, &sim.Program{}, &sim.Program{Limits: sim.Limits{Lookahead: 5}}
+	stepped := &sim.Program{Limits: parallel.Limits, Steps: sim.Steps{Phases: make([]sim.PhaseInfo, 1)}}
+	if r, w := regionsAndWorkers(f, serial); r != 1 || w != 1 {
 		t.Errorf("lookahead 0: %d regions, %d workers", r, w)
 	}
-	if r, w := regionsAndWorkers(f, 5); w != limits.Processors() || r != 2*w && r != 1 {
+	if r, w := regionsAndWorkers(f, parallel); w != limits.Processors() || r != 2*w && r != 1 {
 		t.Errorf("%d regions, %d workers", r, w)
 	}
 	for workers, regions := range map[int]int{1: 1, 2: 4, 5: 10} {
 		f.Workers = workers
-		if r, w := regionsAndWorkers(f, 5); r != regions || w != workers {
+		if r, w := regionsAndWorkers(f, parallel); r != regions || w != workers {
 			t.Errorf("%d workers: %d regions, %d workers", workers, r, w)
+		}
+		if r, w := regionsAndWorkers(f, stepped); r != workers || w != workers {
+			t.Errorf("steps, %d workers: %d regions, %d workers", workers, r, w)
 		}
 	}
 	f.Regions, f.Workers = 3, 8
-	if r, w := regionsAndWorkers(f, 0); r != 3 || w != 3 {
+	if r, w := regionsAndWorkers(f, serial); r != 3 || w != 3 {
 		t.Errorf("given: %d regions, %d workers", r, w)
 	}
 }

@@ -84,7 +84,8 @@ func (e *engine) execute(ctx context.Context) (*summary.Summary, error) {
 	if err := errors.Join(err, e.recorder.Finish(out.End)); err != nil {
 		return nil, err
 	}
-	return w.plan.Summarize(summary.Run{Dir: w.out, Regions: o.Regions, Workers: o.Workers, Recorder: e.recorder, Outcome: out, Wall: wall, From: w.start.At})
+	regions := len(out.Regions)
+	return w.plan.Summarize(summary.Run{Dir: w.out, Regions: regions, Workers: min(o.Workers, regions), Recorder: e.recorder, Outcome: out, Wall: wall, From: w.start.At})
 }
 
 // prepare opens the recording and returns the engine's options.
@@ -94,7 +95,8 @@ func (e *engine) prepare(ctx context.Context) (o node.Options, err error) {
 	if w.View != nil {
 		o.Lens, o.Paused = &e.lens, w.Paused
 	}
-	o.Regions, o.Workers = regionsAndWorkers(p.Spec, p.Program.Limits.Lookahead)
+	o.Regions, o.Workers = regionsAndWorkers(p.Spec, p.Program)
+	o.ChooseRegions = p.Spec.Regions == 0
 	if o.Balance, err = loadbalance.ParsePolicy(p.Spec.Balance); err != nil {
 		return o, err
 	}
@@ -115,13 +117,16 @@ func (e *engine) prepare(ctx context.Context) (o node.Options, err error) {
 	return o, nil
 }
 
-// regionsAndWorkers returns the numbers of regions and workers, with defaults applied.
-func regionsAndWorkers(spec control.Spec, lookahead sim.Duration) (regions, workers int) {
+// regionsAndWorkers returns the numbers of regions and workers at the start, with defaults applied.
+func regionsAndWorkers(spec control.Spec, p *sim.Program) (regions, workers int) {
 	regions, workers = spec.Regions, cmp.Or(spec.Workers, limits.Processors())
 	switch {
 	case regions > 0:
-	case lookahead == 0 || workers == 1:
+	case p.Limits.Lookahead == 0 || workers == 1:
 		regions = 1
+	case len(p.Steps.Phases) > 0:
+		// All regions wait after each phase, so more of them would only repeat more writes.
+		regions = min(workers, node.MaxRegions)
 	default:
 		// So that a worker has another region when one must wait.
 		regions = min(2*workers, node.MaxRegions)

@@ -32,6 +32,7 @@ type nodes struct {
 	cluster *supervisor.Cluster
 	writer  *saved.Writer
 	last    Progress
+	waits   exchangeWatch
 	// recorded is set once the nodes have completed the recorded files.
 	recorded bool
 	// steerable is set once the job can be steered. A job that starts paused is first held by a
@@ -83,6 +84,7 @@ func (n *nodes) execute(ctx context.Context) (s *summary.Summary, err error) {
 // run starts the nodes, runs the job on them, and stops them.
 func (n *nodes) run(ctx context.Context, recordIn string) (s *summary.Summary, err error) {
 	p := n.w.plan
+	n.waits = newExchangeWatch(p)
 	p.Program = nil // free the program, since the nodes set the scenario up themselves
 	brief := saved.Brief{Name: p.Name, Out: n.w.out, Paused: n.w.Paused}
 	brief.Note, brief.Repeats = p.note, p.repeats
@@ -168,6 +170,9 @@ func (n *nodes) submit(ctx context.Context, s api.Submission) error {
 func (n *nodes) report(p Progress) {
 	if p.CheckpointTrouble != "" && p.CheckpointTrouble != n.last.CheckpointTrouble {
 		n.writer.Failed(errors.New(summary.OneLine(p.CheckpointTrouble)), "shortly")
+	}
+	if hint := n.waits.hint(p); hint != "" {
+		n.w.Notify(hint)
 	}
 	n.last = p
 	n.steerable = n.steerable || !n.w.Paused || p.Phase == control.Paused && p.Pace == n.w.plan.Pace

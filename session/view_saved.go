@@ -241,7 +241,8 @@ func (s *Stored) rerun(ctx context.Context, p *Plan, stored *summary.Summary) (_
 			}
 		}
 	}
-	o.Regions, o.Workers = regionsAndWorkers(p.Spec, p.Program.Limits.Lookahead)
+	o.Regions, o.Workers = regionsAndWorkers(p.Spec, p.Program)
+	o.ChooseRegions = p.Spec.Regions == 0
 	out, err := node.Run(ctx, p.Program, o)
 	if err = cmp.Or(ctx.Err(), err); err != nil {
 		return nil, err

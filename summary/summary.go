@@ -49,6 +49,8 @@ type Summary struct {
 	End sim.Time `json:"-"`
 	// Planned is the scenario's end time, or 0 if it is not known.
 	Planned sim.Time `json:"-"`
+	// Layout says why the engine chose this number of regions. It is empty if it had no choice.
+	Layout string `json:"-"`
 }
 
 // Parse reads the JSON of a summary.
@@ -102,6 +104,9 @@ func (s *Summary) facts() []report.Fact {
 		{Name: "wall", Value: time.Duration(s.Wall * float64(time.Second)).Round(time.Millisecond).String()},
 		{Name: "rate", Value: Group(uint64(s.EventsPerSec)) + " events/s"},
 		{Name: "peak RSS", Value: formatRSS(s.PeakRSS)},
+	}
+	if s.Layout != "" {
+		facts = append(facts, report.Fact{Name: "layout", Value: s.Layout})
 	}
 	if s.Dropped > 0 {
 		facts = append(facts, report.Fact{Name: "dropped", Value: Group(s.Dropped) + " events to removed entities"})

@@ -82,6 +82,9 @@ func (r Run) summary(results json.RawMessage, warnings []string, pictures []sim.
 		Dropped: out.Dropped, Warnings: slices.Concat(r.Scenario.Warnings, out.Warnings, warnings),
 	}
 	s.Warnings = append(s.Warnings, r.programWarnings(s.Digest)...)
+	if out.Choice != nil {
+		s.Layout = describeChoice(out.Choice, r.Regions)
+	}
 	if r.ShowBalance {
 		s.Balance = newBalance(out.Balanced)
 	}
@@ -92,6 +95,29 @@ func (r Run) summary(results json.RawMessage, warnings []string, pictures []sim.
 		s.Outputs = append(s.Outputs, filepath.Join(r.Dir, name))
 	}
 	return s
+}
+
+// describeChoice returns Summary.Layout.
+func describeChoice(c *node.Choice, regions int) string {
+	count := func(n uint64, what string) string {
+		if n != 1 {
+			what += "s"
+		}
+		return Group(n) + " " + what
+	}
+	text := count(uint64(regions), "region")
+	if c.Changes > 0 {
+		unit := sim.Time(1) // whole seconds, milliseconds or microseconds
+		for unit < sim.Time(sim.Second) && c.At/unit >= 1000 {
+			unit *= 1000
+		}
+		text += fmt.Sprintf(" from %v on", c.At-c.At%unit)
+	}
+	why := "kept as a change would not pay in so short a run"
+	if c.PerLookahead > 0 {
+		why = "chosen for " + count(c.PerLookahead, "event") + " per lookahead"
+	}
+	return text + ", " + why + "; override with --regions"
 }
 
 // fileNames lists the files of the run in the order in which they are completed.

@@ -1,0 +1,50 @@
+package session
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+)
+
+func TestNodesThatMostlyWaitGetOneHint(t *testing.T) {
+	tiny, tenth := sim.Program{Limits: sim.Limits{Lookahead: 1}}, sim.Program{Limits: sim.Limits{Lookahead: sim.Second / 10}}
+	stepped := tiny
+	stepped.Steps = sim.Steps{Every: sim.Second, Phases: make([]sim.PhaseInfo, 2)}
+	for _, c := range []struct {
+		name    string
+		program sim.Program
+		nodes   int
+		pace    float64
+		// covered and events are per second of wall time.
+		covered sim.Duration
+		events  uint64
+		hints   int
+	}{
+		{"events at distinct times", tiny, 2, 0, sim.Second, 8000, 1},
+		{"a small model", tenth, 2, 0, 500 * sim.Second, 500_000, 1},
+		{"few turns", stepped, 2, 0, 2000 * sim.Second, 400_000, 1},
+		{"one node", tiny, 1, 0, sim.Second, 8000, 0},
+		{"paced", tiny, 2, 1, sim.Second, 8000, 0},
+		{"a large model", tenth, 2, 0, 100 * sim.Second, 5_000_000, 0},
+		{"many turns", stepped, 2, 0, 200 * sim.Second, 5_000_000, 0},
+		{"shared instants", tiny, 2, 0, sim.Second, 5_000_000, 0},
+		{"slow handlers", tenth, 2, 0, sim.Second, 200, 0},
+		{"stalled", tenth, 2, 0, 0, 0, 0},
+	} {
+		w := newExchangeWatch(&Plan{Scenario: &scenario.Scenario{Program: &c.program}, Spec: control.Spec{Nodes: c.nodes}})
+		said := ""
+		for i := range 20 {
+			said += w.hint(Progress{
+				Phase: control.Running, Pace: c.pace, Wall: time.Duration(i) * time.Second,
+				Now: sim.Time(c.covered.Mul(int64(i))), Events: uint64(i) * c.events,
+			})
+		}
+		if strings.Count(said, "without --nodes") != c.hints {
+			t.Errorf("%s: %q, want %d hints", c.name, said, c.hints)
+		}
+	}
+}
