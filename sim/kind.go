@@ -141,7 +141,7 @@ func defineEvent[P any](b *Builder, name string, prio Priority) uint16 {
 	switch {
 	case err != nil:
 		b.faultf("event %s: payload %v: %w", name, reflect.TypeFor[P](), err)
-	case codec.containsHooks():
+	case codec.usesHooks():
 		b.faultf("event %s: payload %v cannot use AppendState and LoadState: send strings and slices instead", name, reflect.TypeFor[P]())
 	case len(p.Events) == StartEvent:
 		b.faultf("event %s: a model has at most %d types of event", name, StartEvent)

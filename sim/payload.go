@@ -2,7 +2,6 @@ package sim
 
 import (
 	"reflect"
-	"slices"
 	"unsafe"
 )
 
@@ -61,11 +60,6 @@ func paddedCodec[T any]() *codec {
 		return c
 	}
 	return nil
-}
-
-// containsHooks reports whether the type or a part of it implements StateCodec.
-func (c *codec) containsHooks() bool {
-	return c.hook || slices.ContainsFunc(c.fields, func(f codecField) bool { return f.elem != nil && f.elem.containsHooks() })
 }
 
 // Large reports whether the payload is not in the Body, but in memory from Engine.NewPayload.
