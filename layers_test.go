@@ -22,7 +22,7 @@ usage limits watchdog hugepages prefetch textfile fp stored web internal/version
 stats picture k8s/image internal/asrun
 internal/inputs
 sim
-spatial design
+spatial design internal/netdraw
 partition
 lbts loadbalance
 checkpoint

@@ -10,8 +10,8 @@ import (
 // optional.
 type EdgeStyle[S any] struct {
 	// Entity returns the entity of the scenario that holds the state of an arc, or 0 if none does.
-	// The default is the first entity at the node that the arc leaves, if it is of the style's kind.
-	// Setup calls it too.
+	// The default is the first entity at the node that the arc leaves, if that is of the given kind.
+	// It is also called once for each arc at the end of setup.
 	Entity func(a Arc) EntityID
 	// Value is the quantity that colours an arc, or NaN if the arc has none.
 	Value func(a Arc, s *S) float64
@@ -62,8 +62,9 @@ func (s *NetworkStyle) ChoosesEntities() bool { return s.entity != nil }
 // DrawnNetwork is a network with what the live view needs to draw it. It is for engines.
 type DrawnNetwork struct {
 	*Network
-	Title        string
-	HasPositions bool
+	Title string
+	// Space is NetworkSpec.Space, or that of the run.
+	Space Space
 	// Style is nil if the edges have no state.
 	Style *NetworkStyle
 }
@@ -71,7 +72,7 @@ type DrawnNetwork struct {
 // DrawnNetworks returns the networks in the order in which they were declared.
 func (p *Program) DrawnNetworks() (list []DrawnNetwork) {
 	for _, n := range p.Networks {
-		list = append(list, DrawnNetwork{n, n.name, len(n.positions) > 0, p.Layout.edgeStyles[n]})
+		list = append(list, DrawnNetwork{n, n.name, n.space, p.Layout.edgeStyles[n]})
 	}
 	return list
 }

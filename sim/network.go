@@ -16,6 +16,8 @@ type Network struct {
 	names     []string
 	numbers   map[string]int
 	positions []Vec
+	// space is where the positions are. Its kind is NoSpace if that was not known.
+	space Space
 	// edges holds each edge in the direction in which it was given.
 	edges []Arc
 	// arcs is ordered by From and then by Edge. Those of node i start at first[i].

@@ -85,7 +85,7 @@ func DefineNetwork(b *Builder, spec NetworkSpec) (*Network, error) {
 	if spec.Space.Kind == NoSpace {
 		spec.Space = b.prog.Space
 	}
-	n := &Network{b: b, name: spec.Name, numbers: make(map[string]int, len(spec.Nodes))}
+	n := &Network{b: b, name: spec.Name, space: spec.Space, numbers: make(map[string]int, len(spec.Nodes))}
 	if err := n.addNodes(&spec); err != nil {
 		return nil, err
 	}
