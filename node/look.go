@@ -114,6 +114,9 @@ func (l *Lens) Progress() (Progress, bool) {
 // Look answers a question about the regions of this process, as soon as none of them runs. It may
 // be called from any goroutine.
 func (c *scheduler) Look(q Question) (a *Answer, err error) {
+	if q.Frame != nil || q.Entity != 0 || len(q.Name) > 0 || q.Search != "" {
+		c.w.layout() // The first call can take a second, for which the regions need not stop.
+	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.looking++

@@ -2,7 +2,7 @@ package node
 
 import (
 	"encoding/json"
-	"errors"
+	"fmt"
 	"math"
 	"unsafe"
 
@@ -30,13 +30,16 @@ type FrameQuestion struct {
 	// Limit is the maximum number of dots. With more, the frame holds a density grid instead.
 	Limit int
 	Links bool
+	// Arcs lists, for each network, the arcs whose state is wanted: 2*edge for an edge in the
+	// direction in which it was given, and 2*edge + 1 for the other.
+	Arcs [][]uint32
 }
 
 // Frame is one picture of the live view: a dot for each entity or, if there are more than Limit, a
 // density grid.
 type Frame struct {
 	Dots Dots
-	// Density counts the entities in each cell of Box, by rows.
+	// Density counts the entities in each cell of Box, by rows. It omits fields.
 	Density []uint32
 	Box     sim.Box
 	Limit   int
@@ -44,6 +47,11 @@ type Frame struct {
 	Kinds []int
 	// Links are the senders and receivers of some pending events.
 	Links [][2]sim.EntityID
+	// Arcs omits the arcs that have no state.
+	Arcs ArcStates
+	// Strides holds, for the kind of each field, the side in cells of the block that one dot stands
+	// for. It is 0 for other kinds.
+	Strides []int
 }
 
 // Dot is an entity as the live view draws it.
@@ -61,35 +69,42 @@ type Dot struct {
 // cannot represent NaN.
 type Dots []Dot
 
-const dotSize = int(unsafe.Sizeof(Dot{}))
-
-func (d Dots) bytes() []byte {
-	return unsafe.Slice((*byte)(unsafe.Pointer(unsafe.SliceData(d))), len(d)*dotSize)
-}
-
 // MarshalJSON implements json.Marshaler.
-func (d Dots) MarshalJSON() ([]byte, error) { return json.Marshal(d.bytes()) }
+func (d Dots) MarshalJSON() ([]byte, error) { return json.Marshal(memoryOf(d)) }
 
 // UnmarshalJSON implements json.Unmarshaler.
-func (d *Dots) UnmarshalJSON(text []byte) error {
+func (d *Dots) UnmarshalJSON(text []byte) (err error) {
+	*d, err = unmarshalMemory[Dot](text, "dots")
+	return err
+}
+
+// memoryOf returns the memory of a list whose elements hold no pointers.
+func memoryOf[T any](list []T) []byte {
+	return unsafe.Slice((*byte)(unsafe.Pointer(unsafe.SliceData(list))), len(list)*int(unsafe.Sizeof(*new(T))))
+}
+
+// unmarshalMemory decodes the JSON of memoryOf. what names the elements in an error.
+func unmarshalMemory[T any](text []byte, what string) ([]T, error) {
 	var data []byte
 	if err := json.Unmarshal(text, &data); err != nil {
-		return err
+		return nil, err
 	}
-	if len(data)%dotSize != 0 {
-		return errors.New("the dots of a frame are cut short")
+	size := int(unsafe.Sizeof(*new(T)))
+	if len(data)%size != 0 {
+		return nil, fmt.Errorf("the %s of a frame are cut short", what)
 	}
-	*d = make(Dots, len(data)/dotSize)
-	copy(d.bytes(), data)
-	return nil
+	list := make([]T, len(data)/size)
+	copy(memoryOf(list), data)
+	return list, nil
 }
 
 func (c *scheduler) frame(q *FrameQuestion, t sim.Time) *Frame {
 	w := c.w
-	f := &Frame{Box: Bounds(w.prog.DrawnSpace(), w.scenarioEntities), Limit: q.Limit, Kinds: make([]int, len(w.prog.Kinds))}
+	f := &Frame{Box: Bounds(w.layout().Space, w.scenarioEntities), Limit: q.Limit, Kinds: make([]int, len(w.prog.Kinds))}
 	if q.Box != nil {
 		f.Box = *q.Box
 	}
+	f.Arcs, f.Strides = w.arcStates(q.Arcs), strides(w.prog, q)
 	entities := 0
 	for _, r := range c.own {
 		entities += r.ents.len()
@@ -131,16 +146,6 @@ func (c *scheduler) frame(q *FrameQuestion, t sim.Time) *Frame {
 	return f
 }
 
-// addCells adds a dot for each cell of a field's tile whose value is not 0, coloured by that value.
-func (f *Frame) addCells(r *region, e *entity, t sim.Time, clipped bool) {
-	p := r.world.prog
-	p.Tiles[e.id-p.FirstTile].EachValue(r.kinds[e.kind].store.At(e.state), t, func(_ sim.Cell, at sim.Vec, v float64) {
-		if _, inside := f.cell(at.X, at.Y); v != 0 && (inside || !clipped) {
-			f.add(Dot{ID: e.id, X: at.X, Y: at.Y, Z: at.Z, Colour: float32(v), Size: float32(math.NaN()), Kind: uint32(e.kind)})
-		}
-	})
-}
-
 // drift sets the velocity of a dot and how long it lasts.
 func (v *view) drift(d *Dot, slot uint32, t sim.Time) {
 	m := v.latest(slot)
@@ -172,7 +177,7 @@ func (r *region) links(inbox []*outbox, regions int) (list [][2]sim.EntityID) {
 
 func (f *Frame) add(d Dot) {
 	if f.Density != nil {
-		if i, inside := f.cell(d.X, d.Y); inside {
+		if i, inside := f.cell(d.X, d.Y); inside && !f.isCell(d) {
 			f.Density[i]++
 		}
 	} else if f.Dots = append(f.Dots, d); len(f.Dots) > f.Limit {
@@ -213,6 +218,7 @@ func (f *Frame) merge(g *Frame) *Frame {
 	for i := range min(len(f.Kinds), len(g.Kinds)) {
 		f.Kinds[i] += g.Kinds[i]
 	}
+	f.Arcs = append(f.Arcs, g.Arcs...)
 	if f.Links = append(f.Links, g.Links...); g.Density != nil && f.Density == nil {
 		f.condense()
 	}
@@ -233,7 +239,7 @@ const ringUpTo = 64
 // of entities. Its area is never zero.
 func Bounds(s sim.Space, entities int) sim.Box {
 	b := s.Bounds
-	if s.Kind == sim.NoSpace {
+	if s.Kind == sim.NoSpace && b.Min == b.Max {
 		side := layoutSide(entities)
 		b = sim.Box{Max: sim.Vec{X: side, Y: side}}
 	}
@@ -249,12 +255,12 @@ func Bounds(s sim.Space, entities int) sim.Box {
 func layoutSide(entities int) float64 { return math.Ceil(math.Sqrt(float64(max(entities, ringUpTo)))) }
 
 // drawnAt returns where to draw an entity: at its position or, without a space, at a point given by
-// the model's layout or derived from its ID.
+// the model's layout or networks, or derived from its ID.
 func (r *region) drawnAt(slot uint32, t sim.Time) sim.Vec {
 	if r.view != nil {
 		return r.view.position(slot, t)
 	}
-	if place := r.world.prog.Layout.Place; place != nil {
+	if place := r.world.layout().Place; place != nil {
 		return place(r.ents.at(slot).id)
 	}
 	i, n := uint64(r.ents.at(slot).id)-1, uint64(r.world.scenarioEntities)

@@ -25,6 +25,8 @@ type world struct {
 	dir     *directory
 	// scenarioEntities is the number of scenario entities. Their IDs start at 1.
 	scenarioEntities int
+	// drawn is accessed through layout.
+	drawn lazyLayout
 
 	limits    sim.Limits
 	lookahead sim.Duration

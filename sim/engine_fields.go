@@ -30,6 +30,8 @@ type KindStyle struct {
 
 	label   func(id EntityID, state unsafe.Pointer) string
 	derived []Attribute
+	// categories are those of a field.
+	categories []Category
 }
 
 // Attribute is a number that each entity of a kind has.

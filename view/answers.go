@@ -32,16 +32,29 @@ type About struct {
 	Series []SeriesInfo `json:"series"`
 	Plots  []sim.Plot   `json:"plots"`
 	// Pictures is set if the model draws pictures.
-	Pictures bool `json:"pictures"`
+	Pictures bool      `json:"pictures"`
+	Networks []Network `json:"networks"`
+}
+
+// Network describes a network, with its sim.EdgeStyle.
+type Network struct {
+	Name  string `json:"name"`
+	Nodes int    `json:"nodes"`
+	Edges int    `json:"edges"`
+	// Value and Unit describe the quantity that colours its edges. They are empty without one.
+	Value string `json:"value"`
+	Unit  string `json:"unit"`
 }
 
 // Space describes the space in which entities are drawn.
 type Space struct {
 	// Kind is "plane" or "torus" (metres), "earth" (degrees of longitude and latitude) or "none".
-	// Entities without a space are laid out by ID.
+	// Entities without a space are laid out by ID, or along their network.
 	Kind     string  `json:"kind"`
 	Bounds   Box     `json:"bounds"`
 	Periodic [2]bool `json:"periodic"`
+	// OnNetwork is set if the model has no space, and its networks decide where entities are drawn.
+	OnNetwork bool `json:"on_network"`
 }
 
 // Box is minimum x, minimum y, maximum x and maximum y. On the earth, a box whose minimum x exceeds
@@ -59,6 +72,17 @@ type Kind struct {
 	Side       float64  `json:"side_m"`
 	Ring       float64  `json:"ring_m"`
 	Hidden     bool     `json:"hidden"`
+	// Tiles is set for the kind that stores a grid, a field or the totals. Only a field is drawn.
+	Tiles bool   `json:"tiles"`
+	Field *Field `json:"field,omitempty"`
+}
+
+// Field describes a field.
+type Field struct {
+	Cells int `json:"cells"`
+	// Side is that of a cell, in the units of the space.
+	Side       float64        `json:"side"`
+	Categories []sim.Category `json:"categories"`
 }
 
 // SeriesInfo is a declared series. Its Kind is "counter", "gauge", "sample" or "table".
@@ -325,7 +349,7 @@ type Picture struct {
 
 // FrameHeader starts the answer to
 //
-//	frame?kinds=A,B&colour=ATTRIBUTE&size=ATTRIBUTE&box=X,Y,X,Y&links=1&limit=N
+//	frame?kinds=A,B&colour=ATTRIBUTE&size=ATTRIBUTE&box=X,Y,X,Y&links=1&edges=1&limit=N
 //
 // All parameters are optional; without kinds, the frame has all kinds. colour and size apply to the
 // kinds that have the attribute; "style" selects the attribute that each kind's style names. The
@@ -342,7 +366,19 @@ type Picture struct {
 //
 // A colour or size that an entity lacks is NaN. If more than limit entities (default 150,000) are
 // in the box, Count is 0 and the density is sent instead. Entities of a kind with a Side are
-// omitted if their colour is 0.
+// omitted if their colour is 0. So are the cells of a field, whose colour is their value and whose
+// ID is that of their tile. Above 100,000 cells in the box, a block of them is sent as one.
+//
+// With edges=1, zeros follow up to a multiple of 4 bytes, and then the E edges that Edges counts,
+// network by network:
+//
+//	float32[E]  one array for each of: x, y of the first node; x, y of the second; bend; value
+//	            from the first node to the second, or NaN; value in the other direction
+//	uint8[E]    the sum of 1 if it is one-way, 2 if it is broken from the first node to the
+//	            second, and 4 if it is broken in the other direction
+//
+// The bend is how far the middle of the edge lies to the left, as a share of its length. For an edge
+// that returns to its node, it counts the earlier ones.
 type FrameHeader struct {
 	Time  Moment `json:"time"`
 	Count int    `json:"count"`
@@ -355,4 +391,16 @@ type FrameHeader struct {
 	// Colour and Size are the minimum and maximum of those values in this frame.
 	Colour [2]float64 `json:"colour"`
 	Size   [2]float64 `json:"size"`
+	// Strides holds, for the kind of each field, the side in cells of the block that one of its dots
+	// stands for. It is 0 for other kinds.
+	Strides []int `json:"strides"`
+	// Edges has an entry for each network if edges were asked for.
+	Edges []EdgeCount `json:"edges,omitempty"`
+}
+
+// EdgeCount is the number of a network's edges in a frame.
+type EdgeCount struct {
+	Count int `json:"count"`
+	// TooMany is set if the frame has none, because they would bring it above 50,000.
+	TooMany bool `json:"too_many"`
 }

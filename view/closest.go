@@ -17,10 +17,10 @@ func (v *Viewer) closest(ctx context.Context, d *description, q url.Values) (*Cl
 	if err != nil {
 		return nil, err
 	}
-	if d.prog.DrawnSpace().Kind == sim.NoSpace {
+	if d.drawing().Space.Kind == sim.NoSpace {
 		return nil, errorf(Refused, "model %s has no space, so no entity is closer than another", d.prog.Model.Name)
 	}
-	space, err := spatial.New(d.prog.DrawnSpace())
+	space, err := spatial.New(d.drawing().Space)
 	if err != nil {
 		return nil, err
 	}

@@ -6,7 +6,9 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 
+	"github.com/simnode/simnode/internal/netdraw"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )
@@ -17,7 +19,10 @@ type description struct {
 	prog *sim.Program
 	// entities is the number of entities in the scenario.
 	entities int
-	about    About
+	// about lacks its Space, which may take a drawing.
+	about About
+	// drawing is computed by the first call.
+	drawing func() *netdraw.Drawing
 }
 
 func describe(source *Source) (*description, error) {
@@ -26,20 +31,33 @@ func describe(source *Source) (*description, error) {
 		return nil, err
 	}
 	d := &description{prog: p, entities: len(p.EntityKind)}
+	var starts []sim.Vec
+	if len(p.Networks) > 0 {
+		starts = p.EntityPos
+	}
+	d.drawing = sync.OnceValue(func() *netdraw.Drawing { return netdraw.New(p, d.entities, starts) })
 	p.Release()
-	space := p.DrawnSpace()
 	d.about = About{
 		Title: cmp.Or(p.Title, p.Model.Name), Model: p.Model.Name, Seed: p.Seed, End: moment(p.End),
 		Lookahead: moment(sim.Time(p.Limits.Lookahead)), Range: p.Limits.Range, Pictures: p.HasPictures(),
-		Space: Space{
-			Kind:   map[sim.SpaceKind]string{sim.NoSpace: "none", sim.Plane: "plane", sim.Torus: "torus", sim.Earth: "earth"}[space.Kind],
-			Bounds: boxOf(node.Bounds(space, d.entities)), Periodic: [2]bool(space.Periodic[:2]),
-		},
-		Events: []string{}, Series: []SeriesInfo{}, Plots: list(p.Plots),
+		Events: []string{}, Series: []SeriesInfo{}, Plots: list(p.Plots), Networks: []Network{},
+	}
+	for _, n := range p.DrawnNetworks() {
+		network := Network{Name: n.Title, Nodes: n.Nodes(), Edges: len(n.Edges())}
+		if n.Style != nil {
+			network.Value, network.Unit = n.Style.Name, n.Style.Unit
+		}
+		d.about.Networks = append(d.about.Networks, network)
 	}
 	for i, k := range p.Kinds {
 		s := k.Style
-		d.about.Kinds = append(d.about.Kinds, Kind{k.Name, k.Doc, node.Attributes(p, uint16(i)), s.Colour, s.Size, s.Side, cmp.Or(s.Ring, p.Range(uint16(i))), s.Hidden})
+		d.about.Kinds = append(d.about.Kinds, Kind{
+			Name: k.Name, Doc: k.Doc, Attributes: node.Attributes(p, uint16(i)), Colour: s.Colour, Size: s.Size,
+			Side: s.Side, Ring: cmp.Or(s.Ring, p.Range(uint16(i))), Hidden: s.Hidden, Tiles: k.Tiles,
+		})
+	}
+	for _, f := range p.DrawnFields() {
+		d.about.Kinds[f.Kind].Field = &Field{f.Width * f.Height, f.Size, list(f.Categories)}
 	}
 	for _, e := range p.Events {
 		d.about.Events = append(d.about.Events, e.Name)
@@ -48,6 +66,16 @@ func describe(source *Source) (*description, error) {
 		d.about.Series = append(d.about.Series, SeriesInfo{s.Name, s.Kind.String(), s.Unit, s.Doc})
 	}
 	return d, nil
+}
+
+// aboutRun returns the answer to "about".
+func (d *description) aboutRun() About {
+	about, space := d.about, d.drawing().Space
+	about.Space = Space{
+		Kind:   map[sim.SpaceKind]string{sim.NoSpace: "none", sim.Plane: "plane", sim.Torus: "torus", sim.Earth: "earth"}[space.Kind],
+		Bounds: boxOf(node.Bounds(space, d.entities)), Periodic: [2]bool(space.Periodic[:2]), OnNetwork: d.drawing().Place != nil,
+	}
+	return about
 }
 
 // list replaces nil with an empty slice, so that JSON shows [] instead of null.

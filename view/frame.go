@@ -23,10 +23,15 @@ func (v *Viewer) frame(ctx context.Context, d *description, q url.Values) (data 
 	if err != nil {
 		return nil, err
 	}
+	var shown *edges
+	if q.Get("edges") == "1" {
+		shown = edgesIn(d.drawing().Networks, question.Box)
+		question.Arcs = shown.arcs()
+	}
 	err = v.spaced(ctx, func() error {
 		a, err := v.look(ctx, node.Question{Frame: question})
 		if err == nil {
-			data, err = encodeFrame(a.At, a.Frame)
+			data, err = encodeFrame(a.At, a.Frame, shown)
 		}
 		return err
 	})
@@ -91,17 +96,20 @@ func (d *description) box(text string) (*sim.Box, error) {
 	return &sim.Box{Min: sim.Vec{X: b[0], Y: b[1]}, Max: sim.Vec{X: b[2], Y: b[3]}}, nil
 }
 
-// encodeFrame encodes a frame in the format that FrameHeader describes.
-func encodeFrame(at sim.Time, f *node.Frame) ([]byte, error) {
+// encodeFrame encodes a frame in the format that FrameHeader describes. shown may be nil.
+func encodeFrame(at sim.Time, f *node.Frame, shown *edges) ([]byte, error) {
 	dots := f.Dots
 	slices.SortFunc(dots, func(a, b node.Dot) int { return cmp.Compare(a.ID, b.ID) })
 	links := linksOf(f)
 	h := FrameHeader{
-		Time: moment(at), Count: len(dots), Links: len(links) / 4, Kinds: f.Kinds, Box: boxOf(f.Box),
+		Time: moment(at), Count: len(dots), Links: len(links) / 4, Kinds: f.Kinds, Strides: list(f.Strides), Box: boxOf(f.Box),
 		Colour: extremes(dots, func(d *node.Dot) float32 { return d.Colour }), Size: extremes(dots, func(d *node.Dot) float32 { return d.Size }),
 	}
 	if f.Density != nil {
 		h.Width, h.Height = node.DensityWidth, node.DensityHeight
+	}
+	if shown != nil {
+		h.Edges = shown.counts
 	}
 	header, err := json.Marshal(h)
 	if err != nil {
@@ -130,6 +138,9 @@ func encodeFrame(at sim.Time, f *node.Frame) ([]byte, error) {
 	}
 	for i := range dots {
 		data = append(data, byte(dots[i].Kind))
+	}
+	if shown != nil {
+		data = shown.append(data, f.Arcs)
 	}
 	return data, nil
 }

@@ -47,6 +47,8 @@ func (r *replay) now() (t sim.Time, done uint64) {
 // checkpoints, and the images that earlier replays have left in memory.
 type library struct {
 	source *Source
+	// program describes the model, whose drawing all replays share.
+	program func() (*description, error)
 
 	mu     sync.Mutex
 	images []image // sorted by time
@@ -86,6 +88,9 @@ func (l *library) open(ctx context.Context, origins []Checkpoint, prepare func(*
 		if n, most := len(r.prog.EntityKind), l.source.MostEntities; most > 0 && n > most {
 			return nil, errorf(Refused, "this needs a copy of all %d entities in one process, and a node copies at most %d: "+
 				"restore the run from its archive on a machine of its own, and use resume --view or view there", n, most)
+		}
+		if d, err := l.program(); err == nil && d.drawing().Place != nil {
+			r.prog.Layout.Space, r.prog.Layout.Place = d.drawing().Space, d.drawing().Place
 		}
 		if prepare != nil {
 			prepare(r)

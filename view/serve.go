@@ -52,7 +52,7 @@ func (v *Viewer) answer(ctx context.Context, c Call) (any, error) {
 	}
 	switch c.Name {
 	case "about":
-		return d.about, nil
+		return d.aboutRun(), nil
 	case "state":
 		return v.State(ctx)
 	case ControlCall:

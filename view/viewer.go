@@ -75,8 +75,8 @@ type order struct {
 // New returns a viewer, which must be closed.
 func New(source Source) *Viewer {
 	v := &Viewer{source: source, made: time.Now(), looking: make(chan struct{}, 1), aside: make(chan struct{}, 1)}
-	v.library.source = &v.source
 	v.program = sync.OnceValues(func() (*description, error) { return describe(&v.source) })
+	v.library.source, v.library.program = &v.source, v.program
 	v.closed, v.close = context.WithCancel(context.Background())
 	if source.Run == nil {
 		v.source.Run = endedRun{Status{Now: source.Reached, Digest: source.Digest, Over: true}}

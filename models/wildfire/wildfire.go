@@ -80,6 +80,10 @@ func setup(b *sim.Builder, p *Params) (err error) {
 	b.SetStopEvery(10 * sim.Minute)
 	b.SetEnd(sim.Time(7 * sim.Day))
 	f.forest = sim.DefineField(b, "forest", "0 for bare ground, 1 for a tree, 2 while it burns and 3 afterwards", cells)
+	sim.DrawField(f.forest,
+		sim.Category{Value: tree, Name: "tree", Colour: "green"},
+		sim.Category{Value: burning, Name: "burning", Colour: "red"},
+		sim.Category{Value: burnt, Name: "burnt", Colour: "grey"})
 	f.lit = sim.DefineStepTotal(b, "lit", "1", "trees that catch fire")
 	r := b.Stream("trees")
 	f.forest.Fill(func(c sim.Cell) float64 {

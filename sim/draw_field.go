@@ -1,0 +1,72 @@
+package sim
+
+import (
+	"slices"
+	"strings"
+	"unsafe"
+)
+
+// Category is a value of a field that stands for a state, such as a burning tree.
+type Category struct {
+	Value float64 `json:"value"`
+	Name  string  `json:"name"`
+	// Colour is blue, orange, green, pink, sky, red or grey.
+	Colour string `json:"colour"`
+}
+
+const categoryColours = "blue, orange, green, pink, sky, red, grey"
+
+// DrawField makes the live view show a field's values as named categories instead of as a quantity.
+// A cell whose value is 0 is empty, and is not drawn.
+func DrawField(f *CellField, categories ...Category) {
+	f.mustBeInSetup("DrawField")
+	for i, c := range categories {
+		switch {
+		case !slices.Contains(strings.Split(categoryColours, ", "), c.Colour):
+			f.b.faultf("style of %s: category %q has the colour %q: use one of %s", f.what, c.Name, c.Colour, categoryColours)
+		case c.Value == 0 || !finite(c.Value):
+			f.b.faultf("style of %s: category %q has the value %g, which is not drawn", f.what, c.Name, c.Value)
+		case slices.ContainsFunc(categories[:i], func(earlier Category) bool { return earlier.Value == c.Value }):
+			f.b.faultf("style of %s: two categories have the value %g", f.what, c.Value)
+		}
+	}
+	f.b.prog.Kinds[f.kind].Style.categories = slices.Clone(categories)
+}
+
+// DrawnField is what the live view needs to know of a field. It is for engines.
+type DrawnField struct {
+	Lattice
+	// Kind is the kind of its tiles.
+	Kind       uint16
+	Categories []Category
+}
+
+// DrawnFields returns the fields in the order in which they were declared.
+func (p *Program) DrawnFields() (list []DrawnField) {
+	for i := range p.Tiles {
+		if f, ok := p.Tiles[i].layer.(*CellField); ok && f.first == i {
+			list = append(list, DrawnField{f.Lattice, f.kind, p.Kinds[f.kind].Style.categories})
+		}
+	}
+	return list
+}
+
+// EachSample is like EachValue for a field that is seen from afar, in blocks of stride x stride
+// cells. It yields the centre of each block that starts in the tile, and the value of its first cell.
+func (t *Tile) EachSample(state unsafe.Pointer, now Time, stride int, yield func(centre Vec, v float64)) {
+	f, ok := t.layer.(*CellField)
+	if !ok {
+		return
+	}
+	width, height := f.extent(t.corner)
+	toNext := func(i int) int { return (stride - i%stride) % stride }
+	shift := f.Size * float64(stride-1) / 2
+	for y := toNext(t.corner.Y); y < height; y += stride {
+		for x := toNext(t.corner.X); x < width; x += stride {
+			i := uint16(y*tileSide + x)
+			at := f.centre(t.cell(i), f.Size)
+			at.X, at.Y = at.X+float64(shift), at.Y+float64(shift)
+			yield(at, f.value((*fieldTile)(state), i, now))
+		}
+	}
+}
