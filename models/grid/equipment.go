@@ -15,7 +15,7 @@ func (m *model) addUnits(b *sim.Builder) {
 	units := sim.DefineKind[unit](b, "unit", "a generating unit that fails and is repaired")
 	for row, u := range m.Units {
 		for range u.Count {
-			sim.Add(units, sim.Vec{}, unit{Row: row})
+			m.Place(sim.Add(units, sim.Vec{}, unit{Row: row}), m.unitBus[row])
 		}
 	}
 	sim.Draw(units, sim.Style[unit]{
@@ -74,9 +74,13 @@ type line struct {
 
 func (m *model) addLines(b *sim.Builder) {
 	lines := sim.DefineKind[line](b, "line", "a line with its breaker")
-	for row := range m.Lines {
-		sim.Add(lines, sim.Vec{}, line{Status: lineStatus{Row: row}})
+	for row, edge := range m.Edges() {
+		m.Place(sim.Add(lines, sim.Vec{}, line{Status: lineStatus{Row: row}}), edge.From)
 	}
+	sim.DrawEdges(m.Network, lines, sim.EdgeStyle[line]{
+		Entity: func(a sim.Arc) sim.EntityID { return m.lineID(a.Edge) },
+		Broken: func(_ sim.Arc, s *line) bool { return s.Status.Open },
+	})
 	sim.Draw(lines, sim.Style[line]{Label: func(_ sim.EntityID, s *line) string { return m.Lines[s.Status.Row].Name }, Colour: "Status.Open"})
 	sim.Handle(lines, m.fault, func(c *sim.Context, s *line, _ sim.None) {
 		m.recordIncident(c, lineFault, s.Status.Row)
@@ -115,6 +119,7 @@ func (m *model) addBuses(b *sim.Builder) {
 	buses := sim.DefineKind[bus](b, "bus", "a load that can be shed, and an agent that sends heartbeats")
 	for row := range m.buses {
 		id := sim.Add(buses, sim.Vec{}, bus{Row: row})
+		m.Place(id, row)
 		if m.Heartbeat > 0 {
 			m.beat.Init(b, id, sim.Time(m.Heartbeat), sim.None{})
 		}

@@ -3,6 +3,7 @@
 package grid
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/simnode/simnode/sim"
@@ -50,9 +51,7 @@ func Model() sim.Model {
 // The operator is added first, then the buses, the lines and the units.
 const operatorID sim.EntityID = 1
 
-func busID(i int) sim.EntityID { return operatorID + 1 + sim.EntityID(i) }
-
-func (m *model) lineID(i int) sim.EntityID { return busID(len(m.buses) + i) }
+func (m *model) lineID(i int) sim.EntityID { return operatorID + sim.EntityID(1+len(m.buses)+i) }
 
 // model is what the handlers share. It does not change after setup.
 type model struct {
@@ -77,7 +76,7 @@ func setup(b *sim.Builder, p *Params) error {
 	if b.Space().Kind != sim.NoSpace {
 		return sim.BadParam("space", "buses have no positions: omit space")
 	}
-	n, err := newNetwork(p)
+	n, err := newNetwork(b, p)
 	if err != nil {
 		return err
 	}
@@ -109,17 +108,16 @@ func setup(b *sim.Builder, p *Params) error {
 }
 
 func (m *model) defineSeries(b *sim.Builder, islands int) {
-	var names []string
 	var installed watts
-	for i, bus := range m.buses {
-		names, installed = append(names, bus.Name), installed+m.installed[i]
+	for _, w := range m.installed {
+		installed += w
 	}
 	m.capacity = sim.DefineGauge(b, "capacity", "MW", "capacity of the units in service", installed.mw())
 	m.demand = sim.DefineSample(b, "daily_peak", "MW", "highest load of the day, before shedding")
 	m.unserved = sim.DefineGauge(b, "unserved", "MW", "load above the capacity of its island", 0)
 	m.short = sim.DefineGauge(b, "short", "", "1 while any load is unserved", 0)
 	m.shortages = sim.DefineCounter(b, "shortages", "", "periods with unserved load")
-	m.shedAt = sim.DefineLabeledGauge(b, "shed", "MW", "load that the buses have shed", names)
+	m.shedAt = sim.DefineLabeledGauge(b, "shed", "MW", "load that the buses have shed", m.busNames())
 	m.log = sim.DefineTable[incident](b, "incidents", "faults and their consequences")
 	if b.End() > sim.Time(sim.Day) {
 		b.Plot("Capacity and load", "capacity", "daily_peak")
@@ -134,22 +132,25 @@ func (m *model) defineSeries(b *sim.Builder, islands int) {
 }
 
 func (m *model) addFaults(b *sim.Builder) error {
-	lines := make(map[string]int, len(m.Lines))
+	lines := make(map[string]sim.EntityID, len(m.Lines))
 	for i, l := range m.Lines {
-		lines[l.Name] = i
+		lines[l.Name] = m.lineID(i)
 	}
 	for row, f := range m.Faults {
-		index, table, id := lines, "lines", m.lineID
-		if f.Kind == "agent" {
-			index, table, id = m.busIndex, "buses", busID
+		var id sim.EntityID
+		switch bus, isBus := m.Node(f.Name); {
+		case f.Kind == "agent" && isBus:
+			id = m.Entity(bus)
+		case f.Kind == "agent":
+			return unknownName("faults", row, f.Kind, f.Name, "buses", m.busNames())
+		default:
+			if id = lines[f.Name]; id == 0 {
+				return unknownName("faults", row, f.Kind, f.Name, "lines", slices.Collect(maps.Keys(lines)))
+			}
 		}
-		i, ok := index[f.Name]
-		if !ok {
-			return unknownName("faults", row, f.Kind, f.Name, table, index)
-		}
-		m.fault.Init(b, id(i), sim.Time(f.At), sim.None{})
+		m.fault.Init(b, id, sim.Time(f.At), sim.None{})
 		if f.Duration > 0 {
-			m.clear.Init(b, id(i), sim.Time(f.At).Add(f.Duration), sim.None{})
+			m.clear.Init(b, id, sim.Time(f.At).Add(f.Duration), sim.None{})
 		}
 	}
 	return nil

@@ -74,9 +74,9 @@ func (m *model) formIsland(s *operator, first, size int) *island {
 		bus := buses[i]
 		is.capacity += s.Buses[bus].Capacity
 		is.shares += m.buses[bus].Share
-		for _, l := range m.links[bus] {
-			if !s.Open.open[l.line] && islandOf[l.to] == nil {
-				islandOf[l.to], buses = is, append(buses, l.to)
+		for _, line := range m.Arcs(bus) {
+			if !s.Open.open[line.Edge] && islandOf[line.To] == nil {
+				islandOf[line.To], buses = is, append(buses, line.To)
 			}
 		}
 	}
@@ -90,8 +90,8 @@ func (m *model) formIsland(s *operator, first, size int) *island {
 // switchLine opens or closes a line, and replaces the islands at its ends. It returns the old and
 // the new ones, in the order of s.Islands.
 func (m *model) switchLine(s *operator, l lineStatus) (old, formed []*island) {
-	islandOf, line := m.islandsByBus(s), m.Lines[l.Row]
-	old = slices.Compact([]*island{islandOf[m.busIndex[line.From]], islandOf[m.busIndex[line.To]]})
+	islandOf, line := m.islandsByBus(s), m.Edges()[l.Row]
+	old = slices.Compact([]*island{islandOf[line.From], islandOf[line.To]})
 	s.Open.open[l.Row] = l.Open
 	var unassigned []int
 	for _, is := range old {

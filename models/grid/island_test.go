@@ -45,11 +45,16 @@ func TestIslandsFollowFaults(t *testing.T) {
 func TestBalancingUsesTheSums(t *testing.T) {
 	p := &Params{Peak: 15, Units: []Unit{{MW: 10, Count: 2, Bus: "a"}},
 		Buses: []Bus{{"a", 1}, {"b", 1}}, Lines: []Line{{"l", "a", "b"}}}
-	n, err := newNetwork(p)
-	if err != nil {
+	m := &model{Params: p}
+	spy := sim.Define(Model(), func(b *sim.Builder, _ *Params) (err error) {
+		m.network, err = newNetwork(b, p)
+		sim.Add(sim.DefineKind[sim.None](b, "anything", ""), sim.Vec{}, sim.None{})
+		b.SetLimits(sim.Limits{Lookahead: sim.Second})
+		return err
+	})
+	if _, err := sim.NewProgram(spy, p, sim.Space{}, 1, sim.Time(sim.Hour)); err != nil {
 		t.Fatal(err)
 	}
-	m := &model{Params: p, network: n}
 	s := m.newOperator()
 	is := m.islandsByBus(&s)[0]
 	s.Open.load = p.Peak

@@ -2,7 +2,6 @@ package grid
 
 import (
 	"fmt"
-	"maps"
 	"math"
 	"slices"
 
@@ -55,41 +54,50 @@ func (w watts) mw() float64 { return float64(w) / 1e6 }
 // maxUnits keeps the total capacity within the range of watts.
 const maxUnits = 1_000_000
 
+// network has a node for each bus, and an edge for each line.
 type network struct {
-	buses    []Bus
-	busIndex map[string]int
+	*sim.Network
+	buses []Bus
 	// shares is the sum of the buses' shares.
 	shares float64
 	// installed holds the capacity of all units at each bus.
 	installed []watts
-	// links holds the lines at each bus.
-	links [][]link
 	// unitBus holds the bus of each row of the units table.
 	unitBus []int
 }
 
-type link struct{ line, to int }
-
-func newNetwork(p *Params) (*network, error) {
-	n := &network{buses: p.Buses, busIndex: map[string]int{}}
+func newNetwork(b *sim.Builder, p *Params) (n *network, err error) {
+	n = &network{buses: p.Buses}
 	if len(n.buses) == 0 {
 		n.buses = []Bus{{Name: "system", Share: 1}}
 	}
-	for i, b := range n.buses {
-		n.busIndex[b.Name] = i
-		n.shares += b.Share
+	spec := sim.NetworkSpec{Name: "network", Noun: "bus", NodesFrom: "params.buses", EdgesFrom: "params.lines"}
+	for _, bus := range n.buses {
+		spec.Nodes = append(spec.Nodes, bus.Name)
+		n.shares += bus.Share
 	}
 	if n.shares == 0 {
 		return nil, sim.BadParam("params.buses", "no bus takes the load: give at least one a share above 0")
 	}
-	n.installed, n.links = make([]watts, len(n.buses)), make([][]link, len(n.buses))
+	for _, l := range p.Lines {
+		spec.Edges = append(spec.Edges, sim.Edge{From: l.From, To: l.To})
+	}
+	if n.Network, err = sim.DefineNetwork(b, spec); err != nil {
+		return nil, err
+	}
+	for row, l := range p.Lines {
+		if l.From == l.To {
+			return nil, badRow("lines", row, "both ends are at bus %q: name two different buses", l.From)
+		}
+	}
+	n.installed = make([]watts, len(n.buses))
 	units := 0
 	for row, u := range p.Units {
-		bus, ok := n.busIndex[u.Bus]
+		bus, ok := n.Node(u.Bus)
 		units += u.Count
 		switch {
 		case !ok && len(p.Buses) > 0:
-			return nil, unknownName("units", row, "bus", u.Bus, "buses", n.busIndex)
+			return nil, unknownName("units", row, "bus", u.Bus, "buses", n.busNames())
 		case u.MTTF > 0 && u.MTTR == 0:
 			return nil, badRow("units", row, "mttr is 0: give a time to repair, or set mttf to 0 for a unit that never fails")
 		case units > maxUnits:
@@ -98,19 +106,14 @@ func newNetwork(p *Params) (*network, error) {
 		n.unitBus = append(n.unitBus, bus)
 		n.installed[bus] += watts(u.Count) * fromMW(u.MW)
 	}
-	for row, l := range p.Lines {
-		for _, name := range []string{l.From, l.To} {
-			if _, ok := n.busIndex[name]; !ok {
-				return nil, unknownName("lines", row, "bus", name, "buses", n.busIndex)
-			}
-		}
-		from, to := n.busIndex[l.From], n.busIndex[l.To]
-		if from == to {
-			return nil, badRow("lines", row, "both ends are at bus %q: name two different buses", l.From)
-		}
-		n.links[from], n.links[to] = append(n.links[from], link{row, to}), append(n.links[to], link{row, from})
-	}
 	return n, nil
+}
+
+func (n *network) busNames() (names []string) {
+	for _, bus := range n.buses {
+		names = append(names, bus.Name)
+	}
+	return names
 }
 
 func badRow(table string, i int, format string, args ...any) error {
@@ -118,7 +121,7 @@ func badRow(table string, i int, format string, args ...any) error {
 }
 
 // unknownName returns the error for a row that refers to a name that the table called known lacks.
-func unknownName(table string, i int, what, name, known string, index map[string]int) error {
-	return sim.UnknownName("params."+table, i+1, name, slices.Sorted(maps.Keys(index)),
+func unknownName(table string, i int, what, name, known string, names []string) error {
+	return sim.UnknownName("params."+table, i+1, name, slices.Sorted(slices.Values(names)),
 		"unknown %s %q: use a name from params.%s", what, name, known)
 }

@@ -153,7 +153,7 @@ func (m *model) balanceIsland(c *sim.Context, s *operator, is *island) watts {
 		}
 		if shed != s.Buses[bus].Shed {
 			s.Buses[bus].Shed = shed
-			m.shed.Send(c, busID(bus), m.Shedding, shed)
+			m.shed.Send(c, m.Entity(bus), m.Shedding, shed)
 		}
 	}
 	return deficit

@@ -1,8 +1,8 @@
 package queue
 
 import (
+	"cmp"
 	"fmt"
-	"maps"
 	"math"
 	"slices"
 	"strconv"
@@ -22,43 +22,38 @@ type Station struct {
 
 // Route is a row of the routes table.
 type Route struct {
-	From        string  `col:"from" doc:"station that has served the customer"`
-	To          string  `col:"to" doc:"next station"`
-	Probability float64 `col:"probability" min:"0" max:"1" doc:"fraction of the served customers who take this route"`
+	From        string       `col:"from" doc:"station that has served the customer"`
+	To          string       `col:"to" doc:"next station"`
+	Probability float64      `col:"probability" min:"0" max:"1" doc:"fraction of the served customers who take this route"`
+	Transit     sim.Duration `col:"transit" optional:"yes" above:"0 s" doc:"travel time on this route; without it, the parameter transit"`
 }
 
+// network has a node for each station, and an edge for each route.
 type network struct {
+	*sim.Network
 	stations []Station
-	// exits are the routes from each station.
-	exits [][]exit
+	// cumulative holds the probability of each route and the earlier ones from its station.
+	cumulative []float64
 }
 
-type exit struct {
-	to int
-	// cumulative is the probability of this exit and those before it.
-	cumulative float64
-}
-
-func newNetwork(p *Params) (*network, error) {
-	n := &network{stations: p.Stations}
+func newNetwork(b *sim.Builder, p *Params) (n *network, err error) {
+	n = &network{stations: p.Stations}
 	if len(n.stations) == 0 {
 		n.stations = []Station{{Name: "station", Service: p.Service, Servers: p.Servers, Arrivals: p.Arrivals, Patience: p.Patience}}
 	}
-	index := make(map[string]int, len(n.stations))
-	for i, s := range n.stations {
-		index[s.Name] = i
+	spec := sim.NetworkSpec{Name: "routes", Noun: "station", NodesFrom: "params.stations", EdgesFrom: "params.routes"}
+	for _, s := range n.stations {
+		spec.Nodes = append(spec.Nodes, s.Name)
 	}
-	n.exits = make([][]exit, len(n.stations))
-	totals := sumRoutes(p.Routes)
-	sums := make([]float64, len(n.stations))
+	for _, r := range p.Routes {
+		spec.Edges = append(spec.Edges, sim.Edge{From: r.From, To: r.To, Delay: cmp.Or(r.Transit, p.Transit), OneWay: true})
+	}
+	if n.Network, err = sim.DefineNetwork(b, spec); err != nil {
+		return nil, err
+	}
+	totals, sums := sumRoutes(p.Routes), make([]float64, len(n.stations))
 	for i, r := range p.Routes {
-		for _, name := range []string{r.From, r.To} {
-			if _, ok := index[name]; !ok {
-				return nil, sim.UnknownName("params.routes", i+1, name, slices.Sorted(maps.Keys(index)),
-					"unknown station %q: use a name from params.stations", name)
-			}
-		}
-		from, total := index[r.From], totals[r.From]
+		from, total := n.Edges()[i].From, totals[r.From]
 		sums[from] += r.Probability
 		cumulative := sums[from]
 		if total.sum > 1+sumTolerance {
@@ -68,7 +63,7 @@ func newNetwork(p *Params) (*network, error) {
 			}
 			cumulative /= total.sum
 		}
-		n.exits[from] = append(n.exits[from], exit{index[r.To], cumulative})
+		n.cumulative = append(n.cumulative, cumulative)
 	}
 	return n, nil
 }
@@ -133,16 +128,17 @@ func (p *Params) Warnings() (warnings []sim.ParamError) {
 	return warnings
 }
 
-// next draws the station that a customer visits next; ok is false if the customer leaves.
-func (n *network) next(from int, r *sim.Rand) (to int, ok bool) {
-	if len(n.exits[from]) == 0 {
-		return 0, false
+// next draws the route that a customer takes next, or returns nil if the customer leaves.
+func (n *network) next(from int, r *sim.Rand) *sim.Arc {
+	routes := n.Arcs(from)
+	if len(routes) == 0 {
+		return nil
 	}
 	u := r.Float64()
-	for _, e := range n.exits[from] {
-		if u < e.cumulative {
-			return e.to, true
+	for i := range routes {
+		if u < n.cumulative[routes[i].Edge] {
+			return &routes[i]
 		}
 	}
-	return 0, false
+	return nil
 }

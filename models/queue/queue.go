@@ -13,7 +13,7 @@ type Params struct {
 	Routes   []Route      `param:"routes" table:"yes" default:"" doc:"where customers go after service; the rest leave"`
 	Traffic  float64      `param:"traffic" default:"1" min:"0" max:"100" doc:"scale factor of every arrival rate"`
 	Urgent   float64      `param:"urgent" default:"0" min:"0" max:"1" doc:"fraction of customers who are served first, without preemption"`
-	Transit  sim.Duration `param:"transit" default:"1 s" min:"0 s" doc:"travel time to a station; also how far regions may run apart"`
+	Transit  sim.Duration `param:"transit" default:"1 s" min:"0 s" doc:"travel time to a station, unless the route has its own; also how far regions may run apart"`
 	Warmup   sim.Duration `param:"warmup" time:"point" default:"10 min" min:"0 s" doc:"initial period that the results leave out"`
 }
 
@@ -60,11 +60,15 @@ func setup(b *sim.Builder, p *Params) error {
 	if b.Space().Kind != sim.NoSpace {
 		return sim.BadParam("space", "stations have no positions: omit space")
 	}
-	n, err := newNetwork(p)
+	n, err := newNetwork(b, p)
 	if err != nil {
 		return err
 	}
-	b.SetLimits(sim.Limits{Lookahead: p.Transit})
+	lookahead := p.Transit
+	for _, route := range n.Edges() {
+		lookahead = min(lookahead, route.Delay)
+	}
+	b.SetLimits(sim.Limits{Lookahead: lookahead})
 	b.SetEnd(sim.Time(2 * sim.Hour))
 	m := &model{
 		Params: p, network: n,
@@ -83,8 +87,8 @@ func setup(b *sim.Builder, p *Params) error {
 	sources := sim.DefineKind[source](b, "source", "sends new customers to a station")
 	for i, s := range n.stations {
 		spec.Labels, spec.Servers = append(spec.Labels, s.Name), append(spec.Servers, s.Servers)
-		sim.Add(stations, sim.Vec{}, station{sim.Queue[customer]{Label: i}})
-		sim.Add(sources, sim.Vec{}, source{i})
+		n.Place(sim.Add(stations, sim.Vec{}, station{sim.Queue[customer]{Label: i}}), i)
+		n.Place(sim.Add(sources, sim.Vec{}, source{i}), i)
 	}
 	m.servers = sim.DefineResource(b, stations, spec)
 	sim.OnStart(sources, m.scheduleEmit)
@@ -110,12 +114,16 @@ func (m *model) draw(b *sim.Builder, stations sim.Kind[station], sources sim.Kin
 		Label:  func(_ sim.EntityID, s *source) string { return "arrivals at " + m.stations[s.Station].Name },
 		Hidden: true,
 	})
+	sim.DrawEdges(m.Network, stations, sim.EdgeStyle[station]{Name: "expected flow", Unit: "1/h", Value: m.flow})
 	b.Plot("Customers", "in_system", "station_waiting", "station_busy")
 	b.Plot("Time waited for a server", "station_wait")
 }
 
-// stationID follows from the order of setup, which alternates stations and their sources.
-func stationID(i int) sim.EntityID { return sim.EntityID(2*i + 1) }
+// flow returns the customers per hour that the busy servers of a station send along a route.
+func (m *model) flow(route sim.Arc, s *station) float64 {
+	services := float64(sim.Hour) / float64(m.stations[route.From].Service)
+	return float64(s.Line.Busy()) * services * m.Routes[route.Edge].Probability
+}
 
 func (m *model) scheduleEmit(c *sim.Context, s *source) {
 	if rate := m.stations[s.Station].Arrivals * m.Traffic; rate > 0 {
@@ -128,7 +136,7 @@ func (m *model) onEmit(c *sim.Context, s *source, _ sim.None) {
 	if c.Rand().Bernoulli(m.Urgent) {
 		j.Class = urgent
 	}
-	m.arrive.Send(c, stationID(s.Station), m.Transit, j)
+	m.arrive.Send(c, m.Entity(s.Station), m.Transit, j)
 	m.scheduleEmit(c, s)
 }
 
@@ -161,8 +169,8 @@ func (m *model) onRenege(c *sim.Context, _ *station, _ customer) {
 
 func (m *model) onFinish(c *sim.Context, s *station, j customer) {
 	m.inSystem.Add(c, -1)
-	if to, ok := m.next(s.Line.Label, c.Rand()); ok {
-		m.arrive.Send(c, stationID(to), m.Transit, j)
+	if route := m.next(s.Line.Label, c.Rand()); route != nil {
+		m.arrive.Send(c, m.Entity(route.To), route.Delay, j)
 	}
 	m.servers.Release(c, s)
 }
