@@ -17,9 +17,11 @@ export interface About {
   series: SeriesInfo[];
   plots: Plot[];
   pictures: boolean;
+  networks: Network[];
 }
 
-export interface Space { kind: "plane" | "torus" | "earth" | "none"; bounds: Box; periodic: [boolean, boolean] }
+export interface Space { kind: "plane" | "torus" | "earth" | "none"; bounds: Box; periodic: [boolean, boolean]; on_network: boolean }
+export interface Network { name: string; nodes: number; edges: number; value: string; unit: string }
 export interface SeriesInfo { name: string; kind: "counter" | "gauge" | "sample" | "table"; unit: string; doc: string }
 export interface Plot { title: string; series: string[] }
 
@@ -32,7 +34,11 @@ export interface Kind {
   side_m: number;
   ring_m: number;
   hidden: boolean;
+  tiles: boolean;
+  field?: { cells: number; side: number; categories: Category[] };
 }
+
+export interface Category { value: number; name: string; colour: string }
 
 export interface State {
   phase: "running" | "moving" | "paused" | "ended";
@@ -108,6 +114,8 @@ export interface FrameHeader {
   width: number;
   height: number;
   box: Box;
+  strides: number[];
+  edges?: { count: number; too_many: boolean }[];
 }
 
 /** Job is the part of a job of api/simnode.proto that the page uses. */

@@ -3,6 +3,8 @@
 /** categories are those of Okabe and Ito, which can be told apart without colour vision. */
 export const categories = ["#0072B2", "#E69F00", "#009E73", "#CC79A7", "#56B4E9", "#D55E00"];
 export const grey = "#8A8F98";
+/** colourNames are what a model calls the categories, and grey. */
+export const colourNames = ["blue", "orange", "green", "pink", "sky", "red", "grey"];
 export const alarm = "#D55E00";
 export const font = "13px system-ui, sans-serif";
 
@@ -16,8 +18,13 @@ export function channels(colour: string): number[] {
 export function viridis(quantity: number, dark: boolean): string {
   const at = (dark ? 0.2 + 0.8 * quantity : 0.93 * quantity) * (viridisStops.length - 1);
   const i = Math.min(Math.floor(at), viridisStops.length - 2);
-  const [from, to] = [channels(viridisStops[i]), channels(viridisStops[i + 1])];
-  return "#" + from.map((v, c) => Math.round(v + (to[c] - v) * (at - i)).toString(16).padStart(2, "0")).join("");
+  return mix(viridisStops[i], viridisStops[i + 1], at - i);
+}
+
+/** mix returns the colour that lies a share of the way from one to another. */
+export function mix(one: string, another: string, share: number): string {
+  const to = channels(another);
+  return "#" + channels(one).map((v, c) => Math.round(v + (to[c] - v) * share).toString(16).padStart(2, "0")).join("");
 }
 
 /** Theme has the colours of what is drawn on a canvas; page.css has the others. */

@@ -13,7 +13,7 @@ async function play(view) {
 }
 
 async function breakAtFault(view) {
-  await view.choose("Kind", "line");
+  await view.choose("Event", "shed");
   await view.click("Add breakpoint");
   await view.click("Play");
   await view.page.getByRole("status", { name: "Last event" }).waitFor();
@@ -32,7 +32,10 @@ const pictures = [
   ["epidemic", "epidemic-world", "130d 00:00:00", "tab=plots&layers=&theme=dark"],
   ["life", "life-r-pentomino", "200 s", "tab=plots"],
   ["queue", "queue-network", "2d 00:00:00", "select=3"],
-  ["grid", "grid-fault", "3 s", "tab=breakpoints&layers=links", breakAtFault],
+  ["grid", "grid-fault", "3 s", "tab=breakpoints", breakAtFault],
+  ["wolf-sheep", "wolf-sheep", "10 s", "tab=plots"],
+  ["wildfire", "wildfire", "0d 05:00:00", "layers="],
+  ["traffic", "traffic-town", "600 s", "theme=dark"],
   ["phold", "phold", "5 s", "select=8000"],
 ];
 

@@ -2,14 +2,15 @@ import { useRef } from "preact/hooks";
 import { type Layer, layers, toggled } from "../address";
 import type { Entity } from "../answers";
 import { query } from "../client";
-import { categories, grey, viridis } from "../colours";
+import { alarm, categories, grey } from "../colours";
 import { useFeed } from "../feed";
 import { formatNumber, formatShort } from "../format";
 import { Check } from "../parts/controls";
 import type { Run } from "../run";
+import { flipName } from "./edges";
 import type { Scene } from "./scene";
 import { circle, shapeOf, square } from "./shapes";
-import { palette, type Scale } from "./styling";
+import { palette, type Scale, shades } from "./styling";
 
 const layerNames: Record<Layer, string> = {
   regions: "Regions and their load",
@@ -29,13 +30,14 @@ export function Legend({ scene }: { scene: Scene }) {
   return (
     <details class="legend" open={scene.legendOpen} onToggle={(e) => ((scene.legendOpen = e.currentTarget.open), page.changed())}>
       <summary>Legend</summary>
-      {about.kinds.map((kind, k) => (
+      {about.kinds.map((kind, k) => (!kind.tiles || kind.field) && (
         <Check checked={scene.shown(k)} title={kind.doc} onChange={() => page.set({ flipped: toggled(page.address.flipped, kind.name) })}>
-          <Swatch shape={shape(k)} colour={colours[styling.kindColours[k]] ?? grey} />
+          <Swatch shape={shape(k)} colour={(!kind.field && colours[styling.kindColours[k]]) || grey} />
           <span class="grow">{kind.name}</span>
-          <span class="muted">{frame && formatNumber(frame.header.kinds[k])}</span>
+          <span class="muted">{frame && formatNumber(kind.field?.cells ?? frame.header.kinds[k])}</span>
         </Check>
       ))}
+      {about.networks.map((network, n) => network.edges > 0 && <NetworkKey scene={scene} n={n} />)}
       {dense && <Ramp title="Entities in a cell (log scale)" least={1} most={scene.density?.most ?? 1} dark={page.dark} />}
       {dense && <p class="muted">Zoom in to see single entities.</p>}
       {!dense && used(styling.colourScales).map((scale) => (
@@ -57,6 +59,29 @@ export function Legend({ scene }: { scene: Scene }) {
   );
 }
 
+/** NetworkKey has the switch of a network, and explains its edges. */
+function NetworkKey({ scene, n }: { scene: Scene; n: number }) {
+  const { page, about } = scene.run;
+  const [network, scale, shown] = [about.networks[n], scene.edges.scales[n], scene.networksShown[n]];
+  return (
+    <>
+      <Check checked={shown} title={`The edges of a network of ${formatNumber(network.nodes)} nodes`}
+        onChange={() => page.set({ flipped: toggled(page.address.flipped, flipName(network)) })}>
+        <Stroke colour={grey} />
+        <span class="grow">{network.name}</span>
+        <span class="muted">{formatNumber(network.edges)}</span>
+      </Check>
+      {shown && scene.frame?.header.edges?.[n].too_many && <p class="muted">Zoom in to see the edges.</p>}
+      {shown && scene.edges.anyBroken[n] && <div class="key"><Stroke colour={alarm} dashes="6 4" /> broken</div>}
+      {shown && !scale.empty && <Ramp title={scale.attribute} least={scale.least} most={scale.most} dark={page.dark} />}
+    </>
+  );
+}
+
+function Stroke({ colour, dashes }: { colour: string; dashes?: string }) {
+  return <svg class="swatch" viewBox="0 0 16 16" aria-hidden="true"><path d="M0 8h16" stroke={colour} stroke-width="3" stroke-dasharray={dashes} /></svg>;
+}
+
 function AttributeChoice({ run, what, label, plain }: { run: Run; what: "colour" | "size"; label: string; plain: string }) {
   const attributes = [...new Set(run.about.kinds.flatMap((kind) => kind.attributes))];
   return (
@@ -76,9 +101,14 @@ function Swatch({ shape, colour, size = 1 }: { shape: number[]; colour: string; 
 }
 
 function ColourKey({ run, scale, shape }: { run: Run; scale: Scale; shape: number[] }) {
+  if (scale.named.length) {
+    const colours = palette(run.page.dark);
+    const entry = (value: number, name: string) => <span><Swatch shape={shape} colour={colours[scale.paletteIndex(Math.fround(value))]} size={1.1} />{name}</span>;
+    return <div class="key">{scale.attribute}<div class="categories">{scale.named.map(({ value, name }) => entry(value, name))}</div></div>;
+  }
   if (!scale.categorical) {
     const title = scale.attribute + (scale.logarithmic ? " (log scale)" : "");
-    return <Ramp title={title} least={scale.least} most={scale.most} dark={run.page.dark} />;
+    return <Ramp title={title} least={scale.least} most={scale.most} dark={run.page.dark} first={scale.firstShade} />;
   }
   return (
     <div class="key">
@@ -98,8 +128,9 @@ function Category({ run, scale, shape, value }: { run: Run; scale: Scale; shape:
   return <span><Swatch shape={shape} colour={categories[value]} size={1.1} />{name.current ?? value}</span>;
 }
 
-function Ramp({ title, least, most, dark }: { title: string; least: number; most: number; dark: boolean }) {
-  const stops = Array.from({ length: 9 }, (_, i) => viridis(i / 8, dark));
+/** Ramp shows the shades of the palette from first on. */
+function Ramp({ title, least, most, dark, first = 0 }: { title: string; least: number; most: number; dark: boolean; first?: number }) {
+  const stops = palette(dark).slice(first, first + shades).filter((_, i) => i % 7 === 0);
   return (
     <div class="key">
       {title}

@@ -16,13 +16,13 @@ export function MapView({ scene }: { scene: Scene }) {
   const surface = useRef<HTMLDivElement>(null);
   useLayoutEffect(() => {
     const element = surface.current!;
-    element.replaceChildren(scene.ground, scene.canvas);
+    element.replaceChildren(...scene.canvases);
     const observer = new ResizeObserver(() => scene.resize(element.clientWidth, element.clientHeight));
     observer.observe(element);
     return () => observer.disconnect();
   }, [scene]);
 
-  const { band, hovered } = gestures;
+  const { band, hovered, pointer } = gestures;
   const { selected } = scene.run.page.address;
   return (
     <section class="map" aria-label="Map" aria-busy={scene.run.still && scene.feed.busy}>
@@ -30,6 +30,7 @@ export function MapView({ scene }: { scene: Scene }) {
         aria-label="Map. Arrow keys pan, plus and minus zoom, Enter selects the entity nearest the middle." />
       {band && <div class="band" style={{ left: band[0], top: band[1], width: band[2] - band[0], height: band[3] - band[1] }} />}
       {hovered && <Tip key={hovered.id} scene={scene} {...hovered} />}
+      {!hovered && pointer && <CellTip scene={scene} at={pointer} />}
       {selected.length <= mostNamed && selected.map((id) => <Naming key={id} run={scene.run} id={id} />)}
       <Legend scene={scene} />
       <div class="zoom">
@@ -53,7 +54,7 @@ function Naming({ run, id }: { run: Run; id: string }) {
   return null;
 }
 
-function Tip({ scene, id, at: [left, top] }: { scene: Scene; id: string; at: [number, number] }) {
+function Tip({ scene, id, at }: { scene: Scene; id: string; at: [number, number] }) {
   const { run, frame, styling } = scene;
   // The label is asked for only if the pointer stays.
   const [stays, setStays] = useState(false);
@@ -64,20 +65,30 @@ function Tip({ scene, id, at: [left, top] }: { scene: Scene; id: string; at: [nu
   const { answer } = useFeed<Entity>(run, stays ? query("entity", { id }) : undefined, "");
   const i = frame?.indexOf(id) ?? -1;
   if (!frame || i < 0) return null;
-  const k = frame.kind[i];
+  const [k, cell] = [frame.kind[i], scene.cellAt(...at)];
   const values = new Map([[styling.colourScales[k]?.attribute, frame.colour[i]], [styling.sizeScales[k]?.attribute, frame.size[i]]]);
-  const { width } = scene.projection;
   return (
-    <div class="tip" role="tooltip" style={{ top: top + 14, ...(left < width / 2 ? { left: left + 14 } : { right: width - left + 14 }) }}>
+    <div class="tip" role="tooltip" style={beside(scene, at)}>
       <b>{nameOf(answer ?? { id, kind: run.about.kinds[k].name })}</b>
+      {cell && <div>{cell.join(" ")}</div>}
       {[...values].map(([name, value]) => name && Number.isFinite(value) && <div>{name} {formatNumber(value)}</div>)}
     </div>
   );
 }
 
+function CellTip({ scene, at }: { scene: Scene; at: [number, number] }) {
+  const cell = scene.run.about.kinds.some((kind) => kind.field) && scene.cellAt(...at);
+  return cell ? <div class="tip" role="tooltip" style={beside(scene, at)}><b>{cell[0]}</b> {cell[1]}</div> : null;
+}
+
+/** beside places a tip next to the pointer, towards the middle of the map. */
+function beside({ projection: { width } }: Scene, [left, top]: [number, number]) {
+  return { top: top + 14, ...(left < width / 2 ? { left: left + 14 } : { right: width - left + 14 }) };
+}
+
 function ScaleBar({ scene }: { scene: Scene }) {
   const p = scene.projection;
-  if (p.space.kind === "none") return <div class="scale muted">No space: laid out by id</div>;
+  if (p.space.kind === "none") return <div class="scale muted">No space: laid out {p.space.on_network ? "along the network" : "by id"}</div>;
   const perMetre = p.pixels(1, p.look.y)[0];
   const metres = roundDown(140 / perMetre);
   return <div class="scale">{formatDistance(metres)}<div style={{ width: metres * perMetre }} /></div>;

@@ -17,6 +17,8 @@ export class Dots {
   visible = new Uint32Array();
   /** radius is that of an entity of usual size. It is smaller the more there are. */
   radius = 4;
+  /** cells holds, by kind, the width and height of a field's dot in pixels. */
+  private cells: ([number, number] | undefined)[] = [];
   private indices = new Uint32Array();
   private image?: ImageData;
 
@@ -36,7 +38,8 @@ export class Dots {
     const { left, top, indices } = this;
     const { kx, ky, periodX, periodY, anchorX, anchorY, width, height } = p;
     const [anchorLeft, anchorTop] = [p.left(anchorX), p.top(anchorY)];
-    const margin = 12 + Math.max(0, ...this.kinds.map((kind) => p.pixels(kind.side_m, p.look.y)[0]));
+    this.cells = this.kinds.map(({ field }, k) => field && [field.side * frame.header.strides[k] * kx, field.side * frame.header.strides[k] * ky]);
+    const margin = 12 + Math.max(0, ...this.kinds.map((_, k) => this.sides(k, p, p.look.y)[1]));
     let n = 0;
     for (let i = 0; i < count; i++) {
       const t = ahead < stop[i] ? ahead : stop[i];
@@ -49,17 +52,32 @@ export class Dots {
       if (l > -margin && l < width + margin && u > -margin && u < height + margin) indices[n++] = i;
     }
     this.visible = indices.subarray(0, n);
+    if (this.cells.some(Boolean)) n = this.visible.reduce((total, i) => total + (this.cells[frame.kind[i]] ? 0 : 1), 0);
     // Without a space, entities are about one unit apart.
-    if (p.space.kind === "none") this.radius = ky < 8 ? Math.ceil(ky) / 2 : clamp(0.22 * ky, 4, 7);
+    if (p.space.kind === "none" && p.space.on_network) this.radius = clamp(0.6 * ky, 0.5, n > 60 ? 4 : 6);
+    else if (p.space.kind === "none") this.radius = ky < 8 ? Math.ceil(ky) / 2 : clamp(0.22 * ky, 4, 7);
     else this.radius = clamp(0.16 * Math.sqrt((width * height) / (n + 1)), 0.75, n > 60 ? 4 : 7);
   }
 
+  /** sides returns the width and height in pixels of a kind that is drawn as cells, and zeros for another. */
+  private sides(kind: number, p: Projection, y: number): [number, number] {
+    return this.cells[kind] ?? p.pixels(this.kinds[kind].side_m, y);
+  }
+
+  /** cellAt returns the index of the uppermost cell of a field at a point, or -1. */
+  cellAt(frame: Frame, left: number, top: number): number {
+    return this.visible.findLast((i) => {
+      const cell = this.cells[frame.kind[i]];
+      return cell && Math.abs(this.left[i] - left) <= cell[0] / 2 && Math.abs(this.top[i] - top) <= cell[1] / 2;
+    }) ?? -1;
+  }
+
   /** nearest returns the index of the entity at a point or within reach of it, or -1. */
-  nearest(left: number, top: number, reach: number): number {
+  nearest(frame: Frame, left: number, top: number, reach: number): number {
     let [best, least] = [-1, reach * reach];
     for (const i of this.visible) {
       const distance = (this.left[i] - left) ** 2 + (this.top[i] - top) ** 2;
-      if (distance <= least) [best, least] = [i, distance];
+      if (distance <= least && !this.cells[frame.kind[i]]) [best, least] = [i, distance];
     }
     return best;
   }
@@ -69,14 +87,14 @@ export class Dots {
     const edged = this.visible.length < 2000;
     g.strokeStyle = theme.edge;
     g.lineWidth = 0.6;
-    // Cells lie below what stands, and that below what moves.
-    const level = (i: number) => (this.kinds[frame.kind[i]].side_m ? 0 : frame.moves(i) ? 2 : 1);
-    for (const drawn of [0, 1, 2]) {
+    // Fields lie below other cells, those below what stands, and that below what moves.
+    const level = (i: number) => (this.cells[frame.kind[i]] ? -1 : this.kinds[frame.kind[i]].side_m ? 0 : frame.moves(i) ? 2 : 1);
+    for (const drawn of [-1, 0, 1, 2]) {
       for (const i of this.visible) {
         if (level(i) !== drawn) continue;
         g.fillStyle = colours[styling.colours[i]];
-        if (drawn === 0) {
-          const [w, h] = p.pixels(this.kinds[frame.kind[i]].side_m, frame.y[i]).map((side) => Math.max(1.5, side > 6 ? side - 1 : side));
+        if (drawn <= 0) {
+          const [w, h] = this.sides(frame.kind[i], p, frame.y[i]).map((side) => Math.max(1.5, side > 6 ? side - 1 : side));
           g.fillRect(this.left[i] - w / 2, this.top[i] - h / 2, w, h);
           continue;
         }
@@ -99,11 +117,14 @@ export class Dots {
     const ratio = width / p.width;
     const inks = packed(palette(theme.dark));
     const cells = Float32Array.from(this.kinds, (kind) => p.pixels(kind.side_m, p.look.y)[1] * ratio);
+    const isField = Uint8Array.from(this.cells, (cell) => (cell ? 1 : 0));
+    if (isField.includes(1)) this.paintFields(pixels, width, height, ratio, frame, (i) => inks[styling.colours[i]]);
     const { left, top, visible } = this;
     const { colours, sizes } = styling;
     const diameter = 2 * this.radius * ratio;
     for (let n = 0; n < visible.length; n++) {
       const i = visible[n];
+      if (isField[frame.kind[i]]) continue;
       const cell = cells[frame.kind[i]];
       const side = cell ? Math.ceil(cell) : (diameter * sizes[i] + 0.5) | 0 || 1;
       const x0 = Math.floor(left[i] * ratio - side / 2 + 0.5);
@@ -116,6 +137,19 @@ export class Dots {
       }
     }
     g.putImageData(this.image, 0, 0);
+  }
+
+  /** paintFields rounds both edges of each cell, so that neighbours neither overlap nor leave a gap. */
+  private paintFields(pixels: Uint32Array, width: number, height: number, ratio: number, frame: Frame, inkOf: (i: number) => number): void {
+    const edge = (at: number, most: number) => clamp(Math.round(at * ratio + 0.01), 0, most);
+    for (const i of this.visible) {
+      const cell = this.cells[frame.kind[i]];
+      if (!cell) continue;
+      const [x0, x1, ink] = [edge(this.left[i] - cell[0] / 2, width), edge(this.left[i] + cell[0] / 2 + 0.01, width), inkOf(i)];
+      for (let y = edge(this.top[i] - cell[1] / 2, height), bottom = edge(this.top[i] + cell[1] / 2 + 0.01, height); y < bottom; y++) {
+        for (let at = y * width + x0; at < y * width + x1; at++) pixels[at] = ink;
+      }
+    }
   }
 }
 

@@ -5,11 +5,15 @@ import type { Frame } from "./frame";
 /** widened returns the box to show after a frame. It changes only when entities leave it, so that the map stays calm. */
 export function widened(shown: Box | undefined, frame: Frame, about: About): Box | undefined {
   const { kind, bounds } = about.space;
+  if (about.space.on_network && kind !== "earth") return bounds;
+  if (kind !== "earth" && about.kinds.some((k) => k.field)) return bounds;
   if (frame.density.length) return shown ?? frame.header.box;
-  if (!frame.count) return shown;
+  const xs = [frame.x, ...frame.edges.flatMap(({ x0, x1 }) => [x0, x1])];
+  const ys = [frame.y, ...frame.edges.flatMap(({ y0, y1 }) => [y0, y1])];
+  if (!frame.count && !frame.edgeCount) return shown;
   // A few remote places should not shrink a continent.
   const outliers = kind === "earth" && frame.count > 20 ? 0.12 : 0;
-  const [[x0, x1], [y0, y1]] = [range(frame.x, outliers), range(frame.y, outliers)];
+  const [[x0, x1], [y0, y1]] = [rangeOfAll(xs, outliers), rangeOfAll(ys, outliers)];
   if (shown && x0 >= shown[0] && y0 >= shown[1] && x1 <= shown[2] && y1 <= shown[3]) return shown;
 
   const size = Math.max(x1 - x0, y1 - y0);
@@ -22,6 +26,11 @@ export function widened(shown: Box | undefined, frame: Frame, about: About): Box
 
 export function grown([x0, y0, x1, y1]: Box, margin: number): Box {
   return [x0 - margin, y0 - margin, x1 + margin, y1 + margin];
+}
+
+function rangeOfAll(lists: Float32Array[], outliers: number): [number, number] {
+  const ends = lists.filter((values) => values.length).flatMap((values) => range(values, outliers));
+  return [Math.min(...ends), Math.max(...ends)];
 }
 
 /** range returns the least and most of a sample of values, without a share of them at each end. */

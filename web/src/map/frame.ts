@@ -1,5 +1,17 @@
 import type { FrameHeader } from "../answers";
 
+/** Edges are those of one network. */
+export interface Edges {
+  x0: Float32Array;
+  y0: Float32Array;
+  x1: Float32Array;
+  y1: Float32Array;
+  bend: Float32Array;
+  forwards: Float32Array;
+  backwards: Float32Array;
+  flags: Uint8Array;
+}
+
 /** Frame is the binary answer to "frame", which view/answers.go describes. Its arrays are views of the answer, not copies. */
 export class Frame {
   readonly header: FrameHeader;
@@ -15,6 +27,9 @@ export class Frame {
   readonly links: Float32Array;
   readonly density: Uint32Array;
   readonly kind: Uint8Array;
+  /** edges are by network, and edgeCount counts those of all. */
+  readonly edges: Edges[] = [];
+  readonly edgeCount: number;
 
   constructor(buffer: ArrayBuffer) {
     const length = new DataView(buffer).getUint32(0, true);
@@ -32,6 +47,20 @@ export class Frame {
     this.links = next(Float32Array, 4 * links);
     this.density = next(Uint32Array, width * height);
     this.kind = next(Uint8Array, count);
+
+    const networks = this.header.edges ?? [];
+    this.edgeCount = networks.reduce((total, network) => total + network.count, 0);
+    if (!networks.length) return;
+    offset += -offset & 3;
+    const columns = Array.from({ length: 7 }, () => next(Float32Array, this.edgeCount));
+    const flags = next(Uint8Array, this.edgeCount);
+    let from = 0;
+    for (const network of networks) {
+      const to = from + network.count;
+      const [x0, y0, x1, y1, bend, forwards, backwards] = columns.map((column) => column.subarray(from, to));
+      this.edges.push({ x0, y0, x1, y1, bend, forwards, backwards, flags: flags.subarray(from, to) });
+      from = to;
+    }
   }
 
   id(index: number): string {

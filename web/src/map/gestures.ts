@@ -9,6 +9,8 @@ export class Gestures {
   /** hovered is the entity under the pointer, and band the rectangle that is being dragged with Shift. */
   hovered?: { id: string; at: Point };
   band?: Box;
+  /** pointer is where the pointer rests on the map. */
+  pointer?: Point;
   private readonly pointers = new Map<number, Point>();
   private start: Point = [0, 0];
   private dragged = false;
@@ -83,6 +85,7 @@ export class Gestures {
 
   private hover(at: Point | undefined): void {
     const index = at ? this.scene.at(...at) : -1;
+    this.pointer = at;
     this.hovered = at && index >= 0 ? { id: this.scene.frame!.id(index), at } : undefined;
     this.changed();
   }

@@ -2,12 +2,13 @@ import type { Box, Brief } from "../answers";
 import { query } from "../client";
 import { type Theme, theme } from "../colours";
 import { Feed } from "../feed";
-import { clamp, nameOf } from "../format";
+import { clamp, formatNumber, nameOf } from "../format";
 import { sum } from "../meter";
 import type { Run } from "../run";
 import { Clock } from "./clock";
 import { Density, Dots } from "./dots";
 import { Earth } from "./earth";
+import { EdgeLayer, flipName } from "./edges";
 import { grown, widened } from "./extent";
 import { Frame } from "./frame";
 import { drawGround } from "./ground";
@@ -17,18 +18,19 @@ import { fit, type Look, nearest, Projection } from "./projection";
 import { Styling } from "./styling";
 import { Trails } from "./trails";
 
-/** With more entities than this, only those in sight are asked for. */
+/** With more entities, edges and cells than this, only those in sight are asked for. */
 const many = 20000;
 const legendWidth = 220;
 
 const wall = () => performance.now() / 1000;
 
-/** Scene asks for frames and draws the map, on one canvas for the ground and one for all that moves. */
+/** Scene asks for frames and draws the map, on canvases for the ground, for edges and for all that moves. */
 export class Scene {
   readonly ground = document.createElement("canvas");
   readonly canvas = document.createElement("canvas");
   readonly feed: Feed<Frame>;
   readonly dots: Dots;
+  readonly edges: EdgeLayer;
   frame?: Frame;
   density?: Density;
   styling: Styling;
@@ -58,13 +60,19 @@ export class Scene {
   constructor(readonly run: Run) {
     const { about, page } = run;
     this.dots = new Dots(about.kinds);
+    this.edges = new EdgeLayer(about.networks);
     this.labels = new Labels(run);
     this.styling = new Styling(about.kinds, page.address.colour, page.address.size);
     const get = async (call: string, signal: AbortSignal) => new Frame(await (await run.send(call, signal)).arrayBuffer());
-    this.feed = new Feed(get, () => this.take(), () => (run.still ? 0 : 100 + (this.frame?.count ?? 0) / 500));
+    this.feed = new Feed(get, () => this.take(), () => (run.still ? 0 : 100 + (this.frame?.count ?? 0) / 500 + (this.frame?.edgeCount ?? 0) / 50));
     this.unlisten = page.listen(() => this.update());
     run.reveal = (entities, zoom) => this.reveal(entities, zoom);
     this.update();
+  }
+
+  /** canvases are in the order in which they are stacked. */
+  get canvases(): HTMLCanvasElement[] {
+    return this.run.about.networks.length ? [this.ground, this.edges.canvas, this.canvas] : [this.ground, this.canvas];
   }
 
   close(): void {
@@ -79,12 +87,13 @@ export class Scene {
     [this.width, this.height] = [Math.max(1, width), Math.max(1, height)];
     // Every pixel is written for each picture, so huge screens get fewer than they could show.
     const ratio = Math.min(devicePixelRatio, Math.max(1, Math.sqrt(4e6 / (this.width * this.height))));
-    for (const canvas of [this.ground, this.canvas]) {
+    for (const canvas of this.canvases) {
       canvas.width = Math.round(this.width * ratio);
       canvas.height = Math.round(this.height * ratio);
       canvas.getContext("2d")!.scale(ratio, ratio);
     }
     this.groundDrawn = "";
+    this.edges.invalidate();
     this.draw();
     this.run.page.changed();
   }
@@ -115,6 +124,11 @@ export class Scene {
     return hidden === this.run.page.address.flipped.includes(name);
   }
 
+  /** networksShown is by network. */
+  get networksShown(): boolean[] {
+    return this.run.about.networks.map((network) => !this.run.page.address.flipped.includes(flipName(network)));
+  }
+
   /** pan ends following, and zoom does not. */
   pan(right: number, down: number): void {
     this.run.page.set({ look: this.projection.moved(right, down), follow: "" });
@@ -133,12 +147,23 @@ export class Scene {
   /** at returns the index in the frame of the entity at a point, or -1. */
   at(left: number, top: number, reach = 14): number {
     const p = this.projection;
-    return this.dots.nearest(left, top, Math.max(reach, ...this.run.about.kinds.map((kind) => 0.7 * p.pixels(kind.side_m, p.look.y)[1])));
+    const cells = this.run.about.kinds.map((kind) => (kind.field ? 0 : 0.7 * p.pixels(kind.side_m, p.look.y)[1]));
+    return this.frame ? this.dots.nearest(this.frame, left, top, Math.max(reach, ...cells)) : -1;
+  }
+
+  /** cellAt returns the name of the uppermost field that is drawn at a point, and its value there. */
+  cellAt(left: number, top: number): [string, string] | undefined {
+    const { frame } = this;
+    const i = frame ? this.dots.cellAt(frame, left, top) : -1;
+    if (!frame || i < 0) return undefined;
+    const { name, field } = this.run.about.kinds[frame.kind[i]];
+    return [name, field?.categories.find((c) => Math.fround(c.value) === frame.colour[i])?.name ?? formatNumber(frame.colour[i])];
   }
 
   within([x0, y0, x1, y1]: Box): number[] {
     const { left, top, visible } = this.dots;
-    return [...visible.filter((i) => left[i] >= x0 && left[i] <= x1 && top[i] >= y0 && top[i] <= y1)];
+    const isEntity = (i: number) => !this.run.about.kinds[this.frame?.kind[i] ?? 0].field;
+    return [...visible.filter((i) => isEntity(i) && left[i] >= x0 && left[i] <= x1 && top[i] >= y0 && top[i] <= y1)];
   }
 
   private reveal(entities: Brief[], zoom: boolean): void {
@@ -179,6 +204,7 @@ export class Scene {
       colour: colour === "kind" ? "" : colour,
       size: size === "kind" ? "" : size,
       links: layers.includes("links") ? 1 : "",
+      edges: this.networksShown.includes(true) ? 1 : "",
       box: this.box,
     });
     // While the run goes on, every frame that arrives makes the next one wanted.
@@ -196,7 +222,9 @@ export class Scene {
 
   private moveBox(): void {
     const wanted = () => {
-      const crowded = this.run.page.address.look && sum(this.frame?.header.kinds ?? []) > many;
+      const { networks, kinds } = this.run.about;
+      const others = sum([...networks.map((network) => network.edges), ...kinds.map((kind) => kind.field?.cells ?? 0)]);
+      const crowded = this.run.page.address.look && sum(this.frame?.header.kinds ?? []) + others > many;
       return crowded ? this.projection.box().map((v) => v.toPrecision(9)).join(",") : "";
     };
     if (wanted() === this.box) return;
@@ -216,7 +244,9 @@ export class Scene {
       // At time 0 no start event has run, so its values would stretch the scales for good.
       const started = this.frame?.header.time.s === 0 && frame.header.time.s > 0;
       if (started || colour !== this.styling.colour || size !== this.styling.size) this.styling = new Styling(run.about.kinds, colour, size);
+      if (started) this.edges.resetScales();
       this.frame = frame;
+      this.edges.take(frame);
       this.styling.take(frame);
       this.density = frame.density.length ? new Density(frame, run.page.dark) : undefined;
       this.clock.arrived(frame.header.time.s, wall());
@@ -253,6 +283,7 @@ export class Scene {
     const { frame, dots, run: { meter, page } } = this;
     const [p, colours, g] = [this.place(), theme(page.dark), this.canvas.getContext("2d")!];
     this.drawGround(p, colours);
+    this.edges.draw(p, colours, this.networksShown);
     g.clearRect(0, 0, p.width + 1, p.height + 1);
     if (!frame || !this.run.about.kinds.some((_, k) => this.shown(k))) return;
 
@@ -262,7 +293,7 @@ export class Scene {
     this.drawLayers(g, frame, p, colours);
     if (dots.few) dots.drawShapes(g, frame, this.styling, p, colours);
     if (page.address.layers.includes("regions") && meter.regions.length > 1) drawRegions(g, meter.regions, p, colours);
-    this.labels.draw(g, frame, dots, this.styling.sizes, colours);
+    this.labels.draw(g, frame, dots, this.styling.sizes, p, colours);
     this.drawSelection(g, frame, p, colours);
   }
 
@@ -279,7 +310,7 @@ export class Scene {
     drawLinks(g, frame.links, p, colours);
     this.trails.draw(g, address.layers.includes("trails") && dots.few ? dots.visible : selected, dots, p);
     if (!address.layers.includes("rings") || !dots.few) return;
-    for (const i of dots.visible) drawRing(g, dots.left[i], dots.top[i], p.pixels(about.kinds[frame.kind[i]].ring_m, frame.y[i]), false);
+    for (const i of dots.visible.filter((i) => !about.kinds[frame.kind[i]].field)) drawRing(g, dots.left[i], dots.top[i], p.pixels(about.kinds[frame.kind[i]].ring_m, frame.y[i]), false);
   }
 
   private drawSelection(g: CanvasRenderingContext2D, frame: Frame, p: Projection, colours: Theme): void {

@@ -1,25 +1,34 @@
 // From attributes to colours and sizes.
-import type { Kind } from "../answers";
-import { categories, grey, viridis } from "../colours";
+import type { Category, Kind } from "../answers";
+import { categories, colourNames, grey, mix, theme, viridis } from "../colours";
 import type { Frame } from "./frame";
 
-/** A palette has so many shades of viridis, then the categories, then grey. */
+/** A palette has so many shades of viridis, then the categories, then grey, then as many pale shades. */
 export const shades = 64;
 const noValue = shades + categories.length;
+const firstPale = noValue + 1;
 
 export function palette(dark: boolean): string[] {
-  return [...Array.from({ length: shades }, (_, i) => viridis(i / (shades - 1), dark)), ...categories, grey];
+  const full = Array.from({ length: shades }, (_, i) => viridis(i / (shades - 1), dark));
+  return [...full, ...categories, grey, ...full.map((colour) => mix(colour, theme(dark).inside, 0.68))];
 }
 
 /** Scale is the range of an attribute. It only grows, so that a colour keeps its meaning from frame to frame. */
 export class Scale {
   least = Infinity;
   most = -Infinity;
-  private whole = true;
+  private whole: boolean;
   /** examples has an entity for each category that has been seen, from which the legend learns its name. */
   readonly examples: string[] = [];
+  /** named are the categories that the model has given to a field. */
+  named: Category[] = [];
+  /** pale is set for a field that lies behind entities, which must stand out from it. */
+  pale = false;
 
-  constructor(readonly attribute: string) {}
+  /** A continuous scale has no categories, even if all its values are whole numbers. */
+  constructor(readonly attribute: string, continuous = false) {
+    this.whole = !continuous;
+  }
 
   get empty(): boolean {
     return this.least > this.most;
@@ -27,7 +36,7 @@ export class Scale {
 
   /** categorical is true of flags, sides, states and the like. */
   get categorical(): boolean {
-    return this.whole && this.least >= 0 && this.most < categories.length;
+    return !this.pale && this.whole && this.least >= 0 && this.most < categories.length;
   }
 
   /** logarithmic is true of counts that span many powers of ten. */
@@ -56,9 +65,14 @@ export class Scale {
 
   paletteIndex(value: number): number {
     if (!Number.isFinite(value)) return noValue;
+    if (this.named.length) return shades + colourNames.indexOf(this.named.find((c) => Math.fround(c.value) === value)?.colour ?? "grey");
     if (this.categorical) return shades + value;
     const share = this.logarithmic ? Math.log1p(value - this.least) / Math.log1p(this.most - this.least) : this.share(value);
-    return Math.round(share * (shades - 1));
+    return this.firstShade + Math.round(share * (shades - 1));
+  }
+
+  get firstShade(): number {
+    return this.pale ? firstPale : 0;
   }
 }
 
@@ -69,16 +83,16 @@ export class Styling {
   readonly sizeScales: (Scale | undefined)[];
   /** kindColours are the palette indices of the kinds that show no attribute. */
   kindColours: number[] = [];
-  /** ranks number the kinds for their shapes and colours, the hidden ones last. */
+  /** ranks number the kinds for their shapes and colours, the hidden ones and fields last. */
   readonly ranks: number[];
   /** colours are palette indices, and sizes are factors. */
   colours = new Uint8Array();
   sizes = new Float32Array();
 
-  constructor(kinds: Kind[], readonly colour: string, readonly size: string) {
-    const ranked = kinds.toSorted((a, b) => Number(a.hidden) - Number(b.hidden));
+  constructor(private readonly kinds: Kind[], readonly colour: string, readonly size: string) {
+    const ranked = kinds.toSorted((a, b) => Number(a.hidden || a.tiles) - Number(b.hidden || b.tiles));
     this.ranks = kinds.map((kind) => ranked.indexOf(kind));
-    this.colourScales = scales(kinds, colour, (kind) => kind.colour);
+    this.colourScales = scales(kinds, colour, (kind) => kind.colour).map((scale, k) => fieldScale(kinds[k]) ?? scale);
     this.sizeScales = scales(kinds, size, (kind) => kind.size);
   }
 
@@ -89,8 +103,10 @@ export class Styling {
       colourScales[kind[i]]?.add(colour[i]);
       sizeScales[kind[i]]?.add(size[i]);
     }
+    const anyEntity = kind.some((k) => !this.kinds[k].field);
+    for (const [k, scale] of colourScales.entries()) if (scale && this.kinds[k].field) scale.pale = anyEntity;
     // Beside an attribute, the colour of a kind would be read as a value.
-    const byAttribute = colourScales.some((scale) => scale && !scale.empty);
+    const byAttribute = colourScales.some((scale) => scale && !scale.empty && !scale.pale);
     this.kindColours = this.ranks.map((rank) => (byAttribute ? noValue : shades + (rank % categories.length)));
     const [colours, sizes] = [new Uint8Array(count), new Float32Array(count)];
     const noted = new Uint32Array(colourScales.length * categories.length);
@@ -100,7 +116,7 @@ export class Styling {
       colours[i] = byColour ? byColour.paletteIndex(colour[i]) : this.kindColours[kind[i]];
       sizes[i] = bySize && Number.isFinite(size[i]) ? bySize.sizeFactor(size[i]) : 1;
       const category = colours[i] - shades;
-      if (byColour && category >= 0 && colours[i] !== noValue && !noted[kind[i] * categories.length + category]++) {
+      if (byColour && category >= 0 && colours[i] < noValue && !noted[kind[i] * categories.length + category]++) {
         byColour.examples[category] = frame.id(i);
       }
     }
@@ -108,11 +124,16 @@ export class Styling {
   }
 }
 
+/** fieldScale is that of a field's values, which are shown whatever attribute has been chosen. */
+function fieldScale({ name, field }: Kind): Scale | undefined {
+  return field && Object.assign(new Scale(name), { named: field.categories });
+}
+
 function scales(kinds: Kind[], choice: string, styled: (kind: Kind) => string): (Scale | undefined)[] {
   const byName = new Map<string, Scale>();
   return kinds.map((kind) => {
     const name = choice === "style" ? styled(kind) : choice !== "kind" && kind.attributes.find((a) => a === choice);
-    if (!name) return undefined;
+    if (!name || kind.tiles) return undefined;
     if (!byName.has(name)) byName.set(name, new Scale(name));
     return byName.get(name);
   });

@@ -115,9 +115,10 @@ function counts(series: Series, name: string, interval: number, end: number): (n
 }
 
 /** measure says what the values of a series are. */
-function measure({ kind, unit }: SeriesInfo, interval: number): string {
+function measure({ kind, unit: declared }: SeriesInfo, interval: number): string {
+  const unit = declared === "1" ? "" : declared;
   if (kind === "gauge") return unit;
-  if (kind === "sample") return unit || "mean";
+  if (kind === "sample") return declared ? unit : "mean";
   return `${kind === "table" ? "rows" : unit} per ${interval > 0 ? formatDuration(interval) : "interval"}`.trim();
 }
 
