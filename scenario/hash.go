@@ -82,8 +82,9 @@ func (h *hasher) value(v reflect.Value) {
 			return
 		}
 		for i := range v.NumField() {
-			if v.Type().Field(i).IsExported() {
-				h.text(v.Type().Field(i).Name)
+			// A column that a model has gained must not change the hash of runs stored without it.
+			if f := v.Type().Field(i); f.IsExported() && (f.Tag.Get("added") != "yes" || !v.Field(i).IsZero()) {
+				h.text(f.Name)
 				h.value(v.Field(i))
 			}
 		}

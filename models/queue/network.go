@@ -25,7 +25,7 @@ type Route struct {
 	From        string       `col:"from" doc:"station that has served the customer"`
 	To          string       `col:"to" doc:"next station"`
 	Probability float64      `col:"probability" min:"0" max:"1" doc:"fraction of the served customers who take this route"`
-	Transit     sim.Duration `col:"transit" optional:"yes" above:"0 s" doc:"travel time on this route; without it, the parameter transit"`
+	Transit     sim.Duration `col:"transit" optional:"yes" added:"yes" above:"0 s" doc:"travel time on this route; without it, the parameter transit"`
 }
 
 // network has a node for each station, and an edge for each route.

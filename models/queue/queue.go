@@ -68,7 +68,7 @@ func setup(b *sim.Builder, p *Params) error {
 	for _, route := range n.Edges() {
 		lookahead = min(lookahead, route.Delay)
 	}
-	b.SetLimits(sim.Limits{Lookahead: lookahead})
+	b.SetLimits(sim.Limits{Lookahead: lookahead, LocalSends: true})
 	b.SetEnd(sim.Time(2 * sim.Hour))
 	m := &model{
 		Params: p, network: n,

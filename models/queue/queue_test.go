@@ -1,12 +1,14 @@
 package queue
 
 import (
+	"encoding/hex"
 	"math"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/simnode/simnode/models/internal/modeltest"
+	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -179,5 +181,21 @@ func TestRoutesHaveTheirOwnTransit(t *testing.T) {
 				t.Errorf("%d regions: customers have reached %d stations after %s, want %d", regions, reached, end, want)
 			}
 		}
+	}
+}
+
+// A run can be resumed only if its scenario's hash stays the same.
+func TestTransitChangesTheHashOnlyIfItIsGiven(t *testing.T) {
+	hash := func(transit string) string {
+		routes := modeltest.Table(t, "routes", "from,to,probability,transit\nintake,repair,1,"+transit)
+		s, err := scenario.Load("queue-network", scenario.Options{Models: []sim.Model{Model()}, Set: []string{routes}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return hex.EncodeToString(s.Hash[:6])
+	}
+	const beforeTheColumn = "7130a81d978e"
+	if got := hash(""); got != beforeTheColumn || got == hash("1 s") {
+		t.Errorf("hash %s without a transit and %s with one, want %s and another", got, hash("1 s"), beforeTheColumn)
 	}
 }
