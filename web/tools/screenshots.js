@@ -35,7 +35,7 @@ const pictures = [
   ["grid", "grid-fault", "3 s", "tab=breakpoints", breakAtFault],
   ["wolf-sheep", "wolf-sheep", "10 s", "tab=plots"],
   ["wildfire", "wildfire", "0d 05:00:00", "layers="],
-  ["traffic", "traffic-town", "600 s", "theme=dark"],
+  ["traffic", "traffic-town", "00:10:00", "theme=dark"],
   ["phold", "phold", "5 s", "select=8000"],
 ];
 

@@ -68,7 +68,7 @@ export class Dots {
   cellAt(frame: Frame, left: number, top: number): number {
     return this.visible.findLast((i) => {
       const cell = this.cells[frame.kind[i]];
-      return cell && Math.abs(this.left[i] - left) <= cell[0] / 2 && Math.abs(this.top[i] - top) <= cell[1] / 2;
+      return cell && Math.abs(this.left[i] - left) <= cell[0] / 2 + 0.01 && Math.abs(this.top[i] - top) <= cell[1] / 2 + 0.01;
     }) ?? -1;
   }
 

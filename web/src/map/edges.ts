@@ -80,6 +80,10 @@ function curvesOf(edges: Edges, i: number, p: Projection): Curve[] {
   return curves.filter((c) => p.shows(c.left + right / 2, c.top + down / 2, margin));
 }
 
+function reversed({ left, top, right, down, bend }: Curve): Curve {
+  return { left: left + right, top: top + down, right: -right, down: -down, bend: -bend };
+}
+
 /** pointAt returns the point at a share of the way along a curve. */
 function pointAt({ left, top, right, down, bend }: Curve, along: number): [number, number] {
   const aside = 4 * along * (1 - along) * bend;
@@ -108,12 +112,15 @@ function drawNetwork(g: CanvasRenderingContext2D, edges: Edges, scale: Scale, p:
     for (const curve of curves[i]) {
       if (edges.x0[i] === edges.x1[i] && edges.y0[i] === edges.y1[i]) {
         addLoop(lines[forwards], curve, width);
-      } else if (forwards === backwards) {
+      } else if (flags & oneWay || (forwards === backwards && (forwards === broken || forwards === plain))) {
         addCurve(lines[forwards], curve, 0);
         if (flags & oneWay) addHead(heads[forwards], curve, width);
       } else {
         addCurve(lines[forwards], curve, width / 2);
         addCurve(lines[backwards], curve, -width / 2);
+        // Where only one direction has a quantity, an arrowhead says which.
+        if (backwards === plain && forwards < shades) addHead(heads[forwards], curve, width);
+        if (forwards === plain && backwards < shades) addHead(heads[backwards], reversed(curve), width);
       }
     }
   });
