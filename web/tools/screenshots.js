@@ -42,7 +42,7 @@ const pictures = [
 mkdirSync(directory, { recursive: true });
 const browser = await launch();
 for (const [name, example, time, address, then] of pictures) {
-  const server = await servePaused(`${example}.yaml`, "--regions", "4");
+  const server = await servePaused(`${example}.yaml`, "--regions", example === "wolf-sheep" ? "1" : "4");
   const view = await View.open(browser, `${server.url}#${address}`, { viewport: { width: 1200, height: 720 } });
   await view.goTo(time);
   await view.drawn();
