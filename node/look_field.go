@@ -31,7 +31,8 @@ func strides(p *sim.Program, q *FrameQuestion) []int {
 	return list
 }
 
-// addCells adds a dot for each block of a field's tile whose value is not 0, coloured by that value.
+// addCells adds a dot for each block of a field's tile whose value is not 0, coloured by that
+// value.
 func (f *Frame) addCells(r *region, e *entity, t sim.Time, clipped bool) {
 	p, stride := r.world.prog, f.Strides[e.kind]
 	tile, block := &p.Tiles[e.id-p.FirstTile], fp.Unfused(p.Kinds[e.kind].Style.Side*float64(stride))

@@ -64,8 +64,8 @@ type lazyLayout struct {
 	sim.Layout
 }
 
-// layout returns the space of the map and, unless they are drawn where they are or by ID, the places
-// of the entities. It reads no entity, so regions may run meanwhile.
+// layout returns the space of the map and, unless they are drawn where they are or by ID, the
+// places of the entities. It reads no entity, so regions may run meanwhile.
 func (w *world) layout() *sim.Layout {
 	l := &w.drawn
 	l.once.Do(func() {

@@ -52,7 +52,8 @@ func (p *Program) DrawnFields() (list []DrawnField) {
 }
 
 // EachSample is like EachValue for a field that is seen from afar, in blocks of stride x stride
-// cells. It yields the centre of each block that starts in the tile, and the value of its first cell.
+// cells. It yields the centre of each block that starts in the tile, and the value of its first
+// cell.
 func (t *Tile) EachSample(state unsafe.Pointer, now Time, stride int, yield func(centre Vec, v float64)) {
 	f, ok := t.layer.(*CellField)
 	if !ok {

@@ -10,8 +10,8 @@ import (
 // optional.
 type EdgeStyle[S any] struct {
 	// Entity returns the entity of the scenario that holds the state of an arc, or 0 if none does.
-	// The default is the first entity at the node that the arc leaves, if that is of the given kind.
-	// It is also called once for each arc at the end of setup.
+	// The default is the first entity at the node that the arc leaves, if that is of the given
+	// kind. It is also called once for each arc at the end of setup.
 	Entity func(a Arc) EntityID
 	// Value is the quantity that colours an arc, or NaN if the arc has none.
 	Value func(a Arc, s *S) float64

@@ -377,8 +377,8 @@ type Picture struct {
 //	uint8[E]    the sum of 1 if it is one-way, 2 if it is broken from the first node to the
 //	            second, and 4 if it is broken in the other direction
 //
-// The bend is how far the middle of the edge lies to the left, as a share of its length. For an edge
-// that returns to its node, it counts the earlier ones.
+// The bend is how far the middle of the edge lies to the left, as a share of its length. For an
+// edge that returns to its node, it counts the earlier ones.
 type FrameHeader struct {
 	Time  Moment `json:"time"`
 	Count int    `json:"count"`
@@ -391,8 +391,8 @@ type FrameHeader struct {
 	// Colour and Size are the minimum and maximum of those values in this frame.
 	Colour [2]float64 `json:"colour"`
 	Size   [2]float64 `json:"size"`
-	// Strides holds, for the kind of each field, the side in cells of the block that one of its dots
-	// stands for. It is 0 for other kinds.
+	// Strides holds, for the kind of each field, the side in cells of the block that one of its
+	// dots stands for. It is 0 for other kinds.
 	Strides []int `json:"strides"`
 	// Edges has an entry for each network if edges were asked for.
 	Edges []EdgeCount `json:"edges,omitempty"`

@@ -8,9 +8,10 @@ import (
 )
 
 // A connected graph is drawn so that distances on the map are close to those along its edges. Only
-// the distances to a few nodes, the pivots, are computed. The first draft is the pivot MDS of Brandes
-// and Pich (Eigensolver methods for progressive multidimensional scaling of large data, 2007). It is
-// improved with a simple form of the sparse stress model of Ortmann, Klimenta and Brandes (2016).
+// the distances to a few nodes, the pivots, are computed. The first draft is the pivot MDS of
+// Brandes and Pich (Eigensolver methods for progressive multidimensional scaling of large data,
+// 2007). It is improved with a simple form of the sparse stress model of Ortmann, Klimenta and
+// Brandes (2016).
 
 // effort limits the work, which is proportional to pivots * sweeps * nodes.
 type effort struct{ pivots, sweeps int }
@@ -128,8 +129,8 @@ func dot(a, b []float64) (sum float64) {
 	return sum
 }
 
-// mainAxis returns the eigenvector of a symmetric matrix that has the largest eigenvalue among those
-// at right angles to known, which is a unit vector or zero.
+// mainAxis returns the eigenvector of a symmetric matrix that has the largest eigenvalue among
+// those at right angles to known, which is a unit vector or zero.
 func mainAxis(matrix [][]float64, known []float64) (axis []float64, eigenvalue float64) {
 	axis, next := make([]float64, len(matrix)), make([]float64, len(matrix))
 	for i := range axis {

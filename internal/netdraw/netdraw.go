@@ -25,8 +25,8 @@ type Network struct {
 	// Points holds the place of each node, or NaN if it has none.
 	Points []Point
 	// Bends keeps apart the edges that join the same nodes. For each edge, it holds how far its
-	// middle lies to the left of a straight line, as a share of its length. For an edge that returns
-	// to its node, it counts the earlier ones.
+	// middle lies to the left of a straight line, as a share of its length. For an edge that
+	// returns to its node, it counts the earlier ones.
 	Bends []float32
 	// TwoWay is indexed by edge.
 	TwoWay []bool
@@ -125,8 +125,8 @@ func (d *Drawing) placeNodes(length float64) box {
 	return all
 }
 
-// typicalLength returns the median length of the edges that have positions or, if there is none, the
-// mean spacing of such nodes.
+// typicalLength returns the median length of the edges that have positions or, if there is none,
+// the mean spacing of such nodes.
 func (d *Drawing) typicalLength() float64 {
 	var lengths []float64
 	all, nodes := emptyBox(), 0

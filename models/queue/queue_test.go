@@ -168,7 +168,8 @@ func TestBadRoutes(t *testing.T) {
 func TestRoutesHaveTheirOwnTransit(t *testing.T) {
 	stations := modeltest.Table(t, "stations", "name,service,servers,arrival_rate\na,1 ms,99,10 1/s\nb,1 ms,99,0 1/s\nc,1 ms,99,0 1/s\nd,1 ms,99,0 1/s")
 	routes := modeltest.Table(t, "routes", "from,to,probability,transit\na,b,1,100 ms\nb,c,1,\nc,d,1,1 min")
-	// With a transit of 10 s, customers reach a after 10 s, b after 10.1 s, c after 20.1 s and d after 80.1 s.
+	// With a transit of 10 s, customers reach a after 10 s, b after 10.1 s, c after 20.1 s and d
+	// after 80.1 s.
 	for end, want := range map[string]int{"10 s": 0, "20 s": 2, "22 s": 3, "80 s": 3, "82 s": 4} {
 		v := modeltest.Open(t, Model(), "queue-network", stations, routes, "params.transit=10 s", "params.warmup=0 s", "end="+end)
 		for _, regions := range []int{1, 4} {
