@@ -82,9 +82,8 @@ func (h *hasher) value(v reflect.Value) {
 			return
 		}
 		for i := range v.NumField() {
-			// A column that a model has gained must not change the hash of runs stored without it.
-			if f := v.Type().Field(i); f.IsExported() && (f.Tag.Get("added") != "yes" || !v.Field(i).IsZero()) {
-				h.text(f.Name)
+			if v.Type().Field(i).IsExported() {
+				h.text(v.Type().Field(i).Name)
 				h.value(v.Field(i))
 			}
 		}

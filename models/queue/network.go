@@ -1,7 +1,6 @@
 package queue
 
 import (
-	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -22,10 +21,9 @@ type Station struct {
 
 // Route is a row of the routes table.
 type Route struct {
-	From        string       `col:"from" doc:"station that has served the customer"`
-	To          string       `col:"to" doc:"next station"`
-	Probability float64      `col:"probability" min:"0" max:"1" doc:"fraction of the served customers who take this route"`
-	Transit     sim.Duration `col:"transit" optional:"yes" added:"yes" above:"0 s" doc:"travel time on this route; without it, the parameter transit"`
+	From        string  `col:"from" doc:"station that has served the customer"`
+	To          string  `col:"to" doc:"next station"`
+	Probability float64 `col:"probability" min:"0" max:"1" doc:"fraction of the served customers who take this route"`
 }
 
 // network has a node for each station, and an edge for each route.
@@ -46,7 +44,7 @@ func newNetwork(b *sim.Builder, p *Params) (n *network, err error) {
 		spec.Nodes = append(spec.Nodes, s.Name)
 	}
 	for _, r := range p.Routes {
-		spec.Edges = append(spec.Edges, sim.Edge{From: r.From, To: r.To, Delay: cmp.Or(r.Transit, p.Transit), OneWay: true})
+		spec.Edges = append(spec.Edges, sim.Edge{From: r.From, To: r.To, Delay: p.Transit, OneWay: true})
 	}
 	if n.Network, err = sim.DefineNetwork(b, spec); err != nil {
 		return nil, err

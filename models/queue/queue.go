@@ -13,7 +13,7 @@ type Params struct {
 	Routes   []Route      `param:"routes" table:"yes" default:"" doc:"where customers go after service; the rest leave"`
 	Traffic  float64      `param:"traffic" default:"1" min:"0" max:"100" doc:"scale factor of every arrival rate"`
 	Urgent   float64      `param:"urgent" default:"0" min:"0" max:"1" doc:"fraction of customers who are served first, without preemption"`
-	Transit  sim.Duration `param:"transit" default:"1 s" min:"0 s" doc:"travel time to a station, unless the route has its own; also how far regions may run apart"`
+	Transit  sim.Duration `param:"transit" default:"1 s" min:"0 s" doc:"travel time to a station; also how far regions may run apart"`
 	Warmup   sim.Duration `param:"warmup" time:"point" default:"10 min" min:"0 s" doc:"initial period that the results leave out"`
 }
 
@@ -64,11 +64,7 @@ func setup(b *sim.Builder, p *Params) error {
 	if err != nil {
 		return err
 	}
-	lookahead := p.Transit
-	for _, route := range n.Edges() {
-		lookahead = min(lookahead, route.Delay)
-	}
-	b.SetLimits(sim.Limits{Lookahead: lookahead, LocalSends: true})
+	b.SetLimits(sim.Limits{Lookahead: p.Transit, LocalSends: true})
 	b.SetEnd(sim.Time(2 * sim.Hour))
 	m := &model{
 		Params: p, network: n,

@@ -1,14 +1,11 @@
 package queue
 
 import (
-	"encoding/hex"
 	"math"
-	"slices"
 	"strings"
 	"testing"
 
 	"github.com/simnode/simnode/models/internal/modeltest"
-	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -154,49 +151,13 @@ func TestNothingToMeasure(t *testing.T) {
 
 func TestBadRoutes(t *testing.T) {
 	for want, routes := range map[string][]Route{
-		`row 1: unknown station "x"`:                                    {{"x", "a", 1, 0}},
-		`row 1: unknown station "y"`:                                    {{"a", "y", 1, 0}},
-		`row 2: the probabilities of the routes from "a" add up to 1.1`: {{"a", "a", 0.5, 0}, {"a", "b", 0.6, 0}},
+		`row 1: unknown station "x"`:                                    {{"x", "a", 1}},
+		`row 1: unknown station "y"`:                                    {{"a", "y", 1}},
+		`row 2: the probabilities of the routes from "a" add up to 1.1`: {{"a", "a", 0.5}, {"a", "b", 0.6}},
 	} {
 		_, err := sim.NewProgram(Model(), &Params{Stations: []Station{{Name: "a"}, {Name: "b"}}, Routes: routes}, sim.Space{}, 1, 0)
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %s", err, want)
 		}
-	}
-}
-
-func TestRoutesHaveTheirOwnTransit(t *testing.T) {
-	stations := modeltest.Table(t, "stations", "name,service,servers,arrival_rate\na,1 ms,99,10 1/s\nb,1 ms,99,0 1/s\nc,1 ms,99,0 1/s\nd,1 ms,99,0 1/s")
-	routes := modeltest.Table(t, "routes", "from,to,probability,transit\na,b,1,100 ms\nb,c,1,\nc,d,1,1 min")
-	// With a transit of 10 s, customers reach a after 10 s, b after 10.1 s, c after 20.1 s and d
-	// after 80.1 s.
-	for end, want := range map[string]int{"10 s": 0, "20 s": 2, "22 s": 3, "80 s": 3, "82 s": 4} {
-		v := modeltest.Open(t, Model(), "queue-network", stations, routes, "params.transit=10 s", "params.warmup=0 s", "end="+end)
-		for _, regions := range []int{1, 4} {
-			_, f := modeltest.Run(t, v, 1, regions)
-			waits, reached := slices.IndexFunc(f.Program.Series, func(s *sim.SeriesInfo) bool { return s.Name == "station_wait" }), 0
-			for _, station := range f.Measured.Stats(waits).ByLabel {
-				reached += int(min(station.Count, 1))
-			}
-			if reached != want {
-				t.Errorf("%d regions: customers have reached %d stations after %s, want %d", regions, reached, end, want)
-			}
-		}
-	}
-}
-
-// A run can be resumed only if its scenario's hash stays the same.
-func TestTransitChangesTheHashOnlyIfItIsGiven(t *testing.T) {
-	hash := func(transit string) string {
-		routes := modeltest.Table(t, "routes", "from,to,probability,transit\nintake,repair,1,"+transit)
-		s, err := scenario.Load("queue-network", scenario.Options{Models: []sim.Model{Model()}, Set: []string{routes}})
-		if err != nil {
-			t.Fatal(err)
-		}
-		return hex.EncodeToString(s.Hash[:6])
-	}
-	const beforeTheColumn = "7130a81d978e"
-	if got := hash(""); got != beforeTheColumn || got == hash("1 s") {
-		t.Errorf("hash %s without a transit and %s with one, want %s and another", got, hash("1 s"), beforeTheColumn)
 	}
 }
