@@ -53,6 +53,8 @@ type table struct {
 	// generations grow slowly.
 	free     []uint32
 	freeHead int
+	// byKind holds the slots in use by kind. It is nil until the first phase, see indexKinds.
+	byKind []slotSet
 }
 
 // at returns the entity in a slot. It uses pointer arithmetic because the nil check of an index
@@ -85,8 +87,25 @@ func (t *table) add() uint32 {
 // remove frees a slot and advances its generation.
 func (t *table) remove(slot uint32) {
 	e := t.at(slot)
+	if t.byKind != nil {
+		t.byKind[e.kind].clear(slot)
+	}
 	*e = entity{gen: (e.gen + 1) & genMask}
 	t.free = append(t.free, slot)
+}
+
+// indexKinds fills byKind, which addEntity and remove then keep up to date.
+func (t *table) indexKinds(kinds int) {
+	t.byKind = make([]slotSet, kinds)
+	t.each(func(slot uint32, e *entity) { t.index(slot, e.kind) })
+}
+
+func (t *table) index(slot uint32, kind uint16) {
+	set := &t.byKind[kind]
+	for len(*set) <= int(slot>>6) {
+		*set = append(*set, 0)
+	}
+	set.add(slot)
 }
 
 // len returns how many entities there are.

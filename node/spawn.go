@@ -12,13 +12,13 @@ import (
 func (r *region) Spawn(kind uint16, pos sim.Vec) (sim.EntityID, unsafe.Pointer) {
 	id := sim.ChildID(r.self.id, r.nextSeq())
 	w := r.world
-	lead := 0.0
-	if w.space != nil {
+	lead, k := 0.0, &r.kinds[kind]
+	if w.space != nil && k.leave == nil { // the centre of a cell needs no check
 		lead = r.checkSpawnPosition(pos)
 		pos = w.space.Wrap(pos)
 	}
 	depth := uint32(0)
-	if r.kinds[kind].start != nil {
+	if k.start != nil {
 		depth = r.checkSpawnChain()
 	}
 	slot := r.addEntity(id, kind, pos)
@@ -29,19 +29,24 @@ func (r *region) Spawn(kind uint16, pos sim.Vec) (sim.EntityID, unsafe.Pointer) 
 		}
 	}
 	e := r.ents.at(slot)
-	store := r.kinds[kind].store
+	store := k.store
 	e.state = store.Add()
 	e.last, e.zeroDelays = r.msg.Time, depth
-	if !w.dir.setSpawned(id, makePlace(r.id, slot, e.gen)) {
-		r.breach("the id of the spawned entity is in use: entity %d spawned it twice", r.self.id)
-	}
+	r.record(id, makePlace(r.id, slot, e.gen))
 	if w.hasOtherMembers() {
 		r.births = append(r.births, birth{id, r.msg.Time})
 	}
-	if r.kinds[kind].start != nil {
+	if k.start != nil {
 		r.queue.push(startMessage(r.msg.Time, makePlace(r.id, slot, e.gen), id))
 	}
 	return id, store.At(e.state)
+}
+
+// record enters a birth or a death in the directory.
+func (r *region) record(id sim.EntityID, at place) {
+	if duplicate := r.world.dir.setSpawned(id, at); duplicate != 0 {
+		r.breach("the id of the spawned entity %d is in use: change the seed", duplicate)
+	}
 }
 
 // checkSpawnChain treats entities that spawn one another at the same time as a chain of zero-delay
@@ -70,7 +75,11 @@ func (r *region) addEntity(id sim.EntityID, kind uint16, pos sim.Vec) uint32 {
 		r.touch(slot)
 	}
 	e := r.ents.at(slot)
-	*e = entity{id: id, kind: kind, rng: r.world.prog.Stream(id), gen: e.gen, flags: flagLive}
+	e.id, e.kind, e.flags = id, kind, flagLive // the rest is zero in a free slot
+	r.world.prog.StartStream(&e.rng, id)
+	if r.ents.byKind != nil {
+		r.ents.index(slot, kind)
+	}
 	if r.view != nil {
 		r.view.place(slot, pos)
 	}
@@ -92,9 +101,10 @@ func (r *region) remove(slot uint32, e *entity) {
 	}
 	r.removedDigest += r.entityDigest(e)
 	r.kinds[e.kind].store.Free(e.state)
-	r.world.dir.forget(e.id)
-	if r.world.hasOtherMembers() && e.id >= 1<<60 {
-		r.deaths = append(r.deaths, e.id)
+	if e.id >= 1<<60 {
+		if r.record(e.id, nowhere); r.world.hasOtherMembers() {
+			r.deaths = append(r.deaths, e.id)
+		}
 	}
 	r.ents.remove(slot)
 }

@@ -2,9 +2,11 @@ package node
 
 import (
 	"cmp"
+	"math/bits"
 	"slices"
 	"unsafe"
 
+	"github.com/simnode/simnode/hugepages"
 	"github.com/simnode/simnode/internal/lots"
 	"github.com/simnode/simnode/prefetch"
 	"github.com/simnode/simnode/sim"
@@ -28,8 +30,14 @@ type stepping struct {
 	sorter *lots.Sorter
 	// msg is the event of the current turn.
 	msg sim.Message
-	// lines is memory for prefetchTurns.
-	lines []uintptr
+	// inTurn is set during a turn and its follow-ups: the claims and answers that it causes without
+	// delay. Those wait in followUps, the earliest last, which is much faster than the queue.
+	inTurn    bool
+	followUps []sim.Message
+	// followUp is the one that is being handled.
+	followUp sim.Message
+	// places is memory for prefetchTurns.
+	places []*sim.Vec
 }
 
 // seek moves to the first phase at or after t.
@@ -63,58 +71,65 @@ func (r *region) openPhase() {
 	s.msg = sim.Message{Time: s.at, Seq: uint64(phase.Event)}
 	r.applyWrites(s.at + 1)
 
-	s.turns = r.members(phase.Kinds, s.turns[:0])
+	r.ctx.ExpectAnew()
+	if r.ents.byKind == nil { // the first phase
+		r.ents.indexKinds(len(r.kinds))
+		r.world.dir.batch()
+	}
+
+	s.turns = r.members(phase.Kinds, s.turns)
 	if p.Steps.Activation == sim.AllAtOnce {
 		if r.world.stepwise {
 			slices.SortFunc(s.turns, func(a, b lots.Entry) int { return cmp.Compare(a.Lot, b.Lot) })
 		}
 		return
 	}
-	seed := p.LotSeed(s.at)
-	for i := range s.turns {
-		s.turns[i].Lot = lots.Draw(seed, s.turns[i].Lot)
-	}
 	if s.sorter == nil {
-		s.sorter = new(lots.Sorter)
+		s.sorter = &lots.Sorter{Make: makeTurns}
 	}
+	lots.DrawAll(p.LotSeed(s.at), s.turns)
 	s.turns = s.sorter.Sort(s.turns)
 }
 
-// members fills an empty list with the IDs and places of the region's entities of the given kinds,
-// in the order of slots.
+func makeTurns(n int) []lots.Entry { return hugepages.Resize([]lots.Entry(nil), n) }
+
+// members returns the IDs and places of the region's entities of the given kinds, kind by kind in
+// the order of slots. It reuses the memory of list.
 func (r *region) members(kinds sim.KindSet, list []lots.Entry) []lots.Entry {
-	if kinds&^r.world.tileKinds == 0 {
-		for _, slot := range r.tiles.own {
-			if e := r.ents.at(slot); kinds>>e.kind&1 != 0 {
-				list = append(list, lots.Entry{Lot: uint64(e.id), Value: uint64(makePlace(0, slot, e.gen))})
+	t := &r.ents
+	if n := t.len(); n > cap(list) {
+		list = makeTurns(n + n/4)
+	}
+	list, n := list[:cap(list)], 0
+	for ; kinds != 0; kinds &= kinds - 1 {
+		for w, set := range t.byKind[bits.TrailingZeros64(uint64(kinds))] {
+			if set != 0 {
+				n += listSlots(list[n:], (*[64]entity)(unsafe.Pointer(t.at(uint32(w<<6)))), uint64(w<<6), set)
 			}
 		}
-		return list
-	}
-	n := 0
-	list = slices.Grow(list, len(r.ents.pages)*entityPageSize)
-	for i, page := range r.ents.pages {
-		room := (*[entityPageSize]lots.Entry)(list[n : n+entityPageSize])
-		k := uint(0)
-		for j := range page {
-			// Write first and count afterwards, since the kind in a slot cannot be predicted.
-			e := &page[j]
-			room[k%entityPageSize] = lots.Entry{Lot: uint64(e.id), Value: uint64(e.gen)<<slotBits | uint64(i*entityPageSize+j)}
-			k += uint(uint8(kinds>>(e.kind&63)) & e.flags & flagLive)
-		}
-		n += int(k)
 	}
 	return list[:n]
+}
+
+// listSlots does the work of members for a set of the 64 slots from first on, and returns its size.
+// It is a function of its own so that its variables stay in registers.
+//
+//go:noinline
+func listSlots(list []lots.Entry, headers *[64]entity, first, set uint64) (n int) {
+	for ; set != 0; set &= set - 1 {
+		i := uint64(bits.TrailingZeros64(set)) % 64
+		list[n] = lots.Entry{Lot: uint64(headers[i].id), Value: uint64(headers[i].gen)<<slotBits | (first + i)}
+		n++
+	}
+	return n
 }
 
 // activate takes turns until the phase or the time slice ends.
 func (r *region) activate() {
 	s := &r.steps
-	m, event := &s.msg, s.msg.Event()
-	phaseKey := sim.PhaseKey(0)
-	large := r.ents.used >= prefetchTurnsFrom
+	s.inTurn = true
 	for s.done < len(s.turns) && r.events < r.sliceEnd.Load() {
-		if large && s.done%turnBatch == 0 {
+		if s.done%turnBatch == 0 && r.ents.used >= prefetchTurnsFrom {
 			r.prefetchTurns()
 		}
 		turn := s.turns[s.done]
@@ -124,26 +139,78 @@ func (r *region) activate() {
 		if e.gen != place(turn.Value).gen() {
 			continue // removed earlier in the phase
 		}
-		m.Key, m.Dst = phaseKey|turn.Lot, turn.Value
-		r.slot, r.observed, r.msg, r.self = slot, 0, m, e
-		if e.last < r.checkpointedAt || m.Time >= r.load.next || r.world.trace {
-			r.slowPath()
-		}
-		if m.Time != e.last {
-			e.last, e.zeroDelays = m.Time, 0
-		}
-		r.events++
-		e.digest = chain(e.digest, mixHead(m, &m.Body))
-		r.ctx.Begin(m.Time, e.id, &e.rng, m)
-		k, queued := &r.kinds[e.kind], r.queue.n
-		k.handlers[event](r.ctx, k.store.At(e.state), m)
-		if e.flags&flagRemoving != 0 {
-			r.remove(slot, e)
-		}
-		if r.queue.n != queued && r.queue.peek() == m.Time {
-			r.handle(m.Time + 1)
+		m := &s.msg
+		m.Key, m.Dst = sim.PhaseKey(0)|turn.Lot, turn.Value
+		queued := r.queue.n
+		r.deliver(m, slot, e, mixHead(m, &m.Body))
+		if len(s.followUps) > 0 || r.queue.n != queued {
+			r.finishTurn(queued)
 		}
 	}
+	s.inTurn = false
+}
+
+// deliver runs the handler of a turn or a follow-up. hash is its contribution to the digest.
+func (r *region) deliver(m *sim.Message, slot uint32, e *entity, hash uint64) {
+	r.slot, r.observed, r.msg, r.self = slot, 0, m, e
+	if e.last < r.checkpointedAt || m.Time >= r.load.next || r.world.trace {
+		r.slowPath()
+		m, e = r.msg, r.self
+	}
+	if m.Time != e.last {
+		e.last, e.zeroDelays = m.Time, 0
+	}
+	r.events++
+	e.digest = chain(e.digest, hash)
+	c, k := r.ctx, &r.kinds[e.kind]
+	state := k.store.At(e.state)
+	if c.Begin(m.Time, e.id, &e.rng, m); k.leave != nil {
+		c.Occupies(e.kind, state, &r.view.places[r.slot])
+	}
+	k.handlers[m.Event()](c, state, m)
+	if r.self.flags&flagRemoving != 0 {
+		r.remove(r.slot, r.self)
+	}
+}
+
+// finishTurn handles the events that a turn has caused without delay. queued is the length of the
+// queue before the turn.
+func (r *region) finishTurn(queued int) {
+	s := &r.steps
+	for len(s.followUps) > 0 && r.queue.n == queued && r.events < r.sliceEnd.Load() {
+		m, last := &s.followUp, len(s.followUps)-1
+		*m, s.followUps = s.followUps[last], s.followUps[:last]
+		slot := place(m.Dst).slot()
+		if e := r.ents.at(slot); e.gen == place(m.Dst).gen() {
+			r.deliver(m, slot, e, mixHead(m, &m.Body)^mixRest(&m.Body))
+		} else {
+			r.dropped++
+		}
+	}
+	// Only the queue can order the rest among other events, or keep it until the next time slice.
+	for i := range s.followUps {
+		r.queue.push(&s.followUps[i])
+	}
+	if s.followUps = s.followUps[:0]; r.queue.n != queued && r.queue.peek() == s.at {
+		s.inTurn = false
+		r.handle(s.at + 1)
+		s.inTurn = true
+	}
+}
+
+// maxFollowUps bounds the cost of keeping the follow-ups in order.
+const maxFollowUps = 8
+
+// addFollowUp makes room for a follow-up, and returns it for the caller to complete.
+func (s *stepping) addFollowUp(key, seq uint64) *sim.Message {
+	i := len(s.followUps)
+	s.followUps = slices.Grow(s.followUps, 1)[:i+1]
+	list := s.followUps
+	for ; i > 0 && (list[i-1].Key < key || list[i-1].Key == key && list[i-1].Seq < seq); i-- {
+		list[i] = list[i-1]
+	}
+	list[i].Key, list[i].Seq = key, seq
+	return &list[i]
 }
 
 const (
@@ -157,33 +224,44 @@ const (
 // prefetchTurns prefetches the headers and places for the batch after the next. For the next batch,
 // which has those, it prefetches what they point to.
 func (r *region) prefetchTurns() {
-	s, hasGrid := &r.steps, r.world.hasGrid
-	batch := func(n int) []lots.Entry {
-		first := min(s.done+n*turnBatch, len(s.turns))
-		return s.turns[first:min(first+turnBatch, len(s.turns))]
+	s, v := &r.steps, r.view
+	if s.done+3*turnBatch > len(s.turns) {
+		return
 	}
-	lines := s.lines[:0]
-	for _, turn := range batch(2) {
-		slot := place(turn.Value).slot()
-		if lines = append(lines, uintptr(unsafe.Pointer(r.ents.at(slot)))); r.view != nil {
-			lines = append(lines, uintptr(unsafe.Pointer(&r.view.places[slot]))+8)
+	turns := (*[2 * turnBatch]lots.Entry)(s.turns[s.done+turnBatch:])
+	var places uintptr
+	if v != nil {
+		places = uintptr(unsafe.Pointer(unsafe.SliceData(v.places)))
+	}
+	var lines [3 * turnBatch]uintptr
+	for i := range turnBatch {
+		slot := place(turns[turnBatch+i].Value).slot()
+		lines[i] = uintptr(unsafe.Pointer(r.ents.at(slot)))
+		lines[turnBatch+i] = places + uintptr(slot)*unsafe.Sizeof(sim.Vec{}) + 8
+		if e := r.ents.at(place(turns[i].Value).slot()); e.flags&flagLive != 0 {
+			lines[2*turnBatch+i] = uintptr(r.kinds[e.kind].store.At(e.state))
 		}
 	}
-	for _, turn := range batch(1) {
+	prefetch.Lines(lines[:])
+	if v != nil && (r.world.hasGrid && r.ents.used >= prefetchFrom || v.scene.Large()) {
+		r.prefetchSurroundings(turns[:turnBatch])
+	}
+}
+
+// prefetchSurroundings prefetches the cells or the publications of entities.
+func (r *region) prefetchSurroundings(turns []lots.Entry) {
+	v, places := r.view, r.steps.places[:0]
+	for _, turn := range turns {
 		slot := place(turn.Value).slot()
-		e := r.ents.at(slot)
-		if e.flags&flagLive == 0 {
-			continue
-		}
-		lines = append(lines, uintptr(r.kinds[e.kind].store.At(e.state)))
-		if hasGrid && r.ents.used >= prefetchFrom {
-			lines = r.ctx.Expect(e.kind, &r.view.places[slot], lines)
-		} else if v := r.view; v != nil && v.published(slot) && v.scene.Large() {
+		if e := r.ents.at(slot); e.flags&flagLive != 0 && r.kinds[e.kind].leave != nil {
+			places = append(places, &v.places[slot])
+		} else if v.published(slot) {
 			v.scene.Expect(v.own(slot).handle)
 		}
 	}
-	prefetch.Lines(lines)
-	s.lines = lines
+	if r.steps.places = places; len(places) > 0 {
+		r.ctx.Expect(places)
+	}
 }
 
 // upcoming returns the turn after the next, or nil.

@@ -178,15 +178,38 @@ func (r *region) Self() (kind uint16, state unsafe.Pointer, place *sim.Vec) {
 // Post implements sim.TileEngine.
 func (r *region) Post(to sim.EntityID, d sim.Duration, key uint64, event uint16, b sim.Body) uint64 {
 	seq := r.nextSeq()<<16 | uint64(event)
-	if to != r.self.id {
-		r.route(to, r.now.Add(d), key, seq, b)
-		return seq
+	at, e := place(r.msg.Dst), r.self
+	if to != e.id {
+		if d == 0 {
+			at, e = r.findHere(to)
+		}
+		if d > 0 || e == nil {
+			r.route(to, r.now.Add(d), key, seq, b)
+			return seq
+		}
+		r.touch(at.slot())
 	}
 	if d == 0 {
-		r.checkDelay(0, event, r.self)
+		if r.checkDelay(0, event, e); r.steps.inTurn && len(r.steps.followUps) < maxFollowUps {
+			m := r.steps.addFollowUp(key, seq)
+			m.Time, m.Dst, m.Body = r.now, uint64(at), b
+			return seq
+		}
 	}
-	r.enqueue(r.now.Add(d), key, seq, place(r.msg.Dst), b)
+	r.enqueue(r.now.Add(d), key, seq, at, b)
 	return seq
+}
+
+// findHere returns the place and the header of an entity in a run with one region. The header is
+// nil if the entity does not exist.
+func (r *region) findHere(id sim.EntityID) (place, *entity) {
+	at := r.world.dir.find(id)
+	if at.slot() < r.ents.used {
+		if e := r.ents.at(at.slot()); e.id == id {
+			return at, e
+		}
+	}
+	return at, nil
 }
 
 // TouchTile implements sim.TileEngine.

@@ -167,7 +167,10 @@ func OnClaim[S any](k Kind[S], cl *Claim, h func(c *Context, s *S) bool) {
 		if s.hasWon(taken, c.now) || !h(c, (*S)(state)) {
 			return
 		}
-		s.win(taken, c.now)
+		if s.win(taken, c.now); s.lookahead == 0 {
+			s.win(m.Body.B, c.now) // the claimant is in this region
+			return
+		}
 		c.post(EntityID(m.Body.A), s.lookahead, MakeKey(System, c.self), cl.granted, Body{A: uint64(c.self), B: m.Body.B})
 	})
 }

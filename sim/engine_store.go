@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"encoding/binary"
 	"fmt"
 	"reflect"
 	"unsafe"
@@ -66,6 +67,30 @@ func (s *Store) Take(from *Store, i uint32) uint32 {
 
 // Append appends the canonical encoding of the state at index i.
 func (s *Store) Append(dst []byte, i uint32) []byte { return s.kind.codec.append(dst, s.At(i)) }
+
+// DigestShort returns DigestBytes of the encodings of a stream and of the state at index i. It
+// reports false unless the state is a few bytes without padding, which it need not encode.
+func (s *Store) DigestShort(h uint64, r *Rand, i uint32) (digest uint64, ok bool) {
+	// An encoded stream is a mark of 4 bytes and its two words, big-endian. Its last 4 bytes and
+	// the state are the rest, which is padded with zeros to whole blocks of 16 bytes.
+	var rest [8]uint64
+	n := 4 + s.size
+	if n >= unsafe.Sizeof(rest) || uintptr(s.kind.codec.fixedSize) != s.size {
+		return 0, false
+	}
+	mark := uint64('p' | 'c'<<8 | 'g'<<16 | ':'<<24)
+	if r.mirror != 0 {
+		mark ^= (':' ^ '~') << 24
+	}
+	high, low := binary.BigEndian.Uint64(r.state[:8]), binary.BigEndian.Uint64(r.state[8:])
+	rest[0] = low >> 32
+	copy(sliceAs[byte](rest[:])[4:], unsafe.Slice((*byte)(s.At(i)), s.size))
+	h = Digest(h, mark|high<<32, high>>32|low<<32)
+	for k := uintptr(0); k <= n/16; k++ {
+		h = Digest(h, rest[2*k%8], rest[(2*k+1)%8])
+	}
+	return Digest(h, uint64(16+n), 0), true
+}
 
 // Text formats the state at index i for display.
 func (s *Store) Text(i uint32) string {

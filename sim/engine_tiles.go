@@ -5,6 +5,7 @@ import (
 	"slices"
 	"unsafe"
 
+	"github.com/simnode/simnode/hugepages"
 	"github.com/simnode/simnode/internal/idmap"
 	"github.com/simnode/simnode/internal/lots"
 )
@@ -138,6 +139,10 @@ type shared struct {
 	// reserved is the cell that the claim being answered has won, while hasReserved is set.
 	reserved    Cell
 	hasReserved bool
+	// grid is the grid if any kind occupies it, or nil.
+	grid occupancy
+	// besideGrid is CellField.besideGrid of the field that was read last.
+	besideGrid int
 	// own caches the entity on the grid that last handled an event.
 	own occupier
 	// shown is the value with which the current entity last appeared on the grid.
@@ -150,6 +155,7 @@ type shared struct {
 	// The rest is memory for reuse.
 	change  Change
 	encoded []byte
+	lines   []uintptr
 	found   unsafe.Pointer
 	entries []lots.Entry
 	ends    []int
@@ -168,6 +174,11 @@ func (c *Context) Bind(p *Program, e TileEngine) (tiles []unsafe.Pointer) {
 		prog: p, engine: e, lookahead: p.Limits.Lookahead, period: p.Space.period(), partials: make([]partial, p.totals),
 		tiles: make([]unsafe.Pointer, len(p.Tiles)), writable: make([]unsafe.Pointer, len(p.Tiles)),
 	}
+	for _, k := range p.Kinds {
+		if k.grid != nil {
+			c.shared.grid = k.grid
+		}
+	}
 	return c.shared.tiles
 }
 
@@ -181,14 +192,18 @@ func (c *Context) Seal() {
 	c.shared.own.id = 0
 }
 
-// Expect appends the addresses of the cells that an entity of a kind at a place is likely to use
-// soon, for the engine to prefetch.
-func (c *Context) Expect(kind uint16, place *Vec, lines []uintptr) []uintptr {
-	if g := c.shared.prog.Kinds[kind].grid; g != nil {
-		return g.expect(c.shared, place, lines)
-	}
-	return lines
+// Occupies gives the context what TileEngine.Self would return, to save it the call. The entity
+// that handles the event must be on the grid.
+func (c *Context) Occupies(kind uint16, state unsafe.Pointer, place *Vec) {
+	own := &c.shared.own
+	own.id, own.kind, own.state, own.place = c.self, kind, state, place
 }
+
+// Expect prefetches the cells that entities on the grid are likely to use soon, given their places.
+func (c *Context) Expect(places []*Vec) { c.shared.grid.expect(c.shared, places) }
+
+// ExpectAnew makes Expect forget which field the entities have read, when others take their turns.
+func (c *Context) ExpectAnew() { c.shared.besideGrid = 0 }
 
 // tile returns the state of a tile for reading.
 func (s *shared) tile(i uint32) unsafe.Pointer {
@@ -337,6 +352,11 @@ func newTiling[T any](b *Builder, sort, name, doc string, l Lattice, of layer, e
 	return t
 }
 
+// allocate returns zeroed memory for the cells of a tile.
+func allocate[T any](memory *hugepages.Arena) *T {
+	return (*T)(memory.Next(unsafe.Sizeof(*new(T)), func(n int) unsafe.Pointer { return unsafe.Pointer(unsafe.SliceData(make([]T, n))) }))
+}
+
 // addTile adds a tile and returns its state.
 func (b *Builder) addTile(t Tile) unsafe.Pointer {
 	k := b.prog.Kinds[t.Kind]
@@ -355,6 +375,8 @@ func (b *Builder) initial(tile uint32) unsafe.Pointer {
 func (t *tiling) locate(c Cell) (tile uint32, i uint16) {
 	return uint32(t.first + c.Y>>tileShift*t.across + c.X>>tileShift), uint16(c.Y&(tileSide-1)<<tileShift | c.X&(tileSide-1))
 }
+
+func (t *tiling) tiles() *tiling { return t }
 
 // count returns the number of tiles.
 func (t *tiling) count() int { return t.across * ((t.Height + tileSide - 1) / tileSide) }

@@ -7,6 +7,7 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/hugepages"
 )
 
 // CellField is a number in each cell of a lattice, which starts as 0. Any entity may read and
@@ -20,6 +21,10 @@ type CellField struct {
 	rate, limit float64
 	// stencils lists the phases in which a stencil replaces the values.
 	stencils []*PhaseInfo
+	// besideGrid is what to add to the number of a tile of the grid for the field's tile with the
+	// same cells. It is 0 unless the two have one lattice.
+	besideGrid int
+	memory     hugepages.Arena
 }
 
 // fieldTile holds the values of one tile, by rows of tileSide cells.
@@ -32,12 +37,19 @@ type fieldTile struct {
 // DefineField declares a field. If there is no space yet, the lattice becomes the space.
 func DefineField(b *Builder, name, doc string, l Lattice) *CellField {
 	f := &CellField{b: b}
-	f.tiling = newTiling(b, "field", name, doc, l, f, func() fieldTile { return fieldTile{Values: make([]float64, tileCells)} })
+	f.tiling = newTiling(b, "field", name, doc, l, f, func() fieldTile { return fieldTile{Values: allocate[[tileCells]float64](&f.memory)[:]} })
 	f.answering = newAnswering(b, name)
 	f.decide = f.succeeded
 	for i := range f.count() {
 		b.prog.Tiles[f.first+i].PatchWords = tileCells
 	}
+	b.later = append(b.later, func() {
+		for _, k := range b.prog.Kinds {
+			if k.grid != nil && k.grid.tiles().Lattice == f.Lattice {
+				f.besideGrid = f.first - k.grid.tiles().first
+			}
+		}
+	})
 	// The live view colours each cell by its value. The attribute of a whole tile is its largest.
 	style := &b.prog.Kinds[f.kind].Style
 	style.Side, style.Colour = f.Size, "value"
@@ -64,7 +76,7 @@ func (f *CellField) Regrow(rate, limit float64) {
 	}
 	f.rate, f.limit = rate, limit
 	for i := range f.count() {
-		(*fieldTile)(f.b.initial(uint32(f.first + i))).Since = make([]Time, tileCells)
+		(*fieldTile)(f.b.initial(uint32(f.first + i))).Since = allocate[[tileCells]Time](&f.memory)[:]
 	}
 }
 
@@ -76,15 +88,20 @@ func (f *CellField) mustBeInSetup(method string) {
 
 func (f *CellField) value(t *fieldTile, i uint16, now Time) float64 {
 	v := t.Values[i]
-	if f.rate > 0 && v < f.limit {
-		return min(v+fp.Unfused(f.rate*now.Sub(t.Since[i]).Seconds()), f.limit)
+	if f.rate == 0 {
+		return v
 	}
-	return v
+	// This has no branch on the value, which cannot be predicted.
+	return max(v, min(v+fp.Unfused(f.rate*Duration(now-t.Since[i]).Seconds()), f.limit))
 }
 
 // At returns the value of a cell.
 func (f *CellField) At(c *Context, cell Cell) float64 {
-	tile, i := f.locate(f.own(cell, f.what))
+	if !f.inside(cell) {
+		cell = f.wrap(cell, f.what)
+	}
+	tile, i := f.locate(cell)
+	c.shared.besideGrid = f.besideGrid
 	return f.value((*fieldTile)(c.shared.tile(tile)), i, c.now)
 }
 

@@ -2,7 +2,11 @@ package sim
 
 import (
 	"fmt"
+	"math/bits"
 	"unsafe"
+
+	"github.com/simnode/simnode/hugepages"
+	"github.com/simnode/simnode/prefetch"
 )
 
 // Capacity says how many entities a cell of a grid can hold.
@@ -51,8 +55,9 @@ type Occupant[A any] struct {
 type occupancy interface {
 	// arrive puts a spawned entity on the cell at pos.
 	arrive(c *Context, id EntityID, kind uint16, pos Vec, state unsafe.Pointer)
-	// expect appends the addresses of the cells around that at place.
-	expect(s *shared, place *Vec, lines []uintptr) []uintptr
+	// expect prefetches the cells around those at places.
+	expect(s *shared, places []*Vec)
+	tiles() *tiling
 	// snap returns the centre of the cell at pos.
 	snap(c *Context, pos Vec) Vec
 }
@@ -69,7 +74,8 @@ func DefineGrid[A comparable](b *Builder, name string, l Lattice, capacity Capac
 		b.faultf("the value of grid %s, a %T: at most %d bytes", name, *new(A), MaxGridValue)
 	}
 	g.padded = paddedCodec[A]()
-	g.tiling = newTiling(b, "grid", name, "a tile of the grid", l, g, newGridTile[A])
+	var memory hugepages.Arena
+	g.tiling = newTiling(b, "grid", name, "a tile of the grid", l, g, func() gridTile[A] { return allocate[gridCells[A]](&memory).tile() })
 	g.perSize = 1 / g.Size
 	b.prog.Kinds[g.kind].Style.Hidden = true
 	g.answering = newAnswering(b, name)
@@ -110,7 +116,7 @@ func (g *Grid[A]) settle() {
 		}
 		tile, at := g.locate(cell)
 		t := (*gridTile[A])(b.initial(tile))
-		if g.single && t.faces[at].tag != 0 {
+		if g.single && t.tags[at] != 0 {
 			b.errorf("entities %d and %d are both added in cell %v of %s, which holds one entity per cell: "+
 				"take their cells from Shuffled", t.links[at].id, id, cell, g.what)
 			return
@@ -147,7 +153,7 @@ func (g *Grid[A]) showing(h Handler, show func(unsafe.Pointer) A) Handler {
 		h(c, state, m)
 		if v := show(state); v != *shown {
 			own := g.self(c)
-			g.write(c, opShow, own.cell, c.self, own.kind, v, 0)
+			g.write(c, opShow, g.cellOf(own.place), c.self, own.kind, v, 0)
 		}
 	}
 }
@@ -157,10 +163,9 @@ func (g *Grid[A]) cellOf(place *Vec) Cell {
 	return Cell{int((place.X - g.Origin.X) * g.perSize), int((place.Y - g.Origin.Y) * g.perSize)}
 }
 
-// occupier is an entity on the grid, as TileEngine.Self gave it.
+// occupier is an entity on the grid, as TileEngine.Self or Context.Occupies gave it.
 type occupier struct {
 	id    EntityID
-	cell  Cell
 	kind  uint16
 	state unsafe.Pointer
 	place *Vec
@@ -175,29 +180,38 @@ func (g *Grid[A]) self(c *Context) *occupier {
 }
 
 func (g *Grid[A]) findSelf(c *Context) {
-	s := c.shared
-	kind, state, place := s.engine.Self()
+	kind, state, place := c.shared.engine.Self()
 	if g.kinds>>(kind%maxKinds)&1 == 0 {
-		panic(breach("kind %s is not on %s: declare it with Occupy", s.prog.Kinds[kind].Name, g.what))
+		panic(breach("kind %s is not on %s: declare it with Occupy", c.shared.prog.Kinds[kind].Name, g.what))
 	}
-	s.own.id, s.own.cell, s.own.kind, s.own.state, s.own.place = c.self, g.cellOf(place), kind, state, place
+	c.Occupies(kind, state, place)
 }
 
 // Cell returns the entity's own cell.
-func (g *Grid[A]) Cell(c *Context) Cell { return g.self(c).cell }
+func (g *Grid[A]) Cell(c *Context) Cell { return g.cellOf(g.self(c).place) }
 
 // Move moves the entity to a cell. With OnePerCell, the run fails if the cell is taken when the
 // move becomes visible; where entities may want the same cell, use Claim first.
 func (g *Grid[A]) Move(c *Context, to Cell) {
 	own := g.self(c)
-	from := own.cell
-	if to = g.own(to, g.what); to == from {
+	if !g.inside(to) {
+		to = g.wrap(to, g.what)
+	}
+	v, from := g.value(own.kind, own.state), g.cellOf(own.place)
+	tile, i := g.locate(from)
+	there, j := g.locate(to)
+	if tile == there && i == j {
 		return
 	}
-	v := g.value(own.kind, own.state)
-	own.cell, *own.place, *(*A)(unsafe.Pointer(&c.shared.shown)) = to, g.centre(to, g.Size), v
+	s := c.shared
+	*own.place, *(*A)(unsafe.Pointer(&s.shown)) = g.centre(to, g.Size), v
+	if t := (*gridTile[A])(s.writable[tile]); t != nil && tile == there && !g.single {
+		t.removePresent(i, own.id)
+		t.add(j, own.id, own.kind, v)
+		return
+	}
 	g.leave(c, from)
-	g.enter(c, to, c.self, own.kind, v)
+	g.enter(c, to, own.id, own.kind, v)
 }
 
 func (g *Grid[A]) leave(c *Context, from Cell) {
@@ -216,7 +230,7 @@ func (g *Grid[A]) leaveAtRemoval(c *Context) { g.leave(c, g.Cell(c)) }
 func (g *Grid[A]) enter(c *Context, to Cell, id EntityID, kind uint16, v A) {
 	s := c.shared
 	tile, i := g.locate(to)
-	if t := (*gridTile[A])(s.writable[tile]); t != nil && (!g.single || t.faces[i%tileCells].tag == 0) {
+	if t := (*gridTile[A])(s.writable[tile]); t != nil && (!g.single || t.tags[i] == 0) {
 		t.add(i, id, kind, v)
 		return
 	}
@@ -267,29 +281,42 @@ func (g *Grid[A]) snap(c *Context, pos Vec) Vec {
 	return g.centre(g.own(g.CellAt(pos), g.what), g.Size)
 }
 
-func (g *Grid[A]) expect(s *shared, place *Vec, lines []uintptr) []uintptr {
-	cell := g.cellOf(place)
-	if !g.inside(cell) {
-		return lines // an entity that is not on the grid
-	}
-	tile, i := g.locate(cell)
-	t := (*gridTile[A])(s.tiles[tile])
-	if t == nil {
-		return lines
-	}
-	// Any address may be prefetched, so the edges of the tile need no care.
-	rows := func(p unsafe.Pointer, size uintptr, radius uintptr) {
-		for at, end := uintptr(p)-radius*tileSide*size, uintptr(p)+radius*tileSide*size; at <= end; at += tileSide * size {
-			lines = append(lines, at)
+func (g *Grid[A]) expect(s *shared, places []*Vec) {
+	lines := s.lines[:0]
+	for _, place := range places {
+		tile, i := g.locate(g.cellOf(place))
+		t := (*gridTile[A])(s.tiles[tile])
+		if t == nil {
+			continue
+		}
+		if g.single && unsafe.Sizeof(*new(A)) > 0 {
+			at, row := address(t.values, i), tileSide*unsafe.Sizeof(*new(A))
+			lines = append(lines, at-2*row, at-row, at, at+row, at+2*row)
+		} else {
+			lines = appendRows(appendRows(lines, t.tags, i), t.links, i)
+		}
+		if s.besideGrid == 0 {
+			continue
+		}
+		if f := (*fieldTile)(s.tiles[int(tile)+s.besideGrid]); f != nil {
+			if lines = appendRows(lines, f.Values, i); f.Since != nil {
+				lines = appendRows(lines, f.Since, i)
+			}
 		}
 	}
-	if g.single {
-		rows(unsafe.Pointer(&t.faces[i]), unsafe.Sizeof(t.faces[0]), 2)
-		return lines
-	}
-	rows(unsafe.Pointer(&t.faces[i]), unsafe.Sizeof(t.faces[0]), 1)
-	rows(unsafe.Pointer(&t.links[i]), unsafe.Sizeof(t.links[0]), 1)
-	return lines
+	prefetch.Lines(lines)
+	s.lines = lines
+}
+
+// appendRows appends the addresses of cell i of a tile and of the cells below and above it. Any
+// address may be prefetched, so the edges of the tile need no care.
+func appendRows[T any](lines []uintptr, cells []T, i uint16) []uintptr {
+	at, row := address(cells, i), tileSide*unsafe.Sizeof(cells[0])
+	return append(lines, at-row, at, at+row)
+}
+
+func address[T any](cells []T, i uint16) uintptr {
+	return uintptr(unsafe.Pointer(unsafe.SliceData(cells))) + uintptr(i)*unsafe.Sizeof(cells[0])
 }
 
 func (g *Grid[A]) arrive(c *Context, id EntityID, kind uint16, pos Vec, state unsafe.Pointer) {
@@ -329,16 +356,32 @@ func (g *Grid[A]) decideClaim(c *Context, cell Cell, ticket uint64) bool {
 
 // Empty reports whether no entity is visible in a cell.
 func (g *Grid[A]) Empty(c *Context, cell Cell) bool {
-	tile, i := g.locate(g.own(cell, g.what))
-	return (*gridTile[A])(c.shared.tile(tile)).faces[i%tileCells].tag&occupied == 0
+	if !g.inside(cell) {
+		cell = g.wrap(cell, g.what)
+	}
+	tile, i := g.locate(cell)
+	return (*gridTile[A])(c.shared.tile(tile)).tags[i]&occupied == 0
 }
 
 // RandomEmpty returns an empty cell drawn uniformly from the whole grid, or false if there is none.
 func (g *Grid[A]) RandomEmpty(c *Context) (Cell, bool) {
-	const tries = 64
-	for range tries {
-		if cell := randomCell(c.rng, g.Width, g.Height); g.Empty(c, cell) {
-			return cell, true
+	// After the first try, several cells are tested at once, so that their cache misses overlap.
+	const batches, batch = 16, 4
+	if cell := randomCell(c.rng, g.Width, g.Height); g.Empty(c, cell) {
+		return cell, true
+	}
+	for range batches {
+		var cells [batch]Cell
+		var taken uint8
+		for k := range cells {
+			cells[k] = randomCell(c.rng, g.Width, g.Height)
+		}
+		for k, cell := range &cells {
+			tile, i := g.locate(cell)
+			taken |= uint8((*gridTile[A])(c.shared.tile(tile)).tags[i]/occupied&1) << k
+		}
+		if k := bits.TrailingZeros8(^taken); k < batch {
+			return cells[k], true
 		}
 	}
 	// The grid is nearly full, so count.
@@ -375,14 +418,16 @@ func (g *Grid[A]) Neighbours(c *Context, n Neighbourhood, kinds KindSet) []Occup
 
 // In is Neighbours for one cell.
 func (g *Grid[A]) In(c *Context, cell Cell, kinds KindSet) []Occupant[A] {
-	cell = g.own(cell, g.what)
+	if !g.inside(cell) {
+		cell = g.wrap(cell, g.what)
+	}
 	tile, i := g.locate(cell)
 	t := (*gridTile[A])(c.shared.tile(tile))
-	if t.faces[i%tileCells].tag == 0 {
+	if tag := t.tags[i]; tag <= reserved && tag.in(kinds) == 0 {
 		return nil
 	}
 	found := g.found(c)
-	*found = t.collect((*found)[:0], int(i), 1, cell, kinds, c.self)
+	*found = t.collect((*found)[:0], i, cell, kinds, c.self)
 	return *found
 }
 
@@ -390,8 +435,8 @@ func (g *Grid[A]) In(c *Context, cell Cell, kinds KindSet) []Occupant[A] {
 func (g *Grid[A]) Near(c *Context, at Cell, n Neighbourhood, kinds KindSet) []Occupant[A] {
 	found := g.found(c)
 	list := (*found)[:0]
-	g.eachRun(c, g.own(at, g.what), n, func(t *gridTile[A], i uint16, run int, first Cell) {
-		list = t.collect(list, int(i), run, first, kinds, c.self)
+	g.eachBlock(c, g.own(at, g.what), n, 1, func(t *gridTile[A], i uint16, width, _ int, first Cell) {
+		list = t.collectRow(list, i, width, first, kinds, c.self)
 	})
 	*found = list
 	return list
@@ -405,49 +450,63 @@ func (g *Grid[A]) found(c *Context) *[]Occupant[A] {
 	return (*[]Occupant[A])(c.shared.found)
 }
 
-// eachRun divides a neighbourhood into runs of cells that lie in one row of one tile.
-func (g *Grid[A]) eachRun(c *Context, at Cell, n Neighbourhood, yield func(t *gridTile[A], i uint16, run int, first Cell)) {
-	n.mustBeValid()
-	for dy, top := g.span(at.Y, n.radius, g.Height); dy <= top; dy++ {
+// eachBlock divides a neighbourhood into rectangles that lie in one tile and have at most the given
+// number of rows.
+func (g *Grid[A]) eachBlock(c *Context, at Cell, n Neighbourhood, rows int, yield func(t *gridTile[A], i uint16, width, height int, first Cell)) {
+	if n.mustBeValid(); n.diamond {
+		rows = 1
+	}
+	for dy, top := g.span(at.Y, n.radius, g.Height); dy <= top; {
 		y := fold(at.Y+dy, g.Height)
+		height := min(rows, top-dy+1, tileSide-y&(tileSide-1), g.Height-y)
 		for dx, right := g.span(at.X, n.reach(dy), g.Width); dx <= right; {
 			first := Cell{fold(at.X+dx, g.Width), y}
-			run := min(right-dx+1, tileSide-first.X&(tileSide-1), g.Width-first.X)
+			width := min(right-dx+1, tileSide-first.X&(tileSide-1), g.Width-first.X)
 			tile, i := g.locate(first)
-			yield((*gridTile[A])(c.shared.tile(tile)), i, run, first)
-			dx += run
+			yield((*gridTile[A])(c.shared.tile(tile)), i, width, height, first)
+			dx += width
 		}
+		dy += height
 	}
 }
 
 // Count returns how many entities of the given kinds show the value v in the cells of Around, for
 // the entity's own cell. It is several times as fast as a loop over Neighbours.
-func (g *Grid[A]) Count(c *Context, n Neighbourhood, kinds KindSet, v A) (count int) {
-	at := g.Cell(c)
-	tile, i := g.locate(at)
-	t := (*gridTile[A])(c.shared.tile(tile))
-	x, y := int(i%tileSide), int(i/tileSide)
-	room := min(x, y, tileSide-1-max(x, y), g.Width-1-at.X, g.Height-1-at.Y)
-	if r := n.radius; !n.diamond && uint(r) <= uint(room) {
-		count = g.countIn(t, int(i)-r*(tileSide+1), 2*r+1, 2*r+1, kinds, v)
-	} else {
-		g.eachRun(c, at, n, func(t *gridTile[A], i uint16, run int, _ Cell) { count += g.countIn(t, int(i), run, 1, kinds, v) })
+func (g *Grid[A]) Count(c *Context, n Neighbourhood, kinds KindSet, v A) int {
+	// The usual case is a small square within one tile. Cells beyond a bounded edge are empty.
+	if s, r := c.shared, n.radius; s.own.id == c.self && uint(r) < 4 && !n.diamond && g.countsBytes(kinds) && v != *new(A) {
+		at := g.cellOf(s.own.place)
+		tile, i := g.locate(Cell{at.X - r, at.Y - r})
+		if uint((at.X-r)^(at.X+r)|((at.Y-r)^(at.Y+r))) < tileSide && (!g.Periodic || g.inside(Cell{at.X + r, at.Y + r})) {
+			if t := (*gridTile[A])(s.tiles[tile]); t != nil {
+				corner, want, itself := unsafe.Pointer(&t.values[i]), *(*byte)(unsafe.Pointer(&v)), 0
+				if *(*byte)(unsafe.Add(corner, r*(tileSide+1))) == want {
+					itself = 1
+				}
+				return countStrip(corner, 2*r+1, 2*r+1, want, 0xff) - itself
+			}
+		}
 	}
-	if f := t.faces[i]; f.tag&continued != 0 {
-		count -= t.count(int(i), 1, 1, kinds, v)
-	} else if f.value == v {
-		count -= f.tag.in(kinds)
-	}
-	return count
+	return g.countBlocks(c, n, kinds, v)
 }
 
-// countIn is gridTile.count, by the fastest way that applies.
-func (g *Grid[A]) countIn(t *gridTile[A], i, width, height int, kinds KindSet, v A) int {
-	if unsafe.Sizeof(v) == 1 && g.single && g.padded == nil && g.kinds&^kinds == 0 {
-		const tagShift = 8
-		return t.countBytes(i, width, height, uint16(occupied)<<tagShift|uint16(*(*byte)(unsafe.Pointer(&v))), uint16(occupied)<<tagShift|0xff)
-	}
-	return t.count(i, width, height, kinds, v)
+// countsBytes reports whether gridTile.countBytes applies.
+func (g *Grid[A]) countsBytes(kinds KindSet) bool {
+	return unsafe.Sizeof(*new(A)) == 1 && g.single && g.padded == nil && g.kinds&^kinds == 0
+}
+
+// countBlocks is Count for any neighbourhood.
+func (g *Grid[A]) countBlocks(c *Context, n Neighbourhood, kinds KindSet, v A) (count int) {
+	at, asBytes := g.Cell(c), g.countsBytes(kinds)
+	g.eachBlock(c, at, n, tileSide, func(t *gridTile[A], i uint16, width, height int, _ Cell) {
+		if asBytes {
+			count += t.countBytes(int(i), width, height, *(*byte)(unsafe.Pointer(&v)))
+		} else {
+			count += t.count(int(i), width, height, kinds, v)
+		}
+	})
+	tile, i := g.locate(at)
+	return count - (*gridTile[A])(c.shared.tile(tile)).count(int(i), 1, 1, kinds, v)
 }
 
 // Each calls yield for every entity on the grid at the end of the run.
@@ -455,7 +514,7 @@ func (g *Grid[A]) Each(f *Final, yield func(o Occupant[A])) {
 	var list []Occupant[A]
 	eachFinalTile(f, g.kind, func(t *Tile, state unsafe.Pointer) {
 		for i := uint16(0); i < tileCells; i += tileSide {
-			list = (*gridTile[A])(state).collect(list[:0], int(i), tileSide, t.cell(i), AnyKind, 0)
+			list = (*gridTile[A])(state).collectRow(list[:0], i, tileSide, t.cell(i), AnyKind, 0)
 			for _, o := range list {
 				yield(o)
 			}

@@ -165,11 +165,16 @@ func (l Lattice) Around(c Cell, n Neighbourhood) iter.Seq[Cell] {
 
 // RandomAround returns one of the cells of Around, drawn uniformly, or c itself if there is none.
 func (l Lattice) RandomAround(r *Rand, c Cell, n Neighbourhood) Cell {
-	if n == (Neighbourhood{radius: 1}) && uint(c.X-1) < uint(max(l.Width-2, 0)) && uint(c.Y-1) < uint(max(l.Height-2, 0)) {
+	if n == (Neighbourhood{radius: 1}) && c.X > 0 && c.Y > 0 && c.X < l.Width-1 && c.Y < l.Height-1 {
 		// The usual case. The digits of the constants are the offsets of the eight cells, plus 1.
-		shift := r.Uint64() >> 61 * 4
+		shift := (r.pcg().Uint64() ^ uint64(r.mirror)) >> 61 * 4
 		return Cell{c.X + int(0x21020210>>shift&3) - 1, c.Y + int(0x22211000>>shift&3) - 1}
 	}
+	// A lattice of its own keeps l out of memory in the usual case.
+	return (&Lattice{Width: l.Width, Height: l.Height, Periodic: l.Periodic}).randomAround(r, c, n)
+}
+
+func (l *Lattice) randomAround(r *Rand, c Cell, n Neighbourhood) Cell {
 	n.mustBeValid()
 	c = l.own(c, "the lattice")
 	left, right := l.span(c.X, n.radius, l.Width)

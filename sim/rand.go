@@ -26,10 +26,22 @@ func (r *Rand) pcg() *rand.PCG { return (*rand.PCG)(unsafe.Pointer(&r.state)) }
 
 // NewRand returns the stream of the entity id in a run with the given seed.
 func NewRand(seed uint64, id EntityID) Rand {
-	a := mix64(seed ^ 0x9e3779b97f4a7c15)
 	var r Rand
-	r.pcg().Seed(mix64(a+uint64(id)), mix64(a^mix64(uint64(id)+0x632be59bd9b4e019)))
+	r.seed(seed, id)
 	return r
+}
+
+func (r *Rand) seed(seed uint64, id EntityID) {
+	a := mix64(seed ^ 0x9e3779b97f4a7c15)
+	r.pcg().Seed(mix64(a+uint64(id)), mix64(a^mix64(uint64(id)+0x632be59bd9b4e019)))
+}
+
+// StartStream sets r to Stream(id), without a copy.
+func (p *Program) StartStream(r *Rand, id EntityID) {
+	if r.mirror = 0; p.Antithetic {
+		r.mirror = -1
+	}
+	r.seed(p.Seed, id)
 }
 
 // Stream returns the stream with which an entity begins.

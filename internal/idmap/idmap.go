@@ -2,6 +2,8 @@
 // entities. It is several times as fast as a Go map when entries come and go.
 package idmap
 
+import "unsafe"
+
 // Map maps keys other than 0 to values, by linear probing from the key's low bits. The zero Map is
 // empty.
 type Map struct {
@@ -22,6 +24,11 @@ func (m *Map) Get(key uint64) (value uint64, ok bool) {
 	}
 	e := &m.entries[m.probe(key)]
 	return e.value, e.key != 0
+}
+
+// Address returns where the search for a key starts, for prefetching.
+func (m *Map) Address(key uint64) uintptr {
+	return uintptr(unsafe.Pointer(unsafe.SliceData(m.entries))) + uintptr(key&uint64(len(m.entries)-1))*unsafe.Sizeof(entry{})
 }
 
 // probe returns the index of key, or of the free entry where it belongs.

@@ -19,8 +19,18 @@ func Draw(seed, id uint64) uint64 {
 // Entry is a lot and what it was drawn for.
 type Entry struct{ Lot, Value uint64 }
 
+// DrawAll replaces the ID in the Lot of each entry by its lot.
+func DrawAll(seed uint64, list []Entry) {
+	for i := range list {
+		list[i].Lot = Draw(seed, list[i].Lot)
+	}
+}
+
 // Sorter sorts entries, and keeps its memory between calls. The zero Sorter is ready for use.
 type Sorter struct {
+	// Make, if not nil, allocates n entries.
+	Make func(n int) []Entry
+
 	spare  []Entry
 	counts [1 << maxDigit]uint32
 }
@@ -41,7 +51,7 @@ func (s *Sorter) Sort(list []Entry) []Entry {
 		passes := (leading + maxDigit - 1) / maxDigit
 		digit := min((leading+3)/passes, maxDigit)
 		if cap(s.spare) < len(list) {
-			s.spare = make([]Entry, cap(list))
+			s.spare = s.make(cap(list))
 		}
 		for ; passes > 0; passes-- {
 			to := s.spare[:len(list)]
@@ -50,6 +60,9 @@ func (s *Sorter) Sort(list []Entry) []Entry {
 		}
 	}
 	for i := 1; i < len(list); i++ {
+		if list[i].Lot >= list[i-1].Lot {
+			continue
+		}
 		for j := i; j > 0 && list[j].Lot < list[j-1].Lot; j-- {
 			list[j], list[j-1] = list[j-1], list[j]
 		}
@@ -57,21 +70,41 @@ func (s *Sorter) Sort(list []Entry) []Entry {
 	return list
 }
 
+func (s *Sorter) make(n int) []Entry {
+	if s.Make != nil {
+		return s.Make(n)
+	}
+	return make([]Entry, n)
+}
+
 // distribute is one pass of the radix sort.
 func (s *Sorter) distribute(to, from []Entry, shift uint, mask uint64) {
-	shift, mask = shift&63, mask&(1<<maxDigit-1)
-	counts := &s.counts
-	clear(counts[:mask+1])
+	counts := s.counts[:mask+1]
+	clear(counts)
+	count(&s.counts, from, shift, mask)
+	sum := uint32(0)
+	for i, n := range counts {
+		counts[i], sum = sum, sum+n
+	}
+	scatter(&s.counts, to, from, shift, mask)
+}
+
+// count and scatter are functions of their own so that their variables stay in registers.
+//
+//go:noinline
+func count(counts *[1 << maxDigit]uint32, from []Entry, shift uint, mask uint64) {
+	_, shift, mask = counts[0], shift&63, mask&(1<<maxDigit-1)
 	for i := range from {
 		counts[from[i].Lot>>shift&mask]++
 	}
-	sum := uint32(0)
-	for i, n := range counts[:mask+1] {
-		counts[i], sum = sum, sum+n
-	}
+}
+
+//go:noinline
+func scatter(starts *[1 << maxDigit]uint32, to, from []Entry, shift uint, mask uint64) {
+	_, shift, mask = starts[0], shift&63, mask&(1<<maxDigit-1)
 	for _, e := range from {
-		at := &counts[e.Lot>>shift&mask]
-		to[*at] = e
-		*at++
+		digit := e.Lot >> shift & mask
+		at := starts[digit]
+		starts[digit], to[at] = at+1, e
 	}
 }
