@@ -49,6 +49,11 @@ func (s *stepping) seek(p *sim.Program, t sim.Time) {
 // runSteps does the work of region.run for a model with phases.
 func (r *region) runSteps(bound sim.Time) {
 	s := &r.steps
+	if next := r.next(); r.world.regions > 1 && min(s.at, r.tiles.due) <= next {
+		// What follows may start with applying millions of writes, which cannot be interrupted.
+		// Report before that, so that the other regions can do the same meanwhile.
+		bound = min(bound, next.Add(r.world.lookahead))
+	}
 	for {
 		r.handle(min(bound, s.at.Add(1)))
 		if s.at >= bound || r.events >= r.sliceEnd.Load() {

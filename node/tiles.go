@@ -1,13 +1,13 @@
 package node
 
 import (
-	"container/heap"
 	"fmt"
 	"math"
 	"math/bits"
 	"unsafe"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/hugepages"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
 )
@@ -34,6 +34,11 @@ type tiles struct {
 	// due is the earliest time in pending, or Never.
 	due   sim.Time
 	spare []*dueWrites
+	// blocks holds unused memory for changes, which comes from memory.
+	blocks []*changeBlock
+	memory hugepages.Arena
+	// gathered is memory for the changes of one pile.
+	gathered []sim.Change
 }
 
 // writes is a list of writes to tiles.
@@ -59,98 +64,6 @@ func (w *writes) least() sim.Time {
 		t = min(t, w.changes[i].Visible)
 	}
 	return t
-}
-
-// dueWrites holds the writes that become visible at one time.
-type dueWrites struct {
-	at sim.Time
-	writes
-}
-
-// writesHeap is a heap with the earliest writes first.
-type writesHeap []*dueWrites
-
-func (h writesHeap) Len() int           { return len(h) }
-func (h writesHeap) Less(i, j int) bool { return h[i].at < h[j].at }
-func (h writesHeap) Swap(i, j int)      { h[i], h[j] = h[j], h[i] }
-func (h *writesHeap) Push(d any)        { *h = append(*h, d.(*dueWrites)) }
-
-func (h *writesHeap) Pop() any {
-	d := (*h)[len(*h)-1]
-	*h = (*h)[:len(*h)-1]
-	return d
-}
-
-// at returns the list of the writes that become visible at a time, and adds it if it is missing.
-func (t *tiles) at(visible sim.Time) *dueWrites {
-	if t.last == nil || t.last.at != visible {
-		t.last = t.byTime[visible]
-	}
-	if t.last == nil {
-		if n := len(t.spare); n > 0 {
-			t.last, t.spare = t.spare[n-1], t.spare[:n-1]
-		} else {
-			t.last = new(dueWrites)
-		}
-		t.last.at, t.due, t.byTime[visible] = visible, min(t.due, visible), t.last
-		heap.Push(&t.pending, t.last)
-	}
-	return t.last
-}
-
-// receive makes writes pending.
-func (t *tiles) receive(w *writes) {
-	for _, p := range w.patches {
-		d := t.at(p.Visible)
-		d.patches = append(d.patches, p)
-	}
-	for rest := w.changes; len(rest) > 0; {
-		d, n := t.at(rest[0].Visible), 1
-		for n < len(rest) && rest[n].Visible == d.at {
-			n++
-		}
-		d.changes, rest = append(d.changes, rest[:n]...), rest[n:]
-	}
-}
-
-// applyWrites applies the writes that become visible before time t.
-func (r *region) applyWrites(t sim.Time) {
-	for p := &r.tiles; p.due < t; {
-		d := heap.Pop(&p.pending).(*dueWrites)
-		delete(p.byTime, d.at)
-		if r.track != nil {
-			for i := range d.patches {
-				r.TouchTile(d.patches[i].Tile)
-			}
-			for i := range d.changes {
-				r.TouchTile(d.changes[i].Tile)
-			}
-		}
-		r.ctx.Apply(d.at, d.patches, d.changes)
-		d.reset()
-		p.spare, p.last, p.due = append(p.spare, d), nil, sim.Never
-		if len(p.pending) > 0 {
-			p.due = p.pending[0].at
-		}
-	}
-}
-
-// ownWrites returns the pending writes to the region's own tiles, for a capture or other regions.
-func (r *region) ownWrites() (list writes) {
-	for _, d := range r.tiles.pending {
-		for i := range d.patches {
-			if p := &d.patches[i]; r.tiles.slots[p.Tile] != maxSlots {
-				p.Shared = true
-				list.patches = append(list.patches, *p)
-			}
-		}
-		for _, ch := range d.changes {
-			if r.tiles.slots[ch.Tile] != maxSlots {
-				list.changes = append(list.changes, ch)
-			}
-		}
-	}
-	return list
 }
 
 // refuseTile fails the run if the entity that handles the event is a tile.
@@ -233,8 +146,13 @@ func (r *region) Change(ch *sim.Change) {
 	}
 	for w, set := range r.world.holdersOf(ch.Tile) {
 		for ; set != 0; set &= set - 1 {
-			list := r.writesTo(w<<6+bits.TrailingZeros64(set), ch.Visible)
-			list.changes = append(list.changes, *ch)
+			if region := w<<6 + bits.TrailingZeros64(set); region == r.id {
+				r.tiles.add(ch)
+			} else {
+				list := &r.outTo(region).writes
+				list.changes = append(list.changes, sim.Change{})
+				copyChange(&list.changes[len(list.changes)-1], ch)
+			}
 		}
 	}
 }
@@ -254,7 +172,7 @@ func (r *region) Patch(p sim.Patch) {
 	}
 }
 
-// writesTo returns the list for a write to a region, which may be r itself.
+// writesTo returns the list for a patch to a region, which may be r itself.
 func (r *region) writesTo(region int, visible sim.Time) *writes {
 	if region == r.id {
 		return &r.tiles.at(visible).writes

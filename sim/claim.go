@@ -88,19 +88,19 @@ func (c *Context) post(to EntityID, d Duration, key uint64, event uint16, b Body
 	return c.shared.engine.Post(to, d, key, event, b)
 }
 
-// win records a ticket that succeeded at time t, and reports whether it is new. A claim is answered
-// at the time of its success, so nothing of it has to outlive a cut.
-func (s *shared) win(ticket uint64, t Time) bool {
-	if s.wonAt != t {
-		s.won.Clear()
-		s.wonAt = t
+// mark records the outcome of a ticket at time t; see shared.marked. A claim is answered at the time
+// of its outcome, so nothing of it has to outlive a cut.
+func (s *shared) mark(ticket uint64, t Time) {
+	if s.markedAt != t {
+		s.marked.Clear()
+		s.markedAt = t
 	}
-	return s.won.Set(ticket, 0)
+	s.marked.Set(ticket, 0)
 }
 
-func (s *shared) hasWon(ticket uint64, t Time) bool {
-	_, ok := s.won.Get(ticket)
-	return ok && s.wonAt == t
+func (s *shared) isMarked(ticket uint64, t Time) bool {
+	_, ok := s.marked.Get(ticket)
+	return ok && s.markedAt == t
 }
 
 // OnAnswer sets what entities of kind k do when a claim that they made on a grid, a field or an
@@ -139,12 +139,12 @@ type claimant struct {
 // DefineClaim declares a type of claim on entities.
 func DefineClaim(b *Builder, name string) *Claim {
 	cl := &Claim{answering: newAnswering(b, name)}
-	cl.decide = func(c *Context, _ Cell, ticket uint64) bool { return c.shared.hasWon(ticket, c.now) }
+	cl.decide = func(c *Context, _ Cell, ticket uint64) bool { return c.shared.isMarked(ticket, c.now) }
 	cl.claimed = defineEvent[claimant](b, name, claimClass)
 	cl.granted = defineEvent[claimant](b, name+"-granted", System)
 	b.handleByDefault(cl.claimed, "is the target of claim %s, but cannot decide on it: set a handler with OnClaim", name)
 	b.later = append(b.later, func() {
-		b.handleInAllKinds(cl.granted, func(c *Context, _ unsafe.Pointer, m *Message) { c.shared.win(m.Body.B, c.now) })
+		b.handleInAllKinds(cl.granted, func(c *Context, _ unsafe.Pointer, m *Message) { c.shared.mark(m.Body.B, c.now) })
 	})
 	return cl
 }
@@ -164,11 +164,11 @@ func (cl *Claim) On(c *Context, target EntityID) {
 func OnClaim[S any](k Kind[S], cl *Claim, h func(c *Context, s *S) bool) {
 	k.b.setHandler(k.id, cl.claimed, func(c *Context, state unsafe.Pointer, m *Message) {
 		s, taken := c.shared, ticket(c.self, uint64(cl.claimed))
-		if s.hasWon(taken, c.now) || !h(c, (*S)(state)) {
+		if s.isMarked(taken, c.now) || !h(c, (*S)(state)) {
 			return
 		}
-		if s.win(taken, c.now); s.lookahead == 0 {
-			s.win(m.Body.B, c.now) // the claimant is in this region
+		if s.mark(taken, c.now); s.lookahead == 0 {
+			s.mark(m.Body.B, c.now) // the claimant is in this region
 			return
 		}
 		c.post(EntityID(m.Body.A), s.lookahead, MakeKey(System, c.self), cl.granted, Body{A: uint64(c.self), B: m.Body.B})

@@ -8,6 +8,7 @@ import (
 	"github.com/simnode/simnode/hugepages"
 	"github.com/simnode/simnode/internal/idmap"
 	"github.com/simnode/simnode/internal/lots"
+	"github.com/simnode/simnode/prefetch"
 )
 
 // Grids, fields, totals and groups are layers: data that entities share. A layer is stored in tiles,
@@ -51,6 +52,8 @@ type layer interface {
 	// apply applies a change to the state of its tile, and reports whether it succeeded.
 	apply(state unsafe.Pointer, ch *Change) bool
 	patch(s *shared, state unsafe.Pointer, p *Patch)
+	// addresses returns the memory that a change of a cell uses, for prefetching.
+	addresses(state unsafe.Pointer, cell uint16) (uintptr, uintptr)
 	// describe says what a change of a cell does, as a phrase for a trace.
 	describe(cell Cell, ch *Change) string
 	// shape describes what gives the states of the tiles their meaning.
@@ -133,9 +136,10 @@ type shared struct {
 	// period is that of each axis of the space, or infinite.
 	period Vec
 
-	// won holds the tickets of the claims that succeeded at time wonAt.
-	won   idmap.Map
-	wonAt Time
+	// marked holds tickets of time markedAt: those of the changes that failed, which are usually the
+	// fewer, and those of the claims on entities that were granted.
+	marked   idmap.Map
+	markedAt Time
 	// reserved is the cell that the claim being answered has won, while hasReserved is set.
 	reserved    Cell
 	hasReserved bool
@@ -158,8 +162,6 @@ type shared struct {
 	lines   []uintptr
 	found   unsafe.Pointer
 	entries []lots.Entry
-	ends    []int
-	sorted  []lots.Entry
 	sorter  *lots.Sorter
 	window  *Window
 	// spare holds memory for the values of tiles, and made counts how much has been allocated.
@@ -240,8 +242,9 @@ func (c *Context) write(direct bool) bool {
 	return s.prog.Tiles[ch.Tile].layer.apply(state, ch)
 }
 
-// Apply applies all writes that become visible at time t to the tiles, which the region must hold.
-// The changes of one source must be in the order in which they were made.
+// Apply applies writes that become visible at time t to the tiles, which the region must hold. The
+// changes of that time to one tile must come in one call, and not before its patches. Those of one
+// source must be in the order in which they were made.
 func (c *Context) Apply(t Time, patches []Patch, changes []Change) {
 	s := c.shared
 	tiles := s.prog.Tiles
@@ -249,60 +252,31 @@ func (c *Context) Apply(t Time, patches []Patch, changes []Change) {
 		p := &patches[i]
 		tiles[p.Tile].layer.patch(s, s.tiles[p.Tile], p)
 	}
-	seed := s.prog.LotSeed(t)
-	entry := func(i int) lots.Entry {
-		return lots.Entry{Lot: lots.Draw(seed, uint64(changes[i].Source)), Value: uint64(i)}
-	}
-	list := slices.Grow(s.entries[:0], len(changes))[:len(changes)]
-	if s.entries = list; len(changes) < 4*len(tiles) {
-		for i := range changes {
-			list[i] = entry(i)
-		}
-		s.applyByLot(changes, list)
+	if len(changes) == 0 {
 		return
 	}
-	// Only the order within a tile matters, and one tile at a time fits into the cache.
-	ends := slices.Grow(s.ends[:0], len(tiles)+1)[:len(tiles)+1]
-	s.ends = ends
-	clear(ends)
+	list, seed := slices.Grow(s.entries[:0], len(changes))[:len(changes)], s.prog.LotSeed(t)
+	lines := slices.Grow(s.lines[:0], 2*len(changes))[:2*len(changes)]
 	for i := range changes {
-		ends[changes[i].Tile+1]++
+		ch := &changes[i]
+		list[i] = lots.Entry{Lot: lots.Draw(seed, uint64(ch.Source)), Value: uint64(i)}
+		lines[2*i], lines[2*i+1] = tiles[ch.Tile].layer.addresses(s.tiles[ch.Tile], ch.Cell)
 	}
-	for i := range tiles {
-		ends[i+1] += ends[i]
+	prefetch.Lines(lines)
+	if s.sorter == nil {
+		s.sorter = new(lots.Sorter)
 	}
+	s.entries, s.lines = s.sorter.Sort(list), lines
 	for i := range changes {
-		at := &ends[changes[i].Tile]
-		list[*at] = entry(i)
-		*at++
-	}
-	start := 0
-	for _, end := range ends[:len(tiles)] {
-		s.applyByLot(changes, list[start:end])
-		start = end
-	}
-}
-
-// applyByLot applies the changes that list holds the indexes of, in the order of their lots.
-func (s *shared) applyByLot(changes []Change, list []lots.Entry) {
-	if len(list) == 0 {
-		return
-	}
-	tiles := s.prog.Tiles
-	for _, e := range list {
-		if ch := &changes[e.Value]; ch.Op == opVacate {
+		if ch := &changes[i]; ch.Op == opVacate {
 			// It is applied again in its turn, in case the entity has entered the cell by then.
 			tiles[ch.Tile].layer.apply(s.tiles[ch.Tile], ch)
 		}
 	}
-	if s.sorter == nil {
-		s.sorter = new(lots.Sorter)
-	}
-	s.sorted = s.sorter.Sort(append(s.sorted[:0], list...))
-	for _, e := range s.sorted {
+	for _, e := range s.entries {
 		ch := &changes[e.Value]
-		if tiles[ch.Tile].layer.apply(s.tiles[ch.Tile], ch) && ch.Ticket != 0 {
-			s.win(ch.Ticket, ch.Visible)
+		if !tiles[ch.Tile].layer.apply(s.tiles[ch.Tile], ch) && ch.Ticket != 0 {
+			s.mark(ch.Ticket, t)
 		}
 	}
 }

@@ -146,7 +146,9 @@ func (f *CellField) write(c *Context, op uint8, cell Cell, v float64, ticket uin
 	if t := s.writable[tile]; t != nil {
 		return f.change((*fieldTile)(t), i, op, v, c.now)
 	}
-	s.change = Change{Visible: f.visible(c), Source: c.self, Ticket: ticket, Value: [2]uint64{math.Float64bits(v)}, Tile: tile, Cell: i, Op: op}
+	ch := &s.change
+	ch.Visible, ch.Source, ch.Ticket, ch.Value[0], ch.Value[1] = f.visible(c), c.self, ticket, math.Float64bits(v), 0
+	ch.Tile, ch.Cell, ch.Op, ch.Kind = tile, i, op, 0
 	return c.write(f.stencils == nil)
 }
 
@@ -183,6 +185,14 @@ func (f *CellField) change(t *fieldTile, i uint16, op uint8, v float64, now Time
 func (f *CellField) apply(state unsafe.Pointer, ch *Change) bool {
 	made := ch.Visible - Time(f.b.prog.Limits.Lookahead)
 	return f.change((*fieldTile)(state), ch.Cell, ch.Op, math.Float64frombits(ch.Value[0]), made)
+}
+
+func (f *CellField) addresses(state unsafe.Pointer, cell uint16) (uintptr, uintptr) {
+	t := (*fieldTile)(state)
+	if t.Since == nil {
+		return address(t.Values, cell), address(t.Values, cell)
+	}
+	return address(t.Values, cell), address(t.Since, cell)
 }
 
 func (f *CellField) shape() string {

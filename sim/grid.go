@@ -271,7 +271,7 @@ func (g *Grid[A]) refuse(c *Context, cell Cell) {
 func (t *tiling) succeeded(c *Context, cell Cell, ticket uint64) bool {
 	tile, _ := t.locate(cell)
 	c.shared.tile(tile) // the entity may have migrated since it made the change
-	return c.shared.hasWon(ticket, c.now)
+	return !c.shared.isMarked(ticket, c.now)
 }
 
 func (g *Grid[A]) snap(c *Context, pos Vec) Vec {
@@ -325,7 +325,7 @@ func (g *Grid[A]) arrive(c *Context, id EntityID, kind uint16, pos Vec, state un
 
 func (g *Grid[A]) write(c *Context, op uint8, cell Cell, id EntityID, kind uint16, v A, ticket uint64) bool {
 	ch := &c.shared.change
-	*ch = Change{Visible: c.now.Add(c.shared.lookahead), Source: id, Ticket: ticket, Op: op, Kind: uint8(kind)}
+	ch.Visible, ch.Source, ch.Ticket, ch.Value, ch.Op, ch.Kind = c.now.Add(c.shared.lookahead), id, ticket, [2]uint64{}, op, uint8(kind)
 	ch.Tile, ch.Cell = g.locate(cell)
 	putPlain(unsafe.Pointer(&ch.Value), &v, g.padded)
 	return c.write(true)
@@ -543,6 +543,11 @@ func (g *Grid[A]) apply(state unsafe.Pointer, ch *Change) bool {
 }
 
 func (g *Grid[A]) patch(*shared, unsafe.Pointer, *Patch) {}
+
+func (g *Grid[A]) addresses(state unsafe.Pointer, cell uint16) (uintptr, uintptr) {
+	t := (*gridTile[A])(state)
+	return address(t.tags, cell), address(t.links, cell)
+}
 
 func (g *Grid[A]) shape() string {
 	return fmt.Sprintf("%s %+v (one per cell: %t, kinds %b, values %T)", g.what, g.Lattice, g.single, g.kinds, *new(A))

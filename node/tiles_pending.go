@@ -1,0 +1,191 @@
+package node
+
+import (
+	"container/heap"
+	"slices"
+	"unsafe"
+
+	"github.com/simnode/simnode/prefetch"
+	"github.com/simnode/simnode/sim"
+)
+
+// This file holds the writes to tiles until they become visible.
+
+const (
+	// looseChanges is how many changes of one time are kept in a plain list.
+	looseChanges = 1 << 11
+	// pileCount is the number of piles into which more are divided, by tile.
+	pileCount = 1 << 9
+	// blockChanges is how many changes a block holds.
+	blockChanges = 1 << 5
+)
+
+// dueWrites holds the writes that become visible at one time.
+//
+// A phase may make millions. Only the order within a tile matters, so they are divided into piles,
+// each of which is applied within the cache. Piles grow by blocks, which all times share.
+type dueWrites struct {
+	at sim.Time
+	// writes holds the patches, and the changes unless piles is in use.
+	writes
+	piles []pile
+}
+
+type changeBlock [blockChanges]sim.Change
+
+// pile is a list of n changes.
+type pile struct {
+	blocks []*changeBlock
+	last   *changeBlock
+	n      int
+}
+
+// appendTo appends the changes of the pile to a list.
+func (p *pile) appendTo(list []sim.Change) []sim.Change {
+	for i, b := range p.blocks {
+		list = append(list, b[:min(p.n-i*blockChanges, blockChanges)]...)
+	}
+	return list
+}
+
+// writesHeap is a heap with the earliest writes first.
+type writesHeap []*dueWrites
+
+func (h writesHeap) Len() int           { return len(h) }
+func (h writesHeap) Less(i, j int) bool { return h[i].at < h[j].at }
+func (h writesHeap) Swap(i, j int)      { h[i], h[j] = h[j], h[i] }
+func (h *writesHeap) Push(d any)        { *h = append(*h, d.(*dueWrites)) }
+
+func (h *writesHeap) Pop() any {
+	d := (*h)[len(*h)-1]
+	*h = (*h)[:len(*h)-1]
+	return d
+}
+
+// at returns the list of the writes that become visible at a time, and adds it if it is missing.
+func (t *tiles) at(visible sim.Time) *dueWrites {
+	if t.last == nil || t.last.at != visible {
+		t.last = t.byTime[visible]
+	}
+	if t.last == nil {
+		if n := len(t.spare); n > 0 {
+			t.last, t.spare = t.spare[n-1], t.spare[:n-1]
+		} else {
+			t.last = new(dueWrites)
+		}
+		t.last.at, t.due, t.byTime[visible] = visible, min(t.due, visible), t.last
+		heap.Push(&t.pending, t.last)
+	}
+	return t.last
+}
+
+// receive makes writes pending.
+func (t *tiles) receive(w *writes) {
+	for _, p := range w.patches {
+		d := t.at(p.Visible)
+		d.patches = append(d.patches, p)
+	}
+	for i := range w.changes {
+		t.add(&w.changes[i])
+	}
+}
+
+// add makes a change pending.
+func (t *tiles) add(ch *sim.Change) {
+	d := t.last
+	if d == nil || d.at != ch.Visible {
+		d = t.at(ch.Visible)
+	}
+	if len(d.piles) == 0 {
+		if d.changes = append(d.changes, *ch); len(d.changes) > looseChanges {
+			t.pileUp(d)
+		}
+		return
+	}
+	p := &d.piles[ch.Tile%pileCount]
+	if p.n%blockChanges == 0 {
+		p.last = t.newBlock()
+		p.blocks = append(p.blocks, p.last)
+	}
+	// Pointer arithmetic avoids a nil check, which would read the start of the block.
+	room := unsafe.Add(unsafe.Pointer(p.last), uintptr(p.n)%blockChanges*unsafe.Sizeof(*ch))
+	prefetch.Bytes(room, 3*unsafe.Sizeof(*ch)) // for the next changes
+	copyChange((*sim.Change)(room), ch)
+	p.n++
+}
+
+// copyChange copies field by field. Wider loads of fields that have just been written would wait
+// until all earlier stores have reached the cache.
+func copyChange(to, ch *sim.Change) {
+	to.Visible, to.Source, to.Ticket, to.Value[0], to.Value[1] = ch.Visible, ch.Source, ch.Ticket, ch.Value[0], ch.Value[1]
+	to.Tile, to.Cell, to.Op, to.Kind = ch.Tile, ch.Cell, ch.Op, ch.Kind
+}
+
+// pileUp moves the changes of d into piles.
+func (t *tiles) pileUp(d *dueWrites) {
+	d.piles = slices.Grow(d.piles, pileCount)[:pileCount]
+	for i := range d.changes {
+		t.add(&d.changes[i])
+	}
+	d.changes = d.changes[:0]
+}
+
+func (t *tiles) newBlock() (b *changeBlock) {
+	if n := len(t.blocks); n > 0 {
+		b, t.blocks = t.blocks[n-1], t.blocks[:n-1]
+		return b
+	}
+	return (*changeBlock)(t.memory.Next(unsafe.Sizeof(*b), func(n int) unsafe.Pointer {
+		return unsafe.Pointer(unsafe.SliceData(make([]changeBlock, n)))
+	}))
+}
+
+// applyWrites applies the writes that become visible before time t.
+func (r *region) applyWrites(t sim.Time) {
+	for p := &r.tiles; p.due < t; {
+		d := heap.Pop(&p.pending).(*dueWrites)
+		delete(p.byTime, d.at)
+		r.apply(d.at, d.patches, d.changes)
+		for i := range d.piles {
+			pile := &d.piles[i]
+			p.gathered = pile.appendTo(p.gathered[:0])
+			r.apply(d.at, nil, p.gathered)
+			p.blocks, pile.blocks, pile.n = append(p.blocks, pile.blocks...), pile.blocks[:0], 0
+		}
+		d.reset()
+		d.piles, p.spare, p.last, p.due = d.piles[:0], append(p.spare, d), nil, sim.Never
+		if len(p.pending) > 0 {
+			p.due = p.pending[0].at
+		}
+	}
+}
+
+func (r *region) apply(t sim.Time, patches []sim.Patch, changes []sim.Change) {
+	if r.track != nil {
+		for i := range patches {
+			r.TouchTile(patches[i].Tile)
+		}
+		for i := range changes {
+			r.TouchTile(changes[i].Tile)
+		}
+	}
+	r.ctx.Apply(t, patches, changes)
+}
+
+// ownWrites returns the pending writes to the region's own tiles, for a capture or other regions.
+func (r *region) ownWrites() (list writes) {
+	for _, d := range r.tiles.pending {
+		for i := range d.patches {
+			if p := &d.patches[i]; r.tiles.slots[p.Tile] != maxSlots {
+				p.Shared = true
+				list.patches = append(list.patches, *p)
+			}
+		}
+		list.changes = append(list.changes, d.changes...)
+		for i := range d.piles {
+			list.changes = d.piles[i].appendTo(list.changes)
+		}
+	}
+	list.changes = slices.DeleteFunc(list.changes, func(ch sim.Change) bool { return r.tiles.slots[ch.Tile] == maxSlots })
+	return list
+}
