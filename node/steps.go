@@ -248,24 +248,41 @@ func (r *region) prefetchTurns() {
 		}
 	}
 	prefetch.Lines(lines[:])
-	if v != nil && (r.world.hasGrid && r.ents.used >= prefetchFrom || v.scene.Large()) {
-		r.prefetchSurroundings(turns[:turnBatch])
+	if r.world.hasGrid && r.ents.used >= prefetchFrom {
+		r.prefetchCells(turns[:turnBatch])
+	}
+	if v != nil && v.scene.Large() {
+		r.prefetchPublications(s.turns[s.done:][:turnBatch], turns[:turnBatch])
 	}
 }
 
-// prefetchSurroundings prefetches the cells or the publications of entities.
-func (r *region) prefetchSurroundings(turns []lots.Entry) {
-	v, places := r.view, r.steps.places[:0]
+func (r *region) prefetchCells(turns []lots.Entry) {
+	places := r.steps.places[:0]
 	for _, turn := range turns {
 		slot := place(turn.Value).slot()
 		if e := r.ents.at(slot); e.flags&flagLive != 0 && r.kinds[e.kind].leave != nil {
-			places = append(places, &v.places[slot])
-		} else if v.published(slot) {
-			v.scene.Expect(v.own(slot).handle)
+			places = append(places, &r.view.places[slot])
 		}
 	}
-	if r.steps.places = places; len(places) > 0 {
-		r.ctx.Expect(places)
+	r.steps.places = places
+	r.ctx.Expect(places)
+}
+
+// prefetchPublications prefetches the records of the next turns in the scene. For the current ones,
+// which have those, it prefetches what a new publication changes.
+func (r *region) prefetchPublications(current, next []lots.Entry) {
+	v := r.view
+	for i := range current {
+		if slot := place(next[i].Value).slot(); v.published(slot) {
+			v.scene.Expect(v.own(slot).handle)
+		}
+		slot := place(current[i].Value).slot()
+		if int(slot) < len(v.leads) {
+			prefetch.Value(&v.leads[slot])
+		}
+		if r.world.lookahead == 0 && v.published(slot) {
+			v.scene.ExpectShow(v.own(slot).handle)
+		}
 	}
 }
 

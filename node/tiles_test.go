@@ -85,3 +85,48 @@ func TestPausedRunShowsTheCellsOfItsLastStep(t *testing.T) {
 		t.Errorf("%d cells are shown, not those of one row", len(dots))
 	}
 }
+
+// The random models never make enough changes at one time for piles.
+func TestPilesOfChangesEqualTheReference(t *testing.T) {
+	const turn = sim.Time(sim.Second) + 1
+	program := func() *sim.Program {
+		return steppedProgram(t, 2, func(b *sim.Builder) {
+			cells, r := sim.Lattice{Width: 200, Height: 70}, b.Stream("cells")
+			g, f := sim.DefineGrid[sim.None](b, "meadow", cells, sim.ManyPerCell), sim.DefineField(b, "grass", "", cells)
+			k := sim.DefineKind[float64](b, "goat", "")
+			sim.Occupy(g, k, nil)
+			for range 600 {
+				sim.Add(k, g.Centre(cells.Random(r)), 0)
+			}
+			sim.OnPhase(k, sim.DefinePhase(b, "act"), func(c *sim.Context, _ *float64) {
+				g.Move(c, cells.RandomAround(c.Rand(), g.Cell(c), sim.Moore(1)))
+				for cell := range cells.Around(g.Cell(c), sim.Moore(2)) {
+					f.Set(c, cell, c.Rand().Float64())
+					f.Add(c, cell, 1)
+				}
+				f.Take(c, g.Cell(c), 1.5)
+			})
+			sim.OnAnswer(k, f, func(c *sim.Context, eaten *float64, a sim.Answer) {
+				if a.Won {
+					*eaten++
+				}
+			})
+		})
+	}
+	want := runReference(program())
+	for _, regions := range []int{1, 3} {
+		taken := &memoryStore{}
+		saving := &node.Checkpoints{
+			Every: sim.Duration(turn + 1), Number: taken.next, // the changes of step 1 are pending then
+			Save: func(k *node.Capture, _ []byte) error { return taken.save(k, 0, false) },
+		}
+		out, err := node.RunPatient(t.Context(), program(), node.Options{Regions: regions, Checkpoints: saving})
+		if err != nil || out.Digest != want.digest || len(taken.taken) == 0 {
+			t.Fatalf("%d regions: digest %x, not %x, with %d checkpoints: %v", regions, out.Digest, want.digest, len(taken.taken), err)
+		}
+		last := taken.taken[len(taken.taken)-1]
+		if out := mustRun(t, program(), node.Options{Regions: 2, Restore: taken.restore(last)}); last.at != turn+1 || out.Digest != want.digest {
+			t.Errorf("%d regions, resumed at %v: digest %x, not %x", regions, last.at, out.Digest, want.digest)
+		}
+	}
+}

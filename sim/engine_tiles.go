@@ -52,7 +52,7 @@ type layer interface {
 	// apply applies a change to the state of its tile, and reports whether it succeeded.
 	apply(state unsafe.Pointer, ch *Change) bool
 	patch(s *shared, state unsafe.Pointer, p *Patch)
-	// addresses returns the memory that a change of a cell uses, for prefetching.
+	// addresses returns the memory that a change of a cell uses, for prefetching; 0 is none.
 	addresses(state unsafe.Pointer, cell uint16) (uintptr, uintptr)
 	// describe says what a change of a cell does, as a phrase for a trace.
 	describe(cell Cell, ch *Change) string

@@ -147,6 +147,8 @@ func (gs *groups) apply(state unsafe.Pointer, ch *Change) bool {
 
 func (gs *groups) patch(*shared, unsafe.Pointer, *Patch) {}
 
+func (gs *groups) addresses(unsafe.Pointer, uint16) (uintptr, uintptr) { return 0, 0 }
+
 func (gs *groups) describe(_ Cell, ch *Change) string {
 	switch {
 	case ch.Value[0] == everyGroup:

@@ -272,6 +272,11 @@ func (w *town) compare(t *testing.T, c *sim.Context, g *sim.Grid[int8], all []si
 	if got := slices.SortedFunc(slices.Values(g.Neighbours(c, n, kinds)), byID); !slices.Equal(got, want) || g.Count(c, n, kinds, 1) != count {
 		t.Errorf("%+v of %v in %+v: got %v, want %v; counted %d, want %d", n, here, g.Lattice, got, want, g.Count(c, n, kinds, 1), count)
 	}
+	// Empty cells hold the zero value too.
+	zeros := slices.DeleteFunc(want, func(o sim.Occupant[int8]) bool { return o.Cell == here || o.Value != 0 })
+	if got := g.Count(c, n, kinds, 0); got != len(zeros) {
+		t.Errorf("%+v of %v in %+v: counted %d with the value 0, want %d", n, here, g.Lattice, got, len(zeros))
+	}
 	cell, ok := g.RandomEmpty(c)
 	if ok != (len(taken) < g.Width*g.Height) || ok && (taken[cell] || !g.Empty(c, cell)) || g.Empty(c, here) {
 		t.Errorf("RandomEmpty gives %v, %t among %v", cell, ok, all)

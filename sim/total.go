@@ -164,9 +164,7 @@ func (t *Total) apply(state unsafe.Pointer, ch *Change) bool {
 	return true
 }
 
-func (t *Total) addresses(state unsafe.Pointer, _ uint16) (uintptr, uintptr) {
-	return uintptr(state), uintptr(state)
-}
+func (t *Total) addresses(unsafe.Pointer, uint16) (uintptr, uintptr) { return 0, 0 }
 
 // describe is not called, since an audit sums up what a handler adds.
 func (t *Total) describe(Cell, *Change) string { return "" }

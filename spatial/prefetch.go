@@ -29,6 +29,13 @@ func (sc *Scene) Expect(handles ...Handle) {
 		for _, h := range handles {
 			prefetch.Value(sc.circles.make(h))
 		}
+	} else if pages := len(sc.publics.pages); pages > 0 {
+		for i, h := range handles {
+			if int(h/pageSize) < pages && sc.publics.pages[h/pageSize] != nil {
+				addresses[i] = uintptr(unsafe.Pointer(sc.publics.at(h)))
+			}
+		}
+		prefetch.Lines(addresses)
 	}
 }
 
