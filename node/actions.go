@@ -145,6 +145,9 @@ func (r *region) route(to sim.EntityID, t sim.Time, key, seq uint64, b sim.Body)
 	}
 	at := place(to) - 1
 	if w.regions > 1 || uint64(to)-1 >= uint64(w.scenarioEntities) {
+		if len(r.steps.unfiled) > 0 {
+			r.file()
+		}
 		at = w.dir.find(to)
 	} // otherwise there is one region, where a scenario entity's slot is its ID - 1
 	switch {

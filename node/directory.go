@@ -2,6 +2,7 @@ package node
 
 import (
 	"sync"
+	"unsafe"
 
 	"github.com/simnode/simnode/internal/idmap"
 	"github.com/simnode/simnode/prefetch"
@@ -27,22 +28,12 @@ type directory struct {
 	shards  []shard
 	// exclusive is set if the run has one region, whose worker then needs no locks.
 	exclusive bool
-	// recent holds the latest births and deaths, which are not in the shard yet. They are filed
-	// together, so that their cache misses overlap. It is nil unless batch has been called.
-	recent []entry
 }
-
-// entry is the place of a spawned entity, or nowhere after its removal.
-type entry struct {
-	id sim.EntityID
-	at place
-}
-
-const directoryBatch = 16
 
 type shard struct {
 	sync.RWMutex
 	places idmap.Map
+	_      [8]byte // fills the cache line
 }
 
 const directoryShards = 64
@@ -99,11 +90,6 @@ func (d *directory) find(id sim.EntityID) place {
 	if i := uint64(id) - 1; i < uint64(len(d.dense)) {
 		return d.dense[i]
 	}
-	for i := len(d.recent) - 1; i >= 0; i-- {
-		if d.recent[i].id == id {
-			return d.recent[i].at
-		}
-	}
 	s := d.shardOf(id)
 	if !d.exclusive {
 		s.RLock()
@@ -145,71 +131,64 @@ func (d *directory) set(id sim.EntityID, p place) {
 		}
 		return
 	}
-	d.file()
-	d.store(id, p)
+	d.setSpawned(entry{id, p})
 }
 
-// batch makes an exclusive directory faster for runs in which many entities come and go, and
-// slightly slower for lookups.
-func (d *directory) batch() {
-	if d.exclusive {
-		d.recent = make([]entry, 0, directoryBatch)
-	}
+// entry is the place of a spawned entity, or nowhere after its removal.
+type entry struct {
+	id sim.EntityID
+	at place
 }
 
-// setSpawned records the place of an entity that has just been spawned, or nowhere for one that has
-// been removed. If this or a recent birth has an ID that is in use, it returns that, and otherwise 0.
-func (d *directory) setSpawned(id sim.EntityID, p place) (duplicate sim.EntityID) {
-	if d.recent == nil {
-		return d.store(id, p)
-	}
-	if d.recent = append(d.recent, entry{id, p}); len(d.recent) < directoryBatch {
-		return 0
-	}
-	return d.file()
-}
-
-// file empties recent, and returns an ID like setSpawned.
-func (d *directory) file() (duplicate sim.EntityID) {
-	if len(d.recent) == 0 {
-		return 0
-	}
-	var lines [directoryBatch]uintptr
-	places := &d.shards[0].places
-	for i, e := range d.recent {
-		lines[i] = places.Address(uint64(e.id))
-	}
-	prefetch.Lines(lines[:len(d.recent)])
-	for _, e := range d.recent {
-		duplicate = max(duplicate, e.storeIn(places))
-	}
-	d.recent = d.recent[:0]
-	return duplicate
-}
-
-// store is setSpawned without delay.
-func (d *directory) store(id sim.EntityID, p place) (duplicate sim.EntityID) {
-	s := d.shardOf(id)
+// setSpawned records an entry. It reports false if that replaces the place of an entity.
+func (d *directory) setSpawned(e entry) bool {
+	s := d.shardOf(e.id)
 	if !d.exclusive {
 		s.Lock()
 		defer s.Unlock()
 	}
-	return entry{id, p}.storeIn(&s.places)
+	if e.at == nowhere {
+		s.places.Delete(uint64(e.id))
+		return true
+	}
+	return s.places.Set(uint64(e.id), uint64(e.at))
 }
 
-func (e entry) storeIn(places *idmap.Map) (duplicate sim.EntityID) {
-	if e.at == nowhere {
-		places.Delete(uint64(e.id))
-	} else if !places.Set(uint64(e.id), uint64(e.at)) {
-		return e.id
+// entryBatch is the number of entries whose cache misses setAll lets overlap.
+const entryBatch = 16
+
+// setAll is setSpawned for at most entryBatch entries. It returns an ID for which that reported
+// false, or 0.
+func (d *directory) setAll(entries []entry) (replaced sim.EntityID) {
+	lines := make([]uintptr, len(entries), entryBatch)
+	if !d.exclusive {
+		for i, e := range entries {
+			lines[i] = uintptr(unsafe.Pointer(d.shardOf(e.id)))
+		}
+		prefetch.Lines(lines)
 	}
-	return 0
+	for i, e := range entries {
+		if s := d.shardOf(e.id); d.exclusive {
+			lines[i] = s.places.Address(uint64(e.id))
+		} else {
+			s.RLock()
+			lines[i] = s.places.Address(uint64(e.id))
+			s.RUnlock()
+		}
+	}
+	prefetch.Lines(lines)
+	for _, e := range entries {
+		if !d.setSpawned(e) {
+			replaced = e.id
+		}
+	}
+	return replaced
 }
 
 // forget deletes the entry of a removed spawned entity. A scenario entity keeps its last place; the
 // slot's generation shows that it was removed.
 func (d *directory) forget(id sim.EntityID) {
 	if id >= 1<<60 {
-		d.set(id, nowhere)
+		d.setSpawned(entry{id, nowhere})
 	}
 }

@@ -217,14 +217,10 @@ func (w *world) readFrame(from int, data []byte, to recipient) (list []arrival, 
 			if d.Err() == nil && w.members.owner[region] != from {
 				d.fail("births in region %d in a frame of member %d", region, from)
 			}
-			for range d.count(8) {
-				w.dir.set(d.spawned(), makePlace(region, 0, 0))
-			}
+			w.readEntries(d, makePlace(region, 0, 0))
 			births = append(births, region)
 		case segmentDeaths:
-			for range d.count(8) {
-				w.dir.forget(d.spawned())
-			}
+			w.readEntries(d, nowhere)
 		default:
 			if d.Err() == nil {
 				d.fail("segment of kind %d", kind)
@@ -235,6 +231,20 @@ func (w *world) readFrame(from int, data []byte, to recipient) (list []arrival, 
 		return nil, nil, fmt.Errorf("member %d: %w", from, err)
 	}
 	return list, births, nil
+}
+
+// readEntries reads a list of spawned entities, and gives them a place in the directory.
+func (w *world) readEntries(d *reader, at place) {
+	for n := d.count(8); n > 0; n -= entryBatch {
+		entries := make([]entry, min(n, entryBatch), entryBatch)
+		for i := range entries {
+			entries[i] = entry{d.spawned(), at}
+		}
+		if d.Err() != nil {
+			return
+		}
+		w.dir.setAll(entries)
+	}
 }
 
 // spawned reads the id of a spawned entity.

@@ -235,7 +235,10 @@ func (c *scheduler) budget(r *region) (least, limit uint64) {
 	}
 	each := r.busy/int64(r.events+1) + 1
 	least = uint64(min(max(int64(minSliceTime)/each, minBudget), maxBudget))
-	return least, min(overrun*least, uint64(int64(maxSliceTime)/each+1))
+	if limit = uint64(int64(maxSliceTime)/each + 1); r.inLockstep() {
+		return least, limit
+	}
+	return least, min(overrun*least, limit)
 }
 
 // finishSlice moves r's outboxes to their receivers' inboxes, reports to the grantSource, and

@@ -42,11 +42,30 @@ func (r *region) Spawn(kind uint16, pos sim.Vec) (sim.EntityID, unsafe.Pointer) 
 	return id, store.At(e.state)
 }
 
-// record enters a birth or a death in the directory.
+// record enters a birth or a death in the directory. With steps, where many come and go at once, they
+// are collected and filed together, but before any lookup and before the end of the time slice.
 func (r *region) record(id sim.EntityID, at place) {
-	if duplicate := r.world.dir.setSpawned(id, at); duplicate != 0 {
-		r.breach("the id of the spawned entity %d is in use: change the seed", duplicate)
+	s := &r.steps
+	if s.at == sim.Never {
+		if !r.world.dir.setSpawned(entry{id, at}) {
+			r.refuseID(id)
+		}
+	} else if s.unfiled = append(s.unfiled, entry{id, at}); len(s.unfiled) == entryBatch {
+		r.file()
 	}
+}
+
+// file enters the collected births and deaths in the directory.
+func (r *region) file() {
+	entries := r.steps.unfiled
+	r.steps.unfiled = entries[:0]
+	if id := r.world.dir.setAll(entries); id != 0 {
+		r.refuseID(id)
+	}
+}
+
+func (r *region) refuseID(id sim.EntityID) {
+	r.breach("the id %d of a spawned entity is in use by another: change the seed", id)
 }
 
 // checkSpawnChain treats entities that spawn one another at the same time as a chain of zero-delay

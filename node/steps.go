@@ -36,6 +36,8 @@ type stepping struct {
 	followUps []sim.Message
 	// followUp is the one that is being handled.
 	followUp sim.Message
+	// unfiled holds the latest births and deaths; see record.
+	unfiled []entry
 	// places is memory for prefetchTurns.
 	places []*sim.Vec
 }
@@ -49,10 +51,11 @@ func (s *stepping) seek(p *sim.Program, t sim.Time) {
 // runSteps does the work of region.run for a model with phases.
 func (r *region) runSteps(bound sim.Time) {
 	s := &r.steps
-	if next := r.next(); r.world.regions > 1 && min(s.at, r.tiles.due) <= next {
+	defer r.file()
+	if r.inLockstep() {
 		// What follows may start with applying millions of writes, which cannot be interrupted.
 		// Report before that, so that the other regions can do the same meanwhile.
-		bound = min(bound, next.Add(r.world.lookahead))
+		bound = min(bound, r.next().Add(r.world.lookahead))
 	}
 	for {
 		r.handle(min(bound, s.at.Add(1)))
@@ -68,6 +71,13 @@ func (r *region) runSteps(bound sim.Time) {
 	}
 }
 
+// inLockstep reports whether the region's next work is a phase or follows writes, in a run with
+// steps and several regions. The others are then likely to have work at the same time, and can go
+// no further until all of it is done.
+func (r *region) inLockstep() bool {
+	return r.steps.at != sim.Never && r.world.regions > 1 && min(r.steps.at, r.tiles.due) <= r.next()
+}
+
 // openPhase lists the entities of the phase in the order of their turns.
 func (r *region) openPhase() {
 	s, p := &r.steps, r.world.prog
@@ -77,9 +87,8 @@ func (r *region) openPhase() {
 	r.applyWrites(s.at + 1)
 
 	r.ctx.ExpectAnew()
-	if r.ents.byKind == nil { // the first phase
+	if r.ents.byKind == nil {
 		r.ents.indexKinds(len(r.kinds))
-		r.world.dir.batch()
 	}
 
 	s.turns = r.members(phase.Kinds, s.turns)

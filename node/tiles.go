@@ -116,6 +116,9 @@ func (r *region) Post(to sim.EntityID, d sim.Duration, key uint64, event uint16,
 // findHere returns the place and the header of an entity in a run with one region. The header is
 // nil if the entity does not exist.
 func (r *region) findHere(id sim.EntityID) (place, *entity) {
+	if len(r.steps.unfiled) > 0 {
+		r.file()
+	}
 	at := r.world.dir.find(id)
 	if at.slot() < r.ents.used {
 		if e := r.ents.at(at.slot()); e.id == id {

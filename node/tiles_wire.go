@@ -48,7 +48,11 @@ func (d *reader) writes(p *sim.Program, held func(tile uint32) bool, w *writes) 
 		}
 		w.patches = append(w.patches, patch)
 	}
-	for range d.count(changeSize) {
+	n := d.count(changeSize)
+	if n > cap(w.changes)-len(w.changes) {
+		w.changes = slices.Grow(w.changes, max(n, len(w.changes))) // append would not double a long list
+	}
+	for range n {
 		ch := sim.Change{
 			Visible: d.time(), Source: sim.EntityID(d.Uint64()), Ticket: d.Uint64(), Value: [2]uint64{d.Uint64(), d.Uint64()},
 			Tile: d.Uint32(), Cell: d.Uint16(), Op: d.Uint8(), Kind: d.Uint8(),
