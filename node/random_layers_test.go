@@ -299,6 +299,8 @@ func (a agent) useGrid(what layerAction, cell sim.Cell) {
 		}
 	case what == changeValue:
 		a.Flag = !a.Flag
+	case a.Capacity == sim.OnePerCell && a.isWalker && a.r.Bernoulli(0.3):
+		g.MoveIfEmpty(c, cell)
 	case a.Capacity == sim.OnePerCell:
 		g.Claim(c, cell)
 	case what == spawnWalker:

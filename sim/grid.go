@@ -2,7 +2,6 @@ package sim
 
 import (
 	"fmt"
-	"math/bits"
 	"unsafe"
 
 	"github.com/simnode/simnode/hugepages"
@@ -40,6 +39,10 @@ type Grid[A comparable] struct {
 	padded *codec
 	// check is the event that fails the run if an entity has not got the cell that it moved to.
 	check uint16
+	// moveIfWon is the event that answers the claim of MoveIfEmpty.
+	moveIfWon uint16
+	// unscattered lists in random order the cells that Scatter has not used, or is nil.
+	unscattered []Cell
 }
 
 // Occupant is an entity on a grid, as others see it.
@@ -81,6 +84,7 @@ func DefineGrid[A comparable](b *Builder, name string, l Lattice, capacity Capac
 	g.answering = newAnswering(b, name)
 	g.decide = g.decideClaim
 	g.check = defineEvent[request](b, name+"-check", answerClass)
+	g.moveIfWon = defineEvent[request](b, name+"-move", answerClass)
 	b.later = append(b.later, g.settle)
 	return g
 }
@@ -96,6 +100,29 @@ func Occupy[A comparable, S any](g *Grid[A], k Kind[S], show func(s *S) A) {
 	info.grid, info.Leave = g, g.leaveAtRemoval
 	if g.kinds |= k.Set(); show != nil {
 		g.show[k.id%maxKinds] = *(*func(unsafe.Pointer) A)(unsafe.Pointer(&show))
+	}
+}
+
+// Scatter adds n entities of kind k in cells drawn from r, and gives the one with index i, from 0,
+// the state state(i). With OnePerCell, the entities of all calls get different cells.
+func Scatter[A comparable, S any](g *Grid[A], k Kind[S], r *Rand, n int, state func(i int) S) {
+	if !g.single {
+		for i := range n {
+			Add(k, g.Centre(g.Random(r)), state(i))
+		}
+		return
+	}
+	if g.unscattered == nil {
+		g.unscattered = g.Shuffled(r)
+	}
+	if n > len(g.unscattered) {
+		g.b.errorf("%d entities of kind %s do not fit into the %d empty cells of %s: add fewer, or enlarge the grid",
+			n, g.b.prog.Kinds[k.id].Name, len(g.unscattered), g.what)
+		return
+	}
+	for i := range n {
+		Add(k, g.Centre(g.unscattered[0]), state(i))
+		g.unscattered = g.unscattered[1:]
 	}
 }
 
@@ -133,6 +160,8 @@ func (g *Grid[A]) settle() {
 		}
 	}
 	b.handleInAllKinds(g.check, g.checkEntry)
+	b.handleInAllKinds(g.moveIfWon, g.answerMove)
+	g.unscattered = nil
 }
 
 func (g *Grid[A]) value(kind uint16, state unsafe.Pointer) (v A) {
@@ -333,15 +362,40 @@ func (g *Grid[A]) write(c *Context, op uint8, cell Cell, id EntityID, kind uint1
 
 // Claim claims an empty cell of a grid with OnePerCell. The answer comes after one lookahead; see
 // OnAnswer. If it is won, the handler of the answer may move to the cell or spawn an entity there.
-func (g *Grid[A]) Claim(c *Context, cell Cell) {
+func (g *Grid[A]) Claim(c *Context, cell Cell) { g.claim(c, g.claimable(cell), g.event) }
+
+// MoveIfEmpty claims a cell like Claim, and moves the entity there if the claim is won. It needs no
+// handler for the answer. With OneAfterAnother, it takes effect at once.
+func (g *Grid[A]) MoveIfEmpty(c *Context, cell Cell) {
+	g.self(c)
+	if cell = g.claimable(cell); c.shared.lookahead > 0 {
+		g.claim(c, cell, g.moveIfWon)
+	} else if g.Empty(c, cell) {
+		g.Move(c, cell)
+	}
+}
+
+func (g *Grid[A]) claimable(cell Cell) Cell {
 	if !g.single {
 		panic(breach("a cell of %s holds many entities, so it needs no claim: just move there", g.what))
 	}
-	s := c.shared
-	cell = g.own(cell, g.what)
-	if ticket := g.await(c, s.lookahead, request{X: int32(cell.X), Y: int32(cell.Y)}, open); s.lookahead > 0 {
-		g.write(c, opReserve, cell, c.self, 0, *new(A), ticket)
+	return g.own(cell, g.what)
+}
+
+func (g *Grid[A]) claim(c *Context, cell Cell, answer uint16) {
+	d := c.shared.lookahead
+	seq := c.post(c.self, d, MakeKey(answerClass, c.self), answer, request{X: int32(cell.X), Y: int32(cell.Y)}.body(open))
+	if d > 0 {
+		g.write(c, opReserve, cell, c.self, 0, *new(A), ticket(c.self, seq))
 	}
+}
+
+func (g *Grid[A]) answerMove(c *Context, _ unsafe.Pointer, m *Message) {
+	r := (*request)(unsafe.Pointer(&m.Body))
+	if cell := (Cell{int(r.X), int(r.Y)}); g.decideClaim(c, cell, ticket(c.self, m.Seq)) {
+		g.Move(c, cell)
+	}
+	c.shared.hasReserved = false
 }
 
 // decideClaim needs no reservation with lookahead 0: the handler runs before anything else.
@@ -352,161 +406,6 @@ func (g *Grid[A]) decideClaim(c *Context, cell Cell, ticket uint64) bool {
 	}
 	s.reserved, s.hasReserved = cell, g.succeeded(c, cell, ticket)
 	return s.hasReserved
-}
-
-// Empty reports whether no entity is visible in a cell.
-func (g *Grid[A]) Empty(c *Context, cell Cell) bool {
-	if !g.inside(cell) {
-		cell = g.wrap(cell, g.what)
-	}
-	tile, i := g.locate(cell)
-	return (*gridTile[A])(c.shared.tile(tile)).tags[i]&occupied == 0
-}
-
-// RandomEmpty returns an empty cell drawn uniformly from the whole grid, or false if there is none.
-func (g *Grid[A]) RandomEmpty(c *Context) (Cell, bool) {
-	// After the first try, several cells are tested at once, so that their cache misses overlap.
-	const batches, batch = 16, 4
-	if cell := randomCell(c.rng, g.Width, g.Height); g.Empty(c, cell) {
-		return cell, true
-	}
-	for range batches {
-		var cells [batch]Cell
-		var taken uint8
-		for k := range cells {
-			cells[k] = randomCell(c.rng, g.Width, g.Height)
-		}
-		for k, cell := range &cells {
-			tile, i := g.locate(cell)
-			taken |= uint8((*gridTile[A])(c.shared.tile(tile)).tags[i]/occupied&1) << k
-		}
-		if k := bits.TrailingZeros8(^taken); k < batch {
-			return cells[k], true
-		}
-	}
-	// The grid is nearly full, so count.
-	tiles, empty := c.shared.prog.Tiles[g.first:][:g.count()], 0
-	emptyIn := func(i int) int {
-		width, height := g.extent(tiles[i].corner)
-		return width*height - (*gridTile[A])(c.shared.tile(uint32(g.first+i))).taken
-	}
-	for i := range tiles {
-		empty += emptyIn(i)
-	}
-	if empty == 0 {
-		return Cell{}, false
-	}
-	skip, i := int(c.rng.IntN(int64(empty))), 0
-	for ; skip >= emptyIn(i); i++ {
-		skip -= emptyIn(i)
-	}
-	for at := uint16(0); ; at++ {
-		if cell := tiles[i].cell(at); g.inside(cell) && g.Empty(c, cell) {
-			if skip--; skip < 0 {
-				return cell, true
-			}
-		}
-	}
-}
-
-// Neighbours returns the entities of the given kinds in the neighbourhood of the entity's cell and
-// in that cell, itself left out. They are ordered by rows. The slice is valid until the next query
-// of the grid or the end of the handler.
-func (g *Grid[A]) Neighbours(c *Context, n Neighbourhood, kinds KindSet) []Occupant[A] {
-	return g.Near(c, g.Cell(c), n, kinds)
-}
-
-// In is Neighbours for one cell.
-func (g *Grid[A]) In(c *Context, cell Cell, kinds KindSet) []Occupant[A] {
-	if !g.inside(cell) {
-		cell = g.wrap(cell, g.what)
-	}
-	tile, i := g.locate(cell)
-	t := (*gridTile[A])(c.shared.tile(tile))
-	if tag := t.tags[i]; tag <= reserved && tag.in(kinds) == 0 {
-		return nil
-	}
-	found := g.found(c)
-	*found = t.collect((*found)[:0], i, cell, kinds, c.self)
-	return *found
-}
-
-// Near is Neighbours around any cell. An entity need not be on the grid to call it.
-func (g *Grid[A]) Near(c *Context, at Cell, n Neighbourhood, kinds KindSet) []Occupant[A] {
-	found := g.found(c)
-	list := (*found)[:0]
-	g.eachBlock(c, g.own(at, g.what), n, 1, func(t *gridTile[A], i uint16, width, _ int, first Cell) {
-		list = t.collectRow(list, i, width, first, kinds, c.self)
-	})
-	*found = list
-	return list
-}
-
-// found returns the memory for the result of a query.
-func (g *Grid[A]) found(c *Context) *[]Occupant[A] {
-	if c.shared.found == nil {
-		c.shared.found = unsafe.Pointer(new([]Occupant[A]))
-	}
-	return (*[]Occupant[A])(c.shared.found)
-}
-
-// eachBlock divides a neighbourhood into rectangles that lie in one tile and have at most the given
-// number of rows.
-func (g *Grid[A]) eachBlock(c *Context, at Cell, n Neighbourhood, rows int, yield func(t *gridTile[A], i uint16, width, height int, first Cell)) {
-	if n.mustBeValid(); n.diamond {
-		rows = 1
-	}
-	for dy, top := g.span(at.Y, n.radius, g.Height); dy <= top; {
-		y := fold(at.Y+dy, g.Height)
-		height := min(rows, top-dy+1, tileSide-y&(tileSide-1), g.Height-y)
-		for dx, right := g.span(at.X, n.reach(dy), g.Width); dx <= right; {
-			first := Cell{fold(at.X+dx, g.Width), y}
-			width := min(right-dx+1, tileSide-first.X&(tileSide-1), g.Width-first.X)
-			tile, i := g.locate(first)
-			yield((*gridTile[A])(c.shared.tile(tile)), i, width, height, first)
-			dx += width
-		}
-		dy += height
-	}
-}
-
-// Count returns how many entities of the given kinds show the value v in the cells of Around, for
-// the entity's own cell. It is several times as fast as a loop over Neighbours.
-func (g *Grid[A]) Count(c *Context, n Neighbourhood, kinds KindSet, v A) int {
-	// The usual case is a small square within one tile. Cells beyond a bounded edge are empty.
-	if s, r := c.shared, n.radius; s.own.id == c.self && uint(r) < 4 && !n.diamond && g.countsBytes(kinds) && v != *new(A) {
-		at := g.cellOf(s.own.place)
-		tile, i := g.locate(Cell{at.X - r, at.Y - r})
-		if uint((at.X-r)^(at.X+r)|((at.Y-r)^(at.Y+r))) < tileSide && (!g.Periodic || g.inside(Cell{at.X + r, at.Y + r})) {
-			if t := (*gridTile[A])(s.tiles[tile]); t != nil {
-				corner, want, itself := unsafe.Pointer(&t.values[i]), *(*byte)(unsafe.Pointer(&v)), 0
-				if *(*byte)(unsafe.Add(corner, r*(tileSide+1))) == want {
-					itself = 1
-				}
-				return countStrip(corner, 2*r+1, 2*r+1, want, 0xff) - itself
-			}
-		}
-	}
-	return g.countBlocks(c, n, kinds, v)
-}
-
-// countsBytes reports whether gridTile.countBytes applies.
-func (g *Grid[A]) countsBytes(kinds KindSet) bool {
-	return unsafe.Sizeof(*new(A)) == 1 && g.single && g.padded == nil && g.kinds&^kinds == 0
-}
-
-// countBlocks is Count for any neighbourhood.
-func (g *Grid[A]) countBlocks(c *Context, n Neighbourhood, kinds KindSet, v A) (count int) {
-	at, asBytes := g.Cell(c), g.countsBytes(kinds)
-	g.eachBlock(c, at, n, tileSide, func(t *gridTile[A], i uint16, width, height int, _ Cell) {
-		if asBytes {
-			count += t.countBytes(int(i), width, height, *(*byte)(unsafe.Pointer(&v)))
-		} else {
-			count += t.count(int(i), width, height, kinds, v)
-		}
-	})
-	tile, i := g.locate(at)
-	return count - (*gridTile[A])(c.shared.tile(tile)).count(int(i), 1, 1, kinds, v)
 }
 
 // Each calls yield for every entity on the grid at the end of the run.

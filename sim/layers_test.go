@@ -708,3 +708,45 @@ func benchmarkStencil(b *testing.B, side, steps int, declare func(*sim.CellField
 	b.ReportMetric(float64(engine)/float64(b.N*steps*side*side), "ns/cell")
 	b.ReportMetric(float64(loops)/float64(engine), "of-loops")
 }
+
+func TestScatteredEntitiesMoveOnlyIntoEmptyCells(t *testing.T) {
+	activations(t, func(t *testing.T, how sim.Activation) {
+		var g *sim.Grid[int8]
+		before, wanted := map[sim.EntityID]sim.Cell{}, map[sim.EntityID]sim.Cell{}
+		f := runSteps(t, 1, 1, func(b *sim.Builder) {
+			g = sim.DefineGrid[int8](b, "town", sim.Lattice{Width: 70, Height: 4}, sim.OnePerCell)
+			k := bodies(b, how, 0)
+			sim.Occupy(g, k, func(s *body) int8 { return s.Mood })
+			for range 2 {
+				sim.Scatter(g, k, b.Stream("homes"), 100, func(i int) body { return body{int8(i)} })
+			}
+			sim.OnPhase(k, sim.DefinePhase(b, "move"), func(c *sim.Context, _ *body) {
+				cell := g.Random(c.Rand())
+				if before[c.Self()] = g.Cell(c); g.Empty(c, cell) {
+					wanted[c.Self()] = cell
+				}
+				g.MoveIfEmpty(c, cell)
+			})
+		})
+		moved, taken := 0, map[sim.Cell]bool{}
+		g.Each(f, func(o sim.Occupant[int8]) {
+			to, wants := wanted[o.ID]
+			if taken[o.Cell] = true; wants && o.Cell == to {
+				moved++
+			} else if o.Cell != before[o.ID] || wants && how == sim.OneAfterAnother {
+				t.Errorf("entity %d has gone from %v to %v; it wanted %v (%t)", o.ID, before[o.ID], o.Cell, to, wants)
+			}
+			if o.Value != int8((o.ID-1)%100) {
+				t.Errorf("entity %d shows %d", o.ID, o.Value)
+			}
+		})
+		for id, cell := range wanted {
+			if !taken[cell] {
+				t.Errorf("nobody has won cell %v, which entity %d claimed", cell, id)
+			}
+		}
+		if len(taken) != 200 || moved == 0 {
+			t.Errorf("%d cells are taken, and %d entities have moved", len(taken), moved)
+		}
+	})
+}

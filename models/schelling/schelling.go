@@ -17,9 +17,6 @@ type person struct {
 }
 
 func setup(b *sim.Builder, p *Params) error {
-	if p.People > p.Side*p.Side {
-		return sim.BadParam("params.people", "%d people do not fit into %d cells: lower people, or raise side", p.People, p.Side*p.Side)
-	}
 	b.SetSteps(sim.Second, p.Activation)
 	b.SetLimits(sim.Limits{Range: float64(2 * p.Side)}) // a person may move anywhere
 	town := sim.DefineGrid[int8](b, "town", sim.Lattice{Width: p.Side, Height: p.Side}, sim.OnePerCell)
@@ -30,17 +27,10 @@ func setup(b *sim.Builder, p *Params) error {
 		if s.Happy = town.Count(c, sim.Moore(p.Radius), people.Set(), s.Group) >= p.Wanted; s.Happy {
 			happy.Add(c, 1)
 		} else if cell, ok := town.RandomEmpty(c); ok {
-			town.Claim(c, cell)
+			town.MoveIfEmpty(c, cell)
 		}
 	})
-	sim.OnAnswer(people, town, func(c *sim.Context, _ *person, a sim.Answer) {
-		if a.Won {
-			town.Move(c, a.Cell)
-		}
-	})
-	for i, cell := range town.Shuffled(b.Stream("homes"))[:p.People] {
-		sim.Add(people, town.Centre(cell), person{Group: int8(1 + i%2)})
-	}
+	sim.Scatter(town, people, b.Stream("homes"), p.People, func(i int) person { return person{Group: int8(1 + i%2)} })
 	sim.Draw(people, sim.Style[person]{Colour: "Group", Side: 1})
 	return nil
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
+	"strings"
 	"testing"
 
 	"github.com/simnode/simnode/models/internal/modeltest"
@@ -110,6 +111,13 @@ func TestNobodyMovesInAFullTown(t *testing.T) {
 		if happy := happyByStep(f); happy[0] != happy[19] || happy[0] == 400 {
 			t.Errorf("%s: happy people by step: %v", activation, happy)
 		}
+	}
+}
+
+func TestTooManyPeopleAreRefused(t *testing.T) {
+	_, err := modeltest.Open(t, Model(), "schelling", "params.side=20", "params.people=401").Program(1, false)
+	if want := "401 entities of kind person do not fit into the 400 empty cells of grid town"; err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("got %v, want %q", err, want)
 	}
 }
 

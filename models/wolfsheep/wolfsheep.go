@@ -53,9 +53,7 @@ func setup(b *sim.Builder, p *Params) error {
 				settle(c, s, sim.Answer{})
 			}
 		})
-		for range n {
-			sim.Add(k, cells.Centre(cells.Random(r)), animal{float64(1 + r.IntN(2*gain))})
-		}
+		sim.Scatter(pasture, k, r, n, func(int) animal { return animal{float64(1 + r.IntN(2*gain))} })
 	}
 	species(sheep, "sheep", p.Sheep, p.SheepGain, p.SheepBirth, 1, grass, func(c *sim.Context, here sim.Cell) bool {
 		if grass.At(c, here) < grown {
