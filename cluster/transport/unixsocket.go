@@ -30,12 +30,21 @@ func (t *Transport) connect(ctx context.Context, addr string) (net.Conn, error) 
 	if name, ok := unixSocketName(addr); ok && t.client == nil {
 		if conn, err := d.DialContext(ctx, "unix", name); err == nil {
 			if peerIsTrusted(conn) {
+				enlargeBuffer(conn)
 				return conn, nil
 			}
 			_ = conn.Close()
 		}
 	}
 	return d.DialContext(ctx, "tcp", addr)
+}
+
+// enlargeBuffer lets a Unix socket hold megabytes, as far as the system allows; unlike that of TCP,
+// its buffer does not grow by itself. A node whose processors are all busy reads only every 10 ms.
+func enlargeBuffer(conn net.Conn) {
+	if c, ok := conn.(*net.UnixConn); ok {
+		_ = c.SetWriteBuffer(4 << 20) // the default only costs time
+	}
 }
 
 // unixSocketName returns the name of the Unix socket that corresponds to a loopback address.
