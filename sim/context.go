@@ -109,6 +109,13 @@ func (c *Context) Position() Vec { return c.eng.Position() }
 // crosses the antimeridian likewise.
 func (c *Context) Offset(from, to Vec) Vec {
 	d, p := Vec{to.X - from.X, to.Y - from.Y, to.Z - from.Z}, &c.shared.period
+	if math.Abs(d.X+d.X) <= p.X && math.Abs(d.Y+d.Y) <= p.Y && d.Z == 0 {
+		return d
+	}
+	return shortWays(d, p)
+}
+
+func shortWays(d Vec, p *Vec) Vec {
 	return Vec{shortWay(d.X, p.X), shortWay(d.Y, p.Y), shortWay(d.Z, p.Z)}
 }
 

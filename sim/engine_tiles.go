@@ -165,8 +165,9 @@ type shared struct {
 	sorter  *lots.Sorter
 	window  *Window
 	// spare holds memory for the values of tiles, and made counts how much has been allocated.
-	spare [][]float64
-	made  int
+	spare  [][]float64
+	made   int
+	memory hugepages.Arena
 }
 
 // Bind prepares the context for a program, and returns the table of tiles by number. The engine

@@ -59,11 +59,10 @@ func (f *CellField) Stencil(p Phase, radius int, next func(c *Context, w *Window
 		f.b.errorf("the stencil of %s has the radius %d: it must be from 0 to %d", f.what, radius, MaxStencilRadius)
 	}
 	f.addStencil(p, radius, false, func(c *Context, w *Window, first int, row []float64) {
-		w.index = first
+		left := w.Cell.X
 		for x := range row {
+			w.Cell.X, w.index = left+x, first+x
 			row[x] = next(c, w)
-			w.Cell.X++
-			w.index++
 		}
 	})
 }
@@ -123,12 +122,17 @@ func (f *CellField) compute(c *Context, t *fieldTile, radius int, clamp bool, co
 	}
 	w := s.window
 	w.radius = radius
-	s.expectNext(tile)
+	next := s.expectNext(tile)
 	for y := -radius; y < height+radius; y++ {
 		f.gather(c, w.values[windowOrigin+y*windowStride-radius:][:width+2*radius], Cell{corner.X - radius, corner.Y + y}, clamp)
 	}
 	values := s.spareValues(width*height < tileCells)
 	for y := range height {
+		// The next tile and the memory of the result are loaded while the processor computes.
+		if next != nil {
+			prefetch.Slice(next[y*tileSide:][:tileSide])
+		}
+		prefetch.Slice(values[min(y+2, tileSide-1)*tileSide:][:tileSide])
 		w.Cell = Cell{corner.X, corner.Y + y}
 		compute(c, w, windowOrigin+y*windowStride, values[y*tileSide:][:width])
 	}
@@ -140,17 +144,19 @@ func (f *CellField) compute(c *Context, t *fieldTile, radius int, clamp bool, co
 	s.engine.Patch(Patch{Visible: c.now.Add(max(s.lookahead, 1)), Tile: tile, Words: sliceAs[uint64](values)})
 }
 
-// expectNext prefetches the nearest column of the next tile, which is most often the one to the
-// right. Each of its cells would otherwise be a cache miss of its own.
-func (s *shared) expectNext(tile uint32) {
-	if int(tile+1) < len(s.tiles) && s.prog.Tiles[tile+1].layer == s.prog.Tiles[tile].layer && s.tiles[tile+1] != nil {
-		var lines [tileSide]uintptr
-		values := (*fieldTile)(s.tiles[tile+1]).Values
-		for y := range lines {
-			lines[y] = uintptr(unsafe.Pointer(&values[y*tileSide]))
-		}
-		prefetch.Lines(lines[:])
+// expectNext returns the values of the next tile, which is most often the one to the right, or nil.
+// It prefetches their nearest column, each of whose cells would be a cache miss of its own.
+func (s *shared) expectNext(tile uint32) []float64 {
+	if int(tile+1) == len(s.tiles) || s.prog.Tiles[tile+1].layer != s.prog.Tiles[tile].layer || s.tiles[tile+1] == nil {
+		return nil
 	}
+	var lines [tileSide]uintptr
+	values := (*fieldTile)(s.tiles[tile+1]).Values
+	for y := range lines {
+		lines[y] = uintptr(unsafe.Pointer(&values[y*tileSide]))
+	}
+	prefetch.Lines(lines[:])
+	return values
 }
 
 // spareValues returns memory for the values of a tile. It is all 0 if cleared is set.
@@ -158,7 +164,7 @@ func (s *shared) spareValues(cleared bool) []float64 {
 	n := len(s.spare)
 	if n == 0 {
 		s.made = min(s.made+1, len(s.tiles))
-		return make([]float64, tileCells)
+		return allocate[[tileCells]float64](&s.memory)[:]
 	}
 	values := s.spare[n-1]
 	if s.spare = s.spare[:n-1]; cleared {
