@@ -260,6 +260,15 @@ func (q *queue) peek() sim.Time {
 	return q.far.min
 }
 
+// holdsAt reports whether an event is queued for time t. None may be queued for an earlier time.
+func (q *queue) holdsAt(t sim.Time) bool {
+	if day := q.days.of(t); day > q.day && day < q.limit {
+		b := &q.ring[day&(ringDays-1)] // saves the search for the next day
+		return b.n > 0 && b.min == t
+	}
+	return q.peek() == t
+}
+
 // dayEnd returns the end of the next event's day. Running up to that time uses whole buckets.
 func (q *queue) dayEnd() sim.Time {
 	return q.endOf(q.peek())

@@ -142,8 +142,9 @@ func listSlots(list []lots.Entry, headers *[64]entity, first, set uint64) (n int
 func (r *region) activate() {
 	s := &r.steps
 	s.inTurn = true
+	large := len(s.turns) >= prefetchTurnsFrom || r.ents.used >= prefetchFrom || r.view != nil && r.view.scene.Large()
 	for s.done < len(s.turns) && r.events < r.sliceEnd.Load() {
-		if s.done%turnBatch == 0 && r.ents.used >= prefetchTurnsFrom {
+		if large && uint(s.done)%turnBatch == 0 {
 			r.prefetchTurns()
 		}
 		turn := s.turns[s.done]
@@ -205,7 +206,7 @@ func (r *region) finishTurn(queued int) {
 	for i := range s.followUps {
 		r.queue.push(&s.followUps[i])
 	}
-	if s.followUps = s.followUps[:0]; r.queue.n != queued && r.queue.peek() == s.at {
+	if s.followUps = s.followUps[:0]; r.queue.n != queued && r.queue.holdsAt(s.at) {
 		s.inTurn = false
 		r.handle(s.at + 1)
 		s.inTurn = true
@@ -230,8 +231,8 @@ func (s *stepping) addFollowUp(key, seq uint64) *sim.Message {
 const (
 	// turnBatch is the number of turns for which prefetchTurns loads data at once.
 	turnBatch = 1 << 3
-	// prefetchTurnsFrom is the number of entities from which that pays. It is lower than
-	// prefetchFrom because a turn has more data than an event, and costs less.
+	// prefetchTurnsFrom is the number of turns from which that pays. It is lower than prefetchFrom
+	// because a turn has more data than an event, and costs less.
 	prefetchTurnsFrom = 4000
 )
 

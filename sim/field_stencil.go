@@ -2,7 +2,6 @@ package sim
 
 import (
 	"bytes"
-	"fmt"
 	"unsafe"
 
 	"github.com/simnode/simnode/fp"
@@ -30,6 +29,8 @@ type Window struct {
 	// index is that of the cell in values. A pointer would cost a write barrier for each cell.
 	index  int
 	radius int
+	// beyond is an offset that exceeded the radius, which fails the run, or else (0, 0).
+	beyond Cell
 	// values holds a tile and the cells around it.
 	values [(tileSide + 2*MaxStencilRadius) * windowStride]float64
 }
@@ -38,16 +39,13 @@ type Window struct {
 // the stencil's radius. Beyond the edge of a bounded lattice, the value is 0.
 func (w *Window) At(dx, dy int) float64 {
 	if max(dx, -dx, dy, -dy) > w.radius {
-		panic(windowError{dx, dy}) // not a Breach, whose formatting would prevent inlining
+		w.beyond = Cell{dx, dy} // a panic here would cost every stencil a stack frame
+		return 0
 	}
 	return *(*float64)(unsafe.Add(unsafe.Pointer(&w.values), 8*(w.index+dy*windowStride+dx)))
 }
 
-type windowError Cell
-
-func (e windowError) Error() string {
-	return fmt.Sprintf("Window.At(%d, %d) reaches beyond the radius of the stencil: declare a larger one", e.X, e.Y)
-}
+func (w *Window) advance() { w.Cell.X, w.index = w.Cell.X+1, w.index+1 }
 
 // Stencil replaces all values in phase p of every step: next returns the new value of w.Cell. The
 // new values are visible from the next phase on, with either kind of activation.
@@ -59,10 +57,17 @@ func (f *CellField) Stencil(p Phase, radius int, next func(c *Context, w *Window
 		f.b.errorf("the stencil of %s has the radius %d: it must be from 0 to %d", f.what, radius, MaxStencilRadius)
 	}
 	f.addStencil(p, radius, false, func(c *Context, w *Window, first int, row []float64) {
-		left := w.Cell.X
-		for x := range row {
-			w.Cell.X, w.index = left+x, first+x
-			row[x] = next(c, w)
+		// Two cells in each round halve the cost of reloading the variables after a call.
+		w.index = first
+		x := 1
+		for ; x < len(row); x += 2 {
+			v := next(c, w)
+			w.advance()
+			row[x-1], row[x] = v, next(c, w)
+			w.advance()
+		}
+		if x == len(row) {
+			row[x-1] = next(c, w)
 		}
 	})
 }
@@ -121,10 +126,18 @@ func (f *CellField) compute(c *Context, t *fieldTile, radius int, clamp bool, co
 		s.window = new(Window)
 	}
 	w := s.window
-	w.radius = radius
+	w.radius, w.beyond = radius, Cell{}
 	next := s.expectNext(tile)
-	for y := -radius; y < height+radius; y++ {
-		f.gather(c, w.values[windowOrigin+y*windowStride-radius:][:width+2*radius], Cell{corner.X - radius, corner.Y + y}, clamp)
+	if f.rate == 0 && radius > 0 && corner.X > 0 && corner.X+tileSide+radius <= f.Width {
+		f.gatherRows(c, w, tile, height)
+	} else {
+		for y := range height {
+			f.gatherRow(c, w, corner, y, clamp)
+		}
+	}
+	for y := 1; y <= radius; y++ {
+		f.gatherRow(c, w, corner, -y, clamp)
+		f.gatherRow(c, w, corner, height-1+y, clamp)
 	}
 	values := s.spareValues(width*height < tileCells)
 	for y := range height {
@@ -135,6 +148,9 @@ func (f *CellField) compute(c *Context, t *fieldTile, radius int, clamp bool, co
 		prefetch.Slice(values[min(y+2, tileSide-1)*tileSide:][:tileSide])
 		w.Cell = Cell{corner.X, corner.Y + y}
 		compute(c, w, windowOrigin+y*windowStride, values[y*tileSide:][:width])
+		if w.beyond != (Cell{}) {
+			panic(breach("Window.At(%d, %d) reaches beyond the radius of the stencil: declare a larger one", w.beyond.X, w.beyond.Y))
+		}
 	}
 	// A tile that stays as it is need not be sent or saved.
 	if f.rate == 0 && bytes.Equal(sliceAs[byte](values), sliceAs[byte](t.Values)) {
@@ -171,6 +187,26 @@ func (s *shared) spareValues(cleared bool) []float64 {
 		clear(values)
 	}
 	return values
+}
+
+// gatherRows copies the first rows of a tile into a window, with the cells beside them. Those must
+// lie inside the lattice, and the field must not regrow.
+func (f *CellField) gatherRows(c *Context, w *Window, tile uint32, height int) {
+	values := func(tile uint32) []float64 { return (*fieldTile)(c.shared.tile(tile)).Values }
+	left, middle, right := values(tile-1), values(tile), values(tile+1)
+	for y := range height {
+		at, first := windowOrigin+y*windowStride, y*tileSide
+		copy(w.values[at:][:tileSide], middle[first:])
+		for x := range w.radius {
+			w.values[at-1-x], w.values[at+tileSide+x] = left[first+tileSide-1-x], right[first+x]
+		}
+	}
+}
+
+// gatherRow fills row y of the window of the tile that starts at corner.
+func (f *CellField) gatherRow(c *Context, w *Window, corner Cell, y int, clamp bool) {
+	width, _ := f.extent(corner)
+	f.gather(c, w.values[windowOrigin+y*windowStride-w.radius:][:width+2*w.radius], Cell{corner.X - w.radius, corner.Y + y}, clamp)
 }
 
 // gather fills dst with the values of a row from a cell on, which may lie outside the lattice.

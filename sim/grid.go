@@ -321,8 +321,8 @@ func (g *Grid[A]) expect(s *shared, places []*Vec) {
 		if g.single && unsafe.Sizeof(*new(A)) > 0 {
 			at, row := address(t.values, i), tileSide*unsafe.Sizeof(*new(A))
 			lines = append(lines, at-2*row, at-row, at, at+row, at+2*row)
-		} else {
-			lines = appendRows(appendRows(lines, t.tags, i), t.links, i)
+		} else if lines = appendRows(lines, t.tags, i); s.lookahead == 0 { // a move takes effect at once
+			lines = appendRows(lines, t.links, i)
 		}
 		if s.besideGrid == 0 {
 			continue

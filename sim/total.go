@@ -79,6 +79,15 @@ func (b *Builder) recordTotals() {
 
 // Add adds a finite number. To count, add 1.
 func (t *Total) Add(c *Context, v float64) {
+	if state := (*totalTile)(c.shared.writable[t.tile]); v == 1 && state != nil && c.now < state.until {
+		state.current.ones++
+		state.isRounded = false
+		return
+	}
+	t.add(c, v)
+}
+
+func (t *Total) add(c *Context, v float64) {
 	s := c.shared
 	if v-v != 0 {
 		panic(breach("%g was added to total %s: the numbers must be finite", v, t.name))
