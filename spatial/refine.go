@@ -115,12 +115,21 @@ func (sc *Scene) refinePlanar(q *Query, centre sim.Vec, radius float64, handles 
 	if plain {
 		return done, n
 	}
-	for i := range seen {
-		s := &seen[i]
-		s.Position = sc.space.Wrap(s.Position)
-		s.Distance = sc.space.apart(centre, s.Position)
-	}
+	sc.space.measure(centre, seen)
 	return done, keepWithin(seen, radius)
+}
+
+// measure wraps the positions of entities, and sets their distances from a canonical centre.
+func (s *Space) measure(centre sim.Vec, seen []sim.Seen) {
+	flatTorus := s.spec.Kind == sim.Torus && s.spec.Dims == 2
+	for i := range seen {
+		if e := &seen[i]; flatTorus && s.canonical(e.Position) {
+			e.Distance = fp.Norm(s.axes[0].apart(centre.X, e.Position.X), s.axes[1].apart(centre.Y, e.Position.Y))
+		} else {
+			e.Position = s.Wrap(e.Position)
+			e.Distance = s.apart(centre, e.Position)
+		}
+	}
 }
 
 // keepWithin moves the entities within radius to the front of seen and returns their number.
