@@ -177,7 +177,7 @@ func (r *region) route(to sim.EntityID, t sim.Time, key, seq uint64, b sim.Body)
 func (r *region) checkExists(to sim.EntityID, event uint16) {
 	if to == 0 || to < 1<<60 {
 		r.breach("event %s sent to entity %d, which never existed: the scenario's entities are 1 to %d",
-			r.world.prog.EventName(event), to, r.world.scenarioEntities)
+			r.world.prog.EventName(event), to, r.world.scenarioEntities-len(r.world.prog.Tiles))
 	}
 }
 

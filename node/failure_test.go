@@ -174,7 +174,7 @@ func TestFailureWithoutHandler(t *testing.T) {
 	for _, w := range failureLayouts() {
 		y := faulty(func(c *sim.Context, _ *actorState, p *modelDefs) { p.unheard.Schedule(c, sim.Second, 0) })
 		f, _ := fail(t, y.program(t, 10*sim.Second), node.Options{Regions: w[0], Workers: w[1]})
-		if want := "kind actor has no handler for this event (in entity 2 of kind actor, handling event unheard from entity 2 at simulated time 4s)"; f.Error() != want {
+		if want := "kind actor has no handler for this event: set one with sim.Handle (in entity 2 of kind actor, handling event unheard from entity 2 at simulated time 4s)"; f.Error() != want {
 			t.Errorf("%v: %s, want %s", w, f, want)
 		}
 	}

@@ -75,7 +75,7 @@ func (r *region) See(id sim.EntityID) (sim.Seen, bool) {
 func (r *region) Near(radius float64, kinds sim.KindSet) []sim.Seen {
 	r.needSpace("Near")
 	if !(radius <= r.sight()) {
-		r.breach("query radius %g m exceeds the range of %g m that the model declares", radius, r.sight())
+		r.breach("query radius %g m exceeds the range of %g m that the model declares: raise Limits.Range, or the range of this kind with SetRange", radius, r.sight())
 	}
 	q := r.query(radius, kinds)
 	if r.view.scene.Large() {

@@ -119,25 +119,42 @@ func neighboursOf(net *sim.Network) [][]neighbour {
 // checkEdge rejects a send that neither stays at a node nor takes the time of an arc.
 func (r *region) checkEdge(to sim.EntityID, d sim.Duration, event uint16) {
 	w, net := r.world, r.world.prog.Placed
-	from, isPlaced := net.NodeOf(r.self.id)
-	there, reachesNode := net.NodeOf(to)
-	if !isPlaced || !reachesNode {
-		r.breach("event %s sent to entity %d, but the sender or the receiver is at no node: with Limits.LocalSends and no space, "+
-			"place both with Network.Place in setup, or %s", w.prog.EventName(event), to, w.otherWays())
-	}
+	from, there := r.nodeOf(r.self.id, to, event), r.nodeOf(to, to, event)
 	if from == there {
 		return
 	}
 	list := w.neighbours[from]
 	i, ok := slices.BinarySearchFunc(list, there, func(n neighbour, node int) int { return n.node - node })
 	if !ok {
-		r.breach("event %s sent to entity %d, but no edge leads from node %s to its node %s: add one, or %s",
-			w.prog.EventName(event), to, net.Name(from), net.Name(there), w.otherWays())
+		remedy := "add one"
+		if slices.ContainsFunc(w.neighbours[there], func(n neighbour) bool { return n.node == from }) {
+			remedy = "let the one-way edge between them lead both ways"
+		}
+		r.breach("event %s sent to entity %d, but no edge leads from node %s to its node %s: %s, or %s",
+			w.prog.EventName(event), to, net.Name(from), net.Name(there), remedy, w.otherWays())
 	}
 	if d < list[i].delay {
 		r.breach("event %s sent to entity %d after %v, sooner than the edge from node %s to node %s allows: send it after at least %v",
 			w.prog.EventName(event), to, d, net.Name(from), net.Name(there), list[i].delay)
 	}
+}
+
+// nodeOf returns the node of the sender or the receiver of an event, and rejects one without.
+func (r *region) nodeOf(id, to sim.EntityID, event uint16) int {
+	w := r.world
+	node, ok := w.prog.Placed.NodeOf(id)
+	if ok {
+		return node
+	}
+	remedy := "place it with Network.Place in setup, or " + w.otherWays()
+	switch {
+	case id == 0:
+		remedy = "0 is no entity, and what Network.Entity returns for a node without any"
+	case id > sim.EntityID(w.scenarioEntities):
+		remedy = "only the scenario's entities can be placed, so " + w.otherWays()
+	}
+	r.breach("event %s sent to entity %d with Limits.LocalSends, but entity %d is at no node: %s", w.prog.EventName(event), to, id, remedy)
+	return 0
 }
 
 // otherWays says how to make a send that Limits.LocalSends forbids.

@@ -27,6 +27,17 @@ func (q *queue) markCancelled(id eventID, at sim.Time) { q.cancelled[id], q.fast
 // pendingNow reports whether an event at the current time is still queued. At any other time, the
 // time stamp alone shows whether the event has run.
 func (q *queue) pendingNow(id eventID, at sim.Time) bool {
+	if day := q.days.of(at); day > q.day { // a turn is not queued, so it opens no day
+		b := &q.far
+		if day < q.limit {
+			b = &q.ring[day&(ringDays-1)]
+		}
+		for i := range uint32(b.n) {
+			if m := b.at(i); m.Key == id.key && m.Seq == id.seq {
+				return true
+			}
+		}
+	}
 	for _, r := range q.refs[q.next:] {
 		if r.t > at {
 			break

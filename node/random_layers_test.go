@@ -201,12 +201,15 @@ func (a agent) onPhase() {
 	a.useLayers()
 	if a.r.Bernoulli(0.3) {
 		a.do(action(a.r.Pick(a.habits.Weights)))
+		a.do(cancelTimer)
 	}
 }
 
 func (a agent) onAnswer(answer sim.Answer) {
 	a.fold(map[bool]uint64{true: 5}[answer.Won] ^ uint64(answer.Target) ^ uint64(answer.Cell.X)<<8)
-	if a.counter.Add(a.c, 1); a.r.Bernoulli(0.2) {
+	// A phase has no room for the claims of many answers in a row.
+	if a.counter.Add(a.c, 1); a.Retried != a.c.Now()/sim.Time(max(a.Every, 1))+1 && a.r.Bernoulli(0.2) || a.r.Bernoulli(0.002) {
+		a.Retried = a.c.Now()/sim.Time(max(a.Every, 1)) + 1
 		a.useLayers()
 	}
 }

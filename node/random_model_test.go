@@ -23,6 +23,8 @@ type core struct {
 	Published bool
 	Anchor    sim.Vec
 	At        sim.Time
+	// Retried is 1 + the last step in which the entity acted on an answer.
+	Retried sim.Time
 }
 
 func (s *core) fold(x uint64) { s.Hash = sim.Digest(s.Hash, x, s.Hash>>7) }

@@ -298,7 +298,7 @@ func (r *region) handle(end sim.Time) {
 		k := &r.kinds[e.kind]
 		handler := k.handler(m.Event())
 		if handler == nil {
-			panic(&sim.Breach{Reason: "kind " + r.world.prog.Kinds[e.kind].Name + " has no handler for this event"})
+			panic(&sim.Breach{Reason: "kind " + r.world.prog.Kinds[e.kind].Name + " has no handler for this event: set one with sim.Handle"})
 		}
 		handler(r.ctx, k.store.At(e.state), m)
 		if r.self.flags&flagRemoving != 0 {

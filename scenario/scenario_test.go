@@ -462,7 +462,7 @@ func TestBugsInModelsAreProblems(t *testing.T) {
 		"parameter a: default \"c\": \"c\" is not one of the allowed values; this is a bug in the model":        sim.Define(sim.Model{Name: "m"}, func(*sim.Builder, *badWord) error { return nil }),
 		"parameter a: default \"[1, x]\": \"x\" is not a number; this":                                          sim.Define(sim.Model{Name: "m"}, func(*sim.Builder, *badElement) error { return nil }),
 		"parameter a: column b: default \"x\": \"x\" is not a number; this":                                     sim.Define(sim.Model{Name: "m"}, func(*sim.Builder, *badColumn) error { return nil }),
-		"s.yaml:1:8: model: model m: event e: payload *int: type *int is not plain data: use numbers, booleans, strings, arrays, slices and structs, or give the type the methods AppendState and LoadState; this is a bug in the model": sim.Define(sim.Model{Name: "m"}, func(b *sim.Builder, _ *struct{}) error {
+		"s.yaml:1:8: model: model m: event e: payload *int: type *int is not plain data: use numbers, booleans, strings, arrays, slices and structs; this is a bug in the model": sim.Define(sim.Model{Name: "m"}, func(b *sim.Builder, _ *struct{}) error {
 			sim.DefineEvent[*int](b, "e", sim.Planned)
 			return nil
 		}),

@@ -26,7 +26,8 @@ type request struct {
 	X, Y   int32
 }
 
-// verdict is the last word of the Body of an answer. It follows the request, so traces omit it.
+// verdict is the last word of the Body of an answer. It follows the request, so traces omit it. Its
+// bits above verdictBits are those of Context.waited.
 type verdict = uint64
 
 // The outcome of a claim is open when it is made, unless it takes effect at once.
@@ -34,7 +35,26 @@ const (
 	open verdict = iota
 	won
 	lost
+	verdictBits = 2
 )
+
+// waited returns, as bits of a verdict, how many lookaheads after its turn an entity gets an answer
+// that is due after d. It is 0 for a claim that no turn has led to. It fails the run if the answer
+// would come after the next phase.
+func (c *Context) waited(d Duration) verdict {
+	class, n, lookahead := c.cur.Priority(), c.cur.Body.D>>verdictBits, c.shared.lookahead
+	if lookahead == 0 || class != phaseClass && (class != answerClass || n == 0) {
+		return 0
+	}
+	if n++; d > lookahead {
+		n++
+	}
+	if n > lookaheadsPerPhase {
+		panic(breach("the claims that follow from one turn would take %d lookaheads, and a phase has %d, of which a claim on a cell "+
+			"takes one and on an entity two: try again in a further phase, or in the next step", n, lookaheadsPerPhase))
+	}
+	return n << verdictBits
+}
 
 func (r request) body(v verdict) Body {
 	return Body{uint64(r.Target), math.Float64bits(r.Amount), uint64(uint32(r.X)) | uint64(uint32(r.Y))<<32, v}
@@ -66,6 +86,9 @@ func (b *Builder) handleByDefault(event uint16, format string, args ...any) {
 		for kind, k := range b.prog.Kinds {
 			if int(event) >= len(k.Handlers) || k.Handlers[event] == nil {
 				b.setHandler(uint16(kind), event, func(*Context, unsafe.Pointer, *Message) {
+					if k.Tiles {
+						panic(breach("the tiles of %s cannot make claims or be claimed: leave claims to entities", k.Name))
+					}
 					panic(breach("kind %s %s", k.Name, fmt.Sprintf(format, args...)))
 				})
 			}
@@ -75,7 +98,7 @@ func (b *Builder) handleByDefault(event uint16, format string, args ...any) {
 
 // await schedules the answer to a claim of the current entity, and returns the claim's ticket.
 func (a *answering) await(c *Context, d Duration, r request, v verdict) uint64 {
-	return ticket(c.self, c.post(c.self, d, MakeKey(answerClass, c.self), a.event, r.body(v)))
+	return ticket(c.self, c.post(c.self, d, MakeKey(answerClass, c.self), a.event, r.body(v|c.waited(d))))
 }
 
 // ticket identifies a claim by the event that will answer it.
@@ -104,14 +127,15 @@ func (s *shared) isMarked(ticket uint64, t Time) bool {
 }
 
 // OnAnswer sets what entities of kind k do when a claim that they made on a grid, a field or an
-// entity is answered. Every claim is answered once, before the next phase, or with OneAfterAnother
-// before the next entity's turn.
+// entity is answered. Every claim is answered once, unless the claimant is gone. That of a turn is
+// answered before the next phase, or with OneAfterAnother before the next entity's turn.
 func OnAnswer[S any](k Kind[S], on Claimable, h func(c *Context, s *S, a Answer)) {
 	from := on.answers()
 	k.b.setHandler(k.id, from.event, func(c *Context, state unsafe.Pointer, m *Message) {
 		r := (*request)(unsafe.Pointer(&m.Body))
-		a := Answer{m.Body.D == won, Cell{int(r.X), int(r.Y)}, r.Amount, r.Target}
-		if m.Body.D == open {
+		v := m.Body.D % (1 << verdictBits)
+		a := Answer{v == won, Cell{int(r.X), int(r.Y)}, r.Amount, r.Target}
+		if v == open {
 			a.Won = from.decide(c, a.Cell, ticket(c.self, m.Seq))
 		}
 		if s := c.shared; s.prog.TraceDetails || s.prog.audit != nil {

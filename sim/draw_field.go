@@ -59,6 +59,7 @@ func (t *Tile) EachSample(state unsafe.Pointer, now Time, stride int, yield func
 	if !ok {
 		return
 	}
+	now = f.b.prog.Steps.growthTime(now)
 	width, height := f.extent(t.corner)
 	toNext := func(i int) int { return (stride - i%stride) % stride }
 	shift := f.Size * float64(stride-1) / 2

@@ -24,6 +24,9 @@ type EdgeStyle[S any] struct {
 // DrawEdges gives the edges of a network a state, from entities of kind k. Without it, the live
 // view draws them as plain lines.
 func DrawEdges[S any](n *Network, k Kind[S], s EdgeStyle[S]) {
+	if k.b.mustBeInSetup("DrawEdges"); n == nil {
+		k.b.faultf("DrawEdges has no network: call it after DefineNetwork")
+	}
 	style := &NetworkStyle{Name: s.Name, Unit: s.Unit, Kind: k.id, entity: s.Entity}
 	if s.Value != nil {
 		style.value = func(a Arc, state unsafe.Pointer) float64 { return s.Value(a, (*S)(state)) }

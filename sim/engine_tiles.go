@@ -143,6 +143,12 @@ type shared struct {
 	// reserved is the cell that the claim being answered has won, while hasReserved is set.
 	reserved    Cell
 	hasReserved bool
+	// displaced is the entity whose child has taken its cell, until it leaves that. displacedCheck
+	// fails the run if it does not.
+	displaced      EntityID
+	displacedCheck Ref
+	// grownUntil caches Steps.growthTime of the time grownAt.
+	grownAt, grownUntil Time
 	// grid is the grid if any kind occupies it, or nil.
 	grid occupancy
 	// besideGrid is CellField.besideGrid of the field that was read last.
@@ -307,10 +313,14 @@ func newTiling[T any](b *Builder, sort, name, doc string, l Lattice, of layer, e
 	if t.count() > maxTiles {
 		panic(breach("%s of %d x %d cells needs %d tiles of %d x %[5]d: at most %[6]d are allowed", t.what, l.Width, l.Height, t.count(), tileSide, maxTiles))
 	}
+	if p.Space.Kind == NoSpace && len(p.EntityKind) > 0 {
+		panic(breach("%s is defined after %d entities were added: define it first, since it becomes the space", t.what, len(p.EntityKind)))
+	}
 	if p.Space.Kind == NoSpace {
 		b.SetSpace(l.space())
 	} else if !l.fits(p.Space) {
-		b.errorf("%s covers %v to %v, which runs over the edge of the space: enlarge the space, or omit it", t.what, l.Bounds().Min, l.Bounds().Max)
+		b.errorf("%s covers %v to %v, which runs over the edge of the space: "+
+			"enlarge the space, which is that of the first grid or field unless it is set", t.what, l.Bounds().Min, l.Bounds().Max)
 	}
 	t.kind = DefineKind[T](b, name, doc).id
 	p.Kinds[t.kind].Style.label = func(id EntityID, _ unsafe.Pointer) string {

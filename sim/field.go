@@ -80,12 +80,20 @@ func (f *CellField) Regrow(rate, limit float64) {
 	}
 }
 
-func (f *CellField) mustBeInSetup(method string) {
-	if f.b.done {
-		panic(breach("%s: %s may only be called in setup", f.what, method))
+func (f *CellField) mustBeInSetup(method string) { f.b.mustBeInSetup(f.what + ": " + method) }
+
+// growthTime is Steps.growthTime of the current time.
+func (c *Context) growthTime() Time {
+	if c.shared.grownAt != c.now {
+		c.shared.grow(c.now)
 	}
+	return c.shared.grownUntil
 }
 
+//go:noinline
+func (s *shared) grow(now Time) { s.grownAt, s.grownUntil = now, s.prog.Steps.growthTime(now) }
+
+// value returns the value of a cell. Here and in change, now is a result of Steps.growthTime.
 func (f *CellField) value(t *fieldTile, i uint16, now Time) float64 {
 	v := t.Values[i]
 	if f.rate == 0 {
@@ -102,7 +110,7 @@ func (f *CellField) At(c *Context, cell Cell) float64 {
 	}
 	tile, i := f.locate(cell)
 	c.shared.besideGrid = f.besideGrid
-	return f.value((*fieldTile)(c.shared.tile(tile)), i, c.now)
+	return f.value((*fieldTile)(c.shared.tile(tile)), i, c.growthTime())
 }
 
 // AtPosition returns the value of the cell that contains a position.
@@ -144,7 +152,7 @@ func (f *CellField) write(c *Context, op uint8, cell Cell, v float64, ticket uin
 	s := c.shared
 	tile, i := f.locate(cell)
 	if t := s.writable[tile]; t != nil {
-		return f.change((*fieldTile)(t), i, op, v, c.now)
+		return f.change((*fieldTile)(t), i, op, v, c.growthTime())
 	}
 	ch := &s.change
 	ch.Visible, ch.Source, ch.Ticket, ch.Value[0], ch.Value[1] = f.visible(c), c.self, ticket, math.Float64bits(v), 0
@@ -184,6 +192,9 @@ func (f *CellField) change(t *fieldTile, i uint16, op uint8, v float64, now Time
 // apply dates a change to when it was made, so that regrowth does not depend on the lookahead.
 func (f *CellField) apply(state unsafe.Pointer, ch *Change) bool {
 	made := ch.Visible - Time(f.b.prog.Limits.Lookahead)
+	if f.rate > 0 {
+		made = f.b.prog.Steps.growthTime(made)
+	}
 	return f.change((*fieldTile)(state), ch.Cell, ch.Op, math.Float64frombits(ch.Value[0]), made)
 }
 
@@ -226,6 +237,7 @@ func (t *Tile) EachValue(state unsafe.Pointer, now Time, yield func(cell Cell, c
 	if !ok {
 		return
 	}
+	now = f.b.prog.Steps.growthTime(now)
 	width, height := f.extent(t.corner)
 	for y := range uint16(height) {
 		for i := y * tileSide; i < y*tileSide+uint16(width); i++ {

@@ -229,7 +229,7 @@ func (f *CellField) gather(c *Context, dst []float64, from Cell, clamp bool) {
 			copy(dst[:n], t.Values[i:])
 		} else {
 			for k := range n {
-				dst[k] = f.value(t, i+uint16(k), c.now)
+				dst[k] = f.value(t, i+uint16(k), c.growthTime())
 			}
 		}
 		dst, from.X = dst[n:], from.X+n
@@ -247,8 +247,9 @@ func (f *CellField) patch(s *shared, state unsafe.Pointer, p *Patch) {
 		}
 		t.Values = values
 	}
+	made := s.prog.Steps.growthTime(p.Visible - Time(max(s.lookahead, 1)))
 	for i := range t.Since {
-		t.Since[i] = p.Visible - Time(max(s.lookahead, 1))
+		t.Since[i] = made
 	}
 }
 

@@ -145,7 +145,7 @@ func (g *Grid[A]) settle() {
 		t := (*gridTile[A])(b.initial(tile))
 		if g.single && t.tags[at] != 0 {
 			b.errorf("entities %d and %d are both added in cell %v of %s, which holds one entity per cell: "+
-				"take their cells from Shuffled", t.links[at].id, id, cell, g.what)
+				"add them with Scatter, or take their cells from Shuffled", t.links[at].id, id, cell, g.what)
 			return
 		}
 		p.EntityPos[i] = g.centre(cell, g.Size)
@@ -245,7 +245,10 @@ func (g *Grid[A]) Move(c *Context, to Cell) {
 
 func (g *Grid[A]) leave(c *Context, from Cell) {
 	tile, i := g.locate(from)
-	if t := c.shared.writable[tile]; t != nil {
+	if s := c.shared; s.displaced == c.self {
+		s.displaced = 0
+		c.Cancel(s.displacedCheck)
+	} else if t := s.writable[tile]; t != nil {
 		(*gridTile[A])(t).removePresent(i, c.self)
 	} else if g.single {
 		g.write(c, opVacate, from, c.self, 0, *new(A), 0)
@@ -270,6 +273,9 @@ func (g *Grid[A]) enter(c *Context, to Cell, id EntityID, kind uint16, v A) {
 		s.hasReserved = false
 		g.write(c, opEnter, to, id, kind, v, 0)
 	case s.lookahead == 0:
+		if t := (*gridTile[A])(s.tile(tile)); t.tags[i] != 0 && t.links[i].id == c.self {
+			g.displace(c, to)
+		}
 		if !g.write(c, opTryEnter, to, id, kind, v, 0) {
 			g.refuse(c, to)
 		}
@@ -280,9 +286,17 @@ func (g *Grid[A]) enter(c *Context, to Cell, id EntityID, kind uint16, v A) {
 	}
 }
 
+// displace makes room for a child in its parent's cell, with lookahead 0. The run fails unless the
+// parent then moves or is removed, as it would with any other lookahead.
+func (g *Grid[A]) displace(c *Context, cell Cell) {
+	g.leave(c, cell)
+	check := c.eng.Schedule(0, g.check, answerClass, request{X: int32(cell.X), Y: int32(cell.Y)}.body(lost))
+	c.shared.displaced, c.shared.displacedCheck = c.self, check
+}
+
 func (g *Grid[A]) checkEntry(c *Context, _ unsafe.Pointer, m *Message) {
 	r := (*request)(unsafe.Pointer(&m.Body))
-	if cell := (Cell{int(r.X), int(r.Y)}); !g.succeeded(c, cell, ticket(m.Source(), m.Seq)) {
+	if cell := (Cell{int(r.X), int(r.Y)}); m.Body.D == lost || !g.succeeded(c, cell, ticket(m.Source(), m.Seq)) {
 		g.refuse(c, cell)
 	}
 }
@@ -293,7 +307,7 @@ func (g *Grid[A]) refuse(c *Context, cell Cell) {
 		by = fmt.Sprint("entity ", list[0].ID)
 	}
 	panic(breach("cell %v of %s is taken by %s, and holds one entity: "+
-		"use Claim, and move or spawn there when the answer is that it is won", cell, g.what, by))
+		"use MoveIfEmpty, or Claim the cell and move or spawn there only if Answer.Won is true", cell, g.what, by))
 }
 
 // succeeded reports whether the change with a ticket succeeded just now.
@@ -384,7 +398,7 @@ func (g *Grid[A]) claimable(cell Cell) Cell {
 
 func (g *Grid[A]) claim(c *Context, cell Cell, answer uint16) {
 	d := c.shared.lookahead
-	seq := c.post(c.self, d, MakeKey(answerClass, c.self), answer, request{X: int32(cell.X), Y: int32(cell.Y)}.body(open))
+	seq := c.post(c.self, d, MakeKey(answerClass, c.self), answer, request{X: int32(cell.X), Y: int32(cell.Y)}.body(open|c.waited(d)))
 	if d > 0 {
 		g.write(c, opReserve, cell, c.self, 0, *new(A), ticket(c.self, seq))
 	}

@@ -124,8 +124,11 @@ func (g *Grid[A]) eachBlock(c *Context, at Cell, n Neighbourhood, rows int, yiel
 }
 
 // Count returns how many entities of the given kinds show the value v in the cells of Around, for
-// the entity's own cell. It is several times as fast as a loop over Neighbours.
+// the entity's own cell, itself left out. It is several times as fast as a loop over Neighbours.
 func (g *Grid[A]) Count(c *Context, n Neighbourhood, kinds KindSet, v A) int {
+	if c.shared.lookahead > 0 && !g.isSettled(c) {
+		return g.countBlocks(c, n, kinds, v) - g.countSelf(c, n, kinds, v)
+	}
 	// The usual case is a small square within one tile. Cells beyond a bounded edge are empty.
 	if s, r := c.shared, n.radius; s.own.id == c.self && uint(r) < 4 && !n.diamond && g.countsBytes(kinds) && v != *new(A) {
 		at := g.cellOf(s.own.place)
@@ -141,6 +144,34 @@ func (g *Grid[A]) Count(c *Context, n Neighbourhood, kinds KindSet, v A) int {
 		}
 	}
 	return g.countBlocks(c, n, kinds, v)
+}
+
+// isSettled reports whether the entity is visible in its own cell, and so in no other.
+func (g *Grid[A]) isSettled(c *Context) bool {
+	tile, i := g.locate(g.Cell(c))
+	t := (*gridTile[A])(c.shared.tile(tile))
+	if t.tags[i]&occupied == 0 {
+		return false
+	}
+	l := &t.links[i]
+	for l.id != c.self && l.next != 0 {
+		l = &t.more[l.next-1].link
+	}
+	return l.id == c.self
+}
+
+// countSelf returns 1 if countBlocks has counted the entity in a cell that it has left.
+func (g *Grid[A]) countSelf(c *Context, n Neighbourhood, kinds KindSet, v A) (count int) {
+	var row []Occupant[A]
+	g.eachBlock(c, g.Cell(c), n, 1, func(t *gridTile[A], i uint16, width, _ int, first Cell) {
+		row = t.collectRow(row[:0], i, width, first, kinds, 0)
+		for _, o := range row {
+			if o.ID == c.self && o.Value == v {
+				count = 1
+			}
+		}
+	})
+	return count
 }
 
 // countsBytes reports whether gridTile.countBytes applies.

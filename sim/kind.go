@@ -3,6 +3,7 @@ package sim
 import (
 	"reflect"
 	"slices"
+	"strings"
 	"unsafe"
 )
 
@@ -34,6 +35,7 @@ func (k Kind[S]) Number() uint16 { return k.id }
 // SetRange gives the kind a range in metres that replaces Limits.Range. Declare there the range of
 // most entities, and here that of the few that see farther, such as radars.
 func (k Kind[S]) SetRange(metres float64) {
+	k.b.mustBeInSetup("SetRange")
 	info := k.b.prog.Kinds[k.id]
 	if !(metres >= 0 && finite(metres)) {
 		k.b.errorf("range %g m of kind %s must be 0 or more, and finite", metres, info.Name)
@@ -140,7 +142,8 @@ func defineEvent[P any](b *Builder, name string, prio Priority) uint16 {
 	codec, err := newCodec(reflect.TypeFor[P]())
 	switch {
 	case err != nil:
-		b.faultf("event %s: payload %v: %w", name, reflect.TypeFor[P](), err)
+		reason, _, _ := strings.Cut(err.Error(), ", or give the type the methods") // not for payloads
+		b.faultf("event %s: payload %v: %s", name, reflect.TypeFor[P](), reason)
 	case codec.usesHooks():
 		b.faultf("event %s: payload %v cannot use AppendState and LoadState: send strings and slices instead", name, reflect.TypeFor[P]())
 	case len(p.Events) == StartEvent:
@@ -196,6 +199,9 @@ func OnStart[S any](k Kind[S], h func(c *Context, s *S)) {
 // The entity gets its own copy of the state, with every slice in it, so one value can serve as the
 // template of many. What setup later fills into a slice that it gave to one entity is copied too.
 func Add[S any](k Kind[S], pos Vec, state S) EntityID {
+	if k.b.done {
+		panic(breach("Add may only be called in setup: in a handler, call Spawn"))
+	}
 	info := k.b.prog.Kinds[k.id]
 	if info.given != nil {
 		*(*S)(info.given.At(info.given.Add())) = state

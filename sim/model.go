@@ -228,6 +228,13 @@ func (b *Builder) Results(f func(f *Final) (map[string]any, error)) { b.prog.res
 // Pictures sets the function that draws the model's own pictures for the report.
 func (b *Builder) Pictures(f func(f *Final) ([]Picture, error)) { b.prog.pictures = f }
 
+// mustBeInSetup fails the run if a handler calls a function that is for setup.
+func (b *Builder) mustBeInSetup(function string) {
+	if b.done {
+		panic(breach("%s may only be called in setup", function))
+	}
+}
+
 // warn records a warning about something that setup may do, but probably did by mistake.
 func (b *Builder) warn(format string, args ...any) {
 	b.prog.Warnings = append(b.prog.Warnings, fmt.Sprintf(format, args...))

@@ -200,7 +200,7 @@ func (p *rasterParser) parseValue(word string) error {
 	if err != nil {
 		return fmt.Errorf("%.40q in row %d from the top, column %d is %w: values are separated by spaces", word, row+1, column+1, err)
 	}
-	if hole, ok := p.header[noData]; ok && v == hole || math.IsNaN(v) {
+	if p.isHole(v) {
 		if p.fill == nil {
 			return fmt.Errorf("row %d from the top, column %d has no data (%s), at position %g, %g: fill the hole, or crop the raster",
 				row+1, column+1, word, r.Centre(cell).X, r.Centre(cell).Y)
@@ -210,6 +210,16 @@ func (p *rasterParser) parseValue(word string) error {
 	r.Values[cell.Y*r.Width+cell.X] = v
 	p.count++
 	return nil
+}
+
+// isHole reports whether a value stands for no data. The format's default is -9999. Programs round
+// the extremes of a float32, which are usual too, to different numbers of digits.
+func (p *rasterParser) isHole(v float64) bool {
+	hole, ok := p.header[noData]
+	if !ok {
+		hole = -9999
+	}
+	return v == hole || math.IsNaN(v) || math.Abs(hole) > 1e30 && math.Abs(v/hole-1) < 1e-5
 }
 
 func (p *rasterParser) finish() error {

@@ -44,6 +44,8 @@ func TestRasterErrorsNameThePlace(t *testing.T) {
 	const values = "1 2 3\n4 5 6\n"
 	change := func(from, to string) string { return strings.Replace(rasterHead, from, to, 1) + values }
 	for _, c := range [][2]string{
+		{strings.Replace(rasterHead, "NODATA_value -9999\n", "", 1) + "1 2 3\n4 -9999 6", "column 2 has no data (-9999)"},
+		{strings.Replace(rasterHead, "-9999", "-3.4028234663852886e+38", 1) + "1 2 3\n4 -3.4028235e+38 6", "column 2 has no data"},
 		{rasterHead + "1 2 3\n4 -9999 6", "a.asc:8: row 2 from the top, column 2 has no data (-9999), at position 115, -15"},
 		{rasterHead + "1 2\n4 5 6", "there are 5 values, but the header announces 3 x 2; line 7 has 2 values"},
 		{rasterHead + "1 2 3 0\n4 5 6", "a.asc:8: there are more than the 3 x 2 values that the header announces; line 7 has 4"},

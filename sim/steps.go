@@ -25,6 +25,9 @@ type Steps struct {
 	Activation Activation
 	// Phases are in the order of their offsets.
 	Phases []PhaseInfo
+
+	// phasesEnd is the offset of the last answer that the model's own phases can lead to.
+	phasesEnd Duration
 }
 
 // PhaseInfo is a declared phase.
@@ -61,6 +64,7 @@ func (b *Builder) SetSteps(every Duration, how Activation) {
 
 // DefinePhase adds a phase to the end of every step.
 func DefinePhase(b *Builder, name string) Phase {
+	b.mustBeInSetup("DefinePhase")
 	p := Phase{defineEvent[None](b, name, phaseClass)}
 	b.prog.Steps.Phases = append(b.prog.Steps.Phases, PhaseInfo{Event: p.event})
 	return p
@@ -110,6 +114,7 @@ func (b *Builder) settleSteps() {
 	for i := range s.Phases {
 		s.Phases[i].Offset = unit * Duration(lookaheadsPerPhase*i+1)
 	}
+	s.phasesEnd = unit * Duration(lookaheadsPerPhase*len(s.Phases)+1)
 	if l.Lookahead = unit; s.Activation == OneAfterAnother {
 		l.Lookahead = 0
 	}
@@ -149,3 +154,12 @@ func (p *Program) LotSeed(t Time) uint64 { return mix64(mix64(p.Seed^0x5851f42d4
 // PhaseKey returns the Message.Key of the event that activates an entity. rank is the entity's ID
 // with AllAtOnce, and its lot with OneAfterAnother.
 func PhaseKey(rank uint64) uint64 { return MakeKey(phaseClass, EntityID(rank)) }
+
+// growthTime returns the time up to which fields have regrown at time t. The phases of a step all
+// count as its start, so that a field grows by whole steps from each to the next.
+func (s *Steps) growthTime(t Time) Time {
+	if s.Every == 0 || Duration(t)%s.Every > s.phasesEnd {
+		return t
+	}
+	return t - t%Time(s.Every)
+}

@@ -187,7 +187,8 @@ func (t *Transport) accept(l net.Listener) {
 			}
 			return
 		}
-		if enlargeBuffer(conn); err != nil {
+		enlargeBuffer(conn)
+		if err != nil {
 			// The process is probably out of descriptors or memory. Back off until some are freed.
 			pause = min(max(2*pause, 5*time.Millisecond), time.Second)
 			t.mu.Lock()
