@@ -42,8 +42,8 @@ func (r *region) Spawn(kind uint16, pos sim.Vec) (sim.EntityID, unsafe.Pointer) 
 	return id, store.At(e.state)
 }
 
-// record enters a birth or a death in the directory. With steps, where many come and go at once, they
-// are collected and filed together, but before any lookup and before the end of the time slice.
+// record enters a birth or a death in the directory. With steps, where many come and go at once,
+// they are collected and filed together: before any lookup, and before the end of the time slice.
 func (r *region) record(id sim.EntityID, at place) {
 	s := &r.steps
 	if s.at == sim.Never {

@@ -51,7 +51,7 @@ func (s *stepping) seek(p *sim.Program, t sim.Time) {
 // runSteps does the work of region.run for a model with phases.
 func (r *region) runSteps(bound sim.Time) {
 	s := &r.steps
-	defer r.file()
+	defer r.file() // other regions may learn of a birth as soon as this one reports
 	if r.inLockstep() {
 		// What follows may start with applying millions of writes, which cannot be interrupted.
 		// Report before that, so that the other regions can do the same meanwhile.
@@ -85,7 +85,6 @@ func (r *region) openPhase() {
 	s.isOpen, s.done, r.now = true, 0, s.at
 	s.msg = sim.Message{Time: s.at, Seq: uint64(phase.Event)}
 	r.applyWrites(s.at + 1)
-
 	r.ctx.ExpectAnew()
 	if r.ents.byKind == nil {
 		r.ents.indexKinds(len(r.kinds))

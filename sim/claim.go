@@ -111,8 +111,8 @@ func (c *Context) post(to EntityID, d Duration, key uint64, event uint16, b Body
 	return c.shared.engine.Post(to, d, key, event, b)
 }
 
-// mark records the outcome of a ticket at time t; see shared.marked. A claim is answered at the time
-// of its outcome, so nothing of it has to outlive a cut.
+// mark records the outcome of a ticket at time t; see shared.marked. A claim is answered at the
+// time of its outcome, so nothing of it has to outlive a cut.
 func (s *shared) mark(ticket uint64, t Time) {
 	if s.markedAt != t {
 		s.marked.Clear()

@@ -136,8 +136,8 @@ type shared struct {
 	// period is that of each axis of the space, or infinite.
 	period Vec
 
-	// marked holds tickets of time markedAt: those of the changes that failed, which are usually the
-	// fewer, and those of the claims on entities that were granted.
+	// marked holds tickets of time markedAt: those of the changes that failed, which are usually
+	// the fewer, and those of the claims on entities that were granted.
 	marked   idmap.Map
 	markedAt Time
 	// reserved is the cell that the claim being answered has won, while hasReserved is set.
