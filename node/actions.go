@@ -165,7 +165,7 @@ func (r *region) route(to sim.EntityID, t sim.Time, key, seq uint64, b sim.Body)
 		}
 		r.post(there, false, &sim.Message{Time: t, Key: key, Seq: seq, Dst: uint64(at), Body: b})
 		return
-	case t == r.msg.Time:
+	case t == r.msg.Time && r.ents.at(at.slot()).id == to: // unless it has been removed
 		r.touch(at.slot())
 		r.checkDelay(0, uint16(seq), r.ents.at(at.slot()))
 	}
