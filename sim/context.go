@@ -108,22 +108,18 @@ func (c *Context) Position() Vec { return c.eng.Position() }
 // the short way round, across the seam if that is shorter. On the earth it is in degrees, and
 // crosses the antimeridian likewise.
 func (c *Context) Offset(from, to Vec) Vec {
-	d, p := Vec{to.X - from.X, to.Y - from.Y, to.Z - from.Z}, &c.shared.period
-	if math.Abs(d.X+d.X) <= p.X && math.Abs(d.Y+d.Y) <= p.Y && d.Z == 0 {
-		return d
-	}
-	return shortWays(d, p)
-}
-
-func shortWays(d Vec, p *Vec) Vec {
-	return Vec{shortWay(d.X, p.X), shortWay(d.Y, p.Y), shortWay(d.Z, p.Z)}
+	p := &c.shared.period
+	return Vec{shortWay(to.X-from.X, p.X), shortWay(to.Y-from.Y, p.Y), shortWay(to.Z-from.Z, p.Z)}
 }
 
 func shortWay(d, period float64) float64 {
-	if d+d > period || d+d < -period {
-		return d - fp.Unfused(period*math.RoundToEven(d/period))
+	switch size := math.Abs(d); {
+	case size+size <= period:
+		return d
+	case size <= period:
+		return d - math.Copysign(period, d)
 	}
-	return d
+	return d - fp.Unfused(period*math.RoundToEven(d/period))
 }
 
 // Seen is an entity as another one sees it: the state that it published at least one lookahead ago,

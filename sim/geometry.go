@@ -1,6 +1,10 @@
 package sim
 
-import "math"
+import (
+	"math"
+
+	"github.com/simnode/simnode/fp"
+)
 
 // EntityID names an entity for the whole run. Entities of the scenario are numbered from 1 in the
 // order in which the model added them; the id of a spawned entity derives from its parent's id and
@@ -12,6 +16,28 @@ type EntityID uint64
 // On a plane or torus: metres along x, y and z. On the earth a point is X = longitude in degrees
 // east, Y = latitude in degrees north, Z = altitude in metres above the sphere.
 type Vec struct{ X, Y, Z float64 }
+
+// Plus returns v + w.
+func (v Vec) Plus(w Vec) Vec { return Vec{v.X + w.X, v.Y + w.Y, v.Z + w.Z} }
+
+// Times returns v scaled by x. The products are rounded, so that no processor fuses them with a
+// later sum.
+func (v Vec) Times(x float64) Vec {
+	return Vec{fp.Unfused(v.X * x), fp.Unfused(v.Y * x), fp.Unfused(v.Z * x)}
+}
+
+// Length returns the Euclidean length.
+func (v Vec) Length() float64 {
+	return math.Sqrt(fp.Unfused(v.X*v.X) + fp.Unfused(v.Y*v.Y) + fp.Unfused(v.Z*v.Z))
+}
+
+// Unit returns the vector of length 1 in the direction of v, or v itself if its length is 0.
+func (v Vec) Unit() Vec {
+	if length := v.Length(); length > 0 {
+		return v.Times(1 / length)
+	}
+	return v
+}
 
 // Box is the half-open set Min <= p < Max in every used axis.
 //

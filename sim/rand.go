@@ -125,6 +125,12 @@ func (r *Rand) Bernoulli(p float64) bool { return r.Float64() < p }
 // Uniform returns a uniform number in [a, b).
 func (r *Rand) Uniform(a, b float64) float64 { return fp.Unfused(a) + fp.Unfused((b-a)*r.Float64()) }
 
+// Direction returns a vector of length 1 along x and y, with every angle equally likely.
+func (r *Rand) Direction() Vec {
+	sin, cos := fp.Sincos(r.Uniform(0, 2*math.Pi))
+	return Vec{X: cos, Y: sin}
+}
+
 // requireParam ends the run with a breach unless ok, the condition on a distribution's parameter,
 // holds. NaN fails every such condition.
 func requireParam(ok bool, distribution, rule string, x float64) {

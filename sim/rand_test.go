@@ -668,3 +668,16 @@ func randAt(hi, lo uint64) *Rand {
 	r.pcg().Seed(hi, lo)
 	return r
 }
+
+func TestDirectionsAreUnitVectorsThatCancel(t *testing.T) {
+	r, sum := NewRand(1, 1), Vec{}
+	for range 10_000 {
+		d := r.Direction()
+		if sum = sum.Plus(d); math.Abs(d.Times(3).Length()-3) > 1e-14 || d.Times(7).Unit().Plus(d.Times(-1)).Length() > 1e-15 {
+			t.Fatalf("direction %v", d)
+		}
+	}
+	if sum.Length() > 300 || (Vec{}).Unit() != (Vec{}) {
+		t.Errorf("10,000 directions add up to %v; the unit vector of 0 is %v", sum, Vec{}.Unit())
+	}
+}

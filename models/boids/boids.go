@@ -1,11 +1,6 @@
 package boids
 
-import (
-	"math"
-
-	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/sim"
-)
+import "github.com/simnode/simnode/sim"
 
 // Params are the parameters of the model.
 type Params struct {
@@ -19,35 +14,31 @@ type Params struct {
 	Match      float64        `default:"0.05" min:"0" max:"1" doc:"weight of the neighbours' headings"`
 }
 
-// bird is a heading, of length 1.
-type bird struct{ VX, VY float64 }
+// bird has a heading of length 1.
+type bird struct{ Heading sim.Vec }
 
 func setup(b *sim.Builder, p *Params) error {
 	b.SetSpace(sim.Space{Kind: sim.Torus, Dims: 2, Periodic: [3]bool{true, true}, Bounds: sim.Box{Max: sim.Vec{X: p.Side, Y: p.Side}}})
 	b.SetSteps(sim.Second, p.Activation)
 	b.SetLimits(sim.Limits{Range: p.Sight, Speed: 1})
-	birds, heading := sim.DefineKind[bird](b, "bird", "flies a metre in each step"), sim.DefinePublic[bird](b)
+	birds, public := sim.DefineKind[bird](b, "bird", "flies a metre in each step"), sim.DefinePublic[bird](b)
 	neighbours := sim.DefineStepTotal(b, "neighbours", "1", "birds in sight, summed over all birds")
-	sim.OnStart(birds, func(c *sim.Context, s *bird) { heading.Publish(c, sim.At(c.Position()), *s) })
+	sim.OnStart(birds, func(c *sim.Context, s *bird) { public.Publish(c, sim.At(c.Position()), *s) })
 	sim.OnPhase(birds, sim.DefinePhase(b, "fly"), func(c *sim.Context, s *bird) {
-		at, seen, x, y := c.Position(), c.Near(p.Sight, birds.Set()), 0.0, 0.0
+		at, seen, turn := c.Position(), c.Near(p.Sight, birds.Set()), sim.Vec{}
 		for i := range seen {
-			way, other, pull := c.Offset(at, seen[i].Position), heading.Of(&seen[i]), p.Cohere
-			if seen[i].Distance < p.Separation {
+			other, pull := &seen[i], p.Cohere
+			if other.Distance < p.Separation {
 				pull -= p.Separate
 			}
-			x, y = x+fp.Unfused(pull*way.X)+fp.Unfused(p.Match*other.VX), y+fp.Unfused(pull*way.Y)+fp.Unfused(p.Match*other.VY)
+			turn = turn.Plus(c.Offset(at, other.Position).Times(pull)).Plus(public.Of(other).Heading.Times(p.Match))
 		}
-		x, y = s.VX+x/float64(max(len(seen), 1)), s.VY+y/float64(max(len(seen), 1))
-		if length := math.Sqrt(fp.Unfused(x*x) + fp.Unfused(y*y)); length > 0 {
-			*s = bird{x / length, y / length}
-		}
-		heading.Publish(c, sim.At(sim.Vec{X: at.X + s.VX, Y: at.Y + s.VY}), *s)
+		s.Heading = s.Heading.Plus(turn.Times(1 / float64(max(len(seen), 1)))).Unit()
+		public.Publish(c, sim.At(at.Plus(s.Heading)), *s)
 		neighbours.Add(c, float64(len(seen)))
 	})
 	for r, i := b.Stream("birds"), 0; i < p.Birds; i++ {
-		sin, cos := sim.Sincos(r.Uniform(0, 2*math.Pi))
-		sim.Add(birds, sim.Vec{X: r.Uniform(0, p.Side), Y: r.Uniform(0, p.Side)}, bird{cos, sin})
+		sim.Add(birds, sim.Vec{X: r.Uniform(0, p.Side), Y: r.Uniform(0, p.Side)}, bird{r.Direction()})
 	}
 	return nil
 }

@@ -83,7 +83,7 @@ func (l *loops) put(i int32, b flier) {
 func initial(p *sim.Program) (birds []flier) {
 	for i, at := range p.EntityPos[:p.FirstTile-1] {
 		s := (*bird)(p.Kinds[0].InitialStore().At(p.EntityState[i]))
-		birds = append(birds, flier{at.X, at.Y, s.VX, s.VY})
+		birds = append(birds, flier{at.X, at.Y, s.Heading.X, s.Heading.Y})
 	}
 	return birds
 }
@@ -115,7 +115,7 @@ func TestHeadingsEqualPlainLoops(t *testing.T) {
 		_, f := modeltest.Run(t, v, 7, regions)
 		compared := 0
 		sim.Each(f, sim.Kind[bird]{}, func(id sim.EntityID, s *bird) {
-			if want := l.birds[id-1]; math.Hypot(s.VX-want.vx, s.VY-want.vy) > 1e-9 {
+			if want := l.birds[id-1]; math.Hypot(s.Heading.X-want.vx, s.Heading.Y-want.vy) > 1e-9 {
 				t.Fatalf("%s: bird %d has the heading %v, not (%v, %v)", activation, id, *s, want.vx, want.vy)
 			}
 			compared++
