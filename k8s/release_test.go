@@ -142,7 +142,7 @@ func TestJobSettings(t *testing.T) {
 	}
 	pod := string(must(json.Marshal(Get(run["Job/sim"], "spec.template.spec"))))
 	for _, want := range []string{
-		`"priorityClassName":"low"`, `"tolerations":[{"effect":"NoExecute","key":"spot"`, `"topologyKey":"topology.kubernetes.io/zone"`,
+		`"priorityClassName":"low"`, `"schedulerName":"gang"`, `"tolerations":[{"effect":"NoExecute","key":"spot"`, `"topologyKey":"topology.kubernetes.io/zone"`,
 		`{"path":"/healthz","port":"health"}`, `{"path":"/readyz","port":"health"}`, `"startupProbe"`, `"livenessProbe"`, `"automountServiceAccountToken":false`,
 	} {
 		if !strings.Contains(pod, want) {

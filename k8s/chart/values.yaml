@@ -150,6 +150,8 @@ resources:
 # Name of a LocalQueue of Kueue.
 queueName: ""
 priorityClassName: ""
+# A gang scheduler, such as Volcano's, starts all ranks of a run or none. Name its group in podLabels or podAnnotations.
+schedulerName: ""
 nodeSelector: {}
 tolerations: []
 affinity: {}

@@ -20,7 +20,7 @@ spec:
   enableServiceLinks: false
   securityContext:
     {{- toYaml .Values.podSecurityContext | nindent 4 }}
-  {{- range $key, $value := pick .Values "serviceAccountName" "imagePullSecrets" "priorityClassName" "nodeSelector" "tolerations" "affinity" }}
+  {{- range $key, $value := pick .Values "serviceAccountName" "imagePullSecrets" "priorityClassName" "schedulerName" "nodeSelector" "tolerations" "affinity" }}
     {{- if $value }}
       {{- dict $key $value | toYaml | nindent 2 }}
     {{- end }}

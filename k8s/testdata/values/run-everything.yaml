@@ -17,6 +17,7 @@ monitoring: {dashboard: true}
 resources: {requests: {cpu: 0.5, memory: 8Gi}, limits: {cpu: 8, memory: 8589934592}}
 queueName: batch
 priorityClassName: low
+schedulerName: gang
 nodeSelector: {spot: "true"}
 tolerations: [{key: spot, operator: Exists, effect: NoExecute, tolerationSeconds: 1000000}]
 affinity:
