@@ -19,7 +19,7 @@ func (e *env) k8sImageCommand() *cobra.Command {
 		Use:   "image [flags]",
 		Short: "Make a container image of this program, without Docker",
 		Long: `Writes a container image with this program, its models and this machine's CA certificates to an OCI archive.
-Load it with ctr images import, docker load or kind load image-archive, or push it with skopeo.
+Load it with "ctr -n k8s.io images import", "docker load" or "kind load image-archive", or push it with skopeo.
 
 The executable must be a static Linux one: CGO_ENABLED=0 GOOS=linux go build.`,
 		Args: noArguments,

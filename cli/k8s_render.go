@@ -3,6 +3,7 @@
 package cli
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"fmt"
@@ -64,6 +65,10 @@ Exit codes: 0 done, 2 bad usage, values or scenario.`,
 		}
 		if len(r.packed) > maxClientSide && k8s.Get(r.Values, "scenario.packed") != nil {
 			fmt.Fprintf(e.stderr, "the packed scenario has %d KiB, too much for a plain kubectl apply: use kubectl apply --server-side\n", len(r.packed)>>10)
+		}
+		if r.shape == "cluster" && r.Namespace == "" && bytes.Contains(manifests, []byte("\nkind: Secret\n")) {
+			fmt.Fprintf(e.stderr, "without --namespace, the certificate lacks the Service's full name, %s-api.NAMESPACE.svc, "+
+				"so clients in other namespaces cannot verify it: add --namespace\n", r.Name)
 		}
 		_, err = e.stdout.Write(manifests)
 		return err

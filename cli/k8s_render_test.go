@@ -89,6 +89,16 @@ func TestK8sRenderAndPackRefuse(t *testing.T) {
 	}
 }
 
+func TestK8sRenderSaysWhenTheCertificateNeedsANamespace(t *testing.T) {
+	t.Parallel()
+	for flags, needs := range map[string]bool{"": true, "-n lab": false, "--secret keys": false} {
+		r := simnode(t.Context(), strings.Fields("k8s render --shape cluster --name sim "+flags)...)
+		if r.code != Done || strings.Contains(r.stderr, "sim-api.NAMESPACE.svc") != needs {
+			t.Errorf("%q: exit code %d, %q", flags, r.code, r.stderr)
+		}
+	}
+}
+
 func TestK8sRenderSaysWhatToDoWithLargeScenarios(t *testing.T) {
 	t.Parallel()
 	if r := simnode(t.Context(), "k8s", "render", "airspace-us"); r.code != Done || r.stderr != "" || len(r.stdout) > 256<<10 {
