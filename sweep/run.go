@@ -163,6 +163,15 @@ func thisBuild() (string, error) {
 	return "", errors.New("a sweep must read its own executable, and cannot: check its permissions")
 }
 
+// startOver says how to get rid of earlier runs. A part may be a pod, whose flags the user does not
+// choose.
+func (e *execution) startOver() string {
+	if e.Part.Of > 0 {
+		return "start over with sweep --fresh or, on Kubernetes, with another --name or --path"
+	}
+	return "start over with sweep --fresh"
+}
+
 // verifyBuilds repeats a replication of each other executable in the ledger. A model that was
 // edited without a new version, or another architecture, would otherwise mix its numbers with this
 // one's.
@@ -175,8 +184,8 @@ func (e *execution) verifyBuilds(ctx context.Context) error {
 		err := e.pool.Run(ctx, was.Point, []int{was.Replication}, func(now Row) error {
 			if now.Timeout > 0 {
 				return usage.Errorf("%s has runs of another program, and replication %d of point %d, repeated to "+
-					"compare them, failed: %s; raise it, or start over with sweep --fresh",
-					e.Out, was.Replication, was.Point, now.Error)
+					"compare them, failed: %s; raise it, or %s",
+					e.Out, was.Replication, was.Point, now.Error, e.startOver())
 			}
 			same := now.Digest == was.Digest
 			for name, v := range now.Outputs {
@@ -186,8 +195,8 @@ func (e *execution) verifyBuilds(ctx context.Context) error {
 			if same {
 				return nil
 			}
-			return usage.Errorf("%s has runs of another program or architecture, for which this one gets other results (replication %d of point %d): use that program, or start over with sweep --fresh",
-				e.Out, was.Replication, was.Point)
+			return usage.Errorf("%s has runs of another program or architecture, for which this one gets other results (replication %d of point %d): use that program, or %s",
+				e.Out, was.Replication, was.Point, e.startOver())
 		})
 		if err != nil {
 			return err
