@@ -379,6 +379,21 @@ func TestWatchContinuesOnAnotherNode(t *testing.T) {
 	}
 }
 
+func TestWatchSaysThatItHasLostTheCluster(t *testing.T) {
+	f := newFake()
+	only, address := serve(t, openConfig(f))
+	c := newTestClient(t, ClientOptions{Address: address, Patience: 10 * time.Second})
+	f.progress <- Progress{Phase: control.Running, Now: 1}
+	err := c.Watch(t.Context(), "job-2", func(p Progress) error {
+		if p.Reason == "" {
+			go func() { _ = only.Shutdown(context.Background()) }()
+			return nil
+		}
+		return fmt.Errorf("%s at %d: %s", p.Phase, p.Now, p.Reason)
+	})
+	mustSay(t, err, "running at 1: lost contact with the cluster", address)
+}
+
 func TestUnreachable(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

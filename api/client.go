@@ -398,15 +398,17 @@ func (c *Client) Results(ctx context.Context, job string) (Results, error) {
 }
 
 // Watch calls see with a job's progress until the job has ended; the last phase is Done or Failed.
-// If a node stops responding or is cut off, Watch continues on another. If see returns an error,
-// Watch stops and returns it.
+// If a node stops responding or is cut off, Watch continues on another. If none responds for a
+// tenth of ClientOptions.Patience, it repeats the last progress with that as the Reason. If see
+// returns an error, Watch stops and returns it.
 func (c *Client) Watch(ctx context.Context, job string, see func(Progress) error) error {
 	var lost time.Time
-	for {
+	var last Progress
+	for told := false; ; {
 		heard := false
 		err := c.each(ctx, reads, func(node *endpoint) error {
 			return c.watchAt(ctx, node, job, func(p Progress) error {
-				heard = true
+				heard, told, last = true, false, p
 				return see(p)
 			})
 		})
@@ -416,6 +418,12 @@ func (c *Client) Watch(ctx context.Context, job string, see func(Progress) error
 		// If no node has ever responded, retrying would hide a wrong address.
 		if err == nil || !isTransient(err) || lost.IsZero() || time.Since(lost) > c.options.Patience {
 			return err
+		}
+		if !told && time.Since(lost) > c.options.Patience/10 {
+			told, last.Reason = true, "lost contact with the cluster, and retrying: "+err.Error()
+			if err := see(last); err != nil {
+				return err
+			}
 		}
 		select {
 		case <-ctx.Done():
