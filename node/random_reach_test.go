@@ -93,6 +93,7 @@ type story struct {
 // reach holds what a randomModel declares for its reachRecipe.
 type reach struct {
 	net    *sim.Network
+	routes *sim.Routes
 	groups []*sim.Group
 	story  sim.Event[story]
 }
@@ -134,6 +135,7 @@ func (m *randomModel) declareReach(b *sim.Builder) (err error) {
 	if m.net, err = sim.DefineNetwork(b, spec); err != nil {
 		return err
 	}
+	m.routes = m.net.Routes(sim.ByDelay)
 	for i, shift := 0, int(r.IntN(40)); i < m.Entities; i++ {
 		if i == 0 || !r.Bernoulli(x.Unplaced) {
 			m.net.Place(sim.EntityID(i+1), (7*i+shift)%x.Nodes)
@@ -169,6 +171,10 @@ func (a agent) useReach() {
 		if seen, ok := c.See(oneOf(r, a.Known[0], a.Known[1], c.Self(), sim.EntityID(r.IntN(int64(a.Entities+2))))); ok {
 			other, _ := c.See(a.Known[2])
 			a.fold(uint64(other.ID))
+			a.foldFloats(c.Offset(c.Position(), seen.Position).Length())
+			if circle, err := a.space.Circle(c.Position(), a.sight); err == nil && a.Space.Kind != sim.Torus {
+				a.fold(uint64(circle.NextLeave(*seen.Motion, c.Now())))
+			}
 			a.see([]sim.Seen{seen})
 		}
 	case which == 1 && a.groups != nil:
@@ -220,6 +226,9 @@ func (a agent) route() (sim.EntityID, sim.Duration, bool) {
 		return 0, 0, false
 	}
 	arc := oneOf(a.r, append([]sim.Arc{{To: node}}, a.net.Arcs(node)...)...)
+	if next, ok := a.routes.Next(node, int(a.Hash%uint64(a.net.Nodes()))); ok && a.r.Bernoulli(0.3) {
+		arc = next
+	}
 	to := a.net.Entity(arc.To)
 	if len(a.Faults) > 0 && a.c.Now() >= a.FaultsFrom && a.r.Bernoulli(0.01) {
 		arc.Delay--

@@ -1,6 +1,8 @@
 package node_test
 
 import (
+	"context"
+	"slices"
 	"testing"
 
 	"github.com/simnode/simnode/node"
@@ -128,5 +130,40 @@ func TestPilesOfChangesEqualTheReference(t *testing.T) {
 		if out := mustRun(t, program(), node.Options{Regions: 2, Restore: taken.restore(last)}); last.at != turn+1 || out.Digest != want.digest {
 			t.Errorf("%d regions, resumed at %v: digest %x, not %x", regions, last.at, out.Digest, want.digest)
 		}
+	}
+}
+
+func TestCheckpointsLeaveOutUnchangedTiles(t *testing.T) {
+	t.Parallel()
+	p := steppedProgram(t, 1e9, func(b *sim.Builder) {
+		cells, r := sim.Lattice{Width: 512, Height: 512}, b.Stream("world")
+		soil, meadow := sim.DefineField(b, "soil", "", cells), sim.DefineGrid[sim.None](b, "meadow", cells, sim.ManyPerCell)
+		soil.Fill(func(sim.Cell) float64 { return r.Float64() })
+		moles, stones := sim.DefineKind[sim.None](b, "mole", ""), sim.DefineKind[sim.None](b, "stone", "")
+		sim.Occupy(meadow, moles, nil)
+		sim.Occupy(meadow, stones, nil)
+		sim.Scatter(meadow, stones, r, 10_000, func(int) sim.None { return sim.None{} })
+		sim.Add(moles, cells.Centre(sim.Cell{X: 30, Y: 30}), sim.None{})
+		sim.OnPhase(moles, sim.DefinePhase(b, "dig"), func(c *sim.Context, _ *sim.None) {
+			meadow.Move(c, sim.Cell{X: int(c.Rand().IntN(9)), Y: 30})
+			soil.Add(c, meadow.Cell(c), 1)
+		})
+	})
+	var sizes []int
+	ctx, stop := context.WithCancel(t.Context())
+	defer stop()
+	shelf := &memoryStore{}
+	_, err := node.RunPatient(ctx, p, node.Options{Regions: 2, Checkpoints: &node.Checkpoints{
+		Every: sim.Second, Number: shelf.next,
+		Save: func(k *node.Capture, _ []byte) error {
+			if sizes = append(sizes, 0); len(sizes) == 4 {
+				stop()
+			}
+			_, err := k.Write(func(_ int, _ byte, data []byte) error { sizes[len(sizes)-1] += len(data); return nil })
+			return err
+		},
+	}})
+	if err != nil || len(sizes) < 3 || slices.Max(sizes[1:]) > sizes[0]/10 {
+		t.Errorf("checkpoints of %v bytes: %v", sizes, err)
 	}
 }
