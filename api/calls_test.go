@@ -380,9 +380,10 @@ func TestWatchContinuesOnAnotherNode(t *testing.T) {
 }
 
 func TestWatchSaysThatItHasLostTheCluster(t *testing.T) {
+	t.Parallel()
 	f := newFake()
 	only, address := serve(t, openConfig(f))
-	c := newTestClient(t, ClientOptions{Address: address, Patience: 10 * time.Second})
+	c := newTestClient(t, ClientOptions{Address: address, Patience: time.Hour})
 	f.progress <- Progress{Phase: control.Running, Now: 1}
 	err := c.Watch(t.Context(), "job-2", func(p Progress) error {
 		if p.Reason == "" {

@@ -398,9 +398,9 @@ func (c *Client) Results(ctx context.Context, job string) (Results, error) {
 }
 
 // Watch calls see with a job's progress until the job has ended; the last phase is Done or Failed.
-// If a node stops responding or is cut off, Watch continues on another. If none responds for a
-// tenth of ClientOptions.Patience, it repeats the last progress with that as the Reason. If see
-// returns an error, Watch stops and returns it.
+// If a node stops responding or is cut off, Watch continues on another. If none responds for a few
+// seconds, it repeats the last progress with that as the Reason. If see returns an error, Watch
+// stops and returns it.
 func (c *Client) Watch(ctx context.Context, job string, see func(Progress) error) error {
 	var lost time.Time
 	var last Progress
@@ -419,7 +419,7 @@ func (c *Client) Watch(ctx context.Context, job string, see func(Progress) error
 		if err == nil || !isTransient(err) || lost.IsZero() || time.Since(lost) > c.options.Patience {
 			return err
 		}
-		if !told && time.Since(lost) > c.options.Patience/10 {
+		if !told && time.Since(lost) > min(c.options.Patience/10, 3*time.Second) {
 			told, last.Reason = true, "lost contact with the cluster, and retrying: "+err.Error()
 			if err := see(last); err != nil {
 				return err
