@@ -186,9 +186,9 @@ func TestPausesAndCheckpointsSurviveAChangeOfRegions(t *testing.T) {
 func TestChangesOfRegionsLeaveResultsAlone(t *testing.T) {
 	t.Parallel()
 	changes := 0
-	first, end := randomSeeds(12)
+	first, end := randomSeeds(18)
 	for seed := first; seed < end; seed++ {
-		recipe := []func(uint64) *recipe{drawRecipe, drawLayeredRecipe}[seed%2](seed)
+		recipe := []func(uint64) *recipe{drawRecipe, drawLayeredRecipe, drawReachRecipe}[seed%3](seed)
 		if recipe.program(t).Limits.Lookahead == 0 {
 			continue
 		}
