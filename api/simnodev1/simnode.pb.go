@@ -2373,7 +2373,9 @@ type DrainRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Node  string                 `protobuf:"bytes,1,opt,name=node,proto3" json:"node,omitempty"`
 	// Only report on a drain that was started before.
-	Poll          bool `protobuf:"varint,2,opt,name=poll,proto3" json:"poll,omitempty"`
+	Poll bool `protobuf:"varint,2,opt,name=poll,proto3" json:"poll,omitempty"`
+	// The node leaves for good, so that the cluster becomes smaller.
+	Remove        bool `protobuf:"varint,3,opt,name=remove,proto3" json:"remove,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2418,6 +2420,13 @@ func (x *DrainRequest) GetNode() string {
 func (x *DrainRequest) GetPoll() bool {
 	if x != nil {
 		return x.Poll
+	}
+	return false
+}
+
+func (x *DrainRequest) GetRemove() bool {
+	if x != nil {
+		return x.Remove
 	}
 	return false
 }
@@ -3141,10 +3150,11 @@ const file_simnode_proto_rawDesc = "" +
 	"\x0eResumeResponse\"\x1f\n" +
 	"\vStopRequest\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\tR\x03job\"\x0e\n" +
-	"\fStopResponse\"6\n" +
+	"\fStopResponse\"N\n" +
 	"\fDrainRequest\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x12\x12\n" +
-	"\x04poll\x18\x02 \x01(\bR\x04poll\"9\n" +
+	"\x04poll\x18\x02 \x01(\bR\x04poll\x12\x16\n" +
+	"\x06remove\x18\x03 \x01(\bR\x06remove\"9\n" +
 	"\rDrainResponse\x12\x14\n" +
 	"\x05state\x18\x01 \x01(\tR\x05state\x12\x12\n" +
 	"\x04step\x18\x02 \x01(\tR\x04step\"6\n" +
