@@ -74,6 +74,11 @@ func (s *State) apply(cmd *Command) (job string, err error) {
 		return cmd.NoteStop.Job, s.noteStop(cmd.NoteStop)
 	case cmd.Archived != nil:
 		return cmd.Archived.Job, s.archived(cmd.Archived)
+	case cmd.Defer != nil:
+		s.deferJobs(cmd.Defer)
+		return "", nil
+	case cmd.Spend != nil:
+		return cmd.Spend.Job, s.spend(cmd.Spend)
 	}
 	return cmd.End.Job, s.end(cmd.End)
 }
@@ -107,21 +112,6 @@ func (s *State) Job(id string) *Job {
 		}
 	}
 	return nil
-}
-
-// Current returns the job that is being run, or else the first job that has not ended and is not
-// suspended, or else nil. A resumed job therefore waits for the job that took its place.
-func (s *State) Current() (current *Job) {
-	for _, j := range s.Jobs {
-		switch {
-		case j.Phase.Ended() || j.Phase == Suspended:
-		case j.Epoch != 0 && !j.Away, j.sweeping():
-			return j
-		case current == nil:
-			current = j
-		}
-	}
-	return current
 }
 
 func (s *State) upload(c *Upload) error {
@@ -215,7 +205,7 @@ func (s *State) submit(c *Submit, at int64) (string, error) {
 	}
 	s.NextJob++
 	j := &Job{
-		ID: fmt.Sprintf("job-%d", s.NextJob), Name: c.Name, Key: c.Key, Bundle: c.Bundle, Spec: c.Spec,
+		ID: fmt.Sprintf("job-%d", s.NextJob), Name: c.Name, User: c.User, Key: c.Key, Bundle: c.Bundle, Spec: c.Spec,
 		MostRegions: c.MostRegions, Pace: c.Pace, Submitted: at, Phase: Initialising,
 	}
 	s.setOrigin(j, c.From)
@@ -283,55 +273,10 @@ func (s *State) start(c *Start) error {
 		return fmt.Errorf("%s: %w", j.ID, err)
 	}
 	s.LastEpoch++
-	j.Epoch = s.LastEpoch
+	j.Epoch, j.Deferred = s.LastEpoch, false
 	j.Members, j.Boots, j.Owner, j.Recorder, j.Restore = c.Members, c.Boots, c.Owner, c.Recorder, c.Restore
 	s.put(j)
 	return nil
-}
-
-func (s *State) move(c *Move) error {
-	j, err := s.find(c.Job)
-	if err != nil {
-		return err
-	}
-	if !movable(j, c) {
-		return fmt.Errorf("%s is %s: it cannot become %s", j.ID, j.Phase, c.To)
-	}
-	sweeping := j.sweeping()
-	j.Phase = c.To
-	if c.To == Stopping && j.Epoch == 0 {
-		j.Phase, j.Reason = Done, "stopped before it began"
-	}
-	if c.To == Stopping && sweeping {
-		j.Reason = "stopped by a user"
-	}
-	if c.To == Stopping && j.Away {
-		j.Phase, j.Reason = Done, "stopped while it was suspended"
-	}
-	if c.To == Suspending && j.Away {
-		j.Phase = Suspended // it has not run since its final checkpoint
-	}
-	if c.To == Suspended {
-		j.Away = true
-	}
-	s.put(j)
-	return nil
-}
-
-func movable(j *Job, c *Move) bool {
-	switch c.To {
-	case Running:
-		return c.Epoch == 0 && (j.Phase == Paused || j.Phase == Suspended) || c.Epoch != 0 && c.Epoch == j.Epoch && j.Phase == Initialising
-	case Paused:
-		return j.Phase == Running
-	case Stopping:
-		return !j.Phase.Ended() && j.Phase != Stopping
-	case Suspending:
-		return (j.Phase == Running || j.Phase == Paused) && !j.Spec.Sweep
-	case Suspended:
-		return j.Phase == Suspending && c.Epoch != 0 && c.Epoch == j.Epoch && len(j.Checkpoints) > 0
-	}
-	return false
 }
 
 func (s *State) end(c *End) error {
@@ -351,6 +296,7 @@ func (s *State) end(c *End) error {
 		}
 	}
 	j.Phase, j.Reason, j.Result, j.Unreadable = c.Phase, c.Reason, c.Result, c.Unreadable
+	s.Outcomes.add(c.Outcome)
 	s.put(j)
 	return nil
 }
@@ -359,7 +305,8 @@ func (s *State) end(c *End) error {
 func (c *Command) check() error {
 	n := 0
 	for _, set := range []bool{c.Found != nil, c.Upload != nil, c.Submit != nil, c.Start != nil, c.Move != nil, c.End != nil,
-		c.Begin != nil, c.Commit != nil, c.Save != nil, c.Recover != nil, c.Archived != nil, c.Rebalance != nil, c.SetPace != nil, c.Sweep != nil, c.NoteStop != nil} {
+		c.Begin != nil, c.Commit != nil, c.Save != nil, c.Recover != nil, c.Archived != nil, c.Rebalance != nil, c.SetPace != nil, c.Sweep != nil, c.NoteStop != nil,
+		c.Defer != nil, c.Spend != nil} {
 		if set {
 			n++
 		}
@@ -380,7 +327,7 @@ func (c *Command) check() error {
 	case c.Start != nil:
 		return c.Start.check()
 	case c.Move != nil:
-		return checkText("job", c.Move.Job, 1, 64)
+		return c.Move.check()
 	case c.Begin != nil:
 		return c.Begin.check()
 	case c.Commit != nil:
@@ -399,6 +346,10 @@ func (c *Command) check() error {
 		return c.NoteStop.check()
 	case c.Archived != nil:
 		return checkText("job", c.Archived.Job, 1, 64)
+	case c.Defer != nil:
+		return c.Defer.check()
+	case c.Spend != nil:
+		return checkText("job", c.Spend.Job, 1, 64)
 	}
 	return c.End.check()
 }
@@ -446,6 +397,9 @@ func (c *Submit) check() error {
 	if err := checkText("key of a job", c.Key, 0, MaxKey); err != nil {
 		return err
 	}
+	if err := checkText("name of a user", c.User, 0, MaxUser); err != nil {
+		return err
+	}
 	if c.MostRegions < 0 {
 		return fmt.Errorf("%d regions at most: 0 is no bound, 1 or more is one", c.MostRegions)
 	}
@@ -467,6 +421,10 @@ func (s *Spec) Check() error {
 		return fmt.Errorf("%d nodes: from 1 to %d are possible, 0 is the expected size of the cluster", s.Nodes, MaxMembers)
 	case s.Workers < 0 || s.Workers > MaxRegions:
 		return fmt.Errorf("%d workers: from 1 to %d are possible, 0 is one a processor", s.Workers, MaxRegions)
+	case s.Priority < -MaxPriority || s.Priority > MaxPriority:
+		return fmt.Errorf("priority %d: from %d to %d are possible", s.Priority, -MaxPriority, MaxPriority)
+	case s.TimeLimit < 0 || s.TimeLimit > MaxTimeLimit.Milliseconds():
+		return fmt.Errorf("time limit of %d ms: up to 100 years are possible, 0 is none", s.TimeLimit)
 	}
 	total := len(s.Seed) + len(s.End) + len(s.Record) + len(s.Pace) + len(s.Balance)
 	for _, set := range s.Set {

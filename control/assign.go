@@ -2,7 +2,6 @@ package control
 
 import (
 	"cmp"
-	"fmt"
 	"math"
 	"slices"
 	"strings"
@@ -37,10 +36,10 @@ func named(nodes []Node, name string) int {
 // assign chooses the first members and region owners of a job. If there are too few nodes, it
 // returns nil and an explanation.
 func assign(job *Job, nodes []Node, expected int) (*Start, string) {
-	working := job.Takers(nodes)
-	if need := cmp.Or(job.Spec.Nodes, expected); len(working) < max(need, 1) {
-		return nil, fmt.Sprintf("%s is waiting for %d worker nodes, %d available", job.ID, need, len(working))
+	if why := job.Obstacle(nodes, expected); why != "" {
+		return nil, job.ID + " is " + why
 	}
+	working := job.Takers(nodes)
 	start := &Start{Job: job.ID}
 	start.Members, start.Boots, start.Owner = job.assignRegions(working, nil, job.regionsFor(working))
 	return start, ""

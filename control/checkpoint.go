@@ -166,6 +166,9 @@ type (
 		Damaged []Damage `json:"damaged,omitempty"`
 		// Hop, if not 0, is the new Job.Hop.
 		Hop float64 `json:"hop,omitempty"`
+		// OutOfTurn lets a job resume that is not the current one. Only the migration of an older
+		// log sets it, so that its commands have the effect that they had.
+		OutOfTurn bool `json:"out_of_turn,omitempty"`
 	}
 )
 
@@ -357,6 +360,9 @@ func (s *State) recover(c *Recover) error {
 	if j.Phase == Suspended {
 		return fmt.Errorf("%s is suspended: resume it first", j.ID)
 	}
+	if first := s.Current(); j.Away && !c.OutOfTurn && (first == nil || first.ID != j.ID) {
+		return fmt.Errorf("%s cannot resume: it is not its turn", j.ID)
+	}
 	if most := j.MostRegions; most > 0 && len(c.Owner) > most {
 		return fmt.Errorf("%s cannot resume in %d regions: it allows %d at most", j.ID, len(c.Owner), most)
 	}
@@ -376,7 +382,7 @@ func (s *State) recover(c *Recover) error {
 	// After a handover, request a checkpoint: the new members need copies of their own.
 	j.Asked = j.Asked || c.Reason == "" && c.Hop == 0 && !j.Away
 	j.Hop = max(j.Hop, c.Hop)
-	j.Away = false
+	j.Away, j.Deferred = false, false
 	if c.Reason != "" {
 		j.Recoveries++
 		if len(c.Damaged) == 0 { // damage is not counted, because the number of copies is finite

@@ -53,6 +53,9 @@ type Config struct {
 	// MostRecoveries is the number of recoveries allowed without a new checkpoint in between, not
 	// counting those caused by damaged copies. The next loss fails the job. The default is 10.
 	MostRecoveries int
+	// PauseLimit is how long a job may stay paused while another could start, before it is
+	// suspended. The default is 1 minute.
+	PauseLimit time.Duration
 }
 
 func (c Config) withDefaults() Config {
@@ -69,6 +72,7 @@ func (c Config) withDefaults() Config {
 	c.ArchiveAfter = orDefault(c.ArchiveAfter, 5*time.Second)
 	c.UnableWait = orDefault(c.UnableWait, 2*time.Minute)
 	c.GatherFor = orDefault(c.GatherFor, time.Second)
+	c.PauseLimit = orDefault(c.PauseLimit, time.Minute)
 	if c.MostRecoveries <= 0 {
 		c.MostRecoveries = 10
 	}

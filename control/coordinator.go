@@ -28,9 +28,13 @@ type Coordinator struct {
 	proposed proposal
 	// proposals counts the proposals of this term, which makes their keys unique.
 	proposals uint64
-	// resumingSince is when the current job was first seen waiting to resume from a suspension. It
-	// is negative if no job is waiting.
+	// resuming is the current job if it waits to resume from a suspension, and resumingSince is
+	// when it was first seen to.
+	resuming      string
 	resumingSince time.Duration
+	// inherited is the last epoch that began before this term.
+	inherited uint64
+	turns     turns
 	// waiting is the text of the last note on why a job waits or fails. It suppresses duplicates.
 	waiting string
 	out     []Output
@@ -47,8 +51,8 @@ type CoordinatorCounts struct {
 	Cuts             uint64
 	// Balances counts the cuts that adopted a new map.
 	Balances uint64
-	// Takeovers counts the epochs that this coordinator began to drive after their job had left
-	// Initialising: those taken over from another coordinator, but also new epochs of its own.
+	// Takeovers counts the epochs that this coordinator took over from an earlier term, after their
+	// job had left Initialising.
 	Takeovers uint64
 	// Saves counts the checkpoints started, Abandoned the checkpoints abandoned, and Losses the
 	// rollbacks after a loss.
@@ -59,7 +63,7 @@ type CoordinatorCounts struct {
 // Lead.
 func NewCoordinator(self string, cfg Config) *Coordinator {
 	cfg = cfg.withDefaults()
-	return &Coordinator{self: self, cfg: cfg, clock: clock{maxStep: cfg.SilentAfter / 2}, resumingSince: -1, losses: map[string]int{}}
+	return &Coordinator{self: self, cfg: cfg, clock: clock{maxStep: cfg.SilentAfter / 2}, losses: map[string]int{}}
 }
 
 // Counts returns the current counters.
@@ -90,13 +94,16 @@ func (c *Coordinator) StepAll(now time.Duration, ins []Input) []Output {
 func (c *Coordinator) handleInput(in Input) {
 	switch in := in.(type) {
 	case Applied:
-		c.state = in.State
+		c.state, c.turns.known = in.State, false
 	case Members:
-		c.nodes, c.haveGossip = in.Nodes, true
+		c.nodes, c.haveGossip, c.turns.known = in.Nodes, true, false
 	case Lead:
 		c.leading, c.term, c.run, c.abandoned = true, in.Term, nil, abandonedCheckpoint{}
-		c.proposed, c.proposals, c.waiting, c.resumingSince = proposal{}, 0, "", -1
-		c.hold = activeHold{}
+		c.proposed, c.proposals, c.waiting, c.resuming = proposal{}, 0, "", ""
+		c.hold, c.turns = activeHold{}, turns{}
+		if c.state != nil {
+			c.inherited = c.state.LastEpoch
+		}
 	case Follow:
 		c.leading, c.run = false, nil
 	case Hold:
@@ -111,6 +118,9 @@ func (c *Coordinator) handleInput(in Input) {
 			c.run.keepPace(c.clock.now)
 			c.run.observeLoad(c.clock.now)
 		}
+		if c.leading && c.state != nil && c.haveGossip {
+			c.watchQueue()
+		}
 	}
 }
 
@@ -122,7 +132,7 @@ func (c *Coordinator) drive() {
 	job := c.state.Current()
 	c.hold.expire(c.state, job)
 	if job == nil || !job.Away {
-		c.resumingSince = -1
+		c.resuming = ""
 	}
 	if c.run != nil && (job == nil || job.Epoch != c.run.job.Epoch || job.Away) {
 		c.run, c.waiting = nil, ""
@@ -139,7 +149,7 @@ func (c *Coordinator) drive() {
 		return
 	case c.run == nil:
 		c.run = newRun(job, c.clock.now)
-		if job.Phase != Initialising {
+		if job.Phase != Initialising && job.Epoch <= c.inherited {
 			c.counts.Takeovers++
 		}
 		c.ask()
@@ -172,10 +182,10 @@ func (c *Coordinator) startJob(job *Job) {
 	c.propose("start/"+job.ID, Command{Start: start})
 }
 
-// resumeSuspended proposes a new epoch for a suspended job that a user has resumed.
+// resumeSuspended proposes a new epoch for a suspended job whose turn has come.
 func (c *Coordinator) resumeSuspended(job *Job) {
-	if c.resumingSince < 0 {
-		c.resumingSince = c.clock.now
+	if c.resuming != job.ID {
+		c.resuming, c.resumingSince = job.ID, c.clock.now
 	}
 	c.recover(job, &rollback{since: c.resumingSince}, func(Node) bool { return false })
 }

@@ -19,7 +19,19 @@ func logFormat() stored.Format[stored.Document] {
 	return stored.Format[stored.Document]{Oldest: 1, Migrations: []func(stored.Document) error{
 		func(stored.Document) error { return nil }, // version 2 adds sweeps, keys and stops
 		func(stored.Document) error { return nil }, // version 3 adds the hop of a job
+		allowOutOfTurn, // version 4 adds the order of the queue
 	}}
+}
+
+// allowOutOfTurn sets Recover.OutOfTurn in a command.
+func allowOutOfTurn(d stored.Document) (err error) {
+	var fields map[string]json.RawMessage
+	if json.Unmarshal(d.Fields["recover"], &fields) != nil || fields == nil {
+		return nil // another command, or one that decoding refuses
+	}
+	fields["out_of_turn"] = json.RawMessage("true")
+	d.Fields["recover"], err = json.Marshal(fields)
+	return err
 }
 
 // The kinds of document in logFormat.

@@ -14,7 +14,7 @@ import (
 type Phase string
 
 // The phases of a job. Initialising lasts from the submission until every member has set the job
-// up, and includes the wait for nodes and for earlier jobs.
+// up, and includes the wait for nodes and for other jobs.
 const (
 	Initialising Phase = "initialising"
 	Running      Phase = "running"
@@ -37,6 +37,8 @@ type Job struct {
 	ID string `json:"id"`
 	// Name is the name of the scenario.
 	Name string `json:"name"`
+	// User is who submitted the job. It is empty if the submission had no named credentials.
+	User string `json:"user,omitempty"`
 	// Key is an optional idempotency key: a repeated submission with the same key returns this job.
 	Key string `json:"key,omitempty"`
 	// From is the archived checkpoint that the job resumes from, or nil if it starts from the
@@ -56,6 +58,15 @@ type Job struct {
 	Submitted int64 `json:"submitted"`
 
 	Phase Phase `json:"phase"`
+	// Cause is why the job was stopped, or why the coordinator suspended it.
+	Cause Cause `json:"cause,omitempty"`
+	// By is the user or job that Cause refers to, if any.
+	By string `json:"by,omitempty"`
+	// Deferred is set while the job lets others pass because it cannot start.
+	Deferred bool `json:"deferred,omitempty"`
+	// Spent is the wall time in milliseconds for which a job with a time limit has had the nodes.
+	// It lags by up to maxUnspent.
+	Spent int64 `json:"spent,omitempty"`
 	// Epoch is the job's current epoch, or 0 until it has members.
 	Epoch uint64 `json:"epoch"`
 	// Members holds the node name of each member.
@@ -97,7 +108,8 @@ type Job struct {
 	Excluded []string `json:"excluded,omitempty"`
 	// Damaged lists the copies of checkpoint parts that were found to be unreadable.
 	Damaged []Damage `json:"damaged,omitempty"`
-	// Away is set from the job's suspension until its next epoch. No node runs it meanwhile.
+	// Away is set from the job's suspension until it has the nodes again, and while a stopped sweep
+	// writes its results. No node runs it meanwhile.
 	Away bool `json:"away,omitempty"`
 	// Rows holds batches of a sweep's finished runs, as the server encodes them. It is nil once the
 	// job has ended.
@@ -138,6 +150,12 @@ type Spec struct {
 	// Sweep is set if the bundle is a sweep. Regions then applies to each run, and Workers is the
 	// number of concurrent runs on a node.
 	Sweep bool `json:"sweep,omitempty"`
+	// Priority orders the queue, highest first. A job that can start suspends one with a lower
+	// priority.
+	Priority int `json:"priority,omitempty"`
+	// TimeLimit is the wall time in milliseconds for which the job may have the nodes before it is
+	// stopped, or 0 for no limit.
+	TimeLimit int64 `json:"time_limit_ms,omitempty"`
 }
 
 func (s *Spec) equal(t *Spec) bool {

@@ -21,6 +21,8 @@ type State struct {
 	// Keys holds the keys and answers of the most recent commands, so that a repeated command gets
 	// its first answer and is not applied twice.
 	Keys []Answered `json:"keys"`
+	// Outcomes counts the jobs that have ended.
+	Outcomes Outcomes `json:"outcomes,omitzero"`
 }
 
 // Bundle is a compressed scenario with all its input files. It is uploaded in pieces.
@@ -60,6 +62,8 @@ const (
 	MaxPiece = 256 << 10
 	// MaxKey is the maximum length of a job's key in bytes.
 	MaxKey = 200
+	// MaxUser is the maximum length of a user's name in bytes.
+	MaxUser = 64
 	// keptKeys is the maximum length of State.Keys.
 	keptKeys = 4096
 	// maxText is the maximum length in bytes of a reason, and of a job's settings together.
@@ -90,6 +94,8 @@ type Command struct {
 	SetPace   *SetPace   `json:"set_pace,omitempty"`
 	Sweep     *Sweep     `json:"sweep,omitempty"`
 	NoteStop  *NoteStop  `json:"note_stop,omitempty"`
+	Defer     *Defer     `json:"defer,omitempty"`
+	Spend     *Spend     `json:"spend,omitempty"`
 }
 
 type (
@@ -120,6 +126,8 @@ type (
 		// After is the highest checkpoint number already used in the store that the job writes to.
 		// The job uses higher numbers.
 		After uint64 `json:"after,omitempty"`
+		// User is who submits the job, or empty.
+		User string `json:"user,omitempty"`
 	}
 	// Start gives an initialising job its first epoch, members and region owners. Restore is the
 	// checkpoint that it resumes from, if any.
@@ -135,17 +143,20 @@ type (
 	//   - to Running from Paused or Suspended, or by the coordinator from Initialising;
 	//   - to Paused from Running;
 	//   - to Stopping from any other phase that is not final;
-	//   - to Suspending from Running or Paused;
-	//   - to Suspended from Suspending, by the coordinator.
+	//   - to Suspending from Running or Paused, or by a user while the job is Outranked;
+	//   - to Suspended from Suspending, by the coordinator. An Outranked job is resumed at once.
 	//
-	// A job that is stopped before it has members, or while no node runs it after a suspension, is
-	// done at once.
+	// A job that is stopped while no node runs it is done at once. So is a sweep, unless the stop
+	// has a Cause and there may be rows to write results from.
 	Move struct {
 		Job string `json:"job"`
 		To  Phase  `json:"to"`
 		// Epoch is 0 for a user's move, and the job's epoch for the coordinator's: to Running once
 		// every member has set the job up, or to Suspended after the final checkpoint.
 		Epoch uint64 `json:"epoch,omitempty"`
+		// Cause and By become those of the job.
+		Cause Cause  `json:"cause,omitempty"`
+		By    string `json:"by,omitempty"`
 	}
 	// End moves a job to Done or Failed. Unreadable is set if the job fails because none of its
 	// checkpoints can be read; Damaged then lists the newly found bad copies. An End with
@@ -159,5 +170,7 @@ type (
 		Phase  Phase  `json:"phase"`
 		Reason string `json:"reason,omitempty"`
 		Result []byte `json:"result,omitempty"`
+		// Outcome is what State.Outcomes counts. It depends on Result, which only the server reads.
+		Outcome Outcome `json:"outcome,omitempty"`
 	}
 )

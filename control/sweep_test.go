@@ -25,7 +25,6 @@ func TestSweepStaysCurrentAndKeepsRows(t *testing.T) {
 	apply("start", true, Command{Sweep: &Sweep{Job: "job-2"}})
 	apply("resume the earlier job", true, Command{Move: &Move{Job: "job-1", To: Running}})
 	apply("rows", true, rows)
-	apply("suspend", false, Command{Move: &Move{Job: "job-2", To: Suspending}})
 
 	snapshot, _ := MarshalState(s)
 	if restored, err := UnmarshalState(snapshot); err != nil || !reflect.DeepEqual(restored, s) {

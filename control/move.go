@@ -1,0 +1,125 @@
+package control
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// Cause is why a job is stopped or suspended.
+type Cause string
+
+const (
+	// Requested is the cause of a user's stop. Job.By is the user, if known.
+	Requested Cause = "requested"
+	// OutOfTime is the cause of a stop at the job's time limit.
+	OutOfTime Cause = "out of time"
+	// Outranked is the cause of a suspension for Job.By, which has a higher priority. The job then
+	// waits in the queue.
+	Outranked Cause = "outranked"
+	// LeftPaused is the cause of the suspension of a paused job for Job.By. The job stays suspended
+	// until a user resumes it.
+	LeftPaused Cause = "left paused"
+)
+
+// Explanation says who or what has stopped the job, or why the coordinator has suspended it. It is
+// empty if neither has happened.
+func (j *Job) Explanation() string {
+	switch j.Cause {
+	case Requested:
+		return "stopped by " + cmp.Or(j.By, "a user")
+	case OutOfTime:
+		return fmt.Sprintf("stopped by its time limit of %v", sim.Duration(millis(j.Spec.TimeLimit)))
+	case Outranked:
+		return fmt.Sprintf("making way for %s, which has a higher priority", j.By)
+	case LeftPaused:
+		return fmt.Sprintf("suspended because it was paused while %s waited; simnode resume %s queues it again", j.By, j.ID)
+	}
+	return ""
+}
+
+func (c *Move) check() error {
+	switch {
+	case c.Cause == "":
+	case c.To == Stopping && (c.Cause == Requested || c.Cause == OutOfTime):
+	case c.To == Suspending && (c.Cause == Outranked || c.Cause == LeftPaused):
+	default:
+		return fmt.Errorf("a job cannot become %.40q with the cause %.40q", c.To, c.Cause)
+	}
+	return errors.Join(checkText("job", c.Job, 1, 64), checkText("author of a move", c.By, 0, MaxUser))
+}
+
+func (s *State) move(c *Move) error {
+	j, err := s.find(c.Job)
+	if err != nil {
+		return err
+	}
+	if !movable(j, c) {
+		return fmt.Errorf("%s is %s: it cannot become %s", j.ID, j.Phase, c.To)
+	}
+	switch {
+	case c.To == Stopping:
+		s.stop(j, c)
+	case c.To == Suspended && j.Cause == Outranked:
+		j.Phase, j.Away, j.Cause, j.By = Running, true, "", ""
+	case c.To == Suspended:
+		j.Phase, j.Away = Suspended, true
+	case c.To == Suspending && j.Away: // it has not run since its suspension
+		j.Phase = Suspended
+	default:
+		j.Phase, j.Cause, j.By = c.To, c.Cause, c.By
+	}
+	s.put(j)
+	return nil
+}
+
+// stop makes j stop. It is done at once if it has nothing to write results from.
+func (s *State) stop(j *Job, c *Move) {
+	active := j.Active()
+	j.Phase, j.Cause, j.By = Stopping, c.Cause, c.By
+	by := "stopped"
+	if c.By != "" {
+		by += " by " + c.By
+	}
+	switch {
+	case j.Spec.Sweep && c.Cause != "" && (active || len(j.Rows) > 0):
+		j.Away = true // the leader needs no other node to write the results
+		return
+	case j.Spec.Sweep && active:
+		j.Reason = "stopped by a user"
+	case active:
+		return
+	case j.Away:
+		j.Reason = by + " while it was suspended"
+	default:
+		j.Reason = by + " before it began"
+	}
+	if j.Phase = Done; c.Cause != "" {
+		s.Outcomes.add(OutcomeStopped)
+	}
+}
+
+func movable(j *Job, c *Move) bool {
+	// The coordinator's decision holds only for what it saw of the job.
+	switch {
+	case c.Cause == OutOfTime && !j.Active(),
+		c.Cause == Outranked && !(j.Active() && j.Phase == Running),
+		c.Cause == LeftPaused && !(j.Active() && j.Phase == Paused):
+		return false
+	}
+	switch c.To {
+	case Running:
+		return c.Epoch == 0 && (j.Phase == Paused || j.Phase == Suspended) || c.Epoch != 0 && c.Epoch == j.Epoch && j.Phase == Initialising
+	case Paused:
+		return j.Phase == Running
+	case Stopping:
+		return !j.Phase.Ended() && j.Phase != Stopping
+	case Suspending:
+		return j.Phase == Running || j.Phase == Paused || j.Phase == Suspending && j.Cause == Outranked
+	case Suspended:
+		return j.Phase == Suspending && (j.Spec.Sweep || c.Epoch != 0 && c.Epoch == j.Epoch && len(j.Checkpoints) > 0)
+	}
+	return false
+}

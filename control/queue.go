@@ -1,0 +1,125 @@
+package control
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+)
+
+// One job at a time has the nodes. The others wait in a queue whose order follows from the
+// replicated state alone, so that every node shows the same places. The coordinator changes that
+// order, and takes the nodes from a job, only through commands; see turns.go.
+
+const (
+	// MaxPriority is the highest priority of a job, and -MaxPriority the lowest.
+	MaxPriority = 1000
+	// MaxTimeLimit is the longest time limit of a job.
+	MaxTimeLimit = 100 * 365 * 24 * time.Hour
+)
+
+type (
+	// Defer names the waiting jobs that cannot start at present, which go to the end of the queue.
+	// It replaces the previous Defer.
+	Defer struct {
+		Jobs []string `json:"jobs,omitempty"`
+	}
+	// Spend raises Job.Spent to Millis.
+	Spend struct {
+		Job    string `json:"job"`
+		Millis int64  `json:"millis"`
+	}
+)
+
+// Active reports whether the job has the nodes. At most one job does.
+func (j *Job) Active() bool {
+	return !j.Phase.Ended() && !j.Away && (j.Epoch != 0 || j.Phase != Initialising)
+}
+
+// Waiting reports whether the job is in the queue, to start or to resume.
+func (j *Job) Waiting() bool {
+	return (j.Phase == Initialising || j.Phase == Running || j.Phase == Paused) && !j.Active()
+}
+
+// compareTurns orders waiting jobs. Those that are equal go in order of submission.
+func compareTurns(a, b *Job) int {
+	switch {
+	case a.Deferred == b.Deferred:
+		return cmp.Compare(b.Spec.Priority, a.Spec.Priority)
+	case a.Deferred:
+		return 1
+	}
+	return -1
+}
+
+// Queue returns the waiting jobs among jobs, which are in order of submission, in the order of
+// their turns.
+func Queue(jobs []*Job) []*Job {
+	queue := slices.DeleteFunc(slices.Clone(jobs), func(j *Job) bool { return !j.Waiting() })
+	slices.SortStableFunc(queue, compareTurns)
+	return queue
+}
+
+// Current returns the job that has the nodes, or else the first in the queue, or else nil.
+func (s *State) Current() (current *Job) {
+	for _, j := range s.Jobs {
+		switch {
+		case j.Active():
+			return j
+		case j.Waiting() && (current == nil || compareTurns(j, current) < 0):
+			current = j
+		}
+	}
+	return current
+}
+
+// Obstacle says why a waiting job could not start on nodes if it had its turn, or returns "". A
+// job that does not name a number of nodes needs expected of them.
+func (j *Job) Obstacle(nodes []Node, expected int) string {
+	takers, need := j.Takers(nodes), max(cmp.Or(j.Spec.Nodes, expected), 1)
+	switch {
+	case j.Phase == Paused:
+		return "paused"
+	case !j.Away && len(takers) < need:
+		return fmt.Sprintf("waiting for %d worker nodes, %d available", need, len(takers))
+	case !j.Away:
+		return ""
+	case len(takers) == 0:
+		return "waiting for nodes to resume on"
+	case j.Spec.Sweep:
+		return ""
+	}
+	// Waiting cannot help a job whose checkpoints are all bad: it needs its turn in order to fail.
+	if _, missing := planRecovery(j, nodes, nil, holderWait{older: true}); missing != nil && !missing.permanent {
+		return "waiting for a node that holds its checkpoint"
+	}
+	return ""
+}
+
+func (c *Defer) check() error {
+	if len(c.Jobs) > MaxJobs {
+		return fmt.Errorf("%d jobs are deferred: the limit is %d", len(c.Jobs), MaxJobs)
+	}
+	return nil
+}
+
+func (s *State) deferJobs(c *Defer) {
+	s.Jobs = slices.Clone(s.Jobs)
+	for i, j := range s.Jobs {
+		if deferred := j.Waiting() && slices.Contains(c.Jobs, j.ID); deferred != j.Deferred && !j.Phase.Ended() {
+			changed := *j
+			changed.Deferred = deferred
+			s.Jobs[i] = &changed
+		}
+	}
+}
+
+func (s *State) spend(c *Spend) error {
+	j, err := s.find(c.Job)
+	if err != nil || j.Phase.Ended() {
+		return err
+	}
+	j.Spent = max(j.Spent, c.Millis)
+	s.put(j)
+	return nil
+}
