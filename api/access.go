@@ -1,12 +1,15 @@
 package api
 
 import (
+	"crypto/x509"
+	"fmt"
 	"net"
 	"net/http"
 	"net/netip"
 	"strings"
 
 	"github.com/simnode/simnode/api/simnodev1/simnodev1connect"
+	"github.com/simnode/simnode/control"
 )
 
 // Access configures authentication. The zero value refuses every request except those to public
@@ -75,42 +78,52 @@ func requiredRole(rules map[string]Role, path string) (Role, bool) {
 	return role, is
 }
 
-// check returns an error unless the request has at least the role need.
-func (a Access) check(r *http.Request, need Role) *Error {
+// check returns the sender of a request, or an error unless it has at least the role need.
+func (a Access) check(r *http.Request, need Role) (caller, *Error) {
 	if need == Public {
-		return nil
+		return caller{}, nil
 	}
-	has, err := a.role(r)
-	if err != nil {
-		return err
+	c, err := a.authenticate(r)
+	if c.address = r.RemoteAddr; err == nil && c.role < need {
+		err = Errorf(Forbidden, "this request requires role %v, but the token has role %v", need, c.role)
 	}
-	if has < need {
-		return Errorf(Forbidden, "this request requires role %v, but the token has role %v", need, has)
-	}
-	return nil
+	return c, err
 }
 
-// role authenticates a request and returns its role. If the server has tokens, an invalid token is
+// authenticate returns the sender of a request. If the server has tokens, an invalid token is
 // refused even if a certificate or open access would admit the request.
-func (a Access) role(r *http.Request) (Role, *Error) {
+func (a Access) authenticate(r *http.Request) (caller, *Error) {
 	if header := r.Header.Get("Authorization"); header != "" && a.Tokens != nil {
 		scheme, text, _ := strings.Cut(header, " ")
-		role, ok := a.Tokens.role(text)
+		t, ok := a.Tokens.find(text)
 		if !ok || !strings.EqualFold(scheme, "Bearer") {
-			return 0, Errorf(Unauthenticated, "invalid token; check --token, SIMNODE_TOKEN or the header \"Authorization: Bearer TOKEN\"")
+			return caller{}, Errorf(Unauthenticated, "invalid token; check --token, SIMNODE_TOKEN or the header \"Authorization: Bearer TOKEN\"")
 		}
-		return role, nil
+		return caller{role: t.role, name: t.name, proof: fmt.Sprintf("token on line %d", t.line)}, nil
 	}
 	if a.Certificates && r.TLS != nil && len(r.TLS.VerifiedChains) > 0 {
-		return Operate, nil
+		return caller{role: Operate, name: certificateName(r.TLS.VerifiedChains[0]), proof: "certificate"}, nil
 	}
 	if !a.Open {
-		return 0, Errorf(Unauthenticated, "this request requires %s", a.acceptedCredentials())
+		return caller{}, Errorf(Unauthenticated, "this request requires %s", a.acceptedCredentials())
 	}
 	if !loopback(r.Host) {
-		return 0, Errorf(Forbidden, "this node only serves loopback requests, but the request is for host %q; use 127.0.0.1 or localhost, or start the node with --tokens", clip(r.Host))
+		return caller{}, Errorf(Forbidden, "this node only serves loopback requests, but the request is for host %q; use 127.0.0.1 or localhost, or start the node with --tokens", clip(r.Host))
 	}
-	return Operate, nil
+	return caller{role: Operate, proof: "none"}, nil
+}
+
+// certificateName returns the common name of the first certificate of a chain, or "" if that
+// cannot be the name of a user.
+func certificateName(chain []*x509.Certificate) string {
+	if len(chain) == 0 || !validName(chain[0].Subject.CommonName) {
+		return ""
+	}
+	return chain[0].Subject.CommonName
+}
+
+func validName(name string) bool {
+	return name != "" && len(name) <= control.MaxUser && printable(name)
 }
 
 // acceptedCredentials describes the credentials that the server accepts, for an error message.

@@ -157,7 +157,7 @@ func TestTokenFiles(t *testing.T) {
 	for text, want := range map[string]string{
 		"":                                 "no tokens found; expected lines such as",
 		"# nothing\n\n":                    "no tokens found",
-		"read\n":                           "line 1: 1 words; expected a role and a token",
+		"read\n":                           "line 1: 1 words; expected a role, a token",
 		"\nread a b\n":                     "line 2: 3 words",
 		readToken + " read\n":              "line 1: the first word is not a role; expected read or operate",
 		"read short\n":                     "line 1: the token must be 16 to 256 characters",
@@ -166,7 +166,7 @@ func TestTokenFiles(t *testing.T) {
 		"read " + readToken + "\noperate " + readToken:  "line 2: duplicate of the token on line 1",
 		strings.Repeat("#", maxTokenFile+1):             "more than 1048576 bytes",
 		"read short\nread " + readToken + "\nwrite x\n": "letters, digits and -._~+/=); generate one with: openssl rand -hex 32; line 3: the first word is not a role",
-		strings.Repeat("x\n", 50):                       "line 20: 1 words; expected a role and a token, such as \"operate TOKEN\"; and 30 more lines",
+		strings.Repeat("x\n", 50):                       "line 20: 1 words; expected a role, a token and optionally a name, such as \"operate TOKEN name=alice\"; and 30 more lines",
 	} {
 		_, err := ParseTokens([]byte(text))
 		if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), readToken) || strings.Contains(err.Error(), "short") {
@@ -175,8 +175,8 @@ func TestTokenFiles(t *testing.T) {
 	}
 	tokens := testTokens(t)
 	for text, want := range map[string]Role{readToken: Read, operateToken: Operate, "": 0, readToken + "x": 0, readToken[1:]: 0} {
-		if role, ok := tokens.role(text); role != want || ok != (want != 0) {
-			t.Errorf("%q: %v", text, role)
+		if k, ok := tokens.find(text); k.role != want || ok != (want != 0) {
+			t.Errorf("%q: %v", text, k.role)
 		}
 	}
 	if text := fmt.Sprintf("%v %+v %#v %s", tokens, tokens, tokens, tokens); text != "2 tokens 2 tokens 2 tokens 2 tokens" {
@@ -215,8 +215,8 @@ func FuzzTokens(f *testing.F) {
 		for _, line := range strings.Split(string(text), "\n") {
 			words := strings.FieldsFunc(line, textfile.IsSpace)
 			if len(words) == 2 && !strings.HasPrefix(words[0], "#") {
-				if role, ok := tokens.role(words[1]); !ok || role.String() != strings.ToLower(words[0]) {
-					t.Errorf("%q: %v", line, role)
+				if k, ok := tokens.find(words[1]); !ok || k.role.String() != strings.ToLower(words[0]) {
+					t.Errorf("%q: %v", line, k.role)
 				}
 			}
 		}

@@ -7,6 +7,7 @@ import (
 	"io"
 	"net/http"
 	"path"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -32,7 +33,12 @@ func (c calls) Status(ctx context.Context, r *connect.Request[pb.StatusRequest])
 	stale := c.readBarrier(ctx)
 	k := b.Cluster()
 	out := &pb.StatusResponse{Cluster: k.Cluster, Node: k.Node, Leader: k.Leader, Term: k.Term, Old: stale}
-	for _, j := range b.Jobs() {
+	jobs, name := b.Jobs(), Caller(ctx)
+	queue, own := control.Queue(jobs), name
+	if !slices.ContainsFunc(jobs, func(j *control.Job) bool { return j.User == name }) {
+		own = ""
+	}
+	for _, j := range jobs {
 		if r.Msg.Job != "" && r.Msg.Job != j.ID {
 			continue
 		}
@@ -41,13 +47,14 @@ func (c calls) Status(ctx context.Context, r *connect.Request[pb.StatusRequest])
 			progress = toProgress(p)
 		}
 		described := toJob(j, progress)
+		described.Place, described.Foreign = clampCount(slices.Index(queue, j)+1), name != "" && j.User != own
 		if j.Newest() != nil && !j.Phase.Ended() {
 			described.ArchiveTrouble = b.ArchiveTrouble(ctx, j.ID)
 		}
 		out.Jobs = append(out.Jobs, described)
 	}
 	if r.Msg.Job != "" && len(out.Jobs) == 0 {
-		return nil, wireError(noJob(r.Msg.Job, b.Jobs(), stale))
+		return nil, wireError(noJob(r.Msg.Job, jobs, stale))
 	}
 	return connect.NewResponse(out), nil
 }
@@ -235,7 +242,7 @@ func (s *Server) results(ctx context.Context, id string) (Results, error) {
 	case !j.Phase.Ended() && stale != "":
 		return Results{}, Errorf(Unavailable, "%s is %s according to this node, whose state may be stale: %s", id, j.Phase, stale)
 	case !j.Phase.Ended():
-		return Results{}, Errorf(Conflict, "%s is %s and has no results yet; simnode watch %s waits for it to finish", id, j.Phase, id)
+		return Results{}, Errorf(Conflict, "%s is %s and has no results yet; simnode watch %s waits for it to finish", id, j.Status(), id)
 	}
 	return s.config.Backend.Results(ctx, id)
 }
@@ -436,6 +443,9 @@ func checkSpec(s control.Spec) *Error {
 			return Errorf(Invalid, "spec.%s: %d; use a number from 1 to %d, or 0 for the default", count.name, count.n, maxCounts)
 		}
 	}
+	if err := (&control.Spec{Priority: s.Priority, TimeLimit: s.TimeLimit}).Check(); err != nil {
+		return Errorf(Invalid, "spec: %v", err)
+	}
 	return nil
 }
 
@@ -485,7 +495,7 @@ func takesNoCheckpoints(j *control.Job) bool { return j.Spec.Checkpoints == (con
 
 func noCheckpoints(j *control.Job) *Error {
 	if j.Spec.Sweep {
-		return Errorf(Conflict, "%s is a sweep, which stores each run as it ends and takes no checkpoints; pause or stop it instead", j.ID)
+		return Errorf(Conflict, "%s is a sweep, which stores each run as it ends and takes no checkpoints; suspend, pause or stop it instead", j.ID)
 	}
 	return Errorf(Conflict, "%s takes no checkpoints, so it could not be resumed; resubmit it with --checkpoint-every 30s (a local run needs --data), or pause it", j.ID)
 }
@@ -521,11 +531,12 @@ func (s *Server) move(ctx context.Context, id string, to control.Phase) error {
 	verb := map[control.Phase]string{control.Paused: "paused", control.Running: "resumed", control.Stopping: "stopped", control.Suspending: "suspended"}[to]
 	live := j.Phase == control.Running || j.Phase == control.Paused
 	switch {
-	case to == control.Suspending && takesNoCheckpoints(j):
+	case to == control.Suspending && takesNoCheckpoints(j) && !j.Spec.Sweep:
 		return wireError(noCheckpoints(j))
 	case stale != "": // the phase may have changed, so leave the decision to the backend
 	case to == control.Suspending && j.Phase == control.Suspended:
 		return nil
+	case to == control.Suspending && j.Cause == control.Outranked: // it would resume by itself
 	case j.Phase == to:
 		if b, ok := s.config.Backend.(Steerer); ok && to == control.Paused {
 			b.Steer(ctx, id, to)
@@ -535,7 +546,7 @@ func (s *Server) move(ctx context.Context, id string, to control.Phase) error {
 		return wireError(Errorf(Conflict, "%s has ended (%s) and cannot be %s", id, j.Phase, verb))
 	case to == control.Running && j.Phase != control.Paused && j.Phase != control.Suspended,
 		to == control.Paused && j.Phase != control.Running, to == control.Suspending && !live:
-		return wireError(Errorf(Conflict, "%s is %s and cannot be %s; %s", id, j.Phase, verb, wantedPhase(to)))
+		return wireError(Errorf(Conflict, "%s is %s and cannot be %s; %s", id, j.Status(), verb, wantedPhase(to)))
 	}
 	if err := s.config.Backend.Move(ctx, id, to); err != nil {
 		return s.clientError(fmt.Sprintf("move to %s", to), err)

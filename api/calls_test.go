@@ -36,7 +36,7 @@ func TestClientRoundTrip(t *testing.T) {
 	if err != nil || k != f.Cluster() || len(jobs) != 3 {
 		t.Fatalf("%+v, %+v, %v", k, jobs, err)
 	}
-	want := JobStatus{ID: "job-1", Name: "first", Phase: control.Done, Members: []string{"a", "b"}, Regions: 3, Recorder: "b", Epoch: 7, Submitted: time.UnixMilli(1000)}
+	want := JobStatus{ID: "job-1", Name: "first", Phase: control.Done, State: "done", Members: []string{"a", "b"}, Regions: 3, Recorder: "b", Epoch: 7, Submitted: time.UnixMilli(1000)}
 	if !reflect.DeepEqual(jobs[0], want) {
 		t.Errorf("got %+v\nwant %+v", jobs[0], want)
 	}
@@ -201,7 +201,7 @@ func TestLifecycle(t *testing.T) {
 		}
 	}
 	f.jobs[1].Phase = control.Initialising
-	if err := c.Move(t.Context(), "job-2", control.Paused); err == nil || !strings.Contains(err.Error(), "job-2 is initialising and cannot be paused; only a running job can") {
+	if err := c.Move(t.Context(), "job-2", control.Paused); err == nil || !strings.Contains(err.Error(), "job-2 is queued and cannot be paused; only a running job can") {
 		t.Errorf("got %v", err)
 	}
 }

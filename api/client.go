@@ -54,6 +54,15 @@ type JobStatus struct {
 	Key string
 	// Stops notes when and why nodes were stopped while the job ran.
 	Stops []string
+	// Owner is the name of the token or certificate of the job's submission, or empty.
+	Owner string
+	// State is as for control.Job.Status.
+	State string
+	// Place is the job's place in the queue, counting from 1, or 0 if it is not waiting.
+	Place int
+	// Foreign is set unless the job is one of the caller's. A caller without a name has all jobs,
+	// and one who owns none has those without an owner.
+	Foreign bool
 }
 
 // CheckpointStatus is a committed checkpoint.

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"context"
 	"errors"
 	"io"
 	"net/http"
@@ -27,8 +28,12 @@ func (s *Server) guard(next http.Handler) http.Handler {
 			s.refuse(w, r, Errorf(NotFound, "%q not found; the API is described in simnode.proto", clip(r.URL.Path)))
 			return
 		}
-		if err := s.config.Access.check(r, role); err != nil {
-			s.log.Warn("API request refused", "from", r.RemoteAddr, "path", clip(r.URL.Path), "reason", err.Text)
+		if role != Public {
+			s.config.Access.Tokens.reload(s.log)
+		}
+		sender, err := s.config.Access.check(r, role)
+		if err != nil {
+			s.log.Warn("API request refused", "caller", sender.name, "from", r.RemoteAddr, "path", clip(r.URL.Path), "reason", err.Text)
 			s.refuse(w, r, err)
 			return
 		}
@@ -42,10 +47,10 @@ func (s *Server) guard(next http.Handler) http.Handler {
 			return
 		}
 		defer release()
+		// This is a copy of the request: net/http must find its own body in the original to see
+		// whether it was read to the end.
+		r = r.WithContext(context.WithValue(r.Context(), callerKey{}, sender))
 		if r.ContentLength != 0 {
-			// Use a copy of the request: net/http must find its own body in the original to see
-			// whether it was read to the end.
-			r = r.WithContext(r.Context())
 			r.Body = &timedBody{http.MaxBytesReader(own, r.Body, bodyLimit(r.URL.Path)), control}
 		}
 		next.ServeHTTP(w, r)

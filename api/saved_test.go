@@ -77,7 +77,7 @@ func TestSaveAndSuspend(t *testing.T) {
 		{"suspend a suspended one", suspend("job-2"), 0, ""},
 		{"suspend one without checkpoints", suspend("job-3"), Conflict, "job-3 takes no checkpoints"},
 		{"suspend one that has ended", suspend("job-4"), Conflict, "job-4 has ended (done) and cannot be suspended"},
-		{"suspend one that has not begun", suspend("job-5"), Conflict, "job-5 is initialising and cannot be suspended; only a running or paused job can"},
+		{"suspend one that has not begun", suspend("job-5"), Conflict, "job-5 is queued and cannot be suspended; only a running or paused job can"},
 		{"suspend a paused one", suspend("job-6"), 0, ""},
 		{"resume a suspended one", c.Move(t.Context(), "job-2", control.Running), 0, ""},
 		{"pause a suspended one", c.Move(t.Context(), "job-2", control.Paused), Conflict, "job-2 is suspended and cannot be paused"},

@@ -27,7 +27,8 @@ type Config struct {
 	TLS *tls.Config
 	// Metrics is served at /metrics. If it is nil, /metrics is not served.
 	Metrics prometheus.Gatherer
-	// Log receives refused and failed requests, never with their tokens. It may be nil.
+	// Log receives refused and failed requests and those that change something, never with their
+	// tokens. It may be nil.
 	Log    *slog.Logger
 	Limits Limits
 }
@@ -152,7 +153,7 @@ func (s *Server) Shutdown(ctx context.Context) error {
 // routes returns the handlers of all paths. Their required roles are in rules.
 func (s *Server) routes() *http.ServeMux {
 	mux := probeRoutes(func() error { return s.config.Backend.Ready() }, s.config.Metrics, s.limits)
-	mux.Handle(simnodev1connect.NewClusterHandler(calls{s}, strict(),
+	mux.Handle(simnodev1connect.NewClusterHandler(calls{s}, strict(), connect.WithInterceptors(connect.UnaryInterceptorFunc(s.logChanges)),
 		connect.WithConditionalHandlerOptions(func(spec connect.Spec) []connect.HandlerOption {
 			return []connect.HandlerOption{connect.WithReadMaxBytes(int(bodyLimit(spec.Procedure)))}
 		}),

@@ -8,9 +8,15 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log/slog"
 	"os"
+	"slices"
 	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
 
+	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/textfile"
 )
 
@@ -51,15 +57,30 @@ const (
 
 // Tokens holds the bearer tokens (RFC 6750) that a server accepts. It stores only their hashes, and
 // prints only their count.
-type Tokens struct{ list []token }
+type Tokens struct {
+	list atomic.Pointer[[]token]
+	// path is the file that the tokens come from, or empty.
+	path string
+
+	// reading guards the fields below it.
+	reading sync.Mutex
+	// read is when the file was last read.
+	read time.Time
+	// trouble is the error of that reading, or empty.
+	trouble string
+}
 
 type token struct {
 	role Role
+	name string
 	sum  [sha256.Size]byte
 	line int
 }
 
-// LoadTokens reads a file of tokens; see ParseTokens.
+// reloadEvery is the longest time for which a Server uses tokens without reading their file again.
+const reloadEvery = time.Second
+
+// LoadTokens reads a file of tokens; see ParseTokens. A Server follows the changes of that file.
 func LoadTokens(path string) (*Tokens, error) {
 	info, err := os.Stat(path)
 	if err != nil {
@@ -81,12 +102,46 @@ func LoadTokens(path string) (*Tokens, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
+	t.path = path
 	return t, nil
 }
 
-// ParseTokens parses lines of the form "role token". The role is read or operate, and the token has
-// 16 to 256 letters, digits and -._~+/=. Blank lines and lines that start with # are ignored. The
-// error lists the invalid lines by number, up to a limit, and never quotes them.
+// reload reads the tokens' file again if that is due. If the file is not valid, the tokens stay as
+// they are. It does not wait for another call, so that a disk that hangs holds up only one request.
+func (t *Tokens) reload(log *slog.Logger) {
+	if t == nil || t.path == "" || !t.reading.TryLock() {
+		return
+	}
+	defer t.reading.Unlock()
+	if time.Since(t.read) < reloadEvery {
+		return
+	}
+	now, err := LoadTokens(t.path)
+	if t.read = time.Now(); err != nil {
+		if t.trouble != err.Error() {
+			t.trouble = err.Error()
+			log.Warn("the tokens cannot be reloaded; the previous ones stay valid", "error", err)
+		}
+		return
+	}
+	if t.trouble != "" || !slices.Equal(t.all(), now.all()) {
+		t.trouble = ""
+		t.list.Store(now.list.Load())
+		log.Info("tokens reloaded", "tokens", len(now.all()))
+	}
+}
+
+func (t *Tokens) all() []token {
+	if t == nil || t.list.Load() == nil {
+		return nil
+	}
+	return *t.list.Load()
+}
+
+// ParseTokens parses lines of the form "role token" or "role token name=NAME". The role is read or
+// operate, and the token has 16 to 256 letters, digits and -._~+/=. Blank lines and lines that
+// start with # are ignored. The error lists the invalid lines by number, up to a limit, and never
+// quotes them.
 func ParseTokens(data []byte) (*Tokens, error) {
 	if len(data) > maxTokenFile {
 		return nil, fmt.Errorf("more than %d bytes; is this a token file?", maxTokenFile)
@@ -95,7 +150,7 @@ func ParseTokens(data []byte) (*Tokens, error) {
 	if err != nil {
 		return nil, err
 	}
-	t := &Tokens{}
+	var list []token
 	var wrong []string
 	lines := bufio.NewScanner(bytes.NewReader(data))
 	lines.Buffer(nil, maxTokenFile+1)
@@ -104,8 +159,10 @@ func ParseTokens(data []byte) (*Tokens, error) {
 		if len(words) == 0 || strings.HasPrefix(words[0], "#") {
 			continue
 		}
-		if err := t.add(words, n); err != nil {
+		if k, err := parseToken(words, n, list); err != nil {
 			wrong = append(wrong, fmt.Sprintf("line %d: %v", n, err))
+		} else {
+			list = append(list, k)
 		}
 	}
 	if err := lines.Err(); err != nil {
@@ -117,53 +174,61 @@ func ParseTokens(data []byte) (*Tokens, error) {
 	if len(wrong) > 0 {
 		return nil, errors.New(strings.Join(wrong, "; "))
 	}
-	if len(t.list) == 0 {
+	if len(list) == 0 {
 		return nil, fmt.Errorf("no tokens found; expected lines such as \"operate TOKEN\"")
 	}
+	t := &Tokens{}
+	t.list.Store(&list)
 	return t, nil
 }
 
-// add validates the words of one line and adds its token.
-func (t *Tokens) add(words []string, line int) error {
-	if len(words) != 2 {
-		return fmt.Errorf("%d words; expected a role and a token, such as \"operate TOKEN\"", len(words))
-	}
-	role := map[string]Role{"read": Read, "operate": Operate}[strings.ToLower(words[0])]
-	if role == 0 {
-		return fmt.Errorf("the first word is not a role; expected read or operate, then the token")
-	}
-	text := words[1]
-	if len(text) < minToken || len(text) > maxToken || strings.Trim(text, tokenChars) != "" {
-		return fmt.Errorf("the token must be %d to %d characters (letters, digits and -._~+/=); generate one with: openssl rand -hex 32", minToken, maxToken)
-	}
-	sum := sha256.Sum256([]byte(text))
-	for _, other := range t.list {
-		if other.sum == sum {
-			return fmt.Errorf("duplicate of the token on line %d; tokens must be unique", other.line)
+// parseToken parses the words of one line. before holds the tokens of the earlier lines.
+func parseToken(words []string, line int, before []token) (token, error) {
+	k := token{line: line}
+	// The name has a prefix so that it cannot swap places with the token, and become one.
+	if len(words) == 3 && strings.HasPrefix(words[2], "name=") {
+		if k.name, words = words[2][len("name="):], words[:2]; !validName(k.name) {
+			return k, fmt.Errorf("the name must be 1 to %d bytes of printable text", control.MaxUser)
 		}
 	}
-	if len(t.list) == maxTokens {
-		return fmt.Errorf("more than %d tokens", maxTokens)
+	if len(words) != 2 {
+		return k, fmt.Errorf("%d words; expected a role, a token and optionally a name, such as \"operate TOKEN name=alice\"", len(words))
 	}
-	t.list = append(t.list, token{role, sum, line})
-	return nil
+	if k.role = map[string]Role{"read": Read, "operate": Operate}[strings.ToLower(words[0])]; k.role == 0 {
+		return k, fmt.Errorf("the first word is not a role; expected read or operate, then the token")
+	}
+	text := words[1]
+	if strings.HasPrefix(text, "name=") {
+		return k, fmt.Errorf("the token must come before the name, as in \"operate TOKEN name=alice\"")
+	}
+	if len(text) < minToken || len(text) > maxToken || strings.Trim(text, tokenChars) != "" {
+		return k, fmt.Errorf("the token must be %d to %d characters (letters, digits and -._~+/=); generate one with: openssl rand -hex 32", minToken, maxToken)
+	}
+	k.sum = sha256.Sum256([]byte(text))
+	for _, other := range before {
+		if other.sum == k.sum {
+			return k, fmt.Errorf("duplicate of the token on line %d; tokens must be unique", other.line)
+		}
+	}
+	if len(before) == maxTokens {
+		return k, fmt.Errorf("more than %d tokens", maxTokens)
+	}
+	return k, nil
 }
 
 const tokenChars = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~+/="
 
-// role returns the role of a token, or false if t does not hold the token. Its running time does
-// not depend on how much of the token matches.
-func (t *Tokens) role(text string) (Role, bool) {
-	if t == nil {
-		return 0, false
+// find returns a token, or false if t does not hold it. Its running time does not depend on how
+// much of the token matches.
+func (t *Tokens) find(text string) (token, bool) {
+	list, sum, found := t.all(), sha256.Sum256([]byte(text)), -1
+	for i := range list {
+		found = subtle.ConstantTimeSelect(subtle.ConstantTimeCompare(list[i].sum[:], sum[:]), i, found)
 	}
-	sum := sha256.Sum256([]byte(text))
-	found := 0
-	for _, k := range t.list {
-		same := subtle.ConstantTimeCompare(k.sum[:], sum[:])
-		found = subtle.ConstantTimeSelect(same, int(k.role), found)
+	if found < 0 {
+		return token{}, false
 	}
-	return Role(found), found != 0
+	return list[found], true
 }
 
 // String returns only the number of tokens.
@@ -171,7 +236,7 @@ func (t *Tokens) String() string {
 	if t == nil {
 		return "no tokens"
 	}
-	return fmt.Sprintf("%d tokens", len(t.list))
+	return fmt.Sprintf("%d tokens", len(t.all()))
 }
 
 // GoString keeps the hashes out of %#v.

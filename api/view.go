@@ -78,6 +78,11 @@ func (s *Server) view(w http.ResponseWriter, r *http.Request) {
 	ctx, cancel := calls{s}.streaming(r.Context())
 	defer cancel()
 	data, err := s.config.Backend.View(ctx, r.PathValue("job"), c)
+	if c.Name == view.ControlCall {
+		var command view.Command
+		_ = json.Unmarshal(c.Body, &command) // err says so if it is not a command
+		s.logChange(ctx, "View", err, "job", clip(r.PathValue("job")), "action", clip(command.Action))
+	}
 	var e *Error
 	switch {
 	case errors.As(ViewError(err), &e):

@@ -1,9 +1,11 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"net/http"
 	"time"
 
@@ -99,13 +101,15 @@ func fromPhase(p pb.Phase) control.Phase {
 func toSpec(s control.Spec) *pb.Spec {
 	return &pb.Spec{Seed: s.Seed, End: s.End, Set: s.Set, Record: s.Record,
 		Regions: clampCount(s.Regions), Nodes: clampCount(s.Nodes), Workers: clampCount(s.Workers),
-		Checkpoints: fromCheckpoints(s.Checkpoints), Pace: s.Pace, Balance: s.Balance, Sweep: s.Sweep}
+		Checkpoints: fromCheckpoints(s.Checkpoints), Pace: s.Pace, Balance: s.Balance, Sweep: s.Sweep,
+		Priority: int32(max(math.MinInt32, min(s.Priority, math.MaxInt32))), TimeLimitMs: s.TimeLimit}
 }
 
 func fromSpec(s *pb.Spec) control.Spec {
 	return control.Spec{Seed: s.GetSeed(), End: s.GetEnd(), Set: s.GetSet(), Record: s.GetRecord(),
 		Regions: int(s.GetRegions()), Nodes: int(s.GetNodes()), Workers: int(s.GetWorkers()),
-		Checkpoints: toCheckpoints(s.GetCheckpoints()), Pace: s.GetPace(), Balance: s.GetBalance(), Sweep: s.GetSweep()}
+		Checkpoints: toCheckpoints(s.GetCheckpoints()), Pace: s.GetPace(), Balance: s.GetBalance(), Sweep: s.GetSweep(),
+		Priority: int(s.GetPriority()), TimeLimit: s.GetTimeLimitMs()}
 }
 
 // clampCount limits n to the range from 0 to 1<<30, so that it fits a uint32 field.
@@ -151,7 +155,8 @@ func fromMillis(ms int64) time.Time {
 func toJob(j *control.Job, p *pb.Progress) *pb.Job {
 	out := &pb.Job{Id: j.ID, Name: j.Name, Phase: toPhase(j.Phase), Spec: toSpec(j.Spec), SubmittedMs: j.Submitted,
 		Members: j.Members, Regions: clampCount(len(j.Owner)), Epoch: j.Epoch, Reason: j.Reason, Progress: p,
-		Recoveries: clampCount(j.Recoveries), LastLoss: j.LastLoss, SaveAsked: j.Asked, Key: j.Key, Stops: j.Stops}
+		Recoveries: clampCount(j.Recoveries), LastLoss: j.LastLoss, SaveAsked: j.Asked, Key: j.Key, Stops: j.Stops,
+		Owner: j.User, State: j.Status()}
 	if n := j.Newest(); n != nil {
 		out.Checkpoint = toCheckpoint(n)
 	}
@@ -173,7 +178,9 @@ func fromJob(j *pb.Job) JobStatus {
 	out := JobStatus{ID: j.GetId(), Name: j.GetName(), Phase: fromPhase(j.GetPhase()), Spec: fromSpec(j.GetSpec()), Submitted: fromMillis(j.GetSubmittedMs()),
 		Members: j.GetMembers(), Regions: int(j.GetRegions()), Epoch: j.GetEpoch(), Recorder: j.GetRecorder(), Reason: j.GetReason(),
 		SaveAsked: j.GetSaveAsked(), Recoveries: int(j.GetRecoveries()), LastLoss: j.GetLastLoss(),
-		ArchiveTrouble: j.GetArchiveTrouble(), Archived: j.GetArchived(), From: j.GetFrom(), Key: j.GetKey(), Stops: j.GetStops()}
+		ArchiveTrouble: j.GetArchiveTrouble(), Archived: j.GetArchived(), From: j.GetFrom(), Key: j.GetKey(), Stops: j.GetStops(),
+		Owner: j.GetOwner(), Place: int(j.GetPlace()), Foreign: j.GetForeign()}
+	out.State = cmp.Or(j.GetState(), string(out.Phase)) // an older node sends no state
 	if c := j.GetCheckpoint(); c != nil {
 		out.Checkpoint = fromCheckpoint(c)
 	}

@@ -18,7 +18,7 @@ func (e *env) saveCommand() *cobra.Command {
 		Use:   "save [JOB] [flags]",
 		Short: "Checkpoint a cluster job now",
 		Long: `Takes an extra checkpoint of a running or paused job and waits until it is stored.
-JOB is optional if only one job is unfinished. Ctrl-C stops waiting but does not cancel the checkpoint.
+JOB is optional if only one of your jobs is unfinished. Ctrl-C stops waiting but does not cancel the checkpoint.
 
 ` + clientCodes,
 		Args: oneJob,
@@ -52,9 +52,10 @@ func (e *env) suspendCommand() *cobra.Command {
 		Short: "Checkpoint a cluster job and release its nodes",
 		Long: `Takes a final checkpoint of a running or paused job, waits until it is stored and releases the nodes for the
 next job. simnode resume JOB continues from that checkpoint on the nodes available at that time.
-JOB is optional if only one job is unfinished. Ctrl-C stops waiting but does not cancel the suspension.
+JOB is optional if only one of your jobs is unfinished. Ctrl-C stops waiting but does not cancel the suspension.
 
-A job that takes no checkpoints cannot be suspended; pause it instead.
+A sweep keeps its finished runs, and repeats those under way. Any other job that takes no checkpoints cannot be
+suspended; pause it instead.
 
 ` + clientCodes,
 		Args: oneJob,
@@ -101,7 +102,11 @@ func (e *env) printCheckpoint(f *clientFlags, j *api.JobStatus, what string) err
 			Checkpoint *savedJSON    `json:"checkpoint"`
 		}{j.ID, j.Phase, newSavedJSON(j.Checkpoint)})
 	}
-	_, err := fmt.Fprintf(e.stdout, "%s is %s: %s\n", summary.OneLine(j.ID), what, checkpointText(j.Checkpoint))
+	text := checkpointText(j.Checkpoint)
+	if j.Spec.Sweep {
+		text = "its finished runs are stored"
+	}
+	_, err := fmt.Fprintf(e.stdout, "%s is %s: %s\n", summary.OneLine(j.ID), what, text)
 	return err
 }
 

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 )
 
@@ -94,6 +96,11 @@ type jobJSON struct {
 	Stops []string `json:"stops,omitempty"`
 	// Load is omitted until the job has regions.
 	Load *loadJSON `json:"load,omitempty"`
+	// State is Phase, or "queued" or "stopped".
+	State string `json:"state"`
+	Owner string `json:"owner,omitempty"`
+	// Place is the place in the queue, counting from 1.
+	Place int `json:"place,omitempty"`
 }
 
 type progressJSON struct {
@@ -116,7 +123,7 @@ func newStatusJSON(k api.ClusterStatus, jobs []api.JobStatus) statusJSON {
 		job := jobJSON{ID: j.ID, Name: j.Name, Phase: j.Phase, Submitted: stamp(j.Submitted), Spec: j.Spec, Members: append([]string{}, j.Members...),
 			Regions: j.Regions, Epoch: j.Epoch, Recorder: j.Recorder, Reason: j.Reason, Checkpoint: newSavedJSON(j.Checkpoint),
 			Recoveries: j.Recoveries, LastLoss: j.LastLoss, Archived: j.Archived, ArchiveTrouble: j.ArchiveTrouble, From: j.From,
-			Key: j.Key, Stops: j.Stops, Load: newLoadJSON(jobLoad(j))}
+			Key: j.Key, Stops: j.Stops, Load: newLoadJSON(jobLoad(j)), State: j.State, Owner: j.Owner, Place: j.Place}
 		if j.Progress != nil {
 			p := newProgressJSON(*j.Progress)
 			job.Progress, job.CheckpointTrouble = &p, j.Progress.CheckpointTrouble
@@ -157,7 +164,7 @@ func (e *env) listJobs(k api.ClusterStatus, jobs []api.JobStatus) error {
 		_, err := fmt.Fprintln(e.stdout, "no jobs")
 		return err
 	}
-	rows := [][]string{{"JOB", "NAME", "PHASE", "DONE", "EVENTS", "SAVED", "NODES", "REASON"}}
+	rows := [][]string{{"JOB", "NAME", "PHASE", "DONE", "EVENTS", "SAVED", "NODES", "OWNER", "PRIORITY", "PLACE", "REASON"}}
 	for _, j := range jobs {
 		done, events, reason := "", "", j.Reason
 		if p := j.Progress; p != nil {
@@ -170,12 +177,35 @@ func (e *env) listJobs(k api.ClusterStatus, jobs []api.JobStatus) error {
 		if c := j.Checkpoint; c != nil && !j.Phase.Ended() {
 			saved = fmt.Sprintf("%d at %v", c.Number, c.At)
 		}
-		rows = append(rows, []string{j.ID, j.Name, string(j.Phase), done, events, saved, strings.Join(j.Members, ","), cmp.Or(reason, j.ArchiveTrouble)})
+		rows = append(rows, []string{j.ID, j.Name, j.State, done, events, saved, strings.Join(j.Members, ","),
+			j.Owner, unlessZero(j.Spec.Priority), unlessZero(j.Place), cmp.Or(reason, j.ArchiveTrouble)})
 	}
-	if err := e.table(rows); err != nil {
+	if err := e.table(withoutEmpty(rows, "OWNER", "PRIORITY", "PLACE")); err != nil {
 		return err
 	}
 	return e.describeCurrentLoad(jobs)
+}
+
+// unlessZero formats n, or returns "" for 0.
+func unlessZero(n int) string {
+	if n == 0 {
+		return ""
+	}
+	return strconv.Itoa(n)
+}
+
+// withoutEmpty removes those of the named columns that are empty below the header.
+func withoutEmpty(rows [][]string, columns ...string) [][]string {
+	for _, name := range columns {
+		i := slices.Index(rows[0], name)
+		if slices.ContainsFunc(rows[1:], func(row []string) bool { return row[i] != "" }) {
+			continue
+		}
+		for k := range rows {
+			rows[k] = slices.Delete(rows[k], i, i+1)
+		}
+	}
+	return rows
 }
 
 // percent formats the completed fraction of the simulated time, or of a sweep's runs.
@@ -235,8 +265,12 @@ func savedFacts(j api.JobStatus) (facts [][2]string) {
 }
 
 func (e *env) describeJob(j api.JobStatus) error {
-	facts := [][2]string{{"job", j.ID}, {"name", j.Name}, {"key", j.Key}, {"phase", string(j.Phase)}, {"submitted", stamp(j.Submitted)},
-		{"nodes", strings.Join(j.Members, ", ")}, {"recorder", j.Recorder}}
+	facts := [][2]string{{"job", j.ID}, {"name", j.Name}, {"key", j.Key}, {"owner", j.Owner}, {"phase", j.State},
+		{"place", unlessZero(j.Place)}, {"priority", unlessZero(j.Spec.Priority)}, {"submitted", stamp(j.Submitted)}}
+	if limit := j.Spec.TimeLimit; limit > 0 {
+		facts = append(facts, [2]string{"time limit", (sim.Duration(limit) * sim.Millisecond).String()})
+	}
+	facts = append(facts, [2]string{"nodes", strings.Join(j.Members, ", ")}, [2]string{"recorder", j.Recorder})
 	if j.Regions > 0 {
 		facts = append(facts, [2]string{"regions", strconv.Itoa(j.Regions)})
 	}

@@ -16,7 +16,8 @@ import (
 func (e *env) stopCommand() *cobra.Command {
 	return e.moveCommand("stop", control.Stopping, (*session.Job).Stop, "Stop a cluster job, or a run with --view, early",
 		`Stops a job at the simulated time it has reached. The output recorded so far is finalized and the summary
-is marked as interrupted. A queued job is dropped, and a sweep ends without results.`)
+is marked as interrupted. A sweep has the results of its finished runs. Any other job that is
+queued or suspended ends without results.`)
 }
 
 func (e *env) pauseCommand() *cobra.Command {
@@ -29,7 +30,7 @@ func (e *env) moveCommand(name string, to control.Phase, ask func(*session.Job, 
 	cmd := &cobra.Command{
 		Use:   name + " [JOB] [flags]",
 		Short: what,
-		Long:  long + " JOB is optional if only one job is unfinished.\n\n" + clientCodes,
+		Long:  long + " JOB is optional if only one of your jobs is unfinished.\n\n" + clientCodes,
 		Args:  oneJob,
 	}
 	return e.clientCommand(cmd, e.move(name, to, ask))

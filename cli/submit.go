@@ -4,9 +4,12 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"os"
+	"strconv"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -16,6 +19,7 @@ import (
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/textfile"
 	"github.com/simnode/simnode/usage"
@@ -57,6 +61,8 @@ remaining nodes from its last checkpoint, or from the beginning if it has none.
 	design.addDesign(flags)
 	flags.StringVar(&design.spec.From, "fork", "", "start every run of a sweep from the newest checkpoint in `DIR`, or from DIR@N")
 	flags.BoolVar(&once, "once", false, "submit a single run even if the scenario has a sweep section")
+	flags.Var((*priority)(&f.Priority), "priority", "priority from -1000 to 1000: a higher one goes first, and suspends a running job with a lower one (default 0)")
+	flags.Var((*timeLimit)(&f.TimeLimit), "time-limit", "stop the job, with its results so far, when it has had the nodes for wall time T (default: no limit)")
 	flags.BoolVar(&watch, "watch", false, "follow the job until it finishes and print its summary instead of its ID")
 	flags.BoolVar(&f.quiet, "no-progress", false, "do not show progress with --watch")
 	flags.StringVar(&f.Out, "out", "", "with --watch, download the results to `DIR` when the job has finished")
@@ -97,6 +103,36 @@ remaining nodes from its last checkpoint, or from the beginning if it has none.
 		return client.call(cmd, args, submit)
 	})
 	return cmd
+}
+
+// priority is the value of --priority.
+type priority int
+
+func (p *priority) String() string { return "" }
+func (p *priority) Type() string   { return "N" }
+
+func (p *priority) Set(text string) error {
+	n, err := strconv.Atoi(text)
+	if err != nil || n < -control.MaxPriority || n > control.MaxPriority {
+		return fmt.Errorf("use a whole number from %d to %d; higher goes first", -control.MaxPriority, control.MaxPriority)
+	}
+	*p = priority(n)
+	return nil
+}
+
+// timeLimit is the value of --time-limit.
+type timeLimit time.Duration
+
+func (l *timeLimit) String() string { return "" }
+func (l *timeLimit) Type() string   { return "T" }
+
+func (l *timeLimit) Set(text string) error {
+	d, err := sim.ParseDuration(text)
+	if err != nil || d <= 0 || time.Duration(d) > control.MaxTimeLimit {
+		return errors.New("use a wall time with its unit, such as 90m or 2h, of at most 100 years")
+	}
+	*l = timeLimit(d)
+	return nil
 }
 
 // isJobKey reports whether --key is a job key rather than a private key. A private key needs a

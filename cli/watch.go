@@ -3,6 +3,7 @@ package cli
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -23,7 +24,7 @@ func (e *env) watchCommand() *cobra.Command {
 		Use:   "watch [JOB] [flags]",
 		Short: "Follow a cluster job until it finishes",
 		Long: `Shows a job's progress, then its summary. Ctrl-C stops watching and leaves the job running.
-JOB defaults to the only unfinished job, or to the last job if all have finished.
+JOB defaults to your only unfinished job, or to your last if all have finished.
 
 ` + watchCodes,
 		Args: oneJob,
@@ -49,11 +50,14 @@ JOB defaults to the only unfinished job, or to the last job if all have finished
 }
 
 // hasJob returns session.ErrNoJob if the named job has not been submitted yet or, without a name,
-// if no job has.
+// if none of the caller's has.
 func hasJob(ctx context.Context, c *api.Client, args []string) error {
 	_, jobs, err := c.Status(ctx, "")
 	if err != nil || len(args) > 0 && !control.IsJobID(args[0]) {
 		return err
+	}
+	if len(args) == 0 {
+		jobs = slices.DeleteFunc(jobs, func(j api.JobStatus) bool { return j.Foreign })
 	}
 	if len(jobs) == 0 || len(args) > 0 && control.JobNumber(args[0]) > control.JobNumber(jobs[len(jobs)-1].ID) {
 		return usage.Wrap(session.ErrNoJob)

@@ -72,7 +72,7 @@ func (b backend) Submit(ctx context.Context, s api.Submission) (string, error) {
 
 // enqueue appends a job and its bundle to the Raft log, and returns the job's ID.
 func (b backend) enqueue(ctx context.Context, job *control.Submit, bundle []byte) (string, error) {
-	job.Bundle = stored.Hash(bundle)
+	job.Bundle, job.User = stored.Hash(bundle), api.Caller(ctx)
 	if b.bundle(job.Bundle) == nil {
 		if err := b.upload(ctx, job.Bundle, bundle); err != nil {
 			return "", err
@@ -214,8 +214,8 @@ func (b backend) job(id string) *control.Job {
 }
 
 // displayedJob returns a job as it is shown to users. A job whose model could not compute its
-// results is shown as failed, although it ran to its end. A job that a user stopped gets "stopped
-// by a user at TIME" as its reason, unless it has a reason already.
+// results is shown as failed, although it ran to its end. A job that was stopped gets a reason
+// such as "stopped by a user at TIME", unless it has one already.
 func displayedJob(job *control.Job) *control.Job {
 	r, err := decodeResult(job)
 	if err != nil || r == nil {
@@ -226,7 +226,7 @@ func displayedJob(job *control.Job) *control.Job {
 	case r.Failure != "":
 		seen.Phase, seen.Reason = control.Failed, r.Failure
 	case r.Interrupted && job.Reason == "":
-		seen.Reason = stopText(r.Reached)
+		seen.Reason = stopText(job, r.Reached)
 	}
 	return &seen
 }
@@ -249,11 +249,10 @@ func (b backend) progressOf(ctx context.Context, job *control.Job) api.Progress 
 	if c := job.Newest(); c != nil && (job.Away || job.Epoch == 0) {
 		p.Now = c.At
 	}
-	if job.Phase == control.Suspended {
-		return p
-	}
-	if job.Epoch == 0 && job.Phase == control.Initialising || job.Away {
-		p.Reason = b.waits(job)
+	if !job.Active() {
+		if p.Wall, p.Reason = 0, job.Explanation(); job.Waiting() {
+			p.Reason = b.waits(job)
+		}
 		return p
 	}
 	p.Pace = job.Pace
@@ -263,23 +262,8 @@ func (b backend) progressOf(ctx context.Context, job *control.Job) api.Progress 
 	}
 	b.progressSource.last.fill(job.ID, job.Epoch, now)
 	p.Now, p.End, p.Events, p.Rate, p.Reason, p.CheckpointTrouble = now.Now, now.End, now.Events, now.Rate, now.Waits, now.Unsaved
-	p.Sweep = now.Sweep
+	p.Sweep, p.Reason = now.Sweep, cmp.Or(p.Reason, job.Explanation())
 	return p
-}
-
-// waits describes what a job without members is waiting for.
-func (b backend) waits(job *control.Job) string {
-	if first := b.machine.state.Load().Current(); first != nil && first.ID != job.ID {
-		return "queued behind " + first.ID
-	}
-	if job.Away {
-		return "waiting for nodes to resume on"
-	}
-	need := job.Spec.Nodes
-	if need == 0 {
-		need = b.config.JobNodes
-	}
-	return fmt.Sprintf("waiting for %d worker nodes, %d available", need, b.nodes.working())
 }
 
 // decodeResult returns a job's result as the Raft log holds it, or nil if there is none.
@@ -355,15 +339,6 @@ func (b backend) changed(ctx context.Context, job *control.Job, updated <-chan s
 			}
 		}
 	}
-}
-
-// Move implements api.Backend.
-func (b backend) Move(ctx context.Context, id string, to control.Phase) error {
-	if b.Steer(ctx, id, to) || to == control.Stopping && b.stopSweep(ctx, id) {
-		return nil
-	}
-	_, err := b.commitCommand(ctx, control.Command{Move: &control.Move{Job: id, To: to}})
-	return err
 }
 
 // SetPace implements api.Backend.
@@ -507,8 +482,6 @@ func (n *Node) serve(ctx context.Context, q *request) (*response, error) {
 		return &response{Adopted: done}, err
 	case askBlock:
 		return n.takeBlock(ctx, q.Job, q.Block)
-	case askStopSweep:
-		return n.sweeper.serveStop(q.Job), nil
 	case askFile:
 		data, err := n.store.read(q.Job, q.File, q.Offset)
 		return &response{Data: data}, err

@@ -19,6 +19,7 @@ func dataFormat() stored.Format[string] {
 	return stored.Format[string]{Oldest: 1, Migrations: []func(string) error{
 		func(string) error { return nil }, // in version 2 the log can hold sweeps
 		func(string) error { return nil }, // in version 3 it can hold the hop of a job
+		func(string) error { return nil }, // in version 4 it can hold the order of the queue
 	}}
 }
 

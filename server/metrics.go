@@ -46,6 +46,7 @@ func (c *collector) Collect(to chan<- prometheus.Metric) {
 	s := samples{to}
 	status := c.n.loop.published.Load()
 	c.cluster(s)
+	c.jobs(s)
 	c.coordinator(s, status)
 	c.agent(s, status)
 	c.regions(s)
@@ -94,15 +95,7 @@ func (c *collector) cluster(s samples) {
 		}
 	}
 	s.gauge("loop_idle_seconds", "Time since the control loop last made progress.", time.Since(c.n.loop.published.Load().at).Seconds())
-	state := c.n.machine.state.Load()
-	s.gauge("epoch", "Latest epoch assigned by the log.", float64(state.LastEpoch))
-	waiting := 0
-	for _, j := range state.Jobs {
-		if !j.Phase.Ended() {
-			waiting++
-		}
-	}
-	s.gauge("jobs", "Unfinished jobs.", float64(waiting))
+	s.gauge("epoch", "Latest epoch assigned by the log.", float64(c.n.machine.state.Load().LastEpoch))
 	s.counter("unreadable_messages_total", "Malformed messages received.", c.n.refused.total())
 }
 

@@ -27,7 +27,7 @@ import (
 )
 
 // Protocol is the version of the protocol between nodes. Nodes with another version are refused.
-const Protocol = 7
+const Protocol = 8
 
 // Node is a node of a cluster. Its methods may be called from any goroutine.
 type Node struct {
@@ -361,7 +361,7 @@ func (n *Node) propose() {
 		}
 		cmd.At = time.Now().UnixMilli()
 		if cmd.End != nil {
-			cmd.End = n.keepReached(cmd.End)
+			cmd.End = n.withOutcome(n.keepReached(cmd.End))
 		}
 		ctx, cancel := context.WithTimeout(n.ctx, proposeTimeout)
 		answer, err := n.apply(ctx, cmd)

@@ -56,8 +56,6 @@ const (
 	askGlance   = "glance"
 	askPart     = "part"
 	askChunks   = "chunks"
-	// askStopSweep goes to the leader, which ends the sweep with its results so far.
-	askStopSweep = "stop-sweep"
 	// askCancel cancels the askView request with the same ID. It has no response.
 	askCancel = "cancel"
 )
@@ -134,7 +132,7 @@ type response struct {
 	Drain api.DrainStatus `json:"drain,omitzero"`
 	// Adopted is set once the copy of the results is complete.
 	Adopted bool `json:"adopted,omitempty"`
-	// Steered is set if a viewer has accepted an askSteer request, or a sweep an askStopSweep.
+	// Steered is set if a viewer has accepted an askSteer request.
 	Steered bool           `json:"steered,omitempty"`
 	Look    *node.Answer   `json:"look,omitempty"`
 	Glance  *record.Glance `json:"glance,omitempty"`

@@ -151,13 +151,13 @@ func (n *Node) keepReached(end *control.End) *control.End {
 	return &kept
 }
 
-// stopText describes the time at which a user stopped a run, truncated to a readable precision.
-func stopText(at sim.Time) string {
+// stopText says who stopped a run and at what time, truncated to a readable precision.
+func stopText(job *control.Job, at sim.Time) string {
 	switch {
 	case at >= sim.Time(sim.Hour):
 		at -= at % sim.Time(sim.Second)
 	case at >= sim.Time(sim.Second):
 		at -= at % sim.Time(sim.Millisecond)
 	}
-	return fmt.Sprintf("stopped by a user at %v", at)
+	return fmt.Sprintf("%s at %v", cmp.Or(job.Explanation(), "stopped by a user"), at)
 }

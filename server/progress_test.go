@@ -120,7 +120,7 @@ func TestStopText(t *testing.T) {
 		sim.Time(10*sim.Hour + 13*sim.Minute): "stopped by a user at 10h13m", sim.Time(10*sim.Hour + 13*sim.Minute + 5): "stopped by a user at 10h13m",
 		sim.Time(2*sim.Second + 5*sim.Millisecond + 7): "stopped by a user at 2.005s", 0: "stopped by a user at 0s",
 	} {
-		if got := stopText(at); got != want {
+		if got := stopText(&control.Job{}, at); got != want {
 			t.Errorf("%q, not %q", got, want)
 		}
 	}

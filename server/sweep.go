@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"sync"
@@ -25,22 +26,23 @@ import (
 // counts it once.
 
 const (
-	// sweepDir is the subdirectory of the data directory that holds the leader's ledger.
+	// sweepDir is the subdirectory of the data directory that holds the leader's ledgers, one for
+	// each job.
 	sweepDir = "sweep"
 	// sweepTick is the interval at which the nodes and the job are polled.
 	sweepTick = 50 * time.Millisecond
 	// parallelPoints is the minimum for sweep.Drive.Parallel, the number of points in progress at
 	// once. It is high, to leave work for nodes that join later.
 	parallelPoints = 256
-	// stopWait is how long a stop waits for the sweep to write its results and end.
-	stopWait = 2 * time.Second
-	// stopGrace is how long after the first stop of a sweep further stops still wait for its
-	// results. A later stop ends the sweep without results.
-	stopGrace = time.Minute
 )
 
-// errSweepStopped is the reason of a sweep that has ended with partial results after a stop.
-var errSweepStopped = errors.New("stopped by a user")
+// errSuspending reports that a sweep has given up the nodes in order to be suspended.
+var errSuspending = errors.New("the sweep is to be suspended")
+
+// sweepStopped reports that a sweep has been stopped, and by whom.
+type sweepStopped struct{ by string }
+
+func (s *sweepStopped) Error() string { return s.by }
 
 // sweeper drives sweeps while this node leads.
 type sweeper struct {
@@ -58,8 +60,6 @@ type sweepRun struct {
 	*dispatcher
 	drive *sweep.Drive
 	began time.Time
-	// stop cancels the drive, and returns the time of the first call of stop.
-	stop func() time.Time
 }
 
 func newSweeper(n *Node) *sweeper {
@@ -90,17 +90,35 @@ func (w *sweeper) run() {
 	}
 }
 
+// serveTerm starts sweeps when it is their turn, and drives them. A stopped sweep writes its
+// results beside the next job.
 func (w *sweeper) serveTerm(ctx context.Context) {
+	var group sync.WaitGroup
+	defer group.Wait()
+	// driven holds, by job, a channel that is closed when runTurn has returned.
+	driven := map[string]chan struct{}{}
 	for ctx.Err() == nil {
+		// This comes first, so that the state shows what those turns have logged.
+		maps.DeleteFunc(driven, func(_ string, over chan struct{}) bool { return isClosed(over) })
 		state, updated := w.machine.watch()
-		var again <-chan time.Time
-		if job := state.Current(); job != nil && job.Spec.Sweep {
-			if job.Phase != control.Initialising {
-				w.runToEnd(ctx, job)
-			} else if w.nodes.working() >= cmp.Or(job.Spec.Nodes, w.config.JobNodes) {
-				// A failed command is retried in the next round.
-				_ = w.commitCommand(ctx, control.Command{Sweep: &control.Sweep{Job: job.ID}})
+		for _, job := range state.Jobs {
+			if job.Spec.Sweep && (job.Active() || job.Phase == control.Stopping) && driven[job.ID] == nil {
+				over := make(chan struct{})
+				driven[job.ID] = over
+				group.Go(func() {
+					defer close(over)
+					w.runTurn(ctx, job)
+				})
 			}
+		}
+		next := state.Current()
+		waiting := next != nil && next.Spec.Sweep && next.Waiting()
+		if waiting && w.obstacle(next) == "" {
+			// A failed command is retried in the next round.
+			_ = w.commitCommand(ctx, control.Command{Sweep: &control.Sweep{Job: next.ID}})
+		}
+		var again <-chan time.Time
+		if waiting || len(driven) > 0 {
 			again = time.After(sweepTick)
 		}
 		select {
@@ -111,11 +129,19 @@ func (w *sweeper) serveTerm(ctx context.Context) {
 	}
 }
 
-// runToEnd runs a sweep and logs its end, unless the job ends otherwise or ctx is done first.
-func (w *sweeper) runToEnd(ctx context.Context, job *control.Job) {
-	ctx, cancel := w.whileLive(ctx, job.ID)
+func isClosed(c <-chan struct{}) bool {
+	select {
+	case <-c:
+		return true
+	default:
+		return false
+	}
+}
+
+// runTurn runs a sweep and logs its suspension or its end, unless ctx is done first.
+func (w *sweeper) runTurn(ctx context.Context, job *control.Job) {
+	ctx, cancel := w.while(ctx, job.ID, func(j *control.Job) bool { return !j.Phase.Ended() })
 	defer cancel()
-	defer w.current.Store(nil)
 	w.log.Info("coordinating a sweep", "job", job.ID)
 	end := &control.End{Job: job.ID, Phase: control.Done}
 	err := guard("the sweep", func() (err error) {
@@ -125,20 +151,22 @@ func (w *sweeper) runToEnd(ctx context.Context, job *control.Job) {
 	if errors.As(err, new(*sweep.Failure)) {
 		err = fmt.Errorf("%w\nto continue past failures, submit it with --set sweep.on_error=skip", err)
 	}
-	stopped := errors.Is(err, errSweepStopped)
-	if stopped {
-		end.Reason = err.Error()
-	} else if err != nil {
+	switch stopped, ok := errors.AsType[*sweepStopped](err); {
+	case ctx.Err() != nil:
+		return
+	case ok:
+		end.Reason = stopped.Error()
+	case errors.Is(err, errSuspending):
+		// If the command fails, serveTerm starts another turn, which ends at once.
+		_ = w.commitCommand(ctx, control.Command{Move: &control.Move{Job: job.ID, To: control.Suspended}})
+		return
+	case err != nil:
 		end.Phase, end.Reason = control.Failed, fmt.Sprintf("%.8000s", err)
 	}
-	// Unless the sweep was stopped, a draining node waits and does not end it, because the results
-	// would leave with the node.
-	for !stopped && w.drain.started() && sleep(ctx, sweepTick) {
+	// A draining node waits and does not end the sweep, because the results would leave with it.
+	for w.drain.started() && sleep(ctx, sweepTick) {
 	}
-	if stopped && w.drain.started() { // the next leader would not know of the stop
-		end.Result = nil
-	}
-	if ctx.Err() == nil && w.commitCommand(ctx, control.Command{End: end}) == nil {
+	if ctx.Err() == nil && w.commitCommand(ctx, control.Command{End: w.withOutcome(end)}) == nil {
 		w.log.Info("sweep ended", "job", job.ID, "phase", end.Phase)
 	}
 }
@@ -150,7 +178,7 @@ func (w *sweeper) complete(ctx context.Context, job *control.Job) ([]byte, error
 	if err != nil {
 		return nil, err
 	}
-	dir := filepath.Join(w.config.Dir, sweepDir)
+	dir := filepath.Join(w.config.Dir, sweepDir, job.ID)
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
 	}
@@ -162,31 +190,16 @@ func (w *sweeper) complete(ctx context.Context, job *control.Job) ([]byte, error
 	}
 	ledger, d := &loggedLedger{Ledger: files}, newDispatcher(w.Node, job)
 	drive := &sweep.Drive{Sweep: s, Ledger: ledger, Runner: d.run, Parallel: max(parallelPoints, 2*d.allWorkers()), Brief: true}
-	driving, cancel := context.WithCancelCause(ctx)
-	run := &sweepRun{d, drive, time.Now(), sync.OnceValue(func() time.Time {
-		cancel(errSweepStopped)
-		return time.Now()
-	})}
-	w.current.Store(run)
-
-	var group sync.WaitGroup
-	defer group.Wait()
-	defer cancel(nil)
-	group.Go(func() { d.feedNodes(driving) })
-	group.Go(func() {
-		err := ledger.replicate(driving, func(batch []byte) error {
-			return w.commitCommand(driving, control.Command{Sweep: &control.Sweep{Job: job.ID, Rows: batch}})
-		})
-		if driving.Err() == nil {
-			w.log.Warn("further runs are kept on this node only; a new coordinator would repeat them", "job", job.ID, "reason", err)
-		}
-	})
-	if err = drive.Run(driving); err == nil {
+	run := &sweepRun{d, drive, time.Now()}
+	if job.Active() {
+		w.current.Store(run)
+		defer w.current.CompareAndSwap(run, nil)
+	}
+	if err = run.compute(ctx, ledger); err == nil {
 		return run.writeResults(ctx)
 	}
-	cancel(err)
-	if err = context.Cause(driving); ctx.Err() != nil || drive.Progress().Done == 0 ||
-		!errors.Is(err, errSweepStopped) && !errors.As(err, new(*sweep.Failure)) {
+	if ctx.Err() != nil || len(job.Rows) == 0 && drive.Progress().Done == 0 ||
+		!errors.As(err, new(*sweepStopped)) && !errors.As(err, new(*sweep.Failure)) {
 		return nil, err
 	}
 	partial, unwritten := run.writeResults(ctx)
@@ -196,28 +209,32 @@ func (w *sweeper) complete(ctx context.Context, job *control.Job) ([]byte, error
 	return partial, err
 }
 
-// stopSweep asks the leader to end a sweep with its results so far, and reports whether the leader
-// agreed. If so, it waits up to stopWait for the end. If not, the caller stops the job through the
-// Raft log, which discards the finished runs.
-func (b backend) stopSweep(ctx context.Context, id string) bool {
-	if job := b.job(id); job == nil || !job.Spec.Sweep {
-		return false
+// compute drives the sweep until it is complete, fails, is stopped or is to be suspended. The rows
+// that were finished by then are in the Raft log, as far as it takes them.
+func (r *sweepRun) compute(ctx context.Context, ledger *loggedLedger) error {
+	var group sync.WaitGroup
+	defer group.Wait()
+	logging, endLogging := context.WithCancel(ctx)
+	defer endLogging()
+	driving, endDriving := r.while(ctx, r.job.ID, func(j *control.Job) bool { return j.Active() && j.Phase != control.Suspending })
+	defer endDriving()
+	group.Go(func() { r.feedNodes(driving) })
+	group.Go(func() {
+		err := ledger.replicate(logging, func(batch []byte) error {
+			return r.commitCommand(ctx, control.Command{Sweep: &control.Sweep{Job: r.job.ID, Rows: batch}})
+		})
+		if err != nil && ctx.Err() == nil {
+			r.log.Warn("further runs are kept on this node only; they would be repeated under a new coordinator or after a suspension", "job", r.job.ID, "reason", err)
+		}
+	})
+	err := r.drive.Run(driving)
+	if !errors.Is(err, context.Canceled) || driving.Err() == nil {
+		return err
 	}
-	if a, err := b.askLeader(ctx, request{Ask: askStopSweep, Job: id}); err != nil || !a.Steered {
-		return false
+	if job := r.machine.state.Load().Job(r.job.ID); job != nil && job.Phase == control.Stopping {
+		return &sweepStopped{job.Explanation()}
 	}
-	ctx, cancel := context.WithTimeout(ctx, stopWait)
-	defer cancel()
-	live, release := b.whileLive(ctx, id)
-	defer release()
-	<-live.Done()
-	return true
-}
-
-// serveStop stops the sweep that this node drives. The response says whether it is about to end.
-func (w *sweeper) serveStop(id string) *response {
-	r := w.current.Load()
-	return &response{Steered: r != nil && r.job.ID == id && time.Since(r.stop()) < stopGrace}
+	return errSuspending
 }
 
 func (r *sweepRun) writeResults(ctx context.Context) ([]byte, error) {
@@ -236,6 +253,9 @@ func (r *sweepRun) writeResults(ctx context.Context) ([]byte, error) {
 	}
 	if res.Sweep.Status = summary.Group(uint64(s.Runs)) + " runs"; s.Partial {
 		res.Sweep.Status += " (partial results)"
+		// The drive may have been stopped before it had counted all rows of its ledger.
+		res.Sweep.Left = max(res.Sweep.Left+res.Sweep.Runs-int64(s.Runs), 0)
+		res.Sweep.Runs, res.Sweep.Failed = int64(s.Runs), int64(s.Failed)
 	}
 	path := filepath.Join(dir, summary.File)
 	// Only a small summary goes into the Raft log. Clients read a larger one from its file.
@@ -275,25 +295,6 @@ func (b backend) submitSweep(ctx context.Context, s api.Submission) (string, err
 		return "", api.Errorf(api.Invalid, "%v", err)
 	}
 	return b.enqueue(ctx, &control.Submit{Key: s.Key, Name: cmp.Or(s.Name, session.ScenarioName(w.Spec.Name)), Spec: s.Spec}, s.Bundle)
-}
-
-// whileLive returns a context that is also canceled when a job ends.
-func (n *Node) whileLive(ctx context.Context, id string) (context.Context, context.CancelFunc) {
-	ctx, cancel := context.WithCancel(ctx)
-	go func() {
-		defer cancel()
-		for ctx.Err() == nil {
-			state, updated := n.machine.watch()
-			if job := state.Job(id); job == nil || job.Phase.Ended() {
-				return
-			}
-			select {
-			case <-updated:
-			case <-ctx.Done():
-			}
-		}
-	}()
-	return ctx, cancel
 }
 
 // sleep waits for d, and reports false if ctx is done first.

@@ -95,7 +95,7 @@ func (d *dispatcher) feedNodes(ctx context.Context) {
 	var group sync.WaitGroup
 	defer group.Wait()
 	feeding := map[control.Node]context.CancelFunc{}
-	for more := true; more; more = sleep(ctx, sweepTick) {
+	for more := ctx.Err() == nil; more; more = sleep(ctx, sweepTick) {
 		takers := d.takers()
 		for node, stopFeeding := range feeding {
 			if !slices.Contains(takers, node) {

@@ -46,10 +46,12 @@ func (l *loggedLedger) take(stop bool) (rows []sweep.Row) {
 	return rows
 }
 
-// replicate commits batches until one is refused or ctx is done.
+// replicate commits batches until one is refused or ctx is done. In the second case it commits the
+// pending rows first.
 func (l *loggedLedger) replicate(ctx context.Context, commit func(batch []byte) error) (err error) {
 	defer l.take(true)
-	for err == nil && sleep(ctx, commitEvery) {
+	for more := true; more && err == nil; {
+		more = sleep(ctx, commitEvery)
 		for rows := l.take(false); len(rows) > 0 && err == nil; {
 			var batch bytes.Buffer
 			zip := gzip.NewWriter(&batch)

@@ -226,7 +226,7 @@ func TestSweepIsAJob(t *testing.T) {
 	_, saving := stopped.job.RequestSave(ctx)
 	_, garbage := c.Submit(ctx, api.Submission{Bundle: []byte("x"), Spec: control.Spec{Sweep: true}})
 	_, paced := c.Submit(ctx, api.Submission{Bundle: []byte("{}"), Spec: control.Spec{Sweep: true, Pace: "1"}})
-	for _, err := range []error{saving, stopped.job.Suspend(ctx), stopped.job.SetPace(ctx, 1), garbage, paced} {
+	for _, err := range []error{saving, stopped.job.SetPace(ctx, 1), garbage, paced} {
 		if err == nil || !strings.Contains(err.Error(), "a sweep") {
 			t.Errorf("got %v, want a refusal", err)
 		}

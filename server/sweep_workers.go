@@ -56,11 +56,11 @@ type currentWorkers struct {
 // runs.
 func (n *Node) takeBlock(ctx context.Context, id string, b block) (*response, error) {
 	job := n.machine.state.Load().Job(id)
-	if job == nil && n.catchUp(ctx) == nil {
+	if (job == nil || !job.Active()) && n.catchUp(ctx) == nil {
 		job = n.machine.state.Load().Job(id)
 	}
-	if job == nil {
-		return nil, fmt.Errorf("it has not read %s from the cluster log yet", id)
+	if job == nil || !job.Active() {
+		return nil, fmt.Errorf("it has not read from the cluster log that it is the turn of %s", id)
 	}
 	n.currentWorkers.mu.Lock()
 	defer n.currentWorkers.mu.Unlock()
@@ -85,7 +85,7 @@ func (n *Node) takeBlock(ctx context.Context, id string, b block) (*response, er
 
 func (n *Node) startSweepWorkers(job *control.Job, id string) *sweepWorkers {
 	c := &sweepWorkers{id: id, workers: runsAtOnce(job, n.config.Workers), todo: make(chan runKey, maxBlock), rows: make(chan []byte, maxBlock)}
-	live, cancel := n.whileLive(n.ctx, job.ID)
+	live, cancel := n.while(n.ctx, job.ID, (*control.Job).Active)
 	c.ctx, c.end = context.WithCancelCause(live)
 	c.lease = time.AfterFunc(workersLease, func() { c.end(errors.New("it lost contact with the coordinator")) })
 	n.currentWorkers.group.Go(func() {

@@ -71,6 +71,8 @@ func submit(ctx context.Context, c *api.Client, s api.Submission, o Options) (*J
 	if s.Key = o.Key; s.Key == "" && o.Patience > 0 {
 		s.Key = rand.Text() // an attempt whose response was lost may have created the job
 	}
+	// A limit below a millisecond must not become none.
+	s.Spec.Priority, s.Spec.TimeLimit = o.Priority, (o.TimeLimit + time.Millisecond - 1).Milliseconds()
 	var id string
 	err := Patiently(ctx, o.Patience, o.Notify, func() (err error) {
 		id, err = c.Submit(ctx, s)
@@ -111,7 +113,7 @@ func (j *Job) Continue(ctx context.Context) error { return j.move(ctx, control.R
 // Stop implements Run.
 func (j *Job) Stop(ctx context.Context) error { return j.move(ctx, control.Stopping) }
 
-// Suspend asks the job to take a final checkpoint and release its nodes.
+// Suspend asks the job to save its work and release its nodes.
 func (j *Job) Suspend(ctx context.Context) error { return j.move(ctx, control.Suspending) }
 
 // AwaitSuspended waits until the job is suspended.

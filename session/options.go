@@ -56,6 +56,10 @@ type Options struct {
 	// Key is an idempotency key for Submit: while the cluster keeps a job with this key, that job
 	// is returned.
 	Key string
+	// Priority orders the queue of the cluster that Submit calls; see control.Spec.
+	Priority int
+	// TimeLimit is the wall time for which a submitted job may have the nodes, or 0 for no limit.
+	TimeLimit time.Duration
 	// Patience is how long Submit waits for a cluster that is not available yet.
 	Patience time.Duration
 

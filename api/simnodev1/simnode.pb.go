@@ -37,7 +37,7 @@ type Phase int32
 
 const (
 	Phase_PHASE_UNSPECIFIED Phase = 0
-	// The job is waiting for nodes or earlier jobs, or is being set up.
+	// The job is waiting for nodes or other jobs, or is being set up.
 	Phase_PHASE_INITIALISING Phase = 1
 	Phase_PHASE_RUNNING      Phase = 2
 	Phase_PHASE_PAUSED       Phase = 3
@@ -127,9 +127,15 @@ type Spec struct {
 	// When region borders move to even out the load: "auto" (the default), "off", or such as
 	// "every=30s".
 	Balance string `protobuf:"bytes,10,opt,name=balance,proto3" json:"balance,omitempty"`
-	// The bundle is a sweep, as "simnode submit" packs it. Only nodes, regions (of each run) and
-	// workers (concurrent runs on each node) can be set with it.
-	Sweep         bool `protobuf:"varint,11,opt,name=sweep,proto3" json:"sweep,omitempty"`
+	// The bundle is a sweep, as "simnode submit" packs it. Only nodes, regions (of each run),
+	// workers (concurrent runs on each node), priority and time_limit_ms can be set with it.
+	Sweep bool `protobuf:"varint,11,opt,name=sweep,proto3" json:"sweep,omitempty"`
+	// From -1000 to 1000. The queue is in order of priority, highest first, and a job that can start
+	// suspends one with a lower priority.
+	Priority int32 `protobuf:"varint,12,opt,name=priority,proto3" json:"priority,omitempty"`
+	// Wall time in milliseconds for which the job may have the nodes before it is stopped; 0 for no
+	// limit.
+	TimeLimitMs   int64 `protobuf:"varint,13,opt,name=time_limit_ms,json=timeLimitMs,proto3" json:"time_limit_ms,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -239,6 +245,20 @@ func (x *Spec) GetSweep() bool {
 		return x.Sweep
 	}
 	return false
+}
+
+func (x *Spec) GetPriority() int32 {
+	if x != nil {
+		return x.Priority
+	}
+	return 0
+}
+
+func (x *Spec) GetTimeLimitMs() int64 {
+	if x != nil {
+		return x.TimeLimitMs
+	}
+	return 0
 }
 
 // Checkpoints says when a job takes checkpoints and which it keeps.
@@ -361,7 +381,17 @@ type Job struct {
 	// The key that it was submitted with, if any.
 	Key string `protobuf:"bytes,19,opt,name=key,proto3" json:"key,omitempty"`
 	// When and why nodes were stopped while it ran: the last 16, oldest first.
-	Stops         []string `protobuf:"bytes,20,rep,name=stops,proto3" json:"stops,omitempty"`
+	Stops []string `protobuf:"bytes,20,rep,name=stops,proto3" json:"stops,omitempty"`
+	// The name of the token or certificate that it was submitted with, if any.
+	Owner string `protobuf:"bytes,21,opt,name=owner,proto3" json:"owner,omitempty"`
+	// The name of its phase, such as "running"; but "queued" while it waits to start or to resume,
+	// and "stopped" if it is done without having reached its end.
+	State string `protobuf:"bytes,22,opt,name=state,proto3" json:"state,omitempty"`
+	// Its place in the queue, counting from 1; 0 if it is not waiting.
+	Place uint32 `protobuf:"varint,23,opt,name=place,proto3" json:"place,omitempty"`
+	// It is not one of the caller's jobs. A caller without a name has all jobs, and one who owns none
+	// has those without an owner.
+	Foreign       bool `protobuf:"varint,24,opt,name=foreign,proto3" json:"foreign,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -534,6 +564,34 @@ func (x *Job) GetStops() []string {
 		return x.Stops
 	}
 	return nil
+}
+
+func (x *Job) GetOwner() string {
+	if x != nil {
+		return x.Owner
+	}
+	return ""
+}
+
+func (x *Job) GetState() string {
+	if x != nil {
+		return x.State
+	}
+	return ""
+}
+
+func (x *Job) GetPlace() uint32 {
+	if x != nil {
+		return x.Place
+	}
+	return 0
+}
+
+func (x *Job) GetForeign() bool {
+	if x != nil {
+		return x.Foreign
+	}
+	return false
 }
 
 // Checkpoint is a committed checkpoint.
@@ -2008,7 +2066,7 @@ type SubmitRequest struct {
 	Bundle []byte `protobuf:"bytes,1,opt,name=bundle,proto3" json:"bundle,omitempty"`
 	// Name of the job, for people; empty for that of the scenario.
 	Name string `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
-	// If from is set, only regions, nodes, workers, checkpoints, pace and balance can be chosen.
+	// If from is set, seed, end, set and record cannot be chosen.
 	Spec *Spec `protobuf:"bytes,3,opt,name=spec,proto3" json:"spec,omitempty"`
 	// A run in the archive of the node that is asked: NAME for its newest checkpoint, NAME@NUMBER for
 	// another.
@@ -2979,7 +3037,7 @@ var File_simnode_proto protoreflect.FileDescriptor
 const file_simnode_proto_rawDesc = "" +
 	"\n" +
 	"\rsimnode.proto\x12\n" +
-	"simnode.v1\"\x9f\x02\n" +
+	"simnode.v1\"\xdf\x02\n" +
 	"\x04Spec\x12\x12\n" +
 	"\x04seed\x18\x01 \x01(\tR\x04seed\x12\x10\n" +
 	"\x03end\x18\x02 \x01(\tR\x03end\x12\x10\n" +
@@ -2992,7 +3050,9 @@ const file_simnode_proto_rawDesc = "" +
 	"\x04pace\x18\t \x01(\tR\x04pace\x12\x18\n" +
 	"\abalance\x18\n" +
 	" \x01(\tR\abalance\x12\x14\n" +
-	"\x05sweep\x18\v \x01(\bR\x05sweep\"\x9f\x01\n" +
+	"\x05sweep\x18\v \x01(\bR\x05sweep\x12\x1a\n" +
+	"\bpriority\x18\f \x01(\x05R\bpriority\x12\"\n" +
+	"\rtime_limit_ms\x18\r \x01(\x03R\vtimeLimitMs\"\x9f\x01\n" +
 	"\vCheckpoints\x12\x19\n" +
 	"\bevery_ms\x18\x01 \x01(\x03R\aeveryMs\x12 \n" +
 	"\fevery_sim_ns\x18\x02 \x01(\x03R\n" +
@@ -3000,7 +3060,7 @@ const file_simnode_proto_rawDesc = "" +
 	"\tkeep_last\x18\x03 \x01(\rR\bkeepLast\x12\x1d\n" +
 	"\n" +
 	"keep_every\x18\x04 \x01(\x04R\tkeepEvery\x12\x17\n" +
-	"\amtbf_ms\x18\x05 \x01(\x03R\x06mtbfMs\"\xe0\x04\n" +
+	"\amtbf_ms\x18\x05 \x01(\x03R\x06mtbfMs\"\xbc\x05\n" +
 	"\x03Job\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12'\n" +
@@ -3027,7 +3087,11 @@ const file_simnode_proto_rawDesc = "" +
 	"\barchived\x18\x10 \x01(\x04R\barchived\x12\x12\n" +
 	"\x04from\x18\x11 \x01(\tR\x04from\x12\x10\n" +
 	"\x03key\x18\x13 \x01(\tR\x03key\x12\x14\n" +
-	"\x05stops\x18\x14 \x03(\tR\x05stops\"\xd8\x01\n" +
+	"\x05stops\x18\x14 \x03(\tR\x05stops\x12\x14\n" +
+	"\x05owner\x18\x15 \x01(\tR\x05owner\x12\x14\n" +
+	"\x05state\x18\x16 \x01(\tR\x05state\x12\x14\n" +
+	"\x05place\x18\x17 \x01(\rR\x05place\x12\x18\n" +
+	"\aforeign\x18\x18 \x01(\bR\aforeign\"\xd8\x01\n" +
 	"\n" +
 	"Checkpoint\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x12\x13\n" +

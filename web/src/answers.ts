@@ -119,4 +119,4 @@ export interface FrameHeader {
 }
 
 /** Job is the part of a job of api/simnode.proto that the page uses. */
-export interface Job { id: string; name?: string; phase?: string; spec?: { sweep?: boolean } }
+export interface Job { id: string; name?: string; phase?: string; place?: number; spec?: { sweep?: boolean } }

@@ -131,7 +131,7 @@ export class Page {
   /** openRun waits for the list of jobs only if the address names none. */
   private async openRun(listed: Promise<Job[]>): Promise<void> {
     const jobs = this.address.run ? [] : await listed;
-    const underWay = jobs.find((job) => job.phase === "PHASE_RUNNING" || job.phase === "PHASE_PAUSED");
+    const underWay = jobs.find((job) => !job.place && (job.phase === "PHASE_RUNNING" || job.phase === "PHASE_PAUSED"));
     const id = (this.address.run ||= (underWay ?? jobs[0])?.id ?? "");
     if (!id) return;
     const run = await Run.open(this, id);

@@ -104,8 +104,8 @@ type ClusterClient interface {
 	// Save requests a checkpoint as soon as possible. The checkpoint is committed once Job.save_asked
 	// is false. Role operate.
 	Save(context.Context, *connect.Request[simnodev1.SaveRequest]) (*connect.Response[simnodev1.SaveResponse], error)
-	// Suspend takes a last checkpoint, after which no node runs the job until it is resumed. Role
-	// operate.
+	// Suspend takes a last checkpoint, or stores the finished runs of a sweep. No node then runs the
+	// job until it is resumed. Role operate.
 	Suspend(context.Context, *connect.Request[simnodev1.SuspendRequest]) (*connect.Response[simnodev1.SuspendResponse], error)
 	// Drain moves a node's work to the others, after which it leaves the cluster. It returns at once;
 	// call it again with poll set to follow the drain. Role operate.
@@ -341,8 +341,8 @@ type ClusterHandler interface {
 	// Save requests a checkpoint as soon as possible. The checkpoint is committed once Job.save_asked
 	// is false. Role operate.
 	Save(context.Context, *connect.Request[simnodev1.SaveRequest]) (*connect.Response[simnodev1.SaveResponse], error)
-	// Suspend takes a last checkpoint, after which no node runs the job until it is resumed. Role
-	// operate.
+	// Suspend takes a last checkpoint, or stores the finished runs of a sweep. No node then runs the
+	// job until it is resumed. Role operate.
 	Suspend(context.Context, *connect.Request[simnodev1.SuspendRequest]) (*connect.Response[simnodev1.SuspendResponse], error)
 	// Drain moves a node's work to the others, after which it leaves the cluster. It returns at once;
 	// call it again with poll set to follow the drain. Role operate.

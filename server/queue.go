@@ -1,0 +1,107 @@
+package server
+
+import (
+	"context"
+	"time"
+
+	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/control"
+)
+
+// stopWait is how long the stop of a sweep waits for the sweep to write its results and end.
+const stopWait = 2 * time.Second
+
+// Move implements api.Backend.
+func (b backend) Move(ctx context.Context, id string, to control.Phase) error {
+	if b.Steer(ctx, id, to) {
+		return nil
+	}
+	move := &control.Move{Job: id, To: to}
+	if to == control.Stopping {
+		move.Cause, move.By = control.Requested, api.Caller(ctx)
+	}
+	if _, err := b.commitCommand(ctx, control.Command{Move: move}); err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, stopWait)
+	defer cancel()
+	writing, release := b.while(ctx, id, func(job *control.Job) bool { return job.Spec.Sweep && job.Phase == control.Stopping })
+	defer release()
+	<-writing.Done()
+	return nil
+}
+
+// waits describes what a job in the queue is waiting for.
+func (b backend) waits(job *control.Job) string {
+	if why := b.obstacle(job); why != "" {
+		return why
+	}
+	if first := b.machine.state.Load().Current(); first != nil && first.ID != job.ID {
+		return "queued behind " + first.ID
+	}
+	return "waiting for the coordinator"
+}
+
+// obstacle says why a job in the queue could not start if it had its turn, or returns "".
+func (n *Node) obstacle(job *control.Job) string {
+	return job.Obstacle(n.nodes.except(""), n.config.JobNodes)
+}
+
+// withOutcome returns a copy of an End that says how its job ends in the eyes of users.
+func (n *Node) withOutcome(end *control.End) *control.End {
+	var ended control.Job
+	if job := n.machine.state.Load().Job(end.Job); job != nil {
+		ended = *job
+	}
+	ended.Phase, ended.Reason, ended.Result = end.Phase, end.Reason, end.Result
+	counted := *end
+	counted.Outcome = displayedJob(&ended).Outcome()
+	return &counted
+}
+
+// while returns a context that is also canceled as soon as a job is forgotten, or holds returns
+// false for it.
+func (n *Node) while(ctx context.Context, id string, holds func(*control.Job) bool) (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithCancel(ctx)
+	check := func() <-chan struct{} {
+		state, updated := n.machine.watch()
+		if job := state.Job(id); job == nil || !holds(job) {
+			cancel()
+		}
+		return updated
+	}
+	go func(updated <-chan struct{}) {
+		for {
+			select {
+			case <-updated:
+				updated = check()
+			case <-ctx.Done():
+				return
+			}
+		}
+	}(check())
+	return ctx, cancel
+}
+
+// jobs collects the metrics of the queue and of how jobs have ended.
+func (c *collector) jobs(s samples) {
+	state := c.n.machine.state.Load()
+	unfinished := 0
+	for _, job := range state.Jobs {
+		if !job.Phase.Ended() {
+			unfinished++
+		}
+		s.gauge("job_state", "1 for the state of each job that the cluster keeps.", 1, jobLabel, job.ID, "state", displayedJob(job).Status(), "owner", job.User)
+	}
+	s.gauge("jobs", "Unfinished jobs.", float64(unfinished))
+	s.gauge("jobs_queued", "Jobs that wait for their turn.", float64(len(control.Queue(state.Jobs))))
+	// A restarted node that has not read its log would show the counts as reset.
+	if (backend{c.n}).Ready() != nil {
+		return
+	}
+	const ended = "Jobs that have ended, by outcome."
+	s.counter("jobs_ended_total", ended, state.Outcomes.Done, "outcome", string(control.OutcomeDone))
+	s.counter("jobs_ended_total", ended, state.Outcomes.Stopped, "outcome", string(control.OutcomeStopped))
+	s.counter("jobs_ended_total", ended, state.Outcomes.TimedOut, "outcome", string(control.OutcomeTimedOut))
+	s.counter("jobs_ended_total", ended, state.Outcomes.Failed, "outcome", string(control.OutcomeFailed))
+}
