@@ -26,6 +26,17 @@ type Options struct {
 	Progress func(Progress)
 	// Mutant is a deliberate bug to inject, or nil.
 	Mutant *Mutant
+	// Queue gives every seed several jobs that overtake and suspend one another.
+	Queue bool
+}
+
+// settings draws the settings of a seed.
+func (o *Options) settings(seed uint64) *settings {
+	s := drawSettings(seed)
+	if o.Queue {
+		s.drawQueue(newStream(seed, streamQueue))
+	}
+	return s
 }
 
 // Progress is the progress of a campaign.
@@ -85,11 +96,11 @@ func (f *Finding) String() string {
 }
 
 // Run runs one seed.
-func Run(seed uint64, m *Mutant) *Result { return runSeed(seed, m, newReferences()) }
+func Run(seed uint64, m *Mutant) *Result { return runSeed(seed, &Options{Mutant: m}, newReferences()) }
 
-func runSeed(seed uint64, m *Mutant, refs *references) *Result {
-	s := drawSettings(seed)
-	return play(seed, s, drawPlan(seed, s), m, refs)
+func runSeed(seed uint64, o *Options, refs *references) *Result {
+	s := o.settings(seed)
+	return play(seed, s, drawPlan(seed, s), o.Mutant, refs)
 }
 
 // Campaign runs many seeds. It starts no more once there are o.MostFindings findings or ctx is
@@ -148,10 +159,10 @@ func (c *campaign) take(ctx context.Context) (uint64, bool) {
 
 // run runs a seed, twice if Options.Again selects it, and adds the result to the report.
 func (c *campaign) run(seed uint64) {
-	r := runSeed(seed, c.o.Mutant, c.refs)
+	r := runSeed(seed, &c.o, c.refs)
 	again := (seed-c.o.Seed)%c.o.Again == 0
 	if again && r.Wrong == "" {
-		if x := runSeed(seed, c.o.Mutant, c.refs); x.Hash != r.Hash || x.Steps != r.Steps {
+		if x := runSeed(seed, &c.o, c.refs); x.Hash != r.Hash || x.Steps != r.Steps {
 			r.Wrong = fmt.Sprintf("two runs of one seed differ: hash %016x after %d steps, and %016x after %d", r.Hash, r.Steps, x.Hash, x.Steps)
 		}
 	}
@@ -183,7 +194,10 @@ func (c *campaign) shrink(r *Result) *Finding {
 		Seed: r.Seed, Step: r.WrongStep, Time: r.WrongTime, Wrong: r.Wrong, Cluster: r.Cluster, Faults: r.Faults, Needed: r.Faults, Last: r.Last,
 		Command: fmt.Sprintf("simnode chaos --seed %d --seeds 1", r.Seed),
 	}
-	s := drawSettings(r.Seed)
+	if c.o.Queue {
+		f.Command += " --queue"
+	}
+	s := c.o.settings(r.Seed)
 	p := drawPlan(r.Seed, s)
 	for i := len(p.faults) - 1; i >= 0; i-- {
 		q := p.without(i, s)

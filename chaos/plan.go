@@ -258,7 +258,9 @@ func (p *plan) settle(s *settings) {
 	}
 	spare, need := (voters-1)/2, 1
 	for _, j := range s.jobs {
-		need = max(need, j.nodes)
+		if j.nodes != tooManyNodes {
+			need = max(need, j.nodes)
+		}
 	}
 	gone := make([]bool, len(s.roles))
 	for i := range p.faults {

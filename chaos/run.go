@@ -61,6 +61,7 @@ type Counts struct {
 	Turns, Bounds, Cuts, Migrated uint64
 	// Balances counts the cuts that adopted a new map.
 	Balances uint64
+	Queue    QueueCounts
 }
 
 // Add adds o to c.
@@ -69,6 +70,7 @@ func (c *Counts) Add(o *Counts) {
 	for i, x := range c.all() {
 		*x += *theirs[i]
 	}
+	c.Queue.add(o.Queue)
 	for r := range c.Kills {
 		for p := range c.Kills[r] {
 			c.Kills[r][p] += o.Kills[r][p]
@@ -112,7 +114,7 @@ func (w *world) count(c *Counts) {
 		Commits: t.commits, Abandoned: t.abandoned, Unfit: t.unfit, Surrendered: w.surrendered, Restores: t.restores, Kills: t.kills,
 	}
 	c.Older = w.lost
-	c.Widenings = w.widenings
+	c.Widenings, c.Queue = w.widenings, w.turns
 	c.HandOvers, c.Joined, c.Drained, c.Upsets = w.moves.handovers, w.moves.joined, w.moves.drained, w.moves.upsets
 	if a := w.archive; a != nil {
 		c.Archived, c.Fetched = a.copied, a.read

@@ -34,6 +34,7 @@ const (
 	streamSteering
 	streamSteps
 	streamHops
+	streamQueue
 )
 
 func newStream(seed uint64, subsystem sim.EntityID) *stream {
@@ -106,6 +107,10 @@ type jobSettings struct {
 	checkpoints    control.Checkpoints
 	pace           float64
 	balance        string
+	priority       int
+	timeLimit      time.Duration
+	// leftPaused makes the user pause the job while others wait, until it is suspended for that.
+	leftPaused bool
 	// at is the time of submission, relative to the start of the cluster.
 	at time.Duration
 }

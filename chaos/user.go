@@ -60,7 +60,7 @@ func (u *user) begin() {
 // the next poll.
 func (u *user) poll() {
 	job := u.w.log.last().Current()
-	if u.brakes == 0 && job != nil && job.Phase == control.Paused {
+	if !u.tendQueue() && u.brakes == 0 && job != nil && job.Phase == control.Paused {
 		u.move(control.Running)
 	}
 	for _, job := range u.w.log.last().Jobs {
@@ -79,7 +79,10 @@ func (u *user) satisfied() bool {
 func (u *user) submit(x *wanted) {
 	x.job = ""
 	x.submitKey = u.ask(control.Command{Submit: &control.Submit{
-		Name: "chaos", Bundle: hashOf(x.spec.bundle()), Spec: control.Spec{Regions: x.regions, Nodes: x.nodes, Checkpoints: x.checkpoints, Balance: x.balance}, Pace: x.pace,
+		Name: "chaos", Bundle: hashOf(x.spec.bundle()), Pace: x.pace,
+		Spec: control.Spec{
+			Regions: x.regions, Nodes: x.nodes, Checkpoints: x.checkpoints, Balance: x.balance, Priority: x.priority, TimeLimit: x.timeLimit.Milliseconds(),
+		},
 	}}, x.spec.bundle())
 }
 

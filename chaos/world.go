@@ -46,6 +46,7 @@ type world struct {
 	ambushes int
 
 	moves moves
+	turns QueueCounts
 
 	steps uint64
 	// recoveries counts the epochs that followed a loss or a suspension, and failed the failed

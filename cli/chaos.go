@@ -22,6 +22,7 @@ const (
 func (e *env) chaosCommand() *cobra.Command {
 	seeds := &count{most: maxSeeds}
 	var first uint64
+	var queue bool
 	format := newWord("FORMAT", "text", "json")
 	cmd := &cobra.Command{
 		Use:   "chaos [flags]",
@@ -36,7 +37,7 @@ leading up to it.
 Exit codes: 0 all seeds passed, 1 a seed failed, 2 bad usage, 130 interrupted.`,
 		Args: noArguments,
 		RunE: e.wrapRun(func(cmd *cobra.Command, _ []string) error {
-			o := chaos.Options{Seed: first, Seeds: defaultSeeds, Progress: e.chaosProgress()}
+			o := chaos.Options{Seed: first, Seeds: defaultSeeds, Queue: queue, Progress: e.chaosProgress()}
 			if seeds.n > 0 {
 				o.Seeds = uint64(seeds.n)
 			}
@@ -58,6 +59,7 @@ Exit codes: 0 all seeds passed, 1 a seed failed, 2 bad usage, 130 interrupted.`,
 	}
 	cmd.Flags().Var(seeds, "seeds", fmt.Sprintf("number of seeds to run (default %d)", defaultSeeds))
 	cmd.Flags().Uint64Var(&first, "seed", 0, "start at seed `S`")
+	cmd.Flags().BoolVar(&queue, "queue", false, "give every seed several jobs that overtake and suspend one another")
 	format.add(cmd, "output", "o", "output format: text or json")
 	return cmd
 }
@@ -117,6 +119,14 @@ type chaosCountsJSON struct {
 	Surrendered uint64 `json:"jobs_without_a_good_copy"`
 	// Kills counts killed processes by their role and by the job's phase.
 	Kills []chaosKillsJSON `json:"kills"`
+	Queue chaosQueueJSON   `json:"queue"`
+}
+
+type chaosQueueJSON struct {
+	Passed     uint64 `json:"passed"`
+	Outranked  uint64 `json:"outranked"`
+	LeftPaused uint64 `json:"left_paused"`
+	OutOfTime  uint64 `json:"out_of_time"`
 }
 
 type chaosKillsJSON struct {
@@ -156,6 +166,8 @@ func (e *env) printChaos(r *chaos.Report, first uint64, asJSON bool) error {
 	fmt.Fprintf(&b, "%d entities migrated to other members\n", c.Migrated)
 	fmt.Fprintf(&b, "%d new maps adopted, %d margins widened after a long jump\n", c.Balances, c.Widenings)
 	fmt.Fprintf(&b, "%d hand-overs (%d nodes joined, %d drained), %d kills and elections aimed at them\n", c.HandOvers, c.Joined, c.Drained, c.Upsets)
+	fmt.Fprintf(&b, "jobs passed one that could not start %d times; %d were suspended for a higher priority, %d when left paused; %d ran out of time\n",
+		c.Queue.Passed, c.Queue.Outranked, c.Queue.LeftPaused, c.Queue.OutOfTime)
 	printKills(&b, &c.Kills)
 	_, err := fmt.Fprint(e.stdout, b.String())
 	return err
@@ -185,6 +197,7 @@ func newChaosJSON(r *chaos.Report, first uint64) *chaosJSON {
 		Counts: chaosCountsJSON{
 			c.Nodes, c.Jobs, c.Recoveries, c.Failed, c.Faults, c.Crashes, c.Elections, c.Takeovers, c.Frames, c.FramesLost, c.Turns, c.Bounds, c.Cuts,
 			c.Migrated, c.Balances, c.HandOvers, c.Joined, c.Drained, c.Upsets, c.Widenings, c.Commits, c.Abandoned, c.Restores, c.Unfit, c.Surrendered, nil,
+			chaosQueueJSON(c.Queue),
 		},
 		Findings: []chaosFindingJSON{},
 	}

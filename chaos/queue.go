@@ -1,0 +1,128 @@
+package chaos
+
+import (
+	"slices"
+	"time"
+
+	"github.com/simnode/simnode/control"
+)
+
+// tooManyNodes is more nodes than any simulated cluster has.
+const tooManyNodes = 30
+
+// QueueCounts counts how jobs took turns on the nodes.
+type QueueCounts struct {
+	// Passed counts the times that a job got the nodes while one that could not start waited.
+	Passed uint64
+	// Outranked and LeftPaused count the suspensions by the coordinator, by their cause.
+	Outranked, LeftPaused uint64
+	// OutOfTime counts the stops at a time limit.
+	OutOfTime uint64
+}
+
+func (t *QueueCounts) add(o QueueCounts) {
+	*t = QueueCounts{t.Passed + o.Passed, t.Outranked + o.Outranked, t.LeftPaused + o.LeftPaused, t.OutOfTime + o.OutOfTime}
+}
+
+// drawQueue adds jobs that compete for the nodes. They have two programs between them, so that a
+// job which resumed from another's checkpoint would be noticed.
+func (s *settings) drawQueue(r *stream) {
+	first := s.jobs[0]
+	for n := 3 + r.n(2); len(s.jobs) < n; {
+		j := first
+		j.program += uint64(len(s.jobs) % 2)
+		j.regions, j.nodes = pick(r, 0, 1+r.n(8)), 1+r.n(first.nodes)
+		j.checkpoints = pick(r, first.checkpoints, first.checkpoints, control.Checkpoints{})
+		s.jobs = append(s.jobs, j)
+	}
+	at := first.at
+	for i := range s.jobs {
+		j := &s.jobs[i]
+		j.at, at = at, at+r.in(0, pick(r, time.Second, 3*time.Second))
+		j.priority, j.leftPaused = pick(r, i, i, 0, -1), r.Bernoulli(0.2)
+		if r.Bernoulli(0.15) {
+			j.timeLimit = r.in(time.Millisecond, pick(r, time.Second, 20*time.Second))
+		}
+	}
+	if r.Bernoulli(0.5) {
+		s.jobs = append(s.jobs, jobSettings{program: first.program, nodes: tooManyNodes, priority: pick(r, 0, 9), at: r.in(0, first.at)})
+	}
+	s.config.PauseLimit = r.in(50*time.Millisecond, 3*time.Second)
+}
+
+// tendQueue leaves a job paused, or waiting for too many nodes, for as long as others have work to
+// do. Unless the coordinator moves the queue, nothing goes on. tendQueue reports whether the
+// current job is to stay paused.
+func (u *user) tendQueue() (stayPaused bool) {
+	state := u.w.log.last()
+	for _, x := range u.wanted {
+		others := slices.ContainsFunc(u.wanted, func(y *wanted) bool { return !y.done && y.nodes != tooManyNodes })
+		if x.nodes == tooManyNodes && x.job != "" && !x.stopped && !others {
+			x.stopped = true
+			u.ask(control.Command{Move: &control.Move{Job: x.job, To: control.Stopping, Cause: control.Requested}}, nil)
+		}
+	}
+	x, job := u.current(), state.Current()
+	if x == nil || !x.leftPaused || !job.Active() {
+		return false
+	}
+	if !slices.ContainsFunc(control.Queue(state.Jobs), func(j *control.Job) bool {
+		return j.Phase != control.Paused && j.Spec.Nodes != tooManyNodes
+	}) {
+		return false
+	}
+	if job.Phase == control.Running {
+		u.move(control.Paused)
+	}
+	return true
+}
+
+// checkTurns checks that one job at most has the nodes, and that the coordinator takes them from a
+// job only for a reason.
+func (w *world) checkTurns(before, after *control.State) {
+	active := 0
+	for _, job := range after.Jobs {
+		was := before.Job(job.ID)
+		if job.Active() {
+			active++
+		}
+		if was == nil {
+			continue
+		}
+		if job.Active() && !was.Active() && slices.ContainsFunc(after.Jobs, func(j *control.Job) bool { return j.Waiting() && j.Deferred }) {
+			w.turns.Passed++
+		}
+		if job.Cause != was.Cause {
+			w.checkCause(job, after.Job(job.By))
+		}
+	}
+	if active > 1 {
+		w.fail("%d jobs have the nodes", active)
+	}
+}
+
+// checkCause checks why a job is stopped or suspended. next is the job that it makes way for.
+func (w *world) checkCause(job, next *control.Job) {
+	x := w.user.of(job)
+	switch job.Cause {
+	case control.Outranked:
+		w.turns.Outranked++
+		if next.Spec.Priority <= job.Spec.Priority {
+			w.fail("%s makes way for %s, whose priority is no higher", job.ID, next.ID)
+		}
+	case control.LeftPaused:
+		w.turns.LeftPaused++
+		x.leftPaused = false
+	case control.OutOfTime:
+		w.turns.OutOfTime++
+		x.stopped = true
+		if job.Spec.TimeLimit == 0 {
+			w.fail("%s is out of time, and has no limit", job.ID)
+		}
+	default:
+		return
+	}
+	if next != nil && next.Spec.Nodes == tooManyNodes {
+		w.fail("%s makes way for %s, which cannot start", job.ID, next.ID)
+	}
+}

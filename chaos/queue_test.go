@@ -1,0 +1,24 @@
+package chaos
+
+import (
+	"os"
+	"testing"
+)
+
+func TestJobsThatTakeTurnsGiveTheirOwnResults(t *testing.T) {
+	t.Parallel()
+	o := Options{Seeds: 24, Again: 12, Queue: true}
+	switch {
+	case os.Getenv("SIMNODE_LONG_TESTS") != "":
+		o.Seeds = 1000
+	case testing.Short():
+		o.Seeds = 4
+	}
+	r := Campaign(t.Context(), o)
+	check(t, r)
+	turns := r.Counts.Queue
+	t.Logf("%d seeds in %v: %+v", r.Seeds, r.Elapsed, turns)
+	if min(turns.Passed, turns.Outranked, turns.LeftPaused, turns.OutOfTime) == 0 && !testing.Short() {
+		t.Errorf("the seeds do not bring about all of %+v", turns)
+	}
+}
