@@ -56,16 +56,16 @@ func (u *user) begin() {
 	u.w.after(0, u.poll)
 }
 
-// poll unpauses the current job if no fault keeps it paused, resumes suspended jobs, and schedules
-// the next poll.
+// poll unpauses the current job if no fault keeps it paused, resumes all others that are paused or
+// suspended, and schedules the next poll.
 func (u *user) poll() {
 	job := u.w.log.last().Current()
 	if !u.tendQueue() && u.brakes == 0 && job != nil && job.Phase == control.Paused {
 		u.move(control.Running)
 	}
-	for _, job := range u.w.log.last().Jobs {
-		if job.Phase == control.Suspended {
-			u.ask(control.Command{Move: &control.Move{Job: job.ID, To: control.Running}}, nil)
+	for _, other := range u.w.log.last().Jobs {
+		if other.Phase == control.Suspended || other.Phase == control.Paused && other != job {
+			u.ask(control.Command{Move: &control.Move{Job: other.ID, To: control.Running}}, nil)
 		}
 	}
 	u.w.after(u.r.in(100*time.Millisecond, time.Second), u.poll)
