@@ -406,68 +406,6 @@ func (c *Client) Results(ctx context.Context, job string) (Results, error) {
 	return out, nil
 }
 
-// Watch calls see with a job's progress until the job has ended; the last phase is Done or Failed.
-// If a node stops responding or is cut off, Watch continues on another. If none responds for a few
-// seconds, it repeats the last progress with that as the Reason. If see returns an error, Watch
-// stops and returns it.
-func (c *Client) Watch(ctx context.Context, job string, see func(Progress) error) error {
-	var lost time.Time
-	var last Progress
-	for told := false; ; {
-		heard := false
-		err := c.each(ctx, reads, func(node *endpoint) error {
-			return c.watchAt(ctx, node, job, func(p Progress) error {
-				heard, told, last = true, false, p
-				return see(p)
-			})
-		})
-		if heard {
-			lost = time.Now()
-		}
-		// If no node has ever responded, retrying would hide a wrong address.
-		if err == nil || !isTransient(err) || lost.IsZero() || time.Since(lost) > c.options.Patience {
-			return err
-		}
-		if !told && time.Since(lost) > min(c.options.Patience/10, 3*time.Second) {
-			told, last.Reason = true, "lost contact with the cluster, and retrying: "+err.Error()
-			if err := see(last); err != nil {
-				return err
-			}
-		}
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-time.After(300 * time.Millisecond):
-		}
-	}
-}
-
-// watchAt follows a job at one node. It returns nil only if the job has ended.
-func (c *Client) watchAt(ctx context.Context, node *endpoint, job string, see func(Progress) error) error {
-	var ended bool
-	var probed time.Time
-	stream, err := node.Watch(ctx, connect.NewRequest(&pb.WatchRequest{Job: job}))
-	err = receive(stream, err, func(m *pb.WatchResponse) error {
-		p := fromProgress(m.GetProgress())
-		ended = p.Phase.Ended()
-		if err := see(p); err != nil {
-			return err
-		}
-		// A job that seems to be waiting may be running, if this node is cut off.
-		if !ended && p.Reason != "" && time.Since(probed) > probeTimeout {
-			if c.cutOff(ctx, node) {
-				return Errorf(Unavailable, "the node at %s is cut off from the coordinator", node.address)
-			}
-			probed = time.Now()
-		}
-		return nil
-	})
-	if err == nil && !ended {
-		return errors.New("the stream ended before the job finished")
-	}
-	return err
-}
-
 // isTransient reports whether a retry may succeed: err is an *Unreachable, or an *Error of kind
 // Unavailable.
 func isTransient(err error) bool {
