@@ -15,7 +15,7 @@ type machine struct {
 	changed func(*control.State)
 
 	mu sync.Mutex
-	// began maps a job's ID to the wall time at which its epoch started to run, in Unix
+	// began maps a job's ID to the wall time at which it last started or resumed, in Unix
 	// milliseconds. It serves only to report wall times, and is not part of a snapshot.
 	began map[string]int64
 	// updated is closed and replaced when the state changes.
@@ -34,15 +34,21 @@ func (m *machine) Apply(_ uint64, command []byte) []byte {
 	if err != nil {
 		return encodeAnswer(control.Answered{Error: err.Error()})
 	}
-	next, answer := m.state.Load().Apply(cmd)
-	begins := cmd.Move != nil && cmd.Move.Epoch != 0 || cmd.Sweep != nil && cmd.Sweep.Rows == nil
-	if begins && answer.Error == "" {
+	before := m.state.Load()
+	next, answer := before.Apply(cmd)
+	if begins(before.Job(answer.Job), next.Job(answer.Job)) {
 		m.mu.Lock()
 		m.began[answer.Job] = cmd.At
 		m.mu.Unlock()
 	}
 	m.set(next)
 	return encodeAnswer(answer)
+}
+
+// begins reports whether a job starts or resumes running as it changes from was to now.
+func begins(was, now *control.Job) bool {
+	runs := func(j *control.Job) bool { return j != nil && j.Active() && j.Phase != control.Initialising }
+	return !runs(was) && runs(now)
 }
 
 func encodeAnswer(a control.Answered) []byte {
@@ -90,7 +96,7 @@ func (m *machine) watch() (*control.State, <-chan struct{}) {
 	return m.state.Load(), m.updated
 }
 
-// beganAt returns when a job's latest epoch, or a sweep, started to run, in Unix milliseconds. It
+// beganAt returns when a job last started or resumed, in Unix milliseconds. It
 // returns 0 if this node does not know.
 func (m *machine) beganAt(job string) int64 {
 	m.mu.Lock()
