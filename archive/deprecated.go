@@ -4,9 +4,15 @@ import (
 	"context"
 	"errors"
 	"io"
+	"strings"
 
 	"github.com/simnode/simnode/checkpoint"
 )
+
+// IsS3 reports whether where is an s3:// URL.
+//
+// Deprecated: Use [IsObjectStore], which knows the other object stores too.
+func IsS3(where string) bool { return strings.HasPrefix(where, "s3://") }
 
 // PutIncrements copies every increment that checkpoint m needs, of all its parts, from a store. It
 // skips those that the archive has. The caller must keep the store from pruning m meanwhile.

@@ -11,17 +11,28 @@ import (
 	"path"
 	"path/filepath"
 	"sync/atomic"
+	"time"
+
+	"github.com/gofrs/flock"
 
 	"github.com/simnode/simnode/stored"
 )
 
-const dirMode = 0o700
+const (
+	dirMode = 0o700
+	// lockFile is the file that writers to a directory lock if they cannot use hard links. It is
+	// not an object, and stays, since another writer may be about to lock it.
+	lockFile = ".simnode-lock"
+	lockPoll = 5 * time.Millisecond
+)
 
 // dirBucket is a bucket in a directory, with one file per object. Only their owner can read the
 // files.
 type dirBucket struct {
 	// dir is an absolute path.
-	dir    string
+	dir string
+	// link is os.Link, except in tests.
+	link   func(from, to string) error
 	closed atomic.Bool
 }
 
@@ -70,7 +81,7 @@ func (b *dirBucket) put(ctx context.Context, key string, _ int64, replace bool, 
 	if replace {
 		err = os.Rename(temp.Name(), name)
 	} else {
-		exists, err = moveIfAbsent(temp.Name(), name)
+		exists, err = b.moveIfAbsent(ctx, temp.Name(), name)
 	}
 	if err != nil {
 		return false, err
@@ -78,15 +89,24 @@ func (b *dirBucket) put(ctx context.Context, key string, _ int64, replace bool, 
 	return exists, b.syncNames(key)
 }
 
-// moveIfAbsent moves a file unless its destination exists. It uses a hard link, so that only one of
-// several concurrent writers succeeds. On a file system without links, a later writer may replace
-// an earlier one's file.
-func moveIfAbsent(from, to string) (exists bool, err error) {
-	if os.Link(from, to) == nil {
+// moveIfAbsent moves a file unless its destination exists. Only one of several concurrent writers
+// succeeds: by a hard link or, on a file system without them, under a lock, which a killed writer
+// does not leave behind.
+func (b *dirBucket) moveIfAbsent(ctx context.Context, from, to string) (exists bool, err error) {
+	switch err := b.link(from, to); {
+	case err == nil:
 		return false, ignoreGone(os.Remove(from))
-	}
-	if _, err := os.Stat(to); err == nil {
+	case errors.Is(err, fs.ErrExist):
 		return true, nil
+	}
+	lock := flock.New(filepath.Join(filepath.Dir(to), lockFile))
+	defer lock.Close()
+	if _, err := lock.TryLockContext(ctx, lockPoll); err != nil {
+		return false, cmp.Or(ctx.Err(), fmt.Errorf("neither a hard link nor a lock can be made, so two runs could overwrite "+
+			"each other's checkpoints: use another file system, or an object store by its URL: %w", err))
+	}
+	if _, err := os.Lstat(to); !errors.Is(err, fs.ErrNotExist) {
+		return err == nil, err
 	}
 	return false, os.Rename(from, to)
 }
@@ -126,7 +146,7 @@ func (b *dirBucket) remove(_ context.Context, key string) error {
 // list includes temporary files.
 func (b *dirBucket) list(_ context.Context, prefix string) (all []object, err error) {
 	err = filepath.WalkDir(filepath.Join(b.dir, filepath.FromSlash(prefix)), func(name string, e fs.DirEntry, err error) error {
-		if err != nil || e.IsDir() {
+		if err != nil || e.IsDir() || e.Name() == lockFile {
 			return ignoreGone(err)
 		}
 		info, err := e.Info()

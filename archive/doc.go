@@ -1,6 +1,6 @@
 // Package archive keeps copies of a run's checkpoints in a location that outlives the machines that
-// ran it: a directory, ideally on another disk or a network file system, or an S3-compatible object
-// store.
+// ran it: a directory, ideally on another disk or a network file system, or an object store: S3,
+// Google Cloud Storage or Azure Blob Storage.
 //
 // A run does not execute in its archive. Fetch and FetchFiles create, on any machine, the local
 // files from which it resumes. DESIGN.md describes the guarantees and the layout of the objects.

@@ -11,6 +11,10 @@ var (
 	ErrNone = errors.New("no archived run found")
 	// ErrUnknown means that the checkpoint was never committed to the archive, or has been pruned.
 	ErrUnknown = errors.New("no such checkpoint")
+	// ErrStalled means that an object store moved no data for too long, in several attempts.
+	ErrStalled = errors.New("the object store has stopped responding")
+	// ErrOverwrites means that an object store replaces an object when told only to create it.
+	ErrOverwrites = errors.New("the store ignores conditional writes (If-None-Match)")
 )
 
 // DamageError reports that an object is missing or differs from what was written. Its contents must
@@ -57,4 +61,27 @@ type ConflictError struct {
 
 func (e *ConflictError) Error() string {
 	return fmt.Sprintf("archive %s already has object %s with different content: %s; is another run writing to it? choose another location", e.Where, e.Object, e.Detail)
+}
+
+// storeError is a failed call to an object store.
+type storeError struct {
+	// status is the HTTP status of the response, or 0 if there was none.
+	status int
+	// advice says what is wrong and what to do, which an SDK's text seldom does. It may be empty.
+	advice string
+	// text replaces that of err, which may have many lines and contain secrets.
+	text string
+	err  error
+}
+
+func (e *storeError) Error() string { return e.text }
+
+func (e *storeError) Unwrap() error { return e.err }
+
+// httpStatus returns the status code of an object store's error response, or 0 for any other error.
+func httpStatus(err error) int {
+	if e, ok := errors.AsType[*storeError](err); ok {
+		return e.status
+	}
+	return 0
 }

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"github.com/simnode/simnode/stored"
 )
@@ -27,6 +28,8 @@ type Archive struct {
 	where  string
 	// sharedBucket is set by Sub: the bucket belongs to the parent, and Close leaves it open.
 	sharedBucket bool
+	// trusted is set once CheckWrites has nothing to check. Sub shares it.
+	trusted *atomic.Bool
 
 	mu sync.Mutex
 	// roots caches the root hashes of increments that are known to be in the archive.
@@ -37,17 +40,19 @@ type Archive struct {
 //
 //	DIR, file:///DIR  a directory, created if it is missing
 //	s3://BUCKET/PREFIX?region=R&endpoint=URL
-//	                  an S3-compatible object store
+//	                  Amazon S3, or a store with its API
+//	gs://BUCKET/PREFIX
+//	                  Google Cloud Storage
+//	azblob://CONTAINER/PREFIX?storage_account=A
+//	                  Azure Blob Storage
 //	mem://            a new, empty archive in memory, for tests
 //
-// S3 credentials come from the usual sources: AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, the
-// files in ~/.aws, or the machine's role. The parameters are those of
-// gocloud.dev/blob/s3blob.URLOpener. Stores other than Amazon's need an endpoint, which changes
-// these defaults: use_path_style is true, request_checksum_calculation is when_required, and region
-// is AWS_REGION, AWS_DEFAULT_REGION or us-east-1.
+// docs/object-stores.md lists the parameters of each store, and where its credentials come from.
+// A call that moves no data for the parameter stall_timeout, by default 20s, is tried three times
+// and then fails with ErrStalled.
 //
 // Open does not contact an object store, so an unreachable one fails only on first use. In a
-// program built with the tag nocloud, it returns a usage error for s3:// and mem://.
+// program built with the tag nocloud, it returns a usage error for object stores and mem://.
 func Open(ctx context.Context, where string) (*Archive, error) {
 	scheme, rest, isURL := strings.Cut(where, "://")
 	switch {
@@ -64,12 +69,32 @@ func Open(ctx context.Context, where string) (*Archive, error) {
 			return nil, fmt.Errorf("archive %s: %w", where, err)
 		}
 		return openDir(filepath.FromSlash(dir))
-	case scheme == "s3":
-		return openS3(ctx, where)
+	case IsObjectStore(where):
+		return openObjectStore(ctx, where)
 	case scheme == "mem" && rest == "":
 		return openMemory(where)
 	}
-	return nil, fmt.Errorf("archive %s: expected a directory, file:///directory or s3://bucket/name; use the S3 API for other object stores", where)
+	return nil, fmt.Errorf("archive %s: expected a directory, file:///directory, s3://bucket/name, gs://bucket/name or "+
+		"azblob://container/name; use the S3 API for other object stores", Shown(where))
+}
+
+// urlForm returns the form of the URLs of an object store, or "" if scheme names none.
+func urlForm(scheme string) string {
+	switch scheme {
+	case "s3":
+		return "s3://BUCKET/NAME?region=REGION"
+	case "gs":
+		return "gs://BUCKET/NAME"
+	case "azblob":
+		return "azblob://CONTAINER/NAME?storage_account=ACCOUNT"
+	}
+	return ""
+}
+
+// IsObjectStore reports whether where is an s3://, gs:// or azblob:// URL.
+func IsObjectStore(where string) bool {
+	scheme, _, isURL := strings.Cut(where, "://")
+	return isURL && urlForm(scheme) != ""
 }
 
 // IsURL reports whether a location is a URL rather than a path.
@@ -93,7 +118,7 @@ func Shown(where string) string {
 }
 
 func newArchive(b bucket, where string) *Archive {
-	return &Archive{bucket: b, format: archiveFormat(), where: where, roots: make(map[increment]string)}
+	return &Archive{bucket: b, format: archiveFormat(), where: where, trusted: new(atomic.Bool), roots: make(map[increment]string)}
 }
 
 func openDir(dir string) (*Archive, error) {
@@ -107,8 +132,9 @@ func openDir(dir string) (*Archive, error) {
 	if err := os.MkdirAll(abs, dirMode); err != nil {
 		return nil, fmt.Errorf("archive %s: %w: choose a writable directory", dir, err)
 	}
-	a := newArchive(&dirBucket{dir: abs}, dir)
+	a := newArchive(&dirBucket{dir: abs, link: os.Link}, dir)
 	a.dir = abs
+	a.trusted.Store(true)
 	return a, nil
 }
 
@@ -139,7 +165,7 @@ func (a *Archive) Sub(name string) (*Archive, error) {
 		return nil, fmt.Errorf("archive %s: invalid run name %q: use letters, digits, dots, dashes and underscores; run, scenario, checkpoints, parts and files are reserved", a.where, name)
 	}
 	s := newArchive(a.bucket, strings.TrimSuffix(a.where, "/")+"/"+name)
-	s.dir, s.prefix, s.sharedBucket = a.dir, a.prefix+name+"/", true
+	s.dir, s.prefix, s.sharedBucket, s.trusted = a.dir, a.prefix+name+"/", true, a.trusted
 	return s, nil
 }
 

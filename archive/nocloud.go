@@ -8,7 +8,7 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-func openS3(_ context.Context, where string) (*Archive, error) { return nil, leftOut(where) }
+func openObjectStore(_ context.Context, where string) (*Archive, error) { return nil, leftOut(where) }
 
 func openMemory(where string) (*Archive, error) { return nil, leftOut(where) }
 

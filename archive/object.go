@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net/http"
 	"slices"
 	"strings"
 
@@ -19,7 +18,8 @@ import (
 type bucket interface {
 	exists(ctx context.Context, key string) (bool, error)
 	// put atomically stores what f writes, about size bytes. If the object exists and replace is
-	// false, put leaves it unchanged and reports exists.
+	// false, put leaves it unchanged and reports exists. Unlike the other methods, it leaves retries
+	// to its caller.
 	put(ctx context.Context, key string, size int64, replace bool, f func(io.Writer) error) (exists bool, err error)
 	// open returns errMissing if the object does not exist.
 	open(ctx context.Context, key string) (r io.ReadSeekCloser, size int64, err error)
@@ -41,29 +41,10 @@ type object struct {
 }
 
 func (a *Archive) failed(doing, key string, err error) error {
-	return fmt.Errorf("archive %s: %s%s %s: %w", a.where, a.hint(err), doing, key, err)
-}
-
-// hint returns advice for an object store's error, whose own text is hard for users to act on. It
-// returns "" if it has none.
-func (a *Archive) hint(err error) string {
-	const credentials = "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or the files in ~/.aws"
-	switch text := err.Error(); {
-	case a.dir != "":
-		return ""
-	case strings.Contains(text, "NoSuchBucket"):
-		return "no such bucket (create it first): "
-	case strings.Contains(text, "get credentials"):
-		return "no credentials found: provide them in " + credentials + ": "
-	case httpStatus(err) == http.StatusForbidden:
-		return "the store rejected the credentials from " + credentials + ": "
-	case httpStatus(err) == http.StatusConflict:
-		return "the store reports a conflict with another request; check that no other run writes here, and try again: "
-	case httpStatus(err) == http.StatusNotImplemented:
-		return "the store lacks a feature of S3, most likely conditional writes (If-None-Match), which keep runs from " +
-			"overwriting each other's checkpoints; upgrade the store, or use another store or a directory: "
+	if e, ok := errors.AsType[*storeError](err); ok && e.advice != "" {
+		doing = e.advice + ": " + doing
 	}
-	return ""
+	return fmt.Errorf("archive %s: %s %s: %w", a.where, doing, key, err)
 }
 
 // damage wraps err in a *DamageError, unless err only says that the object has another format.
@@ -89,7 +70,7 @@ func (a *Archive) exists(ctx context.Context, key string) (bool, error) {
 // once per attempt and must write the whole content each time. If the object exists and replace is
 // false, put leaves it unchanged and reports exists.
 func (a *Archive) put(ctx context.Context, key string, size int64, replace bool, f func(w io.Writer) error) (exists bool, err error) {
-	err = retryConflicts(ctx, func() (err error) {
+	err = retry(ctx, func() (err error) {
 		exists, err = a.bucket.put(ctx, a.prefix+key, size, replace, func(w io.Writer) error {
 			content := &objectWriter{to: w}
 			err := f(content)
@@ -140,7 +121,7 @@ type objectReader struct {
 
 func (r *objectReader) Read(b []byte) (int, error) {
 	n, err := r.ReadSeekCloser.Read(b)
-	if err != nil && !errors.Is(err, io.EOF) {
+	if err != nil && err != io.EOF { // an error that wraps io.EOF is a broken connection
 		r.err = err
 	}
 	return n, err
@@ -227,7 +208,7 @@ func (a *Archive) subdirs(ctx context.Context) ([]string, error) {
 
 // remove deletes an object. A missing object is not an error.
 func (a *Archive) remove(ctx context.Context, key string) error {
-	if err := retryConflicts(ctx, func() error { return a.bucket.remove(ctx, a.prefix+key) }); err != nil {
+	if err := a.bucket.remove(ctx, a.prefix+key); err != nil {
 		return a.failed("remove", key, err)
 	}
 	return nil

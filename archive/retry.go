@@ -3,6 +3,7 @@ package archive
 import (
 	"context"
 	"errors"
+	"fmt"
 	"math/rand/v2"
 	"net/http"
 	"time"
@@ -10,35 +11,38 @@ import (
 
 const (
 	conflictAttempts = 6
-	// conflictPause is the minimum pause before the first retry of a conflict. The minimum doubles
-	// with each further retry.
-	conflictPause = 50 * time.Millisecond
+	stallAttempts    = 3
+	// retryPause is the minimum pause before the first retry. The minimum doubles with each further
+	// retry.
+	retryPause = 50 * time.Millisecond
 )
 
-// retryConflicts tries an operation up to conflictAttempts times while the object store answers
-// 409, as S3 does when two requests for the same object overlap. It returns the last error. The SDK
-// does not retry a 409 itself: a multipart upload has to start over.
-func retryConflicts(ctx context.Context, operation func() error) error {
-	pause := conflictPause
-	for attempt := 1; ; attempt++ {
+// retry repeats an operation after the two failures that an SDK does not retry itself: a stall,
+// and the status 409, which S3 answers when two requests for the same object overlap. It returns
+// the last error.
+func retry(ctx context.Context, operation func() error) error {
+	var stalled error
+	conflicts, stalls := 0, 0
+	for pause := retryPause; ; pause *= 2 {
 		err := operation()
-		if httpStatus(err) != http.StatusConflict || attempt == conflictAttempts {
+		switch {
+		case errors.Is(err, ErrStalled):
+			if stalled, stalls = err, stalls+1; stalls == stallAttempts {
+				return fmt.Errorf("%w, in each of %d attempts", err, stalls)
+			}
+		case httpStatus(err) == http.StatusConflict:
+			if conflicts++; conflicts == conflictAttempts {
+				return err
+			}
+		case stalled != nil && errors.Is(err, context.DeadlineExceeded): // the stall has used up the caller's time
+			return fmt.Errorf("%w: %w", stalled, err)
+		default:
 			return err
 		}
 		select {
 		case <-ctx.Done():
-			return errors.Join(err, ctx.Err())
+			return fmt.Errorf("%w: %w", err, ctx.Err())
 		case <-time.After(pause + rand.N(pause)): // jitter keeps two writers from colliding again
 		}
-		pause *= 2
 	}
-}
-
-// httpStatus returns the status code of an object store's error response, or 0 for any other error.
-func httpStatus(err error) int {
-	var response interface{ HTTPStatusCode() int }
-	if errors.As(err, &response) {
-		return response.HTTPStatusCode()
-	}
-	return 0
 }

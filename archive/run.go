@@ -3,6 +3,7 @@ package archive
 import (
 	"bytes"
 	"context"
+	"crypto/rand"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -31,7 +32,8 @@ type Run struct {
 
 // Begin initializes an empty location as the archive of a run, and stores its bundle. If the
 // location already holds the same run, Begin only updates the settings. Another run's archive is
-// refused with an *OtherRunError. run.Format and run.Bundle may be left empty.
+// refused with an *OtherRunError, and a store is checked with CheckWrites. run.Format and
+// run.Bundle may be left empty.
 func (a *Archive) Begin(ctx context.Context, run Run, bundle []byte) error {
 	if run.ID == "" {
 		return errors.New("an archive needs the id of the run")
@@ -61,6 +63,9 @@ func (a *Archive) Begin(ctx context.Context, run Run, bundle []byte) error {
 	case have.ID != run.ID || have.Bundle != run.Bundle:
 		return &OtherRunError{a.where, have.ID, run.ID}
 	}
+	if err := a.CheckWrites(ctx); err != nil {
+		return err
+	}
 	if err := a.putBundle(ctx, hash, bundle); err != nil {
 		return err
 	}
@@ -72,6 +77,28 @@ func (a *Archive) Begin(ctx context.Context, run Run, bundle []byte) error {
 	}
 	_, err = a.put(ctx, runObject, int64(len(data)), true, writeBytes(data))
 	return err
+}
+
+// CheckWrites checks that the store refuses to create an object twice, which keeps runs from
+// overwriting each other's checkpoints. The error wraps ErrOverwrites if it does not. Once a store
+// has passed, further calls do nothing.
+func (a *Archive) CheckWrites(ctx context.Context) (err error) {
+	if a.trusted.Load() {
+		return nil
+	}
+	key, exists := ".probe-"+rand.Text(), false // others may be checking at the same time
+	for range 2 {
+		if exists, err = a.put(ctx, key, 1, false, writeBytes([]byte{'\n'})); err != nil {
+			return err
+		}
+	}
+	_ = a.remove(ctx, key) // a run can do without the right to delete
+	if !exists {
+		return fmt.Errorf("archive %s: %w, so two runs could overwrite each other's checkpoints: for Google Cloud Storage use "+
+			"gs://; otherwise upgrade the store, or add allow_overwrites=true to the URL if only one run will ever write there", a.where, ErrOverwrites)
+	}
+	a.trusted.Store(true)
+	return nil
 }
 
 // checkNoCheckpoints reports damage if a location without a run object holds checkpoints or

@@ -2,6 +2,7 @@ package archive
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -12,11 +13,8 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// IsS3 reports whether where is in an object store.
-func IsS3(where string) bool { return strings.HasPrefix(where, "s3://") }
-
-// Download returns the object at s3://BUCKET/KEY?QUERY, which may have up to most bytes. The query
-// is as for Open.
+// Download returns the object at the URL of an object store, as Open takes it. The object may have
+// up to most bytes.
 func Download(ctx context.Context, where string, most int64) ([]byte, error) {
 	a, key, err := openParent(ctx, where)
 	if err != nil {
@@ -41,7 +39,7 @@ func Download(ctx context.Context, where string, most int64) ([]byte, error) {
 	return data, nil
 }
 
-// Upload creates or replaces the object at s3://BUCKET/KEY?QUERY.
+// Upload creates or replaces the object at the URL of an object store.
 func Upload(ctx context.Context, where string, data []byte) error {
 	a, key, err := openParent(ctx, where)
 	if err != nil {
@@ -56,9 +54,10 @@ func openParent(ctx context.Context, where string) (a *Archive, key string, err 
 	if err == nil {
 		u.Path, key = path.Split(u.Path)
 	}
-	if key == "" || !IsS3(where) {
-		return nil, "", usage.Errorf("%q names no object: expected s3://BUCKET/NAME?region=REGION", where)
+	if key == "" || !IsObjectStore(where) {
+		scheme, _, _ := strings.Cut(where, "://")
+		return nil, "", usage.Errorf("%q names no object: expected %s", Shown(where), cmp.Or(urlForm(scheme), urlForm("s3")))
 	}
-	a, err = openS3(ctx, u.String())
+	a, err = openObjectStore(ctx, u.String())
 	return a, key, usage.Wrap(err)
 }
