@@ -98,10 +98,10 @@ func (e *env) releaseFlags(cmd *cobra.Command) *k8sFlags {
 	flags.String("cpu", "", "`CPUS` that each pod requests and is limited to, such as 4 or 500m (default: 100m, no limit)")
 	flags.String("memory", "", "`BYTES` that each pod requests and is limited to, such as 8Gi (default: 128Mi, no limit)")
 	flags.String("claim", "", "`NAME` of a ReadWriteMany claim as the store for checkpoints and results (default: a new one)")
-	flags.String("store", "", "object store `URL` to use instead of a claim: s3://BUCKET/PREFIX?region=REGION")
+	flags.String("store", "", "object store `URL` to use instead of a claim: s3://BUCKET/PREFIX?region=REGION, gs://BUCKET/PREFIX or azblob://CONTAINER/PREFIX")
 	flags.String("store-secret", "", "`NAME` of a Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY for --store")
 	flags.String("path", "", "`PLACE` of the run within the store; that of an earlier release continues its run (default: --name)")
-	flags.String("packed-at", "", "`PLACE` where the pods find what k8s pack made of FILE: a path within the store, or an s3:// URL")
+	flags.String("packed-at", "", "`PLACE` where the pods find what k8s pack made of FILE: a path within the store, or an object store's URL")
 	flags.String("secret", "", "`NAME` of a Secret with the certificate, gossip key and tokens (default: a new one)")
 	flags.String("queue", "", "`NAME` of a Kueue queue")
 	flags.StringArrayVar(&f.files, "values", nil, "YAML `FILE` with values of the Helm chart; other flags override it (repeatable)")
@@ -170,7 +170,7 @@ func (e *env) release(cmd *cobra.Command, f *k8sFlags, args []string) (*k8sRelea
 	}
 	switch {
 	case k8s.Get(all, "scenario.location") != "":
-	case archive.IsS3(f.run.File):
+	case archive.IsObjectStore(f.run.File):
 		k8s.Set(values, "scenario.location", f.run.File)
 	case len(r.packed) > maxInConfigMap:
 		r.tooLarge = true

@@ -82,7 +82,7 @@ func (e *env) k8sPackCommand() *cobra.Command {
 		Use:   "pack FILE [flags]",
 		Short: "Pack a scenario and its tables into one file",
 		Long: `Validates the scenario in FILE and packs it with the files that it reads. Every command accepts the packed scenario
-as its FILE, also at an s3:// URL, and gives the same results as with the original.
+as its FILE, also in an object store, and gives the same results as with the original.
 
 The flags select the files to pack, such as a table that only --set or --vary names. They are not stored: give them
 again when you run it.
@@ -92,7 +92,7 @@ Exit codes: 0 done, 1 it could not be written, 2 bad usage or scenario.`,
 		ValidArgsFunction: scenarioFiles,
 	}
 	f := e.newK8sFlags(cmd.Flags())
-	cmd.Flags().StringVar(&out, "out", "", "`WHERE` to write: NAME.simnode or s3://BUCKET/NAME.simnode?region=REGION (default NAME.simnode for NAME.yaml)")
+	cmd.Flags().StringVar(&out, "out", "", "`WHERE` to write: NAME.simnode, also at an s3://, gs:// or azblob:// URL (default NAME.simnode for NAME.yaml)")
 	cmd.RunE = e.wrapRun(func(cmd *cobra.Command, args []string) error {
 		if err := f.run.parse(cmd.Flags()); err != nil {
 			return err

@@ -20,7 +20,7 @@ func checkObjectStores(cmd *cobra.Command, args []string) error {
 			locations = append(locations, f.Value.String())
 		}
 	})
-	if i := slices.IndexFunc(locations, archive.IsS3); i >= 0 {
+	if i := slices.IndexFunc(locations, archive.IsObjectStore); i >= 0 {
 		_, err := archive.Open(cmd.Context(), locations[i])
 		return err
 	}

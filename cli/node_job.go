@@ -25,7 +25,7 @@ func (e *env) addJobFlags(cmd *cobra.Command) *jobFlags {
 	f, own := &jobFlags{runFlags: e.newRunFlags()}, &cobra.Command{}
 	f.keep.most = control.MostKept
 	flags := own.Flags()
-	flags.StringVar(&f.Out, "out", "", "directory or s3:// URL `WHERE` for the results (default: results in --archive)")
+	flags.StringVar(&f.Out, "out", "", "directory or object store `WHERE` for the results (default: results in --archive)")
 	flags.Var(&f.regions, "regions", "number of regions (default: two per worker)")
 	flags.BoolVar(&f.quiet, "no-progress", false, "do not show progress")
 	f.addOverrides(flags)

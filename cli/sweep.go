@@ -127,7 +127,7 @@ Exit codes: 0 done, 1 a run failed, 2 bad usage or scenario, 74 the storage of a
 	flags := cmd.Flags()
 	f.addSpec(flags)
 	f.addMachine(cmd)
-	flags.StringVar(&f.options.Out, "out", "", "output directory or s3:// URL `WHERE` (default out/NAME-sweep for NAME.yaml)")
+	flags.StringVar(&f.options.Out, "out", "", "output directory or object store `WHERE` (default out/NAME-sweep for NAME.yaml)")
 	flags.StringVar(&f.part, "part", "", "run only share `I/N`, counting from 0 or from 1; sweep merge combines the parts")
 	flags.BoolVar(&f.options.Merge, "merge", false, "with --part: also merge, if all other parts have finished in the same --out")
 	flags.StringVar(&f.health, "health", "", "serve /healthz and /readyz for probes at `HOST:PORT`, over plain HTTP")
@@ -294,7 +294,7 @@ func (e *env) sweepMerge() *cobra.Command {
 those of a single machine. If the precision asked for needs more runs than the parts have made, merge runs them.`,
 	}
 	f.addMachine(cmd)
-	cmd.Flags().StringVar(&f.options.Out, "out", "", "output directory or s3:// URL `WHERE` (default: the source if there is only one, else out/NAME-sweep)")
+	cmd.Flags().StringVar(&f.options.Out, "out", "", "output directory or object store `WHERE` (default: the source if there is only one, else out/NAME-sweep)")
 	cmd.Flags().BoolVar(&complete, "complete", false, "also run here what unfinished parts have left")
 	cmd.Flags().BoolVar(&f.quiet, "no-progress", false, "do not show progress")
 	cmd.RunE = e.wrapRun(func(cmd *cobra.Command, args []string) error {

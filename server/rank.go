@@ -93,7 +93,7 @@ func RunRank(ctx context.Context, c Config, o session.Options, see func(job stri
 
 func (r *rank) execute(ctx context.Context, o session.Options) (end *ending, err error) {
 	if r.config.Archive == "" {
-		return nil, usage.Errorf("--job needs --archive: a directory or s3:// URL that all ranks share, for checkpoints and results")
+		return nil, usage.Errorf("--job needs --archive: a directory or object store that all ranks share, for checkpoints and results")
 	}
 	o.Nodes = r.config.JobNodes
 	var plan *session.Plan

@@ -137,7 +137,7 @@ func (o *Options) resumeCommand() string { return o.Program + " resume " + usage
 
 // ScenarioName returns the name of a scenario file without its directory and extension.
 func ScenarioName(file string) string {
-	if archive.IsS3(file) {
+	if archive.IsObjectStore(file) {
 		file, _, _ = strings.Cut(file, "?")
 	}
 	name := filepath.Base(file)

@@ -85,7 +85,7 @@ func IsSweep(ctx context.Context, o Options) bool {
 // store.
 func (o *Options) fetch(ctx context.Context) (options scenario.Options, err error) {
 	options = overrides(o.Models, o.spec())
-	if archive.IsS3(o.File) {
+	if archive.IsObjectStore(o.File) {
 		options.Packed, err = archive.Download(ctx, o.File, scenario.MaxPacked)
 	}
 	return options, err

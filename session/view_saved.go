@@ -164,7 +164,7 @@ func (s *Stored) openOutput(ctx context.Context, dir string) (*viewJob, error) {
 			// Not %w, or only the scenario's problems would be printed.
 			"or view the run directory if it had --data", dir, why)
 	}
-	if s.File == "" && archive.IsS3(o.File) {
+	if s.File == "" && archive.IsObjectStore(o.File) {
 		return nil, refuse(fmt.Errorf("its scenario %s is not on this machine", o.File))
 	}
 	p, err := packIfItFits(ctx, o)

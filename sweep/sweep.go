@@ -71,7 +71,7 @@ type Sweep struct {
 // Load reads the scenario s.Name and the checkpoint s.From into the spec, and opens it.
 func Load(ctx context.Context, s Spec, models []sim.Model) (_ *Sweep, err error) {
 	options := s.options(models)
-	if archive.IsS3(s.Name) {
+	if archive.IsObjectStore(s.Name) {
 		if options.Packed, err = archive.Download(ctx, s.Name, scenario.MaxPacked); err != nil {
 			return nil, err
 		}

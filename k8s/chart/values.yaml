@@ -32,7 +32,7 @@ scenario:
   # record of the release. Each holds 1 MiB, so use location for more than about 400 KiB.
   packed: ""
   # Where the pods find a scenario of any size: a path below the root of the store, an absolute path in the pod,
-  # or an s3:// URL. In an object store it must be a packed one.
+  # or a URL. In an object store it must be a packed one.
   location: ""
   # File name of text or packed in the pod, without extension; it appears in the results.
   name: scenario
@@ -92,9 +92,11 @@ storage:
   path: ""
   # A claim that all pods can write at once.
   existingClaim: ""
-  # An object store: s3://BUCKET/PREFIX?region=REGION, with &endpoint=URL for others than Amazon's.
+  # An object store: s3://BUCKET/PREFIX?region=REGION, with &endpoint=URL for others than Amazon's;
+  # gs://BUCKET/PREFIX; or azblob://CONTAINER/PREFIX?storage_account=ACCOUNT.
   url: ""
-  # A Secret whose keys become environment variables: AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
+  # A Secret whose keys become environment variables: AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY,
+  # GOOGLE_APPLICATION_CREDENTIALS_JSON, or AZURE_STORAGE_CONNECTION_STRING.
   credentialsSecret: ""
   # The claim that the chart makes. ReadWriteOnce will do if all pods are on one node.
   size: 10Gi

@@ -76,7 +76,7 @@ another scenario cannot change what a replaced pod of a running Job reads.
   {{- if .builtin }}{{ .builtin }}
   {{- else if .text }}/scenario/{{ .name }}.yaml
   {{- else if .packed }}/scenario/{{ .name }}.simnode
-  {{- else if regexMatch "^(/|s3://)" .location }}{{ .location }}
+  {{- else if regexMatch "^(/|(s3|gs|azblob)://)" .location }}{{ .location }}
   {{- else }}{{ include "simnode.inStore" (list $ .location) }}
   {{- end }}
 {{- end }}
