@@ -7,7 +7,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"net/http"
 	"net/url"
 	"os"
@@ -113,7 +112,6 @@ func classifyAzure(err error) *storeError {
 		// The SDK's text is a page that may quote the signature.
 		e.status, e.text = response.StatusCode, strings.TrimSpace(fmt.Sprintf("HTTP status %d %s", response.StatusCode, response.ErrorCode))
 	}
-	dns, _ := errors.AsType[*net.DNSError](err)
 	switch {
 	case bloberror.HasCode(err, bloberror.ContainerNotFound):
 		e.advice = "no such container (create it first)"
@@ -126,7 +124,7 @@ func classifyAzure(err error) *storeError {
 	case bloberror.HasCode(err, bloberror.InvalidBlockList): // another writer's commit has discarded our blocks
 		e.status = http.StatusConflict
 		e.advice = commonAdvice(e, credentials)
-	case dns != nil && dns.IsNotFound && !errors.As(err, new(credentialsError)):
+	case strings.Contains(e.text, "no such host") && !errors.As(err, new(credentialsError)): // as gocloud tells it
 		e.advice = "no such storage account; check its name and the network"
 	default:
 		e.advice = commonAdvice(e, credentials)

@@ -40,13 +40,18 @@ func (b *cloudBucket) exists(ctx context.Context, key string) (bool, error) {
 	if err == nil || b.missing(err) {
 		return err == nil, nil
 	}
-	// The response to a HEAD request has no body to give the reason. That to a listing does.
-	if status := httpStatus(err); status > 0 && status < http.StatusInternalServerError {
+	return false, b.withReason(ctx, key, err)
+}
+
+// withReason replaces the refusal of a HEAD request, which has no body to give a reason, with that
+// of a listing, if that is refused alike.
+func (b *cloudBucket) withReason(ctx context.Context, key string, err error) error {
+	if status := httpStatus(err); status == http.StatusBadRequest || status == http.StatusForbidden {
 		if listed := b.check(ctx, key); httpStatus(listed) == status {
-			err = listed
+			return listed
 		}
 	}
-	return false, err
+	return err
 }
 
 // minUploadPart is the minimum part size of a multipart upload, in bytes. put uses larger parts for
@@ -190,7 +195,7 @@ func (r *cloudReader) Close() (err error) {
 
 func (b *cloudBucket) remove(ctx context.Context, key string) error {
 	if err := b.do(ctx, func(op *operation) error { return b.blob.Delete(op.ctx, key) }); !b.missing(err) {
-		return err
+		return b.withReason(ctx, key, err) // for S3, gocloud looks for the object first
 	}
 	return nil
 }

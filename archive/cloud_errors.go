@@ -38,7 +38,7 @@ func newStoreError(err error) *storeError {
 func commonAdvice(e *storeError, credentials string) string {
 	switch {
 	case errors.As(e, new(credentialsError)):
-		return "no credentials found: provide them in " + credentials
+		return "no valid credentials found: provide them in " + credentials
 	case e.status == http.StatusUnauthorized || e.status == http.StatusForbidden:
 		return "the store rejected the credentials from " + credentials
 	case e.status == http.StatusConflict:

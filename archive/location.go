@@ -150,12 +150,12 @@ func (a *Archive) Close() error {
 	return a.bucket.close()
 }
 
-var subName = regexp.MustCompile(`^[a-zA-Z0-9._-]{1,200}$`)
+var subName = regexp.MustCompile(`^[a-zA-Z0-9._-]+$`)
 
 // isSub reports whether name is valid for Sub.
 func isSub(name string) bool {
 	taken := slices.Contains([]string{".", "..", runObject, bundleObject, "checkpoints", "parts", "files"}, name)
-	return subName.MatchString(name) && !taken && !strings.HasSuffix(name, ".attrs")
+	return subName.MatchString(name) && len(name) <= 200 && !taken && !strings.HasSuffix(name, ".attrs")
 }
 
 // Sub returns the archive in a subdirectory, which shares a's connection. The name may have up to

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"net/http/httptest"
 	"strings"
 	"sync"
 	"testing"
@@ -19,6 +18,7 @@ type mockStore struct {
 	statuses []int
 	bodies   [][]byte
 	uploads  int // number of multipart uploads started
+	aborts   int
 }
 
 func (s *mockStore) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -36,6 +36,8 @@ func (s *mockStore) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case query.Has("uploads"):
 		s.uploads++
 		fmt.Fprint(w, "<InitiateMultipartUploadResult><UploadId>1</UploadId></InitiateMultipartUploadResult>")
+	case r.Method == http.MethodDelete:
+		s.aborts++
 	case query.Has("uploadId") && r.Method != http.MethodPost:
 		w.Header().Set("ETag", "part")
 	case len(s.statuses) > 0:
@@ -48,13 +50,8 @@ func (s *mockStore) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 func openMock(t *testing.T, statuses ...int) (*Archive, *mockStore) {
-	t.Setenv("AWS_ACCESS_KEY_ID", "key")
-	t.Setenv("AWS_SECRET_ACCESS_KEY", "secret")
-	t.Setenv("AWS_EC2_METADATA_DISABLED", "true")
 	store := &mockStore{statuses: statuses}
-	server := httptest.NewServer(store)
-	t.Cleanup(server.Close)
-	return openAt(t, "s3://bucket/name?region=us-east-1&endpoint="+server.URL), store
+	return openMocked(t, "s3", "", store.ServeHTTP), store
 }
 
 func TestConflictsAreRetriedAndMissingFeaturesNamed(t *testing.T) {

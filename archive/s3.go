@@ -11,7 +11,10 @@ import (
 	"os"
 	"strings"
 
+	"github.com/aws/aws-sdk-go-v2/aws"
 	awshttp "github.com/aws/aws-sdk-go-v2/aws/transport/http"
+	"github.com/aws/aws-sdk-go-v2/config"
+	"github.com/aws/aws-sdk-go-v2/credentials/ec2rolecreds"
 	"github.com/aws/aws-sdk-go-v2/service/s3"
 	"github.com/aws/smithy-go"
 	"github.com/aws/smithy-go/logging"
@@ -41,14 +44,23 @@ func openS3(ctx context.Context, name string, query url.Values) (*cloudBucket, e
 	if !plain.As(&client) {
 		return nil, errors.New("gocloud gives no access to its S3 client")
 	}
-	b, err := s3blob.OpenBucket(ctx, adaptS3(client), name, &opener.Options)
+	options := client.Options()
+	if aws.IsCredentialsProvider(options.Credentials, new(ec2rolecreds.Provider)) {
+		// The client for the machine's role has a logger of its own.
+		quiet, err := config.LoadDefaultConfig(ctx, config.WithLogger(logging.Nop{}), config.WithSharedConfigProfile(query.Get("profile")))
+		if err != nil {
+			return nil, err
+		}
+		options.Credentials = quiet.Credentials
+	}
+	b, err := s3blob.OpenBucket(ctx, newS3Client(options), name, &opener.Options)
 	return &cloudBucket{blob: b, classify: classifyS3}, err
 }
 
-// adaptS3 returns a copy of a client that reports progress, prints nothing, and leaves the header
+// newS3Client returns a client that reports progress, prints nothing, and leaves the header
 // Accept-Encoding out of its signatures: Google's front end and some proxies rewrite it.
-func adaptS3(client *s3.Client) (adapted *s3.Client) {
-	adapted = s3.New(client.Options(), func(o *s3.Options) {
+func newS3Client(options s3.Options) (client *s3.Client) {
+	client = s3.New(options, func(o *s3.Options) {
 		if buildable, ok := o.HTTPClient.(*awshttp.BuildableClient); ok {
 			o.HTTPClient = buildable.WithTransportOptions(avoidDeadConnections)
 		}
@@ -60,10 +72,10 @@ func adaptS3(client *s3.Client) (adapted *s3.Client) {
 		o.Logger = logging.Nop{}
 		o.APIOptions = append(o.APIOptions, func(stack *middleware.Stack) error {
 			_, _ = stack.Finalize.Remove("DisableAcceptEncodingGzip") // fails if the call has no such step
-			return stack.Initialize.Add(withholdFailedCompletion(adapted), middleware.Before)
+			return stack.Initialize.Add(withholdFailedCompletion(client), middleware.Before)
 		})
 	})
-	return adapted
+	return client
 }
 
 // withholdFailedCompletion hands the error of a multipart upload's last request to the operation,

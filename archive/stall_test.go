@@ -1,0 +1,183 @@
+//go:build !nocloud
+
+package archive
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/iotest"
+	"testing/synctest"
+	"time"
+)
+
+func TestEveryCallToASilentStoreEnds(t *testing.T) {
+	var all sync.WaitGroup
+	released := make(chan struct{})
+	defer close(released)
+	for _, scheme := range schemes {
+		for _, headers := range []bool{false, true} {
+			a := openMocked(t, scheme, "stall_timeout=100ms", func(w http.ResponseWriter, r *http.Request) {
+				if headers && r.Method == http.MethodGet {
+					w.Header().Set("Last-Modified", time.Unix(1, 0).UTC().Format(http.TimeFormat))
+					w.Header().Set("Content-Length", "100")
+					w.(http.Flusher).Flush()
+				}
+				<-released
+			})
+			for name, call := range calls(t.Context(), a) {
+				all.Go(func() {
+					if err := call(); !errors.Is(err, ErrStalled) || errors.Is(err, context.Canceled) || !strings.Contains(err.Error(), "100ms, in each of 3 attempts") {
+						t.Errorf("%s, %s, headers %v: %v", scheme, name, headers, err)
+					}
+				})
+			}
+		}
+	}
+	all.Wait()
+}
+
+func TestStalledMultipartUploadEnds(t *testing.T) {
+	released := make(chan struct{})
+	defer close(released)
+	for _, stallsAt := range []string{http.MethodPut, http.MethodPost} {
+		store := new(mockStore)
+		a := openMocked(t, "s3", "stall_timeout=200ms", func(w http.ResponseWriter, r *http.Request) {
+			if r.URL.Query().Has("uploadId") && (r.Method == stallsAt || r.Method == http.MethodDelete) {
+				<-released
+				return
+			}
+			store.ServeHTTP(w, r)
+		})
+		if err := a.Put(t.Context(), "x", bytes.NewReader(make([]byte, 2*minUploadPart+1)), 2*minUploadPart+1); !errors.Is(err, ErrStalled) {
+			t.Errorf("at %s: %v", stallsAt, err)
+		}
+	}
+}
+
+// serveHalf sends the first half of what a request asks for, and then nothing.
+func serveHalf(w http.ResponseWriter, r *http.Request, content []byte, modified time.Time) {
+	whole := httptest.NewRecorder()
+	if ranged := r.Header.Get("X-Ms-Range"); ranged != "" {
+		r.Header.Set("Range", ranged)
+	}
+	http.ServeContent(whole, r, "", modified, bytes.NewReader(content))
+	for name, values := range whole.Header() {
+		w.Header()[name] = values
+	}
+	w.WriteHeader(whole.Code)
+	_, _ = w.Write(whole.Body.Next((whole.Body.Len() + 1) / 2))
+	if w.(http.Flusher).Flush(); whole.Body.Len() > 0 {
+		<-r.Context().Done()
+	}
+}
+
+func TestDownloadContinuesWhereItStalledUnlessTheObjectChanged(t *testing.T) {
+	var all sync.WaitGroup
+	content := []byte("0123456789")
+	for _, scheme := range schemes {
+		for _, changes := range []bool{false, true} {
+			var version atomic.Int64
+			a := openMocked(t, scheme, "stall_timeout=500ms", func(w http.ResponseWriter, r *http.Request) {
+				if changes {
+					version.Add(1)
+				}
+				serveHalf(w, r, content, time.Unix(1+version.Load(), 0))
+			})
+			all.Go(func() {
+				var got bytes.Buffer
+				err := a.Get(t.Context(), "x", &got)
+				if changes && !strings.Contains(fmt.Sprint(err), "was replaced") || !changes && (err != nil || !bytes.Equal(got.Bytes(), content)) {
+					t.Errorf("%s, changes %v: %q, %v", scheme, changes, &got, err)
+				}
+			})
+		}
+	}
+	all.Wait()
+}
+
+func TestSlowResponseOfEachStoreIsNotCutOff(t *testing.T) {
+	var all sync.WaitGroup
+	for scheme, listing := range map[string]string{"s3": "<ListBucketResult/>", "gs": "{}", "azblob": "<EnumerationResults><Blobs/></EnumerationResults>"} {
+		a := openMocked(t, scheme, "stall_timeout=1s", func(w http.ResponseWriter, _ *http.Request) {
+			w.Header().Set("Content-Type", "application/xml")
+			for range 75 {
+				fmt.Fprint(w, " ")
+				w.(http.Flusher).Flush()
+				time.Sleep(20 * time.Millisecond)
+			}
+			fmt.Fprint(w, listing)
+		})
+		all.Go(func() {
+			if _, err := a.List(t.Context(), "d"); err != nil {
+				t.Error(err)
+			}
+		})
+	}
+	all.Wait()
+}
+
+// slowReader pauses before each byte.
+type slowReader struct {
+	ctx   context.Context
+	from  io.Reader
+	pause time.Duration
+}
+
+func (r slowReader) Read(p []byte) (int, error) {
+	time.Sleep(r.pause)
+	if err := r.ctx.Err(); err != nil {
+		return 0, err
+	}
+	return iotest.OneByteReader(r.from).Read(p)
+}
+
+func TestOnlyWaitingForTheStoreWithoutProgressCounts(t *testing.T) {
+	isolate(t)
+	t.Setenv("AZURE_STORAGE_SAS_TOKEN", "sig=x")
+	synctest.Test(t, func(t *testing.T) {
+		const content = "0123456789"
+		pause, requests := defaultStallTimeout-time.Second, 0
+		a := openAzureWith(t, func(r *http.Request) (*http.Response, error) {
+			requests++
+			if r.Method == http.MethodPut {
+				if _, err := io.Copy(io.Discard, slowReader{r.Context(), r.Body, pause}); err != nil {
+					return nil, err
+				}
+				return &http.Response{StatusCode: http.StatusCreated, Request: r, Body: http.NoBody}, nil
+			}
+			header := http.Header{"Content-Length": {"10"}, "Last-Modified": {time.Now().UTC().Format(http.TimeFormat)}}
+			body := io.NopCloser(slowReader{r.Context(), strings.NewReader(content), pause})
+			return &http.Response{StatusCode: http.StatusOK, Request: r, Header: header, Body: body}, nil
+		})
+		_, err := a.put(t.Context(), "x", 10, true, func(w io.Writer) error {
+			_, err := io.Copy(w, slowReader{t.Context(), strings.NewReader(content), time.Hour})
+			return err
+		})
+		must(t, err)
+		r, err := a.open(t.Context(), "x")
+		must(t, err)
+		got, err := io.ReadAll(slowReader{t.Context(), r, time.Hour})
+		if must(t, r.Close()); string(got) != content || err != nil || requests != 2 {
+			t.Errorf("read %q in %d requests: %v", got, requests, err)
+		}
+
+		pause = defaultStallTimeout + time.Second
+		if err := a.Put(t.Context(), "x", strings.NewReader(content), 10); !errors.Is(err, ErrStalled) || requests != 2+stallAttempts {
+			t.Errorf("after %d requests: %v", requests, err)
+		}
+		ctx, cancel := context.WithTimeout(t.Context(), defaultStallTimeout*3/2)
+		defer cancel()
+		if err := a.Put(ctx, "x", strings.NewReader(content), 10); !errors.Is(err, ErrStalled) || !errors.Is(err, context.DeadlineExceeded) {
+			t.Errorf("with the caller's deadline: %v", err)
+		}
+	})
+}
