@@ -26,6 +26,11 @@ func TestTagNocloudRefusesObjectStoresBeforeAnythingHappens(t *testing.T) {
 	url := "s3://bucket/name?endpoint=" + server.URL
 	words := strings.NewReplacer("FILE", file, "URL", url, "CLUSTER", server.Listener.Addr().String())
 	t.Chdir(t.TempDir())
+	for _, other := range []string{"gs://bucket/name", "azblob://bucket/name"} {
+		if r := simnode(t.Context(), "sweep", file, "--out", other); r.code != BadUsage || !strings.Contains(r.stderr, "build tag nocloud") {
+			t.Errorf("%s: %+v", other, r)
+		}
+	}
 	refused := func(line string) {
 		args := strings.Fields(line)
 		for i := range args {
