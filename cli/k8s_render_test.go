@@ -44,6 +44,8 @@ func TestK8sRenderTurnsFlagsIntoManifests(t *testing.T) {
 		{[]string{many, "--once"}, []string{"--job=/scenario/many.simnode"}},
 		{[]string{town, "--replications", "3", "--store", "s3://b?region=r", "--packed-at", "in/t.simnode"},
 			[]string{"- sweep", "--replications=3", `"s3://b/in/t.simnode?region=r"`}},
+		{[]string{town, "--store", "gs://b/p", "--packed-at", "azblob://c/t.simnode"}, []string{"--job=azblob://c/t.simnode", "--archive=gs://b/p/"}},
+		{[]string{town, "--store", "azblob://c?storage_account=a", "--packed-at", "gs://b/t.simnode"}, []string{"--job=gs://b/t.simnode", "/results?storage_account=a"}},
 		{[]string{"--shape", "cluster", "--secret", "keys"}, []string{"kind: StatefulSet", `secretName: "keys"`}},
 	} {
 		out := succeeds(t, append([]string{"k8s", "render"}, c.args...)...)
