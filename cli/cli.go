@@ -14,6 +14,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/record"
@@ -36,9 +37,9 @@ const (
 	BadUsage = 2
 	// Unreachable means that no node of the cluster can be reached or can serve the request now.
 	Unreachable = 3
-	// DiskHangs means that the checkpoint disk is unresponsive. The run can be resumed once the
-	// disk responds. A rank (node --job) or a part of a sweep uses this code for any failure of its
-	// own machine or storage.
+	// DiskHangs means that the checkpoint disk or an object store is unresponsive. The run can be
+	// resumed once it responds. A rank (node --job) or a part of a sweep uses this code for any
+	// failure of its own machine or storage.
 	DiskHangs = 74
 	// Stopped means that a signal stopped a run that takes checkpoints. The run can be resumed.
 	Stopped = 75
@@ -184,7 +185,7 @@ func (e *env) exit(err error) int {
 	if errors.Is(err, session.ErrNotStarted) || errors.Is(err, errCancelled) {
 		return Interrupted
 	}
-	if errors.As(err, &hung) || errors.As(err, new(*server.RankError)) {
+	if errors.As(err, &hung) || errors.As(err, new(*server.RankError)) || errors.Is(err, archive.ErrStalled) {
 		return DiskHangs
 	}
 	if !e.started || usage.Is(err) || errors.As(err, &dir) {
@@ -201,7 +202,7 @@ func (e *env) root() *cobra.Command {
 scenario and the seed, never on the number of regions, workers or nodes.
 
 Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 3 cluster unreachable,
-74 checkpoint disk unresponsive, 75 stopped with a checkpoint, 130 interrupted.`,
+74 disk or store unresponsive, 75 stopped with a checkpoint, 130 interrupted.`,
 		Args:              e.knownCommand,
 		RunE:              func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 		SilenceErrors:     true,

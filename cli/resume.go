@@ -34,7 +34,7 @@ unfinished.
 Instead of the argument, --data DIR, --from WHERE or --job JOB say which of the three is meant.
 
 Exit codes: 0 done, 1 the run failed, 2 bad usage or unusable directory, 3 cluster unreachable,
-74 checkpoint disk unresponsive, 75 stopped with a checkpoint, 130 interrupted.`
+74 disk or store unresponsive, 75 stopped with a checkpoint, 130 interrupted.`
 	client := e.clientFlags(cmd)
 	flags := cmd.Flags()
 	flags.StringVar(&at, "at", "latest", "resume from checkpoint `N`, or latest; later checkpoints are abandoned")

@@ -32,7 +32,7 @@ With --data, the run takes checkpoints and can be resumed after a stop or a cras
 Ctrl-C and SIGTERM then take a final checkpoint and exit with code 75. With --resume, the same command
 starts the run or continues it, which suits Kubernetes, systemd and shell loops.
 
-Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 74 checkpoint disk unresponsive,
+Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 74 disk or store unresponsive,
 75 stopped with a checkpoint, 130 interrupted.`,
 		Args:              oneFile,
 		ValidArgsFunction: scenarioFiles,

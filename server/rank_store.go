@@ -89,6 +89,12 @@ func openRankStore(ctx context.Context, c Config, plan *session.Plan, out string
 	if _, err = s.ending(ctx, ""); err == nil {
 		_, err = s.runs(ctx)
 	}
+	if err == nil {
+		err = a.CheckWrites(ctx)
+	}
+	if errors.Is(err, archive.ErrOverwrites) { // another rank would fare no better
+		err = usage.Wrap(err)
+	}
 	if err != nil && !usage.Is(err) {
 		err = &RankError{err}
 	}

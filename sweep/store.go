@@ -182,8 +182,7 @@ func (p *outputStore) upload(ctx context.Context, dir, key string, had int64) (i
 func (p *outputStore) mirror(dir string, l *fileLedger, notify func(string)) (end func() error) {
 	sent := map[string]int64{}
 	send := func() (err error) {
-		ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-		defer cancel()
+		ctx := context.Background() // the archive ends a call that stalls
 		for _, name := range l.files() {
 			if sent[name], err = p.upload(ctx, dir, ledgerDir+"/"+name, sent[name]); err != nil {
 				break
