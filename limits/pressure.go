@@ -1,0 +1,111 @@
+package limits
+
+import (
+	"fmt"
+	"os"
+	"strings"
+	"time"
+)
+
+const (
+	// growthWindow is the least time over which the growth of a cgroup is measured.
+	growthWindow = time.Second
+	// minPressurePause is the time between two samples of a cgroup that is nearly full.
+	minPressurePause = 2 * time.Millisecond
+)
+
+// Pressure is how near a cgroup is to an out-of-memory kill.
+type Pressure struct {
+	// Used is the memory that the system cannot reclaim, in bytes, including what it has swapped.
+	Used int64
+	// Limit is the value of Used at which the system kills.
+	Limit int64
+	// Full is set if Used is within a twentieth of Limit, which a process that has room for its
+	// live data never reaches; see KeepWithinMemory.
+	Full bool
+	// Filling is set if the cgroup is full, or is half full and will be full within seconds at its
+	// current rate of growth.
+	Filling bool
+}
+
+// Memory returns the memory limit of this process's cgroup in bytes, or 0 if there is none.
+func Memory() int64 { return ownCgroup("memory").memory().limit }
+
+// KillsWholeGroup reports whether the system answers a lack of memory by killing all processes of
+// this cgroup instead of the largest. Kubernetes asks for that on cgroup v2.
+func KillsWholeGroup() bool { return ownCgroup("memory").killsWhole() }
+
+func (c cgroup) killsWhole() bool {
+	for _, dir := range c.dirs {
+		if number(c.text(dir, "memory.oom.group")) == 1 {
+			return true
+		}
+	}
+	return false
+}
+
+// WatchPressure calls see with samples of this process's cgroup until stop is closed. It samples
+// often enough for the given number of processes that grow at once, and returns immediately if
+// there is no memory limit. The time that see takes does not count as time without growth.
+func WatchPressure(stop <-chan struct{}, processes int, see func(Pressure)) {
+	ownCgroup("memory").watchPressure(stop, int64(min(max(processes, 1), Processors())), see)
+}
+
+func (c cgroup) watchPressure(stop <-chan struct{}, processes int64, see func(Pressure)) {
+	swap := c.swapAllowed()
+	// The lowest use in the current window and in the one before.
+	low, lowBefore, age := int64(noLimit), int64(noLimit), time.Duration(0)
+	for {
+		m := c.memory()
+		if m.limit == 0 {
+			return
+		}
+		p := Pressure{Used: m.used, Limit: m.limit + swap}
+		if swap > 0 {
+			p.Used += c.swapped()
+		}
+		if low = min(low, p.Used); age >= growthWindow {
+			low, lowBefore, age = p.Used, low, 0
+		}
+		room := p.Limit - p.Limit/20 - p.Used
+		p.Full = room <= 0
+		p.Filling = p.Used >= p.Limit/2 && room <= 2*(p.Used-min(low, lowBefore))
+		see(p)
+		pause := min(max(time.Duration(room/fastestGrowth/processes), minPressurePause/time.Millisecond), 1000) * time.Millisecond
+		select {
+		case <-stop:
+			return
+		case <-time.After(pause):
+			age += pause
+		}
+	}
+}
+
+// swapAllowed returns the most that the cgroup can have in swap space, in bytes.
+func (c cgroup) swapAllowed() (most int64) {
+	_, total, _ := strings.Cut(c.text("proc/meminfo"), "SwapTotal:")
+	_, _ = fmt.Sscan(total, &most) // 0 if unknown
+	most <<= 10
+	for _, dir := range c.dirs {
+		if text := strings.TrimSpace(c.text(dir, "memory.swap.max")); text != "" && text != "max" {
+			most = min(most, number(text))
+		}
+	}
+	return most
+}
+
+func (c cgroup) swapped() int64 {
+	if c.v1 {
+		return counter(c.text(c.dirs[0], "memory.stat"), "total_swap")
+	}
+	return number(c.text(c.dirs[0], "memory.swap.current"))
+}
+
+// Resident returns the bytes of memory that a process holds apart from mapped files, or 0 if that
+// is unknown.
+func Resident(pid int) int64 {
+	data, _ := os.ReadFile(fmt.Sprintf("/proc/%d/statm", pid))
+	var size, resident, shared int64
+	_, _ = fmt.Sscan(string(data), &size, &resident, &shared)
+	return (resident - shared) * int64(os.Getpagesize())
+}
