@@ -39,7 +39,7 @@ type sweepFlags struct {
 	options                        sweep.Options
 	replications, workers, regions count
 	yes, quiet                     bool
-	part, only, health             string
+	part, only, health, lostAfter  string
 	format                         *word
 }
 
@@ -119,7 +119,7 @@ Each run is stored when it ends. After Ctrl-C or a crash, the same command conti
 A sweep that is stopped, or ended by a failed run, writes its results so far and marks them as partial.
 Results do not depend on --workers, --regions, --part or interruptions.
 
-Exit codes: 0 done, 1 a run failed, 2 bad usage or scenario, 74 the storage of a part failed,
+Exit codes: 0 done, 1 a run failed, 2 bad usage or scenario, 74 the storage failed,
 75 interrupted and can be continued.`,
 		Args:              oneFile,
 		ValidArgsFunction: scenarioFiles,
@@ -130,6 +130,7 @@ Exit codes: 0 done, 1 a run failed, 2 bad usage or scenario, 74 the storage of a
 	flags.StringVar(&f.options.Out, "out", "", "output directory or object store `WHERE` (default out/NAME-sweep for NAME.yaml)")
 	flags.StringVar(&f.part, "part", "", "run only share `I/N`, counting from 0 or from 1; sweep merge combines the parts")
 	flags.BoolVar(&f.options.Merge, "merge", false, "with --part: also merge, if all other parts have finished in the same --out")
+	flags.StringVar(&f.lostAfter, "lost-after", "", "with --merge: take over the share of a part that has been silent for `D` (default 1m)")
 	flags.StringVar(&f.health, "health", "", "serve /healthz and /readyz for probes at `HOST:PORT`, over plain HTTP")
 	flags.StringVar(&f.only, "only", "", "run only `POINT:REPLICATION`, in this process, and print its row")
 	flags.BoolVar(&f.options.Fresh, "fresh", false, "discard the runs stored in --out")
@@ -150,7 +151,7 @@ func (e *env) sweepFile(cmd *cobra.Command, f *sweepFlags, file string) (err err
 	} else if f.options.Merge {
 		err = usage.Errorf("--merge needs --part I/N: a sweep without parts writes its results anyway")
 	}
-	if err = cmp.Or(err, notEmpty(flags, "health")); err != nil {
+	if err = cmp.Or(err, notEmpty(flags, "health", "lost-after"), f.parseLostAfter()); err != nil {
 		return err
 	}
 	var loaded atomic.Bool
@@ -179,9 +180,28 @@ func (e *env) sweepFile(cmd *cobra.Command, f *sweepFlags, file string) (err err
 	return e.runSweep(ctx, s, f, s.Run)
 }
 
+func (f *sweepFlags) parseLostAfter() error {
+	if f.lostAfter == "" {
+		return nil
+	}
+	if !f.options.Merge {
+		return usage.Errorf("--lost-after needs --part I/N and --merge: only such parts take over from each other")
+	}
+	d, err := sim.ParseDuration(f.lostAfter)
+	if err != nil || d < sim.Second {
+		return usage.Errorf("--lost-after %q: expected a duration of at least 1s, such as 5m", f.lostAfter)
+	}
+	f.options.LostAfter = time.Duration(d)
+	return nil
+}
+
 // stoppedOr converts any error that follows a signal into a session.StoppedError. A scheduler
-// should then restart the command, and a real fault will recur.
+// should then restart the command, and a real fault will recur. Without a signal, it gives a failure
+// of the store its exit code.
 func stoppedOr(ctx context.Context, err error, when string) error {
+	if ctx.Err() == nil && errors.As(err, new(*sweep.StoreError)) {
+		return &server.RankError{Err: err}
+	}
 	if ctx.Err() == nil {
 		return err
 	}
@@ -236,7 +256,7 @@ func (e *env) runSweep(ctx context.Context, s *sweep.Sweep, f *sweepFlags, run f
 		err = cmp.Or(err, printed)
 	}
 	switch {
-	case err != nil && ctx.Err() != nil:
+	case err != nil && ctx.Err() != nil, errors.As(err, new(*sweep.StoreError)):
 		return stoppedOr(ctx, err, "after "+runs)
 	case errors.As(err, new(*sweep.Failure)):
 		return fmt.Errorf("%w\nfinished runs are stored; to continue past failures, add --set sweep.on_error=skip", err)
@@ -247,7 +267,7 @@ func (e *env) runSweep(ctx context.Context, s *sweep.Sweep, f *sweepFlags, run f
 	case result == nil && f.format.text == "json":
 		return e.printJSON(map[string]any{"part": o.Part, "runs": last.Done, "reused": last.Reused, "failed": last.Failed})
 	case result == nil && o.Merge:
-		_, err = fmt.Fprintf(e.stdout, "part %v is done: %s, %d failed; the part that finishes last will merge\n", o.Part, runs, last.Failed)
+		_, err = fmt.Fprintf(e.stdout, "part %v is done: %s, %d failed; the part that finishes last merges\n", o.Part, runs, last.Failed)
 		return err
 	case result == nil:
 		_, err = fmt.Fprintf(e.stdout, "part %v is done: %s, %d failed; when all are, use %s sweep merge %s\n", o.Part, runs, last.Failed, e.program, usage.Quote(o.Out))

@@ -82,6 +82,8 @@ func TestSweepCommands(t *testing.T) {
 		{"sweep s.yaml --part 3/2", BadUsage, "expected I/N"},
 		{"sweep s.yaml --part 1/2 --fresh", BadUsage, "other parts"},
 		{"sweep s.yaml --merge", BadUsage, "needs --part"},
+		{"sweep s.yaml --part 1/2 --lost-after 5m", BadUsage, "needs --part I/N and --merge"},
+		{"sweep s.yaml --part 1/2 --merge --lost-after 10ms", BadUsage, "at least 1s"},
 		{"sweep s.yaml --health 127.0.0.1", BadUsage, "127.0.0.1"},
 		{"sweep s.yaml --part 1/2 --merge --out m", Done, "finishes last"},
 		{"sweep s.yaml --part 2/2 --merge --out m", Done, "30 runs (30 already stored)"},

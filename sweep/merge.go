@@ -2,18 +2,13 @@ package sweep
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"maps"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
-	"time"
 
 	"github.com/simnode/simnode/archive"
-	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/usage"
 )
@@ -105,40 +100,10 @@ func (p *outputStore) markers(ctx context.Context) (list []marker, err error) {
 // whole sweep.
 func (p *Parts) Merge(ctx context.Context, o Options) (*Summary, error) {
 	o.Part, o.Fresh = Part{}, false
-	return p.Sweep.run(ctx, o.withDefaults(), p.stores)
-}
-
-// mergeIfLast merges if all parts have finished in o.Out, and otherwise returns nil.
-//
-// Every part records that it has finished before it checks the others, so the last part sees that
-// all have finished. If several parts see that, each merges: one after the other in a directory,
-// and concurrently in an object store, which is safe because they replace whole objects with the
-// same bytes. No part leaves the merge to another, which might be killed.
-func (s *Sweep) mergeIfLast(ctx context.Context, o Options) (*Summary, error) {
-	const lockRetry = 100 * time.Millisecond
-	at, err := openOutputStore(ctx, o.Out)
-	if err != nil {
+	if err := p.Sweep.checkOptions(o, true); err != nil {
 		return nil, err
 	}
-	parts := &Parts{Sweep: s, stores: []*outputStore{at}}
-	defer parts.Close()
-	if len(unfinished(parts.stores, s.rule, o.Part.Of)) > 0 {
-		return nil, nil
-	}
-	o.Notify(fmt.Sprintf("part %v is done, and no other is left: merging", o.Part))
-	sayWaiting := sync.OnceFunc(func() { o.Notify(fmt.Sprintf("waiting for another process that is writing to %s", at)) })
-	for {
-		result, err := parts.Merge(ctx, o)
-		if !errors.Is(err, saved.ErrOutputLocked) {
-			return result, err
-		}
-		sayWaiting()
-		select {
-		case <-ctx.Done():
-			return nil, ctx.Err()
-		case <-time.After(lockRetry):
-		}
-	}
+	return p.Sweep.run(ctx, o.withDefaults(), p.stores, true)
 }
 
 // Close closes the directories and object stores.

@@ -11,9 +11,12 @@ import (
 	"os"
 	"os/exec"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/sync/errgroup"
+	"golang.org/x/sync/semaphore"
 
 	"github.com/simnode/simnode/limits"
 )
@@ -29,6 +32,10 @@ type Pool struct {
 	// idle has an entry for each free worker. A nil entry is a worker without a process.
 	idle  chan *process
 	watch *stopwatch
+	// turns has a unit for each worker. A run that must be alone takes them all.
+	turns  *semaphore.Weighted
+	guard  *memoryGuard
+	notify func(string)
 }
 
 // NewPool returns a pool that runs up to workers replications at once, each in the given number of
@@ -36,6 +43,8 @@ type Pool struct {
 func (s *Sweep) NewPool(workers, regions int) *Pool {
 	p := &Pool{sweep: s, regions: max(regions, 1), idle: make(chan *process, max(workers, 1))}
 	p.watch = &stopwatch{running: map[*Row]time.Time{}}
+	p.turns, p.guard = semaphore.NewWeighted(int64(cap(p.idle))), startMemoryGuard(cap(p.idle))
+	p.notify = func(string) {}
 	for range cap(p.idle) {
 		p.idle <- nil
 	}
@@ -49,6 +58,7 @@ func (p *Pool) Close() {
 			w.end()
 		}
 	}
+	p.guard.close()
 }
 
 // Timing returns the wall times of the pool's runs. It can be called at any time.
@@ -90,36 +100,77 @@ func (p *Pool) Run(ctx context.Context, point int, replications []int, done func
 	return group.Wait()
 }
 
-// replicate runs a replication with its retries, and replaces the process if that dies.
+// replicate runs a replication with its retries, and replaces the process if that dies. A run that
+// is out of memory is repeated alone, since the others may have taken it.
 func (p *Pool) replicate(ctx context.Context, w **process, task Row) (r reply, err error) {
-	for retries, kills := p.sweep.Retries, maxKillRetries; ; {
-		if *w == nil {
-			if *w, err = p.start(); err != nil {
-				return r, err
-			}
+	earlier := p.guard.earlier(task)
+	if earlier == guilty {
+		return reply{Row: task.tooLarge()}, nil
+	}
+	for retries, kills, alone := p.sweep.Retries, maxKillRetries, earlier == suspected; ; {
+		var dead *process
+		if r, dead, err = p.attempt(ctx, w, task, alone); err != nil && dead == nil {
+			return r, err
 		}
-		stop := p.watch.start(task, time.Now())
-		r, err = (*w).runTask(ctx, task, p.sweep.Timeout)
-		if stop(r); err != nil {
-			dead := *w
-			*w = nil
-			reason, killed := dead.end()
-			switch r.Row = task.failedWith("its process crashed: " + reason); {
+		if err != nil {
+			switch r.Row = task.failedWith("its process crashed: " + dead.reason); {
 			case ctx.Err() != nil:
 				return r, ctx.Err()
 			case errors.Is(err, errTimeout):
 				r = reply{Row: task.timedOut(p.sweep.Timeout), Wall: p.sweep.Timeout}
-			case killed && kills > 0:
+			case dead.starved.Load() && !alone:
+				p.notify(fmt.Sprintf("replication %d of point %d was %s: repeating it alone", task.Replication, task.Point, dead.reason))
+				alone = true
+				continue
+			case dead.starved.Load():
+				r.Row = task.tooLarge()
+			case dead.killed && kills > 0:
 				kills--
 				continue
 			case dead.init != nil:
-				return r, fmt.Errorf("a worker process did not start: %s; does this program's main function call cli.Main or sweep.Init?", reason)
+				return r, fmt.Errorf("a worker process did not start: %s; does this program's main function call cli.Main or sweep.Init?", dead.reason)
 			}
 		}
 		if retries--; r.Row.Error == "" || retries < 0 {
 			return r, nil
 		}
 	}
+}
+
+func (r Row) tooLarge() Row {
+	return r.failedWith("it was " + limits.OutOfMemory() + ", although it ran alone; give it more memory")
+}
+
+// attempt runs a replication once. If it has ended the process, it returns that too.
+func (p *Pool) attempt(ctx context.Context, w **process, task Row, alone bool) (r reply, dead *process, err error) {
+	turns := int64(1)
+	if alone {
+		turns = int64(cap(p.idle))
+	}
+	if err := p.turns.Acquire(ctx, turns); err != nil {
+		return r, nil, err
+	}
+	defer p.turns.Release(turns)
+	if alone {
+		p.guard.endWorkers()
+	}
+	if *w != nil && ((*w).gone() || (*w).starved.Load()) {
+		(*w).end()
+		*w = nil
+	}
+	if *w == nil {
+		if *w, err = p.start(alone); err != nil {
+			return r, nil, err
+		}
+	}
+	stop, ended := p.watch.start(task, time.Now()), p.guard.running(*w, task)
+	r, err = (*w).runTask(ctx, task, p.sweep.Timeout)
+	stop(r)
+	if ended(); err != nil || alone {
+		dead, *w = *w, nil
+		dead.end()
+	}
+	return r, dead, err
 }
 
 // process is a worker process.
@@ -132,9 +183,22 @@ type process struct {
 	stderr crashLog
 	// oomKills is the value of limits.Kills before the process started.
 	oomKills int64
+	// alone is set if the process serves one run, and no other worker exists meanwhile.
+	alone bool
+	// run is the run in progress, or nil. It belongs to the memoryGuard.
+	run *runID
+	// starved is set if the process was killed for lack of memory.
+	starved atomic.Bool
+
+	ending sync.Once
+	ended  atomic.Bool
+	// reason says, after end, why a process that had already ended did so.
+	reason string
+	// killed is set by end if that was a signal.
+	killed bool
 }
 
-func (p *Pool) start() (*process, error) {
+func (p *Pool) start(alone bool) (*process, error) {
 	self, err := os.Executable()
 	if os.Getenv(workerVariable) != "" {
 		err = errors.New("this process should be a worker itself")
@@ -142,8 +206,15 @@ func (p *Pool) start() (*process, error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot start a worker process: %w", err)
 	}
-	w := &process{cmd: exec.Command(self, "--sweep-worker"), init: &workerInit{p.sweep.Spec, p.regions}, oomKills: limits.Kills()}
-	w.cmd.Env = append(os.Environ(), workerVariable+"=1", fmt.Sprint("GOMAXPROCS=", min(p.regions, limits.Processors())), limits.SharedBy(cap(p.idle)))
+	w := &process{cmd: exec.Command(self, "--sweep-worker"), init: &workerInit{p.sweep.Spec, p.regions}, oomKills: limits.Kills(), alone: alone}
+	sharers := cap(p.idle)
+	if alone {
+		sharers = 1
+	}
+	if p.guard.canFreeze() {
+		endWithParent(w.cmd)
+	}
+	w.cmd.Env = append(os.Environ(), workerVariable+"=1", fmt.Sprint("GOMAXPROCS=", min(p.regions, limits.Processors())), limits.SharedBy(sharers))
 	w.cmd.Stderr, w.cmd.WaitDelay = &w.stderr, time.Second
 	in, noInput := w.cmd.StdinPipe()
 	out, noOutput := w.cmd.StdoutPipe()
@@ -154,6 +225,7 @@ func (p *Pool) start() (*process, error) {
 		return nil, fmt.Errorf("cannot start a worker process: %w", err)
 	}
 	w.in, w.out = json.NewEncoder(in), bufio.NewReader(out)
+	p.guard.add(w)
 	return w, nil
 }
 
@@ -193,21 +265,27 @@ func (w *process) runTask(ctx context.Context, task Row, timeout time.Duration) 
 	return r, cmp.Or(context.Cause(ctx), err)
 }
 
-// end kills the process. If the process had already ended, the results say why.
-func (w *process) end() (reason string, bySignal bool) {
-	_ = w.cmd.Process.Kill()
-	_ = w.cmd.Wait()
-	if !w.cmd.ProcessState.Exited() {
-		if limits.Kills() > w.oomKills {
-			return limits.OutOfMemory() + "; give it more memory or use fewer --workers", true
+// end kills the process and waits for it. It may be called more than once.
+func (w *process) end() {
+	w.ending.Do(func() {
+		_ = w.cmd.Process.Kill()
+		_ = w.cmd.Wait()
+		w.ended.Store(true)
+		switch w.killed = !w.cmd.ProcessState.Exited(); {
+		case w.killed && (w.starved.Load() || limits.Kills() > w.oomKills):
+			w.starved.Store(true)
+			w.reason = limits.OutOfMemory()
+		case w.killed:
+			w.reason = w.cmd.ProcessState.String() + " (out of memory? try fewer --workers)"
+		case w.init != nil:
+			w.reason = cmp.Or(w.stderr.cause, w.stderr.last, w.cmd.ProcessState.String())
+		default:
+			w.reason = cmp.Or(w.stderr.cause, w.cmd.ProcessState.String())
 		}
-		return w.cmd.ProcessState.String() + " (out of memory? try fewer --workers)", true
-	}
-	if w.init != nil {
-		w.stderr.cause = cmp.Or(w.stderr.cause, w.stderr.last)
-	}
-	return cmp.Or(w.stderr.cause, w.cmd.ProcessState.String()), false
+	})
 }
+
+func (w *process) gone() bool { return w.ended.Load() }
 
 // crashLog keeps the line in which the Go runtime says why a process has crashed, and the last
 // line.

@@ -13,6 +13,7 @@ import (
 	"github.com/simnode/simnode/internal/asrun"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/stored"
 	"github.com/simnode/simnode/summary"
 )
 
@@ -79,14 +80,25 @@ func (e *execution) putScenario(ctx context.Context) error {
 	if err == nil && !slices.Contains(names, asrun.Inputs) {
 		err = e.store.Delete(ctx, asrun.Inputs)
 	}
+	if err != nil {
+		return err
+	}
+	return e.publish(ctx, dir, names)
+}
+
+// publish moves files from a temporary directory to Out, each atomically.
+func (e *execution) publish(ctx context.Context, dir string, names []string) (err error) {
 	for _, name := range names {
-		if err == nil && e.dir == e.Out {
+		if e.dir == e.Out {
 			err = os.Rename(filepath.Join(dir, name), filepath.Join(e.dir, name))
-		} else if err == nil {
+		} else {
 			_, err = e.store.upload(ctx, dir, name, -1)
 		}
+		if err != nil {
+			return err
+		}
 	}
-	return err
+	return stored.SyncDir(e.dir)
 }
 
 // writeFinalResults writes the results of a drive. ended is the error that the drive returned, if
@@ -115,11 +127,18 @@ func (e *execution) writeResults(ctx context.Context, d *Drive) (*Summary, error
 	if err := d.recordUnfinished(ctx); err != nil || d.runs == 0 {
 		return nil, err
 	}
-	s, err := d.write(ctx, e.dir)
-	for _, name := range Files() {
-		if err == nil && e.dir != e.Out {
-			_, err = e.store.upload(ctx, e.dir, name, -1)
+	dir := e.dir
+	// Several parts may merge at once, and tables have fixed names while they are written.
+	if e.shared() && e.dir == e.Out {
+		var err error
+		if dir, err = os.MkdirTemp(e.ledger.dir, "merge-"); err != nil {
+			return nil, &record.DirError{Dir: e.dir, Err: err}
 		}
+		defer os.RemoveAll(dir)
+	}
+	s, err := d.write(ctx, dir)
+	if err == nil && dir != e.Out {
+		err = e.publish(ctx, dir, Files())
 	}
 	if err == nil && e.JSON != nil {
 		err = copyFile(e.JSON, filepath.Join(e.dir, summary.File))

@@ -28,7 +28,11 @@ type Options struct {
 	Out  string
 	Part Part
 	// Merge makes a part write the results if it finds that all others have finished in Out too.
+	// If all have started, it may wait for them, and it takes over the share of one that is lost.
 	Merge bool
+	// LostAfter is how long a part with Merge must be silent to count as lost. All parts should have
+	// the same value. The default is a minute.
+	LostAfter time.Duration
 	// Workers is the number of replications that run at once. The default is as many as there are
 	// processors for.
 	Workers int
@@ -43,18 +47,26 @@ type Options struct {
 	JSON io.Writer
 	// Progress is called several times a second and at the end.
 	Progress func(Progress)
-	// Notify is called with messages for the user.
+	// Notify is called with messages for the user, one at a time.
 	Notify func(string)
 }
 
 func (o Options) withDefaults() Options {
 	o.Regions = max(o.Regions, 1)
 	o.Workers = cmp.Or(o.Workers, max(limits.Processors()/o.Regions, 1))
+	if o.LostAfter <= 0 {
+		o.LostAfter = defaultLostAfter
+	}
 	if o.Progress == nil {
 		o.Progress = func(Progress) {}
 	}
-	if o.Notify == nil {
-		o.Notify = func(string) {}
+	notify, turn := o.Notify, new(sync.Mutex)
+	o.Notify = func(text string) {
+		turn.Lock()
+		defer turn.Unlock()
+		if notify != nil {
+			notify(text)
+		}
 	}
 	return o
 }
@@ -64,11 +76,22 @@ func (o Options) withDefaults() Options {
 // writes partial results and returns their summary along with the error.
 func (s *Sweep) Run(ctx context.Context, o Options) (*Summary, error) {
 	o = o.withDefaults()
-	result, err := s.run(ctx, o, nil)
-	if err == nil && o.Merge && o.Part.Of > 0 {
-		return s.mergeIfLast(ctx, o)
+	if err := s.checkOptions(o, false); err != nil {
+		return nil, err
 	}
-	return result, err
+	if o.Merge && o.Part.Of > 0 {
+		return s.runInCrew(ctx, o)
+	}
+	return s.run(ctx, o, nil, o.Part.Of == 0)
+}
+
+// checkOptions refuses, before anything is written, what a sweep cannot do. stored is as for
+// checkOutput.
+func (s *Sweep) checkOptions(o Options, stored bool) error {
+	if o.Fresh && o.Part.Of > 0 {
+		return usage.Errorf("--fresh would discard the rows of other parts too: remove %s/%s before starting them", o.Out, ledgerDir)
+	}
+	return cmp.Or(checkGuardVariable(), s.checkOutput(o.Out, stored))
 }
 
 // execution is a sweep on this machine.
@@ -84,30 +107,32 @@ type execution struct {
 	build string
 	// samples holds one successful row of each build in the ledger.
 	samples map[string]*Row
+	// unsent is set if dir has rows that the object store has not accepted.
+	unsent bool
 }
 
-// run is like Run, but also uses the rows in sources.
-func (s *Sweep) run(ctx context.Context, o Options, sources []*outputStore) (_ *Summary, err error) {
-	if o.Fresh && o.Part.Of > 0 {
-		return nil, usage.Errorf("--fresh would discard the rows of other parts too: remove %s/%s before starting them", o.Out, ledgerDir)
-	}
-	if err := s.checkOutput(o.Out, sources != nil); err != nil {
-		return nil, err
-	}
+// run runs a part or a whole sweep, and also uses the rows in sources. If lock is set, it locks a
+// directory against other writers.
+func (s *Sweep) run(ctx context.Context, o Options, sources []*outputStore, lock bool) (_ *Summary, err error) {
 	e := &execution{Sweep: s, Options: o, dir: o.Out, pool: s.NewPool(o.Workers, o.Regions), samples: map[string]*Row{}}
+	e.pool.notify = o.Notify
 	defer e.pool.Close()
 	if archive.IsURL(o.Out) {
 		if e.dir, err = os.MkdirTemp("", "simnode-sweep-"); err != nil {
 			return nil, err
 		}
-		defer os.RemoveAll(e.dir)
+		defer func() {
+			if !e.unsent {
+				_ = os.RemoveAll(e.dir)
+			}
+		}()
 	}
-	if o.Part.Of == 0 {
-		lock, err := saved.LockOutput(e.dir)
+	if lock {
+		held, err := saved.LockOutput(e.dir)
 		if err != nil {
 			return nil, err
 		}
-		defer lock.Close()
+		defer held.Close()
 	}
 	if err := os.MkdirAll(filepath.Join(e.dir, ledgerDir), 0o777); err != nil {
 		return nil, &record.DirError{Dir: e.dir, Err: err}
@@ -120,7 +145,7 @@ func (s *Sweep) run(ctx context.Context, o Options, sources []*outputStore) (_ *
 		return nil, err
 	}
 	d, err := e.drive(ctx, sources != nil)
-	if d == nil || o.Part.Of > 0 {
+	if d == nil || o.Part.Of > 0 || e.unsent {
 		return nil, err
 	}
 	return e.writeFinalResults(ctx, d, err)
@@ -207,6 +232,11 @@ func (e *execution) verifyBuilds(ctx context.Context) error {
 
 // drive completes the ledger.
 func (e *execution) drive(ctx context.Context, merging bool) (*Drive, error) {
+	suspects, err := e.loadSuspects(ctx)
+	if err != nil {
+		return nil, err
+	}
+	e.pool.guard.keep(suspects)
 	verify := sync.OnceValue(func() error { return e.verifyBuilds(ctx) })
 	// Any machine can merge the rows of one executable, as long as it adds no rows.
 	if !merging || len(e.samples) > 1 {
@@ -232,7 +262,7 @@ func (e *execution) drive(ctx context.Context, merging bool) (*Drive, error) {
 	}
 	endMirror := func() error { return nil }
 	if e.dir != e.Out {
-		endMirror = e.store.mirror(e.dir, e.ledger, e.Notify)
+		endMirror = startMirror(ctx, e.store, e.ledger, e.Notify)
 	}
 	report := func() {
 		p := d.Progress()
@@ -240,10 +270,14 @@ func (e *execution) drive(ctx context.Context, merging bool) (*Drive, error) {
 		e.Progress(p)
 	}
 	stop := every(200*time.Millisecond, report)
-	err := d.Run(ctx)
+	err = d.Run(ctx)
 	stop()
 	report()
-	if err = cmp.Or(endMirror(), err, e.ledger.flush()); err != nil || e.Part.Of == 0 {
+	unsent, unflushed := endMirror(), e.ledger.flush()
+	if e.unsent = unsent != nil; !e.unsent && unflushed == nil {
+		e.pool.guard.settle(e.ledger)
+	}
+	if err = cmp.Or(unsent, err, unflushed); err != nil || e.Part.Of == 0 {
 		return d, err
 	}
 	return d, e.store.finish(ctx, e.rule, e.Part)

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/stored"
 	"github.com/simnode/simnode/usage"
 )
@@ -27,15 +28,17 @@ import (
 //	RULE-IofN.done                 empty; that part has stored all its rows, even if restarted
 //	RULE.results                   empty; any results in the store are of that sweep
 //	ID-BUILD-IofN-RANDOM.rows      rows of the sweeps with that id, computed by that executable
+//	ID-IofN.memory                 the runs that were filling the memory of that part; see suspects
+//	alive/RULE-IofN.beat           heartbeat of whoever runs or merges that share; see crew
+//	alive/RULE-IofN-MACHINE.watch  heartbeat of that part while it waits for the others
 //
 // Parts can share a store. Rows of other sweeps are kept, and are reused if those sweeps are run
 // again.
 const (
-	ledgerDir     = "ledger"
-	sealHeader    = "simnode sweep, sha256 "
-	resultsSuffix = ".results"
-	// uploadEvery is how often new rows go to an object store.
-	uploadEvery = 5 * time.Second
+	ledgerDir      = "ledger"
+	sealHeader     = "simnode sweep, sha256 "
+	resultsSuffix  = ".results"
+	suspectsSuffix = ".memory"
 )
 
 // rowsPattern matches the name of a file of rows, with its id, build, I and N.
@@ -65,16 +68,60 @@ type outputStore struct {
 	sizes map[string]int64
 }
 
+// StoreError reports that the directory or object store of a sweep has failed. The same sweep can
+// continue once it works again.
+type StoreError struct{ Err error }
+
+func (e *StoreError) Error() string { return e.Err.Error() }
+func (e *StoreError) Unwrap() error { return e.Err }
+
+// storeError wraps an error of package archive, unless trying again cannot help.
+func storeError(err error) error {
+	if err == nil || usage.Is(err) || errors.As(err, new(*archive.DamageError)) {
+		return err
+	}
+	return &StoreError{err}
+}
+
+// openOutputStore opens a store and lists its ledger.
 func openOutputStore(ctx context.Context, where string) (*outputStore, error) {
 	a, err := archive.Open(ctx, where)
 	if err != nil {
 		return nil, usage.Wrap(err)
 	}
-	sizes, err := a.List(ctx, ledgerDir)
-	if err != nil {
+	p := &outputStore{Archive: a}
+	if p.sizes, err = p.List(ctx, ledgerDir); err != nil {
 		return nil, errors.Join(err, a.Close())
 	}
-	return &outputStore{a, sizes}, nil
+	return p, nil
+}
+
+// openForWriting opens a store without listing it, and creates it if it is a directory.
+func openForWriting(ctx context.Context, where string) (*outputStore, error) {
+	if !archive.IsURL(where) {
+		if err := os.MkdirAll(filepath.Join(where, aliveDir), 0o777); err != nil {
+			return nil, &record.DirError{Dir: where, Err: err}
+		}
+	}
+	a, err := archive.Open(ctx, where)
+	return &outputStore{Archive: a}, usage.Wrap(err)
+}
+
+func (p *outputStore) List(ctx context.Context, dir string) (map[string]int64, error) {
+	sizes, err := p.Archive.List(ctx, dir)
+	return sizes, storeError(err)
+}
+
+func (p *outputStore) Get(ctx context.Context, key string, w io.Writer) error {
+	return storeError(p.Archive.Get(ctx, key, w))
+}
+
+func (p *outputStore) Put(ctx context.Context, key string, content io.ReaderAt, size int64) error {
+	return storeError(p.Archive.Put(ctx, key, content, size))
+}
+
+func (p *outputStore) Delete(ctx context.Context, key string) error {
+	return storeError(p.Archive.Delete(ctx, key))
 }
 
 func (p *outputStore) write(ctx context.Context, name string, v any) error {
@@ -126,7 +173,7 @@ func (p *outputStore) finish(ctx context.Context, rule string, part Part) error 
 // clear removes the ledgers of all sweeps.
 func (p *outputStore) clear(ctx context.Context) error {
 	for name := range p.sizes {
-		if slices.Contains([]string{".rows", ".sweep", ".part", ".done", resultsSuffix}, filepath.Ext(name)) {
+		if slices.Contains([]string{".rows", ".sweep", ".part", ".done", resultsSuffix, suspectsSuffix, beatSuffix, watchSuffix}, filepath.Ext(name)) {
 			if err := p.Delete(ctx, ledgerDir+"/"+name); err != nil {
 				return err
 			}
@@ -175,33 +222,6 @@ func (p *outputStore) upload(ctx context.Context, dir, key string, had int64) (i
 		return had, err
 	}
 	return size, nil
-}
-
-// mirror periodically uploads the new rows of a ledger from below dir. The returned function ends
-// the mirroring with a final upload.
-func (p *outputStore) mirror(dir string, l *fileLedger, notify func(string)) (end func() error) {
-	sent := map[string]int64{}
-	send := func() (err error) {
-		ctx := context.Background() // the archive ends a call that stalls
-		for _, name := range l.files() {
-			if sent[name], err = p.upload(ctx, dir, ledgerDir+"/"+name, sent[name]); err != nil {
-				break
-			}
-		}
-		return err
-	}
-	var last error
-	stop := every(uploadEvery, func() {
-		err := send()
-		if err != nil && last == nil {
-			notify(fmt.Sprintf("%v; the sweep continues and will retry", err))
-		}
-		last = err
-	})
-	return func() error {
-		stop()
-		return send()
-	}
 }
 
 // every calls f periodically until stop is called. stop waits for a running call of f.

@@ -73,7 +73,7 @@ func Load(ctx context.Context, s Spec, models []sim.Model) (_ *Sweep, err error)
 	options := s.options(models)
 	if archive.IsObjectStore(s.Name) {
 		if options.Packed, err = archive.Download(ctx, s.Name, scenario.MaxPacked); err != nil {
-			return nil, err
+			return nil, storeError(err)
 		}
 	}
 	if s.Bundle, err = scenario.PackSweep(s.Name, options); err != nil {

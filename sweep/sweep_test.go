@@ -88,11 +88,12 @@ func misbehave(p *diceParams) {
 	}
 }
 
-func testModels() []sim.Model { return append(models.All(), dice(), odd()) }
+func testModels() []sim.Model { return append(models.All(), dice(), odd(), hog()) }
 
 func TestMain(m *testing.M) {
 	checkpoint.Probing()
 	Init(testModels())
+	runAsChild()
 	os.Exit(m.Run())
 }
 

@@ -103,13 +103,21 @@ func (w *stopwatch) timing(now time.Time) Timing {
 func sleepInSteps(ctx context.Context, d time.Duration) bool {
 	step := min(max(d/10, time.Millisecond), time.Second)
 	for ; d > 0; d -= step {
-		select {
-		case <-time.After(min(d, step)):
-		case <-ctx.Done():
+		if !sleep(ctx, min(d, step)) {
 			return false
 		}
 	}
 	return true
+}
+
+// sleep waits for d, and reports false if ctx is done first.
+func sleep(ctx context.Context, d time.Duration) bool {
+	select {
+	case <-time.After(d):
+		return true
+	case <-ctx.Done():
+		return false
+	}
 }
 
 // callWithTimeout returns the result of f. It abandons f when ctx is done, or with errTimeout when

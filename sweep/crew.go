@@ -1,0 +1,204 @@
+package sweep
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/usage"
+)
+
+const (
+	defaultLostAfter = time.Minute
+	// A waiting part pauses between two looks for at least minLookPause, and for lookPausePerFile
+	// more for each heartbeat that it has to list.
+	minLookPause     = 50 * time.Millisecond
+	lookPausePerFile = 5 * time.Millisecond
+)
+
+// crew is a part's view of the parts that share its output store and merge by themselves.
+//
+// A share has a heartbeat from its start until it is finished and, if it was the last, merged. To
+// take over a share that has gone silent is to do what a restart of its part would do. Nothing here
+// needs to be exclusive: a run that is done twice has the same row, and a merge the same bytes.
+type crew struct {
+	*Sweep
+	Options
+	store   *outputStore
+	machine string
+	// pulses holds the heartbeats of the last listing, by file.
+	pulses map[string]pulse
+	// observed is the time of that listing.
+	observed time.Time
+	// progress is the sum over the shares that this process has run.
+	progress Progress
+}
+
+// runInCrew runs a part, and then sees to it that the sweep gets merged.
+func (s *Sweep) runInCrew(ctx context.Context, o Options) (*Summary, error) {
+	store, err := openForWriting(ctx, o.Out)
+	if err != nil {
+		return nil, err
+	}
+	defer store.Close()
+	c := &crew{Sweep: s, Options: o, store: store, machine: thisMachine()}
+	for share := &o.Part; share != nil; {
+		result, allStarted, err := c.complete(ctx, *share)
+		// A part that has not started may need the place of this one.
+		if result != nil || err != nil || !allStarted {
+			return result, err
+		}
+		if share, err = c.watch(ctx); err != nil {
+			return nil, err
+		}
+	}
+	return nil, nil
+}
+
+// complete runs a share, and merges if no other is unfinished. Every share is marked as finished
+// before the others are checked, so the last one sees that all are.
+func (c *crew) complete(ctx context.Context, share Part) (result *Summary, allStarted bool, err error) {
+	endBeat, err := c.beat(ctx, c.beatName(share))
+	if err != nil {
+		return nil, false, err
+	}
+	// After a signal or a failure of the store, others can do what is left. They would only repeat
+	// any other error.
+	defer func() {
+		endBeat(err == nil || errors.As(err, new(*Failure)) || usage.Is(err) || errors.As(err, new(scenario.Problems)))
+	}()
+	o, before := c.Options, c.progress
+	o.Part, o.Progress = share, func(p Progress) {
+		p.Done, p.Reused, p.Failed = p.Done+before.Done, p.Reused+before.Reused, p.Failed+before.Failed
+		c.progress, p.Events = p, p.Events+before.Events
+		c.Progress(p)
+	}
+	if _, err := c.run(ctx, o, nil, false); err != nil {
+		return nil, false, err
+	}
+	// In this order, a share that finishes meanwhile is in at least one of the listings.
+	alive, err := c.store.List(ctx, aliveDir)
+	if err == nil {
+		c.store.sizes, err = c.store.List(ctx, ledgerDir)
+	}
+	if err != nil {
+		return nil, false, err
+	}
+	left := unfinished([]*outputStore{c.store}, c.rule, share.Of)
+	if len(left) == 0 {
+		result, err = c.merge(ctx, share)
+		return result, true, err
+	}
+	return nil, !slices.ContainsFunc(left, func(p Part) bool { _, has := alive[c.beatName(p)]; return !has }), nil
+}
+
+// merge writes the results. In a directory, parts take turns by its lock, which only saves work. A
+// lost machine may hold that lock for ever.
+func (c *crew) merge(ctx context.Context, share Part) (*Summary, error) {
+	const lockRetry = 100 * time.Millisecond
+	c.Notify(fmt.Sprintf("part %v is done, and no other is left: merging", share))
+	o := c.Options
+	o.Part = Part{}
+	sayWaiting := sync.OnceFunc(func() {
+		c.Notify(fmt.Sprintf("waiting up to %v for another process that is writing to %s", c.LostAfter, c.store))
+	})
+	for began := time.Now(); ; {
+		result, err := c.run(ctx, o, []*outputStore{c.store}, share == c.Part && time.Since(began) < c.LostAfter)
+		if !errors.Is(err, saved.ErrOutputLocked) {
+			return result, err
+		}
+		if sayWaiting(); !sleep(ctx, lockRetry) {
+			return nil, ctx.Err()
+		}
+	}
+}
+
+// watch waits until a share is lost, and returns it. It returns nil once no share is left, or once
+// all are alive and enough other parts watch them.
+func (c *crew) watch(ctx context.Context) (lost *Part, err error) {
+	endBeat, err := c.beat(ctx, c.watchName())
+	if err != nil {
+		return nil, err
+	}
+	defer func() { endBeat(!errors.As(err, new(*StoreError)) || ctx.Err() != nil) }()
+	var saidAt time.Time
+	for began, said, wasEmpty := time.Now(), 0, false; ; {
+		if err := c.look(ctx); err != nil {
+			return nil, err
+		}
+		shares := c.shares()
+		silent := slices.DeleteFunc(slices.Clone(shares), func(p pulse) bool { return p.silent < c.LostAfter })
+		switch {
+		case len(silent) > 0:
+			// At random, so that several waiting parts spread over the shares of a lost machine.
+			p := silent[rand.N(len(silent))].part
+			c.Notify(fmt.Sprintf("part %v has been silent for %v: taking over its share", p, c.LostAfter))
+			return &p, nil
+		case len(shares) == 0 && wasEmpty: // one listing can miss a file that is being replaced
+			return nil, nil
+		case len(shares) == 0:
+		case c.watchedByOthers() && !slices.ContainsFunc(shares, func(p pulse) bool { return !c.beating(p) }):
+			return nil, nil
+		case len(shares) != said && time.Since(saidAt) >= c.LostAfter:
+			said, saidAt = len(shares), time.Now()
+			c.sayWaiting(shares)
+		}
+		wasEmpty = len(shares) == 0
+		pause := minLookPause
+		if !wasEmpty {
+			pause = min(max(time.Since(began)/8, pause+time.Duration(len(c.pulses))*lookPausePerFile), c.beatEvery()/2)
+		}
+		// The jitter lets one of several waiting parts be the first to take a share.
+		if !sleep(ctx, pause-rand.N(pause/2)) {
+			return nil, ctx.Err()
+		}
+	}
+}
+
+// look observes the heartbeats.
+func (c *crew) look(ctx context.Context) error {
+	return persist(ctx, c.Notify, func() error {
+		sizes, err := c.store.List(ctx, aliveDir)
+		if err == nil {
+			c.observe(sizes)
+		}
+		return err
+	})
+}
+
+// shares returns the pulses of the shares, by index.
+func (c *crew) shares() (list []pulse) {
+	for _, p := range c.pulses {
+		if p.machine == "" {
+			list = append(list, p)
+		}
+	}
+	slices.SortFunc(list, func(a, b pulse) int { return a.part.Index - b.part.Index })
+	return list
+}
+
+// watchedByOthers reports whether two live parts are waiting, and this one would add no second
+// machine to theirs. Only lower indexes count, so that parts never leave the watch to each other.
+func (c *crew) watchedByOthers() bool {
+	n, machines := 0, map[string]bool{}
+	for _, p := range c.pulses {
+		if p.machine != "" && p.part.Index < c.Part.Index && c.beating(p) {
+			n, machines[p.machine] = n+1, true
+		}
+	}
+	return n >= 2 && (len(machines) >= 2 || machines[c.machine])
+}
+
+func (c *crew) sayWaiting(shares []pulse) {
+	which := fmt.Sprint("part ", shares[0].part)
+	if len(shares) > 1 {
+		which = fmt.Sprintf("%d parts, such as %v", len(shares), shares[0].part)
+	}
+	c.Notify(fmt.Sprintf("part %v is done and waits for %s, to take over from any that is silent for %v", c.Part, which, c.LostAfter))
+}

@@ -1,0 +1,14 @@
+//go:build !linux
+
+package sweep
+
+import (
+	"os"
+	"os/exec"
+)
+
+// Only Linux has the memory limits for which workers are frozen.
+
+func freeze(*os.Process) (thaw func()) { return func() {} }
+
+func endWithParent(*exec.Cmd) {}

@@ -1,0 +1,176 @@
+package sweep
+
+import (
+	"os"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/simnode/simnode/limits"
+	"github.com/simnode/simnode/usage"
+)
+
+const (
+	// guardVariable is the environment variable that turns the killing of workers on or off.
+	guardVariable = "SIMNODE_MEMORY_GUARD"
+	// releaseTime is how long a killed worker may take to give its memory back.
+	releaseTime = 200 * time.Millisecond
+)
+
+// memoryGuard keeps a run that exhausts the memory limit from taking the whole process with it.
+//
+// Where the system would kill all processes of the cgroup, the guard kills the largest worker just
+// before. It samples, so it can be too late. It therefore also names the largest run in the store
+// while memory is filling, for the successor of a process that is killed; see suspects.
+type memoryGuard struct {
+	stop     chan struct{}
+	watching sync.WaitGroup
+
+	mu      sync.Mutex
+	workers []*process
+	// kills is set if the guard kills workers.
+	kills bool
+	// suspects is nil in a pool without an output store.
+	suspects *suspects
+	// killedAt is the time of the last kill.
+	killedAt time.Time
+	// killedWith is the memory that was in use then.
+	killedWith int64
+}
+
+func checkGuardVariable() error {
+	if v := os.Getenv(guardVariable); v != "" && v != "on" && v != "off" {
+		return usage.Errorf("%s is %q: expected on or off", guardVariable, v)
+	}
+	return nil
+}
+
+// shouldKill applies guardVariable to what is known about the system.
+func shouldKill(wholeGroupDies bool) bool {
+	setting := os.Getenv(guardVariable)
+	return setting == "on" || setting != "off" && wholeGroupDies
+}
+
+func startMemoryGuard(workers int) *memoryGuard {
+	g := &memoryGuard{stop: make(chan struct{}), kills: shouldKill(limits.KillsWholeGroup())}
+	g.watching.Go(func() { limits.WatchPressure(g.stop, workers, g.see) })
+	return g
+}
+
+func (g *memoryGuard) close() {
+	close(g.stop)
+	g.watching.Wait()
+}
+
+// keep makes the guard use a record of suspects. One that has entries shows that a lack of memory
+// kills the whole process here, whatever the cgroup says.
+func (g *memoryGuard) keep(s *suspects) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.suspects, g.kills = s, g.kills || shouldKill(len(s.inherited) > 0)
+}
+
+func (g *memoryGuard) settle(l Ledger) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.suspects.settle(l)
+}
+
+// earlier returns what killed predecessors have left about a run.
+func (g *memoryGuard) earlier(task Row) suspicion {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if g.suspects == nil {
+		return unsuspected
+	}
+	return g.suspects.inherited[runOf(task)]
+}
+
+// canFreeze reports whether the guard may ever freeze a worker.
+func (g *memoryGuard) canFreeze() bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.suspects != nil && g.suspects.limit > 0
+}
+
+func (g *memoryGuard) add(w *process) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.workers = append(slices.DeleteFunc(g.workers, (*process).gone), w)
+}
+
+// endWorkers ends all workers, which must be idle, and returns when their memory is free.
+func (g *memoryGuard) endWorkers() {
+	g.mu.Lock()
+	workers := g.workers
+	g.workers = nil
+	g.mu.Unlock()
+	for _, w := range workers {
+		w.end()
+	}
+}
+
+// running records that a worker has a run, until the returned function is called.
+func (g *memoryGuard) running(w *process, task Row) (ended func()) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	run := runOf(task)
+	w.run = &run
+	return func() {
+		g.mu.Lock()
+		defer g.mu.Unlock()
+		if w.run = nil; g.suspects != nil && g.suspects.release(run) {
+			g.save()
+		}
+	}
+}
+
+func (g *memoryGuard) see(p limits.Pressure) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	var w *process
+	if p.Filling {
+		w = g.largest(p)
+	}
+	switch {
+	case w == nil:
+		if g.suspects != nil && g.suspects.releaseAll() {
+			g.save()
+		}
+	case p.Full && g.kills:
+		if time.Since(g.killedAt) > releaseTime || p.Used > g.killedWith+p.Limit/100 {
+			g.killedAt, g.killedWith = time.Now(), p.Used
+			w.starved.Store(true)
+			_ = w.cmd.Process.Kill()
+		}
+	case g.suspects != nil && w.run != nil && g.suspects.name(*w.run, w.alone):
+		g.save()
+	}
+}
+
+// largest returns the worker with the most memory, or nil if other processes fill the cgroup.
+func (g *memoryGuard) largest(p limits.Pressure) (largest *process) {
+	var most, total int64
+	for _, w := range g.workers {
+		if w.gone() {
+			continue
+		}
+		size := limits.Resident(w.cmd.Process.Pid)
+		if total += size; size > most {
+			largest, most = w, size
+		}
+	}
+	if total < p.Used/4 {
+		return nil
+	}
+	return largest
+}
+
+// save stores the suspects. The workers are frozen meanwhile, because a run can fill the memory
+// faster than a store answers. g.mu must be held.
+func (g *memoryGuard) save() {
+	for _, w := range g.workers {
+		defer freeze(w.cmd.Process)()
+	}
+	g.suspects.save()
+}

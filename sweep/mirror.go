@@ -1,0 +1,97 @@
+package sweep
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"time"
+)
+
+const (
+	// uploadEvery is how often new rows go to an object store.
+	uploadEvery = 5 * time.Second
+	// retryFor is how long a sweep that has nothing else to do retries a store that fails.
+	retryFor = time.Minute
+	// signalGrace is how long after a signal rows may still be uploaded. It is well below the 30 s
+	// after which Kubernetes and Slurm kill by default, so that a loss is reported.
+	signalGrace = 10 * time.Second
+)
+
+// mirror uploads the new rows of a ledger to an object store.
+type mirror struct {
+	store  *outputStore
+	ledger *fileLedger
+	// sent holds the size that the store has of each file.
+	sent map[string]int64
+}
+
+// startMirror uploads periodically. The returned function ends that with a final upload. If it
+// fails, its error refers to the ledger's directory, which the caller must therefore keep.
+func startMirror(ctx context.Context, store *outputStore, l *fileLedger, notify func(string)) (end func() error) {
+	m, failing := &mirror{store, l, map[string]int64{}}, false
+	stop := every(uploadEvery, func() {
+		err := m.send(ctx)
+		if err != nil && !failing && ctx.Err() == nil {
+			notify(fmt.Sprintf("%v; the sweep continues and will retry", err))
+		}
+		failing = err != nil
+	})
+	return func() error {
+		stop()
+		ctx, cancel := finalContext(ctx)
+		defer cancel()
+		if err := persist(ctx, notify, func() error { return m.send(ctx) }); err != nil {
+			return &StoreError{fmt.Errorf("%d finished runs are not stored: %v; the same command repeats them, unless you first copy %s*.rows to %s/%s",
+				m.unsent(), err, filepath.Join(l.dir, l.prefix), store, ledgerDir)}
+		}
+		return nil
+	}
+}
+
+func (m *mirror) send(ctx context.Context) (err error) {
+	for _, name := range m.ledger.files() {
+		m.sent[name], err = m.store.upload(ctx, filepath.Dir(m.ledger.dir), ledgerDir+"/"+name, m.sent[name])
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// unsent counts the rows that the store lacks.
+func (m *mirror) unsent() (rows int) {
+	for _, name := range m.ledger.files() {
+		data, _ := os.ReadFile(filepath.Join(m.ledger.dir, name))
+		rows += bytes.Count(data[min(m.sent[name], int64(len(data))):], []byte("\n"))
+	}
+	return rows
+}
+
+// finalContext returns a context for last writes, which is done signalGrace after ctx is.
+func finalContext(ctx context.Context) (context.Context, context.CancelFunc) {
+	final, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	stop := context.AfterFunc(ctx, func() {
+		sleep(final, signalGrace)
+		cancel()
+	})
+	return final, func() { stop(); cancel() }
+}
+
+// persist calls f until it succeeds, retryFor has passed or ctx is done. It returns the last error.
+func persist(ctx context.Context, notify func(string), f func() error) error {
+	const pause = 2 * time.Second
+	for began, first := time.Now(), true; ; first = false {
+		err := f()
+		if err == nil || ctx.Err() != nil || time.Since(began) >= retryFor {
+			return err
+		}
+		if first {
+			notify(fmt.Sprintf("%v; retrying for up to %v", err, retryFor))
+		}
+		if !sleep(ctx, pause) {
+			return err
+		}
+	}
+}
