@@ -3,10 +3,13 @@ package sweep
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"time"
+
+	"github.com/simnode/simnode/archive"
 )
 
 const (
@@ -80,11 +83,12 @@ func finalContext(ctx context.Context) (context.Context, context.CancelFunc) {
 }
 
 // persist calls f until it succeeds, retryFor has passed or ctx is done. It returns the last error.
+// A call that has stalled was already repeated by package archive.
 func persist(ctx context.Context, notify func(string), f func() error) error {
 	const pause = 2 * time.Second
 	for began, first := time.Now(), true; ; first = false {
 		err := f()
-		if err == nil || ctx.Err() != nil || time.Since(began) >= retryFor {
+		if err == nil || ctx.Err() != nil || errors.Is(err, archive.ErrStalled) || time.Since(began) >= retryFor {
 			return err
 		}
 		if first {
