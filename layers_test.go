@@ -27,7 +27,7 @@ partition
 lbts loadbalance
 checkpoint
 archive
-control cluster/link cluster/logstore cluster/certs
+control cluster/link cluster/logstore cluster/certs internal/attempts
 cluster/transport nodeloop
 cluster
 node scenarios
