@@ -16,6 +16,7 @@ import (
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/internal/attempts"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/scenario"
@@ -89,8 +90,11 @@ func (e *env) execute(ctx context.Context, args []string) int {
 	root.SetArgs(args)
 	cmd, err := root.ExecuteContextC(ctx)
 	err = replaceCanceled(ctx, err)
-	e.termination.End(terminationMessage(cmd, err))
-	return e.exit(err)
+	message := terminationMessage(cmd, err)
+	e.termination.End(message)
+	code := e.exit(err)
+	e.endAttempt(ctx, cmd, code, e.termination.Explain(message))
+	return code
 }
 
 // terminationMessage returns the termination message for a finished command.
@@ -131,6 +135,8 @@ type env struct {
 	// batch is set if the process is a rank or a part of a sweep. Its scheduler must replace such a
 	// process however it was stopped.
 	batch atomic.Bool
+	// attempt is the record of a rank or part in its store, or nil.
+	attempt *attempts.Attempt
 	// warned holds the warnings that were printed before the run.
 	warned []string
 	// started is set once a command runs. Earlier errors concern its flags or arguments.

@@ -93,10 +93,19 @@ func ifKilled(m memory) string {
 	return "killed by SIGKILL or out of memory: " + seen + "; if the reason is OOMKilled, raise the memory limit"
 }
 
-// End writes the reason why the process ends. Only the first call has an effect.
-//
-// If child processes were killed for lack of memory, the message starts with that, because the
-// error that follows may only be a symptom.
+// Explain returns message as End writes it, but not shortened. If child processes were killed for
+// lack of memory, it starts with that, because the error that follows may only be a symptom.
+func (l *TerminationLog) Explain(message string) string {
+	if l == nil {
+		return message
+	}
+	if n := l.group.kills() - l.kills; n > 0 {
+		return fmt.Sprintf("%s (processes killed: %d)\n%s", l.group.outOfMemory(), n, message)
+	}
+	return message
+}
+
+// End writes the reason why the process ends; see Explain. Only the first call has an effect.
 func (l *TerminationLog) End(message string) {
 	if l == nil {
 		return
@@ -106,10 +115,7 @@ func (l *TerminationLog) End(message string) {
 	if l.file == nil {
 		return
 	}
-	if n := l.group.kills() - l.kills; n > 0 {
-		message = fmt.Sprintf("%s (processes killed: %d)\n%s", l.group.outOfMemory(), n, message)
-	}
-	if len(message) >= maxMessage {
+	if message = l.Explain(message); len(message) >= maxMessage {
 		const more = " ..."
 		message = strings.ToValidUTF8(message[:maxMessage-len(more)-1], "") + more
 	}

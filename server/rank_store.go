@@ -17,6 +17,7 @@ import (
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/attempts"
 	"github.com/simnode/simnode/internal/spotcheck"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/session"
@@ -29,7 +30,6 @@ import (
 // Names of what ranks store in the archive, in addition to one archived run per submitted job.
 const (
 	endingsDir = "ranks/ended"
-	stopsDir   = "ranks/stops"
 	// finished is the name of the run's final ending. Other endings are named after their clusters.
 	finished     = "finished"
 	endingHeader = "simnode ending 1 "
@@ -58,6 +58,28 @@ func (e *ending) summary() (*summary.Summary, error) {
 	return summary.Parse([]byte(e.Summary))
 }
 
+// withAttempt makes sure that ctx carries an attempt. The command line has begun its own. For any
+// other caller of RunRank it begins one, and end records how RunRank has ended.
+func withAttempt(ctx context.Context, c Config) (_ context.Context, end func(error)) {
+	if attempts.FromContext(ctx) != nil || c.Archive == "" {
+		return ctx, func(error) {}
+	}
+	// The error is ignored because openRankStore reports an archive that cannot be used.
+	a, _ := attempts.Begin(ctx, attempts.Options{Where: c.Archive, Name: c.Name, Progress: attempts.RunProgress})
+	return attempts.NewContext(ctx, a), func(err error) {
+		switch {
+		case err == nil:
+			a.End(0, "done")
+		case errors.As(err, new(*session.StoppedError)):
+			a.End(attempts.CodeStopped, err.Error())
+		case errors.As(err, new(*RankError)):
+			a.End(attempts.CodeStorage, err.Error())
+		default:
+			a.End(1, err.Error())
+		}
+	}
+}
+
 // rankStore is the archive as ranks use it. It belongs to one run, and holds an archived run for
 // each job that was submitted for it, until pruned.
 type rankStore struct {
@@ -71,6 +93,8 @@ type rankStore struct {
 	// sample identifies this program. It is stored in the ending, for the spot check of later
 	// ranks.
 	sample *spotcheck.Sample
+	// attempt is the record of this process.
+	attempt *attempts.Attempt
 }
 
 // openRankStore opens the archive. It checks that the archive and the output are usable, so that a
@@ -85,7 +109,7 @@ func openRankStore(ctx context.Context, c Config, plan *session.Plan, out string
 	if err != nil {
 		return nil, &RankError{err}
 	}
-	s := &rankStore{a, c.logger(), c.Name, hex.EncodeToString(plan.Hash[:]), plan.Spec.Record, plan.Program.End, nil}
+	s := &rankStore{a, c.logger(), c.Name, hex.EncodeToString(plan.Hash[:]), plan.Spec.Record, plan.Program.End, nil, attempts.FromContext(ctx)}
 	if _, err = s.ending(ctx, ""); err == nil {
 		_, err = s.runs(ctx)
 	}
@@ -249,28 +273,24 @@ func (s *rankStore) prune(ctx context.Context, state *control.State, from string
 	}
 }
 
-// noteStop stores a note in the archive for later clusters. Its timeout is short, because the rank
-// may be exiting.
-func (s *rankStore) noteStop(note string) {
-	when, _, _ := strings.Cut(note, " ")
-	key := fmt.Sprintf("%s/%s-%s", stopsDir, strings.ReplaceAll(when, ":", ""), s.name)
-	_, err := callWithTimeout(context.Background(), leaveTimeout, func(ctx context.Context) error {
-		return s.Put(ctx, key, strings.NewReader(note+"\n"), int64(len(note)+1))
-	})
-	if err != nil {
-		s.log.Warn("cannot keep the reason for the stop", "error", err)
-	}
+// noteStop stores a note in the archive for later clusters.
+func (s *rankStore) noteStop(note string) { s.attempt.Note(note) }
+
+// noteWork records whether the rank has work in job, which may be nil. A rank without work is not
+// to blame if the run does not advance.
+func (s *rankStore) noteWork(job *control.Job) {
+	s.attempt.SetWaiting(job == nil || job.Phase == control.Paused || !slices.Contains(job.Members, s.name))
 }
 
-// stops returns the most recent stop notes, skipping those that cannot be read.
+// stops returns the most recent stop notes, or none if they cannot be read.
 func (s *rankStore) stops(ctx context.Context) (notes []string) {
-	all, _ := s.List(ctx, stopsDir)
-	names := slices.Sorted(maps.Keys(all))
-	for _, name := range names[max(len(names)-control.KeptStops, 0):] {
-		var note strings.Builder
-		if all[name] <= control.MaxStop+1 && s.Get(ctx, stopsDir+"/"+name, &note) == nil && note.Len() > 0 {
-			notes = append(notes, strings.TrimSpace(note.String()))
-		}
+	ctx, cancel := context.WithTimeout(ctx, ArchiveTiming{}.withDefaults().Look)
+	defer cancel()
+	h, err := attempts.ReadFrom(ctx, s.Archive)
+	if err != nil {
+		s.log.Warn("cannot read why ranks have stopped", "error", err)
+		return nil
 	}
-	return notes
+	notes = slices.DeleteFunc(h.Notes, func(note string) bool { return note == "" || len(note) > control.MaxStop })
+	return notes[max(len(notes)-control.KeptStops, 0):]
 }

@@ -44,14 +44,14 @@ type End struct {
 
 // The exit codes after which a scheduler starts a process again.
 const (
-	codeStorage = 74
-	codeStopped = 75
+	CodeStorage = 74
+	CodeStopped = 75
 )
 
 // final reports whether the attempt ended its work, with or without success. Any later attempt was
 // asked for by a user.
 func (r *Record) final() bool {
-	return r.End != nil && r.End.Code != codeStorage && r.End.Code != codeStopped
+	return r.End != nil && r.End.Code != CodeStorage && r.End.Code != CodeStopped
 }
 
 // Outcome says how an attempt ended, given that its process is gone. It may have several lines.
@@ -97,7 +97,7 @@ func (h *History) Latest(job string) (latest []Record) {
 // or parts are done or were told to end, as they are when another one fails.
 func (h *History) Cause(job string) *Record {
 	failed := slices.DeleteFunc(h.Latest(job), func(r Record) bool {
-		return r.End != nil && (r.End.Code == 0 || r.End.Code == codeStopped)
+		return r.End != nil && (r.End.Code == 0 || r.End.Code == CodeStopped)
 	})
 	if len(failed) == 0 {
 		return nil

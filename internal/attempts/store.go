@@ -79,7 +79,7 @@ func fetch(ctx context.Context, a *archive.Archive, keys []string) ([][]byte, er
 				var data bytes.Buffer
 				if err := a.Get(ctx, keys[i], &data); err == nil {
 					contents[i] = data.Bytes()
-				} else if !errors.As(err, new(*archive.DamageError)) {
+				} else if !isGone(err) {
 					errs[i] = err
 					return
 				}
@@ -88,6 +88,11 @@ func fetch(ctx context.Context, a *archive.Archive, keys []string) ([][]byte, er
 	}
 	group.Wait()
 	return slices.DeleteFunc(contents, func(data []byte) bool { return len(data) == 0 }), cmp.Or(errs...)
+}
+
+// isGone reports whether err says that an object is damaged or has been removed.
+func isGone(err error) bool {
+	return errors.As(err, new(*archive.DamageError)) || errors.Is(err, archive.ErrUnknown)
 }
 
 // load returns the records of entries, without those that are damaged or have been removed.

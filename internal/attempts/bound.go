@@ -1,0 +1,105 @@
+package attempts
+
+import (
+	"context"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/sim"
+)
+
+// A scheduler cannot tell an eviction that the work itself provokes, by needing more than any
+// machine has, from one that another workload causes. The store can: only work of the second kind
+// advances. So each attempt compares the stored progress with what its predecessor found.
+
+// fruitlessAfter returns r.Fruitless, given the previous attempt of the same name.
+func (r *Record) fruitlessAfter(previous *Record) int {
+	switch {
+	case previous.Job != r.Job || previous.final() || r.Progress == "" || previous.Progress != r.Progress:
+		return 0
+	case previous.Waiting:
+		return previous.Fruitless
+	}
+	return previous.Fruitless + 1
+}
+
+// Fruitless returns the number of attempts just before this one that ended early with no progress
+// stored.
+func (a *Attempt) Fruitless() int {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.record.Fruitless
+}
+
+// EarlierEnds says in one line how the last few of those attempts ended, the newest first.
+func (a *Attempt) EarlierEnds() string {
+	const maxOutcome = 300
+	var outcomes []string
+	times, left := map[string]int{}, a.Fruitless()
+	for _, r := range slices.Backward(a.earlier) {
+		if r.Waiting || left == 0 {
+			continue
+		}
+		left--
+		outcome := shorten(strings.Join(strings.Fields(r.Outcome()), " "), maxOutcome)
+		if times[outcome]++; times[outcome] == 1 {
+			outcomes = append(outcomes, outcome)
+		}
+	}
+	for i, outcome := range outcomes {
+		outcomes[i] = fmt.Sprintf("%d x (%s)", times[outcome], outcome)
+	}
+	return strings.Join(outcomes, ", ")
+}
+
+// RunProgress describes the progress in the archive of ranks. It changes with the simulated time of
+// the newest checkpoint, and when the run has finished. The number of a checkpoint says nothing,
+// since a rank that is told to end takes one wherever it is.
+func RunProgress(ctx context.Context, a *archive.Archive) (string, error) {
+	endings, err := a.List(ctx, "ranks/ended")
+	if _, finished := endings["finished"]; finished || err != nil {
+		return "finished", err
+	}
+	names, err := a.Names(ctx)
+	if err != nil {
+		return "", err
+	}
+	var newest sim.Time
+	for _, name := range names {
+		run, _ := a.Sub(name) // Names returns only valid names
+		numbers, err := run.Numbers(ctx)
+		if err != nil {
+			return "", err
+		}
+		for _, number := range slices.Backward(numbers) {
+			c, err := run.Checkpoint(ctx, number)
+			if err == nil {
+				newest = max(newest, c.Manifest.At)
+				break
+			}
+			if !isGone(err) {
+				return "", err
+			}
+		}
+	}
+	return fmt.Sprintf("checkpoint at %d ns", int64(newest)), nil
+}
+
+// SweepProgress describes the progress in the output of a sweep. It changes with each run that any
+// part stores, and with each part that finishes.
+func SweepProgress(ctx context.Context, a *archive.Archive) (string, error) {
+	sizes, err := a.List(ctx, "ledger")
+	var rows, done int64
+	for name, size := range sizes {
+		switch path.Ext(name) {
+		case ".rows":
+			rows += size
+		case ".done":
+			done++
+		}
+	}
+	return fmt.Sprintf("%d bytes of runs, %d parts done", rows, done), err
+}
