@@ -64,6 +64,10 @@ func (f *jobFlags) check(flags *pflag.FlagSet) error {
 // rank implements the node command with --job.
 func (e *env) rank(ctx context.Context, config server.Config, f *jobFlags, format string) error {
 	e.batch.Store(true)
+	ctx, err := e.beginRank(ctx, config)
+	if err != nil {
+		return err
+	}
 	p := e.newProgress(f.quiet)
 	f.File, f.Warn = e.locate(f.File), e.warnWith(p.say)
 	s, err := server.RunRank(ctx, config, f.Options, p.update)

@@ -154,6 +154,9 @@ func (e *env) sweepFile(cmd *cobra.Command, f *sweepFlags, file string) (err err
 	if err = cmp.Or(err, notEmpty(flags, "health", "lost-after"), f.parseLostAfter()); err != nil {
 		return err
 	}
+	if err := e.beginPart(ctx, f); err != nil {
+		return err
+	}
 	var loaded atomic.Bool
 	if f.health != "" {
 		probes, err := api.ServeProbes(f.health, func() error {

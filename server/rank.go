@@ -73,7 +73,9 @@ type rank struct {
 //
 // When ctx is done, the rank takes a checkpoint, hands its work over and returns a
 // *session.StoppedError.
-func RunRank(ctx context.Context, c Config, o session.Options, see func(job string, p api.Progress)) (*summary.Summary, error) {
+func RunRank(ctx context.Context, c Config, o session.Options, see func(job string, p api.Progress)) (_ *summary.Summary, err error) {
+	ctx, ended := withAttempt(ctx, c)
+	defer func() { ended(err) }()
 	r := &rank{config: c, log: c.logger(), see: see, failed: make(chan error, 1)}
 	r.config.Failed = func(err error) {
 		select {
@@ -190,6 +192,7 @@ func (r *rank) runNode(ctx context.Context) (*ending, error) {
 			n.CloseWithin(leaveTimeout)
 			return nil, usage.Errorf("the other ranks run another scenario: give all of them the same --job, input files, seed, end and overrides")
 		}
+		r.store.noteWork(job)
 		leader, _ := n.cluster.Leader()
 		if job != nil && job.Phase.Ended() || (job == nil || leader == "") && time.Since(polled) >= rankPoll {
 			polled = time.Now()
