@@ -45,8 +45,13 @@ spec:
   imagePullPolicy: {{ .Values.imagePullPolicy }}
   args:
     {{- include "simnode.args" . | nindent 4 }}
-  {{- if or $secret .Values.extraEnv }}
+  {{- if or $secret .Values.extraEnv (ne .Values.shape "cluster") }}
   env:
+    {{- if ne .Values.shape "cluster" }}
+    # Starts without progress are counted for each Job, so that one made again begins at 0.
+    - name: SIMNODE_BATCH_JOB
+      valueFrom: {fieldRef: {fieldPath: "metadata.labels['batch.kubernetes.io/controller-uid']"}}
+    {{- end }}
     {{- if $secret }}
     # The node reads these, and so does a client that is started with kubectl exec.
     - {name: SIMNODE_CA, value: /secret/ca.crt}
