@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/internal/attempts"
 )
 
@@ -96,7 +97,6 @@ func hasStarted(attempts.Record, string) bool { return true }
 
 func TestPartThatNeverStoresARunGivesUp(t *testing.T) {
 	j := newBatchJob(t)
-	// The worker of a killed part must end by itself, so the runs are endless rather than stuck.
 	endless := partArgs("--end", "10000d")
 	j.evict(endless, hasStarted)
 	j.evict(endless, hasStarted)
@@ -133,16 +133,25 @@ func TestRankGivesUpOnlyIfItHasWorkAndNeverAdvances(t *testing.T) {
 	for range 3 {
 		j.evict(rankArgs("--expect", "2"), func(r attempts.Record, _ string) bool { return r.Waiting })
 	}
+	store, err := archive.Open(t.Context(), filepath.Join(j.dir, "store"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer store.Close()
 	for range 3 {
-		j.evict(rankArgs("--pace", "0.1", "--checkpoint-every", "500ms"), func(_ attempts.Record, log string) bool {
-			return strings.Count(log, "checkpoint archived") > 2
+		j.evict(rankArgs("--pace", "0.1", "--checkpoint-every", "200ms"), func(r attempts.Record, _ string) bool {
+			progress, err := attempts.RunProgress(t.Context(), store)
+			return err == nil && progress != r.Progress
 		})
 	}
 	unsaved := rankArgs("--pace", "0.0001", "--checkpoint-every", "1000d")
-	for range 2 {
-		j.start(unsaved, syscall.SIGKILL, func(r attempts.Record, log string) bool {
+	for killed := 0; killed < 2; {
+		_, r := j.start(unsaved, syscall.SIGKILL, func(r attempts.Record, log string) bool {
 			return strings.Contains(log, "run submitted") && !r.Waiting
 		})
+		if !r.Waiting { // the record may have lagged behind the log
+			killed++
+		}
 	}
 	j.givesUp(unsaved, "no newer checkpoint", "2 x (killed")
 	_, finishing := j.start(rankArgs(), 0, nil)

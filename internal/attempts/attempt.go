@@ -38,11 +38,11 @@ type Options struct {
 // nothing.
 type Attempt struct {
 	where string
-	// earlier holds the kept records of the same name, oldest first.
-	earlier []Record
 
 	mu     sync.Mutex
 	record Record
+	// earlier holds the kept records of the same name, oldest first.
+	earlier []Record
 	// saved is closed when the latest write, and therefore every write, has returned.
 	saved chan struct{}
 }
@@ -53,40 +53,54 @@ func Begin(ctx context.Context, o Options) (*Attempt, error) {
 	r := Record{Name: o.Name, Job: o.Job, Started: time.Now().UTC().Truncate(time.Microsecond)}
 	ctx, cancel := context.WithTimeout(ctx, beginTimeout)
 	defer cancel()
-	// A directory on a disk that hangs ignores ctx.
-	a, done := &Attempt{where: o.Where, record: r}, make(chan error, 1)
-	go func() { done <- withStore(ctx, o.Where, func(s *archive.Archive) error { return a.begin(ctx, s, o) }) }()
+	var err error
+	begun := make(chan struct{})
+	a := &Attempt{where: o.Where, record: r, saved: begun}
+	go func() { // a directory on a disk that hangs ignores ctx
+		defer close(begun)
+		err = withStore(ctx, o.Where, func(s *archive.Archive) error { return a.begin(ctx, s, r, o) })
+	}()
 	select {
-	case err := <-done:
+	case <-begun:
 		return a, err
 	case <-ctx.Done():
-		return &Attempt{where: o.Where, record: r}, fmt.Errorf("%s: %w", archive.Shown(o.Where), ctx.Err())
+		return a, fmt.Errorf("%s: %w", archive.Shown(o.Where), ctx.Err())
 	}
 }
 
-func (a *Attempt) begin(ctx context.Context, store *archive.Archive, o Options) error {
+// begin completes r from what the store holds, and stores it.
+func (a *Attempt) begin(ctx context.Context, store *archive.Archive, r Record, o Options) error {
 	all, err := list(ctx, store)
 	if err != nil {
 		return err
 	}
-	r, name := &a.record, safeName(o.Name)
+	name := safeName(r.Name)
 	own := slices.DeleteFunc(slices.Clone(all), func(e entry) bool { return e.name != name })
 	// The attempts of one name must stay in order, although their machines' clocks differ.
 	if n := len(own); n > 0 && !r.Started.After(own[n-1].started) {
 		r.Started = own[n-1].started.Add(time.Microsecond)
 	}
 	kept := last(own, keptPerName-1)
-	if a.earlier, err = load(ctx, store, kept); err != nil {
+	earlier, err := load(ctx, store, kept)
+	if err != nil {
 		return err
 	}
 	// If the progress cannot be read, the work will meet the same error and report it.
 	if progress, err := o.Progress(ctx, store); err == nil {
 		r.Progress = progress
 	}
-	if n := len(a.earlier); n > 0 {
-		r.Fruitless = r.fruitlessAfter(&a.earlier[n-1])
+	if n := len(earlier); n > 0 {
+		r.Fruitless = r.fruitlessAfter(&earlier[n-1])
 	}
-	if err := put(ctx, store, *r); err != nil {
+	a.mu.Lock()
+	if err = ctx.Err(); err == nil { // otherwise Begin may have returned, and the record is in use
+		a.record, a.earlier = r, earlier
+	}
+	a.mu.Unlock()
+	if err != nil {
+		return err
+	}
+	if err := put(ctx, store, r); err != nil {
 		return err
 	}
 	old := slices.Concat(own[:len(own)-len(kept)], all[:max(len(all)+1-keptInAll, 0)])
@@ -136,9 +150,7 @@ func (a *Attempt) update(change func(*Record) bool) <-chan struct{} {
 		defer close(saved)
 		ctx, cancel := context.WithTimeout(context.Background(), saveTimeout)
 		defer cancel()
-		if before != nil { // an older state must not replace this one
-			<-before
-		}
+		<-before // an older state must not replace this one
 		_ = withStore(ctx, a.where, func(s *archive.Archive) error { return put(ctx, s, r) })
 	}()
 	return saved

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/simnode/simnode/archive"
@@ -189,4 +190,20 @@ func TestEndIsStoredIfTheStoreWorksAgain(t *testing.T) {
 	if r := p.read().Cause(""); r == nil || r.End.Message != "failed" {
 		t.Errorf("cause: %+v", r)
 	}
+}
+
+func TestStoreThatHangsHoldsUpNeitherStartNorEnd(t *testing.T) {
+	p := newPlace(t)
+	synctest.Test(t, func(t *testing.T) {
+		hangs, began := make(chan struct{}), time.Now()
+		defer close(hangs)
+		a, err := Begin(t.Context(), Options{Where: p.dir, Name: "a", Progress: func(context.Context, *archive.Archive) (string, error) {
+			<-hangs
+			return "", nil
+		}})
+		a.End(CodeStorage, "disk")
+		if took := time.Since(began); !errors.Is(err, context.DeadlineExceeded) || took > 15*time.Second {
+			t.Errorf("%v after %v", err, took)
+		}
+	})
 }

@@ -38,7 +38,9 @@ func (a *Attempt) Fruitless() int {
 func (a *Attempt) EarlierEnds() string {
 	const maxOutcome = 300
 	var outcomes []string
-	times, left := map[string]int{}, a.Fruitless()
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	times, left := map[string]int{}, a.record.Fruitless
 	for _, r := range slices.Backward(a.earlier) {
 		if r.Waiting || left == 0 {
 			continue

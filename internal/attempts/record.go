@@ -44,7 +44,9 @@ type End struct {
 
 // The exit codes after which a scheduler starts a process again.
 const (
+	// CodeStorage means that the process's disk or the store failed.
 	CodeStorage = 74
+	// CodeStopped means that it was told to end.
 	CodeStopped = 75
 )
 
