@@ -62,6 +62,7 @@ srun --ntasks "$ranks" --cpus-per-task "$cpus" --label --kill-on-bad-exit=0 --wa
 	bash -c "$(declare -f address rank); rank \"\$@\"" rank "$keys" "$port" \
 	--job "$scenario" --expect "$ranks" --join "$first:$port" --grace 15s \
 	--archive "$dir/checkpoints" --out "$dir/results" "$@" || code=$?
+trap '' TERM # Slurm's signal must not end the removal of the keys
 
 # 75 means "told to end". If the job still counts as running, the time limit is near. Otherwise
 # Slurm has already requeued or cancelled it.
