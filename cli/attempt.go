@@ -34,14 +34,15 @@ func (e *env) beginRank(ctx context.Context, c server.Config) (context.Context, 
 	return attempts.NewContext(ctx, e.attempt), err
 }
 
-// beginPart records the start of a part of a sweep. It does nothing for any other sweep.
-func (e *env) beginPart(ctx context.Context, f *sweepFlags) error {
+// beginPart is like beginRank, for a part of a sweep. It does nothing for any other sweep.
+func (e *env) beginPart(ctx context.Context, f *sweepFlags) (context.Context, error) {
 	if f.options.Part.Of == 0 || f.options.Out == "" || f.only != "" {
-		return nil
+		return ctx, nil
 	}
 	name := fmt.Sprint("part-", f.options.Part.Index)
-	return e.beginAttempt(ctx, attempts.Options{Where: f.options.Out, Name: name, Progress: attempts.SweepProgress},
+	err := e.beginAttempt(ctx, attempts.Options{Where: f.options.Out, Name: name, Progress: attempts.SweepProgress},
 		"no further run was stored", "use fewer --workers or shorter runs")
+	return attempts.NewContext(ctx, e.attempt), err
 }
 
 // beginAttempt records a start, and fails if too many before it were fruitless. lacking and remedy

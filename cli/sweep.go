@@ -154,7 +154,7 @@ func (e *env) sweepFile(cmd *cobra.Command, f *sweepFlags, file string) (err err
 	if err = cmp.Or(err, notEmpty(flags, "health", "lost-after"), f.parseLostAfter()); err != nil {
 		return err
 	}
-	if err := e.beginPart(ctx, f); err != nil {
+	if ctx, err = e.beginPart(ctx, f); err != nil {
 		return err
 	}
 	var loaded atomic.Bool

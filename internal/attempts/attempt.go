@@ -167,7 +167,7 @@ func await(saved <-chan struct{}) {
 	}
 }
 
-// SetWaiting says whether a rank has no work. It does not wait for the store.
+// SetWaiting says whether the process has no work. It does not wait for the store.
 func (a *Attempt) SetWaiting(waiting bool) {
 	a.update(func(r *Record) bool {
 		was := r.Waiting
@@ -204,7 +204,7 @@ func shorten(text string, n int) string {
 type contextKey struct{}
 
 // NewContext returns a context that carries an attempt. The command line begins and ends an
-// attempt, since only it knows the exit code, and the rank in between adds to it.
+// attempt, since only it knows the exit code, and the rank or part in between adds to it.
 func NewContext(ctx context.Context, a *Attempt) context.Context {
 	return context.WithValue(ctx, contextKey{}, a)
 }

@@ -25,7 +25,7 @@ type Record struct {
 	Progress string `json:"progress,omitempty"`
 	// Fruitless counts the attempts just before this one that ended early with no progress stored.
 	Fruitless int `json:"fruitless,omitempty"`
-	// Waiting is set while a rank has no work, because it waits for others or its run is paused.
+	// Waiting is set while the process has no work: it waits for others, or its run is paused.
 	Waiting bool `json:"waiting,omitempty"`
 	// Notes say why a rank left a cluster. Each starts with the time.
 	Notes []string `json:"notes,omitempty"`
