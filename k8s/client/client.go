@@ -49,6 +49,8 @@ type Options struct {
 type Client struct {
 	// Namespace is the namespace of the releases.
 	Namespace string
+	// Kubectl is the command that reaches this cluster, for messages. The default is "kubectl".
+	Kubectl string
 
 	config *rest.Config
 	rest   *rest.RESTClient
