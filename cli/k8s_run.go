@@ -44,17 +44,29 @@ func (f *kubeFlags) open(cmd *cobra.Command, p *progress) (*client.Client, error
 		return nil, err
 	}
 	f.Namespace, f.Notify = cmd.Flags().Lookup("namespace").Value.String(), p.say
-	return client.Open(f.Options)
+	c, err := client.Open(f.Options)
+	if err == nil {
+		c.Kubectl = strings.Join(append([]string{"kubectl"}, f.clusterFlags()...), " ")
+	}
+	return c, err
 }
 
-// k8sHint returns a k8s command line for the same cluster and namespace, ready to paste.
-func (e *env) k8sHint(f *kubeFlags, words ...string) string {
-	for _, flag := range [][2]string{{"--namespace", f.Namespace}, {"--context", f.Context}, {"--kubeconfig", f.Kubeconfig}} {
+// clusterFlags returns the flags that chose the cluster, quoted for a shell.
+func (f *kubeFlags) clusterFlags() (words []string) {
+	for _, flag := range [][2]string{{"--context", f.Context}, {"--kubeconfig", f.Kubeconfig}} {
 		if flag[1] != "" {
 			words = append(words, flag[0], usage.Quote(flag[1]))
 		}
 	}
-	return e.program + " k8s " + strings.Join(words, " ")
+	return words
+}
+
+// k8sHint returns a k8s command line for the same cluster and namespace, ready to paste.
+func (e *env) k8sHint(f *kubeFlags, words ...string) string {
+	if f.Namespace != "" {
+		words = append(words, "--namespace", usage.Quote(f.Namespace))
+	}
+	return e.program + " k8s " + strings.Join(append(words, f.clusterFlags()...), " ")
 }
 
 // k8sFailure is the error of a failed job, with the exit code that the command should return.
@@ -152,6 +164,9 @@ func startRelease(ctx context.Context, c *client.Client, r *k8sRelease, name str
 	}
 	verb := map[client.Outcome]string{client.Created: "created", client.Attached: "attached to", client.Continued: "continuing"}[outcome]
 	p.say(fmt.Sprintf("%s job %s in namespace %s", verb, r.Name, c.Namespace))
+	if err := c.Remember(ctx, objects); err != nil && ctx.Err() == nil {
+		p.say(fmt.Sprintf("warning: once the job is gone, k8s results may need --path and --image: %v", err))
+	}
 	return nil
 }
 
@@ -159,24 +174,34 @@ func (e *env) k8sResultsCommand() *cobra.Command {
 	out := ""
 	cmd := &cobra.Command{
 		Use:   "results NAME [flags]",
-		Short: "Fetch the results of a finished job on Kubernetes",
+		Short: "Fetch the results of a job on Kubernetes from its store",
 		Long: `Fetches the files of a finished run or sweep from its store, and prints its summary. The job may also have been
-made with k8s render or Helm. If it failed, the exit code is that of its run.
+made with k8s render or Helm. If it failed, the exit code is that of its run. After simnode stop, it fetches the
+results so far and exits with 130.
 
-` + k8sCodes,
+` + k8sGoneHelp + k8sCodes,
 		Args: oneRelease,
 	}
-	format := formatFlag(cmd)
+	format, store := formatFlag(cmd), newStoreFlags(cmd, true)
 	cmd.Flags().StringVar(&out, "out", "", "fetch the results to `DIR` (default out/NAME)")
 	return e.k8sClientCommand(cmd, func(ctx context.Context, c *client.Client, kube *kubeFlags, args []string) error {
 		if err := notEmpty(cmd.Flags(), "out"); err != nil {
 			return err
 		}
-		j, err := c.Status(ctx, args[0])
+		j, err := store.inspect(ctx, c, args[0])
 		if err != nil {
 			return err
 		}
-		if j.State != client.Done && j.State != client.Failed {
+		if j.State != client.Failed {
+			for _, m := range j.Messages {
+				e.notify(m)
+			}
+		}
+		switch {
+		case j.State == client.Done || j.State == client.Failed:
+		case j.Gone:
+			return fmt.Errorf("the work of job %s is %s and has no results yet; k8s run with the same store and path continues it", j.Name, j.State)
+		default:
 			return fmt.Errorf("job %s is %s and has no results yet; see %s", j.Name, j.State, e.k8sHint(kube, "status", j.Name))
 		}
 		return e.k8sResults(ctx, c, kube, j, out, format.text)
@@ -186,13 +211,27 @@ made with k8s render or Helm. If it failed, the exit code is that of its run.
 // k8sResults fetches and prints the results of a job that has ended, or returns an error that
 // explains why it has none.
 func (e *env) k8sResults(ctx context.Context, c *client.Client, kube *kubeFlags, j *client.Job, dir, format string) error {
-	switch j.State {
-	case client.Stopped:
+	dir = cmp.Or(dir, filepath.Join("out", j.Name))
+	switch {
+	case j.State == client.Stopped:
 		return &session.StoppedError{State: "job " + j.Name + " is stopped", Command: "the same command"}
-	case client.Failed:
+	case j.State == client.Done:
+		return e.fetchK8sResults(ctx, c, j, dir, format)
+	case j.ExitCode != Interrupted:
 		return e.failureOf(kube, j)
 	}
-	dir = cmp.Or(dir, filepath.Join("out", j.Name))
+	if err := e.fetchK8sResults(ctx, c, j, dir, format); err != nil {
+		if ctx.Err() != nil || errors.As(err, new(*client.UnreachableError)) {
+			return err
+		}
+		e.notify(err.Error())
+		return e.failureOf(kube, j)
+	}
+	e.hintRestart(kube, j)
+	return &k8sFailure{fmt.Sprintf("job %s was ended early by simnode stop; %s has its results so far", j.Name, dir), Interrupted}
+}
+
+func (e *env) fetchK8sResults(ctx context.Context, c *client.Client, j *client.Job, dir, format string) error {
 	text, err := c.Fetch(ctx, j, dir)
 	if err != nil {
 		return err
@@ -214,40 +253,23 @@ func (e *env) k8sResults(ctx context.Context, c *client.Client, kube *kubeFlags,
 	return err
 }
 
-// failureOf returns the error of a failed job, with the failed pod's message if the pod still
-// exists.
+// failureOf returns the error of a failed job. It prints the advice first, so that the reason is
+// the last line.
 func (e *env) failureOf(kube *kubeFlags, j *client.Job) error {
-	why, code := strings.Join(j.Messages, "; "), Failed
+	code := Failed
 	if slices.Contains([]int{BadUsage, Interrupted}, j.ExitCode) {
 		code = j.ExitCode
 	}
-	if i := slices.IndexFunc(j.Pods, func(p client.Pod) bool {
-		return p.ExitCode != nil && *p.ExitCode == j.ExitCode && p.Message != ""
-	}); i >= 0 {
-		why = j.Pods[i].Message
+	e.hintRestart(kube, j)
+	why := j.Reason
+	if why == "" && len(j.Messages) > 0 {
+		why = j.Messages[0]
 	}
-	return &k8sFailure{fmt.Sprintf("job %s failed: %s\nto start it again, first remove it with: %s", j.Name, why, e.k8sHint(kube, "stop", j.Name, "--delete")), code}
+	return &k8sFailure{fmt.Sprintf("job %s failed: %s", j.Name, cmp.Or(why, "no reason was recorded")), code}
 }
 
-// k8sStoreCommand returns the hidden command that the transfer pods of package k8s/client run.
-func (e *env) k8sStoreCommand() *cobra.Command {
-	cmd := &cobra.Command{Use: "store", Short: "Copy files from and to a store, inside a pod", Hidden: true, Args: e.knownCommand}
-	cmd.AddCommand(&cobra.Command{
-		Use: "wait", Short: "Do nothing until interrupted", Args: noArguments,
-		RunE: e.wrapRun(func(cmd *cobra.Command, _ []string) error {
-			<-cmd.Context().Done()
-			return nil
-		}),
-	}, &cobra.Command{
-		Use: "get WHERE", Short: "Write the results in WHERE to standard output as a tar stream", Args: cobra.ExactArgs(1),
-		RunE: e.wrapRun(func(cmd *cobra.Command, args []string) error {
-			return client.SendResults(cmd.Context(), args[0], e.stdout)
-		}),
-	}, &cobra.Command{
-		Use: "put WHERE", Short: "Store the file of the tar stream on standard input at WHERE", Args: cobra.ExactArgs(1),
-		RunE: e.wrapRun(func(cmd *cobra.Command, args []string) error {
-			return client.ReceiveFile(cmd.Context(), args[0], cmd.InOrStdin())
-		}),
-	})
-	return cmd
+func (e *env) hintRestart(kube *kubeFlags, j *client.Job) {
+	if !j.Gone {
+		e.notify("the job can be started again once it is removed, as with: " + e.k8sHint(kube, "stop", j.Name, "--delete"))
+	}
 }

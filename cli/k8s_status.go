@@ -5,6 +5,7 @@ package cli
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -12,6 +13,7 @@ import (
 
 	"github.com/simnode/simnode/k8s/client"
 	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/usage"
 )
 
 const k8sCodes = `Exit codes: 0 done, 1 the job's state does not allow it, 2 bad usage, unknown job or missing permission,
@@ -47,15 +49,18 @@ func (e *env) k8sStatusCommand() *cobra.Command {
 		Long: `Lists the runs and sweeps in a namespace. With NAME, shows that job's pods with their exit codes and termination
 messages, and what it waits for.
 
-` + k8sCodes,
+` + k8sGoneHelp + k8sCodes,
 		Args: atMostOneName,
 	}
-	format := formatFlag(cmd)
+	format, store := formatFlag(cmd), newStoreFlags(cmd, true)
 	return e.k8sClientCommand(cmd, func(ctx context.Context, c *client.Client, _ *kubeFlags, args []string) error {
 		if len(args) == 0 {
+			if flag := firstGiven(cmd.Flags(), store.names...); flag != "" {
+				return usage.Errorf("--%s needs the name of a job; k8s list shows what a store holds", flag)
+			}
 			return e.listK8sJobs(ctx, c, format.text)
 		}
-		j, err := c.Status(ctx, args[0])
+		j, err := store.inspect(ctx, c, args[0])
 		switch {
 		case err != nil:
 			return err
@@ -74,7 +79,7 @@ func (e *env) listK8sJobs(ctx context.Context, c *client.Client, format string) 
 	case format == "json":
 		return e.printJSON(map[string]any{"jobs": jobs})
 	case len(jobs) == 0:
-		_, err := fmt.Fprintf(e.stdout, "no jobs in namespace %s\n", c.Namespace)
+		_, err := fmt.Fprintf(e.stdout, "no jobs in namespace %s; k8s list shows what earlier ones have stored\n", c.Namespace)
 		return err
 	}
 	rows := [][]string{{"NAME", "SHAPE", "STATE", "ACTIVE", "DONE", "CREATED"}}
@@ -85,13 +90,21 @@ func (e *env) listK8sJobs(ctx context.Context, c *client.Client, format string) 
 }
 
 func (e *env) showK8sJob(j *client.Job) error {
-	facts := [][]string{
-		{"job", j.Name}, {"namespace", j.Namespace}, {"shape", j.Shape}, {"state", string(j.State)},
-		{j.Unit() + "s", fmt.Sprintf("%d, %d active, %d done", j.Ranks, j.Active, j.Succeeded)},
-		{"created", stamp(j.Created)}, {"results", j.Results},
+	facts := [][]string{{"job", j.Name}, {"namespace", j.Namespace}, {"shape", j.Shape}, {"state", string(j.State)}}
+	if j.Gone {
+		facts[0][1] += " (gone; this is what its store says)"
+	} else {
+		facts = append(facts, []string{j.Unit() + "s", fmt.Sprintf("%d, %d active, %d done", j.Ranks, j.Active, j.Succeeded)}, []string{"created", stamp(j.Created)})
+	}
+	facts = append(facts, []string{"results", j.Results})
+	if j.Stored != nil {
+		facts = append(facts, []string{"stored", storedSize(j.Stored)})
 	}
 	for _, m := range j.Messages {
 		facts = append(facts, []string{"why", m})
+	}
+	if j.Reason != "" && !slices.Contains(j.Messages, j.Reason) {
+		facts = append(facts, []string{"why", j.Reason})
 	}
 	if err := e.table(facts); err != nil || len(j.Pods) == 0 {
 		return err
@@ -102,7 +115,11 @@ func (e *env) showK8sJob(j *client.Job) error {
 		if p.ExitCode != nil {
 			exit = strconv.Itoa(*p.ExitCode)
 		}
-		rows = append(rows, []string{strconv.Itoa(p.Rank), p.Name, string(p.State), p.Node, exit, p.Why()})
+		state := string(p.State)
+		if p.Lost {
+			state = "lost"
+		}
+		rows = append(rows, []string{strconv.Itoa(p.Rank), p.Name, state, p.Node, exit, p.Why()})
 	}
 	fmt.Fprintln(e.stdout)
 	return e.table(rows)
@@ -115,7 +132,8 @@ func (e *env) k8sStopCommand() *cobra.Command {
 		Short: "Stop a job on Kubernetes with a checkpoint, or delete it",
 		Long: `Suspends a job and waits until its pods have saved their work. The k8s run that started it continues it.
 
---delete also removes the job and the other objects of its release. The claim stays, with the checkpoints and results.
+--delete also removes the job and the other objects of its release. The claim stays, with the checkpoints and results;
+k8s delete removes those.
 
 ` + k8sCodes,
 		Args: oneRelease,

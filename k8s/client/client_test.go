@@ -193,6 +193,9 @@ func TestFollowEndsEarly(t *testing.T) {
 			t.Errorf("%s: %v", want, err)
 		}
 		cancel()
+		if want == "was deleted" { // the store may have its results
+			s.wrote("POST pods/town", "DELETE pods/town")
+		}
 		s.wrote()
 	}
 }

@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -43,6 +44,8 @@ func (o *once) pod(who string, p Pod) {
 		why = ": " + why
 	}
 	switch {
+	case p.Lost:
+		o.say(p.uid+"lost", fmt.Sprintf("%s is lost in pod %s on %s", who, p.Name, p.Node))
 	case p.State == Waiting && why != "" && p.Reason != "ContainerCreating":
 		o.obstacle(who+" waits: ", p.Why())
 	case p.State == Running:
@@ -56,56 +59,137 @@ func (o *once) pod(who string, p Pod) {
 	}
 }
 
-// Follow waits until a job is Done, Failed or Stopped, and returns its last status. Meanwhile it
-// reports changes of the pods through Notify and, if progress is set, forwards the progress lines
-// of one pod.
+// Times of Follow, in polls.
+const (
+	// completePolls is how long a Job whose results are stored gets to complete.
+	completePolls = 10
+	// stallPolls is how long a job must be stalled before the first look into its store, and
+	// relookPolls the time between later looks while pods that may still be working are lost.
+	stallPolls  = 10
+	relookPolls = 120
+)
+
+// Follow waits until a job is Done, Failed or Stopped, and returns its last status, as completed by
+// Inspect. A job is Done once its results are stored, even if the Job cannot complete or is Gone.
+// Meanwhile Follow reports changes of the pods through Notify and, if progress is set, forwards the
+// progress lines of one pod.
 func (c *Client) Follow(ctx context.Context, name string, progress bool) (*Job, error) {
 	j, err := c.Status(ctx, name)
 	if err != nil {
 		return nil, err
 	}
-	uid, selector, unit, notified := j.object.UID, podsOf(j.object), j.Unit(), newOnce(c.notify)
-	reportPod := func(p Pod) { notified.pod(fmt.Sprint(unit, " ", p.Rank), p) }
-
+	f := &follower{Client: c, job: j, unit: j.Unit(), notified: newOnce(c.notify), live: make(chan Pod), ended: map[int]Pod{}}
 	var streams sync.WaitGroup
 	defer streams.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	streams.Go(func() { c.watchPods(ctx, selector, reportPod) })
-	live := make(chan Pod) // has a receiver whenever no log is being read
+	selector := podsOf(j.object)
+	streams.Go(func() { c.watchPods(ctx, selector, f.report) })
 	if progress {
-		streams.Go(func() { c.showProgress(ctx, live, unit) })
+		streams.Go(func() { c.showProgress(ctx, f.live, f.unit) })
 	}
+	if err := c.await(ctx, func() (bool, error) { return f.look(ctx) }); err != nil {
+		return nil, err
+	}
+	return f.job, ctx.Err()
+}
 
-	err = c.await(ctx, func() (done bool, err error) {
-		j, err = c.Status(ctx, name)
-		if errors.As(err, new(*NotFoundError)) || err == nil && j.object.UID != uid {
-			err = fmt.Errorf("job %s was deleted before it ended", name)
+type follower struct {
+	*Client
+	// job is the last status.
+	job      *Job
+	unit     string
+	notified *once
+	// live has a receiver whenever no log is being read.
+	live chan Pod
+	// situation sums up the last status, and since is when it arose.
+	situation string
+	since     time.Time
+	// consulted is the time of the last look into the store in this situation, or zero.
+	consulted time.Time
+
+	mu sync.Mutex
+	// ended holds, by exit code, the first pod that was seen to end with it.
+	ended map[int]Pod
+}
+
+// report is safe for concurrent use.
+func (f *follower) report(p Pod) {
+	f.notified.pod(fmt.Sprint(f.unit, " ", p.Rank), p)
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if p.ExitCode != nil && f.ended[*p.ExitCode].ExitCode == nil {
+		f.ended[*p.ExitCode] = p
+	}
+}
+
+// look polls the job once, and reports whether it has ended.
+func (f *follower) look(ctx context.Context) (done bool, err error) {
+	j, err := f.Status(ctx, f.job.Name)
+	if errors.As(err, new(*NotFoundError)) || err == nil && j.object.UID != f.job.object.UID {
+		return true, f.concludeGone(ctx)
+	} else if err != nil {
+		return false, err
+	}
+	f.job = j
+	for _, p := range j.Pods {
+		f.report(p)
+	}
+	f.reportLost(j, f.notified)
+	lost := len(j.lostNodes()) > 0
+	if now := fmt.Sprint(j.State, j.Succeeded, lost); now != f.situation {
+		f.situation, f.since, f.consulted = now, time.Now(), time.Time{}
+	}
+	switch {
+	case j.State == Done:
+		return j.complete || lost || time.Since(f.since) > completePolls*f.poll, nil
+	case j.State == Failed || j.State == Stopped:
+		return true, f.Inspect(ctx, j)
+	case j.State == Queued:
+		f.notified.say(string(Queued), "waiting for admission to queue "+j.object.Labels[queueLabel])
+	}
+	for _, m := range j.Messages {
+		f.notified.obstacle("", m)
+	}
+	if p := j.first(Running); p != nil {
+		select {
+		case f.live <- *p:
+		default:
 		}
-		if err != nil {
-			return false, err
+	}
+	due := f.consulted.IsZero() && time.Since(f.since) > stallPolls*f.poll ||
+		!f.consulted.IsZero() && lost && time.Since(f.consulted) > relookPolls*f.poll
+	if due && j.stalled() {
+		f.consult(ctx, j)
+		f.consulted = time.Now()
+	}
+	return j.State == Done, nil
+}
+
+// concludeGone finds out how a job has ended whose Job has gone between two polls, as it does with
+// ttlSecondsAfterFinished.
+func (f *follower) concludeGone(ctx context.Context) error {
+	j := f.job
+	j.Gone, j.Active, j.Pods, j.Messages = true, 0, nil, nil
+	f.mu.Lock()
+	if _, ok := f.ended[0]; ok {
+		j.Succeeded = max(j.Succeeded, 1)
+	}
+	for _, code := range []int{codeInterrupted, codeBadUsage, codeFailed} {
+		if p, ok := f.ended[code]; ok && j.State != Done {
+			j.State, j.ExitCode, j.Reason = Failed, code, p.Message
 		}
-		for _, p := range j.Pods {
-			reportPod(p)
-		}
-		if j.State == Done || j.State == Failed || j.State == Stopped {
-			return true, nil
-		}
-		if j.State == Queued {
-			notified.say(string(Queued), "waiting for admission to queue "+j.object.Labels[queueLabel])
-		}
-		for _, m := range j.Messages {
-			notified.obstacle("", m)
-		}
-		if p := j.first(Running); p != nil {
-			select {
-			case live <- *p:
-			default:
-			}
-		}
-		return false, nil
-	})
-	return j, err
+	}
+	f.mu.Unlock()
+	if j.Shape == "run" && j.Succeeded > 0 {
+		j.State, j.ExitCode, j.Reason = Done, 0, ""
+	} else if j.State != Failed || j.unexplained() {
+		f.consult(ctx, j)
+	}
+	if j.State != Done && j.State != Failed {
+		return cmp.Or(ctx.Err(), fmt.Errorf("job %s was deleted before it ended", j.Name))
+	}
+	return nil
 }
 
 // watchPods reports every change of the selected pods until ctx is done. Polling alone would miss

@@ -27,10 +27,10 @@ const (
 	containerName     = "simnode"
 )
 
-// State is the state of a job or a pod.
+// State is the state of a job, a pod or stored work.
 type State string
 
-// The states. Only a job can be Queued or Stopped.
+// The states. A pod is never Queued, Stopped or Partial.
 const (
 	// Queued means that Kueue has not admitted the job.
 	Queued   State = "queued"
@@ -41,6 +41,8 @@ const (
 	Stopped State = "stopped"
 	Done    State = "done"
 	Failed  State = "failed"
+	// Partial means that a store has the results of a run that was ended early. Its job is Failed.
+	Partial State = "partial"
 )
 
 // Job is the status of a release. Its JSON is the output of simnode k8s status.
@@ -56,7 +58,7 @@ type Job struct {
 	Active int `json:"active"`
 	// Succeeded is the number of them that are done.
 	Succeeded int       `json:"succeeded"`
-	Created   time.Time `json:"created"`
+	Created   time.Time `json:"created,omitzero"`
 	// Results is the location of the results, as pods see it.
 	Results string `json:"results"`
 	// ExitCode is the exit code of the pod that failed the job, or 1 if no pod did. It is 0 unless
@@ -64,10 +66,21 @@ type Job struct {
 	ExitCode int `json:"exit_code,omitempty"`
 	// Messages explain why the job failed or is waiting.
 	Messages []string `json:"messages,omitempty"`
+	// Reason says why the job failed, in the words of the pod that failed it. It is empty if
+	// neither a pod nor the store has told.
+	Reason string `json:"reason,omitempty"`
+	// Gone is set if the Job no longer exists.
+	Gone bool `json:"gone,omitempty"`
+	// Stored is nil unless the store was asked and has something.
+	Stored *Stored `json:"stored,omitempty"`
 	// Pods is sorted by rank, then by creation time. List omits it.
 	Pods []Pod `json:"pods,omitempty"`
 
+	// object is nil for a job that Locate has found to be Gone.
 	object *batchv1.Job
+	place  place
+	// complete is set once the Job is. Its results may be stored before that.
+	complete bool
 }
 
 // Pod is one attempt at a rank or part.
@@ -83,6 +96,8 @@ type Pod struct {
 	Reason string `json:"reason,omitempty"`
 	// Message explains the wait, or is the termination message.
 	Message string `json:"message,omitempty"`
+	// Lost is set if the pod has not ended and its node does not answer. State is then outdated.
+	Lost bool `json:"lost,omitempty"`
 
 	uid     string
 	created time.Time
@@ -109,7 +124,7 @@ func (c *Client) List(ctx context.Context) ([]*Job, error) {
 	return all, nil
 }
 
-// Status returns a job with its pods.
+// Status returns a job with its pods. It does not look into the store; see Inspect.
 func (c *Client) Status(ctx context.Context, name string) (*Job, error) {
 	object, err := c.job(ctx, name)
 	if err != nil {
@@ -126,11 +141,14 @@ func (c *Client) Status(ctx context.Context, name string) (*Job, error) {
 	slices.SortFunc(j.Pods, func(a, b Pod) int {
 		return cmp.Or(a.Rank-b.Rank, a.created.Compare(b.created), cmp.Compare(a.Name, b.Name))
 	})
+	lost := j.lostNodes()
 	switch {
 	case j.State == Waiting && j.first(Running) != nil:
 		j.State = Running
-	case j.State == Stopped && cmp.Or(j.first(Running), j.first(Stopping)) != nil:
+	case j.State == Stopped && (cmp.Or(j.first(Running), j.first(Stopping)) != nil || len(lost) > 0):
 		j.State = Stopping
+	case j.State == Failed:
+		j.Reason = cmp.Or(j.Reason, j.reasonOfPods())
 	}
 	if j.State == Waiting || j.State == Running {
 		if p := j.first(Waiting); p != nil {
@@ -139,7 +157,33 @@ func (c *Client) Status(ctx context.Context, name string) (*Job, error) {
 			j.Messages = c.lastEvent(ctx, string(object.UID), corev1.EventTypeWarning)
 		}
 	}
+	for _, node := range lost {
+		j.Messages = append(j.Messages, c.lostMessage(node))
+	}
+	// A pod that outlasts its job may be on a node whose loss Kubernetes has yet to notice.
+	if j.place.avoid = lost; j.State == Done || j.State == Failed {
+		j.place.avoid = j.nodesOf(func(p Pod) bool { return p.State != Done && p.State != Failed })
+	}
 	return j, nil
+}
+
+// reasonOfPods returns why the pod that failed the job has ended, or "" if it no longer exists.
+func (j *Job) reasonOfPods() string {
+	index := "" // the first one that has failed too often
+	if failed := j.object.Status.FailedIndexes; failed != nil {
+		index = regexp.MustCompile(`^\d+`).FindString(*failed)
+	}
+	for _, p := range j.Pods {
+		if p.ExitCode != nil && *p.ExitCode == j.ExitCode && p.Message != "" {
+			return p.Message
+		}
+	}
+	for _, p := range slices.Backward(j.Pods) {
+		if p.State == Failed && p.ExitCode != nil && *p.ExitCode != codeStopped && strconv.Itoa(p.Rank) == index && p.Why() != "" {
+			return fmt.Sprintf("%s %d ended too often, last with exit code %d: %s", j.Unit(), p.Rank, *p.ExitCode, p.Why())
+		}
+	}
+	return ""
 }
 
 // job returns the Job of a release.
@@ -163,15 +207,17 @@ func (c *Client) job(ctx context.Context, name string) (*batchv1.Job, error) {
 type NotFoundError struct{ Name, Namespace string }
 
 func (e *NotFoundError) Error() string {
-	return fmt.Sprintf("no job %s in namespace %s: k8s status lists the jobs, and --namespace chooses another namespace", e.Name, e.Namespace)
+	return fmt.Sprintf("no job %s in namespace %s: k8s status lists the jobs, and --namespace chooses another namespace; "+
+		"for the work of a job that is gone, name its store with --claim or --store", e.Name, e.Namespace)
 }
 
 // podsOf returns a selector for the pods of a Job. It excludes those of an earlier Job with the
 // same name.
 func podsOf(job *batchv1.Job) string { return batchv1.ControllerUidLabel + "=" + string(job.UID) }
 
+// first returns the first pod in a state that is not lost, or nil.
 func (j *Job) first(state State) *Pod {
-	if i := slices.IndexFunc(j.Pods, func(p Pod) bool { return p.State == state }); i >= 0 {
+	if i := slices.IndexFunc(j.Pods, func(p Pod) bool { return p.State == state && !p.Lost }); i >= 0 {
 		return &j.Pods[i]
 	}
 	return nil
@@ -190,7 +236,7 @@ func newJob(object *batchv1.Job) *Job {
 	j := &Job{
 		Name: object.Name, Namespace: object.Namespace, Shape: object.Labels[componentLabel], State: Waiting,
 		Ranks: count(object.Spec.Completions), Active: int(object.Status.Active), Succeeded: int(object.Status.Succeeded),
-		Created: object.CreationTimestamp.UTC(), Results: object.Annotations[resultsAnnotation], object: object,
+		Created: object.CreationTimestamp.UTC(), Results: object.Annotations[resultsAnnotation], object: object, place: place{job: object},
 	}
 	switch {
 	case object.DeletionTimestamp != nil:
@@ -208,14 +254,22 @@ func newJob(object *batchv1.Job) *Job {
 		switch {
 		case condition.Status != corev1.ConditionTrue:
 		case condition.Type == batchv1.JobComplete:
-			j.State = Done
-		case condition.Type == batchv1.JobFailed:
-			j.State, j.ExitCode, j.Messages = Failed, 1, []string{condition.Reason + ": " + condition.Message}
+			j.State, j.complete = Done, true
+		// FailureTarget becomes Failed when all pods have ended, which a lost one never does.
+		case condition.Type == batchv1.JobFailed || condition.Type == batchv1.JobFailureTarget:
+			j.State, j.ExitCode, j.Messages = Failed, codeFailed, []string{condition.Reason + ": " + condition.Message}
+			if condition.Reason == batchv1.JobReasonDeadlineExceeded {
+				j.Reason = j.Messages[0]
+			}
 			// The condition outlives the pod, but holds the pod's exit code only in this text.
 			if m := regexp.MustCompile(`failed with exit code (\d+)`).FindStringSubmatch(condition.Message); m != nil {
 				j.ExitCode, _ = strconv.Atoi(m[1])
 			}
 		}
+	}
+	// A rank succeeds only after the results and the ending of the whole run are stored.
+	if j.Shape == "run" && j.Succeeded > 0 {
+		j.State, j.ExitCode, j.Reason, j.Messages = Done, 0, "", nil
 	}
 	return j
 }
@@ -256,6 +310,7 @@ func newPod(object *corev1.Pod) Pod {
 	case process.Waiting != nil:
 		p.Reason, p.Message = process.Waiting.Reason, process.Waiting.Message
 	}
+	p.Lost = p.State != Done && p.State != Failed && isLost(object, time.Now())
 	return p
 }
 

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	batchv1 "k8s.io/api/batch/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -41,18 +42,22 @@ func (c *Client) Delete(ctx context.Context, name string) (removed []string, err
 		return nil, missing
 	}
 	if missing == nil {
-		if release := job.Annotations["meta.helm.sh/release-name"]; release != "" {
-			return nil, usage.Errorf("job %s was installed by Helm: remove it with helm uninstall %s -n %s", name, release, c.Namespace)
+		if err := c.checkNotHelm(job); err != nil {
+			return nil, err
 		}
 		if err := c.remove(ctx, jobs(), name); err != nil {
 			return nil, err
 		}
+		notified := newOnce(c.notify)
 		err := c.await(ctx, func() (bool, error) {
-			now, err := c.job(ctx, name)
+			now, err := c.Status(ctx, name)
 			if errors.As(err, new(*NotFoundError)) {
 				return true, nil
+			} else if err != nil {
+				return false, err
 			}
-			return err == nil && now.UID != job.UID, err
+			c.reportLost(now, notified)
+			return now.object.UID != job.UID, nil
 		})
 		if err != nil {
 			return nil, err
@@ -78,6 +83,13 @@ func (c *Client) Delete(ctx context.Context, name string) (removed []string, err
 		return nil, missing
 	}
 	return removed, nil
+}
+
+func (c *Client) checkNotHelm(job *batchv1.Job) error {
+	if release := job.Annotations["meta.helm.sh/release-name"]; release != "" {
+		return usage.Errorf("job %s was installed by Helm: remove it with helm uninstall %s -n %s", job.Name, release, c.Namespace)
+	}
+	return nil
 }
 
 // releaseResources lists the resources that the chart creates besides the Job and the claim. Those

@@ -33,13 +33,12 @@ func isResult(name string) bool {
 
 // splitPlace splits a path or URL at its last slash. query is empty or starts with "?".
 func splitPlace(where string) (parent, name, query string) {
-	place := archive.Shown(where)
-	parent, name = path.Split(filepath.ToSlash(place))
-	return parent, name, where[len(place):]
+	shown := archive.Shown(where)
+	parent, name = path.Split(filepath.ToSlash(shown))
+	return parent, name, where[len(shown):]
 }
 
-// openParent opens the directory or s3:// prefix that holds where, and returns the name of where in
-// it.
+// openParent opens the directory or URL that holds where, and returns the name of where in it.
 func openParent(ctx context.Context, where string) (a *archive.Archive, name string, err error) {
 	parent, name, query := splitPlace(where)
 	if parent == "" || name == "" {
@@ -49,8 +48,8 @@ func openParent(ctx context.Context, where string) (a *archive.Archive, name str
 	return a, name, err
 }
 
-// SendResults writes the result files in a directory or below an s3:// URL to w as a tar stream,
-// the summary last.
+// SendResults writes the result files in a directory or below a URL to w as a tar stream, the
+// summary last.
 func SendResults(ctx context.Context, where string, w io.Writer) error {
 	a, dir, err := openParent(ctx, where)
 	if err != nil {
@@ -77,7 +76,7 @@ func SendResults(ctx context.Context, where string, w io.Writer) error {
 	return out.Close()
 }
 
-// ReceiveFile atomically stores the first file of a tar stream at a path or an s3:// URL.
+// ReceiveFile atomically stores the first file of a tar stream at a path or a URL.
 func ReceiveFile(ctx context.Context, where string, r io.Reader) error {
 	in := tar.NewReader(r)
 	var data bytes.Buffer

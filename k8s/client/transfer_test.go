@@ -157,7 +157,7 @@ func TestTransferPodIsNoRank(t *testing.T) {
 		t.Fatal(err)
 	}
 	job.Spec.Template.Labels["batch.kubernetes.io/controller-uid"] = "uid"
-	p, err := transferPod(job)
+	p, err := transferPod(place{job: job})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,0 +1,82 @@
+//go:build !nocloud
+
+package client
+
+import (
+	"fmt"
+	"maps"
+	"net/http"
+	"net/http/httptest"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+)
+
+// objectStore serves files as the bucket "b" of S3, to list, read and delete. It returns the query
+// of its URLs, and a function that lists the files.
+func objectStore(t *testing.T, files fileSet) (query string, left func() []string) {
+	for name, value := range map[string]string{"AWS_ACCESS_KEY_ID": "key", "AWS_SECRET_ACCESS_KEY": "secret", "AWS_EC2_METADATA_DISABLED": "true"} {
+		t.Setenv(name, value)
+	}
+	var mu sync.Mutex
+	left = func() []string {
+		mu.Lock()
+		defer mu.Unlock()
+		return slices.Sorted(maps.Keys(files))
+	}
+	web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		names, key := left(), strings.TrimPrefix(r.URL.Path, "/b/")
+		mu.Lock()
+		defer mu.Unlock()
+		switch text, exists := files[key]; {
+		case r.FormValue("list-type") != "":
+			var entries []string
+			for _, name := range names {
+				rest, below := strings.CutPrefix(name, r.FormValue("prefix"))
+				if dir, _, deeper := strings.Cut(rest, "/"); below && deeper && r.FormValue("delimiter") != "" {
+					entries = append(entries, fmt.Sprintf("<CommonPrefixes><Prefix>%s%s/</Prefix></CommonPrefixes>", r.FormValue("prefix"), dir))
+				} else if below {
+					entries = append(entries, fmt.Sprintf("<Contents><Key>%s</Key><Size>%d</Size><LastModified>2030-01-01T00:00:00Z</LastModified></Contents>", name, len(files[name])))
+				}
+			}
+			fmt.Fprintf(w, "<ListBucketResult>%s</ListBucketResult>", strings.Join(slices.Compact(entries), ""))
+		case !exists:
+			w.WriteHeader(http.StatusNotFound)
+		case r.Method == "DELETE":
+			delete(files, key)
+		default:
+			w.Header().Set("Content-Length", fmt.Sprint(len(text)))
+			fmt.Fprint(w, text)
+		}
+	}))
+	t.Cleanup(web.Close)
+	return "?region=r&endpoint=" + web.URL, left
+}
+
+func TestOnlyWhatSimnodeWroteIsListedAndErasedInABucket(t *testing.T) {
+	all, _ := sharedStore()
+	query, left := objectStore(t, all)
+	checkSurveyAndErase(t, func(path string) string { return "s3://b" + path + query }, left)
+}
+
+func TestObjectStoreNeedsNoJob(t *testing.T) {
+	query, left := objectStore(t, fileSet{"team/town/" + summaryKey: runSummary, "town/" + summaryKey: sweepSummary})
+	s := newServer(t)
+	access := accessWith("storage.url=s3://b/team"+query, "storage.credentialsSecret=keys")
+	if all, err := s.Survey(t.Context(), access); err != nil || len(all) != 1 || all[0].URL != "s3://b/team" || all[0].Path != "town" {
+		t.Errorf("%+v, %v", all, err)
+	}
+	j, dir := s.inspected(access), filepath.Join(t.TempDir(), "out")
+	if pod, _ := transferPod(j.place); !j.Gone || j.State != Done || pod.Spec.Containers[0].EnvFrom[0].SecretRef.Name != "keys" {
+		t.Errorf("%+v", j)
+	}
+	if _, err := s.Fetch(t.Context(), j, dir); err != nil {
+		t.Error(err)
+	}
+	wantFiles(t, dir, ".lock", "summary.json")
+	if e, err := s.Erase(t.Context(), j, false); err != nil || e.Place != "s3://b/team/town" || !slices.Equal(left(), []string{"town/" + summaryKey}) {
+		t.Errorf("%+v, %v; left %q", e, err, left())
+	}
+}
