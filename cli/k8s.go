@@ -36,6 +36,7 @@ func (e *env) k8sCommand() *cobra.Command {
 	}
 	cmd.AddCommand(e.k8sRenderCommand(), e.k8sPackCommand())
 	cmd.AddCommand(e.k8sImageCommand(), e.k8sRunCommand(), e.k8sStatusCommand(), e.k8sLogsCommand(), e.k8sStopCommand(), e.k8sResultsCommand(), e.k8sStoreCommand())
+	cmd.AddCommand(e.k8sListCommand(), e.k8sDeleteCommand())
 	for _, c := range cmd.Commands() {
 		c.DisableFlagsInUseLine = true
 	}
