@@ -283,3 +283,16 @@ func TestStatusNeedsNoRightToStartPods(t *testing.T) {
 		t.Errorf("%+v; said %q", j, s.said)
 	}
 }
+
+func TestImageOfAnEarlierReleaseIsNamed(t *testing.T) {
+	s := startStored(t, fileSet{summaryKey: runSummary}, "image=old:1")
+	s.sends = []byte("Copy files from and to a store, inside a pod\n")
+	s.end("Complete", "")
+	_, err := s.Survey(t.Context(), accessWith())
+	wantRefusal(t, err, "image old:1 is of another version")
+	_, err = s.Erase(t.Context(), s.inspected(accessWith()), false)
+	wantRefusal(t, err, "--image")
+	if j := s.inspected(accessWith()); j.Gone || j.State != Done {
+		t.Errorf("%+v", j)
+	}
+}

@@ -21,6 +21,11 @@ import (
 // describe does what the commands of "simnode k8s store" do that print JSON.
 func (s *server) describe(ctx context.Context, verb, where string, w io.Writer) (err error) {
 	var answer any
+	var other []byte
+	if s.locked(func() { other = s.sends }); other != nil {
+		_, err := w.Write(other)
+		return err
+	}
 	switch verb {
 	case "list":
 		answer, err = SurveyStore(ctx, where)

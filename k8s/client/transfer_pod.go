@@ -45,16 +45,11 @@ type transfer struct {
 
 // run runs "simnode k8s store ARGS" in the pod. stdin may be nil.
 func (t transfer) run(ctx context.Context, stdin io.Reader, stdout io.Writer, args ...string) error {
-	container := t.pod.Spec.Containers[0]
-	program := container.Command
+	program := t.pod.Spec.Containers[0].Command
 	if len(program) == 0 {
 		program = []string{"/simnode"}
 	}
-	err := t.client.exec(ctx, t.pod.Name, slices.Concat(program, []string{"k8s", "store"}, args), stdin, stdout)
-	if err != nil && strings.Contains(err.Error(), "unknown command") {
-		return usage.Errorf("image %s is older than this program and cannot do that: name a newer one with --image", container.Image)
-	}
-	return err
+	return t.client.exec(ctx, t.pod.Name, slices.Concat(program, []string{"k8s", "store"}, args), stdin, stdout)
 }
 
 // ask is like run for a command that prints JSON.
@@ -63,8 +58,8 @@ func (t transfer) ask(ctx context.Context, answer any, args ...string) error {
 	if err := t.run(ctx, nil, &out, args...); err != nil {
 		return err
 	}
-	if err := json.Unmarshal(out.Bytes(), answer); err != nil {
-		return fmt.Errorf("the answer of pod %s cannot be read: %w; its image must be of this version of the program (--image)", t.pod.Name, err)
+	if json.Unmarshal(out.Bytes(), answer) != nil { // a program that lacks the command prints its help
+		return usage.Errorf("image %s is of another version of the program and cannot do that: name one of this version with --image", t.pod.Spec.Containers[0].Image)
 	}
 	return nil
 }
