@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/simnode/simnode/internal/attempts"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/usage"
@@ -64,6 +65,7 @@ func (s *Sweep) runInCrew(ctx context.Context, o Options) (*Summary, error) {
 // complete runs a share, and merges if no other is unfinished. Every share is marked as finished
 // before the others are checked, so the last one sees that all are.
 func (c *crew) complete(ctx context.Context, share Part) (result *Summary, allStarted bool, err error) {
+	attempts.FromContext(ctx).SetWaiting(false)
 	endBeat, err := c.beat(ctx, c.beatName(share))
 	if err != nil {
 		return nil, false, err
@@ -122,6 +124,7 @@ func (c *crew) merge(ctx context.Context, share Part) (*Summary, error) {
 // watch waits until a share is lost, and returns it. It returns nil once no share is left, or once
 // all are alive and enough other parts watch them.
 func (c *crew) watch(ctx context.Context) (lost *Part, err error) {
+	attempts.FromContext(ctx).SetWaiting(true)
 	endBeat, err := c.beat(ctx, c.watchName())
 	if err != nil {
 		return nil, err
