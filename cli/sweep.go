@@ -119,7 +119,7 @@ Each run is stored when it ends. After Ctrl-C or a crash, the same command conti
 A sweep that is stopped, or ended by a failed run, writes its results so far and marks them as partial.
 Results do not depend on --workers, --regions, --part or interruptions.
 
-Exit codes: 0 done, 1 a run failed, 2 bad usage or scenario, 74 the storage failed,
+Exit codes: 0 done, 1 a run failed, 2 bad usage or scenario, 74 the storage of a part failed or a store is unresponsive,
 75 interrupted and can be continued.`,
 		Args:              oneFile,
 		ValidArgsFunction: scenarioFiles,
@@ -173,6 +173,9 @@ func (e *env) sweepFile(cmd *cobra.Command, f *sweepFlags, file string) (err err
 	}
 	f.yes = f.yes || flags.Changed("only")
 	s, err := e.loadSweep(cmd, f, file)
+	if ctx.Err() == nil && f.options.Part.Of > 0 && errors.As(err, new(*sweep.StoreError)) {
+		return &server.RankError{Err: err}
+	}
 	if err != nil {
 		return stoppedOr(ctx, err, "before the first run")
 	}
@@ -199,12 +202,8 @@ func (f *sweepFlags) parseLostAfter() error {
 }
 
 // stoppedOr converts any error that follows a signal into a session.StoppedError. A scheduler
-// should then restart the command, and a real fault will recur. Without a signal, it gives a failure
-// of the store its exit code.
+// should then restart the command, and a real fault will recur.
 func stoppedOr(ctx context.Context, err error, when string) error {
-	if ctx.Err() == nil && errors.As(err, new(*sweep.StoreError)) {
-		return &server.RankError{Err: err}
-	}
 	if ctx.Err() == nil {
 		return err
 	}
@@ -259,11 +258,11 @@ func (e *env) runSweep(ctx context.Context, s *sweep.Sweep, f *sweepFlags, run f
 		err = cmp.Or(err, printed)
 	}
 	switch {
-	case err != nil && ctx.Err() != nil, errors.As(err, new(*sweep.StoreError)):
+	case err != nil && ctx.Err() != nil:
 		return stoppedOr(ctx, err, "after "+runs)
 	case errors.As(err, new(*sweep.Failure)):
 		return fmt.Errorf("%w\nfinished runs are stored; to continue past failures, add --set sweep.on_error=skip", err)
-	case err != nil && o.Part.Of > 0 && !usage.Is(err) && !errors.As(err, new(scenario.Problems)):
+	case err != nil && o.Part.Of > 0 && (errors.As(err, new(*sweep.StoreError)) || !usage.Is(err) && !errors.As(err, new(scenario.Problems))):
 		return &server.RankError{Err: err} // the storage failed; another pod may succeed
 	case err != nil:
 		return err

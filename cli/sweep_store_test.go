@@ -60,7 +60,7 @@ func TestASignalEndsASweepWhoseStoreHangs(t *testing.T) {
 	}
 }
 
-func TestAStoreThatFailsHasItsOwnExitCode(t *testing.T) {
+func TestAPartWhoseStoreFailsHasItsOwnExitCode(t *testing.T) {
 	t.Parallel()
 	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\n"})
 	for _, c := range []struct{ args, refused string }{
@@ -79,7 +79,11 @@ func TestAStoreThatFailsHasItsOwnExitCode(t *testing.T) {
 			return refuse
 		})
 		cmd, _, errs := process(t, dir, fakeCredentials(dir), strings.Fields(strings.Replace(c.args, "STORE", store, 1))...)
-		if code := exitCode(cmd.Run()); code != DiskHangs {
+		want := Failed
+		if strings.Contains(c.args, "--part") {
+			want = DiskHangs
+		}
+		if code := exitCode(cmd.Run()); code != want {
 			t.Errorf("%s, refusing %s: exit %d: %s", c.args, c.refused, code, errs)
 		}
 	}

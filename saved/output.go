@@ -11,6 +11,7 @@ import (
 
 	"github.com/gofrs/flock"
 
+	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/internal/asrun"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/summary"
@@ -28,6 +29,9 @@ var ErrOutputLocked = errors.New("another run is writing")
 // LockOutput creates an output directory and locks out other writers. It refuses a directory in
 // which the run's copy of the scenario would replace a user's file.
 func LockOutput(dir string) (io.Closer, error) {
+	if archive.IsObjectStore(dir) {
+		return nil, usage.Errorf("%s is in an object store, and this command writes only to a directory: choose one with --out", archive.Shown(dir))
+	}
 	if err := asrun.Check(dir); err != nil {
 		return nil, err
 	}

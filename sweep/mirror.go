@@ -46,7 +46,10 @@ func startMirror(ctx context.Context, store *outputStore, l *fileLedger, notify 
 		ctx, cancel := finalContext(ctx)
 		defer cancel()
 		if err := persist(ctx, notify, func() error { return m.send(ctx) }); err != nil {
-			return &StoreError{fmt.Errorf("%d finished runs are not stored: %v; the same command repeats them, unless you first copy %s*.rows to %s/%s",
+			if errors.Is(err, context.Canceled) { // it must not pass for a mere signal
+				err = errors.New(err.Error())
+			}
+			return &StoreError{fmt.Errorf("%d finished runs are not stored: %w; the same command repeats them, unless you first copy %s*.rows to %s/%s",
 				m.unsent(), err, filepath.Join(l.dir, l.prefix), store, ledgerDir)}
 		}
 		return nil
