@@ -8,6 +8,7 @@ import (
 	"os"
 	"runtime"
 	"slices"
+	"time"
 )
 
 // Verify checks that a certificate is currently valid, is signed by one of the roots, and allows
@@ -47,6 +48,20 @@ func (f *Files) CheckNode(name string) error {
 	}
 	return nil
 }
+
+// Expires returns when other nodes stop accepting the certificate.
+func (f *Files) Expires() time.Time { return f.latest().pair.Leaf.NotAfter }
+
+// CheckExpiry returns an error if the certificate expires within 30 days.
+func (f *Files) CheckExpiry() error {
+	if end := f.Expires(); time.Until(end) < 30*24*time.Hour {
+		return fmt.Errorf("certificate %s expires on %s; %s", f.cert, end.Format(time.DateOnly), renewal)
+	}
+	return nil
+}
+
+// renewal says how to get a new certificate.
+const renewal = "generate a new one (simnode certs) or, on Kubernetes, renew the Secret"
 
 // CheckPrivate returns an error if a file that holds a secret is readable or writable by all users.
 // Group access is allowed, because that is how Kubernetes passes a secret to a pod. A missing file

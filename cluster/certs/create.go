@@ -19,7 +19,8 @@ import (
 	"time"
 )
 
-// Validity periods of the certificates that Create generates.
+// Validity periods of the certificates that Create generates. Apple's systems refuse a server's
+// certificate that is valid for more than 825 days.
 const (
 	CAValidity   = 10 * 365 * 24 * time.Hour
 	NodeValidity = 2 * 365 * 24 * time.Hour

@@ -127,7 +127,7 @@ func (f *Files) read() (*material, [3][]byte, error) {
 	}
 	leaf := m.pair.Leaf
 	if now := time.Now(); now.After(leaf.NotAfter) || now.Before(leaf.NotBefore) {
-		return nil, raw, fmt.Errorf("%s is only valid from %s to %s; generate a new one (simnode certs)", f.cert, leaf.NotBefore.Format(time.DateTime), leaf.NotAfter.Format(time.DateTime))
+		return nil, raw, fmt.Errorf("%s is only valid from %s to %s; %s", f.cert, leaf.NotBefore.Format(time.DateTime), leaf.NotAfter.Format(time.DateTime), renewal)
 	}
 	if err := Verify(m.pair, m.roots, x509.ExtKeyUsageAny); err != nil {
 		return nil, raw, fmt.Errorf("%s is not signed by %s: %w", f.cert, f.ca, err)
