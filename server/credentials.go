@@ -24,6 +24,9 @@ func (r *configReader) checkCertificate(c *Config) {
 	if c.Certs == nil {
 		return
 	}
+	if err := c.Certs.CheckExpiry(); err != nil {
+		c.warnings = append(c.warnings, err)
+	}
 	err := c.Certs.CheckNode(c.Name)
 	if err == nil {
 		return
