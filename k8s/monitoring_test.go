@@ -39,6 +39,9 @@ func TestChartCarriesRulesAndDashboard(t *testing.T) {
 	rules := must(fromYAML(must(files{}.Get("monitoring/alerts.yaml"))))
 	wantJSON(t, objects["PrometheusRule/sim"], "spec", string(must(json.Marshal(rules))))
 	wantJSON(t, objects["PodMonitor/sim"], "metadata.labels.team", `"b"`)
+	if endpoints := string(must(json.Marshal(Get(objects["PodMonitor/sim"], "spec")))); !strings.Contains(endpoints, `"replacement":"cluster","targetLabel":"shape"`) {
+		t.Errorf("the rules need the label shape: %s", endpoints)
+	}
 	wantJSON(t, objects["StatefulSet/sim"], "metadata.labels.team", `"a"`)
 	if dashboard := Get(objects["ConfigMap/sim-dashboard"], `data.simnode\.json`).(string); !json.Valid([]byte(dashboard)) {
 		t.Errorf("the dashboard is not JSON:\n%s", dashboard)

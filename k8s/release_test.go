@@ -14,6 +14,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/simnode/simnode/cluster/certs"
 	"github.com/simnode/simnode/usage"
@@ -155,6 +156,22 @@ func TestJobSettings(t *testing.T) {
 	}
 }
 
+func TestNodesAreToldTheirAddress(t *testing.T) {
+	t.Parallel()
+	const own = `{"name":"SIMNODE_POD_IP","valueFrom":{"fieldRef":{"fieldPath":"status.podIP"}}},{"name":"SIMNODE_ADVERTISE","value":"[$(SIMNODE_POD_IP)]:7374"}`
+	for assignment, want := range map[string]string{
+		"shape=run": "[" + own + "]",
+		"extraEnv=[{name: SIMNODE_ADVERTISE, value: mine}]": `[{"name":"SIMNODE_ADVERTISE","value":"mine"}]`,
+		"shape=sweep": "null",
+	} {
+		r := fromFile("testdata/values/run.yaml")
+		Set(r.Values, "security.enabled", false)
+		Merge(r.Values, must(ParseValue(assignment)))
+		wantJSON(t, container(byID(must(r.Objects()))["Job/sim"]), "env", want)
+	}
+	wantJSON(t, container(rendered("cluster-archive")["StatefulSet/sim"]), "env", "["+own+"]")
+}
+
 func TestTextStaysText(t *testing.T) {
 	t.Parallel()
 	r := fromFile("testdata/values/run-text.yaml")
@@ -185,6 +202,9 @@ func TestCertificateServesRanksAndClients(t *testing.T) {
 	roots.AppendCertsFromPEM(file("ca.crt"))
 	if err := cmp.Or(certs.Verify(pair, roots, x509.ExtKeyUsageClientAuth), certs.Verify(pair, roots, x509.ExtKeyUsageServerAuth)); err != nil {
 		t.Error(err)
+	}
+	if valid := pair.Leaf.NotAfter.Sub(pair.Leaf.NotBefore); valid >= 825*24*time.Hour || valid < certs.NodeValidity {
+		t.Errorf("the certificate is valid for %v; Safari accepts 825 days", valid)
 	}
 	for _, host := range []string{"sim-0", "sim-63", "sim", "sim-api.lab", "sim-api.lab.svc.cluster.local", "localhost", "127.0.0.1"} {
 		if err := pair.Leaf.VerifyHostname(host); err != nil {

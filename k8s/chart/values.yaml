@@ -98,7 +98,8 @@ storage:
   # A Secret whose keys become environment variables: AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY,
   # GOOGLE_APPLICATION_CREDENTIALS_JSON, or AZURE_STORAGE_CONNECTION_STRING.
   credentialsSecret: ""
-  # The claim that the chart makes. ReadWriteOnce will do if all pods are on one node.
+  # The claim that the chart makes. ReadWriteOnce will do if all pods are on one node. Once the claim exists, its size can
+  # only grow, and the others cannot change.
   size: 10Gi
   storageClass: ""
   accessMode: ReadWriteMany
@@ -109,7 +110,8 @@ security:
   enabled: true
   # A Secret with the keys ca.crt, tls.crt, tls.key, gossip.key and tokens. The certificate must allow server and
   # client authentication and list RELEASE-0, RELEASE-1 ... as DNS names, and 127.0.0.1 for "kubectl exec".
-  # If empty, the chart makes the Secret RELEASE, with a certificate for ten years and at least 64 ranks.
+  # If empty, the chart makes the Secret RELEASE, with a certificate for 820 days and at least 64 ranks; docs/kubernetes.md
+  # says how to renew it.
   # "helm upgrade" keeps it. "helm template" and "simnode k8s render" make new keys each time, which Kubernetes
   # refuses to put in place of those in use: to apply such output again, set this to RELEASE.
   # The certificate is valid from the time of rendering, so that machine's clock must not be ahead of the cluster's.
@@ -130,7 +132,8 @@ networkPolicy:
   # Who may reach the port for health and metrics. Empty is everyone.
   metricsFrom: []
 
-# For shapes run and cluster. The rules and the dashboard cover all releases, so one release should install them.
+# For shapes run and cluster. The rules and the dashboard cover all releases, so one release should install them, and a
+# lasting one: those of "simnode k8s run" go with its Job.
 monitoring:
   # These two need the Prometheus Operator.
   podMonitor: false

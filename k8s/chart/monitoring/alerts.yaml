@@ -9,6 +9,24 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} of {{ $labels.job }} does not answer"
           description: Restart the node with its name and data directory, or remove it with simnode drain.
+      # A pod that is gone is no target, so it has no "up" that could be 0. The other nodes miss it, and then forget it.
+      - alert: SimnodeNodesGone
+        expr: >-
+          (max by (job) (simnode_nodes{state="alive"}) < max by (job) (max_over_time(simnode_nodes{state="alive"}[1h]))
+            or max by (job) (simnode_nodes{state="dead"}) > 0)
+          unless on (job) up == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} has lost nodes"
+          description: Unless it was shrunk on purpose, see with kubectl get pods why they are not replaced.
+      - alert: SimnodeClusterGone
+        expr: max by (job) (max_over_time(up{shape="cluster"}[1h])) unless on (job) up
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "The standing cluster {{ $labels.job }} has no pods"
+          description: Unless it was removed on purpose, see with kubectl describe statefulset why there are none.
       - alert: SimnodeNoCoordinator
         expr: max by (job) (simnode_leader) == 0
         for: 5m
@@ -36,6 +54,12 @@ groups:
         annotations:
           summary: "The disk of {{ $labels.instance }} is full"
           description: The node cannot write the cluster log. Free space in its data directory, or enlarge the volume.
+      - alert: SimnodeCertificateExpiring
+        expr: min by (job) (simnode_certificate_remaining_seconds) < 30 * 24 * 3600
+        labels: {severity: warning}
+        annotations:
+          summary: "A certificate of {{ $labels.job }} expires within 30 days"
+          description: After that the node cannot connect. Renew the Secret on Kubernetes, or use simnode certs elsewhere.
       - alert: SimnodeCheckpointsFailing
         expr: simnode_checkpoint_trouble == 1
         for: 5m

@@ -40,17 +40,24 @@ spec:
 
 {{- define "simnode.container" -}}
 {{- $secret := include "simnode.secret" . -}}
+{{- $advertise := ne .Values.shape "sweep" -}}
+{{- range .Values.extraEnv }}{{ if eq (toString .name) "SIMNODE_ADVERTISE" }}{{ $advertise = false }}{{ end }}{{ end -}}
 - name: simnode
   image: {{ .Values.image | quote }}
   imagePullPolicy: {{ .Values.imagePullPolicy }}
   args:
     {{- include "simnode.args" . | nindent 4 }}
-  {{- if or $secret .Values.extraEnv (ne .Values.shape "cluster") }}
+  {{- if or $advertise $secret .Values.extraEnv (ne .Values.shape "cluster") }}
   env:
     {{- if ne .Values.shape "cluster" }}
     # Starts without progress are counted for each Job, so that one made again begins at 0.
     - name: SIMNODE_BATCH_JOB
       valueFrom: {fieldRef: {fieldPath: "metadata.labels['batch.kubernetes.io/controller-uid']"}}
+    {{- end }}
+    {{- if $advertise }}
+    # A node that listens on all addresses can only guess its own. The brackets suit IPv4 too.
+    - {name: SIMNODE_POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
+    - {name: SIMNODE_ADVERTISE, value: "[$(SIMNODE_POD_IP)]:7374"}
     {{- end }}
     {{- if $secret }}
     # The node reads these, and so does a client that is started with kubectl exec.

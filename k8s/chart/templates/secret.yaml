@@ -22,7 +22,8 @@
     {{- $names = append $names (printf "%s-%d" $name .) }}
   {{- end }}
   {{- $ca := genCAWithKey (print $name " CA") 3650 (genPrivateKey "ecdsa") }}
-  {{- $pair := genSignedCertWithKey $name (list "127.0.0.1" "::1") $names 3650 $ca (genPrivateKey "ecdsa") }}
+  {{- /* Apple's systems refuse a server's certificate that is valid for more than 825 days. */}}
+  {{- $pair := genSignedCertWithKey $name (list "127.0.0.1" "::1") $names 820 $ca (genPrivateKey "ecdsa") }}
   {{- $operate := randAlphaNum 32 }}
   {{- $read := randAlphaNum 32 }}
   {{- $plain := dict "ca.crt" $ca.Cert "tls.crt" $pair.Cert "tls.key" $pair.Key "gossip.key" (randBytes 32)
