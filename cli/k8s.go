@@ -34,7 +34,7 @@ func (e *env) k8sCommand() *cobra.Command {
 		Args:  e.knownCommand,
 		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
-	cmd.AddCommand(e.k8sRenderCommand(), e.k8sPackCommand())
+	cmd.AddCommand(e.k8sRenderCommand(), e.k8sPackCommand(), e.k8sRoleCommand())
 	cmd.AddCommand(e.k8sImageCommand(), e.k8sRunCommand(), e.k8sStatusCommand(), e.k8sLogsCommand(), e.k8sStopCommand(), e.k8sResultsCommand(), e.k8sStoreCommand())
 	cmd.AddCommand(e.k8sListCommand(), e.k8sDeleteCommand())
 	for _, c := range cmd.Commands() {
@@ -160,6 +160,7 @@ func (e *env) release(cmd *cobra.Command, f *k8sFlags, args []string) (*k8sRelea
 		return nil, err
 	}
 	values["shape"] = r.shape
+	e.warn(unusedStorage(values, all))
 	if len(args) == 0 {
 		if r.shape != "cluster" && values["scenario"] == nil {
 			return nil, usage.Errorf("%s needs a scenario: %s", cmd.Name(), cmd.UseLine())
@@ -180,6 +181,20 @@ func (e *env) release(cmd *cobra.Command, f *k8sFlags, args []string) (*k8sRelea
 		k8s.Set(values, "scenario.name", releaseName(f.run.File))
 	}
 	return r, nil
+}
+
+// unusedStorage warns of given values that describe the chart's claim, if it makes none. They are
+// not refused, because one values file may serve a release and those that continue it.
+func unusedStorage(given, all map[string]any) (warnings []string) {
+	if k8s.Get(all, "storage.existingClaim") == "" && k8s.Get(all, "storage.url") == "" {
+		return nil
+	}
+	for _, key := range []string{"storage.size", "storage.storageClass", "storage.accessMode"} {
+		if k8s.Get(given, key) != nil {
+			warnings = append(warnings, "value "+key+" has no effect with --claim or --store: it describes the claim that a release makes itself")
+		}
+	}
+	return warnings
 }
 
 // chartValues merges the values from the environment, --values, the other flags and --value. Later

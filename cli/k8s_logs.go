@@ -18,6 +18,7 @@ func (e *env) k8sLogsCommand() *cobra.Command {
 		Use:   "logs NAME [flags]",
 		Short: "Print the log of a rank of a job on Kubernetes",
 		Long: `Prints the log of the newest pod of a rank, or of a part of a sweep. Logs vanish with their pods.
+--follow reconnects if the connection closes, and ends with the rank or the job.
 
 ` + k8sCodes,
 		Args: oneRelease,

@@ -15,6 +15,7 @@ import (
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/k8s"
+	"github.com/simnode/simnode/k8s/client"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/usage"
 )
@@ -36,7 +37,7 @@ A scenario with a sweep section, or any with --replications or --vary, becomes a
 instead. --shape cluster needs no FILE and makes a standing cluster for simnode submit.
 
 The output holds new secret keys unless --secret names a Secret, and a new claim for checkpoints and results unless
---claim or --store is given. "kubectl delete -f" deletes that claim too.
+--claim or --store is given. "kubectl delete -f" deletes that claim too; deleting the Job leaves all other objects.
 
 Exit codes: 0 done, 2 bad usage, values or scenario.`,
 		Args: func(cmd *cobra.Command, args []string) error {
@@ -71,6 +72,31 @@ Exit codes: 0 done, 2 bad usage, values or scenario.`,
 				"so clients in other namespaces cannot verify it: add --namespace\n", r.Name)
 		}
 		_, err = e.stdout.Write(manifests)
+		return err
+	})
+	return cmd
+}
+
+func (e *env) k8sRoleCommand() *cobra.Command {
+	namespace := ""
+	cmd := &cobra.Command{
+		Use:   "role [flags]",
+		Short: "Print the Kubernetes Role that the k8s commands need",
+		Long: `Prints a Role named simnode with the rights that the k8s commands need in a namespace. No cluster is contacted.
+An administrator grants it with:
+
+  simnode k8s role -n NAMESPACE | kubectl apply -f -
+  kubectl create rolebinding simnode -n NAMESPACE --role simnode --user USER
+
+Exit codes: 0 done, 2 bad usage.`,
+		Args: noArguments,
+	}
+	cmd.Flags().StringVarP(&namespace, "namespace", "n", "", "Kubernetes `NAMESPACE` (default: that of the current context)")
+	cmd.RunE = e.wrapRun(func(cmd *cobra.Command, _ []string) error {
+		role, err := client.Role(namespace)
+		if err = cmp.Or(err, notEmpty(cmd.Flags(), "namespace")); err == nil {
+			_, err = e.stdout.Write(role)
+		}
 		return err
 	})
 	return cmd

@@ -182,3 +182,14 @@ func TestPackedScenarioInAnObjectStore(t *testing.T) {
 		}
 	}
 }
+
+func TestK8sRenderWarnsOfStorageValuesWithoutEffect(t *testing.T) {
+	t.Parallel()
+	for flags, warns := range map[string]bool{"--claim=c": true, "--store=s3://b?region=r": true, "--ranks=2": false} {
+		var stderr strings.Builder
+		args := []string{"simnode", "k8s", "render", "--shape=cluster", "--secret=s", "--value=storage.size=1Gi", flags}
+		if code := Run(t.Context(), args, io.Discard, &stderr); code != Done || strings.Contains(stderr.String(), "storage.size has no effect") != warns {
+			t.Errorf("%s: exit code %d: %s", flags, code, &stderr)
+		}
+	}
+}

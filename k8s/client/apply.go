@@ -5,14 +5,13 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"strings"
+	"slices"
 
 	batchv1 "k8s.io/api/batch/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/types"
+	utiljson "k8s.io/apimachinery/pkg/util/json"
 
 	"github.com/simnode/simnode/stored"
 	"github.com/simnode/simnode/usage"
@@ -45,10 +44,16 @@ const (
 )
 
 // Apply starts the job of a release, given its objects with the Job last. If the same job already
-// exists, Apply only continues it and, if resize is set, updates its parallelism. A different job
-// with the same name is a usage error. upload may be nil.
+// exists, Apply only continues it, enlarges its claim and, if resize is set, updates its
+// parallelism. A different job with the same name is a usage error. upload may be nil.
+//
+// The Job owns all other objects except the claim, so they are deleted with it.
 func (c *Client) Apply(ctx context.Context, objects []map[string]any, upload *Upload, resize bool) (Outcome, error) {
-	last := unstructured.Unstructured{Object: objects[len(objects)-1]}
+	var all []unstructured.Unstructured
+	for _, object := range objects {
+		all = append(all, unstructured.Unstructured{Object: object})
+	}
+	others, last := all[:len(all)-1], all[len(all)-1]
 	if last.GetKind() != "Job" {
 		return 0, usage.Errorf("release %s is no run or sweep: apply the output of k8s render with kubectl", last.GetName())
 	}
@@ -57,42 +62,86 @@ func (c *Client) Apply(ctx context.Context, objects []map[string]any, upload *Up
 		return 0, err
 	}
 	old, err := c.job(ctx, job.Name)
-	if err == nil {
-		return c.attach(ctx, old, job, resize)
-	} else if !errors.As(err, new(*NotFoundError)) {
-		return 0, err
-	}
-
-	// Check everything first, so that a refused release leaves nothing behind.
-	var needed []unstructured.Unstructured
-	for _, object := range objects {
-		o := unstructured.Unstructured{Object: object}
-		keep, err := c.keeps(ctx, o)
-		if err == nil && !keep {
-			needed, err = append(needed, o), c.apply(ctx, o, true)
-		}
-		if err != nil {
+	absent := errors.As(err, new(*NotFoundError))
+	if absent || apierrors.IsForbidden(err) {
+		if err := c.checkRights(ctx, all); err != nil {
 			return 0, err
 		}
 	}
-	for _, o := range needed {
-		if o.GetKind() == "Job" && upload != nil {
-			if err := c.upload(ctx, job, upload); err != nil {
-				return 0, err
+	if absent {
+		if err = c.launch(ctx, job, others, last, upload); err == nil {
+			return Created, nil
+		}
+		// Whatever stood in the way may be the work of another k8s run that was faster.
+		if faster, none := c.job(ctx, job.Name); none == nil {
+			if old, err = faster, nil; old.Annotations[identityAnnotation] != "" {
+				c.own(ctx, old, others) // what this one has added goes with the Job, even if they differ
 			}
 		}
-		if err := c.apply(ctx, o, false); err != nil {
-			return 0, err
+	}
+	if err != nil {
+		return 0, err
+	}
+	return c.attach(ctx, old, job, others, resize)
+}
+
+// launch creates a Job and the other objects of its release. Only one of several clients can create
+// the Job, and until then each only adds what is missing, so none changes what the Job's pods use.
+func (c *Client) launch(ctx context.Context, job *batchv1.Job, others []unstructured.Unstructured, last unstructured.Unstructured, upload *Upload) error {
+	// Check everything first, so that a refused release leaves nothing behind.
+	var missing, present []unstructured.Unstructured
+	for _, o := range others {
+		found, err := c.vet(ctx, o, job.Name)
+		if err != nil {
+			return err
+		}
+		if found {
+			present = append(present, o)
+		} else {
+			missing = append(missing, o)
 		}
 	}
-	return Created, nil
+	if err := c.create(ctx, last, dryRun, nil); err != nil {
+		return err
+	}
+	if err := c.awaitEarlierPods(ctx, job.Name); err != nil {
+		return err
+	}
+	if err := c.updateClaim(ctx, others); err != nil {
+		return err
+	}
+	for _, o := range missing {
+		if err := c.create(ctx, o, forReal, nil); apierrors.IsAlreadyExists(err) {
+			present = append(present, o)
+		} else if err != nil {
+			return err
+		}
+	}
+	if upload != nil {
+		if err := c.upload(ctx, job, upload); err != nil {
+			return err
+		}
+	}
+	var created batchv1.Job
+	if err := c.create(ctx, last, forReal, &created); err != nil {
+		return err
+	}
+	// The job runs, and an interrupt must not leave its objects without an owner.
+	ctx = context.WithoutCancel(ctx)
+	for _, o := range present {
+		if err := c.replace(ctx, o); err != nil {
+			c.notify(fmt.Sprintf("warning: %s %s is as an earlier release left it: %v", o.GetKind(), o.GetName(), err))
+		}
+	}
+	c.own(ctx, &created, others)
+	return nil
 }
 
 // identify adds the identityAnnotation to a Job and decodes it. It rejects unknown fields, which
 // the server would report as an internal error.
 func identify(o unstructured.Unstructured) (*batchv1.Job, error) {
 	spec, _ := o.Object["spec"].(map[string]any)
-	data, err := json.Marshal([]any{spec["template"], spec["completions"]})
+	data, err := json.Marshal([]any{withoutAddress(spec["template"]), spec["completions"]})
 	if err == nil {
 		err = unstructured.SetNestedField(o.Object, stored.Hash(data), "metadata", "annotations", identityAnnotation)
 	}
@@ -106,7 +155,30 @@ func identify(o unstructured.Unstructured) (*batchv1.Job, error) {
 	return job, nil
 }
 
-func (c *Client) attach(ctx context.Context, old, job *batchv1.Job, resize bool) (Outcome, error) {
+// withoutAddress returns a pod template without the variables by which the chart passes the pod's
+// address. Jobs of older charts lack them, and are the same jobs.
+func withoutAddress(template any) any {
+	var pod map[string]any
+	if data, err := json.Marshal(template); err != nil || utiljson.Unmarshal(data, &pod) != nil {
+		return template
+	}
+	containers, _, _ := unstructured.NestedFieldNoCopy(pod, "spec", "containers")
+	list, _ := containers.([]any)
+	for _, c := range list {
+		container, _ := c.(map[string]any)
+		env, _ := container["env"].([]any)
+		env = slices.DeleteFunc(env, func(v any) bool {
+			variable, _ := v.(map[string]any)
+			return variable["name"] == "SIMNODE_POD_IP" || variable["value"] == "[$(SIMNODE_POD_IP)]:7374"
+		})
+		if delete(container, "env"); len(env) > 0 {
+			container["env"] = env
+		}
+	}
+	return pod
+}
+
+func (c *Client) attach(ctx context.Context, old, job *batchv1.Job, others []unstructured.Unstructured, resize bool) (Outcome, error) {
 	state := newJob(old).State
 	switch identity := old.Annotations[identityAnnotation]; {
 	case old.DeletionTimestamp != nil:
@@ -116,7 +188,12 @@ func (c *Client) attach(ctx context.Context, old, job *batchv1.Job, resize bool)
 	case identity != job.Annotations[identityAnnotation]:
 		return 0, usage.Errorf("job %s in namespace %s (%s) has another scenario or other settings, and a job cannot be changed: "+
 			"choose another --name, or remove it with k8s stop %[1]s --delete -n %[2]s", job.Name, c.Namespace, state)
-	case state == Done || state == Failed:
+	}
+	if err := c.updateClaim(ctx, others); err != nil {
+		return 0, err
+	}
+	c.own(ctx, old, others) // the k8s run that created the Job may have been killed before it could
+	if state == Done || state == Failed {
 		return Attached, nil
 	}
 	outcome, changes := Attached, map[string]any{}
@@ -130,49 +207,4 @@ func (c *Client) attach(ctx context.Context, old, job *batchv1.Job, resize bool)
 		return outcome, nil
 	}
 	return outcome, c.patchJob(ctx, job.Name, changes)
-}
-
-// keeps reports whether an object exists and must not be replaced. That applies to a claim, and to
-// a Secret, whose keys are new in each rendering. It returns an error if the object belongs to
-// something other than this release.
-func (c *Client) keeps(ctx context.Context, o unstructured.Unstructured) (bool, error) {
-	var old metav1.PartialObjectMetadata
-	if err := c.get(ctx, resourceOf(o.GetAPIVersion(), o.GetKind()), o.GetName(), &old); apierrors.IsNotFound(err) {
-		return false, nil
-	} else if err != nil {
-		return false, err
-	}
-	labels, claim := o.GetLabels(), o.GetKind() == "PersistentVolumeClaim"
-	if old.Labels[nameLabel] != labels[nameLabel] || old.Labels[instanceLabel] != labels[instanceLabel] ||
-		!claim && old.Labels[componentLabel] != labels[componentLabel] {
-		return false, usage.Errorf("%s %s in namespace %s belongs to something else: choose another --name", o.GetKind(), o.GetName(), c.Namespace)
-	}
-	return claim || o.GetKind() == "Secret", nil
-}
-
-func resourceOf(apiVersion, kind string) resource {
-	plural := strings.ToLower(kind) + "s"
-	if stem, ok := strings.CutSuffix(plural, "ys"); ok {
-		plural = stem + "ies"
-	}
-	return resource{apiVersion, plural}
-}
-
-// apply performs a server-side apply.
-func (c *Client) apply(ctx context.Context, o unstructured.Unstructured, dryRun bool) error {
-	r := c.request("PATCH", resourceOf(o.GetAPIVersion(), o.GetKind()), o.GetName()).SetHeader("Content-Type", string(types.ApplyPatchType)).
-		Param("fieldManager", fieldManager).Param("force", "true")
-	if dryRun {
-		r.Param("dryRun", metav1.DryRunAll)
-	}
-	err := c.do(ctx, r, o.Object, nil)
-	if refusal, ok := errors.AsType[*apierrors.StatusError](err); ok && apierrors.IsNotFound(err) {
-		if details := refusal.ErrStatus.Details; details != nil && details.Kind == "namespaces" {
-			return usage.Errorf("there is no namespace %s: create it, or choose another with --namespace", c.Namespace)
-		}
-		return usage.Errorf("the cluster does not know the kind %s of %s: install what provides it, or turn it off in the values", o.GetKind(), o.GetAPIVersion())
-	} else if err != nil {
-		return fmt.Errorf("applying %s %s: %w", o.GetKind(), o.GetName(), err)
-	}
-	return nil
 }

@@ -59,10 +59,11 @@ type Client struct {
 	poll time.Duration
 	// outageTimeout is how long await tolerates an unreachable server.
 	outageTimeout time.Duration
+	// requestTimeout limits every request except streams. The time to log in does not count.
+	requestTimeout time.Duration
+	// silence is how long a login or a log may be silent before the client looks into it.
+	silence time.Duration
 }
-
-// requestTimeout limits every request except streams.
-const requestTimeout = 30 * time.Second
 
 // UnreachableError is returned if the API server does not respond, or cannot serve requests now.
 type UnreachableError struct {
@@ -90,7 +91,7 @@ func Open(o Options) (*Client, error) {
 	if clientcmd.IsEmptyConfig(err) || err == nil && config.Host == "" {
 		return nil, usage.Errorf("no Kubernetes cluster is chosen in %s: pass --kubeconfig or --context, or set KUBECONFIG", strings.Join(rules.GetLoadingPrecedence(), ", "))
 	}
-	c := &Client{notify: o.Notify, poll: 500 * time.Millisecond, outageTimeout: 2 * time.Minute}
+	c := &Client{notify: o.Notify, poll: 500 * time.Millisecond, outageTimeout: 2 * time.Minute, requestTimeout: 30 * time.Second, silence: 5 * time.Second}
 	if c.notify == nil {
 		c.notify = func(string) {}
 	}
@@ -100,7 +101,7 @@ func Open(o Options) (*Client, error) {
 	if err == nil {
 		c.config = dynamic.ConfigFor(config)
 		c.config.UserAgent, c.config.QPS, c.config.WarningHandler = "simnode", -1, warnings{newOnce(c.notify)}
-		c.rest, err = rest.UnversionedRESTClientFor(c.config)
+		c.rest, err = c.restClient()
 	}
 	if err != nil {
 		return nil, usage.Errorf("the kubeconfig cannot be used: %w", err)
@@ -148,7 +149,7 @@ func (c *Client) do(ctx context.Context, r *rest.Request, body, answer any) erro
 		}
 		r.Body(data)
 	}
-	result := r.Timeout(requestTimeout).Do(ctx)
+	result := r.Param(timeoutParam, c.requestTimeout.String()).Do(ctx)
 	if err := result.Error(); err != nil {
 		return c.classify(ctx, err)
 	}
@@ -164,46 +165,61 @@ func (c *Client) get(ctx context.Context, r resource, name string, answer any) e
 	return c.do(ctx, c.request("GET", r, name), nil, answer)
 }
 
+// patch changes the given fields of an object.
+func (c *Client) patch(ctx context.Context, r resource, name string, fields map[string]any) error {
+	request := c.request("PATCH", r, name).SetHeader("Content-Type", string(types.MergePatchType)).Param("fieldManager", fieldManager)
+	return c.do(ctx, request, fields, nil)
+}
+
 // patchJob changes fields of a Job's spec.
 func (c *Client) patchJob(ctx context.Context, name string, spec map[string]any) error {
-	r := c.request("PATCH", jobs(), name).SetHeader("Content-Type", string(types.MergePatchType)).Param("fieldManager", fieldManager)
-	return c.do(ctx, r, map[string]any{"spec": spec}, nil)
+	return c.patch(ctx, jobs(), name, map[string]any{"spec": spec})
 }
 
 // classify converts a request's error into an UnreachableError or a usage error.
 func (c *Client) classify(ctx context.Context, err error) error {
 	refusal, answered := errors.AsType[*apierrors.StatusError](err)
+	login, noCredentials := errors.AsType[*loginError](err)
 	switch {
 	case ctx.Err() != nil:
 		return ctx.Err()
+	case noCredentials:
+		return usage.Wrap(login)
+	case apierrors.IsUnauthorized(err) || refusesCertificate(err):
+		return usage.Errorf("%s does not accept the kubeconfig's credentials: log in again, or choose another --context", c.config.Host)
 	case !answered || refusal.ErrStatus.Code >= 500 || apierrors.IsTooManyRequests(err):
 		if u, ok := errors.AsType[*url.Error](err); ok {
 			err = u.Err
 		}
 		return &UnreachableError{c.config.Host, err}
-	case apierrors.IsUnauthorized(err):
-		return usage.Errorf("%s does not accept the kubeconfig's credentials: log in again, or choose another --context", c.config.Host)
 	case apierrors.IsForbidden(err):
 		return usage.Errorf("%w; ask the cluster's administrator, or choose another --namespace", err)
 	}
 	return usage.Wrap(err)
 }
 
-// await polls look until it reports done or fails. It tolerates short outages of the server.
+// await polls look until it reports done or fails. It tolerates short outages of the server, and of
+// whatever renews the credentials.
 func (c *Client) await(ctx context.Context, look func() (done bool, err error)) error {
 	var lost time.Time
 	for {
 		began := time.Now()
 		done, err := look()
+		outage := ""
+		if errors.As(err, new(*UnreachableError)) {
+			outage = "the API server does not answer"
+		} else if errors.As(err, new(*loginError)) {
+			outage = "the login cannot be renewed"
+		}
 		switch {
-		case done || !errors.As(err, new(*UnreachableError)):
+		case done || outage == "":
 			if done || err != nil {
 				return err
 			}
 			lost = time.Time{}
 		case lost.IsZero():
 			lost = began
-			c.notify(fmt.Sprintf("the API server does not answer; trying again for %v", c.outageTimeout))
+			c.notify(fmt.Sprintf("%s; trying again for %v", outage, c.outageTimeout))
 		case time.Since(lost) > c.outageTimeout:
 			return err
 		}

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"net/http"
 	"path/filepath"
-	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -45,8 +44,7 @@ func TestKubeconfig(t *testing.T) {
 func TestApplyAgain(t *testing.T) {
 	s := newServer(t)
 	s.start(Created)
-	secret := s.objects["secrets/town"]["data"]
-	if last := s.writes[len(s.writes)-1]; last != "PATCH jobs/town" || secret == nil {
+	if job := slices.Index(s.writes, "POST jobs/town"); job < 0 || !slices.Contains(s.writes[:job], "POST secrets/town") {
 		t.Errorf("writes %q", s.writes)
 	}
 	s.forget()
@@ -63,12 +61,6 @@ func TestApplyAgain(t *testing.T) {
 	s.start(Continued)
 	s.start(Attached)
 	s.wrote("PATCH jobs/town", "PATCH jobs/town")
-
-	s.locked(func() { delete(s.objects, "jobs/town") })
-	s.start(Created)
-	if !reflect.DeepEqual(s.objects["secrets/town"]["data"], secret) {
-		t.Error("the Secret was replaced")
-	}
 }
 
 func TestParallelismMayChange(t *testing.T) {
@@ -99,9 +91,9 @@ func TestRefusedReleaseLeavesNothing(t *testing.T) {
 		"belongs to something else": func(s *server) { s.set("services/town", "metadata.name", "town") },
 		"not one of simnode's":      func(s *server) { s.set("jobs/town", "metadata.name", "town") },
 		"not started by k8s run":    func(s *server) { s.set("jobs/town", "metadata.labels", object{nameLabel: "simnode"}) },
-		"administrator":             func(s *server) { s.refuses["PATCH jobs/town"] = http.StatusForbidden },
+		"administrator":             func(s *server) { s.refuses["POST jobs"] = http.StatusForbidden },
 		"log in again":              func(s *server) { s.refuses["GET jobs/town"] = http.StatusUnauthorized },
-		"does not know the kind":    func(s *server) { s.refuses["PATCH poddisruptionbudgets/town"] = http.StatusNotFound },
+		"does not know the kind":    func(s *server) { s.refuses["POST poddisruptionbudgets"] = http.StatusNotFound },
 	} {
 		s := newServer(t)
 		prepare(s)

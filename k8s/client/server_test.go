@@ -46,6 +46,12 @@ type server struct {
 	refuses map[string]int
 	// sends, if not nil, replaces the output of "k8s store get".
 	sends []byte
+	// lacks holds the rights that the user is told to lack, as in "create pods/exec".
+	lacks []string
+	// keepsGarbage stops the deletion of objects whose Job is gone.
+	keepsGarbage bool
+	// before, if not nil, sees each request first, and reports whether it has answered it.
+	before func(w http.ResponseWriter, r *http.Request, key string) bool
 }
 
 func kubeconfig(t *testing.T, url string) string {
@@ -85,6 +91,9 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	_, key, _ := strings.Cut(r.URL.Path, "/namespaces/team/")
 	w.Header().Set("Content-Type", "application/json")
 	switch {
+	case s.before != nil && s.before(w, r, key):
+	case strings.HasSuffix(r.URL.Path, "/selfsubjectaccessreviews"):
+		s.serveReview(w, r)
 	case r.FormValue("watch") == "true":
 		for {
 			w.(http.Flusher).Flush()
@@ -105,6 +114,9 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		answer, code := s.answer(r, key)
 		if code != http.StatusOK {
 			answer = object{"apiVersion": "v1", "kind": "Status", "status": "Failure", "code": code, "message": key + ": " + http.StatusText(code)}
+			if code == http.StatusConflict {
+				answer["reason"] = "AlreadyExists"
+			}
 		}
 		w.WriteHeader(code)
 		_ = json.NewEncoder(w).Encode(answer)
@@ -117,7 +129,10 @@ func (s *server) answer(r *http.Request, key string) (object, int) {
 	if code := s.refuses[r.Method+" "+key]; code != 0 {
 		return nil, code
 	}
+	s.collectGarbage()
 	switch {
+	case r.Method == "POST" && s.objects[fmt.Sprint(key, "/", k8s.Get(body, "metadata.name"))] != nil:
+		return nil, http.StatusConflict
 	case r.FormValue("dryRun") != "":
 		return body, http.StatusOK
 	case r.Method == "GET" && !strings.Contains(key, "/"):
@@ -131,11 +146,16 @@ func (s *server) answer(r *http.Request, key string) (object, int) {
 		}
 		return object{"items": items}, http.StatusOK
 	case r.Method == "POST":
+		if key == "pods" {
+			body["status"] = process("running", object{})
+		} else {
+			k8s.Set(body, "metadata.uid", "uid")
+		}
 		key += "/" + k8s.Get(body, "metadata.name").(string)
-		body["status"] = process("running", object{})
 		s.objects[key] = body
 	case r.Header.Get("Content-Type") == "application/apply-patch+yaml":
 		k8s.Set(body, "metadata.uid", "uid")
+		k8s.Set(body, "metadata.ownerReferences", k8s.Get(s.objects[key], "metadata.ownerReferences"))
 		s.objects[key] = body
 	case s.objects[key] == nil:
 		return nil, http.StatusNotFound
@@ -148,7 +168,7 @@ func (s *server) answer(r *http.Request, key string) (object, int) {
 	}
 	name, _, _ := strings.Cut(key, "-copy-")
 	s.writes = append(s.writes, r.Method+" "+name)
-	return object{}, http.StatusOK
+	return s.objects[key], http.StatusOK
 }
 
 // serveExec does what "simnode k8s store" does in a pod.
