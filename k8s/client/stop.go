@@ -45,6 +45,7 @@ func (c *Client) Delete(ctx context.Context, name string) (removed []string, err
 		if err := c.checkNotHelm(job); err != nil {
 			return nil, err
 		}
+		c.disown(ctx, job)
 		if err := c.remove(ctx, jobs(), name); err != nil {
 			return nil, err
 		}

@@ -131,7 +131,7 @@ func TestUploadComesBeforeTheJob(t *testing.T) {
 	if _, err := s.Apply(t.Context(), s.release("shape=sweep", "storage.existingClaim=c", "networkPolicy.enabled=false"), u, true); err != nil {
 		t.Fatal(err)
 	}
-	s.wrote("POST pods/town", "DELETE pods/town", "PATCH jobs/town")
+	s.wrote("POST pods/town", "DELETE pods/town", "POST jobs/town")
 	if data, err := os.ReadFile(filepath.Join(s.store, "town", u.Name)); !bytes.Equal(data, u.Data) {
 		t.Errorf("%d bytes arrived; %v", len(data), err)
 	}
