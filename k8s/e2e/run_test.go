@@ -91,13 +91,19 @@ func (s *space) startDay(name string, ranks int) *day {
 	s.Helper()
 	s.apply(s.render(name, lightDay("--path", "day", "--ranks", fmt.Sprint(ranks), "--pace", "10", "--checkpoint-every", "3s")...))
 	d := &day{space: s, name: name}
-	var secret struct{ Data map[string][]byte }
-	s.must("", json.Unmarshal([]byte(s.kubectl("get", "secret", name, "-o", "json")), &secret))
-	pair, err := tls.X509KeyPair(secret.Data["tls.crt"], secret.Data["tls.key"])
-	s.must("", err)
-	d.tls = &tls.Config{Certificates: []tls.Certificate{pair}, RootCAs: x509.NewCertPool(), ServerName: name + "-0"}
-	d.tls.RootCAs.AppendCertsFromPEM(secret.Data["ca.crt"])
+	d.trust()
 	return d
+}
+
+// trust takes the certificates from the release's Secret.
+func (d *day) trust() {
+	d.Helper()
+	var secret struct{ Data map[string][]byte }
+	d.must("", json.Unmarshal([]byte(d.kubectl("get", "secret", d.name, "-o", "json")), &secret))
+	pair, err := tls.X509KeyPair(secret.Data["tls.crt"], secret.Data["tls.key"])
+	d.must("", err)
+	d.tls = &tls.Config{Certificates: []tls.Certificate{pair}, RootCAs: x509.NewCertPool(), ServerName: d.name + "-0"}
+	d.tls.RootCAs.AppendCertsFromPEM(secret.Data["ca.crt"])
 }
 
 // ask calls f with the job and a client of the ranks until it returns true.
