@@ -1,0 +1,30 @@
+package sweep
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/simnode/simnode/usage"
+)
+
+// A part may be a pod, and k8s run has no --fresh.
+func TestPartOfAChangedProgramSaysHowToStartOverOnKubernetes(t *testing.T) {
+	for _, part := range []Part{{}, {0, 1}} {
+		t.Setenv("DICE_EDIT", "")
+		s, o := diceSweep(t, "replications: 3"), Options{Out: t.TempDir(), Part: part}
+		_, err := s.Run(t.Context(), o)
+		check(t, err)
+		build, _ := thisBuild()
+		files, _ := filepath.Glob(filepath.Join(o.Out, ledgerDir, "*.rows"))
+		for _, file := range files {
+			check(t, os.Rename(file, strings.Replace(file, build, strings.Repeat("0", 16), 1)))
+		}
+		t.Setenv("DICE_EDIT", "yes")
+		_, err = s.Run(t.Context(), o)
+		if !usage.Is(err) || !strings.Contains(err.Error(), "--fresh") || strings.Contains(err.Error(), "--name or --path") != (part.Of > 0) {
+			t.Errorf("part %v: %v", part, err)
+		}
+	}
+}
