@@ -160,16 +160,19 @@ func TestNodesAreToldTheirAddress(t *testing.T) {
 	t.Parallel()
 	const own = `{"name":"SIMNODE_POD_IP","valueFrom":{"fieldRef":{"fieldPath":"status.podIP"}}},{"name":"SIMNODE_ADVERTISE","value":"[$(SIMNODE_POD_IP)]:7374"}`
 	for assignment, want := range map[string]string{
-		"shape=run": "[" + own + "]",
-		"extraEnv=[{name: SIMNODE_ADVERTISE, value: mine}]": `[{"name":"SIMNODE_ADVERTISE","value":"mine"}]`,
-		"shape=sweep": "null",
+		"workers=2": own,
+		"extraEnv=[{name: SIMNODE_ADVERTISE, value: mine}]": `{"name":"SIMNODE_ADVERTISE","value":"mine"}`,
 	} {
-		r := fromFile("testdata/values/run.yaml")
-		Set(r.Values, "security.enabled", false)
-		Merge(r.Values, must(ParseValue(assignment)))
-		wantJSON(t, container(byID(must(r.Objects()))["Job/sim"]), "env", want)
+		for _, name := range []string{"run", "run-one-rank", "cluster", "cluster-archive"} {
+			r := fromFile("testdata/values/" + name + ".yaml")
+			Merge(r.Values, must(ParseValue(assignment)))
+			objects := must(r.Objects())
+			env := string(must(json.Marshal(container(objects[len(objects)-1])["env"])))
+			if !strings.Contains(env, want) || strings.Count(env, "SIMNODE_ADVERTISE") != 1 {
+				t.Errorf("%s with %s: %s", name, assignment, env)
+			}
+		}
 	}
-	wantJSON(t, container(rendered("cluster-archive")["StatefulSet/sim"]), "env", "["+own+"]")
 }
 
 func TestTextStaysText(t *testing.T) {

@@ -141,7 +141,7 @@ func (c *Client) launch(ctx context.Context, job *batchv1.Job, others []unstruct
 // the server would report as an internal error.
 func identify(o unstructured.Unstructured) (*batchv1.Job, error) {
 	spec, _ := o.Object["spec"].(map[string]any)
-	data, err := json.Marshal([]any{withoutAddress(spec["template"]), spec["completions"]})
+	data, err := json.Marshal([]any{withoutOwnFacts(spec["template"]), spec["completions"]})
 	if err == nil {
 		err = unstructured.SetNestedField(o.Object, stored.Hash(data), "metadata", "annotations", identityAnnotation)
 	}
@@ -155,9 +155,9 @@ func identify(o unstructured.Unstructured) (*batchv1.Job, error) {
 	return job, nil
 }
 
-// withoutAddress returns a pod template without the variables by which the chart passes the pod's
-// address. Jobs of older charts lack them, and are the same jobs.
-func withoutAddress(template any) any {
+// withoutOwnFacts returns a pod template without the variables by which the chart tells a pod its
+// address and its Job. Jobs of older charts lack them, and are the same jobs.
+func withoutOwnFacts(template any) any {
 	var pod map[string]any
 	if data, err := json.Marshal(template); err != nil || utiljson.Unmarshal(data, &pod) != nil {
 		return template
@@ -169,7 +169,7 @@ func withoutAddress(template any) any {
 		env, _ := container["env"].([]any)
 		env = slices.DeleteFunc(env, func(v any) bool {
 			variable, _ := v.(map[string]any)
-			return variable["name"] == "SIMNODE_POD_IP" || variable["value"] == "[$(SIMNODE_POD_IP)]:7374"
+			return variable["name"] == "SIMNODE_POD_IP" || variable["name"] == "SIMNODE_BATCH_JOB" || variable["value"] == "[$(SIMNODE_POD_IP)]:7374"
 		})
 		if delete(container, "env"); len(env) > 0 {
 			container["env"] = env
