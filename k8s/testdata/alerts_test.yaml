@@ -11,6 +11,9 @@ tests:
       - {series: 'simnode_leader{job="well", instance="b"}', values: 0x40}
       - {series: 'simnode_certificate_remaining_seconds{job="well", instance="a"}', values: 2600000-60x40}
       - {series: 'simnode_recoveries{job="well", instance="a", job_id="job-1"}', values: 0x20 1x5 2x5 3x10}
+      - {series: 'simnode_jobs_ended_total{job="well", instance="a", outcome="done"}', values: 0+1x40}
+      - {series: 'simnode_jobs_ended_total{job="well", instance="a", outcome="failed"}', values: 2x40}
+      - {series: 'simnode_jobs_ended_total{job="well", instance="b", outcome="failed"}', values: 2x20 0 2x18}
       - {series: 'simnode_simulated_seconds{job="well", instance="a"}', values: 0+60x40}
       - {series: 'simnode_load_imbalance{job="well", instance="a", job_id="job-1"}', values: 3x20 1x20}
 
@@ -24,12 +27,13 @@ tests:
       - {series: 'simnode_checkpoint_trouble{job="ill", instance="a", job_id="job-1"}', values: 1x40}
       - {series: 'simnode_archive_trouble{job="ill", instance="a", job_id="job-1"}', values: 1x40}
       - {series: 'simnode_recoveries{job="ill", instance="a", job_id="job-1"}', values: 0x20 1x4 2x4 3x4 4x8}
+      - {series: 'simnode_jobs_ended_total{job="ill", instance="a", outcome="failed"}', values: 0x20 1x19}
       - {series: 'simnode_simulated_seconds{job="ill", instance="a"}', values: 5x40}
       - {series: 'simnode_load_imbalance{job="ill", instance="a", job_id="job-1"}', values: 3x40}
     promql_expr_test:
       - expr: count by (job) (ALERTS{alertstate="firing"})
         eval_time: 40m
-        exp_samples: [{labels: '{job="ill"}', value: 11}]
+        exp_samples: [{labels: '{job="ill"}', value: 12}]
 
   # Pods vanish after 10 minutes, and their series with them.
   - interval: 1m

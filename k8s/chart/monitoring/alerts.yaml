@@ -80,6 +80,15 @@ groups:
         annotations:
           summary: "{{ $labels.job_id }} of {{ $labels.job }} keeps rolling back"
           description: Nodes are being lost. Look for evictions and for nodes that run out of memory.
+      # All nodes count the same jobs. increase() would take one that restarts and replays its log for more failures.
+      - alert: SimnodeJobFailed
+        expr: >-
+          max by (job) (simnode_jobs_ended_total{outcome="failed"})
+            > min_over_time(max by (job) (simnode_jobs_ended_total{outcome="failed"})[1h:1m])
+        labels: {severity: warning}
+        annotations:
+          summary: "A job of {{ $labels.job }} has failed within the last hour"
+          description: simnode status gives the reason.
       - alert: SimnodeJobStalled
         expr: changes(simnode_simulated_seconds[5m]) == 0
         for: 15m
