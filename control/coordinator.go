@@ -13,6 +13,8 @@ type Coordinator struct {
 	clock clock
 	state *State
 	nodes []Node
+	// size is the Size of the last Members input.
+	size int
 	// haveGossip is set once a Members input has arrived.
 	haveGossip bool
 	leading    bool
@@ -96,7 +98,7 @@ func (c *Coordinator) handleInput(in Input) {
 	case Applied:
 		c.state, c.turns.known = in.State, false
 	case Members:
-		c.nodes, c.haveGossip, c.turns.known = in.Nodes, true, false
+		c.nodes, c.size, c.haveGossip, c.turns.known = in.Nodes, in.Size, true, false
 	case Lead:
 		c.leading, c.term, c.run, c.abandoned = true, in.Term, nil, abandonedCheckpoint{}
 		c.proposed, c.proposals, c.waiting, c.resuming = proposal{}, 0, "", ""
@@ -161,9 +163,17 @@ func (c *Coordinator) drive() {
 	c.advanceSteps()
 }
 
+// expectedNodes returns the number of worker nodes that a job waits for by default.
+func (c *Coordinator) expectedNodes() int {
+	if c.size > 0 {
+		return min(c.cfg.ExpectedNodes, c.size)
+	}
+	return c.cfg.ExpectedNodes
+}
+
 // startJob proposes the first epoch of a job as soon as enough nodes are available.
 func (c *Coordinator) startJob(job *Job) {
-	start, missing := assign(job, c.nodes, c.cfg.ExpectedNodes)
+	start, missing := assign(job, c.nodes, c.expectedNodes())
 	if start == nil {
 		if c.waiting != missing && c.haveGossip {
 			c.waiting = missing

@@ -25,7 +25,11 @@ type (
 	// Follow signals that this node is no longer the leader.
 	Follow struct{}
 	// Members lists the nodes that gossip knows, sorted by name.
-	Members struct{ Nodes []Node }
+	Members struct {
+		Nodes []Node
+		// Size, if not 0, limits Config.ExpectedNodes, because the cluster has been made smaller.
+		Size int
+	}
 )
 
 // Inputs of an Agent, which report on the executor's background operations. Epoch is the epoch in

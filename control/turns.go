@@ -39,7 +39,7 @@ type turns struct {
 func (c *Coordinator) watchQueue() {
 	t, now := &c.turns, c.clock.now
 	if !t.known {
-		t.survey(c.state, c.nodes, c.cfg.ExpectedNodes)
+		t.survey(c.state, c.nodes, c.expectedNodes())
 	}
 	if t.differs {
 		c.proposeBy(&t.deferring, fmt.Sprintf("defer/%d", c.state.Applied), Command{Defer: &Defer{t.deferred}})
