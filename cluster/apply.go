@@ -25,11 +25,16 @@ func (c *Cluster) Apply(ctx context.Context, command []byte) (answer []byte, err
 	if len(command) > MaxCommand {
 		return nil, fmt.Errorf("a command of %d bytes; at most %d are allowed", len(command), MaxCommand)
 	}
+	return c.applyEntry(ctx, askApply, command)
+}
+
+// applyEntry has the leader append the entry for a request, which is askApply or askShrink.
+func (c *Cluster) applyEntry(ctx context.Context, request byte, command []byte) ([]byte, error) {
 	pause := 10 * time.Millisecond
 	var last error
 	for {
 		stateChanged := c.stateChanged()
-		answer, err := c.applyOnce(ctx, command)
+		answer, err := c.applyOnce(ctx, request, command)
 		if err == nil {
 			return answer, nil
 		}
@@ -51,20 +56,20 @@ func (c *Cluster) Apply(ctx context.Context, command []byte) (answer []byte, err
 	}
 }
 
-func (c *Cluster) applyOnce(ctx context.Context, command []byte) ([]byte, error) {
+func (c *Cluster) applyOnce(ctx context.Context, request byte, command []byte) ([]byte, error) {
 	name, _ := c.Leader()
 	switch name {
 	case "":
 		return nil, c.noLeader()
 	case c.c.Name:
-		return c.applyHere(ctx, command)
+		return c.applyHere(ctx, request, command)
 	}
 	// The leader may have died unnoticed, so each attempt has a short timeout.
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
 	d, _ := ctx.Deadline()
 	body := binary.LittleEndian.AppendUint32(nil, uint32(max(time.Until(d).Milliseconds(), 0)))
-	answer, err := c.ask(ctx, name, askApply, append(body, command...))
+	answer, err := c.ask(ctx, name, request, append(body, command...))
 	if err != nil {
 		return nil, fmt.Errorf("leader %s: %w", name, err)
 	}
@@ -73,7 +78,7 @@ func (c *Cluster) applyOnce(ctx context.Context, command []byte) ([]byte, error)
 
 // applyHere appends a command to the log of this node, which must be the leader. Before appending,
 // it waits until the cluster is bootstrapped.
-func (c *Cluster) applyHere(ctx context.Context, command []byte) ([]byte, error) {
+func (c *Cluster) applyHere(ctx context.Context, request byte, command []byte) ([]byte, error) {
 	rep := c.replica()
 	if rep == nil || rep.State() != raft.Leader {
 		return nil, errNotLeader
@@ -92,7 +97,11 @@ func (c *Cluster) applyHere(ctx context.Context, command []byte) ([]byte, error)
 			return nil, errNotLeader
 		}
 	}
-	future := rep.Apply(append([]byte{entryCommand}, command...), applyQueue)
+	kind := entryCommand
+	if request == askShrink {
+		kind = entryShrunk
+	}
+	future := rep.Apply(append([]byte{kind}, command...), applyQueue)
 	if err := rep.await(ctx, future); err != nil {
 		return nil, err
 	}

@@ -59,6 +59,8 @@ type Config struct {
 	// is bootstrapped. The default is 1. It must be the same on all nodes, and more than half the
 	// eventual number of such nodes; otherwise two clusters may be bootstrapped.
 	Expected int
+	// Disposable is nil unless the cluster may be bootstrapped with fewer nodes than Expected.
+	Disposable *Disposable
 	// GossipKey encrypts gossip. It has 16, 24 or 32 bytes and is the same on all nodes. If it is
 	// nil, gossip is not encrypted.
 	GossipKey []byte
@@ -103,7 +105,7 @@ type FSM interface {
 
 // Events holds a node's callbacks. Any of them may be nil.
 //
-// Lead, Follow and Members are called sequentially by one goroutine. They may block, and may call
+// Lead, Follow, Members and Size are called sequentially by one goroutine. They may block, and call
 // any method except Leave and Stop. Received and Replaced are called in order for each peer, and
 // concurrently for different peers; while Received blocks, nothing more is received from that peer.
 // Stop waits for running callbacks, so no callback may wait for anything that happens after Stop.
@@ -113,8 +115,12 @@ type Events struct {
 	// Follow is called when the leadership that Lead announced ends.
 	Follow func()
 	// Members is called with the known nodes, including this one, sorted by name. Changes in quick
-	// succession are coalesced into one call.
+	// succession are coalesced into one call. Nodes of another cluster are listed as not alive.
 	Members func([]control.Node)
+	// Size is called just before Members, once any node has called Cluster.Shrink. It gets the
+	// number of members that can run regions, at least 1, including those that are down but may
+	// return.
+	Size func(workers int)
 	// Received is called with each message that a node, possibly this one, has sent with Send.
 	Received func(from, boot string, payload []byte)
 	// Replaced is called when further messages from a peer come from a new process, or from one

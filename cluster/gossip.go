@@ -37,6 +37,7 @@ type gossip struct {
 	own           atomic.Pointer[[]byte]
 	announcedMeta atomic.Pointer[[]byte] // the metadata announced last
 	dirty         chan struct{}
+	sought        atomic.Pointer[string] // the address from Cluster.Seek
 
 	mu        sync.RWMutex
 	peers     map[string]*peer

@@ -115,12 +115,16 @@ func (g *gossip) why() string {
 	return g.joinError
 }
 
-// seeds returns the addresses in Config.Join and in the peers file, resolved to ip:port. A host
-// that cannot be resolved is logged and skipped.
+// seeds returns the addresses in Config.Join, in the peers file and from Cluster.Seek, resolved to
+// ip:port. A host that cannot be resolved is logged and skipped.
 func (g *gossip) seeds(ctx context.Context) []string {
 	var addrs []string
 	port := strconv.Itoa(int(g.net.Addr().Port()))
-	for _, j := range append(slices.Clone(g.c.Join), g.remembered()...) {
+	given := append(slices.Clone(g.c.Join), g.remembered()...)
+	if sought := g.sought.Load(); sought != nil {
+		given = append(given, *sought)
+	}
+	for _, j := range given {
 		host, p, err := net.SplitHostPort(j)
 		if err != nil {
 			host, p = strings.Trim(j, "[]"), port

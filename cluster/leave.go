@@ -147,15 +147,25 @@ func (c *Cluster) awaitRemoval(ctx context.Context) (removed bool, err error) {
 		return false, nil
 	}
 	var last error
+	var steppedDown time.Time
 	for {
 		stateChanged := c.stateChanged()
 		if c.isLastVoter() {
 			return false, nil
 		}
-		if err := c.StepDown(ctx); err != nil {
-			last = err
+		// Two nodes that leave pass leadership to and fro until gossip tells them of each other.
+		if time.Since(steppedDown) >= c.c.Timing.Gossip {
+			if err := c.StepDown(ctx); err != nil {
+				last = err
+			}
+			steppedDown = time.Now()
 		}
-		if name, _ := c.Leader(); name != "" && name != c.c.Name {
+		// Raft tells a removed node nothing more, so it may not know who leads.
+		name, term := c.Leader()
+		if announced, later := c.announcedLeader(); later >= term && announced != "" {
+			name = announced
+		}
+		if name != "" && name != c.c.Name {
 			s, err := c.askStatus(ctx, name)
 			if err == nil && s.leads && !s.member {
 				return true, nil

@@ -14,17 +14,19 @@ const (
 	entryCommand      byte = 1 // followed by a command for the FSM
 	entryFormation    byte = 2 // followed by the formation (8 bytes); only the first one counts
 	entryBootstrapped byte = 3 // the cluster is bootstrapped and accepts commands
+	entryShrunk       byte = 4 // an operator has made the cluster smaller
 )
 
 // machine implements raft.FSM. It wraps the caller's FSM and adds this package's own replicated
 // state.
 type machine struct {
 	fsm     FSM
-	changed func() // called when formation or bootstrapped may have changed; must not block
+	changed func() // called when formation, bootstrapped or shrunk may have changed; must not block
 
 	mu           sync.Mutex
 	formation    uint64
 	bootstrapped bool
+	shrunk       bool
 	applied      uint64 // number of commands applied
 	index        uint64 // index of the last entry applied
 }
@@ -41,6 +43,12 @@ func (m *machine) facts() (formation uint64, bootstrapped bool, applied uint64) 
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.formation, m.bootstrapped, m.applied
+}
+
+func (m *machine) isShrunk() bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.shrunk
 }
 
 func (m *machine) reach(index uint64) {
@@ -88,6 +96,12 @@ func (m *machine) Apply(l *raft.Log) any {
 		m.mu.Unlock()
 		m.changed()
 		return applyResult{}
+	case entryShrunk:
+		m.mu.Lock()
+		m.shrunk = true
+		m.mu.Unlock()
+		m.changed()
+		return applyResult{}
 	}
 	return applyResult{err: fmt.Errorf("log entry %d is of kind %d, which this version does not know", l.Index, l.Data[0])}
 }
@@ -100,7 +114,7 @@ func (m *machine) StoreConfiguration(uint64, raft.Configuration) {}
 // reset returns the machine and the FSM to their initial state.
 func (m *machine) reset() error {
 	m.mu.Lock()
-	m.formation, m.bootstrapped, m.applied, m.index = 0, false, 0, 0
+	m.formation, m.bootstrapped, m.shrunk, m.applied, m.index = 0, false, false, 0, 0
 	m.mu.Unlock()
 	return m.fsm.Restore(nil)
 }

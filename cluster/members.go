@@ -12,6 +12,9 @@ func (c *Cluster) notifyMembers() {
 		return
 	}
 	c.events.once(func() {
+		if size := c.size(); size > 0 && c.c.Events.Size != nil {
+			c.c.Events.Size(size)
+		}
 		nodes, doubt := c.members()
 		c.c.Events.Members(nodes)
 		if doubt > 0 {
@@ -27,7 +30,10 @@ func (c *Cluster) notifyMembers() {
 // members returns the nodes for Events.Members. If a node is listed as alive only because its death
 // is still in doubt, doubt is the time after which the list must be delivered again.
 func (c *Cluster) members() (nodes []control.Node, doubt time.Duration) {
-	now := time.Now()
+	now, own := time.Now(), meta{}
+	if self := c.gossip.peer(c.c.Name); self != nil {
+		own = self.meta
+	}
 	for _, p := range c.gossip.all() {
 		d := p.graceLeft(now)
 		if d > 0 && (doubt == 0 || d < doubt) {
@@ -35,7 +41,8 @@ func (c *Cluster) members() (nodes []control.Node, doubt time.Duration) {
 		}
 		nodes = append(nodes, control.Node{
 			Name: p.name, Boot: p.meta.boot, Role: p.meta.role, Workers: p.meta.workers,
-			Alive: p.alive || d > 0, Leaving: p.meta.leaving || p.meta.stopping, Draining: p.meta.draining, Capacity: p.meta.capacity,
+			Alive: (p.alive || d > 0) && !c.outsider(own, p), Leaving: p.meta.leaving || p.meta.stopping,
+			Draining: p.meta.draining, Capacity: p.meta.capacity,
 		})
 	}
 	return nodes, doubt
@@ -52,6 +59,12 @@ func (c *Cluster) Leader() (name string, term uint64) {
 		}
 	}
 	// A node that has no log entries yet relies on what leaders announce in gossip.
+	return c.announcedLeader()
+}
+
+// announcedLeader returns the live node of this cluster that gossip shows as leading in the latest
+// term, or "" and 0.
+func (c *Cluster) announcedLeader() (name string, term uint64) {
 	g := c.currentGossip()
 	if g == nil {
 		return "", 0

@@ -144,19 +144,16 @@ func foreign(formation uint64, p *peer) bool {
 // shouldBootstrap reports whether self should bootstrap the cluster: no known node belongs to a
 // cluster yet, at least expected live nodes may vote, and self is the first of them in peers.
 func shouldBootstrap(self string, expected int, peers []*peer) bool {
-	able := 0
-	for _, p := range peers {
-		if p.meta.running || p.meta.formation != 0 {
-			return false // even a dead node may come back
-		}
-		if !p.alive || p.meta.leaving || !mayVote(p.meta.role) {
-			continue
-		}
-		if able++; able == 1 && p.name != self {
-			return false
-		}
-	}
-	return able >= expected
+	able := founders(peers)
+	return !slices.ContainsFunc(peers, inCluster) && len(able) >= max(expected, 1) && able[0].name == self
+}
+
+// inCluster reports whether p belongs to a cluster. That includes a dead node, which may come back.
+func inCluster(p *peer) bool { return p.meta.running || p.meta.formation != 0 }
+
+// founders returns the peers that could vote in a new cluster.
+func founders(peers []*peer) []*peer {
+	return slices.DeleteFunc(slices.Clone(peers), func(p *peer) bool { return !p.alive || p.meta.leaving || !mayVote(p.meta.role) })
 }
 
 // quorum returns the number of voters that a new cluster of the expected size needs before it

@@ -39,6 +39,10 @@ type reconciler struct {
 	warnedAt      time.Time
 	dropped       int
 	boots         map[string]string // boot IDs by node name
+	// permitted is since when the node has had the permit WithAny, or zero.
+	permitted time.Time
+	// size is the last value of Cluster.size.
+	size int
 }
 
 type retryKey struct {
@@ -77,6 +81,10 @@ func (t *reconciler) step() {
 		return
 	}
 	c.tune(rep)
+	if size := c.size(); size != t.size {
+		t.size = size
+		c.notifyMembers()
+	}
 	t.dropRestarted(rep, peers)
 	if term := c.leads(); term != 0 {
 		t.lead(rep, term)
@@ -89,8 +97,7 @@ func (t *reconciler) step() {
 // maybeBootstrap bootstraps the cluster if this node should. c.replicaMu must be held.
 func (t *reconciler) maybeBootstrap(peers []*peer) error {
 	c := t.c
-	since, contacted := c.gossip.settled()
-	if c.isLeaving() || !mayVote(c.c.Role) || !contacted || time.Since(since) < c.c.Timing.Settle || !shouldBootstrap(c.c.Name, c.c.Expected, peers) {
+	if !t.mayBootstrap(peers) {
 		return nil
 	}
 	c.c.Log.Info("this node is bootstrapping the cluster", "cluster", c.c.Cluster, "expected", c.c.Expected)
@@ -132,7 +139,7 @@ func (t *reconciler) completeBootstrap(rep *replica, servers []server) error {
 		return nil
 	}
 	voters := len(voterNames(servers))
-	if voters < quorum(c.c.Expected) {
+	if voters < quorum(c.founding(rep.formation)) {
 		return nil
 	}
 	if err := t.entry(rep, entryBootstrapped, nil); err != nil {
@@ -230,9 +237,9 @@ func (t *reconciler) invite(rep *replica, term uint64, ch change) error {
 }
 
 // logForeignNodes logs the live nodes of another bootstrapped cluster with the same name, once per
-// process. It does nothing until this node's own cluster is bootstrapped.
+// process. It does nothing until this node's own cluster is bootstrapped, or if it is disposable.
 func (t *reconciler) logForeignNodes(formation uint64, bootstrapped bool, peers []*peer) {
-	if !bootstrapped {
+	if !bootstrapped || t.c.c.Disposable != nil {
 		return
 	}
 	for _, p := range peers {

@@ -21,6 +21,7 @@ const (
 	// askCommitted asks the leader for its commit index. It has no body; the response is an encoded
 	// commitment.
 	askCommitted byte = 4
+	askShrink    byte = 5 // body: timeout in milliseconds (4 bytes)
 
 	statusOK     byte = 0
 	statusRetry  byte = 1 // temporary failure; the body is the error text
@@ -313,14 +314,14 @@ func (c *Cluster) answer(kind byte, body []byte) (byte, []byte) {
 
 func (c *Cluster) handle(kind byte, body []byte) ([]byte, error) {
 	switch kind {
-	case askApply:
+	case askApply, askShrink:
 		if len(body) < 4 {
 			return nil, fmt.Errorf("%w: a request to apply of %d bytes", errRefused, len(body))
 		}
 		wait := time.Duration(binary.LittleEndian.Uint32(body)) * time.Millisecond
 		ctx, cancel := context.WithTimeout(c.ctx, min(wait, idleLimit/2))
 		defer cancel()
-		return c.applyHere(ctx, body[4:])
+		return c.applyHere(ctx, kind, body[4:])
 	case askEnter:
 		i, err := parseInvitation(body)
 		if err != nil {
@@ -369,6 +370,8 @@ func (c *Cluster) enter(i invitation) error {
 		return errors.New("the request is for another process with this node's name")
 	case i.formation == 0:
 		return fmt.Errorf("%w: an invitation to no cluster", errRefused)
+	case c.c.Disposable.declines(i.formation):
+		return errors.New("this node has abandoned that cluster")
 	case rep == nil:
 		return c.join(i.formation, false)
 	case rep.formation != i.formation:

@@ -16,24 +16,33 @@ import (
 // snapshotFormat lists the migrations of this package's part of a snapshot; the FSM versions its
 // own data. The migrations run in memory, after the checksum has been verified.
 func snapshotFormat() stored.Format[*snapshotContent] {
-	return stored.Format[*snapshotContent]{Oldest: 1}
+	return stored.Format[*snapshotContent]{Oldest: 1, Migrations: []func(*snapshotContent) error{
+		func(*snapshotContent) error { return nil }, // version 2 can have flagShrunk
+	}}
 }
 
 // snapshotContent is a decoded snapshot.
 type snapshotContent struct {
 	formation    uint64
 	bootstrapped bool
+	shrunk       bool
 	applied      uint64
 	data         []byte // the FSM's snapshot
 }
 
-// A snapshot consists of the magic, '0' plus the version, formation, bootstrapped, applied, the
+// A snapshot consists of the magic, '0' plus the version, formation, flags, applied, the
 // length of the FSM's data, a CRC-32C of the preceding fields and the data, and the data.
 const (
 	snapshotMagic = "simsnap"
 	snapshotHead  = len(snapshotMagic) + 1 + 8 + 1 + 8 + 8 + 4
 	// maxSnapshot is the maximum size of an FSM's snapshot, in bytes.
 	maxSnapshot = 16 << 30
+)
+
+// The flags of a snapshot.
+const (
+	flagBootstrapped byte = 1 << iota
+	flagShrunk
 )
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
@@ -50,11 +59,14 @@ func (m *machine) Snapshot() (raft.FSMSnapshot, error) {
 	head := append(make([]byte, 0, snapshotHead), snapshotMagic...)
 	head = append(head, '0'+byte(snapshotFormat().Version()))
 	head = binary.LittleEndian.AppendUint64(head, formation)
+	var flags byte
 	if bootstrapped {
-		head = append(head, 1)
-	} else {
-		head = append(head, 0)
+		flags |= flagBootstrapped
 	}
+	if m.isShrunk() {
+		flags |= flagShrunk
+	}
+	head = append(head, flags)
 	head = binary.LittleEndian.AppendUint64(head, applied)
 	head = binary.LittleEndian.AppendUint64(head, uint64(len(data)))
 	head = binary.LittleEndian.AppendUint32(head, crc32.Update(crc32.Checksum(head, castagnoli), castagnoli, data))
@@ -87,7 +99,7 @@ func (m *machine) Restore(r io.ReadCloser) error {
 		return err
 	}
 	m.mu.Lock()
-	m.formation, m.bootstrapped, m.applied = s.formation, s.bootstrapped, s.applied
+	m.formation, m.bootstrapped, m.shrunk, m.applied = s.formation, s.bootstrapped, s.shrunk, s.applied
 	m.mu.Unlock()
 	m.changed()
 	return nil
@@ -103,10 +115,10 @@ func readSnapshot(r io.Reader, format stored.Format[*snapshotContent]) (*snapsho
 	if err := format.Check("the snapshot", version); ok && err != nil {
 		return nil, err
 	}
-	if !ok || b[8] > 1 {
+	if !ok || b[8] > flagBootstrapped|flagShrunk {
 		return nil, fmt.Errorf("snapshot begins with %q: not one of this version", head[:len(snapshotMagic)+1])
 	}
-	formation, bootstrapped, applied := binary.LittleEndian.Uint64(b), b[8] == 1, binary.LittleEndian.Uint64(b[9:])
+	formation, flags, applied := binary.LittleEndian.Uint64(b), b[8], binary.LittleEndian.Uint64(b[9:])
 	size, sum := binary.LittleEndian.Uint64(b[17:]), binary.LittleEndian.Uint32(b[25:])
 	if size > maxSnapshot {
 		return nil, fmt.Errorf("snapshot claims %d bytes, at most %d are possible", size, int64(maxSnapshot))
@@ -123,6 +135,6 @@ func readSnapshot(r io.Reader, format stored.Format[*snapshotContent]) (*snapsho
 	if crc32.Update(crc32.Checksum(head[:snapshotHead-4], castagnoli), castagnoli, data) != sum {
 		return nil, errors.New("snapshot is damaged: its checksum does not match")
 	}
-	s := &snapshotContent{formation, bootstrapped, applied, data}
+	s := &snapshotContent{formation, flags&flagBootstrapped != 0, flags&flagShrunk != 0, applied, data}
 	return s, format.Upgrade("the snapshot", version, s)
 }
