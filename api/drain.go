@@ -19,13 +19,33 @@ const (
 // DrainStatus is the status of a node's drain. Step describes what a draining node is doing.
 type DrainStatus struct{ State, Step string }
 
+// Remover is a Backend that can make its cluster smaller.
+type Remover interface {
+	// Remove starts a drain after which the node stays out of the cluster even if it is restarted.
+	Remove(ctx context.Context, node string) (DrainStatus, error)
+}
+
+// removing is the step with which a request to remove is answered. Earlier releases ignore that
+// part of the request, and a client must not take their drain for a removal.
+const removing = "preparing to leave for good"
+
 const drainPollInterval = 100 * time.Millisecond
 
 func (c calls) Drain(ctx context.Context, r *connect.Request[pb.DrainRequest]) (*connect.Response[pb.DrainResponse], error) {
 	if !c.knows(r.Msg.Node) {
 		return nil, wireError(Errorf(NotFound, "no node %q; simnode nodes lists them", clip(r.Msg.Node)))
 	}
-	s, err := c.config.Backend.Drain(ctx, r.Msg.Node, r.Msg.Poll)
+	var s DrainStatus
+	var err error
+	switch remover, ok := c.config.Backend.(Remover); {
+	case !r.Msg.Remove || r.Msg.Poll:
+		s, err = c.config.Backend.Drain(ctx, r.Msg.Node, r.Msg.Poll)
+	case ok:
+		s, err = remover.Remove(ctx, r.Msg.Node)
+		s.Step = removing
+	default:
+		err = Errorf(Conflict, "only the nodes of a standing cluster can be removed")
+	}
 	if err != nil {
 		return nil, c.clientError("Drain", err)
 	}
@@ -35,11 +55,23 @@ func (c calls) Drain(ctx context.Context, r *connect.Request[pb.DrainRequest]) (
 // Drain asks the cluster to move a node's work to the other nodes, and waits until the node has
 // left, calling see with each new step. Cancelling ctx ends the wait, but not the drain.
 func (c *Client) Drain(ctx context.Context, node string, see func(step string)) error {
+	return c.drain(ctx, node, false, see)
+}
+
+// Remove drains a node as Drain does, and makes the cluster smaller: the node stays out even if it
+// is restarted, and jobs no longer wait for it.
+func (c *Client) Remove(ctx context.Context, node string, see func(step string)) error {
+	return c.drain(ctx, node, true, see)
+}
+
+func (c *Client) drain(ctx context.Context, node string, remove bool, see func(step string)) error {
 	var last DrainStatus
 	var heard time.Time
 	for why := writes; ; why = reads {
-		a, err := call(ctx, c, why, 1, &pb.DrainRequest{Node: node, Poll: why == reads}, (*endpoint).Drain)
+		a, err := call(ctx, c, why, 1, &pb.DrainRequest{Node: node, Poll: why == reads, Remove: remove}, (*endpoint).Drain)
 		switch {
+		case err == nil && remove && why == writes && a.Step != removing:
+			return Errorf(Conflict, "the cluster's release cannot remove nodes: it only drains node %s, which joins again if it is restarted; upgrade the cluster first", clip(node))
 		case a.GetState() == Gone, err != nil && last.State == Leaving:
 			// An error after Leaving counts as success: the node that has left may be the one that
 			// was responding.

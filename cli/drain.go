@@ -11,6 +11,7 @@ import (
 )
 
 func (e *env) drainCommand() *cobra.Command {
+	var remove bool
 	cmd := &cobra.Command{
 		Use:   "drain NODE [flags]",
 		Short: "Move a node's work to the others and remove it from the cluster",
@@ -20,6 +21,8 @@ has left the cluster; its process then exits with 0. The running job pauses brie
 The drain is refused if no other node can take the work, or if the remaining voters would have no majority.
 Interrupting this command does not stop the drain. To restart a node rather than remove it, send it SIGTERM.
 
+A drained node joins again when it is started, as Kubernetes does at once. To make the cluster smaller, add --remove.
+
 ` + clientCodes,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) != 1 {
@@ -28,9 +31,13 @@ Interrupting this command does not stop the drain. To restart a node rather than
 			return nil
 		},
 	}
+	cmd.Flags().BoolVar(&remove, "remove", false, "make the cluster smaller: the node stays out if it is restarted, and jobs no longer wait for it")
 	return e.clientCommand(cmd, func(ctx context.Context, c *api.Client, f *clientFlags, args []string) error {
-		node := args[0]
-		err := c.Drain(ctx, node, func(step string) {
+		node, drain, outcome := args[0], c.Drain, "has left the cluster"
+		if remove {
+			drain, outcome = c.Remove, "removed from the cluster"
+		}
+		err := drain(ctx, node, func(step string) {
 			fmt.Fprintf(e.stderr, "node %s: %s\n", summary.OneLine(node), summary.OneLine(step))
 		})
 		if err != nil {
@@ -39,7 +46,7 @@ Interrupting this command does not stop the drain. To restart a node rather than
 		if f.format.text == "json" {
 			return e.printJSON(map[string]string{"node": node, "state": api.Gone})
 		}
-		_, err = fmt.Fprintf(e.stdout, "node %s is drained and has left the cluster\n", summary.OneLine(node))
+		_, err = fmt.Fprintf(e.stdout, "node %s is drained and %s\n", summary.OneLine(node), outcome)
 		return err
 	})
 }

@@ -49,10 +49,11 @@ file given with --config ("cluster_name: north"), in that order of precedence.
 A node listens on loopback by default; other addresses require certificates (see simnode certs).
 SIGTERM and Ctrl-C shut it down gracefully, within --grace: it hands its regions to other nodes if they can take them,
 or else takes a final checkpoint, and transfers leadership. A second signal exits immediately.
-To remove a node permanently, use simnode drain.
+To remove a node permanently, use simnode drain --remove.
 
 With --job FILE the node is a rank of a batch job: --expect ranks find each other, run this one scenario, write its
 results and exit. Whatever happens to them, the same command continues from the newest checkpoint in --archive.
+After --rank-wait the run starts with the ranks that are there, and the others join when they come.
 
 Exit codes: 0 graceful shutdown, 1 fatal error or unusable data directory, 2 bad usage, 130 a second signal.
 With --job: 0 done, 1 the run failed, 2 bad usage or scenario, 74 this rank or its storage failed,
@@ -83,6 +84,9 @@ func (e *env) node(ctx context.Context, flags *pflag.FlagSet, f *nodeFlags) erro
 		return err
 	}
 	e.stderr = &serialWriter{w: e.stderr}
+	if flags.Changed("rank-wait") && f.job.File == "" {
+		return usage.Errorf("--rank-wait needs --job; a standing cluster always waits for --expect nodes")
+	}
 	config, err := e.nodeConfig(flags, f)
 	if err != nil {
 		return usage.Wrap(err)
@@ -119,6 +123,9 @@ func (e *env) node(ctx context.Context, flags *pflag.FlagSet, f *nodeFlags) erro
 			e.termination.End(summary.Printable(message))
 			os.Exit(Failed)
 		}
+	}
+	if !server.AwaitRejoin(ctx, config) {
+		return nil
 	}
 	started, cancel := context.WithTimeout(ctx, time.Minute)
 	n, err := server.Start(started, config)

@@ -55,6 +55,9 @@ type Config struct {
 	// Expected is the number of nodes that may coordinate with which a new cluster starts. JobNodes
 	// is the number of worker nodes that a job waits for by default.
 	Expected, JobNodes int
+	// RankWait is how long ranks wait for Expected and JobNodes before the run starts with those
+	// that are there. If it is 0, they wait for ever.
+	RankWait time.Duration
 	// Archive is the location to which checkpoints are copied, as archive.Open takes it, or empty
 	// for none.
 	Archive       string
@@ -94,6 +97,10 @@ type Config struct {
 	disk checkpoint.Disk
 	// hungAfter, if not 0, replaces the package's constant hungAfter in tests.
 	hungAfter time.Duration
+	// heartbeat, if not 0, replaces the package's constant heartbeat in tests.
+	heartbeat time.Duration
+	// disposable is set for the node of a rank.
+	disposable *cluster.Disposable
 	// Version is the version of the program, for display.
 	Version string
 	// warnings holds warnings about the settings, which are logged when the node starts.
@@ -112,6 +119,8 @@ const (
 	defaultData    = "simnode-data"
 	defaultGrace   = 30 * time.Second
 	maxNodeName    = 63
+	// defaultRankWait is enough for most images to be pulled and most machines to be added.
+	defaultRankWait = 2 * time.Minute
 	// compressAbove is the message size in bytes above which compression can pay.
 	compressAbove = 512
 )
@@ -138,7 +147,7 @@ func (s Settings) Config() (c Config, logFormat string, err error) {
 	if c.Name == control.Archive {
 		r.fail(fmt.Errorf("the node name %s is reserved for the archive: choose another with --name", control.Archive))
 	}
-	c.JobNodes = r.count("job-nodes", c.Expected, control.MaxMembers)
+	c.JobNodes, c.RankWait = r.count("job-nodes", c.Expected, control.MaxMembers), r.rankWait()
 	_ = c.Level.UnmarshalText([]byte(r.choice("log-level", "info", "debug", "warn", "error")))
 	logFormat = r.choice("log-format", "text", "json")
 	r.checkExposure(&c, r.boolean("insecure"))
@@ -318,6 +327,21 @@ func (r *configReader) duration(name string, def time.Duration) time.Duration {
 	if err != nil || d < 0 {
 		r.fail(g.errorf("%q is not a valid duration: use a value such as 30s", g.text))
 		return def
+	}
+	return time.Duration(d)
+}
+
+func (r *configReader) rankWait() time.Duration {
+	g, ok := r.s.values["rank-wait"]
+	if !ok {
+		return defaultRankWait
+	}
+	d, err := sim.ParseDuration(textfile.PlainSpaces(g.text))
+	if g.text == "all" {
+		return 0
+	}
+	if err != nil || d <= 0 {
+		r.fail(g.errorf("%q: use a positive duration such as 2m, or all to wait for every rank", g.text))
 	}
 	return time.Duration(d)
 }

@@ -29,6 +29,8 @@ type drain struct {
 	// failure is the error that drainSelf reports while no drain is in progress.
 	failure error
 	cancel  context.CancelFunc
+	// remove is set if the drain in progress also removes the node.
+	remove bool
 	// stopping is set at shutdown, after which no drain may start.
 	stopping bool
 }
@@ -57,29 +59,43 @@ func (n *Node) Drained() <-chan struct{} { return n.drain.drained }
 
 // Drain implements api.Backend.
 func (b backend) Drain(ctx context.Context, name string, poll bool) (api.DrainStatus, error) {
+	return b.askToDrain(ctx, name, request{Ask: askDrain, Poll: poll})
+}
+
+// Remove implements api.Remover.
+func (b backend) Remove(ctx context.Context, name string) (api.DrainStatus, error) {
+	return b.askToDrain(ctx, name, request{Ask: askRemove})
+}
+
+func (b backend) askToDrain(ctx context.Context, name string, q request) (api.DrainStatus, error) {
 	if name == b.config.Name {
-		return b.drainSelf(ctx, poll)
+		return b.drainSelf(ctx, q)
 	}
 	for _, n := range b.cluster.Nodes() {
 		switch {
 		case n.Name != name:
+		case n.Leaving && q.Ask == askRemove:
+			return api.DrainStatus{}, api.Errorf(api.Conflict, "cannot remove node %s: it has left already; if it was drained without --remove, try again once it is back", name)
 		case n.Leaving:
 			return api.DrainStatus{State: stateOf(n)}, nil
 		case !n.Alive:
 			return api.DrainStatus{}, api.Errorf(api.Conflict, "cannot drain node %s: it is %s, and only a running node can hand over its work", name, stateOf(n))
 		}
 	}
-	a, err := b.peers.ask(ctx, name, request{Ask: askDrain, Poll: poll})
+	a, err := b.peers.ask(ctx, name, q)
 	if err != nil {
 		return api.DrainStatus{}, err
 	}
 	return a.Drain, nil
 }
 
-// drainSelf starts to drain this node, unless poll is set or a drain is in progress. It returns the
-// drain's status.
-func (n *Node) drainSelf(ctx context.Context, poll bool) (api.DrainStatus, error) {
-	d := n.drain
+// drainSelf starts to drain this node, unless q only polls or a drain is in progress. It returns
+// the drain's status.
+func (n *Node) drainSelf(ctx context.Context, q request) (api.DrainStatus, error) {
+	d, poll, remove := n.drain, q.Poll, q.Ask == askRemove
+	if remove && n.config.disposable != nil {
+		return api.DrainStatus{}, api.Errorf(api.Conflict, "cannot remove node %s: it is a rank, which is replaced when it ends; drain it without --remove", n.config.Name)
+	}
 	if !poll && !d.started() {
 		if err := n.catchUp(ctx); err != nil {
 			return api.DrainStatus{}, api.Errorf(api.Unavailable, "cannot drain node %s: %v", n.config.Name, err)
@@ -90,9 +106,12 @@ func (n *Node) drainSelf(ctx context.Context, poll bool) (api.DrainStatus, error
 	if !poll && !d.stopping && d.status.State == "" {
 		if d.failure = n.checkRemovable(n.machine.state.Load(), true); d.failure == nil {
 			ctx, cancel := context.WithCancel(n.ctx)
-			d.status, d.cancel = api.DrainStatus{State: api.Draining}, cancel
-			d.running.Go(func() { n.runDrain(ctx) })
+			d.status, d.cancel, d.remove = api.DrainStatus{State: api.Draining}, cancel, remove
+			d.running.Go(func() { n.runDrain(ctx, remove) })
 		}
+	}
+	if remove && !d.remove && d.status.State != "" {
+		return api.DrainStatus{}, api.Errorf(api.Conflict, "cannot remove node %s: it is being drained without --remove; try again once it has been restarted", n.config.Name)
 	}
 	switch d.status.State {
 	case "":
@@ -113,12 +132,15 @@ func (n *Node) catchUp(ctx context.Context) error {
 
 // runDrain moves the node's regions and stored results to other nodes. If that fails, the node
 // stays in service.
-func (n *Node) runDrain(ctx context.Context) {
+func (n *Node) runDrain(ctx context.Context, remove bool) {
 	n.log.Info("draining", "node", n.config.Name)
 	n.cluster.SetDraining(true)
 	err := n.handOver(ctx, true)
 	if err == nil {
 		err = n.transferResults(ctx)
+	}
+	if err == nil && remove {
+		err = n.recordRemoval(ctx)
 	}
 	d := n.drain
 	d.mu.Lock()

@@ -186,6 +186,9 @@ func (n *Node) startComponents(ctx context.Context) error {
 	n.group.Go(n.propose)
 	n.group.Go(n.tidy)
 	n.group.Go(n.sweeper.run)
+	if isRemoved(c.Dir) {
+		n.group.Go(n.resumeRemoval)
+	}
 	n.unwatch = n.watchDisk()
 	n.metrics = prometheus.NewRegistry()
 	n.metrics.MustRegister(&collector{n})
@@ -248,11 +251,12 @@ func (n *Node) clusterConfig(boot string) cluster.Config {
 	out := cluster.Config{
 		Name: c.Name, Cluster: c.Cluster, Boot: boot, Bind: c.Bind, Advertise: c.Advertise, API: advertised, Join: c.Join,
 		Dir: filepath.Join(c.Dir, logDir), Role: c.Role, Workers: c.Workers, Capacity: c.Capacity, Expected: c.Expected, GossipKey: c.GossipKey,
-		Version: Protocol, Release: c.Version, Log: n.log, FSM: n.machine, Timing: c.Timing, Failed: c.Failed,
+		Version: Protocol, Release: c.Version, Log: n.log, FSM: n.machine, Timing: c.Timing, Failed: c.Failed, Disposable: c.disposable,
 		Events: cluster.Events{
 			Lead:     n.lead,
 			Follow:   n.follow,
 			Members:  n.members,
+			Size:     n.nodes.resize,
 			Received: n.received,
 			Replaced: func(peer, boot string) {
 				n.log.Info("a node's process was replaced", "node", peer)
@@ -311,7 +315,7 @@ func (n *Node) follow() {
 
 func (n *Node) members(nodes []control.Node) {
 	n.nodes.set(nodes)
-	n.loop.put(control.Members{Nodes: nodes})
+	n.loop.put(control.Members{Nodes: nodes, Size: n.nodes.limit()})
 }
 
 // received handles a payload from a link. A payload that cannot be handled is counted and dropped.
@@ -534,46 +538,6 @@ func (n *Node) stopComponents(ctx context.Context) error {
 		errs = append(errs, n.exec.archive.close())
 	}
 	return errors.Join(append(errs, n.held.Close())...)
-}
-
-// commandQueue is a queue of commands to append to the Raft log. It drops a command whose key is
-// already queued.
-type commandQueue struct {
-	mu   sync.Mutex
-	list []control.Command
-	more chan struct{}
-}
-
-func (o *commandQueue) put(cmd control.Command) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	for _, c := range o.list {
-		if c.Key == cmd.Key {
-			return
-		}
-	}
-	o.list = append(o.list, cmd)
-	select {
-	case o.more <- struct{}{}:
-	default:
-	}
-}
-
-func (o *commandQueue) next(ctx context.Context) (cmd control.Command, ok bool) {
-	for {
-		o.mu.Lock()
-		if len(o.list) > 0 {
-			cmd, o.list = o.list[0], o.list[1:]
-			o.mu.Unlock()
-			return cmd, true
-		}
-		o.mu.Unlock()
-		select {
-		case <-o.more:
-		case <-ctx.Done():
-			return cmd, false
-		}
-	}
 }
 
 // refusals counts refused messages, and limits their logging to once a second.

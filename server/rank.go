@@ -16,6 +16,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/cluster"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/session"
@@ -26,7 +27,8 @@ import (
 // A rank is a node that exists for one run, as in a batch job. Only the archive outlives it. The
 // cluster that the ranks form is disposable: when it is lost, they form another, whose leader
 // submits the run again from the newest archived checkpoint. Each cluster archives under its own
-// name, so a straggler of an old cluster cannot disturb the new one.
+// name, so a straggler of an old cluster cannot disturb the new one. Ranks that cannot reach each
+// other may form two clusters at once; rank_rivals.go makes one of them give way.
 
 // Intervals and timeouts of a rank.
 const (
@@ -65,6 +67,8 @@ type rank struct {
 	store *rankStore
 	// failed receives the error when the node cannot continue, such as after a disk failure.
 	failed chan error
+	// abandoned lists the formations of the clusters in which this rank has given way.
+	abandoned []uint64
 }
 
 // RunRank runs a node until the run that o describes has ended, and returns its summary. All
@@ -160,26 +164,30 @@ func claimScratch(c Config) (dir string, release func(), err error) {
 	}, nil
 }
 
-// runNode runs one node with an empty data directory. It returns nil, nil if the cluster is lost.
+// runNode runs one node with an empty data directory. It returns nil, nil if the cluster is lost or
+// gives way.
 func (r *rank) runNode(ctx context.Context) (*ending, error) {
 	if err := os.RemoveAll(r.config.Dir); err != nil {
 		return nil, &RankError{err}
 	}
+	v := newRivals(r.store, r.config, len(r.abandoned) > 0)
+	r.config.disposable = &cluster.Disposable{Permit: v.permit, Abandoned: r.abandoned}
 	n, err := Start(ctx, r.config)
 	if err != nil {
 		return nil, &RankError{err}
 	}
 	r.config.Bind, r.config.API = keepPort(r.config.Bind, n.Address()), keepPort(r.config.API, n.API())
-	n.group.Go(func() { r.lead(n.ctx, n) })
+	n.group.Go(func() { r.lead(n.ctx, n, v) })
+	n.group.Go(func() { v.watch(n) })
 
 	polled, shown := time.Time{}, time.Now()
 	lost := watchClusterLoss(n)
 	for tick := time.Tick(rankTick); ; {
 		select {
 		case <-ctx.Done():
-			return r.leave(n)
+			return r.leave(n, v)
 		case <-n.Drained():
-			return r.leave(n)
+			return r.leave(n, v)
 		case err := <-r.failed:
 			r.store.noteStop(stopNote("node %s could not go on: %v", n.Name(), err))
 			n.CloseWithin(leaveTimeout)
@@ -205,6 +213,17 @@ func (r *rank) runNode(ctx context.Context) (*ending, error) {
 				return end, nil
 			}
 		}
+		switch seen := v.verdict(); {
+		case seen.missed != nil:
+			r.log.Warn("this rank came too late for a run that did not finish; start all ranks to try it again")
+			n.CloseWithin(leaveTimeout)
+			return seen.missed, nil
+		case seen.over:
+			r.log.Warn("another group of ranks has the run; giving way to it")
+			r.store.noteStop(stopNote("node %s gave way to another group of ranks", n.Name()))
+			r.abandoned = append(r.abandoned, n.cluster.Formation())
+			return nil, n.Close()
+		}
 		if why := lost(); why != "" {
 			r.log.Warn("the cluster is lost; forming a new one, which resumes from the archive", "cause", why)
 			r.store.noteStop(stopNote("node %s gave up its cluster, which %s", n.Name(), why))
@@ -213,19 +232,19 @@ func (r *rank) runNode(ctx context.Context) (*ending, error) {
 		// Every rank polls the leader, so larger clusters poll less often.
 		if time.Since(shown) >= watchEvery*time.Duration(min(r.config.JobNodes, 25)) {
 			shown = time.Now()
-			r.show(ctx, n, job)
+			r.show(ctx, n, v, job)
 		}
 	}
 }
 
-// show reports the job's progress, or the number of ranks that it is still waiting for.
-func (r *rank) show(ctx context.Context, n *Node, job *control.Job) {
+// show reports the job's progress, or what the run is still waiting for.
+func (r *rank) show(ctx context.Context, n *Node, v *rivals, job *control.Job) {
 	if job != nil {
 		ctx, cancel := context.WithTimeout(ctx, rankPoll)
 		defer cancel()
 		r.see(job.ID, backend{n}.progressOf(ctx, job))
-	} else if there := n.nodes.working(); there < r.config.JobNodes {
-		r.see("the run", api.Progress{Phase: control.Initialising, Reason: fmt.Sprintf("waiting for %d ranks, %d are there", r.config.JobNodes, there)})
+	} else if why := v.waitsFor(n.nodes.working()); why != "" {
+		r.see("the run", api.Progress{Phase: control.Initialising, Reason: why})
 	}
 }
 
@@ -263,7 +282,7 @@ func watchClusterLoss(n *Node) func() string {
 
 // leave shuts a rank down on request. The rank leaves the cluster permanently, because its
 // replacement has an empty disk, and a voter without its log would count against the majority.
-func (r *rank) leave(n *Node) (*ending, error) {
+func (r *rank) leave(n *Node, v *rivals) (*ending, error) {
 	note := stopNote("node %s was told to end", n.Name())
 	n.noteStop(note)
 	n.group.Go(func() { r.store.noteStop(note) })
@@ -290,6 +309,7 @@ func (r *rank) leave(n *Node) (*ending, error) {
 	ctx, cancel = context.WithTimeout(context.Background(), leaveTimeout)
 	defer cancel()
 	n.resign(ctx, fmt.Sprintf("node %s is shutting down", n.Name()))
+	v.signOff(ctx, n)
 	if err := n.cluster.Leave(ctx); err != nil {
 		r.log.Info("leaving without the consent of the others", "reason", err)
 	}

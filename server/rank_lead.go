@@ -38,7 +38,7 @@ func rankJob(s *control.State) *control.Job {
 // lead submits the run and writes its results whenever this node is the leader, until ctx is done.
 // Each step is safe to repeat, on this node or on the next leader. A failed step is retried; after
 // storeWait without success, lead passes the error to Config.Failed and returns.
-func (r *rank) lead(ctx context.Context, n *Node) {
+func (r *rank) lead(ctx context.Context, n *Node, v *rivals) {
 	worked, trouble := time.Now(), ""
 	for pause := rankTick; ; {
 		select {
@@ -48,7 +48,7 @@ func (r *rank) lead(ctx context.Context, n *Node) {
 		}
 		var err error
 		if leader, _ := n.cluster.Leader(); leader == n.Name() {
-			err = r.step(ctx, backend{n})
+			err = r.step(ctx, backend{n}, v)
 		}
 		switch {
 		case err == nil || ctx.Err() != nil:
@@ -65,7 +65,7 @@ func (r *rank) lead(ctx context.Context, n *Node) {
 	}
 }
 
-func (r *rank) step(ctx context.Context, b backend) error {
+func (r *rank) step(ctx context.Context, b backend, v *rivals) error {
 	if job := rankJob(b.machine.state.Load()); job != nil && !job.Phase.Ended() {
 		return nil
 	}
@@ -80,8 +80,14 @@ func (r *rank) step(ctx context.Context, b backend) error {
 	if end, err := r.store.ending(ctx, state.ID); end != nil || err != nil {
 		return err
 	}
+	if job == nil && !v.mayStart(b.nodes.working()) {
+		return nil
+	}
 	if job == nil || job.Unreadable && state.NextJob < maxSubmissions {
 		return r.submit(ctx, b, state, job)
+	}
+	if may, err := v.mayEnd(ctx, b.Node, job); !may {
+		return err
 	}
 	end, err := r.finish(ctx, b, displayedJob(job))
 	if errors.Is(err, errResultsLost) {
@@ -102,6 +108,10 @@ func (r *rank) submit(ctx context.Context, b backend, state *control.State, befo
 	if s.Key = r.store.key(); before != nil {
 		s.Key += before.ID
 	}
+	// The ranks have been waited for already, and one of them may be gone before the job starts.
+	if r.config.RankWait > 0 {
+		s.Spec.Nodes = 1
+	}
 	if s.From, _, err = r.store.newest(ctx, state.Jobs); err != nil {
 		return err
 	}
@@ -112,12 +122,9 @@ func (r *rank) submit(ctx context.Context, b backend, state *control.State, befo
 	if err != nil {
 		return err
 	}
-	r.log.Info("run submitted", "job", id, "from", cmp.Or(s.From, "the beginning"))
+	r.log.Info("run submitted", "job", id, "from", cmp.Or(s.From, "the beginning"), "ranks", b.nodes.working(), "expected", r.config.JobNodes)
 	for _, note := range r.store.stops(ctx) {
 		b.noteStop(note)
-	}
-	if before == nil && s.From != "" && s.Spec.Checkpoints.KeepEvery == 0 {
-		r.store.prune(ctx, state, s.From)
 	}
 	return nil
 }

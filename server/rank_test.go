@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -29,6 +30,8 @@ type ranked struct {
 	options session.Options
 	archive string
 	ranks   map[string]*testRank
+	// change changes the configuration of each rank that is started.
+	change func(*Config)
 }
 
 type testRank struct {
@@ -37,12 +40,14 @@ type testRank struct {
 	done    chan struct{}
 	summary *summary.Summary
 	err     error
+	// said is the last reason in the rank's progress.
+	said atomic.Pointer[string]
 }
 
 func newRanked(t *testing.T) *ranked {
 	t.Parallel()
 	path := file(t, "model: phold\nseed: 3\nend: 60 s\nrecord: {level: raw, report: false}\nparams: {entities: 100}\n")
-	return &ranked{t, session.Options{Models: models.All(), File: path, Pace: "0.1", Checkpoints: saved.Policy{Every: 200 * time.Millisecond}}, t.TempDir(), map[string]*testRank{}}
+	return &ranked{t, session.Options{Models: models.All(), File: path, Pace: "0.1", Checkpoints: saved.Policy{Every: 200 * time.Millisecond}}, t.TempDir(), map[string]*testRank{}, func(*Config) {}}
 }
 
 func (r *ranked) nodes() (list []*Node) {
@@ -69,12 +74,13 @@ func (r *ranked) start(names string, of int) {
 		for _, n := range r.nodes() {
 			c.Join = append(c.Join, n.Address())
 		}
+		r.change(&c)
 		ctx, term := context.WithCancel(r.Context())
 		r.ranks[name], k.term = k, term
 		options := r.options
 		go func() {
 			defer close(k.done)
-			k.summary, k.err = RunRank(ctx, c, options, func(string, api.Progress) {})
+			k.summary, k.err = RunRank(ctx, c, options, func(_ string, p api.Progress) { k.said.Store(&p.Reason) })
 		}()
 		r.Cleanup(func() { <-k.done })
 		eventually(r, "rank "+name, func() bool { return k.probes.node.Load() != nil || k.ended() })

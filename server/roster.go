@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"slices"
 	"sync"
 
@@ -11,6 +12,26 @@ import (
 type roster struct {
 	mu    sync.Mutex
 	nodes []control.Node
+	// size is the number of worker nodes of a cluster that has been shrunk, and otherwise 0.
+	size int
+}
+
+func (r *roster) resize(workers int) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.size = workers
+}
+
+// limit returns the most worker nodes that a job waits for by default, or 0 for no limit.
+func (r *roster) limit() int {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.size
+}
+
+// jobNodes returns the number of worker nodes that a job waits for by default.
+func (n *Node) jobNodes() int {
+	return min(n.config.JobNodes, cmp.Or(n.nodes.limit(), n.config.JobNodes))
 }
 
 func (r *roster) set(nodes []control.Node) {
@@ -36,6 +57,17 @@ func (r *roster) names() (list []string) {
 	defer r.mu.Unlock()
 	for _, n := range r.nodes {
 		list = append(list, n.Name)
+	}
+	return list
+}
+
+// present returns self and the names of the other nodes that are alive and not leaving.
+func (r *roster) present(self string) []string {
+	list := []string{self}
+	for _, n := range r.except(self) {
+		if n.Alive && !n.Leaving {
+			list = append(list, n.Name)
+		}
 	}
 	return list
 }

@@ -56,6 +56,7 @@ func SettingsOfNode() []Setting {
 		{Name: "capacity", Value: "X", Doc: "speed of one worker relative to those of other nodes, such as 0.5 for half as fast; 0 takes no regions (default: measured)"},
 		{Name: "expect", Value: "N", Doc: "number of coordinator nodes expected at bootstrap, the same on all nodes (default 1)"},
 		{Name: "job-nodes", Value: "N", Doc: "number of worker nodes a job waits for by default (default: --expect)"},
+		{Name: "rank-wait", Value: "T", Doc: "with --job: time to wait for all ranks before the run starts with those that are there, or all to wait for ever (default 2m)"},
 		{Name: "ca", Value: "FILE", Doc: "CA certificate of the cluster; see simnode certs"},
 		{Name: "cert", Value: "FILE", Doc: "certificate of this node"},
 		{Name: "key", Value: "FILE", Doc: "private key of this node"},

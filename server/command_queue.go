@@ -1,0 +1,48 @@
+package server
+
+import (
+	"context"
+	"sync"
+
+	"github.com/simnode/simnode/control"
+)
+
+// commandQueue is a queue of commands to append to the Raft log. It drops a command whose key is
+// already queued.
+type commandQueue struct {
+	mu   sync.Mutex
+	list []control.Command
+	more chan struct{}
+}
+
+func (o *commandQueue) put(cmd control.Command) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	for _, c := range o.list {
+		if c.Key == cmd.Key {
+			return
+		}
+	}
+	o.list = append(o.list, cmd)
+	select {
+	case o.more <- struct{}{}:
+	default:
+	}
+}
+
+func (o *commandQueue) next(ctx context.Context) (cmd control.Command, ok bool) {
+	for {
+		o.mu.Lock()
+		if len(o.list) > 0 {
+			cmd, o.list = o.list[0], o.list[1:]
+			o.mu.Unlock()
+			return cmd, true
+		}
+		o.mu.Unlock()
+		select {
+		case <-o.more:
+		case <-ctx.Done():
+			return cmd, false
+		}
+	}
+}
