@@ -474,8 +474,8 @@ func (n *Node) serve(ctx context.Context, q *request) (*response, error) {
 		return a, nil
 	case askKnows:
 		return &response{Knows: n.knows(q.Job, q.Number)}, nil
-	case askDrain:
-		status, err := n.drainSelf(ctx, q.Poll)
+	case askDrain, askRemove:
+		status, err := n.drainSelf(ctx, *q)
 		return &response{Drain: status}, err
 	case askAdopt:
 		done, err := n.adopt(ctx, q.From, q.Job)

@@ -48,6 +48,7 @@ const (
 	askArchived = "archived"
 	askKnows    = "knows"
 	askDrain    = "drain"
+	askRemove   = "remove"
 	askAdopt    = "adopt"
 	askBlock    = "block"
 	askView     = "view"

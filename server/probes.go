@@ -15,6 +15,8 @@ import (
 type Probes struct {
 	*api.Probes
 	node atomic.Pointer[Node]
+	// removed is set while the process stays out of the cluster that it was removed from.
+	removed atomic.Bool
 }
 
 // ServeProbes listens on address until Close.
@@ -29,6 +31,9 @@ func ServeProbes(address string) (p *Probes, err error) {
 func (p *Probes) ready() error {
 	if n := p.node.Load(); n != nil {
 		return backend{n}.Ready()
+	}
+	if p.removed.Load() {
+		return errors.New("the node was removed from its cluster; simnode rejoin takes it back")
 	}
 	return errors.New("the node is starting or stopping")
 }

@@ -44,7 +44,7 @@ func (b backend) waits(job *control.Job) string {
 
 // obstacle says why a job in the queue could not start if it had its turn, or returns "".
 func (n *Node) obstacle(job *control.Job) string {
-	return job.Obstacle(n.nodes.except(""), n.config.JobNodes)
+	return job.Obstacle(n.nodes.except(""), n.jobNodes())
 }
 
 // withOutcome returns a copy of an End that says how its job ends in the eyes of users.
