@@ -51,6 +51,8 @@ run:
   mtbf: ""
   keep: 0
   keepEvery: 0
+  # Like --rank-wait of "simnode node": after this time (2m) the run starts with the ranks that came. "all" is no limit.
+  rankWait: ""
 
 # For shape sweep.
 sweep:

@@ -48,7 +48,7 @@
   {{- include "simnode.jobFlags" . }}
   {{- with .Values.run }}
     {{- include "simnode.flags" (dict "pace" .pace "record" .record "balance" .balance "keep" .keep "keep-every" .keepEvery) }}
-    {{- include "simnode.flags" (dict "checkpoint-every" .checkpointEvery "checkpoint-every-sim" .checkpointEverySim "mtbf" .mtbf) }}
+    {{- include "simnode.flags" (dict "checkpoint-every" .checkpointEvery "checkpoint-every-sim" .checkpointEverySim "mtbf" .mtbf "rank-wait" .rankWait) }}
   {{- end }}
 - --expect={{ int .Values.ranks }}
   {{- include "simnode.nodeFlags" . }}
