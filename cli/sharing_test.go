@@ -14,7 +14,8 @@ func TestUsersShareACluster(t *testing.T) {
 	dir := tempDirWith(t, map[string]string{
 		"s.yaml": "model: probe\nend: 2 s\n", "tokens": "operate alice" + secret + " name=alice\noperate bob" + secret + " name=bob\n",
 	})
-	a := daemonAt(t, dir, "a", "--api", "127.0.0.1:0", "--bind", "127.0.0.1:0", "--log-level", "info", "--tokens", filepath.Join(dir, "tokens"))
+	a := daemonAt(t, dir, "a", "--api", "127.0.0.1:0", "--bind", "127.0.0.1:0", "--log-level", "info", "--pause-limit", "100ms",
+		"--tokens", filepath.Join(dir, "tokens"))
 	as := func(user string, code int, want string, args ...string) string {
 		t.Helper()
 		r := simnode(t.Context(), append(args, "--cluster", a.at.API, "--token", user+secret)...)
@@ -42,5 +43,11 @@ func TestUsersShareACluster(t *testing.T) {
 	if j := status.Jobs[0]; j.Phase != "done" || j.State != "stopped" || j.Owner != "alice" || !strings.Contains(j.Reason, "stopped by alice") {
 		t.Errorf("%+v", j)
 	}
+	as("alice", Done, "job-3", "submit", file, "--pace", "0.001")
+	eventually(t, func() bool {
+		return simnode(t.Context(), "pause", "--cluster", a.at.API, "--token", "alice"+secret).code == Done
+	})
+	as("bob", Done, "digest", "submit", file, "--watch")
+	as("alice", Done, "suspended because it was paused while job-4 waited", "status", "job-3")
 	as("bob", Done, `call=Stop job=job-1 caller=alice`, "logs")
 }

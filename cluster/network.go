@@ -209,8 +209,8 @@ func reachable(address string, own netip.Addr) string {
 }
 
 // outboundIP returns this machine's source address on the route to a join address, without sending
-// a packet there. If there is no such address other than loopback, it returns an interface's IPv4
-// address, or else 127.0.0.1.
+// a packet there. If there is no such address other than loopback, it returns that of an
+// interface; see globalIP.
 func outboundIP(join []string) net.IP {
 	for _, j := range join {
 		host, _, err := net.SplitHostPort(j)
@@ -228,12 +228,23 @@ func outboundIP(join []string) net.IP {
 		}
 	}
 	addrs, _ := net.InterfaceAddrs()
+	return globalIP(addrs)
+}
+
+// globalIP returns the first global IPv4 address, or else the first global IPv6 address, or else
+// 127.0.0.1.
+func globalIP(addrs []net.Addr) net.IP {
+	best := net.IPv4(127, 0, 0, 1)
 	for _, a := range addrs {
-		if ipn, ok := a.(*net.IPNet); ok && ipn.IP.IsGlobalUnicast() && ipn.IP.To4() != nil {
+		switch ipn, ok := a.(*net.IPNet); {
+		case !ok || !ipn.IP.IsGlobalUnicast():
+		case ipn.IP.To4() != nil:
 			return ipn.IP
+		case best.IsLoopback():
+			best = ipn.IP
 		}
 	}
-	return net.IPv4(127, 0, 0, 1)
+	return best
 }
 
 func (w *realNetwork) Addr() netip.AddrPort { return w.addr }

@@ -291,7 +291,7 @@ func (c *toyCluster) lead(i int) {
 	}
 	c.term++
 	c.leader, n.leads = i, true
-	c.give(i, Members{Nodes: c.members()})
+	c.give(i, Members{c.members()})
 	c.give(i, Lead{c.term})
 }
 
@@ -406,7 +406,7 @@ func (c *toyCluster) tick(d time.Duration) {
 			if c.jump && n.applied%3 == 0 {
 				n.now += time.Duration(c.steps%7-3) * time.Hour
 			}
-			c.give(i, Members{Nodes: c.members()})
+			c.give(i, Members{c.members()})
 			c.give(i, Tick{})
 		}
 	}

@@ -13,7 +13,7 @@ type Coordinator struct {
 	clock clock
 	state *State
 	nodes []Node
-	// size is the Size of the last Members input.
+	// size is the number of workers in the last Shrunk input, or 0.
 	size int
 	// haveGossip is set once a Members input has arrived.
 	haveGossip bool
@@ -98,7 +98,9 @@ func (c *Coordinator) handleInput(in Input) {
 	case Applied:
 		c.state, c.turns.known = in.State, false
 	case Members:
-		c.nodes, c.size, c.haveGossip, c.turns.known = in.Nodes, in.Size, true, false
+		c.nodes, c.haveGossip, c.turns.known = in.Nodes, true, false
+	case Shrunk:
+		c.size, c.turns.known = in.Workers, false
 	case Lead:
 		c.leading, c.term, c.run, c.abandoned = true, in.Term, nil, abandonedCheckpoint{}
 		c.proposed, c.proposals, c.waiting, c.resuming = proposal{}, 0, "", ""

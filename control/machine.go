@@ -25,11 +25,10 @@ type (
 	// Follow signals that this node is no longer the leader.
 	Follow struct{}
 	// Members lists the nodes that gossip knows, sorted by name.
-	Members struct {
-		Nodes []Node
-		// Size, if not 0, limits Config.ExpectedNodes, because the cluster has been made smaller.
-		Size int
-	}
+	Members struct{ Nodes []Node }
+	// Shrunk gives the number of worker nodes of a cluster that has been made smaller. It limits
+	// Config.ExpectedNodes.
+	Shrunk struct{ Workers int }
 )
 
 // Inputs of an Agent, which report on the executor's background operations. Epoch is the epoch in
@@ -162,6 +161,7 @@ func (Tick) input()      {}
 func (Lead) input()      {}
 func (Follow) input()    {}
 func (Members) input()   {}
+func (Shrunk) input()    {}
 func (Prepared) input()  {}
 func (Progress) input()  {}
 func (FinalPart) input() {}

@@ -290,7 +290,7 @@ func (c *toyCluster) ticks(d time.Duration, settle func()) {
 	for ; d > 0; d -= 250 * time.Millisecond {
 		for i, n := range c.nodes {
 			if !n.stopped {
-				c.give(i, Members{Nodes: c.members()})
+				c.give(i, Members{c.members()})
 			}
 		}
 		c.tick(250 * time.Millisecond)
@@ -518,7 +518,7 @@ func TestSilence(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			d, _ := newDriver(t, shape, 5, 7)
 			if x.nodes != nil {
-				d.step(Members{Nodes: x.nodes})
+				d.step(Members{x.nodes})
 			}
 			// Without gossip there is no node to recover on, so only the note shows the loss.
 			lost := func(o Output) (reason string, ok bool) {
@@ -664,7 +664,7 @@ func TestJobFailsOnlyIfNoNodeCanContinue(t *testing.T) {
 func TestCrashedNodeIsWaitedFor(t *testing.T) {
 	d, _ := newDriver(t, Shape{End: 1000, CutEvery: sim.Forever, Lookahead: []sim.Duration{1}}, 1, 1)
 	nodes := func(boot string, alive bool) Members {
-		return Members{Nodes: []Node{{Name: "m000", Boot: "1", Role: Both, Workers: 1, Alive: true}, {Name: "m001", Boot: boot, Role: Both, Workers: 1, Alive: alive}}}
+		return Members{[]Node{{Name: "m000", Boot: "1", Role: Both, Workers: 1, Alive: true}, {Name: "m001", Boot: boot, Role: Both, Workers: 1, Alive: alive}}}
 	}
 	follow := func(out []Output) (recovered bool) {
 		for _, o := range out {

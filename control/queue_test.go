@@ -33,7 +33,7 @@ func (q *sweepQueue) setNodes(n int) {
 	for i := range n {
 		q.nodes = append(q.nodes, Node{Name: fmt.Sprint(i), Role: Both, Alive: true})
 	}
-	q.coord.StepAll(q.now, []Input{Applied{q.state}, Members{Nodes: q.nodes}, Lead{q.state.Applied}})
+	q.coord.StepAll(q.now, []Input{Applied{q.state}, Members{q.nodes}, Lead{q.state.Applied}})
 }
 
 func (q *sweepQueue) do(c Command) {

@@ -161,7 +161,7 @@ func (s *script) do(words []string) error {
 			return err
 		}
 		for i := range s.c.nodes {
-			s.c.give(i, Members{Nodes: s.c.members()})
+			s.c.give(i, Members{s.c.members()})
 		}
 		s.c.tick(d)
 	case "tick":
@@ -171,7 +171,7 @@ func (s *script) do(words []string) error {
 		}
 		for i := range s.c.nodes {
 			if !s.c.nodes[i].stopped {
-				s.c.give(i, Members{Nodes: s.c.members()})
+				s.c.give(i, Members{s.c.members()})
 			}
 		}
 		for ; d > 0; d -= 500 * time.Millisecond {

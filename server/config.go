@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io/fs"
 	"log/slog"
+	"math"
 	"net"
 	"os"
 	"strconv"
@@ -147,7 +148,8 @@ func (s Settings) Config() (c Config, logFormat string, err error) {
 	if c.Name == control.Archive {
 		r.fail(fmt.Errorf("the node name %s is reserved for the archive: choose another with --name", control.Archive))
 	}
-	c.JobNodes, c.RankWait = r.count("job-nodes", c.Expected, control.MaxMembers), r.rankWait()
+	c.JobNodes, c.RankWait = r.count("job-nodes", c.Expected, control.MaxMembers), r.limit("rank-wait", defaultRankWait, "all", 0)
+	c.Control.PauseLimit = r.limit("pause-limit", 0, "none", math.MaxInt64)
 	_ = c.Level.UnmarshalText([]byte(r.choice("log-level", "info", "debug", "warn", "error")))
 	logFormat = r.choice("log-format", "text", "json")
 	r.checkExposure(&c, r.boolean("insecure"))
@@ -331,17 +333,18 @@ func (r *configReader) duration(name string, def time.Duration) time.Duration {
 	return time.Duration(d)
 }
 
-func (r *configReader) rankWait() time.Duration {
-	g, ok := r.s.values["rank-wait"]
-	if !ok {
-		return defaultRankWait
+// limit reads a positive duration. The setting may instead be word, which gives the value without.
+func (r *configReader) limit(name string, def time.Duration, word string, without time.Duration) time.Duration {
+	g, ok := r.s.values[name]
+	switch {
+	case !ok:
+		return def
+	case g.text == word:
+		return without
 	}
 	d, err := sim.ParseDuration(textfile.PlainSpaces(g.text))
-	if g.text == "all" {
-		return 0
-	}
 	if err != nil || d <= 0 {
-		r.fail(g.errorf("%q: use a positive duration such as 2m, or all to wait for every rank", g.text))
+		r.fail(g.errorf("%q: use a positive duration such as 2m, or %s for no limit", g.text, word))
 	}
 	return time.Duration(d)
 }

@@ -256,7 +256,7 @@ func (n *Node) clusterConfig(boot string) cluster.Config {
 			Lead:     n.lead,
 			Follow:   n.follow,
 			Members:  n.members,
-			Size:     n.nodes.resize,
+			Size:     n.shrunk,
 			Received: n.received,
 			Replaced: func(peer, boot string) {
 				n.log.Info("a node's process was replaced", "node", peer)
@@ -315,7 +315,12 @@ func (n *Node) follow() {
 
 func (n *Node) members(nodes []control.Node) {
 	n.nodes.set(nodes)
-	n.loop.put(control.Members{Nodes: nodes, Size: n.nodes.limit()})
+	n.loop.put(control.Members{Nodes: nodes})
+}
+
+func (n *Node) shrunk(workers int) {
+	n.nodes.resize(workers)
+	n.loop.put(control.Shrunk{Workers: workers})
 }
 
 // received handles a payload from a link. A payload that cannot be handled is counted and dropped.
