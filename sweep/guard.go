@@ -25,6 +25,8 @@ const (
 type memoryGuard struct {
 	stop     chan struct{}
 	watching sync.WaitGroup
+	// notify tells the user about runs that lack memory.
+	notify func(string)
 
 	mu      sync.Mutex
 	workers []*process
@@ -52,7 +54,7 @@ func shouldKill(wholeGroupDies bool) bool {
 }
 
 func startMemoryGuard(workers int) *memoryGuard {
-	g := &memoryGuard{stop: make(chan struct{}), kills: shouldKill(limits.KillsWholeGroup())}
+	g := &memoryGuard{stop: make(chan struct{}), notify: func(string) {}, kills: shouldKill(limits.KillsWholeGroup())}
 	g.watching.Go(func() { limits.WatchPressure(g.stop, workers, g.see) })
 	return g
 }

@@ -33,9 +33,8 @@ type Pool struct {
 	idle  chan *process
 	watch *stopwatch
 	// turns has a unit for each worker. A run that must be alone takes them all.
-	turns  *semaphore.Weighted
-	guard  *memoryGuard
-	notify func(string)
+	turns *semaphore.Weighted
+	guard *memoryGuard
 }
 
 // NewPool returns a pool that runs up to workers replications at once, each in the given number of
@@ -44,7 +43,6 @@ func (s *Sweep) NewPool(workers, regions int) *Pool {
 	p := &Pool{sweep: s, regions: max(regions, 1), idle: make(chan *process, max(workers, 1))}
 	p.watch = &stopwatch{running: map[*Row]time.Time{}}
 	p.turns, p.guard = semaphore.NewWeighted(int64(cap(p.idle))), startMemoryGuard(cap(p.idle))
-	p.notify = func(string) {}
 	for range cap(p.idle) {
 		p.idle <- nil
 	}
@@ -119,7 +117,7 @@ func (p *Pool) replicate(ctx context.Context, w **process, task Row) (r reply, e
 			case errors.Is(err, errTimeout):
 				r = reply{Row: task.timedOut(p.sweep.Timeout), Wall: p.sweep.Timeout}
 			case dead.starved.Load() && !alone:
-				p.notify(fmt.Sprintf("replication %d of point %d was %s: repeating it alone", task.Replication, task.Point, dead.reason))
+				p.guard.notify(fmt.Sprintf("replication %d of point %d was %s: repeating it alone", task.Replication, task.Point, dead.reason))
 				alone = true
 				continue
 			case dead.starved.Load():
