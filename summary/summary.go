@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"math"
 	"strconv"
 	"time"
 
@@ -59,7 +60,9 @@ func Parse(data []byte) (*Summary, error) {
 	if err := json.Unmarshal(data, s); err != nil {
 		return nil, fmt.Errorf("not a run summary: %w", err)
 	}
-	s.End = sim.Time(sim.FromSeconds(max(s.EndTime, 0)))
+	// Scaled as a whole, a time of some weeks would be rounded twice, and could be a tick off.
+	whole, fraction := math.Modf(max(s.EndTime, 0))
+	s.End = sim.Time(sim.FromSeconds(whole)).Add(sim.FromSeconds(fraction))
 	if s.Outputs == nil {
 		s.Outputs = []string{}
 	}

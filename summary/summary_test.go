@@ -57,7 +57,7 @@ func TestTextOfAnyResults(t *testing.T) {
 // Parse reads back the summary that was written.
 func TestParseReadsBack(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		end := sim.Time(rapid.Int64Range(0, 1<<52).Draw(t, "end"))
+		end := sim.Time(rapid.OneOf(rapid.Int64Range(0, 1<<52), rapid.Just[int64](4195736371594477)).Draw(t, "end"))
 		s := &Summary{Scenario: rapid.String().Draw(t, "name"), Seed: rapid.Uint64().Draw(t, "seed"), EndTime: end.Seconds(),
 			Interrupted: rapid.Bool().Draw(t, "interrupted"), Outputs: []string{"a"}, Results: json.RawMessage("{}")}
 		once, err := s.JSON()
