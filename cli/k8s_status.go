@@ -104,7 +104,9 @@ func (e *env) showK8sJob(j *client.Job) error {
 		facts = append(facts, []string{"why", m})
 	}
 	if j.Reason != "" && !slices.Contains(j.Messages, j.Reason) {
-		facts = append(facts, []string{"why", j.Reason})
+		for line := range strings.Lines(j.Reason) {
+			facts = append(facts, []string{"why", strings.TrimSpace(line)})
+		}
 	}
 	if err := e.table(facts); err != nil || len(j.Pods) == 0 {
 		return err
@@ -119,7 +121,7 @@ func (e *env) showK8sJob(j *client.Job) error {
 		if p.Lost {
 			state = "lost"
 		}
-		rows = append(rows, []string{strconv.Itoa(p.Rank), p.Name, state, p.Node, exit, p.Why()})
+		rows = append(rows, []string{strconv.Itoa(p.Rank), p.Name, state, p.Node, exit, strings.ReplaceAll(p.Why(), "\n", "; ")})
 	}
 	fmt.Fprintln(e.stdout)
 	return e.table(rows)

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -99,6 +100,12 @@ func (c *Client) launch(ctx context.Context, job *batchv1.Job, others []unstruct
 			present = append(present, o)
 		} else {
 			missing = append(missing, o)
+		}
+	}
+	if claim := claimOf(job.Spec.Template.Spec); claim != "" && !slices.ContainsFunc(others, isClaim) {
+		// Any other error, such as a missing right, does not keep the pods from using the claim.
+		if apierrors.IsNotFound(c.get(ctx, claims(), claim, new(corev1.PersistentVolumeClaim))) {
+			return usage.Errorf("there is no claim %s in namespace %s: check --claim, or create the claim first", claim, c.Namespace)
 		}
 	}
 	if err := c.create(ctx, last, dryRun, nil); err != nil {

@@ -208,3 +208,10 @@ func TestJobsOfOlderChartsKeepTheirIdentity(t *testing.T) {
 		}
 	}
 }
+
+func TestMissingClaimIsRefusedBeforeAnythingIsCreated(t *testing.T) {
+	s := newServer(t)
+	_, err := s.Apply(t.Context(), s.release("storage.existingClaim=shraed"), nil, true)
+	wantRefusal(t, err, "no claim shraed")
+	s.wrote()
+}

@@ -25,30 +25,32 @@ const (
 	maxSurveys = 4
 )
 
+const earlierResults = "the results may be those of an earlier job, since the last one failed: "
+
 // Inspect completes a job's status from its store, if the job is Gone or the store may know better.
 func (c *Client) Inspect(ctx context.Context, j *Job) error {
 	if !j.Gone {
-		if j.unexplained() || j.stalled() {
+		if j.unexplained() || j.stalled() || j.State == Failed && j.placeNamed {
 			c.consult(ctx, j)
+		}
+		if j.State == Failed && j.placeNamed && j.Stored != nil && j.Stored.State == Done {
+			j.State, j.ExitCode, j.Reason, j.Messages = Done, 0, "", []string{earlierResults + j.Reason}
 		}
 		return ctx.Err()
 	}
 	var s *Stored
-	if err := c.ask(ctx, j.place, &s, "show", j.place.where()); err != nil {
+	users, err := c.usersDuring(ctx, func() error { return c.ask(ctx, j.place, &s, "show", j.place.where()) })
+	if err != nil {
 		return err
 	}
 	if s == nil {
 		return nothingAt(j.place)
 	}
-	users, err := c.users(ctx)
-	if err != nil {
-		return err
-	}
 	j.Stored, j.Shape, j.State = s, s.Shape, s.State
 	switch names := releasesOf(users[j.place.String()]); {
 	case s.State == Done:
 		if s.Last.Reason != "" && !s.Last.Succeeded {
-			j.Messages = []string{"the results may be those of an earlier job, since the last one failed: " + s.Last.Reason}
+			j.Messages = []string{earlierResults + s.Last.Reason}
 		}
 	case len(names) > 0:
 		j.State, j.Messages = Running, []string{"job " + strings.Join(names, ", ") + " uses the place"}
@@ -58,6 +60,23 @@ func (c *Client) Inspect(ctx context.Context, j *Job) error {
 		j.ExitCode, j.Reason = cmp.Or(s.Last.ExitCode, codeFailed), s.Last.Reason
 	}
 	return nil
+}
+
+// usersDuring calls read, and returns the users of the namespace's places before and after. Work
+// that a job finishes meanwhile may have been read as unfinished, and would seem to have failed.
+func (c *Client) usersDuring(ctx context.Context, read func() error) (map[string][]user, error) {
+	before, err := c.users(ctx)
+	if err == nil {
+		err = read()
+	}
+	if err != nil {
+		return nil, err
+	}
+	after, err := c.users(ctx)
+	for place, users := range after {
+		before[place] = append(before[place], users...)
+	}
+	return before, err
 }
 
 func nothingAt(p place) error {
@@ -127,18 +146,20 @@ func (c *Client) Survey(ctx context.Context, access Access) ([]Work, error) {
 		return []Work{}, unusable
 	}
 	found, errs := make([][]Stored, len(stores)), make([]error, len(stores))
-	var group sync.WaitGroup
-	for first := range min(maxSurveys, len(stores)) {
-		group.Go(func() {
-			for i := first; i < len(stores); i += maxSurveys {
-				if err := c.ask(ctx, stores[i], &found[i], "list", stores[i].top()); err != nil {
-					errs[i] = fmt.Errorf("listing %s: %w", storeName(stores[i]), err)
+	users, err := c.usersDuring(ctx, func() error {
+		var group sync.WaitGroup
+		for first := range min(maxSurveys, len(stores)) {
+			group.Go(func() {
+				for i := first; i < len(stores); i += maxSurveys {
+					if err := c.ask(ctx, stores[i], &found[i], "list", stores[i].top()); err != nil {
+						errs[i] = fmt.Errorf("listing %s: %w", storeName(stores[i]), err)
+					}
 				}
-			}
-		})
-	}
-	group.Wait()
-	users, err := c.users(ctx)
+			})
+		}
+		group.Wait()
+		return nil
+	})
 	if err != nil {
 		return nil, err
 	}

@@ -296,3 +296,27 @@ func TestImageOfAnEarlierReleaseIsNamed(t *testing.T) {
 		t.Errorf("%+v", j)
 	}
 }
+
+func TestWorkThatEndsWhileItIsReadHasNotFailed(t *testing.T) {
+	s := startStored(t, attempt(1, "uid", "town-0", killed, ""))
+	s.before = func(_ http.ResponseWriter, _ *http.Request, key string) bool {
+		if strings.HasSuffix(key, "/exec") {
+			s.end("Complete", "")
+		}
+		return false
+	}
+	if all, err := s.Survey(t.Context(), accessWith()); err != nil || len(all) != 1 || all[0].State != Running {
+		t.Errorf("%+v, %v", all, err)
+	}
+}
+
+func TestRefusedJobDoesNotHideTheResultsAtItsPlace(t *testing.T) {
+	s := startStored(t, fileSet{summaryKey: runSummary})
+	s.end("Failed", "failed with exit code 2")
+	if j := s.inspected(accessWith()); j.State != Failed {
+		t.Errorf("the job: %+v", j)
+	}
+	if j := s.inspected(accessWith("storage.path=town")); j.State != Done || !strings.HasPrefix(j.Messages[0], earlierResults) {
+		t.Errorf("the place: %+v", j)
+	}
+}

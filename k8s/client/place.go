@@ -118,7 +118,7 @@ func (c *Client) Locate(ctx context.Context, name string, access Access) (*Job, 
 	case err != nil:
 		return nil, err
 	case missing == nil && j.place.String() == p.String():
-		j.place.job = p.job
+		j.place.job, j.placeNamed = p.job, true
 		return j, nil
 	}
 	return &Job{Name: name, Namespace: c.Namespace, Gone: true, Results: p.job.Annotations[resultsAnnotation], place: p}, nil

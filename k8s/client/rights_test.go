@@ -40,6 +40,7 @@ func TestAllMissingRightsAreNamedBeforeAnythingIsCreated(t *testing.T) {
 func TestRunNeedsNoRightsToWhatItDoesNotUse(t *testing.T) {
 	s := newServer(t)
 	s.lacks = []string{"create secrets", "get persistentvolumeclaims", "delete jobs", "get pods/exec", "list events"}
+	s.refuses = map[string]int{"GET persistentvolumeclaims/mine": http.StatusForbidden}
 	s.start(Created, "security.existingSecret=mine", "storage.existingClaim=mine")
 }
 

@@ -79,6 +79,8 @@ type Job struct {
 	// object is nil for a job that Locate has found to be Gone.
 	object *batchv1.Job
 	place  place
+	// placeNamed is set if the user has asked for the place, whatever the job has done there.
+	placeNamed bool
 	// complete is set once the Job is. Its results may be stored before that.
 	complete bool
 }

@@ -27,7 +27,7 @@ import (
 // where they replace those of an earlier run, and returns the content of summary.json. The
 // directory's files change only after all new files have arrived.
 func (c *Client) Fetch(ctx context.Context, j *Job, dir string) ([]byte, error) {
-	lock, err := saved.LockOutput(dir)
+	lock, err := c.lockOutput(ctx, dir)
 	if err != nil {
 		return nil, err
 	}
@@ -84,6 +84,25 @@ func withOutputs(text []byte, dir string, names []string) ([]byte, error) {
 		s.Outputs = append(s.Outputs, filepath.Join(dir, name))
 	}
 	return s.JSON()
+}
+
+// lockPolls is how long Fetch waits for another writer of its directory, in polls.
+const lockPolls = 600
+
+// lockOutput locks an output directory. Another client that follows the same job may be fetching to
+// it, so it waits a while for the lock.
+func (c *Client) lockOutput(ctx context.Context, dir string) (lock io.Closer, err error) {
+	polls := 0
+	err = c.await(ctx, func() (_ bool, err error) {
+		if lock, err = saved.LockOutput(dir); !errors.Is(err, saved.ErrOutputLocked) || polls == lockPolls {
+			return true, err
+		}
+		if polls++; polls == 1 {
+			c.notify("waiting for another process that is writing to " + dir)
+		}
+		return false, nil
+	})
+	return lock, err
 }
 
 func (c *Client) upload(ctx context.Context, job *batchv1.Job, u *Upload) error {

@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/simnode/simnode/internal/asrun"
+	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/summary"
 )
 
@@ -128,6 +129,7 @@ func TestBadStreamChangesNothing(t *testing.T) {
 func TestUploadComesBeforeTheJob(t *testing.T) {
 	s := newServer(t)
 	u := &Upload{Name: "large.simnode", Data: bytes.Repeat([]byte{0, 255}, 100_000)}
+	s.set("persistentvolumeclaims/c", "status.phase", "Bound")
 	if _, err := s.Apply(t.Context(), s.release("shape=sweep", "storage.existingClaim=c", "networkPolicy.enabled=false"), u, true); err != nil {
 		t.Fatal(err)
 	}
@@ -168,4 +170,18 @@ func TestTransferPodIsNoRank(t *testing.T) {
 	if *p.Spec.ActiveDeadlineSeconds <= 0 || !*p.Spec.SecurityContext.RunAsNonRoot || c.SecurityContext == nil || c.LivenessProbe != nil || len(c.EnvFrom) != 1 {
 		t.Errorf("spec %+v", p.Spec)
 	}
+}
+
+func TestFetchWaitsForAnotherToTheSameDirectory(t *testing.T) {
+	s, dir := newServer(t), t.TempDir()
+	first, err := saved.LockOutput(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.notify = func(string) { first.Close() }
+	second, err := s.lockOutput(t.Context(), dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	second.Close()
 }
