@@ -214,7 +214,7 @@ func FuzzTokens(f *testing.F) {
 		text, _ := textfile.Decode(data)
 		for _, line := range strings.Split(string(text), "\n") {
 			words := strings.FieldsFunc(line, textfile.IsSpace)
-			if len(words) == 2 && !strings.HasPrefix(words[0], "#") {
+			if len(words) == 2 && !strings.HasPrefix(words[0], "#") && !strings.HasPrefix(words[1], "#") {
 				if k, ok := tokens.find(words[1]); !ok || k.role.String() != strings.ToLower(words[0]) {
 					t.Errorf("%q: %v", line, k.role)
 				}

@@ -75,7 +75,7 @@ func TestTokensFollowTheirFile(t *testing.T) {
 	eventually(t, "a warning about the file", func() bool {
 		return g.admits(aliceToken) && strings.Contains(g.log.String(), "name=alice")
 	})
-	g.write("operate " + bobToken + " name=bob\n")
+	g.write("operate " + bobToken + " name=bob # until June\n")
 	eventually(t, "the new token", func() bool { return g.admits(bobToken) })
 	if g.admits(aliceToken) {
 		t.Error("a removed token is still valid")

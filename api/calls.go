@@ -241,6 +241,8 @@ func (s *Server) results(ctx context.Context, id string) (Results, error) {
 		return Results{}, missing
 	case !j.Phase.Ended() && stale != "":
 		return Results{}, Errorf(Unavailable, "%s is %s according to this node, whose state may be stale: %s", id, j.Phase, stale)
+	case j.Phase == control.Suspended:
+		return Results{}, Errorf(Conflict, "%s is suspended and has no results yet; simnode resume %[1]s continues it", id)
 	case !j.Phase.Ended():
 		return Results{}, Errorf(Conflict, "%s is %s and has no results yet; simnode watch %s waits for it to finish", id, j.Status(), id)
 	}
@@ -531,7 +533,7 @@ func (s *Server) move(ctx context.Context, id string, to control.Phase) error {
 	verb := map[control.Phase]string{control.Paused: "paused", control.Running: "resumed", control.Stopping: "stopped", control.Suspending: "suspended"}[to]
 	live := j.Phase == control.Running || j.Phase == control.Paused
 	switch {
-	case to == control.Suspending && takesNoCheckpoints(j) && !j.Spec.Sweep:
+	case to == control.Suspending && takesNoCheckpoints(j) && !j.Spec.Sweep && !j.Away && !j.Phase.Ended():
 		return wireError(noCheckpoints(j))
 	case stale != "": // the phase may have changed, so leave the decision to the backend
 	case to == control.Suspending && j.Phase == control.Suspended:

@@ -139,9 +139,9 @@ func (t *Tokens) all() []token {
 }
 
 // ParseTokens parses lines of the form "role token" or "role token name=NAME". The role is read or
-// operate, and the token has 16 to 256 letters, digits and -._~+/=. Blank lines and lines that
-// start with # are ignored. The error lists the invalid lines by number, up to a limit, and never
-// quotes them.
+// operate, and the token has 16 to 256 letters, digits and -._~+/=. A word that starts with #
+// begins a comment. The error lists the invalid lines by number, up to a limit, and never quotes
+// them.
 func ParseTokens(data []byte) (*Tokens, error) {
 	if len(data) > maxTokenFile {
 		return nil, fmt.Errorf("more than %d bytes; is this a token file?", maxTokenFile)
@@ -156,7 +156,10 @@ func ParseTokens(data []byte) (*Tokens, error) {
 	lines.Buffer(nil, maxTokenFile+1)
 	for n := 1; lines.Scan(); n++ {
 		words := strings.FieldsFunc(lines.Text(), textfile.IsSpace)
-		if len(words) == 0 || strings.HasPrefix(words[0], "#") {
+		if i := slices.IndexFunc(words, func(w string) bool { return w[0] == '#' }); i >= 0 {
+			words = words[:i]
+		}
+		if len(words) == 0 {
 			continue
 		}
 		if k, err := parseToken(words, n, list); err != nil {

@@ -3,6 +3,7 @@ package api
 import (
 	"context"
 	"errors"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -39,7 +40,7 @@ func (c *Client) Watch(ctx context.Context, job string, see func(Progress) error
 			return err
 		}
 		if !told && (errors.Is(err, errSilent) || time.Since(lost) > min(c.options.Patience/10, 3*time.Second)) {
-			told, last.Reason = true, "lost contact with the cluster, and retrying: "+err.Error()
+			told, last.Reason = true, "lost contact with the cluster, and retrying: "+strings.Join(strings.Fields(err.Error()), " ")
 			if err := see(last); err != nil {
 				return err
 			}

@@ -48,6 +48,6 @@ func TestUsersShareACluster(t *testing.T) {
 		return simnode(t.Context(), "pause", "--cluster", a.at.API, "--token", "alice"+secret).code == Done
 	})
 	as("bob", Done, "digest", "submit", file, "--watch")
-	as("alice", Done, "suspended because it was paused while job-4 waited", "status", "job-3")
+	as("alice", Done, "(?s)suspended.*it was paused while job-4 waited", "status", "job-3")
 	as("bob", Done, `call=Stop job=job-1 caller=alice`, "logs")
 }

@@ -148,6 +148,9 @@ func (v *jobView) move(ctx context.Context, c view.Command) error {
 	if err != nil {
 		return err
 	}
+	if j, _ := session.Attach(v.client, v.job).Status(ctx); j.Phase == control.Suspended {
+		v.notify(fmt.Sprintf("%s is suspended, so this moves only a replay of it; %s resume %[1]s continues the job", v.job, v.program))
+	}
 	p := v.newProgress(false)
 	for wait := time.Millisecond; err == nil && (s.Phase == view.Moving || s.Phase == view.Running && c.Action == "continue"); wait = min(2*wait, viewPoll) {
 		if p.bar {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -137,7 +138,12 @@ func (t *checkpointTrouble) announce(p *progress, now api.Progress) {
 // phaseText describes a job's phase, with its reason if there is one.
 func phaseText(job string, p api.Progress) string {
 	line := fmt.Sprintf("%s is %s", job, p.Phase)
-	if p.Reason != "" {
+	switch {
+	case p.Phase == control.Done && strings.HasPrefix(p.Reason, "stopped "):
+		line = job + " was " + p.Reason
+	case strings.HasPrefix(p.Reason, "queued "):
+		line = job + " is " + p.Reason
+	case p.Reason != "":
 		line += ": " + p.Reason
 	}
 	return summary.OneLine(line)

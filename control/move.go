@@ -35,7 +35,7 @@ func (j *Job) Explanation() string {
 	case Outranked:
 		return fmt.Sprintf("making way for %s, which has a higher priority", j.By)
 	case LeftPaused:
-		return fmt.Sprintf("suspended because it was paused while %s waited; simnode resume %s queues it again", j.By, j.ID)
+		return fmt.Sprintf("it was paused while %s waited; simnode resume %s queues it again", j.By, j.ID)
 	}
 	return ""
 }

@@ -79,7 +79,7 @@ func (j *Job) Obstacle(nodes []Node, expected int) string {
 	takers, need := j.Takers(nodes), max(cmp.Or(j.Spec.Nodes, expected), 1)
 	switch {
 	case j.Phase == Paused:
-		return "paused"
+		return "held in the queue until it is resumed"
 	case !j.Away && len(takers) < need:
 		return fmt.Sprintf("waiting for %d worker nodes, %d available", need, len(takers))
 	case !j.Away:

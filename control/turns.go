@@ -112,7 +112,7 @@ func (c *Coordinator) endTurn(job *Job) {
 	if t.moving.what != what {
 		moved := *job
 		moved.Cause, moved.By = move.Cause, move.By
-		c.note(Info, job.ID+" is "+moved.Explanation(), "job", job.ID)
+		c.note(Info, fmt.Sprintf("%s is %s: %s", job.ID, move.To, moved.Explanation()), "job", job.ID)
 	}
 	c.proposeBy(&t.moving, what, Command{Move: move})
 }

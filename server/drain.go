@@ -79,7 +79,7 @@ func (b backend) askToDrain(ctx context.Context, name string, q request) (api.Dr
 		case n.Leaving:
 			return api.DrainStatus{State: stateOf(n)}, nil
 		case !n.Alive:
-			return api.DrainStatus{}, api.Errorf(api.Conflict, "cannot drain node %s: it is %s, and only a running node can hand over its work", name, stateOf(n))
+			return api.DrainStatus{}, api.Errorf(api.Conflict, "cannot drain node %s: it is %s, and only a running node can hand over its work; if it is lost for good, lower --job-nodes on the others, or submit with --nodes", name, stateOf(n))
 		}
 	}
 	a, err := b.peers.ask(ctx, name, q)
@@ -236,7 +236,7 @@ func (n *Node) checkRemovable(state *control.State, permanent bool) error {
 		switch takers := job.Takers(others); {
 		case job.Away:
 			if permanent && holdsOnlyCopy(n.config.Name, job, takers) {
-				return fmt.Errorf("it holds the only copy of part of the checkpoint of %s, which is suspended; resume or stop the job first", job.ID)
+				return fmt.Errorf("it holds the only copy of part of the checkpoint of %s, which is %s; let the job run again, or stop it, first", job.ID, job.Status())
 			}
 		case len(takers) == 0:
 			return fmt.Errorf("no other node can take its regions of %s; start another node or stop the job first", job.ID)

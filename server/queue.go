@@ -32,11 +32,12 @@ func (b backend) Move(ctx context.Context, id string, to control.Phase) error {
 }
 
 // waits describes what a job in the queue is waiting for.
-func (b backend) waits(job *control.Job) string {
-	if why := b.obstacle(job); why != "" {
+func (n *Node) waits(job *control.Job) string {
+	if why := n.obstacle(job); why != "" {
 		return why
 	}
-	if first := b.machine.state.Load().Current(); first != nil && first.ID != job.ID {
+	// A first job that cannot start is about to be deferred.
+	if first := n.machine.state.Load().Current(); first != nil && first.ID != job.ID && (first.Active() || n.obstacle(first) == "") {
 		return "queued behind " + first.ID
 	}
 	return "waiting for the coordinator"

@@ -89,7 +89,7 @@ func (s *views) open(id string) (*viewer, error) {
 	if !s.leading {
 		return nil, errNoViewer
 	}
-	job, err := viewable(s.node.machine.state.Load(), id)
+	job, err := s.node.viewable(id)
 	if err != nil {
 		return nil, err
 	}
@@ -117,7 +117,8 @@ func (s *views) open(id string) (*viewer, error) {
 }
 
 // viewable returns a job, or an error if it cannot be viewed.
-func viewable(state *control.State, id string) (*control.Job, error) {
+func (n *Node) viewable(id string) (*control.Job, error) {
+	state := n.machine.state.Load()
 	job, current := state.Job(id), state.Current()
 	switch {
 	case job == nil:
@@ -125,7 +126,7 @@ func viewable(state *control.State, id string) (*control.Job, error) {
 	case job.Spec.Sweep:
 		return nil, api.Errorf(api.Conflict, "%s is a sweep, which has no view: submit one of its runs as a job", id)
 	case !job.Phase.Ended() && job.Phase != control.Suspended && current.ID != id:
-		return nil, api.Errorf(api.Conflict, "%s is queued behind %s: it can be viewed when it has its turn", id, current.ID)
+		return nil, api.Errorf(api.Conflict, "%s is %s: it can be viewed when it has its turn", id, n.waits(job))
 	}
 	return job, nil
 }
