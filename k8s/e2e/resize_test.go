@@ -126,19 +126,23 @@ func TestStandingClusterShrinksAndGrows(t *testing.T) {
 
 func (s standing) shrinkAndGrow(from, to int) {
 	claim := func(i int) string { return filepath.Join(s.store, fmt.Sprint("data-sim-", i)) }
-	var going []string
+	var going, staying []string
 	for i := range from {
 		s.must("", os.Mkdir(claim(i), 0o777))
 		s.must("", os.Chmod(claim(i), 0o777))
 		s.volume(filepath.Base(claim(i)), claim(i))
 		if i >= to {
 			going = append(going, fmt.Sprint("sim-", i))
+		} else {
+			staying = append(staying, fmt.Sprint("sim-", i))
 		}
 	}
 	s.apply(s.render("sim", "--shape", "cluster", "--ranks", fmt.Sprint(from)))
 	s.until("the pods", func() bool { return len(s.live("sim")) == from })
-	for leader := s.has(from); !slices.Contains(going, leader); leader = s.has(from) {
-		s.kubectl("delete", "pod", leader)
+	// The leader should be among those that go. That is certain if one pod stays, and otherwise
+	// likely. Stopped one at a time, the others could pass leadership to and fro for ever.
+	for tries := 0; !slices.Contains(going, s.has(from)) && tries < 3; tries++ {
+		s.kubectl(append([]string{"delete", "pod"}, staying...)...)
 	}
 	want := s.local("run", "queue-network")["summary.json"]
 	s.client("submit", "queue-network", "--job-key", "finished", "--watch")
