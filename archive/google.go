@@ -23,8 +23,8 @@ import (
 // Secret as environment variables and not as files.
 const googleKeyVariable = "GOOGLE_APPLICATION_CREDENTIALS_JSON"
 
-// openGoogle opens a bucket of Google Cloud Storage. gocloud's own opener would look for credentials
-// at once, keep them for the whole process, and print warnings on standard output.
+// openGoogle opens a bucket of Google Cloud Storage. gocloud's own opener would look for
+// credentials at once, keep them for the whole process, and print warnings on standard output.
 //
 // The URL cannot name an endpoint: it may come from stored settings, and the endpoint would get
 // the user's token.

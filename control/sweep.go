@@ -5,9 +5,9 @@ import (
 	"slices"
 )
 
-// A sweep is a job without members or an epoch. The Coordinator only gives it its turn. The leader's
-// server drives it, and stores finished rows in the state so that they need not be repeated under
-// the next leader or after a suspension.
+// A sweep is a job without members or an epoch. The Coordinator only gives it its turn. The
+// leader's server drives it, and stores finished rows in the state so that they need not be
+// repeated under the next leader or after a suspension.
 
 // MaxRows is the maximum size in bytes of the rows of all sweeps in the state.
 const MaxRows = 64 << 20

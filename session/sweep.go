@@ -22,9 +22,9 @@ type packedSweep struct {
 	ModelVersion int    `json:"model_version"`
 }
 
-// SubmitSweep submits a sweep to a cluster. Of the options, only Key, Priority, TimeLimit, Patience,
-// Nodes, Notify, Workers (parallel runs per node) and Regions (per run) apply. An empty name is
-// derived from the scenario.
+// SubmitSweep submits a sweep to a cluster. Of the options, only Key, Priority, TimeLimit,
+// Patience, Nodes, Notify, Workers (parallel runs per node) and Regions (per run) apply. An empty
+// name is derived from the scenario.
 func SubmitSweep(ctx context.Context, c *api.Client, name string, s *sweep.Sweep, o Options) (*Job, error) {
 	bundle, err := json.Marshal(packedSweep{s.Spec, s.Program, s.Template.Model.Version})
 	if err != nil {
