@@ -184,6 +184,20 @@ func (s *space) eventually(args ...string) (out string) {
 	return out
 }
 
+// deletePods deletes pods of a StatefulSet, and waits until they are gone. kubectl's own wait can
+// last for ever if a new pod takes the name at the wrong moment.
+func (s *space) deletePods(names ...string) {
+	s.Helper()
+	var uids []string
+	for _, name := range names {
+		uids = append(uids, s.get("pod/"+name, "{.metadata.uid}"))
+	}
+	s.kubectl(append([]string{"delete", "pod", "--wait=false"}, names...)...)
+	for _, uid := range uids {
+		s.until("the pods to go", func() bool { return !strings.Contains(s.get("pods", "{.items[*].metadata.uid}"), uid) })
+	}
+}
+
 func (s *space) get(object, path string) string {
 	s.Helper()
 	return s.eventually("get", object, "-o", "jsonpath="+path)

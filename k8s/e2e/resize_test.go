@@ -142,7 +142,7 @@ func (s standing) shrinkAndGrow(from, to int) {
 	// The leader should be among those that go. That is certain if one pod stays, and otherwise
 	// likely. Stopped one at a time, the others could pass leadership to and fro for ever.
 	for tries := 0; !slices.Contains(going, s.has(from)) && tries < 3; tries++ {
-		s.kubectl(append([]string{"delete", "pod"}, staying...)...)
+		s.deletePods(staying...)
 	}
 	want := s.local("run", "queue-network")["summary.json"]
 	s.client("submit", "queue-network", "--job-key", "finished", "--watch")
@@ -153,7 +153,7 @@ func (s standing) shrinkAndGrow(from, to int) {
 		s.Log(s.kubectl("exec", "sim-0", "--", "/simnode", "drain", "--remove", name))
 		s.staysOut(name)
 	}
-	s.kubectl("delete", "pod", going[0])
+	s.deletePods(going[0])
 	s.staysOut(going[0])
 	s.client("pace", "none", "job-2")
 	s.hasDigest("job-2", s.local(append([]string{"run"}, lightDay()...)...)["summary.json"])

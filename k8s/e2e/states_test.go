@@ -121,7 +121,7 @@ func TestStandingCluster(t *testing.T) {
 		return regexp.MustCompile(`"submitted": "[^"]+"`).FindString(s.eventually("exec", "sim-0", "--", "/simnode", "status", "job-1", "-o", "json"))
 	}
 	before := submitted()
-	s.kubectl("delete", "pods", "--all")
+	s.deletePods("sim-0", "sim-1", "sim-2")
 	s.until("the nodes", func() bool { return len(s.live("sim")) == 3 })
 	if got := s.eventually(submit...); !strings.Contains(got, want) || before == "" || submitted() != before ||
 		strings.Contains(s.eventually("exec", "sim-0", "--", "/simnode", "status"), "job-2") {
