@@ -18,11 +18,12 @@ const module = "github.com/simnode/simnode/"
 // packages on earlier lines. On its own line, it may import only packages under the same entry.
 const layers = `
 internal/atomicfile internal/bytesize internal/wire internal/exactsum internal/idmap internal/lots
+internal/units internal/spelling
 usage limits watchdog hugepages prefetch textfile fp stored web internal/version internal/stopwatch
 stats picture k8s/image internal/asrun
 internal/inputs
 sim
-spatial design internal/netdraw
+spatial design internal/netdraw internal/script
 partition
 lbts loadbalance
 checkpoint
@@ -33,7 +34,7 @@ cluster
 node scenarios
 record scenario
 record/report k8s view
-summary
+summary platform internal/platformtest
 models internal/spotcheck
 api saved
 replicate k8s/client
@@ -96,6 +97,7 @@ func TestArrowsPointUpwards(t *testing.T) {
 // that ends in /... includes the packages below it.
 const forUsers = `
 sim spatial fp picture textfile simtest
+platform
 cli models/... scenarios
 scenario session sweep design replicate stats summary record usage
 api/...

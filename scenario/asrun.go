@@ -168,7 +168,7 @@ func (a *AsRun) render(inputs []asRunInput) ([]byte, error) {
 	}
 	w := &yamlWriter{file: a.path}
 	w.printf("# The scenario as it ran. To repeat it, give this file to the command run or sweep.\n")
-	for _, key := range sections() {
+	for _, key := range l.sections() {
 		if e := l.root.get(key); e != nil {
 			w.entry("", e)
 		}

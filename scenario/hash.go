@@ -28,6 +28,9 @@ func (l *loader) hashInputs(end sim.Time, space sim.Space) *hasher {
 		h.text(f.name)
 		h.value(params.Field(f.index))
 	}
+	if l.hasSections {
+		l.hashDocument(h)
+	}
 	return h
 }
 

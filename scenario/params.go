@@ -14,7 +14,7 @@ const maxFile = 64 << 20
 
 // readParams fills the model's parameters from the file and the defaults.
 func (l *loader) readParams() {
-	l.params = l.scenario.Model.NewParams()
+	l.params = l.newParams()
 	l.tables, l.spellings = map[string]*tableFile{}, spellings{}
 	l.calendar.forgetAssumed()
 	section := l.section("params")

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/simnode/simnode/internal/spelling"
 )
 
 // Problem is one thing that is wrong with a scenario.
@@ -121,34 +123,9 @@ func quote(s string) string {
 	return fmt.Sprintf("%q...", s[:cut])
 }
 
-// choiceHelp lists the allowed values for a message. It first suggests the one closest to got, if
-// any is close.
-func choiceHelp(got, what string, allowed []string) string {
-	list := "allowed: " + strings.Join(allowed, ", ")
-	if len(allowed) == 0 {
-		list = "there are no " + what
-	}
-	if near := nearest(got, allowed); near != "" {
-		return fmt.Sprintf("did you mean %q? %s", near, list)
-	}
-	return list
-}
+func choiceHelp(got, what string, allowed []string) string { return spelling.Help(got, what, allowed) }
 
-// nearest returns the candidate with the smallest edit distance to word, or "" if none is close.
-// Ties go to the earliest candidate.
-func nearest(word string, candidates []string) string {
-	if word == "" || len(word) > 64 {
-		return ""
-	}
-	best, bestDistance := "", 1+max(1, utf8.RuneCountInString(word)/3)
-	for _, c := range candidates {
-		d := editDistance([]rune(strings.ToLower(word)), []rune(strings.ToLower(c)))
-		if d < bestDistance {
-			best, bestDistance = c, d
-		}
-	}
-	return best
-}
+func nearest(word string, candidates []string) string { return spelling.Nearest(word, candidates) }
 
 // nearestName is like nearest, for large sets of candidates. It breaks ties in favour of those with
 // the same first letter as name.
@@ -157,29 +134,4 @@ func nearestName(name string, candidates []string) string {
 		return c == "" || name == "" || !strings.EqualFold(c[:1], name[:1])
 	})
 	return nearest(name, append(alike, candidates...))
-}
-
-// editDistance counts insertions, deletions, changes and swaps of neighbours (optimal string
-// alignment; F. Damerau, "A technique for computer detection and correction of spelling errors",
-// 1964).
-func editDistance(a, b []rune) int {
-	before, last, row := make([]int, len(b)+1), make([]int, len(b)+1), make([]int, len(b)+1)
-	for j := range last {
-		last[j] = j
-	}
-	for i := 1; i <= len(a); i++ {
-		row[0] = i
-		for j := 1; j <= len(b); j++ {
-			change := last[j-1]
-			if a[i-1] != b[j-1] {
-				change++
-			}
-			row[j] = min(last[j]+1, row[j-1]+1, change)
-			if i > 1 && j > 1 && a[i-1] == b[j-2] && a[i-2] == b[j-1] {
-				row[j] = min(row[j], before[j-2]+1)
-			}
-		}
-		before, last, row = last, row, before
-	}
-	return last[len(b)]
 }

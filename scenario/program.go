@@ -25,6 +25,9 @@ func (l *loader) setUp() {
 // checkedProgram runs the setup and reports what is wrong with it.
 func (l *loader) checkedProgram(seed uint64, antithetic bool) *sim.Program {
 	program, err := l.newProgram(seed, antithetic)
+	if l.hasSections && l.count > 0 {
+		return nil // Whatever else the setup has met follows from those problems.
+	}
 	if err != nil {
 		l.setupProblems(err)
 		return nil
@@ -45,7 +48,13 @@ func (l *loader) newProgram(seed uint64, antithetic bool) (p *sim.Program, err e
 	if antithetic {
 		build = sim.NewAntitheticProgram
 	}
-	return build(l.scenario.Model, l.params, l.space, seed, l.end)
+	params := l.params
+	if l.hasSections {
+		var doc *Document
+		doc, params = l.newDocument()
+		defer l.closeDocument(doc)
+	}
+	return build(l.scenario.Model, params, l.space, seed, l.end)
 }
 
 // panicLine returns the source line that panicked: the innermost frame outside the runtime and

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/simnode/simnode/internal/units"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -24,34 +25,21 @@ const (
 	frequency dimension = "frequency"
 )
 
-// article prints the dimension with its article.
-func (d dimension) article() string {
-	if d == angle {
-		return "an angle"
+// quantity returns the entry of package units for a dimension.
+func (d dimension) quantity() units.Quantity {
+	for _, q := range units.Quantities() {
+		if q.Name == string(d) {
+			return q
+		}
 	}
-	return "a " + string(d)
+	return units.Quantity{Example: "5"}
 }
 
+// article prints the dimension with its article.
+func (d dimension) article() string { return d.quantity().Dim.String() }
+
 // example returns a sample value for messages.
-func (d dimension) example() string {
-	switch d {
-	case length:
-		return "250 km"
-	case speed:
-		return "450 kt"
-	case duration:
-		return "80 ms"
-	case angle:
-		return "12.5 deg"
-	case mass:
-		return "70 t"
-	case power:
-		return "20 MW"
-	case frequency:
-		return "5 1/h"
-	}
-	return "5"
-}
+func (d dimension) example() string { return d.quantity().Example }
 
 // unit is a unit of measure; factor, an exact fraction, converts to the base unit of the dimension.
 type unit struct {
@@ -60,36 +48,19 @@ type unit struct {
 	factor    string
 }
 
-// units lists every unit, within each dimension in the order in which messages name them. The base
-// units are m, m/s, s, deg, kg, W and 1/s.
-func units() []unit {
-	return []unit{
-		{"m", length, "1"}, {"km", length, "1000"}, {"NM", length, "1852"}, {"nmi", length, "1852"},
-		{"mi", length, "1609.344"}, {"ft", length, "0.3048"}, {"cm", length, "0.01"}, {"mm", length, "0.001"},
-
-		{"m/s", speed, "1"}, {"km/h", speed, "10/36"}, {"kt", speed, "1852/3600"}, {"kn", speed, "1852/3600"},
-		{"mph", speed, "0.44704"}, {"ft/min", speed, "3048/600000"}, {"km/s", speed, "1000"},
-
-		{"ns", duration, "1/1000000000"}, {"us", duration, "1/1000000"}, {"ms", duration, "1/1000"},
-		{"s", duration, "1"}, {"min", duration, "60"}, {"h", duration, "3600"}, {"d", duration, "86400"},
-		{"week", duration, "604800"},
-
-		{"deg", angle, "1"}, {"°", angle, "1"},
-		// 180/pi to more digits than a float64 holds.
-		{"rad", angle, "57.295779513082320876798154814105170332405472466564"},
-
-		{"kg", mass, "1"}, {"g", mass, "0.001"}, {"t", mass, "1000"},
-
-		{"W", power, "1"}, {"kW", power, "1000"}, {"MW", power, "1000000"}, {"GW", power, "1000000000"},
-
-		{"Hz", frequency, "1"}, {"kHz", frequency, "1000"}, {"MHz", frequency, "1000000"},
-		{"GHz", frequency, "1000000000"}, {"1/s", frequency, "1"}, {"1/min", frequency, "1/60"},
-		{"1/h", frequency, "1/3600"}, {"1/d", frequency, "1/86400"},
+// allUnits yields every unit, within each dimension in the order in which messages name them.
+func allUnits(yield func(unit) bool) {
+	for _, q := range units.Quantities() {
+		for _, u := range q.Units {
+			if !yield(unit{u.Name, dimension(q.Name), u.Factor}) {
+				return
+			}
+		}
 	}
 }
 
 func findUnit(name string) (unit, bool) {
-	for _, u := range units() {
+	for u := range allUnits {
 		if u.name == name {
 			return u, true
 		}
@@ -98,12 +69,9 @@ func findUnit(name string) (unit, bool) {
 }
 
 // unitNames lists the units of a dimension.
-func unitNames(d dimension) []string {
-	var names []string
-	for _, u := range units() {
-		if u.dimension == d {
-			names = append(names, u.name)
-		}
+func unitNames(d dimension) (names []string) {
+	for _, u := range d.quantity().Units {
+		names = append(names, u.Name)
 	}
 	return names
 }

@@ -5,6 +5,7 @@ import (
 	"math"
 	"math/big"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
@@ -69,7 +70,7 @@ func TestUnitFaults(t *testing.T) {
 }
 
 func TestEveryUnitIsKnownToItsDimension(t *testing.T) {
-	for _, u := range units() {
+	for u := range allUnits {
 		if r, ok := new(big.Rat).SetString(u.factor); !ok || r.Sign() <= 0 {
 			t.Errorf("unit %s: factor %q", u.name, u.factor)
 		}
@@ -89,7 +90,7 @@ func TestEveryUnitIsKnownToItsDimension(t *testing.T) {
 func TestConversionIsExact(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		whole, fraction := rapid.Int64Range(-1e15, 1e15).Draw(t, "whole"), rapid.StringMatching(`[0-9]{1,10}`).Draw(t, "fraction")
-		u := rapid.SampledFrom(units()).Draw(t, "unit")
+		u := rapid.SampledFrom(slices.Collect(allUnits)).Draw(t, "unit")
 		if u.dimension == duration {
 			return
 		}
@@ -108,7 +109,7 @@ func TestConversionIsExact(t *testing.T) {
 
 // newMeasureBase names the base unit of a dimension.
 func newMeasureBase(d dimension) string {
-	for _, u := range units() {
+	for u := range allUnits {
 		if u.dimension == d && u.factor == "1" {
 			return u.name
 		}

@@ -46,6 +46,8 @@ type Scenario struct {
 	Set []string
 	// Warnings describes unused input and assumptions made about the input, one line each.
 	Warnings []string
+	// Notes says what the model has derived from the scenario, one line each.
+	Notes []string
 	// Program is what an engine runs. It may be used for one run.
 	Program *sim.Program
 	// Hash is the SHA-256 of everything that can change a result: model and version, seed, end,
@@ -84,6 +86,8 @@ func loadFrom(files source, path string, data []byte, o Options) (*Scenario, err
 }
 
 func (l *loader) load(data []byte) error {
+	l.documentFiles = &documentFiles{source: l.files, parsed: map[parsedKey]*parsedFile{}, origins: map[string]origin{}}
+	l.data = data
 	if l.root = parseYAML(l.file, data, &l.problemList); l.root != nil {
 		l.run()
 	}
@@ -112,6 +116,15 @@ type loader struct {
 	sweeping bool
 	sweep    Sweep
 	sweepLayout
+
+	// hasSections is set if the model's parameters are a Reader. The rest is used only then.
+	hasSections bool
+	data        []byte
+	// ownParams is the type of params, which has the fields that the scenario declares.
+	ownParams     reflect.Type
+	documentFiles *documentFiles
+	// document is what the last setup has read.
+	document *Document
 }
 
 // sections returns the top-level keys of a scenario file.
@@ -135,7 +148,7 @@ func (l *loader) run() {
 	hasModel := l.readModel()
 	l.applySets("")
 	l.applyVary()
-	l.knownKeys(l.root, "", sections())
+	l.knownKeys(l.root, "", l.sections())
 	l.readTitle()
 	before := l.count
 	l.readSeed()
@@ -152,14 +165,19 @@ func (l *loader) run() {
 		}
 	}
 	l.readEnd()
+	beforeSpace := l.count
 	l.readSpace()
+	hasSpace := l.count == beforeSpace
 	if hasModel {
 		l.readParams()
 	}
 	runnable := hasModel && l.count == before
 	l.readPace()
 	l.readRecord()
-	if runnable && !l.sweeping {
+	switch {
+	case l.hasSections && hasSpace:
+		l.setUpDocument()
+	case runnable && !l.sweeping:
 		warnings := l.runWarnings() // Setup may change the parameters.
 		if l.setUp(); l.count == 0 {
 			warnings = append(warnings, l.latePoints(l.scenario.Program.End)...)
@@ -241,6 +259,9 @@ func (l *loader) readModel() bool {
 			return false
 		}
 		l.scenario.Model, l.fields = m, fields
+		if _, l.hasSections = m.NewParams().(Reader); l.hasSections {
+			l.declareParams()
+		}
 		return true
 	}
 	l.add(e.value.at, "model", faultf(choiceHelp(name, "models", l.modelNames()), "unknown model %s", quote(name)))

@@ -50,13 +50,18 @@ func (l *loader) bindTable(f *field, path string, n *node, to reflect.Value) {
 	} else {
 		to.Set(r.read())
 	}
-	table := &tableFile{name, r.lines, map[string]place{}}
-	for _, c := range r.columns {
-		if c.at >= 0 && r.hasValues[c.at] {
-			table.headings[c.name] = place{name, r.header[c.at].line, r.header[c.at].column}
+	l.tables[f.name] = r.tableFile()
+}
+
+// tableFile returns the positions of what has been read.
+func (t *tableReader) tableFile() *tableFile {
+	table := &tableFile{t.file, t.lines, map[string]place{}}
+	for _, c := range t.columns {
+		if c.at >= 0 && t.hasValues[c.at] {
+			table.headings[c.name] = place{t.file, t.header[c.at].line, t.header[c.at].column}
 		}
 	}
-	l.tables[f.name] = table
+	return table
 }
 
 // tableReader reads one table in any of the formats that spreadsheets and people write. It returns

@@ -7,6 +7,8 @@ import (
 	"unicode/utf8"
 
 	"golang.org/x/text/unicode/norm"
+
+	"github.com/simnode/simnode/internal/spelling"
 )
 
 // maxHeading is the maximum length, in bytes, of a heading that is matched inexactly.
@@ -121,7 +123,7 @@ func (f *field) headingUnit(s string) (unit, bool) {
 	if f.measure.percent != noPercent && slices.Contains([]string{"%", "pct", "percent"}, strings.ToLower(s)) {
 		return unit{name: "%"}, true
 	}
-	for _, u := range units() {
+	for u := range allUnits {
 		if u.dimension == f.measure.dimension && strings.ToUpper(u.name) == s {
 			return u, true
 		}
@@ -162,5 +164,5 @@ func (f *field) resembles(heading string) bool {
 	if got == "height" && name == "weight" || got == "weight" && name == "height" {
 		return false
 	}
-	return len(got) >= 3 && strings.HasPrefix(name, got) || editDistance([]rune(got), []rune(name)) <= min(len(name)/4, 2)
+	return len(got) >= 3 && strings.HasPrefix(name, got) || spelling.Distance([]rune(got), []rune(name)) <= min(len(name)/4, 2)
 }

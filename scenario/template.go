@@ -45,8 +45,8 @@ func PackSweep(path string, o Options) ([]byte, error) {
 	})
 }
 
-// OpenTemplate checks the sweep in a bundle without listing its points or running the model's
-// setup. The error is of type Problems.
+// OpenTemplate checks the sweep in a bundle without listing its points. It runs the setup only
+// of a model whose parameters are a Reader. The error is of type Problems.
 func OpenTemplate(bundle []byte, o Options) (*Template, error) {
 	b, err := unpack(bundle, true)
 	if err != nil {
@@ -221,7 +221,7 @@ func (v *Variant) Program(seed uint64, antithetic bool) (*sim.Program, error) {
 // copyParams returns parameters that share nothing mutable with those of l. Elements and cells are
 // plain values.
 func (l *loader) copyParams() any {
-	params := l.scenario.Model.NewParams()
+	params := l.newParams()
 	from, to := reflect.ValueOf(l.params).Elem(), reflect.ValueOf(params).Elem()
 	for _, f := range l.fields {
 		v := to.Field(f.index)

@@ -52,6 +52,8 @@ type node struct {
 	entries []*entry
 	// afterBareComma is set if the value follows a comma without a space, like the 000 of [1,000].
 	afterBareComma bool
+	// madeUp is set if the text is not written at the place.
+	madeUp bool
 }
 
 // entry is a key of a section with its value.

@@ -1,0 +1,218 @@
+package scenario
+
+import (
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"sync"
+	"time"
+)
+
+// Reader is implemented by the parameters of a model whose scenarios have nested sections of their
+// own. Such a scenario declares its params itself, by giving them values.
+type Reader interface {
+	// Sections lists the model's top-level keys.
+	Sections() []string
+	// Schema returns the JSON Schema of each section.
+	Schema() map[string]any
+	// Read is called before setup, which reads the document and reports its problems there.
+	Read(doc *Document)
+}
+
+// Document is a scenario as the setup of a Reader sees it.
+//
+// A run may be set up again, from any goroutine. The document then has the files that it read the
+// first time, and ignores reports.
+type Document struct {
+	root  *node
+	file  string
+	files *documentFiles
+
+	// mu guards the rest.
+	mu       sync.Mutex
+	closed   bool
+	problems problemList
+	// reported holds what was reported, since a value may be read for several uses.
+	reported map[Problem]bool
+	repeats  int
+	calendar calendar
+	notes    []string
+	// inputs holds the hash of every file that was read, and of every text given to DependsOn.
+	inputs map[string][32]byte
+}
+
+// documentFiles holds the files of a scenario, for all points and replications of its sweep.
+type documentFiles struct {
+	source
+	mu     sync.Mutex
+	parsed map[parsedKey]*parsedFile
+	// origins holds the scenario and the files that it includes, by the name in messages.
+	origins map[string]origin
+}
+
+// origin is a YAML file.
+type origin struct {
+	// name is relative to the scenario, and empty for the scenario itself.
+	name  string
+	lines []string
+}
+
+type parsedKey struct {
+	name string
+	as   reflect.Type
+}
+
+type parsedFile struct {
+	value any
+	sum   [32]byte
+	// calendar is the state of the calendar after a table was read.
+	calendar calendar
+}
+
+// Section returns the value of a top-level key.
+func (d *Document) Section(key string) Node { return Node{doc: d, node: d.root}.Get(key) }
+
+// Failed reports whether a problem has been reported.
+func (d *Document) Failed() bool { return d.Problems() > 0 }
+
+// Problems returns how many problems have been reported, repeated ones included.
+func (d *Document) Problems() int {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.problems.count + d.repeats
+}
+
+// Note adds a line to Scenario.Notes.
+func (d *Document) Note(format string, args ...any) {
+	d.update(func() { d.notes = append(d.notes, fmt.Sprintf(format, args...)) })
+}
+
+// DependsOn makes a text part of Scenario.Hash, such as the version of code that the scenario
+// selects.
+func (d *Document) DependsOn(text string) { d.update(func() { d.inputs["\x00"+text] = [32]byte{} }) }
+
+// Since converts a date to the time since the start. Without a start, it takes the midnight before
+// the first date that it is given, and reports that it has assumed this.
+func (d *Document) Since(date time.Time) (since time.Duration, assumed bool) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	c := &d.calendar
+	if assumed = !c.known; assumed {
+		c.start, c.known = midnight(date), true
+	}
+	c.used = true
+	return date.Sub(c.start), assumed
+}
+
+func (d *Document) update(change func()) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if !d.closed {
+		change()
+	}
+}
+
+// report adds a problem or a warning, unless one with the same place and text is there.
+func (d *Document) report(at place, path string, f *fault, warning bool) {
+	d.update(func() {
+		key := newProblem(at, "", f)
+		switch {
+		case d.reported[key] && !warning:
+			d.repeats++
+		case d.reported[key]:
+		case warning:
+			d.problems.warn(at, path, f)
+		default:
+			d.problems.add(at, path, f)
+		}
+		d.reported[key] = true
+	})
+}
+
+// adopt reports what another list holds.
+func (d *Document) adopt(r *problemList) {
+	for i, p := range slices.Concat(r.list, r.warnings) {
+		d.report(place{p.File, p.Line, p.Column}, p.Field, &fault{p.Text, p.Help}, i >= len(r.list))
+	}
+}
+
+// reader returns new parameters of the model if they are a Reader, and otherwise nil.
+func (l *loader) reader() Reader {
+	if !l.hasSections {
+		return nil
+	}
+	return l.scenario.Model.NewParams().(Reader)
+}
+
+// sections returns the top-level keys that the scenario may have.
+func (l *loader) sections() []string {
+	keys := sections()
+	if r := l.reader(); r != nil {
+		return slices.Insert(keys, slices.Index(keys, "params")+1, r.Sections()...)
+	}
+	return keys
+}
+
+// setUpDocument runs the setup of a Reader. It does so despite other problems, to list all at once,
+// and also for a sweep, to find the files that the sections name.
+func (l *loader) setUpDocument() {
+	l.documentFiles.addOrigin(l.file, "", l.data)
+	for _, key := range l.reader().Sections() {
+		rejoinCalls(l.root.present(key), key, &l.problemList)
+	}
+	if l.setUp(); l.count == 0 {
+		l.scenario.Notes, l.scenario.Warnings = l.document.notes, warningLines(l.runWarnings())
+	}
+	if l.sweeping {
+		l.scenario.Program = nil
+	}
+}
+
+// newDocument returns the document of the loader's tree, and parameters that have read it.
+func (l *loader) newDocument() (*Document, Reader) {
+	d := &Document{root: l.root, file: l.file, files: l.documentFiles, calendar: l.calendar,
+		reported: map[Problem]bool{}, inputs: map[string][32]byte{}}
+	r := l.reader()
+	r.Read(d)
+	return d, r
+}
+
+// closeDocument takes over what the setup has reported.
+func (l *loader) closeDocument(d *Document) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.closed = true
+	l.list, l.count = slices.Concat(l.list, d.problems.list), l.count+d.problems.count
+	l.warnings = slices.Concat(l.warnings, d.problems.warnings)
+	l.calendar, l.document = d.calendar, d
+}
+
+// hashDocument hashes the model's sections and the files that they name.
+func (l *loader) hashDocument(h *hasher) {
+	for _, key := range append(l.reader().Sections(), "start") {
+		h.text(key)
+		h.node(l.root.present(key))
+	}
+	for _, name := range slices.Sorted(maps.Keys(l.document.inputs)) {
+		sum := l.document.inputs[name]
+		h.text(name)
+		h.text(string(sum[:]))
+	}
+}
+
+func (h *hasher) node(n *node) {
+	if n == nil {
+		n = &node{}
+	}
+	h.number(uint64(n.kind))
+	h.text(n.text)
+	h.number(uint64(len(n.items) + len(n.entries)))
+	for _, item := range n.items {
+		h.node(item)
+	}
+	for _, e := range n.entries {
+		h.text(e.key)
+		h.node(e.value)
+	}
+}

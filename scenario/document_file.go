@@ -1,0 +1,149 @@
+package scenario
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"path"
+	"path/filepath"
+	"reflect"
+	"strings"
+
+	"github.com/simnode/simnode/textfile"
+)
+
+// ReadFile returns what parse makes of the file that v names, and reports its error. A file is
+// parsed once for each type T, so the result must not be changed. Its name is relative to the YAML
+// file that holds v.
+func ReadFile[T any](v Node, parse func(data []byte) (T, error)) (result T, ok bool) {
+	f := v.read(reflect.TypeFor[T](), maxTable, func(name string, data []byte, f *parsedFile) bool {
+		value, err := parse(data)
+		if f.value = value; err != nil {
+			v.Errorf("", "%s: %s", v.doc.files.shown(name), shorten(err.Error()))
+		}
+		return err == nil
+	})
+	if f == nil {
+		return result, false
+	}
+	return f.value.(T), true
+}
+
+// read returns the file that v names, parsed as a type, or nil if it has reported why not.
+func (v Node) read(as reflect.Type, limit int64, parse func(name string, data []byte, f *parsedFile) bool) *parsedFile {
+	name, files := v.Text(), v.doc.files
+	if v.Exists() && !v.IsText() {
+		return nil
+	}
+	if from := v.origin().name; from != "" && name != "" && !filepath.IsAbs(name) && name[0] != '~' {
+		name = path.Join(path.Dir(filepath.ToSlash(from)), name)
+	}
+	files.mu.Lock()
+	f := files.parsed[parsedKey{name, as}]
+	files.mu.Unlock()
+	if f == nil {
+		data, ok := v.content(name, limit)
+		if f = (&parsedFile{sum: sha256.Sum256(data)}); !ok || !parse(name, data, f) {
+			return nil
+		}
+		files.mu.Lock()
+		files.parsed[parsedKey{name, as}] = f
+		files.mu.Unlock()
+	}
+	v.doc.update(func() { v.doc.inputs[name] = f.sum })
+	return f
+}
+
+func (v Node) content(name string, limit int64) (data []byte, ok bool) {
+	files := v.doc.files
+	l := loader{files: files.source}
+	defer v.doc.adopt(&l.problemList)
+	files.mu.Lock()
+	defer files.mu.Unlock()
+	if !l.openable(v.path, &node{at: v.place(), text: name}, limit, tooLargeFile(limit)) {
+		return nil, false
+	}
+	data, fault := readFile(files.source, name, limit)
+	if fault != nil {
+		l.add(v.place(), v.path, fault)
+	}
+	return data, fault == nil
+}
+
+// Include returns the content of the YAML file that v names. It is missing after a problem.
+func (v Node) Include() Node {
+	f := v.read(reflect.TypeFor[*node](), maxScenario, func(name string, data []byte, f *parsedFile) bool {
+		var r problemList
+		defer v.doc.adopt(&r)
+		shown := v.doc.files.shown(name)
+		root := parseYAML(shown, data, &r)
+		rejoinCalls(root, "", &r)
+		v.doc.files.addOrigin(shown, name, data)
+		f.value = root
+		return root != nil
+	})
+	if f == nil {
+		return v.Key()
+	}
+	return Node{doc: v.doc, node: f.value.(*node)}
+}
+
+func (f *documentFiles) addOrigin(shown, name string, data []byte) {
+	text, _ := textfile.DecodeYAML(data) // parseYAML reports the error
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if _, known := f.origins[shown]; !known {
+		f.origins[shown] = origin{name, strings.Split(string(text), "\n")}
+	}
+}
+
+// Table is a CSV table that a Node names.
+type Table struct {
+	// Rows is a slice of the row type. It must not be changed.
+	Rows reflect.Value
+	file *tableFile
+	by   Node
+}
+
+// Table reads the table that v names. The fields of row have the tags that sim.Define describes.
+func (v Node) Table(row reflect.Type) (Table, bool) {
+	declared, err := newField(reflect.StructField{Name: "Table", Type: reflect.SliceOf(row), Tag: `table:"yes"`}, "param")
+	if err != nil {
+		v.Errorf(modelBugHelp, "%v", err)
+		return Table{}, false
+	}
+	d := v.doc
+	f := v.read(declared.typ, maxTable, func(name string, data []byte, f *parsedFile) bool {
+		var problems problemList
+		defer d.adopt(&problems)
+		d.update(func() { f.calendar = d.calendar })
+		r := newTableReader(declared, v.path, d.files.shown(name), bytes.NewReader(data), &problems)
+		r.calendar = &f.calendar
+		rows := r.read()
+		f.value = Table{Rows: rows, file: r.tableFile()}
+		return problems.count == 0
+	})
+	if f == nil {
+		return Table{}, false
+	}
+	d.update(func() {
+		if !d.calendar.known {
+			d.calendar = f.calendar
+		}
+		d.calendar.used = d.calendar.used || f.calendar.used
+	})
+	t := f.value.(Table)
+	t.by = v
+	return t, true
+}
+
+// Has reports whether the table has a column with any values.
+func (t Table) Has(column string) bool {
+	_, ok := t.file.headings[column]
+	return ok
+}
+
+// Cell returns a single value at the place of a row, counted from 0, for reports.
+func (t Table) Cell(row int, column, text string) Node {
+	at := place{t.file.path, int(t.file.lines[row]), 1}
+	return Node{t.by.doc, &node{kind: scalarNode, at: at, text: text, madeUp: true}, join(t.by.path, column), at}
+}

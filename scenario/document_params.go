@@ -1,0 +1,75 @@
+package scenario
+
+import (
+	"fmt"
+	"reflect"
+	"strings"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// maxOwnParams limits the params that a scenario declares.
+const maxOwnParams = 200
+
+// declareParams gives each parameter of the file the type of the value that it has there.
+func (l *loader) declareParams() {
+	var members []reflect.StructField
+	l.fields = nil
+	params := l.root.present("params")
+	rejoinCalls(params, "params", &l.problemList)
+	for i := 0; params != nil && i < len(params.entries); i++ {
+		e := params.entries[i]
+		if i == maxOwnParams {
+			l.add(e.at, join("params", e.key), faultf("put data into a table", "a scenario has at most %d params", maxOwnParams))
+			break
+		}
+		member := declaredParam(i, e.key, e.value.text)
+		f, _ := newField(member, "param") // it accepts every type that declaredParam chooses
+		f.index = i
+		members, l.fields = append(members, member), append(l.fields, f)
+	}
+	l.ownParams = reflect.StructOf(members)
+}
+
+// declaredParam returns the field for a parameter whose value is written as text.
+func declaredParam(index int, name, text string) reflect.StructField {
+	as := func(t reflect.Type, unit string) reflect.StructField {
+		tag := fmt.Sprintf("param:%q unit:%q", name, unit)
+		return reflect.StructField{Name: fmt.Sprint("P", index), Type: t, Tag: reflect.StructTag(tag)}
+	}
+	number, rest := cutNumber(text)
+	candidates := []reflect.StructField{as(reflect.TypeFor[float64](), "")}
+	for u := range allUnits {
+		if u.factor == "1" {
+			candidates = append(candidates, as(reflect.TypeFor[float64](), u.name))
+		}
+	}
+	if unit := strings.TrimSpace(rest); number != "" && !strings.ContainsAny(unit, " *()+-") {
+		candidates = append(candidates, as(reflect.TypeFor[float64](), unit))
+	}
+	for _, c := range candidates {
+		if f, _ := newField(c, "param"); number != "" {
+			if _, fault := f.parse(text, false); fault == nil {
+				return c
+			}
+		}
+	}
+	lower := strings.TrimSuffix(strings.ToLower(text), ".gz")
+	for _, ending := range []string{".csv", ".tsv", ".geojson", ".json", ".gpx", ".asc"} {
+		if strings.HasSuffix(lower, ending) {
+			return as(reflect.TypeFor[sim.File](), "")
+		}
+	}
+	if lower == "true" || lower == "false" {
+		return as(reflect.TypeFor[bool](), "")
+	}
+	return as(reflect.TypeFor[string](), "")
+}
+
+// newParams returns zero parameters of the type that l.fields describe.
+func (l *loader) newParams() any {
+	if l.hasSections {
+		return reflect.New(l.ownParams).Interface()
+	}
+	return l.scenario.Model.NewParams()
+}
