@@ -165,22 +165,33 @@ func (c *Context) See(id EntityID) (Seen, bool) { return c.shared.engine.See(id)
 // this time. Its id derives from the parent's id and sequence. It gets its own copy of the state,
 // with every slice in it.
 func Spawn[S any](c *Context, k Kind[S], pos Vec, state S) EntityID {
-	info := k.b.prog.Kinds[k.id]
-	if info.grid != nil {
-		pos = info.grid.snap(c, pos)
+	prog := k.b.prog
+	id, p := c.beginSpawn(prog, k.id, &pos)
+	*(*S)(p) = state
+	if codec := prog.Kinds[k.id].codec; !codec.plain() {
+		codec.detach(p)
 	}
-	id, p := c.eng.Spawn(k.id, pos)
-	*(*S)(p), c.shared.own.id = state, 0 // the engine may have moved own.place
-	if !info.codec.plain() {
-		info.codec.detach(p)
-	}
-	if info.grid != nil {
-		info.grid.arrive(c, id, k.id, pos, p)
-	}
-	if groups := k.b.prog.groups; groups != nil {
-		groups.spawned(c, id, k.id)
-	}
+	c.finishSpawn(prog, k.id, pos, id, p)
 	return id
+}
+
+// beginSpawn adds an entity, and returns its state for the caller to fill.
+func (c *Context) beginSpawn(prog *Program, kind uint16, pos *Vec) (EntityID, unsafe.Pointer) {
+	if grid := prog.Kinds[kind].grid; grid != nil {
+		*pos = grid.snap(c, *pos)
+	}
+	id, state := c.eng.Spawn(kind, *pos)
+	c.shared.own.id = 0 // the engine may have moved own.place
+	return id, state
+}
+
+func (c *Context) finishSpawn(prog *Program, kind uint16, pos Vec, id EntityID, state unsafe.Pointer) {
+	if grid := prog.Kinds[kind].grid; grid != nil {
+		grid.arrive(c, id, kind, pos, state)
+	}
+	if prog.groups != nil {
+		prog.groups.spawned(c, id, kind)
+	}
 }
 
 // Remove takes the entity out of the run when the handler returns. Events still to come for it are

@@ -101,10 +101,17 @@ type Event[P any] struct {
 
 // DefineKind declares a kind of entities.
 func DefineKind[S any](b *Builder, name, doc string) Kind[S] {
+	return Kind[S]{b, b.defineKind(name, doc, reflect.TypeFor[S](), func(n int) unsafe.Pointer {
+		return unsafe.Pointer(unsafe.SliceData(make([]S, n*pageSize)))
+	})}
+}
+
+// defineKind declares a kind whose state is of type t, and returns its number.
+func (b *Builder) defineKind(name, doc string, t reflect.Type, newPages func(n int) unsafe.Pointer) uint16 {
 	p := b.prog
-	codec, err := newCodec(reflect.TypeFor[S]())
+	codec, err := newCodec(t)
 	if err != nil {
-		b.faultf("kind %s: state %v: %w", name, reflect.TypeFor[S](), err)
+		b.faultf("kind %s: state %v: %w", name, t, err)
 	}
 	if len(p.Kinds) == maxKinds {
 		b.faultf("kind %s: a model has at most %d kinds", name, maxKinds)
@@ -114,14 +121,13 @@ func DefineKind[S any](b *Builder, name, doc string) Kind[S] {
 			b.faultf("kind %s is declared twice", name)
 		}
 	}
-	info := &KindInfo{Name: name, Doc: doc, codec: codec, size: unsafe.Sizeof(*new(S)),
-		newPages: func(n int) unsafe.Pointer { return unsafe.Pointer(unsafe.SliceData(make([]S, n*pageSize))) }}
+	info := &KindInfo{Name: name, Doc: doc, codec: codec, size: t.Size(), newPages: newPages}
 	info.initial = info.NewStore()
 	if err == nil && !codec.hook && slices.ContainsFunc(codec.fields, func(f codecField) bool { return f.isShareable() }) {
 		info.given = info.NewStore()
 	}
 	p.Kinds = append(p.Kinds, info)
-	return Kind[S]{b, uint16(len(p.Kinds) - 1)}
+	return uint16(len(p.Kinds) - 1)
 }
 
 // DefineEvent declares a type of event. The name appears in records and messages.

@@ -65,7 +65,15 @@ func Define[P any](m Model, setup func(b *Builder, p *P) error) Model {
 	return m
 }
 
-// NewParams returns a pointer to a zero parameter struct; package scenario fills it.
+// DefineWith is Define for parameters that start as a copy of initial. Its unexported fields can
+// hold what a program has configured the model with.
+func DefineWith[P any](m Model, initial P, setup func(b *Builder, p *P) error) Model {
+	m = Define(m, setup)
+	m.params = func() any { return new(initial) }
+	return m
+}
+
+// NewParams returns a pointer to a new parameter struct; package scenario fills it.
 func (m Model) NewParams() any { return m.params() }
 
 // File is a parameter that names a file relative to the scenario; the scenario package reads it.

@@ -96,15 +96,18 @@ func DefineSample(b *Builder, name, unit, doc string) Sample {
 
 // DefineTable declares a table of records.
 func DefineTable[R any](b *Builder, name, doc string) Table[R] {
-	t := reflect.TypeFor[R]()
 	b.mustBePlain("table "+name, *new(R))
-	columns, err := tableColumns(t)
+	id, codec := b.defineTable(name, doc, reflect.TypeFor[R]())
+	return Table[R]{id, codec}
+}
+
+func (b *Builder) defineTable(name, doc string, row reflect.Type) (uint16, *codec) {
+	columns, err := tableColumns(row)
 	if err != nil {
 		b.faultf("table %s: %w", name, err)
 	}
-	c, _ := newCodec(t)
-	id := b.series(SeriesInfo{Name: name, Doc: doc, Kind: TableSeries, Columns: columns, codec: c})
-	return Table[R]{id, c}
+	c, _ := newCodec(row)
+	return b.series(SeriesInfo{Name: name, Doc: doc, Kind: TableSeries, Columns: columns, codec: c}), c
 }
 
 func (b *Builder) series(s SeriesInfo) uint16 {
