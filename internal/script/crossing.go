@@ -1,0 +1,105 @@
+package script
+
+import (
+	"math"
+
+	"go.starlark.net/syntax"
+
+	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/sim"
+)
+
+// This file finds the tick at which a comparison of drifting numbers changes.
+
+// linear returns the rate of a number, or nil if it is not linear in time.
+func linear(e *Expr) func(*Frame) float64 {
+	if !e.Drifts {
+		return func(*Frame) float64 { return 0 }
+	}
+	return e.Rate
+}
+
+// rate returns the rate of the result of an operation, or nil if that is not linear in time.
+func rate(op syntax.Token, a, b *Expr) func(*Frame) float64 {
+	x, y := linear(a), linear(b)
+	switch {
+	case x == nil || y == nil:
+	case op == syntax.PLUS:
+		return func(f *Frame) float64 { return x(f) + y(f) }
+	case op == syntax.MINUS:
+		return func(f *Frame) float64 { return x(f) - y(f) }
+	case op == syntax.STAR && !a.Drifts:
+		return func(f *Frame) float64 { return fp.Unfused(a.Number(f) * y(f)) }
+	case op == syntax.STAR && !b.Drifts:
+		return func(f *Frame) float64 { return fp.Unfused(x(f) * b.Number(f)) }
+	case op == syntax.SLASH && !b.Drifts:
+		return func(f *Frame) float64 { return x(f) / b.Number(f) }
+	}
+	return nil
+}
+
+// nextChange returns Expr.Next of the comparison holds, or nil if it has none.
+func nextChange(op syntax.Token, a, b *Expr, holds func(*Frame) bool) func(*Frame) sim.Time {
+	below := op == syntax.LT || op == syntax.LE
+	switch closing := rate(syntax.MINUS, a, b); {
+	case !a.Drifts && !b.Drifts:
+		return nil
+	case closing != nil:
+		return func(f *Frame) sim.Time {
+			r, is := closing(f), holds(f)
+			if !(r > 0 || r < 0) || (r > 0) != (is == below) {
+				return sim.Never
+			}
+			wait := sim.FromSeconds((b.Number(f) - a.Number(f)) / r)
+			return firstChange(f, holds, is, f.Now.Add(max(wait, 1)))
+		}
+	case a.Cross != nil && !b.Drifts:
+		return crossing(a, b, op == syntax.LT || op == syntax.GE)
+	case b.Cross != nil && !a.Drifts:
+		return crossing(b, a, op == syntax.GT || op == syntax.LE)
+	}
+	return nil
+}
+
+// crossing waits for x to pass a level. If strict, the level itself counts as above.
+func crossing(x, level *Expr, strict bool) func(*Frame) sim.Time {
+	_, highest := level.Range()
+	cross := x.Cross(highest)
+	switch {
+	case cross == nil:
+		return nil
+	case strict:
+		return func(f *Frame) sim.Time { return cross(f, math.Nextafter(level.Number(f), math.Inf(-1))) }
+	}
+	return func(f *Frame) sim.Time { return cross(f, level.Number(f)) }
+}
+
+// firstChange returns the first tick after now at which holds no longer equals is. Rounding puts
+// it near the guess, so the search widens from there.
+func firstChange(f *Frame, holds func(*Frame) bool, is bool, guess sim.Time) sim.Time {
+	now := f.Now
+	defer func() { f.Now = now }()
+	changed := func(t sim.Time) bool {
+		f.Now = t
+		return holds(f) != is
+	}
+	// The change is after low, and no later than high.
+	low, high := now, guess
+	for step := sim.Duration(1); ; step = step.Mul(4) {
+		if high == sim.Never {
+			return sim.Never
+		}
+		if changed(high) {
+			break
+		}
+		low, high = high, high.Add(step)
+	}
+	for step := sim.Duration(1); high.Sub(low) > 1; step = step.Mul(4) {
+		if t := high.Add(-min(step, high.Sub(low)/2)); changed(t) {
+			high = t
+		} else {
+			low = t
+		}
+	}
+	return high
+}

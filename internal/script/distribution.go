@@ -1,0 +1,138 @@
+package script
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/sim"
+)
+
+// distribution is a function that draws a number.
+type distribution struct {
+	name, doc string
+	// scaled are the parameters that have the unit of the result, and plain those that follow.
+	scaled, plain []string
+	// needs says what valid tests.
+	needs string
+	valid func(p [3]float64) bool
+	draw  func(r *sim.Rand, p [3]float64) float64
+	// support says which values it draws.
+	support support
+}
+
+type support uint8
+
+const (
+	anyValue support = iota
+	notNegative
+	// betweenEnds is from the first parameter to the last.
+	betweenEnds
+)
+
+// Distributions lists the functions that draw from the platform's own random stream.
+func Distributions() []Builtin {
+	list := []Builtin{
+		{"chance", "probability", "true with this probability", chance},
+		{"choice", "a, b, ...", "one of the values, each as likely", choice},
+	}
+	for _, d := range distributions() {
+		list = append(list, Builtin{d.name, strings.Join(slices.Concat(d.scaled, d.plain), ", "), d.doc, d.compile})
+	}
+	return list
+}
+
+func distributions() []distribution {
+	positive := func(p [3]float64) bool { return p[0] > 0 && p[1] > 0 }
+	return []distribution{
+		{"uniform", "any value from low to high", []string{"low", "high"}, nil,
+			"low <= high", func(p [3]float64) bool { return p[0] <= p[1] },
+			func(r *sim.Rand, p [3]float64) float64 { return min(r.Uniform(p[0], p[1]), p[1]) }, betweenEnds},
+		{"randint", "a whole number from low to high, both included", nil, []string{"low", "high"},
+			"whole numbers with low <= high", func(p [3]float64) bool {
+				return p[0] <= p[1] && p[0] == math.Trunc(p[0]) && p[1] == math.Trunc(p[1]) && p[1]-p[0] < maxWhole
+			},
+			func(r *sim.Rand, p [3]float64) float64 { return p[0] + float64(r.IntN(int64(p[1]-p[0])+1)) }, betweenEnds},
+		{"triangular", "a value from low to high, most likely near mode", []string{"low", "mode", "high"}, nil,
+			"low <= mode <= high, and low < high", func(p [3]float64) bool { return p[0] <= p[1] && p[1] <= p[2] && p[0] < p[2] },
+			func(r *sim.Rand, p [3]float64) float64 { return max(p[0], min(r.Triangular(p[0], p[1], p[2]), p[2])) }, betweenEnds},
+		{"normal", "a normal value; sd is its standard deviation", []string{"mean", "sd"}, nil,
+			"sd >= 0", func(p [3]float64) bool { return p[1] >= 0 },
+			func(r *sim.Rand, p [3]float64) float64 { return r.Normal(p[0], p[1]) }, anyValue},
+		{"exponential", "the time to the next of independent events", []string{"mean"}, nil,
+			"mean > 0", func(p [3]float64) bool { return p[0] > 0 },
+			func(r *sim.Rand, p [3]float64) float64 { return r.Exp(p[0]) }, notNegative},
+		{"lognormal", "a value whose logarithm is normal, with the standard deviation sigma", []string{"median"}, []string{"sigma"},
+			"median > 0 and sigma >= 0", func(p [3]float64) bool { return p[0] > 0 && p[1] >= 0 },
+			func(r *sim.Rand, p [3]float64) float64 { return fp.Unfused(p[0] * r.LogNormal(0, p[1])) }, notNegative},
+		{"weibull", "a Weibull value, such as a lifetime", []string{"scale"}, []string{"shape"}, "scale > 0 and shape > 0", positive,
+			func(r *sim.Rand, p [3]float64) float64 { return r.Weibull(p[0], p[1]) }, notNegative},
+		{"gamma", "a gamma value, whose mean is scale × shape", []string{"scale"}, []string{"shape"}, "scale > 0 and shape > 0", positive,
+			func(r *sim.Rand, p [3]float64) float64 { return r.Gamma(p[1], p[0]) }, notNegative},
+		{"poisson", "the number of independent events", nil, []string{"mean"},
+			"a mean from 0 to 1e12", func(p [3]float64) bool { return p[0] >= 0 && p[0] <= 1e12 },
+			func(r *sim.Rand, p [3]float64) float64 { return float64(r.Poisson(p[0])) }, notNegative},
+	}
+}
+
+func (d distribution) compile(c *Call) *Expr {
+	c.Takes(slices.Concat(d.scaled, d.plain)...)
+	c.Draws()
+	args := c.alike(d.scaled...)
+	for _, name := range d.plain {
+		args = append(args, c.Arg(name, Type{Kind: Number}))
+	}
+	if len(args) < len(c.params) || slices.ContainsFunc(args, func(e *Expr) bool { return !e.OK() }) {
+		return Failed()
+	}
+	parameters := func(f *Frame) (p [3]float64) {
+		for i, arg := range args {
+			p[i] = arg.Number(f)
+		}
+		if !d.valid(p) || math.IsInf(p[0], 0) || math.IsInf(p[1], 0) || math.IsInf(p[2], 0) {
+			c.Fail(f, "%s needs finite values with %s, not %s", d.name, d.needs, strings.Trim(fmt.Sprint(p[:len(args)]), "[]"))
+		}
+		return p
+	}
+	e := &Expr{Type: args[0].Type, Number: func(f *Frame) float64 { return d.draw(f.Rand, parameters(f)) }}
+	if !slices.ContainsFunc(args, func(e *Expr) bool { return !e.Const }) {
+		p := parameters(nil)
+		e.Number = func(f *Frame) float64 { return d.draw(f.Rand, p) }
+	}
+	switch d.support {
+	case notNegative:
+		e.Within(0, math.Inf(1))
+	case betweenEnds:
+		low, _ := args[0].Range()
+		_, high := args[len(args)-1].Range()
+		e.Within(low, high)
+	}
+	return e
+}
+
+func chance(c *Call) *Expr {
+	c.Takes("probability")
+	c.Draws()
+	p := c.Arg("probability", Type{Kind: Number})
+	if !p.OK() {
+		return p
+	}
+	if low, high := p.Range(); low > 1 || high < 0 {
+		return c.Report("write 0.3 or 30%", "a probability is from 0 to 1")
+	}
+	return &Expr{Type: Type{Kind: Bool}, Bool: func(f *Frame) bool { return f.Rand.Bernoulli(p.Number(f)) }}
+}
+
+func choice(c *Call) *Expr {
+	names := c.TakesMany(2)
+	c.Draws()
+	e := c.Arg(names[0], Type{})
+	for i, name := range names[1:] {
+		// Taking the nth value with a probability of 1/n leaves all as likely.
+		takes := &Expr{Type: Type{Kind: Bool}, Bool: func(f *Frame) bool { return f.Rand.IntN(int64(i)+2) == 0 }}
+		e = choose(c.Place, takes, c.Arg(name, e.Type), e)
+	}
+	return e
+}

@@ -1,0 +1,147 @@
+package script
+
+import (
+	"unsafe"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// Layout says where the fields of a record are. A record holds no pointers.
+type Layout struct {
+	Name   string
+	Fields []Field
+	// Size is in bytes.
+	Size uintptr
+	// Derived lists what else may follow a dot.
+	Derived []Derived
+}
+
+// Derived is a value that is computed from a record.
+type Derived struct {
+	Name, Doc string
+	Get       func(record Memory) *Expr
+}
+
+// Field is a field of a record, or a variable.
+type Field struct {
+	Name, Doc string
+	Type      Type
+	Offset    uintptr
+	Held      Held
+}
+
+// Held says how a number is held in memory.
+type Held uint8
+
+// A number is held as a float64, as an int64, or as an int64 of nanoseconds.
+const (
+	AsFloat Held = iota
+	AsInteger
+	AsTicks
+)
+
+// Add appends a field.
+func (l *Layout) Add(name string, t Type) Field {
+	f := Field{Name: name, Type: t, Offset: l.Size}
+	l.Fields, l.Size = append(l.Fields, f), l.Size+8*uintptr(t.Words())
+	return f
+}
+
+// Field finds a field by name.
+func (l *Layout) Field(name string) (Field, bool) {
+	for _, f := range l.Fields {
+		if f.Name == name {
+			return f, true
+		}
+	}
+	return Field{}, false
+}
+
+// Words returns how many words a value of the type takes, or 0 if it cannot be kept.
+func (t Type) Words() int {
+	switch t.Kind {
+	case Bool, Number, Handle:
+		return 1
+	case Position:
+		return 3
+	case Record:
+		return max(1, int(t.Layout.Size+7)/8)
+	}
+	return 0
+}
+
+// Memory is the start of a record or of the variables.
+type Memory func(*Frame) unsafe.Pointer
+
+// Load compiles the reading of a field.
+func (field Field) Load(in Memory) *Expr {
+	e, at := &Expr{Type: field.Type}, field.Offset
+	switch kind := field.Type.Kind; {
+	case kind == Bool:
+		e.Bool = func(f *Frame) bool { return *(*bool)(unsafe.Add(in(f), at)) }
+	case kind == Handle:
+		e.Handle = func(f *Frame) uint64 { return *(*uint64)(unsafe.Add(in(f), at)) }
+	case kind == Position:
+		e.Vec = func(f *Frame) sim.Vec { return *(*sim.Vec)(unsafe.Add(in(f), at)) }
+	case kind == Record:
+		e.Record = func(f *Frame) unsafe.Pointer { return unsafe.Add(in(f), at) }
+	case field.Held == AsInteger:
+		e.Number = func(f *Frame) float64 { return float64(*(*int64)(unsafe.Add(in(f), at))) }
+	case field.Held == AsTicks:
+		e.Number = func(f *Frame) float64 { return (*(*sim.Duration)(unsafe.Add(in(f), at))).Seconds() }
+	default:
+		e.Number = func(f *Frame) float64 { return *(*float64)(unsafe.Add(in(f), at)) }
+	}
+	return e
+}
+
+// Store compiles the writing of a value of the field's type.
+func (field Field) Store(in Memory, value *Expr) func(*Frame) {
+	at := field.Offset
+	switch kind, number := field.Type.Kind, value.Number; {
+	case kind == Bool:
+		v := value.Bool
+		return func(f *Frame) { *(*bool)(unsafe.Add(in(f), at)) = v(f) }
+	case kind == Handle:
+		v := value.Handle
+		return func(f *Frame) { *(*uint64)(unsafe.Add(in(f), at)) = v(f) }
+	case kind == Position:
+		v := value.Vec
+		return func(f *Frame) { *(*sim.Vec)(unsafe.Add(in(f), at)) = v(f) }
+	case kind == Record:
+		v, size := value.Record, field.Type.Layout.Size
+		return func(f *Frame) { Copy(unsafe.Add(in(f), at), v(f), size) }
+	case field.Held == AsInteger:
+		return func(f *Frame) { *(*int64)(unsafe.Add(in(f), at)) = int64(max(-maxWhole, min(number(f), maxWhole))) }
+	case field.Held == AsTicks:
+		return func(f *Frame) { *(*sim.Duration)(unsafe.Add(in(f), at)) = sim.FromSeconds(number(f)) }
+	default:
+		return func(f *Frame) { *(*float64)(unsafe.Add(in(f), at)) = number(f) }
+	}
+}
+
+// maxWhole is the largest number up to which a float64 holds all whole numbers.
+const maxWhole = 1 << 53
+
+// Copy copies a record.
+func Copy(to, from unsafe.Pointer, size uintptr) {
+	copy(unsafe.Slice((*byte)(to), size), unsafe.Slice((*byte)(from), size))
+}
+
+// Variable compiles a field of Frame.Self, which scripts can read and assign.
+func (field Field) Variable() *Expr {
+	self := func(f *Frame) unsafe.Pointer { return f.Self }
+	e := field.Load(self)
+	e.Assign = func(value *Expr) func(*Frame) { return field.Store(self, value) }
+	if at := field.Offset; field.Type.Kind == Number && field.Held == AsFloat {
+		e.Number = func(f *Frame) float64 { return *(*float64)(unsafe.Add(f.Self, at)) } // saves a call
+	}
+	return e
+}
+
+// Reserve returns memory in Frame.Slots that no other code uses.
+func (c *Compiler) Reserve(words int) Memory {
+	at := c.Slots
+	c.Slots += max(words, 1)
+	return func(f *Frame) unsafe.Pointer { return unsafe.Pointer(&f.Slots[at]) }
+}
