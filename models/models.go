@@ -9,6 +9,7 @@ import (
 	"github.com/simnode/simnode/models/grid"
 	"github.com/simnode/simnode/models/life"
 	"github.com/simnode/simnode/models/phold"
+	"github.com/simnode/simnode/models/platforms"
 	"github.com/simnode/simnode/models/queue"
 	"github.com/simnode/simnode/models/schelling"
 	"github.com/simnode/simnode/models/traffic"
@@ -21,6 +22,6 @@ import (
 func All() []sim.Model {
 	return []sim.Model{
 		airspace.Model(), boids.Model(), crowd.Model(), epidemic.Model(), grid.Model(), life.Model(),
-		phold.Model(), queue.Model(), schelling.Model(), traffic.Model(), wildfire.Model(), wolfsheep.Model(),
+		phold.Model(), platforms.Model(), queue.Model(), schelling.Model(), traffic.Model(), wildfire.Model(), wolfsheep.Model(),
 	}
 }

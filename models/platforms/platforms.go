@@ -1,0 +1,36 @@
+// Package platforms is the model whose scenarios assemble platforms from parts, and holds the
+// built-in parts and services. They use only the exported API of package platform.
+package platforms
+
+import (
+	"slices"
+
+	"github.com/simnode/simnode/platform"
+	"github.com/simnode/simnode/sim"
+)
+
+// author is that of the built-in parts and services.
+const author = "simnode"
+
+// Parts returns the built-in parts and services.
+func Parts() []platform.Part {
+	return []platform.Part{
+		storePart(),
+	}
+}
+
+// Model returns the model, with the built-in parts and services and any of a program's own. One of
+// those replaces a built-in one of the same name.
+func Model(own ...platform.Part) sim.Model {
+	return platform.NewModel(sim.Model{
+		Name:    "platforms",
+		Summary: "platforms assembled from parts and rules, without Go",
+		Doc: "A scenario declares templates of parts, such as movers, sensors and radios, with rules in a small language " +
+			"with units, and places platforms made of them. It declares its own params. The command parts lists the parts, " +
+			"their settings, and what rules can use.",
+		Source:  "The known answers are textbook formulas of search theory, radar, pursuit and attrition.",
+		Check:   "Scenarios give those answers within their confidence intervals, and detections equal a brute-force search.",
+		Limits:  "At most 10 million platforms at the start, of 62 templates with 32 parts, 64 variables and 64 rules each.",
+		Version: 1,
+	}, slices.Concat(Parts(), own)...)
+}

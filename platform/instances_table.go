@@ -1,0 +1,152 @@
+package platform
+
+import (
+	"fmt"
+	"math"
+	"reflect"
+	"slices"
+	"strconv"
+	"unsafe"
+
+	"github.com/simnode/simnode/internal/script"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+)
+
+// column is a column that a table of platforms may have.
+type column struct {
+	name string
+	typ  script.Type
+	// tag holds further tags of its field.
+	tag string
+	// variable is the one that it sets, if any.
+	variable *variable
+}
+
+func (w *World) tableColumns(b *batch) []column {
+	const optional = `optional:"yes"`
+	number := func(x float64) string { return fmt.Sprintf("default:%q", strconv.FormatFloat(x, 'g', -1, 64)) }
+	columns := []column{{"name", textType(), optional, nil}, {"side", textType(), optional, nil}, {"group", textType(), optional, nil},
+		{"status", textType(), optional, nil}, {"strength", plainType(), number(b.public.Strength) + ` min:"0"`, nil},
+		{"signature", plainType(), number(b.public.Signature) + ` min:"0"`, nil}}
+	for axis, name := range w.axisNames() {
+		tag := string(w.axisLimits(axis))
+		if axis == 2 || !w.earth || b.node.Get("in").Written() || b.node.Get("at").Written() {
+			tag += " " + optional
+		}
+		columns = append(columns, column{name, w.axisType(axis), tag, nil})
+	}
+	for _, v := range b.template.vars {
+		c := column{v.Name, v.Type, optional, v}
+		switch {
+		case v.Type.Kind == script.Invalid || slices.ContainsFunc(columns, func(o column) bool { return o.name == v.Name }):
+			continue
+		case v.initial.Const && v.Type.Kind == script.Number && !math.IsInf(v.initial.Number(nil), 0):
+			c.tag = number(v.initial.Number(nil))
+		case v.initial.Const && v.Type.Kind == script.Bool:
+			c.tag = fmt.Sprintf(`default:"%t"`, v.initial.Bool(nil))
+		}
+		columns = append(columns, c)
+	}
+	return columns
+}
+
+// rowType returns the type of the rows of a table. What is no number or bool is written as a name.
+func rowType(columns []column) reflect.Type {
+	fields := make([]reflect.StructField, len(columns))
+	for i, c := range columns {
+		tag := fmt.Sprintf("col:%q unit:%q %s", c.name, c.typ.Dim.Unit(), c.tag)
+		fields[i] = reflect.StructField{Name: fmt.Sprint("Column", i), Type: goType(c.typ), Tag: reflect.StructTag(tag)}
+		if c.typ.Kind != script.Number && c.typ.Kind != script.Bool {
+			fields[i].Type = reflect.TypeFor[string]()
+		}
+	}
+	return reflect.StructOf(fields)
+}
+
+// readTable makes a platform of each row of a table.
+func (w *World) readTable(b *batch) {
+	b.exclude("table", "name", "count")
+	columns := w.tableColumns(b)
+	table, ok := w.resolved(b.node.Get("table")).Table(rowType(columns))
+	if !ok {
+		return
+	}
+	b.positions, b.publics = make([]sim.Vec, table.Rows.Len()), make([]public, table.Rows.Len())
+	w.locate(b)
+	names := map[string]bool{}
+	for i := range b.positions {
+		row, p := table.Rows.Index(i), &b.publics[i]
+		*p = b.public
+		p.Strength, p.Signature = row.Field(4).Float(), row.Field(5).Float()
+		for axis, to := range []*float64{&b.positions[i].X, &b.positions[i].Y, &b.positions[i].Z} {
+			if table.Has(w.axisNames()[axis]) {
+				*to = row.Field(6 + axis).Float()
+			}
+		}
+		cell := func(k int) (scenario.Node, bool) {
+			text := row.Field(k).String()
+			return table.Cell(i, columns[k].name, text), text != ""
+		}
+		if node, ok := cell(0); ok && (names[node.Text()] || w.isPlatform(node.Text())) {
+			node.Errorf("give each its own name", "there is already a platform called %q", node.Text())
+		} else if ok {
+			p.Name, names[node.Text()] = uint32(w.Text(node.Text())), true
+		}
+		if node, ok := cell(1); ok {
+			p.Side = uint32(w.handle(node, sideName))
+		}
+		if node, ok := cell(2); ok {
+			p.Groups |= w.group(node).bit()
+		}
+		if node, ok := cell(3); ok {
+			p.Status = uint32(w.Text(node.Text()))
+		}
+	}
+	for k, c := range columns {
+		if c.variable != nil && table.Has(c.name) {
+			b.values = append(b.values, w.columnValues(table, k, c.variable))
+		}
+	}
+}
+
+func (w *World) isPlatform(name string) bool {
+	e := w.global(name, platformType())
+	return e != nil && e.Type == platformType()
+}
+
+// columnValues returns what sets a variable from a column. Names in it are looked up later, since
+// they may be those of any platform.
+func (w *World) columnValues(table scenario.Table, k int, v *variable) func(int, *script.Frame) {
+	var byName map[string]func(*script.Frame)
+	if v.Type.Kind == script.Handle || v.Type.Kind == script.Position {
+		byName = map[string]func(*script.Frame){"": nil}
+		w.later = append(w.later, func() {
+			for i := range table.Rows.Len() {
+				text := table.Rows.Index(i).Field(k).String()
+				if _, known := byName[text]; !known {
+					byName[text] = v.Variable().Assign(w.cellValue(table.Cell(i, v.Name, text), v.Type))
+				}
+			}
+		})
+	}
+	return func(i int, f *script.Frame) {
+		switch cell := table.Rows.Index(i).Field(k); {
+		case byName == nil:
+			reflect.NewAt(cell.Type(), unsafe.Add(f.Self, v.Offset)).Elem().Set(cell)
+		case cell.String() == "":
+			return
+		default:
+			byName[cell.String()](f)
+		}
+		(*core)(f.Self).Given |= v.bit
+	}
+}
+
+func (w *World) cellValue(cell scenario.Node, t script.Type) *script.Expr {
+	if t.Kind == script.Position {
+		at, _ := w.Position(cell)
+		return script.ConstantPosition(at)
+	}
+	return script.ConstantHandle(t, w.handle(cell, t.Name))
+}

@@ -1,0 +1,284 @@
+package platform
+
+import (
+	"errors"
+	"reflect"
+	"slices"
+	"sync"
+
+	"github.com/simnode/simnode/internal/script"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/spatial"
+)
+
+// NewModel completes the description of a model whose scenarios can use the given parts and
+// services. Of two with one name, the later counts. For the built-in ones and some of your own, call
+// Model of package models/platforms.
+func NewModel(m sim.Model, parts ...Part) sim.Model {
+	var catalogue []Part
+	for _, part := range parts {
+		catalogue = append(slices.DeleteFunc(catalogue, func(o Part) bool { return o.Name == part.Name && o.service == part.service }), part)
+	}
+	return sim.DefineWith(m, params{catalogue: catalogue}, setup)
+}
+
+// params is the scenario.Reader of the model.
+type params struct {
+	catalogue []Part
+	doc       *scenario.Document
+}
+
+// librarySections are those that an included file may have.
+func librarySections() []string {
+	return []string{"include", "sides", "messages", "places", "areas", "routes", "services", "templates"}
+}
+
+func (*params) Sections() []string {
+	return append(librarySections(), "platforms", "results", "lookahead")
+}
+
+func (p *params) Read(doc *scenario.Document) { p.doc = doc }
+
+func (p *params) Schema() map[string]any {
+	schema := map[string]any{}
+	for _, name := range p.Sections() {
+		schema[name] = map[string]any{}
+	}
+	return schema
+}
+
+// World is a scenario that has been set up for one run. It does not change during the run.
+type World struct {
+	doc       *scenario.Document
+	builder   *sim.Builder
+	catalogue []Part
+	// libraries holds the included files, each after those that it includes.
+	libraries []scenario.Node
+
+	space *spatial.Space
+	earth bool
+	// everywhere is the longest range that a platform can have, in metres.
+	everywhere float64
+	places
+	sides    sides
+	groups   []string
+	messages []*MessageType
+	texts    map[Text]string
+
+	definitions []*definition
+	// templates holds those of which there can be platforms, and byKind the same by kind.
+	templates []*template
+	byKind    [64]*template
+	allKinds  sim.KindSet
+	// services is a template without platforms, and common a slot for the signals of all templates.
+	services *template
+	common   *Slot
+	batches  []*batch
+	named    map[sim.EntityID]*named
+	// count is the number of platforms at the start.
+	count int
+
+	lookahead          sim.Duration
+	speed, spawnRadius derived
+	// delay is the longest lookahead that the parts allow, if delayBy names one.
+	delay   sim.Duration
+	delayBy string
+
+	public           sim.Public[public]
+	started, removed Signal[sim.None]
+	told, wake       sim.Event[sim.None]
+	carrying
+	series []*series
+	tables []*table
+	// spare holds values of *Platform.
+	spare sync.Pool
+
+	compilation
+}
+
+// compilation is what only setup needs.
+type compilation struct {
+	compiler    script.Compiler
+	layouts     map[layoutKey]*script.Layout
+	padding     map[*script.Layout][]uintptr
+	globals     map[string][]*script.Expr
+	globalNames []string
+	// openParams are being compiled, and paramUses counts such compilations.
+	usedParams, openParams map[string]bool
+	paramUses              int
+	shared                 map[reflect.Type]any
+	selections             []*selection
+	inboxes                []*Inbox
+	sentByParts            map[*MessageType]bool
+	// ownPositions holds the expressions that stand for the platform's position.
+	ownPositions map[*script.Expr]bool
+	later        []func()
+	// handlers set the handlers of a template, once it has a kind.
+	handlers []func(t *template)
+}
+
+func newWorld(b *sim.Builder, p *params) *World {
+	w := &World{doc: p.doc, builder: b, catalogue: p.catalogue, texts: map[Text]string{0: ""}, named: map[sim.EntityID]*named{}}
+	w.compilation = compilation{
+		layouts: map[layoutKey]*script.Layout{}, globals: map[string][]*script.Expr{}, usedParams: map[string]bool{},
+		openParams: map[string]bool{}, shared: map[reflect.Type]any{}, sentByParts: map[*MessageType]bool{},
+		ownPositions: map[*script.Expr]bool{}, padding: map[*script.Layout][]uintptr{},
+	}
+	w.services = &template{world: w}
+	w.common = &Slot{world: w, template: w.services, at: w.doc.Section("model")}
+	w.started = DefineCommonSignal[sim.None](w.common, "start", "the platform starts")
+	w.removed = DefineCommonSignal[sim.None](w.common, "removed", "the platform leaves the run")
+	w.sides.signal = DefineCommonSignal[relationChange](w.common, "relation_changed", "a side has changed a relation")
+	w.recovered = DefineCommonSignal[recovery](w.common, "recovered", "a platform has come aboard")
+	w.spare.New = func() any { return w.newPlatform() }
+	return w
+}
+
+func (w *World) newPlatform() *Platform {
+	return &Platform{world: w, frame: script.Frame{Slots: make([]uint64, w.compiler.Slots)}}
+}
+
+// errReported ends a setup whose problems are in the document.
+var errReported = errors.New("the scenario has problems")
+
+func setup(b *sim.Builder, p *params) error {
+	if p.doc == nil {
+		return errors.New("platforms come from a scenario file: load one with package scenario")
+	}
+	w := newWorld(b, p)
+	if err := w.readSpace(); err != nil {
+		return err
+	}
+	w.readLibraries(w.doc.Section("include"), 0)
+	w.readSides()
+	w.readMessages()
+	w.readPlaces()
+	w.readTemplates()
+	w.readPlatforms()
+	w.setSpace()
+	w.assemble()
+	results := w.readResults()
+	if w.defineKinds(); w.doc.Failed() {
+		return errReported
+	}
+	w.defineHandlers()
+	w.defineTables()
+	w.addPlatforms()
+	w.draw()
+	b.Results(results)
+	w.warnOfUnused()
+	return nil
+}
+
+// assemble installs all parts and compiles all rules. A rule may use any part's common signals.
+func (w *World) assemble() {
+	w.readServices()
+	for _, t := range append([]*template{w.services}, w.templates...) {
+		for _, s := range t.slots {
+			s.install(s.at)
+		}
+	}
+	for _, t := range w.templates {
+		t.checkMovers()
+	}
+	for _, t := range w.templates {
+		t.compileRules()
+	}
+	for i := 0; i < len(w.later); i++ {
+		w.later[i]()
+	}
+	w.checkMessages()
+}
+
+func (w *World) defineKinds() {
+	for _, t := range w.templates {
+		t.kind = sim.DefineKindOf[core](w.builder, t.name, t.doc, t.stateType())
+		w.byKind[t.kind.Number()], w.allKinds = t, w.allKinds|t.kind.Set()
+	}
+	for _, s := range w.selections {
+		s.resolve(w)
+	}
+	w.setLimits()
+}
+
+func (w *World) defineHandlers() {
+	w.public = sim.DefinePublic[public](w.builder)
+	w.wake = defineEvent(w, "condition", sim.State, func(p *Platform, _ sim.None) { p.core.Wake = sim.Ref{} })
+	w.defineRelations()
+	w.defineCarrying()
+	for _, t := range w.templates {
+		sim.OnStart(t.kind, t.start)
+		for _, set := range w.handlers {
+			set(t)
+		}
+	}
+}
+
+func (w *World) warnOfUnused() {
+	if section := w.doc.Section("params"); section.IsMapping() {
+		for _, e := range section.Entries() {
+			if !w.usedParams[e.Key] {
+				e.Value.Key().Warnf("use it as params."+e.Key+", or remove it", "not used")
+			}
+		}
+	}
+	for _, t := range w.templates {
+		if t.count == 0 && !t.spawned && !t.listed {
+			t.at.Warnf("list it under platforms, or remove it", "no platform is made of this template")
+		}
+	}
+}
+
+// Limits on included files.
+const (
+	maxIncludeDepth = 8
+	maxLibraries    = 100
+)
+
+// readLibraries reads the files that a list names, and those that they include. A file that is
+// named again is skipped.
+func (w *World) readLibraries(list scenario.Node, depth int) {
+	for _, item := range list.Items() {
+		file := w.resolved(item).Include()
+		switch {
+		case !file.Exists() || slices.Contains(w.libraries, file):
+		case depth == maxIncludeDepth:
+			item.Errorf("do two files include each other?", "files are included more than %d deep", maxIncludeDepth)
+		case len(w.libraries) >= maxLibraries:
+			item.Errorf("merge some", "a scenario includes at most %d files", maxLibraries)
+		default:
+			before := w.doc.Problems()
+			file.Known(librarySections()...)
+			w.readLibraries(file.Get("include"), depth+1)
+			if w.libraries = append(w.libraries, file); w.doc.Problems() > before && depth > 0 {
+				return // a circle would be reported on every way into it
+			}
+		}
+	}
+}
+
+// sections returns a section of every included file, and then that of the scenario.
+func (w *World) sections(name string) (list []scenario.Node) {
+	for _, file := range w.libraries {
+		list = append(list, file.Get(name))
+	}
+	return append(list, w.doc.Section(name))
+}
+
+// entries returns the entries of a section in all files, and reports repeated names.
+func (w *World) entries(section string) (list []scenario.Entry) {
+	for _, node := range w.sections(section) {
+		for _, e := range node.Entries() {
+			if i := slices.IndexFunc(list, func(o scenario.Entry) bool { return o.Key == e.Key }); i >= 0 {
+				e.Value.Key().Errorf("choose another name", "%s is already declared at %s", e.Key, list[i].Value.Key().Where())
+				continue
+			}
+			list = append(list, e)
+		}
+	}
+	return list
+}
+
+// Space returns the geometry of the run.
+func (w *World) Space() *spatial.Space { return w.space }

@@ -1,0 +1,91 @@
+package platform
+
+import (
+	"fmt"
+	"hash/fnv"
+	"strings"
+
+	"github.com/simnode/simnode/internal/script"
+	"github.com/simnode/simnode/sim"
+)
+
+// Text returns the handle of a text. It is for setup. The handle is a hash, so that the states of a
+// checkpoint keep their meaning in a fork with other texts.
+func (w *World) Text(s string) Text {
+	if s == "" {
+		return 0
+	}
+	h := fnv.New32a()
+	h.Write([]byte(s))
+	for sum := h.Sum32(); ; sum++ {
+		if known, taken := w.texts[Text(sum)]; !taken || known == s {
+			w.texts[Text(sum)] = s
+			return Text(sum)
+		}
+	}
+}
+
+// String returns the text of a handle.
+func (w *World) String(t Text) string { return w.texts[t] }
+
+// TemplateName returns the name of a template.
+func (w *World) TemplateName(t Template) string { return w.handleText(templateName, uint64(t)) }
+
+// handleText returns the name that a handle stands for.
+func (w *World) handleText(typeName string, h uint64) string {
+	nth := func(n int, name func(i int) string) string {
+		if h == 0 || h > uint64(n) {
+			return ""
+		}
+		return name(int(h - 1))
+	}
+	switch typeName {
+	case script.Text:
+		return w.texts[Text(h)]
+	case relationName:
+		return relationNames()[h%4]
+	case sideName:
+		return nth(len(w.sides.names), func(i int) string { return w.sides.names[i] })
+	case groupName:
+		return nth(len(w.groups), func(i int) string { return w.groups[i] })
+	case templateName:
+		return nth(len(w.templates), func(i int) string { return w.templates[i].name })
+	case areaName:
+		return nth(len(w.areas), func(i int) string { return w.areas[i].name })
+	case routeName:
+		return nth(len(w.routes), func(i int) string { return w.routes[i].name })
+	}
+	if n := w.named[sim.EntityID(h)]; n != nil {
+		return w.texts[Text(n.public.Name)]
+	}
+	if h == 0 {
+		return "nobody"
+	}
+	return fmt.Sprint(h)
+}
+
+// valueText computes a value and formats it for people.
+func (w *World) valueText(e *script.Expr, f *script.Frame) string {
+	switch e.Type.Kind {
+	case script.Bool:
+		return fmt.Sprint(e.Bool(f))
+	case script.Number:
+		return quantityText(e.Number(f), e.Type)
+	case script.Handle:
+		return w.handleText(e.Type.Name, e.Handle(f))
+	case script.Position:
+		v := e.Vec(f)
+		if w.earth {
+			return fmt.Sprintf("{lat: %.6f deg, lon: %.6f deg, alt: %.6g m}", v.Y, v.X, v.Z)
+		}
+		return fmt.Sprintf("{x: %.8g m, y: %.8g m, z: %.6g m}", v.X, v.Y, v.Z)
+	case script.List:
+		_, n := e.List(f)
+		return fmt.Sprintf("a list of %d", n)
+	}
+	var fields []string
+	for _, field := range e.Type.Layout.Fields {
+		fields = append(fields, field.Name+": "+w.valueText(field.Load(e.Record), f))
+	}
+	return "{" + strings.Join(fields, ", ") + "}"
+}

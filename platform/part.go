@@ -1,0 +1,132 @@
+package platform
+
+import (
+	"reflect"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// About describes a part or a service.
+type About struct {
+	// Name is what a scenario writes after "is".
+	Name string
+	// Role says what other parts can use it as, such as "sensor" or "terrain". It may be empty.
+	Role string
+	// Summary is one line, and Doc explains the behaviour.
+	Summary, Doc string
+	Author       string
+	// Version changes whenever the same scenario gives another result.
+	Version int
+	// Example is a typical use, such as "{is: store, capacity: 1 kWh}".
+	Example string
+}
+
+// Part is a kind of part, or of service.
+type Part struct {
+	About
+	service  bool
+	settings reflect.Type
+	install  func(s *Slot, settings any)
+}
+
+// DefinePart defines a kind of part.
+//
+// S is a struct whose exported fields are the settings. They have the tags param, default, unit,
+// min, max, above, enum and doc of sim.Define, and optional:"yes" on one that may be left out. Their
+// types are
+//
+//   - bool, int, float64, sim.Duration, string and []string, which are fixed before the run;
+//   - Number and Formula, which may draw random numbers and use the platform's variables;
+//   - sim.Vec, sim.EntityID, Side, Group, Template, Area, Route and Selection, written as names;
+//   - scenario.Node, for anything else, such as a file.
+//
+// The first Number with the unit "own" gives the part a unit that the user chooses.
+func DefinePart[S any](about About, install func(s *Slot, settings *S)) Part {
+	return Part{About: about, settings: reflect.TypeFor[S](), install: func(s *Slot, settings any) { install(s, settings.(*S)) }}
+}
+
+// DefineService defines a service: a part of the scenario itself, which all platforms share. It has
+// no state, events or signals. It offers parts an interface with Slot.Provide, and may offer
+// scripts functions.
+func DefineService[S any](about About, install func(s *Slot, settings *S)) Part {
+	part := DefinePart(about, install)
+	part.service = true
+	return part
+}
+
+// IsService reports whether DefineService has made it.
+func (p Part) IsService() bool { return p.service }
+
+// The roles that the built-in parts and services have and look for. Each is provided as the type of
+// the same name.
+const (
+	MoverRole   = "mover"
+	SensorRole  = "sensor"
+	RadioRole   = "radio"
+	StoreRole   = "store"
+	TerrainRole = "terrain"
+	WeatherRole = "weather"
+	OutcomeRole = "outcome"
+)
+
+// Mover moves a platform. A template has at most one.
+type Mover interface {
+	// Go sets out for a position.
+	Go(p *Platform, to sim.Vec)
+	Stop(p *Platform)
+}
+
+// Sensor tells of other platforms.
+type Sensor interface {
+	// Detected is raised for each detection.
+	Detected() Signal[Contact]
+	// Lost is raised, with the last detection, when the sensor no longer holds a platform.
+	Lost() Signal[Contact]
+}
+
+// Radio exchanges messages with other platforms.
+type Radio interface {
+	// Send sends a message to all that can receive it.
+	Send(p *Platform, m Message)
+	Inbox() *Inbox
+}
+
+// Store holds an amount of something, in the base unit of its capacity.
+type Store interface {
+	Unit() string
+	Level(p *Platform) float64
+	// Add adds an amount, or takes a negative one, as far as it can. It returns the change.
+	Add(p *Platform, amount float64) float64
+	// Load changes what other parts drain from it in a second.
+	Load(p *Platform, change float64)
+	Emptied() Signal[sim.None]
+}
+
+// Terrain is the ground. Like all services, it is called from many goroutines and never changes.
+type Terrain interface {
+	// Height returns the altitude of the ground at a position, in metres.
+	Height(at sim.Vec) float64
+	// Clear reports whether the ground leaves the line between two positions free.
+	Clear(from, to sim.Vec) bool
+}
+
+// Weather gives the conditions at any place and time.
+type Weather interface {
+	At(where sim.Vec, when sim.Time) Conditions
+}
+
+// Conditions is the weather at one place and time.
+type Conditions struct {
+	// Wind and Current are velocities in m/s, with X to the east and Y to the north.
+	Wind, Current sim.Vec
+	// Visibility is in metres, and may be infinite.
+	Visibility float64
+	// Until is when the conditions at this place next change, or sim.Never.
+	Until sim.Time
+}
+
+// Outcome decides what an effect does.
+type Outcome interface {
+	// Of returns the share of the effect that reaches the target, from 0 for a miss to 1.
+	Of(r *sim.Rand, effect string, by Template, target Contact) float64
+}

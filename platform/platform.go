@@ -1,0 +1,266 @@
+package platform
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"unsafe"
+
+	"github.com/simnode/simnode/internal/script"
+	"github.com/simnode/simnode/sim"
+)
+
+// core is the start of every platform's state. Its variables and the states of its parts follow.
+type core struct {
+	Motion sim.Motion
+	Public public
+	Parent sim.EntityID
+	// Shown is when the platform started, or last ceased to be hidden.
+	Shown sim.Time
+	// Holding has a bit for each rule whose condition is true, and Spent for each that was to fire
+	// once and has.
+	Holding, Spent uint64
+	// Given has a bit for each variable that the platform was made with.
+	Given uint64
+	// Wake is the event at which a condition may next change.
+	Wake sim.Ref
+	// Off and Failed have a bit for each part.
+	Off, Failed uint32
+	Hidden      bool
+	// Generation counts its ancestors that started at the same instant as it did.
+	Generation uint8
+}
+
+// public is what others see of a platform besides its motion.
+type public struct {
+	Strength, Signature float64
+	Name, Status        uint32
+	// Groups has a bit for each group.
+	Groups uint32
+	Side   uint32
+}
+
+// Platform is a platform during one of its events. It is valid until the handler returns.
+type Platform struct {
+	// frame is the first field; see platformOf.
+	frame    script.Frame
+	context  *sim.Context
+	world    *World
+	template *template
+	core     *core
+	// queue holds the signals of the event, and words their records.
+	queue []queued
+	words []uint64
+	// depth is the length of the chain of signals and conditions that led to the running code.
+	depth int
+	// changed is set while what others see of the platform is not published.
+	changed, removed bool
+	// spawns counts the platforms that the event has spawned.
+	spawns int
+}
+
+type queued struct {
+	listeners []listener
+	it        unsafe.Pointer
+	depth     int
+}
+
+// Limits on one event, which end rules that trigger each other for ever.
+const (
+	maxChain   = 1000
+	maxSignals = 1_000_000
+	maxSpawns  = 100_000
+)
+
+// begin returns the platform of an event. Regions run side by side, so each takes its own.
+func (t *template) begin(c *sim.Context, state *core) *Platform {
+	p := t.world.spare.Get().(*Platform)
+	p.context, p.template, p.core, p.spawns = c, t, state, 0
+	p.frame.Now, p.frame.Rand, p.frame.Self, p.frame.Steps = c.Now(), c.Rand(), unsafe.Pointer(state), 0
+	return p
+}
+
+// end completes an event.
+func (p *Platform) end() {
+	if len(p.words) > 0 || p.changed || p.template.conditions != nil {
+		p.settle()
+	}
+	if p.removed {
+		p.removed = false
+		p.context.Remove()
+		p.tellWatchers()
+	}
+	p.world.spare.Put(p)
+}
+
+// settle runs all that follows from a handler at once, and publishes the outcome.
+func (p *Platform) settle() {
+	changed := false
+	for next := 0; ; p.deepen(p.depth) {
+		for ; next < len(p.queue); next++ {
+			q := p.queue[next]
+			p.deepen(q.depth)
+			for _, l := range q.listeners {
+				p.frame.It = q.it
+				l.run(p)
+			}
+		}
+		if p.removed {
+			break
+		}
+		if p.changed {
+			p.changed, changed = false, true
+			for _, f := range p.template.changed {
+				f(p)
+			}
+		}
+		if len(p.queue) == next && !p.changed && !p.testConditions() {
+			break
+		}
+	}
+	p.queue, p.words, p.depth, p.changed = p.queue[:0], p.words[:0], 0, false
+	if p.removed {
+		return
+	}
+	if p.awaitConditions(); changed {
+		p.publish()
+	}
+}
+
+func (p *Platform) deepen(from int) {
+	if p.depth = from + 1; p.depth > maxChain {
+		p.Fail("the rules of %s trigger each other more than %d times at one instant: break the circle, "+
+			"or give one of them a delay with after", p.template.name, maxChain)
+	}
+}
+
+// enqueue queues a signal, and returns memory for its record.
+func (p *Platform) enqueue(to []listener, size uintptr) unsafe.Pointer {
+	if len(p.queue) == maxSignals {
+		p.Fail("the parts and rules of %s raise more than %d events at one instant", p.template.name, maxSignals)
+	}
+	it := p.reserve(size)
+	p.queue = append(p.queue, queued{to, it, p.depth})
+	return it
+}
+
+// reserve returns memory that lasts for the event. If words grows, earlier records stay where they
+// are.
+func (p *Platform) reserve(size uintptr) unsafe.Pointer {
+	at, n := len(p.words), int(size/8)+1
+	p.words = slices.Grow(p.words, n)[:at+n]
+	return unsafe.Pointer(&p.words[at])
+}
+
+func (p *Platform) publish() {
+	if p.core.Hidden && !p.core.Motion.Moving() && p.context.Position() == p.Position() {
+		p.context.Hide()
+	} else if p.world.public.Publish(p.context, p.core.Motion, p.core.Public); p.core.Hidden {
+		p.context.Hide()
+	}
+	p.tellWatchers()
+}
+
+// Fail ends the run with an error, to which the engine adds the platform, event and time.
+func (p *Platform) Fail(format string, args ...any) {
+	panic(&sim.Breach{Reason: fmt.Sprintf(format, args...)})
+}
+
+// Context returns the context of the event, for events, claims and series. Use the methods of the
+// platform to publish, look, spawn and remove.
+func (p *Platform) Context() *sim.Context { return p.context }
+
+// World returns the scenario.
+func (p *Platform) World() *World { return p.world }
+
+// Now returns the time. While a condition is being waited for, it may be a future one.
+func (p *Platform) Now() sim.Time { return p.frame.Now }
+
+// Rand returns the platform's random stream.
+func (p *Platform) Rand() *sim.Rand { return p.frame.Rand }
+
+// ID returns the platform's ID.
+func (p *Platform) ID() sim.EntityID {
+	if p.context == nil {
+		return 0
+	}
+	return p.context.Self()
+}
+
+// Parent returns the platform that has spawned this one, or 0.
+func (p *Platform) Parent() sim.EntityID { return p.core.Parent }
+
+// Template returns the platform's template.
+func (p *Platform) Template() Template { return p.template.handle }
+
+// Name returns the platform's name.
+func (p *Platform) Name() Text { return Text(p.core.Public.Name) }
+
+// Side returns the platform's side.
+func (p *Platform) Side() Side { return Side(p.core.Public.Side) }
+
+// In reports whether the platform is in a group.
+func (p *Platform) In(g Group) bool { return p.core.Public.Groups&g.bit() != 0 }
+
+func (g Group) bit() uint32 { return uint32(uint64(1) << g >> 1) }
+
+// Strength returns how many units the platform stands for.
+func (p *Platform) Strength() float64 { return p.core.Public.Strength }
+
+// SetStrength sets the strength, to no less than 0.
+func (p *Platform) SetStrength(x float64) { setPublic(p, &p.core.Public.Strength, math.Max(x, 0)) }
+
+func setPublic[T comparable](p *Platform, field *T, value T) {
+	if *field != value {
+		*field, p.changed = value, true
+	}
+}
+
+// Motion returns how the platform moves.
+func (p *Platform) Motion() sim.Motion { return p.core.Motion }
+
+// Position returns where the platform is.
+func (p *Platform) Position() sim.Vec { return p.world.space.Position(p.core.Motion, p.frame.Now) }
+
+// Move sets the motion. It must go on from where the platform is, no faster than Slot.Moves has
+// declared. If it stops, the part must have an event at that time.
+func (p *Platform) Move(m sim.Motion) { setPublic(p, &p.core.Motion, m) }
+
+// Remove takes the platform out of the run when the event ends.
+func (p *Platform) Remove() {
+	if !p.removed {
+		p.removed = true
+		p.world.removed.Raise(p, sim.None{})
+	}
+}
+
+// Removed reports whether Remove has been called.
+func (p *Platform) Removed() bool { return p.removed }
+
+// Spawn adds a platform of a template that a setting names, within the distance that Slot.Spawns
+// has declared. It has this platform's side, unless its template has one, and its groups.
+func (p *Platform) Spawn(of Template, at sim.Vec, strength float64) sim.EntityID {
+	return p.spawn(p.world.templates[of-1], at, func(child *core) { child.Public.Strength = strength })
+}
+
+func (p *Platform) spawn(t *template, at sim.Vec, complete func(child *core)) sim.EntityID {
+	// Platforms that spawn as they start could fill the memory in no time, so each generation of
+	// one instant may spawn far fewer than the one before.
+	var generation uint8
+	if p.core.Shown == p.Now() {
+		generation = p.core.Generation
+	}
+	if p.spawns++; p.spawns > maxSpawns>>(7*generation) {
+		p.Fail("%s spawns more than %d platforms at one instant, after %d of its ancestors have started at that instant: "+
+			"spread them over time, with after or every", p.template.name, p.spawns-1, generation)
+	}
+	return sim.SpawnWith(p.context, t.kind, at, func(child *core) {
+		*child = t.newCore(at)
+		child.Generation = generation + 1
+		child.Parent, child.Public.Groups = p.ID(), child.Public.Groups|p.core.Public.Groups
+		if child.Public.Side == 0 {
+			child.Public.Side = p.core.Public.Side
+		}
+		complete(child)
+	})
+}

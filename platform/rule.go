@@ -1,0 +1,297 @@
+package platform
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+	"unsafe"
+
+	"github.com/simnode/simnode/internal/script"
+	"github.com/simnode/simnode/internal/spelling"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+)
+
+// rule is a compiled rule of a template.
+type rule struct {
+	node scenario.Node
+	// name is that of its events, and bit stands for it in core.Holding and core.Spent.
+	name string
+	bit  uint64
+	// at and every are nil unless it has a timer.
+	at, every *script.Expr
+	timer     sim.Event[sim.None]
+	when      *script.Expr
+	// fire runs the rule once it is triggered.
+	fire func(*Platform)
+}
+
+func ruleKeys() []string {
+	return []string{"on", "at", "every", "when", "if", "once", "after", "do", "record", "columns", "tolerance"}
+}
+
+func (t *template) compileRules() {
+	for _, d := range t.line {
+		for _, node := range d.node.Get("rules").Items() {
+			if len(t.rules) == maxRules {
+				node.Errorf("merge some", "a template has at most %d rules", maxRules)
+				return
+			}
+			r := &rule{node: node, name: fmt.Sprintf("%s.rule-%d", t.name, len(t.rules)+1), bit: 1 << len(t.rules)}
+			t.rules = append(t.rules, r)
+			before := t.world.doc.Problems()
+			if node.Known(ruleKeys()...); node.IsMapping() || !node.Exists() {
+				r.compile(t, t.world.doc.Problems() > before)
+			}
+		}
+	}
+}
+
+// compile compiles the rule. If it has unknown keys, those that are missing go unreported.
+func (r *rule) compile(t *template, misspelt bool) {
+	w, has := t.world, func(key string) bool { return r.node.Get(key).Written() }
+	triggers := slices.DeleteFunc([]string{"on", "when", "at", "every"}, func(key string) bool { return !has(key) })
+	if !has("do") && !has("record") && !misspelt {
+		r.node.Errorf("add do, or record", "the rule does nothing")
+	}
+	switch {
+	case len(triggers) == 0 && !misspelt:
+		r.node.Errorf("add on, at, every or when", "nothing triggers the rule")
+	case len(triggers) > 1 && triggers[0] != "at":
+		r.node.Get(triggers[1]).Key().Errorf("for a further condition, write if", "the rule has both %s and %s", triggers[0], triggers[1])
+	}
+	switch {
+	case has("on"):
+		r.compileOn(t)
+	case has("when"):
+		in := t.scope()
+		if in.at = r.node.Get("when"); w.literal(in.at, boolType()) == nil {
+			r.when = w.compiler.Condition(source(in.at), in)
+		}
+		r.fire, t.conditions = r.compileBody(t, t.scope(), r.name), append(t.conditions, r)
+	default:
+		in := t.scope()
+		in.unknownIt = len(triggers) == 0
+		r.compileTimer(t)
+		r.fire = r.compileBody(t, in, r.name)
+	}
+}
+
+// compileOn compiles the rule once for each of its signals, since their records differ.
+func (r *rule) compileOn(t *template) {
+	on := r.node.Get("on")
+	if !on.Exists() || on.IsList() && len(on.Items()) == 0 {
+		on.Errorf("write, for example, \"on: start\"", "no event is named")
+	}
+	for i, item := range on.Items() {
+		in, s := t.scope(), t.signal(item)
+		if in.unknownIt = s == nil; s != nil {
+			in.it = s.layout
+		}
+		if fire := r.compileBody(t, in, fmt.Sprint(r.name, strings.Repeat("'", i))); s != nil {
+			s.listen(t, listener{ruleRank, fire})
+		}
+	}
+}
+
+// signal returns the signal that a node names, or nil after a problem.
+func (t *template) signal(node scenario.Node) *signal {
+	name := node.Text()
+	var names, ofPart, meant []string
+	part, _, _ := strings.Cut(name, ".")
+	for _, s := range append([]*Slot{t.world.common}, t.slots...) {
+		for _, sig := range s.signals {
+			full := strings.TrimPrefix(s.name+"."+sig.name, ".")
+			if full == name {
+				return sig
+			}
+			if sig.name == name {
+				meant = append(meant, full)
+			}
+			if s.name == part {
+				ofPart = append(ofPart, full)
+			} else if !sig.standard {
+				names = append(names, full)
+			}
+		}
+	}
+	if s := t.slot(part); s != nil && s.broken || !node.IsText() {
+		return nil
+	}
+	if ofPart != nil {
+		names = ofPart
+	}
+	help := spelling.Help(name, "events", names)
+	if meant != nil {
+		help = fmt.Sprintf("did you mean %q?", meant[0])
+	}
+	for _, m := range t.world.messages {
+		m.heard = m.heard || strings.HasSuffix("."+name, "."+m.Name) // one problem is enough
+	}
+	node.Errorf(help, "%s has no event %q", t.name, name)
+	return nil
+}
+
+func (r *rule) compileTimer(t *template) {
+	w := t.world
+	if node := r.node.Get("at"); node.Written() {
+		if at, ok := w.resolved(node).Time(); ok {
+			r.at = script.Constant(secondsType(), at.Seconds())
+		} else {
+			r.at = t.duration(node, t.scope(), `min:"0 s"`)
+		}
+		if end := w.builder.End(); r.at.Const && sim.Time(sim.FromSeconds(r.at.Number(nil))) >= end {
+			node.Warnf("correct it, or end", "this is not before the end at %v, so the rule never runs", end)
+		}
+	}
+	if node := r.node.Get("every"); node.Written() {
+		r.every = t.duration(node, t.scope(), `above:"0 s"`)
+	}
+	r.timer = defineEvent(w, r.name, sim.Planned, func(p *Platform, _ sim.None) {
+		if r.fire(p); r.every != nil && p.core.Spent&r.bit == 0 {
+			r.repeat(p)
+		}
+	})
+}
+
+func (t *template) duration(node scenario.Node, in *scope, limits reflect.StructTag) *script.Expr {
+	e := t.world.expression(node, in, script.Want{Type: secondsType()})
+	if !e.OK() {
+		return e
+	}
+	return t.world.common.limited(limits, node, e)
+}
+
+func (r *rule) startTimer(p *Platform) {
+	switch {
+	case r.at != nil:
+		at := sim.Time(sim.FromSeconds(r.at.Number(&p.frame)))
+		if at < p.Now() && r.every != nil {
+			r.repeat(p)
+		} else if at >= p.Now() && at != sim.Never {
+			r.timer.ScheduleAt(p.context, at, sim.None{})
+		}
+	case r.every != nil:
+		r.repeat(p)
+	}
+}
+
+func (r *rule) repeat(p *Platform) {
+	if at := p.Now().Add(max(sim.FromSeconds(r.every.Number(&p.frame)), 1)); at != sim.Never {
+		r.timer.ScheduleAt(p.context, at, sim.None{})
+	}
+}
+
+// compileBody compiles what happens once the rule is triggered.
+func (r *rule) compileBody(t *template, in *scope, name string) func(*Platform) {
+	w := t.world
+	act := r.compileAction(t, in)
+	if node := r.node.Get("after"); node.Written() {
+		act = delayed(w, name+"-after", t.duration(node, in, `min:"0 s"`), in.it, act)
+	}
+	if node := r.node.Get("once"); node.Written() && w.flag(node) {
+		always := act
+		act = func(p *Platform) {
+			if p.core.Spent&r.bit == 0 {
+				p.core.Spent |= r.bit
+				always(p)
+			}
+		}
+	}
+	node := r.node.Get("if")
+	if !node.Written() {
+		return act
+	}
+	holds := w.expression(node, in, script.Want{Type: boolType()}).Bool
+	return func(p *Platform) {
+		if holds(&p.frame) {
+			act(p)
+		}
+	}
+}
+
+func (r *rule) compileAction(t *template, in *scope) func(*Platform) {
+	var steps []func(*script.Frame)
+	do := r.node.Get("do")
+	if do.IsMapping() {
+		do.Errorf("put the script in quotes, or below \"do: |\"", "YAML reads the \": \" in this script as the end of a key")
+		return nil
+	}
+	if do.Written() && !do.Exists() {
+		do.Errorf("write a script, or remove the line", "has no value")
+	}
+	for _, node := range do.Items() {
+		in.at = node
+		steps = append(steps, t.world.compiler.Script(source(node), in))
+	}
+	if record := t.compileRecord(r.node, in); record != nil {
+		steps = append(steps, record)
+	}
+	if len(steps) == 1 {
+		step := steps[0]
+		return func(p *Platform) { step(&p.frame) }
+	}
+	return func(p *Platform) {
+		for _, step := range steps {
+			step(&p.frame)
+		}
+	}
+}
+
+// delayed returns an action that runs act later, with a copy of the record.
+func delayed(w *World, name string, delay *script.Expr, it *script.Layout, act func(*Platform)) func(*Platform) {
+	type payload struct{ It []byte }
+	size, padding := uintptr(0), w.padding[it]
+	if it != nil {
+		size = it.Size
+	}
+	due := defineEvent(w, name, sim.Planned, func(p *Platform, kept payload) {
+		p.frame.It = p.reserve(size)
+		copy(unsafe.Slice((*byte)(p.frame.It), size), kept.It)
+		act(p)
+	})
+	return func(p *Platform) {
+		switch d := sim.FromSeconds(delay.Number(&p.frame)); {
+		case d == 0:
+			act(p)
+		case p.Now().Add(d) != sim.Never:
+			record := unsafe.Slice((*byte)(p.frame.It), size)
+			for _, i := range padding {
+				record[i] = 0 // it is arbitrary, and payloads are part of the digest
+			}
+			due.Schedule(p.context, d, payload{record})
+		}
+	}
+}
+
+// testConditions fires the first rule whose condition has become true, and reports whether there
+// was one.
+func (p *Platform) testConditions() bool {
+	var first *rule
+	for _, r := range p.template.conditions {
+		switch {
+		case p.core.Spent&r.bit != 0:
+		case !r.when.Bool(&p.frame):
+			p.core.Holding &^= r.bit
+		case p.core.Holding&r.bit == 0 && first == nil:
+			first = r
+		}
+	}
+	if first != nil {
+		p.core.Holding |= first.bit
+		first.fire(p)
+	}
+	return first != nil
+}
+
+// awaitConditions schedules an event for the next time at which a condition may change.
+func (p *Platform) awaitConditions() {
+	next := sim.Never
+	for _, r := range p.template.conditions {
+		if r.when.Drifts && p.core.Spent&r.bit == 0 {
+			next = min(next, r.when.Next(&p.frame))
+		}
+	}
+	Reschedule(p, p.world.wake, &p.core.Wake, max(next, p.Now()+1))
+}

@@ -1,0 +1,258 @@
+package platform
+
+import (
+	"math"
+	"slices"
+	"unsafe"
+
+	"github.com/simnode/simnode/internal/script"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+)
+
+// scope is the script.Scope of one value or rule.
+type scope struct {
+	world *World
+	// template is nil in a value that belongs to no platform.
+	template *template
+	// at is the value that is being compiled.
+	at scenario.Node
+	// it is the record of the rule, if any. With unknownIt, a problem has hidden what it is.
+	it        *script.Layout
+	unknownIt bool
+	// withoutParts is set for what is computed before the parts start.
+	withoutParts bool
+}
+
+func (t *template) scope() *scope {
+	if t == t.world.services {
+		return &scope{world: t.world}
+	}
+	return &scope{world: t.world, template: t}
+}
+
+func (s *scope) Text(text string) uint64 { return uint64(s.world.Text(text)) }
+
+func (s *scope) Lookup(name string, want script.Type) *script.Expr {
+	if want.Kind == script.Function {
+		if e := s.function(name); e != nil {
+			return e
+		}
+	}
+	global := s.world.global(name, want)
+	if own := s.own(name); own != nil && (global == nil || global.Type != want || own.Type == want || !own.OK()) {
+		return own
+	}
+	if global != nil {
+		return global
+	}
+	return s.function(name)
+}
+
+// own returns what a name means in the platform or the rule, or nil.
+func (s *scope) own(name string) *script.Expr {
+	switch {
+	case name == "params":
+		return s.world.params()
+	case name == "nobody" || name == "None":
+		return script.ConstantHandle(platformType(), 0)
+	case name == "it" && s.unknownIt:
+		return script.Failed()
+	case name == "it" && s.it != nil:
+		return &script.Expr{Type: script.Type{Kind: script.Record, Layout: s.it}, Record: func(f *script.Frame) unsafe.Pointer { return f.It }}
+	case s.template == nil:
+		return nil
+	}
+	if v := s.template.variable(name); v != nil && v.Type.Kind != script.Invalid {
+		return v.Variable()
+	} else if v != nil {
+		return script.Failed()
+	}
+	for _, t := range []*template{s.template, s.world.services} {
+		if slot := t.slot(name); slot != nil && !s.withoutParts {
+			return slot.object(s.at)
+		}
+	}
+	for _, a := range ownAttributes() {
+		if a.name == name {
+			return a.compile(s.world)
+		}
+	}
+	return nil
+}
+
+// object compiles the name of a part.
+func (s *Slot) object(user scenario.Node) *script.Expr {
+	if !s.install(user) {
+		return script.Failed()
+	}
+	e := &script.Expr{Type: script.Type{Kind: script.Object, Name: "part"}}
+	for _, m := range s.members {
+		e.Members = append(e.Members, script.Member{Name: m.name, Get: m.expr})
+	}
+	return e
+}
+
+func (s *scope) function(name string) *script.Expr {
+	for _, f := range functions() {
+		if f.name == name && (s.template != nil || f.anywhere) {
+			return script.NewFunction(func(c *script.Call) *script.Expr { return f.compile(s, c) })
+		}
+	}
+	if e := s.world.global(name, script.Type{Kind: script.Function}); e != nil && e.Call != nil {
+		return e
+	}
+	return nil
+}
+
+func (s *scope) Names() []string {
+	var names []string
+	if t := s.template; t != nil {
+		names = t.variableNames()
+		for _, slot := range slices.Concat(t.slots, s.world.services.slots) {
+			names = append(names, slot.name)
+		}
+		for _, a := range ownAttributes() {
+			names = append(names, a.name)
+		}
+	}
+	for _, f := range functions() {
+		if s.template != nil || f.anywhere {
+			names = append(names, f.name)
+		}
+	}
+	return slices.Concat(names, []string{"params", "nobody"}, s.world.globalNames)
+}
+
+// Convert lets a record stand for its platform or its position, a platform for its position, and a
+// fixed text for what it names.
+func (s *scope) Convert(e *script.Expr, to script.Type, at script.Place) *script.Expr {
+	switch {
+	case e.Type.Kind == script.Record && (to == platformType() || to == positionType()):
+		fields := slices.DeleteFunc(slices.Clone(e.Type.Layout.Fields), func(f script.Field) bool { return f.Type != to })
+		for _, f := range fields {
+			if len(fields) == 1 || f.Name == "id" || f.Name == "position" {
+				return f.Load(e.Record)
+			}
+		}
+	case e.Type == platformType() && to == positionType() && s.template != nil:
+		return s.positionOf(e, at)
+	case e.Type == textType() && e.Const:
+		if named := s.world.global(s.world.String(Text(e.Handle(nil))), to); named != nil && named.Type == to {
+			return named
+		}
+	}
+	return nil
+}
+
+func (s *scope) Members(of *script.Expr, at script.Place) (list []script.Member) {
+	switch {
+	case of.Type == positionType():
+		return s.coordinates(of)
+	case of.Type != platformType() || s.template == nil:
+		return nil
+	}
+	layout := s.world.common.layoutOf(contactType())
+	field := func(get func(script.Memory) *script.Expr) func() *script.Expr {
+		return func() *script.Expr {
+			e := get(s.contact(of, at))
+			e.Drifts = true // it changes with the other's events
+			return e
+		}
+	}
+	for _, f := range layout.Fields {
+		get := field(f.Load)
+		if f.Name == "position" {
+			get = func() *script.Expr { return s.positionOf(of, at) }
+		}
+		list = append(list, script.Member{Name: f.Name, Get: get})
+	}
+	for _, d := range layout.Derived {
+		list = append(list, script.Member{Name: d.Name, Get: field(d.Get)})
+	}
+	return list
+}
+
+// coordinates lists the members of a position.
+func (s *scope) coordinates(of *script.Expr) (list []script.Member) {
+	w := s.world
+	for axis, name := range w.axisNames() {
+		pick := func(v sim.Vec) float64 { return [...]float64{v.X, v.Y, v.Z}[axis] }
+		list = append(list, script.Member{Name: name, Get: func() *script.Expr {
+			e := &script.Expr{Type: w.axisType(axis), Number: func(f *script.Frame) float64 { return pick(of.Vec(f)) }}
+			if w.ownPositions[of] && (axis == 2 || w.space.Spec().Kind == sim.Plane) {
+				e.Rate = func(f *script.Frame) float64 { return pick(w.space.Velocity(platformOf(f).core.Motion, f.Now)) }
+			}
+			return e.From(of)
+		}})
+	}
+	return list
+}
+
+// attribute is a name that every platform has.
+type attribute struct {
+	name, doc string
+	compile   func(w *World) *script.Expr
+}
+
+func isOwnName(name string) bool {
+	return name == "nobody" || slices.ContainsFunc(ownAttributes(), func(a attribute) bool { return a.name == name })
+}
+
+func ownAttributes() []attribute {
+	number := func(unit string, get func(p *Platform) float64) func(*World) *script.Expr {
+		return func(*World) *script.Expr {
+			return &script.Expr{Type: script.NumberOf(unit), Number: func(f *script.Frame) float64 { return get(platformOf(f)) }}
+		}
+	}
+	handle := func(typeName string, get func(p *Platform) uint64) func(*World) *script.Expr {
+		return func(*World) *script.Expr {
+			return &script.Expr{Type: script.HandleOf(typeName), Handle: func(f *script.Frame) uint64 { return get(platformOf(f)) }}
+		}
+	}
+	return []attribute{
+		{"now", "the time since the start", func(*World) *script.Expr {
+			return &script.Expr{Type: secondsType(), Drifts: true, Rate: func(*script.Frame) float64 { return 1 },
+				Number: func(f *script.Frame) float64 { return f.Now.Seconds() }}
+		}},
+		{"self", "the platform", handle(platformName, func(p *Platform) uint64 { return uint64(p.ID()) })},
+		{"parent", "the platform that has launched or spawned it, or nobody", handle(platformName, func(p *Platform) uint64 { return uint64(p.Parent()) })},
+		{"name", "its name", handle(script.Text, func(p *Platform) uint64 { return uint64(p.Name()) })},
+		{"position", "where it is", (*World).ownPosition},
+		{"speed", "its speed", number("m/s", func(p *Platform) float64 { return p.world.Speed(p.core.Motion, p.Now()) })},
+		{"course", "its direction, clockwise from north", func(w *World) *script.Expr {
+			e := number("deg", func(p *Platform) float64 { return w.Course(p.core.Motion, p.Now()) })(w)
+			e.Drifts = w.earth
+			return e
+		}},
+		{"side", "its side; can be set", publicHandle(sideName, func(p *Platform) *uint32 { return &p.core.Public.Side })},
+		{"status", "a text that others see; can be set", publicHandle(script.Text, func(p *Platform) *uint32 { return &p.core.Public.Status })},
+		{"strength", "how many units it stands for, at least 0; can be set", publicNumber(func(p *Platform) *float64 { return &p.core.Public.Strength })},
+		{"signature", "how easily it is detected, at least 0; can be set", publicNumber(func(p *Platform) *float64 { return &p.core.Public.Signature })},
+	}
+}
+
+func (w *World) ownPosition() *script.Expr {
+	e := &script.Expr{Type: positionType(), Drifts: true, Vec: func(f *script.Frame) sim.Vec { return platformOf(f).Position() }}
+	w.ownPositions[e] = true
+	return e
+}
+
+func publicHandle(typeName string, field func(*Platform) *uint32) func(*World) *script.Expr {
+	return func(*World) *script.Expr {
+		return &script.Expr{Type: script.HandleOf(typeName), Handle: func(f *script.Frame) uint64 { return uint64(*field(platformOf(f))) },
+			Assign: func(value *script.Expr) func(*script.Frame) {
+				return func(f *script.Frame) { setPublic(platformOf(f), field(platformOf(f)), uint32(value.Handle(f))) }
+			}}
+	}
+}
+
+func publicNumber(field func(*Platform) *float64) func(*World) *script.Expr {
+	return func(*World) *script.Expr {
+		e := &script.Expr{Type: plainType(), Number: func(f *script.Frame) float64 { return *field(platformOf(f)) },
+			Assign: func(value *script.Expr) func(*script.Frame) {
+				return func(f *script.Frame) { setPublic(platformOf(f), field(platformOf(f)), math.Max(value.Number(f), 0)) }
+			}}
+		return e.Within(0, math.Inf(1))
+	}
+}

@@ -1,0 +1,163 @@
+package platform
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/simnode/simnode/internal/script"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+)
+
+// Limits on a scenario.
+const (
+	maxSides  = 16
+	maxGroups = 32
+)
+
+type sides struct {
+	// names is indexed by Side - 1, and the tables by Side.
+	names   []string
+	initial [maxSides + 1][maxSides + 1]Relation
+	// changes is nil unless a rule sets a relation. A change adds 4 × its number + the relation to
+	// a total, so the greatest is the latest, and of simultaneous ones the most hostile.
+	changes *[maxSides + 1][maxSides + 1]*sim.Total
+	// listeners are the platforms that are sent changed.
+	listeners *sim.Group
+	changed   sim.Event[relationChange]
+	signal    Signal[relationChange]
+}
+
+type relationChange struct {
+	Side     Side     `param:"side" doc:"the side that has changed its mind"`
+	Toward   Side     `param:"toward" doc:"the side that it regards"`
+	Relation Relation `param:"relation" doc:"how it regards it"`
+}
+
+// Relation returns how the platform's side regards another.
+func (p *Platform) Relation(to Side) Relation {
+	s, own := &p.world.sides, p.Side()
+	if s.changes != nil && s.changes[own][to] != nil && p.context != nil {
+		if tally := s.changes[own][to].Read(p.context); tally.Count > 0 {
+			return Relation(tally.Max) % 4
+		}
+	}
+	return s.initial[own][to]
+}
+
+func (w *World) readSides() {
+	for i, name := range relationNames() {
+		w.declareHandle(relationName, name, scenario.Node{}, i)
+	}
+	var entries []scenario.Entry
+	for _, section := range w.sections("sides") {
+		if section.IsMapping() {
+			entries = append(entries, section.Entries()...)
+			continue
+		}
+		for _, item := range section.Items() {
+			entries = append(entries, scenario.Entry{Key: item.Text(), Value: item.Key()})
+		}
+	}
+	if len(entries) > maxSides {
+		entries[maxSides].Value.Key().Errorf("tell platforms apart by groups", "a scenario has at most %d sides", maxSides)
+		entries = entries[:maxSides]
+	}
+	for i, e := range entries {
+		validName(e.Key, e.Value.Key())
+		w.sides.names, w.sides.initial[i+1][i+1] = append(w.sides.names, e.Key), Friendly
+		w.declareHandle(sideName, e.Key, e.Value.Key(), i+1)
+	}
+	w.readRelations(entries)
+}
+
+// readRelations reads how the sides regard each other. A relation is mutual unless both state one.
+func (w *World) readRelations(entries []scenario.Entry) {
+	var stated [maxSides + 1][maxSides + 1]bool
+	for i, e := range entries {
+		e.Value.Known(relationNames()...)
+		for relation, name := range relationNames() {
+			for _, item := range e.Value.Get(name).Items() {
+				own, other := i+1, w.handle(item, sideName)
+				if other == 0 {
+					continue
+				}
+				if stated[own][other] {
+					item.Errorf("keep one", "%s has two relations to %s", e.Key, item.Text())
+				}
+				stated[own][other], w.sides.initial[own][other] = true, Relation(relation)
+				if !stated[other][own] {
+					w.sides.initial[other][own] = Relation(relation)
+				}
+			}
+		}
+	}
+}
+
+// setRelation compiles set_relation.
+func (s *scope) setRelation(c *script.Call) *script.Expr {
+	c.Takes("side", "relation")
+	w, sides := s.world, &s.world.sides
+	side, relation := c.Arg("side", script.HandleOf(sideName)).Handle, c.Arg("relation", script.HandleOf(relationName)).Handle
+	if sides.changes == nil {
+		sides.changes = new([maxSides + 1][maxSides + 1]*sim.Total)
+	}
+	return script.NewAction(func(f *script.Frame) {
+		p := platformOf(f)
+		change := relationChange{p.Side(), Side(side(f)), Relation(relation(f))}
+		total := sides.changes[change.Side][change.Toward]
+		if total == nil {
+			c.Fail(f, "a platform without a side has no relations: give both platforms one")
+		}
+		if p.Relation(change.Toward) != change.Relation {
+			total.Add(p.context, float64(4*(total.Read(p.context).Count+1)+int64(change.Relation)))
+			sides.changed.Broadcast(p.context, sides.listeners, w.lookahead, change)
+			sides.changed.Schedule(p.context, w.lookahead, change)
+		}
+	})
+}
+
+// defineRelations declares what changes of relations need, if a rule makes any.
+func (w *World) defineRelations() {
+	s := &w.sides
+	if s.changes == nil {
+		return
+	}
+	for i, own := range s.names {
+		for k, other := range s.names {
+			s.changes[i+1][k+1] = sim.DefineTotal(w.builder, fmt.Sprintf("%s toward %s", own, other), "", "")
+		}
+	}
+	var kinds sim.KindSet
+	for _, t := range w.templates {
+		if t.watchers != nil || t.conditions != nil || s.signal.Heard(t.handle) {
+			kinds |= t.kind.Set()
+		}
+	}
+	s.listeners = sim.DefineGroup(w.builder, "relations", kinds)
+	s.changed = defineEvent(w, "relation-changed", sim.System, func(p *Platform, change relationChange) {
+		s.signal.Raise(p, change)
+		if change.Side == p.Side() {
+			for _, f := range p.template.changed {
+				f(p)
+			}
+		}
+	})
+}
+
+// group returns the group of a name, which exists by being mentioned.
+func (w *World) group(node scenario.Node) Group {
+	name := w.resolved(node).Text()
+	switch i := slices.Index(w.groups, name); {
+	case i >= 0:
+		return Group(i + 1)
+	case !node.IsText() || !validName(name, node):
+		return 0
+	case len(w.groups) == maxGroups:
+		node.Errorf("keep the rest in a variable, or in the status", "a scenario has at most %d groups", maxGroups)
+		return 0
+	}
+	w.groups = append(w.groups, name)
+	w.declareHandle(groupName, name, node, len(w.groups))
+	return Group(len(w.groups))
+}

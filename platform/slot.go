@@ -1,0 +1,286 @@
+package platform
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+	"unsafe"
+
+	"github.com/simnode/simnode/internal/spelling"
+	"github.com/simnode/simnode/internal/units"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+)
+
+// Slot is one named part of one template. During setup, the part declares itself through it.
+type Slot struct {
+	world    *World
+	template *template
+	name     string
+	part     Part
+	// bit stands for the part in core.Off and core.Failed.
+	bit uint32
+	// at is where the part was written, and settings holds its keys, inherited ones included.
+	at       scenario.Node
+	settings []scenario.Entry
+	// own is the dimension of the unit "own", and hasOwn is set once a setting has chosen it.
+	own    units.Dim
+	hasOwn bool
+	stage  stage
+	// broken is set if the part's names are unknown, so that their uses cannot be checked.
+	broken bool
+
+	members  []*Member
+	signals  []*signal
+	provided any
+	start    []func(*Platform)
+	switched []func(*Platform, bool)
+	figures  []func(*Platform) []Figure
+	// failed and repaired are raised by SetFailed.
+	failed, repaired Signal[sim.None]
+}
+
+type stage uint8
+
+const (
+	declared stage = iota
+	installing
+	installed
+)
+
+// Name returns the name that the template gives the part.
+func (s *Slot) Name() string { return s.name }
+
+// About describes the part in the slot.
+func (s *Slot) About() About { return s.part.About }
+
+// Template returns the template that has the slot.
+func (s *Slot) Template() Template { return s.template.handle }
+
+// World returns the scenario.
+func (s *Slot) World() *World { return s.world }
+
+// Builder returns the builder of the run, for series, networks and groups. Kinds and limits are
+// declared by this package.
+func (s *Slot) Builder() *sim.Builder { return s.world.builder }
+
+// Unit returns the base unit that "own" stands for.
+func (s *Slot) Unit() string { return s.own.Unit() }
+
+// String names the part with its template, as in "drone.eye".
+func (s *Slot) String() string { return strings.TrimPrefix(s.template.name+"."+s.name, ".") }
+
+// Setting returns a setting as it was written, or a missing node at the place of the part.
+func (s *Slot) Setting(name string) scenario.Node {
+	if i := slices.IndexFunc(s.settings, func(e scenario.Entry) bool { return e.Key == name }); i >= 0 {
+		return s.settings[i].Value
+	}
+	return s.at.Key().Get(name)
+}
+
+// Errorf reports a problem of the part as a whole. Help says what to do.
+func (s *Slot) Errorf(help, format string, args ...any) { s.at.Key().Errorf(help, format, args...) }
+
+// Later calls f when all parts and rules of all templates are known.
+func (s *Slot) Later(f func()) { s.world.later = append(s.world.later, f) }
+
+// OnStart calls f when a platform starts, before its rules and in the order of the parts.
+func (s *Slot) OnStart(f func(p *Platform)) { s.start = append(s.start, f) }
+
+// OnChange calls f after a platform has changed its motion or what else others can see of it.
+func (s *Slot) OnChange(f func(p *Platform)) { s.template.changed = append(s.template.changed, f) }
+
+// Provide offers other parts the value of the part's role.
+func (s *Slot) Provide(role any) { s.provided = role }
+
+// Find returns what the part or service with a role provides. The setting, a string, may name it;
+// otherwise it is the only one with that role, and there may be none.
+func Find[T any](s *Slot, role, setting string) (provided T, ok bool) {
+	all := FindAll[T](s, role, setting)
+	if len(all) > 1 {
+		s.Setting(setting).Errorf(fmt.Sprintf("name one with %q", setting+": NAME"), "%s can use only one %s, and there are %d", s, role, len(all))
+	}
+	if len(all) != 1 {
+		return provided, false
+	}
+	return all[0], true
+}
+
+// Need is like Find, but reports a problem if there is none.
+func Need[T any](s *Slot, role, setting string) (provided T, ok bool) {
+	before := s.world.doc.Problems()
+	if provided, ok = Find[T](s, role, setting); !ok && s.world.doc.Problems() == before {
+		s.Lacks(role)
+	}
+	return provided, ok
+}
+
+// Lacks reports that the part needs one with a role.
+func (s *Slot) Lacks(role string) {
+	if slices.ContainsFunc(s.template.slots, func(o *Slot) bool { return o.broken }) {
+		return // it may be that one
+	}
+	var names []string
+	where := "the parts of " + s.template.name
+	for _, part := range s.world.catalogue {
+		if part.Role == role {
+			if names = append(names, part.Name); part.service {
+				where = "services"
+			}
+		}
+	}
+	s.Errorf(fmt.Sprintf("add one of these to %s: %s", where, strings.Join(names, ", ")), "%s needs a %s", s, role)
+}
+
+// FindAll is like Find for all parts that the setting names or, without it, that have the role.
+func FindAll[T any](s *Slot, role, setting string) (all []T) {
+	others := slices.DeleteFunc(slices.Concat(s.template.slots, s.world.services.slots), func(o *Slot) bool {
+		return o == s || o.part.Role != role
+	})
+	if s.Setting(setting).Exists() {
+		others = s.named(s.Setting(setting), role+"s", others)
+	}
+	for _, o := range others {
+		if !o.install(s.at) {
+			continue
+		}
+		if provided, ok := o.provided.(T); ok {
+			all = append(all, provided)
+		} else if !s.world.doc.Failed() {
+			s.Errorf("this is a bug in one of the two", "%s is a %s, but does not provide a %v", o, role, reflect.TypeFor[T]())
+		}
+	}
+	return all
+}
+
+// Parts returns the other parts of the template that a setting names or, without it, all of them.
+func (s *Slot) Parts(setting string) []*Slot {
+	others := slices.DeleteFunc(slices.Clone(s.template.slots), func(o *Slot) bool { return o == s })
+	if s.Setting(setting).Exists() {
+		return s.named(s.Setting(setting), "other parts", others)
+	}
+	return others
+}
+
+func (s *Slot) named(list scenario.Node, what string, among []*Slot) (found []*Slot) {
+	var names []string
+	for _, o := range among {
+		names = append(names, o.name)
+	}
+	for _, item := range list.Items() {
+		name := s.world.resolved(item).Text()
+		if i := slices.Index(names, name); i >= 0 {
+			found = append(found, among[i])
+		} else if o := s.template.slot(name); o == nil || !o.broken {
+			item.Errorf(spelling.Help(name, what, names), "%q is not among the %s of %s", name, what, s.template.name)
+		}
+	}
+	return found
+}
+
+// Shared returns the scenario's one value of type T, through which the parts of different templates
+// can find each other during setup.
+func Shared[T any](s *Slot) *T {
+	t := reflect.TypeFor[T]()
+	if s.world.shared[t] == nil {
+		s.world.shared[t] = new(T)
+	}
+	return s.world.shared[t].(*T)
+}
+
+// install installs the part unless that is done, and reports whether it can be used by what is
+// written at a place.
+func (s *Slot) install(user scenario.Node) bool {
+	switch {
+	case s.stage == installing:
+		user.Errorf("use a variable, and set it in a rule", "the settings of %s depend on the part itself", s)
+		return false
+	case s.stage == declared && !s.broken:
+		s.stage = installing
+		s.runInstall()
+		s.stage = installed
+	}
+	return !s.broken
+}
+
+func (s *Slot) runInstall() {
+	defer func() {
+		if r := recover(); r != nil {
+			if s.broken = true; !s.world.doc.Failed() {
+				s.Errorf("this is a bug in the part", "%s cannot be installed: %v", s.part.Name, r)
+			}
+		}
+	}()
+	s.world.doc.DependsOn(fmt.Sprint(s.part.Name, " ", s.part.Version))
+	settings := s.readSettings()
+	if !s.part.service {
+		s.addSwitches()
+	}
+	s.part.install(s, settings)
+}
+
+// State is where the platforms of a template hold an S for one part.
+type State[S any] struct {
+	template *template
+	offset   uintptr
+}
+
+// DefineState declares a state of the part. Like that of a kind, S is plain data, and starts zero.
+func DefineState[S any](s *Slot) State[S] {
+	s.mustBePart("DefineState")
+	return State[S]{s.template, s.template.addField(s.name, reflect.TypeFor[S]())}
+}
+
+// Of returns the state in a platform of the slot's template.
+func (s State[S]) Of(p *Platform) *S {
+	if p.template != s.template {
+		panic(&sim.Breach{Reason: "a part has asked for its state in a platform of another template"})
+	}
+	return (*S)(unsafe.Add(unsafe.Pointer(p.core), s.offset))
+}
+
+func (s *Slot) mustBePart(function string) {
+	if s.part.service {
+		panic("a service cannot call " + function)
+	}
+}
+
+// DefineEvent declares an event of the part, which it schedules or sends through Platform.Context.
+// A platform of any template can handle it.
+func DefineEvent[P any](s *Slot, name string, class sim.Priority, h func(p *Platform, payload P)) sim.Event[P] {
+	s.mustBePart("DefineEvent")
+	return defineEvent(s.world, s.String()+"."+name, class, h)
+}
+
+func defineEvent[P any](w *World, name string, class sim.Priority, h func(p *Platform, payload P)) sim.Event[P] {
+	e := sim.DefineEvent[P](w.builder, name, class)
+	w.handlers = append(w.handlers, func(t *template) {
+		sim.Handle(t.kind, e, func(c *sim.Context, state *core, payload P) {
+			p := t.begin(c, state)
+			h(p, payload)
+			p.end()
+		})
+	})
+	return e
+}
+
+// DefineClaim declares a claim whose name is unique in the scenario. A platform of any template can
+// make it, and can be its target; see sim.OnClaim and sim.OnAnswer.
+func DefineClaim(s *Slot, name string, decide func(target *Platform) bool, answer func(p *Platform, a sim.Answer)) *sim.Claim {
+	claim := sim.DefineClaim(s.world.builder, name)
+	s.world.handlers = append(s.world.handlers, func(t *template) {
+		sim.OnClaim(t.kind, claim, func(c *sim.Context, state *core) bool {
+			p := t.begin(c, state)
+			granted := decide(p)
+			p.end()
+			return granted
+		})
+		sim.OnAnswer(t.kind, claim, func(c *sim.Context, state *core, a sim.Answer) {
+			p := t.begin(c, state)
+			answer(p, a)
+			p.end()
+		})
+	})
+	return claim
+}

@@ -1,0 +1,291 @@
+package platform
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+)
+
+// A crossing can be computed only from motions that are known. So a watcher reviews, once in a
+// period, all that could reach its radius before the next review, and a platform that publishes
+// tells the watchers that it could reach. Both use one reach.
+
+// watcher is what the platforms of a template watch.
+type watcher struct {
+	template *template
+	at       scenario.Node
+	whom     Selection
+	radius   float64
+	// told is called when another platform has changed.
+	told func(p *Platform, other sim.EntityID)
+	// reach and period follow from the radius and the speed limit.
+	reach  float64
+	period sim.Duration
+}
+
+// minReview is the shortest time between two reviews, unless a small torus needs a shorter one.
+const minReview = 10 * sim.Second
+
+func (w *World) addWatcher(v *watcher) *watcher {
+	v.template.watchers = append(v.template.watchers, v)
+	return v
+}
+
+// derive sets reach and period. Others are seen a lookahead late, and are told a lookahead late.
+func (v *watcher) derive(w *World, speed float64) {
+	v.reach, v.period = min(v.radius, w.everywhere), sim.Forever
+	if speed == 0 || v.radius >= w.everywhere {
+		return
+	}
+	late := fp.Unfused(2 * w.lookahead.Seconds())
+	period := min(max(v.radius/speed/4, minReview.Seconds()), (w.everywhere-v.radius)/speed/2-late)
+	if period < w.lookahead.Seconds() && w.space.Spec().Kind == sim.Torus {
+		v.at.Errorf("make the space larger, or the distance or the lookahead smaller",
+			"a distance of %g m cannot be watched on so small a torus at %g m/s", v.radius, speed)
+	}
+	period = max(period, w.lookahead.Seconds())
+	v.period, v.reach = sim.FromSeconds(period), min(v.radius+fp.Unfused(2*speed*(period+late)), w.everywhere)
+}
+
+// nextReview returns when a watcher that has been visible since a time must look again. Until two
+// lookaheads after that, it may not have been told of a change.
+func (v *watcher) nextReview(now, since sim.Time) sim.Time {
+	lookahead := v.template.world.lookahead
+	for _, t := range []sim.Time{since.Add(lookahead), since.Add(lookahead.Mul(2))} {
+		if now < t {
+			return t
+		}
+	}
+	return now.Add(v.period)
+}
+
+// audience is the watchers that the platforms of a template must tell of a change.
+type audience struct {
+	// kinds are found by a query, and few by their IDs, which is faster in a crowd.
+	kinds sim.KindSet
+	few   []sim.EntityID
+	reach float64
+}
+
+// maxFew is the most platforms of a template that an audience lists by ID.
+const maxFew = 32
+
+func (p *Platform) tellWatchers() {
+	a, w := &p.template.audience, p.world
+	for _, id := range a.few {
+		if s, ok := p.context.See(id); ok && s.Distance <= a.reach {
+			w.told.Send(p.context, id, w.lookahead, sim.None{})
+		}
+	}
+	if a.kinds != 0 {
+		for _, s := range p.context.Near(a.reach, a.kinds) {
+			w.told.Send(p.context, s.ID, w.lookahead, sim.None{})
+		}
+	}
+}
+
+// joinWatchers gives each template its audience, and both sides the range that they need.
+func (w *World) joinWatchers(speed float64) {
+	for _, t := range w.templates {
+		for _, v := range t.watchers {
+			v.derive(w, speed)
+			t.looks.raise(v.reach, v.at.Path())
+			for _, seen := range w.templates {
+				if w.Includes(v.whom, seen.handle) {
+					seen.addAudience(v)
+				}
+			}
+		}
+	}
+	if slices.ContainsFunc(w.templates, func(t *template) bool { return t.watchers != nil }) {
+		w.told = defineEvent(w, "changed-nearby", sim.System, func(p *Platform, _ sim.None) {
+			for _, v := range p.template.watchers {
+				v.told(p, p.context.Source())
+			}
+		})
+	}
+}
+
+func (t *template) addAudience(v *watcher) {
+	a, by := &t.audience, v.template
+	a.reach = max(a.reach, v.reach)
+	t.looks.raise(v.reach, v.at.Path())
+	if by.spawned || by.count > maxFew {
+		a.kinds |= by.kind.Set()
+		return
+	}
+	a.few = append(a.few, by.ids...)
+	slices.Sort(a.few)
+	a.few = slices.Compact(a.few)
+}
+
+// Zone is a moving part of the space around a platform, such as the cover of a sensor.
+type Zone struct {
+	Whom Selection
+	// Radius is the farthest that the zone reaches, in metres.
+	Radius float64
+	// Test reports whether another platform is in the zone, and the next time at which that may
+	// change if both keep their motions. If it is nil, the zone is all within Radius.
+	Test func(p *Platform, other *sim.Seen) (inside bool, until sim.Time)
+	// Entered and Left are called at the exact tick. Left gets nil for a platform that is gone.
+	// Neither may call Platform.Near.
+	Entered func(p *Platform, other *sim.Seen)
+	Left    func(p *Platform, id sim.EntityID, other *sim.Seen)
+}
+
+// Watch follows who is in a zone while its part is working.
+type Watch struct {
+	zone    Zone
+	slot    *Slot
+	watcher *watcher
+	state   State[watching]
+	wake    sim.Event[sim.None]
+}
+
+type watching struct {
+	// Others holds, by ID, those that are inside or may come in.
+	Others []watched
+	// Since is when the watch began, and Review when all must be looked at again.
+	Since, Review sim.Time
+	Wake          sim.Ref
+}
+
+type watched struct {
+	ID     sim.EntityID
+	Until  sim.Time
+	Inside bool
+}
+
+// Watch declares a zone. The part has at most one.
+func (s *Slot) Watch(z Zone) *Watch {
+	w := &Watch{zone: z, slot: s, state: DefineState[watching](s)}
+	if z.Test == nil {
+		w.zone.Test = func(p *Platform, other *sim.Seen) (bool, sim.Time) { return p.Within(other, z.Radius) }
+	}
+	w.watcher = s.world.addWatcher(&watcher{template: s.template, at: s.at.Key(), whom: z.Whom, radius: z.Radius, told: w.told})
+	w.wake = DefineEvent(s, "crossing", sim.Interaction, w.woken)
+	s.OnStart(w.restart)
+	s.OnSwitch(func(p *Platform, _ bool) { w.restart(p) })
+	s.OnChange(w.Refresh)
+	return w
+}
+
+// Within is the Zone.Test of a circle around the platform.
+func (p *Platform) Within(other *sim.Seen, radius float64) (inside bool, until sim.Time) {
+	return p.within(*other.Motion, radius)
+}
+
+func (p *Platform) within(other sim.Motion, radius float64) (inside bool, until sim.Time) {
+	space := p.world.space
+	if until = space.NextWithin(p.core.Motion, other, radius, p.Now()); until > p.Now() {
+		return false, until
+	}
+	return true, space.NextBeyond(p.core.Motion, other, radius, p.Now())
+}
+
+// Inside yields the platforms in the zone, by ID.
+func (w *Watch) Inside(p *Platform) func(yield func(sim.EntityID) bool) {
+	return func(yield func(sim.EntityID) bool) {
+		for _, o := range w.state.Of(p).Others {
+			if o.Inside && !yield(o.ID) {
+				return
+			}
+		}
+	}
+}
+
+func (w *Watch) restart(p *Platform) {
+	w.state.Of(p).Since = p.Now()
+	w.Refresh(p)
+}
+
+// Refresh tests all platforms anew. Call it when the zone has changed.
+func (w *Watch) Refresh(p *Platform) {
+	s := w.state.Of(p)
+	var near []sim.Seen
+	if s.Review = sim.Never; w.slot.Working(p) {
+		near, s.Review = p.Near(w.watcher.reach, w.zone.Whom), w.watcher.nextReview(p.Now(), s.Since)
+	}
+	for i := range s.Others {
+		s.Others[i].Until = -1 // not found yet
+	}
+	for i := range near {
+		w.test(p, s, near[i].ID, &near[i])
+	}
+	w.retest(p, s)
+}
+
+func (w *Watch) woken(p *Platform, _ sim.None) {
+	s := w.state.Of(p)
+	if s.Wake = (sim.Ref{}); p.Now() >= s.Review {
+		w.Refresh(p)
+		return
+	}
+	w.retest(p, s)
+}
+
+func (w *Watch) told(p *Platform, other sim.EntityID) {
+	s := w.state.Of(p)
+	w.look(p, s, other)
+	w.retest(p, s)
+}
+
+// retest tests those whose time has come, forgets those that are out for good, and waits for the
+// next.
+func (w *Watch) retest(p *Platform, s *watching) {
+	next := s.Review
+	for i := range s.Others {
+		if o := &s.Others[i]; o.Until <= p.Now() {
+			w.look(p, s, o.ID)
+		}
+		next = min(next, s.Others[i].Until)
+	}
+	s.Others = slices.DeleteFunc(s.Others, func(o watched) bool { return !o.Inside && o.Until == sim.Never })
+	Reschedule(p, w.wake, &s.Wake, next)
+}
+
+func (w *Watch) look(p *Platform, s *watching, id sim.EntityID) {
+	if other, ok := p.context.See(id); ok && w.slot.Working(p) && p.Matches(w.zone.Whom, &other) {
+		w.test(p, s, id, &other)
+		return
+	}
+	w.test(p, s, id, nil)
+}
+
+func (w *Watch) test(p *Platform, s *watching, id sim.EntityID, other *sim.Seen) {
+	now := watched{ID: id, Until: sim.Never}
+	if other != nil {
+		now.Inside, now.Until = w.zone.Test(p, other)
+		now.Until = max(now.Until, p.Now()+1)
+	}
+	i, known := slices.BinarySearchFunc(s.Others, id, func(o watched, id sim.EntityID) int { return cmp.Compare(o.ID, id) })
+	was := known && s.Others[i].Inside
+	if known {
+		s.Others[i] = now
+	} else if now.Inside || now.Until <= s.Review {
+		s.Others = slices.Insert(s.Others, i, now)
+	}
+	switch {
+	case now.Inside && !was:
+		w.zone.Entered(p, other)
+	case was && !now.Inside:
+		w.zone.Left(p, id, other)
+	}
+}
+
+// Reschedule moves the event that ref refers to, if any, to another time; sim.Never cancels it. Its
+// handler should set ref to zero.
+func Reschedule(p *Platform, e sim.Event[sim.None], ref *sim.Ref, at sim.Time) {
+	if *ref != (sim.Ref{}) {
+		if ref.At == at && at > p.Now() {
+			return
+		}
+		p.context.Cancel(*ref)
+	}
+	if *ref = (sim.Ref{}); at != sim.Never {
+		*ref = e.ScheduleAt(p.context, at, sim.None{})
+	}
+}
