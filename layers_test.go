@@ -24,7 +24,7 @@ stats picture k8s/image internal/asrun
 internal/inputs
 sim
 spatial design internal/netdraw internal/script
-partition
+partition internal/tracks
 lbts loadbalance
 checkpoint
 archive

@@ -209,6 +209,8 @@ type Program struct {
 	// TraceDetails makes a trace of events include their payloads and their handlers' log lines;
 	// see Observation.Details.
 	TraceDetails bool
+	// Tracks is nil unless the scenario asks for tracks.
+	Tracks *Tracks
 	// StopEvery is the interval between the times at which entities may stop the run; 0 means
 	// never.
 	StopEvery Duration

@@ -1,0 +1,61 @@
+package sim
+
+import (
+	"fmt"
+	"time"
+	"unsafe"
+)
+
+// OpMove marks an observation of TraceSeries that is no handled event but a publication, a hiding
+// or a removal. An engine makes these only for tracks.
+const OpMove = OpRow + 1
+
+// Tracks describes the tracks that a scenario asks for. They affect no result.
+type Tracks struct {
+	// Formats lists the files' extensions: geojson, czml or kml.
+	Formats []string
+	// Kinds tells, by kind, whether its entities are tracked.
+	Kinds []bool
+	// Named is set if the user chose the kinds, and so expects tracks of each.
+	Named bool
+	// Tolerance is how far a track may be from its entity at any time, in metres.
+	Tolerance float64
+	// Start is the date at time 0.
+	Start time.Time
+	// Origin is the longitude and latitude of the point (0, 0) of a plane or torus.
+	Origin Vec
+	// Added lists the scenario's entities of the tracked kinds, which the Program forgets once it
+	// runs. Program.SetTracks fills it.
+	Added []AddedEntity
+}
+
+// AddedEntity is an entity of the scenario as setup left it.
+type AddedEntity struct {
+	ID    EntityID
+	Kind  uint16
+	Pos   Vec
+	Label string
+}
+
+// SetTracks sets p.Tracks. The program must have a space, and must not have run.
+func (p *Program) SetTracks(t Tracks) {
+	t.Added = nil
+	for i, kind := range p.EntityKind {
+		if k, id := p.Kinds[kind], EntityID(i+1); t.Kinds[kind] {
+			label := k.TrackLabel(id, k.InitialStore().At(p.EntityState[i]))
+			t.Added = append(t.Added, AddedEntity{id, kind, p.EntityPos[i], label})
+		}
+	}
+	p.Tracks = &t
+}
+
+// TrackLabel is Label, but turns a panic into the label, since what is recorded must not decide
+// whether a run succeeds.
+func (k *KindInfo) TrackLabel(id EntityID, state unsafe.Pointer) (label string) {
+	defer func() {
+		if v := recover(); v != nil {
+			label = clipped(fmt.Sprint("the label panicked: ", v))
+		}
+	}()
+	return k.Label(id, state)
+}
