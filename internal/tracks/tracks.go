@@ -1,0 +1,132 @@
+package tracks
+
+import (
+	"bufio"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// Formats returns the names of the formats, which are also the extensions of their files.
+func Formats() []string { return []string{"geojson", "czml", "kml"} }
+
+// FileName returns the name of the file in a format.
+func FileName(format string) string { return "tracks." + format }
+
+// Set collects the moves of a run and writes their tracks. Close must be called.
+type Set struct {
+	prog   *sim.Program
+	sorter sorter
+	// limit is maxPoints, except in tests.
+	limit int
+	// published tells, by kind, whether any entity has published.
+	published []bool
+	// last is the latest time of a move, or of a motion's stop.
+	last sim.Time
+}
+
+// NewSet returns a Set for p.Tracks. It may create a file at the path scratch.
+func NewSet(p *sim.Program, scratch string) *Set {
+	return &Set{prog: p, sorter: sorter{path: scratch, limit: batchBytes}, limit: maxPoints, published: make([]bool, len(p.Kinds))}
+}
+
+// Add takes an observation with sim.OpMove. The order of the calls does not matter.
+func (s *Set) Add(o *sim.Observation) error {
+	m, err := Decode(o)
+	if err != nil || int(m.Kind) >= len(s.published) {
+		return errInvalid
+	}
+	s.published[m.Kind] = s.published[m.Kind] || m.Action == Publish
+	if s.last = max(s.last, m.Time); m.Motion.Stop != sim.Never {
+		s.last = max(s.last, m.Motion.Stop)
+	}
+	return s.sorter.add(&m, o.Row)
+}
+
+// Close removes the scratch file.
+func (s *Set) Close() error { return s.sorter.close() }
+
+// Write writes the tracks up to the time end, to one file for each of the program's formats. It
+// returns warnings about the tracks that are missing.
+func (s *Set) Write(end sim.Time, files []io.Writer) (warnings []string, err error) {
+	settings := s.prog.Tracks
+	g, err := newGlobe(s.prog.Space, settings.Origin)
+	if err != nil {
+		return nil, err
+	}
+	if end == sim.Never {
+		end = s.last
+	}
+	docs, err := s.begin(end, files)
+	if err != nil {
+		return nil, err
+	}
+	found := make([]bool, len(s.prog.Kinds))
+	var failed error
+	t := &tracer{globe: g, tolerance: settings.Tolerance, end: end, limit: s.limit, emit: func(p *part) {
+		found[p.kind] = true
+		for _, d := range docs {
+			if err := d.add(p); failed == nil {
+				failed = err
+			}
+		}
+	}}
+	err = s.sorter.each(func(m *Move) error {
+		if m.Action != Add || !s.published[m.Kind] {
+			t.move(m)
+		}
+		return failed
+	})
+	if err != nil {
+		return nil, err
+	}
+	t.finish()
+	for _, d := range docs {
+		d.format.end()
+		if err = d.Flush(); err != nil {
+			return nil, err
+		}
+	}
+	return s.warnings(found, t.cutShort), nil
+}
+
+func (s *Set) begin(end sim.Time, files []io.Writer) (docs []*document, err error) {
+	for i, name := range s.prog.Tracks.Formats {
+		d := &document{Writer: bufio.NewWriterSize(files[i], 1<<16), prog: s.prog, endMs: int64(end / millisecond)}
+		switch name {
+		case "geojson":
+			d.format = geoJSON{d}
+		case "czml":
+			d.format = czml{d}
+		case "kml":
+			d.format = kml{d}
+		default:
+			return nil, errors.New("unknown format of tracks " + name + ": use " + strings.Join(Formats(), ", "))
+		}
+		d.format.begin()
+		docs = append(docs, d)
+	}
+	return docs, nil
+}
+
+func (s *Set) warnings(found []bool, cutShort int) (list []string) {
+	var missing []string
+	some := false
+	for kind, tracked := range s.prog.Tracks.Kinds {
+		if some = some || found[kind]; tracked && !found[kind] {
+			missing = append(missing, s.prog.Kinds[kind].Name)
+		}
+	}
+	if len(missing) > 0 && (s.prog.Tracks.Named || !some) {
+		list = append(list, fmt.Sprintf("record.tracks: there are no tracks of kind %s, because no such entity published a position and stayed visible",
+			strings.Join(missing, ", ")))
+	}
+	if cutShort > 0 {
+		list = append(list, fmt.Sprintf("record.tracks: %d of the tracks end early, at %d points or at an altitude of %g m: "+
+			"raise record.track_tolerance, or shorten the run", cutShort, s.limit, maxAltitude))
+	}
+	return list
+}
