@@ -42,7 +42,8 @@ func (d *reader) observation(p *sim.Program) sim.Observation {
 	if o.Row = d.blob(); len(o.Row) == 0 {
 		o.Row = nil
 	}
-	if d.Err() == nil && (int(o.Series) >= len(p.Series) && o.Series != sim.TraceSeries || o.Op > sim.OpRow) {
+	valid := int(o.Series) < len(p.Series) && o.Op <= sim.OpRow || o.Series == sim.TraceSeries && o.Op <= sim.OpMove
+	if d.Err() == nil && !valid {
 		d.fail("observation of series %d (of %d) with operation %d", o.Series, len(p.Series), o.Op)
 	}
 	return o

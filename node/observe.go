@@ -47,18 +47,21 @@ func (r *region) Observe(series uint16, op sim.Op, v float64) {
 
 // ObserveRow implements sim.Engine.
 func (r *region) ObserveRow(series uint16, size int) []byte {
-	b := r.obs
+	row := r.obs.newRow(size)
+	if r.world.sink != nil {
+		r.observe(series, sim.OpRow, 0, row)
+	}
+	return row
+}
+
+func (b *obsBatch) newRow(size int) []byte {
 	if cap(b.rows)-len(b.rows) < size {
 		// Existing rows continue to point into the old array.
 		b.rows = make([]byte, 0, max(2*cap(b.rows), size, 4096))
 	}
 	n := len(b.rows)
 	b.rows = b.rows[:n+size]
-	row := b.rows[n : n+size : n+size]
-	if r.world.sink != nil {
-		r.observe(series, sim.OpRow, 0, row)
-	}
-	return row
+	return b.rows[n : n+size : n+size]
 }
 
 func (r *region) observe(series uint16, op sim.Op, v float64, row []byte) {

@@ -30,7 +30,8 @@ type PartOptions struct {
 	// Capacity is the relative speed of one of the member's workers, for load balancing; 0 means
 	// unspecified.
 	Capacity float64
-	// Observe enables the collection of observations, and Trace adds one for every event handled.
+	// Observe enables the collection of observations, with those for Program.Tracks. Trace adds one
+	// for every event handled.
 	Observe, Trace bool
 	// Bins and ChainLimit have the same meaning as Options.Bins and Options.ChainLimit.
 	Bins       int
@@ -127,7 +128,7 @@ func NewPart(ctx context.Context, p *sim.Program, o PartOptions) (*Part, error) 
 		}
 	}
 	if o.Observe || o.Trace {
-		options.Sink = placeholderSink{}
+		options.Sink, options.Tracks = placeholderSink{}, p.Tracks
 	}
 	if err := Check(p, options); err != nil {
 		return nil, err

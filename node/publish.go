@@ -33,7 +33,8 @@ func (r *region) Publish(m sim.Motion, public sim.Body) {
 	if r.world.tagged {
 		kind |= taggedKind(r.ctx.PublicType() << kindBits)
 	}
-	if !v.published(slot) {
+	first := !v.published(slot)
+	if first {
 		if r.refuseTile("publish"); r.kinds[r.self.kind].leave != nil {
 			r.breach("an entity on a grid cannot publish: others see its cell, and the value that Occupy gives it")
 		}
@@ -49,6 +50,9 @@ func (r *region) Publish(m sim.Motion, public sim.Body) {
 	own := v.own(slot)
 	own.at, own.sent = now, v.sent.tail
 	r.announce(p)
+	if r.tracked() {
+		r.observePublication(m, first)
+	}
 }
 
 // announce completes p, a publication of the current entity that is already in view.sent, and sends
@@ -80,6 +84,9 @@ func (r *region) Hide() {
 	p := v.sent.push()
 	*p = publication{hide: true}
 	r.announce(p)
+	if r.tracked() {
+		r.observeLeave(r.self.seq)
+	}
 }
 
 // unpublish announces that the current entity is being removed, if it has ever published.

@@ -29,6 +29,9 @@ type Options struct {
 	Sink sim.Sink
 	// Trace adds an observation for every event handled.
 	Trace bool
+	// Tracks, if not nil, adds an observation with sim.OpMove for every publication, hiding and
+	// removal of its kinds.
+	Tracks *sim.Tracks
 	// Bins is the number of equal intervals of simulated time in which each region's events are
 	// counted; 0 disables the counts.
 	Bins int

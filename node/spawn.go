@@ -117,6 +117,9 @@ func (r *region) remove(slot uint32, e *entity) {
 		leave(r.ctx)
 	} else if r.view != nil {
 		r.unpublish()
+		if r.tracked() {
+			r.observeLeave(e.seq + 1)
+		}
 	}
 	r.removedDigest += r.entityDigest(e)
 	r.kinds[e.kind].store.Free(e.state)

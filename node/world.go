@@ -38,6 +38,8 @@ type world struct {
 	trace      bool
 	sink       sim.Sink
 	bins       int
+	// tracks is Options.Tracks, or nil without a sink.
+	tracks *sim.Tracks
 	// large is set if some event type has a payload that is too large for a message.
 	large bool
 	// tagged is true if the model has several types of attributes, which publications must tell
@@ -139,6 +141,9 @@ func newWorld(ctx context.Context, p *sim.Program, o Options, m *members) (*worl
 		chainLimit: o.ChainLimit, trace: o.Trace && o.Sink != nil, sink: o.Sink, bins: o.Bins,
 		cutEvery: sim.Forever, buffers: make([][]byte, o.Regions),
 		tagged: p.PublicTypes() > 1, maxLead: math.Inf(1), sight: make([]float64, o.Regions),
+	}
+	if o.Sink != nil {
+		w.tracks = o.Tracks
 	}
 	w.hop, w.large = max(w.declaredHop(), o.hop), slices.ContainsFunc(p.Events, (*sim.EventInfo).Large)
 	for i, k := range p.Kinds {

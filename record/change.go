@@ -136,6 +136,9 @@ func (r *Recorder) catchUp(fresh []*output) error {
 		tables[i] = among(s.table)
 	}
 	return r.spool.read(r.series, func(o *sim.Observation) (bool, error) {
+		if o.Op == sim.OpMove {
+			return true, nil
+		}
 		if o.Series == sim.TraceSeries {
 			return true, events.write(r.eventRow(o))
 		}

@@ -18,8 +18,14 @@ func textOrNull(text []byte) cell {
 	return textCell(text)
 }
 
-// trace records one handled event, at level raw.
+// trace records one handled event, at level raw, or one move of a track.
 func (r *Recorder) trace(o *sim.Observation) error {
+	if o.Op == sim.OpMove {
+		if r.tracks == nil {
+			return nil
+		}
+		return r.spool.add(o)
+	}
 	if r.lateEvents != nil {
 		if err := r.spool.add(o); err != nil {
 			return err

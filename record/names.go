@@ -1,11 +1,19 @@
 package record
 
-import "github.com/simnode/simnode/sim"
+import (
+	"github.com/simnode/simnode/internal/tracks"
+	"github.com/simnode/simnode/sim"
+)
 
 // Names lists the files that a recording of p may leave in o.Dir. It creates none.
 func Names(p *sim.Program, o Options) (names []string) {
+	if t := tracksOf(p, o); t != nil {
+		for _, format := range t.Formats {
+			names = append(names, tracks.FileName(format))
+		}
+	}
 	if o.Level < Statistical {
-		return nil
+		return names
 	}
 	var tables []string
 	for _, info := range p.Series {

@@ -21,7 +21,8 @@ type output struct {
 	dir, name string
 	columns   []column
 	// out is nil until the file is created or reopened.
-	out  *appender
+	out *appender
+	// rows is nil if the file is no table.
 	rows rowWriter
 	// durable is true if the file is synced before it gets its final name.
 	durable bool
@@ -73,8 +74,10 @@ func (o *output) fail(err error) error {
 }
 
 // finish completes the file and renames it to its final name.
-func (o *output) finish() error {
-	err := o.rows.close()
+func (o *output) finish() (err error) {
+	if o.rows != nil {
+		err = o.rows.close()
+	}
 	if err == nil {
 		err = o.out.flush()
 	}

@@ -28,8 +28,10 @@ type Recorder struct {
 	outputs []*output
 	// lateEvents are the event files that Finish makes from the spool.
 	lateEvents table
-	// spool is nil unless the recording is resumable and its level is above off.
+	// spool is nil unless the level is above off, and the recording is resumable or has tracks.
 	spool *spool
+	// tracks is nil unless Finish is to write tracks.
+	tracks *sim.Tracks
 	// traced is true if there are event files, even if the level has since been lowered. late is
 	// true if the recording was once at level off, so that the spool lacks the observations of that
 	// time.
@@ -38,6 +40,7 @@ type Recorder struct {
 	failed   error
 	finished bool
 	complete []string
+	warnings []string
 	row      []cell
 	names    arena
 	// delta is set for a Parquet recording that an earlier release started. It keeps that release's
@@ -87,6 +90,9 @@ func New(p *sim.Program, o Options) (*Recorder, error) {
 	if err := r.begin(); err != nil {
 		return nil, errors.Join(err, r.Discard())
 	}
+	if err := r.spoolAdded(); err != nil {
+		return nil, errors.Join(err, r.Discard())
+	}
 	return r, nil
 }
 
@@ -104,7 +110,7 @@ func prepare(p *sim.Program, o Options) (*Recorder, error) {
 	if o.Bins == 0 && p.Steps.Every > 0 {
 		g = newGrid(p.Steps.Rows(p.End))
 	}
-	r := &Recorder{prog: p, options: o, cursor: g.cursor()}
+	r := &Recorder{prog: p, options: o, cursor: g.cursor(), tracks: tracksOf(p, o)}
 	for _, info := range p.Series {
 		if info.Kind == sim.GaugeSeries && !slices.IsSorted(info.At) {
 			return nil, fmt.Errorf("gauge %s: sample times must be in ascending order", info.Name)
@@ -122,9 +128,9 @@ func prepare(p *sim.Program, o Options) (*Recorder, error) {
 
 // plan sets up the outputs for the spool, the tables and the events, without opening them.
 func (r *Recorder) plan() {
-	if r.options.Resumable {
+	if r.options.Resumable || r.tracks != nil {
 		r.spool = newSpool(r.output(spoolName, nil))
-		r.spool.saved = true
+		r.spool.saved = r.options.Resumable
 	}
 	if r.options.Level < Statistical {
 		return
@@ -296,8 +302,8 @@ func (r *Recorder) observe(o *sim.Observation) error {
 
 // spools reports whether the next observation of s goes into the spool.
 func (r *Recorder) spools(s *series) bool {
-	if r.options.Rebin {
-		return true
+	if !r.options.Resumable || r.options.Rebin {
+		return r.options.Rebin
 	}
 	return s.info.Kind == sim.TableSeries && (s.late != nil || len(s.kept.times) < keptRows)
 }
@@ -399,7 +405,7 @@ func (r *Recorder) Finish(end sim.Time) error {
 		r.blank(s.stats.Bins, end)
 	}
 	r.mu.Unlock()
-	err := errors.Join(r.convert(), r.writeStatistics(end))
+	err := errors.Join(r.convert(), r.writeStatistics(end), r.writeTracks(end))
 	for _, o := range r.outputs {
 		if failed := o.finish(); failed != nil {
 			err = errors.Join(err, failed)
@@ -410,6 +416,9 @@ func (r *Recorder) Finish(end sim.Time) error {
 	r.outputs = nil
 	if r.spool == nil {
 		return err
+	}
+	if !r.options.Resumable {
+		return errors.Join(err, r.spool.discard())
 	}
 	return errors.Join(err, r.spool.close(), r.syncDir())
 }
@@ -449,6 +458,9 @@ func (r *Recorder) fill(late []*output) error {
 		}
 	}
 	return r.spool.read(r.series, func(o *sim.Observation) (bool, error) {
+		if o.Op == sim.OpMove {
+			return true, nil
+		}
 		if o.Series == sim.TraceSeries {
 			return true, r.lateEvents.write(r.eventRow(o))
 		}
@@ -485,5 +497,5 @@ func (r *Recorder) blank(bins []float64, end sim.Time) {
 }
 
 // Outputs returns the names of the files that Finish completed, relative to Dir: tables in the
-// order of declaration, events, series, series.labels, timeline.
+// order of declaration, events, series, series.labels, timeline, tracks.
 func (r *Recorder) Outputs() []string { return slices.Clone(r.complete) }

@@ -56,6 +56,7 @@ func (r *Recorder) Save() ([]byte, error) {
 //     Rebin was and is set or the saved level is off. Tables that were not written before are
 //     complete, except after level off, when they start at the resume, as events do. Event
 //     recording cannot be restarted once it has been stopped.
+//   - The tracked kinds must stay the same, but all other settings of tracks may change.
 //   - The end time and the number of bins may change if Rebin is set and the level was never off.
 //
 // A damaged state, or a missing, short or altered file, gives a *DamageError. A released recording
@@ -113,6 +114,9 @@ func planResume(p *sim.Program, o Options, state []byte) (*Recorder, *saved, err
 func (r *Recorder) compare(s *saved) error {
 	o := r.options
 	if err := r.compareFiles(s); err != nil {
+		return err
+	}
+	if err := r.compareTracks(s); err != nil {
 		return err
 	}
 	if !r.changed(s) {

@@ -40,7 +40,7 @@ func (s *Salvager) Take(from string) (files int, err error) {
 	err = s.unspool(from)
 	entries, unread := os.ReadDir(from)
 	for _, e := range entries {
-		if info, err := e.Info(); err != nil || info.Size() == 0 || e.Name() == spoolName+partial || asrun.Is(e.Name()) {
+		if info, err := e.Info(); err != nil || info.Size() == 0 || e.Name() == spoolName+partial || e.Name() == sortedName || asrun.Is(e.Name()) {
 			continue
 		}
 		if failed := os.Rename(filepath.Join(from, e.Name()), filepath.Join(s.options.Dir, e.Name())); failed != nil {

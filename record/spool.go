@@ -25,13 +25,16 @@ const (
 	// withDetails is added to the kind of an event if the length and the text of its details
 	// follow.
 	withDetails = 1 << 16
+	// asMove is added to the kind instead if the observation is a move, and its row follows.
+	asMove = 2 << 16
 )
 
 // spool is an append-only file of observations, in blocks of about 64 KB.
 //
 // An observation starts with its series + 1 (0 for an event) and the time since the previous one in
-// the block. An event continues with key, sequence, entity, kind and optional details; a row with
-// its entity and bytes; and a value with its operation and the value.
+// the block. An event continues with key, sequence, entity, kind and optional details; a move of
+// a track likewise, without key and sequence; a row with its entity and bytes; and a value with its
+// operation and the value.
 type spool struct {
 	*output
 	block []byte
@@ -46,6 +49,10 @@ func (s *spool) add(o *sim.Observation) error {
 	b := binary.AppendUvarint(s.block, uint64(o.Series+1))
 	b = binary.AppendUvarint(b, uint64(o.Time-s.last))
 	switch {
+	case o.Op == sim.OpMove:
+		b = binary.AppendUvarint(append(b, 0, 0), uint64(o.Entity))
+		b = binary.AppendUvarint(b, uint64(o.Kind)+asMove)
+		b = append(binary.AppendUvarint(b, uint64(len(o.Row))), o.Row...)
 	case o.Series == sim.TraceSeries:
 		b = binary.AppendUvarint(b, o.Key)
 		b = binary.AppendUvarint(b, o.Seq)
@@ -162,9 +169,12 @@ func readObservation(r *reader, now sim.Time, series []*series) (o sim.Observati
 	o.Time = now + sim.Time(r.integer(math.MaxInt64-int64(now)))
 	if o.Series == sim.TraceSeries {
 		o.Key, o.Seq, o.Entity = r.Uvarint(), r.Uvarint(), sim.EntityID(r.Uvarint())
-		kind := r.integer(withDetails + math.MaxUint16)
+		kind := r.integer(asMove + math.MaxUint16)
 		if o.Kind = uint16(kind); kind >= withDetails {
 			o.Row = r.Bytes(r.count())
+		}
+		if kind >= asMove {
+			o.Op = sim.OpMove
 		}
 		return o
 	}

@@ -20,6 +20,7 @@ import (
 //	run     level and formats (1 byte each), number of bins, end, time reached
 //	series  their number, then each series' declaration, sample times and meter; for a
 //	        table also the number of kept rows, and the rows if the spool lacks them
+//	tracks  the names of the tracked kinds; only with formatTracks
 //
 // The XXH64 of all this follows (8 bytes, little endian). Version 2 has the same layout. It is used
 // for recordings with Parquet files, and means that these have no delta encoding.
@@ -104,6 +105,8 @@ const (
 	formatLate
 	// formatDetails is set if events have the columns of sim.Program.TraceDetails.
 	formatDetails
+	// formatTracks is set if the spool has the moves of tracks.
+	formatTracks
 	formatsEnd
 
 	formatsAsked = formatCSV | formatParquet | formatRebin
@@ -131,6 +134,9 @@ func (r *Recorder) formatBits() byte {
 	if r.traced && r.prog.TraceDetails {
 		b |= formatDetails
 	}
+	if r.tracks != nil {
+		b |= formatTracks
+	}
 	if r.late {
 		b |= formatLate
 	}
@@ -146,6 +152,8 @@ type saved struct {
 	grid    grid
 	now     sim.Time
 	series  []savedSeries
+	// tracked is Recorder.trackedKinds.
+	tracked string
 }
 
 type savedSeries struct {
@@ -180,6 +188,9 @@ func (r *Recorder) encode(files []FileState) []byte {
 		if r.spool == nil || r.late {
 			b = s.kept.save(b)
 		}
+	}
+	if r.tracks != nil {
+		b = appendString(b, r.trackedKinds())
 	}
 	return sealState(b)
 }
@@ -228,6 +239,9 @@ func decodeState(state []byte, series []*series) (*saved, error) {
 			return nil, err
 		}
 		s.series = append(s.series, next)
+	}
+	if s.formats&formatTracks != 0 {
+		s.tracked = r.string()
 	}
 	if r.Err() != nil || r.Len() > 0 {
 		return nil, &DamageError{"", reason(nil, "%d bytes follow its end", r.Len())}

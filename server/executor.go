@@ -188,7 +188,8 @@ func (e *executor) prepare(s *task, data []byte) error {
 	program, run := s.plan.Program, s.plan.Saved(saved.PolicyOf(spec.Checkpoints))
 	s.run, run.Sample = &run, sample
 	o := node.PartOptions{
-		Owner: s.job.Owner, Map: s.job.Map(), Me: s.me, Workers: e.workers, Observe: len(program.Series) > 0, Trace: s.plan.Traces(), Bins: s.plan.Bins(), Wake: e.wake,
+		Owner: s.job.Owner, Map: s.job.Map(), Me: s.me, Workers: e.workers, Bins: s.plan.Bins(), Wake: e.wake,
+		Observe: len(program.Series) > 0 || program.Tracks != nil, Trace: s.plan.Traces(),
 		Capacity: e.capacity, Hop: s.job.Hop, Checkpoints: true, // any job may be handed over
 	}
 	if e.frames != nil {

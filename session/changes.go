@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"reflect"
 	"runtime"
 	"slices"
 	"strconv"
@@ -129,6 +130,11 @@ func sameRun(was, now *scenario.Scenario) error {
 		return fmt.Errorf("with end %v instead of %v, model %s has different initial entities or events", now.Program.End, was.Program.End, was.Model.Name)
 	}
 	return nil
+}
+
+// sameRecording reports whether two plans of one run write the same files.
+func sameRecording(a, b *Plan) bool {
+	return reflect.DeepEqual(a.Record, b.Record) && reflect.DeepEqual(a.Program.Tracks, b.Program.Tracks)
 }
 
 // sameSetup reports whether two programs start with the same limits, entities and events.

@@ -91,7 +91,7 @@ func (e *engine) execute(ctx context.Context) (*summary.Summary, error) {
 // prepare opens the recording and returns the engine's options.
 func (e *engine) prepare(ctx context.Context) (o node.Options, err error) {
 	w, p := e.w, e.w.plan
-	o = node.Options{Trace: p.Traces(), Bins: p.Bins(), Pace: p.Pace, Steer: e.steer, Progress: e.report, StopWait: stopWait}
+	o = node.Options{Trace: p.Traces(), Tracks: p.Program.Tracks, Bins: p.Bins(), Pace: p.Pace, Steer: e.steer, Progress: e.report, StopWait: stopWait}
 	if w.View != nil {
 		o.Lens, o.Paused = &e.lens, w.Paused
 	}
@@ -103,7 +103,7 @@ func (e *engine) prepare(ctx context.Context) (o node.Options, err error) {
 	if e.recorder, err = p.OpenRecorder(p.RecordOptions(w.out, w.dir != nil), w.start.Recording); err != nil {
 		return o, usage.Wrap(err)
 	}
-	if o.Trace || len(p.Program.Series) > 0 {
+	if o.Trace || o.Tracks != nil || len(p.Program.Series) > 0 {
 		o.Sink = e.recorder
 	}
 	if w.dir == nil {

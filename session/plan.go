@@ -107,6 +107,10 @@ func overrides(models []sim.Model, spec control.Spec) scenario.Options {
 func newPlan(name string, s *scenario.Scenario, bundle []byte, spec control.Spec) (*Plan, error) {
 	s.Record.Level = cmp.Or(spec.Record, s.Record.Level)
 	level, err := record.ParseLevel(s.Record.Level)
+	if level == record.Off && s.Program.Tracks != nil {
+		s.Program.Tracks = nil
+		s.Warnings = append(s.Warnings, "record.tracks: not used, because the recording level is off: use summary or a higher level")
+	}
 	return &Plan{Scenario: s, Name: name, Spec: spec, Level: level, Bundle: bundle}, usage.Wrap(err)
 }
 

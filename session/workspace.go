@@ -8,7 +8,6 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"reflect"
 	"time"
 
 	"github.com/simnode/simnode/archive"
@@ -153,7 +152,7 @@ func (w *workspace) resume(ctx context.Context) (err error) {
 	if w.plan, err = replan(ctx, d, &w.Options); err != nil {
 		return err
 	}
-	if given != nil && (given.Pace != w.plan.Pace || !reflect.DeepEqual(given.Record, w.plan.Record)) {
+	if given != nil && (given.Pace != w.plan.Pace || !sameRecording(given, w.plan)) {
 		w.Notify(fmt.Sprintf("%s has another pace or recording than when the run started, which has no effect: use --pace, --record or --set", w.File))
 	}
 	w.policy, w.out, how.End = d.Settings.Policy, cmp.Or(how.Out, d.Out()), w.plan.Program.End

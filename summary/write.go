@@ -79,7 +79,7 @@ func (r Run) summary(results json.RawMessage, warnings []string, pictures []sim.
 		EndTime: out.End.Seconds(), Interrupted: out.Interrupted, Events: out.Events, Entities: out.Entities,
 		Digest: fmt.Sprintf("%016x", out.Digest), Wall: r.Wall.Seconds(), PeakRSS: PeakRSS(),
 		Outputs: []string{}, Results: results, End: out.End, Planned: program.End,
-		Dropped: out.Dropped, Warnings: slices.Concat(r.Scenario.Warnings, out.Warnings, warnings),
+		Dropped: out.Dropped, Warnings: slices.Concat(r.Scenario.Warnings, out.Warnings, r.Recorder.Warnings(), warnings),
 	}
 	s.Warnings = append(s.Warnings, r.programWarnings(s.Digest)...)
 	if out.Choice != nil {

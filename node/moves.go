@@ -1,0 +1,38 @@
+package node
+
+import (
+	"github.com/simnode/simnode/internal/tracks"
+	"github.com/simnode/simnode/sim"
+)
+
+// This file observes what the files of tracks are made from.
+
+// tracked reports whether the current entity's moves are observed.
+func (r *region) tracked() bool {
+	t := r.world.tracks
+	return t != nil && t.Kinds[r.self.kind]
+}
+
+// observePublication observes the publication that the current entity has just announced.
+func (r *region) observePublication(m sim.Motion, first bool) {
+	e := r.self
+	move := tracks.Move{Action: tracks.Publish, Seq: e.seq, Motion: m}
+	if first {
+		move.Label = r.world.prog.Kinds[e.kind].TrackLabel(e.id, r.kinds[e.kind].store.At(e.state))
+	}
+	r.observeMove(&move)
+}
+
+// observeLeave observes a hiding or a removal. seq must be above that of all earlier moves.
+func (r *region) observeLeave(seq uint64) {
+	r.observeMove(&tracks.Move{Action: tracks.Leave, Seq: seq})
+}
+
+func (r *region) observeMove(m *tracks.Move) {
+	var buf [128]byte
+	m.Time = r.msg.Time
+	encoded := m.AppendRow(buf[:0])
+	row := r.obs.newRow(len(encoded))
+	copy(row, encoded)
+	r.observe(sim.TraceSeries, sim.OpMove, 0, row)
+}

@@ -1,0 +1,129 @@
+package record
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/simnode/simnode/internal/tracks"
+	"github.com/simnode/simnode/sim"
+)
+
+// sortedName is the scratch file in which Finish sorts the moves of a large run.
+const sortedName = "tracks.sorted" + partial
+
+// tracksOf returns the tracks that a recording of p writes, or nil.
+func tracksOf(p *sim.Program, o Options) *sim.Tracks {
+	if o.Level == Off {
+		return nil
+	}
+	return p.Tracks
+}
+
+// trackedKinds names the kinds that have tracks. It returns "" without tracks.
+func (r *Recorder) trackedKinds() string {
+	if r.tracks == nil {
+		return ""
+	}
+	var names []string
+	for kind, tracked := range r.tracks.Kinds {
+		if tracked {
+			names = append(names, r.prog.Kinds[kind].Name)
+		}
+	}
+	return "[" + strings.Join(names, ", ") + "]"
+}
+
+// compareTracks refuses a resume that tracks other kinds. The other settings of tracks apply only
+// in Finish, and may change.
+func (r *Recorder) compareTracks(s *saved) error {
+	now := r.trackedKinds()
+	switch {
+	case now == s.tracked:
+		return nil
+	case s.tracked == "":
+		return &ChangeError{What: "recording of tracks", Saved: "off", Asked: "on",
+			Remedy: "the motions so far were not kept: resume with --set 'record.tracks=[]', or start a new run"}
+	case now == "":
+		return &ChangeError{What: "recording of tracks", Saved: "on", Asked: "off",
+			Remedy: "the tracks have been started and would be lost: resume with the saved settings"}
+	}
+	return &ChangeError{What: "setting record.track_kinds", Saved: s.tracked, Asked: now}
+}
+
+// spoolAdded spools where the scenario's entities start.
+func (r *Recorder) spoolAdded() error {
+	if r.tracks == nil {
+		return nil
+	}
+	o := sim.Observation{Series: sim.TraceSeries, Op: sim.OpMove}
+	for _, e := range r.tracks.Added {
+		m := tracks.Move{Action: tracks.Add, Motion: sim.At(e.Pos), Label: e.Label}
+		o.Entity, o.Kind, o.Row = e.ID, e.Kind, m.AppendRow(o.Row[:0])
+		if err := r.spool.add(&o); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// writeTracks makes the files of the tracks from the spool. If one fails it removes them all, since
+// a part of one cannot be read.
+func (r *Recorder) writeTracks(end sim.Time) error {
+	if r.tracks == nil {
+		return nil
+	}
+	var outputs []*output
+	for _, format := range r.tracks.Formats {
+		outputs = append(outputs, r.output(tracks.FileName(format), nil))
+	}
+	err := r.fillTracks(outputs, end)
+	if err == nil {
+		r.outputs = append(r.outputs, outputs...)
+		return nil
+	}
+	if DiskFull(err) {
+		err = fmt.Errorf("%w: check the free space of %q", err, r.options.Dir)
+	}
+	for _, o := range outputs {
+		err = errors.Join(err, o.discard())
+	}
+	return fmt.Errorf("writing the tracks: %w", err)
+}
+
+func (r *Recorder) fillTracks(outputs []*output, end sim.Time) (err error) {
+	set := tracks.NewSet(r.prog, filepath.Join(r.options.Dir, sortedName))
+	defer func() { err = errors.Join(err, set.Close()) }()
+	if err := r.spool.flush(); err != nil {
+		return err
+	}
+	err = r.spool.read(r.series, func(o *sim.Observation) (bool, error) {
+		if o.Op != sim.OpMove {
+			return true, nil
+		}
+		return true, set.Add(o)
+	})
+	if err != nil {
+		return err
+	}
+	var files []io.Writer
+	for _, o := range outputs {
+		if err := o.create(); err != nil {
+			return err
+		}
+		files = append(files, o.out)
+	}
+	r.warnings, err = set.Write(end, files)
+	for _, o := range outputs {
+		if err == nil {
+			err = o.out.flush()
+		}
+	}
+	return err
+}
+
+// Warnings returns what Finish found missing from the files, one line each.
+func (r *Recorder) Warnings() []string { return slices.Clone(r.warnings) }
