@@ -15,7 +15,10 @@ type Record struct {
 	Report bool
 }
 
-func recordKeys() []string    { return []string{"level", "formats", "report", "details"} }
+func recordKeys() []string {
+	return append([]string{"level", "formats", "report", "details", "tracks"}, trackOptions()...)
+}
+
 func recordLevels() []string  { return []string{"off", "summary", "statistical", "raw"} }
 func recordFormats() []string { return []string{"csv", "parquet"} }
 
@@ -25,22 +28,26 @@ func (l *loader) readRecord() {
 	l.knownKeys(n, "record", recordKeys())
 	text := reflect.TypeFor[string]()
 	level := &field{kind: textField, typ: text, enum: recordLevels()}
-	formats := &field{kind: listField, typ: reflect.TypeFor[[]string](), elem: &field{kind: textField, typ: text, enum: recordFormats()}}
 	flag := &field{kind: boolField, typ: reflect.TypeFor[bool]()}
 	l.bindKey(n, "level", level, &r.Level)
-	l.bindKey(n, "formats", formats, &r.Formats)
+	l.bindKey(n, "formats", textList(recordFormats()), &r.Formats)
 	l.bindKey(n, "report", flag, &r.Report)
 	l.bindKey(n, "details", flag, &l.traceDetails)
 	if len(r.Formats) == 0 {
 		l.add(l.place("record.formats"), "record.formats", faultf("to record nothing write \"level: off\"; "+choiceHelp("", "formats", recordFormats()), "the list is empty"))
 	}
-	for i, format := range r.Formats {
-		if contains(r.Formats[:i], format) {
-			path := fmt.Sprintf("record.formats[%d]", i)
-			l.add(l.place(path), path, faultf("keep one", "%s is given twice", format))
+	l.refuseRepeats("record.formats", r.Formats)
+	l.readTracks(n)
+	l.scenario.Record = r
+}
+
+func (l *loader) refuseRepeats(path string, list []string) {
+	for i, item := range list {
+		if contains(list[:i], item) {
+			path := fmt.Sprintf("%s[%d]", path, i)
+			l.add(l.place(path), path, faultf("keep one", "%s is given twice", item))
 		}
 	}
-	l.scenario.Record = r
 }
 
 func (l *loader) bindKey(n *node, key string, f *field, to any) {

@@ -281,12 +281,12 @@ func recordSchema() object {
 	return object{
 		"type": []string{"object", "null"}, "additionalProperties": false,
 		"description": "What to record.",
-		"properties": object{
+		"properties": addTrackSchema(object{
 			"level": object{"enum": recordLevels(), "default": "statistical",
 				"description": "off: nothing; summary: the summary; statistical: also statistics and tables; raw: also every event."},
 			"formats": object{"type": "array", "items": object{"enum": recordFormats()}, "minItems": 1, "uniqueItems": true, "default": []string{"csv"}, "description": "Formats of the files."},
 			"report":  object{"type": "boolean", "default": true, "description": "Write report.html."},
 			"details": object{"type": "boolean", "default": false, "description": "At level raw, also write the payload and the log lines of each event."},
-		},
+		}),
 	}
 }

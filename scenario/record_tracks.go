@@ -1,0 +1,177 @@
+package scenario
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/simnode/simnode/internal/tracks"
+	"github.com/simnode/simnode/sim"
+)
+
+// trackSettings are the keys of record that begin with track.
+type trackSettings struct {
+	formats, kinds []string
+	// tolerance is in metres, and 0 if it is not given.
+	tolerance float64
+	origin    sim.Vec
+}
+
+func trackOptions() []string { return []string{"track_kinds", "track_tolerance", "track_origin"} }
+
+func toleranceField() *field {
+	f := lengthField()
+	f.min, f.max = &limit{"0.001 m", 0.001}, &limit{"100 km", 100e3}
+	return f
+}
+
+func textList(allowed []string) *field {
+	return &field{kind: listField, typ: reflect.TypeFor[[]string](),
+		elem: &field{kind: textField, typ: reflect.TypeFor[string](), enum: allowed}}
+}
+
+func (l *loader) readTracks(n *node) {
+	t, before := &l.tracks, l.count
+	*t = trackSettings{}
+	l.bindKey(n, "tracks", textList(tracks.Formats()), &t.formats)
+	l.bindKey(n, "track_kinds", textList(nil), &t.kinds)
+	l.bindKey(n, "track_tolerance", toleranceField(), &t.tolerance)
+	if e := n.get("track_origin"); e != nil {
+		l.readTrackOrigin(e)
+	}
+	if l.count == before {
+		l.refuseRepeats("record.tracks", t.formats)
+		l.refuseRepeats("record.track_kinds", t.kinds)
+	}
+	switch {
+	case l.count > before:
+		t.formats = nil
+	case len(t.formats) == 0:
+		for _, key := range trackOptions() {
+			if e := n.get(key); e != nil {
+				l.warn(e.at, "record."+key, faultf("remove it, or add formats to record.tracks", "not used, because no tracks are recorded"))
+			}
+		}
+	case n.get("track_kinds") != nil && len(t.kinds) == 0:
+		l.add(l.place("record.track_kinds"), "record.track_kinds", faultf("name the kinds to track, or remove it", "the list is empty"))
+	case l.sweeping:
+		l.warn(l.place("record.tracks"), "record.tracks", faultf("for the tracks of one run, use the command run", "not used, because a sweep writes no tracks"))
+	}
+	l.calendar.used = l.calendar.used || len(t.formats) > 0
+}
+
+func (l *loader) readTrackOrigin(e *entry) {
+	const path, help = "record.track_origin", "expected a place such as {lat: 40.5 deg, lon: -74 deg}"
+	if e.value.kind != mapNode {
+		l.add(e.value.at, path, faultf(help, "expected a mapping, not %v", e.value.kind))
+		return
+	}
+	l.knownKeys(e.value, path, []string{"lat", "lon"})
+	angle := func(key string, most float64, to *float64) {
+		if a := e.value.get(key); a != nil {
+			l.bind(angleField(most), join(path, key), a.value, reflect.ValueOf(to).Elem())
+		} else {
+			l.add(e.value.at, join(path, key), faultf(help, "missing"))
+		}
+	}
+	angle("lat", 90, &l.tracks.origin.Y)
+	angle("lon", 180, &l.tracks.origin.X)
+}
+
+// setTracks checks the settings of tracks against the program, and adds them to it.
+func (l *loader) setTracks(p *sim.Program) (warnings []Problem) {
+	s := &l.tracks
+	if len(s.formats) == 0 {
+		return nil
+	}
+	if p.Space.Kind == sim.NoSpace {
+		l.add(l.place("record.tracks"), "record.tracks", faultf("remove it",
+			"model %s has no space, so its entities have no positions to track", p.Model.Name))
+		return nil
+	}
+	t := sim.Tracks{Formats: s.formats, Named: len(s.kinds) > 0, Tolerance: s.tolerance, Origin: s.origin,
+		Start: time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)}
+	if t.Kinds, warnings = l.trackedKinds(p); l.count > 0 {
+		return nil
+	}
+	if t.Tolerance == 0 {
+		t.Tolerance = defaultTolerance(p.Space)
+	}
+	if l.calendar.known {
+		t.Start = l.calendar.start.UTC()
+	}
+	// kepler.gl knows a time in seconds by its 9 or 10 digits.
+	if at := t.Start.Unix(); (at < 1e8 || at >= 1e10) && contains(t.Formats, "geojson") {
+		warnings = append(warnings, newWarning(l.place("start"), "start",
+			faultf("to animate tracks.geojson there, choose another start", "kepler.gl reads only times from March 1973 to 2286")))
+	}
+	if e := l.root.present("record").get("track_origin"); e != nil && p.Space.Kind == sim.Earth {
+		warnings = append(warnings, newWarning(e.at, "record.track_origin", faultf("remove it", "not used, because the space is the earth")))
+	}
+	p.SetTracks(t)
+	return warnings
+}
+
+// defaultTolerance is 10 m, and less on a small plane or torus.
+func defaultTolerance(s sim.Space) float64 {
+	if s.Kind == sim.Earth {
+		return 10
+	}
+	side := max(s.Bounds.Max.X-s.Bounds.Min.X, s.Bounds.Max.Y-s.Bounds.Min.Y)
+	return min(10, max(side/1000, toleranceField().min.value))
+}
+
+// trackedKinds returns, by kind, whether it is tracked: if it is named or, by default, if the live
+// view shows it as dots.
+func (l *loader) trackedKinds(p *sim.Program) (tracked []bool, warnings []Problem) {
+	const noPublications = "entities on a grid publish no positions"
+	var possible, onGrid []string
+	named := l.tracks.kinds
+	tracked = make([]bool, len(p.Kinds))
+	for i, k := range p.Kinds {
+		switch {
+		case k.Leave != nil:
+			onGrid = append(onGrid, k.Name)
+		case !k.Tiles:
+			possible = append(possible, k.Name)
+			tracked[i] = contains(named, k.Name) || len(named) == 0 && !k.Style.Hidden && k.Style.Side == 0
+		}
+	}
+	for i, name := range named {
+		path := fmt.Sprintf("record.track_kinds[%d]", i)
+		if contains(onGrid, name) {
+			l.add(l.place(path), path, faultf(choiceHelp("", "other kinds", possible), "kind %s cannot be tracked: %s", name, noPublications))
+		} else if !contains(possible, name) {
+			l.add(l.place(path), path, faultf(choiceHelp(name, "kinds to track", possible), "unknown kind %s", quote(name)))
+		}
+	}
+	at, grid := l.place("record.tracks"), strings.Join(onGrid, ", ")
+	switch some := slices.Contains(tracked, true); {
+	case len(named) > 0:
+	case !some && len(onGrid) > 0:
+		l.add(at, "record.tracks", faultf("remove it", "model %s has nothing to track: %s (kind %s)", p.Model.Name, noPublications, grid))
+	case !some:
+		l.add(at, "record.tracks", faultf("remove it, or name a kind in record.track_kinds; "+choiceHelp("", "kinds to track", possible),
+			"model %s has nothing to track: its kinds are cells, or hidden", p.Model.Name))
+	case len(onGrid) > 0:
+		warnings = append(warnings, newWarning(at, "record.tracks",
+			faultf("name the other kinds in record.track_kinds", "kind %s gets no tracks: %s", grid, noPublications)))
+	}
+	return tracked, warnings
+}
+
+// addTrackSchema adds the keys of tracks to the properties of record.
+func addTrackSchema(properties object) object {
+	properties["tracks"] = object{"type": "array", "items": object{"enum": tracks.Formats()}, "uniqueItems": true, "default": []string{},
+		"description": "Formats in which to write the tracks of the entities. The model needs a space."}
+	properties["track_kinds"] = object{"type": "array", "items": object{"type": scalarTypes()}, "uniqueItems": true,
+		"description": "The kinds that get tracks; by default, those that the live view shows as dots."}
+	properties["track_tolerance"] = withDoc(lengthSchema(),
+		"How far a track may be from its entity at any time, from 0.001 m to 100 km; by default 10 m, or a thousandth of a smaller plane or torus.")
+	properties["track_origin"] = object{"type": "object", "additionalProperties": false, "required": []string{"lat", "lon"},
+		"properties":  object{"lat": angleField(90).typeSchema(), "lon": angleField(180).typeSchema()},
+		"description": "Where on the earth the point (0, 0) of a plane or torus lies; by default at latitude and longitude 0."}
+	return properties
+}
