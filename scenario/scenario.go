@@ -99,6 +99,7 @@ type loader struct {
 	problemList
 	// traceDetails is record.details, which goes into the program.
 	traceDetails bool
+	tracks       trackSettings
 
 	file      string
 	files     source
@@ -181,6 +182,7 @@ func (l *loader) run() {
 		warnings := l.runWarnings() // Setup may change the parameters.
 		if l.setUp(); l.count == 0 {
 			warnings = append(warnings, l.latePoints(l.scenario.Program.End)...)
+			warnings = append(warnings, l.setTracks(l.scenario.Program)...)
 		}
 		l.scenario.Warnings = warningLines(warnings)
 	}
