@@ -31,7 +31,7 @@ type params struct {
 
 // librarySections are those that an included file may have.
 func librarySections() []string {
-	return []string{"include", "sides", "messages", "places", "areas", "routes", "services", "templates"}
+	return []string{"include", "sides", "groups", "messages", "places", "areas", "routes", "services", "templates"}
 }
 
 func (*params) Sections() []string {
@@ -150,8 +150,9 @@ func setup(b *sim.Builder, p *params) error {
 	if err := w.readSpace(); err != nil {
 		return err
 	}
-	w.readLibraries(w.doc.Section("include"), 0)
+	w.readLibraries(w.doc.Section("include"), nil)
 	w.readSides()
+	w.readGroups()
 	w.readMessages()
 	w.readPlaces()
 	w.readTemplates()
@@ -237,23 +238,20 @@ const (
 )
 
 // readLibraries reads the files that a list names, and those that they include. A file that is
-// named again is skipped.
-func (w *World) readLibraries(list scenario.Node, depth int) {
+// named again, also by one that it includes, is skipped. open holds the files that led here.
+func (w *World) readLibraries(list scenario.Node, open []scenario.Node) {
 	for _, item := range list.Items() {
 		file := w.resolved(item).Include()
 		switch {
-		case !file.Exists() || slices.Contains(w.libraries, file):
-		case depth == maxIncludeDepth:
-			item.Errorf("do two files include each other?", "files are included more than %d deep", maxIncludeDepth)
-		case len(w.libraries) >= maxLibraries:
+		case !file.Exists() || slices.Contains(w.libraries, file) || slices.Contains(open, file):
+		case len(open) == maxIncludeDepth:
+			item.Errorf("include it from the scenario", "files are included more than %d deep", maxIncludeDepth)
+		case len(w.libraries)+len(open) >= maxLibraries:
 			item.Errorf("merge some", "a scenario includes at most %d files", maxLibraries)
 		default:
-			before := w.doc.Problems()
 			file.Known(librarySections()...)
-			w.readLibraries(file.Get("include"), depth+1)
-			if w.libraries = append(w.libraries, file); w.doc.Problems() > before && depth > 0 {
-				return // a circle would be reported on every way into it
-			}
+			w.readLibraries(file.Get("include"), append(open, file))
+			w.libraries = append(w.libraries, file)
 		}
 	}
 }

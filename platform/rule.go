@@ -116,7 +116,7 @@ func (t *template) signal(node scenario.Node) *signal {
 			}
 		}
 	}
-	if s := t.slot(part); s != nil && s.broken || !node.IsText() {
+	if s := t.slot(part); s != nil && s.broken || !node.IsText() || t.incomplete() {
 		return nil
 	}
 	if ofPart != nil {

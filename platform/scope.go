@@ -46,7 +46,10 @@ func (s *scope) Lookup(name string, want script.Type) *script.Expr {
 	if global != nil {
 		return global
 	}
-	return s.function(name)
+	if e := s.function(name); e != nil || s.template == nil || !s.template.incomplete() || script.IsBuiltin(name) {
+		return e
+	}
+	return script.Failed()
 }
 
 // own returns what a name means in the platform or the rule, or nil.

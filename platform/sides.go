@@ -145,6 +145,15 @@ func (w *World) defineRelations() {
 	})
 }
 
+// readGroups reads the list of groups, which only those without members at the start need.
+func (w *World) readGroups() {
+	for _, section := range w.sections("groups") {
+		for _, item := range section.Items() {
+			w.group(item)
+		}
+	}
+}
+
 // group returns the group of a name, which exists by being mentioned.
 func (w *World) group(node scenario.Node) Group {
 	name := w.resolved(node).Text()

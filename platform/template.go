@@ -31,6 +31,8 @@ type definition struct {
 	line     []*definition
 	visiting bool
 	extended bool
+	// orphan is set if a problem has hidden an ancestor.
+	orphan bool
 }
 
 // template is a definition with all that it inherits, of which there can be platforms.
@@ -145,6 +147,7 @@ func (w *World) trace(d *definition) {
 			item.Errorf("remove one extends", "%s extends itself", parent.name)
 		}
 		if parent == nil || parent.visiting {
+			d.orphan = true
 			continue
 		}
 		w.trace(parent)
@@ -210,6 +213,11 @@ func (w *World) spawns(t Template) {
 	if t != 0 {
 		w.templates[t-1].spawned = true
 	}
+}
+
+// incomplete reports whether t may lack names because of a problem that has been reported.
+func (t *template) incomplete() bool {
+	return slices.ContainsFunc(t.line, func(d *definition) bool { return d.orphan })
 }
 
 // is reports whether t is a template or extends it.

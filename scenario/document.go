@@ -162,7 +162,8 @@ func (l *loader) setUpDocument() {
 		rejoinCalls(l.root.present(key), key, &l.problemList)
 	}
 	if l.setUp(); l.count == 0 {
-		l.scenario.Notes, l.scenario.Warnings = l.document.notes, warningLines(l.runWarnings())
+		warnings := slices.Concat(l.runWarnings(), l.setTracks(l.scenario.Program))
+		l.scenario.Notes, l.scenario.Warnings = l.document.notes, warningLines(warnings)
 	}
 	if l.sweeping {
 		l.scenario.Program = nil

@@ -357,7 +357,7 @@ func (u *unit) dot(n *syntax.DotExpr) *Expr {
 	if !of.OK() {
 		return of
 	}
-	list := u.members(of, u.at(n.NamePos))
+	list := u.members(of, u.start(n.Name))
 	for _, m := range list {
 		if m.Name == n.Name.Name {
 			return m.Get()
@@ -367,7 +367,7 @@ func (u *unit) dot(n *syntax.DotExpr) *Expr {
 	if id, ok := n.X.(*syntax.Ident); ok {
 		owner = id.Name
 	}
-	return u.at(n.NamePos).Report(spelling.Help(n.Name.Name, "names after its dot", memberNames(list)), "%s has no %q", owner, n.Name.Name)
+	return u.start(n.Name).Report(spelling.Help(n.Name.Name, "names after its dot", memberNames(list)), "%s has no %q", owner, n.Name.Name)
 }
 
 func (u *unit) conditional(n *syntax.CondExpr, want Want) *Expr {

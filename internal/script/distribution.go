@@ -92,7 +92,7 @@ func (d distribution) compile(c *Call) *Expr {
 			p[i] = arg.Number(f)
 		}
 		if !d.valid(p) || math.IsInf(p[0], 0) || math.IsInf(p[1], 0) || math.IsInf(p[2], 0) {
-			c.Fail(f, "%s needs finite values with %s, not %s", d.name, d.needs, strings.Trim(fmt.Sprint(p[:len(args)]), "[]"))
+			c.Fail(f, "%s needs finite values with %s, not %s", d.name, d.needs, strings.Trim(fmt.Sprint(slices.Clone(p[:len(args)])), "[]"))
 		}
 		return p
 	}

@@ -1,0 +1,249 @@
+package script
+
+import (
+	"fmt"
+	"math"
+	"strings"
+	"testing"
+	"unsafe"
+
+	"pgregory.net/rapid"
+
+	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/sim"
+)
+
+// variables is the scope of the tests: the numbers a, b and out, the length far, and the time now.
+type variables struct{ A, B, Out, Far float64 }
+
+func (variables) Lookup(name string, _ Type) *Expr {
+	for i, known := range []string{"a", "b", "out", "far"} {
+		if name == known {
+			return Field{Type: NumberOf([]string{3: "m"}[i]), Offset: uintptr(8 * i)}.Variable()
+		}
+	}
+	if name == "now" {
+		return &Expr{Type: NumberOf("s"), Drifts: true, Number: func(f *Frame) float64 { return f.Now.Seconds() },
+			Rate: func(*Frame) float64 { return 1 }}
+	}
+	return nil
+}
+
+func (variables) Names() []string                  { return []string{"a", "b", "out", "far", "now"} }
+func (variables) Members(*Expr, Place) []Member    { return nil }
+func (variables) Convert(*Expr, Type, Place) *Expr { return nil }
+func (variables) Text(s string) uint64             { return sim.DigestBytes(0, []byte(s)) }
+
+func sourceOf(text string, problems *[]string) Source {
+	return Source{text,
+		func(offset int, help, problem string) {
+			*problems = append(*problems, fmt.Sprintf("%d: %s; %s", offset, problem, help))
+		},
+		func(offset int) string { return fmt.Sprint(offset) }}
+}
+
+func frameOf(c *Compiler, v *variables) *Frame {
+	r := sim.NewRand(1, 1)
+	return &Frame{Rand: &r, Self: unsafe.Pointer(v), Slots: make([]uint64, c.Slots)}
+}
+
+// run compiles and runs a script. Its failure counts as a problem.
+func run(text string, v *variables) (problems []string) {
+	defer func() {
+		if r := recover(); r != nil {
+			problems = append(problems, r.(*sim.Breach).Reason)
+		}
+	}()
+	var c Compiler
+	if script := c.Script(sourceOf(text, &problems), v); script != nil {
+		script(frameOf(&c, v))
+	}
+	return problems
+}
+
+func scripts() map[string]float64 {
+	return map[string]float64{
+		"out = 5 km / 1 m":                                                           5000,
+		"out = 1h30m / (1 min)":                                                      90,
+		"out = 36 km/h * 2 s / (1 m)":                                                20,
+		"out = 1 kWh / (1.2 kW) / (1 min)":                                           50,
+		"out = 0.5/s * 4 s + 0.5 1/s * 2 s":                                          3,
+		"out = 9.8 m/s2 * pow(1 s, 2) / 1 m":                                         9.8,
+		"out = 12.5% + 7 % 4 + 1_000":                                                1003.125,
+		"out = -7 % 4 + -7 // 2":                                                     -3,
+		"out = sin(90°) + sqrt(9 m2) / 1 m":                                          4,
+		"out = 1 if far > 0 else 2":                                                  2,
+		"out = clamp(a, 0, 1) + max(a, b, 0) + abs(-1)":                              5,
+		`out = 1 if "5 km" != "5000 m" else 2 # 3 xy`:                                1,
+		"out = 1 if a in [1, 2] and b not in [2] else 0":                             1,
+		"load = 2; from = 3; out = load * from":                                      6,
+		"if a > b:\n  x = 1\nelif a < b:\n  x = 2\nelse:\n  return\nout = x":         2,
+		"for i in range(10):\n  if i == 2: continue\n  if i == 5: break\n  out += i": 8,
+		"for i in range(3):\n  for k in range(i):\n    out += 1\n    if out == 2: return\nout = 9": 2,
+	}
+}
+
+func TestScriptsCompute(t *testing.T) {
+	for text, want := range scripts() {
+		v := variables{A: 2, B: 3}
+		if problems := run(text, &v); problems != nil || v.Out != want {
+			t.Errorf("%s gives %v, not %v: %v", text, v.Out, want, problems)
+		}
+	}
+}
+
+func mistakes() map[string]string {
+	return map[string]string{
+		"far = 5":                          `6: expected a length, not a plain number; give it a unit, as in "250 km"`,
+		"far = 5 km + 3 s":                 "13: expected a length, not a duration",
+		"far = 5 kmm":                      `6: unknown unit "kmm"; did you mean "km"?`,
+		"if a > 9:\n  out = farr":          `18: unknown name "farr"; did you mean "far"?`,
+		"otu = 1":                          `0: otu is set, but is forgotten when the script ends; did you mean "out"?`,
+		"n += 1":                           `unknown name "n"`,
+		"if a > 1: x = 1\nout = x":         "22: x may have no value here",
+		"for i in range(2): pass\nout = i": "i may have no value here",
+		"if a: pass":                       "3: expected true or false, not a plain number; compare it",
+		"a == 1":                           "not used; assign it with =",
+		"now = 1 s":                        "cannot be assigned",
+		"out = a ** 2":                     "write pow(x, 2)",
+		"if a > 1 && b > 1: pass":          "write and, or and not",
+		"if a = 1: pass":                   "to compare, write ==",
+		"if 1 < a < 2: pass":               "write a < b and b < c",
+		"out = 1,5":                        "write decimals with a point",
+		"while true: pass":                 "scripts have no while",
+		"out = [1][0]":                     "scripts have no lists",
+		"break":                            "outside a loop",
+		"out = 1 / 0":                      "8: division by zero",
+		"out = 1 / (a - 2)":                "8: division by zero",
+		"out = sqrt(-a)":                   "sqrt(-2) has no value",
+		"out = sqrt(far)":                  "a length has no square root",
+		"out = sin(1)":                     "expected an angle",
+		"out = inf - inf":                  "not a number",
+		"out = uniform(2, 1)":              "needs finite values with low <= high, not 2 1",
+		"out = normal(mean=1, s=2)":        `normal has no argument "s"`,
+		"out = min(1 m, 1 s) / 1 m":        "expected a length, not a duration",
+		"out = max":                        "this is a function",
+		"if chance(30): pass":              "write 0.3 or 30%",
+		"far = pow(far, 1000)":             "a small, fixed whole number",
+		"out = 1e999":                      "too large",
+		"for i in range(1e18): pass":       "more than 1000000 turns",
+		"out = " + strings.Repeat("-", 500) + "1": "nested more than 100 deep",
+		strings.Repeat("pass\n", 7000):            "longer than 32768 bytes",
+	}
+}
+
+func TestMistakesAreAnsweredWithPlaceAndRemedy(t *testing.T) {
+	for text, want := range mistakes() {
+		if problems := run(text, &variables{A: 2}); len(problems) == 0 || !strings.Contains(problems[0], want) {
+			t.Errorf("%.60s: expected %q, got %q", text, want, problems)
+		}
+	}
+}
+
+func FuzzScript(f *testing.F) {
+	for text := range scripts() {
+		f.Add(text)
+	}
+	for text := range mistakes() {
+		if len(text) < 100 && !strings.Contains(text, "1e18") {
+			f.Add(text)
+		}
+	}
+	f.Fuzz(func(t *testing.T, text string) {
+		a, b := variables{A: 2, B: 3}, variables{A: 2, B: 3}
+		if first, second := fmt.Sprint(run(text, &a), a), fmt.Sprint(run(text, &b), b); first != second {
+			t.Errorf("it gives %s, and then %s", first, second)
+		}
+		var c Compiler
+		var problems []string
+		if e := c.Condition(sourceOf(text, &problems), &a); e.OK() == (problems != nil) {
+			t.Errorf("as a condition it is %v, with the problems %q", e.Type, problems)
+		}
+	})
+}
+
+// randomNumber draws an expression, and computes it in Go.
+func randomNumber(t *rapid.T, v variables, depth int) (string, float64) {
+	if depth == 0 {
+		n := float64(rapid.IntRange(1, 99).Draw(t, "n")) / 10
+		i := rapid.IntRange(0, 2).Draw(t, "leaf")
+		return []string{"a", "clamp(b, -2, 3)", fmt.Sprint(n)}[i], []float64{v.A, max(-2, min(v.B, 3)), n}[i]
+	}
+	x, p := randomNumber(t, v, rapid.IntRange(0, depth-1).Draw(t, "depth"))
+	y, q := randomNumber(t, v, depth-1)
+	chosen := q
+	if p < q {
+		chosen = p + 1
+	}
+	i := rapid.IntRange(0, 7).Draw(t, "operation")
+	forms := []string{"(%s + %s)", "(%s - %s)", "(%s * %s)", "(%s / (abs(%s) + 1))", "min(%s, %s)", "max(%s, -%s)",
+		"(%[1]s + 1 if %[1]s < %[2]s else %[2]s)", "(sqrt(abs(%s)) - %s)"}
+	values := []float64{p + q, p - q, fp.Unfused(p * q), p / (math.Abs(q) + 1), min(p, q), max(p, -q), chosen, math.Sqrt(math.Abs(p)) - q}
+	return fmt.Sprintf(forms[i], x, y), values[i]
+}
+
+func TestRandomExpressionsEqualGoAndStayWithinTheirBounds(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		v := variables{A: rapid.Float64Range(-9, 9).Draw(t, "a"), B: rapid.Float64Range(-9, 9).Draw(t, "b")}
+		text, want := randomNumber(t, v, 4)
+		var c Compiler
+		var problems []string
+		e := c.Expression(sourceOf(text, &problems), &v, Want{})
+		if problems != nil {
+			t.Fatal(text, problems)
+		}
+		low, high := e.Range()
+		if got := e.Number(frameOf(&c, &v)); got != want || got < low || got > high {
+			t.Fatalf("%s is %v, not %v, with bounds %v and %v", text, got, want, low, high)
+		}
+	})
+}
+
+func TestALinearConditionChangesAtTheTickThatItNames(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		v := variables{A: rapid.Float64Range(1e-6, 1e6).Draw(t, "rate"), B: rapid.Float64Range(0, 1e7).Draw(t, "start")}
+		v.Out = v.B + v.A*rapid.Float64Range(1, 1e7).Draw(t, "seconds")
+		text := fmt.Sprintf(rapid.SampledFrom([]string{"b + now / s * a %s out", "-out %s -b - a * now / s"}).Draw(t, "form"),
+			rapid.SampledFrom([]string{"<", "<=", ">", ">="}).Draw(t, "operator"))
+		var c Compiler
+		var problems []string
+		e := c.Condition(sourceOf(text, &problems), &v)
+		f := frameOf(&c, &v)
+		at := func(now sim.Time) bool { f.Now = now; return e.Bool(f) }
+		first, next := at(0), e.Next(f)
+		if next == sim.Never || at(next-1) != first || at(next) == first || e.Next(f) != sim.Never {
+			t.Fatalf("%s with %v changes at %v", text, v, next)
+		}
+	})
+}
+
+func TestAConditionThatCannotBeWaitedForIsRefused(t *testing.T) {
+	for _, text := range []string{"now == 5 s", "now * now > 1 s2", "now % (2 s) > 1 s", "chance(0.5)", "max(now, 1 s) > 2 s"} {
+		var problems []string
+		if new(Compiler).Condition(sourceOf(text, &problems), variables{}).OK() || !strings.Contains(problems[0], "every and if") {
+			t.Errorf("%s: %q", text, problems)
+		}
+	}
+}
+
+func TestDistributionsHaveTheirMeans(t *testing.T) {
+	const n = 20_000
+	for text, want := range map[string]float64{"uniform(1, 3)": 2, "randint(1, 6)": 3.5, "triangular(0, 3, 6)": 3, "normal(sd=1, mean=2)": 2,
+		"exponential(2)": 2, "lognormal(2, 0.5)": 2 * math.Exp(0.125), "weibull(2, 2)": math.Sqrt(math.Pi), "gamma(0.5, 4)": 2,
+		"poisson(2)": 2, "choice(0, 3, 6)": 3, "4 if chance(25%) else 0": 1} {
+		var v variables
+		if problems := run(fmt.Sprintf("for i in range(%d): out += %s", n, text), &v); problems != nil || math.Abs(v.Out/n-want) > 4*2.5/math.Sqrt(n) {
+			t.Errorf("%s has the mean %v: %v", text, v.Out/n, problems)
+		}
+	}
+}
+
+func TestAScriptAllocatesNothing(t *testing.T) {
+	var c Compiler
+	var v variables
+	script := c.Script(sourceOf("for i in range(3):\n  x = normal(a, 1)\n  if x in [1, 2] or far < 5 km: out += max(x, i)", new([]string)), &v)
+	f := frameOf(&c, &v)
+	if n := testing.AllocsPerRun(10, func() { script(f) }); n != 0 {
+		t.Errorf("%v allocations", n)
+	}
+}
