@@ -29,7 +29,10 @@ type Style[S any] struct {
 // Draw sets the style of a kind.
 func Draw[S any](k Kind[S], s Style[S]) {
 	info := k.b.prog.Kinds[k.id]
-	info.Style = KindStyle{Colour: s.Colour, Size: s.Size, Side: s.Side, Ring: s.Ring, Hidden: s.Hidden}
+	info.Style = KindStyle{
+		Colour: s.Colour, Size: s.Size, Side: s.Side, Ring: s.Ring, Hidden: s.Hidden,
+		figures: info.Style.figures, details: info.Style.details,
+	}
 	if label := s.Label; label != nil {
 		info.Style.label = func(id EntityID, state unsafe.Pointer) string { return label(id, (*S)(state)) }
 	}
@@ -51,6 +54,8 @@ type Layout struct {
 	Place func(id EntityID) Vec
 
 	edgeStyles map[*Network]*NetworkStyle
+	figures    []Figure
+	named      []NamedAttribute
 }
 
 // DrawIn makes the live view draw each entity at the given position instead of by ID or on its
@@ -88,6 +93,7 @@ func (b *Builder) Plot(title string, series ...string) {
 func (b *Builder) checkDrawing() {
 	p := b.prog
 	b.checkEdgeStyles()
+	b.checkNamedAttributes()
 	for _, plot := range p.Plots {
 		if len(plot.Series) == 0 {
 			b.faultf("plot %q has no series", plot.Title)
@@ -100,14 +106,19 @@ func (b *Builder) checkDrawing() {
 	}
 	for i, k := range p.Kinds {
 		for _, name := range []string{k.Style.Colour, k.Style.Size} {
-			if name == "" || k.hasDirectAttribute(name) {
-				continue
-			}
-			if _, ok := p.Attribute(uint16(i), name); !ok {
+			if name != "" && !p.hasAttribute(uint16(i), name) {
 				b.faultf("style of kind %s: it has no attribute %q: name a numeric field of its state, or add it to Derived", k.Name, name)
 			}
 		}
 	}
+}
+
+func (p *Program) hasAttribute(kind uint16, name string) bool {
+	if p.Kinds[kind].hasDirectAttribute(name) {
+		return true
+	}
+	_, ok := p.Attribute(kind, name)
+	return ok
 }
 
 // hasDirectAttribute finds the common attributes without listing them all, which would slow every

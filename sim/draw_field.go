@@ -2,32 +2,17 @@ package sim
 
 import (
 	"slices"
-	"strings"
 	"unsafe"
 )
-
-// Category is a value of a field that stands for a state, such as a burning tree.
-type Category struct {
-	Value float64 `json:"value"`
-	Name  string  `json:"name"`
-	// Colour is blue, orange, green, pink, sky, red or grey.
-	Colour string `json:"colour"`
-}
-
-const categoryColours = "blue, orange, green, pink, sky, red, grey"
 
 // DrawField makes the live view show a field's values as named categories instead of as a quantity.
 // A cell whose value is 0 is empty, and is not drawn.
 func DrawField(f *CellField, categories ...Category) {
 	f.mustBeInSetup("DrawField")
-	for i, c := range categories {
-		switch {
-		case !slices.Contains(strings.Split(categoryColours, ", "), c.Colour):
-			f.b.faultf("style of %s: category %q has the colour %q: use one of %s", f.what, c.Name, c.Colour, categoryColours)
-		case c.Value == 0 || !finite(c.Value):
-			f.b.faultf("style of %s: category %q has the value %g, which is not drawn", f.what, c.Name, c.Value)
-		case slices.ContainsFunc(categories[:i], func(earlier Category) bool { return earlier.Value == c.Value }):
-			f.b.faultf("style of %s: two categories have the value %g", f.what, c.Value)
+	f.b.checkCategories(f.what, categories)
+	for _, c := range categories {
+		if c.Value == 0 {
+			f.b.faultf("style of %s: category %q has the value 0, which is not drawn", f.what, c.Name)
 		}
 	}
 	f.b.prog.Kinds[f.kind].Style.categories = slices.Clone(categories)

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
-	"strconv"
 	"strings"
 	"unsafe"
 )
@@ -30,6 +29,8 @@ type KindStyle struct {
 
 	label   func(id EntityID, state unsafe.Pointer) string
 	derived []Attribute
+	figures func(id EntityID, state unsafe.Pointer, now Time, draw func(Figure))
+	details func(id EntityID, state unsafe.Pointer, now Time) []DetailGroup
 	// categories are those of a field.
 	categories []Category
 }
@@ -88,8 +89,7 @@ func (k *KindInfo) Label(id EntityID, state unsafe.Pointer) string {
 func (k *KindInfo) Fields(state unsafe.Pointer) []Field {
 	list := fieldsOf(k.codec.typ, state)
 	for _, a := range k.Style.derived {
-		v := a.Read(state)
-		list = append(list, Field{Name: a.Name, Value: strconv.FormatFloat(v, 'g', -1, 64), Number: finiteOrNil(v)})
+		list = append(list, NumberField(a.Name, a.Read(state), ""))
 	}
 	return list
 }
