@@ -87,7 +87,7 @@ func (a *Answer) Merge(node string, b *Answer) {
 var ErrNotRunning = errors.New("the run is not under way")
 
 // ErrStyle is returned by a look during which a function of the model panicked.
-var ErrStyle = errors.New("a label or derived attribute of the model panicked")
+var ErrStyle = errors.New("a label, derived attribute, figure or detail of the model panicked")
 
 // Lens lets other goroutines look at a single-process run once it is set up. It keeps the run's
 // final state in memory.

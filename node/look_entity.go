@@ -15,8 +15,10 @@ type Inspection struct {
 	Brief
 	Region int
 	// Node names the node that holds the entity. Answer.Merge fills it in.
-	Node  string
-	State []sim.Field
+	Node string
+	// State holds the fields of the state or, if the kind has Details, those in one list.
+	State   []sim.Field
+	Details []sim.DetailGroup
 	// Motion is the last motion published. It is nil if the entity has not published, or has hidden
 	// since.
 	Motion *sim.Motion
@@ -46,7 +48,13 @@ type Neighbour struct {
 
 func (r *region) inspect(slot uint32, t sim.Time, inbox []*outbox) *Inspection {
 	e, p := r.ents.at(slot), r.world.prog
-	x := &Inspection{Brief: r.brief(slot, t), Region: r.id, State: p.Kinds[e.kind].Fields(r.kinds[e.kind].store.At(e.state))}
+	x := &Inspection{Brief: r.brief(slot, t), Region: r.id}
+	kind, state := p.Kinds[e.kind], r.kinds[e.kind].store.At(e.state)
+	if x.Details = kind.Details(e.id, state, t); x.Details != nil {
+		x.State = sim.DetailFields(x.Details)
+	} else {
+		x.State = kind.Fields(state)
+	}
 	type pending struct {
 		m     *sim.Message
 		blobs [][]byte

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"math"
+	"slices"
 	"unsafe"
 
 	"github.com/simnode/simnode/fp"
@@ -33,6 +34,9 @@ type FrameQuestion struct {
 	// Arcs lists, for each network, the arcs whose state is wanted: 2*edge for an edge in the
 	// direction in which it was given, and 2*edge + 1 for the other.
 	Arcs [][]uint32
+	// Figures asks for the figures of the frame's entities, and of the Selected ones in any case.
+	Figures  bool
+	Selected []sim.EntityID
 }
 
 // Frame is one picture of the live view: a dot for each entity or, if there are more than Limit, a
@@ -52,6 +56,8 @@ type Frame struct {
 	// Strides holds, for the kind of each field, the side in cells of the block that one dot stands
 	// for. It is 0 for other kinds.
 	Strides []int
+	// Figures is nil unless they were asked for.
+	Figures *Figures
 }
 
 // Dot is an entity as the live view draws it.
@@ -111,6 +117,7 @@ func (c *scheduler) frame(q *FrameQuestion, t sim.Time) *Frame {
 	}
 	f.Dots = make(Dots, 0, min(entities, q.Limit+1))
 	colour, size := w.gaugesOf(q.Colour), w.gaugesOf(q.Size)
+	var figured []sim.EntityID
 	for _, r := range c.own {
 		v := r.view
 		r.ents.each(func(slot uint32, e *entity) {
@@ -130,6 +137,9 @@ func (c *scheduler) frame(q *FrameQuestion, t sim.Time) *Frame {
 			if w.prog.Kinds[e.kind].Style.Side > 0 && colour[e.kind](r, slot, t) == 0 {
 				return // an empty cell of a grid
 			}
+			if q.Figures && len(figured) <= maxFigured && w.prog.Kinds[e.kind].HasFigures() && !slices.Contains(q.Selected, e.id) {
+				figured = append(figured, e.id)
+			}
 			d := Dot{ID: e.id, X: at.X, Y: at.Y, Z: at.Z, Kind: uint32(e.kind)}
 			if f.Density == nil {
 				d.Colour, d.Size = float32(colour[e.kind](r, slot, t)), float32(size[e.kind](r, slot, t))
@@ -142,6 +152,9 @@ func (c *scheduler) frame(q *FrameQuestion, t sim.Time) *Frame {
 		if q.Links {
 			f.Links = append(f.Links, r.links(c.inbox[r.id], len(c.own))...)
 		}
+	}
+	if q.Figures {
+		f.Figures = w.figures(q.Selected, figured, t)
 	}
 	return f
 }
@@ -218,7 +231,7 @@ func (f *Frame) merge(g *Frame) *Frame {
 	for i := range min(len(f.Kinds), len(g.Kinds)) {
 		f.Kinds[i] += g.Kinds[i]
 	}
-	f.Arcs = append(f.Arcs, g.Arcs...)
+	f.Arcs, f.Figures = append(f.Arcs, g.Arcs...), f.Figures.merge(g.Figures)
 	if f.Links = append(f.Links, g.Links...); g.Density != nil && f.Density == nil {
 		f.condense()
 	}

@@ -34,6 +34,10 @@ type About struct {
 	// Pictures is set if the model draws pictures.
 	Pictures bool      `json:"pictures"`
 	Networks []Network `json:"networks"`
+	// Figures counts those that never change, which are the answer to "figures".
+	Figures int `json:"figures"`
+	// Named are the attributes whose values are categories.
+	Named []sim.NamedAttribute `json:"named"`
 }
 
 // Network describes a network, with its sim.EdgeStyle.
@@ -75,6 +79,8 @@ type Kind struct {
 	// Tiles is set for the kind that stores a grid, a field or the totals. Only a field is drawn.
 	Tiles bool   `json:"tiles"`
 	Field *Field `json:"field,omitempty"`
+	// Figures is set if its entities can have figures.
+	Figures bool `json:"figures"`
 }
 
 // Field describes a field.
@@ -207,6 +213,10 @@ type Entity struct {
 	Node   string `json:"node,omitempty"`
 	// State is the entity's state, field by field.
 	State []sim.Field `json:"state"`
+	// Details is absent unless the kind has its own. State then holds the same in one list.
+	Details []sim.DetailGroup `json:"details,omitempty"`
+	// Linked are the entities that State refers to, as far as they exist.
+	Linked []Brief `json:"linked"`
 	// Motion and Public are its last publication. They are empty if other entities cannot see it.
 	Motion []sim.Field `json:"motion"`
 	Public []sim.Field `json:"public"`
@@ -349,7 +359,7 @@ type Picture struct {
 
 // FrameHeader starts the answer to
 //
-//	frame?kinds=A,B&colour=ATTRIBUTE&size=ATTRIBUTE&box=X,Y,X,Y&links=1&edges=1&limit=N
+//	frame?kinds=A,B&colour=ATTRIBUTE&size=ATTRIBUTE&box=X,Y,X,Y&links=1&edges=1&figures=1&select=ID,ID&limit=N
 //
 // All parameters are optional; without kinds, the frame has all kinds. colour and size apply to the
 // kinds that have the attribute; "style" selects the attribute that each kind's style names. The
@@ -396,6 +406,8 @@ type FrameHeader struct {
 	Strides []int `json:"strides"`
 	// Edges has an entry for each network if edges were asked for.
 	Edges []EdgeCount `json:"edges,omitempty"`
+	// Figures answers figures=1. It has those of the selected entities, up to 20, wherever they are.
+	Figures *FrameFigures `json:"figures,omitempty"`
 }
 
 // EdgeCount is the number of a network's edges in a frame.

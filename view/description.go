@@ -41,6 +41,7 @@ func describe(source *Source) (*description, error) {
 		Title: cmp.Or(p.Title, p.Model.Name), Model: p.Model.Name, Seed: p.Seed, End: moment(p.End),
 		Lookahead: moment(sim.Time(p.Limits.Lookahead)), Range: p.Limits.Range, Pictures: p.HasPictures(),
 		Events: []string{}, Series: []SeriesInfo{}, Plots: list(p.Plots), Networks: []Network{},
+		Figures: len(p.DrawnFigures()), Named: list(p.NamedAttributes()),
 	}
 	for _, n := range p.DrawnNetworks() {
 		network := Network{Name: n.Title, Nodes: n.Nodes(), Edges: len(n.Edges())}
@@ -53,7 +54,7 @@ func describe(source *Source) (*description, error) {
 		s := k.Style
 		d.about.Kinds = append(d.about.Kinds, Kind{
 			Name: k.Name, Doc: k.Doc, Attributes: node.Attributes(p, uint16(i)), Colour: s.Colour, Size: s.Size,
-			Side: s.Side, Ring: cmp.Or(s.Ring, p.Range(uint16(i))), Hidden: s.Hidden, Tiles: k.Tiles,
+			Side: s.Side, Ring: cmp.Or(s.Ring, p.Range(uint16(i))), Hidden: s.Hidden, Tiles: k.Tiles, Figures: k.HasFigures(),
 		})
 	}
 	for _, f := range p.DrawnFields() {

@@ -31,7 +31,7 @@ func (v *Viewer) frame(ctx context.Context, d *description, q url.Values) (data 
 	err = v.spaced(ctx, func() error {
 		a, err := v.look(ctx, node.Question{Frame: question})
 		if err == nil {
-			data, err = encodeFrame(a.At, a.Frame, shown)
+			data, err = encodeFrame(a.At, a.Frame, shown, v.frameFigures(ctx, a.Frame))
 		}
 		return err
 	})
@@ -39,7 +39,10 @@ func (v *Viewer) frame(ctx context.Context, d *description, q url.Values) (data 
 }
 
 func (d *description) frameQuestion(q url.Values) (f *node.FrameQuestion, err error) {
-	f = &node.FrameQuestion{Kinds: sim.AnyKind, Links: q.Get("links") == "1"}
+	f = &node.FrameQuestion{Kinds: sim.AnyKind, Links: q.Get("links") == "1", Figures: q.Get("figures") == "1"}
+	if f.Selected, err = selection(q.Get("select")); err != nil {
+		return nil, err
+	}
 	if f.Limit, err = limitOf(q, defaultDots, maxDots); err != nil {
 		return nil, err
 	}
@@ -96,13 +99,14 @@ func (d *description) box(text string) (*sim.Box, error) {
 	return &sim.Box{Min: sim.Vec{X: b[0], Y: b[1]}, Max: sim.Vec{X: b[2], Y: b[3]}}, nil
 }
 
-// encodeFrame encodes a frame in the format that FrameHeader describes. shown may be nil.
-func encodeFrame(at sim.Time, f *node.Frame, shown *edges) ([]byte, error) {
+// encodeFrame encodes a frame in the format that FrameHeader describes. shown and figures may be
+// nil.
+func encodeFrame(at sim.Time, f *node.Frame, shown *edges, figures *FrameFigures) ([]byte, error) {
 	dots := f.Dots
 	slices.SortFunc(dots, func(a, b node.Dot) int { return cmp.Compare(a.ID, b.ID) })
 	links := linksOf(f)
 	h := FrameHeader{
-		Time: moment(at), Count: len(dots), Links: len(links) / 4, Kinds: f.Kinds, Strides: list(f.Strides), Box: boxOf(f.Box),
+		Time: moment(at), Count: len(dots), Links: len(links) / 4, Kinds: f.Kinds, Strides: list(f.Strides), Box: boxOf(f.Box), Figures: figures,
 		Colour: extremes(dots, func(d *node.Dot) float32 { return d.Colour }), Size: extremes(dots, func(d *node.Dot) float32 { return d.Size }),
 	}
 	if f.Density != nil {

@@ -147,7 +147,12 @@ func (v *Viewer) trace(ctx context.Context, d *description, q url.Values) (*Trac
 		r.watcher = tracer
 		r.prog.Audit(id, new(sync.Mutex))
 	}
-	return t, v.runSeparateReplay(ctx, choose, prepare, func(r *replay, failure *node.Failure) error {
+	return t, v.runSeparateReplay(ctx, choose, prepare, func(r *replay, failure *node.Failure) (err error) {
+		defer func() {
+			if cause := recover(); cause != nil {
+				err = errorf(Refused, "%v: %v", node.ErrStyle, cause)
+			}
+		}()
 		now, _ := r.Now()
 		if from > now {
 			return errorf(Invalid, "a trace looks back from %v, and %v is later: go to a later time first", now, from)
@@ -159,6 +164,9 @@ func (v *Viewer) trace(ctx context.Context, d *description, q url.Values) (*Trac
 		t.From, t.To, t.Count = moment(max(from, r.from)), moment(now), tracer.count
 		for _, o := range tracer.kept[max(0, len(tracer.kept)-limit):] {
 			m, h := sim.Message{Key: o.Key, Seq: o.Seq}, r.prog.Handling(o.Row)
+			if details := r.prog.DetailsAfter(o.Row, id, o.Time); details != nil {
+				h.State = sim.DetailFields(details)
+			}
 			e := node.Event{Time: o.Time, Event: m.Event(), Kind: o.Kind, Entity: id, Source: m.Source(), Payload: h.Payload}
 			t.Events = append(t.Events, Traced{Event: d.event(&e), Effects: h.Effects, Log: h.Log, State: h.State})
 		}

@@ -156,6 +156,7 @@ func (v *Viewer) entity(ctx context.Context, d *description, q url.Values) (*Ent
 	e := &Entity{
 		Brief: d.brief(x.Brief), Time: moment(a.At), Region: &x.Region, Node: x.Node, State: list(x.State), Motion: d.motion(x.Motion, a.At),
 		Public: list(x.Public), Pending: []Event{}, PendingCount: x.PendingCount, SeesCount: x.SeesCount, Sees: []Neighbour{},
+		Details: x.Details, Linked: []Brief{},
 	}
 	for i := range x.Pending {
 		e.Pending = append(e.Pending, d.event(&x.Pending[i]))
@@ -164,7 +165,13 @@ func (v *Viewer) entity(ctx context.Context, d *description, q url.Values) (*Ent
 	for _, n := range x.Sees {
 		seen = append(seen, n.ID)
 	}
-	names := v.names(ctx, seen)
+	links := linked(x.State)
+	names := v.names(ctx, append(seen, links...))
+	for _, id := range links {
+		if b, ok := names[id]; ok {
+			e.Linked = append(e.Linked, d.brief(b))
+		}
+	}
 	for _, n := range x.Sees {
 		n.Label = names[n.ID].Label
 		e.Sees = append(e.Sees, Neighbour{d.brief(n.Brief), n.Distance})

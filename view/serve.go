@@ -65,6 +65,8 @@ func (v *Viewer) answer(ctx context.Context, c Call) (any, error) {
 		return v.Control(ctx, command)
 	case FrameCall:
 		return v.frame(ctx, d, q)
+	case "figures":
+		return d.fixedFigures(), nil
 	case "entity":
 		return v.entity(ctx, d, q)
 	case "trace":
@@ -82,7 +84,7 @@ func (v *Viewer) answer(ctx context.Context, c Call) (any, error) {
 	case "pictures":
 		return v.pictures(ctx, d)
 	}
-	return nil, errorf(NotFound, "the view has no call %q; it has about, state, control, frame, entity, trace, search, closest, series, marks, load and pictures", clip(c.Name))
+	return nil, errorf(NotFound, "the view has no call %q; it has about, state, control, frame, figures, entity, trace, search, closest, series, marks, load and pictures", clip(c.Name))
 }
 
 // limitOf parses the query parameter limit.

@@ -1,0 +1,102 @@
+package node
+
+import (
+	"math"
+	"slices"
+
+	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/sim"
+)
+
+// maxFigured and maxFigurePoints bound the figures of a frame: with more entities of kinds that
+// have figures, or a larger total sim.Figure.Weight, it has only those of the selection. Both are
+// sums over processes, so the layout of a run does not change what is shown.
+const maxFigured, maxFigurePoints = 500, 50_000
+
+// Figures are the figures of the entities in a frame.
+type Figures struct {
+	Entities []Figured
+	// Count is the number of entities that could have figures, and Weight the total of their
+	// figures. Both omit the selection, and Weight is incomplete if there are too many.
+	Count, Weight int
+}
+
+// Figured is an entity with its figures, whose bearings are not relative.
+type Figured struct {
+	ID       sim.EntityID
+	Position sim.Vec
+	Selected bool
+	Figures  []sim.Figure
+}
+
+// TooMany reports whether Entities holds only the selection.
+func (f *Figures) TooMany() bool { return f.Count > maxFigured || f.Weight > maxFigurePoints }
+
+// figures computes the figures of the selection and, unless they are too many, of the entities in
+// sight. Of those, it needs no more than maxFigured + 1.
+func (w *world) figures(selected, inSight []sim.EntityID, t sim.Time) *Figures {
+	f := &Figures{Count: len(inSight)}
+	for i, id := range slices.Concat(selected, inSight) {
+		r, slot := w.locate(id)
+		if r == nil || i >= len(selected) && f.TooMany() {
+			continue
+		}
+		x := r.figured(slot, t)
+		if x.Selected = i < len(selected); !x.Selected {
+			for _, figure := range x.Figures {
+				f.Weight += figure.Weight()
+			}
+		}
+		if len(x.Figures) > 0 {
+			f.Entities = append(f.Entities, x)
+		}
+	}
+	f.trim()
+	return f
+}
+
+func (r *region) figured(slot uint32, t sim.Time) Figured {
+	e := r.ents.at(slot)
+	// The state is that of the region's own time, and a model need not compute backwards from it.
+	figures := r.world.prog.Kinds[e.kind].Figures(e.id, r.kinds[e.kind].store.At(e.state), max(t, r.now))
+	for i := range figures {
+		if f := &figures[i]; f.Relative {
+			f.Bearing, f.Relative = f.Bearing+r.course(slot, t), false
+		}
+	}
+	return Figured{ID: e.id, Position: r.drawnAt(slot, t), Figures: figures}
+}
+
+// course returns the direction of an entity's last motion in degrees clockwise from north, or 0.
+func (r *region) course(slot uint32, t sim.Time) float64 {
+	if r.view == nil || !r.view.published(slot) {
+		return 0
+	}
+	m := r.view.latest(slot)
+	if !m.Moving() {
+		return 0
+	}
+	v := r.world.space.Velocity(m, min(max(t, m.Start), m.Stop-1))
+	if r.view.queries.earth {
+		return v.X
+	}
+	return fp.Atan2(v.X, v.Y) / (math.Pi / 180)
+}
+
+func (f *Figures) trim() {
+	if f.TooMany() {
+		f.Entities = slices.DeleteFunc(f.Entities, func(x Figured) bool { return !x.Selected })
+	}
+}
+
+// merge adds g, the figures of another process, to f and returns f. Either may be nil.
+func (f *Figures) merge(g *Figures) *Figures {
+	if f == nil {
+		return g
+	}
+	if g != nil {
+		f.Entities, f.Count, f.Weight = append(f.Entities, g.Entities...), f.Count+g.Count, f.Weight+g.Weight
+		f.trim()
+	}
+	return f
+}
