@@ -18,6 +18,8 @@ export interface About {
   plots: Plot[];
   pictures: boolean;
   networks: Network[];
+  figures: number;
+  named: Named[];
 }
 
 export interface Space { kind: "plane" | "torus" | "earth" | "none"; bounds: Box; periodic: [boolean, boolean]; on_network: boolean }
@@ -36,9 +38,29 @@ export interface Kind {
   hidden: boolean;
   tiles: boolean;
   field?: { cells: number; side: number; categories: Category[] };
+  figures: boolean;
 }
 
 export interface Category { value: number; name: string; colour: string }
+export interface Named { attribute: string; categories: Category[] }
+
+export interface Figure {
+  shape: "line" | "area" | "point" | "sector" | "link";
+  layer: string;
+  name?: string;
+  colour?: string;
+  tone?: "active" | "off" | "failed";
+  dotted?: boolean;
+  points: number[];
+  holes?: number[][];
+  from_entity?: boolean;
+  radius_m?: number;
+  angle_deg?: number;
+  bearing_deg?: number;
+  to?: string;
+}
+
+export interface Figured { id: string; position: [number, number, number]; figures: Figure[] }
 
 export interface State {
   phase: "running" | "moving" | "paused" | "ended";
@@ -74,6 +96,8 @@ export interface Entity extends Brief {
   region?: number;
   node?: string;
   state: Field[];
+  details?: { name: string; fields: Field[] }[];
+  linked: Brief[];
   motion: Field[];
   public: Field[];
   pending: Event[];
@@ -116,6 +140,7 @@ export interface FrameHeader {
   box: Box;
   strides: number[];
   edges?: { count: number; too_many: boolean }[];
+  figures?: { entities: Figured[]; too_many: boolean };
 }
 
 /** Job is the part of a job of api/simnode.proto that the page uses. */

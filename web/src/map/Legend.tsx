@@ -8,9 +8,10 @@ import { formatNumber, formatShort } from "../format";
 import { Check } from "../parts/controls";
 import type { Run } from "../run";
 import { flipName } from "./edges";
+import { FigureKeys } from "./FigureKeys";
 import type { Scene } from "./scene";
 import { circle, shapeOf, square } from "./shapes";
-import { palette, type Scale, shades } from "./styling";
+import { palette, plain, type Scale, shades } from "./styling";
 
 const layerNames: Record<Layer, string> = {
   regions: "Regions and their load",
@@ -38,6 +39,7 @@ export function Legend({ scene }: { scene: Scene }) {
         </Check>
       ))}
       {about.networks.map((network, n) => network.edges > 0 && <NetworkKey scene={scene} n={n} />)}
+      <FigureKeys scene={scene} />
       {dense && <Ramp title="Entities in a cell (log scale)" least={1} most={scene.density?.most ?? 1} dark={page.dark} />}
       {dense && <p class="muted">Zoom in to see single entities.</p>}
       {!dense && used(styling.colourScales).map((scale) => (
@@ -122,7 +124,7 @@ function ColourKey({ run, scale, shape }: { run: Run; scale: Scale; shape: numbe
 function Category({ run, scale, shape, value }: { run: Run; scale: Scale; shape: number[]; value: number }) {
   const name = useRef<string>();
   const { answer } = useFeed<Entity>(run, name.current ? undefined : query("entity", { id: scale.examples[value] }), "", 2000);
-  const wanted = scale.attribute.toLowerCase().replace(/^public\./, "");
+  const wanted = plain(scale.attribute);
   const fields = answer ? [...answer.state, ...answer.public] : [];
   name.current ??= fields.find((field) => field.name.toLowerCase() === wanted && field.number === value)?.value;
   return <span><Swatch shape={shape} colour={categories[value]} size={1.1} />{name.current ?? value}</span>;

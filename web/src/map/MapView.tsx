@@ -67,11 +67,12 @@ function Tip({ scene, id, at }: { scene: Scene; id: string; at: [number, number]
   if (!frame || i < 0) return null;
   const [k, cell] = [frame.kind[i], scene.cellAt(...at)];
   const values = new Map([[styling.colourScales[k]?.attribute, frame.colour[i]], [styling.sizeScales[k]?.attribute, frame.size[i]]]);
+  const text = (name: string, value: number) => (name === styling.colourScales[k]?.attribute && styling.colourScales[k].nameOf(value)) || formatNumber(value);
   return (
     <div class="tip" role="tooltip" style={beside(scene, at)}>
       <b>{nameOf(answer ?? { id, kind: run.about.kinds[k].name })}</b>
       {cell && <div>{cell.join(" ")}</div>}
-      {[...values].map(([name, value]) => name && Number.isFinite(value) && <div>{name} {formatNumber(value)}</div>)}
+      {[...values].map(([name, value]) => name && Number.isFinite(value) && <div>{name} {text(name, value)}</div>)}
     </div>
   );
 }

@@ -2,18 +2,19 @@
 import type { About, Box } from "../answers";
 import type { Frame } from "./frame";
 
-/** widened returns the box to show after a frame. It changes only when entities leave it, so that the map stays calm. */
-export function widened(shown: Box | undefined, frame: Frame, about: About): Box | undefined {
+/** widened returns the box to show after a frame. It changes only when entities leave it, so that the map stays calm. It also holds the box of the fixed figures. */
+export function widened(shown: Box | undefined, frame: Frame, about: About, figures?: Box): Box | undefined {
   const { kind, bounds } = about.space;
   if (about.space.on_network && kind !== "earth") return bounds;
   if (kind !== "earth" && about.kinds.some((k) => k.field)) return bounds;
   if (frame.density.length) return shown ?? frame.header.box;
   const xs = [frame.x, ...frame.edges.flatMap(({ x0, x1 }) => [x0, x1])];
   const ys = [frame.y, ...frame.edges.flatMap(({ y0, y1 }) => [y0, y1])];
-  if (!frame.count && !frame.edgeCount) return shown;
+  if (!frame.count && !frame.edgeCount && !figures) return shown;
   // A few remote places should not shrink a continent.
   const outliers = kind === "earth" && frame.count > 20 ? 0.12 : 0;
-  const [[x0, x1], [y0, y1]] = [rangeOfAll(xs, outliers), rangeOfAll(ys, outliers)];
+  let [[x0, x1], [y0, y1]] = [rangeOfAll(xs, outliers), rangeOfAll(ys, outliers)];
+  if (figures) [x0, y0, x1, y1] = [Math.min(x0, figures[0]), Math.min(y0, figures[1]), Math.max(x1, figures[2]), Math.max(y1, figures[3])];
   if (shown && x0 >= shown[0] && y0 >= shown[1] && x1 <= shown[2] && y1 <= shown[3]) return shown;
 
   const size = Math.max(x1 - x0, y1 - y0);

@@ -10,6 +10,7 @@ import { Density, Dots } from "./dots";
 import { Earth } from "./earth";
 import { EdgeLayer, flipName } from "./edges";
 import { grown, widened } from "./extent";
+import { Figures } from "./figures";
 import { Frame } from "./frame";
 import { drawGround } from "./ground";
 import { Labels } from "./labels";
@@ -31,6 +32,7 @@ export class Scene {
   readonly feed: Feed<Frame>;
   readonly dots: Dots;
   readonly edges: EdgeLayer;
+  readonly figures: Figures;
   frame?: Frame;
   density?: Density;
   styling: Styling;
@@ -55,14 +57,16 @@ export class Scene {
   private box = "";
   private boxTimer?: number;
   private boxAnswered = true;
+  private figuresCrowded = false;
   private readonly unlisten: () => void;
 
   constructor(readonly run: Run) {
     const { about, page } = run;
     this.dots = new Dots(about.kinds);
     this.edges = new EdgeLayer(about.networks);
+    this.figures = new Figures(run, () => (this.widen(), page.changed()));
     this.labels = new Labels(run);
-    this.styling = new Styling(about.kinds, page.address.colour, page.address.size);
+    this.styling = new Styling(about.kinds, page.address.colour, page.address.size, about.named);
     const get = async (call: string, signal: AbortSignal) => new Frame(await (await run.send(call, signal)).arrayBuffer());
     this.feed = new Feed(get, () => this.take(), () => (run.still ? 0 : 100 + (this.frame?.count ?? 0) / 500 + (this.frame?.edgeCount ?? 0) / 50));
     this.unlisten = page.listen(() => this.update());
@@ -79,6 +83,7 @@ export class Scene {
     this.unlisten();
     this.feed.stop();
     this.labels.close();
+    this.figures.close();
     cancelAnimationFrame(this.drawing);
     clearTimeout(this.boxTimer);
   }
@@ -140,8 +145,13 @@ export class Scene {
 
   fit(): void {
     this.followed = undefined;
-    this.extent = this.frame && !this.box ? widened(undefined, this.frame, this.run.about) : undefined;
+    this.extent = undefined;
+    this.widen();
     this.run.page.set({ look: undefined, follow: "" });
+  }
+
+  private widen(): void {
+    if (this.frame && !this.box) this.extent = widened(this.extent, this.frame, this.run.about, this.figures.box);
   }
 
   /** at returns the index in the frame of the entity at a point, or -1. */
@@ -206,6 +216,7 @@ export class Scene {
       links: layers.includes("links") ? 1 : "",
       edges: this.networksShown.includes(true) ? 1 : "",
       box: this.box,
+      ...this.figures.question,
     });
     // While the run goes on, every frame that arrives makes the next one wanted.
     this.feed.want(kinds.length ? call : undefined, run.version + (run.still ? "" : wall()));
@@ -224,7 +235,10 @@ export class Scene {
     const wanted = () => {
       const { networks, kinds } = this.run.about;
       const others = sum([...networks.map((network) => network.edges), ...kinds.map((kind) => kind.field?.cells ?? 0)]);
-      const crowded = this.run.page.address.look && sum(this.frame?.header.kinds ?? []) + others > many;
+      const counts = this.frame?.header.kinds ?? [];
+      // Figures that are too many for the whole map may be few enough in sight.
+      this.figuresCrowded ||= !!this.frame?.header.figures?.too_many;
+      const crowded = this.run.page.address.look && (sum(counts) + others > many || this.figuresCrowded);
       return crowded ? this.projection.box().map((v) => v.toPrecision(9)).join(",") : "";
     };
     if (wanted() === this.box) return;
@@ -243,15 +257,16 @@ export class Scene {
     if (frame && frame !== this.frame) {
       // At time 0 no start event has run, so its values would stretch the scales for good.
       const started = this.frame?.header.time.s === 0 && frame.header.time.s > 0;
-      if (started || colour !== this.styling.colour || size !== this.styling.size) this.styling = new Styling(run.about.kinds, colour, size);
+      if (started || colour !== this.styling.colour || size !== this.styling.size) this.styling = new Styling(run.about.kinds, colour, size, run.about.named);
       if (started) this.edges.resetScales();
       this.frame = frame;
       this.edges.take(frame);
+      this.figures.take(frame);
       this.styling.take(frame);
       this.density = frame.density.length ? new Density(frame, run.page.dark) : undefined;
       this.clock.arrived(frame.header.time.s, wall());
       this.trails.take(frame, wall(), run.state.phase === "moving");
-      if (!this.box) this.extent = widened(this.extent, frame, run.about);
+      this.widen();
       for (let i = 0; i < Math.min(frame.count, many); i++) this.moving[frame.kind[i]] ||= frame.moves(i);
       this.place();
     }
@@ -290,8 +305,12 @@ export class Scene {
     if (this.density && this.density.dark !== page.dark) this.density = new Density(frame, page.dark);
     this.density?.draw(g, p);
     if (!dots.few) dots.drawPixels(g, frame, this.styling, p, colours);
+    // Figures lie below the entities, unless cells would hide them.
+    const cells = this.run.about.kinds.some((kind, k) => (kind.field || kind.side_m) && this.shown(k));
+    if (!cells) this.figures.draw(g, frame, this.ahead, this.styling, p, colours);
     this.drawLayers(g, frame, p, colours);
     if (dots.few) dots.drawShapes(g, frame, this.styling, p, colours);
+    if (cells) this.figures.draw(g, frame, this.ahead, this.styling, p, colours);
     if (page.address.layers.includes("regions") && meter.regions.length > 1) drawRegions(g, meter.regions, p, colours);
     this.labels.draw(g, frame, dots, this.styling.sizes, p, colours);
     this.drawSelection(g, frame, p, colours);
@@ -321,7 +340,7 @@ export class Scene {
       const kind = i >= 0 ? about.kinds[frame.kind[i]] : about.kinds.find((k) => k.name === known.get(id)?.kind);
       if (!at || !kind) continue;
       const [left, top] = p.point(...at);
-      if (about.space.kind !== "none") drawRing(g, left, top, p.pixels(kind.ring_m, at[1]), true);
+      if (about.space.kind !== "none" && (!kind.figures || page.address.layers.includes("rings"))) drawRing(g, left, top, p.pixels(kind.ring_m, at[1]), true);
       const radius = Math.max(1.6 * this.dots.radius * (this.styling.sizes[i] ?? 1), 0.7 * p.pixels(kind.side_m, at[1])[1]) + 4;
       marked.push({ left, top, radius, label: nameOf(known.get(id) ?? { id, kind: kind.name }) });
     }

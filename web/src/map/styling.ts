@@ -1,5 +1,5 @@
 // From attributes to colours and sizes.
-import type { Category, Kind } from "../answers";
+import type { Category, Kind, Named } from "../answers";
 import { categories, colourNames, grey, mix, theme, viridis } from "../colours";
 import type { Frame } from "./frame";
 
@@ -20,7 +20,7 @@ export class Scale {
   private whole: boolean;
   /** examples has an entity for each category that has been seen, from which the legend learns its name. */
   readonly examples: string[] = [];
-  /** named are the categories that the model has given to a field. */
+  /** named are the categories that the model has given to a field or an attribute. */
   named: Category[] = [];
   /** pale is set for a field that lies behind entities, which must stand out from it. */
   pale = false;
@@ -63,6 +63,11 @@ export class Scale {
     return this.least === this.most ? 1 : Math.sqrt(0.5 + (5 * (value - zero)) / (this.most - zero));
   }
 
+  /** nameOf returns what the model calls a value, if it is one of its categories. */
+  nameOf(value: number): string | undefined {
+    return this.named.find((c) => Math.fround(c.value) === value)?.name;
+  }
+
   paletteIndex(value: number): number {
     if (!Number.isFinite(value)) return noValue;
     if (this.named.length) return shades + colourNames.indexOf(this.named.find((c) => Math.fround(c.value) === value)?.colour ?? "grey");
@@ -89,10 +94,10 @@ export class Styling {
   colours = new Uint8Array();
   sizes = new Float32Array();
 
-  constructor(private readonly kinds: Kind[], readonly colour: string, readonly size: string) {
+  constructor(private readonly kinds: Kind[], readonly colour: string, readonly size: string, named: Named[]) {
     const ranked = kinds.toSorted((a, b) => Number(a.hidden || a.tiles) - Number(b.hidden || b.tiles));
     this.ranks = kinds.map((kind) => ranked.indexOf(kind));
-    this.colourScales = scales(kinds, colour, (kind) => kind.colour).map((scale, k) => fieldScale(kinds[k]) ?? scale);
+    this.colourScales = scales(kinds, colour, (kind) => kind.colour, named).map((scale, k) => fieldScale(kinds[k]) ?? scale);
     this.sizeScales = scales(kinds, size, (kind) => kind.size);
   }
 
@@ -129,12 +134,16 @@ function fieldScale({ name, field }: Kind): Scale | undefined {
   return field && Object.assign(new Scale(name), { named: field.categories });
 }
 
-function scales(kinds: Kind[], choice: string, styled: (kind: Kind) => string): (Scale | undefined)[] {
+/** plain is the name of an attribute without what the server ignores. */
+export const plain = (attribute: string): string => attribute.toLowerCase().replace(/^public\./, "");
+
+function scales(kinds: Kind[], choice: string, styled: (kind: Kind) => string, named: Named[] = []): (Scale | undefined)[] {
   const byName = new Map<string, Scale>();
   return kinds.map((kind) => {
     const name = choice === "style" ? styled(kind) : choice !== "kind" && kind.attributes.find((a) => a === choice);
     if (!name || kind.tiles) return undefined;
-    if (!byName.has(name)) byName.set(name, new Scale(name));
-    return byName.get(name);
+    const { attribute = name, categories = [] } = named.find((n) => plain(n.attribute) === plain(name)) ?? {};
+    if (!byName.has(attribute)) byName.set(attribute, Object.assign(new Scale(attribute), { named: categories }));
+    return byName.get(attribute);
   });
 }

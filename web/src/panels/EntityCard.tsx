@@ -16,7 +16,7 @@ export function EntityCard({ run, id, whole = false }: { run: Run; id: string; w
   const feed = useFeed<Entity>(run, query("entity", { id }));
   const { answer: entity, error } = feed;
   useEffect(() => {
-    if (entity) run.remember(entity);
+    if (entity) run.remember(...entity.linked, entity);
     else if (error) run.known.delete(id);
     page.changed();
   }, [entity, error?.status]);
@@ -64,7 +64,8 @@ function Present({ run, entity }: { run: Run; entity: Entity }) {
   const { sees } = entity;
   return (
     <>
-      {entity.state.length > 0 && <Section title="State" open><Fields run={run} fields={entity.state} /></Section>}
+      {entity.details?.map(({ name, fields }) => <Section key={name} title={name || "State"} open><Fields run={run} fields={fields} /></Section>)}
+      {!entity.details && entity.state.length > 0 && <Section title="State" open><Fields run={run} fields={entity.state} /></Section>}
       {entity.motion.length > 0 && <Section title="Motion"><Fields run={run} fields={entity.motion} /></Section>}
       {entity.public.length > 0 && <Section title="Published"><Fields run={run} fields={entity.public} /></Section>}
       {entity.sees_count > 0 && (
