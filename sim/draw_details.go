@@ -17,8 +17,8 @@ type DetailGroup struct {
 const maxDetails = 2000
 
 // DrawDetails replaces the fields of a kind's state with the given ones wherever an entity is
-// inspected: in its panel and history, and in the commands inspect and trace. While someone watches,
-// details is called with the time shown. It must not change the state.
+// inspected: in its panel and history, and in the commands inspect and trace. While someone
+// watches, details is called with the time shown. It must not change the state.
 func DrawDetails[S any](k Kind[S], details func(id EntityID, s *S, now Time) []DetailGroup) {
 	info := k.b.prog.Kinds[k.id]
 	if k.b.mustBeInSetup("DrawDetails"); details == nil {

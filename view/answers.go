@@ -359,7 +359,8 @@ type Picture struct {
 
 // FrameHeader starts the answer to
 //
-//	frame?kinds=A,B&colour=ATTRIBUTE&size=ATTRIBUTE&box=X,Y,X,Y&links=1&edges=1&figures=1&select=ID,ID&limit=N
+//	frame?kinds=A,B&colour=ATTRIBUTE&size=ATTRIBUTE&box=X,Y,X,Y&links=1&edges=1&limit=N
+//	     &figures=1&select=ID,ID
 //
 // All parameters are optional; without kinds, the frame has all kinds. colour and size apply to the
 // kinds that have the attribute; "style" selects the attribute that each kind's style names. The
