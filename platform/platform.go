@@ -27,6 +27,8 @@ type core struct {
 	// Off and Failed have a bit for each part.
 	Off, Failed uint32
 	Hidden      bool
+	// Started is set by the first event, before which the parts have no state to show.
+	Started bool
 	// Generation counts its ancestors that started at the same instant as it did.
 	Generation uint8
 }
@@ -48,6 +50,8 @@ type Platform struct {
 	world    *World
 	template *template
 	core     *core
+	// watched is the ID while the live view looks at the platform, which then has no context.
+	watched sim.EntityID
 	// queue holds the signals of the event, and words their records.
 	queue []queued
 	words []uint64
@@ -182,7 +186,7 @@ func (p *Platform) Rand() *sim.Rand { return p.frame.Rand }
 // ID returns the platform's ID.
 func (p *Platform) ID() sim.EntityID {
 	if p.context == nil {
-		return 0
+		return p.watched
 	}
 	return p.context.Self()
 }

@@ -417,7 +417,7 @@ func (t *template) newCore(at sim.Vec) core {
 
 func (t *template) start(c *sim.Context, state *core) {
 	p := t.begin(c, state)
-	state.Shown, p.changed = c.Now(), true
+	state.Shown, state.Started, p.changed = c.Now(), true, true
 	for _, v := range t.vars {
 		if state.Given&v.bit == 0 {
 			v.set(&p.frame)
