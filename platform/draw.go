@@ -1,17 +1,25 @@
 package platform
 
 import (
+	"cmp"
+	"fmt"
+	"slices"
+	"unsafe"
+
+	"github.com/simnode/simnode/internal/script"
 	"github.com/simnode/simnode/sim"
 )
 
 // Figure is something that the live view draws for a part. It is a line if it has Points, a link if
-// it has To, and otherwise a circle or sector around the platform.
+// it has To, and otherwise a circle or sector around the platform. It has the colour of the
+// platform, and is dashed while the part is not working.
 type Figure struct {
-	// Layer is what the user switches it by, such as "routes", "coverage" or "links".
+	// Layer is what the user switches it by, such as "routes", "coverage" or "links". The default is
+	// the name of the part.
 	Layer string
 	// Points are joined by a line that starts at the platform.
 	Points []sim.Vec
-	// To is the platform at the other end of a link.
+	// To is the platform at the other end of a link. Links are dotted in all layers but "links".
 	To sim.EntityID
 	// Radius is in metres. Width is the angle of a sector in degrees, or 0 for a circle.
 	Radius, Width float64
@@ -21,12 +29,124 @@ type Figure struct {
 }
 
 // Draw adds figures to the live view. The function is called only while somebody watches, from any
-// goroutine, with a platform that has no Context. It must change nothing.
+// goroutine, with a platform that has started and has no Context. It must change nothing.
 func (s *Slot) Draw(figures func(p *Platform) []Figure) { s.figures = append(s.figures, figures) }
 
 // draw tells the live view how to show the scenario.
 func (w *World) draw() {
-	for _, t := range w.templates {
-		sim.Draw(t.kind, sim.Style[core]{Label: func(_ sim.EntityID, state *core) string { return w.String(Text(state.Public.Name)) }})
+	style := sim.Style[core]{
+		Label:   func(_ sim.EntityID, state *core) string { return w.String(Text(state.Public.Name)) },
+		Derived: map[string]func(*core) float64{"strength": func(state *core) float64 { return state.Public.Strength }},
 	}
+	if len(w.sides.names) > 0 {
+		style.Colour, style.Derived[sideName] = sideName, func(state *core) float64 { return float64(state.Public.Side) }
+		w.builder.DrawCategories(sideName, sideColours(w.sides.names)...)
+	}
+	for _, t := range w.templates {
+		sim.Draw(t.kind, style)
+		sim.DrawDetails(t.kind, t.details())
+		if slices.ContainsFunc(t.slots, func(s *Slot) bool { return s.figures != nil }) {
+			sim.DrawFigures(t.kind, t.drawFigures)
+		}
+	}
+	w.drawPlaces()
+}
+
+// sideColours gives a side that is called "red" or "blue" that colour, and the others in turn those
+// that are left. Grey is that of platforms without a side.
+func sideColours(names []string) (sides []sim.Category) {
+	free := slices.DeleteFunc(sim.Colours(), func(c string) bool { return c == "grey" || slices.Contains(names, c) })
+	for i, name := range names {
+		colour := name
+		if !slices.Contains(sim.Colours(), name) {
+			if len(free) == 0 {
+				free = slices.DeleteFunc(sim.Colours(), func(c string) bool { return c == "grey" })
+			}
+			colour, free = free[0], free[1:]
+		}
+		sides = append(sides, sim.Category{Value: float64(i + 1), Name: name, Colour: colour})
+	}
+	return sides
+}
+
+// drawPlaces draws the areas, routes and places of the scenario.
+func (w *World) drawPlaces() {
+	drawn := map[[2]string]bool{}
+	draw := func(name string, f sim.Figure) {
+		// One that is written where it is used has its path for a name, and is read again for each
+		// template that inherits it.
+		if namePattern.MatchString(name) {
+			f.Name = name
+		}
+		if key := [2]string{f.Layer, fmt.Sprint(name, f.Points[0])}; !drawn[key] {
+			drawn[key] = true
+			w.builder.Draw(f)
+		}
+	}
+	for _, a := range w.areas {
+		if a.name != everywhereName && len(a.outline) > 0 {
+			draw(a.name, sim.Figure{Shape: sim.AreaFigure, Layer: "areas", Points: a.outline[0], Holes: a.outline[1:]})
+		}
+	}
+	for _, r := range w.routes {
+		if len(r.points) > 1 {
+			draw(r.name, sim.Figure{Shape: sim.LineFigure, Layer: "routes", Points: r.points})
+		} else if len(r.points) == 1 {
+			draw(r.name, sim.Figure{Shape: sim.PointFigure, Layer: "routes", Points: r.points})
+		}
+	}
+	for _, name := range w.globalNames {
+		if e := w.global(name, positionType()); e.Type == positionType() && e.Const {
+			draw(name, sim.Figure{Shape: sim.PointFigure, Layer: "places", Points: []sim.Vec{e.Vec(nil)}})
+		}
+	}
+}
+
+// look calls read with a platform outside its events. It has no random stream, so that looking can
+// never draw from the one of the run.
+func (t *template) look(id sim.EntityID, state *core, now sim.Time, read func(p *Platform)) {
+	p := t.world.spare.Get().(*Platform)
+	p.context, p.template, p.core, p.watched = nil, t, state, id
+	p.frame = script.Frame{Now: now, Self: unsafe.Pointer(state), Slots: p.frame.Slots}
+	read(p)
+	t.world.spare.Put(p)
+}
+
+func (t *template) drawFigures(id sim.EntityID, state *core, now sim.Time, draw func(sim.Figure)) {
+	if !state.Started {
+		return
+	}
+	t.look(id, state, now, func(p *Platform) {
+		for _, s := range t.slots {
+			for _, figures := range s.figures {
+				for _, f := range figures(p) {
+					if shown := s.figure(p, f); shown.Shape != "" {
+						draw(shown)
+					}
+				}
+			}
+		}
+	})
+}
+
+// figure returns what the view draws for a figure of the part. It has no shape if that is nothing.
+func (s *Slot) figure(p *Platform, f Figure) sim.Figure {
+	shown := sim.Figure{Layer: cmp.Or(f.Layer, s.name)}
+	switch {
+	case len(f.Points) > 0:
+		shown.Shape, shown.Points, shown.FromEntity = sim.LineFigure, f.Points, true
+	case f.To != 0:
+		shown.Shape, shown.To, shown.Dotted = sim.LinkFigure, f.To, f.Layer != "links"
+	case f.Radius > 0:
+		shown.Shape, shown.Name, shown.Radius, shown.Angle, shown.Bearing = sim.SectorFigure, s.name, f.Radius, f.Width, f.Bearing
+		if f.Relative {
+			shown.Bearing += s.world.Course(p.Motion(), p.Now())
+		}
+	}
+	if s.Failed(p) {
+		shown.Tone = sim.FailedTone
+	} else if !s.Working(p) {
+		shown.Tone = sim.OffTone
+	}
+	return shown
 }

@@ -1,0 +1,156 @@
+package platform
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"unsafe"
+
+	"github.com/simnode/simnode/internal/script"
+	"github.com/simnode/simnode/sim"
+)
+
+// This file shows a platform in the live view and in inspect, by the names that scripts use.
+
+// maxListed is how many elements of a list are shown.
+const maxListed = 10
+
+// detail is a name of a script, compiled.
+type detail struct {
+	name string
+	expr *script.Expr
+}
+
+// details compiles the function of sim.DrawDetails. It has a group for the platform, and one for
+// each part.
+func (t *template) details() func(sim.EntityID, *core, sim.Time) []sim.DetailGroup {
+	var own []detail
+	for _, a := range ownAttributes() {
+		if !slices.Contains([]string{"now", "self", "name"}, a.name) {
+			own = append(own, detail{a.name, a.compile(t.world)})
+		}
+	}
+	attributes := make([][]detail, len(t.slots))
+	for i, s := range t.slots {
+		for _, m := range s.members {
+			if m.args == nil && !m.standard {
+				attributes[i] = append(attributes[i], detail{m.name, m.expr()})
+			}
+		}
+	}
+	return func(id sim.EntityID, state *core, now sim.Time) (groups []sim.DetailGroup) {
+		t.look(id, state, now, func(p *Platform) {
+			groups = append(groups, sim.DetailGroup{Fields: t.ownFields(p, own)})
+			for i, s := range t.slots {
+				groups = append(groups, sim.DetailGroup{Name: s.name, Fields: s.fields(p, attributes[i])})
+			}
+		})
+		return groups
+	}
+}
+
+func (t *template) ownFields(p *Platform, own []detail) (fields []sim.Field) {
+	w := t.world
+	for _, d := range own {
+		if d.expr.Type.Kind != script.Handle || d.expr.Handle(&p.frame) != 0 {
+			fields = w.appendFields(fields, d, &p.frame)
+		}
+	}
+	var groups []string
+	for i, name := range w.groups {
+		if p.In(Group(i + 1)) {
+			groups = append(groups, name)
+		}
+	}
+	if groups != nil {
+		fields = append(fields, sim.Field{Name: "group", Value: strings.Join(groups, ", ")})
+	}
+	for _, v := range t.vars {
+		if p.core.Started || p.core.Given&v.bit != 0 {
+			fields = w.appendFields(fields, detail{v.Name, v.Variable()}, &p.frame)
+		}
+	}
+	for _, c := range t.carries {
+		n := c.initial
+		if p.core.Started {
+			n = *c.aboard(p)
+		}
+		fields = append(fields, sim.NumberField("aboard("+w.TemplateName(c.of)+")", float64(n), ""))
+	}
+	return fields
+}
+
+// fields says why a part is not working. Its attributes have no meaning before it has started.
+func (s *Slot) fields(p *Platform, attributes []detail) []sim.Field {
+	working := boolField("working", p.core.Started && s.Working(p))
+	switch {
+	case !p.core.Started:
+		working.Value, attributes = working.Value+" (not started)", nil
+	case s.Failed(p):
+		working.Value += " (failed)"
+	case p.core.Off&s.bit != 0:
+		working.Value += " (switched off)"
+	case p.Hidden():
+		working.Value += " (dormant)"
+	}
+	fields := []sim.Field{{Name: "is", Value: s.part.Name}, working}
+	for _, d := range attributes {
+		fields = s.world.appendFields(fields, d, &p.frame)
+	}
+	return fields
+}
+
+func boolField(name string, is bool) sim.Field {
+	field := sim.NumberField(name, 0, "")
+	if field.Value = fmt.Sprint(is); is {
+		*field.Number = 1
+	}
+	return field
+}
+
+// appendFields computes a value, and appends it or the fields of a record.
+func (w *World) appendFields(fields []sim.Field, d detail, f *script.Frame) []sim.Field {
+	switch e := d.expr; {
+	case e.Type.Kind == script.Bool:
+		return append(fields, boolField(d.name, e.Bool(f)))
+	case e.Type.Kind == script.Number:
+		return append(fields, sim.NumberField(d.name, e.Number(f), e.Type.Dim.Unit()))
+	case e.Type == platformType() && e.Handle(f) != 0:
+		return append(fields, sim.EntityField(d.name, sim.EntityID(e.Handle(f))))
+	case e.Type.Kind == script.List:
+		return w.appendList(fields, d, f)
+	case e.Type.Kind == script.Record:
+		for _, field := range e.Type.Layout.Fields {
+			fields = w.appendFields(fields, detail{d.name + "." + field.Name, field.Load(e.Record)}, f)
+		}
+		return fields
+	}
+	return append(fields, sim.Field{Name: d.name, Value: w.valueText(d.expr, f)})
+}
+
+// appendList appends the length of a list and, for each of its first records, links to its
+// platforms and one line with the rest.
+func (w *World) appendList(fields []sim.Field, d detail, f *script.Frame) []sim.Field {
+	first, n := d.expr.List(f)
+	layout := d.expr.Type.Layout
+	fields = append(fields, sim.NumberField("len("+d.name+")", float64(n), ""))
+	for i := range min(n, maxListed) {
+		name := fmt.Sprintf("%s[%d]", d.name, i)
+		record := func(*script.Frame) unsafe.Pointer { return unsafe.Add(first, uintptr(i)*layout.Size) }
+		var rest []string
+		for _, field := range layout.Fields {
+			switch e := field.Load(record); {
+			case e.Type == platformType():
+				fields = w.appendFields(fields, detail{name + "." + field.Name, e}, f)
+			case e.Type.Kind == script.Number:
+				rest = append(rest, strings.TrimSpace(fmt.Sprintf("%s: %.6g %s", field.Name, e.Number(f), e.Type.Dim.Unit())))
+			case w.valueText(e, f) != "":
+				rest = append(rest, field.Name+": "+w.valueText(e, f))
+			}
+		}
+		if rest != nil {
+			fields = append(fields, sim.Field{Name: name, Value: strings.Join(rest, ", ")})
+		}
+	}
+	return fields
+}
