@@ -120,6 +120,10 @@ func (w *World) appendFields(fields []sim.Field, d detail, f *script.Frame) []si
 	case e.Type.Kind == script.List:
 		return w.appendList(fields, d, f)
 	case e.Type.Kind == script.Record:
+		// The other fields of a record about nobody, such as a missing contact, mean nothing.
+		if id, ok := e.Type.Layout.Field("id"); ok && id.Type == platformType() && id.Load(e.Record).Handle(f) == 0 {
+			return w.appendFields(fields, detail{d.name + ".id", id.Load(e.Record)}, f)
+		}
 		for _, field := range e.Type.Layout.Fields {
 			fields = w.appendFields(fields, detail{d.name + "." + field.Name, field.Load(e.Record)}, f)
 		}

@@ -28,6 +28,8 @@ func lampPart() platform.Part {
 		})
 		platform.Attribute(s, "next", "", "", func(p *platform.Platform) sim.Vec { return state.Of(p).Way[0] })
 		platform.Attribute(s, "moths", "", "", func(p *platform.Platform) []moth { return []moth{{p.ID(), 0.5}} })
+		platform.Attribute(s, "nearest", "", "", func(*platform.Platform) moth { return moth{} })
+		platform.Attribute(s, "largest", "", "", func(p *platform.Platform) moth { return moth{p.ID(), 2} })
 		s.Draw(func(p *platform.Platform) []platform.Figure {
 			return []platform.Figure{
 				{Layer: "routes", Points: state.Of(p).Way[:1]}, {To: p.ID() + 1}, {},
@@ -93,7 +95,7 @@ func TestTheViewShowsEachPartAsItIsAtTheTime(t *testing.T) {
 		{5, 1, "line routes  |link light 2 |sector coverage 5 95 ", "speed=1m/s|load=3kg|mood=calm|mate=nobody|light.working=true|tank.level=95kg|" +
 			"light.next={x: 7 m, y: 0 m, z: 0 m}|light.len(moths)=1|light.moths[0].id=1|light.moths[0]=size: 0.5 m"},
 		{15, 1, "line routes  off|link light 2 off|sector coverage 15 95 off", "mate=1|aboard(moth)=1|light.working=false (switched off)|tank.share=0.85"},
-		{25, 3, "line routes  failed|link light 2 failed|sector coverage 25 95 failed", "side=red|light.working=false (failed)"},
+		{25, 3, "line routes  failed|link light 2 failed|sector coverage 25 95 failed", "side=red|light.nearest.id=nobody|light.largest.id=1|light.largest.size=2m|light.working=false (failed)"},
 	} {
 		until := sim.Time(c.at * sim.Second)
 		for now, _ := s.Now(); now < until; now, _ = s.Now() {
