@@ -2,12 +2,14 @@ package platform
 
 import (
 	"fmt"
+	"math"
 	"reflect"
 	"slices"
 	"strings"
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/script"
+	"github.com/simnode/simnode/sim"
 )
 
 // Member is an attribute, function or command of a part: a name that scripts write after its dot.
@@ -23,6 +25,7 @@ type Member struct {
 
 	drifts  bool
 	rate    func(*script.Frame) float64
+	cross   func(highest float64) func(*script.Frame, float64) sim.Time
 	choices []string
 	onUse   []func(Use)
 }
@@ -40,6 +43,7 @@ type Use struct {
 	// Message is the type of the argument that is a Message, if there is one.
 	Message *MessageType
 	at      *script.Call
+	values  map[string]*script.Expr
 }
 
 // Errorf reports a problem at the call.
@@ -47,6 +51,21 @@ func (u Use) Errorf(help, format string, args ...any) { u.at.Report(help, format
 
 // Has reports whether the call has an argument.
 func (u Use) Has(argument string) bool { return u.at.Has(argument) }
+
+// Highest is Number.Highest for an argument that is a number. It is 0 for one that was left out.
+func (u Use) Highest(argument string) float64 {
+	value := u.values[argument]
+	if value == nil {
+		return 0
+	}
+	_, high := value.Range()
+	if math.IsInf(high, 1) {
+		u.Errorf(fmt.Sprintf("bound it, as in min(..., %s)", value.Type.Dim.Example()),
+			"the greatest %s of %s must be known before the run", argument, u.at.Name)
+		return 0
+	}
+	return high
+}
 
 func (s *Slot) addMember(m *Member) *Member {
 	if slices.ContainsFunc(s.members, func(o *Member) bool { return o.name == m.name }) {
@@ -59,7 +78,7 @@ func (s *Slot) addMember(m *Member) *Member {
 // Attribute declares a value that scripts can read. T is a value or a slice of records, and unit is
 // that of a float64. The live view calls get too, without a Context.
 //
-// If the value changes between events, say so with Linear or Drifts, and take the time from
+// If the value changes between events, say so with Linear, Steps or Drifts, and take the time from
 // Platform.Now.
 func Attribute[T any](s *Slot, name, unit, doc string, get func(p *Platform) T) *Member {
 	read := func(*script.Call) *script.Expr {
@@ -98,6 +117,15 @@ func (m *Member) Linear(rate func(p *Platform) float64) *Member {
 	return m
 }
 
+// Steps says that the number keeps its value until the time that next returns, which may be
+// sim.Never. Conditions can then wait for it to pass a level.
+func (m *Member) Steps(next func(p *Platform) sim.Time) *Member {
+	m.drifts, m.cross = true, func(float64) func(*script.Frame, float64) sim.Time {
+		return func(f *script.Frame, _ float64) sim.Time { return next(platformOf(f)) }
+	}
+	return m
+}
+
 // Drifts says that the value changes between events, so that no condition can wait for it.
 func (m *Member) Drifts() *Member {
 	m.drifts = true
@@ -122,7 +150,7 @@ func (m *Member) expr() *script.Expr {
 	complete := func(c *script.Call) *script.Expr {
 		e := m.compile(c)
 		if e.Drifts = e.Drifts || m.drifts; c == nil {
-			e.Rate, e.Choices = m.rate, m.choices
+			e.Rate, e.Cross, e.Choices = m.rate, m.cross, m.choices
 		}
 		return e
 	}
@@ -159,13 +187,14 @@ func passed[A any](s *Slot, m *Member, c *script.Call) (compute func(*script.Fra
 	}
 	c.Takes(names...)
 	// Only this call writes to its memory, so an argument that is left out stays zero.
-	memory, use := c.Reserve(int(unsafe.Sizeof(*new(A))+7)/8), Use{at: c}
+	memory, use := c.Reserve(int(unsafe.Sizeof(*new(A))+7)/8), Use{at: c, values: map[string]*script.Expr{}}
 	var stores []func(*script.Frame)
 	for i, a := range m.args {
 		value := s.argument(c, a, &use, i == 0, m.choices)
 		if value == nil || !value.OK() {
 			continue
 		}
+		use.values[a.Name] = value
 		stores, drifts = append(stores, a.Store(memory, value)), drifts || value.Drifts
 		if a.given != nil && c.Has(a.Name) {
 			stores = append(stores, a.given.Store(memory, script.ConstantBool(true)))

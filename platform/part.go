@@ -100,6 +100,8 @@ type Store interface {
 	// Load changes what other parts drain from it in a second.
 	Load(p *Platform, change float64)
 	Emptied() Signal[sim.None]
+	// Refilled is raised when Add has raised the level, or the store has become full.
+	Refilled() Signal[sim.None]
 }
 
 // Terrain is the ground. Like all services, it is called from many goroutines and never changes.
@@ -113,6 +115,8 @@ type Terrain interface {
 // Weather gives the conditions at any place and time.
 type Weather interface {
 	At(where sim.Vec, when sim.Time) Conditions
+	// Strongest returns bounds of the speeds of wind and current, for Slot.Moves.
+	Strongest() (wind, current float64)
 }
 
 // Conditions is the weather at one place and time.

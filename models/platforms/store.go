@@ -26,10 +26,10 @@ type storeState struct {
 }
 
 type store struct {
-	slot          *platform.Slot
-	state         platform.State[storeState]
-	bound         sim.Event[sim.None]
-	emptied, full platform.Signal[sim.None]
+	slot                    *platform.Slot
+	state                   platform.State[storeState]
+	bound                   sim.Event[sim.None]
+	emptied, full, refilled platform.Signal[sim.None]
 }
 
 func storePart() platform.Part {
@@ -43,8 +43,9 @@ func storePart() platform.Part {
 
 func installStore(slot *platform.Slot, set *storeSettings) {
 	s := &store{slot: slot, state: platform.DefineState[storeState](slot),
-		emptied: platform.DefineSignal[sim.None](slot, "empty", "it has become empty"),
-		full:    platform.DefineSignal[sim.None](slot, "full", "it has become full")}
+		emptied:  platform.DefineSignal[sim.None](slot, "empty", "it has become empty"),
+		full:     platform.DefineSignal[sim.None](slot, "full", "it has become full"),
+		refilled: platform.DefineSignal[sim.None](slot, "refilled", "an amount has been added, or it has become full")}
 	s.bound = platform.DefineEvent(slot, "bound", sim.Interaction, func(p *platform.Platform, _ sim.None) {
 		s.state.Of(p).Bound = sim.Ref{}
 		s.Add(p, 0)
@@ -93,8 +94,9 @@ func (s *store) declareNames() {
 	})
 }
 
-func (s *store) Unit() string                       { return s.slot.Unit() }
-func (s *store) Emptied() platform.Signal[sim.None] { return s.emptied }
+func (s *store) Unit() string                        { return s.slot.Unit() }
+func (s *store) Emptied() platform.Signal[sim.None]  { return s.emptied }
+func (s *store) Refilled() platform.Signal[sim.None] { return s.refilled }
 
 // rate returns the change of the level in a second.
 func (s *store) rate(p *platform.Platform) float64 {
@@ -135,6 +137,9 @@ func (s *store) Add(p *platform.Platform, amount float64) (added float64) {
 		state.Level = max(0, min(before+amount, state.Capacity))
 		added = state.Level - before
 	})
+	if state := s.state.Of(p); added > 0 && state.Level < state.Capacity {
+		s.refilled.Raise(p, sim.None{})
+	}
 	return added
 }
 
@@ -161,5 +166,6 @@ func (s *store) setLevel(p *platform.Platform, from, to float64) {
 		s.emptied.Raise(p, sim.None{})
 	case to == state.Capacity:
 		s.full.Raise(p, sim.None{})
+		s.refilled.Raise(p, sim.None{})
 	}
 }
