@@ -1,0 +1,127 @@
+package platforms
+
+import (
+	"math"
+
+	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/platform"
+	"github.com/simnode/simnode/sim"
+)
+
+type drifterSettings struct {
+	Current platform.Number `unit:"m/s" min:"0 m/s" optional:"yes" doc:"the speed of a steady drift, besides that of the weather; drawn once for each platform"`
+	Toward  platform.Number `unit:"deg" min:"-1e9 deg" max:"1e9 deg" optional:"yes" doc:"the direction of that drift; drawn once"`
+	Leeway  platform.Number `min:"0" max:"1" optional:"yes" doc:"the share of the wind that it drifts with, such as 0.03; drawn once"`
+	Spread  float64         `unit:"m/s" min:"0 m/s" max:"3e8 m/s" optional:"yes" doc:"the greatest speed of a random drift"`
+	Every   sim.Duration    `default:"10 min" min:"1 ms" doc:"how often it draws the random drift, and asks for the weather at its new place"`
+	Weather string          `optional:"yes" doc:"the weather service, if there are several"`
+}
+
+type drifterState struct {
+	// Own and Random are velocities to the east and north.
+	Own, Random [2]float64
+	Leeway      float64
+	// Renew is when Random is drawn again.
+	Renew    sim.Time
+	Odometer odometer
+	Next     sim.Ref
+}
+
+type drifter struct {
+	slot *platform.Slot
+	set  *drifterSettings
+	geometry
+	// weather may be nil.
+	weather platform.Weather
+	state   platform.State[drifterState]
+	wake    sim.Event[sim.None]
+}
+
+func drifterPart() platform.Part {
+	return platform.DefinePart(platform.About{
+		Name: "drifter", Role: platform.MoverRole, Author: author, Version: 1,
+		Summary: "drifts with the current and the wind",
+		Doc: "Its velocity is the sum of its own current, the current of the weather service if there is one, its leeway " +
+			"times the wind, and a random velocity that is uniform in a disc. After n periods, the last has scattered it " +
+			"along each axis with a standard deviation of spread × every × √n / 2. It cannot be steered, and stands " +
+			"still while it is not working.",
+		Example: "{is: drifter, current: 0.5 kt, toward: 70 deg}",
+	}, installDrifter)
+}
+
+func installDrifter(slot *platform.Slot, set *drifterSettings) {
+	d := &drifter{slot: slot, set: set, geometry: geometryOf(slot.World()), state: platform.DefineState[drifterState](slot)}
+	d.wake = platform.DefineEvent(slot, "drift", sim.Interaction, func(p *platform.Platform, _ sim.None) {
+		d.state.Of(p).Next = sim.Ref{}
+		d.drift(p)
+	})
+	slot.Provide(d)
+	declareTravelled(slot, func(p *platform.Platform) *odometer { return &d.state.Of(p).Odometer })
+	switch current, toward := slot.Setting("current"), slot.Setting("toward"); {
+	case current.Exists() && !toward.Exists():
+		current.Errorf("add one, such as \"toward: 70 deg\"", "the current has no direction")
+	case toward.Exists() && !current.Exists():
+		toward.Errorf("add one, such as \"current: 0.5 kt\"", "there is no current to have this direction")
+	}
+	find, fastest := platform.Find[platform.Weather], set.Current.Highest()+set.Spread
+	if set.Leeway.Given() {
+		find = platform.Need[platform.Weather]
+	}
+	if d.weather, _ = find(slot, platform.WeatherRole, "weather"); d.weather != nil {
+		wind, current := d.weather.Strongest()
+		fastest += current + fp.Unfused(set.Leeway.Highest()*wind)
+	}
+	slot.Moves(fastest)
+	slot.OnStart(func(p *platform.Platform) {
+		s, speed := d.state.Of(p), set.Current.Of(p)
+		own := courseVector(set.Toward.Of(p), speed)
+		s.Own, s.Leeway = [2]float64{own.X, own.Y}, set.Leeway.Of(p)
+		d.drift(p)
+	})
+	slot.OnSwitch(func(p *platform.Platform, _ bool) { d.drift(p) })
+}
+
+// Go does nothing, since a drifter cannot be steered.
+func (d *drifter) Go(*platform.Platform, sim.Vec) {}
+
+// Stop switches it off.
+func (d *drifter) Stop(p *platform.Platform) { d.slot.SetOn(p, false) }
+
+// drift sets the motion, and waits for when it must change.
+func (d *drifter) drift(p *platform.Platform) {
+	s, from := d.state.Of(p), p.Position()
+	motion, until := sim.At(from), sim.Never
+	if d.slot.Working(p) {
+		var velocity sim.Vec
+		if velocity, until = d.velocity(p, s, from); velocity != (sim.Vec{}) {
+			var renew sim.Time
+			motion, renew = d.keepCourse(from, vectorCourse(velocity), velocity.Length(), p.Now())
+			until = min(until, renew)
+		}
+	}
+	s.Odometer.move(p, motion)
+	platform.Reschedule(p, d.wake, &s.Next, until)
+}
+
+// velocity returns the level velocity, and until when it holds.
+func (d *drifter) velocity(p *platform.Platform, s *drifterState, at sim.Vec) (sim.Vec, sim.Time) {
+	if d.weather == nil && d.set.Spread == 0 {
+		return sim.Vec{X: s.Own[0], Y: s.Own[1]}, sim.Never
+	}
+	if p.Now() >= s.Renew {
+		if s.Renew = p.Now().Add(d.set.Every); d.set.Spread > 0 {
+			v := courseVector(p.Rand().Uniform(0, 360), d.set.Spread*math.Sqrt(p.Rand().Float64()))
+			s.Random = [2]float64{v.X, v.Y}
+		}
+	}
+	velocity := sim.Vec{X: s.Own[0] + s.Random[0], Y: s.Own[1] + s.Random[1]}
+	if d.weather == nil {
+		return velocity, s.Renew
+	}
+	c := d.weather.At(at, p.Now())
+	velocity = velocity.Plus(c.Current).Plus(c.Wind.Times(s.Leeway))
+	if velocity.Z = 0; c.Until <= p.Now() {
+		return velocity, s.Renew
+	}
+	return velocity, min(s.Renew, c.Until)
+}

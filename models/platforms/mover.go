@@ -1,0 +1,363 @@
+package platforms
+
+import (
+	"cmp"
+	"math"
+
+	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/platform"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+)
+
+type moverSettings struct {
+	Speed    platform.Number `unit:"m/s" min:"0 m/s" max:"3e8 m/s" doc:"how fast it goes; drawn once for each platform"`
+	Altitude platform.Number `unit:"m" min:"-1e9 m" max:"1e9 m" optional:"yes" doc:"the altitude that it climbs to and holds, whatever that of its destination; drawn once"`
+	Climb    float64         `unit:"m/s" above:"0 m/s" max:"3e8 m/s" optional:"yes" doc:"the fastest that it climbs or sinks; its speed by default"`
+	Route    platform.Route  `optional:"yes" doc:"a route to follow from the start"`
+	Repeat   string          `default:"once" enum:"once,loop,back_and_forth" doc:"how often to follow that route"`
+	Pause    platform.Number `unit:"s" min:"0 s" optional:"yes" doc:"how long it waits at a waypoint of follow or wander; drawn for each"`
+	Sight    float64         `unit:"m" above:"0 m" optional:"yes" doc:"how far it sees a target; without it the whole space, of which each region then holds a copy"`
+	Review   sim.Duration    `default:"10 s" min:"20 ms" doc:"the longest time between two looks at a target"`
+
+	Store       string        `optional:"yes" doc:"the store that it draws on, if there are several"`
+	Consumption scenario.Node `optional:"yes" doc:"what it draws over a distance, such as 0.1 L/km; drawn once"`
+	Drain       scenario.Node `optional:"yes" doc:"what it draws in a time while it moves, such as 2 kW; drawn once"`
+}
+
+// moverMode is the command that a mover is carrying out.
+type moverMode uint8
+
+const (
+	modeIdle moverMode = iota
+	modeGo
+	modeHead
+	modeFollow
+	modeWander
+	modeSweep
+	modeSquare
+	modeOrbit
+	modePursue
+	modeIntercept
+	modeDock
+)
+
+func moverModeNames() []string {
+	return []string{"idle", "go", "head", "follow", "wander", "sweep", "square", "orbit", "pursue", "intercept", "dock"}
+}
+
+// moverTask is a command and its progress. The commands share its fields to keep it small.
+type moverTask struct {
+	// To is the end of the leg, or where the target was last seen. In a pattern on a torus, it is
+	// not wrapped.
+	To sim.Vec
+	// Centre is that of a pattern.
+	Centre [2]float64
+	// Subject is the route, area or target. In a square, it is the number of rings.
+	Subject uint64
+	// Size is the spacing, radius or distance to stop at; or the pause, if that is not negative.
+	Size   float64
+	Course float64
+	// Step counts the waypoints that have been set out for.
+	Step int64
+	// Wait is the end of a pause, or of the time in which a target may not have been published.
+	Wait   sim.Time
+	Mode   moverMode
+	Repeat repetition
+	// Reverse mirrors a pattern, or turns a route round.
+	Reverse bool
+	// Partial is set if To lies on the way to a waypoint.
+	Partial bool
+	// Known is set if To is a place to look for the target, and Seen once the target was seen.
+	Known, Seen bool
+}
+
+type moverState struct {
+	Task moverTask
+	// Altitude is NaN unless it holds one.
+	Speed, Altitude float64
+	Odometer        odometer
+	Next            sim.Ref
+}
+
+func (s *moverState) holds() bool { return !math.IsNaN(s.Altitude) }
+
+type moverArrival struct {
+	Target   sim.EntityID `param:"target" doc:"the platform that it has reached, or nobody"`
+	Position sim.Vec      `param:"position" doc:"where it has arrived"`
+}
+
+type moverWaypoint struct {
+	Number   int     `param:"number" doc:"its place in the route or pattern, from 1"`
+	Position sim.Vec `param:"position" doc:"where it is"`
+}
+
+type moverLoss struct {
+	Target   sim.EntityID `param:"target" doc:"the platform"`
+	Position sim.Vec      `param:"position" doc:"where it was last seen or looked for"`
+}
+
+type mover struct {
+	slot *platform.Slot
+	set  *moverSettings
+	geometry
+	state    platform.State[moverState]
+	wake     sim.Event[sim.None]
+	arrived  platform.Signal[moverArrival]
+	waypoint platform.Signal[moverWaypoint]
+	lost     platform.Signal[moverLoss]
+	// supply is nil unless it draws on a store.
+	supply *moverSupply
+	// fastest and climbs are what the settings and the scripts may ask of it.
+	fastest float64
+	climbs  bool
+}
+
+func moverPart() platform.Part {
+	return platform.DefinePart(platform.About{
+		Name: "mover", Role: platform.MoverRole, Author: author, Version: 1,
+		Summary: "goes to places, follows routes, searches, orbits and chases",
+		Doc: "Each command replaces the one before. It turns and changes speed at once. Legs are straight: the short way " +
+			"on a torus, and great circles on the earth.\n\n" +
+			"With an altitude, speeds and distances are over the ground; 0 m keeps a boat on the water. Without one, it " +
+			"takes the altitude of its destination or target, and keeps its own in a pattern.\n\n" +
+			"It stands still while it is not working or its store is empty, and goes on when it works again or the " +
+			"store is refilled.\n\n" +
+			"A chase ends with arrived or lost, and the mover stops. While it cannot see the target, it heads for at, " +
+			"or with a sight for where it last saw it, and loses it there. Against a target that keeps its velocity, " +
+			"intercept is exact, and the time of pursue is within 0.1 % of that of a smooth curve.",
+		Example: "{is: mover, speed: 40 kt, altitude: 120 m}",
+	}, installMover)
+}
+
+func installMover(slot *platform.Slot, set *moverSettings) {
+	m := &mover{slot: slot, set: set, geometry: geometryOf(slot.World()), state: platform.DefineState[moverState](slot),
+		arrived:  platform.DefineSignal[moverArrival](slot, "arrived", "it has reached its destination or target, or the end of its route or pattern"),
+		waypoint: platform.DefineSignal[moverWaypoint](slot, "waypoint", "it has reached a waypoint of follow, wander, sweep or square"),
+		lost:     platform.DefineSignal[moverLoss](slot, "lost", "its target is gone, or cannot be found"),
+		fastest:  set.Speed.Highest(), climbs: set.Altitude.Given()}
+	m.wake = platform.DefineEvent(slot, "steer", sim.Interaction, func(p *platform.Platform, _ sim.None) {
+		m.state.Of(p).Next = sim.Ref{}
+		m.steer(p)
+	})
+	slot.Provide(m)
+	m.declareCommands()
+	m.declareAttributes()
+	m.checkSettings()
+	m.supply = findSupply(m)
+	slot.Later(m.declareSpeed)
+	slot.OnStart(func(p *platform.Platform) {
+		s := m.state.Of(p)
+		if s.Speed, s.Altitude, s.Task.To = set.Speed.Of(p), math.NaN(), p.Position(); set.Altitude.Given() {
+			s.Altitude = set.Altitude.Of(p)
+		}
+	})
+	// It sets out when all parts have started, since its store may be a later one.
+	platform.DefineCommonSignal[sim.None](slot, "start", "").Listen(slot, func(p *platform.Platform, _ *sim.None) {
+		if set.Route == 0 || m.state.Of(p).Task.Mode != modeIdle {
+			m.steer(p)
+			return
+		}
+		m.begin(p, moverTask{Mode: modeFollow, Subject: uint64(set.Route), Repeat: repetitionOf(set.Repeat), Size: -1})
+	})
+	slot.OnSwitch(func(p *platform.Platform, _ bool) { m.steer(p) })
+	slot.Draw(m.figures)
+}
+
+func (m *mover) checkSettings() {
+	if repeat := m.slot.Setting("repeat"); repeat.Exists() && !m.slot.Setting("route").Exists() {
+		repeat.Errorf("add a route, or pass repeat to follow", "there is no route to repeat")
+	}
+	if !m.flat {
+		return
+	}
+	if low, high := m.set.Altitude.Range(); low != 0 || high != 0 {
+		m.slot.Setting("altitude").Errorf(thirdAxisHelp, noThirdAxis)
+	}
+	if m.set.Climb != 0 {
+		m.slot.Setting("climb").Errorf(thirdAxisHelp, noThirdAxis)
+	}
+}
+
+const noThirdAxis, thirdAxisHelp = "the space has no third axis", "give the space three lengths"
+
+func (m *mover) declareSpeed() {
+	if m.climbs && !m.earth && !m.flat {
+		m.slot.Moves(fp.Norm(m.fastest, cmp.Or(m.set.Climb, m.fastest)))
+		return
+	}
+	m.slot.Moves(m.fastest)
+}
+
+func (m *mover) Go(p *platform.Platform, to sim.Vec) { m.begin(p, moverTask{Mode: modeGo, To: to}) }
+func (m *mover) Stop(p *platform.Platform)           { m.begin(p, moverTask{To: p.Position()}) }
+
+// begin replaces the task.
+func (m *mover) begin(p *platform.Platform, task moverTask) {
+	t := &m.state.Of(p).Task
+	if *t = task; t.Mode >= modeFollow && t.Mode <= modeOrbit {
+		if t.To = p.Position(); !m.advance(p, t) {
+			t.Mode = modeIdle
+		}
+	}
+	m.steer(p)
+}
+
+// steer sets the motion that the task needs from here on, and waits for when it must change. It may
+// be called at any time.
+func (m *mover) steer(p *platform.Platform) {
+	s, from := m.state.Of(p), p.Position()
+	able := m.slot.Working(p) && (m.supply == nil || m.supply.store.Level(p) > 0)
+	motion, until := sim.At(from), sim.Never
+	switch mode := s.Task.Mode; {
+	case mode >= modePursue:
+		if able {
+			motion, until = m.chase(p, s, from)
+		}
+	case mode == modeHead:
+		if able && s.Speed > 0 {
+			motion, until = m.keepCourse(from, s.Task.Course, s.Speed, p.Now())
+		}
+	case mode != modeIdle:
+		if m.passWaypoints(p, s, from); s.Task.Mode == modeIdle || !able {
+			break
+		}
+		if until = s.Task.Wait; until <= p.Now() {
+			motion, until = m.leg(s, from, p.Now())
+		}
+	}
+	if able && s.holds() {
+		until = min(until, m.climb(s, &motion, p.Now()))
+	}
+	s.Odometer.move(p, motion)
+	if m.supply != nil {
+		m.supply.draw(p, motion)
+	}
+	platform.Reschedule(p, m.wake, &s.Next, until)
+}
+
+// maxInstantLegs ends a pattern that is too small for time to pass.
+const maxInstantLegs = 1_000_000
+
+// passWaypoints completes the legs at whose end the platform is.
+func (m *mover) passWaypoints(p *platform.Platform, s *moverState, from sim.Vec) {
+	t := &s.Task
+	for n := 0; t.Mode != modeIdle && t.Wait <= p.Now() && m.isAt(s, from, t.To, 1); n++ {
+		if n == maxInstantLegs {
+			p.Fail("%s passes more than %d waypoints at one instant: give it a larger area or pattern", m.slot, n)
+		}
+		if t.Mode != modeGo && t.Mode != modeOrbit && !t.Partial {
+			m.waypoint.Raise(p, moverWaypoint{m.waypointNumber(t), from})
+		}
+		switch {
+		case t.Mode == modeGo || m.goesNowhere(s) || !m.advance(p, t):
+			t.Mode = modeIdle
+			m.arrived.Raise(p, moverArrival{Position: from})
+		case t.Mode != modeFollow && t.Mode != modeWander:
+		case t.Size >= 0:
+			t.Wait = p.Now().Add(sim.FromSeconds(t.Size))
+		default:
+			t.Wait = p.Now().Add(m.set.Pause.Duration(p))
+		}
+	}
+}
+
+// isAt reports whether two positions differ by no more than some roundings of a position and of
+// the time of an arrival.
+func (m *mover) isAt(s *moverState, from, to sim.Vec, roundings float64) bool {
+	near := roundings * (1e-6 + fp.Unfused(2e-9*s.Speed) + fp.Unfused(1e-15*(math.Abs(to.X)+math.Abs(to.Y)+math.Abs(to.Z))))
+	if s.holds() {
+		to.Z = from.Z
+	}
+	return m.space.Distance(from, to) <= near && math.Abs(m.rise(from, to.Z)) <= near
+}
+
+func (m *mover) climbRate(s *moverState) float64 { return cmp.Or(m.set.Climb, s.Speed) }
+
+// leg returns the motion to the end of the leg, and the time of arrival.
+func (m *mover) leg(s *moverState, from sim.Vec, now sim.Time) (sim.Motion, sim.Time) {
+	if s.Speed == 0 {
+		return sim.At(from), sim.Never
+	}
+	to := s.Task.To
+	if s.holds() {
+		to.Z = from.Z
+	}
+	motion, rise := m.space.Toward(from, to, s.Speed, now), math.Abs(m.rise(from, to.Z))
+	if least := rise / m.climbRate(s); least > motion.Stop.Sub(now).Seconds() {
+		motion = m.space.Toward(from, to, cmp.Or(m.space.Distance(from, to), rise)/least, now)
+	}
+	return motion, motion.Stop
+}
+
+// climb adds to a level motion the climb to the altitude that is held, and returns when that ends.
+func (m *mover) climb(s *moverState, motion *sim.Motion, now sim.Time) sim.Time {
+	rise, rate := m.rise(motion.From, s.Altitude), m.climbRate(s)
+	if math.Abs(rise) <= 1e-6 || rate == 0 {
+		return sim.Never
+	}
+	takes := ticksFor(math.Abs(rise) / rate)
+	if !motion.Moving() {
+		motion.Start, motion.Stop = now, now.Add(takes)
+	}
+	motion.Vel.Z = rise / takes.Seconds()
+	return now.Add(takes)
+}
+
+// moverSupply is how a mover draws on a store.
+type moverSupply struct {
+	store platform.Store
+	state platform.State[moverSupplyState]
+}
+
+type moverSupplyState struct {
+	// Consumption is by the metre and Drain by the second. Load is what both come to at present.
+	Consumption, Drain, Load float64
+}
+
+func findSupply(m *mover) *moverSupply {
+	slot, set := m.slot, m.set
+	if !set.Consumption.Exists() && !set.Drain.Exists() {
+		if slot.Setting("store").Exists() {
+			slot.Setting("store").Errorf("add a consumption or a drain", "the mover draws nothing from it")
+		}
+		return nil
+	}
+	store, ok := platform.Need[platform.Store](slot, platform.StoreRole, "store")
+	if !ok {
+		return nil
+	}
+	u := &moverSupply{store, platform.DefineState[moverSupplyState](slot)}
+	rate := func(node scenario.Node, per string) platform.Number {
+		n := slot.Number(node, cmp.Or(store.Unit(), "1")+per)
+		if _, high := n.Range(); high < 0 {
+			node.Errorf("give the store a negative drain to fill it", "a mover cannot draw less than nothing")
+		}
+		return n
+	}
+	consumption, drain := rate(set.Consumption, "/m"), rate(set.Drain, "/s")
+	slot.OnStart(func(p *platform.Platform) {
+		*u.state.Of(p) = moverSupplyState{Consumption: max(consumption.Of(p), 0), Drain: max(drain.Of(p), 0)}
+	})
+	store.Emptied().Listen(slot, func(p *platform.Platform, _ *sim.None) { m.steer(p) })
+	store.Refilled().Listen(slot, func(p *platform.Platform, _ *sim.None) {
+		if u.state.Of(p).Load == 0 {
+			m.steer(p)
+		}
+	})
+	return u
+}
+
+// draw loads the store with what a motion takes.
+func (u *moverSupply) draw(p *platform.Platform, motion sim.Motion) {
+	s, load := u.state.Of(p), 0.0
+	if motion.Moving() {
+		load = s.Drain + fp.Unfused(s.Consumption*p.World().Speed(motion, p.Now()))
+	}
+	if load != s.Load {
+		// In two steps, no rounding is left in the store's load.
+		u.store.Load(p, -s.Load)
+		u.store.Load(p, load)
+		s.Load = load
+	}
+}

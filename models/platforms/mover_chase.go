@@ -1,0 +1,112 @@
+package platforms
+
+import (
+	"math"
+
+	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/platform"
+	"github.com/simnode/simnode/sim"
+)
+
+// A target does not tell of its turns, so a chase goes in steps, which shorten as the gap closes.
+const (
+	// pursuitShare is the most by which the gap changes in a step of pure pursuit.
+	pursuitShare = 0.1
+	// leastChaseStep is in seconds. A target that can be met within it is met head on.
+	leastChaseStep = 0.02
+	// chaseContact is the gap that counts as none, in metres.
+	chaseContact = 1e-3
+)
+
+// chase returns the next step toward the target, and its end.
+func (m *mover) chase(p *platform.Platform, s *moverState, from sim.Vec) (sim.Motion, sim.Time) {
+	t, now := &s.Task, p.Now()
+	seen, ok := p.See(sim.EntityID(t.Subject))
+	if !ok || m.set.Sight > 0 && seen.Distance > m.set.Sight {
+		return m.seek(p, s, from)
+	}
+	t.To, t.Seen, t.Known = seen.Position, true, m.set.Sight > 0
+	target := *seen.Motion
+	if s.holds() {
+		target.From.Z, target.Vel.Z = from.Z, 0
+	}
+	at := m.space.Position(target, now)
+	gap, velocity := m.offset(from, at), m.space.Velocity(target, now)
+	if m.earth {
+		// Both vectors must be in the frame of the own position.
+		velocity = m.offset(from, m.world.Ahead(at, velocity.X, velocity.Y)).Plus(gap.Times(-1))
+	}
+	if gap.Length() <= t.Size+chaseContact+fp.Unfused(2e-9*s.Speed) {
+		m.meet(p, t, from, &seen)
+		return sim.At(from), sim.Never
+	}
+	aim, step := chaseAim(gap, velocity, s.Speed, t.Mode == modePursue, m.set.Review.Seconds())
+	own := aim.Unit().Times(s.Speed)
+	if m.earth {
+		own.Z = (at.Z - from.Z) / (aim.Length() / s.Speed)
+	}
+	own.Z = max(-m.climbRate(s), min(own.Z, m.climbRate(s)))
+	until := now.Add(ticksFor(step))
+	if first := sim.Time(m.world.Lookahead()); now < first {
+		until = min(until, first) // all seem to be at rest until then
+	}
+	motion := sim.At(from)
+	if s.Speed > 0 {
+		motion, _ = renewedAt(m.withVelocity(from, own, now), until, m.world.Lookahead())
+	}
+	if t.Size > 0 {
+		until = min(until, max(m.space.NextWithin(motion, target, t.Size, now), now+1))
+	}
+	return motion, until
+}
+
+// chaseAim returns the offset to head for, and for how many seconds.
+func chaseAim(gap, velocity sim.Vec, speed float64, pure bool, longest float64) (aim sim.Vec, step float64) {
+	meeting := meetingTime(gap, velocity, speed)
+	if meeting <= leastChaseStep || !pure && !math.IsInf(meeting, 1) {
+		return gap.Plus(velocity.Times(meeting)), min(meeting, max(meeting/4, leastChaseStep), longest)
+	}
+	// Aiming as it would in the middle of the step makes the error one of the second order.
+	step = min(max(pursuitShare*gap.Length()/(speed+velocity.Length()), leastChaseStep), longest)
+	return gap.Plus(velocity.Plus(gap.Unit().Times(-speed)).Times(step / 2)), step
+}
+
+// meetingTime returns the seconds until the soonest meeting with a target that keeps its velocity,
+// which may be infinite. It is the least positive root of |gap + velocity t| = speed t.
+func meetingTime(gap, velocity sim.Vec, speed float64) float64 {
+	a, b, c := scalarProduct(velocity, velocity)-fp.Unfused(speed*speed), scalarProduct(gap, velocity), scalarProduct(gap, gap)
+	if closing := math.Sqrt(fp.Unfused(b*b)-fp.Unfused(a*c)) - b; closing > 0 {
+		return c / closing
+	}
+	return math.Inf(1)
+}
+
+// meet ends a chase at its target.
+func (m *mover) meet(p *platform.Platform, t *moverTask, at sim.Vec, target *sim.Seen) {
+	docks := t.Mode == modeDock
+	t.Mode = modeIdle
+	m.arrived.Raise(p, moverArrival{target.ID, at})
+	if docks && !p.Board(target) {
+		p.Fail("%s cannot dock with platform %d, whose template does not carry it: add it under carries", m.slot, target.ID)
+	}
+}
+
+// seek is chase while the target cannot be seen.
+func (m *mover) seek(p *platform.Platform, s *moverState, from sim.Vec) (sim.Motion, sim.Time) {
+	t, now := &s.Task, p.Now()
+	motion, until := sim.At(from), sim.Never
+	switch {
+	case t.Known && !m.isAt(s, from, t.To, 1):
+		motion, until = m.leg(s, from, now)
+		if until = min(until, now.Add(m.set.Review)); m.set.Sight > 0 {
+			until = min(until, now.Add(ticksFor(max(m.set.Sight/s.Speed/4, leastChaseStep))))
+		}
+	case t.Seen || now >= t.Wait:
+		t.Mode = modeIdle
+		m.lost.Raise(p, moverLoss{sim.EntityID(t.Subject), t.To})
+	}
+	if t.Mode != modeIdle && now < t.Wait {
+		until = min(until, t.Wait)
+	}
+	return motion, until
+}
