@@ -15,6 +15,9 @@ const author = "simnode"
 // Parts returns the built-in parts and services.
 func Parts() []platform.Part {
 	return []platform.Part{
+		moverPart(),
+		drifterPart(),
+		steadyService(),
 		storePart(),
 	}
 }
