@@ -11,13 +11,13 @@ import (
 )
 
 type moverSettings struct {
-	Speed    platform.Number `unit:"m/s" min:"0 m/s" max:"3e8 m/s" doc:"how fast it goes; drawn once for each platform"`
+	Speed    platform.Number `unit:"m/s" min:"0 m/s" doc:"how fast it goes; drawn once for each platform"`
 	Altitude platform.Number `unit:"m" min:"-1e9 m" max:"1e9 m" optional:"yes" doc:"the altitude that it climbs to and holds, whatever that of its destination; drawn once"`
 	Climb    float64         `unit:"m/s" above:"0 m/s" max:"3e8 m/s" optional:"yes" doc:"the fastest that it climbs or sinks; its speed by default"`
 	Route    platform.Route  `optional:"yes" doc:"a route to follow from the start"`
 	Repeat   string          `default:"once" enum:"once,loop,back_and_forth" doc:"how often to follow that route"`
 	Pause    platform.Number `unit:"s" min:"0 s" optional:"yes" doc:"how long it waits at a waypoint of follow or wander; drawn for each"`
-	Sight    float64         `unit:"m" above:"0 m" optional:"yes" doc:"how far it sees a target; without it the whole space, of which each region then holds a copy"`
+	Sight    float64         `unit:"m" above:"0 m" optional:"yes" doc:"how far it sees a target; by default everywhere, or half way round a torus, for which each region holds a copy of every platform"`
 	Review   sim.Duration    `default:"10 s" min:"20 ms" doc:"the longest time between two looks at a target"`
 
 	Store       string        `optional:"yes" doc:"the store that it draws on, if there are several"`
@@ -125,7 +125,7 @@ func moverPart() platform.Part {
 			"store is refilled.\n\n" +
 			"A chase ends with arrived or lost, and the mover stops. While it cannot see the target, it heads for at, " +
 			"or with a sight for where it last saw it, and loses it there. Against a target that keeps its velocity, " +
-			"intercept is exact, and the time of pursue is within 0.1 % of that of a smooth curve.",
+			"intercept is exact, and the time of pursue is within 0.01 % of that of a smooth curve.",
 		Example: "{is: mover, speed: 40 kt, altitude: 120 m}",
 	}, installMover)
 }

@@ -10,8 +10,9 @@ import (
 
 // A target does not tell of its turns, so a chase goes in steps, which shorten as the gap closes.
 const (
-	// pursuitShare is the most by which the gap changes in a step of pure pursuit.
-	pursuitShare = 0.1
+	// In a step of pure pursuit, the gap changes by at most pursuitShare of itself, and turns by
+	// at most pursuitTurn, in radians.
+	pursuitShare, pursuitTurn = 0.1, 0.004
 	// leastChaseStep is in seconds. A target that can be met within it is met head on.
 	leastChaseStep = 0.02
 	// chaseContact is the gap that counts as none, in metres.
@@ -66,9 +67,12 @@ func chaseAim(gap, velocity sim.Vec, speed float64, pure bool, longest float64) 
 	if meeting <= leastChaseStep || !pure && !math.IsInf(meeting, 1) {
 		return gap.Plus(velocity.Times(meeting)), min(meeting, max(meeting/4, leastChaseStep), longest)
 	}
+	sight := gap.Unit()
+	across := velocity.Plus(sight.Times(-scalarProduct(velocity, sight))).Length()
+	step = gap.Length() * min(pursuitShare/(speed+velocity.Length()), pursuitTurn/across)
+	step = min(max(step, leastChaseStep), longest)
 	// Aiming as it would in the middle of the step makes the error one of the second order.
-	step = min(max(pursuitShare*gap.Length()/(speed+velocity.Length()), leastChaseStep), longest)
-	return gap.Plus(velocity.Plus(gap.Unit().Times(-speed)).Times(step / 2)), step
+	return gap.Plus(velocity.Plus(sight.Times(-speed)).Times(step / 2)), step
 }
 
 // meetingTime returns the seconds until the soonest meeting with a target that keeps its velocity,

@@ -33,15 +33,14 @@ platforms: [{template: hound, at: home}, {template: hare, name: prey, at: far}]
 func TestPurePursuitTakesTheTimeOfTheTextbook(t *testing.T) {
 	inEachMoverSpace(t, func(t *testing.T, s moverSpace) {
 		r := s.hunt(t, "speed: 20 m/s", "move.pursue(prey)", "speed: 10 m/s", moverStart("move.head(bearing(home) + 90 deg)")).Run(4)
-		r.Expect("caught.max", 200.0/3, 0.005)
+		r.Expect("caught.max", 200.0/3, 0.0005)
 		r.Expect("gap.max", 0, 0.002)
-		t.Log(r.Number("caught.max"))
 	})
 }
 
 // The course of the hare is measured from the line of sight, which points east.
 func TestChasesMatchTheirClosedForms(t *testing.T) {
-	for _, s := range []moverSpace{moverSpaces()[2], moverSpaces()[3]} {
+	inEachMoverSpace(t, func(t *testing.T, s moverSpace) {
 		for _, c := range [][2]float64{{0, 0}, {5, 30}, {10, 0}, {10, 180}, {15, 120}, {18, 90}, {19, 150}, {20, 135}, {30, 160}} {
 			const d, v = 1000.0, 20.0
 			u, angle := c[0], c[1]*math.Pi/180
@@ -51,17 +50,35 @@ func TestChasesMatchTheirClosedForms(t *testing.T) {
 			}
 			// For the first lookahead, the hound sees the hare at rest.
 			across := u * math.Sin(angle)
-			caught("move.intercept(prey)").Expect("caught.max", d/(math.Sqrt(v*v-across*across)-u*math.Cos(angle)), 0.2)
 			x, y := d+0.1*(u*math.Cos(angle)-v), 0.1*across
 			along := (x*u*math.Cos(angle) + y*across) / math.Hypot(x, y)
 			caught("move.intercept(prey)").Expect("caught.max", 0.1+math.Hypot(x, y)/(math.Sqrt(v*v-u*u+along*along)-along), 1e-4)
 			if want := d * (v + u*math.Cos(angle)) / (v*v - u*u); u < v {
-				r := caught("move.pursue(prey)")
-				r.Expect("caught.max", want, want/1000)
-				t.Log(c, r.Number("caught.max")/want-1)
+				caught("move.pursue(prey)").Expect("caught.max", want, want/10000)
 			}
 		}
-	}
+	})
+}
+
+// Four mice at the corners of a square, each of which pursues the next, meet after one side.
+func TestPursuersOfEachOtherMeet(t *testing.T) {
+	r := moverSpaces()[0].scenario(t, `
+end: 200 s
+templates:
+  mouse:
+    vars: {next: nobody}
+    parts: {move: {is: mover, speed: 10 m/s}}
+    rules:
+      - {on: start, do: move.pursue(next)}
+      - {on: move.arrived, do: "observe(met, now)"}
+platforms:
+  - {template: mouse, name: a, at: [0 km, 0 km], vars: {next: b}}
+  - {template: mouse, name: b, at: [1 km, 0 km], vars: {next: c}}
+  - {template: mouse, name: c, at: [1 km, 1 km], vars: {next: d}}
+  - {template: mouse, name: d, at: [0 km, 1 km], vars: {next: a}}
+`).Run(4)
+	r.Expect("met.count", 4, 0)
+	r.Expect("met.max", 100, 1)
 }
 
 func TestAChaseEndsAsItsTargetAllows(t *testing.T) {
@@ -104,6 +121,7 @@ func TestAMoverDocksWithItsCarrier(t *testing.T) {
 	text := `
 end: 10 min
 templates:
+  buoy: {}
   drone:
     parts:
       move: {is: mover, speed: 20 m/s}
@@ -119,7 +137,6 @@ templates:
       - {on: recovered, do: "observe(back, now); observe(on_deck, aboard(drone))"}
 platforms: [{template: ship, at: home}, {template: buoy, name: mark, at: home}]
 `
-	text = strings.Replace(text, "templates:", "templates:\n  buoy: {}", 1)
 	inEachMoverSpace(t, func(t *testing.T, s moverSpace) {
 		r := s.scenario(t, text).Run(4)
 		r.Expect("back.max", 50+1250.0/15+0.1, 1e-3)

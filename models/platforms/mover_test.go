@@ -17,7 +17,7 @@ type moverSpace struct{ name, space, home string }
 func moverSpaces() []moverSpace {
 	return []moverSpace{
 		{"plane", "", "[100 m, 200 m]"},
-		{"flat", "space: {kind: plane, size: [20 km, 20 km]}", "[9900 m, 9800 m]"},
+		{"flat", "space: {kind: plane, max: [20 km, 20 km]}", "[9900 m, 9800 m]"},
 		{"torus", "space: {kind: torus, size: [20 km, 20 km]}", "[19900 m, 19800 m]"},
 		{"earth", "space: {kind: earth}", "{lat: 50 deg, lon: 179.999 deg}"},
 	}
@@ -29,11 +29,14 @@ func (s moverSpace) scenario(t *testing.T, text string) *platformtest.Case {
 
 func inEachMoverSpace(t *testing.T, test func(t *testing.T, s moverSpace)) {
 	for _, s := range moverSpaces() {
+		if testing.Short() && s.name != "earth" {
+			continue
+		}
 		t.Run(s.name, func(t *testing.T) { test(t, s) })
 	}
 }
 
-// moverTrip is one platform with a mover at home. It observes its arrivals and where it is at 1 h.
+// trip is one platform with a mover at home. It observes its arrivals and where it is at 1 h.
 func (s moverSpace) trip(t *testing.T, settings string, rules ...string) *platformtest.Case {
 	return s.scenario(t, `
   corner: ahead(far, 0 deg, 500 m)
@@ -192,7 +195,7 @@ func TestMistakesInAMoverAreNamed(t *testing.T) {
 		{"speed: 5 m/s, altitude: 5 m", stop, "no third axis"},
 		{"speed: 5 m/s, climb: 5 m/s", stop, "no third axis"},
 		{"speed: 5 m/s", moverStart("move.set_altitude(5 m)"), "no third axis"},
-		{"speed: 5 m/s", moverStart("move.set_speed(move.speed * 2)"), "the greatest speed of move.set_speed must be known"},
+		{"speed: 5 m/s", moverStart("move.set_speed(move.speed * 2)"), "the greatest speed of set_speed must be known"},
 		{"speed: 5 m/s", moverStart("move.dock(parent)"), "no template carries it"},
 		{"speed: 5 m/s", moverStart("move.sweep(pond, 0 m)"), "at least 1 mm"},
 		{"speed: 5 m/s", moverStart("move.follow(line, lop)"), "loop"},
