@@ -125,7 +125,8 @@ func moverPart() platform.Part {
 			"store is refilled.\n\n" +
 			"A chase ends with arrived or lost, and the mover stops. While it cannot see the target, it heads for at, " +
 			"or with a sight for where it last saw it, and loses it there. Against a target that keeps its velocity, " +
-			"intercept is exact, and the time of pursue is within 0.01 % of that of a smooth curve.",
+			"intercept is exact, and the time of pursue is within 0.01 % of that of a smooth curve. Since others are seen a " +
+			"lookahead late, one that has just turned is reached within what it covers in two lookaheads and 40 ms.",
 		Example: "{is: mover, speed: 40 kt, altitude: 120 m}",
 	}, installMover)
 }

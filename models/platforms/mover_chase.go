@@ -37,7 +37,7 @@ func (m *mover) chase(p *platform.Platform, s *moverState, from sim.Vec) (sim.Mo
 		// Both vectors must be in the frame of the own position.
 		velocity = m.offset(from, m.world.Ahead(at, velocity.X, velocity.Y)).Plus(gap.Times(-1))
 	}
-	if gap.Length() <= t.Size+chaseContact+fp.Unfused(2e-9*s.Speed) {
+	if gap.Length() <= max(t.Size, m.blur(target, now))+chaseContact+fp.Unfused(2e-9*s.Speed) {
 		m.meet(p, t, from, &seen)
 		return sim.At(from), sim.Never
 	}
@@ -59,6 +59,15 @@ func (m *mover) chase(p *platform.Platform, s *moverState, from sim.Vec) (sim.Mo
 		until = min(until, max(m.space.NextWithin(motion, target, t.Size, now), now+1))
 	}
 	return motion, until
+}
+
+// blur returns how far a target that has just turned may be from where it is seen. Platforms that
+// chase each other turn all the time, and would circle for ever to come any closer.
+func (m *mover) blur(target sim.Motion, now sim.Time) float64 {
+	if age := 2 * (m.world.Lookahead().Seconds() + leastChaseStep); now.Sub(target.Start).Seconds() <= age {
+		return fp.Unfused(m.world.Speed(target, now) * age)
+	}
+	return 0
 }
 
 // chaseAim returns the offset to head for, and for how many seconds.

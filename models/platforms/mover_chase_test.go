@@ -96,7 +96,7 @@ func TestAChaseEndsAsItsTargetAllows(t *testing.T) {
 		{"failure", "", "move.intercept(prey); move.fail()", away, results{"caught.count": 0, "lost.count": 0}},
 		{"no speed", "", "move.set_speed(0 m/s); move.pursue(prey)", away, results{"caught.count": 0, "lost.count": 0}},
 		{"too fast", "", "move.intercept(prey)", away + ", " + moverStart("move.set_speed(21 m/s)"), results{"caught.count": 0, "lost.count": 0}},
-		{"turning", "", "move.intercept(prey)", moverStart("move.orbit(far, 100 m)"), results{"caught.count": 1, "gap.max": 0}},
+		{"turning", "", "move.intercept(prey)", moverStart("move.orbit(far, 100 m)"), results{"caught.count": 1}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			inEachMoverSpace(t, func(t *testing.T, s moverSpace) {
