@@ -40,6 +40,9 @@ func TestPurePursuitTakesTheTimeOfTheTextbook(t *testing.T) {
 
 // The course of the hare is measured from the line of sight, which points east.
 func TestChasesMatchTheirClosedForms(t *testing.T) {
+	if testing.Short() {
+		t.Skip("many runs")
+	}
 	inEachMoverSpace(t, func(t *testing.T, s moverSpace) {
 		for _, c := range [][2]float64{{0, 0}, {5, 30}, {10, 0}, {10, 180}, {15, 120}, {18, 90}, {19, 150}, {20, 135}, {30, 160}} {
 			const d, v = 1000.0, 20.0
@@ -82,6 +85,9 @@ platforms:
 }
 
 func TestAChaseEndsAsItsTargetAllows(t *testing.T) {
+	if testing.Short() {
+		t.Skip("many runs")
+	}
 	type results map[string]float64
 	away, gone := moverStart("move.head(bearing(home) + 180 deg)"), moverAt("15 s", "remove()")
 	for _, c := range []struct {

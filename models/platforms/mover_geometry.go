@@ -91,7 +91,7 @@ func (g *geometry) keepCourse(from sim.Vec, course, speed float64, now sim.Time)
 	return renewedAt(motion, now.Add(ticksFor(courseLeg/speed)), g.world.Lookahead())
 }
 
-// renewedAt gives a motion that is replaced at a time a stop, which bounds the search for crossings.
+// renewedAt gives a stop to a motion that will be replaced, to bound the search for crossings.
 // Others see the next motion a lookahead late, and until then must not see the platform stand.
 func renewedAt(motion sim.Motion, until sim.Time, lookahead sim.Duration) (sim.Motion, sim.Time) {
 	motion.Stop = until.Add(lookahead)
