@@ -5,6 +5,7 @@ import (
 	"math/bits"
 	"sync/atomic"
 
+	"github.com/simnode/simnode/prefetch"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -249,7 +250,10 @@ func (r *region) prefetch(refs []ref) (n int) {
 	}
 	for _, slot := range slots {
 		if e := r.ents.at(slot); e.flags&flagLive != 0 {
-			sum += uint32(*(*byte)(r.kinds[e.kind].store.At(e.state)))
+			store := r.kinds[e.kind].store
+			if sum += uint32(*(*byte)(store.At(e.state))); store.Size() > largeState {
+				prefetch.Bytes(store.At(e.state), min(store.Size(), mostPrefetched))
+			}
 		}
 	}
 	if placed {
@@ -258,6 +262,12 @@ func (r *region) prefetch(refs []ref) (n int) {
 	r.prefetchSum = sum
 	return max(1, n-2) // expectNear looks two ahead
 }
+
+// A state of more than largeState bytes is prefetched whole, up to mostPrefetched.
+const (
+	largeState     = 192
+	mostPrefetched = 512
+)
 
 // handle runs the handlers of the events before end, until r.sliceEnd is reached. For a typical
 // event, all calls but the one to the handler are inlined.

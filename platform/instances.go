@@ -204,6 +204,7 @@ func (w *World) readValues(b *batch) {
 		}
 		if value := w.textOrExpression(e.Value, &scope{world: w}, v.Type); value.OK() {
 			set := v.Variable().Assign(value)
+			v.mayStartWith(value)
 			values = append(values, func(_ int, f *script.Frame) {
 				set(f)
 				(*core)(f.Self).Given |= v.bit

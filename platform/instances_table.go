@@ -118,6 +118,10 @@ func (w *World) isPlatform(name string) bool {
 // columnValues returns what sets a variable from a column. Names in it are looked up later, since
 // they may be those of any platform.
 func (w *World) columnValues(table scenario.Table, k int, v *variable) func(int, *script.Frame) {
+	for i := 0; v.Type.Kind == script.Number && i < table.Rows.Len(); i++ {
+		x := table.Rows.Index(i).Field(k).Float()
+		v.mayHold(x, x)
+	}
 	var byName map[string]func(*script.Frame)
 	if v.Type.Kind == script.Handle || v.Type.Kind == script.Position {
 		byName = map[string]func(*script.Frame){"": nil}

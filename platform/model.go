@@ -157,6 +157,7 @@ func setup(b *sim.Builder, p *params) error {
 	w.readPlaces()
 	w.readTemplates()
 	w.readPlatforms()
+	w.findSteadyVariables()
 	w.setSpace()
 	w.assemble()
 	results := w.readResults()
@@ -205,7 +206,7 @@ func (w *World) defineKinds() {
 
 func (w *World) defineHandlers() {
 	w.public = sim.DefinePublic[public](w.builder)
-	w.wake = defineEvent(w, "condition", sim.State, func(p *Platform, _ sim.None) { p.core.Wake = sim.Ref{} })
+	w.wake = defineEvent(w, "condition", sim.State, func(p *Platform, _ sim.None) { p.template.ruling.Of(p).Wake = sim.Ref{} })
 	w.defineRelations()
 	w.defineCarrying()
 	for _, t := range w.templates {

@@ -17,13 +17,8 @@ type core struct {
 	Parent sim.EntityID
 	// Shown is when the platform started, or last ceased to be hidden.
 	Shown sim.Time
-	// Holding has a bit for each rule whose condition is true, and Spent for each that was to fire
-	// once and has.
-	Holding, Spent uint64
 	// Given has a bit for each variable that the platform was made with.
 	Given uint64
-	// Wake is the event at which a condition may next change.
-	Wake sim.Ref
 	// Off and Failed have a bit for each part.
 	Off, Failed uint32
 	Hidden      bool
@@ -118,7 +113,7 @@ func (p *Platform) settle() {
 				f(p)
 			}
 		}
-		if len(p.queue) == next && !p.changed && !p.testConditions() {
+		if len(p.queue) == next && !p.changed && (p.template.conditions == nil || !p.testConditions()) {
 			break
 		}
 	}
@@ -126,7 +121,10 @@ func (p *Platform) settle() {
 	if p.removed {
 		return
 	}
-	if p.awaitConditions(); changed {
+	if p.template.conditions != nil {
+		p.awaitConditions()
+	}
+	if changed {
 		p.publish()
 	}
 }

@@ -168,3 +168,14 @@ func FuzzScenario(f *testing.F) {
 
 // manyPlatforms matches a count that may be allowed, but takes long.
 var manyPlatforms = regexp.MustCompile(`count: *[^,}\n]{4}`)
+
+func TestASettingTakesItsBoundFromAVariableThatNothingChanges(t *testing.T) {
+	text := strings.NewReplacer("{seen: 0}", "{seen: 0, pace: params.pace}", "speed: params.pace", "speed: pace").Replace(validScenario) +
+		"  - {template: scout, table: more.csv}\n  - {template: scout, vars: {pace: \"uniform(1 m/s, 3 m/s)\"}}\n"
+	if s := scenarioOf(t, text, "more.csv", "x (m),pace (m/s)\n0,7\n1,\n").Load(); !strings.HasPrefix(s.Notes[1], "speed: 7 m/s") {
+		t.Errorf("the notes are %q", s.Notes)
+	}
+	for _, change := range []string{"pace *= 2", "(pace) = 9 m/s", "spawn(scout, pace = 9 m/s)"} {
+		scenarioOf(t, strings.Replace(text, "seen += 1", change, 1), "more.csv", "x (m)\n0\n").Refused("the greatest value must be known")
+	}
+}

@@ -16,7 +16,7 @@ import (
 // rule is a compiled rule of a template.
 type rule struct {
 	node scenario.Node
-	// name is that of its events, and bit stands for it in core.Holding and core.Spent.
+	// name is that of its events, and bit stands for it in ruling.
 	name string
 	bit  uint64
 	// at and every are nil unless it has a timer.
@@ -25,6 +25,25 @@ type rule struct {
 	when      *script.Expr
 	// fire runs the rule once it is triggered.
 	fire func(*Platform)
+}
+
+// ruling is the state of the rules. Only a template with a when or a once has it.
+type ruling struct {
+	// Holding has a bit for each rule whose condition is true, and Spent for each that was to fire
+	// once and has.
+	Holding, Spent uint64
+	// Wake is the event at which a condition may next change.
+	Wake sim.Ref
+}
+
+func (t *template) needRuling() {
+	if t.ruling.template == nil {
+		t.ruling = State[ruling]{t, t.addField("rules", reflect.TypeFor[ruling]())}
+	}
+}
+
+func (r *rule) spent(p *Platform) bool {
+	return p.template.ruling.template != nil && p.template.ruling.Of(p).Spent&r.bit != 0
 }
 
 func ruleKeys() []string {
@@ -69,6 +88,7 @@ func (r *rule) compile(t *template, misspelt bool) {
 		if in.at = r.node.Get("when"); w.literal(in.at, boolType()) == nil {
 			r.when = w.compiler.Condition(source(in.at), in)
 		}
+		t.needRuling()
 		r.fire, t.conditions = r.compileBody(t, t.scope(), r.name), append(t.conditions, r)
 	default:
 		in := t.scope()
@@ -149,7 +169,7 @@ func (r *rule) compileTimer(t *template) {
 		r.every = t.duration(node, t.scope(), `above:"0 s"`)
 	}
 	r.timer = defineEvent(w, r.name, sim.Planned, func(p *Platform, _ sim.None) {
-		if r.fire(p); r.every != nil && p.core.Spent&r.bit == 0 {
+		if r.fire(p); r.every != nil && !r.spent(p) {
 			r.repeat(p)
 		}
 	})
@@ -192,9 +212,10 @@ func (r *rule) compileBody(t *template, in *scope, name string) func(*Platform) 
 	}
 	if node := r.node.Get("once"); node.Written() && w.flag(node) {
 		always := act
+		t.needRuling()
 		act = func(p *Platform) {
-			if p.core.Spent&r.bit == 0 {
-				p.core.Spent |= r.bit
+			if !r.spent(p) {
+				t.ruling.Of(p).Spent |= r.bit
 				always(p)
 			}
 		}
@@ -269,17 +290,18 @@ func delayed(w *World, name string, delay *script.Expr, it *script.Layout, act f
 // was one.
 func (p *Platform) testConditions() bool {
 	var first *rule
+	state := p.template.ruling.Of(p)
 	for _, r := range p.template.conditions {
 		switch {
-		case p.core.Spent&r.bit != 0:
+		case state.Spent&r.bit != 0:
 		case !r.when.Bool(&p.frame):
-			p.core.Holding &^= r.bit
-		case p.core.Holding&r.bit == 0 && first == nil:
+			state.Holding &^= r.bit
+		case state.Holding&r.bit == 0 && first == nil:
 			first = r
 		}
 	}
 	if first != nil {
-		p.core.Holding |= first.bit
+		state.Holding |= first.bit
 		first.fire(p)
 	}
 	return first != nil
@@ -287,11 +309,11 @@ func (p *Platform) testConditions() bool {
 
 // awaitConditions schedules an event for the next time at which a condition may change.
 func (p *Platform) awaitConditions() {
-	next := sim.Never
+	state, next := p.template.ruling.Of(p), sim.Never
 	for _, r := range p.template.conditions {
-		if r.when.Drifts && p.core.Spent&r.bit == 0 {
+		if r.when.Drifts && state.Spent&r.bit == 0 {
 			next = min(next, r.when.Next(&p.frame))
 		}
 	}
-	Reschedule(p, p.world.wake, &p.core.Wake, max(next, p.Now()+1))
+	Reschedule(p, p.world.wake, &state.Wake, max(next, p.Now()+1))
 }

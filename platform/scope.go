@@ -66,10 +66,8 @@ func (s *scope) own(name string) *script.Expr {
 	case s.template == nil:
 		return nil
 	}
-	if v := s.template.variable(name); v != nil && v.Type.Kind != script.Invalid {
-		return v.Variable()
-	} else if v != nil {
-		return script.Failed()
+	if v := s.template.variable(name); v != nil {
+		return v.expr()
 	}
 	for _, t := range []*template{s.template, s.world.services} {
 		if slot := t.slot(name); slot != nil && !s.withoutParts {

@@ -291,8 +291,9 @@ func (l limit) enforce(e *script.Expr, fail func(f *script.Frame, problem string
 	if e.Const {
 		return script.Constant(e.Type, test(nil))
 	}
+	// The upper limit is no bound for Highest: it is usually far too high to derive limits from.
 	low, high := e.Range()
-	return (&script.Expr{Type: e.Type, Number: test, Drifts: e.Drifts}).Within(max(low, l.low), min(high, l.high))
+	return (&script.Expr{Type: e.Type, Number: test, Drifts: e.Drifts}).Within(max(low, l.low), high)
 }
 
 func quantityText(x float64, t script.Type) string {

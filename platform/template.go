@@ -57,6 +57,7 @@ type template struct {
 	size   uintptr
 
 	rules, conditions []*rule
+	ruling            State[ruling]
 	changed           []func(*Platform)
 	watchers          []*watcher
 	audience          audience
@@ -68,14 +69,6 @@ type template struct {
 	// count is the number of its platforms at the start, and ids holds the first of them.
 	count int
 	ids   []sim.EntityID
-}
-
-// variable is one of a template's vars.
-type variable struct {
-	script.Field
-	bit     uint64
-	initial *script.Expr
-	set     func(*script.Frame)
 }
 
 func templateKeys() []string {
@@ -365,50 +358,6 @@ func (t *template) addField(name string, of reflect.Type) uintptr {
 func (t *template) stateType() reflect.Type {
 	first := reflect.StructField{Name: "core", Type: reflect.TypeFor[core](), PkgPath: reflect.TypeFor[core]().PkgPath()}
 	return reflect.StructOf(append([]reflect.StructField{first}, t.fields...))
-}
-
-func (t *template) variable(name string) *variable {
-	for _, v := range t.vars {
-		if v.Name == name {
-			return v
-		}
-	}
-	return nil
-}
-
-func (t *template) variableNames() (names []string) {
-	for _, v := range t.vars {
-		names = append(names, v.Name)
-	}
-	return names
-}
-
-// readVariables declares the variables. Each has the type of its initial value, which may use
-// earlier ones.
-func (t *template) readVariables() {
-	for _, e := range t.merged("vars") {
-		if len(t.vars) == maxVariables {
-			e.Value.Key().Errorf("", "a template has at most %d variables", maxVariables)
-			break
-		}
-		if t.checkName(e.Key, e.Value.Key()); t.slot(e.Key) != nil {
-			e.Value.Key().Errorf("choose another name", "%s has a part called %q", t.name, e.Key)
-		}
-		in := t.scope()
-		in.withoutParts = true
-		value := t.world.textOrExpression(e.Value, in, script.Type{})
-		if value.OK() && (value.Type.Words() == 0 || value.Type.Kind == script.Record) {
-			e.Value.Errorf("keep its fields in several variables", "a variable cannot hold %v", value.Type)
-			value = script.Failed()
-		}
-		v := &variable{Field: script.Field{Name: e.Key, Type: value.Type}, bit: 1 << len(t.vars), initial: value}
-		if value.OK() {
-			v.Offset = t.addField(e.Key, goType(v.Type))
-			v.set = v.Variable().Assign(value)
-		}
-		t.vars = append(t.vars, v)
-	}
-	t.readCargo()
 }
 
 func (t *template) newCore(at sim.Vec) core {

@@ -37,6 +37,9 @@ func (s *Store) At(i uint32) unsafe.Pointer {
 	return unsafe.Add(s.pages[i>>pageShift], uintptr(i&(pageSize-1))*s.size)
 }
 
+// Size returns the size of a state in bytes, without the contents of its slices.
+func (s *Store) Size() uintptr { return s.size }
+
 // Add makes room for a state and returns its index. The state is zero.
 func (s *Store) Add() uint32 {
 	if n := len(s.free); n > 0 {

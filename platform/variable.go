@@ -1,0 +1,105 @@
+package platform
+
+import (
+	"math"
+	"regexp"
+	"strings"
+
+	"github.com/simnode/simnode/internal/script"
+)
+
+// variable is one of a template's vars.
+type variable struct {
+	script.Field
+	bit     uint64
+	initial *script.Expr
+	set     func(*script.Frame)
+	// low and high bound the values that a number starts with. They are bounds of the variable if
+	// steady is set: all those values are known, and nothing changes it.
+	low, high float64
+	steady    bool
+}
+
+func (t *template) variable(name string) *variable {
+	for _, v := range t.vars {
+		if v.Name == name {
+			return v
+		}
+	}
+	return nil
+}
+
+func (t *template) variableNames() (names []string) {
+	for _, v := range t.vars {
+		names = append(names, v.Name)
+	}
+	return names
+}
+
+// readVariables declares the variables. Each has the type of its initial value, which may use
+// earlier ones.
+func (t *template) readVariables() {
+	for _, e := range t.merged("vars") {
+		if len(t.vars) == maxVariables {
+			e.Value.Key().Errorf("", "a template has at most %d variables", maxVariables)
+			break
+		}
+		if t.checkName(e.Key, e.Value.Key()); t.slot(e.Key) != nil {
+			e.Value.Key().Errorf("choose another name", "%s has a part called %q", t.name, e.Key)
+		}
+		in := t.scope()
+		in.withoutParts = true
+		value := t.world.textOrExpression(e.Value, in, script.Type{})
+		if value.OK() && (value.Type.Words() == 0 || value.Type.Kind == script.Record) {
+			e.Value.Errorf("keep its fields in several variables", "a variable cannot hold %v", value.Type)
+			value = script.Failed()
+		}
+		v := &variable{Field: script.Field{Name: e.Key, Type: value.Type}, bit: 1 << len(t.vars), initial: value}
+		if value.OK() {
+			v.Offset = t.addField(e.Key, goType(v.Type))
+			v.set = v.Variable().Assign(value)
+			v.low, v.high = math.Inf(1), math.Inf(-1)
+			v.mayStartWith(value)
+		}
+		t.vars = append(t.vars, v)
+	}
+	t.readCargo()
+}
+
+func (v *variable) mayStartWith(value *script.Expr) {
+	if v.Type.Kind == script.Number {
+		v.mayHold(value.Range())
+	}
+}
+
+func (v *variable) mayHold(low, high float64) { v.low, v.high = min(v.low, low), max(v.high, high) }
+
+// assignmentPattern matches an assignment, and an argument of spawn or launch.
+var assignmentPattern = regexp.MustCompile(`([\pL_][\pL\d_]*)[\s)\\]*[-+*/%]*=(?:[^=]|$)`)
+
+// findSteadyVariables lets a setting such as a speed take its bounds from a variable. Parts are
+// installed before rules are compiled, so the rules are only searched.
+func (w *World) findSteadyVariables() {
+	assigned := map[string]bool{}
+	for _, d := range w.definitions {
+		for _, g := range assignmentPattern.FindAllStringSubmatch(strings.Join(d.node.Get("rules").Words(), "\n"), -1) {
+			assigned[g[1]] = true
+		}
+	}
+	for _, t := range w.templates {
+		for _, v := range t.vars {
+			v.steady = v.Type.Kind == script.Number && !assigned[v.Name]
+		}
+	}
+}
+
+// expr compiles the variable's name.
+func (v *variable) expr() *script.Expr {
+	switch {
+	case v.Type.Kind == script.Invalid:
+		return script.Failed()
+	case v.steady:
+		return v.Variable().Within(v.low, v.high)
+	}
+	return v.Variable()
+}
