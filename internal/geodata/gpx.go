@@ -1,0 +1,194 @@
+package geodata
+
+import (
+	"bytes"
+	"encoding/xml"
+	"errors"
+	"io"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// gpxPoint is a waypoint, or a point of a route or track.
+type gpxPoint struct {
+	Lat  string `xml:"lat,attr"`
+	Lon  string `xml:"lon,attr"`
+	Ele  string `xml:"ele"`
+	Time string `xml:"time"`
+	Name string `xml:"name"`
+}
+
+// gpxReader reads GPX 1.0 and 1.1. It skips extensions and metadata.
+type gpxReader struct {
+	*xml.Decoder
+	file *File
+}
+
+func (f *File) readGPX(text []byte) *Problem {
+	r := gpxReader{xml.NewDecoder(bytes.NewReader(text)), f}
+	// The text is UTF-8 by now, whatever its declaration says.
+	r.CharsetReader = func(_ string, input io.Reader) (io.Reader, error) { return input, nil }
+	r.Entity = xml.HTMLEntity
+	err := r.children(func(root xml.StartElement) error {
+		switch {
+		case root.Name.Local != "gpx":
+			return problemf(r.line(), convertHelp, "the file is XML of the kind %s, not GPX", quote(root.Name.Local))
+		case !f.earth:
+			return problemf(0, earthHelp, "GPX is in degrees, but the space is in metres")
+		}
+		return r.children(r.feature)
+	})
+	if err == io.EOF {
+		return nil
+	}
+	if p, ok := errors.AsType[*Problem](err); ok {
+		return p
+	}
+	reason := err.Error()
+	if syntax, ok := errors.AsType[*xml.SyntaxError](err); ok {
+		reason = syntax.Msg
+	}
+	return problemf(r.line(), "correct it, or export the file again", "this is not XML: %s", quote(reason))
+}
+
+func (r gpxReader) line() int {
+	line, _ := r.InputPos()
+	return line
+}
+
+// children calls read for each element within the current one. read must consume its element.
+// Outside all elements, children ends with io.EOF.
+func (r gpxReader) children(read func(xml.StartElement) error) error {
+	for {
+		token, err := r.Token()
+		if err != nil {
+			return err
+		}
+		switch t := token.(type) {
+		case xml.StartElement:
+			if err := read(t); err != nil {
+				return err
+			}
+		case xml.EndElement:
+			return nil
+		}
+	}
+}
+
+func (r gpxReader) feature(e xml.StartElement) (err error) {
+	f := Feature{Number: len(r.file.Features) + 1, Line: r.line()}
+	switch e.Name.Local {
+	case "wpt":
+		var s segment
+		err = r.point(e, &s)
+		f.Points, f.Name, f.HasAltitude = s.points, s.name, s.hasAltitude
+	case "rte", "trk":
+		err = r.path(&f)
+	default:
+		return r.Skip()
+	}
+	r.file.Features = append(r.file.Features, f)
+	return err
+}
+
+// path reads the content of a route or a track.
+func (r gpxReader) path(f *Feature) error {
+	var route segment
+	err := r.children(func(e xml.StartElement) error {
+		switch e.Name.Local {
+		case "name":
+			return r.DecodeElement(&f.Name, &e)
+		case "rtept":
+			return r.point(e, &route)
+		case "trkseg":
+			return r.trackSegment(f)
+		}
+		return r.Skip()
+	})
+	f.Name = strings.TrimSpace(f.Name)
+	switch {
+	case err != nil || len(route.points) == 0:
+		return err
+	case len(f.Lines) > 0:
+		return f.Problemf("put rtept into rte, and trkseg into trk", "it is both a route and a track")
+	case len(route.points) == 1:
+		f.Points = route.points
+	default:
+		f.Lines = [][]sim.Vec{route.points}
+	}
+	f.HasAltitude = route.hasAltitude
+	return nil
+}
+
+func (r gpxReader) trackSegment(f *Feature) error {
+	var s segment
+	err := r.children(func(e xml.StartElement) error {
+		if e.Name.Local != "trkpt" {
+			return r.Skip()
+		}
+		return r.point(e, &s)
+	})
+	if len(s.points) > 0 {
+		f.Lines, f.Times = append(f.Lines, s.points), append(f.Times, s.times)
+		f.HasAltitude = f.HasAltitude || s.hasAltitude
+	}
+	return err
+}
+
+// segment collects points. One without an elevation takes that of the point before it or, at the
+// start, the first that follows.
+type segment struct {
+	points      []sim.Vec
+	times       []time.Time
+	hasAltitude bool
+	// name is that of the last point.
+	name string
+}
+
+func (r gpxReader) point(e xml.StartElement, to *segment) error {
+	line := r.line()
+	var p gpxPoint
+	if err := r.DecodeElement(&p, &e); err != nil {
+		return err
+	}
+	lon, lonErr := strconv.ParseFloat(strings.TrimSpace(p.Lon), 64)
+	lat, latErr := strconv.ParseFloat(strings.TrimSpace(p.Lat), 64)
+	if lonErr != nil || latErr != nil {
+		return problemf(line, `expected degrees, as in lat="47.4" lon="8.5"`, "the point is at lat=%s lon=%s", quote(p.Lat), quote(p.Lon))
+	}
+	at := sim.Vec{X: lon, Y: lat}
+	if text := strings.TrimSpace(p.Ele); text != "" {
+		var err error
+		if at.Z, err = strconv.ParseFloat(text, 64); err != nil {
+			return problemf(line, "expected metres, as in <ele>412.5</ele>", "%s is not an elevation", quote(text))
+		}
+		for i := 0; !to.hasAltitude && i < len(to.points); i++ {
+			to.points[i].Z = at.Z
+		}
+		to.hasAltitude = true
+	} else if n := len(to.points); n > 0 {
+		at.Z = to.points[n-1].Z
+	}
+	if text, _ := misplaced(at, true); text != "" {
+		return problemf(line, "expected lat from -90 to 90, lon from -180 to 180, and ele in metres", "%s", text)
+	}
+	when, ok := gpxTime(strings.TrimSpace(p.Time))
+	if !ok {
+		return problemf(line, "expected a time such as 2024-01-31T06:00:00Z", "%s is not a time", quote(p.Time))
+	}
+	to.points, to.times, to.name = append(to.points, at), append(to.times, when), strings.TrimSpace(p.Name)
+	return nil
+}
+
+// gpxTime reads a time, which is UTC unless it has an offset. No text gives the zero time.
+func gpxTime(text string) (time.Time, bool) {
+	for _, layout := range []string{time.RFC3339, "2006-01-02T15:04:05Z0700", "2006-01-02T15:04:05"} {
+		if t, err := time.ParseInLocation(layout, strings.Replace(text, " ", "T", 1), time.UTC); err == nil {
+			return t.UTC(), true
+		}
+	}
+	return time.Time{}, text == ""
+}

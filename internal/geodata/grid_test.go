@@ -1,0 +1,122 @@
+package geodata
+
+import (
+	"fmt"
+	"math"
+	"reflect"
+	"strings"
+	"testing"
+
+	"github.com/simnode/simnode/sim"
+)
+
+const hill = `ncols 3
+nrows 2
+xllcorner 100
+yllcorner 200
+cellsize 10
+NODATA_value -1
+1 2 -1
+4 8 6.5
+`
+
+func mustGrid(t testing.TB, text string, earth bool) *Grid {
+	t.Helper()
+	g, err := ReadGrid([]byte(text), earth, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return g
+}
+
+func TestHeightsAreBilinearBetweenTheCentres(t *testing.T) {
+	g, err := ReadGrid([]byte(hill), false, -3)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, want := range []sim.Vec{
+		{X: 105, Y: 215, Z: 1}, {X: 125, Y: 205, Z: 6.5}, {X: 110, Y: 205, Z: 6}, {X: 110, Y: 210, Z: 3.75},
+		{X: 100, Y: 200, Z: 4}, {X: 110, Y: 220, Z: 1.5}, // the edge
+		{X: 125, Y: 215, Z: -3}, {X: 99, Y: 205, Z: -3}, {X: math.NaN(), Z: -3}, // missing, and outside
+	} {
+		if got := g.Height(want); got != want.Z {
+			t.Errorf("%v: got %v", want, got)
+		}
+	}
+	if got := fmt.Sprint(g.Warnings); got != "[line 7: a cell has no data, and gets the height -3 m]" {
+		t.Errorf("warnings: %s", got)
+	}
+}
+
+func TestAllFormsOfAGridReadTheSame(t *testing.T) {
+	want := mustGrid(t, hill, false)
+	want.Warnings = nil
+	for _, text := range []string{
+		"  NROWS\t2\nDY 10\nDX 10\nYLLCENTER 205\nXLLCenter 105\nNCOLS 3\n1 2\n-9999 4\n\n8\n6.5",
+		"ncols 3\nnrows 2\nxllcorner 100,0\nyllcorner 200\ncellsize 10\nnodata_value nan\n1 2 -nan 4 8 6,5",
+		"ncols 3\nnrows 2\nxllcorner 1e2\nyllcorner 200\ncellsize 10\nnodata_value -3.4028234663852886e+38\n1 2 -3.402823e+38 4 8 6.5",
+	} {
+		got := mustGrid(t, text, false)
+		if got.Warnings = nil; !reflect.DeepEqual(got, want) {
+			t.Errorf("%q: got %+v", text, got)
+		}
+	}
+}
+
+func badGrids() map[string]string {
+	with := func(old, text string) string { return strings.Replace(hill, old, text, 1) }
+	return map[string]string{
+		"":                                "not an ASCII grid",
+		"II*\x00":                         "TIFF",
+		"1 2 3":                           "not an ASCII grid",
+		with("nrows 2\n", ""):             "nrows is missing",
+		with("nrows 2", "nrows 2.5"):      "nrows is missing or not",
+		with("nrows 2", "nrows two"):      `line 2: nrows is "two"`,
+		with("nrows 2", "nrows 3"):        "line 8: the file ends after 6 of 3 by 3 heights",
+		with("nrows 2", "nrows 1"):        "line 8: the grid has more than 3 by 1 heights",
+		with("nrows 2", "nrows 2e7"):      "3 by 20000000 cells, more than",
+		with("nrows", "ncols"):            "line 2: the header gives ncols twice",
+		with("cellsize", "cellsiz"):       `line 5: "cellsiz" is not a key`,
+		with("cellsize 10", "dx 10"):      "neither cellsize nor dy",
+		with("cellsize 10", "cellsize 0"): "the size 0",
+		"xllcenter 1\n" + hill:            "both xllcorner and xllcenter",
+		with("6.5", "x"):                  `line 8: "x" is not a height`,
+		with("6.5", "-32768"):             "give it as NODATA_value",
+		with("6.5", "inf"):                "is not a height",
+	}
+}
+
+func TestBadGridsAreRefusedWithTheirPlace(t *testing.T) {
+	for text, want := range badGrids() {
+		if _, err := ReadGrid([]byte(text), false, 0); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%q: got %v, want %q", text, err, want)
+		}
+	}
+	if _, err := ReadGrid([]byte(hill), true, 0); err == nil || !strings.Contains(err.Error(), "looks projected") {
+		t.Errorf("metres on the earth: %v", err)
+	}
+	if g := mustGrid(t, "ncols 1 nrows 1 xllcorner 8 yllcorner 47 cellsize 0.001 5", false); !strings.Contains(fmt.Sprint(g.Warnings), "look like degrees") {
+		t.Errorf("degrees on a plane: %v", g.Warnings)
+	}
+}
+
+func FuzzReadGrid(f *testing.F) {
+	f.Add([]byte(hill), false, 105.0, 215.0, 1e300, 0.0)
+	f.Add([]byte("ncols 2 nrows 1 xllcorner -180 yllcorner -90 cellsize 180 5 6"), true, 180.0, 89.9, 0.0, 89.9)
+	for text := range badGrids() {
+		f.Add([]byte(text), false, 0.0, 0.0, 1.0, 1.0)
+	}
+	f.Fuzz(func(t *testing.T, data []byte, earth bool, x1, y1, x2, y2 float64) {
+		g, err := ReadGrid(data, earth, 0)
+		if err != nil {
+			return
+		}
+		a, b := sim.Vec{X: x1, Y: y1, Z: 3}, sim.Vec{X: x2, Y: y2, Z: 7}
+		if z := g.Height(a); !(z >= g.bottom-graze && z <= g.top+graze) {
+			t.Fatalf("the height %v is not from %v to %v", z, g.bottom, g.top)
+		}
+		if g.Visible(a, b, 1) != g.Visible(b, a, 1) {
+			t.Fatal("the directions differ")
+		}
+	})
+}
