@@ -46,6 +46,8 @@ type field struct {
 	enum            []string
 	// key and optional apply only to columns.
 	key, optional bool
+	// also holds a column's further headings, the preferred one first.
+	also []string
 	// elem describes the elements of a list.
 	elem *field
 	// columns describes the columns of a table.
@@ -120,6 +122,14 @@ func newField(sf reflect.StructField, nameTag string) (*field, error) {
 	if e := sf.Tag.Get("enum"); e != "" {
 		for word := range strings.SplitSeq(e, ",") {
 			f.enum = append(f.enum, strings.TrimSpace(word))
+		}
+	}
+	if also := sf.Tag.Get("also"); also != "" {
+		if nameTag != "col" {
+			return nil, fmt.Errorf("tag also: only a column of a table has further headings")
+		}
+		for heading := range strings.SplitSeq(also, ",") {
+			f.also = append(f.also, strings.TrimSpace(heading))
 		}
 	}
 	if err := f.setKind(sf); err != nil {

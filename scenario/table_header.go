@@ -51,21 +51,34 @@ func (t *tableReader) findHeader(text string) (above [][]cell, _ *scanError) {
 func (t *tableReader) score(row []cell) int {
 	score := 0
 	for _, f := range t.field.columns {
-		if _, like := t.headings(f, row); like != unlike {
+		if _, _, like := t.headings(f, row); like != unlike {
 			score += 2 + int(min(like, respelled))
 		}
 	}
 	return score
 }
 
-// headings returns the indexes of the cells that best match the name of f, excluding those that
-// match another column better.
-func (t *tableReader) headings(f *field, row []cell) (found []int, best likeness) {
+// headings returns the indexes of the cells that name f: by its own name or, failing that, by the
+// first of its further headings that the row has. as is f under that name.
+func (t *tableReader) headings(f *field, row []cell) (found []int, as *field, best likeness) {
+	as = f
+	found, best = t.headingsOf(f, row, false)
+	for i := 0; i < len(f.also) && len(found) == 0; i++ {
+		renamed := *f
+		renamed.name, as = f.also[i], &renamed
+		found, best = t.headingsOf(as, row, true)
+	}
+	return found, as, best
+}
+
+// headingsOf returns the indexes of the cells that best match the name of f, excluding those that
+// match another column better or, if the name is a further heading, at all.
+func (t *tableReader) headingsOf(f *field, row []cell, further bool) (found []int, best likeness) {
 	for i, h := range row {
 		like, _ := f.namedBy(h.text)
 		better := func(other *field) bool {
 			l, _ := other.namedBy(h.text)
-			return l > like
+			return l > like || further && l != unlike
 		}
 		if like == unlike || like < best || slices.ContainsFunc(t.field.columns, better) {
 			continue
@@ -128,7 +141,7 @@ func (t *tableReader) isColumnWithCommas() bool {
 
 func (t *tableReader) findColumn(f *field) *column {
 	c := &column{field: f, at: -1, seen: map[any]int{}}
-	found, _ := t.headings(f, t.header)
+	found, as, _ := t.headings(f, t.header)
 	if len(found) == 0 {
 		return c
 	}
@@ -138,7 +151,7 @@ func (t *tableReader) findColumn(f *field) *column {
 		t.problem(second.line, second.column, f.name, faultf("keep one", "two columns have this name: %s and %s", quote(h.text), quote(second.text)))
 	}
 	c.at = found[0]
-	_, unit := f.namedBy(h.text)
+	_, unit := as.namedBy(h.text)
 	t.setUnit(c, h, unit)
 	return c
 }
@@ -207,6 +220,9 @@ func (t *tableReader) checkAbsent(c *column) {
 				"the heading %s may mean the optional column %q", quote(h.text), c.name))
 			return
 		}
+	}
+	if len(c.also) > 0 {
+		rename += "it may also be called " + strings.Join(c.also, ", ") + "; "
 	}
 	if !c.optional {
 		t.problem(t.header[0].line, 1, c.name, faultf(rename+t.headerHelp(), "the table has no column %q", c.name))
