@@ -24,7 +24,7 @@ stats picture k8s/image internal/asrun
 internal/inputs
 sim
 spatial design internal/netdraw internal/script
-partition internal/tracks
+partition internal/tracks internal/geodata
 lbts loadbalance
 checkpoint
 archive
