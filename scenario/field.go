@@ -54,7 +54,7 @@ type field struct {
 	columns []*field
 	// step is the time between the rows of a table whose rows are consecutive time steps.
 	step sim.Duration
-	// time is pointInTime, timeOfDay or empty.
+	// time is pointInTime, timeOfDay, timeStamp or empty.
 	time string
 	// needs holds conditions that must all hold for the model to use the field.
 	needs []condition
@@ -137,8 +137,8 @@ func newField(sf reflect.StructField, nameTag string) (*field, error) {
 	}
 	if of := cmp.Or(f.elem, f); of.kind == durationField {
 		of.time = sf.Tag.Get("time")
-		if of.time != "" && of.time != pointInTime && of.time != timeOfDay {
-			return nil, fmt.Errorf("tag time: %s is neither %s nor %s", quote(of.time), pointInTime, timeOfDay)
+		if of.time != "" && of.time != pointInTime && of.time != timeOfDay && (of.time != timeStamp || nameTag != "col") {
+			return nil, fmt.Errorf("tag time: %s is neither %s nor %s nor, in a column, %s", quote(of.time), pointInTime, timeOfDay, timeStamp)
 		}
 	}
 	if err := f.setLimits(sf.Tag); err != nil {

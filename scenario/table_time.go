@@ -3,7 +3,9 @@ package scenario
 import (
 	"fmt"
 	"reflect"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -44,7 +46,7 @@ func (t *tableReader) earliestDate(c *column) (earliest time.Time, found bool) {
 		if c.isMissing(text) {
 			continue
 		}
-		date, ok := t.calendar.parseDate(text)
+		date, ok := t.parseDate(c, text)
 		if !ok && !datePrefix.MatchString(text) {
 			return earliest, false
 		}
@@ -55,11 +57,32 @@ func (t *tableReader) earliestDate(c *column) (earliest time.Time, found bool) {
 	return earliest, found
 }
 
+// unixTime matches the seconds or milliseconds since 1970 of a date from 2001 to 2096.
+var unixTime = regexp.MustCompile(`^([1-3]\d{9})(?:\.(\d{1,9})|(\d{3}))?$`)
+
+// parseDate reads a date or, in a column of time stamps, a Unix time.
+func (t *tableReader) parseDate(c *column, text string) (time.Time, bool) {
+	if date, ok := t.calendar.parseDate(text); ok || c.time != timeStamp {
+		return date, ok
+	}
+	g := unixTime.FindStringSubmatch(text)
+	if g == nil {
+		return time.Time{}, false
+	}
+	seconds, _ := strconv.ParseInt(g[1], 10, 64)
+	nanoseconds, _ := strconv.ParseInt((g[2] + g[3] + "000000000")[:9], 10, 64)
+	return time.Unix(seconds, nanoseconds).UTC(), true
+}
+
 // date reads a cell of a column of dates.
 func (t *tableReader) date(c *column, text string) (reflect.Value, *fault) {
-	date, ok := t.calendar.parseDate(text)
+	date, ok := t.parseDate(c, text)
 	if !ok {
 		return reflect.Value{}, faultf(dateHelp, "%s is not a date", quote(text))
+	}
+	if c.time == timeStamp && c.kind == durationField {
+		t.calendar.used = true
+		return reflect.ValueOf(sim.Duration(date.Sub(t.calendar.start))), nil
 	}
 	d, fault := t.calendar.since(date, text)
 	if fault != nil {

@@ -76,7 +76,7 @@ func (t *tableReader) warnOfTable() {
 
 // noteAssumptions remembers what was assumed to read v from a cell.
 func (t *tableReader) noteAssumptions(c *column, at cell, v reflect.Value) {
-	if c.unitAssumed && magnitude(v) != 0 { // 0 is the same in every unit.
+	if c.unitAssumed && !c.dated && magnitude(v) != 0 { // 0 is the same in every unit.
 		if _, rest := cutNumber("1" + cellNumeral(at.text).rest); rest == "" {
 			c.bare.note(at)
 		}

@@ -17,6 +17,8 @@ const (
 	pointInTime = "point"
 	// timeOfDay is counted from midnight, whatever the start.
 	timeOfDay = "of-day"
+	// timeStamp is a pointInTime in recorded data, which may lie before the start or after the end.
+	timeStamp = "stamp"
 )
 
 // readClock returns the time since midnight of text such as 8:30 or 8:30 pm, and whether it has am
@@ -75,7 +77,7 @@ func (c *calendar) assumption(f *field, text string) *fault {
 	switch start := c.startOfDay(); {
 	case clock && f.time == timeOfDay:
 		return nil
-	case (dated || clock && half) && f.time != pointInTime:
+	case (dated || clock && half) && f.time != pointInTime && f.time != timeStamp:
 		return faultf(`if a length of time is meant, write it as one, such as "1 h"`,
 			"%s is a point in time, but the model does not declare one here; it is read as the time since the start",
 			quote(text))

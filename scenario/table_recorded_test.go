@@ -5,6 +5,9 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+	"time"
+
+	"github.com/simnode/simnode/sim"
 )
 
 type sighting struct {
@@ -36,5 +39,23 @@ func TestAColumnTakesTheFirstOfItsFurtherHeadings(t *testing.T) {
 	}
 	if _, err := newField(reflect.StructField{Name: "A", Type: reflect.TypeFor[int](), Tag: `also:"b"`}, "param"); err == nil {
 		t.Error("a parameter has further headings")
+	}
+}
+
+type stamped struct {
+	At sim.Duration `col:"time" time:"stamp"`
+}
+
+func TestTimeStampsMayBeUnixTimesAndLieBeforeTheStart(t *testing.T) {
+	f, err := newField(reflect.StructField{Name: "Rows", Type: reflect.TypeFor[[]stamped](), Tag: `table:"yes"`}, "param")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var r problemList
+	reader := newTableReader(f, "rows", "t.csv", strings.NewReader("time\n2020-06-29T23:59:58Z\n1593475201.25\n1593475199500\n"), &r)
+	reader.calendar = &calendar{start: time.Date(2020, 6, 30, 0, 0, 0, 0, time.UTC), known: true, given: true, zoned: true}
+	want := []stamped{{-2 * sim.Second}, {1250 * sim.Millisecond}, {-500 * sim.Millisecond}}
+	if got := reader.read().Interface(); !reflect.DeepEqual(got, want) || !reflect.DeepEqual(r, problemList{}) {
+		t.Errorf("got %v, %+v", got, r)
 	}
 }
