@@ -231,6 +231,13 @@ func (t *tally) note(p *Problem) {
 	}
 }
 
+// notef is note without the cost of formatting more than the first problem.
+func (t *tally) notef(line int, help, format string, args ...any) {
+	if t.count++; t.count == 1 {
+		t.first = problemf(line, help, format, args...)
+	}
+}
+
 func (t *tally) appendTo(list []*Problem) []*Problem {
 	if t.count == 0 {
 		return list

@@ -214,11 +214,8 @@ func (g *Grid) readHeights(words *wordScanner, h gridHeader) *Problem {
 			return problemf(words.line, "correct ncols and nrows", "the grid has more than %d by %d heights", g.columns, g.rows)
 		// The mark of a grid of float32 is often written with fewer digits in one of the two places.
 		case z == noData || math.IsNaN(z) || math.Abs(noData) > maxHeight && math.Abs(z/noData-1) < 1e-5:
-			if z = g.fill; missing.count > 0 {
-				missing.count++
-			} else {
-				missing.note(problemf(words.line, "", "a cell has no data, and gets the height %s m", number(g.fill)))
-			}
+			z = g.fill
+			missing.notef(words.line, "", "a cell has no data, and gets the height %g m", g.fill)
 		case math.Abs(z) > maxHeight:
 			return problemf(words.line, "expected metres; if it marks missing data, give it as NODATA_value", "%s is not a height", quote(string(word)))
 		}

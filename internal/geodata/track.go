@@ -1,0 +1,161 @@
+package geodata
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/spatial"
+)
+
+// Report is where something was at a time, which may be before the start of the run.
+type Report struct {
+	At       sim.Time
+	Position sim.Vec
+	// Row is the place of the report in its file, and becomes the Line of a warning.
+	Row int
+}
+
+// Track is the reports of one thing.
+type Track struct {
+	ID      string
+	Reports []Report
+}
+
+// TrackRules says which reports count.
+type TrackRules struct {
+	Space *spatial.Space
+	// End is that of the run, or sim.Never.
+	End sim.Time
+	// MaxSpeed is in m/s. A report that would take more is an error of measurement.
+	MaxSpeed float64
+	// MaxGap is the longest time between two reports for which the way between them is known.
+	MaxGap sim.Duration
+}
+
+// Clean changes the tracks so that the times of each rise strictly from 0 or later, and no leg is
+// faster than MaxSpeed. A track that is under way at time 0 begins with its position then. One that
+// lies outside the run is left without reports. The warnings name all that was changed or dropped.
+func (r TrackRules) Clean(tracks []Track) []*Problem {
+	c := cleaner{TrackRules: r}
+	for i := range tracks {
+		t := &tracks[i]
+		c.id = quote(t.ID)
+		t.Reports = c.withinRun(c.withoutJumps(c.ordered(t.Reports)))
+		c.noteGaps(t.Reports)
+	}
+	var warnings []*Problem
+	for _, t := range []tally{c.unsorted, c.repeated, c.jumps, c.early, c.late, c.gaps, c.single} {
+		warnings = t.appendTo(warnings)
+	}
+	return warnings
+}
+
+type cleaner struct {
+	TrackRules
+	// id is that of the current track, in quotes.
+	id                                                   string
+	unsorted, repeated, jumps, early, late, gaps, single tally
+}
+
+func (c *cleaner) ordered(reports []Report) []Report {
+	for i := 1; i < len(reports); i++ {
+		if reports[i].At < reports[i-1].At {
+			c.unsorted.notef(reports[i].Row, "", "this report of %s is earlier than the one above it, and is put in order", c.id)
+		}
+	}
+	slices.SortStableFunc(reports, func(a, b Report) int { return cmp.Compare(a.At, b.At) })
+	kept := reports[:min(len(reports), 1)]
+	for _, report := range reports[len(kept):] {
+		if report.At == kept[len(kept)-1].At {
+			c.repeated.notef(report.Row, "remove one", "%s has a report for this time already, so this one is not used", c.id)
+		} else {
+			kept = append(kept, report)
+		}
+	}
+	return kept
+}
+
+// withoutJumps keeps the longest run of possible legs, and on either side of it each report that
+// can be reached from the nearest one kept. So a wrong first report does not cost all the others.
+func (c *cleaner) withoutJumps(reports []Report) []Report {
+	anchor, longest := 0, 0
+	for i, start := 0, 0; i < len(reports); i++ {
+		if i > 0 && c.Speed(reports[i-1], reports[i]) > c.MaxSpeed {
+			start = i
+		}
+		if i+1-start > longest {
+			anchor, longest = start, i+1-start
+		}
+	}
+	if longest == len(reports) {
+		return reports
+	}
+	kept := []Report{reports[anchor]}
+	extend := func(report Report) {
+		if speed := c.Speed(kept[len(kept)-1], report); speed > c.MaxSpeed {
+			c.jumps.notef(report.Row, "raise max_speed if it is right", "%s would need %.0f m/s to be here, so this report is not used", c.id, speed)
+		} else {
+			kept = append(kept, report)
+		}
+	}
+	for _, report := range slices.Backward(reports[:anchor]) {
+		extend(report)
+	}
+	slices.Reverse(kept)
+	for _, report := range reports[anchor+1:] {
+		extend(report)
+	}
+	return kept
+}
+
+func (c *cleaner) withinRun(reports []Report) []Report {
+	for len(reports) > 0 && reports[0].At < 0 {
+		if len(reports) > 1 && reports[1].At > 0 && !c.IsGap(reports[0], reports[1]) {
+			reports[0].At, reports[0].Position = 0, c.Space.Position(c.Leg(reports[0], reports[1]), 0)
+			break
+		}
+		c.early.notef(reports[0].Row, "set start earlier to use it", "this report of %s is before the start, and is not used", c.id)
+		reports = reports[1:]
+	}
+	n, _ := slices.BinarySearchFunc(reports, c.End, func(r Report, end sim.Time) int { return cmp.Compare(r.At, end) })
+	if n > 0 && n < len(reports) && !c.IsGap(reports[n-1], reports[n]) {
+		n++ // The last leg leads to it.
+	}
+	for _, report := range reports[n:] {
+		c.late.notef(report.Row, "set end later to use it", "this report of %s is after the end, and is not used", c.id)
+	}
+	return reports[:n]
+}
+
+func (c *cleaner) noteGaps(reports []Report) {
+	if len(reports) == 1 {
+		c.single.notef(reports[0].Row, "", "%s has only this report in the run, and is there for no more than an instant", c.id)
+	}
+	for i := 1; i < len(reports); i++ {
+		if c.IsGap(reports[i-1], reports[i]) {
+			c.gaps.notef(reports[i].Row, "raise max_gap to have it move straight on", "%s has no report for %v before this one, and is absent meanwhile",
+				c.id, reports[i].At.Sub(reports[i-1].At))
+		}
+	}
+}
+
+// IsGap reports whether the way between two consecutive reports is unknown.
+func (r TrackRules) IsGap(a, b Report) bool { return b.At.Sub(a.At) > r.MaxGap }
+
+// Speed returns the speed in m/s between two reports of different times, in either order.
+func (r TrackRules) Speed(a, b Report) float64 {
+	return r.Space.Distance(a.Position, b.Position) / max(a.At, b.At).Sub(min(a.At, b.At)).Seconds()
+}
+
+// Leg returns the steady motion from one report to a later one.
+func (r TrackRules) Leg(a, b Report) sim.Motion {
+	m := sim.Motion{Start: a.At, Stop: b.At, From: a.Position}
+	if speed := r.Speed(a, b); speed > 0 {
+		m.Vel = r.Space.Toward(a.Position, b.Position, speed, 0).Vel
+	}
+	if r.Space.Spec().Kind == sim.Earth {
+		m.Vel.Z = (b.Position.Z - a.Position.Z) / b.At.Sub(a.At).Seconds()
+	}
+	return m
+}
