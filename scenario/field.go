@@ -48,6 +48,10 @@ type field struct {
 	key, optional bool
 	// also holds a column's further headings, the preferred one first.
 	also []string
+	// heading replaces a column's name and further headings in the file, if it is not empty.
+	heading string
+	// required is set for a column that a file must have, even if its cells may be empty.
+	required bool
 	// elem describes the elements of a list.
 	elem *field
 	// columns describes the columns of a table.
@@ -124,6 +128,7 @@ func newField(sf reflect.StructField, nameTag string) (*field, error) {
 			f.enum = append(f.enum, strings.TrimSpace(word))
 		}
 	}
+	f.heading, f.required = sf.Tag.Get("heading"), sf.Tag.Get("required") == "yes"
 	if also := sf.Tag.Get("also"); also != "" {
 		if nameTag != "col" {
 			return nil, fmt.Errorf("tag also: only a column of a table has further headings")

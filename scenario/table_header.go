@@ -61,24 +61,37 @@ func (t *tableReader) score(row []cell) int {
 // headings returns the indexes of the cells that name f: by its own name or, failing that, by the
 // first of its further headings that the row has. as is f under that name.
 func (t *tableReader) headings(f *field, row []cell) (found []int, as *field, best likeness) {
-	as = f
-	found, best = t.headingsOf(f, row, false)
-	for i := 0; i < len(f.also) && len(found) == 0; i++ {
+	as, further := f, f.also
+	if f.heading == "" {
+		found, best = t.headingsOf(f, row)
+	} else {
+		name, _ := f.cutHeading()
+		further = []string{name, f.heading}
+	}
+	for i := 0; i < len(further) && len(found) == 0; i++ {
 		renamed := *f
-		renamed.name, as = f.also[i], &renamed
-		found, best = t.headingsOf(as, row, true)
+		renamed.name, as = further[i], &renamed
+		found, best = t.headingsOf(as, row)
 	}
 	return found, as, best
 }
 
+// cutHeading splits the tag heading into a name and the unit in brackets after it, if any.
+func (f *field) cutHeading() (name, unit string) {
+	if i := strings.LastIndexAny(f.heading, "(["); i > 0 && f.numeric() {
+		return strings.TrimSpace(f.heading[:i]), bareUnit(f.heading[i:])
+	}
+	return f.heading, ""
+}
+
 // headingsOf returns the indexes of the cells that best match the name of f, excluding those that
-// match another column better or, if the name is a further heading, at all.
-func (t *tableReader) headingsOf(f *field, row []cell, further bool) (found []int, best likeness) {
+// match another column better.
+func (t *tableReader) headingsOf(f *field, row []cell) (found []int, best likeness) {
 	for i, h := range row {
 		like, _ := f.namedBy(h.text)
 		better := func(other *field) bool {
 			l, _ := other.namedBy(h.text)
-			return l > like || further && l != unlike
+			return l > like && f.heading == ""
 		}
 		if like == unlike || like < best || slices.ContainsFunc(t.field.columns, better) {
 			continue
@@ -153,6 +166,8 @@ func (t *tableReader) findColumn(f *field) *column {
 	c.at = found[0]
 	_, unit := as.namedBy(h.text)
 	t.setUnit(c, h, unit)
+	_, unit = f.cutHeading()
+	t.setUnit(c, h, unit)
 	return c
 }
 
@@ -206,12 +221,16 @@ func (t *tableReader) readUnitRow() {
 // checkAbsent reports a missing column. An optional one is reported only if an unused column
 // resembles it in name and content, since those values would otherwise be silently lost.
 func (t *tableReader) checkAbsent(c *column) {
-	rename := ""
+	if c.heading != "" {
+		t.problem(t.header[0].line, 1, c.name, faultf(t.headerHelp(), "the table has no column %q", c.heading))
+		return
+	}
+	rename, required := "", !c.optional || c.required
 	for i, h := range t.header {
 		if h.text == "" || !c.resembles(h.text) || slices.ContainsFunc(t.columns, func(c *column) bool { return c.at == i }) {
 			continue
 		}
-		if !c.optional {
+		if required {
 			rename = fmt.Sprintf("did you mean the column %s? then rename it; ", quote(h.text))
 			break
 		}
@@ -224,7 +243,7 @@ func (t *tableReader) checkAbsent(c *column) {
 	if len(c.also) > 0 {
 		rename += "it may also be called " + strings.Join(c.also, ", ") + "; "
 	}
-	if !c.optional {
+	if required {
 		t.problem(t.header[0].line, 1, c.name, faultf(rename+t.headerHelp(), "the table has no column %q", c.name))
 	}
 }

@@ -13,7 +13,7 @@ import (
 type sighting struct {
 	ID     string  `col:"id" also:"mmsi, icao24, callsign"`
 	Name   string  `col:"name" also:"vessel_name,callsign" optional:"yes"`
-	Height float64 `col:"altitude" also:"alt,name" unit:"m" optional:"yes"`
+	Height float64 `col:"altitude" also:"alt" unit:"m" optional:"yes"`
 }
 
 func TestAColumnTakesTheFirstOfItsFurtherHeadings(t *testing.T) {
@@ -39,6 +39,32 @@ func TestAColumnTakesTheFirstOfItsFurtherHeadings(t *testing.T) {
 	}
 	if _, err := newField(reflect.StructField{Name: "A", Type: reflect.TypeFor[int](), Tag: `also:"b"`}, "param"); err == nil {
 		t.Error("a parameter has further headings")
+	}
+}
+
+type mapped struct {
+	ID     string  `col:"id" heading:"name"`
+	Name   string  `col:"name" required:"yes" optional:"yes"`
+	Height float64 `col:"altitude" heading:"baro (km)" unit:"m" optional:"yes"`
+}
+
+func TestAGivenHeadingReplacesTheNameOfAColumn(t *testing.T) {
+	f, err := newField(reflect.StructField{Name: "Rows", Type: reflect.TypeFor[[]mapped](), Tag: `table:"yes"`}, "param")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for table, want := range map[string]string{
+		"id,name,altitude,baro\n1,a,2,3\n1,,2,": "[{a a 3000} {  0}]",
+		"name,Baro (km)\na,3":                   "[{a a 3000}]",
+		"name,baro_m\na,3":                      "two units, m and km",
+		"name,altitude\na,3":                    `no column "baro (km)"`,
+		"id,baro\na,3":                          `rows.name: the table has no column "name"`,
+	} {
+		var r problemList
+		rows := newTableReader(f, "rows", "t.csv", strings.NewReader(table), &r).read()
+		if got := fmt.Sprint(rows, r.err()); !strings.Contains(got, want) {
+			t.Errorf("%q: got %s, want %s", table, got, want)
+		}
 	}
 }
 
