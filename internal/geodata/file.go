@@ -170,7 +170,7 @@ func (f *File) check() *Problem {
 			continue
 		}
 		for p := range feature.positions {
-			if text, help := misplaced(p, f.earth); text != "" {
+			if text, help := Misplaced(p, f.earth); text != "" {
 				return feature.Problemf(help, "%s", text)
 			}
 			degrees = degrees && math.Abs(p.X) <= 180 && math.Abs(p.Y) <= 90
@@ -204,8 +204,8 @@ func (f *File) hasFineFractions() bool {
 	return false
 }
 
-// misplaced says what is wrong with a position, if anything.
-func misplaced(p sim.Vec, earth bool) (text, help string) {
+// Misplaced says what is wrong with a position, if anything.
+func Misplaced(p sim.Vec, earth bool) (text, help string) {
 	x, y := math.Abs(p.X), math.Abs(p.Y)
 	if !(max(x, y, math.Abs(p.Z)) <= maxMetres) {
 		return fmt.Sprintf("the position %g, %g, %g is out of range", p.X, p.Y, p.Z), "correct or remove it"

@@ -119,7 +119,7 @@ func TestFilesAsPeopleSaveThemReadTheSame(t *testing.T) {
 	}
 	want := mustGrid(t, hill, false)
 	for name, data := range saved(hill) {
-		if got, err := ReadGrid(data, false, 0); err != nil || !reflect.DeepEqual(got, want) {
+		if got, err := ReadGrid(data, false); err != nil || !reflect.DeepEqual(got, want) {
 			t.Errorf("grid, %s: got %+v, %v", name, got, err)
 		}
 	}
@@ -225,7 +225,7 @@ func FuzzRead(f *testing.F) {
 		}
 		for _, feature := range file.Features {
 			for p := range feature.positions {
-				if text, _ := misplaced(p, earth); text != "" {
+				if text, _ := Misplaced(p, earth); text != "" {
 					t.Fatal(text)
 				}
 			}

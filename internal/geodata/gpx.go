@@ -172,7 +172,7 @@ func (r gpxReader) point(e xml.StartElement, to *segment) error {
 	} else if n := len(to.points); n > 0 {
 		at.Z = to.points[n-1].Z
 	}
-	if text, _ := misplaced(at, true); text != "" {
+	if text, _ := Misplaced(at, true); text != "" {
 		return problemf(line, "expected lat from -90 to 90, lon from -180 to 180, and ele in metres", "%s", text)
 	}
 	when, ok := gpxTime(strings.TrimSpace(p.Time))

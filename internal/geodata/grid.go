@@ -19,6 +19,8 @@ const (
 	maxHeight = 30_000
 	// defaultNoData is the format's mark of missing data, unless the header gives another.
 	defaultNoData = -9999
+	// seaLevel is the height of cells without data, and of the ground outside the grid.
+	seaLevel = 0
 	// minCell is the side of the smallest cell, in metres or degrees.
 	minCell = 1e-9
 
@@ -37,8 +39,6 @@ type Grid struct {
 	dx, dy      float64
 	// heights holds the rows from the south.
 	heights []float64
-	// fill is the height of missing cells, and of the ground outside the grid.
-	fill float64
 	// peaks is a pyramid of greatest heights; see buildPeaks.
 	peaks []peakLevel
 	// bottom and top are the least and the greatest height anywhere.
@@ -46,9 +46,8 @@ type Grid struct {
 }
 
 // ReadGrid reads an ESRI ASCII grid of heights in metres. Its coordinates are degrees for a run on
-// the earth, and metres otherwise. fill is the height of the cells without data and of the ground
-// outside the grid. The error is a *Problem.
-func ReadGrid(data []byte, earth bool, fill float64) (*Grid, error) {
+// the earth, and metres otherwise. The error is a *Problem.
+func ReadGrid(data []byte, earth bool) (*Grid, error) {
 	if bytes.HasPrefix(data, []byte("II*\x00")) || bytes.HasPrefix(data, []byte("MM\x00*")) {
 		return nil, problemf(0, gridHelp, "the file is a TIFF image, not an ASCII grid")
 	}
@@ -56,7 +55,7 @@ func ReadGrid(data []byte, earth bool, fill float64) (*Grid, error) {
 	if p != nil {
 		return nil, p
 	}
-	g, words := &Grid{earth: earth, fill: fill}, &wordScanner{text: text, line: 1}
+	g, words := &Grid{earth: earth}, &wordScanner{text: text, line: 1}
 	h, p := readGridHeader(words)
 	if p == nil {
 		p = g.place(h)
@@ -214,8 +213,8 @@ func (g *Grid) readHeights(words *wordScanner, h gridHeader) *Problem {
 			return problemf(words.line, "correct ncols and nrows", "the grid has more than %d by %d heights", g.columns, g.rows)
 		// The mark of a grid of float32 is often written with fewer digits in one of the two places.
 		case z == noData || math.IsNaN(z) || math.Abs(noData) > maxHeight && math.Abs(z/noData-1) < 1e-5:
-			z = g.fill
-			missing.notef(words.line, "", "a cell has no data, and gets the height %g m", g.fill)
+			z = seaLevel
+			missing.notef(words.line, "", "a cell has no data, and is taken to be at sea level")
 		case math.Abs(z) > maxHeight:
 			return problemf(words.line, "expected metres; if it marks missing data, give it as NODATA_value", "%s is not a height", quote(string(word)))
 		}

@@ -22,7 +22,7 @@ NODATA_value -1
 
 func mustGrid(t testing.TB, text string, earth bool) *Grid {
 	t.Helper()
-	g, err := ReadGrid([]byte(text), earth, 0)
+	g, err := ReadGrid([]byte(text), earth)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -30,20 +30,20 @@ func mustGrid(t testing.TB, text string, earth bool) *Grid {
 }
 
 func TestHeightsAreBilinearBetweenTheCentres(t *testing.T) {
-	g, err := ReadGrid([]byte(hill), false, -3)
+	g, err := ReadGrid([]byte(hill), false)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, want := range []sim.Vec{
 		{X: 105, Y: 215, Z: 1}, {X: 125, Y: 205, Z: 6.5}, {X: 110, Y: 205, Z: 6}, {X: 110, Y: 210, Z: 3.75},
 		{X: 100, Y: 200, Z: 4}, {X: 110, Y: 220, Z: 1.5}, // the edge
-		{X: 125, Y: 215, Z: -3}, {X: 99, Y: 205, Z: -3}, {X: math.NaN(), Z: -3}, // missing, and outside
+		{X: 125, Y: 215}, {X: 99, Y: 205}, {X: math.NaN()}, // missing, and outside
 	} {
 		if got := g.Height(want); got != want.Z {
 			t.Errorf("%v: got %v", want, got)
 		}
 	}
-	if got := fmt.Sprint(g.Warnings); got != "[line 7: a cell has no data, and gets the height -3 m]" {
+	if got := fmt.Sprint(g.Warnings); got != "[line 7: a cell has no data, and is taken to be at sea level]" {
 		t.Errorf("warnings: %s", got)
 	}
 }
@@ -88,11 +88,11 @@ func badGrids() map[string]string {
 
 func TestBadGridsAreRefusedWithTheirPlace(t *testing.T) {
 	for text, want := range badGrids() {
-		if _, err := ReadGrid([]byte(text), false, 0); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := ReadGrid([]byte(text), false); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: got %v, want %q", text, err, want)
 		}
 	}
-	if _, err := ReadGrid([]byte(hill), true, 0); err == nil || !strings.Contains(err.Error(), "looks projected") {
+	if _, err := ReadGrid([]byte(hill), true); err == nil || !strings.Contains(err.Error(), "looks projected") {
 		t.Errorf("metres on the earth: %v", err)
 	}
 	if g := mustGrid(t, "ncols 1 nrows 1 xllcorner 8 yllcorner 47 cellsize 0.001 5", false); !strings.Contains(fmt.Sprint(g.Warnings), "look like degrees") {
@@ -107,7 +107,7 @@ func FuzzReadGrid(f *testing.F) {
 		f.Add([]byte(text), false, 0.0, 0.0, 1.0, 1.0)
 	}
 	f.Fuzz(func(t *testing.T, data []byte, earth bool, x1, y1, x2, y2 float64) {
-		g, err := ReadGrid(data, earth, 0)
+		g, err := ReadGrid(data, earth)
 		if err != nil {
 			return
 		}

@@ -49,7 +49,7 @@ func (g *Grid) Covers(p sim.Vec) bool { return g.covers(g.spotOf(p.X, p.Y)) }
 func (g *Grid) Height(p sim.Vec) float64 {
 	s := g.spotOf(p.X, p.Y)
 	if !g.covers(s) {
-		return g.fill
+		return seaLevel
 	}
 	return g.patchAt(s).height(s)
 }
@@ -97,7 +97,7 @@ func (g *Grid) buildPeaks() {
 		}
 		g.peaks, below = append(g.peaks, level), level
 	}
-	g.bottom, g.top = min(slices.Min(g.heights), g.fill), max(below.heights[0], g.fill)
+	g.bottom, g.top = min(slices.Min(g.heights), seaLevel), max(below.heights[0], seaLevel)
 }
 
 // peak returns a height that the ground does not exceed in the rectangle of two spots on the grid.
@@ -212,10 +212,10 @@ func (r *ray) clearsLine(a, b mark) bool {
 	enterV, leaveV := clip(a.v, b.v, g.rows)
 	enter, leave := max(enterU, enterV, 0), min(leaveU, leaveV, 1)
 	if enter > leave {
-		return r.above(a, b, g.fill)
+		return r.above(a, b, seaLevel)
 	}
 	first, last := between(a, b, enter), between(a, b, leave)
-	return (enter == 0 || r.above(a, first, g.fill)) && (leave == 1 || r.above(last, b, g.fill)) && r.clearsCells(g.onto(first), g.onto(last))
+	return (enter == 0 || r.above(a, first, seaLevel)) && (leave == 1 || r.above(last, b, seaLevel)) && r.clearsCells(g.onto(first), g.onto(last))
 }
 
 // onto undoes the rounding that may put a mark at the edge of the grid beyond it.

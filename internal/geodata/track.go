@@ -2,6 +2,7 @@ package geodata
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
 	"github.com/simnode/simnode/sim"
@@ -10,7 +11,8 @@ import (
 
 // Report is where something was at a time, which may be before the start of the run.
 type Report struct {
-	At       sim.Time
+	At sim.Time
+	// Position has the altitude NaN if that is unknown, until the track is cleaned.
 	Position sim.Vec
 	// Row is the place of the report in its file, and becomes the Line of a warning.
 	Row int
@@ -73,7 +75,22 @@ func (c *cleaner) ordered(reports []Report) []Report {
 			kept = append(kept, report)
 		}
 	}
-	return kept
+	return withAltitudes(kept)
+}
+
+// withAltitudes gives a report without an altitude the last known one, or else the first.
+func withAltitudes(reports []Report) []Report {
+	known := 0.0
+	if i := slices.IndexFunc(reports, func(r Report) bool { return !math.IsNaN(r.Position.Z) }); i >= 0 {
+		known = reports[i].Position.Z
+	}
+	for i := range reports {
+		if z := reports[i].Position.Z; !math.IsNaN(z) {
+			known = z
+		}
+		reports[i].Position.Z = known
+	}
+	return reports
 }
 
 // withoutJumps keeps the longest run of possible legs, and on either side of it each report that
