@@ -42,8 +42,12 @@ func (g *Grid) covers(s spot) bool {
 	return s.u >= -0.5 && s.u <= float64(g.columns)-0.5 && s.v >= -0.5 && s.v <= float64(g.rows)-0.5
 }
 
-// Covers reports whether a position is over the grid.
-func (g *Grid) Covers(p sim.Vec) bool { return g.covers(g.spotOf(p.X, p.Y)) }
+// Meets reports whether a box may overlap the grid.
+func (g *Grid) Meets(b sim.Box) bool {
+	low, high := g.spotOf(b.Min.X, b.Min.Y), g.spotOf(b.Max.X, b.Max.Y)
+	wraps := g.earth && (low.u > high.u || b.Max.X-b.Min.X > 180)
+	return high.v >= -0.5 && low.v <= float64(g.rows)-0.5 && (wraps || high.u >= -0.5 && low.u <= float64(g.columns)-0.5)
+}
 
 // Height returns the height of the ground below or above a position, in metres.
 func (g *Grid) Height(p sim.Vec) float64 {
