@@ -27,6 +27,8 @@ type batch struct {
 	// values set the variables that the entry gives, in the state that is Frame.Self.
 	values []func(i int, f *script.Frame)
 	random *sim.Rand
+	// tracks holds the recorded track of each platform, if they have any.
+	tracks []*recorded
 }
 
 // named is a platform of the scenario that has a name, as it starts.
@@ -34,10 +36,13 @@ type named struct {
 	template *template
 	motion   sim.Motion
 	public   public
+	// absent is set if its recorded track begins later.
+	absent bool
 }
 
 func entryKeys() []string {
-	return []string{"template", "name", "count", "at", "in", "table", "side", "group", "status", "strength", "signature", "vars"}
+	return append([]string{"template", "name", "count", "at", "in", "table", "tracks", "side", "group", "status", "strength", "signature", "vars"},
+		trackKeys()...)
 }
 
 // readPlatforms reads the section platforms and the variables of the templates. The initial value
@@ -54,7 +59,7 @@ func (w *World) readPlatforms() {
 		b := w.newBatch(i, node)
 		switch {
 		case b == nil:
-		case node.Get("table").Written():
+		case node.Get("table").Written() || node.Get("tracks").Written():
 			fromFiles = append(fromFiles, b)
 		default:
 			w.place(b)
@@ -65,7 +70,11 @@ func (w *World) readPlatforms() {
 		t.readVariables()
 	}
 	for _, b := range fromFiles {
-		w.readTable(b)
+		if b.node.Get("tracks").Written() {
+			w.readTracks(b)
+		} else {
+			w.readTable(b)
+		}
 		w.addBatch(b)
 	}
 	for _, b := range w.batches {
@@ -84,6 +93,11 @@ func (w *World) newBatch(index int, node scenario.Node) *batch {
 			w.declare(name.Text(), name, script.Failed())
 		}
 		return nil
+	}
+	for _, key := range trackKeys() {
+		if node.Get(key).Written() && !node.Get("tracks").Written() {
+			node.Get(key).Key().Errorf("remove it", "only an entry with tracks has %s", key)
+		}
 	}
 	b := &batch{node: node, template: t, public: t.public, random: w.builder.Stream(fmt.Sprint("platforms ", index))}
 	w.readPublic(node, &b.public)
@@ -184,7 +198,7 @@ func (w *World) addBatch(b *batch) {
 			t.ids = append(t.ids, id)
 		}
 		if public.Name != 0 {
-			w.named[id] = &named{t, sim.At(at), public}
+			w.named[id] = &named{t, sim.At(at), public, b.tracks != nil && b.tracks[i].Reports[0].At > 0}
 			w.declareHandle(platformName, w.String(Text(public.Name)), b.node.Get("name"), int(id))
 		}
 	}
@@ -218,13 +232,19 @@ func (w *World) addPlatforms() {
 	for _, b := range w.batches {
 		w.duringSetup(b, func(f *script.Frame) {
 			for i, at := range b.positions {
-				sim.AddWith(b.template.kind, at, func(state *core) {
+				id := sim.AddWith(b.template.kind, at, func(state *core) {
 					*state = b.template.newCore(at)
 					state.Public, f.Self = b.publicOf(i), unsafe.Pointer(state)
 					for _, set := range b.values {
 						set(i, f)
 					}
+					if b.tracks != nil {
+						b.tracks[i].prepare(state, f)
+					}
 				})
+				if b.tracks != nil {
+					w.replay.begin(w.builder, id, b.tracks[i])
+				}
 			}
 		})
 	}

@@ -144,7 +144,11 @@ func (w *World) axisLimits(axis int) reflect.StructTag {
 
 func (w *World) readPlaces() {
 	for _, e := range w.entries("places") {
-		at, _ := w.Position(e.Value)
+		read := w.Position
+		if w.namesFeatures(e.Value) {
+			read = w.placeFromFile
+		}
+		at, _ := read(e.Value)
 		validName(e.Key, e.Value.Key())
 		w.declare(e.Key, e.Value.Key(), script.ConstantPosition(at))
 	}
@@ -168,7 +172,7 @@ const everywhereName = "everywhere"
 
 // areaOf returns the area that a node names or describes.
 func (w *World) areaOf(node scenario.Node) Area {
-	if node.IsText() {
+	if node.IsText() && !w.namesFeatures(node) {
 		return Area(w.handle(node, areaName))
 	}
 	return w.addArea(node.Path(), node)
@@ -176,7 +180,7 @@ func (w *World) areaOf(node scenario.Node) Area {
 
 // routeOf returns the route that a node names or describes.
 func (w *World) routeOf(node scenario.Node) Route {
-	if node.IsText() {
+	if node.IsText() && !w.namesFeatures(node) {
 		return Route(w.handle(node, routeName))
 	}
 	return w.addRoute(node.Path(), node)
@@ -192,10 +196,13 @@ func (w *World) positions(list scenario.Node) (points []sim.Vec) {
 
 func (w *World) addRoute(name string, node scenario.Node) Route {
 	r := &route{name: name}
-	if node.IsList() && len(node.Items()) > 0 {
+	switch {
+	case w.namesFeatures(node):
+		r.points = w.routeFromFile(node)
+	case node.IsList() && len(node.Items()) > 0:
 		r.points = w.positions(node)
-	} else {
-		node.Errorf("list its positions", "a route needs at least one position")
+	default:
+		node.Errorf("list its positions, or name a GeoJSON or GPX file", "a route needs at least one position")
 	}
 	w.routes = append(w.routes, r)
 	return Route(len(w.routes))
@@ -205,6 +212,8 @@ func (w *World) addArea(name string, node scenario.Node) Area {
 	a, before := &area{}, w.doc.Problems()
 	var err error
 	switch {
+	case w.namesFeatures(node):
+		a = w.areaFromFile(node)
 	case node.IsList():
 		if corners := w.positions(node); w.doc.Problems() == before {
 			a, err = w.polygonArea(corners)
@@ -220,7 +229,7 @@ func (w *World) addArea(name string, node scenario.Node) Area {
 			a = w.boxArea(box)
 		}
 	default:
-		node.Errorf("write {centre: ..., radius: ...}, {west: ..., east: ..., south: ..., north: ...} or a list of corners", "this is no area")
+		node.Errorf("write {centre: ..., radius: ...}, {west: ..., east: ..., south: ..., north: ...}, a list of corners or a GeoJSON file", "this is no area")
 	}
 	if err != nil {
 		node.Errorf("", "%v", err)
@@ -282,21 +291,54 @@ func (w *World) polygonArea(corners []sim.Vec) (*area, error) {
 	if err != nil {
 		return &area{}, err
 	}
+	outline := [][]sim.Vec{w.levelled(corners)}
+	return &area{shape: polygon, outline: outline, draw: w.aroundPolygons(outline)}, nil
+}
+
+// surround is a box or, on the earth, a circle that holds a polygon.
+type surround struct {
+	size     float64
+	draw     func(*sim.Rand) sim.Vec
+	contains func(sim.Vec) bool
+}
+
+func (w *World) surround(corners []sim.Vec) surround {
 	var around places
 	reach := 0.0
-	for i := range corners {
-		corners[i] = level(corners[i])
-		around.extend(corners[i])
-		reach = max(reach, w.space.Distance(corners[0], corners[i]))
+	for _, corner := range corners {
+		around.extend(corner)
+		reach = max(reach, w.space.Distance(corners[0], corner))
 	}
-	a := &area{shape: polygon, outline: [][]sim.Vec{corners}, draw: w.inBox(around.extent)}
-	if w.earth {
-		if reach > spatial.EarthRadius { // a larger circle would not hold the sides
-			reach = math.Inf(1)
+	if b := around.extent; !w.earth {
+		return surround{(b.Max.X - b.Min.X) * (b.Max.Y - b.Min.Y), w.inBox(b), w.boxArea(b).shape.Contains}
+	}
+	if reach > spatial.EarthRadius { // a larger circle would not hold the sides
+		reach = math.Inf(1)
+	}
+	chord := fp.Sin(min(reach/(2*spatial.EarthRadius), math.Pi/2))
+	return surround{chord * chord, w.inCircle(corners[0], reach), func(at sim.Vec) bool { return w.space.Distance(corners[0], at) <= reach }}
+}
+
+// aroundPolygons returns the draw of an area of polygons, however far apart they are. It chooses a
+// surround by its size, and draws again if an earlier one has the position too.
+func (w *World) aroundPolygons(outlines [][]sim.Vec) func(*sim.Rand) sim.Vec {
+	all, sums, sum := make([]surround, len(outlines)), make([]float64, len(outlines)), 0.0
+	for i, corners := range outlines {
+		all[i] = w.surround(corners)
+		sum += all[i].size
+		sums[i] = sum
+	}
+	if len(all) == 1 {
+		return all[0].draw
+	}
+	return func(r *sim.Rand) sim.Vec {
+		for {
+			i, _ := slices.BinarySearch(sums[:len(sums)-1], r.Uniform(0, sum))
+			if at := all[i].draw(r); !slices.ContainsFunc(all[:i], func(s surround) bool { return s.contains(at) }) {
+				return at
+			}
 		}
-		a.draw = w.inCircle(corners[0], reach)
 	}
-	return a, nil
 }
 
 // box is the shape of a sim.Box.

@@ -1,0 +1,272 @@
+package platform
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/simnode/simnode/internal/geodata"
+	"github.com/simnode/simnode/internal/spelling"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+)
+
+// This file reads the geographic files that a scenario names.
+
+// parsed is what was made of a file. Files are kept by their name and the type of their content,
+// and a sweep may vary the space, so S tells the earth from the plane.
+type parsed[T, S any] struct {
+	content T
+	err     error
+}
+
+// readGeographic returns what read makes of the file that a node names, and reports its problem.
+func readGeographic[T any](w *World, node scenario.Node, read func(data []byte, earth bool) (T, error)) (T, bool) {
+	type earth struct{}
+	if w.earth {
+		return readFor[T, earth](w, node, read)
+	}
+	return readFor[T, sim.None](w, node, read)
+}
+
+func readFor[T, S any](w *World, node scenario.Node, read func(data []byte, earth bool) (T, error)) (T, bool) {
+	file, ok := scenario.ReadFile(w.resolved(node), func(data []byte) (parsed[T, S], error) {
+		content, err := read(data, w.earth)
+		return parsed[T, S]{content, err}, nil
+	})
+	return file.content, ok && w.fileAccepted(node, file.err)
+}
+
+// fileAccepted reports the error of a file, if there is one.
+func (w *World) fileAccepted(file scenario.Node, err error) bool {
+	if p, ok := errors.AsType[*geodata.Problem](err); ok {
+		w.resolved(file).Errorf(p.Help, "%s", w.inFile(file, p))
+	}
+	return err == nil
+}
+
+func (w *World) warnOfFile(file scenario.Node, warnings ...*geodata.Problem) {
+	for _, p := range warnings {
+		w.resolved(file).Warnf(p.Help, "%s", w.inFile(file, p))
+	}
+}
+
+func (w *World) inFile(file scenario.Node, p *geodata.Problem) string {
+	if p.Line == 0 {
+		return fmt.Sprintf("%s: %s", w.resolved(file).Text(), p.Text)
+	}
+	return fmt.Sprintf("%s:%d: %s", w.resolved(file).Text(), p.Line, p.Text)
+}
+
+// hasExtension reports whether a node names a file with one of the extensions, packed or not.
+func (w *World) hasExtension(node scenario.Node, extensions ...string) bool {
+	if !node.IsText() {
+		return false
+	}
+	name := strings.TrimSuffix(strings.ToLower(w.resolved(node).Text()), ".gz")
+	return slices.ContainsFunc(extensions, func(e string) bool { return strings.HasSuffix(name, e) })
+}
+
+// namesFeatures reports whether a node is a file of features, or {file: ..., feature: ...}. Formats
+// that cannot be read count too, so that the problem says how to convert them.
+func (w *World) namesFeatures(node scenario.Node) bool {
+	return node.Get("file").Written() || node.Get("feature").Written() ||
+		w.hasExtension(node, ".geojson", ".geojsonl", ".geojsons", ".json", ".gpx", ".kml", ".kmz", ".shp", ".gpkg")
+}
+
+// sortOfFeature is what a scenario wants from a file.
+type sortOfFeature struct {
+	noun string
+	in   func(f *geodata.Feature) bool
+}
+
+// features returns the file of a node that namesFeatures, and those of its features that are of a
+// sort and have the name that the node asks for. There are none after a problem.
+func (w *World) features(node scenario.Node, sort sortOfFeature) (file scenario.Node, found []*geodata.Feature) {
+	if file = node; node.IsMapping() {
+		node.Known("file", "feature")
+		if file = node.Get("file"); !file.Exists() {
+			file.Errorf("name a GeoJSON or GPX file", "missing")
+			return file, nil
+		}
+	}
+	content, ok := readGeographic(w, file, geodata.Read)
+	if !ok {
+		return file, nil
+	}
+	w.warnOfFile(file, content.Warnings...)
+	var others []*geodata.Feature
+	for i := range content.Features {
+		if f := &content.Features[i]; sort.in(f) {
+			found = append(found, f)
+		} else {
+			others = append(others, f)
+		}
+	}
+	switch wanted := node.Get("feature"); {
+	case len(found) == 0:
+		file.Errorf("draw one, or name another file", "%s has no %s", w.resolved(file).Text(), sort.noun)
+	case wanted.Written():
+		name, help := w.resolved(wanted).Text(), featureHelp(w.resolved(wanted).Text(), found)
+		if found = slices.DeleteFunc(found, func(f *geodata.Feature) bool { return f.Name != name }); len(found) == 0 {
+			wanted.Errorf(help, "%s has no %s called %q", w.resolved(file).Text(), sort.noun, name)
+		}
+	case len(others) > 0:
+		w.warnOfFile(file, others[0].Problemf("write {file: ..., feature: NAME} to choose what is used",
+			"it is no %s, and is not used here (%d in all)", sort.noun, len(others)))
+	}
+	return file, found
+}
+
+// featureHelp suggests a name among those of some features.
+func featureHelp(got string, features []*geodata.Feature) string {
+	const listed = 20
+	var names []string
+	for _, f := range features {
+		if f.Name != "" {
+			names = append(names, f.Name)
+		}
+	}
+	switch near := spelling.Nearest(got, names); {
+	case len(names) == 0:
+		return "give the features a property called name"
+	case near != "":
+		return fmt.Sprintf("did you mean %q?", near)
+	case len(names) > listed:
+		return fmt.Sprintf("the first names are %q", names[:listed])
+	}
+	return fmt.Sprintf("the names are %q", names)
+}
+
+// oneFeature is features where only one will do. It returns nil after a problem.
+func (w *World) oneFeature(node scenario.Node, sort sortOfFeature) (scenario.Node, *geodata.Feature) {
+	file, found := w.features(node, sort)
+	if len(found) > 1 {
+		file.Errorf("choose one with {file: ..., feature: NAME}; "+featureHelp("", found),
+			"%s has %d features that could be this %s", w.resolved(file).Text(), len(found), sort.noun)
+	}
+	if len(found) != 1 {
+		return file, nil
+	}
+	return file, found[0]
+}
+
+// fitted returns a position from a file as the space has it.
+func (w *World) fitted(at sim.Vec) sim.Vec {
+	if w.space.Spec().Dims == 2 {
+		at.Z = 0
+	}
+	return w.space.Wrap(at)
+}
+
+func (w *World) placeFromFile(node scenario.Node) (sim.Vec, bool) {
+	file, f := w.oneFeature(node, sortOfFeature{"point", func(f *geodata.Feature) bool { return len(f.Points) > 0 }})
+	if f == nil || len(f.Points) > 1 && !w.fileAccepted(file, f.Problemf("make each a feature with a name", "it has %d points, not one", len(f.Points))) {
+		return sim.Vec{}, false
+	}
+	w.extend(w.fitted(f.Points[0]))
+	return w.fitted(f.Points[0]), true
+}
+
+// routeFromFile joins the lines of a feature, such as the segments of a track, in their order.
+func (w *World) routeFromFile(node scenario.Node) (points []sim.Vec) {
+	_, f := w.oneFeature(node, sortOfFeature{"line", func(f *geodata.Feature) bool { return len(f.Lines) > 0 }})
+	if f == nil {
+		return nil
+	}
+	for _, at := range slices.Compact(slices.Concat(f.Lines...)) {
+		points = append(points, w.fitted(at))
+		w.extend(w.fitted(at))
+	}
+	return points
+}
+
+// areaFromFile unites all the polygons that a node chooses.
+func (w *World) areaFromFile(node scenario.Node) *area {
+	file, found := w.features(node, sortOfFeature{"polygon", func(f *geodata.Feature) bool { return len(f.Polygons) > 0 }})
+	var union geodata.Area
+	var outlines, rings [][]sim.Vec
+	for _, f := range found {
+		pieces, err := f.Area(w.space)
+		if !w.fileAccepted(file, err) {
+			return &area{}
+		}
+		union = append(union, pieces...)
+		for _, polygon := range f.Polygons {
+			outlines = append(outlines, w.levelled(polygon[0]))
+			for _, ring := range polygon {
+				rings = append(rings, w.levelled(ring))
+			}
+		}
+	}
+	if union == nil {
+		return &area{}
+	}
+	return &area{shape: union, outline: rings, draw: w.aroundPolygons(outlines)}
+}
+
+// levelled returns a ring at the altitude 0. On a torus it may run over the edge.
+func (w *World) levelled(ring []sim.Vec) []sim.Vec {
+	corners := make([]sim.Vec, len(ring))
+	for i, at := range ring {
+		if corners[i] = level(at); w.earth {
+			corners[i] = w.space.Wrap(corners[i])
+		}
+	}
+	return corners
+}
+
+// Roads is the graph of the lines in a file. It is shared, and must not be changed.
+type Roads struct {
+	// Spec has the nodes, their positions and the edges, for sim.DefineNetwork.
+	Spec sim.NetworkSpec
+	// Limits holds the speed limit of each edge in m/s, or 0 if it has none.
+	Limits   []float64
+	warnings []*geodata.Problem
+}
+
+// ReadRoads reads the GeoJSON or GPX file that a setting names, and reports its problems. Lines are
+// joined where they share a vertex, and their properties are read as those of OpenStreetMap. The
+// same file gives the same pointer.
+func (w *World) ReadRoads(node scenario.Node) (*Roads, bool) {
+	roads, ok := readGeographic(w, node, func(data []byte, earth bool) (*Roads, error) {
+		file, err := geodata.Read(data, earth)
+		if err != nil {
+			return nil, err
+		}
+		graph, err := file.Roads()
+		if err != nil {
+			return nil, err
+		}
+		return &Roads{graph.Spec, graph.Limits, slices.Concat(file.Warnings, graph.Warnings)}, nil
+	})
+	if ok {
+		w.warnOfFile(node, roads.warnings...)
+	}
+	return roads, ok
+}
+
+// Heights is a grid of heights, which are bilinear between the centres of its cells and 0 outside.
+type Heights struct{ grid *geodata.Grid }
+
+// ReadHeights reads the ESRI ASCII grid that a setting names, and reports its problems.
+func (w *World) ReadHeights(node scenario.Node) (Heights, bool) {
+	grid, ok := readGeographic(w, node, geodata.ReadGrid)
+	if !ok {
+		return Heights{}, false
+	}
+	if w.warnOfFile(node, grid.Warnings...); w.known && !grid.Meets(w.extent) {
+		w.resolved(node).Warnf("are both in the same coordinates?", "no platform, area or route of the scenario is on this grid")
+	}
+	return Heights{grid}, true
+}
+
+// At returns the altitude of the ground at a position.
+func (h Heights) At(at sim.Vec) float64 { return h.grid.Height(at) }
+
+// Visible reports whether the line between two positions stays on or above the ground. On the
+// earth, the ground bulges as on a sphere whose radius is refraction times the earth's.
+func (h Heights) Visible(from, to sim.Vec, refraction float64) bool {
+	return h.grid.Visible(from, to, refraction)
+}

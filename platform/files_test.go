@@ -1,0 +1,92 @@
+package platform_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/simnode/simnode/internal/platformtest"
+	"github.com/simnode/simnode/platform"
+	"github.com/simnode/simnode/sim"
+)
+
+// The lake has 84 m² and an island, and the ponds 16 m² of which 4 lie in the lake.
+const waters = `{"type": "FeatureCollection", "features": [
+{"type": "Feature", "properties": {"name": "lake"}, "geometry": {"type": "Polygon", "coordinates":
+  [[[0,0],[10,0],[10,10],[0,10]], [[2,2],[6,2],[6,6],[2,6]]]}},
+{"type": "Feature", "properties": {"name": "ponds"}, "geometry": {"type": "MultiPolygon", "coordinates":
+  [[[[8,2],[12,2],[12,4],[8,4]]], [[[90000,0],[90002,0],[90002,4],[90000,4]]]]}},
+{"type": "Feature", "properties": {"name": "pier"}, "geometry": {"type": "Point", "coordinates": [3,4]}},
+{"type": "Feature", "properties": {"name": "path"}, "geometry": {"type": "MultiLineString", "coordinates": [[[0,0],[1,0]], [[1,0],[1,7]]]}}
+]}`
+
+func TestAnAreaFromAFileIsEnteredAndLeftAtTheExactTimes(t *testing.T) {
+	c := platformtest.New(t, dataModel(), `
+end: 1 min
+areas: {water: w.geojson}
+templates:
+  duck:
+    rules:
+      - {when: inside(water), do: "observe(entered, now)"}
+      - {when: not inside(water), if: now > 0 s, do: "observe(left, now)"}
+platforms: [{template: duck, name: Donald, tracks: t.csv}]
+`, "w.geojson", waters, "t.csv", "time (s),x (m),y (m)\n0,-1,3\n20,19,3")
+	expectWarnings(t, c, `w.geojson:6: feature 3 ("pier"): it is no polygon, and is not used here (2 in all)`)
+	r := c.Run()
+	for path, want := range map[string]float64{"entered.count": 2, "entered.min": 1, "entered.max": 7, "left.count": 2, "left.min": 3, "left.max": 13} {
+		r.Expect(path, want, 2e-9)
+	}
+}
+
+func TestPlatformsSpreadEvenlyOverScatteredPolygons(t *testing.T) {
+	r := platformtest.New(t, dataModel(), `
+end: 1 s
+areas: {lake: {file: w.geojson, feature: lake}, ponds: {file: w.geojson, feature: ponds}}
+templates:
+  duck:
+    rules:
+      - on: start
+        do: |
+          observe(far, 1 if position.x > 1 km else 0)
+          observe(both, 1 if inside(lake) and inside(ponds) else 0)
+          observe(wet, 1 if inside(lake) or inside(ponds) else 0)
+platforms: [{template: duck, count: 10000, in: w.geojson}]
+`, "w.geojson", waters).Run()
+	r.Expect("wet.min", 1, 0)
+	r.Expect("far.mean", 8.0/96, 0.01)
+	r.Expect("both.mean", 4.0/96, 0.007)
+}
+
+func TestPlacesAndRoutesComeFromFiles(t *testing.T) {
+	var points []sim.Vec
+	guide := platform.DefinePart(platform.About{Name: "guide"}, func(s *platform.Slot, set *struct{ Route platform.Route }) {
+		points = s.World().Points(set.Route)
+	})
+	platformtest.New(t, dataModel(guide), `
+end: 1 s
+space: {kind: earth}
+places: {hut: {file: w.gpx, feature: hut}}
+routes: {walk: {file: w.gpx, feature: Anna}}
+templates: {walker: {parts: {g: {is: guide, route: walk}}, rules: [{on: start, do: "observe(lat, position.lat / 1 deg)"}]}}
+platforms: [{template: walker, at: hut}]
+`, "w.gpx", twoWalks).Run().Expect("lat.max", 47.5, 1e-12)
+	if len(points) != 3 || points[2] != (sim.Vec{X: 8, Y: 47.01, Z: 500}) {
+		t.Errorf("the route is %v", points)
+	}
+}
+
+func TestMistakesWithFilesOfFeaturesHaveARemedy(t *testing.T) {
+	for section, want := range map[string]string{
+		"areas: {a: {file: w.geojson, feature: laek}}": `w.geojson has no polygon called "laek"`,
+		"areas: {a: {file: w.geojson, feature: sea}}":  `the names are ["lake" "ponds"]`,
+		"areas: {a: {feature: lake}}":                  "name a GeoJSON or GPX file",
+		"areas: {a: x.geojson}":                        `did you mean "w.geojson"`,
+		"areas: {a: w.gpx}":                            "w.gpx has no polygon",
+		"areas: {a: bow.json}":                         "bow.json:1: feature 1: ring 1 of polygon 1",
+		"areas: {a: k.kml}":                            "ogr2ogr",
+		"routes: {r: w.gpx}":                           "choose one with {file: ..., feature: NAME}",
+	} {
+		platformtest.New(t, dataModel(), "end: 1 s\nspace: {kind: earth}\ntemplates: {t: {}}\nplatforms: [{template: t}]\n"+section,
+			"w.geojson", strings.ReplaceAll(waters, "9000", "2"), "w.gpx", twoWalks, "k.kml", "<kml/>",
+			"bow.json", `{"type":"Polygon","coordinates":[[[0,0],[1,1],[1,0],[0,1]]]}`).Refused(want)
+	}
+}

@@ -1,0 +1,238 @@
+package platform
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"reflect"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/simnode/simnode/internal/geodata"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+)
+
+const (
+	// defaultMaxSpeed is above the ground speed of any airliner.
+	defaultMaxSpeed = "400 m/s"
+	defaultMaxGap   = "30 min"
+	// noValue stands for an empty cell of a coordinate.
+	noValue = 1e300
+	// noColumn is the heading in columns of one that is not to be read.
+	noColumn = "none"
+)
+
+// trackKeys are the keys of an entry that only recorded tracks use.
+func trackKeys() []string { return []string{"columns", "max_gap", "max_speed"} }
+
+// trackFile is the tracks of a file, in the order in which it first mentions them.
+type trackFile struct {
+	tracks []geodata.Track
+	// names holds the name of each track, or "".
+	names []string
+	// warn places a warning whose Line is the Row of a report.
+	warn func(*geodata.Problem)
+}
+
+// readTracks makes a platform of each track in a file.
+func (w *World) readTracks(b *batch) {
+	b.exclude("tracks", "table", "count", "at", "in")
+	node, t, before := b.node.Get("tracks"), b.template, w.doc.Problems()
+	if i := slices.IndexFunc(t.slots, func(s *Slot) bool { return s.part.Role == MoverRole }); i >= 0 {
+		node.Errorf(fmt.Sprintf("use a template that extends it and has \"parts: {%s: none}\"", t.slots[i].name),
+			"%s has a mover, but the tracks say how these platforms move", t.name)
+	}
+	w.defineReplay()
+	shared := &recording{rules: geodata.TrackRules{Space: w.space, End: w.builder.End(),
+		MaxSpeed: w.trackLimit(b.node.Get("max_speed"), defaultMaxSpeed, "m/s"),
+		MaxGap:   sim.FromSeconds(w.trackLimit(b.node.Get("max_gap"), defaultMaxGap, "s"))}}
+	var file trackFile
+	if w.namesFeatures(node) {
+		file = w.tracksOfGPX(b)
+	} else {
+		file = w.tracksOfTable(b, shared)
+	}
+	if w.doc.Problems() > before || file.warn == nil {
+		return
+	}
+	for _, p := range shared.rules.Clean(file.tracks) {
+		file.warn(p)
+	}
+	w.addTracks(b, file, shared)
+}
+
+func (w *World) trackLimit(node scenario.Node, otherwise, unit string) float64 {
+	if !node.Written() {
+		node = node.With(otherwise)
+	}
+	return w.common.fixedNumber(reflect.StructTag(`above:"0 `+unit+`"`), node, w.common.numberType(unit))
+}
+
+// addTracks gives the batch a platform for each track that has a part in the run.
+func (w *World) addTracks(b *batch, file trackFile, shared *recording) {
+	node, taken := b.node.Get("tracks"), map[string]bool{}
+	if name := b.node.Get("name"); name.Written() && len(file.tracks) == 1 {
+		file.names[0] = w.resolved(name).Text()
+	} else if name.Written() {
+		name.Errorf("remove it; the file names them", "there are %d tracks, which cannot have one name", len(file.tracks))
+	}
+	for i, track := range file.tracks {
+		if len(track.Reports) == 0 {
+			continue
+		}
+		name := cmp.Or(file.names[i], track.ID)
+		for n, base := 1, name; taken[name] || w.isPlatform(name); n++ {
+			if name = fmt.Sprintf("%s (%d)", base, n); n == 1 {
+				name = fmt.Sprintf("%s (%s)", base, track.ID)
+			}
+		}
+		public, r := b.public, &recorded{track, shared}
+		public.Name, taken[name] = uint32(w.Text(name)), true
+		b.tracks, b.publics, b.positions = append(b.tracks, r), append(b.publics, public), append(b.positions, track.Reports[0].Position)
+		for k, report := range track.Reports {
+			w.extend(report.Position)
+			w.speed.raise(w.space.Speed(r.motion(k)), node.Path())
+		}
+	}
+	if b.template.moves = true; len(b.tracks) == 0 {
+		node.Errorf("set start and end to the time of the recording", "no track has a position between the start and the end of the run")
+	}
+}
+
+// tracksOfGPX reads the tracks of a GPX file. Their segments are joined.
+func (w *World) tracksOfGPX(b *batch) (f trackFile) {
+	if columns := b.node.Get("columns"); columns.Written() {
+		columns.Errorf("remove it", "only a table has columns")
+	}
+	node, found := w.features(b.node.Get("tracks"), sortOfFeature{"GPX track with times", func(f *geodata.Feature) bool {
+		return slices.ContainsFunc(slices.Concat(f.Times...), func(t time.Time) bool { return !t.IsZero() })
+	}})
+	if len(found) == 0 {
+		return f
+	}
+	f.warn = func(p *geodata.Problem) { w.warnOfFile(node, p) }
+	var earliest time.Time
+	for _, feature := range found {
+		earliest = slices.MinFunc(slices.DeleteFunc(append(slices.Concat(feature.Times...), earliest), time.Time.IsZero), time.Time.Compare)
+	}
+	if _, assumed := w.doc.Since(earliest); assumed {
+		node.Warnf("set start in the scenario to the date at time 0", "dates are read as the time since %s 00:00:00", earliest.Format(time.DateOnly))
+	}
+	for _, feature := range found {
+		track, times := geodata.Track{ID: cmp.Or(feature.Name, fmt.Sprint("track ", feature.Number))}, slices.Concat(feature.Times...)
+		for i, at := range slices.Concat(feature.Lines...) {
+			if !times[i].IsZero() {
+				since, _ := w.doc.Since(times[i])
+				track.Reports = append(track.Reports, geodata.Report{At: sim.Time(since), Position: w.fitted(at), Row: feature.Line})
+			}
+		}
+		if n := len(times) - len(track.Reports); n > 0 {
+			f.warn(feature.Problemf("", "%d of its points have no time, and are not used", n))
+		}
+		f.tracks, f.names = append(f.tracks, track), append(f.names, "")
+	}
+	return f
+}
+
+// trackColumns returns the columns of a table of tracks, with the headings of the usual exports of
+// AIS, ADS-B and GPS loggers.
+func (w *World) trackColumns(b *batch) []column {
+	also := func(headings string) string { return fmt.Sprintf(" also:%q", headings) }
+	id := also("mmsi,icao24,icao,hex,track_id,vessel_id,vehicle_id,flight_id,callsign,name")
+	if b.node.Get("name").Written() {
+		id += " " + optionalTag
+	}
+	columns := []column{
+		{"id", textType(), id, nil},
+		{"name", textType(), optionalTag + also("vessel_name,ship_name,callsign"), nil},
+		{"time", secondsType(), `time:"stamp"` + also("timestamp,base_date_time,date_time,time_utc,utc,t"), nil},
+	}
+	further := [3]string{"easting", "northing", "altitude"}
+	if w.earth {
+		further = [3]string{"longitude,lng,long", "latitude", "altitude,geo_altitude,baro_altitude,elevation,ele"}
+	}
+	axes := w.axisNames()
+	for axis, name := range axes[:w.space.Spec().Dims] {
+		tag := byDefault(noValue) + also(further[axis])
+		if axis < 2 {
+			tag += ` required:"yes"`
+		}
+		columns = append(columns, column{name, w.axisType(axis), tag, nil})
+	}
+	return w.withHeadings(b.node.Get("columns"), b.template.withVariableColumns(columns))
+}
+
+// withHeadings applies the key columns.
+func (w *World) withHeadings(node scenario.Node, columns []column) (kept []column) {
+	var names []string
+	for _, c := range columns {
+		names = append(names, c.name)
+		given := node.Get(c.name)
+		switch heading := w.resolved(given).Text(); {
+		case !given.Written():
+		case heading == noColumn && (c.variable != nil || c.name == "name" || c.name == w.axisNames()[2]):
+			continue
+		default:
+			c.tag += fmt.Sprintf(" heading:%q", heading)
+		}
+		kept = append(kept, c)
+	}
+	node.Known(names...)
+	return kept
+}
+
+// tracksOfTable reads a table with one report in each row.
+func (w *World) tracksOfTable(b *batch, shared *recording) (f trackFile) {
+	columns := w.trackColumns(b)
+	table, ok := w.resolved(b.node.Get("tracks")).Table(rowType(columns))
+	if !ok {
+		return f
+	}
+	f.warn = func(p *geodata.Problem) { table.Cell(p.Line, "time", "").Warnf(p.Help, "%s", p.Text) }
+	field := func(row int, name string) reflect.Value {
+		if k := slices.IndexFunc(columns, func(c column) bool { return c.name == name && c.variable == nil }); k >= 0 {
+			return table.Rows.Index(row).Field(k)
+		}
+		return reflect.Value{}
+	}
+	numbers, axes, skipped := map[string]int{}, w.axisNames(), []int{}
+	for row := range table.Rows.Len() {
+		id, at := field(row, "id").String(), sim.Vec{X: field(row, axes[0]).Float(), Y: field(row, axes[1]).Float()}
+		// AIS reports an unknown position as 181 and 91.
+		if at.X == noValue || at.Y == noValue || w.earth && at.X == 181 && at.Y == 91 || id == "" && table.Has("id") {
+			skipped = append(skipped, row)
+			continue
+		}
+		z := field(row, axes[2])
+		if z.IsValid() && z.Float() != noValue {
+			at.Z = z.Float()
+		}
+		if text, _ := geodata.Misplaced(at, w.earth); text != "" {
+			table.Cell(row, axes[0], "").Errorf("correct it, or name the right headings under columns", "%s", text)
+			return f
+		}
+		if at = w.fitted(at); z.IsValid() && z.Float() == noValue {
+			at.Z = math.NaN()
+		}
+		n, known := numbers[id]
+		if !known {
+			n, numbers[id] = len(f.tracks), len(f.tracks)
+			f.tracks, f.names = append(f.tracks, geodata.Track{ID: cmp.Or(id, "track")}), append(f.names, "")
+		}
+		if name := field(row, "name"); name.IsValid() && f.names[n] == "" {
+			f.names[n] = strings.TrimSpace(name.String())
+		}
+		f.tracks[n].Reports = append(f.tracks[n].Reports, geodata.Report{At: sim.Time(field(row, "time").Int()), Position: at, Row: row})
+	}
+	if len(skipped) > 0 {
+		table.Cell(skipped[0], axes[0], "").Warnf("", "this row has no ID or no position, and is not used (%d in all)", len(skipped))
+	}
+	for k, c := range columns {
+		if c.variable != nil && table.Has(c.name) {
+			shared.columns = append(shared.columns, w.columnValues(table, k, c.variable))
+		}
+	}
+	return f
+}
