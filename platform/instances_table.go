@@ -23,26 +23,37 @@ type column struct {
 	variable *variable
 }
 
+// optionalTag is the tag of a column that a table may lack.
+const optionalTag = `optional:"yes"`
+
+// byDefault returns the tag of a column that has a default.
+func byDefault(x float64) string {
+	return fmt.Sprintf("default:%q", strconv.FormatFloat(x, 'g', -1, 64))
+}
+
 func (w *World) tableColumns(b *batch) []column {
-	const optional = `optional:"yes"`
-	number := func(x float64) string { return fmt.Sprintf("default:%q", strconv.FormatFloat(x, 'g', -1, 64)) }
-	columns := []column{{"name", textType(), optional, nil}, {"side", textType(), optional, nil}, {"group", textType(), optional, nil},
-		{"status", textType(), optional, nil}, {"strength", plainType(), number(b.public.Strength) + ` min:"0"`, nil},
-		{"signature", plainType(), number(b.public.Signature) + ` min:"0"`, nil}}
+	columns := []column{{"name", textType(), optionalTag, nil}, {"side", textType(), optionalTag, nil}, {"group", textType(), optionalTag, nil},
+		{"status", textType(), optionalTag, nil}, {"strength", plainType(), byDefault(b.public.Strength) + ` min:"0"`, nil},
+		{"signature", plainType(), byDefault(b.public.Signature) + ` min:"0"`, nil}}
 	for axis, name := range w.axisNames() {
 		tag := string(w.axisLimits(axis))
 		if axis == 2 || !w.earth || b.node.Get("in").Written() || b.node.Get("at").Written() {
-			tag += " " + optional
+			tag += " " + optionalTag
 		}
 		columns = append(columns, column{name, w.axisType(axis), tag, nil})
 	}
-	for _, v := range b.template.vars {
-		c := column{v.Name, v.Type, optional, v}
+	return b.template.withVariableColumns(columns)
+}
+
+// withVariableColumns adds a column for each variable whose name is free.
+func (t *template) withVariableColumns(columns []column) []column {
+	for _, v := range t.vars {
+		c := column{v.Name, v.Type, optionalTag, v}
 		switch {
 		case v.Type.Kind == script.Invalid || slices.ContainsFunc(columns, func(o column) bool { return o.name == v.Name }):
 			continue
 		case v.initial.Const && v.Type.Kind == script.Number && !math.IsInf(v.initial.Number(nil), 0):
-			c.tag = number(v.initial.Number(nil))
+			c.tag = byDefault(v.initial.Number(nil))
 		case v.initial.Const && v.Type.Kind == script.Bool:
 			c.tag = fmt.Sprintf(`default:"%t"`, v.initial.Bool(nil))
 		}
@@ -59,6 +70,8 @@ func rowType(columns []column) reflect.Type {
 		fields[i] = reflect.StructField{Name: fmt.Sprint("Column", i), Type: goType(c.typ), Tag: reflect.StructTag(tag)}
 		if c.typ.Kind != script.Number && c.typ.Kind != script.Bool {
 			fields[i].Type = reflect.TypeFor[string]()
+		} else if fields[i].Tag.Get("time") != "" {
+			fields[i].Type = reflect.TypeFor[sim.Duration]()
 		}
 	}
 	return reflect.StructOf(fields)

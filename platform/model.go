@@ -89,6 +89,8 @@ type World struct {
 	started, removed Signal[sim.None]
 	told, wake       sim.Event[sim.None]
 	carrying
+	// replay is nil unless there are recorded tracks.
+	replay *replay
 	series []*series
 	tables []*table
 	// spare holds values of *Platform.

@@ -164,7 +164,7 @@ func (p *Platform) See(id sim.EntityID) (sim.Seen, bool) {
 		return p.context.See(id)
 	}
 	n := p.world.named[id]
-	if n == nil || n.template == nil || id == p.ID() {
+	if n == nil || n.template == nil || n.absent || id == p.ID() {
 		return sim.Seen{}, false
 	}
 	s := sim.Seen{ID: id, Distance: p.world.space.Distance(p.Position(), n.motion.From), Position: n.motion.From,

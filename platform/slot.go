@@ -257,6 +257,9 @@ func defineEvent[P any](w *World, name string, class sim.Priority, h func(p *Pla
 	e := sim.DefineEvent[P](w.builder, name, class)
 	w.handlers = append(w.handlers, func(t *template) {
 		sim.Handle(t.kind, e, func(c *sim.Context, state *core, payload P) {
+			if state.Absent {
+				return
+			}
 			p := t.begin(c, state)
 			h(p, payload)
 			p.end()
@@ -271,6 +274,9 @@ func DefineClaim(s *Slot, name string, decide func(target *Platform) bool, answe
 	claim := sim.DefineClaim(s.world.builder, name)
 	s.world.handlers = append(s.world.handlers, func(t *template) {
 		sim.OnClaim(t.kind, claim, func(c *sim.Context, state *core) bool {
+			if state.Absent {
+				return false
+			}
 			p := t.begin(c, state)
 			granted := decide(p)
 			p.end()

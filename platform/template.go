@@ -365,6 +365,9 @@ func (t *template) newCore(at sim.Vec) core {
 }
 
 func (t *template) start(c *sim.Context, state *core) {
+	if state.Absent {
+		return
+	}
 	p := t.begin(c, state)
 	state.Shown, state.Started, p.changed = c.Now(), true, true
 	for _, v := range t.vars {
