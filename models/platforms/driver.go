@@ -1,0 +1,207 @@
+package platforms
+
+import (
+	"slices"
+
+	"github.com/simnode/simnode/platform"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+)
+
+type driverSettings struct {
+	Roads   scenario.Node   `doc:"a GeoJSON file of lines or, with nodes, a table with from, to, length, one_way and speed_limit"`
+	Nodes   scenario.Node   `optional:"yes" doc:"a table of the roads' nodes, with name, and x and y or lat and lon"`
+	Speed   platform.Number `unit:"m/s" above:"0 m/s" doc:"its speed where the road allows it, computed for each trip"`
+	Path    string          `default:"fastest" enum:"fastest,shortest" doc:"which way it takes; the fastest is that at its highest speed"`
+	Terrain string          `optional:"yes" doc:"the terrain on which the roads lie, if there are several"`
+}
+
+// The nodes of the legs that end elsewhere than at a node, and the edge of those across country.
+const (
+	toJoin   = -1
+	toLeave  = -2
+	toTarget = -3
+	offRoad  = -1
+)
+
+type driverState struct {
+	// Legs holds the rest of the trip, backwards. The last is being driven.
+	Legs []roadLeg
+	// The trip joins the roads at Join, and leaves them at Leave for Target.
+	Join, Leave, Target sim.Vec
+	Speed               float64
+	// On is one more than the edge where the platform is, or 0 off the roads.
+	On int32
+	// Reached is the event at the end of the leg.
+	Reached sim.Ref
+}
+
+// driver is a platform.Mover.
+type driver struct {
+	slot           *platform.Slot
+	speed          platform.Number
+	terrain        platform.Terrain
+	ways           roadWays
+	state          platform.State[driverState]
+	reached        sim.Event[sim.None]
+	arrived, noWay platform.Signal[destination]
+}
+
+type destination struct {
+	Position sim.Vec `param:"position" doc:"where it was sent"`
+}
+
+func driverPart() platform.Part {
+	return platform.DefinePart(platform.About{
+		Name: "driver", Role: platform.MoverRole, Author: author, Version: 1,
+		Summary: "moves along a network of roads",
+		Doc: "It goes straight to the nearest point of a road, along the roads to the point nearest to its destination, and straight on " +
+			"to that. It keeps to one-way roads and speed limits, and is not slowed by others. It stands while it is not working. " +
+			"With a terrain, the ends of each edge are on the ground.",
+		Example: "{is: driver, roads: town.geojson, speed: 50 km/h}",
+	}, installDriver)
+}
+
+func installDriver(slot *platform.Slot, set *driverSettings) {
+	d := &driver{slot: slot, speed: set.Speed, state: platform.DefineState[driverState](slot),
+		arrived: platform.DefineSignal[destination](slot, "arrived", "it has reached its destination"),
+		noWay:   platform.DefineSignal[destination](slot, "no_way", "no road leads to its destination, and it has stopped; without a rule for this, the run fails")}
+	d.reached = platform.DefineEvent(slot, "reached", sim.Interaction, func(p *platform.Platform, _ sim.None) {
+		state := d.state.Of(p)
+		state.Reached = sim.Ref{}
+		d.endLeg(p, state)
+		d.drive(p)
+	})
+	d.terrain, _ = platform.Find[platform.Terrain](slot, platform.TerrainRole, "terrain")
+	slot.Provide(d)
+	slot.OnSwitch(func(p *platform.Platform, _ bool) { d.drive(p) })
+	d.declareNames()
+	roads, highest := readRoads(slot, set, d.terrain), set.Speed.Highest()
+	if roads == nil || highest <= 0 {
+		return
+	}
+	slot.Moves(highest * roads.shortcut)
+	d.ways = roads.ways(func(edge int) float64 {
+		if set.Path == "shortest" {
+			return roads.net.Edges()[edge].Length
+		}
+		return roads.net.Edges()[edge].Length / min(highest, roads.limits[edge])
+	})
+	slot.Draw(d.figures)
+}
+
+func (d *driver) declareNames() {
+	type place struct {
+		To sim.Vec `param:"to"`
+	}
+	platform.Attribute(d.slot, "idle", "", "whether it has nowhere to go", func(p *platform.Platform) bool { return len(d.state.Of(p).Legs) == 0 })
+	platform.Command(d.slot, "go", "drives to a position", func(p *platform.Platform, a place) { d.Go(p, a.To) })
+	platform.Command(d.slot, "stop", "stops, and forgets its destination", func(p *platform.Platform, _ sim.None) { d.Stop(p) })
+}
+
+func (d *driver) Stop(p *platform.Platform) {
+	state := d.state.Of(p)
+	state.Legs = nil
+	p.Move(sim.At(p.Position()))
+	platform.Reschedule(p, d.reached, &state.Reached, sim.Never)
+}
+
+func (d *driver) Go(p *platform.Platform, target sim.Vec) {
+	d.Stop(p)
+	state, roads := d.state.Of(p), d.ways
+	from, to := roads.nearest(p.Position()), roads.nearest(target)
+	state.Join = roads.position(from)
+	// Another road may be as near, as under a bridge.
+	if state.On > 0 && int(state.On) <= len(roads.limits) {
+		from, _ = roads.project(int(state.On-1), roads.flatten(p.Position()))
+		state.Join = p.Position()
+	}
+	legs, ok := roads.between(from, to)
+	if !ok {
+		if !d.noWay.Heard(p.Template()) {
+			p.Fail("%s finds no way from %s to %s: connect the roads, or add a rule \"on: %s.no_way\"",
+				d.slot, roads.place(p.Position()), roads.place(target), d.slot.Name())
+		}
+		d.noWay.Raise(p, destination{target})
+		return
+	}
+	state.Leave, state.Speed = roads.position(to), d.speed.Of(p)
+	target.Z = state.Leave.Z
+	if state.Target = onGround(p.World(), d.terrain, target); p.World().Space().Distance(state.Leave, target) <= atNode {
+		state.Target = target
+	}
+	state.Legs = slices.Concat([]roadLeg{{offRoad, toJoin}}, legs, []roadLeg{{int32(to.edge), toLeave}, {offRoad, toTarget}})
+	slices.Reverse(state.Legs)
+	d.drive(p)
+}
+
+func (d *driver) end(state *driverState, leg roadLeg) sim.Vec {
+	switch leg.Node {
+	case toJoin:
+		return state.Join
+	case toLeave:
+		return state.Leave
+	case toTarget:
+		return state.Target
+	}
+	return d.ways.net.Position(int(leg.Node))
+}
+
+// endLeg puts the platform at the end of the current leg, which its motion has reached but for
+// rounding.
+func (d *driver) endLeg(p *platform.Platform, state *driverState) {
+	last := len(state.Legs) - 1
+	p.Move(sim.At(d.end(state, state.Legs[last])))
+	if state.Legs = state.Legs[:last]; last == 0 {
+		d.arrived.Raise(p, destination{state.Target})
+	}
+}
+
+// drive sets out on the first leg that has a length, or stands if the part is not working.
+func (d *driver) drive(p *platform.Platform) {
+	state, space := d.state.Of(p), p.World().Space()
+	m := sim.At(p.Position())
+	for len(state.Legs) > 0 && d.slot.Working(p) {
+		leg := state.Legs[len(state.Legs)-1]
+		from, to, speed := p.Position(), d.end(state, leg), state.Speed
+		distance := space.Distance(from, to)
+		if distance == 0 {
+			d.endLeg(p, state)
+			m = p.Motion()
+			continue
+		}
+		if leg.Edge != offRoad {
+			speed = d.speedOn(int(leg.Edge), speed)
+		}
+		if leg.Edge != offRoad || distance > atNode {
+			state.On = leg.Edge + 1
+		}
+		m = space.Toward(from, to, speed, p.Now())
+		p.Move(m)
+		platform.Reschedule(p, d.reached, &state.Reached, m.Stop)
+		return
+	}
+	p.Move(m)
+	platform.Reschedule(p, d.reached, &state.Reached, sim.Never)
+}
+
+// speedOn returns the speed on the map, at which an edge takes as long as its length does.
+func (d *driver) speedOn(edge int, speed float64) float64 {
+	net, speed := d.ways.net, min(speed, d.ways.limits[edge])
+	e := net.Edges()[edge]
+	if distance := d.ways.world.Space().Distance(net.Position(e.From), net.Position(e.To)); distance > 0 && e.Length > 0 {
+		return speed * (distance / e.Length)
+	}
+	return speed
+}
+
+func (d *driver) figures(p *platform.Platform) []platform.Figure {
+	state, way := d.state.Of(p), platform.Figure{Layer: "routes"}
+	for _, leg := range slices.Backward(state.Legs) {
+		way.Points = append(way.Points, d.end(state, leg))
+	}
+	if way.Points == nil {
+		return nil
+	}
+	return []platform.Figure{way}
+}

@@ -1,0 +1,272 @@
+package platforms
+
+import (
+	"fmt"
+	"math"
+	"reflect"
+	"slices"
+
+	"github.com/tidwall/rtree"
+
+	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/platform"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+)
+
+// roadMap is a network of roads, which the drivers of all templates share.
+type roadMap struct {
+	world *platform.World
+	net   *sim.Network
+	// limits holds the speed limit of each edge in m/s, which may be infinite.
+	limits []float64
+	oneWay []bool
+	// flat holds the position of each node on a plane, and index finds the edges there.
+	flat  []sim.Vec
+	index rtree.RTreeG[int]
+	// shortcut is the greatest ratio of the distance between an edge's nodes to its length.
+	shortcut float64
+}
+
+// roadMaps holds the maps of a scenario by what they are made from.
+type roadMaps struct{ made map[roadSource]*roadMap }
+
+type roadSource struct {
+	file         *platform.Roads
+	edges, nodes uintptr
+	terrain      string
+}
+
+type roadRow struct {
+	From   string  `col:"from"`
+	To     string  `col:"to"`
+	Length float64 `col:"length" unit:"m" default:"0 m" min:"0 m"`
+	OneWay bool    `col:"one_way" default:"false"`
+	Limit  float64 `col:"speed_limit" also:"maxspeed,speed" unit:"m/s" default:"0 m/s" min:"0 m/s"`
+}
+
+// readRoads returns the map that a driver's settings name, or nil after a problem.
+func readRoads(slot *platform.Slot, set *driverSettings, terrain platform.Terrain) *roadMap {
+	w, maps := slot.World(), platform.Shared[roadMaps](slot)
+	source, roads := roadSource{terrain: set.Terrain}, &platform.Roads{}
+	var ok bool
+	switch {
+	case w.Space().Spec().Kind == sim.Torus:
+		slot.Errorf("use a plane or the earth", "roads do not wrap around a torus")
+	case !set.Roads.Exists():
+	case set.Nodes.Exists():
+		ok = readRoadTables(w, set, roads, &source)
+	default:
+		source.file, ok = w.ReadRoads(set.Roads)
+		roads = source.file
+	}
+	if !ok {
+		return nil
+	}
+	if maps.made == nil {
+		maps.made = map[roadSource]*roadMap{}
+	}
+	if maps.made[source] == nil {
+		maps.made[source] = newRoadMap(slot, set.Roads, roads, terrain)
+	}
+	return maps.made[source]
+}
+
+func readRoadTables(w *platform.World, set *driverSettings, to *platform.Roads, source *roadSource) bool {
+	nodeRow := reflect.TypeFor[sim.Node]()
+	if w.Space().Spec().Kind == sim.Earth {
+		nodeRow = reflect.TypeFor[sim.EarthNode]()
+	}
+	nodes, nodesOK := set.Nodes.Table(nodeRow)
+	edges, ok := set.Roads.Table(reflect.TypeFor[roadRow]())
+	if !ok || !nodesOK {
+		return false
+	}
+	source.nodes, source.edges = nodes.Rows.Pointer(), edges.Rows.Pointer()
+	switch rows := nodes.Rows.Interface().(type) {
+	case []sim.Node:
+		to.Spec.Nodes, to.Spec.Positions = sim.NodesOf(rows)
+	case []sim.EarthNode:
+		to.Spec.Nodes, to.Spec.Positions = sim.NodesOf(rows)
+	}
+	names := slices.Sorted(slices.Values(to.Spec.Nodes))
+	for i, row := range edges.Rows.Interface().([]roadRow) {
+		for _, name := range []string{row.From, row.To} {
+			if _, known := slices.BinarySearch(names, name); !known {
+				edges.Cell(i, "from", name).Errorf("use a name from "+set.Nodes.Text(), "unknown node %q", name)
+				return false
+			}
+		}
+		to.Spec.Edges = append(to.Spec.Edges, sim.Edge{From: row.From, To: row.To, Length: row.Length, OneWay: row.OneWay})
+		to.Limits = append(to.Limits, row.Limit)
+	}
+	if len(to.Limits) == 0 {
+		set.Roads.Errorf("add some rows", "there are no roads")
+	}
+	return len(to.Limits) > 0
+}
+
+func newRoadMap(slot *platform.Slot, node scenario.Node, roads *platform.Roads, terrain platform.Terrain) *roadMap {
+	m, spec, space := &roadMap{world: slot.World(), shortcut: 1}, roads.Spec, slot.World().Space()
+	spec.Name, spec.Positions = slot.String()+".roads", slices.Clone(spec.Positions)
+	for i, at := range spec.Positions {
+		spec.Positions[i] = onGround(m.world, terrain, at)
+	}
+	var err error
+	if m.net, err = sim.DefineNetwork(slot.Builder(), spec); err != nil {
+		node.Errorf("", "%v", err)
+		return nil
+	}
+	for _, at := range spec.Positions {
+		m.flat = append(m.flat, m.flatten(at))
+	}
+	for i, e := range m.net.Edges() {
+		limit := roads.Limits[i]
+		if limit == 0 {
+			limit = math.Inf(1)
+		}
+		m.limits, m.oneWay = append(m.limits, limit), append(m.oneWay, spec.Edges[i].OneWay)
+		if e.Length > 0 {
+			m.shortcut = max(m.shortcut, space.Distance(spec.Positions[e.From], spec.Positions[e.To])/e.Length)
+		}
+		a, b := m.flat[e.From], m.flat[e.To]
+		m.index.Insert([2]float64{min(a.X, b.X), min(a.Y, b.Y)}, [2]float64{max(a.X, b.X), max(a.Y, b.Y)}, i)
+	}
+	m.warnOfIslands(node)
+	return m
+}
+
+// onGround returns a position on the terrain, if there is any and the space has altitudes.
+func onGround(w *platform.World, terrain platform.Terrain, at sim.Vec) sim.Vec {
+	if w.Space().Spec().Dims == 2 {
+		at.Z = 0
+	} else if terrain != nil {
+		at.Z = terrain.Height(at)
+	}
+	return at
+}
+
+func (m *roadMap) warnOfIslands(node scenario.Node) {
+	parts, _ := m.net.Components(func(int) bool { return true })
+	edges := m.net.Edges()
+	if i := slices.IndexFunc(edges, func(e sim.Arc) bool { return parts[e.From] != parts[edges[0].From] }); i >= 0 {
+		node.Warnf("roads join only where they share a vertex or a node", "the roads are not all connected: none leads from %s to %s",
+			m.place(m.net.Position(edges[0].From)), m.place(m.net.Position(edges[i].From)))
+	}
+}
+
+func (m *roadMap) place(at sim.Vec) string {
+	if m.world.Space().Spec().Kind == sim.Earth {
+		return fmt.Sprintf("{lat: %.6f deg, lon: %.6f deg}", at.Y, at.X)
+	}
+	return fmt.Sprintf("{x: %.8g m, y: %.8g m}", at.X, at.Y)
+}
+
+// flatten projects the earth so that distances and directions from the first node are kept.
+func (m *roadMap) flatten(at sim.Vec) sim.Vec {
+	space, origin := m.world.Space(), m.net.Position(0)
+	if at.Z, origin.Z = 0, 0; space.Spec().Kind != sim.Earth {
+		return at
+	}
+	east, north := fp.Sincos(m.world.Bearing(origin, at) * (math.Pi / 180))
+	return sim.Vec{X: east, Y: north}.Times(space.Distance(origin, at))
+}
+
+// roadSpot is a place on an edge, at a share of the way from its first node.
+type roadSpot struct {
+	edge  int
+	share float64
+}
+
+// atNode is how near to a node a spot counts as being there, in metres.
+const atNode = 0.01
+
+// project returns the spot of an edge that is nearest to a flat position, and its distance.
+func (m *roadMap) project(edge int, at sim.Vec) (roadSpot, float64) {
+	e := m.net.Edges()[edge]
+	back := m.flat[e.From].Times(-1)
+	way, to := m.flat[e.To].Plus(back), at.Plus(back)
+	length, share := way.Length(), 0.0
+	if along := (fp.Unfused(way.X*to.X) + fp.Unfused(way.Y*to.Y)) / length; along > length-atNode {
+		share = 1
+	} else if along > atNode {
+		share = along / length
+	}
+	return roadSpot{edge, share}, to.Plus(way.Times(-share)).Length()
+}
+
+// nearest returns the spot that is nearest to a position. Of equal ones, that of the first edge wins.
+func (m *roadMap) nearest(position sim.Vec) roadSpot {
+	at, best, least := m.flatten(position), roadSpot{}, math.Inf(1)
+	m.index.Nearby(func(low, high [2]float64, _ int, _ bool) float64 {
+		return fp.Norm(max(low[0]-at.X, 0, at.X-high[0]), max(low[1]-at.Y, 0, at.Y-high[1]))
+	}, func(_, _ [2]float64, edge int, toBox float64) bool {
+		if spot, d := m.project(edge, at); d < least || d == least && edge < best.edge {
+			best, least = spot, d
+		}
+		return toBox <= least+atNode
+	})
+	return best
+}
+
+func (m *roadMap) position(s roadSpot) sim.Vec {
+	return m.world.Space().OnArc(m.net, m.net.Edges()[s.edge], s.share)
+}
+
+// roadLeg is a piece of a way: along an edge, to one of its nodes.
+type roadLeg struct{ Edge, Node int32 }
+
+// roadWays finds the ways of least cost through a map.
+type roadWays struct {
+	*roadMap
+	routes *sim.Routes
+	// cost is that of a whole edge.
+	cost func(edge int) float64
+}
+
+func (m *roadMap) ways(cost func(edge int) float64) roadWays {
+	return roadWays{m, m.net.Routes(func(a sim.Arc) float64 { return cost(a.Edge) }), cost}
+}
+
+// roadLink is a node that is joined to a spot by a part of the spot's edge.
+type roadLink struct {
+	node int
+	cost float64
+}
+
+// links returns the nodes to which one can drive from a spot or, unless leaving, the reverse.
+func (w roadWays) links(s roadSpot, leaving bool) (links []roadLink) {
+	e, twoWay := w.net.Edges()[s.edge], !w.oneWay[s.edge]
+	if twoWay || !leaving || s.share == 0 {
+		links = append(links, roadLink{e.From, fp.Unfused(s.share * w.cost(s.edge))})
+	}
+	if twoWay || leaving || s.share == 1 {
+		links = append(links, roadLink{e.To, fp.Unfused((1 - s.share) * w.cost(s.edge))})
+	}
+	return links
+}
+
+// between returns the legs from one spot to the last node before another. There are none if the way
+// stays on one edge.
+func (w roadWays) between(from, to roadSpot) (legs []roadLeg, ok bool) {
+	least, first, last := math.Inf(1), -1, -1
+	if from.edge == to.edge && (to.share >= from.share || !w.oneWay[from.edge]) {
+		least, ok = math.Abs(to.share-from.share)*w.cost(from.edge), true
+	}
+	for _, exit := range w.links(from, true) {
+		for _, entry := range w.links(to, false) {
+			if cost, found := w.routes.Cost(exit.node, entry.node); found && exit.cost+cost+entry.cost < least {
+				least, first, last, ok = exit.cost+cost+entry.cost, exit.node, entry.node, true
+			}
+		}
+	}
+	if first < 0 {
+		return nil, ok
+	}
+	legs = []roadLeg{{int32(from.edge), int32(first)}}
+	arcs, _ := w.routes.Path(first, last)
+	for _, a := range arcs {
+		legs = append(legs, roadLeg{int32(a.Edge), int32(a.To)})
+	}
+	return legs, true
+}
