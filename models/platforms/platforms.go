@@ -19,6 +19,8 @@ func Parts() []platform.Part {
 		drifterPart(),
 		steadyService(),
 		storePart(),
+		driverPart(),
+		gridService(),
 	}
 }
 
