@@ -11,7 +11,7 @@ import (
 type driverSettings struct {
 	Roads   scenario.Node   `doc:"a GeoJSON file of lines or, with nodes, a table with from, to, length, one_way and speed_limit"`
 	Nodes   scenario.Node   `optional:"yes" doc:"a table of the roads' nodes, with name, and x and y or lat and lon"`
-	Speed   platform.Number `unit:"m/s" above:"0 m/s" doc:"its speed where the road allows it, computed for each trip"`
+	Speed   platform.Number `unit:"m/s" above:"0 m/s" doc:"its speed where the road allows it; drawn once for each platform"`
 	Path    string          `default:"fastest" enum:"fastest,shortest" doc:"which way it takes; the fastest is that at its highest speed"`
 	Terrain string          `optional:"yes" doc:"the terrain on which the roads lie, if there are several"`
 }
@@ -44,11 +44,13 @@ type driver struct {
 	ways           roadWays
 	state          platform.State[driverState]
 	reached        sim.Event[sim.None]
-	arrived, noWay platform.Signal[destination]
+	arrived, noWay platform.Signal[tripEnd]
 }
 
-type destination struct {
-	Position sim.Vec `param:"position" doc:"where it was sent"`
+// tripEnd has the fields of the general mover's arrival, so that rules fit both.
+type tripEnd struct {
+	Target   sim.EntityID `param:"target" doc:"always nobody"`
+	Position sim.Vec      `param:"position" doc:"where it was sent"`
 }
 
 func driverPart() platform.Part {
@@ -64,8 +66,8 @@ func driverPart() platform.Part {
 
 func installDriver(slot *platform.Slot, set *driverSettings) {
 	d := &driver{slot: slot, speed: set.Speed, state: platform.DefineState[driverState](slot),
-		arrived: platform.DefineSignal[destination](slot, "arrived", "it has reached its destination"),
-		noWay:   platform.DefineSignal[destination](slot, "no_way", "no road leads to its destination, and it has stopped; without a rule for this, the run fails")}
+		arrived: platform.DefineSignal[tripEnd](slot, "arrived", "it has reached its destination"),
+		noWay:   platform.DefineSignal[tripEnd](slot, "no_way", "no road leads to its destination, and it has stopped; without a rule for this, the run fails")}
 	d.reached = platform.DefineEvent(slot, "reached", sim.Interaction, func(p *platform.Platform, _ sim.None) {
 		state := d.state.Of(p)
 		state.Reached = sim.Ref{}
@@ -75,6 +77,7 @@ func installDriver(slot *platform.Slot, set *driverSettings) {
 	d.terrain, _ = platform.Find[platform.Terrain](slot, platform.TerrainRole, "terrain")
 	slot.Provide(d)
 	slot.OnSwitch(func(p *platform.Platform, _ bool) { d.drive(p) })
+	slot.OnStart(func(p *platform.Platform) { d.ownSpeed(p) })
 	d.declareNames()
 	roads, highest := readRoads(slot, set, d.terrain), set.Speed.Highest()
 	if roads == nil || highest <= 0 {
@@ -92,11 +95,21 @@ func installDriver(slot *platform.Slot, set *driverSettings) {
 
 func (d *driver) declareNames() {
 	type place struct {
-		To sim.Vec `param:"to"`
+		Position sim.Vec `param:"position"`
 	}
 	platform.Attribute(d.slot, "idle", "", "whether it has nowhere to go", func(p *platform.Platform) bool { return len(d.state.Of(p).Legs) == 0 })
-	platform.Command(d.slot, "go", "drives to a position", func(p *platform.Platform, a place) { d.Go(p, a.To) })
+	platform.Attribute(d.slot, "speed", "m/s", "its speed where the road allows it", func(p *platform.Platform) float64 { return d.state.Of(p).Speed })
+	platform.Command(d.slot, "go", "drives to a position", func(p *platform.Platform, a place) { d.Go(p, a.Position) })
 	platform.Command(d.slot, "stop", "stops, and forgets its destination", func(p *platform.Platform, _ sim.None) { d.Stop(p) })
+}
+
+// ownSpeed draws the speed on first use, since an earlier part may call Go as it starts.
+func (d *driver) ownSpeed(p *platform.Platform) float64 {
+	state := d.state.Of(p)
+	if state.Speed == 0 {
+		state.Speed = d.speed.Of(p)
+	}
+	return state.Speed
 }
 
 func (d *driver) Stop(p *platform.Platform) {
@@ -122,11 +135,12 @@ func (d *driver) Go(p *platform.Platform, target sim.Vec) {
 			p.Fail("%s finds no way from %s to %s: connect the roads, or add a rule \"on: %s.no_way\"",
 				d.slot, roads.place(p.Position()), roads.place(target), d.slot.Name())
 		}
-		d.noWay.Raise(p, destination{target})
+		d.noWay.Raise(p, tripEnd{Position: target})
 		return
 	}
-	state.Leave, state.Speed = roads.position(to), d.speed.Of(p)
+	state.Leave = roads.position(to)
 	target.Z = state.Leave.Z
+	// A target on the road keeps its altitude, which between two nodes is not that of the ground.
 	if state.Target = onGround(p.World(), d.terrain, target); p.World().Space().Distance(state.Leave, target) <= atNode {
 		state.Target = target
 	}
@@ -153,21 +167,19 @@ func (d *driver) endLeg(p *platform.Platform, state *driverState) {
 	last := len(state.Legs) - 1
 	p.Move(sim.At(d.end(state, state.Legs[last])))
 	if state.Legs = state.Legs[:last]; last == 0 {
-		d.arrived.Raise(p, destination{state.Target})
+		d.arrived.Raise(p, tripEnd{Position: state.Target})
 	}
 }
 
 // drive sets out on the first leg that has a length, or stands if the part is not working.
 func (d *driver) drive(p *platform.Platform) {
 	state, space := d.state.Of(p), p.World().Space()
-	m := sim.At(p.Position())
 	for len(state.Legs) > 0 && d.slot.Working(p) {
 		leg := state.Legs[len(state.Legs)-1]
-		from, to, speed := p.Position(), d.end(state, leg), state.Speed
+		from, to, speed := p.Position(), d.end(state, leg), d.ownSpeed(p)
 		distance := space.Distance(from, to)
 		if distance == 0 {
 			d.endLeg(p, state)
-			m = p.Motion()
 			continue
 		}
 		if leg.Edge != offRoad {
@@ -176,12 +188,12 @@ func (d *driver) drive(p *platform.Platform) {
 		if leg.Edge != offRoad || distance > atNode {
 			state.On = leg.Edge + 1
 		}
-		m = space.Toward(from, to, speed, p.Now())
+		m := space.Toward(from, to, speed, p.Now())
 		p.Move(m)
 		platform.Reschedule(p, d.reached, &state.Reached, m.Stop)
 		return
 	}
-	p.Move(m)
+	p.Move(sim.At(p.Position()))
 	platform.Reschedule(p, d.reached, &state.Reached, sim.Never)
 }
 

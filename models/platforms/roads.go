@@ -195,7 +195,7 @@ func (m *roadMap) project(edge int, at sim.Vec) (roadSpot, float64) {
 	return roadSpot{edge, share}, to.Plus(way.Times(-share)).Length()
 }
 
-// nearest returns the spot that is nearest to a position. Of equal ones, that of the first edge wins.
+// nearest returns the spot that is nearest to a position. In a tie, the first edge wins.
 func (m *roadMap) nearest(position sim.Vec) roadSpot {
 	at, best, least := m.flatten(position), roadSpot{}, math.Inf(1)
 	m.index.Nearby(func(low, high [2]float64, _ int, _ bool) float64 {
