@@ -15,7 +15,7 @@ import (
 // messageWords is the room for the fields of a message. A position takes three, all else one.
 const messageWords = 13
 
-// Message is a message of a type that the scenario declares. It is plain data.
+// Message is a message of a type that the scenario or a part declares. It is plain data.
 type Message struct {
 	// Type is the index of its type in World.Messages.
 	Type uint64
@@ -34,13 +34,35 @@ type MessageType struct {
 	// made holds the calls that make one, and heard is set if a rule or part listens to it.
 	made  []script.Place
 	heard bool
+	// ofParts is set if DefineMessage has declared it.
+	ofParts bool
 }
 
 // standardFields is the number of fields that every message has: sender and sent.
 const standardFields = 2
 
-// Messages lists the types of messages.
+// Messages lists the types of messages. Those of parts come last, and are all known in Slot.Later.
 func (w *World) Messages() []*MessageType { return w.messages }
+
+// DefineMessage declares a type of message that parts exchange through any Radio, and that scripts
+// do not know. Its Words are theirs to fill. Parts that declare the same name get the same type.
+func DefineMessage(s *Slot, name string) *MessageType {
+	w := s.world
+	if i := slices.IndexFunc(w.messages, func(t *MessageType) bool { return t.ofParts && t.Name == name }); i >= 0 {
+		return w.messages[i]
+	}
+	t := &MessageType{Name: name, index: len(w.messages), layout: &script.Layout{Name: name}, at: s.at.Key(), ofParts: true}
+	w.messages = append(w.messages, t)
+	for _, in := range w.inboxes {
+		in.add(t)
+	}
+	return t
+}
+
+// Heard reports whether any part or rule listens to a type of message. It is for Slot.Later.
+func (w *World) Heard(t *MessageType) bool {
+	return slices.ContainsFunc(w.inboxes, func(in *Inbox) bool { return in.Heard(t) })
+}
 
 // New returns a message of the type whose fields are zero. A part that sends any calls Sends.
 func (t *MessageType) New(p *Platform) Message {
@@ -151,10 +173,8 @@ func (w *World) messageOf(t script.Type) *MessageType {
 // checkMessages reports the messages that nobody receives, and warns of those that nobody sends.
 func (w *World) checkMessages() {
 	for _, t := range w.messages {
-		for _, in := range w.inboxes {
-			t.heard = t.heard || in.Heard(t)
-		}
-		switch {
+		switch t.heard = t.heard || w.Heard(t); {
+		case t.ofParts:
 		case t.made != nil && !t.heard:
 			t.made[0].Report("give the receiver a radio and a rule such as \"on: radio."+t.Name+"\"", "nobody receives the message %s", t.Name)
 		case t.made == nil && !w.sentByParts[t] && (t.heard || !t.at.Included()):
@@ -173,10 +193,18 @@ type Inbox struct {
 func (s *Slot) Inbox() *Inbox {
 	in := &Inbox{slot: s}
 	for _, t := range s.world.messages {
-		in.signals = append(in.signals, Signal[Message]{s.addSignal(t.Name, "this message has arrived", t.layout)})
+		in.add(t)
 	}
 	s.world.inboxes = append(s.world.inboxes, in)
 	return in
+}
+
+func (in *Inbox) add(t *MessageType) {
+	arrived := &signal{}
+	if !t.ofParts {
+		arrived = in.slot.addSignal(t.Name, "this message has arrived", t.layout)
+	}
+	in.signals = append(in.signals, Signal[Message]{arrived})
 }
 
 // Deliver raises the signal of a message.
