@@ -1,0 +1,293 @@
+package platforms
+
+import (
+	"math"
+	"slices"
+
+	"github.com/simnode/simnode/platform"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/spatial"
+)
+
+type radioSettings struct {
+	Range   platform.Number               `unit:"m" min:"0 m" enum:"horizon,unlimited" default:"unlimited" doc:"how far it sends: a length, horizon, or unlimited like a wire"`
+	Horizon bool                          `default:"false" doc:"whether the horizon also limits a range that is a length; faster than range: horizon in a large space"`
+	Antenna float64                       `unit:"m" min:"0 m" default:"2 m" doc:"the height of its antenna above the platform, or above the terrain if that is higher"`
+	Terrain string                        `optional:"yes" doc:"the terrain that blocks what it sends, or none; by default the scenario's"`
+	Delay   platform.Number               `unit:"s" default:"100 ms" doc:"from sending to arrival; a distribution needs a least value above 0, as in 10 ms + exponential(1 s)"`
+	Loss    platform.Formula[radioSignal] `min:"0" max:"1" default:"0" doc:"the chance that a receiver misses what it sends; with a range it may use it.distance"`
+	Network string                        `default:"common" doc:"the network on which it sends and receives, or a variable that holds its name"`
+	Relay   bool                          `default:"false" doc:"whether it passes on what it receives"`
+	Hops    int                           `min:"1" max:"1000" default:"8" doc:"the most links that a message of its own crosses, by way of relays"`
+}
+
+// radioSignal is what the setting loss knows of a link.
+type radioSignal struct {
+	Distance float64 `param:"distance" unit:"m" doc:"the distance to the receiver"`
+}
+
+type radioState struct {
+	Sent, Received, Relayed int
+	// Known holds the flooded messages of which a copy may still arrive, ordered by flood.compare.
+	Known []flood
+	// Links holds the last transmitters that it has heard, the latest first.
+	Links []radioLink
+}
+
+type radioLink struct {
+	From sim.EntityID
+	At   sim.Time
+}
+
+const maxRadioLinks = 8
+
+// packet is a message on its way. It has no padding.
+type packet struct {
+	Message platform.Message
+	Network platform.Text
+	// To and Group say for whom it is, unless they are 0.
+	To    sim.EntityID
+	Group platform.Group
+	// Hops is the number of links that it may still cross.
+	Hops  int64
+	Flood flood
+}
+
+type waitingPacket struct {
+	Packet packet
+	Since  sim.Time
+}
+
+type radio struct {
+	slot    *platform.Slot
+	set     *radioSettings
+	state   platform.State[radioState]
+	inbox   *platform.Inbox
+	terrain platform.Terrain
+	// network is the fixed one, unless there is a variable.
+	network  platform.Text
+	variable func(*platform.Platform) platform.Text
+
+	arrive sim.Event[packet]
+	// retry ends the wait for the first lookahead.
+	retry sim.Event[waitingPacket]
+	radioReach
+}
+
+func radioPart() platform.Part {
+	return platform.DefinePart(platform.About{
+		Name: "radio", Role: platform.RadioRole, Author: author, Version: 1,
+		Summary: "sends messages to the radios of other platforms on its network, by air or by wire",
+		Doc: "Each type of message is an event of the receiver, as in \"on: vhf.sighting\". The sender's range, terrain, delay and " +
+			"loss apply, with the positions at the time of sending. The horizon is that of both antennas on an earth of 4/3 its radius. " +
+			"An unlimited range ignores terrain. A radio that is not working neither sends nor receives. " +
+			"Each radio takes a message once, however many relays pass it on. " +
+			"A platform can be reached from a lookahead after it is spawned. At the start of the run, a radio with a range " +
+			"waits a lookahead for the others to be visible, so its messages arrive no sooner than after two.",
+		Example: "{is: radio, range: horizon, delay: 2 s, loss: 0.05}",
+	}, installRadio)
+}
+
+func installRadio(slot *platform.Slot, set *radioSettings) {
+	r := &radio{slot: slot, set: set, state: platform.DefineState[radioState](slot), inbox: slot.Inbox(),
+		network: slot.World().Text(set.Network), variable: slot.TextVariable(set.Network, slot.Setting("network"))}
+	r.arrive = platform.DefineEvent(slot, "arrive", sim.Interaction, r.receive)
+	slot.Provide(r)
+	if !r.wired() {
+		r.retry = platform.DefineEvent(slot, "send", sim.Interaction, func(p *platform.Platform, k waitingPacket) {
+			r.spread(p, k.Packet, k.Since)
+		})
+		if set.Terrain != "none" {
+			r.terrain, _ = platform.Find[platform.Terrain](slot, platform.TerrainRole, "terrain")
+		}
+	}
+	r.declareLimits()
+	r.declareNames()
+	r.joinOthers()
+	recent := sim.Duration(slot.Builder().End()) / 50
+	slot.Draw(func(p *platform.Platform) (figures []platform.Figure) {
+		for _, link := range r.state.Of(p).Links {
+			if p.Now().Sub(link.At) <= recent {
+				figures = append(figures, platform.Figure{Layer: "links", To: link.From})
+			}
+		}
+		return figures
+	})
+}
+
+func (r *radio) declareNames() {
+	type send struct {
+		Message  platform.Message `param:"message" doc:"the message, made by calling the name of its type"`
+		To       sim.EntityID     `param:"to" optional:"yes" doc:"the only platform that it is for"`
+		Group    platform.Group   `param:"group" optional:"yes" doc:"the only group that it is for"`
+		HasTo    bool             `given:"to"`
+		HasGroup bool             `given:"group"`
+	}
+	platform.Command(r.slot, "send", "sends a message to all in reach, or to a platform or a group among them", func(p *platform.Platform, a send) {
+		if !(a.HasTo && a.To == 0 || a.HasGroup && a.Group == 0) { // nobody is not everybody
+			r.send(p, packet{Message: a.Message, To: a.To, Group: a.Group})
+		}
+	}).OnUse(func(u platform.Use) {
+		if u.Has("to") && u.Has("group") {
+			u.Errorf("keep one", "send has both to and group")
+		}
+		if t := u.Message; t != nil {
+			r.needsListener(t, "give a radio on it a rule such as \"on: "+r.slot.Name()+"."+t.Name+"\"", u.Errorf)
+		}
+	})
+	platform.Attribute(r.slot, "sent", "", "how many messages it has sent", func(p *platform.Platform) int { return r.state.Of(p).Sent })
+	platform.Attribute(r.slot, "received", "", "how many it has received for a rule or part", func(p *platform.Platform) int { return r.state.Of(p).Received })
+	platform.Attribute(r.slot, "relayed", "", "how many it has passed on", func(p *platform.Platform) int { return r.state.Of(p).Relayed })
+}
+
+func (r *radio) wired() bool { return r.set.Range.Word() == "unlimited" }
+
+func (r *radio) networkOf(p *platform.Platform) platform.Text {
+	if r.variable != nil {
+		return r.variable(p)
+	}
+	return r.network
+}
+
+func (r *radio) Inbox() *platform.Inbox                        { return r.inbox }
+func (r *radio) Send(p *platform.Platform, m platform.Message) { r.send(p, packet{Message: m}) }
+
+func (r *radio) send(p *platform.Platform, k packet) {
+	if !r.slot.Working(p) {
+		return
+	}
+	state := r.state.Of(p)
+	state.Sent++
+	k.Network, k.Hops = r.networkOf(p), 1
+	if r.floodLasts > 0 {
+		k.Hops = int64(r.set.Hops)
+		k.Flood = flood{p.ID(), r.number, int64(state.Sent), p.Now().Add(r.floodLasts).Add(p.World().Lookahead().Mul(2))}
+	}
+	r.transmit(p, k)
+}
+
+// transmit sends a packet over one link, as soon as the receivers can be seen.
+func (r *radio) transmit(p *platform.Platform, k packet) {
+	if visible := sim.Time(p.World().Lookahead()); !r.wired() && p.Now() < visible {
+		r.retry.ScheduleAt(p.Context(), visible, waitingPacket{k, p.Now()})
+		return
+	}
+	r.spread(p, k, p.Now())
+}
+
+// spread sends a packet to all that receive it, with a delay that counts from a time.
+func (r *radio) spread(p *platform.Platform, k packet, since sim.Time) {
+	w, audience := p.World(), &r.audiences[k.Message.Type]
+	delay := max(r.set.Delay.Duration(p)-p.Now().Sub(since), w.Lookahead())
+	if p.Now().Add(delay) == sim.Never {
+		return
+	}
+	k.Hops--
+	offer := func(to *radio, id sim.EntityID, distance float64) {
+		if loss := r.set.Loss.Of(p, radioSignal{distance}); loss == 0 || !p.Rand().Bernoulli(loss) {
+			to.arrive.Send(p.Context(), id, delay, k)
+		}
+	}
+	if r.wired() {
+		for _, to := range audience.radios {
+			for _, id := range to.onWire(p, &k) {
+				if id != p.ID() && to.wants(id, &k) {
+					offer(to, id, 0)
+				}
+			}
+		}
+		return
+	}
+	from := r.antennaAt(p.Position(), r.set.Antenna)
+	near := r.inRange(p, &k, audience)
+	for i := range near {
+		other := &near[i]
+		for _, to := range audience.radios {
+			if to.slot.Template() == w.TemplateOf(other) && to.wants(other.ID, &k) && r.inSight(from, other, to.set.Antenna) {
+				offer(to, other.ID, other.Distance)
+			}
+		}
+	}
+}
+
+// passesOn reports whether the radio would pass on a packet.
+func (r *radio) passesOn(k *packet) bool { return r.set.Relay && k.Hops > 0 }
+
+// wants reports whether the radio of a platform may have a use for a packet.
+func (r *radio) wants(id sim.EntityID, k *packet) bool {
+	return id != k.Flood.Origin && (r.variable != nil || r.network == k.Network) &&
+		(r.passesOn(k) || r.hears[k.Message.Type] && (k.To == 0 || k.To == id))
+}
+
+// onWire returns the platforms with this radio that a packet may be for.
+func (r *radio) onWire(p *platform.Platform, k *packet) []sim.EntityID {
+	switch {
+	case k.To == 0 || r.passesOn(k):
+		return r.roll.All(p)
+	case r.roll.Has(p, k.To):
+		return []sim.EntityID{k.To}
+	}
+	return nil
+}
+
+// inRange returns the platforms within the range that a packet may be for.
+func (r *radio) inRange(p *platform.Platform, k *packet, a *radioAudience) []sim.Seen {
+	reach := math.Inf(1)
+	if r.set.Range.Word() == "" {
+		reach = r.set.Range.Of(p)
+	}
+	if k.To == 0 || k.Hops > 0 {
+		return p.Near(reach, a.platforms)
+	}
+	if other, ok := p.See(k.To); ok && other.Distance <= reach {
+		return []sim.Seen{other}
+	}
+	return nil
+}
+
+func (r *radio) antennaAt(at sim.Vec, height float64) sim.Vec {
+	if r.terrain != nil {
+		at.Z = max(at.Z, r.terrain.Height(at))
+	}
+	at.Z += height
+	return at
+}
+
+// inSight reports whether the horizon and the terrain let an antenna reach that of a platform.
+func (r *radio) inSight(from sim.Vec, other *sim.Seen, height float64) bool {
+	to := r.antennaAt(other.Position, height)
+	if (r.set.Horizon || r.set.Range.Word() == "horizon") && other.Distance > radioHorizon(from.Z)+radioHorizon(to.Z) {
+		return false
+	}
+	return r.terrain == nil || r.terrain.Clear(from, to)
+}
+
+// radioHorizon returns the distance to the horizon from a height, on an earth of 4/3 its radius.
+func radioHorizon(height float64) float64 {
+	return math.Sqrt(2 * 4.0 / 3 * spatial.EarthRadius * max(height, 0))
+}
+
+func (r *radio) receive(p *platform.Platform, k packet) {
+	state := r.state.Of(p)
+	if !r.slot.Working(p) || r.networkOf(p) != k.Network || k.Flood.Origin != 0 && !state.learn(k.Flood, p.Now()) {
+		return
+	}
+	mine := r.hears[k.Message.Type] && (k.To == 0 || k.To == p.ID()) && (k.Group == 0 || p.In(k.Group))
+	onward := r.passesOn(&k) && k.To != p.ID()
+	if mine {
+		state.Received++
+		r.inbox.Deliver(p, k.Message)
+	}
+	if onward {
+		state.Relayed++
+		r.transmit(p, k)
+	}
+	if mine || onward {
+		state.link(p.Context().Source(), p.Now())
+	}
+}
+
+func (s *radioState) link(from sim.EntityID, now sim.Time) {
+	s.Links = slices.DeleteFunc(s.Links, func(l radioLink) bool { return l.From == from })
+	s.Links = slices.Insert(s.Links[:min(len(s.Links), maxRadioLinks-1)], 0, radioLink{from, now})
+}
