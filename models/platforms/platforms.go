@@ -21,6 +21,7 @@ func Parts() []platform.Part {
 		storePart(),
 		driverPart(),
 		gridService(),
+		radioPart(),
 	}
 }
 
