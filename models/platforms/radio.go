@@ -28,7 +28,7 @@ type radioSignal struct {
 
 type radioState struct {
 	Sent, Received, Relayed int
-	// Known holds the flooded messages of which a copy may still arrive, ordered by flood.compare.
+	// Known holds the messages of which a relay may still bring a copy, in the order of compare.
 	Known []flood
 	// Links holds the last transmitters that it has heard, the latest first.
 	Links []radioLink
@@ -83,7 +83,8 @@ func radioPart() platform.Part {
 			"An unlimited range ignores terrain. A radio that is not working neither sends nor receives. " +
 			"Each radio takes a message once, however many relays pass it on. " +
 			"A platform can be reached from a lookahead after it is spawned. At the start of the run, a radio with a range " +
-			"waits a lookahead for the others to be visible, so its messages arrive no sooner than after two.",
+			"waits a lookahead for the others to be visible, so its messages arrive no sooner than after two; " +
+			"they are dropped if its platform is removed meanwhile. Where there are relays, delays also need a greatest value.",
 		Example: "{is: radio, range: horizon, delay: 2 s, loss: 0.05}",
 	}, installRadio)
 }
@@ -177,37 +178,49 @@ func (r *radio) transmit(p *platform.Platform, k packet) {
 
 // spread sends a packet to all that receive it, with a delay that counts from a time.
 func (r *radio) spread(p *platform.Platform, k packet, since sim.Time) {
-	w, audience := p.World(), &r.audiences[k.Message.Type]
-	delay := max(r.set.Delay.Duration(p)-p.Now().Sub(since), w.Lookahead())
+	delay := max(r.set.Delay.Duration(p)-p.Now().Sub(since), p.World().Lookahead())
 	if p.Now().Add(delay) == sim.Never {
 		return
 	}
 	k.Hops--
-	offer := func(to *radio, id sim.EntityID, distance float64) {
-		if loss := r.set.Loss.Of(p, radioSignal{distance}); loss == 0 || !p.Rand().Bernoulli(loss) {
-			to.arrive.Send(p.Context(), id, delay, k)
+	// All are found first, since the formula of the loss may itself look at platforms.
+	for _, to := range r.appendReceivers(make([]receiver, 0, 16), p, &k) {
+		if loss := r.set.Loss.Of(p, radioSignal{to.distance}); loss == 0 || !p.Rand().Bernoulli(loss) {
+			to.radio.arrive.Send(p.Context(), to.id, delay, k)
 		}
 	}
+}
+
+// receiver is the radio of one platform.
+type receiver struct {
+	radio    *radio
+	id       sim.EntityID
+	distance float64
+}
+
+// appendReceivers appends the radios in reach that may have a use for a packet.
+func (r *radio) appendReceivers(list []receiver, p *platform.Platform, k *packet) []receiver {
+	audience := &r.audiences[k.Message.Type]
 	if r.wired() {
 		for _, to := range audience.radios {
-			for _, id := range to.onWire(p, &k) {
-				if id != p.ID() && to.wants(id, &k) {
-					offer(to, id, 0)
+			for _, id := range to.onWire(p, k) {
+				if id != p.ID() && to.wants(id, k) {
+					list = append(list, receiver{to, id, 0})
 				}
 			}
 		}
-		return
+		return list
 	}
-	from := r.antennaAt(p.Position(), r.set.Antenna)
-	near := r.inRange(p, &k, audience)
+	from, near := r.antennaAt(p.Position(), r.set.Antenna), r.inRange(p, k, audience)
 	for i := range near {
 		other := &near[i]
 		for _, to := range audience.radios {
-			if to.slot.Template() == w.TemplateOf(other) && to.wants(other.ID, &k) && r.inSight(from, other, to.set.Antenna) {
-				offer(to, other.ID, other.Distance)
+			if to.slot.Template() == p.World().TemplateOf(other) && to.wants(other.ID, k) && r.inSight(from, other, to.set.Antenna) {
+				list = append(list, receiver{to, other.ID, other.Distance})
 			}
 		}
 	}
+	return list
 }
 
 // passesOn reports whether the radio would pass on a packet.

@@ -111,7 +111,10 @@ func (r *radio) boundFloods() {
 		}
 	}
 	if slowest >= 0 {
+		// The margin allows for rounding.
 		r.floodLasts = max(sim.FromSeconds(max(slowest, r.set.Delay.Highest())*float64(r.set.Hops)*1.001), 1)
+	} else if hops := r.slot.Setting("hops"); hops.Exists() {
+		hops.Warnf("give a radio on it \"relay: true\", or remove this", "not used, because there is no relay on the network %s", r.set.Network)
 	}
 }
 
