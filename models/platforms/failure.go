@@ -1,0 +1,138 @@
+package platforms
+
+import (
+	"slices"
+
+	"github.com/simnode/simnode/platform"
+	"github.com/simnode/simnode/sim"
+)
+
+type failureSettings struct {
+	After  platform.Number `unit:"s" min:"0 s" doc:"the time from the start or a repair to the next failure"`
+	Repair platform.Number `unit:"s" above:"0 s" optional:"yes" doc:"the time from a failure to its repair; by default there is none"`
+	Parts  []string        `optional:"yes" doc:"the parts that fail together; by default all but those of this kind"`
+}
+
+type failureState struct {
+	// Next is the event of the next failure or repair. While the clock stands still, Left is the
+	// time until then.
+	Next sim.Ref
+	Left sim.Duration
+	// Downtime counts up to Since, the last failure or repair.
+	Downtime       sim.Duration
+	Started, Since sim.Time
+	Failures       int
+	Down           bool
+}
+
+type failure struct {
+	slot     *platform.Slot
+	set      *failureSettings
+	state    platform.State[failureState]
+	parts    []*platform.Slot
+	due      sim.Event[sim.None]
+	down, up platform.Signal[sim.None]
+	// causes holds the failures of its template, itself included.
+	causes []*failure
+}
+
+func failurePart() platform.Part {
+	return platform.DefinePart(platform.About{
+		Name: "failure", Author: author, Version: 1,
+		Summary: "makes other parts fail after a time, and repairs them after another",
+		Doc: "Both times are drawn anew each time. The parts raise their events failed and repaired. A part that several " +
+			"failures name is repaired when none of them is down. The clock stands still while the failure itself is not working: " +
+			"switch it off for the time in which nothing wears.",
+		Example: "{is: failure, after: exponential(100 h), repair: 2 h}",
+	}, installFailure)
+}
+
+func installFailure(slot *platform.Slot, set *failureSettings) {
+	f := &failure{slot: slot, set: set, state: platform.DefineState[failureState](slot), parts: slot.Parts("parts"),
+		down: platform.DefineSignal[sim.None](slot, "down", "it has made its parts fail"),
+		up:   platform.DefineSignal[sim.None](slot, "up", "the repair is done")}
+	if !slot.Setting("parts").Exists() {
+		f.parts = slices.DeleteFunc(f.parts, func(o *platform.Slot) bool { return o.About().Name == slot.About().Name })
+	}
+	all := platform.Shared[[]*failure](slot)
+	*all = append(*all, f)
+	slot.Later(func() {
+		f.causes = slices.DeleteFunc(slices.Clone(*all), func(o *failure) bool { return o.slot.Template() != slot.Template() })
+	})
+	f.due = platform.DefineEvent(slot, "due", sim.Interaction, func(p *platform.Platform, _ sim.None) {
+		f.state.Of(p).Next = sim.Ref{}
+		f.setDown(p, !f.state.Of(p).Down)
+	})
+	slot.OnStart(func(p *platform.Platform) {
+		f.state.Of(p).Started = p.Now()
+		f.await(p, set.After.Duration(p))
+	})
+	slot.OnSwitch(func(p *platform.Platform, working bool) {
+		state := f.state.Of(p)
+		if !working && state.Next != (sim.Ref{}) {
+			state.Left = state.Next.At.Sub(p.Now())
+		}
+		f.await(p, state.Left)
+	})
+	f.declareNames()
+}
+
+func (f *failure) declareNames() {
+	platform.Attribute(f.slot, "down", "", "whether it has made its parts fail and has not repaired them", func(p *platform.Platform) bool {
+		return f.state.Of(p).Down
+	})
+	platform.Attribute(f.slot, "failures", "", "how often it has gone down", func(p *platform.Platform) int { return f.state.Of(p).Failures })
+	platform.Attribute(f.slot, "downtime", "", "how long it has been down in all", f.downtime).Linear(func(p *platform.Platform) float64 {
+		if f.state.Of(p).Down {
+			return 1
+		}
+		return 0
+	})
+	platform.Attribute(f.slot, "availability", "", "the share of the time since the platform's start in which it was not down",
+		func(p *platform.Platform) float64 {
+			return 1 - float64(f.downtime(p))/float64(max(p.Now().Sub(f.state.Of(p).Started), 1))
+		}).Drifts()
+	platform.Command(f.slot, "cause", "makes its parts fail at once, unless it is down", func(p *platform.Platform, _ sim.None) { f.setDown(p, true) })
+	platform.Command(f.slot, "mend", "repairs them at once, if it is down", func(p *platform.Platform, _ sim.None) { f.setDown(p, false) })
+}
+
+func (f *failure) downtime(p *platform.Platform) sim.Duration {
+	state := f.state.Of(p)
+	if state.Down {
+		return state.Downtime + p.Now().Sub(state.Since)
+	}
+	return state.Downtime
+}
+
+// await sets the clock to a time from now.
+func (f *failure) await(p *platform.Platform, left sim.Duration) {
+	state, at := f.state.Of(p), sim.Never
+	if state.Left = left; f.slot.Working(p) {
+		at = p.Now().Add(left)
+	}
+	platform.Reschedule(p, f.due, &state.Next, at)
+}
+
+func (f *failure) setDown(p *platform.Platform, down bool) {
+	state := f.state.Of(p)
+	if state.Down == down {
+		return
+	}
+	state.Downtime = f.downtime(p)
+	state.Since, state.Down = p.Now(), down
+	for _, part := range f.parts {
+		part.SetFailed(p, slices.ContainsFunc(f.causes, func(o *failure) bool { return o.state.Of(p).Down && slices.Contains(o.parts, part) }))
+	}
+	if !down {
+		f.up.Raise(p, sim.None{})
+		f.await(p, f.set.After.Duration(p))
+		return
+	}
+	state.Failures++
+	f.down.Raise(p, sim.None{})
+	repair := sim.Forever
+	if f.set.Repair.Given() {
+		repair = max(f.set.Repair.Duration(p), 1)
+	}
+	f.await(p, repair)
+}
