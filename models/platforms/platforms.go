@@ -22,6 +22,10 @@ func Parts() []platform.Part {
 		driverPart(),
 		gridService(),
 		radioPart(),
+		heartbeatPart(),
+		monitorPart(),
+		failurePart(),
+		machinePart(),
 	}
 }
 
