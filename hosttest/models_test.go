@@ -25,6 +25,7 @@ func TestShippedScenariosAgree(t *testing.T) {
 		"crowd":            {"--end", "20 s", "--set", "params.people=1000", "--balance", "every=3s"},
 		"epidemic-town":    {"--end", "3 d"},
 		"epidemic-world":   {"--end", "5 d", "--set", "params.infected=200", "--set", "params.travel=0.2"},
+		"grid-chain":       nil,
 		"grid-fault":       nil,
 		"grid-rts79":       {"--end", "1 d", "--set", "params.peak=4500 MW"},
 		"life-r-pentomino": {"--set", "params.generations=15", "--set", "params.report=[0,15]"},
@@ -37,7 +38,7 @@ func TestShippedScenariosAgree(t *testing.T) {
 		"--set", "params.height=100", "--set", "params.column=48", "--set", "params.row=48")
 	counts := []int{1, 2, 3, 4, 8}
 	// To save time.
-	threeOnly := []string{"boids", "epidemic-town", "epidemic-world", "grid-fault", "grid-rts79", "schelling", "traffic", "traffic-town", "wildfire", "wolf-sheep"}
+	threeOnly := []string{"boids", "epidemic-town", "epidemic-world", "grid-chain", "grid-fault", "grid-rts79", "schelling", "traffic", "traffic-town", "wildfire", "wolf-sheep"}
 	if os.Getenv(longTests) != "" {
 		threeOnly = nil
 		for name := range short {

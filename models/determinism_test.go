@@ -27,6 +27,7 @@ func shipped() map[string]scenario.Options {
 		"wildfire":       {End: "20 min", Set: []string{"params.side=70", "params.wind=5 m/s", "params.spread=0.9"}},
 		"crowd":          {End: "15 s", Set: []string{"params.people=200", "params.group_radius=5 m"}},
 		"epidemic-world": {End: "8 d", Set: []string{"params.infected=200", "params.travel=0.2", "params.decay=1"}},
+		"grid-chain":     {},
 		"grid-fault":     {},
 		"grid-rts79":     {End: "10 d", Set: []string{"params.peak=3800 MW"}},
 		"phold":          {End: "4 s", Set: []string{"params.entities=600", "params.destinations=spatial"}},
