@@ -20,7 +20,7 @@ type radioReach struct {
 	// hears and audiences are indexed by the type of message.
 	hears     []bool
 	audiences []radioAudience
-	// floodLasts is the longest that relays can take over a message of its own, or 0 without relays.
+	// floodLasts is the longest that its messages can be relayed for, or 0 without relays.
 	floodLasts sim.Duration
 	// roll is set if a wire can reach it.
 	roll *platform.Roll

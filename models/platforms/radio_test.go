@@ -38,7 +38,7 @@ platforms: [{template: post}, {template: post, at: [2 km, 0 m]}, {template: post
 	}
 }
 
-// radioPost is a platform of a random scenario. Each sends one message, to all, to one or to a group.
+// radioPost is a platform of a random scenario. It sends one message: to all, one or a group.
 type radioPost struct {
 	x, y, reach, network, to int
 	relay, wired, member     bool
