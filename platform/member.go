@@ -22,6 +22,7 @@ type Member struct {
 	compile func(c *script.Call) *script.Expr
 	// standard is set if every part has the member.
 	standard bool
+	used     bool
 
 	drifts  bool
 	rate    func(*script.Frame) float64
@@ -144,6 +145,10 @@ func (m *Member) OnUse(f func(Use)) *Member {
 	m.onUse = append(m.onUse, f)
 	return m
 }
+
+// Used reports whether a script names the member, so that a part need not keep what nobody reads.
+// It is for handlers.
+func (m *Member) Used() bool { return m.used }
 
 // expr compiles the member's name.
 func (m *Member) expr() *script.Expr {

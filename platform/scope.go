@@ -89,7 +89,10 @@ func (s *Slot) object(user scenario.Node) *script.Expr {
 	}
 	e := &script.Expr{Type: script.Type{Kind: script.Object, Name: "part"}}
 	for _, m := range s.members {
-		e.Members = append(e.Members, script.Member{Name: m.name, Get: m.expr})
+		e.Members = append(e.Members, script.Member{Name: m.name, Get: func() *script.Expr {
+			m.used = true
+			return m.expr()
+		}})
 	}
 	return e
 }
