@@ -134,6 +134,9 @@ type Zone struct {
 	// Neither may call Platform.Near.
 	Entered func(p *Platform, other *sim.Seen)
 	Left    func(p *Platform, id sim.EntityID, other *sim.Seen)
+	// Changed, which may be nil, is called when one that stays inside has changed its motion or what
+	// else can be seen of it.
+	Changed func(p *Platform, other *sim.Seen)
 }
 
 // Watch follows who is in a zone while its part is working.
@@ -229,7 +232,9 @@ func (w *Watch) woken(p *Platform, _ sim.None) {
 
 func (w *Watch) told(p *Platform, other sim.EntityID) {
 	s := w.state.Of(p)
-	w.look(p, s, other)
+	if seen, stays := w.look(p, s, other); stays && w.zone.Changed != nil {
+		w.zone.Changed(p, &seen)
+	}
 	w.retest(p, s)
 }
 
@@ -247,15 +252,16 @@ func (w *Watch) retest(p *Platform, s *watching) {
 	Reschedule(p, w.wake, &s.Wake, next)
 }
 
-func (w *Watch) look(p *Platform, s *watching, id sim.EntityID) {
+func (w *Watch) look(p *Platform, s *watching, id sim.EntityID) (other sim.Seen, stays bool) {
 	if other, ok := p.context.See(id); ok && w.slot.Working(p) && p.Matches(w.zone.Whom, &other) {
-		w.test(p, s, id, &other)
-		return
+		stays = w.test(p, s, id, &other)
+		return other, stays
 	}
-	w.test(p, s, id, nil)
+	return sim.Seen{}, w.test(p, s, id, nil)
 }
 
-func (w *Watch) test(p *Platform, s *watching, id sim.EntityID, other *sim.Seen) {
+// test brings one platform up to date, and reports whether it was inside and still is.
+func (w *Watch) test(p *Platform, s *watching, id sim.EntityID, other *sim.Seen) (stays bool) {
 	now := watched{ID: id, Until: sim.Never}
 	if other != nil {
 		now.Inside, now.Until = w.zone.Test(p, other)
@@ -274,6 +280,7 @@ func (w *Watch) test(p *Platform, s *watching, id sim.EntityID, other *sim.Seen)
 	case was && !now.Inside:
 		w.zone.Left(p, id, other)
 	}
+	return was && now.Inside
 }
 
 // Reschedule moves the event that ref refers to, if any, to another time; sim.Never cancels it. Its
