@@ -1,0 +1,339 @@
+package platforms
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/simnode/simnode/platform"
+	"github.com/simnode/simnode/sim"
+)
+
+type sensorSettings struct {
+	Range platform.Number    `unit:"m" min:"0 m" optional:"yes" doc:"how far it sees, computed at the start; needed unless a law gives it"`
+	Sees  platform.Selection `optional:"yes" doc:"the templates, sides, groups and relations that it sees; all by default"`
+
+	Sector    float64         `unit:"deg" default:"360 deg" above:"0 deg" max:"360 deg" doc:"the width of the sector that it sees"`
+	Direction platform.Number `unit:"deg" default:"0 deg" doc:"the middle of the sector at the start, clockwise"`
+	Relative  bool            `default:"true" doc:"whether the direction counts from the platform's course, or else from north"`
+
+	Every     platform.Number `unit:"s" above:"0 s" optional:"yes" doc:"the time between scans; without it, entries and exits have their exact times"`
+	First     platform.Number `unit:"s" min:"0 s" optional:"yes" doc:"the time from starting to work to the first scan; one period by default"`
+	LoseAfter platform.Number `param:"lose_after" min:"1" enum:"never" optional:"yes" doc:"the scans in a row that must miss a contact to lose it; 1 by default, 3 with a probability or law"`
+
+	Probability platform.Formula[platform.Contact] `min:"0" max:"1" optional:"yes" doc:"the chance that a scan detects the contact it, as in exp(-it.distance / 2 km); multiplies that of a law"`
+	Law         string                             `enum:"definite-range,inverse-cube" optional:"yes" doc:"a law of search that gives the range and the probability from sweep_width"`
+	SweepWidth  float64                            `param:"sweep_width" unit:"m" above:"0 m" optional:"yes" doc:"the width of the strip that a pass sweeps, in effect"`
+	SweepSpeed  float64                            `param:"sweep_speed" unit:"m/s" above:"0 m/s" optional:"yes" doc:"the speed for which inverse-cube has that width; by default the speed relative to the target, so that it misses one that keeps its place"`
+
+	RangeError   float64 `param:"range_error" unit:"m" min:"0 m" default:"0 m" doc:"the standard deviation of a measured distance"`
+	BearingError float64 `param:"bearing_error" unit:"deg" min:"0 deg" default:"0 deg" doc:"the standard deviation of a measured bearing"`
+
+	Horizon      bool    `default:"false" doc:"whether the radar horizon of an earth with 4/3 of the radius limits it"`
+	Height       float64 `unit:"m" min:"0 m" default:"0 m" doc:"the height of the antenna above its platform, for horizon and terrain"`
+	TargetHeight float64 `param:"target_height" unit:"m" min:"0 m" default:"0 m" doc:"the height of targets above their positions, for horizon and terrain"`
+	Terrain      bool    `default:"true" doc:"whether the scenario's terrain, if it has one, hides targets"`
+	Visibility   bool    `default:"false" doc:"whether the weather's visibility at the sensor limits the range"`
+}
+
+type sensorState struct {
+	Range, Direction float64
+	// Held is ordered by ID.
+	Held []heldContact
+	// Last has the last detection of each, in that order, if anything reads them.
+	Last []platform.Contact
+	// Scanning is set while a scan is scheduled.
+	Scanning bool
+}
+
+type heldContact struct {
+	ID sim.EntityID
+	// Missed counts the scans since it was detected.
+	Missed int
+}
+
+type sensor struct {
+	*sensorSettings
+	slot                  *platform.Slot
+	state                 platform.State[sensorState]
+	detected, found, lost platform.Signal[platform.Contact]
+	contacts, nearest     *platform.Member
+	sight                 lineOfSight
+	// weather is nil unless the visibility counts, and watch is nil if the sensor scans.
+	weather platform.Weather
+	watch   *platform.Watch
+	scan    sim.Event[sim.None]
+}
+
+func sensorPart() platform.Part {
+	return platform.DefinePart(platform.About{
+		Name: "sensor", Role: platform.SensorRole, Author: author, Version: 1,
+		Summary: "detects other platforms, by scans or at the exact times of entry and exit",
+		Doc: "With every, it scans, and misses what passes between two scans. Without, it finds and loses a platform at " +
+			"the exact tick, also at the edge of a sector and at the horizon, and detects it again whenever that changes its " +
+			"motion, status or the like; probability, inverse-cube, terrain and visibility need scans. " +
+			"Others are seen one lookahead late. A sensor that stops working loses all contacts.\n\n" +
+			"With a sweep width W, definite-range sees all within W/2. Under inverse-cube, a scan detects a target at the " +
+			"distance r with the probability 1 - exp(-W² v T / (8π r³)), where T is the period and v is sweep_speed. " +
+			"Its range is 25 W by default, which cuts off 1 % of W.\n\n" +
+			"Errors are normal and independent, and change a contact's position and distance, not its speed and course.",
+		Example: "{is: sensor, range: 12 NM, sector: 120 deg, every: 5 s, sees: [hostile]}",
+	}, installSensor)
+}
+
+func installSensor(slot *platform.Slot, set *sensorSettings) {
+	s := &sensor{sensorSettings: set, slot: slot, state: platform.DefineState[sensorState](slot),
+		detected: platform.DefineSignal[platform.Contact](slot, "detected", "it has detected a platform, whether it held it or not"),
+		found:    platform.DefineSignal[platform.Contact](slot, "found", "it has detected a platform that it did not hold"),
+		lost:     platform.DefineSignal[platform.Contact](slot, "lost", "it no longer holds a platform; comes with the last detection")}
+	slot.Provide(s)
+	s.declareNames()
+	s.findServices()
+	s.check()
+	reach := s.lawRange()
+	if set.Range.Given() {
+		reach = set.Range.Highest()
+	}
+	slot.Looks(reach)
+	slot.OnStart(func(p *platform.Platform) {
+		state := s.state.Of(p)
+		if state.Range, state.Direction = reach, set.Direction.Of(p); set.Range.Given() {
+			state.Range = set.Range.Of(p)
+		}
+	})
+	if slot.Draw(s.figures); s.Follows() {
+		s.installWatch(reach)
+	} else {
+		s.installScans()
+	}
+}
+
+func (s *sensor) findServices() {
+	s.sight.horizon = s.Horizon
+	switch {
+	case s.Terrain && s.written("terrain"):
+		s.sight.terrain, _ = platform.Need[platform.Terrain](s.slot, platform.TerrainRole, "")
+	case s.Terrain:
+		s.sight.terrain, _ = platform.Find[platform.Terrain](s.slot, platform.TerrainRole, "")
+	}
+	if s.Visibility {
+		s.weather, _ = platform.Need[platform.Weather](s.slot, platform.WeatherRole, "")
+	}
+}
+
+func (s *sensor) written(setting string) bool { return s.slot.Setting(setting).Exists() }
+
+// check reports settings that are missing, that need scans, or that would do nothing.
+func (s *sensor) check() {
+	switch {
+	case s.written("law") && !s.written("sweep_width"):
+		s.slot.Setting("law").Errorf("add one, as in sweep_width: 1 NM", "a law needs a sweep_width")
+	case !s.written("law") && s.written("sweep_width"):
+		s.slot.Setting("sweep_width").Errorf("add law: inverse-cube or law: definite-range", "a sweep_width needs a law")
+	case !s.written("law") && !s.written("range"):
+		s.slot.Errorf("add one, as in range: 5 km, or a law with a sweep_width", "%s needs a range", s.slot)
+	case s.Law == definiteRange && s.written("range"):
+		s.slot.Setting("range").Errorf("remove one of the two", "the law definite-range gives the range")
+	}
+	const addScans = "add a period, as in every: 5 s"
+	if s.Follows() {
+		for _, c := range []struct {
+			setting string
+			scans   bool
+		}{{"probability", s.written("probability")}, {"law", s.Law == inverseCube}, {"visibility", s.Visibility}} {
+			if c.scans {
+				s.slot.Setting(c.setting).Errorf(addScans, "with this, the times of entry and exit cannot be exact")
+			}
+		}
+		if s.sight.terrain != nil {
+			s.slot.Errorf(addScans+", or terrain: false", "with terrain, the times of entry and exit cannot be exact")
+		}
+	}
+	idle := func(unless bool, help string, settings ...string) {
+		for _, name := range settings {
+			if !unless && s.written(name) {
+				s.slot.Setting(name).Warnf(help+", or remove it", "it has no effect")
+			}
+		}
+	}
+	idle(!s.Follows(), addScans, "first", "lose_after")
+	idle(s.Sector < 360, "add a sector, as in sector: 90 deg", "direction", "relative")
+	idle(s.Law == inverseCube, "add law: inverse-cube", "sweep_speed")
+	idle(s.Horizon || s.sight.terrain != nil, "add horizon: true", "height", "target_height")
+}
+
+func (s *sensor) declareNames() {
+	type whom struct {
+		ID sim.EntityID `param:"platform"`
+	}
+	type direction struct {
+		Direction float64 `param:"direction" unit:"deg"`
+	}
+	platform.Attribute(s.slot, "range", "m", "how far it sees at most", func(p *platform.Platform) float64 { return s.state.Of(p).Range })
+	platform.Attribute(s.slot, "direction", "deg", "the middle of the sector", func(p *platform.Platform) float64 { return s.state.Of(p).Direction })
+	platform.Attribute(s.slot, "count", "", "how many platforms it holds", func(p *platform.Platform) int { return len(s.state.Of(p).Held) })
+	s.contacts = platform.Attribute(s.slot, "contacts", "", "the platforms that it holds, as last detected or, without scans, as they are", s.list)
+	s.nearest = platform.Attribute(s.slot, "nearest", "", "the contact with the least distance; its id is nobody if there is none", s.closest)
+	if s.Follows() {
+		s.contacts.Drifts()
+		s.nearest.Drifts()
+	}
+	platform.Function(s.slot, "holds", "", "whether it holds a platform", func(p *platform.Platform, a whom) bool {
+		_, held := s.state.Of(p).find(a.ID)
+		return held
+	})
+	platform.Command(s.slot, "point", "turns the middle of the sector to a direction", func(p *platform.Platform, a direction) {
+		if s.state.Of(p).Direction = a.Direction; s.watch != nil {
+			s.watch.Refresh(p)
+		}
+	}).OnUse(func(u platform.Use) {
+		if s.Sector == 360 {
+			u.Errorf("give it one, as in sector: 90 deg", "%s has no sector to point", s.slot)
+		}
+	})
+}
+
+func (s *sensor) Detected() platform.Signal[platform.Contact] { return s.detected }
+func (s *sensor) Lost() platform.Signal[platform.Contact]     { return s.lost }
+func (s *sensor) Follows() bool                               { return !s.written("every") }
+
+// find is a binary search without a function to compare with, since each detection needs one.
+func (state *sensorState) find(id sim.EntityID) (at int, held bool) {
+	for end := len(state.Held); at < end; {
+		if middle := (at + end) / 2; state.Held[middle].ID < id {
+			at = middle + 1
+		} else {
+			end = middle
+		}
+	}
+	return at, at < len(state.Held) && state.Held[at].ID == id
+}
+
+func (state *sensorState) findLast(id sim.EntityID) (at int, kept bool) {
+	at, _ = state.find(id)
+	if len(state.Last) == len(state.Held) {
+		return at, at < len(state.Last) && state.Last[at].ID == id
+	}
+	// A fork has added the first rule that reads them.
+	return slices.BinarySearchFunc(state.Last, id, func(c platform.Contact, id sim.EntityID) int { return cmp.Compare(c.ID, id) })
+}
+
+// detect notes a detection, and raises its signals.
+func (s *sensor) detect(p *platform.Platform, state *sensorState, other *sim.Seen) {
+	at, held := state.find(other.ID)
+	t := p.Template()
+	keeps := s.contacts.Used() || s.nearest.Used() || s.lost.Heard(t)
+	if keeps || s.detected.Heard(t) || !held && s.found.Heard(t) {
+		c := p.Contact(other)
+		if s.RangeError > 0 || s.BearingError > 0 {
+			s.blur(p, &c)
+		}
+		if !held {
+			s.found.Raise(p, c)
+		}
+		if s.detected.Raise(p, c); keeps {
+			state.keep(c)
+		}
+	}
+	if held {
+		state.Held[at].Missed = 0
+	} else {
+		state.Held = slices.Insert(state.Held, at, heldContact{ID: other.ID})
+	}
+}
+
+func (state *sensorState) keep(c platform.Contact) {
+	if at, kept := state.findLast(c.ID); kept {
+		state.Last[at] = c
+	} else {
+		state.Last = slices.Insert(state.Last, at, c)
+	}
+}
+
+// blur adds the errors of measurement to a contact.
+func (s *sensor) blur(p *platform.Platform, c *platform.Contact) {
+	w, own := p.World(), p.Position()
+	own.Z = c.Position.Z
+	bearing := p.Rand().Normal(w.Bearing(own, c.Position), s.BearingError)
+	distance := max(p.Rand().Normal(w.Space().Distance(own, c.Position), s.RangeError), 0)
+	c.Position = w.Ahead(own, bearing, distance)
+	c.Distance = w.Space().Distance(p.Position(), c.Position)
+	if m := &c.Motion; m.Start < c.Time {
+		// One that has stopped keeps no velocity, or it would seem to have moved on.
+		m.Vel, m.Start, m.Stop = w.Space().Velocity(*m, c.Time), c.Time, max(m.Stop, c.Time)
+	}
+	c.Motion.From = c.Position
+}
+
+// lose forgets the contacts that have been missed at least so many times.
+func (s *sensor) lose(p *platform.Platform, state *sensorState, missed int) {
+	held, last, next := 0, 0, 0
+	for _, h := range state.Held {
+		kept := next < len(state.Last) && state.Last[next].ID == h.ID
+		switch {
+		case h.Missed < missed:
+			state.Held[held] = h
+			if held++; kept {
+				state.Last[last] = state.Last[next]
+				last++
+			}
+		case kept:
+			s.lost.Raise(p, s.current(p, state.Last[next]))
+		}
+		if kept {
+			next++
+		}
+	}
+	state.Held, state.Last = state.Held[:held], state.Last[:last]
+}
+
+// current returns what the sensor knows of a contact: without scans, it follows it.
+func (s *sensor) current(p *platform.Platform, c platform.Contact) platform.Contact {
+	if s.watch != nil {
+		space := p.World().Space()
+		c.Time, c.Position = p.Now(), space.Position(c.Motion, p.Now())
+		c.Distance = space.Distance(p.Position(), c.Position)
+	}
+	return c
+}
+
+func (s *sensor) list(p *platform.Platform) []platform.Contact {
+	list := s.state.Of(p).Last
+	if s.watch != nil {
+		list = slices.Clone(list)
+		for i := range list {
+			list[i] = s.current(p, list[i])
+		}
+	}
+	return list
+}
+
+func (s *sensor) closest(p *platform.Platform) (best platform.Contact) {
+	for _, c := range s.state.Of(p).Last {
+		if c = s.current(p, c); best.ID == 0 || c.Distance < best.Distance {
+			best = c
+		}
+	}
+	return best
+}
+
+func (s *sensor) figures(p *platform.Platform) []platform.Figure {
+	if !s.slot.Working(p) {
+		return nil
+	}
+	state := s.state.Of(p)
+	cover := platform.Figure{Layer: "coverage", Radius: state.Range}
+	if s.Horizon {
+		cover.Radius = min(cover.Radius, horizonBetween(s.sight.raised(p.Position(), s.Height).Z, s.TargetHeight))
+	}
+	if s.weather != nil {
+		cover.Radius = min(cover.Radius, s.weather.At(p.Position(), p.Now()).Visibility)
+	}
+	if s.Sector < 360 {
+		cover.Width, cover.Bearing, cover.Relative = s.Sector, state.Direction, s.Relative
+	}
+	figures := []platform.Figure{cover}
+	for _, h := range state.Held {
+		figures = append(figures, platform.Figure{Layer: "contacts", To: h.ID})
+	}
+	return figures
+}
