@@ -18,6 +18,7 @@ func Parts() []platform.Part {
 		moverPart(),
 		drifterPart(),
 		steadyService(),
+		sensorPart(),
 		storePart(),
 		driverPart(),
 		gridService(),
