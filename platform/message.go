@@ -69,6 +69,14 @@ func (t *MessageType) New(p *Platform) Message {
 	return Message{Type: uint64(t.index), Sender: p.ID(), Sent: p.Now()}
 }
 
+// Fields returns the names of the fields that the scenario has declared.
+func (t *MessageType) Fields() (names []string) {
+	for _, f := range t.layout.Fields[standardFields:] {
+		names = append(names, f.Name)
+	}
+	return names
+}
+
 // Sends declares that the part makes messages of a type.
 func (s *Slot) Sends(t *MessageType) { s.world.sentByParts[t] = true }
 
@@ -138,11 +146,7 @@ func fieldType(node scenario.Node) script.Type {
 // compile compiles the call that makes a message.
 func (t *MessageType) compile(c *script.Call) *script.Expr {
 	fields := t.layout.Fields[standardFields:]
-	names := make([]string, len(fields))
-	for i, f := range fields {
-		names[i] = f.Name
-	}
-	c.Takes(names...)
+	c.Takes(t.Fields()...)
 	t.made = append(t.made, c.Place)
 	memory := c.Reserve(int(t.layout.Size / 8))
 	var stores []func(*script.Frame)
