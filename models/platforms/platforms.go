@@ -27,6 +27,7 @@ func Parts() []platform.Part {
 		monitorPart(),
 		failurePart(),
 		machinePart(),
+		trackerPart(),
 	}
 }
 
