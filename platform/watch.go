@@ -130,7 +130,8 @@ type Zone struct {
 	// Test reports whether another platform is in the zone, and the next time at which that may
 	// change if both keep their motions. If it is nil, the zone is all within Radius.
 	Test func(p *Platform, other *sim.Seen) (inside bool, until sim.Time)
-	// Entered and Left are called at the exact tick. Left gets nil for a platform that is gone.
+	// Entered and Left are called at the exact tick, but up to a lookahead later for a change that
+	// the other made before it could see this platform. Left gets nil for a platform that is gone.
 	// Neither may call Platform.Near.
 	Entered func(p *Platform, other *sim.Seen)
 	Left    func(p *Platform, id sim.EntityID, other *sim.Seen)

@@ -71,7 +71,7 @@ func sensorPart() platform.Part {
 		Doc: "With every, it scans, and misses what passes between two scans. Without, it finds and loses a platform at " +
 			"the exact tick, also at the edge of a sector and at the horizon, and detects it again whenever that changes its " +
 			"motion, status or the like; probability, inverse-cube, terrain and visibility need scans. " +
-			"Others are seen one lookahead late. A sensor that stops working loses all contacts.\n\n" +
+			"Others are seen one lookahead late, and what they do within a lookahead of the sensor's own appearing up to two. A sensor that stops working loses all contacts.\n\n" +
 			"With a sweep width W, definite-range sees all within W/2. Under inverse-cube, a scan detects a target at the " +
 			"distance r with the probability 1 - exp(-W² v T / (8π r³)), where T is the period and v is sweep_speed. " +
 			"Its range is 25 W by default, which cuts off 1 % of W.\n\n" +
