@@ -37,7 +37,7 @@ func (w *World) addWatcher(v *watcher) *watcher {
 // derive sets reach and period. Others are seen a lookahead late, and are told a lookahead late.
 func (v *watcher) derive(w *World, speed float64) {
 	v.reach, v.period = min(v.radius, w.everywhere), sim.Forever
-	if speed == 0 || v.radius >= w.everywhere {
+	if speed == 0 || v.radius > w.everywhere {
 		return
 	}
 	late := fp.Unfused(2 * w.lookahead.Seconds())
@@ -179,15 +179,28 @@ func (s *Slot) Watch(z Zone) *Watch {
 
 // Within is the Zone.Test of a circle around the platform.
 func (p *Platform) Within(other *sim.Seen, radius float64) (inside bool, until sim.Time) {
-	return p.within(*other.Motion, radius)
+	// The search ends after the next review, or it would follow two motions for many laps of a
+	// torus or the earth.
+	var period sim.Duration
+	for _, v := range p.template.watchers {
+		period = max(period, v.period)
+	}
+	own, its, end := p.core.Motion, *other.Motion, p.Now().Add(cmp.Or(period, sim.Forever)).Add(1)
+	own.Stop, its.Stop = min(own.Stop, end), min(its.Stop, end)
+	inside, until = p.between(own, its, radius)
+	return inside, min(until, end)
 }
 
 func (p *Platform) within(other sim.Motion, radius float64) (inside bool, until sim.Time) {
+	return p.between(p.core.Motion, other, radius)
+}
+
+func (p *Platform) between(a, b sim.Motion, radius float64) (inside bool, until sim.Time) {
 	space := p.world.space
-	if until = space.NextWithin(p.core.Motion, other, radius, p.Now()); until > p.Now() {
+	if until = space.NextWithin(a, b, radius, p.Now()); until > p.Now() {
 		return false, until
 	}
-	return true, space.NextBeyond(p.core.Motion, other, radius, p.Now())
+	return true, space.NextBeyond(a, b, radius, p.Now())
 }
 
 // Inside yields the platforms in the zone, by ID.
