@@ -14,7 +14,7 @@ type sensorSettings struct {
 
 	Sector    float64         `unit:"deg" default:"360 deg" above:"0 deg" max:"360 deg" doc:"the width of the sector that it sees"`
 	Direction platform.Number `unit:"deg" default:"0 deg" doc:"the middle of the sector at the start, clockwise"`
-	Relative  bool            `default:"true" doc:"whether the direction counts from the platform's course, or else from north"`
+	Relative  bool            `default:"true" doc:"whether the direction counts from the platform's course, which at rest is its last one, or else from north"`
 
 	Every     platform.Number `unit:"s" above:"0 s" optional:"yes" doc:"the time between scans; without it, entries and exits have their exact times"`
 	First     platform.Number `unit:"s" min:"0 s" optional:"yes" doc:"the time from starting to work to the first scan; one period by default"`
@@ -62,6 +62,8 @@ type sensor struct {
 	weather platform.Weather
 	watch   *platform.Watch
 	scan    sim.Event[sim.None]
+	// facing is the platform's last motion over the ground, if the sector turns with it.
+	facing platform.State[sim.Motion]
 }
 
 func sensorPart() platform.Part {
@@ -100,6 +102,9 @@ func installSensor(slot *platform.Slot, set *sensorSettings) {
 			state.Range = set.Range.Of(p)
 		}
 	})
+	if s.Sector < 360 && s.Relative {
+		s.keepFacing()
+	}
 	if slot.Draw(s.figures); s.Follows() {
 		s.installWatch(reach)
 	} else {
@@ -329,7 +334,10 @@ func (s *sensor) figures(p *platform.Platform) []platform.Figure {
 		cover.Radius = min(cover.Radius, s.weather.At(p.Position(), p.Now()).Visibility)
 	}
 	if s.Sector < 360 {
-		cover.Width, cover.Bearing, cover.Relative = s.Sector, state.Direction, s.Relative
+		cover.Width, cover.Bearing = s.Sector, state.Direction
+		if cover.Relative = s.Relative && hasCourse(p); s.Relative && !cover.Relative {
+			cover.Bearing += s.course(p, p.Now())
+		}
 	}
 	figures := []platform.Figure{cover}
 	for _, h := range state.Held {

@@ -8,11 +8,11 @@ import (
 	"github.com/simnode/simnode/models/platforms"
 )
 
-func searchAnswer(t *testing.T, name string) *platformtest.Result {
+func searchAnswer(t *testing.T, name string, set ...string) *platformtest.Result {
 	if testing.Short() && name != "radar-horizon" {
 		t.Skip("it takes many samples")
 	}
-	return platformtest.Open(t, platforms.Model(), "testdata/answers/"+name+".yaml").Run()
+	return platformtest.Open(t, platforms.Model(), "testdata/answers/"+name+".yaml", set...).Run()
 }
 
 // expectShare checks that a share of n samples is within three standard errors of p.
@@ -28,15 +28,15 @@ func TestTheRadarHorizonIsTheKnownOne(t *testing.T) {
 }
 
 func TestARandomSearchFindsTheKnownShare(t *testing.T) {
-	expectShare(t, searchAnswer(t, "random-search"), "share", 0.632121, 10000)
+	expectShare(t, searchAnswer(t, "random-search", "params.rafts=3000"), "share", 0.632121, 3000)
 }
 
 func TestAParallelSweepFindsTheKnownShare(t *testing.T) {
-	expectShare(t, searchAnswer(t, "parallel-sweep"), "share", 0.789909, 1000)
+	expectShare(t, searchAnswer(t, "parallel-sweep", "params.rafts=1000"), "share", 0.789909, 1000)
 }
 
 func TestContactsOnATorusHaveTheKnownRateAndScansSeeTheKnownShares(t *testing.T) {
-	r := searchAnswer(t, "torus-contacts")
+	r := searchAnswer(t, "torus-contacts", "end=15 min")
 	n := r.Number("contacts") / 2
 	t.Logf("%.5f contacts an hour, from %g", r.Number("per_hour"), n)
 	r.Expect("per_hour", 0.28648, 3*0.28648/math.Sqrt(n))

@@ -4,7 +4,6 @@ import (
 	"math"
 	"slices"
 
-	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -15,8 +14,6 @@ import (
 // the earth, and that to the horizon is concave.
 
 const (
-	// edgeWidth, in metres, keeps what moves along an edge inside, whatever the rounding.
-	edgeWidth = 1e-6
 	// shallowest is the depth in metres of a stay that may be missed.
 	shallowest = 1e-7
 	// longestSearch is short enough for a margin to bend only one way on the earth.
@@ -80,29 +77,6 @@ func steadyUntil(m *sim.Motion, height float64, now sim.Time) sim.Time {
 		}
 	}
 	return until
-}
-
-// edges returns how far another platform is at a time from the lines through the two edges of the
-// sector, in metres that are positive on the side of the sector.
-func (s *sensor) edges(p *platform.Platform, state *sensorState, other *sim.Motion, t sim.Time) [2]float64 {
-	w := p.World()
-	from, to := w.Space().Position(p.Motion(), t), w.Space().Position(*other, t)
-	to.Z = from.Z
-	off, distance := w.Bearing(from, to)-state.Direction, w.Space().Distance(from, to)
-	if s.Relative {
-		off -= w.Course(p.Motion(), t)
-	}
-	half := fp.Unfused(s.Sector / 2)
-	return [2]float64{
-		fp.Unfused(distance*fp.Sin((half+off)*(math.Pi/180))) + edgeWidth,
-		fp.Unfused(distance*fp.Sin((half-off)*(math.Pi/180))) + edgeWidth}
-}
-
-func (s *sensor) inSector(edges [2]float64) bool {
-	if s.Sector > 180 {
-		return edges[0] >= 0 || edges[1] >= 0
-	}
-	return edges[0] >= 0 && edges[1] >= 0
 }
 
 // nextSignChange returns the first tick after from at which a margin that bends only one way has

@@ -86,6 +86,8 @@ func (ridge) Clear(from, to sim.Vec) bool {
 // fog lifts after a minute.
 type fog struct{}
 
+func (fog) Strongest() (wind, current float64) { return 0, 0 }
+
 func (fog) At(_ sim.Vec, when sim.Time) platform.Conditions {
 	if lifts := sim.Time(sim.Minute); when < lifts {
 		return platform.Conditions{Visibility: 450, Until: lifts}
@@ -185,6 +187,23 @@ platforms: [{template: post}, {template: thing, name: mast, at: [-300 m, 100 m]}
 	}
 }
 
+func TestASectorKeepsItsDirectionWhenItsPlatformStops(t *testing.T) {
+	r := sensing(t, `
+end: 1 min
+templates:
+  car:
+    parts: {move: {is: mover, speed: 10 m/s}, eye: {is: sensor, range: 500 m, sector: 20 deg}}
+    rules:
+      - {on: start, do: "move.go(point(200 m, 0 m))"}
+      - {on: eye.found, do: "observe(found, now)"}
+      - {on: eye.lost, do: count(lost)}
+  thing: {}
+platforms: [{template: car}, {template: thing, at: [600 m, 0 m]}, {template: thing, at: [200 m, 300 m]}]
+`).Run()
+	r.Expect("found.sum", 10, 1e-6)
+	r.Expect("lost", 0, 0)
+}
+
 func TestWhatMovesAlongTheEdgeOfASectorIsFoundOnce(t *testing.T) {
 	for _, space := range []string{"", "space: {kind: earth}"} {
 		r := sensing(t, `
@@ -202,6 +221,16 @@ platforms: [{template: post}, {template: mobile}]
 		r.Expect("found", 1, 0)
 		r.Expect("lost", 0, 0)
 	}
+}
+
+func TestExactTimesNeedRoomOnATorus(t *testing.T) {
+	sensing(t, `
+end: 1 min
+space: {kind: torus, size: [1 km, 1 km]}
+templates:
+  walker: {parts: {move: {is: rails, speed: 1 m/s}, eye: {is: sensor, range: 500 m}}}
+platforms: [{template: walker}]
+`).Refused("cannot be watched on so small a torus")
 }
 
 func TestASensorRefusesWhatItCannotDo(t *testing.T) {

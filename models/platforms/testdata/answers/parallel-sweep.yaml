@@ -1,23 +1,23 @@
 # Parallel tracks at a spacing S find erf(sqrt(pi) W / 2S) of the targets under the inverse cube
-# law: 0.789909 if the sweep width W is S. The formula is for endless tracks on all sides and no limit
-# to the range, so the search is far larger than the place of the rafts, and the range is long.
+# law: 0.789909 if the sweep width W is S. The formula is for endless tracks on all sides, so the
+# rafts are in the middle of the search; its edges take about 0.003 from the share.
 model: platforms
-end: 30 h
-params: {rafts: 1000}
+end: 5 h
+params: {rafts: 10000}
 areas:
-  box: {west: -50 km, east: 50 km, south: -50 km, north: 50 km}
+  box: {west: -20 km, east: 20 km, south: -20 km, north: 20 km}
   middle: {west: -2 km, east: 2 km, south: -2 km, north: 2 km}
 templates:
   aircraft:
     parts:
       move: {is: mover, speed: 100 m/s}
-      eye: {is: sensor, law: inverse-cube, sweep_width: 1 km, range: 100 km, every: 2 s, lose_after: never}
+      eye: {is: sensor, law: inverse-cube, sweep_width: 1 km, every: 3 s, lose_after: never}
     rules:
       - {on: start, do: "move.sweep(box, 1 km)"}
       - {on: eye.found, do: count(found)}
       - {on: move.arrived, do: eye.switch_off()}
   raft: {}
 platforms:
-  - {template: aircraft, at: [-50 km, -50 km]}
+  - {template: aircraft, at: [-20 km, -20 km]}
   - {template: raft, count: params.rafts, in: middle}
 results: {share: found / params.rafts}
