@@ -33,7 +33,7 @@ func (t *template) details() func(sim.EntityID, *core, sim.Time) []sim.DetailGro
 	attributes := make([][]detail, len(t.slots))
 	for i, s := range t.slots {
 		for _, m := range s.members {
-			if m.args == nil && !m.standard {
+			if m.args == nil && !m.standard && (m.used || !m.onDemand) {
 				attributes[i] = append(attributes[i], detail{m.name, m.expr()})
 			}
 		}

@@ -30,6 +30,7 @@ func lampPart() platform.Part {
 		platform.Attribute(s, "moths", "", "", func(p *platform.Platform) []moth { return []moth{{p.ID(), 0.5}} })
 		platform.Attribute(s, "nearest", "", "", func(*platform.Platform) moth { return moth{} })
 		platform.Attribute(s, "largest", "", "", func(p *platform.Platform) moth { return moth{p.ID(), 2} })
+		platform.Attribute(s, "unasked", "", "", func(*platform.Platform) int { return 0 }).OnDemand()
 		s.Draw(func(p *platform.Platform) []platform.Figure {
 			return []platform.Figure{
 				{Layer: "routes", Points: state.Of(p).Way[:1]}, {To: p.ID() + 1}, {},
@@ -120,6 +121,9 @@ func TestTheViewShowsEachPartAsItIsAtTheTime(t *testing.T) {
 		got := "|"
 		for _, f := range a.Entity.State {
 			got += f.Name + "=" + f.Value + f.Unit + "|"
+		}
+		if strings.Contains(got, "unasked") {
+			t.Errorf("at %d s: an attribute that is not kept is in %s", c.at, got)
 		}
 		for want := range strings.SplitSeq(c.details, "|") {
 			if !strings.Contains(got, "|"+want+"|") {

@@ -22,7 +22,8 @@ type Member struct {
 	compile func(c *script.Call) *script.Expr
 	// standard is set if every part has the member.
 	standard bool
-	used     bool
+	// used is set if a script names it, and onDemand if it has a value only then.
+	used, onDemand bool
 
 	drifts  bool
 	rate    func(*script.Frame) float64
@@ -146,8 +147,14 @@ func (m *Member) OnUse(f func(Use)) *Member {
 	return m
 }
 
-// Used reports whether a script names the member, so that a part need not keep what nobody reads.
-// It is for handlers.
+// OnDemand says that the part keeps what the attribute needs only if it is Used. The live view
+// leaves it out otherwise.
+func (m *Member) OnDemand() *Member {
+	m.onDemand = true
+	return m
+}
+
+// Used reports whether a script names the member. It is for handlers.
 func (m *Member) Used() bool { return m.used }
 
 // expr compiles the member's name.
