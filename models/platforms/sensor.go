@@ -176,8 +176,8 @@ func (s *sensor) declareNames() {
 	platform.Attribute(s.slot, "range", "m", "how far it sees at most", func(p *platform.Platform) float64 { return s.state.Of(p).Range })
 	platform.Attribute(s.slot, "direction", "deg", "the middle of the sector", func(p *platform.Platform) float64 { return s.state.Of(p).Direction })
 	platform.Attribute(s.slot, "count", "", "how many platforms it holds", func(p *platform.Platform) int { return len(s.state.Of(p).Held) })
-	s.contacts = platform.Attribute(s.slot, "contacts", "", "the platforms that it holds, as last detected or, without scans, as they are", s.list)
-	s.nearest = platform.Attribute(s.slot, "nearest", "", "the contact with the least distance; its id is nobody if there is none", s.closest)
+	s.contacts = platform.Attribute(s.slot, "contacts", "", "the platforms that it holds, as last detected or, without scans, as they are", s.list).OnDemand()
+	s.nearest = platform.Attribute(s.slot, "nearest", "", "the contact with the least distance; its id is nobody if there is none", s.closest).OnDemand()
 	if s.Follows() {
 		s.contacts.Drifts()
 		s.nearest.Drifts()

@@ -68,17 +68,17 @@ platforms: [{template: post}, {template: mobile, name: car, at: [-1 km, 300 m]}]
 	}
 }
 
-// ridge is a wall along x = 500 m that is 100 m high, with a plateau of 300 m beyond y = 1 km.
-type ridge struct{}
+// wall stands along x = 500 m and is 100 m high, with a plateau of 300 m beyond y = 1 km.
+type wall struct{}
 
-func (ridge) Height(at sim.Vec) float64 {
+func (wall) Height(at sim.Vec) float64 {
 	if at.Y > 1000 {
 		return 300
 	}
 	return 0
 }
 
-func (ridge) Clear(from, to sim.Vec) bool {
+func (wall) Clear(from, to sim.Vec) bool {
 	share := (500 - from.X) / (to.X - from.X)
 	return !(share > 0 && share < 1) || from.Z+share*(to.Z-from.Z) > 100
 }
@@ -97,7 +97,7 @@ func (fog) At(_ sim.Vec, when sim.Time) platform.Conditions {
 
 func surroundings() []platform.Part {
 	return []platform.Part{
-		platform.DefineService(platform.About{Name: "ridge", Role: platform.TerrainRole}, func(s *platform.Slot, _ *struct{}) { s.Provide(ridge{}) }),
+		platform.DefineService(platform.About{Name: "wall", Role: platform.TerrainRole}, func(s *platform.Slot, _ *struct{}) { s.Provide(wall{}) }),
 		platform.DefineService(platform.About{Name: "fog", Role: platform.WeatherRole}, func(s *platform.Slot, _ *struct{}) { s.Provide(fog{}) })}
 }
 
@@ -112,7 +112,7 @@ func TestTerrainAndFogHideTargets(t *testing.T) {
 	} {
 		r := sensing(t, `
 end: 2 min
-services: {ground: ridge, air: fog}
+services: {ground: wall, air: fog}
 templates:
   post:
     parts: {eye: {is: sensor, range: 5 km, every: 10 s, `+settings+`}}
@@ -240,7 +240,7 @@ func TestASensorRefusesWhatItCannotDo(t *testing.T) {
 		{"", "range: 1 km, probability: 0.5", "probability: with this, the times of entry and exit cannot be exact"},
 		{"", "law: inverse-cube, sweep_width: 1 km", "law: with this, the times"},
 		{"services: {air: fog}", "range: 1 km, visibility: true", "visibility: with this, the times"},
-		{"services: {ground: ridge}", "range: 1 km", "with terrain, the times"},
+		{"services: {ground: wall}", "range: 1 km", "with terrain, the times"},
 		{"", "range: 1 km, every: 1 s, terrain: true", "post.eye needs a terrain"},
 		{"", "range: 1 km, every: 1 s, visibility: true", "post.eye needs a weather"},
 		{"", "law: inverse-cube, every: 1 s", "a law needs a sweep_width"},
