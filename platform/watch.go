@@ -179,28 +179,22 @@ func (s *Slot) Watch(z Zone) *Watch {
 
 // Within is the Zone.Test of a circle around the platform.
 func (p *Platform) Within(other *sim.Seen, radius float64) (inside bool, until sim.Time) {
+	return p.within(*other.Motion, radius)
+}
+
+func (p *Platform) within(its sim.Motion, radius float64) (inside bool, until sim.Time) {
 	// The search ends after the next review, or it would follow two motions for many laps of a
 	// torus or the earth.
 	var period sim.Duration
 	for _, v := range p.template.watchers {
 		period = max(period, v.period)
 	}
-	own, its, end := p.core.Motion, *other.Motion, p.Now().Add(cmp.Or(period, sim.Forever)).Add(1)
+	space, own, end := p.world.space, p.core.Motion, p.Now().Add(cmp.Or(period, sim.Forever)).Add(1)
 	own.Stop, its.Stop = min(own.Stop, end), min(its.Stop, end)
-	inside, until = p.between(own, its, radius)
-	return inside, min(until, end)
-}
-
-func (p *Platform) within(other sim.Motion, radius float64) (inside bool, until sim.Time) {
-	return p.between(p.core.Motion, other, radius)
-}
-
-func (p *Platform) between(a, b sim.Motion, radius float64) (inside bool, until sim.Time) {
-	space := p.world.space
-	if until = space.NextWithin(a, b, radius, p.Now()); until > p.Now() {
-		return false, until
+	if until = space.NextWithin(own, its, radius, p.Now()); until > p.Now() {
+		return false, min(until, end)
 	}
-	return true, space.NextBeyond(a, b, radius, p.Now())
+	return true, min(space.NextBeyond(own, its, radius, p.Now()), end)
 }
 
 // Inside yields the platforms in the zone, by ID.

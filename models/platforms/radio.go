@@ -6,7 +6,6 @@ import (
 
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
-	"github.com/simnode/simnode/spatial"
 )
 
 type radioSettings struct {
@@ -59,11 +58,11 @@ type waitingPacket struct {
 }
 
 type radio struct {
-	slot    *platform.Slot
-	set     *radioSettings
-	state   platform.State[radioState]
-	inbox   *platform.Inbox
-	terrain platform.Terrain
+	slot  *platform.Slot
+	set   *radioSettings
+	state platform.State[radioState]
+	inbox *platform.Inbox
+	sight lineOfSight
 	// network is the fixed one, unless there is a variable.
 	network  platform.Text
 	variable func(*platform.Platform) platform.Text
@@ -95,11 +94,12 @@ func installRadio(slot *platform.Slot, set *radioSettings) {
 	r.arrive = platform.DefineEvent(slot, "arrive", sim.Interaction, r.receive)
 	slot.Provide(r)
 	if !r.wired() {
+		r.sight.horizon = set.Horizon || set.Range.Word() == "horizon"
 		r.retry = platform.DefineEvent(slot, "send", sim.Interaction, func(p *platform.Platform, k waitingPacket) {
 			r.spread(p, k.Packet, k.Since)
 		})
 		if set.Terrain != "none" {
-			r.terrain, _ = platform.Find[platform.Terrain](slot, platform.TerrainRole, "terrain")
+			r.sight.terrain, _ = platform.Find[platform.Terrain](slot, platform.TerrainRole, "terrain")
 		}
 	}
 	r.declareLimits()
@@ -211,11 +211,12 @@ func (r *radio) appendReceivers(list []receiver, p *platform.Platform, k *packet
 		}
 		return list
 	}
-	from, near := r.antennaAt(p.Position(), r.set.Antenna), r.inRange(p, k, audience)
+	from, near := r.sight.raised(p.Position(), r.set.Antenna), r.inRange(p, k, audience)
 	for i := range near {
 		other := &near[i]
 		for _, to := range audience.radios {
-			if to.slot.Template() == p.World().TemplateOf(other) && to.wants(other.ID, k) && r.inSight(from, other, to.set.Antenna) {
+			if to.slot.Template() == p.World().TemplateOf(other) && to.wants(other.ID, k) &&
+				r.sight.clear(from, r.sight.raised(other.Position, to.set.Antenna), other.Distance) {
 				list = append(list, receiver{to, other.ID, other.Distance})
 			}
 		}
@@ -256,28 +257,6 @@ func (r *radio) inRange(p *platform.Platform, k *packet, a *radioAudience) []sim
 		return []sim.Seen{other}
 	}
 	return nil
-}
-
-func (r *radio) antennaAt(at sim.Vec, height float64) sim.Vec {
-	if r.terrain != nil {
-		at.Z = max(at.Z, r.terrain.Height(at))
-	}
-	at.Z += height
-	return at
-}
-
-// inSight reports whether the horizon and the terrain let an antenna reach that of a platform.
-func (r *radio) inSight(from sim.Vec, other *sim.Seen, height float64) bool {
-	to := r.antennaAt(other.Position, height)
-	if (r.set.Horizon || r.set.Range.Word() == "horizon") && other.Distance > radioHorizon(from.Z)+radioHorizon(to.Z) {
-		return false
-	}
-	return r.terrain == nil || r.terrain.Clear(from, to)
-}
-
-// radioHorizon returns the distance to the horizon from a height, on an earth of 4/3 its radius.
-func radioHorizon(height float64) float64 {
-	return math.Sqrt(2 * 4.0 / 3 * spatial.EarthRadius * max(height, 0))
 }
 
 func (r *radio) receive(p *platform.Platform, k packet) {

@@ -242,8 +242,17 @@ func (s *sensor) detect(p *platform.Platform, state *sensorState, other *sim.See
 	if held {
 		state.Held[at].Missed = 0
 	} else {
-		state.Held = slices.Insert(state.Held, at, heldContact{ID: other.ID})
+		state.Held = slices.Insert(withRoom(state.Held), at, heldContact{ID: other.ID})
 	}
+}
+
+// withRoom returns a list that can take another contact. It grows by a quarter rather than
+// doubling, since these lists are much of the memory of a crowd.
+func withRoom(held []heldContact) []heldContact {
+	if len(held) < cap(held) {
+		return held
+	}
+	return append(make([]heldContact, 0, len(held)+len(held)/4+2), held...)
 }
 
 func (state *sensorState) keep(c platform.Contact) {
@@ -322,9 +331,6 @@ func (s *sensor) closest(p *platform.Platform) (best platform.Contact) {
 }
 
 func (s *sensor) figures(p *platform.Platform) []platform.Figure {
-	if !s.slot.Working(p) {
-		return nil
-	}
 	state := s.state.Of(p)
 	cover := platform.Figure{Layer: "coverage", Radius: state.Range}
 	if s.Horizon {

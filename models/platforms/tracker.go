@@ -160,6 +160,15 @@ func (t *tracker) declareNames() {
 		}
 		return track{}
 	}).Drifts()
+	platform.Command(t.slot, "drop", "ends the track of a platform, if it has one", func(p *platform.Platform, a whom) {
+		state := t.state.Of(p)
+		if at, known := state.find(a.ID); known {
+			if state.Tracks[at].Confirmed {
+				t.raise(p, t.dropped, &state.Tracks[at])
+			}
+			state.Tracks = slices.Delete(state.Tracks, at, at+1)
+		}
+	})
 	t.slot.Draw(func(p *platform.Platform) (lines []platform.Figure) {
 		for k := range t.state.Of(p).confirmed {
 			lines = append(lines, platform.Figure{Layer: "tracks", Points: []sim.Vec{k.predicted(p).Position}})
