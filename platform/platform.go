@@ -15,7 +15,7 @@ type core struct {
 	Motion sim.Motion
 	Public public
 	Parent sim.EntityID
-	// Shown is when the platform started, or last ceased to be hidden.
+	// Shown is when the platform started, or was last hidden or shown.
 	Shown sim.Time
 	// Given has a bit for each variable that the platform was made with.
 	Given uint64

@@ -83,4 +83,7 @@ func (p *Platform) setHidden(hidden bool) {
 			s.tellSwitch(p, !hidden)
 		}
 	}
+	for _, s := range p.template.guests {
+		s.tellSwitch(p, !hidden)
+	}
 }

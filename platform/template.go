@@ -49,6 +49,8 @@ type template struct {
 	public public
 	vars   []*variable
 	slots  []*Slot
+	// guests holds the slots from Slot.Guests that must be told of starts and switches.
+	guests []*Slot
 	// off has a bit for each part that starts switched off.
 	off     uint32
 	carries []cargo
@@ -378,9 +380,11 @@ func (t *template) start(c *sim.Context, state *core) {
 	for _, cargo := range t.carries {
 		*cargo.aboard(p) = cargo.initial
 	}
-	for _, s := range t.slots {
-		for _, start := range s.start {
-			start(p)
+	for _, slots := range [...][]*Slot{t.slots, t.guests} {
+		for _, s := range slots {
+			for _, start := range s.start {
+				start(p)
+			}
 		}
 	}
 	for _, r := range t.rules {
