@@ -1,0 +1,234 @@
+package platforms
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/simnode/simnode/platform"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+)
+
+type effectorSettings struct {
+	Reach   platform.Number    `unit:"m" above:"0 m" doc:"how near the target must be when a use starts"`
+	Takes   platform.Number    `unit:"s" min:"0 s" default:"0 s" doc:"how long a use lasts; at least two lookaheads, or four if it is exclusive"`
+	Stay    bool               `default:"false" doc:"whether the target must be in reach at the end too"`
+	Effect  string             `optional:"yes" doc:"the name of the event at the target; by default that of the part"`
+	Targets platform.Selection `optional:"yes" doc:"the templates, sides, groups and relations that it can act on; all by default"`
+
+	Removes bool                               `default:"false" doc:"whether it takes the target out of the run"`
+	Damage  platform.Formula[platform.Contact] `min:"0" optional:"yes" doc:"the strength that it takes from the target, which is \"it\""`
+	Gives   platform.Number                    `unit:"own" min:"0" optional:"yes" doc:"the most that it hands over from its store to that of the target"`
+	Into    string                             `optional:"yes" doc:"the target's store that receives it; by default the only one of that unit"`
+
+	Store string        `optional:"yes" doc:"the store for uses and gives, if there are several"`
+	Uses  scenario.Node `optional:"yes" doc:"what a use takes from that store, such as ammunition"`
+
+	Exclusive   bool                               `optional:"yes" doc:"whether only one at a time can work on a target with this effect; by default if it removes"`
+	Probability platform.Formula[platform.Contact] `min:"0" max:"1" optional:"yes" doc:"the chance of success; \"it\" is the target. Without it, an outcome service decides, if there is one"`
+	Outcome     string                             `optional:"yes" doc:"that service, if there are several"`
+
+	Every platform.Number `unit:"s" min:"0 s" optional:"yes" doc:"the period at which it uses itself on one of its targets in reach, unless it is busy"`
+	Pick  string          `enum:"nearest,random" default:"nearest" doc:"which of them it takes"`
+}
+
+// effector is one slot of that part. effector_use.go has the course of a use, and effect.go what
+// happens at the target.
+type effector struct {
+	*effectorSettings
+	slot  *platform.Slot
+	state platform.State[effectorState]
+	// next is the event of Every. Only an effector that repeats has that state.
+	next   platform.State[sim.Ref]
+	effect *effect
+
+	uses    platform.Number
+	store   platform.Store
+	outcome platform.Outcome
+	// receivers holds the store that Gives fills, for each template that has one.
+	receivers map[platform.Template]platform.Store
+	// givers are the effectors of the template that give from the same store, with this one.
+	givers []*effector
+
+	repeat, due, end sim.Event[sim.None]
+	stroke           sim.Event[stroke]
+	receipt          sim.Event[receipt]
+	ask, present     sim.Event[sim.Ref]
+	silence          sim.Event[sim.EntityID]
+
+	done    platform.Signal[effectDone]
+	missed  platform.Signal[effectMissed]
+	felt    platform.Signal[effectFelt]
+	reasons [missedByChance + 1]platform.Text
+}
+
+type effectDone struct {
+	Target sim.EntityID `param:"target" doc:"the platform that it has acted on"`
+	Amount float64      `param:"amount" unit:"own" doc:"the strength that it has taken or removed, or what it has handed over"`
+}
+
+type effectMissed struct {
+	Target sim.EntityID  `param:"target" doc:"the platform that it was to act on"`
+	Reason platform.Text `param:"reason" enum:"busy,stopped,empty,unfit,out_of_reach,gone,taken,chance" doc:"busy; stopped, or not working; empty store; unfit, as none of its targets or without a store to fill; out_of_reach; gone, or dormant; taken by another; chance"`
+}
+
+type effectFelt struct {
+	By       sim.EntityID      `param:"by" doc:"the platform that has acted"`
+	Template platform.Template `param:"template" doc:"its template"`
+	Side     platform.Side     `param:"side" doc:"its side"`
+	Amount   float64           `param:"amount" unit:"own" doc:"the strength that was taken or removed, or what was handed over"`
+}
+
+func effectorPart() platform.Part {
+	return platform.DefinePart(platform.About{
+		Name: "effector", Author: author, Version: 1,
+		Summary: "acts on another platform: rescues, destroys, damages or refuels it",
+		Doc: "A use ends with done, when its time is over, or with missed. Reach, chance and damage are computed when it starts. " +
+			"One lookahead before done, the target gets the event that effect names, and what one of removes, damage and gives says. " +
+			"Damage from many adds up, and a target whose strength is used up is removed. " +
+			"An exclusive use first claims its target: of simultaneous claims one wins by lot, and others miss until that use has ended. " +
+			"A use stops if the part ceases to work, except in its last two lookaheads. " +
+			"The share from an outcome service scales damage and gives, and is the chance of any other effect.",
+		Example: "{is: effector, reach: 30 m, takes: 4 min, effect: rescued, removes: true}",
+	}, installEffector)
+}
+
+func installEffector(slot *platform.Slot, set *effectorSettings) {
+	e := &effector{effectorSettings: set, slot: slot, state: platform.DefineState[effectorState](slot)}
+	set.Effect = cmp.Or(set.Effect, slot.Name())
+	set.Exclusive = set.Exclusive || set.Removes && !slot.Setting("exclusive").Exists()
+	e.declareNames()
+	e.declareEvents()
+	e.checkSettings()
+	e.findStores()
+	if !set.Probability.Given() {
+		e.outcome, _ = platform.Find[platform.Outcome](slot, platform.OutcomeRole, "outcome")
+	}
+	e.effect = joinEffect(e)
+	slot.Looks(set.Reach.Highest())
+	for _, n := range []platform.Number{set.Takes, set.Every} {
+		if least, _ := n.Range(); least > 0 {
+			slot.Delays(sim.FromSeconds(least) / e.lookaheads())
+		}
+	}
+	slot.OnSwitch(func(p *platform.Platform, working bool) {
+		if !working {
+			e.stop(p, sim.None{})
+		}
+	})
+	if set.Every.Given() {
+		e.installRepeat()
+	}
+	slot.Draw(func(p *platform.Platform) []platform.Figure {
+		if target := e.state.Of(p).Target; target != 0 {
+			return []platform.Figure{{Layer: "links", To: target}}
+		}
+		return nil
+	})
+}
+
+// lookaheads returns how many a use needs: there and back for the effect, and for a claim.
+func (e *effector) lookaheads() sim.Duration {
+	if e.Exclusive {
+		return 4
+	}
+	return 2
+}
+
+func (e *effector) declareNames() {
+	type target struct {
+		Target sim.EntityID `param:"target"`
+	}
+	slot := e.slot
+	e.done = platform.DefineSignal[effectDone](slot, "done", "a use has had its effect")
+	e.missed = platform.DefineSignal[effectMissed](slot, "missed", "a use has had no effect")
+	e.felt = platform.DefineCommonSignal[effectFelt](slot, e.Effect, "an effector has acted on the platform")
+	for i := range e.reasons {
+		e.reasons[i] = slot.World().Text(missReason(i).String())
+	}
+	platform.Command(slot, "use", "starts to act on a platform", func(p *platform.Platform, a target) { e.use(p, a.Target) })
+	platform.Command(slot, "stop", "gives up the use", e.stop)
+	platform.Attribute(slot, "busy", "", "whether a use is going on", e.busy)
+	platform.Attribute(slot, "target", "", "the target of that use, or nobody",
+		func(p *platform.Platform) sim.EntityID { return e.state.Of(p).Target })
+}
+
+func (e *effector) checkSettings() {
+	written := func(name string) bool { return e.slot.Setting(name).Exists() }
+	actions := slices.DeleteFunc([]string{"removes", "damage", "gives"}, func(name string) bool {
+		return !written(name) || name == "removes" && !e.Removes
+	})
+	if len(actions) > 1 {
+		e.slot.Setting(actions[1]).Key().Errorf("keep one", "an effector cannot have both %s and %s", actions[0], actions[1])
+	}
+	if written("probability") && written("outcome") {
+		e.slot.Setting("outcome").Key().Errorf("keep one", "an effector cannot have both probability and outcome")
+	}
+	if written("every") && !written("targets") {
+		e.slot.Setting("every").Key().Errorf("add, for example, \"targets: hostile\"", "it does not say what to act on")
+	}
+	if _, most := e.Every.Range(); e.Every.Given() && most == 0 {
+		e.slot.Setting("every").Errorf("", "expected more than 0 s")
+	}
+	for _, pair := range [][2]string{{"into", "gives"}, {"pick", "every"}} {
+		if written(pair[0]) && !written(pair[1]) {
+			e.slot.Setting(pair[0]).Key().Warnf("add "+pair[1]+", or remove it", "not used")
+		}
+	}
+	if written("store") && !written("uses") && !written("gives") {
+		e.slot.Setting("store").Key().Warnf("add uses or gives, or remove it", "not used")
+	}
+}
+
+// findStores finds the effector's own store, and those of its targets.
+func (e *effector) findStores() {
+	if !e.Uses.Exists() && !e.Gives.Given() {
+		return
+	}
+	var ok bool
+	if e.store, ok = platform.Need[platform.Store](e.slot, platform.StoreRole, "store"); !ok {
+		return
+	}
+	e.uses = e.slot.Number(e.Uses, e.store.Unit())
+	if _, most := e.uses.Range(); most < 0 {
+		e.Uses.Errorf("", "expected at least 0")
+	}
+	switch {
+	case !e.Gives.Given():
+	case e.slot.Unit() != e.store.Unit():
+		e.slot.Setting("gives").Errorf("write it in a unit like that of the store's capacity", "the store holds another quantity")
+	default:
+		e.findReceivers()
+	}
+}
+
+func (e *effector) installRepeat() {
+	e.next = platform.DefineState[sim.Ref](e.slot)
+	wait := func(p *platform.Platform) {
+		at := sim.Never
+		if e.slot.Working(p) {
+			at = p.Now().Add(max(e.Every.Duration(p), 1))
+		}
+		platform.Reschedule(p, e.repeat, e.next.Of(p), at)
+	}
+	// Its class lets it follow the end of a use at the same time.
+	e.repeat = platform.DefineEvent(e.slot, "repeat", sim.Planned, func(p *platform.Platform, _ sim.None) {
+		*e.next.Of(p) = sim.Ref{}
+		if wait(p); !e.busy(p) {
+			e.useOnAny(p)
+		}
+	})
+	e.slot.OnStart(wait)
+	e.slot.OnSwitch(func(p *platform.Platform, _ bool) { wait(p) })
+}
+
+func (e *effector) useOnAny(p *platform.Platform) {
+	near := slices.DeleteFunc(p.Near(e.Reach.Of(p), e.Targets), func(s sim.Seen) bool { return !e.canFill(p, &s) })
+	switch {
+	case len(near) == 0:
+	case e.Pick == "random":
+		e.start(p, &near[p.Rand().IntN(int64(len(near)))])
+	default:
+		e.start(p, &near[0])
+	}
+}
