@@ -28,6 +28,7 @@ func Parts() []platform.Part {
 		failurePart(),
 		machinePart(),
 		trackerPart(),
+		effectorPart(),
 	}
 }
 
