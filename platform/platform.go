@@ -56,6 +56,8 @@ type Platform struct {
 	depth int
 	// changed is set while what others see of the platform is not published.
 	changed, removed bool
+	// moved is set if the event has changed the motion.
+	moved bool
 	// spawns counts the platforms that the event has spawned.
 	spawns int
 }
@@ -76,7 +78,7 @@ const (
 // begin returns the platform of an event. Regions run side by side, so each takes its own.
 func (t *template) begin(c *sim.Context, state *core) *Platform {
 	p := t.world.spare.Get().(*Platform)
-	p.context, p.template, p.core, p.spawns = c, t, state, 0
+	p.context, p.template, p.core, p.spawns, p.moved = c, t, state, 0, false
 	p.frame.Now, p.frame.Rand, p.frame.Self, p.frame.Steps = c.Now(), c.Rand(), unsafe.Pointer(state), 0
 	return p
 }
@@ -157,7 +159,8 @@ func (p *Platform) reserve(size uintptr) unsafe.Pointer {
 }
 
 func (p *Platform) publish() {
-	if p.core.Hidden && !p.core.Motion.Moving() && p.context.Position() == p.Position() {
+	// The engine takes even a hidden platform's position from the motion that it has published.
+	if p.core.Hidden && !p.moved {
 		p.context.Hide()
 	} else if p.world.public.Publish(p.context, p.core.Motion, p.core.Public); p.core.Hidden {
 		p.context.Hide()
@@ -228,7 +231,10 @@ func (p *Platform) Position() sim.Vec { return p.world.space.Position(p.core.Mot
 
 // Move sets the motion. It must go on from where the platform is, no faster than Slot.Moves has
 // declared. If it stops, the part must have an event at that time.
-func (p *Platform) Move(m sim.Motion) { setPublic(p, &p.core.Motion, m) }
+func (p *Platform) Move(m sim.Motion) {
+	p.moved = p.moved || m != p.core.Motion
+	setPublic(p, &p.core.Motion, m)
+}
 
 // Remove takes the platform out of the run when the event ends.
 func (p *Platform) Remove() {
