@@ -27,11 +27,11 @@
 //	param:"name"     the name in scripts; a field without one is hidden from them
 //	unit:"m/s"       the base unit of a number; "own" stands for that of the part, as in "own/s"
 //	doc:"..."        what it means
+//	enum:"a,b"       the values of a Text; scripts may write them without quotes, and no other
 //
 // An embedded struct lends its fields. The arguments of a command are a record too, with the tags
 //
 //	default:"5 m"    the value if the argument is left out; with optional:"yes" it is zero
-//	enum:"a,b"       the allowed texts
 //	given:"name"     on a hidden bool: it is set if that argument was written
 //
 // # Order

@@ -126,7 +126,7 @@ func (s *Slot) layoutOf(t reflect.Type) *script.Layout {
 		}
 		if name := sf.Tag.Get("param"); name != "" {
 			f := s.fieldOf(sf.Type, sf.Tag.Get("unit"))
-			f.Name, f.Doc, f.Offset = name, sf.Tag.Get("doc"), sf.Offset
+			f.Name, f.Doc, f.Offset, f.Choices = name, sf.Tag.Get("doc"), sf.Offset, strings.Join(words(sf.Tag.Get("enum")), ",")
 			l.Fields = append(l.Fields, f)
 		}
 	})

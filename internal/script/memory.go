@@ -1,6 +1,7 @@
 package script
 
 import (
+	"strings"
 	"unsafe"
 
 	"github.com/simnode/simnode/sim"
@@ -28,6 +29,8 @@ type Field struct {
 	Type      Type
 	Offset    uintptr
 	Held      Held
+	// Choices lists the values of a text, between commas, if they are known.
+	Choices string
 }
 
 // Held says how a number is held in memory.
@@ -81,6 +84,9 @@ func (field Field) Load(in Memory) *Expr {
 		e.Bool = func(f *Frame) bool { return *(*bool)(unsafe.Add(in(f), at)) }
 	case kind == Handle:
 		e.Handle = func(f *Frame) uint64 { return *(*uint64)(unsafe.Add(in(f), at)) }
+		if field.Choices != "" {
+			e.Choices = strings.Split(field.Choices, ",")
+		}
 	case kind == Position:
 		e.Vec = func(f *Frame) sim.Vec { return *(*sim.Vec)(unsafe.Add(in(f), at)) }
 	case kind == Record:
