@@ -1,6 +1,9 @@
 package platform
 
-import "github.com/simnode/simnode/sim"
+import (
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+)
 
 // Guests calls install with a guest slot in each template, when all parts and rules are known.
 // Through it a part that acts on other platforms can give them a state, events and a watch, listen
@@ -32,6 +35,18 @@ func (s State[S]) Spawn(p *Platform, at sim.Vec, strength float64, value S) sim.
 
 // StrengthOf returns the strength that a template gives its platforms.
 func (w *World) StrengthOf(t Template) float64 { return w.templates[t-1].public.Strength }
+
+// Family returns the template that a node names and those that extend it, as far as there can be
+// platforms of them. It reports an unknown name.
+func (w *World) Family(name scenario.Node) (family []Template) {
+	d := w.definitionAt(name)
+	for _, t := range w.templates {
+		if d != nil && t.is(d.name) {
+			family = append(family, t.handle)
+		}
+	}
+	return family
+}
 
 // Since returns when the platform started, or was last hidden or shown.
 func (p *Platform) Since() sim.Time { return p.core.Shown }
