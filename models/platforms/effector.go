@@ -2,6 +2,7 @@ package platforms
 
 import (
 	"cmp"
+	"go/token"
 	"slices"
 
 	"github.com/simnode/simnode/platform"
@@ -108,7 +109,7 @@ func installEffector(slot *platform.Slot, set *effectorSettings) {
 	slot.Looks(set.Reach.Highest())
 	for _, n := range []platform.Number{set.Takes, set.Every} {
 		if least, _ := n.Range(); least > 0 {
-			slot.Delays(sim.FromSeconds(least) / e.lookaheads())
+			slot.Delays(max(sim.FromSeconds(least)/e.lookaheads(), 1))
 		}
 	}
 	slot.OnSwitch(func(p *platform.Platform, working bool) {
@@ -160,6 +161,9 @@ func (e *effector) checkSettings() {
 	})
 	if len(actions) > 1 {
 		e.slot.Setting(actions[1]).Key().Errorf("keep one", "an effector cannot have both %s and %s", actions[0], actions[1])
+	}
+	if written("effect") && !token.IsIdentifier(e.Effect) && !token.IsKeyword(e.Effect) {
+		e.slot.Setting("effect").Errorf("use letters, digits and _", "%q cannot name an event", e.Effect)
 	}
 	if written("probability") && written("outcome") {
 		e.slot.Setting("outcome").Key().Errorf("keep one", "an effector cannot have both probability and outcome")
