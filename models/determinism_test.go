@@ -30,6 +30,7 @@ func shipped() map[string]scenario.Options {
 		"grid-chain":     {},
 		"grid-fault":     {},
 		"grid-rts79":     {End: "10 d", Set: []string{"params.peak=3800 MW"}},
+		"lanchester":     {End: "4 min", Set: []string{"params.split=true", "params.blue=20", "params.red=12"}},
 		"phold":          {End: "4 s", Set: []string{"params.entities=600", "params.destinations=spatial"}},
 		"queue-network":  {End: "1 d", Set: []string{"params.urgent=0.3", "params.warmup=1 h"}},
 		"life-r-pentomino": {Set: []string{"params.generations=60", "params.report=[60]",

@@ -37,6 +37,7 @@ func All() []Example {
 			[]string{"data/rts79/units.csv", "data/rts79/load.csv", "data/rts79/README.md"}},
 		{"harbour", "platforms", "shore radars that track recorded vessels and report to a traffic centre, without Go",
 			[]string{"data/harbour/ais.csv", "data/harbour/README.md"}},
+		{"lanchester", "platforms", "two forces that meet and fight, as aggregates or as single units", nil},
 		{"life-r-pentomino", "life", "the r-pentomino in the Game of Life, until it settles", []string{"data/r-pentomino.rle"}},
 		{"phold", "phold", "the standard benchmark of parallel discrete-event simulation", nil},
 		{"queue-mm1", "queue", "one server at load 0.8, with 4 customers in the system on average", nil},

@@ -29,6 +29,8 @@ func Parts() []platform.Part {
 		machinePart(),
 		trackerPart(),
 		effectorPart(),
+		outcomePart(),
+		aggregatePart(),
 	}
 }
 
