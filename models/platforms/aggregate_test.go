@@ -75,6 +75,35 @@ platforms: [{template: column, at: camp}]
 	}
 }
 
+func TestLevelsSplitAndMergeInTurnAsAMarchPassesAnEnemy(t *testing.T) {
+	r := platformtest.New(t, platforms.Model(), `
+end: 1 h
+sides: {blue: {hostile: [red]}, red: {}}
+templates:
+  man: {parts: {move: {is: mover, speed: 5 m/s}}}
+  platoon:
+    extends: man
+    strength: 10
+    parts: {all: {is: aggregate, members: man, spread: 1 m, split_within: 1 km, merge_after: 5 min}}
+    rules: [{on: all.split, do: "observe(platoon_split, position.x)"}, {on: all.merged, do: "observe(platoon_merged, position.x)"}]
+  company:
+    extends: man
+    parts: {all: {is: aggregate, members: platoon, spread: 1 m, split_within: 2 km, merge_after: 1 min}}
+    rules:
+      - {on: start, do: move.head(90 deg)}
+      - {on: all.merged, do: "observe(merged, position.x); observe(whole, strength)"}
+      - {at: 59 min, do: "observe(pace, speed)"}
+  post: {}
+platforms: [{template: company, side: blue, strength: 25, at: [-3 km, 0 m]}, {template: post, side: red}]
+`).Run(4)
+	r.Expect("platoon_split.count", 3, 0)
+	r.Expect("platoon_split.mean", -1000, 1e-3)
+	r.Expect("platoon_merged.mean", 1000+5*300, 5)
+	r.Expect("merged.sum", 1000+5*360, 10) // split platoons have kept it from merging sooner
+	r.Expect("whole.sum", 25, 0)
+	r.Expect("pace.sum", 5, 1e-9)
+}
+
 // skirmish splits and merges three levels at random times, many of them a whole number of
 // lookaheads apart, under fire and with losses that rules make.
 const skirmish = `
