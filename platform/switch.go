@@ -77,6 +77,9 @@ func (p *Platform) setHidden(hidden bool) {
 	if p.core.Hidden == hidden {
 		return
 	}
+	if p.core.Shown != p.Now() {
+		p.core.Generation = 0
+	}
 	p.core.Hidden, p.core.Shown, p.changed = hidden, p.Now(), true
 	for _, s := range p.template.slots {
 		if (p.core.Off|p.core.Failed)&s.bit == 0 {

@@ -15,22 +15,11 @@ const author = "simnode"
 // Parts returns the built-in parts and services.
 func Parts() []platform.Part {
 	return []platform.Part{
-		moverPart(),
-		drifterPart(),
-		steadyService(),
-		sensorPart(),
-		storePart(),
-		driverPart(),
-		gridService(),
-		radioPart(),
-		heartbeatPart(),
-		monitorPart(),
-		failurePart(),
-		machinePart(),
-		trackerPart(),
-		effectorPart(),
-		outcomePart(),
-		aggregatePart(),
+		moverPart(), driverPart(), drifterPart(),
+		sensorPart(), trackerPart(),
+		radioPart(), heartbeatPart(), monitorPart(),
+		machinePart(), storePart(), effectorPart(), failurePart(), aggregatePart(),
+		gridService(), steadyService(), outcomePart(),
 	}
 }
 
