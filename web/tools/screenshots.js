@@ -1,10 +1,12 @@
-// Makes the pictures of docs/view.md. It needs pngquant, which makes them small.
+// Makes the pictures of docs/view.md and docs/platforms-examples.md. It needs pngquant, which makes them small.
+// Its arguments are a directory and the names of some pictures; the default is all, in the manual.
 import { execFileSync } from "node:child_process";
 import { mkdirSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { launch, servePaused, View } from "../test/harness.js";
 
 const directory = process.argv[2] ?? fileURLToPath(new URL("../../docs/images/view", import.meta.url));
+const only = process.argv.slice(3);
 
 async function play(view) {
   await view.choose("Pace", "real time");
@@ -24,7 +26,7 @@ async function chooseClosest(view) {
   await view.page.getByRole("list", { name: "Pending events" }).nth(1).waitFor();
 }
 
-/** Each is a name, an example, a time, the rest of the address, and what is done then. */
+/** Each is a name, an example with its flags, a time, the rest of the address, and what is done then. */
 const pictures = [
   ["airspace", "airspace-us", "14:00:00", "tab=plots"],
   ["closest", "airspace-us", "14:00:00", "tab=closest&layers=&theme=dark", chooseClosest],
@@ -37,12 +39,19 @@ const pictures = [
   ["wildfire", "wildfire", "0d 05:00:00", "layers="],
   ["traffic", "traffic-town", "00:10:00", "theme=dark"],
   ["phold", "phold", "5 s", "select=8000"],
+  ["rescue", "rescue", "00:50:00", "select=1&layers="],
+  ["harbour", "harbour", "00:20:00", "select=1&layers="],
+  ["survey", "survey", "00:14:00", "select=2&layers="],
+  ["lanchester", "lanchester --set params.split=true", "230 s", "tab=plots&layers="],
+  ["grid-chain", "grid-chain", "5.3 s", "select=3&layers="],
 ];
 
 mkdirSync(directory, { recursive: true });
 const browser = await launch();
 for (const [name, example, time, address, then] of pictures) {
-  const server = await servePaused(`${example}.yaml`, "--regions", example === "wolf-sheep" ? "1" : "4");
+  if (only.length > 0 && !only.includes(name)) continue;
+  const [scenario, ...flags] = example.split(" ");
+  const server = await servePaused(`${scenario}.yaml`, ...flags, "--regions", example === "wolf-sheep" ? "1" : "4");
   const view = await View.open(browser, `${server.url}#${address}`, { viewport: { width: 1200, height: 720 } });
   await view.goTo(time);
   await view.drawn();

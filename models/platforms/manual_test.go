@@ -1,0 +1,128 @@
+package platforms_test
+
+import (
+	"bytes"
+	"os"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/goccy/go-yaml"
+
+	"github.com/simnode/simnode/internal/platformtest"
+	"github.com/simnode/simnode/models/platforms"
+	"github.com/simnode/simnode/scenarios"
+)
+
+func readFile(t *testing.T, path string) []byte {
+	t.Helper()
+	data, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return data
+}
+
+func yamlBlocks(t *testing.T, page string) (blocks [][]byte) {
+	for _, g := range regexp.MustCompile("(?ms)^```yaml\n(.*?)^```$").FindAllSubmatch(readFile(t, "../../docs/"+page), -1) {
+		blocks = append(blocks, g[1])
+	}
+	return blocks
+}
+
+func parsedYAML(t *testing.T, text []byte) (tree map[string]any) {
+	if err := yaml.Unmarshal(text, &tree); err != nil {
+		t.Fatal(err)
+	}
+	return tree
+}
+
+// runWithoutWarnings runs a whole scenario, with the line that names the model.
+func runWithoutWarnings(t *testing.T, text []byte) *platformtest.Result {
+	t.Helper()
+	c := platformtest.New(t, platforms.Model(), strings.Replace(string(text), "model: platforms\n", "", 1))
+	if warnings := c.Load().Warnings; warnings != nil {
+		t.Error(warnings)
+	}
+	return c.Run()
+}
+
+func TestEveryStepOfTheTutorialRunsAndTheLastIsTheExample(t *testing.T) {
+	var file yaml.MapSlice
+	var text []byte
+	for step, block := range yamlBlocks(t, "platforms-tutorial.md") {
+		var more yaml.MapSlice
+		err := yaml.UnmarshalWithOptions(block, &more, yaml.UseOrderedMap())
+		if file = added(file, more); err == nil {
+			text, err = yaml.Marshal(file)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		if r := runWithoutWarnings(t, text); step > 0 && r.Number("found_after.count") == 0 {
+			t.Errorf("step %d finds no raft", step+1)
+		}
+	}
+	if !reflect.DeepEqual(parsedYAML(t, text), parsedYAML(t, readFile(t, "../../scenarios/rescue.yaml"))) {
+		t.Errorf("the tutorial ends with\n%s", text)
+	}
+}
+
+// added returns a file with the keys of a step, as the tutorial says to add them.
+func added(file, more yaml.MapSlice) yaml.MapSlice {
+	for _, item := range more {
+		switch i := slices.IndexFunc(file, func(o yaml.MapItem) bool { return o.Key == item.Key }); {
+		case i < 0:
+			file = append(file, item)
+		case item.Key == "areas" || item.Key == "templates":
+			file[i].Value = added(file[i].Value.(yaml.MapSlice), item.Value.(yaml.MapSlice))
+		default:
+			file[i] = item
+		}
+	}
+	return file
+}
+
+func TestTheFirstScenarioOfTheManualRuns(t *testing.T) {
+	if runWithoutWarnings(t, yamlBlocks(t, "platforms.md")[0]).Number("found_after.count") == 0 {
+		t.Error("no sheep is found")
+	}
+}
+
+func TestEveryExampleIsShortAndHasAPicture(t *testing.T) {
+	page := readFile(t, "../../docs/platforms-examples.md")
+	for _, e := range scenarios.All() {
+		lines := bytes.Count(readFile(t, "../../scenarios/"+e.Name+".yaml"), []byte("\n"))
+		if e.Model == "platforms" && (lines > 80 || !bytes.Contains(page, []byte("images/view/"+e.Name+".png"))) {
+			t.Errorf("%s has %d lines, or no picture", e.Name, lines)
+		}
+	}
+}
+
+func example(t *testing.T, name string, set ...string) *platformtest.Case {
+	return platformtest.Open(t, platforms.Model(), "../../scenarios/"+name+".yaml", set...)
+}
+
+func TestTheLifeboatRescuesNoMoreThanItHasFound(t *testing.T) {
+	r := example(t, "rescue").Run(16)
+	rescued := r.Number("rescued_after.count")
+	if rescued == 0 || rescued > r.Number("found_after.count") || rescued+r.Number("platforms.raft") != 5 {
+		t.Error(r.Results)
+	}
+}
+
+func TestTheSurveyReachesItsBaseOnlyThroughTheRelay(t *testing.T) {
+	with, without := example(t, "survey").Run(16), example(t, "survey", "params.relays=0").Run()
+	if with.Number("share_mapped") < 0.5 || without.Number("share_mapped") != 0 || without.Number("sightings") == 0 {
+		t.Error(with.Results, without.Results)
+	}
+}
+
+func TestThePatrolWarnsOnlyThoseThatAreTooFast(t *testing.T) {
+	strict, lax := example(t, "harbour", "end=15 min", "params.limit=5 kt").Run(7), example(t, "harbour", "end=15 min", "params.limit=90 kt").Run()
+	if strict.Number("warnings") == 0 || lax.Number("warnings") != 0 || lax.Number("tracked.max") < 10 {
+		t.Error(strict.Results, lax.Results)
+	}
+}
