@@ -25,6 +25,8 @@ internal/inputs
 sim
 spatial design internal/netdraw internal/script
 partition internal/tracks internal/geodata
+spatial design internal/netdraw internal/script internal/manual
+partition internal/tracks
 lbts loadbalance
 checkpoint
 archive

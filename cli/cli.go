@@ -52,7 +52,11 @@ const (
 // The first interrupt (SIGINT, SIGTERM or SIGHUP) ends a run cleanly, and the second ends it
 // immediately. In a container, Main keeps the process within its memory limit and writes the
 // termination message.
+//
+// A model that is made of parts gives way to a later one of its name. So a program adds its own
+// parts with append(models.All(), platforms.Model(own...)).
 func Main(models ...sim.Model) {
+	models = withOwnParts(models)
 	limits.KeepWithinMemory()
 	session.Init()
 	sweep.Init(models)
@@ -73,7 +77,7 @@ func Main(models ...sim.Model) {
 //   - is still loading a scenario or running a model's setup when ctx is done; or
 //   - belongs to a run with checkpoints that exceeds its grace period or whose disk hangs.
 func Run(ctx context.Context, args []string, stdout, stderr io.Writer, models ...sim.Model) int {
-	return (&env{models: models, stdout: stdout, stderr: stderr}).execute(ctx, args)
+	return (&env{models: withOwnParts(models), stdout: stdout, stderr: stderr}).execute(ctx, args)
 }
 
 // execute executes a command line and returns its exit code.
@@ -221,7 +225,7 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 3 cluster unreach
 	root.SetErr(e.stderr)
 	root.PersistentPreRunE = expandPaths
 	root.SetFlagErrorFunc(e.flagError)
-	root.AddCommand(e.runCommand(), e.viewCommand(), e.sweepCommand(), e.nodeCommand(), e.validateCommand(), e.checkCommand(), e.examplesCommand(), e.modelsCommand(), e.schemaCommand(), e.versionCommand(), e.completionCommand())
+	root.AddCommand(e.runCommand(), e.viewCommand(), e.sweepCommand(), e.nodeCommand(), e.validateCommand(), e.checkCommand(), e.examplesCommand(), e.modelsCommand(), e.partsCommand(), e.schemaCommand(), e.versionCommand(), e.completionCommand())
 	root.AddCommand(e.clusterCommands()...)
 	root.AddCommand(e.steeringCommands()...)
 	root.AddCommand(e.certsCommand(), e.chaosCommand(), e.checkpointCommand(), e.recoverCommand(), e.rejoinCommand(), e.k8sCommand())

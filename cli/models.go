@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/simnode/simnode/internal/manual"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
@@ -139,6 +140,10 @@ func (e *env) describeModel(m sim.Model) error {
 		if part.text != "" {
 			fmt.Fprintf(&b, "%s\n\n", wrap(part.name+part.text, "", lineWidth))
 		}
+	}
+	if manual.Has(m) {
+		fmt.Fprintf(&b, "It has no fixed parameters: a scenario declares its own under params.\n"+
+			"%s parts lists the parts and services, the keys of a scenario, and what rules can use.\n", e.program)
 	}
 	if len(params) > 0 {
 		b.WriteString("Parameters (under params: in the scenario)\n")

@@ -22,7 +22,8 @@ func (e *env) validateCommand() *cobra.Command {
 		Short: "Check a scenario without running it",
 		Long: `Checks the scenario in FILE and prints every problem, one per line, with file:line:column, the field, the
 allowed values and a spelling suggestion. A valid scenario gets a one-line summary, and on standard error a
-warning for all input that is not used or is read under an assumption.
+warning for all input that is not used or is read under an assumption. If its platforms are made of parts, the
+summary is followed by the limits that are derived from them, each with the part that set it.
 
 Exit codes: 0 valid, 2 invalid.`,
 		Args:              oneFile,
@@ -49,6 +50,9 @@ Exit codes: 0 valid, 2 invalid.`,
 			}
 			_, err = fmt.Fprintf(e.stdout, "ok: %s: model %s, %s entities, end %v, %s\n", file, s.Model.Name,
 				summary.Group(uint64(len(s.Program.EntityKind))), s.Program.End, possibleRegions(s))
+			for _, note := range s.Notes {
+				fmt.Fprintf(e.stdout, "  %s\n", summary.Printable(note))
+			}
 			return err
 		}),
 	}
@@ -114,6 +118,8 @@ type verdict struct {
 	EndTime  float64 `json:"end_time_s,omitempty"`
 	// A Lookahead of 0 allows only one region.
 	Lookahead *float64 `json:"lookahead_s,omitempty"`
+	// Notes says what the model has derived from the scenario.
+	Notes []string `json:"notes,omitempty"`
 }
 
 type problemJSON struct {
@@ -135,6 +141,7 @@ func (e *env) validateJSON(file string, s *session.Plan, warnings []string, err 
 		p := s.Program
 		lookahead := p.Limits.Lookahead.Seconds()
 		v.Model, v.Entities, v.EndTime, v.Lookahead = s.Model.Name, len(p.EntityKind), p.End.Seconds(), &lookahead
+		v.Notes = s.Notes
 	case errors.As(err, &problems):
 		for _, p := range problems {
 			v.Problems = append(v.Problems, problemJSON(p))

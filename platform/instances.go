@@ -40,11 +40,6 @@ type named struct {
 	absent bool
 }
 
-func entryKeys() []string {
-	return append([]string{"template", "name", "count", "at", "in", "table", "tracks", "side", "group", "status", "strength", "signature", "vars"},
-		trackKeys()...)
-}
-
 // readPlatforms reads the section platforms and the variables of the templates. The initial value
 // of a variable may be a named platform, and the columns of a table depend on the variables. So
 // platforms from files come after the others.
@@ -84,7 +79,7 @@ func (w *World) readPlatforms() {
 
 func (w *World) newBatch(index int, node scenario.Node) *batch {
 	before := w.doc.Problems()
-	if node.Known(entryKeys()...); !node.Get("template").Exists() && w.doc.Problems() == before {
+	if node.Known(keyNames(entryKeys())...); !node.Get("template").Exists() && w.doc.Problems() == before {
 		node.Errorf("add \"template: NAME\"", "it does not say what the platforms are made of")
 	}
 	t := w.use(w.definitionAt(node.Get("template")))
@@ -94,7 +89,7 @@ func (w *World) newBatch(index int, node scenario.Node) *batch {
 		}
 		return nil
 	}
-	for _, key := range trackKeys() {
+	for _, key := range keyNames(trackKeys()) {
 		if node.Get(key).Written() && !node.Get("tracks").Written() {
 			node.Get(key).Key().Errorf("remove it", "only an entry with tracks has %s", key)
 		}

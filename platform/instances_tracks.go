@@ -24,9 +24,6 @@ const (
 	noColumn = "none"
 )
 
-// trackKeys are the keys of an entry that only recorded tracks use.
-func trackKeys() []string { return []string{"columns", "max_gap", "max_speed"} }
-
 // trackFile is the tracks of a file, in the order in which it first mentions them.
 type trackFile struct {
 	tracks []geodata.Track

@@ -95,8 +95,8 @@ func (w *World) readMessages() {
 	for _, e := range w.entries("messages") {
 		validName(e.Key, e.Value.Key())
 		l := &script.Layout{Name: e.Key, Size: unsafe.Offsetof(Message{}.Words), Fields: []script.Field{
-			{Name: "sender", Type: platformType(), Offset: unsafe.Offsetof(Message{}.Sender)},
-			{Name: "sent", Type: secondsType(), Offset: unsafe.Offsetof(Message{}.Sent), Held: script.AsTicks},
+			{Name: "sender", Doc: "the platform that has made it", Type: platformType(), Offset: unsafe.Offsetof(Message{}.Sender)},
+			{Name: "sent", Doc: "when it was made", Type: secondsType(), Offset: unsafe.Offsetof(Message{}.Sent), Held: script.AsTicks},
 		}}
 		for _, f := range e.Value.Entries() {
 			t := fieldType(f.Value)

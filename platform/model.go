@@ -29,24 +29,9 @@ type params struct {
 	doc       *scenario.Document
 }
 
-// librarySections are those that an included file may have.
-func librarySections() []string {
-	return []string{"include", "sides", "groups", "messages", "places", "areas", "routes", "services", "templates"}
-}
-
-func (*params) Sections() []string {
-	return append(librarySections(), "platforms", "results", "lookahead")
-}
+func (*params) Sections() []string { return keyNames(sectionKeys()) }
 
 func (p *params) Read(doc *scenario.Document) { p.doc = doc }
-
-func (p *params) Schema() map[string]any {
-	schema := map[string]any{}
-	for _, name := range p.Sections() {
-		schema[name] = map[string]any{}
-	}
-	return schema
-}
 
 // World is a scenario that has been set up for one run. It does not change during the run.
 type World struct {
@@ -252,7 +237,7 @@ func (w *World) readLibraries(list scenario.Node, open []scenario.Node) {
 		case len(w.libraries)+len(open) >= maxLibraries:
 			item.Errorf("merge some", "a scenario includes at most %d files", maxLibraries)
 		default:
-			file.Known(librarySections()...)
+			file.Known(keyNames(libraryKeys())...)
 			w.readLibraries(file.Get("include"), append(open, file))
 			w.libraries = append(w.libraries, file)
 		}

@@ -46,10 +46,6 @@ func (r *rule) spent(p *Platform) bool {
 	return p.template.ruling.template != nil && p.template.ruling.Of(p).Spent&r.bit != 0
 }
 
-func ruleKeys() []string {
-	return []string{"on", "at", "every", "when", "if", "once", "after", "do", "record", "columns", "tolerance"}
-}
-
 func (t *template) compileRules() {
 	for _, d := range t.line {
 		for _, node := range d.node.Get("rules").Items() {
@@ -60,7 +56,7 @@ func (t *template) compileRules() {
 			r := &rule{node: node, name: fmt.Sprintf("%s.rule-%d", t.name, len(t.rules)+1), bit: 1 << len(t.rules)}
 			t.rules = append(t.rules, r)
 			before := t.world.doc.Problems()
-			if node.Known(ruleKeys()...); node.IsMapping() || !node.Exists() {
+			if node.Known(keyNames(ruleKeys())...); node.IsMapping() || !node.Exists() {
 				r.compile(t, t.world.doc.Problems() > before)
 			}
 		}

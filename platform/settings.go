@@ -252,10 +252,15 @@ type limit struct {
 	text string
 }
 
+// limitTags lists the tags that limit a number, each with its words.
+func limitTags() [][2]string {
+	return [][2]string{{"above", "more than "}, {"min", "at least "}, {"max", "at most "}}
+}
+
 func (s *Slot) limitOf(tag reflect.StructTag, t script.Type) (l limit, bounded bool) {
 	l = limit{low: math.Inf(-1), high: math.Inf(1)}
 	var said []string
-	for _, key := range [][2]string{{"above", "more than "}, {"min", "at least "}, {"max", "at most "}} {
+	for _, key := range limitTags() {
 		text, ok := tag.Lookup(key[0])
 		if !ok {
 			continue

@@ -73,10 +73,6 @@ type template struct {
 	ids   []sim.EntityID
 }
 
-func templateKeys() []string {
-	return []string{"extends", "doc", "side", "group", "status", "strength", "signature", "vars", "parts", "carries", "rules"}
-}
-
 func (w *World) definition(name string) *definition {
 	for _, d := range w.definitions {
 		if d.name == name {
@@ -108,7 +104,7 @@ func (w *World) definitionAt(node scenario.Node) *definition {
 func (w *World) readTemplates() {
 	for _, e := range w.entries("templates") {
 		validName(e.Key, e.Value.Key())
-		e.Value.Known(templateKeys()...)
+		e.Value.Known(keyNames(templateKeys())...)
 		w.definitions = append(w.definitions, &definition{name: e.Key, node: e.Value})
 	}
 	for _, d := range w.definitions {

@@ -70,6 +70,12 @@ type parsedFile struct {
 	calendar calendar
 }
 
+// LoadText is like Load for a scenario that is in memory and names no files. The name is for
+// messages.
+func LoadText(name string, text []byte, o Options) (*Scenario, error) {
+	return loadFrom(&bundleSource{tolerant: true}, name, text, o)
+}
+
 // Section returns the value of a top-level key.
 func (d *Document) Section(key string) Node { return Node{doc: d, node: d.root}.Get(key) }
 

@@ -55,7 +55,7 @@ func declaredParam(index int, name, text string) reflect.StructField {
 		}
 	}
 	lower := strings.TrimSuffix(strings.ToLower(text), ".gz")
-	for _, ending := range []string{".csv", ".tsv", ".geojson", ".json", ".gpx", ".asc"} {
+	for _, ending := range []string{".csv", ".tsv", ".geojson", ".json", ".gpx", ".asc", ".yaml", ".yml"} {
 		if strings.HasSuffix(lower, ending) {
 			return as(reflect.TypeFor[sim.File](), "")
 		}

@@ -3,6 +3,7 @@ package scenario
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"math"
 	"regexp"
 	"strings"
@@ -21,6 +22,7 @@ func Schema(models []sim.Model) ([]byte, error) {
 	definitions := object{}
 	var names []string
 	var rules []any
+	own := ownSections(models)
 	for _, m := range models {
 		fields, err := paramFields(m)
 		if err != nil {
@@ -28,7 +30,7 @@ func Schema(models []sim.Model) ([]byte, error) {
 		}
 		definitions["params-"+m.Name] = paramsSchema(m, fields)
 		names = append(names, m.Name)
-		rules = append(rules, modelRule(m, fields))
+		rules = append(rules, modelRule(m, fields, own))
 	}
 	schema := object{
 		"$schema":              "https://json-schema.org/draft/2020-12/schema",
@@ -50,6 +52,9 @@ func Schema(models []sim.Model) ([]byte, error) {
 		},
 		"$defs": definitions,
 	}
+	for _, name := range own {
+		schema["properties"].(object)[name] = object{} // The rule of each model decides.
+	}
 	if len(rules) > 0 {
 		schema["allOf"] = rules
 	}
@@ -60,9 +65,27 @@ func Schema(models []sim.Model) ([]byte, error) {
 	return append(data, '\n'), nil
 }
 
-// modelRule ties params to the model that the file names.
-func modelRule(m sim.Model, fields []*field) object {
-	then := object{"properties": object{"params": object{"$ref": "#/$defs/params-" + m.Name}}}
+// ownSections lists the top-level keys that only some of the models have.
+func ownSections(models []sim.Model) (names []string) {
+	for _, m := range models {
+		if r, ok := m.NewParams().(Reader); ok {
+			names = append(names, r.Sections()...)
+		}
+	}
+	return names
+}
+
+// modelRule ties params and a Reader's sections to the model that the file names, and refuses the
+// sections of other models.
+func modelRule(m sim.Model, fields []*field, ownSections []string) object {
+	properties := object{"params": object{"$ref": "#/$defs/params-" + m.Name}}
+	for _, name := range ownSections {
+		properties[name] = false
+	}
+	if r, ok := m.NewParams().(Reader); ok {
+		maps.Copy(properties, r.Schema())
+	}
+	then := object{"properties": properties}
 	var required []any
 	for _, f := range fields {
 		if !f.hasDefault {
@@ -77,6 +100,10 @@ func modelRule(m sim.Model, fields []*field) object {
 }
 
 func paramsSchema(m sim.Model, fields []*field) object {
+	if _, ok := m.NewParams().(Reader); ok {
+		return object{"type": []string{"object", "null"}, "additionalProperties": object{"type": scalarTypes()}, "maxProperties": maxOwnParams,
+			"description": "The scenario's own parameters, which it uses as params.NAME and a sweep can vary."}
+	}
 	properties := object{}
 	for _, f := range fields {
 		properties[f.name] = f.schema()

@@ -1,0 +1,108 @@
+package platform
+
+import "slices"
+
+// key is a key of a scenario. The loader, the schema and the manual all take theirs from here.
+type key struct {
+	name, doc string
+	// shape is the JSON Schema of its value. That of a key with keys of its own is made from those.
+	shape object
+}
+
+func keyNames(keys []key) (names []string) {
+	for _, k := range keys {
+		names = append(names, k.name)
+	}
+	return names
+}
+
+// libraryKeys are the sections that an included file may have.
+func libraryKeys() []key {
+	const fromFile = "a GeoJSON or GPX file, alone or as {file: ..., feature: ...}"
+	return []key{
+		{"include", "YAML files, relative to this one, with any of the sections from include to templates", oneOrMore()},
+		{"sides", "the names of the sides, or for each the sides that it regards as friendly, neutral, hostile or unknown; " +
+			"a relation is mutual unless both sides state one", sidesShape()},
+		{"groups", "the names of groups; only one without members at the start needs to be listed", oneOrMore()},
+		{"messages", "the types of messages, each with the types of its fields: number, bool, position, time, platform, text, side, " +
+			"relation, group, template, area, route, a dimension such as length, or a unit", mappingOf(mappingOf(single()))},
+		{"places", "positions by name: {x: ..., y: ..., z: ...}, [x, y], or on the earth {lat: ..., lon: ..., alt: ...}; or " + fromFile,
+			mappingOf(positionShape("file", "feature"))},
+		{"areas", "areas by name: {centre: ..., radius: ...}, {west: ..., east: ..., south: ..., north: ...}, a list of corners, or " + fromFile, mappingOf(anyShape())},
+		{"routes", "routes by name: a list of positions, or " + fromFile, mappingOf(anyShape())},
+		{"services", "services by name: each says what it is with \"is\", and has its settings", nil},
+		{"templates", "templates by name: what platforms are made of", nil},
+	}
+}
+
+func sectionKeys() []key {
+	return append(libraryKeys(),
+		key{"platforms", "the platforms at the start: a list of entries", nil},
+		key{"results", "further results by name: expressions of params, end, and the series that rules write", mappingOf(single())},
+		key{"lookahead", "how late platforms see and affect each other; by default 100 ms, or less if a part needs that", single()})
+}
+
+// publicKeys are those that both templates and entries of platforms have.
+func publicKeys() []key {
+	return []key{
+		{"side", "its side, one of those under sides", single()},
+		{"group", "one or more groups that it is in, besides inherited ones", oneOrMore()},
+		{"status", "a text that others see", single()},
+		{"strength", "how many units it stands for; 1 by default", single()},
+		{"signature", "how easily it is detected; 1 by default", single()},
+	}
+}
+
+func templateKeys() []key {
+	return slices.Concat([]key{
+		{"extends", "one or more templates from which it inherits everything; a later one wins", oneOrMore()},
+		{"doc", "a description, for the view", single()},
+	}, publicKeys(), []key{
+		{"vars", "variables by name, with initial values that give them their types and units", mappingOf(anyShape())},
+		{"parts", "parts by name; one with an inherited name changes that one's settings, replaces it if it is " +
+			"of another kind, and removes it if it is none", nil},
+		{"carries", "how many platforms of each template it has aboard, for launch", mappingOf(single())},
+		{"rules", "a list of rules, which follow the inherited ones", nil},
+	})
+}
+
+func ruleKeys() []key {
+	return []key{
+		{"on", "one or more events that trigger it, such as start or PART.EVENT; the event's record is \"it\"", oneOrMore()},
+		{"at", "a time or date that triggers it; with every, the first time", single()},
+		{"every", "the time between triggers, computed anew each time", single()},
+		{"when", "a condition that triggers it each time it becomes true", single()},
+		{"if", "a condition that must hold when it is triggered", single()},
+		{"once", "if true, it runs at most once in each platform", single()},
+		{"after", "a delay between the trigger and the action", single()},
+		{"do", "a script, or a list of scripts", oneOrMore()},
+		{"record", "the name of a table, to which it adds a row after do", single()},
+		{"columns", "the columns of that row by name, each an expression", mappingOf(anyShape())},
+		{"tolerance", "for columns of numbers or positions, the change above which a row is written; " +
+			"any change of a text, name or bool also writes one", mappingOf(single())},
+	}
+}
+
+func entryKeys() []key {
+	return slices.Concat([]key{
+		{"template", "what the platforms are made of; required", single()},
+		{"name", "the name of a single platform, by which scripts refer to it", single()},
+		{"count", "how many there are; 1 by default", single()},
+		{"at", "where they start: a position, a place, or an expression that is computed for each", positionShape()},
+		{"in", "an area, or its name, in which each starts at a random position", anyShape()},
+		{"table", "a CSV file with a row for each platform; its columns are coordinates, name, side, group, status, " +
+			"strength, signature and variables", single()},
+		{"tracks", "a CSV or GPX file of recorded tracks, each of which a platform follows", single()},
+	}, trackKeys(), publicKeys(), []key{
+		{"vars", "initial values of the template's variables, computed for each platform", mappingOf(anyShape())},
+	})
+}
+
+// trackKeys are those that only an entry with tracks has.
+func trackKeys() []key {
+	return []key{
+		{"columns", "with tracks: the heading in the file of id, time, a coordinate, name or a variable; none leaves one out", mappingOf(single())},
+		{"max_gap", "with tracks: the time between two reports above which the platform is hidden; 30 min by default", single()},
+		{"max_speed", "with tracks: the speed above which a report is not used; 400 m/s by default", single()},
+	}
+}
