@@ -216,7 +216,7 @@ func (w *World) param(name string, node scenario.Node) *script.Expr {
 		node.Errorf("", "the value depends on itself")
 		return script.Failed()
 	}
-	for _, unit := range []string{"", "m", "s", "deg", "m/s"} {
+	for _, unit := range []string{"", "m", "s", "W", "deg", "m/s"} { // as an angle, "5 W" is a longitude
 		if x, ok := node.Quantity(unit); ok {
 			return script.Constant(script.NumberOf(unit), x)
 		}
