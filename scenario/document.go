@@ -173,6 +173,28 @@ func (l *loader) setUpDocument() {
 	}
 	if l.sweeping {
 		l.scenario.Program = nil
+		l.setUpVariedLibraries()
+	}
+}
+
+// setUpVariedLibraries runs the setup with each YAML file that a sweep lists, so that the files
+// which those name are found and packed too.
+func (l *loader) setUpVariedLibraries() {
+	for _, f := range l.factors {
+		for k := 1; k < len(f.list) && l.count == 0; k++ {
+			if !f.readsFile() || !isYAML(f.list[k].node.text) {
+				continue
+			}
+			levels := l.levels(0)
+			for j, g := range l.factors {
+				if g.axis == f.axis {
+					levels[j] = g.level(k)
+				}
+			}
+			point := l.atPoint(levels)
+			point.checkedProgram(l.scenario.Seed, false)
+			l.list, l.count = point.list, point.count
+		}
 	}
 }
 

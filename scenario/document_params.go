@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"fmt"
+	"path"
 	"reflect"
 	"strings"
 
@@ -37,8 +38,15 @@ func declaredParam(index int, name, text string) reflect.StructField {
 		tag := fmt.Sprintf("param:%q unit:%q", name, unit)
 		return reflect.StructField{Name: fmt.Sprint("P", index), Type: t, Tag: reflect.StructTag(tag)}
 	}
+	lower := strings.TrimSuffix(strings.ToLower(text), ".gz")
+	for _, ending := range []string{".csv", ".tsv", ".geojson", ".json", ".gpx", ".asc"} {
+		if strings.HasSuffix(lower, ending) || isYAML(text) {
+			return as(reflect.TypeFor[sim.File](), "")
+		}
+	}
 	number, rest := cutNumber(text)
-	candidates := []reflect.StructField{as(reflect.TypeFor[float64](), "")}
+	// Watts come before angles, among which "5 W" is a longitude.
+	candidates := []reflect.StructField{as(reflect.TypeFor[float64](), ""), as(reflect.TypeFor[float64](), "W")}
 	for u := range allUnits {
 		if u.factor == "1" {
 			candidates = append(candidates, as(reflect.TypeFor[float64](), u.name))
@@ -54,16 +62,14 @@ func declaredParam(index int, name, text string) reflect.StructField {
 			}
 		}
 	}
-	lower := strings.TrimSuffix(strings.ToLower(text), ".gz")
-	for _, ending := range []string{".csv", ".tsv", ".geojson", ".json", ".gpx", ".asc", ".yaml", ".yml"} {
-		if strings.HasSuffix(lower, ending) {
-			return as(reflect.TypeFor[sim.File](), "")
-		}
-	}
 	if lower == "true" || lower == "false" {
 		return as(reflect.TypeFor[bool](), "")
 	}
 	return as(reflect.TypeFor[string](), "")
+}
+
+func isYAML(name string) bool {
+	return contains([]string{".yaml", ".yml"}, strings.ToLower(path.Ext(name)))
 }
 
 // newParams returns zero parameters of the type that l.fields describe.
