@@ -45,7 +45,7 @@ session
 server
 chaos examples
 cli
-cmd examples/flock examples/embed hosttest k8s/e2e
+cmd examples/flock examples/embed examples/tide hosttest k8s/e2e
 `
 
 func TestArrowsPointUpwards(t *testing.T) {

@@ -142,8 +142,8 @@ func (e *env) describeModel(m sim.Model) error {
 		}
 	}
 	if manual.Has(m) {
-		fmt.Fprintf(&b, "It has no fixed parameters: a scenario declares its own under params.\n"+
-			"%s parts lists the parts and services, the keys of a scenario, and what rules can use.\n", e.program)
+		fmt.Fprintf(&b, "Parameters: those that the scenario declares under params:\n"+
+			"Parts, keys and functions: %s parts lists them\n", e.program)
 	}
 	if len(params) > 0 {
 		b.WriteString("Parameters (under params: in the scenario)\n")

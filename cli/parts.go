@@ -162,7 +162,7 @@ func (e *env) topicText(t manual.Topic) string {
 	for _, s := range t.Sections() {
 		fmt.Fprintf(&b, "\n%s\n", s.Title)
 		for i := range s.Entries {
-			writeEntry(&b, t, &s.Entries[i], s.Title)
+			writeEntry(&b, t, &s.Entries[i], s.Record)
 		}
 	}
 	if t.Incomplete {
@@ -174,11 +174,9 @@ func (e *env) topicText(t manual.Topic) string {
 	return b.String()
 }
 
-func writeEntry(b *strings.Builder, t manual.Topic, e *manual.Entry, section string) {
+func writeEntry(b *strings.Builder, t manual.Topic, e *manual.Entry, record string) {
 	line := func(indent, text string) {
-		if text != "" {
-			fmt.Fprintf(b, "%s\n", strings.ReplaceAll(wrap(text, indent, lineWidth), "\n", "\n  "))
-		}
+		fmt.Fprintf(b, "%s\n", strings.ReplaceAll(wrap(text, indent, lineWidth), "\n", "\n  "))
 	}
 	heading := func(name string, e manual.Entry) string {
 		if facts := e.Facts(); facts != "" {
@@ -195,12 +193,10 @@ func writeEntry(b *strings.Builder, t manual.Topic, e *manual.Entry, section str
 		}
 	}
 	line("  ", heading(cmp.Or(e.Call, e.Name), *e))
-	line(within, e.Doc)
-	nested("", e.Arguments)
-	record := "it"
-	if section == "Attributes" || section == "Functions" {
-		record = ""
+	if e.Doc != "" {
+		fmt.Fprintf(b, "%s\n", wrap(e.Doc, within, lineWidth))
 	}
+	nested("", e.Arguments)
 	if like := t.FieldsLike(e); like != "" {
 		line(within, record+".*: the fields listed for "+like)
 	} else {

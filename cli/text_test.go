@@ -103,7 +103,8 @@ func TestModelsAreDescribed(t *testing.T) {
 			t.Errorf("%s is missing:\n%s", m.Name, r.stdout)
 		}
 		one := simnode(t.Context(), "models", m.Name)
-		if one.code != Done || !strings.Contains(one.stdout, "Source: ") || !strings.Contains(one.stdout, "default ") {
+		hasParams := strings.Contains(one.stdout, "default ") || strings.Contains(one.stdout, "the scenario declares")
+		if one.code != Done || !strings.Contains(one.stdout, "Source: ") || !hasParams {
 			t.Errorf("%s: exit %d\n%s%s", m.Name, one.code, one.stdout, one.stderr)
 		}
 	}

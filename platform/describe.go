@@ -1,7 +1,6 @@
 package platform
 
 import (
-	"cmp"
 	"fmt"
 	"reflect"
 	"slices"
@@ -62,7 +61,10 @@ func (p *params) describe(part Part, common int) manual.Topic {
 		t.Kind = manual.Service
 	}
 	plain := tryOut(p.catalogue, part, fmt.Sprintf("%q", part.Name))
-	s := cmp.Or(tryOut(p.catalogue, part, part.Example), plain)
+	s := tryOut(p.catalogue, part, part.Example)
+	if s == nil || s.broken {
+		s = plain
+	}
 	t.Incomplete = s == nil || s.broken
 	for _, f := range settingFields(part.settings) {
 		e := describeSetting(f)

@@ -7,7 +7,6 @@ import (
 	"github.com/simnode/simnode/internal/manual"
 	"github.com/simnode/simnode/internal/script"
 	"github.com/simnode/simnode/internal/units"
-	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -36,8 +35,6 @@ func describeSetting(f reflect.StructField) manual.Entry {
 		e.Type = "position"
 	case *Selection:
 		e.Type = "templates, sides, groups or relations"
-	case *scenario.Node:
-		e.Type = "as described"
 	}
 	return e
 }
@@ -137,9 +134,9 @@ func (m *Member) describe() manual.Entry {
 	e := describeValue(m.name, m.doc, m.result)
 	switch {
 	case m.rate != nil:
-		e.Note = "changes steadily, so when can wait for it"
+		e.Note = "changes steadily, and a condition can wait for it"
 	case m.drifts:
-		e.Note = "changes between events, so when cannot wait for it"
+		e.Note = "changes between events, and no condition can wait for it"
 	}
 	if m.args == nil {
 		e.Allowed = alternatives(m.choices)

@@ -75,12 +75,16 @@ type Entry struct {
 type Section struct {
 	Title   string
 	Entries []Entry
+	// Record is what scripts write before the dot of a field, if that is always the same.
+	Record string
 }
 
 // Sections returns those that are not empty.
 func (t Topic) Sections() (list []Section) {
-	for _, s := range []Section{{"Keys", t.Keys}, {"Settings", t.Settings}, {"Attributes", t.Attributes},
-		{"Functions", t.Functions}, {"Commands", t.Commands}, {"Events", t.Events}, {"Events of any platform", t.CommonEvents}} {
+	for _, s := range []Section{
+		{"Keys", t.Keys, ""}, {"Settings", t.Settings, "it"}, {"Attributes", t.Attributes, ""}, {"Functions", t.Functions, ""},
+		{"Commands", t.Commands, ""}, {"Events", t.Events, "it"}, {"Events of any platform", t.CommonEvents, "it"},
+	} {
 		if len(s.Entries) > 0 {
 			list = append(list, s)
 		}

@@ -1,0 +1,41 @@
+package main
+
+import (
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/simnode/simnode/cli"
+	"github.com/simnode/simnode/models"
+	"github.com/simnode/simnode/models/platforms"
+)
+
+func TestOwnPartsWorkLikeBuiltInOnes(t *testing.T) {
+	all := append(models.All(), platforms.Model(tideService(), meterPart()))
+	for command, want := range map[string]string{
+		"run tide.yaml -o json --record off --out " + t.TempDir(): `"high_waters": 2`,
+		"check tide.yaml --no-progress -o json":                   `"ok": true`,
+		"parts":                                                   "tide sea 1 the harbour office",
+		"parts meter":                                             "it.level (length): the level of the sea",
+		"parts store":                                             "capacity",
+		"schema":                                                  "the height of high water",
+	} {
+		var out, errs strings.Builder
+		code := cli.Run(t.Context(), strings.Fields("tide "+command), &out, &errs, all...)
+		if code != cli.Done || !strings.Contains(strings.Join(strings.Fields(out.String()), " "), want) {
+			t.Errorf("%s: exit %d, without %q:\n%s%s", command, code, want, &out, &errs)
+		}
+	}
+}
+
+func TestManualShowsThisProgram(t *testing.T) {
+	page, err := os.ReadFile("../../docs/own-parts.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range []string{"main.go", "tide.yaml"} {
+		if text, err := os.ReadFile(name); err != nil || !strings.Contains(string(page), "\n"+string(text)+"```") {
+			t.Errorf("docs/own-parts.md does not show %s as it is: %v", name, err)
+		}
+	}
+}
