@@ -184,5 +184,6 @@ func (w *World) describePlatform(t *manual.Topic) {
 	for _, f := range functions() {
 		t.Functions = append(t.Functions, manual.Entry{Name: f.name, Call: f.name + "(" + f.args + ")", Doc: f.doc})
 	}
+	w.reportSignal() // only a scenario with recorded tracks has declared it
 	t.Events = describeSignals(w.common.signals, false)
 }

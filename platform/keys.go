@@ -92,7 +92,7 @@ func entryKeys() []key {
 		{"in", "an area, or its name, in which each starts at a random position", anyShape()},
 		{"table", "a CSV file with a row for each platform; its columns are coordinates, name, side, group, status, " +
 			"strength, signature and variables", single()},
-		{"tracks", "a CSV or GPX file of recorded tracks, each of which a platform follows", single()},
+		{"tracks", "a CSV or GPX file of recorded tracks, each of which a platform follows", anyShape()},
 	}, trackKeys(), publicKeys(), []key{
 		{"vars", "initial values of the template's variables, computed for each platform", mappingOf(anyShape())},
 	})

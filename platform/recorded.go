@@ -51,7 +51,7 @@ func (w *World) defineReplay() *replay {
 	}
 	r := &replay{appear: sim.DefineEvent[sim.None](w.builder, "appear", sim.System)}
 	r.report = defineEvent(w, "recorded-position", sim.System, r.reach)
-	r.reported = DefineCommonSignal[sim.None](w.common, "position_reported", "it is at a report of its recorded track")
+	r.reported = w.reportSignal()
 	w.handlers = append(w.handlers, func(t *template) {
 		sim.Handle(t.kind, r.appear, func(c *sim.Context, state *core, _ sim.None) {
 			state.Absent, state.Hidden = false, false
@@ -103,4 +103,8 @@ func (r *replay) reach(p *Platform, n reportNumber) {
 	} else {
 		p.Remove()
 	}
+}
+
+func (w *World) reportSignal() Signal[sim.None] {
+	return DefineCommonSignal[sim.None](w.common, "position_reported", "it is at a report of its recorded track")
 }
