@@ -23,10 +23,8 @@ usage limits watchdog hugepages prefetch textfile fp stored web internal/version
 stats picture k8s/image internal/asrun
 internal/inputs
 sim
-spatial design internal/netdraw internal/script
-partition internal/tracks internal/geodata
 spatial design internal/netdraw internal/script internal/manual
-partition internal/tracks
+partition internal/tracks internal/geodata
 lbts loadbalance
 checkpoint
 archive
