@@ -59,4 +59,3 @@ platforms:
   - {template: raft, count: params.rafts, in: box}
 
 results: {saved: rescued_after.count / params.rafts}
-record: {tracks: [geojson, czml]}
