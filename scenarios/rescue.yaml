@@ -2,7 +2,6 @@
 # The lifeboat picks up the rafts, the nearest first, and takes the drones back when their batteries run low.
 model: platforms
 title: Search and rescue at sea
-start: 2024-06-01 06:00-04:00
 end: 4 h
 space: {kind: earth, west: -74.05 deg, east: -73.7 deg, south: 40.3 deg, north: 40.5 deg}
 

@@ -41,7 +41,7 @@ const pictures = [
   ["phold", "phold", "5 s", "select=8000"],
   ["rescue", "rescue", "00:50:00", "select=1&layers="],
   ["harbour", "harbour", "00:20:00", "select=1&layers="],
-  ["survey", "survey", "00:14:00", "select=2&layers="],
+  ["survey", "survey", "840 s", "select=2&layers="],
   ["lanchester", "lanchester --set params.split=true", "230 s", "tab=plots&layers="],
   ["grid-chain", "grid-chain", "5.3 s", "select=3&layers="],
 ];
