@@ -4,6 +4,7 @@
 # --set params.split=true they split into single units, whose shots are random: 80 is then about
 # the mean of many seeds.
 model: platforms
+title: Two forces meet
 end: 10 min
 params:
   blue: 100
@@ -19,7 +20,16 @@ places:
   bridge: [0 m, 0 m]
 
 templates:
+  combatant:
+    rules:
+      - on: hit
+        do: |
+          observe(losses, it.amount)
+          if side == blue: gauge(blue_left, by=-it.amount)
+          else: gauge(red_left, by=-it.amount)
+
   force:
+    extends: combatant
     parts:
       move: {is: mover, speed: 5 m/s}
       guns:
@@ -38,10 +48,12 @@ templates:
         enabled: params.split
     rules:
       - {on: start, do: move.go(bridge)}
-      - {on: hit, do: "observe(losses, it.amount)"}
+      - {on: start, if: side == blue, do: "gauge(blue_left, strength)"}
+      - {on: start, if: side == red, do: "gauge(red_left, strength)"}
       - {on: removed, do: "observe(defeated_at, now)"}
 
   unit:
+    extends: combatant
     parts:
       move: {is: mover, speed: 5 m/s}
       gun:
@@ -52,8 +64,6 @@ templates:
         every: exponential(1 / params.rate)
         pick: random # the nearest would be hit by many at once
         damage: 1
-    rules:
-      - {on: hit, do: "observe(losses, it.amount)"}
 
 platforms:
   - {template: force, name: blue_force, side: blue, strength: params.blue, at: [-1.5 km, 0 m]}
