@@ -128,7 +128,7 @@ func modelLine() string {
 			list = append(list, f)
 		}
 	}
-	if len(list) == 0 {
+	if len(list) == 0 || failsScenario(list[0].Function) {
 		return ""
 	}
 	// The outermost frame is the handler, so it identifies the model's module.
@@ -139,6 +139,13 @@ func modelLine() string {
 		}
 	}
 	return ""
+}
+
+// failsScenario reports whether a function is one by which the rules of a scenario of platforms end
+// a run. Its user has written no Go, so a line of that would not help.
+func failsScenario(function string) bool {
+	const module = "github.com/simnode/simnode/"
+	return function == module+"internal/script.Place.Fail" || function == module+"platform.(*Platform).Fail"
 }
 
 // firstElement returns the first element of the import path of a function's package. In the

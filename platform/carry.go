@@ -134,8 +134,14 @@ func (s *scope) spawning(c *script.Call) (*template, func(*script.Frame)) {
 	}
 	t.spawned = true
 	var stores []func(f *script.Frame, child *core)
+	where := s.world.ownPosition().Vec
 	for _, name := range names {
 		v := t.variable(name)
+		if v == nil && name == "at" && c.Name == "spawn" {
+			where = c.Arg(name, positionType()).Vec
+			s.world.spawnRadius.raise(anyDistance, s.at.Path())
+			continue
+		}
 		if v == nil {
 			c.Report(spelling.Help(name, "variables", t.variableNames()), "%s has no variable %q", t.name, name)
 			continue
@@ -150,7 +156,7 @@ func (s *scope) spawning(c *script.Call) (*template, func(*script.Frame)) {
 	}
 	return t, func(f *script.Frame) {
 		p := platformOf(f)
-		p.spawn(t, p.Position(), func(child *core) {
+		p.spawn(t, where(f), func(child *core) {
 			for _, store := range stores {
 				store(f, child)
 			}

@@ -23,7 +23,10 @@ func (s *Slot) Guests(name string, install func(guest *Slot)) {
 }
 
 // Provided returns what the part has offered with Provide, or nil.
-func (s *Slot) Provided() any { return s.provided }
+func (s *Slot) Provided() any {
+	s.found = true
+	return s.provided
+}
 
 // Spawn is Platform.Spawn for the template that has the state, which starts with a value.
 func (s State[S]) Spawn(p *Platform, at sim.Vec, strength float64, value S) sim.EntityID {

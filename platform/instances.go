@@ -184,6 +184,7 @@ func (w *World) addBatch(b *batch) {
 		b.node.Errorf("", "a scenario starts with at most %d platforms", maxPlatforms)
 		return
 	}
+	w.warnIfSwapped(b)
 	t := b.template
 	b.first, w.batches = sim.EntityID(w.count+1), append(w.batches, b)
 	w.count, t.count = w.count+len(b.positions), t.count+len(b.positions)
@@ -195,6 +196,18 @@ func (w *World) addBatch(b *batch) {
 		if public.Name != 0 {
 			w.named[id] = &named{t, sim.At(at), public, b.tracks != nil && b.tracks[i].Reports[0].At > 0}
 			w.declareHandle(platformName, w.String(Text(public.Name)), b.node.Get("name"), int(id))
+		}
+	}
+}
+
+// warnIfSwapped warns of a position that is within the bounds of the space only if its latitude is
+// taken for its longitude.
+func (w *World) warnIfSwapped(b *batch) {
+	for i := 0; w.earth && i < len(b.positions); i++ {
+		at := b.positions[i]
+		if everywhere := Area(1); !w.Contains(everywhere, at) && w.Contains(everywhere, sim.Vec{X: at.Y, Y: at.X}) {
+			b.node.Warnf("are its latitude and longitude swapped?", "a platform starts at lat %g, lon %g, outside the space", at.Y, at.X)
+			return
 		}
 	}
 }

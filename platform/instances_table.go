@@ -36,7 +36,7 @@ func (w *World) tableColumns(b *batch) []column {
 		{"status", textType(), optionalTag, nil}, {"strength", plainType(), byDefault(b.public.Strength) + ` min:"0"`, nil},
 		{"signature", plainType(), byDefault(b.public.Signature) + ` min:"0"`, nil}}
 	for axis, name := range w.axisNames() {
-		tag := string(w.axisLimits(axis))
+		tag := fmt.Sprintf("%s also:%q", w.axisLimits(axis), w.axisHeadings()[axis])
 		if axis == 2 || !w.earth || b.node.Get("in").Written() || b.node.Get("at").Written() {
 			tag += " " + optionalTag
 		}
@@ -80,6 +80,11 @@ func rowType(columns []column) reflect.Type {
 // readTable makes a platform of each row of a table.
 func (w *World) readTable(b *batch) {
 	b.exclude("table", "name", "count")
+	if node := b.node.Get("table"); w.namesFeatures(node) {
+		node.Errorf("export the layer as CSV with its coordinates, as with ogr2ogr -f CSV -lco GEOMETRY=AS_XY, and name the columns "+
+			w.axisNames()[0]+" and "+w.axisNames()[1], "a table of platforms is a CSV file")
+		return
+	}
 	columns := w.tableColumns(b)
 	table, ok := w.resolved(b.node.Get("table")).Table(rowType(columns))
 	if !ok {

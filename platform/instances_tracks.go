@@ -146,13 +146,9 @@ func (w *World) trackColumns(b *batch) []column {
 		{"name", textType(), optionalTag + also("vessel_name,ship_name,callsign"), nil},
 		{"time", secondsType(), `time:"stamp"` + also("timestamp,base_date_time,date_time,time_utc,utc,t"), nil},
 	}
-	further := [3]string{"easting", "northing", "altitude"}
-	if w.earth {
-		further = [3]string{"longitude,lng,long", "latitude", "altitude,geo_altitude,baro_altitude,elevation,ele"}
-	}
 	axes := w.axisNames()
 	for axis, name := range axes[:w.space.Spec().Dims] {
-		tag := byDefault(noValue) + also(further[axis])
+		tag := byDefault(noValue) + also(w.axisHeadings()[axis])
 		if axis < 2 {
 			tag += ` required:"yes"`
 		}

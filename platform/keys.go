@@ -49,7 +49,7 @@ func publicKeys() []key {
 		{"group", "one or more groups that it is in, besides inherited ones", oneOrMore()},
 		{"status", "a text that others see", single()},
 		{"strength", "how many units it stands for; 1 by default", single()},
-		{"signature", "how easily it is detected; 1 by default", single()},
+		{"signature", "a number that others see, for the probability of a sensor to use as it.signature; 1 by default", single()},
 	}
 }
 
@@ -69,7 +69,7 @@ func templateKeys() []key {
 func ruleKeys() []key {
 	return []key{
 		{"on", "one or more events that trigger it, such as start or PART.EVENT; the event's record is \"it\"", oneOrMore()},
-		{"at", "a time or date that triggers it; with every, the first time", single()},
+		{"at", "the time since the start of the run, the time of day with am or pm, or the date that triggers it; with every, the first time", single()},
 		{"every", "the time between triggers, computed anew each time", single()},
 		{"when", "a condition that triggers it each time it becomes true", single()},
 		{"if", "a condition that must hold when it is triggered", single()},

@@ -12,6 +12,9 @@ import (
 // defaultLookahead is how late platforms see each other, unless a part needs less.
 const defaultLookahead = 100 * sim.Millisecond
 
+// anyDistance is more than that between any two positions, in metres.
+const anyDistance = 1e12
+
 // derived is a limit of the engine, with what has set it.
 type derived struct {
 	value float64
@@ -63,7 +66,7 @@ func farthest(space sim.Space) float64 {
 	if space.Kind == sim.Earth {
 		return 4 * spatial.EarthRadius
 	}
-	longest := 1e12
+	longest := anyDistance
 	low, high := space.Bounds.Min, space.Bounds.Max
 	for i, size := range []float64{high.X - low.X, high.Y - low.Y, high.Z - low.Z} {
 		if space.Kind == sim.Torus && space.Periodic[i] && i < space.Dims {
@@ -103,7 +106,9 @@ func (w *World) setLimits() {
 	if w.speed.by != "" {
 		w.doc.Note("speed: %s", w.speed.text("m/s"))
 	}
-	if w.spawnRadius.by != "" {
+	if w.spawnRadius.value == anyDistance {
+		w.doc.Note("spawn radius: the whole space, set by %s", w.spawnRadius.by)
+	} else if w.spawnRadius.by != "" {
 		w.doc.Note("spawn radius: %s", w.spawnRadius.text("m"))
 	}
 	for _, t := range w.templates {

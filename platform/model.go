@@ -91,6 +91,8 @@ type compilation struct {
 	padding     map[*script.Layout][]uintptr
 	globals     map[string][]*script.Expr
 	globalNames []string
+	// given holds the texts that a value can have.
+	given map[Text]bool
 	// openParams are being compiled, and paramUses counts such compilations.
 	usedParams, openParams map[string]bool
 	paramUses              int
@@ -100,7 +102,8 @@ type compilation struct {
 	sentByParts            map[*MessageType]bool
 	// ownPositions holds the expressions that stand for the platform's position.
 	ownPositions map[*script.Expr]bool
-	later        []func()
+	// later runs when all rules are compiled, and last after that.
+	later, last []func()
 	// handlers set the handlers of a template, once it has a kind.
 	handlers []func(t *template)
 }
@@ -110,7 +113,7 @@ func newWorld(b *sim.Builder, p *params) *World {
 	w.compilation = compilation{
 		layouts: map[layoutKey]*script.Layout{}, globals: map[string][]*script.Expr{}, usedParams: map[string]bool{},
 		openParams: map[string]bool{}, shared: map[reflect.Type]any{}, sentByParts: map[*MessageType]bool{},
-		ownPositions: map[*script.Expr]bool{}, padding: map[*script.Layout][]uintptr{},
+		ownPositions: map[*script.Expr]bool{}, given: map[Text]bool{}, padding: map[*script.Layout][]uintptr{},
 	}
 	w.services = &template{world: w}
 	w.common = &Slot{world: w, template: w.services, at: w.doc.Section("model")}
@@ -176,6 +179,9 @@ func (w *World) assemble() {
 	}
 	for i := 0; i < len(w.later); i++ {
 		w.later[i]()
+	}
+	for _, f := range w.last {
+		f()
 	}
 	w.checkMessages()
 }

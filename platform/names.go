@@ -12,6 +12,12 @@ import (
 // Text returns the handle of a text. It is for setup. The handle is a hash, so that the states of a
 // checkpoint keep their meaning in a fork with other texts.
 func (w *World) Text(s string) Text {
+	t := w.intern(s)
+	w.given[t] = true
+	return t
+}
+
+func (w *World) intern(s string) Text {
 	if s == "" {
 		return 0
 	}

@@ -82,6 +82,14 @@ func (w *World) axisNames() [3]string {
 	return [3]string{"x", "y", "z"}
 }
 
+// axisHeadings returns what else a table may call each coordinate.
+func (w *World) axisHeadings() [3]string {
+	if w.earth {
+		return [3]string{"longitude,lng,long", "latitude", "altitude,geo_altitude,baro_altitude,elevation,ele"}
+	}
+	return [3]string{"easting", "northing", "altitude"}
+}
+
 func (w *World) axisType(axis int) script.Type {
 	if w.earth && axis < 2 {
 		return script.NumberOf("deg")

@@ -261,8 +261,8 @@ func (p *Platform) spawn(t *template, at sim.Vec, complete func(child *core)) si
 		generation = p.core.Generation
 	}
 	if p.spawns++; p.spawns > maxSpawns>>(7*generation) {
-		p.Fail("%s spawns more than %d platforms at one instant, after %d of its ancestors have started at that instant: "+
-			"spread them over time, with after or every", p.template.name, p.spawns-1, generation)
+		p.Fail("%s: %s spawns too many platforms at one instant, at which %d of its ancestors have started too: "+
+			"spread them over time, with after or every", p.template.at.Where(), p.template.name, generation)
 	}
 	return sim.SpawnWith(p.context, t.kind, at, func(child *core) {
 		*child = t.newCore(at)

@@ -152,7 +152,7 @@ func (t *template) signal(node scenario.Node) *signal {
 func (r *rule) compileTimer(t *template) {
 	w := t.world
 	if node := r.node.Get("at"); node.Written() {
-		if at, ok := w.resolved(node).Time(); ok {
+		if at, ok := w.resolved(node).Time(); ok && !w.isLength(node) {
 			r.at = script.Constant(secondsType(), at.Seconds())
 		} else {
 			r.at = t.duration(node, t.scope(), `min:"0 s"`)

@@ -184,12 +184,12 @@ func TestRulesThatNeverEndFailTheRun(t *testing.T) {
 	for rules, want := range map[string]string{
 		"[{when: x == 0, do: x = 1}, {when: x == 1, do: x = 2}, {when: x == 2, do: x = 0}]": "trigger each other",
 		`[{on: start, do: "for i in range(1e9): x += 1"}]`:                                  "s.yaml:3:56: the loops of one event",
-		`[{on: start, do: "spawn(t); spawn(t)"}]`:                                           "after 3 of its ancestors",
+		`[{on: start, do: "spawn(t); spawn(t)"}]`:                                           "at which 3 of its ancestors",
 		"[{at: 1 s, do: x = 1 / x}]":                                                        "s.yaml:3:59: division by zero",
 		"[{every: (x - 1) * 1 s, do: pass}]":                                                "-1 s is out of range",
 	} {
 		_, err := scenarioOf(t, "end: 1 min\ntemplates: {t: {vars: {x: 0}, rules: "+rules+"}}\nplatforms: [{template: t}]").Try(node.Options{Regions: 1, Workers: 1})
-		if err == nil || !strings.Contains(err.Error(), want) {
+		if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), ".go:") {
 			t.Errorf("%s: %v", rules, err)
 		}
 	}

@@ -1,11 +1,13 @@
 package platform
 
 import (
+	"fmt"
 	"math"
 	"slices"
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/script"
+	"github.com/simnode/simnode/internal/spelling"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -32,6 +34,40 @@ func (t *template) scope() *scope {
 }
 
 func (s *scope) Text(text string) uint64 { return uint64(s.world.Text(text)) }
+
+// Compared warns of a text that nothing else in the scenario has, and that no value can equal.
+func (s *scope) Compared(text string, at script.Place) uint64 {
+	w := s.world
+	handle := w.intern(text)
+	w.later = append(w.later, func() {
+		if w.given[handle] || text == "" || w.globals[text] != nil {
+			return
+		}
+		var texts []string
+		for other := range w.given {
+			texts = append(texts, w.texts[other])
+		}
+		slices.Sort(texts)
+		help := "check its spelling"
+		if near := spelling.Nearest(text, texts); near != "" {
+			help = fmt.Sprintf("did you mean %q?", near)
+		}
+		at.Warn(help, "nothing in the scenario has or sets the text %q", text)
+	})
+	return uint64(handle)
+}
+
+func (s *scope) Help(name string) string {
+	switch {
+	case s.world.doc.Section("params").Get(name).Written():
+		return "write params." + name
+	case name == "it" && s.template != nil:
+		return "only a rule with on has it, and the settings whose description says so"
+	case s.template == nil && isOwnName(name):
+		return "this value belongs to no platform"
+	}
+	return ""
+}
 
 func (s *scope) Lookup(name string, want script.Type) *script.Expr {
 	if want.Kind == script.Function {
@@ -136,7 +172,7 @@ func (s *scope) Convert(e *script.Expr, to script.Type, at script.Place) *script
 		fields := slices.DeleteFunc(slices.Clone(e.Type.Layout.Fields), func(f script.Field) bool { return f.Type != to })
 		for _, f := range fields {
 			if len(fields) == 1 || f.Name == "id" || f.Name == "position" {
-				return f.Load(e.Record)
+				return ofSomebody(e, f, at)
 			}
 		}
 	case e.Type == platformType() && to == positionType() && s.template != nil:
@@ -147,6 +183,22 @@ func (s *scope) Convert(e *script.Expr, to script.Type, at script.Place) *script
 		}
 	}
 	return nil
+}
+
+// ofSomebody compiles a field that a record stands for. A missing contact has no position.
+func ofSomebody(record *script.Expr, field script.Field, at script.Place) *script.Expr {
+	id, ok := record.Type.Layout.Field("id")
+	if !ok || id.Type != platformType() || field.Type != positionType() {
+		return field.Load(record.Record)
+	}
+	return field.Load(func(f *script.Frame) unsafe.Pointer {
+		memory := record.Record(f)
+		if *(*sim.EntityID)(unsafe.Add(memory, id.Offset)) == 0 {
+			at.Fail(f, "there is no such contact, so it has no position: test its id against nobody first; "+
+				"no sensor has one at the start")
+		}
+		return memory
+	})
 }
 
 func (s *scope) Members(of *script.Expr, at script.Place) (list []script.Member) {
@@ -232,7 +284,7 @@ func ownAttributes() []attribute {
 		{"side", "its side; can be set", publicHandle(sideName, func(p *Platform) *uint32 { return &p.core.Public.Side })},
 		{"status", "a text that others see; can be set", publicHandle(script.Text, func(p *Platform) *uint32 { return &p.core.Public.Status })},
 		{"strength", "how many units it stands for, at least 0; can be set", publicNumber(func(p *Platform) *float64 { return &p.core.Public.Strength })},
-		{"signature", "how easily it is detected, at least 0; can be set", publicNumber(func(p *Platform) *float64 { return &p.core.Public.Signature })},
+		{"signature", "a number that others see, for the probability of a sensor; at least 0; can be set", publicNumber(func(p *Platform) *float64 { return &p.core.Public.Signature })},
 	}
 }
 

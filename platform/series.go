@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"unsafe"
 
 	"github.com/simnode/simnode/internal/script"
 	"github.com/simnode/simnode/sim"
@@ -29,6 +28,9 @@ func (s *scope) seriesOf(c *script.Call, value *script.Expr) *series {
 	w, name := s.world, c.Word("name")
 	if name == "" || !value.OK() {
 		return nil
+	}
+	if e := s.own(name); e != nil && e.Type.Kind == script.Handle {
+		c.Warn("choose another name; for results by "+name+", write a table with record", "this is one series called %s, whatever the value of %[1]s", name)
 	}
 	if i := slices.IndexFunc(w.series, func(o *series) bool { return o.name == name }); i >= 0 {
 		o := w.series[i]
@@ -111,152 +113,14 @@ func (s *scope) gauge(c *script.Call) *script.Expr {
 	return script.NewAction(func(f *script.Frame) { o.gauge.Add(platformOf(f).context, x(f)) })
 }
 
-// figure is a number among the results.
-type figure struct {
-	name string
-	typ  script.Type
-	of   func(f *sim.Final) float64
-}
-
-// figures lists the results of a series. Those of an empty sample are NaN.
-func (o *series) figures() []figure {
-	sample := func(pick func(sim.Stats) float64) func(*sim.Final) float64 {
-		return func(f *sim.Final) float64 {
-			if s := o.sample.Of(f); s.Count > 0 {
-				return pick(s)
-			}
-			return math.NaN()
-		}
+// Gauges declares gauges called TEMPLATE.PART.NAME, which are plotted together. The section results
+// can use them.
+func (s *Slot) Gauges(doc string, names ...string) (gauges []sim.Gauge) {
+	var plotted []string
+	for _, name := range names {
+		o := &series{name: name, function: "gauge", typ: plainType(), gauge: sim.DefineGauge(s.world.builder, s.String()+"."+name, "", doc, 0)}
+		s.gauges, gauges, plotted = append(s.gauges, o), append(gauges, o.gauge), append(plotted, s.String()+"."+name)
 	}
-	switch o.function {
-	case "count":
-		return []figure{{"", o.typ, func(f *sim.Final) float64 { return o.counter.Of(f).Sum }}}
-	case "observe":
-		return []figure{
-			{"count", plainType(), func(f *sim.Final) float64 { return float64(o.sample.Of(f).Count) }},
-			{"mean", o.typ, sample(func(s sim.Stats) float64 { return s.Mean })},
-			{"min", o.typ, sample(func(s sim.Stats) float64 { return s.Min })},
-			{"max", o.typ, sample(func(s sim.Stats) float64 { return s.Max })},
-			{"sum", o.typ, func(f *sim.Final) float64 { return o.sample.Of(f).Sum }},
-		}
-	}
-	return []figure{
-		{"mean", o.typ, func(f *sim.Final) float64 { return o.gauge.Of(f).Mean }},
-		{"min", o.typ, func(f *sim.Final) float64 { return o.gauge.Of(f).Min }},
-		{"max", o.typ, func(f *sim.Final) float64 { return o.gauge.Of(f).Max }},
-		{"last", o.typ, func(f *sim.Final) float64 { return o.gauge.Of(f).Last }},
-	}
-}
-
-// resultScope is the scope of the section results. Its Frame.Self is a *sim.Final.
-type resultScope struct{ *scope }
-
-func (s resultScope) Names() (names []string) {
-	for _, o := range s.world.series {
-		names = append(names, o.name)
-	}
-	return append(names, "params", "end")
-}
-
-func (s resultScope) Lookup(name string, want script.Type) *script.Expr {
-	compile := func(g figure) *script.Expr {
-		return &script.Expr{Type: g.typ, Number: func(f *script.Frame) float64 { return g.of((*sim.Final)(f.Self)) }}
-	}
-	i := slices.IndexFunc(s.world.series, func(o *series) bool { return o.name == name })
-	switch {
-	case i < 0 && name == "end":
-		return compile(figure{typ: secondsType(), of: func(f *sim.Final) float64 { return f.End.Seconds() }})
-	case i < 0:
-		return s.scope.Lookup(name, want)
-	}
-	e := &script.Expr{Type: script.Type{Kind: script.Object, Name: "series"}}
-	for _, g := range s.world.series[i].figures() {
-		if g.name == "" {
-			return compile(g)
-		}
-		e.Members = append(e.Members, script.Member{Name: g.name, Get: func() *script.Expr { return compile(g) }})
-	}
-	return e
-}
-
-// readResults compiles the section results, and returns the function that makes all results.
-func (w *World) readResults() func(*sim.Final) (map[string]any, error) {
-	own := map[string]*script.Expr{}
-	for _, e := range w.doc.Section("results").Entries() {
-		if validName(e.Key, e.Value.Key()) && w.isResult(e.Key) {
-			e.Value.Key().Errorf("choose another name", "there is already a result called %s", e.Key)
-		}
-		value := w.literal(e.Value, boolType())
-		if value == nil {
-			value = w.compiler.Steady(source(e.Value), resultScope{&scope{world: w, at: e.Value}}, script.Want{})
-		}
-		if own[e.Key] = value; value.OK() && value.Type.Kind != script.Number && value.Type.Kind != script.Bool {
-			e.Value.Errorf("", "expected a number or true or false, not %v", value.Type)
-		}
-	}
-	return func(f *sim.Final) (map[string]any, error) {
-		results := w.census(f)
-		for _, o := range w.series {
-			figures := map[string]any{}
-			results[o.name] = figures
-			for _, g := range o.figures() {
-				if figures[g.name] = orNull(g.of(f)); g.name == "" {
-					results[o.name] = figures[""]
-				}
-			}
-		}
-		for name, e := range own {
-			results[name] = w.result(e, f)
-		}
-		return results, nil
-	}
-}
-
-func orNull(x float64) any {
-	if math.IsNaN(x) || math.IsInf(x, 0) {
-		return nil
-	}
-	return x
-}
-
-// result computes an expression of the section results. It is nil if that fails, as in a division
-// by a count of 0.
-func (w *World) result(e *script.Expr, f *sim.Final) (value any) {
-	defer func() {
-		if r := recover(); r != nil {
-			if _, ok := r.(*sim.Breach); !ok {
-				panic(r)
-			}
-		}
-	}()
-	frame := &w.newPlatform().frame
-	if frame.Self = unsafe.Pointer(f); e.Type.Kind == script.Bool {
-		return e.Bool(frame)
-	}
-	return orNull(e.Number(frame))
-}
-
-// census returns the number of platforms of each template at the end, and the strength of each side.
-func (w *World) census(f *sim.Final) map[string]any {
-	var counts [maxTemplates]int
-	var strengths [maxSides + 1]float64
-	f.States(func(_ sim.EntityID, kind uint16, state unsafe.Pointer) bool {
-		if t := w.byKind[kind]; t != nil {
-			public := (*core)(state).Public
-			strengths[public.Side] += public.Strength
-			counts[t.number]++
-		}
-		return true
-	})
-	platforms, strength := map[string]any{}, map[string]any{}
-	for _, t := range w.templates {
-		platforms[t.name] = counts[t.number]
-	}
-	for i, name := range w.sides.names {
-		strength[name] = orNull(strengths[i+1])
-	}
-	if len(strength) == 0 {
-		return map[string]any{"platforms": platforms}
-	}
-	return map[string]any{"platforms": platforms, "strength": strength}
+	s.world.builder.Plot(s.String(), plotted...)
+	return gauges
 }

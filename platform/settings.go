@@ -75,6 +75,9 @@ func (f Formula[T]) Given() bool { return f.number.Given() }
 // Fixed returns the number, if it is known before the run.
 func (f Formula[T]) Fixed() (float64, bool) { return f.number.Fixed() }
 
+// Range returns bounds of the number, which may be infinite.
+func (f Formula[T]) Range() (low, high float64) { return f.number.Range() }
+
 // Of computes the number for a record.
 func (f Formula[T]) Of(p *Platform, it T) float64 {
 	before, used := p.frame.It, len(p.words)
@@ -241,7 +244,7 @@ func (s *Slot) limited(tag reflect.StructTag, node scenario.Node, e *script.Expr
 			node.Errorf("", "%s", problem)
 			return
 		}
-		panic(&sim.Breach{Reason: fmt.Sprintf("%s: %s: %s; bound it with clamp, min or max", node.Where(), node.Path(), problem)})
+		platformOf(f).Fail("%s: %s: %s; bound it with clamp, min or max", node.Where(), node.Path(), problem)
 	})
 }
 

@@ -94,6 +94,15 @@ func (w *World) readRelations(entries []scenario.Entry) {
 	}
 }
 
+// checkRelation warns of a selection by a relation that no side can have.
+func (w *World) checkRelation(at scenario.Node, r Relation) {
+	has := func(row [maxSides + 1]Relation) bool { return slices.Contains(row[:], r) }
+	if w.sides.changes == nil && !slices.ContainsFunc(w.sides.initial[:], has) {
+		name := relationNames()[r]
+		at.Warnf("say who is, as in \"sides: {blue: {"+name+": [red]}, red: {}}\"", "no side is %s, so this chooses nobody", name)
+	}
+}
+
 // setRelation compiles set_relation.
 func (s *scope) setRelation(c *script.Call) *script.Expr {
 	c.Takes("side", "relation")

@@ -93,6 +93,7 @@ func (w *World) selection(node scenario.Node) Selection {
 			s.groups |= Group(group).bit()
 		} else if relation, ok := is(relationName); ok {
 			s.relations |= 1 << relation
+			w.later = append(w.later, func() { w.checkRelation(item, Relation(relation)) })
 		} else if item.IsText() {
 			names := slices.Concat(w.definitionNames(), w.sides.names, w.groups, relationNames())
 			item.Errorf(spelling.Help(name, "", names), "%q is no template, side, group or relation", name)

@@ -34,6 +34,9 @@ type Slot struct {
 	members  []*Member
 	signals  []*signal
 	provided any
+	gauges   []*series
+	// found is set once another part has looked up what it provides.
+	found    bool
 	start    []func(*Platform)
 	switched []func(*Platform, bool)
 	figures  []func(*Platform) []Figure
@@ -130,7 +133,11 @@ func (s *Slot) Lacks(role string) {
 			}
 		}
 	}
-	s.Errorf(fmt.Sprintf("add one of these to %s: %s", where, strings.Join(names, ", ")), "%s needs a %s", s, role)
+	help := fmt.Sprintf("add one of these to %s: %s", where, strings.Join(names, ", "))
+	if names == nil {
+		help = "this program has no part or service with that role"
+	}
+	s.Errorf(help, "%s needs a %s", s, role)
 }
 
 // FindAll is like Find for all parts that the setting names or, without it, that have the role.
@@ -146,6 +153,7 @@ func FindAll[T any](s *Slot, role, setting string) (all []T) {
 			continue
 		}
 		if provided, ok := o.provided.(T); ok {
+			o.found = true
 			all = append(all, provided)
 		} else if !s.world.doc.Failed() {
 			s.Errorf("this is a bug in one of the two", "%s is a %s, but does not provide a %v", o, role, reflect.TypeFor[T]())
@@ -177,6 +185,17 @@ func (s *Slot) named(list scenario.Node, what string, among []*Slot) (found []*S
 		}
 	}
 	return found
+}
+
+// WarnIfIdle gives a warning with a remedy if no other part and no rule makes use of the part.
+func (s *Slot) WarnIfIdle(help string) {
+	s.world.last = append(s.world.last, func() {
+		used := func(m *Member) bool { return m.used }
+		heard := func(sig *signal) bool { return len(sig.listeners[s.template.number]) > 0 }
+		if !s.found && !slices.ContainsFunc(s.members, used) && !slices.ContainsFunc(s.signals, heard) {
+			s.at.Key().Warnf(help, "no part or rule of %s depends on this %s", s.template.name, s.part.Name)
+		}
+	})
 }
 
 // Shared returns the scenario's one value of type T, through which the parts of different templates

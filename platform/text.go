@@ -19,6 +19,7 @@ func source(node scenario.Node) script.Source {
 	return script.Source{
 		Text:   node.Text(),
 		Report: func(offset int, help, problem string) { node.At(offset).Errorf(help, "%s", problem) },
+		Warn:   func(offset int, help, doubt string) { node.At(offset).Warnf(help, "%s", doubt) },
 		Where:  func(offset int) string { return node.At(offset).Where() },
 	}
 }
@@ -52,7 +53,7 @@ func (w *World) literal(node scenario.Node, want script.Type) *script.Expr {
 		}
 		return script.Failed()
 	case want.Kind == script.Number:
-		if x, ok := w.resolved(node).Quantity(want.Dim.Unit()); ok {
+		if x, ok := w.resolved(node).Quantity(want.Dim.Unit()); ok && (want != secondsType() || !w.isLength(node)) {
 			return script.Constant(want, x)
 		}
 	case want.Kind == script.Handle:
@@ -61,6 +62,13 @@ func (w *World) literal(node scenario.Node, want script.Type) *script.Expr {
 		}
 	}
 	return nil
+}
+
+// isLength reports whether a value is a length. Elsewhere in scenarios, "5 m" is also 5 minutes,
+// which here would let a range pass for a period.
+func (w *World) isLength(node scenario.Node) bool {
+	_, ok := w.resolved(node).Quantity("m")
+	return ok
 }
 
 // expression compiles a value that may draw random numbers.

@@ -153,7 +153,7 @@ func (v Node) Quantity(unit string) (float64, bool) {
 }
 
 // Time returns a single value as a point in time, if it is a duration, a time of day or a date. It
-// reports only a date that cannot be used.
+// reports only a date that cannot be used, and warns of a second reading.
 func (v Node) Time() (sim.Time, bool) {
 	if !v.IsText() {
 		return 0, false
@@ -161,8 +161,12 @@ func (v Node) Time() (sim.Time, bool) {
 	v.doc.mu.Lock()
 	l := loader{calendar: v.doc.calendar}
 	d, fault := l.parseEnd(v.node.text)
-	v.doc.calendar.used = l.calendar.used
+	doubt := l.calendar.assumption(endField(), v.node.text)
+	v.doc.calendar.used = l.calendar.used || doubt != nil
 	v.doc.mu.Unlock()
+	if fault == nil && doubt != nil {
+		v.doc.report(v.place(), v.path, doubt, true)
+	}
 	if fault != nil && datePrefix.MatchString(v.node.text) {
 		v.doc.report(v.place(), v.path, fault, false)
 		return 0, true

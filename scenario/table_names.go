@@ -9,6 +9,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/simnode/simnode/internal/spelling"
+	"github.com/simnode/simnode/internal/units"
 )
 
 // maxHeading is the maximum length, in bytes, of a heading that is matched inexactly.
@@ -98,20 +99,7 @@ func spelledUnit(s string) (unit, bool) {
 	if u, ok := findUnit(s); ok || s == "" {
 		return u, ok
 	}
-	// Symbols whose meaning depends on their case (mW, Mm, nm) are not listed.
-	for _, names := range []string{
-		"m meter meters metre metres", "km km kilometer kilometers kilometre kilometres", "mi mile miles", "ft ft foot feet",
-		"m/s m_s mps", "km/h km/h km_h kmh kph", "kt kts knots", "mph mph",
-		"ms millis milliseconds", "s sec secs second seconds", "min min mins minute minutes", "h hr hrs hour hours", "d day days",
-		"deg deg degree degrees decimal_degrees degrees_north degrees_east °n °e", "rad rad radians",
-		"kg kg kilograms", "g grams", "t tonnes", "W watts", "kW kw", "Hz hz",
-		"1/s per_s per_sec per_second", "1/min per_min per_minute", "1/h per_h per_hr per_hour", "1/d per_d per_day",
-	} {
-		if list := strings.Fields(names); slices.Contains(list[1:], strings.ReplaceAll(strings.ToLower(s), " ", "_")) {
-			return findUnit(list[0])
-		}
-	}
-	return unit{}, false
+	return findUnit(units.Spelled(s))
 }
 
 // headingUnit is spelledUnit for the heading of a column, which may also be in capitals or in

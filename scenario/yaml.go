@@ -217,6 +217,8 @@ func syntaxFault(file string, err error) (place, string, *fault) {
 		message, help = "a tab where spaces are needed", "YAML is indented with spaces"
 	case strings.Contains(message, "mapping value is not allowed"):
 		help = "check the indentation, and quote text that contains \": \""
+	case strings.Contains(message, "value is not allowed in this context"):
+		help = "check the indentation; if a value begins with a quote and goes on after it, put all of it in 'single quotes'"
 	case strings.Contains(message, "non-map value"):
 		help = "write \"key: value\""
 	}

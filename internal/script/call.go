@@ -129,7 +129,7 @@ func (c *Call) Arg(param string, t Type, choices ...string) *Expr {
 	if n == nil {
 		return c.Report("write "+c.usage(), "%s lacks its argument %s", c.Name, param)
 	}
-	return Checked(c.unit.value(n, Want{t, choices}), c.unit.start(n))
+	return Checked(c.unit.value(n, Want{Type: t, Choices: choices}), c.unit.start(n))
 }
 
 // Any compiles an argument of any type. Of the meanings of a name, it prefers one of type t.
@@ -188,7 +188,7 @@ func (c *Call) Reserve(words int) Memory { return c.unit.Reserve(words) }
 func (c *Call) alike(params ...string) []*Expr {
 	args, t := make([]*Expr, len(params)), Type{Kind: Number}
 	for i, p := range slices.Backward(params) {
-		if args[i] = c.Number(p); args[i].OK() && !FitsAnyUnit(args[i]) {
+		if args[i] = c.Number(p); args[i].OK() && !FitsAnyUnit(args[i]) && args[i].adopt == nil {
 			t = args[i].Type
 		}
 	}

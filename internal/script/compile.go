@@ -26,6 +26,8 @@ type Source struct {
 	Text string
 	// Report takes a fault of the text: what is wrong, and what to do.
 	Report func(offset int, help, problem string)
+	// Warn takes what is allowed, but probably a mistake.
+	Warn func(offset int, help, doubt string)
 	// Where names a place for the message of a run that fails.
 	Where func(offset int) string
 }
@@ -35,6 +37,8 @@ type Want struct {
 	Type Type
 	// Choices, if any, are the allowed texts. They may be written without quotes.
 	Choices []string
+	// compared is set for an operand of a comparison.
+	compared bool
 }
 
 // Scope gives the names of a script their meaning.
@@ -44,12 +48,16 @@ type Scope interface {
 	Lookup(name string, want Type) *Expr
 	// Names lists the names, for suggestions.
 	Names() []string
+	// Help says what to do about an unknown name, or returns "" if it knows nothing better.
+	Help(name string) string
 	// Members lists what may follow a dot after a handle or a position.
 	Members(of *Expr, at Place) []Member
 	// Convert returns e as a value of another type, or nil if it cannot stand for one.
 	Convert(e *Expr, to Type, at Place) *Expr
 	// Text returns the handle of a text.
 	Text(s string) uint64
+	// Compared is Text for one that a script only compares with another.
+	Compared(s string, at Place) uint64
 }
 
 // Compiler compiles the texts that run in one Frame.
@@ -86,6 +94,11 @@ type Place struct {
 // Report reports a fault at the place, and returns Failed.
 func (p Place) Report(help, format string, args ...any) *Expr {
 	return p.unit.report(p.offset, help, format, args...)
+}
+
+// Warn warns of something at the place.
+func (p Place) Warn(help, format string, args ...any) {
+	p.unit.source.Warn(p.offset, help, fmt.Sprintf(format, args...))
 }
 
 // String names the place in its file.
@@ -144,24 +157,6 @@ func (u *unit) parse() ([]syntax.Stmt, bool) {
 	return nil, false
 }
 
-func syntaxHelp(text, message string) string {
-	switch {
-	case strings.Contains(text, "&&") || strings.Contains(text, "||") || strings.Contains(message, "'!'"):
-		return "write and, or and not"
-	case strings.Contains(message, "**"):
-		return "write pow(x, 2)"
-	case strings.Contains(message, "got '='"):
-		return "to compare, write =="
-	case strings.Contains(message, "does not associate"):
-		return "write a < b and b < c"
-	case strings.Contains(message, "end of file") || strings.Contains(message, "want ')'"):
-		return "check the brackets"
-	case strings.Contains(message, "want newline") && !strings.Contains(strings.TrimSpace(text), "\n"):
-		return "separate statements with ; or, after \"do: |\", write one on each line"
-	}
-	return "scripts are written like Python"
-}
-
 // Expression compiles a value. It may draw random numbers, but has no other effect.
 func (c *Compiler) Expression(s Source, scope Scope, want Want) *Expr {
 	return (&unit{Compiler: c, source: s, scope: scope}).single(want)
@@ -210,6 +205,8 @@ func (u *unit) value(n syntax.Expr, want Want) *Expr {
 func (u *unit) fit(e *Expr, want Want, at Place) *Expr {
 	got, to := e.Type, want.Type
 	switch {
+	case e.adopt != nil && to.Kind == Number:
+		return e.adopt(to)
 	case !e.OK() || got == to && to.Kind != Function:
 		return e
 	case got.Kind == Function:
@@ -228,6 +225,8 @@ func (u *unit) fit(e *Expr, want Want, at Place) *Expr {
 	switch names := memberNames(u.members(e, at)); {
 	case got == Type{Kind: Number} && to.Kind == Number:
 		help = fmt.Sprintf("give it a unit, as in %q", to.Dim.Example())
+	case got.Kind == Number && to == Type{Kind: Number}:
+		help = "divide it by its unit, or give one to the other value, such as the first of a variable"
 	case got.Kind == Number && to.Kind == Number:
 		help = "check the units"
 	case to.Kind == Bool && got.Kind != Object:
@@ -291,6 +290,8 @@ func (u *unit) literal(n *syntax.Literal, want Want) *Expr {
 		return u.start(n).Report("write decimal digits", "this is not a number")
 	case want.Choices != nil && !slices.Contains(want.Choices, text):
 		return u.start(n).Report(spelling.Help(text, "values", want.Choices), "%q is not one of the allowed values", text)
+	case want.compared:
+		return ConstantHandle(HandleOf(Text), u.scope.Compared(text, u.start(n)))
 	}
 	return ConstantHandle(HandleOf(Text), u.scope.Text(text))
 }
@@ -302,15 +303,7 @@ func (u *unit) name(n *syntax.Ident, want Want) *Expr {
 	if want.Choices != nil {
 		return u.start(n).Report(spelling.Help(n.Name, "values", want.Choices), "unknown name %q", n.Name)
 	}
-	names := slices.Concat(u.localNames(), u.scope.Names(), builtinNames())
-	help := "declare a variable under vars; a text needs quotes"
-	if want.Type.Kind == Function {
-		help = "the command parts lists the functions"
-	}
-	if near := spelling.Nearest(n.Name, names); near != "" {
-		help = fmt.Sprintf("did you mean %q?", near)
-	}
-	return u.start(n).Report(help, "unknown name %q", n.Name)
+	return u.start(n).Report(u.nameHelp(n.Name, want.Type), "unknown name %q", n.Name)
 }
 
 func (u *unit) lookup(n *syntax.Ident, want Want) *Expr {
@@ -364,10 +357,13 @@ func (u *unit) dot(n *syntax.DotExpr) *Expr {
 		}
 	}
 	owner := of.Type.String()
+	help := spelling.Help(n.Name.Name, "names after its dot", memberNames(list))
 	if id, ok := n.X.(*syntax.Ident); ok {
-		owner = id.Name
+		if owner = id.Name; owner == "self" && u.scope.Lookup(n.Name.Name, Type{}) != nil {
+			help = "write " + n.Name.Name + " alone"
+		}
 	}
-	return u.start(n.Name).Report(spelling.Help(n.Name.Name, "names after its dot", memberNames(list)), "%s has no %q", owner, n.Name.Name)
+	return u.start(n.Name).Report(help, "%s has no %q", owner, n.Name.Name)
 }
 
 func (u *unit) conditional(n *syntax.CondExpr, want Want) *Expr {
@@ -414,15 +410,18 @@ func either[T any](is func(*Frame) bool, a, b func(*Frame) T) func(*Frame) T {
 // pair compiles two expressions that must have one type.
 func (u *unit) pair(x, y syntax.Expr, want Want) (a, b *Expr) {
 	a = u.expr(x, want)
-	b = u.expr(y, Want{a.Type, a.Choices})
+	b = u.expr(y, Want{a.Type, a.Choices, want.compared})
 	if !a.OK() || !b.OK() {
 		return Failed(), Failed()
 	}
-	if FitsAnyUnit(a) && b.Type.Kind == Number || a.Type.Kind == Record && b.Type.Kind != Record {
+	if (FitsAnyUnit(a) || a.adopt != nil) && b.Type.Kind == Number && b.adopt == nil && !FitsAnyUnit(b) || a.Type.Kind == Record && b.Type.Kind != Record {
 		return u.fit(a, Want{Type: b.Type}, u.start(x)), b
 	}
 	if a = u.fit(a, Want{}, u.start(x)); !a.OK() {
 		return a, a
+	}
+	if a.adopt != nil && FitsAnyUnit(b) {
+		return a, b
 	}
 	return a, u.fit(b, Want{Type: a.Type}, u.start(y))
 }

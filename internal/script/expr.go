@@ -121,6 +121,9 @@ type Expr struct {
 	Cross func(highest float64) func(f *Frame, level float64) sim.Time
 	// Next is the next time at which a condition may change, or sim.Never.
 	Next func(*Frame) sim.Time
+
+	// adopt is set for a local that has only held a plain 0 or inf. It gives that local a unit.
+	adopt func(Type) *Expr
 }
 
 // Member is a name that may follow a dot. Get is called for each use.

@@ -11,7 +11,6 @@ import (
 
 	"go.starlark.net/syntax"
 
-	"github.com/simnode/simnode/internal/spelling"
 	"github.com/simnode/simnode/internal/units"
 	"github.com/simnode/simnode/sim"
 )
@@ -59,7 +58,8 @@ func restoreNames(file *syntax.File) {
 
 // readLiterals records the value of every number, and returns the text for the parser.
 func (u *unit) readLiterals() string {
-	text := []rune(u.source.Text)
+	// isPlain is set if the last number has no unit, and a / follows it.
+	written, text, isPlain := []rune(u.source.Text), []rune(u.source.Text), false
 	for i := 0; i < len(text); {
 		switch r := text[i]; {
 		case r == '#':
@@ -81,6 +81,10 @@ func (u *unit) readLiterals() string {
 			}
 		case isDigit(r) || r == '.' && i+1 < len(text) && isDigit(text[i+1]):
 			end := i + u.readLiteral(i, string(text[i:min(len(text), i+maxLiteral)]))
+			if e := u.literals[i]; i > 1 && text[i-1] == '/' && isDigit(written[i-2]) && e.Type.Dim != (units.Dim{}) && isPlain {
+				u.report(i, "write a decimal, as in 0.5 h, or put the divisor in brackets", "a fraction with a unit is ambiguous")
+			}
+			isPlain = u.literals[i].Type == Type{Kind: Number} && end < len(text) && text[end] == '/'
 			for text[i], i = '0', i+1; i < end; i++ {
 				text[i] = ' '
 			}
@@ -126,8 +130,8 @@ func quantity(number, name string) (e *Expr, help, problem string) {
 			return Constant(NumberOf("s"), d.Seconds()), "", ""
 		}
 		help = "to multiply, write *; to divide by a variable, put spaces around /"
-		if near := spelling.Nearest(name, units.Names()); near != "" {
-			help = fmt.Sprintf("did you mean %q? %s", near, help)
+		if near := units.Meant(name); near != "" {
+			help = fmt.Sprintf("did you mean %q?", near)
 		}
 		return Failed(), help, fmt.Sprintf("unknown unit %q", name)
 	}

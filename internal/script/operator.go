@@ -43,7 +43,7 @@ func (u *unit) binary(n *syntax.BinaryExpr) *Expr {
 		want := Want{Type: Type{Kind: Bool}}
 		return logic(n.Op, u.value(n.X, want), u.value(n.Y, want))
 	case syntax.EQL, syntax.NEQ, syntax.LT, syntax.LE, syntax.GT, syntax.GE:
-		a, b := u.pair(n.X, n.Y, Want{})
+		a, b := u.pair(n.X, n.Y, Want{compared: true})
 		return compare(at, n.Op, a, b)
 	case syntax.IN, syntax.NOT_IN:
 		return u.among(n)
@@ -82,7 +82,7 @@ func (u *unit) among(n *syntax.BinaryExpr) *Expr {
 	kept, memory := Field{Type: x.Type}, u.Reserve(x.Type.Words())
 	found, operands := ConstantBool(false), []*Expr{x}
 	for _, item := range list.List {
-		e := u.value(item, Want{x.Type, x.Choices})
+		e := u.value(item, Want{x.Type, x.Choices, true})
 		found = logic(syntax.OR, found, compare(u.start(item), syntax.EQL, kept.Load(memory), e))
 		operands = append(operands, e)
 	}
@@ -169,6 +169,11 @@ func arithmetic(at Place, op syntax.Token, a, b *Expr) *Expr {
 		return Failed()
 	case a.Type.Kind != Number:
 		return at.Report("", "%v needs numbers, not %v", op, a.Type)
+	}
+	for _, operand := range []*Expr{a, b} {
+		if operand.adopt != nil {
+			operand.adopt(operand.Type) // the result's unit depends on it
+		}
 	}
 	x, y := a.Number, b.Number
 	aLow, aHigh := a.Range()

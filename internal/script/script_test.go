@@ -29,16 +29,19 @@ func (variables) Lookup(name string, _ Type) *Expr {
 	return nil
 }
 
-func (variables) Names() []string                  { return []string{"a", "b", "out", "far", "now"} }
-func (variables) Members(*Expr, Place) []Member    { return nil }
-func (variables) Convert(*Expr, Type, Place) *Expr { return nil }
-func (variables) Text(s string) uint64             { return sim.DigestBytes(0, []byte(s)) }
+func (variables) Names() []string                     { return []string{"a", "b", "out", "far", "now"} }
+func (variables) Help(string) string                  { return "" }
+func (v variables) Compared(s string, _ Place) uint64 { return v.Text(s) }
+func (variables) Members(*Expr, Place) []Member       { return nil }
+func (variables) Convert(*Expr, Type, Place) *Expr    { return nil }
+func (variables) Text(s string) uint64                { return sim.DigestBytes(0, []byte(s)) }
 
 func sourceOf(text string, problems *[]string) Source {
 	return Source{text,
 		func(offset int, help, problem string) {
 			*problems = append(*problems, fmt.Sprintf("%d: %s; %s", offset, problem, help))
 		},
+		nil,
 		func(offset int) string { return fmt.Sprint(offset) }}
 }
 
@@ -63,22 +66,25 @@ func run(text string, v *variables) (problems []string) {
 
 func scripts() map[string]float64 {
 	return map[string]float64{
-		"out = 5 km / 1 m":                                                           5000,
-		"out = 1h30m / (1 min)":                                                      90,
-		"out = 36 km/h * 2 s / (1 m)":                                                20,
-		"out = 1 kWh / (1.2 kW) / (1 min)":                                           50,
-		"out = 0.5/s * 4 s + 0.5 1/s * 2 s":                                          3,
-		"out = 9.8 m/s2 * pow(1 s, 2) / 1 m":                                         9.8,
-		"out = 12.5% + 7 % 4 + 1_000":                                                1003.125,
-		"out = -7 % 4 + -7 // 2":                                                     -3,
-		"out = sin(90°) + sqrt(9 m2) / 1 m":                                          4,
-		"out = 1 if far > 0 else 2":                                                  2,
-		"out = clamp(a, 0, 1) + max(a, b, 0) + abs(-1)":                              5,
-		`out = 1 if "5 km" != "5000 m" else 2 # 3 xy`:                                1,
-		"out = 1 if a in [1, 2] and b not in [2] else 0":                             1,
-		"load = 2; from = 3; out = load * from":                                      6,
-		"if a > b:\n  x = 1\nelif a < b:\n  x = 2\nelse:\n  return\nout = x":         2,
-		"for i in range(10):\n  if i == 2: continue\n  if i == 5: break\n  out += i": 8,
+		"out = 5 km / 1 m":                                                                         5000,
+		"out = 1h30m / (1 min)":                                                                    90,
+		"out = 36 km/h * 2 s / (1 m)":                                                              20,
+		"out = 1 kWh / (1.2 kW) / (1 min)":                                                         50,
+		"out = 0.5/s * 4 s + 0.5 1/s * 2 s":                                                        3,
+		"out = 9.8 m/s2 * pow(1 s, 2) / 1 m":                                                       9.8,
+		"out = 12.5% + 7 % 4 + 1_000":                                                              1003.125,
+		"out = -7 % 4 + -7 // 2":                                                                   -3,
+		"out = sin(90°) + sqrt(9 m2) / 1 m":                                                        4,
+		"out = 1 if far > 0 else 2":                                                                2,
+		"out = clamp(a, 0, 1) + max(a, b, 0) + abs(-1)":                                            5,
+		`out = 1 if "5 km" != "5000 m" else 2 # 3 xy`:                                              1,
+		"out = 1 if a in [1, 2] and b not in [2] else 0":                                           1,
+		"d = inf\nfor i in range(3): d = min(d, (i + 2) * 1 km)\nout = d / 1 m":                    2000,
+		"x = 0\nif x == 0: x += 5 m\nif 1 m < x: out = x / 1 m":                                    5,
+		"x = 0; x = 2 s; out = x / 1 s + 1/(2 s) * 4 s":                                            4,
+		"load = 2; from = 3; out = load * from":                                                    6,
+		"if a > b:\n  x = 1\nelif a < b:\n  x = 2\nelse:\n  return\nout = x":                       2,
+		"for i in range(10):\n  if i == 2: continue\n  if i == 5: break\n  out += i":               8,
 		"for i in range(3):\n  for k in range(i):\n    out += 1\n    if out == 2: return\nout = 9": 2,
 	}
 }
@@ -94,39 +100,48 @@ func TestScriptsCompute(t *testing.T) {
 
 func mistakes() map[string]string {
 	return map[string]string{
-		"far = 5":                          `6: expected a length, not a plain number; give it a unit, as in "250 km"`,
-		"far = 5 km + 3 s":                 "13: expected a length, not a duration",
-		"far = 5 kmm":                      `6: unknown unit "kmm"; did you mean "km"?`,
-		"if a > 9:\n  out = farr":          `18: unknown name "farr"; did you mean "far"?`,
-		"otu = 1":                          `0: otu is set, but is forgotten when the script ends; did you mean "out"?`,
-		"n += 1":                           `unknown name "n"`,
-		"if a > 1: x = 1\nout = x":         "22: x may have no value here",
-		"for i in range(2): pass\nout = i": "i may have no value here",
-		"if a: pass":                       "3: expected true or false, not a plain number; compare it",
-		"a == 1":                           "not used; assign it with =",
-		"now = 1 s":                        "cannot be assigned",
-		"out = a ** 2":                     "write pow(x, 2)",
-		"if a > 1 && b > 1: pass":          "write and, or and not",
-		"if a = 1: pass":                   "to compare, write ==",
-		"if 1 < a < 2: pass":               "write a < b and b < c",
-		"out = 1,5":                        "write decimals with a point",
-		"while true: pass":                 "scripts have no while",
-		"out = [1][0]":                     "scripts have no lists",
-		"break":                            "outside a loop",
-		"out = 1 / 0":                      "8: division by zero",
-		"out = 1 / (a - 2)":                "8: division by zero",
-		"out = sqrt(-a)":                   "sqrt(-2) has no value",
-		"out = sqrt(far)":                  "a length has no square root",
-		"out = sin(1)":                     "expected an angle",
-		"out = inf - inf":                  "not a number",
-		"out = uniform(2, 1)":              "needs finite values with low <= high, not 2 1",
-		"out = normal(mean=1, s=2)":        `normal has no argument "s"`,
-		"out = min(1 m, 1 s) / 1 m":        "expected a length, not a duration",
-		"out = max":                        "this is a function",
-		"if chance(30): pass":              "write 0.3 or 30%",
-		"far = pow(far, 1000)":             "a small, fixed whole number",
-		"out = 1e999":                      "too large",
-		"for i in range(1e18): pass":       "more than 1000000 turns",
+		"far = 5":                                 `6: expected a length, not a plain number; give it a unit, as in "250 km"`,
+		"far = 5 km + 3 s":                        "13: expected a length, not a duration",
+		"far = 5 kmm":                             `6: unknown unit "kmm"; did you mean "km"?`,
+		"if a > 9:\n  out = farr":                 `18: unknown name "farr"; did you mean "far"?`,
+		"otu = 1":                                 `0: otu is set, but is forgotten when the script ends; did you mean "out"?`,
+		"far = 4 knots * 1 s":                     `did you mean "kt"?`,
+		"out = 3 kg/hr":                           `did you mean "kg/h"?`,
+		"out = 1/2 h":                             "a fraction with a unit is ambiguous",
+		"out = int(a)":                            "write floor(x)",
+		"out = math.sqrt(a)":                      "call the function by its own name",
+		"if a is None: pass":                      "write == or !=",
+		"x = 0; out = x * 2; x = 1 m; far = x":    "expected a plain number, not a length",
+		"x = 0; x = 1 m; x = 1 s; far = x":        "expected a length, not a duration",
+		"x = 0; x = true; out = x":                "expected a plain number, not true or false",
+		"n += 1":                                  `unknown name "n"`,
+		"if a > 1: x = 1\nout = x":                "22: x may have no value here",
+		"for i in range(2): pass\nout = i":        "i may have no value here",
+		"if a: pass":                              "3: expected true or false, not a plain number; compare it",
+		"a == 1":                                  "not used; assign it with =",
+		"now = 1 s":                               "cannot be assigned",
+		"out = a ** 2":                            "write pow(x, 2)",
+		"if a > 1 && b > 1: pass":                 "write and, or and not",
+		"if a = 1: pass":                          "to compare, write ==",
+		"if 1 < a < 2: pass":                      "write a < b and b < c",
+		"out = 1,5":                               "write decimals with a point",
+		"while true: pass":                        "scripts have no while",
+		"out = [1][0]":                            "scripts have no lists",
+		"break":                                   "outside a loop",
+		"out = 1 / 0":                             "8: division by zero",
+		"out = 1 / (a - 2)":                       "8: division by zero",
+		"out = sqrt(-a)":                          "sqrt(-2) has no value",
+		"out = sqrt(far)":                         "a length has no square root",
+		"out = sin(1)":                            "expected an angle",
+		"out = inf - inf":                         "not a number",
+		"out = uniform(2, 1)":                     "needs finite values with low <= high, not 2 1",
+		"out = normal(mean=1, s=2)":               `normal has no argument "s"`,
+		"out = min(1 m, 1 s) / 1 m":               "expected a length, not a duration",
+		"out = max":                               "this is a function",
+		"if chance(30): pass":                     "write 0.3 or 30%",
+		"far = pow(far, 1000)":                    "a small, fixed whole number",
+		"out = 1e999":                             "too large",
+		"for i in range(1e18): pass":              "more than 1000000 turns",
 		"out = " + strings.Repeat("-", 500) + "1": "nested more than 100 deep",
 		strings.Repeat("pass\n", 7000):            "longer than 32768 bytes",
 	}

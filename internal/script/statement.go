@@ -29,6 +29,8 @@ type local struct {
 	memory Memory
 	at     Place
 	read   bool
+	// open is set while it has only held a plain 0 or inf, so that its unit is not known.
+	open bool
 }
 
 // Script compiles statements. It returns nil if it has reported a fault.
@@ -141,7 +143,16 @@ func (u *unit) read(l *local, at Place) *Expr {
 	case !slices.Contains(u.assigned, l):
 		return at.Report("set it before the if or for", "%s may have no value here", l.field.Name)
 	}
-	return l.field.Load(l.memory)
+	e := l.field.Load(l.memory)
+	if l.open {
+		e.adopt = func(t Type) *Expr {
+			if l.open {
+				l.field.Type, l.open = t, false
+			}
+			return u.fit(l.field.Load(l.memory), Want{Type: t}, at)
+		}
+	}
+	return e
 }
 
 // declare returns the local of a name, which gets a value of type t from here on.
@@ -163,29 +174,48 @@ func (u *unit) assign(s *syntax.AssignStmt) func(*Frame) {
 	}
 	target := u.expr(s.LHS, Want{})
 	if target.OK() && target.Assign == nil {
-		u.start(s.LHS).Report("choose another name, or use a command of the part", "this is %v that cannot be assigned", target.Type)
+		u.start(s.LHS).Report(u.assignHelp(s.LHS), "this is %v that cannot be assigned", target.Type)
 		return nil
 	}
-	if value := u.assignedValue(s, Want{target.Type, target.Choices}); target.OK() && value.OK() {
+	if value := u.assignedValue(s, Want{Type: target.Type, Choices: target.Choices}); target.OK() && value.OK() {
 		return target.Assign(value)
 	}
 	return nil
+}
+
+func (u *unit) assignHelp(target syntax.Expr) string {
+	dot, ok := target.(*syntax.DotExpr)
+	if !ok {
+		return "choose another name"
+	}
+	if of := u.expr(dot.X, Want{Type: Type{Kind: Object}}); slices.Contains(memberNames(of.Members), "set_"+dot.Name.Name) {
+		return "call set_" + dot.Name.Name + "(...) instead"
+	}
+	return "use a command of the part, or send the other platform a message"
 }
 
 func (u *unit) assignLocal(id *syntax.Ident, s *syntax.AssignStmt) func(*Frame) {
 	var want Want
 	l := u.local(id.Name)
 	wasRead := l != nil && l.read
-	if l != nil {
+	if l != nil && !l.open {
 		want.Type = l.field.Type
 	}
 	value := u.assignedValue(s, want)
+	if l != nil && want.Type.Kind == Invalid && !FitsAnyUnit(value) {
+		if l.open && value.Type.Kind == Number {
+			l.field.Type, l.open = value.Type, false
+		}
+		value = u.fit(value, Want{Type: l.field.Type}, u.start(s.RHS))
+	}
+	isNew := l == nil
 	if value.OK() && value.Type.Words() == 0 {
 		value = u.start(s.RHS).Report("use it where it is needed", "%v cannot be kept in a variable", value.Type)
 	}
 	if l = u.declare(id, value.Type); !value.OK() || l.field.Type != value.Type {
 		return nil
 	}
+	l.open = l.open || isNew && FitsAnyUnit(value)
 	l.read = wasRead // x += 1 alone is no use of x
 	return l.field.Store(l.memory, value)
 }

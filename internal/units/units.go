@@ -2,10 +2,14 @@
 package units
 
 import (
+	"cmp"
 	"fmt"
 	"math/big"
+	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/simnode/simnode/internal/spelling"
 )
 
 // Dim is a dimension: the powers of metre, second, kilogram and degree. The zero Dim is that of a
@@ -64,7 +68,7 @@ func Quantities() []Quantity {
 			{"deg", "1"}, {"°", "1"},
 			// 180/pi to more digits than a float64 holds.
 			{"rad", "57.295779513082320876798154814105170332405472466564"}}},
-		{"mass", Dim{Kg: 1}, "kg", "70 t", []Unit{{"kg", "1"}, {"g", "0.001"}, {"t", "1000"}}},
+		{"mass", Dim{Kg: 1}, "kg", "70 t", []Unit{{"kg", "1"}, {"g", "0.001"}, {"t", "1000"}, {"lb", "0.45359237"}}},
 		{"power", Dim{M: 2, S: -3, Kg: 1}, "W", "20 MW", []Unit{
 			{"W", "1"}, {"kW", "1000"}, {"MW", "1000000"}, {"GW", "1000000000"}}},
 		{"frequency", Dim{S: -1}, "1/s", "5 1/h", []Unit{
@@ -77,14 +81,43 @@ func Quantities() []Quantity {
 	}
 }
 
-// Names lists the names of all units.
-func Names() (names []string) {
-	for _, q := range Quantities() {
-		for _, u := range q.Units {
-			names = append(names, u.Name)
+// Spelled returns the symbol of a unit that is written out or misspelt in a usual way, or "".
+func Spelled(s string) string {
+	// Symbols whose meaning depends on their case (mW, Mm, nm) are not listed.
+	for _, names := range []string{
+		"m meter meters metre metres", "km km kilometer kilometers kilometre kilometres", "mi mile miles", "ft ft foot feet",
+		"m/s m_s mps", "km/h km/h km_h kmh kph", "kt kts knots", "mph mph",
+		"ms millis milliseconds", "s sec secs second seconds", "min min mins minute minutes", "h hr hrs hour hours", "d day days",
+		"deg deg degree degrees decimal_degrees degrees_north degrees_east °n °e", "rad rad radians",
+		"kg kg kilograms", "g grams", "t tonnes", "W watts", "kW kw", "Hz hz",
+		"1/s per_s per_sec per_second", "1/min per_min per_minute", "1/h per_h per_hr per_hour", "1/d per_d per_day",
+	} {
+		if list := strings.Fields(names); slices.Contains(list[1:], strings.ReplaceAll(strings.ToLower(s), " ", "_")) {
+			return list[0]
 		}
 	}
-	return names
+	return ""
+}
+
+// Meant returns the unit that an unknown one may stand for, or "".
+func Meant(text string) string {
+	terms := strings.Split(text, "/")
+	for i, term := range terms {
+		terms[i] = cmp.Or(Spelled(term), term)
+	}
+	if _, _, ok := Parse(strings.Join(terms, "/")); ok {
+		return strings.Join(terms, "/")
+	}
+	var names []string
+	for _, q := range Quantities() {
+		for _, u := range q.Units {
+			// Any short word is near to a symbol of one letter.
+			if len(u.Name) > 1 || strings.EqualFold(u.Name, text) {
+				names = append(names, u.Name)
+			}
+		}
+	}
+	return spelling.Nearest(text, names)
 }
 
 func find(name string) (*big.Rat, Dim, bool) {

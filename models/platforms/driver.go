@@ -14,6 +14,7 @@ type driverSettings struct {
 	Speed   platform.Number `unit:"m/s" above:"0 m/s" doc:"its speed where the road allows it; drawn once for each platform"`
 	Path    string          `default:"fastest" enum:"fastest,shortest" doc:"which way it takes; the fastest is that at its highest speed"`
 	Terrain string          `optional:"yes" doc:"the terrain on which the roads lie, if there are several"`
+	supplySettings
 }
 
 // The nodes of the legs that end elsewhere than at a node, and the edge of those across country.
@@ -30,6 +31,7 @@ type driverState struct {
 	// The trip joins the roads at Join, and leaves them at Leave for Target.
 	Join, Leave, Target sim.Vec
 	Speed               float64
+	Odometer            odometer
 	// On is one more than the edge where the platform is, or 0 off the roads.
 	On int32
 	// Reached is the event at the end of the leg.
@@ -42,6 +44,7 @@ type driver struct {
 	speed          platform.Number
 	terrain        platform.Terrain
 	ways           roadWays
+	supply         *moverSupply
 	state          platform.State[driverState]
 	reached        sim.Event[sim.None]
 	arrived, noWay platform.Signal[tripEnd]
@@ -58,7 +61,8 @@ func driverPart() platform.Part {
 		Name: "driver", Role: platform.MoverRole, Author: author, Version: 1,
 		Summary: "moves along a network of roads",
 		Doc: "It goes straight to the nearest point of a road, along the roads to the point nearest to its destination, and straight on " +
-			"to that. It keeps to one-way roads and speed limits, and is not slowed by others. It stands while it is not working. " +
+			"to that. It keeps to one-way roads and speed limits, and is not slowed by others. It stands while it is not working, " +
+			"or while the store that its consumption or drain draws on is empty. " +
 			"With a terrain, the ends of each edge are on the ground.",
 		Example: "{is: driver, roads: town.geojson, speed: 50 km/h}",
 	}, installDriver)
@@ -78,6 +82,7 @@ func installDriver(slot *platform.Slot, set *driverSettings) {
 	slot.Provide(d)
 	slot.OnSwitch(func(p *platform.Platform, _ bool) { d.drive(p) })
 	slot.OnStart(func(p *platform.Platform) { d.ownSpeed(p) })
+	d.supply = findSupply(slot, set.supplySettings, d.drive)
 	d.declareNames()
 	roads, highest := readRoads(slot, set, d.terrain), set.Speed.Highest()
 	if roads == nil || highest <= 0 {
@@ -99,6 +104,7 @@ func (d *driver) declareNames() {
 	}
 	platform.Attribute(d.slot, "idle", "", "whether it has nowhere to go", func(p *platform.Platform) bool { return len(d.state.Of(p).Legs) == 0 })
 	platform.Attribute(d.slot, "speed", "m/s", "its speed where the road allows it", func(p *platform.Platform) float64 { return d.state.Of(p).Speed })
+	declareTravelled(d.slot, func(p *platform.Platform) *odometer { return &d.state.Of(p).Odometer })
 	platform.Command(d.slot, "go", "drives to a position", func(p *platform.Platform, a place) { d.Go(p, a.Position) })
 	platform.Command(d.slot, "stop", "stops, and forgets its destination", func(p *platform.Platform, _ sim.None) { d.Stop(p) })
 }
@@ -112,10 +118,17 @@ func (d *driver) ownSpeed(p *platform.Platform) float64 {
 	return state.Speed
 }
 
+func (d *driver) move(p *platform.Platform, m sim.Motion) {
+	state := d.state.Of(p)
+	state.Odometer = odometer(state.Odometer.read(p))
+	p.Move(m)
+	d.supply.draw(p, m)
+}
+
 func (d *driver) Stop(p *platform.Platform) {
 	state := d.state.Of(p)
 	state.Legs = nil
-	p.Move(sim.At(p.Position()))
+	d.move(p, sim.At(p.Position()))
 	platform.Reschedule(p, d.reached, &state.Reached, sim.Never)
 }
 
@@ -165,7 +178,7 @@ func (d *driver) end(state *driverState, leg roadLeg) sim.Vec {
 // rounding.
 func (d *driver) endLeg(p *platform.Platform, state *driverState) {
 	last := len(state.Legs) - 1
-	p.Move(sim.At(d.end(state, state.Legs[last])))
+	d.move(p, sim.At(d.end(state, state.Legs[last])))
 	if state.Legs = state.Legs[:last]; last == 0 {
 		d.arrived.Raise(p, tripEnd{Position: state.Target})
 	}
@@ -174,7 +187,7 @@ func (d *driver) endLeg(p *platform.Platform, state *driverState) {
 // drive sets out on the first leg that has a length, or stands if the part is not working.
 func (d *driver) drive(p *platform.Platform) {
 	state, space := d.state.Of(p), p.World().Space()
-	for len(state.Legs) > 0 && d.slot.Working(p) {
+	for len(state.Legs) > 0 && d.slot.Working(p) && d.supply.allows(p) {
 		leg := state.Legs[len(state.Legs)-1]
 		from, to, speed := p.Position(), d.end(state, leg), d.ownSpeed(p)
 		distance := space.Distance(from, to)
@@ -189,11 +202,11 @@ func (d *driver) drive(p *platform.Platform) {
 			state.On = leg.Edge + 1
 		}
 		m := space.Toward(from, to, speed, p.Now())
-		p.Move(m)
+		d.move(p, m)
 		platform.Reschedule(p, d.reached, &state.Reached, m.Stop)
 		return
 	}
-	p.Move(sim.At(p.Position()))
+	d.move(p, sim.At(p.Position()))
 	platform.Reschedule(p, d.reached, &state.Reached, sim.Never)
 }
 

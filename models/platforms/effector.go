@@ -11,11 +11,11 @@ import (
 )
 
 type effectorSettings struct {
-	Reach   platform.Number    `unit:"m" above:"0 m" doc:"how near the target must be when a use starts"`
-	Takes   platform.Number    `unit:"s" min:"0 s" default:"0 s" doc:"how long a use lasts; at least two lookaheads, or four if it is exclusive"`
-	Stay    bool               `default:"false" doc:"whether the target must be in reach at the end too"`
-	Effect  string             `optional:"yes" doc:"the name of the event at the target; by default that of the part"`
-	Targets platform.Selection `optional:"yes" doc:"the templates, sides, groups and relations that it can act on; all by default"`
+	Reach   platform.Number                    `unit:"m" above:"0 m" doc:"how near the target must be when a use starts, altitude included"`
+	Takes   platform.Formula[platform.Contact] `unit:"s" min:"0 s" default:"0 s" doc:"how long a use on the target \"it\" lasts; at least two lookaheads, or four if it is exclusive"`
+	Stay    bool                               `default:"false" doc:"whether the target must be in reach at the end too"`
+	Effect  string                             `optional:"yes" doc:"the name of the event at the target; by default that of the part"`
+	Targets platform.Selection                 `optional:"yes" doc:"the templates, sides, groups and relations that it can act on; all by default"`
 
 	Removes bool                               `default:"false" doc:"whether it takes the target out of the run"`
 	Damage  platform.Formula[platform.Contact] `min:"0" optional:"yes" doc:"the strength that it takes from the target, which is \"it\""`
@@ -70,7 +70,7 @@ type effectDone struct {
 
 type effectMissed struct {
 	Target sim.EntityID  `param:"target" doc:"the platform that it was to act on"`
-	Reason platform.Text `param:"reason" enum:"busy,stopped,empty,unfit,out_of_reach,gone,taken,chance" doc:"busy; stopped, or not working; empty store; unfit, as none of its targets or without a store to fill; out_of_reach; gone, or dormant; taken by another; chance"`
+	Reason platform.Text `param:"reason" enum:"busy,stopped,empty,unfit,out_of_reach,gone,taken,chance" doc:"stopped is also a part that is not working, empty is its store, unfit is none of its targets or one without a store to fill, gone is also dormant, and taken is by another effector"`
 }
 
 type effectFelt struct {
@@ -107,7 +107,7 @@ func installEffector(slot *platform.Slot, set *effectorSettings) {
 	}
 	e.effect = joinEffect(e)
 	slot.Looks(set.Reach.Highest())
-	for _, n := range []platform.Number{set.Takes, set.Every} {
+	for _, n := range []interface{ Range() (low, high float64) }{set.Takes, set.Every} {
 		if least, _ := n.Range(); least > 0 {
 			slot.Delays(max(sim.FromSeconds(least)/e.lookaheads(), 1))
 		}
@@ -227,7 +227,8 @@ func (e *effector) installRepeat() {
 }
 
 func (e *effector) useOnAny(p *platform.Platform) {
-	near := slices.DeleteFunc(p.Near(e.Reach.Of(p), e.Targets), func(s sim.Seen) bool { return !e.canFill(p, &s) })
+	reach := e.Reach.Of(p)
+	near := slices.DeleteFunc(p.Near(reach, e.Targets), func(s sim.Seen) bool { return slant(p, &s) > reach || !e.canFill(p, &s) })
 	switch {
 	case len(near) == 0:
 	case e.Pick == "random":

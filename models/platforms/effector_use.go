@@ -1,6 +1,7 @@
 package platforms
 
 import (
+	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -93,7 +94,7 @@ func (e *effector) use(p *platform.Platform, target sim.EntityID) {
 		e.miss(p, target, missedBusy)
 	case target == 0 || target == p.ID():
 		e.miss(p, target, missedUnfit)
-	case !visible || seen.Distance > e.Reach.Of(p):
+	case !visible || slant(p, &seen) > e.Reach.Of(p):
 		c, lookahead := p.Context(), p.World().Lookahead()
 		e.ask.Send(c, target, lookahead, e.silence.Schedule(c, 2*lookahead, target))
 	case !p.Matches(e.Targets, &seen) || !e.canFill(p, &seen):
@@ -101,6 +102,15 @@ func (e *effector) use(p *platform.Platform, target sim.EntityID) {
 	default:
 		e.start(p, &seen)
 	}
+}
+
+// slant returns the distance to a platform with the difference in altitude, which distances on the
+// earth leave out.
+func slant(p *platform.Platform, other *sim.Seen) float64 {
+	if p.World().Space().Spec().Kind != sim.Earth {
+		return other.Distance
+	}
+	return fp.Norm(other.Distance, other.Position.Z-p.Position().Z)
 }
 
 func (e *effector) canFill(p *platform.Platform, target *sim.Seen) bool {
@@ -137,7 +147,7 @@ func (e *effector) start(p *platform.Platform, seen *sim.Seen) {
 	}
 	s := e.state.Of(p)
 	*s = effectorState{Target: target.ID, Cost: cost, Began: p.Now(),
-		Until: p.Now().Add(max(e.Takes.Duration(p), e.lookaheads()*p.World().Lookahead()))}
+		Until: p.Now().Add(max(sim.FromSeconds(e.Takes.Of(p, target)), e.lookaheads()*p.World().Lookahead()))}
 	if share := e.share(p, target); share > 0 {
 		s.Amount = share * (e.Damage.Of(p, target) + e.Gives.Of(p))
 	} else {
@@ -212,7 +222,7 @@ func withSliver(amount, stock float64) float64 {
 func (e *effector) strike(p *platform.Platform) {
 	s, c := e.state.Of(p), p.Context()
 	if e.Stay {
-		if seen, ok := p.See(s.Target); !ok || seen.Distance > e.Reach.Of(p) {
+		if seen, ok := p.See(s.Target); !ok || slant(p, &seen) > e.Reach.Of(p) {
 			s.Miss = missedOutOfReach
 		}
 	}

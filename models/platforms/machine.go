@@ -45,7 +45,7 @@ type machine struct {
 	modes []mode
 	left  platform.Signal[transition]
 	// census counts the platforms in each state.
-	census sim.LabeledGauge
+	census []sim.Gauge
 }
 
 func machinePart() platform.Part {
@@ -54,8 +54,8 @@ func machinePart() platform.Part {
 		Summary: "a state machine: is in one of several named states, which rules change",
 		Doc: "Each state gives it an attribute, as in \"if: mode.chase\", and two events, \"on: mode.chase\" and \"on: mode.left_chase\". " +
 			"The first state is entered at the start. go does nothing if the machine is in that state or is not working, and " +
-			"fails the run if the transition is not allowed. The series TEMPLATE.PART has the number of platforms in each state; " +
-			"its means in series.labels.csv show where they spend their time.",
+			"fails the run if the transition is not allowed. The gauge TEMPLATE.PART.STATE has the number of platforms in a state; " +
+			"results can use it, as in person.health.ill.max.",
 		Example: "{is: machine, states: [patrol, chase]}",
 	}, installMachine)
 }
@@ -69,10 +69,10 @@ func installMachine(slot *platform.Slot, set *machineSettings) {
 	if len(m.names) == 0 {
 		return
 	}
-	m.census = sim.DefineLabeledGauge(slot.Builder(), slot.String(), "", "the platforms in each state", m.names)
+	m.census = slot.Gauges("the platforms in this state", m.names...)
 	slot.OnStart(func(p *platform.Platform) { m.enter(p, 0) })
 	platform.DefineCommonSignal[sim.None](slot, "removed", "").Listen(slot, func(p *platform.Platform, _ *sim.None) {
-		m.census.Add(p.Context(), m.current(p), -1)
+		m.census[m.current(p)].Add(p.Context(), -1)
 	})
 }
 
@@ -161,7 +161,7 @@ func (m *machine) goTo(p *platform.Platform, name platform.Text) {
 			m.slot, m.names[from], m.names[to], m.slot.Name())
 	}
 	t := transition{m.texts[from], name, p.Now().Sub(m.state.Of(p).Since)}
-	m.census.Add(p.Context(), from, -1)
+	m.census[from].Add(p.Context(), -1)
 	m.modes[from].left.Raise(p, t)
 	m.left.Raise(p, t)
 	m.enter(p, to)
@@ -169,6 +169,6 @@ func (m *machine) goTo(p *platform.Platform, name platform.Text) {
 
 func (m *machine) enter(p *platform.Platform, i int) {
 	*m.state.Of(p) = machineState{m.texts[i], p.Now()}
-	m.census.Add(p.Context(), i, 1)
+	m.census[i].Add(p.Context(), 1)
 	m.modes[i].entered.Raise(p, sim.None{})
 }

@@ -1,15 +1,12 @@
 package platforms_test
 
 import (
-	"math"
-	"slices"
 	"strings"
 	"testing"
 
 	"github.com/simnode/simnode/internal/platformtest"
 	"github.com/simnode/simnode/models/platforms"
 	"github.com/simnode/simnode/node"
-	"github.com/simnode/simnode/sim"
 )
 
 func TestAMachineChangesItsStateAtTheExactTime(t *testing.T) {
@@ -29,15 +26,13 @@ templates:
       - {at: 500 s, do: mode.switch_off(); mode.go(patrol)}
       - {at: 900 s, do: remove()}
 platforms: [{template: boat, count: 2, in: {centre: [0 m, 0 m], radius: 1 km}}]
+results: {patrolling: boat.mode.patrol.mean, chasing: boat.mode.chase.mean, resting: boat.mode.rest.mean}
 `).Run(2)
 	for name, want := range map[string]float64{"patrol.count": 2, "patrol.max": 0, "chased.sum": 600, "changes": 4, "rest.max": 400} {
 		r.Expect(name, want, 0)
 	}
-	census := r.Final.Measured.Stats(slices.IndexFunc(r.Final.Program.Series, func(s *sim.SeriesInfo) bool { return s.Name == "boat.mode" }))
-	for i, want := range []float64{0.2, 0.6, 1} {
-		if got := census.ByLabel[i].Mean; math.Abs(got-want) > 1e-12 {
-			t.Errorf("state %d has %g platforms on average, not %g", i, got, want)
-		}
+	for name, want := range map[string]float64{"patrolling": 0.2, "chasing": 0.6, "resting": 1} {
+		r.Expect(name, want, 1e-12)
 	}
 }
 

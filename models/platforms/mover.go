@@ -6,7 +6,6 @@ import (
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/platform"
-	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -20,9 +19,7 @@ type moverSettings struct {
 	Sight    float64         `unit:"m" above:"0 m" optional:"yes" doc:"how far it sees a target; by default everywhere, or half way round a torus, for which each region holds a copy of every platform"`
 	Review   sim.Duration    `default:"10 s" min:"20 ms" doc:"the longest time between two looks at a target"`
 
-	Store       string        `optional:"yes" doc:"the store that it draws on, if there are several"`
-	Consumption scenario.Node `optional:"yes" doc:"what it draws over a distance, such as 0.1 L/km; drawn once"`
-	Drain       scenario.Node `optional:"yes" doc:"what it draws in a time while it moves, such as 2 kW; drawn once"`
+	supplySettings
 }
 
 // moverMode is the command that a mover is carrying out.
@@ -121,8 +118,8 @@ func moverPart() platform.Part {
 			"on a torus, and great circles on the earth.\n\n" +
 			"With an altitude, speeds and distances are over the ground; 0 m keeps a boat on the water. Without one, it " +
 			"takes the altitude of its destination or target, and keeps its own in a pattern.\n\n" +
-			"It stands still while it is not working or its store is empty, and goes on when it works again or the " +
-			"store is refilled.\n\n" +
+			"It stands still while it is not working. With a consumption or a drain, it also stands while the store " +
+			"that it draws on is empty, and goes on when that is refilled.\n\n" +
 			"A chase ends with arrived or lost, and the mover stops. While it cannot see the target, it heads for at, " +
 			"or with a sight for where it last saw it, and loses it there. Against a target that keeps its velocity, " +
 			"intercept is exact, and the time of pursue is within 0.01 % of that of a smooth curve. Since others are seen a " +
@@ -145,7 +142,7 @@ func installMover(slot *platform.Slot, set *moverSettings) {
 	m.declareCommands()
 	m.declareAttributes()
 	m.checkSettings()
-	m.supply = findSupply(m)
+	m.supply = findSupply(slot, set.supplySettings, m.steer)
 	slot.Later(m.declareSpeed)
 	slot.OnStart(func(p *platform.Platform) {
 		s := m.state.Of(p)
@@ -208,7 +205,7 @@ func (m *mover) begin(p *platform.Platform, task moverTask) {
 // be called at any time.
 func (m *mover) steer(p *platform.Platform) {
 	s, from := m.state.Of(p), p.Position()
-	able := m.slot.Working(p) && (m.supply == nil || m.supply.store.Level(p) > 0)
+	able := m.slot.Working(p) && m.supply.allows(p)
 	motion, until := sim.At(from), sim.Never
 	switch mode := s.Task.Mode; {
 	case mode >= modePursue:
@@ -231,9 +228,7 @@ func (m *mover) steer(p *platform.Platform) {
 		until = min(until, m.climb(s, &motion, p.Now()))
 	}
 	s.Odometer.move(p, motion)
-	if m.supply != nil {
-		m.supply.draw(p, motion)
-	}
+	m.supply.draw(p, motion)
 	platform.Reschedule(p, m.wake, &s.Next, until)
 }
 
@@ -303,62 +298,4 @@ func (m *mover) climb(s *moverState, motion *sim.Motion, now sim.Time) sim.Time 
 	}
 	motion.Vel.Z = rise / takes.Seconds()
 	return now.Add(takes)
-}
-
-// moverSupply is how a mover draws on a store.
-type moverSupply struct {
-	store platform.Store
-	state platform.State[moverSupplyState]
-}
-
-type moverSupplyState struct {
-	// Consumption is by the metre and Drain by the second. Load is what both come to at present.
-	Consumption, Drain, Load float64
-}
-
-func findSupply(m *mover) *moverSupply {
-	slot, set := m.slot, m.set
-	if !set.Consumption.Exists() && !set.Drain.Exists() {
-		if slot.Setting("store").Exists() {
-			slot.Setting("store").Errorf("add a consumption or a drain", "the mover draws nothing from it")
-		}
-		return nil
-	}
-	store, ok := platform.Need[platform.Store](slot, platform.StoreRole, "store")
-	if !ok {
-		return nil
-	}
-	u := &moverSupply{store, platform.DefineState[moverSupplyState](slot)}
-	rate := func(node scenario.Node, per string) platform.Number {
-		n := slot.Number(node, cmp.Or(store.Unit(), "1")+per)
-		if _, high := n.Range(); high < 0 {
-			node.Errorf("give the store a negative drain to fill it", "a mover cannot draw less than nothing")
-		}
-		return n
-	}
-	consumption, drain := rate(set.Consumption, "/m"), rate(set.Drain, "/s")
-	slot.OnStart(func(p *platform.Platform) {
-		*u.state.Of(p) = moverSupplyState{Consumption: max(consumption.Of(p), 0), Drain: max(drain.Of(p), 0)}
-	})
-	store.Emptied().Listen(slot, func(p *platform.Platform, _ *sim.None) { m.steer(p) })
-	store.Refilled().Listen(slot, func(p *platform.Platform, _ *sim.None) {
-		if u.state.Of(p).Load == 0 {
-			m.steer(p)
-		}
-	})
-	return u
-}
-
-// draw loads the store with what a motion takes.
-func (u *moverSupply) draw(p *platform.Platform, motion sim.Motion) {
-	s, load := u.state.Of(p), 0.0
-	if motion.Moving() {
-		load = s.Drain + fp.Unfused(s.Consumption*p.World().Speed(motion, p.Now()))
-	}
-	if load != s.Load {
-		// In two steps, no rounding is left in the store's load.
-		u.store.Load(p, -s.Load)
-		u.store.Load(p, load)
-		s.Load = load
-	}
 }

@@ -2,6 +2,7 @@ package platforms
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
 	"github.com/simnode/simnode/platform"
@@ -73,6 +74,7 @@ func sensorPart() platform.Part {
 		Doc: "With every, it scans, and misses what passes between two scans. Without, it finds and loses a platform at " +
 			"the exact tick, also at the edge of a sector and at the horizon, and detects it again whenever that changes its " +
 			"motion, status or the like; probability, inverse-cube, terrain and visibility need scans. " +
+			"On the earth, distances are over the ground; for a ceiling, write probability: 1 if it.position.alt < 5 km else 0. " +
 			"Others are seen one lookahead late, and what they do within a lookahead of the sensor's own appearing up to two. A sensor that stops working loses all contacts.\n\n" +
 			"With a sweep width W, definite-range sees all within W/2. Under inverse-cube, a scan detects a target at the " +
 			"distance r with the probability 1 - exp(-W² v T / (8π r³)), where T is the period and v is sweep_speed. " +
@@ -125,6 +127,8 @@ func (s *sensor) findServices() {
 	}
 }
 
+func isMover(s *platform.Slot) bool { return s.About().Role == platform.MoverRole }
+
 func (s *sensor) written(setting string) bool { return s.slot.Setting(setting).Exists() }
 
 // check reports settings that are missing, that need scans, or that would do nothing.
@@ -160,6 +164,10 @@ func (s *sensor) check() {
 			}
 		}
 	}
+	if s.Horizon && s.TargetHeight == 0 && !s.written("height") && !slices.ContainsFunc(s.slot.Parts(""), isMover) {
+		s.slot.Setting("horizon").Warnf("give the height of its antenna above its platform, as in height: 20 m",
+			"an antenna at the altitude 0 sees nothing on the ground")
+	}
 	idle(!s.Follows(), addScans, "first", "lose_after")
 	idle(s.Sector < 360, "add a sector, as in sector: 90 deg", "direction", "relative")
 	idle(s.Law == inverseCube, "add law: inverse-cube", "sweep_speed")
@@ -177,7 +185,7 @@ func (s *sensor) declareNames() {
 	platform.Attribute(s.slot, "direction", "deg", "the middle of the sector", func(p *platform.Platform) float64 { return s.state.Of(p).Direction })
 	platform.Attribute(s.slot, "count", "", "how many platforms it holds", func(p *platform.Platform) int { return len(s.state.Of(p).Held) })
 	s.contacts = platform.Attribute(s.slot, "contacts", "", "the platforms that it holds, as last detected or, without scans, as they are", s.list).OnDemand()
-	s.nearest = platform.Attribute(s.slot, "nearest", "", "the contact with the least distance; its id is nobody if there is none", s.closest).OnDemand()
+	s.nearest = platform.Attribute(s.slot, "nearest", "", "the contact with the least distance; if there is none, its id is nobody and its distance inf", s.closest).OnDemand()
 	if s.Follows() {
 		s.contacts.Drifts()
 		s.nearest.Drifts()
@@ -322,6 +330,7 @@ func (s *sensor) list(p *platform.Platform) []platform.Contact {
 }
 
 func (s *sensor) closest(p *platform.Platform) (best platform.Contact) {
+	best.Distance = math.Inf(1)
 	for _, c := range s.state.Of(p).Last {
 		if c = s.current(p, c); best.ID == 0 || c.Distance < best.Distance {
 			best = c

@@ -51,6 +51,7 @@ func installStore(slot *platform.Slot, set *storeSettings) {
 		s.Add(p, 0)
 	})
 	slot.Provide(s)
+	slot.WarnIfIdle("give a mover a consumption or drain, or an effector uses; or add a rule such as \"on: " + slot.Name() + ".empty\"")
 	if least, _ := set.Level.Range(); set.Capacity.Given() {
 		if _, most := set.Capacity.Range(); least > most {
 			slot.Setting("level").Errorf("lower it, or raise the capacity", "it is more than the capacity")

@@ -2,6 +2,7 @@ package platforms
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
 	"github.com/simnode/simnode/platform"
@@ -66,7 +67,8 @@ func trackerPart() platform.Part {
 			"A tracker that stops working drops all tracks.\n\n" +
 			"A report is a received message with a field of the type position. It tells of the platform in its field of the " +
 			"type platform or, without one, of its sender. Of several such fields, those called position or at, and target or id, " +
-			"count. Fields called time, side, template and strength are used if there are any; the time is otherwise that of sending.",
+			"count. Fields called time, side, template and strength are used if there are any; the time is otherwise that of sending, " +
+			"and the relation of a track that only reports have told of is unknown.",
 		Example: "{is: tracker, confirm: 3, timeout: 30 s, reports: [sighting]}",
 	}, installTracker)
 }
@@ -143,7 +145,8 @@ func (t *tracker) declareNames() {
 		}
 		return list
 	}).Drifts()
-	platform.Attribute(t.slot, "nearest", "", "the nearest track; its id is nobody if there is none", func(p *platform.Platform) (best track) {
+	platform.Attribute(t.slot, "nearest", "", "the nearest track; if there is none, its id is nobody and its distance inf", func(p *platform.Platform) (best track) {
+		best.Distance = math.Inf(1)
 		for k := range t.state.Of(p).confirmed {
 			if now := k.predicted(p); best.ID == 0 || now.Distance < best.Distance {
 				best = now
@@ -154,11 +157,11 @@ func (t *tracker) declareNames() {
 	platform.Function(t.slot, "holds", "", "whether it has a track of a platform", func(p *platform.Platform, a whom) bool {
 		return confirmed(p, a.ID) != nil
 	})
-	platform.Function(t.slot, "track", "", "the track of a platform; its id is nobody if there is none", func(p *platform.Platform, a whom) track {
+	platform.Function(t.slot, "track", "", "the track of a platform; if there is none, its id is nobody and its distance inf", func(p *platform.Platform, a whom) track {
 		if k := confirmed(p, a.ID); k != nil {
 			return k.predicted(p)
 		}
-		return track{}
+		return track{Contact: platform.Contact{Distance: math.Inf(1)}}
 	}).Drifts()
 	platform.Command(t.slot, "drop", "ends the track of a platform, if it has one", func(p *platform.Platform, a whom) {
 		state := t.state.Of(p)

@@ -1,0 +1,101 @@
+package platforms_test
+
+import (
+	"math"
+	"strings"
+	"testing"
+
+	"github.com/simnode/simnode/internal/platformtest"
+	"github.com/simnode/simnode/models/platforms"
+	"github.com/simnode/simnode/node"
+)
+
+// single returns a scenario with one template, and a platform of it unless more has some.
+func single(t *testing.T, template, more string, files ...string) *platformtest.Case {
+	if !strings.Contains(more, "platforms:") {
+		more += "\nplatforms: [{template: a}]"
+	}
+	return platformtest.New(t, platforms.Model(), "end: 1 d\ntemplates: {a: "+template+", b: {}}\n"+
+		strings.Replace(more, "platforms: [", "platforms: [{template: b, name: other}, ", 1), files...)
+}
+
+func TestWhatWouldSilentlyDoNothingGetsAWarning(t *testing.T) {
+	const swiss = "space: {kind: earth, west: 8 deg, east: 9 deg, south: 47 deg, north: 48 deg}\n"
+	for _, c := range [][3]string{
+		{`{rules: [{at: "14:00", do: count(x)}]}`, "start: 2025-01-01 06:00", "not as a time of day; for a time of day add am or pm"},
+		{`{parts: {ammo: {is: store, capacity: 2}}}`, "", "no part or rule of a depends on this store"},
+		{`{parts: {eye: {is: sensor, range: 1 km, sees: hostile}}}`, "sides: [blue, red]", "no side is hostile"},
+		{`{parts: {eye: {is: sensor, range: 1 km, horizon: true}}}`, "", "sees nothing on the ground"},
+		{`{status: free, rules: [{when: status == "fre", do: count(x)}]}`, "", `the text "fre"; did you mean "free"?`},
+		{`{vars: {district: north}, rules: [{on: start, do: count(district)}]}`, "", "one series called district"},
+		{`{}`, swiss + "platforms: [{template: a, table: t.csv}]", "latitude and longitude swapped?"},
+	} {
+		warnings := single(t, c[0], c[1], "t.csv", "Latitude;Longitude\n8,5;47,5\n").Load().Warnings
+		if len(warnings) != 1 || !strings.Contains(warnings[0], c[2]) {
+			t.Errorf("%s: %q", c[0], warnings)
+		}
+	}
+}
+
+func TestHabitsAreAnsweredWithWhatToWrite(t *testing.T) {
+	for rule, want := range map[string]string{
+		"{on: start, do: move.speed = 3 m/s}":             "call set_speed(...) instead",
+		"{on: start, do: self.n += 1}":                    "write n alone",
+		"{on: start, if: gap > 0 m, do: pass}":            "write params.gap",
+		"{every: params.gap, do: pass}":                   "expected a duration, not a length",
+		"{at: 5 m, do: pass}":                             "expected a duration, not a length",
+		"{at: 1 s, do: move.set_speed(n * 1 kt); n += 1}": "must be known before the run",
+	} {
+		single(t, "{vars: {n: 0}, parts: {move: {is: mover, speed: 1 kt}}, rules: ["+rule+"]}", "params: {gap: 5 m}").Refused(want)
+	}
+	single(t, `{parts: {move: {is: mover, speed: "normal(5 kt, 1 kt)"}}}`, "").Refused("the greatest value must be known")
+}
+
+func TestAMissingContactIsNotAtTheOrigin(t *testing.T) {
+	const parts = "{parts: {move: {is: mover, speed: 1 kt}, eye: {is: sensor, range: 1 km}}, "
+	single(t, parts+"rules: [{on: start, if: eye.nearest.distance == inf, do: count(x)}]}", "").Run().Expect("x", 1, 0)
+	_, err := single(t, parts+"rules: [{on: start, do: move.go(eye.nearest)}]}", "").Try(node.Options{Regions: 1, Workers: 1})
+	if err == nil || !strings.Contains(err.Error(), "there is no such contact") {
+		t.Error(err)
+	}
+}
+
+func TestReachIncludesAltitudeAndAUseMayTakeTimeByDistance(t *testing.T) {
+	for altitude, want := range map[string]float64{"0 m": 0, "900 m": 1, "20 km": math.NaN()} {
+		r := single(t, `{parts: {gun: {is: effector, reach: 1 km, takes: 1 s + (position.alt - it.position.alt) / 900 m/s}},
+  rules: [{at: 1 s, do: gun.use(other)}, {on: gun.done, do: "observe(flight, now - 2 s)"}]}`,
+			"space: {kind: earth}\nplatforms: [{template: a, at: {lat: 0 deg, lon: 0 deg, alt: "+altitude+"}}]").Run()
+		if math.IsNaN(want) {
+			r.Expect("flight.count", 0, 0)
+		} else {
+			r.Expect("flight.sum", want, 0)
+		}
+	}
+}
+
+func TestPlatformsCanBeSpawnedAnywhere(t *testing.T) {
+	for _, space := range []string{"{kind: earth}", "{kind: torus, size: [9 km, 9 km]}", "{kind: plane, max: [9 km, 9 km]}"} {
+		r := platformtest.New(t, platforms.Model(), `
+end: 200 s
+space: `+space+`
+templates:
+  source: {rules: [{every: 1 s, do: "spawn(raid, at=anywhere(everywhere))"}]}
+  raid:
+    parts: {move: {is: mover, speed: 20 m/s}, eye: {is: sensor, range: 500 m}}
+    rules: [{on: start, do: "move.head(90 deg); observe(born, now)"}, {on: eye.found, do: count(met)}]
+platforms: [{template: source, count: 2, in: everywhere}]
+results: {raids: platforms.raid, middle: born.p50}
+`).Run(4, 16)
+		r.Expect("raids", 398, 0)
+		r.Expect("middle", 100, 0)
+	}
+}
+
+func TestADriverStandsWhileItsBatteryIsEmpty(t *testing.T) {
+	r := single(t, `{parts: {move: {is: driver, roads: block.geojson, speed: 20 m/s, consumption: 1 kWh/km}, battery: {is: store, capacity: 2 kWh}},
+  rules: [{on: start, do: "move.go(point(1 km, 0 m))"}, {on: battery.empty, do: "observe(stranded, move.travelled)"},
+    {at: 1000 s, do: battery.fill()}, {on: move.arrived, do: "observe(arrival, now); observe(way, move.travelled)"}]}`, "", "block.geojson", block).Run()
+	r.Expect("stranded.sum", 2000, 1e-6)
+	r.Expect("arrival.sum", 1050, 1e-6)
+	r.Expect("way.sum", 3000, 1e-6)
+}

@@ -1,0 +1,81 @@
+package platforms
+
+import (
+	"cmp"
+
+	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/platform"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+)
+
+type supplySettings struct {
+	Store       string        `optional:"yes" doc:"the store that it draws on, if there are several"`
+	Consumption scenario.Node `optional:"yes" doc:"what it draws over a distance, such as 0.1 L/km; drawn once"`
+	Drain       scenario.Node `optional:"yes" doc:"what it draws in a time while it moves, such as 2 kW; drawn once"`
+}
+
+// moverSupply is how a mover draws on a store.
+type moverSupply struct {
+	store platform.Store
+	state platform.State[moverSupplyState]
+}
+
+type moverSupplyState struct {
+	// Consumption is by the metre and Drain by the second. Load is what both come to at present.
+	Consumption, Drain, Load float64
+}
+
+// findSupply returns nil if the part draws on no store. steer is called when the store becomes empty,
+// and when it is refilled.
+func findSupply(slot *platform.Slot, set supplySettings, steer func(*platform.Platform)) *moverSupply {
+	if !set.Consumption.Exists() && !set.Drain.Exists() {
+		if slot.Setting("store").Exists() {
+			slot.Setting("store").Errorf("add a consumption or a drain", "the mover draws nothing from it")
+		}
+		return nil
+	}
+	store, ok := platform.Need[platform.Store](slot, platform.StoreRole, "store")
+	if !ok {
+		return nil
+	}
+	u := &moverSupply{store, platform.DefineState[moverSupplyState](slot)}
+	rate := func(node scenario.Node, per string) platform.Number {
+		n := slot.Number(node, cmp.Or(store.Unit(), "1")+per)
+		if _, high := n.Range(); high < 0 {
+			node.Errorf("give the store a negative drain to fill it", "a mover cannot draw less than nothing")
+		}
+		return n
+	}
+	consumption, drain := rate(set.Consumption, "/m"), rate(set.Drain, "/s")
+	slot.OnStart(func(p *platform.Platform) {
+		*u.state.Of(p) = moverSupplyState{Consumption: max(consumption.Of(p), 0), Drain: max(drain.Of(p), 0)}
+	})
+	store.Emptied().Listen(slot, func(p *platform.Platform, _ *sim.None) { steer(p) })
+	store.Refilled().Listen(slot, func(p *platform.Platform, _ *sim.None) {
+		if u.state.Of(p).Load == 0 {
+			steer(p)
+		}
+	})
+	return u
+}
+
+// allows reports whether there is something to move on. The supply may be nil.
+func (u *moverSupply) allows(p *platform.Platform) bool { return u == nil || u.store.Level(p) > 0 }
+
+// draw loads the store with what a motion takes.
+func (u *moverSupply) draw(p *platform.Platform, motion sim.Motion) {
+	if u == nil {
+		return
+	}
+	s, load := u.state.Of(p), 0.0
+	if motion.Moving() {
+		load = s.Drain + fp.Unfused(s.Consumption*p.World().Speed(motion, p.Now()))
+	}
+	if load != s.Load {
+		// In two steps, no rounding is left in the store's load.
+		u.store.Load(p, -s.Load)
+		u.store.Load(p, load)
+		s.Load = load
+	}
+}
