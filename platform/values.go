@@ -112,7 +112,10 @@ func (s *Slot) fieldOf(t reflect.Type, unit string) script.Field {
 
 // layoutOf describes a record for scripts.
 func (s *Slot) layoutOf(t reflect.Type) *script.Layout {
-	key := layoutKey{t, s.own}
+	key := layoutKey{t: t}
+	if usesOwn(t) {
+		key.own = s.own
+	}
 	if l := s.world.layouts[key]; l != nil {
 		return l
 	}
@@ -140,6 +143,19 @@ func (s *Slot) layoutOf(t reflect.Type) *script.Layout {
 type layoutKey struct {
 	t   reflect.Type
 	own units.Dim
+}
+
+// usesOwn reports whether a record has a number in the part's own unit. One that has none is the
+// same type in all parts.
+func usesOwn(t reflect.Type) bool {
+	if t.Kind() == reflect.Struct {
+		for f := range t.Fields() {
+			if strings.HasPrefix(f.Tag.Get("unit"), "own") || usesOwn(f.Type) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // eachField yields the fields of a struct and of those that it embeds, with offsets from its start.
