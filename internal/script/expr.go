@@ -19,6 +19,8 @@ type Frame struct {
 	Slots []uint64
 	// Steps counts the turns of loops, up to MaxSteps.
 	Steps int
+	// lists holds copies of the lists that loops are going through.
+	lists []byte
 }
 
 // MaxSteps is how many turns all loops may take in one event.

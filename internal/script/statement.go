@@ -301,7 +301,12 @@ func (u *unit) loop(s *syntax.ForStmt) statement {
 		var first unsafe.Pointer
 		n := 0
 		if list != nil {
+			// The body may change the list, and whether in place depends on the layout of the run.
 			first, n = list(f)
+			below := len(f.lists)
+			f.lists = append(f.lists, unsafe.Slice((*byte)(first), uintptr(n)*element.Layout.Size)...)
+			first = unsafe.Pointer(unsafe.SliceData(f.lists[below:]))
+			defer func() { f.lists = f.lists[:below] }()
 		} else {
 			n = int(max(0, min(math.Ceil(count(f)), MaxSteps+1)))
 		}
