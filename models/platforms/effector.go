@@ -227,7 +227,7 @@ func (e *effector) installRepeat() {
 }
 
 func (e *effector) useOnAny(p *platform.Platform) {
-	reach := e.Reach.Of(p)
+	reach := bounded(e.Reach.Of(p), e.Reach)
 	near := slices.DeleteFunc(p.Near(reach, e.Targets), func(s sim.Seen) bool { return slant(p, &s) > reach || !e.canFill(p, &s) })
 	switch {
 	case len(near) == 0:

@@ -248,7 +248,7 @@ func (r *radio) onWire(p *platform.Platform, k *packet) []sim.EntityID {
 func (r *radio) inRange(p *platform.Platform, k *packet, a *radioAudience) []sim.Seen {
 	reach := math.Inf(1)
 	if r.set.Range.Word() == "" {
-		reach = r.set.Range.Of(p)
+		reach = bounded(r.set.Range.Of(p), r.set.Range)
 	}
 	if k.To == 0 || k.Hops > 0 {
 		return p.Near(reach, a.platforms)

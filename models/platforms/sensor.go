@@ -114,6 +114,22 @@ func installSensor(slot *platform.Slot, set *sensorSettings) {
 	}
 }
 
+// rangeOf returns the range of one platform's sensor. That in the state may be from before a fork
+// that has changed the setting.
+func (s *sensor) rangeOf(state *sensorState) float64 {
+	if !s.Range.Given() {
+		return s.lawRange()
+	}
+	return bounded(state.Range, s.Range)
+}
+
+// bounded returns the value nearest to x that a setting allows. After a fork, a state or a variable
+// may hold one beyond the range that was declared to the engine.
+func bounded(x float64, setting platform.Number) float64 {
+	low, high := setting.Range()
+	return max(low, min(x, high))
+}
+
 func (s *sensor) findServices() {
 	s.sight.horizon = s.Horizon
 	switch {
@@ -181,7 +197,7 @@ func (s *sensor) declareNames() {
 	type direction struct {
 		Direction float64 `param:"direction" unit:"deg"`
 	}
-	platform.Attribute(s.slot, "range", "m", "how far it sees at most", func(p *platform.Platform) float64 { return s.state.Of(p).Range })
+	platform.Attribute(s.slot, "range", "m", "how far it sees at most", func(p *platform.Platform) float64 { return s.rangeOf(s.state.Of(p)) })
 	platform.Attribute(s.slot, "direction", "deg", "the middle of the sector", func(p *platform.Platform) float64 { return s.state.Of(p).Direction })
 	platform.Attribute(s.slot, "count", "", "how many platforms it holds", func(p *platform.Platform) int { return len(s.state.Of(p).Held) })
 	s.contacts = platform.Attribute(s.slot, "contacts", "", "the platforms that it holds, as last detected or, without scans, as they are", s.list).OnDemand()
@@ -341,7 +357,7 @@ func (s *sensor) closest(p *platform.Platform) (best platform.Contact) {
 
 func (s *sensor) figures(p *platform.Platform) []platform.Figure {
 	state := s.state.Of(p)
-	cover := platform.Figure{Layer: "coverage", Radius: state.Range}
+	cover := platform.Figure{Layer: "coverage", Radius: s.rangeOf(state)}
 	if s.Horizon {
 		cover.Radius = min(cover.Radius, horizonBetween(s.sight.raised(p.Position(), s.Height).Z, s.TargetHeight))
 	}

@@ -38,7 +38,7 @@ func (s *sensor) installWatch(reach float64) {
 // inCover is the Test of the sensor's zone.
 func (s *sensor) inCover(p *platform.Platform, other *sim.Seen) (inside bool, until sim.Time) {
 	state, own, now := s.state.Of(p), p.Motion(), p.Now()
-	if inside, until = p.Within(other, state.Range); !inside || s.Sector == 360 && !s.Horizon {
+	if inside, until = p.Within(other, s.rangeOf(state)); !inside || s.Sector == 360 && !s.Horizon {
 		return inside, until
 	}
 	until = min(until, steadyUntil(&own, s.Height, now), steadyUntil(other.Motion, s.TargetHeight, now))

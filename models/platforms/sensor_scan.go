@@ -57,7 +57,7 @@ func (s *sensor) scanned(p *platform.Platform, _ sim.None) {
 	for i := range state.Held {
 		state.Held[i].Missed++
 	}
-	reach := state.Range
+	reach := s.rangeOf(state)
 	if s.weather != nil {
 		reach = min(reach, s.weather.At(p.Position(), p.Now()).Visibility)
 	}
