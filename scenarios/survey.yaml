@@ -33,8 +33,8 @@ templates:
   drone:
     extends: node
     parts:
-      move: {is: mover, speed: 20 m/s, climb: 8 m/s}
-      battery: {is: store, capacity: 600 Wh, drain: 700 W}
+      move: {is: mover, speed: 20 m/s, climb: 8 m/s, drain: 700 W}
+      battery: {is: store, capacity: 600 Wh}
 
   surveyor:
     extends: drone
