@@ -14,8 +14,8 @@ import (
 // it has To, and otherwise a circle or sector around the platform. It has the colour of the
 // platform, and is dashed while the part is not working.
 type Figure struct {
-	// Layer is what the user switches it by, such as "routes", "coverage" or "links". The default is
-	// the name of the part.
+	// Layer is what the user switches it by, such as "routes", "coverage" or "links". The default
+	// is the name of the part.
 	Layer string
 	// Points are joined by a line that starts at the platform.
 	Points []sim.Vec

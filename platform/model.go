@@ -13,8 +13,8 @@ import (
 )
 
 // NewModel completes the description of a model whose scenarios can use the given parts and
-// services. Of two with one name, the later counts. For the built-in ones and some of your own, call
-// Model of package models/platforms.
+// services. Of two with one name, the later counts. For the built-in ones and some of your own,
+// call Model of package models/platforms.
 func NewModel(m sim.Model, parts ...Part) sim.Model {
 	var catalogue []Part
 	for _, part := range parts {

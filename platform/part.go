@@ -32,8 +32,8 @@ type Part struct {
 // DefinePart defines a kind of part.
 //
 // S is a struct whose exported fields are the settings. They have the tags param, default, unit,
-// min, max, above, enum and doc of sim.Define, and optional:"yes" on one that may be left out. Their
-// types are
+// min, max, above, enum and doc of sim.Define, and optional:"yes" on one that may be left out.
+// Their types are
 //
 //   - bool, int, float64, sim.Duration, string and []string, which are fixed before the run;
 //   - Number and Formula, which may draw random numbers and use the platform's variables;

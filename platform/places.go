@@ -25,7 +25,8 @@ type area struct {
 	name string
 	// shape is nil after a problem.
 	shape shape
-	// outline holds the corners of its border, which are close enough to be joined by straight legs.
+	// outline holds the corners of its border, which are close enough to be joined by straight
+	// legs.
 	outline [][]sim.Vec
 	// draw returns a uniform position from a region that holds the area.
 	draw func(r *sim.Rand) sim.Vec

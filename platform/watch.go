@@ -135,8 +135,8 @@ type Zone struct {
 	// Neither may call Platform.Near.
 	Entered func(p *Platform, other *sim.Seen)
 	Left    func(p *Platform, id sim.EntityID, other *sim.Seen)
-	// Changed, which may be nil, is called when one that stays inside has changed its motion or what
-	// else can be seen of it.
+	// Changed, which may be nil, is called when one that stays inside has changed its motion or
+	// what else can be seen of it.
 	Changed func(p *Platform, other *sim.Seen)
 }
 

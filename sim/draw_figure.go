@@ -21,7 +21,8 @@ const (
 	// SectorFigure is a circle or a sector around the first of Points or, without any, around the
 	// entity.
 	SectorFigure FigureShape = "sector"
-	// LinkFigure is a line from the entity to the entity To. It is not drawn if that does not exist.
+	// LinkFigure is a line from the entity to the entity To. It is not drawn if that does not
+	// exist.
 	LinkFigure FigureShape = "link"
 )
 

@@ -407,7 +407,8 @@ type FrameHeader struct {
 	Strides []int `json:"strides"`
 	// Edges has an entry for each network if edges were asked for.
 	Edges []EdgeCount `json:"edges,omitempty"`
-	// Figures answers figures=1. It has those of the selected entities, up to 20, wherever they are.
+	// Figures answers figures=1. It has those of the selected entities, up to 20, wherever they
+	// are.
 	Figures *FrameFigures `json:"figures,omitempty"`
 }
 

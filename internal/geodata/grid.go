@@ -211,7 +211,8 @@ func (g *Grid) readHeights(words *wordScanner, h gridHeader) *Problem {
 			return problemf(words.line, "expected numbers with spaces between them", "%s is not a height", quote(string(word)))
 		case len(g.heights) == cells:
 			return problemf(words.line, "correct ncols and nrows", "the grid has more than %d by %d heights", g.columns, g.rows)
-		// The mark of a grid of float32 is often written with fewer digits in one of the two places.
+		// The mark of a grid of float32 is often written with fewer digits in one of the two
+		// places.
 		case z == noData || math.IsNaN(z) || math.Abs(noData) > maxHeight && math.Abs(z/noData-1) < 1e-5:
 			z = seaLevel
 			missing.notef(words.line, "", "a cell has no data, and is taken to be at sea level")

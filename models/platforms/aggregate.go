@@ -272,7 +272,8 @@ func (a *aggregate) memberLeft(p *platform.Platform, m memberStrength) {
 	}
 }
 
-// setEngaged notes what a member has said a lookahead ago, and waits to merge while none is engaged.
+// setEngaged notes what a member has said a lookahead ago, and waits to merge while none is
+// engaged.
 func (a *aggregate) setEngaged(p *platform.Platform, m *memberEntry, engaged bool) {
 	s, at := a.state.Of(p), sim.Never
 	if m.Engaged == engaged || s.Stage != aggregateSplit {

@@ -26,8 +26,8 @@ type moverSupplyState struct {
 	Consumption, Drain, Load float64
 }
 
-// findSupply returns nil if the part draws on no store. steer is called when the store becomes empty,
-// and when it is refilled.
+// findSupply returns nil if the part draws on no store. steer is called when the store becomes
+// empty, and when it is refilled.
 func findSupply(slot *platform.Slot, set supplySettings, steer func(*platform.Platform)) *moverSupply {
 	if !set.Consumption.Exists() && !set.Drain.Exists() {
 		if slot.Setting("store").Exists() {
