@@ -251,8 +251,10 @@ func (r *region) prefetch(refs []ref) (n int) {
 	for _, slot := range slots {
 		if e := r.ents.at(slot); e.flags&flagLive != 0 {
 			store := r.kinds[e.kind].store
-			if sum += uint32(*(*byte)(store.At(e.state))); store.Size() > largeState {
+			if store.Size() > largeState {
 				prefetch.Bytes(store.At(e.state), min(store.Size(), mostPrefetched))
+			} else {
+				sum += uint32(*(*byte)(store.At(e.state)))
 			}
 		}
 	}

@@ -154,7 +154,10 @@ func (p *Platform) enqueue(to []listener, size uintptr) unsafe.Pointer {
 // are.
 func (p *Platform) reserve(size uintptr) unsafe.Pointer {
 	at, n := len(p.words), int(size/8)+1
-	p.words = slices.Grow(p.words, n)[:at+n]
+	if at+n > cap(p.words) {
+		p.words = slices.Grow(p.words, n)
+	}
+	p.words = p.words[:at+n]
 	return unsafe.Pointer(&p.words[at])
 }
 

@@ -3,11 +3,13 @@ package platform_test
 import (
 	"fmt"
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -177,5 +179,21 @@ func TestASettingTakesItsBoundFromAVariableThatNothingChanges(t *testing.T) {
 	}
 	for _, change := range []string{"pace *= 2", "(pace) = 9 m/s", "spawn(scout, pace = 9 m/s)"} {
 		scenarioOf(t, strings.Replace(text, "seen += 1", change, 1), "more.csv", "x (m)\n0\n").Refused("the greatest value must be known")
+	}
+}
+
+// A run that rolls back is set up again, when its files may have changed.
+func TestARunIsSetUpAgainFromTheFilesThatItFirstRead(t *testing.T) {
+	c := scenarioOf(t, validScenario+"  - {template: scout, table: more.csv}\ninclude: a.yaml", "more.csv", "x (m)\n7\n", "a.yaml", "groups: [a]")
+	want, first := c.Run().Digest, c.Load().Program
+	if err := os.RemoveAll(filepath.Dir(c.Path)); err != nil {
+		t.Fatal(err)
+	}
+	again, err := first.Rebuild()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if out, err := node.Run(t.Context(), again, node.Options{Regions: 2, Workers: 1}); err != nil || out.Digest != want {
+		t.Errorf("the run differs: %v", err)
 	}
 }

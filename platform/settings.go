@@ -20,7 +20,9 @@ import (
 type Number struct {
 	expr *script.Expr
 	word string
-	node scenario.Node
+	node *scenario.Node
+	// low and high are the bounds of expr, which handlers ask for.
+	low, high float64
 }
 
 // Given reports whether the setting has a value, from the scenario or by default.
@@ -47,12 +49,7 @@ func (n Number) Fixed() (float64, bool) {
 }
 
 // Range returns bounds of the number, which may be infinite.
-func (n Number) Range() (low, high float64) {
-	if n.expr == nil {
-		return 0, 0
-	}
-	return n.expr.Range()
-}
+func (n Number) Range() (low, high float64) { return n.low, n.high }
 
 // Highest returns the upper bound of a number from which a limit of the engine is derived. It
 // reports a problem if there is none.
@@ -192,7 +189,7 @@ func (s *Slot) readSetting(f reflect.StructField, node scenario.Node, to any) {
 
 func (s *Slot) readNumber(tag reflect.StructTag, node scenario.Node, to formula) {
 	n, it := to.parts()
-	n.node = node
+	n.node = &node
 	if word := s.world.resolved(node); word.IsText() && slices.Contains(words(tag.Get("enum")), word.Text()) {
 		n.word = word.Text()
 		return
@@ -216,6 +213,7 @@ func (s *Slot) readNumber(tag reflect.StructTag, node scenario.Node, to formula)
 	}
 	if e.OK() {
 		n.expr = s.limited(tag, node, e)
+		n.low, n.high = n.expr.Range()
 	}
 }
 

@@ -30,10 +30,25 @@ type Contact struct {
 }
 
 // Contact returns the record of a platform that Near or See has found.
-func (p *Platform) Contact(s *sim.Seen) Contact {
-	a := p.world.public.Of(s)
-	return Contact{s.ID, Text(a.Name), p.world.TemplateOf(s), Side(a.Side), Text(a.Status), a.Strength, a.Signature,
-		s.Position, s.Distance, p.frame.Now, *s.Motion}
+func (p *Platform) Contact(s *sim.Seen) (c Contact) {
+	p.describe(s, &c)
+	return c
+}
+
+// RaiseContact raises a signal with the Contact of a platform. It saves copying that, which matters
+// in a scan of a crowd.
+func (p *Platform) RaiseContact(signal Signal[Contact], s *sim.Seen) {
+	if list := signal.s.listeners[p.template.number]; len(list) > 0 {
+		p.describe(s, (*Contact)(p.enqueue(list, unsafe.Sizeof(Contact{}))))
+	}
+}
+
+func (p *Platform) describe(s *sim.Seen, c *Contact) {
+	a := (*public)(unsafe.Pointer(&s.Public)) // the model has no other attributes
+	c.ID, c.Name, c.Template, c.Side, c.Status = s.ID, Text(a.Name), p.world.TemplateOf(s), Side(a.Side), Text(a.Status)
+	c.Strength, c.Signature, c.Distance, c.Time = a.Strength, a.Signature, s.Distance, p.frame.Now
+	c.Position = s.Position
+	c.Motion = *s.Motion
 }
 
 // TemplateOf returns the template of a platform that Near or See has found.

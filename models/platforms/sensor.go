@@ -249,11 +249,10 @@ func (state *sensorState) findLast(id sim.EntityID) (at int, kept bool) {
 // detect notes a detection, and raises its signals.
 func (s *sensor) detect(p *platform.Platform, state *sensorState, other *sim.Seen) {
 	at, held := state.find(other.ID)
-	t := p.Template()
-	keeps := s.contacts.Used() || s.nearest.Used() || s.lost.Heard(t)
-	if keeps || s.detected.Heard(t) || !held && s.found.Heard(t) {
+	keeps := s.contacts.Used() || s.nearest.Used() || s.lost.Heard(p.Template())
+	if blurs := s.RangeError > 0 || s.BearingError > 0; keeps || blurs {
 		c := p.Contact(other)
-		if s.RangeError > 0 || s.BearingError > 0 {
+		if blurs {
 			s.blur(p, &c)
 		}
 		if !held {
@@ -262,6 +261,11 @@ func (s *sensor) detect(p *platform.Platform, state *sensorState, other *sim.See
 		if s.detected.Raise(p, c); keeps {
 			state.keep(c)
 		}
+	} else {
+		if !held {
+			p.RaiseContact(s.found, other)
+		}
+		p.RaiseContact(s.detected, other)
 	}
 	if held {
 		state.Held[at].Missed = 0

@@ -5,6 +5,7 @@ import (
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/platform"
+	"github.com/simnode/simnode/prefetch"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -54,9 +55,7 @@ func (s *sensor) scanned(p *platform.Platform, _ sim.None) {
 	}
 	period := max(s.Every.Duration(p), 1)
 	s.scan.Schedule(p.Context(), period, sim.None{})
-	for i := range state.Held {
-		state.Held[i].Missed++
-	}
+	prefetch.Slice(state.Held)
 	reach := s.rangeOf(state)
 	if s.weather != nil {
 		reach = min(reach, s.weather.At(p.Position(), p.Now()).Visibility)
@@ -64,6 +63,9 @@ func (s *sensor) scanned(p *platform.Platform, _ sim.None) {
 	chancy := s.Law == inverseCube || s.Probability.Given()
 	plain := !chancy && s.Sector == 360 && !s.sight.horizon && s.sight.terrain == nil
 	near := p.Near(reach, s.Sees)
+	for i := range state.Held {
+		state.Held[i].Missed++
+	}
 	for i := range near {
 		if other := &near[i]; plain || s.covers(p, state, other) && (!chancy || p.Rand().Bernoulli(s.chance(p, other, period))) {
 			s.detect(p, state, other)

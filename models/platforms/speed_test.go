@@ -89,6 +89,7 @@ func runWalkers(t testing.TB, n int, program func(testing.TB, int) *sim.Program)
 	heap := func() float64 {
 		var m runtime.MemStats
 		runtime.GC()
+		runtime.GC() // the second empties the pools
 		runtime.ReadMemStats(&m)
 		return float64(m.HeapAlloc)
 	}
