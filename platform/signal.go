@@ -60,7 +60,8 @@ func DefineCommonSignal[T any](s *Slot, name, doc string) Signal[T] {
 			return Signal[T]{o}
 		}
 		if o.name == name {
-			s.Errorf("choose another name", "there is another event called %q", name)
+			s.Errorf("rename this part or, if a setting such as effect names the event, change that",
+				"the platform or another part has an event called %q, with other fields or units", name)
 			return Signal[T]{&signal{}}
 		}
 	}

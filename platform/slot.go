@@ -121,8 +121,8 @@ func Need[T any](s *Slot, role, setting string) (provided T, ok bool) {
 
 // Lacks reports that the part needs one with a role.
 func (s *Slot) Lacks(role string) {
-	if slices.ContainsFunc(s.template.slots, func(o *Slot) bool { return o.broken }) {
-		return // it may be that one
+	if slices.ContainsFunc(s.template.slots, func(o *Slot) bool { return o.broken && o.mayHave(role) }) {
+		return
 	}
 	var names []string
 	where := "the parts of " + s.template.name
@@ -138,6 +138,16 @@ func (s *Slot) Lacks(role string) {
 		help = "this program has no part or service with that role"
 	}
 	s.Errorf(help, "%s needs a %s", s, role)
+}
+
+// mayHave reports whether a part with a problem, such as a misspelt kind, may be meant for a role.
+func (s *Slot) mayHave(role string) bool {
+	var names []string
+	for _, part := range s.world.catalogue {
+		names = append(names, part.Name)
+	}
+	meant := slices.Index(names, spelling.Nearest(s.world.resolved(s.Setting("is")).Text(), names))
+	return meant < 0 || s.world.catalogue[meant].Role == role
 }
 
 // FindAll is like Find for all parts that the setting names or, without it, that have the role.

@@ -18,7 +18,7 @@ const (
 	// MaxLength is in bytes.
 	MaxLength = 32 << 10
 	// MaxDepth limits the nesting of expressions and of blocks.
-	MaxDepth = 100
+	MaxDepth = 64
 )
 
 // Source is a text to compile. Its functions take an offset in it, in characters.

@@ -20,6 +20,8 @@ func syntaxHelp(text, message string) string {
 	switch {
 	case strings.Contains(text, "&&") || strings.Contains(text, "||") || strings.Contains(message, "'!'"):
 		return "write and, or and not"
+	case strings.Contains(message, "nesting"):
+		return fmt.Sprintf("a script is nested at most %d deep", MaxDepth)
 	case strings.Contains(message, "**"):
 		return "write pow(x, 2)"
 	case wordIs.MatchString(message):

@@ -99,3 +99,8 @@ func TestADriverStandsWhileItsBatteryIsEmpty(t *testing.T) {
 	r.Expect("arrival.sum", 1050, 1e-6)
 	r.Expect("way.sum", 3000, 1e-6)
 }
+
+func TestAMisspeltPartHidesOnlyTheGapThatItMayFill(t *testing.T) {
+	single(t, "{parts: {plot: tracker, eye: {is: sensr}}}", "").Refused(`unknown part "sensr"`)
+	single(t, "{parts: {plot: tracker, vhf: {is: raido}}}", "").Refused("a.plot needs a sensor", `unknown part "raido"`)
+}

@@ -224,8 +224,8 @@ func TestMistakesInAnEffectorAreNamed(t *testing.T) {
 		{"reach: 1 m, gives: 1 L, into: tnak", tank, "", `none of its targets has a store "tnak"`},
 		{"reach: 1 m, gives: 1 L, store: tank", tank + "\n      can: {is: store, capacity: 1 L}", "", "several stores for it: tank, can"},
 		{"reach: 1 m, effect: tool.done", "", "", "cannot name an event"},
-		{"reach: 1 m, effect: start", "", "", `another event called "start"`},
-		{"reach: 1 m, effect: removed, removes: true", "", "", `another event called "removed"`},
+		{"reach: 1 m, effect: start", "", "", `has an event called "start"`},
+		{"reach: 1 m, effect: removed, removes: true", "", "", `has an event called "removed"`},
 		{"reach: 1 m", "", `      - {on: tool.missed, if: it.reason == "gonne", do: remove()}`, `did you mean "gone"`},
 	} {
 		effectorCase(t, c.tool, c.parts, c.rule, "\nplatforms: [{template: actor}]").Refused(c.want)

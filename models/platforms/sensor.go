@@ -72,7 +72,7 @@ func sensorPart() platform.Part {
 		Name: "sensor", Role: platform.SensorRole, Author: author, Version: 1,
 		Summary: "detects other platforms, by scans or at the exact times of entry and exit",
 		Doc: "With every, it scans, and misses what passes between two scans. Without, it finds and loses a platform at " +
-			"the exact tick, also at the edge of a sector and at the horizon, and detects it again whenever that changes its " +
+			"the exact tick, also at the horizon and (to a micrometre) at the edge of a sector, and detects it again whenever that changes its " +
 			"motion, status or the like; probability, inverse-cube, terrain and visibility need scans. " +
 			"On the earth, distances are over the ground; for a ceiling, write probability: 1 if it.position.alt < 5 km else 0. " +
 			"Others are seen one lookahead late, and what they do within a lookahead of the sensor's own appearing up to two. A sensor that stops working loses all contacts.\n\n" +
