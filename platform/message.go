@@ -93,7 +93,7 @@ func MessageField[T any](s *Slot, t *MessageType, name, unit string) (func(m *Me
 
 func (w *World) readMessages() {
 	for _, e := range w.entries("messages") {
-		validName(e.Key, e.Value.Key())
+		ValidName(e.Key, e.Value.Key())
 		l := &script.Layout{Name: e.Key, Size: unsafe.Offsetof(Message{}.Words), Fields: []script.Field{
 			{Name: "sender", Doc: "the platform that has made it", Type: platformType(), Offset: unsafe.Offsetof(Message{}.Sender)},
 			{Name: "sent", Doc: "when it was made", Type: secondsType(), Offset: unsafe.Offsetof(Message{}.Sent), Held: script.AsTicks},
@@ -104,7 +104,7 @@ func (w *World) readMessages() {
 				f.Value.Key().Errorf("remove it", "every message has the field %s", f.Key)
 			} else if l.Size+8*uintptr(t.Words()) > unsafe.Sizeof(Message{}) {
 				f.Value.Key().Errorf("split it", "a message holds at most %d values, of which a position takes 3", messageWords)
-			} else if validName(f.Key, f.Value.Key()) {
+			} else if ValidName(f.Key, f.Value.Key()) {
 				l.Add(f.Key, t)
 			}
 		}

@@ -158,7 +158,7 @@ func (w *World) readPlaces() {
 			read = w.placeFromFile
 		}
 		at, _ := read(e.Value)
-		validName(e.Key, e.Value.Key())
+		ValidName(e.Key, e.Value.Key())
 		w.declare(e.Key, e.Value.Key(), script.ConstantPosition(at))
 	}
 	if bounds := w.builder.Space().Bounds; w.builder.Space().Kind != sim.NoSpace {
@@ -167,11 +167,11 @@ func (w *World) readPlaces() {
 		w.declareHandle(areaName, everywhereName, w.doc.Section("space"), 1)
 	}
 	for _, e := range w.entries("areas") {
-		validName(e.Key, e.Value.Key())
+		ValidName(e.Key, e.Value.Key())
 		w.declareHandle(areaName, e.Key, e.Value.Key(), int(w.addArea(e.Key, e.Value)))
 	}
 	for _, e := range w.entries("routes") {
-		validName(e.Key, e.Value.Key())
+		ValidName(e.Key, e.Value.Key())
 		w.declareHandle(routeName, e.Key, e.Value.Key(), int(w.addRoute(e.Key, e.Value)))
 	}
 }

@@ -79,7 +79,7 @@ func (w *World) readColumns(node scenario.Node, in *scope) (row script.Layout, v
 		return row, nil
 	}
 	for _, e := range entries {
-		if validName(e.Key, e.Value.Key()) && slices.Contains([]string{"time", "time_s", "time_ns", "entity"}, e.Key) {
+		if ValidName(e.Key, e.Value.Key()) && slices.Contains([]string{"time", "time_s", "time_ns", "entity"}, e.Key) {
 			e.Value.Key().Errorf("choose another name", "every table has the time and the entity")
 		}
 		value := w.expression(e.Value, in, script.Want{})

@@ -145,7 +145,7 @@ func (s resultScope) Help(name string) string {
 func (w *World) readResults() func(*sim.Final) (map[string]any, error) {
 	own := map[string]*script.Expr{}
 	for _, e := range w.doc.Section("results").Entries() {
-		if validName(e.Key, e.Value.Key()) && w.isResult(e.Key) {
+		if ValidName(e.Key, e.Value.Key()) && w.isResult(e.Key) {
 			e.Value.Key().Errorf("choose another name", "there is already a result called %s", e.Key)
 		}
 		value := w.literal(e.Value, boolType())

@@ -61,6 +61,3 @@ func (s *Slot) TextVariable(name string, at scenario.Node) func(*Platform) Text 
 	read := v.Variable().Handle
 	return func(p *Platform) Text { return Text(read(&p.frame)) }
 }
-
-// ValidName reports whether scripts can use a name, and reports a problem at a place if not.
-func ValidName(name string, at scenario.Node) bool { return validName(name, at) }

@@ -64,7 +64,7 @@ func (w *World) readSides() {
 		entries = entries[:maxSides]
 	}
 	for i, e := range entries {
-		validName(e.Key, e.Value.Key())
+		ValidName(e.Key, e.Value.Key())
 		w.sides.names, w.sides.initial[i+1][i+1] = append(w.sides.names, e.Key), Friendly
 		w.declareHandle(sideName, e.Key, e.Value.Key(), i+1)
 	}
@@ -169,7 +169,7 @@ func (w *World) group(node scenario.Node) Group {
 	switch i := slices.Index(w.groups, name); {
 	case i >= 0:
 		return Group(i + 1)
-	case !node.IsText() || !validName(name, node):
+	case !node.IsText() || !ValidName(name, node):
 		return 0
 	case len(w.groups) == maxGroups:
 		node.Errorf("keep the rest in a variable, or in the status", "a scenario has at most %d groups", maxGroups)

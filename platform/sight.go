@@ -54,9 +54,6 @@ func (p *Platform) describe(s *sim.Seen, c *Contact) {
 // TemplateOf returns the template of a platform that Near or See has found.
 func (w *World) TemplateOf(s *sim.Seen) Template { return w.byKind[s.Kind].handle }
 
-// InGroup reports whether a platform that Near or See has found is in a group.
-func (w *World) InGroup(s *sim.Seen, g Group) bool { return w.public.Of(s).Groups&g.bit() != 0 }
-
 func (w *World) addContactMembers(l *script.Layout, offset uintptr) {
 	add := func(name, doc string, compile func(contact func(*script.Frame) *Contact) *script.Expr) {
 		l.Derived = append(l.Derived, script.Derived{Name: name, Doc: doc, Get: func(record script.Memory) *script.Expr {

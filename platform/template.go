@@ -103,7 +103,7 @@ func (w *World) definitionAt(node scenario.Node) *definition {
 // such as one whose rules use the parts of those that extend it.
 func (w *World) readTemplates() {
 	for _, e := range w.entries("templates") {
-		validName(e.Key, e.Value.Key())
+		ValidName(e.Key, e.Value.Key())
 		e.Value.Known(keyNames(templateKeys())...)
 		w.definitions = append(w.definitions, &definition{name: e.Key, node: e.Value})
 	}
@@ -330,7 +330,7 @@ func (t *template) checkMovers() {
 
 // checkName reports a name of a part or variable that scripts could not use.
 func (t *template) checkName(name string, at scenario.Node) {
-	if validName(name, at) && (isOwnName(name) || name == "it" || name == "params") {
+	if ValidName(name, at) && (isOwnName(name) || name == "it" || name == "params") {
 		at.Errorf("choose another name", "every platform has %q already", name)
 	}
 }

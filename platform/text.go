@@ -163,8 +163,8 @@ func (w *World) nameHelp(got string, t script.Type) string {
 	return spelling.Help(got, "", names)
 }
 
-// validName reports whether a name can be used in scripts, and reports a problem if not.
-func validName(name string, at scenario.Node) bool {
+// ValidName reports whether a name can be used in scripts, and reports a problem if not.
+func ValidName(name string, at scenario.Node) bool {
 	if !namePattern.MatchString(name) || script.IsKeyword(name) {
 		at.Errorf("use up to 60 letters, digits and _, starting with a letter, and no word of the script language", "%q cannot be a name", name)
 		return false
