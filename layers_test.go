@@ -25,7 +25,7 @@ internal/inputs
 sim
 spatial design internal/netdraw internal/script internal/manual
 partition internal/tracks internal/geodata
-lbts loadbalance
+lbts loadbalance internal/gate
 checkpoint
 archive
 control cluster/link cluster/logstore cluster/certs internal/attempts
@@ -33,8 +33,8 @@ cluster/transport nodeloop
 cluster
 node scenarios
 record scenario
-record/report k8s view
-summary platform internal/platformtest
+record/report k8s view participant
+summary internal/gatekeeper platform internal/platformtest
 models internal/spotcheck
 api saved
 replicate k8s/client
@@ -100,6 +100,7 @@ sim spatial fp picture textfile simtest
 platform
 cli models/... scenarios
 scenario session sweep design replicate stats summary record usage
+participant
 api/...
 `
 

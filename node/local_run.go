@@ -49,13 +49,20 @@ type localRun struct {
 	// changeAt is the time at which the run has ended to change its number of regions, or 0.
 	changeAt sim.Time
 
+	// rested is the last fence at which the run has come to rest, or -1.
+	rested sim.Time
+	// endingAt is the end of a complete run that waits for its participants to leave, or 0.
+	endingAt sim.Time
+	// arrival is what the sink had received after the last delivery.
+	arrival Arrival
+
 	collect        collector
 	cuts, migrated int
 }
 
 // newLocalRun returns a localRun that runs w from time t.
 func newLocalRun(ctx context.Context, w *world, o Options, t sim.Time) (*localRun, error) {
-	c := &localRun{saver: newSaver(o.Checkpoints, t), lastReshape: t, created: time.Now(), until: w.prog.End}
+	c := &localRun{saver: newSaver(o.Checkpoints, t), lastReshape: t, created: time.Now(), until: w.prog.End, rested: -1}
 	c.scheduler = newScheduler(w, o.Workers, c)
 	if w.regions > 1 {
 		c.horizon = lbts.NewHorizon(horizonSpan, o.Workers, t, 0)
@@ -151,16 +158,17 @@ func (c *localRun) stopAsked() bool {
 }
 
 // idle implements grantSource. It performs the next cut or ends the run, unless the regions are
-// only waiting for the pace or the horizon.
+// only waiting for the pace, the horizon or participants.
 func (c *localRun) idle() bool {
 	if c.failure == nil && c.cap < c.goal && c.solver.Floor() >= c.cap {
+		c.restAtFence()
 		return true
 	}
-	c.advance()
-	return false
+	return !c.advance()
 }
 
-func (c *localRun) advance() {
+// advance ends the run or performs a cut. It reports false if the end has to wait.
+func (c *localRun) advance() bool {
 	floor := c.reached()
 	switch {
 	case c.failure != nil:
@@ -168,18 +176,25 @@ func (c *localRun) advance() {
 	case floor < c.cap:
 		c.end(fmt.Errorf("internal error: no region can advance below %v: %s; please report it", c.cap, c.solver.Describe()))
 	case c.stopAt <= floor && c.stopAt < c.w.prog.End && c.stopAsked():
+		if c.awaitsLeaving(c.stopAt) {
+			return false
+		}
 		c.stopped = true
 		c.end(nil)
 	case c.interrupted || c.goal >= c.until || floor >= c.until:
+		if c.awaitsLeaving(c.until) {
+			return false
+		}
 		c.end(nil)
 	default:
 		if c.review(floor); c.isChangeDue() {
 			c.changeAt = floor
 			c.end(nil)
-			return
+			return true
 		}
 		c.cut(floor)
 	}
+	return true
 }
 
 // interrupt interrupts the run: all regions stop early, at the same simulated time.
@@ -204,7 +219,7 @@ func (c *localRun) capHere() {
 	if c.isPaced() {
 		here = max(here, c.reached()) // paced time advances even without events
 	}
-	c.goal = min(c.goal, here)
+	c.goal = min(c.goal, here, c.w.fence())
 	c.pace.Lift(c.goal)
 	c.updateCap()
 }
@@ -214,6 +229,12 @@ func (c *localRun) capHere() {
 func (c *localRun) deliver() error {
 	c.mu.Lock()
 	floor := min(c.reached(), c.w.prog.End)
+	c.arrival = Arrival{Now: floor}
+	if c.endingAt > 0 {
+		c.arrival = Arrival{c.endingAt, true}
+	} else if c.w.prog.Journal.Live() {
+		c.arrival.Now = min(floor, c.cap) // the floor may lie beyond a time at which the run stops
+	}
 	var taken *Capture
 	if c.saver != nil && c.saver.taken != nil {
 		taken = c.saver.taken

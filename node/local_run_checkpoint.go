@@ -91,7 +91,7 @@ func (s *saver) isDue(t sim.Time) bool {
 // pollCheckpoint polls Due, and forces a cut if a checkpoint is wanted and none is in progress.
 func (c *localRun) pollCheckpoint() {
 	s := c.saver
-	if s == nil {
+	if s == nil || c.w.fence() == 0 { // nothing can have happened yet
 		return
 	}
 	due := s.Due != nil && s.Due()
@@ -165,7 +165,7 @@ func (c *localRun) finishCheckpoints() error {
 		s.taken, s.lost = nil, true
 		k.Abandon()
 	}
-	if !s.Final || !c.interrupted || c.stopped || c.failure != nil || c.fault != nil || c.solver.Floor() < c.cap || c.cap >= c.w.prog.End {
+	if !s.Final || !c.interrupted || c.stopped || c.failure != nil || c.fault != nil || c.solver.Floor() < c.cap || c.cap >= c.w.prog.End || c.cap == 0 {
 		return nil
 	}
 	c.mu.Lock() // excludes looks

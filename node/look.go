@@ -30,6 +30,8 @@ type Question struct {
 	Search string
 	// Regions asks for a RegionView of each region.
 	Regions bool
+	// Read asks for Readings.
+	Read *ReadQuestion `json:",omitempty"`
 }
 
 // Answer is the result of a look.
@@ -42,6 +44,7 @@ type Answer struct {
 	// Found counts all matches of the search, including those that Briefs omits.
 	Found   int
 	Regions []RegionView
+	Read    *Readings `json:",omitempty"`
 }
 
 // Brief identifies an entity to the user.
@@ -70,6 +73,9 @@ func (a *Answer) Merge(node string, b *Answer) {
 	if b.Frame != nil {
 		a.Frame = a.Frame.merge(b.Frame)
 	}
+	if b.Read != nil {
+		a.Read = a.Read.merge(b.Read)
+	}
 	if b.Entity != nil {
 		a.Entity, b.Entity.Node = b.Entity, node
 	}
@@ -91,7 +97,10 @@ var ErrStyle = errors.New("a label, derived attribute, figure or detail of the m
 
 // Lens lets other goroutines look at a single-process run once it is set up. It keeps the run's
 // final state in memory.
-type Lens struct{ run atomic.Pointer[localRun] }
+type Lens struct {
+	run      atomic.Pointer[localRun]
+	arrivals arrivals
+}
 
 // Look answers a question.
 func (l *Lens) Look(q Question) (*Answer, error) {
@@ -158,6 +167,9 @@ func (c *scheduler) answer(q Question) *Answer {
 	}
 	if q.Search != "" {
 		c.search(strings.ToLower(q.Search), a)
+	}
+	if q.Read != nil {
+		a.Read = c.read(q.Read, a.At)
 	}
 	if q.Regions {
 		a.Regions = c.regionViews()

@@ -92,9 +92,9 @@ func (c *localRun) advancePace(now time.Duration) {
 // through a long gap between events.
 func (c *localRun) reached() sim.Time { return min(c.solver.Floor(), c.pace.Line()) }
 
-// updateCap sets the cap to the minimum of the next cut, the pace and the horizon.
+// updateCap sets the cap to the minimum of the next cut, the pace, the horizon and the fence.
 func (c *localRun) updateCap() {
 	c.horizon.Move(time.Since(c.created), c.solver.Floor())
-	c.cap = min(c.goal, c.pace.Line(), c.horizon.Line())
+	c.cap = min(c.goal, c.pace.Line(), c.horizon.Line(), c.w.fence())
 	c.solver.Cap(c.cap)
 }

@@ -96,6 +96,8 @@ type Part struct {
 	granted time.Time
 	// workersStarted is set once Start has started the workers.
 	workersStarted bool
+	// unwatch ends the watch of the fence that Start has begun.
+	unwatch func()
 	// boundTimer wakes the workers when they have waited long enough for a higher bound.
 	boundTimer *time.Timer
 	// receiptTimer triggers a report of received frames, if nothing else has caused one in time.
@@ -216,12 +218,15 @@ func (p *Part) setCap(t sim.Time) { p.cap, _ = p.w.cutSchedule().Next(t, t) }
 // Start starts the workers.
 func (p *Part) Start() {
 	p.workersStarted = true
+	p.unwatch = p.watchFence(func() {})
 	p.start(&p.group)
 }
 
 // Stop stops the workers and waits for them, including any handler that is running.
 func (p *Part) Stop() {
-	p.stop()
+	if p.stop(); p.unwatch != nil {
+		p.unwatch()
+	}
 	p.mu.Lock()
 	for _, t := range []*time.Timer{p.boundTimer, p.receiptTimer} {
 		if t != nil {

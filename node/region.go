@@ -42,9 +42,10 @@ type region struct {
 	deaths []sim.EntityID
 	// view holds the publications that the region can see and those of its own entities. It is nil
 	// without a space.
-	view  *view
-	steps stepping
-	tiles tiles
+	view   *view
+	steps  stepping
+	tiles  tiles
+	inputs inputCursor
 
 	// needsSlowPath is set if every event needs slowPath, because it is traced, may have a large
 	// payload, or may follow a write to a tile.
@@ -56,7 +57,7 @@ type region struct {
 	obs      *obsBatch
 
 	// events counts the events handled, and dropped those discarded because their receiver was
-	// removed.
+	// removed. Only the sum of dropped over all regions has a meaning; see queueInputs.
 	events, dropped uint64
 	// busy is the wall time spent running the region, in nanoseconds.
 	busy int64
@@ -184,6 +185,7 @@ func newRegion(w *world, id int) *region {
 		copies: make([]*sim.Store, len(w.prog.Kinds)), byTime: map[sim.Time]*dueWrites{}, due: sim.Never,
 	}
 	r.steps.seek(w.prog, 0)
+	r.inputs.seek(w.prog.Journal, 0)
 	r.needsSlowPath = w.trace || w.large || w.prog.DefersWrites()
 	r.queue.prefetch = r.prefetch
 	r.queue.dropped = func(m *sim.Message) { r.freeBlob(m) }
@@ -201,16 +203,25 @@ func newRegion(w *world, id int) *region {
 func (r *region) run(bound sim.Time, budget uint64) {
 	defer r.recoverFailure()
 	r.ctx.Seal() // the patches of the last time slice may have gone to other regions
-	if r.steps.at == sim.Never {
-		r.runDays(bound, budget)
+	if r.inputs.at < bound {
+		r.runWithInputs(bound, budget)
 	} else {
-		r.runSteps(bound)
+		r.runEvents(bound, budget)
 	}
 	r.msg = nil
 	r.progressEvents.Store(r.events)
 }
 
-// runDays does the work of region.run for a model without phases.
+// runEvents does the work of region.run up to a bound before which no input is left.
+func (r *region) runEvents(bound sim.Time, budget uint64) {
+	if r.steps.at == sim.Never {
+		r.runDays(bound, budget)
+	} else {
+		r.runSteps(bound)
+	}
+}
+
+// runDays does the work of runEvents for a model without phases.
 func (r *region) runDays(bound sim.Time, budget uint64) {
 	for first := r.events; r.events-first < budget && r.events < r.sliceEnd.Load(); {
 		end := min(bound, r.queue.dayEnd())
@@ -405,5 +416,8 @@ func (r *region) digest() (sum uint64, err error) {
 	return sum, nil
 }
 
-// next returns the time of the next event or phase.
-func (r *region) next() sim.Time { return min(r.queue.peek(), r.steps.at) }
+// next returns the time of the next event, phase or input, or the fence.
+func (r *region) next() sim.Time { return min(r.nextEvent(), r.inputs.at) }
+
+// nextEvent returns the time of the next event or phase.
+func (r *region) nextEvent() sim.Time { return min(r.queue.peek(), r.steps.at) }

@@ -102,6 +102,7 @@ func (w *world) finishRestore(at sim.Time) {
 		}
 		r.now = max(at-1, 0)
 		r.steps.seek(w.prog, at)
+		r.inputs.seek(w.prog.Journal, at)
 	}
 	w.linkTiles()
 	w.unshared = true

@@ -251,12 +251,16 @@ func (c *localRun) runToEnd(ctx context.Context, o Options) (*Outcome, error) {
 // the run ends.
 func (c *localRun) execute(ctx context.Context, o Options) error {
 	if o.Lens != nil {
-		o.Lens.run.Store(c)
+		o.Lens.attach(c)
 	}
 	if o.Progress != nil {
 		o.Progress(c.progress())
 	}
 	var workers sync.WaitGroup
+	defer c.watchFence(c.updateCap)()
+	c.mu.Lock()
+	c.updateCap() // the fence may have risen since the setup
+	c.mu.Unlock()
 	c.start(&workers)
 	err := c.eventLoop(ctx, o)
 	c.stop()
@@ -309,6 +313,9 @@ func (c *localRun) eventLoop(ctx context.Context, o Options) error {
 		}
 		if err := c.deliver(); err != nil {
 			return err
+		}
+		if o.Lens != nil {
+			o.Lens.arrivals.set(c.arrival)
 		}
 	}
 }

@@ -289,7 +289,7 @@ func (c *scheduler) choose(id int) (int, sim.Time) {
 	if c.hold || c.looking > 0 {
 		return -1, 0
 	}
-	best, bestBound, bestRank, bestNext := -1, sim.Time(0), 0, sim.Never
+	best, bestBound, bestRank, bestNext, fence := -1, sim.Time(0), 0, sim.Never, c.w.fence()
 	for k, r := range c.own {
 		i := r.id
 		if c.busy[i] || c.wanted[i] || r.failure != nil && r.stopped() {
@@ -299,14 +299,14 @@ func (c *scheduler) choose(id int) (int, sim.Time) {
 		if c.failure != nil && next > c.failure.Time {
 			continue
 		}
-		bound := c.grants.bound(i)
+		bound := min(c.grants.bound(i), fence)
 		if c.failure != nil {
 			bound = min(bound, c.failure.Time.Add(1))
 		}
 		if next >= bound {
 			continue
 		}
-		rank := c.rank(r, k%c.workers == id, bound, r.queue.worthwhile(next))
+		rank := c.rank(r, k%c.workers == id, bound, min(r.queue.worthwhile(next), fence))
 		if rank > bestRank || rank == bestRank && rank > 0 && next < bestNext {
 			best, bestBound, bestRank, bestNext = i, bound, rank, next
 		}

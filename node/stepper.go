@@ -120,9 +120,11 @@ func (s *Stepper) End() sim.Time {
 
 // Run handles events before until for one time slice, which lasts milliseconds. It reports whether
 // the watcher, which may be nil, stopped it. The sink receives the observations before the current
-// time. After a *Failure, every call returns that failure.
+// time. After a *Failure, every call returns that failure. At the fence of the program's journal,
+// it waits as long as a time slice for that to rise.
 func (s *Stepper) Run(until sim.Time, w Watcher) (stopped bool, err error) {
 	if s.r.failure == nil {
+		s.awaitFence(until)
 		s.watcher, s.stopped = w, false
 		defer time.AfterFunc(preemptAfter, s.c.preempt).Stop()
 		var worker sync.WaitGroup // a handler may exit its goroutine
@@ -135,9 +137,61 @@ func (s *Stepper) Run(until sim.Time, w Watcher) (stopped bool, err error) {
 	return s.stopped, err
 }
 
+func (s *Stepper) awaitFence(until sim.Time) {
+	j := s.c.w.prog.Journal
+	if until <= s.now || j.Fence() > s.now {
+		return
+	}
+	ctx, raised := context.WithTimeout(context.Background(), preemptAfter)
+	defer raised()
+	defer j.Watch(raised)()
+	if j.Fence() <= s.now {
+		<-ctx.Done()
+	}
+}
+
+// Advance handles all events before until, the fence and the end, on the calling goroutine. It
+// costs far less than Run, but cannot be interrupted, and a handler may exit the goroutine.
+func (s *Stepper) Advance(until sim.Time) error {
+	for s.r.failure == nil && s.now < min(until, s.c.w.fence(), s.End()) {
+		if err := s.run(until, s.r.events+singleRegionBudget); err != nil {
+			return err
+		}
+	}
+	if s.r.failure != nil {
+		return s.r.failure
+	}
+	return nil
+}
+
+// Next returns the time of the next event, phase or input, even if that is beyond the fence. The
+// event may have been cancelled.
+func (s *Stepper) Next() sim.Time {
+	j, c := s.c.w.prog.Journal, &s.r.inputs
+	if j == nil {
+		return s.r.nextEvent()
+	}
+	if c.refresh(j); c.taken < len(c.final) {
+		return s.r.next()
+	}
+	return min(s.r.nextEvent(), j.Waiting())
+}
+
+// KindOf returns the kind of an entity, and false if it does not exist.
+func (s *Stepper) KindOf(id sim.EntityID) (uint16, bool) {
+	r, slot := s.c.w.locate(id)
+	if r == nil {
+		return 0, false
+	}
+	return r.ents.at(slot).kind, true
+}
+
 // run runs one time slice, which ends at the latest when the region's event count reaches last.
 func (s *Stepper) run(until sim.Time, last uint64) error {
 	r := s.r
+	if until = min(until, r.world.fence()); r.inputs.at < until {
+		r.inputs.refresh(r.world.prog.Journal)
+	}
 	if r.next() < min(until, s.End()) {
 		r.sliceEnd.Store(last)
 		r.run(min(until, s.End(), lbts.NextMultiple(r.next(), r.world.prog.StopEvery)), last-r.events)
@@ -148,7 +202,12 @@ func (s *Stepper) run(until sim.Time, last uint64) error {
 		if r.view != nil {
 			r.view.advance(r.now)
 		}
-		s.now = max(s.now, r.now)
+		if r.now > s.now {
+			s.now, s.done = r.now, 0
+		}
+		if s.done == 0 && r.inputs.from > s.now && r.next() > s.now { // inputs without receivers
+			s.now = r.inputs.from
+		}
 		s.c.collect.add(0, r.obs.obs)
 		r.obs.obs = r.obs.obs[:0]
 	}

@@ -48,7 +48,7 @@ func (s *stepping) seek(p *sim.Program, t sim.Time) {
 	s.isOpen = false
 }
 
-// runSteps does the work of region.run for a model with phases.
+// runSteps does the work of runEvents for a model with phases.
 func (r *region) runSteps(bound sim.Time) {
 	s := &r.steps
 	defer r.file() // other regions may learn of a birth as soon as this one reports

@@ -41,7 +41,7 @@ func (c *Context) Now() Time { return c.now }
 // Self returns the id of the entity that handles the event.
 func (c *Context) Self() EntityID { return c.self }
 
-// Source returns the entity that sent the event being handled.
+// Source returns the entity that sent the event being handled, or 0 for an input from outside.
 func (c *Context) Source() EntityID {
 	switch c.cur.Priority() {
 	case claimClass:

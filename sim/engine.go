@@ -39,8 +39,8 @@ const keyBits = 61
 // MakeKey packs priority and source.
 func MakeKey(p Priority, source EntityID) uint64 { return uint64(p)<<keyBits | uint64(source) }
 
-// Source returns the entity that sent m. It is 0 for a phase and for a claim, whose keys hold a lot
-// instead.
+// Source returns the entity that sent m. It is 0 for an input, and for a phase and a claim, whose
+// keys hold a lot instead.
 func (m *Message) Source() EntityID {
 	if p := m.Priority(); p == claimClass || p == phaseClass {
 		return 0
@@ -230,6 +230,12 @@ type Program struct {
 	Placed *Network
 	// HasClaims is set if the model may use TileEngine.Post, which ignores Limits.LocalSends.
 	HasClaims bool
+	// Inputs lists the events that may come from outside, and Names the names that SetName gave.
+	Inputs []*InputInfo
+	Names  map[string]EntityID
+	Agents []*AgentInfo
+	// Journal holds the inputs of the run. It is nil if there are none.
+	Journal *Journal
 	// Warnings name what setup did that is allowed but probably not meant, one line each.
 	Warnings []string
 

@@ -310,7 +310,7 @@ func (p *Program) Rebuild() (*Program, error) {
 		return nil, fmt.Errorf("setting model %s up again: %w", p.Model.Name, err)
 	}
 	q.Title, q.TraceDetails, q.End, q.Limits = p.Title, p.TraceDetails, p.End, p.Limits
-	q.Seed, q.Antithetic = p.Seed, p.Antithetic
+	q.Seed, q.Antithetic, q.Journal = p.Seed, p.Antithetic, p.Journal
 	if p.audit != nil {
 		p.audit(q)
 	}

@@ -1,0 +1,207 @@
+package node
+
+import (
+	"context"
+	"sort"
+	"sync"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// Every region reads the whole journal, and queues the inputs of a time for its own entities just
+// before it runs that time. So no input is pending at a cut, and checkpoints, migration and frames
+// know nothing of them. The fence counts as the time of the next input, since one may still be added
+// there. A region's next event time therefore never has to go back.
+
+// inputCursor is a region's place in the journal.
+type inputCursor struct {
+	// at is the time of the next input, or the fence. It is Never without a journal.
+	at sim.Time
+	// from is the time before which inputs have had their turn, and taken their number.
+	from  sim.Time
+	taken int
+	// final and fence are what the journal held when it was last read.
+	final []sim.Input
+	fence sim.Time
+	msg   sim.Message
+}
+
+// seek moves to the first input at or after t.
+func (c *inputCursor) seek(j *sim.Journal, t sim.Time) {
+	if *c = (inputCursor{at: sim.Never, from: t}); j != nil {
+		c.read(j)
+	}
+}
+
+// refresh reads the journal again if its fence has risen.
+func (c *inputCursor) refresh(j *sim.Journal) {
+	if j.Fence() != c.fence {
+		c.read(j)
+	}
+}
+
+func (c *inputCursor) read(j *sim.Journal) {
+	c.final, c.fence = j.Final()
+	if rest := c.final[c.taken:]; len(rest) > 0 && rest[0].Time < c.from {
+		c.taken += sort.Search(len(rest), func(i int) bool { return rest[i].Time >= c.from })
+	}
+	c.settle()
+}
+
+func (c *inputCursor) settle() {
+	if c.at = max(c.fence, c.from); c.taken < len(c.final) {
+		c.at = c.final[c.taken].Time
+	}
+}
+
+// runWithInputs does the work of region.run while inputs may come before bound.
+func (r *region) runWithInputs(bound sim.Time, budget uint64) {
+	c, first := &r.inputs, r.events
+	c.refresh(r.world.prog.Journal)
+	for {
+		if r.nextEvent() < c.at {
+			r.runEvents(min(bound, c.at), budget-min(budget-1, r.events-first))
+		}
+		if c.at >= bound || c.taken == len(c.final) || r.nextEvent() < c.at || r.events >= r.sliceEnd.Load() {
+			return
+		}
+		r.queueInputs()
+		// An image may be taken while no event of a time has run, and must hold no input.
+		for before := r.events; r.events == before && r.nextEvent() == r.now; {
+			r.sliceEnd.CompareAndSwap(0, before+1)
+			r.runEvents(r.now+1, 1)
+		}
+	}
+}
+
+// queueInputs queues the next inputs, all of one time, whose receivers the region has. No region
+// can tell whether another has a receiver. So region 0 counts every input as dropped, and the one
+// that queues it takes that back: the sum of the counts is right.
+func (r *region) queueInputs() {
+	c, w := &r.inputs, r.world
+	if len(r.steps.unfiled) > 0 {
+		r.file()
+	}
+	for rank := 0; c.taken < len(c.final) && c.final[c.taken].Time == c.at; rank++ {
+		in := &c.final[c.taken]
+		if c.taken++; r.id == 0 {
+			r.dropped++
+		}
+		at := w.dir.find(in.Entity)
+		if at.region() != r.id || !w.isHere(at, in.Entity) {
+			continue
+		}
+		if e := r.ents.at(at.slot()); w.prog.InputEvent(&c.msg, r, e.kind, in, rank) {
+			c.msg.Dst = uint64(at)
+			r.queue.push(&c.msg)
+			r.dropped--
+		}
+	}
+	// A cut must come later, even if nothing was queued: a receiver might migrate here.
+	r.now, c.from = c.at, c.at+1
+	c.settle()
+}
+
+// fence returns the time at and after which no event may run yet.
+func (w *world) fence() sim.Time { return w.prog.Journal.Fence() }
+
+// watchFence makes the workers go on whenever the fence has risen, until stop is called.
+func (c *scheduler) watchFence(raised func()) (stop func()) {
+	return c.w.prog.Journal.Watch(func() {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		if !c.over {
+			raised()
+			c.changed()
+		}
+	})
+}
+
+// Arrival says how far a run has come, for its participants.
+type Arrival struct {
+	// Now is the time before which all events have run, and the sink has all observations.
+	Now sim.Time
+	// Ending is set if the run is complete at Now, and waits only for its participants to leave.
+	Ending bool
+}
+
+// arrivals passes the latest Arrival to those who wait for one.
+type arrivals struct {
+	mu     sync.Mutex
+	latest Arrival
+	// changed, unless nil, is closed at the next change.
+	changed chan struct{}
+}
+
+func (a *arrivals) set(latest Arrival) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if latest.Now < a.latest.Now || latest == a.latest {
+		return
+	}
+	if a.latest = latest; a.changed != nil {
+		close(a.changed)
+		a.changed = nil
+	}
+}
+
+// Await waits until the run has reached t or is ending, or ctx is done, and says how far the run
+// has come. It returns without delay for the fence, and within a tenth of a second for other times.
+func (l *Lens) Await(ctx context.Context, t sim.Time) Arrival {
+	a := &l.arrivals
+	for {
+		a.mu.Lock()
+		latest := a.latest
+		if latest.Now >= t && l.run.Load() != nil || latest.Ending || ctx.Err() != nil {
+			a.mu.Unlock()
+			return latest
+		}
+		if a.changed == nil {
+			a.changed = make(chan struct{})
+		}
+		changed := a.changed
+		a.mu.Unlock()
+		select {
+		case <-changed:
+		case <-ctx.Done():
+		}
+	}
+}
+
+// Arrival says how far the run has come.
+func (l *Lens) Arrival() Arrival {
+	l.arrivals.mu.Lock()
+	defer l.arrivals.mu.Unlock()
+	return l.arrivals.latest
+}
+
+// attach makes the lens show a run.
+func (l *Lens) attach(c *localRun) {
+	l.arrivals.mu.Lock()
+	defer l.arrivals.mu.Unlock()
+	if l.run.Store(c); l.arrivals.changed != nil {
+		close(l.arrivals.changed)
+		l.arrivals.changed = nil
+	}
+}
+
+// restAtFence has the observations delivered at once when the run comes to rest at the fence.
+func (c *localRun) restAtFence() {
+	if fence := c.w.fence(); c.rested != fence && c.reached() >= fence {
+		c.rested = fence
+		c.notifyFull()
+	}
+}
+
+// awaitsLeaving reports whether a complete run must wait for its participants to leave, so that
+// they can read its end.
+func (c *localRun) awaitsLeaving(end sim.Time) bool {
+	if c.interrupted || c.until < c.w.prog.End || c.w.fence() == sim.Never {
+		return false
+	}
+	if c.endingAt != end {
+		c.endingAt = end
+		c.notifyFull()
+	}
+	return true
+}
