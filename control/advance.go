@@ -50,14 +50,18 @@ func (c *Coordinator) advance() {
 		return
 	case floor < r.cap || r.held(floor):
 	case r.stopAt <= floor && r.stopAt < r.shape.End && r.stopAsked():
-		c.finishAt(r.stopAt, EndStopped, "")
+		if !c.awaitsLeaving(r.stopAt) {
+			c.finishAt(r.stopAt, EndStopped, "")
+		}
 		return
 	case r.stopping || r.cap >= r.shape.End || floor >= r.shape.End:
 		at, how := min(floor, r.shape.End), EndReached
 		if at < r.shape.End {
 			how = EndInterrupted
 		}
-		c.finishAt(at, how, "")
+		if !c.awaitsLeaving(at) {
+			c.finishAt(at, how, "")
+		}
 		return
 	case r.checkpoints.due && !r.checkpointReady(): // its number is not reserved yet
 	case r.solver.Drained() && c.planned(floor):
@@ -82,7 +86,8 @@ func (r *run) stopAsked() bool {
 }
 
 // updateLimit gives the solver the time that no bound may exceed. That is the run's cap, or an
-// earlier time because of a stop, withheld grants, a model failure, the pace or the horizon.
+// earlier time because of a stop, withheld grants, a model failure, the pace, the horizon or the
+// fence.
 func (r *run) updateLimit(now time.Duration) {
 	if r.job.Phase == Stopping && !r.stopping {
 		// Some region may already have run to the largest bound granted, so all regions stop there.
@@ -108,7 +113,7 @@ func (r *run) updateLimit(now time.Duration) {
 		limit = min(limit, r.withholdAt)
 	}
 	r.horizon.Move(now, r.solver.Floor())
-	limit = min(limit, r.pace.Line(), r.horizon.Line())
+	limit = min(limit, r.pace.Line(), r.horizon.Line(), r.fence())
 	if limit != r.limit {
 		r.limit, r.dirty = limit, true
 		r.solver.Cap(limit)
@@ -180,10 +185,10 @@ func (r *run) needsGrant(region int) (wanted, now bool) {
 }
 
 // cutSoon brings the next cut forward to the largest bound granted so far. The cut stays later than
-// the previous one, unless the run has reached the time of a Hold.
+// the previous one, unless the run has reached the time of a Hold or the fence.
 func (r *run) cutSoon() {
 	least := r.cutAt.Add(1)
-	if r.atHold() && r.cutAt > 0 {
+	if (r.atHold() || r.atFence()) && r.cutAt > 0 {
 		least = r.cutAt // a run held at a cut is cut again at the same time, so no event runs
 	}
 	r.cap = min(r.cap, max(r.maxGranted(), least))
@@ -229,7 +234,7 @@ func (c *Coordinator) reopen() {
 }
 
 // maybeSendFloor sends the floor to the recorder if it has advanced, at most once per
-// Config.FloorEvery.
+// Config.FloorEvery, unless participants are waiting for it.
 func (c *Coordinator) maybeSendFloor(floor sim.Time) {
 	r := c.run
 	if floor > r.floor {
@@ -240,7 +245,7 @@ func (c *Coordinator) maybeSendFloor(floor sim.Time) {
 	if r.failure != nil {
 		floor = min(floor, r.failure.Time)
 	}
-	if floor <= r.floorSent || c.clock.now-r.floorSentAt < c.cfg.FloorEvery {
+	if floor <= r.floorSent || c.clock.now-r.floorSentAt < c.cfg.FloorEvery && floor < r.fence() {
 		return
 	}
 	c.sendFloor(floor)

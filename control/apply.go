@@ -4,10 +4,12 @@ import (
 	"bytes"
 	"crypto/sha256"
 	"encoding/hex"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/gate"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/loadbalance"
 )
@@ -77,6 +79,8 @@ func (s *State) apply(cmd *Command) (job string, err error) {
 	case cmd.Defer != nil:
 		s.deferJobs(cmd.Defer)
 		return "", nil
+	case cmd.Take != nil:
+		return cmd.Take.Job, s.take(cmd.Take)
 	case cmd.Spend != nil:
 		return cmd.Spend.Job, s.spend(cmd.Spend)
 	}
@@ -208,6 +212,7 @@ func (s *State) submit(c *Submit, at int64) (string, error) {
 		ID: fmt.Sprintf("job-%d", s.NextJob), Name: c.Name, User: c.User, Key: c.Key, Bundle: c.Bundle, Spec: c.Spec,
 		MostRegions: c.MostRegions, Pace: c.Pace, Submitted: at, Phase: Initialising,
 	}
+	j.Gate = gate.New(c.Spec.Participants, 0, nil)
 	s.setOrigin(j, c.From)
 	j.Begun = max(j.Begun, c.After)
 	s.Jobs = append(slices.Clip(s.Jobs), j)
@@ -306,7 +311,7 @@ func (c *Command) check() error {
 	n := 0
 	for _, set := range []bool{c.Found != nil, c.Upload != nil, c.Submit != nil, c.Start != nil, c.Move != nil, c.End != nil,
 		c.Begin != nil, c.Commit != nil, c.Save != nil, c.Recover != nil, c.Archived != nil, c.Rebalance != nil, c.SetPace != nil, c.Sweep != nil, c.NoteStop != nil,
-		c.Defer != nil, c.Spend != nil} {
+		c.Defer != nil, c.Spend != nil, c.Take != nil} {
 		if set {
 			n++
 		}
@@ -348,6 +353,8 @@ func (c *Command) check() error {
 		return checkText("job", c.Archived.Job, 1, 64)
 	case c.Defer != nil:
 		return c.Defer.check()
+	case c.Take != nil:
+		return c.Take.check()
 	case c.Spend != nil:
 		return checkText("job", c.Spend.Job, 1, 64)
 	}
@@ -436,7 +443,10 @@ func (s *Spec) Check() error {
 	if _, err := loadbalance.ParsePolicy(s.Balance); err != nil {
 		return fmt.Errorf("balance: %w", err)
 	}
-	return s.Checkpoints.check()
+	if s.Sweep && len(s.Participants) > 0 {
+		return errors.New("a sweep has no participants: give its scenario a table of inputs")
+	}
+	return errors.Join(gate.CheckTerms(s.Participants), s.Checkpoints.check())
 }
 
 func (c *Start) check() error {

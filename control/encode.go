@@ -123,7 +123,7 @@ func (j *Job) check(last uint64) error {
 	if j.ID == "" || len(j.ID) > 64 || j.Epoch > last || len(j.Result) > MaxResult {
 		return fmt.Errorf("job %.64q of epoch %d with a result of %d bytes: the last epoch is %d", j.ID, j.Epoch, len(j.Result), last)
 	}
-	if err := j.From.check(); err != nil {
+	if err := errors.Join(j.From.check(), j.Gate.Check()); err != nil {
 		return fmt.Errorf("%.64q: %w", j.ID, err)
 	}
 	if j.Epoch == 0 {

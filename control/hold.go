@@ -94,6 +94,8 @@ type Position struct {
 	Cut uint64
 	// Cutting is set during a cut, when entities may be in transit between members.
 	Cutting bool
+	// Ending is set if the run is complete at Now, and waits for its participants to leave.
+	Ending bool
 }
 
 // Position returns the job's progress. It is much cheaper than Status.
@@ -103,6 +105,11 @@ func (c *Coordinator) Position() Position {
 		return Position{}
 	}
 	p := Position{Job: r.job.ID, Epoch: r.job.Epoch, Now: min(r.reached(), r.shape.End), Cut: r.cut, Cutting: r.step == stepCutting}
+	if p.Ending = r.endingAt > 0; p.Ending {
+		p.Now = r.endingAt
+	} else if r.job.Gate != nil {
+		p.Now = min(p.Now, r.cap) // the floor may lie beyond a time at which the run stops
+	}
 	p.Steered = c.hold.Job == r.job.ID
 	p.Held = p.Steered && !c.hold.fresh && r.atHold() && r.solver.Drained() && r.failure == nil
 	return p

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/simnode/simnode/internal/gate"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -114,6 +115,8 @@ type Job struct {
 	// Rows holds batches of a sweep's finished runs, as the server encodes them. It is nil once the
 	// job has ended.
 	Rows [][]byte `json:"rows,omitempty"`
+	// Gate holds the job's participants and their inputs. It is nil if there are none.
+	Gate *gate.State `json:"gate,omitempty"`
 
 	// Reason says why the job failed, or why it was done without running to a result.
 	Reason string `json:"reason,omitempty"`
@@ -156,12 +159,15 @@ type Spec struct {
 	// TimeLimit is the wall time in milliseconds for which the job may have the nodes before it is
 	// stopped, or 0 for no limit.
 	TimeLimit int64 `json:"time_limit_ms,omitempty"`
+	// Participants lists the outside programs that take part in the run.
+	Participants []gate.Terms `json:"participants,omitempty"`
 }
 
 func (s *Spec) equal(t *Spec) bool {
 	a, b := *s, *t
 	a.Set, b.Set = nil, nil // a snapshot restores an empty list as nil
-	return reflect.DeepEqual(a, b) && slices.Equal(s.Set, t.Set)
+	a.Participants, b.Participants = nil, nil
+	return reflect.DeepEqual(a, b) && slices.Equal(s.Set, t.Set) && slices.Equal(s.Participants, t.Participants)
 }
 
 // Shape holds the properties of a program that the coordinator needs. Every member derives it from

@@ -64,6 +64,8 @@ type run struct {
 	// stoppingSince is when stopping was set. After twice Config.Horizon, the run ends even if some
 	// regions have not reached cap.
 	stoppingSince time.Duration
+	// endingAt is the end of a complete run that waits for its participants to leave, or 0.
+	endingAt sim.Time
 	// dirty is set when grants must be computed again, as after a report or a change of limit.
 	dirty   bool
 	failure *Failure

@@ -96,6 +96,7 @@ type Command struct {
 	NoteStop  *NoteStop  `json:"note_stop,omitempty"`
 	Defer     *Defer     `json:"defer,omitempty"`
 	Spend     *Spend     `json:"spend,omitempty"`
+	Take      *Take      `json:"take,omitempty"`
 }
 
 type (

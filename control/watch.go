@@ -90,7 +90,7 @@ func (m *member) lastMessage() string {
 // Config.SilentAfter although the run is not being held back.
 func (c *Coordinator) watchFloor() {
 	r := c.run
-	if r.step != stepRunning || r.withholding || r.atHold() || r.floorWarned || c.clock.now-r.floorSince < 5*c.cfg.SilentAfter {
+	if r.step != stepRunning || r.withholding || r.atHold() || r.atFence() || r.endingAt > 0 || r.floorWarned || c.clock.now-r.floorSince < 5*c.cfg.SilentAfter {
 		return
 	}
 	r.floorWarned = true

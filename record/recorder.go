@@ -46,6 +46,8 @@ type Recorder struct {
 	// delta is set for a Parquet recording that an earlier release started. It keeps that release's
 	// encoding, so that the files match those of an uninterrupted run.
 	delta bool
+	// live is set if the run has participants.
+	live bool
 }
 
 var (
@@ -61,6 +63,8 @@ type series struct {
 	fields []field
 	size   int
 	kept   rows
+	// recent is empty unless the run has participants.
+	recent Rows
 	table  table
 	// late are the files that Finish makes from the spool.
 	late table
@@ -110,7 +114,7 @@ func prepare(p *sim.Program, o Options) (*Recorder, error) {
 	if o.Bins == 0 && p.Steps.Every > 0 {
 		g = newGrid(p.Steps.Rows(p.End))
 	}
-	r := &Recorder{prog: p, options: o, cursor: g.cursor(), tracks: tracksOf(p, o)}
+	r := &Recorder{prog: p, options: o, cursor: g.cursor(), tracks: tracksOf(p, o), live: p.Journal.Live()}
 	for _, info := range p.Series {
 		if info.Kind == sim.GaugeSeries && !slices.IsSorted(info.At) {
 			return nil, fmt.Errorf("gauge %s: sample times must be in ascending order", info.Name)
@@ -293,7 +297,9 @@ func (r *Recorder) observe(o *sim.Observation) error {
 	if s.info.Kind != sim.TableSeries {
 		return nil
 	}
-	s.kept.add(o)
+	if s.kept.add(o); r.live {
+		s.recent.add(o)
+	}
 	if s.table == nil {
 		return nil
 	}

@@ -258,7 +258,7 @@ func (r *Recorder) restore(s *saved) error {
 		if !recompute {
 			to.meter = s.series[i].meter
 		}
-		to.kept = s.series[i].rows
+		to.kept, to.recent = s.series[i].rows, s.series[i].recent
 		missing += s.series[i].kept - len(to.kept.times)
 	}
 	r.now = s.now

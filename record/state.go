@@ -17,17 +17,21 @@ import (
 // wire.go:
 //
 //	files   their number, then each file's name, length and hash (8 bytes)
+//	inputs  those of participants; only in version 3
 //	run     level and formats (1 byte each), number of bins, end, time reached
 //	series  their number, then each series' declaration, sample times and meter; for a
-//	        table also the number of kept rows, and the rows if the spool lacks them
+//	        table also the number of kept rows, and the rows if the spool lacks them;
+//	        in version 3, its recent rows come first
 //	tracks  the names of the tracked kinds; only with formatTracks
 //
 // The XXH64 of all this follows (8 bytes, little endian). Version 2 has the same layout. It is used
-// for recordings with Parquet files, and means that these have no delta encoding.
+// for recordings with Parquet files, and means that these have no delta encoding. So does
+// version 3, which is used for runs with participants.
 const (
 	stateMagic   = "simrec\x00"
 	stateVersion = 1
 	plainVersion = 2
+	liveVersion  = 3
 	stateHead    = len(stateMagic) + 1
 	stateSum     = 8
 )
@@ -57,8 +61,8 @@ func openState(state []byte) (*reader, error) {
 	if len(state) < stateHead+stateSum || string(state[:len(stateMagic)]) != stateMagic {
 		return nil, &DamageError{"", reason(nil, "%d bytes without a valid recording header", len(state))}
 	}
-	if v := state[len(stateMagic)]; v != stateVersion && v != plainVersion {
-		return nil, fmt.Errorf("saved recording of format version %d: this version of simnode reads up to version %d: resume with the version that saved it", v, plainVersion)
+	if v := state[len(stateMagic)]; v < stateVersion || v > liveVersion {
+		return nil, fmt.Errorf("saved recording of format version %d: this version of simnode reads up to version %d: resume with the version that saved it", v, liveVersion)
 	}
 	body := state[:len(state)-stateSum]
 	if xxhash.Sum64(body) != binary.LittleEndian.Uint64(state[len(body):]) {
@@ -149,6 +153,7 @@ type saved struct {
 	level   Level
 	formats byte
 	delta   bool
+	live    bool
 	grid    grid
 	now     sim.Time
 	series  []savedSeries
@@ -161,8 +166,9 @@ type savedSeries struct {
 	at    []sim.Time
 	meter meter
 	// kept is the number of kept rows. rows holds them if the spool does not.
-	kept int
-	rows rows
+	kept   int
+	rows   rows
+	recent Rows
 }
 
 // encode returns the state of the recording with the given files.
@@ -171,7 +177,10 @@ func (r *Recorder) encode(files []FileState) []byte {
 	if r.options.Parquet && !r.delta {
 		b[len(stateMagic)] = plainVersion
 	}
-	b = appendFiles(b, files)
+	if b = appendFiles(b, files); r.live {
+		b[len(stateMagic)] = liveVersion
+		b = appendInputs(b, r.prog.Journal.Sent())
+	}
 	b = append(b, byte(r.options.Level), r.formatBits())
 	b = binary.AppendUvarint(b, uint64(r.cursor.grid.n))
 	b = binary.AppendUvarint(b, uint64(r.cursor.grid.end))
@@ -183,6 +192,9 @@ func (r *Recorder) encode(files []FileState) []byte {
 		b = s.meter.save(b)
 		if s.info.Kind != sim.TableSeries {
 			continue
+		}
+		if r.live {
+			b = s.recent.save(b)
 		}
 		b = binary.AppendUvarint(b, uint64(len(s.kept.times)))
 		if r.spool == nil || r.late {
@@ -220,6 +232,9 @@ func decodeState(state []byte, series []*series) (*saved, error) {
 	s := &saved{}
 	if s.files, err = readFiles(r); err != nil {
 		return nil, err
+	}
+	if s.live = state[len(stateMagic)] == liveVersion; s.live {
+		readInputs(r)
 	}
 	s.level, s.formats = Level(r.Uint8()), r.Uint8()
 	s.delta = state[len(stateMagic)] == stateVersion && s.formats&formatParquet != 0
@@ -263,6 +278,9 @@ func (s *saved) readSeries(r *reader, declared *series) (out savedSeries, err er
 		r.Fail(errInvalid)
 	}
 	if info.Kind == sim.TableSeries && r.Err() == nil {
+		if s.live {
+			out.recent.load(r, declared.size)
+		}
 		out.kept = int(r.integer(keptRows))
 		if s.level == Off || s.formats&formatLate != 0 {
 			out.rows.load(r, out.kept, declared.size)

@@ -1,0 +1,57 @@
+package control
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/simnode/simnode/internal/gate"
+	"github.com/simnode/simnode/sim"
+)
+
+// The inputs of a job's participants are in the log, so they are durable before they take effect.
+// Each member takes them from its own copy of the state, and runs no event at or after the fence
+// that it finds there. The coordinator only keeps its bounds, and so its cuts, behind the fence.
+
+// Take is the command that applies a participant's change to Job.Gate.
+type Take struct {
+	Job    string      `json:"job"`
+	Change gate.Change `json:"change"`
+}
+
+func (c *Take) check() error {
+	return errors.Join(checkText("job", c.Job, 1, 64), c.Change.Check())
+}
+
+func (s *State) take(c *Take) error {
+	j, err := s.find(c.Job)
+	if err != nil {
+		return err
+	}
+	if j.Phase.Ended() {
+		return fmt.Errorf("%s has ended (%s): it takes no more inputs", j.ID, j.Phase)
+	}
+	if j.Gate, err = j.Gate.Apply(c.Change); err != nil {
+		return err
+	}
+	s.put(j)
+	return nil
+}
+
+// fence returns the time at and after which no event may run yet.
+func (r *run) fence() sim.Time { return r.job.Gate.Fence() }
+
+// atFence reports whether the run has come as far as its participants let it.
+func (r *run) atFence() bool { return r.fence() != sim.Never && r.reached() >= r.fence() }
+
+// awaitsLeaving reports whether a run that is complete at end must wait for its participants to
+// leave, so that they can read its end.
+func (c *Coordinator) awaitsLeaving(end sim.Time) bool {
+	r := c.run
+	if r.fence() == sim.Never || r.stopping || r.job.Phase == Suspending {
+		return false
+	}
+	if r.endingAt = end; r.floorSent < end {
+		c.sendFloor(end)
+	}
+	return true
+}

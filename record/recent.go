@@ -1,0 +1,108 @@
+package record
+
+import (
+	"encoding/binary"
+	"math"
+	"slices"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// This file holds what a run with participants records besides: the recent rows of each table, for
+// them to read, and their inputs, so that a checkpoint is complete without the journal's file.
+
+// RecentRows is the least number of a table's last rows that participants can read.
+const RecentRows = 100_000
+
+// Rows holds consecutive rows of a table.
+type Rows struct {
+	// First is the number of the first row. Those of a run count from 0.
+	First    int64          `json:"first"`
+	Times    []sim.Time     `json:"times_ns"`
+	Entities []sim.EntityID `json:"entities"`
+	// Data holds the rows one after another, in the encoding that sim.Column describes.
+	Data []byte `json:"data"`
+}
+
+func (t *Rows) add(o *sim.Observation) {
+	if len(t.Times) == RecentRows+RecentRows/4 {
+		t.drop(RecentRows / 4)
+	}
+	t.Times, t.Entities, t.Data = append(t.Times, o.Time), append(t.Entities, o.Entity), append(t.Data, o.Row...)
+}
+
+// drop removes the first n rows.
+func (t *Rows) drop(n int) {
+	if n > 0 {
+		t.Data = t.Data[n*(len(t.Data)/len(t.Times)):]
+		t.First, t.Times, t.Entities = t.First+int64(n), t.Times[n:], t.Entities[n:]
+	}
+}
+
+// Recent returns the rows of a table from a number on, or from the oldest that is left. It may be
+// called from any goroutine. The program's journal must be live.
+func (r *Recorder) Recent(series int, from int64) *Rows {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	t := r.series[series].recent
+	if from > t.First+int64(len(t.Times)) { // the run is repeating what the reader has seen
+		return &Rows{First: from}
+	}
+	t.drop(int(max(from, t.First) - t.First))
+	// Rows are only ever added behind these, so they need no copy.
+	return &Rows{t.First, slices.Clip(t.Times), slices.Clip(t.Entities), slices.Clip(t.Data)}
+}
+
+func (t *Rows) save(b []byte) []byte {
+	b = binary.AppendUvarint(binary.AppendUvarint(b, uint64(t.First)), uint64(len(t.Times)))
+	return (&rows{times: t.Times, entities: t.Entities, data: t.Data}).save(b)
+}
+
+func (t *Rows) load(r *reader, size int) {
+	var k rows
+	t.First = r.integer(math.MaxInt64 / 2)
+	k.load(r, r.count(), size)
+	t.Times, t.Entities, t.Data = k.times, k.entities, k.data
+}
+
+// Inputs returns the inputs that participants had sent when a state was saved.
+func Inputs(state []byte) ([]sim.Input, error) {
+	r, err := openState(state)
+	if err == nil {
+		_, err = readFiles(r)
+	}
+	if err != nil || state[len(stateMagic)] != liveVersion {
+		return nil, err
+	}
+	inputs := readInputs(r)
+	if r.Err() != nil {
+		return nil, &DamageError{"", reason(nil, "its inputs are truncated or invalid")}
+	}
+	return inputs, nil
+}
+
+func appendInputs(b []byte, inputs []sim.Input) []byte {
+	b = binary.AppendUvarint(b, uint64(len(inputs)))
+	for i := range inputs {
+		in := &inputs[i]
+		b = appendString(binary.AppendUvarint(b, uint64(in.Time)), in.Participant)
+		b = appendString(binary.AppendUvarint(binary.AppendUvarint(b, in.Sequence), uint64(in.Entity)), in.Name)
+		b = binary.AppendUvarint(b, uint64(len(in.Values)))
+		for _, v := range in.Values {
+			b = appendString(binary.AppendVarint(appendFloat(b, v.Number), v.Whole), v.Text)
+		}
+	}
+	return b
+}
+
+func readInputs(r *reader) (inputs []sim.Input) {
+	for n := r.count(); n > 0 && r.Err() == nil; n-- {
+		in := sim.Input{Time: sim.Time(r.integer(math.MaxInt64 - 1)), Participant: r.string(), Sequence: r.Uvarint(),
+			Entity: sim.EntityID(r.Uvarint()), Name: r.string()}
+		for n := r.count(); n > 0 && r.Err() == nil; n-- {
+			in.Values = append(in.Values, sim.InputValue{Number: r.finite(), Whole: r.Varint(), Text: r.string()})
+		}
+		inputs = append(inputs, in)
+	}
+	return inputs
+}
