@@ -4,6 +4,7 @@ package models
 import (
 	"github.com/simnode/simnode/models/airspace"
 	"github.com/simnode/simnode/models/boids"
+	"github.com/simnode/simnode/models/cartpole"
 	"github.com/simnode/simnode/models/crowd"
 	"github.com/simnode/simnode/models/epidemic"
 	"github.com/simnode/simnode/models/grid"
@@ -21,7 +22,7 @@ import (
 // All returns the built-in models, sorted by name.
 func All() []sim.Model {
 	return []sim.Model{
-		airspace.Model(), boids.Model(), crowd.Model(), epidemic.Model(), grid.Model(), life.Model(),
+		airspace.Model(), boids.Model(), cartpole.Model(), crowd.Model(), epidemic.Model(), grid.Model(), life.Model(),
 		phold.Model(), platforms.Model(), queue.Model(), schelling.Model(), traffic.Model(), wildfire.Model(), wolfsheep.Model(),
 	}
 }

@@ -26,6 +26,7 @@ func All() []Example {
 		{"airspace-us", "airspace", "a day of US air traffic, from real tables of airports and flights",
 			[]string{"data/us-air/airports.csv", "data/us-air/flights-airport.csv", "data/us-air/README.md"}},
 		{"boids", "boids", "400 birds that form flocks, step by step", nil},
+		{"cartpole", "cartpole", "a pole on a cart, for a controller from outside to keep upright", nil},
 		{"crowd", "crowd", "groups of people who drift across a square: uneven load that moves", nil},
 		{"epidemic-town", "epidemic", "one case in a town of 50, who infects nobody in a third of the runs", nil},
 		{"epidemic-world", "epidemic", "an epidemic that travels between the world's 500 largest cities",
