@@ -76,6 +76,9 @@ func (f *runFlags) checkData(flags *pflag.FlagSet) error {
 // run starts or resumes a run on this machine, with its view if it has one.
 func (e *env) run(ctx context.Context, f *runFlags, format string) (err error) {
 	p := e.newProgress(f.quiet)
+	if f.view == "" && len(f.Participants) > 0 {
+		return usage.Errorf("--participant needs --view, the address at which participants join")
+	}
 	if f.view == "" {
 		return e.follow(ctx, f, p, format)
 	}

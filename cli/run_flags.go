@@ -74,6 +74,7 @@ func (f *runFlags) addLocal(flags *pflag.FlagSet) {
 	flags.StringVar(&f.Checkpoints.Archive, "archive", "", "copy each checkpoint to `WHERE`: a directory, preferably on another disk, or an s3://, gs:// or azblob:// URL")
 	flags.StringVar(&f.grace, "grace", "", "time `T` allowed for the final checkpoint after SIGTERM or Ctrl-C (default 30s)")
 	flags.BoolVar(&f.quiet, "no-progress", false, "do not show progress")
+	f.addParticipants(flags)
 	f.addView(flags)
 }
 

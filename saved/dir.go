@@ -26,12 +26,15 @@ const (
 	settingsFile    = "settings"
 	scenarioFile    = "scenario"
 	endFile         = "end"
+	journalFile     = "journal"
 	checkpointsName = "checkpoints"
 	resultsName     = "results"
 	lockFile        = "lock"
 )
 
-func runEntries() []string { return []string{settingsFile, endFile, scenarioFile, checkpointsName} }
+func runEntries() []string {
+	return []string{settingsFile, endFile, journalFile, scenarioFile, checkpointsName}
+}
 
 // Dir is a run directory.
 type Dir struct {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/gate"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/stored"
@@ -35,6 +36,8 @@ type Settings struct {
 	Record  string   `json:"record,omitempty"`
 	Pace    string   `json:"pace,omitempty"`
 	Balance string   `json:"balance,omitempty"`
+	// Participants lists the outside programs that take part in the run.
+	Participants []gate.Terms `json:"participants,omitempty"`
 	// Out is the output directory: absolute, or relative to the run directory.
 	Out string `json:"out"`
 	// Regions, Workers and Nodes are as given at the start; 0 selects the default.
@@ -64,7 +67,7 @@ func NewSettings(name string, s *scenario.Scenario, bundle []byte, spec control.
 		Format: runFormat().Version(), ID: stored.Hash([]byte(hash + " " + packed)), Name: name,
 		Model: s.Program.Model.Name, ModelVersion: s.Program.Model.Version, Hash: hash, Bundle: packed, Arch: runtime.GOARCH,
 		Seed: spec.Seed, End: spec.End, Set: spec.Set, Record: spec.Record, Pace: spec.Pace, Balance: spec.Balance,
-		Out: resultsName, Policy: policy,
+		Participants: spec.Participants, Out: resultsName, Policy: policy,
 	}
 }
 
@@ -72,7 +75,7 @@ func NewSettings(name string, s *scenario.Scenario, bundle []byte, spec control.
 func (s *Settings) Spec() control.Spec {
 	return control.Spec{
 		Seed: s.Seed, End: s.End, Set: s.Set, Record: s.Record, Pace: s.Pace, Balance: s.Balance,
-		Regions: s.Regions, Workers: s.Workers, Nodes: s.Nodes, Checkpoints: s.Policy.Job(),
+		Regions: s.Regions, Workers: s.Workers, Nodes: s.Nodes, Checkpoints: s.Policy.Job(), Participants: s.Participants,
 	}
 }
 

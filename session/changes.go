@@ -53,6 +53,9 @@ func replan(ctx context.Context, d *saved.Dir, o *Options) (p *Plan, err error) 
 	if s.Policy, err = o.policy(s.Policy); err != nil {
 		return nil, err
 	}
+	if s.Participants, err = changeTerms(d, o.Participants); err != nil {
+		return nil, err
+	}
 	s.Balance = cmp.Or(o.Balance, s.Balance)
 	before := *s
 	if o.File != "" { // the options describe the whole run, not changes to it

@@ -36,7 +36,7 @@ type engine struct {
 	// clock measures the wall time of the whole run, without pauses.
 	clock stopwatch.Stopwatch
 	last  atomic.Pointer[Progress]
-	// lens is used only with a view.
+	// lens is used only with a view or participants.
 	lens node.Lens
 
 	// steering is held while a change is sent on steer.
@@ -92,7 +92,7 @@ func (e *engine) execute(ctx context.Context) (*summary.Summary, error) {
 func (e *engine) prepare(ctx context.Context) (o node.Options, err error) {
 	w, p := e.w, e.w.plan
 	o = node.Options{Trace: p.Traces(), Tracks: p.Program.Tracks, Bins: p.Bins(), Pace: p.Pace, Steer: e.steer, Progress: e.report, StopWait: stopWait}
-	if w.View != nil {
+	if w.View != nil || w.gate != nil {
 		o.Lens, o.Paused = &e.lens, w.Paused
 	}
 	o.Regions, o.Workers = regionsAndWorkers(p.Spec, p.Program)
@@ -192,7 +192,7 @@ func (e *engine) report(n node.Progress) {
 	e.stopClockIfHeld(n)
 	speed := e.speed.Load()
 	p := Progress{Phase: control.Running, Now: n.Now, End: n.End, Events: n.Events, Pace: speed.Pace, Wall: e.w.start.Wall + time.Since(e.began)}
-	if speed.Paused {
+	if p.Reason = e.w.gate.waiting(e.lens.Arrival()); speed.Paused {
 		p.Phase = control.Paused
 	}
 	if last := e.last.Load(); last.Phase != "" && p.Wall > last.Wall {

@@ -19,6 +19,7 @@ import (
 
 // backend executes a run that has been opened. It can be steered once it has reported progress.
 type backend interface {
+	gated
 	// execute runs the simulation, and stops it when ctx is done. With a run directory, the error
 	// then is errSuspended, an unsavedError or ErrNotStarted.
 	execute(ctx context.Context) (*summary.Summary, error)
@@ -51,6 +52,8 @@ type local struct {
 	err     error
 	// job is set once the run is in a view.
 	job atomic.Pointer[viewJob]
+	// lost says which participant has stopped the run by being lost, if one has.
+	lost atomic.Pointer[string]
 
 	mu       sync.Mutex
 	progress Progress
@@ -120,6 +123,9 @@ func (r *local) perform(ctx context.Context, w *workspace) (*summary.Summary, er
 		}
 		return s, err
 	}
+	if err := r.openGate(w); err != nil {
+		return nil, err
+	}
 	w.warn(w.plan)
 	if r.backend = newEngine(w, r.publish); w.plan.Spec.Nodes > 0 {
 		r.backend = &nodes{w: w, publish: r.publish}
@@ -134,7 +140,9 @@ func (r *local) perform(ctx context.Context, w *workspace) (*summary.Summary, er
 	}
 	stopped := make(chan time.Time, 1)
 	unwatch := context.AfterFunc(ctx, func() { stopped <- time.Now() })
+	stopWatching := w.gate.watch()
 	s, err := r.backend.execute(ctx)
+	stopWatching()
 	grace := w.policy.Grace
 	if !unwatch() {
 		grace -= time.Since(<-stopped)

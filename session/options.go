@@ -9,6 +9,8 @@ import (
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/gate"
+	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/session/supervisor"
 	"github.com/simnode/simnode/sim"
@@ -47,6 +49,10 @@ type Options struct {
 	// At is the number of the checkpoint to resume from; the default is the newest.
 	At          uint64
 	Checkpoints saved.Policy
+
+	// Participants lists the outside programs for whose inputs the run waits; see Join. A resumed
+	// run keeps those that it started with, and takes new terms for them from here.
+	Participants []participant.Terms
 
 	// View shows the run, both while it runs and afterwards.
 	View *View
@@ -103,13 +109,13 @@ func (o *Options) check() error {
 	case o.Nodes > 0 && o.Profile != "":
 		return usage.Errorf("--cpuprofile profiles a single process and cannot be used with --nodes")
 	}
-	return nil
+	return usage.Wrap(gate.CheckTerms(o.Participants))
 }
 
 func (o *Options) spec() control.Spec {
 	return control.Spec{
 		Seed: o.Seed, End: o.End, Set: o.Set, Record: o.Record, Pace: o.Pace, Balance: o.Balance,
-		Regions: o.Regions, Workers: o.Workers, Nodes: o.Nodes,
+		Regions: o.Regions, Workers: o.Workers, Nodes: o.Nodes, Participants: o.Participants,
 	}
 }
 

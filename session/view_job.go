@@ -49,6 +49,7 @@ func sourceOf(p *Plan, models []sim.Model) view.Source {
 	if bundle == nil {
 		load = func() (*scenario.Scenario, error) { return scenario.Load(path, options) }
 	}
+	journal := p.Program.Journal
 	return view.Source{Setup: func() (*sim.Program, error) {
 		again, err := load()
 		if err != nil {
@@ -57,6 +58,7 @@ func sourceOf(p *Plan, models []sim.Model) view.Source {
 		if again.Hash != hash {
 			return nil, fmt.Errorf("%s has changed since the view was opened: open it again", path)
 		}
+		again.Program.Journal = journal // with the inputs of participants
 		return again.Program, nil
 	}}
 }

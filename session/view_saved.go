@@ -111,6 +111,13 @@ func (s *Stored) openRun(ctx context.Context, dir string) (*viewJob, error) {
 	if err != nil {
 		return nil, err
 	}
+	participants, err := d.Gate(saved.Point{})
+	if err != nil {
+		return nil, err
+	}
+	if participants != nil {
+		p.Program.Journal = p.Program.Journal.With(participants.Since(0))
+	}
 	j, source := &viewJob{spec: p.Spec, out: d.Out()}, sourceOf(p, s.Models)
 	source.Checkpoints = func(context.Context) ([]view.Checkpoint, error) { return origins, nil }
 	if d.Finished() {

@@ -32,6 +32,8 @@ type workspace struct {
 	dir    *saved.Dir
 	writer *saved.Writer
 	start  saved.Point
+	// gate is nil without participants.
+	gate *localGate
 	// abandoned is set if the engine did not stop in time and still uses the workspace.
 	abandoned bool
 }
@@ -301,8 +303,8 @@ func (w *workspace) close() (err error) {
 	if w.writer != nil {
 		w.writer.CloseArchive(0)
 	}
-	if w.outLock != nil {
-		err = w.outLock.Close()
+	if err = w.gate.close(); w.outLock != nil {
+		err = cmp.Or(err, w.outLock.Close())
 	}
 	if w.dir != nil {
 		defer watchSlow("run directory "+w.Data+" is being closed", "", w.Notify)()

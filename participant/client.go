@@ -1,0 +1,225 @@
+package participant
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/simnode/simnode/internal/gate"
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/sim"
+)
+
+// Client is one participant's side of a run. It numbers inputs and rows, so that none is lost or
+// repeated. After an error, any call may be made again, also once Run has been replaced by the same
+// run after a resume. It is not safe for concurrent use.
+type Client struct {
+	Run         Run
+	Description *Description
+	// Patience is how long a call is repeated while the run answers that it is temporarily unable,
+	// as during a recovery. Join sets it to a minute.
+	Patience time.Duration
+
+	name string
+	last Reply
+	// unsent holds the inputs that the run has not answered, numbered from next on.
+	unsent []Input
+	next   uint64
+	tables []RowsFrom
+	// refused holds the refusals that no Step has reported yet.
+	refused []Refused
+}
+
+// Step is what has happened since the last one.
+type Step struct {
+	Refused []Refused
+	// Rows holds the new rows of each table that is subscribed to.
+	Rows map[string]*record.Rows
+	// Read answers the question of the call, if there was one.
+	Read *node.Readings
+}
+
+// Refused is an input that has no effect.
+type Refused struct {
+	Input  Input
+	Reason string
+}
+
+// retryAfter is the wait before a call is repeated.
+const retryAfter = 50 * time.Millisecond
+
+// Join takes the place of a participant of a run, from where that has come to.
+func Join(ctx context.Context, run Run, name string) (*Client, error) {
+	c := &Client{Run: run, Patience: time.Minute, name: name}
+	r, err := c.exchange(ctx, Request{Describe: true})
+	if err != nil {
+		return nil, err
+	}
+	c.Description, c.next = r.Description, r.Next
+	return c, nil
+}
+
+// Now returns the earliest time for which the participant can send, or the end of the run.
+func (c *Client) Now() sim.Time {
+	if c.last.Over {
+		return c.last.Now
+	}
+	return c.last.Bound
+}
+
+// Over reports whether the run has reached its end.
+func (c *Client) Over() bool { return c.last.Over }
+
+// Send queues an input for the next call that lets time pass.
+func (c *Client) Send(in Input) {
+	if in.Time == nil {
+		in.Time = new(c.last.Bound)
+	}
+	c.unsent = append(c.unsent, in.portable())
+}
+
+// Subscribe adds the rows of a table to every Step, starting with row number from.
+func (c *Client) Subscribe(table string, from int64) error {
+	if _, err := c.Description.Table(table); err != nil {
+		return err
+	}
+	c.tables = slices.DeleteFunc(c.tables, func(t RowsFrom) bool { return t.Table == table })
+	c.tables = append(c.tables, RowsFrom{table, from})
+	return nil
+}
+
+// Allow sends the queued inputs and lets the run go to t. It does not wait for the run, and returns
+// how far that has come. The next Step reports refusals.
+func (c *Client) Allow(ctx context.Context, t sim.Time) (sim.Time, error) {
+	r, err := c.send(ctx, Request{Until: t})
+	if err != nil {
+		return 0, err
+	}
+	return r.Now, nil
+}
+
+// AdvanceTo sends the queued inputs, and waits until all events before t have run or the run is
+// over. Unless read is nil, the Step has its answer for that time.
+func (c *Client) AdvanceTo(ctx context.Context, t sim.Time, read *node.ReadQuestion) (*Step, error) {
+	q := Request{Until: max(t, c.last.Bound), Wait: true, Read: read, Rows: c.tables}
+	r, err := c.send(ctx, q)
+	for err == nil && !r.Arrived() {
+		r, err = c.send(ctx, q)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if len(r.Rows) != len(c.tables) {
+		return nil, fmt.Errorf("the run has answered for %d tables instead of %d", len(r.Rows), len(c.tables))
+	}
+	for i, rows := range r.Rows {
+		if t := c.tables[i]; rows.First > t.From {
+			return nil, fmt.Errorf("rows %d to %d of table %s are gone, since a run keeps the last %d for its participants: "+
+				"advance in shorter steps, and subscribe again from row %d", t.From, rows.First-1, t.Table, record.RecentRows, rows.First)
+		}
+	}
+	step := &Step{Refused: c.refused, Read: r.Read, Rows: map[string]*record.Rows{}}
+	c.refused = nil
+	for i, rows := range r.Rows {
+		step.Rows[c.tables[i].Table], c.tables[i].From = rows, rows.First+int64(len(rows.Times))
+	}
+	return step, nil
+}
+
+// Leave sends the queued inputs, and lets the run go on without the participant. It returns the
+// refusals that no Step has reported.
+func (c *Client) Leave(ctx context.Context) ([]Refused, error) {
+	if _, err := c.send(ctx, Request{Leave: true}); err != nil {
+		return nil, err
+	}
+	refused := c.refused
+	c.refused = nil
+	return refused, nil
+}
+
+// Abandon tells the run that the participant is lost, to which its terms apply.
+func (c *Client) Abandon(ctx context.Context) error {
+	_, err := c.exchange(ctx, Request{Lost: true})
+	return err
+}
+
+// send makes a request after, or with, the queued inputs.
+func (c *Client) send(ctx context.Context, last Request) (*Reply, error) {
+	for {
+		q, n := Request{}, c.batch()
+		final := n == len(c.unsent)
+		if final {
+			q = last
+		}
+		q.Sequence, q.Inputs = c.next, c.unsent[:n]
+		r, err := c.exchange(ctx, q)
+		if err != nil {
+			return nil, err
+		}
+		for _, x := range r.Refused {
+			if i := x.Sequence - c.next; i < uint64(n) {
+				c.refused = append(c.refused, Refused{c.unsent[i], x.Reason})
+			}
+		}
+		if c.unsent, c.next = c.unsent[n:], c.next+uint64(n); final {
+			return r, nil
+		}
+	}
+}
+
+// batch returns how many of the queued inputs fit into a request. It refuses one that fits none.
+func (c *Client) batch() (n int) {
+	for size := 0; n < len(c.unsent); n++ {
+		own := c.sizeOf(&c.unsent[n])
+		for n == 0 && own > gate.MaxChange {
+			reason := fmt.Sprintf("input %.70s for %.70q is too large: a text has at most %d bytes", c.unsent[0].Name, c.unsent[0].Entity, sim.MaxInputText)
+			c.refused, c.unsent = append(c.refused, Refused{c.unsent[0], reason}), c.unsent[1:]
+			if len(c.unsent) == 0 {
+				return 0
+			}
+			own = c.sizeOf(&c.unsent[0])
+		}
+		if size += own; size > gate.MaxChange {
+			break
+		}
+	}
+	return n
+}
+
+// sizeOf returns a bound of the size of an input, both in a request and in the journal.
+func (c *Client) sizeOf(in *Input) int {
+	bound := sim.Input{Participant: c.name, Name: in.Name, Values: []sim.InputValue{{Text: in.Entity}}}
+	for name, v := range in.Values {
+		text, _ := v.(string)
+		bound.Values = append(bound.Values, sim.InputValue{Text: name + text})
+	}
+	for _, info := range c.Description.Inputs {
+		for i := 0; info.Name == in.Name && i < len(info.Fields); i++ {
+			if f := &info.Fields[i]; f.Default != nil && in.Values[f.Name] == nil {
+				bound.Values = append(bound.Values, *f.Default)
+			}
+		}
+	}
+	return gate.SizeOf(&bound)
+}
+
+func (c *Client) exchange(ctx context.Context, q Request) (*Reply, error) {
+	q.Participant = c.name
+	for began := time.Now(); ; {
+		r, err := c.Run.Exchange(ctx, q)
+		if err == nil {
+			c.last = Reply{Now: r.Now, Over: r.Over, Bound: r.Bound}
+			return r, nil
+		}
+		if !isTemporary(err) || time.Since(began) >= c.Patience {
+			return nil, err
+		}
+		select {
+		case <-time.After(retryAfter):
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		}
+	}
+}

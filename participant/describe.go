@@ -1,0 +1,134 @@
+package participant
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/simnode/simnode/internal/spelling"
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/sim"
+)
+
+// Description says what a participant can send and read.
+type Description struct {
+	Model  string                  `json:"model"`
+	Title  string                  `json:"title,omitempty"`
+	End    sim.Time                `json:"end_ns"`
+	Inputs []*sim.InputInfo        `json:"inputs"`
+	Names  map[string]sim.EntityID `json:"names"`
+	// Kinds is indexed by the number of the kind.
+	Kinds  []Kind           `json:"kinds"`
+	Tables []Table          `json:"tables"`
+	Agents []*sim.AgentInfo `json:"agents"`
+}
+
+// Kind describes a kind of entities.
+type Kind struct {
+	Name       string   `json:"name"`
+	Attributes []string `json:"attributes"`
+	// Inputs names those that it takes.
+	Inputs []string `json:"inputs"`
+}
+
+// Table describes a table. A row holds its columns in order, little endian and without padding.
+type Table struct {
+	Name    string   `json:"name"`
+	Columns []Column `json:"columns"`
+}
+
+// Column describes a column of a table.
+type Column struct {
+	Name string `json:"name"`
+	Unit string `json:"unit,omitempty"`
+	// Type is bool, int, uint, float, time (nanoseconds), entity, or text (padded with zero bytes).
+	Type string `json:"type"`
+	// Size is in bytes.
+	Size int `json:"size"`
+}
+
+// Describe returns the description of a program.
+func Describe(p *sim.Program) *Description {
+	d := &Description{Model: p.Model.Name, Title: p.Title, End: p.End, Inputs: p.Inputs, Names: p.Names, Agents: p.Agents}
+	for i, k := range p.Kinds {
+		kind := Kind{Name: k.Name}
+		if !k.Tiles {
+			// The region is left out, since it depends on the layout.
+			kind.Attributes = node.Attributes(p, uint16(i))
+			if _, own := p.Attribute(uint16(i), "region"); !own {
+				kind.Attributes = slices.DeleteFunc(kind.Attributes, func(name string) bool { return name == "region" })
+			}
+		}
+		for _, input := range p.Inputs {
+			if p.Takes(uint16(i), input) {
+				kind.Inputs = append(kind.Inputs, input.Name)
+			}
+		}
+		d.Kinds = append(d.Kinds, kind)
+	}
+	for _, s := range p.Series {
+		if s.Kind != sim.TableSeries {
+			continue
+		}
+		t := Table{Name: s.Name}
+		for _, c := range s.Columns {
+			t.Columns = append(t.Columns, Column{c.Name, c.Unit, typeOf(c.Type), int(c.Type.Size())})
+		}
+		d.Tables = append(d.Tables, t)
+	}
+	return d
+}
+
+func typeOf(t reflect.Type) string {
+	switch k := t.Kind(); {
+	case t == reflect.TypeFor[sim.Time]() || t == reflect.TypeFor[sim.Duration]():
+		return "time"
+	case t == reflect.TypeFor[sim.EntityID]():
+		return "entity"
+	case k == reflect.Bool:
+		return "bool"
+	case k == reflect.Array:
+		return "text"
+	case k >= reflect.Float32:
+		return "float"
+	case k >= reflect.Uint:
+		return "uint"
+	}
+	return "int"
+}
+
+// Table returns the table with a name. Its error suggests another.
+func (d *Description) Table(name string) (*Table, error) {
+	var names []string
+	for i := range d.Tables {
+		if names = append(names, d.Tables[i].Name); names[i] == name {
+			return &d.Tables[i], nil
+		}
+	}
+	return nil, fmt.Errorf("unknown table %.70q: %s", name, spelling.Help(name, "tables", names))
+}
+
+// Question returns the question for attributes of the entities of some kinds, or of all if none is
+// named. At least one of those kinds must have each attribute.
+func (d *Description) Question(kinds, attributes []string) (*node.ReadQuestion, error) {
+	q := &node.ReadQuestion{Attributes: attributes}
+	var names, known []string
+	for i, k := range d.Kinds {
+		if names = append(names, k.Name); len(kinds) == 0 || slices.Contains(kinds, k.Name) {
+			q.Kinds, known = q.Kinds|1<<i, append(known, k.Attributes...)
+		}
+	}
+	for _, name := range kinds {
+		if !slices.Contains(names, name) {
+			return nil, fmt.Errorf("unknown kind %.70q: %s", name, spelling.Help(name, "kinds", names))
+		}
+	}
+	slices.Sort(known)
+	for _, name := range attributes {
+		if !slices.ContainsFunc(known, func(a string) bool { return strings.EqualFold(a, name) || strings.EqualFold(a, "public."+name) }) {
+			return nil, fmt.Errorf("unknown attribute %.70q: %s", name, spelling.Help(name, "attributes", slices.Compact(known)))
+		}
+	}
+	return q, nil
+}

@@ -1,0 +1,115 @@
+// Package participant lets a program take part in a run: it sends inputs, lets time pass, and reads
+// entities and tables. docs/inputs.md describes the rules.
+//
+//	p, err := participant.Join(ctx, run, "pilot")
+//	for err == nil && !p.Over() {
+//		p.Send(participant.Input{Entity: "cart", Name: "push", Values: map[string]any{"right": true}})
+//		_, err = p.AdvanceTo(ctx, p.Now().Add(sim.Second), nil)
+//	}
+package participant
+
+import (
+	"context"
+	"errors"
+
+	"github.com/simnode/simnode/internal/gate"
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/sim"
+)
+
+// Terms name a participant of a run, and say what happens if it is lost: Silence is the wall time
+// for which the run waits without a call from it (0 is no limit). After that, the run goes on
+// without it if Release is set, and otherwise stops.
+type Terms = gate.Terms
+
+// Run is a run that has participants. Runs and jobs of package session implement it.
+type Run interface {
+	// Exchange answers a participant. Repeating a request has no further effect, so it is safe after
+	// an error. An *Error is final unless it says otherwise.
+	Exchange(ctx context.Context, q Request) (*Reply, error)
+}
+
+// Input is an input as a participant writes it.
+type Input struct {
+	// Time is nil for the earliest time that the participant has not let pass.
+	Time *sim.Time `json:"time_ns,omitempty"`
+	// Entity is a name or an ID.
+	Entity string `json:"entity"`
+	Name   string `json:"input"`
+	// Values holds numbers in the units of their fields, booleans, and texts. A text for a field of
+	// another type is read as in a scenario, such as "12 kt".
+	Values map[string]any `json:"values,omitempty"`
+}
+
+// Request is one call of a participant. Its parts take effect in the order of the fields.
+type Request struct {
+	Participant string `json:"participant"`
+	// Inputs are numbered from Sequence on. Those below Reply.Next are repeats.
+	Sequence uint64  `json:"sequence,omitempty"`
+	Inputs   []Input `json:"inputs,omitempty"`
+	// Until promises that no more inputs will come for earlier times, which lets the run go there.
+	Until sim.Time `json:"until_ns,omitempty"`
+	// Wait delays the reply until the run has come as far as the participant lets it, but at most
+	// for a few seconds. Read and Rows are answered only if it has.
+	Wait bool               `json:"wait,omitempty"`
+	Read *node.ReadQuestion `json:"read,omitempty"`
+	Rows []RowsFrom         `json:"rows,omitempty"`
+	// Leave ends the participant's part. Lost ends it as its terms say for one that has died.
+	Leave bool `json:"leave,omitempty"`
+	Lost  bool `json:"lost,omitempty"`
+	// Describe asks for a Description.
+	Describe bool `json:"describe,omitempty"`
+}
+
+// RowsFrom asks for the rows of a table from a number on. The first row of a run has number 0, and
+// a row has the same number after a resume or recovery.
+type RowsFrom struct {
+	Table string `json:"table"`
+	From  int64  `json:"from"`
+}
+
+// Reply answers a Request.
+type Reply struct {
+	// Now is the time before which all events have run.
+	Now sim.Time `json:"now_ns"`
+	// Over is set if the run ends at Now. It completes its results once its participants have left.
+	Over bool `json:"over,omitempty"`
+	// Bound is the earliest time for which the participant can send, and Next the number of its next
+	// input.
+	Bound sim.Time `json:"bound_ns"`
+	Next  uint64   `json:"next"`
+	// Waiting names the participants that hold the run at Now.
+	Waiting []string `json:"waiting,omitempty"`
+	// Refused lists the inputs of the request that have no effect. All others are in the journal.
+	Refused []Refusal      `json:"refused,omitempty"`
+	Read    *node.Readings `json:"read,omitempty"`
+	// Rows has an entry for each of Request.Rows.
+	Rows        []*record.Rows `json:"rows,omitempty"`
+	Description *Description   `json:"description,omitempty"`
+}
+
+// Arrived reports whether the run has come as far as the participant lets it.
+func (r *Reply) Arrived() bool { return r.Over || r.Now >= r.Bound }
+
+// Refusal says why an input was refused.
+type Refusal struct {
+	Sequence uint64 `json:"sequence"`
+	Reason   string `json:"reason"`
+}
+
+// Error is the refusal of a whole request.
+type Error struct {
+	Text string
+	// Invalid is set if the request can never succeed. Otherwise the run does not allow it.
+	Invalid bool
+	// Temporary is set if it may succeed when it is repeated, as during a recovery.
+	Temporary bool
+}
+
+func (e *Error) Error() string { return e.Text }
+
+func isTemporary(err error) bool {
+	e, ok := errors.AsType[*Error](err)
+	return ok && e.Temporary
+}

@@ -1,0 +1,156 @@
+package participant
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"math"
+	"reflect"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/simnode/simnode/internal/spelling"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+)
+
+// Resolve checks an input against a program, and returns it as the journal holds it, without its
+// participant and sequence. bound is the earliest time allowed. The caller must also call
+// CheckReceiver.
+func (in *Input) Resolve(p *sim.Program, bound sim.Time) (sim.Input, error) {
+	info, err := p.Input(in.Name)
+	if err != nil {
+		return sim.Input{}, err
+	}
+	out := sim.Input{Time: bound, Name: info.Name}
+	if in.Time != nil {
+		out.Time = *in.Time
+	}
+	switch out.Entity, err = p.EntityNamed(in.Entity); {
+	case err != nil:
+	case out.Time < bound:
+		err = fmt.Errorf("its time, %v, is in the past: the earliest is %v", out.Time, bound)
+	case out.Time >= p.End:
+		err = fmt.Errorf("its time, %v, is not before the end of the run at %v", out.Time, p.End)
+	default:
+		out.Values, err = in.values(p, info)
+	}
+	if err != nil {
+		return sim.Input{}, fmt.Errorf("input %s for %.70q: %w", info.Name, in.Entity, err)
+	}
+	return out, nil
+}
+
+// CheckReceiver returns an error unless the receiver of a resolved input exists, and is of a kind
+// that takes it.
+func (in *Input) CheckReceiver(p *sim.Program, kind uint16, exists bool) error {
+	info, err := p.Input(in.Name)
+	switch {
+	case err != nil:
+		return err
+	case !exists:
+		return fmt.Errorf("input %s for %.70q: unknown entity: it has been removed, or has never existed", in.Name, in.Entity)
+	case !p.Takes(kind, info):
+		return fmt.Errorf("input %s for %.70q: entities of kind %s do not take it", in.Name, in.Entity, p.Kinds[kind].Name)
+	}
+	return nil
+}
+
+func (in *Input) values(p *sim.Program, info *sim.InputInfo) (list []sim.InputValue, err error) {
+	var names []string
+	for _, f := range info.Fields {
+		names = append(names, f.Name)
+	}
+	for _, name := range slices.Sorted(maps.Keys(in.Values)) {
+		if !slices.Contains(names, name) {
+			return nil, fmt.Errorf("unknown field %.70q: %s", name, spelling.Help(name, "fields", names))
+		}
+	}
+	list = make([]sim.InputValue, len(names))
+	for i := range info.Fields {
+		switch f := &info.Fields[i]; {
+		case in.Values[f.Name] != nil:
+			if list[i], err = valueOf(p, f, in.Values[f.Name]); err != nil {
+				return nil, fmt.Errorf("%s: %w", f.Name, err)
+			}
+		case f.Default == nil:
+			return nil, fmt.Errorf("%s is missing: expected %s", f.Name, f.Type)
+		default:
+			list[i] = *f.Default
+		}
+	}
+	return list, info.Check(list)
+}
+
+// valueOf converts a Go value, or one that was decoded from JSON. Numbers go by way of their text,
+// which is exact.
+func valueOf(p *sim.Program, f *sim.InputField, given any) (sim.InputValue, error) {
+	number := ""
+	switch v := reflect.ValueOf(given); {
+	case v.Type() == reflect.TypeFor[json.Number]():
+		number = v.String()
+	case v.Kind() == reflect.String:
+		return scenario.ParseInputValue(p, f, v.String())
+	case v.Kind() == reflect.Bool && f.Type == sim.BoolInput:
+		return scenario.ParseInputValue(p, f, strconv.FormatBool(v.Bool()))
+	case v.CanFloat() && f.Type == sim.NumberInput:
+		return sim.InputValue{Number: v.Float()}, nil
+	case v.CanFloat() && math.Abs(v.Float()) <= math.MaxFloat64:
+		number = strconv.FormatFloat(v.Float(), 'g', -1, 64)
+	case v.CanInt():
+		number = strconv.FormatInt(v.Int(), 10)
+	case v.CanUint():
+		number = strconv.FormatUint(v.Uint(), 10)
+	}
+	if number == "" || f.Type == sim.TextInput {
+		return sim.InputValue{}, fmt.Errorf("wrong type: expected %s, not %.70s", f.Type, fmt.Sprint(given))
+	}
+	return scenario.ParseInputValue(p, f, number)
+}
+
+// UnmarshalJSON implements json.Unmarshaler. It keeps numbers exact, and also takes a number as the
+// entity.
+func (in *Input) UnmarshalJSON(text []byte) error {
+	type plain Input
+	var v struct {
+		plain
+		Entity any `json:"entity"`
+	}
+	if err := decodeExactly(text, &v); err != nil {
+		return err
+	}
+	if *in = Input(v.plain); v.Entity != nil {
+		in.Entity = fmt.Sprint(v.Entity)
+	}
+	return nil
+}
+
+func decodeExactly(text []byte, v any) error {
+	d := json.NewDecoder(bytes.NewReader(text))
+	d.UseNumber()
+	d.DisallowUnknownFields()
+	return d.Decode(v)
+}
+
+// portable returns the input with values that mean the same after JSON, which has no NaN and knows
+// a duration only as a number.
+func (in Input) portable() Input {
+	in.Values = maps.Clone(in.Values)
+	for name, v := range in.Values {
+		switch x := v.(type) {
+		case sim.Duration:
+			in.Values[name] = fmt.Sprintf("%d ns", x)
+		case sim.Time:
+			in.Values[name] = fmt.Sprintf("%d ns", x)
+		case time.Duration:
+			in.Values[name] = fmt.Sprintf("%d ns", x)
+		case float64:
+			if math.IsNaN(x) || math.IsInf(x, 0) {
+				in.Values[name] = fmt.Sprint(x)
+			}
+		}
+	}
+	return in
+}

@@ -1,0 +1,227 @@
+package session
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/simnode/simnode/internal/gate"
+	"github.com/simnode/simnode/internal/gatekeeper"
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/participant"
+	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/usage"
+)
+
+// gated is the side of a backend that participants need. Its methods are those of gatekeeper.Run.
+type gated interface {
+	// admit lets a change take effect that is already in the journal.
+	admit(ctx context.Context, c gate.Change) error
+	arrive(ctx context.Context, t sim.Time, patience time.Duration) (node.Arrival, error)
+	look(ctx context.Context, q node.Question) (*node.Answer, error)
+	rows(ctx context.Context, series int, from int64, t sim.Time) (*record.Rows, error)
+}
+
+// localGate is the gate of a run on this machine. It implements gatekeeper.Run.
+type localGate struct {
+	run    *local
+	keeper *gatekeeper.Keeper
+	state  atomic.Pointer[gate.State]
+	// journal follows state. The run in this process and its replays share it.
+	journal *sim.Journal
+
+	// mu is held while a change is committed.
+	mu sync.Mutex
+	// file is nil without a run directory.
+	file   *saved.Journal
+	closed bool
+}
+
+// openGate gives the run its participants, if it has any.
+func (r *local) openGate(w *workspace) (err error) {
+	g, state := &localGate{run: r}, gate.New(w.plan.Spec.Participants, 0, nil)
+	if state == nil {
+		return nil
+	}
+	if w.dir != nil {
+		if state, err = w.dir.Gate(w.start); err != nil {
+			return err
+		}
+		if g.file, err = w.dir.OpenJournal(state); err != nil {
+			return fmt.Errorf("the journal cannot be written: %w", err)
+		}
+	}
+	p := w.plan.Program
+	g.state.Store(state)
+	g.journal, g.keeper = state.Journal(p.Journal), gatekeeper.New(g, p)
+	p.Journal, w.gate = g.journal, g
+	return nil
+}
+
+// watch deals with silent participants once the run is running, until stop is called.
+func (g *localGate) watch() (stop func()) {
+	if g == nil {
+		return func() {}
+	}
+	ctx, cancel := context.WithCancel(context.Background())
+	var watcher sync.WaitGroup
+	watcher.Go(func() {
+		select {
+		case <-g.run.running:
+			g.keeper.Watch(ctx, g.run.workspace.Notify)
+		case <-ctx.Done():
+		}
+	})
+	return func() {
+		cancel()
+		watcher.Wait()
+	}
+}
+
+func (g *localGate) close() error {
+	if g == nil {
+		return nil
+	}
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if g.closed = true; g.file == nil {
+		return nil
+	}
+	return g.file.Close()
+}
+
+// waiting says for whom a run waits, or returns "".
+func (g *localGate) waiting(at node.Arrival) string {
+	if g == nil {
+		return ""
+	}
+	return g.Gate().Waiting(at.Now, at.Ending)
+}
+
+func (g *localGate) Gate() *gate.State { return g.state.Load() }
+
+func (g *localGate) Commit(ctx context.Context, c gate.Change) error {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	next, err := g.Gate().Apply(c)
+	switch {
+	case err != nil:
+		return &participant.Error{Text: err.Error()}
+	case g.closed:
+		return ErrEnded
+	case g.file != nil:
+		if err := g.file.Append(c); err != nil {
+			return &participant.Error{Text: fmt.Sprintf("the journal cannot be written: %v", err), Temporary: true}
+		}
+	}
+	g.state.Store(next)
+	next.Update(g.journal)
+	return g.run.backend.admit(ctx, c)
+}
+
+func (g *localGate) Await(ctx context.Context, t sim.Time, patience time.Duration) (node.Arrival, error) {
+	at, err := g.run.backend.arrive(ctx, t, patience)
+	return at, cmp.Or(err, ctx.Err())
+}
+
+func (g *localGate) Look(ctx context.Context, q node.Question) (*node.Answer, error) {
+	return g.run.backend.look(ctx, q)
+}
+
+func (g *localGate) Rows(ctx context.Context, series int, from int64, t sim.Time) (*record.Rows, error) {
+	return g.run.backend.rows(ctx, series, from, t)
+}
+
+func (g *localGate) Stop(_ context.Context, reason string) error {
+	if g.run.lost.CompareAndSwap(nil, &reason) {
+		g.run.workspace.Notify(reason + "; stopping the run")
+		g.run.stop(nil)
+	}
+	return nil
+}
+
+// Exchange implements participant.Run.
+func (r *local) Exchange(ctx context.Context, q participant.Request) (reply *participant.Reply, err error) {
+	err = r.steer(ctx, func(_ backend, ctx context.Context) (err error) {
+		if r.workspace.gate == nil {
+			return &participant.Error{Text: "the run has no participants: start it with --participant", Invalid: true}
+		}
+		reply, err = r.workspace.gate.keeper.Exchange(ctx, q)
+		return err
+	})
+	if !errors.Is(err, ErrEnded) {
+		return reply, err
+	}
+	select {
+	case <-r.ended.Done():
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+	text := ErrEnded.Error()
+	switch lost := r.lost.Load(); {
+	case lost != nil:
+		text = "the run was stopped: " + *lost
+	case r.err != nil:
+		text += ": " + summary.OneLine(r.err.Error())
+	case r.summary.Interrupted:
+		text = fmt.Sprintf("the run was stopped at %v", r.summary.End)
+	case q.Leave && len(q.Inputs) == 0: // the reply to its first attempt was lost
+		return &participant.Reply{Now: r.summary.End, Over: true}, nil
+	}
+	return nil, &participant.Error{Text: text}
+}
+
+// Join takes the place of a participant in a run of this package.
+func Join(ctx context.Context, run Run, name string) (*participant.Client, error) {
+	open, ok := run.(participant.Run)
+	if !ok {
+		return nil, usage.Errorf("a run of type %T has no participants", run)
+	}
+	return participant.Join(ctx, open, name)
+}
+
+// changeTerms returns a run's participants with new terms for some of them.
+func changeTerms(d *saved.Dir, changed []participant.Terms) ([]participant.Terms, error) {
+	list := slices.Clone(d.Settings.Participants)
+	for _, terms := range changed {
+		i := slices.IndexFunc(list, func(t participant.Terms) bool { return t.Name == terms.Name })
+		if i < 0 {
+			return nil, d.Errorf("the run did not start with participant %s, and none can be added: start a new run", terms.Name)
+		}
+		list[i] = terms
+	}
+	return list, nil
+}
+
+// The engine's side. It shares the gate's journal, so a change needs nothing more to take effect.
+
+func (*engine) admit(context.Context, gate.Change) error { return nil }
+
+func (e *engine) arrive(ctx context.Context, t sim.Time, patience time.Duration) (node.Arrival, error) {
+	if patience == 0 {
+		return e.lens.Arrival(), nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	return e.lens.Await(ctx, t), nil
+}
+
+func (e *engine) look(_ context.Context, q node.Question) (*node.Answer, error) {
+	a, err := e.lens.Look(q)
+	if err != nil {
+		return nil, &participant.Error{Text: err.Error(), Temporary: errors.Is(err, node.ErrNotRunning)}
+	}
+	return a, nil
+}
+
+func (e *engine) rows(_ context.Context, series int, from int64, _ sim.Time) (*record.Rows, error) {
+	return e.recorder.Recent(series, from), nil
+}
