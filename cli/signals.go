@@ -13,7 +13,7 @@ import (
 )
 
 // untilSignal returns a context that is done at the first SIGINT, SIGTERM or SIGHUP. A second
-// signal exits the process.
+// signal exits the process. A parent with a pipe to this process can do both; see followParent.
 func (e *env) untilSignal() context.Context {
 	// Make a write to a closed pipe fail instead of killing the process.
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE)
@@ -23,14 +23,23 @@ func (e *env) untilSignal() context.Context {
 		signal.Notify(signals, syscall.SIGHUP)
 	}
 	ctx, cancel := context.WithCancel(context.Background())
-	go func() {
-		awaitSecondSignal(signals, cancel)
-		e.termination.End("interrupted by a second signal, without waiting for a clean stop")
+	quit := func(cause string) {
+		e.termination.End("interrupted by " + cause + ", without waiting for a clean stop")
 		if e.batch.Load() {
 			os.Exit(Stopped)
 		}
 		os.Exit(Interrupted)
+	}
+	go func() {
+		awaitSecondSignal(signals, cancel)
+		quit("a second signal")
 	}()
+	if pipe := parentPipe(); pipe != nil {
+		go func() {
+			followParent(pipe, cancel, orphanGrace)
+			quit("the end of the parent process")
+		}()
+	}
 	return ctx
 }
 

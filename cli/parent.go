@@ -1,0 +1,39 @@
+package cli
+
+import (
+	"os"
+	"strconv"
+	"time"
+)
+
+const (
+	// parentPipeVariable holds the descriptor, or on Windows the handle, of an inherited pipe whose
+	// writing end the parent process holds. The Python package starts the program that way.
+	parentPipeVariable = "SIMNODE_PARENT_PIPE"
+	// orphanGrace is the time allowed for a clean stop once the parent has gone.
+	orphanGrace = 5 * time.Second
+)
+
+// parentPipe returns the pipe from the parent, or nil. It clears the variable, which would mean
+// another file to the processes that this one starts.
+func parentPipe() *os.File {
+	number, err := strconv.ParseUint(os.Getenv(parentPipeVariable), 10, 32)
+	if err != nil {
+		return nil
+	}
+	_ = os.Unsetenv(parentPipeVariable)
+	return os.NewFile(uintptr(number), parentPipeVariable)
+}
+
+// followParent calls stop at each byte from the parent and at the end of the pipe, which comes
+// however the parent ends. It returns a grace period after that, since a model may never stop.
+func followParent(pipe *os.File, stop func(), grace time.Duration) {
+	for one := make([]byte, 1); ; {
+		_, err := pipe.Read(one)
+		stop()
+		if err != nil {
+			time.Sleep(grace)
+			return
+		}
+	}
+}
