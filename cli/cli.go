@@ -127,6 +127,8 @@ type env struct {
 	stdoutFile *os.File
 	// firstLine is the delay before the first progress line. 0 means the usual interval.
 	firstLine time.Duration
+	// progressJSON is set by --progress-json.
+	progressJSON bool
 	// unread is done once the reader of stdout has gone.
 	unread context.Context
 	// disk and hungAfter are set only in tests; see session.Options.

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"io"
 	"os"
 	"strconv"
 	"time"
@@ -26,13 +27,13 @@ func parentPipe() *os.File {
 }
 
 // followParent calls stop at each byte from the parent and at the end of the pipe, which comes
-// however the parent ends. It returns a grace period after that, since a model may never stop.
-func followParent(pipe *os.File, stop func(), grace time.Duration) {
+// however the parent ends. It returns orphanGrace after that, since a model may never stop.
+func followParent(pipe io.Reader, stop func()) {
 	for one := make([]byte, 1); ; {
 		_, err := pipe.Read(one)
 		stop()
 		if err != nil {
-			time.Sleep(grace)
+			time.Sleep(orphanGrace)
 			return
 		}
 	}

@@ -40,6 +40,10 @@ type progress struct {
 	next  time.Time
 	drawn bool
 	quiet bool
+	// json is set if lines are printed as JSON, for programs.
+	json bool
+	// record holds the numbers behind the next line.
+	record progressRecord
 	// pauseShown is set once the current pause has been displayed.
 	pauseShown bool
 	// made is the wall time at which setup started.
@@ -74,8 +78,8 @@ const speedEvery = 2 * time.Second
 
 // newProgress returns a progress display. A quiet one is used only for messages.
 func (e *env) newProgress(quiet bool) *progress {
-	p := &progress{w: e.stderr, clock: time.Now, quiet: quiet}
-	if f, ok := e.stderr.(*os.File); ok && !quiet && enableEscapes(f) {
+	p := &progress{w: e.stderr, clock: time.Now, quiet: quiet, json: e.progressJSON}
+	if f, ok := e.stderr.(*os.File); ok && !quiet && !p.json && enableEscapes(f) {
 		p.bar = true
 		p.width = func() int {
 			width, _, err := term.GetSize(int(f.Fd()))
@@ -87,14 +91,14 @@ func (e *env) newProgress(quiet bool) *progress {
 	}
 	p.made = p.clock()
 	p.next = p.made.Add(cmp.Or(e.firstLine, lineEvery))
-	if p.bar {
+	if p.bar || p.json {
 		p.next = p.made.Add(barEvery)
 	}
 	return p
 }
 
 func (p *progress) every() time.Duration {
-	if p.bar {
+	if p.bar || p.json {
 		return barEvery
 	}
 	return lineEvery
@@ -113,6 +117,7 @@ func (p *progress) show(n node.Progress, elapsed time.Duration, pace float64) {
 		return
 	}
 	done := float64(n.Now) / float64(n.End)
+	p.record = progressRecord{Done: done, Now: n.Now.Sub(0).Seconds(), End: n.End.Sub(0).Seconds(), Events: n.Events}
 	left := timeLeft(done, p.advanced.elapsed)
 	if o := p.origin; o.elapsed > 0 && n.Now > o.now && n.Events >= p.originEvents && p.advanced.elapsed-o.elapsed >= speedEvery/4 {
 		left = timeLeft(float64(n.Now-o.now)/float64(n.End-o.now), p.advanced.elapsed-o.elapsed)
@@ -151,6 +156,11 @@ func (p *progress) due() bool {
 
 // draw prints a line. On a terminal, it overwrites the previous one.
 func (p *progress) draw(line string) {
+	if p.json {
+		p.record.Text = line
+		p.encode("progress", p.record)
+		return
+	}
 	if !p.bar {
 		fmt.Fprintln(p.w, line)
 		return
@@ -202,6 +212,10 @@ func (p *progress) close() {
 func (p *progress) say(line string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	if p.json {
+		p.encode("notice", summary.Printable(line))
+		return
+	}
 	p.clear()
 	fmt.Fprintln(p.w, summary.Printable(line))
 }

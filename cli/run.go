@@ -51,6 +51,7 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 74 disk or store 
 	flags.BoolVar(&f.Fresh, "fresh", false, "delete the existing run in --data and start over")
 	flags.BoolVar(&f.Resume, "resume", false, "continue this run if --data or --archive holds it, and start it otherwise")
 	f.addLocal(flags)
+	e.addProgressJSON(cmd)
 	cmd.RunE = e.wrapRun(func(cmd *cobra.Command, args []string) error {
 		f.File = e.locate(args[0])
 		if err := cmp.Or(f.parse(flags), f.checkData(flags)); err != nil {

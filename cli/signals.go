@@ -36,7 +36,7 @@ func (e *env) untilSignal() context.Context {
 	}()
 	if pipe := parentPipe(); pipe != nil {
 		go func() {
-			followParent(pipe, cancel, orphanGrace)
+			followParent(pipe, cancel)
 			quit("the end of the parent process")
 		}()
 	}

@@ -40,6 +40,7 @@ type sweepFlags struct {
 	replications, workers, regions count
 	yes, quiet                     bool
 	part, only, health, lostAfter  string
+	runsCSV                        string
 	format                         *word
 }
 
@@ -134,7 +135,9 @@ Exit codes: 0 done, 1 a run failed, 2 bad usage or scenario, 74 the storage of a
 	flags.StringVar(&f.health, "health", "", "serve /healthz and /readyz for probes at `HOST:PORT`, over plain HTTP")
 	flags.StringVar(&f.only, "only", "", "run only `POINT:REPLICATION`, in this process, and print its row")
 	flags.BoolVar(&f.options.Fresh, "fresh", false, "discard the runs stored in --out")
+	flags.StringVar(&f.runsCSV, "runs-csv", "", "also write the table of runs to `FILE`, as CSV")
 	flags.BoolVar(&f.quiet, "no-progress", false, "do not show progress")
+	e.addProgressJSON(cmd)
 	cmd.RunE = e.wrapRun(func(cmd *cobra.Command, args []string) error {
 		return e.sweepFile(cmd, f, args[0])
 	})
@@ -151,7 +154,7 @@ func (e *env) sweepFile(cmd *cobra.Command, f *sweepFlags, file string) (err err
 	} else if f.options.Merge {
 		err = usage.Errorf("--merge needs --part I/N: a sweep without parts writes its results anyway")
 	}
-	if err = cmp.Or(err, notEmpty(flags, "health", "lost-after"), f.parseLostAfter()); err != nil {
+	if err = cmp.Or(err, notEmpty(flags, "health", "lost-after", "runs-csv"), f.parseLostAfter(), f.checkRunsCSV()); err != nil {
 		return err
 	}
 	if ctx, err = e.beginPart(ctx, f); err != nil {
@@ -245,6 +248,9 @@ func (e *env) runSweep(ctx context.Context, s *sweep.Sweep, f *sweepFlags, run f
 	}
 	result, err := run(ctx, o)
 	p.close()
+	if result != nil && f.runsCSV != "" {
+		err = cmp.Or(err, copyAsCSV(filepath.Join(o.Out, "runs.parquet"), f.runsCSV))
+	}
 	runs := fmt.Sprintf("%s runs", summary.Group(uint64(last.Done)))
 	if last.Reused > 0 {
 		runs += fmt.Sprintf(" (%s already stored)", summary.Group(uint64(last.Reused)))
@@ -302,6 +308,10 @@ func (p *progress) showSweep(s *sweep.Sweep, now sweep.Progress) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if !p.quiet && p.due() {
+		p.record = progressRecord{
+			Done:   float64(now.Done) / float64(max(now.Done+now.Left, 1)),
+			Events: now.Events, Runs: now.Done, Failed: now.Failed, Left: now.Left,
+		}
 		ran := float64(now.Done - now.Reused)
 		p.draw(summary.OneLine(s.Status(now, timeLeft(ran/max(ran+float64(now.Left), 1), p.clock().Sub(p.made)))))
 	}
