@@ -27,7 +27,7 @@ def nanoseconds(value: float | datetime.timedelta | np.timedelta64) -> int:
     if isinstance(value, np.timedelta64):
         unit, step = np.datetime_data(value.dtype)
         if not np.isnat(value) and unit not in ("generic", "Y", "M", "ps", "fs", "as"):
-            each = np.timedelta64(1, unit) // np.timedelta64(1, "ns")  # type: ignore[arg-type]
+            each = np.ones((), f"m8[{unit}]").astype("m8[ns]").astype(np.int64)
             return int(value.astype(np.int64)) * step * int(each)
     elif isinstance(value, numbers.Real) and not isinstance(value, bool) and math.isfinite(value):
         return round(decimal.Decimal(repr(float(value))).scaleb(9))

@@ -1,0 +1,151 @@
+"""simnode.sweep and its result."""
+
+from __future__ import annotations
+
+import datetime
+import os
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any
+
+from . import _html
+from ._command import execute, flags_of, local_path
+from ._errors import UsageError
+from ._program import StrPath
+from ._progress import Progress, ProgressOption, display_for
+from ._scenario import Scenario
+from ._tables import Scratch, Table, Tables
+from ._values import Duration, duration_text, set_texts, yaml_text
+
+
+@dataclass(frozen=True, eq=False)
+class SweepResult:
+    """The estimates and the runs of a sweep."""
+
+    model: str
+    seed: int
+    confidence: float
+    """The level of the intervals, such as 0.95."""
+    run_count: int
+    failed_count: int
+    outputs: list[str]
+    """The names of the outputs."""
+    warnings: list[str] = field(repr=False)
+    summary: dict[str, Any] = field(repr=False)
+    """All keys of summary.json."""
+    out: Path = field(repr=False)
+    """The output directory. A temporary one lasts as long as this result or its `tables`."""
+    tables: Tables = field(repr=False)
+
+    @property
+    def points(self) -> Table:
+        """A row for each point and output: n, mean, its interval from low to high, quantiles."""
+        return self.tables["points"]
+
+    @property
+    def runs(self) -> Table:
+        """A row for each run: point, parameters, replication, seed, digest, error, outputs."""
+        return self.tables["runs"]
+
+    @property
+    def failed(self) -> Table:
+        """A row for each run that has failed, with its error."""
+        return self.tables["failed"]
+
+    def _repr_html_(self) -> str:
+        points = self.summary["points"]
+        facts = (
+            f"seed {self.seed}, {self.run_count:,} runs at {len(points):,} points, "
+            f"{self.failed_count:,} failed; {100 * self.confidence:g} % confidence intervals"
+        )
+        rows = [
+            [*point["params"].values(), name, output["n"], output["mean"], *output["interval"]]
+            for point in points
+            for name, output in point["outputs"].items()
+        ]
+        header = [*(points[0]["params"] if points else ()), "output", "n", "mean", "low", "high"]
+        return _html.page(self.model, facts, _html.table(header, rows), self.warnings)
+
+
+def sweep(
+    scenario: Scenario,
+    vary: Mapping[str, object] | None = None,
+    *,
+    replications: int | None = None,
+    from_: StrPath | None = None,
+    seed: int | None = None,
+    end: Duration | datetime.date | None = None,
+    params: Mapping[str, object] | None = None,
+    set: Mapping[str, object] | None = None,
+    regions: int | None = None,
+    workers: int | None = None,
+    out: StrPath | None = None,
+    flags: Sequence[str] = (),
+    progress: ProgressOption = True,
+    program: StrPath | None = None,
+) -> SweepResult:
+    """Run a scenario many times and estimate its outputs, as `simnode sweep` does.
+
+    Args:
+        vary: values by parameter name, or by path such as "end" or "space.size". Each is a list,
+            range or array, or a dict such as {"from": 0.1, "to": 10, "count": 5, "scale": "log"}.
+        replications: the number of runs at each point; by default the scenario's, or 30.
+        from_: a run directory, or "DIR@N", from whose checkpoint every run starts.
+        set: also reaches the sweep section, such as {"sweep.common": True}.
+        regions: the number of regions of each run.
+        workers: the number of runs at once.
+        out: the output directory; by default a temporary one. A sweep that was stopped
+            continues with the runs that it lacks.
+
+    The other arguments and the exceptions are those of `run`.
+    """
+    display, scratch = display_for(progress), Scratch()
+    try:
+        out = scratch.path / "results" if out is None else local_path("out", out)
+        runs = scratch.path / "runs.csv"
+        own = flags_of(
+            vary=_vary_texts({} if vary is None else vary),
+            replications=replications,
+            seed=seed,
+            end=None if end is None else duration_text(end),
+            set=set_texts(params, set),
+            regions=regions,
+            workers=workers,
+            out=out,
+            runs_csv=runs,
+            **{"from": None if from_ is None else os.fspath(from_)},
+        )
+        summary = execute(program, "sweep", scenario, own, flags, display)
+    except BaseException:
+        scratch.remove()  # A notebook keeps the traceback, and with it this frame.
+        raise
+    display.finish(Progress(1.0, "done", runs=summary["runs"], failed=summary["failed"]))
+    files = {"points": out / "points.csv", "runs": runs, "failed": out / "failed.csv"}
+    return SweepResult(
+        model=summary["model"],
+        seed=summary["seed"],
+        confidence=summary["confidence"],
+        run_count=summary["runs"],
+        failed_count=summary["failed"],
+        outputs=summary["output_names"],
+        warnings=summary["warnings"],
+        summary=summary,
+        out=out,
+        tables=Tables(files, scratch),
+    )
+
+
+def _vary_texts(vary: Mapping[str, object]) -> list[str]:
+    if not isinstance(vary, Mapping):
+        raise UsageError(f"vary= takes a dict, not a {type(vary).__name__}")
+    texts = []
+    for key, values in vary.items():
+        if not isinstance(key, str) or "=" in key:
+            raise UsageError(f"vary=: {key!r} is not a name or path in a scenario")
+        # The order of a set of texts differs between processes, and the seeds follow the order.
+        if isinstance(values, str | bytes | set | frozenset) or not isinstance(values, Iterable):
+            raise UsageError(f"vary=: {key} needs a list of values or a dict, not {values!r}")
+        path = key if key == "end" or key.startswith(("params.", "space.")) else f"params.{key}"
+        texts.append(f"{path}={yaml_text(values if isinstance(values, Mapping) else list(values))}")
+    return texts

@@ -1,0 +1,221 @@
+"""Reads the tables that the program writes, and writes the table of inputs."""
+
+from __future__ import annotations
+
+import csv
+import importlib.util
+import itertools
+import os
+import re
+import shutil
+import tempfile
+import weakref
+from collections.abc import Iterator, Mapping, Sequence
+from pathlib import Path
+from typing import Any, TypeAlias
+
+import numpy as np
+from numpy.typing import NDArray
+
+from ._errors import SimnodeError, UsageError
+from ._values import duration_text, scalar_text
+
+Arrays: TypeAlias = "dict[str, NDArray[Any]]"
+Table: TypeAlias = Any
+"""A pandas.DataFrame or, if pandas is not installed, a dict of NumPy arrays by column."""
+
+# CSV has no types, so those of a model's tables are inferred. These are known, by table.
+_STATISTICS = "sum mean variance stderr low high min max last p05 p25 p50 p75 p95 p99"
+_TEXTS = {
+    "series": "name kind unit",
+    "series.labels": "name label kind unit",
+    "events": "priority kind event payload log",
+    "points": "output",
+    "runs": "digest error",
+    "failed": "error command",
+}
+_FLOATS = {"series": _STATISTICS, "series.labels": _STATISTICS, "points": _STATISTICS}
+
+# Only what the program itself writes for a number counts as one: "007" and "1e5" are texts.
+_INTEGER = re.compile(r"0|-?[1-9][0-9]{0,19}")
+_FLOAT = re.compile(r"|-?(0|[1-9][0-9]{0,19})(\.[0-9]+)?(e[-+][0-9]{2,3})?|[-+]Inf|NaN")
+_SIGNED = re.compile(r"[-+]([0-9]+\.?[0-9]*|\.[0-9]+)([eE][-+]?[0-9]+)?")
+_ROWS_AT_ONCE = 50_000
+
+
+class Scratch:
+    """A temporary directory that is removed when this object is collected, or Python exits."""
+
+    def __init__(self) -> None:
+        self.path = Path(tempfile.mkdtemp(prefix="simnode-"))
+        self.remove = weakref.finalize(self, _remove, self.path, os.getpid())
+
+
+def _remove(path: Path, owner: int) -> None:
+    if os.getpid() == owner:  # not in a fork
+        shutil.rmtree(path, ignore_errors=True)
+
+
+class Tables(Mapping[str, Table]):
+    """The tables of a result by name. Each is read when it is first used."""
+
+    def __init__(self, files: Mapping[str, Path], scratch: Scratch | None) -> None:
+        self._files = dict(files)
+        self._stamps = {name: _stamp(path) for name, path in files.items()}
+        self._scratch = scratch
+        self._arrays: dict[str, Arrays] = {}
+        self._frames: dict[str, Table] = {}
+
+    def arrays(self, name: str) -> Arrays:
+        """Return a table as a dict of NumPy arrays, also if pandas is installed."""
+        if name not in self._files:
+            have = ", ".join(self._files) or "none; record='statistical' writes them"
+            raise KeyError(f"there is no table {name!r}; the tables are: {have}")
+        if name not in self._arrays:
+            path = self._files[name]
+            if self._stamps[name] is None or _stamp(path) != self._stamps[name]:
+                raise SimnodeError(
+                    f"{path} was replaced or removed before it was read: give each run its own out="
+                )
+            self._arrays[name] = _read_csv(name, path) if path.suffix == ".csv" else _parquet(path)
+        return self._arrays[name]
+
+    def __getitem__(self, name: str) -> Table:
+        if name not in self._frames:
+            arrays = self.arrays(name)
+            try:
+                import pandas as pd
+            except ImportError:
+                return arrays
+            self._frames[name] = pd.DataFrame(arrays)
+        return self._frames[name]
+
+    def __contains__(self, name: object) -> bool:
+        return name in self._files
+
+    def __iter__(self) -> Iterator[str]:
+        return iter(self._files)
+
+    def __len__(self) -> int:
+        return len(self._files)
+
+    def __repr__(self) -> str:
+        return f"Tables({', '.join(map(repr, self._files))})"
+
+    def __getstate__(self) -> dict[str, Any]:
+        # A copy, such as one that a worker process returns, outlives the temporary directory.
+        for name in self._files:
+            self.arrays(name)
+        return {**vars(self), "_scratch": None, "_frames": {}}
+
+
+def _stamp(path: Path) -> tuple[int, int, int] | None:
+    try:
+        found = path.stat()
+    except OSError:
+        return None
+    return found.st_ino, found.st_size, found.st_mtime_ns
+
+
+def _parquet(path: Path) -> Arrays:
+    if importlib.util.find_spec("pyarrow") is None:
+        raise SimnodeError(f"{path} needs pyarrow: install it, or add csv to record.formats")
+    table = importlib.import_module("pyarrow.parquet").read_table(path)
+    return {name: table[name].to_numpy() for name in table.column_names}
+
+
+def _read_csv(table: str, path: Path) -> Arrays:
+    texts = set(_TEXTS.get(table, "").split())
+    floats = {"time_s", *_FLOATS.get(table, "").split()}
+    while True:
+        chunks = _read_chunks(path, texts)
+        # A column of texts can begin with many that look like numbers.
+        mixed = {k for k, parts in chunks.items() if len({p.dtype == object for p in parts}) > 1}
+        if not mixed:
+            break
+        texts |= mixed
+    arrays = {}
+    for name, parts in chunks.items():
+        if {part.dtype.kind for part in parts} == {"i", "u"}:  # NumPy would make floats of them.
+            parts = [part.astype(np.uint64) for part in parts]
+        column = np.concatenate(parts) if parts else np.empty(0, object if name in texts else float)
+        arrays[name] = column.astype(float) if name in floats and column.dtype != object else column
+    return arrays
+
+
+def _read_chunks(path: Path, texts: set[str]) -> dict[str, list[NDArray[Any]]]:
+    csv.field_size_limit(2**31 - 1)
+    with open(path, encoding="utf-8", errors="replace", newline="") as file:
+        # Python 3.10 refuses NUL in CSV. A lone surrogate cannot come from the file.
+        reader = csv.reader(line.replace("\0", "\ud800") for line in file)
+        chunks: dict[str, list[NDArray[Any]]] = {name: [] for name in next(reader)}
+        while rows := list(itertools.islice(reader, _ROWS_AT_ONCE)):
+            for name, cells in zip(chunks, zip(*rows, strict=True), strict=True):
+                chunks[name].append(_texts(cells) if name in texts else _infer(cells))
+    return chunks
+
+
+def _infer(cells: Sequence[str]) -> NDArray[Any]:
+    distinct = set(cells)
+    if all(map(_INTEGER.fullmatch, distinct)):
+        whole = list(map(int, cells))
+        for dtype in np.int64, np.uint64:
+            if np.iinfo(dtype).min <= min(whole) and max(whole) <= np.iinfo(dtype).max:
+                return np.array(whole, dtype)
+        return _texts(cells)
+    if all(map(_FLOAT.fullmatch, distinct)):
+        return np.array([float(cell or "nan") for cell in cells])
+    if distinct <= {"true", "false", ""}:
+        truth = {"true": True, "false": False, "": np.nan}
+        return np.array([truth[cell] for cell in cells])
+    return _texts(cells)
+
+
+def _texts(cells: Sequence[str]) -> NDArray[Any]:
+    restored = {cell: _restore(cell) for cell in set(cells)}
+    return np.array([restored[cell] for cell in cells], dtype=object)
+
+
+def _restore(cell: str) -> str:
+    """Remove the apostrophe that keeps a spreadsheet from taking a text for a formula."""
+    cell = cell.replace("\ud800", "\0")
+    rest = cell[1:].lstrip(" \t\r\n")
+    if cell[:1] == "'" and len(rest) > 1 and rest[0] in "=@+-" and not _SIGNED.fullmatch(rest):
+        return cell[1:]
+    return cell
+
+
+def write_inputs(table: Any, path: Path) -> None:
+    """Write a DataFrame, or a dict of columns, as a CSV table of inputs."""
+    if hasattr(table, "reset_index") and hasattr(table, "columns"):
+        table = table.reset_index() if "time" in table.index.names else table
+    elif not isinstance(table, Mapping):
+        kind = type(table).__name__
+        raise UsageError(f"inputs= takes a path, a DataFrame or a dict of columns, not a {kind}")
+    names, columns = [], []
+    for name, values in table.items():
+        if isinstance(values, str) or not hasattr(values, "__iter__"):
+            raise UsageError(f"inputs=: column {name!r} must be a list, with a value for each row")
+        try:
+            columns.append([_input_cell(name, value) for value in values])
+        except UsageError as error:
+            raise UsageError(f"inputs=: column {name!r}: {error}") from None
+        names.append(name)
+    if len(set(map(len, columns))) > 1:
+        raise UsageError("inputs=: the columns differ in length")
+    with open(path, "w", encoding="utf-8", newline="") as file:
+        csv.writer(file).writerows([names, *zip(*columns, strict=True)])
+
+
+def _input_cell(column: str, value: Any) -> str:
+    if isinstance(value, str):
+        if "\0" in value:
+            raise UsageError("a text contains the character NUL")
+    elif str(value) in ("None", "nan", "NaT", "<NA>"):
+        return ""
+    if column == "time" and not isinstance(value, np.datetime64):
+        return duration_text(value)
+    # pandas makes floats of whole numbers in a column that has gaps.
+    if isinstance(value, float) and value.is_integer() and abs(value) < 2**53:
+        return str(int(value))
+    return scalar_text(value)

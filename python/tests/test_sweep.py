@@ -1,0 +1,78 @@
+import sys
+
+import numpy as np
+import pandas as pd
+import pytest
+
+import simnode
+
+
+def test_points_are_the_means_of_the_runs():
+    result = simnode.sweep(
+        "queue-mm1",
+        {"traffic": np.array([0.5, 1]), "params.service": ["1 s", pd.Timedelta(500, "ms")]},
+        replications=4,
+        end="20 min",
+    )
+    assert (result.run_count, result.failed_count, len(result.failed)) == (16, 0, 0)
+    waits = result.points.query("output == 'wait_s'")
+    assert set(zip(waits.params_traffic, waits.params_service_s, strict=True)) == {
+        (0.5, 1), (0.5, 0.5), (1, 1), (1, 0.5),
+    }  # fmt: skip
+    np.testing.assert_allclose(waits["mean"], result.runs.groupby("point").wait_s.mean())
+    assert ((waits.low < waits["mean"]) & (waits["mean"] < waits.high)).all()
+    assert result._repr_html_().count("<tr>") == 1 + len(result.points)
+
+    file = pd.read_parquet(result.out / "runs.parquet").fillna({"error": ""})
+    pd.testing.assert_frame_equal(result.runs, file, check_dtype=False, check_exact=True)
+    row = result.runs.iloc[-1]
+    again = simnode.run("queue-mm1", seed=row.seed, end="20 min", params={"service": "0.5 s"})
+    assert again.digest == row.digest
+
+
+def test_runs_need_neither_pandas_nor_pyarrow(monkeypatch):
+    monkeypatch.setitem(sys.modules, "pandas", None)
+    monkeypatch.setitem(sys.modules, "pyarrow", None)
+    steps = {"from": 1, "to": 3, "step": 1}
+    result = simnode.sweep("queue-mm1", {"servers": steps}, replications=2, end="11 min")
+    assert result.runs["params_servers"].tolist() == [1, 1, 2, 2, 3, 3]
+
+
+def test_a_sweep_forks_from_a_checkpoint():
+    def interrupt(progress):
+        if progress.now_s > 0:
+            raise KeyboardInterrupt
+
+    with pytest.raises(KeyboardInterrupt):
+        simnode.run("queue-mm1", data="d", flags=["--pace=100"], progress=interrupt)
+    fork, plain = (simnode.sweep("queue-mm1", from_=d, replications=2) for d in ("d", None))
+    assert len({*fork.runs.digest, *plain.runs.digest}) == 4
+
+
+def test_an_interrupted_sweep_keeps_its_runs(caplog):
+    seen = []
+
+    def interrupt(progress):
+        seen.append(progress)
+        if progress.runs > 0:
+            raise KeyboardInterrupt
+
+    scenario = {"model": "queue", "end": "11 min"}
+    with pytest.raises(KeyboardInterrupt):
+        simnode.sweep(scenario, replications=10**6, out="o", progress=interrupt)
+    assert seen[-1].runs + seen[-1].left == 10**6
+    assert seen[-1].done == pytest.approx(seen[-1].runs / 10**6)
+    assert "stopped after" in caplog.text
+    assert len(pd.read_parquet("o/runs.parquet")) >= seen[-1].runs
+
+
+def test_a_failed_run_raises_with_its_cause():
+    with pytest.raises(simnode.RunError, match="timeout") as caught:
+        simnode.sweep("queue-mm1", end="100 week", set={"sweep.timeout": "10 ms"}, replications=1)
+    assert caught.value.exit_code == 1
+
+
+@pytest.mark.parametrize("values", [3, "1,2", {"a", "b"}])
+def test_values_to_vary_must_be_a_list(values):
+    with pytest.raises(simnode.UsageError, match="traffic needs a list"):
+        simnode.sweep("queue-mm1", {"traffic": values})
