@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"fmt"
 	"io"
 	"os"
 	"strconv"
@@ -17,13 +18,19 @@ const (
 
 // parentPipe returns the pipe from the parent, or nil. It clears the variable, which would mean
 // another file to the processes that this one starts.
-func parentPipe() *os.File {
-	number, err := strconv.ParseUint(os.Getenv(parentPipeVariable), 10, 32)
-	if err != nil {
-		return nil
+func parentPipe() (*os.File, error) {
+	text := os.Getenv(parentPipeVariable)
+	if text == "" {
+		return nil, nil
 	}
-	_ = os.Unsetenv(parentPipeVariable)
-	return os.NewFile(uintptr(number), parentPipeVariable)
+	if number, err := strconv.ParseUint(text, 10, 32); err == nil {
+		pipe := os.NewFile(uintptr(number), parentPipeVariable)
+		if info, err := pipe.Stat(); err == nil && info.Mode()&os.ModeNamedPipe != 0 {
+			return pipe, os.Unsetenv(parentPipeVariable)
+		}
+	}
+	return nil, fmt.Errorf("%s=%q is not an inherited pipe: a wrapper of this program must "+
+		"pass that descriptor on, or unset the variable", parentPipeVariable, text)
 }
 
 // followParent calls stop at each byte from the parent and at the end of the pipe, which comes

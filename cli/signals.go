@@ -3,6 +3,7 @@ package cli
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"os"
 	"os/signal"
@@ -34,7 +35,12 @@ func (e *env) untilSignal() context.Context {
 		awaitSecondSignal(signals, cancel)
 		quit("a second signal")
 	}()
-	if pipe := parentPipe(); pipe != nil {
+	pipe, err := parentPipe()
+	if err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		os.Exit(BadUsage)
+	}
+	if pipe != nil {
 		go func() {
 			followParent(pipe, cancel)
 			quit("the end of the parent process")

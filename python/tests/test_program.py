@@ -88,6 +88,12 @@ def test_what_a_model_prints_is_passed_on(capsys, program):
     assert capsys.readouterr() == ("{ a", "".join(f"{n}\n" for n in range(1, 1001)))
 
 
+def test_a_wrapper_that_loses_the_lifeline_is_told_so(program):
+    wrapper = script("wrapper", f'SIMNODE_PARENT_PIPE=999 exec "{program}" "$@"')
+    with pytest.raises(simnode.UsageError, match="not an inherited pipe"):
+        simnode.run("queue-mm1", program=wrapper)
+
+
 @pytest.mark.parametrize(
     ("text", "kind", "message"),
     [

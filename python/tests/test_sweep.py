@@ -38,6 +38,11 @@ def test_runs_need_neither_pandas_nor_pyarrow(monkeypatch):
     assert result.runs["params_servers"].tolist() == [1, 1, 2, 2, 3, 3]
 
 
+def test_ends_to_vary_are_in_seconds():
+    result = simnode.sweep("queue-mm1", {"end": range(700, 900, 100)}, replications=1)
+    assert result.runs.end_s.tolist() == [700, 800]
+
+
 def test_a_sweep_forks_from_a_checkpoint():
     def interrupt(progress):
         if progress.now_s > 0:

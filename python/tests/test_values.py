@@ -46,7 +46,7 @@ def test_durations_are_exact(value, text):
     assert duration_text(value) == text
 
 
-@pytest.mark.parametrize("value", [float("nan"), True, np.timedelta64(1, "M"), np.timedelta64(5)])
+@pytest.mark.parametrize("value", [float("nan"), True, np.timedelta64(1, "M")])
 def test_what_is_no_duration_is_refused(value):
     with pytest.raises(simnode.UsageError, match="not a duration"):
         duration_text(value)

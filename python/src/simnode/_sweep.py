@@ -147,5 +147,7 @@ def _vary_texts(vary: Mapping[str, object]) -> list[str]:
         if isinstance(values, str | bytes | set | frozenset) or not isinstance(values, Iterable):
             raise UsageError(f"vary=: {key} needs a list of values or a dict, not {values!r}")
         path = key if key == "end" or key.startswith(("params.", "space.")) else f"params.{key}"
-        texts.append(f"{path}={yaml_text(values if isinstance(values, Mapping) else list(values))}")
+        if not isinstance(values, Mapping):
+            values = [duration_text(each) if key == "end" else each for each in values]
+        texts.append(f"{path}={yaml_text(values)}")
     return texts

@@ -40,7 +40,8 @@ _FLOATS = {"series": _STATISTICS, "series.labels": _STATISTICS, "points": _STATI
 _INTEGER = re.compile(r"0|-?[1-9][0-9]{0,19}")
 _FLOAT = re.compile(r"|-?(0|[1-9][0-9]{0,19})(\.[0-9]+)?(e[-+][0-9]{2,3})?|[-+]Inf|NaN")
 _SIGNED = re.compile(r"[-+]([0-9]+\.?[0-9]*|\.[0-9]+)([eE][-+]?[0-9]+)?")
-_ROWS_AT_ONCE = 50_000
+# Larger chunks are slower, because they keep the garbage collector busy.
+_ROWS_AT_ONCE = 2000
 
 
 class Scratch:
