@@ -243,6 +243,9 @@ func (r engineRun) Status(context.Context) (view.Status, error) {
 		r.engine.stopClockIfHeld(p) // do not wait for the next progress report
 	}
 	s.Now, s.Pace, s.Paused, s.Held = p.Now, speed.Pace, speed.Paused, p.Held && p.Speed == speed
+	if here && r.engine.w != nil {
+		s.Waiting = r.engine.w.gate.waiting(r.engine.lens.Arrival())
+	}
 	return s, nil
 }
 

@@ -133,6 +133,8 @@ type State struct {
 	// Behind is the number of seconds that the run has fallen behind its pace since the pace was
 	// set, or since the view was first queried.
 	Behind float64 `json:"behind_s"`
+	// Waiting names the participants that hold the run back, as a phrase.
+	Waiting string `json:"waiting,omitempty"`
 	// Last is the event after which a step or a breakpoint paused the view.
 	Last *Event `json:"last,omitempty"`
 	// Hit is the ID of the breakpoint that paused the view.

@@ -67,6 +67,8 @@ type Status struct {
 	// Digest, if not 0, is the digest of a run that ended at Now. A replay that reaches Now with a
 	// different digest is reported.
 	Digest uint64
+	// Waiting names the participants that hold the run at Now, as a phrase, or is empty.
+	Waiting string
 }
 
 // ErrGone is returned by a run that can no longer answer.

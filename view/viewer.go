@@ -210,7 +210,7 @@ func (v *Viewer) State(ctx context.Context) (*State, error) {
 	}
 	s.Now, s.Done, s.Reached, s.Live, s.Failure = moment(at.time), at.done, moment(st.Now), !st.Over, st.Failure
 	if s.Live {
-		s.Pace = st.Pace
+		s.Pace, s.Waiting = st.Pace, st.Waiting
 	}
 	if s.Phase == "" {
 		s.Phase = v.idlePhase(at.time, st, d)
