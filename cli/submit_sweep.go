@@ -79,7 +79,7 @@ func (e *env) printSweep(ctx context.Context, job *session.Job, last session.Pro
 func (p *progress) showLine(line string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.due() {
+	if p.running = true; p.due() {
 		p.draw(summary.OneLine(line))
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/gate"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/summary"
@@ -93,6 +94,11 @@ func (p *progress) update(job string, now session.Progress) {
 	if p.quiet {
 		return
 	}
+	// In lock-step a run waits for its participants many times a second, which is no news.
+	waiting := ""
+	if gate.IsWaiting(now.Reason) {
+		waiting, now.Reason = now.Reason, ""
+	}
 	changed := now.Phase != p.seen.Phase || now.Reason != p.seen.Reason
 	was := p.seen
 	p.seen = now
@@ -106,6 +112,8 @@ func (p *progress) update(job string, now session.Progress) {
 		}
 	case changed && now.Reason != "":
 		p.say(summary.OneLine(now.Reason))
+	case waiting != "" && now.Now == was.Now:
+		p.showLine(fmt.Sprintf("%v of %v  %s", now.Now, now.End, waiting))
 	case now.Sweep.Status != "":
 		p.showLine(now.Sweep.Status)
 	case now.End > 0 && now.Wall > 0:

@@ -2,6 +2,7 @@ package node_test
 
 import (
 	"math"
+	"slices"
 	"testing"
 
 	"github.com/simnode/simnode/sim"
@@ -36,6 +37,8 @@ type recipe struct {
 	Layers *layerRecipe
 	// Reach is nil but for the models of drawReachRecipe.
 	Reach *reachRecipe
+	// Inputs is nil but for the models of drawInputRecipe.
+	Inputs []sim.Input
 }
 
 // behaviour describes the behaviour of the entities of one kind.
@@ -281,6 +284,9 @@ func (p *recipe) program(t testing.TB) *sim.Program {
 	prog, err := build(sim.Define(sim.Model{Name: "random"}, setUpRandom), p, sim.Space{}, p.Seed, p.End)
 	if err != nil {
 		t.Fatalf("seed %d: %v", p.Seed, err)
+	}
+	if p.Inputs != nil {
+		prog.Journal = sim.NewJournal(slices.Clone(p.Inputs))
 	}
 	return prog
 }

@@ -90,7 +90,8 @@ type randomModel struct {
 	*recipe
 	*layers
 	reach
-	space *spatial.Space
+	outside outsideEvents
+	space   *spatial.Space
 
 	tick, loop, orphan sim.Event[sim.None]
 	notes              []sim.Event[letter] // one for each priority
@@ -188,6 +189,9 @@ func (m *randomModel) declare(b *sim.Builder) {
 	if m.Reach != nil {
 		m.story = sim.DefineEvent[story](b, "story", sim.State)
 	}
+	if m.Inputs != nil {
+		m.outside.declare(b)
+	}
 	m.mood = sim.DefinePublic[mood](b)
 	if m.PublicTypes > 1 {
 		m.wealth = sim.DefinePublic[wealth](b)
@@ -251,6 +255,9 @@ func handleAll[S any](m *randomModel, k sim.Kind[S], as func(*sim.Context, *S) a
 	}
 	if m.Reach != nil {
 		sim.Handle(k, m.story, func(c *sim.Context, s *S, p story) { as(c, s).onStory(p) })
+	}
+	if m.Inputs != nil {
+		handleInputs(&m.outside, k, as)
 	}
 	sim.OnStart(k, func(c *sim.Context, s *S) { as(c, s).start() })
 	sim.Handle(k, m.tick, func(c *sim.Context, s *S, _ sim.None) { as(c, s).onTick() })

@@ -211,7 +211,15 @@ func (x *trial) inOneProcess(regions int, taken *memoryStore) ending {
 		}
 	}
 	e := ending{layout: fmt.Sprintf("%d regions, %d workers, balanced %t", regions, o.Workers, o.Balance.Mode != loadbalance.Off)}
-	out, err := node.RunPatient(x.t.Context(), x.recipe.program(x.t), o)
+	p := x.recipe.program(x.t)
+	if p.Journal != nil {
+		from := sim.Time(0)
+		if o.Restore != nil {
+			from = o.Restore.At
+		}
+		defer sendLive(p, from, sim.NewRand(r.Uint64(), 0))()
+	}
+	out, err := node.RunPatient(x.t.Context(), p, o)
 	if e.out = out; err != nil {
 		e.failure = err.Error()
 	}

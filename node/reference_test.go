@@ -52,6 +52,8 @@ type refEntity struct {
 	seq    uint64
 	digest uint64
 	state  *sim.Store // with one state
+	// born is the time at which it was spawned, or -1.
+	born sim.Time
 	// motion is the latest publication, made at time at, or else the initial position.
 	motion sim.Motion
 	at     sim.Time
@@ -80,6 +82,8 @@ type refOutcome struct {
 	tape                    tape
 	// positions holds the final positions, without those of tiles.
 	positions map[sim.EntityID]sim.Vec
+	// births lists all entities that there have been.
+	births []*refEntity
 	// failure has a phrase of the engine's message as its Reason, and no source line.
 	failure *node.Failure
 	// failed is the event of the failure.
@@ -116,6 +120,7 @@ func runReference(p *sim.Program) refOutcome {
 		r.self = r.ents[ev.Entity]
 		r.post(ev.Entity, ev.At, ev.Event, p.Events[ev.Event].Priority, ev.Body)
 	}
+	r.queueInputs()
 	for r.openPhase(); len(r.queue) > 0 && r.queue[0].Time < r.end; r.openPhase() {
 		// The other events at the time of a failure still run: one that fails too may come first.
 		if r.failure != nil && (r.queue[0].Time > r.failure.Time || p.Limits.Lookahead == 0) {
@@ -136,7 +141,7 @@ func (r *reference) finish() refOutcome {
 		r.end, r.stopped = r.failure.Time, false
 	}
 	r.applyWrites(r.end)
-	r.entities -= len(r.prog.Tiles)
+	r.entities, r.births = r.entities-len(r.prog.Tiles), r.order
 	r.positions = map[sim.EntityID]sim.Vec{}
 	for _, e := range r.order {
 		if !e.gone {
@@ -155,7 +160,7 @@ func (r *reference) finish() refOutcome {
 }
 
 func (r *reference) add(id sim.EntityID, kind uint16, pos sim.Vec) *refEntity {
-	e := &refEntity{id: id, kind: kind, motion: sim.At(pos), rng: r.prog.Stream(id), state: r.prog.Kinds[kind].NewStore(), last: r.msg.Time}
+	e := &refEntity{id: id, kind: kind, motion: sim.At(pos), rng: r.prog.Stream(id), state: r.prog.Kinds[kind].NewStore(), last: r.msg.Time, born: -1}
 	e.state.Add()
 	r.ents[id], r.order = e, append(r.order, e)
 	if r.prog.Kinds[kind].Start != nil {
@@ -188,7 +193,7 @@ func (r *reference) push(ev refEvent) {
 
 func (r *reference) handle(ev refEvent) {
 	e := r.ents[ev.to]
-	if e == nil || e.gone {
+	if e == nil || e.gone || r.refuses(e, &ev) {
 		if ev.Key < sim.PhaseKey(0) { // a removed entity just misses its turn
 			r.dropped++
 		}
@@ -418,7 +423,7 @@ func (r *reference) Spawn(kind uint16, pos sim.Vec) (sim.EntityID, unsafe.Pointe
 	r.require(!starts || r.self.chain < chainLimit, "endless chain")
 	r.self.seq++
 	e := r.add(sim.ChildID(r.self.id, r.self.seq), kind, pos)
-	if starts {
+	if e.born = r.msg.Time; starts {
 		e.chain = r.self.chain + 1
 	}
 	return e.id, e.state.At(0)

@@ -151,6 +151,9 @@ func (g *localGate) Stop(_ context.Context, reason string) error {
 // Exchange implements participant.Run.
 func (r *local) Exchange(ctx context.Context, q participant.Request) (reply *participant.Reply, err error) {
 	err = r.steer(ctx, func(_ backend, ctx context.Context) (err error) {
+		if r.ended.Err() != nil {
+			return ErrEnded
+		}
 		if r.workspace.gate == nil {
 			return &participant.Error{Text: "the run has no participants: start it with --participant", Invalid: true}
 		}

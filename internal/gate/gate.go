@@ -228,18 +228,23 @@ func (s *State) Holding(now sim.Time, ending bool) (list []Participant) {
 	return list
 }
 
+const waitingFor = "waiting for participant"
+
+// IsWaiting reports whether a text comes from Waiting.
+func IsWaiting(text string) bool { return strings.HasPrefix(text, waitingFor) }
+
 // Waiting describes Holding for the user. It returns "" if the run waits for nobody.
 func (s *State) Waiting(now sim.Time, ending bool) string {
 	var names []string
 	for _, p := range s.Holding(now, ending) {
 		names = append(names, p.Name)
 	}
-	text := "waiting for participant "
+	text := waitingFor + " "
 	switch {
 	case len(names) == 0:
 		return ""
 	case len(names) > 1:
-		text = "waiting for participants "
+		text = waitingFor + "s "
 	}
 	if text += strings.Join(names, ", "); ending {
 		return text + " to leave"

@@ -72,6 +72,7 @@ export interface State {
   live: boolean;
   pace: number;
   behind_s: number;
+  waiting?: string;
   last?: Event;
   hit?: number;
   breakpoints: Breakpoint[];

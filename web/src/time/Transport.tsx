@@ -27,11 +27,12 @@ export function Transport({ run }: { run: Run }) {
 }
 
 function status(run: Run): string {
-  const { phase, target, replay, failure, behind_s: behind } = run.state;
+  const { phase, target, replay, failure, waiting, behind_s: behind } = run.state;
   const moving = target ? `going to ${run.time(target.s)}…` : "stepping…";
   const words = [{ running: "running", paused: "paused", ended: failure ? "failed" : "ended", moving }[phase]];
   if (replay && phase !== "ended") words.push("replay");
   if (phase === "running" && behind >= 0.5) words.push(`behind real time by ${formatNumber(behind, 2)} s`);
+  if (waiting && (phase === "running" || phase === "moving")) words.push(waiting);
   return words.join(" · ");
 }
 

@@ -1,0 +1,65 @@
+package saved
+
+import (
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/simnode/simnode/internal/gate"
+	"github.com/simnode/simnode/sim"
+)
+
+// writeJournal returns a directory whose journal has three changes, the file's content, and its
+// length after each line.
+func writeJournal(t testing.TB) (d *Dir, data []byte, ends []int64) {
+	d = &Dir{Path: t.TempDir(), Settings: Settings{Participants: []gate.Terms{{Name: "a"}}}}
+	j, err := d.OpenJournal(gate.New(d.Settings.Participants, 0, nil))
+	for n := uint64(1); err == nil && n <= 3; n++ {
+		ends = append(ends, j.size)
+		in := sim.Input{Time: sim.Time(n), Participant: "a", Sequence: n, Values: []sim.InputValue{{Text: "two\nlines"}}}
+		err = j.Append(gate.Change{Participant: "a", Inputs: []sim.Input{in}, Next: n + 1, Bound: in.Time})
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer j.Close()
+	data, _ = os.ReadFile(d.file(journalFile))
+	return d, data, append(ends, j.size)
+}
+
+func TestAJournalCutAnywhereKeepsItsWholeLines(t *testing.T) {
+	_, data, ends := writeJournal(t)
+	whole := 0
+	for size := ends[0]; size <= int64(len(data)); size++ {
+		if whole+1 < len(ends) && size == ends[whole+1] {
+			whole++
+		}
+		if s, err := readJournal(data[:size]); err != nil || len(s.Since(0)) != whole || s.Fence() != sim.Time(whole) {
+			t.Fatalf("%d bytes: %+v, %v; want %d inputs", size, s, err, whole)
+		}
+	}
+}
+
+func TestADamagedJournalIsRefused(t *testing.T) {
+	d, data, _ := writeJournal(t)
+	if _, err := d.Gate(Point{At: 4}); err == nil || !strings.Contains(err.Error(), "before the checkpoint at 4ns") {
+		t.Errorf("a journal that is older than the checkpoint: %v", err)
+	}
+	for i := range data[:len(data)-1] {
+		data[i] ^= 1
+		if _, err := readJournal(data); err == nil {
+			t.Fatalf("a change of byte %d is not noticed", i)
+		}
+		data[i] ^= 1
+	}
+}
+
+func FuzzJournal(f *testing.F) {
+	_, data, _ := writeJournal(f)
+	f.Add(data)
+	f.Fuzz(func(t *testing.T, data []byte) {
+		if s, err := readJournal(data); err == nil && s.Journal(nil).Fence() != s.Fence() {
+			t.Errorf("the journal of %+v has another fence", s)
+		}
+	})
+}
