@@ -20,6 +20,7 @@ func TestShippedScenariosAgree(t *testing.T) {
 		"schelling":        {"--end", "3 s", "--set", "params.activation=all-at-once"},
 		"traffic":          {"--end", "20 s", "--set", "params.warmup=0s"},
 		"traffic-town":     {"--end", "1 min", "--set", "params.warmup=0s"},
+		"cartpole":         {"--set", "params.carts=20", "--set", "params.controller=random"},
 		"wildfire":         {"--end", "20 min"},
 		"wolf-sheep":       {"--end", "5 s", "--set", "params.activation=all-at-once"},
 		"crowd":            {"--end", "20 s", "--set", "params.people=1000", "--balance", "every=3s"},
@@ -43,7 +44,7 @@ func TestShippedScenariosAgree(t *testing.T) {
 	counts := []int{1, 2, 3, 4, 8}
 	// To save time.
 	threeOnly := []string{"boids", "epidemic-town", "epidemic-world", "grid-chain", "grid-fault", "grid-rts79", "harbour", "rescue", "survey",
-		"lanchester", "schelling", "traffic", "traffic-town", "wildfire", "wolf-sheep"}
+		"cartpole", "lanchester", "schelling", "traffic", "traffic-town", "wildfire", "wolf-sheep"}
 	if os.Getenv(longTests) != "" {
 		threeOnly = nil
 		for name := range short {

@@ -21,6 +21,7 @@ func shipped() map[string]scenario.Options {
 	return map[string]scenario.Options{
 		"airspace-us":    {End: "20 min", Set: []string{"params.traffic=0.2"}},
 		"boids":          {End: "6 s", Set: []string{"params.birds=100", "params.activation=all-at-once"}},
+		"cartpole":       {End: "1 s", Set: []string{"params.carts=20", "params.controller=random"}},
 		"schelling":      {End: "3 s", Set: []string{"params.side=20", "params.people=320", "params.activation=all-at-once"}},
 		"wolf-sheep":     {End: "4 s", Set: []string{"params.side=20", "params.sheep=100", "params.wolves=50", "params.activation=all-at-once"}},
 		"traffic-town":   {End: "40 s", Set: []string{"params.warmup=0 s"}},
