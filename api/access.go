@@ -34,7 +34,8 @@ const (
 )
 
 // rules returns the role that each path requires. The entries for pathJobs and pathAssets cover the
-// paths below them, except that requiredRole demands Operate for the view's control call.
+// paths below them, except that requiredRole demands Operate for the view's control call and for
+// the calls of participants.
 func rules() map[string]Role {
 	return map[string]Role{
 		simnodev1connect.ClusterStatusProcedure:  Read,
@@ -67,7 +68,7 @@ func rules() map[string]Role {
 // which is treated as not found.
 func requiredRole(rules map[string]Role, path string) (Role, bool) {
 	switch {
-	case isViewControl(path):
+	case isViewControl(path), isJobCall(path, exchangeCall):
 		return Operate, true
 	case strings.HasPrefix(path, pathJobs):
 		path = pathJobs

@@ -19,6 +19,7 @@ import (
 	pb "github.com/simnode/simnode/api/simnodev1"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/asrun"
+	"github.com/simnode/simnode/internal/gate"
 	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/scenario"
@@ -360,6 +361,12 @@ const (
 func checkSubmission(s Submission) *Error {
 	if err := checkSpec(s.Spec); err != nil {
 		return err
+	}
+	if err := gate.CheckTerms(s.Spec.Participants); err != nil {
+		return Errorf(Invalid, "%v", err)
+	}
+	if s.Spec.Sweep && len(s.Spec.Participants) > 0 {
+		return Errorf(Invalid, "a sweep cannot have participants: submit a single run")
 	}
 	if len(s.Name) > maxName || !printable(s.Name) {
 		return Errorf(Invalid, "name: expected at most %d bytes of printable text", maxName)

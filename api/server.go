@@ -162,14 +162,18 @@ func (s *Server) routes() *http.ServeMux {
 			return connect.NewError(connect.CodeInternal, errInternal)
 		})))
 	mux.HandleFunc("GET "+pathJobs+"{job}/files/{name}", s.download)
+	mux.HandleFunc("POST "+pathJobs+"{job}"+exchangeCall, s.exchange)
 	s.viewRoutes(mux)
 	return mux
 }
 
 // bodyLimit returns the size limit in bytes for the body of a request to path.
 func bodyLimit(path string) int64 {
-	if path == simnodev1connect.ClusterSubmitProcedure {
+	switch {
+	case path == simnodev1connect.ClusterSubmitProcedure:
 		return maxSubmitBody
+	case isJobCall(path, exchangeCall):
+		return maxExchangeBody
 	}
 	return maxBody
 }

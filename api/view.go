@@ -37,9 +37,7 @@ type Steerer interface {
 }
 
 // isViewControl reports whether path is the view's control call, the only one that steers.
-func isViewControl(path string) bool {
-	return strings.HasPrefix(path, pathJobs) && strings.HasSuffix(path, "/view/"+view.ControlCall)
-}
+func isViewControl(path string) bool { return isJobCall(path, "/view/"+view.ControlCall) }
 
 func (s *Server) viewRoutes(mux *http.ServeMux) {
 	files := http.FileServerFS(web.Files())
@@ -132,19 +130,25 @@ func (c *Client) View(ctx context.Context, job string, call view.Call) (data []b
 
 func (c *Client) viewAt(ctx context.Context, node *endpoint, job string, call view.Call) ([]byte, error) {
 	address := node.url + pathJobs + url.PathEscape(job) + "/view/" + url.PathEscape(call.Name) + "?" + call.Query
-	request, err := http.NewRequestWithContext(ctx, viewMethod(call.Name), address, bytes.NewReader(call.Body))
+	_, data, err := c.fetch(ctx, viewMethod(call.Name), address, bytes.NewReader(call.Body))
+	return data, err
+}
+
+// fetch sends a plain HTTP request. It returns an *Error for any status but 200.
+func (c *Client) fetch(ctx context.Context, method, address string, body io.Reader) (status int, _ []byte, _ error) {
+	request, err := http.NewRequestWithContext(ctx, method, address, body)
 	if err != nil {
-		return nil, err
+		return 0, nil, err
 	}
 	bearerToken(c.options.Token).add(request.Header)
 	response, err := c.http.Do(request)
 	if err != nil {
-		return nil, err
+		return 0, nil, err
 	}
 	defer response.Body.Close()
 	data, err := io.ReadAll(io.LimitReader(response.Body, maxViewResponse))
 	if err != nil || response.StatusCode == http.StatusOK {
-		return data, err
+		return response.StatusCode, data, err
 	}
 	e := &Error{Text: strings.TrimSpace(string(data[:min(len(data), 4<<10)]))}
 	// Server.refuse answers some requests in Connect's JSON format.
@@ -157,7 +161,7 @@ func (c *Client) viewAt(ctx context.Context, node *endpoint, job string, call vi
 			e.Kind = kind
 		}
 	}
-	return nil, e
+	return response.StatusCode, nil, e
 }
 
 // Control sends a command to a job's view.

@@ -13,6 +13,7 @@ import (
 
 	pb "github.com/simnode/simnode/api/simnodev1"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -102,14 +103,28 @@ func toSpec(s control.Spec) *pb.Spec {
 	return &pb.Spec{Seed: s.Seed, End: s.End, Set: s.Set, Record: s.Record,
 		Regions: clampCount(s.Regions), Nodes: clampCount(s.Nodes), Workers: clampCount(s.Workers),
 		Checkpoints: fromCheckpoints(s.Checkpoints), Pace: s.Pace, Balance: s.Balance, Sweep: s.Sweep,
-		Priority: int32(max(math.MinInt32, min(s.Priority, math.MaxInt32))), TimeLimitMs: s.TimeLimit}
+		Priority: int32(max(math.MinInt32, min(s.Priority, math.MaxInt32))), TimeLimitMs: s.TimeLimit, Participants: toTerms(s.Participants)}
 }
 
 func fromSpec(s *pb.Spec) control.Spec {
 	return control.Spec{Seed: s.GetSeed(), End: s.GetEnd(), Set: s.GetSet(), Record: s.GetRecord(),
 		Regions: int(s.GetRegions()), Nodes: int(s.GetNodes()), Workers: int(s.GetWorkers()),
 		Checkpoints: toCheckpoints(s.GetCheckpoints()), Pace: s.GetPace(), Balance: s.GetBalance(), Sweep: s.GetSweep(),
-		Priority: int(s.GetPriority()), TimeLimit: s.GetTimeLimitMs()}
+		Priority: int(s.GetPriority()), TimeLimit: s.GetTimeLimitMs(), Participants: fromTerms(s.GetParticipants())}
+}
+
+func toTerms(list []participant.Terms) (out []*pb.Participant) {
+	for _, t := range list {
+		out = append(out, &pb.Participant{Name: t.Name, SilenceNs: int64(t.Silence), Release: t.Release})
+	}
+	return out
+}
+
+func fromTerms(list []*pb.Participant) (out []participant.Terms) {
+	for _, t := range list {
+		out = append(out, participant.Terms{Name: t.GetName(), Silence: time.Duration(t.GetSilenceNs()), Release: t.GetRelease()})
+	}
+	return out
 }
 
 // clampCount limits n to the range from 0 to 1<<30, so that it fits a uint32 field.

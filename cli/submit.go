@@ -57,6 +57,7 @@ remaining nodes from its last checkpoint, or from the beginning if it has none.
 	flags.Var(&f.workers, "workers", "number of regions, or runs of a sweep, each node runs in parallel (default: its number of CPUs)")
 	f.balance.add(flags, "auto, or with --from that of the archived run")
 	f.addSchedule(flags)
+	f.addParticipants(flags)
 	flags.StringVar(&f.From, "from", "", "resume archived run `NAME`; NAME@N selects checkpoint N")
 	design.addDesign(flags)
 	flags.StringVar(&design.spec.From, "fork", "", "start every run of a sweep from the newest checkpoint in `DIR`, or from DIR@N")

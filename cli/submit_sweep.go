@@ -33,7 +33,7 @@ func (e *env) submitJob(cmd *cobra.Command, c *api.Client, name string, f *runFl
 	case single, asked == "" && !session.IsSweep(cmd.Context(), f.Options):
 		return session.Submit(cmd.Context(), c, name, f.Options)
 	}
-	if flag := firstGiven(flags, "pace", "record", "balance", "checkpoint-every", "checkpoint-every-sim", "mtbf", "keep", "keep-every"); flag != "" {
+	if flag := firstGiven(flags, "pace", "record", "balance", "checkpoint-every", "checkpoint-every-sim", "mtbf", "keep", "keep-every", "participant"); flag != "" {
 		return nil, usage.Errorf("--%s does not apply to a sweep: omit it, or submit a single run with --once", flag)
 	}
 	if err := notEmpty(flags, "fork"); err != nil {

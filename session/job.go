@@ -10,6 +10,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/summary"
@@ -27,7 +28,10 @@ type Job struct {
 	final atomic.Pointer[Progress]
 }
 
-var _ Run = (*Job)(nil)
+var (
+	_ Run             = (*Job)(nil)
+	_ participant.Run = (*Job)(nil)
+)
 
 // Attach returns a job that a cluster already has.
 func Attach(c *api.Client, id string) *Job {
@@ -132,6 +136,15 @@ func (j *Job) AwaitSuspended(ctx context.Context) (*api.JobStatus, error) {
 // SetPace implements Run.
 func (j *Job) SetPace(ctx context.Context, pace float64) error {
 	return j.ask(ctx, func(c *api.Client) error { return c.SetPace(ctx, j.ID, pace) })
+}
+
+// Exchange implements participant.Run. It waits while the job is queued, being set up or suspended.
+func (j *Job) Exchange(ctx context.Context, q participant.Request) (reply *participant.Reply, err error) {
+	err = j.ask(ctx, func(c *api.Client) (err error) {
+		reply, err = c.Exchange(ctx, j.ID, q)
+		return err
+	})
+	return reply, err
 }
 
 // RequestSave requests a checkpoint, and returns the number of the newest checkpoint before the

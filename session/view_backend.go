@@ -8,11 +8,16 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/view"
 )
 
 // pauseWait is how long a request to pause waits for the view to be paused.
 const pauseWait = 10 * time.Second
+
+// setupWait is how long a participant's request waits for the run to be set up before it is
+// repeated.
+const setupWait = 3 * time.Second
 
 // viewBackend is the api.Backend of a View: a cluster without nodes.
 type viewBackend struct{ v *View }
@@ -167,4 +172,20 @@ func (b viewBackend) View(ctx context.Context, id string, c view.Call) ([]byte, 
 		return nil, err
 	}
 	return j.serve(ctx, c)
+}
+
+// Exchange implements api.Exchanger.
+func (b viewBackend) Exchange(ctx context.Context, id string, q participant.Request) (*participant.Reply, error) {
+	defer b.v.use()()
+	j, err := b.job(id)
+	if err != nil {
+		return nil, err
+	}
+	select {
+	case <-j.run.running:
+	case <-j.run.ended.Done():
+	case <-time.After(setupWait):
+		return nil, &api.NotRunning{Text: id + " is being set up; repeat the request"}
+	}
+	return j.run.Exchange(ctx, q)
 }

@@ -135,7 +135,9 @@ type Spec struct {
 	Priority int32 `protobuf:"varint,12,opt,name=priority,proto3" json:"priority,omitempty"`
 	// Wall time in milliseconds for which the job may have the nodes before it is stopped; 0 for no
 	// limit.
-	TimeLimitMs   int64 `protobuf:"varint,13,opt,name=time_limit_ms,json=timeLimitMs,proto3" json:"time_limit_ms,omitempty"`
+	TimeLimitMs int64 `protobuf:"varint,13,opt,name=time_limit_ms,json=timeLimitMs,proto3" json:"time_limit_ms,omitempty"`
+	// The outside programs for whose inputs the job waits. They call POST /jobs/JOB/exchange.
+	Participants  []*Participant `protobuf:"bytes,14,rep,name=participants,proto3" json:"participants,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -261,6 +263,76 @@ func (x *Spec) GetTimeLimitMs() int64 {
 	return 0
 }
 
+func (x *Spec) GetParticipants() []*Participant {
+	if x != nil {
+		return x.Participants
+	}
+	return nil
+}
+
+// Participant names a participant of a job, and says what happens if it is lost.
+type Participant struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Name  string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	// Wall time in nanoseconds for which the job waits for it without a call from it; 0 for no limit.
+	SilenceNs int64 `protobuf:"varint,2,opt,name=silence_ns,json=silenceNs,proto3" json:"silence_ns,omitempty"`
+	// The job goes on without a participant that is lost. Otherwise it stops.
+	Release       bool `protobuf:"varint,3,opt,name=release,proto3" json:"release,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Participant) Reset() {
+	*x = Participant{}
+	mi := &file_simnode_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Participant) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Participant) ProtoMessage() {}
+
+func (x *Participant) ProtoReflect() protoreflect.Message {
+	mi := &file_simnode_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Participant.ProtoReflect.Descriptor instead.
+func (*Participant) Descriptor() ([]byte, []int) {
+	return file_simnode_proto_rawDescGZIP(), []int{1}
+}
+
+func (x *Participant) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *Participant) GetSilenceNs() int64 {
+	if x != nil {
+		return x.SilenceNs
+	}
+	return 0
+}
+
+func (x *Participant) GetRelease() bool {
+	if x != nil {
+		return x.Release
+	}
+	return false
+}
+
 // Checkpoints says when a job takes checkpoints and which it keeps.
 type Checkpoints struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -281,7 +353,7 @@ type Checkpoints struct {
 
 func (x *Checkpoints) Reset() {
 	*x = Checkpoints{}
-	mi := &file_simnode_proto_msgTypes[1]
+	mi := &file_simnode_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -293,7 +365,7 @@ func (x *Checkpoints) String() string {
 func (*Checkpoints) ProtoMessage() {}
 
 func (x *Checkpoints) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[1]
+	mi := &file_simnode_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -306,7 +378,7 @@ func (x *Checkpoints) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Checkpoints.ProtoReflect.Descriptor instead.
 func (*Checkpoints) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{1}
+	return file_simnode_proto_rawDescGZIP(), []int{2}
 }
 
 func (x *Checkpoints) GetEveryMs() int64 {
@@ -398,7 +470,7 @@ type Job struct {
 
 func (x *Job) Reset() {
 	*x = Job{}
-	mi := &file_simnode_proto_msgTypes[2]
+	mi := &file_simnode_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -410,7 +482,7 @@ func (x *Job) String() string {
 func (*Job) ProtoMessage() {}
 
 func (x *Job) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[2]
+	mi := &file_simnode_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -423,7 +495,7 @@ func (x *Job) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Job.ProtoReflect.Descriptor instead.
 func (*Job) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{2}
+	return file_simnode_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *Job) GetId() string {
@@ -618,7 +690,7 @@ type Checkpoint struct {
 
 func (x *Checkpoint) Reset() {
 	*x = Checkpoint{}
-	mi := &file_simnode_proto_msgTypes[3]
+	mi := &file_simnode_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -630,7 +702,7 @@ func (x *Checkpoint) String() string {
 func (*Checkpoint) ProtoMessage() {}
 
 func (x *Checkpoint) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[3]
+	mi := &file_simnode_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -643,7 +715,7 @@ func (x *Checkpoint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Checkpoint.ProtoReflect.Descriptor instead.
 func (*Checkpoint) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{3}
+	return file_simnode_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *Checkpoint) GetNumber() uint64 {
@@ -731,7 +803,7 @@ type Progress struct {
 
 func (x *Progress) Reset() {
 	*x = Progress{}
-	mi := &file_simnode_proto_msgTypes[4]
+	mi := &file_simnode_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -743,7 +815,7 @@ func (x *Progress) String() string {
 func (*Progress) ProtoMessage() {}
 
 func (x *Progress) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[4]
+	mi := &file_simnode_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -756,7 +828,7 @@ func (x *Progress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Progress.ProtoReflect.Descriptor instead.
 func (*Progress) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{4}
+	return file_simnode_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *Progress) GetPhase() Phase {
@@ -853,7 +925,7 @@ type SweepProgress struct {
 
 func (x *SweepProgress) Reset() {
 	*x = SweepProgress{}
-	mi := &file_simnode_proto_msgTypes[5]
+	mi := &file_simnode_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -865,7 +937,7 @@ func (x *SweepProgress) String() string {
 func (*SweepProgress) ProtoMessage() {}
 
 func (x *SweepProgress) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[5]
+	mi := &file_simnode_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -878,7 +950,7 @@ func (x *SweepProgress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SweepProgress.ProtoReflect.Descriptor instead.
 func (*SweepProgress) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{5}
+	return file_simnode_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *SweepProgress) GetRuns() int64 {
@@ -929,7 +1001,7 @@ type Load struct {
 
 func (x *Load) Reset() {
 	*x = Load{}
-	mi := &file_simnode_proto_msgTypes[6]
+	mi := &file_simnode_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -941,7 +1013,7 @@ func (x *Load) String() string {
 func (*Load) ProtoMessage() {}
 
 func (x *Load) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[6]
+	mi := &file_simnode_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -954,7 +1026,7 @@ func (x *Load) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Load.ProtoReflect.Descriptor instead.
 func (*Load) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{6}
+	return file_simnode_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Load) GetMap() []byte {
@@ -1006,7 +1078,7 @@ type RegionLoad struct {
 
 func (x *RegionLoad) Reset() {
 	*x = RegionLoad{}
-	mi := &file_simnode_proto_msgTypes[7]
+	mi := &file_simnode_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1018,7 +1090,7 @@ func (x *RegionLoad) String() string {
 func (*RegionLoad) ProtoMessage() {}
 
 func (x *RegionLoad) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[7]
+	mi := &file_simnode_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1031,7 +1103,7 @@ func (x *RegionLoad) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegionLoad.ProtoReflect.Descriptor instead.
 func (*RegionLoad) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{7}
+	return file_simnode_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *RegionLoad) GetNode() string {
@@ -1089,7 +1161,7 @@ type MapChange struct {
 
 func (x *MapChange) Reset() {
 	*x = MapChange{}
-	mi := &file_simnode_proto_msgTypes[8]
+	mi := &file_simnode_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1101,7 +1173,7 @@ func (x *MapChange) String() string {
 func (*MapChange) ProtoMessage() {}
 
 func (x *MapChange) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[8]
+	mi := &file_simnode_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1114,7 +1186,7 @@ func (x *MapChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MapChange.ProtoReflect.Descriptor instead.
 func (*MapChange) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{8}
+	return file_simnode_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *MapChange) GetNumber() uint64 {
@@ -1185,7 +1257,7 @@ type Node struct {
 
 func (x *Node) Reset() {
 	*x = Node{}
-	mi := &file_simnode_proto_msgTypes[9]
+	mi := &file_simnode_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1197,7 +1269,7 @@ func (x *Node) String() string {
 func (*Node) ProtoMessage() {}
 
 func (x *Node) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[9]
+	mi := &file_simnode_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1210,7 +1282,7 @@ func (x *Node) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Node.ProtoReflect.Descriptor instead.
 func (*Node) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{9}
+	return file_simnode_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Node) GetName() string {
@@ -1293,7 +1365,7 @@ type StatusRequest struct {
 
 func (x *StatusRequest) Reset() {
 	*x = StatusRequest{}
-	mi := &file_simnode_proto_msgTypes[10]
+	mi := &file_simnode_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1305,7 +1377,7 @@ func (x *StatusRequest) String() string {
 func (*StatusRequest) ProtoMessage() {}
 
 func (x *StatusRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[10]
+	mi := &file_simnode_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1318,7 +1390,7 @@ func (x *StatusRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StatusRequest.ProtoReflect.Descriptor instead.
 func (*StatusRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{10}
+	return file_simnode_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *StatusRequest) GetJob() string {
@@ -1346,7 +1418,7 @@ type StatusResponse struct {
 
 func (x *StatusResponse) Reset() {
 	*x = StatusResponse{}
-	mi := &file_simnode_proto_msgTypes[11]
+	mi := &file_simnode_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1358,7 +1430,7 @@ func (x *StatusResponse) String() string {
 func (*StatusResponse) ProtoMessage() {}
 
 func (x *StatusResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[11]
+	mi := &file_simnode_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1371,7 +1443,7 @@ func (x *StatusResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StatusResponse.ProtoReflect.Descriptor instead.
 func (*StatusResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{11}
+	return file_simnode_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *StatusResponse) GetCluster() string {
@@ -1424,7 +1496,7 @@ type NodesRequest struct {
 
 func (x *NodesRequest) Reset() {
 	*x = NodesRequest{}
-	mi := &file_simnode_proto_msgTypes[12]
+	mi := &file_simnode_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1436,7 +1508,7 @@ func (x *NodesRequest) String() string {
 func (*NodesRequest) ProtoMessage() {}
 
 func (x *NodesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[12]
+	mi := &file_simnode_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1449,7 +1521,7 @@ func (x *NodesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodesRequest.ProtoReflect.Descriptor instead.
 func (*NodesRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{12}
+	return file_simnode_proto_rawDescGZIP(), []int{13}
 }
 
 type NodesResponse struct {
@@ -1462,7 +1534,7 @@ type NodesResponse struct {
 
 func (x *NodesResponse) Reset() {
 	*x = NodesResponse{}
-	mi := &file_simnode_proto_msgTypes[13]
+	mi := &file_simnode_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1474,7 +1546,7 @@ func (x *NodesResponse) String() string {
 func (*NodesResponse) ProtoMessage() {}
 
 func (x *NodesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[13]
+	mi := &file_simnode_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1487,7 +1559,7 @@ func (x *NodesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodesResponse.ProtoReflect.Descriptor instead.
 func (*NodesResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{13}
+	return file_simnode_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *NodesResponse) GetNodes() []*Node {
@@ -1506,7 +1578,7 @@ type WatchRequest struct {
 
 func (x *WatchRequest) Reset() {
 	*x = WatchRequest{}
-	mi := &file_simnode_proto_msgTypes[14]
+	mi := &file_simnode_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1518,7 +1590,7 @@ func (x *WatchRequest) String() string {
 func (*WatchRequest) ProtoMessage() {}
 
 func (x *WatchRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[14]
+	mi := &file_simnode_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1531,7 +1603,7 @@ func (x *WatchRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchRequest.ProtoReflect.Descriptor instead.
 func (*WatchRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{14}
+	return file_simnode_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *WatchRequest) GetJob() string {
@@ -1550,7 +1622,7 @@ type WatchResponse struct {
 
 func (x *WatchResponse) Reset() {
 	*x = WatchResponse{}
-	mi := &file_simnode_proto_msgTypes[15]
+	mi := &file_simnode_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1562,7 +1634,7 @@ func (x *WatchResponse) String() string {
 func (*WatchResponse) ProtoMessage() {}
 
 func (x *WatchResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[15]
+	mi := &file_simnode_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1575,7 +1647,7 @@ func (x *WatchResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchResponse.ProtoReflect.Descriptor instead.
 func (*WatchResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{15}
+	return file_simnode_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *WatchResponse) GetProgress() *Progress {
@@ -1599,7 +1671,7 @@ type LogsRequest struct {
 
 func (x *LogsRequest) Reset() {
 	*x = LogsRequest{}
-	mi := &file_simnode_proto_msgTypes[16]
+	mi := &file_simnode_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1611,7 +1683,7 @@ func (x *LogsRequest) String() string {
 func (*LogsRequest) ProtoMessage() {}
 
 func (x *LogsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[16]
+	mi := &file_simnode_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1624,7 +1696,7 @@ func (x *LogsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LogsRequest.ProtoReflect.Descriptor instead.
 func (*LogsRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{16}
+	return file_simnode_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *LogsRequest) GetNode() string {
@@ -1657,7 +1729,7 @@ type LogsResponse struct {
 
 func (x *LogsResponse) Reset() {
 	*x = LogsResponse{}
-	mi := &file_simnode_proto_msgTypes[17]
+	mi := &file_simnode_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1669,7 +1741,7 @@ func (x *LogsResponse) String() string {
 func (*LogsResponse) ProtoMessage() {}
 
 func (x *LogsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[17]
+	mi := &file_simnode_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1682,7 +1754,7 @@ func (x *LogsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LogsResponse.ProtoReflect.Descriptor instead.
 func (*LogsResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{17}
+	return file_simnode_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *LogsResponse) GetLines() []*LogLine {
@@ -1705,7 +1777,7 @@ type LogLine struct {
 
 func (x *LogLine) Reset() {
 	*x = LogLine{}
-	mi := &file_simnode_proto_msgTypes[18]
+	mi := &file_simnode_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1717,7 +1789,7 @@ func (x *LogLine) String() string {
 func (*LogLine) ProtoMessage() {}
 
 func (x *LogLine) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[18]
+	mi := &file_simnode_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1730,7 +1802,7 @@ func (x *LogLine) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LogLine.ProtoReflect.Descriptor instead.
 func (*LogLine) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{18}
+	return file_simnode_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *LogLine) GetTimeMs() int64 {
@@ -1771,7 +1843,7 @@ type LogField struct {
 
 func (x *LogField) Reset() {
 	*x = LogField{}
-	mi := &file_simnode_proto_msgTypes[19]
+	mi := &file_simnode_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1783,7 +1855,7 @@ func (x *LogField) String() string {
 func (*LogField) ProtoMessage() {}
 
 func (x *LogField) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[19]
+	mi := &file_simnode_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1796,7 +1868,7 @@ func (x *LogField) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LogField.ProtoReflect.Descriptor instead.
 func (*LogField) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{19}
+	return file_simnode_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *LogField) GetKey() string {
@@ -1822,7 +1894,7 @@ type ResultsRequest struct {
 
 func (x *ResultsRequest) Reset() {
 	*x = ResultsRequest{}
-	mi := &file_simnode_proto_msgTypes[20]
+	mi := &file_simnode_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1834,7 +1906,7 @@ func (x *ResultsRequest) String() string {
 func (*ResultsRequest) ProtoMessage() {}
 
 func (x *ResultsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[20]
+	mi := &file_simnode_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1847,7 +1919,7 @@ func (x *ResultsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResultsRequest.ProtoReflect.Descriptor instead.
 func (*ResultsRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{20}
+	return file_simnode_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *ResultsRequest) GetJob() string {
@@ -1869,7 +1941,7 @@ type ResultsResponse struct {
 
 func (x *ResultsResponse) Reset() {
 	*x = ResultsResponse{}
-	mi := &file_simnode_proto_msgTypes[21]
+	mi := &file_simnode_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1881,7 +1953,7 @@ func (x *ResultsResponse) String() string {
 func (*ResultsResponse) ProtoMessage() {}
 
 func (x *ResultsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[21]
+	mi := &file_simnode_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1894,7 +1966,7 @@ func (x *ResultsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResultsResponse.ProtoReflect.Descriptor instead.
 func (*ResultsResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{21}
+	return file_simnode_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *ResultsResponse) GetSummary() string {
@@ -1921,7 +1993,7 @@ type FileInfo struct {
 
 func (x *FileInfo) Reset() {
 	*x = FileInfo{}
-	mi := &file_simnode_proto_msgTypes[22]
+	mi := &file_simnode_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1933,7 +2005,7 @@ func (x *FileInfo) String() string {
 func (*FileInfo) ProtoMessage() {}
 
 func (x *FileInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[22]
+	mi := &file_simnode_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1946,7 +2018,7 @@ func (x *FileInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileInfo.ProtoReflect.Descriptor instead.
 func (*FileInfo) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{22}
+	return file_simnode_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *FileInfo) GetName() string {
@@ -1974,7 +2046,7 @@ type FileRequest struct {
 
 func (x *FileRequest) Reset() {
 	*x = FileRequest{}
-	mi := &file_simnode_proto_msgTypes[23]
+	mi := &file_simnode_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1986,7 +2058,7 @@ func (x *FileRequest) String() string {
 func (*FileRequest) ProtoMessage() {}
 
 func (x *FileRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[23]
+	mi := &file_simnode_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1999,7 +2071,7 @@ func (x *FileRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileRequest.ProtoReflect.Descriptor instead.
 func (*FileRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{23}
+	return file_simnode_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *FileRequest) GetJob() string {
@@ -2025,7 +2097,7 @@ type FileResponse struct {
 
 func (x *FileResponse) Reset() {
 	*x = FileResponse{}
-	mi := &file_simnode_proto_msgTypes[24]
+	mi := &file_simnode_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2037,7 +2109,7 @@ func (x *FileResponse) String() string {
 func (*FileResponse) ProtoMessage() {}
 
 func (x *FileResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[24]
+	mi := &file_simnode_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2050,7 +2122,7 @@ func (x *FileResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileResponse.ProtoReflect.Descriptor instead.
 func (*FileResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{24}
+	return file_simnode_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *FileResponse) GetData() []byte {
@@ -2080,7 +2152,7 @@ type SubmitRequest struct {
 
 func (x *SubmitRequest) Reset() {
 	*x = SubmitRequest{}
-	mi := &file_simnode_proto_msgTypes[25]
+	mi := &file_simnode_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2092,7 +2164,7 @@ func (x *SubmitRequest) String() string {
 func (*SubmitRequest) ProtoMessage() {}
 
 func (x *SubmitRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[25]
+	mi := &file_simnode_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2105,7 +2177,7 @@ func (x *SubmitRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SubmitRequest.ProtoReflect.Descriptor instead.
 func (*SubmitRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{25}
+	return file_simnode_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *SubmitRequest) GetBundle() []byte {
@@ -2152,7 +2224,7 @@ type SubmitResponse struct {
 
 func (x *SubmitResponse) Reset() {
 	*x = SubmitResponse{}
-	mi := &file_simnode_proto_msgTypes[26]
+	mi := &file_simnode_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2164,7 +2236,7 @@ func (x *SubmitResponse) String() string {
 func (*SubmitResponse) ProtoMessage() {}
 
 func (x *SubmitResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[26]
+	mi := &file_simnode_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2177,7 +2249,7 @@ func (x *SubmitResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SubmitResponse.ProtoReflect.Descriptor instead.
 func (*SubmitResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{26}
+	return file_simnode_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *SubmitResponse) GetJob() string {
@@ -2196,7 +2268,7 @@ type PauseRequest struct {
 
 func (x *PauseRequest) Reset() {
 	*x = PauseRequest{}
-	mi := &file_simnode_proto_msgTypes[27]
+	mi := &file_simnode_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2208,7 +2280,7 @@ func (x *PauseRequest) String() string {
 func (*PauseRequest) ProtoMessage() {}
 
 func (x *PauseRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[27]
+	mi := &file_simnode_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2221,7 +2293,7 @@ func (x *PauseRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PauseRequest.ProtoReflect.Descriptor instead.
 func (*PauseRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{27}
+	return file_simnode_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *PauseRequest) GetJob() string {
@@ -2239,7 +2311,7 @@ type PauseResponse struct {
 
 func (x *PauseResponse) Reset() {
 	*x = PauseResponse{}
-	mi := &file_simnode_proto_msgTypes[28]
+	mi := &file_simnode_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2251,7 +2323,7 @@ func (x *PauseResponse) String() string {
 func (*PauseResponse) ProtoMessage() {}
 
 func (x *PauseResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[28]
+	mi := &file_simnode_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2264,7 +2336,7 @@ func (x *PauseResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PauseResponse.ProtoReflect.Descriptor instead.
 func (*PauseResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{28}
+	return file_simnode_proto_rawDescGZIP(), []int{29}
 }
 
 type ResumeRequest struct {
@@ -2276,7 +2348,7 @@ type ResumeRequest struct {
 
 func (x *ResumeRequest) Reset() {
 	*x = ResumeRequest{}
-	mi := &file_simnode_proto_msgTypes[29]
+	mi := &file_simnode_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2288,7 +2360,7 @@ func (x *ResumeRequest) String() string {
 func (*ResumeRequest) ProtoMessage() {}
 
 func (x *ResumeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[29]
+	mi := &file_simnode_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2301,7 +2373,7 @@ func (x *ResumeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResumeRequest.ProtoReflect.Descriptor instead.
 func (*ResumeRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{29}
+	return file_simnode_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *ResumeRequest) GetJob() string {
@@ -2319,7 +2391,7 @@ type ResumeResponse struct {
 
 func (x *ResumeResponse) Reset() {
 	*x = ResumeResponse{}
-	mi := &file_simnode_proto_msgTypes[30]
+	mi := &file_simnode_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2331,7 +2403,7 @@ func (x *ResumeResponse) String() string {
 func (*ResumeResponse) ProtoMessage() {}
 
 func (x *ResumeResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[30]
+	mi := &file_simnode_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2344,7 +2416,7 @@ func (x *ResumeResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResumeResponse.ProtoReflect.Descriptor instead.
 func (*ResumeResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{30}
+	return file_simnode_proto_rawDescGZIP(), []int{31}
 }
 
 type StopRequest struct {
@@ -2356,7 +2428,7 @@ type StopRequest struct {
 
 func (x *StopRequest) Reset() {
 	*x = StopRequest{}
-	mi := &file_simnode_proto_msgTypes[31]
+	mi := &file_simnode_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2368,7 +2440,7 @@ func (x *StopRequest) String() string {
 func (*StopRequest) ProtoMessage() {}
 
 func (x *StopRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[31]
+	mi := &file_simnode_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2381,7 +2453,7 @@ func (x *StopRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StopRequest.ProtoReflect.Descriptor instead.
 func (*StopRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{31}
+	return file_simnode_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *StopRequest) GetJob() string {
@@ -2399,7 +2471,7 @@ type StopResponse struct {
 
 func (x *StopResponse) Reset() {
 	*x = StopResponse{}
-	mi := &file_simnode_proto_msgTypes[32]
+	mi := &file_simnode_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2411,7 +2483,7 @@ func (x *StopResponse) String() string {
 func (*StopResponse) ProtoMessage() {}
 
 func (x *StopResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[32]
+	mi := &file_simnode_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2424,7 +2496,7 @@ func (x *StopResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StopResponse.ProtoReflect.Descriptor instead.
 func (*StopResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{32}
+	return file_simnode_proto_rawDescGZIP(), []int{33}
 }
 
 type DrainRequest struct {
@@ -2440,7 +2512,7 @@ type DrainRequest struct {
 
 func (x *DrainRequest) Reset() {
 	*x = DrainRequest{}
-	mi := &file_simnode_proto_msgTypes[33]
+	mi := &file_simnode_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2452,7 +2524,7 @@ func (x *DrainRequest) String() string {
 func (*DrainRequest) ProtoMessage() {}
 
 func (x *DrainRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[33]
+	mi := &file_simnode_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2465,7 +2537,7 @@ func (x *DrainRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DrainRequest.ProtoReflect.Descriptor instead.
 func (*DrainRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{33}
+	return file_simnode_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *DrainRequest) GetNode() string {
@@ -2501,7 +2573,7 @@ type DrainResponse struct {
 
 func (x *DrainResponse) Reset() {
 	*x = DrainResponse{}
-	mi := &file_simnode_proto_msgTypes[34]
+	mi := &file_simnode_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2513,7 +2585,7 @@ func (x *DrainResponse) String() string {
 func (*DrainResponse) ProtoMessage() {}
 
 func (x *DrainResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[34]
+	mi := &file_simnode_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2526,7 +2598,7 @@ func (x *DrainResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DrainResponse.ProtoReflect.Descriptor instead.
 func (*DrainResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{34}
+	return file_simnode_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *DrainResponse) GetState() string {
@@ -2554,7 +2626,7 @@ type SetPaceRequest struct {
 
 func (x *SetPaceRequest) Reset() {
 	*x = SetPaceRequest{}
-	mi := &file_simnode_proto_msgTypes[35]
+	mi := &file_simnode_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2566,7 +2638,7 @@ func (x *SetPaceRequest) String() string {
 func (*SetPaceRequest) ProtoMessage() {}
 
 func (x *SetPaceRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[35]
+	mi := &file_simnode_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2579,7 +2651,7 @@ func (x *SetPaceRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetPaceRequest.ProtoReflect.Descriptor instead.
 func (*SetPaceRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{35}
+	return file_simnode_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *SetPaceRequest) GetJob() string {
@@ -2604,7 +2676,7 @@ type SetPaceResponse struct {
 
 func (x *SetPaceResponse) Reset() {
 	*x = SetPaceResponse{}
-	mi := &file_simnode_proto_msgTypes[36]
+	mi := &file_simnode_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2616,7 +2688,7 @@ func (x *SetPaceResponse) String() string {
 func (*SetPaceResponse) ProtoMessage() {}
 
 func (x *SetPaceResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[36]
+	mi := &file_simnode_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2629,7 +2701,7 @@ func (x *SetPaceResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetPaceResponse.ProtoReflect.Descriptor instead.
 func (*SetPaceResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{36}
+	return file_simnode_proto_rawDescGZIP(), []int{37}
 }
 
 type SaveRequest struct {
@@ -2641,7 +2713,7 @@ type SaveRequest struct {
 
 func (x *SaveRequest) Reset() {
 	*x = SaveRequest{}
-	mi := &file_simnode_proto_msgTypes[37]
+	mi := &file_simnode_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2653,7 +2725,7 @@ func (x *SaveRequest) String() string {
 func (*SaveRequest) ProtoMessage() {}
 
 func (x *SaveRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[37]
+	mi := &file_simnode_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2666,7 +2738,7 @@ func (x *SaveRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SaveRequest.ProtoReflect.Descriptor instead.
 func (*SaveRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{37}
+	return file_simnode_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *SaveRequest) GetJob() string {
@@ -2686,7 +2758,7 @@ type SaveResponse struct {
 
 func (x *SaveResponse) Reset() {
 	*x = SaveResponse{}
-	mi := &file_simnode_proto_msgTypes[38]
+	mi := &file_simnode_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2698,7 +2770,7 @@ func (x *SaveResponse) String() string {
 func (*SaveResponse) ProtoMessage() {}
 
 func (x *SaveResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[38]
+	mi := &file_simnode_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2711,7 +2783,7 @@ func (x *SaveResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SaveResponse.ProtoReflect.Descriptor instead.
 func (*SaveResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{38}
+	return file_simnode_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *SaveResponse) GetAfter() uint64 {
@@ -2730,7 +2802,7 @@ type SuspendRequest struct {
 
 func (x *SuspendRequest) Reset() {
 	*x = SuspendRequest{}
-	mi := &file_simnode_proto_msgTypes[39]
+	mi := &file_simnode_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2742,7 +2814,7 @@ func (x *SuspendRequest) String() string {
 func (*SuspendRequest) ProtoMessage() {}
 
 func (x *SuspendRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[39]
+	mi := &file_simnode_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2755,7 +2827,7 @@ func (x *SuspendRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SuspendRequest.ProtoReflect.Descriptor instead.
 func (*SuspendRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{39}
+	return file_simnode_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *SuspendRequest) GetJob() string {
@@ -2773,7 +2845,7 @@ type SuspendResponse struct {
 
 func (x *SuspendResponse) Reset() {
 	*x = SuspendResponse{}
-	mi := &file_simnode_proto_msgTypes[40]
+	mi := &file_simnode_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2785,7 +2857,7 @@ func (x *SuspendResponse) String() string {
 func (*SuspendResponse) ProtoMessage() {}
 
 func (x *SuspendResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[40]
+	mi := &file_simnode_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2798,7 +2870,7 @@ func (x *SuspendResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SuspendResponse.ProtoReflect.Descriptor instead.
 func (*SuspendResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{40}
+	return file_simnode_proto_rawDescGZIP(), []int{41}
 }
 
 type ArchivesRequest struct {
@@ -2809,7 +2881,7 @@ type ArchivesRequest struct {
 
 func (x *ArchivesRequest) Reset() {
 	*x = ArchivesRequest{}
-	mi := &file_simnode_proto_msgTypes[41]
+	mi := &file_simnode_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2821,7 +2893,7 @@ func (x *ArchivesRequest) String() string {
 func (*ArchivesRequest) ProtoMessage() {}
 
 func (x *ArchivesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[41]
+	mi := &file_simnode_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2834,7 +2906,7 @@ func (x *ArchivesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ArchivesRequest.ProtoReflect.Descriptor instead.
 func (*ArchivesRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{41}
+	return file_simnode_proto_rawDescGZIP(), []int{42}
 }
 
 type ArchivesResponse struct {
@@ -2849,7 +2921,7 @@ type ArchivesResponse struct {
 
 func (x *ArchivesResponse) Reset() {
 	*x = ArchivesResponse{}
-	mi := &file_simnode_proto_msgTypes[42]
+	mi := &file_simnode_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2861,7 +2933,7 @@ func (x *ArchivesResponse) String() string {
 func (*ArchivesResponse) ProtoMessage() {}
 
 func (x *ArchivesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[42]
+	mi := &file_simnode_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2874,7 +2946,7 @@ func (x *ArchivesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ArchivesResponse.ProtoReflect.Descriptor instead.
 func (*ArchivesResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{42}
+	return file_simnode_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *ArchivesResponse) GetWhere() string {
@@ -2909,7 +2981,7 @@ type ArchivedRun struct {
 
 func (x *ArchivedRun) Reset() {
 	*x = ArchivedRun{}
-	mi := &file_simnode_proto_msgTypes[43]
+	mi := &file_simnode_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2921,7 +2993,7 @@ func (x *ArchivedRun) String() string {
 func (*ArchivedRun) ProtoMessage() {}
 
 func (x *ArchivedRun) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[43]
+	mi := &file_simnode_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2934,7 +3006,7 @@ func (x *ArchivedRun) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ArchivedRun.ProtoReflect.Descriptor instead.
 func (*ArchivedRun) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{43}
+	return file_simnode_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *ArchivedRun) GetName() string {
@@ -2983,7 +3055,7 @@ type ArchivedCheckpoint struct {
 
 func (x *ArchivedCheckpoint) Reset() {
 	*x = ArchivedCheckpoint{}
-	mi := &file_simnode_proto_msgTypes[44]
+	mi := &file_simnode_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2995,7 +3067,7 @@ func (x *ArchivedCheckpoint) String() string {
 func (*ArchivedCheckpoint) ProtoMessage() {}
 
 func (x *ArchivedCheckpoint) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[44]
+	mi := &file_simnode_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3008,7 +3080,7 @@ func (x *ArchivedCheckpoint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ArchivedCheckpoint.ProtoReflect.Descriptor instead.
 func (*ArchivedCheckpoint) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{44}
+	return file_simnode_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *ArchivedCheckpoint) GetNumber() uint64 {
@@ -3037,7 +3109,7 @@ var File_simnode_proto protoreflect.FileDescriptor
 const file_simnode_proto_rawDesc = "" +
 	"\n" +
 	"\rsimnode.proto\x12\n" +
-	"simnode.v1\"\xdf\x02\n" +
+	"simnode.v1\"\x9c\x03\n" +
 	"\x04Spec\x12\x12\n" +
 	"\x04seed\x18\x01 \x01(\tR\x04seed\x12\x10\n" +
 	"\x03end\x18\x02 \x01(\tR\x03end\x12\x10\n" +
@@ -3052,7 +3124,13 @@ const file_simnode_proto_rawDesc = "" +
 	" \x01(\tR\abalance\x12\x14\n" +
 	"\x05sweep\x18\v \x01(\bR\x05sweep\x12\x1a\n" +
 	"\bpriority\x18\f \x01(\x05R\bpriority\x12\"\n" +
-	"\rtime_limit_ms\x18\r \x01(\x03R\vtimeLimitMs\"\x9f\x01\n" +
+	"\rtime_limit_ms\x18\r \x01(\x03R\vtimeLimitMs\x12;\n" +
+	"\fparticipants\x18\x0e \x03(\v2\x17.simnode.v1.ParticipantR\fparticipants\"Z\n" +
+	"\vParticipant\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\x1d\n" +
+	"\n" +
+	"silence_ns\x18\x02 \x01(\x03R\tsilenceNs\x12\x18\n" +
+	"\arelease\x18\x03 \x01(\bR\arelease\"\x9f\x01\n" +
 	"\vCheckpoints\x12\x19\n" +
 	"\bevery_ms\x18\x01 \x01(\x03R\aeveryMs\x12 \n" +
 	"\fevery_sim_ns\x18\x02 \x01(\x03R\n" +
@@ -3288,110 +3366,112 @@ func file_simnode_proto_rawDescGZIP() []byte {
 }
 
 var file_simnode_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_simnode_proto_msgTypes = make([]protoimpl.MessageInfo, 45)
+var file_simnode_proto_msgTypes = make([]protoimpl.MessageInfo, 46)
 var file_simnode_proto_goTypes = []any{
 	(Phase)(0),                 // 0: simnode.v1.Phase
 	(*Spec)(nil),               // 1: simnode.v1.Spec
-	(*Checkpoints)(nil),        // 2: simnode.v1.Checkpoints
-	(*Job)(nil),                // 3: simnode.v1.Job
-	(*Checkpoint)(nil),         // 4: simnode.v1.Checkpoint
-	(*Progress)(nil),           // 5: simnode.v1.Progress
-	(*SweepProgress)(nil),      // 6: simnode.v1.SweepProgress
-	(*Load)(nil),               // 7: simnode.v1.Load
-	(*RegionLoad)(nil),         // 8: simnode.v1.RegionLoad
-	(*MapChange)(nil),          // 9: simnode.v1.MapChange
-	(*Node)(nil),               // 10: simnode.v1.Node
-	(*StatusRequest)(nil),      // 11: simnode.v1.StatusRequest
-	(*StatusResponse)(nil),     // 12: simnode.v1.StatusResponse
-	(*NodesRequest)(nil),       // 13: simnode.v1.NodesRequest
-	(*NodesResponse)(nil),      // 14: simnode.v1.NodesResponse
-	(*WatchRequest)(nil),       // 15: simnode.v1.WatchRequest
-	(*WatchResponse)(nil),      // 16: simnode.v1.WatchResponse
-	(*LogsRequest)(nil),        // 17: simnode.v1.LogsRequest
-	(*LogsResponse)(nil),       // 18: simnode.v1.LogsResponse
-	(*LogLine)(nil),            // 19: simnode.v1.LogLine
-	(*LogField)(nil),           // 20: simnode.v1.LogField
-	(*ResultsRequest)(nil),     // 21: simnode.v1.ResultsRequest
-	(*ResultsResponse)(nil),    // 22: simnode.v1.ResultsResponse
-	(*FileInfo)(nil),           // 23: simnode.v1.FileInfo
-	(*FileRequest)(nil),        // 24: simnode.v1.FileRequest
-	(*FileResponse)(nil),       // 25: simnode.v1.FileResponse
-	(*SubmitRequest)(nil),      // 26: simnode.v1.SubmitRequest
-	(*SubmitResponse)(nil),     // 27: simnode.v1.SubmitResponse
-	(*PauseRequest)(nil),       // 28: simnode.v1.PauseRequest
-	(*PauseResponse)(nil),      // 29: simnode.v1.PauseResponse
-	(*ResumeRequest)(nil),      // 30: simnode.v1.ResumeRequest
-	(*ResumeResponse)(nil),     // 31: simnode.v1.ResumeResponse
-	(*StopRequest)(nil),        // 32: simnode.v1.StopRequest
-	(*StopResponse)(nil),       // 33: simnode.v1.StopResponse
-	(*DrainRequest)(nil),       // 34: simnode.v1.DrainRequest
-	(*DrainResponse)(nil),      // 35: simnode.v1.DrainResponse
-	(*SetPaceRequest)(nil),     // 36: simnode.v1.SetPaceRequest
-	(*SetPaceResponse)(nil),    // 37: simnode.v1.SetPaceResponse
-	(*SaveRequest)(nil),        // 38: simnode.v1.SaveRequest
-	(*SaveResponse)(nil),       // 39: simnode.v1.SaveResponse
-	(*SuspendRequest)(nil),     // 40: simnode.v1.SuspendRequest
-	(*SuspendResponse)(nil),    // 41: simnode.v1.SuspendResponse
-	(*ArchivesRequest)(nil),    // 42: simnode.v1.ArchivesRequest
-	(*ArchivesResponse)(nil),   // 43: simnode.v1.ArchivesResponse
-	(*ArchivedRun)(nil),        // 44: simnode.v1.ArchivedRun
-	(*ArchivedCheckpoint)(nil), // 45: simnode.v1.ArchivedCheckpoint
+	(*Participant)(nil),        // 2: simnode.v1.Participant
+	(*Checkpoints)(nil),        // 3: simnode.v1.Checkpoints
+	(*Job)(nil),                // 4: simnode.v1.Job
+	(*Checkpoint)(nil),         // 5: simnode.v1.Checkpoint
+	(*Progress)(nil),           // 6: simnode.v1.Progress
+	(*SweepProgress)(nil),      // 7: simnode.v1.SweepProgress
+	(*Load)(nil),               // 8: simnode.v1.Load
+	(*RegionLoad)(nil),         // 9: simnode.v1.RegionLoad
+	(*MapChange)(nil),          // 10: simnode.v1.MapChange
+	(*Node)(nil),               // 11: simnode.v1.Node
+	(*StatusRequest)(nil),      // 12: simnode.v1.StatusRequest
+	(*StatusResponse)(nil),     // 13: simnode.v1.StatusResponse
+	(*NodesRequest)(nil),       // 14: simnode.v1.NodesRequest
+	(*NodesResponse)(nil),      // 15: simnode.v1.NodesResponse
+	(*WatchRequest)(nil),       // 16: simnode.v1.WatchRequest
+	(*WatchResponse)(nil),      // 17: simnode.v1.WatchResponse
+	(*LogsRequest)(nil),        // 18: simnode.v1.LogsRequest
+	(*LogsResponse)(nil),       // 19: simnode.v1.LogsResponse
+	(*LogLine)(nil),            // 20: simnode.v1.LogLine
+	(*LogField)(nil),           // 21: simnode.v1.LogField
+	(*ResultsRequest)(nil),     // 22: simnode.v1.ResultsRequest
+	(*ResultsResponse)(nil),    // 23: simnode.v1.ResultsResponse
+	(*FileInfo)(nil),           // 24: simnode.v1.FileInfo
+	(*FileRequest)(nil),        // 25: simnode.v1.FileRequest
+	(*FileResponse)(nil),       // 26: simnode.v1.FileResponse
+	(*SubmitRequest)(nil),      // 27: simnode.v1.SubmitRequest
+	(*SubmitResponse)(nil),     // 28: simnode.v1.SubmitResponse
+	(*PauseRequest)(nil),       // 29: simnode.v1.PauseRequest
+	(*PauseResponse)(nil),      // 30: simnode.v1.PauseResponse
+	(*ResumeRequest)(nil),      // 31: simnode.v1.ResumeRequest
+	(*ResumeResponse)(nil),     // 32: simnode.v1.ResumeResponse
+	(*StopRequest)(nil),        // 33: simnode.v1.StopRequest
+	(*StopResponse)(nil),       // 34: simnode.v1.StopResponse
+	(*DrainRequest)(nil),       // 35: simnode.v1.DrainRequest
+	(*DrainResponse)(nil),      // 36: simnode.v1.DrainResponse
+	(*SetPaceRequest)(nil),     // 37: simnode.v1.SetPaceRequest
+	(*SetPaceResponse)(nil),    // 38: simnode.v1.SetPaceResponse
+	(*SaveRequest)(nil),        // 39: simnode.v1.SaveRequest
+	(*SaveResponse)(nil),       // 40: simnode.v1.SaveResponse
+	(*SuspendRequest)(nil),     // 41: simnode.v1.SuspendRequest
+	(*SuspendResponse)(nil),    // 42: simnode.v1.SuspendResponse
+	(*ArchivesRequest)(nil),    // 43: simnode.v1.ArchivesRequest
+	(*ArchivesResponse)(nil),   // 44: simnode.v1.ArchivesResponse
+	(*ArchivedRun)(nil),        // 45: simnode.v1.ArchivedRun
+	(*ArchivedCheckpoint)(nil), // 46: simnode.v1.ArchivedCheckpoint
 }
 var file_simnode_proto_depIdxs = []int32{
-	2,  // 0: simnode.v1.Spec.checkpoints:type_name -> simnode.v1.Checkpoints
-	0,  // 1: simnode.v1.Job.phase:type_name -> simnode.v1.Phase
-	1,  // 2: simnode.v1.Job.spec:type_name -> simnode.v1.Spec
-	5,  // 3: simnode.v1.Job.progress:type_name -> simnode.v1.Progress
-	4,  // 4: simnode.v1.Job.checkpoint:type_name -> simnode.v1.Checkpoint
-	0,  // 5: simnode.v1.Progress.phase:type_name -> simnode.v1.Phase
-	7,  // 6: simnode.v1.Progress.load:type_name -> simnode.v1.Load
-	6,  // 7: simnode.v1.Progress.sweep:type_name -> simnode.v1.SweepProgress
-	8,  // 8: simnode.v1.Load.regions:type_name -> simnode.v1.RegionLoad
-	9,  // 9: simnode.v1.Load.last_change:type_name -> simnode.v1.MapChange
-	3,  // 10: simnode.v1.StatusResponse.jobs:type_name -> simnode.v1.Job
-	10, // 11: simnode.v1.NodesResponse.nodes:type_name -> simnode.v1.Node
-	5,  // 12: simnode.v1.WatchResponse.progress:type_name -> simnode.v1.Progress
-	19, // 13: simnode.v1.LogsResponse.lines:type_name -> simnode.v1.LogLine
-	20, // 14: simnode.v1.LogLine.fields:type_name -> simnode.v1.LogField
-	23, // 15: simnode.v1.ResultsResponse.files:type_name -> simnode.v1.FileInfo
-	1,  // 16: simnode.v1.SubmitRequest.spec:type_name -> simnode.v1.Spec
-	44, // 17: simnode.v1.ArchivesResponse.runs:type_name -> simnode.v1.ArchivedRun
-	45, // 18: simnode.v1.ArchivedRun.checkpoints:type_name -> simnode.v1.ArchivedCheckpoint
-	11, // 19: simnode.v1.Cluster.Status:input_type -> simnode.v1.StatusRequest
-	13, // 20: simnode.v1.Cluster.Nodes:input_type -> simnode.v1.NodesRequest
-	15, // 21: simnode.v1.Cluster.Watch:input_type -> simnode.v1.WatchRequest
-	17, // 22: simnode.v1.Cluster.Logs:input_type -> simnode.v1.LogsRequest
-	21, // 23: simnode.v1.Cluster.Results:input_type -> simnode.v1.ResultsRequest
-	24, // 24: simnode.v1.Cluster.File:input_type -> simnode.v1.FileRequest
-	26, // 25: simnode.v1.Cluster.Submit:input_type -> simnode.v1.SubmitRequest
-	28, // 26: simnode.v1.Cluster.Pause:input_type -> simnode.v1.PauseRequest
-	30, // 27: simnode.v1.Cluster.Resume:input_type -> simnode.v1.ResumeRequest
-	32, // 28: simnode.v1.Cluster.Stop:input_type -> simnode.v1.StopRequest
-	36, // 29: simnode.v1.Cluster.SetPace:input_type -> simnode.v1.SetPaceRequest
-	38, // 30: simnode.v1.Cluster.Save:input_type -> simnode.v1.SaveRequest
-	40, // 31: simnode.v1.Cluster.Suspend:input_type -> simnode.v1.SuspendRequest
-	34, // 32: simnode.v1.Cluster.Drain:input_type -> simnode.v1.DrainRequest
-	42, // 33: simnode.v1.Cluster.Archives:input_type -> simnode.v1.ArchivesRequest
-	12, // 34: simnode.v1.Cluster.Status:output_type -> simnode.v1.StatusResponse
-	14, // 35: simnode.v1.Cluster.Nodes:output_type -> simnode.v1.NodesResponse
-	16, // 36: simnode.v1.Cluster.Watch:output_type -> simnode.v1.WatchResponse
-	18, // 37: simnode.v1.Cluster.Logs:output_type -> simnode.v1.LogsResponse
-	22, // 38: simnode.v1.Cluster.Results:output_type -> simnode.v1.ResultsResponse
-	25, // 39: simnode.v1.Cluster.File:output_type -> simnode.v1.FileResponse
-	27, // 40: simnode.v1.Cluster.Submit:output_type -> simnode.v1.SubmitResponse
-	29, // 41: simnode.v1.Cluster.Pause:output_type -> simnode.v1.PauseResponse
-	31, // 42: simnode.v1.Cluster.Resume:output_type -> simnode.v1.ResumeResponse
-	33, // 43: simnode.v1.Cluster.Stop:output_type -> simnode.v1.StopResponse
-	37, // 44: simnode.v1.Cluster.SetPace:output_type -> simnode.v1.SetPaceResponse
-	39, // 45: simnode.v1.Cluster.Save:output_type -> simnode.v1.SaveResponse
-	41, // 46: simnode.v1.Cluster.Suspend:output_type -> simnode.v1.SuspendResponse
-	35, // 47: simnode.v1.Cluster.Drain:output_type -> simnode.v1.DrainResponse
-	43, // 48: simnode.v1.Cluster.Archives:output_type -> simnode.v1.ArchivesResponse
-	34, // [34:49] is the sub-list for method output_type
-	19, // [19:34] is the sub-list for method input_type
-	19, // [19:19] is the sub-list for extension type_name
-	19, // [19:19] is the sub-list for extension extendee
-	0,  // [0:19] is the sub-list for field type_name
+	3,  // 0: simnode.v1.Spec.checkpoints:type_name -> simnode.v1.Checkpoints
+	2,  // 1: simnode.v1.Spec.participants:type_name -> simnode.v1.Participant
+	0,  // 2: simnode.v1.Job.phase:type_name -> simnode.v1.Phase
+	1,  // 3: simnode.v1.Job.spec:type_name -> simnode.v1.Spec
+	6,  // 4: simnode.v1.Job.progress:type_name -> simnode.v1.Progress
+	5,  // 5: simnode.v1.Job.checkpoint:type_name -> simnode.v1.Checkpoint
+	0,  // 6: simnode.v1.Progress.phase:type_name -> simnode.v1.Phase
+	8,  // 7: simnode.v1.Progress.load:type_name -> simnode.v1.Load
+	7,  // 8: simnode.v1.Progress.sweep:type_name -> simnode.v1.SweepProgress
+	9,  // 9: simnode.v1.Load.regions:type_name -> simnode.v1.RegionLoad
+	10, // 10: simnode.v1.Load.last_change:type_name -> simnode.v1.MapChange
+	4,  // 11: simnode.v1.StatusResponse.jobs:type_name -> simnode.v1.Job
+	11, // 12: simnode.v1.NodesResponse.nodes:type_name -> simnode.v1.Node
+	6,  // 13: simnode.v1.WatchResponse.progress:type_name -> simnode.v1.Progress
+	20, // 14: simnode.v1.LogsResponse.lines:type_name -> simnode.v1.LogLine
+	21, // 15: simnode.v1.LogLine.fields:type_name -> simnode.v1.LogField
+	24, // 16: simnode.v1.ResultsResponse.files:type_name -> simnode.v1.FileInfo
+	1,  // 17: simnode.v1.SubmitRequest.spec:type_name -> simnode.v1.Spec
+	45, // 18: simnode.v1.ArchivesResponse.runs:type_name -> simnode.v1.ArchivedRun
+	46, // 19: simnode.v1.ArchivedRun.checkpoints:type_name -> simnode.v1.ArchivedCheckpoint
+	12, // 20: simnode.v1.Cluster.Status:input_type -> simnode.v1.StatusRequest
+	14, // 21: simnode.v1.Cluster.Nodes:input_type -> simnode.v1.NodesRequest
+	16, // 22: simnode.v1.Cluster.Watch:input_type -> simnode.v1.WatchRequest
+	18, // 23: simnode.v1.Cluster.Logs:input_type -> simnode.v1.LogsRequest
+	22, // 24: simnode.v1.Cluster.Results:input_type -> simnode.v1.ResultsRequest
+	25, // 25: simnode.v1.Cluster.File:input_type -> simnode.v1.FileRequest
+	27, // 26: simnode.v1.Cluster.Submit:input_type -> simnode.v1.SubmitRequest
+	29, // 27: simnode.v1.Cluster.Pause:input_type -> simnode.v1.PauseRequest
+	31, // 28: simnode.v1.Cluster.Resume:input_type -> simnode.v1.ResumeRequest
+	33, // 29: simnode.v1.Cluster.Stop:input_type -> simnode.v1.StopRequest
+	37, // 30: simnode.v1.Cluster.SetPace:input_type -> simnode.v1.SetPaceRequest
+	39, // 31: simnode.v1.Cluster.Save:input_type -> simnode.v1.SaveRequest
+	41, // 32: simnode.v1.Cluster.Suspend:input_type -> simnode.v1.SuspendRequest
+	35, // 33: simnode.v1.Cluster.Drain:input_type -> simnode.v1.DrainRequest
+	43, // 34: simnode.v1.Cluster.Archives:input_type -> simnode.v1.ArchivesRequest
+	13, // 35: simnode.v1.Cluster.Status:output_type -> simnode.v1.StatusResponse
+	15, // 36: simnode.v1.Cluster.Nodes:output_type -> simnode.v1.NodesResponse
+	17, // 37: simnode.v1.Cluster.Watch:output_type -> simnode.v1.WatchResponse
+	19, // 38: simnode.v1.Cluster.Logs:output_type -> simnode.v1.LogsResponse
+	23, // 39: simnode.v1.Cluster.Results:output_type -> simnode.v1.ResultsResponse
+	26, // 40: simnode.v1.Cluster.File:output_type -> simnode.v1.FileResponse
+	28, // 41: simnode.v1.Cluster.Submit:output_type -> simnode.v1.SubmitResponse
+	30, // 42: simnode.v1.Cluster.Pause:output_type -> simnode.v1.PauseResponse
+	32, // 43: simnode.v1.Cluster.Resume:output_type -> simnode.v1.ResumeResponse
+	34, // 44: simnode.v1.Cluster.Stop:output_type -> simnode.v1.StopResponse
+	38, // 45: simnode.v1.Cluster.SetPace:output_type -> simnode.v1.SetPaceResponse
+	40, // 46: simnode.v1.Cluster.Save:output_type -> simnode.v1.SaveResponse
+	42, // 47: simnode.v1.Cluster.Suspend:output_type -> simnode.v1.SuspendResponse
+	36, // 48: simnode.v1.Cluster.Drain:output_type -> simnode.v1.DrainResponse
+	44, // 49: simnode.v1.Cluster.Archives:output_type -> simnode.v1.ArchivesResponse
+	35, // [35:50] is the sub-list for method output_type
+	20, // [20:35] is the sub-list for method input_type
+	20, // [20:20] is the sub-list for extension type_name
+	20, // [20:20] is the sub-list for extension extendee
+	0,  // [0:20] is the sub-list for field type_name
 }
 
 func init() { file_simnode_proto_init() }
@@ -3405,7 +3485,7 @@ func file_simnode_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_simnode_proto_rawDesc), len(file_simnode_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   45,
+			NumMessages:   46,
 			NumExtensions: 0,
 			NumServices:   1,
 		},
