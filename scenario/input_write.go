@@ -1,0 +1,174 @@
+package scenario
+
+import (
+	"bytes"
+	"fmt"
+	"io"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/textfile"
+)
+
+// WriteInputs writes inputs of p as a CSV table, which the key inputs of a scenario reads back
+// exactly. Times and durations are in seconds, and numbers in the unit of their field.
+func WriteInputs(w io.Writer, p *sim.Program, inputs []sim.Input) error {
+	table, err := NewInputWriter(w, p)
+	if err != nil {
+		return err
+	}
+	return table.Write(inputs)
+}
+
+// InputWriter writes a table of inputs in parts; see WriteInputs. The rows may be in any order.
+type InputWriter struct {
+	out     io.Writer
+	program *sim.Program
+	// fields holds the headings after sim.InputColumns. Fields of one name share a column.
+	fields []string
+	names  map[sim.EntityID]string
+	buffer []byte
+}
+
+// NewInputWriter writes the header of a table of inputs.
+func NewInputWriter(w io.Writer, p *sim.Program) (*InputWriter, error) {
+	t := &InputWriter{out: w, program: p, names: map[sim.EntityID]string{}}
+	t.buffer = append(t.buffer, strings.Join(sim.InputColumns(), ",")...)
+	for _, info := range p.Inputs {
+		for _, f := range info.Fields {
+			if !slices.Contains(t.fields, f.Name) {
+				t.fields, t.buffer = append(t.fields, f.Name), appendCell(append(t.buffer, ','), f.Name)
+			}
+		}
+	}
+	for name, id := range p.Names {
+		readable := name != "0" && utf8.ValidString(name) && !strings.ContainsAny(name, "\x00\r\ufeff")
+		if other, has := t.names[id]; readable && (!has || name < other) {
+			t.names[id] = name
+		}
+	}
+	t.buffer = append(t.buffer, '\n')
+	return t, t.flush()
+}
+
+// Write adds a row for each input. It keeps nothing back, and hands over only whole rows.
+func (t *InputWriter) Write(inputs []sim.Input) error {
+	const chunk = 1 << 20
+	for i := range inputs {
+		if err := t.row(&inputs[i]); err != nil {
+			return err
+		}
+		if len(t.buffer) >= chunk || i == len(inputs)-1 {
+			if err := t.flush(); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (t *InputWriter) flush() error {
+	_, err := t.out.Write(t.buffer)
+	t.buffer = t.buffer[:0]
+	return err
+}
+
+func (t *InputWriter) row(in *sim.Input) error {
+	info, err := t.program.Input(in.Name)
+	if err != nil {
+		return err
+	}
+	if len(in.Values) != len(info.Fields) {
+		return fmt.Errorf("input %s at %v has %d values for %d fields", in.Name, in.Time, len(in.Values), len(info.Fields))
+	}
+	b := append(appendSeconds(t.buffer, int64(in.Time)), ',')
+	b = append(appendCell(append(t.appendEntity(b, in.Entity), ','), in.Name), ',')
+	if in.Participant != "" {
+		b = appendCell(b, in.Participant)
+	}
+	if b = append(b, ','); in.Sequence != 0 {
+		b = strconv.AppendUint(b, in.Sequence, 10)
+	}
+	for _, name := range t.fields {
+		b = append(b, ',')
+		if i := slices.IndexFunc(info.Fields, func(f sim.InputField) bool { return f.Name == name }); i >= 0 {
+			b = t.appendValue(b, info.Fields[i].Type, in.Values[i])
+		}
+	}
+	t.buffer = append(b, '\n')
+	return nil
+}
+
+func (t *InputWriter) appendValue(b []byte, of sim.InputType, v sim.InputValue) []byte {
+	switch of {
+	case sim.NumberInput:
+		return strconv.AppendFloat(b, v.Number, 'g', -1, 64)
+	case sim.BoolInput:
+		return strconv.AppendBool(b, v.Whole != 0)
+	case sim.TextInput:
+		return appendCell(b, v.Text)
+	case sim.DurationInput:
+		return appendSeconds(b, v.Whole)
+	case sim.EntityInput:
+		return t.appendEntity(b, sim.EntityID(v.Whole))
+	}
+	return strconv.AppendInt(b, v.Whole, 10)
+}
+
+func (t *InputWriter) appendEntity(b []byte, id sim.EntityID) []byte {
+	if name, ok := t.names[id]; ok {
+		return appendCell(b, name)
+	}
+	// A name wins over an ID, so leading zeros tell this ID from a name that is a number.
+	text := strconv.FormatUint(uint64(id), 10)
+	for id != 0 && t.program.Names[text] != 0 {
+		text = "0" + text
+	}
+	return append(b, text...)
+}
+
+// appendSeconds appends a time that is not negative, without rounding.
+func appendSeconds(b []byte, ticks int64) []byte {
+	const second = int64(sim.Second)
+	if b = strconv.AppendInt(b, ticks/second, 10); ticks%second == 0 {
+		return b
+	}
+	point := len(b)
+	b = strconv.AppendInt(b, second+ticks%second, 10)
+	b[point] = '.'
+	return bytes.TrimRight(b, "0")
+}
+
+// appendCell appends text, quoted if necessary. Empty text is quoted, unlike a missing value.
+func appendCell(b []byte, text string) []byte {
+	if needsGuard(text) {
+		text = "'" + text
+	}
+	// The other separators are quoted too, since spreadsheets may be set to split at them.
+	if text != "" && !strings.ContainsAny(text, ",;\t\"\n") && strings.TrimFunc(text, textfile.IsSpace) == text {
+		return append(b, text...)
+	}
+	return append(append(append(b, '"'), strings.ReplaceAll(text, `"`, `""`)...), '"')
+}
+
+// needsGuard reports whether text is written after an apostrophe: if a spreadsheet would evaluate
+// it, or if it looks like such text that has its apostrophe already.
+func needsGuard(text string) bool {
+	text = strings.TrimLeft(strings.TrimLeft(text, "'"), " \t\n")
+	if len(text) < 2 {
+		return false
+	}
+	number, rest := cutNumber(text)
+	return strings.IndexByte("=@+-", text[0]) >= 0 && (number == "" || rest != "")
+}
+
+// unguarded undoes the guard of appendCell.
+func unguarded(text string) string {
+	if needsGuard(text) {
+		return strings.TrimPrefix(text, "'")
+	}
+	return text
+}
