@@ -37,7 +37,7 @@ func (s *State) Apply(cmd Command) (*State, Answered) {
 	}
 	next.Applied++
 	keys := next.Keys[max(0, len(next.Keys)+1-keptKeys):]
-	next.Keys = append(slices.Clip(slices.Clone(keys)), answer)
+	next.Keys = slices.Concat(keys, []Answered{answer})
 	return &next, answer
 }
 
@@ -212,8 +212,8 @@ func (s *State) submit(c *Submit, at int64) (string, error) {
 		ID: fmt.Sprintf("job-%d", s.NextJob), Name: c.Name, User: c.User, Key: c.Key, Bundle: c.Bundle, Spec: c.Spec,
 		MostRegions: c.MostRegions, Pace: c.Pace, Submitted: at, Phase: Initialising,
 	}
-	j.Gate = gate.New(c.Spec.Participants, 0, nil)
 	s.setOrigin(j, c.From)
+	j.Gate = gate.New(c.Spec.Participants, c.From.at(), nil)
 	j.Begun = max(j.Begun, c.After)
 	s.Jobs = append(slices.Clip(s.Jobs), j)
 	return j.ID, nil

@@ -155,7 +155,7 @@ func (r *run) mapPending() bool {
 // advanceCutForBalance brings the next cut forward if the load urgently needs a plan, or if a map
 // was committed too late for its cut.
 func (r *run) advanceCutForBalance() {
-	if (r.mapPending() || r.balance.Urgent()) && !r.withholding && !r.atHold() && !r.stopping && r.failure == nil {
+	if (r.mapPending() || r.balance.Urgent()) && !r.withholding && !r.atHold() && !r.atFence() && !r.stopping && r.failure == nil {
 		r.cutSoon()
 	}
 }

@@ -30,6 +30,7 @@ type toyNode struct {
 	state      *State
 	leads      bool
 	stopped    bool // the process is frozen
+	lags       bool // it receives no entries of the log
 	notes      []Note
 }
 
@@ -280,6 +281,9 @@ func (c *toyCluster) apply(i int) {
 	}
 	n.state = next
 	n.applied++
+	if x := n.exec; x.job != nil {
+		x.fence = next.Job(x.job.ID).Gate.Fence()
+	}
 	c.give(i, Applied{next})
 }
 
@@ -362,7 +366,7 @@ func (c *toyCluster) actions(most int) (list []toyAction) {
 				c.outputs(i, n.coord.StepAll(n.now, ins))
 			}})
 		}
-		if n.applied < len(c.log) {
+		if n.applied < len(c.log) && !n.lags {
 			list = append(list, toyAction{"apply", func() { c.apply(i) }})
 		}
 		if n.exec.canWrite() {

@@ -3,6 +3,7 @@ package control
 import (
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/simnode/simnode/internal/gate"
 	"github.com/simnode/simnode/sim"
@@ -43,8 +44,20 @@ func (r *run) fence() sim.Time { return r.job.Gate.Fence() }
 // atFence reports whether the run has come as far as its participants let it.
 func (r *run) atFence() bool { return r.fence() != sim.Never && r.reached() >= r.fence() }
 
+// heldAtStart reports whether a participant has let no event run yet. Such a run has nothing to
+// save, so it is suspended and handed over without a checkpoint.
+func (r *run) heldAtStart() bool { return r.fence() == 0 }
+
+// awaitedParticipants names the participants for which a run waits. It is empty if there are none.
+func (r *run) awaitedParticipants() string {
+	if r.endingAt == 0 && !r.atFence() {
+		return ""
+	}
+	return strings.TrimPrefix(r.job.Gate.Waiting(r.fence(), r.endingAt > 0), "waiting for ")
+}
+
 // awaitsLeaving reports whether a run that is complete at end must wait for its participants to
-// leave, so that they can read its end.
+// leave, so that they can read its end. It does not keep the nodes for that if it is to give them up.
 func (c *Coordinator) awaitsLeaving(end sim.Time) bool {
 	r := c.run
 	if r.fence() == sim.Never || r.stopping || r.job.Phase == Suspending {

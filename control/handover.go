@@ -118,18 +118,18 @@ func (c *Coordinator) postponeHandover() {
 	h.failures++
 }
 
-// advanceHandover proposes the next epoch once the handover's checkpoint is committed, and reports
-// whether the current epoch is over.
+// advanceHandover proposes the next epoch once the handover's checkpoint is committed or
+// needless, and reports whether the current epoch is over.
 func (c *Coordinator) advanceHandover() bool {
 	r := c.run
 	h := &r.handover
-	if h.stored {
+	if h.stored || h.next == nil && r.handoverDue() && r.heldAtStart() {
 		h.stored = false
 		if h.next = c.planHandover(); h.next == nil {
 			c.postponeHandover()
 			return false
 		}
-		c.note(Info, fmt.Sprintf("handing over at %v: %d regions on %s", h.next.Restore.At, len(h.next.Owner), strings.Join(h.next.Members, ", ")), "job", r.job.ID)
+		c.note(Info, fmt.Sprintf("handing over at %v: %d regions on %s", max(r.lastCheckpointTime(), 0), len(h.next.Owner), strings.Join(h.next.Members, ", ")), "job", r.job.ID)
 	}
 	if h.next != nil {
 		c.propose(fmt.Sprintf("hand-over/%s/%d", r.job.ID, r.job.Epoch), Command{Recover: h.next})
@@ -152,6 +152,9 @@ func (c *Coordinator) planHandover() *Recover {
 		return nil
 	}
 	from := r.job.Newest()
+	if from == nil {
+		return nextEpoch(r.job, able, nil, nil, r.job.regionsFor)
+	}
 	restore, missing := sourcesOf(r.job, from, able, nil, holderWait{})
 	if missing != nil {
 		return nil

@@ -107,8 +107,8 @@ func (c *Coordinator) Position() Position {
 	p := Position{Job: r.job.ID, Epoch: r.job.Epoch, Now: min(r.reached(), r.shape.End), Cut: r.cut, Cutting: r.step == stepCutting}
 	if p.Ending = r.endingAt > 0; p.Ending {
 		p.Now = r.endingAt
-	} else if r.job.Gate != nil {
-		p.Now = min(p.Now, r.cap) // the floor may lie beyond a time at which the run stops
+	} else if r.job.Gate != nil && r.stopAsked() {
+		p.Now = min(p.Now, r.stopAt) // the floor may lie beyond the time at which the run stops
 	}
 	p.Steered = c.hold.Job == r.job.ID
 	p.Held = p.Steered && !c.hold.fresh && r.atHold() && r.solver.Drained() && r.failure == nil

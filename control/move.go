@@ -119,7 +119,7 @@ func movable(j *Job, c *Move) bool {
 	case Suspending:
 		return j.Phase == Running || j.Phase == Paused || j.Phase == Suspending && j.Cause == Outranked
 	case Suspended:
-		return j.Phase == Suspending && (j.Spec.Sweep || c.Epoch != 0 && c.Epoch == j.Epoch && len(j.Checkpoints) > 0)
+		return j.Phase == Suspending && (j.Spec.Sweep || c.Epoch != 0 && c.Epoch == j.Epoch && (len(j.Checkpoints) > 0 || j.Gate != nil))
 	}
 	return false
 }

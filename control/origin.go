@@ -3,6 +3,8 @@ package control
 import (
 	"fmt"
 	"slices"
+
+	"github.com/simnode/simnode/sim"
 )
 
 // Origin is the checkpoint of an archived run that a job resumes from.
@@ -27,6 +29,14 @@ func NewOrigin(run string, c Checkpoint) *Origin {
 	}
 	c.Epoch = max(c.Epoch, 1) // a run in one process has no epoch
 	return &Origin{Run: run, Checkpoint: c}
+}
+
+// at returns the time at which a job with this origin starts.
+func (o *Origin) at() sim.Time {
+	if o == nil {
+		return 0
+	}
+	return o.Checkpoint.At
 }
 
 func (o *Origin) check() error {

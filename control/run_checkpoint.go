@@ -90,7 +90,7 @@ func (r *run) nextCheckpointTime(t sim.Time) sim.Time {
 func (c *Coordinator) scheduleCheckpoint(floor sim.Time) {
 	r := c.run
 	s, spec := &r.checkpoints, &r.job.Spec.Checkpoints
-	if r.stopping || r.failure != nil || s.open != nil || r.job.Phase == Initialising || floor >= r.shape.End {
+	if r.stopping || r.failure != nil || s.open != nil || r.job.Phase == Initialising || floor >= r.shape.End || r.heldAtStart() {
 		s.due = false
 		return
 	}
@@ -262,11 +262,11 @@ func (c *Coordinator) inheritCheckpoint() {
 	}
 }
 
-// suspended reports whether the job is suspending and its final checkpoint is committed. If so, it
-// also proposes the phase Suspended.
+// suspended reports whether the job is suspending and its final checkpoint is committed or
+// needless. If so, it also proposes the phase Suspended.
 func (c *Coordinator) suspended() bool {
 	r := c.run
-	if r.job.Phase != Suspending || r.checkpoints.final == 0 {
+	if r.job.Phase != Suspending || r.checkpoints.final == 0 && !r.heldAtStart() {
 		return false
 	}
 	c.propose(fmt.Sprintf("suspended/%s/%d", r.job.ID, r.job.Epoch), Command{Move: &Move{Job: r.job.ID, To: Suspended, Epoch: r.job.Epoch}})

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/simnode/simnode/internal/gate"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -28,6 +29,8 @@ import (
 //	> pause; resume; halt    requests of a user
 //	> beat 300ms             advance the clocks without performing any action
 //	> save; suspend; revive; full a; wipe a
+//	> allow p 10; leave p    changes of a participant, after "submit participant=p"
+//	> lag a; no-lag a        a receives no entries of the log
 //	> backlog a; no-backlog a; jobs; status a; counts a
 func TestScripts(t *testing.T) {
 	files, err := filepath.Glob("testdata/*.txt")
@@ -109,6 +112,10 @@ func (s *script) do(words []string) error {
 		spec := Spec{}
 		for _, w := range words[1:] {
 			key, value, _ := strings.Cut(w, "=")
+			if key == "participant" {
+				spec.Participants = append(spec.Participants, gate.Terms{Name: value})
+				continue
+			}
 			n, err := strconv.Atoi(value)
 			if err != nil {
 				return err
@@ -181,6 +188,10 @@ func (s *script) do(words []string) error {
 	case "save":
 		s.users++
 		s.c.commit(Command{Key: fmt.Sprint("user", s.users), Save: &Save{Job: s.c.job().ID}})
+	case "allow", "leave":
+		return s.take(words)
+	case "lag", "no-lag":
+		s.c.nodes[node(1)].lags = words[0] == "lag"
 	case "full":
 		s.c.nodes[node(1)].exec.failSave = true
 	case "wipe":
@@ -215,6 +226,9 @@ func (s *script) do(words []string) error {
 		if k.Leading {
 			s.say("coordinator: term %d, floor %v, cap %v, limit %v, waits for %s", k.Term, k.Floor, k.Cap, k.Limit, k.Awaited)
 		}
+		if at := n.coord.Position(); at.Ending {
+			s.say("complete at %v", at.Now)
+		}
 		if k.Unsaved != "" {
 			s.say("unsaved: %s", k.Unsaved)
 		}
@@ -225,6 +239,21 @@ func (s *script) do(words []string) error {
 	default:
 		return fmt.Errorf("unknown")
 	}
+	return nil
+}
+
+// take commits a participant's change.
+func (s *script) take(words []string) error {
+	change := gate.Change{Participant: words[1], Gone: "it has left"}
+	if words[0] == "allow" {
+		bound, err := strconv.Atoi(words[2])
+		if err != nil {
+			return err
+		}
+		change.Bound, change.Gone = sim.Time(bound), ""
+	}
+	s.users++
+	s.c.commit(Command{Key: fmt.Sprint("user", s.users), Take: &Take{s.c.job().ID, change}})
 	return nil
 }
 

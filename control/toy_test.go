@@ -210,6 +210,8 @@ type toyExecutor struct {
 	stop     bool
 	failure  *Failure
 	backlog  bool
+	// fence is that of the node's own copy of the state. The model takes no inputs.
+	fence    sim.Time
 	finished *toyOutcome
 
 	// The recorder's state.
@@ -284,7 +286,7 @@ type toyFloor struct {
 
 func (x *toyExecutor) Prepare(job *Job, me int) {
 	*x = toyExecutor{model: x.model, input: x.input, wrong: x.wrong, refuse: x.refuse, elsewhere: x.elsewhere, prepares: x.prepares + 1, disks: x.disks, self: x.self, committed: x.committed, early: x.early}
-	x.job, x.me, x.epoch = job, me, job.Epoch
+	x.job, x.me, x.epoch, x.fence = job, me, job.Epoch, job.Gate.Fence()
 	x.model.regions = len(job.Owner)
 	n := len(job.Members)
 	x.ents, x.regions = x.model.fresh(), make([]*toyRegion, len(job.Owner))
@@ -308,7 +310,7 @@ func (x *toyExecutor) Prepare(job *Job, me int) {
 		}
 	}
 	for _, r := range x.own() {
-		r.next = toyFirst(r.queue)
+		r.next = min(toyFirst(r.queue), x.fence)
 	}
 	x.input(Prepared{Epoch: x.epoch, Err: x.refuse, Elsewhere: x.elsewhere})
 }
@@ -540,7 +542,7 @@ func (x *toyExecutor) endRestore() {
 	}
 	x.restored = true
 	for _, r := range x.own() {
-		r.next, r.now = toyFirst(r.queue), x.cutAt-1
+		r.next, r.now = min(toyFirst(r.queue), x.fence), x.cutAt-1
 	}
 	x.floor = x.cutAt
 	x.input(RestoreEnded{Epoch: x.epoch})
@@ -561,19 +563,19 @@ func (x *toyExecutor) runnable() (list []*toyRegion) {
 		return nil
 	}
 	for _, r := range x.own() {
-		if !r.busy && min(toyFirst(r.queue), toyFirst(r.inbox)) < x.stopAt(r) {
+		if !r.busy && min(toyFirst(r.queue), toyFirst(r.inbox), r.next) < x.stopAt(r) {
 			list = append(list, r)
 		}
 	}
 	return list
 }
 
-// stopAt returns the bound of a region, capped by any failure.
+// stopAt returns the bound of a region, capped by the fence and any failure.
 func (x *toyExecutor) stopAt(r *toyRegion) sim.Time {
 	if x.failure != nil {
-		return min(r.bound, x.failure.Time.Add(1))
+		return min(r.bound, x.fence, x.failure.Time.Add(1))
 	}
-	return r.bound
+	return min(r.bound, x.fence)
 }
 
 // startSlice starts a time slice of up to most events. The events that it sends become visible when
@@ -629,7 +631,7 @@ func (x *toyExecutor) endSlice(r *toyRegion) {
 		x.outgoing[x.job.Owner[j]] = append(x.outgoing[x.job.Owner[j]], e)
 	}
 	r.out = nil
-	r.next = min(toyFirst(r.queue), toyFirst(r.inbox))
+	r.next = min(toyFirst(r.queue), toyFirst(r.inbox), x.fence)
 	if r.failure != nil && r.next > r.failure.Time {
 		r.next = max(r.next, r.failure.Time.Add(1))
 	}
@@ -802,7 +804,7 @@ func (x *toyExecutor) EndCut() ([]sim.Time, error) {
 	x.cutting = false
 	var list []sim.Time
 	for _, r := range x.own() {
-		r.next = toyFirst(r.queue)
+		r.next = min(toyFirst(r.queue), x.fence)
 		r.dirty = false
 		list = append(list, r.next)
 	}

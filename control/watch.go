@@ -90,7 +90,10 @@ func (m *member) lastMessage() string {
 // Config.SilentAfter although the run is not being held back.
 func (c *Coordinator) watchFloor() {
 	r := c.run
-	if r.step != stepRunning || r.withholding || r.atHold() || r.atFence() || r.endingAt > 0 || r.floorWarned || c.clock.now-r.floorSince < 5*c.cfg.SilentAfter {
+	if r.step == stepRunning && r.awaitedParticipants() != "" {
+		r.floorSince = c.clock.now // the wait for a participant is no fault of the regions
+	}
+	if r.step != stepRunning || r.withholding || r.atHold() || r.floorWarned || c.clock.now-r.floorSince < 5*c.cfg.SilentAfter {
 		return
 	}
 	r.floorWarned = true
@@ -106,8 +109,8 @@ func (c *Coordinator) watchFloor() {
 	c.note(Warn, fmt.Sprintf("no region has passed %v for %v", r.floor, (c.clock.now-r.floorSince).Round(100*time.Millisecond)), fields...)
 }
 
-// watchStep warns once if the job has waited a long time for the same answers, or for a backlog to
-// clear. It ignores pauses, and leaves the wait for reports to watchFloor.
+// watchStep warns once if the job has waited a long time for the same answers, for a backlog to
+// clear, or for participants. It ignores pauses, and leaves the wait for reports to watchFloor.
 func (c *Coordinator) watchStep() {
 	r := c.run
 	at := string(r.step)
@@ -115,6 +118,8 @@ func (c *Coordinator) watchStep() {
 		at = ""
 		if r.withholding && r.job.Phase != Paused {
 			at = "backlog"
+		} else if who := r.awaitedParticipants(); who != "" && !r.withholding {
+			at = fmt.Sprint(who, r.fence())
 		}
 	}
 	if at != r.waiting {
@@ -139,6 +144,9 @@ func (c *Coordinator) awaited() string {
 	case stepRunning:
 		if r.withholding || r.atHold() {
 			return r.withholdReason()
+		}
+		if participants := r.awaitedParticipants(); participants != "" {
+			return participants
 		}
 		who = r.floorHolders()
 	case stepRecovering:
