@@ -215,6 +215,11 @@ func (s *State) submit(c *Submit, at int64) (string, error) {
 	s.setOrigin(j, c.From)
 	j.Gate = gate.New(c.Spec.Participants, c.From.at(), nil)
 	j.Begun = max(j.Begun, c.After)
+	if c.Gate != "" {
+		if err := s.seedGate(j, c.Gate); err != nil {
+			return "", err
+		}
+	}
 	s.Jobs = append(slices.Clip(s.Jobs), j)
 	return j.ID, nil
 }
@@ -242,6 +247,7 @@ func (s *State) put(j *Job) {
 		return
 	}
 	j.Rows = nil
+	s.dropGates()
 	if !s.needed(j.Bundle) {
 		s.dropBundle(j.Bundle)
 	}

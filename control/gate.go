@@ -34,6 +34,11 @@ func (s *State) take(c *Take) error {
 	if j.Gate, err = j.Gate.Apply(c.Change); err != nil {
 		return err
 	}
+	if len(c.Change.Inputs) > 0 {
+		if err := s.roomFor(j); err != nil {
+			return err
+		}
+	}
 	s.put(j)
 	return nil
 }

@@ -22,6 +22,9 @@ const (
 	// LeftPaused is the cause of the suspension of a paused job for Job.By. The job stays suspended
 	// until a user resumes it.
 	LeftPaused Cause = "left paused"
+	// ParticipantLost is the cause of a stop for a participant that is lost. Job.By says what has
+	// happened.
+	ParticipantLost Cause = "participant lost"
 )
 
 // Explanation says who or what has stopped the job, or why the coordinator has suspended it. It is
@@ -32,6 +35,8 @@ func (j *Job) Explanation() string {
 		return "stopped by " + cmp.Or(j.By, "a user")
 	case OutOfTime:
 		return fmt.Sprintf("stopped by its time limit of %v", sim.Duration(millis(j.Spec.TimeLimit)))
+	case ParticipantLost:
+		return "stopped because " + j.By
 	case Outranked:
 		return fmt.Sprintf("making way for %s, which has a higher priority", j.By)
 	case LeftPaused:
@@ -43,6 +48,8 @@ func (j *Job) Explanation() string {
 func (c *Move) check() error {
 	switch {
 	case c.Cause == "":
+	case c.To == Stopping && c.Cause == ParticipantLost:
+		return errors.Join(checkText("job", c.Job, 1, 64), checkText("reason", c.By, 1, 1024))
 	case c.To == Stopping && (c.Cause == Requested || c.Cause == OutOfTime):
 	case c.To == Suspending && (c.Cause == Outranked || c.Cause == LeftPaused):
 	default:
@@ -104,7 +111,7 @@ func (s *State) stop(j *Job, c *Move) {
 func movable(j *Job, c *Move) bool {
 	// The coordinator's decision holds only for what it saw of the job.
 	switch {
-	case c.Cause == OutOfTime && !j.Active(),
+	case (c.Cause == OutOfTime || c.Cause == ParticipantLost) && !j.Active(),
 		c.Cause == Outranked && !(j.Active() && j.Phase == Running),
 		c.Cause == LeftPaused && !(j.Active() && j.Phase == Paused):
 		return false

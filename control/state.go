@@ -129,6 +129,9 @@ type (
 		After uint64 `json:"after,omitempty"`
 		// User is who submits the job, or empty.
 		User string `json:"user,omitempty"`
+		// Gate, unless empty, is the hash of a bundle with the packed gate of the run that the job
+		// resumes. It may be too large for a command.
+		Gate string `json:"gate,omitempty"`
 	}
 	// Start gives an initialising job its first epoch, members and region owners. Restore is the
 	// checkpoint that it resumes from, if any.

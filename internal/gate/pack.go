@@ -1,0 +1,31 @@
+package gate
+
+import (
+	"bytes"
+	"compress/gzip"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+)
+
+// Pack returns the state in a compact form, for a job that resumes a run.
+func (s *State) Pack() ([]byte, error) {
+	var b bytes.Buffer
+	w := gzip.NewWriter(&b)
+	err := errors.Join(json.NewEncoder(w).Encode(s), w.Close())
+	return b.Bytes(), err
+}
+
+// Unpack is the reverse of Pack.
+func Unpack(data []byte) (*State, error) {
+	s := new(State)
+	r, err := gzip.NewReader(bytes.NewReader(data))
+	if err == nil {
+		err = json.NewDecoder(io.LimitReader(r, 2*MaxJournal)).Decode(s)
+	}
+	if err = errors.Join(err, s.Check()); err != nil {
+		return nil, fmt.Errorf("the state of the participants cannot be read: %w", err)
+	}
+	return s, nil
+}
