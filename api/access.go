@@ -68,7 +68,7 @@ func rules() map[string]Role {
 // which is treated as not found.
 func requiredRole(rules map[string]Role, path string) (Role, bool) {
 	switch {
-	case isViewControl(path), isJobCall(path, exchangeCall):
+	case isViewControl(path), isJobCall(path, exchangeCall), isJobCall(path, relayCall):
 		return Operate, true
 	case strings.HasPrefix(path, pathJobs):
 		path = pathJobs

@@ -122,7 +122,7 @@ func NewClient(o ClientOptions) (*Client, error) {
 	dial := &net.Dialer{Timeout: 5 * time.Second}
 	c := &Client{options: o, http: &http.Client{
 		Transport: clearText{&http.Transport{DialContext: dial.DialContext, TLSClientConfig: o.TLS, TLSHandshakeTimeout: 5 * time.Second,
-			ForceAttemptHTTP2: true, IdleConnTimeout: 30 * time.Second}},
+			ForceAttemptHTTP2: true, IdleConnTimeout: 30 * time.Second, MaxIdleConnsPerHost: 16}},
 		// A redirect would carry the token elsewhere.
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}}

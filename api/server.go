@@ -163,6 +163,7 @@ func (s *Server) routes() *http.ServeMux {
 		})))
 	mux.HandleFunc("GET "+pathJobs+"{job}/files/{name}", s.download)
 	mux.HandleFunc("POST "+pathJobs+"{job}"+exchangeCall, s.exchange)
+	mux.HandleFunc("POST "+pathJobs+"{job}"+relayCall, s.relay)
 	s.viewRoutes(mux)
 	return mux
 }
@@ -172,7 +173,7 @@ func bodyLimit(path string) int64 {
 	switch {
 	case path == simnodev1connect.ClusterSubmitProcedure:
 		return maxSubmitBody
-	case isJobCall(path, exchangeCall):
+	case isJobCall(path, exchangeCall), isJobCall(path, relayCall):
 		return maxExchangeBody
 	}
 	return maxBody

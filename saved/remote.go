@@ -78,6 +78,8 @@ type Brief struct {
 	Paused bool
 	// Note and Repeats are the values for the summary.Run fields of the same names.
 	Note, Repeats string
+	// Gate is the packed state of the run's participants, or empty if it has none.
+	Gate string
 }
 
 // Service lets other processes on this machine use a Writer.

@@ -63,19 +63,29 @@ func (b backend) Submit(ctx context.Context, s api.Submission) (string, error) {
 			job.Pace = standstill
 		}
 	}
-	id, err := b.enqueue(ctx, job, s.Bundle)
+	bundles := [][]byte{s.Bundle}
+	if packed, err := b.startingGate(ctx, from, s.Spec.Participants); err != nil {
+		return "", err
+	} else if len(packed) > 0 {
+		job.Gate, bundles = stored.Hash(packed), append(bundles, packed)
+	}
+	id, err := b.enqueue(ctx, job, bundles...)
 	if err == nil && job.Pace == standstill {
 		b.group.Go(func() { b.pauseAtStart(id, pace) })
 	}
 	return id, err
 }
 
-// enqueue appends a job and its bundle to the Raft log, and returns the job's ID.
-func (b backend) enqueue(ctx context.Context, job *control.Submit, bundle []byte) (string, error) {
-	job.Bundle, job.User = stored.Hash(bundle), api.Caller(ctx)
-	if b.bundle(job.Bundle) == nil {
-		if err := b.upload(ctx, job.Bundle, bundle); err != nil {
-			return "", err
+// enqueue appends a job and its bundles to the Raft log, and returns the job's ID. The first bundle
+// is the scenario, and the second, if any, that of job.Gate.
+func (b backend) enqueue(ctx context.Context, job *control.Submit, bundles ...[]byte) (string, error) {
+	job.Bundle, job.User = stored.Hash(bundles[0]), api.Caller(ctx)
+	hashes := []string{job.Bundle, job.Gate}
+	for i, data := range bundles {
+		if b.bundle(hashes[i]) == nil {
+			if err := b.upload(ctx, hashes[i], data); err != nil {
+				return "", err
+			}
 		}
 	}
 	submit := control.Command{Submit: job}
@@ -86,8 +96,10 @@ func (b backend) enqueue(ctx context.Context, job *control.Submit, bundle []byte
 		}
 		// Since enqueue found or uploaded the bundle, the replicated state has dropped it along
 		// with the last job that used it.
-		if err := b.upload(ctx, job.Bundle, bundle); err != nil {
-			return "", err
+		for i, data := range bundles {
+			if err := b.upload(ctx, hashes[i], data); err != nil {
+				return "", err
+			}
 		}
 		answer, err = b.commitCommand(ctx, submit)
 	}
@@ -489,6 +501,10 @@ func (n *Node) serve(ctx context.Context, q *request) (*response, error) {
 		return n.serveView(ctx, q.Job, q.Call)
 	case askSteer:
 		return n.serveSteer(ctx, q.Job, q.To)
+	case askExchange, askRelay:
+		return n.serveGate(ctx, q)
+	case askRows:
+		return n.exec.rows(ctx, q)
 	case askLook:
 		return n.exec.look(ctx, q)
 	case askGlance:

@@ -143,6 +143,9 @@ func (b backend) origin(ctx context.Context, s *api.Submission) (from *control.O
 	s.Spec.Seed, s.Spec.End, s.Spec.Set, s.Spec.Record = settings.Seed, settings.End, settings.Set, settings.Record
 	s.Spec.Pace = cmp.Or(s.Spec.Pace, settings.Pace)
 	s.Spec.Balance = cmp.Or(s.Spec.Balance, settings.Balance)
+	if s.Spec.Participants, err = resumedTerms(name, settings.Participants, s.Spec.Participants); err != nil {
+		return nil, nil, "", err
+	}
 	start, err := saved.Logged(c.Manifest)
 	if err != nil {
 		return nil, nil, "", api.Errorf(api.Conflict, "checkpoint %d of archived run %s: %v", c.Manifest.Number, name, err)

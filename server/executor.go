@@ -91,6 +91,7 @@ type executor struct {
 	backlog bool
 	// resigned is the reason why this node can no longer work, or nil while it can.
 	resigned atomic.Pointer[string]
+	journals journals
 }
 
 var _ control.Executor = (*executor)(nil)
@@ -184,6 +185,11 @@ func (e *executor) prepare(s *task, data []byte) error {
 	sample, err := e.spotCheck(s)
 	if err != nil {
 		return err
+	}
+	if p := s.plan.Program; s.job.Gate != nil {
+		if p.Journal, err = e.journals.open(s.ctx, s.job.ID, e.job, p.Journal); err != nil {
+			return err
+		}
 	}
 	program, run := s.plan.Program, s.plan.Saved(saved.PolicyOf(spec.Checkpoints))
 	s.run, run.Sample = &run, sample

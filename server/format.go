@@ -20,6 +20,7 @@ func dataFormat() stored.Format[string] {
 		func(string) error { return nil }, // in version 2 the log can hold sweeps
 		func(string) error { return nil }, // in version 3 it can hold the hop of a job
 		func(string) error { return nil }, // in version 4 it can hold the order of the queue
+		func(string) error { return nil }, // in version 5 it can hold participants
 	}}
 }
 

@@ -65,6 +65,8 @@ type loop struct {
 	samples    sampler
 
 	published atomic.Pointer[loopStatus]
+	// observer, unless nil, is given the coordinator's position after every turn.
+	observer atomic.Pointer[latest[control.Position]]
 }
 
 // loopStatus is a snapshot of the loop's state for other goroutines.
@@ -230,7 +232,12 @@ func (l *loop) take() bool {
 	return !l.taken.Empty()
 }
 
-func (l *loop) turn() { l.core.Turn(time.Since(l.start), &l.taken) }
+func (l *loop) turn() {
+	l.core.Turn(time.Since(l.start), &l.taken)
+	if o := l.observer.Load(); o != nil {
+		o.set(l.coord.Position())
+	}
+}
 
 // Propose implements nodeloop.Host.
 func (l *loop) Propose(c control.Command) { l.propose(c) }

@@ -27,7 +27,7 @@ import (
 )
 
 // Protocol is the version of the protocol between nodes. Nodes with another version are refused.
-const Protocol = 8
+const Protocol = 9
 
 // Node is a node of a cluster. Its methods may be called from any goroutine.
 type Node struct {
@@ -55,6 +55,7 @@ type Node struct {
 	sweeper        *sweeper
 	currentWorkers currentWorkers
 	views          views
+	gates          gates
 	bundles        bundles
 	// adopting is held while results are copied from another node.
 	adopting sync.Mutex
@@ -128,6 +129,7 @@ func (n *Node) startComponents(ctx context.Context) error {
 	// process matches no request.
 	n.peers.last = uint64(time.Now().UnixNano())
 	n.progressSource, n.sweeper, n.views.node = &progressSource{Node: n}, newSweeper(n), n
+	n.gates.node = n
 	n.exec = &executor{executorHost: executorHost{
 		models: c.Models, frames: &n.frames, self: c.Name, workers: c.Workers, capacity: max(c.Capacity, 0), workersAt: n.nodes.workers, store: n.store, log: n.log,
 		input:   func(in control.Input) { n.loop.put(in) },
@@ -160,7 +162,9 @@ func (n *Node) startComponents(ctx context.Context) error {
 	n.loop.propose = n.commandQueue.put
 	n.machine = newMachine(func(s *control.State) {
 		n.exec.followPhase(s)
+		n.exec.journals.update(s)
 		n.loop.put(control.Applied{State: s})
+		n.gates.follow()
 		n.bundles.remember(s)
 	})
 	n.exec.bundle = n.bundle
@@ -300,6 +304,7 @@ func (n *Node) lead(term uint64) {
 	n.loop.put(control.Lead{Term: term})
 	n.sweeper.beginTerm()
 	n.views.lead(true)
+	n.gates.lead(true)
 	n.log.Info("this node is the coordinator", "term", term)
 	if s := n.machine.state.Load(); s.Cluster != n.config.Cluster || s.ID == "" {
 		id := strings.ToLower(rand.Text()[:8])
@@ -311,6 +316,7 @@ func (n *Node) follow() {
 	n.loop.put(control.Follow{})
 	n.sweeper.endTerm()
 	n.views.lead(false)
+	n.gates.lead(false)
 }
 
 func (n *Node) members(nodes []control.Node) {
@@ -529,6 +535,7 @@ func (n *Node) stopComponents(ctx context.Context) error {
 	go func() {
 		n.group.Wait()
 		n.views.wait()
+		n.gates.wait()
 		n.peers.wait()
 		n.currentWorkers.group.Wait()
 		close(done)

@@ -13,8 +13,11 @@ import (
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/cluster/link"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/gate"
+	"github.com/simnode/simnode/internal/gatekeeper"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/nodeloop"
+	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/sweep"
@@ -23,7 +26,7 @@ import (
 
 // Limits of requests between nodes. Sizes are in bytes.
 const (
-	maxRequestBytes  = 64 << 10
+	maxRequestBytes  = 2 << 20
 	maxResponseBytes = 48 << 20
 	// maxServed is the number of requests, other than view calls, that a node serves at once.
 	// Further ones are dropped.
@@ -33,6 +36,10 @@ const (
 	// maxCalls is the number of view calls that a node serves at once. Further ones get an error.
 	// View calls do not count towards maxServed, because they may wait for a replay.
 	maxCalls = 64
+	// maxGateCalls is maxCalls for the calls of participants. Each participant may be waiting in one.
+	maxGateCalls = 2 * gate.MaxParticipants
+	// gateCallTimeout replaces requestTimeout for them.
+	gateCallTimeout = 20 * time.Second
 	// viewCallTimeout replaces requestTimeout for view calls.
 	viewCallTimeout = time.Hour
 	// maxLinesPerResponse is the maximum number of log lines in one response.
@@ -57,7 +64,10 @@ const (
 	askGlance   = "glance"
 	askPart     = "part"
 	askChunks   = "chunks"
-	// askCancel cancels the askView request with the same ID. It has no response.
+	askExchange = "exchange"
+	askRelay    = "relay"
+	askRows     = "rows"
+	// askCancel cancels the call with the same ID. It has no response.
 	askCancel = "cancel"
 )
 
@@ -99,12 +109,22 @@ type request struct {
 	Part int `json:"part,omitempty"`
 	// Region is the region whose chunks askChunks reads from checkpoint part Part.
 	Region int `json:"region,omitempty"`
+	// Exchange is the request of a participant.
+	Exchange *participant.Request `json:"exchange,omitempty"`
+	// Gate is a call of the job's gate, or the rows to ask the recorder for.
+	Gate *gatekeeper.Call `json:"gate,omitempty"`
 }
+
+// isCall reports whether the request may wait for long, and so can be cancelled.
+func (q *request) isCall() bool { return q.Ask == askView || q.Ask == askExchange || q.Ask == askRelay }
 
 // timeout returns the timeout of the request.
 func (q *request) timeout() time.Duration {
-	if q.Ask == askView {
+	switch {
+	case q.Ask == askView:
 		return viewCallTimeout
+	case q.isCall():
+		return gateCallTimeout
 	}
 	return requestTimeout
 }
@@ -143,6 +163,10 @@ type response struct {
 	Chunks []node.ImageChunk `json:"chunks,omitempty"`
 	// More is set if further chunks follow.
 	More bool `json:"more,omitempty"`
+	// Reply answers a participant, unless NotRunning says why it has to wait.
+	Reply      *participant.Reply `json:"reply,omitempty"`
+	NotRunning string             `json:"not_running,omitempty"`
+	Gate       gatekeeper.Answer  `json:"gate,omitzero"`
 }
 
 // progress is the progress of a job as its coordinator sees it.
@@ -173,8 +197,9 @@ type peers struct {
 	mu    sync.Mutex
 	last  uint64
 	asked map[uint64]asked
-	// calls holds the cancel functions of the askView requests being served.
-	calls map[callID]context.CancelFunc
+	// calls holds the cancel functions of the calls being served, of which viewCalls are askView.
+	calls     map[callID]context.CancelFunc
+	viewCalls int
 }
 
 type callID struct {
@@ -219,8 +244,8 @@ func (p *peers) ask(ctx context.Context, node string, q request) (*response, err
 	case <-p.ctx.Done():
 		return nil, api.Errorf(api.Unavailable, "this node is shutting down; try another node")
 	case <-ctx.Done():
-		if q.Ask == askView {
-			// The error is ignored: if the cancellation cannot be sent, as on a full link, the view
+		if q.isCall() {
+			// The error is ignored: if the cancellation cannot be sent, as on a full link, the
 			// call runs to its end and its answer is dropped.
 			_ = p.send(ctx, node, nodeloop.KindQuestion, &request{ID: q.ID, Ask: askCancel})
 		}
@@ -264,7 +289,7 @@ func (p *peers) receive(from string, kind byte, data []byte) error {
 	if err := json.Unmarshal(data, q); err != nil {
 		return fmt.Errorf("malformed request: %w", err)
 	}
-	if q.Ask == askView || q.Ask == askCancel {
+	if q.isCall() || q.Ask == askCancel {
 		return p.receiveCall(from, q)
 	}
 	select {
@@ -279,28 +304,32 @@ func (p *peers) receive(from string, kind byte, data []byte) error {
 	return nil
 }
 
-// receiveCall starts or cancels a view call. View calls take none of p.slots, because they would
+// receiveCall starts or cancels a call. Calls take none of p.slots, because they would
 // keep other requests out for a long time.
 func (p *peers) receiveCall(from string, q *request) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	id := callID{from, q.ID}
+	id, views := callID{from, q.ID}, 0
+	if q.Ask == askView {
+		views = 1
+	}
 	switch cancel := p.calls[id]; {
 	case q.Ask == askCancel && cancel != nil:
 		cancel()
 	case q.Ask == askCancel || cancel != nil:
-	case len(p.calls) == maxCalls:
-		busy := &response{ID: q.ID, Kind: api.Unavailable, Error: "the coordinator is busy with other calls of views; try again in a moment"}
+	case p.viewCalls+views > maxCalls, views == 0 && len(p.calls)-p.viewCalls == maxGateCalls:
+		busy := &response{ID: q.ID, Kind: api.Unavailable, Error: "the coordinator is busy with other calls; try again in a moment"}
 		p.group.Go(func() { p.answer(from, busy) })
 	default:
 		ctx, cancel := context.WithCancel(p.ctx)
-		p.calls[id] = cancel
+		p.calls[id], p.viewCalls = cancel, p.viewCalls+views
 		p.group.Go(func() {
 			defer cancel()
 			p.reply(ctx, from, q)
 			p.mu.Lock()
 			defer p.mu.Unlock()
 			delete(p.calls, id)
+			p.viewCalls -= views
 		})
 	}
 	return nil

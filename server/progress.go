@@ -159,5 +159,8 @@ func stopText(job *control.Job, at sim.Time) string {
 	case at >= sim.Time(sim.Second):
 		at -= at % sim.Time(sim.Millisecond)
 	}
+	if job.Cause == control.ParticipantLost {
+		return job.Explanation() // the run stops where it waited, and silence is told with that time
+	}
 	return fmt.Sprintf("%s at %v", cmp.Or(job.Explanation(), "stopped by a user"), at)
 }

@@ -64,6 +64,8 @@ type recording struct {
 	assembly *node.Assembly
 	// reached is the latest floor received, as a sim.Time.
 	reached atomic.Int64
+	// merged is the time before which the recorder has all observations.
+	merged latest[sim.Time]
 
 	mu         sync.Mutex
 	more       *sync.Cond
@@ -185,6 +187,7 @@ func (r *recording) processQueue() ([]byte, error) {
 				return nil, err
 			}
 		}
+		r.merged.set(r.merger.Done())
 		if r.end != nil && !slices.Contains(r.ended, false) {
 			return r.conclude()
 		}

@@ -66,7 +66,7 @@ func (j *viewedJob) Status(ctx context.Context) (view.Status, error) {
 	s := view.Status{Pace: job.Pace, Paused: job.Phase == control.Paused}
 	if at.Job == j.id {
 		j.now.Store(int64(at.Now))
-		s.Held = s.Paused && at.Held
+		s.Held, s.Waiting = s.Paused && at.Held, job.Gate.Waiting(at.Now, at.Ending)
 	}
 	s.Now = sim.Time(j.now.Load())
 	return s, err
@@ -186,7 +186,7 @@ func (j *viewedJob) Look(ctx context.Context, q node.Question) (a *node.Answer, 
 	for range maxLookAttempts {
 		var again bool
 		err = j.ask(ctx, func(job *control.Job, before control.Position) (err error) {
-			if a, err = j.lookAtMembers(ctx, job, q); err != nil {
+			if a, err = j.node.lookAtMembers(ctx, job, q); err != nil {
 				return err
 			}
 			after, err := j.node.loop.position(ctx)
@@ -201,12 +201,12 @@ func (j *viewedJob) Look(ctx context.Context, q node.Question) (a *node.Answer, 
 	return a, err
 }
 
-func (j *viewedJob) lookAtMembers(ctx context.Context, job *control.Job, q node.Question) (*node.Answer, error) {
+func (n *Node) lookAtMembers(ctx context.Context, job *control.Job, q node.Question) (*node.Answer, error) {
 	answers, errs := make([]*response, len(job.Members)), make([]error, len(job.Members))
 	var group sync.WaitGroup
 	for i, name := range job.Members {
 		group.Go(func() {
-			answers[i], errs[i] = j.node.askNode(ctx, name, request{Ask: askLook, Job: j.id, Epoch: job.Epoch, Look: &q})
+			answers[i], errs[i] = n.askNode(ctx, name, request{Ask: askLook, Job: job.ID, Epoch: job.Epoch, Look: &q})
 		})
 	}
 	group.Wait()

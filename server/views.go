@@ -125,6 +125,8 @@ func (n *Node) viewable(id string) (*control.Job, error) {
 		return nil, api.Errorf(api.NotFound, "no job %q", id)
 	case job.Spec.Sweep:
 		return nil, api.Errorf(api.Conflict, "%s is a sweep, which has no view: submit one of its runs as a job", id)
+	case job.Gate == nil && len(job.Spec.Participants) > 0:
+		return nil, api.Errorf(api.Conflict, "%v", errNoInputs(id))
 	case !job.Phase.Ended() && job.Phase != control.Suspended && current.ID != id:
 		return nil, api.Errorf(api.Conflict, "%s is %s: it can be viewed when it has its turn", id, n.waits(job))
 	}
@@ -157,15 +159,23 @@ func (s *views) keep(v *viewer) {
 // viewSource describes a job to a viewer that lives as long as ctx.
 func (n *Node) viewSource(ctx context.Context, job *control.Job, bundle []byte) view.Source {
 	run := &viewedJob{node: n, id: job.ID, life: ctx}
+	// The replays share one journal, which the first makes from its table of inputs.
+	var once sync.Once
+	var journal *sim.Journal
+	var noJournal error
 	return view.Source{
 		Run: run, Records: run.records, Checkpoints: run.checkpoints, MostEntities: maxReplayEntities,
 		Setup: func() (p *sim.Program, err error) {
 			err = guard("the setup of "+job.ID, func() error {
 				plan, err := session.Unpack(job.Name, bundle, n.config.Models, job.Spec)
-				if err == nil {
-					p = plan.Program
+				if err != nil {
+					return err
 				}
-				return err
+				if p = plan.Program; len(job.Spec.Participants) > 0 {
+					once.Do(func() { journal, noJournal = n.exec.journals.open(ctx, job.ID, n.exec.job, p.Journal) })
+					p.Journal = journal
+				}
+				return noJournal
 			})
 			return p, err
 		},

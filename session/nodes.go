@@ -33,6 +33,7 @@ type nodes struct {
 	writer  *saved.Writer
 	last    Progress
 	waits   exchangeWatch
+	relay   relay
 	// recorded is set once the nodes have completed the recorded files.
 	recorded bool
 	// steerable is set once the job can be steered. A job that starts paused is first held by a
@@ -88,6 +89,9 @@ func (n *nodes) run(ctx context.Context, recordIn string) (s *summary.Summary, e
 	p.Program = nil // free the program, since the nodes set the scenario up themselves
 	brief := saved.Brief{Name: p.Name, Out: n.w.out, Paused: n.w.Paused}
 	brief.Note, brief.Repeats = p.note, p.repeats
+	if brief.Gate, err = n.w.gate.packed(); err != nil {
+		return nil, err
+	}
 	if p.Level >= record.Summary {
 		if brief.RecordIn, err = filepath.Abs(recordIn); err != nil {
 			return nil, err
@@ -123,7 +127,9 @@ func (n *nodes) supervise(ctx context.Context, job api.Submission) (s *summary.S
 		}
 		giveUp(nil)
 		watchers.Wait()
+		n.relay.use(nil)
 	}()
+	n.relay.alive, n.relay.giveUp = alive, giveUp
 	watchers.Go(func() { n.cluster.Watch(alive, n.reportLoss, giveUp) })
 	if err := n.submit(ctx, job); err != nil {
 		return nil, err
@@ -179,7 +185,7 @@ func (n *nodes) report(p Progress) {
 	// The session itself reports the start and the end.
 	if n.steerable && (p.Phase == control.Running || p.Phase == control.Paused) {
 		p.Wall, p.CheckpointTrouble = p.Wall+n.w.start.Wall, ""
-		if !strings.HasPrefix(p.Reason, "nothing heard") {
+		if !strings.HasPrefix(p.Reason, "nothing heard") && !strings.HasPrefix(p.Reason, "waiting for participant") {
 			p.Reason = "" // reportLoss gives a better message
 		}
 		n.publish(p)

@@ -1,0 +1,254 @@
+package server
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"time"
+
+	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/gate"
+	"github.com/simnode/simnode/internal/gatekeeper"
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/session"
+	"github.com/simnode/simnode/sim"
+)
+
+// maxGateQueries is the number of queries of members that participants may cause at once. It is
+// well below maxServed, above which members drop requests.
+const maxGateQueries = 8
+
+// gates holds the gate of the active job, if that has participants and this node is the leader.
+type gates struct {
+	node  *Node
+	group sync.WaitGroup
+
+	mu      sync.Mutex
+	leading bool
+	current *jobGate
+}
+
+// lead records whether this node is the leader.
+func (s *gates) lead(leading bool) {
+	s.mu.Lock()
+	s.leading = leading
+	s.mu.Unlock()
+	s.follow()
+}
+
+// wait closes the gate, prevents new ones and waits until it has stopped.
+func (s *gates) wait() {
+	s.lead(false)
+	s.group.Wait()
+}
+
+// follow opens or closes the gate according to the replicated state, and returns it or nil.
+func (s *gates) follow() *jobGate {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	var job *control.Job
+	if s.leading {
+		job = s.node.machine.state.Load().Current()
+	}
+	wanted := job != nil && job.Gate != nil && job.Active()
+	if g := s.current; g != nil && (!wanted || g.id != job.ID) {
+		g.close()
+		s.node.loop.observer.Store(nil)
+		s.current = nil
+	}
+	if wanted && s.current == nil {
+		g := &jobGate{node: s.node, id: job.ID, first: job.Gate, ready: make(chan struct{}), queries: make(chan struct{}, maxGateQueries)}
+		g.life, g.close = context.WithCancel(s.node.ctx)
+		s.node.loop.observer.Store(&g.position)
+		s.current = g
+		if s.node.config.Parent == nil { // otherwise the parent is the keeper
+			s.group.Go(func() { g.keep(job) })
+		}
+	}
+	return s.current
+}
+
+// jobGate implements gatekeeper.Run for a job, on the leader.
+type jobGate struct {
+	node *Node
+	id   string
+	// first is the gate when it was opened.
+	first *gate.State
+	life  context.Context
+	close context.CancelFunc
+	// position is the coordinator's, which the loop keeps up to date.
+	position latest[control.Position]
+	queries  chan struct{}
+
+	// ready is closed once keeper or failure is set.
+	ready   chan struct{}
+	keeper  *gatekeeper.Keeper
+	failure error
+}
+
+// keep makes the keeper once the job runs, and deals with silent participants.
+func (g *jobGate) keep(job *control.Job) {
+	if _, ok := g.position.await(g.life, func(p control.Position) bool { return p.Job == g.id }); !ok {
+		return
+	}
+	var p *sim.Program
+	if s := g.node.exec.published.Load(); s != nil && s.job.ID == g.id && s.ready.Load() {
+		p = s.plan.Program
+	} else { // the leader is no member
+		g.failure = guard("the setup of "+g.id, func() error {
+			plan, err := session.Unpack(job.Name, g.node.bundle(job.Bundle), g.node.config.Models, job.Spec)
+			if err == nil {
+				p = plan.Program
+			}
+			return err
+		})
+	}
+	if g.failure != nil {
+		close(g.ready)
+		return
+	}
+	g.keeper = gatekeeper.New(g, p)
+	close(g.ready)
+	g.keeper.Watch(g.life, func(message string) { g.node.log.Warn(message, "job", g.id) })
+}
+
+// during returns a context that also ends when the gate closes.
+func (g *jobGate) during(ctx context.Context) (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithCancel(ctx)
+	stop := context.AfterFunc(g.life, cancel)
+	return ctx, func() { stop(); cancel() }
+}
+
+func (g *jobGate) notRunning() error {
+	return &api.NotRunning{Text: g.id + " is being set up, recovered or finished; repeat the request"}
+}
+
+// Gate implements gatekeeper.Run.
+func (g *jobGate) Gate() *gate.State {
+	if job := g.node.machine.state.Load().Job(g.id); job != nil && job.Gate != nil {
+		return job.Gate
+	}
+	return g.first // the job has ended, so nothing can be committed any more
+}
+
+// Commit implements gatekeeper.Run. It outlasts its caller, so that the participant's next request
+// is checked against a state that has the outcome.
+func (g *jobGate) Commit(_ context.Context, c gate.Change) error {
+	_, err := backend{g.node}.commitCommand(g.node.ctx, control.Command{Take: &control.Take{Job: g.id, Change: c}})
+	return err
+}
+
+// Await implements gatekeeper.Run.
+func (g *jobGate) Await(ctx context.Context, t sim.Time, patience time.Duration) (node.Arrival, error) {
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	at, _ := g.position.await(ctx, func(p control.Position) bool { return p.Job == g.id && (p.Now >= t || p.Ending) })
+	if at.Job != g.id {
+		return node.Arrival{}, g.notRunning()
+	}
+	return node.Arrival{Now: at.Now, Ending: at.Ending}, nil
+}
+
+// query calls do with the job once its current epoch has reached t and is not in a cut. A recovery
+// may have set it back since the caller saw it there.
+func (g *jobGate) query(ctx context.Context, t sim.Time, do func(*control.Job, control.Position) error) error {
+	soon, cancel := context.WithTimeout(ctx, readyWithin)
+	defer cancel()
+	at, ok := g.position.await(soon, func(p control.Position) bool { return p.Job == g.id && p.Now >= t && !p.Cutting })
+	job := g.node.machine.state.Load().Job(g.id)
+	if !ok || job == nil || job.Epoch != at.Epoch {
+		return g.notRunning()
+	}
+	select {
+	case g.queries <- struct{}{}:
+		defer func() { <-g.queries }()
+		return do(job, at)
+	case <-ctx.Done():
+		return g.notRunning()
+	}
+}
+
+// errDisturbed is returned for a look that overlaps a cut, at which an entity that migrates may be
+// seen twice or not at all.
+var errDisturbed = api.Errorf(api.Unavailable, "entities kept moving between nodes while they were read; repeat the request")
+
+// Look implements gatekeeper.Run.
+func (g *jobGate) Look(ctx context.Context, q node.Question) (a *node.Answer, err error) {
+	for range maxLookAttempts {
+		err = g.query(ctx, q.At, func(job *control.Job, before control.Position) (err error) {
+			a, err = g.node.lookAtMembers(ctx, job, q)
+			if err != nil || q.Read == nil && len(a.Briefs) == len(q.Name) && distinct(a) {
+				return err
+			}
+			after, err := g.node.loop.position(ctx)
+			if err == nil && (after.Epoch != before.Epoch || after.Cut != before.Cut) {
+				return errDisturbed
+			}
+			return err
+		})
+		if !errors.Is(err, errDisturbed) {
+			break
+		}
+	}
+	return a, err
+}
+
+// distinct reports whether no entity is among the briefs of an answer twice.
+func distinct(a *node.Answer) bool {
+	seen := make(map[sim.EntityID]bool, len(a.Briefs))
+	for _, b := range a.Briefs {
+		seen[b.ID] = true
+	}
+	return len(seen) == len(a.Briefs)
+}
+
+// Rows implements gatekeeper.Run.
+func (g *jobGate) Rows(ctx context.Context, series int, from int64, t sim.Time) (rows *record.Rows, err error) {
+	err = g.query(ctx, t, func(job *control.Job, _ control.Position) error {
+		call := &gatekeeper.Call{Rows: &gatekeeper.RowsCall{Series: series, From: from}, Time: t}
+		a, err := g.node.askNode(ctx, job.Members[job.Recorder], request{Ask: askRows, Job: g.id, Epoch: job.Epoch, Gate: call})
+		if err != nil {
+			return err
+		}
+		if rows = a.Gate.Rows; rows == nil {
+			return errIncomplete
+		}
+		return nil
+	})
+	return rows, err
+}
+
+// Stop implements gatekeeper.Run.
+func (g *jobGate) Stop(ctx context.Context, reason string) error {
+	if job := g.node.machine.state.Load().Job(g.id); job == nil || job.Phase == control.Stopping || job.Phase.Ended() {
+		return nil
+	}
+	_, err := backend{g.node}.commitCommand(ctx, control.Command{Move: &control.Move{Job: g.id, To: control.Stopping, Cause: control.ParticipantLost, By: reason}})
+	if err == nil {
+		g.node.log.Warn(reason+"; stopping the job", "job", g.id)
+	}
+	return err
+}
+
+// rows serves the recent rows of a table, once the recorder has all before the time asked for.
+func (e *executor) rows(ctx context.Context, q *request) (*response, error) {
+	if q.Gate == nil || q.Gate.Rows == nil {
+		return nil, errIncomplete
+	}
+	s, rows := e.asked(q), q.Gate.Rows
+	if s == nil || s.recording == nil {
+		return nil, e.notHere(q.Job)
+	}
+	if rows.Series < 0 || rows.Series >= len(s.plan.Program.Series) {
+		return nil, errIncomplete
+	}
+	ctx, cancel := context.WithTimeout(ctx, readyWithin)
+	defer cancel()
+	defer context.AfterFunc(s.ctx, cancel)()
+	if _, ok := s.recording.merged.await(ctx, func(t sim.Time) bool { return t >= q.Gate.Time }); !ok {
+		return nil, e.notHere(q.Job)
+	}
+	return &response{Gate: gatekeeper.Answer{Rows: s.recording.recorder.Recent(rows.Series, rows.From)}}, nil
+}

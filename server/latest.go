@@ -1,0 +1,46 @@
+package server
+
+import (
+	"context"
+	"sync"
+)
+
+// latest holds a value that goroutines can wait for. Its zero value is ready for use.
+type latest[T comparable] struct {
+	mu    sync.Mutex
+	value T
+	// changed, unless nil, is closed at the next change.
+	changed chan struct{}
+}
+
+func (l *latest[T]) set(v T) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if v != l.value && l.changed != nil {
+		close(l.changed)
+		l.changed = nil
+	}
+	l.value = v
+}
+
+// await waits until the value is as wanted or ctx is done. It returns the value, and whether it is
+// as wanted.
+func (l *latest[T]) await(ctx context.Context, wanted func(T) bool) (T, bool) {
+	for {
+		l.mu.Lock()
+		v := l.value
+		if ok := wanted(v); ok || ctx.Err() != nil {
+			l.mu.Unlock()
+			return v, ok
+		}
+		if l.changed == nil {
+			l.changed = make(chan struct{})
+		}
+		changed := l.changed
+		l.mu.Unlock()
+		select {
+		case <-changed:
+		case <-ctx.Done():
+		}
+	}
+}
