@@ -150,8 +150,8 @@ func (f *InputField) checkText(text string) error {
 	switch {
 	case len(text) > MaxInputText:
 		return fmt.Errorf("%s: a text of %d bytes is too large: expected at most %d", f.Name, len(text), MaxInputText)
-	case !utf8.ValidString(text) || strings.ContainsAny(text, "\x00\r"):
-		return fmt.Errorf("%s: expected text in UTF-8, without zero bytes and carriage returns", f.Name)
+	case !utf8.ValidString(text) || strings.ContainsAny(text, "\x00\r\ufeff"):
+		return fmt.Errorf("%s: expected text in UTF-8, without zero bytes, carriage returns and byte order marks", f.Name)
 	case len(f.Enum) > 0 && !slices.Contains(f.Enum, text):
 		return fmt.Errorf("%s: %q is not allowed: %s", f.Name, clipped(text), spelling.Help(text, "values", f.Enum))
 	}
