@@ -31,8 +31,9 @@ type asRunSource struct {
 }
 
 // openAsRun removes the as_run section from a scenario, if it has one, and redirects the input
-// files that the section lists to their copies.
-func openAsRun(f *scenarioFile) (*scenarioFile, error) {
+// files that the section lists to their copies. The file named fresh, if any, stays the one on
+// disk.
+func openAsRun(f *scenarioFile, fresh string) (*scenarioFile, error) {
 	text, err := textfile.DecodeYAML(f.text)
 	at := asRunSection.FindIndex(text)
 	if err != nil || at == nil {
@@ -55,7 +56,8 @@ func openAsRun(f *scenarioFile) (*scenarioFile, error) {
 			"cannot be read: %s", firstLine(err.Error())))
 		return nil, r.err()
 	}
-	files := asRunSource{f.files, parsed[asRunKey].Inputs, parsed[asRunKey].Verbatim}
+	copies := slices.DeleteFunc(parsed[asRunKey].Inputs, func(in asRunInput) bool { return in.Name == fresh })
+	files := asRunSource{f.files, copies, parsed[asRunKey].Verbatim}
 	return &scenarioFile{f.path, slices.Concat(before, blank(section), after), files}, nil
 }
 

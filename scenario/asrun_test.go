@@ -173,7 +173,7 @@ func FuzzAsRunSection(f *testing.F) {
 	f.Add(strings.ReplaceAll(text, "\n", "\r\n"))
 	f.Add("as_run: [1]\nmodel: tower\n")
 	f.Fuzz(func(t *testing.T, text string) {
-		opened, err := openAsRun(&scenarioFile{path, []byte(text), diskSource{path}})
+		opened, err := openAsRun(&scenarioFile{path, []byte(text), diskSource{path}}, "")
 		if err == nil {
 			_, err = loadFrom(opened.files, path, opened.text, Options{Models: testModels()})
 		}

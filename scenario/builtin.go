@@ -63,7 +63,7 @@ func find(path string, o Options) (*scenarioFile, error) {
 		if err != nil {
 			return nil, err
 		}
-		return openAsRun(&scenarioFile{path, data, files})
+		return openAsRun(&scenarioFile{path, data, files}, overriddenInputs(o.Set))
 	}
 	for _, name := range example.Data {
 		files.allowBuiltin(name)

@@ -155,6 +155,7 @@ func (l *loader) reader() Reader {
 func (l *loader) sections() []string {
 	keys := sections()
 	if r := l.reader(); r != nil {
+		keys = slices.DeleteFunc(keys, func(key string) bool { return key == inputsKey && contains(r.Sections(), key) })
 		return slices.Insert(keys, slices.Index(keys, "params")+1, r.Sections()...)
 	}
 	return keys
@@ -185,13 +186,7 @@ func (l *loader) setUpVariedLibraries() {
 			if !f.readsFile() || !isYAML(f.list[k].node.text) {
 				continue
 			}
-			levels := l.levels(0)
-			for j, g := range l.factors {
-				if g.axis == f.axis {
-					levels[j] = g.level(k)
-				}
-			}
-			point := l.atPoint(levels)
+			point := l.atPoint(l.levelsWith(f, k))
 			point.checkedProgram(l.scenario.Seed, false)
 			l.list, l.count = point.list, point.count
 		}

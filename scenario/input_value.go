@@ -28,26 +28,40 @@ func ParseInputValue(p *sim.Program, of *sim.InputField, text string) (sim.Input
 		return sim.InputValue{}, fmt.Errorf("%s: %s", fault.text, fault.help)
 	case fault != nil:
 		return sim.InputValue{}, errors.New(fault.text)
-	case v.CanFloat():
-		return sim.InputValue{Number: v.Float()}, nil
-	case v.CanInt():
-		return sim.InputValue{Whole: v.Int()}, nil
-	case v.Bool():
-		return sim.InputValue{Whole: 1}, nil
 	}
-	return sim.InputValue{}, nil
+	return inputValue(v), nil
 }
 
-// inputField returns the field that reads numbers, booleans and durations of an input.
+// inputValue converts a number, a duration or a boolean.
+func inputValue(v reflect.Value) sim.InputValue {
+	switch {
+	case v.CanFloat():
+		return sim.InputValue{Number: v.Float()}
+	case v.CanInt():
+		return sim.InputValue{Whole: v.Int()}
+	case v.Bool():
+		return sim.InputValue{Whole: 1}
+	}
+	return sim.InputValue{}
+}
+
+// inputField returns the field that reads a field of an input, in the notations of a parameter.
+// Entities are text to it.
 func inputField(of *sim.InputField) *field {
-	f := &field{name: of.Name, kind: floatField, typ: reflect.TypeFor[float64](), measure: newMeasure(of.Unit)}
+	f := &field{name: of.Name, doc: of.Doc, kind: floatField, typ: reflect.TypeFor[float64](), measure: newMeasure(of.Unit)}
 	switch of.Type {
 	case sim.WholeInput:
 		f.kind, f.typ = intField, reflect.TypeFor[int64]()
 	case sim.BoolInput:
-		f.kind, f.typ = boolField, reflect.TypeFor[bool]()
+		f.kind, f.typ, f.measure = boolField, reflect.TypeFor[bool](), newMeasure("")
 	case sim.DurationInput:
 		f.kind, f.typ, f.measure = durationField, reflect.TypeFor[sim.Duration](), newMeasure("s")
+	case sim.TextInput, sim.EntityInput:
+		f.kind, f.typ, f.measure = textField, reflect.TypeFor[string](), newMeasure("")
+	}
+	f.setNotation()
+	if f.measure.percent == perhapsFraction && of.Max != nil && *of.Max <= 1 {
+		f.measure.percent = asFraction
 	}
 	return f
 }

@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"fmt"
+	"path/filepath"
 	"reflect"
 	"slices"
 	"strings"
@@ -198,7 +199,9 @@ func (l *loader) openable(path string, n *node, limit int64, tooLarge *fault) bo
 	}
 	file, fault := withoutKeeping(l.files).open(n.text)
 	if fault != nil {
-		fault.help = strings.TrimPrefix(fault.help+"; paths are relative to the scenario", "; ")
+		if !filepath.IsAbs(n.text) {
+			fault.help = strings.TrimPrefix(fault.help+"; paths are relative to the scenario", "; ")
+		}
 		l.add(n.at, path, fault)
 		return false
 	}

@@ -18,7 +18,9 @@ const modelBugHelp = "this is a bug in the model"
 func (l *loader) setUp() {
 	s := l.scenario
 	if s.Program = l.checkedProgram(s.Seed, false); l.count == 0 {
-		s.Space, s.Hash = s.Program.Space, l.hashInputs(s.Program.End, s.Program.Space).sum()
+		h := l.hashInputs(s.Program.End, s.Program.Space)
+		h.journal(s.Program.Journal)
+		s.Space, s.Hash = s.Program.Space, h.sum()
 	}
 }
 
@@ -34,6 +36,7 @@ func (l *loader) checkedProgram(seed uint64, antithetic bool) *sim.Program {
 	}
 	program.Title, program.TraceDetails = l.scenario.Title, l.traceDetails
 	l.checkProgram(program)
+	l.readInputs(program)
 	return program
 }
 

@@ -3,7 +3,9 @@ package scenario
 import (
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
+	"sync/atomic"
 
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/textfile"
@@ -51,7 +53,7 @@ type Scenario struct {
 	// Program is what an engine runs. It may be used for one run.
 	Program *sim.Program
 	// Hash is the SHA-256 of everything that can change a result: model and version, seed, end,
-	// space, parameters, and the content of tables and files. Scenarios that differ only in
+	// space, parameters, and the content of tables, files and inputs. Scenarios that differ only in
 	// spelling, units, comments, title, pace or recording have the same hash.
 	Hash [32]byte
 }
@@ -117,6 +119,8 @@ type loader struct {
 	sweeping bool
 	sweep    Sweep
 	sweepLayout
+	// lastTable is set only in a Variant.
+	lastTable *atomic.Pointer[readTable]
 
 	// hasSections is set if the model's parameters are a Reader. The rest is used only then.
 	hasSections bool
@@ -130,7 +134,7 @@ type loader struct {
 
 // sections returns the top-level keys of a scenario file.
 func sections() []string {
-	return []string{"model", "title", "seed", "start", "end", "space", "params", "pace", "record", "sweep"}
+	return []string{"model", "title", "seed", "start", "end", "space", "params", inputsKey, "pace", "record", "sweep"}
 }
 
 func (l *loader) run() {
@@ -172,6 +176,7 @@ func (l *loader) run() {
 	if hasModel {
 		l.readParams()
 	}
+	l.checkInputsKey()
 	runnable := hasModel && l.count == before
 	l.readPace()
 	l.readRecord()
@@ -181,6 +186,9 @@ func (l *loader) run() {
 	case runnable && !l.sweeping:
 		warnings := l.runWarnings() // Setup may change the parameters.
 		if l.setUp(); l.count == 0 {
+			// The table of inputs has its own warnings, and may have used the start.
+			warnings = slices.DeleteFunc(warnings, func(w Problem) bool { return w.Field == "start" })
+			warnings = slices.Concat(warnings, l.warnings, l.unusedStart())
 			warnings = append(warnings, l.latePoints(l.scenario.Program.End)...)
 			warnings = append(warnings, l.setTracks(l.scenario.Program)...)
 		}

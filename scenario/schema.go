@@ -46,6 +46,7 @@ func Schema(models []sim.Model) ([]byte, error) {
 			"end":    withDoc(object{"anyOf": []any{durationSchema(), dateSchema()}}, "End time of the run (exclusive), such as \"1 d\". Optional if the model sets an end."),
 			"space":  spaceSchema(),
 			"params": object{"type": []string{"object", "null"}, "description": "The model's own parameters."},
+			"inputs": object{"type": []string{"string", "null"}, "description": "A CSV table of inputs from outside, with the columns time, entity, input and their fields."},
 			"pace":   paceSchema(),
 			"record": recordSchema(),
 			"sweep":  sweepSchema(),

@@ -101,6 +101,7 @@ func (l *loader) variablePaths() (paths []string, fields []*field) {
 	add(&field{kind: listField, typ: reflect.TypeFor[[]string](), elem: text}, "space.periodic")
 	add(angleField(180), "space.west", "space.east")
 	add(angleField(90), "space.south", "space.north")
+	add(&field{kind: fileField, typ: reflect.TypeFor[sim.File](), hasDefault: true}, inputsKey)
 	return paths, fields
 }
 

@@ -73,7 +73,7 @@ func sweepSchema() object {
 	values := object{"oneOf": []any{object{"type": "array", "minItems": 1}, keysSchema[rangeKeys](object{}, "from", "to")}}
 	return withDoc(keysSchema[sweepKeys](object{
 		"vary": object{"type": []string{"object", "null"}, "description": "A list or a range of values for each path.",
-			"propertyNames": object{"pattern": `^(end|(params|space)\..+)$`}, "additionalProperties": values},
+			"propertyNames": object{"pattern": `^(end|inputs|(params|space)\..+)$`}, "additionalProperties": values},
 		"linked": object{"type": []string{"array", "null"}, "description": "Groups of varied paths that advance together.",
 			"items": object{"type": "array", "minItems": 2, "items": object{"type": "string"}}},
 		"until": object{"description": "Replicate until this precision is reached.", "oneOf": []any{target, object{"type": "array", "items": target}}},

@@ -134,16 +134,36 @@ func readTableText(r io.Reader) (string, *fault) {
 // read returns the rows as a slice. Rows with problems are left out.
 func (t *tableReader) read() reflect.Value {
 	rows := reflect.MakeSlice(t.field.typ, 0, 0)
-	text, fault := readTableText(t.input)
-	if fault != nil {
-		t.problem(1, 1, "", fault)
-		return rows
-	}
-	if !t.readHeader(text) {
+	if !t.begin() {
 		return rows
 	}
 	t.findDates()
 	value := reflect.New(t.field.typ.Elem()).Elem()
+	t.eachRow(func(row []cell) bool {
+		ok := !t.isSummary(row) && t.readRow(row, value)
+		if ok {
+			rows = reflect.Append(rows, value)
+		}
+		return ok
+	})
+	if t.problemCount == 0 {
+		t.warnOfTable()
+	}
+	return rows
+}
+
+// begin reads the file and its header, and reports whether the rows can be read.
+func (t *tableReader) begin() bool {
+	text, fault := readTableText(t.input)
+	if fault != nil {
+		t.problem(1, 1, "", fault)
+		return false
+	}
+	return t.readHeader(text)
+}
+
+// eachRow consumes the rows below the header. read reports whether it has taken a row as data.
+func (t *tableReader) eachRow(read func([]cell) bool) {
 	buffer := make([]cell, 0, len(t.header)+1)
 	for {
 		t.nextLine = t.scanner.line
@@ -158,18 +178,13 @@ func (t *tableReader) read() reflect.Value {
 		if row[0].line > t.nextLine {
 			t.gaps.note(cell{line: t.nextLine})
 		}
-		if !t.isDecoration(row) && !t.isSummary(row) && t.readRow(row, value) {
-			rows = reflect.Append(rows, value)
+		if !t.isDecoration(row) && read(row) {
 			t.lines = append(t.lines, int32(row[0].line))
 		}
 	}
 	if more := t.problemCount - maxTableProblems; more > 0 {
 		t.problems.add(t.last, t.path, faultf("fix these first", "and %d more problems in this table", more))
 	}
-	if t.problemCount == 0 {
-		t.warnOfTable()
-	}
-	return rows
 }
 
 // rows iterates over the well-formed rows below the header without consuming them.
@@ -198,6 +213,21 @@ func (t *tableReader) problem(line, column int, name string, f *fault) {
 
 // readRow reads the cells of one row into to.
 func (t *tableReader) readRow(row []cell, to reflect.Value) bool {
+	if !t.accepts(row) {
+		return false
+	}
+	to.SetZero()
+	before := t.problemCount
+	for _, c := range t.columns {
+		if v := t.readCell(c, row); v.IsValid() {
+			to.FieldByIndex(c.path).Set(v)
+		}
+	}
+	return t.problemCount == before
+}
+
+// accepts counts a data row, and reports whether its cells line up with their headings.
+func (t *tableReader) accepts(row []cell) bool {
 	t.count++
 	if fault := t.checkWidth(row); fault != nil {
 		t.problem(row[0].line, 1, "", fault)
@@ -206,32 +236,32 @@ func (t *tableReader) readRow(row []cell, to reflect.Value) bool {
 	for i, c := range row[:min(len(row), len(t.header))] {
 		t.hasValues[i] = t.hasValues[i] || c.text != ""
 	}
-	to.SetZero()
-	before := t.problemCount
-	for _, c := range t.columns {
-		at := c.in(row)
-		// Tab-separated files commonly have no quoting at all, and in an angle a quote marks
-		// seconds.
-		if i := strings.IndexByte(at.text, '"'); i >= 0 && !at.quoted && t.scanner.separator != '\t' && c.measure.dimension != angle {
-			t.problem(at.line, at.column+i, "", misplacedQuote())
-			continue
-		}
-		v, fault := t.value(c, at.text)
-		if fault == nil {
-			fault = c.unique(v, at, row[0].line)
-		}
-		if fault != nil {
-			t.cellProblem(c, row, fault)
-		} else if v.IsValid() {
-			to.FieldByIndex(c.path).Set(v)
-			if !c.isMissing(at.text) {
-				c.total += magnitude(v)
-				c.subtotal += magnitude(v)
-				t.noteAssumptions(c, at, v)
-			}
-		}
+	return true
+}
+
+// readCell returns the value of a column in a row. It is invalid if the cell has a problem, or
+// leaves the column its zero value.
+func (t *tableReader) readCell(c *column, row []cell) reflect.Value {
+	at := c.in(row)
+	// Tab-separated files commonly have no quoting at all, and in an angle a quote marks seconds.
+	if i := strings.IndexByte(at.text, '"'); i >= 0 && !at.quoted && t.scanner.separator != '\t' && c.measure.dimension != angle {
+		t.problem(at.line, at.column+i, "", misplacedQuote())
+		return reflect.Value{}
 	}
-	return t.problemCount == before
+	v, fault := t.value(c, at.text)
+	if fault == nil {
+		fault = c.unique(v, at, row[0].line)
+	}
+	if fault != nil {
+		t.cellProblem(c, row, fault)
+		return reflect.Value{}
+	}
+	if v.IsValid() && !c.isMissing(at.text) {
+		c.total += magnitude(v)
+		c.subtotal += magnitude(v)
+		t.noteAssumptions(c, at, v)
+	}
+	return v
 }
 
 // cellProblem reports a bad cell along with its likely cause.

@@ -40,11 +40,13 @@ type column struct {
 	total float64
 	// subtotal is the sum since the last totals row.
 	subtotal float64
+	// applies, unless nil, selects the rows that have the column.
+	applies func(row []cell) bool
 }
 
 // in returns the column's cell, which is empty if the row has none.
 func (c *column) in(row []cell) cell {
-	if c.at < 0 || c.at >= len(row) {
+	if c.at < 0 || c.at >= len(row) || c.applies != nil && !c.applies(row) {
 		return cell{}
 	}
 	return row[c.at]
@@ -53,7 +55,11 @@ func (c *column) in(row []cell) cell {
 // isMissing reports whether text denotes a missing value: an empty cell or, in an optional column
 // that is not text, a marker such as R's NA or a database's NULL.
 func (c *column) isMissing(text string) bool {
-	return text == "" || c.optional && c.kind != textField && slices.Contains([]string{"NA", "N/A", "<NA>", "NULL", `\N`}, strings.ToUpper(text))
+	return text == "" || c.optional && c.kind != textField && isMissingMarker(text)
+}
+
+func isMissingMarker(text string) bool {
+	return slices.Contains([]string{"NA", "N/A", "<NA>", "NULL", `\N`}, strings.ToUpper(text))
 }
 
 // looksValid reports whether text looks like a value of the column, in range or not.

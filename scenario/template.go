@@ -5,6 +5,7 @@ import (
 	"reflect"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/simnode/simnode/sim"
 )
@@ -46,7 +47,8 @@ func PackSweep(path string, o Options) ([]byte, error) {
 }
 
 // OpenTemplate checks the sweep in a bundle without listing its points. It runs the setup only
-// of a model whose parameters are a Reader. The error is of type Problems.
+// of a model whose parameters are a Reader, or to check a table of inputs. The error is of type
+// Problems.
 func OpenTemplate(bundle []byte, o Options) (*Template, error) {
 	b, err := unpack(bundle, true)
 	if err != nil {
@@ -70,6 +72,9 @@ func openTemplate(files source, path string, data []byte, o Options) (*Template,
 		if err := l.checkSpaces(f); err != nil {
 			return nil, err
 		}
+	}
+	if err := t.checkInputs(); err != nil {
+		return nil, err
 	}
 	t.Warnings = l.sweepWarnings()
 	return t, nil
@@ -97,6 +102,7 @@ func (l *loader) checkSpaces(f *factor) error {
 
 func (l *loader) sweepHash() [32]byte {
 	h := l.hashInputs(l.end, l.space)
+	l.hashInputsFile(h)
 	h.text(l.sweep.Design)
 	h.number(uint64(l.points))
 	for _, f := range l.factors {
@@ -128,13 +134,16 @@ func (t *Template) At(i int) (*Variant, error) {
 	if i < 0 || i >= t.Points {
 		return nil, fmt.Errorf("there is no point %d: expected 0 to %d", i, t.Points-1)
 	}
-	levels := t.first.levels(i)
+	return t.variant(t.first.levels(i))
+}
+
+func (t *Template) variant(levels []level) (*Variant, error) {
 	inputs, err := t.inputs(levels)
 	if err != nil {
 		return nil, err
 	}
 	l := inputs.atPoint(levels)
-	l.params = l.shallowParams()
+	l.params, l.lastTable = l.shallowParams(), new(atomic.Pointer[readTable])
 	for _, f := range l.factors {
 		if p := f.param; p != nil && !f.readsFile() {
 			l.rereadParam(p)
@@ -168,7 +177,7 @@ func (t *Template) inputs(levels []level) (*loader, error) {
 
 func (l *loader) variedFiles(levels []level) (names string) {
 	for i, f := range l.factors {
-		if f.readsFile() {
+		if f.readsFile() && f.param != nil {
 			names += levels[i].Text + "\x00"
 		}
 	}
@@ -184,6 +193,17 @@ func (l *loader) atPoint(levels []level) *loader {
 	c.readEnd()
 	c.readSpace()
 	return &c
+}
+
+// levelsWith returns the first point at which f, and the factors linked to it, have value k.
+func (l *loader) levelsWith(f *factor, k int) []level {
+	levels := l.levels(0)
+	for i, g := range l.factors {
+		if g.axis == f.axis {
+			levels[i] = g.level(k)
+		}
+	}
+	return levels
 }
 
 func (l *loader) setLevels(levels []level) {

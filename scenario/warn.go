@@ -130,13 +130,7 @@ func (l *loader) reviewedPoints(yield func(*loader) bool) {
 	}
 	for _, f := range l.factors {
 		for k := 1; f.param != nil && k < min(f.size, maxReviewed); k++ {
-			levels := slices.Clone(first)
-			for i, g := range l.factors {
-				if g.axis == f.axis {
-					levels[i] = g.level(k)
-				}
-			}
-			if !try(levels) {
+			if !try(l.levelsWith(f, k)) {
 				return
 			}
 		}

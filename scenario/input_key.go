@@ -1,0 +1,184 @@
+package scenario
+
+import (
+	"maps"
+	"math"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// This file handles the key inputs, which names a table of inputs: in a run, in a sweep, and in
+// as-run.yaml.
+
+const inputsKey = "inputs"
+
+// SetInputs returns the entry of Options.Set that replaces a scenario's table of inputs.
+func SetInputs(file string) string { return inputsKey + "=" + strconv.Quote(file) }
+
+// overriddenInputs returns the table of inputs that overrides name, or "".
+func overriddenInputs(set []string) (name string) {
+	for _, s := range set {
+		if path, value, _ := strings.Cut(s, "="); strings.TrimSpace(path) == inputsKey {
+			if n := parseYAML(setFlag, []byte(value), new(problemList)); n != nil {
+				name = n.text
+			}
+		}
+	}
+	return name
+}
+
+// inputsName returns the name of the table of inputs, or "" if there is none.
+func (l *loader) inputsName() string {
+	if n := l.inputsNode(); n != nil {
+		return n.text
+	}
+	return ""
+}
+
+// inputsNode returns the value of the key, or nil. A model's own section of that name comes first.
+func (l *loader) inputsNode() *node {
+	if r := l.reader(); r != nil && contains(r.Sections(), inputsKey) {
+		return nil
+	}
+	return l.root.present(inputsKey)
+}
+
+// checkInputsKey reports a table of inputs that cannot be opened. Its rows are read after the
+// setup, which declares what they may hold.
+func (l *loader) checkInputsKey() {
+	switch n := l.inputsNode(); {
+	case n == nil:
+	case n.kind != scalarNode:
+		l.add(n.at, inputsKey, faultf("put the inputs into a CSV file with the columns time, entity, input and their fields",
+			"expected a file name, not %v", n.kind))
+	case n.text != "":
+		l.openable(inputsKey, n, maxTable, tooLargeTable())
+	}
+}
+
+// readInputs gives a program the journal of the scenario's table, if there is one.
+func (l *loader) readInputs(p *sim.Program) {
+	name := l.inputsName()
+	if name == "" {
+		return
+	}
+	if l.lastTable != nil {
+		if last := l.lastTable.Load(); last.suits(p) {
+			p.Journal = last.journal
+			return
+		}
+	}
+	file, f := l.files.open(name)
+	if f != nil {
+		l.add(l.place(inputsKey), inputsKey, f)
+		return
+	}
+	defer file.Close()
+	r := newTableReader(nil, inputsKey, l.files.shown(name), file, &l.problemList)
+	r.calendar = &l.calendar
+	p.Journal = sim.NewJournal(readInputTable(r, p))
+	if l.lastTable != nil && r.problemCount == 0 {
+		l.lastTable.Store(&readTable{p.Inputs, p.Names, slices.Clone(p.EntityKind), p.Journal})
+	}
+}
+
+// readTable is a table of inputs with what its reading depended on, so that the replications of a
+// point can share it.
+type readTable struct {
+	inputs  []*sim.InputInfo
+	names   map[string]sim.EntityID
+	kinds   []uint16
+	journal *sim.Journal
+}
+
+func (t *readTable) suits(p *sim.Program) bool {
+	same := func(a, b *sim.InputInfo) bool { return a.Name == b.Name && reflect.DeepEqual(a.Fields, b.Fields) }
+	return t != nil && slices.Equal(t.kinds, p.EntityKind) && maps.Equal(t.names, p.Names) && slices.EqualFunc(t.inputs, p.Inputs, same)
+}
+
+// journal hashes the inputs of a run. It adds nothing if there are none.
+func (h *hasher) journal(j *sim.Journal) {
+	for _, in := range j.All() {
+		h.text(in.Name)
+		h.number(uint64(in.Time))
+		h.number(uint64(in.Entity))
+		h.text(in.Participant)
+		h.number(in.Sequence)
+		for _, v := range in.Values {
+			h.number(math.Float64bits(v.Number + 0))
+			h.number(uint64(v.Whole))
+			h.text(v.Text)
+		}
+	}
+}
+
+// hashInputsFile hashes the table of a sweep as a file, since its rows may mean something else at
+// each point.
+func (l *loader) hashInputsFile(h *hasher) {
+	if name := l.inputsName(); name != "" {
+		data, _ := readFile(l.files, name, maxTable) // checkInputs reports the fault
+		h.text(inputsKey)
+		h.text(string(data))
+		h.node(l.root.present("start"))
+	}
+}
+
+// checkInputs reads each table of inputs of a sweep at the first point that has it, and adds the
+// warnings to those of point 0. A setup that fails is left for the runs to report.
+func (t *Template) checkInputs() error {
+	first := t.first
+	if first.inputsNode() == nil {
+		return nil
+	}
+	points := [][]level{first.levels(0)}
+	for _, f := range first.factors {
+		for k := 1; f.Path == inputsKey && k < min(f.size, maxReviewed); k++ {
+			points = append(points, first.levelsWith(f, k))
+		}
+	}
+	for _, levels := range points {
+		v, err := t.variant(levels)
+		if err != nil {
+			continue
+		}
+		l := v.loader
+		l.params = l.copyParams()
+		if p, err := l.newProgram(t.Seed, false); err == nil && l.count == 0 {
+			l.warnings = nil
+			if l.readInputs(p); l.count > 0 {
+				return l.err()
+			}
+			first.warnings = append(first.warnings, l.warnings...)
+			first.calendar.used = first.calendar.used || l.calendar.used
+		}
+	}
+	return nil
+}
+
+// Table returns the content of the scenario's table of inputs, or nil if it has none.
+func (a *AsRun) Table() []byte {
+	l, err := a.overridden()
+	if err != nil {
+		return nil
+	}
+	return a.files[l.inputsName()]
+}
+
+// WithTable returns the scenario with another table of inputs. If data is nil, the table is not
+// copied, and is read from the file of that name beside as-run.yaml.
+func (a *AsRun) WithTable(name string, data []byte) *AsRun {
+	b := *a
+	// The earlier table stays among the copies, since a parameter may name that file too.
+	for b.files = maps.Clone(a.files); b.files[name] != nil; {
+		name = "./" + name
+	}
+	if data != nil {
+		b.files[name] = data
+	}
+	b.options.Set = append(slices.Clip(a.options.Set), SetInputs(name))
+	return &b
+}

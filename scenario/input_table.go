@@ -1,0 +1,306 @@
+package scenario
+
+import (
+	"cmp"
+	"fmt"
+	"math/bits"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// inputTable reads a table of inputs. Its columns are those of sim.InputColumns and the fields of
+// the program's inputs, and a row's input decides which of those it has.
+type inputTable struct {
+	*tableReader
+	program                                    *sim.Program
+	time, entity, input, participant, sequence *column
+	// fields holds the column of each field of each input. Fields of one name but of different
+	// types or units read the same cells through different columns.
+	fields map[*sim.InputInfo][]*column
+
+	inputs []sim.Input
+	// numbered holds the index of each input that has a participant and a sequence.
+	numbered      map[inputNumber]int
+	late, repeats warnedCells
+}
+
+type inputNumber struct {
+	participant string
+	sequence    uint64
+}
+
+// readInputTable returns the inputs of a table in the order of its rows.
+func readInputTable(r *tableReader, p *sim.Program) []sim.Input {
+	t := &inputTable{tableReader: r, program: p, numbered: map[inputNumber]int{}}
+	indexes := t.declareColumns()
+	if !t.begin() {
+		return nil
+	}
+	t.bindColumns(indexes)
+	t.findDates()
+	t.eachRow(t.readInput)
+	if t.problemCount == 0 {
+		t.warnOfInputs()
+	}
+	return t.inputs
+}
+
+// declareColumns sets the table's field, and returns the index of the column of each input's
+// fields.
+func (t *inputTable) declareColumns() map[*sim.InputInfo][]int {
+	text := func(name string, optional bool) *field {
+		return &field{name: name, kind: textField, typ: reflect.TypeFor[string](), optional: optional}
+	}
+	when := endField()
+	when.name = "time"
+	columns := []*field{when, text("entity", false), text("input", len(t.program.Inputs) == 1), text("participant", true),
+		{name: "sequence", kind: uintField, typ: reflect.TypeFor[uint64](), measure: newMeasure(""), optional: true}}
+	indexes := map[*sim.InputInfo][]int{}
+	for _, info := range t.program.Inputs {
+		for i := range info.Fields {
+			f := inputField(&info.Fields[i])
+			at := slices.IndexFunc(columns, func(c *field) bool {
+				return c.name == f.name && c.kind == f.kind && c.measure.name == f.measure.name
+			})
+			if f.optional = true; at < 0 {
+				at, columns = len(columns), append(columns, f)
+			}
+			indexes[info] = append(indexes[info], at)
+		}
+	}
+	t.field = &field{kind: tableField, columns: columns}
+	return indexes
+}
+
+// bindColumns names the columns that were found, and hides from each the rows of other inputs.
+func (t *inputTable) bindColumns(indexes map[*sim.InputInfo][]int) {
+	c := t.columns
+	t.time, t.entity, t.input, t.participant, t.sequence = c[0], c[1], c[2], c[3], c[4]
+	t.fields = map[*sim.InputInfo][]*column{}
+	users := map[*column][]string{}
+	for _, info := range t.program.Inputs {
+		for _, i := range indexes[info] {
+			t.fields[info], users[c[i]] = append(t.fields[info], c[i]), append(users[c[i]], info.Name)
+		}
+	}
+	for _, c := range t.columns {
+		if names := users[c]; names != nil {
+			c.applies = func(row []cell) bool { return slices.Contains(names, t.inputName(row)) }
+		}
+		c.unitAssumed = c.unitAssumed && !t.isJournal()
+	}
+}
+
+// isJournal reports whether the table has the columns that a run writes. Its numbers then have no
+// units, and it may well be empty.
+func (t *inputTable) isJournal() bool { return t.participant.at >= 0 && t.sequence.at >= 0 }
+
+func (t *inputTable) inputName(row []cell) string {
+	name := unguarded(t.input.in(row).text)
+	if name == "" && len(t.program.Inputs) == 1 {
+		return t.program.Inputs[0].Name
+	}
+	return name
+}
+
+// readInput reads one row, and reports whether it has no problem.
+func (t *inputTable) readInput(row []cell) bool {
+	before := t.problemCount
+	if !t.accepts(row) {
+		return false
+	}
+	in := sim.Input{Time: t.readTime(row), Participant: strings.Clone(unguarded(t.participant.in(row).text))}
+	if v := t.readCell(t.sequence, row); v.IsValid() {
+		in.Sequence = v.Uint()
+	}
+	info, err := t.program.Input(t.inputName(row))
+	if in.Entity = t.readReceiver(row, info); err != nil {
+		t.refuse(t.input, row, faultf("", "%v", err))
+		return false
+	}
+	in.Name, in.Values = info.Name, make([]sim.InputValue, len(info.Fields))
+	for i, c := range t.fields[info] {
+		in.Values[i] = t.readValue(c, row, info, &info.Fields[i])
+	}
+	if t.checkOtherCells(row, info); t.problemCount > before {
+		return false
+	}
+	if err := info.Check(in.Values); err != nil {
+		t.problem(row[0].line, 1, "", faultf("change or remove the row", "input %s is refused: %s", info.Name, shorten(err.Error())))
+		return false
+	}
+	t.keep(in, row)
+	return true
+}
+
+// refuse reports a fault in a cell, or at the start of a row that lacks the cell.
+func (t *inputTable) refuse(c *column, row []cell, f *fault) {
+	t.problem(cmp.Or(c.in(row).line, row[0].line), max(c.in(row).column, 1), c.name, f)
+}
+
+func (t *inputTable) readTime(row []cell) sim.Time {
+	if text := t.time.in(row).text; cellNumeral(text).sign == "-" && strings.ContainsAny(text, "123456789") {
+		t.refuse(t.time, row, faultf("a run starts at time 0: make it later, or remove the row", "%s is before the start", quote(text)))
+	} else if v := t.readCell(t.time, row); v.IsValid() {
+		return sim.Time(v.Int())
+	}
+	return 0
+}
+
+// readReceiver returns the entity of a row. info is nil if the row's input is unknown.
+func (t *inputTable) readReceiver(row []cell, info *sim.InputInfo) sim.EntityID {
+	p, text := t.program, t.entity.in(row).text
+	id, f := t.entityIn(text)
+	switch {
+	case text == "":
+		f = faultf("expected the name or the ID of the entity that gets the input", "the cell is empty")
+	case f != nil, isSpawned(id):
+	case uint64(id) > uint64(len(p.EntityKind)):
+		f = faultf(fmt.Sprintf("the scenario has the IDs 1 to %d", len(p.EntityKind)), "unknown entity %s", quote(text))
+	case info != nil && !p.Takes(p.EntityKind[id-1], info):
+		var takers []string
+		for kind, k := range p.Kinds {
+			if p.Takes(uint16(kind), info) {
+				takers = append(takers, k.Name)
+			}
+		}
+		f = faultf("kinds that do: "+strings.Join(takers, ", "), "%s is of kind %s, which does not take input %s",
+			quote(text), p.Kinds[p.EntityKind[id-1]].Name, info.Name)
+	}
+	if f != nil {
+		t.refuse(t.entity, row, f)
+	}
+	return id
+}
+
+func (t *inputTable) entityIn(text string) (sim.EntityID, *fault) {
+	id, err := t.program.EntityNamed(unguarded(text))
+	if err != nil {
+		return 0, faultf("", "%v", err)
+	}
+	return id, nil
+}
+
+// isSpawned reports whether an ID has the bit that all results of sim.ChildID share.
+func isSpawned(id sim.EntityID) bool {
+	return bits.Len64(uint64(id)) == bits.Len64(uint64(sim.ChildID(1, 1)))
+}
+
+// readValue returns the value of a field in a row.
+func (t *inputTable) readValue(c *column, row []cell, info *sim.InputInfo, of *sim.InputField) (v sim.InputValue) {
+	var f *fault
+	switch at := c.in(row); {
+	case t.lacks(c, row, of) && of.Default != nil:
+		return *of.Default
+	case t.lacks(c, row, of):
+		f = faultf(missingValueHelp(c, of), "input %s needs a value for %s", info.Name, of.Name)
+	case of.Type == sim.TextInput:
+		v.Text, f = inputText(of, strings.Clone(unguarded(at.text)))
+	case of.Type == sim.EntityInput && at.text != "0":
+		var id sim.EntityID
+		id, f = t.entityIn(at.text)
+		v.Whole = int64(id)
+	case of.Type != sim.EntityInput:
+		parsed := t.readCell(c, row)
+		if !parsed.IsValid() {
+			return v
+		}
+		v = inputValue(parsed)
+	}
+	if err := of.Check(v); f == nil && err != nil {
+		f = faultf("", "%s", strings.TrimPrefix(err.Error(), of.Name+": "))
+	}
+	if f != nil {
+		t.refuse(c, row, f)
+	}
+	return v
+}
+
+// lacks reports whether a row gives no value for a field. Empty quotes are empty text, unless they
+// may stem from a program that quotes every cell.
+func (t *inputTable) lacks(c *column, row []cell, of *sim.InputField) bool {
+	at := c.in(row)
+	if of.Type != sim.TextInput || at.text != "" || !at.quoted {
+		return c.isMissing(at.text)
+	}
+	return len(of.Enum) > 0 && !contains(of.Enum, "") || of.Default != nil && t.time.in(row).quoted && !t.isJournal()
+}
+
+func missingValueHelp(c *column, of *sim.InputField) string {
+	switch {
+	case c.at < 0:
+		return fmt.Sprintf("add a column %q", of.Name)
+	case len(of.Enum) > 0:
+		return "allowed: " + strings.Join(of.Enum, ", ")
+	case of.Type == sim.TextInput:
+		return `write "" for an empty text`
+	case of.Type == sim.EntityInput:
+		return "expected the name or the ID of an entity, or 0 for none"
+	}
+	return c.cellHelp()
+}
+
+// inputText returns a text, or the allowed one that differs from it only in case.
+func inputText(of *sim.InputField, text string) (string, *fault) {
+	v, f := (&field{typ: reflect.TypeFor[string](), enum: of.Enum}).parseText(text)
+	if f != nil {
+		return "", f
+	}
+	return v.String(), nil
+}
+
+// checkOtherCells reports values in the columns of fields that a row's input does not have.
+func (t *inputTable) checkOtherCells(row []cell, info *sim.InputInfo) {
+	columns := t.columns[len(sim.InputColumns()):]
+	for i, c := range columns {
+		same := func(other *column) bool { return other.at == c.at }
+		if c.at < 0 || c.at >= len(row) || row[c.at].text == "" || isMissingMarker(row[c.at].text) ||
+			slices.ContainsFunc(t.fields[info], same) || slices.ContainsFunc(columns[:i], same) {
+			continue
+		}
+		help := "leave the cell empty"
+		if len(info.Fields) > 0 {
+			help += "; its fields are"
+			for _, f := range info.Fields {
+				help += " " + strconv.Quote(f.Name)
+			}
+		}
+		t.problem(row[c.at].line, row[c.at].column, c.name, faultf(help, "input %s has no field %s", info.Name, c.name))
+	}
+}
+
+// keep adds an input. As in a journal, a participant's input counts once however often it is given.
+func (t *inputTable) keep(in sim.Input, row []cell) {
+	if number := (inputNumber{in.Participant, in.Sequence}); in.Participant != "" && in.Sequence != 0 {
+		if i, seen := t.numbered[number]; seen && reflect.DeepEqual(t.inputs[i], in) {
+			t.repeats.note(row[0])
+			return
+		}
+		t.numbered[number] = len(t.inputs)
+	}
+	if in.Time >= t.program.End {
+		t.late.note(t.time.in(row))
+	}
+	t.inputs = append(t.inputs, in)
+}
+
+func (t *inputTable) warnOfInputs() {
+	switch {
+	case len(t.lines) > 0:
+		t.warnOfTable()
+	case !t.isJournal():
+		t.warn(t.header[0], "", faultf("add the rows; was it exported with a filter on?", "the table has a header but no rows"))
+	}
+	if t.late.count > 0 {
+		t.warnOf(t.late, t.time.name, faultf("make it earlier, or the run longer",
+			"the row is not used, because %s is not before the end of the run, %v", quote(t.late.first.text), t.program.End))
+	}
+	if t.repeats.count > 0 {
+		t.warnOf(t.repeats, "", faultf("remove it, or give it a sequence number of its own",
+			"the row is not used, because it repeats an earlier one with the same participant and sequence"))
+	}
+}
