@@ -39,7 +39,7 @@ func (s *Snapshot) replay(ctx context.Context, model sim.Model) (*record.Recorde
 	if err != nil {
 		return nil, err
 	}
-	p.End = s.At
+	p.End, p.Journal = s.At, p.Journal.With(s.sent)
 	recorder, err := record.New(p, record.Options{})
 	if err != nil {
 		return nil, err

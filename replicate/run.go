@@ -47,6 +47,9 @@ type Result struct {
 
 // Run runs one replication. If ctx is done before the end, it returns the error of ctx.
 func Run(ctx context.Context, setup Setup, o Options) (Result, error) {
+	if o.From != nil {
+		setup = o.From.withInputs(setup)
+	}
 	if o.Split != nil {
 		return split(ctx, setup, o)
 	}

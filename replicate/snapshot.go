@@ -24,6 +24,8 @@ type Snapshot struct {
 	image saved.Image
 	// seed is that of the run that took the checkpoint.
 	seed uint64
+	// sent holds the inputs that its participants had sent, in order.
+	sent []sim.Input
 
 	// A checkpoint does not describe its program, so the original program is set up once, when the
 	// model is known.
@@ -52,6 +54,9 @@ func Unpack(data []byte) (*Snapshot, error) {
 	if err == nil {
 		s.seed, err = strconv.ParseUint(s.image.Seed, 10, 64)
 	}
+	if err == nil {
+		s.sent, err = record.Inputs(s.image.Recording)
+	}
 	if err != nil {
 		return nil, usage.Errorf("the sweep's copy of its checkpoint is damaged: %w: start the sweep again", err)
 	}
@@ -61,7 +66,7 @@ func Unpack(data []byte) (*Snapshot, error) {
 
 // Check returns an error if a scenario cannot continue from the snapshot.
 func (s *Snapshot) Check(setup Setup) error {
-	_, _, err := s.open(setup)
+	_, _, err := s.open(s.withInputs(setup))
 	return err
 }
 
