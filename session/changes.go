@@ -126,6 +126,9 @@ func sameRun(was, now *scenario.Scenario) error {
 			differs("params."+s.Name, s.Text, now.Settings[i].Text)
 		}
 	}
+	if !reflect.DeepEqual(was.Program.Journal.All(), now.Program.Journal.All()) {
+		list = append(list, "the table of inputs differs")
+	}
 	if len(list) > 0 {
 		return errors.New(strings.Join(list, "; "))
 	}

@@ -1,15 +1,16 @@
 package session
 
 import (
+	"cmp"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/internal/asrun"
 	"github.com/simnode/simnode/internal/inputs"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/saved"
-	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/summary"
 )
 
@@ -21,27 +22,36 @@ func (p *Plan) CheckDownload(dir string) error {
 			return err
 		}
 	}
-	return p.checkOutput(dir, false)
+	return p.checkFiles(dir, false, false)
 }
 
 // checkOutput returns a usage error if recording into dir would replace or remove the scenario or
 // one of its input files. Those of a stored run are also recognized by their content.
-func (p *Plan) checkOutput(dir string, stored bool) (err error) {
+func (p *Plan) checkOutput(dir string, stored bool) error { return p.checkFiles(dir, stored, true) }
+
+// checkFiles implements checkOutput. keeps says that a table of inputs that the run replays will
+// stay in dir.
+func (p *Plan) checkFiles(dir string, stored, keeps bool) error {
 	entries, _ := os.ReadDir(dir) // locking the directory reports errors
 	if archive.IsURL(dir) || len(entries) == 0 {
 		return nil
 	}
-	asRun := p.asRun
-	if asRun == nil {
-		if asRun, err = scenario.BundleAsRun(p.Bundle, scenario.Options{}); err != nil {
-			return err
-		}
+	asRun, err := p.scenarioAsRun()
+	if err != nil {
+		return err
 	}
 	set := asRun.Inputs()
 	if set.Paths = append(set.Paths, p.Name); !stored {
 		set.Contents = nil
 	}
-	names := append(saved.EarlierResults(dir), record.Names(p.Program, p.RecordOptions(dir, false))...)
+	names := saved.EarlierResults(dir)
+	if keeps && p.replaysTableIn(dir, asRun) {
+		names = slices.DeleteFunc(names, func(name string) bool { return name == p.tableName() })
+	}
+	if p.writesTable() && !stored { // that of a stored run may still equal the scenario's
+		names = append(names, p.tableName())
+	}
+	names = append(names, record.Names(p.Program, p.RecordOptions(dir, false))...)
 	if p.Level >= record.Summary {
 		names = append(names, summary.File)
 	}
@@ -53,5 +63,5 @@ func (p *Plan) checkOutput(dir string, stored bool) (err error) {
 			}
 		}
 	}
-	return set.Check(dir, names)
+	return cmp.Or(set.Check(dir, names), p.checkTable(dir))
 }

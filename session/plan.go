@@ -40,6 +40,8 @@ type Plan struct {
 	sample *spotcheck.Sample
 	// note and repeats are summary.Run.Note and Repeats.
 	note, repeats string
+	// keptTable is set if the output directory has kept the table of inputs that the run replays.
+	keptTable bool
 }
 
 // Load sets up the scenario in o.File. It returns ErrNotStarted as soon as ctx is done.
@@ -189,25 +191,41 @@ func (p *Plan) OpenRecorder(o record.Options, from saved.Recording) (r *record.R
 
 // replaceOutput removes the results of an earlier run from an output directory, and replaces its
 // scenario.
-func (p *Plan) replaceOutput(dir string) (err error) {
-	asRun := p.asRun
-	p.asRun = nil // free the input files that it holds
-	if err := saved.RemoveResults(dir); err != nil {
+func (p *Plan) replaceOutput(dir string) error {
+	if p.Level < record.Summary && !saved.HasResults(dir) {
+		p.asRun = nil
+		p.removeAsRun(dir)
+		return nil
+	}
+	asRun, err := p.scenarioAsRun()
+	if err != nil {
 		return err
+	}
+	if err := p.removeResults(dir, asRun); err != nil {
+		return err
+	}
+	if p.writesTable() {
+		asRun = asRun.WithTable(p.tableName(), nil)
+	} else {
+		p.asRun = nil // free the input files that it holds
 	}
 	if p.Level < record.Summary {
 		p.removeAsRun(dir)
 		return nil
 	}
-	if asRun == nil {
-		options := overrides([]sim.Model{p.Model}, p.Spec)
-		if asRun, err = scenario.BundleAsRun(p.Bundle, options); err != nil {
-			return err
+	_, err = asRun.Write(dir)
+	return err
+}
+
+// scenarioAsRun returns the scenario for the output directory.
+func (p *Plan) scenarioAsRun() (asRun *scenario.AsRun, err error) {
+	if asRun = p.asRun; asRun == nil {
+		if asRun, err = scenario.BundleAsRun(p.Bundle, overrides([]sim.Model{p.Model}, p.Spec)); err != nil {
+			return nil, err
 		}
 	}
 	asRun.Level = p.Spec.Record
-	_, err = asRun.Write(dir)
-	return err
+	return asRun, nil
 }
 
 // removeAsRun removes the scenario from a directory without results, unless that file is the one
@@ -223,5 +241,13 @@ func (p *Plan) removeAsRun(dir string) {
 func (p *Plan) Summarize(r summary.Run) (*summary.Summary, error) {
 	r.Scenario, r.Name, r.Level, r.ShowBalance = p.Scenario, p.Name, p.Level, p.Spec.Balance != ""
 	r.Note, r.Repeats = cmp.Or(r.Note, p.note), cmp.Or(r.Repeats, p.repeats)
+	if p.writesTable() {
+		if err := p.finishTable(cmp.Or(r.Path, r.Dir)); err != nil {
+			return nil, err
+		}
+	}
+	if p.writesTable() || p.keptTable {
+		r.Inputs = p.tableName()
+	}
 	return r.Write()
 }

@@ -51,6 +51,8 @@ type Run struct {
 	Note string
 	// Repeats is the digest of the run that this one repeats, if any. Another digest is a warning.
 	Repeats string
+	// Inputs is the name of the table of inputs that the output directory holds, if any.
+	Inputs string
 }
 
 // Write asks the model for its results and pictures, writes the remaining files of the output
@@ -125,6 +127,9 @@ func (r Run) fileNames(pictures []sim.Picture) []string {
 	names := r.Recorder.Outputs()
 	if r.Level < record.Summary {
 		return names
+	}
+	if r.Inputs != "" {
+		names = append(names, r.Inputs)
 	}
 	names = append(names, asrun.Names(cmp.Or(r.Path, r.Dir))...)
 	if r.Scenario.Record.Report {

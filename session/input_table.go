@@ -1,0 +1,162 @@
+package session
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/simnode/simnode/internal/asrun"
+	"github.com/simnode/simnode/internal/atomicfile"
+	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/usage"
+)
+
+// This file keeps the table of inputs in an output directory. A run with participants writes it,
+// and a run that replays it leaves it there.
+
+// writesTable reports whether the run writes a table of inputs.
+func (p *Plan) writesTable() bool { return len(p.Spec.Participants) > 0 && p.Level >= record.Summary }
+
+// tableName returns the name of that file. It does not depend on the recording, which a resume may
+// change.
+func (p *Plan) tableName() string {
+	return asrun.JournalName(record.Names(p.Program, record.Options{Level: record.Statistical, CSV: true}))
+}
+
+// replaysTableIn reports whether the scenario's inputs are the table of inputs in dir.
+func (p *Plan) replaysTableIn(dir string, scenario *scenario.AsRun) bool {
+	path, table := filepath.Join(dir, p.tableName()), scenario.Table()
+	if info, err := os.Stat(path); err != nil || table == nil || p.writesTable() || info.Size() != int64(len(table)) {
+		return false
+	}
+	data, err := os.ReadFile(path)
+	return err == nil && bytes.Equal(data, table)
+}
+
+// checkTable returns a usage error if the run's table of inputs would replace a user's file in dir.
+func (p *Plan) checkTable(dir string) error {
+	path := filepath.Join(dir, p.tableName())
+	if !p.writesTable() || slices.Contains(saved.EarlierResults(dir), p.tableName()) {
+		return nil
+	}
+	f, err := os.Open(path)
+	if err != nil {
+		return nil // there is none, or writing it reports the error
+	}
+	defer f.Close()
+	header := strings.Join(sim.InputColumns(), ",")
+	if start, _ := io.ReadAll(io.LimitReader(f, int64(len(header)))); string(start) != header {
+		return usage.Errorf("%s is not from a run, and would be replaced: rename it, or choose another directory with --out", path)
+	}
+	return nil
+}
+
+// removeResults removes the results of an earlier run from dir, except for a table of inputs that
+// this run replays.
+func (p *Plan) removeResults(dir string, scenario *scenario.AsRun) error {
+	for _, name := range saved.EarlierResults(dir) {
+		if name == p.tableName() && p.replaysTableIn(dir, scenario) {
+			p.keptTable = true
+		} else if err := os.Remove(filepath.Join(dir, name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return &record.DirError{Dir: dir, Err: err}
+		}
+	}
+	return nil
+}
+
+// replaceTable writes all inputs so far to the table in dir, and returns its content.
+func (p *Plan) replaceTable(dir string) ([]byte, error) {
+	var table bytes.Buffer
+	path := filepath.Join(dir, p.tableName())
+	err := scenario.WriteInputs(&table, p.Program, p.Program.Journal.All())
+	if err == nil {
+		err = atomicfile.WriteBytes(path, atomicfile.Options{Suffix: ".partial", Mode: 0o666, Sync: (*os.File).Sync}, table.Bytes())
+	}
+	if err != nil {
+		return nil, fmt.Errorf("writing %s: %w", path, err)
+	}
+	return table.Bytes(), nil
+}
+
+// finishTable writes the table of a run that has ended, and gives as-run.yaml its own copy.
+func (p *Plan) finishTable(dir string) error {
+	table, err := p.replaceTable(dir)
+	if err != nil {
+		return err
+	}
+	asRun, err := p.scenarioAsRun()
+	if err == nil {
+		_, err = asRun.WithTable(p.tableName(), table).Write(dir)
+	}
+	return err
+}
+
+// liveTable is the table of inputs while a run on this machine takes them, so that a run that dies
+// can be replayed. A nil liveTable writes nothing.
+type liveTable struct {
+	file *os.File
+	// size is that of the whole rows in file.
+	size    int64
+	rows    *scenario.InputWriter
+	pending bytes.Buffer
+	notify  func(string)
+}
+
+// openLiveTable replaces the table in the output directory by one with the inputs so far.
+func (w *workspace) openLiveTable() (*liveTable, error) {
+	p := w.plan
+	if !p.writesTable() {
+		return nil, nil
+	}
+	// Otherwise the recorder would remove the table as one of the earlier results.
+	if err := saved.RemoveResults(w.out); err != nil {
+		return nil, err
+	}
+	table, err := p.replaceTable(w.out)
+	if err != nil {
+		return nil, err
+	}
+	t := &liveTable{size: int64(len(table)), notify: w.Notify}
+	if t.rows, err = scenario.NewInputWriter(&t.pending, p.Program); err != nil {
+		return nil, err
+	}
+	if t.file, err = os.OpenFile(filepath.Join(w.out, p.tableName()), os.O_WRONLY|os.O_APPEND, 0); err != nil {
+		return nil, err
+	}
+	return t, nil
+}
+
+// add appends inputs. After a failure the run goes on, since it writes the whole table at its end.
+func (t *liveTable) add(inputs []sim.Input) {
+	if t == nil || t.file == nil || len(inputs) == 0 {
+		return
+	}
+	t.pending.Reset()
+	err := t.rows.Write(inputs)
+	if err == nil {
+		_, err = t.file.Write(t.pending.Bytes())
+	}
+	if err == nil {
+		t.size += int64(t.pending.Len())
+		return
+	}
+	t.notify(fmt.Sprintf("%s lacks the latest inputs until the run ends: %v", t.file.Name(), err))
+	_ = t.file.Truncate(t.size) // a part of a row might be read as another input
+	t.close()
+}
+
+func (t *liveTable) close() {
+	if t != nil && t.file != nil {
+		_ = t.file.Close() // every write has been checked
+		t.file = nil
+	}
+}
