@@ -42,6 +42,7 @@ type localGate struct {
 	mu sync.Mutex
 	// file is nil without a run directory.
 	file   *saved.Journal
+	table  *liveTable
 	closed bool
 }
 
@@ -63,7 +64,8 @@ func (r *local) openGate(w *workspace) (err error) {
 	g.state.Store(state)
 	g.journal, g.keeper = state.Journal(p.Journal), gatekeeper.New(g, p)
 	p.Journal, w.gate = g.journal, g
-	return nil
+	g.table, err = w.openLiveTable()
+	return err
 }
 
 // watch deals with silent participants once the run is running, until stop is called.
@@ -92,6 +94,7 @@ func (g *localGate) close() error {
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
+	g.table.close()
 	if g.closed = true; g.file == nil {
 		return nil
 	}
@@ -122,6 +125,7 @@ func (g *localGate) Commit(ctx context.Context, c gate.Change) error {
 			return &participant.Error{Text: fmt.Sprintf("the journal cannot be written: %v", err), Temporary: true}
 		}
 	}
+	g.table.add(next.Since(g.journal.Extended()))
 	g.state.Store(next)
 	next.Update(g.journal)
 	return g.run.backend.admit(ctx, c)
