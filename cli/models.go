@@ -39,7 +39,7 @@ func (e *env) modelsCommand() *cobra.Command {
 			}
 			switch {
 			case format.text == "json":
-				return e.modelsJSON(models)
+				return e.modelsJSON(models, len(args) == 1)
 			case len(args) == 0:
 				return e.listModels()
 			}
@@ -84,6 +84,8 @@ type modelJSON struct {
 	Limits  string      `json:"limits,omitempty"`
 	Version int         `json:"version"`
 	Params  []paramJSON `json:"params"`
+	// Inputs and agents are listed only for a model that is asked for by name.
+	outsideJSON
 }
 
 // paramJSON describes a parameter, or a column of a table.
@@ -104,14 +106,18 @@ type paramJSON struct {
 }
 
 // modelsJSON prints one object with the models and their parameters.
-func (e *env) modelsJSON(models []sim.Model) error {
+func (e *env) modelsJSON(models []sim.Model, named bool) error {
 	list := make([]modelJSON, len(models))
 	for i, m := range models {
 		params, err := scenario.Describe(m)
 		if err != nil {
 			return err
 		}
-		list[i] = modelJSON{m.Name, m.Summary, m.Doc, m.Source, m.Check, m.Limits, m.Version, paramsJSON(params)}
+		list[i] = modelJSON{m.Name, m.Summary, m.Doc, m.Source, m.Check, m.Limits, m.Version, paramsJSON(params), outsideJSON{}}
+		if named {
+			p := defaultProgram(m)
+			list[i].outsideJSON = outsideJSON{p.Inputs, p.Agents}
+		}
 	}
 	data, err := summary.Encode(map[string]any{"models": list})
 	if err != nil {
@@ -150,6 +156,9 @@ func (e *env) describeModel(m sim.Model) error {
 	}
 	for _, p := range params {
 		describeParam(&b, p, "  ", false)
+	}
+	if lines := describeOutside(defaultProgram(m)); len(lines) > 0 {
+		fmt.Fprintf(&b, "\nInputs and agents (with the default parameters)\n  %s\n", strings.Join(lines, "\n  "))
 	}
 	_, err = io.WriteString(e.stdout, b.String())
 	return err

@@ -53,6 +53,7 @@ func (f *runFlags) addInputs(flags *pflag.FlagSet) {
 	flags.StringVar(&f.Seed, "seed", "", "random seed `S` (default: from the scenario)")
 	flags.StringVar(&f.End, "end", "", "end time `T`, such as \"6 h\" (default: from the scenario)")
 	flags.StringArrayVar(&f.Set, "set", nil, "override a scenario value with `path=value`, such as params.radars=10 (repeatable; the last one wins)")
+	addInputsFlag(flags)
 }
 
 func (f *runFlags) addRecord(cmd *cobra.Command, help string) {

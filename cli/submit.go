@@ -170,7 +170,7 @@ func submitted(cmd *cobra.Command, args []string) error {
 	if len(args) > 0 {
 		return fmt.Errorf("specify either a scenario (%q) or --from, not both", args[0])
 	}
-	for _, name := range []string{"seed", "end", "set", "record"} {
+	for _, name := range []string{"seed", "end", "inputs", "set", "record"} {
 		if flags.Changed(name) {
 			return fmt.Errorf("--%s cannot be used with --from: the run keeps its original settings", name)
 		}

@@ -23,7 +23,8 @@ func (e *env) validateCommand() *cobra.Command {
 		Long: `Checks the scenario in FILE and prints every problem, one per line, with file:line:column, the field, the
 allowed values and a spelling suggestion. A valid scenario gets a one-line summary, and on standard error a
 warning for all input that is not used or is read under an assumption. If its platforms are made of parts, the
-summary is followed by the limits that are derived from them, each with the part that set it.
+summary is followed by the limits that are derived from them, each with the part that set it. The inputs
+that the scenario takes and its agents come last.
 
 Exit codes: 0 valid, 2 invalid.`,
 		Args:              oneFile,
@@ -52,6 +53,9 @@ Exit codes: 0 valid, 2 invalid.`,
 				summary.Group(uint64(len(s.Program.EntityKind))), s.Program.End, possibleRegions(s))
 			for _, note := range s.Notes {
 				fmt.Fprintf(e.stdout, "  %s\n", summary.Printable(note))
+			}
+			for _, line := range describeOutside(s.Program) {
+				fmt.Fprintf(e.stdout, "  %s\n", line)
 			}
 			return err
 		}),
@@ -120,6 +124,7 @@ type verdict struct {
 	Lookahead *float64 `json:"lookahead_s,omitempty"`
 	// Notes says what the model has derived from the scenario.
 	Notes []string `json:"notes,omitempty"`
+	outsideJSON
 }
 
 type problemJSON struct {
@@ -141,7 +146,7 @@ func (e *env) validateJSON(file string, s *session.Plan, warnings []string, err 
 		p := s.Program
 		lookahead := p.Limits.Lookahead.Seconds()
 		v.Model, v.Entities, v.EndTime, v.Lookahead = s.Model.Name, len(p.EntityKind), p.End.Seconds(), &lookahead
-		v.Notes = s.Notes
+		v.Notes, v.outsideJSON = s.Notes, outsideJSON{p.Inputs, p.Agents}
 	case errors.As(err, &problems):
 		for _, p := range problems {
 			v.Problems = append(v.Problems, problemJSON(p))
