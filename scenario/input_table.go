@@ -40,6 +40,14 @@ func readInputTable(r *tableReader, p *sim.Program) []sim.Input {
 	if !t.begin() {
 		return nil
 	}
+	for row := range t.rows {
+		if len(p.Inputs) > 0 {
+			break
+		}
+		t.problem(row[0].line, 1, "", faultf("remove the table, or use it with the scenario that it is for",
+			"model %s takes no inputs in this scenario", p.Model.Name))
+		return nil
+	}
 	t.bindColumns(indexes)
 	t.findDates()
 	t.eachRow(t.readInput)
@@ -57,7 +65,7 @@ func (t *inputTable) declareColumns() map[*sim.InputInfo][]int {
 	}
 	when := endField()
 	when.name = "time"
-	columns := []*field{when, text("entity", false), text("input", len(t.program.Inputs) == 1), text("participant", true),
+	columns := []*field{when, text("entity", false), text("input", len(t.program.Inputs) <= 1), text("participant", true),
 		{name: "sequence", kind: uintField, typ: reflect.TypeFor[uint64](), measure: newMeasure(""), optional: true}}
 	indexes := map[*sim.InputInfo][]int{}
 	for _, info := range t.program.Inputs {

@@ -17,7 +17,9 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-type deposit struct{ Amount int64 }
+type deposit struct {
+	Amount int64 `col:"amount"`
+}
 
 // tillModel adds up deposits, and fails on one of 13. Its result is the sum of the rows of a table,
 // which is named by a parameter.
