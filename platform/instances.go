@@ -250,6 +250,7 @@ func (w *World) addPlatforms() {
 						b.tracks[i].prepare(state, f)
 					}
 				})
+				w.nameFor(id, b.template, Text(b.publicOf(i).Name))
 				if b.tracks != nil {
 					w.replay.begin(w.builder, id, b.tracks[i])
 				}

@@ -62,13 +62,15 @@ func templateKeys() []key {
 		{"parts", "parts by name; one with an inherited name changes that one's settings, replaces it if it is " +
 			"of another kind, and removes it if it is none", nil},
 		{"carries", "how many platforms of each template it has aboard, for launch", mappingOf(single())},
+		{"accepts", "the messages and the commands (PART.COMMAND) that may come from outside as inputs: a list, or for each " +
+			"the min, max, values and default of its fields, and with \"as\" another name; none removes an inherited one", acceptsShape()},
 		{"rules", "a list of rules, which follow the inherited ones", nil},
 	})
 }
 
 func ruleKeys() []key {
 	return []key{
-		{"on", "one or more events that trigger it, such as start or PART.EVENT; the event's record is \"it\"", oneOrMore()},
+		{"on", "one or more events that trigger it, such as start, PART.EVENT or outside.MESSAGE; the event's record is \"it\"", oneOrMore()},
 		{"at", "the time since the start of the run, the time of day with am or pm, or the date that triggers it; with every, the first time", single()},
 		{"every", "the time between triggers, computed anew each time", single()},
 		{"when", "a condition that triggers it each time it becomes true", single()},

@@ -46,8 +46,11 @@ func (s *Slot) Looks(radius float64) {
 	s.template.looks.raise(radius, s.at.Path())
 }
 
-// Spawns declares how far from its platform the part spawns others, in metres.
-func (s *Slot) Spawns(radius float64) { s.world.spawnRadius.raise(radius, s.at.Path()) }
+// Spawns declares how far from its platform the part spawns others, in metres. Infinity stands for
+// the whole space.
+func (s *Slot) Spawns(radius float64) {
+	s.world.spawnRadius.raise(min(radius, anyDistance), s.at.Path())
+}
 
 // Delays declares that the part needs a lookahead of at most d, which must be above 0: it sends
 // events with that delay, or needs the answer to a claim within twice that.

@@ -30,6 +30,10 @@ type Member struct {
 	cross   func(highest float64) func(*script.Frame, float64) sim.Time
 	choices []string
 	onUse   []func(Use)
+
+	// run carries out a command, whose arguments have size bytes. It is nil for other members.
+	run  func(p *Platform, args unsafe.Pointer)
+	size uintptr
 }
 
 // argument is a parameter of a command or function.
@@ -40,19 +44,23 @@ type argument struct {
 	given *script.Field
 }
 
-// Use is a place where a script uses a member.
+// Use is a place where a script uses a member, or a template accepts a command from outside.
 type Use struct {
 	// Message is the type of the argument that is a Message, if there is one.
 	Message *MessageType
-	at      *script.Call
+	name    string
 	values  map[string]*script.Expr
+	report  func(help, format string, args ...any)
+	has     func(argument string) bool
+	// boundHelp says how to bound an argument by a value.
+	boundHelp func(argument, example string) string
 }
 
 // Errorf reports a problem at the call.
-func (u Use) Errorf(help, format string, args ...any) { u.at.Report(help, format, args...) }
+func (u Use) Errorf(help, format string, args ...any) { u.report(help, format, args...) }
 
 // Has reports whether the call has an argument.
-func (u Use) Has(argument string) bool { return u.at.Has(argument) }
+func (u Use) Has(argument string) bool { return u.has(argument) }
 
 // Highest is Number.Highest for an argument that is a number. It is 0 for one that was left out.
 func (u Use) Highest(argument string) float64 {
@@ -62,8 +70,8 @@ func (u Use) Highest(argument string) float64 {
 	}
 	_, high := value.Range()
 	if math.IsInf(high, 1) {
-		u.Errorf(fmt.Sprintf("bound it, as in min(..., %s)", value.Type.Dim.Example()),
-			"the greatest %s of %s must be known before the run", argument, u.at.Name)
+		u.Errorf(u.boundHelp(argument, value.Type.Dim.Example()),
+			"the greatest %s of %s must be known before the run", argument, u.name)
 		return 0
 	}
 	return high
@@ -102,13 +110,15 @@ func Function[A, T any](s *Slot, name, unit, doc string, get func(p *Platform, a
 	return s.addMember(m)
 }
 
-// Command declares something that scripts can make the part do.
+// Command declares something that scripts can make the part do, and inputs if a template accepts
+// it. Its tags should allow only what it can take; see also Platform.Decline.
 func Command[A any](s *Slot, name, doc string, run func(p *Platform, args A)) *Member {
 	m := &Member{name: name, doc: doc, args: s.arguments(reflect.TypeFor[A]()), result: script.Type{Kind: script.Action}}
 	m.compile = func(c *script.Call) *script.Expr {
 		args, _ := passed[A](s, m, c)
 		return script.NewAction(func(f *script.Frame) { run(platformOf(f), *args(f)) })
 	}
+	m.run, m.size = func(p *Platform, args unsafe.Pointer) { run(p, *(*A)(args)) }, unsafe.Sizeof(*new(A))
 	return s.addMember(m)
 }
 
@@ -141,7 +151,8 @@ func (m *Member) Choices(texts ...string) *Member {
 	return m
 }
 
-// OnUse calls f during setup for each call of the command or function in a script.
+// OnUse calls f during setup for each call of the command or function in a script, and for each
+// template that accepts the command.
 func (m *Member) OnUse(f func(Use)) *Member {
 	m.onUse = append(m.onUse, f)
 	return m
@@ -199,7 +210,9 @@ func passed[A any](s *Slot, m *Member, c *script.Call) (compute func(*script.Fra
 	}
 	c.Takes(names...)
 	// Only this call writes to its memory, so an argument that is left out stays zero.
-	memory, use := c.Reserve(int(unsafe.Sizeof(*new(A))+7)/8), Use{at: c, values: map[string]*script.Expr{}}
+	memory, use := c.Reserve(int(unsafe.Sizeof(*new(A))+7)/8), Use{name: c.Name, values: map[string]*script.Expr{}, has: c.Has}
+	use.report = func(help, format string, args ...any) { c.Report(help, format, args...) }
+	use.boundHelp = func(_, example string) string { return "bound it, as in min(..., " + example + ")" }
 	var stores []func(*script.Frame)
 	for i, a := range m.args {
 		value := s.argument(c, a, &use, i == 0, m.choices)

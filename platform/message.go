@@ -30,7 +30,9 @@ type MessageType struct {
 	Name   string
 	index  int
 	layout *script.Layout
-	at     scenario.Node
+	// bounded holds copies of the layout, with the bounds within which templates accept it.
+	bounded []*script.Layout
+	at      scenario.Node
 	// made holds the calls that make one, and heard is set if a rule or part listens to it.
 	made  []script.Place
 	heard bool
@@ -167,7 +169,7 @@ func (t *MessageType) compile(c *script.Call) *script.Expr {
 
 func (w *World) messageOf(t script.Type) *MessageType {
 	for _, m := range w.messages {
-		if t.Kind == script.Record && t.Layout == m.layout {
+		if t.Kind == script.Record && (t.Layout == m.layout || slices.Contains(m.bounded, t.Layout)) {
 			return m
 		}
 	}

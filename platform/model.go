@@ -42,7 +42,8 @@ type World struct {
 	libraries []scenario.Node
 
 	space *spatial.Space
-	earth bool
+	// unbounded is set if the scenario gives no space.
+	earth, unbounded bool
 	// everywhere is the longest range that a platform can have, in metres.
 	everywhere float64
 	places
@@ -78,6 +79,8 @@ type World struct {
 	replay *replay
 	series []*series
 	tables []*table
+	// declined is nil unless a template accepts a command.
+	declined *series
 	// spare holds values of *Platform.
 	spare sync.Pool
 
@@ -99,6 +102,7 @@ type compilation struct {
 	shared                 map[reflect.Type]any
 	selections             []*selection
 	inboxes                []*Inbox
+	inputs                 []*input
 	sentByParts            map[*MessageType]bool
 	// ownPositions holds the expressions that stand for the platform's position.
 	ownPositions map[*script.Expr]bool
@@ -166,6 +170,9 @@ func setup(b *sim.Builder, p *params) error {
 // assemble installs all parts and compiles all rules. A rule may use any part's common signals.
 func (w *World) assemble() {
 	w.readServices()
+	for _, t := range w.templates {
+		t.readAccepts()
+	}
 	for _, t := range append([]*template{w.services}, w.templates...) {
 		for _, s := range t.slots {
 			s.install(s.at)
@@ -173,6 +180,7 @@ func (w *World) assemble() {
 	}
 	for _, t := range w.templates {
 		t.checkMovers()
+		t.acceptCommands()
 	}
 	for _, t := range w.templates {
 		t.compileRules()

@@ -47,7 +47,7 @@ type route struct {
 // readSpace takes the scenario's space, or else a plane whose bounds setSpace will find.
 func (w *World) readSpace() (err error) {
 	space := w.builder.Space()
-	if space.Kind == sim.NoSpace {
+	if w.unbounded = space.Kind == sim.NoSpace; w.unbounded {
 		space = sim.Space{Kind: sim.Plane, Dims: 3, Bounds: sim.Box{Max: sim.Vec{X: 1, Y: 1, Z: 1}}}
 	}
 	w.earth, w.everywhere = space.Kind == sim.Earth, farthest(space)

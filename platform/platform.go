@@ -58,6 +58,8 @@ type Platform struct {
 	changed, removed bool
 	// moved is set if the event has changed the motion.
 	moved bool
+	// outside is set while a command from outside runs.
+	outside bool
 	// spawns counts the platforms that the event has spawned.
 	spawns int
 }

@@ -116,7 +116,11 @@ func (t *template) signal(node scenario.Node) *signal {
 	name := node.Text()
 	var names, ofPart, meant []string
 	part, _, _ := strings.Cut(name, ".")
-	for _, s := range append([]*Slot{t.world.common}, t.slots...) {
+	slots := append([]*Slot{t.world.common}, t.slots...)
+	if t.outside != nil {
+		slots = append(slots, t.outside)
+	}
+	for _, s := range slots {
 		for _, sig := range s.signals {
 			full := strings.TrimPrefix(s.name+"."+sig.name, ".")
 			if full == name {
@@ -141,6 +145,9 @@ func (t *template) signal(node scenario.Node) *signal {
 	help := spelling.Help(name, "events", names)
 	if meant != nil {
 		help = fmt.Sprintf("did you mean %q?", meant[0])
+	}
+	if m := t.world.message(strings.TrimPrefix(name, outsideName+".")); m != nil && part == outsideName {
+		help = fmt.Sprintf("add \"accepts: [%s]\" to it", m.Name)
 	}
 	for _, m := range t.world.messages {
 		m.heard = m.heard || strings.HasSuffix("."+name, "."+m.Name) // one problem is enough

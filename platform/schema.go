@@ -49,6 +49,13 @@ func sidesShape() object {
 		"additionalProperties": only(sameFor(oneOrMore(), relationNames()...))}
 }
 
+func acceptsShape() object {
+	limits := sameFor(single(), "min", "max", "default")
+	limits["values"] = oneOrMore()
+	return object{"type": []string{"string", "array", "object", "null"}, "items": single(), "additionalProperties": object{
+		"type": []string{"string", "object", "null"}, "properties": object{renameKey: single()}, "additionalProperties": only(limits)}}
+}
+
 // choiceOf allows the given words, and a parameter that holds one.
 func choiceOf(words []string) object {
 	allowed := []any{object{"type": "string", "pattern": `^params\.`}, object{"type": "null"}}

@@ -225,6 +225,38 @@ func (s *Slot) Number(node scenario.Node, unit string) (n Number) {
 	return n
 }
 
+// Measure is Number for a value in any unit, which it returns. True and false are 1 and 0.
+func (s *Slot) Measure(node scenario.Node) (n Number, unit string) {
+	e := s.world.expression(node, s.template.scope(), script.Want{})
+	if holds := e.Bool; e.Type.Kind == script.Bool {
+		e = (&script.Expr{Type: plainType(), Number: func(f *script.Frame) float64 {
+			if holds(f) {
+				return 1
+			}
+			return 0
+		}}).Within(0, 1)
+	}
+	if e.Type.Kind != script.Number {
+		if e.OK() {
+			node.Errorf("take a number from it, such as a coordinate or a distance", "expected a number or true or false, not %v", e.Type)
+		}
+		return n, ""
+	}
+	n = Number{expr: e, node: &node}
+	n.low, n.high = e.Range()
+	return n, e.Type.Dim.Unit()
+}
+
+// Condition compiles a value within a setting of type scenario.Node that is true or false. One that
+// was left out is false.
+func (s *Slot) Condition(node scenario.Node) func(p *Platform) bool {
+	if !node.Exists() {
+		return func(*Platform) bool { return false }
+	}
+	holds := s.world.expression(node, s.template.scope(), script.Want{Type: boolType()}).Bool
+	return func(p *Platform) bool { return holds(&p.frame) }
+}
+
 func (s *Slot) fixedNumber(tag reflect.StructTag, node scenario.Node, t script.Type) float64 {
 	if e := s.world.fixed(node, script.Want{Type: t}); e.OK() {
 		if e = s.limited(tag, node, e); e.Const {

@@ -284,17 +284,19 @@ func DefineEvent[P any](s *Slot, name string, class sim.Priority, h func(p *Plat
 
 func defineEvent[P any](w *World, name string, class sim.Priority, h func(p *Platform, payload P)) sim.Event[P] {
 	e := sim.DefineEvent[P](w.builder, name, class)
-	w.handlers = append(w.handlers, func(t *template) {
-		sim.Handle(t.kind, e, func(c *sim.Context, state *core, payload P) {
-			if state.Absent {
-				return
-			}
-			p := t.begin(c, state)
-			h(p, payload)
-			p.end()
-		})
-	})
+	w.handlers = append(w.handlers, func(t *template) { handleIn(t, e, h) })
 	return e
+}
+
+func handleIn[P any](t *template, e sim.Event[P], h func(p *Platform, payload P)) {
+	sim.Handle(t.kind, e, func(c *sim.Context, state *core, payload P) {
+		if state.Absent {
+			return
+		}
+		p := t.begin(c, state)
+		h(p, payload)
+		p.end()
+	})
 }
 
 // DefineClaim declares a claim whose name is unique in the scenario. A platform of any template can

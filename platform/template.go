@@ -58,6 +58,12 @@ type template struct {
 	fields []reflect.StructField
 	size   uintptr
 
+	accepts []*acceptance
+	inputs  []*input
+	// outside has the signals of the messages that it accepts. It is nil if there are none.
+	outside *Slot
+	added   []func(id sim.EntityID, name string)
+
 	rules, conditions []*rule
 	ruling            State[ruling]
 	changed           []func(*Platform)

@@ -21,6 +21,8 @@ type Case struct {
 	Path  string
 	// Set holds overrides, such as "seed=2".
 	Set []string
+	// Inputs, unless nil, is the journal of its runs.
+	Inputs []sim.Input
 }
 
 // New writes a scenario, without the line that names the model. Files are pairs of a name and a
@@ -53,6 +55,9 @@ func (c *Case) Load() *scenario.Scenario {
 	s, err := c.load()
 	if err != nil {
 		c.t.Fatal(err)
+	}
+	if c.Inputs != nil {
+		s.Program.Journal = sim.NewJournal(c.Inputs)
 	}
 	return s
 }

@@ -31,6 +31,8 @@ type Field struct {
 	Held      Held
 	// Choices lists the values of a text, between commas, if they are known.
 	Choices string
+	// Bounds, unless nil, holds the least and greatest value of a number.
+	Bounds *[2]float64
 }
 
 // Held says how a number is held in memory.
@@ -78,7 +80,7 @@ type Memory func(*Frame) unsafe.Pointer
 
 // Load compiles the reading of a field.
 func (field Field) Load(in Memory) *Expr {
-	e, at := &Expr{Type: field.Type}, field.Offset
+	e, at := &Expr{Type: field.Type, Bounds: field.Bounds}, field.Offset
 	switch kind := field.Type.Kind; {
 	case kind == Bool:
 		e.Bool = func(f *Frame) bool { return *(*bool)(unsafe.Add(in(f), at)) }

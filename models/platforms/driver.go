@@ -145,7 +145,7 @@ func (d *driver) Go(p *platform.Platform, target sim.Vec) {
 	legs, ok := roads.between(from, to)
 	if !ok {
 		if !d.noWay.Heard(p.Template()) {
-			p.Fail("%s finds no way from %s to %s: connect the roads, or add a rule \"on: %s.no_way\"",
+			p.Decline("%s finds no way from %s to %s: connect the roads, or add a rule \"on: %s.no_way\"",
 				d.slot, roads.place(p.Position()), roads.place(target), d.slot.Name())
 		}
 		d.noWay.Raise(p, tripEnd{Position: target})

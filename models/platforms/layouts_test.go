@@ -93,7 +93,10 @@ func randomScenario(t *testing.T, r *rand.Rand, s randomSpace) *platformtest.Cas
 	if s.corner > 80 {
 		text = strings.ReplaceAll(text, "everywhere", "bay")
 	}
-	return platformtest.New(t, platforms.Model(), text, s.files(r)...)
+	c := platformtest.New(t, platforms.Model(), text, s.files(r)...)
+	p := c.Load().Program
+	c.Inputs = platformtest.RandomInputs(p, r, 60, p.End)
+	return c
 }
 
 // erraticWeights makes borders move a lot.

@@ -157,8 +157,9 @@ func (m *machine) goTo(p *platform.Platform, name platform.Text) {
 		return
 	}
 	if m.modes[from].allowed>>to&1 == 0 {
-		p.Fail("%s may not go from %s to %s: add that to its transitions, or test %s.can(%[3]s) first",
+		p.Decline("%s may not go from %s to %s: add that to its transitions, or test %s.can(%[3]s) first",
 			m.slot, m.names[from], m.names[to], m.slot.Name())
+		return
 	}
 	t := transition{m.texts[from], name, p.Now().Sub(m.state.Of(p).Since)}
 	m.census[from].Add(p.Context(), -1)

@@ -99,7 +99,7 @@ func (m *mover) meet(p *platform.Platform, t *moverTask, at sim.Vec, target *sim
 	docks := t.Mode == modeDock
 	t.Mode = modeIdle
 	m.arrived.Raise(p, moverArrival{target.ID, at})
-	if docks && !p.Board(target) {
+	if docks && !p.Board(target) && !t.Reverse {
 		p.Fail("%s cannot dock with platform %d, whose template does not carry it: add it under carries", m.slot, target.ID)
 	}
 }

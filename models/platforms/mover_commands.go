@@ -132,17 +132,38 @@ func (m *mover) declarePatterns() {
 	platform.Command(m.slot, "sweep", "passes within half a spacing of every point of an area, on parallel tracks that cross its bays, from the nearest corner",
 		func(p *platform.Platform, a sweep) {
 			task := moverTask{Mode: modeSweep, Subject: uint64(a.Area), Size: a.Spacing, Course: a.Direction, Repeat: m.repetition(a.repeatArgument)}
-			m.begin(p, m.laySweep(p, task, a.Directed))
+			if task, ok := m.laySweep(p, task, a.Directed); ok {
+				m.begin(p, task)
+			}
 		})
 	platform.Command(m.slot, "square", "goes to a centre, and searches an expanding square with turns to the right", func(p *platform.Platform, a square) {
+		if m.tooFine(p, a.Spacing) {
+			return
+		}
 		m.begin(p, moverTask{Mode: modeSquare, Centre: [2]float64{a.Centre.X, a.Centre.Y}, Size: a.Spacing, Course: a.Course,
 			Subject: m.squareRings(a.Spacing, cmp.Or(a.Radius, math.Inf(1)))})
 	})
 	platform.Command(m.slot, "orbit", "goes to the nearest point of a circle and round it, in 72 legs that keep within 0.1 % of the radius",
 		func(p *platform.Platform, a orbit) {
+			if m.tooFine(p, a.Radius) {
+				return
+			}
 			m.begin(p, moverTask{Mode: modeOrbit, Centre: [2]float64{a.Centre.X, a.Centre.Y}, Size: a.Radius,
 				Course: m.world.Bearing(a.Centre, p.Position()), Reverse: !a.Clockwise})
 		})
+}
+
+// finestPattern is the least time, in seconds, in which a mover may cover the radius or spacing of a
+// pattern from outside.
+const finestPattern = 0.1
+
+// tooFine declines a pattern from outside whose legs would be too many for time to pass.
+func (m *mover) tooFine(p *platform.Platform, size float64) bool {
+	fine := p.FromOutside() && size < m.fastest*finestPattern
+	if fine {
+		p.Decline("%s takes no pattern from outside that is finer than %g m", m.slot, m.fastest*finestPattern)
+	}
+	return fine
 }
 
 func (m *mover) declareChases() {
@@ -161,7 +182,8 @@ func (m *mover) declareChases() {
 		if !a.Known {
 			a.At = p.Position()
 		}
-		m.begin(p, moverTask{Mode: mode, Subject: uint64(a.Target), To: a.At, Known: a.Known, Size: a.Within, Wait: p.Now().Add(m.world.Lookahead())})
+		m.begin(p, moverTask{Mode: mode, Subject: uint64(a.Target), To: a.At, Known: a.Known, Size: a.Within,
+			Wait: p.Now().Add(m.world.Lookahead()), Reverse: mode == modeDock && p.FromOutside()})
 	}
 	looks := func(platform.Use) { m.slot.Looks(cmp.Or(m.set.Sight, math.Inf(1))) }
 	platform.Command(m.slot, "pursue", "always heads for where a platform is, until it reaches it",

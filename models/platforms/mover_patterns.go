@@ -245,15 +245,17 @@ func (m *mover) middleOf(outline [][]sim.Vec) (middle sim.Vec, reach float64) {
 	return middle, reach
 }
 
-// laySweep completes the task of a sweep, so that it starts at the nearest end of an outer track.
-func (m *mover) laySweep(p *platform.Platform, t moverTask, directed bool) moverTask {
+// laySweep completes the task of a sweep, so that it starts at the nearest end of an outer track. It
+// reports false if it has declined the task.
+func (m *mover) laySweep(p *platform.Platform, t moverTask, directed bool) (moverTask, bool) {
 	outline := m.world.Outline(platform.Area(t.Subject))
 	if len(outline) == 0 {
 		p.Fail("%s is told to sweep an area that is not set", m.slot)
 	}
 	middle, reach := m.middleOf(outline)
 	if t.Centre = [2]float64{middle.X, middle.Y}; reach > maxSweepReach {
-		p.Fail("%s cannot sweep an area that reaches more than %d km from its middle: divide it", m.slot, maxSweepReach/1000)
+		p.Decline("%s cannot sweep an area that reaches more than %d km from its middle: divide it", m.slot, maxSweepReach/1000)
+		return t, false
 	}
 	tracks := func(course float64) float64 {
 		t.Course = course
@@ -266,7 +268,8 @@ func (m *mover) laySweep(p *platform.Platform, t moverTask, directed bool) mover
 		course = 90
 	}
 	if n := tracks(course); !(n <= maxSweepTracks) {
-		p.Fail("%s would sweep %g tracks, and the most is %d: use a wider spacing", m.slot, n, maxSweepTracks)
+		p.Decline("%s would sweep %g tracks, and the most is %d: use a wider spacing", m.slot, n, maxSweepTracks)
+		return t, false
 	}
 	best, least := t, math.Inf(1)
 	for i := range 4 {
@@ -277,7 +280,7 @@ func (m *mover) laySweep(p *platform.Platform, t moverTask, directed bool) mover
 		}
 	}
 	best.Step = 0
-	return best
+	return best, true
 }
 
 // figures draws the way ahead.

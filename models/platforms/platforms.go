@@ -15,10 +15,11 @@ const author = "simnode"
 // Parts returns the built-in parts and services.
 func Parts() []platform.Part {
 	return []platform.Part{
-		moverPart(), driverPart(), drifterPart(),
+		moverPart(), driverPart(), drifterPart(), reckonerPart(),
 		sensorPart(), trackerPart(),
 		radioPart(), heartbeatPart(), monitorPart(),
 		machinePart(), storePart(), effectorPart(), failurePart(), aggregatePart(),
+		trafficPart(), agentPart(),
 		gridService(), steadyService(), outcomePart(),
 	}
 }

@@ -1,0 +1,216 @@
+package platforms
+
+import (
+	"fmt"
+	"math"
+	"strings"
+
+	"github.com/simnode/simnode/platform"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+)
+
+type agentSettings struct {
+	Action     string          `doc:"the message that answers it, which the template must accept"`
+	Observes   scenario.Node   `doc:"its observations by name: each an expression that is a number or true or false, or {value: ..., min: ..., max: ...}, which keeps it within bounds"`
+	Every      platform.Number `unit:"s" above:"0 s" optional:"yes" doc:"the time after which it asks again; without one, only the command ask does"`
+	Reward     platform.Number `min:"-1e15" max:"1e15" optional:"yes" doc:"what it earns each time it asks or ends, except at the start"`
+	Done       scenario.Node   `optional:"yes" doc:"a condition on which it ends instead of asking"`
+	Controlled bool            `default:"true" doc:"false hides it from controllers, and leaves it to its rules"`
+}
+
+// maxObservations keeps a row of an agent's table small.
+const maxObservations = 256
+
+type agentState struct {
+	// Earned is the reward since it last asked, and Total all before that.
+	Earned, Total float64
+	Asked         int
+	Next          sim.Ref
+	// Ending is set once it is to end, and Ended when it has said so.
+	Ending, Ended bool
+}
+
+// observation is a value with the bounds within which it is kept.
+type observation struct {
+	value     platform.Number
+	low, high float64
+}
+
+type agent struct {
+	slot         *platform.Slot
+	set          *agentSettings
+	state        platform.State[agentState]
+	observations []observation
+	done         func(*platform.Platform) bool
+	// declared is unset unless it is controlled.
+	declared     sim.Agent[[]float64]
+	turn         sim.Event[sim.None]
+	asked, ended platform.Signal[sim.None]
+}
+
+func agentPart() platform.Part {
+	return platform.DefinePart(platform.About{
+		Name: "agent", Author: author, Version: 1,
+		Summary: "asks a controller outside for actions, with observations and a reward",
+		Doc: "It asks at the start, and then by every and ask, after all else that happens at that instant. Each time it " +
+			"writes a row of the table TEMPLATE.PART. An answer is an input one tick later, and triggers the rules on " +
+			"outside.ACTION. None need come. It ends by done, by end, or when its platform is removed. It does not ask " +
+			"while it is not working. Controllers know only the platforms that the run starts with; one without a name " +
+			"is called TEMPLATE-1, TEMPLATE-2 and so on.",
+		Example: "{is: agent, action: steer, every: 1 s, observes: {x: position.x}, reward: -position.x / 1 km}",
+	}, installAgent)
+}
+
+func installAgent(slot *platform.Slot, set *agentSettings) {
+	a := &agent{slot: slot, set: set, state: platform.DefineState[agentState](slot), done: slot.Condition(set.Done),
+		asked: platform.DefineSignal[sim.None](slot, "asked", "it has asked for an action"),
+		ended: platform.DefineSignal[sim.None](slot, "ended", "its episode is over")}
+	a.turn = platform.DefineEvent(slot, "ask", sim.Statistics, func(p *platform.Platform, _ sim.None) { a.takeTurn(p) })
+	a.declareNames()
+	a.declare(a.readObservations())
+	slot.OnStart(a.askNow)
+	slot.OnSwitch(func(p *platform.Platform, working bool) {
+		if working {
+			a.askNow(p)
+		}
+	})
+	// The last row waits for the signal ended, so that rules on removed can still add to its reward.
+	platform.DefineCommonSignal[sim.None](slot, "removed", "").Listen(slot, func(p *platform.Platform, _ *sim.None) {
+		if !a.state.Of(p).Ended {
+			a.ended.Raise(p, sim.None{})
+		}
+	})
+	a.ended.Listen(slot, func(p *platform.Platform, _ *sim.None) {
+		a.state.Of(p).Ended = true
+		a.write(p, a.declared.End)
+	})
+}
+
+func (a *agent) declareNames() {
+	type amount struct {
+		Amount float64 `param:"amount" min:"-1e15" max:"1e15"`
+	}
+	platform.Attribute(a.slot, "steps", "", "how often it has asked", func(p *platform.Platform) int { return a.state.Of(p).Asked })
+	platform.Attribute(a.slot, "total", "", "the sum of the rewards that it has told of", func(p *platform.Platform) float64 { return a.state.Of(p).Total })
+	platform.Attribute(a.slot, "done", "", "whether it has ended", func(p *platform.Platform) bool { return a.state.Of(p).Ended })
+	platform.Command(a.slot, "ask", "asks at this instant", func(p *platform.Platform, _ sim.None) { a.askNow(p) })
+	platform.Command(a.slot, "reward", "adds to the reward that it will next tell of", func(p *platform.Platform, r amount) { a.state.Of(p).Earned += r.Amount })
+	platform.Command(a.slot, "end", "ends its episode at this instant", func(p *platform.Platform, _ sim.None) {
+		a.state.Of(p).Ending = true
+		a.askNow(p)
+	})
+}
+
+func (a *agent) readObservations() (fields []sim.InputField) {
+	entries := a.set.Observes.Entries()
+	if len(entries) > maxObservations || len(entries) == 0 && a.set.Observes.IsMapping() {
+		a.set.Observes.Errorf("", "an agent has from 1 to %d observations", maxObservations)
+		return nil
+	}
+	taken := map[string]bool{"time": true, "entity": true, "reward": true, "done": true}
+	for _, e := range entries {
+		if name := strings.ToLower(e.Key); platform.ValidName(e.Key, e.Value.Key()) && taken[name] {
+			e.Value.Key().Errorf("choose another name", "the agent's table has another column called %s", name)
+		}
+		taken[strings.ToLower(e.Key)] = true
+		o, unit := a.readObservation(e.Value)
+		field := sim.InputField{Name: e.Key, Unit: unit}
+		if !math.IsInf(o.low, 0) {
+			field.Min = new(o.low)
+		}
+		if !math.IsInf(o.high, 0) {
+			field.Max = new(o.high)
+		}
+		// The distance to a platform that is gone is infinite, which no controller can learn from.
+		o.low, o.high = max(o.low, -math.MaxFloat32), min(o.high, math.MaxFloat32)
+		a.observations, fields = append(a.observations, o), append(fields, field)
+	}
+	return fields
+}
+
+func (a *agent) readObservation(node scenario.Node) (o observation, unit string) {
+	value := node
+	if node.IsMapping() {
+		node.Known("value", "min", "max")
+		value = node.Get("value")
+	}
+	if o.value, unit = a.slot.Measure(value); !o.value.Given() {
+		return o, unit
+	}
+	o.low, o.high = o.value.Range()
+	for i, key := range []string{"min", "max"} {
+		n := a.slot.Number(node.Get(key), unit)
+		if x, fixed := n.Fixed(); n.Given() && !fixed {
+			node.Get(key).Errorf("write a value, or an expression of params", "this must be known before the run")
+		} else if n.Given() {
+			*[]*float64{&o.low, &o.high}[i] = x
+		}
+	}
+	if o.low > o.high {
+		node.Errorf("correct min or max", "no value is from %g to %g", o.low, o.high)
+	}
+	return o, unit
+}
+
+func (a *agent) declare(observations []sim.InputField) {
+	action, ok := a.slot.Accepted("action")
+	if !ok || !a.set.Controlled {
+		return
+	}
+	b, template, unnamed := a.slot.Builder(), a.slot.World().TemplateName(a.slot.Template()), 0
+	has := &platform.Shared[agentTemplates](a.slot)[a.slot.Template()]
+	if *has {
+		a.slot.Errorf("merge them", "%s has an agent already, and controllers know agents by their platforms", template)
+	}
+	*has = true
+	a.declared = sim.DefineAgentOf(b, a.slot.String(), "what "+template+" observes when it asks for "+a.set.Action, observations, action.Input)
+	a.slot.OnAdd(func(id sim.EntityID, name string) {
+		if name == "" {
+			unnamed++
+			name = fmt.Sprint(template, "-", unnamed)
+		}
+		a.declared.Add(b, id, name)
+	})
+}
+
+// agentTemplates tells which templates have a controlled agent.
+type agentTemplates [64]bool
+
+func (a *agent) askNow(p *platform.Platform) {
+	if s := a.state.Of(p); !s.Ended {
+		platform.Reschedule(p, a.turn, &s.Next, p.Now())
+	}
+}
+
+func (a *agent) takeTurn(p *platform.Platform) {
+	s := a.state.Of(p)
+	switch s.Next = (sim.Ref{}); {
+	case s.Ending || a.slot.Working(p) && a.done(p):
+		s.Ended = true
+		a.ended.Raise(p, sim.None{})
+	case a.slot.Working(p):
+		a.write(p, a.declared.Ask)
+		s.Asked++
+		a.asked.Raise(p, sim.None{})
+		if a.set.Every.Given() {
+			platform.Reschedule(p, a.turn, &s.Next, p.Now().Add(max(a.set.Every.Duration(p), 1)))
+		}
+	}
+}
+
+// write computes a row also if nobody is to read it, since that may draw random numbers.
+func (a *agent) write(p *platform.Platform, row func(*sim.Context, []float64, float64)) {
+	s := a.state.Of(p)
+	if s.Asked > 0 {
+		s.Earned += a.set.Reward.Of(p)
+	}
+	values := make([]float64, len(a.observations))
+	for i, o := range a.observations {
+		values[i] = max(o.low, min(o.value.Of(p), o.high))
+	}
+	if a.set.Controlled && p.Parent() == 0 {
+		row(p.Context(), values, s.Earned)
+	}
+	s.Total, s.Earned = s.Total+s.Earned, 0
+}

@@ -1,0 +1,147 @@
+package platforms
+
+import (
+	"math"
+
+	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/platform"
+	"github.com/simnode/simnode/sim"
+)
+
+type reckonerSettings struct {
+	MaxSpeed    float64         `param:"max_speed" unit:"m/s" above:"0 m/s" max:"1e8 m/s" doc:"the highest speed that it believes; a higher one counts as this"`
+	Every       sim.Duration    `default:"1 min" min:"1 ms" doc:"the time after a report, and from then on, at which it draws errors"`
+	SpeedError  platform.Number `param:"speed_error" min:"-1e9" max:"1e9" optional:"yes" doc:"the share by which its speed changes each time, such as normal(0, 0.1)"`
+	CourseError platform.Number `param:"course_error" unit:"deg" min:"-1e9 deg" max:"1e9 deg" optional:"yes" doc:"the angle by which its course changes each time"`
+}
+
+// fix is a report of a position.
+type fix struct {
+	At            sim.Vec
+	Speed, Course float64
+	Time          sim.Time
+}
+
+type reckonerState struct {
+	Key  float64
+	Last fix
+	// Speed and Course are those of Last, with the errors so far. Draw is the time of the next.
+	Speed, Course float64
+	Draw          sim.Time
+	Next          sim.Ref
+	// Keeper counts from 1 in reckoner.keepers. It is 0 if no traffic keeps the platform.
+	Keeper int64
+}
+
+// reckoners holds the reckoner of each template that has one.
+type reckoners [64]*reckoner
+
+type reckoner struct {
+	slot *platform.Slot
+	set  *reckonerSettings
+	geometry
+	state       platform.State[reckonerState]
+	fixed       sim.Event[fix]
+	wake, leave sim.Event[sim.None]
+	reported    platform.Signal[reckoning]
+	// keepers holds the events that tell each traffic part of a platform that is gone.
+	keepers []sim.Event[trafficKey]
+}
+
+type reckoning struct {
+	Position sim.Vec `param:"position" doc:"the reported position"`
+	Error    float64 `param:"error" unit:"m" doc:"how far the platform was from it; 0 at the first report"`
+}
+
+// catchUp is how many times faster than max_speed a platform goes to where a report puts it. The
+// engine's limits allow no jump.
+const catchUp = 2
+
+func reckonerPart() platform.Part {
+	return platform.DefinePart(platform.About{
+		Name: "reckoner", Role: platform.MoverRole, Author: author, Version: 1,
+		Summary: "follows the reports that a traffic part passes on, by dead reckoning",
+		Doc: "It keeps the speed and course of the last report. A platform cannot jump, so after a report it catches up " +
+			"with the reported motion at twice max_speed. While no report comes, its errors add up. They are drawn as " +
+			"time passes, so each fork of a run has its own. It cannot be steered, and stands still while it is not working.",
+		Example: "{is: reckoner, max_speed: 60 kt, course_error: \"normal(0 deg, 10 deg)\"}",
+	}, installReckoner)
+}
+
+func installReckoner(slot *platform.Slot, set *reckonerSettings) {
+	r := &reckoner{slot: slot, set: set, geometry: geometryOf(slot.World()), state: platform.DefineState[reckonerState](slot),
+		reported: platform.DefineSignal[reckoning](slot, "reported", "a report has come, the first included")}
+	platform.Shared[reckoners](slot)[slot.Template()] = r
+	r.fixed = platform.DefineEvent(slot, "report", sim.Interaction, r.follow)
+	r.wake = platform.DefineEvent(slot, "reckon", sim.Interaction, func(p *platform.Platform, _ sim.None) {
+		r.state.Of(p).Next = sim.Ref{}
+		r.reckon(p)
+	})
+	r.leave = platform.DefineEvent(slot, "leave", sim.Interaction, func(p *platform.Platform, _ sim.None) {
+		r.state.Of(p).Keeper = 0
+		p.Remove()
+	})
+	platform.Attribute(slot, "key", "", "the key of its reports", func(p *platform.Platform) float64 { return r.state.Of(p).Key })
+	platform.Attribute(slot, "age", "", "the time since its last report", func(p *platform.Platform) sim.Duration {
+		return p.Now().Sub(r.state.Of(p).Last.Time)
+	}).Linear(func(*platform.Platform) float64 { return 1 })
+	platform.Attribute(slot, "speed", "m/s", "the speed that it reckons with, also while it catches up",
+		func(p *platform.Platform) float64 { return r.state.Of(p).Speed })
+	platform.DefineCommonSignal[sim.None](slot, "removed", "").Listen(slot, func(p *platform.Platform, _ *sim.None) {
+		if s := r.state.Of(p); s.Keeper > 0 && int(s.Keeper) <= len(r.keepers) {
+			r.keepers[s.Keeper-1].Send(p.Context(), p.Parent(), r.world.Lookahead(), trafficKey{s.Key})
+		}
+	})
+	slot.Provide(r)
+	slot.Moves(catchUp * set.MaxSpeed)
+	slot.OnStart(func(p *platform.Platform) {
+		if s := r.state.Of(p); s.Keeper > 0 {
+			r.follow(p, s.Last)
+		}
+	})
+	slot.OnSwitch(func(p *platform.Platform, _ bool) { r.reckon(p) })
+}
+
+// Go does nothing, since a reckoner cannot be steered.
+func (r *reckoner) Go(*platform.Platform, sim.Vec) {}
+
+// Stop switches it off.
+func (r *reckoner) Stop(p *platform.Platform) { r.slot.SetOn(p, false) }
+
+// follow sets out for where it can meet the reported motion.
+func (r *reckoner) follow(p *platform.Platform, f fix) {
+	s, from, now := r.state.Of(p), p.Position(), p.Now()
+	s.Last, s.Speed, s.Course, s.Draw = f, min(f.Speed, r.set.MaxSpeed), f.Course, f.Time.Add(r.set.Every)
+	reported, fast := r.world.Heading(f.At, s.Course, s.Speed, f.Time), catchUp*r.set.MaxSpeed
+	to := r.space.Position(reported, now)
+	r.reported.Raise(p, reckoning{f.At, r.space.Distance(from, to)})
+	if from == to || !r.slot.Working(p) {
+		r.reckon(p)
+		return
+	}
+	// Each turn at least halves the error of the time of the meeting.
+	for range 20 {
+		to = r.space.Position(reported, now.Add(sim.FromSeconds(r.space.Distance(from, to)/fast)))
+	}
+	motion := r.space.Toward(from, to, fast, now)
+	p.Move(motion)
+	platform.Reschedule(p, r.wake, &s.Next, max(motion.Stop, now))
+}
+
+// reckon goes on from where the platform is.
+func (r *reckoner) reckon(p *platform.Platform) {
+	s := r.state.Of(p)
+	errs := r.set.SpeedError.Given() || r.set.CourseError.Given()
+	if errs && s.Speed > 0 && p.Now() >= s.Draw {
+		s.Speed = max(0, min(s.Speed+fp.Unfused(s.Speed*r.set.SpeedError.Of(p)), r.set.MaxSpeed))
+		s.Course, s.Draw = math.Mod(s.Course+r.set.CourseError.Of(p), 360), p.Now().Add(r.set.Every)
+	}
+	motion, until := sim.At(p.Position()), sim.Never
+	if s.Speed > 0 && r.slot.Working(p) {
+		if motion, until = r.keepCourse(p.Position(), s.Course, s.Speed, p.Now()); errs {
+			until = min(until, s.Draw)
+		}
+	}
+	p.Move(motion)
+	platform.Reschedule(p, r.wake, &s.Next, until)
+}

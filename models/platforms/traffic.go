@@ -1,0 +1,147 @@
+package platforms
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"github.com/simnode/simnode/platform"
+	"github.com/simnode/simnode/sim"
+)
+
+type trafficSettings struct {
+	Of      platform.Template `doc:"the template of its platforms, which must have a reckoner"`
+	Silence sim.Duration      `default:"30 min" above:"0 s" doc:"how long after its last report a platform is removed"`
+	Limit   int               `default:"100000" min:"1" max:"100000" doc:"the most platforms that it keeps; reports of further keys are ignored"`
+}
+
+// trafficEntry is the platform of a key, with the event that removes it.
+type trafficEntry struct {
+	Key    float64
+	ID     sim.EntityID
+	Silent sim.Ref
+}
+
+type trafficState struct {
+	// Entries is in the order of the keys.
+	Entries []trafficEntry
+	Ignored int
+}
+
+func (s *trafficState) find(key float64) (int, bool) {
+	return slices.BinarySearchFunc(s.Entries, key, func(e trafficEntry, key float64) int { return cmp.Compare(e.Key, key) })
+}
+
+type trafficKey struct {
+	Key float64 `param:"key" min:"-1e15" max:"1e15" doc:"the number that tells one thing from another, such as an MMSI"`
+}
+
+type trafficReport struct {
+	trafficKey
+	At     sim.Vec `param:"at" doc:"where it is"`
+	Speed  float64 `param:"speed" unit:"m/s" min:"0 m/s" optional:"yes" doc:"without one, it stands"`
+	Course float64 `param:"course" unit:"deg" min:"-1e9 deg" max:"1e9 deg" optional:"yes" doc:"clockwise from north"`
+}
+
+type trafficChange struct {
+	trafficKey
+	ID sim.EntityID `param:"id" doc:"its platform"`
+}
+
+// traffic alone decides when a platform has been silent, so that no report is on its way to one
+// that is leaving.
+type traffic struct {
+	slot  *platform.Slot
+	set   *trafficSettings
+	state platform.State[trafficState]
+	// kept is the reckoner of its platforms, and keeper its own place among the keepers of that.
+	keeper         int
+	kept           *reckoner
+	silent         sim.Event[trafficKey]
+	added, dropped platform.Signal[trafficChange]
+}
+
+func trafficPart() platform.Part {
+	return platform.DefinePart(platform.About{
+		Name: "traffic", Author: author, Version: 1,
+		Summary: "keeps a platform for each key that is reported to it, such as live ships",
+		Doc: "The first report of a key spawns a platform at its position. Later ones reach that platform's reckoner a " +
+			"lookahead later. After a silence it is removed, and a further report spawns another. All are removed with " +
+			"the platform of this part. It ignores reports while it is not working.",
+		Example: "{is: traffic, of: vessel, silence: 10 min}",
+	}, installTraffic)
+}
+
+func installTraffic(slot *platform.Slot, set *trafficSettings) {
+	t := &traffic{slot: slot, set: set, state: platform.DefineState[trafficState](slot),
+		added:   platform.DefineSignal[trafficChange](slot, "added", "it has spawned a platform for a key"),
+		dropped: platform.DefineSignal[trafficChange](slot, "dropped", "the platform of a key is gone")}
+	t.silent = platform.DefineEvent(slot, "silence", sim.State, func(p *platform.Platform, a trafficKey) { t.drop(p, a.Key) })
+	gone := platform.DefineEvent(slot, "gone", sim.Interaction, func(p *platform.Platform, a trafficKey) {
+		s := t.state.Of(p)
+		if i, ok := s.find(a.Key); ok && s.Entries[i].ID == p.Context().Source() {
+			t.forget(p, i)
+		}
+	})
+	platform.Command(slot, "report", "tells where the thing with a key is", t.report)
+	platform.Command(slot, "drop", "removes the platform of a key, if it has one", func(p *platform.Platform, a trafficKey) { t.drop(p, a.Key) })
+	platform.Function(slot, "platform", "", "the platform of a key, or nobody", func(p *platform.Platform, a trafficKey) sim.EntityID {
+		if i, ok := t.state.Of(p).find(a.Key); ok {
+			return t.state.Of(p).Entries[i].ID
+		}
+		return 0
+	})
+	platform.Attribute(slot, "count", "", "how many platforms it keeps", func(p *platform.Platform) int { return len(t.state.Of(p).Entries) })
+	platform.Attribute(slot, "ignored", "", "how many reports it has ignored", func(p *platform.Platform) int { return t.state.Of(p).Ignored })
+	platform.DefineCommonSignal[sim.None](slot, "removed", "").Listen(slot, func(p *platform.Platform, _ *sim.None) {
+		for _, e := range t.state.Of(p).Entries {
+			t.kept.leave.Send(p.Context(), e.ID, p.World().Lookahead(), sim.None{})
+		}
+	})
+	slot.Spawns(math.Inf(1))
+	slot.Later(func() {
+		if t.kept = (*platform.Shared[reckoners](slot))[set.Of]; t.kept == nil && set.Of != 0 {
+			slot.Setting("of").Errorf("add a part such as \"move: {is: reckoner, max_speed: 60 kt}\" to it",
+				"%s has no reckoner to follow the reports", slot.World().TemplateName(set.Of))
+		} else if t.kept != nil {
+			t.keeper = len(t.kept.keepers)
+			t.kept.keepers = append(t.kept.keepers, gone)
+		}
+	})
+}
+
+func (t *traffic) report(p *platform.Platform, a trafficReport) {
+	s, w := t.state.Of(p), p.World()
+	i, known := s.find(a.Key)
+	if !t.slot.Working(p) || p.Removed() || !known && len(s.Entries) >= t.set.Limit {
+		s.Ignored++
+		return
+	}
+	last := fix{At: w.Space().Wrap(a.At), Speed: a.Speed, Course: a.Course, Time: p.Now()}
+	if known {
+		t.kept.fixed.Send(p.Context(), s.Entries[i].ID, w.Lookahead(), last)
+	} else {
+		id := t.kept.state.Spawn(p, last.At, w.StrengthOf(t.set.Of), reckonerState{Key: a.Key, Last: last, Keeper: int64(t.keeper + 1)})
+		s.Entries = slices.Insert(s.Entries, i, trafficEntry{Key: a.Key, ID: id})
+		t.added.Raise(p, trafficChange{a.trafficKey, id})
+	}
+	p.Context().Cancel(s.Entries[i].Silent)
+	if p.Now().Add(t.set.Silence) != sim.Never {
+		s.Entries[i].Silent = t.silent.Schedule(p.Context(), t.set.Silence, a.trafficKey)
+	}
+}
+
+func (t *traffic) drop(p *platform.Platform, key float64) {
+	if i, ok := t.state.Of(p).find(key); ok {
+		t.kept.leave.Send(p.Context(), t.state.Of(p).Entries[i].ID, p.World().Lookahead(), sim.None{})
+		t.forget(p, i)
+	}
+}
+
+func (t *traffic) forget(p *platform.Platform, i int) {
+	s := t.state.Of(p)
+	e := s.Entries[i]
+	p.Context().Cancel(e.Silent)
+	s.Entries = slices.Delete(s.Entries, i, i+1)
+	t.dropped.Raise(p, trafficChange{trafficKey{e.Key}, e.ID})
+}

@@ -1,0 +1,58 @@
+# A pursuer chases a slower evader. Each second, both ask for the input "steer": a velocity, as shares of the top
+# speed. Until its first answer, the pursuer heads for the evader, and the evader flees and swerves.
+model: platforms
+title: Pursuit and evasion
+end: 60001 ms    # just after the 60th step
+
+params:
+  agents: 2      # with 1, controllers steer only the pursuer
+  pursuer_speed: 12 m/s
+  evader_speed: 8 m/s
+  reach: 15 m
+
+areas: {field: {centre: [0 m, 0 m], radius: 50 m}}
+messages: {steer: {east: number, north: number}}
+
+templates:
+  runner:
+    vars: {other: nobody, steered: false}
+    accepts: {steer: {east: {min: -1, max: 1}, north: {min: -1, max: 1}}}
+    parts:
+      move: {is: mover, speed: top}
+      mind:
+        is: agent
+        action: steer
+        every: 1 s
+        observes:    # the way to the other
+          east: {value: other.position.x - position.x, min: -2 km, max: 2 km}
+          north: {value: other.position.y - position.y, min: -2 km, max: 2 km}
+        done: distance(other) < params.reach
+    rules:
+      - on: outside.steer
+        do: |
+          steered = true
+          move.set_speed(top * clamp(sqrt(it.east * it.east + it.north * it.north), 0, 1))
+          move.head(bearing(point(0 m, 0 m), point(it.east * 1 m, it.north * 1 m)))
+      - {on: mind.ended, do: move.stop()}
+
+  hunter:
+    extends: runner
+    vars: {top: params.pursuer_speed}
+    parts: {mind: {reward: -distance(other) / 100 m}}
+    rules:
+      - {on: mind.asked, if: not steered, do: move.head(bearing(other))}
+      - {on: [mind.asked, mind.ended], do: "gauge(earned, mind.total)"}
+      - {on: mind.ended, do: count(caught); stop()}
+
+  prey:
+    extends: runner
+    vars: {top: params.evader_speed}
+    parts: {mind: {reward: distance(other) / 100 m, controlled: params.agents > 1}}
+    rules:
+      - {on: mind.asked, if: not steered, do: "move.head(bearing(other) + uniform(135 deg, 225 deg))"}
+
+platforms:
+  - {template: hunter, name: pursuer, at: "ahead(point(0 m, 0 m), uniform(0 deg, 360 deg), 120 m)", vars: {other: evader}}
+  - {template: prey, name: evader, in: field, vars: {other: pursuer}}
+
+results: {pursuer_reward: earned.last, duration: end}
