@@ -37,11 +37,11 @@ func TestAnAgentAsksUntilItIsDoneOrRemoved(t *testing.T) {
 		for i, by := range steps {
 			c.Send(sim.Duration(i)*2*sim.Second+1, "climber-1", "step", values{"by": by})
 		}
-		_, table, _ := strings.Cut(answerIn(t, c.Load().Program, node.Options{}).files, "climber.mind.csv\n")
+		_, table, _ := strings.Cut(answerIn(t, c.Load().Program, node.Options{}).files, "climber-mind.csv\n")
 		var rows []string
 		for _, line := range strings.Split(table, "\n")[1:] {
-			if cells := strings.SplitN(line, ",", 3); strings.HasSuffix(line, "true") || strings.HasSuffix(line, "false") {
-				rows = append(rows, cells[2])
+			if cells := strings.SplitN(line, ",", 4); strings.HasSuffix(line, "true") || strings.HasSuffix(line, "false") {
+				rows = append(rows, cells[3])
 			}
 		}
 		if got := strings.Join(rows, " "); got != want {

@@ -123,7 +123,7 @@ type layoutAnswer struct {
 
 func answerIn(t *testing.T, p *sim.Program, o node.Options) (a layoutAnswer) {
 	dir := t.TempDir()
-	recorder, err := record.New(p, record.Options{Level: record.Summary, Dir: dir, Bins: 4})
+	recorder, err := record.New(p, record.Options{Level: record.Statistical, CSV: true, Dir: dir, Bins: 4})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -91,6 +91,12 @@ func TestTheFirstScenarioOfTheManualRuns(t *testing.T) {
 	}
 }
 
+func TestTheScenariosWithInputsOfTheManualRun(t *testing.T) {
+	for _, block := range yamlBlocks(t, "platforms-inputs.md") {
+		runWithoutWarnings(t, block)
+	}
+}
+
 func TestEveryExampleIsShortAndHasAPicture(t *testing.T) {
 	page := readFile(t, "../../docs/platforms-examples.md")
 	for _, e := range scenarios.All() {
