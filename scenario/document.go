@@ -169,6 +169,8 @@ func (l *loader) setUpDocument() {
 		rejoinCalls(l.root.present(key), key, &l.problemList)
 	}
 	if l.setUp(); l.count == 0 {
+		// The times of inputs may be dates, which count from the start.
+		l.calendar.used = l.calendar.used || len(l.scenario.Program.Inputs) > 0
 		warnings := slices.Concat(l.runWarnings(), l.setTracks(l.scenario.Program))
 		l.scenario.Notes, l.scenario.Warnings = l.document.notes, warningLines(warnings)
 	}
