@@ -31,6 +31,8 @@ func TestShippedScenariosAgree(t *testing.T) {
 		"grid-rts79":       {"--end", "1 d", "--set", "params.peak=4500 MW"},
 		"lanchester":       {"--end", "220 s", "--set", "params.split=true", "--set", "params.blue=20", "--set", "params.red=12"},
 		"harbour":          {"--end", "10 min"},
+		"harbour-live":     nil,
+		"pursuit":          nil,
 		"rescue":           {"--end", "1 h"},
 		"survey":           {"--end", "15 min"},
 		"life-r-pentomino": {"--set", "params.generations=15", "--set", "params.report=[0,15]"},
@@ -43,7 +45,7 @@ func TestShippedScenariosAgree(t *testing.T) {
 		"--set", "params.height=100", "--set", "params.column=48", "--set", "params.row=48")
 	counts := []int{1, 2, 3, 4, 8}
 	// To save time.
-	threeOnly := []string{"boids", "epidemic-town", "epidemic-world", "grid-chain", "grid-fault", "grid-rts79", "harbour", "rescue", "survey",
+	threeOnly := []string{"boids", "epidemic-town", "epidemic-world", "grid-chain", "grid-fault", "grid-rts79", "harbour", "harbour-live", "pursuit", "rescue", "survey",
 		"cartpole", "lanchester", "schelling", "traffic", "traffic-town", "wildfire", "wolf-sheep"}
 	if os.Getenv(longTests) != "" {
 		threeOnly = nil

@@ -4,11 +4,13 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"runtime"
 	"testing"
 
+	"github.com/simnode/simnode/internal/platformtest"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
@@ -33,6 +35,8 @@ func shipped() map[string]scenario.Options {
 		"grid-rts79":     {End: "10 d", Set: []string{"params.peak=3800 MW"}},
 		"lanchester":     {End: "4 min", Set: []string{"params.split=true", "params.blue=20", "params.red=12"}},
 		"harbour":        {End: "4 min"},
+		"harbour-live":   {End: "4 min"},
+		"pursuit":        {End: "10 s"},
 		"rescue":         {End: "40 min"},
 		"survey":         {End: "10 min"},
 		"phold":          {End: "4 s", Set: []string{"params.entities=600", "params.destinations=spatial"}},
@@ -57,6 +61,9 @@ func load(t *testing.T, name string, seed uint64) *scenario.Scenario {
 	s, err := scenario.Load(filepath.Join("..", "scenarios", name+".yaml"), options)
 	if err != nil {
 		t.Fatal(err)
+	}
+	if name == "harbour-live" { // nothing happens in it without reports
+		s.Program.Journal = sim.NewJournal(platformtest.RandomInputs(s.Program, rand.New(rand.NewPCG(1, 0)), 40, s.Program.End))
 	}
 	return s
 }
