@@ -192,6 +192,7 @@ func (l *loader) atPoint(levels []level) *loader {
 	c.setLevels(levels)
 	c.readEnd()
 	c.readSpace()
+	c.pattern = new(atomic.Pointer[sim.Program])
 	return &c
 }
 
@@ -229,11 +230,21 @@ func (n *node) clone() *node {
 // Program runs the model's setup on its own copy of the parameters and checks the result. The error
 // is of type Problems.
 func (v *Variant) Program(seed uint64, antithetic bool) (*sim.Program, error) {
+	if first := v.loader.pattern.Load(); first != nil {
+		return first.Reseeded(seed, antithetic), nil
+	}
 	l := *v.loader
 	l.params = l.copyParams()
 	p := l.checkedProgram(seed, antithetic)
 	if err := l.err(); err != nil {
 		return nil, err
+	}
+	// The episodes of agents are short and many, so that a setup would cost more than its run.
+	if len(p.Agents) > 0 {
+		if q := p.Reseeded(seed, antithetic); q != nil {
+			v.loader.pattern.Store(p)
+			return q, nil
+		}
 	}
 	return p, nil
 }

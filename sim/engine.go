@@ -251,8 +251,10 @@ type Program struct {
 	// Initial holds the initial events in the order in which they were declared.
 	Initial []InitialEvent
 
-	taken  bool
-	public []reflect.Type
+	taken bool
+	// reusable is set if Reseeded may copy it.
+	reusable bool
+	public   []reflect.Type
 	// totals is the number of totals.
 	totals      int
 	hasStencils bool

@@ -117,6 +117,9 @@ type Builder struct {
 	errs []error
 	// streams counts the calls of Stream by name.
 	streams map[string]int
+	// given holds the streams that it has returned, and seedRead is set by Seed.
+	given    []givenStream
+	seedRead bool
 	// streamWarned is set once a repeated call of Stream has been warned of.
 	streamWarned bool
 	// endSet and spaceSet are true once a call of SetEnd or SetSpace has taken effect.
@@ -131,7 +134,12 @@ type Builder struct {
 }
 
 // Seed returns the seed of the run. To draw initial conditions, use Stream.
-func (b *Builder) Seed() uint64 { return b.prog.Seed }
+func (b *Builder) Seed() uint64 {
+	if !b.done {
+		b.seedRead = true
+	}
+	return b.prog.Seed
+}
 
 // Stream returns a random stream for initial conditions. Streams of different names are independent
 // of one another and of all entities'. Every call starts the stream anew, so call it once for each
@@ -150,6 +158,9 @@ func (b *Builder) Stream(name string) *Rand {
 		h = mix64(h ^ uint64(c))
 	}
 	r := b.prog.stream(h, 1<<60)
+	if !b.done {
+		b.given = append(b.given, givenStream{&r, r})
+	}
 	return &r
 }
 
@@ -282,6 +293,7 @@ func build(p *Program, params any) (*Program, error) {
 	if b.done = true; len(b.errs) == 0 {
 		b.check()
 	}
+	p.reusable, b.given = p.reusable && !b.usedSeed(), nil
 	if p.Limits.Speed > 0 || len(p.Tiles) > 0 {
 		p.input = given
 	}
