@@ -36,7 +36,7 @@ func shipped() map[string]scenario.Options {
 		"lanchester":     {End: "4 min", Set: []string{"params.split=true", "params.blue=20", "params.red=12"}},
 		"harbour":        {End: "4 min"},
 		"harbour-live":   {End: "4 min"},
-		"pursuit":        {End: "10 s"},
+		"pursuit":        {End: "35 s"},
 		"rescue":         {End: "40 min"},
 		"survey":         {End: "10 min"},
 		"phold":          {End: "4 s", Set: []string{"params.entities=600", "params.destinations=spatial"}},

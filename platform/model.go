@@ -163,6 +163,7 @@ func setup(b *sim.Builder, p *params) error {
 	w.addPlatforms()
 	w.draw()
 	b.Results(results)
+	b.SetReusable()
 	w.warnOfUnused()
 	return nil
 }

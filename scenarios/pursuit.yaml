@@ -1,8 +1,9 @@
-# A pursuer chases a slower evader. Each second, both ask for the input "steer": a velocity, as shares of the top
-# speed. Until its first answer, the pursuer heads for the evader, and the evader flees and swerves.
+# A pursuer chases a slower evader, which has a head start. Then, each second, both ask for the input "steer":
+# a velocity, as shares of the top speed. Until its first answer, the pursuer heads for the evader,
+# which flees and swerves.
 model: platforms
 title: Pursuit and evasion
-end: 60001 ms    # just after the 60th step
+end: 75001 ms    # just after the 60th step
 
 params:
   agents: 2      # with 1, controllers steer only the pursuer
@@ -10,7 +11,6 @@ params:
   evader_speed: 8 m/s
   reach: 15 m
 
-areas: {field: {centre: [0 m, 0 m], radius: 50 m}}
 messages: {steer: {east: number, north: number}}
 
 templates:
@@ -21,6 +21,7 @@ templates:
       move: {is: mover, speed: top}
       mind:
         is: agent
+        enabled: false
         action: steer
         every: 1 s
         observes:    # the way to the other
@@ -28,6 +29,7 @@ templates:
           north: {value: other.position.y - position.y, min: -2 km, max: 2 km}
         done: distance(other) < params.reach
     rules:
+      - {at: 15 s, do: move.set_speed(top); mind.switch_on()}
       - on: outside.steer
         do: |
           steered = true
@@ -49,10 +51,12 @@ templates:
     vars: {top: params.evader_speed}
     parts: {mind: {reward: distance(other) / 100 m, controlled: params.agents > 1}}
     rules:
+      - {on: start, do: "move.set_speed(top * uniform(0.5, 1)); move.head(uniform(0 deg, 360 deg))"}
       - {on: mind.asked, if: not steered, do: "move.head(bearing(other) + uniform(135 deg, 225 deg))"}
 
+# Nothing is drawn before the run, so episodes share one setup, and a reset is quick.
 platforms:
-  - {template: hunter, name: pursuer, at: "ahead(point(0 m, 0 m), uniform(0 deg, 360 deg), 120 m)", vars: {other: evader}}
-  - {template: prey, name: evader, in: field, vars: {other: pursuer}}
+  - {template: hunter, name: pursuer, vars: {other: evader}}
+  - {template: prey, name: evader, vars: {other: pursuer}}
 
-results: {pursuer_reward: earned.last, duration: end}
+results: {pursuer_reward: earned.last, duration: end - 15 s}

@@ -2,10 +2,12 @@ package platforms_test
 
 import (
 	"encoding/json"
+	"fmt"
 	"strings"
 	"testing"
 
 	"github.com/simnode/simnode/internal/platformtest"
+	"github.com/simnode/simnode/models/internal/modeltest"
 	"github.com/simnode/simnode/models/platforms"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
@@ -73,14 +75,45 @@ func TestPursuitHasBoundedAgentsAndNeedsNoController(t *testing.T) {
 			t.Errorf("with %s: %s", set, text)
 		}
 		c.Run(2).Expect("caught", 1, 0)
-		c.Send(1, "pursuer", "steer", values{"east": 0, "north": 0})
+		c.Send(15*sim.Second+1, "pursuer", "steer", values{"east": 0, "north": 0})
 		c.Run().Expect("caught", 0, 0)
 	}
 }
 
-func BenchmarkSetUpPursuit(b *testing.B) {
-	c := platformtest.Open(b, platforms.Model(), "../../scenarios/pursuit.yaml")
-	for b.Loop() {
-		c.Load()
+func TestEpisodesShareASetupUnlessItDraws(t *testing.T) {
+	text := strings.Replace(string(readFile(t, "../../scenarios/pursuit.yaml")), "model: platforms\n", "", 1)
+	for shared, at := range map[bool]string{true: "", false: `at: "point(uniform(0 m, 9 m), 0 m)", `} {
+		c := platformtest.New(t, platforms.Model(), strings.Replace(text, "name: evader, ", "name: evader, "+at, 1))
+		v, inputs := modeltest.Open(t, c.Model, c.Path), map[*sim.InputInfo]bool{}
+		for seed := range uint64(3) {
+			p, err := v.Program(seed, false)
+			if err != nil {
+				t.Fatal(err)
+			}
+			inputs[p.Inputs[0]], c.Set = true, []string{fmt.Sprint("seed=", seed)}
+			if got, want := answerIn(t, p, node.Options{Regions: 2}), answerIn(t, c.Load().Program, node.Options{}); got != want {
+				t.Errorf("seed %d: %+v, not %+v", seed, got, want)
+			}
+		}
+		if (len(inputs) == 1) != shared {
+			t.Errorf("with %q, three episodes have %d setups", at, len(inputs))
+		}
+	}
+}
+
+func BenchmarkResetPursuit(b *testing.B) {
+	v := modeltest.Open(b, platforms.Model(), "../../scenarios/pursuit.yaml")
+	for seed := uint64(0); b.Loop(); seed++ {
+		p, err := v.Program(seed, false)
+		if err != nil {
+			b.Fatal(err)
+		}
+		s, err := node.NewStepper(b.Context(), p, nil, nil)
+		if err == nil {
+			_, err = s.Run(sim.Time(15*sim.Second+1), nil)
+		}
+		if err != nil {
+			b.Fatal(err)
+		}
 	}
 }
