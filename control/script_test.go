@@ -226,8 +226,8 @@ func (s *script) do(words []string) error {
 		if k.Leading {
 			s.say("coordinator: term %d, floor %v, cap %v, limit %v, waits for %s", k.Term, k.Floor, k.Cap, k.Limit, k.Awaited)
 		}
-		if at := n.coord.Position(); at.Ending {
-			s.say("complete at %v", at.Now)
+		if at := n.coord.Position(); at.Job != "" && s.c.job().Gate != nil {
+			s.say("for participants: at %v, complete %t", at.Now, at.Ending)
 		}
 		if k.Unsaved != "" {
 			s.say("unsaved: %s", k.Unsaved)
