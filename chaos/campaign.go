@@ -28,11 +28,14 @@ type Options struct {
 	Mutant *Mutant
 	// Queue gives every seed several jobs that overtake and suspend one another.
 	Queue bool
+	// Participants gives every job participants, which send it inputs and hold it back.
+	Participants bool
 }
 
 // settings draws the settings of a seed.
 func (o *Options) settings(seed uint64) *settings {
 	s := drawSettings(seed)
+	s.participants = o.Participants
 	if o.Queue {
 		s.drawQueue(newStream(seed, streamQueue))
 	}
@@ -196,6 +199,9 @@ func (c *campaign) shrink(r *Result) *Finding {
 	}
 	if c.o.Queue {
 		f.Command += " --queue"
+	}
+	if c.o.Participants {
+		f.Command += " --participants"
 	}
 	s := c.o.settings(r.Seed)
 	p := drawPlan(r.Seed, s)

@@ -31,6 +31,7 @@ func (w *world) checkTransition(before, after *control.State) {
 		} else {
 			w.checkDone(job, x)
 		}
+		w.checkLeft(was, job, x)
 		x.done = true
 	}
 	w.checkNewEpoch(before, after)
@@ -189,7 +190,7 @@ func (w *world) checkDone(job *control.Job, x *wanted) {
 		return
 	case o.How == control.EndInterrupted:
 		var err error
-		if ref, err = runReference(x.spec.program, o.End, x.spec.trace); err != nil {
+		if ref, err = runProgram(x.program, o.End, x.trace, x.journal(), nil); err != nil {
 			w.fail("%v", err)
 			return
 		}
@@ -201,8 +202,8 @@ func (w *world) checkDone(job *control.Job, x *wanted) {
 		w.fail("%s is done, the undisturbed run fails: %v", job.ID, ref.failure)
 		return
 	}
-	got := fmt.Sprintf("digest %016x, %d events, %d entities, results %s, %d observations up to %v", o.Digest, o.Events, o.Entities, o.Results, o.Seen, o.End)
-	want := fmt.Sprintf("digest %016x, %d events, %d entities, results %s, %d observations up to %v", ref.digest, ref.events, ref.entities, ref.results, len(ref.obs), ref.end)
+	got := fmt.Sprintf("digest %016x, %d events (%d dropped), %d entities, results %s, %d observations up to %v", o.Digest, o.Events, o.Dropped, o.Entities, o.Results, o.Seen, o.End)
+	want := fmt.Sprintf("digest %016x, %d events (%d dropped), %d entities, results %s, %d observations up to %v", ref.digest, ref.events, ref.dropped, ref.entities, ref.results, len(ref.obs), ref.end)
 	if got != want {
 		w.fail("%s ended with %s; the undisturbed run with %s", job.ID, got, want)
 	}
@@ -214,7 +215,7 @@ func (w *world) outcomeOf(job *control.Job, x *wanted) (*outcome, *reference) {
 		w.fail("result of %s: %v", job.ID, err)
 		return nil, nil
 	}
-	ref, err := w.references.of(x.spec.program, x.spec.trace)
+	ref, err := w.referenceOf(x)
 	if err != nil {
 		w.fail("%v", err)
 		return nil, nil

@@ -51,6 +51,8 @@ type task struct {
 	lasts int
 	// restored is set once the restore is complete.
 	restored bool
+	// inputsSeen counts the inputs of the gate that a mutant has dealt with.
+	inputsSeen int
 
 	// pendingWrites is the recorder's queue of pending disk writes.
 	pendingWrites []func() error
@@ -102,7 +104,7 @@ func (e *executor) prepare(s *task, b *control.Bundle) (err error) {
 	if s.spec, err = parseSpec(b.Data); err != nil {
 		return err
 	}
-	if s.prog, err = newProgram(s.spec.program, -1); err != nil {
+	if s.prog, err = newProgram(s.spec.program, -1, s.job.Gate.Journal(nil), nil); err != nil {
 		return err
 	}
 	o := node.PartOptions{
@@ -122,7 +124,9 @@ func (e *executor) prepare(s *task, b *control.Bundle) (err error) {
 			return err
 		}
 	}
+	s.inputsSeen = len(s.job.Gate.Since(0))
 	s.truth.prepared(s)
+	e.follow()
 	return nil
 }
 

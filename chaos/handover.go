@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/sim"
 )
 
 // moves counts planned membership changes; see Counts.
@@ -121,12 +122,16 @@ func (w *world) checkHandover(was, job *control.Job) {
 	if slices.Equal(was.Members, job.Members) {
 		w.fail("%s was handed over to the members that it had: %v", job.ID, job.Members)
 	}
+	at := sim.Time(0)
+	if job.Restore != nil {
+		at = job.Restore.At
+	}
 	for _, h := range w.hosts {
 		if h.p == nil {
 			continue
 		}
-		if a := h.p.agent.Status(); a.Epoch == was.Epoch && slices.Max(a.Held) > job.Restore.At {
-			w.fail("%s was handed over at %v, but %s was allowed to run to %v", job.ID, job.Restore.At, h.name, slices.Max(a.Held))
+		if a := h.p.agent.Status(); a.Epoch == was.Epoch && slices.Max(a.Held) > at {
+			w.fail("%s was handed over at %v, but %s was allowed to run to %v", job.ID, at, h.name, slices.Max(a.Held))
 		}
 	}
 }

@@ -214,11 +214,14 @@ func (l *replog) commit(c control.Command) {
 		return
 	}
 	before := l.last()
-	after, answer := before.Apply(c)
+	after, answer := before.Apply(l.w.mutant.logged(c, before))
 	l.states, l.answers = append(l.states, after), append(l.answers, answer)
 	l.w.note("log: %d %s %s", len(l.states)-1, c.Key, answer.Error)
 	l.w.trace.fold(uint64(len(l.states)), uint64(len(data)))
 	l.w.user.learned(answer)
+	if c.Take != nil {
+		l.w.checkTake(c.Take, answer)
+	}
 	l.w.checkTransition(before, after)
 	for i := range l.w.hosts {
 		l.w.after(l.r.exp(l.w.settings.replicate), func() { l.replicateTo(i) })

@@ -9,13 +9,23 @@ import (
 )
 
 // newProgram builds the program of a seed. If end is not negative, it overrides the program's end
-// time. Equal arguments give equal programs.
-func newProgram(seed uint64, end sim.Time) (*sim.Program, error) {
-	r := newStream(seed, streamProgram)
-	if r.Bernoulli(0.15) {
-		return newPhold(r, seed, end)
+// time. With a journal, the random model takes inputs. If births is not nil, a run in one region
+// adds to it what it spawns. Equal arguments give equal programs.
+func newProgram(seed uint64, end sim.Time, journal *sim.Journal, births *[]birth) (prog *sim.Program, err error) {
+	if r := newStream(seed, streamProgram); r.Bernoulli(0.15) {
+		prog, err = newPhold(r, seed, end)
+	} else {
+		p := drawRandomParams(r)
+		p.takesInputs, p.births = journal != nil, births
+		prog, err = newRandom(p, seed, end)
 	}
-	p := drawRandomParams(r)
+	if err == nil {
+		prog.Journal = journal
+	}
+	return prog, err
+}
+
+func newRandom(p *randomParams, seed uint64, end sim.Time) (*sim.Program, error) {
 	p.hops = p.limits.Speed > 0 && newStream(seed, streamHops).Bernoulli(0.2)
 	if end < 0 {
 		end = p.end
@@ -57,6 +67,9 @@ type randomParams struct {
 	stopper   sim.EntityID
 	// fails maps an entity to the time from which it breaks a rule at its next tick.
 	fails map[sim.EntityID]sim.Time // looked up, never iterated
+	// takesInputs declares the input, and births is the argument of newProgram.
+	takesInputs bool
+	births      *[]birth
 }
 
 func drawRandomParams(r *stream) *randomParams {
@@ -193,6 +206,9 @@ func (p *randomParams) declare(b *sim.Builder) {
 	for _, k := range []sim.Kind[personState]{m.walker, m.post} {
 		m.handle(k)
 	}
+	if p.takesInputs {
+		m.declareInput(b)
+	}
 	m.populate(b)
 	b.Results(func(f *sim.Final) (map[string]any, error) {
 		h := uint64(0)
@@ -313,6 +329,9 @@ func (m *randomDefs) spawn(c *sim.Context, s *personState) {
 	m.level.Add(c, 1)
 	id := sim.Spawn(c, m.walker, pos, personState{Hash: uint64(c.Self()), Level: s.Level + 1})
 	s.fold(uint64(id))
+	if m.births != nil {
+		*m.births = append(*m.births, birth{c.Now(), id})
+	}
 	if !m.limits.LocalSends {
 		m.poke.Send(c, id, m.delay(c), 3)
 	}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/gate"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/sim"
 )
@@ -25,6 +26,12 @@ type Mutant struct {
 	grant func(g lbts.Grant) lbts.Grant
 	// times changes a coordinator's timeouts.
 	times func(c *control.Config)
+	// extend replaces the call with which a member extends its journal.
+	extend func(j *sim.Journal, inputs []sim.Input, fence sim.Time)
+	// take alters a participant's change before the log applies it.
+	take func(c *gate.Change, p *gate.Participant)
+	// gate replaces the gate that a coordinator sees.
+	gate func(j *control.Job) *gate.State
 	// noHold lets time slices run while regions are held. toAny sends a message for one boot ID to
 	// any process of that node.
 	noHold, toAny bool
@@ -119,8 +126,8 @@ func asidesOf(m control.Message) *control.Asides {
 	return nil
 }
 
-// Mutants returns a new instance of every mutant. Mutants keep no state between runs, but some keep
-// state within a run.
+// Mutants returns a new instance of every mutant that seeds without participants catch. Mutants
+// keep no state between runs, but some keep state within a run.
 func Mutants() []*Mutant {
 	return slices.Concat(linkMutants(), takeoverMutants(), reportMutants(), memberMutants(), checkpointMutants(), balanceMutants())
 }

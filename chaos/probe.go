@@ -15,6 +15,7 @@ func (p probe) Step(now time.Duration, in control.Input) []control.Output {
 	switch v := in.(type) {
 	case control.Applied:
 		p.exec.state = v.State
+		p.exec.follow()
 	case control.Heard:
 		p.hearing = &v
 		s := p.exec.task
@@ -32,9 +33,12 @@ func (p probe) Step(now time.Duration, in control.Input) []control.Output {
 // StepAll implements nodeloop.Coordinator.
 func (p probe) StepAll(now time.Duration, ins []control.Input) (outputs []control.Output) {
 	for i, in := range ins {
-		if h, ok := in.(control.Heard); ok {
-			p.w.truth.noteHeard(p.process, h)
-			ins[i] = p.w.mutant.heard(p.process, h)
+		switch v := in.(type) {
+		case control.Heard:
+			p.w.truth.noteHeard(p.process, v)
+			ins[i] = p.w.mutant.heard(p.process, v)
+		case control.Applied:
+			ins[i] = control.Applied{State: p.w.mutant.shown(v.State)}
 		}
 	}
 	if p.w.settings.batched {

@@ -120,6 +120,7 @@ func (p *process) iterate() {
 	p.loop.Turn(p.now(), &p.inbox)
 	p.transmit()
 	p.w.user.noteHold(p)
+	p.w.checkPosition(p)
 	p.w.truth.watch(p)
 }
 

@@ -34,7 +34,7 @@ type recorder struct {
 }
 
 func newRecorder(w *world, s *task) (*recorder, error) {
-	ref, err := w.references.of(s.spec.program, s.spec.trace)
+	ref, err := w.referenceOf(s.truth.wanted)
 	if err != nil {
 		return nil, err
 	}
@@ -135,6 +135,7 @@ func (r *recorder) releaseFloors() error {
 type outcome struct {
 	Digest   uint64         `json:"digest"`
 	Events   uint64         `json:"events"`
+	Dropped  uint64         `json:"dropped"`
 	Entities int            `json:"entities"`
 	Results  string         `json:"results"`
 	Seen     int            `json:"seen"`
@@ -156,7 +157,7 @@ func (r *recorder) result() ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	o.Digest, o.Events, o.Entities = out.Digest, out.Events, out.Entities
+	o.Digest, o.Events, o.Dropped, o.Entities = out.Digest, out.Events, out.Dropped, out.Entities
 	if o.Results, err = resultsOf(r.task.prog, out); err != nil {
 		return nil, err
 	}

@@ -15,6 +15,7 @@ import (
 type reference struct {
 	digest   uint64
 	events   uint64
+	dropped  uint64
 	entities int
 	results  string
 	// end is the time that the run reached.
@@ -47,9 +48,14 @@ func (r *reference) Observe(obs []sim.Observation) error {
 	return nil
 }
 
-// runReference runs a program in one region on one worker.
+// runReference runs a program without inputs.
 func runReference(seed uint64, end sim.Time, trace bool) (*reference, error) {
-	p, err := newProgram(seed, end)
+	return runProgram(seed, end, trace, nil, nil)
+}
+
+// runProgram runs a program in one region on one worker.
+func runProgram(seed uint64, end sim.Time, trace bool, journal *sim.Journal, births *[]birth) (*reference, error) {
+	p, err := newProgram(seed, end, journal, births)
 	if err != nil {
 		return nil, fmt.Errorf("program %d: %w", seed, err)
 	}
@@ -63,6 +69,7 @@ func runReference(seed uint64, end sim.Time, trace bool) (*reference, error) {
 		return r, nil
 	}
 	r.digest, r.events, r.entities, r.end, r.stopped = out.Digest, out.Events, out.Entities, out.End, out.Stopped
+	r.dropped = out.Dropped
 	if r.results, err = resultsOf(p, out); err != nil {
 		return nil, fmt.Errorf("program %d: %w", seed, err)
 	}

@@ -62,6 +62,7 @@ type Counts struct {
 	// Balances counts the cuts that adopted a new map.
 	Balances uint64
 	Queue    QueueCounts
+	Inputs   InputCounts
 }
 
 // Add adds o to c.
@@ -71,6 +72,7 @@ func (c *Counts) Add(o *Counts) {
 		*x += *theirs[i]
 	}
 	c.Queue.add(o.Queue)
+	c.Inputs.add(o.Inputs)
 	for r := range c.Kills {
 		for p := range c.Kills[r] {
 			c.Kills[r][p] += o.Kills[r][p]
@@ -114,7 +116,7 @@ func (w *world) count(c *Counts) {
 		Commits: t.commits, Abandoned: t.abandoned, Unfit: t.unfit, Surrendered: w.surrendered, Restores: t.restores, Kills: t.kills,
 	}
 	c.Older = w.lost
-	c.Widenings, c.Queue = w.widenings, w.turns
+	c.Widenings, c.Queue, c.Inputs = w.widenings, w.turns, w.inputs
 	c.HandOvers, c.Joined, c.Drained, c.Upsets = w.moves.handovers, w.moves.joined, w.moves.drained, w.moves.upsets
 	if a := w.archive; a != nil {
 		c.Archived, c.Fetched = a.copied, a.read

@@ -35,6 +35,7 @@ const (
 	streamSteps
 	streamHops
 	streamQueue
+	streamParticipants
 )
 
 func newStream(seed uint64, subsystem sim.EntityID) *stream {
@@ -98,6 +99,8 @@ type settings struct {
 	archive time.Duration
 
 	jobs []jobSettings
+	// participants gives every job that can start participants.
+	participants bool
 }
 
 type jobSettings struct {

@@ -87,9 +87,9 @@ func (u *user) noteHold(p *process) {
 }
 
 // checkHeld checks that no region of a held job has an event before at.Now or a bound beyond it. If
-// s.exact is set, at.Now must also be the requested time.
+// s.exact is set, at.Now must also be the requested time, unless the run is complete before it.
 func (w *world) checkHeld(at control.Position, s steering) {
-	if s.exact && at.Now != s.until {
+	if s.exact && at.Now != s.until && !at.Ending {
 		w.fail("%s rests at %v, and was told to go to %v", at.Job, at.Now, s.until)
 	}
 	for _, h := range w.hosts {

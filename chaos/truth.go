@@ -79,8 +79,9 @@ func (t *truth) survey() {
 
 // jobTruth tracks the actual state of one epoch of a job.
 type jobTruth struct {
-	t   *truth
-	job *control.Job
+	t      *truth
+	job    *control.Job
+	wanted *wanted
 	// procs holds the process of each member.
 	procs []*process
 	// tasks holds the task of each member that is set up.
@@ -132,7 +133,8 @@ func (t *truth) claim(p *process, job *control.Job, me int) *jobTruth {
 	if j == nil {
 		n, regions := len(job.Members), len(job.Owner)
 		j = &jobTruth{
-			t: t, job: job, procs: make([]*process, n), tasks: make([]*task, n), flights: make([][]flight, n*n),
+			t: t, job: job, wanted: t.w.user.of(job),
+			procs: make([]*process, n), tasks: make([]*task, n), flights: make([][]flight, n*n),
 			moving: make([]int, n*n), sent: make([]uint64, n*n), got: make([]uint64, n*n), ran: make([]sim.Time, regions), eff: make([]sim.Time, regions), cutAt: -1,
 		}
 		for i := range j.ran {
@@ -329,6 +331,9 @@ func (t *truth) checkSlice(s *task) {
 		if x.Now < j.ran[x.Region] || x.Now >= x.Bound {
 			t.w.fail("region %d of %s ran an event at %v, after %v and with a bound of %v", x.Region, s.p.boot, x.Now, j.ran[x.Region], x.Bound)
 		}
+		if fence := j.wanted.fence(); x.Now >= fence {
+			t.w.fail("region %d of %s ran an event at %v, beyond its fence at %v", x.Region, s.p.boot, x.Now, fence)
+		}
 		if j.cutting {
 			if x.Now >= j.cutAt {
 				t.w.fail("region %d of %s ran an event at %v while all cut at %v", x.Region, s.p.boot, x.Now, j.cutAt)
@@ -371,12 +376,17 @@ func (j *jobTruth) lower(contents []node.Content) {
 	}
 }
 
-// granted checks that no bound exceeds the earliest time at which anything can still reach its
-// region, computed by brute force. It also checks the frames that each grant needs. It checks
-// nothing while a member is missing.
+// granted checks that no bound exceeds the fence, or the earliest time at which anything can still
+// reach its region, computed by brute force. It also checks the frames that each grant needs. It
+// checks only the fence while a member is missing.
 func (j *jobTruth) granted(s *task, grants []lbts.Grant) {
 	w := j.t.w
 	j.t.taken++
+	for _, g := range grants {
+		if fence := j.wanted.fence(); g.Bound > fence {
+			w.fail("region %d of %s is granted a bound of %v, and the fence is at %v", g.Region, s.p.boot, g.Bound, fence)
+		}
+	}
 	if !j.survey() {
 		return
 	}

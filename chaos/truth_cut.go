@@ -18,8 +18,8 @@ func (j *jobTruth) beginCut(s *task, at sim.Time) {
 		}
 		return
 	}
-	// Only a job that is held at a cut may cut there again, to take a checkpoint.
-	if at < j.cutAt || at == j.cutAt && !w.user.heldAt[at] {
+	// Only a job that is held or fenced at a cut may cut there again, to take a checkpoint.
+	if at < j.cutAt || at == j.cutAt && !w.user.heldAt[at] && !j.wanted.hadFence(at) {
 		w.fail("%s cuts at %v after a cut at %v", s.p.boot, at, j.cutAt)
 	}
 	w.triggerAmbush()
@@ -36,7 +36,8 @@ func (j *jobTruth) reached(at sim.Time, what string) {
 	}
 	for i, list := range j.flights {
 		for _, f := range list {
-			if len(f.contents) > 0 { // a frame that only lists removed entities is harmless
+			// A frame that only lists removed entities is harmless.
+			if slices.ContainsFunc(f.contents, func(c node.Content) bool { return j.concerns(c, i%len(j.job.Members)) }) {
 				w.fail("%s at %v begins while batch %d of member %d is on the way to member %d", what, at, f.number, i/len(j.job.Members), i%len(j.job.Members))
 			}
 		}
@@ -46,6 +47,17 @@ func (j *jobTruth) reached(at sim.Time, what string) {
 			w.fail("%s at %v begins while region %d has run up to %v and has an event at %v", what, at, region, j.ran[region], next)
 		}
 	}
+}
+
+// concerns reports whether a segment of a frame can matter to a member before the next cut. Births
+// do not if their region can reach none of the member's: they still arrive before the parcel.
+func (j *jobTruth) concerns(c node.Content, member int) bool {
+	for to, owner := range j.job.Owner {
+		if owner == member && j.closed[to*len(j.job.Owner)+c.From] != sim.Forever {
+			return true
+		}
+	}
+	return c.To >= 0
 }
 
 // count returns the number of entities of all members, or -1 if a member is missing.

@@ -39,6 +39,12 @@ type wanted struct {
 	submitKey string
 	stopped   bool
 	done      bool
+
+	participants []*participant
+	// ownReference is the reference of a job with participants, which shares none with other seeds.
+	ownReference reference
+	// waitedAtEnd is set once the job has waited for its participants to leave.
+	waitedAtEnd bool
 }
 
 func newUser(w *world, seed uint64) *user {
@@ -50,8 +56,12 @@ func newUser(w *world, seed uint64) *user {
 }
 
 func (u *user) begin() {
+	r := newStream(u.w.seed, streamParticipants)
 	for _, x := range u.wanted {
 		u.w.at(x.at, func() { u.submit(x) })
+		if u.w.settings.participants && x.nodes != tooManyNodes {
+			u.w.drawParticipants(r, x)
+		}
 	}
 	u.w.after(0, u.poll)
 }
@@ -82,6 +92,7 @@ func (u *user) submit(x *wanted) {
 		Name: "chaos", Bundle: hashOf(x.spec.bundle()), Pace: x.pace,
 		Spec: control.Spec{
 			Regions: x.regions, Nodes: x.nodes, Checkpoints: x.checkpoints, Balance: x.balance, Priority: x.priority, TimeLimit: x.timeLimit.Milliseconds(),
+			Participants: x.terms(),
 		},
 	}}, x.spec.bundle())
 }

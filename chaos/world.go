@@ -45,8 +45,9 @@ type world struct {
 	// ambushes is how many more times the start of a cut, or of a run's end, triggers an election.
 	ambushes int
 
-	moves moves
-	turns QueueCounts
+	moves  moves
+	turns  QueueCounts
+	inputs InputCounts
 
 	steps uint64
 	// recoveries counts the epochs that followed a loss or a suspension, and failed the failed

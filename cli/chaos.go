@@ -22,7 +22,7 @@ const (
 func (e *env) chaosCommand() *cobra.Command {
 	seeds := &count{most: maxSeeds}
 	var first uint64
-	var queue bool
+	var queue, participants bool
 	format := newWord("FORMAT", "text", "json")
 	cmd := &cobra.Command{
 		Use:   "chaos [flags]",
@@ -37,7 +37,7 @@ leading up to it.
 Exit codes: 0 all seeds passed, 1 a seed failed, 2 bad usage, 130 interrupted.`,
 		Args: noArguments,
 		RunE: e.wrapRun(func(cmd *cobra.Command, _ []string) error {
-			o := chaos.Options{Seed: first, Seeds: defaultSeeds, Queue: queue, Progress: e.chaosProgress()}
+			o := chaos.Options{Seed: first, Seeds: defaultSeeds, Queue: queue, Participants: participants, Progress: e.chaosProgress()}
 			if seeds.n > 0 {
 				o.Seeds = uint64(seeds.n)
 			}
@@ -60,6 +60,7 @@ Exit codes: 0 all seeds passed, 1 a seed failed, 2 bad usage, 130 interrupted.`,
 	cmd.Flags().Var(seeds, "seeds", fmt.Sprintf("number of seeds to run (default %d)", defaultSeeds))
 	cmd.Flags().Uint64Var(&first, "seed", 0, "start at seed `S`")
 	cmd.Flags().BoolVar(&queue, "queue", false, "give every seed several jobs that overtake and suspend one another")
+	cmd.Flags().BoolVar(&participants, "participants", false, "give every job participants that send it inputs and hold it back")
 	format.add(cmd, "output", "o", "output format: text or json")
 	return cmd
 }
@@ -118,8 +119,16 @@ type chaosCountsJSON struct {
 	Unfit       uint64 `json:"copies_found_bad"`
 	Surrendered uint64 `json:"jobs_without_a_good_copy"`
 	// Kills counts killed processes by their role and by the job's phase.
-	Kills []chaosKillsJSON `json:"kills"`
-	Queue chaosQueueJSON   `json:"queue"`
+	Kills  []chaosKillsJSON `json:"kills"`
+	Queue  chaosQueueJSON   `json:"queue"`
+	Inputs chaosInputsJSON  `json:"inputs"`
+}
+
+type chaosInputsJSON struct {
+	Accepted uint64 `json:"accepted"`
+	Repeats  uint64 `json:"repeats"`
+	Released uint64 `json:"released"`
+	Endings  uint64 `json:"endings"`
 }
 
 type chaosQueueJSON struct {
@@ -168,6 +177,10 @@ func (e *env) printChaos(r *chaos.Report, first uint64, asJSON bool) error {
 	fmt.Fprintf(&b, "%d hand-overs (%d nodes joined, %d drained), %d kills and elections aimed at them\n", c.HandOvers, c.Joined, c.Drained, c.Upsets)
 	fmt.Fprintf(&b, "jobs passed one that could not start %d times; %d were suspended for a higher priority, %d when left paused; %d ran out of time\n",
 		c.Queue.Passed, c.Queue.Outranked, c.Queue.LeftPaused, c.Queue.OutOfTime)
+	if in := c.Inputs; in != (chaos.InputCounts{}) {
+		fmt.Fprintf(&b, "%d inputs accepted, %d changes repeated, %d participants released; %d complete runs waited for participants to leave\n",
+			in.Accepted, in.Repeats, in.Released, in.Endings)
+	}
 	printKills(&b, &c.Kills)
 	_, err := fmt.Fprint(e.stdout, b.String())
 	return err
@@ -197,7 +210,7 @@ func newChaosJSON(r *chaos.Report, first uint64) *chaosJSON {
 		Counts: chaosCountsJSON{
 			c.Nodes, c.Jobs, c.Recoveries, c.Failed, c.Faults, c.Crashes, c.Elections, c.Takeovers, c.Frames, c.FramesLost, c.Turns, c.Bounds, c.Cuts,
 			c.Migrated, c.Balances, c.HandOvers, c.Joined, c.Drained, c.Upsets, c.Widenings, c.Commits, c.Abandoned, c.Restores, c.Unfit, c.Surrendered, nil,
-			chaosQueueJSON(c.Queue),
+			chaosQueueJSON(c.Queue), chaosInputsJSON(c.Inputs),
 		},
 		Findings: []chaosFindingJSON{},
 	}

@@ -1,0 +1,116 @@
+package chaos
+
+import (
+	"reflect"
+	"slices"
+
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/sim"
+)
+
+// InputCounts counts what participants did.
+type InputCounts struct {
+	// Accepted counts the inputs in the log, and Repeats the changes that it already had.
+	Accepted, Repeats uint64
+	// Released counts the participants that went before the last of their steps.
+	Released uint64
+	// Endings counts the complete runs that waited for participants to leave.
+	Endings uint64
+}
+
+func (c *InputCounts) add(o InputCounts) {
+	*c = InputCounts{c.Accepted + o.Accepted, c.Repeats + o.Repeats, c.Released + o.Released, c.Endings + o.Endings}
+}
+
+// fence returns the job's committed fence, as the scripts of its participants give it.
+func (x *wanted) fence() sim.Time {
+	fence := sim.Never
+	for _, p := range x.participants {
+		if !p.gone {
+			fence = min(fence, p.bound(p.committed))
+		}
+	}
+	return fence
+}
+
+// hadFence reports whether a participant of the job has had the bound t.
+func (x *wanted) hadFence(t sim.Time) bool {
+	return slices.ContainsFunc(x.participants, func(p *participant) bool {
+		return slices.ContainsFunc(p.steps[:p.committed], func(s scriptStep) bool { return s.bound == t })
+	})
+}
+
+// journal returns a table of all inputs that the job's participants have sent or will send. It is
+// nil if there are no participants.
+func (x *wanted) journal() *sim.Journal {
+	if len(x.participants) == 0 {
+		return nil
+	}
+	var inputs []sim.Input
+	for _, p := range x.participants {
+		inputs = append(inputs, p.upTo(0, len(p.steps)).Inputs...)
+	}
+	return sim.NewJournal(inputs)
+}
+
+// rerunReference makes the reference of a job with participants. Recorders keep their place in it,
+// since only inputs at or after the fence can have changed.
+func (w *world) rerunReference(x *wanted) {
+	ref, err := runProgram(x.program, -1, x.trace, x.journal(), nil)
+	if err != nil {
+		w.fail("%v", err)
+		return
+	}
+	x.ownReference = *ref
+}
+
+// referenceOf returns the reference of a job.
+func (w *world) referenceOf(x *wanted) (*reference, error) {
+	if len(x.participants) > 0 {
+		return &x.ownReference, nil
+	}
+	return w.references.of(x.program, x.trace)
+}
+
+// checkTake checks that the log holds exactly the inputs that it has acknowledged to a participant.
+func (w *world) checkTake(c *control.Take, answer control.Answered) {
+	p := w.user.participant(c.Job, c.Change.Participant)
+	p.learned(&c.Change, answer)
+	g := w.log.last().Job(c.Job).Gate
+	got := slices.DeleteFunc(g.Since(0), func(in sim.Input) bool { return in.Participant != p.name })
+	if want := p.upTo(0, p.committed).Inputs; len(got)+len(want) > 0 && !reflect.DeepEqual(got, want) {
+		w.fail("the log has %d inputs of %s in %s, which are not the %d that it has acknowledged", len(got), p.name, c.Job, len(want))
+	}
+	if g.Fence() != p.job.fence() {
+		w.fail("the fence of %s is at %v, where its participants have put it at %v", c.Job, g.Fence(), p.job.fence())
+	}
+}
+
+// checkPosition checks what a coordinator tells participants: the run has come that far, and if it
+// is said to be complete, the reference ends there too.
+func (w *world) checkPosition(p *process) {
+	at := p.coord.Position()
+	j := w.truth.jobs[at.Epoch]
+	if j == nil || j.job.Gate == nil {
+		return
+	}
+	x := j.wanted
+	ref := &x.ownReference
+	switch {
+	case at.Now > x.fence():
+		w.fail("%s is said to be at %v, beyond its fence at %v", at.Job, at.Now, x.fence())
+	case at.Now > ref.end, at.Ending && (at.Now != ref.end || ref.failure != nil):
+		w.fail("%s is said to be at %v (complete: %t), the undisturbed run ends at %v", at.Job, at.Now, at.Ending, ref.end)
+	case at.Ending && !x.waitedAtEnd:
+		x.waitedAtEnd = true
+		w.inputs.Endings++
+	}
+}
+
+// checkLeft checks that a job which ends with a result has waited for its participants to leave,
+// unless it had to give up its nodes.
+func (w *world) checkLeft(was, job *control.Job, x *wanted) {
+	if job.Phase == control.Done && x.fence() != sim.Never && job.Result != nil && was.Phase != control.Stopping && was.Phase != control.Suspending {
+		w.fail("%s is done, and its participants have not left", job.ID)
+	}
+}

@@ -1,0 +1,123 @@
+package chaos
+
+import (
+	"context"
+	"os"
+	"strings"
+	"testing"
+)
+
+func TestParticipantsInChaos(t *testing.T) {
+	t.Parallel()
+	o := Options{Seeds: 20, Again: 10, Participants: true}
+	if testing.Short() {
+		o.Seeds = 2
+	}
+	r := Campaign(context.Background(), o)
+	check(t, r)
+	if c := r.Counts.Inputs; !testing.Short() && min(c.Accepted, c.Repeats, c.Released, c.Endings) == 0 {
+		t.Errorf("the seeds do not bring about all of %+v", c)
+	}
+}
+
+func TestCorpusWithParticipants(t *testing.T) {
+	t.Parallel()
+	if testing.Short() {
+		t.Skip("a seed takes long under the race detector")
+	}
+	f, err := os.Open("testdata/corpus-participants.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer f.Close()
+	seeds, err := ReadCorpus(f)
+	if err != nil || len(seeds) == 0 {
+		t.Fatalf("%d seeds, %v", len(seeds), err)
+	}
+	for _, seed := range seeds {
+		check(t, Campaign(context.Background(), Options{Seed: seed, Seeds: 1, Participants: true}))
+	}
+}
+
+// In this seed, a cut begins while births are on their way to a member that their region cannot
+// reach.
+func TestCutNeedNotWaitForBirthsOutOfReach(t *testing.T) {
+	t.Parallel()
+	if testing.Short() {
+		t.Skip("a seed takes long under the race detector")
+	}
+	check(t, Campaign(context.Background(), Options{Seed: 316, Seeds: 1, Participants: true, Queue: true}))
+}
+
+// Inputs reach spawned entities, and change what a program does.
+func TestScriptsAreReal(t *testing.T) {
+	t.Parallel()
+	spawned, changed := 0, 0
+	for seed := range uint64(8) {
+		scripts, err := drawScripts(newStream(seed, streamParticipants), seed)
+		if err != nil {
+			t.Fatal(err)
+		}
+		x := &wanted{participants: []*participant{{script: scripts[0]}}}
+		var births []birth
+		with, err := runProgram(seed, -1, false, x.journal(), &births)
+		if err != nil {
+			t.Fatal(err)
+		}
+		without, err := runReference(seed, -1, false)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if with.entities != without.entities {
+			changed++
+		}
+		for _, in := range x.journal().All() {
+			for _, b := range births {
+				if b.id == in.Entity && b.at < in.Time {
+					spawned++
+				}
+			}
+		}
+	}
+	if spawned < 8 || changed < 2 {
+		t.Errorf("%d inputs go to spawned entities, and %d programs end with other entities", spawned, changed)
+	}
+}
+
+// Each mutant is caught by the check that is meant for it, in a seed that passes without it.
+func TestInputMutantsAreCaught(t *testing.T) {
+	t.Parallel()
+	checks := map[string]string{
+		"a member loses an input":                               "where the undisturbed run has",
+		"a member takes an input twice":                         "where the undisturbed run has",
+		"simultaneous inputs keep the order of the log":         "where the undisturbed run has",
+		"a member is a tick ahead of the fence":                 "beyond its fence",
+		"a member moves its fence only with an input":           "nothing has gone on",
+		"the log acknowledges an input that it drops":           "that it has acknowledged",
+		"the log takes a repeat for new inputs":                 "that it has acknowledged",
+		"a coordinator grants beyond the fence":                 "is granted a bound",
+		"a coordinator does not wait for participants to leave": "have not left",
+		"the floor at the fence is left out":                    "nothing has gone on",
+	}
+	refs := newReferences()
+	for _, m := range inputMutants() {
+		if testing.Short() && m.take == nil {
+			continue
+		}
+		t.Run(m.Name, func(t *testing.T) {
+			t.Parallel()
+			for seed := range uint64(100) {
+				r := runSeed(seed, &Options{Participants: true, Mutant: m}, refs)
+				if !strings.Contains(r.Wrong, checks[m.Name]) {
+					continue
+				}
+				t.Logf("seed %d: %.200s", seed, r.Wrong)
+				if r = runSeed(seed, &Options{Participants: true}, refs); r.Wrong != "" {
+					t.Errorf("seed %d goes wrong without the mutant: %s", seed, r.Wrong)
+				}
+				return
+			}
+			t.Errorf("no seed went wrong with %q", checks[m.Name])
+		})
+	}
+}
