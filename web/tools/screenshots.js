@@ -1,5 +1,6 @@
 // Makes the pictures of docs/view.md and docs/platforms-examples.md. It needs pngquant, which makes them small.
 // Its arguments are a directory and the names of some pictures; the default is all, in the manual.
+// For harbour-live, AIS_INPUTS is the full path of a table of inputs with real reports.
 import { execFileSync } from "node:child_process";
 import { mkdirSync } from "node:fs";
 import { fileURLToPath } from "node:url";
@@ -41,6 +42,8 @@ const pictures = [
   ["phold", "phold", "5 s", "select=8000"],
   ["rescue", "rescue", "00:50:00", "select=1&layers="],
   ["harbour", "harbour", "00:20:00", "select=1&layers="],
+  ["harbour-live", `harbour-live --inputs ${process.env.AIS_INPUTS}`, "00:15:00", "select=1&layers="],
+  ["pursuit", "pursuit", "21 s", "select=1&layers="],
   ["survey", "survey", "840 s", "select=2&layers="],
   ["lanchester", "lanchester --set params.split=true", "230 s", "tab=plots&layers="],
   ["grid-chain", "grid-chain", "5.3 s", "select=3&layers="],
