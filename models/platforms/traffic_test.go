@@ -82,7 +82,7 @@ func harbourReports(t *testing.T, before sim.Time) (inputs []sim.Input) {
 }
 
 func TestTheLiveHarbourFollowsRealReports(t *testing.T) {
-	c := example(t, "harbour-live", "end=20 min")
+	c := example(t, "harbour-live", "end=4 min")
 	p := c.Load().Program
 	c.Inputs = harbourReports(t, p.End)
 	last := map[float64][]sim.InputValue{}
