@@ -216,6 +216,17 @@ func TestBadInputRowsAreNamed(t *testing.T) {
 	}
 }
 
+func TestAModelWithoutInputsTakesOnlyAnEmptyTable(t *testing.T) {
+	none := sim.Define(sim.Model{Name: "fleet"}, func(*sim.Builder, *struct{}) error { return nil })
+	for rows, want := range map[string]string{"": "<nil>", "1,1,push,,\n": "in.csv:2:1: inputs: model fleet takes no inputs"} {
+		files := map[string][]byte{"in.csv": []byte("time,entity,input,participant,sequence\n" + rows)}
+		_, err := loadFrom(&bundleSource{tolerant: true, files: files}, "s.yaml", []byte(fleet), Options{Models: []sim.Model{none}})
+		if !strings.HasPrefix(fmt.Sprint(err), want) {
+			t.Errorf("%v, want %s", err, want)
+		}
+	}
+}
+
 func TestUnusedInputsAreWarnedOf(t *testing.T) {
 	s := mustLoadFleet(t, "time,entity,participant,sequence,speed,colour\n1,anna,a,1,1,red\n1,anna,a,1,1,red\n1 d,anna,,,1,\n2 d,anna,,,1,\n", "params.only=true")
 	for i, want := range []string{`in.csv:1:40: inputs: the column "colour" is not used`, "in.csv:3:1: inputs: the row is not used, because it repeats",

@@ -170,13 +170,34 @@ func stoppedTill(t *testing.T) session.Options {
 	return o
 }
 
-func TestARunWithParticipantsGoesOnFromItsDirectoryAndItsArchive(t *testing.T) {
+// imported returns a run directory that is made from an export of the newest checkpoint in data.
+func imported(t *testing.T, data string) string {
+	d, err := saved.Inspect(t.Context(), data, false, func(string) {})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer d.Close()
+	file, dir := filepath.Join(t.TempDir(), "export"), t.TempDir()
+	m, err := d.Find("latest")
+	if err == nil {
+		err = d.Export(m, file)
+	}
+	if err == nil {
+		_, err = saved.Import(file, dir)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return dir
+}
+
+func TestARunWithParticipantsGoesOnFromItsDirectoryArchiveAndExport(t *testing.T) {
 	o := stoppedTill(t)
 	copied := t.TempDir()
 	if err := os.CopyFS(copied, os.DirFS(o.Checkpoints.Archive)); err != nil {
 		t.Fatal(err)
 	}
-	for _, resume := range []session.Options{{Data: t.TempDir(), From: copied}, {Data: o.Data}} {
+	for _, resume := range []session.Options{{Data: t.TempDir(), From: copied}, {Data: imported(t, o.Data)}, {Data: o.Data}} {
 		resume.Models, resume.At = o.Models, saved.Latest
 		run := session.Start(t.Context(), resume)
 		c := join(t, run, "a")
