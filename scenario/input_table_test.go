@@ -217,7 +217,10 @@ func TestBadInputRowsAreNamed(t *testing.T) {
 }
 
 func TestAModelWithoutInputsTakesOnlyAnEmptyTable(t *testing.T) {
-	none := sim.Define(sim.Model{Name: "fleet"}, func(*sim.Builder, *struct{}) error { return nil })
+	none := sim.Define(sim.Model{Name: "fleet"}, func(b *sim.Builder, _ *struct{}) error {
+		sim.Add(sim.DefineKind[struct{ N int }](b, "buoy", ""), sim.Vec{}, struct{ N int }{})
+		return nil
+	})
 	for rows, want := range map[string]string{"": "<nil>", "1,1,push,,\n": "in.csv:2:1: inputs: model fleet takes no inputs"} {
 		files := map[string][]byte{"in.csv": []byte("time,entity,input,participant,sequence\n" + rows)}
 		_, err := loadFrom(&bundleSource{tolerant: true, files: files}, "s.yaml", []byte(fleet), Options{Models: []sim.Model{none}})
