@@ -18,6 +18,8 @@ type Description struct {
 	End    sim.Time                `json:"end_ns"`
 	Inputs []*sim.InputInfo        `json:"inputs"`
 	Names  map[string]sim.EntityID `json:"names"`
+	// Start is the date at time 0 as in RFC 3339, or empty.
+	Start string `json:"start,omitempty"`
 	// Kinds is indexed by the number of the kind.
 	Kinds  []Kind           `json:"kinds"`
 	Tables []Table          `json:"tables"`
@@ -50,7 +52,7 @@ type Column struct {
 
 // Describe returns the description of a program.
 func Describe(p *sim.Program) *Description {
-	d := &Description{Model: p.Model.Name, Title: p.Title, End: p.End, Inputs: p.Inputs, Names: p.Names, Agents: p.Agents}
+	d := &Description{Model: p.Model.Name, Title: p.Title, Start: p.Start, End: p.End, Inputs: p.Inputs, Names: p.Names, Agents: p.Agents}
 	for i, k := range p.Kinds {
 		kind := Kind{Name: k.Name}
 		if !k.Tiles {

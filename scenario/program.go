@@ -34,7 +34,7 @@ func (l *loader) checkedProgram(seed uint64, antithetic bool) *sim.Program {
 		l.setupProblems(err)
 		return nil
 	}
-	program.Title, program.TraceDetails = l.scenario.Title, l.traceDetails
+	program.Title, program.Start, program.TraceDetails = l.scenario.Title, l.calendar.startText(), l.traceDetails
 	l.checkProgram(program)
 	l.readInputs(program)
 	return program

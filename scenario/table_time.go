@@ -65,6 +65,10 @@ func (t *tableReader) parseDate(c *column, text string) (time.Time, bool) {
 	if date, ok := t.calendar.parseDate(text); ok || c.time != timeStamp {
 		return date, ok
 	}
+	return parseUnixTime(text)
+}
+
+func parseUnixTime(text string) (time.Time, bool) {
 	g := unixTime.FindStringSubmatch(text)
 	if g == nil {
 		return time.Time{}, false

@@ -204,6 +204,8 @@ type Program struct {
 	End    Time
 	Space  Space
 	Limits Limits
+	// Start is the scenario's date at time 0 as in RFC 3339, or empty if it has none.
+	Start string
 	// Antithetic says that every uniform u of the random streams is replaced by 1-u.
 	Antithetic bool
 	// TraceDetails makes a trace of events include their payloads and their handlers' log lines;
