@@ -34,7 +34,7 @@ cluster
 node scenarios
 record scenario
 record/report k8s view participant
-summary internal/gatekeeper platform internal/platformtest
+summary internal/feed internal/gatekeeper platform internal/platformtest
 models internal/spotcheck
 api saved
 replicate k8s/client

@@ -28,13 +28,17 @@ const (
 	endFile         = "end"
 	journalFile     = "journal"
 	checkpointsName = "checkpoints"
+	feedsName       = "feeds"
 	resultsName     = "results"
 	lockFile        = "lock"
 )
 
 func runEntries() []string {
-	return []string{settingsFile, endFile, journalFile, scenarioFile, checkpointsName}
+	return []string{settingsFile, endFile, journalFile, scenarioFile, checkpointsName, feedsName}
 }
+
+// FeedFile returns the file in a run directory in which a feed notes how far it has come.
+func FeedFile(dir, participant string) string { return filepath.Join(dir, feedsName, participant) }
 
 // Dir is a run directory.
 type Dir struct {
