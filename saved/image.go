@@ -3,9 +3,11 @@ package saved
 import (
 	"cmp"
 	"context"
+	"errors"
 	"os"
 	"slices"
 
+	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/usage"
 )
@@ -25,7 +27,7 @@ type Image struct {
 	Set    []string `json:"set,omitempty"`
 }
 
-// ReadImage reads a checkpoint from a run directory or an archive.
+// ReadImage reads a checkpoint from an archive or a run directory, whose run may be going on.
 func ReadImage(ctx context.Context, where string, number uint64) (_ *Image, err error) {
 	path := where
 	if IsArchive(where) {
@@ -38,6 +40,9 @@ func ReadImage(ctx context.Context, where string, number uint64) (_ *Image, err 
 		}
 	}
 	d, err := Inspect(ctx, path, false, func(string) {})
+	if errors.Is(err, checkpoint.ErrInUse) {
+		return readLiveImage(ctx, where, number)
+	}
 	if err != nil {
 		return nil, err
 	}
