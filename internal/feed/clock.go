@@ -1,0 +1,98 @@
+package feed
+
+import (
+	"errors"
+	"fmt"
+	"strconv"
+	"time"
+
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+)
+
+// stamp is the time that a line names.
+type stamp struct {
+	// Nanoseconds count from 1970 for a date, and otherwise from the source's own beginning.
+	Nanoseconds int64 `json:"ns"`
+	IsDate      bool  `json:"date,omitempty"`
+}
+
+// earliestUnixTime is in 2001. A longer duration is taken for the time since 1970.
+const earliestUnixTime = 1e9 * sim.Second
+
+// parseStamp reads a date, a Unix time or a duration. unit is that of a bare number, or empty.
+func parseStamp(text, unit string, start time.Time) (stamp, error) {
+	if _, err := strconv.ParseFloat(text, 64); err == nil && unit != "" {
+		text += " " + unit
+	}
+	if date, ok := scenario.ParseTimestamp(text, start); ok {
+		if date.Year() < 1900 || date.Year() > 2150 {
+			return stamp{}, fmt.Errorf("its time %.40q is not between the years 1900 and 2150", text)
+		}
+		return stamp{date.UnixNano(), true}, nil
+	}
+	v, err := scenario.ParseInputValue(nil, &sim.InputField{Type: sim.DurationInput}, text)
+	if err != nil || v.Whole > 6*int64(earliestUnixTime) {
+		return stamp{}, fmt.Errorf("its time %.40q is no ISO date, Unix time or duration; give the unit of a number as in time=COLUMN:us", text)
+	}
+	return stamp{v.Whole, v.Whole >= int64(earliestUnixTime)}, nil
+}
+
+// clock maps the times of lines to simulated time.
+type clock struct {
+	// origin is that of the Spec. start is the scenario's, or zero.
+	origin string
+	start  time.Time
+	// zero is the stamp of simulated time 0. It is nil until the first line or the wall clock sets it.
+	zero *stamp
+}
+
+func newClock(origin, start string) (*clock, error) {
+	c := &clock{origin: origin}
+	if start == "" {
+		return c, nil
+	}
+	var err error
+	c.start, err = time.Parse(time.RFC3339Nano, start)
+	return c, err
+}
+
+// followsScenario reports whether times can be mapped without looking at a first line or a clock.
+func (c *clock) followsScenario() bool { return c.origin == "" || c.origin == "start" }
+
+// anchor lets a stamp stand for a simulated time.
+func (c *clock) anchor(s stamp, at sim.Time) {
+	c.zero = &stamp{s.Nanoseconds - int64(at), s.IsDate}
+}
+
+// timeOf returns the simulated time of a line, which is negative before the start. If the origin is
+// the first line, and this is it, that is first.
+func (c *clock) timeOf(text, unit string, first sim.Time) (sim.Time, error) {
+	s, err := parseStamp(text, unit, c.start)
+	switch {
+	case err != nil:
+		return 0, err
+	case c.followsScenario() && !s.IsDate:
+		return sim.Time(s.Nanoseconds), nil
+	case c.followsScenario() && !c.start.IsZero():
+		return sim.Time(min(time.Unix(0, s.Nanoseconds).Sub(c.start), time.Duration(sim.Never-1))), nil
+	case c.origin == "start":
+		return 0, errors.New("its time is a date, but the scenario has no start: add one, or use origin=first")
+	case c.zero == nil:
+		c.anchor(s, first)
+	case c.zero.IsDate != s.IsDate:
+		return 0, fmt.Errorf("its time %.40q cannot be compared with the origin: one is a date, and the other a duration", text)
+	}
+	return sim.Time(min(time.Unix(0, s.Nanoseconds).Sub(time.Unix(0, c.zero.Nanoseconds)), time.Duration(sim.Never-1))), nil
+}
+
+// stepWall is the wall time of a step of a paced run.
+const stepWall = 100 * time.Millisecond
+
+// pacedStep returns the simulated time that passes in stepWall.
+func pacedStep(pace float64) sim.Duration { return max(sim.FromSeconds(pace*stepWall.Seconds()), 1) }
+
+// nextOnGrid returns the first multiple of step after t, but at most end.
+func nextOnGrid(t sim.Time, step sim.Duration, end sim.Time) sim.Time {
+	return min((t - t%sim.Time(step)).Add(step), end)
+}

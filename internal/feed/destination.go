@@ -1,0 +1,236 @@
+package feed
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"os"
+	"slices"
+	"sync"
+	"syscall"
+	"time"
+)
+
+// destination takes lines of rows.
+type destination interface {
+	// write reports whether anybody got the lines. It returns errUnread if nobody ever will again.
+	write(ctx context.Context, lines []byte) (delivered bool, err error)
+	close() error
+}
+
+var errUnread = errors.New("the reader has gone")
+
+// fileDestination is a regular file.
+type fileDestination struct{ file *os.File }
+
+// openFile opens a file for a run that starts, or continues it for one that is resumed. It returns
+// the number of the next row.
+func openFile(path string, f *format, resumed bool) (d *fileDestination, next int64, err error) {
+	file, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_APPEND, 0o666)
+	if err != nil {
+		return nil, 0, err
+	}
+	var size int64
+	if resumed {
+		if size, next, err = f.scan(file); err != nil {
+			err = fmt.Errorf("the file cannot be continued: %w: move it away, or name another", err)
+		}
+	}
+	if err == nil {
+		err = os.Truncate(path, size)
+	}
+	if err == nil && size == 0 {
+		_, err = file.Write(f.header)
+	}
+	if err != nil {
+		return nil, 0, errors.Join(err, file.Close())
+	}
+	return &fileDestination{file}, next, nil
+}
+
+// write makes the lines durable, since the run forgets rows once it has gone on.
+func (d *fileDestination) write(_ context.Context, lines []byte) (bool, error) {
+	if _, err := d.file.Write(lines); err != nil {
+		return false, err
+	}
+	return true, d.file.Sync()
+}
+
+func (d *fileDestination) close() error { return d.file.Close() }
+
+// pipeDestination is standard output, a named pipe or a device. A reader that is slow holds the run
+// back.
+type pipeDestination struct {
+	// out is nil until the file at path has been opened, which waits for a reader.
+	out  io.Writer
+	path string
+	file *os.File
+	// header is written once, before the first lines.
+	header []byte
+	// mu is held during a write, which may outlast the call that began it.
+	mu sync.Mutex
+}
+
+func (d *pipeDestination) write(ctx context.Context, lines []byte) (bool, error) {
+	done := make(chan error, 1)
+	d.mu.Lock()
+	go func() {
+		err := d.writeNow(lines)
+		d.mu.Unlock()
+		done <- err
+	}()
+	select {
+	case err := <-done:
+		if errors.Is(err, syscall.EPIPE) || errors.Is(err, io.ErrClosedPipe) {
+			err = errUnread
+		}
+		return err == nil, err
+	case <-ctx.Done():
+		return false, ctx.Err()
+	}
+}
+
+func (d *pipeDestination) writeNow(lines []byte) (err error) {
+	if d.out == nil {
+		if d.file, err = os.OpenFile(d.path, os.O_WRONLY, 0); err != nil {
+			return err
+		}
+		d.out = d.file
+	}
+	lines, d.header = slices.Concat(d.header, lines), nil
+	if len(lines) > 0 {
+		_, err = d.out.Write(lines)
+	}
+	return err
+}
+
+func (d *pipeDestination) close() error {
+	if !d.mu.TryLock() {
+		return nil
+	}
+	defer d.mu.Unlock()
+	if d.file == nil {
+		return nil
+	}
+	return d.file.Close()
+}
+
+const (
+	// maxUnread is the number of steps by which a connection may be behind.
+	maxUnread = 64
+	// longestStall is how long a run without a pace waits for a connection that is that far behind,
+	// and how long all have at the end to take the rest.
+	longestStall = 10 * time.Second
+)
+
+// socketDestination sends lines to the connections that a socket has at the time.
+type socketDestination struct {
+	host *Host
+	stop context.CancelFunc
+	// done is closed once no connection is left or can come.
+	done chan struct{}
+	// joined is signalled for each connection.
+	joined chan struct{}
+
+	mu      sync.Mutex
+	readers []*reader
+}
+
+// reader is a connection that takes lines.
+type reader struct {
+	conn net.Conn
+	// queue ends with nil.
+	queue chan []byte
+	// gone is closed when the connection takes no more.
+	gone chan struct{}
+}
+
+func serveRows(ctx context.Context, s *socket, h *Host, header []byte) *socketDestination {
+	d := &socketDestination{host: h, done: make(chan struct{}), joined: make(chan struct{}, 1)}
+	ctx, d.stop = context.WithCancel(ctx)
+	go func() {
+		defer close(d.done)
+		s.serve(ctx, h, func(c net.Conn) { d.send(ctx, c, header) })
+	}()
+	return d
+}
+
+func (d *socketDestination) send(ctx context.Context, c net.Conn, header []byte) {
+	r := &reader{conn: c, queue: make(chan []byte, maxUnread), gone: make(chan struct{})}
+	d.mu.Lock()
+	d.readers = append(d.readers, r)
+	d.mu.Unlock()
+	signal(d.joined)
+	defer func() {
+		d.mu.Lock()
+		defer d.mu.Unlock()
+		d.readers = slices.DeleteFunc(slices.Clone(d.readers), func(o *reader) bool { return o == r })
+		close(r.gone)
+	}()
+	for _, err := c.Write(header); err == nil; {
+		select {
+		case lines := <-r.queue:
+			if lines == nil {
+				return
+			}
+			_, err = c.Write(lines)
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+func (d *socketDestination) current() []*reader {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.readers
+}
+
+func (d *socketDestination) write(ctx context.Context, lines []byte) (delivered bool, err error) {
+	stall := longestStall
+	if d.host.Pace() > 0 {
+		stall = 0
+	}
+	for _, r := range d.current() {
+		if len(lines) > 0 && r.offer(ctx, lines, stall) {
+			delivered = true
+		} else if len(r.queue) == maxUnread && ctx.Err() == nil && r.conn.Close() == nil {
+			d.host.say("the connection with %v is closed, because it does not read fast enough", r.conn.RemoteAddr())
+		}
+	}
+	return delivered, ctx.Err()
+}
+
+// offer queues lines, unless the connection has gone or has no room within patience.
+func (r *reader) offer(ctx context.Context, lines []byte, patience time.Duration) bool {
+	if len(r.queue) < maxUnread {
+		r.queue <- lines
+		return true
+	}
+	select {
+	case r.queue <- lines:
+		return true
+	case <-r.gone:
+	case <-time.After(patience):
+	case <-ctx.Done():
+	}
+	return false
+}
+
+// close gives the connections time to take what is queued.
+func (d *socketDestination) close() error {
+	ctx, cancel := context.WithTimeout(context.Background(), longestStall)
+	defer cancel()
+	readers := d.current()
+	for _, r := range readers {
+		r.offer(ctx, nil, longestStall)
+	}
+	for _, r := range readers {
+		sleep(ctx, longestStall, r.gone)
+	}
+	d.stop()
+	<-d.done
+	return nil
+}

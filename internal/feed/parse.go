@@ -1,0 +1,166 @@
+package feed
+
+import (
+	"encoding/csv"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+)
+
+// cell is a value of a line: a string, or from JSON also a json.Number, a bool or a list.
+type cell struct {
+	column string
+	value  any
+}
+
+// parser finds the cells in the lines of one source. A line that starts with a brace is JSON, and
+// any other is CSV.
+type parser struct {
+	// isUsed reports whether a column means something, by which a header is recognised.
+	isUsed func(column string) bool
+	// header is the last header as it was written, and columns what it names.
+	header    string
+	columns   []string
+	separator rune
+	// inBody is set once the current file or connection has had a header or a line of JSON. Until
+	// then, one without a header of its own has that of the one before.
+	inBody bool
+}
+
+// errNoData is returned for a header or a comment.
+var errNoData = errors.New("no data")
+
+// parse returns the cells of a line that are not empty.
+func (p *parser) parse(l line) ([]cell, error) {
+	if l.first {
+		p.inBody = false
+	}
+	switch text := strings.TrimLeft(l.text, " \t"); {
+	case l.problem != nil:
+		return nil, l.problem
+	case strings.HasPrefix(text, "{"):
+		p.inBody = true
+		return parseJSON(text)
+	case l.text == p.header, !p.inBody && p.takeHeader(l.text):
+		p.inBody = true
+		return nil, errNoData
+	case strings.HasPrefix(text, "#"), len(text) == len("sep=;") && strings.HasPrefix(text, "sep="):
+		return nil, errNoData
+	case p.columns == nil:
+		return nil, fmt.Errorf("%.40q is neither a JSON object nor a header of CSV that names a field, time, entity or input", text)
+	}
+	p.inBody = true
+	return p.parseCSV(l.text)
+}
+
+// takeHeader takes a line as the header if it names a column that is used.
+func (p *parser) takeHeader(text string) bool {
+	var columns []string
+	var separator rune
+	most := 0
+	for _, r := range ",;\t|" {
+		cells, _ := splitCSV(text, r)
+		used := 0
+		for _, name := range cells {
+			if p.isUsed(strings.TrimSpace(name)) {
+				used++
+			}
+		}
+		if used > most {
+			columns, separator, most = cells, r, used
+		}
+	}
+	if most == 0 {
+		return false
+	}
+	for i := range columns {
+		columns[i] = strings.TrimSpace(columns[i])
+	}
+	p.header, p.columns, p.separator = text, columns, separator
+	return true
+}
+
+func splitCSV(text string, separator rune) ([]string, error) {
+	if !strings.Contains(text, `"`) {
+		return strings.Split(text, string(separator)), nil
+	}
+	r := csv.NewReader(strings.NewReader(text))
+	// A quote within a cell that does not start with one is plain text, as in 12" for inches.
+	r.Comma, r.TrimLeadingSpace = separator, separator != '\t'
+	cells, err := r.Read()
+	if errors.Is(err, csv.ErrBareQuote) {
+		r = csv.NewReader(strings.NewReader(text))
+		r.Comma, r.TrimLeadingSpace, r.LazyQuotes = separator, separator != '\t', true
+		cells, err = r.Read()
+	}
+	if err != nil {
+		return nil, errors.New("its quotes do not match: a cell ends in the line in which it starts")
+	}
+	return cells, nil
+}
+
+func (p *parser) parseCSV(text string) (cells []cell, err error) {
+	texts, err := splitCSV(text, p.separator)
+	if err != nil {
+		return nil, err
+	}
+	for i, text := range texts {
+		if text = strings.TrimSpace(text); text == "" {
+			continue
+		}
+		if i >= len(p.columns) {
+			return nil, fmt.Errorf("it has %d cells, but the header has %d", len(texts), len(p.columns))
+		}
+		cells = append(cells, cell{p.columns[i], text})
+	}
+	switch {
+	case len(cells) == 0: // an empty row of a spreadsheet
+		return nil, errNoData
+	case len(texts) < len(p.columns) && p.columns[len(texts)] != "":
+		return nil, fmt.Errorf("it has %d cells, but the header has %d", len(texts), len(p.columns))
+	}
+	return cells, nil
+}
+
+func parseJSON(text string) ([]cell, error) {
+	var object map[string]any
+	d := json.NewDecoder(strings.NewReader(text))
+	d.UseNumber()
+	if err := d.Decode(&object); err != nil {
+		return nil, fmt.Errorf("it is not valid JSON: %w", err)
+	}
+	if rest := strings.Trim(text[d.InputOffset():], " \t"); rest != "" && rest != "," {
+		return nil, fmt.Errorf("%.40q follows the object: write one object on each line", rest)
+	}
+	return flatten(nil, "", object, 0)
+}
+
+// maxDepth bounds the nesting of objects, and with it the length of the columns' names.
+const maxDepth = 8
+
+// flatten names a value in an inner object by the keys that lead to it, joined with dots. The key
+// values, under which participants write fields, is left out.
+func flatten(cells []cell, prefix string, object map[string]any, depth int) (_ []cell, err error) {
+	if depth > maxDepth || len(prefix) > 256 {
+		return nil, fmt.Errorf("its objects are nested too deeply at %.40q", prefix)
+	}
+	for _, key := range slices.Sorted(maps.Keys(object)) {
+		switch v := object[key].(type) {
+		case nil:
+		case map[string]any:
+			inner := prefix + key + "."
+			if inner == "values." {
+				inner = ""
+			}
+			if cells, err = flatten(cells, inner, v, depth+1); err != nil {
+				return nil, err
+			}
+		default:
+			cells = append(cells, cell{prefix + key, v})
+		}
+	}
+	return cells, nil
+}
