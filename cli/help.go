@@ -15,7 +15,7 @@ func groupCommands(root *cobra.Command) {
 		{"scenarios", "Write scenarios and models", "examples models parts validate check schema"},
 		{"debug", "View and debug a run", "view step goto break continue pace inspect trace"},
 		{"jobs", "Manage the jobs of a cluster",
-			"submit status map watch pause save suspend stop results"},
+			"submit status map watch feed pause save suspend stop results"},
 		{"cluster", "Operate a cluster", "node certs nodes drain rejoin logs archives recover"},
 		{"kubernetes", "Run on Kubernetes", "k8s"},
 		{"other", "Other", "chaos version completion"},

@@ -101,8 +101,14 @@ func (e *env) run(ctx context.Context, f *runFlags, format string) (err error) {
 // follow executes a run, shows its progress and prints its summary.
 func (e *env) follow(ctx context.Context, f *runFlags, p *progress, format string) error {
 	f.Notify, f.Warn = p.say, e.warnWith(p.say)
+	live, err := e.openLiveFor(f)
+	if err != nil {
+		return err
+	}
+	defer live.close()
 	endSetUp := p.whileSettingUp()
 	run := session.Start(ctx, f.Options)
+	wait := live.start(ctx, run, f)
 	var endAnnouncing func()
 	untilEnd := context.WithoutCancel(ctx)
 	// Follow fails only if its context is done, which untilEnd never is.
@@ -117,7 +123,7 @@ func (e *env) follow(ctx context.Context, f *runFlags, p *progress, format strin
 		endAnnouncing()
 	}
 	endSetUp()
-	s, err := run.Wait(untilEnd)
+	s, err := wait()
 	return e.printSummary(s, err, format)
 }
 

@@ -32,6 +32,7 @@ type runFlags struct {
 	quiet                        bool
 	// view is the address of the live view, or empty if there is none.
 	view string
+	live liveFlags
 }
 
 func (e *env) newRunFlags() *runFlags {
@@ -76,6 +77,7 @@ func (f *runFlags) addLocal(flags *pflag.FlagSet) {
 	flags.StringVar(&f.grace, "grace", "", "time `T` allowed for the final checkpoint after SIGTERM or Ctrl-C (default 30s)")
 	flags.BoolVar(&f.quiet, "no-progress", false, "do not show progress")
 	f.addParticipants(flags)
+	f.live.add(flags)
 	f.addView(flags)
 }
 

@@ -1,0 +1,270 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"math"
+	"os"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/spf13/pflag"
+	"golang.org/x/term"
+
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/feed"
+	"github.com/simnode/simnode/participant"
+	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/session"
+	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/usage"
+)
+
+// liveFlags holds the values of --feed and --emit.
+type liveFlags struct{ feeds, emits []string }
+
+func (l *liveFlags) add(flags *pflag.FlagSet) {
+	flags.StringArrayVar(&l.feeds, "feed", nil,
+		"take inputs as lines of JSON or CSV from `SOURCE`[,options]: -, a growing file, tcp://HOST:PORT or listen://HOST:PORT (repeatable)")
+	flags.StringArrayVar(&l.emits, "emit", nil,
+		"write the rows of a `TABLE`[=DEST][,options] as lines while the run goes: to standard output, a file or a socket (repeatable)")
+}
+
+// arguments returns the flags as a command line has them.
+func (l *liveFlags) arguments() (text string) {
+	for _, spec := range l.feeds {
+		text += " --feed " + usage.Quote(spec)
+	}
+	for _, spec := range l.emits {
+		text += " --emit " + usage.Quote(spec)
+	}
+	return text
+}
+
+// liveLine is a feed or an emitter that is open.
+type liveLine struct {
+	// name is that of its participant, and label stands before its messages.
+	name, label string
+	play        func(context.Context, feed.Host) (fmt.Stringer, error)
+	close       func()
+}
+
+// liveLines are the feeds and emitters of a command.
+type liveLines struct {
+	list []liveLine
+	// takesStdout is set if rows go to standard output.
+	takesStdout bool
+}
+
+func (l *liveLines) close() {
+	for _, line := range l.list {
+		line.close()
+	}
+}
+
+// openLive opens the sources and destinations of the flags.
+func (e *env) openLive(f *liveFlags) (_ *liveLines, err error) {
+	feeds, emits := make([]*feed.Spec, len(f.feeds)), make([]*feed.EmitSpec, len(f.emits))
+	for i, text := range f.feeds {
+		if feeds[i], err = feed.ParseSpec(text); err != nil {
+			return nil, usage.Errorf("feed %s: %w", firstPart(text), err)
+		}
+	}
+	for i, text := range f.emits {
+		if emits[i], err = feed.ParseEmitSpec(text); err != nil {
+			return nil, usage.Errorf("emit %s: %w", firstPart(text), err)
+		}
+	}
+	if err := feed.CheckTogether(feeds, emits); err != nil {
+		return nil, usage.Wrap(err)
+	}
+	l := &liveLines{takesStdout: slices.ContainsFunc(emits, (*feed.EmitSpec).IsStandard)}
+	for i, spec := range feeds {
+		label := "feed " + firstPart(f.feeds[i])
+		open, err := feed.Open(spec, os.Stdin)
+		if err != nil {
+			l.close()
+			return nil, fmt.Errorf("%s: %w", label, err)
+		}
+		play := func(ctx context.Context, h feed.Host) (fmt.Stringer, error) { return open.Play(ctx, h) }
+		l.list = append(l.list, liveLine{fmt.Sprintf("feed.%d", i+1), label, play, open.Close})
+	}
+	for i, spec := range emits {
+		label := "emit " + firstPart(f.emits[i])
+		open, err := feed.OpenEmitter(spec, e.rowOutput())
+		if err != nil {
+			l.close()
+			return nil, fmt.Errorf("%s: %w", label, err)
+		}
+		play := func(ctx context.Context, h feed.Host) (fmt.Stringer, error) { return open.Play(ctx, h) }
+		l.list = append(l.list, liveLine{fmt.Sprintf("emit.%d", i+1), label, play, open.Close})
+	}
+	return l, nil
+}
+
+func firstPart(spec string) string {
+	first, _, _ := strings.Cut(spec, ",")
+	return first
+}
+
+// rowOutput is standard output for rows. It reports a reader that has gone, and shows a terminal no
+// control characters.
+type rowOutput struct {
+	out      io.Writer
+	unread   context.Context
+	terminal bool
+}
+
+func (e *env) rowOutput() io.Writer {
+	return rowOutput{e.stdout, e.unread, e.stdoutFile != nil && term.IsTerminal(int(e.stdoutFile.Fd()))}
+}
+
+func (o rowOutput) Write(p []byte) (int, error) {
+	lines := p
+	if o.terminal {
+		lines = []byte(summary.Printable(string(p)))
+	}
+	if _, err := o.out.Write(lines); err != nil {
+		return 0, err
+	}
+	if o.unread.Err() != nil {
+		return 0, io.ErrClosedPipe
+	}
+	return len(p), nil
+}
+
+// openLiveFor opens the feeds and emitters of a run on this machine, and makes them its participants.
+func (e *env) openLiveFor(f *runFlags) (*liveLines, error) {
+	l, err := e.openLive(&f.live)
+	if err != nil {
+		return nil, err
+	}
+	for _, line := range l.list {
+		f.Participants = append(f.Participants, participant.Terms{Name: line.name})
+	}
+	if err := checkNoneMissing(&f.Options); err != nil {
+		l.close()
+		return nil, err
+	}
+	if l.takesStdout {
+		e.stdout = e.stderr // for the summary
+	}
+	return l, nil
+}
+
+// checkNoneMissing refuses to resume a run that would wait for a feed or an emitter for ever.
+func checkNoneMissing(o *session.Options) error {
+	if o.File != "" && !o.Resume || o.Data == "" {
+		return nil
+	}
+	d, err := saved.Open(o.Data, false)
+	if err != nil {
+		return nil // the run reports it, or starts anew
+	}
+	defer d.Close()
+	if d.Finished() {
+		return nil
+	}
+	state, _ := d.Gate(saved.Point{}) // the run reports a damaged journal
+	for _, terms := range d.Settings.Participants {
+		flag, number, _ := strings.Cut(terms.Name, ".")
+		isLive := (flag == "feed" || flag == "emit") && number != "" && terms.Silence == 0
+		given := slices.ContainsFunc(o.Participants, func(t participant.Terms) bool { return t.Name == terms.Name })
+		if p := state.Find(terms.Name); isLive && !given && p != nil && p.Gone == "" {
+			without := map[string]string{"feed": "--feed ", "emit": "--emit TABLE="}[flag] + os.DevNull
+			return d.Errorf("the run would wait for its --%s number %s: repeat each --feed and --emit in their order, or end this one with %s", flag, number, without)
+		}
+	}
+	return nil
+}
+
+// start lets the feeds and emitters take part in a run on this machine. One that fails stops the
+// run. The function that it returns waits for the run and for them, and reports their counts.
+func (l *liveLines) start(ctx context.Context, run session.Run, f *runFlags) (wait func() (*summary.Summary, error)) {
+	if len(l.list) == 0 {
+		return func() (*summary.Summary, error) { return run.Wait(context.WithoutCancel(ctx)) }
+	}
+	// They go on during a stop, until the run has ended.
+	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	pace, stopFollowing := followPace(ctx, run)
+	counts, errs := make([]string, len(l.list)), make([]error, len(l.list))
+	var group sync.WaitGroup
+	for i, line := range l.list {
+		h := feed.Host{Run: run.(participant.Run), Name: line.name, Pace: pace, Notify: func(text string) { f.Notify(line.label + ": " + text) }}
+		if f.Data != "" {
+			h.State = saved.FeedFile(f.Data, line.name)
+		}
+		group.Go(func() {
+			c, err := line.play(ctx, h)
+			if err == nil || hasCounted(c) {
+				counts[i] = line.label + ": " + c.String()
+			}
+			switch {
+			case err == nil, ctx.Err() != nil:
+			case feed.HasLeft(err):
+				h.Notify("it is not used, since it had ended before the run was resumed")
+			case !errors.As(err, new(*feed.RunError)) || !isEnding(ctx, run):
+				errs[i] = fmt.Errorf("%s: %w", line.label, err)
+				_ = run.Stop(ctx) // a run on this machine always takes it
+			}
+		})
+	}
+	return func() (*summary.Summary, error) {
+		defer cancel()
+		s, err := run.Wait(ctx)
+		if err != nil || s.Interrupted {
+			cancel()
+		}
+		group.Wait()
+		stopFollowing()
+		for _, text := range slices.DeleteFunc(counts, func(text string) bool { return text == "" }) {
+			f.Notify(text)
+		}
+		if stopped, ok := errors.AsType[*session.StoppedError](err); ok && f.Data != "" && strings.HasSuffix(stopped.Command, usage.Quote(f.Data)) {
+			err = &session.StoppedError{State: stopped.State, Command: stopped.Command + f.live.arguments()}
+		}
+		return s, cmp.Or(append(errs, err)...)
+	}
+}
+
+// isEnding reports whether a run ends soon. Its own error then says more than a participant's.
+func isEnding(ctx context.Context, run session.Run) bool {
+	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
+	_, err := run.Wait(ctx)
+	return !errors.Is(err, context.DeadlineExceeded)
+}
+
+// followPace returns a function that gives a run's current pace. Its first call waits until the run
+// has reported one, or has ended.
+func followPace(ctx context.Context, run session.Run) (pace func() float64, stop func()) {
+	ctx, cancel := context.WithCancel(ctx)
+	var bits atomic.Uint64
+	known := make(chan struct{})
+	isKnown := sync.OnceFunc(func() { close(known) })
+	var follower sync.WaitGroup
+	follower.Go(func() {
+		defer isKnown()
+		// If the run cannot be followed, the participant's own calls fail too, and say why.
+		_ = run.Follow(ctx, func(p session.Progress) {
+			if p.Phase == control.Running || p.Phase == control.Paused {
+				bits.Store(math.Float64bits(p.Pace))
+				isKnown()
+			}
+		})
+	})
+	pace = func() float64 {
+		<-known
+		return math.Float64frombits(bits.Load())
+	}
+	return pace, func() {
+		cancel()
+		follower.Wait()
+	}
+}
