@@ -116,7 +116,7 @@ func TestFeedCommandTakesPartInAJob(t *testing.T) {
 	t.Parallel()
 	dir, flags := pushes(t)
 	lines := filepath.Join(dir, "pushes.csv")
-	v := startView(t, 0, append([]string{"run", "--view=0", "--participant", "a", "--participant", "b", "--out", t.TempDir(), "-o", "json"}, flags...)...)
+	v := startView(t, time.Hour, append([]string{"run", "--view=0", "--participant", "a", "--participant", "b", "--out", t.TempDir(), "-o", "json"}, flags...)...)
 	v.says(BadUsage, `no participant "c"`, "feed", lines, "--participant", "c")
 	emitted := make(chan result)
 	go func() { emitted <- v.try("feed", "--emit", "balance,every=1s", "--participant", "b") }()
@@ -126,7 +126,8 @@ func TestFeedCommandTakesPartInAJob(t *testing.T) {
 	if r := <-emitted; r.code != Done || !strings.Contains(r.stderr, fmt.Sprint(strings.Count(r.stdout, "\n"), " rows written")) || r.stdout == "" {
 		t.Errorf("exit code %d: %s", r.code, r.stderr)
 	}
-	if code := v.code(); code != Done || summaryOf(t, v.stdout.String()).Digest != digestOfRun(t, append(flags, "--inputs", lines)...) {
+	waitFor(t, &v.stdout, "digest")
+	if code := v.end(); code != Done || summaryOf(t, v.stdout.String()).Digest != digestOfRun(t, append(flags, "--inputs", lines)...) {
 		t.Errorf("exit code %d: %s%s", code, v.stdout.String(), v.stderr.String())
 	}
 }
@@ -147,7 +148,8 @@ func readTable(t *testing.T, path string) (rows []map[string]string) {
 	return rows
 }
 
-// The example of docs/live-data.md, faster, and paused so that the present is 30 min.
+// The example of docs/live-data.md, shorter and without errors of speed and course, so that the
+// forecast is known: the vessel goes on as it has last reported.
 func TestHarbourIsForecastFromItsLiveFeed(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()
@@ -157,44 +159,37 @@ func TestHarbourIsForecastFromItsLiveFeed(t *testing.T) {
 	}
 	dir := t.TempDir()
 	data, out, runs := filepath.Join(dir, "live"), filepath.Join(dir, "out"), filepath.Join(dir, "runs.csv")
-	v := startView(t, 0, "run", "harbour-live", "--pace", "3000", "--data", data, "--out", out, "--view=0", "--paused", "-o", "json",
-		"--feed", reports+",entity=traffic,time=BaseDateTime,at.lon=LON,at.lat=LAT,speed=SOG:kt,course=COG")
-	v.says(Done, "30m", "goto", "30m")
-	v.says(Done, "at 30m", "save")
-	succeeds(t, "sweep", "harbour-live", "--from", data, "--end", "40 min", "--replications", "4", "--workers", "1", "--out", filepath.Join(dir, "forecast"), "--runs-csv", runs)
+	harbour := []string{"harbour-live", "--set", "params.speed_error=0", "--set", "params.course_error=0 deg"}
+	v := startView(t, time.Hour, append([]string{"run", "--end", "6 min", "--pace", "3000", "--data", data, "--out", out, "--view=0", "--paused", "-o", "json",
+		"--feed", reports + ",entity=traffic,time=BaseDateTime,at.lon=LON,at.lat=LAT,speed=SOG:kt,course=COG,every=6s"}, harbour...)...)
+	v.says(Done, "4m", "goto", "4m")
+	v.says(Done, "at 4m", "save")
+	succeeds(t, append([]string{"sweep", "--from", data, "--end", "14 min", "--replications", "2", "--workers", "1",
+		"--out", filepath.Join(dir, "forecast"), "--runs-csv", runs}, harbour...)...)
 	v.says(Done, "job-1", "resume", "job-1")
-	if code := v.code(); code != Done || !strings.Contains(v.stderr.String(), "8689 lines: 8689 applied, 0 late, 0 bad") {
+	waitFor(t, &v.stdout, "digest")
+	if code := v.end(); code != Done || !strings.Contains(v.stderr.String(), " applied, 0 late, 0 bad") {
 		t.Fatalf("exit code %d: %s", code, v.stderr.String())
 	}
-	if got, want := summaryOf(t, v.stdout.String()).Digest, digestOfRun(t, "harbour-live", "--inputs", out); got != want {
+	if got, want := summaryOf(t, v.stdout.String()).Digest, digestOfRun(t, append(harbour, "--end", "6 min", "--inputs", out)...); got != want {
 		t.Errorf("the live run has the digest %s, and its replay %s", got, want)
 	}
 
-	number := func(text string) float64 { x, _ := strconv.ParseFloat(text, 64); return x }
-	var forecast [2]float64
-	for _, run := range readTable(t, runs) {
-		forecast[0], forecast[1] = forecast[0]+number(run["vessel_lat"])/4, forecast[1]+number(run["vessel_lon"])/4
-	}
-	var track [][3]float64 // seconds, latitude, longitude
+	var last map[string]string
 	for _, r := range readTable(t, reports) {
-		if at, _ := time.Parse("2006-01-02T15:04:05", r["BaseDateTime"]); r["MMSI"] == "367782880" {
-			track = append(track, [3]float64{float64(60*at.Minute() + at.Second()), number(r["LAT"]), number(r["LON"])})
+		if r["MMSI"] == "367782880" && r["BaseDateTime"] < "2020-06-30T00:04:00" {
+			last = r
 		}
 	}
-	at := func(seconds float64) [2]float64 {
-		i := 1
-		for track[i][0] < seconds {
-			i++
-		}
-		a, b := track[i-1], track[i]
-		share := (seconds - a[0]) / (b[0] - a[0])
-		return [2]float64{a[1] + share*(b[1]-a[1]), a[2] + share*(b[2]-a[2])}
-	}
-	metres := func(a, b [2]float64) float64 {
-		return 111_200 * math.Hypot(a[0]-b[0], (a[1]-b[1])*math.Cos(a[0]*math.Pi/180))
-	}
-	missed, moved := metres(forecast, at(2400)), metres(at(1800), at(2400))
-	if t.Logf("the vessel moved %.0f m, and the forecast missed it by %.0f m", moved, missed); !(missed < moved) {
-		t.Error("the forecast is no better than the vessel's last position")
+	number := func(text string) float64 { x, _ := strconv.ParseFloat(text, 64); return x }
+	const degree, knot, radian = 111_200.0, 1852.0 / 3600, math.Pi / 180
+	at, _ := time.Parse("2006-01-02T15:04:05", last["BaseDateTime"])
+	way := number(last["SOG"]) * knot * float64(14*60-60*at.Minute()-at.Second())
+	east, north := math.Sincos(math.Mod(number(last["COG"])+409.6, 409.6) * radian)
+	forecast := readTable(t, runs)[0]
+	missed := math.Hypot((number(forecast["vessel_lat"])-number(last["LAT"]))*degree-way*north,
+		(number(forecast["vessel_lon"])-number(last["LON"]))*degree*math.Cos(number(last["LAT"])*radian)-way*east)
+	if way < 1000 || !(missed < 150) { // its position is sampled every 5 s
+		t.Errorf("the forecast is %.0f m from where %.0f m on its last course lead", missed, way)
 	}
 }

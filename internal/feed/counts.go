@@ -30,7 +30,7 @@ func (c Counts) String() string {
 		text += fmt.Sprintf("; the run already had the %d before them", c.Skipped)
 	}
 	if c.Unreached {
-		text += "; the run ended before the time of the others"
+		text += "; others were still waiting for their time"
 	}
 	return text
 }

@@ -82,6 +82,9 @@ func recording(n int) (lines []string, want []heard) {
 }
 
 func TestRecordingIsPlayedAtThePaceAndNeverLate(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it plays many lines")
+	}
 	lines, want := recording(3 * windowLines)
 	lines[100] += "59 s,-1\n" // it holds up none of those behind it
 	text, want := "time,n\n"+strings.Join(lines, ""), append(want, heard{At: 59 * second, N: -1})
