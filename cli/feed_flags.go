@@ -139,7 +139,7 @@ func (o rowOutput) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// openLiveFor opens the feeds and emitters of a run on this machine, and makes them its participants.
+// openLiveFor opens the feeds and emitters of a local run, and makes them its participants.
 func (e *env) openLiveFor(f *runFlags) (*liveLines, error) {
 	l, err := e.openLive(&f.live)
 	if err != nil {

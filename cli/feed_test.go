@@ -159,7 +159,8 @@ func TestHarbourIsForecastFromItsLiveFeed(t *testing.T) {
 	}
 	dir := t.TempDir()
 	data, out, runs := filepath.Join(dir, "live"), filepath.Join(dir, "out"), filepath.Join(dir, "runs.csv")
-	harbour := []string{"harbour-live", "--set", "params.speed_error=0", "--set", "params.course_error=0 deg"}
+	const vessel = "367000150" // it is under way at 4 min
+	harbour := []string{"harbour-live", "--set", "params.vessel=" + vessel, "--set", "params.speed_error=0", "--set", "params.course_error=0 deg"}
 	v := startView(t, time.Hour, append([]string{"run", "--end", "6 min", "--pace", "3000", "--data", data, "--out", out, "--view=0", "--paused", "-o", "json",
 		"--feed", reports + ",entity=traffic,time=BaseDateTime,at.lon=LON,at.lat=LAT,speed=SOG:kt,course=COG,every=6s"}, harbour...)...)
 	v.says(Done, "4m", "goto", "4m")
@@ -177,7 +178,7 @@ func TestHarbourIsForecastFromItsLiveFeed(t *testing.T) {
 
 	var last map[string]string
 	for _, r := range readTable(t, reports) {
-		if r["MMSI"] == "367782880" && r["BaseDateTime"] < "2020-06-30T00:04:00" {
+		if r["MMSI"] == vessel && r["BaseDateTime"] < "2020-06-30T00:04:00" {
 			last = r
 		}
 	}

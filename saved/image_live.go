@@ -91,7 +91,7 @@ func forkFiles(dir string) (list []fileVersion, err error) {
 	return list, nil
 }
 
-// copySparse copies a file without writing its blocks of zeros: the database's logs are mostly such.
+// copySparse copies a file without writing its blocks of zeros, which fill the database's logs.
 func copySparse(to, from string) error {
 	in, err := os.Open(from)
 	if err != nil {

@@ -70,7 +70,7 @@ func (b *bookmark) begin(p *player, text, header string, timed bool) *mark {
 // pass is called before an entry is sent, and stores the mark if that has changed.
 func (b *bookmark) pass(ctx context.Context, p *player, e *entry) error {
 	if e.head != nil {
-		// The run must have all lines of the file before, or the mark would be ahead of the journal.
+		// The run must have all earlier lines, or the mark would be ahead of the journal.
 		if err := p.advance(ctx, p.seat.Now()); err != nil {
 			return err
 		}

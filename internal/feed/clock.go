@@ -43,7 +43,7 @@ type clock struct {
 	// origin is that of the Spec. start is the scenario's, or zero.
 	origin string
 	start  time.Time
-	// zero is the stamp of simulated time 0. It is nil until the first line or the wall clock sets it.
+	// zero is the stamp of simulated time 0. It is nil until a line or the wall clock sets it.
 	zero *stamp
 }
 

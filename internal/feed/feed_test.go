@@ -32,7 +32,7 @@ func TestLinesAsPeopleWriteThemGiveTheSameInputs(t *testing.T) {
 		"UTF-16":       {"", wide},
 		"Windows-1252": {"", strings.ReplaceAll(plain, "é", "\xe9")},
 		"semicolons":   {"", "sep=;\nTime; N; Speed; Text;\n1,5; 1; 2,5; é, \"b\";\n3;2;;\n"},
-		"joined tabs": {"", "# a log\ntime\tn\tspeed [km/h]\ttext\n1500ms\t1\t9\té, \"b\"\n\ufefftime\tn\tspeed [km/h]\ttext\n3 s\t2\t\t\n"},
+		"joined tabs":  {"", "# a log\ntime\tn\tspeed [km/h]\ttext\n1500ms\t1\t9\té, \"b\"\n\ufefftime\tn\tspeed [km/h]\ttext\n3 s\t2\t\t\n"},
 		"JSON":         {"", `{"time":1.5,"n":1,"speed":"9 km/h","text":"é, \"b\""}` + "\n" + `{"time_ns":3000000000,"entity":1,"input":"say","values":{"n":2,"text":null}}`},
 		"dates":        {"", "time,n,speed,text\n2020-06-30T02:00:01.5,1,2.5,\"é, \"\"b\"\"\"\n2020-06-30 00:00:03Z,2,,\n"},
 		"Unix times":   {"", "time,n,speed,text\n1593475201500,1,2.5,\"é, \"\"b\"\"\"\n1593475203,2,,\n"},
@@ -70,7 +70,7 @@ func TestRefusalsNameTheirLines(t *testing.T) {
 	}
 }
 
-// recording returns n lines over 50 s that are a little out of order, and the inputs that they make.
+// recording returns n lines over 50 s that are a little out of order, and their inputs.
 func recording(n int) (lines []string, want []heard) {
 	random := rand.New(rand.NewPCG(1, 2))
 	for i := range n {

@@ -22,8 +22,8 @@ type follower struct {
 	ctx    context.Context
 	file   *os.File
 	offset int64
-	// tail holds the last bytes before offset. If they change, the file was overwritten, although it
-	// may be as long as before.
+	// tail holds the last bytes before offset. If they change, the file was overwritten, although
+	// it may be as long as before.
 	tail []byte
 	// atEnd is told whether all that the file has was read.
 	atEnd func(is, midLine bool)

@@ -66,7 +66,7 @@ func newMapping(s *Spec, d *participant.Description) (*mapping, error) {
 	return m, nil
 }
 
-// check returns an error if an option names a field that there is not, or a unit that it cannot have.
+// check returns an error if an option names an unknown field, or a unit that does not suit it.
 func (m *mapping) check(c column, fields []string) error {
 	f := m.fields[c.field]
 	switch {

@@ -45,7 +45,7 @@ type source struct {
 	err     error
 	// wake is signalled after every change.
 	wake chan struct{}
-	// atEnd is set while a file has nothing more to read, and midLine if it then ends within a line.
+	// atEnd is set while a file has no more to read, and midLine if it then ends within a line.
 	atEnd, midLine atomic.Bool
 }
 
