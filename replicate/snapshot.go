@@ -2,12 +2,10 @@ package replicate
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"strconv"
 	"sync"
 
-	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
@@ -43,9 +41,6 @@ type Snapshot struct {
 // newest.
 func Pack(ctx context.Context, dirOrArchive string, number uint64) ([]byte, error) {
 	image, err := saved.ReadImage(ctx, dirOrArchive, number)
-	if errors.Is(err, checkpoint.ErrInUse) {
-		return nil, usage.Errorf("%w: stop its run, or start that with --archive and fork from the archive", err)
-	}
 	if err != nil {
 		return nil, err
 	}
