@@ -243,7 +243,8 @@ func (n *nodes) suspend(ctx context.Context) error {
 				return false, err
 			}
 		case control.Suspended:
-			if stored != nil && stored.Number >= s.Checkpoint.Number {
+			// A run that a participant holds at its start has nothing to save.
+			if s.Checkpoint == nil || stored != nil && stored.Number >= s.Checkpoint.Number {
 				return false, errSuspended
 			}
 		}

@@ -24,7 +24,7 @@ import (
 
 func TestMain(m *testing.M) {
 	session.Init()
-	if len(os.Args) > 1 && os.Args[1] == "node" {
+	if len(os.Args) > 1 && (os.Args[1] == "node" || os.Args[1] == "run") {
 		cli.Main(append(models.All(), hoppers(new(atomic.Int64)))...)
 	}
 	goleak.VerifyTestMain(m)
