@@ -29,6 +29,9 @@ func (p *Plan) writesTable() bool { return len(p.Spec.Participants) > 0 && p.Lev
 // tableName returns the name of that file. It does not depend on the recording, which a resume may
 // change.
 func (p *Plan) tableName() string {
+	if p.Program == nil {
+		return p.table
+	}
 	return asrun.JournalName(record.Names(p.Program, record.Options{Level: record.Statistical, CSV: true}))
 }
 
@@ -98,6 +101,15 @@ func (p *Plan) finishTable(dir string) error {
 		_, err = asRun.WithTable(p.tableName(), table).Write(dir)
 	}
 	return err
+}
+
+// KeepInputs leaves the table of inputs in the output directory of a job that has failed, so that
+// the failure can be replayed. Summarize does that for any other job.
+func (p *Plan) KeepInputs(dir string) error {
+	if !p.writesTable() {
+		return nil
+	}
+	return p.finishTable(dir)
 }
 
 // liveTable is the table of inputs while a run on this machine takes them, so that a run that dies

@@ -86,6 +86,7 @@ func (n *nodes) execute(ctx context.Context) (s *summary.Summary, err error) {
 func (n *nodes) run(ctx context.Context, recordIn string) (s *summary.Summary, err error) {
 	p := n.w.plan
 	n.waits = newExchangeWatch(p)
+	p.table = p.tableName()
 	p.Program = nil // free the program, since the nodes set the scenario up themselves
 	brief := saved.Brief{Name: p.Name, Out: n.w.out, Paused: n.w.Paused}
 	brief.Note, brief.Repeats = p.note, p.repeats

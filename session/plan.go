@@ -42,6 +42,8 @@ type Plan struct {
 	note, repeats string
 	// keptTable is set if the output directory has kept the table of inputs that the run replays.
 	keptTable bool
+	// table is the name of that table once Program has been freed.
+	table string
 }
 
 // Load sets up the scenario in o.File. It returns ErrNotStarted as soon as ctx is done.
