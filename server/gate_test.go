@@ -206,7 +206,7 @@ func TestJobIsSteeredWhileAParticipantHoldsTime(t *testing.T) {
 	p.land(nodes[0], job)
 	// The replay would be reported if it ended with another digest.
 	w.goTo(sim.Time(cartStep))
-	if s := w.until(view.Command{Action: "continue"}, func(s *view.State) bool { return s.Phase == view.Ended }); s.Trouble != "" {
+	if s := w.until(view.Command{Action: "continue"}, func(s *view.State) bool { return s.Phase == view.Ended }); s.Problem != "" {
 		t.Errorf("%+v", s)
 	}
 }
@@ -257,5 +257,34 @@ func TestArchivedRunResumesWithItsParticipantAndInputs(t *testing.T) {
 	p.land(n, job)
 	if table := fetch(t, c, job).files["inputs.csv"]; bytes.Count(table, []byte("push")) != carts*cartSteps {
 		t.Errorf("inputs.csv:\n%s", table)
+	}
+}
+
+// fuse is a model that panics at its input.
+func fuse() sim.Model {
+	return sim.Define(sim.Model{Name: "fuse", Summary: "blows", Doc: "A model for tests.", Source: "none", Check: "none", Version: 1},
+		func(b *sim.Builder, _ *struct{}) error {
+			b.SetEnd(sim.Time(sim.Second))
+			kind := sim.DefineKind[probeState](b, "fuse", "blows")
+			sim.Handle(kind, sim.DefineInput[sim.None](b, "light", "lights it"), func(*sim.Context, *probeState, sim.None) { panic("blown") })
+			sim.Add(kind, sim.Vec{}, probeState{})
+			return nil
+		})
+}
+
+func TestJobThatFailsOnAnInputKeepsItsInputs(t *testing.T) {
+	t.Parallel()
+	o := session.Options{Models: []sim.Model{fuse()}, File: file(t, "model: fuse\n"), Participants: withPilot().Participants}
+	c := client(t, testNode(t, "a", func(c *Config) { c.Models = o.Models }))
+	job, err := session.Submit(t.Context(), c, "", o)
+	must(t, err)
+	p, err := session.Join(t.Context(), job, "pilot")
+	must(t, err)
+	p.Send(participant.Input{Entity: "1", Name: "light"})
+	if _, err = p.AdvanceTo(t.Context(), 5, nil); err == nil || !strings.Contains(err.Error(), "blown") {
+		t.Errorf("%v", err)
+	}
+	if files := fetch(t, c, job.ID).files; !bytes.Contains(files["inputs.csv"], []byte("light")) {
+		t.Errorf("%s", files)
 	}
 }

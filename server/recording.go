@@ -313,6 +313,9 @@ func (r *recording) conclude() ([]byte, error) {
 		return nil, err
 	}
 	if r.end.how == control.EndFailed {
+		if err := r.task.plan.KeepInputs(r.dir); err != nil { // the model's failure matters more
+			r.log.Warn("the inputs of a failed job cannot be written", "job", r.task.job.ID, "error", err)
+		}
 		return r.keep(nil, nil, nil)
 	}
 	out, err := r.assembly.Outcome(at, r.end.how)

@@ -112,7 +112,7 @@ func TestParticipantOutlastsAKilledRunOnNodes(t *testing.T) {
 	check(t, cmd.Process.Kill())
 	_ = cmd.Wait() // it reports the signal
 
-	resume := session.Options{Models: o.Models, Data: data, Resume: true, Nodes: 2}
+	resume := session.Options{Models: o.Models, Data: data, Nodes: 2}
 	run = session.Start(ctx, resume)
 	p.Run = run.(participant.Run)
 	steps(9)
@@ -139,6 +139,25 @@ func TestSilentParticipantStopsARunOnNodesAtItsStart(t *testing.T) {
 	_, err := session.Start(t.Context(), o).Wait(t.Context())
 	if !errors.As(err, new(*session.StoppedError)) || !strings.Contains(err.Error(), "stopped before the first event") {
 		t.Errorf("%v", err)
+	}
+}
+
+// The second run finds the results of the first in its output directory.
+func TestInputsOfAParticipantOnNodesAreReplayedInPlace(t *testing.T) {
+	if testing.Short() {
+		t.Skip("starts processes")
+	}
+	t.Parallel()
+	ctx, o := t.Context(), pushedCarts(t, "100 ms")
+	o.Nodes, o.Record, o.Out = 1, "summary", t.TempDir()
+	run := session.Start(ctx, o)
+	p := joinAsPilot(t, ctx, run)
+	_, err := push(ctx, p, 0, 5)
+	check(t, err)
+	want := leave(t, ctx, p, run)
+	o.File, o.Participants = filepath.Join(o.Out, "as-run.yaml"), nil
+	if s, err := session.Start(ctx, o).Wait(ctx); err != nil || s.Digest != want {
+		t.Errorf("%+v, %v; the digest was %s", s, err, want)
 	}
 }
 
