@@ -15,12 +15,12 @@ import (
 	"github.com/simnode/simnode/nodeloop"
 )
 
-// gate is a link that is full until it is opened.
-type gate struct{ open bool }
+// shutLink is a link that is full until it is opened.
+type shutLink struct{ open bool }
 
-func (*gate) Boot(string) string { return "" }
+func (*shutLink) Boot(string) string { return "" }
 
-func (g *gate) Send(string, []byte) error {
+func (g *shutLink) Send(string, []byte) error {
 	if !g.open {
 		return link.ErrFull
 	}
@@ -35,7 +35,7 @@ func quietLoop(l links) *loop {
 
 // A link that stays full slows the run down. The run continues when the link has room again.
 func TestLoopBacklog(t *testing.T) {
-	l := &gate{}
+	l := &shutLink{}
 	loop := quietLoop(l)
 	loop.core.Outbox().Send("b", "", make([]byte, maxOutboxBytes+1))
 	if !loop.full() {
@@ -66,7 +66,7 @@ func TestLoopBacklog(t *testing.T) {
 // inbox.
 func TestLoopHoldsBackInputs(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		loop := quietLoop(&gate{})
+		loop := quietLoop(&shutLink{})
 		for range maxInboxResultPieces {
 			if err := loop.room(t.Context(), "b"); err != nil {
 				t.Fatal(err)
@@ -137,7 +137,7 @@ func TestRecordingBacklog(t *testing.T) {
 
 // Malformed messages are refused and counted.
 func TestMalformedMessagesAreRefused(t *testing.T) {
-	loop := quietLoop(&gate{})
+	loop := quietLoop(&shutLink{})
 	n := &Node{loop: loop, log: loop.log, peers: newPeers(t.Context(), loop.log, nil)}
 	for i, payload := range [][]byte{nil, {0}, {9, 1, 2}, {nodeloop.KindControl}, {nodeloop.KindControl, 255, 255}, {nodeloop.KindQuestion, '{'}, {nodeloop.KindAnswer, '['}, append([]byte{nodeloop.KindQuestion}, make([]byte, maxRequestBytes+1)...)} {
 		n.received("b", "boot", payload)

@@ -31,8 +31,8 @@ func pushedCarts(tb testing.TB, end string) session.Options {
 	return session.Options{Models: models.All(), File: path, Record: "off", Regions: 2, Participants: []participant.Terms{{Name: "pilot"}}}
 }
 
-// push takes steps from one number up to another, with an input in each, and returns their rows.
-func push(ctx context.Context, p *participant.Client, from, to int) (rows []record.Rows, err error) {
+// pushCarts takes steps from one number up to another, with an input in each, and returns their rows.
+func pushCarts(ctx context.Context, p *participant.Client, from, to int) (rows []record.Rows, err error) {
 	for i := from; i < to; i++ {
 		p.Send(participant.Input{Entity: fmt.Sprintf("cart-%d", i%4+1), Name: "push", Values: map[string]any{"right": i/4%2 == 0}})
 		step, err := p.AdvanceTo(ctx, sim.Time(pushEvery.Mul(int64(i+1))), nil)
@@ -77,7 +77,7 @@ func TestParticipantOutlastsAKilledRunOnNodes(t *testing.T) {
 	o := pushedCarts(t, "240 ms")
 	run := session.Start(ctx, o)
 	p := joinAsPilot(t, ctx, run)
-	want, err := push(ctx, p, 0, 12)
+	want, err := pushCarts(ctx, p, 0, 12)
 	check(t, err)
 	digest := leave(t, ctx, p, run)
 
@@ -101,7 +101,7 @@ func TestParticipantOutlastsAKilledRunOnNodes(t *testing.T) {
 	var got []record.Rows
 	steps := func(to int) {
 		t.Helper()
-		rows, err := push(ctx, p, len(got), to)
+		rows, err := pushCarts(ctx, p, len(got), to)
 		check(t, err)
 		got = append(got, rows...)
 	}
@@ -152,7 +152,7 @@ func TestInputsOfAParticipantOnNodesAreReplayedInPlace(t *testing.T) {
 	o.Nodes, o.Record, o.Out = 1, "summary", t.TempDir()
 	run := session.Start(ctx, o)
 	p := joinAsPilot(t, ctx, run)
-	_, err := push(ctx, p, 0, 5)
+	_, err := pushCarts(ctx, p, 0, 5)
 	check(t, err)
 	want := leave(t, ctx, p, run)
 	o.File, o.Participants = filepath.Join(o.Out, "as-run.yaml"), nil
@@ -168,7 +168,7 @@ func BenchmarkStepOnNodes(b *testing.B) {
 	run := session.Start(b.Context(), o)
 	p := joinAsPilot(b, b.Context(), run)
 	for i := 0; b.Loop(); i++ {
-		if _, err := push(b.Context(), p, i, i+1); err != nil {
+		if _, err := pushCarts(b.Context(), p, i, i+1); err != nil {
 			b.Fatal(err)
 		}
 	}
