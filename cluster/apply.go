@@ -28,6 +28,15 @@ func (c *Cluster) Apply(ctx context.Context, command []byte) (answer []byte, err
 	return c.applyEntry(ctx, askApply, command)
 }
 
+// Announce makes the leader tell the followers of what it has committed without waiting for
+// Timing.Commit. It appends an empty entry, since only entries carry that news. On other nodes it
+// does nothing.
+func (c *Cluster) Announce() {
+	if rep := c.replica(); rep != nil && rep.State() == raft.Leader {
+		rep.Barrier(applyQueue) // if it fails, the followers learn a little later
+	}
+}
+
 // applyEntry has the leader append the entry for a request, which is askApply or askShrink.
 func (c *Cluster) applyEntry(ctx context.Context, request byte, command []byte) ([]byte, error) {
 	pause := 10 * time.Millisecond
