@@ -96,10 +96,6 @@ func (b backend) Relay(ctx context.Context, id string, call []byte) (any, error)
 	if err := json.Unmarshal(call, q.Gate); err != nil {
 		return nil, api.Errorf(api.Invalid, "cannot read the request: %v", err)
 	}
-	if c := q.Gate.Commit; c != nil { // the log takes it whether or not the job runs
-		_, err := b.commitCommand(ctx, control.Command{Take: &control.Take{Job: id, Change: *c}})
-		return gatekeeper.Answer{}, err
-	}
 	a, err := b.askKeeper(ctx, q)
 	if errors.As(err, new(*api.NotRunning)) { // the parent's participants decide how long they wait
 		err = api.Errorf(api.Unavailable, "the nodes are being set up or recovered")
@@ -124,6 +120,9 @@ func (b backend) askKeeper(ctx context.Context, q request) (*response, error) {
 
 // serveGate answers askExchange and askRelay on the leader.
 func (n *Node) serveGate(ctx context.Context, q *request) (a *response, err error) {
+	if q.Gate != nil && q.Gate.Commit != nil { // the log takes it whether or not the job runs
+		return &response{}, n.take(q.Job, *q.Gate.Commit)
+	}
 	g := n.gates.follow()
 	if g == nil || g.id != q.Job {
 		return nil, errNoKeeper

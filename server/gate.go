@@ -3,6 +3,7 @@ package server
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync"
 	"time"
 
@@ -135,8 +136,14 @@ func (g *jobGate) Gate() *gate.State {
 
 // Commit implements gatekeeper.Run. It outlasts its caller, so that the participant's next request
 // is checked against a state that has the outcome.
-func (g *jobGate) Commit(_ context.Context, c gate.Change) error {
-	_, err := backend{g.node}.commitCommand(g.node.ctx, control.Command{Take: &control.Take{Job: g.id, Change: c}})
+func (g *jobGate) Commit(_ context.Context, c gate.Change) error { return g.node.take(g.id, c) }
+
+// take commits a change on the leader. No member runs on before it has heard of the commit.
+func (n *Node) take(job string, c gate.Change) error {
+	_, err := backend{n}.commitCommand(n.ctx, control.Command{Take: &control.Take{Job: job, Change: c}})
+	if now := n.machine.state.Load().Job(job); err == nil && now != nil && slices.ContainsFunc(now.Members, func(m string) bool { return m != n.config.Name }) {
+		n.cluster.Announce()
+	}
 	return err
 }
 

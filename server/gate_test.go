@@ -165,6 +165,19 @@ func TestParticipantOutlastsTheLossOfANode(t *testing.T) {
 	}
 }
 
+func TestParticipantOutlastsAHandover(t *testing.T) {
+	t.Parallel()
+	variant(t)
+	first := testNode(t, "a", soonHandedOver)
+	c := client(t, first)
+	job := submit(t, c, file(t, cartpoles), withPilot())
+	p := newPilot(t, c, job)
+	p.flyTo(4)
+	joinNode(t, "b", first, 0)
+	runsOn(t, first, job, "a", "b")
+	p.land(first, job)
+}
+
 func TestJobIsSteeredWhileAParticipantHoldsTime(t *testing.T) {
 	t.Parallel()
 	nodes := testCluster(t, 2, func(c *Config) {

@@ -82,13 +82,13 @@ func TestParticipantOutlastsAKilledRunOnNodes(t *testing.T) {
 	digest := leave(t, ctx, p, run)
 
 	data := filepath.Join(t.TempDir(), "run")
-	cmd := exec.CommandContext(ctx, os.Args[0], "run", o.File, "--nodes", "2", "--data", data, "--view", "127.0.0.1:0", "--participant", "pilot,silence=none")
+	cmd := exec.CommandContext(ctx, os.Args[0], "run", o.File, "--nodes", "2", "--data", data, "--view=127.0.0.1:0", "--participant", "pilot,silence=none")
 	stderr, err := cmd.StderrPipe()
 	check(t, err)
 	check(t, cmd.Start())
 	address, said := "", ""
 	for lines := bufio.NewScanner(stderr); address == "" && lines.Scan(); said += lines.Text() {
-		address = regexp.MustCompile(`127\.0\.0\.1:\d+`).FindString(lines.Text())
+		address = regexp.MustCompile(`http://127\.0\.0\.1:\d+`).FindString(lines.Text())
 	}
 	if address == "" {
 		t.Fatalf("no view: %s, %v", said, cmd.Wait())
