@@ -3,7 +3,6 @@ package node
 import (
 	"context"
 	"sort"
-	"sync"
 
 	"github.com/simnode/simnode/sim"
 )
@@ -125,63 +124,32 @@ type Arrival struct {
 	Ending bool
 }
 
-// arrivals passes the latest Arrival to those who wait for one.
-type arrivals struct {
-	mu     sync.Mutex
-	latest Arrival
-	// changed, unless nil, is closed at the next change.
-	changed chan struct{}
-}
-
-func (a *arrivals) set(latest Arrival) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	if latest.Now < a.latest.Now || latest == a.latest {
-		return
-	}
-	if a.latest = latest; a.changed != nil {
-		close(a.changed)
-		a.changed = nil
-	}
+// lensState is what those wait for who use a Lens. Only the goroutine of Run sets it.
+type lensState struct {
+	Arrival
+	attached bool
 }
 
 // Await waits until the run has reached t or is ending, or ctx is done, and says how far the run
 // has come. It returns without delay for the fence, and within a tenth of a second for other times.
 func (l *Lens) Await(ctx context.Context, t sim.Time) Arrival {
-	a := &l.arrivals
-	for {
-		a.mu.Lock()
-		latest := a.latest
-		if latest.Now >= t && l.run.Load() != nil || latest.Ending || ctx.Err() != nil {
-			a.mu.Unlock()
-			return latest
-		}
-		if a.changed == nil {
-			a.changed = make(chan struct{})
-		}
-		changed := a.changed
-		a.mu.Unlock()
-		select {
-		case <-changed:
-		case <-ctx.Done():
-		}
-	}
+	s, _ := l.state.Await(ctx, func(s lensState) bool { return s.attached && s.Now >= t || s.Ending })
+	return s.Arrival
 }
 
 // Arrival says how far the run has come.
-func (l *Lens) Arrival() Arrival {
-	l.arrivals.mu.Lock()
-	defer l.arrivals.mu.Unlock()
-	return l.arrivals.latest
-}
+func (l *Lens) Arrival() Arrival { return l.state.Get().Arrival }
 
 // attach makes the lens show a run.
 func (l *Lens) attach(c *localRun) {
-	l.arrivals.mu.Lock()
-	defer l.arrivals.mu.Unlock()
-	if l.run.Store(c); l.arrivals.changed != nil {
-		close(l.arrivals.changed)
-		l.arrivals.changed = nil
+	l.run.Store(c)
+	l.arrive(l.Arrival())
+}
+
+// arrive notes how far the run has come. The time does not go back with a rollback.
+func (l *Lens) arrive(a Arrival) {
+	if a.Now >= l.Arrival().Now {
+		l.state.Set(lensState{a, true})
 	}
 }
 

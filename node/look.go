@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync/atomic"
 
+	"github.com/simnode/simnode/internal/latest"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -98,8 +99,8 @@ var ErrStyle = errors.New("a label, derived attribute, figure or detail of the m
 // Lens lets other goroutines look at a single-process run once it is set up. It keeps the run's
 // final state in memory.
 type Lens struct {
-	run      atomic.Pointer[localRun]
-	arrivals arrivals
+	run   atomic.Pointer[localRun]
+	state latest.Value[lensState]
 }
 
 // Look answers a question.

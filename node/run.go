@@ -315,7 +315,7 @@ func (c *localRun) eventLoop(ctx context.Context, o Options) error {
 			return err
 		}
 		if o.Lens != nil {
-			o.Lens.arrivals.set(c.arrival)
+			o.Lens.arrive(c.arrival)
 		}
 	}
 }

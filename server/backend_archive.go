@@ -12,6 +12,7 @@ import (
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/gate"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/stored"
@@ -143,8 +144,8 @@ func (b backend) origin(ctx context.Context, s *api.Submission) (from *control.O
 	s.Spec.Seed, s.Spec.End, s.Spec.Set, s.Spec.Record = settings.Seed, settings.End, settings.Set, settings.Record
 	s.Spec.Pace = cmp.Or(s.Spec.Pace, settings.Pace)
 	s.Spec.Balance = cmp.Or(s.Spec.Balance, settings.Balance)
-	if s.Spec.Participants, err = resumedTerms(name, settings.Participants, s.Spec.Participants); err != nil {
-		return nil, nil, "", err
+	if s.Spec.Participants, err = gate.ChangeTerms(settings.Participants, s.Spec.Participants); err != nil {
+		return nil, nil, "", api.Errorf(api.Invalid, "run %s: %v", name, err)
 	}
 	start, err := saved.Logged(c.Manifest)
 	if err != nil {

@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
@@ -162,19 +161,6 @@ func (g *jobGate) exchange(ctx context.Context, q *participant.Request) (*partic
 		return nil, api.Errorf(api.Conflict, "coordinator %s cannot set up %s: %v", g.node.config.Name, g.id, g.failure)
 	}
 	return g.keeper.Exchange(ctx, *q)
-}
-
-// resumedTerms returns the participants of an archived run, with new terms for some of them.
-func resumedTerms(run string, had, changed []gate.Terms) ([]gate.Terms, error) {
-	list := slices.Clone(had)
-	for _, terms := range changed {
-		i := slices.IndexFunc(list, func(t gate.Terms) bool { return t.Name == terms.Name })
-		if i < 0 {
-			return nil, api.Errorf(api.Invalid, "run %s did not start with participant %s, and none can be added: submit its scenario instead", run, terms.Name)
-		}
-		list[i] = terms
-	}
-	return list, nil
 }
 
 // startingGate returns the packed gate of a job that resumes a run with participants, or nil.

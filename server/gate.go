@@ -11,6 +11,7 @@ import (
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/gate"
 	"github.com/simnode/simnode/internal/gatekeeper"
+	"github.com/simnode/simnode/internal/latest"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/session"
@@ -80,7 +81,7 @@ type jobGate struct {
 	life  context.Context
 	close context.CancelFunc
 	// position is the coordinator's, which the loop keeps up to date.
-	position latest[control.Position]
+	position latest.Value[control.Position]
 	queries  chan struct{}
 
 	// ready is closed once keeper or failure is set.
@@ -91,7 +92,7 @@ type jobGate struct {
 
 // keep makes the keeper once the job runs, and deals with silent participants.
 func (g *jobGate) keep(job *control.Job) {
-	if _, ok := g.position.await(g.life, func(p control.Position) bool { return p.Job == g.id }); !ok {
+	if _, ok := g.position.Await(g.life, func(p control.Position) bool { return p.Job == g.id }); !ok {
 		return
 	}
 	var p *sim.Program
@@ -151,7 +152,7 @@ func (n *Node) take(job string, c gate.Change) error {
 func (g *jobGate) Await(ctx context.Context, t sim.Time, patience time.Duration) (node.Arrival, error) {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
-	at, _ := g.position.await(ctx, func(p control.Position) bool { return p.Job == g.id && (p.Now >= t || p.Ending) })
+	at, _ := g.position.Await(ctx, func(p control.Position) bool { return p.Job == g.id && (p.Now >= t || p.Ending) })
 	if at.Job != g.id {
 		return node.Arrival{}, g.notRunning()
 	}
@@ -163,7 +164,7 @@ func (g *jobGate) Await(ctx context.Context, t sim.Time, patience time.Duration)
 func (g *jobGate) query(ctx context.Context, t sim.Time, do func(*control.Job, control.Position) error) error {
 	soon, cancel := context.WithTimeout(ctx, readyWithin)
 	defer cancel()
-	at, ok := g.position.await(soon, func(p control.Position) bool { return p.Job == g.id && p.Now >= t && !p.Cutting })
+	at, ok := g.position.Await(soon, func(p control.Position) bool { return p.Job == g.id && p.Now >= t && !p.Cutting })
 	job := g.node.machine.state.Load().Job(g.id)
 	if !ok || job == nil || job.Epoch != at.Epoch {
 		return g.notRunning()
@@ -254,7 +255,7 @@ func (e *executor) rows(ctx context.Context, q *request) (*response, error) {
 	ctx, cancel := context.WithTimeout(ctx, readyWithin)
 	defer cancel()
 	defer context.AfterFunc(s.ctx, cancel)()
-	if _, ok := s.recording.merged.await(ctx, func(t sim.Time) bool { return t >= q.Gate.Time }); !ok {
+	if _, ok := s.recording.merged.Await(ctx, func(t sim.Time) bool { return t >= q.Gate.Time }); !ok {
 		return nil, e.notHere(q.Job)
 	}
 	return &response{Gate: gatekeeper.Answer{Rows: s.recording.recorder.Recent(rows.Series, rows.From)}}, nil

@@ -11,6 +11,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/latest"
 	"github.com/simnode/simnode/nodeloop"
 )
 
@@ -66,7 +67,7 @@ type loop struct {
 
 	published atomic.Pointer[loopStatus]
 	// observer, unless nil, is given the coordinator's position after every turn.
-	observer atomic.Pointer[latest[control.Position]]
+	observer atomic.Pointer[latest.Value[control.Position]]
 }
 
 // loopStatus is a snapshot of the loop's state for other goroutines.
@@ -235,7 +236,7 @@ func (l *loop) take() bool {
 func (l *loop) turn() {
 	l.core.Turn(time.Since(l.start), &l.taken)
 	if o := l.observer.Load(); o != nil {
-		o.set(l.coord.Position())
+		o.Set(l.coord.Position())
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/latest"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/saved"
@@ -65,7 +66,7 @@ type recording struct {
 	// reached is the latest floor received, as a sim.Time.
 	reached atomic.Int64
 	// merged is the time before which the recorder has all observations.
-	merged latest[sim.Time]
+	merged latest.Value[sim.Time]
 
 	mu         sync.Mutex
 	more       *sync.Cond
@@ -187,7 +188,7 @@ func (r *recording) processQueue() ([]byte, error) {
 				return nil, err
 			}
 		}
-		r.merged.set(r.merger.Done())
+		r.merged.Set(r.merger.Done())
 		if r.end != nil && !slices.Contains(r.ended, false) {
 			return r.conclude()
 		}

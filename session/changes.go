@@ -12,6 +12,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/simnode/simnode/internal/gate"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -53,8 +54,8 @@ func replan(ctx context.Context, d *saved.Dir, o *Options) (p *Plan, err error) 
 	if s.Policy, err = o.policy(s.Policy); err != nil {
 		return nil, err
 	}
-	if s.Participants, err = changeTerms(d, o.Participants); err != nil {
-		return nil, err
+	if s.Participants, err = gate.ChangeTerms(d.Settings.Participants, o.Participants); err != nil {
+		return nil, d.Errorf("%v", err)
 	}
 	s.Balance = cmp.Or(o.Balance, s.Balance)
 	before := *s

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -193,19 +192,6 @@ func Join(ctx context.Context, run Run, name string) (*participant.Client, error
 		return nil, usage.Errorf("a run of type %T has no participants", run)
 	}
 	return participant.Join(ctx, open, name)
-}
-
-// changeTerms returns a run's participants with new terms for some of them.
-func changeTerms(d *saved.Dir, changed []participant.Terms) ([]participant.Terms, error) {
-	list := slices.Clone(d.Settings.Participants)
-	for _, terms := range changed {
-		i := slices.IndexFunc(list, func(t participant.Terms) bool { return t.Name == terms.Name })
-		if i < 0 {
-			return nil, d.Errorf("the run did not start with participant %s, and none can be added: start a new run", terms.Name)
-		}
-		list[i] = terms
-	}
-	return list, nil
 }
 
 // The engine's side. It shares the gate's journal, so a change needs nothing more to take effect.

@@ -13,6 +13,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/gate"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/saved"
@@ -186,7 +187,7 @@ func (n *nodes) report(p Progress) {
 	// The session itself reports the start and the end.
 	if n.steerable && (p.Phase == control.Running || p.Phase == control.Paused) {
 		p.Wall, p.CheckpointTrouble = p.Wall+n.w.start.Wall, ""
-		if !strings.HasPrefix(p.Reason, "nothing heard") && !strings.HasPrefix(p.Reason, "waiting for participant") {
+		if !strings.HasPrefix(p.Reason, "nothing heard") && !gate.IsWaiting(p.Reason) {
 			p.Reason = "" // reportLoss gives a better message
 		}
 		n.publish(p)

@@ -13,9 +13,9 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"strings"
 	"time"
 
+	"github.com/simnode/simnode/internal/gate"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/stored"
 )
@@ -69,7 +69,7 @@ func (e *RunError) Unwrap() error { return e.error }
 // HasLeft reports whether an error says that the participant takes part in the run no more.
 func HasLeft(err error) bool {
 	e, ok := errors.AsType[*participant.Error](err)
-	return ok && strings.Contains(e.Text, " takes part no more: ")
+	return ok && gate.IsAbsence(e.Text)
 }
 
 const stateHeader = "simnode feed, state 1, sha256 "

@@ -31,6 +31,19 @@ type Terms struct {
 	Release bool `json:"release,omitempty"`
 }
 
+// ChangeTerms returns the participants of a run that is resumed, with new terms for some of them.
+func ChangeTerms(had, changed []Terms) ([]Terms, error) {
+	list := slices.Clone(had)
+	for _, terms := range changed {
+		i := slices.IndexFunc(list, func(t Terms) bool { return t.Name == terms.Name })
+		if i < 0 {
+			return nil, fmt.Errorf("the run did not start with participant %s, and none can be added: start a new run", terms.Name)
+		}
+		list[i] = terms
+	}
+	return list, nil
+}
+
 // CheckTerms returns an error if a run cannot have these participants.
 func CheckTerms(list []Terms) error {
 	const letters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
@@ -155,7 +168,7 @@ func (s *State) Apply(c Change) (*State, error) {
 	}
 	switch {
 	case was.Gone != "" && (len(inputs) > 0 || c.Bound > was.Bound):
-		return s, fmt.Errorf("participant %s takes part no more: %s", was.Name, was.Gone)
+		return s, errors.New(was.Absence())
 	case was.Gone != "":
 		return s, nil
 	case slices.ContainsFunc(inputs, func(in sim.Input) bool { return in.Time < was.Bound }):
@@ -227,6 +240,14 @@ func (s *State) Holding(now sim.Time, ending bool) (list []Participant) {
 	}
 	return list
 }
+
+const takesPartNoMore = " takes part no more: "
+
+// Absence tells a participant that is gone why it is refused.
+func (p *Participant) Absence() string { return "participant " + p.Name + takesPartNoMore + p.Gone }
+
+// IsAbsence reports whether a text holds one of Absence.
+func IsAbsence(text string) bool { return strings.Contains(text, takesPartNoMore) }
 
 const waitingFor = "waiting for participant"
 

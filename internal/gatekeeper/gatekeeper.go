@@ -112,7 +112,7 @@ func (k *Keeper) check(q *participant.Request) error {
 		}
 		return invalid("the run has no participant %.70q: %s", q.Participant, spelling.Help(q.Participant, "participants", names))
 	case p.Gone != "" && !q.Leave && !q.Lost:
-		return &participant.Error{Text: fmt.Sprintf("participant %s takes part no more: %s", p.Name, p.Gone)}
+		return &participant.Error{Text: p.Absence()}
 	case len(q.Inputs) > 0 && (q.Sequence == 0 || q.Sequence > p.Next):
 		return invalid("inputs from number %d on, but the next of participant %s is %d: join again, and send what the run lacks", q.Sequence, p.Name, p.Next)
 	case len(q.Rows) > maxRead || q.Read != nil && len(q.Read.Attributes) > maxRead:

@@ -1,19 +1,28 @@
-package server
+// Package latest holds a value that goroutines can wait for.
+package latest
 
 import (
 	"context"
 	"sync"
 )
 
-// latest holds a value that goroutines can wait for. Its zero value is ready for use.
-type latest[T comparable] struct {
+// Value holds the latest T. Its zero value is ready for use.
+type Value[T comparable] struct {
 	mu    sync.Mutex
 	value T
 	// changed, unless nil, is closed at the next change.
 	changed chan struct{}
 }
 
-func (l *latest[T]) set(v T) {
+// Get returns the value.
+func (l *Value[T]) Get() T {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.value
+}
+
+// Set replaces the value.
+func (l *Value[T]) Set(v T) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if v != l.value && l.changed != nil {
@@ -23,9 +32,9 @@ func (l *latest[T]) set(v T) {
 	l.value = v
 }
 
-// await waits until the value is as wanted or ctx is done. It returns the value, and whether it is
+// Await waits until the value is as wanted or ctx is done. It returns the value, and whether it is
 // as wanted.
-func (l *latest[T]) await(ctx context.Context, wanted func(T) bool) (T, bool) {
+func (l *Value[T]) Await(ctx context.Context, wanted func(T) bool) (T, bool) {
 	for {
 		l.mu.Lock()
 		v := l.value
