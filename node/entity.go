@@ -53,7 +53,7 @@ type table struct {
 	// generations grow slowly.
 	free     []uint32
 	freeHead int
-	// byKind holds the slots in use by kind. It is nil until the first phase, see indexKinds.
+	// byKind holds the slots in use by kind. It is nil until the first phase or read; see indexKinds.
 	byKind []slotSet
 }
 
@@ -74,7 +74,7 @@ func (t *table) add() uint32 {
 		}
 		return slot
 	}
-	if t.used&(entityPageSize-1) == 0 {
+	if int(t.used>>entityPageShift) == len(t.pages) {
 		page := t.memory.Next(unsafe.Sizeof(entityPage{}), func(n int) unsafe.Pointer {
 			return unsafe.Pointer(unsafe.SliceData(make([]entityPage, n)))
 		})

@@ -132,14 +132,26 @@ type eventID struct{ key, seq uint64 }
 // newQueue returns an empty queue. Days normally have the width widest, or a half, a quarter and so
 // on of it, so that a whole number of days fits into a lookahead that is a multiple of widest.
 func newQueue(widest sim.Duration) *queue {
-	q := &queue{
-		widest:    min(max(widest, 1), widestDay),
-		ring:      new([ringDays]bucket),
-		filled:    make([]uint64, ringDays/64),
-		cancelled: make(map[eventID]sim.Time),
-		counts:    new([sortGroups]uint32),
-		far:       bucket{min: sim.Never},
+	q := &queue{ring: new([ringDays]bucket), filled: make([]uint64, ringDays/64), counts: new([sortGroups]uint32)}
+	return q.begin(widest)
+}
+
+// renew is newQueue with the memory of q, which must not be used again.
+func (q *queue) renew(widest sim.Duration) *queue {
+	if q.frozen {
+		return newQueue(widest)
 	}
+	for w, set := range q.filled {
+		for ; set != 0; set &= set - 1 {
+			q.ring[w<<6+bits.TrailingZeros64(set)] = bucket{}
+		}
+	}
+	clear(q.filled)
+	return (&queue{ring: q.ring, filled: q.filled, counts: q.counts, pool: q.pool, lists: q.lists}).begin(widest)
+}
+
+func (q *queue) begin(widest sim.Duration) *queue {
+	q.widest, q.cancelled, q.far = min(max(widest, 1), widestDay), make(map[eventID]sim.Time), bucket{min: sim.Never}
 	width := q.widest
 	for width > firstDay {
 		width /= 2

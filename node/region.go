@@ -174,8 +174,13 @@ func (r *region) applyBatches(in []*outbox) {
 	}
 }
 
-func newRegion(w *world, id int) *region {
-	r := &region{id: id, world: w, queue: newQueue(w.maxDayWidth()), out: make([]*outbox, w.regions)}
+func newRegion(w *world, id int, spare *region) *region {
+	r := &region{id: id, world: w, out: make([]*outbox, w.regions)}
+	if spare == nil {
+		r.queue, r.obs = newQueue(w.maxDayWidth()), new(obsBatch)
+	} else {
+		r.reuse(spare)
+	}
 	r.ctx = sim.NewContext(r)
 	if w.regions == 1 && !w.localSends {
 		r.byID = uint64(w.scenarioEntities)
@@ -192,7 +197,6 @@ func newRegion(w *world, id int) *region {
 	for i, k := range w.prog.Kinds {
 		r.kinds = append(r.kinds, regionKind{k.Handlers, k.Start, nil, k.Leave, w.prog.Range(uint16(i))})
 	}
-	r.obs = new(obsBatch)
 	r.load = newLoad(w.bins, w.prog.End)
 	return r
 }

@@ -63,6 +63,8 @@ type Options struct {
 	// hop is the longest jump to allow for, in metres, if it exceeds Limits.Hop. A rollback sets
 	// it.
 	hop float64
+	// spare, if not nil, is a region that is no longer needed. The first one takes its memory.
+	spare *region
 }
 
 // Progress describes how far a run has advanced.

@@ -117,6 +117,8 @@ type scheduler struct {
 	sliceEvents uint64
 	// yield is set when a time slice woke a goroutine that may need this worker's processor.
 	yield bool
+	// reading is guarded by mu.
+	reading reading
 }
 
 // pendingObs holds observations of one region that the collector has not received yet.

@@ -54,13 +54,37 @@ func (e *Handled) Event() Event { return e.r.describe(e.r.self, e.Message, e.r.b
 // NewStepper sets a program up at its start or, if from is not nil, at that checkpoint. The sink
 // may be nil.
 func NewStepper(ctx context.Context, p *sim.Program, from *Restore, sink sim.Sink) (*Stepper, error) {
-	c, err := prepare(ctx, p, Options{Restore: from, Sink: sink})
+	return newStepper(ctx, p, Options{Restore: from, Sink: sink})
+}
+
+// Renew is NewStepper with the memory of s, which may be nil. Whether or not it succeeds, s can then
+// only tell its time.
+func (s *Stepper) Renew(ctx context.Context, p *sim.Program, from *Restore, sink sim.Sink) (*Stepper, error) {
+	o := Options{Restore: from, Sink: sink}
+	if s != nil && s.r.failure == nil {
+		o.spare = s.r
+	}
+	return newStepper(ctx, p, o)
+}
+
+// reuse takes over those buffers of another region that are most of what a small run allocates.
+func (r *region) reuse(old *region) {
+	r.queue, r.obs = old.queue.renew(r.world.maxDayWidth()), old.obs
+	r.obs.obs, r.obs.rows = r.obs.obs[:0], r.obs.rows[:0]
+	if len(old.ents.pages) == 1 {
+		clear(old.ents.pages[0][:old.ents.used])
+		r.ents.pages = old.ents.pages
+	}
+}
+
+func newStepper(ctx context.Context, p *sim.Program, o Options) (*Stepper, error) {
+	c, err := prepare(ctx, p, o)
 	if err != nil {
 		return nil, err
 	}
 	s := &Stepper{c: c, r: c.w.rs[0]}
-	if from != nil {
-		s.now = from.At
+	if o.Restore != nil {
+		s.now = o.Restore.At
 	}
 	return s, nil
 }
@@ -152,16 +176,45 @@ func (s *Stepper) awaitFence(until sim.Time) {
 
 // Advance handles all events before until, the fence and the end, on the calling goroutine. It
 // costs far less than Run, but cannot be interrupted, and a handler may exit the goroutine.
-func (s *Stepper) Advance(until sim.Time) error {
+func (s *Stepper) Advance(until sim.Time) error { return s.AdvanceWhile(until, nil) }
+
+// AdvanceWhile is Advance that asks more, unless that is nil, before each time slice. If the answer
+// is no, it completes the current instant and gives the program a journal whose fence is there, so
+// that inputs can be added for the times that it has not reached.
+func (s *Stepper) AdvanceWhile(until sim.Time, more func() bool) error {
 	for s.r.failure == nil && s.now < min(until, s.c.w.fence(), s.End()) {
+		if more != nil && !more() {
+			return s.halt()
+		}
 		if err := s.run(until, s.r.events+singleRegionBudget); err != nil {
 			return err
 		}
+		if len(s.Withheld()) == 0 && s.r.failure == nil {
+			s.r.obs.rows = s.r.obs.rows[:0] // the sink has had them all
+		}
 	}
-	if s.r.failure != nil {
-		return s.r.failure
+	return s.Failure()
+}
+
+func (s *Stepper) halt() error {
+	if err := s.Advance(s.now + 1); err != nil {
+		return err
 	}
+	p := s.c.w.prog
+	p.Journal = p.Journal.Open(s.now)
+	s.r.inputs.seek(p.Journal, s.now)
 	return nil
+}
+
+// Preempt ends the current time slice once its handler returns. Any goroutine may call it.
+func (s *Stepper) Preempt() { s.c.preempt() }
+
+// Failure returns the *Failure that has ended the run, or nil.
+func (s *Stepper) Failure() error {
+	if s.r.failure == nil {
+		return nil
+	}
+	return s.r.failure
 }
 
 // Next returns the time of the next event, phase or input, even if that is beyond the fence. The

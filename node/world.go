@@ -176,7 +176,8 @@ func newWorld(ctx context.Context, p *sim.Program, o Options, m *members) (*worl
 		if !w.isLocal(i) {
 			continue
 		}
-		w.rs[i] = newRegion(w, i)
+		w.rs[i] = newRegion(w, i, o.spare)
+		o.spare = nil
 		if w.space != nil {
 			w.rs[i].view = newView(w, i)
 		}
