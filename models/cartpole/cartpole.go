@@ -61,6 +61,7 @@ func setup(b *sim.Builder, p *Params) error {
 	}
 	b.SetEnd(sim.Time(500*step + 1))
 	b.SetLimits(sim.Limits{Lookahead: step})
+	b.SetReusable()
 	kind := sim.DefineKind[cart](b, "cart", "a cart with its pole")
 	tick := sim.DefineEvent[sim.None](b, "step", sim.Planned)
 	pushed := sim.DefineInput[push](b, "push", "sets the direction of the push")
