@@ -1,0 +1,275 @@
+package lockstep
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/participant"
+	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/usage"
+)
+
+// ownName is the client's name as a participant, unless it joins under another.
+const ownName = "python"
+
+// memory is a run in one region on the server's goroutine. It writes no files. Between requests, the
+// fence of its journal is at its time.
+type memory struct {
+	server *server
+	source *scenario.Variant
+	// seed is the one that the scenario was set up with. That of prog differs after a fork.
+	seed     uint64
+	prog     *sim.Program
+	stepper  *node.Stepper
+	recorder *record.Recorder
+	// sent is the number of the last input.
+	sent uint64
+	// failed is the error that has ended the run.
+	failed error
+	// episode is nil unless the run is an environment.
+	episode       *episode
+	description   *participant.Description
+	subscriptions []*subscription
+}
+
+// snapshot is all that changes in a run. It is never modified.
+type snapshot struct {
+	source *scenario.Variant
+	// seed is memory.seed, and streams the seed of the program.
+	seed, streams uint64
+	image         *node.Image
+	recording     []byte
+	journal       *sim.Journal
+	sent          uint64
+	episode       *episode
+}
+
+// start makes m a run of a program from its beginning.
+func (m *memory) start(p *sim.Program) error {
+	recorder, err := record.New(p, record.Options{Resumable: true})
+	if err != nil {
+		return err
+	}
+	// The journal is opened last, or the recorder would keep rows for participants.
+	p.Journal = p.Journal.Open(0)
+	m.seed, m.sent = p.Seed, 0
+	return m.begin(p, recorder, nil)
+}
+
+// restore makes m continue from a snapshot: exactly or, with a seed, as a fork.
+func (m *memory) restore(from *snapshot, seed *uint64) error {
+	p, err := from.source.Program(from.seed, false)
+	if err != nil {
+		return err
+	}
+	recorder, err := record.Resume(p, record.Options{}, from.recording)
+	if err != nil {
+		return err
+	}
+	image := from.image.Restore()
+	if p.Seed, p.Journal = from.streams, from.journal.Open(image.At); seed != nil {
+		p.Seed, image = sim.Finish(*seed, 1), from.image.Fork() // as the forks of a sweep
+	}
+	m.source, m.seed, m.sent, m.episode = from.source, from.seed, from.sent, from.episode.clone()
+	return m.begin(p, recorder, image)
+}
+
+func (m *memory) begin(p *sim.Program, recorder *record.Recorder, from *node.Restore) error {
+	stepper, err := m.stepper.Renew(m.server.life, p, from, m)
+	if err != nil {
+		return m.fail(err)
+	}
+	m.prog, m.stepper, m.recorder, m.failed, m.description = p, stepper, recorder, nil, nil
+	return nil
+}
+
+func (m *memory) snapshot() (*snapshot, error) {
+	now, over := m.status()
+	if m.failed != nil {
+		return nil, m.failed
+	}
+	if over {
+		return nil, usage.Errorf("the run has ended at %v, so nothing could continue from here: take the snapshot earlier, or choose a later end", now)
+	}
+	image, err := m.stepper.Image()
+	if err != nil {
+		return nil, err
+	}
+	recording, err := m.recorder.Save()
+	return &snapshot{m.source, m.seed, m.prog.Seed, image, recording, m.prog.Journal.Open(now), m.sent, m.episode.clone()}, err
+}
+
+// fail ends the run with an error, unless that is nil, and returns it.
+func (m *memory) fail(err error) error {
+	m.failed = cmp.Or(m.failed, err)
+	return err
+}
+
+// Observe implements sim.Sink.
+func (m *memory) Observe(obs []sim.Observation) error {
+	if err := m.recorder.Observe(obs); err != nil {
+		return err
+	}
+	if m.episode != nil {
+		m.episode.observe(obs)
+	}
+	if len(m.subscriptions) == 0 {
+		return nil
+	}
+	m.subscriptions = withoutClosed(m.subscriptions)
+	for _, s := range m.subscriptions {
+		series := slices.IndexFunc(m.prog.Series, func(info *sim.SeriesInfo) bool { return info.Name == s.table })
+		for i := range obs {
+			if o, r := &obs[i], &s.rows; int(o.Series) == series {
+				r.Times, r.Entities, r.Data = append(r.Times, o.Time), append(r.Entities, o.Entity), append(r.Data, o.Row...)
+			}
+		}
+	}
+	return nil
+}
+
+func (m *memory) describe() *participant.Description {
+	if m.description == nil {
+		m.description = participant.Describe(m.prog)
+	}
+	return m.description
+}
+
+func (m *memory) status() (now sim.Time, over bool) {
+	now, _ = m.stepper.Now()
+	return now, now >= m.stepper.End()
+}
+
+func (m *memory) send(inputs []participant.Input) error {
+	if m.failed != nil {
+		return m.failed
+	}
+	now, over := m.status()
+	var good []sim.Input
+	var refused refusal
+	for i := range inputs {
+		in, err := inputs[i].Resolve(m.prog, now)
+		if err == nil && over {
+			err = fmt.Errorf("input %s for %.70q: the run has ended at %v", in.Name, inputs[i].Entity, now)
+		} else if err == nil {
+			kind, exists := m.stepper.KindOf(in.Entity)
+			err = inputs[i].CheckReceiver(m.prog, kind, exists)
+		}
+		if err != nil {
+			refused = append(refused, err.Error())
+		} else {
+			good = append(good, in)
+		}
+	}
+	if m.journal(good); refused != nil {
+		return refused
+	}
+	return nil
+}
+
+// journal numbers inputs that have been checked, and adds them.
+func (m *memory) journal(inputs []sim.Input) {
+	for i := range inputs {
+		m.sent++
+		inputs[i].Participant, inputs[i].Sequence = ownName, m.sent
+	}
+	m.prog.Journal.Extend(inputs, 0)
+}
+
+func (m *memory) advance(t sim.Time) error {
+	defer context.AfterFunc(m.server.ctx, m.stepper.Preempt)()
+	return m.runTo(t)
+}
+
+// runTo is advance for short stretches: an interrupt waits for the end of a time slice.
+func (m *memory) runTo(t sim.Time) error {
+	if m.failed != nil {
+		return m.failed
+	}
+	s := m.server
+	m.prog.Journal.Extend(nil, min(t, m.prog.End))
+	err := m.stepper.AdvanceWhile(t, func() bool {
+		s.progress.Add(1)
+		return s.ctx.Err() == nil
+	})
+	if m.fail(err) != nil {
+		return err
+	}
+	return s.ctx.Err()
+}
+
+// nextEvent runs the next instant that has events, and returns its time. It returns nil if the run
+// ends first.
+func (m *memory) nextEvent() (*sim.Time, error) {
+	for before := m.stepper.Events(); ; {
+		if _, over := m.status(); over || m.failed != nil {
+			return nil, m.failed
+		}
+		t := m.stepper.Next()
+		if err := m.runTo(t.Add(1)); err != nil || m.stepper.Events() > before {
+			return &t, err
+		}
+	}
+}
+
+func (m *memory) read(q *node.ReadQuestion) (*node.Readings, error) {
+	if m.failed != nil {
+		return nil, m.failed
+	}
+	a, err := m.stepper.Look(node.Question{Read: q})
+	if err != nil {
+		return nil, err
+	}
+	return a.Read, nil
+}
+
+func (m *memory) subscribe(to *subscription) error {
+	m.subscriptions = append(m.subscriptions, to)
+	return nil
+}
+
+// outcome returns that of a run that ends now. The run can go on.
+func (m *memory) outcome() (*outcome, error) {
+	if m.failed != nil {
+		return nil, m.failed
+	}
+	digest, err := m.stepper.Digest()
+	if err != nil {
+		return nil, err
+	}
+	return &outcome{Seed: m.seed, Events: m.stepper.Events(), Digest: fmt.Sprintf("%016x", digest)}, nil
+}
+
+// results returns the model's results for a run that ends now. The run can go on.
+func (m *memory) results() ([]byte, error) {
+	recording, err := m.recorder.Save()
+	if err := cmp.Or(m.failed, err); err != nil {
+		return nil, err
+	}
+	finished, err := record.Resume(m.prog, record.Options{}, recording)
+	if err != nil {
+		return nil, err
+	}
+	out := m.stepper.Outcome()
+	if err := finished.Finish(out.End); err != nil {
+		return nil, err
+	}
+	results, _, err := summary.Results(out.Final(finished))
+	return results, err
+}
+
+// inputs returns the journal as a table.
+func (m *memory) inputs() ([]byte, error) {
+	var b bytes.Buffer
+	err := scenario.WriteInputs(&b, m.prog, m.prog.Journal.All())
+	return b.Bytes(), err
+}
+
+func (*memory) close(bool) error { return nil }

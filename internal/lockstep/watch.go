@@ -1,0 +1,116 @@
+package lockstep
+
+import (
+	"cmp"
+	"fmt"
+	"path"
+	"runtime"
+	"strings"
+	"time"
+)
+
+const (
+	// watchEvery is the interval at which a long request is noticed.
+	watchEvery = 50 * time.Millisecond
+	// stuckAfterInterrupt replaces Config.StuckAfter for a request that should have stopped.
+	stuckAfterInterrupt = time.Second
+	// leaveWithin is the time that participants get once the server ends.
+	leaveWithin = 4 * time.Second
+)
+
+// watch looks after long requests until the server ends: it reads on for them, so that an interrupt
+// and the end of the stream are seen, and says where one is stuck.
+func (s *server) watch() {
+	tick := time.NewTicker(watchEvery)
+	defer tick.Stop()
+	var request, progress uint64
+	since, told := time.Now(), false
+	for {
+		select {
+		case <-s.life.Done():
+			return
+		case <-tick.C:
+		}
+		s.mu.Lock()
+		long, patience := s.current != 0 && s.current == request, cmp.Or(s.StuckAfter, 10*time.Second)
+		if request = s.current; long && s.ahead == nil {
+			s.ahead = make(chan frame, 16)
+			go s.readAhead(s.ahead)
+		}
+		if s.ctx.Err() != nil {
+			patience = min(patience, stuckAfterInterrupt)
+		}
+		s.mu.Unlock()
+		if now := s.progress.Load(); !long || now != progress {
+			progress, since, told = now, time.Now(), false
+		} else if waited := time.Since(since); !told && waited >= patience {
+			s.Notify(fmt.Sprintf("no progress for %v: %s", waited.Round(time.Second), s.hindrance()))
+			told = true
+		}
+	}
+}
+
+// readAhead reads interrupts, and then one other request.
+func (s *server) readAhead(ahead chan<- frame) {
+	for {
+		f := readFrame(s.in, nil)
+		if f.err != nil {
+			s.end(f.err)
+		} else if f.kind == echoFrame {
+			s.mu.Lock()
+			s.interrupt()
+			s.mu.Unlock()
+		}
+		if ahead <- f; f.kind != echoFrame || f.err != nil {
+			return
+		}
+	}
+}
+
+// hindrance says what keeps the current request from getting on.
+func (s *server) hindrance() string {
+	if names := s.waitsFor.Load(); names != nil {
+		if len(*names) == 0 {
+			return "the run is paused, paced slowly, recovering, or in a long handler"
+		}
+		return "the run waits for participant " + strings.Join(*names, ", ")
+	}
+	all := make([]byte, 1<<20)
+	stacks := strings.Split(string(all[:runtime.Stack(all, true)]), "\n\n")
+	for _, caller := range []string{"lockstep.(*group).each.func", "lockstep.(*server).perform"} {
+		for _, stack := range stacks {
+			if strings.Contains(stack, caller) {
+				return "the program is in " + innermost(stack)
+			}
+		}
+	}
+	return "the client does not read its reply"
+}
+
+// innermost returns the first few places of a goroutine's stack that are outside the runtime.
+func innermost(stack string) string {
+	var places []string
+	lines := strings.Split(stack, "\n")
+	for i := 1; i+1 < len(lines) && len(places) < 3; i += 2 {
+		function, place := lines[i][:max(strings.LastIndex(lines[i], "("), 0)], strings.TrimSpace(lines[i+1])
+		if place, _, _ = strings.Cut(place, " +0x"); !strings.HasPrefix(function, "runtime.") {
+			places = append(places, fmt.Sprintf("%s (%s)", path.Base(function), path.Base(place)))
+		}
+	}
+	return strings.Join(places, ", called by ")
+}
+
+// awaitSessions gives participants time to tell their runs that they are lost.
+func (s *server) awaitSessions() {
+	left := make(chan struct{})
+	s.mu.Lock() // no session is added from here on
+	go func() {
+		defer close(left)
+		s.sessions.Wait()
+	}()
+	s.mu.Unlock()
+	select {
+	case <-left:
+	case <-time.After(leaveWithin):
+	}
+}
