@@ -1,6 +1,8 @@
 """Run, sweep and drive simnode's discrete-event simulations from Python."""
 
+from ._arrays import Entities, Subscription
 from ._errors import (
+    InputError,
     ProgramNotFoundError,
     RunError,
     SimnodeError,
@@ -12,24 +14,31 @@ from ._errors import (
 )
 from ._progress import Progress
 from ._run import RunResult, run
+from ._simulation import Simulation, Snapshot, join
 from ._sweep import SweepResult, sweep
 from ._tables import Tables
 
 __version__ = "0.1.0"
 
 __all__ = [
+    "Entities",
+    "InputError",
     "ProgramNotFoundError",
     "Progress",
     "RunError",
     "RunResult",
     "SimnodeError",
     "SimnodeWarning",
+    "Simulation",
+    "Snapshot",
     "StoppedError",
     "StorageError",
+    "Subscription",
     "SweepResult",
     "Tables",
     "UnreachableError",
     "UsageError",
+    "join",
     "run",
     "sweep",
 ]

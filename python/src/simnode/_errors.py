@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 import signal
+from collections.abc import Sequence
 
 
 class SimnodeError(Exception):
@@ -26,6 +27,15 @@ class RunError(SimnodeError):
 
 class UsageError(SimnodeError, ValueError):
     """The scenario or an argument is invalid (exit code 2). Nothing has run."""
+
+
+class InputError(UsageError):
+    """An input to a simulation was refused, and has no effect. The run goes on."""
+
+    def __init__(self, message: str, refused: Sequence[str] = ()) -> None:
+        super().__init__(message)
+        self.refused = list(refused) or [message]
+        """The reason for each input that was refused."""
 
 
 class UnreachableError(SimnodeError):

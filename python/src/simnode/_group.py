@@ -1,0 +1,101 @@
+"""Environments that one request resets or steps; see group.go in internal/lockstep."""
+
+from __future__ import annotations
+
+import struct
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+import numpy as np
+from numpy.typing import DTypeLike, NDArray
+
+from ._connection import HEADER, RESET, STEP, Handle, frame
+from ._errors import UsageError
+from ._simulation import Simulation, checked_seed
+from ._spaces import Actions, box
+
+_KEEP, _NEXT_SEED, _GIVEN_SEED = range(3)
+
+
+class Agent:
+    """An entity that Python steers."""
+
+    def __init__(self, name: str, description: Mapping[str, Any], dtype: type[Any]) -> None:
+        entity = description["names"][name]
+        info = next(a for a in description["agents"] if entity in (a["entities"] or ()))
+        self.name = name
+        self.observation_names: list[str] = [f["name"] for f in info["observations"] or ()]
+        self.observation_space = box(info["observations"] or (), dtype)
+        self.actions = Actions(
+            next(i for i in description["inputs"] if i["name"] == info["action"])
+        )
+
+
+def agent_names(simulation: Simulation, chosen: Sequence[str] | None) -> list[str]:
+    """Return the names of the chosen agents, or of all."""
+    description = simulation.description
+    names = {entity: name for name, entity in description["names"].items()}
+    known = [names[entity] for a in description["agents"] for entity in a["entities"] or ()]
+    if not known:
+        raise UsageError(f"this scenario of model {description['model']} has no agents")
+    for name in chosen or ():
+        if name not in known:
+            raise UsageError(f"unknown agent {name!r}: expected one of {', '.join(known[:20])}")
+    return known if chosen is None else list(chosen)
+
+
+class Group:
+    """Copies of a simulation, and arrays that each reply overwrites. A row is an environment."""
+
+    def __init__(
+        self, first: Simulation, agents: Sequence[Agent], copies: int, autoreset: bool
+    ) -> None:
+        self.simulation = first
+        self._handle: Handle | None = Handle(first._live().connection)
+        self.exchange = self._handle.connection.exchange
+        number, names = self._handle.number, [agent.name for agent in agents]
+        first._call("group", new=number, agents=names, copies=copies, autoreset=autoreset)
+        self._address, self._begun = struct.pack("<II", number, 0), np.zeros(copies, bool)
+
+        acted, each = sum(agent.actions.width for agent in agents), len(agents)
+        body = self._address + bytes(8 * copies * acted) + b"\1" * (copies * each)
+        self.request = bytearray(frame(STEP, body))
+        self.actions = _view((copies, acted), "<f8", self.request, 16)
+        self.given = _view((copies, each), bool, self.request, 16 + self.actions.nbytes)
+
+        observed = sum(len(agent.observation_names) for agent in agents)
+        self.reply = bytearray(HEADER.size + copies * (8 + 8 * observed + 11 * each))
+        self.rewards_at = HEADER.size + 8 * copies * (1 + observed)
+        self.times = _view(copies, "<f8", self.reply, HEADER.size)
+        self.observations = _view((copies, observed), "<f8", self.reply, 8 + 8 * copies)
+        self.rewards = _view((copies, each), "<f8", self.reply, self.rewards_at)
+        flags_at = self.rewards_at + self.rewards.nbytes
+        flags = _view((3, copies, each), bool, self.reply, flags_at)
+        self.terminated, self.truncated, self.asked = flags
+
+    def reset(self, seeds: Sequence[int | None], mask: Any = None) -> None:
+        """Begin episodes, where `mask` is set. Without a seed, one follows from the last."""
+        values = np.zeros(len(seeds), "<u8")
+        modes = np.full(len(seeds), _NEXT_SEED, np.uint8)
+        for i, seed in enumerate(seeds):
+            if seed is None and not self._begun[i]:
+                seed = int(np.random.default_rng().integers(2**63))
+            if seed is not None:
+                values[i], modes[i] = checked_seed(seed), _GIVEN_SEED
+        if mask is not None:
+            modes[~mask] = _KEEP
+        self.exchange(frame(RESET, self._address + values.tobytes() + modes.tobytes()), self.reply)
+        self._begun[:] = True
+
+    def close(self) -> None:
+        """Free the runs."""
+        self._handle, self.exchange = None, _closed
+        self.simulation.close()
+
+
+def _view(shape: int | tuple[int, ...], dtype: DTypeLike, data: bytearray, at: int) -> NDArray[Any]:
+    return np.ndarray(shape, dtype, data, at)
+
+
+def _closed(request: bytes | bytearray, into: bytearray | None = None) -> bytearray:
+    raise UsageError("the environment is closed")

@@ -1,0 +1,413 @@
+"""simnode.Simulation: a run that moves only when Python lets it."""
+
+from __future__ import annotations
+
+import datetime
+import functools
+import math
+import numbers
+import os
+import shutil
+import warnings
+from collections.abc import Iterable, Mapping, Sequence
+from pathlib import Path
+from typing import Any, Literal
+
+import numpy as np
+
+from ._arrays import Entities, Subscription
+from ._command import local_path
+from ._connection import Connection, Handle, connect
+from ._errors import InputError, SimnodeError, SimnodeWarning, UsageError
+from ._program import StrPath
+from ._run import _inputs_file
+from ._scenario import Scenario, scenario_file
+from ._tables import Scratch, Table
+from ._values import Duration, duration_text, nanoseconds, scalar_text, set_texts
+
+
+class Snapshot:
+    """The whole state of a simulation at one time. The program keeps it as long as this object."""
+
+    def __init__(self, handle: Handle, now_ns: int, scratch: Scratch | None) -> None:
+        self._handle, self._scratch = handle, scratch
+        self.now_ns = now_ns
+        self.now = now_ns / 1e9
+
+    def fork(self, seed: int | None = None) -> Simulation:
+        """Return a simulation that continues from here: exactly, or with other random numbers."""
+        fork = Simulation._on(self._handle.connection, self._scratch)
+        source = {"from": self._handle.number}
+        fork._call("fork", new=fork._live().number, seed=checked_seed(seed), **source)
+        return fork
+
+    def __repr__(self) -> str:
+        return f"<snapshot at {self.now:.12g} s>"
+
+
+class Simulation:
+    """A run that moves only when it is told to, and takes inputs in between.
+
+    All events before `now` have run, and none at `now`. A time is seconds, a timedelta, or a text
+    such as "5 min".
+
+    The run is in memory, unless one of the arguments from `regions` to `pace` is given. It is then
+    a run like those of `simnode.run`, of which Python is a participant. Such a run has no
+    `snapshot`, `restore`, `fork` and `next_event`, and has `digest` and `results` only at its end.
+
+    Args:
+        view: the address HOST:PORT of a live view, or True for the usual one.
+        pace: the most simulated seconds per second.
+        shared: whether a run in memory shares its process with others. Threads that step runs at
+            the same time need a process each.
+        timeout: the seconds after which a call that has no answer kills the process.
+
+    The other arguments are those of `simnode.run`.
+    """
+
+    out: Path | None = None
+    """The output directory of a run that is not in memory."""
+    _handle: Handle | None
+
+    def __init__(
+        self,
+        scenario: Scenario,
+        *,
+        seed: int | None = None,
+        end: Duration | datetime.date | None = None,
+        params: Mapping[str, object] | None = None,
+        set: Mapping[str, object] | None = None,
+        inputs: StrPath | Table | None = None,
+        regions: int | None = None,
+        workers: int | None = None,
+        nodes: int | None = None,
+        out: StrPath | None = None,
+        data: StrPath | None = None,
+        resume: bool = False,
+        record: Literal["off", "summary", "statistical", "raw"] | None = None,
+        view: str | bool = False,
+        pace: float | None = None,
+        shared: bool = True,
+        timeout: float | None = None,
+        program: StrPath | None = None,
+    ) -> None:
+        options = {
+            "regions": _count("regions", regions),
+            "workers": _count("workers", workers),
+            "nodes": _count("nodes", nodes),
+            "out": None if out is None else str(local_path("out", out)),
+            "data": None if data is None else str(local_path("data", data)),
+            "resume": bool(resume) or None,
+            "record": record,
+            "view": "127.0.0.1" if view is True else view or None,
+            "pace": None if pace is None else scalar_text(pace),
+        }
+        session = {name: value for name, value in options.items() if value is not None}
+        overrides = set_texts(params, set)
+        scratch = Scratch() if session or inputs is not None else None
+        if scratch and inputs is not None:
+            overrides += set_texts(set={"inputs": _inputs_file(inputs, scratch.path)})
+        # A participant waits for its run, which would hold up all others in its process.
+        self._begin(connect(program, shared and not session, timeout), scratch)
+        if scratch and session:
+            self._in_memory = False
+            default = Path(str(session.get("data", scratch.path)), "results")
+            self.out = Path(str(session.setdefault("out", str(default))))
+        with scenario_file(scenario) as file:
+            try:
+                answer, _ = self._call(
+                    "open",
+                    new=self._live().number,
+                    scenario=file.argument,
+                    seed=checked_seed(seed),
+                    end="" if end is None else duration_text(end),
+                    set=overrides,
+                    session=session or None,
+                )
+            except SimnodeError as error:
+                self._handle = None  # A notebook keeps the traceback, and with it this object.
+                raise type(error)(file.tidy(error.message), error.exit_code) from None
+        for text in answer.get("warnings", []):
+            warnings.warn(file.tidy(text), SimnodeWarning, stacklevel=2)
+
+    def _begin(self, connection: Connection, scratch: Scratch | None) -> None:
+        self._handle = Handle(connection)
+        self._scratch, self._in_memory = scratch, True
+        # The time and whether the run is over, as of a number of requests.
+        self._state, self._state_after = (0, False), -1
+
+    @classmethod
+    def _on(cls, connection: Connection, scratch: Scratch | None = None) -> Simulation:
+        simulation = cls.__new__(cls)
+        simulation._begin(connection, scratch)
+        return simulation
+
+    def _live(self) -> Handle:
+        if self._handle is None:
+            raise UsageError("the simulation is closed")
+        return self._handle
+
+    def _call(self, call: str, /, **arguments: object) -> tuple[dict[str, Any], memoryview]:
+        handle = self._live()
+        # If another thread gets in between, the state merely counts as outdated.
+        after = handle.connection.requests + 1
+        answer, data = handle.connection.call(call, id=handle.number, **arguments)
+        self._state, self._state_after = (answer["now"], answer["over"]), after
+        return answer, data
+
+    def _status(self) -> tuple[int, bool]:
+        if self._state_after != self._live().connection.requests:
+            self._call("status")
+        return self._state
+
+    @property
+    def now(self) -> float:
+        """The simulated time in seconds."""
+        return self._status()[0] / 1e9
+
+    @property
+    def now_ns(self) -> int:
+        """The simulated time in nanoseconds, which is exact."""
+        return self._status()[0]
+
+    @property
+    def done(self) -> bool:
+        """Whether the run has reached its end, or its model has stopped it."""
+        return self._status()[1]
+
+    @functools.cached_property
+    def description(self) -> dict[str, Any]:
+        """The model, end_ns, the names of entities, and its inputs, kinds, tables and agents."""
+        found: dict[str, Any] = self._call("describe")[0]["value"]
+        lists = {key: found[key] or [] for key in ("inputs", "kinds", "tables", "agents")}
+        return {**found, **lists, "names": found["names"] or {}}
+
+    def advance(self, dt: Duration) -> float:
+        """Let `dt` pass, or less if the run ends before. Return `now`."""
+        return float(self._call("advance", by=_time(dt))[0]["now"] / 1e9)
+
+    def advance_to(self, t: Duration) -> float:
+        """Run all events before `t`, or to the end. Return `now`."""
+        return float(self._call("advance", to=_time(t))[0]["now"] / 1e9)
+
+    def finish(self) -> dict[str, Any]:
+        """Run to the end, and return `results`."""
+        self._call("advance")
+        return self.results
+
+    def next_event(self) -> float | None:
+        """Run the events of the next instant that has any, and return its time.
+
+        `now` is then one nanosecond later. If no event is left, run to the end and return None.
+        """
+        time = self._call("next_event")[0].get("value")
+        return None if time is None else float(time / 1e9)
+
+    def send(
+        self,
+        entity: int | str | Iterable[int | str],
+        input: str,
+        values: Mapping[str, object] | None = None,
+        /,
+        *,
+        at: Duration | None = None,
+        **fields: object,
+    ) -> None:
+        """Send an input to an entity, by name or ID, or to each of a list or array of them.
+
+        Args:
+            values, fields: the input's fields. A number is in the unit of its field; a text such
+                as "12 kt" has its own. A list or array has a value for each entity.
+            at: when the input takes effect; by default `now`.
+
+        Raises:
+            InputError: with the reason for each input that is refused. The others take effect.
+        """
+        try:
+            columns = {name: _column(each) for name, each in {**(values or {}), **fields}.items()}
+            entities = [str(each) for each in _column(entity)]
+            time = None if at is None else _time(at)
+        except UsageError as error:
+            raise InputError(f"input {input}: wrong type: {error}") from None
+        self._call("send", input=input, entities=entities, values=columns, to=time)
+
+    def entities(
+        self, kind: str | Sequence[str] | None = None, attributes: str | Sequence[str] | None = None
+    ) -> Entities:
+        """Return the entities of a kind, of several or of all, with some or all attributes."""
+        known = self.description["kinds"]
+        kinds = [kind] if isinstance(kind, str) else list(kind or ())
+        if attributes is None:
+            lists = (k["attributes"] or () for k in known if not kinds or k["name"] in kinds)
+            attributes = list(dict.fromkeys(name for names in lists for name in names))
+        names = [attributes] if isinstance(attributes, str) else list(attributes)
+        answer, data = self._call("read", kinds=kinds, attributes=names)
+        return Entities(data, answer.get("count", 0), names, [k["name"] for k in known])
+
+    def subscribe(self, table: str) -> Subscription:
+        """Collect the rows that a table of the model gets from now on."""
+        handle = Handle(self._live().connection)
+        self._call("subscribe", new=handle.number, table=table)
+        (layout,) = (each for each in self.description["tables"] if each["name"] == table)
+        return Subscription(handle, layout)
+
+    def snapshot(self) -> Snapshot:
+        """Return the state, with the statistics and the inputs that are still to come."""
+        handle = Handle(self._live().connection)
+        return Snapshot(handle, self._call("snapshot", new=handle.number)[0]["now"], self._scratch)
+
+    def restore(self, snapshot: Snapshot) -> None:
+        """Go to a snapshot of this simulation or of a fork, as if nothing had happened since."""
+        if not isinstance(snapshot, Snapshot):
+            raise UsageError(f"restore takes a Snapshot, not a {type(snapshot).__name__}")
+        if self._in_memory and snapshot._handle.connection is not self._live().connection:
+            raise UsageError("the snapshot is of another simulation: use its fork()")
+        self._call("restore", **{"from": snapshot._handle.number})
+
+    def fork(self, seed: int | None = None) -> Simulation:
+        """Return a simulation that continues from here: exactly, or with other random numbers."""
+        return self.snapshot().fork(seed)
+
+    @property
+    def digest(self) -> str:
+        """The digest of a run that ends now. Equal digests mean equal runs."""
+        return str(self._call("outcome")[0]["value"]["digest"])
+
+    @property
+    def events(self) -> int:
+        """The number of events so far."""
+        return int(self._call("outcome")[0]["value"]["events"])
+
+    @property
+    def seed(self) -> int:
+        """The seed that the run began with."""
+        return int(self._call("outcome")[0]["value"]["seed"])
+
+    @property
+    def results(self) -> dict[str, Any]:
+        """The model's results for a run that ends now."""
+        return dict(self._call("results")[0].get("value") or {})
+
+    def save_inputs(self, path: StrPath) -> None:
+        """Write all inputs as a CSV file, with which `run --inputs` repeats the run."""
+        path = local_path("path", path)
+        if self._in_memory:
+            path.write_bytes(self._call("inputs")[1])
+            return
+        if self.out is None or not self.done:
+            raise UsageError("this run writes its inputs at its end, as inputs.csv in its results")
+        self._call("outcome")
+        if not (self.out / "inputs.csv").exists():
+            raise UsageError("the run has written no inputs.csv: it had none, or record is off")
+        shutil.copyfile(self.out / "inputs.csv", path)
+
+    def close(self) -> None:
+        """Free the run. One with `data` takes a checkpoint, and one that was joined goes on."""
+        self._close(lost=False)
+
+    def _close(self, lost: bool) -> None:
+        handle, self._handle = self._handle, None
+        if handle is None or self._in_memory:
+            return
+        try:
+            if not handle.connection.ended:
+                handle.connection.call("close", id=handle.number, lost=lost)
+        finally:
+            handle.connection.close()
+
+    def __enter__(self) -> Simulation:
+        return self
+
+    def __exit__(self, kind: object, *_: object) -> None:
+        self._close(lost=kind is not None)
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        raise TypeError("a Simulation lives in another process: to copy it, use fork()")
+
+    def __repr__(self) -> str:
+        try:
+            model, end = self.description["model"], self.description["end_ns"] / 1e9
+            state = "done" if self.done else f"of {end:.12g} s"
+            return f"<Simulation of {model} at {self.now:.12g} s, {state}>"
+        except SimnodeError as error:
+            return f"<Simulation: {error.message.splitlines()[0]}>"
+
+
+def join(
+    address: str,
+    name: str,
+    *,
+    job: str | None = None,
+    token: str | None = None,
+    ca: StrPath | None = None,
+    cert: StrPath | None = None,
+    key: StrPath | None = None,
+    timeout: float | None = None,
+    program: StrPath | None = None,
+) -> Simulation:
+    """Take the place of a participant in a job of a cluster, or in a run that has a view.
+
+    Args:
+        address: HOST:PORT of a node or a view.
+        name: the name that the run was given with --participant.
+        job: the job; by default the only one that is unfinished.
+        token, ca, cert, key: as the client flags, whose variables are the defaults.
+
+    `close` lets the run go on without the participant. If a `with` block fails or Python dies, the
+    participant is lost, and its terms say what follows.
+    """
+    client = {"cluster": address} if token is None else {"cluster": address, "token": token}
+    for flag, path in ("ca", ca), ("cert", cert), ("key", key):
+        if path is not None:
+            client[flag] = os.fspath(local_path(flag, path))
+    simulation = Simulation._on(connect(program, False, timeout))
+    simulation._in_memory = False
+    try:
+        simulation._call("join", new=simulation._live().number, client=client, job=job, name=name)
+    except BaseException:
+        simulation._live().connection.close()
+        raise
+    return simulation
+
+
+def checked_seed(seed: object) -> int | None:
+    """Return a seed as an int."""
+    if seed is None:
+        return None
+    if isinstance(seed, numbers.Integral) and 0 <= int(seed) < 2**64:
+        return int(seed)
+    raise UsageError(f"a seed is a whole number from 0 to 2**64 - 1, not {seed!r}")
+
+
+def _count(argument: str, value: object) -> int | None:
+    if value is None:
+        return None
+    if isinstance(value, numbers.Integral) and int(value) > 0:
+        return int(value)
+    raise UsageError(f"{argument}= takes a whole number above 0, not {value!r}")
+
+
+def _time(value: Duration) -> int | str:
+    if type(value) is int:
+        return value * 10**9
+    return value if isinstance(value, str) else nanoseconds(value)
+
+
+def _column(given: object) -> list[object]:
+    """Return one value or several as those of JSON."""
+    if isinstance(given, str | bytes | Mapping) or not isinstance(given, Iterable):
+        return [_value(given)]
+    if isinstance(given, np.ndarray):
+        array = np.atleast_1d(given)
+        if array.ndim == 1 and array.dtype.kind in "biuf" and np.isfinite(array).all():
+            return list(array.tolist())
+        given = array
+    return [_value(each) for each in given]
+
+
+def _value(given: object) -> object:
+    if isinstance(given, np.number | np.bool_) and not isinstance(given, np.timedelta64):
+        given = given.item()
+    if isinstance(given, int) or (isinstance(given, float) and math.isfinite(given)):
+        return given
+    return scalar_text(given)

@@ -1,0 +1,320 @@
+"""The agents of a scenario as environments of Gymnasium and PettingZoo.
+
+A step sends the action, and runs to one tick after the next instant at which an agent asks or ends.
+Further arguments of all three classes, such as `params` and `end`, are those of `Simulation`.
+"""
+
+from __future__ import annotations
+
+import numbers
+import struct
+from collections.abc import Mapping, Sequence
+from typing import TYPE_CHECKING, Any
+
+import gymnasium
+import numpy as np
+from gymnasium.vector import AutoresetMode
+from gymnasium.vector.utils import batch_space
+from numpy.typing import NDArray
+
+from ._errors import InputError, UsageError
+from ._group import Agent, Group, agent_names
+from ._scenario import Scenario
+from ._simulation import Simulation
+
+if TYPE_CHECKING:
+    _ParallelBase = object
+else:
+    try:
+        from pettingzoo import ParallelEnv as _ParallelBase
+    except ImportError:
+        _ParallelBase = object
+
+__all__ = ["Env", "ParallelEnv", "VectorEnv"]
+
+Observation = NDArray[np.floating[Any]]
+Info = dict[str, Any]
+
+# The most actions of a discrete space whose requests are made in advance.
+_MOST_PREPARED = 256
+
+
+def _open(scenario: Scenario, render_mode: str | None, options: Mapping[str, Any]) -> Simulation:
+    if render_mode is not None:
+        raise UsageError(f"render_mode={render_mode!r}: replay an episode in the view instead")
+    if "seed" in options:
+        raise UsageError("an environment gets its seed from reset(seed=...)")
+    return Simulation(scenario, **options)
+
+
+def _only_agent(simulation: Simulation, name: str | None, dtype: type[Any]) -> Agent:
+    names = agent_names(simulation, None if name is None else [name])
+    if len(names) > 1:
+        raise UsageError(
+            f"the scenario has {len(names)} agents: choose one of {', '.join(names[:20])} "
+            "with agent=, or use ParallelEnv"
+        )
+    return Agent(names[0], simulation.description, dtype)
+
+
+def _no_options(options: Mapping[str, Any] | None) -> None:
+    if options:
+        gymnasium.logger.warn("reset has no use for the options %s", ", ".join(map(str, options)))
+
+
+class Env(gymnasium.Env[Observation, Any]):
+    """One agent of a scenario. `info` has the simulated `time_s`.
+
+    Args:
+        agent: the name of its entity, if the scenario has several. The others get no actions.
+        dtype: that of observations.
+    """
+
+    def __init__(
+        self,
+        scenario: Scenario,
+        *,
+        agent: str | None = None,
+        dtype: type[Any] = np.float32,
+        render_mode: str | None = None,
+        **options: Any,
+    ) -> None:
+        self.simulation = _open(scenario, render_mode, options)
+        """The current episode: for its entities, digest, inputs and snapshots."""
+        own = _only_agent(self.simulation, agent, dtype)
+        self.observation_names = own.observation_names
+        self.observation_space, self.action_space = own.observation_space, own.actions.space
+        self._group = group = Group(self.simulation, [own], 1, autoreset=False)
+        self._store, self._dtype = own.actions.store, np.dtype(dtype)
+        self._observation = group.observations[0]
+        self._unpack = struct.Struct(f"<8xd{self._observation.nbytes}xd??").unpack_from
+        self._prepared: dict[Any, bytes] = {}
+        space: gymnasium.Space[Any] = own.actions.space
+        if isinstance(space, gymnasium.spaces.Discrete) and int(space.n) <= _MOST_PREPARED:
+            for action in range(int(space.start), int(space.start) + int(space.n)):
+                self._store(action, group.actions)
+                self._prepared[action] = bytes(group.request)
+
+    def reset(
+        self, *, seed: int | None = None, options: dict[str, Any] | None = None
+    ) -> tuple[Observation, Info]:
+        """Begin a run with `seed`, and run until the agent asks."""
+        _no_options(options)
+        self._group.reset([seed])
+        super().reset(seed=None if seed is None else int(seed))
+        return self._observation.astype(self._dtype), {"time_s": float(self._group.times[0])}
+
+    def step(self, action: Any) -> tuple[Observation, float, bool, bool, Info]:
+        """Answer the agent, and run until it asks again, ends, or the run does."""
+        group = self._group
+        request: bytes | bytearray | None = None
+        if action.__hash__ is not None and not isinstance(action, tuple):
+            request = self._prepared.get(action)
+        if request is None:
+            self._store(action, group.actions)
+            request = group.request
+        time, reward, terminated, truncated = self._unpack(group.exchange(request, group.reply))
+        observation = self._observation.astype(self._dtype)
+        return observation, reward, terminated, truncated, {"time_s": time}
+
+    def close(self) -> None:
+        """Free the run."""
+        self._group.close()
+
+
+class VectorEnv(gymnasium.vector.VectorEnv[Observation, Any, NDArray[Any]]):
+    """Copies of an `Env`, which one message steps.
+
+    Args:
+        autoreset_mode: Gymnasium's; by default, the step after an episode's last resets it.
+    """
+
+    def __init__(
+        self,
+        scenario: Scenario,
+        num_envs: int = 1,
+        *,
+        agent: str | None = None,
+        dtype: type[Any] = np.float32,
+        autoreset_mode: AutoresetMode | str = AutoresetMode.NEXT_STEP,
+        render_mode: str | None = None,
+        **options: Any,
+    ) -> None:
+        mode = AutoresetMode(autoreset_mode)
+        simulation = _open(scenario, render_mode, options)
+        own = _only_agent(simulation, agent, dtype)
+        self.num_envs = num_envs = int(num_envs)
+        self._group = group = Group(simulation, [own], num_envs, mode == AutoresetMode.NEXT_STEP)
+        self.metadata = {"autoreset_mode": mode, "render_modes": []}
+        self.observation_names = own.observation_names
+        self.single_observation_space = own.observation_space
+        self.single_action_space = own.actions.space
+        self.observation_space = batch_space(own.observation_space, num_envs)
+        self.action_space = batch_space(own.actions.space, num_envs)
+        self._store, self._dtype = own.actions.store, np.dtype(dtype)
+        self._same_step = mode == AutoresetMode.SAME_STEP
+        self._outcome = group.rewards[:, 0], group.terminated[:, 0], group.truncated[:, 0]
+        self._all = np.ones(num_envs, bool)
+
+    def reset(
+        self,
+        *,
+        seed: int | Sequence[int | None] | None = None,
+        options: dict[str, Any] | None = None,
+    ) -> tuple[Observation, Info]:
+        """Begin runs with the seeds `seed`, `seed` + 1 and so on, or with a list of seeds.
+
+        The option "reset_mask", an array of bools, chooses the environments.
+        """
+        options = dict(options or {})
+        mask = np.asarray(options.pop("reset_mask", self._all))
+        _no_options(options)
+        seeds: Sequence[int | None] = [None] * self.num_envs
+        if isinstance(seed, numbers.Integral | int):
+            seeds = range(int(seed), int(seed) + self.num_envs)
+        elif seed is not None:
+            seeds = seed
+        if len(seeds) != self.num_envs or mask.shape != self._all.shape or mask.dtype != bool:
+            raise UsageError(f"give a seed, or a bool of reset_mask, for each of {self.num_envs}")
+        self._group.reset(seeds, mask)
+        if isinstance(seed, numbers.Integral | int):
+            super().reset(seed=int(seed))
+        return self._group.observations.astype(self._dtype), self._info(mask)
+
+    def step(
+        self, actions: Any
+    ) -> tuple[Observation, NDArray[Any], NDArray[Any], NDArray[Any], Info]:
+        """Step every environment. If an action is refused, none moves."""
+        group = self._group
+        self._store(actions, group.actions)
+        group.exchange(group.request, group.reply)
+        rewards, terminated, truncated = self._outcome
+        rewards, terminated, truncated = rewards.copy(), terminated.copy(), truncated.copy()
+        observations, info = group.observations.astype(self._dtype), self._info(self._all)
+        if self._same_step and (ended := terminated | truncated).any():
+            last = np.full(self.num_envs, None, object)
+            for i in np.flatnonzero(ended):
+                last[i] = observations[i]
+            final = {"final_obs": last, "final_info": self._info(ended)}
+            group.reset([None] * self.num_envs, ended)
+            observations, info = group.observations.astype(self._dtype), self._info(self._all)
+            info.update(final, _final_obs=ended, _final_info=ended.copy())
+        return observations, rewards, terminated, truncated, info
+
+    def _info(self, mask: NDArray[np.bool_]) -> Info:
+        times = self._group.times.copy() if mask is self._all else self._group.times * mask
+        return {"time_s": times, "_time_s": mask.copy()}
+
+    def close_extras(self, **kwargs: Any) -> None:
+        """Free the runs."""
+        if hasattr(self, "_group"):
+            self._group.close()
+
+
+class ParallelEnv(_ParallelBase):
+    """Several agents of a scenario, with PettingZoo's parallel API. It works without PettingZoo.
+
+    An agent whose info has `asked` false keeps its last observation, and its action is not sent.
+
+    Args:
+        agents: the names of their entities; by default all.
+    """
+
+    def __init__(
+        self,
+        scenario: Scenario,
+        *,
+        agents: Sequence[str] | None = None,
+        dtype: type[Any] = np.float32,
+        render_mode: str | None = None,
+        **options: Any,
+    ) -> None:
+        self.simulation = _open(scenario, render_mode, options)
+        """The current episode: for its entities, digest and inputs."""
+        description = self.simulation.description
+        self.metadata = {"name": description["model"], "render_modes": []}
+        self.render_mode = render_mode
+        self.possible_agents = agent_names(self.simulation, agents)
+        self.agents: list[str] = []
+        own = [Agent(name, description, dtype) for name in self.possible_agents]
+        self.observation_spaces = {a.name: a.observation_space for a in own}
+        self.action_spaces = {a.name: a.actions.space for a in own}
+        self._group, self._dtype = Group(self.simulation, own, 1, autoreset=False), dtype
+        self._index = {a.name: i for i, a in enumerate(own)}
+        self._stores = [a.actions.store for a in own]
+        ends = np.cumsum([a.actions.width for a in own])
+        self._actions = np.split(self._group.actions, ends[:-1], axis=1)
+        ends = np.cumsum([len(a.observation_names) for a in own])
+        self._observations = np.split(self._group.observations[0], ends[:-1])
+
+    def observation_space(self, agent: str) -> gymnasium.spaces.Box:
+        """Return the space of an agent's observations."""
+        return self.observation_spaces[agent]
+
+    def action_space(self, agent: str) -> gymnasium.Space[Any]:
+        """Return the space of an agent's actions."""
+        return self.action_spaces[agent]
+
+    def reset(
+        self, seed: int | None = None, options: dict[str, Any] | None = None
+    ) -> tuple[dict[str, Observation], dict[str, Info]]:
+        """Begin a run with `seed`, and run until an agent asks."""
+        _no_options(options)
+        self._group.reset([seed])
+        self.agents = list(self.possible_agents)
+        return self._observe(), self._infos()
+
+    def step(
+        self, actions: Mapping[str, Any]
+    ) -> tuple[
+        dict[str, Observation], dict[str, float], dict[str, bool], dict[str, bool], dict[str, Info]
+    ]:
+        """Answer those agents that have asked and have an action, and run until one asks again."""
+        group = self._group
+        group.given[:] = False
+        for name, action in actions.items():
+            if (i := self._index.get(name)) is None:
+                known = ", ".join(self.possible_agents[:20])
+                raise InputError(f"unknown agent {name!r}: expected one of {known}")
+            self._stores[i](action, self._actions[i])
+            group.given[0, i] = True
+        group.exchange(group.request, group.reply)
+        terminated, truncated = self._each(group.terminated), self._each(group.truncated)
+        step = self._observe(), self._each(group.rewards), terminated, truncated, self._infos()
+        self.agents = [a for a in self.agents if not terminated[a] and not truncated[a]]
+        return step
+
+    def _each(self, array: NDArray[Any]) -> dict[str, Any]:
+        values = array[0].tolist()
+        return {name: values[self._index[name]] for name in self.agents}
+
+    def _observe(self) -> dict[str, Observation]:
+        return {a: self._observations[self._index[a]].astype(self._dtype) for a in self.agents}
+
+    def _infos(self) -> dict[str, Info]:
+        time, asked = float(self._group.times[0]), self._each(self._group.asked)
+        return {name: {"time_s": time, "asked": asked[name]} for name in self.agents}
+
+    @property
+    def num_agents(self) -> int:
+        """The number of agents that have not ended."""
+        return len(self.agents)
+
+    @property
+    def max_num_agents(self) -> int:
+        """The number of agents at a reset."""
+        return len(self.possible_agents)
+
+    @property
+    def unwrapped(self) -> ParallelEnv:
+        """This environment."""
+        return self
+
+    def close(self) -> None:
+        """Free the run."""
+        self._group.close()
+
+
+gymnasium.register(
+    "simnode/Scenario-v0", entry_point="simnode.gym:Env", vector_entry_point="simnode.gym:VectorEnv"
+)
