@@ -40,7 +40,7 @@ api saved
 replicate k8s/client
 sweep simtest
 session
-server
+server internal/lockstep
 chaos examples
 cli
 cmd examples/flock examples/embed examples/tide hosttest k8s/e2e

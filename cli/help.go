@@ -11,7 +11,7 @@ import (
 // names its page in docs/commands; the last group is described in docs/command-line.md.
 func groupCommands(root *cobra.Command) {
 	for _, g := range []struct{ id, title, commands string }{
-		{"run", "Run a scenario", "run sweep resume checkpoint"},
+		{"run", "Run a scenario", "run sweep resume checkpoint serve"},
 		{"scenarios", "Write scenarios and models", "examples models parts validate check schema"},
 		{"debug", "View and debug a run", "view step goto break continue pace inspect trace"},
 		{"jobs", "Manage the jobs of a cluster",
