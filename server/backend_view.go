@@ -32,7 +32,7 @@ var errNoViewer = api.Errorf(api.Unavailable, "the view is not available while t
 
 // askLeader sends a request to the leader, without retries. It gives up if the leader changes.
 func (n *Node) askLeader(ctx context.Context, q request) (*response, error) {
-	leader, _ := n.cluster.Leader()
+	leader, term := n.cluster.Leader()
 	if leader == "" {
 		return nil, errNoViewer
 	}
@@ -40,7 +40,8 @@ func (n *Node) askLeader(ctx context.Context, q request) (*response, error) {
 	defer cancel()
 	go func() {
 		for sleep(ctx, watchEvery) {
-			if now, _ := n.cluster.Leader(); now != leader {
+			// A leader that was restarted at once has its old name, but not the request.
+			if now, nowTerm := n.cluster.Leader(); now != leader || nowTerm != term {
 				cancel()
 			}
 		}

@@ -82,7 +82,7 @@ func TestParticipantOutlastsAKilledRunOnNodes(t *testing.T) {
 	digest := leave(t, ctx, p, run)
 
 	data := filepath.Join(t.TempDir(), "run")
-	cmd := exec.CommandContext(ctx, os.Args[0], "run", o.File, "--nodes", "2", "--data", data, "--view=127.0.0.1:0", "--participant", "pilot,silence=none")
+	cmd := exec.CommandContext(ctx, os.Args[0], "run", o.File, "--nodes", "2", "--data", data, "--out", t.TempDir(), "--view=127.0.0.1:0", "--participant", "pilot,silence=none")
 	stderr, err := cmd.StderrPipe()
 	check(t, err)
 	check(t, cmd.Start())
