@@ -45,7 +45,7 @@ def train(seed: int) -> list[float]:
 
 def interval(**params: object) -> tuple[float, float]:
     """Return the confidence interval of the steps that the model's own controller lasts."""
-    sweep = simnode.sweep("cartpole", params=params, replications=100, progress=False)
+    sweep = simnode.sweep("cartpole", params=params, replications=30, progress=False)
     low, high = sweep.summary["points"][0]["outputs"]["steps"]["interval"]
     print(f"{params['controller']}: {low:.1f} to {high:.1f} steps")
     return low, high

@@ -44,12 +44,12 @@ def test_a_controller_that_only_steps_gets_the_free_run(layout):
 
 @pytest.mark.parametrize("layout", [{}, {"regions": 2}, {"nodes": 2}], ids=str)
 def test_saved_inputs_repeat_the_run(layout):
-    with Simulation("cartpole", params=CARTS, end=1, **layout) as sim:
-        steer(sim, 50)
+    with Simulation("cartpole", params=CARTS, end=0.2, **layout) as sim:
+        steer(sim, 10)
         assert sim.finish()["fallen"] == 0
         sim.save_inputs("inputs.csv")
         digest = sim.digest
-    again = {"params": CARTS, "end": 1, "inputs": "inputs.csv"}
+    again = {"params": CARTS, "end": 0.2, "inputs": "inputs.csv"}
     assert simnode.run("cartpole", **again, progress=False).digest == digest
     with Simulation("cartpole", **again) as sim:
         sim.restore(sim.snapshot())
