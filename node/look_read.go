@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/spatial"
 )
 
 // ReadQuestion asks for attributes of all entities of some kinds. Tiles are left out.
@@ -40,70 +41,109 @@ func (p *Packed[T]) UnmarshalJSON(text []byte) (err error) {
 	return err
 }
 
-// readee is an entity that a ReadQuestion asks for, and its index in some list.
-type readee struct {
-	id sim.EntityID
-	at uint64
+// reading holds the buffers of reads, since a controller asks the same at every step.
+type reading struct {
+	attributes []string
+	// readers has an entry for each kind, which is nil until that is read.
+	readers []*kindReader
+	// found is in the order of regions, kinds and slots.
+	found Readings
+
+	slots     []uint32
+	handles   []spatial.Handle
+	positions []sim.Vec
+	order     idOrder
 }
 
 func (c *scheduler) read(q *ReadQuestion, t sim.Time) *Readings {
-	w := c.w
-	list := c.reading.list[:0]
-	for i, r := range c.own {
-		r.eachOf(q.Kinds&^w.tileKinds, func(slot uint32) {
-			if !q.Shown || r.view != nil && r.view.shows(slot) {
-				list = append(list, readee{r.ents.at(slot).id, uint64(i)<<32 | uint64(slot)})
-			}
-		})
+	w, g := c.w, &c.reading
+	if g.readers == nil || !slices.Equal(g.attributes, q.Attributes) {
+		g.attributes, g.readers = slices.Clone(q.Attributes), make([]*kindReader, len(w.prog.Kinds))
+		g.found.Values = make([]Packed[float64], len(q.Attributes))
 	}
-	c.reading.list = list
-	list = sortedByID(list)
-	x := &Readings{IDs: make(Packed[sim.EntityID], len(list)), Kinds: make(Packed[uint16], len(list))}
-	for range q.Attributes {
-		x.Values = append(x.Values, make(Packed[float64], len(list)))
+	g.found.IDs, g.found.Kinds = g.found.IDs[:0], g.found.Kinds[:0]
+	for i, values := range g.found.Values {
+		g.found.Values[i] = values[:0]
 	}
-	readers := c.reading.readersOf(q.Attributes, len(w.prog.Kinds))
-	for i, e := range list {
-		r, slot := c.own[e.at>>32], uint32(e.at)
-		kind := r.ents.at(slot).kind
-		if x.IDs[i], x.Kinds[i] = e.id, kind; readers[kind] == nil {
-			readers[kind] = newKindReader(w.prog, kind, q.Attributes)
+	for _, r := range c.own {
+		if r.ents.byKind == nil {
+			r.ents.indexKinds(len(r.kinds))
 		}
-		readers[kind].read(x.Values, i, r, slot, t)
-	}
-	return x
-}
-
-// eachOf calls f for the slots of some kinds, without touching the entities of others.
-func (r *region) eachOf(kinds sim.KindSet, f func(slot uint32)) {
-	if r.ents.byKind == nil {
-		r.ents.indexKinds(len(r.kinds))
-	}
-	for kind, slots := range r.ents.byKind {
-		for w := 0; kinds&(1<<kind) != 0 && w < len(slots); w++ {
-			for set := slots[w]; set != 0; set &= set - 1 {
-				f(uint32(w<<6 + bits.TrailingZeros64(set)))
+		for kind := range r.ents.byKind {
+			if q.Kinds&^w.tileKinds&(1<<kind) != 0 {
+				g.add(r, uint16(kind), q.Shown, t)
 			}
 		}
 	}
+	return g.found.sorted(&g.order)
 }
 
-// reading is what one read leaves for the next, since a controller asks the same at every step.
-type reading struct {
-	list       []readee
-	attributes []string
-	readers    []*kindReader
-}
-
-// readersOf returns a reader for each kind, or nil where none has been made yet.
-func (g *reading) readersOf(attributes []string, kinds int) []*kindReader {
-	if g.readers == nil || !slices.Equal(g.attributes, attributes) {
-		g.attributes, g.readers = slices.Clone(attributes), make([]*kindReader, kinds)
+// add reads a region's entities of one kind.
+func (g *reading) add(r *region, kind uint16, shown bool, t sim.Time) {
+	x := &g.found
+	g.slots = g.slots[:0]
+	for w, set := range r.ents.byKind[kind] {
+		for ; set != 0; set &= set - 1 {
+			if slot := uint32(w<<6 + bits.TrailingZeros64(set)); !shown || r.view != nil && r.view.shows(slot) {
+				g.slots = append(g.slots, slot)
+			}
+		}
 	}
-	return g.readers
+	for _, slot := range g.slots {
+		x.IDs, x.Kinds = append(x.IDs, r.ents.at(slot).id), append(x.Kinds, kind)
+	}
+	if g.readers[kind] == nil {
+		g.readers[kind] = newKindReader(r.world.prog, kind, g.attributes)
+	}
+	k := g.readers[kind]
+	if k.placed {
+		g.locate(r.view, t)
+	}
+	for j, values := range x.Values {
+		for i, slot := range g.slots {
+			switch {
+			case k.gauges[j] != nil:
+				values = append(values, k.gauges[j](r, slot, t))
+			case k.axes[j] == 0:
+				values = append(values, g.positions[i].X)
+			case k.axes[j] == 1:
+				values = append(values, g.positions[i].Y)
+			case k.axes[j] == 2:
+				values = append(values, g.positions[i].Z)
+			default:
+				values = append(values, math.NaN())
+			}
+		}
+		x.Values[j] = values
+	}
 }
 
-// kindReader reads attributes of one kind. It computes a position once for all its coordinates.
+// locate sets g.positions to those of g.slots. The scene computes its share in batches.
+func (g *reading) locate(v *view, t sim.Time) {
+	inScene := func(slot uint32) bool { return v.published(slot) && v.inScene(slot) }
+	g.handles = g.handles[:0]
+	for _, slot := range g.slots {
+		if inScene(slot) {
+			g.handles = append(g.handles, v.own(slot).handle)
+		}
+	}
+	g.positions = slices.Grow(g.positions[:0], len(g.slots))[:len(g.slots)]
+	n := len(g.handles)
+	if n > 0 {
+		v.scene.Positions(g.handles, t, g.positions)
+	}
+	// Those move to their places from the end, until no gap is left.
+	for i := len(g.slots) - 1; i >= n; i-- {
+		if slot := g.slots[i]; inScene(slot) {
+			n--
+			g.positions[i] = g.positions[n]
+		} else {
+			g.positions[i] = v.position(slot, t)
+		}
+	}
+}
+
+// kindReader says how the attributes of one kind are read.
 type kindReader struct {
 	// gauges has nil for a coordinate, and for an attribute that the kind lacks.
 	gauges []Gauge
@@ -126,56 +166,7 @@ func newKindReader(p *sim.Program, kind uint16, names []string) *kindReader {
 	return k
 }
 
-func (k *kindReader) read(into []Packed[float64], i int, r *region, slot uint32, t sim.Time) {
-	// The first is what an axis of -1 reads.
-	at := [4]float64{math.NaN()}
-	if k.placed {
-		p := r.view.position(slot, t)
-		at[1], at[2], at[3] = p.X, p.Y, p.Z
-	}
-	for j, gauge := range k.gauges {
-		if gauge != nil {
-			into[j][i] = gauge(r, slot, t)
-		} else {
-			into[j][i] = at[k.axes[j]+1]
-		}
-	}
-}
-
-// sortedByID is a radix sort, which for thousands of entities takes a fraction of the time of one
-// by comparison. It overwrites list.
-func sortedByID(list []readee) []readee {
-	if slices.IsSortedFunc(list, func(a, b readee) int { return cmp.Compare(a.id, b.id) }) {
-		return list
-	}
-	const digit, mask = 11, 1<<11 - 1
-	var differing sim.EntityID
-	for _, e := range list {
-		differing |= e.id ^ list[0].id
-	}
-	other := make([]readee, len(list))
-	for shift := 0; differing>>shift != 0; shift += digit {
-		if differing>>shift&mask == 0 {
-			continue
-		}
-		var starts [mask + 2]uint32
-		for _, e := range list {
-			starts[e.id>>shift&mask+1]++
-		}
-		for i := range mask {
-			starts[i+1] += starts[i]
-		}
-		for _, e := range list {
-			at := &starts[e.id>>shift&mask]
-			other[*at] = e
-			*at++
-		}
-		list, other = other, list
-	}
-	return list
-}
-
-// merge adds y, the readings of another process, to x and returns x. If x is nil, it returns y.
+// merge adds y, the readings of another process, to x and returns the sum. x may be nil.
 func (x *Readings) merge(y *Readings) *Readings {
 	if x == nil {
 		return y
@@ -184,26 +175,58 @@ func (x *Readings) merge(y *Readings) *Readings {
 	for i := range min(len(x.Values), len(y.Values)) {
 		x.Values[i] = append(x.Values[i], y.Values[i]...)
 	}
-	x.sort()
-	return x
+	return x.sorted(new(idOrder))
 }
 
-func (x *Readings) sort() {
-	order := make([]readee, len(x.IDs))
-	for i, id := range x.IDs {
-		order[i] = readee{id, uint64(i)}
+// sorted returns a copy in the order of the IDs.
+func (x *Readings) sorted(o *idOrder) *Readings {
+	order := o.of(x.IDs)
+	y := &Readings{IDs: x.IDs.inOrder(order), Kinds: x.Kinds.inOrder(order)}
+	for _, values := range x.Values {
+		y.Values = append(y.Values, values.inOrder(order))
 	}
-	order = sortedByID(order)
-	x.IDs, x.Kinds = x.IDs.inOrder(order), x.Kinds.inOrder(order)
-	for i, values := range x.Values {
-		x.Values[i] = values.inOrder(order)
-	}
+	return y
 }
 
-func (p Packed[T]) inOrder(order []readee) Packed[T] {
+func (p Packed[T]) inOrder(order []uint32) Packed[T] {
 	sorted := make(Packed[T], len(order))
 	for i, from := range order {
-		sorted[i] = p[from.at]
+		sorted[i] = p[from]
 	}
 	return sorted
+}
+
+// idOrder sorts IDs into about as many buckets as there are IDs. Those of the scenario are
+// consecutive and spawned ones are hashes, so most buckets get hardly more than one.
+type idOrder struct{ order, ends []uint32 }
+
+// of returns the indices of ids in their order. They are valid until the next call.
+func (o *idOrder) of(ids []sim.EntityID) []uint32 {
+	if len(ids) == 0 {
+		return nil
+	}
+	least := slices.Min(ids)
+	span := uint64(slices.Max(ids) - least)
+	shift := max(0, bits.Len64(span)-bits.Len(uint(len(ids))))
+	o.order = slices.Grow(o.order[:0], len(ids))[:len(ids)]
+	o.ends = append(o.ends[:0], make([]uint32, span>>shift+2)...)
+	for _, id := range ids {
+		o.ends[(id-least)>>shift+1]++
+	}
+	for i := 1; i < len(o.ends); i++ {
+		o.ends[i] += o.ends[i-1]
+	}
+	for i, id := range ids {
+		end := &o.ends[(id-least)>>shift]
+		o.order[*end] = uint32(i)
+		*end++
+	}
+	start := uint32(0)
+	for _, end := range o.ends {
+		if end-start > 1 {
+			slices.SortFunc(o.order[start:end], func(a, b uint32) int { return cmp.Compare(ids[a], ids[b]) })
+		}
+		start = end
+	}
+	return o.order
 }

@@ -1,7 +1,6 @@
 package node
 
 import (
-	"cmp"
 	"math/rand/v2"
 	"slices"
 	"testing"
@@ -9,15 +8,16 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-func TestTheRadixSortOfIDsEqualsOneByComparison(t *testing.T) {
-	r := rand.New(rand.NewPCG(1, 1))
-	for n := range 200 {
-		list, mask := make([]readee, n), r.Uint64()>>r.IntN(64)<<r.IntN(40)
-		for i := range list {
-			list[i] = readee{sim.EntityID(r.Uint64() & mask), uint64(i)}
+func TestTheOrderOfIDsEqualsOneByComparison(t *testing.T) {
+	r, o := rand.New(rand.NewPCG(1, 1)), new(idOrder)
+	for range 500 {
+		ids, mask := make(Packed[sim.EntityID], r.IntN(200)), r.Uint64()>>r.IntN(64)<<r.IntN(40)
+		for i := range ids {
+			if ids[i] = sim.EntityID(r.Uint64() & mask); mask&4 != 0 && r.IntN(2) == 0 {
+				ids[i] = sim.EntityID(i)
+			}
 		}
-		want := slices.SortedStableFunc(slices.Values(list), func(a, b readee) int { return cmp.Compare(a.id, b.id) })
-		if got := sortedByID(list); !slices.Equal(got, want) {
+		if got, want := ids.inOrder(o.of(ids)), slices.Sorted(slices.Values(ids)); !slices.Equal(got, want) {
 			t.Fatalf("mask %x: got %v, want %v", mask, got, want)
 		}
 	}

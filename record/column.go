@@ -91,20 +91,26 @@ type field struct {
 	kind   reflect.Kind
 }
 
-// tableColumns returns the columns of a table's file, and the fields that decode its rows.
-func tableColumns(info *sim.SeriesInfo) ([]column, []field) {
+// tableFields returns the fields that decode a table's rows.
+func tableFields(info *sim.SeriesInfo) []field {
+	fields := make([]field, len(info.Columns))
+	for i, c := range info.Columns {
+		fields[i] = field{name: c.Name, offset: c.Offset, size: int(c.Type.Size()), kind: c.Type.Kind()}
+	}
+	return fields
+}
+
+// tableColumns returns the columns of a table's file.
+func tableColumns(info *sim.SeriesInfo) []column {
 	columns := []column{{name: "time_s", typ: float64s}, {name: "time_ns", typ: integer}, {name: "entity", typ: unsigned}}
-	var fields []field
-	for _, c := range info.Columns {
-		unit := c.Unit
-		if c.Type == reflect.TypeFor[sim.Time]() || c.Type == reflect.TypeFor[sim.Duration]() {
+	for i, f := range tableFields(info) {
+		unit := info.Columns[i].Unit
+		if t := info.Columns[i].Type; t == reflect.TypeFor[sim.Time]() || t == reflect.TypeFor[sim.Duration]() {
 			unit = "ns"
 		}
-		f := field{name: c.Name, offset: c.Offset, size: int(c.Type.Size()), kind: c.Type.Kind()}
-		columns = append(columns, column{name: header(c.Name, unit), typ: f.cellType()})
-		fields = append(fields, f)
+		columns = append(columns, column{name: header(f.name, unit), typ: f.cellType()})
 	}
-	return distinct(columns), fields
+	return distinct(columns)
 }
 
 // rowSize returns the size of an encoded row, in bytes.

@@ -89,7 +89,7 @@ func FuzzRow(f *testing.F) {
 }
 
 func mustFields(p *sim.Program) []field {
-	_, fields := tableColumns(p.Series[contacts])
+	fields := tableFields(p.Series[contacts])
 	return fields
 }
 

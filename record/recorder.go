@@ -120,7 +120,7 @@ func prepare(p *sim.Program, o Options) (*Recorder, error) {
 			return nil, fmt.Errorf("gauge %s: sample times must be in ascending order", info.Name)
 		}
 		s := &series{info: info, meter: newMeter(info, g)}
-		_, s.fields = tableColumns(info)
+		s.fields = tableFields(info)
 		s.size = rowSize(s.fields)
 		if s.hasLabels() {
 			s.size = sim.LabeledSize
@@ -147,8 +147,7 @@ func (r *Recorder) plan() {
 		}
 	}
 	for i, name := range fileNames(names) {
-		columns, _ := tableColumns(tables[i].info)
-		tables[i].table, tables[i].late = r.planTable(name, columns)
+		tables[i].table, tables[i].late = r.planTable(name, tableColumns(tables[i].info))
 	}
 	if r.traced = r.traced || r.options.Level == Raw; r.traced {
 		r.events, r.lateEvents = r.planTable("events", r.eventColumns())
@@ -367,6 +366,10 @@ func (r *Recorder) kindName(kind uint16) string {
 func (k *rows) add(o *sim.Observation) {
 	if len(k.times) == keptRows {
 		return
+	}
+	if k.times == nil { // a short episode would spend much of its time on growing them
+		const room = 32
+		k.times, k.entities, k.data = make([]sim.Time, 0, room), make([]sim.EntityID, 0, room), make([]byte, 0, room*len(o.Row))
 	}
 	k.times = append(k.times, o.Time)
 	k.entities = append(k.entities, o.Entity)

@@ -86,6 +86,9 @@ func (j *Journal) Extend(inputs []Input, fence Time) {
 	raised := fence > j.Fence()
 	if raised {
 		n := countBefore(j.waiting, fence)
+		if n > 0 && cap(j.final) == 0 {
+			j.final = make([]Input, 0, max(n, 32)) // enough for a short episode
+		}
 		if j.final = append(j.final, j.waiting[:n]...); n == len(j.waiting) {
 			j.waiting = j.waiting[:0]
 		} else {

@@ -67,6 +67,43 @@ func (sc *Scene) refineEarth(q *Query, centre sim.Vec, radius float64, handles [
 	return done, keepWithin(seen[:n], radius)
 }
 
+// Positions sets out[i] to the Position of handles[i], which on the earth takes less time this way.
+func (sc *Scene) Positions(handles []Handle, t sim.Time, out []sim.Vec) {
+	if !sc.chart.earth {
+		for i, h := range handles {
+			out[i] = sc.Position(h, t)
+		}
+		return
+	}
+	b := sc.results.batch
+	var circles [batchSize]*greatCircle
+	var seen [batchSize]sim.Seen
+	for first := 0; first < len(handles); first += batchSize {
+		n := min(batchSize, len(handles)-first)
+		sc.Expect(handles[first+n : min(first+2*batchSize, len(handles))]...)
+		for i, h := range handles[first : first+n] {
+			r := sc.at(h)
+			p, dt, omega := sim.Vec{X: r.x, Y: r.y}, elapsed(r.start, r.stop, t), r.vy/EarthRadius
+			climb := 0.0
+			if r.has&hasHeight != 0 {
+				height := sc.heights.at(h)
+				p.Z, climb = height.z, height.vz
+			}
+			if r.has&needsWrap != 0 {
+				p = sc.space.Wrap(p)
+			}
+			if dt != 0 {
+				p.Z += fp.Unfused(climb * dt)
+			}
+			seen[i].Position, circles[i], b.a[i], b.moved[i] = p, sc.circles.at(h), omega*dt, dt != 0 && omega != 0
+		}
+		b.positions(circles[:n], seen[:n])
+		for i := range n {
+			out[first+i] = seen[i].Position
+		}
+	}
+}
+
 // positions moves entities along their great circles by the angles in a, as vec3.along and lonLat
 // do.
 func (b *batch) positions(circles []*greatCircle, seen []sim.Seen) {

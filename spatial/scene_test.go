@@ -149,6 +149,21 @@ func (s *sceneOracle) ask() {
 	s.Release()
 }
 
+// locate compares the positions of some entities, computed together, with those of their motions.
+func (s *sceneOracle) locate() {
+	var handles []Handle
+	var want []sim.Vec
+	for _, e := range s.shown[:min(len(s.shown), 100)] {
+		if e.Motion != nil {
+			handles, want = append(handles, s.Find(e.ID)), append(want, s.space.Position(*e.Motion, s.time))
+		}
+	}
+	got := make([]sim.Vec, len(handles))
+	if s.Positions(handles, s.time, got); !slices.Equal(got, want) {
+		s.t.Errorf("positions %v, want %v", got, want)
+	}
+}
+
 func (s *sceneOracle) equal(what string, q Query, got, want []sim.Seen) {
 	bits := func(e sim.Seen) [4]uint64 {
 		return [4]uint64{math.Float64bits(e.Distance), math.Float64bits(e.Position.X), math.Float64bits(e.Position.Y), math.Float64bits(e.Position.Z)}
@@ -192,6 +207,7 @@ func TestSceneEqualsBruteForce(t *testing.T) {
 						s.rebuild() // all go into the tree
 					}
 					s.ask()
+					s.locate()
 					if err := s.check(); err != nil || t.Failed() {
 						t.Fatalf("seed %d: %v", seed, err)
 					}

@@ -44,7 +44,8 @@ type call struct {
 	Entities []string         `json:"entities"`
 	Values   map[string][]any `json:"values"`
 
-	// read
+	// read; also for advance if Read is set, which saves a round trip.
+	Read       bool     `json:"read"`
 	Kinds      []string `json:"kinds"`
 	Attributes []string `json:"attributes"`
 
@@ -220,7 +221,10 @@ func (s *server) callRun(r run, c *call, a *answer) (err error) {
 	case "describe":
 		a.Value = r.describe()
 	case "advance":
-		return advance(r, c)
+		// If the read fails, the client makes it again, and then hears why.
+		if err = advance(r, c); err == nil && c.Read {
+			a.Value = read(r, c, a) == nil
+		}
 	case "send":
 		return send(r, c)
 	case "read":

@@ -358,7 +358,6 @@ func BenchmarkAirTraffic(b *testing.B) {
 	c := serve(b, 0)
 	c.call(`{"call":"open","new":1,"scenario":"airspace-us","end":"1000 d"}`)
 	for b.Loop() {
-		c.call(`{"call":"advance","id":1,"by":"10 s"}`)
-		c.call(`{"call":"read","id":1,"kinds":["aircraft"],"attributes":["longitude","latitude","altitude"]}`)
+		c.call(`{"call":"advance","id":1,"by":"10 s","read":true,"kinds":["aircraft"],"attributes":["longitude","latitude","altitude"]}`)
 	}
 }

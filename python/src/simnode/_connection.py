@@ -44,6 +44,15 @@ def frame(kind: int, body: bytes) -> bytes:
     return HEADER.pack(len(body), kind) + body
 
 
+def _widen(pipe: io.FileIO) -> None:
+    """Let a pipe take most replies at once, where the system allows that."""
+    if sys.platform == "linux":
+        import fcntl
+
+        with contextlib.suppress(OSError):
+            fcntl.fcntl(pipe, fcntl.F_SETPIPE_SZ, 1 << 18)
+
+
 class Connection:
     """A process that hosts runs. It ends when this object is collected. Threads take turns."""
 
@@ -69,6 +78,7 @@ class Connection:
         self.pid = self._child.process.pid
         self._in = cast(io.FileIO, self._child.process.stdout)
         self._out = cast(io.FileIO, self._child.process.stdin)
+        _widen(self._in)
         _connections.add(self)
         watch = (weakref.ref(self), self._listener, timeout)
         threading.Thread(target=_watch, args=watch, name="simnode watch", daemon=True).start()

@@ -135,6 +135,10 @@ class Simulation:
         self._scratch, self._in_memory = scratch, True
         # The time and whether the run is over, as of a number of requests.
         self._state, self._state_after = (0, False), -1
+        # A read that has followed an advance is sent with the next, which saves a round trip.
+        self._habit: dict[str, list[str]] | None = None
+        self._ahead: tuple[dict[str, list[str]], int, memoryview] | None = None
+        self._advanced_after = -1
 
     @classmethod
     def _on(cls, connection: Connection, scratch: Scratch | None = None) -> Simulation:
@@ -184,11 +188,19 @@ class Simulation:
 
     def advance(self, dt: Duration) -> float:
         """Let `dt` pass, or less if the run ends before. Return `now`."""
-        return float(self._call("advance", by=_time(dt))[0]["now"] / 1e9)
+        return self._advance(by=_time(dt))
 
     def advance_to(self, t: Duration) -> float:
         """Run all events before `t`, or to the end. Return `now`."""
-        return float(self._call("advance", to=_time(t))[0]["now"] / 1e9)
+        return self._advance(to=_time(t))
+
+    def _advance(self, **time: int | str) -> float:
+        habit, self._habit, self._ahead = self._habit, None, None
+        answer, data = self._call("advance", read=bool(habit), **time, **(habit or {}))
+        self._advanced_after = self._state_after
+        if habit and answer["value"]:
+            self._ahead = habit, answer.get("count", 0), data
+        return float(answer["now"] / 1e9)
 
     def finish(self) -> dict[str, Any]:
         """Run to the end, and return `results`."""
@@ -241,8 +253,16 @@ class Simulation:
             lists = (k["attributes"] or () for k in known if not kinds or k["name"] in kinds)
             attributes = list(dict.fromkeys(name for names in lists for name in names))
         names = [attributes] if isinstance(attributes, str) else list(attributes)
-        answer, data = self._call("read", kinds=kinds, attributes=names)
-        return Entities(data, answer.get("count", 0), names, [k["name"] for k in known])
+        question = {"kinds": kinds, "attributes": names}
+        ahead, self._ahead = self._ahead, None
+        if unmoved := self._advanced_after == self._live().connection.requests:
+            self._habit = question
+        if unmoved and ahead and ahead[0] == question:
+            _, count, data = ahead
+        else:
+            answer, data = self._call("read", **question)
+            count = answer.get("count", 0)
+        return Entities(data, count, names, [k["name"] for k in known])
 
     def subscribe(self, table: str) -> Subscription:
         """Collect the rows that a table of the model gets from now on."""

@@ -21,6 +21,8 @@ Duration: TypeAlias = "float | str | datetime.timedelta | np.timedelta64"
 
 def nanoseconds(value: float | datetime.timedelta | np.timedelta64) -> int:
     """Return a timedelta, or a number of seconds, as the nearest number of nanoseconds."""
+    if type(value) is int:
+        return value * 10**9
     if isinstance(value, datetime.timedelta):
         whole = (value.days * 86_400 + value.seconds) * 10**9 + value.microseconds * 1000
         return whole + int(getattr(value, "nanoseconds", 0))  # of a pandas.Timedelta
