@@ -12,6 +12,9 @@ import (
 // Gauge reads an attribute of an entity. It returns NaN if the entity has no such attribute.
 type Gauge func(r *region, slot uint32, t sim.Time) float64
 
+// ReadAt is Read for a time since which the state of the entity has not changed.
+func (e *Handled) ReadAt(g Gauge, t sim.Time) float64 { return g(e.r, e.r.slot, t) }
+
 // coordinates names the axes of a space.
 func coordinates(s sim.Space) []string {
 	switch s.Kind {
@@ -45,7 +48,7 @@ func Attributes(p *sim.Program, kind uint16) (names []string) {
 // case-insensitive.
 func NewGauge(p *sim.Program, kind uint16, name string) Gauge {
 	if a, ok := p.Attribute(kind, name); ok {
-		return modelGauge(p, a)
+		return modelGauge(p, kind, a)
 	}
 	name = strings.ToLower(name)
 	switch axis := slices.Index(coordinates(p.Space), name); {
@@ -62,7 +65,13 @@ func NewGauge(p *sim.Program, kind uint16, name string) Gauge {
 	return nil
 }
 
-func modelGauge(p *sim.Program, a sim.Attribute) Gauge {
+func modelGauge(p *sim.Program, kind uint16, a sim.Attribute) Gauge {
+	if read := p.Kinds[kind].Reader(a.Name); read != nil {
+		return func(r *region, slot uint32, t sim.Time) float64 {
+			e := r.ents.at(slot)
+			return read(e.id, r.kinds[e.kind].store.At(e.state), t)
+		}
+	}
 	if !a.Public {
 		return func(r *region, slot uint32, _ sim.Time) float64 {
 			e := r.ents.at(slot)

@@ -30,6 +30,8 @@ type Description struct {
 type Kind struct {
 	Name       string   `json:"name"`
 	Attributes []string `json:"attributes"`
+	// Withheld says why other values of its entities are no attributes, by names in lower case.
+	Withheld map[string]string `json:"withheld,omitempty"`
 	// Inputs names those that it takes.
 	Inputs []string `json:"inputs"`
 }
@@ -54,7 +56,7 @@ type Column struct {
 func Describe(p *sim.Program) *Description {
 	d := &Description{Model: p.Model.Name, Title: p.Title, Start: p.Start, End: p.End, Inputs: p.Inputs, Names: p.Names, Agents: p.Agents}
 	for i, k := range p.Kinds {
-		kind := Kind{Name: k.Name}
+		kind := Kind{Name: k.Name, Withheld: k.Withheld()}
 		if !k.Tiles {
 			// The region is left out, since it depends on the layout.
 			kind.Attributes = node.Attributes(p, uint16(i))
@@ -129,8 +131,18 @@ func (d *Description) Question(kinds, attributes []string) (*node.ReadQuestion, 
 	slices.Sort(known)
 	for _, name := range attributes {
 		if !slices.ContainsFunc(known, func(a string) bool { return strings.EqualFold(a, name) || strings.EqualFold(a, "public."+name) }) {
-			return nil, fmt.Errorf("unknown attribute %.70q: %s", name, spelling.Help(name, "attributes", slices.Compact(known)))
+			return nil, d.unreadable(name, q.Kinds, known)
 		}
 	}
 	return q, nil
+}
+
+// unreadable explains why none of some kinds, which have the known attributes, has another.
+func (d *Description) unreadable(name string, kinds sim.KindSet, known []string) error {
+	for i, k := range d.Kinds {
+		if reason := k.Withheld[strings.ToLower(name)]; reason != "" && kinds&(1<<i) != 0 {
+			return fmt.Errorf("cannot read %.70q of %s: %s", name, k.Name, reason)
+		}
+	}
+	return fmt.Errorf("unknown attribute %.70q: %s", name, spelling.Help(name, "attributes", slices.Compact(known)))
 }

@@ -34,16 +34,14 @@ func (s *Slot) Draw(figures func(p *Platform) []Figure) { s.figures = append(s.f
 
 // draw tells the live view how to show the scenario.
 func (w *World) draw() {
-	style := sim.Style[core]{
-		Label:   func(_ sim.EntityID, state *core) string { return w.String(Text(state.Public.Name)) },
-		Derived: map[string]func(*core) float64{"strength": func(state *core) float64 { return state.Public.Strength }},
-	}
+	style := sim.Style[core]{Label: func(_ sim.EntityID, state *core) string { return w.String(Text(state.Public.Name)) }}
 	if len(w.sides.names) > 0 {
-		style.Colour, style.Derived[sideName] = sideName, func(state *core) float64 { return float64(state.Public.Side) }
+		style.Colour = sideName
 		w.builder.DrawCategories(sideName, sideColours(w.sides.names)...)
 	}
 	for _, t := range w.templates {
 		sim.Draw(t.kind, style)
+		sim.DefineAttributes(t.kind, t.attributes()...)
 		sim.DrawDetails(t.kind, t.details())
 		if slices.ContainsFunc(t.slots, func(s *Slot) bool { return s.figures != nil }) {
 			sim.DrawFigures(t.kind, t.drawFigures)

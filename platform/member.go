@@ -86,7 +86,7 @@ func (s *Slot) addMember(m *Member) *Member {
 }
 
 // Attribute declares a value that scripts can read. T is a value or a slice of records, and unit is
-// that of a float64. The live view calls get too, without a Context.
+// that of a float64. The live view and participants call get too, without a Context.
 //
 // If the value changes between events, say so with Linear, Steps or Drifts, and take the time from
 // Platform.Now.

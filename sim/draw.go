@@ -31,7 +31,7 @@ func Draw[S any](k Kind[S], s Style[S]) {
 	info := k.b.prog.Kinds[k.id]
 	info.Style = KindStyle{
 		Colour: s.Colour, Size: s.Size, Side: s.Side, Ring: s.Ring, Hidden: s.Hidden,
-		figures: info.Style.figures, details: info.Style.details,
+		figures: info.Style.figures, details: info.Style.details, computed: info.Style.computed,
 	}
 	if label := s.Label; label != nil {
 		info.Style.label = func(id EntityID, state unsafe.Pointer) string { return label(id, (*S)(state)) }
@@ -124,10 +124,10 @@ func (p *Program) hasAttribute(kind uint16, name string) bool {
 // hasDirectAttribute finds the common attributes without listing them all, which would slow every
 // run of a sweep.
 func (k *KindInfo) hasDirectAttribute(name string) bool {
-	if slices.ContainsFunc(k.Style.derived, func(a Attribute) bool { return a.Name == name }) {
+	if slices.ContainsFunc(k.Style.derived, func(a Attribute) bool { return a.Name == name }) || k.Reader(name) != nil {
 		return true
 	}
-	if k.codec.typ.Kind() != reflect.Struct {
+	if k.Style.computed != nil || k.codec.typ.Kind() != reflect.Struct {
 		return false
 	}
 	f, ok := k.codec.typ.FieldByName(name)

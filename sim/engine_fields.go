@@ -31,6 +31,8 @@ type KindStyle struct {
 	derived []Attribute
 	figures func(id EntityID, state unsafe.Pointer, now Time, draw func(Figure))
 	details func(id EntityID, state unsafe.Pointer, now Time) []DetailGroup
+	// computed is nil unless DefineAttributes has replaced the attributes.
+	computed []computed
 	// categories are those of a field.
 	categories []Category
 }
@@ -40,14 +42,15 @@ type Attribute struct {
 	Name string
 	// Public is set if Read takes the entity's published Body instead of its state.
 	Public bool
-	Read   func(unsafe.Pointer) float64
+	// Read returns NaN for an attribute that needs the time; see KindInfo.Reader.
+	Read func(unsafe.Pointer) float64
 }
 
 // publicPrefix starts the names of published attributes.
 const publicPrefix = "public."
 
 // Attributes lists the numeric fields of a kind's state, the attributes that its style derives, and
-// the attributes that can be published.
+// the attributes that can be published. Those of DefineAttributes replace the first and the last.
 func (p *Program) Attributes(kind uint16) (list []Attribute) {
 	add := func(t reflect.Type, prefix string) {
 		eachLeaf(t, func(f reflect.StructField) {
@@ -59,6 +62,9 @@ func (p *Program) Attributes(kind uint16) (list []Attribute) {
 	}
 	k := p.Kinds[kind]
 	list = slices.Clone(k.Style.derived)
+	if k.Style.computed != nil {
+		return k.appendComputed(list)
+	}
 	add(k.codec.typ, "")
 	for _, t := range p.public {
 		add(t, publicPrefix)
@@ -66,10 +72,14 @@ func (p *Program) Attributes(kind uint16) (list []Attribute) {
 	return list
 }
 
-// Attribute finds an attribute by name, ignoring case. A published attribute needs its prefix only
-// if the state has a field of the same name.
+// Attribute finds an attribute by name, ignoring case unless DefineAttributes has that spelling. A
+// published attribute needs its prefix only if the state has a field of the same name.
 func (p *Program) Attribute(kind uint16, name string) (Attribute, bool) {
-	for _, a := range p.Attributes(kind) {
+	list := p.Attributes(kind)
+	if p.Kinds[kind].Reader(name) != nil {
+		return list[slices.IndexFunc(list, func(a Attribute) bool { return a.Name == name })], true
+	}
+	for _, a := range list {
 		if strings.EqualFold(a.Name, name) || strings.EqualFold(a.Name, publicPrefix+name) {
 			return a, true
 		}

@@ -1,0 +1,123 @@
+package platform
+
+import (
+	"math"
+	"slices"
+
+	"github.com/simnode/simnode/internal/script"
+	"github.com/simnode/simnode/sim"
+)
+
+// This file offers what scripts can read of a platform as the attributes of its kind: to
+// participants, to the colours of the live view and to breakpoints.
+
+// attributeList collects the attributes of a template.
+type attributeList struct {
+	template *template
+	list     []sim.Computed[core]
+}
+
+// attributes lists the platform's own attributes, its variables, and the attributes of its parts
+// and of the services.
+func (t *template) attributes() []sim.Computed[core] {
+	l := attributeList{template: t}
+	always := func(*core) bool { return true }
+	started := func(state *core) bool { return state.Started }
+	for _, a := range ownAttributes() {
+		if a.name != "now" && t.variable(a.name) == nil {
+			l.add(a.name, a.compile(t.world), always)
+		}
+	}
+	for _, v := range t.vars {
+		l.add(v.Name, v.Variable(), func(state *core) bool { return state.Started || state.Given&v.bit != 0 })
+	}
+	for _, c := range t.carries {
+		aboard := func(f *script.Frame) float64 { return float64(*c.aboard(platformOf(f))) }
+		l.add("aboard("+t.world.TemplateName(c.of)+")", &script.Expr{Type: plainType(), Number: aboard}, started)
+	}
+	for _, s := range slices.Concat(t.slots, t.world.services.slots) {
+		if s.template != t && (t.slot(s.name) != nil || t.variable(s.name) != nil) {
+			continue // scripts mean the platform's own
+		}
+		for _, m := range s.members {
+			switch name := s.name + "." + m.name; {
+			case m.args != nil:
+			case m.onDemand && !m.used:
+				first := len(l.list)
+				l.add(name, m.expr(), started)
+				for i := first; i < len(l.list); i++ {
+					l.list[i].Read, l.list[i].Withheld = nil, "the part keeps it only if a script of the template uses "+name
+				}
+			case s.hasAttributes(m.choices):
+				l.withhold(name, "it is a text: read the attribute of each value, such as "+s.name+"."+m.choices[0]+", which is 1 or 0")
+			default:
+				l.add(name, m.expr(), started)
+			}
+		}
+	}
+	return l.list
+}
+
+// hasAttributes reports whether there are names, and each is that of an attribute of the part.
+func (s *Slot) hasAttributes(names []string) bool {
+	for _, name := range names {
+		if !slices.ContainsFunc(s.members, func(m *Member) bool { return m.name == name && m.args == nil }) {
+			return false
+		}
+	}
+	return len(names) > 0
+}
+
+// add adds a value, or the numbers that it consists of. They are NaN unless the state has them.
+func (l *attributeList) add(name string, e *script.Expr, has func(*core) bool) {
+	w := l.template.world
+	switch {
+	case e.Type.Kind == script.Number:
+		l.offer(name, has, e.Number)
+	case e.Type.Kind == script.Bool:
+		l.offer(name, has, func(f *script.Frame) float64 {
+			if e.Bool(f) {
+				return 1
+			}
+			return 0
+		})
+	case e.Type == script.HandleOf(sideName):
+		l.offer(name, has, func(f *script.Frame) float64 { return float64(e.Handle(f)) })
+	case e.Type.Kind == script.Position:
+		l.withhold(name, "it is a position: read its coordinates, such as "+name+"."+w.axisNames()[0])
+		for axis, coordinate := range w.axisNames() {
+			l.offer(name+"."+coordinate, has, func(f *script.Frame) float64 {
+				v := e.Vec(f)
+				return [...]float64{v.X, v.Y, v.Z}[axis]
+			})
+		}
+	case e.Type.Kind == script.Record:
+		l.withhold(name, "it is a record: read its fields, as "+name+".FIELD")
+		for _, field := range e.Type.Layout.Fields {
+			l.add(name+"."+field.Name, field.Load(e.Record), has)
+		}
+		for _, d := range e.Type.Layout.Derived {
+			l.add(name+"."+d.Name, d.Get(e.Record), has)
+		}
+	case e.Type.Kind == script.List:
+		l.withhold(name, "it is a list: let a rule keep what you need of it in variables")
+	default:
+		// The ID of a spawned platform has more digits than a float64.
+		l.withhold(name, "it is "+e.Type.String()+", and attributes are numbers: let a rule record it in a table, and read that")
+	}
+}
+
+func (l *attributeList) offer(name string, has func(*core) bool, get func(*script.Frame) float64) {
+	t := l.template
+	l.list = append(l.list, sim.Computed[core]{Name: name, Read: func(id sim.EntityID, state *core, now sim.Time) float64 {
+		x := math.NaN()
+		if has(state) {
+			t.look(id, state, now, func(p *Platform) { x = get(&p.frame) })
+		}
+		return x
+	}})
+}
+
+func (l *attributeList) withhold(name, reason string) {
+	l.list = append(l.list, sim.Computed[core]{Name: name, Withheld: reason})
+}

@@ -1,0 +1,75 @@
+package sim
+
+import (
+	"math"
+	"strings"
+	"unsafe"
+)
+
+// Computed is an attribute that is computed from the state of an entity and the time.
+type Computed[S any] struct {
+	Name string
+	// Read returns NaN if the entity has no value. It is called between events, from any goroutine,
+	// and must not change the state.
+	Read func(id EntityID, s *S, now Time) float64
+	// Withheld, in place of Read, tells those who ask for the name why it is no attribute, as in
+	// "it is a text: record it in a table".
+	Withheld string
+}
+
+type computed struct {
+	name, withheld string
+	read           func(id EntityID, state unsafe.Pointer, now Time) float64
+}
+
+// DefineAttributes gives a kind these attributes instead of the fields of its state and what it
+// publishes. It is for a state whose fields hold only what was so at its last event.
+func DefineAttributes[S any](k Kind[S], list ...Computed[S]) {
+	k.b.mustBeInSetup("DefineAttributes")
+	info := k.b.prog.Kinds[k.id]
+	info.Style.computed = make([]computed, len(list))
+	for i, a := range list {
+		c, read := computed{name: a.Name, withheld: a.Withheld}, a.Read
+		if a.Name == "" || (read == nil) == (a.Withheld == "") {
+			k.b.faultf("attribute %q of kind %s needs a name, and either Read or Withheld", a.Name, info.Name)
+		}
+		if read != nil {
+			c.read = func(id EntityID, state unsafe.Pointer, now Time) float64 { return read(id, (*S)(state), now) }
+		}
+		info.Style.computed[i] = c
+	}
+}
+
+// appendComputed appends the attributes of DefineAttributes.
+func (k *KindInfo) appendComputed(list []Attribute) []Attribute {
+	for _, c := range k.Style.computed {
+		if c.read != nil {
+			list = append(list, Attribute{c.name, false, func(unsafe.Pointer) float64 { return math.NaN() }})
+		}
+	}
+	return list
+}
+
+// Reader returns the function that reads an attribute of DefineAttributes, by its exact name, or
+// nil for any other. It is for engines.
+func (k *KindInfo) Reader(name string) func(id EntityID, state unsafe.Pointer, now Time) float64 {
+	for _, c := range k.Style.computed {
+		if c.name == name && c.read != nil {
+			return c.read
+		}
+	}
+	return nil
+}
+
+// Withheld returns the reasons of DefineAttributes, by names in lower case. It is for engines.
+func (k *KindInfo) Withheld() (reasons map[string]string) {
+	for _, c := range k.Style.computed {
+		if c.read == nil {
+			if reasons == nil {
+				reasons = map[string]string{}
+			}
+			reasons[strings.ToLower(c.name)] = c.withheld
+		}
+	}
+	return reasons
+}
