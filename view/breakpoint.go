@@ -212,6 +212,10 @@ type watcher struct {
 	breakpoints []*breakpoint
 	// held[i] is whether the condition of breakpoint i held before the current event.
 	held []bool
+	// tested is when each entity had its last event, if that was after the time from. An attribute
+	// may have changed since. It is nil if no condition is on an attribute.
+	tested map[sim.EntityID]sim.Time
+	from   sim.Time
 	// levels receives observations as soon as they are made, whereas the replay's recorder waits
 	// until all events of their time have run. It is nil if no condition is on a series.
 	levels *record.Recorder
@@ -223,6 +227,10 @@ type watcher struct {
 func newWatcher(r *replay, all []*breakpoint) (w *watcher, err error) {
 	w = &watcher{breakpoints: slices.DeleteFunc(slices.Clone(all), func(b *breakpoint) bool { return !b.watches() })}
 	w.held = make([]bool, len(w.breakpoints))
+	if slices.ContainsFunc(all, func(b *breakpoint) bool { return b.when != nil && b.when.attribute != nil }) {
+		w.tested = map[sim.EntityID]sim.Time{}
+		w.from, _ = r.Now()
+	}
 	if !slices.ContainsFunc(all, func(b *breakpoint) bool { return b.when != nil && b.when.attribute == nil }) {
 		return w, nil
 	}
@@ -236,18 +244,22 @@ func (b *breakpoint) concerns(e *node.Handled) bool {
 	return (b.Entity == 0 || b.Entity == e.Entity) && b.kinds&(1<<e.Kind) != 0 && (b.event < 0 || b.event == int(e.Message.Event()))
 }
 
-func (w *watcher) holds(c *condition, e *node.Handled) bool {
+func (w *watcher) holds(c *condition, e *node.Handled, t sim.Time) bool {
 	if c.attribute == nil {
 		return c.holds(w.levels.Level(c.series))
 	}
-	return c.attribute[e.Kind] != nil && c.holds(e.Read(c.attribute[e.Kind]))
+	return c.attribute[e.Kind] != nil && c.holds(e.ReadAt(c.attribute[e.Kind], t))
 }
 
 // Before implements node.Watcher. A condition on an attribute is false before its entity starts.
 func (w *watcher) Before(e *node.Handled) {
+	last := max(w.from, w.tested[e.Entity])
+	if w.tested != nil {
+		w.tested[e.Entity] = e.Message.Time
+	}
 	for i, b := range w.breakpoints {
 		if b.when != nil && b.concerns(e) {
-			w.held[i] = (b.when.attribute == nil || e.Message.Event() != sim.StartEvent) && w.holds(b.when, e)
+			w.held[i] = (b.when.attribute == nil || e.Message.Event() != sim.StartEvent) && w.holds(b.when, e, last)
 		}
 	}
 }
@@ -258,7 +270,7 @@ func (w *watcher) After(e *node.Handled) bool {
 		_ = w.levels.Observe(e.Observations) // the replay's own recorder reports any error
 	}
 	for i, b := range w.breakpoints {
-		if b.concerns(e) && (b.when == nil || !w.held[i] && w.holds(b.when, e)) {
+		if b.concerns(e) && (b.when == nil || !w.held[i] && w.holds(b.when, e, e.Message.Time)) {
 			w.hit, w.event = b.ID, e.Event()
 			return true
 		}

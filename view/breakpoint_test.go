@@ -24,3 +24,11 @@ func TestSpellingDecidesBetweenASeriesAndAnAttribute(t *testing.T) {
 		}
 	}
 }
+
+func TestAnAttributeThatChangesBetweenEventsIsNoticedAtTheNext(t *testing.T) {
+	script(t, walkers(nil), []expected{
+		{Command{Action: "break", Breakpoint: &Breakpoint{When: "x > 7", Entity: 1}}, "paused 0s+0 run 0s"},
+		{Command{Action: "continue"}, "paused 11s+1 stride of 1 hit 1 run 11s"},
+		{Command{Action: "continue"}, "ended 1m40s+0 run 1m40s"},
+	})
+}
