@@ -25,6 +25,8 @@ class Entities(Mapping[str, NDArray[np.float64]]):
         """A row for each entity, and a column for each attribute."""
         self._names = list(dict.fromkeys(attributes))
         self._columns = {name.lower(): i for i, name in enumerate(attributes)}
+        # Two variables of a platform may differ only in case.
+        self._columns |= {name: i for i, name in enumerate(attributes)}
         self._kinds, self._kind_names = np.frombuffer(data, "<u2", count, 8 * (count + size)), kinds
 
     @property
@@ -33,7 +35,8 @@ class Entities(Mapping[str, NDArray[np.float64]]):
         return np.take(np.array(self._kind_names, np.str_), self._kinds)
 
     def __getitem__(self, attribute: str) -> NDArray[np.float64]:
-        return self.array[:, self._columns[attribute.lower()]]
+        name = attribute if attribute in self._columns else attribute.lower()
+        return self.array[:, self._columns[name]]
 
     def __iter__(self) -> Iterator[str]:
         return iter(self._names)
