@@ -70,6 +70,8 @@ type Participant struct {
 	Bound sim.Time `json:"bound"`
 	// Next is the sequence number of its next input. A refused input uses up its number too.
 	Next uint64 `json:"next"`
+	// Open is what Next was when Bound last rose, or 0.
+	Open uint64 `json:"open,omitempty"`
 	// Gone says why it takes part no more, or is empty.
 	Gone string `json:"gone,omitempty"`
 }
@@ -178,6 +180,9 @@ func (s *State) Apply(c Change) (*State, error) {
 	next.Participants = slices.Clone(s.Participants)
 	p := next.Find(c.Participant)
 	p.Next, p.Bound, p.Gone = max(p.Next, c.Next), max(p.Bound, c.Bound), c.Gone
+	if p.Bound > was.Bound {
+		p.Open = p.Next
+	}
 	if next.add(inputs); len(inputs) > 0 && next.Size > MaxJournal {
 		return s, fmt.Errorf("the journal is full: it holds at most %d MiB of inputs", MaxJournal>>20)
 	}
