@@ -30,6 +30,9 @@ type Client struct {
 	tables []RowsFrom
 	// refused holds the refusals that no Step has reported yet.
 	refused []Refused
+	// again is the Request.Again for the next inputs, or 0 if they are not compared.
+	again    uint64
+	diverged bool
 }
 
 // Step is what has happened since the last one.
@@ -39,6 +42,8 @@ type Step struct {
 	Rows map[string]*record.Rows
 	// Read answers the question of the call, if there was one.
 	Read *node.Readings
+	// Diverged is set if an input after Redo was not the repeat that the journal led to expect.
+	Diverged bool
 }
 
 // Refused is an input that has no effect.
@@ -60,6 +65,11 @@ func Join(ctx context.Context, run Run, name string) (*Client, error) {
 	c.Description, c.next = r.Description, r.Next
 	return c, nil
 }
+
+// Redo prepares a client that has just joined for doing a step again that a crash may have cut
+// short. Inputs that repeat, in order, those sent since time last passed are passed over. The first
+// that differs and all later ones take effect as well as the earlier ones, and a Step says so.
+func (c *Client) Redo() { c.again = 1 }
 
 // Now returns the earliest time for which the participant can send, or the end of the run.
 func (c *Client) Now() sim.Time {
@@ -120,8 +130,8 @@ func (c *Client) AdvanceTo(ctx context.Context, t sim.Time, read *node.ReadQuest
 				"advance in shorter steps, and subscribe again from row %d", t.From, rows.First-1, t.Table, record.RecentRows, rows.First)
 		}
 	}
-	step := &Step{Refused: c.refused, Read: r.Read, Rows: map[string]*record.Rows{}}
-	c.refused = nil
+	step := &Step{Refused: c.refused, Read: r.Read, Rows: map[string]*record.Rows{}, Diverged: c.diverged}
+	c.refused, c.diverged = nil, false
 	for i, rows := range r.Rows {
 		step.Rows[c.tables[i].Table], c.tables[i].From = rows, rows.First+int64(len(rows.Times))
 	}
@@ -147,6 +157,12 @@ func (c *Client) Abandon(ctx context.Context) error {
 
 // send makes a request after, or with, the queued inputs.
 func (c *Client) send(ctx context.Context, last Request) (*Reply, error) {
+	if err := c.dropRepeats(ctx); err != nil {
+		return nil, err
+	}
+	if last.Until > c.last.Bound {
+		c.again = 0
+	}
 	for {
 		q, n := Request{}, c.batch()
 		final := n == len(c.unsent)
@@ -158,13 +174,35 @@ func (c *Client) send(ctx context.Context, last Request) (*Reply, error) {
 		if err != nil {
 			return nil, err
 		}
-		for _, x := range r.Refused {
-			if i := x.Sequence - c.next; i < uint64(n) {
-				c.refused = append(c.refused, Refused{c.unsent[i], x.Reason})
-			}
-		}
+		c.noteRefused(r, n)
 		if c.unsent, c.next = c.unsent[n:], c.next+uint64(n); final {
 			return r, nil
+		}
+	}
+}
+
+// dropRepeats takes those inputs off the queue that Redo passes over.
+func (c *Client) dropRepeats(ctx context.Context) error {
+	for c.again != 0 && len(c.unsent) > 0 {
+		n := c.batch()
+		r, err := c.exchange(ctx, Request{Sequence: c.next, Inputs: c.unsent[:n], Again: c.again})
+		if err != nil {
+			return err
+		}
+		compared := min(max(r.Compared, 0), n)
+		c.noteRefused(r, compared)
+		if c.unsent, c.again = c.unsent[compared:], r.Again; compared < n && r.Again != 0 {
+			c.again, c.diverged = 0, true
+		}
+	}
+	return nil
+}
+
+// noteRefused keeps a reply's refusals of the first n queued inputs.
+func (c *Client) noteRefused(r *Reply, n int) {
+	for _, x := range r.Refused {
+		if i := x.Sequence - c.next; i < uint64(n) {
+			c.refused = append(c.refused, Refused{c.unsent[i], x.Reason})
 		}
 	}
 }

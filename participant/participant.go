@@ -48,6 +48,9 @@ type Request struct {
 	// Inputs are numbered from Sequence on. Those below Reply.Next are repeats.
 	Sequence uint64  `json:"sequence,omitempty"`
 	Inputs   []Input `json:"inputs,omitempty"`
+	// Again, unless 0, keeps Inputs from taking effect. They are compared, in order, with those that
+	// the participant has sent since it last let time pass, from this number on.
+	Again uint64 `json:"again,omitempty"`
 	// Until promises that no more inputs will come for earlier times, which lets the run go there.
 	Until sim.Time `json:"until_ns,omitempty"`
 	// Wait delays the reply until the run has come as far as the participant lets it, but at most
@@ -79,6 +82,10 @@ type Reply struct {
 	// input.
 	Bound sim.Time `json:"bound_ns"`
 	Next  uint64   `json:"next"`
+	// Compared counts the first inputs of a request with Again that are repeats or refused. Again is
+	// the number of the first input of the journal that none has repeated, or 0 if none is left.
+	Compared int    `json:"compared,omitempty"`
+	Again    uint64 `json:"again,omitempty"`
 	// Waiting names the participants that hold the run at Now.
 	Waiting []string `json:"waiting,omitempty"`
 	// Refused lists the inputs of the request that have no effect. All others are in the journal.

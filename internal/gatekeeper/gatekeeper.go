@@ -83,6 +83,12 @@ func (k *Keeper) Exchange(ctx context.Context, q participant.Request) (*particip
 	if q.Describe {
 		r.Description = k.describe()
 	}
+	if q.Again != 0 {
+		if err := k.compare(ctx, &q, r); err != nil {
+			return nil, err
+		}
+		q.Inputs = nil
+	}
 	if err := k.accept(ctx, c, &q, r); err != nil {
 		return nil, err
 	}

@@ -184,7 +184,7 @@ func (s *server) open(c *call) (run, []string, error) {
 	if c.Session != nil {
 		return s.startSession(c)
 	}
-	loaded, source, err := scenario.LoadVariant(s.Locate(c.Scenario), scenario.Options{Models: s.Models, Seed: c.seedText(), End: c.End, Set: c.Set})
+	loaded, source, err := s.load(c)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -193,6 +193,10 @@ func (s *server) open(c *call) (run, []string, error) {
 	}
 	m := &memory{server: s, source: source}
 	return m, loaded.Warnings, m.start(loaded.Program)
+}
+
+func (s *server) load(c *call) (*scenario.Scenario, *scenario.Variant, error) {
+	return scenario.LoadVariant(s.Locate(c.Scenario), scenario.Options{Models: s.Models, Seed: c.seedText(), End: c.End, Set: c.Set})
 }
 
 func (s *server) fork(c *call) (run, error) {
@@ -226,7 +230,7 @@ func (s *server) callRun(r run, c *call, a *answer) (err error) {
 			a.Value = read(r, c, a) == nil
 		}
 	case "send":
-		return send(r, c)
+		return send(r, c, a)
 	case "read":
 		return read(r, c, a)
 	case "subscribe":
@@ -298,18 +302,25 @@ func advance(r run, c *call) error {
 	return r.advance(t)
 }
 
-func send(r run, c *call) error {
+func send(r run, c *call, a *answer) error {
 	inputs := make([]participant.Input, len(c.Entities))
 	for i, entity := range c.Entities {
 		inputs[i] = participant.Input{Time: (*sim.Time)(c.To), Entity: entity, Name: c.Input, Values: make(map[string]any, len(c.Values))}
 		for name, values := range c.Values {
 			if len(values) != 1 && len(values) != len(inputs) {
-				return usage.Errorf("field %.70s has %d values for %d entities: give one, or one for each", name, len(values), len(inputs))
+				return refusal{fmt.Sprintf("input %.70s: field %.70s has %d values, but the entities number %d: give one value, or one for each",
+					c.Input, name, len(values), len(inputs))}
 			}
 			inputs[i].Values[name] = values[i%len(values)]
 		}
 	}
-	return r.send(inputs)
+	err := r.send(inputs)
+	if j, ok := r.(*joined); ok {
+		if a.Warnings, j.warnings = j.warnings, nil; err != nil && a.Warnings != nil {
+			j.server.Notify("warning: " + a.Warnings[0]) // an error has no place for it
+		}
+	}
+	return err
 }
 
 // maxAttributes bounds those of one read.

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 	"sync/atomic"
 
 	"github.com/simnode/simnode/node"
@@ -33,13 +34,17 @@ type joined struct {
 	reached       sim.Time
 	subscriptions []*subscription
 	summary       *summary.Summary
+	// warnings are those that the client has not been given.
+	warnings []string
 }
 
 // startSession starts a run in this process, or on nodes of this machine, and joins it.
-func (s *server) startSession(c *call) (*joined, []string, error) {
+func (s *server) startSession(c *call) (run, []string, error) {
 	o, warnings := c.Session, make(chan []string, 1)
+	// Some of a session's messages name the program, as the server's Notify does for all.
+	notify := func(message string) { s.Notify(strings.TrimPrefix(message, s.Program+": ")) }
 	options := session.Options{
-		Models: s.Models, Program: s.Program, Notify: s.Notify, Warn: func(w []string) { warnings <- w },
+		Models: s.Models, Program: s.Program, Notify: notify, Warn: func(w []string) { warnings <- w },
 		File: s.Locate(c.Scenario), End: c.End, Set: c.Set, Seed: c.seedText(), Participants: []participant.Terms{{Name: ownName}},
 		Regions: o.Regions, Workers: o.Workers, Nodes: o.Nodes, Out: o.Out, Data: o.Data, Resume: o.Resume, Pace: o.Pace, Record: o.Record,
 	}
@@ -59,7 +64,14 @@ func (s *server) startSession(c *call) (*joined, []string, error) {
 		}
 	}}
 	if err := j.join(); err != nil {
-		if _, cause := run.Wait(s.ctx); cause != nil && !errors.Is(cause, session.ErrNotStarted) {
+		switch result, cause := run.Wait(s.ctx); {
+		case cause == nil && o.Resume && !result.Interrupted:
+			loaded, _, err := s.load(c)
+			if err != nil {
+				return nil, nil, err
+			}
+			return finished{participant.Describe(loaded.Program), result}, nil, nil
+		case cause != nil && !errors.Is(cause, session.ErrNotStarted):
 			err = cause
 		}
 		return nil, nil, err
@@ -89,8 +101,16 @@ func (j *joined) join() (err error) {
 		release()
 		return err
 	}
+	j.client.Redo()
 	run := j.client.Run
 	j.client.Run, j.goal = watched{j, run}, j.client.Now()
+	// A resumed run starts at a checkpoint, and may end before it is back where the client was.
+	if j.goal > 0 {
+		if _, err := j.arrive(nil); err != nil {
+			release()
+			return err
+		}
+	}
 	ctx, closed := context.WithCancel(s.life)
 	done := make(chan struct{})
 	j.release = func() {
@@ -155,6 +175,10 @@ func (j *joined) arrive(q *node.ReadQuestion) (*participant.Step, error) {
 	if err != nil {
 		return nil, err
 	}
+	if step.Diverged {
+		j.warnings = append(j.warnings, "the inputs at "+j.goal.String()+" differ from those that "+j.name+
+			" had sent there before it joined again: the earlier ones stay in effect, and these are added")
+	}
 	j.subscriptions = withoutClosed(j.subscriptions)
 	for _, s := range j.subscriptions {
 		if r, more := &s.rows, step.Rows[s.table]; more != nil {
@@ -173,7 +197,7 @@ func (j *joined) arrive(q *node.ReadQuestion) (*participant.Step, error) {
 
 func (j *joined) send(inputs []participant.Input) error {
 	if j.client.Over() {
-		return refusal{"the run has ended at " + j.client.Now().String() + ", and takes no more inputs"}
+		return endedAt(j.client.Now())
 	}
 	if j.client.Now() < j.goal { // after an interrupt
 		if _, err := j.arrive(nil); err != nil {
@@ -248,7 +272,7 @@ func (j *joined) outcome() (*outcome, error) {
 	if err := j.finish(); err != nil {
 		return nil, err
 	}
-	return &outcome{Seed: j.summary.Seed, Events: j.summary.Events, Digest: j.summary.Digest}, nil
+	return outcomeOf(j.summary), nil
 }
 
 func (j *joined) results() ([]byte, error) {

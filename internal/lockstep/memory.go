@@ -244,7 +244,7 @@ func (m *memory) outcome() (*outcome, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &outcome{Seed: m.seed, Events: m.stepper.Events(), Digest: fmt.Sprintf("%016x", digest)}, nil
+	return &outcome{Seed: m.seed, Events: m.stepper.Events(), Dropped: m.stepper.Outcome().Dropped, Digest: fmt.Sprintf("%016x", digest)}, nil
 }
 
 // results returns the model's results for a run that ends now. The run can go on.

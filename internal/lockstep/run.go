@@ -32,9 +32,10 @@ type run interface {
 
 // outcome identifies what has happened in a run.
 type outcome struct {
-	Seed   uint64 `json:"seed"`
-	Events uint64 `json:"events"`
-	Digest string `json:"digest"`
+	Seed    uint64 `json:"seed"`
+	Events  uint64 `json:"events"`
+	Dropped uint64 `json:"dropped"`
+	Digest  string `json:"digest"`
 }
 
 // subscription holds the rows of a table that the client has not confirmed. They are numbered from
