@@ -20,6 +20,14 @@ def balance(observation):
     return int(observation[2] + observation[3] > 0)
 
 
+def fall(env):
+    """Pushes the cart to the right until its episode is terminated, and returns the steps."""
+    steps = [env.step(1)]
+    while not steps[-1][2]:
+        steps.append(env.step(1))
+    return steps
+
+
 def test_check_env_passes():
     env = gymnasium.make("simnode/Scenario-v0", scenario="cartpole")
     with warnings.catch_warnings():
@@ -62,11 +70,31 @@ def test_a_snapshot_takes_an_episode_back():
     env.reset(seed=1)
     env.step(1)
     snapshot = env.simulation.snapshot()
-    first = [env.step(1) for _ in range(15)]
-    assert first[-1][2]
+    first = fall(env)
+    env.simulation.restore(snapshot)
+    assert data_equivalence(fall(env), first, exact=True)
     env.reset()
     env.simulation.restore(snapshot)
-    assert data_equivalence([env.step(1) for _ in range(15)], first, exact=True)
+    assert data_equivalence(fall(env), first, exact=True)
+
+
+def test_a_step_after_the_end_asks_for_a_reset():
+    env = Env("cartpole")
+    for _ in range(2):
+        env.reset(seed=1)
+        fall(env)
+        with pytest.raises(simnode.UsageError, match="call reset"):
+            env.step(1)
+
+
+def test_a_terminated_episode_is_repeated_up_to_its_time():
+    env = Env("cartpole", params={"carts": 2}, agent="cart-1")
+    env.reset(seed=4)
+    fall(env)
+    episode = env.simulation
+    episode.save_inputs("inputs.csv")
+    again = {"seed": episode.seed, "params": {"carts": 2}, "inputs": "inputs.csv"}
+    assert simnode.run("cartpole", **again, end=f"{episode.now_ns}ns").digest == episode.digest
 
 
 @pytest.mark.parametrize("mode", AutoresetMode)
@@ -120,7 +148,7 @@ def test_the_agent_must_be_clear():
         ("queue-mm1", {}, "has no agents"),
         ("cartpole", {"params": {"carts": 2}}, "cart-1, cart-2"),
         ("cartpole", {"agent": "kart"}, "unknown agent"),
-        ("cartpole", {"regions": 1}, "needs a run in memory"),
+        ("cartpole", {"regions": 1}, "takes no regions="),
     ]:
         with pytest.raises(simnode.UsageError, match=message):
             Env(scenario, **options)
@@ -129,6 +157,8 @@ def test_the_agent_must_be_clear():
 def test_several_agents_end_one_by_one():
     env = ParallelEnv("cartpole", params={"carts": 2}, end=1)
     observations, _ = env.reset(seed=1)
+    with pytest.raises(simnode.InputError, match=r"a dict .*cart-1, cart-2.* not a list"):
+        env.step([1, 1])
     ends = []
     while env.agents:
         actions = {a: balance(observations[a]) if a == "cart-2" else 1 for a in env.agents}

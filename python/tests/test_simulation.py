@@ -92,12 +92,13 @@ def test_a_bad_input_is_refused_by_name_and_the_run_goes_on(layout):
             ("cart", "push", {"right": float("nan")}, "right"),
             ("cart", "push", {"right": object()}, "wrong type"),
             ("cart", "push", {"right": "x" * 10**6}, "right|too large"),
+            ([1, 1], "push", {"right": np.ones((2, 1))}, r"right: .* shape \(2, 1\)"),
             ("cart", "push", {"rigth": True}, "unknown field"),
             ("cart", "push", {}, "missing"),
         ]:
             with pytest.raises(InputError, match=message):
                 sim.send(entity, name, **fields)
-        with pytest.raises(UsageError, match="2 values for 1 entities"):
+        with pytest.raises(InputError, match="right has 2 values"):
             sim.send(["cart"], "push", right=[True, False])
         with pytest.raises(InputError) as some:
             sim.send([7, 1, 8], "push", right=True)

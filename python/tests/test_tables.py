@@ -7,7 +7,7 @@ import pandas as pd
 import pytest
 
 import simnode
-from simnode import _tables
+from simnode import _inputs, _tables
 
 
 def column(cells):
@@ -58,13 +58,13 @@ def test_inputs_become_a_csv_table():
         }
     )
     for table in frame, frame.set_index("time"):
-        _tables.write_inputs(table, Path("i.csv"))
+        _inputs.write_inputs(table, Path("i.csv"))
         assert Path("i.csv").read_text().splitlines() == [
-            "time,entity,input,text,count,open,wait",
-            '1500 ms,9223372036854775809,say,"a, ""b""",,true,60 s',
-            "2000000001 ns,2,set,,3,false,",
+            "time,entity,input,text,count,open,wait,participant,sequence",
+            '1500 ms,9223372036854775809,say,"a, ""b""",,true,60 s,,',
+            "2000000001 ns,2,set,,3,false,,,",
         ]
-    _tables.write_inputs({"time": np.array([0.25]), "entity": [1]}, Path("i.csv"))
-    assert Path("i.csv").read_text() == "time,entity\n250 ms,1\n"
+    _inputs.write_inputs({"time": np.array([0.25]), "entity": [1]}, Path("i.csv"))
+    assert Path("i.csv").read_text() == "time,entity,participant,sequence\n250 ms,1,,\n"
     with pytest.raises(simnode.UsageError, match="differ in length"):
-        _tables.write_inputs({"time": [1], "entity": []}, Path("i.csv"))
+        _inputs.write_inputs({"time": [1], "entity": []}, Path("i.csv"))

@@ -16,9 +16,11 @@ from subprocess import PIPE
 from typing import Any
 
 from ._errors import RunError, SimnodeWarning, UsageError, exit_error
+from ._inputs import InputsFile, write_inputs
 from ._program import Child, StrPath, find_program
 from ._progress import Display, Progress
 from ._scenario import Scenario, ScenarioFile, scenario_file
+from ._tables import Table
 from ._values import scalar_text
 
 _log = logging.getLogger("simnode")
@@ -47,6 +49,18 @@ def local_path(argument: str, path: StrPath) -> Path:
     return Path(os.path.abspath(os.path.expanduser(text)))
 
 
+def inputs_file(
+    inputs: StrPath | Table | None, directory: Path
+) -> tuple[Path | None, InputsFile | None]:
+    """Return the path of the argument `inputs`, and its file if that had to be written."""
+    if inputs is None:
+        return None, None
+    if isinstance(inputs, str | os.PathLike):
+        return local_path("inputs", inputs), None
+    written = write_inputs(inputs, directory / "inputs.csv")
+    return written.path, written
+
+
 def execute(
     program: StrPath | None,
     verb: str,
@@ -54,13 +68,14 @@ def execute(
     own_flags: Iterable[str],
     user_flags: Sequence[str],
     display: Display,
+    inputs: InputsFile | None = None,
 ) -> dict[str, Any]:
     """Run `program verb scenario`, issue its warnings and return its summary."""
     if isinstance(user_flags, str):
         raise UsageError(f"flags= takes a list, such as {user_flags.split()!r}")
     path = find_program(program)
     # Standard output goes to a file, so that only one pipe needs a reader.
-    with scenario_file(scenario) as file, tempfile.TemporaryFile() as stdout:
+    with scenario_file(scenario, inputs) as file, tempfile.TemporaryFile() as stdout:
         command = [path, verb, *user_flags, *own_flags, "--progress-json", "--output=json"]
         command += ["--", file.argument]
         if any("\0" in word for word in command):

@@ -10,11 +10,11 @@ from pathlib import Path
 from typing import Any, Literal
 
 from . import _html
-from ._command import execute, flags_of, local_path
+from ._command import execute, flags_of, inputs_file, local_path
 from ._program import StrPath
 from ._progress import Progress, ProgressOption, display_for
 from ._scenario import Scenario
-from ._tables import Scratch, Table, Tables, write_inputs
+from ._tables import Scratch, Table, Tables
 from ._values import Duration, duration_text, set_texts
 
 
@@ -107,11 +107,12 @@ def run(
         data = None if data is None else local_path("data", data)
         # A resumed run continues the files of the earlier one, so those must not be temporary.
         out = (data or scratch.path) / "results" if out is None else local_path("out", out)
+        table, written = inputs_file(inputs, scratch.path)
         own = flags_of(
             seed=seed,
             end=None if end is None else duration_text(end),
             set=set_texts(params, set),
-            inputs=_inputs_file(inputs, scratch.path),
+            inputs=table,
             regions=regions,
             workers=workers,
             nodes=nodes,
@@ -120,7 +121,7 @@ def run(
             resume=True if resume else None,
             record=record,
         )
-        summary = execute(program, "run", scenario, own, flags, display)
+        summary = execute(program, "run", scenario, own, flags, display, written)
     except BaseException:
         scratch.remove()  # A notebook keeps the traceback, and with it this frame.
         raise
@@ -140,15 +141,6 @@ def run(
         out=out,
         tables=Tables(_table_files(out, summary["outputs"] or []), scratch),
     )
-
-
-def _inputs_file(inputs: StrPath | Table | None, directory: Path) -> Path | None:
-    if inputs is None:
-        return None
-    if isinstance(inputs, str | os.PathLike):
-        return local_path("inputs", inputs)
-    write_inputs(inputs, directory / "inputs.csv")
-    return directory / "inputs.csv"
 
 
 def _table_files(out: Path, outputs: Sequence[str]) -> dict[str, Path]:

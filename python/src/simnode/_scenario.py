@@ -11,6 +11,7 @@ from dataclasses import dataclass
 from typing import TypeAlias
 
 from ._errors import UsageError
+from ._inputs import InputsFile
 from ._values import yaml_text
 
 Scenario: TypeAlias = "str | os.PathLike[str] | Mapping[str, object]"
@@ -21,20 +22,23 @@ class ScenarioFile:
     """A scenario as the program takes it."""
 
     argument: str
+    inputs: InputsFile | None
     temporary: bool = False
 
     def tidy(self, message: str) -> str:
         """Return a message of the program without places in a file that the user never saw."""
+        if self.inputs:
+            message = self.inputs.tidy(message)
         if not self.temporary:
             return message
         return re.sub(re.escape(self.argument) + r"(:\d+:\d+)?", "scenario", message)
 
 
 @contextlib.contextmanager
-def scenario_file(scenario: Scenario) -> Iterator[ScenarioFile]:
+def scenario_file(scenario: Scenario, inputs: InputsFile | None = None) -> Iterator[ScenarioFile]:
     """Yield the scenario's name for the command line. A dict is a file until the block ends."""
     if isinstance(scenario, str | os.PathLike):
-        yield ScenarioFile(os.path.expanduser(scenario))
+        yield ScenarioFile(os.path.expanduser(scenario), inputs)
         return
     if not isinstance(scenario, Mapping):
         kind = type(scenario).__name__
@@ -50,7 +54,7 @@ def scenario_file(scenario: Scenario) -> Iterator[ScenarioFile]:
     try:
         with open(descriptor, "w", encoding="utf-8") as file:
             file.write(text + "\n")
-        yield ScenarioFile(argument, temporary=True)
+        yield ScenarioFile(argument, inputs, temporary=True)
     finally:
         with contextlib.suppress(FileNotFoundError):
             os.remove(path)

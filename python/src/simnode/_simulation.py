@@ -16,11 +16,10 @@ from typing import Any, Literal
 import numpy as np
 
 from ._arrays import Entities, Subscription
-from ._command import local_path
+from ._command import inputs_file, local_path
 from ._connection import Connection, Handle, connect
 from ._errors import InputError, SimnodeError, SimnodeWarning, UsageError
 from ._program import StrPath
-from ._run import _inputs_file
 from ._scenario import Scenario, scenario_file
 from ._tables import Scratch, Table
 from ._values import Duration, duration_text, nanoseconds, scalar_text, set_texts
@@ -68,6 +67,7 @@ class Simulation:
     out: Path | None = None
     """The output directory of a run that is not in memory."""
     _handle: Handle | None
+    _restores = 0
 
     def __init__(
         self,
@@ -105,15 +105,16 @@ class Simulation:
         session = {name: value for name, value in options.items() if value is not None}
         overrides = set_texts(params, set)
         scratch = Scratch() if session or inputs is not None else None
-        if scratch and inputs is not None:
-            overrides += set_texts(set={"inputs": _inputs_file(inputs, scratch.path)})
+        table, written = inputs_file(inputs, scratch.path) if scratch else (None, None)
+        if table:
+            overrides += set_texts(set={"inputs": table})
         # A participant waits for its run, which would hold up all others in its process.
         self._begin(connect(program, shared and not session, timeout), scratch)
         if scratch and session:
             self._in_memory = False
             default = Path(str(session.get("data", scratch.path)), "results")
             self.out = Path(str(session.setdefault("out", str(default))))
-        with scenario_file(scenario) as file:
+        with scenario_file(scenario, written) as file:
             try:
                 answer, _ = self._call(
                     "open",
@@ -235,13 +236,26 @@ class Simulation:
         Raises:
             InputError: with the reason for each input that is refused. The others take effect.
         """
+        given = {**(values or {}), **fields}
         try:
-            columns = {name: _column(each) for name, each in {**(values or {}), **fields}.items()}
-            entities = [str(each) for each in _column(entity)]
-            time = None if at is None else _time(at)
-        except UsageError as error:
-            raise InputError(f"input {input}: wrong type: {error}") from None
-        self._call("send", input=input, entities=entities, values=columns, to=time)
+            answer, _ = self._call("send", input=input, **_send_arguments(input, entity, given, at))
+        except InputError:
+            self._refuse_groups(input, given)
+            raise
+        for text in answer.get("warnings", ()):
+            warnings.warn(text, SimnodeWarning, stacklevel=2)
+
+    def _refuse_groups(self, input: str, given: Iterable[str]) -> None:
+        """Explain a value for a group of fields, such as a position."""
+        inputs = (each for each in self.description["inputs"] if each["name"] == input)
+        known = [field["name"] for each in inputs for field in each["fields"] or ()]
+        for name in given:
+            if name not in known and (parts := [k for k in known if k.startswith(f"{name}.")]):
+                example = ", ".join(f'"{part}": ...' for part in parts)
+                raise InputError(
+                    f"input {input}: {name} has several fields: "
+                    f"give them in a dict as the third argument, {{{example}}}"
+                ) from None
 
     def entities(
         self, kind: str | Sequence[str] | None = None, attributes: str | Sequence[str] | None = None
@@ -283,6 +297,7 @@ class Simulation:
         if self._in_memory and snapshot._handle.connection is not self._live().connection:
             raise UsageError("the snapshot is of another simulation: use its fork()")
         self._call("restore", **{"from": snapshot._handle.number})
+        self._restores += 1
 
     def fork(self, seed: int | None = None) -> Simulation:
         """Return a simulation that continues from here: exactly, or with other random numbers."""
@@ -297,6 +312,11 @@ class Simulation:
     def events(self) -> int:
         """The number of events so far."""
         return int(self._call("outcome")[0]["value"]["events"])
+
+    @property
+    def dropped(self) -> int:
+        """The number of events and inputs so far whose receiver was gone."""
+        return int(self._call("outcome")[0]["value"]["dropped"])
 
     @property
     def seed(self) -> int:
@@ -413,13 +433,29 @@ def _time(value: Duration) -> int | str:
     return value if isinstance(value, str) else nanoseconds(value)
 
 
+def _send_arguments(
+    input: str, entity: object, fields: Mapping[str, object], at: Duration | None
+) -> dict[str, object]:
+    name, columns = "entity", {}
+    try:
+        entities = [str(each) for each in _column(entity)]
+        for name, each in fields.items():
+            columns[name] = _column(each)
+        name = "at"
+        return {"entities": entities, "values": columns, "to": None if at is None else _time(at)}
+    except UsageError as error:
+        raise InputError(f"input {input}: {name}: wrong type: {error}") from None
+
+
 def _column(given: object) -> list[object]:
     """Return one value or several as those of JSON."""
     if isinstance(given, str | bytes | Mapping) or not isinstance(given, Iterable):
         return [_value(given)]
     if isinstance(given, np.ndarray):
         array = np.atleast_1d(given)
-        if array.ndim == 1 and array.dtype.kind in "biuf" and np.isfinite(array).all():
+        if array.ndim > 1:
+            raise UsageError(f"the array has the shape {array.shape}: give one of one dimension")
+        if array.dtype.kind in "biuf" and np.isfinite(array).all():
             return list(array.tolist())
         given = array
     return [_value(each) for each in given]

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from . import _html
-from ._command import execute, flags_of, local_path
+from ._command import execute, flags_of, inputs_file, local_path
 from ._errors import UsageError
 from ._program import StrPath
 from ._progress import Progress, ProgressOption, display_for
@@ -78,6 +78,7 @@ def sweep(
     end: Duration | datetime.date | None = None,
     params: Mapping[str, object] | None = None,
     set: Mapping[str, object] | None = None,
+    inputs: StrPath | Table | None = None,
     regions: int | None = None,
     workers: int | None = None,
     out: StrPath | None = None,
@@ -88,8 +89,8 @@ def sweep(
     """Run a scenario many times and estimate its outputs, as `simnode sweep` does.
 
     Args:
-        vary: values by parameter name, or by path such as "end" or "space.size". Each is a list,
-            range or array, or a dict such as {"from": 0.1, "to": 10, "count": 5, "scale": "log"}.
+        vary: values by parameter name, or by path such as "end", "inputs" or "space.size". Each
+            is a list, range or array, or a dict such as {"from": 1, "to": 4, "step": 1}.
         replications: the number of runs at each point; by default the scenario's, or 30.
         from_: a run directory, or "DIR@N", from whose checkpoint every run starts.
         set: also reaches the sweep section, such as {"sweep.common": True}.
@@ -104,19 +105,21 @@ def sweep(
     try:
         out = scratch.path / "results" if out is None else local_path("out", out)
         runs = scratch.path / "runs.csv"
+        table, written = inputs_file(inputs, scratch.path)
         own = flags_of(
             vary=_vary_texts({} if vary is None else vary),
             replications=replications,
             seed=seed,
             end=None if end is None else duration_text(end),
             set=set_texts(params, set),
+            inputs=table,
             regions=regions,
             workers=workers,
             out=out,
             runs_csv=runs,
             **{"from": None if from_ is None else os.fspath(from_)},
         )
-        summary = execute(program, "sweep", scenario, own, flags, display)
+        summary = execute(program, "sweep", scenario, own, flags, display, written)
     except BaseException:
         scratch.remove()  # A notebook keeps the traceback, and with it this frame.
         raise
@@ -146,7 +149,8 @@ def _vary_texts(vary: Mapping[str, object]) -> list[str]:
         # The order of a set of texts differs between processes, and the seeds follow the order.
         if isinstance(values, str | bytes | set | frozenset) or not isinstance(values, Iterable):
             raise UsageError(f"vary=: {key} needs a list of values or a dict, not {values!r}")
-        path = key if key == "end" or key.startswith(("params.", "space.")) else f"params.{key}"
+        whole = key in ("end", "inputs") or key.startswith(("params.", "space."))
+        path = key if whole else f"params.{key}"
         if not isinstance(values, Mapping):
             values = [duration_text(each) if key == "end" else each for each in values]
         texts.append(f"{path}={yaml_text(values)}")

@@ -1,4 +1,4 @@
-"""Reads the tables that the program writes, and writes the table of inputs."""
+"""Reads the tables that the program writes."""
 
 from __future__ import annotations
 
@@ -17,8 +17,7 @@ from typing import Any, TypeAlias
 import numpy as np
 from numpy.typing import NDArray
 
-from ._errors import SimnodeError, UsageError
-from ._values import duration_text, scalar_text
+from ._errors import SimnodeError
 
 Arrays: TypeAlias = "dict[str, NDArray[Any]]"
 Table: TypeAlias = Any
@@ -40,6 +39,7 @@ _FLOATS = {"series": _STATISTICS, "series.labels": _STATISTICS, "points": _STATI
 _INTEGER = re.compile(r"0|-?[1-9][0-9]{0,19}")
 _FLOAT = re.compile(r"|-?(0|[1-9][0-9]{0,19})(\.[0-9]+)?(e[-+][0-9]{2,3})?|[-+]Inf|NaN")
 _SIGNED = re.compile(r"[-+]([0-9]+\.?[0-9]*|\.[0-9]+)([eE][-+]?[0-9]+)?")
+_CELL = re.compile(r'("[^"]*(?:""[^"]*)*"|[^,"\n]*)[,\n]')
 # Larger chunks are slower, because they keep the garbage collector busy.
 _ROWS_AT_ONCE = 2000
 
@@ -67,8 +67,17 @@ class Tables(Mapping[str, Table]):
         self._arrays: dict[str, Arrays] = {}
         self._frames: dict[str, Table] = {}
 
+    def _key(self, name: str) -> str:
+        """Return the name of a table's file, such as patrol-mind for patrol.mind."""
+        if name in self._files or not isinstance(name, str):
+            return name
+        stem = re.sub(r"[^A-Za-z0-9_-]", "-", name)
+        # Tables that would have the same file are numbered, and then the name does not tell which.
+        return stem if stem in self._files and f"{stem}-2" not in self._files else name
+
     def arrays(self, name: str) -> Arrays:
         """Return a table as a dict of NumPy arrays, also if pandas is installed."""
+        name = self._key(name)
         if name not in self._files:
             have = ", ".join(self._files) or "none; record='statistical' writes them"
             raise KeyError(f"there is no table {name!r}; the tables are: {have}")
@@ -82,6 +91,7 @@ class Tables(Mapping[str, Table]):
         return self._arrays[name]
 
     def __getitem__(self, name: str) -> Table:
+        name = self._key(name)
         if name not in self._frames:
             arrays = self.arrays(name)
             try:
@@ -92,7 +102,7 @@ class Tables(Mapping[str, Table]):
         return self._frames[name]
 
     def __contains__(self, name: object) -> bool:
-        return name in self._files
+        return isinstance(name, str) and self._key(name) in self._files
 
     def __iter__(self) -> Iterator[str]:
         return iter(self._files)
@@ -126,7 +136,7 @@ def _parquet(path: Path) -> Arrays:
 
 
 def _read_csv(table: str, path: Path) -> Arrays:
-    texts = set(_TEXTS.get(table, "").split())
+    texts = {*_TEXTS.get(table, "").split(), *_begin_with_empty_text(path)}
     floats = {"time_s", *_FLOATS.get(table, "").split()}
     while True:
         chunks = _read_chunks(path, texts)
@@ -142,6 +152,15 @@ def _read_csv(table: str, path: Path) -> Arrays:
         column = np.concatenate(parts) if parts else np.empty(0, object if name in texts else float)
         arrays[name] = column.astype(float) if name in floats and column.dtype != object else column
     return arrays
+
+
+def _begin_with_empty_text(path: Path) -> list[str]:
+    """Return the columns whose first cell is "". The csv module takes that for a missing number."""
+    with open(path, encoding="utf-8", errors="replace", newline="") as file:
+        names, row = next(csv.reader(file)), file.readline()
+        while row.count('"') % 2 and (more := file.readline()):
+            row += more
+    return [name for name, cell in zip(names, _CELL.findall(row), strict=False) if cell == '""']
 
 
 def _read_chunks(path: Path, texts: set[str]) -> dict[str, list[NDArray[Any]]]:
@@ -184,39 +203,3 @@ def _restore(cell: str) -> str:
     if cell[:1] == "'" and len(rest) > 1 and rest[0] in "=@+-" and not _SIGNED.fullmatch(rest):
         return cell[1:]
     return cell
-
-
-def write_inputs(table: Any, path: Path) -> None:
-    """Write a DataFrame, or a dict of columns, as a CSV table of inputs."""
-    if hasattr(table, "reset_index") and hasattr(table, "columns"):
-        table = table.reset_index() if "time" in table.index.names else table
-    elif not isinstance(table, Mapping):
-        kind = type(table).__name__
-        raise UsageError(f"inputs= takes a path, a DataFrame or a dict of columns, not a {kind}")
-    names, columns = [], []
-    for name, values in table.items():
-        if isinstance(values, str) or not hasattr(values, "__iter__"):
-            raise UsageError(f"inputs=: column {name!r} must be a list, with a value for each row")
-        try:
-            columns.append([_input_cell(name, value) for value in values])
-        except UsageError as error:
-            raise UsageError(f"inputs=: column {name!r}: {error}") from None
-        names.append(name)
-    if len(set(map(len, columns))) > 1:
-        raise UsageError("inputs=: the columns differ in length")
-    with open(path, "w", encoding="utf-8", newline="") as file:
-        csv.writer(file).writerows([names, *zip(*columns, strict=True)])
-
-
-def _input_cell(column: str, value: Any) -> str:
-    if isinstance(value, str):
-        if "\0" in value:
-            raise UsageError("a text contains the character NUL")
-    elif str(value) in ("None", "nan", "NaT", "<NA>"):
-        return ""
-    if column == "time" and not isinstance(value, np.datetime64):
-        return duration_text(value)
-    # pandas makes floats of whole numbers in a column that has gaps.
-    if isinstance(value, float) and value.is_integer() and abs(value) < 2**53:
-        return str(int(value))
-    return scalar_text(value)

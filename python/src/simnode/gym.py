@@ -44,6 +44,12 @@ def _open(scenario: Scenario, render_mode: str | None, options: Mapping[str, Any
         raise UsageError(f"render_mode={render_mode!r}: replay an episode in the view instead")
     if "seed" in options:
         raise UsageError("an environment gets its seed from reset(seed=...)")
+    for name in "regions", "workers", "nodes", "out", "data", "resume", "record", "view", "pace":
+        if options.get(name) not in (None, False):
+            raise UsageError(
+                f"an environment runs in memory, and takes no {name}=: "
+                "leave it out, or use simnode.Simulation"
+            )
     return Simulation(scenario, **options)
 
 
@@ -88,6 +94,8 @@ class Env(gymnasium.Env[Observation, Any]):
         self._store, self._dtype = own.actions.store, np.dtype(dtype)
         self._observation = group.observations[0]
         self._unpack = struct.Struct(f"<8xd{self._observation.nbytes}xd??").unpack_from
+        # If the episode has ended, the number of restores by then: a later one takes it back.
+        self._ended: int | None = None
         self._prepared: dict[Any, bytes] = {}
         space: gymnasium.Space[Any] = own.actions.space
         if isinstance(space, gymnasium.spaces.Discrete) and int(space.n) <= _MOST_PREPARED:
@@ -101,6 +109,7 @@ class Env(gymnasium.Env[Observation, Any]):
         """Begin a run with `seed`, and run until the agent asks."""
         _no_options(options)
         self._group.reset([seed])
+        self._ended = None
         super().reset(seed=None if seed is None else int(seed))
         return self._observation.astype(self._dtype), {"time_s": float(self._group.times[0])}
 
@@ -114,6 +123,10 @@ class Env(gymnasium.Env[Observation, Any]):
             self._store(action, group.actions)
             request = group.request
         time, reward, terminated, truncated = self._unpack(group.exchange(request, group.reply))
+        if terminated or truncated:
+            if self._ended == self.simulation._restores:
+                raise UsageError("the episode has ended: call reset")
+            self._ended = self.simulation._restores
         observation = self._observation.astype(self._dtype)
         return observation, reward, terminated, truncated, {"time_s": time}
 
@@ -270,6 +283,9 @@ class ParallelEnv(_ParallelBase):
         dict[str, Observation], dict[str, float], dict[str, bool], dict[str, bool], dict[str, Info]
     ]:
         """Answer those agents that have asked and have an action, and run until one asks again."""
+        if not hasattr(actions, "items"):
+            known, kind = ", ".join(self.possible_agents[:20]), type(actions).__name__
+            raise InputError(f"step takes a dict of actions by agent ({known}), not a {kind}")
         group = self._group
         group.given[:] = False
         for name, action in actions.items():
