@@ -436,6 +436,9 @@ func TestClientCommandsReportUnreachableCluster(t *testing.T) {
 		if c.Name() == "drain" {
 			args = append(args, "a")
 		}
+		if c.Name() == "feed" {
+			args = append(args, file, "--participant", "p")
+		}
 		r := simnode(t.Context(), args...)
 		if r.code != Unreachable || r.stdout != "" || !strings.HasPrefix(r.stderr, "simnode: cannot reach a node at "+address) || strings.Count(r.stderr, "\n") != 1 {
 			t.Errorf("%s: %+v", c.Name(), r)
