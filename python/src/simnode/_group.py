@@ -55,7 +55,7 @@ class Group:
         self.exchange = self._handle.connection.exchange
         number, names = self._handle.number, [agent.name for agent in agents]
         first._call("group", new=number, agents=names, copies=copies, autoreset=autoreset)
-        self._address, self._begun = struct.pack("<II", number, 0), np.zeros(copies, bool)
+        self._address, self._begun = struct.pack("<II", number, 0), False
 
         acted, each = sum(agent.actions.width for agent in agents), len(agents)
         body = self._address + bytes(8 * copies * acted) + b"\1" * (copies * each)
@@ -75,17 +75,17 @@ class Group:
 
     def reset(self, seeds: Sequence[int | None], mask: Any = None) -> None:
         """Begin episodes, where `mask` is set. Without a seed, one follows from the last."""
-        values = np.zeros(len(seeds), "<u8")
-        modes = np.full(len(seeds), _NEXT_SEED, np.uint8)
+        values, modes = bytearray(8 * len(seeds)), bytearray([_NEXT_SEED]) * len(seeds)
         for i, seed in enumerate(seeds):
-            if seed is None and not self._begun[i]:
+            if seed is None and not self._begun:
                 seed = int(np.random.default_rng().integers(2**63))
             if seed is not None:
-                values[i], modes[i] = checked_seed(seed), _GIVEN_SEED
+                struct.pack_into("<Q", values, 8 * i, checked_seed(seed))
+                modes[i] = _GIVEN_SEED
         if mask is not None:
-            modes[~mask] = _KEEP
-        self.exchange(frame(RESET, self._address + values.tobytes() + modes.tobytes()), self.reply)
-        self._begun[:] = True
+            np.frombuffer(modes, np.uint8)[~mask] = _KEEP
+        self.exchange(frame(RESET, self._address + values + modes), self.reply)
+        self._begun = True
 
     def close(self) -> None:
         """Free the runs."""
