@@ -94,6 +94,9 @@ func Load(ctx context.Context, s Spec, models []sim.Model) (_ *Sweep, err error)
 		if s.Fork, err = replicate.Pack(ctx, where, number); err != nil {
 			return nil, err
 		}
+		if s.End, err = endAfter(s.Fork, s.End); err != nil {
+			return nil, err
+		}
 	}
 	w, err := Open(s, models)
 	if err != nil || w.fork == nil && w.Split == nil {
@@ -112,6 +115,23 @@ func Load(ctx context.Context, s Spec, models []sim.Model) (_ *Sweep, err error)
 		}
 	}
 	return w, nil
+}
+
+// endAfter turns an end such as "+10 min" into the time that long after a fork's checkpoint.
+func endAfter(fork []byte, end string) (string, error) {
+	text, relative := strings.CutPrefix(strings.TrimSpace(end), "+")
+	if !relative {
+		return end, nil
+	}
+	length, err := scenario.ParseInputValue(nil, &sim.InputField{Type: sim.DurationInput}, text)
+	if err != nil {
+		return "", usage.Errorf("--end: %w", err)
+	}
+	from, err := replicate.Unpack(fork)
+	if err != nil {
+		return "", err
+	}
+	return from.At.Add(sim.Duration(length.Whole)).String(), nil
 }
 
 // checkSetup finds, before any run, a point that does not fit the checkpoint or lacks the series to
