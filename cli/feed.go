@@ -76,9 +76,13 @@ func (e *env) feedJob(ctx context.Context, job *session.Job, name string, line l
 		}
 		return fmt.Errorf("%s: %w", line.label, refusalAsUsage(err))
 	case format == "json":
-		return e.printJSON(counts)
+		err = e.printJSON(counts)
+	default:
+		_, err = fmt.Fprintf(e.stdout, "%s: %v\n", summary.OneLine(line.label), counts)
 	}
-	_, err = fmt.Fprintf(e.stdout, "%s: %v\n", summary.OneLine(line.label), counts)
+	if c, ok := counts.(feed.Counts); ok && err == nil && c.Bad > 0 && c.Bad == c.Lines && c.Skipped == 0 {
+		return usage.Errorf("%s: every line was bad, and the job has gone on without them", line.label)
+	}
 	return err
 }
 

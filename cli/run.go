@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"
@@ -77,8 +78,10 @@ func (f *runFlags) checkData(flags *pflag.FlagSet) error {
 // run starts or resumes a run on this machine, with its view if it has one.
 func (e *env) run(ctx context.Context, f *runFlags, format string) (err error) {
 	p := e.newProgress(f.quiet)
-	if f.view == "" && len(f.Participants) > 0 {
-		return usage.Errorf("--participant needs --view, the address at which participants join")
+	resumes := f.File == "" || f.Resume
+	if f.view == "" && slices.ContainsFunc(f.Participants, func(t participant.Terms) bool { return !resumes || !t.Release || t.Silence == 0 }) {
+		return usage.Errorf("--participant needs --view, the address at which participants join%s",
+			map[bool]string{true: "; to go on without one, use --participant NAME,silence=1ms,lost=release"}[resumes])
 	}
 	if f.view == "" {
 		return e.follow(ctx, f, p, format)

@@ -1,10 +1,12 @@
 package scenario
 
 import (
+	"bufio"
 	"cmp"
 	"fmt"
 	"math/bits"
 	"reflect"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -33,10 +35,18 @@ type inputNumber struct {
 	sequence    uint64
 }
 
+var jsonLine = regexp.MustCompile(`^\x{feff}?\s*\{\s*"`)
+
 // readInputTable returns the inputs of a table in the order of its rows.
 func readInputTable(r *tableReader, p *sim.Program) []sim.Input {
 	t := &inputTable{tableReader: r, program: p, numbered: map[inputNumber]int{}}
 	indexes := t.declareColumns()
+	ahead := bufio.NewReader(t.tableReader.input)
+	t.tableReader.input = ahead
+	if head, _ := ahead.Peek(64); jsonLine.Match(head) { // begin reports an error of reading
+		t.problem(1, 1, "", faultf("a table of inputs is CSV; for lines of JSON, use run --feed FILE", "the file starts with a JSON object"))
+		return nil
+	}
 	if !t.begin() {
 		return nil
 	}

@@ -184,10 +184,13 @@ func (t *tableReader) setUnit(c *column, h cell, name string) {
 	case c.unit != "" && c.unit != u.name:
 		t.problem(h.line, h.column, c.name, faultf("keep one", "the header gives two units, %s and %s", c.unit, u.name))
 	default:
-		c.unit = u.name
-		if u.name == "h" || u.name == "min" {
-			c.clockUnit = u.name
-		}
+		c.setKnownUnit(u)
+	}
+}
+
+func (c *column) setKnownUnit(u unit) {
+	if c.unit = u.name; u.name == "h" || u.name == "min" {
+		c.clockUnit = u.name
 	}
 }
 

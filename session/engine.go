@@ -65,7 +65,9 @@ func (e *engine) execute(ctx context.Context) (*summary.Summary, error) {
 	e.clock.Start()
 	e.last.Store(&Progress{Now: w.start.At, Pace: w.plan.Pace})
 	stopWallClock := w.plan.StartWallClock(func() Progress { return *e.last.Load() }, w.Notify)
+	stopHurrying := e.hurry(ctx)
 	out, err := e.runWithinGrace(ctx, o)
+	stopHurrying()
 	stopWallClock()
 	wall := e.clock.Elapsed()
 	var unsaved saveError

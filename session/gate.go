@@ -218,3 +218,33 @@ func (e *engine) look(_ context.Context, q node.Question) (*node.Answer, error) 
 func (e *engine) rows(_ context.Context, series int, from int64, _ sim.Time) (*record.Rows, error) {
 	return e.recorder.Recent(series, from), nil
 }
+
+// hurry lets a resumed run repeat at full speed what its participants had already let pass, since
+// live sources go on meanwhile. Any change of speed takes precedence.
+func (e *engine) hurry(ctx context.Context) (stop func()) {
+	w := e.w
+	if w.gate == nil || w.plan.Pace == 0 || w.Paused {
+		return func() {}
+	}
+	fence := w.gate.Gate().Fence()
+	if fence <= w.start.At || fence >= w.plan.Program.End {
+		return func() {}
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	var helper sync.WaitGroup
+	e.steering.Lock() // before the run can be steered
+	helper.Go(func() {
+		select {
+		case e.steer <- node.Speed{Paused: true, Until: fence}: // so it stops there, even if the fence rises
+		case <-ctx.Done():
+		}
+		e.steering.Unlock()
+		if e.lens.Await(ctx, fence); ctx.Err() == nil {
+			_ = e.change(ctx, func(*node.Speed) {}) // it fails only once the run has ended
+		}
+	})
+	return func() {
+		cancel()
+		helper.Wait()
+	}
+}

@@ -4,7 +4,9 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/stored"
+	"github.com/simnode/simnode/usage"
 )
 
 // bookmark finds the line of a file with which to go on after a resume. Every line of data uses one
@@ -21,6 +23,16 @@ type bookmark struct {
 	begun bool
 	// current is the mark of the file whose lines are being sent, or nil.
 	current *mark
+	// guess is set while lines are passed over without a mark that shows them to be repeats, and
+	// refusal once they cannot be.
+	guess   *guess
+	refusal error
+}
+
+// guess holds the times of the lines that are taken for repeats, as far as the scenario fixes them.
+type guess struct {
+	// earliest is Never without such times, and last is 0 if the last good line has none.
+	earliest, last sim.Time
 }
 
 // mark is what is stored of a file.
@@ -48,7 +60,7 @@ func (b *bookmark) open(path string, next uint64) error {
 func (b *bookmark) begin(p *player, text, header string, timed bool) *mark {
 	m := &mark{Head: stored.Hash([]byte(text)), Header: header}
 	isFile, first := p.source.file != nil, !b.begun
-	b.begun, b.skip = true, 0
+	b.begun, b.skip, b.guess = true, 0, nil
 	switch {
 	case !first || b.next == 1:
 	case m.Head == b.earlier.Head && (isFile || timed): // lines without a time may well repeat
@@ -59,12 +71,53 @@ func (b *bookmark) begin(p *player, text, header string, timed bool) *mark {
 		return nil
 	case isFile && b.earlier.Head == "":
 		b.skip, m.Sequence, b.current = b.next-1, 1, m
-		p.host.say("the run has had %d lines, which are taken to be the first of this file", b.skip)
+		b.guess = &guess{earliest: sim.Never}
 		return nil
 	case isFile:
 		p.host.say("this is another file than the run has read so far: reading it from its start")
 	}
 	return m
+}
+
+// skipOne passes over an entry. After the last of a guess, it checks that the run can have had them.
+func (b *bookmark) skipOne(p *player, e *entry) {
+	b.skip, p.Skipped = b.skip-1, p.Skipped+1
+	g := b.guess
+	if g == nil {
+		return
+	}
+	if e.timed && p.clock.zero == nil {
+		g.earliest, g.last = min(g.earliest, e.at), e.at
+	} else if e.problem == nil {
+		g.last = 0
+	}
+	if b.skip > 0 {
+		return
+	}
+	// A paced run is sent lines up to one that lies within its step. Without a pace, lines that are
+	// out of order reach further, and all may have been sent just before time was let pass.
+	now, at := p.seat.Now(), g.last
+	if p.step == 0 {
+		at = g.earliest
+	}
+	if b.guess = nil; now > 0 && at != sim.Never && at > now.Add(p.step).Add(p.spec.delay) {
+		b.refuse(p, fmt.Sprintf("it is at %v, and one of this file's first %d is for %v", now, b.next-1, at))
+		return
+	}
+	p.host.say("the run has had %d lines, which are taken to be the first of this file", b.next-1)
+}
+
+// atEnd is called when all that a file holds has been read.
+func (b *bookmark) atEnd(p *player) {
+	if b.guess != nil {
+		b.refuse(p, fmt.Sprintf("this file has only %d", p.Skipped))
+	}
+}
+
+func (b *bookmark) refuse(p *player, why string) {
+	p.Skipped, b.guess, b.refusal = 0, nil, usage.Errorf("the run has had %d lines, but %s, so this is not the file that it has read, and nothing was sent: "+
+		"append the lines to that file and feed it again, or send them on standard input with the source -; "+
+		"a feed that always has state=FILE tells files apart", b.next-1, why)
 }
 
 // pass is called before an entry is sent, and stores the mark if that has changed.

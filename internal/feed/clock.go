@@ -20,22 +20,22 @@ type stamp struct {
 // earliestUnixTime is in 2001. A longer duration is taken for the time since 1970.
 const earliestUnixTime = 1e9 * sim.Second
 
-// parseStamp reads a date, a Unix time or a duration. unit is that of a bare number, or empty.
-func parseStamp(text, unit string, start time.Time) (stamp, error) {
-	if _, err := strconv.ParseFloat(text, 64); err == nil && unit != "" {
-		text += " " + unit
-	}
-	if date, ok := scenario.ParseTimestamp(text, start); ok {
+// parseStamp reads a date, a Unix time, a time of day or a duration. unit is that of a bare number,
+// or empty.
+func (c *clock) parseStamp(text, unit string) (stamp, error) {
+	_, notBare := strconv.ParseFloat(text, 64)
+	if date, ok := scenario.ParseTimestamp(text, c.start); ok && (notBare != nil || unit == "") {
 		if date.Year() < 1900 || date.Year() > 2150 {
 			return stamp{}, fmt.Errorf("its time %.40q is not between the years 1900 and 2150", text)
 		}
 		return stamp{date.UnixNano(), true}, nil
 	}
-	v, err := scenario.ParseInputValue(nil, &sim.InputField{Type: sim.DurationInput}, text)
-	if err != nil || v.Whole > 6*int64(earliestUnixTime) {
+	d, assumed, err := scenario.ParseInputTime(text, unit, c.start)
+	if err != nil || d > 6*earliestUnixTime {
 		return stamp{}, fmt.Errorf("its time %.40q is no ISO date, Unix time or duration; give the unit of a number as in time=COLUMN:us", text)
 	}
-	return stamp{v.Whole, v.Whole >= int64(earliestUnixTime)}, nil
+	c.assumed = assumed
+	return stamp{int64(d), d >= earliestUnixTime}, nil
 }
 
 // clock maps the times of lines to simulated time.
@@ -45,6 +45,8 @@ type clock struct {
 	start  time.Time
 	// zero is the stamp of simulated time 0. It is nil until a line or the wall clock sets it.
 	zero *stamp
+	// assumed says what had to be assumed to read the last duration, or is empty.
+	assumed string
 }
 
 func newClock(origin, start string) (*clock, error) {
@@ -68,7 +70,7 @@ func (c *clock) anchor(s stamp, at sim.Time) {
 // timeOf returns the simulated time of a line, which is negative before the start. If the origin is
 // the first line, and this is it, that is first.
 func (c *clock) timeOf(text, unit string, first sim.Time) (sim.Time, error) {
-	s, err := parseStamp(text, unit, c.start)
+	s, err := c.parseStamp(text, unit)
 	switch {
 	case err != nil:
 		return 0, err

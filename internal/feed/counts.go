@@ -1,10 +1,13 @@
 package feed
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/simnode/simnode/sim"
 )
 
 // Counts says what has become of a feed's lines. Lines is the sum of Applied, Dropped and Bad.
@@ -17,8 +20,11 @@ type Counts struct {
 	Bad     int64 `json:"bad"`
 	// Skipped counts the lines that the run had from an earlier attempt.
 	Skipped int64 `json:"skipped"`
-	// Unreached is set if the run ended while lines were waiting for their time.
-	Unreached bool `json:"unreached,omitempty"`
+	// Unreached counts the lines that were read and still waited for their time at the end, and
+	// FirstUnreached is the time of the first. Unread is set if the source may have had more.
+	Unreached      int64    `json:"unreached,omitempty"`
+	FirstUnreached sim.Time `json:"first_unreached_ns,omitempty"`
+	Unread         bool     `json:"unread,omitempty"`
 }
 
 func (c Counts) String() string {
@@ -29,10 +35,22 @@ func (c Counts) String() string {
 	if text += fmt.Sprintf(", %d bad", c.Bad); c.Skipped > 0 {
 		text += fmt.Sprintf("; the run already had the %d before them", c.Skipped)
 	}
-	if c.Unreached {
-		text += "; others were still waiting for their time"
+	if c.Unreached > 0 {
+		atLeast := map[bool]string{true: "at least "}[c.Unread]
+		text += fmt.Sprintf("; %s%d more still waited for their time, the first for %v", atLeast, c.Unreached, c.FirstUnreached)
 	}
 	return text
+}
+
+// addWaiting counts the lines that a stream has not sent.
+func (c *Counts) addWaiting(s *stream) {
+	if len(s.window) == 0 {
+		return
+	}
+	if c.Unreached == 0 {
+		c.FirstUnreached = s.window[max(slices.IndexFunc(s.window, func(e entry) bool { return e.timed }), 0)].at
+	}
+	c.Unreached, c.Unread = c.Unreached+int64(len(s.window)), c.Unread || s.isFull() && !s.ended
 }
 
 // The numbers of bad lines and of unused columns that are named.
@@ -44,13 +62,31 @@ type tally struct {
 	host       *Host
 	unused     []string
 	warnedLate bool
+	// named counts the bad lines that have a reason of their own.
+	named int
+	// said holds the topics of sayOnce.
+	said []string
 }
 
+// sayOnce says something, unless the topic has come up before.
+func (t *tally) sayOnce(topic, format string, args ...any) {
+	if !slices.Contains(t.said, topic) {
+		t.said = append(t.said, topic)
+		t.host.say(format, args...)
+	}
+}
+
+// errHeader is the problem of a line whose header lacks a column. That is said once for all lines.
+var errHeader = errors.New("its header lacks a column")
+
 func (t *tally) bad(where string, reason any) {
-	switch t.Bad++; {
-	case t.Bad <= maxBadNamed:
+	if t.Bad++; reason == any(errHeader) {
+		return
+	}
+	switch t.named++; {
+	case t.named <= maxBadNamed:
 		t.host.say("%s is bad: %.400s", where, fmt.Sprint(reason))
-	case t.Bad == maxBadNamed+1:
+	case t.named == maxBadNamed+1:
 		t.host.say("further bad lines are only counted")
 	}
 }

@@ -39,7 +39,9 @@ func (f *Feed) Play(ctx context.Context, h Host) (Counts, error) {
 	if err == nil {
 		err = p.play(ctx)
 	}
-	p.Unreached = slices.ContainsFunc(p.streams, func(s *stream) bool { return len(s.window) > 0 })
+	for _, s := range p.streams {
+		p.addWaiting(s)
+	}
 	if f.source.midLine.Load() {
 		h.say("the last line has no line end, so it was not used: with follow=no it is")
 	}
@@ -82,10 +84,7 @@ func (p *player) join(ctx context.Context) (err error) {
 	if p.clock, err = newClock(p.spec.origin, p.seat.Description.Start); err != nil {
 		return err
 	}
-	if err := p.bookmark.open(p.host.State, p.seat.last.Next); err != nil {
-		return usage.Wrap(err)
-	}
-	return p.advance(ctx, p.seat.Now()) // a resumed run first repeats what it had done
+	return usage.Wrap(p.bookmark.open(p.host.State, p.seat.last.Next))
 }
 
 func (p *player) play(ctx context.Context) error {
@@ -93,6 +92,9 @@ func (p *player) play(ctx context.Context) error {
 	defer p.source.start(ctx, p.host, follow)()
 	if p.host.Pace() == 0 && (follow || p.source.socket != nil) {
 		p.host.say("the run has no pace, so it goes only as far as the times of the lines: use --pace to let time pass without them")
+	}
+	if err := p.advance(ctx, p.seat.Now()); err != nil { // a resumed run first repeats what it had done
+		return err
 	}
 	if err := p.holdBack(ctx); err != nil {
 		return err
@@ -146,12 +148,26 @@ func (p *player) gather(ctx context.Context) (until sim.Time, err error) {
 	}
 	if p.clock.origin == "now" && p.clock.zero == nil {
 		p.clock.anchor(stamp{p.began.UnixNano(), true}, p.seat.Now().Add(p.step).Add(p.spec.delay))
+		p.explainOrigin()
 	}
 	if pace == 0 {
 		return p.gatherUnpaced(ctx)
 	}
 	until = nextOnGrid(p.seat.Now(), p.step, p.seat.Description.End)
 	return until, p.gatherPaced(ctx, until)
+}
+
+// explainOrigin says what origin=now means in a run that has already begun.
+func (p *player) explainOrigin() {
+	if p.seat.Now() == 0 {
+		return
+	}
+	except := ""
+	if p.bookmark.earlier.Zero != nil {
+		except = "; but if the source starts with the same line as before, its lines keep their first origin"
+	}
+	p.host.say("origin=now: the run goes on at %v, which stands for %s from here on, so the time without the feed is left out%s",
+		p.seat.Now(), p.began.Format(time.RFC3339), except)
 }
 
 // timeOfFirst returns the simulated time that a line gets if it is the origin. A line that comes
@@ -258,6 +274,9 @@ func (p *player) gatherUnpaced(ctx context.Context) (until sim.Time, err error) 
 		}
 		return s.certain()
 	})
+	if p.bookmark.guess != nil { // the file may yet be refused
+		return p.seat.Now(), cmp.Or(err, ctx.Err())
+	}
 	if horizon >= end {
 		return end, cmp.Or(err, ctx.Err())
 	}

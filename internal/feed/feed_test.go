@@ -55,7 +55,7 @@ func TestBadLinesAreCountedAndTheFirstNamed(t *testing.T) {
 		`{"n":5,"entity":"nobody"}` + "\n" + `{"n":[6]}` + "\n" + `{"time":4,"n":7,"colour":1,"size":2}` + "\n" + `{"n":8,"size":2}` + "\n11,9,red\n"
 	counts, got := x.play(x.open(x.write("lines", text), nil))()
 	want := []heard{{At: second, N: 1}, {At: 4 * second, N: 7}, {At: 4 * second, N: 8}}
-	if !slices.Equal(got, want) || counts != (Counts{Lines: 12, Applied: 3, Bad: 9, Unreached: true}) {
+	if !slices.Equal(got, want) || counts != (Counts{Lines: 12, Applied: 3, Bad: 9, Unreached: 1, FirstUnreached: 11 * second}) {
 		t.Errorf("got %v and %+v", got, counts)
 	}
 	x.hasSaid(`line 1 is bad: "a title" is neither`, "line 5 is bad: it has 2 cells", `line 7 is bad: its time "soon"`,
@@ -127,7 +127,7 @@ func TestLinesFromTheFutureWaitInTheirSource(t *testing.T) {
 		time.Sleep(2 * time.Second)
 		must(t, x.run.Stop(t.Context()))
 		counts := <-done
-		if synctest.Wait(); source.read > 1<<20 || counts != (Counts{Unreached: true}) {
+		if synctest.Wait(); source.read > 1<<20 || counts != (Counts{Unreached: max(counts.Unreached, windowLines), FirstUnreached: 3600 * second, Unread: true}) {
 			t.Errorf("%d bytes were read: %v", source.read, counts)
 		}
 	})
@@ -324,6 +324,7 @@ func TestBadSpecsAreRefusedByName(t *testing.T) {
 		"tcp://127.0.0.1": "HOST:PORT", "udp://127.0.0.1:1": "not supported", x.path("none"): "must exist", x.dir: "directory",
 		"-,dealy=1s": `did you mean "delay"`, "-,input=sax": `did you mean "say"`, "-,entity=lag": `did you mean "log"`,
 		"-,speed=v:kg": "the unit of speed", "-,text=a:m": "takes no unit", "-,n=:m": "name of a column",
+		"127.0.0.1:1": "use tcp://127.0.0.1:1 to connect",
 	} {
 		s, err := ParseSpec(spec)
 		if err == nil { // none of those that name a socket comes here

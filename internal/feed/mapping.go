@@ -23,12 +23,13 @@ type mapping struct {
 	entity, input string
 	// fields holds the fields of all inputs by name.
 	fields map[string]*sim.InputField
+	inputs []*sim.InputInfo
 	// columns holds the meanings of the columns that are used, by their names in lower case.
 	columns map[string][]column
 }
 
 func newMapping(s *Spec, d *participant.Description) (*mapping, error) {
-	m := &mapping{spec: s, entity: s.entity, input: s.input, fields: map[string]*sim.InputField{}, columns: map[string][]column{}}
+	m := &mapping{spec: s, entity: s.entity, input: s.input, inputs: d.Inputs, fields: map[string]*sim.InputField{}, columns: map[string][]column{}}
 	var inputs, fields []string
 	for _, info := range d.Inputs {
 		inputs = append(inputs, info.Name)

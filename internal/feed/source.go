@@ -8,6 +8,7 @@ import (
 	"net"
 	"os"
 	"regexp"
+	"strconv"
 	"sync"
 	"sync/atomic"
 )
@@ -24,6 +25,8 @@ type stream struct {
 
 	// The rest belongs to the player.
 	parser parser
+	// lacking holds the columns that options name, but the header does not.
+	lacking []column
 	// window holds the lines that were read ahead, in their order, and size their bytes.
 	window []entry
 	size   int
@@ -58,7 +61,11 @@ func openSource(p *place, stdin io.Reader) (s *source, err error) {
 		return s, err
 	}
 	info, err := os.Stat(p.address)
+	_, port, _ := net.SplitHostPort(p.text)
+	_, notPort := strconv.ParseUint(port, 10, 16)
 	switch {
+	case err != nil && notPort == nil:
+		return nil, fmt.Errorf("there is no such file: use tcp://%s to connect to that address, or listen://%[1]s to accept connections there", p.text)
 	case err != nil:
 		return nil, fmt.Errorf("%w: the file must exist, but may be empty", err)
 	case info.IsDir():

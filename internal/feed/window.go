@@ -50,6 +50,7 @@ func (s *stream) certain() int {
 // fill moves the lines that have come into the windows, without waiting, and returns their number.
 // Each stream has the same share.
 func (p *player) fill() (read int) {
+	behind := p.source.isBehind()
 	for more := true; more && !p.closed && len(p.streams) < 2*maxPeers; {
 		select {
 		case s, ok := <-p.source.streams:
@@ -73,12 +74,18 @@ func (p *player) fill() (read int) {
 			default:
 			}
 		}
+		if s.ended || !behind && len(s.batches) == 0 {
+			p.bookmark.atEnd(p)
+		}
 	}
 	return read
 }
 
 // read adds a line to the window, unless it has no data or the run has it already.
 func (p *player) read(s *stream, l line) {
+	if p.bookmark.refusal != nil {
+		return
+	}
 	if l.first && s.parser.header == "" && p.source.file != nil && p.bookmark.earlier.Header != "" {
 		s.parser.takeHeader(p.bookmark.earlier.Header)
 	}
@@ -87,6 +94,7 @@ func (p *player) read(s *stream, l line) {
 	if errors.Is(err, errNoData) {
 		if l.text == s.parser.header {
 			p.nameUnused(slices.DeleteFunc(slices.Clone(s.parser.columns), p.mapping.isUsed))
+			p.checkHeader(s)
 		}
 		return
 	}
@@ -94,6 +102,12 @@ func (p *player) read(s *stream, l line) {
 	if err == nil {
 		r, err = p.mapping.read(cells, l.text[0] != '{' && s.parser.separator != ',')
 		p.nameUnused(r.unused)
+		if l.text[0] != '{' && p.mapping.needs(s.lacking, &r) {
+			err = errHeader
+		}
+		if err == nil && r.time == "" && s.atHead {
+			p.explainUntimed(whereIs(s.peer, l.number), cells)
+		}
 	}
 	e := entry{number: l.number, size: len(l.text), input: r.input, timed: err == nil && r.time != ""}
 	if s.atHead && p.isReplayable() {
@@ -101,6 +115,9 @@ func (p *player) read(s *stream, l line) {
 	}
 	if s.atHead = false; e.timed {
 		e.at, err = p.clock.timeOf(r.time, r.timeUnit, p.timeOfFirst())
+		if p.clock.assumed != "" && p.clock.followsScenario() {
+			p.sayOnce("assumed", "%s: %.400s", whereIs(s.peer, l.number), p.clock.assumed)
+		}
 	}
 	if e.problem, e.timed = err, e.timed && err == nil; e.timed {
 		p.latest = e.at
@@ -108,7 +125,7 @@ func (p *player) read(s *stream, l line) {
 		e.at = p.latest // without a pace, the present is the time of the line before
 	}
 	if p.bookmark.skip > 0 {
-		p.bookmark.skip, p.Skipped = p.bookmark.skip-1, p.Skipped+1
+		p.bookmark.skipOne(p, &e)
 		return
 	}
 	s.window, s.size = append(s.window, e), s.size+e.size
@@ -120,6 +137,9 @@ func (p *player) isReplayable() bool { return p.source.socket == nil }
 // queueEach queues the first count entries of every stream, and forgets the streams that are done.
 // timely reports whether one of the lines had a time that has not passed.
 func (p *player) queueEach(ctx context.Context, count func(*stream) int) (sent int, timely bool, err error) {
+	if p.bookmark.refusal != nil {
+		return 0, false, p.bookmark.refusal
+	}
 	for _, s := range p.streams {
 		n := count(s)
 		for i := range n {
