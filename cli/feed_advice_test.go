@@ -37,7 +37,7 @@ func TestStoppedRunIsForkedForAWhileAndFinishedWithoutItsFeed(t *testing.T) {
 		"--feed", filepath.Join(dir, "a.csv")+",follow=yes")
 	v.says(Done, "100ms", "goto", "100ms")
 	v.end()
-	succeeds(t, "sweep", "cartpole", "--from", data, "--end", "+50 ms", "--replications", "2", "--out", filepath.Join(dir, "forks"))
+	succeeds(t, "sweep", "cartpole", "--from", data, "--end", "from+50 ms", "--replications", "2", "--out", filepath.Join(dir, "forks"))
 	if text := read(t, filepath.Join(dir, "forks", "as-run.yaml")); !strings.Contains(text, "150ms") {
 		t.Errorf("the forks do not end at 150ms:\n%s", text)
 	}

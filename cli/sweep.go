@@ -58,7 +58,7 @@ func (f *sweepFlags) addDesign(flags *pflag.FlagSet) {
 func (f *sweepFlags) addSpec(flags *pflag.FlagSet) {
 	f.addDesign(flags)
 	flags.StringVar(&f.spec.Seed, "seed", "", "seed `S` of the sweep, from which those of the runs follow (default: from the scenario)")
-	flags.StringVar(&f.spec.End, "end", "", "end time `T` of each run; with --from, +T counts from the checkpoint (default: from the scenario)")
+	flags.StringVar(&f.spec.End, "end", "", "end time `T` of each run; with --from, from+T counts from the checkpoint (default: from the scenario)")
 	flags.StringArrayVar(&f.spec.Set, "set", nil, "override a scenario value with `path=value`, such as sweep.antithetic=true (repeatable)")
 	addInputsFlag(flags)
 	flags.StringVar(&f.spec.From, "from", "", "start every run from the newest checkpoint in `DIR`, or from DIR@N")

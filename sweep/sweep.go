@@ -117,9 +117,9 @@ func Load(ctx context.Context, s Spec, models []sim.Model) (_ *Sweep, err error)
 	return w, nil
 }
 
-// endAfter turns an end such as "+10 min" into the time that long after a fork's checkpoint.
+// endAfter turns an end such as "from+10 min" into the time that long after a fork's checkpoint.
 func endAfter(fork []byte, end string) (string, error) {
-	text, relative := strings.CutPrefix(strings.TrimSpace(end), "+")
+	text, relative := strings.CutPrefix(strings.TrimSpace(end), "from+")
 	if !relative {
 		return end, nil
 	}
