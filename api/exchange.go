@@ -54,7 +54,8 @@ func (s *Server) exchange(w http.ResponseWriter, r *http.Request) {
 	defer cancel()
 	job := r.PathValue("job")
 	reply, err := b.Exchange(ctx, job, q)
-	// A participant may call thousands of times a second, so only its first and last call are logged.
+	// A participant may call thousands of times a second, so only its first and last call are
+	// logged.
 	action := ""
 	switch {
 	case q.Leave || q.Lost:

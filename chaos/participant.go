@@ -27,7 +27,8 @@ type participant struct {
 	// more than it has, it stays to see the end.
 	quits int
 
-	// sent counts the steps that it has sent, and acknowledged those that it knows to be in the log.
+	// sent counts the steps that it has sent, and acknowledged those that it knows to be in the
+	// log.
 	sent, acknowledged int
 	// committed counts the steps that are in the log, and gone is set once its leaving is.
 	committed int

@@ -53,7 +53,8 @@ type table struct {
 	// generations grow slowly.
 	free     []uint32
 	freeHead int
-	// byKind holds the slots in use by kind. It is nil until the first phase or read; see indexKinds.
+	// byKind holds the slots in use by kind. It is nil until the first phase or read; see
+	// indexKinds.
 	byKind []slotSet
 }
 

@@ -9,8 +9,8 @@ import (
 
 // Every region reads the whole journal, and queues the inputs of a time for its own entities just
 // before it runs that time. So no input is pending at a cut, and checkpoints, migration and frames
-// know nothing of them. The fence counts as the time of the next input, since one may still be added
-// there. A region's next event time therefore never has to go back.
+// know nothing of them. The fence counts as the time of the next input, since one may still be
+// added there. A region's next event time therefore never has to go back.
 
 // inputCursor is a region's place in the journal.
 type inputCursor struct {

@@ -57,8 +57,8 @@ func NewStepper(ctx context.Context, p *sim.Program, from *Restore, sink sim.Sin
 	return newStepper(ctx, p, Options{Restore: from, Sink: sink})
 }
 
-// Renew is NewStepper with the memory of s, which may be nil. Whether or not it succeeds, s can then
-// only tell its time.
+// Renew is NewStepper with the memory of s, which may be nil. Whether or not it succeeds, s can
+// then only tell its time.
 func (s *Stepper) Renew(ctx context.Context, p *sim.Program, from *Restore, sink sim.Sink) (*Stepper, error) {
 	o := Options{Restore: from, Sink: sink}
 	if s != nil && s.r.failure == nil {

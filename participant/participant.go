@@ -25,8 +25,8 @@ type Terms = gate.Terms
 
 // Run is a run that has participants. Runs and jobs of package session implement it.
 type Run interface {
-	// Exchange answers a participant. Repeating a request has no further effect, so it is safe after
-	// an error. An *Error is final unless it says otherwise.
+	// Exchange answers a participant. Repeating a request has no further effect, so it is safe
+	// after an error. An *Error is final unless it says otherwise.
 	Exchange(ctx context.Context, q Request) (*Reply, error)
 }
 
@@ -48,8 +48,8 @@ type Request struct {
 	// Inputs are numbered from Sequence on. Those below Reply.Next are repeats.
 	Sequence uint64  `json:"sequence,omitempty"`
 	Inputs   []Input `json:"inputs,omitempty"`
-	// Again, unless 0, keeps Inputs from taking effect. They are compared, in order, with those that
-	// the participant has sent since it last let time pass, from this number on.
+	// Again, unless 0, keeps Inputs from taking effect. They are compared, in order, with those
+	// that the participant has sent since it last let time pass, from this number on.
 	Again uint64 `json:"again,omitempty"`
 	// Until promises that no more inputs will come for earlier times, which lets the run go there.
 	Until sim.Time `json:"until_ns,omitempty"`
@@ -78,12 +78,12 @@ type Reply struct {
 	Now sim.Time `json:"now_ns"`
 	// Over is set if the run ends at Now. It completes its results once its participants have left.
 	Over bool `json:"over,omitempty"`
-	// Bound is the earliest time for which the participant can send, and Next the number of its next
-	// input.
+	// Bound is the earliest time for which the participant can send, and Next the number of its
+	// next input.
 	Bound sim.Time `json:"bound_ns"`
 	Next  uint64   `json:"next"`
-	// Compared counts the first inputs of a request with Again that are repeats or refused. Again is
-	// the number of the first input of the journal that none has repeated, or 0 if none is left.
+	// Compared counts the first inputs of a request with Again that are repeats or refused. Again
+	// is the number of the first input of the journal that none has repeated, or 0 if none is left.
 	Compared int    `json:"compared,omitempty"`
 	Again    uint64 `json:"again,omitempty"`
 	// Waiting names the participants that hold the run at Now.

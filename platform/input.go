@@ -20,7 +20,8 @@ const (
 	outsideName = "outside"
 	// declinedName is that of the counter of Platform.Decline.
 	declinedName = "declined_inputs"
-	// renameKey gives an input another name. It is a word of the script language, so no field has it.
+	// renameKey gives an input another name. It is a word of the script language, so no field has
+	// it.
 	renameKey = "as"
 )
 
@@ -75,8 +76,8 @@ func (s *Slot) OnAdd(f func(id sim.EntityID, name string)) {
 // FromOutside reports whether the running command is an input, and not a call in a script.
 func (p *Platform) FromOutside() bool { return p.outside }
 
-// Decline is Fail for a command that cannot be carried out. An input must not fail the run, since it
-// would fail every replay too. So for one, Decline counts it and returns.
+// Decline is Fail for a command that cannot be carried out. An input must not fail the run, since
+// it would fail every replay too. So for one, Decline counts it and returns.
 func (p *Platform) Decline(format string, args ...any) {
 	if !p.outside {
 		p.Fail(format, args...)

@@ -243,7 +243,8 @@ func (f *form) addBounded(a argument, l limit) (number, allowed) {
 	case node.Written():
 		field.Default = &sim.InputValue{Number: max(l.low, min(f.slot.fixedNumber("", node, a.Type), l.high))}
 	case isOptional(a):
-		// An input has a value for every field, so one that the argument cannot have stands for none.
+		// An input has a value for every field, so one that the argument cannot have stands for
+		// none.
 		if n.optional = true; a.given != nil {
 			n.absent = map[bool]float64{true: -1, false: -10 * greatestArgument}[l.low > -1]
 			field.Doc = strings.TrimPrefix(fmt.Sprintf("%s; %g stands for none", a.Doc, n.absent), "; ")

@@ -98,7 +98,8 @@ func (l *loader) load(data []byte) error {
 
 // loader holds the state of one call to Load.
 type loader struct {
-	// pattern, in the loader of a Variant, holds a program from which the others are copied, if any.
+	// pattern, in the loader of a Variant, holds a program from which the others are copied, if
+	// any.
 	pattern *atomic.Pointer[sim.Program]
 	problemList
 	// traceDetails is record.details, which goes into the program.

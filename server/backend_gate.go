@@ -29,8 +29,8 @@ func (b backend) Exchange(ctx context.Context, id string, q participant.Request)
 	if b.config.Parent != nil {
 		return nil, api.Errorf(api.Conflict, "this node belongs to a local run: use the address of its --view")
 	}
-	// A node that lags, or a leader that was deposed, must not tell a participant where it stands or
-	// refuse it for good. A read barrier before every request would cost as much as a commit.
+	// A node that lags, or a leader that was deposed, must not tell a participant where it stands
+	// or refuse it for good. A read barrier before every request would cost as much as a commit.
 	if !q.Describe {
 		reply, err := b.exchange(ctx, id, &q)
 		if e, ok := errors.AsType[*api.Error](err); !ok || e.Kind == api.Unavailable {

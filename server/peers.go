@@ -36,7 +36,8 @@ const (
 	// maxCalls is the number of view calls that a node serves at once. Further ones get an error.
 	// View calls do not count towards maxServed, because they may wait for a replay.
 	maxCalls = 64
-	// maxGateCalls is maxCalls for the calls of participants. Each participant may be waiting in one.
+	// maxGateCalls is maxCalls for the calls of participants. Each participant may be waiting in
+	// one.
 	maxGateCalls = 2 * gate.MaxParticipants
 	// gateCallTimeout replaces requestTimeout for them.
 	gateCallTimeout = 20 * time.Second

@@ -31,7 +31,8 @@ func pushedCarts(tb testing.TB, end string) session.Options {
 	return session.Options{Models: models.All(), File: path, Record: "off", Regions: 2, Participants: []participant.Terms{{Name: "pilot"}}}
 }
 
-// pushCarts takes steps from one number up to another, with an input in each, and returns their rows.
+// pushCarts takes steps from one number up to another, with an input in each, and returns their
+// rows.
 func pushCarts(ctx context.Context, p *participant.Client, from, to int) (rows []record.Rows, err error) {
 	for i := from; i < to; i++ {
 		p.Send(participant.Input{Entity: fmt.Sprintf("cart-%d", i%4+1), Name: "push", Values: map[string]any{"right": i/4%2 == 0}})
@@ -66,7 +67,8 @@ func leave(t *testing.T, ctx context.Context, p *participant.Client, run session
 	return s.Digest
 }
 
-// The run is killed after a checkpoint and further inputs. It is resumed, stopped, and resumed again.
+// The run is killed after a checkpoint and further inputs. It is resumed, stopped, and resumed
+// again.
 func TestParticipantOutlastsAKilledRunOnNodes(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts processes")

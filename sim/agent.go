@@ -24,8 +24,8 @@ type AgentInfo struct {
 	Series int `json:"series"`
 }
 
-// Agent is a type of entity that an outside controller steers, as in reinforcement learning. Such an
-// entity asks whenever it needs a decision, with what it observes and the reward since it last
+// Agent is a type of entity that an outside controller steers, as in reinforcement learning. Such
+// an entity asks whenever it needs a decision, with what it observes and the reward since it last
 // asked. A controller answers with an input one tick later. Without one, no answer comes, so the
 // entity must not wait for it. What entities ask is also a table of the run.
 type Agent[O any] struct {

@@ -79,7 +79,8 @@ func (b *bookmark) begin(p *player, text, header string, timed bool) *mark {
 	return m
 }
 
-// skipOne passes over an entry. After the last of a guess, it checks that the run can have had them.
+// skipOne passes over an entry. After the last of a guess, it checks that the run can have had
+// them.
 func (b *bookmark) skipOne(p *player, e *entry) {
 	b.skip, p.Skipped = b.skip-1, p.Skipped+1
 	g := b.guess

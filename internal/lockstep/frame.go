@@ -29,7 +29,8 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// Version is that of the protocol. Any change that a client of the last one would misread raises it.
+// Version is that of the protocol. Any change that a client of the last one would misread raises
+// it.
 const Version = 1
 
 // The types of frames.

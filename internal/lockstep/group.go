@@ -69,8 +69,8 @@ const (
 	givenSeed
 )
 
-// reset begins episodes. The request has a seed of 8 bytes for each environment, and then a byte for
-// each that says what to do.
+// reset begins episodes. The request has a seed of 8 bytes for each environment, and then a byte
+// for each that says what to do.
 func (g *group) reset(request []byte) error {
 	n := len(g.runs)
 	if len(request) != 9*n {
@@ -221,9 +221,10 @@ func (e *episode) forgetRewards() {
 	}
 }
 
-// appendState appends these arrays, each for all environments: the time in seconds, the observations
-// and the agents' rewards as float64, and a byte for each agent that says whether it is terminated,
-// whether it is truncated, and whether it asks. The end of an episode is left for a step to report.
+// appendState appends these arrays, each for all environments: the time in seconds, the
+// observations and the agents' rewards as float64, and a byte for each agent that says whether it
+// is terminated, whether it is truncated, and whether it asks. The end of an episode is left for a
+// step to report.
 func (g *group) appendState(b []byte) []byte {
 	n, agents, start := len(g.runs), len(g.names), len(b)
 	b = append(b, make([]byte, n*(8+8*g.observed+11*agents))...)

@@ -19,8 +19,8 @@ import (
 // ownName is the client's name as a participant, unless it joins under another.
 const ownName = "python"
 
-// memory is a run in one region on the server's goroutine. It writes no files. Between requests, the
-// fence of its journal is at its time.
+// memory is a run in one region on the server's goroutine. It writes no files. Between requests,
+// the fence of its journal is at its time.
 type memory struct {
 	server *server
 	source *scenario.Variant

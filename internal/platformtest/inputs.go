@@ -24,8 +24,8 @@ func (c *Case) Send(at sim.Duration, entity, name string, values map[string]any)
 	c.Inputs = append(c.Inputs, in)
 }
 
-// RandomInputs draws n inputs that a program accepts, before a time. Many have values at the ends of
-// their ranges, and many are simultaneous.
+// RandomInputs draws n inputs that a program accepts, before a time. Many have values at the ends
+// of their ranges, and many are simultaneous.
 func RandomInputs(p *sim.Program, r *rand.Rand, n int, before sim.Time) (inputs []sim.Input) {
 	takers := make([][]sim.EntityID, len(p.Inputs))
 	for i, info := range p.Inputs {

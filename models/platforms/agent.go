@@ -75,7 +75,8 @@ func installAgent(slot *platform.Slot, set *agentSettings) {
 			a.askNow(p)
 		}
 	})
-	// The last row waits for the signal ended, so that rules on removed can still add to its reward.
+	// The last row waits for the signal ended, so that rules on removed can still add to its
+	// reward.
 	platform.DefineCommonSignal[sim.None](slot, "removed", "").Listen(slot, func(p *platform.Platform, _ *sim.None) {
 		if !a.state.Of(p).Ended {
 			a.ended.Raise(p, sim.None{})

@@ -61,7 +61,8 @@ type moverTask struct {
 	Wait   sim.Time
 	Mode   moverMode
 	Repeat repetition
-	// Reverse mirrors a pattern, or turns a route round. In a dock, it marks a command from outside.
+	// Reverse mirrors a pattern, or turns a route round. In a dock, it marks a command from
+	// outside.
 	Reverse bool
 	// Partial is set if To lies on the way to a waypoint.
 	Partial bool

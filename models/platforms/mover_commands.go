@@ -153,8 +153,8 @@ func (m *mover) declarePatterns() {
 		})
 }
 
-// finestPattern is the least time, in seconds, in which a mover may cover the radius or spacing of a
-// pattern from outside.
+// finestPattern is the least time, in seconds, in which a mover may cover the radius or spacing of
+// a pattern from outside.
 const finestPattern = 0.1
 
 // tooFine declines a pattern from outside whose legs would be too many for time to pass.

@@ -245,8 +245,8 @@ func (m *mover) middleOf(outline [][]sim.Vec) (middle sim.Vec, reach float64) {
 	return middle, reach
 }
 
-// laySweep completes the task of a sweep, so that it starts at the nearest end of an outer track. It
-// reports false if it has declined the task.
+// laySweep completes the task of a sweep, so that it starts at the nearest end of an outer track.
+// It reports false if it has declined the task.
 func (m *mover) laySweep(p *platform.Platform, t moverTask, directed bool) (moverTask, bool) {
 	outline := m.world.Outline(platform.Area(t.Subject))
 	if len(outline) == 0 {
