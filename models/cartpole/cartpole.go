@@ -86,12 +86,10 @@ func setup(b *sim.Builder, p *Params) error {
 			ask(c, s, 1)
 		}
 	})
-	for i := range p.Carts {
-		name := "cart"
-		if p.Carts > 1 {
-			name += "-" + strconv.Itoa(i+1)
-		}
-		agent.Add(b, sim.Add(kind, sim.Vec{}, cart{}), name)
+	sim.Draw(kind, sim.Style[cart]{Label: func(id sim.EntityID, _ *cart) string { return p.name(id) }})
+	for range p.Carts {
+		id := sim.Add(kind, sim.Vec{}, cart{})
+		agent.Add(b, id, p.name(id))
 	}
 	b.Results(func(f *sim.Final) (map[string]any, error) {
 		var steps, fallen int64
@@ -103,6 +101,13 @@ func setup(b *sim.Builder, p *Params) error {
 		return map[string]any{"steps": float64(steps) / float64(p.Carts), "fallen": fallen}, nil
 	})
 	return nil
+}
+
+func (p *Params) name(id sim.EntityID) string {
+	if p.Carts == 1 {
+		return "cart"
+	}
+	return "cart-" + strconv.FormatUint(uint64(id), 10)
 }
 
 // control chooses the next push, unless that is left to inputs.
