@@ -125,6 +125,15 @@ def test_a_position_is_refused_with_the_names_of_its_fields():
                 sim.send(entity, "order", to=to)
 
 
+def test_an_inner_dict_gives_the_fields_of_a_position():
+    with Simulation(PATROL) as nested, Simulation(PATROL) as flat:
+        nested.send(1, "order", to={"x": 1, "y": 2})
+        flat.send(1, "order", {"to.x": 1, "to.y": 2})
+        for sim in nested, flat:
+            sim.advance(5)
+        assert nested.digest == flat.digest
+
+
 @pytest.mark.parametrize("layout", [{}, {"regions": 2}], ids=str)
 def test_an_input_whose_receiver_is_gone_is_counted(layout):
     with Simulation(PATROL, **layout) as sim, Simulation(PATROL) as plain:

@@ -236,7 +236,7 @@ class Simulation:
         Raises:
             InputError: with the reason for each input that is refused. The others take effect.
         """
-        given = {**(values or {}), **fields}
+        given = _flat({**(values or {}), **fields})
         try:
             answer, _ = self._call("send", input=input, **_send_arguments(input, entity, given, at))
         except InputError:
@@ -445,6 +445,17 @@ def _send_arguments(
         return {"entities": entities, "values": columns, "to": None if at is None else _time(at)}
     except UsageError as error:
         raise InputError(f"input {input}: {name}: wrong type: {error}") from None
+
+
+def _flat(values: Mapping[str, object], prefix: str = "") -> dict[str, object]:
+    """Join the names in inner dicts with dots."""
+    flat: dict[str, object] = {}
+    for name, value in values.items():
+        if isinstance(value, Mapping):
+            flat.update(_flat(value, f"{prefix}{name}."))
+        else:
+            flat[f"{prefix}{name}"] = value
+    return flat
 
 
 def _column(given: object) -> list[object]:
