@@ -70,19 +70,6 @@ type Sweep struct {
 
 // Load reads the scenario s.Name and the checkpoint s.From into the spec, and opens it.
 func Load(ctx context.Context, s Spec, models []sim.Model) (_ *Sweep, err error) {
-	options := s.options(models)
-	if archive.IsObjectStore(s.Name) {
-		if options.Packed, err = archive.Download(ctx, s.Name, scenario.MaxPacked); err != nil {
-			return nil, storeError(err)
-		}
-	}
-	if s.Bundle, err = scenario.PackSweep(s.Name, options); err != nil {
-		return nil, err
-	}
-	// A packed scenario keeps the name of its source.
-	if s.Name, err = scenario.CheckBundle(s.Bundle); err != nil {
-		return nil, err
-	}
 	where, number := s.From, uint64(saved.Latest)
 	if i := strings.LastIndex(where, "@"); i >= 0 && !saved.HoldsRun(where) {
 		if number, err = saved.ParseNumber(where[i+1:]); err != nil {
@@ -97,6 +84,19 @@ func Load(ctx context.Context, s Spec, models []sim.Model) (_ *Sweep, err error)
 		if s.End, err = endAfter(s.Fork, s.End); err != nil {
 			return nil, err
 		}
+	}
+	options := s.options(models)
+	if archive.IsObjectStore(s.Name) {
+		if options.Packed, err = archive.Download(ctx, s.Name, scenario.MaxPacked); err != nil {
+			return nil, storeError(err)
+		}
+	}
+	if s.Bundle, err = scenario.PackSweep(s.Name, options); err != nil {
+		return nil, err
+	}
+	// A packed scenario keeps the name of its source.
+	if s.Name, err = scenario.CheckBundle(s.Bundle); err != nil {
+		return nil, err
 	}
 	w, err := Open(s, models)
 	if err != nil || w.fork == nil && w.Split == nil {
