@@ -754,9 +754,9 @@ func TestSaveRefusals(t *testing.T) {
 func TestResumeOtherVersion(t *testing.T) {
 	r, state := resumable(t, Options{})
 	state = bytes.Clone(state[:len(state)-stateSum])
-	state[len(stateMagic)] = plainVersion + 1
+	state[len(stateMagic)] = liveVersion + 1
 	_, err := Resume(r.prog, r.options, sealState(state))
-	if err == nil || !strings.Contains(err.Error(), "format version 3: this version of simnode reads up to version 2") {
+	if err == nil || !strings.Contains(err.Error(), "format version 4: this version of simnode reads up to version 3") {
 		t.Errorf("error %v", err)
 	}
 }
