@@ -69,13 +69,13 @@ func (sc *Scene) refineEarth(q *Query, centre sim.Vec, radius float64, handles [
 
 // Positions sets out[i] to the Position of handles[i], which on the earth takes less time this way.
 func (sc *Scene) Positions(handles []Handle, t sim.Time, out []sim.Vec) {
-	if !sc.chart.earth {
+	b := sc.results.batch
+	if b == nil {
 		for i, h := range handles {
 			out[i] = sc.Position(h, t)
 		}
 		return
 	}
-	b := sc.results.batch
 	var circles [batchSize]*greatCircle
 	var seen [batchSize]sim.Seen
 	for first := 0; first < len(handles); first += batchSize {
