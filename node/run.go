@@ -324,6 +324,8 @@ func (c *localRun) eventLoop(ctx context.Context, o Options) error {
 
 // outcome sums up the results of the regions. The workers must have exited.
 func (c *localRun) outcome() (*Outcome, error) {
+	c.mu.Lock() // excludes looks
+	defer c.mu.Unlock()
 	w := c.w
 	out := &Outcome{End: min(c.reached(), w.prog.End), Map: w.firstMap, Balanced: c.balanced, Cuts: c.cuts, Migrated: c.migrated, prog: w.prog, states: w.states}
 	out.Balanced.Map, out.position = w.pmap, w.position
