@@ -53,6 +53,11 @@ func (r *run) atFence() bool { return r.fence() != sim.Never && r.reached() >= r
 // save, so it is suspended and handed over without a checkpoint.
 func (r *run) heldAtStart() bool { return r.fence() == 0 }
 
+// repeatsInputs reports whether an epoch begins by repeating time that participants have let pass.
+func (r *run) repeatsInputs() bool {
+	return r.cut == 0 && (r.job.Restore != nil || r.job.Recoveries > 0) && r.fence() < r.shape.End
+}
+
 // awaitedParticipants names the participants for which a run waits. It is empty if there are none.
 func (r *run) awaitedParticipants() string {
 	if r.endingAt == 0 && !r.atFence() {

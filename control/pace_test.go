@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/simnode/simnode/internal/gate"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/sim"
 )
@@ -117,5 +118,25 @@ func TestTakeoverKeepsPaceAtRecordedFloor(t *testing.T) {
 	d.lead(2, make([]sim.Time, 2), []sim.Time{far, far})
 	if at := d.c.Status().Floor; at < d.floor {
 		t.Errorf("the run is at %v, and %v was recorded", at, d.floor)
+	}
+}
+
+func TestRecoveryRepeatsWhatParticipantsLetPassAtFullSpeed(t *testing.T) {
+	fence := sim.Time(10 * sim.Minute)
+	for recoveries, want := range []sim.Time{sim.Time(3 * sim.Second), fence} {
+		job := Submit{Pace: 1, Spec: Spec{Participants: []gate.Terms{{Name: "p"}}}}
+		d, _ := newDriverOf(t, job, Shape{End: sim.Time(sim.Hour), CutEvery: sim.Forever, Lookahead: []sim.Duration{sim.Hour}}, 0, 0)
+		allow := func(until sim.Time) {
+			d.state = must(t, d.state, Command{Key: until.String(), Take: &Take{"job-1", gate.Change{Participant: "p", Next: 1, Bound: until}}})
+			d.state.Job("job-1").Recoveries = recoveries
+			d.step(Applied{d.state})
+		}
+		allow(fence)
+		d.lead(2, make([]sim.Time, 2), make([]sim.Time, 2))
+		d.near("after 3 s", d.pass(3*time.Second, true), want)
+		allow(2 * fence)
+		if at := d.pass(time.Second, true); at <= want || at > want.Add(4*sim.Second+sim.Second/2) {
+			t.Errorf("a second later, the run is at %v", at)
+		}
 	}
 }

@@ -496,6 +496,8 @@ func (c *Coordinator) startSolver() {
 	least := max(r.maxGranted(), r.members[r.job.Recorder].frozen.Floor)
 	if r.pace = lbts.NewPace(r.job.Pace, least, c.clock.now); c.hold.Job == r.job.ID {
 		c.holdFrom(least)
+	} else if r.repeatsInputs() {
+		r.pace.Lift(r.fence()) // live sources go on meanwhile
 	}
 	r.horizon = lbts.NewHorizon(c.cfg.Horizon, len(r.job.Owner), r.solver.Floor(), c.clock.now)
 	for i := range r.members {
