@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -197,6 +198,47 @@ func TestNoInputOrRowIsLostOrRepeatedOverResumesAndLostReplies(t *testing.T) {
 	c.Run = c.Run.(*flaky).Run
 	if got := digestAfter(t, run, c); got != want || !slices.Equal(rows, wantRows) || len(rows) < 50 {
 		t.Errorf("digest %s and %d rows, want %s and %d", got, len(rows), want, len(wantRows))
+	}
+}
+
+func TestAParticipantDoesAnUnfinishedStepAgain(t *testing.T) {
+	left, right, bad := push("cart-1", false), push("cart-2", true), push("cart-9", true)
+	type inputs = []participant.Input
+	for name, c := range map[string]struct {
+		before, again inputs
+		journalled    int
+		diverged      bool
+	}{
+		"nothing was sent":    {nil, inputs{left}, 1, false},
+		"the same":            {inputs{left, right}, inputs{left, right}, 2, false},
+		"in other words":      {inputs{right}, inputs{push("2", "true")}, 1, false},
+		"more":                {inputs{left}, inputs{left, left, right}, 3, false},
+		"a bad one between":   {inputs{left, bad, right}, inputs{left, bad, right}, 2, false},
+		"the second is other": {inputs{left, right}, inputs{left, left, right}, 4, true},
+	} {
+		o := carts(t, participant.Terms{Name: "a"})
+		run := session.Start(t.Context(), o)
+		crashed := join(t, run, "a")
+		crashed.Send(left) // the same input in a finished step is no repeat
+		advance(t, crashed, sim.Time(cartStep))
+		for _, in := range c.before {
+			crashed.Send(in)
+		}
+		refused := advance(t, crashed, crashed.Now()).Refused
+
+		p := join(t, run, "a")
+		p.Redo()
+		for _, in := range c.again {
+			p.Send(in)
+		}
+		if s := advance(t, p, sim.Time(2*cartStep)); s.Diverged != c.diverged || len(s.Refused) != len(refused) {
+			t.Errorf("%s: %+v", name, s)
+		}
+		digestAfter(t, run, p)
+		table, err := os.ReadFile(filepath.Join(o.Out, "inputs.csv"))
+		if got := strings.Count(string(table), ",push,") - 1; got != c.journalled {
+			t.Errorf("%s: %d inputs, want %d: %v\n%s", name, got, c.journalled, err, table)
+		}
 	}
 }
 
