@@ -177,6 +177,7 @@ func FuzzSpool(f *testing.F) {
 	mustClose(f, r)
 	f.Add(whole)
 	f.Add(whole[len(spoolMagic)+blockHead:])
+	f.Add([]byte{1, 0, byte(sim.OpMove), 2}) // a counter has no moves
 	f.Fuzz(func(t *testing.T, data []byte) {
 		if err := readSpool(bytes.NewReader(data), int64(len(data)), r.series, func(*sim.Observation) (bool, error) { return true, nil }); err != nil && err.Error() == "" {
 			t.Fatal("an error that says nothing")

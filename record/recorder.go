@@ -328,7 +328,7 @@ func (s *series) takesRows() bool { return s.info.Kind == sim.TableSeries || s.h
 func (s *series) check(o *sim.Observation) string {
 	isRow := s.takesRows()
 	switch {
-	case isRow != (o.Op == sim.OpRow):
+	case isRow != (o.Op == sim.OpRow), o.Op > sim.OpRow:
 		return fmt.Sprintf("operation %d is not valid for a %s", o.Op, s.info.Kind)
 	case !isRow && (math.IsNaN(o.Value) || math.IsInf(o.Value, 0)):
 		return fmt.Sprintf("the value is %g: observe finite numbers", o.Value)
