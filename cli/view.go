@@ -146,6 +146,6 @@ func (e *env) linger(ctx context.Context, v *session.View, say func(string)) {
 			}
 		}
 	default:
-		say("the run has ended, and its view closes because nobody is using it; to be in time, add --paused or --pace")
+		say("the run has ended, and its view closes because nobody is using it; to be in time, add --paused, or open it while the run goes")
 	}
 }

@@ -97,3 +97,48 @@ func TestResumedRunRepeatsWithoutItsPaceAndThenKeepsIt(t *testing.T) {
 	must(t, err)
 	x.hasSaid("origin=now: the run goes on at 1h")
 }
+
+func TestMarksThatMaySeparateThousandsAreNamed(t *testing.T) {
+	for _, c := range []struct{ lines, speeds, said string }{
+		{"1;1;1.500\n2;2;2.500\n", "[1.5 2.5]", `line 2: "1.500" is read as a decimal fraction`},
+		{"1,5;1;1.500\n2;2;2,500\n", "[2.5]", `line 2 is bad: "1.500" is ambiguous`},
+		{"1;1;0.500\n2;2;1,500 m/s\n3;3;1.500\n", "[0.5 1.5]", `line 3 is bad: "1,500 m/s" is ambiguous`},
+		{"1;1;2,5\n2;2;1,500\n3;3;1.5\n4;4;1.500e1\n", "[2.5 1.5 1.5 15]", ""},
+	} {
+		x := newTrial(t, "end: 10 s").start(0)
+		_, got := x.play(x.open(x.write("lines", "time;n;speed\n"+c.lines), nil))()
+		var speeds []float64
+		for _, h := range got {
+			speeds = append(speeds, h.Speed)
+		}
+		if x.hasSaid(c.said); fmt.Sprint(speeds) != c.speeds {
+			t.Errorf("%q: got %v and %q", c.lines, speeds, x.said)
+		}
+	}
+}
+
+func TestFileThatWasEditedOrIsAnotherFeedsIsRefused(t *testing.T) {
+	for _, pace := range []float64{0, 10} {
+		synctest.Test(t, func(t *testing.T) {
+			x := newTrial(t, "end: 60 s").start(pace)
+			const had = "time,n\n1,1\n2,2\n3,3\n"
+			ctx, cancel := context.WithTimeout(t.Context(), 3*time.Second)
+			defer cancel()
+			h := x.host()
+			_, _ = x.open(x.write("lines", had)+",follow=yes", nil).Play(ctx, h)
+			swapped := Host{Run: h.Run, Name: h.Name, Pace: h.Pace, Notify: h.Notify, OtherStates: map[string]string{"feed.2": h.State}}
+			for _, c := range []struct {
+				host       Host
+				text, want string
+			}{{h, "time,n\n1,1\n3,3\n40,4\n41,5\n", "first 3 lines of data have changed"}, {swapped, had, "feed.2 has read this file"}} {
+				if _, err := x.open(x.write("lines", c.text), nil).Play(t.Context(), c.host); !usage.Is(err) || !strings.Contains(err.Error(), c.want) {
+					t.Fatalf("pace %v, %q: got %v", pace, c.text, err)
+				}
+			}
+			saved := strings.ReplaceAll(had+"40,4\n41,5\n", "\n", "\r\n")
+			if counts, got := x.play(x.open(x.write("lines", saved), nil))(); numbers(got) != "1 2 3 4 5" || counts.Late > 0 {
+				t.Errorf("pace %v: got %v and %v", pace, got, counts)
+			}
+		})
+	}
+}

@@ -3,6 +3,10 @@ package feed
 import (
 	"context"
 	"fmt"
+	"hash/crc32"
+	"maps"
+	"slices"
+	"time"
 
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/stored"
@@ -11,7 +15,7 @@ import (
 
 // bookmark finds the line of a file with which to go on after a resume. Every line of data uses one
 // sequence number, also if it is bad or dropped. So the journal alone says how many lines the run
-// has had, at the very moment of a crash, and only the number of a file's first line is noted here.
+// has had, at the very moment of a crash, and only the number of a file's first line is needed here.
 type bookmark struct {
 	path string
 	// earlier is the mark that an earlier attempt has left, and next the first number of this one.
@@ -27,6 +31,20 @@ type bookmark struct {
 	// refusal once they cannot be.
 	guess   *guess
 	refusal error
+	// passed covers the lines of the current file that were sent, and noted is when the mark last
+	// got that.
+	passed prefix
+	noted  time.Time
+}
+
+// prefix identifies the first lines of data of a file.
+type prefix struct {
+	Lines uint64 `json:"lines"`
+	Sum   uint32 `json:"sum"`
+}
+
+func (p prefix) with(line string) prefix {
+	return prefix{p.Lines + 1, crc32.Update(p.Sum, crc32.IEEETable, []byte(line+"\n"))}
 }
 
 // guess holds the times of the lines that are taken for repeats, as far as the scenario fixes them.
@@ -44,6 +62,8 @@ type mark struct {
 	Header string `json:"header,omitempty"`
 	// Zero is that of the clock.
 	Zero *stamp `json:"zero,omitempty"`
+	// Had covers lines that the run has had, by which an edit of them is noticed.
+	Had prefix `json:"had,omitzero"`
 }
 
 func (b *bookmark) open(path string, next uint64) error {
@@ -69,6 +89,7 @@ func (b *bookmark) begin(p *player, text, header string, timed bool) *mark {
 			p.clock.zero = b.earlier.Zero
 		}
 		return nil
+	case isFile && b.refuseSwapped(p.host, m):
 	case isFile && b.earlier.Head == "":
 		b.skip, m.Sequence, b.current = b.next-1, 1, m
 		b.guess = &guess{earliest: sim.Never}
@@ -79,10 +100,26 @@ func (b *bookmark) begin(p *player, text, header string, timed bool) *mark {
 	return m
 }
 
+// refuseSwapped refuses a file that another feed of the run has read, and reports whether it did.
+func (b *bookmark) refuseSwapped(h *Host, m *mark) bool {
+	for _, name := range slices.Sorted(maps.Keys(h.OtherStates)) {
+		var other mark
+		if readState(h.OtherStates[name], &other) == nil && other.Head == m.Head {
+			b.refusal = usage.Errorf("%s has read this file, so nothing was sent: repeat each --feed in its first order", name)
+			return true
+		}
+	}
+	return false
+}
+
 // skipOne passes over an entry. After the last of a guess, it checks that the run can have had
 // them.
 func (b *bookmark) skipOne(p *player, e *entry) {
 	b.skip, p.Skipped = b.skip-1, p.Skipped+1
+	if had := b.current.Had; e.upTo.Lines == had.Lines && e.upTo != had {
+		p.Skipped, b.refusal = 0, usage.Errorf("its first %d lines of data have changed since the run had them, so nothing was sent: "+
+			"undo the change, or feed a file that has only the lines that are still to come", had.Lines)
+	}
 	g := b.guess
 	if g == nil {
 		return
@@ -123,7 +160,7 @@ func (b *bookmark) refuse(p *player, why string) {
 
 // pass is called before an entry is sent, and stores the mark if that has changed.
 func (b *bookmark) pass(ctx context.Context, p *player, e *entry) error {
-	if e.head != nil {
+	if b.passed = e.upTo; e.head != nil {
 		// The run must have all earlier lines, or the mark would be ahead of the journal.
 		if err := p.advance(ctx, p.seat.Now()); err != nil {
 			return err
@@ -133,6 +170,22 @@ func (b *bookmark) pass(ctx context.Context, p *player, e *entry) error {
 		return nil
 	}
 	b.current.Zero = p.clock.zero
+	return b.store()
+}
+
+// noteEvery is the least wall time between two notes of the lines that the run has had.
+const noteEvery = time.Second
+
+// note is called between steps, when the run has all lines that were sent.
+func (b *bookmark) note() error {
+	if b.current == nil || b.passed.Lines <= b.current.Had.Lines || time.Since(b.noted) < noteEvery {
+		return nil
+	}
+	b.current.Had, b.noted = b.passed, time.Now()
+	return b.store()
+}
+
+func (b *bookmark) store() error {
 	if err := writeState(b.path, b.current); err != nil {
 		return fmt.Errorf("the place in the file cannot be stored: %w", err)
 	}

@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"github.com/simnode/simnode/lbts"
@@ -98,7 +99,9 @@ func (w *rowWriter) open(ctx context.Context) (err error) {
 		return err
 	}
 	table, err := w.seat.Description.Table(w.spec.table)
-	if err != nil {
+	if err != nil && strings.ContainsAny(w.spec.table, "./:") {
+		return usage.Errorf("%w; name the table first, as in TABLE=%.70s", err, w.spec.table)
+	} else if err != nil {
 		return usage.Wrap(err)
 	}
 	w.format = newFormat(table, w.spec.csv)

@@ -40,7 +40,9 @@ func (f *Feed) Play(ctx context.Context, h Host) (Counts, error) {
 		err = p.play(ctx)
 	}
 	for _, s := range p.streams {
-		p.addWaiting(s)
+		if p.bookmark.refusal == nil {
+			p.addWaiting(s)
+		}
 	}
 	if f.source.midLine.Load() {
 		h.say("the last line has no line end, so it was not used: with follow=no it is")
@@ -111,6 +113,9 @@ func (p *player) play(ctx context.Context) error {
 			break
 		}
 		if err := p.advance(ctx, until); err != nil {
+			return err
+		}
+		if err := p.bookmark.note(); err != nil {
 			return err
 		}
 		p.stepped = true
@@ -274,7 +279,7 @@ func (p *player) gatherUnpaced(ctx context.Context) (until sim.Time, err error) 
 		}
 		return s.certain()
 	})
-	if p.bookmark.guess != nil { // the file may yet be refused
+	if b := &p.bookmark; b.guess != nil || b.skip > 0 && p.source.isBehind() { // the file may yet be refused
 		return p.seat.Now(), cmp.Or(err, ctx.Err())
 	}
 	if horizon >= end {

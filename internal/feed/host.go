@@ -31,6 +31,8 @@ type Host struct {
 	Notify func(message string)
 	// State is the file for what must outlast the process, or empty. The option state replaces it.
 	State string
+	// OtherStates holds the State of the run's other feeds, by their names.
+	OtherStates map[string]string
 }
 
 func (h *Host) say(format string, args ...any) { h.Notify(fmt.Sprintf(format, args...)) }

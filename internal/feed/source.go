@@ -27,6 +27,10 @@ type stream struct {
 	parser parser
 	// lacking holds the columns that options name, but the header does not.
 	lacking []column
+	// marks holds the decimal marks of the numbers that left no doubt.
+	marks string
+	// read covers the lines of data of the current file.
+	read prefix
 	// window holds the lines that were read ahead, in their order, and size their bytes.
 	window []entry
 	size   int

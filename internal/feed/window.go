@@ -25,6 +25,8 @@ type entry struct {
 	problem error
 	// head is set for the first entry of a file that the run has not had.
 	head *mark
+	// upTo covers the lines of its file up to this one.
+	upTo prefix
 }
 
 func (s *stream) isFull() bool { return len(s.window) >= windowLines || s.size >= windowSize }
@@ -100,8 +102,11 @@ func (p *player) read(s *stream, l line) {
 	}
 	var r reading
 	if err == nil {
-		r, err = p.mapping.read(cells, l.text[0] != '{' && s.parser.separator != ',')
-		p.nameUnused(r.unused)
+		decimalComma := l.text[0] != '{' && s.parser.separator != ','
+		r, err = p.mapping.read(cells, decimalComma)
+		if p.nameUnused(r.unused); err == nil && decimalComma {
+			err = p.checkMarks(s, l.number, cells)
+		}
 		if l.text[0] != '{' && p.mapping.needs(s.lacking, &r) {
 			err = errHeader
 		}
@@ -111,8 +116,10 @@ func (p *player) read(s *stream, l line) {
 	}
 	e := entry{number: l.number, size: len(l.text), input: r.input, timed: err == nil && r.time != ""}
 	if s.atHead && p.isReplayable() {
-		e.head = p.bookmark.begin(p, l.text, s.parser.header, e.timed)
+		e.head, s.read = p.bookmark.begin(p, l.text, s.parser.header, e.timed), prefix{}
 	}
+	s.read = s.read.with(l.text)
+	e.upTo = s.read
 	if s.atHead = false; e.timed {
 		e.at, err = p.clock.timeOf(r.time, r.timeUnit, p.timeOfFirst())
 		if p.clock.assumed != "" && p.clock.followsScenario() {
