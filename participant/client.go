@@ -212,7 +212,7 @@ func (c *Client) batch() (n int) {
 	for size := 0; n < len(c.unsent); n++ {
 		own := c.sizeOf(&c.unsent[n])
 		for n == 0 && own > gate.MaxChange {
-			reason := fmt.Sprintf("input %.70s for %.70q is too large: a text has at most %d bytes", c.unsent[0].Name, c.unsent[0].Entity, sim.MaxInputText)
+			reason := fmt.Sprintf("input %.70s for %.70q is too large: a text has at most %d bytes", c.unsent[0].Name, c.unsent[0].Receiver(), sim.MaxInputText)
 			c.refused, c.unsent = append(c.refused, Refused{c.unsent[0], reason}), c.unsent[1:]
 			if len(c.unsent) == 0 {
 				return 0
@@ -228,7 +228,7 @@ func (c *Client) batch() (n int) {
 
 // sizeOf returns a bound of the size of an input, both in a request and in the journal.
 func (c *Client) sizeOf(in *Input) int {
-	bound := sim.Input{Participant: c.name, Name: in.Name, Values: []sim.InputValue{{Text: in.Entity}}}
+	bound := sim.Input{Participant: c.name, Name: in.Name, Values: []sim.InputValue{{Text: in.Receiver()}}}
 	for name, v := range in.Values {
 		text, _ := v.(string)
 		bound.Values = append(bound.Values, sim.InputValue{Text: name + text})

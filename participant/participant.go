@@ -34,11 +34,12 @@ type Run interface {
 type Input struct {
 	// Time is nil for the earliest time that the participant has not let pass.
 	Time *sim.Time `json:"time_ns,omitempty"`
-	// Entity is a name or an ID.
-	Entity string `json:"entity"`
-	Name   string `json:"input"`
+	// Entity is a name, or else the ID that it spells. If it is empty, ID is the receiver.
+	Entity string       `json:"entity"`
+	ID     sim.EntityID `json:"id,omitempty"`
+	Name   string       `json:"input"`
 	// Values holds numbers in the units of their fields, booleans, and texts. A text for a field of
-	// another type is read as in a scenario, such as "12 kt".
+	// another type is read as in a scenario, such as "12 kt". A number for an entity is its ID.
 	Values map[string]any `json:"values,omitempty"`
 }
 

@@ -28,7 +28,10 @@ func (in *Input) Resolve(p *sim.Program, bound sim.Time) (sim.Input, error) {
 	if in.Time != nil {
 		out.Time = *in.Time
 	}
-	switch out.Entity, err = p.EntityNamed(in.Entity); {
+	if out.Entity = in.ID; in.ID == 0 || in.Entity != "" {
+		out.Entity, err = p.EntityNamed(in.Entity)
+	}
+	switch {
 	case err != nil:
 	case out.Time < bound:
 		err = fmt.Errorf("its time, %v, is in the past: the earliest is %v", out.Time, bound)
@@ -38,9 +41,29 @@ func (in *Input) Resolve(p *sim.Program, bound sim.Time) (sim.Input, error) {
 		out.Values, err = in.values(p, info)
 	}
 	if err != nil {
-		return sim.Input{}, fmt.Errorf("input %s for %.70q: %w", info.Name, in.Entity, err)
+		return sim.Input{}, fmt.Errorf("input %s for %.70q: %w", info.Name, in.Receiver(), err)
 	}
 	return out, nil
+}
+
+// Receiver returns Entity, or else ID as a text.
+func (in *Input) Receiver() string {
+	if in.Entity != "" || in.ID == 0 {
+		return in.Entity
+	}
+	return strconv.FormatUint(uint64(in.ID), 10)
+}
+
+// SetReceiver takes the receiver from a value of JSON. A json.Number is an ID, even if an entity
+// has it as its name.
+func (in *Input) SetReceiver(v any) {
+	if n, ok := v.(json.Number); ok {
+		if id, err := strconv.ParseUint(n.String(), 10, 64); err == nil && id > 0 {
+			in.Entity, in.ID = "", sim.EntityID(id)
+			return
+		}
+	}
+	in.Entity = fmt.Sprint(v)
 }
 
 // CheckReceiver returns an error unless the receiver of a resolved input exists, and is of a kind
@@ -51,9 +74,9 @@ func (in *Input) CheckReceiver(p *sim.Program, kind uint16, exists bool) error {
 	case err != nil:
 		return err
 	case !exists:
-		return fmt.Errorf("input %s for %.70q: unknown entity: it has been removed, or has never existed", in.Name, in.Entity)
+		return fmt.Errorf("input %s for %.70q: unknown entity: it has been removed, or has never existed", in.Name, in.Receiver())
 	case !p.Takes(kind, info):
-		return fmt.Errorf("input %s for %.70q: entities of kind %s do not take it", in.Name, in.Entity, p.Kinds[kind].Name)
+		return fmt.Errorf("input %s for %.70q: entities of kind %s do not take it", in.Name, in.Receiver(), p.Kinds[kind].Name)
 	}
 	return nil
 }
@@ -107,6 +130,9 @@ func valueOf(p *sim.Program, f *sim.InputField, given any) (sim.InputValue, erro
 	if number == "" || f.Type == sim.TextInput {
 		return sim.InputValue{}, fmt.Errorf("wrong type: expected %s, not %.70s", f.Type, fmt.Sprint(given))
 	}
+	if id, err := strconv.ParseInt(number, 10, 64); err == nil && f.Type == sim.EntityInput {
+		return sim.InputValue{Whole: id}, nil
+	}
 	return scenario.ParseInputValue(p, f, number)
 }
 
@@ -122,7 +148,7 @@ func (in *Input) UnmarshalJSON(text []byte) error {
 		return err
 	}
 	if *in = Input(v.plain); v.Entity != nil {
-		in.Entity = fmt.Sprint(v.Entity)
+		in.SetReceiver(v.Entity)
 	}
 	return nil
 }

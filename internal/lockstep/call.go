@@ -37,11 +37,11 @@ type call struct {
 
 	// advance has one of By and To. For send, To is the time of the inputs.
 	By *duration `json:"by"`
-	To *duration `json:"to"`
+	To *instant  `json:"to"`
 
 	// send; each list of Values has one value for all entities, or one for each.
 	Input    string           `json:"input"`
-	Entities []string         `json:"entities"`
+	Entities []any            `json:"entities"`
 	Values   map[string][]any `json:"values"`
 
 	// read; also for advance if Read is set, which saves a round trip.
@@ -74,22 +74,6 @@ func (c *call) seedText() string {
 		return ""
 	}
 	return strconv.FormatUint(*c.Seed, 10)
-}
-
-// duration is a number of nanoseconds, or a text with a unit.
-type duration sim.Duration
-
-// UnmarshalJSON implements json.Unmarshaler.
-func (d *duration) UnmarshalJSON(data []byte) (err error) {
-	var text string
-	if data[0] != '"' {
-		if *(*int64)(d), err = strconv.ParseInt(string(data), 10, 64); err != nil {
-			return fmt.Errorf("%.70s ns is out of range: a time is at most 292 years", data)
-		}
-	} else if err = json.Unmarshal(data, &text); err == nil {
-		*(*sim.Duration)(d), err = sim.ParseDuration(text)
-	}
-	return err
 }
 
 // answer is the reply to a call. Now and Over are those of the run that was called or made.
@@ -293,8 +277,10 @@ func advance(r run, c *call) error {
 	t := sim.Never
 	if c.By != nil {
 		t = now.Add(sim.Duration(*c.By))
-	} else if c.To != nil {
-		t = sim.Time(*c.To)
+	} else if to, err := c.To.in(r); err != nil {
+		return usage.Wrap(err)
+	} else if to != nil {
+		t = *to
 	}
 	if t < now {
 		return usage.Errorf("%v is in the past, since the run is at %v: to go back, restore a snapshot", t, now)
@@ -303,9 +289,14 @@ func advance(r run, c *call) error {
 }
 
 func send(r run, c *call, a *answer) error {
+	at, err := c.To.in(r)
+	if err != nil {
+		return refusal{fmt.Sprintf("input %.70s: at: %v", c.Input, err)}
+	}
 	inputs := make([]participant.Input, len(c.Entities))
 	for i, entity := range c.Entities {
-		inputs[i] = participant.Input{Time: (*sim.Time)(c.To), Entity: entity, Name: c.Input, Values: make(map[string]any, len(c.Values))}
+		inputs[i] = participant.Input{Time: at, Name: c.Input, Values: make(map[string]any, len(c.Values))}
+		inputs[i].SetReceiver(entity)
 		for name, values := range c.Values {
 			if len(values) != 1 && len(values) != len(inputs) {
 				return refusal{fmt.Sprintf("input %.70s: field %.70s has %d values, but the entities number %d: give one value, or one for each",
@@ -314,7 +305,7 @@ func send(r run, c *call, a *answer) error {
 			inputs[i].Values[name] = values[i%len(values)]
 		}
 	}
-	err := r.send(inputs)
+	err = r.send(inputs)
 	if j, ok := r.(*joined); ok {
 		if a.Warnings, j.warnings = j.warnings, nil; err != nil && a.Warnings != nil {
 			j.server.Notify("warning: " + a.Warnings[0]) // an error has no place for it

@@ -157,7 +157,7 @@ func (m *memory) send(inputs []participant.Input) error {
 	for i := range inputs {
 		in, err := inputs[i].Resolve(m.prog, now)
 		if err == nil && over {
-			err = fmt.Errorf("input %s for %.70q: the run has ended at %v", in.Name, inputs[i].Entity, now)
+			err = fmt.Errorf("input %s for %.70q: the run has ended at %v", in.Name, inputs[i].Receiver(), now)
 		} else if err == nil {
 			kind, exists := m.stepper.KindOf(in.Entity)
 			err = inputs[i].CheckReceiver(m.prog, kind, exists)

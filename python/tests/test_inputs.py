@@ -121,7 +121,7 @@ def test_a_problem_in_a_frame_names_its_row_and_column(call):
 def test_a_position_is_refused_with_the_names_of_its_fields():
     with Simulation(PATROL) as sim:
         for entity, to in (1, (1, 2)), ([1, 1], (1, 2)), ([1], [(1, 2)]):
-            with pytest.raises(InputError, match=r'"to\.x": \.\.\., "to\.y"'):
+            with pytest.raises(InputError, match=r'to=\{"x": \.\.\., "y"'):
                 sim.send(entity, "order", to=to)
 
 

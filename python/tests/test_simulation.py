@@ -9,6 +9,7 @@ import threading
 from pathlib import Path
 
 import numpy as np
+import pandas as pd
 import pytest
 from test_program import descendants, linux, python, script, wait_gone
 
@@ -327,3 +328,60 @@ def test_a_model_cannot_reach_the_stream():
         pid = sim._live().connection.pid
         stdin, stdout, stderr = (os.readlink(f"/proc/{pid}/fd/{fd}") for fd in range(3))
         assert (stdin, stdout) == (os.devnull, stderr)
+
+
+VANS = """
+model: platforms
+start: 2025-03-03T08:00:00+01:00
+end: 1 h
+space: {kind: plane, max: [10 km, 10 km]}
+messages: {job: {at: position, n: number}}
+templates:
+  van:
+    vars: {total: 0}
+    accepts: [job, move.intercept]
+    parts: {move: {is: mover, speed: 10 m/s}}
+    rules: [{on: outside.job, do: "total += it.n"}]
+platforms:
+  - {template: van, name: "3", at: [0 km, 0 km]}
+  - {template: van, name: "1", at: [9 km, 0 km]}
+  - {template: van, name: "2", at: [0 km, 9 km]}
+"""
+HERE = {"x": 1, "y": 2}
+
+
+@pytest.fixture
+def vans(tmp_path):
+    (tmp_path / "vans.yaml").write_text(VANS)
+    return tmp_path / "vans.yaml"
+
+
+@LAYOUTS
+def test_a_number_is_an_id_and_a_text_is_a_name(vans, layout):
+    with Simulation(vans, **layout) as sim:
+        ids = sim.entities("van").ids
+        sim.send(ids, "job", at=HERE, n=[1, 10, 100])
+        sim.send("3", "job", at=HERE, n=1000)
+        sim.send(ids[0], "move.intercept", target=ids[1])
+        sim.advance(10)
+        frame = pd.DataFrame(sim.entities("van", ["total", "x"]))
+        assert frame.to_dict("list") == {"total": [1001, 10, 100], "x": [100, 9000, 0]}
+        with pytest.raises(InputError, match=r'at=\{"x": \.\.\., "y": \.\.\.\}'):
+            sim.send("3", "job", {"at": 5}, n=1)
+        with pytest.raises(InputError, match="name the field of 50"):
+            sim.send("3", "job", 50)
+
+
+def test_times_of_day_and_dates(vans):
+    with Simulation(vans) as sim:
+        assert sim.advance_to("8:10 am") == 600
+        sim.send("3", "job", {"at": HERE, "n": 1}, at="2025-03-03T07:15:00Z")
+        assert sim.advance_to(datetime.datetime(2025, 3, 3, 8, 15)) == 900
+        assert not sim.entities("van", "total")["total"].any()
+        assert sim.advance_to("8:15:01 am") == 901
+        assert sim.entities("van", "total")["TOTAL"][0] == 1
+        for text, why in ("8:20", "is read as"), ("8:xx", "8:xx"), ("2020-01-01 00:00", "past"):
+            with pytest.raises(UsageError, match=why):
+                sim.advance_to(text)
+    with Simulation("cartpole") as sim, pytest.raises(UsageError, match="has no start"):
+        sim.advance_to("2025-03-03T07:15:00Z")

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 import numpy as np
@@ -12,7 +12,7 @@ from ._connection import Handle
 from ._errors import UsageError
 
 
-class Entities(Mapping[str, NDArray[np.float64]]):
+class Entities(dict[str, NDArray[np.float64]]):
     """Attributes of entities by name in any case, in the order of `ids`. NaN: one lacks it."""
 
     def __init__(
@@ -23,10 +23,7 @@ class Entities(Mapping[str, NDArray[np.float64]]):
         values = np.frombuffer(data, "<f8", size, 8 * count).reshape(len(attributes), count)
         self.array: NDArray[np.float64] = values.T
         """A row for each entity, and a column for each attribute."""
-        self._names = list(dict.fromkeys(attributes))
-        self._columns = {name.lower(): i for i, name in enumerate(attributes)}
-        # Two variables of a platform may differ only in case.
-        self._columns |= {name: i for i, name in enumerate(attributes)}
+        super().__init__(zip(attributes, values, strict=True))
         self._kinds, self._kind_names = np.frombuffer(data, "<u2", count, 8 * (count + size)), kinds
 
     @property
@@ -34,15 +31,11 @@ class Entities(Mapping[str, NDArray[np.float64]]):
         """The name of each entity's kind."""
         return np.take(np.array(self._kind_names, np.str_), self._kinds)
 
-    def __getitem__(self, attribute: str) -> NDArray[np.float64]:
-        name = attribute if attribute in self._columns else attribute.lower()
-        return self.array[:, self._columns[name]]
-
-    def __iter__(self) -> Iterator[str]:
-        return iter(self._names)
-
-    def __len__(self) -> int:
-        return len(self._names)
+    def __missing__(self, attribute: str) -> NDArray[np.float64]:
+        for name, values in self.items():
+            if name.lower() == attribute.lower():
+                return values
+        raise KeyError(attribute)
 
     def __repr__(self) -> str:
         return f"<{len(self.ids):,} entities with {', '.join(self) or 'no attributes'}>"

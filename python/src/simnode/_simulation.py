@@ -191,8 +191,11 @@ class Simulation:
         """Let `dt` pass, or less if the run ends before. Return `now`."""
         return self._advance(by=_time(dt))
 
-    def advance_to(self, t: Duration) -> float:
-        """Run all events before `t`, or to the end. Return `now`."""
+    def advance_to(self, t: Duration | datetime.datetime) -> float:
+        """Run all events before `t`, or to the end. Return `now`.
+
+        If the scenario has a `start`, `t` may be a datetime, or a text such as "8:30 am".
+        """
         return self._advance(to=_time(t))
 
     def _advance(self, **time: int | str) -> float:
@@ -223,19 +226,23 @@ class Simulation:
         values: Mapping[str, object] | None = None,
         /,
         *,
-        at: Duration | None = None,
+        at: Duration | datetime.datetime | Mapping[str, object] | None = None,
         **fields: object,
     ) -> None:
-        """Send an input to an entity, by name or ID, or to each of a list or array of them.
+        """Send an input to an entity, by name (a text) or ID, or to each of a list or array.
 
         Args:
             values, fields: the input's fields. A number is in the unit of its field; a text such
                 as "12 kt" has its own. A list or array has a value for each entity.
-            at: when the input takes effect; by default `now`.
+            at: when the input takes effect; by default `now`. A dict is the field called at.
 
         Raises:
             InputError: with the reason for each input that is refused. The others take effect.
         """
+        if values is not None and not isinstance(values, Mapping):
+            raise InputError(f"input {input}: name the field of {values!r:.40}, as in FIELD=...")
+        if isinstance(at, Mapping):
+            fields["at"], at = at, None
         given = _flat({**(values or {}), **fields})
         try:
             answer, _ = self._call("send", input=input, **_send_arguments(input, entity, given, at))
@@ -251,10 +258,9 @@ class Simulation:
         known = [field["name"] for each in inputs for field in each["fields"] or ()]
         for name in given:
             if name not in known and (parts := [k for k in known if k.startswith(f"{name}.")]):
-                example = ", ".join(f'"{part}": ...' for part in parts)
+                example = ", ".join(f'"{part[len(name) + 1 :]}": ...' for part in parts)
                 raise InputError(
-                    f"input {input}: {name} has several fields: "
-                    f"give them in a dict as the third argument, {{{example}}}"
+                    f"input {input}: {name} has several fields: give a dict, {name}={{{example}}}"
                 ) from None
 
     def entities(
@@ -427,18 +433,23 @@ def _count(argument: str, value: object) -> int | None:
     raise UsageError(f"{argument}= takes a whole number above 0, not {value!r}")
 
 
-def _time(value: Duration) -> int | str:
+def _time(value: Duration | datetime.datetime) -> int | str:
     if type(value) is int:
         return value * 10**9
+    if isinstance(value, datetime.datetime):
+        return value.isoformat()
     return value if isinstance(value, str) else nanoseconds(value)
 
 
 def _send_arguments(
-    input: str, entity: object, fields: Mapping[str, object], at: Duration | None
+    input: str,
+    entity: object,
+    fields: Mapping[str, object],
+    at: Duration | datetime.datetime | None,
 ) -> dict[str, object]:
     name, columns = "entity", {}
     try:
-        entities = [str(each) for each in _column(entity)]
+        entities = _column(entity)
         for name, each in fields.items():
             columns[name] = _column(each)
         name = "at"
