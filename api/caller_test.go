@@ -61,7 +61,9 @@ func (g *group) as(token string) *Client {
 }
 
 func (g *group) admits(token string) bool {
-	_, err := g.as(token).Nodes(g.Context())
+	c := g.as(token)
+	defer c.Close() // or polling would use up the server's connections
+	_, err := c.Nodes(g.Context())
 	return err == nil
 }
 
