@@ -15,7 +15,8 @@ import (
 
 // bookmark finds the line of a file with which to go on after a resume. Every line of data uses one
 // sequence number, also if it is bad or dropped. So the journal alone says how many lines the run
-// has had, at the very moment of a crash, and only the number of a file's first line is needed here.
+// has had, at the very moment of a crash, and only the number of a file's first line is needed
+// here.
 type bookmark struct {
 	path string
 	// earlier is the mark that an earlier attempt has left, and next the first number of this one.

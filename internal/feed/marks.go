@@ -16,7 +16,8 @@ var (
 	maybeThousands = regexp.MustCompile(`^[+-]?[1-9]\d{0,2}[.,]\d{3}($|[^\deE])`)
 )
 
-// checkMarks refuses a number whose mark probably separates thousands, and names one whose mark may.
+// checkMarks refuses a number whose mark probably separates thousands, and names one whose mark
+// may.
 func (p *player) checkMarks(s *stream, number int, cells []cell) error {
 	var doubtful []string
 	for _, c := range cells {
