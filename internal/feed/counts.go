@@ -37,7 +37,7 @@ func (c Counts) String() string {
 	}
 	if c.Unreached > 0 {
 		atLeast := map[bool]string{true: "at least "}[c.Unread]
-		text += fmt.Sprintf("; %s%d more were not used: the run ended before their time, which for the first is %v", atLeast, c.Unreached, c.FirstUnreached)
+		text += fmt.Sprintf("; %s%d more were not used, since their time had not come: the first is for %v", atLeast, c.Unreached, c.FirstUnreached)
 	}
 	return text
 }
