@@ -46,7 +46,7 @@ func TestBadInput(t *testing.T) {
 		{name: "coordinate not a number", files: table("40,", "NaN,"), want: []string{"airports.csv:2:", "latitude", "NaN"}},
 		{name: "setup ends its goroutine", files: text("model: probe\nparams: {mode: setup-goexit}\n"), want: []string{"s.yaml", "runtime.Goexit", "a bug in the model"}},
 		{name: "a space for phold", files: text("model: phold\nspace: {kind: plane, max: [1 km, 1 km]}\n"), want: []string{"s.yaml:2:", "phold defines its own space"}},
-		{name: "phold beyond memory", files: text("model: phold\nparams: {entities: 200000000}\n"), want: []string{"s.yaml:2:20", "params.entities", "from 1 to 50000000"}},
+		{name: "phold beyond memory", files: text("model: phold\nparams: {entities: 200000000}\n"), want: []string{"s.yaml:2:20", "params.entities", "from 1 to 100000000"}},
 		{name: "traffic beyond memory", files: map[string]string{"s.yaml": strings.Replace(traffic, "{", "{year_days: 1e-300, ", 1), "airports.csv": airportsCSV, "flights.csv": flightsCSV},
 			want: []string{"params.traffic", "year_days 1e-300", "airborne aircraft"}},
 		{name: "duplicate pair", files: map[string]string{"s.yaml": traffic, "airports.csv": airportsCSV,

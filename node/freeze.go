@@ -65,7 +65,9 @@ func (q *queue) renumber(held place) {
 		q.ring[i].each(set)
 	}
 	q.far.each(set)
-	q.open.each(set)
+	for _, r := range q.refs[q.next:] {
+		set(q.open.at(r.i))
+	}
 	for i := range q.lateMsgs {
 		set(&q.lateMsgs[i])
 	}
@@ -83,13 +85,6 @@ func (q *queue) thaw() {
 	q.frozen = false
 	q.pool = append(q.pool, q.spent...)
 	q.spent = nil
-}
-
-// releaseAll releases every chunk of b.
-func (q *queue) releaseAll(b *bucket) {
-	for i := range b.chunks {
-		q.release(b, i)
-	}
 }
 
 // release returns chunk i of b to the pool, or defers that until thaw if the chunk is frozen.

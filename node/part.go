@@ -115,8 +115,8 @@ type Part struct {
 	leaving int
 }
 
-// NewPart sets up a member's part of a run. Every member sets up the whole program, so that all
-// compute the same partition, and then drops what other members own.
+// NewPart sets up a member's part of a run. Every member computes the same partition from the
+// program, which needs only the states that Share names, and none with o.Restore.
 func NewPart(ctx context.Context, p *sim.Program, o PartOptions) (*Part, error) {
 	m, err := newMembers(o)
 	if err != nil {

@@ -17,6 +17,8 @@ const (
 	// bucketTarget is the target number of events in a bucket: few enough to stay in the L2 cache
 	// while the bucket is sorted and run, and enough to amortize opening it.
 	bucketTarget = 4096
+	// burst is the number of events beyond which a bucket is oversized.
+	burst = 8 * bucketTarget
 	// prefetchBatch is the maximum number of upcoming events whose receivers are prefetched at
 	// once.
 	prefetchBatch = 128
@@ -90,9 +92,11 @@ type queue struct {
 	// lists holds empty chunk slices for reuse by buckets.
 	lists [][]*chunk
 
-	open     bucket
-	refs     []ref
-	next     int
+	open bucket
+	refs []ref
+	next int
+	// recycled is the number of leading chunks of the open bucket that were released. See recycle.
+	recycled int
 	counts   *[sortGroups]uint32
 	late     []ref
 	lateMsgs []sim.Message
@@ -233,12 +237,6 @@ func (q *queue) newChunk() *chunk {
 	return (*chunk)(q.memory.Next(unsafe.Sizeof(chunk{}), func(n int) unsafe.Pointer {
 		return unsafe.Pointer(unsafe.SliceData(make([]chunk, n)))
 	}))
-}
-
-// drain releases the chunks of b and resets b.
-func (q *queue) drain(b *bucket) {
-	q.releaseAll(b)
-	q.empty(b)
 }
 
 // empty resets b, whose chunks have been released, and keeps its chunk slice for reuse.
@@ -394,9 +392,27 @@ func (q *queue) popAny(bound sim.Time) *sim.Message {
 
 // prefetchAhead prefetches for the upcoming events.
 func (q *queue) prefetchAhead() {
+	if len(q.refs) > burst {
+		q.recycle()
+	}
 	q.prefetched = len(q.refs)
 	if q.prefetch != nil {
 		q.prefetched = q.next + q.prefetch(q.refs[q.next:])
+	}
+}
+
+// recycle releases the leading chunks of the open bucket whose events have all run, as far as they
+// ran in the order in which they were queued. The start events of all entities do, so the events
+// that they schedule take over their memory.
+func (q *queue) recycle() {
+	for ; (q.recycled+1)*chunkEvents <= q.next; q.recycled++ {
+		first := q.recycled * chunkEvents
+		for k, r := range q.refs[first : first+chunkEvents] {
+			if int(r.i) != first+k {
+				return
+			}
+		}
+		q.release(&q.open, q.recycled)
 	}
 }
 
@@ -423,7 +439,7 @@ func (q *queue) openNext() bool {
 		return q.openNext()
 	}
 	i := d & (ringDays - 1)
-	if q.ring[i].n > 8*bucketTarget && q.narrow(&q.ring[i]) {
+	if q.ring[i].n > burst && q.narrow(&q.ring[i]) {
 		return q.openNext()
 	}
 	q.opened++
@@ -438,12 +454,15 @@ func (q *queue) openNext() bool {
 
 // close releases the open bucket, all of whose events have been removed.
 func (q *queue) close() {
-	q.drain(&q.open)
+	for i := q.recycled; i < len(q.open.chunks); i++ {
+		q.release(&q.open, i)
+	}
+	q.empty(&q.open)
 	q.ran += q.next
 	if cap(q.refs) > 16*bucketTarget && len(q.refs) < cap(q.refs)/16 {
 		q.refs = nil // oversized by a burst, such as the start events of all entities
 	}
-	q.refs, q.next, q.fastEnd = q.refs[:0], 0, 0
+	q.refs, q.next, q.fastEnd, q.recycled = q.refs[:0], 0, 0, 0
 }
 
 // spread advances the ring to start after the open day, and moves the far events that now fit into
@@ -508,7 +527,7 @@ func (q *queue) pour(b *bucket, f func(m *sim.Message)) {
 
 // bytes estimates how much memory the queue holds.
 func (q *queue) bytes() int {
-	chunks := len(q.pool) + len(q.open.chunks) + len(q.far.chunks)
+	chunks := len(q.pool) + len(q.open.chunks) - q.recycled + len(q.far.chunks)
 	lists := cap(q.open.chunks) + cap(q.far.chunks) + cap(q.pool) + 3*cap(q.lists)
 	for _, l := range q.lists {
 		lists += cap(l)

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -364,28 +365,34 @@ func (o *Outcome) States(yield func(id sim.EntityID, kind uint16, state unsafe.P
 	o.states(yield)
 }
 
-// states calls yield for every entity of the regions of this process, in the order of ids.
+// states calls yield for every entity, in the order of ids. The world must hold all regions of the
+// run. The directory has the scenario's entities in that order, so only spawned ones are sorted.
 func (w *world) states(yield func(id sim.EntityID, kind uint16, state unsafe.Pointer) bool) {
-	type entry struct {
-		id sim.EntityID
-		at place
+	visit := func(id sim.EntityID, at place) bool {
+		r := w.rs[at.region()]
+		if at.slot() >= r.ents.used {
+			return true
+		}
+		e := r.ents.at(at.slot())
+		return e.id != id || yield(id, e.kind, r.kinds[e.kind].store.At(e.state))
 	}
-	var list []entry
-	for _, r := range w.local() {
+	last := sim.EntityID(w.scenarioEntities)
+	for id := sim.EntityID(1); id <= last; id++ {
+		if !visit(id, w.dir.find(id)) {
+			return
+		}
+	}
+	var spawned []entry
+	for _, r := range w.rs {
 		r.ents.each(func(slot uint32, e *entity) {
-			list = append(list, entry{e.id, makePlace(r.id, slot, e.gen)})
+			if e.id > last {
+				spawned = append(spawned, entry{e.id, makePlace(r.id, slot, e.gen)})
+			}
 		})
 	}
-	slices.SortFunc(list, func(a, b entry) int {
-		if a.id < b.id {
-			return -1
-		}
-		return 1
-	})
-	for _, x := range list {
-		r := w.rs[x.at.region()]
-		e := r.ents.at(x.at.slot())
-		if !yield(x.id, e.kind, r.kinds[e.kind].store.At(e.state)) {
+	slices.SortFunc(spawned, func(a, b entry) int { return cmp.Compare(a.id, b.id) })
+	for _, x := range spawned {
+		if !visit(x.id, x.at) {
 			return
 		}
 	}

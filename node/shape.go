@@ -59,10 +59,9 @@ func (w *world) computeDigest(owner []int32) {
 	for _, e := range p.Events {
 		h = sim.DigestBytes(h, []byte(e.Name))
 	}
-	var buf []byte
+	h = sim.Digest(h, p.StatesDigest(), 0)
 	for i, kind := range p.EntityKind {
-		buf = p.Kinds[kind].InitialStore().Append(buf[:0], p.EntityState[i])
-		h = sim.DigestBytes(sim.Digest(h, uint64(kind), uint64(owner[i])), buf)
+		h = sim.Digest(h, uint64(kind), uint64(owner[i]))
 		if w.space != nil {
 			at := p.EntityPos[i]
 			h = sim.Digest(h, math.Float64bits(at.X)^math.Float64bits(at.Z), math.Float64bits(at.Y))

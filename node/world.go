@@ -2,7 +2,9 @@ package node
 
 import (
 	"context"
+	"fmt"
 	"math"
+	"runtime"
 	"slices"
 
 	"github.com/simnode/simnode/hugepages"
@@ -131,9 +133,8 @@ func (w *world) local() (list []*region) {
 	return list
 }
 
-// newWorld partitions the program and sets up the local regions with their entities. m is nil in a
-// single-process run.
-func newWorld(ctx context.Context, p *sim.Program, o Options, m *members) (*world, error) {
+// partitioned returns a world without regions yet, and the region of each scenario entity.
+func partitioned(ctx context.Context, p *sim.Program, o Options, m *members) (*world, []int32, error) {
 	w := &world{
 		members: m,
 		prog:    p, regions: o.Regions, scenarioEntities: len(p.EntityKind), limits: p.Limits,
@@ -151,15 +152,27 @@ func newWorld(ctx context.Context, p *sim.Program, o Options, m *members) (*worl
 			w.tileKinds |= 1 << i
 		}
 	}
-	w.dir = newDirectory(w.scenarioEntities, w.hasOtherMembers())
-	w.dir.exclusive = w.regions == 1
 	if err := w.setGeometry(); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	owner, err := w.assign(ctx)
+	return w, owner, err
+}
+
+// newWorld partitions the program and sets up the local regions with their entities. m is nil in a
+// single-process run.
+func newWorld(ctx context.Context, p *sim.Program, o Options, m *members) (*world, error) {
+	w, owner, err := partitioned(ctx, p, o, m)
 	if err != nil {
 		return nil, err
 	}
+	if w.pmap != nil {
+		w.dir = newDirectory(w.scenarioEntities, w.hasOtherMembers())
+	} else {
+		w.dir = newDirectory(0, false)
+		w.dir.byID(owner, w.regions)
+	}
+	w.dir.exclusive = w.regions == 1
 	if w.space != nil {
 		w.listWatchers()
 		w.computeMargins()
@@ -187,9 +200,14 @@ func newWorld(ctx context.Context, p *sim.Program, o Options, m *members) (*worl
 	} else if err := w.populate(ctx, owner); err != nil {
 		return nil, err
 	}
-	p.Release()
+	if p.Release(); w.scenarioEntities > manyEntities {
+		runtime.GC() // or the run would grow beside what setup has left, until the heap has doubled
+	}
 	return w, nil
 }
+
+// manyEntities is the number of entities from which the garbage of setup is worth a collection.
+const manyEntities = 1 << 20
 
 // setGeometry sets the space, or else what a model needs of the network that its entities are on.
 func (w *world) setGeometry() (err error) {
@@ -217,7 +235,6 @@ func (w *world) assign(ctx context.Context) ([]int32, error) {
 	}
 	if space == nil {
 		w.assignByID(owner)
-		w.dir.byID(owner, w.regions)
 		return owner, nil
 	}
 	var points []partition.Point
@@ -299,6 +316,9 @@ func (w *world) populate(ctx context.Context, owner []int32) error {
 			continue
 		}
 		id := sim.EntityID(i + 1)
+		if !p.HasState(id) {
+			return fmt.Errorf("model %s: the state of entity %d is missing: setup must add the same entities each time that it runs", p.Model.Name, id)
+		}
 		var pos sim.Vec
 		if w.space != nil {
 			pos = w.space.Wrap(p.EntityPos[i])

@@ -57,6 +57,9 @@ func (l *loader) newProgram(seed uint64, antithetic bool) (p *sim.Program, err e
 		doc, params = l.newDocument()
 		defer l.closeDocument(doc)
 	}
+	if keep := l.options.Keep; keep != nil && !antithetic && len(l.tracks.formats) == 0 {
+		return sim.NewPartialProgram(l.scenario.Model, params, l.space, seed, l.end, keep)
+	}
 	return build(l.scenario.Model, params, l.space, seed, l.end)
 }
 

@@ -27,6 +27,9 @@ type Options struct {
 	Replications int
 	// Packed, unless nil, is the packed scenario that the caller has fetched from path.
 	Packed []byte
+	// Keep, unless nil, lets setup leave out states; see sim.NewPartialProgram. A scenario that
+	// records tracks keeps them all, for their labels.
+	Keep sim.Keep
 }
 
 // Scenario is a scenario that has been checked and set up.

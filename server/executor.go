@@ -176,7 +176,7 @@ func (e *executor) Prepare(job *control.Job, me int) {
 func (e *executor) prepare(s *task, data []byte) error {
 	spec := s.job.Spec
 	var err error
-	if s.plan, err = session.Unpack(s.job.Name, data, e.models, spec); err != nil {
+	if s.plan, err = session.UnpackOutline(s.job.Name, data, e.models, spec); err != nil {
 		return err
 	}
 	if s.ctx.Err() != nil {
@@ -184,6 +184,9 @@ func (e *executor) prepare(s *task, data []byte) error {
 	}
 	sample, err := e.spotCheck(s)
 	if err != nil {
+		return err
+	}
+	if err := s.setUpShare(); err != nil {
 		return err
 	}
 	if p := s.plan.Program; s.job.Gate != nil {
@@ -227,6 +230,19 @@ func (e *executor) prepare(s *task, data []byte) error {
 	}
 	s.part.Start()
 	return nil
+}
+
+// setUpShare gives a partial program the states of this member's entities. A restore takes them
+// from the checkpoint instead.
+func (s *task) setUpShare() error {
+	if !s.plan.Program.IsPartial() || s.job.Restore != nil {
+		return nil
+	}
+	keep, err := node.Share(s.ctx, s.plan.Program, node.PartOptions{Owner: s.job.Owner, Map: s.job.Map(), Me: s.me})
+	if err != nil {
+		return err
+	}
+	return s.plan.SetUpShare(s.ctx, keep)
 }
 
 // claimRecording waits until the previous recording, possibly of the same job, has released its

@@ -100,7 +100,7 @@ func (g *jobGate) keep(job *control.Job) {
 		p = s.plan.Program
 	} else { // the leader is no member
 		g.failure = guard("the setup of "+g.id, func() error {
-			plan, err := session.Unpack(job.Name, g.node.bundle(job.Bundle), g.node.config.Models, job.Spec)
+			plan, err := session.UnpackOutline(job.Name, g.node.bundle(job.Bundle), g.node.config.Models, job.Spec)
 			if err == nil {
 				p = plan.Program
 			}

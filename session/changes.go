@@ -1,7 +1,6 @@
 package session
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -149,16 +148,5 @@ func sameSetup(a, b *sim.Program) bool {
 	if a.Limits != b.Limits || a.StopEvery != b.StopEvery || !slices.Equal(a.EntityKind, b.EntityKind) || !slices.Equal(a.EntityPos, b.EntityPos) {
 		return false
 	}
-	if !slices.Equal(a.Initial, b.Initial) {
-		return false
-	}
-	var x, y []byte
-	for i, kind := range a.EntityKind {
-		x = a.Kinds[kind].InitialStore().Append(x[:0], a.EntityState[i])
-		y = b.Kinds[kind].InitialStore().Append(y[:0], b.EntityState[i])
-		if !bytes.Equal(x, y) {
-			return false
-		}
-	}
-	return true
+	return slices.Equal(a.Initial, b.Initial) && a.StatesDigest() == b.StatesDigest()
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 )
 
@@ -42,7 +43,7 @@ func Attach(c *api.Client, id string) *Job {
 // there. The options for directories on this machine do not apply, and Workers is per node. An
 // empty name is derived from the scenario.
 func Submit(ctx context.Context, c *api.Client, name string, o Options) (*Job, error) {
-	s, _, err := Prepare(ctx, name, o)
+	s, _, err := prepare(ctx, name, o, outline)
 	if err != nil {
 		return nil, err
 	}
@@ -51,6 +52,15 @@ func Submit(ctx context.Context, c *api.Client, name string, o Options) (*Job, e
 
 // Prepare returns what Submit would send, and the plan of the scenario unless o.From is set.
 func Prepare(ctx context.Context, name string, o Options) (s api.Submission, p *Plan, err error) {
+	return prepare(ctx, name, o, nil)
+}
+
+// PrepareOutline is Prepare with a plan like that of UnpackOutline.
+func PrepareOutline(ctx context.Context, name string, o Options) (api.Submission, *Plan, error) {
+	return prepare(ctx, name, o, outline)
+}
+
+func prepare(ctx context.Context, name string, o Options, keep sim.Keep) (s api.Submission, p *Plan, err error) {
 	policy, err := o.Checkpoints.Over(saved.DefaultPolicy())
 	if err != nil {
 		return s, nil, err
@@ -59,7 +69,7 @@ func Prepare(ctx context.Context, name string, o Options) (s api.Submission, p *
 	if s.Spec.Checkpoints = policy.Job(); o.From != "" {
 		return s, nil, nil
 	}
-	if p, err = Pack(ctx, o); err != nil {
+	if p, err = pack(ctx, o, keep); err != nil {
 		return s, nil, err
 	}
 	o.warn(p)

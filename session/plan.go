@@ -36,6 +36,8 @@ type Plan struct {
 	// asRun is the scenario as it runs, for the output directory. Only Load sets it, since it can
 	// otherwise be derived from Bundle.
 	asRun *scenario.AsRun
+	// keep is what Program was set up with; nil keeps all states.
+	keep sim.Keep
 	// sample is set by SpotCheck.
 	sample *spotcheck.Sample
 	// note and repeats are summary.Run.Note and Repeats.
@@ -64,17 +66,25 @@ func Load(ctx context.Context, o Options) (*Plan, error) {
 }
 
 // Pack is Load for a run that is saved or sent elsewhere.
-func Pack(ctx context.Context, o Options) (*Plan, error) {
+func Pack(ctx context.Context, o Options) (*Plan, error) { return pack(ctx, o, nil) }
+
+// packOutline is Pack for a run on nodes. See UnpackOutline.
+func packOutline(ctx context.Context, o Options) (*Plan, error) { return pack(ctx, o, outline) }
+
+func pack(ctx context.Context, o Options, keep sim.Keep) (*Plan, error) {
 	return interruptibly(ctx, o.File, func() (*Plan, error) {
 		options, err := o.fetch(ctx)
 		if err != nil {
 			return nil, err
 		}
+		options.Keep = keep
 		b, err := scenario.Pack(o.File, options)
 		if err != nil {
 			return nil, err
 		}
-		return newPlan(o.File, b.Scenario, b.Data, o.spec())
+		p, err := newPlan(o.File, b.Scenario, b.Data, o.spec())
+		p.keep = keep
+		return p, err
 	})
 }
 
@@ -97,11 +107,36 @@ func (o *Options) fetch(ctx context.Context) (options scenario.Options, err erro
 
 // Unpack sets up a packed scenario.
 func Unpack(name string, bundle []byte, models []sim.Model, spec control.Spec) (*Plan, error) {
-	s, err := scenario.LoadBundle(bundle, overrides(models, spec))
+	return unpack(name, bundle, models, spec, nil)
+}
+
+// UnpackOutline is Unpack for a process that does not run the whole scenario. The program of a
+// large one is partial, and cannot run before Plan.SetUpShare.
+func UnpackOutline(name string, bundle []byte, models []sim.Model, spec control.Spec) (*Plan, error) {
+	return unpack(name, bundle, models, spec, outline)
+}
+
+// outlineBytes is the size of all states up to which a second setup is not worth its time.
+const outlineBytes = 8 << 20
+
+// outline is a sim.Keep that keeps all states only if they are few.
+func outline(id sim.EntityID, size uintptr) bool { return uint64(id)*uint64(size) <= outlineBytes }
+
+// SetUpShare replaces the plan's Program by one with the states that keep names.
+func (p *Plan) SetUpShare(ctx context.Context, keep sim.Keep) error {
+	return p.setUpAgain(ctx, p.Spec, keep)
+}
+
+func unpack(name string, bundle []byte, models []sim.Model, spec control.Spec, keep sim.Keep) (*Plan, error) {
+	options := overrides(models, spec)
+	options.Keep = keep
+	s, err := scenario.LoadBundle(bundle, options)
 	if err != nil {
 		return nil, err
 	}
-	return newPlan(name, s, bundle, spec)
+	p, err := newPlan(name, s, bundle, spec)
+	p.keep = keep
+	return p, err
 }
 
 func overrides(models []sim.Model, spec control.Spec) scenario.Options {

@@ -24,14 +24,13 @@ func (p *Plan) SpotCheck(ctx context.Context, was *spotcheck.Sample, finished bo
 		p.sample = was
 		return "", nil
 	case was == nil || was.At == 0:
+		if err := p.setUpWhole(ctx, p.Program.End); err != nil {
+			return "", err
+		}
 		p.sample = spotcheck.Take(ctx, p.Program)
 	default:
-		if was.End != p.Program.End { // a resume has changed the end
-			spec := p.Spec
-			spec.End = fmt.Sprintf("%d ns", int64(was.End))
-			if err := p.setUpAgain(ctx, spec); err != nil {
-				return "", err
-			}
+		if err := p.setUpWhole(ctx, was.End); err != nil {
+			return "", err
 		}
 		if p.sample, err = was.Repeat(ctx, p.Program); err != nil {
 			return "", err
@@ -43,7 +42,19 @@ func (p *Plan) SpotCheck(ctx context.Context, was *spotcheck.Sample, finished bo
 		}
 	}
 	p.note = note
-	return note, p.setUpAgain(ctx, p.Spec)
+	return note, p.setUpAgain(ctx, p.Spec, p.keep)
+}
+
+// setUpWhole makes sure that the plan's program has all states and the given end, which a resume
+// may have changed.
+func (p *Plan) setUpWhole(ctx context.Context, end sim.Time) error {
+	spec := p.Spec
+	if end != p.Program.End {
+		spec.End = fmt.Sprintf("%d ns", int64(end))
+	} else if !p.Program.IsPartial() {
+		return nil
+	}
+	return p.setUpAgain(ctx, spec, nil)
 }
 
 // Sample returns the sample of SpotCheck, or nil.
@@ -54,7 +65,7 @@ type otherProgramError struct{ error }
 
 // setUpAgain replaces the plan's program, which can run only once. It frees the old program first,
 // so that a large one does not take its memory twice.
-func (p *Plan) setUpAgain(ctx context.Context, spec control.Spec) error {
+func (p *Plan) setUpAgain(ctx context.Context, spec control.Spec, keep sim.Keep) error {
 	const large = 100_000
 	name, bundle, models := p.Name, p.Bundle, []sim.Model{p.Model}
 	entities := len(p.Program.EntityKind)
@@ -62,7 +73,7 @@ func (p *Plan) setUpAgain(ctx context.Context, spec control.Spec) error {
 		runtime.GC()
 	}
 	again, err := interruptibly(ctx, name, func() (*Plan, error) {
-		return Unpack(name, bundle, models, spec)
+		return unpack(name, bundle, models, spec, keep)
 	})
 	if err == nil {
 		p.Program = again.Program

@@ -52,7 +52,9 @@ func (w *workspace) open(ctx context.Context) (err error) {
 		return err
 	}
 	load := Pack
-	if w.Data == "" && w.Nodes == 0 && w.View == nil {
+	if w.Nodes > 0 {
+		load = packOutline
+	} else if w.Data == "" && w.View == nil {
 		load = Load
 	}
 	if w.plan, err = load(ctx, w.Options); err != nil {

@@ -244,7 +244,7 @@ type Program struct {
 	// EntityKind holds the kind of each entity of the scenario. Like the next three, it is indexed
 	// by ID - 1.
 	EntityKind []uint16
-	// EntityState holds the index of each state in its kind's initial store.
+	// EntityState holds the index of each state in its kind's initial store; see HasState.
 	EntityState []uint32
 	// EntityPos holds the positions. It is empty without a space.
 	EntityPos []Vec
@@ -254,6 +254,9 @@ type Program struct {
 	Initial []InitialEvent
 
 	taken bool
+	// partial is set if setup has left out states, and leftOutDigest is their part of StatesDigest.
+	partial       bool
+	leftOutDigest uint64
 	// reusable is set if Reseeded may copy it.
 	reusable bool
 	public   []reflect.Type

@@ -205,15 +205,21 @@ func OnStart[S any](k Kind[S], h func(c *Context, s *S)) {
 // The entity gets its own copy of the state, with every slice in it, so one value can serve as the
 // template of many. What setup later fills into a slice that it gave to one entity is copied too.
 func Add[S any](k Kind[S], pos Vec, state S) EntityID {
+	id := addState(k, pos, &state)
+	k.b.leaveOut(id)
+	return id
+}
+
+func addState[S any](k Kind[S], pos Vec, state *S) EntityID {
 	if k.b.done {
 		panic(breach("Add may only be called in setup: in a handler, call Spawn"))
 	}
 	info := k.b.prog.Kinds[k.id]
 	if info.given != nil {
-		*(*S)(info.given.At(info.given.Add())) = state
+		*(*S)(info.given.At(info.given.Add())) = *state
 	}
 	own := info.initial.At(k.b.add(k.id, pos))
-	*(*S)(own) = state
+	*(*S)(own) = *state
 	info.codec.detach(own)
 	return EntityID(len(k.b.prog.EntityKind))
 }

@@ -24,14 +24,16 @@ func DefineKindOf[S any](b *Builder, name, doc string, t reflect.Type) Kind[S] {
 }
 
 // AddWith is Add for a kind from DefineKindOf. It calls fill with the entity's own state, which is
-// zero. Slices that fill puts there are not copied.
+// zero. Slices that fill puts there are not copied, so setup must not change them or the state once
+// fill has returned.
 func AddWith[S any](k Kind[S], pos Vec, fill func(s *S)) EntityID {
 	info := k.b.prog.Kinds[k.id]
 	if info.given != nil {
 		panic(breach("kind %s was not declared with DefineKindOf: call Add instead of AddWith", info.Name))
 	}
-	id := Add(k, pos, *new(S))
+	id := addState(k, pos, new(S))
 	fill((*S)(info.initial.At(k.b.prog.EntityState[id-1])))
+	k.b.leaveOut(id)
 	return id
 }
 

@@ -131,6 +131,9 @@ type Builder struct {
 	hasGrid bool
 	// totals is the kind of the tiles of totals, or nil if there are none.
 	totals *Kind[totalTile]
+	// keep is nil if all states are kept. encoded is a buffer for leaveOut.
+	keep    Keep
+	encoded []byte
 }
 
 // Seed returns the seed of the run. To draw initial conditions, use Stream.
@@ -272,23 +275,26 @@ func (b *Builder) faultf(format string, args ...any) {
 // NewProgram runs the setup of m and checks what it declared; all faults come back joined. params
 // is what NewParams returned, filled. An end of Never means that the scenario gives none.
 func NewProgram(m Model, params any, space Space, seed uint64, end Time) (*Program, error) {
-	return build(&Program{Model: m, Seed: seed, End: end, Space: space}, params)
+	return build(&Program{Model: m, Seed: seed, End: end, Space: space}, params, nil)
 }
 
 // NewAntitheticProgram is NewProgram with mirrored random streams: where setup or an entity would
 // draw the uniform u, it draws 1-u.
 func NewAntitheticProgram(m Model, params any, space Space, seed uint64, end Time) (*Program, error) {
-	return build(&Program{Model: m, Seed: seed, End: end, Space: space, Antithetic: true}, params)
+	return build(&Program{Model: m, Seed: seed, End: end, Space: space, Antithetic: true}, params, nil)
 }
 
-func build(p *Program, params any) (*Program, error) {
-	b := &Builder{prog: p}
+func build(p *Program, params any, keep Keep) (*Program, error) {
+	b := &Builder{prog: p, keep: keep}
 	if p.Model.setup == nil {
 		return b.prog, fmt.Errorf("model %q has no setup: create it with sim.Define", p.Model.Name)
 	}
 	given := &setupInput{cloneParams(params), p.Space, p.End, p.Seed, p.Antithetic}
 	if err := b.runSetup(params); err != nil {
 		b.errs = append(b.errs, err)
+	}
+	if b.lacksStates() {
+		return NewProgram(p.Model, given.params, given.space, given.seed, given.end)
 	}
 	if b.done = true; len(b.errs) == 0 {
 		b.check()
@@ -318,7 +324,7 @@ func (p *Program) Rebuild() (*Program, error) {
 	}
 	in := p.input
 	q := &Program{Model: p.Model, Seed: in.seed, End: in.end, Space: in.space, Antithetic: in.antithetic}
-	if _, err := build(q, cloneParams(in.params)); err != nil {
+	if _, err := build(q, cloneParams(in.params), nil); err != nil {
 		return nil, fmt.Errorf("setting model %s up again: %w", p.Model.Name, err)
 	}
 	q.Title, q.TraceDetails, q.End, q.Limits = p.Title, p.TraceDetails, p.End, p.Limits
@@ -341,7 +347,7 @@ func (b *Builder) runSetup(params any) (err error) {
 			panic(r)
 		}
 	}()
-	if err := b.prog.Model.setup(b, params); err != nil || len(b.errs) > 0 {
+	if err := b.prog.Model.setup(b, params); err != nil || len(b.errs) > 0 || b.lacksStates() {
 		return err
 	}
 	b.resolveAddedSlices()

@@ -12,7 +12,7 @@ import (
 
 // Params are the parameters of PHOLD.
 type Params struct {
-	Entities     int64        `param:"entities" default:"16384" min:"1" max:"50000000" doc:"number of entities"`
+	Entities     int64        `param:"entities" default:"16384" min:"1" max:"100000000" doc:"number of entities"`
 	Population   int64        `param:"population" default:"1" min:"1" max:"1000000" doc:"events in flight per entity"`
 	Lookahead    sim.Duration `param:"lookahead" default:"0.1 s" above:"0 s" doc:"minimum delay of an event"`
 	Mean         sim.Duration `param:"mean" default:"1 s" above:"0 s" doc:"mean delay of an event, including the lookahead; the remainder is exponential"`
