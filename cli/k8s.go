@@ -319,7 +319,7 @@ func (e *env) packScenario(cmd *cobra.Command, f *k8sFlags, shape string) ([]byt
 		}
 		return s.Spec.Bundle, s.CheckOutput(f.run.Out)
 	}
-	plan, err := session.Pack(cmd.Context(), f.run.Options)
+	plan, err := session.PackOutline(cmd.Context(), f.run.Options)
 	if err != nil {
 		return nil, err
 	}

@@ -143,7 +143,12 @@ func misbehave(c *sim.Context, mode string, wait sim.Sample, tick sim.Event[sim.
 	}
 }
 
-func testModels() []sim.Model { return append(models.All(), probe()) }
+func testModels() []sim.Model {
+	if os.Getenv(asProgram) != "" {
+		return append(models.All(), probe(), bulky())
+	}
+	return append(models.All(), probe())
+}
 
 // tempDirWith creates a temporary directory that holds the given files.
 func tempDirWith(t testing.TB, files map[string]string) string {

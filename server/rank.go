@@ -103,7 +103,7 @@ func (r *rank) execute(ctx context.Context, o session.Options) (end *ending, err
 	}
 	o.Nodes = r.config.JobNodes
 	var plan *session.Plan
-	switch r.run, plan, err = session.Prepare(ctx, "", o); {
+	switch r.run, plan, err = session.PrepareOutline(ctx, "", o); {
 	case usage.Is(err), errors.As(err, new(scenario.Problems)):
 		return nil, err
 	case err != nil: // for example, an object store does not respond

@@ -163,22 +163,24 @@ func (n *Node) viewSource(ctx context.Context, job *control.Job, bundle []byte) 
 	var once sync.Once
 	var journal *sim.Journal
 	var noJournal error
+	setUp := func(unpack func(string, []byte, []sim.Model, control.Spec) (*session.Plan, error)) (p *sim.Program, err error) {
+		err = guard("the setup of "+job.ID, func() error {
+			plan, err := unpack(job.Name, bundle, n.config.Models, job.Spec)
+			if err != nil {
+				return err
+			}
+			if p = plan.Program; len(job.Spec.Participants) > 0 {
+				once.Do(func() { journal, noJournal = n.exec.journals.open(ctx, job.ID, n.exec.job, p.Journal) })
+				p.Journal = journal
+			}
+			return noJournal
+		})
+		return p, err
+	}
 	return view.Source{
 		Run: run, Records: run.records, Checkpoints: run.checkpoints, MostEntities: maxReplayEntities,
-		Setup: func() (p *sim.Program, err error) {
-			err = guard("the setup of "+job.ID, func() error {
-				plan, err := session.Unpack(job.Name, bundle, n.config.Models, job.Spec)
-				if err != nil {
-					return err
-				}
-				if p = plan.Program; len(job.Spec.Participants) > 0 {
-					once.Do(func() { journal, noJournal = n.exec.journals.open(ctx, job.ID, n.exec.job, p.Journal) })
-					p.Journal = journal
-				}
-				return noJournal
-			})
-			return p, err
-		},
+		Setup:   func() (*sim.Program, error) { return setUp(session.Unpack) },
+		Outline: func() (*sim.Program, error) { return setUp(session.UnpackOutline) },
 	}
 }
 

@@ -43,7 +43,7 @@ func Attach(c *api.Client, id string) *Job {
 // there. The options for directories on this machine do not apply, and Workers is per node. An
 // empty name is derived from the scenario.
 func Submit(ctx context.Context, c *api.Client, name string, o Options) (*Job, error) {
-	s, _, err := prepare(ctx, name, o, outline)
+	s, _, err := PrepareOutline(ctx, name, o)
 	if err != nil {
 		return nil, err
 	}

@@ -68,8 +68,8 @@ func Load(ctx context.Context, o Options) (*Plan, error) {
 // Pack is Load for a run that is saved or sent elsewhere.
 func Pack(ctx context.Context, o Options) (*Plan, error) { return pack(ctx, o, nil) }
 
-// packOutline is Pack for a run on nodes. See UnpackOutline.
-func packOutline(ctx context.Context, o Options) (*Plan, error) { return pack(ctx, o, outline) }
+// PackOutline is Pack with a plan like that of UnpackOutline.
+func PackOutline(ctx context.Context, o Options) (*Plan, error) { return pack(ctx, o, outline) }
 
 func pack(ctx context.Context, o Options, keep sim.Keep) (*Plan, error) {
 	return interruptibly(ctx, o.File, func() (*Plan, error) {

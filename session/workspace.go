@@ -53,7 +53,7 @@ func (w *workspace) open(ctx context.Context) (err error) {
 	}
 	load := Pack
 	if w.Nodes > 0 {
-		load = packOutline
+		load = PackOutline
 	} else if w.Data == "" && w.View == nil {
 		load = Load
 	}

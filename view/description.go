@@ -26,7 +26,11 @@ type description struct {
 }
 
 func describe(source *Source) (*description, error) {
-	p, err := source.Setup()
+	setUp := source.Setup
+	if source.Outline != nil {
+		setUp = source.Outline
+	}
+	p, err := setUp()
 	if err != nil {
 		return nil, err
 	}

@@ -80,16 +80,20 @@ func (l *library) origins(ctx context.Context, t sim.Time) []Checkpoint {
 // open starts a replay at the first origin that can be read. prepare, if not nil, may modify the
 // replay's program.
 func (l *library) open(ctx context.Context, origins []Checkpoint, prepare func(*replay)) (r *replay, err error) {
+	d, err := l.program()
+	if err != nil {
+		return nil, err
+	}
+	if most := l.source.MostEntities; most > 0 && d.entities > most {
+		return nil, errorf(Refused, "this needs a copy of all %d entities in one process, and a node copies at most %d: "+
+			"restore the run from its archive on a machine of its own, and use resume --view or view there", d.entities, most)
+	}
 	for _, from := range origins {
 		r = &replay{from: from.At, imaged: from.At}
 		if r.prog, err = l.source.Setup(); err != nil {
 			return nil, err
 		}
-		if n, most := len(r.prog.EntityKind), l.source.MostEntities; most > 0 && n > most {
-			return nil, errorf(Refused, "this needs a copy of all %d entities in one process, and a node copies at most %d: "+
-				"restore the run from its archive on a machine of its own, and use resume --view or view there", n, most)
-		}
-		if d, err := l.program(); err == nil && d.drawing().Place != nil {
+		if d.drawing().Place != nil {
 			r.prog.Layout.Space, r.prog.Layout.Place = d.drawing().Space, d.drawing().Place
 		}
 		if prepare != nil {

@@ -14,6 +14,8 @@ import (
 type Source struct {
 	// Setup returns a new program of the scenario, the same each time.
 	Setup func() (*sim.Program, error)
+	// Outline, unless nil, is like Setup, but its program may be partial.
+	Outline func() (*sim.Program, error)
 	// Run is the run itself. If it is nil, the view starts with a replay up to Reached, and Digest
 	// has the meaning of Status.Digest.
 	Run     Run

@@ -1,0 +1,63 @@
+package node_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/sim"
+)
+
+// The shares of the members are disjoint and suffice, and the members agree on the program.
+func TestMembersSetUpTheirShares(t *testing.T) {
+	const entities = 500
+	owner := []int{0, 1, 2, 1, 0}
+	for _, placed := range []bool{false, true} {
+		m := sim.Define(sim.Model{Name: "m"}, func(b *sim.Builder, _ *struct{}) error {
+			b.SetLimits(sim.Limits{Lookahead: sim.Second})
+			b.SetEnd(9)
+			if placed {
+				b.SetSpace(sim.Space{Kind: sim.Plane, Dims: 2, Bounds: sim.Box{Max: sim.Vec{X: 1, Y: 1}}})
+			}
+			k, r := sim.DefineKind[uint64](b, "cell", ""), b.Stream("s")
+			for range entities {
+				b.SetWeight(sim.Add(k, sim.Vec{X: r.Float64(), Y: r.Float64()}, r.Uint64()), r.Float64())
+			}
+			return nil
+		})
+		setUp := func(keep sim.Keep) *sim.Program {
+			p, err := sim.NewPartialProgram(m, m.NewParams(), sim.Space{}, 1, sim.Never, keep)
+			if err != nil {
+				t.Fatal(err)
+			}
+			return p
+		}
+		whole, err := node.NewPart(t.Context(), setUp(nil), node.PartOptions{Owner: owner})
+		if err != nil {
+			t.Fatal(err)
+		}
+		outline, kept := setUp(func(sim.EntityID, uintptr) bool { return false }), 0
+		for me := range 3 {
+			o := node.PartOptions{Owner: owner, Me: me}
+			keep, err := node.Share(t.Context(), outline, o)
+			if err != nil {
+				t.Fatal(err)
+			}
+			for id := range sim.EntityID(entities) {
+				if keep(id+1, 8) {
+					kept++
+				}
+			}
+			if part, err := node.NewPart(t.Context(), setUp(keep), o); err != nil || part.Shape().Digest != whole.Shape().Digest {
+				t.Fatalf("placed %v: member %d has another program: %v", placed, me, err)
+			}
+			o.Me = (me + 1) % 3
+			if _, err := node.NewPart(t.Context(), setUp(keep), o); err == nil || !strings.Contains(err.Error(), "is missing") {
+				t.Errorf("placed %v: with another member's share: %v", placed, err)
+			}
+		}
+		if kept != entities {
+			t.Errorf("placed %v: the shares have %d states, want %d", placed, kept, entities)
+		}
+	}
+}
