@@ -48,7 +48,7 @@ func newDirectory(entities int, several bool) *directory {
 
 // byID switches to computed places. Each region owns a fixed, contiguous range of IDs, and each
 // entity keeps its initial slot.
-func (d *directory) byID(owner []int32, regions int) {
+func (d *directory) byID(owner []uint16, regions int) {
 	d.starts = make([]uint64, regions+1)
 	for _, r := range owner {
 		d.starts[r+1]++

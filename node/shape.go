@@ -43,7 +43,7 @@ func (w *world) shape(ctx context.Context) control.Shape {
 // that they have set up the same run. It must run while all scenario entities are still present.
 // The digest includes the CPU architecture, since floating-point results may differ between
 // architectures.
-func (w *world) computeDigest(owner []int32) {
+func (w *world) computeDigest(owner []uint16) {
 	p := w.prog
 	h := sim.DigestBytes(0, []byte(runtime.GOARCH+" "+p.Model.Name))
 	h = sim.Digest(h, p.Seed, uint64(p.End))

@@ -134,7 +134,7 @@ func (w *world) local() (list []*region) {
 }
 
 // partitioned returns a world without regions yet, and the region of each scenario entity.
-func partitioned(ctx context.Context, p *sim.Program, o Options, m *members) (*world, []int32, error) {
+func partitioned(ctx context.Context, p *sim.Program, o Options, m *members) (*world, []uint16, error) {
 	w := &world{
 		members: m,
 		prog:    p, regions: o.Regions, scenarioEntities: len(p.EntityKind), limits: p.Limits,
@@ -227,8 +227,8 @@ func (w *world) setGeometry() (err error) {
 
 // assign returns the region of each scenario entity. With a space or a line it uses the map;
 // otherwise it splits the IDs into ranges of equal weight.
-func (w *world) assign(ctx context.Context) ([]int32, error) {
-	owner := make([]int32, w.scenarioEntities)
+func (w *world) assign(ctx context.Context) ([]uint16, error) {
+	owner := make([]uint16, w.scenarioEntities)
 	space, position := w.space, func(i int) sim.Vec { return w.prog.EntityPos[i] }
 	if w.line != nil {
 		space, position = w.line.space, func(i int) sim.Vec { return w.line.place(sim.EntityID(i + 1)) }
@@ -260,7 +260,7 @@ func (w *world) assign(ctx context.Context) ([]int32, error) {
 	w.pmap = m
 	if w.regions > 1 {
 		for i := range owner {
-			owner[i] = int32(m.Region(position(i)))
+			owner[i] = uint16(m.Region(position(i)))
 		}
 	}
 	return owner, nil
@@ -273,7 +273,7 @@ func (w *world) weight(i int) float64 {
 	return 1
 }
 
-func (w *world) assignByID(owner []int32) {
+func (w *world) assignByID(owner []uint16) {
 	total := 0.0
 	for i := range owner {
 		total += w.weight(i)
@@ -284,24 +284,16 @@ func (w *world) assignByID(owner []int32) {
 		if total > 0 {
 			share = sum / total
 		}
-		owner[i] = int32(min(int(share*float64(w.regions)), w.regions-1))
+		owner[i] = uint16(min(int(share*float64(w.regions)), w.regions-1))
 		sum += w.weight(i)
 	}
 }
 
 // populate adds the scenario's entities and initial events to the local regions. It stops early if
 // ctx is done.
-func (w *world) populate(ctx context.Context, owner []int32) error {
+func (w *world) populate(ctx context.Context, owner []uint16) error {
 	p := w.prog
-	for _, r := range w.local() {
-		for k := range r.kinds {
-			if w.regions == 1 {
-				r.kinds[k].store = p.Kinds[k].InitialStore()
-			} else {
-				r.kinds[k].store = p.Kinds[k].NewStore()
-			}
-		}
-	}
+	moved := w.makeStores(owner)
 	if err := w.copyInitialTiles(); err != nil {
 		return err
 	}
@@ -326,7 +318,7 @@ func (w *world) populate(ctx context.Context, owner []int32) error {
 		slot := r.addEntity(id, kind, pos)
 		e := r.ents.at(slot)
 		e.state = p.EntityState[i]
-		if w.regions > 1 {
+		if moved>>kind&1 != 0 {
 			e.state = r.kinds[kind].store.Take(p.Kinds[kind].InitialStore(), e.state)
 		}
 		at := makePlace(r.id, slot, 0)
@@ -338,6 +330,36 @@ func (w *world) populate(ctx context.Context, owner []int32) error {
 	w.queueInitialEvents()
 	w.linkTiles()
 	return nil
+}
+
+// makeStores gives the local regions their stores, and returns the kinds whose states must move
+// there. Moving keeps the states of a region together, but briefly takes their memory twice. Large
+// states gain nothing by it, so they stay where setup put them, unless other members' are there too.
+func (w *world) makeStores(owner []uint16) (moved sim.KindSet) {
+	p := w.prog
+	for k, kind := range p.Kinds {
+		if w.regions > 1 && (kind.Tiles || kind.InitialStore().Size() < mostPrefetched) {
+			moved |= 1 << k
+		}
+	}
+	for i := 0; w.hasOtherMembers() && i < len(owner); i++ {
+		if !w.isLocal(int(owner[i])) && p.HasState(sim.EntityID(i+1)) {
+			moved |= 1 << p.EntityKind[i]
+		}
+	}
+	for _, r := range w.local() {
+		for k, kind := range p.Kinds {
+			switch {
+			case w.regions == 1:
+				r.kinds[k].store = kind.InitialStore()
+			case moved>>k&1 != 0:
+				r.kinds[k].store = kind.NewStore()
+			default:
+				r.kinds[k].store = kind.InitialStore().Alias()
+			}
+		}
+	}
+	return moved
 }
 
 // queueInitialEvents queues the scenario's first events.
@@ -361,7 +383,7 @@ func (w *world) queueInitialEvents() {
 }
 
 // reservePlaces preallocates each local region's places for its initial entities.
-func (w *world) reservePlaces(owner []int32) {
+func (w *world) reservePlaces(owner []uint16) {
 	if w.space == nil {
 		return
 	}

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"reflect"
+	"slices"
 	"unsafe"
 
 	"github.com/simnode/simnode/hugepages"
@@ -28,6 +29,12 @@ type Store struct {
 
 // NewStore returns an empty store of the kind.
 func (k *KindInfo) NewStore() *Store { return &Store{size: k.size, kind: k} }
+
+// Alias returns a store that has the states of s at the same indexes and addresses. Each of those
+// may be used through only one of s and its aliases.
+func (s *Store) Alias() *Store {
+	return &Store{pages: slices.Clip(s.pages), size: s.size, used: uint32(len(s.pages)) * pageSize, kind: s.kind}
+}
 
 // HasStateCodec reports whether the kind's state, or a part of it, is encoded by a StateCodec.
 func (k *KindInfo) HasStateCodec() bool { return k.codec.usesHooks() }
