@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
+	"sync/atomic"
 	"time"
 	"unsafe"
 
@@ -152,31 +154,44 @@ type Assembly struct {
 	ended    []bool
 	out      Outcome
 	warnings warnings
-	stores   []*sim.Store
-	final    []finalState
-	// positions holds the final positions by kind, in the order of stores. It is nil without a space.
-	positions [][]sim.Vec
+	// pieces locates the final states in arrived, until Outcome moves them to sorted.
+	pieces  []resultPiece
+	arrived spool
+	sorted  stateList
+	err     atomic.Pointer[error]
+
+	// mu guards the remaining fields, since a model's results may use goroutines.
+	mu sync.Mutex
+	// borrowed holds the states that are being yielded, and kept those that stay in memory.
+	borrowed []decodedState
+	kept     map[sim.EntityID]unsafe.Pointer
+	located  locatedBlock
 }
 
-type finalState struct {
-	id   sim.EntityID
-	kind uint16
-	at   uint32
+// NewAssembly returns an Assembly for the given number of members that holds all final states in
+// memory.
+func NewAssembly(p *sim.Program, members int) *Assembly { return NewAssemblyIn("", p, members) }
+
+// NewAssemblyIn returns an Assembly that holds a few megabytes of final states in memory, and the
+// rest in temporary files in dir. The caller must close it.
+func NewAssemblyIn(dir string, p *sim.Program, members int) *Assembly {
+	empty := spool{dir: dir, limit: spoolLimit}
+	return &Assembly{
+		prog: p, started: make([]bool, members), ended: make([]bool, members),
+		arrived: empty, sorted: stateList{spool: &empty}, kept: map[sim.EntityID]unsafe.Pointer{},
+	}
 }
 
-// NewAssembly returns an Assembly for the given number of members.
-func NewAssembly(p *sim.Program, members int) *Assembly {
-	a := &Assembly{prog: p, started: make([]bool, members), ended: make([]bool, members)}
-	for _, k := range p.Kinds {
-		a.stores = append(a.stores, k.NewStore())
-	}
-	if p.Space.Kind != sim.NoSpace {
-		a.positions = make([][]sim.Vec, len(p.Kinds))
-	}
-	return a
+// Close frees the final states and their files. It may be called again, but not while they are read.
+func (a *Assembly) Close() {
+	a.fail(errors.New("the final states are no longer available: the results are complete"))
+	a.arrived.close()
+	a.sorted.spool.close()
+	a.pieces, a.sorted.blocks, a.borrowed, a.kept = nil, nil, nil, nil
 }
 
 // Take adds a piece of a member's result, and reports whether all members' results are complete.
+// It only stores the final states, so as to keep up with all members; Outcome checks them.
 func (a *Assembly) Take(from int, piece []byte, last bool) (complete bool, err error) {
 	if from < 0 || from >= len(a.ended) || a.ended[from] {
 		return false, fmt.Errorf("result of member %d of %d, which is not there or complete already", from, len(a.ended))
@@ -186,11 +201,17 @@ func (a *Assembly) Take(from int, piece []byte, last bool) (complete bool, err e
 		a.started[from] = true
 		a.readSummary(d)
 	}
-	for d.Len() > 0 {
-		a.readState(d)
-	}
+	states := d.Bytes(d.Len())
 	if err := d.done(); err != nil {
 		return false, fmt.Errorf("result of member %d: %w", from, err)
+	}
+	if len(states) > 0 {
+		at, err := a.arrived.add(states)
+		if err != nil {
+			a.fail(err)
+			return false, err
+		}
+		a.pieces = append(a.pieces, resultPiece{at, from})
 	}
 	a.ended[from] = last
 	return !slices.Contains(a.ended, false), nil
@@ -225,34 +246,19 @@ func (a *Assembly) readSummary(d *reader) {
 	}
 }
 
-func (a *Assembly) readState(d *reader) {
-	id, kind, state := sim.EntityID(d.Uint64()), d.kind(len(a.stores)), d.blob()
-	if d.Err() != nil {
-		return
-	}
-	s := finalState{id, kind, a.stores[kind].Add()}
-	if a.positions != nil {
-		a.positions[kind] = append(a.positions[kind], d.vec())
-	}
-	if err := a.stores[kind].Load(s.at, state); err != nil {
-		d.fail("entity %d: %v", id, err)
-		return
-	}
-	a.final = append(a.final, s)
-}
-
 // Outcome returns the outcome of a run that ended at time at, as Run would, or an error if a
-// member's result is incomplete. The caller sets Elapsed.
+// member's result is incomplete or damaged. The caller sets Elapsed.
 func (a *Assembly) Outcome(at sim.Time, how control.Ending) (*Outcome, error) {
 	if i := slices.Index(a.ended, false); i >= 0 {
 		return nil, fmt.Errorf("the result of member %d is not complete", i)
 	}
-	slices.SortFunc(a.final, func(x, y finalState) int {
-		if x.id < y.id {
-			return -1
-		}
-		return 1
-	})
+	if err := a.Err(); err != nil {
+		return nil, err
+	}
+	if err := a.sort(); err != nil {
+		a.fail(err)
+		return nil, err
+	}
 	o := a.out
 	o.Entities -= len(a.prog.Tiles)
 	o.Warnings = a.warnings.lines(a.prog)
@@ -261,13 +267,4 @@ func (a *Assembly) Outcome(at sim.Time, how control.Ending) (*Outcome, error) {
 	o.Interrupted = !o.Stopped && o.End < a.prog.End
 	o.prog, o.states, o.position = a.prog, a.each, a.position
 	return &o, nil
-}
-
-// each yields the final states in the order of ids.
-func (a *Assembly) each(yield func(id sim.EntityID, kind uint16, state unsafe.Pointer) bool) {
-	for _, s := range a.final {
-		if !yield(s.id, s.kind, a.stores[s.kind].At(s.at)) {
-			return
-		}
-	}
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"testing"
 
+	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )
@@ -94,6 +95,9 @@ func FuzzResultPiece(f *testing.F) {
 		a := node.NewAssembly(tameProgram(t, fuzzSeed), 1)
 		if complete, err := a.Take(0, data, true); err == nil && !complete {
 			t.Fatal("the last piece of the only member does not complete the result")
+		}
+		if out, err := a.Outcome(0, control.EndStopped); err == nil {
+			finalStates(out)
 		}
 	})
 }

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -97,7 +98,9 @@ func newRecording(o executorHost, s *task, dir string) (r *recording, err error)
 	if r.recorder, err = s.plan.OpenRecorder(options, s.start); err != nil {
 		return nil, err
 	}
-	r.merger, r.assembly = node.NewMerger(program, members, r.recorder), node.NewAssembly(program, members)
+	r.merger = node.NewMerger(program, members, r.recorder)
+	// A local run that records nothing has no directory for files.
+	r.assembly = node.NewAssemblyIn(cmp.Or(dir, o.store.dir), program, members)
 	return r, nil
 }
 
@@ -133,6 +136,7 @@ func (r *recording) run() {
 	defer r.startWallClock()()
 	var data []byte
 	err := guard("the recording", func() (err error) {
+		defer r.assembly.Close()
 		data, err = r.processQueue()
 		return asNodeError(err)
 	})
@@ -187,6 +191,7 @@ func (r *recording) processQueue() ([]byte, error) {
 			if err := r.do(&list[i]); err != nil {
 				return nil, err
 			}
+			list[i].data = nil // r.end, r.save and r.later keep the whole list alive
 		}
 		r.merged.Set(r.merger.Done())
 		if r.end != nil && !slices.Contains(r.ended, false) {
@@ -314,6 +319,8 @@ func (r *recording) conclude() ([]byte, error) {
 		return nil, err
 	}
 	if r.end.how == control.EndFailed {
+		// On NFS, open files that were removed have names, which keep would list.
+		r.assembly.Close()
 		if err := r.task.plan.KeepInputs(r.dir); err != nil { // the model's failure matters more
 			r.log.Warn("the inputs of a failed job cannot be written", "job", r.task.job.ID, "error", err)
 		}
@@ -328,6 +335,10 @@ func (r *recording) conclude() ([]byte, error) {
 		s, err = r.summarise(out)
 		return err
 	})
+	if err := r.assembly.Err(); err != nil {
+		return nil, err // the disk has failed, not the model
+	}
+	r.assembly.Close()
 	return r.keep(s, finalLoad(out), failure)
 }
 
