@@ -96,7 +96,7 @@ func (f *documentFiles) addOrigin(shown, name string, data []byte) {
 	}
 }
 
-// Table is a CSV table that a Node names.
+// Table is a CSV or Parquet table that a Node names.
 type Table struct {
 	// Rows is a slice of the row type. It must not be changed.
 	Rows reflect.Value

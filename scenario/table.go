@@ -58,7 +58,7 @@ func (t *tableReader) tableFile() *tableFile {
 	table := &tableFile{t.file, t.lines, map[string]place{}}
 	for _, c := range t.columns {
 		if c.at >= 0 && t.hasValues[c.at] {
-			table.headings[c.name] = place{t.file, t.header[c.at].line, t.header[c.at].column}
+			table.headings[c.name] = t.place(t.header[c.at].line, t.header[c.at].column)
 		}
 	}
 	return table
@@ -79,6 +79,9 @@ type tableReader struct {
 	problemCount int
 	// last is the place of the last problem listed.
 	last place
+
+	// parquet holds the columns of a Parquet file, in the order of the header.
+	parquet []parquetColumn
 
 	header  []cell
 	columns []*column
@@ -111,9 +114,9 @@ func tooLargeTable() *fault {
 	return faultf("remove unused columns and rows", "the table is larger than %s", bytesize.MiB(maxTable))
 }
 
-// readTableText reads, unpacks and decodes a whole table.
-func readTableText(r io.Reader) (string, *fault) {
-	data, f := readAtMost(r, maxTable)
+// readText reads, unpacks and decodes the whole table.
+func (t *tableReader) readText() (string, *fault) {
+	data, f := readAtMost(t.input, maxTable)
 	if f != nil {
 		return "", f
 	}
@@ -123,6 +126,11 @@ func readTableText(r io.Reader) (string, *fault) {
 	data, err := textfile.Gunzip(data, maxTable)
 	if err != nil {
 		return "", faultf("", "%v", err)
+	}
+	if t.scanner.byRow = isParquet(data); t.scanner.byRow {
+		text, columns, f := parquetText(data)
+		t.parquet = columns
+		return text, f
 	}
 	text, err := textfile.Decode(data)
 	if err != nil {
@@ -154,9 +162,9 @@ func (t *tableReader) read() reflect.Value {
 
 // begin reads the file and its header, and reports whether the rows can be read.
 func (t *tableReader) begin() bool {
-	text, fault := readTableText(t.input)
+	text, fault := t.readText()
 	if fault != nil {
-		t.problem(1, 1, "", fault)
+		t.problem(t.scanner.firstLine(), 1, "", fault)
 		return false
 	}
 	return t.readHeader(text)
@@ -197,6 +205,14 @@ func (t *tableReader) rows(yield func([]cell) bool) {
 	}
 }
 
+// place returns a position in the table. The header of a Parquet file has none.
+func (t *tableReader) place(line, column int) place {
+	if line == 0 {
+		column = 0
+	}
+	return place{t.file, line, column}
+}
+
 // problem reports a fault in the table. Faults beyond maxTableProblems are only counted.
 func (t *tableReader) problem(line, column int, name string, f *fault) {
 	t.problemCount++
@@ -207,7 +223,7 @@ func (t *tableReader) problem(line, column int, name string, f *fault) {
 	if name != "" {
 		path = join(path, name)
 	}
-	t.last = place{t.file, line, column}
+	t.last = t.place(line, column)
 	t.problems.add(t.last, path, f)
 }
 
@@ -250,7 +266,7 @@ func (t *tableReader) readCell(c *column, row []cell) reflect.Value {
 	}
 	v, fault := t.value(c, at.text)
 	if fault == nil {
-		fault = c.unique(v, at, row[0].line)
+		fault = c.unique(v, at, row[0].line, t.scanner.lineWord())
 	}
 	if fault != nil {
 		t.cellProblem(c, row, fault)

@@ -162,6 +162,9 @@ func (c *column) number(n numeral, mark marks) (reflect.Value, *fault) {
 // decimalMark returns the decimal mark for an ambiguous number such as 1.234 or 1,234. It returns
 // eitherMark if the table does not settle the question.
 func (t *tableReader) decimalMark(c *column, n numeral) marks {
+	if t.isTyped(c) {
+		return decimalPoint
+	}
 	table := t.surveyMarks()
 	decimal, commas := n.asDecimal(), t.scanner.separator == ','
 	thousands := eitherMark &^ decimal
@@ -216,13 +219,13 @@ func (t *tableReader) surveyMarks() marks {
 }
 
 // unique returns a fault if an earlier row has the same value in a key column.
-func (c *column) unique(v reflect.Value, at cell, line int) *fault {
+func (c *column) unique(v reflect.Value, at cell, line int, lineWord string) *fault {
 	if !c.key || !v.IsValid() {
 		return nil
 	}
 	key := v.Interface()
 	if first, is := c.seen[key]; is {
-		return faultf("keep one", "duplicate %s: lines %d and %d", quote(at.text), first, line)
+		return faultf("keep one", "duplicate %s: %ss %d and %d", quote(at.text), lineWord, first, line)
 	}
 	c.seen[key] = line
 	return nil

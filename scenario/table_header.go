@@ -25,6 +25,12 @@ func separators(text string) string {
 // findHeader chooses the separator and the first row that name the most columns, and leaves the
 // scanner after that row. It returns the rows above it.
 func (t *tableReader) findHeader(text string) (above [][]cell, _ *scanError) {
+	if t.parquet != nil {
+		t.scanner = scanner{text: text, separator: ',', byRow: true}
+		header, err := t.scanner.row(nil)
+		t.header = header
+		return nil, err
+	}
 	best := -1
 	var broken *scanError
 	for i, separator := range []byte(separators(text)) {
@@ -129,6 +135,7 @@ func (t *tableReader) readHeader(text string) bool {
 		if c.at < 0 {
 			t.checkAbsent(c)
 		}
+		t.refuseUnreadable(c)
 	}
 	for _, row := range above {
 		if t.problemCount == 0 {
@@ -272,7 +279,7 @@ func (t *tableReader) headerHelp() string {
 		shown = append(shown, strings.Trim(quote(h.text), `"`))
 	}
 	help := "columns found: " + strings.Join(shown, ", ")
-	if t.score(t.header) == 0 || len(t.header) == 1 {
+	if t.parquet == nil && (t.score(t.header) == 0 || len(t.header) == 1) {
 		help += fmt.Sprintf("; expected a header row in the first %d rows, with a comma, semicolon, tab or | as the separator", maxTitleRows)
 	}
 	return help

@@ -26,6 +26,25 @@ type scanner struct {
 	line int
 	// start is the offset at which that line begins.
 	start int
+	// byRow is set for text that was made from a Parquet file, which has no lines. A line number
+	// then counts the rows below the header, and a column number the cells.
+	byRow bool
+}
+
+// firstLine returns the number of the first line.
+func (s *scanner) firstLine() int {
+	if s.byRow {
+		return 0
+	}
+	return 1
+}
+
+// lineWord returns what a line number counts, for messages.
+func (s *scanner) lineWord() string {
+	if s.byRow {
+		return "row"
+	}
+	return "line"
 }
 
 // scanError is a row that cannot be split.
@@ -78,6 +97,9 @@ func (s *scanner) row(row []cell) ([]cell, *scanError) {
 	line, limit := s.line, s.at+maxRow
 	for {
 		c := cell{line: s.line, column: s.at - s.start + 1}
+		if s.byRow {
+			c.line, c.column = line, len(row)+1
+		}
 		n, ok := s.cut(&c, s.text[s.at:min(limit+1, len(s.text))])
 		if s.advance(n); s.at > limit {
 			s.at = len(s.text)
@@ -93,6 +115,9 @@ func (s *scanner) row(row []cell) ([]cell, *scanError) {
 			return row, nil
 		}
 		if s.advance(1); s.at == s.start {
+			if s.byRow {
+				s.line = line + 1
+			}
 			return row, nil
 		}
 	}

@@ -31,7 +31,7 @@ func (t *tableReader) warn(at cell, name string, f *fault) {
 	if name != "" {
 		path = join(path, name)
 	}
-	t.problems.warn(place{t.file, at.line, max(at.column, 1)}, path, f)
+	t.problems.warn(t.place(at.line, max(at.column, 1)), path, f)
 }
 
 // warnOf gives one warning for the cells in d, at the first of them.

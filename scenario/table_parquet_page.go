@@ -1,0 +1,223 @@
+package scenario
+
+import (
+	"bytes"
+	"compress/gzip"
+	"errors"
+	"fmt"
+	"hash/crc32"
+	"io"
+
+	"github.com/andybalholm/brotli"
+	"github.com/klauspost/compress/snappy"
+	"github.com/klauspost/compress/zstd"
+	"github.com/parquet-go/parquet-go/format"
+	"github.com/pierrec/lz4/v4"
+)
+
+var errParquetPage = errors.New("a page is malformed")
+
+// chunkReader reads the values of one column in one row group.
+type chunkReader struct {
+	file   *parquetFile
+	column *parquetColumn
+	codec  format.CompressionCodec
+	// pages holds the pages that have not been read.
+	pages storedBytes
+	// broken is set by whichever decoder of the chunk meets bytes that make no sense.
+	broken bool
+	// entry returns a value of the dictionary.
+	entry func(index uint64) []byte
+
+	// left counts the cells that remain in the current page.
+	left int
+	// defined returns 0 for a null. It is nil if the column has none.
+	defined func() uint64
+	value   func() []byte
+}
+
+func newChunkReader(f *parquetFile, c *parquetColumn, chunk *parquetChunk) *chunkReader {
+	r := &chunkReader{file: f, column: c, codec: chunk.Pages.Codec}
+	start := chunk.Pages.Data
+	if at := chunk.Pages.Dictionary; at > 0 && (at < start || start == 0) {
+		start = at
+	}
+	file := r.over(f.data)
+	file.take(uint64(start))
+	r.pages = *r.over(file.take(uint64(chunk.Pages.Size)))
+	return r
+}
+
+func (r *chunkReader) over(data []byte) *storedBytes { return &storedBytes{data, &r.broken} }
+
+// next returns the value of the next cell, which is valid until the next call.
+func (r *chunkReader) next() (value []byte, given bool, _ error) {
+	for r.left == 0 {
+		if err := r.readPage(); err != nil {
+			return nil, false, err
+		}
+	}
+	r.left--
+	if given = r.defined == nil || r.defined() != 0; given {
+		value = r.value()
+	}
+	if width := r.column.width(); r.broken || given && width > 0 && len(value) != width {
+		return nil, false, errParquetPage
+	}
+	return value, given, nil
+}
+
+func (r *chunkReader) readPage() error {
+	var h format.PageHeader
+	n, err := decodeThrift(r.pages.data, &h)
+	r.pages.take(uint64(n))
+	page := r.pages.take(uint64(h.CompressedPageSize))
+	size := int(h.UncompressedPageSize)
+	switch {
+	case err != nil || r.broken || size < 0:
+		return errParquetPage
+	case h.CRC != 0 && uint32(h.CRC) != crc32.ChecksumIEEE(page):
+		return errors.New("a page does not match its checksum")
+	}
+	// The header counts too, so that chunks that share their pages cannot take without end.
+	if r.file.room -= n + max(size, len(page)); r.file.room < 0 {
+		return errParquetTooLarge
+	}
+	if h.Type == format.DataPageV2 {
+		return r.beginPageV2(&h.DataPageHeaderV2.V, r.over(page), size)
+	}
+	if page, err = r.file.unpack(r.codec, page, size); err != nil {
+		return err
+	}
+	switch h.Type {
+	case format.DictionaryPage:
+		r.entry = r.over(page).dictionary(r.column.width())
+	case format.DataPage:
+		return r.beginPageV1(&h.DataPageHeader.V, r.over(page))
+	}
+	return nil
+}
+
+func (r *chunkReader) beginPageV1(h *format.DataPageHeader, page *storedBytes) error {
+	if r.column.RepetitionType.V == format.Optional {
+		if h.DefinitionLevelEncoding != format.RLE {
+			return fmt.Errorf("nulls have the encoding %v, which is not supported", h.DefinitionLevelEncoding)
+		}
+		r.defined = r.over(page.sized()).runs(1)
+	}
+	return r.beginValues(h.Encoding, int(h.NumValues), page)
+}
+
+// beginPageV2 begins a page whose nulls are stored uncompressed before the values.
+func (r *chunkReader) beginPageV2(h *format.DataPageHeaderV2, page *storedBytes, size int) (err error) {
+	size -= len(page.take(uint64(h.RepetitionLevelsByteLength)))
+	levels := page.take(uint64(h.DefinitionLevelsByteLength))
+	if r.column.RepetitionType.V == format.Optional {
+		r.defined = r.over(levels).runs(1)
+	}
+	if !h.IsCompressed.Valid || h.IsCompressed.V {
+		if page.data, err = r.file.unpack(r.codec, page.data, size-len(levels)); err != nil {
+			return err
+		}
+	}
+	return r.beginValues(h.Encoding, int(h.NumValues), page)
+}
+
+func (r *chunkReader) beginValues(encoding format.Encoding, cells int, page *storedBytes) error {
+	if r.left = cells; cells < 0 {
+		return errParquetPage
+	}
+	// A page of nulls may have no values at all, so the decoder is made when the first is needed.
+	r.value = func() []byte {
+		if r.value = r.decoder(encoding, page); r.value == nil {
+			r.broken = true
+			return nil
+		}
+		return r.value()
+	}
+	return nil
+}
+
+// decoder returns the function that yields a page's values in turn, or nil if the column cannot
+// have the encoding.
+func (r *chunkReader) decoder(encoding format.Encoding, page *storedBytes) func() []byte {
+	width, boolean := r.column.width(), r.column.Type.V == format.Boolean
+	switch {
+	case encoding == format.Plain && boolean:
+		return asBytes(page.bits(1), 1)
+	case encoding == format.Plain && width == 0:
+		return page.sized
+	case encoding == format.Plain:
+		return func() []byte { return page.take(uint64(width)) }
+	case (encoding == format.PlainDictionary || encoding == format.RLEDictionary) && r.entry != nil && !boolean:
+		index := page.runs(page.littleEndian(1))
+		return func() []byte { return r.entry(index()) }
+	case encoding == format.RLE && boolean:
+		return asBytes(r.over(page.sized()).runs(1), 1)
+	case encoding == format.DeltaBinaryPacked && (width == 4 || width == 8):
+		return asBytes(page.deltas(), width)
+	case encoding == format.DeltaLengthByteArray:
+		return page.arrays()
+	case encoding == format.DeltaByteArray:
+		return page.prefixedArrays()
+	case encoding == format.ByteStreamSplit && width > 0 && width <= len(page.data):
+		return page.streams(width)
+	}
+	return nil
+}
+
+// unpacker decompresses pages into no more memory than their headers declare.
+type unpacker struct{ zstd *zstd.Decoder }
+
+func (u *unpacker) close() {
+	if u.zstd != nil {
+		u.zstd.Close()
+	}
+}
+
+func (u *unpacker) unpack(codec format.CompressionCodec, packed []byte, size int) ([]byte, error) {
+	if codec == format.Uncompressed {
+		return packed, nil
+	}
+	if size <= 0 {
+		return nil, nil
+	}
+	page := make([]byte, size)
+	if n, err := u.unpackInto(page, codec, packed); err != nil || n != size {
+		return nil, errors.New("a page cannot be decompressed")
+	}
+	return page, nil
+}
+
+func (u *unpacker) unpackInto(page []byte, codec format.CompressionCodec, packed []byte) (n int, err error) {
+	var stream io.Reader
+	switch codec {
+	case format.Snappy:
+		if n, err = snappy.DecodedLen(packed); n == len(page) {
+			_, err = snappy.Decode(page, packed)
+		}
+		return n, err
+	case format.Lz4Raw:
+		return lz4.UncompressBlock(packed, page)
+	case format.Zstd:
+		if u.zstd == nil {
+			u.zstd, err = zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecodeAllCapLimit(true))
+			if err != nil {
+				return 0, err
+			}
+		}
+		unpacked, err := u.zstd.DecodeAll(packed, page[:0])
+		return copy(page, unpacked), err
+	case format.Gzip:
+		if stream, err = gzip.NewReader(bytes.NewReader(packed)); err != nil {
+			return 0, err
+		}
+	default:
+		stream = brotli.NewReader(bytes.NewReader(packed))
+	}
+	if n, err = io.ReadFull(stream, page); err != nil {
+		return n, err
+	}
+	more, err := io.ReadAll(io.LimitReader(stream, 1)) // The checksum is at the end.
+	return n + len(more), err
+}

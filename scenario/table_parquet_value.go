@@ -1,0 +1,236 @@
+package scenario
+
+import (
+	"encoding/binary"
+	"fmt"
+	"math"
+	"math/big"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/parquet-go/parquet-go/deprecated"
+	"github.com/parquet-go/parquet-go/format"
+)
+
+// maxDecimalBytes and maxDecimalScale admit the widest decimals in use, which have 76 digits.
+const (
+	maxDecimalBytes = 32
+	maxDecimalScale = 76
+)
+
+const otherParquetType = "has a type that tables cannot hold"
+
+func newParquetColumn(e *format.SchemaElement, chunk int) parquetColumn {
+	c := parquetColumn{SchemaElement: e, chunk: chunk}
+	if !e.Type.Valid || e.NumChildren.V > 0 || e.RepetitionType.V == format.Repeated {
+		c.unreadable = "is nested: it holds lists, maps or structs"
+		return c
+	}
+	if c.chooseWriter(); c.write == nil {
+		c.unreadable = otherParquetType
+	}
+	return c
+}
+
+// width returns the size of a stored value in bytes, or 0 if values differ in size.
+func (c *parquetColumn) width() int {
+	switch c.Type.V {
+	case format.Boolean:
+		return 1
+	case format.Int32, format.Float:
+		return 4
+	case format.Int64, format.Double:
+		return 8
+	case format.Int96:
+		return 12
+	case format.FixedLenByteArray:
+		return max(int(c.TypeLength.V), 0)
+	}
+	return 0
+}
+
+// logicalType returns the meaning of the values, which older programs give as a converted type. It
+// is nil if there is none.
+func (c *parquetColumn) logicalType() any {
+	if c.LogicalType.Value != nil || !c.ConvertedType.Valid {
+		return c.LogicalType.Value
+	}
+	milli, micro := format.TimeUnit{Value: &format.MilliSeconds{}}, format.TimeUnit{Value: &format.MicroSeconds{}}
+	switch c.ConvertedType.V {
+	case deprecated.UTF8, deprecated.Enum, deprecated.Json:
+		return &format.StringType{}
+	case deprecated.Decimal:
+		return &format.DecimalType{Scale: c.Scale.V}
+	case deprecated.Date:
+		return &format.DateType{}
+	case deprecated.TimeMillis:
+		return &format.TimeType{Unit: milli}
+	case deprecated.TimeMicros:
+		return &format.TimeType{Unit: micro}
+	case deprecated.TimestampMillis:
+		return &format.TimestampType{IsAdjustedToUTC: true, Unit: milli}
+	case deprecated.TimestampMicros:
+		return &format.TimestampType{IsAdjustedToUTC: true, Unit: micro}
+	case deprecated.Uint8, deprecated.Uint16, deprecated.Uint32, deprecated.Uint64:
+		return &format.IntType{}
+	case deprecated.Int8, deprecated.Int16, deprecated.Int32, deprecated.Int64:
+		return &format.IntType{IsSigned: true}
+	}
+	return c.ConvertedType.V
+}
+
+// chooseWriter sets write, unless the column's type has no text.
+func (c *parquetColumn) chooseWriter() {
+	whole := c.Type.V == format.Int32 || c.Type.V == format.Int64
+	array := c.Type.V == format.ByteArray || c.Type.V == format.FixedLenByteArray && c.width() > 0
+	switch t := c.logicalType().(type) {
+	case nil, *format.NullType, *format.StringType, *format.EnumType, *format.JsonType:
+		if c.write, c.isText = plainWriter(c.Type.V), array; array {
+			c.write = appendQuoted
+		}
+	case *format.UUIDType:
+		if c.width() == 16 {
+			c.write = func(text, v []byte) []byte {
+				return fmt.Appendf(text, "%x-%x-%x-%x-%x", v[:4], v[4:6], v[6:8], v[8:10], v[10:])
+			}
+		}
+	case *format.IntType:
+		if whole && t.IsSigned {
+			c.write = plainWriter(c.Type.V)
+		} else if whole {
+			c.write = func(text, v []byte) []byte { return strconv.AppendUint(text, storedBits(v), 10) }
+		}
+	case *format.DecimalType:
+		if (whole || array) && t.Scale >= 0 && t.Scale <= maxDecimalScale {
+			c.write = func(text, v []byte) []byte { return appendDecimal(text, v, whole, int(t.Scale)) }
+		}
+	case *format.DateType:
+		if c.Type.V == format.Int32 {
+			c.write = timeWriter(time.DateOnly, func(days int64) time.Time { return time.Unix(days*secondsPerDay, 0) })
+		}
+	case *format.TimeType:
+		if unix := unixIn(t.Unit); whole && unix != nil {
+			c.write = func(text, v []byte) []byte {
+				at := unix(storedInt(v)).UTC()
+				// The hours are counted, so that 24:00:00 does not become the start of the day.
+				return at.AppendFormat(fmt.Appendf(text, "%02d", at.Unix()/3600), ":04:05.999999999")
+			}
+		}
+	case *format.TimestampType:
+		if unix := unixIn(t.Unit); whole && t.IsAdjustedToUTC {
+			c.write = timeWriter(time.RFC3339Nano, unix)
+		} else if whole {
+			c.write = timeWriter("2006-01-02T15:04:05.999999999", unix)
+		}
+	}
+}
+
+const secondsPerDay = 24 * 60 * 60
+
+// plainWriter returns the writer of values that have no logical type and are no arrays of bytes.
+func plainWriter(t format.Type) func(text, value []byte) []byte {
+	switch t {
+	case format.Boolean:
+		return func(text, v []byte) []byte { return strconv.AppendBool(text, v[0] != 0) }
+	case format.Int32, format.Int64:
+		return func(text, v []byte) []byte { return strconv.AppendInt(text, storedInt(v), 10) }
+	case format.Float:
+		return func(text, v []byte) []byte {
+			return appendShortest(text, float64(math.Float32frombits(uint32(storedBits(v)))), 32)
+		}
+	case format.Double:
+		return func(text, v []byte) []byte { return appendShortest(text, math.Float64frombits(storedBits(v)), 64) }
+	case format.Int96: // Spark's timestamp: nanoseconds since midnight, and the Julian day
+		const julian1970 = 2440588
+		return func(text, v []byte) []byte {
+			return time.Unix((storedInt(v[8:])-julian1970)*secondsPerDay, storedInt(v[:8])).UTC().AppendFormat(text, time.RFC3339Nano)
+		}
+	}
+	return nil
+}
+
+// storedBits returns a value of 4 or 8 bytes.
+func storedBits(v []byte) uint64 {
+	if len(v) == 4 {
+		return uint64(binary.LittleEndian.Uint32(v))
+	}
+	return binary.LittleEndian.Uint64(v)
+}
+
+func storedInt(v []byte) int64 {
+	if len(v) == 4 {
+		return int64(int32(storedBits(v)))
+	}
+	return int64(storedBits(v))
+}
+
+// appendShortest appends the shortest decimal that identifies x. Numbers of ordinary size have no
+// exponent, because they may be codes or Unix times.
+func appendShortest(text []byte, x float64, bits int) []byte {
+	if size := math.Abs(x); size != 0 && (size < 1e-6 || size >= 1e21) {
+		return strconv.AppendFloat(text, x, 'e', -1, bits)
+	}
+	return strconv.AppendFloat(text, x, 'f', -1, bits)
+}
+
+// appendDecimal appends a decimal, which is stored as an integer if whole is set, and otherwise in
+// big-endian two's complement.
+func appendDecimal(text, v []byte, whole bool, scale int) []byte {
+	var n big.Int
+	switch {
+	case whole:
+		n.SetInt64(storedInt(v))
+	case len(v) > maxDecimalBytes:
+		return fmt.Appendf(text, "a decimal of %d bytes", len(v))
+	case len(v) > 0 && v[0] >= 0x80:
+		n.Sub(n.SetBytes(v), new(big.Int).Lsh(big.NewInt(1), uint(8*len(v))))
+	default:
+		n.SetBytes(v)
+	}
+	digits, negative := strings.CutPrefix(n.String(), "-")
+	if negative {
+		text = append(text, '-')
+	}
+	if scale == 0 {
+		return append(text, digits...)
+	}
+	digits = strings.Repeat("0", max(scale+1-len(digits), 0)) + digits
+	return append(text, digits[:len(digits)-scale]+"."+digits[len(digits)-scale:]...)
+}
+
+// unixIn returns the function that turns a count of units since 1970 into a time, or nil.
+func unixIn(unit format.TimeUnit) func(int64) time.Time {
+	switch unit.Value.(type) {
+	case *format.MilliSeconds:
+		return time.UnixMilli
+	case *format.MicroSeconds:
+		return time.UnixMicro
+	case *format.NanoSeconds:
+		return func(n int64) time.Time { return time.Unix(0, n) }
+	}
+	return nil
+}
+
+func timeWriter(layout string, unix func(int64) time.Time) func(text, value []byte) []byte {
+	if unix == nil {
+		return nil
+	}
+	return func(text, v []byte) []byte { return unix(storedInt(v)).UTC().AppendFormat(text, layout) }
+}
+
+// appendQuoted appends a string as a quoted cell. Line endings become \n, as they do in a CSV file.
+func appendQuoted(text, v []byte) []byte {
+	text = append(text, '"')
+	for i, b := range v[:min(len(v), 2*maxRow)] { // Any longer row is refused as well.
+		switch {
+		case b == '"':
+			text = append(text, '"', '"')
+		case b != '\r':
+			text = append(text, b)
+		case i+1 == len(v) || v[i+1] != '\n':
+			text = append(text, '\n')
+		}
+	}
+	return append(text, '"')
+}
