@@ -248,12 +248,16 @@ func decodeThrift(data []byte, to any) (n int, err error) {
 			err = errParquetMetadata
 		}
 	}()
-	r := &boundedThrift{thriftReader: new(thrift.CompactProtocol).NewReaderFromBytes(data), size: len(data)}
+	r := &boundedThrift{thriftReader: new(thrift.CompactProtocol).NewReaderFromBytes(data).(thriftReader), size: len(data)}
 	err = thrift.NewDecoder(r).Decode(to)
 	return r.BytesRead(), err
 }
 
-type thriftReader = thrift.Reader
+// thriftReader has Discard, without which the decoder loses its place when it skips a string.
+type thriftReader interface {
+	thrift.Reader
+	Discard(n int) (int, error)
+}
 
 // boundedThrift keeps the decoder from allocating and recursing as far as a damaged file says.
 type boundedThrift struct {

@@ -91,6 +91,9 @@ func (r *chunkReader) readPage() error {
 	}
 	switch h.Type {
 	case format.DictionaryPage:
+		if r.column.Type.V == format.Boolean && len(page) > 0 { // Its two values are bits.
+			page = []byte{page[0] & 1, page[0] >> 1 & 1}
+		}
 		r.entry = r.over(page).dictionary(r.column.width())
 	case format.DataPage:
 		return r.beginPageV1(&h.DataPageHeader.V, r.over(page))
@@ -149,7 +152,7 @@ func (r *chunkReader) decoder(encoding format.Encoding, page *storedBytes) func(
 		return page.sized
 	case encoding == format.Plain:
 		return func() []byte { return page.take(uint64(width)) }
-	case (encoding == format.PlainDictionary || encoding == format.RLEDictionary) && r.entry != nil && !boolean:
+	case (encoding == format.PlainDictionary || encoding == format.RLEDictionary) && r.entry != nil:
 		index := page.runs(page.littleEndian(1))
 		return func() []byte { return r.entry(index()) }
 	case encoding == format.RLE && boolean:
