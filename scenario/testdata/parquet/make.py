@@ -5,6 +5,7 @@ import datetime as dt
 import decimal
 import random
 import uuid
+from typing import Any
 
 import duckdb
 import pyarrow as pa
@@ -12,9 +13,9 @@ import pyarrow.parquet as pq
 
 ROWS = 70
 rng = random.Random(1)
-day = dt.datetime(2024, 3, 1)
+day = dt.datetime.fromisoformat("2024-03-01")
 rows = range(ROWS)
-columns = {
+columns: dict[str, tuple[pa.DataType, list[Any]]] = {
     "id": (pa.string(), [f"shop {i:03}" for i in rows]),
     "note": (pa.string(), [rng.choice(["", " a ", 'b,"c"', "d\r\ne", "Zoë"]) for _ in rows]),
     "open": (pa.bool_(), [rng.random() < 0.5 for _ in rows]),
