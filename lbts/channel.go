@@ -16,6 +16,7 @@ type flight struct {
 // increase in both batch and least (a sliding window minimum), so the minimum is at the front and
 // each call takes amortized constant time.
 type channel struct {
+	from           int    // the sending region
 	sent, received uint64 // the last batches reported as sent and as received; either may be ahead
 	ring           []flight
 	head           int // index of the first flight in ring

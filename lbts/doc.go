@@ -17,7 +17,7 @@
 // DESIGN.md gives the method, its proof, and the rules that callers must follow.
 //
 // A Solver is not safe for concurrent use. Its methods allocate only in Reopen, Resume, Absent and
-// Describe, for errors, and while channels grow to hold the batches in flight.
+// Describe, for errors, and while the channels in use and the lists of waiting regions grow.
 //
 // This package is part of the engine. Its API is kept compatible, but is not recommended for use
 // outside simnode.

@@ -3,6 +3,7 @@ package lbts
 import (
 	"fmt"
 	"slices"
+	"sort"
 
 	"github.com/simnode/simnode/sim"
 )
@@ -27,7 +28,7 @@ func refuse(region int, format string, args ...any) error {
 // Report applies a region's report. It returns a *Refused if a region is out of range, a batch
 // number decreases, a channel is named twice, or a time is too early. Next must not be before the
 // minimum of the region's effective time and its bound, and sent events must be at least one
-// lookahead after that. Report takes time linear in the number of regions.
+// lookahead after that.
 func (s *Solver) Report(r Report) error {
 	if err := s.checkReport(r); err != nil {
 		return err
@@ -60,9 +61,6 @@ func (s *Solver) ReportAll(reports []Report) error {
 }
 
 func (s *Solver) apply(r Report) {
-	if s.channel == nil && len(r.Sent)+len(r.Received) > 0 {
-		s.channel = make([]channel, s.n*s.n)
-	}
 	i := r.Region
 	for _, m := range r.Sent {
 		s.send(i, m)
@@ -94,8 +92,34 @@ func (s *Solver) Deliver(from, to int, least sim.Time) error {
 	return nil
 }
 
+// open returns the index of a channel, which it adds if no report has named it yet.
+func (s *Solver) open(from, to int) int32 {
+	key := to*s.n + from
+	if s.slot == nil {
+		if s.channel == nil {
+			s.channel = make([]channel, s.n*s.n)
+		}
+		s.channel[key].from = from
+		return int32(key)
+	}
+	k, ok := s.slot[key]
+	if !ok {
+		// Growing within the capacity brings back an empty channel with its ring.
+		k = int32(len(s.channel))
+		s.channel = slices.Grow(s.channel, 1)[:k+1]
+		s.channel[k].from, s.slot[key] = from, k
+	}
+	return k
+}
+
+// placeOf returns where the channel from a region is, or belongs, in a list of pending channels.
+func (s *Solver) placeOf(pending []int32, from int) int {
+	return sort.Search(len(pending), func(k int) bool { return s.channel[pending[k]].from >= from })
+}
+
 func (s *Solver) send(from int, m Sent) {
-	c := &s.channel[m.To*s.n+from]
+	k := s.open(from, m.To)
+	c := &s.channel[k]
 	before := c.n
 	c.send(m.Batch, m.Least)
 	if c.n == 0 {
@@ -103,29 +127,31 @@ func (s *Solver) send(from int, m Sent) {
 	}
 	if before == 0 {
 		p := s.pending[m.To]
-		k, _ := slices.BinarySearch(p, int32(from))
-		s.pending[m.To] = slices.Insert(p, k, int32(from))
+		s.pending[m.To] = slices.Insert(p, s.placeOf(p, from), k)
+		s.busy++
 	}
 	s.inFlight[m.To] = min(s.inFlight[m.To], c.least())
 	s.setEffective(m.To, min(s.eff[m.To], s.inFlight[m.To]))
 }
 
 func (s *Solver) receive(to int, m Received) {
-	c := &s.channel[to*s.n+m.From]
+	k := s.open(m.From, to)
+	c := &s.channel[k]
 	before := c.n
 	c.receive(m.Batch)
 	if before > 0 && c.n == 0 {
 		p := s.pending[to]
-		k, _ := slices.BinarySearch(p, int32(m.From))
-		s.pending[to] = slices.Delete(p, k, k+1)
+		at := s.placeOf(p, m.From)
+		s.pending[to] = slices.Delete(p, at, at+1)
+		s.busy--
 	}
 }
 
 // updateInFlight recomputes the earliest time stamp in flight to a region.
 func (s *Solver) updateInFlight(to int) {
 	s.inFlight[to] = sim.Never
-	for _, from := range s.pending[to] {
-		s.inFlight[to] = min(s.inFlight[to], s.channel[to*s.n+int(from)].least())
+	for _, k := range s.pending[to] {
+		s.inFlight[to] = min(s.inFlight[to], s.channel[k].least())
 	}
 }
 
@@ -193,10 +219,14 @@ func (s *Solver) checkReceived(i int, m Received) error {
 
 // batches returns the latest batches of a channel that were reported as sent and as received.
 func (s *Solver) batches(from, to int) (sent, got uint64) {
-	if s.channel == nil {
+	k, ok := int32(to*s.n+from), s.channel != nil
+	if s.slot != nil {
+		k, ok = s.slot[to*s.n+from]
+	}
+	if !ok {
 		return 0, 0
 	}
-	c := &s.channel[to*s.n+from]
+	c := &s.channel[k]
 	return c.sent, c.received
 }
 

@@ -49,18 +49,29 @@ type Grant struct {
 
 // Solver turns reports into grants.
 type Solver struct {
-	n       int
-	closed  *Matrix
-	channel []channel // indexed by to*n+from; nil until a report names a channel
+	n      int
+	closed *Matrix
+
+	// channel holds the channels that reports have named since the last restart, and slot gives
+	// their indexes by to*n+from. With few regions slot is nil, and that number is the index.
+	channel []channel
+	slot    map[int]int32
+	busy    int // channels with batches in flight
 
 	next     []sim.Time // next event time, as reported or delivered
 	inFlight []sim.Time // earliest time stamp in flight to the region
-	pending  [][]int32  // regions with batches in flight to the region, sorted
+	pending  [][]int32  // indexes of the channels with batches in flight to the region, by sender
 	eff      []sim.Time // effective time: the minimum of next and inFlight
 	safe     []sim.Time // last bound computed; the current one is no lower
 	by       []int32    // region that determined safe, or -1
 	granted  []sim.Time // largest bound granted
+	highest  sim.Time   // largest of granted
 	limit    sim.Time   // set by Cap
+
+	low tree // over eff
+	// near holds a tree over the lookaheads to each region in turn, unless they are uniform.
+	near  []sim.Duration
+	waits *waits // nil until Await or Due is called
 
 	// uniform is set if all pairs of regions have the same lookahead. Bounds then depend only on
 	// the two lowest effective times.
@@ -110,7 +121,10 @@ func (s *Solver) adopt(m *Matrix) {
 	n := m.n
 	s.n = n
 	s.closed = &Matrix{n: n, d: append([]sim.Duration(nil), m.d...), closed: true}
-	s.channel = nil
+	s.channel, s.slot, s.waits = nil, nil, nil
+	if n > few {
+		s.slot = map[int]int32{}
+	}
 	s.next, s.inFlight, s.pending = make([]sim.Time, n), make([]sim.Time, n), make([][]int32, n)
 	s.eff, s.safe, s.granted = make([]sim.Time, n), make([]sim.Time, n), make([]sim.Time, n)
 	s.by = make([]int32, n)
@@ -118,20 +132,41 @@ func (s *Solver) adopt(m *Matrix) {
 	for i := range s.inFlight {
 		s.inFlight[i], s.by[i] = sim.Never, -1
 	}
-	s.detectUniform()
+	s.low = make(tree, treeSize(n))
+	build(s.low, s.eff)
+	s.near = nil
+	s.indexLookahead()
 }
 
-// detectUniform determines whether all pairs of regions have the same lookahead.
-func (s *Solver) detectUniform() {
+// indexLookahead determines whether all pairs of regions have the same lookahead, and builds near
+// if they do not.
+func (s *Solver) indexLookahead() {
 	s.lookahead, s.uniform = s.closed.uniform()
 	s.stale = true
+	size := len(s.low)
+	if s.uniform || size == 0 {
+		return
+	}
+	if s.near == nil {
+		s.near = make([]sim.Duration, s.n*size)
+	}
+	for i := range s.n {
+		build(s.near[i*size:(i+1)*size], s.closed.d[i*s.n:(i+1)*s.n])
+	}
 }
 
 // setEffective sets the effective time of region i.
 func (s *Solver) setEffective(i int, t sim.Time) {
-	if s.eff[i] != t {
-		s.eff[i] = t
-		s.stale = true
+	old := s.eff[i]
+	if old == t {
+		return
+	}
+	s.eff[i], s.stale = t, true
+	if len(s.low) > 0 {
+		s.low.update(s.eff, i, old)
+	}
+	if s.waits != nil {
+		s.waits.moved.add(i)
 	}
 }
 
@@ -150,13 +185,14 @@ func (s *Solver) Lookahead(i int) sim.Duration {
 }
 
 // Grant returns a grant for region i. It appends the batches that the grant needs to needs; callers
-// can pass needs[:0] to avoid allocation. Grant takes time linear in the number of regions.
+// can pass needs[:0] to avoid allocation.
 func (s *Solver) Grant(i int, needs []Need) Grant {
 	bound := s.Offer(i)
-	s.granted[i] = bound
-	for _, from := range s.pending[i] {
-		if batch := s.channel[i*s.n+int(from)].needed(bound); batch > 0 {
-			needs = append(needs, Need{int(from), batch})
+	s.granted[i], s.highest = bound, max(s.highest, bound)
+	for _, k := range s.pending[i] {
+		c := &s.channel[k]
+		if batch := c.needed(bound); batch > 0 {
+			needs = append(needs, Need{c.from, batch})
 		}
 	}
 	return Grant{i, bound, needs}
@@ -167,6 +203,9 @@ func (s *Solver) Offer(i int) sim.Time { return max(s.granted[i], min(s.bound(i)
 
 // Given returns the largest bound granted to region i.
 func (s *Solver) Given(i int) sim.Time { return s.granted[i] }
+
+// MaxGiven returns the largest bound granted to any region.
+func (s *Solver) MaxGiven() sim.Time { return s.highest }
 
 // bound returns the earliest time stamp of any event that can still be sent to region i. It never
 // decreases, because only validated reports are applied. The previous result therefore stays valid
@@ -179,31 +218,31 @@ func (s *Solver) bound(i int) sim.Time {
 	if j := s.by[i]; j >= 0 && s.eff[j].Add(s.closed.d[i*s.n+int(j)]) == s.safe[i] {
 		return s.safe[i]
 	}
-	t, by := boundOf(s.closed, s.eff, i)
+	t, by := s.searchBound(i)
 	s.safe[i], s.by[i] = t, int32(by)
 	return t
+}
+
+// searchBound is boundOf for the current effective times and a lookahead that is not uniform.
+func (s *Solver) searchBound(i int) (sim.Time, int) {
+	size := len(s.low)
+	if size == 0 {
+		return boundOf(s.closed, s.eff, i)
+	}
+	q := search{eff: s.eff, low: s.low, reach: s.closed.d[i*s.n : (i+1)*s.n], near: s.near[i*size : (i+1)*size], least: uint64(sim.Never), by: -1}
+	q.visit(1)
+	return sim.Time(q.least), q.by
 }
 
 // boundOf computes the bound of region i from effective times, and returns the region that
 // determines it.
 func boundOf(closed *Matrix, eff []sim.Time, i int) (sim.Time, int) {
-	reach := closed.d[i*closed.n : (i+1)*closed.n]
-	eff = eff[:len(reach)]
-	least, by := uint64(sim.Never), -1
-	for j, d := range reach {
-		// Neither is negative, so the sum fits a uint64. Taking the minimum saturates it at Never.
-		if t := uint64(eff[j]) + uint64(d); t < least {
-			least, by = t, j
-		}
-	}
-	return sim.Time(least), by
+	return leastSum(eff, closed.d[i*closed.n:(i+1)*closed.n])
 }
 
 // boundUniform is the fast path of bound for a uniform lookahead.
 func (s *Solver) boundUniform(i int) sim.Time {
-	if s.stale {
-		s.rank()
-	}
+	s.rank()
 	if i != s.lead {
 		return s.eff[s.lead].Add(s.lookahead)
 	}
@@ -212,14 +251,9 @@ func (s *Solver) boundUniform(i int) sim.Time {
 
 // rank finds the region with the lowest effective time, and the lowest time of the others.
 func (s *Solver) rank() {
-	s.lead, s.second, s.stale = 0, sim.Never, false
-	first := s.eff[0]
-	for j, t := range s.eff[1:] {
-		if t < first {
-			s.second, first, s.lead = first, t, j+1
-		} else if t < s.second {
-			s.second = t
-		}
+	if s.stale {
+		s.lead, s.second = s.low.rank(s.eff)
+		s.stale = false
 	}
 }
 
@@ -237,10 +271,7 @@ func (s *Solver) earliest(i int) sim.Time {
 // stopped, which is the maximum of t and all granted bounds.
 func (s *Solver) Cap(t sim.Time) sim.Time {
 	s.limit = t
-	for _, g := range s.granted {
-		t = max(t, g)
-	}
-	return t
+	return max(t, s.highest)
 }
 
 // Effective returns the earliest time among the next event of region i and the batches in flight to
@@ -249,26 +280,13 @@ func (s *Solver) Effective(i int) sim.Time { return s.eff[i] }
 
 // Floor returns the global virtual time: all earlier events have run, in every region. It is Never
 // when no event is left.
-func (s *Solver) Floor() sim.Time {
-	least := sim.Never
-	for _, e := range s.eff {
-		least = min(least, e)
-	}
-	return least
-}
+func (s *Solver) Floor() sim.Time { return s.low.least(s.eff) }
 
 // Reached reports whether all events before t have run, and none is in flight.
 func (s *Solver) Reached(t sim.Time) bool { return s.Floor() >= t }
 
 // Drained reports whether every batch reported as sent has been reported as received.
-func (s *Solver) Drained() bool {
-	for _, p := range s.pending {
-		if len(p) > 0 {
-			return false
-		}
-	}
-	return true
-}
+func (s *Solver) Drained() bool { return s.busy == 0 }
 
 // Resume restarts the solver at a takeover, from reports of all regions that were taken while no
 // region was running and no batch was in flight. next[i] is the next event time of region i, and
@@ -297,12 +315,21 @@ func (s *Solver) restart(next []sim.Time, given func(i int) sim.Time) {
 	for i := range s.channel {
 		s.channel[i].restart()
 	}
+	if s.slot != nil {
+		s.channel = s.channel[:0]
+		clear(s.slot)
+	}
 	s.reports++
-	s.stale = true
+	s.stale, s.busy, s.highest = true, 0, given(0)
 	for i, t := range next {
 		s.next[i], s.eff[i], s.inFlight[i], s.pending[i] = t, t, sim.Never, s.pending[i][:0]
 		s.safe[i], s.granted[i], s.by[i] = given(i), given(i), -1
 		s.lastReport[i] = reportStamp{report: s.reports, tag: s.tag}
+		s.highest = max(s.highest, given(i))
+	}
+	build(s.low, s.eff)
+	if s.waits != nil {
+		s.waits.restart()
 	}
 }
 
@@ -315,14 +342,15 @@ func (s *Solver) restart(next []sim.Time, given func(i int) sim.Time) {
 // granted, so that no new event can be in any region's past. Otherwise Reopen returns an error and
 // changes nothing.
 //
-// Reopen does not allocate if the number of regions is unchanged.
+// Reopen does not allocate if the number of regions is unchanged, except for their first lookahead
+// that is not uniform.
 func (s *Solver) Reopen(cut sim.Time, closed *Matrix, next []sim.Time) error {
 	if err := s.reopenable(cut, closed, next); err != nil {
 		return err
 	}
 	if closed != nil && closed.n == s.n {
 		copy(s.closed.d, closed.d)
-		s.detectUniform()
+		s.indexLookahead()
 	} else if closed != nil {
 		s.adopt(closed)
 	}

@@ -67,9 +67,9 @@ func (s *Solver) Describe() string {
 }
 
 func (s *Solver) describeInFlight(b *strings.Builder, i int) {
-	for _, from := range s.pending[i] {
-		c := &s.channel[i*s.n+int(from)]
-		fmt.Fprintf(b, ", on the way from region %d for %v up to batch %d (received %d)", from, c.least(), c.at(c.n-1).batch, c.received)
+	for _, k := range s.pending[i] {
+		c := &s.channel[k]
+		fmt.Fprintf(b, ", on the way from region %d for %v up to batch %d (received %d)", c.from, c.least(), c.at(c.n-1).batch, c.received)
 	}
 }
 
