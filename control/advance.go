@@ -75,6 +75,17 @@ func (c *Coordinator) advance() {
 	}
 }
 
+// setStatus records what a member has reported besides its regions.
+func (r *run) setStatus(m *member, status Asides) {
+	if m.status.Backlog {
+		r.backlogs--
+	}
+	if status.Backlog {
+		r.backlogs++
+	}
+	m.status, r.hop = status, max(r.hop, status.Hop)
+}
+
 // stopAsked reports whether an entity has requested the end of the run.
 func (r *run) stopAsked() bool {
 	for i := range r.members {
@@ -96,10 +107,7 @@ func (r *run) updateLimit(now time.Duration) {
 	}
 	r.advanceCutForCheckpoint()
 	braked := r.job.Phase == Paused && !r.steered || r.job.Phase == Suspending || r.heldForHandover()
-	for i := range r.members {
-		braked = braked || r.members[i].status.Backlog
-	}
-	braked = braked && !r.stopping
+	braked = (braked || r.backlogs > 0) && !r.stopping
 	if braked && !r.withholding {
 		r.withholdAt = r.maxGranted()
 	}
@@ -128,46 +136,69 @@ func (r *run) held(floor sim.Time) bool {
 }
 
 // maxGranted returns the largest bound granted to any region.
-func (r *run) maxGranted() sim.Time {
-	t := sim.Time(0)
-	for i := range r.job.Owner {
-		t = max(t, r.solver.Given(i))
-	}
-	return t
-}
+func (r *run) maxGranted() sim.Time { return r.solver.MaxGiven() }
 
 // grant sends Grants to each member that needs the message to run again, or that has a region with
-// an urgent grant. The message also carries the member's useful grants that are not urgent.
+// an urgent grant. It looks only at the regions that the solver lists as due. After a start or a
+// cut, when members need the message, those are all regions.
 func (c *Coordinator) grant() {
 	r := c.run
-	for i := range r.members {
-		m := &r.members[i]
-		useful, urgent := 0, m.awaitsGrants
-		for region := r.first[i]; region < r.first[i+1]; region++ {
-			wanted, now := r.needsGrant(region)
-			if wanted {
-				useful++
-			}
-			urgent = urgent || now
+	room := sim.Duration(0)
+	if r.job.Pace > 0 {
+		room = max(r.pace.Room(), 1)
+	}
+	if room != r.room {
+		r.room = room
+		for region := range r.job.Owner {
+			r.await(region)
 		}
-		if !urgent {
+	}
+	r.due = r.solver.Due(r.due[:0])
+	served := -1
+	for _, region := range r.due {
+		i := r.job.Owner[region]
+		if i == served {
 			continue
 		}
-		m.awaitsGrants = false
-		r.serial++
-		g := &Grants{Header: c.header(), Serial: r.serial, Cut: r.cut}
-		if useful > 0 {
-			g.Grants = make([]lbts.Grant, 0, useful)
+		if _, now := r.needsGrant(region); now || r.members[i].awaitsGrants {
+			c.sendGrants(i)
+			served = i
+		} else {
+			r.await(region)
 		}
-		for region := r.first[i]; region < r.first[i+1]; region++ {
-			if wanted, _ := r.needsGrant(region); wanted {
-				g.Grants = append(g.Grants, r.solver.Grant(region, nil))
-			}
-		}
-		c.counts.Messages++
-		c.counts.Grants += uint64(len(g.Grants))
-		c.send(i, g)
 	}
+}
+
+// sendGrants sends member i all its useful grants, urgent or not.
+func (c *Coordinator) sendGrants(i int) {
+	r := c.run
+	r.members[i].awaitsGrants = false
+	r.serial++
+	g := &Grants{Header: c.header(), Serial: r.serial, Cut: r.cut}
+	for region := r.first[i]; region < r.first[i+1]; region++ {
+		if wanted, _ := r.needsGrant(region); wanted {
+			if g.Grants == nil {
+				g.Grants = make([]lbts.Grant, 0, r.first[i+1]-region)
+			}
+			g.Grants = append(g.Grants, r.solver.Grant(region, nil))
+		}
+		r.await(region)
+	}
+	c.counts.Messages++
+	c.counts.Grants += uint64(len(g.Grants))
+	c.send(i, g)
+}
+
+// await tells the solver up to which bound a grant for a region is not urgent. It must never name
+// a time beyond one at which needsGrant says otherwise.
+func (r *run) await(region int) {
+	given, t := r.solver.Given(region), r.solver.Effective(region)
+	if t < given {
+		t = given.Add(sim.Duration(given - t))
+	} else if r.room > 0 {
+		t = min(t, max(given, given.Add(r.room)-1))
+	}
+	r.solver.Await(region, t)
 }
 
 // needsGrant reports whether a larger bound would let a region run more events (wanted), and

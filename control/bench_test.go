@@ -37,7 +37,7 @@ const benchGap = 1000 // mean time between events of a region, in ticks
 // newBenchCluster returns a run of the given number of nodes, with perNode regions each. If spatial
 // is set, the regions form a square grid, send to their neighbours, and have a lookahead that grows
 // with distance. Otherwise every region sends to any other, with a uniform lookahead.
-func newBenchCluster(b *testing.B, nodes, perNode int, spatial bool) *benchCluster {
+func newBenchCluster(b testing.TB, nodes, perNode int, spatial bool) *benchCluster {
 	n := nodes * perNode
 	g := &benchCluster{
 		c: NewCoordinator("n", Config{FloorEvery: time.Hour, ExpectedNodes: nodes}), rng: rand.New(rand.NewPCG(1, 2)), n: n, perNode: perNode,

@@ -57,9 +57,7 @@ func (c *Coordinator) rollBack(reason string) {
 // most, since Job.Hop at least doubles each time.
 func (c *Coordinator) widenMargins() bool {
 	r := c.run
-	for i := range r.members {
-		r.rollback.hop = max(r.rollback.hop, r.members[i].status.Hop)
-	}
+	r.rollback.hop = max(r.rollback.hop, r.hop)
 	if r.rollback.hop == 0 {
 		return false
 	}

@@ -33,6 +33,12 @@ type run struct {
 	members []member
 	// first[m] is the first region of member m, which owns the regions from there to first[m+1]-1.
 	first []int
+	// index gives the index of each member by name. It is never iterated.
+	index map[string]int
+	// backlogs counts the members that report a backlog, and hop is the longest hop that any has
+	// reported.
+	backlogs int
+	hop      float64
 	// asked is when the current step's request was last sent.
 	asked time.Duration
 
@@ -69,6 +75,10 @@ type run struct {
 	// dirty is set when grants must be computed again, as after a report or a change of limit.
 	dirty   bool
 	failure *Failure
+	// room is the pace's room as last used by await, or 0 if the job has no pace.
+	room sim.Duration
+	// due is the buffer of grant.
+	due []int
 
 	// floorSent is the last floor sent to the recorder.
 	floorSent sim.Time
@@ -140,7 +150,9 @@ func newRun(job *Job, now time.Duration) *run {
 	r := &run{job: job, step: stepAssuming, members: make([]member, len(job.Members)), first: make([]int, len(job.Members)+1), floorSince: now}
 	r.checkpoints.since = now
 	r.handover.answered = map[string]time.Duration{}
+	r.index = make(map[string]int, len(r.members))
 	for i := range r.members {
+		r.index[job.Members[i]] = i
 		r.members[i] = member{name: job.Members[i], boot: job.Boots[i], lastHeard: now, pinged: now}
 	}
 	r.first[len(job.Members)] = len(job.Owner)
@@ -188,13 +200,12 @@ func (c *Coordinator) handleMessage(h Heard) {
 	}
 }
 
-// find returns the index of the member with the given name, or -1. Members are sorted by name in a
-// job's first epoch, but not necessarily in later ones.
+// find returns the index of the member with the given name, or -1.
 func (r *run) find(name string) int {
-	if i, ok := slices.BinarySearch(r.job.Members, name); ok {
+	if i, ok := r.index[name]; ok {
 		return i
 	}
-	return slices.Index(r.job.Members, name)
+	return -1
 }
 
 // handleAnswer handles an answer or a report from member i.
@@ -213,6 +224,9 @@ func (c *Coordinator) handleAnswer(i int, message Message) error {
 		return c.handleUnfit(m, x)
 	case *Stored:
 		m.stored = x
+		if o := r.checkpoints.open; o != nil {
+			o.lacking = false
+		}
 	case *Surveyed:
 		m.surveyed = x
 	case *Retrieved:
@@ -240,7 +254,7 @@ func (c *Coordinator) handleAnswer(i int, message Message) error {
 			return fmt.Errorf("%d next events after a cut for %d regions", len(x.Next), want)
 		}
 		m.cut, m.done = x.Number, x
-		m.status = x.Asides
+		r.setStatus(m, x.Asides)
 		r.recordFailure(x.Failure)
 	case *Recorded:
 		if r.step == stepFinishing {
@@ -283,7 +297,7 @@ func (c *Coordinator) report(i int, x *Report) error {
 	c.counts.Reports++
 	c.counts.Regions += uint64(len(x.Regions))
 	m := &r.members[i]
-	m.status = x.Asides
+	r.setStatus(m, x.Asides)
 	r.recordFailure(x.Failure)
 	r.dirty = true
 	return nil
@@ -482,7 +496,7 @@ func (c *Coordinator) startSolver() {
 		for _, s := range m.full.Regions {
 			held, next = append(held, s.Held), append(next, s.Next)
 		}
-		m.status = m.full.Asides
+		r.setStatus(m, m.full.Asides)
 		r.recordFailure(m.status.Failure)
 		m.awaitsGrants = true
 	}

@@ -54,6 +54,8 @@ type openCheckpoint struct {
 	// cost is the wall time from the start until all parts were durable. It is negative if another
 	// coordinator started the checkpoint.
 	cost time.Duration
+	// lacking is set if a part was missing at the last look, and no Stored has arrived since.
+	lacking bool
 }
 
 // proposal records the name and time of the last proposal, so that it is not repeated too soon.
@@ -169,7 +171,7 @@ func (c *Coordinator) advanceCheckpoint() {
 		return
 	}
 	commit := &Commit{Job: r.job.ID, Asked: o.asked, Checkpoint: Checkpoint{Number: o.number, Epoch: r.job.Epoch, At: o.at, Recorder: r.job.Recorder}}
-	for i := range r.members {
+	for i := 0; i < len(r.members) && !o.lacking; i++ {
 		x := r.members[i].stored
 		if x == nil || x.Number != o.number {
 			continue
@@ -180,7 +182,7 @@ func (c *Coordinator) advanceCheckpoint() {
 		}
 		commit.Checkpoint.Parts = append(commit.Checkpoint.Parts, x.Part)
 	}
-	if len(commit.Checkpoint.Parts) < len(r.members) {
+	if o.lacking = len(commit.Checkpoint.Parts) < len(r.members); o.lacking {
 		if c.clock.now-o.started >= c.cfg.SaveWait {
 			c.abandonCheckpoint(fmt.Sprintf("it was not durable everywhere after %v", c.cfg.SaveWait))
 		}
