@@ -138,24 +138,16 @@ func (r *run) held(floor sim.Time) bool {
 // maxGranted returns the largest bound granted to any region.
 func (r *run) maxGranted() sim.Time { return r.solver.MaxGiven() }
 
+// fewRegions is the number of regions up to which looking at all of them costs less, for a batch of
+// reports, than keeping track of what each waits for.
+const fewRegions = 128
+
 // grant sends Grants to each member that needs the message to run again, or that has a region with
-// an urgent grant. It looks only at the regions that the solver lists as due. After a start or a
-// cut, when members need the message, those are all regions.
+// an urgent grant.
 func (c *Coordinator) grant() {
 	r := c.run
-	room := sim.Duration(0)
-	if r.job.Pace > 0 {
-		room = max(r.pace.Room(), 1)
-	}
-	if room != r.room {
-		r.room = room
-		for region := range r.job.Owner {
-			r.await(region)
-		}
-	}
-	r.due = r.solver.Due(r.due[:0])
 	served := -1
-	for _, region := range r.due {
+	for _, region := range r.dueRegions() {
 		i := r.job.Owner[region]
 		if i == served {
 			continue
@@ -167,6 +159,29 @@ func (c *Coordinator) grant() {
 			r.await(region)
 		}
 	}
+}
+
+// dueRegions lists, in order, the regions whose grants may be urgent. After a start or a cut, when
+// every member needs a message, those are all regions.
+func (r *run) dueRegions() []int {
+	if len(r.job.Owner) <= fewRegions {
+		for len(r.due) < len(r.job.Owner) {
+			r.due = append(r.due, len(r.due))
+		}
+		return r.due
+	}
+	room := sim.Duration(0)
+	if r.job.Pace > 0 {
+		room = max(r.pace.Room(), 1)
+	}
+	if room != r.room {
+		r.room = room
+		for region := range r.job.Owner {
+			r.await(region)
+		}
+	}
+	r.due = r.solver.Due(r.due[:0])
+	return r.due
 }
 
 // sendGrants sends member i all its useful grants, urgent or not.
@@ -192,6 +207,9 @@ func (c *Coordinator) sendGrants(i int) {
 // await tells the solver up to which bound a grant for a region is not urgent. It must never name
 // a time beyond one at which needsGrant says otherwise.
 func (r *run) await(region int) {
+	if len(r.job.Owner) <= fewRegions {
+		return
+	}
 	given, t := r.solver.Given(region), r.solver.Effective(region)
 	if t < given {
 		t = given.Add(sim.Duration(given - t))

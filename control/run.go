@@ -77,7 +77,7 @@ type run struct {
 	failure *Failure
 	// room is the pace's room as last used by await, or 0 if the job has no pace.
 	room sim.Duration
-	// due is the buffer of grant.
+	// due is the buffer of dueRegions.
 	due []int
 
 	// floorSent is the last floor sent to the recorder.

@@ -2,6 +2,10 @@ package lbts
 
 import "github.com/simnode/simnode/sim"
 
+// denseRegions is the number of regions up to which a table of all channels is kept. It takes at
+// most 1 MB, and is faster than a map.
+const denseRegions = 128
+
 // flight summarizes batches in flight: those after the previous entry, up to batch, hold no event
 // before least.
 type flight struct {

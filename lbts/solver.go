@@ -53,7 +53,7 @@ type Solver struct {
 	closed *Matrix
 
 	// channel holds the channels that reports have named since the last restart, and slot gives
-	// their indexes by to*n+from. With few regions slot is nil, and that number is the index.
+	// their indexes by to*n+from. Up to denseRegions slot is nil, and that number is the index.
 	channel []channel
 	slot    map[int]int32
 	busy    int // channels with batches in flight
@@ -122,7 +122,7 @@ func (s *Solver) adopt(m *Matrix) {
 	s.n = n
 	s.closed = &Matrix{n: n, d: append([]sim.Duration(nil), m.d...), closed: true}
 	s.channel, s.slot, s.waits = nil, nil, nil
-	if n > few {
+	if n > denseRegions {
 		s.slot = map[int]int32{}
 	}
 	s.next, s.inFlight, s.pending = make([]sim.Time, n), make([]sim.Time, n), make([][]int32, n)

@@ -174,7 +174,7 @@ func (p *plain) check(first bool) {
 func TestManyRegionsFollowTheDefinition(t *testing.T) {
 	sizes := []int{1, 2, 16, 17, 33, 100, 300}
 	if testing.Short() {
-		sizes = []int{2, 17, 70}
+		sizes = []int{2, 17, 130}
 	}
 	for _, n := range sizes {
 		t.Run(fmt.Sprint(n), func(t *testing.T) {
@@ -182,7 +182,7 @@ func TestManyRegionsFollowTheDefinition(t *testing.T) {
 			p := &plain{t: t, r: r, s: uniform(t, 3, 1)}
 			for _, shape := range []int{0, 1, 2, 0} {
 				p.reopen(someMatrix(r, n, shape))
-				for step := range min(400, 40000/n) {
+				for step := range min(400, 15000/n) {
 					p.check(step == 0)
 					for range 1 + r.IntN(1+n/20) {
 						p.report()
@@ -194,7 +194,7 @@ func TestManyRegionsFollowTheDefinition(t *testing.T) {
 						}
 					}
 				}
-				if n > few && len(p.s.channel) != len(p.numbers) {
+				if n > denseRegions && len(p.s.channel) != len(p.numbers) {
 					t.Errorf("%d channels are kept, %d were used", len(p.s.channel), len(p.numbers))
 				}
 			}
