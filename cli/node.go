@@ -16,6 +16,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/server"
 	"github.com/simnode/simnode/session/supervisor"
@@ -83,6 +84,7 @@ func (e *env) node(ctx context.Context, flags *pflag.FlagSet, f *nodeFlags) erro
 	if err := f.job.check(flags); err != nil {
 		return err
 	}
+	limits.CollectEarly(ctx)
 	e.stderr = &serialWriter{w: e.stderr}
 	if flags.Changed("rank-wait") && f.job.File == "" {
 		return usage.Errorf("--rank-wait needs --job; a standing cluster always waits for --expect nodes")

@@ -1,0 +1,43 @@
+package limits
+
+import (
+	"context"
+	"runtime"
+	"runtime/metrics"
+	"testing"
+	"time"
+)
+
+func TestGarbageFollowsTheMemoryWithPointers(t *testing.T) {
+	const mb = 1 << 20
+	for _, c := range []struct {
+		live, scanned uint64
+		want          int
+	}{{0, 0, 100}, {20 * mb, mb, 100}, {128 * mb, mb, 25}, {8000 * mb, mb, 10}, {800 * mb, 100 * mb, 50}, {800 * mb, 700 * mb, 100}} {
+		if got := garbagePercent(c.live, c.scanned); got != c.want {
+			t.Errorf("%d bytes, %d with pointers: %d %%, want %d", c.live, c.scanned, got, c.want)
+		}
+	}
+}
+
+func TestCollectEarlyLastsAsLongAsItsContext(t *testing.T) {
+	s := []metrics.Sample{{Name: "/gc/gogc:percent"}}
+	percent := func() uint64 { metrics.Read(s); return s[0].Value.Uint64() }
+	if t.Setenv("GOGC", ""); percent() != usualGarbage {
+		t.Skip("GOGC is set")
+	}
+	await := func(usual bool) {
+		for began := time.Now(); (percent() == usualGarbage) != usual; time.Sleep(time.Millisecond) {
+			if runtime.GC(); time.Since(began) > time.Minute {
+				t.Fatalf("GOGC stays at %d", percent())
+			}
+		}
+	}
+	ctx, cancel := context.WithCancel(t.Context())
+	CollectEarly(ctx)
+	large := make([]byte, 256<<20)
+	await(false)
+	cancel()
+	await(true)
+	runtime.KeepAlive(large)
+}
