@@ -431,6 +431,7 @@ func (e *executor) sendResult(s *task, at sim.Time, how control.Ending) error {
 			if err := e.room(s.ctx, recorder); err != nil {
 				return err
 			}
+			e.awaitRecorder()
 			e.input(control.FinalPart{Epoch: s.job.Epoch, Data: piece, Last: last})
 			return nil
 		})

@@ -345,6 +345,9 @@ func (n *Node) receive(from, boot string, payload []byte) error {
 	}
 	switch p.Kind {
 	case nodeloop.KindControl:
+		if _, final := p.Input.(control.Heard).Message.(*control.Final); final {
+			n.exec.awaitRecorder()
+		}
 		n.loop.receive(p.Input, len(p.Data))
 	case nodeloop.KindQuestion, nodeloop.KindAnswer:
 		return n.peers.receive(from, p.Kind, p.Data)

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
@@ -74,8 +75,10 @@ type recording struct {
 	queue      []work
 	bytes      int
 	backlogged bool
-	over       bool
-	failure    error
+	// drained is closed when the current backlog ends.
+	drained chan struct{}
+	over    bool
+	failure error
 
 	// Only the recording's goroutine uses the remaining fields.
 	frames []uint64
@@ -113,7 +116,9 @@ func (r *recording) put(w work) {
 	}
 	r.queue = append(r.queue, w)
 	r.bytes += len(w.data)
-	r.backlogged = r.backlogged || r.bytes > queueHighWater
+	if !r.backlogged && r.bytes > queueHighWater {
+		r.backlogged, r.drained = true, make(chan struct{})
+	}
 	r.more.Signal()
 }
 
@@ -122,6 +127,29 @@ func (r *recording) full() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.backlogged
+}
+
+// maxFinalWait limits how long a piece of final states holds up the other messages on its link.
+const maxFinalWait = time.Second
+
+// awaitRecorder holds a piece of final states back while this node's recording has a backlog.
+// Withholding grants cannot, since the run has ended.
+func (e *executor) awaitRecorder() {
+	s := e.published.Load()
+	if s == nil || !s.ready.Load() || s.recording == nil {
+		return
+	}
+	r := s.recording
+	r.mu.Lock()
+	wait, drained := r.backlogged && !r.over, r.drained
+	r.mu.Unlock()
+	if wait {
+		select {
+		case <-drained:
+		case <-s.ctx.Done():
+		case <-time.After(maxFinalWait):
+		}
+	}
 }
 
 // finish notifies the recording that the run has ended at the given time.
@@ -223,6 +251,7 @@ func (r *recording) done(n int) {
 	free := r.backlogged && r.bytes < queueLowWater
 	if free {
 		r.backlogged = false
+		close(r.drained)
 	}
 	r.mu.Unlock()
 	if free {
