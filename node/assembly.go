@@ -182,7 +182,7 @@ func NewAssemblyIn(dir string, p *sim.Program, members int) *Assembly {
 	}
 }
 
-// Close frees the final states and their files. It may be called again, but not while they are read.
+// Close frees the final states and their files. It may be repeated, but not during a read.
 func (a *Assembly) Close() {
 	a.fail(errors.New("the final states are no longer available: the results are complete"))
 	a.arrived.close()

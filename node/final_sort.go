@@ -86,7 +86,7 @@ type stateCursor struct {
 	a      *Assembly
 	spool  *spool
 	blocks []stateBlock
-	// state is the current state, or nil at the end. It is followed by rest, and both are in buffer.
+	// state is the current state, or nil at the end. rest follows it, and both are in buffer.
 	state        finalState
 	rest, buffer []byte
 }

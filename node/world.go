@@ -334,7 +334,7 @@ func (w *world) populate(ctx context.Context, owner []uint16) error {
 
 // makeStores gives the local regions their stores, and returns the kinds whose states must move
 // there. Moving keeps the states of a region together, but briefly takes their memory twice. Large
-// states gain nothing by it, so they stay where setup put them, unless other members' are there too.
+// states gain nothing by it, so they stay where setup put them, unless it kept foreign ones too.
 func (w *world) makeStores(owner []uint16) (moved sim.KindSet) {
 	p := w.prog
 	for k, kind := range p.Kinds {

@@ -116,7 +116,8 @@ func (r *recording) put(w work) {
 	}
 	r.queue = append(r.queue, w)
 	r.bytes += len(w.data)
-	if !r.backlogged && r.bytes > queueHighWater {
+	// Final states come when memory is fullest, and no run waits for them.
+	if !r.backlogged && (r.bytes > queueHighWater || w.kind == finalWork && r.bytes > 2*queueLowWater) {
 		r.backlogged, r.drained = true, make(chan struct{})
 	}
 	r.more.Signal()
