@@ -152,6 +152,7 @@ func (r *chunkReader) decoder(encoding format.Encoding, page *storedBytes) func(
 		return page.sized
 	case encoding == format.Plain:
 		return func() []byte { return page.take(uint64(width)) }
+	//lint:ignore SA1019 Writers still use PlainDictionary.
 	case (encoding == format.PlainDictionary || encoding == format.RLEDictionary) && r.entry != nil:
 		index := page.runs(page.littleEndian(1))
 		return func() []byte { return r.entry(index()) }
