@@ -399,6 +399,14 @@ func (s *Store) closeDatabase(failed error) error {
 	if s.db == nil {
 		return nil
 	}
+	path := filepath.Join(s.dir, dbName)
+	if _, gone := os.Stat(path); !s.readOnly && errors.Is(gone, os.ErrNotExist) {
+		// Without a directory, Badger would try to flush its memtables for ever.
+		if os.MkdirAll(path, 0o700) == nil {
+			_, _, _ = s.db.Close(), os.RemoveAll(path), os.Remove(s.dir)
+		}
+		return fmt.Errorf("checkpoint directory %s was removed while it was in use: %w", s.dir, gone)
+	}
 	if !s.readOnly && s.checkSpace(2*s.memtable) != nil {
 		s.dropBallast() // closing flushes the memtables
 	}

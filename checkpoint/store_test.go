@@ -606,3 +606,21 @@ func TestMemoryIsBounded(t *testing.T) {
 		t.Errorf("%d bytes live; %d are allowed", most, defaultMemory)
 	}
 }
+
+func TestCloseAfterTheDirectoryWasRemoved(t *testing.T) {
+	dir := filepath.Join(t.TempDir(), "store")
+	s, err := Open(small(dir))
+	if err != nil {
+		t.Fatal(err)
+	}
+	mustStep(t, s, 1, 2)
+	if err := os.RemoveAll(dir); err != nil {
+		t.Fatal(err)
+	}
+	if err := s.Close(); !errors.Is(err, os.ErrNotExist) || !strings.Contains(err.Error(), dir) {
+		t.Errorf("Close: %v", err)
+	}
+	if _, err := os.Stat(dir); err == nil {
+		t.Error("the directory is back")
+	}
+}

@@ -74,7 +74,7 @@ type executor struct {
 	// replicaStore stores the checkpoints of the job that was prepared last. It may be nil.
 	replicaStore atomic.Pointer[replica.Store]
 	// replaced is the previous replicaStore, which may still be closing.
-	replaced *replica.Store
+	replaced atomic.Pointer[replica.Store]
 	// archiver copies the job's checkpoints to the archive. It is nil until a checkpoint to copy is
 	// committed, and again after stopArchiver.
 	archiver atomic.Pointer[archiver]
@@ -494,8 +494,8 @@ func (e *executor) stop(ctx context.Context) error {
 	e.stopArchiver()
 	go func() {
 		defer close(done)
-		if k := e.replicaStore.Swap(nil); k != nil {
-			e.closeReplicaStore(k)
+		if k := e.replicaStore.Load(); k != nil {
+			e.retire(k)
 		}
 		e.group.Wait()
 	}()

@@ -27,9 +27,7 @@ func (e *executor) replicaStoreFor(job *control.Job) *replica.Store {
 		return old
 	}
 	if old != nil {
-		e.replicaStore.Store(nil)
-		e.replaced = old
-		e.group.Go(func() { e.closeReplicaStore(old) })
+		e.retire(old)
 	}
 	spec := job.Spec.Checkpoints
 	dir := filepath.Join(e.store.dir, checkpointsDir, job.ID)
@@ -39,10 +37,18 @@ func (e *executor) replicaStoreFor(job *control.Job) *replica.Store {
 	// Unless the job has a checkpoint of its own to resume from, any data in the directory is left
 	// over from an earlier cluster.
 	newest := job.Newest()
-	k.Replace(e.replaced, newest == nil || job.Origin(newest))
+	k.Replace(e.replaced.Load(), newest == nil || job.Origin(newest))
 	k.Begin(job.Epoch)
 	e.replicaStore.Store(k)
 	return k
+}
+
+// retire closes the current store k in the background, unless discard is closing it.
+func (e *executor) retire(k *replica.Store) {
+	e.replaced.Store(k) // first, so that discard finds it in one of the two places
+	if e.replicaStore.CompareAndSwap(k, nil) {
+		e.group.Go(func() { e.closeReplicaStore(k) })
+	}
 }
 
 func (e *executor) closeReplicaStore(k *replica.Store) {
@@ -59,6 +65,10 @@ func (e *executor) closeReplicaStore(k *replica.Store) {
 func (e *executor) discard(job string, failed bool) error {
 	if k := e.replicaStore.Load(); k != nil && k.Job() == job && e.replicaStore.CompareAndSwap(k, nil) {
 		e.closeReplicaStore(k)
+	}
+	// A store that is closing still writes to its directory.
+	if k := e.replaced.Load(); k != nil {
+		<-k.Closed()
 	}
 	dir, err := e.store.job(job)
 	if err != nil {

@@ -135,10 +135,16 @@ func (k *Store) setAside(damage error) error {
 	return nil
 }
 
+// Closed returns a channel that is closed once this store and all that it replaces are closed.
+func (k *Store) Closed() <-chan struct{} { return k.closedCh }
+
 // Close aborts the copies in progress and closes the store.
 func (k *Store) Close() error {
 	defer close(k.closedCh)
 	k.Begin(0)
+	if k.prevClosed != nil {
+		<-k.prevClosed
+	}
 	k.group.Wait()
 	k.openMu.Lock()
 	defer k.openMu.Unlock()
