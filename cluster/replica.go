@@ -74,7 +74,22 @@ func (c *Cluster) newReplica(formation uint64, bootstrap bool) (*replica, error)
 	if rep.Raft, err = raft.NewRaft(rc, stoppable{c.machine, rep.stopped}, store.logs, store.stable, store.snaps, rep.trans); err != nil {
 		return fail(fmt.Errorf("raft: %w", err))
 	}
+	if bootstrap {
+		rep.campaign()
+	}
 	return rep, nil
+}
+
+// campaign makes the only voter of a new cluster elect itself without waiting for a leader. Raft
+// looks for one at once when its heartbeat timeout is lowered. If that fails, the timeout does it.
+func (rep *replica) campaign() {
+	usual := rep.ReloadableConfig()
+	longer := usual
+	longer.HeartbeatTimeout++
+	longer.ElectionTimeout++
+	if rep.ReloadConfig(longer) == nil {
+		_ = rep.ReloadConfig(usual)
+	}
 }
 
 // bind durably stores the formation that the log belongs to, and returns it. If formation is 0, it

@@ -80,6 +80,10 @@ type Brief struct {
 	Note, Repeats string
 	// Gate is the packed state of the run's participants, or empty if it has none.
 	Gate string
+	// MostRegions and Pace are those of the scenario, for control.Submit. If MostRegions is set, the
+	// scenario has been checked, and need not be set up for its submission.
+	MostRegions int
+	Pace        float64
 }
 
 // Service lets other processes on this machine use a Writer.

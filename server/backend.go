@@ -109,6 +109,9 @@ func (b backend) enqueue(ctx context.Context, job *control.Submit, bundles ...[]
 // trySetup sets up a submission as the job's members will, and returns the job's maximum number of
 // regions and its pace. It calls the function more for additional checks of the plan.
 func (b backend) trySetup(ctx context.Context, s api.Submission, more func(*session.Plan) error) (most int, pace float64, err error) {
+	if p := b.config.Parent; p != nil && p.MostRegions > 0 {
+		return p.MostRegions, p.Pace, nil
+	}
 	done := make(chan error, 1)
 	go func() {
 		done <- guard("the scenario's setup", func() error {
@@ -119,15 +122,8 @@ func (b backend) trySetup(ctx context.Context, s api.Submission, more func(*sess
 			if err := plan.Check(); err != nil {
 				return err
 			}
-			sc := plan.Scenario
-			if err := more(plan); err != nil {
-				return err
-			}
-			if most = control.MaxRegions; sc.Program.Limits.Lookahead == 0 {
-				most = 1
-			}
-			pace = sc.Pace
-			return nil
+			most, pace = plan.MostRegions(), plan.Pace
+			return more(plan)
 		})
 	}()
 	select {

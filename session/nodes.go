@@ -88,8 +88,8 @@ func (n *nodes) run(ctx context.Context, recordIn string) (s *summary.Summary, e
 	p := n.w.plan
 	n.waits = newExchangeWatch(p)
 	p.table = p.tableName()
+	brief := saved.Brief{Name: p.Name, Out: n.w.out, Paused: n.w.Paused, MostRegions: p.MostRegions(), Pace: p.Pace}
 	p.Program = nil // free the program, since the nodes set the scenario up themselves
-	brief := saved.Brief{Name: p.Name, Out: n.w.out, Paused: n.w.Paused}
 	brief.Note, brief.Repeats = p.note, p.repeats
 	if brief.Gate, err = n.w.gate.packed(); err != nil {
 		return nil, err

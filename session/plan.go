@@ -182,6 +182,14 @@ func (p *Plan) Check() error {
 		node.Check(p.Program, node.Options{Regions: p.Spec.Regions, Workers: p.Spec.Workers, Pace: p.Pace})))
 }
 
+// MostRegions returns the number of regions that the program allows.
+func (p *Plan) MostRegions() int {
+	if p.Program.Limits.Lookahead == 0 {
+		return 1
+	}
+	return control.MaxRegions
+}
+
 func (p *Plan) hash() string { return hex.EncodeToString(p.Hash[:]) }
 
 // Saved describes the run for its checkpoints and its archive.
