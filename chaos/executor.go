@@ -22,7 +22,10 @@ type executor struct {
 	backlog bool
 }
 
-var _ control.Executor = (*executor)(nil)
+var (
+	_ control.Executor = (*executor)(nil)
+	_ control.Promiser = (*executor)(nil)
+)
 
 // task is a process's part of one job.
 type task struct {
@@ -40,6 +43,8 @@ type task struct {
 	woken   bool
 	ended   bool
 	gone    bool
+	// windows is set once the member has had a window.
+	windows bool
 	// cutting is set while this member is in a cut.
 	cutting  bool
 	deferred []func()
@@ -212,6 +217,27 @@ func (e *executor) Grant(grants []lbts.Grant) error {
 	return err
 }
 
+// WindowWidth implements control.Promiser.
+func (e *executor) WindowWidth() sim.Duration {
+	if parts := e.w.settings.windowParts; parts > 0 {
+		return e.current("ask for windows").part.WindowWidth() / parts
+	}
+	return 0
+}
+
+// Open implements control.Promiser.
+func (e *executor) Open(end sim.Time, needs []lbts.Need) error {
+	s := e.current("open a window")
+	if end == 0 && e.w.mutant.says("window left open") {
+		return nil
+	}
+	s.windows = s.windows || end > 0
+	err := s.part.Open(end, needs)
+	s.startSlices()
+	s.wakeIfAsked()
+	return err
+}
+
 // Hold implements control.Executor.
 func (e *executor) Hold(on bool) {
 	s := e.task
@@ -253,7 +279,7 @@ func (e *executor) Collect() control.Collected {
 func (e *executor) Receive(from int, n uint64, data []byte) error {
 	s := e.current("receive events")
 	s.truth.received(s, from, n, data)
-	err := s.part.Receive(from, n, data)
+	err := s.part.Receive(from, n, e.w.mutant.promised(data))
 	s.startSlices()
 	s.wakeIfAsked()
 	return err

@@ -129,7 +129,7 @@ func asidesOf(m control.Message) *control.Asides {
 // Mutants returns a new instance of every mutant that seeds without participants catch. Mutants
 // keep no state between runs, but some keep state within a run.
 func Mutants() []*Mutant {
-	return slices.Concat(linkMutants(), takeoverMutants(), reportMutants(), memberMutants(), checkpointMutants(), balanceMutants())
+	return slices.Concat(linkMutants(), takeoverMutants(), reportMutants(), memberMutants(), checkpointMutants(), balanceMutants(), windowMutants())
 }
 
 func linkMutants() []*Mutant {

@@ -36,6 +36,7 @@ const (
 	streamHops
 	streamQueue
 	streamParticipants
+	streamWindows
 )
 
 func newStream(seed uint64, subsystem sim.EntityID) *stream {
@@ -74,6 +75,9 @@ type settings struct {
 	tick   time.Duration
 	// batched makes a coordinator handle its waiting inputs in one StepAll call, not one Step each.
 	batched bool
+	// windowParts divides the width of the windows that members ask for. With 0 they ask for none,
+	// like those with many neighbours.
+	windowParts sim.Duration
 
 	net  netSettings
 	link link.Config
@@ -168,6 +172,7 @@ func drawSettings(seed uint64) *settings {
 	s.drawArchive(newStream(seed, streamArchive))
 	s.drawPace(newStream(seed, streamPace))
 	s.drawCapacities(newStream(seed, streamCapacities))
+	s.windowParts = pick[sim.Duration](newStream(seed, streamWindows), 0, 1, 1, 4, 16)
 	return s
 }
 

@@ -96,6 +96,8 @@ type jobTruth struct {
 	closed []sim.Duration
 	// ran is the time of each region's last event, or -1 if it has run none.
 	ran []sim.Time
+	// checked is the last bound of each region that checkPromised has seen.
+	checked []sim.Time
 	// eff is the time of each region's earliest pending event, whether queued, in flight or not yet
 	// sent, as survey last computed it.
 	eff []sim.Time
@@ -136,6 +138,7 @@ func (t *truth) claim(p *process, job *control.Job, me int) *jobTruth {
 			t: t, job: job, wanted: t.w.user.of(job),
 			procs: make([]*process, n), tasks: make([]*task, n), flights: make([][]flight, n*n),
 			moving: make([]int, n*n), sent: make([]uint64, n*n), got: make([]uint64, n*n), ran: make([]sim.Time, regions), eff: make([]sim.Time, regions), cutAt: -1,
+			checked: make([]sim.Time, regions),
 		}
 		for i := range j.ran {
 			j.ran[i] = -1
@@ -325,6 +328,7 @@ func (t *truth) checkSlice(s *task) {
 	t.w.snipe()
 	j := s.truth
 	for _, x := range s.part.Stats() {
+		j.checkPromised(s, x.Region, x.Bound)
 		if x.Events == 0 {
 			continue
 		}
@@ -402,6 +406,15 @@ func (j *jobTruth) granted(s *task, grants []lbts.Grant) {
 			return
 		}
 		j.needs(s, g)
+	}
+}
+
+// checkPromised checks a bound that a member may have derived from promises, as a grant that needs
+// no frames.
+func (j *jobTruth) checkPromised(s *task, region int, bound sim.Time) {
+	if s.windows && bound > j.checked[region] {
+		j.checked[region] = bound
+		j.granted(s, []lbts.Grant{{Region: region, Bound: bound}})
 	}
 }
 

@@ -72,6 +72,7 @@ func (c *Coordinator) advance() {
 	if r.dirty {
 		r.dirty = false
 		c.grant()
+		c.moveWindow()
 	}
 }
 
@@ -279,6 +280,7 @@ func (c *Coordinator) reopen() {
 	}
 	r.pace.Lift(r.cutAt)
 	r.setCap(r.cutAt)
+	r.resetWindows(r.cutAt)
 	r.withholding, r.dirty, r.step = false, true, stepRunning
 }
 

@@ -328,6 +328,8 @@ func (a *Agent) handleCoordinator(h Heard) {
 		a.settle(m)
 	case *Grants:
 		a.grants(m)
+	case *Window:
+		a.window(m)
 	case *Cut:
 		a.handleCut(m.Number, m.At, m.agenda())
 	case *Survey:

@@ -136,10 +136,12 @@ func (a *Agent) assume(from string, m *Assume) {
 	}
 }
 
-// freeze stops scheduling regions. Frozen is sent once the current time slices have ended.
+// freeze stops scheduling regions, and closes the window, of which the next coordinator knows
+// nothing. Frozen is sent once the current time slices have ended.
 func (a *Agent) freeze() {
 	a.exec.Hold(true)
 	a.assignment.stage = Freezing
+	a.openWindow(0, nil)
 	a.collect()
 }
 
@@ -301,7 +303,7 @@ func (a *Agent) answerFull(whole bool) {
 	if !whole {
 		shape.Lookahead, shape.Map = nil, nil
 	}
-	a.sendCoordinator(&Full{s.header(), a.exec.State(), shape, a.memberStatus()})
+	a.sendCoordinator(&Full{s.header(), a.exec.State(), shape, a.statusAtRest()})
 }
 
 // grants raises bounds and lets regions run. It ignores a message that is stale or comes in the
@@ -460,7 +462,7 @@ func (a *Agent) takeParcels() {
 
 func (a *Agent) answerCut() {
 	s := a.assignment
-	done := &CutDone{Header: s.header(), Number: s.cut.number, Next: s.cut.next, Asides: a.memberStatus()}
+	done := &CutDone{Header: s.header(), Number: s.cut.number, Next: s.cut.next, Asides: a.statusAtRest()}
 	if s.cut.agenda.Map != "" && s.me == 0 {
 		done.Lookahead = a.exec.Shape().Lookahead
 	}

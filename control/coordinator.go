@@ -48,7 +48,7 @@ type CoordinatorCounts struct {
 	OtherEpoch, OtherTerm uint64
 	// Reports counts Report messages, and Regions the region reports in them.
 	Reports, Regions uint64
-	// Messages counts Grants messages, and Grants the grants in them.
+	// Messages counts Grants and Window messages, and Grants the grants in the former.
 	Messages, Grants uint64
 	Cuts             uint64
 	// Balances counts the cuts that adopted a new map.

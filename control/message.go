@@ -47,6 +47,14 @@ type (
 		Cut    uint64
 		Grants []lbts.Grant
 	}
+	// Window lets the member advance up to End on its neighbours' promises, once the frames in Needs
+	// have arrived. An End of 0 closes the last window. Cut is as in Grants.
+	Window struct {
+		Header
+		Cut   uint64
+		End   sim.Time
+		Needs []lbts.Need
+	}
 	// Cut starts the cut with the given Number at time At, which every region has reached.
 	Cut struct {
 		Header
@@ -230,6 +238,8 @@ type Asides struct {
 	// Hop, if not 0, reports that an entity has jumped beyond the ghost margins. It is the value
 	// that Job.Hop must take; see Collected.Hop.
 	Hop float64
+	// Window is the member's Promiser.WindowWidth. Only Full and CutDone state it.
+	Window sim.Duration
 }
 
 // RegionState is the state of one region in a Full message.
@@ -336,6 +346,7 @@ const (
 	kindRestored
 	kindSurvey
 	kindSurveyed
+	kindWindow
 )
 
 func (*Assume) kind() byte    { return kindAssume }
@@ -364,3 +375,4 @@ func (*Stored) kind() byte    { return kindStored }
 func (*Restored) kind() byte  { return kindRestored }
 func (*Survey) kind() byte    { return kindSurvey }
 func (*Surveyed) kind() byte  { return kindSurveyed }
+func (*Window) kind() byte    { return kindWindow }

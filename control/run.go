@@ -78,7 +78,8 @@ type run struct {
 	// room is the pace's room as last used by await, or 0 if the job has no pace.
 	room sim.Duration
 	// due is the buffer of dueRegions.
-	due []int
+	due     []int
+	windows windows
 
 	// floorSent is the last floor sent to the recorder.
 	floorSent sim.Time
@@ -508,6 +509,7 @@ func (c *Coordinator) startSolver() {
 	// A later checkpoint must not precede what is already recorded, so the pace must not cap the
 	// run before the recorder's floor.
 	least := max(r.maxGranted(), r.members[r.job.Recorder].frozen.Floor)
+	r.resetWindows(least)
 	if r.pace = lbts.NewPace(r.job.Pace, least, c.clock.now); c.hold.Job == r.job.ID {
 		c.holdFrom(least)
 	} else if r.repeatsInputs() {

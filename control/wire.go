@@ -23,6 +23,8 @@ func Append(dst []byte, m Message) []byte {
 		return flag(dst, m.Shape)
 	case *Grants:
 		return appendGrants(number(number(dst, m.Serial), m.Cut), m.Grants)
+	case *Window:
+		return appendNeeds(appendTime(number(dst, m.Cut), m.End), m.Needs)
 	case *Cut:
 		return appendAgenda(appendTime(number(dst, m.Number), m.At), m.agenda())
 	case *Survey:
@@ -130,11 +132,15 @@ func appendGrants(dst []byte, grants []lbts.Grant) []byte {
 	dst = number(dst, uint64(len(grants)))
 	for i := range grants {
 		g := &grants[i]
-		dst = appendTime(number(dst, uint64(g.Region)), g.Bound)
-		dst = number(dst, uint64(len(g.Needs)))
-		for _, n := range g.Needs {
-			dst = number(number(dst, uint64(n.From)), n.Batch)
-		}
+		dst = appendNeeds(appendTime(number(dst, uint64(g.Region)), g.Bound), g.Needs)
+	}
+	return dst
+}
+
+func appendNeeds(dst []byte, needs []lbts.Need) []byte {
+	dst = number(dst, uint64(len(needs)))
+	for _, n := range needs {
+		dst = number(number(dst, uint64(n.From)), n.Batch)
 	}
 	return dst
 }
@@ -162,6 +168,7 @@ const (
 	asideBacklog
 	asideFailure
 	asideHop
+	asideWindow
 )
 
 func appendAsides(dst []byte, a *Asides) []byte {
@@ -178,12 +185,18 @@ func appendAsides(dst []byte, a *Asides) []byte {
 	if a.Hop != 0 {
 		bits |= asideHop
 	}
+	if a.Window != 0 {
+		bits |= asideWindow
+	}
 	dst = appendCounters(number(number(append(dst, bits), a.Observed), a.Events), a.Counters)
 	if f := a.Failure; f != nil {
 		dst = text(number(number(appendTime(dst, f.Time), f.Key), f.Seq), f.Text)
 	}
 	if a.Hop != 0 {
 		dst = float(dst, a.Hop)
+	}
+	if a.Window != 0 {
+		dst = appendDuration(dst, a.Window)
 	}
 	return dst
 }
@@ -259,6 +272,8 @@ func (r *reader) message(kind byte) Message {
 		return &Settle{h, r.numbers("frames"), r.flag("shape")}
 	case kindGrants:
 		return &Grants{h, r.number("serial"), r.number("cut"), r.grants()}
+	case kindWindow:
+		return &Window{h, r.number("cut"), r.time("end of the window"), r.needs()}
 	case kindCut:
 		return newCut(h, r.number("cut"), r.time("time of the cut"), r.agenda())
 	case kindRetrieve:
@@ -365,14 +380,17 @@ func (r *reader) grants() []lbts.Grant {
 	}
 	list := make([]lbts.Grant, n)
 	for i := range list {
-		g := &list[i]
-		g.Region, g.Bound = r.index("region", MaxRegions), r.time("bound")
-		if k := r.count("needs", MaxRegions, 2); k > 0 {
-			g.Needs = make([]lbts.Need, k)
-		}
-		for j := range g.Needs {
-			g.Needs[j] = lbts.Need{From: r.index("region", MaxRegions), Batch: r.number("frame")}
-		}
+		list[i] = lbts.Grant{Region: r.index("region", MaxRegions), Bound: r.time("bound"), Needs: r.needs()}
+	}
+	return list
+}
+
+func (r *reader) needs() (list []lbts.Need) {
+	if n := r.count("needs", MaxRegions, 2); n > 0 {
+		list = make([]lbts.Need, n)
+	}
+	for i := range list {
+		list[i] = lbts.Need{From: r.index("region", MaxRegions), Batch: r.number("frame")}
 	}
 	return list
 }
@@ -404,7 +422,7 @@ func (r *reader) reports() []lbts.Report {
 
 func (r *reader) asides() Asides {
 	bits := r.byte("asides")
-	if bits&^(asideStop|asideBacklog|asideFailure|asideHop) != 0 {
+	if bits&^(asideStop|asideBacklog|asideFailure|asideHop|asideWindow) != 0 {
 		r.fail("asides %#x are unknown", bits)
 	}
 	a := Asides{StopAsked: bits&asideStop != 0, Backlog: bits&asideBacklog != 0}
@@ -415,6 +433,11 @@ func (r *reader) asides() Asides {
 	if bits&asideHop != 0 {
 		if a.Hop = r.float("hop"); a.Hop <= 0 {
 			r.fail("a hop of %g m", a.Hop)
+		}
+	}
+	if bits&asideWindow != 0 {
+		if a.Window = r.duration("window"); a.Window == 0 {
+			r.fail("a window without width")
 		}
 	}
 	return a

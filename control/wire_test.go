@@ -49,13 +49,16 @@ func drawMessage(t *rapid.T) Message {
 		if flag() {
 			a.Hop = 1 + float64(number())
 		}
+		if flag() {
+			a.Window = sim.Duration(moment())
+		}
 		return a
 	}
 	h := Header{number(), number()}
 	finish := func() *Finish {
 		return &Finish{h, moment(), Ending(rapid.IntRange(1, 4).Draw(t, "how")), text()}
 	}
-	switch rapid.ByteRange(kindAssume, kindSurveyed).Draw(t, "kind") {
+	switch rapid.ByteRange(kindAssume, kindWindow).Draw(t, "kind") {
 	case kindAssume:
 		return &Assume{h}
 	case kindSettle:
@@ -68,6 +71,12 @@ func drawMessage(t *rapid.T) Message {
 				g.Needs = append(g.Needs, lbts.Need{From: region(), Batch: number()})
 			}
 			m.Grants = append(m.Grants, g)
+		}
+		return m
+	case kindWindow:
+		m := &Window{Header: h, Cut: number(), End: moment()}
+		for range count() {
+			m.Needs = append(m.Needs, lbts.Need{From: region(), Batch: number()})
 		}
 		return m
 	case kindCut:

@@ -65,7 +65,7 @@ type Solver struct {
 	safe     []sim.Time // last bound computed; the current one is no lower
 	by       []int32    // region that determined safe, or -1
 	granted  []sim.Time // largest bound granted
-	highest  sim.Time   // largest of granted
+	highest  sim.Time   // largest of granted and of the ends of windows
 	limit    sim.Time   // set by Cap
 
 	low tree // over eff
@@ -189,13 +189,7 @@ func (s *Solver) Lookahead(i int) sim.Duration {
 func (s *Solver) Grant(i int, needs []Need) Grant {
 	bound := s.Offer(i)
 	s.granted[i], s.highest = bound, max(s.highest, bound)
-	for _, k := range s.pending[i] {
-		c := &s.channel[k]
-		if batch := c.needed(bound); batch > 0 {
-			needs = append(needs, Need{c.from, batch})
-		}
-	}
-	return Grant{i, bound, needs}
+	return Grant{i, bound, s.Needs(i, bound, needs)}
 }
 
 // Offer returns the bound that Grant would give region i, without granting it.
@@ -204,7 +198,7 @@ func (s *Solver) Offer(i int) sim.Time { return max(s.granted[i], min(s.bound(i)
 // Given returns the largest bound granted to region i.
 func (s *Solver) Given(i int) sim.Time { return s.granted[i] }
 
-// MaxGiven returns the largest bound granted to any region.
+// MaxGiven returns the largest bound granted to any region, or the end of a Window if that is later.
 func (s *Solver) MaxGiven() sim.Time { return s.highest }
 
 // bound returns the earliest time stamp of any event that can still be sent to region i. It never
@@ -383,6 +377,9 @@ func (s *Solver) reopenable(cut sim.Time, closed *Matrix, next []sim.Time) error
 		case len(s.pending[i]) > 0:
 			return fmt.Errorf("cut at %v: batches from %d regions are on the way to region %d: wait for them", cut, len(s.pending[i]), i)
 		}
+	}
+	if s.highest > cut {
+		return fmt.Errorf("cut at %v: a window reaches to %v already: cap the bounds at a later cut and wait for it", cut, s.highest)
 	}
 	return nil
 }

@@ -113,7 +113,9 @@ func (p *Part) Remap(encoded []byte) error {
 	}
 	p.w.remap(m)
 	p.shape = p.w.shape(context.Background())
-	p.w.members.lookahead, err = p.w.closedMatrix(context.Background())
+	if p.w.members.lookahead, err = p.w.closedMatrix(context.Background()); err == nil {
+		p.findNeighbours()
+	}
 	return err
 }
 

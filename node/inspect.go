@@ -17,8 +17,8 @@ type Content struct {
 	Events sim.Time
 }
 
-// Contents yields the segments of an event frame without applying them. It returns an error if the
-// frame is malformed.
+// Contents yields the events and births of an event frame without applying them. It returns an error
+// if the frame is malformed.
 func Contents(p *sim.Program, data []byte, yield func(Content)) error {
 	d := newReader(data)
 	for d.Len() > 0 {
@@ -30,6 +30,8 @@ func Contents(p *sim.Program, data []byte, yield func(Content)) error {
 			d.Bytes(8 * d.count(8))
 		case segmentDeaths:
 			d.Bytes(8 * d.count(8))
+		case segmentPromise:
+			d.Bytes(10)
 		default:
 			d.fail("segment of kind %d", kind)
 		}

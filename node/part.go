@@ -55,26 +55,28 @@ type PartOptions struct {
 // boundWait is how long workers wait for a higher bound when no grant covers a whole bucket.
 const boundWait = 300 * time.Microsecond
 
-// Part runs the regions that one member of a cluster owns, under grants from the coordinator. It
-// has the methods of control.Executor. They may be called while workers run, from one goroutine at
-// a time.
+// Part runs the regions that one member of a cluster owns, under grants from the coordinator and
+// promises from its neighbours. It has the methods of control.Executor and control.Promiser. They may
+// be called while workers run, from one goroutine at a time.
 type Part struct {
 	*scheduler
 	shape   control.Shape
 	options PartOptions
 	group   sync.WaitGroup
 
-	// next holds each local region's next event time. Like bounds, waits and dirty, it is indexed
-	// by region, and the entries of remote regions are unused.
-	next   []sim.Time
+	promises
+
+	// next holds each local region's next event time, and each other region's last promise.
+	next []sim.Time
+	// bounds, waits and dirty are indexed by region, and the entries of remote regions are unused.
 	bounds []sim.Time
 	// waits holds, by region, the grants that need batches which have not arrived yet.
 	waits [][]lbts.Grant
 	// dirty marks the regions that have something to report.
 	dirty []bool
-	// sent[i][j] is the earliest time stamp that local region i has sent to region j since its last
-	// report.
-	sent [][]sim.Time
+	// sent[i][j] is what local region i has sent to region j since its last report. Its Batch is 0
+	// if that is nothing.
+	sent [][]lbts.Sent
 	// receivedFrom[i][j] is the number of the last frame in which local region i has received from
 	// region j since its last report, or 0.
 	receivedFrom [][]uint64
@@ -83,6 +85,8 @@ type Part struct {
 	frames, received []uint64
 	// outgoing holds, by member, the pieces of the next event frame.
 	outgoing [][]*piece
+	// unsent is set if outgoing holds any.
+	unsent bool
 	// spares holds pieces that were sent, for reuse.
 	spares []*piece
 
@@ -196,15 +200,13 @@ func newPart(w *world, shape control.Shape, o PartOptions) *Part {
 	}
 	p.next, p.bounds = make([]sim.Time, w.regions), make([]sim.Time, w.regions)
 	p.waits, p.dirty = make([][]lbts.Grant, w.regions), make([]bool, w.regions)
-	p.sent, p.receivedFrom = make([][]sim.Time, w.regions), make([][]uint64, w.regions)
+	p.sent, p.receivedFrom = make([][]lbts.Sent, w.regions), make([][]uint64, w.regions)
 	for _, r := range p.own {
 		p.next[r.id] = r.next()
 		p.receivedFrom[r.id] = make([]uint64, w.regions)
-		p.sent[r.id] = make([]sim.Time, w.regions)
-		for j := range p.sent[r.id] {
-			p.sent[r.id][j] = sim.Never
-		}
+		p.sent[r.id] = make([]lbts.Sent, w.regions)
 	}
+	p.findNeighbours()
 	p.recount()
 	n := w.members.n
 	p.frames, p.received, p.outgoing = make([]uint64, n), make([]uint64, n), make([][]*piece, n)
@@ -265,9 +267,6 @@ func (p *Part) Shape() control.Shape {
 // effective implements grantSource.
 func (p *Part) effective(i int) sim.Time { return p.next[i] }
 
-// bound implements grantSource.
-func (p *Part) bound(i int) sim.Time { return p.bounds[i] }
-
 // delivered implements grantSource.
 func (p *Part) delivered(_, to int, least sim.Time) {
 	if least < p.next[to] {
@@ -295,9 +294,13 @@ func (p *Part) report(r *region, next sim.Time) {
 			continue
 		}
 		for _, s := range piece.sent {
-			p.sent[r.id][s.region] = min(p.sent[r.id][s.region], s.least)
+			sent := &p.sent[r.id][s.region]
+			if sent.Batch > 0 {
+				s.least = min(s.least, sent.Least)
+			}
+			*sent = lbts.Sent{To: s.region, Batch: p.frames[m] + 1, Least: s.least}
 		}
-		p.outgoing[m] = append(p.outgoing[m], piece)
+		p.outgoing[m], p.unsent = append(p.outgoing[m], piece), true
 		r.pieces[m] = p.sparePiece()
 	}
 	if p.flushDue() {
@@ -308,7 +311,7 @@ func (p *Part) report(r *region, next sim.Time) {
 
 // idle implements grantSource. No region can run until a grant or a frame arrives.
 func (p *Part) idle() bool {
-	if p.changes || p.npending > 0 {
+	if p.unsent || p.reportDue() || p.promiseDue() {
 		p.options.Wake()
 	}
 	return true
@@ -345,14 +348,21 @@ func (p *Part) Grant(grants []lbts.Grant) error {
 		if g.Region < 0 || g.Region >= p.w.regions || !p.w.isLocal(g.Region) {
 			return fmt.Errorf("grant for region %d, which member %d does not own", g.Region, p.options.Me)
 		}
-		for _, n := range g.Needs {
-			if n.From < 0 || n.From >= p.w.regions {
-				return fmt.Errorf("grant for region %d needs a batch of region %d of %d", g.Region, n.From, p.w.regions)
-			}
+		if err := p.checkNeeds(g.Needs); err != nil {
+			return fmt.Errorf("grant for region %d: %w", g.Region, err)
 		}
 		p.accept(g)
 	}
 	p.changed()
+	return nil
+}
+
+func (p *Part) checkNeeds(needs []lbts.Need) error {
+	for _, n := range needs {
+		if n.From < 0 || n.From >= p.w.regions {
+			return fmt.Errorf("it needs a batch of region %d of %d", n.From, p.w.regions)
+		}
+	}
 	return nil
 }
 
@@ -432,48 +442,12 @@ func (p *Part) Receive(from int, n uint64, data []byte) error {
 		}
 	}
 	p.retryGrants()
-	p.scheduleReceipt(more)
+	p.retryWindow()
+	if len(list)+len(births) > 0 {
+		p.scheduleReceipt(more)
+	}
 	p.changed()
 	return nil
-}
-
-// scheduleReceipt schedules the report of a received frame. The coordinator learns of the frame
-// from its sender, and counts the frame's earliest time stamp until the receiver reports. If the
-// frame holds only events, the receiver's next event time includes that time stamp too, so the
-// report cannot raise any bound and may be delayed. The report is due at once if the frame holds
-// more than events (more is set), or if all local regions are at the cap, where a cut waits for
-// empty channels. The delay is always short, because the Part cannot foresee the cuts that the
-// coordinator forces for a checkpoint.
-func (p *Part) scheduleReceipt(more bool) {
-	for _, r := range p.own {
-		if !more && p.workersStarted && p.next[r.id] < p.cap {
-			p.receiptLater()
-			return
-		}
-	}
-	p.changes = true
-	if p.running == 0 {
-		p.options.Wake()
-	}
-}
-
-// receiptLater starts a timer that triggers a report of received frames, unless one is sent before
-// it fires.
-func (p *Part) receiptLater() {
-	if p.receiptTimer != nil {
-		return
-	}
-	p.receiptTimer = time.AfterFunc(flushAfter, func() {
-		p.mu.Lock()
-		defer p.mu.Unlock()
-		p.receiptTimer = nil
-		for _, r := range p.own {
-			p.changes = p.changes || p.dirty[r.id]
-		}
-		if p.changes {
-			p.options.Wake()
-		}
-	})
 }
 
 // idleRegion returns region i, or nil if it is busy.
@@ -504,90 +478,4 @@ func (p *Part) State() (list []control.RegionState) {
 		list = append(list, control.RegionState{Region: r.id, Next: p.next[r.id], Held: held})
 	}
 	return list
-}
-
-// Cut performs the member's share of a cut at time t and returns the parcel for each other member.
-func (p *Part) Cut(t sim.Time) ([][]byte, error) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if p.captureBlocked = true; p.reserved > 0 {
-		p.waitForCapture()
-	}
-	if p.running > 0 || p.cutting >= 0 {
-		return nil, fmt.Errorf("internal error: cut at %v while %d regions run and the cut at %v is under way", t, p.running, p.cutting)
-	}
-	for _, r := range p.own {
-		if p.next[r.id] < t {
-			return nil, fmt.Errorf("internal error: cut at %v while region %d is at %v", t, r.id, p.next[r.id])
-		}
-		p.takeInbox(r)
-	}
-	p.cutting = t
-	migrated, out := p.w.reshape(t)
-	p.migrated, p.leaving = p.migrated+migrated, migrated
-	parcels := make([][]byte, len(out))
-	for m, parcel := range out {
-		if m != p.options.Me {
-			if parcels[m] = parcel.append(nil); len(p.w.prog.Tiles) > 0 {
-				parcels[m] = appendShares(parcels[m], parcel.shares)
-			}
-		}
-	}
-	return parcels, nil
-}
-
-// takeInbox applies the batches in r's inbox and empties it.
-func (c *scheduler) takeInbox(r *region) {
-	r.applyBatches(c.inbox[r.id])
-	c.spare = append(c.spare, c.inbox[r.id]...)
-	c.inbox[r.id] = c.inbox[r.id][:0]
-}
-
-// TakeParcel applies another member's parcel for the cut in progress.
-func (p *Part) TakeParcel(from int, data []byte) error {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if p.cutting < 0 {
-		return fmt.Errorf("internal error: parcel of member %d without a cut", from)
-	}
-	return p.w.unpack(from, data, p.cutting)
-}
-
-// EndCut ends a cut after all parcels have been applied. It returns the next event time of each of
-// the member's regions.
-func (p *Part) EndCut() ([]sim.Time, error) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if p.cutting < 0 {
-		return nil, errors.New("internal error: the end of a cut that was not begun")
-	}
-	p.w.linkTiles()
-	p.setCap(p.cutting)
-	p.cutting = -1
-	p.captureBlocked = false
-	p.cuts++
-	if !p.remapping.IsZero() {
-		p.balanced.add(p.leaving, time.Since(p.remapping))
-		p.remapping = time.Time{}
-	}
-	p.changed()
-	return p.refreshRegions(), nil
-}
-
-// refreshRegions refreshes the statistics and next event times after a cut or restore has changed
-// the local regions. It returns those times.
-func (p *Part) refreshRegions() (list []sim.Time) {
-	p.recount()
-	for _, r := range p.own {
-		p.next[r.id] = r.next()
-		list = append(list, r.next())
-	}
-	return list
-}
-
-// waitForCapture waits until the capture has no region reserved.
-func (c *scheduler) waitForCapture() {
-	for c.reserved > 0 {
-		c.sleep()
-	}
 }

@@ -33,24 +33,29 @@ type heapMemory struct{}
 func (heapMemory) Take(n int) []byte { return make([]byte, 0, n) }
 func (heapMemory) Give([]byte)       {}
 
-// Collect returns the frames, reports and observations that have accumulated since the last call.
+// Collect returns the frames that have accumulated since the last call, and the reports and
+// observations unless they can wait.
 func (p *Part) Collect() control.Collected {
 	p.mu.Lock()
 	c := control.Collected{
-		Busy: p.running > 0, Changed: p.changes, StopAsked: p.stopAsked, Fault: p.fault,
+		Busy: p.running > 0, Changed: p.reportDue(), StopAsked: p.stopAsked, Fault: p.fault,
+	}
+	if p.promiseDue() {
+		p.addPromises()
 	}
 	outgoing := p.numberFrames(&c)
-	if p.changes {
-		c.Reports = p.reports()
-		p.changes = false
+	p.flushed, p.flushedAt = time.Now(), p.slowest()
+	var pending []pendingObs
+	if c.Changed {
+		// Observations wait for a report, since the recorder cannot use them before the floor passes.
+		c.Reports, pending = p.reports(), p.pending
+		p.changes, p.reported, p.reportedAt = false, p.flushed, p.flushedAt
 	}
 	if f := p.failure; f != nil && f.hop > 0 {
 		c.Hop = f.hop
 	} else if f != nil {
 		c.Failure = &control.Failure{Time: f.Time, Key: f.key, Seq: f.seq, Text: f.Error()}
 	}
-	pending := p.pending
-	p.flushed, p.flushedAt = time.Now(), p.slowest()
 	if len(pending) > 0 {
 		p.pending, p.npending = nil, 0
 		p.changed() // workers may be blocked on too many pending observations
@@ -81,6 +86,7 @@ func (p *Part) numberFrames(c *control.Collected) (outgoing [][]*piece) {
 		outgoing = append(outgoing, pieces)
 		p.outgoing[m] = nil
 	}
+	p.unsent = false
 	return outgoing
 }
 
@@ -105,10 +111,10 @@ func (p *Part) reports() (list []lbts.Report) {
 		}
 		p.dirty[i] = false
 		report := lbts.Report{Region: i, Next: p.next[i]}
-		for j, least := range p.sent[i] {
-			if least != sim.Never {
-				report.Sent = append(report.Sent, lbts.Sent{To: j, Batch: p.frames[p.w.members.owner[j]], Least: least})
-				p.sent[i][j] = sim.Never
+		for j, sent := range p.sent[i] {
+			if sent.Batch > 0 {
+				report.Sent = append(report.Sent, sent)
+				p.sent[i][j] = lbts.Sent{}
 			}
 		}
 		for j, n := range p.receivedFrom[i] {
@@ -165,4 +171,47 @@ func (p *Part) recycle(outgoing [][]*piece) {
 		}
 		p.spares = append(p.spares, pieces...)
 	}
+}
+
+// scheduleReceipt schedules the report of a received frame. The coordinator learns of the frame
+// from its sender, and counts the frame's earliest time stamp until the receiver reports. If the
+// frame holds only events, the receiver's next event time includes that time stamp too, so the
+// report cannot raise any bound and may be delayed. The report is due at once if the frame holds
+// more than events (more is set), or if all local regions are at the cap, where a cut waits for
+// empty channels. The delay is always short, because the Part cannot foresee the cuts that the
+// coordinator forces for a checkpoint. None of that applies within a window.
+func (p *Part) scheduleReceipt(more bool) {
+	if p.inWindow() {
+		p.changes = true
+		return
+	}
+	for _, r := range p.own {
+		if !more && p.workersStarted && p.next[r.id] < p.cap {
+			p.receiptLater()
+			return
+		}
+	}
+	p.changes = true
+	if p.running == 0 {
+		p.options.Wake()
+	}
+}
+
+// receiptLater starts a timer that triggers a report of received frames, unless one is sent before
+// it fires.
+func (p *Part) receiptLater() {
+	if p.receiptTimer != nil {
+		return
+	}
+	p.receiptTimer = time.AfterFunc(flushAfter, func() {
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		p.receiptTimer = nil
+		for _, r := range p.own {
+			p.changes = p.changes || p.dirty[r.id]
+		}
+		if p.changes {
+			p.options.Wake()
+		}
+	})
 }

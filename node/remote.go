@@ -10,8 +10,8 @@ import (
 // At the end of a time slice, and outside scheduler.mu, a region seals its output for other
 // members: it encodes one piece for each member. An event frame is a sequence of pieces, and a
 // piece is a sequence of segments. A segment holds the events, publications and writes from one
-// region to another, the entities that a region has spawned (births), or the spawned entities that
-// it has removed (deaths).
+// region to another, the entities that a region has spawned (births), the spawned entities that it
+// has removed (deaths), or its promise.
 //
 // Births let every member locate a spawned entity. An ID can only be learned from a message or
 // publication sent after the spawn, so no region can use it before the spawn time plus the
@@ -22,6 +22,7 @@ const (
 	segmentEvents byte = iota + 1
 	segmentBirths
 	segmentDeaths
+	segmentPromise
 )
 
 // piece holds the segments from one region to one other member. data starts with control.FrameRoom
@@ -92,10 +93,15 @@ func (r *region) pieceFor(member int) *piece {
 	if r.pieces == nil {
 		r.pieces = make([]*piece, r.world.members.n)
 	}
-	if r.pieces[member] == nil {
-		r.pieces[member] = new(piece)
+	r.pieces[member] = r.pieces[member].open()
+	return r.pieces[member]
+}
+
+// open returns p, or a new piece if p is nil, ready for segments to be appended.
+func (p *piece) open() *piece {
+	if p == nil {
+		p = new(piece)
 	}
-	p := r.pieces[member]
 	if len(p.data) == 0 {
 		var room [control.FrameRoom]byte
 		p.data = append(p.data, room[:]...)
@@ -134,6 +140,10 @@ func appendSegment(dst []byte, from, to int, o *outbox) []byte {
 		dst = appendPublication(dst, &o.pubs[i])
 	}
 	return dst
+}
+
+func appendPromise(dst []byte, region int, t sim.Time) []byte {
+	return le.AppendUint64(le.AppendUint16(append(dst, segmentPromise), uint16(region)), uint64(t))
 }
 
 // sealBirthsAndDeaths appends the region's births and deaths to the piece for every other member.
@@ -194,6 +204,8 @@ type arrival struct {
 type recipient interface {
 	idleRegion(i int) *region
 	inboxOf(i int) *outbox
+	// promised receives the promise of another member's region.
+	promised(region int, t sim.Time)
 }
 
 // readFrame decodes and applies an event frame from another member, and records births and deaths
@@ -221,6 +233,14 @@ func (w *world) readFrame(from int, data []byte, to recipient) (list []arrival, 
 			births = append(births, region)
 		case segmentDeaths:
 			w.readEntries(d, nowhere)
+		case segmentPromise:
+			region, t := d.region(w.regions), sim.Time(d.Uint64())
+			if d.Err() == nil && (w.members.owner[region] != from || t < 0) {
+				d.fail("promise of %v for region %d in a frame of member %d", t, region, from)
+			}
+			if d.Err() == nil {
+				to.promised(region, t)
+			}
 		default:
 			if d.Err() == nil {
 				d.fail("segment of kind %d", kind)

@@ -94,7 +94,10 @@ type executor struct {
 	journals journals
 }
 
-var _ control.Executor = (*executor)(nil)
+var (
+	_ control.Executor = (*executor)(nil)
+	_ control.Promiser = (*executor)(nil)
+)
 
 // task is this member's part of one epoch of a job.
 type task struct {
@@ -315,6 +318,27 @@ func (e *executor) Grant(grants []lbts.Grant) error {
 	}
 	s.clock.grant()
 	return s.part.Grant(grants)
+}
+
+// WindowWidth implements control.Promiser.
+func (e *executor) WindowWidth() sim.Duration {
+	s, err := e.current()
+	if err != nil {
+		return 0
+	}
+	return s.part.WindowWidth()
+}
+
+// Open implements control.Promiser.
+func (e *executor) Open(end sim.Time, needs []lbts.Need) error {
+	s, err := e.current()
+	if err != nil {
+		return err
+	}
+	if end > 0 {
+		s.clock.grant()
+	}
+	return s.part.Open(end, needs)
 }
 
 // Hold implements control.Executor.

@@ -298,7 +298,8 @@ type timedAgent struct {
 // Step implements nodeloop.Agent.
 func (a *timedAgent) Step(now time.Duration, in control.Input) []control.Output {
 	if h, ok := in.(control.Heard); ok && !a.reported.IsZero() {
-		if _, ok := h.Message.(*control.Grants); ok {
+		switch h.Message.(type) {
+		case *control.Grants, *control.Window:
 			a.waits.Observe(time.Since(a.reported).Seconds())
 			a.reported = time.Time{}
 		}

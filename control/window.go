@@ -1,0 +1,109 @@
+package control
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/simnode/simnode/lbts"
+	"github.com/simnode/simnode/sim"
+)
+
+// This file gives members windows, within which they advance on each other's promises instead of
+// grants. All members get the same windows or none does, since one that makes no promises would
+// hold up its neighbours.
+
+// Promiser is an Executor that can advance on the promises of its neighbours.
+type Promiser interface {
+	// WindowWidth returns the width of the windows that the member can use until the next cut, or 0.
+	WindowWidth() sim.Duration
+	// Open replaces the window. Until its regions reach the end, the member may delay its reports.
+	// An end of 0 closes the window, and so does a cut.
+	Open(end sim.Time, needs []lbts.Need) error
+}
+
+// windows is the coordinator's state of the windows since the last cut or takeover.
+type windows struct {
+	// width is the least that a member has asked for.
+	width sim.Duration
+	// end is that of the last window, whether or not it was worth sending.
+	end sim.Time
+	// open is set if the members have a window.
+	open bool
+}
+
+// resetWindows starts over at time t, after all members have sent Full or CutDone.
+func (r *run) resetWindows(t sim.Time) {
+	r.windows = windows{width: sim.Forever, end: t}
+	for i := range r.members {
+		r.windows.width = min(r.windows.width, r.members[i].status.Window)
+	}
+}
+
+// moveWindow sends a new window if that makes the rest of the last one half as long again, or
+// reaches the cap or the fence.
+func (c *Coordinator) moveWindow() {
+	r, w := c.run, &c.run.windows
+	if r.failure != nil && w.open {
+		// The member that has failed promises nothing more, so the others might never report.
+		w.open = false
+		for i := range r.members {
+			c.send(i, &Window{Header: c.header(), Cut: r.cut})
+		}
+	}
+	if w.width == 0 || r.failure != nil || r.job.Pace > 0 {
+		return
+	}
+	floor, last := r.solver.Floor(), w.end
+	end := min(floor.Add(w.width), r.limit)
+	if end <= max(last, floor) || end < min(r.cap, r.fence()) && end-last < (last-floor)/2 {
+		return
+	}
+	// If the floor has jumped over a whole window, events are too far apart for promises.
+	if w.end = end; floor > last.Add(w.width) {
+		return
+	}
+	w.open, end = true, r.solver.Window(w.width)
+	c.counts.Messages += uint64(len(r.members))
+	for i := range r.members {
+		m := &Window{Header: c.header(), Cut: r.cut, End: end}
+		for region := r.first[i]; region < r.first[i+1]; region++ {
+			m.Needs = r.solver.Needs(region, end, m.Needs)
+		}
+		m.Needs = r.lastOfEachMember(m.Needs)
+		c.send(i, m)
+	}
+}
+
+// lastOfEachMember reduces needs to one for each member that sends, since frames come in order.
+func (r *run) lastOfEachMember(needs []lbts.Need) []lbts.Need {
+	for k := range needs {
+		needs[k].From = r.first[r.job.Owner[needs[k].From]]
+	}
+	slices.SortFunc(needs, func(a, b lbts.Need) int { return cmp.Or(a.From-b.From, cmp.Compare(b.Batch, a.Batch)) })
+	return slices.CompactFunc(needs, func(a, b lbts.Need) bool { return a.From == b.From })
+}
+
+// window handles Window. Like Grants, it ignores one that is stale.
+func (a *Agent) window(m *Window) {
+	s := a.assignment
+	if s.stage != Going || m.Cut != s.cut.number || !s.cut.done {
+		a.counts.OldTerm++
+		return
+	}
+	a.openWindow(m.End, m.Needs)
+}
+
+func (a *Agent) openWindow(end sim.Time, needs []lbts.Need) {
+	if p, ok := a.exec.(Promiser); ok {
+		a.try(p.Open(end, needs))
+	}
+}
+
+// statusAtRest returns the status for Full or CutDone, with the width of the windows to come.
+func (a *Agent) statusAtRest() Asides {
+	asides := a.memberStatus()
+	if p, ok := a.exec.(Promiser); ok {
+		asides.Window = p.WindowWidth()
+	}
+	return asides
+}

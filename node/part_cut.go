@@ -1,0 +1,98 @@
+package node
+
+import (
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// This file performs a Part's share of a cut.
+
+// Cut performs the member's share of a cut at time t and returns the parcel for each other member.
+func (p *Part) Cut(t sim.Time) ([][]byte, error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.captureBlocked = true; p.reserved > 0 {
+		p.waitForCapture()
+	}
+	if p.running > 0 || p.cutting >= 0 {
+		return nil, fmt.Errorf("internal error: cut at %v while %d regions run and the cut at %v is under way", t, p.running, p.cutting)
+	}
+	for _, r := range p.own {
+		if p.next[r.id] < t {
+			return nil, fmt.Errorf("internal error: cut at %v while region %d is at %v", t, r.id, p.next[r.id])
+		}
+		p.takeInbox(r)
+	}
+	p.cutting = t
+	migrated, out := p.w.reshape(t)
+	p.migrated, p.leaving = p.migrated+migrated, migrated
+	parcels := make([][]byte, len(out))
+	for m, parcel := range out {
+		if m != p.options.Me {
+			if parcels[m] = parcel.append(nil); len(p.w.prog.Tiles) > 0 {
+				parcels[m] = appendShares(parcels[m], parcel.shares)
+			}
+		}
+	}
+	return parcels, nil
+}
+
+// takeInbox applies the batches in r's inbox and empties it.
+func (c *scheduler) takeInbox(r *region) {
+	r.applyBatches(c.inbox[r.id])
+	c.spare = append(c.spare, c.inbox[r.id]...)
+	c.inbox[r.id] = c.inbox[r.id][:0]
+}
+
+// TakeParcel applies another member's parcel for the cut in progress.
+func (p *Part) TakeParcel(from int, data []byte) error {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.cutting < 0 {
+		return fmt.Errorf("internal error: parcel of member %d without a cut", from)
+	}
+	return p.w.unpack(from, data, p.cutting)
+}
+
+// EndCut ends a cut after all parcels have been applied. It returns the next event time of each of
+// the member's regions.
+func (p *Part) EndCut() ([]sim.Time, error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.cutting < 0 {
+		return nil, errors.New("internal error: the end of a cut that was not begun")
+	}
+	p.w.linkTiles()
+	p.forgetPromises()
+	p.setCap(p.cutting)
+	p.cutting = -1
+	p.captureBlocked = false
+	p.cuts++
+	if !p.remapping.IsZero() {
+		p.balanced.add(p.leaving, time.Since(p.remapping))
+		p.remapping = time.Time{}
+	}
+	p.changed()
+	return p.refreshRegions(), nil
+}
+
+// refreshRegions refreshes the statistics and next event times after a cut or restore has changed
+// the local regions. It returns those times.
+func (p *Part) refreshRegions() (list []sim.Time) {
+	p.recount()
+	for _, r := range p.own {
+		p.next[r.id] = r.next()
+		list = append(list, r.next())
+	}
+	return list
+}
+
+// waitForCapture waits until the capture has no region reserved.
+func (c *scheduler) waitForCapture() {
+	for c.reserved > 0 {
+		c.sleep()
+	}
+}
