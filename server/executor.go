@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"runtime"
 	"sync"
 	"sync/atomic"
 
@@ -392,6 +393,8 @@ func (e *executor) Cut(t sim.Time) (parcels [][]byte, err error) {
 	if err != nil {
 		return nil, err
 	}
+	// With one processor, the coordinator's request to the others has not been written yet.
+	runtime.Gosched()
 	err = catchPanic("a cut", func() error {
 		parcels, err = s.part.Cut(t)
 		return err
