@@ -81,7 +81,11 @@ func (w *world) reshape(t sim.Time) (migrated int, out []*parcel) {
 	}
 	// Survey all regions before migrating, so that no entity is surveyed twice.
 	leaving, renewals := make([][]migrant, w.regions), make([][]ghostListChange, w.regions)
-	w.eachView(t, func(_ int, r *region) { leaving[r.id], renewals[r.id] = r.survey(t) })
+	events := make([][]pendingEvent, w.regions)
+	w.eachView(t, func(_ int, r *region) {
+		leaving[r.id], renewals[r.id] = r.survey(t)
+		events[r.id] = r.takeEvents(leaving[r.id])
+	})
 	if w.remapped {
 		w.remapped = false
 		remnants := w.remnants()
@@ -98,13 +102,16 @@ func (w *world) reshape(t sim.Time) (migrated int, out []*parcel) {
 	}
 	for _, r := range w.local() {
 		migrated += len(leaving[r.id])
-		w.migrate(r, leaving[r.id], out)
+		w.migrate(r, leaving[r.id], events[r.id], out)
 	}
 	return migrated, out
 }
 
+// concurrentFrom is the number of entities from which a region's share of a cut is worth a goroutine.
+const concurrentFrom = 256
+
 // eachView advances the view of each local region to time t, and calls f with the region and its
-// index among the local regions. Large regions are processed concurrently.
+// index among the local regions. All but small regions are processed concurrently.
 func (w *world) eachView(t sim.Time, f func(k int, r *region)) {
 	var group sync.WaitGroup
 	for k, r := range w.local() {
@@ -121,7 +128,7 @@ func (w *world) eachView(t sim.Time, f func(k int, r *region)) {
 		if r.due != nil {
 			r.view.advance(t)
 		}
-		if r.view.scene.Large() {
+		if r.ents.used >= concurrentFrom || r.view.scene.Large() {
 			group.Go(do)
 		} else {
 			do()
@@ -136,27 +143,44 @@ type migrant struct {
 	to   int
 }
 
-// migrate moves the entities that leave r, and their pending events, to their new regions.
-func (w *world) migrate(r *region, leaving []migrant, out []*parcel) {
+// takeEvents removes the pending events of the leaving entities from the queue, and returns them.
+// Their large payloads stay in r.blobs.
+func (r *region) takeEvents(leaving []migrant) (events []pendingEvent) {
+	if len(leaving) == 0 {
+		return nil
+	}
+	leaves := newSlotSet(r.ents.used)
+	for _, l := range leaving {
+		leaves.add(l.slot)
+	}
+	events = make([]pendingEvent, 0, len(leaving))
+	r.queue.extract(leaves, func(m *sim.Message, cancelled bool) bool {
+		slot := place(m.Dst).slot()
+		take := leaves.has(slot) && r.ents.at(slot).gen == place(m.Dst).gen()
+		if take {
+			events = append(events, pendingEvent{*m, cancelled, nil})
+		}
+		return take
+	})
+	return events
+}
+
+// migrate moves the entities that leave r to their new regions, with the events from takeEvents.
+func (w *world) migrate(r *region, leaving []migrant, events []pendingEvent, out []*parcel) {
 	if len(leaving) == 0 {
 		return
 	}
 	to := make(map[uint32]*destination, len(leaving)) // looked up, never iterated
-	leaves := newSlotSet(r.ents.used)                 // much faster to query than the map
 	for _, l := range leaving {
-		leaves.add(l.slot)
 		to[l.slot] = w.migrateEntity(r, l, out)
 	}
 	if r.view != nil {
 		r.view.disown(leaving)
 	}
-	r.queue.extract(leaves, func(m *sim.Message, cancelled bool) bool {
-		if slot := place(m.Dst).slot(); leaves.has(slot) && r.ents.at(slot).gen == place(m.Dst).gen() {
-			r.forward(m, to[slot], cancelled)
-			return true
-		}
-		return false
-	})
+	for i := range events {
+		e := &events[i]
+		r.forward(&e.msg, to[place(e.msg.Dst).slot()], e.cancelled)
+	}
 	for _, l := range leaving {
 		r.vacate(l.slot)
 	}

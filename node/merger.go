@@ -3,6 +3,7 @@ package node
 import (
 	"fmt"
 	"math"
+	"slices"
 
 	"github.com/simnode/simnode/sim"
 )
@@ -12,6 +13,14 @@ import (
 const minObservationSize = 5*8 + 4 + 2 + 2 + 1 + 4
 
 func appendObservations(dst []byte, pending []pendingObs) []byte {
+	size := 0
+	for _, p := range pending {
+		size += 2 + 4 + len(p.obs)*minObservationSize
+		for i := range p.obs {
+			size += len(p.obs[i].Row)
+		}
+	}
+	dst = slices.Grow(dst, size)
 	for _, p := range pending {
 		dst = le.AppendUint16(dst, uint16(p.region))
 		dst = le.AppendUint32(dst, uint32(len(p.obs)))
@@ -55,6 +64,8 @@ type Merger struct {
 	prog    *sim.Program
 	sink    sim.Sink
 	collect collector
+	// block is the buffer into which Take decodes.
+	block []sim.Observation
 	// received counts the frames that have arrived from each member.
 	received []uint64
 	waiting  int
@@ -83,8 +94,8 @@ func (m *Merger) Take(from int, n uint64, data []byte) error {
 	d := newReader(data)
 	for d.Len() > 0 {
 		region := d.region(MaxRegions)
-		obs := make([]sim.Observation, 0, d.count(minObservationSize))
-		for range cap(obs) {
+		obs := m.block[:0]
+		for range d.count(minObservationSize) {
 			o := d.observation(m.prog)
 			if d.Err() != nil {
 				break
@@ -95,7 +106,7 @@ func (m *Merger) Take(from int, n uint64, data []byte) error {
 			obs = append(obs, o)
 		}
 		m.collect.add(region, obs)
-		m.waiting += len(obs)
+		m.block, m.waiting = obs, m.waiting+len(obs)
 	}
 	if err := d.done(); err != nil {
 		return fmt.Errorf("observations of member %d: %w", from, err)

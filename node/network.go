@@ -93,7 +93,7 @@ func (w *world) migrateAlongLine(out []*parcel) (migrated int) {
 	}
 	for _, r := range w.local() {
 		migrated += len(leaving[r.id])
-		w.migrate(r, leaving[r.id], out)
+		w.migrate(r, leaving[r.id], r.takeEvents(leaving[r.id]), out)
 	}
 	return migrated
 }

@@ -71,6 +71,9 @@ func (p *Part) Collect() control.Collected {
 	}
 	p.recycle(outgoing)
 	c.Observations = appendObservations(nil, pending)
+	for _, b := range pending {
+		p.w.rs[b.region].obs.recycle(b.obs)
+	}
 	return c
 }
 
