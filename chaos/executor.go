@@ -113,7 +113,7 @@ func (e *executor) prepare(s *task, b *control.Bundle) (err error) {
 		return err
 	}
 	o := node.PartOptions{
-		Checkpoints: true, Map: s.job.Map(), Hop: s.job.Hop, Memory: &e.p.frames,
+		Checkpoints: true, Map: s.job.Map(), Hop: s.job.Hop, Memory: &e.p.frames, Window: e.w.settings.window,
 		Owner: s.job.Owner, Me: s.me, Workers: e.p.workers, Observe: true, Trace: s.spec.trace, TurnEvents: e.w.settings.sliceEvents,
 		Wake: func() { s.woken = true },
 	}
@@ -219,10 +219,7 @@ func (e *executor) Grant(grants []lbts.Grant) error {
 
 // WindowWidth implements control.Promiser.
 func (e *executor) WindowWidth() sim.Duration {
-	if parts := e.w.settings.windowParts; parts > 0 {
-		return e.current("ask for windows").part.WindowWidth() / parts
-	}
-	return 0
+	return e.current("ask for windows").part.WindowWidth()
 }
 
 // Open implements control.Promiser.

@@ -75,9 +75,8 @@ type settings struct {
 	tick   time.Duration
 	// batched makes a coordinator handle its waiting inputs in one StepAll call, not one Step each.
 	batched bool
-	// windowParts divides the width of the windows that members ask for. With 0 they ask for none,
-	// like those with many neighbours.
-	windowParts sim.Duration
+	// window is node.PartOptions.Window. The narrower it is, the fewer members are neighbours.
+	window int
 
 	net  netSettings
 	link link.Config
@@ -172,7 +171,7 @@ func drawSettings(seed uint64) *settings {
 	s.drawArchive(newStream(seed, streamArchive))
 	s.drawPace(newStream(seed, streamPace))
 	s.drawCapacities(newStream(seed, streamCapacities))
-	s.windowParts = pick[sim.Duration](newStream(seed, streamWindows), 0, 1, 1, 4, 16)
+	s.window = pick(newStream(seed, streamWindows), -1, 0, 0, 1, 2, 8)
 	return s
 }
 

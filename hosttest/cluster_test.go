@@ -309,6 +309,7 @@ func pacedPhold(entities int, least time.Duration) string {
 type summary struct {
 	Digest  string          `json:"digest"`
 	Events  uint64          `json:"events"`
+	Wall    float64         `json:"wall_s"`
 	Outputs []string        `json:"outputs"`
 	Results json.RawMessage `json:"results"`
 }

@@ -27,6 +27,8 @@ type slowSwitch struct {
 
 	// carried counts all frames, and lost counts the dropped ones among them.
 	carried, lost atomic.Int64
+	// took is the time that all frames have spent in the switch, in nanoseconds.
+	took atomic.Int64
 
 	mu sync.Mutex
 	// at maps each learned Ethernet address to its port.
@@ -72,7 +74,7 @@ func newSlowHosts(t *testing.T, list []nodeSpec, delay time.Duration, loss float
 	for i, p := range s.ports {
 		random := rand.New(rand.NewPCG(15, uint64(i)))
 		all.Go(func() { s.receive(p, random) })
-		all.Go(func() { p.deliver(ctx) })
+		all.Go(func() { s.deliver(ctx, p) })
 	}
 	return h
 }
@@ -140,7 +142,7 @@ func (s *slowSwitch) targets(from *port, frame []byte) (list []*port) {
 }
 
 // deliver writes frames to the host when they are due, in order.
-func (p *port) deliver(ctx context.Context) {
+func (s *slowSwitch) deliver(ctx context.Context, p *port) {
 	for {
 		select {
 		case <-ctx.Done():
@@ -148,6 +150,7 @@ func (p *port) deliver(ctx context.Context) {
 		case d := <-p.out:
 			time.Sleep(time.Until(d.due))
 			_, _ = p.file.Write(d.frame) // The host may be down.
+			s.took.Add(int64(s.delay + time.Since(d.due)))
 		}
 	}
 }

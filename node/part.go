@@ -45,6 +45,9 @@ type PartOptions struct {
 	// events. If it is set and Turn is used instead of Start, no wall time is measured, so the same
 	// calls produce the same frames.
 	TurnEvents uint64
+	// Window is the width, in lookaheads, of the windows in which the member advances on promises.
+	// All members must have the same. 0 means 64, and a negative number means none.
+	Window int
 	// Memory provides the buffers of event frames. If it is nil, each frame allocates its own.
 	Memory Memory
 	// Wake is called when Collect may have something to return. It is called from any goroutine

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -14,7 +15,7 @@ import (
 // events of its frame. lbts/DESIGN.md has the proof.
 
 const (
-	// windowLookaheads is the width of a window, in lookaheads.
+	// windowLookaheads is the default of PartOptions.Window.
 	windowLookaheads = 64
 	// reportsPerWindow is how often a member reports while it crosses a window. The coordinator's
 	// floor lags by up to two such strides.
@@ -29,8 +30,9 @@ const (
 type promises struct {
 	// neighbours lists the members that can affect this one within a window, or be affected by it.
 	neighbours []int
-	// near is nil if the member makes no promises.
-	near *lbts.Neighbourhood
+	// width is that of a window. It is 0, and near is nil, if the member makes no promises.
+	width sim.Duration
+	near  *lbts.Neighbourhood
 	// made holds the last promise of each local region, in the order of scheduler.own.
 	made []sim.Time
 	// window is the end of the window, or 0 if there is none.
@@ -46,7 +48,7 @@ type promises struct {
 
 // findNeighbours chooses the neighbours for the current map.
 func (p *Part) findNeighbours() {
-	m, width := p.w.members, p.w.apart.Mul(windowLookaheads)
+	m, width := p.w.members, p.w.apart.Mul(int64(cmp.Or(p.options.Window, windowLookaheads)))
 	p.promises = promises{made: make([]sim.Time, len(p.own))}
 	isNear := make([]bool, m.n)
 	isNear[m.me] = true
@@ -63,8 +65,8 @@ func (p *Part) findNeighbours() {
 			near = append(near, j)
 		}
 	}
-	if p.w.regions > 1 && len(p.neighbours) <= mostNeighbours && len(near) <= mostNearRegions {
-		p.near = lbts.NewNeighbourhood(m.lookahead, near)
+	if p.w.regions > 1 && width > 0 && len(p.neighbours) <= mostNeighbours && len(near) <= mostNearRegions {
+		p.width, p.near = width, lbts.NewNeighbourhood(m.lookahead, near)
 	}
 }
 
@@ -87,10 +89,7 @@ func (p *Part) forgetPromises() {
 func (p *Part) WindowWidth() sim.Duration {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.near == nil {
-		return 0
-	}
-	return p.w.apart.Mul(windowLookaheads)
+	return p.width
 }
 
 // Open implements control.Promiser. The window takes effect once the frames that it needs have

@@ -1,0 +1,114 @@
+//go:build linux
+
+package hosttest
+
+import (
+	"fmt"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+)
+
+// speedCase is a scenario whose speed docs/PERFORMANCE.md gives for two cores.
+type speedCase struct {
+	name, program, scenario string
+	flags                   []string
+}
+
+const speedRounds = 3
+
+func speedCases(t *testing.T) []speedCase {
+	t.Helper()
+	long(t, "ten minutes")
+	if runtime.NumCPU() < 2 {
+		t.Skip("needs two cores")
+	}
+	c := &cluster{t: t, dir: t.TempDir()}
+	flock := filepath.Join(c.dir, "flock")
+	if _, err := run(t.Context(), ".", "go", "build", "-o", flock, "../examples/flock"); err != nil {
+		t.Fatal(err)
+	}
+	birds := c.scenario("model: flock\nend: 12 s\nparams: {birds: 400000, side: 20 km, sight: 56.42 m, noise: 90 deg}\n")
+	return []speedCase{
+		{"air", program(), "airspace-us", nil},
+		{"flock", flock, filepath.Join(c.dir, birds), nil},
+		{"air-x10", program(), "airspace-us", strings.Fields("--set params.traffic=10 --set params.utc_start=14h --end 6h --record off")},
+	}
+}
+
+// inTurn runs each of several ways in turn, for speedRounds, and checks that all give one digest. It
+// logs how much faster than the first each is.
+func inTurn(t *testing.T, names []string, way func(i int) summary) {
+	t.Helper()
+	seconds, ratios, digest := make([][]float64, len(names)), make([][]float64, len(names)), ""
+	for round := range speedRounds {
+		for i, name := range names {
+			s := way(i)
+			if digest != "" && s.Digest != digest {
+				t.Fatalf("%s: digest %s, not %s", name, s.Digest, digest)
+			}
+			digest, seconds[i] = s.Digest, append(seconds[i], s.Wall)
+			ratios[i] = append(ratios[i], seconds[0][round]/s.Wall)
+		}
+	}
+	for i, name := range names {
+		t.Logf("%s: %.2f s, speedup %.2f", name, seconds[i], slices.Sorted(slices.Values(ratios[i])))
+	}
+}
+
+func TestSpeedOnTwoCores(t *testing.T) {
+	for _, c := range speedCases(t) {
+		t.Run(c.name, func(t *testing.T) {
+			layouts := []string{"--regions 1 --workers 1", "--workers 2", "--nodes 2 --workers 2"}
+			inTurn(t, layouts, func(i int) summary {
+				out, err := run(t.Context(), t.TempDir(), slices.Concat(
+					[]string{c.program, "run", c.scenario, "-o", "json", "--no-progress"}, c.flags, strings.Fields(layouts[i]))...)
+				if err != nil {
+					t.Fatal(err)
+				}
+				return parse(t, out)
+			})
+		})
+	}
+}
+
+func TestSpeedWithDelayBetweenHosts(t *testing.T) {
+	for _, c := range speedCases(t)[1:] {
+		t.Run(c.name, func(t *testing.T) {
+			delays := []time.Duration{0, 500 * time.Microsecond}
+			inTurn(t, []string{"no delay", "a round trip of 1 ms"}, func(i int) (s summary) {
+				if !t.Run(delays[i].String(), func(t *testing.T) { s = c.onHosts(t, delays[i]) }) {
+					t.FailNow()
+				}
+				if s.Digest == "" {
+					t.SkipNow()
+				}
+				return s
+			})
+		})
+	}
+}
+
+// onHosts runs the scenario on two hosts with a core each.
+func (c speedCase) onHosts(t *testing.T, delay time.Duration) summary {
+	h := newSlowHosts(t, nodeSpecs(0, 0, 2), delay, 0)
+	for i, m := range h.list {
+		// The switch takes its processor time from the nodes, so it should have few frames to carry.
+		h.ip("-n", h.namespace(i), "link", "set", "eth0", "mtu", "65000")
+		p := h.nodes[m.name]
+		p.program, p.enter = c.program, append(p.enter, "taskset", "-c", fmt.Sprint(i))
+	}
+	h.start()
+	h.leader("")
+	out, err := run(t.Context(), h.dir, slices.Concat(h.enter(0),
+		[]string{c.program, "submit", c.scenario, "--cluster", strings.Join(h.apiAddrs, ",")}, c.flags, h.flags)...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := parse(t, h.watch(strings.TrimSpace(string(out))))
+	t.Logf("a frame took %v on average", time.Duration(h.netSwitch.took.Load()/h.netSwitch.carried.Load()))
+	return s
+}
