@@ -115,9 +115,17 @@ func (p *Part) Open(end sim.Time, needs []lbts.Need) error {
 
 // retryWindow opens the coming window if the frames that it needs have arrived.
 func (p *Part) retryWindow() {
-	if p.coming.Bound > p.window && p.needsMet(p.coming) {
-		p.window = p.coming.Bound
-		p.stride = p.window.Sub(min(p.slowest(), p.window)) / reportsPerWindow
+	if p.coming.Bound <= p.window || !p.needsMet(p.coming) {
+		return
+	}
+	p.window = p.coming.Bound
+	p.stride = p.window.Sub(min(p.slowest(), p.window)) / reportsPerWindow
+	// The floor is a promise of all regions. Without it, idle ones would creep up from their last.
+	floor := p.window - sim.Time(p.width)
+	for j := range p.next {
+		if !p.w.isLocal(j) {
+			p.promised(j, floor)
+		}
 	}
 }
 
@@ -164,7 +172,7 @@ func (p *Part) addPromises() {
 }
 
 // promised implements recipient.
-func (p *Part) promised(region int, t sim.Time) { p.next[region] = t }
+func (p *Part) promised(region int, t sim.Time) { p.next[region] = max(p.next[region], t) }
 
 // inWindow reports whether the member is sure to reach the end of its window without another grant,
 // so that the coordinator can wait for its reports.

@@ -21,8 +21,13 @@ type testCluster struct {
 	solver *lbts.Solver
 	shape  control.Shape
 
-	links [][]func() // by from*(n+1)+to, to the coordinator at to = n
+	links [][]func() // by from*(n+1)+to; the coordinator is n
 	late  []func()   // grants, which may overtake one another
+
+	// windows is set if the members have a PartOptions.Window, and window is the end of the last.
+	windows bool
+	window  sim.Time
+	reports int
 
 	// cap is the next cut, stopAt the next time at which entities may end the run.
 	cap, stopAt sim.Time
@@ -66,6 +71,7 @@ func newTestClusterWith(t testing.TB, seed uint64, members, each int, program fu
 	for m := range members {
 		o := node.PartOptions{Owner: c.owner, Me: m, Workers: 1, Observe: true, Trace: true, Bins: 10}
 		adjust(m, &o)
+		c.windows = o.Window > 0
 		p, err := node.NewPart(context.Background(), program(), o)
 		if err != nil {
 			t.Fatal(err)
@@ -78,7 +84,7 @@ func newTestClusterWith(t testing.TB, seed uint64, members, each int, program fu
 			t.Fatalf("member %d sees another program", m)
 		}
 	}
-	c.links = make([][]func(), members*(members+1))
+	c.links = make([][]func(), (members+1)*(members+1))
 	prog := program()
 	c.merger, c.assembly = node.NewMerger(prog, members, sink), node.NewAssembly(prog, members)
 	c.open()
@@ -134,12 +140,14 @@ func (c *testCluster) must(err error) {
 func (c *testCluster) reopen(at sim.Time) {
 	c.shape = c.parts[0].Shape()
 	c.must(c.solver.Reopen(at, c.matrix(), c.nexts()))
+	c.window = 0
 	c.cap, c.stopAt = lbts.Cuts{Regions: len(c.owner), End: c.shape.End, Every: c.shape.CutEvery, StopEvery: c.shape.StopEvery}.Next(at, at)
 	c.grant()
 }
 
 // grant queues new grants for the regions.
 func (c *testCluster) grant() {
+	defer c.moveWindow()
 	if c.hop > 0 {
 		return
 	}
@@ -152,6 +160,34 @@ func (c *testCluster) grant() {
 		}
 		g := c.solver.Grant(i, nil)
 		c.late = append(c.late, func() { c.must(c.parts[m].Grant([]lbts.Grant{g})) })
+	}
+}
+
+// moveWindow queues a new window for all members, or closes the last after a failure.
+func (c *testCluster) moveWindow() {
+	if !c.windows {
+		return
+	}
+	width, end := sim.Forever, sim.Time(0)
+	for _, p := range c.parts {
+		width = min(width, p.WindowWidth())
+	}
+	if c.failure == nil && c.hop == 0 && width > 0 {
+		end = c.solver.Window(width)
+	}
+	if end == c.window {
+		return
+	}
+	c.window = end
+	n := len(c.parts)
+	for m, p := range c.parts {
+		var needs []lbts.Need
+		for i, owner := range c.owner {
+			if owner == m {
+				needs = c.solver.Needs(i, end, needs)
+			}
+		}
+		c.links[n*(n+1)+m] = append(c.links[n*(n+1)+m], func() { c.must(p.Open(end, needs)) })
 	}
 }
 
@@ -176,6 +212,7 @@ func (c *testCluster) flush(m int) {
 				c.failure = f
 			}
 			c.hop = max(c.hop, got.Hop)
+			c.reports++
 			c.must(c.solver.ReportAll(got.Reports))
 			c.grant()
 		})
@@ -277,6 +314,7 @@ func (c *testCluster) cut(at sim.Time) {
 		c.before()
 	}
 	c.late = nil
+	clear(c.links[len(c.parts)*(len(c.parts)+1):])
 	parcels := make([][][]byte, len(c.parts))
 	for m, p := range c.parts {
 		out, err := p.Cut(at)

@@ -236,7 +236,9 @@ func (x *trial) inCluster(regions int, taken *memoryStore) ending {
 	for hop, from, on := 0.0, x.from, x.shelf; ; {
 		c := &checkpointed{shelf: taken, got: x.got, odds: 0.15}
 		program := func() *sim.Program { return x.recipe.program(x.t) }
-		c.testCluster = newTestClusterWith(x.t, x.rand.Uint64(), members, regions/members, program, x.got, func(_ int, o *node.PartOptions) {
+		seed := x.rand.Uint64()
+		c.testCluster = newTestClusterWith(x.t, seed, members, regions/members, program, x.got, func(_ int, o *node.PartOptions) {
+			o.Window = []int{-1, 1, 4, 64}[seed%4]
 			o.Checkpoints, o.ChainLimit, o.Hop, o.TurnEvents = true, chainLimit, hop, oneOf[uint64](x.rand, 1, 8, 100)
 			if from != nil {
 				o.Restore = &node.RestoredFrom{At: from.at}
