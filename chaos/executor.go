@@ -225,7 +225,7 @@ func (e *executor) WindowWidth() sim.Duration {
 // Open implements control.Promiser.
 func (e *executor) Open(end sim.Time, needs []lbts.Need) error {
 	s := e.current("open a window")
-	if end == 0 && e.w.mutant.says("window left open") {
+	if end == 0 && s.holding && e.w.mutant.says("window left open") {
 		return nil
 	}
 	s.windows = s.windows || end > 0

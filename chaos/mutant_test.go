@@ -9,12 +9,14 @@ import (
 // them need programs that fail or that an entity stops. The other mutants start from seed 0.
 var firstSeeds = map[string]uint64{
 	"what is for one process goes to the one before it": 196,
-	"members take messages of other epochs":             121,
+	"members take messages of other epochs":             142,
 	"grants forget what they need":                      24,
-	"regions run while they are held":                   155,
+	"regions run while they are held":                   204,
 	"reports state what has not come":                   16,
 	"a takeover takes a cut for complete":               651,
-	"what is read of a checkpoint is not checked":       34,
+	"what is read of a checkpoint is not checked":       49,
+	"a failure leaves the windows open":                 361,
+	"windows forget what they need":                     24,
 	"reports forget failures":                           36,
 	"reports forget that an entity asked for the end":   192,
 }
@@ -36,6 +38,7 @@ func hardScenes() map[string]scene {
 		"an entity that a new map moves is kept twice":    {settings: balanced(6, 3, "every=300ms")},
 		"a member keeps the old map":                      {settings: balanced(6, 3, "every=300ms")},
 		"a takeover forgets the bounds that are held":     {settings: slow, plan: stopped},
+		"a takeover leaves the window open":               {settings: slow, plan: stopped},
 		"a takeover does not wait for what is on the way": {plan: elections},
 		"a takeover forgets the end":                      {plan: func(_ *stream, p *plan) { p.faults = append(p.faults, fault{kind: ambush, lasts: time.Minute}) }},
 		"what is read of a checkpoint is not checked":     {settings: frequentCheckpoints, plan: flips},
