@@ -11,8 +11,8 @@ import (
 
 // This file decodes the sorted final states for the model, anew in each pass over them.
 //
-// In one process, all passes yield the same memory. So that results are the same here, a state is
-// decoded only once as long as a pass is yielding it, and for good if it has changed meanwhile.
+// In one process, all passes yield the same memory. To give the same results here, nested passes
+// share the decoded state, and one that a pass has changed is kept for all later passes.
 // States that are too few to need a file are all decoded only once.
 
 const (
@@ -107,7 +107,7 @@ func (a *Assembly) giveBack(s decodedState, from finalState, buffer []byte) []by
 	return buffer
 }
 
-// check panics with err unless that is nil, since the model must not go on with some of the states.
+// check panics with err unless that is nil, since results from only some states would be wrong.
 func (a *Assembly) check(err error) {
 	if err != nil {
 		a.fail(err)

@@ -332,13 +332,16 @@ func (w *world) populate(ctx context.Context, owner []uint16) error {
 	return nil
 }
 
+// unmovedState is the size in bytes from which a state spans enough cache lines to stay where it is.
+const unmovedState = 512
+
 // makeStores gives the local regions their stores, and returns the kinds whose states must move
 // there. Moving keeps the states of a region together, but briefly takes their memory twice. Large
 // states gain nothing by it, so they stay where setup put them, unless it kept foreign ones too.
 func (w *world) makeStores(owner []uint16) (moved sim.KindSet) {
 	p := w.prog
 	for k, kind := range p.Kinds {
-		if w.regions > 1 && (kind.Tiles || kind.InitialStore().Size() < mostPrefetched) {
+		if w.regions > 1 && (kind.Tiles || kind.InitialStore().Size() < unmovedState) {
 			moved |= 1 << k
 		}
 	}

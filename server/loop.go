@@ -91,7 +91,7 @@ func newLoop(self, boot string, cfg control.Config, exec *executor, log *slog.Lo
 	}
 	l.hasRoom = sync.NewCond(&l.mu)
 	l.grantWaits = prometheus.NewHistogram(prometheus.HistogramOpts{
-		Name: "simnode_grant_wait_seconds", Help: "Time from a report by this node to its next grant.",
+		Name: "simnode_grant_wait_seconds", Help: "Time from a report by this node to its next grant or window.",
 		Buckets: []float64{1e-5, 2.5e-5, 5e-5, 1e-4, 2.5e-4, 5e-4, 1e-3, 2.5e-3, 5e-3, 1e-2, 2.5e-2, 5e-2, 0.1, 0.25, 0.5, 1, 2.5},
 	})
 	l.core = nodeloop.New(nodeloop.Config{

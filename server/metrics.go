@@ -120,7 +120,7 @@ func (c *collector) coordinator(s samples, status *loopStatus) {
 	s.counter("refused_total", refused, status.agentCounts.OtherProcess, "by", "agent", "reason", "process")
 	s.counter("reports_received_total", "Report frames received by the coordinator.", n.Reports)
 	s.counter("grants_sent_total", "Region bounds granted by the coordinator.", n.Grants)
-	s.counter("grant_messages_total", "Grant messages sent by the coordinator.", n.Messages)
+	s.counter("grant_messages_total", "Grant and window messages sent by the coordinator.", n.Messages)
 	s.counter("cuts_total", "Cuts that the coordinator made.", n.Cuts)
 	s.counter("balance_changes_total", "New maps adopted under this coordinator.", n.Balances)
 	s.counter("takeovers_total", "Jobs taken over from another coordinator.", n.Takeovers)
