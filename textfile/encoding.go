@@ -24,7 +24,20 @@ type wide struct {
 }
 
 func toUTF8(data []byte) ([]byte, error) {
-	var best wide
+	if w := findWide(data); w.Encoding != nil {
+		return w.decode(data)
+	}
+	if err := checkNarrowEnd(data); err != nil {
+		return nil, err
+	}
+	if utf8.Valid(data) {
+		return data, nil
+	}
+	return fromWindows1252(data), nil
+}
+
+// findWide returns the wide encoding that data begins in. Its Encoding is nil if there is none.
+func findWide(data []byte) (best wide) {
 	most := 0
 	// UTF-32 comes first: its little-endian mark begins with that of UTF-16.
 	for _, w := range []wide{
@@ -34,22 +47,20 @@ func toUTF8(data []byte) ([]byte, error) {
 		{unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM), "\xfe\xff", 1},
 	} {
 		if bytes.HasPrefix(data, []byte(w.mark)) {
-			return w.decode(data)
+			return w
 		}
 		if n := w.evidence(data); n > most {
 			best, most = w, n
 		}
 	}
-	if most > 0 {
-		return best.decode(data)
-	}
+	return best
+}
+
+func checkNarrowEnd(data []byte) error {
 	if bytes.HasSuffix(data, []byte("\r\x00\n\x00")) {
-		return nil, fmt.Errorf("the file ends in UTF-16 but does not begin in it, as after >> in Windows PowerShell; retype the appended lines and save it as UTF-8")
+		return fmt.Errorf("the file ends in UTF-16 but does not begin in it, as after >> in Windows PowerShell; retype the appended lines and save it as UTF-8")
 	}
-	if utf8.Valid(data) {
-		return data, nil
-	}
-	return fromWindows1252(data), nil
+	return nil
 }
 
 // evidence counts the bytes at the start of data that encode ASCII characters in this encoding. It

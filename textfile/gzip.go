@@ -36,7 +36,11 @@ func gunzipTo(w io.Writer, data []byte, limit int64) (n int64, err error) {
 		n, err = io.Copy(w, io.LimitReader(r, limit))
 	}
 	if err != nil {
-		return n, fmt.Errorf("the gzip file is damaged (%w); copy or download it again", err)
+		return n, damagedGzip(err)
 	}
 	return n, nil
+}
+
+func damagedGzip(err error) error {
+	return fmt.Errorf("the gzip file is damaged (%w); copy or download it again", err)
 }

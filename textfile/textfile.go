@@ -54,6 +54,10 @@ func Decode(data []byte) ([]byte, error) {
 		return nil, err
 	}
 	data = bytes.TrimRight(bytes.TrimLeft(data, byteOrderMark), "\x1a")
+	return unfence(plainLineEnds(data)), nil
+}
+
+func plainLineEnds(data []byte) []byte {
 	// CR CR LF is CRLF written in text mode on Windows; a mark after a line end comes from joining
 	// files.
 	for _, end := range []string{"\r\r\n", "\r\n", "\r", "\n" + byteOrderMark} {
@@ -61,7 +65,7 @@ func Decode(data []byte) ([]byte, error) {
 			data = bytes.ReplaceAll(data, []byte(end), []byte("\n"))
 		}
 	}
-	return unfence(data), nil
+	return data
 }
 
 // unfence empties the lines of a code fence that was copied along with the text.
