@@ -30,6 +30,8 @@ type Options struct {
 	// Keep, unless nil, lets setup leave out states; see sim.NewPartialProgram. A scenario that
 	// records tracks keeps them all, for their labels.
 	Keep sim.Keep
+	// Tables supplies the large tables that a bundle names. If it is nil, such a bundle is refused.
+	Tables TableStore
 }
 
 // Scenario is a scenario that has been checked and set up.

@@ -49,8 +49,8 @@ type Model struct {
 //
 // Field types: bool, string, integers, float64, Duration (always with a unit), File, Table fields
 // ([]T, where T is a struct whose fields carry col:"name" and the tags above, and key:"yes" on a
-// column without duplicates) tagged table:"yes", and slices of booleans, strings, integers, floats
-// and durations.
+// column without duplicates) tagged table:"yes", Rows[T] for a table that is streamed, and slices
+// of booleans, strings, integers, floats and durations.
 //
 // setup declares kinds, events, limits and entities. It must depend on its arguments alone.
 func Define[P any](m Model, setup func(b *Builder, p *P) error) Model {
