@@ -37,6 +37,7 @@ type AsRun struct {
 	options  Options
 	verbatim bool
 	files    map[string][]byte
+	large    []LargeTable
 	shown    func(name string) string
 }
 
@@ -48,6 +49,8 @@ type asRunInput struct {
 	Copy   string `yaml:"copy"`
 	Bytes  int64  `yaml:"bytes"`
 	SHA256 string `yaml:"sha256"`
+	// large is set for a table that is not in memory.
+	large *LargeTable
 }
 
 // LoadAsRun is like Load, but also returns the scenario text and input files that it read. Unlike
@@ -63,7 +66,10 @@ func LoadAsRun(path string, o Options) (*Scenario, *AsRun, error) {
 		return nil, nil, err
 	}
 	a := &AsRun{path: f.path, text: f.text, options: o, verbatim: isVerbatim(files), files: files.kept}
-	a.shown = f.files.shown
+	a.shown, a.large = f.files.shown, files.largeTables()
+	if o.Tables == nil {
+		a.options.Tables = InPlace
+	}
 	return s, a, nil
 }
 
@@ -74,17 +80,24 @@ func BundleAsRun(bundle []byte, o Options) (*AsRun, error) {
 		return nil, bundleProblem(err)
 	}
 	a := &AsRun{path: b.path, text: b.scenario, options: o, verbatim: isVerbatim(b), files: b.files}
-	a.shown = b.shown
+	a.shown, a.large = b.shown, b.large
 	return a, nil
 }
 
 // inputs describes the input files in the order of their names. A copy's name has no directory, so
 // that unpacking the zip file by hand is safe.
 func (a *AsRun) inputs() (list []asRunInput) {
-	for i, name := range slices.Sorted(maps.Keys(a.files)) {
-		data, base := a.files[name], path.Base(strings.ReplaceAll(name, `\`, "/"))
-		entry := fmt.Sprintf("%d-%s", i+1, base)
-		list = append(list, asRunInput{name, entry, int64(len(data)), stored.Hash(data)})
+	byName := map[string]asRunInput{}
+	for name, data := range a.files {
+		byName[name] = asRunInput{Name: name, Bytes: int64(len(data)), SHA256: stored.Hash(data)}
+	}
+	for _, t := range a.large {
+		byName[t.Name] = asRunInput{Name: t.Name, Bytes: t.Bytes, SHA256: t.SHA256, large: &t}
+	}
+	for i, name := range slices.Sorted(maps.Keys(byName)) {
+		in := byName[name]
+		in.Copy = fmt.Sprintf("%d-%s", i+1, path.Base(strings.ReplaceAll(name, `\`, "/")))
+		list = append(list, in)
 	}
 	return list
 }
@@ -97,8 +110,14 @@ func (a *AsRun) writeZip(to io.Writer, inputs []asRunInput) error {
 		return flate.NewWriter(w, flate.BestSpeed)
 	})
 	for _, in := range inputs {
-		w, err := z.CreateHeader(&zip.FileHeader{Name: in.Copy, Method: zip.Deflate, Modified: date})
-		if err == nil {
+		h := &zip.FileHeader{Name: in.Copy, Method: zip.Deflate, Modified: date}
+		if in.large != nil {
+			h.Method = zip.Store // It is streamed from where it is in the zip file.
+		}
+		w, err := z.CreateHeader(h)
+		if err == nil && in.large != nil {
+			err = in.large.Copy(w, a.options.Tables)
+		} else if err == nil {
 			_, err = w.Write(a.files[in.Name])
 		}
 		if err != nil {

@@ -83,15 +83,35 @@ func (s asRunSource) open(name string) (io.ReadCloser, *fault) {
 	}
 	data, err := readCopy(s.source.shown(asrun.Inputs), in)
 	if err != nil {
-		help := fmt.Sprintf("keep it beside the scenario as the run wrote it, or remove %s "+
-			"from %s.inputs to read that file instead", quote(name), asRunKey)
-		return nil, faultf(help, "its copy in %s cannot be read: %s", asrun.Inputs, reason(err))
+		return nil, in.unreadable(err)
 	}
 	return memoryFile{bytes.NewReader(data)}, nil
 }
 
-// readCopy reads and verifies an input file in the zip file at path.
-func readCopy(path string, in asRunInput) ([]byte, error) {
+func (s asRunSource) openLarge(name string) (*pinnedFile, *fault) {
+	in, ok := s.input(name)
+	if !ok {
+		return s.source.openLarge(name)
+	}
+	content, err := uncompressedCopy(s.source.shown(asrun.Inputs), in.Copy)
+	if err != nil || content.Size() <= largeTable {
+		return nil, nil // open reads a compressed copy, and reports any other error.
+	}
+	file, f := pin(content, in.SHA256)
+	if f != nil {
+		return nil, in.unreadable(errors.New(f.text))
+	}
+	return file, nil
+}
+
+func (in asRunInput) unreadable(err error) *fault {
+	help := fmt.Sprintf("keep it beside the scenario as the run wrote it, or remove %s "+
+		"from %s.inputs to read that file instead", quote(in.Name), asRunKey)
+	return faultf(help, "its copy in %s cannot be read: %s", asrun.Inputs, reason(err))
+}
+
+// findCopy returns an entry of the zip file at path.
+func findCopy(path, entry string) (*zip.File, error) {
 	file, f := openFile(path)
 	if f != nil {
 		return nil, errors.New(f.text)
@@ -101,15 +121,37 @@ func readCopy(path string, in asRunInput) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	z, err := zip.NewReader(file, info.Size())
+	z, err := zip.NewReader(fileAt(path), info.Size())
 	if err != nil {
 		return nil, err
 	}
-	i := slices.IndexFunc(z.File, func(f *zip.File) bool { return f.Name == in.Copy })
+	i := slices.IndexFunc(z.File, func(f *zip.File) bool { return f.Name == entry })
 	if i < 0 {
-		return nil, fmt.Errorf("there is no entry %s", quote(in.Copy))
+		return nil, fmt.Errorf("there is no entry %s", quote(entry))
 	}
-	r, err := z.File[i].Open()
+	return z.File[i], nil
+}
+
+// uncompressedCopy returns the content of an entry that can be read in place.
+func uncompressedCopy(path, entry string) (*io.SectionReader, error) {
+	file, err := findCopy(path, entry)
+	if err != nil {
+		return nil, err
+	}
+	if file.Method != zip.Store {
+		return nil, fmt.Errorf("entry %s is compressed", quote(entry))
+	}
+	at, err := file.DataOffset()
+	return io.NewSectionReader(fileAt(path), at, int64(min(file.UncompressedSize64, maxStreamed+1))), err
+}
+
+// readCopy reads and verifies an input file in the zip file at path.
+func readCopy(path string, in asRunInput) ([]byte, error) {
+	file, err := findCopy(path, in.Copy)
+	if err != nil {
+		return nil, err
+	}
+	r, err := file.Open()
 	if err != nil {
 		return nil, err
 	}

@@ -51,14 +51,14 @@ type scenarioFile struct {
 // find returns the scenario or packed scenario at path, or the example of that name.
 func find(path string, o Options) (*scenarioFile, error) {
 	if o.Packed != nil {
-		return openPacked(path, o.Packed)
+		return openPacked(path, o.Packed, o.Tables)
 	}
 	files := builtinSource{diskSource{path}, map[string]bool{}}
 	example, ok := scenarios.Find(path)
 	if !ok || isFile(path) {
 		data, err := readScenario(path)
 		if isPacked(data) {
-			return openPacked(path, data)
+			return openPacked(path, data, o.Tables)
 		}
 		if err != nil {
 			return nil, err

@@ -29,12 +29,17 @@ const (
 	maxWindow = 8 << 20
 )
 
-// bundleFormat is the version of the layout; see Bundle.
-const bundleFormat = 1
+// bundleFormat is the version of the layout; see Bundle. A bundle that names large tables has
+// largeFormat, so that a program that would overlook them refuses it.
+const (
+	bundleFormat = 1
+	largeFormat  = 2
+)
 
 // Bundle is a scenario packed with all its input files, so that another machine can load it without
 // opening a file. A bundle written to a file is a packed scenario, which Load and Pack accept like
-// the original.
+// the original. Streamed tables of more than 4 MiB are the exception: a bundle holds only their
+// hashes, and needs a TableStore that has them.
 //
 // Data is a tar archive compressed with zstd (RFC 8878). It holds contents.json, scenario.yaml and
 // files/0, files/1 and so on. The file names that the scenario uses appear only in contents.json,
@@ -58,6 +63,8 @@ type contents struct {
 	// Tolerant is set if tables were read in the formats that spreadsheets save, rather than as
 	// plain CSV. See loader.verbatim.
 	Tolerant bool `json:"tolerant,omitempty"`
+	// Large lists the large tables, sorted by name.
+	Large []LargeTable `json:"large,omitempty"`
 }
 
 type packedFile struct {
@@ -107,12 +114,15 @@ func pack(path string, scenario []byte, files *keepingSource) ([]byte, error) {
 		names = append(names, name)
 	}
 	slices.Sort(names)
-	if len(names) > maxNames {
-		return nil, fmt.Errorf("the scenario references %d files, but a bundle holds at most %d", len(names), maxNames)
+	if n := len(names) + len(files.large); n > maxNames {
+		return nil, fmt.Errorf("the scenario references %d files, but a bundle holds at most %d", n, maxNames)
 	}
 	c := contents{Format: bundleFormat, Scenario: strings.ToValidUTF8(path, "?"), Files: []packedFile{}, Tolerant: !isVerbatim(files)}
 	for _, name := range names {
 		c.Files = append(c.Files, packedFile{name, strings.ToValidUTF8(files.shown(name), "?")})
+	}
+	if c.Large = files.largeTables(); len(c.Large) > 0 {
+		c.Format = largeFormat
 	}
 	list, err := json.Marshal(c)
 	if err != nil {
@@ -154,14 +164,15 @@ func put(t *tar.Writer, name string, data []byte) error {
 	return err
 }
 
-// LoadBundle loads a bundle made by Pack, without opening any file. It returns the same scenario
-// with the same hash or, if the models or options differ, the problems that Load would report. The
-// error is of type Problems.
+// LoadBundle loads a bundle made by Pack, without opening any file but through o.Tables. It returns
+// the same scenario with the same hash or, if the models or options differ, the problems that Load
+// would report. The error is of type Problems.
 func LoadBundle(data []byte, o Options) (*Scenario, error) {
 	b, err := unpack(data, true)
 	if err != nil {
 		return nil, bundleProblem(err)
 	}
+	b.store = o.Tables
 	return loadFrom(b, b.path, b.scenario, o)
 }
 
@@ -191,6 +202,17 @@ type bundleSource struct {
 	files    map[string][]byte
 	show     map[string]string
 	tolerant bool
+	large    []LargeTable
+	store    TableStore
+}
+
+func (u *bundleSource) openLarge(name string) (*pinnedFile, *fault) {
+	for _, t := range u.large {
+		if t.Name == name {
+			return t.pin(u.store)
+		}
+	}
+	return nil, nil
 }
 
 func (u *bundleSource) shown(name string) string {
@@ -212,11 +234,7 @@ func (u *bundleSource) open(name string) (io.ReadCloser, *fault) {
 
 // unpack reads an entire bundle. It discards the contents of the input files unless keep is set.
 func unpack(data []byte, keep bool) (*bundleSource, error) {
-	if len(data) > MaxPacked {
-		return nil, fmt.Errorf("it has %d bytes, more than %s", len(data), bytesize.MiB(MaxPacked))
-	}
-	z, err := zstd.NewReader(bytes.NewReader(data), zstd.WithDecoderConcurrency(1), zstd.WithDecoderLowmem(true),
-		zstd.WithDecoderMaxWindow(maxWindow), zstd.WithDecoderMaxMemory(maxUnpacked))
+	z, err := decompress(data)
 	if err != nil {
 		return nil, err
 	}
@@ -232,6 +250,29 @@ func unpack(data []byte, keep bool) (*bundleSource, error) {
 	return u, nil
 }
 
+func decompress(data []byte) (*zstd.Decoder, error) {
+	if len(data) > MaxPacked {
+		return nil, fmt.Errorf("it has %d bytes, more than %s", len(data), bytesize.MiB(MaxPacked))
+	}
+	return zstd.NewReader(bytes.NewReader(data), zstd.WithDecoderConcurrency(1), zstd.WithDecoderLowmem(true),
+		zstd.WithDecoderMaxWindow(maxWindow), zstd.WithDecoderMaxMemory(maxUnpacked))
+}
+
+// LargeTables lists the tables that a bundle names but does not hold. It lists none for data that
+// CheckBundle refuses for its index.
+func LargeTables(bundle []byte) []LargeTable {
+	z, err := decompress(bundle)
+	if err != nil {
+		return nil
+	}
+	defer z.Close()
+	c, err := (&bundleReader{tar: tar.NewReader(z), left: maxUnpacked}).contents()
+	if err != nil {
+		return nil
+	}
+	return c.Large
+}
+
 // bundleReader reads the entries of a bundle in their order.
 type bundleReader struct {
 	tar *tar.Reader
@@ -244,7 +285,10 @@ func (a *bundleReader) read(keep bool) (*bundleSource, error) {
 	if err != nil {
 		return nil, err
 	}
-	u := &bundleSource{path: c.Scenario, tolerant: c.Tolerant, files: map[string][]byte{}, show: map[string]string{}}
+	u := &bundleSource{path: c.Scenario, tolerant: c.Tolerant, files: map[string][]byte{}, show: map[string]string{}, large: c.Large}
+	for _, t := range c.Large {
+		u.show[t.Name] = t.Shown
+	}
 	if u.scenario, err = a.entry(scenarioEntry, maxScenario); err != nil {
 		return nil, err
 	}
@@ -278,14 +322,19 @@ func (a *bundleReader) contents() (*contents, error) {
 	if err := json.Unmarshal(data, c); err != nil {
 		return nil, fmt.Errorf("its %s cannot be read: %s", contentsEntry, shorten(err.Error()))
 	}
-	if c.Format != bundleFormat {
+	if c.Format != bundleFormat && (c.Format != largeFormat || len(c.Large) == 0) {
 		return nil, fmt.Errorf("it has format %d, but this program reads format %d", c.Format, bundleFormat)
 	}
 	if c.Scenario == "" || len(c.Scenario) > maxShownName {
 		return nil, fmt.Errorf("it names the scenario with %d bytes; expected 1 to %d", len(c.Scenario), maxShownName)
 	}
-	if len(c.Files) > maxNames {
-		return nil, fmt.Errorf("it lists %d files; at most %d are read", len(c.Files), maxNames)
+	if n := len(c.Files) + len(c.Large); n > maxNames {
+		return nil, fmt.Errorf("it lists %d files; at most %d are read", n, maxNames)
+	}
+	for i, t := range c.Large {
+		if t.Name == "" || len(t.Shown) > maxShownName || t.Bytes <= 0 || t.Bytes > maxStreamed || !IsTableHash(t.SHA256) {
+			return nil, fmt.Errorf("large table %d has an invalid name, size or hash", i)
+		}
 	}
 	for i, f := range c.Files {
 		if f.Name == "" || len(f.Shown) > maxShownName {

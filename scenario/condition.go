@@ -101,14 +101,16 @@ func fieldNames(fields []*field) []string {
 func (c condition) holds(v reflect.Value) bool {
 	switch {
 	case c.column != nil:
-		for i := range v.Len() {
-			if v.Index(i).FieldByIndex(c.column.path).String() == c.word {
+		for _, row := range rowsIn(v) {
+			if row.FieldByIndex(c.column.path).String() == c.word {
 				return true
 			}
 		}
 		return false
 	case c.operator == "=":
 		return v.String() == c.word
+	case c.param.streamed:
+		return float64(v.Interface().(interface{ Len() int }).Len()) > c.above
 	case v.Kind() == reflect.Slice:
 		return float64(v.Len()) > c.above
 	case c.operator == ">":

@@ -144,6 +144,6 @@ func (t Table) Has(column string) bool {
 
 // Cell returns a single value at the place of a row, counted from 0, for reports.
 func (t Table) Cell(row int, column, text string) Node {
-	at := place{t.file.path, int(t.file.lines[row]), 1}
+	at := place{t.file.path, t.file.lines.of(row), 1}
 	return Node{t.by.doc, &node{kind: scalarNode, at: at, text: text, madeUp: true}, join(t.by.path, column), at}
 }

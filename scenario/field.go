@@ -56,6 +56,8 @@ type field struct {
 	elem *field
 	// columns describes the columns of a table.
 	columns []*field
+	// streamed is set for a table of type sim.Rows.
+	streamed bool
 	// step is the time between the rows of a table whose rows are consecutive time steps.
 	step sim.Duration
 	// time is pointInTime, timeOfDay, timeStamp or empty.
@@ -169,6 +171,10 @@ func (f *field) setKind(sf reflect.StructField) error {
 	if t == reflect.TypeFor[sim.File]() {
 		f.kind = fileField
 		return nil
+	}
+	if rows, ok := reflect.New(t).Interface().(streamedParam); ok && t.Kind() == reflect.Struct {
+		f.kind, f.streamed = tableField, true
+		return f.setColumns(rows.RowType())
 	}
 	if t.Kind() != reflect.Slice {
 		return f.setScalarKind(t)
@@ -384,6 +390,13 @@ func (f *field) parseFloat(text string, bare bool) (v reflect.Value, _ *fault) {
 }
 
 func (f *field) parseInt(text string, bare bool) (v reflect.Value, _ *fault) {
+	// Fast path for the typical cell of a large table: digits that are a valid value as they are.
+	if bare && f.measure.dimension == plain && digits(text) == len(text) {
+		n, err := strconv.ParseInt(text, 10, f.typ.Bits())
+		if err == nil && f.inRange(float64(n), text) == nil {
+			return reflect.ValueOf(n).Convert(f.typ), nil
+		}
+	}
 	r, fault := f.measure.parse(text, bare)
 	if fault != nil {
 		return v, fault

@@ -84,6 +84,10 @@ func (h *hasher) value(v reflect.Value) {
 			h.text(string(f.Data))
 			return
 		}
+		if s := streamOf(v); s != nil {
+			h.text(string(s.sum[:]))
+			return
+		}
 		for i := range v.NumField() {
 			if v.Type().Field(i).IsExported() {
 				h.text(v.Type().Field(i).Name)

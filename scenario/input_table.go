@@ -308,7 +308,7 @@ func (t *inputTable) keep(in sim.Input, row []cell) {
 
 func (t *inputTable) warnOfInputs() {
 	switch {
-	case len(t.lines) > 0:
+	case t.lines.count > 0:
 		t.warnOfTable()
 	case !t.isJournal():
 		t.warn(t.header[0], "", faultf("add the rows; was it exported with a filter on?", "the table has a header but no rows"))

@@ -95,12 +95,26 @@ func (n numeral) validMarks() marks {
 	if !strings.ContainsAny(n.body, ".,") {
 		return 0
 	}
+	if decimals, ok := plainDecimals(n.body); ok && decimals != 3 {
+		return decimalPoint
+	}
 	for _, mark := range []marks{decimalPoint, decimalComma} {
 		if _, ok := n.with(mark); ok {
 			m |= mark
 		}
 	}
 	return m
+}
+
+// plainDecimals reports whether text is digits with at most one point between them, and returns how
+// many follow the point. Only with three could the point separate thousands.
+func plainDecimals(text string) (decimals int, ok bool) {
+	whole := digits(text)
+	if whole == 0 || whole == len(text) {
+		return 0, whole > 0
+	}
+	decimals = digits(text[whole+1:])
+	return decimals, text[whole] == '.' && decimals > 0 && whole+1+decimals == len(text)
 }
 
 // asDecimal returns the mark under which an ambiguous numeral has three decimals.

@@ -23,7 +23,7 @@ func (p packedScenario) open(name string) (io.ReadCloser, *fault) {
 
 // openPacked opens the bundle that was read from path. The scenario keeps the path that it was
 // packed from, so that problems point into that file, and packing it again gives the same bytes.
-func openPacked(path string, data []byte) (*scenarioFile, error) {
+func openPacked(path string, data []byte, tables TableStore) (*scenarioFile, error) {
 	const help = "make one with the k8s pack command"
 	if !isPacked(data) {
 		return nil, Problems{{File: path, Text: "this is not a packed scenario", Help: help}}
@@ -35,5 +35,6 @@ func openPacked(path string, data []byte) (*scenarioFile, error) {
 	if err != nil {
 		return nil, Problems{{File: path, Text: "the packed scenario cannot be read: " + oneLine(err.Error()), Help: help}}
 	}
+	b.store = tables
 	return &scenarioFile{b.path, b.scenario, packedScenario{b}}, nil
 }

@@ -43,7 +43,10 @@ func (l *loader) checkedProgram(seed uint64, antithetic bool) *sim.Program {
 // newProgram runs the setup; a model that panics is reported with its source line.
 func (l *loader) newProgram(seed uint64, antithetic bool) (p *sim.Program, err error) {
 	defer func() {
-		if r := recover(); r != nil {
+		r := recover()
+		if failed, ok := r.(*streamError); ok {
+			p, err = nil, failed
+		} else if r != nil {
 			p, err = nil, fmt.Errorf("the model's setup panicked: %s (at %s)", shorten(fmt.Sprint(r)), panicLine())
 		}
 	}()
@@ -90,7 +93,11 @@ func (l *loader) setupProblems(err error) {
 	}
 	var p *sim.ParamError
 	var own *sim.Fault
+	var failed *streamError
 	switch {
+	case errors.As(err, &failed):
+		l.add(place{file: failed.file}, failed.path, failed.fault)
+		return
 	case errors.As(err, &own):
 		l.add(l.place("model"), "model", faultf(modelBugHelp, "model %s: %s", l.scenario.Model.Name, err.Error()))
 		return
@@ -132,10 +139,10 @@ func (l *loader) line(path string, row int) int {
 		return 0
 	}
 	t := l.tables[steps[1]]
-	if t == nil || row < 1 || row > len(t.lines) {
+	if t == nil || row < 1 || row > t.lines.count {
 		return 0
 	}
-	return int(t.lines[row-1])
+	return t.lines.of(row - 1)
 }
 
 // rowPlace finds the line of a row in the table that a ParamError names.

@@ -7,8 +7,11 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 
 	"github.com/simnode/simnode/internal/bytesize"
 	"github.com/simnode/simnode/textfile"
@@ -20,6 +23,9 @@ type source interface {
 	shown(name string) string
 	// open opens a file by the name that the scenario uses.
 	open(name string) (io.ReadCloser, *fault)
+	// openLarge opens a file of more than largeTable bytes for streaming. It returns nil, nil for a
+	// file that is to be read whole with open.
+	openLarge(name string) (*pinnedFile, *fault)
 	// allowBuiltin allows the embedded copy of a file to be used if the file is missing.
 	allowBuiltin(name string)
 }
@@ -47,12 +53,47 @@ func (d diskSource) open(name string) (io.ReadCloser, *fault) {
 	return file, nil
 }
 
-// keepingSource is a source that keeps a copy of every file opened through it.
+func (d diskSource) openLarge(name string) (*pinnedFile, *fault) {
+	path := d.shown(name)
+	info, err := os.Stat(path)
+	if err != nil || info.Size() <= largeTable {
+		return nil, nil // open reports the error.
+	}
+	return pin(io.NewSectionReader(fileAt(path), 0, info.Size()), "")
+}
+
+// keepingSource is a source that keeps a copy of every file opened through it, and the hash of
+// every large table.
 type keepingSource struct {
 	source
 	// left is the number of bytes that the source may still keep.
 	left int64
 	kept map[string][]byte
+	// large may be nil.
+	large map[string]*pinnedFile
+}
+
+func (k *keepingSource) openLarge(name string) (*pinnedFile, *fault) {
+	if file := k.large[name]; file != nil {
+		return file, nil
+	}
+	file, f := k.source.openLarge(name)
+	if file != nil {
+		if k.large == nil {
+			k.large = map[string]*pinnedFile{}
+		}
+		k.large[name] = file
+	}
+	return file, f
+}
+
+// largeTables lists the large tables that have been opened, sorted by name.
+func (k *keepingSource) largeTables() (list []LargeTable) {
+	for _, name := range slices.Sorted(maps.Keys(k.large)) {
+		file := k.large[name]
+		list = append(list, LargeTable{name, strings.ToValidUTF8(k.shown(name), "?"), file.size, file.sha256})
+	}
+	return list
 }
 
 // withoutKeeping returns the source from which s reads, so that a file can be examined before it is

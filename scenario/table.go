@@ -13,6 +13,8 @@ import (
 // Limits on a table. Sizes are in bytes.
 const (
 	maxTable = 256 << 20
+	// maxStreamed limits a streamed table, as a file and as text.
+	maxStreamed = 64 << 30
 	// maxRow limits the size of a row, which an unclosed quote can make as long as the file.
 	maxRow = 1 << 20
 	// maxTableProblems bounds how many problems of one table are listed.
@@ -23,7 +25,7 @@ const (
 type tableFile struct {
 	path string
 	// lines holds the line number of each data row.
-	lines []int32
+	lines rowLines
 	// headings holds the place of each declared column that has values.
 	headings map[string]place
 }
@@ -32,6 +34,10 @@ type tableFile struct {
 func (l *loader) bindTable(f *field, path string, n *node, to reflect.Value) {
 	if n.text == "" && f.hasDefault && f.defaultText == "" {
 		return // The empty default means that there is no table.
+	}
+	if f.streamed {
+		l.bindStream(f, path, n, to)
+		return
 	}
 	if !l.openable(path, n, maxTable, tooLargeTable()) {
 		return
@@ -45,6 +51,9 @@ func (l *loader) bindTable(f *field, path string, n *node, to reflect.Value) {
 	name := l.files.shown(n.text)
 	r := newTableReader(f, path, name, file, &l.problemList)
 	r.spellings, r.calendar = l.spellings, &l.calendar
+	if slices.ContainsFunc(l.fields, func(f *field) bool { return f.streamed }) {
+		r.spellings = nil // Its names have to match those of the streamed table.
+	}
 	if l.verbatim() {
 		to.Set(r.readVerbatim())
 	} else {
@@ -75,6 +84,8 @@ type tableReader struct {
 	problems  *problemList
 	spellings spellings
 	calendar  *calendar
+	// stream is the text of a streamed table, which is read in place of input.
+	stream *textStream
 	// problemCount counts the table's problems, listed or not.
 	problemCount int
 	// last is the place of the last problem listed.
@@ -95,7 +106,7 @@ type tableReader struct {
 	count int
 	// nextLine is the line after the previous row.
 	nextLine int
-	lines    []int32
+	lines    rowLines
 	// proven holds the decimal marks that the table's numbers prove. It is valid once surveyed is
 	// set.
 	proven   marks
@@ -110,8 +121,10 @@ func newTableReader(f *field, path, file string, r io.Reader, to *problemList) *
 	return &tableReader{field: f, path: path, file: file, input: r, problems: to, spellings: spellings{}, calendar: &calendar{}}
 }
 
-func tooLargeTable() *fault {
-	return faultf("remove unused columns and rows", "the table is larger than %s", bytesize.MiB(maxTable))
+func tooLargeTable() *fault { return tableBeyond(maxTable) }
+
+func tableBeyond(limit int64) *fault {
+	return faultf("remove unused columns and rows", "the table is larger than %s", bytesize.MiB(limit))
 }
 
 // readText reads, unpacks and decodes the whole table.
@@ -127,8 +140,9 @@ func (t *tableReader) readText() (string, *fault) {
 	if err != nil {
 		return "", faultf("", "%v", err)
 	}
-	if t.scanner.byRow = isParquet(data); t.scanner.byRow {
-		text, columns, f := parquetText(data)
+	file := inMemory(data)
+	if t.scanner.byRow = isParquet(file); t.scanner.byRow {
+		text, columns, f := parquetText(file)
 		t.parquet = columns
 		return text, f
 	}
@@ -146,18 +160,23 @@ func (t *tableReader) read() reflect.Value {
 		return rows
 	}
 	t.findDates()
-	value := reflect.New(t.field.typ.Elem()).Elem()
+	t.readRows(t.field.typ.Elem(), func(row reflect.Value) { rows = reflect.Append(rows, row) })
+	return rows
+}
+
+// readRows passes each row that has no problem to take, in a value that the next row replaces.
+func (t *tableReader) readRows(typ reflect.Type, take func(reflect.Value)) {
+	value := reflect.New(typ).Elem()
 	t.eachRow(func(row []cell) bool {
 		ok := !t.isSummary(row) && t.readRow(row, value)
 		if ok {
-			rows = reflect.Append(rows, value)
+			take(value)
 		}
 		return ok
 	})
 	if t.problemCount == 0 {
 		t.warnOfTable()
 	}
-	return rows
 }
 
 // begin reads the file and its header, and reports whether the rows can be read.
@@ -167,7 +186,7 @@ func (t *tableReader) begin() bool {
 		t.problem(t.scanner.firstLine(), 1, "", fault)
 		return false
 	}
-	return t.readHeader(text)
+	return t.readHeader(scanner{text: text})
 }
 
 // eachRow consumes the rows below the header. read reports whether it has taken a row as data.
@@ -187,7 +206,7 @@ func (t *tableReader) eachRow(read func([]cell) bool) {
 			t.gaps.note(cell{line: t.nextLine})
 		}
 		if !t.isDecoration(row) && read(row) {
-			t.lines = append(t.lines, int32(row[0].line))
+			t.lines.add(row[0].line)
 		}
 	}
 	if more := t.problemCount - maxTableProblems; more > 0 {
@@ -198,7 +217,11 @@ func (t *tableReader) eachRow(read func([]cell) bool) {
 // rows iterates over the well-formed rows below the header without consuming them.
 func (t *tableReader) rows(yield func([]cell) bool) {
 	buffer := make([]cell, 0, len(t.header)+1)
-	for s := t.body; s.at < len(s.text); {
+	s := t.body
+	if t.stream != nil {
+		s.more = t.stream.from(s.passed + int64(len(s.text)))
+	}
+	for s.fill() {
 		if row, _ := s.next(buffer); row != nil && !t.isDecoration(row) && !yield(row) {
 			return
 		}

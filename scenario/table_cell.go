@@ -34,6 +34,9 @@ type column struct {
 	dated bool
 	// seen holds the line of each value of a key column.
 	seen map[any]int
+	// suspects, unless nil, holds the hashes of the only values that may occur twice; see
+	// findSuspects.
+	suspects map[uint64]bool
 	// proven are the decimal marks that its cells prove; see surveyMarks.
 	proven marks
 	// total is the sum of the column so far.
@@ -117,7 +120,8 @@ func (f *field) cellHelp() string {
 }
 
 // spellings maps Unicode-normalized text to the first spelling seen of it. Accents may be combining
-// characters in one cell and precomposed in another.
+// characters in one cell and precomposed in another. A nil map remembers nothing, and takes the
+// normalized spelling for the first.
 type spellings map[string]string
 
 // first returns the first spelling seen of text. The result is a copy, so that a row does not keep
@@ -128,6 +132,9 @@ func (s spellings) first(text string) string {
 		return text
 	}
 	key := norm.NFC.String(text)
+	if s == nil {
+		return key
+	}
 	if s[key] == "" {
 		s[key] = text
 	}
@@ -135,6 +142,11 @@ func (s spellings) first(text string) string {
 }
 
 func (t *tableReader) number(c *column, text string) (reflect.Value, *fault) {
+	// Fast path for the typical cell of a large table, which the rest would leave as it is.
+	decimals, ok := plainDecimals(strings.TrimPrefix(text, "-"))
+	if ok && !c.converts() && (decimals != 3 || t.isTyped(c) || t.surveyed && c.proven == decimalPoint) {
+		return c.parse(text, true)
+	}
 	n := cellNumeral(text)
 	var mark marks
 	if n.validMarks() == eitherMark {
@@ -220,7 +232,7 @@ func (t *tableReader) surveyMarks() marks {
 
 // unique returns a fault if an earlier row has the same value in a key column.
 func (c *column) unique(v reflect.Value, at cell, line int, lineWord string) *fault {
-	if !c.key || !v.IsValid() {
+	if !c.key || !v.IsValid() || c.suspects != nil && !c.suspects[keyHash(v)] {
 		return nil
 	}
 	key := v.Interface()

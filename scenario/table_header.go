@@ -24,19 +24,21 @@ func separators(text string) string {
 
 // findHeader chooses the separator and the first row that name the most columns, and leaves the
 // scanner after that row. It returns the rows above it.
-func (t *tableReader) findHeader(text string) (above [][]cell, _ *scanError) {
+func (t *tableReader) findHeader(start scanner) (above [][]cell, _ *scanError) {
 	if t.parquet != nil {
-		t.scanner = scanner{text: text, separator: ',', byRow: true}
+		t.scanner = start
+		t.scanner.separator, t.scanner.byRow = ',', true
 		header, err := t.scanner.row(nil)
 		t.header = header
 		return nil, err
 	}
 	best := -1
 	var broken *scanError
-	for i, separator := range []byte(separators(text)) {
-		s := scanner{text: text, separator: separator, line: 1}
+	for i, separator := range []byte(separators(start.text)) {
+		s := start
+		s.separator, s.line = separator, 1
 		var rows [][]cell
-		for len(rows) <= maxTitleRows && s.at < min(len(text), maxTitleBytes) {
+		for len(rows) <= maxTitleRows && s.offset() < maxTitleBytes && s.fill() {
 			row, err := s.next(nil)
 			if i == 0 && len(rows) == 0 {
 				broken = err
@@ -110,9 +112,10 @@ func (t *tableReader) headingsOf(f *field, row []cell) (found []int, best likene
 	return found, best
 }
 
-// readHeader finds the columns by name, and their units.
-func (t *tableReader) readHeader(text string) bool {
-	above, err := t.findHeader(text)
+// readHeader finds the columns by name, and their units. start is at the start of the text.
+func (t *tableReader) readHeader(start scanner) bool {
+	start.fill()
+	above, err := t.findHeader(start)
 	if err != nil {
 		t.problem(err.line, err.column, "", err.fault)
 		return false
@@ -127,7 +130,8 @@ func (t *tableReader) readHeader(text string) bool {
 	}
 	t.readUnitRow()
 	t.body = t.scanner
-	if len(separators(text)) > 1 && t.isColumnWithCommas() {
+	t.body.more = nil // Otherwise all text that is read from here on would stay in memory.
+	if len(separators(start.text)) > 1 && t.isColumnWithCommas() {
 		t.scanner.separator, t.body.separator = '\t', '\t'
 	}
 	for _, c := range t.columns {

@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"io"
 	"strings"
 
 	"github.com/parquet-go/parquet-go/encoding/thrift"
@@ -27,6 +28,7 @@ const (
 
 var (
 	errParquetTooLarge = errors.New("too large")
+	errParquetPages    = errors.New("pages too large")
 	errParquetMetadata = errors.New("its metadata cannot be read")
 )
 
@@ -66,63 +68,85 @@ type parquetColumn struct {
 	unreadable string
 }
 
-// isParquet reports whether data is a Parquet file, whole or not. A table of text may start with
+// isParquet reports whether a file is a Parquet file, whole or not. A table of text may start with
 // the magic letters too, but has no control characters beside them.
-func isParquet(data []byte) bool {
-	if len(data) <= len(parquetMagic) {
+func isParquet(file *io.SectionReader) bool {
+	var head, tail [len(parquetMagic) + 1]byte
+	if _, err := file.ReadAt(head[:], 0); err != nil {
 		return false
 	}
-	magic := string(data[:len(parquetMagic)])
-	return magic == parquetMagic && data[len(magic)] == 0x15 ||
-		(magic == parquetMagic || magic == "PARE") && bytes.HasSuffix(data, []byte("\x00"+magic))
+	_, _ = file.ReadAt(tail[:], file.Size()-int64(len(tail))) // An error recurs when it is read.
+	magic := string(head[:len(parquetMagic)])
+	return magic == parquetMagic && head[len(magic)] == 0x15 ||
+		(magic == parquetMagic || magic == "PARE") && string(tail[:]) == "\x00"+magic
 }
 
-// parquetText returns a Parquet file as CSV text, and its columns.
-func parquetText(data []byte) (string, []parquetColumn, *fault) {
-	footer, fault := readParquetFooter(data)
+// parquetTable is a Parquet file whose metadata has been checked.
+type parquetTable struct {
+	file    *io.SectionReader
+	groups  []parquetGroup
+	columns []parquetColumn
+	// limit is the number of bytes that the table may have as text.
+	limit int64
+}
+
+func openParquet(file *io.SectionReader, limit int64) (*parquetTable, *fault) {
+	footer, fault := readParquetFooter(file)
 	if fault != nil {
-		return "", nil, fault
+		return nil, fault
 	}
 	columns, err := footer.columns()
 	if err != nil {
-		return "", nil, damagedParquet(err)
+		return nil, damagedParquet(err)
 	}
-	if footer.Rows > int64(maxTable/len(columns)) { // A cell takes a byte or more.
-		return "", nil, tooLargeTable()
+	if footer.Rows > limit/int64(len(columns)) { // A cell takes a byte or more.
+		return nil, tableBeyond(limit)
 	}
-	f := &parquetFile{data: data, columns: columns, room: maxTable}
-	defer f.close()
-	var header []byte
-	for _, c := range columns {
-		header = append(appendQuoted(header, []byte(c.Name)), ',')
+	return &parquetTable{file, footer.Groups, columns, limit}, nil
+}
+
+// parquetText returns a Parquet file as CSV text, and its columns.
+func parquetText(file *io.SectionReader) (string, []parquetColumn, *fault) {
+	table, fault := openParquet(file, maxTable)
+	if fault != nil {
+		return "", nil, fault
 	}
-	header[len(header)-1] = '\n'
-	fault = f.addRow(header)
-	for i := 0; i < len(footer.Groups) && fault == nil; i++ {
-		fault = f.addGroup(footer.Groups[i])
+	var text strings.Builder
+	for next, more := table.pieces(), true; more; {
+		var piece []byte
+		piece, more, fault = next()
+		text.Grow(len(piece)) // Grow doubles the capacity, which copies less than Write alone.
+		text.Write(piece)
 	}
-	return f.text.String(), columns, fault
+	return text.String(), table.columns, fault
 }
 
 func damagedParquet(err error) *fault {
 	return faultf("copy or export it again", "the Parquet file is damaged: %v", err)
 }
 
-func readParquetFooter(data []byte) (*parquetFooter, *fault) {
-	end := len(data) - 4 - len(parquetMagic)
+func readParquetFooter(file *io.SectionReader) (*parquetFooter, *fault) {
+	var head [len(parquetMagic)]byte
+	var tail [4 + len(parquetMagic)]byte
+	end := file.Size() - int64(len(tail))
+	_, _ = file.ReadAt(head[:], 0)
+	_, _ = file.ReadAt(tail[:], end)
 	switch {
-	case !bytes.HasPrefix(data, []byte(parquetMagic)):
+	case string(head[:]) != parquetMagic:
 		return nil, faultf("export it without encryption", "the Parquet file is encrypted")
-	case end < len(parquetMagic) || !bytes.HasSuffix(data, []byte(parquetMagic)):
+	case end < int64(len(head)) || !bytes.HasSuffix(tail[:], head[:]):
 		return nil, faultf("copy or export it again, or wait until it is written", "the Parquet file is cut short")
 	}
-	size := int64(binary.LittleEndian.Uint32(data[end:]))
-	if size > int64(end) {
+	size := int64(binary.LittleEndian.Uint32(tail[:]))
+	if size > end {
 		return nil, damagedParquet(errParquetMetadata)
 	}
 	footer, err := new(parquetFooter), errParquetTooLarge
 	if size <= maxParquetFooter {
-		_, err = decodeThrift(data[end-int(size):end], footer)
+		data := make([]byte, size)
+		if _, err = file.ReadAt(data, end-size); err == nil {
+			_, err = decodeThrift(data, footer)
+		}
 	}
 	if errors.Is(err, errParquetTooLarge) {
 		return nil, faultf("export it again, with fewer columns or larger row groups",
@@ -183,62 +207,98 @@ func (c *parquetChunk) unreadable() string {
 	return "is compressed with something other than Snappy, gzip, Brotli, Zstandard or LZ4_RAW"
 }
 
-// parquetFile collects the text of a file's row groups.
-type parquetFile struct {
-	data    []byte
-	columns []parquetColumn
-	text    strings.Builder
-	// rows counts the rows in text, with the header.
+// parquetPass is one reading of a table. It holds one page of each column at a time.
+type parquetPass struct {
+	parquetTable
+	// readers read the current row group, of which left rows remain. An unreadable column has none.
+	readers []*chunkReader
+	left    int64
+	// rows counts the rows so far, with the header, and size their bytes.
 	rows int
+	size int64
 	// room is the number of bytes that the pages to come may unpack to.
-	room int
+	room int64
+	// held is the number of bytes in the pages that readers hold.
+	held int
 	unpacker
 }
 
-// addGroup adds the rows of a row group. It holds one page of each column at a time.
-func (f *parquetFile) addGroup(g parquetGroup) *fault {
-	readers := make([]*chunkReader, len(f.columns))
-	for i := range f.columns {
-		if c := &f.columns[i]; c.unreadable == "" {
-			readers[i] = newChunkReader(f, c, &g.Chunks[c.chunk])
-		}
-	}
-	var row []byte
-	for range g.Rows {
-		row = row[:0]
-		for _, r := range readers {
-			if r != nil && len(row) <= maxRow {
-				value, given, err := r.next()
-				if errors.Is(err, errParquetTooLarge) {
-					return tooLargeTable()
-				} else if err != nil {
-					return damagedParquet(fmt.Errorf("column %s cannot be read from row %d on: %w", quote(r.column.Name), f.rows, err))
-				}
-				if given {
-					row = r.column.write(row, value)
-				}
+// pieces begins a reading of the table as CSV text.
+func (t *parquetTable) pieces() nextPiece {
+	const pieceSize = 1 << 20
+	p := &parquetPass{parquetTable: *t, room: t.limit}
+	var text []byte
+	return func() (_ []byte, more bool, f *fault) {
+		for text = text[:0]; f == nil && len(text) < pieceSize; {
+			if p.rows > 0 && p.left == 0 && !p.nextGroup() {
+				return text, false, nil
 			}
-			row = append(row, ',')
+			text, f = p.appendRow(text)
 		}
-		row[len(row)-1] = '\n'
-		if fault := f.addRow(row); fault != nil {
-			return fault
-		}
+		return text, f == nil, f
 	}
-	return nil
 }
 
-func (f *parquetFile) addRow(row []byte) *fault {
-	if len(row) > maxRow {
-		return faultf("remove the columns that are not used", "row %d is longer than %s", f.rows, bytesize.MiB(maxRow))
+// nextGroup begins the next row group that has rows, and reports whether there is one.
+func (p *parquetPass) nextGroup() bool {
+	for len(p.groups) > 0 && p.groups[0].Rows == 0 {
+		p.groups = p.groups[1:]
 	}
-	if f.text.Len()+len(row) > maxTable {
-		return tooLargeTable()
+	if len(p.groups) == 0 {
+		return false
 	}
-	f.text.Grow(len(row)) // Grow doubles the capacity, which copies less than Write alone.
-	f.text.Write(row)
-	f.rows++
-	return nil
+	g := p.groups[0]
+	p.groups, p.left, p.held = p.groups[1:], g.Rows, 0
+	p.readers = make([]*chunkReader, len(p.columns))
+	for i := range p.columns {
+		if c := &p.columns[i]; c.unreadable == "" {
+			p.readers[i] = newChunkReader(p, c, &g.Chunks[c.chunk])
+		}
+	}
+	return true
+}
+
+// appendRow appends the header or the next row.
+func (p *parquetPass) appendRow(text []byte) (_ []byte, f *fault) {
+	start := len(text)
+	for i := range p.columns {
+		if p.rows == 0 {
+			text = appendQuoted(text, []byte(p.columns[i].Name))
+		} else if text, f = p.appendCell(text, p.readers[i]); f != nil {
+			return text[:start], f
+		}
+		if text = append(text, ','); len(text)-start > maxRow {
+			return text[:start], faultf("remove the columns that are not used", "row %d is longer than %s", p.rows, bytesize.MiB(maxRow))
+		}
+	}
+	text[len(text)-1] = '\n'
+	if p.size += int64(len(text) - start); p.size > p.limit {
+		return text[:start], tableBeyond(p.limit)
+	}
+	p.rows, p.left = p.rows+1, max(p.left-1, 0)
+	return text, nil
+}
+
+func (p *parquetPass) appendCell(text []byte, r *chunkReader) ([]byte, *fault) {
+	if r == nil {
+		return text, nil
+	}
+	value, given, err := r.next()
+	if err == nil && p.left == 1 && r.left > 0 {
+		err = errors.New("it has more values than its row group has rows")
+	}
+	switch {
+	case err == nil && given:
+		return r.column.write(text, value), nil
+	case err == nil:
+		return text, nil
+	case errors.Is(err, errParquetTooLarge):
+		return text, tableBeyond(p.limit)
+	case errors.Is(err, errParquetPages):
+		return text, faultf("export it with smaller pages or row groups",
+			"the pages that hold row %d are larger than %s together", p.rows, bytesize.MiB(maxTable))
+	}
+	return text, damagedParquet(fmt.Errorf("column %s cannot be read from row %d on: %w", quote(r.column.Name), p.rows, err))
 }
 
 // decodeThrift decodes the struct at the start of data, and returns its length.

@@ -19,11 +19,15 @@ var errParquetPage = errors.New("a page is malformed")
 
 // chunkReader reads the values of one column in one row group.
 type chunkReader struct {
-	file   *parquetFile
+	pass   *parquetPass
 	column *parquetColumn
 	codec  format.CompressionCodec
-	// pages holds the pages that have not been read.
-	pages storedBytes
+	// pages is the part of the chunk that has not been fetched, and ahead what has been fetched but
+	// not read.
+	pages io.LimitedReader
+	ahead []byte
+	// pageSize is the number of bytes held for the current page of values.
+	pageSize int
 	// broken is set by whichever decoder of the chunk meets bytes that make no sense.
 	broken bool
 	// entry returns a value of the dictionary.
@@ -36,16 +40,44 @@ type chunkReader struct {
 	value   func() []byte
 }
 
-func newChunkReader(f *parquetFile, c *parquetColumn, chunk *parquetChunk) *chunkReader {
-	r := &chunkReader{file: f, column: c, codec: chunk.Pages.Codec}
-	start := chunk.Pages.Data
+func newChunkReader(p *parquetPass, c *parquetColumn, chunk *parquetChunk) *chunkReader {
+	r := &chunkReader{pass: p, column: c, codec: chunk.Pages.Codec}
+	start, size := chunk.Pages.Data, chunk.Pages.Size
 	if at := chunk.Pages.Dictionary; at > 0 && (at < start || start == 0) {
 		start = at
 	}
-	file := r.over(f.data)
-	file.take(uint64(start))
-	r.pages = *r.over(file.take(uint64(chunk.Pages.Size)))
+	if r.broken = start < 0 || size < 0 || start > p.file.Size() || size > p.file.Size()-start; !r.broken {
+		r.pages = io.LimitedReader{R: io.NewSectionReader(p.file, start, size), N: size}
+	}
 	return r
+}
+
+// fetch extends ahead to at least n bytes, and reports whether the chunk has that many.
+func (r *chunkReader) fetch(n int) bool {
+	const least = 32 << 10
+	missing := int64(n - len(r.ahead))
+	if missing <= 0 || r.pages.N == 0 {
+		return missing <= 0
+	}
+	// The current page and the dictionary may point into the old bytes.
+	data := make([]byte, int64(len(r.ahead))+min(max(missing, least), r.pages.N))
+	_, err := io.ReadFull(&r.pages, data[copy(data, r.ahead):])
+	r.ahead, r.broken = data, r.broken || err != nil
+	return len(data) >= n
+}
+
+// readHeader consumes a page header, whose length is known only once it has been decoded.
+func (r *chunkReader) readHeader() (h format.PageHeader, n int, err error) {
+	for size := 256; ; size *= 16 {
+		more := r.fetch(size)
+		h = format.PageHeader{}
+		if n, err = decodeThrift(r.ahead, &h); err == nil {
+			r.ahead = r.ahead[n:]
+		}
+		if err == nil || !more || size >= maxParquetFooter {
+			return h, n, err
+		}
+	}
 }
 
 func (r *chunkReader) over(data []byte) *storedBytes { return &storedBytes{data, &r.broken} }
@@ -68,25 +100,32 @@ func (r *chunkReader) next() (value []byte, given bool, _ error) {
 }
 
 func (r *chunkReader) readPage() error {
-	var h format.PageHeader
-	n, err := decodeThrift(r.pages.data, &h)
-	r.pages.take(uint64(n))
-	page := r.pages.take(uint64(h.CompressedPageSize))
-	size := int(h.UncompressedPageSize)
-	switch {
-	case err != nil || r.broken || size < 0:
+	h, n, err := r.readHeader()
+	packed, size := int(h.CompressedPageSize), int(h.UncompressedPageSize)
+	if err != nil || size < 0 || packed < 0 || int64(packed) > int64(len(r.ahead))+r.pages.N {
 		return errParquetPage
-	case h.CRC != 0 && uint32(h.CRC) != crc32.ChecksumIEEE(page):
-		return errors.New("a page does not match its checksum")
 	}
 	// The header counts too, so that chunks that share their pages cannot take without end.
-	if r.file.room -= n + max(size, len(page)); r.file.room < 0 {
+	if r.pass.room -= int64(n) + int64(max(size, packed)); r.pass.room < 0 {
 		return errParquetTooLarge
+	}
+	if r.pass.held += max(size, packed) - r.pageSize; r.pass.held > maxTable {
+		return errParquetPages
+	}
+	if r.pageSize = max(size, packed); h.Type == format.DictionaryPage {
+		r.pageSize = 0 // It is held to the end of the chunk.
+	}
+	if !r.fetch(packed) || r.broken {
+		return errParquetPage
+	}
+	page := r.ahead[:packed:packed]
+	if r.ahead = r.ahead[packed:]; h.CRC != 0 && uint32(h.CRC) != crc32.ChecksumIEEE(page) {
+		return errors.New("a page does not match its checksum")
 	}
 	if h.Type == format.DataPageV2 {
 		return r.beginPageV2(&h.DataPageHeaderV2.V, r.over(page), size)
 	}
-	if page, err = r.file.unpack(r.codec, page, size); err != nil {
+	if page, err = r.pass.unpack(r.codec, page, size); err != nil {
 		return err
 	}
 	switch h.Type {
@@ -119,7 +158,7 @@ func (r *chunkReader) beginPageV2(h *format.DataPageHeaderV2, page *storedBytes,
 		r.defined = r.over(levels).runs(1)
 	}
 	if !h.IsCompressed.Valid || h.IsCompressed.V {
-		if page.data, err = r.file.unpack(r.codec, page.data, size-len(levels)); err != nil {
+		if page.data, err = r.pass.unpack(r.codec, page.data, size-len(levels)); err != nil {
 			return err
 		}
 	}
@@ -171,13 +210,8 @@ func (r *chunkReader) decoder(encoding format.Encoding, page *storedBytes) func(
 }
 
 // unpacker decompresses pages into no more memory than their headers declare.
+// Its decoder starts no goroutine, so it need not be closed.
 type unpacker struct{ zstd *zstd.Decoder }
-
-func (u *unpacker) close() {
-	if u.zstd != nil {
-		u.zstd.Close()
-	}
-}
 
 func (u *unpacker) unpack(codec format.CompressionCodec, packed []byte, size int) ([]byte, error) {
 	if codec == format.Uncompressed {

@@ -112,6 +112,9 @@ func (c *parquetColumn) chooseWriter() {
 	case *format.TimeType:
 		if unix := unixIn(t.Unit); whole && unix != nil {
 			c.write = func(text, v []byte) []byte {
+				if storedInt(v) < 0 { // Its clock would read as the end of the hour before.
+					return append(text, "a negative time of day"...)
+				}
 				at := unix(storedInt(v)).UTC()
 				// The hours are counted, so that 24:00:00 does not become the start of the day.
 				return at.AppendFormat(fmt.Appendf(text, "%02d", at.Unix()/3600), ":04:05.999999999")

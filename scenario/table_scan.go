@@ -18,7 +18,12 @@ type cell struct {
 // around quotes and Excel's ="007", and tells quoted cells from bare ones. A copy of a scanner
 // looks ahead.
 type scanner struct {
-	text      string
+	// text is the whole text or, in a streamed table, a window that holds at least the next row.
+	text string
+	// more is the text after the window, or nil.
+	more *textPiece
+	// passed is the number of bytes before the window.
+	passed    int64
 	separator byte
 	// at is the offset of the next byte.
 	at int
@@ -59,7 +64,11 @@ func misplacedQuote() *fault {
 
 // next returns the next row that is not empty, reusing buffer. It returns nil, nil at the end.
 func (s *scanner) next(buffer []cell) ([]cell, *scanError) {
-	for s.at < len(s.text) {
+	for line, from := s.line, s.offset(); s.fill(); {
+		if s.offset()-from > maxTable { // The copies that look ahead hold all that they skip.
+			s.stop()
+			return nil, &scanError{line, 1, faultf("remove them", "more than %s of empty rows follow", bytesize.MiB(maxTable))}
+		}
 		row, err := s.row(buffer[:0])
 		if err != nil || filled(row) > 0 || len(row) == 1 && row[0].quoted {
 			return row, err
@@ -68,6 +77,22 @@ func (s *scanner) next(buffer []cell) ([]cell, *scanError) {
 	}
 	return nil, nil
 }
+
+// offset returns the position of the next byte in the whole text.
+func (s *scanner) offset() int64 { return s.passed + int64(s.at) }
+
+// fill moves the window until it holds the longest row possible, and reports whether text is left.
+func (s *scanner) fill() bool {
+	for s.more != nil && len(s.text)-s.at <= maxRow+1 {
+		text, more := s.more.read()
+		s.text, s.more = s.text[s.at:]+text, more
+		s.passed, s.start, s.at = s.offset(), s.start-s.at, 0
+	}
+	return s.at < len(s.text)
+}
+
+// stop skips the rest of the text.
+func (s *scanner) stop() { s.at, s.more = len(s.text), nil }
 
 // atEnd reports whether only empty rows are left.
 func (s *scanner) atEnd() bool {
@@ -102,7 +127,7 @@ func (s *scanner) row(row []cell) ([]cell, *scanError) {
 		}
 		n, ok := s.cut(&c, s.text[s.at:min(limit+1, len(s.text))])
 		if s.advance(n); s.at > limit {
-			s.at = len(s.text)
+			s.stop()
 			return nil, &scanError{line, 1, faultf("is a closing quote missing?", "a row is longer than %s", bytesize.MiB(maxRow))}
 		}
 		if !ok {

@@ -198,7 +198,7 @@ func (t *tableReader) checkTimeline(tl timeline) {
 	var offset sim.Duration
 	n := 0
 	for row := range t.rows {
-		if n == len(t.lines) || int32(row[0].line) != t.lines[n] {
+		if !t.lines.is(n, row[0].line) {
 			continue // a totals row
 		}
 		at := tl.in(row)

@@ -52,7 +52,8 @@ func (t *tableReader) verbatimRows() (reflect.Value, error) {
 			return rows, err
 		}
 		line, _ := r.FieldPos(0)
-		rows, t.lines = reflect.Append(rows, t.verbatimRow(record, at, line)), append(t.lines, int32(line))
+		rows = reflect.Append(rows, t.verbatimRow(record, at, line))
+		t.lines.add(line)
 	}
 }
 

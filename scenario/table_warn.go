@@ -45,7 +45,7 @@ func (t *tableReader) warnOf(d warnedCells, name string, f *fault) {
 // warnOfTable warns of what was not used or was assumed in a table that has been read without
 // problems.
 func (t *tableReader) warnOfTable() {
-	if len(t.lines) == 0 {
+	if t.lines.count == 0 {
 		t.warn(t.header[0], "", faultf("add the rows; was it exported with a filter on?",
 			"the table has a header but no rows, so the model may run with its defaults instead"))
 		return

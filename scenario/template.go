@@ -54,6 +54,7 @@ func OpenTemplate(bundle []byte, o Options) (*Template, error) {
 	if err != nil {
 		return nil, bundleProblem(err)
 	}
+	b.store = o.Tables
 	return openTemplate(b, b.path, b.scenario, o)
 }
 

@@ -134,15 +134,21 @@ func (l *loader) latePoints(end sim.Time) (warnings []Problem) {
 			}
 		}
 		for _, c := range f.columns {
+			if s := streamOf(v); c.time != pointInTime || s != nil && sim.Time(s.latest) < end {
+				continue
+			}
 			var first, count int
-			for i := v.Len() - 1; i >= 0 && c.time == pointInTime; i-- {
-				if late(c, v.Index(i).FieldByIndex(c.path)) {
-					first, count = i, count+1
+			var value sim.Duration
+			for i, row := range rowsIn(v) {
+				if cell := row.FieldByIndex(c.path); late(c, cell) {
+					if count++; count == 1 {
+						first, value = i, sim.Duration(cell.Int())
+					}
 				}
 			}
 			if count > 0 {
 				at := l.rowPlace(&sim.ParamError{Path: path, Row: first + 1}, l.place(path))
-				warn(at, join(path, c.name), v.Index(first).FieldByIndex(c.path), count)
+				warn(at, join(path, c.name), reflect.ValueOf(value), count)
 			}
 		}
 	}

@@ -2,7 +2,9 @@
 package inputs
 
 import (
-	"bytes"
+	"crypto/sha256"
+	"encoding/hex"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -17,7 +19,13 @@ type Set struct {
 	Paths []string
 	// Contents identifies the files of a stored scenario, whose paths may be relative to another
 	// working directory.
-	Contents [][]byte
+	Contents []Content
+}
+
+// Content identifies what a file holds. The hash is in hexadecimal.
+type Content struct {
+	Bytes  int64
+	SHA256 string
 }
 
 // Check returns a usage error if one of the named files in the output directory dir is in the set.
@@ -51,11 +59,15 @@ func (s Set) hasPath(path string) bool {
 
 func (s Set) hasContent(path string) bool {
 	file, err := os.Stat(path)
-	return err == nil && slices.ContainsFunc(s.Contents, func(input []byte) bool {
-		if len(input) == 0 || int64(len(input)) != file.Size() {
-			return false
-		}
-		data, err := os.ReadFile(path)
-		return err == nil && bytes.Equal(data, input)
-	})
+	if err != nil || file.Size() == 0 || !slices.ContainsFunc(s.Contents, func(c Content) bool { return c.Bytes == file.Size() }) {
+		return false
+	}
+	r, err := os.Open(path)
+	if err != nil {
+		return false
+	}
+	defer r.Close()
+	sum := sha256.New()
+	n, err := io.Copy(sum, r)
+	return err == nil && slices.Contains(s.Contents, Content{n, hex.EncodeToString(sum.Sum(nil))})
 }

@@ -1,0 +1,212 @@
+package scenario
+
+import (
+	"hash/fnv"
+	"io"
+	"iter"
+	"math"
+	"math/bits"
+	"reflect"
+	"slices"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// streamedParam is a pointer to a sim.Rows.
+type streamedParam interface {
+	RowType() reflect.Type
+	SetSource(sim.RowSource)
+}
+
+// streamedTable is the sim.RowSource of a file. Loading reads the file as it reads any table, but
+// keeps only what the reader has found out about it. Each parses the rows again with that.
+type streamedTable struct {
+	// reader has read the whole table without problems. It is never changed.
+	reader *tableReader
+	// calendar is the one with which it has read the rows.
+	calendar calendar
+	row      reflect.Type
+	// sum is the hash of the values.
+	sum [32]byte
+	// latest is the latest point in time in any column, which saves a pass to look for late ones.
+	latest sim.Duration
+}
+
+// streamOf returns the table of a parameter, or nil if it is no sim.Rows that was read from a file.
+func streamOf(v reflect.Value) (s *streamedTable) {
+	if rows, ok := v.Interface().(interface{ Source() sim.RowSource }); ok {
+		s, _ = rows.Source().(*streamedTable)
+	}
+	return s
+}
+
+// rowsIn iterates over the rows of a table parameter, streamed or not. A row is valid until the
+// next one. A file that has changed ends early here, and is reported by setup.
+func rowsIn(v reflect.Value) iter.Seq2[int, reflect.Value] {
+	return func(yield func(int, reflect.Value) bool) {
+		if s := streamOf(v); s != nil {
+			row, i := reflect.New(s.row), -1
+			_ = s.Each(row.Interface(), func() bool { i++; return yield(i, row.Elem()) })
+		}
+		for i := 0; v.Kind() == reflect.Slice && i < v.Len() && yield(i, v.Index(i)); i++ {
+		}
+	}
+}
+
+// bindStream is bindTable for a sim.Rows.
+func (l *loader) bindStream(f *field, path string, n *node, to reflect.Value) {
+	file := l.openStreamed(path, n)
+	if file == nil {
+		return
+	}
+	rows := to.Addr().Interface().(streamedParam)
+	var found problemList
+	r := newTableReader(f, path, l.files.shown(n.text), nil, &found)
+	r.spellings, r.calendar = nil, &l.calendar
+	table, failure := r.check(file, rows.RowType())
+	if failure != nil { // Whatever else was found may come from text that is cut short.
+		l.add(r.place(r.scanner.firstLine(), 1), path, failure)
+		return
+	}
+	for _, p := range found.list {
+		l.add(place{p.File, p.Line, p.Column}, p.Field, &fault{p.Text, p.Help})
+	}
+	l.warnings = append(l.warnings, found.warnings...)
+	l.tables[f.name] = r.tableFile()
+	if found.count == 0 {
+		rows.SetSource(table)
+	}
+}
+
+// openStreamed returns the file that n names, or nil if it has reported why not.
+func (l *loader) openStreamed(path string, n *node) *io.SectionReader {
+	file, f := l.files.openLarge(n.text)
+	if file != nil {
+		return io.NewSectionReader(file, 0, file.size)
+	}
+	var data []byte
+	if f == nil {
+		if !l.openable(path, n, maxTable, tooLargeTable()) {
+			return nil
+		}
+		data, f = readFile(l.files, n.text, maxTable)
+	}
+	if f != nil {
+		l.add(n.at, path, f)
+		return nil
+	}
+	return inMemory(data)
+}
+
+// check is read for a streamed table. The fault is one that keeps the text from being read.
+func (t *tableReader) check(file *io.SectionReader, row reflect.Type) (_ *streamedTable, f *fault) {
+	t.stream, t.parquet, f = openText(file)
+	if t.scanner.byRow = t.parquet != nil; f != nil {
+		return nil, f
+	}
+	if !t.readHeader(scanner{more: t.stream.from(0)}) {
+		return nil, t.stream.failure
+	}
+	t.findDates()
+	t.findSuspects()
+	s, h := &streamedTable{reader: t, calendar: *t.calendar, row: row}, newHasher()
+	for _, c := range t.columns {
+		h.text(c.name)
+	}
+	t.readRows(row, func(v reflect.Value) {
+		for _, c := range t.columns {
+			cell := v.FieldByIndex(c.path)
+			if h.value(cell); c.time == pointInTime {
+				s.latest = max(s.latest, sim.Duration(cell.Int()))
+			}
+		}
+	})
+	s.sum, t.scanner.text = h.sum(), ""
+	return s, t.stream.failure
+}
+
+// findSuspects finds the values of key columns that may occur twice, so that unique has to remember
+// only those. It takes 8 bytes for each row and key column while it runs.
+func (t *tableReader) findSuspects() {
+	// So many are not all collisions of hashes: the table is refused anyway.
+	const enough = 1 << 16
+	for _, c := range t.columns {
+		if !c.key {
+			continue
+		}
+		var blocks [256][]uint64 // One list would need several times its size to grow.
+		for row := range t.rows {
+			if v, f := t.value(c, c.in(row).text); f == nil && v.IsValid() {
+				x := keyHash(v)
+				blocks[byte(x>>32)] = append(blocks[byte(x>>32)], x)
+			}
+		}
+		c.suspects = map[uint64]bool{}
+		for _, hashes := range blocks {
+			slices.Sort(hashes)
+			for i := 1; i < len(hashes) && len(c.suspects) < enough; i++ {
+				if hashes[i] == hashes[i-1] {
+					c.suspects[hashes[i]] = true
+				}
+			}
+		}
+	}
+}
+
+// keyHash returns a hash that is the same for equal values of a column.
+func keyHash(v reflect.Value) uint64 {
+	const odd = 0x9e3779b97f4a7c15
+	switch {
+	case v.CanInt():
+		return uint64(v.Int()) * odd
+	case v.CanUint():
+		return v.Uint() * odd
+	case v.CanFloat():
+		return bits.ReverseBytes64(math.Float64bits(v.Float()+0)) * odd // -0 + 0 is 0.
+	}
+	h := fnv.New64a()
+	_, _ = h.Write([]byte(v.String())) // All booleans share one hash.
+	return h.Sum64()
+}
+
+// Len implements sim.RowSource.
+func (s *streamedTable) Len() int { return s.reader.lines.count }
+
+// Each implements sim.RowSource.
+func (s *streamedTable) Each(to any, yield func() bool) error {
+	t, calendar, value := *s.reader, s.calendar, reflect.ValueOf(to).Elem()
+	t.stream, t.calendar = &textStream{begin: t.stream.begin}, &calendar
+	n := 0
+	for row := range t.rows {
+		if t.stream.failure != nil {
+			break
+		}
+		if !t.lines.is(n, row[0].line) {
+			continue // a totals row
+		}
+		value.SetZero()
+		for _, c := range t.columns {
+			// These very bytes have been read without a fault.
+			if v, _ := t.value(c, c.in(row).text); v.IsValid() {
+				value.FieldByIndex(c.path).Set(v)
+			}
+		}
+		if n++; !yield() {
+			return nil
+		}
+	}
+	if t.stream.failure != nil {
+		return &streamError{t.file, t.path, t.stream.failure}
+	}
+	return nil
+}
+
+// streamError says that a table that has been checked cannot be read again.
+type streamError struct {
+	file, path string
+	fault      *fault
+}
+
+func (e *streamError) Error() string {
+	return newProblem(place{file: e.file}, e.path, e.fault).String()
+}

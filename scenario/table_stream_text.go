@@ -1,0 +1,120 @@
+package scenario
+
+import (
+	"compress/gzip"
+	"errors"
+	"io"
+
+	"github.com/simnode/simnode/textfile"
+)
+
+// nextPiece returns the next piece of a table's text, which is valid until the next call. more is
+// false after a fault.
+type nextPiece func() (piece []byte, more bool, _ *fault)
+
+// textStream is the text of a streamed table, for one goroutine. Text that cannot be read ends
+// early, so its reader has to look at failure before it believes a row.
+type textStream struct {
+	// begin starts to read the text from its start.
+	begin   func() nextPiece
+	failure *fault
+}
+
+// openText returns the text of a CSV or Parquet file and, for the latter, its columns.
+func openText(file *io.SectionReader) (*textStream, []parquetColumn, *fault) {
+	if isParquet(file) {
+		table, f := openParquet(file, maxStreamed)
+		if f != nil {
+			return nil, []parquetColumn{}, orFileFault(file, f)
+		}
+		return &textStream{begin: func() nextPiece {
+			next := table.pieces()
+			return func() ([]byte, bool, *fault) {
+				piece, more, f := next()
+				return piece, more, orFileFault(file, f)
+			}
+		}}, table.columns, nil
+	}
+	if isGzippedParquet(file) {
+		return nil, nil, faultf("unpack it: Parquet compresses its own pages", "a gzipped Parquet file cannot be streamed")
+	}
+	text, err := textfile.NewStream(file, maxStreamed)
+	if err != nil {
+		return nil, nil, orFileFault(file, textFault(err))
+	}
+	return &textStream{begin: func() nextPiece {
+		next := text.Pieces()
+		return func() ([]byte, bool, *fault) {
+			piece, err := next()
+			return piece, err == nil, orFileFault(file, textFault(err))
+		}
+	}}, nil, nil
+}
+
+func isGzippedParquet(file *io.SectionReader) bool {
+	z, err := gzip.NewReader(io.NewSectionReader(file, 0, file.Size()))
+	if err != nil {
+		return false
+	}
+	head, _ := io.ReadAll(io.LimitReader(z, 16)) // Reading it as text reports an error.
+	return isParquet(inMemory(head))
+}
+
+func textFault(err error) *fault {
+	switch {
+	case err == nil, err == io.EOF:
+		return nil
+	case errors.Is(err, textfile.ErrTooLarge):
+		return tableBeyond(maxStreamed)
+	}
+	return faultf("", "%v", err)
+}
+
+// orFileFault returns f, unless f comes from a file that has changed or cannot be read, which
+// decoders take for damage.
+func orFileFault(file *io.SectionReader, f *fault) *fault {
+	if f == nil {
+		return nil
+	}
+	if _, err := io.Copy(io.Discard, io.NewSectionReader(file, 0, file.Size())); err != nil {
+		return fileFault(err)
+	}
+	return f
+}
+
+// from reads the text again, and returns what follows its first skip bytes.
+func (s *textStream) from(skip int64) *textPiece {
+	var next nextPiece
+	return &textPiece{fetch: func() (string, bool) {
+		if next == nil {
+			next = s.begin()
+		}
+		piece, more, f := next()
+		if f != nil {
+			s.failure = f
+		}
+		n := min(skip, int64(len(piece)))
+		skip -= n
+		return string(piece[n:]), more
+	}}
+}
+
+// textPiece is a link in the chain of a text's pieces. It is fetched once, for whichever copy of a
+// scanner gets there first, and is freed when all copies have passed it.
+type textPiece struct {
+	// fetch is nil once text and next are valid.
+	fetch func() (text string, more bool)
+	text  string
+	next  *textPiece
+}
+
+func (p *textPiece) read() (text string, next *textPiece) {
+	if p.fetch != nil {
+		var more bool
+		if p.text, more = p.fetch(); more {
+			p.next = &textPiece{fetch: p.fetch}
+		}
+		p.fetch = nil
+	}
+	return p.text, p.next
+}
