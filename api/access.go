@@ -34,8 +34,8 @@ const (
 )
 
 // rules returns the role that each path requires. The entries for pathJobs and pathAssets cover the
-// paths below them, except that requiredRole demands Operate for the view's control call and for
-// the calls of participants.
+// paths below them, except that requiredRole demands Operate for the view's control call, the
+// calls of participants and tables.
 func rules() map[string]Role {
 	return map[string]Role{
 		simnodev1connect.ClusterStatusProcedure:  Read,
@@ -68,7 +68,7 @@ func rules() map[string]Role {
 // which is treated as not found.
 func requiredRole(rules map[string]Role, path string) (Role, bool) {
 	switch {
-	case isViewControl(path), isJobCall(path, exchangeCall), isJobCall(path, relayCall):
+	case isViewControl(path), isJobCall(path, exchangeCall), isJobCall(path, relayCall), isTable(path):
 		return Operate, true
 	case strings.HasPrefix(path, pathJobs):
 		path = pathJobs

@@ -85,7 +85,11 @@ func (s *Server) refuse(w http.ResponseWriter, r *http.Request, e *Error) {
 // submission waits up to Limits.Wait for a slot, and a stream not at all. Other requests need no
 // slot.
 func (s *Server) acquire(r *http.Request) (release func(), _ *Error) {
-	switch r.URL.Path {
+	path := r.URL.Path
+	if isTable(path) {
+		path = pathTables
+	}
+	switch path {
 	case simnodev1connect.ClusterSubmitProcedure:
 		wait := time.NewTimer(s.limits.Wait)
 		defer wait.Stop()
@@ -97,7 +101,7 @@ func (s *Server) acquire(r *http.Request) (release func(), _ *Error) {
 		case <-r.Context().Done():
 		}
 		return nil, Errorf(Exhausted, "%d other submissions are in progress on this node; try again soon", s.limits.Submits)
-	case simnodev1connect.ClusterWatchProcedure, simnodev1connect.ClusterLogsProcedure, simnodev1connect.ClusterFileProcedure:
+	case simnodev1connect.ClusterWatchProcedure, simnodev1connect.ClusterLogsProcedure, simnodev1connect.ClusterFileProcedure, pathTables:
 		select {
 		case s.streams <- struct{}{}:
 			return func() { <-s.streams }, nil

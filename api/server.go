@@ -13,6 +13,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/simnode/simnode/api/simnodev1/simnodev1connect"
+	"github.com/simnode/simnode/scenario"
 )
 
 // DefaultPort is the default port of the API.
@@ -41,7 +42,8 @@ type Limits struct {
 	// Submits is the maximum number of concurrent submissions, each of which may need several times
 	// MaxBundle of memory. The default is 2.
 	Submits int
-	// Streams is the maximum number of concurrent Watch, Logs and File calls. The default is 256.
+	// Streams is the maximum number of concurrent Watch, Logs and File calls and of tables being
+	// received. The default is 256.
 	Streams int
 	// Header is the timeout for the TLS handshake and a request's headers. The default is 5 s.
 	Header time.Duration
@@ -164,6 +166,8 @@ func (s *Server) routes() *http.ServeMux {
 	mux.HandleFunc("GET "+pathJobs+"{job}/files/{name}", s.download)
 	mux.HandleFunc("POST "+pathJobs+"{job}"+exchangeCall, s.exchange)
 	mux.HandleFunc("POST "+pathJobs+"{job}"+relayCall, s.relay)
+	mux.HandleFunc("GET "+pathTables+"{hash}", s.table)
+	mux.HandleFunc("PUT "+pathTables+"{hash}", s.table)
 	s.viewRoutes(mux)
 	return mux
 }
@@ -175,6 +179,8 @@ func bodyLimit(path string) int64 {
 		return maxSubmitBody
 	case isJobCall(path, exchangeCall), isJobCall(path, relayCall):
 		return maxExchangeBody
+	case isTable(path):
+		return scenario.MaxLargeTable
 	}
 	return maxBody
 }

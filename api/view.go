@@ -140,6 +140,9 @@ func (c *Client) fetch(ctx context.Context, method, address string, body io.Read
 	if err != nil {
 		return 0, nil, err
 	}
+	if sized, ok := body.(sizedBody); ok {
+		request.ContentLength = sized.size
+	}
 	bearerToken(c.options.Token).add(request.Header)
 	response, err := c.http.Do(request)
 	if err != nil {

@@ -156,7 +156,7 @@ func finishedKey(key string) string {
 // Clear removes a run with all its checkpoints. If it is interrupted, no checkpoint is left that
 // lacks its data.
 func (a *Archive) Clear(ctx context.Context) error {
-	for _, subdir := range []string{"checkpoints", "parts", "files"} {
+	for _, subdir := range []string{"checkpoints", "parts", "files", tablesDir} {
 		all, err := a.list(ctx, subdir)
 		for _, o := range all {
 			err = cmp.Or(err, a.remove(ctx, o.key))

@@ -7,7 +7,8 @@ import (
 	"github.com/simnode/simnode/checkpoint"
 )
 
-// Verdict is the result of verifying one checkpoint or, if Number is 0, the run object and bundle.
+// Verdict is the result of verifying one checkpoint or, if Number is 0, the run object, the bundle
+// and its tables.
 type Verdict struct {
 	Number uint64
 	// Checkpoint is nil if Number is 0 or the manifest cannot be read.
@@ -24,6 +25,9 @@ func (a *Archive) Verify(ctx context.Context, progress func(Verdict)) error {
 		progress = func(Verdict) {}
 	}
 	_, err := a.Bundle(ctx)
+	if err == nil {
+		err = a.verifyTables(ctx)
+	}
 	if err != nil && !isDamage(err) {
 		return err
 	}

@@ -170,7 +170,7 @@ func (a *archiver) copy(ctx context.Context, m *checkpoint.Manifest) (err error)
 	if err != nil {
 		return err
 	}
-	allowed := copyTimeout + time.Duration((written+shared)/copyRate)*time.Second
+	allowed := copyTimeout + time.Duration((int64(written+shared)+a.w.run.tableBytes())/copyRate)*time.Second
 	ctx, cancel := context.WithTimeout(ctx, allowed)
 	defer cancel()
 	defer func() {

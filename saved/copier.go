@@ -58,11 +58,14 @@ func (c *Copier) Part(ctx context.Context, from *checkpoint.Store, number uint64
 	return chain, nil
 }
 
-// Commit copies the recorded files in dir up to their lengths at checkpoint m, and commits m in the
-// archive. The parts of m must already be in the archive.
+// Commit copies the run's large tables and the recorded files in dir up to their lengths at
+// checkpoint m, and commits m in the archive. The parts of m must already be in the archive.
 func (c *Copier) Commit(ctx context.Context, from PartReader, m *checkpoint.Manifest, dir string) error {
 	r, err := recordingOf(from, m)
 	if err != nil {
+		return err
+	}
+	if err := c.run.archiveTables(ctx, c.to); err != nil {
 		return err
 	}
 	var files []archive.File

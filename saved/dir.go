@@ -29,12 +29,13 @@ const (
 	journalFile     = "journal"
 	checkpointsName = "checkpoints"
 	feedsName       = "feeds"
+	tablesName      = "tables"
 	resultsName     = "results"
 	lockFile        = "lock"
 )
 
 func runEntries() []string {
-	return []string{settingsFile, endFile, journalFile, scenarioFile, checkpointsName, feedsName}
+	return []string{settingsFile, endFile, journalFile, scenarioFile, checkpointsName, feedsName, tablesName}
 }
 
 // FeedFile returns the file in a run directory in which a feed notes how far it has come.

@@ -3,6 +3,8 @@ package saved
 import (
 	"archive/zip"
 	"cmp"
+	"crypto/sha256"
+	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -19,11 +21,12 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// An exported run is a ZIP file with the settings, the scenario, one checkpoint and the recorded
-// files.
+// An exported run is a ZIP file with the settings, the scenario and its large tables, one
+// checkpoint and the recorded files.
 const (
 	checkpointEntry = "checkpoint"
 	recordingEntry  = "recording/"
+	tableEntry      = "tables/"
 	maxSettings     = 16 << 20
 )
 
@@ -69,6 +72,9 @@ func (d *Dir) writeExport(m *checkpoint.Manifest, z *zip.Writer) error {
 	}
 	add(settingsFile, zip.Store, func(w io.Writer) error { _, err := w.Write(settings); return err })
 	add(scenarioFile, zip.Store, func(w io.Writer) error { _, err := w.Write(bundle); return err })
+	for _, t := range distinct(scenario.LargeTables(bundle)) {
+		add(tableEntry+t.SHA256, zip.Deflate, func(w io.Writer) error { return t.Copy(w, d.Tables()) })
+	}
 	add(checkpointEntry, zip.Store, func(w io.Writer) error { return d.store.Export(m.Number, w) })
 	for _, f := range r.Files {
 		add(recordingEntry+f.Name, zip.Deflate, func(w io.Writer) error { return readRecorded(d.Out(), f, w) })
@@ -136,7 +142,23 @@ func (d *Dir) importScenario(f format, run *oldRun) error {
 	if err := os.MkdirAll(d.Path, 0o700); err != nil {
 		return err
 	}
+	if err := d.writeTables(bundle, run.importTable); err != nil {
+		return err
+	}
 	return stored.WriteFile(d.file(scenarioFile), bundle)
+}
+
+func (r *oldRun) importTable(t scenario.LargeTable, w io.Writer) error {
+	in, err := r.export.Open(tableEntry + t.SHA256)
+	if err != nil {
+		return fmt.Errorf("it lacks the table %q", t.Name)
+	}
+	defer in.Close()
+	sum := sha256.New()
+	if _, err = io.Copy(io.MultiWriter(w, sum), io.LimitReader(in, t.Bytes)); err == nil && hex.EncodeToString(sum.Sum(nil)) != t.SHA256 {
+		err = fmt.Errorf("its table %q does not match its scenario", t.Name)
+	}
+	return err
 }
 
 func (d *Dir) importCheckpoint(export fs.FS) (*checkpoint.Manifest, error) {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/usage"
 )
 
@@ -28,7 +29,20 @@ type Image struct {
 }
 
 // ReadImage reads a checkpoint from an archive or a run directory, whose run may be going on.
-func ReadImage(ctx context.Context, where string, number uint64) (_ *Image, err error) {
+// It refuses a run with large tables, which an Image cannot hold.
+func ReadImage(ctx context.Context, where string, number uint64) (*Image, error) {
+	image, err := readImage(ctx, where, number)
+	if err != nil {
+		return nil, err
+	}
+	if large := scenario.LargeTables(image.Bundle); len(large) > 0 {
+		return nil, usage.Errorf("%s: the run has the large streamed table %q, so no sweep can start from its checkpoints: "+
+			"start the sweep from the beginning", where, large[0].Name)
+	}
+	return image, nil
+}
+
+func readImage(ctx context.Context, where string, number uint64) (_ *Image, err error) {
 	path := where
 	if IsArchive(where) {
 		if path, err = os.MkdirTemp("", "simnode-fork-"); err != nil {

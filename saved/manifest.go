@@ -11,6 +11,7 @@ import (
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/spotcheck"
 	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -47,6 +48,8 @@ type Run struct {
 	Level    record.Level
 	// Sample identifies the program; it may be nil.
 	Sample *spotcheck.Sample
+	// Tables has the large tables that Bundle names.
+	Tables scenario.TableStore
 }
 
 // Manifest returns the manifest for checkpoint c. wall is the run's wall time up to c.

@@ -84,6 +84,8 @@ type Brief struct {
 	// scenario has been checked, and need not be set up for its submission.
 	MostRegions int
 	Pace        float64
+	// Tables is the absolute path of the directory that has the large tables; see scenario.TablesIn.
+	Tables string
 }
 
 // Service lets other processes on this machine use a Writer.

@@ -14,6 +14,7 @@ import (
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/stored"
 	"github.com/simnode/simnode/usage"
 )
@@ -96,7 +97,20 @@ func (d *Dir) fetchScenario(ctx context.Context, a *archive.Archive, run *archiv
 	}
 	d.Settings = d.Settings.portable()
 	d.Settings.After = next - 1
+	if numbers, err := a.Numbers(ctx); err == nil && len(numbers) == 0 && len(scenario.LargeTables(bundle)) > 0 {
+		return noCheckpoint(a) // The tables come with the first one.
+	}
+	err = d.writeTables(bundle, func(t scenario.LargeTable, w io.Writer) error {
+		return a.GetTable(ctx, t.SHA256, cancellableWriter{ctx, w})
+	})
+	if err != nil {
+		return err
+	}
 	return stored.WriteFile(d.file(scenarioFile), bundle)
+}
+
+func noCheckpoint(a *archive.Archive) error {
+	return fmt.Errorf("archive %s has no checkpoint yet", a)
 }
 
 func (d *Dir) fetchCheckpoint(ctx context.Context, a *archive.Archive, number uint64) (*checkpoint.Manifest, error) {
@@ -105,7 +119,7 @@ func (d *Dir) fetchCheckpoint(ctx context.Context, a *archive.Archive, number ui
 	case err != nil:
 		return nil, err
 	case len(numbers) == 0:
-		return nil, fmt.Errorf("archive %s has no checkpoint yet", a)
+		return nil, noCheckpoint(a)
 	case number == Latest:
 		number = numbers[len(numbers)-1]
 	case !slices.Contains(numbers, number):
