@@ -99,6 +99,9 @@ func (w *workspace) createRun(ctx context.Context) (err error) {
 		return err
 	}
 	w.dir.Disk = w.Disk
+	if err := w.plan.keepTables(ctx, w.dir); err != nil {
+		return err
+	}
 	if err := w.dir.Begin(s, w.plan.Bundle); err != nil {
 		return err
 	}
