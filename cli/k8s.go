@@ -317,15 +317,17 @@ func (e *env) packScenario(cmd *cobra.Command, f *k8sFlags, shape string) ([]byt
 		if err != nil {
 			return nil, err
 		}
-		return s.Spec.Bundle, s.CheckOutput(f.run.Out)
+		return s.Spec.Bundle, cmp.Or(session.RefuseLargeTables(s.Spec.Bundle, noPackedTables), s.CheckOutput(f.run.Out))
 	}
 	plan, err := session.PackOutline(cmd.Context(), f.run.Options)
 	if err != nil {
 		return nil, err
 	}
 	e.warn(plan.Warnings)
-	return plan.Bundle, cmp.Or(plan.Check(), plan.CheckDownload(f.run.Out))
+	return plan.Bundle, cmp.Or(session.RefuseLargeTables(plan.Bundle, noPackedTables), plan.Check(), plan.CheckDownload(f.run.Out))
 }
+
+const noPackedTables = "the pods would lack it: submit the scenario to a standing cluster that has an archive"
 
 // releaseName derives a valid Kubernetes name from the name of a scenario file.
 func releaseName(file string) string {

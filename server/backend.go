@@ -115,7 +115,7 @@ func (b backend) trySetup(ctx context.Context, s api.Submission, more func(*sess
 	done := make(chan error, 1)
 	go func() {
 		done <- guard("the scenario's setup", func() error {
-			plan, err := session.UnpackOutline(s.Name, s.Bundle, b.config.Models, s.Spec)
+			plan, err := b.unpacker().UnpackOutline(s.Name, s.Bundle, b.config.Models, s.Spec)
 			if err != nil {
 				return err
 			}

@@ -122,8 +122,10 @@ func (b backend) origin(ctx context.Context, s *api.Submission) (from *control.O
 		if s.Bundle, err = a.Bundle(ctx); err != nil {
 			return err
 		}
-		c, err = pickCheckpoint(ctx, a, name, number)
-		return err
+		if c, err = pickCheckpoint(ctx, a, name, number); err != nil {
+			return err
+		}
+		return b.adoptTables(ctx, a, s.Bundle)
 	})
 	var told *api.Error
 	var damage *archive.DamageError

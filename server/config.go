@@ -25,6 +25,7 @@ import (
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/textfile"
 )
@@ -66,6 +67,8 @@ type Config struct {
 	// Parent is set for a node of a local run (--nodes). Such a node sends its checkpoints to the
 	// process that started it, and records into a directory that this process names.
 	Parent *saved.Remote
+	// ownTables is set for a rank, which reads large tables from the files of its scenario.
+	ownTables scenario.TableStore
 	// Grace is how long Shutdown waits for a final checkpoint and for the handover of the node's
 	// regions. If it is 0, the node requests neither.
 	Grace time.Duration

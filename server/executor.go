@@ -48,6 +48,8 @@ type executorHost struct {
 	deliver func(ctx context.Context, to string, payload []byte) error
 	// wake signals the loop to call Collect. It does not block.
 	wake func()
+	// unpacker sets up the bundles of jobs.
+	unpacker session.Unpacker
 	// archive is nil if the node has no archive.
 	archive *lazyArchive
 	// runName returns the name of a job's run in the archive.
@@ -180,7 +182,7 @@ func (e *executor) Prepare(job *control.Job, me int) {
 func (e *executor) prepare(s *task, data []byte) error {
 	spec := s.job.Spec
 	var err error
-	if s.plan, err = session.UnpackOutline(s.job.Name, data, e.models, spec); err != nil {
+	if s.plan, err = e.unpacker.UnpackOutline(s.job.Name, data, e.models, spec); err != nil {
 		return err
 	}
 	if s.ctx.Err() != nil {

@@ -36,6 +36,8 @@ type Node struct {
 	logLines *logBuffer
 	store    store
 	held     *flock.Flock
+	// tableCopies serializes the changes to tablesDir.
+	tableCopies sync.Mutex
 
 	ctx    context.Context
 	cancel context.CancelFunc
@@ -146,6 +148,7 @@ func (n *Node) startComponents(ctx context.Context) error {
 		},
 		disk:          c.disk,
 		parent:        c.Parent,
+		unpacker:      n.unpacker(),
 		job:           func(id string) *control.Job { return n.machine.state.Load().Job(id) },
 		commitCommand: n.commitCommand,
 		ask:           n.peers.ask,

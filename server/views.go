@@ -179,8 +179,8 @@ func (n *Node) viewSource(ctx context.Context, job *control.Job, bundle []byte) 
 	}
 	return view.Source{
 		Run: run, Records: run.records, Checkpoints: run.checkpoints, MostEntities: maxReplayEntities,
-		Setup:   func() (*sim.Program, error) { return setUp(session.Unpack) },
-		Outline: func() (*sim.Program, error) { return setUp(session.UnpackOutline) },
+		Setup:   func() (*sim.Program, error) { return setUp(n.unpacker().Unpack) },
+		Outline: func() (*sim.Program, error) { return setUp(n.unpacker().UnpackOutline) },
 	}
 }
 

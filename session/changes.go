@@ -39,8 +39,8 @@ func unpackSaved(ctx context.Context, d *saved.Dir, models []sim.Model) (*Plan, 
 	if err != nil {
 		return nil, err
 	}
-	name, spec := d.Settings.Name, d.Settings.Spec()
-	return interruptibly(ctx, name, func() (*Plan, error) { return Unpack(name, bundle, models, spec) })
+	name, spec, from := d.Settings.Name, d.Settings.Spec(), Unpacker{d.Tables()}
+	return interruptibly(ctx, name, func() (*Plan, error) { return from.Unpack(name, bundle, models, spec) })
 }
 
 // replan sets up the run in a run directory, with the changes that o requests. It updates the

@@ -55,7 +55,7 @@ func Prepare(ctx context.Context, name string, o Options) (s api.Submission, p *
 	return prepare(ctx, name, o, nil)
 }
 
-// PrepareOutline is Prepare with a plan like that of UnpackOutline.
+// PrepareOutline is Prepare with a plan like that of Unpacker.UnpackOutline.
 func PrepareOutline(ctx context.Context, name string, o Options) (api.Submission, *Plan, error) {
 	return prepare(ctx, name, o, outline)
 }
@@ -89,7 +89,9 @@ func submit(ctx context.Context, c *api.Client, s api.Submission, o Options) (*J
 	s.Spec.Priority, s.Spec.TimeLimit = o.Priority, (o.TimeLimit + time.Millisecond - 1).Milliseconds()
 	var id string
 	err := Patiently(ctx, o.Patience, o.Notify, func() (err error) {
-		id, err = c.Submit(ctx, s)
+		if err = sendTables(ctx, c, s.Bundle); err == nil {
+			id, err = c.Submit(ctx, s)
+		}
 		return err
 	})
 	if err != nil {

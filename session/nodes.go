@@ -62,6 +62,9 @@ func (n *nodes) execute(ctx context.Context) (s *summary.Summary, err error) {
 	}
 	run := w.plan.Saved(w.policy)
 	scratch := &saved.Dir{Path: n.cluster.Dir(), Settings: run.Settings}
+	if err := w.plan.keepTables(ctx, scratch); err != nil {
+		return nil, err
+	}
 	if n.writer, err = scratch.NewWriter(run, saved.Point{}, w.Notify); err != nil {
 		return nil, err
 	}
@@ -92,6 +95,9 @@ func (n *nodes) run(ctx context.Context, recordIn string) (s *summary.Summary, e
 	p.Program = nil // free the program, since the nodes set the scenario up themselves
 	brief.Note, brief.Repeats = p.note, p.repeats
 	if brief.Gate, err = n.w.gate.packed(); err != nil {
+		return nil, err
+	}
+	if brief.Tables, err = n.tableDir(); err != nil {
 		return nil, err
 	}
 	if p.Level >= record.Summary {

@@ -33,6 +33,8 @@ type Plan struct {
 	Level record.Level
 	// Bundle is the scenario packed with its input files. It is nil after Load.
 	Bundle []byte
+	// tables has the large tables that Bundle names.
+	tables scenario.TableStore
 	// asRun is the scenario as it runs, for the output directory. Only Load sets it, since it can
 	// otherwise be derived from Bundle.
 	asRun *scenario.AsRun
@@ -68,7 +70,7 @@ func Load(ctx context.Context, o Options) (*Plan, error) {
 // Pack is Load for a run that is saved or sent elsewhere.
 func Pack(ctx context.Context, o Options) (*Plan, error) { return pack(ctx, o, nil) }
 
-// PackOutline is Pack with a plan like that of UnpackOutline.
+// PackOutline is Pack with a plan like that of Unpacker.UnpackOutline.
 func PackOutline(ctx context.Context, o Options) (*Plan, error) { return pack(ctx, o, outline) }
 
 func pack(ctx context.Context, o Options, keep sim.Keep) (*Plan, error) {
@@ -83,7 +85,7 @@ func pack(ctx context.Context, o Options, keep sim.Keep) (*Plan, error) {
 			return nil, err
 		}
 		p, err := newPlan(o.File, b.Scenario, b.Data, o.spec())
-		p.keep = keep
+		p.keep, p.tables = keep, scenario.InPlace
 		return p, err
 	})
 }
@@ -105,15 +107,9 @@ func (o *Options) fetch(ctx context.Context) (options scenario.Options, err erro
 	return options, err
 }
 
-// Unpack sets up a packed scenario.
+// Unpack sets up a scenario that was packed on this machine; see scenario.InPlace.
 func Unpack(name string, bundle []byte, models []sim.Model, spec control.Spec) (*Plan, error) {
-	return unpack(name, bundle, models, spec, nil)
-}
-
-// UnpackOutline is Unpack for a process that does not run the whole scenario. The program of a
-// large one is partial, and cannot run before Plan.SetUpShare.
-func UnpackOutline(name string, bundle []byte, models []sim.Model, spec control.Spec) (*Plan, error) {
-	return unpack(name, bundle, models, spec, outline)
+	return Unpacker{scenario.InPlace}.Unpack(name, bundle, models, spec)
 }
 
 // outlineBytes is the size of all states up to which a second setup is not worth its time.
@@ -127,15 +123,15 @@ func (p *Plan) SetUpShare(ctx context.Context, keep sim.Keep) error {
 	return p.setUpAgain(ctx, p.Spec, keep)
 }
 
-func unpack(name string, bundle []byte, models []sim.Model, spec control.Spec, keep sim.Keep) (*Plan, error) {
+func (u Unpacker) unpack(name string, bundle []byte, models []sim.Model, spec control.Spec, keep sim.Keep) (*Plan, error) {
 	options := overrides(models, spec)
-	options.Keep = keep
+	options.Keep, options.Tables = keep, u.Tables
 	s, err := scenario.LoadBundle(bundle, options)
 	if err != nil {
 		return nil, err
 	}
 	p, err := newPlan(name, s, bundle, spec)
-	p.keep = keep
+	p.keep, p.tables = keep, u.Tables
 	return p, err
 }
 
@@ -195,7 +191,7 @@ func (p *Plan) hash() string { return hex.EncodeToString(p.Hash[:]) }
 // Saved describes the run for its checkpoints and its archive.
 func (p *Plan) Saved(policy saved.Policy) saved.Run {
 	settings := saved.NewSettings(p.Name, p.Scenario, p.Bundle, p.Spec, policy)
-	return saved.Run{Settings: settings, Bundle: p.Bundle, Seed: p.Program.Seed, End: p.Program.End, Level: p.Level, Sample: p.sample}
+	return saved.Run{Settings: settings, Bundle: p.Bundle, Seed: p.Program.Seed, End: p.Program.End, Level: p.Level, Sample: p.sample, Tables: p.tables}
 }
 
 // Traces reports whether every event is recorded.
@@ -265,7 +261,7 @@ func (p *Plan) replaceOutput(dir string) error {
 // scenarioAsRun returns the scenario for the output directory.
 func (p *Plan) scenarioAsRun() (asRun *scenario.AsRun, err error) {
 	if asRun = p.asRun; asRun == nil {
-		if asRun, err = scenario.BundleAsRun(p.Bundle, overrides([]sim.Model{p.Model}, p.Spec)); err != nil {
+		if asRun, err = scenario.BundleAsRun(p.Bundle, p.options([]sim.Model{p.Model})); err != nil {
 			return nil, err
 		}
 	}

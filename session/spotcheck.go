@@ -67,13 +67,13 @@ type otherProgramError struct{ error }
 // so that a large one does not take its memory twice.
 func (p *Plan) setUpAgain(ctx context.Context, spec control.Spec, keep sim.Keep) error {
 	const large = 100_000
-	name, bundle, models := p.Name, p.Bundle, []sim.Model{p.Model}
+	name, bundle, models, from := p.Name, p.Bundle, []sim.Model{p.Model}, Unpacker{p.tables}
 	entities := len(p.Program.EntityKind)
 	if p.Program = nil; entities > large {
 		runtime.GC()
 	}
 	again, err := interruptibly(ctx, name, func() (*Plan, error) {
-		return unpack(name, bundle, models, spec, keep)
+		return from.unpack(name, bundle, models, spec, keep)
 	})
 	if err == nil {
 		p.Program = again.Program

@@ -26,6 +26,9 @@ type packedSweep struct {
 // Patience, Nodes, Notify, Workers (parallel runs per node) and Regions (per run) apply. An empty
 // name is derived from the scenario.
 func SubmitSweep(ctx context.Context, c *api.Client, name string, s *sweep.Sweep, o Options) (*Job, error) {
+	if err := RefuseLargeTables(s.Spec.Bundle, noSweepTables); err != nil {
+		return nil, err
+	}
 	bundle, err := json.Marshal(packedSweep{s.Spec, s.Program, s.Template.Model.Version})
 	if err != nil {
 		return nil, err
@@ -42,6 +45,10 @@ func UnpackSweep(bundle []byte, models []sim.Model) (*sweep.Sweep, error) {
 	var p packedSweep
 	if err := json.Unmarshal(bundle, &p); err != nil {
 		return nil, fmt.Errorf("the bundle is not a sweep as simnode submit packs it: %w", err)
+	}
+	// A node must not open the paths that a client names.
+	if err := RefuseLargeTables(p.Bundle, noSweepTables); err != nil {
+		return nil, err
 	}
 	s, err := sweep.Open(p.Spec, models)
 	if err != nil {

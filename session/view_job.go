@@ -44,7 +44,7 @@ type viewJob struct {
 // sourceOf returns the part of a view.Source that every view of a plan needs. If the plan is not
 // packed, replays reload the scenario's file.
 func sourceOf(p *Plan, models []sim.Model) view.Source {
-	path, hash, bundle, options := p.Path, p.Hash, p.Bundle, overrides(models, p.Spec)
+	path, hash, bundle, options := p.Path, p.Hash, p.Bundle, p.options(models)
 	load := func() (*scenario.Scenario, error) { return scenario.LoadBundle(bundle, options) }
 	if bundle == nil {
 		load = func() (*scenario.Scenario, error) { return scenario.Load(path, options) }

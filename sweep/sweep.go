@@ -29,7 +29,7 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// Spec defines a sweep. It is self-contained, so that it can be stored and sent.
+// Spec defines a sweep. It can be stored and sent: only large tables stay in their files.
 type Spec struct {
 	// Name is the scenario as the user gave it.
 	Name string `json:"name"`
@@ -48,7 +48,8 @@ type Spec struct {
 }
 
 func (s *Spec) options(models []sim.Model) scenario.Options {
-	return scenario.Options{Models: models, Seed: s.Seed, End: s.End, Set: s.Set, Vary: s.Vary, Replications: s.Replications}
+	return scenario.Options{Models: models, Seed: s.Seed, End: s.End, Set: s.Set, Vary: s.Vary, Replications: s.Replications,
+		Tables: scenario.InPlace}
 }
 
 // Sweep is a Spec that has been checked.
@@ -152,7 +153,7 @@ func (s *Sweep) trialPoints() []int {
 	return slices.Compact([]int{0, s.Template.Points / 2, s.Template.Points - 1})
 }
 
-// Open checks a complete spec. It reads no file and runs no model code.
+// Open checks a complete spec. It reads no file but large tables, and runs no model code.
 func Open(s Spec, models []sim.Model) (*Sweep, error) {
 	t, err := scenario.OpenTemplate(s.Bundle, s.options(models))
 	if err != nil {
