@@ -82,7 +82,7 @@ func (w *World) readTable(b *batch) {
 	b.exclude("table", "name", "count")
 	if node := b.node.Get("table"); w.namesFeatures(node) {
 		node.Errorf("export the layer as CSV with its coordinates, as with ogr2ogr -f CSV -lco GEOMETRY=AS_XY, and name the columns "+
-			w.axisNames()[0]+" and "+w.axisNames()[1], "a table of platforms is a CSV file")
+			w.axisNames()[0]+" and "+w.axisNames()[1], "a table of platforms is a CSV or Parquet file")
 		return
 	}
 	columns := w.tableColumns(b)

@@ -92,9 +92,9 @@ func entryKeys() []key {
 		{"count", "how many there are; 1 by default", single()},
 		{"at", "where they start: a position, a place, or an expression that is computed for each", positionShape()},
 		{"in", "an area, or its name, in which each starts at a random position", anyShape()},
-		{"table", "a CSV file with a row for each platform; its columns are coordinates, name, side, group, status, " +
+		{"table", "a CSV or Parquet file with a row for each platform; its columns are coordinates, name, side, group, status, " +
 			"strength, signature and variables", single()},
-		{"tracks", "a CSV or GPX file of recorded tracks, each of which a platform follows", anyShape()},
+		{"tracks", "a CSV, Parquet or GPX file of recorded tracks, each of which a platform follows", anyShape()},
 	}, trackKeys(), publicKeys(), []key{
 		{"vars", "initial values of the template's variables, computed for each platform", mappingOf(anyShape())},
 	})

@@ -10,7 +10,7 @@ import (
 )
 
 type outcomeSettings struct {
-	Table     scenario.Node `doc:"a list of rows, or a CSV file, with any of effect, by, target, probability and share"`
+	Table     scenario.Node `doc:"a list of rows, or a CSV or Parquet file, with any of effect, by, target, probability and share"`
 	Otherwise float64       `min:"0" max:"1" default:"1" doc:"the probability of an effect that no row matches"`
 }
 
