@@ -110,7 +110,7 @@ func (c condition) holds(v reflect.Value) bool {
 	case c.operator == "=":
 		return v.String() == c.word
 	case c.param.streamed:
-		return float64(v.Interface().(interface{ Len() int }).Len()) > c.above
+		return float64(v.Interface().(streamedValue).Len()) > c.above
 	case v.Kind() == reflect.Slice:
 		return float64(v.Len()) > c.above
 	case c.operator == ">":

@@ -79,13 +79,15 @@ func (h *hasher) value(v reflect.Value) {
 	case reflect.Uint, reflect.Uint8, reflect.Uint16, reflect.Uint32, reflect.Uint64:
 		h.number(v.Uint())
 	case reflect.Struct:
-		if f, ok := v.Interface().(sim.File); ok {
-			h.text(f.Name)
-			h.text(string(f.Data))
+		switch x := v.Interface().(type) {
+		case sim.File:
+			h.text(x.Name)
+			h.text(string(x.Data))
 			return
-		}
-		if s := streamOf(v); s != nil {
-			h.text(string(s.sum[:]))
+		case streamedValue:
+			if s := streamOf(v); s != nil {
+				h.text(string(s.sum[:]))
+			}
 			return
 		}
 		for i := range v.NumField() {

@@ -18,6 +18,12 @@ type streamedParam interface {
 	SetSource(sim.RowSource)
 }
 
+// streamedValue is a sim.Rows.
+type streamedValue interface {
+	Len() int
+	Source() sim.RowSource
+}
+
 // streamedTable is the sim.RowSource of a file. Loading reads the file as it reads any table, but
 // keeps only what the reader has found out about it. Each parses the rows again with that.
 type streamedTable struct {
@@ -34,7 +40,7 @@ type streamedTable struct {
 
 // streamOf returns the table of a parameter, or nil if it is no sim.Rows that was read from a file.
 func streamOf(v reflect.Value) (s *streamedTable) {
-	if rows, ok := v.Interface().(interface{ Source() sim.RowSource }); ok {
+	if rows, ok := v.Interface().(streamedValue); ok {
 		s, _ = rows.Source().(*streamedTable)
 	}
 	return s
