@@ -147,7 +147,7 @@ func (b *Balancer) Plan(now time.Duration, t sim.Time, m *partition.Map, counter
 func (b *Balancer) shift(m *partition.Map, points []Point) *Change {
 	weights := make([]float64, m.Len())
 	for _, p := range points {
-		weights[m.Region(p.Pos)] += p.Weight
+		weights[m.RegionIn(m.SheetOf(p.Region), p.Pos)] += p.Weight
 	}
 	if b.averted = max(1-1/b.meter.imbalance(weights), tolerance); b.policy.Mode == Auto && b.averted == tolerance {
 		return nil

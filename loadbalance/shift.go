@@ -58,6 +58,9 @@ type Change struct {
 // the capacity, which may be 0. It returns nil if the map is good enough or cannot be improved. It
 // reorders the points.
 func Shift(m *partition.Map, points []Point, capacity []float64, limits Limits) *Change {
+	if m.Sheets() > 1 {
+		return shiftSheets(m, points, capacity, limits)
+	}
 	weight := weightOf(points)
 	if !(weight > 0) || !(sum(capacity) > 0) {
 		return nil

@@ -4,7 +4,7 @@
 //
 // It guarantees:
 //
-//   - Every position lies in exactly one region.
+//   - Every position lies in exactly one region of each sheet.
 //   - A map depends on the set of points, not on their order.
 //   - A Map is immutable and safe for concurrent use; moving a split makes a new Map.
 //   - Gap never exceeds the true distance between two regions, and Near never misses a region.

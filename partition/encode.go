@@ -1,10 +1,12 @@
 package partition
 
 import (
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
@@ -14,15 +16,21 @@ import (
 var ErrEncoding = errors.New("not a partition map")
 
 const (
-	magic      = "snmap\x01"
+	magic = "snmap\x01"
+	// stackMagic replaces magic if the map has several sheets.
+	stackMagic = "snmap\x02"
 	headerSize = len(magic) + 8 + 3 + 6*8 + 4
 )
 
 // MarshalBinary encodes the map for UnmarshalBinary: a fixed-size header with the space, then the
 // nodes in preorder, with one byte for a region and nine for a split. Numbers are little-endian.
+// If there are several sheets, a byte for each region follows, with its sheet.
 func (m *Map) MarshalBinary() ([]byte, error) {
 	s := m.space.Spec()
 	out := append(make([]byte, 0, headerSize+9*len(m.nodes)), magic...)
+	if m.sheetOf != nil {
+		copy(out, stackMagic)
+	}
 	out = binary.LittleEndian.AppendUint64(out, m.version)
 	periodic := byte(0)
 	for i, p := range s.Periodic {
@@ -43,6 +51,9 @@ func (m *Map) MarshalBinary() ([]byte, error) {
 			out = binary.LittleEndian.AppendUint64(out, math.Float64bits(n.at))
 		}
 	}
+	for _, sheet := range m.sheetOf {
+		out = append(out, byte(sheet))
+	}
 	return out, nil
 }
 
@@ -58,7 +69,8 @@ func (m *Map) UnmarshalBinary(data []byte) error {
 }
 
 func decode(data []byte) (*Map, error) {
-	if len(data) < headerSize || string(data[:len(magic)]) != magic {
+	stacked := bytes.HasPrefix(data, []byte(stackMagic))
+	if len(data) < headerSize || !stacked && string(data[:len(magic)]) != magic {
 		return nil, fmt.Errorf("%d bytes do not start with a header", len(data))
 	}
 	data = data[len(magic):]
@@ -81,26 +93,35 @@ func decode(data []byte) (*Map, error) {
 	if m.space, err = spatial.New(spec); err != nil {
 		return nil, err
 	}
-	if m.nodes, err = decodeNodes(data, spec); err != nil {
+	if m.nodes, data, err = decodeNodes(data, spec); err != nil {
 		return nil, err
+	}
+	if !stacked && len(data) > 0 || len(data) > MaxRegions {
+		return nil, fmt.Errorf("%d bytes after the last node", len(data))
+	}
+	for _, sheet := range data {
+		m.sheetOf = append(m.sheetOf, int(sheet))
+	}
+	if stacked && !slices.Contains(m.sheetOf, 1) {
+		return nil, errors.New("the second sheet is missing")
 	}
 	return m, m.finish()
 }
 
-func decodeNodes(data []byte, spec sim.Space) ([]node, error) {
+func decodeNodes(data []byte, spec sim.Space) (nodes []node, rest []byte, err error) {
 	count := int(binary.LittleEndian.Uint32(data))
 	data = data[4:]
 	if count < 1 || count > 2*MaxRegions-1 || count > len(data) {
-		return nil, fmt.Errorf("%d nodes in %d bytes: allowed is 1 to %d", count, len(data), 2*MaxRegions-1)
+		return nil, nil, fmt.Errorf("%d nodes in %d bytes: allowed is 1 to %d", count, len(data), 2*MaxRegions-1)
 	}
 	axes := spec.Dims
 	if spec.Kind == sim.Earth {
 		axes = 2
 	}
-	nodes := make([]node, count)
+	nodes = make([]node, count)
 	for i := range nodes {
 		if len(data) == 0 {
-			return nil, fmt.Errorf("the data end before node %d of %d", i, count)
+			return nil, nil, fmt.Errorf("the data end before node %d of %d", i, count)
 		}
 		axis := int(data[0]) - 1
 		data = data[1:]
@@ -109,12 +130,9 @@ func decodeNodes(data []byte, spec sim.Space) ([]node, error) {
 			continue
 		}
 		if axis >= axes || len(data) < 8 {
-			return nil, fmt.Errorf("node %d: axis %d, %d bytes left: %d axes can be cut", i, axis, len(data), axes)
+			return nil, nil, fmt.Errorf("node %d: axis %d, %d bytes left: %d axes can be cut", i, axis, len(data), axes)
 		}
 		nodes[i].at, data = math.Float64frombits(binary.LittleEndian.Uint64(data)), data[8:]
 	}
-	if len(data) > 0 {
-		return nil, fmt.Errorf("%d bytes after the last node", len(data))
-	}
-	return nodes, nil
+	return nodes, data, nil
 }

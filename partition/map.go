@@ -16,11 +16,13 @@ const MaxRegions = 1 << 16
 const maxDepth = 64
 
 // Map divides a space into regions. They are numbered from 0 in tree order: at each split, the
-// regions below it come first. A Map is immutable.
+// regions below it come first. A Map is immutable. It has one sheet, unless Stack has made it.
 type Map struct {
 	space     *spatial.Space
 	version   uint64
 	nodes     []node
+	roots     []int32   // the first node of each sheet
+	sheetOf   []int     // by region; nil with one sheet
 	boxes     []sim.Box // by region
 	all       sim.Box   // the whole space
 	earth     bool
@@ -55,10 +57,13 @@ func (m *Map) WithVersion(v uint64) *Map {
 func (m *Map) Len() int { return len(m.boxes) }
 
 // Region returns the region that contains p, after wrapping p to its canonical form. Every position
-// has a region.
-func (m *Map) Region(p sim.Vec) int {
+// has a region. If there are several sheets, it is that of the first.
+func (m *Map) Region(p sim.Vec) int { return m.RegionIn(0, p) }
+
+// RegionIn returns the region of a sheet that contains p.
+func (m *Map) RegionIn(sheet int, p sim.Vec) int {
 	p = m.space.Wrap(p)
-	i := int32(0)
+	i := m.roots[sheet]
 	for {
 		n := &m.nodes[i]
 		switch {
@@ -91,7 +96,7 @@ func (m *Map) DrawBox(i int) sim.Box {
 }
 
 // Gap returns a lower bound on the distance in metres between any points of regions i and j. It is
-// 0 if they are the same region or touch.
+// 0 if they are the same region, touch or overlap.
 func (m *Map) Gap(i, j int) float64 {
 	if i == j {
 		return 0
@@ -118,9 +123,11 @@ func (m *Map) Touching(b sim.Box, out []int) []int {
 	var buffer [8]sim.Box
 	pieces := m.space.Pieces(b, buffer[:0])
 	for _, piece := range pieces {
-		out = m.touching(0, &piece, out)
+		for _, root := range m.roots {
+			out = m.touching(root, &piece, out)
+		}
 	}
-	if len(pieces) > 1 {
+	if len(pieces) > 1 || len(m.roots) > 1 {
 		slices.Sort(out[first:])
 		out = append(out[:first], slices.Compact(out[first:])...)
 	}
@@ -165,7 +172,7 @@ func (m *Map) finish() error {
 	for a := range spec.Dims {
 		m.seamError = max(m.seamError, rounding*math.Abs(coordinate(spec.Bounds.Min, a)), rounding*math.Abs(coordinate(spec.Bounds.Max, a)))
 	}
-	next, err := m.fill(0, m.all, 0)
+	next, err := m.fillSheets()
 	if err == nil && int(next) != len(m.nodes) {
 		err = fmt.Errorf("%d nodes belong to no region", len(m.nodes)-int(next))
 	}

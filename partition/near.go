@@ -2,6 +2,7 @@ package partition
 
 import (
 	"math"
+	"slices"
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/sim"
@@ -18,12 +19,12 @@ const (
 )
 
 // Near appends every region with a point within r metres of p to out, in ascending order. The
-// region of p is always included, and a region that is farther only by a rounding error may be.
-// Near does not allocate if out has enough capacity.
+// region of p in each sheet is always included, and a region that is farther only by a rounding
+// error may be. Near does not allocate if out has enough capacity.
 func (m *Map) Near(p sim.Vec, r float64, out []int) []int {
 	p, r = m.space.Wrap(p), max(r, 0)
 	first := len(out)
-	if b := m.around(p, r); !inside(&b, &m.all) {
+	if b := m.around(p, r); !inside(&b, &m.all) || len(m.roots) > 1 {
 		out = m.Touching(b, out)
 	} else if out = m.touching(0, &b, out); len(out) == first+1 {
 		return out
@@ -35,7 +36,10 @@ func (m *Map) Near(p sim.Vec, r float64, out []int) []int {
 		}
 	}
 	if len(near) == first { // p or r is not a number
-		return append(near, m.Region(p))
+		for sheet := range m.roots {
+			near = append(near, m.RegionIn(sheet, p))
+		}
+		slices.Sort(near[first:])
 	}
 	return near
 }

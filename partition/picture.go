@@ -16,7 +16,7 @@ const (
 
 // String returns a text picture of the map within the bounds of the space, followed by a line for
 // each region. North or +y is up, and the picture is a section at the middle of z. Regions are
-// drawn as 0-9, a-z and A-Z, repeating.
+// drawn as 0-9, a-z and A-Z, repeating. Only the first sheet is drawn.
 func (m *Map) String() string {
 	bounds := m.space.Spec().Bounds
 	width := bounds.Max.X - bounds.Min.X
@@ -37,7 +37,11 @@ func (m *Map) String() string {
 		b.WriteByte('\n')
 	}
 	for i := range m.boxes {
-		fmt.Fprintf(&b, "%c region %d: %s\n", letter(i), i, m.sides(i))
+		if sheet := m.SheetOf(i); sheet > 0 {
+			fmt.Fprintf(&b, "  region %d, of set %d that is kept apart: %s\n", i, sheet, m.sides(i))
+		} else {
+			fmt.Fprintf(&b, "%c region %d: %s\n", letter(i), i, m.sides(i))
+		}
 	}
 	return b.String()
 }

@@ -40,8 +40,8 @@ func (m *Map) Span(metres float64) float64 {
 	return metres
 }
 
-// Splits returns the Len()-1 splits in preorder: each is followed by those below it, then by those
-// above it.
+// Splits returns the Len()-Sheets() splits, sheet after sheet and in preorder: each is followed by
+// those below it, then by those above it.
 func (m *Map) Splits() (list []Split) {
 	for i, n := range m.nodes {
 		if n.axis != leaf {
@@ -54,10 +54,10 @@ func (m *Map) Splits() (list []Split) {
 // WithSplits returns the next version of the map: the same tree with other axes and positions. Each
 // split must lie inside the box that it divides.
 func (m *Map) WithSplits(splits []Split) (*Map, error) {
-	if len(splits) != m.Len()-1 {
+	if len(splits) != m.Len()-m.Sheets() {
 		return nil, fmt.Errorf("%d splits for %d regions", len(splits), m.Len())
 	}
-	next := &Map{space: m.space, version: m.version + 1, nodes: slices.Clone(m.nodes)}
+	next := &Map{space: m.space, version: m.version + 1, nodes: slices.Clone(m.nodes), sheetOf: m.sheetOf}
 	for i := range next.nodes {
 		if n := &next.nodes[i]; n.axis != leaf {
 			n.axis, n.at, splits = int8(splits[0].Axis), splits[0].At, splits[1:]
