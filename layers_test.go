@@ -17,7 +17,7 @@ const module = "github.com/simnode/simnode/"
 // layers lists the packages from the bottom up, as in docs/ARCHITECTURE.md. A package may import
 // packages on earlier lines. On its own line, it may import only packages under the same entry.
 const layers = `
-internal/atomicfile internal/bytesize internal/wire internal/exactsum internal/idmap internal/lots internal/spelling internal/latest
+internal/atomicfile internal/bytesize internal/wire internal/exactsum internal/idmap internal/lots internal/spelling internal/label internal/latest
 internal/units
 usage limits watchdog hugepages prefetch textfile fp stored web internal/version internal/stopwatch
 stats picture k8s/image internal/asrun

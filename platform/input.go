@@ -284,9 +284,9 @@ func (t *template) defineInput(a *acceptance, doc string, f *form, handle func(*
 }
 
 // nameFor tells the builder and the parts of a platform of the scenario. Names serve only to
-// address inputs, so a scenario without any saves their memory.
+// address inputs and to keep platforms apart, so any other scenario saves their memory.
 func (w *World) nameFor(id sim.EntityID, t *template, name Text) {
-	if name != 0 && w.inputs != nil {
+	if name != 0 && (w.inputs != nil || w.keepsApart) {
 		w.builder.SetName(id, w.String(name))
 	}
 	for _, f := range t.added {

@@ -62,6 +62,8 @@ type World struct {
 	common   *Slot
 	batches  []*batch
 	named    map[sim.EntityID]*named
+	// keepsApart is set if the scenario has the key apart.
+	keepsApart bool
 	// count is the number of platforms at the start.
 	count int
 
@@ -119,7 +121,7 @@ func newWorld(b *sim.Builder, p *params) *World {
 		openParams: map[string]bool{}, shared: map[reflect.Type]any{}, sentByParts: map[*MessageType]bool{},
 		ownPositions: map[*script.Expr]bool{}, given: map[Text]bool{}, padding: map[*script.Layout][]uintptr{},
 	}
-	w.services = &template{world: w}
+	w.services, w.keepsApart = &template{world: w}, p.doc.Section("apart").Exists()
 	w.common = &Slot{world: w, template: w.services, at: w.doc.Section("model")}
 	w.started = DefineCommonSignal[sim.None](w.common, "start", "the platform starts")
 	w.removed = DefineCommonSignal[sim.None](w.common, "removed", "the platform leaves the run")

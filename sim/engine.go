@@ -213,6 +213,8 @@ type Program struct {
 	TraceDetails bool
 	// Tracks is nil unless the scenario asks for tracks.
 	Tracks *Tracks
+	// Apart lists the sets of entities that the scenario keeps in regions of their own.
+	Apart []Apart
 	// StopEvery is the interval between the times at which entities may stop the run; 0 means
 	// never.
 	StopEvery Duration

@@ -16,6 +16,8 @@ type Group struct {
 	name  string
 	index int
 	kinds KindSet
+	// added lists the entities of other kinds that setup has added.
+	added []EntityID
 }
 
 // groups is the layer that holds all groups of a model, in one tile.
@@ -44,7 +46,7 @@ func DefineGroup(b *Builder, name string, kinds KindSet) *Group {
 			b.faultf("group %s is declared twice", name)
 		}
 	}
-	g := &Group{p.groups, name, len(p.groups.list), kinds}
+	g := &Group{groups: p.groups, name: name, index: len(p.groups.list), kinds: kinds}
 	g.list = append(g.list, g)
 	b.later = append(b.later, func() {
 		for i, kind := range p.EntityKind {
@@ -65,6 +67,9 @@ func (g *Group) Add(id EntityID) {
 		g.b.faultf("entity %d is put into group %s, but has not been added", id, g.name)
 	default:
 		(*groupsTile)(g.b.initial(g.tile)).grown(g.index).add(id)
+		if g.kinds>>g.b.prog.EntityKind[id-1]&1 == 0 {
+			g.added = append(g.added, id)
+		}
 	}
 }
 

@@ -328,7 +328,7 @@ func (p *Program) Rebuild() (*Program, error) {
 		return nil, fmt.Errorf("setting model %s up again: %w", p.Model.Name, err)
 	}
 	q.Title, q.TraceDetails, q.End, q.Limits = p.Title, p.TraceDetails, p.End, p.Limits
-	q.Seed, q.Antithetic, q.Journal = p.Seed, p.Antithetic, p.Journal
+	q.Seed, q.Antithetic, q.Journal, q.Apart = p.Seed, p.Antithetic, p.Journal, p.Apart
 	if p.audit != nil {
 		p.audit(q)
 	}
