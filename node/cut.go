@@ -77,7 +77,7 @@ func (w *world) reshape(t sim.Time) (migrated int, out []*parcel) {
 		return w.migrateAlongLine(out), out
 	}
 	if w.space == nil {
-		return 0, out
+		return w.migrateStrays(out), out
 	}
 	// Survey all regions before migrating, so that no entity is surveyed twice.
 	leaving, renewals := make([][]migrant, w.regions), make([][]ghostListChange, w.regions)
@@ -301,7 +301,7 @@ func (r *region) survey(t sim.Time) (leaving []migrant, renewals []ghostListChan
 			v.scene.Expect(v.own(ahead).handle)
 		}
 		at := v.position(slot, t)
-		to := w.pmap.Region(at)
+		to := r.regionFor(slot, at)
 		if to != r.id {
 			leaving = append(leaving, migrant{slot, to})
 		}
@@ -326,7 +326,7 @@ func (r *region) stranded() (leaving []migrant) {
 		if v.published(slot) || r.ents.at(slot).flags&flagLive == 0 {
 			return
 		}
-		if to := r.world.pmap.Region(v.places[slot]); to != r.id {
+		if to := r.regionFor(slot, v.places[slot]); to != r.id {
 			leaving = append(leaving, migrant{slot, to})
 		}
 	}

@@ -2,6 +2,7 @@ package node
 
 import (
 	"cmp"
+	"math/bits"
 	"slices"
 
 	"github.com/simnode/simnode/lbts"
@@ -13,14 +14,20 @@ import (
 // A model without a space whose entities are placed on a network is partitioned along a line. Each
 // node has a point on the line, near those of its neighbours, and the map divides the line as it
 // would a space. So balancing, logging and restoring a map need nothing new. The line depends on
-// the number of regions, and no handler or checkpoint sees it.
+// the number of regions, and no handler or checkpoint sees it. A model without a network gets a line
+// too if it keeps entities apart, with the entities in the order of their IDs.
 
 // line holds the points of a network's nodes.
 type line struct {
+	// net is nil if no entities are placed on a network.
 	net   *sim.Network
 	space *spatial.Space
 	// at holds the coordinate of each node, between 0 and 1.
 	at []float64
+	// sheets holds, by node, a bit for each sheet that has an entity there.
+	sheets []uint64
+	// entities is the number of scenario entities.
+	entities int
 }
 
 // lineWidth is the width of the strip as which a report draws the line.
@@ -28,11 +35,18 @@ const lineWidth = 0.25
 
 // newLine arranges the network on which the entities are placed. They must still be present.
 func (w *world) newLine() (*line, error) {
+	space, err := spatial.New(sim.Space{Kind: sim.Plane, Dims: 2, Bounds: sim.Box{Max: sim.Vec{X: 1, Y: lineWidth}}})
 	net := w.prog.Placed
+	l := &line{net: net, space: space, entities: w.scenarioEntities}
+	if net == nil {
+		return l, err
+	}
+	l.sheets = make([]uint64, net.Nodes())
 	weights, links := make([]float64, net.Nodes()), make([]partition.Link, len(net.Edges()))
 	for i := range w.scenarioEntities {
 		if node, ok := net.NodeOf(sim.EntityID(i + 1)); ok {
 			weights[node] += w.weight(i)
+			l.sheets[node] |= 1 << w.sheets.of(sim.EntityID(i+1), 0)
 		}
 	}
 	for i, e := range net.Edges() {
@@ -40,14 +54,18 @@ func (w *world) newLine() (*line, error) {
 			links[i].Delay = max(e.Delay, w.lookahead)
 		}
 	}
-	space, err := spatial.New(sim.Space{Kind: sim.Plane, Dims: 2, Bounds: sim.Box{Max: sim.Vec{X: 1, Y: lineWidth}}})
-	return &line{net, space, partition.Line(weights, links, w.regions)}, err
+	l.at = partition.Line(weights, links, w.regions)
+	return l, err
 }
 
 // place returns the point of an entity. Those that are at no node are spread evenly by their IDs.
 func (l *line) place(id sim.EntityID) sim.Vec {
-	if node, ok := l.net.NodeOf(id); ok {
-		return l.point(node)
+	if l.net != nil {
+		if node, ok := l.net.NodeOf(id); ok {
+			return l.point(node)
+		}
+	} else if id <= sim.EntityID(l.entities) {
+		return sim.Vec{X: (float64(id) - 0.5) / float64(l.entities), Y: lineWidth / 2}
 	}
 	const golden = 0x9e3779b97f4a7c15
 	return sim.Vec{X: float64(uint64(id)*golden>>11) / (1 << 53), Y: lineWidth / 2}
@@ -55,20 +73,46 @@ func (l *line) place(id sim.EntityID) sim.Vec {
 
 func (l *line) point(node int) sim.Vec { return sim.Vec{X: l.at[node], Y: lineWidth / 2} }
 
-// cutEdges returns the shortest delay of the arcs from each region to each other.
-func (w *world) cutEdges() *lbts.Matrix {
-	m, net := lbts.NewMatrix(w.regions), w.line.net
-	owner := make([]int, net.Nodes())
-	for node := range owner {
-		owner[node] = w.pmap.Region(w.line.point(node))
+// regionsAt appends to out the regions of the entities at a node. A node without any counts as in
+// the first sheet.
+func (w *world) regionsAt(node int, out []int) []int {
+	for set := max(w.line.sheets[node], 1); set != 0; set &= set - 1 {
+		out = append(out, w.pmap.RegionIn(bits.TrailingZeros64(set), w.line.point(node)))
 	}
-	for node, from := range owner {
-		for _, a := range net.Arcs(node) {
-			if to := owner[a.To]; to != from {
-				m.Set(from, to, min(m.At(from, to), max(a.Delay, w.lookahead)))
+	return out
+}
+
+// eachCutEdge calls f for each way by which a region can send to another: an arc, or a node at
+// which both have entities.
+func (w *world) eachCutEdge(f func(from, to int, delay sim.Duration)) {
+	net := w.line.net
+	var owners []int
+	first := make([]int, net.Nodes()+1)
+	for node := range net.Nodes() {
+		owners = w.regionsAt(node, owners)
+		first[node+1] = len(owners)
+	}
+	join := func(a, b int, delay sim.Duration) {
+		for _, from := range owners[first[a]:first[a+1]] {
+			for _, to := range owners[first[b]:first[b+1]] {
+				if to != from {
+					f(from, to, max(delay, w.lookahead))
+				}
 			}
 		}
 	}
+	for node := range net.Nodes() {
+		join(node, node, 0)
+		for _, a := range net.Arcs(node) {
+			join(node, a.To, a.Delay)
+		}
+	}
+}
+
+// cutEdges returns the shortest delay of the arcs from each region to each other.
+func (w *world) cutEdges() *lbts.Matrix {
+	m := lbts.NewMatrix(w.regions)
+	w.eachCutEdge(func(from, to int, delay sim.Duration) { m.Set(from, to, min(m.At(from, to), delay)) })
 	return m
 }
 
@@ -76,9 +120,10 @@ func (w *world) cutEdges() *lbts.Matrix {
 // number.
 func (w *world) migrateAlongLine(out []*parcel) (migrated int) {
 	leaving := make([][]migrant, w.regions)
+	clear(w.sheets.strays)
 	for _, r := range w.local() {
 		r.ents.each(func(slot uint32, e *entity) {
-			if to := w.pmap.Region(w.line.place(e.id)); to != r.id {
+			if to := r.regionFor(slot, w.line.place(e.id)); to != r.id {
 				leaving[r.id] = append(leaving[r.id], migrant{slot, to})
 			}
 		})
@@ -87,7 +132,7 @@ func (w *world) migrateAlongLine(out []*parcel) (migrated int) {
 	// all that the map moves as removed. Migration then enters the live ones again.
 	removed := makePlace(w.local()[0].id, maxSlots, 1)
 	for id := sim.EntityID(1); int(id) <= w.scenarioEntities; id++ {
-		if w.dir.find(id).region() != w.pmap.Region(w.line.place(id)) {
+		if w.dir.find(id).region() != w.regionAt(id, 0, w.line.place(id)) {
 			w.dir.set(id, removed)
 		}
 	}

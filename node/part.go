@@ -24,6 +24,9 @@ type PartOptions struct {
 	Workers int
 	// Map is the encoded initial map. If it is nil, the map is computed from the scenario.
 	Map []byte
+	// Sheets holds the sheet of each region, if the program keeps entities apart; see
+	// control.Job.Sheets. If it is nil, the regions are dealt to the sheets as in one process.
+	Sheets []int
 	// Hop is the longest jump to allow for, in metres, if it exceeds Limits.Hop. See
 	// control.Job.Hop.
 	Hop float64
@@ -166,7 +169,7 @@ func (placeholderSink) Observe([]sim.Observation) error {
 }
 
 func newMembers(o PartOptions) (*members, error) {
-	m := &members{owner: o.Owner, me: o.Me, startMap: o.Map}
+	m := &members{owner: o.Owner, me: o.Me, startMap: o.Map, sheets: o.Sheets}
 	for i, owner := range o.Owner {
 		if owner < 0 || owner >= MaxRegions {
 			return nil, fmt.Errorf("region %d is owned by member %d: members are 0 to %d", i, owner, MaxRegions-1)

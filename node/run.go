@@ -413,10 +413,12 @@ func (o *Outcome) Final(m sim.Measured) *sim.Final {
 	return f
 }
 
-// boxes returns the extent of each region of a map, which may be nil.
+// boxes returns the extent of each region in the first sheet of a map, which may be nil.
 func boxes(m *partition.Map) (list []sim.Box) {
 	for i := 0; m != nil && i < m.Len(); i++ {
-		list = append(list, m.DrawBox(i))
+		if m.SheetOf(i) == 0 {
+			list = append(list, m.DrawBox(i))
+		}
 	}
 	return list
 }
