@@ -141,7 +141,7 @@ func (p *Part) Samples(t sim.Time) [][]loadbalance.Sample {
 	return p.w.samples(t)
 }
 
-// decodeMap decodes a map and checks that it has this run's space and number of regions.
+// decodeMap decodes a map and checks that it has this run's space, regions and sheets.
 func (w *world) decodeMap(encoded []byte) (*partition.Map, error) {
 	m := new(partition.Map)
 	switch err := m.UnmarshalBinary(encoded); {
@@ -151,6 +151,8 @@ func (w *world) decodeMap(encoded []byte) (*partition.Map, error) {
 		return nil, errors.New("internal error: the new map is of another space")
 	case m.Len() != w.regions:
 		return nil, fmt.Errorf("internal error: a map of %d regions for a run with %d", m.Len(), w.regions)
+	case !slices.Equal(m.Layout(), w.sheets.ofRegion):
+		return nil, errors.New("internal error: the new map keeps other regions apart")
 	}
 	return m, nil
 }

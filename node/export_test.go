@@ -174,7 +174,7 @@ func (in Inside) checkView(r *region, owner map[sim.EntityID]int, t sim.Time, cu
 				return fmt.Errorf("entity %d, visible: %v: boundary list has region %d: %v, it sees it: %v", id, visible, j, listed, sees)
 			}
 		}
-		if at := in.w.pmap.Region(r.view.position(slot, t)); cut && at != r.id {
+		if at := r.regionFor(slot, r.view.position(slot, t)); cut && at != r.id {
 			return fmt.Errorf("after the cut entity %d is in region %d and owned by %d", id, at, r.id)
 		}
 	}

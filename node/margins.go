@@ -17,6 +17,7 @@ import (
 // watcher is where an entity with a range beyond Limits.Range starts, and that range.
 type watcher struct {
 	at     sim.Vec
+	sheet  int
 	metres float64
 }
 
@@ -28,7 +29,7 @@ func (w *world) listWatchers() {
 	}
 	for i, kind := range p.EntityKind {
 		if metres := p.Range(kind); metres > p.Limits.Range {
-			w.watchers = append(w.watchers, watcher{w.space.Wrap(p.EntityPos[i]), metres})
+			w.watchers = append(w.watchers, watcher{w.space.Wrap(p.EntityPos[i]), w.sheets.of(sim.EntityID(i+1), kind), metres})
 		}
 	}
 }
@@ -40,7 +41,7 @@ func (w *world) findWideRegions() {
 		w.sight[i] = w.usualSight
 	}
 	for _, x := range w.watchers {
-		if i := w.pmap.Region(x.at); x.metres > w.sight[i] {
+		if i := w.pmap.RegionIn(x.sheet, x.at); x.metres > w.sight[i] {
 			if w.sight[i] == w.usualSight {
 				w.wide = append(w.wide, i)
 			}

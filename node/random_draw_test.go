@@ -39,6 +39,8 @@ type recipe struct {
 	Reach *reachRecipe
 	// Inputs is nil but for the models of drawInputRecipe.
 	Inputs []sim.Input
+	// Apart, if not 0, is the seed of drawApart.
+	Apart uint64
 }
 
 // behaviour describes the behaviour of the entities of one kind.
@@ -287,6 +289,9 @@ func (p *recipe) program(t testing.TB) *sim.Program {
 	}
 	if p.Inputs != nil {
 		prog.Journal = sim.NewJournal(slices.Clone(p.Inputs))
+	}
+	if p.Apart != 0 {
+		prog.Apart = drawApart(p.Apart, prog)
 	}
 	return prog
 }

@@ -159,6 +159,9 @@ func (x *trial) next() (e ending) {
 	if x.recipe.Limits.Lookahead == 0 {
 		regions = 1
 	}
+	if x.recipe.Apart != 0 {
+		x.recipe.Apart = x.rand.Uint64() | 1
+	}
 	taken, start := &memoryStore{}, "from the start"
 	if x.count("resumes", x.from != nil); x.from != nil {
 		start = fmt.Sprintf("resumed at %v", x.from.at)
@@ -230,17 +233,18 @@ func (x *trial) inOneProcess(regions int, taken *memoryStore) ending {
 // coordinator would.
 func (x *trial) inCluster(regions int, taken *memoryStore) ending {
 	members := min(regions, 1+int(x.rand.IntN(4)))
-	balanced := x.rand.Bernoulli(0.4) && (x.recipe.Space.Kind != sim.NoSpace || x.recipe.Reach != nil && regions > 1)
+	balanced := x.rand.Bernoulli(0.4) && (x.recipe.Space.Kind != sim.NoSpace || (x.recipe.Reach != nil || x.recipe.Apart != 0) && regions > 1)
 	e := ending{layout: fmt.Sprintf("%d members with %d regions each, balanced %t", members, regions/members, balanced)}
 	x.count("clusters", true)
 	for hop, from, on := 0.0, x.from, x.shelf; ; {
 		c := &checkpointed{shelf: taken, got: x.got, odds: 0.15}
 		program := func() *sim.Program { return x.recipe.program(x.t) }
+		sheets := x.drawSheets(members * (regions / members))
 		seed := x.rand.Uint64()
 		c.testCluster = newTestClusterWith(x.t, seed, members, regions/members, program, x.got, func(_ int, o *node.PartOptions) {
 			o.Window = []int{-1, 1, 4, 64}[seed%4]
 			o.Checkpoints, o.ChainLimit, o.Hop, o.TurnEvents = true, chainLimit, hop, oneOf[uint64](x.rand, 1, 8, 100)
-			if from != nil {
+			if o.Sheets = sheets; from != nil {
 				o.Restore = &node.RestoredFrom{At: from.at}
 			}
 		})
@@ -271,15 +275,7 @@ func (c *testCluster) remapAtRandom() {
 	}
 	old := new(partition.Map)
 	c.must(old.UnmarshalBinary(c.shape.Map))
-	var points []partition.Point
-	for range 3 * len(c.owner) {
-		b := old.DrawBox(int(c.rand.IntN(int64(len(c.owner)))))
-		at := sim.Vec{X: b.Min.X + (b.Max.X-b.Min.X)*c.rand.Float64(), Y: b.Min.Y + (b.Max.Y-b.Min.Y)*c.rand.Float64()}
-		points = append(points, partition.Point{Pos: old.Space().Wrap(at), Weight: 1})
-	}
-	m, err := partition.Build(old.Space(), points, len(c.owner))
-	c.must(err)
-	encoded, _ := m.MarshalBinary()
+	encoded, _ := c.randomMap(old).MarshalBinary()
 	for _, p := range c.parts {
 		c.must(p.Remap(encoded))
 	}

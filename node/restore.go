@@ -123,11 +123,11 @@ func (x *restorer) home(s *saved) int {
 	case w.regions == 1:
 		return 0
 	case w.space != nil && s.flags&savedPublished != 0:
-		return w.pmap.Region(w.space.Position(s.motion, x.at))
+		return w.regionAt(s.id, s.kind, w.space.Position(s.motion, x.at))
 	case w.space != nil:
-		return w.pmap.Region(s.pos)
+		return w.regionAt(s.id, s.kind, s.pos)
 	case w.line != nil:
-		return w.pmap.Region(w.line.place(s.id))
+		return w.regionAt(s.id, s.kind, w.line.place(s.id))
 	case len(w.dir.starts) > 0 && uint64(s.id)-1 < uint64(w.scenarioEntities):
 		return w.dir.computed(uint64(s.id) - 1).region()
 	}

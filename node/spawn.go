@@ -27,6 +27,8 @@ func (r *region) Spawn(kind uint16, pos sim.Vec) (sim.EntityID, unsafe.Pointer) 
 		if w.regions > 1 {
 			r.view.spawned = append(r.view.spawned, slot)
 		}
+	} else if w.line != nil {
+		r.noteStray(slot, kind)
 	}
 	e := r.ents.at(slot)
 	store := k.store

@@ -50,12 +50,15 @@ type world struct {
 
 	// space is nil without a space.
 	space *spatial.Space
-	// line is nil unless a model without a space runs in several regions along its network.
+	// line is nil unless a model without a space runs in several regions along its network, or in
+	// several sheets.
 	line *line
 	// neighbours holds the arcs of that network, if sends must follow them. See neighboursOf.
 	neighbours [][]neighbour
 	// pmap divides the space or the line. It is nil without either.
 	pmap *partition.Map
+	// sheets keeps entities apart in that map.
+	sheets sheets
 	// firstMap is the map computed from the scenario.
 	firstMap *partition.Map
 	// remapped is set if pmap has changed since the last reshape.
@@ -115,6 +118,8 @@ type members struct {
 	digest uint64
 	// startMap is PartOptions.Map.
 	startMap []byte
+	// sheets is PartOptions.Sheets.
+	sheets []int
 }
 
 // isLocal reports whether region i belongs to this process.
@@ -152,6 +157,9 @@ func partitioned(ctx context.Context, p *sim.Program, o Options, m *members) (*w
 			w.tileKinds |= 1 << i
 		}
 	}
+	if err := w.setSheets(); err != nil {
+		return nil, nil, err
+	}
 	if err := w.setGeometry(); err != nil {
 		return nil, nil, err
 	}
@@ -176,8 +184,9 @@ func newWorld(ctx context.Context, p *sim.Program, o Options, m *members) (*worl
 	if w.space != nil {
 		w.listWatchers()
 		w.computeMargins()
-	} else if len(p.Tiles) > 0 && w.regions > 1 {
-		w.cutEvery = w.usualCutEvery() // a region without events applies its writes only at cuts
+	} else if len(p.Tiles) > 0 && w.regions > 1 || w.sheets.ofKind != nil {
+		// Only at cuts does a region without events apply its writes, or a child reach its sheet.
+		w.cutEvery = w.usualCutEvery()
 	}
 	w.apart = w.leastApart(ctx)
 	w.findHolders()
@@ -219,7 +228,7 @@ func (w *world) setGeometry() (err error) {
 	if w.localSends {
 		w.neighbours = neighboursOf(p.Placed)
 	}
-	if p.Placed != nil && w.regions > 1 {
+	if p.Placed != nil && w.regions > 1 || w.sheets.ofKind != nil {
 		w.line, err = w.newLine()
 	}
 	return err
@@ -237,17 +246,7 @@ func (w *world) assign(ctx context.Context) ([]uint16, error) {
 		w.assignByID(owner)
 		return owner, nil
 	}
-	var points []partition.Point
-	if w.regions > 1 {
-		points = make([]partition.Point, w.scenarioEntities)
-	}
-	for i := range points {
-		if i&(1<<16-1) == 0 && ctx.Err() != nil {
-			return nil, ctx.Err()
-		}
-		points[i] = partition.Point{Pos: space.Wrap(position(i)), Weight: w.weight(i)}
-	}
-	m, err := partition.Cut(ctx, space, points, w.regions)
+	m, err := w.divide(ctx, space, position)
 	if err != nil {
 		return nil, err
 	}
@@ -260,7 +259,7 @@ func (w *world) assign(ctx context.Context) ([]uint16, error) {
 	w.pmap = m
 	if w.regions > 1 {
 		for i := range owner {
-			owner[i] = uint16(m.Region(position(i)))
+			owner[i] = uint16(w.regionAt(sim.EntityID(i+1), 0, position(i)))
 		}
 	}
 	return owner, nil

@@ -37,6 +37,7 @@ func (l *loader) checkedProgram(seed uint64, antithetic bool) *sim.Program {
 	program.Title, program.Start, program.TraceDetails = l.scenario.Title, l.calendar.startText(), l.traceDetails
 	l.checkProgram(program)
 	l.readInputs(program)
+	l.setApart(program)
 	return program
 }
 

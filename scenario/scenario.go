@@ -110,6 +110,7 @@ type loader struct {
 	// traceDetails is record.details, which goes into the program.
 	traceDetails bool
 	tracks       trackSettings
+	apart        []apartEntry
 
 	file      string
 	files     source
@@ -142,7 +143,7 @@ type loader struct {
 
 // sections returns the top-level keys of a scenario file.
 func sections() []string {
-	return []string{"model", "title", "seed", "start", "end", "space", "params", inputsKey, "pace", "record", "sweep"}
+	return []string{"model", "title", "seed", "start", "end", "space", "params", inputsKey, apartKey, "pace", "record", "sweep"}
 }
 
 func (l *loader) run() {
@@ -186,6 +187,7 @@ func (l *loader) run() {
 	}
 	l.checkInputsKey()
 	runnable := hasModel && l.count == before
+	l.readApart()
 	l.readPace()
 	l.readRecord()
 	switch {
@@ -439,6 +441,9 @@ func (s *Scenario) CheckRun(regions, workers int) error {
 	case regions > 1 && s.Program.Limits.Lookahead == 0:
 		return fmt.Errorf("regions %d: model %s has lookahead 0 here: an entity may affect another without delay, so nothing can run "+
 			"in parallel; use 1 region%s", regions, s.Model.Name, s.lookaheadHint())
+	case regions > 1 && regions <= len(s.Program.Apart):
+		return fmt.Errorf("regions %d: the scenario keeps %d sets apart, and each needs a region besides one for the rest; "+
+			"use at least %d regions, or 1 to run everything together", regions, len(s.Program.Apart), len(s.Program.Apart)+1)
 	}
 	return nil
 }

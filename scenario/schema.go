@@ -47,6 +47,7 @@ func Schema(models []sim.Model) ([]byte, error) {
 			"space":  spaceSchema(),
 			"params": object{"type": []string{"object", "null"}, "description": "The model's own parameters."},
 			"inputs": object{"type": []string{"string", "null"}, "description": "A CSV table of inputs from outside, with the columns time, entity, input and their fields."},
+			apartKey: apartSchema(),
 			"pace":   paceSchema(),
 			"record": recordSchema(),
 			"sweep":  sweepSchema(),
