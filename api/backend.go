@@ -151,6 +151,8 @@ type (
 		// Heard is when the responding node last heard from this node, or zero if that is unknown.
 		Heard   time.Time
 		Version string
+		// Labels holds the node's labels, separated by commas.
+		Labels string
 	}
 
 	// LogQuery selects log lines.

@@ -44,6 +44,8 @@ type JobStatus struct {
 	Recoveries int
 	// LastLoss is the cause of the last recovery.
 	LastLoss string
+	// LackingLabels lists the labels to which the scenario ties regions, and that no member has.
+	LackingLabels []string
 	// Archived is the number of the newest archived checkpoint, or 0.
 	Archived uint64
 	// ArchiveTrouble is the current error in writing to the archive or reading from it, or empty.

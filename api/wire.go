@@ -7,12 +7,14 @@ import (
 	"fmt"
 	"math"
 	"net/http"
+	"strings"
 	"time"
 
 	"connectrpc.com/connect"
 
 	pb "github.com/simnode/simnode/api/simnodev1"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/label"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/sim"
 )
@@ -144,12 +146,13 @@ func fromProgress(p *pb.Progress) Progress {
 
 func toNode(n NodeStatus) *pb.Node {
 	return &pb.Node{Name: n.Name, Role: string(n.Role), Address: n.Address, Api: n.API, Workers: clampCount(n.Workers), State: n.State,
-		Voter: n.Voter, Leader: n.Leader, HeardMs: toMillis(n.Heard), Version: n.Version}
+		Voter: n.Voter, Leader: n.Leader, HeardMs: toMillis(n.Heard), Version: n.Version, Labels: label.Split(n.Labels)}
 }
 
 func fromNode(n *pb.Node) NodeStatus {
 	return NodeStatus{Name: n.GetName(), Role: control.Role(n.GetRole()), Address: n.GetAddress(), API: n.GetApi(), Workers: int(n.GetWorkers()),
-		State: n.GetState(), Voter: n.GetVoter(), Leader: n.GetLeader(), Heard: fromMillis(n.GetHeardMs()), Version: n.GetVersion()}
+		State: n.GetState(), Voter: n.GetVoter(), Leader: n.GetLeader(), Heard: fromMillis(n.GetHeardMs()), Version: n.GetVersion(),
+		Labels: strings.Join(n.GetLabels(), ",")}
 }
 
 func toMillis(t time.Time) int64 {
@@ -170,7 +173,7 @@ func fromMillis(ms int64) time.Time {
 func toJob(j *control.Job, p *pb.Progress) *pb.Job {
 	out := &pb.Job{Id: j.ID, Name: j.Name, Phase: toPhase(j.Phase), Spec: toSpec(j.Spec), SubmittedMs: j.Submitted,
 		Members: j.Members, Regions: clampCount(len(j.Owner)), Epoch: j.Epoch, Reason: j.Reason, Progress: p,
-		Recoveries: clampCount(j.Recoveries), LastLoss: j.LastLoss, SaveAsked: j.Asked, Key: j.Key, Stops: j.Stops,
+		Recoveries: clampCount(j.Recoveries), LastLoss: j.LastLoss, SaveAsked: j.Asked, Key: j.Key, Stops: j.Stops, LackingLabels: j.Lacking,
 		Owner: j.User, State: j.Status()}
 	if n := j.Newest(); n != nil {
 		out.Checkpoint = toCheckpoint(n)
@@ -192,7 +195,7 @@ func toJob(j *control.Job, p *pb.Progress) *pb.Job {
 func fromJob(j *pb.Job) JobStatus {
 	out := JobStatus{ID: j.GetId(), Name: j.GetName(), Phase: fromPhase(j.GetPhase()), Spec: fromSpec(j.GetSpec()), Submitted: fromMillis(j.GetSubmittedMs()),
 		Members: j.GetMembers(), Regions: int(j.GetRegions()), Epoch: j.GetEpoch(), Recorder: j.GetRecorder(), Reason: j.GetReason(),
-		SaveAsked: j.GetSaveAsked(), Recoveries: int(j.GetRecoveries()), LastLoss: j.GetLastLoss(),
+		SaveAsked: j.GetSaveAsked(), Recoveries: int(j.GetRecoveries()), LastLoss: j.GetLastLoss(), LackingLabels: j.GetLackingLabels(),
 		ArchiveTrouble: j.GetArchiveTrouble(), Archived: j.GetArchived(), From: j.GetFrom(), Key: j.GetKey(), Stops: j.GetStops(),
 		Owner: j.GetOwner(), Place: int(j.GetPlace()), Foreign: j.GetForeign()}
 	out.State = cmp.Or(j.GetState(), string(out.Phase)) // an older node sends no state

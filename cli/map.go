@@ -92,6 +92,9 @@ func partitionOf(j api.JobStatus) (report.Partition, error) {
 	if err := p.Map.UnmarshalBinary(l.Map); err != nil || p.Map.Len() != len(l.Regions) {
 		return p, fmt.Errorf("cannot read the map of %s: check that this program and the nodes have the same version", j.ID)
 	}
+	if p.Map.Sheets() > 1 {
+		p.Caption += " Each set that is kept apart is drawn to the right of the rest."
+	}
 	if p.Map.Axes() == 3 {
 		p.Caption += " The space is sliced at half its height."
 	}
@@ -129,6 +132,7 @@ func newMapJSON(j api.JobStatus, m *partition.Map) mapJSON {
 	}
 	for i := range out.Regions {
 		r, b := &out.Regions[i], m.DrawBox(i)
+		r.Apart = m.SheetOf(i)
 		r.Min, r.Max = []float64{b.Min.X, b.Min.Y, b.Min.Z}[:m.Axes()], []float64{b.Max.X, b.Max.Y, b.Max.Z}[:m.Axes()]
 	}
 	return out

@@ -155,6 +155,8 @@ type (
 		Members  []string `json:"members"`
 		Boots    []string `json:"boots"`
 		Owner    []int    `json:"owner"`
+		Sheets   []int    `json:"sheets,omitempty"`
+		Lacking  []string `json:"lacking,omitempty"`
 		Recorder int      `json:"recorder"`
 		Restore  *Restore `json:"restore,omitempty"`
 		// Reason describes the loss. It is empty for a handover, a new Hop, or the resumption of a
@@ -366,6 +368,9 @@ func (s *State) recover(c *Recover) error {
 	if most := j.MostRegions; most > 0 && len(c.Owner) > most {
 		return fmt.Errorf("%s cannot resume in %d regions: it allows %d at most", j.ID, len(c.Owner), most)
 	}
+	if err := j.checkSheets(c.Sheets, c.Lacking, len(c.Owner)); err != nil {
+		return err
+	}
 	from := j.Newest()
 	if c.Lost != 0 {
 		if from, err = j.fallback(c); err != nil {
@@ -379,6 +384,7 @@ func (s *State) recover(c *Recover) error {
 	s.LastEpoch++
 	j.Epoch = s.LastEpoch
 	j.Members, j.Boots, j.Owner, j.Recorder, j.Restore = c.Members, c.Boots, c.Owner, c.Recorder, c.Restore
+	j.Sheets, j.Lacking = c.Sheets, c.Lacking
 	// After a handover, request a checkpoint: the new members need copies of their own.
 	j.Asked = j.Asked || c.Reason == "" && c.Hop == 0 && !j.Away
 	j.Hop = max(j.Hop, c.Hop)

@@ -156,6 +156,9 @@ func (c *Coordinator) drive() {
 		if job.Phase != Initialising && job.Epoch <= c.inherited {
 			c.counts.Takeovers++
 		}
+		if untied := Untied(job.Lacking); untied != "" {
+			c.note(Warn, untied, "job", job.ID)
+		}
 		c.ask()
 	}
 	c.run.job = job

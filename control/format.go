@@ -21,6 +21,7 @@ func logFormat() stored.Format[stored.Document] {
 		func(stored.Document) error { return nil }, // version 3 adds the hop of a job
 		allowOutOfTurn, // version 4 adds the order of the queue
 		func(stored.Document) error { return nil }, // version 5 adds participants
+		func(stored.Document) error { return nil }, // version 6 adds sets that are kept apart
 	}}
 }
 

@@ -101,6 +101,8 @@ type Node struct {
 	Draining bool
 	// Capacity is the relative speed of one of the node's workers, 0 if unspecified, or NoCapacity.
 	Capacity float64
+	// Labels holds the node's labels, separated by commas; see Apart.
+	Labels string
 }
 
 // NoCapacity is the capacity of a node that takes no regions. MinCapacity and MaxCapacity bound the

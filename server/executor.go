@@ -203,7 +203,7 @@ func (e *executor) prepare(s *task, data []byte) error {
 	program, run := s.plan.Program, s.plan.Saved(saved.PolicyOf(spec.Checkpoints))
 	s.run, run.Sample = &run, sample
 	o := node.PartOptions{
-		Owner: s.job.Owner, Map: s.job.Map(), Me: s.me, Workers: e.workers, Bins: s.plan.Bins(), Wake: e.wake,
+		Owner: s.job.Owner, Sheets: s.job.Sheets, Map: s.job.Map(), Me: s.me, Workers: e.workers, Bins: s.plan.Bins(), Wake: e.wake,
 		Observe: len(program.Series) > 0 || program.Tracks != nil, Trace: s.plan.Traces(),
 		Capacity: e.capacity, Hop: s.job.Hop, Checkpoints: true, // any job may be handed over
 	}
@@ -244,7 +244,7 @@ func (s *task) setUpShare() error {
 	if !s.plan.Program.IsPartial() || s.job.Restore != nil {
 		return nil
 	}
-	keep, err := node.Share(s.ctx, s.plan.Program, node.PartOptions{Owner: s.job.Owner, Map: s.job.Map(), Me: s.me})
+	keep, err := node.Share(s.ctx, s.plan.Program, node.PartOptions{Owner: s.job.Owner, Sheets: s.job.Sheets, Map: s.job.Map(), Me: s.me})
 	if err != nil {
 		return err
 	}

@@ -27,7 +27,7 @@ import (
 )
 
 // Protocol is the version of the protocol between nodes. Nodes with another version are refused.
-const Protocol = 10
+const Protocol = 11
 
 // Node is a node of a cluster. Its methods may be called from any goroutine.
 type Node struct {
@@ -257,7 +257,7 @@ func (n *Node) clusterConfig(boot string) cluster.Config {
 	}
 	out := cluster.Config{
 		Name: c.Name, Cluster: c.Cluster, Boot: boot, Bind: c.Bind, Advertise: c.Advertise, API: advertised, Join: c.Join,
-		Dir: filepath.Join(c.Dir, logDir), Role: c.Role, Workers: c.Workers, Capacity: c.Capacity, Expected: c.Expected, GossipKey: c.GossipKey,
+		Dir: filepath.Join(c.Dir, logDir), Role: c.Role, Workers: c.Workers, Capacity: c.Capacity, Labels: c.Labels, Expected: c.Expected, GossipKey: c.GossipKey,
 		Version: Protocol, Release: c.Version, Log: n.log, FSM: n.machine, Timing: c.Timing, Failed: c.Failed, Disposable: c.disposable,
 		Events: cluster.Events{
 			Lead:     n.lead,

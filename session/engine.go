@@ -133,6 +133,9 @@ func regionsAndWorkers(spec control.Spec, p *sim.Program) (regions, workers int)
 		// So that a worker has another region when one must wait.
 		regions = min(2*workers, node.MaxRegions)
 	}
+	if spec.Regions == 0 && regions > 1 {
+		regions = max(regions, len(p.Apart)+1)
+	}
 	return regions, min(workers, regions)
 }
 

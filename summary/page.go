@@ -49,7 +49,7 @@ func setupOverrides(set []string) []string {
 	set = slices.DeleteFunc(slices.Clone(set), func(s string) bool {
 		path, _, _ := strings.Cut(s, "=")
 		section, _, _ := strings.Cut(strings.TrimSpace(path), ".")
-		return slices.Contains([]string{"seed", "end", "pace", "record"}, section)
+		return slices.Contains([]string{"seed", "end", "pace", "record", "apart"}, section)
 	})
 	if len(set) == 0 || len(strings.Join(set, "")) > 4<<10 {
 		return nil

@@ -463,7 +463,9 @@ type Job struct {
 	Place uint32 `protobuf:"varint,23,opt,name=place,proto3" json:"place,omitempty"`
 	// It is not one of the caller's jobs. A caller without a name has all jobs, and one who owns none
 	// has those without an owner.
-	Foreign       bool `protobuf:"varint,24,opt,name=foreign,proto3" json:"foreign,omitempty"`
+	Foreign bool `protobuf:"varint,24,opt,name=foreign,proto3" json:"foreign,omitempty"`
+	// Labels to which the scenario ties regions, and that none of the members has.
+	LackingLabels []string `protobuf:"bytes,25,rep,name=lacking_labels,json=lackingLabels,proto3" json:"lacking_labels,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -664,6 +666,13 @@ func (x *Job) GetForeign() bool {
 		return x.Foreign
 	}
 	return false
+}
+
+func (x *Job) GetLackingLabels() []string {
+	if x != nil {
+		return x.LackingLabels
+	}
+	return nil
 }
 
 // Checkpoint is a committed checkpoint.
@@ -1249,8 +1258,10 @@ type Node struct {
 	Voter  bool `protobuf:"varint,7,opt,name=voter,proto3" json:"voter,omitempty"`
 	Leader bool `protobuf:"varint,8,opt,name=leader,proto3" json:"leader,omitempty"`
 	// When the node that answers last heard from it; 0 if unknown.
-	HeardMs       int64  `protobuf:"varint,9,opt,name=heard_ms,json=heardMs,proto3" json:"heard_ms,omitempty"`
-	Version       string `protobuf:"bytes,10,opt,name=version,proto3" json:"version,omitempty"`
+	HeardMs int64  `protobuf:"varint,9,opt,name=heard_ms,json=heardMs,proto3" json:"heard_ms,omitempty"`
+	Version string `protobuf:"bytes,10,opt,name=version,proto3" json:"version,omitempty"`
+	// The labels by which scenarios tie regions to it.
+	Labels        []string `protobuf:"bytes,11,rep,name=labels,proto3" json:"labels,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1353,6 +1364,13 @@ func (x *Node) GetVersion() string {
 		return x.Version
 	}
 	return ""
+}
+
+func (x *Node) GetLabels() []string {
+	if x != nil {
+		return x.Labels
+	}
+	return nil
 }
 
 type StatusRequest struct {
@@ -3138,7 +3156,7 @@ const file_simnode_proto_rawDesc = "" +
 	"\tkeep_last\x18\x03 \x01(\rR\bkeepLast\x12\x1d\n" +
 	"\n" +
 	"keep_every\x18\x04 \x01(\x04R\tkeepEvery\x12\x17\n" +
-	"\amtbf_ms\x18\x05 \x01(\x03R\x06mtbfMs\"\xbc\x05\n" +
+	"\amtbf_ms\x18\x05 \x01(\x03R\x06mtbfMs\"\xe3\x05\n" +
 	"\x03Job\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12'\n" +
@@ -3169,7 +3187,8 @@ const file_simnode_proto_rawDesc = "" +
 	"\x05owner\x18\x15 \x01(\tR\x05owner\x12\x14\n" +
 	"\x05state\x18\x16 \x01(\tR\x05state\x12\x14\n" +
 	"\x05place\x18\x17 \x01(\rR\x05place\x12\x18\n" +
-	"\aforeign\x18\x18 \x01(\bR\aforeign\"\xd8\x01\n" +
+	"\aforeign\x18\x18 \x01(\bR\aforeign\x12%\n" +
+	"\x0elacking_labels\x18\x19 \x03(\tR\rlackingLabels\"\xd8\x01\n" +
 	"\n" +
 	"Checkpoint\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x12\x13\n" +
@@ -3220,7 +3239,7 @@ const file_simnode_proto_rawDesc = "" +
 	"\x05moved\x18\x03 \x01(\rR\x05moved\x12\x16\n" +
 	"\x06before\x18\x04 \x01(\x01R\x06before\x12\x14\n" +
 	"\x05after\x18\x05 \x01(\x01R\x05after\x12\x19\n" +
-	"\bpause_ns\x18\x06 \x01(\x03R\apauseNs\"\xed\x01\n" +
+	"\bpause_ns\x18\x06 \x01(\x03R\apauseNs\"\x85\x02\n" +
 	"\x04Node\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
 	"\x04role\x18\x02 \x01(\tR\x04role\x12\x18\n" +
@@ -3232,7 +3251,8 @@ const file_simnode_proto_rawDesc = "" +
 	"\x06leader\x18\b \x01(\bR\x06leader\x12\x19\n" +
 	"\bheard_ms\x18\t \x01(\x03R\aheardMs\x12\x18\n" +
 	"\aversion\x18\n" +
-	" \x01(\tR\aversion\"!\n" +
+	" \x01(\tR\aversion\x12\x16\n" +
+	"\x06labels\x18\v \x03(\tR\x06labels\"!\n" +
 	"\rStatusRequest\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\tR\x03job\"\xa1\x01\n" +
 	"\x0eStatusResponse\x12\x18\n" +

@@ -15,7 +15,7 @@ import (
 )
 
 // Partition is a drawing of the regions, coloured by load, with north or +y up. A three-dimensional
-// space is sliced at half its height.
+// space is sliced at half its height. The sheets of a map are drawn side by side.
 type Partition struct {
 	Title, Caption string
 	// Map is nil for a model without a space, whose regions are drawn as a grid.
@@ -107,10 +107,27 @@ func (p Partition) boxes(region int, bounds sim.Box) []sim.Box {
 	return []sim.Box{b, beyond}
 }
 
+// sheets returns how many times the space is drawn.
+func (p Partition) sheets() int {
+	if p.Map == nil {
+		return 1
+	}
+	return p.Map.Sheets()
+}
+
+// panel returns where the sheet of a region starts in a drawing, and how wide it is.
+func (p Partition) panel(region, width int) (left, size int) {
+	n, gap := p.sheets(), max(width/50, 1)
+	if n == 1 {
+		return 0, width
+	}
+	return p.Map.SheetOf(region) * (width + gap) / n, max((width+gap)/n-gap, 1)
+}
+
 // height returns the height that preserves the aspect ratio, clamped to [width/4, width].
 func (p Partition) height(width int) int {
 	b := p.bounds()
-	if ratio := (b.Max.Y - b.Min.Y) / (b.Max.X - b.Min.X); p.Map != nil && ratio > 0.25 {
+	if ratio := (b.Max.Y - b.Min.Y) / (b.Max.X - b.Min.X) / float64(p.sheets()); p.Map != nil && ratio > 0.25 {
 		return int(float64(width) * min(ratio, 1))
 	}
 	return width / 4
@@ -133,9 +150,10 @@ func (p Partition) tiles(width, height int) (list []tile) {
 			t.level = classes[max(slices.IndexFunc(classes, func(l level) bool { return relative[region] < l.below }), 0)]
 			t.labels = append(t.labels, fmt.Sprintf("%.2f", relative[region]))
 		}
+		left, across := p.panel(region, width)
 		for _, b := range p.boxes(region, all) {
-			t.x, t.y = scale(b.Min.X, all.Min.X, all.Max.X, width), height-scale(b.Max.Y, all.Min.Y, all.Max.Y, height)
-			t.width, t.height = scale(b.Max.X, all.Min.X, all.Max.X, width)-t.x, height-scale(b.Min.Y, all.Min.Y, all.Max.Y, height)-t.y
+			t.x, t.y = left+scale(b.Min.X, all.Min.X, all.Max.X, across), height-scale(b.Max.Y, all.Min.Y, all.Max.Y, height)
+			t.width, t.height = left+scale(b.Max.X, all.Min.X, all.Max.X, across)-t.x, height-scale(b.Min.Y, all.Min.Y, all.Max.Y, height)-t.y
 			if t.width > 0 && t.height > 0 {
 				list = append(list, t)
 			}

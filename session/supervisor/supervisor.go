@@ -48,6 +48,8 @@ type Cluster struct {
 	token string
 	// env is the environment of the nodes, and args holds their common arguments.
 	env, args []string
+	// labels holds the labels of each node.
+	labels []string
 	// letSleep undoes stayAwake. It is nil if that was not called.
 	letSleep func()
 
@@ -86,6 +88,8 @@ type Options struct {
 	Paced bool
 	// Ticket is passed to the nodes for saved.Join.
 	Ticket string
+	// Labels holds the labels of each node, separated by commas, with a space between two nodes.
+	Labels string
 }
 
 // Address is what a node prints when it has started.
@@ -117,6 +121,7 @@ func (p *Cluster) Start(ctx context.Context, o Options) error {
 	p.env = append(os.Environ(), TicketVariable+"="+o.Ticket, limits.SharedBy(o.Nodes),
 		"SIMNODE_GOSSIP_KEY="+base64.StdEncoding.EncodeToString(key[:]), "SIMNODE_CLUSTER_NAME=run-"+strings.ToLower(rand.Text()))
 	n := o.Nodes
+	p.labels = strings.Split(o.Labels, " ")
 	if !o.Paced {
 		p.letSleep = stayAwake(n)
 	}
@@ -153,6 +158,9 @@ const anyPort = "127.0.0.1:0"
 func (p *Cluster) startNode(i, n int, bind, api string) (*child, error) {
 	name := fmt.Sprintf("%s%0*d", nodePrefix, len(strconv.Itoa(n)), i+1)
 	args := append(slices.Clone(p.args), "--name", name, "--data", filepath.Join(p.dir, name), "--bind", bind, "--api", api)
+	if i < len(p.labels) && p.labels[i] != "" {
+		args = append(args, "--label", p.labels[i])
+	}
 	var others []string
 	for k, c := range p.children {
 		if k != i && c.at.Address != "" {
