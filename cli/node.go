@@ -70,6 +70,9 @@ With --job: 0 done, 1 the run failed, 2 bad usage or scenario, 74 this rank or i
 		}
 		flags.String(s.Name, "", s.Doc)
 		flag := flags.Lookup(s.Name)
+		if s.Name == "label" {
+			flag.Value = joined{flag.Value}
+		}
 		flag.Value = placeholder{flag.Value, s.Value}
 	}
 	flags.StringVar(&f.config, "config", "", "YAML configuration `FILE` (default SIMNODE_CONFIG)")
@@ -197,6 +200,17 @@ func (e *env) printListening(n *server.Node, format string) (err error) {
 	}
 	_, err = fmt.Fprintf(e.stdout, "node %s: cluster traffic on %s, API on %s\n", l.Name, l.Address, l.API)
 	return err
+}
+
+// joined is the value of a flag that may be repeated, which adds to its comma-separated list.
+type joined struct{ pflag.Value }
+
+// Set implements pflag.Value.
+func (j joined) Set(text string) error {
+	if before := j.String(); before != "" {
+		text = before + "," + text
+	}
+	return j.Value.Set(text)
 }
 
 // nodeConfig collects and validates the node's settings.

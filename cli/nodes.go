@@ -8,6 +8,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/label"
 )
 
 func (e *env) nodesCommand() *cobra.Command {
@@ -27,7 +28,7 @@ func (e *env) nodesCommand() *cobra.Command {
 		if f.format.text == "json" {
 			return e.printJSON(map[string]any{"nodes": nodesJSON(nodes)})
 		}
-		rows := [][]string{{"NODE", "STATE", "ROLE", "VOTE", "WORKERS", "ADDRESS", "API", "HEARD", "VERSION"}}
+		rows := [][]string{{"NODE", "STATE", "ROLE", "VOTE", "WORKERS", "ADDRESS", "API", "HEARD", "VERSION", "LABELS"}}
 		for _, n := range nodes {
 			vote := ""
 			switch {
@@ -36,9 +37,9 @@ func (e *env) nodesCommand() *cobra.Command {
 			case n.Voter:
 				vote = "voter"
 			}
-			rows = append(rows, []string{n.Name, n.State, string(n.Role), vote, strconv.Itoa(n.Workers), n.Address, n.API, stamp(n.Heard), n.Version})
+			rows = append(rows, []string{n.Name, n.State, string(n.Role), vote, strconv.Itoa(n.Workers), n.Address, n.API, stamp(n.Heard), n.Version, n.Labels})
 		}
-		return e.table(rows)
+		return e.table(withoutEmpty(rows, "LABELS"))
 	})
 }
 
@@ -54,12 +55,13 @@ type nodeJSON struct {
 	API     string       `json:"api"`
 	Heard   string       `json:"heard"`
 	Version string       `json:"version"`
+	Labels  []string     `json:"labels,omitempty"`
 }
 
 func nodesJSON(nodes []api.NodeStatus) []nodeJSON {
 	out := []nodeJSON{}
 	for _, n := range nodes {
-		out = append(out, nodeJSON{n.Name, n.State, n.Role, n.Voter, n.Leader, n.Workers, n.Address, n.API, stamp(n.Heard), n.Version})
+		out = append(out, nodeJSON{n.Name, n.State, n.Role, n.Voter, n.Leader, n.Workers, n.Address, n.API, stamp(n.Heard), n.Version, label.Split(n.Labels)})
 	}
 	return out
 }

@@ -85,6 +85,8 @@ type jobJSON struct {
 	Recoveries int `json:"recoveries"`
 	// LastLoss is the cause of the last recovery.
 	LastLoss string `json:"last_loss,omitempty"`
+	// LackingLabels lists the labels to which the scenario ties regions, and that no member has.
+	LackingLabels []string `json:"lacking_labels,omitempty"`
 	// Archived is the number of the newest checkpoint in the archive.
 	Archived uint64 `json:"archived,omitempty"`
 	// ArchiveTrouble is the reason why copying to the archive fails.
@@ -123,7 +125,8 @@ func newStatusJSON(k api.ClusterStatus, jobs []api.JobStatus) statusJSON {
 		job := jobJSON{ID: j.ID, Name: j.Name, Phase: j.Phase, Submitted: stamp(j.Submitted), Spec: j.Spec, Members: append([]string{}, j.Members...),
 			Regions: j.Regions, Epoch: j.Epoch, Recorder: j.Recorder, Reason: j.Reason, Checkpoint: newSavedJSON(j.Checkpoint),
 			Recoveries: j.Recoveries, LastLoss: j.LastLoss, Archived: j.Archived, ArchiveTrouble: j.ArchiveTrouble, From: j.From,
-			Key: j.Key, Stops: j.Stops, Load: newLoadJSON(jobLoad(j)), State: j.State, Owner: j.Owner, Place: j.Place}
+			LackingLabels: j.LackingLabels,
+			Key:           j.Key, Stops: j.Stops, Load: newLoadJSON(jobLoad(j)), State: j.State, Owner: j.Owner, Place: j.Place}
 		if j.Progress != nil {
 			p := newProgressJSON(*j.Progress)
 			job.Progress, job.CheckpointTrouble = &p, j.Progress.CheckpointTrouble
@@ -270,7 +273,8 @@ func (e *env) describeJob(j api.JobStatus) error {
 	if limit := j.Spec.TimeLimit; limit > 0 {
 		facts = append(facts, [2]string{"time limit", (sim.Duration(limit) * sim.Millisecond).String()})
 	}
-	facts = append(facts, [2]string{"nodes", strings.Join(j.Members, ", ")}, [2]string{"recorder", j.Recorder})
+	facts = append(facts, [2]string{"nodes", strings.Join(j.Members, ", ")}, [2]string{"recorder", j.Recorder},
+		[2]string{"apart", control.Untied(j.LackingLabels)})
 	if j.Regions > 0 {
 		facts = append(facts, [2]string{"regions", strconv.Itoa(j.Regions)})
 	}

@@ -43,6 +43,8 @@ type regionLoadJSON struct {
 	// Min and Max are the corners of the region's box. Only the map command sets them.
 	Min []float64 `json:"min,omitempty"`
 	Max []float64 `json:"max,omitempty"`
+	// Apart is the number, from 1, of the set that the region keeps apart. Only map sets it.
+	Apart int `json:"apart,omitempty"`
 }
 
 // workJSON is the sum of the loads of some regions.

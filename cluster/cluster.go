@@ -237,7 +237,7 @@ func (c *Cluster) meta() meta {
 	defer c.mu.RUnlock()
 	m := meta{
 		version: c.c.Version, boot: c.c.Boot, role: c.c.Role, workers: c.c.Workers, api: c.c.API,
-		capacity: c.c.Capacity, draining: c.draining,
+		capacity: c.c.Capacity, labels: c.c.Labels, draining: c.draining,
 		release: c.c.Release[:min(len(c.c.Release), maxRelease)],
 		leaving: c.leaving, stopping: c.stopping, formation: formation, bootstrapped: bootstrapped, term: c.term, instance: c.instance,
 	}

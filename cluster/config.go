@@ -15,6 +15,7 @@ import (
 	"github.com/simnode/simnode/cluster/link"
 	"github.com/simnode/simnode/cluster/transport"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/label"
 )
 
 // MaxVoters is the maximum number of Raft voters.
@@ -55,6 +56,9 @@ type Config struct {
 	// Capacity is the relative speed of one of the node's workers; see control.Node. It is
 	// announced in gossip.
 	Capacity float64
+	// Labels holds the node's labels, separated by commas; see control.Node. They are announced in
+	// gossip.
+	Labels string
 	// Expected is how many nodes whose Role lets them coordinate must be present before a cluster
 	// is bootstrapped. The default is 1. It must be the same on all nodes, and more than half the
 	// eventual number of such nodes; otherwise two clusters may be bootstrapped.
@@ -204,6 +208,7 @@ func (c *Config) check() error {
 	bad(c.Role != control.Both && c.Role != control.Coordinates && c.Role != control.Works, "role %q: %q, %q or %q is expected", c.Role, control.Both, control.Coordinates, control.Works)
 	bad(c.Workers < 0 || c.Workers > 1<<20, "%d workers", c.Workers)
 	bad(!control.ValidCapacity(c.Capacity), "capacity %g is out of range", c.Capacity)
+	errs = append(errs, label.CheckList(c.Labels))
 	bad(c.Expected < 1, "%d expected nodes; at least 1", c.Expected)
 	bad(c.Version < 0 || c.Version > 1<<30, "protocol version %d", c.Version)
 	n := len(c.GossipKey)

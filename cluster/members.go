@@ -42,7 +42,7 @@ func (c *Cluster) members() (nodes []control.Node, doubt time.Duration) {
 		nodes = append(nodes, control.Node{
 			Name: p.name, Boot: p.meta.boot, Role: p.meta.role, Workers: p.meta.workers,
 			Alive: (p.alive || d > 0) && !c.outsider(own, p), Leaving: p.meta.leaving || p.meta.stopping,
-			Draining: p.meta.draining, Capacity: p.meta.capacity,
+			Draining: p.meta.draining, Capacity: p.meta.capacity, Labels: p.meta.labels,
 		})
 	}
 	return nodes, doubt
@@ -87,6 +87,8 @@ type NodeInfo struct {
 	Addr, API string
 	// Release is the release of the node's program.
 	Release string
+	// Labels is the node's Config.Labels.
+	Labels string
 	// Alive is false if gossip considers the node dead. Leaving is set if it has announced its
 	// permanent removal. Stopping is set if it has announced a shutdown and may return.
 	Alive, Leaving, Stopping bool
@@ -116,7 +118,7 @@ func (c *Cluster) Nodes() []NodeInfo {
 	for _, p := range c.gossip.all() {
 		n := NodeInfo{
 			Name: p.name, Boot: p.meta.boot, Role: p.meta.role, Workers: p.meta.workers, Addr: p.addr, API: p.meta.api,
-			Release: p.meta.release, Draining: p.meta.draining,
+			Release: p.meta.release, Labels: p.meta.labels, Draining: p.meta.draining,
 			Alive: p.alive, Leaving: p.meta.leaving, Stopping: p.meta.stopping, Waiting: !p.meta.running, Voter: voters[p.name], Leader: p.name == leader,
 		}
 		if p.name != c.c.Name {

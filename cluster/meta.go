@@ -7,6 +7,7 @@ import (
 	"math"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/label"
 	"github.com/simnode/simnode/internal/wire"
 )
 
@@ -20,6 +21,8 @@ type meta struct {
 	// capacity and draining become the Capacity and Draining of the node's control.Node.
 	capacity float64
 	draining bool
+	// labels becomes its Labels.
+	labels string
 	// release is the program's release, for display.
 	release string
 	// leaving announces a permanent removal, and stopping a shutdown after which the node may
@@ -47,8 +50,8 @@ const (
 
 var roles = []control.Role{control.Both, control.Coordinates, control.Works}
 
-// append appends the encoding of m to b. It fits into maxMeta, since it has three strings of at
-// most 64, 200 and 64 bytes, and less than 60 other bytes.
+// append appends the encoding of m to b. It fits into maxMeta, since it has four strings of at
+// most 64, 200, 64 and 100 bytes, and less than 60 other bytes.
 func (m *meta) append(b []byte) []byte {
 	b = binary.AppendUvarint(b, uint64(m.version))
 	flags := byte(0)
@@ -67,7 +70,7 @@ func (m *meta) append(b []byte) []byte {
 	for _, v := range []uint64{uint64(m.workers), m.instance, m.formation, m.term, math.Float64bits(m.capacity)} {
 		b = binary.AppendUvarint(b, v)
 	}
-	for _, s := range []string{m.boot, m.api, m.release} {
+	for _, s := range []string{m.boot, m.api, m.release, m.labels} {
 		b = append(b, byte(len(s)))
 		b = append(b, s...)
 	}
@@ -114,7 +117,7 @@ func parseMeta(b []byte, version int) (m meta, err error) {
 	for _, f := range []struct {
 		to  *string
 		max int
-	}{{&m.boot, maxBoot}, {&m.api, maxAPI}, {&m.release, maxRelease}} {
+	}{{&m.boot, maxBoot}, {&m.api, maxAPI}, {&m.release, maxRelease}, {&m.labels, label.MaxList}} {
 		text := r.Bytes(int(r.Uint8()))
 		if r.Err() != nil || len(text) > f.max {
 			return m, fmt.Errorf("%w: a text ends early or is too long", errMeta)
@@ -123,6 +126,9 @@ func parseMeta(b []byte, version int) (m meta, err error) {
 	}
 	if r.Len() > 0 || m.boot == "" {
 		return m, fmt.Errorf("%w: %d bytes follow, boot id %q", errMeta, r.Len(), m.boot)
+	}
+	if err := label.CheckList(m.labels); err != nil {
+		return m, fmt.Errorf("%w: %w", errMeta, err)
 	}
 	return m, nil
 }

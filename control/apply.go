@@ -210,7 +210,7 @@ func (s *State) submit(c *Submit, at int64) (string, error) {
 	s.NextJob++
 	j := &Job{
 		ID: fmt.Sprintf("job-%d", s.NextJob), Name: c.Name, User: c.User, Key: c.Key, Bundle: c.Bundle, Spec: c.Spec,
-		MostRegions: c.MostRegions, Pace: c.Pace, Submitted: at, Phase: Initialising,
+		MostRegions: c.MostRegions, Apart: c.Apart, Pace: c.Pace, Submitted: at, Phase: Initialising,
 	}
 	s.setOrigin(j, c.From)
 	j.Gate = gate.New(c.Spec.Participants, c.From.at(), nil)
@@ -280,12 +280,16 @@ func (s *State) start(c *Start) error {
 	if most := j.MostRegions; most > 0 && len(c.Owner) > most {
 		return fmt.Errorf("%s cannot start in %d regions: it allows %d at most", j.ID, len(c.Owner), most)
 	}
+	if err := j.checkSheets(c.Sheets, c.Lacking, len(c.Owner)); err != nil {
+		return err
+	}
 	if err := c.Restore.fits(j.Newest(), c.Members); err != nil {
 		return fmt.Errorf("%s: %w", j.ID, err)
 	}
 	s.LastEpoch++
 	j.Epoch, j.Deferred = s.LastEpoch, false
 	j.Members, j.Boots, j.Owner, j.Recorder, j.Restore = c.Members, c.Boots, c.Owner, c.Recorder, c.Restore
+	j.Sheets, j.Lacking = c.Sheets, c.Lacking
 	s.put(j)
 	return nil
 }
@@ -419,7 +423,7 @@ func (c *Submit) check() error {
 	if err := lbts.CheckPace(c.Pace); err != nil {
 		return err
 	}
-	if err := c.From.check(); err != nil {
+	if err := errors.Join(c.From.check(), checkApart(c.Apart)); err != nil {
 		return err
 	}
 	return c.Spec.Check()

@@ -40,9 +40,8 @@ func assign(job *Job, nodes []Node, expected int) (*Start, string) {
 		return nil, job.ID + " is " + why
 	}
 	working := job.Takers(nodes)
-	start := &Start{Job: job.ID}
-	start.Members, start.Boots, start.Owner = job.assignRegions(working, nil, job.regionsFor(working))
-	return start, ""
+	p := job.assignRegions(working, nil, job.regionsFor(working))
+	return &Start{Job: job.ID, Members: p.members, Boots: p.boots, Owner: p.owner, Sheets: p.sheets, Lacking: p.lacking}, ""
 }
 
 func (j *Job) workersAt(n Node) float64 {
@@ -53,8 +52,9 @@ func (j *Job) workersAt(n Node) float64 {
 func (j *Job) weight(n Node) float64 { return j.workersAt(n) * n.speed() }
 
 // RegionLimit returns the maximum number of regions of the job, which also limits its members.
+// Each set that is kept apart may need a region beyond it.
 func (j *Job) RegionLimit() int {
-	return min(cmp.Or(j.Spec.Regions, MaxRegions), cmp.Or(j.MostRegions, MaxRegions))
+	return min(cmp.Or(j.Spec.Regions, MaxRegions), cmp.Or(j.MostRegions, MaxRegions), MaxRegions-2*len(j.Apart))
 }
 
 // regionsFor returns the number of regions that the job should have on the given nodes, at most
@@ -71,38 +71,45 @@ func (j *Job) regionsFor(nodes []Node) int {
 	return min(cmp.Or(j.Spec.Regions, regions), j.RegionLimit())
 }
 
+// placement says where the regions of an epoch run. Its fields are those of a Job.
+type placement struct {
+	members, boots []string
+	owner, sheets  []int
+	lacking        []string
+}
+
 // assignRegions gives each node a block of at least one region, in proportion to its weight. If
 // there are fewer regions than nodes, it leaves some nodes out: it keeps the readers of checkpoint
-// parts first, then current members, then the nodes with the greatest weight.
-func (j *Job) assignRegions(nodes []Node, readers []string, regions int) (members, boots []string, owner []int) {
-	// Each reader must be a member and so needs a region, but an old checkpoint may have more parts
-	// than the job now has regions.
-	regions = max(regions, len(readers))
-	if len(nodes) > regions {
-		nodes = slices.SortedStableFunc(slices.Values(nodes), func(a, b Node) int {
+// parts and a node for each label first, then current members, then the nodes with the greatest
+// weight. There are more regions than asked for if those nodes, or the sheets, need them.
+func (j *Job) assignRegions(nodes []Node, readers []string, regions int) (p placement) {
+	preferring := func(names []string) []Node {
+		return slices.SortedStableFunc(slices.Values(nodes), func(a, b Node) int {
 			return cmp.Or(
-				isIn(readers, b.Name)-isIn(readers, a.Name),
+				isIn(names, b.Name)-isIn(names, a.Name),
 				isIn(j.Members, b.Name)-isIn(j.Members, a.Name),
 				cmp.Compare(j.weight(b), j.weight(a)))
-		})[:regions]
+		})
+	}
+	// Each reader must be a member and so needs a region, but an old checkpoint may have more parts
+	// than the job now has regions.
+	needed, apart, room := readers, j.Apart, max(regions, len(readers))
+	if room == 1 {
+		apart = nil
+	} else if len(apart) > 0 {
+		needed, p.lacking = j.withLabels(preferring(nil), readers)
+		// A region that an earlier epoch had to add must not bring in a node, which might need more.
+		room = max(min(regions, j.RegionLimit()), len(needed))
+	}
+	if len(nodes) > room {
+		nodes = preferring(needed)[:room]
 	}
 	nodes = j.orderMembers(nodes)
-	shares := slices.Repeat([]int{1}, len(nodes))
-	loadWithOneMore := func(i int) float64 { return float64(shares[i]+1) / j.weight(nodes[i]) }
-	for range regions - len(nodes) {
-		best := 0
-		for i := range nodes {
-			if loadWithOneMore(i) < loadWithOneMore(best) {
-				best = i
-			}
-		}
-		shares[best]++
+	for _, n := range nodes {
+		p.members, p.boots = append(p.members, n.Name), append(p.boots, n.Boot)
 	}
-	for i, n := range nodes {
-		members, boots = append(members, n.Name), append(boots, n.Boot)
-		owner = append(owner, slices.Repeat([]int{i}, shares[i])...)
-	}
-	return members, boots, owner
+	p.owner, p.sheets = newDealer(j, nodes, apart).deal(max(regions, len(readers)))
+	return p
 }
 
 // orderMembers orders nodes so that few regions change owner: members keep their order, and new

@@ -12,10 +12,10 @@ import (
 )
 
 // maxMap is the maximum size of an encoded map in bytes.
-const maxMap = 1<<10 + 10*MaxRegions
+const maxMap = 1<<10 + 11*MaxRegions
 
 // Rebalance is the command that gives a job a new map. Members adopt it at the next cut, and a new
-// epoch with the same number of regions starts with it.
+// epoch with the same regions and sheets starts with it.
 type Rebalance struct {
 	Job   string `json:"job"`
 	Epoch uint64 `json:"epoch"`
@@ -25,6 +25,8 @@ type Rebalance struct {
 	Map []byte `json:"map"`
 	// Regions is the number of regions in the map.
 	Regions int `json:"regions"`
+	// Sheets holds the sheet of each of them, like Job.Sheets.
+	Sheets []int `json:"sheets,omitempty"`
 	// At is the simulated time at which the map was planned.
 	At sim.Time `json:"at"`
 	// Moved, Before and After are the balancer's estimates of the number of entities that migrate,
@@ -45,10 +47,15 @@ func (c *Rebalance) check() error {
 	if err := m.UnmarshalBinary(c.Map); err != nil {
 		return err
 	}
-	if m.Version() != c.Number+1 || m.Len() != c.Regions {
+	if m.Version() != c.Number+1 || m.Len() != c.Regions || !slices.Equal(m.Layout(), c.Sheets) {
 		return fmt.Errorf("change %d of %d regions has a map of version %d with %d regions", c.Number, c.Regions, m.Version(), m.Len())
 	}
 	return checkText("job", c.Job, 1, 64)
+}
+
+// fits reports whether the map has the regions and sheets of the job's epoch.
+func (c *Rebalance) fits(j *Job) bool {
+	return c.Regions == len(j.Owner) && slices.Equal(c.Sheets, j.Sheets)
 }
 
 func (s *State) rebalance(c *Rebalance) error {
@@ -56,7 +63,7 @@ func (s *State) rebalance(c *Rebalance) error {
 	if err != nil {
 		return err
 	}
-	if c.Number != j.changes()+1 || c.Regions != len(j.Owner) {
+	if c.Number != j.changes()+1 || !c.fits(j) {
 		return fmt.Errorf("change %d of %d regions does not fit %s, which has had %d and has %d regions", c.Number, c.Regions, j.ID, j.changes(), len(j.Owner))
 	}
 	j.Balance = c
@@ -75,7 +82,7 @@ func (j *Job) changes() uint64 {
 // Map returns the encoded map that the job should use, or nil for the map that is derived from the
 // scenario.
 func (j *Job) Map() []byte {
-	if j.Balance == nil || j.Balance.Regions != len(j.Owner) {
+	if j.Balance == nil || !j.Balance.fits(j) {
 		return nil
 	}
 	return j.Balance.Map
@@ -225,7 +232,7 @@ func (c *Coordinator) planBalance(at sim.Time) {
 	encoded, _ := change.Map.WithVersion(number + 1).MarshalBinary() // never fails
 	r.balance.deadline = c.clock.now + c.cfg.AskEvery
 	c.proposeBy(&proposal{}, fmt.Sprintf("rebalance/%s/%d/%d", r.job.ID, r.job.Epoch, number), Command{Rebalance: &Rebalance{
-		Job: r.job.ID, Epoch: r.job.Epoch, Number: number, Map: encoded, Regions: len(r.job.Owner),
+		Job: r.job.ID, Epoch: r.job.Epoch, Number: number, Map: encoded, Regions: len(r.job.Owner), Sheets: r.job.Sheets,
 		At: at, Moved: int(change.Moved), Before: change.Before, After: change.After,
 	}})
 }

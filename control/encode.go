@@ -123,8 +123,11 @@ func (j *Job) check(last uint64) error {
 	if j.ID == "" || len(j.ID) > 64 || j.Epoch > last || len(j.Result) > MaxResult {
 		return fmt.Errorf("job %.64q of epoch %d with a result of %d bytes: the last epoch is %d", j.ID, j.Epoch, len(j.Result), last)
 	}
-	if err := errors.Join(j.From.check(), j.Gate.Check()); err != nil {
+	if err := errors.Join(j.From.check(), j.Gate.Check(), checkApart(j.Apart)); err != nil {
 		return fmt.Errorf("%.64q: %w", j.ID, err)
+	}
+	if err := j.checkSheets(j.Sheets, j.Lacking, len(j.Owner)); err != nil {
+		return err
 	}
 	if j.Epoch == 0 {
 		if len(j.Members)+len(j.Boots)+len(j.Owner) > 0 || j.Recorder != 0 || j.Restore != nil || (j.From == nil) != (len(j.Checkpoints) == 0) {

@@ -43,14 +43,16 @@ func (c *Coordinator) draining() (names []string) {
 	return names
 }
 
-// candidates lists the nodes that are not members and that the job could use.
+// candidates lists the nodes that are not members and that the job could use. It can always use
+// one with a label that it lacks.
 func (c *Coordinator) candidates() []Node {
 	r := c.run
 	policy, _ := loadbalance.ParsePolicy(r.job.Spec.Balance) // checked at submission
-	if (policy.Mode == loadbalance.Off || len(r.members) >= r.job.RegionLimit()) && len(c.draining()) == 0 {
+	settled := (policy.Mode == loadbalance.Off || len(r.members) >= r.job.RegionLimit()) && len(c.draining()) == 0
+	if settled && len(r.job.Lacking) == 0 {
 		return nil
 	}
-	return slices.DeleteFunc(r.job.Takers(c.nodes), func(n Node) bool { return r.find(n.Name) >= 0 })
+	return slices.DeleteFunc(r.job.Takers(c.nodes), func(n Node) bool { return r.find(n.Name) >= 0 || settled && !r.job.supplies(n) })
 }
 
 // movers returns the nodes that are to join and to leave, or none if a handover would achieve

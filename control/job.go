@@ -52,6 +52,8 @@ type Job struct {
 	// MostRegions is the maximum number of regions that the program allows, or 0 for no limit. It
 	// is 1 if the lookahead is 0.
 	MostRegions int `json:"most_regions"`
+	// Apart lists the sets of entities that the scenario keeps in regions of their own.
+	Apart []Apart `json:"apart,omitempty"`
 	// Pace is the maximum number of simulated seconds per second of wall time, or 0 for no limit.
 	// It does not affect results.
 	Pace float64 `json:"pace,omitempty"`
@@ -77,6 +79,10 @@ type Job struct {
 	// Owner holds each region's owner, as an index into Members. A member's regions are
 	// consecutive.
 	Owner []int `json:"owner,omitempty"`
+	// Sheets holds each region's sheet; see Apart. It is nil without sets or with only one region.
+	Sheets []int `json:"sheets,omitempty"`
+	// Lacking lists the labels of Apart that no member has.
+	Lacking []string `json:"lacking,omitempty"`
 	// Recorder is the index of the member that merges observations and writes the results.
 	Recorder int `json:"recorder"`
 	// Balance is the latest change of the map, or nil if there was none.

@@ -173,8 +173,11 @@ func nextEpoch(job *Job, able []Node, from *Checkpoint, restore *Restore, region
 	if len(job.Takers(able)) > 0 {
 		able = slices.DeleteFunc(slices.Clone(able), func(n Node) bool { return n.Draining && !slices.Contains(readers, n.Name) })
 	}
-	rec := &Recover{Job: job.ID, Epoch: job.Epoch, Restore: restore}
-	rec.Members, rec.Boots, rec.Owner = job.assignRegions(able, readers, regions(able))
+	p := job.assignRegions(able, readers, regions(able))
+	rec := &Recover{
+		Job: job.ID, Epoch: job.Epoch, Restore: restore,
+		Members: p.members, Boots: p.boots, Owner: p.owner, Sheets: p.sheets, Lacking: p.lacking,
+	}
 	if from == nil {
 		rec.Recorder = max(slices.Index(rec.Members, job.Members[job.Recorder]), 0)
 		return rec

@@ -124,6 +124,7 @@ type (
 		Spec        Spec    `json:"spec"`
 		MostRegions int     `json:"most_regions"`
 		Pace        float64 `json:"pace,omitempty"`
+		Apart       []Apart `json:"apart,omitempty"`
 		// After is the highest checkpoint number already used in the store that the job writes to.
 		// The job uses higher numbers.
 		After uint64 `json:"after,omitempty"`
@@ -141,6 +142,8 @@ type (
 		Members  []string `json:"members"`
 		Boots    []string `json:"boots"`
 		Owner    []int    `json:"owner"`
+		Sheets   []int    `json:"sheets,omitempty"`
+		Lacking  []string `json:"lacking,omitempty"`
 		Recorder int      `json:"recorder"`
 	}
 	// Move changes the phase of a job. Only these transitions are allowed:

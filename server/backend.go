@@ -45,7 +45,7 @@ func (b backend) Submit(ctx context.Context, s api.Submission) (string, error) {
 	if err != nil {
 		return "", api.Errorf(api.Invalid, "%v", err)
 	}
-	most, pace, err := b.trySetup(ctx, s, func(plan *session.Plan) error {
+	job, err := b.trySetup(ctx, s, func(plan *session.Plan) error {
 		if err := checkResumable(plan.Scenario, from, hash); err != nil {
 			return err
 		}
@@ -54,7 +54,8 @@ func (b backend) Submit(ctx context.Context, s api.Submission) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	job := &control.Submit{Key: s.Key, Name: cmp.Or(s.Name, session.ScenarioName(path)), Spec: s.Spec, MostRegions: most, Pace: pace, From: from}
+	job.Key, job.Name, job.Spec, job.From = s.Key, cmp.Or(s.Name, session.ScenarioName(path)), s.Spec, from
+	pace := job.Pace
 	if p := b.config.Parent; p != nil {
 		if job.After = p.After; p.Start != nil {
 			job.From = control.NewOrigin("the run directory", *p.Start)
@@ -106,12 +107,13 @@ func (b backend) enqueue(ctx context.Context, job *control.Submit, bundles ...[]
 	return answer.Job, err
 }
 
-// trySetup sets up a submission as the job's members will, and returns the job's maximum number of
-// regions and its pace. It calls the function more for additional checks of the plan.
-func (b backend) trySetup(ctx context.Context, s api.Submission, more func(*session.Plan) error) (most int, pace float64, err error) {
+// trySetup sets up a submission as the job's members will, and returns a command with what
+// follows from the scenario. It calls the function more for additional checks of the plan.
+func (b backend) trySetup(ctx context.Context, s api.Submission, more func(*session.Plan) error) (job *control.Submit, err error) {
 	if p := b.config.Parent; p != nil && p.MostRegions > 0 {
-		return p.MostRegions, p.Pace, nil
+		return &control.Submit{MostRegions: p.MostRegions, Pace: p.Pace}, nil
 	}
+	job = new(control.Submit)
 	done := make(chan error, 1)
 	go func() {
 		done <- guard("the scenario's setup", func() error {
@@ -122,20 +124,20 @@ func (b backend) trySetup(ctx context.Context, s api.Submission, more func(*sess
 			if err := plan.Check(); err != nil {
 				return err
 			}
-			most, pace = plan.MostRegions(), plan.Pace
+			job.MostRegions, job.Pace, job.Apart = plan.MostRegions(), plan.Pace, control.ApartOf(plan.Program)
 			return more(plan)
 		})
 	}()
 	select {
 	case err = <-done:
 	case <-ctx.Done():
-		return 0, 0, ctx.Err()
+		return nil, ctx.Err()
 	}
 	var told *api.Error
 	if err != nil && !errors.As(err, &told) {
 		err = api.Errorf(api.Invalid, "%v", err)
 	}
-	return most, pace, err
+	return job, err
 }
 
 // upload appends a bundle to the Raft log in pieces. Repeating a piece has no effect.

@@ -16,7 +16,7 @@ func (b backend) Nodes() []api.NodeStatus {
 		}
 		list = append(list, api.NodeStatus{
 			Name: n.Name, Role: n.Role, Address: n.Addr, API: n.API, Workers: n.Workers, State: stateOf(n),
-			Voter: n.Voter, Leader: n.Leader, Heard: n.LastHeard, Version: n.Release,
+			Voter: n.Voter, Leader: n.Leader, Heard: n.LastHeard, Version: n.Release, Labels: n.Labels,
 		})
 	}
 	return list

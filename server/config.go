@@ -22,6 +22,7 @@ import (
 	"github.com/simnode/simnode/cluster"
 	"github.com/simnode/simnode/cluster/certs"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/label"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/saved"
@@ -54,6 +55,8 @@ type Config struct {
 	// Capacity is the speed of one worker relative to those of other nodes. If it is 0, it is
 	// measured. A node with control.NoCapacity takes no regions.
 	Capacity float64
+	// Labels holds the labels by which scenarios tie regions to the node, separated by commas.
+	Labels string
 	// Expected is the number of nodes that may coordinate with which a new cluster starts. JobNodes
 	// is the number of worker nodes that a job waits for by default.
 	Expected, JobNodes int
@@ -145,7 +148,7 @@ func (s Settings) Config() (c Config, logFormat string, err error) {
 		API: r.address("api", defaultAPI), APIAdvertise: r.address("api-advertise", ""), Health: r.address("health", ""),
 		Join: r.join(), Dir: r.text("data", defaultData), Role: control.Role(r.choice("role", "both", "coordinator", "worker")),
 		Workers: r.count("workers", limits.Processors(), node.MaxRegions), Expected: r.count("expect", 1, control.MaxMembers),
-		Archive: r.archive(), Grace: r.duration("grace", defaultGrace), Capacity: r.capacity(),
+		Archive: r.archive(), Grace: r.duration("grace", defaultGrace), Capacity: r.capacity(), Labels: r.labels(),
 		Certs: r.certs(), GossipKey: r.gossipKey(), Tokens: r.tokens(), Compress: r.boolean("compress"),
 	}
 	if c.Name == control.Archive {
@@ -275,6 +278,20 @@ func (r *configReader) capacity() float64 {
 		return 0
 	}
 	return cmp.Or(x, control.NoCapacity)
+}
+
+func (r *configReader) labels() string {
+	g := r.s.values["label"]
+	labels := label.Split(g.text)
+	for i := range labels {
+		labels[i] = strings.TrimSpace(labels[i])
+	}
+	list := strings.Join(labels, ",")
+	if err := label.CheckList(list); err != nil {
+		r.fail(g.errorf("%v", err))
+		return ""
+	}
+	return list
 }
 
 // choice reads a setting that must be one of words. The first word is the default.

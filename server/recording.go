@@ -376,6 +376,10 @@ func (r *recording) summarise(out *node.Outcome) (*summary.Summary, error) {
 	job := r.task.job
 	out.Elapsed = r.task.clock.Elapsed()
 	plan := *r.task.plan
+	if untied := control.Untied(job.Lacking); untied != "" {
+		warned := *plan.Scenario
+		warned.Warnings, plan.Scenario = append(slices.Clip(warned.Warnings), "apart: "+untied), &warned
+	}
 	run := summary.Run{Path: r.dir, Regions: len(job.Owner), Workers: r.workersOf(job), Recorder: r.recorder, Outcome: out, Wall: out.Elapsed}
 	if p := r.parent; p != nil {
 		plan.Name, run.Dir, run.From = p.Name, p.Out, p.At

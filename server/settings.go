@@ -54,6 +54,7 @@ func SettingsOfNode() []Setting {
 		{Name: "role", Value: "ROLE", Doc: "both, coordinator (votes and coordinates, owns no regions) or worker (only runs regions) (default both)"},
 		{Name: "workers", Value: "N", Doc: "number of regions to run in parallel (default: number of CPUs)"},
 		{Name: "capacity", Value: "X", Doc: "speed of one worker relative to those of other nodes, such as 0.5 for half as fast; 0 takes no regions (default: measured)"},
+		{Name: "label", Value: "LABEL,...", Doc: "comma-separated labels, by which a scenario ties the regions of some entities to this node (default none)"},
 		{Name: "expect", Value: "N", Doc: "number of coordinator nodes expected at bootstrap, the same on all nodes (default 1)"},
 		{Name: "job-nodes", Value: "N", Doc: "number of worker nodes a job waits for by default (default: --expect)"},
 		{Name: "pause-limit", Value: "T", Doc: "time for which a job may stay paused while another could start, before it is suspended, or none (default 1m)"},

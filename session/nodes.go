@@ -14,6 +14,7 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/gate"
+	"github.com/simnode/simnode/internal/label"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/saved"
@@ -92,6 +93,10 @@ func (n *nodes) run(ctx context.Context, recordIn string) (s *summary.Summary, e
 	n.waits = newExchangeWatch(p)
 	p.table = p.tableName()
 	brief := saved.Brief{Name: p.Name, Out: n.w.out, Paused: n.w.Paused, MostRegions: p.MostRegions(), Pace: p.Pace}
+	if len(p.Program.Apart) > 0 {
+		brief.MostRegions = 0 // so that the leader reads the sets from the scenario
+	}
+	labels := label.Deal(control.Labels(control.ApartOf(p.Program)), p.Spec.Nodes)
 	p.Program = nil // free the program, since the nodes set the scenario up themselves
 	brief.Note, brief.Repeats = p.note, p.repeats
 	if brief.Gate, err = n.w.gate.packed(); err != nil {
@@ -114,7 +119,7 @@ func (n *nodes) run(ctx context.Context, recordIn string) (s *summary.Summary, e
 	spec := p.Spec
 	spec.Checkpoints = n.w.policy.Job()
 	spec.Workers = (cmp.Or(spec.Workers, limits.Processors()) + spec.Nodes - 1) / spec.Nodes
-	if err = n.cluster.Start(ctx, supervisor.Options{Nodes: spec.Nodes, Workers: spec.Workers, Paced: p.Pace > 0, Ticket: service.Ticket()}); err == nil {
+	if err = n.cluster.Start(ctx, supervisor.Options{Nodes: spec.Nodes, Workers: spec.Workers, Paced: p.Pace > 0, Ticket: service.Ticket(), Labels: strings.Join(labels, " ")}); err == nil {
 		s, err = n.supervise(ctx, api.Submission{Name: "run", Bundle: p.Bundle, Spec: spec})
 	}
 	if n.Job == nil && ctx.Err() != nil {
