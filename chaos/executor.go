@@ -112,8 +112,9 @@ func (e *executor) prepare(s *task, b *control.Bundle) (err error) {
 	if s.prog, err = newProgram(s.spec.program, -1, s.job.Gate.Journal(nil), nil); err != nil {
 		return err
 	}
+	keepApart(s.prog, s.job)
 	o := node.PartOptions{
-		Checkpoints: true, Map: s.job.Map(), Hop: s.job.Hop, Memory: &e.p.frames, Window: e.w.settings.window,
+		Checkpoints: true, Map: s.job.Map(), Sheets: s.job.Sheets, Hop: s.job.Hop, Memory: &e.p.frames, Window: e.w.settings.window,
 		Owner: s.job.Owner, Me: s.me, Workers: e.p.workers, Observe: true, Trace: s.spec.trace, TurnEvents: e.w.settings.sliceEvents,
 		Wake: func() { s.woken = true },
 	}

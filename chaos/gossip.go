@@ -78,7 +78,7 @@ func (g *gossip) view(i int) (nodes []control.Node) {
 		}
 		nodes = append(nodes, control.Node{
 			Name: h.name, Boot: g.boot[i][j], Role: h.role, Workers: h.workers, Alive: g.w.now-g.heard[i][j] <= g.w.settings.suspect, Leaving: g.leaving[i][j],
-			Draining: g.draining[i][j], Capacity: g.w.settings.capacities[j],
+			Draining: g.draining[i][j], Capacity: g.w.settings.capacities[j], Labels: g.w.settings.labels[j],
 		})
 	}
 	return nodes

@@ -37,6 +37,7 @@ const (
 	streamQueue
 	streamParticipants
 	streamWindows
+	streamApart
 )
 
 func newStream(seed uint64, subsystem sim.EntityID) *stream {
@@ -68,6 +69,8 @@ type settings struct {
 	workers []int
 	// capacities maps a node to its capacity, if one is set. It is never iterated.
 	capacities map[int]float64
+	// labels holds the labels of each node.
+	labels []string
 	// rates holds the speed of each node's clock, relative to simulated time.
 	rates []float64
 
@@ -107,6 +110,7 @@ type settings struct {
 }
 
 type jobSettings struct {
+	apart          []control.Apart
 	program        uint64
 	regions, nodes int
 	trace          bool
@@ -172,6 +176,7 @@ func drawSettings(seed uint64) *settings {
 	s.drawPace(newStream(seed, streamPace))
 	s.drawCapacities(newStream(seed, streamCapacities))
 	s.window = pick(newStream(seed, streamWindows), -1, 0, 0, 1, 2, 8)
+	s.drawApart(newStream(seed, streamApart))
 	return s
 }
 

@@ -143,6 +143,7 @@ func (t *truth) claim(p *process, job *control.Job, me int) *jobTruth {
 		for i := range j.ran {
 			j.ran[i] = -1
 		}
+		t.w.checkLabels(job)
 		t.jobs[job.Epoch] = j
 		t.list = append(t.list, j)
 		t.w.scheduleFaults()

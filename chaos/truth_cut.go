@@ -18,6 +18,7 @@ func (j *jobTruth) beginCut(s *task, at sim.Time) {
 		}
 		return
 	}
+	w.user.noteHold(s.p) // a Hold and the cut that it allows may come in one turn
 	// Only a job that is held or fenced at a cut may cut there again, to take a checkpoint.
 	if at < j.cutAt || at == j.cutAt && !w.user.heldAt[at] && !j.wanted.hadFence(at) {
 		w.fail("%s cuts at %v after a cut at %v", s.p.boot, at, j.cutAt)

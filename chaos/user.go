@@ -89,7 +89,7 @@ func (u *user) satisfied() bool {
 func (u *user) submit(x *wanted) {
 	x.job = ""
 	x.submitKey = u.ask(control.Command{Submit: &control.Submit{
-		Name: "chaos", Bundle: hashOf(x.spec.bundle()), Pace: x.pace,
+		Name: "chaos", Bundle: hashOf(x.spec.bundle()), Pace: x.pace, Apart: x.apart,
 		Spec: control.Spec{
 			Regions: x.regions, Nodes: x.nodes, Checkpoints: x.checkpoints, Balance: x.balance, Priority: x.priority, TimeLimit: x.timeLimit.Milliseconds(),
 			Participants: x.terms(),
