@@ -14,8 +14,8 @@ import (
 // A model without a space whose entities are placed on a network is partitioned along a line. Each
 // node has a point on the line, near those of its neighbours, and the map divides the line as it
 // would a space. So balancing, logging and restoring a map need nothing new. The line depends on
-// the number of regions, and no handler or checkpoint sees it. A model without a network gets a line
-// too if it keeps entities apart, with the entities in the order of their IDs.
+// the number of regions, and no handler or checkpoint sees it. A model without a network gets a
+// line too if it keeps entities apart, with the entities in the order of their IDs.
 
 // line holds the points of a network's nodes.
 type line struct {

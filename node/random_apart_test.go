@@ -56,7 +56,7 @@ func (x *trial) drawSheets(regions int) []int {
 	return sheets
 }
 
-// randomMap returns a map with the sheets of old, and borders that have nothing to do with the load.
+// randomMap returns a map with the sheets of old, and borders that ignore the load.
 func (c *testCluster) randomMap(old *partition.Map) *partition.Map {
 	sheets := make([]*partition.Map, old.Sheets())
 	for s := range sheets {
