@@ -81,7 +81,7 @@ func (p *Part) summary(at sim.Time) ([]byte, error) {
 		p.balanced.LongestPause = 0 // without wall time, the same calls produce the same frames
 	}
 	piece = le.AppendUint64(piece, uint64(p.balanced.LongestPause))
-	piece = le.AppendUint32(piece, uint32(len(p.own)))
+	piece = le.AppendUint32(p.appendSpent(piece), uint32(len(p.own)))
 	return append(piece, loads...), nil
 }
 
@@ -178,6 +178,7 @@ func NewAssemblyIn(dir string, p *sim.Program, members int) *Assembly {
 	empty := spool{dir: dir, limit: spoolLimit}
 	return &Assembly{
 		prog: p, started: make([]bool, members), ended: make([]bool, members),
+		out:     Outcome{Spent: make([]Spent, members)},
 		arrived: empty, sorted: stateList{spool: &empty}, kept: map[sim.EntityID]unsafe.Pointer{},
 	}
 }
@@ -199,7 +200,7 @@ func (a *Assembly) Take(from int, piece []byte, last bool) (complete bool, err e
 	d := newReader(piece)
 	if !a.started[from] {
 		a.started[from] = true
-		a.readSummary(d)
+		a.readSummary(from, d)
 	}
 	states := d.Bytes(d.Len())
 	if err := d.done(); err != nil {
@@ -217,7 +218,7 @@ func (a *Assembly) Take(from int, piece []byte, last bool) (complete bool, err e
 	return !slices.Contains(a.ended, false), nil
 }
 
-func (a *Assembly) readSummary(d *reader) {
+func (a *Assembly) readSummary(from int, d *reader) {
 	o := &a.out
 	o.Digest += d.Uint64()
 	o.Events += d.Uint64()
@@ -230,6 +231,7 @@ func (a *Assembly) readSummary(d *reader) {
 	o.Balanced.Moved += int(d.Uint64())
 	o.Balanced.MostMoved += int(d.Uint64())
 	o.Balanced.LongestPause = max(o.Balanced.LongestPause, time.Duration(d.Uint64()))
+	o.Spent[from] = d.spent()
 	for range d.count(minLoadSize) {
 		region := d.region(MaxRegions)
 		l := RegionLoad{Events: d.Uint64(), Entities: int(d.Uint64()), Busy: time.Duration(d.Uint64())}

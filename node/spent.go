@@ -1,0 +1,162 @@
+package node
+
+import (
+	"context"
+	"time"
+)
+
+// This file measures how a run spends its wall time. No result depends on it.
+
+// Spent says how the workers of one process have spent the wall time since the run started or last
+// resumed. The times are means over the workers, which have waited for the rest of Wall.
+type Spent struct {
+	// Node is the name of the member. The caller of Assembly.Outcome sets it.
+	Node string
+	// Wall includes pauses.
+	Wall time.Duration
+	// Handlers is the time in handlers and the event queue.
+	Handlers time.Duration
+	// Ghosts is the time for applying the publications of other regions.
+	Ghosts time.Duration
+	// Cuts is the time in cuts, changes of the number of regions and rollbacks.
+	Cuts time.Duration
+	// Recording is the time for which workers were held up by observations or, if that is more,
+	// their share of the time in which those were recorded. The latter may overlap with Handlers.
+	Recording time.Duration
+}
+
+// delays holds the times in which a scheduler's workers could not run. It is guarded by
+// scheduler.mu.
+type delays struct {
+	// started is the wall time at which a Part's workers were started.
+	started time.Time
+	// cutStarted is the wall time at which the cut in progress began.
+	cutStarted time.Time
+	// cuts holds up all workers at once.
+	cuts time.Duration
+	// recording is the sum over the workers.
+	recording time.Duration
+	// delivering is the time in which the sink has had a processor that a worker may have lacked.
+	delivering time.Duration
+}
+
+func (d *delays) beginCut() { d.cutStarted = time.Now() }
+func (d *delays) endCut()   { d.cuts += time.Since(d.cutStarted) }
+
+// awaitRecording blocks a worker while too many observations are pending.
+func (c *scheduler) awaitRecording() {
+	began := time.Now()
+	c.notifyFull()
+	c.sleep()
+	c.delays.recording += time.Since(began)
+}
+
+// deliverTimed is deliver, and notes its time. Once the run is over, all workers wait for it.
+func (c *localRun) deliverTimed() error {
+	began := time.Now()
+	err := c.deliver()
+	took := time.Since(began)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.delays.delivering += took; c.over {
+		c.delays.recording += took * time.Duration(c.workers)
+	}
+	return err
+}
+
+// spent returns the totals so far, without Wall. No region may be running.
+func (c *scheduler) spent() Spent {
+	var busy, ghosts time.Duration
+	for _, r := range c.own {
+		if busy += time.Duration(r.busy); r.view != nil {
+			ghosts += r.view.receiving.total() + r.view.showing.total()
+		}
+	}
+	workers := time.Duration(c.workers)
+	return Spent{
+		Handlers: (busy - ghosts) / workers, Ghosts: ghosts / workers,
+		Cuts: c.delays.cuts, Recording: max(c.delays.recording, c.delays.delivering) / workers,
+	}
+}
+
+// executeTimed is execute, and adds the time that it takes to sum.
+func (c *localRun) executeTimed(ctx context.Context, o Options, sum *Spent) error {
+	totals := func() Spent {
+		c.mu.Lock() // excludes looks
+		defer c.mu.Unlock()
+		return c.spent()
+	}
+	before, began := totals(), time.Now()
+	err := c.execute(ctx, o)
+	after := totals()
+	sum.Wall += time.Since(began)
+	sum.Handlers += after.Handlers - before.Handlers
+	sum.Ghosts += after.Ghosts - before.Ghosts
+	sum.Cuts += after.Cuts - before.Cuts
+	sum.Recording += after.Recording - before.Recording
+	return err
+}
+
+// within returns s for a run that took elapsed in all. The time between its executions went into
+// changes of regions and rollbacks.
+func (s Spent) within(elapsed time.Duration) []Spent {
+	s.Cuts, s.Wall = s.Cuts+elapsed-s.Wall, elapsed
+	return []Spent{s}
+}
+
+// appendSpent appends how the member has spent its time. Without Start or with a fixed budget
+// that is nothing, so that the same calls produce the same frames.
+func (p *Part) appendSpent(dst []byte) []byte {
+	var s Spent
+	if p.workersStarted && p.sliceEvents == 0 {
+		s = p.spent()
+		s.Wall = time.Since(p.delays.started)
+	}
+	for _, d := range []time.Duration{s.Wall, s.Handlers, s.Ghosts, s.Cuts, s.Recording} {
+		dst = le.AppendUint64(dst, uint64(d))
+	}
+	return dst
+}
+
+func (d *reader) spent() (s Spent) {
+	for _, field := range []*time.Duration{&s.Wall, &s.Handlers, &s.Ghosts, &s.Cuts, &s.Recording} {
+		*field = time.Duration(d.Uint64())
+	}
+	return s
+}
+
+const (
+	// timedEvery is the number of calls of which a callTimer times one. It is prime, so that it
+	// does not fall in step with work that comes in powers of two.
+	timedEvery = 251
+	// longestCall is the time beyond which a timed call is taken to have lost its processor.
+	longestCall = 20 * time.Microsecond
+)
+
+// callTimer estimates the time of calls that are too short and too many to time each.
+type callTimer struct {
+	calls, timed uint64
+	sum          time.Duration
+}
+
+// skips counts a call, and reports whether to make it without measure.
+func (t *callTimer) skips() bool {
+	t.calls++
+	return t.calls%timedEvery != 0
+}
+
+// measure makes a call and times it, less the time to read the clock.
+func (t *callTimer) measure(call func()) {
+	origin := time.Now()
+	first := time.Since(origin)
+	second := time.Since(origin)
+	call()
+	if took := time.Since(origin) - second - (second - first); took.Abs() < longestCall {
+		t.timed, t.sum = t.timed+1, t.sum+took
+	}
+}
+
+// total returns the estimated time of all calls.
+func (t *callTimer) total() time.Duration {
+	return max(t.sum, 0) / time.Duration(max(t.timed, 1)) * time.Duration(t.calls)
+}
