@@ -16,6 +16,8 @@ func (w *world) cutSchedule() lbts.Cuts {
 // and rebuilds the ghost lists, and starts a checkpoint. All events before t must have run, and no
 // region may be running.
 func (c *localRun) cut(t sim.Time) {
+	c.delays.beginCut()
+	defer c.delays.endCut()
 	w := c.w
 	for _, r := range w.rs {
 		c.takeInbox(r)

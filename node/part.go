@@ -225,7 +225,7 @@ func (p *Part) setCap(t sim.Time) { p.cap, _ = p.w.cutSchedule().Next(t, t) }
 
 // Start starts the workers.
 func (p *Part) Start() {
-	p.workersStarted = true
+	p.workersStarted, p.delays.started = true, time.Now()
 	p.unwatch = p.watchFence(func() {})
 	p.start(&p.group)
 }

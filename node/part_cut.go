@@ -27,6 +27,7 @@ func (p *Part) Cut(t sim.Time) ([][]byte, error) {
 		p.takeInbox(r)
 	}
 	p.cutting = t
+	p.delays.beginCut()
 	migrated, out := p.w.reshape(t)
 	p.migrated, p.leaving = p.migrated+migrated, migrated
 	parcels := make([][]byte, len(out))
@@ -71,6 +72,7 @@ func (p *Part) EndCut() ([]sim.Time, error) {
 	p.cutting = -1
 	p.captureBlocked = false
 	p.cuts++
+	p.delays.endCut()
 	if !p.remapping.IsZero() {
 		p.balanced.add(p.leaving, time.Since(p.remapping))
 		p.remapping = time.Time{}

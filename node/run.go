@@ -108,6 +108,8 @@ type Outcome struct {
 	Regions []RegionLoad
 	// Elapsed is the wall time of the run after setup, including pauses and rollbacks.
 	Elapsed time.Duration
+	// Spent says how each member, or the one process, has spent its time.
+	Spent []Spent
 	// Cuts counts the cuts at which entities could migrate, and Migrated the migrations.
 	Cuts, Migrated int
 
@@ -225,7 +227,8 @@ func prepare(ctx context.Context, p *sim.Program, o Options) (*localRun, error) 
 func (c *localRun) runToEnd(ctx context.Context, o Options) (*Outcome, error) {
 	o = o.withDefaults()
 	start := time.Now()
-	err := c.execute(ctx, o)
+	var spent Spent
+	err := c.executeTimed(ctx, o, &spent)
 	for c.overshot(err) || err == nil && c.changeAt > 0 && !c.interrupted {
 		var next *localRun
 		if err == nil {
@@ -236,14 +239,14 @@ func (c *localRun) runToEnd(ctx context.Context, o Options) (*Outcome, error) {
 			break
 		}
 		c = next
-		err = c.execute(ctx, o)
+		err = c.executeTimed(ctx, o, &spent)
 	}
 	elapsed := time.Since(start)
 	out, broken := c.outcome()
 	if err == nil {
 		err = broken
 	}
-	out.Elapsed = elapsed
+	out.Elapsed, out.Spent = elapsed, spent.within(elapsed)
 	if err == nil && ctx.Err() != nil && out.Interrupted {
 		return out, nil
 	}
@@ -269,7 +272,7 @@ func (c *localRun) execute(ctx context.Context, o Options) error {
 	c.stop()
 	workers.Wait()
 	if err == nil {
-		err = c.deliver()
+		err = c.deliverTimed()
 	}
 	if saved := c.finishCheckpoints(); err == nil {
 		err = saved
@@ -314,7 +317,7 @@ func (c *localRun) eventLoop(ctx context.Context, o Options) error {
 				o.Progress(c.progress())
 			}
 		}
-		if err := c.deliver(); err != nil {
+		if err := c.deliverTimed(); err != nil {
 			return err
 		}
 		if o.Lens != nil {

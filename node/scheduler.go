@@ -110,6 +110,7 @@ type scheduler struct {
 	stats []RegionStats
 	// balanced accumulates the migrations caused by new maps.
 	balanced Balanced
+	delays   delays
 
 	// timeSlices counts the time slices run.
 	timeSlices int
@@ -144,8 +145,7 @@ func (c *scheduler) work(id int, done *bool) {
 	defer c.mu.Unlock()
 	for !c.over {
 		if c.npending > 4*fullObservations {
-			c.notifyFull()
-			c.sleep()
+			c.awaitRecording()
 			continue
 		}
 		if c.hold && c.running == 0 {

@@ -27,6 +27,8 @@ type view struct {
 	due sim.Time
 	// droppedGhosts holds dropped ghosts whose publications have not been purged from remote yet.
 	droppedGhosts map[sim.EntityID]bool
+	// receiving and showing time the two steps of a publication from another region.
+	receiving, showing callTimer
 
 	owned
 	queries queryState
@@ -52,7 +54,11 @@ func newView(w *world, id int) *view {
 
 // receive queues a publication from another region.
 func (v *view) receive(p *publication) {
-	v.remote.push(p)
+	if v.receiving.skips() {
+		v.remote.push(p)
+	} else {
+		v.receiving.measure(func() { v.remote.push(p) })
+	}
 	v.due = min(v.due, p.visible)
 }
 
@@ -74,8 +80,10 @@ func (v *view) showDue(now sim.Time) {
 			return
 		case v.due == own:
 			v.showSent(now)
-		default:
+		case v.showing.skips():
 			v.showRemote(now)
+		default:
+			v.showing.measure(func() { v.showRemote(now) })
 		}
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/latest"
+	"github.com/simnode/simnode/internal/stopwatch"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/saved"
@@ -77,6 +78,10 @@ type recording struct {
 	backlogged bool
 	// drained is closed when the current backlog ends.
 	drained chan struct{}
+	// backlogs measures the time for which the run's members get no grants because of the queue.
+	backlogs stopwatch.Stopwatch
+	// working measures the time in which the queue is processed.
+	working stopwatch.Stopwatch
 	over    bool
 	failure error
 
@@ -119,6 +124,9 @@ func (r *recording) put(w work) {
 	// Final states come when memory is fullest, and no run waits for them.
 	if !r.backlogged && (r.bytes > queueHighWater || w.kind == finalWork && r.bytes > 2*queueLowWater) {
 		r.backlogged, r.drained = true, make(chan struct{})
+		if w.kind != finalWork {
+			r.backlogs.Start()
+		}
 	}
 	r.more.Signal()
 }
@@ -216,12 +224,14 @@ func (r *recording) processQueue() ([]byte, error) {
 		if err != nil {
 			return nil, err
 		}
+		r.working.Start()
 		for i := range list {
 			if err := r.do(&list[i]); err != nil {
 				return nil, err
 			}
 			list[i].data = nil // r.end, r.save and r.later keep the whole list alive
 		}
+		r.working.Stop()
 		r.merged.Set(r.merger.Done())
 		if r.end != nil && !slices.Contains(r.ended, false) {
 			return r.conclude()
@@ -252,6 +262,7 @@ func (r *recording) done(n int) {
 	free := r.backlogged && r.bytes < queueLowWater
 	if free {
 		r.backlogged = false
+		r.backlogs.Stop()
 		close(r.drained)
 	}
 	r.mu.Unlock()
@@ -375,6 +386,12 @@ func (r *recording) conclude() ([]byte, error) {
 func (r *recording) summarise(out *node.Outcome) (*summary.Summary, error) {
 	job := r.task.job
 	out.Elapsed = r.task.clock.Elapsed()
+	// The recording may take a processor from one of this node's workers, for which all others wait.
+	each := time.Duration(max(r.workersOf(job)/len(job.Members), 1))
+	for m := range out.Spent {
+		out.Spent[m].Node = job.Members[m]
+		out.Spent[m].Recording += max(r.backlogs.Elapsed(), r.working.Elapsed()/each)
+	}
 	plan := *r.task.plan
 	if untied := control.Untied(job.Lacking); untied != "" {
 		warned := *plan.Scenario
