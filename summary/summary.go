@@ -45,6 +45,8 @@ type Summary struct {
 	Balance *Balance `json:"balance,omitempty"`
 	// Dropped counts the events whose receiver had been removed. Events does not include them.
 	Dropped uint64 `json:"dropped_events,omitempty"`
+	// Limit is nil if the program that ran did not measure it.
+	Limit *Limit `json:"limit,omitempty"`
 
 	// End is EndTime in ticks.
 	End sim.Time `json:"-"`
@@ -107,6 +109,9 @@ func (s *Summary) facts() []report.Fact {
 		{Name: "wall", Value: time.Duration(s.Wall * float64(time.Second)).Round(time.Millisecond).String()},
 		{Name: "rate", Value: Group(uint64(s.EventsPerSec)) + " events/s"},
 		{Name: "peak RSS", Value: formatRSS(s.PeakRSS)},
+	}
+	if s.Limit != nil {
+		facts = append(facts, report.Fact{Name: "limited by", Value: s.Limit.String()})
 	}
 	if s.Layout != "" {
 		facts = append(facts, report.Fact{Name: "layout", Value: s.Layout})

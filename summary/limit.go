@@ -1,0 +1,164 @@
+package summary
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/simnode/simnode/node"
+)
+
+// Limit says what limited the speed of a run, since it started or was last resumed or handed over.
+// It depends on wall time, so it differs from run to run.
+type Limit struct {
+	// By is "handlers" if they have at least two thirds of the time, and otherwise the largest of
+	// the other shares: "ghosts", "cuts", "recording" or "waiting".
+	By string `json:"by"`
+	// WaitingFor is what most of the waiting was for: "pace", "participants", "regions" of the one
+	// process, "messages" between nodes, or "node". It is empty if nothing was waited for.
+	WaitingFor string `json:"waiting_for,omitempty"`
+	// Node is the node that was waited for, if WaitingFor is "node".
+	Node string `json:"node,omitempty"`
+	// Shares is the mean over the nodes.
+	Shares
+	// Nodes is empty for a run in one process.
+	Nodes []NodeShares `json:"nodes,omitempty"`
+}
+
+// Shares divides the wall time of the workers. The parts add up to 1, but for rounding.
+type Shares struct {
+	Handlers  float64 `json:"handlers"`
+	Ghosts    float64 `json:"ghosts"`
+	Cuts      float64 `json:"cuts"`
+	Recording float64 `json:"recording"`
+	Waiting   float64 `json:"waiting"`
+}
+
+// NodeShares is the Shares of one node.
+type NodeShares struct {
+	Name string `json:"name"`
+	Shares
+}
+
+// handlersLimit is the share of handlers from which nothing else is worth naming: the run could
+// not be more than half as fast again without it.
+const handlersLimit = 2.0 / 3
+
+// limit returns nil if the time was not measured.
+func (r Run) limit() *Limit {
+	spent, outside := r.Outcome.Spent, ""
+	switch {
+	case r.Scenario.Pace > 0:
+		outside = "pace"
+	case r.Scenario.Program.Journal.Live():
+		outside = "participants"
+	case r.Workers == 1 && len(spent) == 1 && spent[0].Node == "":
+		// A single worker waits for no other, so the rest is the engine's loop around the handlers.
+		s := spent[0]
+		s.Handlers = max(s.Handlers, min(s.Wall, r.Wall)-s.Ghosts-s.Cuts-s.Recording)
+		spent = []node.Spent{s}
+	}
+	return newLimit(spent, r.Wall, outside)
+}
+
+// newLimit judges the times of all processes. wall is that of the run without pauses, and outside
+// names what the run waits for besides itself, if anything.
+func newLimit(spent []node.Spent, wall time.Duration, outside string) *Limit {
+	if len(spent) == 0 || slices.ContainsFunc(spent, func(s node.Spent) bool { return min(s.Wall, wall) <= 0 }) {
+		return nil
+	}
+	l := &Limit{}
+	for _, s := range spent {
+		shares := sharesOf(s, min(s.Wall, wall))
+		for i, part := range l.parts() {
+			*part.share += *shares.parts()[i].share / float64(len(spent))
+		}
+		if shares.round(); s.Node != "" {
+			l.Nodes = append(l.Nodes, NodeShares{s.Node, shares})
+		}
+	}
+	l.round()
+	if l.By = "handlers"; l.Handlers < handlersLimit {
+		l.By = slices.MaxFunc(l.parts()[1:], byShare).name
+	}
+	if l.Waiting > 0 {
+		l.blame(outside)
+	}
+	return l
+}
+
+// sharesOf divides wall. Some times are estimates or overlap, so each gets at most what the others leave.
+func sharesOf(s node.Spent, wall time.Duration) (shares Shares) {
+	left := wall
+	take := func(d time.Duration) float64 {
+		d = min(max(d, 0), left)
+		left -= d
+		return d.Seconds() / wall.Seconds()
+	}
+	shares.Handlers, shares.Ghosts, shares.Cuts = take(s.Handlers), take(s.Ghosts), take(s.Cuts)
+	shares.Recording, shares.Waiting = take(s.Recording), take(wall)
+	return shares
+}
+
+// blame sets WaitingFor. What even the busiest node waits is the cost of the exchange; what the
+// others wait beyond that, they wait for it.
+func (l *Limit) blame(outside string) {
+	if len(l.Nodes) == 0 || outside != "" {
+		l.WaitingFor = cmp.Or(outside, "regions")
+		return
+	}
+	busiest := slices.MinFunc(l.Nodes, func(a, b NodeShares) int { return cmp.Compare(a.Waiting, b.Waiting) })
+	if l.WaitingFor = "messages"; busiest.Waiting < l.Waiting/2 {
+		l.WaitingFor, l.Node = "node", busiest.Name
+	}
+}
+
+type sharePart struct {
+	name  string
+	share *float64
+}
+
+func byShare(a, b sharePart) int { return cmp.Compare(*a.share, *b.share) }
+
+func (s *Shares) parts() []sharePart {
+	return []sharePart{
+		{"handlers", &s.Handlers}, {"ghosts", &s.Ghosts}, {"cuts", &s.Cuts}, {"recording", &s.Recording}, {"waiting", &s.Waiting},
+	}
+}
+
+func (s *Shares) round() {
+	for _, p := range s.parts() {
+		*p.share = math.Round(*p.share*1000) / 1000
+	}
+}
+
+// String returns the verdict, and the shares of at least 1 % from the largest down.
+func (l *Limit) String() string {
+	waiting := "waiting for " + l.WaitingFor
+	switch l.WaitingFor {
+	case "node":
+		waiting += " " + l.Node
+	case "pace":
+		waiting = "waiting for the pace"
+	case "regions":
+		waiting = "waiting for other regions"
+	}
+	parts := l.parts()
+	slices.SortStableFunc(parts, func(a, b sharePart) int { return byShare(b, a) })
+	verdict, list := l.By, []string{}
+	for _, p := range parts {
+		switch {
+		case p.name == "waiting" && l.By == "waiting":
+			verdict = waiting
+		case p.name == "waiting":
+			p.name = waiting
+		}
+		if *p.share >= 0.01 {
+			list = append(list, fmt.Sprintf("%s %.0f %%", p.name, 100**p.share))
+		}
+	}
+	return verdict + " (" + strings.Join(list, ", ") + ")"
+}
