@@ -80,7 +80,7 @@ func matchesShown(got, shown string) bool {
 	if runtime.GOARCH != "amd64" {
 		return true // results are identical only within one architecture
 	}
-	measured := regexp.MustCompile(`(?m)^(wall|rate|peak RSS) .*|( runs in) [^;]*`)
+	measured := regexp.MustCompile(`(?m)^(wall|rate|peak RSS|limited by) .*|( runs in) [^;]*`)
 	mask := func(s string) string { return measured.ReplaceAllString(strings.TrimSpace(s), "$1$2") }
 	pattern := ""
 	for _, line := range strings.Split(mask(shown), "\n") {

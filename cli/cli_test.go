@@ -126,7 +126,7 @@ func mask(text string) string {
 	for _, key := range []string{"wall_s", "events_per_s", "peak_rss_bytes"} {
 		text = regexp.MustCompile(`"`+key+`": [0-9.e+-]+`).ReplaceAllString(text, `"`+key+`": 0`)
 	}
-	return text
+	return regexp.MustCompile(`(?s)\n  "limit": \{.*?\n  \}`).ReplaceAllString(text, "\n  \"limit\": {}")
 }
 
 func TestJSONHasFixedKeysInOrder(t *testing.T) {
@@ -164,7 +164,8 @@ func TestJSONHasFixedKeysInOrder(t *testing.T) {
       2
     ],
     "text": "a<b"
-  }
+  },
+  "limit": {}
 }
 `
 	if r.code != Done || got != want {

@@ -331,7 +331,7 @@ func TestSubmitGivesWhatRunGives(t *testing.T) {
 
 // same removes from a summary the values that differ between two runs.
 func same(text, dir string) string {
-	text = regexp.MustCompile(`(?m)^(wall|rate|peak RSS) .*$`).ReplaceAllString(mask(text), "$1")
+	text = regexp.MustCompile(`(?m)^(wall|rate|peak RSS|limited by) .*$`).ReplaceAllString(mask(text), "$1")
 	if dir == "" {
 		return text
 	}

@@ -228,6 +228,7 @@ func same(t testing.TB, got, want outcome) {
 		a, b := *g, *w
 		for _, s := range []*summary.Summary{&a, &b} {
 			s.Regions, s.Workers, s.Wall, s.EventsPerSec, s.PeakRSS, s.End, s.Planned = 0, 0, 0, 0, 0, 0, 0
+			s.Limit = nil
 		}
 		x, errX := a.JSON()
 		y, errY := b.JSON()
