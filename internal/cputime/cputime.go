@@ -1,0 +1,23 @@
+// Package cputime measures how long work would take if nothing else ran on the machine.
+package cputime
+
+import "time"
+
+// Mark is a reading of the wall clock and of the processor time of this process.
+type Mark struct {
+	wall time.Time
+	used time.Duration
+}
+
+// Now returns the current reading.
+func Now() Mark { return Mark{time.Now(), used()} }
+
+// Since returns the wall time since m, and the shorter of that and the processor time. Other
+// programs lengthen the first, and other threads of this one the second.
+func Since(m Mark) (wall, alone time.Duration) {
+	wall = time.Since(m.wall)
+	if now := used(); now > m.used {
+		return wall, min(wall, now-m.used)
+	}
+	return wall, wall
+}

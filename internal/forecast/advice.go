@@ -1,0 +1,60 @@
+package forecast
+
+import (
+	"slices"
+	"time"
+)
+
+// Memory is what was measured of the memory of one process, in bytes.
+type Memory struct {
+	// Empty is its size before setup, and Peak the largest since.
+	Empty, Peak uint64
+	// Undivided is what every node holds of all entities during setup.
+	Undivided uint64
+}
+
+const (
+	// clusterBytes is the memory of a node for its log, links and buffers.
+	clusterBytes = 24 << 20
+	// garbage is the factor by which frames that wait to be collected add to a node's share.
+	garbage = 1.5
+	// One process collects observations for deliverEvery seconds, up to mostObservations, and needs
+	// observationBytes for each with its copies and their garbage. A sample does not collect any.
+	deliverEvery, mostObservations, observationBytes = 0.1, 1 << 18, 400
+)
+
+// PerNode returns the expected peak memory of a process in a layout. A ghost counts as much as an
+// entity, which is too much if states are large.
+func (s *Sample) PerNode(l Layout, m Memory) uint64 {
+	last := &s.Periods[len(s.Periods)-1]
+	model := float64(m.Peak - min(m.Peak, m.Empty+m.Undivided))
+	ghosts := last.Divisions[l].Ghosts * float64(last.Published) / float64(max(last.Entities, 1))
+	if l.Nodes == 1 {
+		return m.Peak + uint64(model*ghosts) + s.waitingObservations()*observationBytes
+	}
+	return m.Empty + clusterBytes + m.Undivided + uint64(garbage*model*(1+ghosts)/float64(l.Nodes))
+}
+
+// waitingObservations returns how many observations one process collects before it records them.
+func (s *Sample) waitingObservations() uint64 {
+	var all uint64
+	var took time.Duration
+	for _, p := range s.Periods {
+		all, took = all+p.Observations, took+p.Handlers
+	}
+	return min(uint64(float64(all)/max(took.Seconds()/deliverEvery, 1)), mostObservations)
+}
+
+const (
+	// worthFactor and worthSeconds are how much slower than the fastest a layout must be, both as
+	// a factor and in seconds, for a larger one to be worth its machines.
+	worthFactor  = 1.5
+	worthSeconds = 10
+)
+
+// Recommend returns the index of the first of some times that is nearly as good as the best. They
+// are in seconds, for layouts of growing size.
+func Recommend(times []float64) int {
+	best := slices.Min(times)
+	return slices.IndexFunc(times, func(t float64) bool { return t <= worthFactor*best || t <= best+worthSeconds })
+}

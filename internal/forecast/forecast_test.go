@@ -1,0 +1,152 @@
+package forecast
+
+import (
+	"math"
+	"math/rand/v2"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/simnode/simnode/sim"
+)
+
+func near(got, want, tolerance float64) bool { return math.Abs(got-want) <= tolerance*want }
+
+func second(n int) sim.Time { return sim.Time(sim.Second) * sim.Time(n) }
+
+// period has the given events per second, each of which takes a microsecond, and a lookahead of a
+// second.
+func period(from, to int, rate uint64) Period {
+	events := rate * uint64(to-from)
+	return Period{From: second(from), To: second(to), Events: events, Handlers: time.Duration(events) * time.Microsecond, Windows: float64(to - from)}
+}
+
+func TestWhatWasNotSampledIsLikeWhatIsNextToIt(t *testing.T) {
+	start := Period{Events: 5000, Handlers: 5 * time.Millisecond}
+	for name, c := range map[string]struct {
+		periods []Period
+		want    float64
+	}{
+		"the whole run":                   {[]Period{start, period(0, 60, 1), period(60, 100, 10)}, 5000 + 60 + 400},
+		"start events happen once":        {[]Period{start, period(0, 1, 10)}, 5000 + 1000},
+		"the rest is like the later half": {[]Period{start, period(0, 5, 1), period(5, 8, 10), period(8, 10, 20)}, 5000 + 75 + 90*14},
+		"a short rest is like the end":    {[]Period{start, period(0, 90, 1), period(90, 95, 10)}, 5000 + 90 + 100},
+		"a gap is like both its sides":    {[]Period{start, period(0, 10, 1), period(90, 100, 3)}, 5000 + 50 + 150},
+	} {
+		s := Sample{End: second(100), Periods: c.periods}
+		events, perLookahead := s.Events()
+		took := s.Time(Layout{1, 1, 1}, Usual(time.Second)).Total()
+		if !near(events, c.want, 1e-9) || !near(perLookahead, c.want/100, 1e-9) || !near(took, c.want/1e6, 1e-9) {
+			t.Errorf("%s: %v events, %v per lookahead, %v s; want %v events", name, events, perLookahead, took, c.want)
+		}
+	}
+}
+
+func TestGrowthComparesTheLastTwoThirds(t *testing.T) {
+	s := Sample{Periods: []Period{{}, period(0, 1, 100), period(1, 3, 10), period(3, 4, 30)}}
+	if got := s.Growth(); !near(got, 3, 1e-9) {
+		t.Errorf("growth %v, want 3", got)
+	}
+	if s.Periods = s.Periods[:2]; s.Growth() != 1 {
+		t.Errorf("growth %v of a single period", s.Growth())
+	}
+}
+
+func TestEachCostGoesIntoItsTerm(t *testing.T) {
+	l := Layout{Nodes: 4, Workers: 2, Regions: 16}
+	p := period(0, 100, 1e6)
+	p.Publications, p.Observations, p.Rows, p.Published, p.Probes = 8e6, 8e6, 16e6, 4e6, 1000
+	p.Divisions = map[Layout]Division{l: {Busiest: 0.125, Ghosts: 2, RemoteGhosts: 1, RemoteEvents: 0.08, CutEvery: 10 * sim.Second}}
+	const us = time.Microsecond
+	for _, c := range []struct {
+		costs Costs
+		want  Time
+	}{
+		{Costs{Meeting: us}, Time{}},
+		{Costs{Latency: 1000 * us}, Time{Waiting: 0.05 * lookaheadMessages, Cuts: 0.005 * cutMessages}},
+		{Costs{Message: 1000 * us}, Time{Waiting: 0.1 * lookaheadMessages, Cuts: 0.01 * cutMessages}},
+		{Costs{Report: 1000 * us}, Time{Waiting: 0.4}},
+		{Costs{Item: us}, Time{Messages: 2, Recording: 4}},
+		{Costs{Ghost: us}, Time{Ghosts: 2}},
+		{Costs{Survey: us}, Time{Cuts: 10}},
+		{Costs{Row: us / 2}, Time{Recording: 4}},
+		{Costs{Crowding: 0.2}, Time{Handlers: 2.5}},
+	} {
+		got := p.time(l, c.costs)
+		c.want.Handlers, c.want.Imbalance = c.want.Handlers+12.5, got.Imbalance
+		for i, term := range got.Terms() {
+			if !near(*term.Seconds, *c.want.Terms()[i].Seconds, 1e-9) || got.Imbalance > 0.1 {
+				t.Errorf("%+v: %+v, want %+v", c.costs, got, c.want)
+				break
+			}
+		}
+	}
+	if got := p.time(l, Costs{Row: 10 * us}).Total(); !near(got, 160, 1e-9) {
+		t.Errorf("%v s, although the recorder takes 160", got)
+	}
+}
+
+func TestWorkThatCannotBeDividedGainsNothing(t *testing.T) {
+	l := Layout{Nodes: 1, Workers: 8, Regions: 16}
+	sparse, lopsided := period(0, 1e6, 1), period(0, 1, 1e6)
+	lopsided.Probes, lopsided.Divisions = 1e6, map[Layout]Division{l: {Busiest: 1}}
+	for _, p := range []Period{sparse, lopsided} {
+		if got := p.time(l, Costs{}).Total(); !near(got, 1, 0.01) {
+			t.Errorf("%v s for 1 s of %+v", got, p)
+		}
+	}
+}
+
+func TestALongerLookaheadBetweenRegionsSavesExchanges(t *testing.T) {
+	l, p := Layout{Nodes: 2, Workers: 1, Regions: 4}, period(0, 100, 1000)
+	usual := p.time(l, Usual(0)).Waiting
+	p.Divisions = map[Layout]Division{l: {Lookahead: 10 * sim.Second}}
+	if got := p.time(l, Usual(0)).Waiting; !near(got, usual/10, 1e-9) {
+		t.Errorf("waiting %v s, want a tenth of %v", got, usual)
+	}
+}
+
+func TestBusiestAgreesWithDrawing(t *testing.T) {
+	rng := rand.New(rand.NewPCG(1, 2))
+	for _, workers := range []int{2, 8, 64} {
+		for _, n := range []int{1, 10, 100, 2000} {
+			const draws = 200
+			sum := 0
+			for range draws {
+				loads := make([]int, workers)
+				for range n {
+					loads[rng.IntN(workers)]++
+				}
+				sum += slices.Max(loads)
+			}
+			if got, want := busiest(float64(n), float64(workers)), float64(sum)/draws/float64(n); !near(got, want, 0.3) {
+				t.Errorf("%d events, %d workers: share %.3f, drawn %.3f", n, workers, got, want)
+			}
+		}
+	}
+}
+
+func TestMemoryDividesExceptForSetupAndGhosts(t *testing.T) {
+	const gb = 1 << 30
+	m := Memory{Empty: gb, Peak: 103 * gb, Undivided: 2 * gb}
+	ten := Layout{Nodes: 10, Workers: 1, Regions: 20}
+	s := Sample{Periods: []Period{{Entities: 100, Published: 50}}}
+	if got := s.PerNode(Layout{1, 1, 1}, m); got != m.Peak {
+		t.Errorf("one process: %d", got)
+	}
+	if got := s.PerNode(ten, m); got != (3+garbage*10)*gb+clusterBytes {
+		t.Errorf("ten nodes: %d", got)
+	}
+	s.Periods[0].Divisions = map[Layout]Division{ten: {Ghosts: 2}}
+	if got := s.PerNode(ten, m); got != (3+garbage*20)*gb+clusterBytes {
+		t.Errorf("ten nodes with ghosts: %d", got)
+	}
+}
+
+func TestTheSmallestLayoutNearTheBestIsRecommended(t *testing.T) {
+	for want, times := range [][]float64{{8, 4, 2, 1}, {1000, 600, 450, 500}, {1000, 500, 250, 240}, {1000, 500, 250, 125}} {
+		if got := Recommend(times); got != want {
+			t.Errorf("%v: layout %d, want %d", times, got, want)
+		}
+	}
+}

@@ -1,0 +1,151 @@
+// Package forecast estimates the time and memory of a run in other layouts from a sample of it in
+// one region. It is pure: package node takes the sample.
+package forecast
+
+import (
+	"time"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// Layout is a way to run a scenario.
+type Layout struct {
+	// Nodes is 1 for one process.
+	Nodes int
+	// Workers is the number on each node.
+	Workers int
+	Regions int
+}
+
+// parallel returns the number of regions that can run at once.
+func (l Layout) parallel() int { return min(l.Nodes*l.Workers, l.Regions) }
+
+// Sample is what was measured of a run.
+type Sample struct {
+	// End is the simulated time at which the run ends.
+	End sim.Time
+	// Periods are in order of time. There are gaps between them where events were skipped.
+	Periods []Period
+	// Skipped names the events that were left out in the gaps.
+	Skipped []string
+}
+
+// Period is a stretch of simulated time in which all events were run. That of the start events
+// has no length.
+type Period struct {
+	From, To sim.Time
+	// Handlers and Recording are the processor times of the events and of their statistics.
+	Handlers, Recording time.Duration
+
+	Events, Publications, Observations uint64
+	// Rows counts the observations that become a row of a file.
+	Rows uint64
+	// Windows is the number of lookaheads that start with an event. It is fractional if the period
+	// is shorter than a lookahead.
+	Windows float64
+	// Entities and Published count the entities at the end, and those that have published.
+	Entities, Published int
+	// Probes is the number of events from which the divisions were computed.
+	Probes int
+	// Divisions says how the work divides in each layout.
+	Divisions map[Layout]Division
+}
+
+func (p *Period) seconds() float64 { return p.To.Sub(p.From).Seconds() }
+
+// Division says how the work of a period divides in one layout.
+type Division struct {
+	// Busiest is the largest share of the probes that falls to one worker.
+	Busiest float64
+	// Ghosts is the mean number of ghosts of an entity that publishes, and RemoteGhosts that of
+	// those on other nodes.
+	Ghosts, RemoteGhosts float64
+	// RemoteEvents is the share of the events that come from another node.
+	RemoteEvents float64
+	// Lookahead is the shortest between two regions.
+	Lookahead sim.Duration
+	// CutEvery is the time between cuts, or sim.Forever.
+	CutEvery sim.Duration
+	// Locating is the time to find the regions that need an entity, which depends on the space.
+	Locating time.Duration
+}
+
+// Reached returns the end of the last period.
+func (s *Sample) Reached() sim.Time { return s.Periods[len(s.Periods)-1].To }
+
+// Covered returns the simulated time in which all events were run.
+func (s *Sample) Covered() (sum sim.Duration) {
+	for _, p := range s.Periods {
+		sum += p.To.Sub(p.From)
+	}
+	return sum
+}
+
+// recent returns the index of the first period that stands for the time after the sample. These
+// periods reach back as far as the run goes on, but over half of the sample at most, since the
+// start of a run is seldom like the rest.
+func (s *Sample) recent() int {
+	reached := s.Reached()
+	since := reached - min(s.End-reached, reached/2)
+	i := len(s.Periods) - 1
+	for i > 0 && s.Periods[i-1].To > since {
+		i--
+	}
+	return i
+}
+
+// weights returns how many times each period counts in the whole run. A gap is like the periods on
+// both sides of it, and the time after the sample like the recent ones.
+func (s *Sample) weights() []float64 {
+	recent, length := s.recent(), 0.0
+	for _, p := range s.Periods[recent:] {
+		length += p.seconds()
+	}
+	weights := make([]float64, len(s.Periods))
+	for i, p := range s.Periods {
+		if weights[i] = 1; p.To == p.From {
+			continue
+		}
+		var gaps sim.Duration
+		if i > 0 {
+			gaps += p.From.Sub(s.Periods[i-1].To)
+		}
+		if i+1 < len(s.Periods) {
+			gaps += s.Periods[i+1].From.Sub(p.To)
+		}
+		if weights[i] += gaps.Seconds() / 2 / p.seconds(); i >= recent {
+			weights[i] += s.End.Sub(s.Reached()).Seconds() / length
+		}
+	}
+	return weights
+}
+
+// Events returns the expected number of events in the whole run, and their mean number in a
+// lookahead that has any.
+func (s *Sample) Events() (all, perLookahead float64) {
+	windows := 0.0
+	for i, weight := range s.weights() {
+		all += float64(weight * float64(s.Periods[i].Events))
+		windows += float64(weight * s.Periods[i].Windows)
+	}
+	return all, all / max(windows, 1)
+}
+
+// Growth returns the processor time of a simulated second in the last third of the sample's
+// periods, as a multiple of that in the third before. It is 1 if there are too few.
+func (s *Sample) Growth() float64 {
+	n := len(s.Periods)
+	rate := func(periods []Period) float64 {
+		var took time.Duration
+		length := 0.0
+		for _, p := range periods {
+			took, length = took+p.Handlers, length+p.seconds()
+		}
+		return took.Seconds() / length
+	}
+	third := (n - 1) / 3
+	if third == 0 || rate(s.Periods[n-2*third:n-third]) == 0 {
+		return 1
+	}
+	return rate(s.Periods[n-third:]) / rate(s.Periods[n-2*third:n-third])
+}

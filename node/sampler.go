@@ -1,0 +1,221 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/simnode/simnode/internal/cputime"
+	"github.com/simnode/simnode/internal/forecast"
+	"github.com/simnode/simnode/sim"
+)
+
+const (
+	// samplePeriods is the number of periods into which a Sampler divides its wall time.
+	samplePeriods = 24
+	// periodProbes is about the number of events that it examines in a period.
+	periodProbes = 512
+)
+
+// ErrSampleTooShort means that simulated time has not advanced within the time of a sample.
+var ErrSampleTooShort = errors.New("the first instant of simulated time has not ended")
+
+// Sampler runs a program in one region for a limited wall time, and measures what it costs.
+type Sampler struct {
+	stepper *Stepper
+	r       *region
+	// prog is the program with the kinds and weights of its entities, but without their states.
+	prog sim.Program
+	// starts is the number of start events.
+	starts uint64
+	sink   timedSink
+	// plain holds the region's kinds, and probing the same with handlers that make a probe.
+	plain, probing []regionKind
+	// expected is the next event in the queue before a probe, as far as that is known.
+	expected expectedEvent
+	// stride is the number of events between two probes.
+	stride uint64
+	// probeEvery is the wall time that stride aims at.
+	probeEvery time.Duration
+	sample     forecast.Sample
+	// probes holds those of each period, and open those of the period that is being run.
+	probes [][]probe
+	open   []probe
+	habits map[eventType]*habit
+}
+
+// NewSampler sets a program up. Of the options it uses Sink, Trace and Tracks.
+func NewSampler(ctx context.Context, p *sim.Program, o Options) (*Sampler, error) {
+	s := &Sampler{prog: *p, sink: timedSink{Sink: o.Sink}, stride: 1, habits: map[eventType]*habit{}}
+	s.prog.EntityState, s.prog.EntityPos, s.prog.Initial = nil, nil, nil
+	for _, kind := range p.EntityKind {
+		if p.Kinds[kind].Start != nil {
+			s.starts++
+		}
+	}
+	if o.Sink != nil {
+		o.Sink = &s.sink
+	}
+	var err error
+	if s.stepper, err = newStepper(ctx, p, Options{Sink: o.Sink, Trace: o.Trace, Tracks: o.Tracks}); err != nil {
+		return nil, err
+	}
+	s.r = s.stepper.r
+	s.plain = s.r.kinds
+	s.probing = s.withHandlers(s.probed)
+	s.r.load.countWindows(max(p.Limits.Lookahead, 1))
+	return s, nil
+}
+
+// Run takes the sample. After the start events it runs for about the wall time limit, and for twice
+// that at most. It may be called once. When ctx is done it returns at once, even from a handler
+// that does not. An error of type *Failure is the model's fault.
+func (s *Sampler) Run(ctx context.Context, limit time.Duration) (*forecast.Sample, error) {
+	s.probeEvery = limit / samplePeriods / periodProbes
+	var err error
+	done := make(chan struct{})
+	go func() { // a handler may exit its goroutine
+		defer close(done)
+		err = s.run(ctx, limit)
+	}()
+	select {
+	case <-done:
+	case <-ctx.Done():
+		s.stepper.Preempt()
+	}
+	switch {
+	case ctx.Err() != nil:
+		return nil, ctx.Err()
+	case s.sample.Skipped != nil:
+		// The model may have failed only for lack of the skipped events.
+	case s.r.failure != nil:
+		return nil, s.r.failure
+	case err != nil && !errors.Is(err, context.DeadlineExceeded):
+		return nil, err
+	case s.sample.Reached() == 0 && s.stepper.End() > 0:
+		return nil, ErrSampleTooShort
+	}
+	return &s.sample, nil
+}
+
+func (s *Sampler) run(ctx context.Context, limit time.Duration) error {
+	err := s.runPeriod(ctx, 0, func() sim.Time {
+		if s.r.events < s.starts {
+			return 1
+		}
+		return 0
+	})
+	if err != nil {
+		return err
+	}
+	began := time.Now()
+	ctx, cancel := context.WithTimeout(ctx, 2*limit)
+	defer cancel()
+	defer context.AfterFunc(ctx, s.stepper.Preempt)()
+	for err == nil && !s.hasEnded() && time.Since(began) < limit {
+		if time.Since(began) > limit/2 {
+			if repeated := s.onlookers(); repeated != nil {
+				return s.skim(ctx, repeated, began.Add(limit))
+			}
+		}
+		err = s.runFor(ctx, s.sample.Reached(), sim.Never, limit/samplePeriods)
+	}
+	return err
+}
+
+func (s *Sampler) hasEnded() bool { return s.sample.Reached() >= s.sample.End }
+
+// runFor adds a period that starts at from. It ends at until, or with the first instant that ends
+// after the given wall time.
+func (s *Sampler) runFor(ctx context.Context, from, until sim.Time, wall time.Duration) error {
+	began, events := time.Now(), s.r.events
+	err := s.runPeriod(ctx, until, func() sim.Time {
+		if s.r.events > events && time.Since(began) >= wall {
+			return min(until, s.r.now.Add(1))
+		}
+		return until
+	})
+	if err != nil {
+		return err
+	}
+	p, prog := &s.sample.Periods[len(s.sample.Periods)-1], s.r.world.prog
+	p.From = from
+	length := p.To.Sub(from).Seconds()
+	p.Windows = min(p.Windows, length/s.r.load.window.Seconds())
+	if steps := &prog.Steps; steps.Every > 0 { // regions also wait after a phase without turns
+		p.Windows = max(p.Windows, length/steps.Every.Seconds()*float64(len(steps.Phases)))
+	}
+	return nil
+}
+
+// runPeriod runs the events before bound, which it asks again after each time slice. It adds them
+// as a period that lasts until the next event, but not beyond until.
+func (s *Sampler) runPeriod(ctx context.Context, until sim.Time, bound func() sim.Time) error {
+	r, mark := s.r, cputime.Now()
+	events, windows, sent := r.events, r.load.windows, s.publications()
+	s.sink, s.open = timedSink{Sink: s.sink.Sink}, nil
+	for probing := false; r.next() < min(bound(), s.stepper.End()); probing = !probing {
+		if ctx.Err() != nil {
+			return ctx.Err()
+		}
+		run := s.runStride
+		if probing {
+			run = s.runProbe
+		}
+		if err := run(bound()); err != nil || r.failure != nil {
+			return errors.Join(err, s.stepper.Failure())
+		}
+	}
+	wall, alone := cputime.Since(mark)
+	recording := time.Duration(float64(alone) * float64(s.sink.took) / float64(max(wall, 1)))
+	s.sample.End = s.stepper.End()
+	p := forecast.Period{
+		To: min(r.next(), until, s.sample.End), Handlers: alone - recording, Recording: recording,
+		Events: r.events - events, Publications: s.publications() - sent, Observations: s.sink.observations, Rows: s.sink.rows,
+		Windows: float64(max(r.load.windows-windows, min(r.events-events, 1))), Entities: r.ents.len(), Probes: len(s.open),
+	}
+	if r.view != nil {
+		p.Published = r.view.count
+	}
+	s.sample.Periods, s.probes = append(s.sample.Periods, p), append(s.probes, s.open)
+	return nil
+}
+
+// runStride runs the events between two probes, and adapts their number to the time they took.
+func (s *Sampler) runStride(until sim.Time) error {
+	began := time.Now()
+	err := s.stepper.run(until, s.r.events+s.stride)
+	if time.Since(began) < s.probeEvery {
+		s.stride = min(s.stride+s.stride/4+1, singleRegionBudget)
+	} else {
+		s.stride -= s.stride / 4
+	}
+	return err
+}
+
+func (s *Sampler) publications() uint64 {
+	if s.r.view == nil {
+		return 0
+	}
+	return uint64(s.r.view.sent.tail)
+}
+
+// timedSink counts and times what a sink receives.
+type timedSink struct {
+	sim.Sink
+	took               time.Duration
+	observations, rows uint64
+}
+
+// Observe implements sim.Sink.
+func (t *timedSink) Observe(obs []sim.Observation) error {
+	began := time.Now()
+	for i := range obs {
+		if obs[i].Op == sim.OpRow || obs[i].Series == sim.TraceSeries {
+			t.rows++
+		}
+	}
+	err := t.Sink.Observe(obs)
+	t.took, t.observations = t.took+time.Since(began), t.observations+uint64(len(obs))
+	return err
+}

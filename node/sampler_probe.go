@@ -1,0 +1,221 @@
+package node
+
+import (
+	"context"
+	"math/bits"
+	"slices"
+	"time"
+	"unsafe"
+
+	"github.com/simnode/simnode/internal/forecast"
+	"github.com/simnode/simnode/sim"
+)
+
+// This file examines single events of a sample, and derives from them how the work would divide.
+
+// probe is an event that a Sampler has examined.
+type probe struct {
+	// from equals to for an event that has no other entity as its source.
+	from, to probedEntity
+	// published is set if the receiver has published.
+	published bool
+}
+
+type probedEntity struct {
+	id   sim.EntityID
+	kind uint16
+	at   sim.Vec
+}
+
+// eventType is a type of event for one kind of entity.
+type eventType struct{ kind, event uint16 }
+
+// expectedEvent names the receiver of an event, and the time of the last one that it has handled.
+type expectedEvent struct {
+	entity sim.EntityID
+	last   sim.Time
+}
+
+// withHandlers returns a copy of the region's kinds in which wrap has replaced each handler.
+func (s *Sampler) withHandlers(wrap func(eventType, sim.Handler) sim.Handler) []regionKind {
+	kinds := slices.Clone(s.plain)
+	for i := range kinds {
+		k := &kinds[i]
+		if k.handlers = slices.Clone(k.handlers); k.start != nil {
+			k.start = wrap(eventType{uint16(i), sim.StartEvent}, k.start)
+		}
+		for event, h := range k.handlers {
+			if h != nil {
+				k.handlers[event] = wrap(eventType{uint16(i), uint16(event)}, h)
+			}
+		}
+	}
+	return kinds
+}
+
+// runProbe runs one event as a probe.
+func (s *Sampler) runProbe(until sim.Time) error {
+	r, q := s.r, s.r.queue
+	if s.expected = (expectedEvent{}); q.next < len(q.refs) {
+		if slot := place(q.open.at(q.refs[q.next].i).Dst).slot(); slot < r.ents.used {
+			s.expected = expectedEvent{r.ents.at(slot).id, r.ents.at(slot).last}
+		}
+	}
+	r.kinds = s.probing
+	defer func() { r.kinds = s.plain }()
+	return s.stepper.run(until, r.events+1)
+}
+
+// probed returns h with a probe of its event.
+func (s *Sampler) probed(t eventType, h sim.Handler) sim.Handler {
+	return func(c *sim.Context, state unsafe.Pointer, m *sim.Message) {
+		r, e := s.r, s.r.self
+		p := probe{to: s.describe(r.slot, m.Time)}
+		if p.from = p.to; m.Source() != 0 {
+			if there, slot := r.world.locate(m.Source()); there != nil {
+				p.from = s.describe(slot, m.Time)
+			}
+		}
+		own, seq, sent := m.Source() == e.id, e.seq, s.publications()
+		var gap sim.Duration
+		if own && s.expected.entity == e.id {
+			gap = m.Time.Sub(s.expected.last)
+		}
+		h(c, state, m)
+		p.published = r.view != nil && r.view.published(r.slot)
+		s.open = append(s.open, p)
+		s.learn(t, gap, !own || e.seq > seq+1 || s.publications() > sent || e.flags&flagRemoving != 0)
+	}
+}
+
+func (s *Sampler) describe(slot uint32, t sim.Time) probedEntity {
+	e := s.r.ents.at(slot)
+	p := probedEntity{id: e.id, kind: e.kind}
+	if s.r.view != nil {
+		p.at = s.r.view.position(slot, t)
+	}
+	return p
+}
+
+// Divide adds to each period of the sample how its work divides in a layout.
+func (s *Sampler) Divide(ctx context.Context, l forecast.Layout) error {
+	divide := s.inSpace
+	if s.r.view == nil {
+		w, owner, err := partitioned(ctx, &s.prog, Options{Regions: l.Regions}, nil)
+		if err != nil {
+			return err
+		}
+		w.apart = w.leastApart(ctx)
+		divide = func(_ context.Context, probes []probe, _ int) (*world, []uint16, error) {
+			return w, regionsByID(probes, owner, l.Regions), nil
+		}
+	}
+	var locating []time.Duration
+	for i, probes := range s.probes {
+		w, regions, err := divide(ctx, probes, l.Regions)
+		if err != nil {
+			return err
+		}
+		p := &s.sample.Periods[i]
+		if p.Divisions == nil {
+			p.Divisions = map[forecast.Layout]forecast.Division{}
+		}
+		p.Divisions[l] = w.division(probes, regions, l)
+		if took := w.timeLocating(probes); took > 0 {
+			locating = append(locating, took)
+		}
+	}
+	// The median leaves out the measurements that have lost their processor.
+	slices.Sort(locating)
+	for i := 0; len(locating) > 0 && i < len(s.probes); i++ {
+		d := s.sample.Periods[i].Divisions[l]
+		d.Locating = locating[len(locating)/2]
+		s.sample.Periods[i].Divisions[l] = d
+	}
+	return ctx.Err()
+}
+
+// timeLocating returns the mean time to find the region and the ghost list of a probe, as a cut
+// does for each entity. It returns 0 without a space.
+func (w *world) timeLocating(probes []probe) time.Duration {
+	if w.space == nil || len(probes) == 0 {
+		return 0
+	}
+	list, began := make(regionSet, (w.regions+63)/64), time.Now()
+	for _, p := range probes {
+		at := w.space.Wrap(p.to.at)
+		w.addGhostRegions(at, list)
+		list.add(w.pmap.Region(at))
+	}
+	return time.Since(began) / time.Duration(len(probes))
+}
+
+// inSpace divides the space so that each region receives as many of the probes, which is the aim
+// of load balancing. It returns the regions of each probe's receiver and source in turn.
+func (s *Sampler) inSpace(ctx context.Context, probes []probe, regions int) (*world, []uint16, error) {
+	few := s.prog
+	few.EntityKind, few.EntityWeight = nil, nil
+	for _, p := range probes {
+		few.EntityKind = append(few.EntityKind, p.to.kind, p.from.kind)
+		few.EntityPos = append(few.EntityPos, p.to.at, p.from.at)
+		few.EntityWeight = append(few.EntityWeight, 1, 0)
+	}
+	w, owner, err := partitioned(ctx, &few, Options{Regions: regions}, nil)
+	if err == nil {
+		w.listWatchers()
+		w.computeMargins()
+	}
+	return w, owner, err
+}
+
+// regionsByID is inSpace without a space. Spawned entities are taken to be spread evenly, and to
+// exchange events only within their regions.
+func regionsByID(probes []probe, owner []uint16, regions int) (list []uint16) {
+	for _, p := range probes {
+		to := uint16(uint64(p.to.id) % uint64(regions))
+		from := to
+		if last := sim.EntityID(len(owner)); p.to.id <= last {
+			if to, from = owner[p.to.id-1], owner[p.to.id-1]; p.from.id <= last {
+				from = owner[p.from.id-1]
+			}
+		}
+		list = append(list, to, from)
+	}
+	return list
+}
+
+// division counts probes by their regions. Each node has a range of regions, as in a cluster.
+func (w *world) division(probes []probe, regions []uint16, l forecast.Layout) forecast.Division {
+	d := forecast.Division{Lookahead: w.apart, CutEvery: w.cutEvery}
+	nodeOf := func(region int) int { return region * l.Nodes / l.Regions }
+	inRegion, onNode := make([]float64, l.Regions), make([]float64, l.Nodes)
+	list, published := make(regionSet, (l.Regions+63)/64), 0.0
+	for i, p := range probes {
+		to, share := int(regions[2*i]), 1/float64(len(probes))
+		inRegion[to] += share
+		onNode[nodeOf(to)] += share
+		if nodeOf(int(regions[2*i+1])) != nodeOf(to) {
+			d.RemoteEvents += share
+		}
+		if !p.published {
+			continue
+		}
+		published++
+		clear(list)
+		w.addGhostRegions(w.space.Wrap(p.to.at), list)
+		for k, set := range list {
+			for ; set != 0; set &= set - 1 {
+				region := k<<6 + bits.TrailingZeros64(set)
+				if region != to {
+					d.Ghosts++
+				}
+				if nodeOf(region) != nodeOf(to) {
+					d.RemoteGhosts++
+				}
+			}
+		}
+	}
+	d.Ghosts, d.RemoteGhosts = d.Ghosts/max(published, 1), d.RemoteGhosts/max(published, 1)
+	d.Busiest = max(slices.Max(inRegion), slices.Max(onNode)/float64(l.Workers))
+	return d
+}
