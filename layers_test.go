@@ -19,13 +19,13 @@ const module = "github.com/simnode/simnode/"
 const layers = `
 internal/atomicfile internal/bytesize internal/wire internal/exactsum internal/idmap internal/lots internal/spelling internal/label internal/latest
 internal/units
-usage limits watchdog hugepages prefetch textfile fp stored web internal/version internal/stopwatch
+usage limits watchdog hugepages prefetch textfile fp stored web internal/version internal/stopwatch internal/cputime
 stats picture k8s/image internal/asrun
 internal/inputs
 sim
 spatial design internal/netdraw internal/script internal/manual
 partition internal/tracks internal/geodata
-lbts loadbalance internal/gate
+lbts loadbalance internal/gate internal/forecast
 checkpoint
 archive
 control cluster/link cluster/logstore cluster/certs internal/attempts
