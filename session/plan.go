@@ -51,18 +51,23 @@ type Plan struct {
 }
 
 // Load sets up the scenario in o.File. It returns ErrNotStarted as soon as ctx is done.
-func Load(ctx context.Context, o Options) (*Plan, error) {
+func Load(ctx context.Context, o Options) (*Plan, error) { return LoadKeeping(ctx, o, nil) }
+
+// LoadKeeping is Load with only the states that keep names; nil keeps all. A program that lacks
+// any cannot run.
+func LoadKeeping(ctx context.Context, o Options, keep sim.Keep) (*Plan, error) {
 	return interruptibly(ctx, o.File, func() (*Plan, error) {
 		options, err := o.fetch(ctx)
 		if err != nil {
 			return nil, err
 		}
+		options.Keep = keep
 		s, asRun, err := scenario.LoadAsRun(o.File, options)
 		if err != nil {
 			return nil, err
 		}
 		p, err := newPlan(o.File, s, nil, o.spec())
-		p.asRun = asRun
+		p.asRun, p.keep = asRun, keep
 		return p, err
 	})
 }
@@ -184,6 +189,13 @@ func (p *Plan) MostRegions() int {
 		return 1
 	}
 	return control.MaxRegions
+}
+
+// Regions returns the number of regions with which the run starts in one process, with the given
+// number of workers.
+func (p *Plan) Regions(workers int) int {
+	regions, _ := regionsAndWorkers(control.Spec{Regions: p.Spec.Regions, Workers: workers}, p.Program)
+	return regions
 }
 
 func (p *Plan) hash() string { return hex.EncodeToString(p.Hash[:]) }
