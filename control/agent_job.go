@@ -93,7 +93,14 @@ func (s *assignment) header() Header { return Header{s.epoch, s.term} }
 // memberHeader returns the header for messages to other members.
 func (s *assignment) memberHeader() Header { return Header{Epoch: s.epoch} }
 
-func (s *assignment) member(name string) int { return slices.Index(s.job.Members, name) }
+// member returns the index of the member with the given name, or -1. Members are sorted by name,
+// unless some have joined since the start.
+func (s *assignment) member(name string) int {
+	if i, ok := slices.BinarySearch(s.job.Members, name); ok {
+		return i
+	}
+	return slices.Index(s.job.Members, name)
+}
 
 func (a *Agent) prepared(in Prepared) {
 	s := a.assignment
