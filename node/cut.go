@@ -238,7 +238,7 @@ func (v *view) copyTo(slot uint32, id sim.EntityID, to *view, there uint32) {
 	if v.published(slot) {
 		m := v.latest(slot)
 		to.adopt(there, id, &m, v.own(slot).at, v.marks[slot])
-		copy(to.ghostList(there), v.ghostList(slot))
+		to.ghostLists.set(there, v.ghostList(slot))
 	}
 }
 
@@ -370,22 +370,23 @@ func (w *world) setGhostList(r *region, slot uint32, want regionSet, waiting map
 	id, list := r.ents.at(slot).id, r.view.ghostList(slot)
 	g := ghost{id: id, waiting: waiting[id]}
 	g.seen, g.visible = r.view.seen(id)
-	for i := range w.regions {
-		switch comes := want.has(i); {
-		case comes == list.has(i):
-		case !w.isLocal(i):
-			out[w.members.owner[i]].ghost(i, comes, &g)
-		case comes:
+	var room [16]int
+	for _, i := range want.appendWithout(room[:0], list) {
+		if w.isLocal(i) {
 			w.rs[i].view.addGhost(&g, t)
+		} else {
+			out[w.members.owner[i]].ghost(i, true, &g)
 		}
 	}
-	for i := range w.regions {
-		if w.isLocal(i) && i != r.id && list.has(i) && !want.has(i) {
+	for _, i := range list.appendWithout(room[:0], want) {
+		if !w.isLocal(i) {
+			out[w.members.owner[i]].ghost(i, false, &g)
+		} else if i != r.id {
 			// r is excepted because it needs the entity until it has migrated; see vacate.
 			w.rs[i].view.dropGhost(g.id)
 		}
 	}
-	copy(list, want)
+	r.view.ghostLists.set(slot, want)
 }
 
 // ghost holds what a region needs to create a ghost: the entity's visible state and its pending

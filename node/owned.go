@@ -20,9 +20,8 @@ type owned struct {
 	// marks holds flags by slot, up to the last entity that has published.
 	marks []marks
 	// count is the number of the region's own entities that have published.
-	count int
-	// ghostLists holds the entities' ghost lists by slot, as bit sets of equal length.
-	ghostLists []uint64
+	count      int
+	ghostLists ghostLists
 	// words is the length of one ghost list in words; 0 if there is only one region.
 	words int
 	aside map[uint32]sim.Motion
@@ -72,10 +71,8 @@ func (o *owned) published(slot uint32) bool {
 	return int(slot) < len(o.marks) && o.marks[slot]&published != 0
 }
 
-// ghostList returns the ghost list of the entity in a slot.
-func (o *owned) ghostList(slot uint32) regionSet {
-	return o.ghostLists[int(slot)*o.words:][:o.words]
-}
+// ghostList returns the ghost list of the entity in a slot, which must not be changed.
+func (o *owned) ghostList(slot uint32) regionSet { return o.ghostLists.at(slot).set }
 
 // place sets the position of an entity that has not published, and resets its lead.
 func (o *owned) place(slot uint32, pos sim.Vec) {
@@ -109,7 +106,7 @@ func (v *view) markPublished(slot uint32, id sim.EntityID, at sim.Time) {
 	if n := int(slot) + 1; n > len(v.marks) {
 		more := n - len(v.marks)
 		v.marks = slices.Grow(v.marks, more)[:n]
-		v.ghostLists = slices.Grow(v.ghostLists, more*v.words)[:n*v.words]
+		v.ghostLists.grow(n)
 	}
 	v.count++
 	v.marks[slot] = published
@@ -151,7 +148,7 @@ func (o *owned) mark(slot uint32, m marks) {
 func (o *owned) drop(slot uint32) {
 	o.mark(slot, 0)
 	o.count--
-	clear(o.ghostList(slot))
+	o.ghostLists.drop(slot)
 }
 
 // unseen reports whether a published entity's latest motion is still in view.sent, and so not
@@ -193,7 +190,7 @@ func (v *view) prefetch(slots []uint32) (sum uint32) {
 			handles = append(handles, own.handle)
 			sum += uint32(own.at) // the record may span two cache lines
 			if v.words > 0 {
-				sum += uint32(v.ghostLists[int(slot)*v.words])
+				sum += v.ghostLists.of[slot]
 			}
 		}
 	}

@@ -86,7 +86,7 @@ func (r *region) pack(slot uint32, to int) *packedEntity {
 		return a
 	}
 	a.marks, a.motion, a.anchorAt = r.view.marks[slot], r.view.latest(slot), r.view.own(slot).at
-	a.anchor, a.ghostList = r.view.position(slot, a.anchorAt), slices.Clone(r.view.ghostList(slot))
+	a.anchor, a.ghostList = r.view.position(slot, a.anchorAt), r.view.ghostList(slot)
 	return a
 }
 
@@ -289,9 +289,11 @@ func (r *region) readOwn(d *reader, slot uint32, id sim.EntityID) {
 	}
 	motion := d.motion()
 	r.view.adopt(slot, id, &motion, d.time(), m)
-	for i := range r.view.ghostList(slot) {
-		r.view.ghostList(slot)[i] = d.Uint64()
+	list := r.view.ghostLists.blank()
+	for i := range list {
+		list[i] = d.Uint64()
 	}
+	r.view.ghostLists.set(slot, list)
 }
 
 // readEvents decodes and queues a migrating entity's pending events.

@@ -1,8 +1,6 @@
 package node
 
 import (
-	"math/bits"
-
 	"github.com/simnode/simnode/sim"
 )
 
@@ -40,8 +38,10 @@ func (r *region) Publish(m sim.Motion, public sim.Body) {
 		}
 		v.markPublished(slot, r.self.id, now)
 		if v.words > 0 {
-			r.world.addGhostRegions(at, v.ghostList(slot))
-			v.ghostList(slot).add(r.id)
+			list := v.ghostLists.blank()
+			r.world.addGhostRegions(at, list)
+			list.add(r.id)
+			v.ghostLists.set(slot, list)
 		}
 	}
 	v.mark(slot, published)
@@ -61,11 +61,9 @@ func (r *region) announce(p *publication) {
 	v := r.view
 	p.visible, p.id, p.seq, p.handle = r.msg.Time.Add(r.world.lookahead), r.self.id, r.nextSeq(), v.own(r.slot).handle
 	v.due = min(v.due, p.visible)
-	for w, set := range v.ghostList(r.slot) {
-		for ; set != 0; set &= set - 1 {
-			if i := w<<6 + bits.TrailingZeros64(set); i != r.id {
-				r.outTo(i).publish(p)
-			}
+	for _, i := range v.ghostLists.at(r.slot).regions {
+		if i != r.id {
+			r.outTo(i).publish(p)
 		}
 	}
 	if r.world.lookahead == 0 {

@@ -230,7 +230,9 @@ func (w *world) takeEntity(d *reader, s *saved, to int, at sim.Time) {
 	r.view.addGhost(&ghost{id: s.id, visible: s.flags&savedVisible != 0, seen: s.seen}, at)
 	r.view.adopt(slot, s.id, &s.motion, s.anchorAt, m)
 	if w.regions > 1 {
-		r.view.ghostList(slot).add(to)
+		list := r.view.ghostLists.blank()
+		list.add(to)
+		r.view.ghostLists.set(slot, list)
 	}
 }
 

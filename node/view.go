@@ -49,6 +49,7 @@ func newView(w *world, id int) *view {
 	if w.regions > 1 {
 		v.words = (w.regions + 63) / 64
 	}
+	v.ghostLists = newGhostLists(v.words)
 	return v
 }
 
