@@ -185,9 +185,8 @@ type Shape struct {
 	// StopEvery is the interval between the times at which entities may end the run, or 0 if they
 	// may not.
 	StopEvery sim.Duration
-	// Lookahead is the lookahead between regions, before the closure over shortest paths. The entry
-	// for (from, to) is at index to*regions+from. A single entry applies to all pairs. It is nil if
-	// the message omits it.
+	// Lookahead is the lookahead between regions, before the closure over shortest paths, in a form
+	// of lbts.Matrix.List. It is nil if the message omits it.
 	Lookahead []sim.Duration
 	// Digest is a hash of the program and its partition. Members whose digests differ would compute
 	// different results.

@@ -572,21 +572,7 @@ func (r *run) findMismatch() (odd int, reason string) {
 
 // matrix builds the lookahead matrix from Shape.Lookahead and closes it over shortest paths.
 func matrix(regions int, ahead []sim.Duration) (*lbts.Matrix, error) {
-	m := lbts.NewMatrix(regions)
-	if regions > 1 && len(ahead) != 1 && len(ahead) != regions*regions {
-		return nil, fmt.Errorf("internal error: lookahead of %d pairs for %d regions", len(ahead), regions)
-	}
-	for to := range regions {
-		for from := range regions {
-			switch {
-			case from == to:
-			case len(ahead) == 1:
-				m.Set(from, to, ahead[0])
-			default:
-				m.Set(from, to, ahead[to*regions+from])
-			}
-		}
-	}
+	m := lbts.FromList(regions, ahead)
 	return m, m.Close()
 }
 

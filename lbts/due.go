@@ -11,7 +11,7 @@ import (
 // all regions, or by one region. It is looked at again only when that lets go.
 type waits struct {
 	// until is the awaited time of each region that the line holds, and Never for the others. The
-	// line is the cap, or the floor plus a uniform lookahead if that is earlier.
+	// line is the cap, or the floor plus a uniform or far lookahead if that is earlier.
 	until []sim.Time
 	low   tree // over until
 
@@ -98,10 +98,10 @@ func (s *Solver) Await(i int, t sim.Time) {
 	switch {
 	case s.Offer(i) > t:
 		w.due.add(i)
-	case s.uniform || s.limit <= t:
+	case s.uniform || s.line() <= t:
 		until = t
 	default:
-		j := s.by[i] // set by Offer, since the bound is not Never
+		j := s.by[i] // set by Offer, since a near region or a cycle is below the line
 		w.holder[i], w.place[i] = j, int32(len(w.held[j]))
 		w.held[j] = append(w.held[j], hold{i, t - sim.Time(s.closed.At(int(j), i))})
 	}
@@ -124,10 +124,9 @@ func (s *Solver) Due(list []int) []int {
 		}
 	}
 	w.moved.empty()
-	line := s.limit
-	if s.uniform {
+	line := s.line()
+	if s.uniform || s.closed.sparse != nil {
 		s.rank()
-		line = min(line, s.eff[s.lead].Add(s.lookahead))
 		if s.Offer(s.lead) > w.until[s.lead] { // only the lead's bound can be beyond the line
 			w.setUntil(s.lead, sim.Never)
 			w.due.add(s.lead)
@@ -140,6 +139,15 @@ func (s *Solver) Due(list []int) []int {
 	list = append(list, w.due.list...)
 	w.due.empty()
 	return list
+}
+
+// line returns the time that no offer exceeds, except that of the region farthest behind and those
+// granted before.
+func (s *Solver) line() sim.Time {
+	if s.uniform || s.closed.sparse != nil {
+		return min(s.limit, s.Floor().Add(s.lookahead))
+	}
+	return s.limit
 }
 
 // release makes the regions below node k due that wait for a time before line.

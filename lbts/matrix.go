@@ -16,19 +16,23 @@ import (
 type Matrix struct {
 	n int
 	// d holds the entry (from, to) at to*n+from, so that the entries for one receiver are
-	// contiguous.
-	d []sim.Duration
+	// contiguous. It is nil if sparse holds the entries instead.
+	d      []sim.Duration
+	sparse *sparse
+	// most is the limit that Set applies to the entries of d.
+	most sim.Duration
 	// err is the error of the first invalid Set, which Close returns.
 	err    error
 	closed bool
 }
 
-// NewMatrix returns a matrix of n regions that cannot affect one another.
+// NewMatrix returns a matrix of n regions that cannot affect one another. It takes 8 n² bytes; see
+// NewBounded for many regions.
 func NewMatrix(n int) *Matrix {
 	if n < 1 {
 		return &Matrix{err: fmt.Errorf("lookahead of %d regions: there must be at least 1", n)}
 	}
-	m := &Matrix{n: n, d: make([]sim.Duration, n*n)}
+	m := &Matrix{n: n, d: make([]sim.Duration, n*n), most: sim.Forever}
 	for i := range m.d {
 		m.d[i] = sim.Forever
 	}
@@ -48,8 +52,11 @@ func (m *Matrix) Set(from, to int, d sim.Duration) {
 		}
 		return
 	}
-	m.d[to*m.n+from] = d
-	m.closed = false
+	if m.closed = false; m.sparse != nil {
+		m.sparse.set(from, to, d)
+		return
+	}
+	m.d[to*m.n+from] = min(d, m.most)
 }
 
 func (m *Matrix) check(from, to int, d sim.Duration) error {
@@ -68,7 +75,40 @@ func (m *Matrix) check(from, to int, d sim.Duration) error {
 
 // At returns the lookahead from one region to another. After Close, At(i, i) is the shortest cycle
 // through other regions.
-func (m *Matrix) At(from, to int) sim.Duration { return m.d[to*m.n+from] }
+func (m *Matrix) At(from, to int) sim.Duration {
+	if m.sparse != nil {
+		return m.sparse.at(from, to)
+	}
+	return m.d[to*m.n+from]
+}
+
+// Least returns the shortest lookahead from any other region to region to, or sim.Forever.
+func (m *Matrix) Least(to int) sim.Duration {
+	if m.sparse != nil {
+		return m.sparse.least(to)
+	}
+	least := sim.Forever
+	for from := range m.n {
+		if from != to {
+			least = min(least, m.At(from, to))
+		}
+	}
+	return least
+}
+
+// copyOf makes m a copy of a closed matrix, and reuses its memory.
+func (m *Matrix) copyOf(closed *Matrix) {
+	d := append(m.d[:0], closed.d...)
+	if *m = *closed; m.sparse == nil {
+		m.d = d
+		return
+	}
+	s := *m.sparse
+	s.rows, m.sparse = slices.Clone(s.rows), &s
+	for to, row := range s.rows {
+		s.rows[to] = slices.Clone(row)
+	}
+}
 
 // Close replaces each entry with the length of the shortest path, and the diagonal with the
 // shortest cycle. Sums saturate at sim.Forever. It returns a *ZeroCycle if a cycle has zero
@@ -83,6 +123,11 @@ func (m *Matrix) Close() error {
 	if c := m.zeroCycle(); c != nil {
 		return c
 	}
+	if m.sparse != nil {
+		m.sparse.close()
+		m.closed = true
+		return nil
+	}
 	if d, ok := m.uniform(); ok {
 		// No indirect path is shorter, and the shortest cycle is a round trip.
 		for i := range m.n {
@@ -96,8 +141,12 @@ func (m *Matrix) Close() error {
 	return nil
 }
 
-// uniform returns the lookahead between different regions, if it is the same for all pairs.
+// uniform returns the lookahead between different regions, and whether it is the same for all
+// pairs. Of a sparse matrix it returns that of the far pairs in any case.
 func (m *Matrix) uniform() (sim.Duration, bool) {
+	if s := m.sparse; s != nil {
+		return s.far, !slices.ContainsFunc(s.rows, func(row []pair) bool { return len(row) > 0 })
+	}
 	if m.n < 2 {
 		return 0, false
 	}
@@ -177,7 +226,8 @@ func (e *ZeroCycle) Error() string {
 
 // zeroCycle finds the shortest cycle of zero lookahead through the first region that has one.
 func (m *Matrix) zeroCycle() *ZeroCycle {
-	if !slices.Contains(m.d, 0) {
+	zero := func(row []pair) bool { return slices.ContainsFunc(row, func(p pair) bool { return p.d == 0 }) }
+	if !slices.Contains(m.d, 0) && (m.sparse == nil || !slices.ContainsFunc(m.sparse.rows, zero)) {
 		return nil
 	}
 	for start := range m.n {
@@ -245,14 +295,19 @@ func pathTo(before []int, start, end int) []int {
 // A negative range or slack counts as 0.
 func Spatial(n int, l sim.Duration, gap func(i, j int) float64, rng, slack, speed float64) *Matrix {
 	m := NewMatrix(n)
-	for i := range m.n {
-		for j := range m.n {
-			if i != j {
-				m.Set(i, j, l.Add(travel(gap(i, j), rng, slack, speed)))
+	m.SetSpatial(l, gap, rng, slack, speed)
+	return m
+}
+
+// SetSpatial sets all entries as Spatial does.
+func (m *Matrix) SetSpatial(l sim.Duration, gap func(i, j int) float64, rng, slack, speed float64) {
+	for to := range m.n {
+		for from := range m.n {
+			if from != to {
+				m.Set(from, to, l.Add(travel(gap(from, to), rng, slack, speed)))
 			}
 		}
 	}
-	return m
 }
 
 // travel returns the time to cover gap, less the range and twice the slack. It rounds down exactly,

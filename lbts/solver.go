@@ -69,14 +69,14 @@ type Solver struct {
 	limit    sim.Time   // set by Cap
 
 	low tree // over eff
-	// near holds a tree over the lookaheads to each region in turn, unless they are uniform.
+	// near holds a tree over the lookaheads to each region in turn, unless uniform or sparse.
 	near  []sim.Duration
 	waits *waits // nil until Await or Due is called
 
 	// uniform is set if all pairs of regions have the same lookahead. Bounds then depend only on
 	// the two lowest effective times.
 	uniform bool
-	// lookahead is that common lookahead.
+	// lookahead is that common lookahead, or that of the far pairs of a sparse matrix.
 	lookahead sim.Duration
 	// lead is the region with the lowest effective time.
 	lead int
@@ -120,7 +120,8 @@ func usable(m *Matrix) error {
 func (s *Solver) adopt(m *Matrix) {
 	n := m.n
 	s.n = n
-	s.closed = &Matrix{n: n, d: append([]sim.Duration(nil), m.d...), closed: true}
+	s.closed = new(Matrix)
+	s.closed.copyOf(m)
 	s.channel, s.slot, s.waits = nil, nil, nil
 	if n > denseRegions {
 		s.slot = map[int]int32{}
@@ -144,7 +145,7 @@ func (s *Solver) indexLookahead() {
 	s.lookahead, s.uniform = s.closed.uniform()
 	s.stale = true
 	size := len(s.low)
-	if s.uniform || size == 0 {
+	if s.uniform || size == 0 || s.closed.sparse != nil {
 		return
 	}
 	if s.near == nil {
@@ -174,15 +175,7 @@ func (s *Solver) setEffective(i int, t sim.Time) {
 func (s *Solver) Regions() int { return s.n }
 
 // Lookahead returns the shortest lookahead from any other region to region i, or sim.Forever.
-func (s *Solver) Lookahead(i int) sim.Duration {
-	least := sim.Forever
-	for from := range s.n {
-		if from != i {
-			least = min(least, s.closed.At(from, i))
-		}
-	}
-	return least
-}
+func (s *Solver) Lookahead(i int) sim.Duration { return s.closed.Least(i) }
 
 // Grant returns a grant for region i. It appends the batches that the grant needs to needs; callers
 // can pass needs[:0] to avoid allocation.
@@ -209,7 +202,7 @@ func (s *Solver) bound(i int) sim.Time {
 		s.safe[i] = s.boundUniform(i)
 		return s.safe[i]
 	}
-	if j := s.by[i]; j >= 0 && s.eff[j].Add(s.closed.d[i*s.n+int(j)]) == s.safe[i] {
+	if j := s.by[i]; j >= 0 && s.eff[j].Add(s.closed.At(int(j), i)) == s.safe[i] {
 		return s.safe[i]
 	}
 	t, by := s.searchBound(i)
@@ -219,6 +212,9 @@ func (s *Solver) bound(i int) sim.Time {
 
 // searchBound is boundOf for the current effective times and a lookahead that is not uniform.
 func (s *Solver) searchBound(i int) (sim.Time, int) {
+	if s.closed.sparse != nil {
+		return s.boundSparse(i)
+	}
 	size := len(s.low)
 	if size == 0 {
 		return boundOf(s.closed, s.eff, i)
@@ -292,11 +288,12 @@ func (s *Solver) Resume(held, next []sim.Time) error {
 	if len(held) != s.n || len(next) != s.n {
 		return fmt.Errorf("full reports with %d bounds and %d next events for %d regions: give one of each for each", len(held), len(next), s.n)
 	}
+	boundOf := s.closed.bounds(next)
 	for i, t := range held {
 		if next[i] < 0 || t < 0 {
 			return refuse(i, "next event at %v, bound of %v: no time is before the start", next[i], t)
 		}
-		if bound, by := boundOf(s.closed, next, i); t > bound {
+		if bound, by := boundOf(i); t > bound {
 			return refuse(i, "it was given a bound of %v, but region %d at %v can still reach it at %v: a report is wrong or a batch was left out", t, by, next[by], bound)
 		}
 	}
@@ -337,13 +334,13 @@ func (s *Solver) restart(next []sim.Time, given func(i int) sim.Time) {
 // changes nothing.
 //
 // Reopen does not allocate if the number of regions is unchanged, except for their first lookahead
-// that is not uniform.
+// that is not uniform, and for a sparse one.
 func (s *Solver) Reopen(cut sim.Time, closed *Matrix, next []sim.Time) error {
 	if err := s.reopenable(cut, closed, next); err != nil {
 		return err
 	}
 	if closed != nil && closed.n == s.n {
-		copy(s.closed.d, closed.d)
+		s.closed.copyOf(closed)
 		s.indexLookahead()
 	} else if closed != nil {
 		s.adopt(closed)

@@ -52,11 +52,12 @@ func (s *Solver) Absent(since uint64) []Absence {
 func (s *Solver) Describe() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "floor %v, cap %v, %d reports\n", s.Floor(), s.limit, s.reports)
+	boundOf := s.closed.bounds(s.eff)
 	for i := range s.n {
 		fmt.Fprintf(&b, "region %d: next event %v", i, s.next[i])
 		s.describeInFlight(&b, i)
 		fmt.Fprintf(&b, ", granted up to %v", s.granted[i])
-		s.describeLimit(&b, i)
+		s.describeLimit(&b, i, boundOf)
 		if h := s.lastReport[i]; h.report == 0 {
 			b.WriteString("; never reported\n")
 		} else {
@@ -74,8 +75,8 @@ func (s *Solver) describeInFlight(b *strings.Builder, i int) {
 }
 
 // describeLimit describes the cap or the region that limits the bound of region i.
-func (s *Solver) describeLimit(b *strings.Builder, i int) {
-	bound := s.bound(i)
+func (s *Solver) describeLimit(b *strings.Builder, i int, boundOf func(int) (sim.Time, int)) {
+	bound, by := boundOf(i)
 	if bound == sim.Never && s.limit == sim.Never {
 		return
 	}
@@ -83,10 +84,5 @@ func (s *Solver) describeLimit(b *strings.Builder, i int) {
 		fmt.Fprintf(b, ", held by the cap at %v", s.limit)
 		return
 	}
-	for j := range s.n {
-		if d := s.closed.At(j, i); s.eff[j].Add(d) == bound {
-			fmt.Fprintf(b, ", held by region %d at %v with lookahead %v", j, s.eff[j], d)
-			return
-		}
-	}
+	fmt.Fprintf(b, ", held by region %d at %v with lookahead %v", by, s.eff[by], s.closed.At(by, i))
 }

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math"
@@ -19,35 +20,28 @@ func (w *world) hasLocalLookahead() bool {
 }
 
 // matrix returns the direct lookahead between each pair of regions, ignoring paths through others.
-// It is incomplete if ctx is done.
+// Beyond 128 regions, far pairs share one lower bound. It is incomplete if ctx is done.
 func (w *world) matrix(ctx context.Context) *lbts.Matrix {
-	var m *lbts.Matrix
-	most := w.limits.Distant
-	switch {
-	case !w.hasLocalLookahead():
-		m, most = lbts.NewMatrix(w.regions), w.lookahead
-	case w.line != nil:
-		m = w.cutEdges()
-	default:
-		gap := func(i, j int) float64 {
-			if ctx.Err() != nil {
-				return 0
-			}
-			return w.pmap.Gap(i, j) - (max(w.sight[i], w.sight[j]) - w.usualSight)
+	if !w.hasLocalLookahead() {
+		return lbts.NewBounded(w.regions, w.lookahead)
+	}
+	if w.line != nil {
+		return w.cutEdges()
+	}
+	gap := func(i, j int) float64 {
+		if ctx.Err() != nil {
+			return 0
 		}
-		m = lbts.Spatial(w.regions, w.lookahead, gap, w.margin, 0, w.limits.Speed)
+		return w.pmap.Gap(i, j) - (max(w.sight[i], w.sight[j]) - w.usualSight)
 	}
-	if most == 0 && w.hasLocalLookahead() {
-		return m
-	}
-	for i := range w.regions {
-		for j := range w.regions {
-			if i != j {
-				m.Set(i, j, min(m.At(i, j), most))
-			}
-		}
-	}
+	m := w.distantMatrix()
+	m.SetSpatial(w.lookahead, gap, w.margin, 0, w.limits.Speed)
 	return m
+}
+
+// distantMatrix returns the lookahead that distant sends leave between all regions.
+func (w *world) distantMatrix() *lbts.Matrix {
+	return lbts.NewBounded(w.regions, cmp.Or(w.limits.Distant, sim.Forever))
 }
 
 // closedMatrix returns the lookahead between each pair of regions along the shortest path, which
@@ -92,9 +86,7 @@ func (w *world) leastApart(ctx context.Context) sim.Duration {
 	}
 	least, m := sim.Duration(w.prog.End), w.matrix(ctx)
 	for i := range w.regions {
-		for j := range w.regions {
-			least = min(least, m.At(i, j))
-		}
+		least = min(least, m.Least(i))
 	}
 	return max(least, w.lookahead)
 }

@@ -111,7 +111,7 @@ func (w *world) eachCutEdge(f func(from, to int, delay sim.Duration)) {
 
 // cutEdges returns the shortest delay of the arcs from each region to each other.
 func (w *world) cutEdges() *lbts.Matrix {
-	m := lbts.NewMatrix(w.regions)
+	m := w.distantMatrix()
 	w.eachCutEdge(func(from, to int, delay sim.Duration) { m.Set(from, to, min(m.At(from, to), delay)) })
 	return m
 }

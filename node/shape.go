@@ -22,19 +22,8 @@ func (w *world) shape(ctx context.Context) control.Shape {
 	if w.regions == 1 {
 		s.CutEvery = sim.Forever
 	}
-	if !w.hasLocalLookahead() {
-		return s
-	}
-	m := w.matrix(ctx)
-	s.Lookahead = make([]sim.Duration, 0, w.regions*w.regions)
-	for to := range w.regions {
-		for from := range w.regions {
-			if from == to {
-				s.Lookahead = append(s.Lookahead, sim.Forever)
-				continue
-			}
-			s.Lookahead = append(s.Lookahead, m.At(from, to))
-		}
+	if w.hasLocalLookahead() {
+		s.Lookahead = w.matrix(ctx).List()
 	}
 	return s
 }
