@@ -354,7 +354,7 @@ const (
 	maxWord   = 200
 	maxSets   = 1000
 	maxSet    = 1 << 20
-	maxCounts = 1024
+	maxCounts = control.MaxRegions
 )
 
 // checkSubmission validates a submission's fields, but does not load its scenario.

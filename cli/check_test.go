@@ -26,7 +26,7 @@ func TestCheckAgreesWithRun(t *testing.T) {
 			t.Errorf("%v: check gives %v, and run %+v", args, checked, r)
 		}
 	}
-	for list, text := range map[string]string{"1,,2": "as in 1,4,8", "0": "from 1 to 1024", "": "must not be empty"} {
+	for list, text := range map[string]string{"1,,2": "as in 1,4,8", "0": "from 1 to 4096", "": "must not be empty"} {
 		if r := simnode(t.Context(), "check", "grid-fault", "--regions", list); r.code != BadUsage || !strings.Contains(r.stderr, text) {
 			t.Errorf("--regions %q: %+v", list, r)
 		}

@@ -314,7 +314,7 @@ func TestNodeRefuses(t *testing.T) {
 		"--cert x":      "--ca, --cert and --key must be used together",
 		"--join a,,b":   "not a valid node list",
 		"--bind x":      "expected HOST:PORT",
-		"--workers 0":   "from 1 to 1024",
+		"--workers 0":   "from 1 to 4096",
 		"--name -x":     "is not a valid name",
 		"--tokens none": "--tokens: none does not exist",
 		"--tokens " + filepath.Join(dir, "tokens"): "--tokens: " + filepath.Join(dir, "tokens") + ": line 1: 1 words",

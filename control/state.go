@@ -51,9 +51,9 @@ const (
 	// MaxIdle is the maximum number of retained bundles that no job needs.
 	MaxIdle = 16
 	// MaxRegions is the maximum number of regions of a job.
-	MaxRegions = 1024
+	MaxRegions = 4096
 	// MaxMembers is the maximum number of members of a job.
-	MaxMembers = 1024
+	MaxMembers = 4096
 	// MaxResult is the maximum size of a job's result in bytes.
 	MaxResult = 1 << 20
 	// MaxBundle is the maximum size of a bundle in bytes.

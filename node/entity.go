@@ -130,7 +130,7 @@ const (
 	genBits    = 20
 	genMask    = 1<<genBits - 1
 	maxSlots   = 1<<slotBits - 1
-	maxRegions = 1 << 10
+	maxRegions = 1 << 12
 	// nowhere is the place of an entity that the directory does not know.
 	nowhere = place(maxSlots)
 )

@@ -429,7 +429,7 @@ func (l *loader) place(path string) place {
 // CheckRun returns an error if the scenario cannot run with the given numbers of regions and
 // workers.
 func (s *Scenario) CheckRun(regions, workers int) error {
-	const maxRegions, maxWorkers = 1 << 10, 1 << 10
+	const maxRegions, maxWorkers = 1 << 12, 1 << 12
 	switch {
 	case regions < 1 || regions > maxRegions:
 		return fmt.Errorf("regions %d: use a number from 1 to %d", regions, maxRegions)

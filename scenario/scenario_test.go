@@ -315,7 +315,7 @@ func TestCheckRun(t *testing.T) {
 		regions, workers int
 		want             string
 	}{
-		{fast, 1, 1, ""}, {fast, 16, 2, ""}, {zero, 1, 1, ""}, {zero, 1, 8, ""},
+		{fast, 1, 1, ""}, {fast, 16, 2, ""}, {fast, 4096, 2, ""}, {zero, 1, 1, ""}, {zero, 1, 8, ""},
 		{fast, 0, 1, "regions 0: use a number from 1"}, {fast, -1, 1, "regions -1"}, {fast, 1 << 30, 1, "regions"},
 		{fast, 1, 0, "workers 0: use a number from 1"},
 		{zero, 2, 1, "model tower has lookahead 0...use 1 region, or set params.lookahead (now 0 s)"},
