@@ -14,10 +14,9 @@ import (
 // A busy Part flushes its frames and reports when flushAfter has passed since the last flush. If it
 // has advanced by half a lookahead, it flushes as soon as flushNext has passed. Other members then
 // get their next grants while they still have work, which hides the round trip to the coordinator.
-const (
-	flushAfter = 5 * time.Millisecond
-	flushNext  = 300 * time.Microsecond
-)
+const flushNext = 300 * time.Microsecond
+
+func (p *Part) flushAfter() time.Duration { return control.ReportEvery(p.w.members.n) }
 
 // Memory provides the buffers of event frames. Its methods are called with the Part's lock held.
 type Memory interface {
@@ -134,7 +133,7 @@ func (p *Part) reports() (list []lbts.Report) {
 // flushDue reports whether a busy Part should flush now. See flushAfter.
 func (p *Part) flushDue() bool {
 	since := time.Since(p.flushed)
-	return since > flushAfter || since > flushNext && p.slowest() >= p.flushedAt.Add(p.w.apart/2)
+	return since > p.flushAfter() || since > flushNext && p.slowest() >= p.flushedAt.Add(p.w.apart/2)
 }
 
 // slowest returns the earliest next event time of the member's regions.
@@ -206,7 +205,7 @@ func (p *Part) receiptLater() {
 	if p.receiptTimer != nil {
 		return
 	}
-	p.receiptTimer = time.AfterFunc(flushAfter, func() {
+	p.receiptTimer = time.AfterFunc(p.flushAfter(), func() {
 		p.mu.Lock()
 		defer p.mu.Unlock()
 		p.receiptTimer = nil

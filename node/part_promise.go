@@ -188,7 +188,7 @@ func (p *Part) reportDue() bool {
 	if p.slowest() >= p.reportedAt.Add(p.stride) || p.npending > fullObservations/4 {
 		return true
 	}
-	if p.workersStarted && time.Since(p.reported) > flushAfter {
+	if p.workersStarted && time.Since(p.reported) > p.flushAfter() {
 		return true
 	}
 	// Promises cross a gap between events a lookahead at a time, and a grant crosses it at once.
