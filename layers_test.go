@@ -30,7 +30,7 @@ checkpoint
 archive
 control cluster/link cluster/logstore cluster/certs internal/attempts
 cluster/transport nodeloop
-cluster
+cluster internal/scaling
 node scenarios
 record scenario
 record/report k8s view participant

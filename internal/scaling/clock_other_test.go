@@ -1,0 +1,7 @@
+//go:build !linux
+
+package scaling
+
+import "time"
+
+func threadClock() time.Time { return time.Now() }
