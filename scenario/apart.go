@@ -64,7 +64,7 @@ func (l *loader) readApartEntry(n *node, path string) apartEntry {
 	if l.count == before && len(set.kinds)+len(set.groups)+len(set.entities) == 0 {
 		l.add(n.at, path, faultf("list some under kinds, groups or entities", "nothing is kept apart"))
 	}
-	count := &field{kind: intField, typ: reflect.TypeFor[int](), measure: newMeasure(""), min: &limit{"1", 1}, max: &limit{"1024", 1024}}
+	count := &field{kind: intField, typ: reflect.TypeFor[int](), measure: newMeasure(""), min: &limit{"1", 1}, max: &limit{"4096", 4096}}
 	bind("regions", count, &set.regions)
 	if bind("label", textList(nil).elem, &set.label) {
 		if err := nodelabel.Check(set.label); err != nil {
@@ -198,7 +198,7 @@ func apartSchema() object {
 	for _, key := range slices.Sorted(maps.Keys(properties)) {
 		some = append(some, object{"required": []string{key}})
 	}
-	properties["regions"] = object{"type": "integer", "minimum": 1, "maximum": 1024, "description": "The most regions that the set gets."}
+	properties["regions"] = object{"type": "integer", "minimum": 1, "maximum": 4096, "description": "The most regions that the set gets."}
 	properties["label"] = object{"type": scalarTypes(), "pattern": nodelabel.Pattern, "maxLength": nodelabel.MaxLength,
 		"description": "The label of the nodes that are to run the set's regions."}
 	return object{"type": []string{"array", "null"}, "maxItems": maxApart,

@@ -15,7 +15,7 @@ type Costs struct {
 	// Message is the time from sending a small message until a worker can act on it, besides the
 	// latency.
 	Message time.Duration
-	// Report is the coordinator's time for each node in each lookahead.
+	// Report is the time to take in one node's report or promise, in each lookahead.
 	Report time.Duration
 	// Meeting is what the workers of one process lose by waiting for each other in a lookahead.
 	Meeting time.Duration
@@ -43,17 +43,21 @@ func Usual(latency time.Duration) Costs {
 }
 
 const (
-	// lookaheadMessages is the number of messages, one after another, for which nodes wait in each
-	// lookahead: a report to the coordinator, and its grant.
-	lookaheadMessages = 2
+	// promisingNodes is the number of nodes up to which all are neighbours that advance on promises.
+	promisingNodes = 9
 	// cutMessages is that number at a cut: a report, the order to cut, the parcels and the report
 	// that they have been applied.
 	cutMessages = 4
 )
 
-// exchange returns the seconds for which nodes wait in each lookahead.
+// exchange returns the seconds for which nodes wait in each lookahead: for their neighbours'
+// promises, or else for a report to the coordinator and its grant.
 func (c Costs) exchange(nodes int) float64 {
-	return (lookaheadMessages*c.oneWay() + time.Duration(nodes)*c.Report).Seconds()
+	messages := time.Duration(2)
+	if nodes <= promisingNodes {
+		messages = 1
+	}
+	return (messages*c.oneWay() + time.Duration(nodes)*c.Report).Seconds()
 }
 
 func (c Costs) oneWay() time.Duration { return c.Message + c.Latency/2 }

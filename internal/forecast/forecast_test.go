@@ -63,8 +63,8 @@ func TestEachCostGoesIntoItsTerm(t *testing.T) {
 		want  Time
 	}{
 		{Costs{Meeting: us}, Time{}},
-		{Costs{Latency: 1000 * us}, Time{Waiting: 0.05 * lookaheadMessages, Cuts: 0.005 * cutMessages}},
-		{Costs{Message: 1000 * us}, Time{Waiting: 0.1 * lookaheadMessages, Cuts: 0.01 * cutMessages}},
+		{Costs{Latency: 1000 * us}, Time{Waiting: 0.05, Cuts: 0.005 * cutMessages}},
+		{Costs{Message: 1000 * us}, Time{Waiting: 0.1, Cuts: 0.01 * cutMessages}},
 		{Costs{Report: 1000 * us}, Time{Waiting: 0.4}},
 		{Costs{Item: us}, Time{Messages: 2, Recording: 4}},
 		{Costs{Ghost: us}, Time{Ghosts: 2}},
