@@ -10,11 +10,11 @@ import (
 
 // drawApart makes the jobs of some seeds keep entities apart, and gives labels to some nodes.
 func (s *settings) drawApart(r *stream) {
-	s.labels = make([]string, len(s.roles))
 	if !r.Bernoulli(0.15) {
 		return
 	}
-	for i := range s.labels {
+	s.labels = map[int]string{}
+	for i := range s.roles {
 		s.labels[i] = pick(r, "", "", "big", "big", "fast", "fast,big")
 	}
 	for i := range s.jobs {

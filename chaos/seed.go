@@ -69,8 +69,8 @@ type settings struct {
 	workers []int
 	// capacities maps a node to its capacity, if one is set. It is never iterated.
 	capacities map[int]float64
-	// labels holds the labels of each node.
-	labels []string
+	// labels maps a node to its labels, if it has any. It is never iterated.
+	labels map[int]string
 	// rates holds the speed of each node's clock, relative to simulated time.
 	rates []float64
 
