@@ -119,7 +119,15 @@ func (n *nodes) run(ctx context.Context, recordIn string) (s *summary.Summary, e
 	spec := p.Spec
 	spec.Checkpoints = n.w.policy.Job()
 	spec.Workers = (cmp.Or(spec.Workers, limits.Processors()) + spec.Nodes - 1) / spec.Nodes
-	if err = n.cluster.Start(ctx, supervisor.Options{Nodes: spec.Nodes, Workers: spec.Workers, Paced: p.Pace > 0, Ticket: service.Ticket(), Labels: strings.Join(labels, " ")}); err == nil {
+	if spec.Regions == 0 && spec.Workers == 1 && brief.MostRegions >= spec.Nodes {
+		// A second region gives a single worker only more ghosts. A standing cluster has it so that
+		// regions divide among the survivors of a loss, but here a lost node is restarted.
+		spec.Regions = spec.Nodes
+	}
+	options := supervisor.Options{
+		Nodes: spec.Nodes, Workers: spec.Workers, Paced: p.Pace > 0, Ticket: service.Ticket(), Labels: strings.Join(labels, " "),
+	}
+	if err = n.cluster.Start(ctx, options); err == nil {
 		s, err = n.supervise(ctx, api.Submission{Name: "run", Bundle: p.Bundle, Spec: spec})
 	}
 	if n.Job == nil && ctx.Err() != nil {
