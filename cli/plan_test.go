@@ -97,7 +97,7 @@ func TestSummaryNamesTheNodeThatOthersWaitFor(t *testing.T) {
 	if err := cmd.Run(); err != nil {
 		t.Fatalf("%v: %s", err, errs)
 	}
-	s, err := summary.Parse([]byte(out.String()))
+	s, err := summary.Parse(out.Bytes())
 	if err != nil || s.Limit == nil || len(s.Limit.Nodes) != 2 {
 		t.Fatalf("%v: %s", err, out)
 	}
