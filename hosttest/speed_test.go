@@ -22,7 +22,7 @@ const speedRounds = 3
 
 func speedCases(t *testing.T) []speedCase {
 	t.Helper()
-	long(t, "ten minutes")
+	long(t, "a quarter of an hour")
 	if runtime.NumCPU() < 2 {
 		t.Skip("needs two cores")
 	}
@@ -79,7 +79,7 @@ func TestSpeedWithDelayBetweenHosts(t *testing.T) {
 	for _, c := range speedCases(t)[1:] {
 		t.Run(c.name, func(t *testing.T) {
 			delays := []time.Duration{0, 500 * time.Microsecond}
-			inTurn(t, []string{"no delay", "a round trip of 1 ms"}, func(i int) (s summary) {
+			inTurn(t, []string{"no delay", "a round trip of at least 1 ms"}, func(i int) (s summary) {
 				if !t.Run(delays[i].String(), func(t *testing.T) { s = c.onHosts(t, delays[i]) }) {
 					t.FailNow()
 				}

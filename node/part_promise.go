@@ -22,7 +22,7 @@ const (
 	reportsPerWindow = 8
 	// mostNeighbours and mostNearRegions limit a neighbourhood. Beyond them, promises would cost more
 	// than reports and grants.
-	mostNeighbours, mostNearRegions = 8, 256
+	mostNeighbours, mostNearRegions = 6, 256
 )
 
 // promises is a Part's state of promises and windows. What its neighbours have promised is in

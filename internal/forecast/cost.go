@@ -44,7 +44,7 @@ func Usual(latency time.Duration) Costs {
 
 const (
 	// promisingNodes is the number of nodes up to which all are neighbours that advance on promises.
-	promisingNodes = 9
+	promisingNodes = 7
 	// cutMessages is that number at a cut: a report, the order to cut, the parcels and the report
 	// that they have been applied.
 	cutMessages = 4
