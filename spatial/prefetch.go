@@ -4,6 +4,7 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/prefetch"
+	"github.com/simnode/simnode/sim"
 )
 
 type prefetchState struct {
@@ -36,6 +37,15 @@ func (sc *Scene) Expect(handles ...Handle) {
 			}
 		}
 		prefetch.Lines(addresses)
+	}
+}
+
+// ExpectFind announces the IDs of the next call of Find or Enter, and of the call after that.
+func (sc *Scene) ExpectFind(next, later sim.EntityID) {
+	if sc.count > 0 {
+		i := int(sc.home(next))
+		sc.Expect(sc.table[i:min(i+2, len(sc.table))]...)
+		prefetch.Value(&sc.table[sc.home(later)])
 	}
 }
 

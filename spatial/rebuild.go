@@ -183,8 +183,7 @@ func (sc *Scene) sampleEntities() (extent area) {
 		if len(t.speeds) == 0 {
 			extent = around(c.point, 0)
 		}
-		extent.x = interval{min(extent.x.lo, c.point.x), max(extent.x.hi, c.point.x)}
-		extent.y = interval{min(extent.y.lo, c.point.y), max(extent.y.hi, c.point.y)}
+		extent = area{extent.x.including(c.point.x, sc.chart.period[0]), extent.y.including(c.point.y, sc.chart.period[1])}
 		t.speeds, t.points = append(t.speeds, c.speed), append(t.points, c.point)
 	}
 	// The fastest entity sets the drift of all, so a few that are much faster are better off in
@@ -201,6 +200,15 @@ func (sc *Scene) sampleEntities() (extent area) {
 		sc.chart.middle = few[len(few)/2]
 	}
 	return extent
+}
+
+// including extends i to x, or to its copy a period away if that is nearer. A region at the seam of
+// a torus would otherwise seem to span all of it.
+func (i interval) including(x, period float64) interval {
+	if d := x - (i.lo+i.hi)/2; math.Abs(d) > period/2 {
+		x -= math.Copysign(period, d)
+	}
+	return interval{min(i.lo, x), max(i.hi, x)}
 }
 
 // layOut makes a grid for n entities in an area, of no more than 2n cells.

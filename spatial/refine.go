@@ -103,19 +103,24 @@ func (sc *Scene) refinePlanar(q *Query, centre sim.Vec, radius float64, handles 
 		}
 		s.Position = sim.Vec{X: x, Y: y}
 	}
-	// If the centre is farther than the radius from every seam, an entity whose planar distance is
-	// within the radius has crossed no seam.
-	b, room := &sc.space.within, fp.Unfused(radius*(1+float64Error))+minLength
-	plain := centre.X-b.Min.X > room && b.Max.X-centre.X > room && centre.Y-b.Min.Y > room && b.Max.Y-centre.Y > room
+	// An entity whose planar distance is less than that of every seam has crossed none.
+	b := &sc.space.within
+	clearOfSeams := func(d float64) bool {
+		room := fp.Unfused(d*(1+float64Error)) + minLength
+		return centre.X-b.Min.X > room && b.Max.X-centre.X > room && centre.Y-b.Min.Y > room && b.Max.Y-centre.Y > room
+	}
+	plain, all := clearOfSeams(radius), true
 	for i := 0; plain && i < n; i++ {
 		s := &seen[i]
-		s.Distance = fp.Norm(centre.X-s.Position.X, centre.Y-s.Position.Y)
-		plain = s.Distance <= radius
+		if s.Distance = fp.Norm(centre.X-s.Position.X, centre.Y-s.Position.Y); !(s.Distance <= radius) {
+			plain, all = clearOfSeams(s.Distance), false
+		}
 	}
-	if plain {
+	if !plain {
+		sc.space.measure(centre, seen)
+	} else if all {
 		return done, n
 	}
-	sc.space.measure(centre, seen)
 	return done, keepWithin(seen, radius)
 }
 
