@@ -2,61 +2,9 @@ package node
 
 import (
 	"fmt"
-	"math"
-	"slices"
 
 	"github.com/simnode/simnode/sim"
 )
-
-// minObservationSize is the minimum size of an encoded observation, in bytes. An observation frame
-// is a sequence of blocks, each with a region number, a count and that many observations.
-const minObservationSize = 5*8 + 4 + 2 + 2 + 1 + 4
-
-func appendObservations(dst []byte, pending []pendingObs) []byte {
-	size := 0
-	for _, p := range pending {
-		size += 2 + 4 + len(p.obs)*minObservationSize
-		for i := range p.obs {
-			size += len(p.obs[i].Row)
-		}
-	}
-	dst = slices.Grow(dst, size)
-	for _, p := range pending {
-		dst = le.AppendUint16(dst, uint16(p.region))
-		dst = le.AppendUint32(dst, uint32(len(p.obs)))
-		for i := range p.obs {
-			dst = appendObservation(dst, &p.obs[i])
-		}
-	}
-	return dst
-}
-
-func appendObservation(dst []byte, o *sim.Observation) []byte {
-	dst = le.AppendUint64(dst, uint64(o.Time))
-	dst = le.AppendUint64(dst, o.Key)
-	dst = le.AppendUint64(dst, o.Seq)
-	dst = le.AppendUint64(dst, uint64(o.Entity))
-	dst = le.AppendUint64(dst, math.Float64bits(o.Value))
-	dst = le.AppendUint32(dst, o.Index)
-	dst = le.AppendUint16(dst, o.Series)
-	dst = le.AppendUint16(dst, o.Kind)
-	dst = append(dst, byte(o.Op))
-	return appendBytes(dst, o.Row)
-}
-
-// observation decodes an observation of program p. Its Row aliases the frame.
-func (d *reader) observation(p *sim.Program) sim.Observation {
-	o := sim.Observation{Time: d.time(), Key: d.Uint64(), Seq: d.Uint64(), Entity: sim.EntityID(d.Uint64()), Value: d.float(),
-		Index: d.Uint32(), Series: d.Uint16(), Kind: d.kind(len(p.Kinds)), Op: sim.Op(d.Uint8())}
-	if o.Row = d.blob(); len(o.Row) == 0 {
-		o.Row = nil
-	}
-	valid := int(o.Series) < len(p.Series) && o.Op <= sim.OpRow || o.Series == sim.TraceSeries && o.Op <= sim.OpMove
-	if d.Err() == nil && !valid {
-		d.fail("observation of series %d (of %d) with operation %d", o.Series, len(p.Series), o.Op)
-	}
-	return o
-}
 
 // Merger merges the observations of all members into event order and passes them to a sink. It is
 // not safe for concurrent use.
@@ -64,8 +12,6 @@ type Merger struct {
 	prog    *sim.Program
 	sink    sim.Sink
 	collect collector
-	// block is the buffer into which Take decodes.
-	block []sim.Observation
 	// received counts the frames that have arrived from each member.
 	received []uint64
 	waiting  int
@@ -93,20 +39,13 @@ func (m *Merger) Take(from int, n uint64, data []byte) error {
 	}
 	d := newReader(data)
 	for d.Len() > 0 {
-		region := d.region(MaxRegions)
-		obs := m.block[:0]
-		for range d.count(minObservationSize) {
-			o := d.observation(m.prog)
-			if d.Err() != nil {
-				break
-			}
-			if o.Time < m.done {
-				d.fail("observation at %v, but all below %v has been handed on", o.Time, m.done)
-			}
-			obs = append(obs, o)
+		region, n := d.region(MaxRegions), d.count(minObservationSize)
+		obs := m.collect.extend(region, n)
+		if d.observations(m.prog, obs, m.done); d.Err() != nil {
+			m.collect.retract(region, n)
+			break
 		}
-		m.collect.add(region, obs)
-		m.block, m.waiting = obs, m.waiting+len(obs)
+		m.waiting += n
 	}
 	if err := d.done(); err != nil {
 		return fmt.Errorf("observations of member %d: %w", from, err)

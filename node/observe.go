@@ -116,12 +116,22 @@ func obsLess(a, b *sim.Observation) bool {
 
 // add appends a region's observations. They are in time order, but zero-delay events may have run
 // out of event order within one time.
-func (c *collector) add(region int, obs []sim.Observation) {
+func (c *collector) add(region int, obs []sim.Observation) { copy(c.extend(region, len(obs)), obs) }
+
+// extend is add for n observations that the caller writes into the result.
+func (c *collector) extend(region, n int) []sim.Observation {
 	for len(c.waiting) <= region {
 		c.waiting = append(c.waiting, nil)
 		c.heads, c.ends = append(c.heads, 0), append(c.ends, 0)
 	}
-	c.waiting[region] = append(withRoom(c.waiting[region], len(obs)), obs...)
+	had := len(c.waiting[region])
+	c.waiting[region] = withRoom(c.waiting[region], n)[:had+n]
+	return c.waiting[region][had:]
+}
+
+// retract undoes extend.
+func (c *collector) retract(region, n int) {
+	c.waiting[region] = c.waiting[region][:len(c.waiting[region])-n]
 }
 
 // take removes the observations before floor, passes them to sink in order, and returns their
