@@ -295,10 +295,8 @@ func (p *Part) report(r *region, next sim.Time) {
 	p.next[r.id] = next
 	p.markDirty(r.id)
 	p.stopAsked = p.stopAsked || r.stopAsked
-	for m, piece := range r.pieces {
-		if piece == nil || len(piece.data) == 0 {
-			continue
-		}
+	for _, m := range r.sealed {
+		piece := r.pieces[m]
 		for _, s := range piece.sent {
 			sent := &p.sent[r.id][s.region]
 			if sent.Batch > 0 {
@@ -309,6 +307,7 @@ func (p *Part) report(r *region, next sim.Time) {
 		p.outgoing[m], p.unsent = append(p.outgoing[m], piece), true
 		r.pieces[m] = p.sparePiece()
 	}
+	r.sealed = r.sealed[:0]
 	if p.flushDue() {
 		p.options.Wake()
 		p.yield = true // The goroutine that calls Collect may need this worker's processor.

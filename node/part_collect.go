@@ -1,6 +1,7 @@
 package node
 
 import (
+	"slices"
 	"time"
 
 	"github.com/simnode/simnode/control"
@@ -95,8 +96,11 @@ func (p *Part) numberFrames(c *control.Collected) (outgoing [][]*piece) {
 // join concatenates pieces into a frame. It takes over the buffer of the first piece, which is
 // usually the only one.
 func join(pieces []*piece) []byte {
-	first := pieces[0]
-	frame := first.data
+	first, more := pieces[0], 0
+	for _, p := range pieces[1:] {
+		more += len(p.data) - control.FrameRoom
+	}
+	frame := slices.Grow(first.data, more)
 	for _, p := range pieces[1:] {
 		frame = append(frame, p.data[control.FrameRoom:]...)
 	}

@@ -106,6 +106,10 @@ func (s *sentQueue) each(f func(p *publication)) {
 // publicationHeap holds publications from other regions, which arrive in any order. It is a binary
 // heap ordered by time and sequence number; the order between different entities does not matter.
 type publicationHeap struct {
+	// front holds, in order, the first publications, which lookAhead has taken off the heap.
+	front []ref
+	// room is the memory of front.
+	room []ref
 	heap []ref
 	list []publication
 	free []uint32
@@ -117,13 +121,21 @@ func (h *publicationHeap) less(a, b ref) bool {
 
 // next returns the time at which the first publication becomes visible, or Never.
 func (h *publicationHeap) next() sim.Time {
-	if len(h.heap) == 0 {
-		return sim.Never
+	switch {
+	case len(h.front) > 0:
+		return h.front[0].t
+	case len(h.heap) > 0:
+		return h.heap[0].t
 	}
-	return h.heap[0].t
+	return sim.Never
 }
 
-func (h *publicationHeap) first() *publication { return &h.list[h.heap[0].i] }
+func (h *publicationHeap) first() *publication {
+	if len(h.front) > 0 {
+		return h.ahead(0)
+	}
+	return &h.list[h.heap[0].i]
+}
 
 func (h *publicationHeap) push(p *publication) {
 	r := ref{p.visible, uint32(len(h.list))}
@@ -132,6 +144,13 @@ func (h *publicationHeap) push(p *publication) {
 		h.list[r.i] = *p
 	} else {
 		h.list = append(h.list, *p)
+	}
+	if n := len(h.front); n > 0 && h.less(r, h.front[n-1]) {
+		for i, f := range h.front {
+			if h.less(r, f) {
+				h.front[i], r = r, f
+			}
+		}
 	}
 	h.heap = append(h.heap, r)
 	i := len(h.heap) - 1
@@ -142,8 +161,17 @@ func (h *publicationHeap) push(p *publication) {
 }
 
 func (h *publicationHeap) pop() {
-	h.free = append(h.free, h.heap[0].i)
-	last := len(h.heap) - 1
+	var r ref
+	if len(h.front) > 0 {
+		r, h.front = h.front[0], h.front[1:]
+	} else {
+		r = h.popHeap()
+	}
+	h.free = append(h.free, r.i)
+}
+
+func (h *publicationHeap) popHeap() ref {
+	first, last := h.heap[0], len(h.heap)-1
 	r, i := h.heap[last], 0
 	for child := 1; child < last; i, child = child, 2*child+1 {
 		if child+1 < last && h.less(h.heap[child+1], h.heap[child]) {
@@ -156,9 +184,30 @@ func (h *publicationHeap) pop() {
 	}
 	h.heap[i] = r
 	h.heap = h.heap[:last]
+	return first
 }
 
+// lookAhead makes front hold at least n publications, and reports whether there are that many. It
+// takes many at once, since the events between two calls push the heap out of the cache.
+func (h *publicationHeap) lookAhead(n int) bool {
+	const many = 64
+	if len(h.front) < n {
+		h.room = append(h.room[:0], h.front...)
+		for len(h.room) < many && len(h.heap) > 0 {
+			h.room = append(h.room, h.popHeap())
+		}
+		h.front = h.room
+	}
+	return len(h.front) >= n
+}
+
+// ahead returns publication i of front.
+func (h *publicationHeap) ahead(i int) *publication { return &h.list[h.front[i].i] }
+
 func (h *publicationHeap) each(f func(p *publication)) {
+	for i := range h.front {
+		f(h.ahead(i))
+	}
 	for _, r := range h.heap {
 		f(&h.list[r.i])
 	}

@@ -34,8 +34,12 @@ type region struct {
 
 	// out holds, by receiving region, what was sent since the last report. See outTo.
 	out []*outbox
+	// receivers lists, in order, the regions that have an outbox. Among thousands they are few.
+	receivers []int
 	// pieces holds the encoded output for each other member. It is unused in a single process.
 	pieces []*piece
+	// sealed lists the members whose piece is not empty.
+	sealed []int
 	// births and deaths list the spawns, and the removals of spawned entities, that have not been
 	// sent to the other members yet.
 	births []birth

@@ -2,6 +2,7 @@ package node
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/sim"
@@ -50,9 +51,14 @@ type birth struct {
 // among many regions never communicate.
 func (r *region) outTo(region int) *outbox {
 	if r.out[region] == nil {
-		r.out[region] = newOutbox()
+		r.addReceiver(region)
 	}
 	return r.out[region]
+}
+
+func (r *region) addReceiver(region int) {
+	at, _ := slices.BinarySearch(r.receivers, region)
+	r.out[region], r.receivers = newOutbox(), slices.Insert(r.receivers, at, region)
 }
 
 func (o *outbox) publish(p *publication) { o.pubs = append(o.pubs, *p) }
@@ -72,8 +78,9 @@ func (r *region) seal() {
 	if !w.hasOtherMembers() {
 		return
 	}
-	for j, o := range r.out {
-		if o == nil || o.sent+len(o.pubs)+o.writes.len() == 0 || w.isLocal(j) {
+	for _, j := range r.receivers {
+		o := r.out[j]
+		if o.sent+len(o.pubs)+o.writes.len() == 0 || w.isLocal(j) {
 			continue
 		}
 		p := r.pieceFor(w.members.owner[j])
@@ -93,7 +100,9 @@ func (r *region) pieceFor(member int) *piece {
 	if r.pieces == nil {
 		r.pieces = make([]*piece, r.world.members.n)
 	}
-	r.pieces[member] = r.pieces[member].open()
+	if p := r.pieces[member]; p == nil || len(p.data) == 0 {
+		r.pieces[member], r.sealed = p.open(), append(r.sealed, member)
+	}
 	return r.pieces[member]
 }
 

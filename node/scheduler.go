@@ -237,7 +237,8 @@ func (c *scheduler) budget(r *region) (least, limit uint64) {
 	}
 	each := r.busy/int64(r.events+1) + 1
 	least = uint64(min(max(int64(minSliceTime)/each, minBudget), maxBudget))
-	if limit = uint64(int64(maxSliceTime)/each + 1); r.inLockstep() {
+	// A single worker has no other to report to in the middle of a bucket.
+	if limit = uint64(int64(maxSliceTime)/each + 1); r.inLockstep() || c.workers == 1 {
 		return least, limit
 	}
 	return least, min(overrun*least, limit)
@@ -246,9 +247,9 @@ func (c *scheduler) budget(r *region) (least, limit uint64) {
 // finishSlice moves r's outboxes to their receivers' inboxes, reports to the grantSource, and
 // queues r's observations.
 func (c *scheduler) finishSlice(r *region) {
-	for j := range r.out {
+	for _, j := range r.receivers {
 		o := r.out[j]
-		if o == nil || len(o.msgs)+len(o.pubs)+o.writes.len() == 0 {
+		if len(o.msgs)+len(o.pubs)+o.writes.len() == 0 {
 			continue
 		}
 		if len(o.msgs) > 0 {

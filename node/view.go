@@ -116,7 +116,13 @@ func (v *view) showRemote(now sim.Time) {
 	} else {
 		v.show(h, p, now)
 	}
-	v.remote.pop()
+	// Each of the next publications gets one step closer to the cell that it will change.
+	next := &v.remote
+	if next.pop(); v.scene.Large() && next.lookAhead(4) {
+		prefetch.Value(next.ahead(3))
+		v.scene.ExpectFind(next.ahead(1).id, next.ahead(2).id)
+		v.scene.ExpectShow(v.scene.Find(next.ahead(0).id))
+	}
 }
 
 // arrivedAt returns the slot of p's entity, if it has migrated here since it made p in another

@@ -26,6 +26,8 @@ type member struct {
 	me     int
 	frames []control.Outgoing // sent in the last step
 	events uint64
+	// flushEvery is how often a busy member of that cluster reports.
+	flushEvery time.Duration
 }
 
 func check[T any](b *testing.B, x T, err error) T {
@@ -81,7 +83,7 @@ func cutOut(b *testing.B, birds, nodes, perNode int) (own, around *member) {
 		}
 		encoded, _ := pmap.MarshalBinary()
 		made, err := node.NewPart(context.Background(), prog, node.PartOptions{Owner: owner, Me: me, Workers: 1, Map: encoded})
-		return &member{Part: check(b, made, err), b: b, owner: owner, me: me}
+		return &member{Part: check(b, made, err), b: b, owner: owner, me: me, flushEvery: control.ReportEvery(nodes)}
 	}
 	if nodes == 1 {
 		return part(0), &member{}
@@ -105,7 +107,7 @@ func (m *member) step(frames []control.Outgoing, bound sim.Time) time.Duration {
 	check(m.b, 0, m.Grant(grants))
 	m.frames = nil
 	for more, flushed := true, begun; more; {
-		if more = m.Turn(); !more || time.Since(flushed) > 5*time.Millisecond {
+		if more = m.Turn(); !more || time.Since(flushed) > m.flushEvery {
 			c := m.Collect()
 			m.frames, m.events, flushed = append(m.frames, c.Batches...), check(m.b, c.Events, c.Fault), time.Now()
 		}
