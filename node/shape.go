@@ -56,9 +56,5 @@ func (w *world) computeDigest(owner []uint16) {
 			h = sim.Digest(h, math.Float64bits(at.X)^math.Float64bits(at.Z), math.Float64bits(at.Y))
 		}
 	}
-	for _, e := range p.Initial {
-		h = sim.Digest(h, uint64(e.At), uint64(e.Entity)<<16|uint64(e.Event))
-		h = sim.Digest(sim.Digest(h, e.Body.A, e.Body.B), e.Body.C, e.Body.D)
-	}
 	w.members.digest = h
 }

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"bytes"
+	"slices"
 	"unsafe"
 )
 
@@ -16,23 +17,41 @@ import (
 // A slice counts as reused if it was given to several entities and a value in it was overwritten.
 // If it was given to several and only its zeros were filled in, either may be meant: all get the
 // final content, and a warning says so.
+//
+// A partial program sees only the slices of the states that it has kept. If those are unchanged or
+// show reuse, the others cannot affect them. Otherwise setup runs again and keeps the whole kind.
+
+// isWatched reports whether every partial program keeps the state with index i among those of its
+// kind until setup returns. So all see how setup treats slices, unless it does so for only a few.
+func isWatched(i uint32) bool {
+	const period = 61 // a prime, so as not to follow a pattern of the model
+	return i < period || i%period == 0
+}
 
 // resolveAddedSlices applies that rule to every field of every kind, when setup has returned.
 func (b *Builder) resolveAddedSlices() {
-	for _, k := range b.prog.Kinds {
+	p := b.prog
+	for kind, k := range p.Kinds {
 		if k.given == nil {
 			continue
 		}
 		for i := range k.codec.fields {
 			if f := &k.codec.fields[i]; f.isShareable() && !f.isHooked() {
-				b.resolveAddedField(k, f)
+				b.resolveAddedField(kind, f)
 			}
 		}
 		k.given = nil
+		p.sliced |= 1 << kind
+	}
+	for _, id := range b.watched {
+		if p.lacking>>p.EntityKind[id-1]&1 != 0 {
+			b.drop(id)
+		}
 	}
 }
 
-func (b *Builder) resolveAddedField(k *KindInfo, f *codecField) {
+func (b *Builder) resolveAddedField(kind int, f *codecField) {
+	p, k := b.prog, b.prog.Kinds[kind]
 	given := func(i uint32) unsafe.Pointer { return unsafe.Add(k.given.At(i), f.offset) }
 	copied := func(i uint32) unsafe.Pointer { return unsafe.Add(k.initial.At(i), f.offset) }
 	var changed []uint32
@@ -58,6 +77,15 @@ func (b *Builder) resolveAddedField(k *KindInfo, f *codecField) {
 			return
 		}
 		ambiguous = ambiguous || shared
+	}
+	if p.lacking>>kind&1 != 0 {
+		b.refill |= 1 << kind
+		return
+	}
+	if b.keep != nil && !slices.ContainsFunc(changed, isWatched) {
+		// Other partial programs may not see this change, and must have the same digest.
+		before := p.keptDigest(1 << kind)
+		defer func() { p.leftOutDigest += before - p.keptDigest(1<<kind) }()
 	}
 	for _, i := range changed {
 		value(f.typ, copied(i)).Set(value(f.typ, given(i)))

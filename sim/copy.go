@@ -7,17 +7,18 @@ import (
 )
 
 // detach gives the value at p its own copy of every slice in it, at any depth. Strings are
-// immutable and stay shared.
-func (c *codec) detach(p unsafe.Pointer) {
+// immutable and stay shared. It reports false if a StateCodec in it could not be copied.
+func (c *codec) detach(p unsafe.Pointer) bool {
 	if c.hook {
-		c.detachHooked(p)
-		return
+		return c.detachHooked(p)
 	}
+	all := true
 	for i := range c.fields {
 		if f := &c.fields[i]; f.isShareable() {
-			f.detach(unsafe.Add(p, f.offset))
+			all = f.detach(unsafe.Add(p, f.offset)) && all
 		}
 	}
+	return all
 }
 
 // isShareable reports whether a field is or holds memory that two values could both write to.
@@ -27,23 +28,24 @@ func (f *codecField) isShareable() bool {
 
 func (f *codecField) isHooked() bool { return f.elem.typ == f.typ }
 
-func (f *codecField) detach(p unsafe.Pointer) {
+func (f *codecField) detach(p unsafe.Pointer) bool {
 	if f.isHooked() {
-		f.elem.detach(p)
-		return
+		return f.elem.detach(p)
 	}
 	v := value(f.typ, p)
 	if v.Cap() == 0 {
-		return
+		return true
 	}
 	own := reflect.MakeSlice(f.typ, v.Len(), v.Cap()-omittedCapacity(v))
 	reflect.Copy(own, v)
 	v.Set(own)
+	all := true
 	if !f.elem.plain() {
 		for i := range v.Len() {
-			f.elem.detach(v.Index(i).Addr().UnsafePointer())
+			all = f.elem.detach(v.Index(i).Addr().UnsafePointer()) && all
 		}
 	}
+	return all
 }
 
 // omittedCapacity returns the capacity that the copy of a slice omits. A buffer keeps its capacity,
@@ -60,10 +62,12 @@ func omittedCapacity(v reflect.Value) int {
 // detachHooked copies a StateCodec through its encoding. If that loses something, such as a
 // pointer that the model never encodes, the value stays as it is: such a model works as long as it
 // is neither resumed nor sent to another node.
-func (c *codec) detachHooked(p unsafe.Pointer) {
-	if own, ok := c.reload(p); ok {
+func (c *codec) detachHooked(p unsafe.Pointer) bool {
+	own, ok := c.reload(p)
+	if ok {
 		value(c.typ, p).Set(own)
 	}
+	return ok
 }
 
 // reload returns the value at p after encoding and decoding it as a checkpoint would, and reports

@@ -169,6 +169,8 @@ type KindInfo struct {
 	initial  *Store
 	// given holds, during setup, the states that were passed to Add, if they can share slices.
 	given *Store
+	// added counts the entities of a setup that may leave out states.
+	added uint32
 	// grid is the grid that the kind occupies, or nil.
 	grid occupancy
 	// ownRange is what Kind.SetRange has set, or nil.
@@ -252,13 +254,20 @@ type Program struct {
 	EntityPos []Vec
 	// EntityWeight holds the weights. It is empty if all are 1.
 	EntityWeight []float32
-	// Initial holds the initial events in the order in which they were declared.
+	// Initial holds the initial events in the order in which they were declared. A partial
+	// program lacks most of those whose entities have no state.
 	Initial []InitialEvent
 
 	taken bool
-	// partial is set if setup has left out states, and leftOutDigest is their part of StatesDigest.
-	partial       bool
-	leftOutDigest uint64
+	// lacking holds the kinds of which setup has left out states.
+	lacking KindSet
+	// sliced holds the kinds whose slices setup can fill in after Add.
+	sliced KindSet
+	// leftOutDigest and initialDigest are the parts of StatesDigest for the states that were left
+	// out, and for all initial events.
+	leftOutDigest, initialDigest uint64
+	// again is what revisit passes to setup. It is nil once that cannot be needed.
+	again *setupInput
 	// reusable is set if Reseeded may copy it.
 	reusable bool
 	public   []reflect.Type
@@ -310,6 +319,9 @@ func (p *Program) Release() {
 	p.EntityKind, p.EntityState, p.EntityPos, p.EntityWeight, p.Initial = nil, nil, nil, nil, nil
 	for _, k := range p.Kinds {
 		k.initial = nil
+	}
+	if p.Tracks == nil {
+		p.again = nil
 	}
 }
 

@@ -1,37 +1,79 @@
 package sim
 
-import "math"
+import (
+	"errors"
+	"fmt"
+	"math"
+	"runtime/debug"
+	"unsafe"
+)
 
 // A node of a cluster needs the kinds and positions of all entities, to find the partition, but
-// only the states of its own. A partial program has left the others out.
+// only the states and initial events of its own. A partial program has left the others out.
 
-// Keep reports whether setup must keep the state of an entity. size is that of the state in bytes,
-// without the contents of its strings and slices.
+// Keep reports whether setup must keep the state of an entity. size is that of the state's type in
+// bytes, plus the mean size of the slices and StateCodecs of all entities so far.
 type Keep func(id EntityID, size uintptr) bool
 
-// leftOut stands in Program.EntityState for a state that was not kept.
-const leftOut = math.MaxUint32
+const (
+	// leftOut stands in Program.EntityState for a state that was not kept.
+	leftOut = math.MaxUint32
+	// smallOnGrid is the size in bytes below which a model with a grid keeps a state. Its cell and
+	// position take about as much, so it is not worth further runs of setup.
+	smallOnGrid = 64
+	// longLists is the number of entities from which the memory of their lists matters.
+	longLists = 1 << 19
+)
 
-// NewPartialProgram is NewProgram, but may leave out the states that keep refuses. It keeps those
-// that setup can still change or read after Add: states with slices or a StateCodec, and all states
-// of a model with a grid.
+// omitter is the part of a Builder that leaves out states.
+type omitter struct {
+	// keep is nil if all states are kept.
+	keep Keep
+	// expected is the expected number of entities, or 0.
+	expected int
+	// whole holds the kinds whose states are all kept, whatever keep says.
+	whole KindSet
+	// visit is set if setup runs only to show it the states; see revisit.
+	visit func(id EntityID, state unsafe.Pointer)
+	// contents is the encoded size of all slices and StateCodecs so far, in bytes.
+	contents uint64
+	// watched lists the entities that are kept only because of isWatched.
+	watched []EntityID
+	// begun holds, by type of event, the kinds for which Program.Initial has such an event.
+	begun   []KindSet
+	encoded []byte
+}
+
+// NewPartialProgram is NewProgram, but may leave out the states that keep refuses, and the initial
+// events of their entities. It keeps states that their StateCodec cannot copy, all states of a kind
+// whose slices setup fills in after Add, and small states of a model with a grid. It may run setup
+// more than once.
 func NewPartialProgram(m Model, params any, space Space, seed uint64, end Time, keep Keep) (*Program, error) {
-	return build(&Program{Model: m, Seed: seed, End: end, Space: space}, params, keep)
+	return NewSizedProgram(m, params, space, seed, end, keep, 0)
+}
+
+// NewSizedProgram is NewPartialProgram for a caller that knows the number of entities, which saves
+// memory. A wrong number changes no result.
+func NewSizedProgram(m Model, params any, space Space, seed uint64, end Time, keep Keep, entities int) (*Program, error) {
+	return build(&Program{Model: m, Seed: seed, End: end, Space: space}, params, omitter{keep: keep, expected: entities})
 }
 
 // IsPartial reports whether setup has left out any state.
-func (p *Program) IsPartial() bool { return p.partial }
+func (p *Program) IsPartial() bool { return p.lacking != 0 }
 
 // HasState reports whether setup has kept the state of an entity of the scenario.
 func (p *Program) HasState(id EntityID) bool { return p.EntityState[id-1] != leftOut }
 
-// StatesDigest returns a hash of the states of all entities of the scenario, whichever were left
-// out. The program must not have run.
+// StatesDigest returns a hash of the states and initial events of all entities of the scenario,
+// whichever were left out. The program must not have run.
 func (p *Program) StatesDigest() uint64 {
-	sum := p.leftOutDigest
+	return p.keptDigest(AnyKind) + p.leftOutDigest + p.initialDigest
+}
+
+func (p *Program) keptDigest(kinds KindSet) (sum uint64) {
 	var buf []byte
 	for i, kind := range p.EntityKind {
-		if id := EntityID(i + 1); p.HasState(id) {
+		if id := EntityID(i + 1); p.HasState(id) && kinds>>kind&1 != 0 {
 			buf = p.Kinds[kind].initial.Append(buf[:0], p.EntityState[i])
 			sum += Finish(DigestBytes(0, buf), id)
 		}
@@ -39,19 +81,135 @@ func (p *Program) StatesDigest() uint64 {
 	return sum
 }
 
-// leaveOut frees the state of the entity that was added last, unless it must be kept.
-func (b *Builder) leaveOut(id EntityID) {
+// growLists makes room in the full lists of all entities. What append outgrows is too small to be
+// used again, and would come to several times the size of the lists.
+func (b *Builder) growLists() {
 	p := b.prog
-	k := p.Kinds[p.EntityKind[id-1]]
-	if b.keep == nil || b.hasGrid || k.given != nil || b.keep(id, k.size) || k.HasStateCodec() {
-		return
+	n, room := len(p.EntityKind), b.expected
+	if room <= n {
+		room = n + n/2
 	}
-	b.encoded = k.initial.Append(b.encoded[:0], p.EntityState[id-1])
-	p.leftOutDigest += Finish(DigestBytes(0, b.encoded), id)
-	k.initial.Free(p.EntityState[id-1])
-	p.EntityState[id-1], p.partial = leftOut, true
+	p.EntityKind, p.EntityState = withRoom(p.EntityKind, room), withRoom(p.EntityState, room)
+	if p.Space.Kind != NoSpace {
+		p.EntityPos = withRoom(p.EntityPos, room)
+	}
+	if n >= longLists {
+		debug.FreeOSMemory()
+	}
 }
 
-// lacksStates reports whether states were left out before the model declared a grid, which reads
-// them.
-func (b *Builder) lacksStates() bool { return b.hasGrid && b.prog.partial }
+func withRoom[T any](list []T, room int) []T { return append(make([]T, 0, room), list...) }
+
+// leaveOut frees the state of the entity that was added last, unless it must be kept. detached says
+// that the state shares no memory to which setup can still write.
+func (b *Builder) leaveOut(id EntityID, detached bool) {
+	p := b.prog
+	kind, i := p.EntityKind[id-1], p.EntityState[id-1]
+	k := p.Kinds[kind]
+	if k.added++; !detached || b.whole>>kind&1 != 0 {
+		return
+	}
+	if b.visit != nil {
+		b.visit(id, k.initial.At(i))
+		b.free(id)
+		return
+	}
+	size := k.size
+	if k.given != nil || !k.codec.plain() && k.HasStateCodec() {
+		b.encoded = k.initial.Append(b.encoded[:0], i)
+		b.contents += uint64(len(b.encoded) - k.codec.minSize)
+	}
+	if b.contents > 0 {
+		size += uintptr(b.contents / uint64(id))
+	}
+	switch {
+	case b.hasGrid && size < smallOnGrid || b.keep(id, size):
+	case k.given != nil && k.grid != nil && k.grid.shows(kind): // revisit would hold them all
+		b.whole |= 1 << kind
+	case k.given != nil && isWatched(k.added-1):
+		b.watched = append(b.watched, id)
+	default:
+		b.drop(id)
+	}
+}
+
+// omits reports whether leaveOut has anything to do.
+func (o *omitter) omits() bool { return o.keep != nil || o.visit != nil }
+
+// drop replaces a state by its part of the digest.
+func (b *Builder) drop(id EntityID) {
+	p := b.prog
+	b.encoded = p.Kinds[p.EntityKind[id-1]].initial.Append(b.encoded[:0], p.EntityState[id-1])
+	p.leftOutDigest += Finish(DigestBytes(0, b.encoded), id)
+	b.free(id)
+}
+
+func (b *Builder) free(id EntityID) {
+	p := b.prog
+	kind, i := p.EntityKind[id-1], p.EntityState[id-1]
+	k := p.Kinds[kind]
+	if k.initial.Free(i); k.given != nil {
+		k.given.Free(i)
+	}
+	p.EntityState[id-1] = leftOut
+	p.lacking |= 1 << kind
+}
+
+// addInitial adds an initial event, unless its entity's state was left out. The first of each type
+// and kind stays even so, for the check that the kind handles it.
+func (b *Builder) addInitial(e InitialEvent) {
+	p := b.prog
+	h := Digest(p.initialDigest, uint64(e.At), uint64(e.Entity)<<16|uint64(e.Event))
+	p.initialDigest = Digest(Digest(h, e.Body.A, e.Body.B), e.Body.C, e.Body.D)
+	for len(b.begun) <= int(e.Event) {
+		b.begun = append(b.begun, 0)
+	}
+	if kind := p.EntityKind[e.Entity-1]; p.HasState(e.Entity) || b.begun[e.Event]>>kind&1 == 0 {
+		b.begun[e.Event] |= 1 << kind
+		p.Initial = append(p.Initial, e)
+	}
+}
+
+// revisit runs setup again to show visit the states of some kinds, in no particular order. What
+// reads a state cannot do so before it is left out: it may be declared later, or use what setup
+// computes later. Only states that setup can still change are held until it returns.
+func (p *Program) revisit(kinds KindSet, visit func(id EntityID, kind uint16, state unsafe.Pointer)) (err error) {
+	defer func() {
+		if r := recover(); r != nil {
+			err = fmt.Errorf("%v", r)
+		}
+		if err != nil {
+			err = fmt.Errorf("setting model %s up again to read its states: %w", p.Model.Name, err)
+		}
+	}()
+	q := p.again.program(p.Model)
+	b := &Builder{prog: q, omitter: omitter{whole: kinds & p.sliced}}
+	b.visit = func(id EntityID, state unsafe.Pointer) {
+		if kind := q.EntityKind[id-1]; kinds>>kind&1 != 0 {
+			visit(id, kind, state)
+		}
+	}
+	if err := p.Model.setup(b, cloneParams(p.again.params)); err != nil {
+		return err
+	}
+	if !sameCounts(p.Kinds, q.Kinds) {
+		b.errorf("setup must add the same entities each time that it runs")
+	}
+	b.resolveAddedSlices()
+	for i, kind := range q.EntityKind {
+		if id := EntityID(i + 1); q.HasState(id) {
+			b.visit(id, q.Kinds[kind].initial.At(q.EntityState[i]))
+		}
+	}
+	return errors.Join(b.errs...)
+}
+
+// sameCounts reports whether two setups have added equally many entities of each kind.
+func sameCounts(first, second []*KindInfo) bool {
+	for i, k := range first {
+		if k.added > 0 && (i >= len(second) || second[i].added != k.added) {
+			return false
+		}
+	}
+	return true
+}

@@ -1,7 +1,9 @@
 package sim
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"time"
 	"unsafe"
 )
@@ -37,16 +39,49 @@ type AddedEntity struct {
 	Label string
 }
 
-// SetTracks sets p.Tracks. The program must have a space, and must not have run.
+// SetTracks sets p.Tracks. The program must have a space, and must not have run. If it is
+// partial, some labels are missing until CompleteLabels.
 func (p *Program) SetTracks(t Tracks) {
 	t.Added = nil
 	for i, kind := range p.EntityKind {
 		if k, id := p.Kinds[kind], EntityID(i+1); t.Kinds[kind] {
-			label := k.TrackLabel(id, k.InitialStore().At(p.EntityState[i]))
+			label := ""
+			if p.HasState(id) {
+				label = k.TrackLabel(id, k.InitialStore().At(p.EntityState[i]))
+			}
 			t.Added = append(t.Added, AddedEntity{id, kind, p.EntityPos[i], label})
 		}
 	}
 	p.Tracks = &t
+}
+
+// CompleteLabels gives Tracks.Added the labels of the states that were left out. That takes another
+// run of setup, so only the recorder asks for it. No handler may be running.
+func (p *Program) CompleteLabels() error {
+	kinds, added := p.lackingLabels(), p.Tracks.Added
+	for kind, tracked := range p.Tracks.Kinds {
+		if !tracked {
+			kinds &^= 1 << kind
+		}
+	}
+	if kinds == 0 {
+		return nil
+	}
+	return p.revisit(kinds, func(id EntityID, kind uint16, state unsafe.Pointer) {
+		if i, ok := slices.BinarySearchFunc(added, id, func(e AddedEntity, id EntityID) int { return cmp.Compare(e.ID, id) }); ok {
+			added[i].Label = p.Kinds[kind].TrackLabel(id, state)
+		}
+	})
+}
+
+// lackingLabels returns the kinds whose tracks would need states that were left out.
+func (p *Program) lackingLabels() (kinds KindSet) {
+	for i, k := range p.Kinds {
+		if k.Style.label != nil && p.Space.Kind != NoSpace {
+			kinds |= 1 << i
+		}
+	}
+	return kinds & p.lacking
 }
 
 // TrackLabel is Label, but turns a panic into the label, since what is recorded must not decide

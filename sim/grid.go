@@ -61,6 +61,8 @@ type occupancy interface {
 	// expect prefetches the cells around those at places.
 	expect(s *shared, places []*Vec)
 	tiles() *tiling
+	// shows reports whether the values of a kind depend on its states.
+	shows(kind uint16) bool
 	// snap returns the centre of the cell at pos.
 	snap(c *Context, pos Vec) Vec
 }
@@ -132,6 +134,7 @@ func (g *Grid[A]) settle() {
 	if p.Limits.Speed > 0 {
 		b.faultf("%s: entities on a grid may move anywhere, so the model cannot declare Limits.Speed", g.what)
 	}
+	values := g.leftOutValues()
 	for i, kind := range p.EntityKind {
 		if g.kinds>>kind&1 == 0 {
 			continue
@@ -149,7 +152,13 @@ func (g *Grid[A]) settle() {
 			return
 		}
 		p.EntityPos[i] = g.centre(cell, g.Size)
-		t.add(at, id, kind, g.value(kind, p.Kinds[kind].initial.At(p.EntityState[i])))
+		var v A
+		if p.HasState(id) {
+			v = g.value(kind, p.Kinds[kind].initial.At(p.EntityState[i]))
+		} else if values != nil {
+			v = values[i]
+		}
+		t.add(at, id, kind, v)
 	}
 	for kind, k := range p.Kinds {
 		if show := g.show[kind]; show != nil {
@@ -163,6 +172,33 @@ func (g *Grid[A]) settle() {
 	b.handleInAllKinds(g.moveIfWon, g.answerMove)
 	g.unscattered = nil
 }
+
+// leftOutValues returns, by ID - 1, the values of the entities whose states were left out, or nil
+// if none of those shows any.
+func (g *Grid[A]) leftOutValues() []A {
+	p := g.b.prog
+	var kinds KindSet
+	for kind := range p.Kinds {
+		if g.shows(uint16(kind)) {
+			kinds |= p.lacking & (1 << kind)
+		}
+	}
+	if kinds == 0 {
+		return nil
+	}
+	values := make([]A, len(p.EntityKind))
+	err := p.revisit(kinds, func(id EntityID, kind uint16, state unsafe.Pointer) {
+		if int(id) <= len(values) {
+			values[id-1] = g.value(kind, state)
+		}
+	})
+	if err != nil {
+		g.b.errorf("%s: %w", g.what, err)
+	}
+	return values
+}
+
+func (g *Grid[A]) shows(kind uint16) bool { return g.show[kind%maxKinds] != nil }
 
 func (g *Grid[A]) value(kind uint16, state unsafe.Pointer) (v A) {
 	if show := g.show[kind%maxKinds]; show != nil {

@@ -205,12 +205,14 @@ func OnStart[S any](k Kind[S], h func(c *Context, s *S)) {
 // The entity gets its own copy of the state, with every slice in it, so one value can serve as the
 // template of many. What setup later fills into a slice that it gave to one entity is copied too.
 func Add[S any](k Kind[S], pos Vec, state S) EntityID {
-	id := addState(k, pos, &state)
-	k.b.leaveOut(id)
+	id, detached := addState(k, pos, &state)
+	if k.b.omits() {
+		k.b.leaveOut(id, detached)
+	}
 	return id
 }
 
-func addState[S any](k Kind[S], pos Vec, state *S) EntityID {
+func addState[S any](k Kind[S], pos Vec, state *S) (id EntityID, detached bool) {
 	if k.b.done {
 		panic(breach("Add may only be called in setup: in a handler, call Spawn"))
 	}
@@ -220,16 +222,18 @@ func addState[S any](k Kind[S], pos Vec, state *S) EntityID {
 	}
 	own := info.initial.At(k.b.add(k.id, pos))
 	*(*S)(own) = *state
-	info.codec.detach(own)
-	return EntityID(len(k.b.prog.EntityKind))
+	return EntityID(len(k.b.prog.EntityKind)), info.codec.detach(own)
 }
 
 func (b *Builder) add(kind uint16, pos Vec) uint32 {
 	p := b.prog
 	i := p.Kinds[kind].initial.Add()
+	if b.keep != nil && len(p.EntityKind) == cap(p.EntityKind) {
+		b.growLists()
+	}
 	p.EntityKind = append(p.EntityKind, kind)
 	p.EntityState = append(p.EntityState, i)
-	if p.Space.Kind != NoSpace {
+	if p.Space.Kind != NoSpace && b.visit == nil {
 		p.EntityPos = append(p.EntityPos, pos)
 	}
 	return i
@@ -239,6 +243,9 @@ func (b *Builder) add(kind uint16, pos Vec) uint32 {
 // into regions balances the weights.
 func (b *Builder) SetWeight(id EntityID, weight float64) {
 	p := b.prog
+	if cap(p.EntityWeight) < len(p.EntityKind) {
+		p.EntityWeight = withRoom(p.EntityWeight, cap(p.EntityKind))
+	}
 	for len(p.EntityWeight) < len(p.EntityKind) {
 		p.EntityWeight = append(p.EntityWeight, 1)
 	}
@@ -263,5 +270,5 @@ func (e Event[P]) Init(b *Builder, id EntityID, at Time, payload P) {
 	}
 	ev := InitialEvent{At: at, Entity: id, Event: e.id}
 	e.put(unsafe.Pointer(&ev.Body), &payload)
-	p.Initial = append(p.Initial, ev)
+	b.addInitial(ev)
 }

@@ -31,9 +31,15 @@ func AddWith[S any](k Kind[S], pos Vec, fill func(s *S)) EntityID {
 	if info.given != nil {
 		panic(breach("kind %s was not declared with DefineKindOf: call Add instead of AddWith", info.Name))
 	}
-	id := addState(k, pos, new(S))
-	fill((*S)(info.initial.At(k.b.prog.EntityState[id-1])))
-	k.b.leaveOut(id)
+	id, _ := addState(k, pos, new(S))
+	state := info.initial.At(k.b.prog.EntityState[id-1])
+	if fill((*S)(state)); k.b.omits() {
+		copyable := true
+		if info.HasStateCodec() {
+			_, copyable = info.codec.reload(state)
+		}
+		k.b.leaveOut(id, copyable)
+	}
 	return id
 }
 

@@ -131,9 +131,9 @@ type Builder struct {
 	hasGrid bool
 	// totals is the kind of the tiles of totals, or nil if there are none.
 	totals *Kind[totalTile]
-	// keep is nil if all states are kept. encoded is a buffer for leaveOut.
-	keep    Keep
-	encoded []byte
+	// refill holds the kinds for which setup must run again, keeping all their states.
+	refill KindSet
+	omitter
 }
 
 // Seed returns the seed of the run. To draw initial conditions, use Stream.
@@ -275,26 +275,31 @@ func (b *Builder) faultf(format string, args ...any) {
 // NewProgram runs the setup of m and checks what it declared; all faults come back joined. params
 // is what NewParams returned, filled. An end of Never means that the scenario gives none.
 func NewProgram(m Model, params any, space Space, seed uint64, end Time) (*Program, error) {
-	return build(&Program{Model: m, Seed: seed, End: end, Space: space}, params, nil)
+	return build(&Program{Model: m, Seed: seed, End: end, Space: space}, params, omitter{})
 }
 
 // NewAntitheticProgram is NewProgram with mirrored random streams: where setup or an entity would
 // draw the uniform u, it draws 1-u.
 func NewAntitheticProgram(m Model, params any, space Space, seed uint64, end Time) (*Program, error) {
-	return build(&Program{Model: m, Seed: seed, End: end, Space: space, Antithetic: true}, params, nil)
+	return build(&Program{Model: m, Seed: seed, End: end, Space: space, Antithetic: true}, params, omitter{})
 }
 
-func build(p *Program, params any, keep Keep) (*Program, error) {
-	b := &Builder{prog: p, keep: keep}
+func build(p *Program, params any, o omitter) (*Program, error) {
+	b := &Builder{prog: p, omitter: o}
 	if p.Model.setup == nil {
 		return b.prog, fmt.Errorf("model %q has no setup: create it with sim.Define", p.Model.Name)
 	}
 	given := &setupInput{cloneParams(params), p.Space, p.End, p.Seed, p.Antithetic}
+	p.again = given
 	if err := b.runSetup(params); err != nil {
 		b.errs = append(b.errs, err)
 	}
-	if b.lacksStates() {
-		return NewProgram(p.Model, given.params, given.space, given.seed, given.end)
+	if b.refill != 0 {
+		o.whole |= b.refill
+		return build(given.program(p.Model), given.params, o)
+	}
+	if b.omitter = (omitter{}); p.lackingLabels() == 0 {
+		p.again = nil
 	}
 	if b.done = true; len(b.errs) == 0 {
 		b.check()
@@ -315,6 +320,11 @@ type setupInput struct {
 	antithetic bool
 }
 
+// program returns a program for setup to fill.
+func (in *setupInput) program(m Model) *Program {
+	return &Program{Model: m, Seed: in.seed, End: in.end, Space: in.space, Antithetic: in.antithetic}
+}
+
 // Rebuild runs setup again and returns a program like p that has not run. An engine needs it to
 // roll back after a jump longer than Limits.Hop, so only a program with a Limits.Speed can be
 // rebuilt.
@@ -323,8 +333,8 @@ func (p *Program) Rebuild() (*Program, error) {
 		return nil, fmt.Errorf("model %s declares no speed and cannot be set up again", p.Model.Name)
 	}
 	in := p.input
-	q := &Program{Model: p.Model, Seed: in.seed, End: in.end, Space: in.space, Antithetic: in.antithetic}
-	if _, err := build(q, cloneParams(in.params), nil); err != nil {
+	q := in.program(p.Model)
+	if _, err := build(q, cloneParams(in.params), omitter{}); err != nil {
 		return nil, fmt.Errorf("setting model %s up again: %w", p.Model.Name, err)
 	}
 	q.Title, q.TraceDetails, q.End, q.Limits = p.Title, p.TraceDetails, p.End, p.Limits
@@ -347,10 +357,12 @@ func (b *Builder) runSetup(params any) (err error) {
 			panic(r)
 		}
 	}()
-	if err := b.prog.Model.setup(b, params); err != nil || len(b.errs) > 0 || b.lacksStates() {
+	if err := b.prog.Model.setup(b, params); err != nil || len(b.errs) > 0 {
 		return err
 	}
-	b.resolveAddedSlices()
+	if b.resolveAddedSlices(); b.refill != 0 {
+		return nil
+	}
 	b.settleSteps()
 	b.recordTotals()
 	for _, settle := range b.later {

@@ -21,7 +21,7 @@ func (b *Builder) usedSeed() bool {
 // returns nil unless setup has called SetReusable, and p has no tiles, initial events or journal.
 // p must never run, since the copy's handlers refer to it. Reseeded is safe for concurrent use.
 func (p *Program) Reseeded(seed uint64, antithetic bool) *Program {
-	if !p.reusable || p.taken || p.partial || p.Journal != nil || p.audit != nil || p.groups != nil || len(p.Tiles)+len(p.Initial) > 0 {
+	if !p.reusable || p.taken || p.IsPartial() || p.Journal != nil || p.audit != nil || p.groups != nil || len(p.Tiles)+len(p.Initial) > 0 {
 		return nil
 	}
 	q := *p
