@@ -59,6 +59,9 @@ func (r *Recorder) spoolAdded() error {
 	if r.tracks == nil {
 		return nil
 	}
+	if err := r.prog.CompleteLabels(); err != nil {
+		return err
+	}
 	o := sim.Observation{Series: sim.TraceSeries, Op: sim.OpMove}
 	for _, e := range r.tracks.Added {
 		m := tracks.Move{Action: tracks.Add, Motion: sim.At(e.Pos), Label: e.Label}

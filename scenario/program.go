@@ -61,8 +61,8 @@ func (l *loader) newProgram(seed uint64, antithetic bool) (p *sim.Program, err e
 		doc, params = l.newDocument()
 		defer l.closeDocument(doc)
 	}
-	if keep := l.options.Keep; keep != nil && !antithetic && len(l.tracks.formats) == 0 {
-		return sim.NewPartialProgram(l.scenario.Model, params, l.space, seed, l.end, keep)
+	if keep := l.options.Keep; keep != nil && !antithetic {
+		return sim.NewSizedProgram(l.scenario.Model, params, l.space, seed, l.end, keep, l.options.Entities)
 	}
 	return build(l.scenario.Model, params, l.space, seed, l.end)
 }

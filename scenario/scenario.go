@@ -27,9 +27,10 @@ type Options struct {
 	Replications int
 	// Packed, unless nil, is the packed scenario that the caller has fetched from path.
 	Packed []byte
-	// Keep, unless nil, lets setup leave out states; see sim.NewPartialProgram. A scenario that
-	// records tracks keeps them all, for their labels.
+	// Keep, unless nil, lets setup leave out states; see sim.NewPartialProgram.
 	Keep sim.Keep
+	// Entities is the number of entities if it is known, or 0. With Keep, it saves memory.
+	Entities int
 	// Tables supplies the large tables that a bundle names. If it is nil, such a bundle is refused.
 	Tables TableStore
 }
