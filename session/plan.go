@@ -129,8 +129,13 @@ func (p *Plan) SetUpShare(ctx context.Context, keep sim.Keep) error {
 }
 
 func (u Unpacker) unpack(name string, bundle []byte, models []sim.Model, spec control.Spec, keep sim.Keep) (*Plan, error) {
+	return u.unpackSized(name, bundle, models, spec, keep, 0)
+}
+
+// unpackSized is unpack with scenario.Options.Entities.
+func (u Unpacker) unpackSized(name string, bundle []byte, models []sim.Model, spec control.Spec, keep sim.Keep, entities int) (*Plan, error) {
 	options := overrides(models, spec)
-	options.Keep, options.Tables = keep, u.Tables
+	options.Keep, options.Entities, options.Tables = keep, entities, u.Tables
 	s, err := scenario.LoadBundle(bundle, options)
 	if err != nil {
 		return nil, err

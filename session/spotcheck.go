@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"runtime"
+	"runtime/debug"
 
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/spotcheck"
@@ -66,14 +67,16 @@ type otherProgramError struct{ error }
 // setUpAgain replaces the plan's program, which can run only once. It frees the old program first,
 // so that a large one does not take its memory twice.
 func (p *Plan) setUpAgain(ctx context.Context, spec control.Spec, keep sim.Keep) error {
-	const large = 100_000
+	const large, huge = 100_000, 1 << 20
 	name, bundle, models, from := p.Name, p.Bundle, []sim.Model{p.Model}, Unpacker{p.tables}
 	entities := len(p.Program.EntityKind)
-	if p.Program = nil; entities > large {
+	if p.Program = nil; entities > huge && keep != nil {
+		debug.FreeOSMemory() // the new lists of all entities may not fit where the old ones were
+	} else if entities > large {
 		runtime.GC()
 	}
 	again, err := interruptibly(ctx, name, func() (*Plan, error) {
-		return from.unpack(name, bundle, models, spec, keep)
+		return from.unpackSized(name, bundle, models, spec, keep, entities)
 	})
 	if err == nil {
 		p.Program = again.Program
