@@ -10,6 +10,7 @@ import (
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/limits"
+	"github.com/simnode/simnode/partition"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -56,6 +57,9 @@ type PartOptions struct {
 	// Wake is called when Collect may have something to return. It is called from any goroutine
 	// with the Part's lock held, so it must neither block nor call the Part.
 	Wake func()
+
+	// firstMap is the map that Share has computed from the scenario, or nil.
+	firstMap *partition.Map
 }
 
 // boundWait is how long workers wait for a higher bound when no grant covers a whole bucket.
@@ -169,7 +173,7 @@ func (placeholderSink) Observe([]sim.Observation) error {
 }
 
 func newMembers(o PartOptions) (*members, error) {
-	m := &members{owner: o.Owner, me: o.Me, startMap: o.Map, sheets: o.Sheets}
+	m := &members{owner: o.Owner, me: o.Me, startMap: o.Map, sheets: o.Sheets, firstMap: o.firstMap}
 	for i, owner := range o.Owner {
 		if owner < 0 || owner >= MaxRegions {
 			return nil, fmt.Errorf("region %d is owned by member %d: members are 0 to %d", i, owner, MaxRegions-1)

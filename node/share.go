@@ -2,6 +2,8 @@ package node
 
 import (
 	"context"
+	"fmt"
+	"runtime/debug"
 
 	"github.com/simnode/simnode/sim"
 )
@@ -9,7 +11,13 @@ import (
 // Share returns which states a member needs at the start of a run: those of the entities in its
 // regions. p may be partial, and is left as it is.
 func Share(ctx context.Context, p *sim.Program, o PartOptions) (sim.Keep, error) {
-	m, err := newMembers(o)
+	return o.Share(ctx, p)
+}
+
+// Share is the function Share, but also keeps the map in o, so that NewPart need not divide all
+// positions again while it holds the states.
+func (o *PartOptions) Share(ctx context.Context, p *sim.Program) (sim.Keep, error) {
+	m, err := newMembers(*o)
 	if err != nil {
 		return nil, err
 	}
@@ -21,6 +29,7 @@ func Share(ctx context.Context, p *sim.Program, o PartOptions) (sim.Keep, error)
 	if err != nil {
 		return nil, err
 	}
+	o.firstMap = w.firstMap
 	own := make(slotSet, len(owner)/64+1)
 	for i, region := range owner {
 		if w.isLocal(int(region)) {
@@ -28,4 +37,46 @@ func Share(ctx context.Context, p *sim.Program, o PartOptions) (sim.Keep, error)
 		}
 	}
 	return func(id sim.EntityID, _ uintptr) bool { return own.has(uint32(id - 1)) }, nil
+}
+
+// roster lists the scenario's entities of the local regions, in the order of IDs.
+type roster struct {
+	kinds  []uint16
+	states []uint32
+	// positions is empty without a space.
+	positions []sim.Vec
+}
+
+// takeRoster returns the local entities. A member frees the program's lists of all entities, which
+// on many nodes are as large as the regions that it is about to fill.
+func (w *world) takeRoster(owner []uint16) (roster, error) {
+	p, n := w.prog, 0
+	for i, region := range owner {
+		if w.rs[region] == nil {
+			continue
+		}
+		if n++; !p.HasState(sim.EntityID(i + 1)) {
+			return roster{}, fmt.Errorf("model %s: the state of entity %d is missing: setup must add the same entities each time that it runs", p.Model.Name, i+1)
+		}
+	}
+	if n == len(owner) {
+		return roster{p.EntityKind, p.EntityState, p.EntityPos}, nil
+	}
+	own := roster{localOf(w, owner, p.EntityKind, n), localOf(w, owner, p.EntityState, n), localOf(w, owner, p.EntityPos, n)}
+	p.EntityKind, p.EntityState, p.EntityPos, p.EntityWeight = nil, nil, nil, nil
+	if len(owner) > manyEntities {
+		debug.FreeOSMemory()
+	}
+	return own, nil
+}
+
+// localOf returns the entries of the n local entities in a list of all, which may be empty.
+func localOf[T any](w *world, owner []uint16, all []T, n int) []T {
+	own := make([]T, 0, min(n, len(all)))
+	for i := range all {
+		if w.rs[owner[i]] != nil {
+			own = append(own, all[i])
+		}
+	}
+	return own
 }

@@ -39,7 +39,7 @@ func TestMembersSetUpTheirShares(t *testing.T) {
 		outline, kept := setUp(func(sim.EntityID, uintptr) bool { return false }), 0
 		for me := range 3 {
 			o := node.PartOptions{Owner: owner, Me: me}
-			keep, err := node.Share(t.Context(), outline, o)
+			keep, err := o.Share(t.Context(), outline)
 			if err != nil {
 				t.Fatal(err)
 			}

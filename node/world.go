@@ -2,7 +2,6 @@ package node
 
 import (
 	"context"
-	"fmt"
 	"math"
 	"runtime"
 	"slices"
@@ -120,6 +119,8 @@ type members struct {
 	startMap []byte
 	// sheets is PartOptions.Sheets.
 	sheets []int
+	// firstMap is PartOptions.firstMap.
+	firstMap *partition.Map
 }
 
 // isLocal reports whether region i belongs to this process.
@@ -246,8 +247,11 @@ func (w *world) assign(ctx context.Context) ([]uint16, error) {
 		w.assignByID(owner)
 		return owner, nil
 	}
-	m, err := w.divide(ctx, space, position)
-	if err != nil {
+	var m *partition.Map
+	var err error
+	if w.members != nil && w.members.firstMap != nil {
+		m = w.members.firstMap
+	} else if m, err = w.divide(ctx, space, position); err != nil {
 		return nil, err
 	}
 	w.firstMap = m
@@ -296,8 +300,13 @@ func (w *world) populate(ctx context.Context, owner []uint16) error {
 	if err := w.copyInitialTiles(); err != nil {
 		return err
 	}
+	own, err := w.takeRoster(owner)
+	if err != nil {
+		return err
+	}
 	w.reservePlaces(owner)
-	for i, kind := range p.EntityKind {
+	next := 0
+	for i := range owner {
 		if i&(1<<16-1) == 0 && ctx.Err() != nil {
 			return ctx.Err()
 		}
@@ -306,17 +315,15 @@ func (w *world) populate(ctx context.Context, owner []uint16) error {
 			w.dir.set(sim.EntityID(i+1), makePlace(int(owner[i]), 0, 0))
 			continue
 		}
-		id := sim.EntityID(i + 1)
-		if !p.HasState(id) {
-			return fmt.Errorf("model %s: the state of entity %d is missing: setup must add the same entities each time that it runs", p.Model.Name, id)
-		}
+		id, kind := sim.EntityID(i+1), own.kinds[next]
 		var pos sim.Vec
 		if w.space != nil {
-			pos = w.space.Wrap(p.EntityPos[i])
+			pos = w.space.Wrap(own.positions[next])
 		}
 		slot := r.addEntity(id, kind, pos)
 		e := r.ents.at(slot)
-		e.state = p.EntityState[i]
+		e.state = own.states[next]
+		next++
 		if moved>>kind&1 != 0 {
 			e.state = r.kinds[kind].store.Take(p.Kinds[kind].InitialStore(), e.state)
 		}
