@@ -15,7 +15,8 @@ import (
 )
 
 // pieceSize is the approximate size in bytes of the pieces in which a member sends its result.
-const pieceSize = 256 << 10
+// With its last state, a piece mostly fits pieceRoom, and so is allocated only once.
+const pieceSize, pieceRoom = 120 << 10, 128 << 10
 
 // Result encodes this member's part of the result: first the digest and counts, then the final
 // states and positions if the model's results or pictures read them. The run must have ended at
@@ -133,7 +134,7 @@ func (r *region) states(piece []byte, end sim.Time, yield func([]byte, bool) err
 			return
 		}
 		if len(piece) >= pieceSize {
-			err, piece = yield(piece, false), nil
+			err, piece = yield(piece, false), make([]byte, 0, pieceRoom)
 		}
 		piece = le.AppendUint64(piece, uint64(e.id))
 		piece = le.AppendUint16(piece, e.kind)

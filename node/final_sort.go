@@ -16,7 +16,12 @@ const (
 	// spoolLimit is how many bytes of final states are sorted at a time, and stay in memory.
 	spoolLimit = 4 << 20
 	// blockSize is the approximate size in bytes of the blocks in which sorted states are read.
-	blockSize = 4 << 10
+	// Large states get blocks of blockStates, up to maxBlockSize, or the lists of all blocks would
+	// take a hundredth of the whole model.
+	blockSize, maxBlockSize = 4 << 10, 16 << 10
+	blockStates             = 16
+	// keySize is the size of a stateKey in bytes.
+	keySize = 16
 
 	// An encoded final state is an ID, a kind, a length, the state, and with a space a position.
 	finalHeadSize = 8 + 2 + 4
@@ -66,7 +71,7 @@ func (l *stateList) add(s finalState) error {
 		return fmt.Errorf("%w: entity %d has two final states", errFrame, l.last)
 	}
 	l.open, l.last = append(l.open, s...), s.id()
-	if len(l.open) < min(blockSize, l.spool.limit) {
+	if len(l.open) < min(max(blockSize, blockStates*len(s)), maxBlockSize, l.spool.limit) {
 		return nil
 	}
 	return l.endBlock()
@@ -113,7 +118,8 @@ func (c *stateCursor) next() (err error) {
 
 // sort checks the states of a.pieces and moves them to a.sorted.
 func (a *Assembly) sort() error {
-	partly := &spool{dir: a.arrived.dir, limit: a.arrived.limit}
+	partly := &spool{dir: a.arrived.dir, limit: a.arrived.limit, large: a.arrived.large}
+	a.sorted.spool.large = a.arrived.large
 	defer partly.close()
 	cursors, err := a.sortPieces(partly)
 	if err != nil {
@@ -150,6 +156,9 @@ func (a *Assembly) sortPieces(to *spool) (cursors cursorHeap, err error) {
 	for i, k := range a.prog.Kinds {
 		stores[i] = k.NewStore()
 	}
+	// A member's states are in order unless entities have come or gone, and then make one list.
+	slices.SortStableFunc(a.pieces, func(x, y resultPiece) int { return cmp.Compare(x.from, y.from) })
+	var lists []*stateList
 	for i, p := range a.pieces {
 		start := len(data)
 		if data, err = a.arrived.read(data, p.spooled); err != nil {
@@ -163,11 +172,14 @@ func (a *Assembly) sortPieces(to *spool) (cursors cursorHeap, err error) {
 		if err := d.done(); err != nil {
 			return nil, fmt.Errorf("result of member %d: %w", p.from, err)
 		}
-		if len(data) < to.limit && i < len(a.pieces)-1 {
+		if len(data)+keySize*len(keys) < to.limit && i < len(a.pieces)-1 {
 			continue
 		}
 		slices.SortFunc(keys, func(x, y stateKey) int { return cmp.Compare(x.id, y.id) })
-		list := &stateList{spool: to}
+		if len(lists) == 0 || keys[0].id <= lists[len(lists)-1].last {
+			lists = append(lists, &stateList{spool: to})
+		}
+		list := lists[len(lists)-1]
 		for _, k := range keys {
 			if err := list.add(a.firstState(data[k.offset:])); err != nil {
 				return nil, err
@@ -176,11 +188,14 @@ func (a *Assembly) sortPieces(to *spool) (cursors cursorHeap, err error) {
 		if err := list.endBlock(); err != nil {
 			return nil, err
 		}
+		list.open, data, keys = nil, data[:0], keys[:0]
+	}
+	for _, list := range lists {
 		c := a.cursor(list)
 		if err := c.next(); err != nil {
 			return nil, err
 		}
-		cursors, data, keys = append(cursors, c), data[:0], keys[:0]
+		cursors = append(cursors, c)
 	}
 	return cursors, nil
 }

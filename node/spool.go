@@ -13,8 +13,10 @@ import (
 type spool struct {
 	// dir is the directory for the file. If it is empty, everything stays in memory.
 	dir string
-	// limit is the size of tail in bytes at which it is written.
+	// limit is the size in bytes from which the spool needs its file.
 	limit int
+	// large is set once it is known to reach the limit. tail is then written in smaller portions.
+	large bool
 	file  *os.File
 	// named is set if the system could not remove the file while it is open.
 	named bool
@@ -36,13 +38,21 @@ func (s *spool) small() bool { return s.written == 0 && len(s.tail) < s.limit }
 // add stores a copy of data.
 func (s *spool) add(data []byte) (spooled, error) {
 	at := spooled{s.written + int64(len(s.tail)), len(data), crc32.ChecksumIEEE(data)}
-	if s.tail = append(s.tail, data...); len(s.tail) < s.limit || s.dir == "" {
+	if s.tail = append(s.tail, data...); len(s.tail) < s.portion() || s.dir == "" {
 		return at, nil
 	}
 	if err := s.flush(); err != nil {
 		return at, fmt.Errorf("the final states cannot be stored in %s, which needs room for twice their size: %w", s.dir, err)
 	}
 	return at, nil
+}
+
+// portion returns the size of tail at which it is written.
+func (s *spool) portion() int {
+	if s.large {
+		return s.limit / 16
+	}
+	return s.limit
 }
 
 func (s *spool) flush() (err error) {
@@ -57,6 +67,9 @@ func (s *spool) flush() (err error) {
 		return err
 	}
 	s.written, s.tail = s.written+int64(len(s.tail)), s.tail[:0]
+	if !s.large {
+		s.large, s.tail = true, nil
+	}
 	return nil
 }
 
