@@ -8,6 +8,7 @@ import (
 	"runtime"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
@@ -62,6 +63,8 @@ type executorHost struct {
 	ask func(ctx context.Context, node string, q request) (*response, error)
 	// room waits until the links can take another piece of a result or restored checkpoint.
 	room func(ctx context.Context, to string) error
+	// unacknowledged returns the bytes that the link to a node still holds. It is nil in some tests.
+	unacknowledged func(to string) int
 	// full reports whether the links are backlogged.
 	full func() bool
 }
@@ -192,7 +195,11 @@ func (e *executor) prepare(s *task, data []byte) error {
 	if err != nil {
 		return err
 	}
-	if err := s.setUpShare(); err != nil {
+	o := node.PartOptions{
+		Owner: s.job.Owner, Sheets: s.job.Sheets, Map: s.job.Map(), Me: s.me, Workers: e.workers, Bins: s.plan.Bins(), Wake: e.wake,
+		Trace: s.plan.Traces(), Capacity: e.capacity, Hop: s.job.Hop, Checkpoints: true, // any job may be handed over
+	}
+	if err := s.setUpShare(&o); err != nil {
 		return err
 	}
 	if p := s.plan.Program; s.job.Gate != nil {
@@ -202,10 +209,9 @@ func (e *executor) prepare(s *task, data []byte) error {
 	}
 	program, run := s.plan.Program, s.plan.Saved(saved.PolicyOf(spec.Checkpoints))
 	s.run, run.Sample = &run, sample
-	o := node.PartOptions{
-		Owner: s.job.Owner, Sheets: s.job.Sheets, Map: s.job.Map(), Me: s.me, Workers: e.workers, Bins: s.plan.Bins(), Wake: e.wake,
-		Observe: len(program.Series) > 0 || program.Tracks != nil, Trace: s.plan.Traces(),
-		Capacity: e.capacity, Hop: s.job.Hop, Checkpoints: true, // any job may be handed over
+	o.Observe = len(program.Series) > 0 || program.Tracks != nil
+	if program.Tracks != nil && !s.records() {
+		program.Tracks.Added = nil
 	}
 	if e.frames != nil {
 		o.Memory = e.frames
@@ -240,11 +246,11 @@ func (e *executor) prepare(s *task, data []byte) error {
 
 // setUpShare gives a partial program the states of this member's entities. A restore takes them
 // from the checkpoint instead.
-func (s *task) setUpShare() error {
+func (s *task) setUpShare(o *node.PartOptions) error {
 	if !s.plan.Program.IsPartial() || s.job.Restore != nil {
 		return nil
 	}
-	keep, err := node.Share(s.ctx, s.plan.Program, node.PartOptions{Owner: s.job.Owner, Sheets: s.job.Sheets, Map: s.job.Map(), Me: s.me})
+	keep, err := o.Share(s.ctx, s.plan.Program)
 	if err != nil {
 		return err
 	}
@@ -457,6 +463,7 @@ func (e *executor) sendResult(s *task, at sim.Time, how control.Ending) error {
 	recorder := s.job.Members[s.job.Recorder]
 	return guard("the encoding of final states", func() error {
 		return s.part.Result(at, func(piece []byte, last bool) error {
+			e.awaitLink(s.ctx, recorder)
 			if err := e.room(s.ctx, recorder); err != nil {
 				return err
 			}
@@ -465,6 +472,17 @@ func (e *executor) sendResult(s *task, at sim.Time, how control.Ending) error {
 			return nil
 		})
 	})
+}
+
+// maxResultInFlight is how many bytes of a result may wait on the link to the recorder. All members
+// send at once, so a full window would gain little, and take memory when that is fullest.
+const maxResultInFlight = 2 << 20
+
+// awaitLink waits until the link to a node has room for more of a result, or ctx is done.
+func (e *executor) awaitLink(ctx context.Context, to string) {
+	for e.unacknowledged != nil && e.unacknowledged(to) > maxResultInFlight && ctx.Err() == nil {
+		time.Sleep(2 * retryEvery)
+	}
 }
 
 // Drop implements control.Executor.

@@ -186,7 +186,7 @@ func (n *Node) startComponents(ctx context.Context) error {
 		}
 		return errors.Join(err, listener.Close())
 	}
-	late.links = n.cluster
+	late.links, n.exec.unacknowledged = n.cluster, n.cluster.Backlog
 	close(late.ready)
 
 	n.group.Go(func() { n.loop.run(n.ctx) })

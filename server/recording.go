@@ -70,14 +70,16 @@ type recording struct {
 	reached atomic.Int64
 	// merged is the time before which the recorder has all observations.
 	merged latest.Value[sim.Time]
+	// admitted has an element for each piece of final states between awaitRecorder and the assembly.
+	admitted chan struct{}
+	// finished is set once the run has ended.
+	finished atomic.Bool
 
 	mu         sync.Mutex
 	more       *sync.Cond
 	queue      []work
 	bytes      int
 	backlogged bool
-	// drained is closed when the current backlog ends.
-	drained chan struct{}
 	// backlogs measures the time for which the run's members get no grants because of the queue.
 	backlogs stopwatch.Stopwatch
 	// working measures the time in which the queue is processed.
@@ -100,7 +102,7 @@ type recording struct {
 func newRecording(o executorHost, s *task, dir string) (r *recording, err error) {
 	members, program := len(s.job.Members), s.plan.Program
 	r = &recording{executorHost: o, task: s, dir: dir, frames: make([]uint64, members), ended: make([]bool, members), given: make([]bool, members)}
-	r.more = sync.NewCond(&r.mu)
+	r.more, r.admitted = sync.NewCond(&r.mu), make(chan struct{}, maxAdmitted)
 	options := s.plan.RecordOptions(dir, !s.job.Unsaved())
 	options.Resumable = true // any job may be handed over
 	if r.recorder, err = s.plan.OpenRecorder(options, s.start); err != nil {
@@ -121,10 +123,9 @@ func (r *recording) put(w work) {
 	}
 	r.queue = append(r.queue, w)
 	r.bytes += len(w.data)
-	// Final states come when memory is fullest, and no run waits for them.
-	if !r.backlogged && (r.bytes > queueHighWater || w.kind == finalWork && r.bytes > 2*queueLowWater) {
-		r.backlogged, r.drained = true, make(chan struct{})
-		if w.kind != finalWork {
+	if !r.backlogged && r.bytes > queueHighWater {
+		r.backlogged = true
+		if w.kind != finalWork { // no run waits for final states
 			r.backlogs.Start()
 		}
 	}
@@ -141,28 +142,34 @@ func (r *recording) full() bool {
 // maxFinalWait limits how long a piece of final states holds up the other messages on its link.
 const maxFinalWait = time.Second
 
-// awaitRecorder holds a piece of final states back while this node's recording has a backlog.
+// maxAdmitted is how many pieces of final states may wait in the recorder's inbox and queue.
+const maxAdmitted = 16
+
+// awaitRecorder holds a piece of final states back until this node's recording has room for it.
 // Withholding grants cannot, since the run has ended.
 func (e *executor) awaitRecorder() {
 	s := e.published.Load()
 	if s == nil || !s.ready.Load() || s.recording == nil {
 		return
 	}
-	r := s.recording
-	r.mu.Lock()
-	wait, drained := r.backlogged && !r.over, r.drained
-	r.mu.Unlock()
-	if wait {
-		select {
-		case <-drained:
-		case <-s.ctx.Done():
-		case <-time.After(maxFinalWait):
-		}
+	if s.recording.failed() != nil {
+		return
+	}
+	wait := maxFinalWait
+	if !s.recording.finished.Load() {
+		// The agent keeps the pieces until it hears of the end, perhaps through this very link.
+		wait = tickEvery
+	}
+	select {
+	case s.recording.admitted <- struct{}{}:
+	case <-s.ctx.Done():
+	case <-time.After(wait):
 	}
 }
 
 // finish notifies the recording that the run has ended at the given time.
 func (r *recording) finish(at sim.Time, how control.Ending) {
+	r.finished.Store(true)
 	r.put(work{kind: finishWork, at: at, how: how})
 }
 
@@ -219,6 +226,10 @@ func (r *recording) failed() error {
 
 // processQueue processes queued work until the result is complete, and returns the result.
 func (r *recording) processQueue() ([]byte, error) {
+	var collector sync.WaitGroup
+	defer collector.Wait()
+	ctx, cancel := context.WithCancel(r.task.ctx)
+	defer cancel()
 	for {
 		list, err := r.take()
 		if err != nil {
@@ -226,6 +237,9 @@ func (r *recording) processQueue() ([]byte, error) {
 		}
 		r.working.Start()
 		for i := range list {
+			if list[i].kind == finishWork {
+				collector.Go(func() { collectOften(ctx) })
+			}
 			if err := r.do(&list[i]); err != nil {
 				return nil, err
 			}
@@ -263,7 +277,6 @@ func (r *recording) done(n int) {
 	if free {
 		r.backlogged = false
 		r.backlogs.Stop()
-		close(r.drained)
 	}
 	r.mu.Unlock()
 	if free {
@@ -288,6 +301,10 @@ func (r *recording) do(w *work) error {
 	case finishWork:
 		r.end = w
 		return nil
+	}
+	select {
+	case <-r.admitted:
+	default: // a piece has not waited for its turn
 	}
 	r.ended[w.from] = r.ended[w.from] || w.last
 	if len(w.data) == 0 && !r.given[w.from] {
