@@ -23,6 +23,7 @@ func bulky() sim.Model {
 			b.SetSpace(sim.Space{Kind: sim.Plane, Dims: 2, Bounds: sim.Box{Max: sim.Vec{X: 1, Y: 1}}})
 		}
 		k := sim.DefineKind[state](b, "block", "")
+		sim.Draw(k, sim.Style[state]{Label: func(_ sim.EntityID, s *state) string { return fmt.Sprint(s.Words[50]) }})
 		mix := sim.DefineEvent[uint64](b, "mix", sim.Planned)
 		pass := func(c *sim.Context, s *state, word uint64) {
 			r := c.Rand()
@@ -69,7 +70,7 @@ func measured(t testing.TB, dir string, args ...string) (*summary.Summary, float
 func TestNodesWithTheirShareOfTheStates(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()
-	dir := tempDirWith(t, map[string]string{"s.yaml": "model: bulky\nend: 20 s\nparams: {entities: 12000, placed: true}\nrecord: {level: raw}\n"})
+	dir := tempDirWith(t, map[string]string{"s.yaml": "model: bulky\nend: 20 s\nparams: {entities: 12000, placed: true}\nrecord: {level: raw, tracks: [kml]}\n"})
 	measured(t, dir, "run", "s.yaml", "--out", "ref")
 	first := leg{args: []string{"run", "s.yaml", "--data", "d", "--out", "o", "--nodes", "2", "--pace", "0.1"}}
 	if code, said := first.run(t, dir); code != Stopped {
