@@ -148,5 +148,5 @@ func sameSetup(a, b *sim.Program) bool {
 	if a.Limits != b.Limits || a.StopEvery != b.StopEvery || !slices.Equal(a.EntityKind, b.EntityKind) || !slices.Equal(a.EntityPos, b.EntityPos) {
 		return false
 	}
-	return slices.Equal(a.Initial, b.Initial) && a.StatesDigest() == b.StatesDigest()
+	return a.StatesDigest() == b.StatesDigest()
 }
