@@ -308,7 +308,7 @@ func (r *reader) message(kind byte) Message {
 	case kindCutDone:
 		return &CutDone{h, r.number("cut"), r.times("next events"), r.lookahead(), r.asides()}
 	case kindRecorded:
-		return &Recorded{h, r.blob("result")}
+		return &Recorded{h, r.rest("result")}
 	case kindBroken:
 		return &Broken{h, r.text("reason"), r.flag("elsewhere")}
 	case kindPong:

@@ -15,8 +15,8 @@ import (
 )
 
 // pieceSize is the approximate size in bytes of the pieces in which a member sends its result.
-// With its last state, a piece mostly fits pieceRoom, and so is allocated only once.
-const pieceSize, pieceRoom = 120 << 10, 128 << 10
+// With its last state, a piece mostly fits pieceRoom, up to which a link reuses its buffers.
+const pieceSize, pieceRoom = 60 << 10, 64 << 10
 
 // Result encodes this member's part of the result: first the digest and counts, then the final
 // states and positions if the model's results or pictures read them. The run must have ended at

@@ -310,8 +310,12 @@ func (r *recording) do(w *work) error {
 	if len(w.data) == 0 && !r.given[w.from] {
 		return nil // a failed run has no result
 	}
-	r.given[w.from] = true
 	_, err := r.assembly.Take(w.from, w.data, w.last)
+	// The assembly copies final states, but may refer to the summary in a member's first piece.
+	if pool := r.executorHost.frames; pool != nil && r.given[w.from] {
+		pool.Give(w.data)
+	}
+	r.given[w.from] = true
 	return err
 }
 
