@@ -347,6 +347,7 @@ const (
 	kindSurvey
 	kindSurveyed
 	kindWindow
+	kindEnvelope
 )
 
 func (*Assume) kind() byte    { return kindAssume }
@@ -376,3 +377,4 @@ func (*Restored) kind() byte  { return kindRestored }
 func (*Survey) kind() byte    { return kindSurvey }
 func (*Surveyed) kind() byte  { return kindSurveyed }
 func (*Window) kind() byte    { return kindWindow }
+func (*Envelope) kind() byte  { return kindEnvelope }

@@ -206,7 +206,7 @@ func kindName(kind byte) string {
 		kindFrozen: "Frozen", kindFull: "Full", kindReport: "Report", kindCutDone: "CutDone", kindRecorded: "Recorded", kindBroken: "Broken", kindPong: "Pong",
 		kindBatch: "Batch", kindParcel: "Parcel", kindObserved: "Observed", kindFinal: "Final",
 		kindRetrieve: "Retrieve", kindAbandon: "Abandon", kindRetrieved: "Retrieved", kindUnfit: "Unfit", kindStored: "Stored", kindRestored: "Restored",
-		kindSurvey: "Survey", kindSurveyed: "Surveyed", kindWindow: "Window",
+		kindSurvey: "Survey", kindSurveyed: "Surveyed", kindWindow: "Window", kindEnvelope: "Envelope",
 	}
 	if int(kind) < len(names) {
 		return names[kind]

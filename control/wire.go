@@ -25,6 +25,8 @@ func Append(dst []byte, m Message) []byte {
 		return appendGrants(number(number(dst, m.Serial), m.Cut), m.Grants)
 	case *Window:
 		return appendNeeds(appendTime(number(dst, m.Cut), m.End), m.Needs)
+	case *Envelope:
+		return appendEnvelope(dst, m)
 	case *Cut:
 		return appendAgenda(appendTime(number(dst, m.Number), m.At), m.agenda())
 	case *Survey:
@@ -274,6 +276,8 @@ func (r *reader) message(kind byte) Message {
 		return &Grants{h, r.number("serial"), r.number("cut"), r.grants()}
 	case kindWindow:
 		return &Window{h, r.number("cut"), r.time("end of the window"), r.needs()}
+	case kindEnvelope:
+		return r.envelope(h)
 	case kindCut:
 		return newCut(h, r.number("cut"), r.time("time of the cut"), r.agenda())
 	case kindRetrieve:

@@ -58,7 +58,15 @@ func drawMessage(t *rapid.T) Message {
 	finish := func() *Finish {
 		return &Finish{h, moment(), Ending(rapid.IntRange(1, 4).Draw(t, "how")), text()}
 	}
-	switch rapid.ByteRange(kindAssume, kindWindow).Draw(t, "kind") {
+	switch rapid.ByteRange(kindAssume, kindEnvelope).Draw(t, "kind") {
+	case kindEnvelope:
+		m := &Envelope{Header: h, Coordinator: text()}
+		for range count() {
+			if x := drawMessage(t); Relayed(x) {
+				m.Letters = append(m.Letters, Letter{region(), x})
+			}
+		}
+		return m
 	case kindAssume:
 		return &Assume{h}
 	case kindSettle:

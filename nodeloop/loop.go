@@ -50,7 +50,7 @@ type Host interface {
 	BacklogEnded()
 }
 
-// Config describes a Loop. All fields are required.
+// Config describes a Loop. All fields but Relays are required.
 type Config struct {
 	// Self is the node's name, and Boot is its boot ID.
 	Self, Boot  string
@@ -59,6 +59,8 @@ type Config struct {
 	Host        Host
 	// BacklogBytes is the number of queued bytes above which the outbox is backlogged.
 	BacklogBytes int
+	// Relays, unless zero, replaces the grouping that follows from the size of a job.
+	Relays Relays
 }
 
 // Loop is the message loop of one process. It is not safe for concurrent use.
@@ -68,6 +70,7 @@ type Loop struct {
 	// epoch is the epoch of the current job in the replicated state, or 0.
 	epoch              uint64
 	forAgent, forCoord queue
+	post               post
 }
 
 // New returns a loop that has not seen any input.
@@ -97,6 +100,7 @@ func (l *Loop) Turn(now time.Duration, inbox *Inbox) {
 		l.route(control.Tick{})
 	}
 	inbox.reset()
+	l.release(now)
 	l.step(now)
 	l.outbox.flush()
 }
@@ -105,13 +109,14 @@ func (l *Loop) Turn(now time.Duration, inbox *Inbox) {
 // ended.
 func (l *Loop) follow(state *control.State) {
 	l.route(control.Applied{State: state})
-	epoch := uint64(0)
-	if job := state.Current(); job != nil {
+	epoch, job := uint64(0), state.Current()
+	if job != nil {
 		epoch = job.Epoch
 	}
 	if epoch != l.epoch {
 		l.epoch = epoch
 		l.outbox.discard()
+		l.resetPost(job)
 	}
 }
 
@@ -119,6 +124,10 @@ func (l *Loop) follow(state *control.State) {
 func (l *Loop) route(in control.Input) {
 	switch v := in.(type) {
 	case control.Heard:
+		if e, ok := v.Message.(*control.Envelope); ok {
+			l.unpack(e)
+			return
+		}
 		if control.ForCoordinator(v.Message) {
 			l.forCoord.add(in)
 			return
@@ -159,6 +168,7 @@ func (l *Loop) perform(outputs []control.Output) {
 			l.cfg.Host.Note(out)
 		}
 	}
+	l.sendDown()
 }
 
 func (l *Loop) send(s control.Send) {
@@ -166,7 +176,9 @@ func (l *Loop) send(s control.Send) {
 		l.route(control.Heard{From: l.cfg.Self, Boot: l.cfg.Boot, Message: s.Message})
 		return
 	}
-	l.outbox.Send(s.To, s.Boot, control.Payload(KindControl, s.Message))
+	if !l.sendByRelay(s) {
+		l.outbox.Send(s.To, s.Boot, control.Payload(KindControl, s.Message))
+	}
 }
 
 // queue is a double buffer, so that inputs can be added while earlier ones are handled.
