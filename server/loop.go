@@ -195,6 +195,8 @@ func (l *loop) run(ctx context.Context) {
 		}
 		if l.core.Outbox().Bytes() > 0 {
 			retry.Reset(retryEvery)
+		} else if wait := l.core.Wait(); wait > 0 {
+			retry.Reset(wait)
 		}
 	}
 }
