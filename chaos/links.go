@@ -94,6 +94,7 @@ func (p *process) receive(from int, frame []byte, damaged bool) {
 		case err != nil:
 			p.w.fail("%s got a message of %s that cannot be read: %v", p.boot, name, err)
 		case payload.Kind == nodeloop.KindControl:
+			p.w.inspectEnvelope(payload.Input)
 			p.inbox.Add(payload.Input)
 		default:
 			p.receiveCopy(from, boot, payload.Data)

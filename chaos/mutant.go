@@ -22,6 +22,8 @@ type Mutant struct {
 	hear func(p *process, h control.Heard) control.Heard
 	// frame replaces the messages that a link delivers for a frame.
 	frame func(l *peer, frame []byte, messages [][]byte) [][]byte
+	// envelope alters an envelope with several letters on its arrival.
+	envelope func(e *control.Envelope)
 	// grant replaces a grant before the node.Part receives it.
 	grant func(g lbts.Grant) lbts.Grant
 	// times changes a coordinator's timeouts.
@@ -129,7 +131,7 @@ func asidesOf(m control.Message) *control.Asides {
 // Mutants returns a new instance of every mutant that seeds without participants catch. Mutants
 // keep no state between runs, but some keep state within a run.
 func Mutants() []*Mutant {
-	return slices.Concat(linkMutants(), takeoverMutants(), reportMutants(), memberMutants(), checkpointMutants(), balanceMutants(), windowMutants())
+	return slices.Concat(linkMutants(), takeoverMutants(), reportMutants(), memberMutants(), checkpointMutants(), balanceMutants(), windowMutants(), relayMutants())
 }
 
 func linkMutants() []*Mutant {

@@ -53,7 +53,9 @@ func hardScenes() map[string]scene {
 				}
 			},
 		},
-		"the floor at a checkpoint is left out": {settings: frequentCheckpoints},
+		"the floor at a checkpoint is left out":                      {settings: frequentCheckpoints},
+		"a relay drops the reports that it holds for a newer letter": {settings: oneRelay},
+		"a relay hands out grants to one member only":                {settings: oneRelay},
 		"a coordinator waits for ever for who is lost": {
 			settings: func(_ *stream, s *settings) { s.jobs[0].nodes = sceneWorkers - 1 },
 			plan: func(r *stream, p *plan) {

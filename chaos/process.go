@@ -34,6 +34,8 @@ type process struct {
 	arrivals []func()
 	// scheduled is set while the message loop's next iteration is scheduled.
 	scheduled bool
+	// relayArmed is set while an iteration is scheduled for the reports that the process holds.
+	relayArmed bool
 	// stopped holds the actions that fell due while the process was stopped.
 	stopped []func()
 	// hearing is the message that the agent is handling, before any mutation. It is nil for other
@@ -57,7 +59,7 @@ func newProcess(h *host) *process {
 	p.agent = control.NewAgent(h.name, p.boot, s.config, p.exec)
 	p.coord = control.NewCoordinator(h.name, h.w.mutant.config(s.config))
 	p.loop = nodeloop.New(nodeloop.Config{
-		Self: h.name, Boot: p.boot, Agent: probe{p}, Coordinator: probe{p}, Host: p, BacklogBytes: s.fullLinks,
+		Self: h.name, Boot: p.boot, Agent: probe{p}, Coordinator: probe{p}, Host: p, BacklogBytes: s.fullLinks, Relays: s.relays,
 	})
 	p.openLinks()
 	return p
@@ -118,6 +120,7 @@ func (p *process) iterate() {
 		do()
 	}
 	p.loop.Turn(p.now(), &p.inbox)
+	p.armRelay()
 	p.transmit()
 	p.w.user.noteHold(p)
 	p.w.checkPosition(p)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/simnode/simnode/cluster/link"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/nodeloop"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -38,6 +39,7 @@ const (
 	streamParticipants
 	streamWindows
 	streamApart
+	streamRelays
 )
 
 func newStream(seed uint64, subsystem sim.EntityID) *stream {
@@ -80,6 +82,8 @@ type settings struct {
 	batched bool
 	// window is node.PartOptions.Window. The narrower it is, the fewer members are neighbours.
 	window int
+	// relays is zero unless the members are grouped.
+	relays nodeloop.Relays
 
 	net  netSettings
 	link link.Config
@@ -177,6 +181,9 @@ func drawSettings(seed uint64) *settings {
 	s.drawCapacities(newStream(seed, streamCapacities))
 	s.window = pick(newStream(seed, streamWindows), -1, 0, 0, 1, 2, 8)
 	s.drawApart(newStream(seed, streamApart))
+	if seed%relayShare == 0 {
+		s.drawRelays(newStream(seed, streamRelays))
+	}
 	return s
 }
 
@@ -265,6 +272,9 @@ func (s *settings) String() string {
 	links := "stream"
 	if !s.net.stream {
 		links = fmt.Sprintf("datagrams (loss %.3f, twice %.3f)", s.net.loss, s.net.twice)
+	}
+	if s.relays.Group > 0 {
+		links += fmt.Sprintf(", a relay for %d members", s.relays.Group)
 	}
 	return fmt.Sprintf("roles %v, workers %v, %d jobs, links %s, delay %v, jitter %v", s.roles, s.workers, len(s.jobs), links, s.net.delay, s.net.jitter)
 }

@@ -43,6 +43,8 @@ type truth struct {
 	restores uint64
 	// takeovers counts all takeovers, midCut those during a cut, and atEnd those at a run's end.
 	takeovers, midCut, atEnd uint64
+	// sharedEnvelopes counts the envelopes that arrived with several letters.
+	sharedEnvelopes uint64
 }
 
 func newTruth(w *world) *truth {

@@ -1,0 +1,50 @@
+package chaos
+
+import (
+	"slices"
+	"time"
+
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/nodeloop"
+)
+
+// relayShare is the number of seeds of which one has relays, as only large jobs otherwise do.
+const relayShare = 5
+
+func (s *settings) drawRelays(r *stream) {
+	s.relays = nodeloop.Relays{Group: pick(r, 2, 3, 8), Hold: r.in(0, pick(r, time.Millisecond, 20*time.Millisecond))}
+}
+
+// armRelay schedules the iteration in which a relay passes on the reports that it holds.
+func (p *process) armRelay() {
+	if wait := p.loop.Wait(); wait > 0 && !p.relayArmed {
+		p.relayArmed = true
+		p.later(wait, func() { p.nextIteration(func() { p.relayArmed = false }) })
+	}
+}
+
+// inspectEnvelope counts an envelope that has several letters, and lets the mutant alter it.
+func (w *world) inspectEnvelope(in control.Input) {
+	if e, ok := in.(control.Heard).Message.(*control.Envelope); ok && len(e.Letters) > 1 {
+		w.truth.sharedEnvelopes++
+		if w.mutant != nil && w.mutant.envelope != nil {
+			w.mutant.envelope(e)
+		}
+	}
+}
+
+func relayMutants() []*Mutant {
+	return []*Mutant{
+		{Name: "a relay drops the reports that it holds for a newer letter", envelope: func(e *control.Envelope) {
+			if control.ForCoordinator(e.Letters[0].Message) {
+				e.Letters = e.Letters[len(e.Letters)-1:]
+			}
+		}},
+		{Name: "a relay hands out grants to one member only", envelope: func(e *control.Envelope) {
+			first := e.Letters[0].Member
+			e.Letters = slices.DeleteFunc(e.Letters, func(l control.Letter) bool {
+				return !control.ForCoordinator(l.Message) && l.Member != first
+			})
+		}},
+	}
+}
