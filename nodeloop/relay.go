@@ -21,12 +21,14 @@ type Relays struct {
 	Hold time.Duration
 }
 
-// defaultRelays returns the grouping for a job with so many members.
+// defaultRelays returns the grouping for a job with so many members. Up to 256, the coordinator
+// keeps up alone. Reports are held for less time than it takes to apply one of each member, and it
+// gets at most 8,000 envelopes with reports a second.
 func defaultRelays(members int) Relays {
 	if members <= 256 {
 		return Relays{}
 	}
-	return Relays{Group: 32, Hold: time.Duration(members) * 10 * time.Microsecond}
+	return Relays{Group: 32, Hold: time.Duration(members) * 4 * time.Microsecond}
 }
 
 // post is a loop's state of relaying in one epoch.
