@@ -4,6 +4,7 @@ import (
 	"sync"
 	"unsafe"
 
+	"github.com/simnode/simnode/hugepages"
 	"github.com/simnode/simnode/internal/idmap"
 	"github.com/simnode/simnode/prefetch"
 	"github.com/simnode/simnode/sim"
@@ -38,10 +39,19 @@ type shard struct {
 
 const directoryShards = 64
 
+// hugeDirectory is the number of entities from which a member's directory has huge pages. At a cut
+// it enters the migrations of all members, and would spend most of that time in page tables.
+const hugeDirectory = 1 << 24
+
 func newDirectory(entities int, several bool) *directory {
-	d := &directory{dense: make([]place, entities), shards: make([]shard, directoryShards)}
-	if several {
-		d.regions = make([]uint16, entities)
+	d := &directory{shards: make([]shard, directoryShards)}
+	switch {
+	case !several:
+		d.dense = make([]place, entities)
+	case entities < hugeDirectory:
+		d.dense, d.regions = make([]place, entities), make([]uint16, entities)
+	default:
+		d.dense, d.regions = hugepages.Resize(d.dense, entities), hugepages.Resize(d.regions, entities)
 	}
 	return d
 }
