@@ -199,10 +199,9 @@ type destination struct {
 func (w *world) migrateEntity(r *region, l migrant, out []*parcel) *destination {
 	r.touch(l.slot)
 	id := r.ents.at(l.slot).id
-	for i, p := range out {
-		if i != w.members.me {
-			p.moves = append(p.moves, move{id, l.to})
-		}
+	if w.hasOtherMembers() {
+		own := out[w.members.me]
+		own.moves = append(own.moves, move{id, l.to})
 	}
 	if w.isLocal(l.to) {
 		return &destination{at: r.copyEntityTo(l.slot, w.rs[l.to])}

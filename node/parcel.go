@@ -10,7 +10,8 @@ import (
 
 // parcel holds the entities and ghost changes that one member sends another at a cut.
 type parcel struct {
-	// moves lists the sender's migrations, so that the receiver can update its directory.
+	// moves lists the sender's migrations, so that the receiver can update its directory. All
+	// members get the same list, so a cut collects it in the sender's own parcel.
 	moves []move
 	// ghosts lists the ghosts that the receiver's regions must add.
 	ghosts []ghostIn
@@ -88,6 +89,31 @@ func (r *region) pack(slot uint32, to int) *packedEntity {
 	a.marks, a.motion, a.anchorAt = r.view.marks[slot], r.view.latest(slot), r.view.own(slot).at
 	a.anchor, a.ghostList = r.view.position(slot, a.anchorAt), r.view.ghostList(slot)
 	return a
+}
+
+// encodeParcels returns the encoded parcel for each other member. Most members of a large job only
+// hear of the moves, and those share one encoding.
+func (w *world) encodeParcels(out []*parcel) [][]byte {
+	encoded := make([][]byte, len(out))
+	var shared []byte
+	for m, p := range out {
+		if m == w.members.me {
+			continue
+		}
+		plain := len(p.ghosts)+len(p.gone)+len(p.arrivals)+len(p.remnants)+len(p.shares) == 0
+		if plain && shared != nil {
+			encoded[m] = shared
+			continue
+		}
+		p.moves = out[w.members.me].moves
+		if encoded[m] = p.append(nil); len(w.prog.Tiles) > 0 {
+			encoded[m] = appendShares(encoded[m], p.shares)
+		}
+		if plain {
+			shared = encoded[m]
+		}
+	}
+	return encoded
 }
 
 // append appends the encoding of the parcel.

@@ -30,15 +30,7 @@ func (p *Part) Cut(t sim.Time) ([][]byte, error) {
 	p.delays.beginCut()
 	migrated, out := p.w.reshape(t)
 	p.migrated, p.leaving = p.migrated+migrated, migrated
-	parcels := make([][]byte, len(out))
-	for m, parcel := range out {
-		if m != p.options.Me {
-			if parcels[m] = parcel.append(nil); len(p.w.prog.Tiles) > 0 {
-				parcels[m] = appendShares(parcels[m], parcel.shares)
-			}
-		}
-	}
-	return parcels, nil
+	return p.w.encodeParcels(out), nil
 }
 
 // takeInbox applies the batches in r's inbox and empties it.
