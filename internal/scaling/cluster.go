@@ -25,9 +25,9 @@ type Flock struct {
 	// Cut is the time that a member takes for a cut with its neighbours.
 	Cut time.Duration
 	// Moves is the number of birds that leave a member's regions at a cut. Every other member is
-	// told of each, at a cost of Move for both sender and receiver.
-	Moves int
-	Move  time.Duration
+	// told of each, at a cost of MoveOut for the sender and MoveIn for the receiver.
+	Moves           int
+	MoveOut, MoveIn time.Duration
 	// NodeDeviation and StepDeviation are the relative standard deviations of the engine's time:
 	// between nodes for the whole run, and between the lookaheads of one node.
 	NodeDeviation, StepDeviation float64
@@ -44,11 +44,13 @@ type Setting struct {
 	// nanoseconds that it adds for each byte.
 	Message time.Duration
 	Byte    float64
-	// Clock, if not nil, is a real clock. The coordinator is then also charged what its code takes
-	// by that clock, and runs are not reproducible.
+	// Clock, if not nil, is a real clock. The coordinator and the relays are then also charged what
+	// their code takes by that clock, and runs are not reproducible.
 	Clock func() time.Time
 	// ReportEvery is the interval at which a busy member sends its frames and reports.
 	ReportEvery time.Duration
+	// Relays, unless zero, replaces the grouping of the members.
+	Relays nodeloop.Relays
 	// Steps is the number of lookaheads over which the speed is measured.
 	Steps int
 	Seed  uint64

@@ -218,8 +218,8 @@ func (e *engine) Hold(on bool) {
 }
 
 // chargeMoves charges one end of a parcel with the moves of a member.
-func (e *engine) chargeMoves(parcels int) {
-	e.h.charge(time.Duration(parcels*e.c.Moves) * e.c.Move)
+func (e *engine) chargeMoves(parcels int, each time.Duration) {
+	e.h.charge(time.Duration(parcels*e.c.Moves) * each)
 	e.h.chargeBytes(parcels * e.c.Moves * moveBytes)
 }
 
@@ -228,12 +228,12 @@ func (e *engine) Cut(t sim.Time) ([][]byte, error) {
 		return nil, fmt.Errorf("cut at %v while node %s is at %v", t, e.h.name, e.at)
 	}
 	e.h.charge(time.Duration(float64(e.c.Cut) * e.cost / e.c.Alone.Seconds() / e.c.Slowdown))
-	e.chargeMoves(e.c.Nodes - 1)
+	e.chargeMoves(e.c.Nodes-1, e.c.MoveOut)
 	return make([][]byte, e.c.Nodes), nil
 }
 
 func (e *engine) TakeParcel(int, []byte) error {
-	e.chargeMoves(1)
+	e.chargeMoves(1, e.c.MoveIn)
 	return nil
 }
 

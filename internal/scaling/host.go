@@ -17,19 +17,21 @@ type host struct {
 	// engine is nil on the coordinator's node.
 	engine *engine
 	agent  agent
+	// relay is set once the host has held reports of others.
+	relay bool
 
 	// arrived, inputs and woken wait for the next turn.
 	arrived []packet
 	inputs  []control.Input
 	woken   bool
 	// sending holds the messages on their way from here, in the order of their arrival.
-	sending      []packet
-	turn, arrive timer
+	sending               []packet
+	turn, arrive, release timer
 
 	// free is when the core has done the work charged so far, and busy is the sum of that work. The
 	// events of the engine count in neither: they yield to it.
 	free, busy time.Duration
-	// read is the reading of Setting.Clock up to which the coordinator's code has been charged.
+	// read is the reading of Setting.Clock up to which the host's code has been charged.
 	read     time.Time
 	messages int
 }
@@ -56,12 +58,13 @@ func (a *agent) Step(now time.Duration, in control.Input) []control.Output {
 func newHost(c *cluster, id int, name string) *host {
 	h := &host{c: c, id: int32(id), name: name}
 	h.turn.fire, h.arrive.fire, c.index[name] = h.takeTurn, h.deliver, id
+	h.release.fire = h.needTurn
 	if id < c.Nodes {
 		h.engine = newEngine(h)
 	}
 	cfg := control.Config{Horizon: horizon, ExpectedNodes: c.Nodes}
 	h.agent.Agent = control.NewAgent(name, boot, cfg, h.engine)
-	h.loop = nodeloop.New(nodeloop.Config{Self: name, Boot: boot, Agent: &h.agent, Coordinator: control.NewCoordinator(name, cfg), Host: h})
+	h.loop = nodeloop.New(nodeloop.Config{Self: name, Boot: boot, Agent: &h.agent, Coordinator: control.NewCoordinator(name, cfg), Host: h, Relays: c.Relays})
 	return h
 }
 
@@ -79,7 +82,7 @@ func (h *host) chargeMessage(payload []byte) {
 }
 
 // timed reports whether the host is charged what its code really takes.
-func (h *host) timed() bool { return h.engine == nil && h.c.Clock != nil }
+func (h *host) timed() bool { return (h.engine == nil || h.relay) && h.c.Clock != nil }
 
 func (h *host) chargeCode() {
 	if h.timed() {
@@ -126,6 +129,10 @@ func (h *host) takeTurn() {
 	h.loop.Turn(h.c.now, inbox)
 	h.chargeCode()
 	clear(h.agent.out)
+	if wait := h.loop.Wait(); wait > 0 {
+		h.relay = true
+		h.c.schedule(&h.release, h.c.now+wait)
+	}
 }
 
 // Send implements nodeloop.Links.

@@ -1,16 +1,15 @@
 package scaling
 
 import (
-	"encoding/binary"
 	"fmt"
 	"math"
-	"math/rand/v2"
 	"runtime"
 	"runtime/debug"
 	"testing"
 	"time"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/nodeloop"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -19,14 +18,15 @@ import (
 //
 //	go test ./examples/flock -run XXX -bench Member -benchtime 1x      # the engine
 //	go test ./cluster/transport -run XXX -bench RoundTrip/TLS -cpu 1   # four ends of messages
-//	go test ./internal/scaling -run XXX -bench Move
+//	go test ./node -run XXX -bench 'BenchmarkMove$'
 func measured(nodes int) Setting {
 	// The cut was measured after 5 s. It counts twice, for the birds that stray in the time left.
 	// Moves are as many as if all birds flew straight. The deviation between nodes is assumed. The
 	// engine's costs at 1,024 nodes also stand for 64 and 256.
 	f := Flock{
 		Lookahead: 100 * sim.Millisecond, CutEvery: 37 * sim.Second, Alone: 2500 * time.Millisecond, Slowdown: 1.28, FrameBytes: 13.6e6,
-		Cut: 2 * 400 * time.Millisecond, Moves: 22_000, Move: 70 * time.Nanosecond, NodeDeviation: 0.02, StepDeviation: 0.1,
+		Cut: 2 * 400 * time.Millisecond, Moves: 22_000, MoveOut: 10 * time.Nanosecond, MoveIn: 95 * time.Nanosecond,
+		NodeDeviation: 0.02, StepDeviation: 0.1,
 	}
 	switch {
 	case nodes == 2:
@@ -65,7 +65,7 @@ func TestEachCostLowersTheEfficiencyAsExpected(t *testing.T) {
 		"none":                      {func(*Setting) {}, 1},
 		"a slower engine":           {func(s *Setting) { s.Slowdown = 1.25 }, 0.8},
 		"a cut":                     {func(s *Setting) { s.Cut = s.Alone }, 0.5},
-		"moves to and from 8 peers": {func(s *Setting) { s.Moves, s.Move = 1000, s.Alone/16_000 }, 0.5},
+		"moves to and from 8 peers": {func(s *Setting) { s.Moves, s.MoveOut, s.MoveIn = 1000, s.Alone/32_000, 3*s.Alone/32_000 }, 0.5},
 		"frames":                    {func(s *Setting) { s.FrameBytes, s.Byte = 1e8, 0.5 }, 0.5},
 	} {
 		s := ideal(9)
@@ -107,6 +107,16 @@ func TestRarerReportsRelieveABusyCoordinator(t *testing.T) {
 	}
 }
 
+func TestRelaysRelieveABusyCoordinator(t *testing.T) {
+	s := ideal(100)
+	s.Steps, s.Message = 3, 50*time.Microsecond
+	direct := run(t, s)
+	s.Relays = nodeloop.Relays{Group: 10, Hold: time.Millisecond}
+	if relayed := run(t, s); direct.Efficiency > 0.8*relayed.Efficiency {
+		t.Errorf("%+v, and with relays %+v", direct, relayed)
+	}
+}
+
 // BenchmarkFlock simulates the weak scaling of the flock. 4,096 nodes take minutes and 5 GB.
 //
 //	go test ./internal/scaling -run XXX -bench Flock -benchtime 1x
@@ -134,29 +144,5 @@ func BenchmarkFlock(b *testing.B) {
 			b.ReportMetric(r.Messages, "messages/s")
 			b.ReportMetric(r.Busy, "coordinator-busy")
 		})
-	}
-}
-
-// BenchmarkMove measures the costlier end of a move: the receiver's, which enters it in the two
-// arrays of a directory that is much larger than the caches.
-func BenchmarkMove(b *testing.B) {
-	entities := uint64(1 << 26)
-	if testing.Short() {
-		entities = 1 << 10
-	}
-	places, regions := make([]uint64, entities), make([]uint16, entities)
-	for id := range places {
-		places[id], regions[id] = 1, 1
-	}
-	var parcel []byte
-	for range entities / 64 {
-		parcel = binary.LittleEndian.AppendUint16(binary.LittleEndian.AppendUint64(parcel, rand.Uint64N(entities)), 7)
-	}
-	for at := 0; b.Loop(); at += moveBytes {
-		if at == len(parcel) {
-			at = 0
-		}
-		id, to := binary.LittleEndian.Uint64(parcel[at:]), binary.LittleEndian.Uint16(parcel[at+8:])
-		places[id], regions[id] = uint64(to), to
 	}
 }
