@@ -8,7 +8,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// bystander returns the world of member 0, with a directory but no entities. Member i owns region i.
+// bystander returns the world of member 0, with only a directory. Member i owns region i.
 func bystander(entities, n int) *world {
 	w := &world{prog: &sim.Program{}, regions: n, members: &members{n: n}, dir: newDirectory(entities, true)}
 	for i := range n {
