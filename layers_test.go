@@ -23,7 +23,7 @@ usage limits watchdog hugepages prefetch textfile fp stored web internal/version
 stats picture k8s/image internal/asrun
 internal/inputs
 sim
-spatial design internal/netdraw internal/script internal/manual
+spatial design internal/netdraw internal/script internal/manual internal/footprint
 partition internal/tracks internal/geodata
 lbts loadbalance internal/gate internal/forecast
 checkpoint

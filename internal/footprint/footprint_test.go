@@ -1,0 +1,46 @@
+package footprint
+
+import (
+	"math"
+	"runtime"
+	"testing"
+
+	"github.com/simnode/simnode/sim"
+)
+
+func TestAnOutlineTellsTheSizeOfTheWhole(t *testing.T) {
+	type state struct{ Words [125]uint64 }
+	m := sim.Define(sim.Model{Name: "test"}, func(b *sim.Builder, _ *struct{}) error {
+		k := sim.DefineKind[state](b, "block", "")
+		for range 10 {
+			sim.Add(k, sim.Vec{}, state{})
+		}
+		return nil
+	})
+	for kept, rest := range map[bool]uint64{false: 11_360, true: 1_360} {
+		p, err := sim.NewPartialProgram(m, m.NewParams(), sim.Space{}, 1, 1, func(sim.EntityID, uintptr) bool { return kept })
+		if err != nil {
+			t.Fatal(err)
+		}
+		if Of(p) != 11_360 || Rest(p) != rest {
+			t.Errorf("states kept %t: %d bytes, of which %d are to come", kept, Of(p), Rest(p))
+		}
+	}
+}
+
+func TestOnlyWhatCannotFitIsRefused(t *testing.T) {
+	if err := Check(negligible + 1); err != nil {
+		t.Error(err)
+	}
+	if Check(1<<60) == nil && runtime.GOOS == "linux" {
+		t.Error("an exabyte fits")
+	}
+}
+
+func TestSwapSpaceCountsAsFree(t *testing.T) {
+	for text, want := range map[string]uint64{"": math.MaxUint64, "MemTotal: 9 kB\nMemAvailable:  3 kB\nSwapFree: 1 kB\n": 4096} {
+		if got := available(text); got != want {
+			t.Errorf("%q: %d, want %d", text, got, want)
+		}
+	}
+}
