@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/simnode/simnode/internal/footprint"
 	"github.com/simnode/simnode/internal/netdraw"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
@@ -19,6 +20,8 @@ type description struct {
 	prog *sim.Program
 	// entities is the number of entities in the scenario.
 	entities int
+	// bytes is the memory that they take in a replay.
+	bytes uint64
 	// about lacks its Space, which may take a drawing.
 	about About
 	// drawing is computed by the first call.
@@ -34,7 +37,7 @@ func describe(source *Source) (*description, error) {
 	if err != nil {
 		return nil, err
 	}
-	d := &description{prog: p, entities: len(p.EntityKind)}
+	d := &description{prog: p, entities: len(p.EntityKind), bytes: footprint.Of(p)}
 	var starts []sim.Vec
 	if len(p.Networks) > 0 {
 		starts = p.EntityPos

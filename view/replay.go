@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/simnode/simnode/internal/footprint"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
@@ -88,6 +89,9 @@ func (l *library) open(ctx context.Context, origins []Checkpoint, prepare func(*
 		return nil, errorf(Refused, "this needs a copy of all %d entities in one process, and a node copies at most %d: "+
 			"restore the run from its archive on a machine of its own, and use resume --view or view there", d.entities, most)
 	}
+	if err := footprint.Check(d.bytes); err != nil {
+		return nil, errorf(Refused, "this takes a replay, but %v: view the run's directory or output on a machine with more memory", err)
+	}
 	for _, from := range origins {
 		r = &replay{from: from.At, imaged: from.At}
 		if r.prog, err = l.source.Setup(); err != nil {
@@ -155,6 +159,9 @@ func (l *library) keep(r *replay) {
 	since := r.imaged
 	if r.imaged = now; exists || i > 0 && l.images[i-1].At > since {
 		return
+	}
+	if d, _ := l.program(); footprint.Check(d.bytes) != nil { // replays exist only if d does
+		return // an image can be as large as the replay, and only saves time
 	}
 	regions, err := r.Image()
 	if err != nil {

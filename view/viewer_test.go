@@ -13,6 +13,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/simnode/simnode/internal/footprint"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
@@ -316,6 +317,23 @@ func TestAStoredRunIsVerified(t *testing.T) {
 			t.Errorf("digest %x for %x: %q", stored, digest, problem)
 		}
 	}
+}
+
+func TestAReplayThatCannotFitIsRefused(t *testing.T) {
+	const huge = 1 << 60
+	if footprint.Free() > huge {
+		t.Skip("the free memory is not known")
+	}
+	b := watch(t, walkers(nil), 2)
+	must(b.program())(t).bytes = huge
+	b.goTo(second(10))
+	b.give(Command{Action: "goto", To: "5s"})
+	s := b.await(func(s *State) bool { return s.Phase == Paused })
+	if s.Replay || !strings.Contains(s.Problem, "the whole model needs") {
+		t.Errorf("after going back: %+v", s)
+	}
+	b.goTo(second(20))
+	ask[Entity](b, "entity", "id=1")
 }
 
 func TestASlowRunIsBehind(t *testing.T) {
