@@ -14,25 +14,6 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// maxSampledEntities is the number of entities above which a node of a job with several nodes takes
-// no new sample. A sample runs the whole scenario, and a node may have memory only for its share.
-const maxSampledEntities = 500_000
-
-// sampleOn runs Plan.SpotCheck against the earlier sample was, on a node of a job with the given
-// number of nodes, and returns the sample to store. With several nodes and more than
-// maxSampledEntities entities, it runs nothing and returns an empty sample, unless was holds
-// events.
-func sampleOn(ctx context.Context, nodes int, p *session.Plan, was *spotcheck.Sample) (s *spotcheck.Sample, note string, err error) {
-	if nodes > 1 && len(p.Program.EntityKind) > maxSampledEntities && (was == nil || was.At == 0) {
-		if was != nil && !was.IsOwn() {
-			note, err = was.Compare(nil, false)
-		}
-		return spotcheck.Empty(), note, err
-	}
-	note, err = p.SpotCheck(ctx, was, false)
-	return p.Sample(), note, err
-}
-
 // spotCheck compares this program with the one that wrote the checkpoint that a task resumes from,
 // and returns the sample to store. If the programs compute differently, the error is a
 // *control.Unable. It also adds the checkpoint's wall time to the task's clock.
@@ -42,14 +23,14 @@ func (e *executor) spotCheck(s *task) (*spotcheck.Sample, error) {
 	if e.parent != nil { // the parent has made the check, and writes the manifests
 		return nil, nil
 	}
-	sample, note, err := sampleOn(s.ctx, len(s.job.Members), s.plan, from.Sample)
+	note, err := s.plan.SpotCheckOn(s.ctx, len(s.job.Members), from.Sample, false)
 	if usage.Is(err) {
 		return nil, &control.Unable{Err: fmt.Errorf("%w: restart the node with that program", err)}
 	}
 	if note != "" {
 		e.log.Warn(note, "job", s.job.ID)
 	}
-	return sample, err
+	return s.plan.Sample(), err
 }
 
 // startingPoint returns what this node can learn about the checkpoint that a task resumes from. A
@@ -109,7 +90,8 @@ func (r *rank) spotCheck(ctx context.Context, plan *session.Plan, end *ending) (
 		if _, newest, err = r.store.newest(ctx, nil); err != nil {
 			return &RankError{err}
 		}
-		r.store.sample, note, err = sampleOn(ctx, r.config.JobNodes, plan, saved.PointOf(newest).Sample)
+		note, err = plan.SpotCheckOn(ctx, r.config.JobNodes, saved.PointOf(newest).Sample, false)
+		r.store.sample = plan.Sample()
 	} else if end.Sample != nil {
 		note, err = plan.SpotCheck(ctx, end.Sample, true)
 	}

@@ -20,8 +20,17 @@ import (
 // LoadSaved sets up the scenario of a run directory. It fails if the model version or the
 // scenario's hash differs from that of the program that started the run.
 func LoadSaved(ctx context.Context, d *saved.Dir, models []sim.Model) (*Plan, error) {
+	return loadSaved(ctx, d, models, nil)
+}
+
+// LoadSavedOutline is LoadSaved with a plan like that of Unpacker.UnpackOutline.
+func LoadSavedOutline(ctx context.Context, d *saved.Dir, models []sim.Model) (*Plan, error) {
+	return loadSaved(ctx, d, models, outline)
+}
+
+func loadSaved(ctx context.Context, d *saved.Dir, models []sim.Model, keep sim.Keep) (*Plan, error) {
 	s := &d.Settings
-	p, err := unpackSaved(ctx, d, models)
+	p, err := unpackSaved(ctx, d, models, keep)
 	if err != nil {
 		return nil, err
 	}
@@ -34,13 +43,13 @@ func LoadSaved(ctx context.Context, d *saved.Dir, models []sim.Model) (*Plan, er
 	return p, nil
 }
 
-func unpackSaved(ctx context.Context, d *saved.Dir, models []sim.Model) (*Plan, error) {
+func unpackSaved(ctx context.Context, d *saved.Dir, models []sim.Model, keep sim.Keep) (*Plan, error) {
 	bundle, err := d.Bundle()
 	if err != nil {
 		return nil, err
 	}
 	name, spec, from := d.Settings.Name, d.Settings.Spec(), Unpacker{d.Tables()}
-	return interruptibly(ctx, name, func() (*Plan, error) { return from.Unpack(name, bundle, models, spec) })
+	return interruptibly(ctx, name, func() (*Plan, error) { return from.unpack(name, bundle, models, spec, keep) })
 }
 
 // replan sets up the run in a run directory, with the changes that o requests. It updates the
@@ -62,10 +71,18 @@ func replan(ctx context.Context, d *saved.Dir, o *Options) (p *Plan, err error) 
 		s.Seed, s.End, s.Set, s.Pace, s.Record = o.Seed, o.End, o.Set, o.Pace, o.Record
 		s.Regions, s.Workers, s.Nodes = o.Regions, o.Workers, o.Nodes
 	}
+	nodes := o.Nodes
+	if o.Regions == 0 { // regions without nodes ask for one process
+		nodes = cmp.Or(nodes, s.Nodes)
+	}
+	var keep sim.Keep
+	if nodes > 0 {
+		keep = outline
+	}
 	// An override may have moved into the file.
-	if p, err = LoadSaved(ctx, d, o.Models); err != nil && o.File != "" {
+	if p, err = loadSaved(ctx, d, o.Models, keep); err != nil && o.File != "" {
 		s.Seed, s.End, s.Set = before.Seed, before.End, before.Set
-		p, err = LoadSaved(ctx, d, o.Models)
+		p, err = loadSaved(ctx, d, o.Models, keep)
 	}
 	if err != nil {
 		return nil, err
@@ -73,7 +90,7 @@ func replan(ctx context.Context, d *saved.Dir, o *Options) (p *Plan, err error) 
 	if o.File == "" && (o.changesResults() || o.Pace != "") {
 		was := p
 		override(s, o)
-		if p, err = unpackSaved(ctx, d, o.Models); err != nil {
+		if p, err = unpackSaved(ctx, d, o.Models, keep); err != nil {
 			return nil, err
 		}
 		if err := sameRun(was.Scenario, p.Scenario); err != nil {
@@ -81,10 +98,7 @@ func replan(ctx context.Context, d *saved.Dir, o *Options) (p *Plan, err error) 
 		}
 		s.Hash = p.hash()
 	}
-	if o.Regions > 0 {
-		p.Spec.Regions, p.Spec.Nodes = o.Regions, 0
-	}
-	p.Spec.Nodes, p.Spec.Workers = cmp.Or(o.Nodes, p.Spec.Nodes), cmp.Or(o.Workers, p.Spec.Workers)
+	p.Spec.Nodes, p.Spec.Regions, p.Spec.Workers = nodes, cmp.Or(o.Regions, p.Spec.Regions), cmp.Or(o.Workers, p.Spec.Workers)
 	return p, p.Check()
 }
 

@@ -53,6 +53,9 @@ type Plan struct {
 // Load sets up the scenario in o.File. It returns ErrNotStarted as soon as ctx is done.
 func Load(ctx context.Context, o Options) (*Plan, error) { return LoadKeeping(ctx, o, nil) }
 
+// LoadOutline is Load with a plan like that of Unpacker.UnpackOutline.
+func LoadOutline(ctx context.Context, o Options) (*Plan, error) { return LoadKeeping(ctx, o, outline) }
+
 // LoadKeeping is Load with only the states that keep names; nil keeps all. A program that lacks
 // any cannot run.
 func LoadKeeping(ctx context.Context, o Options, keep sim.Keep) (*Plan, error) {

@@ -8,28 +8,52 @@ import (
 	"runtime/debug"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/footprint"
 	"github.com/simnode/simnode/internal/spotcheck"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/usage"
 )
 
+// A sample runs the whole scenario in one process, and nodes may have been chosen to avoid just
+// that. So a run on several takes no new sample of a scenario that exceeds either of these.
+const (
+	maxSampledEntities = 500_000
+	maxSampledBytes    = 128_000_000
+)
+
 // SpotCheck gives a packed plan the sample that Saved stores with its checkpoints. If was is nil,
 // it takes a new sample. If another executable took was, it repeats that sample, and returns a
 // usage error if the two differ, or else a note for the user. finished is true if the stored
-// results are wanted.
+// results are wanted. An outline skips a sample for which the process lacks the memory.
 //
 // It replaces the plan's Program, so it must be called before that is used.
 func (p *Plan) SpotCheck(ctx context.Context, was *spotcheck.Sample, finished bool) (note string, err error) {
-	switch {
-	case was != nil && was.IsOwn():
+	return p.SpotCheckOn(ctx, 1, was, finished)
+}
+
+// SpotCheckOn is SpotCheck for a run on the given number of nodes. With several, a large scenario
+// gets an empty sample in place of a new one.
+func (p *Plan) SpotCheckOn(ctx context.Context, nodes int, was *spotcheck.Sample, finished bool) (note string, err error) {
+	if was != nil && was.IsOwn() {
 		p.sample = was
 		return "", nil
-	case was == nil || was.At == 0:
+	}
+	switch isNew := was == nil || was.At == 0; {
+	case isNew && (finished || nodes > 1 && isTooLargeToSample(p.Program) || p.checkRoom() != nil):
+		if p.sample = spotcheck.Empty(); was != nil {
+			p.note, err = was.Compare(p.sample, finished)
+		}
+		return p.note, err
+	case isNew:
 		if err := p.setUpWhole(ctx, p.Program.End); err != nil {
 			return "", err
 		}
 		p.sample = spotcheck.Take(ctx, p.Program)
 	default:
+		if why := p.checkRoom(); why != nil {
+			p.sample, p.note = was, was.Unchecked(why) // a larger machine can still repeat it
+			return p.note, nil
+		}
 		if err := p.setUpWhole(ctx, was.End); err != nil {
 			return "", err
 		}
@@ -44,6 +68,18 @@ func (p *Plan) SpotCheck(ctx context.Context, was *spotcheck.Sample, finished bo
 	}
 	p.note = note
 	return note, p.setUpAgain(ctx, p.Spec, p.keep)
+}
+
+func isTooLargeToSample(p *sim.Program) bool {
+	return len(p.EntityKind) > maxSampledEntities || footprint.Of(p) > maxSampledBytes
+}
+
+// checkRoom returns an error if the plan is an outline of more than this process could run.
+func (p *Plan) checkRoom() error {
+	if p.keep == nil {
+		return nil
+	}
+	return footprint.Check(footprint.Rest(p.Program))
 }
 
 // setUpWhole makes sure that the plan's program has all states and the given end, which a resume
@@ -86,7 +122,7 @@ func (p *Plan) setUpAgain(ctx context.Context, spec control.Spec, keep sim.Keep)
 
 // spotCheck is Plan.SpotCheck for the run in the run directory.
 func (w *workspace) spotCheck(ctx context.Context, p *Plan, was *spotcheck.Sample, finished bool) error {
-	note, err := p.SpotCheck(ctx, was, finished)
+	note, err := p.SpotCheckOn(ctx, p.Spec.Nodes, was, finished)
 	if errors.As(err, new(*otherProgramError)) {
 		return w.dir.Errorf("%v: use that program, or start over with run --fresh", err)
 	}
@@ -102,7 +138,7 @@ func (w *workspace) checkFinished(ctx context.Context) error {
 	if was == nil || was.IsOwn() {
 		return nil
 	}
-	p, err := LoadSaved(ctx, w.dir, w.Models)
+	p, err := LoadSavedOutline(ctx, w.dir, w.Models)
 	if err != nil {
 		return err
 	}

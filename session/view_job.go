@@ -45,13 +45,15 @@ type viewJob struct {
 // packed, replays reload the scenario's file.
 func sourceOf(p *Plan, models []sim.Model) view.Source {
 	path, hash, bundle, options := p.Path, p.Hash, p.Bundle, p.options(models)
-	load := func() (*scenario.Scenario, error) { return scenario.LoadBundle(bundle, options) }
+	load := func(o scenario.Options) (*scenario.Scenario, error) { return scenario.LoadBundle(bundle, o) }
 	if bundle == nil {
-		load = func() (*scenario.Scenario, error) { return scenario.Load(path, options) }
+		load = func(o scenario.Options) (*scenario.Scenario, error) { return scenario.Load(path, o) }
 	}
 	journal := p.Program.Journal
-	return view.Source{Setup: func() (*sim.Program, error) {
-		again, err := load()
+	setUp := func(keep sim.Keep) (*sim.Program, error) {
+		o := options
+		o.Keep = keep
+		again, err := load(o)
 		if err != nil {
 			return nil, err
 		}
@@ -60,7 +62,11 @@ func sourceOf(p *Plan, models []sim.Model) view.Source {
 		}
 		again.Program.Journal = journal // with the inputs of participants
 		return again.Program, nil
-	}}
+	}
+	return view.Source{
+		Setup:   func() (*sim.Program, error) { return setUp(nil) },
+		Outline: func() (*sim.Program, error) { return setUp(outline) },
+	}
 }
 
 // show puts a run that has been opened into its view.

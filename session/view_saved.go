@@ -84,6 +84,10 @@ func inUse(dir string) error {
 	return usage.Errorf("%s is in use by a run: wait for it to finish or stop it; to watch a run, start or resume it with --view", dir)
 }
 
+func tooLargeToShow(dir string, why error) error {
+	return usage.Errorf("cannot show %s, which takes a replay: %v; view it with more memory", dir, why)
+}
+
 // endedRun returns a Run that has already ended with the given outcome.
 func endedRun(p Progress, s *summary.Summary, err error) *local {
 	ended, end := context.WithCancel(context.Background())
@@ -107,9 +111,12 @@ func (s *Stored) openRun(ctx context.Context, dir string) (*viewJob, error) {
 	} else if err != nil {
 		s.Notify(fmt.Sprintf("%s is shown without its checkpoints, which cannot be read: %v", dir, err))
 	}
-	p, err := LoadSaved(ctx, d, s.Models)
+	p, err := LoadSavedOutline(ctx, d, s.Models)
 	if err != nil {
 		return nil, err
+	}
+	if err := p.checkRoom(); err != nil {
+		return nil, tooLargeToShow(dir, err)
 	}
 	participants, err := d.Gate(saved.Point{})
 	if err != nil {
@@ -174,19 +181,22 @@ func (s *Stored) openOutput(ctx context.Context, dir string) (*viewJob, error) {
 	if s.File == "" && archive.IsObjectStore(o.File) {
 		return nil, refuse(fmt.Errorf("its scenario %s is not on this machine", o.File))
 	}
-	p, err := packIfItFits(ctx, o)
+	p, err := packIfItFits(ctx, o, outline)
 	if err != nil {
 		return nil, refuse(err)
 	}
 	if p.Model.Name != stored.Model {
 		return nil, refuse(fmt.Errorf("it is a run of model %s, but %s has model %s", stored.Model, o.File, p.Model.Name))
 	}
+	if err := p.checkRoom(); err != nil {
+		return nil, tooLargeToShow(dir, err)
+	}
 	s.Notify(fmt.Sprintf("running %s again to verify that it is the run in %s", o.File, dir))
 	var j *viewJob
 	for _, end := range possibleEnds(p.Program.End, stored) {
-		if end != o.End {
+		if end != o.End || p.Program.IsPartial() {
 			o.End = end
-			if p, err = packIfItFits(ctx, o); err != nil {
+			if p, err = packIfItFits(ctx, o, nil); err != nil {
 				continue
 			}
 		}
@@ -205,11 +215,11 @@ func (s *Stored) openOutput(ctx context.Context, dir string) (*viewJob, error) {
 }
 
 // packIfItFits is Pack, or Load for inputs that are too large for a bundle.
-func packIfItFits(ctx context.Context, o Options) (*Plan, error) {
-	if p, err := Pack(ctx, o); err == nil {
+func packIfItFits(ctx context.Context, o Options, keep sim.Keep) (*Plan, error) {
+	if p, err := pack(ctx, o, keep); err == nil {
 		return p, nil
 	}
-	return Load(ctx, o)
+	return LoadKeeping(ctx, o, keep)
 }
 
 // isAsRun reports whether an output, which may be a path of another system, is the run's scenario.

@@ -105,7 +105,7 @@ func (w *workspace) createRun(ctx context.Context) (err error) {
 	if err := w.dir.Begin(s, w.plan.Bundle); err != nil {
 		return err
 	}
-	if _, err := w.plan.SpotCheck(ctx, nil, false); err != nil {
+	if err := w.spotCheck(ctx, w.plan, nil, false); err != nil {
 		return err
 	}
 	return w.openWriter(ctx, true)
@@ -193,7 +193,7 @@ func (w *workspace) resume(ctx context.Context) (err error) {
 
 // difference describes how a plan differs from the run in the run directory, as far as it can tell.
 func (w *workspace) difference(ctx context.Context, given *Plan) string {
-	was, err := LoadSaved(ctx, w.dir, w.Models)
+	was, err := LoadSavedOutline(ctx, w.dir, w.Models)
 	if err != nil {
 		return ""
 	}

@@ -103,8 +103,7 @@ func (s *Sample) Repeat(ctx context.Context, p *sim.Program) (*Sample, error) {
 // Compare returns an error if a repetition differs from the sample, and otherwise a note for the
 // user. The model's results matter only for a finished run, since a resumed one computes its own.
 func (s *Sample) Compare(again *Sample, finished bool) (note string, err error) {
-	other := fmt.Sprintf("another program (%s, build %s)",
-		summary.OneLine(s.Program), summary.OneLine(s.Build))
+	other := s.author()
 	what := ""
 	switch {
 	case s.At == 0:
@@ -121,6 +120,15 @@ func (s *Sample) Compare(again *Sample, finished bool) (note string, err error) 
 	}
 	return "", fmt.Errorf("the run is from %s, and this one gives other %s in the first %v",
 		other, what, s.At)
+}
+
+// Unchecked returns the note for a sample that cannot be repeated here.
+func (s *Sample) Unchecked(why error) string {
+	return fmt.Sprintf("the run is from %s, and the spot check of this one is skipped: %v", s.author(), why)
+}
+
+func (s *Sample) author() string {
+	return fmt.Sprintf("another program (%s, build %s)", summary.OneLine(s.Program), summary.OneLine(s.Build))
 }
 
 // await leaves f behind when ctx is done, since a handler may never return.
