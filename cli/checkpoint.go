@@ -84,7 +84,7 @@ func (e *env) inspect(ctx context.Context, dir string, write bool, f func(*saved
 // checkpoint.
 func (e *env) decode(ctx context.Context, dir string, f func(*saved.Dir, *sim.Program) error) error {
 	return e.inspect(ctx, dir, false, func(d *saved.Dir) error {
-		plan, err := session.LoadSaved(ctx, d, e.models)
+		plan, err := session.LoadSavedOutline(ctx, d, e.models)
 		if err != nil {
 			return err
 		}

@@ -5,6 +5,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"time"
@@ -12,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/simnode/simnode/internal/cputime"
+	"github.com/simnode/simnode/internal/footprint"
 	"github.com/simnode/simnode/internal/forecast"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/node"
@@ -43,7 +46,8 @@ func (e *env) planCommand() *cobra.Command {
 		Short: "Estimate the time and memory of a run on 1, 2, 4, ... nodes",
 		Long: `Runs the scenario in FILE for a few seconds, and prints its memory, its events per lookahead, and the time that
 the whole run would take in one process and on 2, 4, ... nodes like this machine. It says how much of the run it has
-sampled and what it assumes of the rest. It writes no files, and needs the memory of a run in one process.
+sampled and what it assumes of the rest. It writes no files. For a model that does not fit into one process here,
+it estimates only the memory.
 
 Exit codes: 0 done, 1 the model failed, 2 bad usage or scenario, 130 interrupted.`,
 		Args:              oneFile,
@@ -99,6 +103,8 @@ type sampledRun struct {
 	setup   time.Duration
 	// sweep describes the sweep of which this is one run, if any.
 	sweep string
+	// tooLarge says why there is no sample, if the model does not fit into this process.
+	tooLarge error
 }
 
 func (e *env) plan(ctx context.Context, f planFlags) (*planJSON, error) {
@@ -108,6 +114,11 @@ func (e *env) plan(ctx context.Context, f planFlags) (*planJSON, error) {
 	sampler, err := r.setUp(ctx, f.Options)
 	if endSetUp(); err != nil {
 		return nil, err
+	}
+	most, workers := cmp.Or(f.Nodes, plannedNodes), cmp.Or(f.Workers, limits.Processors())
+	if r.tooLarge != nil {
+		r.layouts = layoutsOf(r.plan, most, workers)
+		return r.describeMemory(f.latency, footprint.Free()), nil
 	}
 	if !f.quiet {
 		defer time.AfterFunc(firstLine, func() { progress.say(fmt.Sprintf("sampling for about %v", f.sample)) }).Stop()
@@ -124,7 +135,7 @@ func (e *env) plan(ctx context.Context, f planFlags) (*planJSON, error) {
 		}
 	}
 	r.memory.Peak = uint64(summary.PeakRSS())
-	r.layouts = layoutsOf(r.plan, cmp.Or(f.Nodes, plannedNodes), cmp.Or(f.Workers, limits.Processors()))
+	r.layouts = layoutsOf(r.plan, most, workers)
 	for _, l := range r.layouts {
 		if err := sampler.Divide(ctx, l); err != nil {
 			return nil, err
@@ -133,7 +144,8 @@ func (e *env) plan(ctx context.Context, f planFlags) (*planJSON, error) {
 	return r.describe(forecast.Usual(f.latency)), nil
 }
 
-// setUp loads the scenario, or the first point of its sweep.
+// setUp loads the scenario, or the first point of its sweep. It returns no sampler if it sets
+// tooLarge.
 func (r *sampledRun) setUp(ctx context.Context, o session.Options) (_ *node.Sampler, err error) {
 	if session.IsSweep(ctx, o) {
 		s, err := loadSweepOf(ctx, o)
@@ -145,15 +157,28 @@ func (r *sampledRun) setUp(ctx context.Context, o session.Options) (_ *node.Samp
 			r.sweep += ", at " + strings.Join(s.Describe(0), ", ")
 		}
 	}
-	mark, room := cputime.Now(), machineMemory()
-	if r.plan, err = session.LoadKeeping(ctx, o, keepWithin(room)); err != nil {
+	mark, empty := cputime.Now(), limits.Resident(os.Getpid())
+	if r.plan, err = session.LoadOutline(ctx, o); err != nil {
 		return nil, err
+	}
+	if err := r.plan.Check(); err != nil {
+		return nil, err
+	}
+	_, r.setup = cputime.Since(mark)
+	r.memory.Undivided = undividedBytes(r.plan.Program)
+	if r.tooLarge = footprint.Check(footprint.Rest(r.plan.Program)); r.tooLarge != nil {
+		r.memory.Empty = uint64(empty) // the peak so far may be inherited from a large parent
+		return nil, nil
+	}
+	if r.plan.Program.IsPartial() {
+		r.plan = nil
+		debug.FreeOSMemory() // the outline must not count in the peak
+		mark = cputime.Now()
+		if r.plan, err = session.Load(ctx, o); err != nil {
+			return nil, err
+		}
 	}
 	p := r.plan.Program
-	if err := cmp.Or(checkFits(r.plan, room), r.plan.Check()); err != nil {
-		return nil, err
-	}
-	r.memory.Undivided = undividedBytes(p)
 	options := node.Options{Trace: r.plan.Traces(), Tracks: p.Tracks}
 	if options.Trace || options.Tracks != nil || len(p.Series) > 0 {
 		if options.Sink, err = record.New(p, record.Options{}); err != nil {

@@ -2,64 +2,43 @@ package cli
 
 import (
 	"fmt"
-	"math"
-	"os"
-	"strings"
+	"slices"
+	"time"
 	"unsafe"
 
-	"github.com/simnode/simnode/internal/bytesize"
-	"github.com/simnode/simnode/limits"
-	"github.com/simnode/simnode/session"
+	"github.com/simnode/simnode/internal/footprint"
+	"github.com/simnode/simnode/internal/forecast"
 	"github.com/simnode/simnode/sim"
-	"github.com/simnode/simnode/summary"
-	"github.com/simnode/simnode/usage"
 )
 
-// leastEntityBytes is the engine's memory for an entity and one pending event.
-const leastEntityBytes = 136
-
-// machineMemory returns the bytes that this process may use, or the largest number if that is not
-// known.
-func machineMemory() uint64 {
-	room := uint64(math.MaxUint64)
-	text, _ := os.ReadFile("/proc/meminfo")
-	_, total, _ := strings.Cut(string(text), "MemTotal:")
-	var kilobytes uint64
-	if _, err := fmt.Sscan(total, &kilobytes); err == nil {
-		room = kilobytes << 10
+// describeMemory is describe for a model that is too large to be sampled. It recommends the fewest
+// nodes that need no more than the given bytes each.
+func (r *sampledRun) describeMemory(latency time.Duration, room uint64) *planJSON {
+	program, memory := r.plan.Program, r.memory
+	p := &planJSON{
+		Scenario: r.plan.Name, Model: program.Model.Name, EndTime: program.End.Seconds(), Entities: len(program.EntityKind) - len(program.Tiles),
+		Lookahead: program.Limits.Lookahead.Seconds(), Setup: r.setup.Seconds(), Latency: latency.Seconds(), Warnings: r.plan.Warnings, run: r,
+		Assumptions: []string{"Each entity has its state and one pending event. Strings, slices, ghosts, spawned entities and checkpoints take more."},
 	}
-	if limit := limits.Memory(); limit > 0 {
-		room = min(room, uint64(limit))
+	if r.sweep != "" {
+		p.Assumptions = append(p.Assumptions, r.sweep+". A sweep needs the memory of one process for each of its workers.")
 	}
-	return room
-}
-
-// keepWithin drops the states of a model that cannot fit, so that its setup still ends. It keeps
-// them up to three quarters of the room.
-func keepWithin(room uint64) sim.Keep {
-	kept, last := uint64(0), sim.EntityID(0)
-	return func(id sim.EntityID, size uintptr) bool {
-		if id < last {
-			kept = 0 // setup has begun again
-		}
-		kept, last = kept+uint64(size)+leastEntityBytes, id
-		return kept <= room/4*3
+	memory.Peak = memory.Empty + memory.Undivided + footprint.Of(program)
+	idle := forecast.Sample{Periods: make([]forecast.Period, 1)}
+	for _, l := range r.layouts {
+		p.Layouts = append(p.Layouts, layoutJSON{Nodes: l.Nodes, Workers: l.Workers, Regions: l.Regions, Memory: idle.PerNode(l, memory)})
 	}
-}
-
-// checkFits refuses a program from which keepWithin has dropped states.
-func checkFits(plan *session.Plan, room uint64) error {
-	p := plan.Program
-	if !p.IsPartial() {
-		return nil
+	fewest := slices.IndexFunc(p.Layouts, func(l layoutJSON) bool { return l.Nodes > 1 && l.Memory <= room })
+	switch p.Recommended = len(p.Layouts) - 1; {
+	case fewest >= 0:
+		p.Recommended, p.Advice = fewest, fmt.Sprintf("Use at least %d nodes like this machine.", p.Layouts[fewest].Nodes)
+	case p.Lookahead == 0:
+		p.Advice = "Use a larger machine. A model with lookahead 0 runs in one region only."
+	default:
+		p.Advice = "Use larger machines, or see a larger --nodes."
 	}
-	need := uint64(0)
-	for _, kind := range p.EntityKind {
-		need += uint64(p.Kinds[kind].InitialStore().Size()) + leastEntityBytes
-	}
-	return usage.Errorf("%s: its %s entities need at least %s, which nodes would share, and plan samples them in one process with %s here: "+
-		"plan a smaller model with --set, or use a larger machine",
-		plan.Name, summary.Group(uint64(len(p.EntityKind))), bytesize.Format(need), bytesize.Format(room))
+	p.Advice += " For the times, plan a smaller model with --set, or plan with more memory."
+	return p
 }
 
 // undividedBytes returns the size of the lists of all entities that each node makes during setup.

@@ -170,6 +170,9 @@ func (l layoutJSON) mostly() string {
 // sampled says how much of the run the sample covers.
 func (p *planJSON) sampled() string {
 	s := p.run.sample
+	if s == nil {
+		return fmt.Sprint("nothing: ", p.run.tooLarge)
+	}
 	share := fmt.Sprintf("%.2g %%", min(100*p.Sampled/p.EndTime, 99))
 	switch covered := sim.Time(s.Covered()); {
 	case covered >= s.End:
@@ -186,7 +189,9 @@ func (p *planJSON) print(w io.Writer) error {
 	if p.Sampled < p.EndTime {
 		events = "about " + short(p.Events)
 	}
-	if p.Lookahead > 0 {
+	if p.run.sample == nil {
+		events = "unknown"
+	} else if p.Lookahead > 0 {
 		events += fmt.Sprintf("; %s per lookahead of %v", summary.Group(uint64(p.EventsPerLookahead)), p.run.plan.Program.Limits.Lookahead)
 	}
 	for _, fact := range [][2]string{
@@ -199,11 +204,14 @@ func (p *planJSON) print(w io.Writer) error {
 	table := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(table, "\nNODES\tWORKERS EACH\tTIME\tMEMORY EACH\tMOSTLY")
 	for _, l := range p.Layouts {
-		memory := "unknown"
+		wall, memory := "unknown", "unknown"
+		if p.run.sample != nil {
+			wall = roughly(l.Wall)
+		}
 		if l.Memory > 0 {
 			memory = bytesize.Format(l.Memory)
 		}
-		fmt.Fprintf(table, "%d\t%d\t%s\t%s\t%s\n", l.Nodes, l.Workers, roughly(l.Wall), memory, l.mostly())
+		fmt.Fprintf(table, "%d\t%d\t%s\t%s\t%s\n", l.Nodes, l.Workers, wall, memory, l.mostly())
 	}
 	_ = table.Flush() // Writing to a buffer cannot fail.
 	fmt.Fprintf(&b, "\n%s\n", p.Advice)

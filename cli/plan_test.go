@@ -2,6 +2,7 @@ package cli
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"math"
 	"path/filepath"
@@ -10,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/session"
+	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 )
 
@@ -76,15 +78,25 @@ func TestPlanSaysWhatItAssumesOrRefuses(t *testing.T) {
 	}
 }
 
-func TestPlanRefusesAModelThatDoesNotFit(t *testing.T) {
-	file, _ := probeFile(t, "params: {entities: 1000}\n")
-	for room, want := range map[uint64]string{100_000: "1,000 entities need at least 144.0 kB", 200_000: "<nil>", math.MaxUint64: "<nil>"} {
-		p, err := session.LoadKeeping(t.Context(), session.Options{File: file, Models: testModels()}, keepWithin(room))
-		if err != nil {
-			t.Fatal(err)
-		}
-		if got := fmt.Sprint(checkFits(p, room)); !strings.Contains(got, want) {
-			t.Errorf("in %d bytes: %s, want %s", room, got, want)
+func TestPlanGivesTheMemoryOfAModelThatDoesNotFit(t *testing.T) {
+	file := filepath.Join(tempDirWith(t, map[string]string{"s.yaml": "model: bulky\nend: 1 s\nparams: {entities: 10000}\n"}), "s.yaml")
+	o, fitting := session.Options{File: file, Models: []sim.Model{bulky()}}, new(sampledRun)
+	if sampler, err := fitting.setUp(t.Context(), o); sampler == nil {
+		t.Errorf("no sampler where it fits: %v, %v", err, fitting.tooLarge)
+	}
+	outline, err := session.LoadOutline(t.Context(), o)
+	if err != nil || !outline.Program.IsPartial() {
+		t.Fatal("no outline: ", err)
+	}
+	r := sampledRun{plan: outline, layouts: layoutsOf(outline, 8, 1), tooLarge: errors.New("too large")}
+	onFour := r.describeMemory(0, 0).Layouts[2].Memory
+	for room, advice := range map[uint64]string{math.MaxUint64: "at least 2 nodes", onFour: "at least 4 nodes", 1: "larger machines"} {
+		var text strings.Builder
+		err := r.describeMemory(0, room).print(&text)
+		for _, want := range []string{advice, "nothing: too large", "10,000", "unknown  11.6 MB"} {
+			if err != nil || !strings.Contains(text.String(), want) {
+				t.Errorf("in %d bytes: %v, want %q in\n%s", room, err, want, &text)
+			}
 		}
 	}
 }

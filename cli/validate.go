@@ -68,7 +68,7 @@ Exit codes: 0 valid, 2 invalid.`,
 // loadOrFirstPoint loads a scenario. If the scenario leaves a required value to its sweep, it loads
 // the sweep's first point.
 func loadOrFirstPoint(ctx context.Context, o session.Options) (*session.Plan, error) {
-	p, err := session.Load(ctx, o)
+	p, err := session.LoadOutline(ctx, o)
 	if !errors.As(err, new(scenario.Problems)) {
 		return p, err
 	}
@@ -77,7 +77,7 @@ func loadOrFirstPoint(ctx context.Context, o session.Options) (*session.Plan, er
 		return nil, err
 	}
 	o.Set = slices.Concat(o.Set, s.Describe(0))
-	return session.Load(ctx, o)
+	return session.LoadOutline(ctx, o)
 }
 
 func loadSweepOf(ctx context.Context, o session.Options) (*sweep.Sweep, error) {
