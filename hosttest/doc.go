@@ -18,6 +18,9 @@
 // With SIMNODE_FAILOVER_LIMIT=3s, the tests that measure failovers fail if one takes longer than
 // that.
 //
+// The tests of memory limits need root and cgroup v1. SIMNODE_MODEL_MB=800 shrinks their model of
+// 8 GB to a tenth.
+//
 // The nodes are the test binary, so -race also applies to them.
 //
 // This package is part of the engine. Its API is kept compatible, but is not recommended for use

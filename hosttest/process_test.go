@@ -32,7 +32,7 @@ const longTests = "SIMNODE_LONG_TESTS"
 func TestMain(m *testing.M) {
 	if program() != "" {
 		os.Args[0] = "simnode"
-		cli.Main(models.All()...)
+		cli.Main(append(models.All(), bulky())...)
 	}
 	self, err := os.Executable()
 	// The tests mostly wait, so three fit on two processors. With more, their nodes starve.
