@@ -13,7 +13,7 @@
 //
 // With -short, only one test runs. Long tests run only with SIMNODE_LONG_TESTS=1:
 //
-//	SIMNODE_LONG_TESTS=1 go test -v -timeout 20m ./hosttest/
+//	SIMNODE_LONG_TESTS=1 go test -v -timeout 2h ./hosttest/
 //
 // With SIMNODE_FAILOVER_LIMIT=3s, the tests that measure failovers fail if one takes longer than
 // that.
