@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/hex"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -126,9 +127,18 @@ const outlineBytes = 8 << 20
 // outline is a sim.Keep that keeps all states only if they are few.
 func outline(id sim.EntityID, size uintptr) bool { return uint64(id)*uint64(size) <= outlineBytes }
 
-// SetUpShare replaces the plan's Program by one with the states that keep names.
+// SetUpShare replaces the plan's Program by one with the states that keep names. It fails if
+// this setup differs from the outline's, since the nodes would not give the answer of one process.
 func (p *Plan) SetUpShare(ctx context.Context, keep sim.Keep) error {
-	return p.setUpAgain(ctx, p.Spec, keep)
+	first := p.Program.StatesDigest()
+	if err := p.setUpAgain(ctx, p.Spec, keep); err != nil {
+		return err
+	}
+	if p.Program.StatesDigest() != first {
+		return fmt.Errorf("model %s: a second setup gave other states or initial events than the first: "+
+			"setup must depend only on the parameters and the streams of its Builder; simnode check finds the difference", p.Model.Name)
+	}
+	return nil
 }
 
 func (u Unpacker) unpack(name string, bundle []byte, models []sim.Model, spec control.Spec, keep sim.Keep) (*Plan, error) {
