@@ -348,6 +348,9 @@ func (e *env) printVerified(list []saved.Verdict, format string) error {
 		if err := e.printJSON(map[string]any{"intact": intact, "checkpoints": list}); err != nil {
 			return err
 		}
+	} else if len(list) == 0 {
+		_, err := fmt.Fprintln(e.stdout, "there are no checkpoints to verify")
+		return err
 	} else {
 		for _, c := range list {
 			text := "intact"

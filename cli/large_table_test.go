@@ -90,7 +90,8 @@ func TestRunsKeepTheirLargeTables(t *testing.T) {
 	wantFrom(t, dir, BadUsage, "no sweep can start from", "sweep", "nodes/as-run.yaml", "--from", "d")
 	table := names(t, filepath.Join(dir, "d", "tables"))[0]
 	alter(t, filepath.Join(dir, "d", "tables", table), 100)
-	wantFrom(t, dir, BadUsage, "the file has changed", "resume", "d")
+	wantFrom(t, dir, BadUsage, table+" cannot be read or has changed", "resume", "d")
+	wantFrom(t, dir, Failed, "tables/"+table, "checkpoint", "verify", "d")
 	alter(t, filepath.Join(dir, "a", "tables", table), 100)
 	wantFrom(t, dir, Failed, "tables/"+table, "checkpoint", "verify", "a")
 }
@@ -129,4 +130,12 @@ func TestClustersReadLargeTablesFromTheirArchive(t *testing.T) {
 	remove(t, filepath.Join(dir, "store", "tables"))
 	wantFrom(t, dir, Done, digest, "submit", "--from", "moved", "--pace", "none", "--watch", "--cluster", full)
 	wantFrom(t, dir, Done, digest, "run", "fetched/as-run.yaml", "--record", "off")
+}
+
+func TestVerifySaysThatThereAreNoCheckpoints(t *testing.T) {
+	skipIfShort(t)
+	t.Parallel()
+	dir := t.TempDir()
+	wantFrom(t, dir, Done, "", "run", "phold", "--end", "1ms", "--data", "d", "--checkpoint-every", "24h")
+	wantFrom(t, dir, Done, "no checkpoints", "checkpoint", "verify", "d")
 }

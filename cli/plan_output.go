@@ -141,7 +141,7 @@ func (p *planJSON) advice() string {
 	case chosen == best:
 		return text + " More would not be faster."
 	}
-	return fmt.Sprintf("%s More gain little: %d nodes would save %s.", text, best.Nodes, roughly(chosen.Wall-best.Wall))
+	return fmt.Sprintf("%s More would gain little: %d nodes would save %s.", text, best.Nodes, roughly(chosen.Wall-best.Wall))
 }
 
 func (l layoutJSON) name() string {

@@ -24,10 +24,10 @@ type runEnd struct {
 	Sample *spotcheck.Sample `json:"sample,omitempty"`
 }
 
-// damagedEnd reports that endFile cannot be read.
-type damagedEnd struct{ error }
+// damagedFile reports that endFile or the copy of a large table cannot be read.
+type damagedFile struct{ error }
 
-func (e damagedEnd) Unwrap() error { return e.error }
+func (e damagedFile) Unwrap() error { return e.error }
 
 // Finished reports whether the run has reached its end.
 func (d *Dir) Finished() bool { return isFile(d.file(endFile)) }
@@ -53,11 +53,11 @@ func (d *Dir) Finish(s *summary.Summary) error {
 func (d *Dir) Summary() (*summary.Summary, error) {
 	var end runEnd
 	if err := d.read(endFile, &end); err != nil {
-		return nil, damagedEnd{err}
+		return nil, damagedFile{err}
 	}
 	s, err := summary.Parse([]byte(end.Summary))
 	if err != nil {
-		return nil, damagedEnd{d.Errorf("file %s: %v", endFile, err)}
+		return nil, damagedFile{d.Errorf("file %s: %v", endFile, err)}
 	}
 	s.End = end.At
 	return s, nil

@@ -136,5 +136,5 @@ func CommittedPart(from PartReader, number uint64, part int, root string) (*chec
 // IsDamage reports whether err means that saved data differs from what was written.
 func IsDamage(err error) bool {
 	return errors.As(err, new(*checkpoint.DamageError)) || errors.As(err, new(*record.DamageError)) ||
-		errors.As(err, new(*archive.DamageError)) || errors.As(err, new(damagedEnd))
+		errors.As(err, new(*archive.DamageError)) || errors.As(err, new(damagedFile))
 }

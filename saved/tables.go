@@ -29,6 +29,17 @@ func (d *Dir) KeepTables(ctx context.Context, bundle []byte, from scenario.Table
 	})
 }
 
+// VerifyTables reads the copies of a bundle's large tables. IsDamage holds for its error.
+func (d *Dir) VerifyTables(bundle []byte) error {
+	for _, t := range distinct(scenario.LargeTables(bundle)) {
+		if t.Copy(io.Discard, d.Tables()) != nil {
+			return damagedFile{d.Errorf("file %s cannot be read or has changed: restore it with a copy of the large table %s",
+				filepath.Join(tablesName, t.SHA256), t.Shown)}
+		}
+	}
+	return nil
+}
+
 // writeTables creates the file of each large table of a bundle. fill verifies what it writes.
 func (d *Dir) writeTables(bundle []byte, fill func(scenario.LargeTable, io.Writer) error) error {
 	for _, t := range distinct(scenario.LargeTables(bundle)) {

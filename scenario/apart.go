@@ -142,7 +142,7 @@ func (x apartResolver) group(name string) (sim.KindSet, []sim.EntityID, *fault) 
 	i := slices.Index(names, name)
 	switch {
 	case len(names) == 0:
-		return 0, nil, faultf("use kinds or entities", "unknown group %s: model %s has no groups", quote(name), x.p.Model.Name)
+		return 0, nil, faultf("use kinds or entities", "unknown group %s: model %s has no groups that can be kept apart", quote(name), x.p.Model.Name)
 	case i < 0:
 		return 0, nil, faultf(choiceHelp(name, "groups", names), "unknown group %s", quote(name))
 	}

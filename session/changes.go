@@ -49,7 +49,13 @@ func unpackSaved(ctx context.Context, d *saved.Dir, models []sim.Model, keep sim
 		return nil, err
 	}
 	name, spec, from := d.Settings.Name, d.Settings.Spec(), Unpacker{d.Tables()}
-	return interruptibly(ctx, name, func() (*Plan, error) { return from.unpack(name, bundle, models, spec, keep) })
+	return interruptibly(ctx, name, func() (*Plan, error) {
+		p, err := from.unpack(name, bundle, models, spec, keep)
+		if err != nil { // it would blame the user's file for a damaged copy
+			return nil, cmp.Or(d.VerifyTables(bundle), err)
+		}
+		return p, nil
+	})
 }
 
 // replan sets up the run in a run directory, with the changes that o requests. It updates the
