@@ -197,8 +197,10 @@ func (e *executor) Committed(n uint64, kept []control.Checkpoint) {
 	if i < 0 {
 		return
 	}
-	wall := s.clock.Elapsed()
-	commit := func() error { return s.replicaStore.Commit(s.run.Manifest(&kept[i], wall)) }
+	// A commit reads all that was written. It must not keep the task's regions alive meanwhile, or
+	// a recovery would need their memory twice.
+	wall, job, run, store := s.clock.Elapsed(), s.job.ID, s.run, s.replicaStore
+	commit := func() error { return store.Commit(run.Manifest(&kept[i], wall)) }
 	if e.parent != nil {
 		commit = func() error { return e.parent.CommitAfter(kept[i], wall) }
 	}
@@ -207,7 +209,7 @@ func (e *executor) Committed(n uint64, kept []control.Checkpoint) {
 	}
 	e.group.Go(func() {
 		if err := commit(); err != nil {
-			e.log.Warn("cannot mark a checkpoint as committed on this node", "job", s.job.ID, "checkpoint", n, "error", err)
+			e.log.Warn("cannot mark a checkpoint as committed on this node", "job", job, "checkpoint", n, "error", err)
 		}
 	})
 }
