@@ -165,7 +165,7 @@ func (x *restorer) event(d *reader, m *sim.Message, blob []byte, cancelled bool)
 func (x *restorer) setOutput(to int, data []byte) {
 	if len(data) >= fullPiece {
 		x.full = append(x.full, restorePiece{to, data, false})
-		data = nil
+		data = make([]byte, 0, fullPiece+fullPiece/32) // growing would leave four times as much garbage
 	}
 	x.out[to] = data
 }

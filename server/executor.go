@@ -474,11 +474,11 @@ func (e *executor) sendResult(s *task, at sim.Time, how control.Ending) error {
 	})
 }
 
-// maxResultInFlight is how many bytes of a result may wait on the link to the recorder. All members
+// maxResultInFlight is how many bytes of a result or restore may wait on a link. All members
 // send at once, so a full window would gain little, and take memory when that is fullest.
 const maxResultInFlight = 2 << 20
 
-// awaitLink waits until the link to a node has room for more of a result, or ctx is done.
+// awaitLink waits until the link to a node has room for another piece, or ctx is done.
 func (e *executor) awaitLink(ctx context.Context, to string) {
 	for e.unacknowledged != nil && e.unacknowledged(to) > maxResultInFlight && ctx.Err() == nil {
 		time.Sleep(2 * retryEvery)

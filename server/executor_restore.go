@@ -182,6 +182,7 @@ func (e *executor) retrieve(s *task) error {
 		}
 	}
 	return s.part.Restore(s.ctx, regions, func(to int, data []byte, last bool) error {
+		e.awaitLink(s.ctx, s.job.Members[to])
 		if err := e.room(s.ctx, s.job.Members[to]); err != nil {
 			return err
 		}

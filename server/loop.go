@@ -25,8 +25,8 @@ const (
 	maxInboxBytes = 64 << 20
 	// maxOutboxBytes is the size of the outbox in bytes above which the run slows down.
 	maxOutboxBytes = 8 << 20
-	// maxInboxResultPieces is the number of this member's result pieces in the inbox at which
-	// loop.room blocks.
+	// maxInboxResultPieces is the number of this member's pieces of a result or restore in the inbox
+	// at which loop.room blocks.
 	maxInboxResultPieces = 8
 )
 
@@ -123,7 +123,8 @@ func (l *loop) put(in control.Input) {
 }
 
 func (l *loop) add(in control.Input, size int) {
-	if _, ok := in.(control.FinalPart); ok {
+	switch in.(type) {
+	case control.FinalPart, control.RestorePiece:
 		l.finals++
 	}
 	l.inbox.Add(in)

@@ -95,7 +95,7 @@ func TestLoopHoldsBackInputs(t *testing.T) {
 		// Cancelling the context ends the wait.
 		ctx, cancel := context.WithCancel(t.Context())
 		for range maxInboxResultPieces {
-			loop.put(control.FinalPart{})
+			loop.put(control.RestorePiece{})
 		}
 		done := make(chan error)
 		go func() { done <- loop.room(ctx, "b") }()
