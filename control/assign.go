@@ -71,6 +71,16 @@ func (j *Job) regionsFor(nodes []Node) int {
 	return min(cmp.Or(j.Spec.Regions, regions), j.RegionLimit())
 }
 
+// regionsAfterLoss is regionsFor in a recovery. With fewer nodes, a job keeps its regions if they
+// divide evenly, or for the sake of a map that balancing has made. Otherwise the survivors with one
+// region more would need half as much memory again.
+func (j *Job) regionsAfterLoss(nodes []Node) int {
+	if j.Map() == nil && len(j.Owner)%len(nodes) != 0 {
+		return j.regionsFor(nodes)
+	}
+	return max(len(j.Owner), j.regionsFor(nodes))
+}
+
 // placement says where the regions of an epoch run. Its fields are those of a Job.
 type placement struct {
 	members, boots []string

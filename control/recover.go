@@ -147,9 +147,7 @@ func planRecovery(job *Job, there []Node, damaged []Damage, wait holderWait) (*R
 	if len(able) == 0 {
 		return nil, &shortfall{text: fmt.Sprintf("%s is waiting for a worker node to resume from %s: none is available", job.ID, job.rollbackTarget())}
 	}
-	// With fewer nodes the job keeps its number of regions, and thus its map. More nodes need more
-	// regions for even shares.
-	regions := func(nodes []Node) int { return max(len(job.Owner), job.regionsFor(nodes)) }
+	regions := job.regionsAfterLoss
 	newest := job.Newest()
 	if newest == nil {
 		return nextEpoch(job, able, nil, nil, regions), nil
