@@ -16,18 +16,22 @@ func (c *scheduler) start(group *sync.WaitGroup) {
 	for id := range c.workers {
 		c.startWorker(group, id)
 	}
-	group.Go(func() {
-		tick := time.NewTicker(preemptAfter)
-		defer tick.Stop()
-		for {
-			select {
-			case <-c.finished:
-				return
-			case <-tick.C:
-				c.preempt()
-			}
+	group.Go(func() { c.preemptUntil(c.finished) })
+}
+
+// preemptUntil preempts time slices until done is closed. Once is not enough even for one time
+// slice, since its worker may start late and then set its budget.
+func (c *scheduler) preemptUntil(done <-chan struct{}) {
+	tick := time.NewTicker(preemptAfter)
+	defer tick.Stop()
+	for {
+		select {
+		case <-done:
+			return
+		case <-tick.C:
+			c.preempt()
 		}
-	})
+	}
 }
 
 // preempt ends every time slice as soon as its current handler returns.

@@ -3,8 +3,6 @@ package node
 import (
 	"context"
 	"slices"
-	"sync"
-	"time"
 	"unsafe"
 
 	"github.com/simnode/simnode/lbts"
@@ -150,10 +148,12 @@ func (s *Stepper) Run(until sim.Time, w Watcher) (stopped bool, err error) {
 	if s.r.failure == nil {
 		s.awaitFence(until)
 		s.watcher, s.stopped = w, false
-		defer time.AfterFunc(preemptAfter, s.c.preempt).Stop()
-		var worker sync.WaitGroup // a handler may exit its goroutine
-		worker.Go(func() { err = s.run(until, s.r.events+singleRegionBudget) })
-		worker.Wait()
+		done := make(chan struct{})
+		go func() { // a handler may exit its goroutine
+			defer close(done)
+			err = s.run(until, s.r.events+singleRegionBudget)
+		}()
+		s.c.preemptUntil(done)
 	}
 	if s.r.failure != nil {
 		return false, s.r.failure
