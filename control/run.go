@@ -507,8 +507,8 @@ func (c *Coordinator) startSolver() {
 		return
 	}
 	// A later checkpoint must not precede what is already recorded, so the pace must not cap the
-	// run before the recorder's floor.
-	least := max(r.maxGranted(), r.members[r.job.Recorder].frozen.Floor)
+	// run before the recorder's floor. Nor before the last cut, which can lie beyond all grants.
+	least := max(r.maxGranted(), r.cutAt, r.members[r.job.Recorder].frozen.Floor)
 	r.resetWindows(least)
 	if r.pace = lbts.NewPace(r.job.Pace, least, c.clock.now); c.hold.Job == r.job.ID {
 		c.holdFrom(least)
