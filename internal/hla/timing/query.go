@@ -1,0 +1,56 @@
+package timing
+
+import "fmt"
+
+// Time returns the federate's logical time.
+func (m *Federate) Time() Time { return m.time }
+
+// Regulating reports whether the federate can send in time-stamp order.
+func (m *Federate) Regulating() bool { return m.regulating }
+
+// Constrained reports whether the federate can receive in time-stamp order.
+func (m *Federate) Constrained() bool { return m.constrained }
+
+// Lookahead returns the actual lookahead, which after a decrease is above the one asked for.
+func (m *Federate) Lookahead() (Time, error) {
+	if err := m.checkRegulating(); err != nil {
+		return 0, err
+	}
+	if scale := m.in.scale; scale.add(m.asked(), m.lookahead) < m.promised {
+		return scale.between(m.asked(), m.promised), nil
+	}
+	return m.lookahead, nil
+}
+
+// GALT returns the earliest time stamp that another federate may yet send, if any is regulating.
+func (m *Federate) GALT() (Time, bool) { return m.defined(m.galt) }
+
+// LITS returns the earliest time stamp that the federate may yet receive, if there is one.
+func (m *Federate) LITS() (Time, bool) { return m.defined(min(m.galt, m.firstStamp())) }
+
+func (m *Federate) defined(t Time) (Time, bool) { return min(t, m.in.scale.Final()), t != never }
+
+// Pending describes the call whose callback the federate waits for, or returns "".
+func (m *Federate) Pending() string {
+	switch {
+	case m.constraining:
+		return "enableTimeConstrained"
+	case m.request != 0:
+		return fmt.Sprintf("%v(%s)", m.request, m.in.scale.Format(m.target))
+	}
+	return ""
+}
+
+// WaitsFor names the federates that have to move for the pending call to be answered. It leaves out
+// those that are themselves waiting. At least one is always left, so there is no deadlock.
+func (m *Federate) WaitsFor() (names []string) {
+	if m.request == 0 && !m.constraining {
+		return nil
+	}
+	for _, o := range m.in.federates {
+		if o.request == 0 && !o.constraining && o.bound < m.request.passes(m.goal()) {
+			names = append(names, o.Name)
+		}
+	}
+	return names
+}
