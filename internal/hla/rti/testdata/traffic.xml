@@ -1,0 +1,27 @@
+<objectModel xmlns="http://standards.ieee.org/IEEE1516-2025">
+  <objects><objectClass><name>HLAobjectRoot</name>
+    <objectClass><name>Vehicle</name>
+      <directedInteraction><name>HLAinteractionRoot.Signal</name></directedInteraction>
+      <dimensions><dimension>X</dimension><dimension>Y</dimension></dimensions>
+      <attribute><name>place</name><order>TimeStamp</order></attribute>
+      <attribute><name>colour</name><order>Receive</order></attribute>
+      <objectClass><name>Bus</name>
+        <attribute><name>seats</name><order>TimeStamp</order></attribute>
+      </objectClass>
+    </objectClass>
+  </objectClass></objects>
+  <interactions><interactionClass><name>HLAinteractionRoot</name>
+    <interactionClass><name>Signal</name><order>TimeStamp</order>
+      <dimensions><dimension>X</dimension></dimensions>
+      <parameter><name>text</name></parameter>
+      <interactionClass><name>Horn</name><order>Receive</order>
+        <parameter><name>pitch</name></parameter>
+      </interactionClass>
+    </interactionClass>
+  </interactionClass></interactions>
+  <dimensions>
+    <dimension><name>X</name><upperBound>1000</upperBound></dimension>
+    <dimension><name>Y</name><upperBound>1000</upperBound></dimension>
+  </dimensions>
+  <updateRates><updateRate><name>slow</name><rate>2</rate></updateRate></updateRates>
+</objectModel>
