@@ -135,6 +135,8 @@ type (
 		Load *Load
 		// Sweep is zero for a single run.
 		Sweep SweepProgress
+		// Federation is nil unless the job takes part in one, and in what Watch sends.
+		Federation *Federation
 	}
 
 	// NodeStatus describes a node.

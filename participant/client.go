@@ -155,6 +155,16 @@ func (c *Client) Abandon(ctx context.Context) error {
 	return err
 }
 
+// Show sets the federates that status and the view show for the participant. They are not kept in
+// the journal, so call it again from time to time. It counts as a call, and sends no inputs.
+func (c *Client) Show(ctx context.Context, federates []Federate) error {
+	federates = Abridge(federates)
+	last := c.last
+	_, err := c.exchange(ctx, Request{Federates: &federates})
+	c.last = last // a caller learns of the end together with its last rows
+	return err
+}
+
 // send makes a request after, or with, the queued inputs.
 func (c *Client) send(ctx context.Context, last Request) (*Reply, error) {
 	if err := c.dropRepeats(ctx); err != nil {

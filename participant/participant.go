@@ -64,6 +64,9 @@ type Request struct {
 	Lost  bool `json:"lost,omitempty"`
 	// Describe asks for a Description.
 	Describe bool `json:"describe,omitempty"`
+	// Federates, unless nil, replaces those that status and the view show for the participant. The
+	// first is the run itself.
+	Federates *[]Federate `json:"federates,omitempty"`
 }
 
 // RowsFrom asks for the rows of a table from a number on. The first row of a run has number 0, and

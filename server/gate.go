@@ -71,6 +71,20 @@ func (s *gates) follow() *jobGate {
 	return s.current
 }
 
+// keeper returns the keeper of a job, or nil if this node does not have it.
+func (s *gates) keeper(job string) *gatekeeper.Keeper {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if g := s.current; g != nil && g.id == job {
+		select {
+		case <-g.ready:
+			return g.keeper
+		default:
+		}
+	}
+	return nil
+}
+
 // jobGate implements gatekeeper.Run for a job, on the leader.
 type jobGate struct {
 	node *Node

@@ -183,6 +183,8 @@ type progress struct {
 	// Load is the load of the job's regions.
 	Load  *loadReading      `json:"load,omitempty"`
 	Sweep api.SweepProgress `json:"sweep,omitzero"`
+	// Federation is nil unless a participant has shown one to this leader.
+	Federation *api.Federation `json:"federation,omitempty"`
 }
 
 // peers implements requests and responses between nodes, over their links.

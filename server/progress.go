@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/sim"
 )
@@ -24,6 +25,9 @@ func (f *progressSource) own(job string) *progress {
 	p := measure(&s.coord, job)
 	if p != nil {
 		p.Rate, p.Load = s.rate, currentLoad(s.coord.Load)
+		if k := f.gates.keeper(job); k != nil {
+			p.Waits, p.Federation = k.Explain(p.Waits), api.FederationOf(k.Federates())
+		}
 	}
 	return p
 }

@@ -23,6 +23,11 @@ func (b backend) Progress(id string) (api.Progress, bool) {
 	if len(job.Owner) > 0 {
 		p.Load = describeLoad(job, b.readLoad(ctx, job))
 	}
+	if job.Gate != nil && job.Active() {
+		if now, _ := b.progressSource.progress(ctx, id); now != nil {
+			p.Federation = now.Federation
+		}
+	}
 	return p, true
 }
 

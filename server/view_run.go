@@ -67,6 +67,9 @@ func (j *viewedJob) Status(ctx context.Context) (view.Status, error) {
 	if at.Job == j.id {
 		j.now.Store(int64(at.Now))
 		s.Held, s.Waiting = s.Paused && at.Held, job.Gate.Waiting(at.Now, at.Ending)
+		if k := j.node.gates.keeper(j.id); k != nil {
+			s.Waiting = k.Explain(s.Waiting)
+		}
 	}
 	s.Now = sim.Time(j.now.Load())
 	return s, err

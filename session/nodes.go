@@ -209,6 +209,9 @@ func (n *nodes) report(p Progress) {
 		if !strings.HasPrefix(p.Reason, "nothing heard") && !gate.IsWaiting(p.Reason) {
 			p.Reason = "" // reportLoss gives a better message
 		}
+		if g := n.w.gate; g != nil {
+			p.Reason = g.keeper.Explain(p.Reason)
+		}
 		n.publish(p)
 	}
 }

@@ -75,6 +75,8 @@ type Options struct {
 	// Warn, if not nil, receives the scenario's warnings before the run starts. The summary has
 	// them too.
 	Warn func(warnings []string)
+	// Accept, if not nil, is given the plan before the run starts or resumes, and may refuse it.
+	Accept func(*Plan) error
 	// Program is the command that messages suggest; the default is "simnode".
 	Program string
 	// Profile is a file for a CPU profile of the run.
@@ -131,6 +133,13 @@ func (o *Options) policy(base saved.Policy) (saved.Policy, error) {
 // changesResults reports whether the options may change the output of a resumed run.
 func (o *Options) changesResults() bool {
 	return o.Seed != "" || o.End != "" || o.Record != "" || len(o.Set) > 0
+}
+
+func (o *Options) accept(p *Plan) error {
+	if o.Accept == nil {
+		return nil
+	}
+	return o.Accept(p)
 }
 
 func (o *Options) warn(p *Plan) {

@@ -46,6 +46,10 @@ type View struct {
 // port that of the API or, if that is taken, a free one. Unless it is nil, ready is called before
 // the first event of the first run.
 func OpenView(address string, ready func(*View)) (*View, error) {
+	return openView(address, ready, func(v *View) api.Backend { return viewBackend{v: v} })
+}
+
+func openView(address string, ready func(*View), backendOf func(*View) api.Backend) (*View, error) {
 	l, err := listen(address)
 	if err != nil {
 		return nil, usage.Errorf("the view cannot listen on %q: %w; specify another HOST:PORT, or port 0 for a free one", address, err)
@@ -67,7 +71,7 @@ func OpenView(address string, ready func(*View)) (*View, error) {
 			ready(v)
 		}
 	})
-	v.server = api.New(api.Config{Backend: viewBackend{v}, Access: access})
+	v.server = api.New(api.Config{Backend: backendOf(v), Access: access})
 	v.working.Go(func() { _ = v.server.Serve(l) }) // a listener that fails must not end a run
 	return v, nil
 }

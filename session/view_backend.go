@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -20,7 +21,11 @@ const pauseWait = 10 * time.Second
 const setupWait = 3 * time.Second
 
 // viewBackend is the api.Backend of a View: a cluster without nodes.
-type viewBackend struct{ v *View }
+type viewBackend struct {
+	v *View
+	// noRun, unless nil, answers every call that needs a run.
+	noRun error
+}
 
 func (b viewBackend) job(id string) (*viewJob, error) {
 	for _, j := range b.v.list() {
@@ -28,7 +33,7 @@ func (b viewBackend) job(id string) (*viewJob, error) {
 			return j, nil
 		}
 	}
-	return nil, api.Errorf(api.NotFound, "no job %.60q; simnode status lists the jobs", id)
+	return nil, cmp.Or[error](b.noRun, api.Errorf(api.NotFound, "no job %.60q; simnode status lists the jobs", id))
 }
 
 // onlyInClusters returns the error for a call that only a cluster supports.
@@ -73,7 +78,11 @@ func (b viewBackend) Progress(id string) (api.Progress, bool) {
 	if err != nil {
 		return api.Progress{}, false
 	}
-	return j.progress(context.Background()), true
+	p := j.progress(context.Background())
+	if g := j.run.workspace.gate; g != nil && !p.Phase.Ended() {
+		p.Federation = api.FederationOf(g.keeper.Federates())
+	}
+	return p, true
 }
 
 func (b viewBackend) Watch(ctx context.Context, id string) (<-chan api.Progress, error) {

@@ -65,10 +65,14 @@ func (w *workspace) open(ctx context.Context) (err error) {
 	switch err := w.plan.Check(); {
 	case err != nil:
 		return err
+	case w.Data != "" && w.Resume && saved.HoldsRun(w.Data):
+		return w.resume(ctx)
+	}
+	switch err := w.accept(w.plan); {
+	case err != nil:
+		return err
 	case w.Data == "":
 		return w.lockOutput()
-	case w.Resume && saved.HoldsRun(w.Data):
-		return w.resume(ctx)
 	}
 	return w.createRun(ctx)
 }
@@ -119,7 +123,11 @@ func (w *workspace) restore(ctx context.Context, where, out string) error {
 			return err
 		}
 		trial := *d
-		if _, err = replan(ctx, &trial, &w.Options); err != nil || out == "" {
+		plan, err := replan(ctx, &trial, &w.Options)
+		if err == nil {
+			err = w.accept(plan)
+		}
+		if err != nil || out == "" {
 			return err
 		}
 		d.Settings.Out = out
@@ -157,6 +165,9 @@ func (w *workspace) resume(ctx context.Context) (err error) {
 	}
 	knownArchive := d.Settings.Policy.Archive
 	if w.plan, err = replan(ctx, d, &w.Options); err != nil {
+		return err
+	}
+	if err := w.accept(w.plan); err != nil {
 		return err
 	}
 	if given != nil && (given.Pace != w.plan.Pace || !sameRecording(given, w.plan)) {

@@ -805,7 +805,9 @@ type Progress struct {
 	// Set by Status, not by Watch, once the job has regions.
 	Load *Load `protobuf:"bytes,10,opt,name=load,proto3" json:"load,omitempty"`
 	// Set for a sweep, in place of now_ns and end_ns.
-	Sweep         *SweepProgress `protobuf:"bytes,11,opt,name=sweep,proto3" json:"sweep,omitempty"`
+	Sweep *SweepProgress `protobuf:"bytes,11,opt,name=sweep,proto3" json:"sweep,omitempty"`
+	// Set by Status, not by Watch, while the job takes part in an HLA federation.
+	Federates     []*Federate `protobuf:"bytes,12,rep,name=federates,proto3" json:"federates,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -917,6 +919,117 @@ func (x *Progress) GetSweep() *SweepProgress {
 	return nil
 }
 
+func (x *Progress) GetFederates() []*Federate {
+	if x != nil {
+		return x.Federates
+	}
+	return nil
+}
+
+// Federate is a member of an HLA federation.
+type Federate struct {
+	state       protoimpl.MessageState `protogen:"open.v1"`
+	Name        string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	Type        string                 `protobuf:"bytes,2,opt,name=type,proto3" json:"type,omitempty"`
+	Regulating  bool                   `protobuf:"varint,3,opt,name=regulating,proto3" json:"regulating,omitempty"`
+	Constrained bool                   `protobuf:"varint,4,opt,name=constrained,proto3" json:"constrained,omitempty"`
+	// Logical time, in the federation's own unit.
+	Time      string `protobuf:"bytes,5,opt,name=time,proto3" json:"time,omitempty"`
+	Lookahead string `protobuf:"bytes,6,opt,name=lookahead,proto3" json:"lookahead,omitempty"`
+	// The advance that it has asked for and not been granted.
+	Request string `protobuf:"bytes,7,opt,name=request,proto3" json:"request,omitempty"`
+	// The federates that keep the request from being granted.
+	WaitsFor      []string `protobuf:"bytes,8,rep,name=waits_for,json=waitsFor,proto3" json:"waits_for,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Federate) Reset() {
+	*x = Federate{}
+	mi := &file_simnode_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Federate) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Federate) ProtoMessage() {}
+
+func (x *Federate) ProtoReflect() protoreflect.Message {
+	mi := &file_simnode_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Federate.ProtoReflect.Descriptor instead.
+func (*Federate) Descriptor() ([]byte, []int) {
+	return file_simnode_proto_rawDescGZIP(), []int{6}
+}
+
+func (x *Federate) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *Federate) GetType() string {
+	if x != nil {
+		return x.Type
+	}
+	return ""
+}
+
+func (x *Federate) GetRegulating() bool {
+	if x != nil {
+		return x.Regulating
+	}
+	return false
+}
+
+func (x *Federate) GetConstrained() bool {
+	if x != nil {
+		return x.Constrained
+	}
+	return false
+}
+
+func (x *Federate) GetTime() string {
+	if x != nil {
+		return x.Time
+	}
+	return ""
+}
+
+func (x *Federate) GetLookahead() string {
+	if x != nil {
+		return x.Lookahead
+	}
+	return ""
+}
+
+func (x *Federate) GetRequest() string {
+	if x != nil {
+		return x.Request
+	}
+	return ""
+}
+
+func (x *Federate) GetWaitsFor() []string {
+	if x != nil {
+		return x.WaitsFor
+	}
+	return nil
+}
+
 // SweepProgress reports how far a sweep has run.
 type SweepProgress struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -934,7 +1047,7 @@ type SweepProgress struct {
 
 func (x *SweepProgress) Reset() {
 	*x = SweepProgress{}
-	mi := &file_simnode_proto_msgTypes[6]
+	mi := &file_simnode_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -946,7 +1059,7 @@ func (x *SweepProgress) String() string {
 func (*SweepProgress) ProtoMessage() {}
 
 func (x *SweepProgress) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[6]
+	mi := &file_simnode_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -959,7 +1072,7 @@ func (x *SweepProgress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SweepProgress.ProtoReflect.Descriptor instead.
 func (*SweepProgress) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{6}
+	return file_simnode_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *SweepProgress) GetRuns() int64 {
@@ -1010,7 +1123,7 @@ type Load struct {
 
 func (x *Load) Reset() {
 	*x = Load{}
-	mi := &file_simnode_proto_msgTypes[7]
+	mi := &file_simnode_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1022,7 +1135,7 @@ func (x *Load) String() string {
 func (*Load) ProtoMessage() {}
 
 func (x *Load) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[7]
+	mi := &file_simnode_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1035,7 +1148,7 @@ func (x *Load) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Load.ProtoReflect.Descriptor instead.
 func (*Load) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{7}
+	return file_simnode_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Load) GetMap() []byte {
@@ -1087,7 +1200,7 @@ type RegionLoad struct {
 
 func (x *RegionLoad) Reset() {
 	*x = RegionLoad{}
-	mi := &file_simnode_proto_msgTypes[8]
+	mi := &file_simnode_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1099,7 +1212,7 @@ func (x *RegionLoad) String() string {
 func (*RegionLoad) ProtoMessage() {}
 
 func (x *RegionLoad) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[8]
+	mi := &file_simnode_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1112,7 +1225,7 @@ func (x *RegionLoad) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegionLoad.ProtoReflect.Descriptor instead.
 func (*RegionLoad) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{8}
+	return file_simnode_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *RegionLoad) GetNode() string {
@@ -1170,7 +1283,7 @@ type MapChange struct {
 
 func (x *MapChange) Reset() {
 	*x = MapChange{}
-	mi := &file_simnode_proto_msgTypes[9]
+	mi := &file_simnode_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1182,7 +1295,7 @@ func (x *MapChange) String() string {
 func (*MapChange) ProtoMessage() {}
 
 func (x *MapChange) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[9]
+	mi := &file_simnode_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1195,7 +1308,7 @@ func (x *MapChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MapChange.ProtoReflect.Descriptor instead.
 func (*MapChange) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{9}
+	return file_simnode_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *MapChange) GetNumber() uint64 {
@@ -1268,7 +1381,7 @@ type Node struct {
 
 func (x *Node) Reset() {
 	*x = Node{}
-	mi := &file_simnode_proto_msgTypes[10]
+	mi := &file_simnode_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1280,7 +1393,7 @@ func (x *Node) String() string {
 func (*Node) ProtoMessage() {}
 
 func (x *Node) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[10]
+	mi := &file_simnode_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1293,7 +1406,7 @@ func (x *Node) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Node.ProtoReflect.Descriptor instead.
 func (*Node) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{10}
+	return file_simnode_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Node) GetName() string {
@@ -1383,7 +1496,7 @@ type StatusRequest struct {
 
 func (x *StatusRequest) Reset() {
 	*x = StatusRequest{}
-	mi := &file_simnode_proto_msgTypes[11]
+	mi := &file_simnode_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1395,7 +1508,7 @@ func (x *StatusRequest) String() string {
 func (*StatusRequest) ProtoMessage() {}
 
 func (x *StatusRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[11]
+	mi := &file_simnode_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1408,7 +1521,7 @@ func (x *StatusRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StatusRequest.ProtoReflect.Descriptor instead.
 func (*StatusRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{11}
+	return file_simnode_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *StatusRequest) GetJob() string {
@@ -1436,7 +1549,7 @@ type StatusResponse struct {
 
 func (x *StatusResponse) Reset() {
 	*x = StatusResponse{}
-	mi := &file_simnode_proto_msgTypes[12]
+	mi := &file_simnode_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1448,7 +1561,7 @@ func (x *StatusResponse) String() string {
 func (*StatusResponse) ProtoMessage() {}
 
 func (x *StatusResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[12]
+	mi := &file_simnode_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1461,7 +1574,7 @@ func (x *StatusResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StatusResponse.ProtoReflect.Descriptor instead.
 func (*StatusResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{12}
+	return file_simnode_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *StatusResponse) GetCluster() string {
@@ -1514,7 +1627,7 @@ type NodesRequest struct {
 
 func (x *NodesRequest) Reset() {
 	*x = NodesRequest{}
-	mi := &file_simnode_proto_msgTypes[13]
+	mi := &file_simnode_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1526,7 +1639,7 @@ func (x *NodesRequest) String() string {
 func (*NodesRequest) ProtoMessage() {}
 
 func (x *NodesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[13]
+	mi := &file_simnode_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1539,7 +1652,7 @@ func (x *NodesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodesRequest.ProtoReflect.Descriptor instead.
 func (*NodesRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{13}
+	return file_simnode_proto_rawDescGZIP(), []int{14}
 }
 
 type NodesResponse struct {
@@ -1552,7 +1665,7 @@ type NodesResponse struct {
 
 func (x *NodesResponse) Reset() {
 	*x = NodesResponse{}
-	mi := &file_simnode_proto_msgTypes[14]
+	mi := &file_simnode_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1564,7 +1677,7 @@ func (x *NodesResponse) String() string {
 func (*NodesResponse) ProtoMessage() {}
 
 func (x *NodesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[14]
+	mi := &file_simnode_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1577,7 +1690,7 @@ func (x *NodesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodesResponse.ProtoReflect.Descriptor instead.
 func (*NodesResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{14}
+	return file_simnode_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *NodesResponse) GetNodes() []*Node {
@@ -1596,7 +1709,7 @@ type WatchRequest struct {
 
 func (x *WatchRequest) Reset() {
 	*x = WatchRequest{}
-	mi := &file_simnode_proto_msgTypes[15]
+	mi := &file_simnode_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1608,7 +1721,7 @@ func (x *WatchRequest) String() string {
 func (*WatchRequest) ProtoMessage() {}
 
 func (x *WatchRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[15]
+	mi := &file_simnode_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1621,7 +1734,7 @@ func (x *WatchRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchRequest.ProtoReflect.Descriptor instead.
 func (*WatchRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{15}
+	return file_simnode_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *WatchRequest) GetJob() string {
@@ -1640,7 +1753,7 @@ type WatchResponse struct {
 
 func (x *WatchResponse) Reset() {
 	*x = WatchResponse{}
-	mi := &file_simnode_proto_msgTypes[16]
+	mi := &file_simnode_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1652,7 +1765,7 @@ func (x *WatchResponse) String() string {
 func (*WatchResponse) ProtoMessage() {}
 
 func (x *WatchResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[16]
+	mi := &file_simnode_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1665,7 +1778,7 @@ func (x *WatchResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchResponse.ProtoReflect.Descriptor instead.
 func (*WatchResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{16}
+	return file_simnode_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *WatchResponse) GetProgress() *Progress {
@@ -1689,7 +1802,7 @@ type LogsRequest struct {
 
 func (x *LogsRequest) Reset() {
 	*x = LogsRequest{}
-	mi := &file_simnode_proto_msgTypes[17]
+	mi := &file_simnode_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1701,7 +1814,7 @@ func (x *LogsRequest) String() string {
 func (*LogsRequest) ProtoMessage() {}
 
 func (x *LogsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[17]
+	mi := &file_simnode_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1714,7 +1827,7 @@ func (x *LogsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LogsRequest.ProtoReflect.Descriptor instead.
 func (*LogsRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{17}
+	return file_simnode_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *LogsRequest) GetNode() string {
@@ -1747,7 +1860,7 @@ type LogsResponse struct {
 
 func (x *LogsResponse) Reset() {
 	*x = LogsResponse{}
-	mi := &file_simnode_proto_msgTypes[18]
+	mi := &file_simnode_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1759,7 +1872,7 @@ func (x *LogsResponse) String() string {
 func (*LogsResponse) ProtoMessage() {}
 
 func (x *LogsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[18]
+	mi := &file_simnode_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1772,7 +1885,7 @@ func (x *LogsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LogsResponse.ProtoReflect.Descriptor instead.
 func (*LogsResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{18}
+	return file_simnode_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *LogsResponse) GetLines() []*LogLine {
@@ -1795,7 +1908,7 @@ type LogLine struct {
 
 func (x *LogLine) Reset() {
 	*x = LogLine{}
-	mi := &file_simnode_proto_msgTypes[19]
+	mi := &file_simnode_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1807,7 +1920,7 @@ func (x *LogLine) String() string {
 func (*LogLine) ProtoMessage() {}
 
 func (x *LogLine) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[19]
+	mi := &file_simnode_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1820,7 +1933,7 @@ func (x *LogLine) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LogLine.ProtoReflect.Descriptor instead.
 func (*LogLine) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{19}
+	return file_simnode_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *LogLine) GetTimeMs() int64 {
@@ -1861,7 +1974,7 @@ type LogField struct {
 
 func (x *LogField) Reset() {
 	*x = LogField{}
-	mi := &file_simnode_proto_msgTypes[20]
+	mi := &file_simnode_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1873,7 +1986,7 @@ func (x *LogField) String() string {
 func (*LogField) ProtoMessage() {}
 
 func (x *LogField) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[20]
+	mi := &file_simnode_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1886,7 +1999,7 @@ func (x *LogField) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LogField.ProtoReflect.Descriptor instead.
 func (*LogField) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{20}
+	return file_simnode_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *LogField) GetKey() string {
@@ -1912,7 +2025,7 @@ type ResultsRequest struct {
 
 func (x *ResultsRequest) Reset() {
 	*x = ResultsRequest{}
-	mi := &file_simnode_proto_msgTypes[21]
+	mi := &file_simnode_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1924,7 +2037,7 @@ func (x *ResultsRequest) String() string {
 func (*ResultsRequest) ProtoMessage() {}
 
 func (x *ResultsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[21]
+	mi := &file_simnode_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1937,7 +2050,7 @@ func (x *ResultsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResultsRequest.ProtoReflect.Descriptor instead.
 func (*ResultsRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{21}
+	return file_simnode_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *ResultsRequest) GetJob() string {
@@ -1959,7 +2072,7 @@ type ResultsResponse struct {
 
 func (x *ResultsResponse) Reset() {
 	*x = ResultsResponse{}
-	mi := &file_simnode_proto_msgTypes[22]
+	mi := &file_simnode_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1971,7 +2084,7 @@ func (x *ResultsResponse) String() string {
 func (*ResultsResponse) ProtoMessage() {}
 
 func (x *ResultsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[22]
+	mi := &file_simnode_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1984,7 +2097,7 @@ func (x *ResultsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResultsResponse.ProtoReflect.Descriptor instead.
 func (*ResultsResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{22}
+	return file_simnode_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *ResultsResponse) GetSummary() string {
@@ -2011,7 +2124,7 @@ type FileInfo struct {
 
 func (x *FileInfo) Reset() {
 	*x = FileInfo{}
-	mi := &file_simnode_proto_msgTypes[23]
+	mi := &file_simnode_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2023,7 +2136,7 @@ func (x *FileInfo) String() string {
 func (*FileInfo) ProtoMessage() {}
 
 func (x *FileInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[23]
+	mi := &file_simnode_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2036,7 +2149,7 @@ func (x *FileInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileInfo.ProtoReflect.Descriptor instead.
 func (*FileInfo) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{23}
+	return file_simnode_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *FileInfo) GetName() string {
@@ -2064,7 +2177,7 @@ type FileRequest struct {
 
 func (x *FileRequest) Reset() {
 	*x = FileRequest{}
-	mi := &file_simnode_proto_msgTypes[24]
+	mi := &file_simnode_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2076,7 +2189,7 @@ func (x *FileRequest) String() string {
 func (*FileRequest) ProtoMessage() {}
 
 func (x *FileRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[24]
+	mi := &file_simnode_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2089,7 +2202,7 @@ func (x *FileRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileRequest.ProtoReflect.Descriptor instead.
 func (*FileRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{24}
+	return file_simnode_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *FileRequest) GetJob() string {
@@ -2115,7 +2228,7 @@ type FileResponse struct {
 
 func (x *FileResponse) Reset() {
 	*x = FileResponse{}
-	mi := &file_simnode_proto_msgTypes[25]
+	mi := &file_simnode_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2127,7 +2240,7 @@ func (x *FileResponse) String() string {
 func (*FileResponse) ProtoMessage() {}
 
 func (x *FileResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[25]
+	mi := &file_simnode_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2140,7 +2253,7 @@ func (x *FileResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileResponse.ProtoReflect.Descriptor instead.
 func (*FileResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{25}
+	return file_simnode_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *FileResponse) GetData() []byte {
@@ -2170,7 +2283,7 @@ type SubmitRequest struct {
 
 func (x *SubmitRequest) Reset() {
 	*x = SubmitRequest{}
-	mi := &file_simnode_proto_msgTypes[26]
+	mi := &file_simnode_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2182,7 +2295,7 @@ func (x *SubmitRequest) String() string {
 func (*SubmitRequest) ProtoMessage() {}
 
 func (x *SubmitRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[26]
+	mi := &file_simnode_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2195,7 +2308,7 @@ func (x *SubmitRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SubmitRequest.ProtoReflect.Descriptor instead.
 func (*SubmitRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{26}
+	return file_simnode_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *SubmitRequest) GetBundle() []byte {
@@ -2242,7 +2355,7 @@ type SubmitResponse struct {
 
 func (x *SubmitResponse) Reset() {
 	*x = SubmitResponse{}
-	mi := &file_simnode_proto_msgTypes[27]
+	mi := &file_simnode_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2254,7 +2367,7 @@ func (x *SubmitResponse) String() string {
 func (*SubmitResponse) ProtoMessage() {}
 
 func (x *SubmitResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[27]
+	mi := &file_simnode_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2267,7 +2380,7 @@ func (x *SubmitResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SubmitResponse.ProtoReflect.Descriptor instead.
 func (*SubmitResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{27}
+	return file_simnode_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *SubmitResponse) GetJob() string {
@@ -2286,7 +2399,7 @@ type PauseRequest struct {
 
 func (x *PauseRequest) Reset() {
 	*x = PauseRequest{}
-	mi := &file_simnode_proto_msgTypes[28]
+	mi := &file_simnode_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2298,7 +2411,7 @@ func (x *PauseRequest) String() string {
 func (*PauseRequest) ProtoMessage() {}
 
 func (x *PauseRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[28]
+	mi := &file_simnode_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2311,7 +2424,7 @@ func (x *PauseRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PauseRequest.ProtoReflect.Descriptor instead.
 func (*PauseRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{28}
+	return file_simnode_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *PauseRequest) GetJob() string {
@@ -2329,7 +2442,7 @@ type PauseResponse struct {
 
 func (x *PauseResponse) Reset() {
 	*x = PauseResponse{}
-	mi := &file_simnode_proto_msgTypes[29]
+	mi := &file_simnode_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2341,7 +2454,7 @@ func (x *PauseResponse) String() string {
 func (*PauseResponse) ProtoMessage() {}
 
 func (x *PauseResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[29]
+	mi := &file_simnode_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2354,7 +2467,7 @@ func (x *PauseResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PauseResponse.ProtoReflect.Descriptor instead.
 func (*PauseResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{29}
+	return file_simnode_proto_rawDescGZIP(), []int{30}
 }
 
 type ResumeRequest struct {
@@ -2366,7 +2479,7 @@ type ResumeRequest struct {
 
 func (x *ResumeRequest) Reset() {
 	*x = ResumeRequest{}
-	mi := &file_simnode_proto_msgTypes[30]
+	mi := &file_simnode_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2378,7 +2491,7 @@ func (x *ResumeRequest) String() string {
 func (*ResumeRequest) ProtoMessage() {}
 
 func (x *ResumeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[30]
+	mi := &file_simnode_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2391,7 +2504,7 @@ func (x *ResumeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResumeRequest.ProtoReflect.Descriptor instead.
 func (*ResumeRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{30}
+	return file_simnode_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *ResumeRequest) GetJob() string {
@@ -2409,7 +2522,7 @@ type ResumeResponse struct {
 
 func (x *ResumeResponse) Reset() {
 	*x = ResumeResponse{}
-	mi := &file_simnode_proto_msgTypes[31]
+	mi := &file_simnode_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2421,7 +2534,7 @@ func (x *ResumeResponse) String() string {
 func (*ResumeResponse) ProtoMessage() {}
 
 func (x *ResumeResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[31]
+	mi := &file_simnode_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2434,7 +2547,7 @@ func (x *ResumeResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResumeResponse.ProtoReflect.Descriptor instead.
 func (*ResumeResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{31}
+	return file_simnode_proto_rawDescGZIP(), []int{32}
 }
 
 type StopRequest struct {
@@ -2446,7 +2559,7 @@ type StopRequest struct {
 
 func (x *StopRequest) Reset() {
 	*x = StopRequest{}
-	mi := &file_simnode_proto_msgTypes[32]
+	mi := &file_simnode_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2458,7 +2571,7 @@ func (x *StopRequest) String() string {
 func (*StopRequest) ProtoMessage() {}
 
 func (x *StopRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[32]
+	mi := &file_simnode_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2471,7 +2584,7 @@ func (x *StopRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StopRequest.ProtoReflect.Descriptor instead.
 func (*StopRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{32}
+	return file_simnode_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *StopRequest) GetJob() string {
@@ -2489,7 +2602,7 @@ type StopResponse struct {
 
 func (x *StopResponse) Reset() {
 	*x = StopResponse{}
-	mi := &file_simnode_proto_msgTypes[33]
+	mi := &file_simnode_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2501,7 +2614,7 @@ func (x *StopResponse) String() string {
 func (*StopResponse) ProtoMessage() {}
 
 func (x *StopResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[33]
+	mi := &file_simnode_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2514,7 +2627,7 @@ func (x *StopResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StopResponse.ProtoReflect.Descriptor instead.
 func (*StopResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{33}
+	return file_simnode_proto_rawDescGZIP(), []int{34}
 }
 
 type DrainRequest struct {
@@ -2530,7 +2643,7 @@ type DrainRequest struct {
 
 func (x *DrainRequest) Reset() {
 	*x = DrainRequest{}
-	mi := &file_simnode_proto_msgTypes[34]
+	mi := &file_simnode_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2542,7 +2655,7 @@ func (x *DrainRequest) String() string {
 func (*DrainRequest) ProtoMessage() {}
 
 func (x *DrainRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[34]
+	mi := &file_simnode_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2555,7 +2668,7 @@ func (x *DrainRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DrainRequest.ProtoReflect.Descriptor instead.
 func (*DrainRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{34}
+	return file_simnode_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *DrainRequest) GetNode() string {
@@ -2591,7 +2704,7 @@ type DrainResponse struct {
 
 func (x *DrainResponse) Reset() {
 	*x = DrainResponse{}
-	mi := &file_simnode_proto_msgTypes[35]
+	mi := &file_simnode_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2603,7 +2716,7 @@ func (x *DrainResponse) String() string {
 func (*DrainResponse) ProtoMessage() {}
 
 func (x *DrainResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[35]
+	mi := &file_simnode_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2616,7 +2729,7 @@ func (x *DrainResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DrainResponse.ProtoReflect.Descriptor instead.
 func (*DrainResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{35}
+	return file_simnode_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *DrainResponse) GetState() string {
@@ -2644,7 +2757,7 @@ type SetPaceRequest struct {
 
 func (x *SetPaceRequest) Reset() {
 	*x = SetPaceRequest{}
-	mi := &file_simnode_proto_msgTypes[36]
+	mi := &file_simnode_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2656,7 +2769,7 @@ func (x *SetPaceRequest) String() string {
 func (*SetPaceRequest) ProtoMessage() {}
 
 func (x *SetPaceRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[36]
+	mi := &file_simnode_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2669,7 +2782,7 @@ func (x *SetPaceRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetPaceRequest.ProtoReflect.Descriptor instead.
 func (*SetPaceRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{36}
+	return file_simnode_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *SetPaceRequest) GetJob() string {
@@ -2694,7 +2807,7 @@ type SetPaceResponse struct {
 
 func (x *SetPaceResponse) Reset() {
 	*x = SetPaceResponse{}
-	mi := &file_simnode_proto_msgTypes[37]
+	mi := &file_simnode_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2706,7 +2819,7 @@ func (x *SetPaceResponse) String() string {
 func (*SetPaceResponse) ProtoMessage() {}
 
 func (x *SetPaceResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[37]
+	mi := &file_simnode_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2719,7 +2832,7 @@ func (x *SetPaceResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetPaceResponse.ProtoReflect.Descriptor instead.
 func (*SetPaceResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{37}
+	return file_simnode_proto_rawDescGZIP(), []int{38}
 }
 
 type SaveRequest struct {
@@ -2731,7 +2844,7 @@ type SaveRequest struct {
 
 func (x *SaveRequest) Reset() {
 	*x = SaveRequest{}
-	mi := &file_simnode_proto_msgTypes[38]
+	mi := &file_simnode_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2743,7 +2856,7 @@ func (x *SaveRequest) String() string {
 func (*SaveRequest) ProtoMessage() {}
 
 func (x *SaveRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[38]
+	mi := &file_simnode_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2756,7 +2869,7 @@ func (x *SaveRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SaveRequest.ProtoReflect.Descriptor instead.
 func (*SaveRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{38}
+	return file_simnode_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *SaveRequest) GetJob() string {
@@ -2776,7 +2889,7 @@ type SaveResponse struct {
 
 func (x *SaveResponse) Reset() {
 	*x = SaveResponse{}
-	mi := &file_simnode_proto_msgTypes[39]
+	mi := &file_simnode_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2788,7 +2901,7 @@ func (x *SaveResponse) String() string {
 func (*SaveResponse) ProtoMessage() {}
 
 func (x *SaveResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[39]
+	mi := &file_simnode_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2801,7 +2914,7 @@ func (x *SaveResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SaveResponse.ProtoReflect.Descriptor instead.
 func (*SaveResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{39}
+	return file_simnode_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *SaveResponse) GetAfter() uint64 {
@@ -2820,7 +2933,7 @@ type SuspendRequest struct {
 
 func (x *SuspendRequest) Reset() {
 	*x = SuspendRequest{}
-	mi := &file_simnode_proto_msgTypes[40]
+	mi := &file_simnode_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2832,7 +2945,7 @@ func (x *SuspendRequest) String() string {
 func (*SuspendRequest) ProtoMessage() {}
 
 func (x *SuspendRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[40]
+	mi := &file_simnode_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2845,7 +2958,7 @@ func (x *SuspendRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SuspendRequest.ProtoReflect.Descriptor instead.
 func (*SuspendRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{40}
+	return file_simnode_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *SuspendRequest) GetJob() string {
@@ -2863,7 +2976,7 @@ type SuspendResponse struct {
 
 func (x *SuspendResponse) Reset() {
 	*x = SuspendResponse{}
-	mi := &file_simnode_proto_msgTypes[41]
+	mi := &file_simnode_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2875,7 +2988,7 @@ func (x *SuspendResponse) String() string {
 func (*SuspendResponse) ProtoMessage() {}
 
 func (x *SuspendResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[41]
+	mi := &file_simnode_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2888,7 +3001,7 @@ func (x *SuspendResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SuspendResponse.ProtoReflect.Descriptor instead.
 func (*SuspendResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{41}
+	return file_simnode_proto_rawDescGZIP(), []int{42}
 }
 
 type ArchivesRequest struct {
@@ -2899,7 +3012,7 @@ type ArchivesRequest struct {
 
 func (x *ArchivesRequest) Reset() {
 	*x = ArchivesRequest{}
-	mi := &file_simnode_proto_msgTypes[42]
+	mi := &file_simnode_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2911,7 +3024,7 @@ func (x *ArchivesRequest) String() string {
 func (*ArchivesRequest) ProtoMessage() {}
 
 func (x *ArchivesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[42]
+	mi := &file_simnode_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2924,7 +3037,7 @@ func (x *ArchivesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ArchivesRequest.ProtoReflect.Descriptor instead.
 func (*ArchivesRequest) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{42}
+	return file_simnode_proto_rawDescGZIP(), []int{43}
 }
 
 type ArchivesResponse struct {
@@ -2939,7 +3052,7 @@ type ArchivesResponse struct {
 
 func (x *ArchivesResponse) Reset() {
 	*x = ArchivesResponse{}
-	mi := &file_simnode_proto_msgTypes[43]
+	mi := &file_simnode_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2951,7 +3064,7 @@ func (x *ArchivesResponse) String() string {
 func (*ArchivesResponse) ProtoMessage() {}
 
 func (x *ArchivesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[43]
+	mi := &file_simnode_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2964,7 +3077,7 @@ func (x *ArchivesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ArchivesResponse.ProtoReflect.Descriptor instead.
 func (*ArchivesResponse) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{43}
+	return file_simnode_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *ArchivesResponse) GetWhere() string {
@@ -2999,7 +3112,7 @@ type ArchivedRun struct {
 
 func (x *ArchivedRun) Reset() {
 	*x = ArchivedRun{}
-	mi := &file_simnode_proto_msgTypes[44]
+	mi := &file_simnode_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3011,7 +3124,7 @@ func (x *ArchivedRun) String() string {
 func (*ArchivedRun) ProtoMessage() {}
 
 func (x *ArchivedRun) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[44]
+	mi := &file_simnode_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3024,7 +3137,7 @@ func (x *ArchivedRun) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ArchivedRun.ProtoReflect.Descriptor instead.
 func (*ArchivedRun) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{44}
+	return file_simnode_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *ArchivedRun) GetName() string {
@@ -3073,7 +3186,7 @@ type ArchivedCheckpoint struct {
 
 func (x *ArchivedCheckpoint) Reset() {
 	*x = ArchivedCheckpoint{}
-	mi := &file_simnode_proto_msgTypes[45]
+	mi := &file_simnode_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3085,7 +3198,7 @@ func (x *ArchivedCheckpoint) String() string {
 func (*ArchivedCheckpoint) ProtoMessage() {}
 
 func (x *ArchivedCheckpoint) ProtoReflect() protoreflect.Message {
-	mi := &file_simnode_proto_msgTypes[45]
+	mi := &file_simnode_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3098,7 +3211,7 @@ func (x *ArchivedCheckpoint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ArchivedCheckpoint.ProtoReflect.Descriptor instead.
 func (*ArchivedCheckpoint) Descriptor() ([]byte, []int) {
-	return file_simnode_proto_rawDescGZIP(), []int{45}
+	return file_simnode_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *ArchivedCheckpoint) GetNumber() uint64 {
@@ -3198,7 +3311,7 @@ const file_simnode_proto_rawDesc = "" +
 	"\bentities\x18\x05 \x01(\x04R\bentities\x12\x16\n" +
 	"\x06events\x18\x06 \x01(\x04R\x06events\x12\x14\n" +
 	"\x05parts\x18\a \x01(\rR\x05parts\x12\x1a\n" +
-	"\barchived\x18\b \x01(\bR\barchived\"\xe4\x02\n" +
+	"\barchived\x18\b \x01(\bR\barchived\"\x98\x03\n" +
 	"\bProgress\x12'\n" +
 	"\x05phase\x18\x01 \x01(\x0e2\x11.simnode.v1.PhaseR\x05phase\x12\x15\n" +
 	"\x06now_ns\x18\x02 \x01(\x03R\x05nowNs\x12\x15\n" +
@@ -3212,7 +3325,19 @@ const file_simnode_proto_rawDesc = "" +
 	"\x04pace\x18\t \x01(\x01R\x04pace\x12$\n" +
 	"\x04load\x18\n" +
 	" \x01(\v2\x10.simnode.v1.LoadR\x04load\x12/\n" +
-	"\x05sweep\x18\v \x01(\v2\x19.simnode.v1.SweepProgressR\x05sweep\"g\n" +
+	"\x05sweep\x18\v \x01(\v2\x19.simnode.v1.SweepProgressR\x05sweep\x122\n" +
+	"\tfederates\x18\f \x03(\v2\x14.simnode.v1.FederateR\tfederates\"\xdd\x01\n" +
+	"\bFederate\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
+	"\x04type\x18\x02 \x01(\tR\x04type\x12\x1e\n" +
+	"\n" +
+	"regulating\x18\x03 \x01(\bR\n" +
+	"regulating\x12 \n" +
+	"\vconstrained\x18\x04 \x01(\bR\vconstrained\x12\x12\n" +
+	"\x04time\x18\x05 \x01(\tR\x04time\x12\x1c\n" +
+	"\tlookahead\x18\x06 \x01(\tR\tlookahead\x12\x18\n" +
+	"\arequest\x18\a \x01(\tR\arequest\x12\x1b\n" +
+	"\twaits_for\x18\b \x03(\tR\bwaitsFor\"g\n" +
 	"\rSweepProgress\x12\x12\n" +
 	"\x04runs\x18\x01 \x01(\x03R\x04runs\x12\x16\n" +
 	"\x06failed\x18\x02 \x01(\x03R\x06failed\x12\x12\n" +
@@ -3386,7 +3511,7 @@ func file_simnode_proto_rawDescGZIP() []byte {
 }
 
 var file_simnode_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_simnode_proto_msgTypes = make([]protoimpl.MessageInfo, 46)
+var file_simnode_proto_msgTypes = make([]protoimpl.MessageInfo, 47)
 var file_simnode_proto_goTypes = []any{
 	(Phase)(0),                 // 0: simnode.v1.Phase
 	(*Spec)(nil),               // 1: simnode.v1.Spec
@@ -3395,46 +3520,47 @@ var file_simnode_proto_goTypes = []any{
 	(*Job)(nil),                // 4: simnode.v1.Job
 	(*Checkpoint)(nil),         // 5: simnode.v1.Checkpoint
 	(*Progress)(nil),           // 6: simnode.v1.Progress
-	(*SweepProgress)(nil),      // 7: simnode.v1.SweepProgress
-	(*Load)(nil),               // 8: simnode.v1.Load
-	(*RegionLoad)(nil),         // 9: simnode.v1.RegionLoad
-	(*MapChange)(nil),          // 10: simnode.v1.MapChange
-	(*Node)(nil),               // 11: simnode.v1.Node
-	(*StatusRequest)(nil),      // 12: simnode.v1.StatusRequest
-	(*StatusResponse)(nil),     // 13: simnode.v1.StatusResponse
-	(*NodesRequest)(nil),       // 14: simnode.v1.NodesRequest
-	(*NodesResponse)(nil),      // 15: simnode.v1.NodesResponse
-	(*WatchRequest)(nil),       // 16: simnode.v1.WatchRequest
-	(*WatchResponse)(nil),      // 17: simnode.v1.WatchResponse
-	(*LogsRequest)(nil),        // 18: simnode.v1.LogsRequest
-	(*LogsResponse)(nil),       // 19: simnode.v1.LogsResponse
-	(*LogLine)(nil),            // 20: simnode.v1.LogLine
-	(*LogField)(nil),           // 21: simnode.v1.LogField
-	(*ResultsRequest)(nil),     // 22: simnode.v1.ResultsRequest
-	(*ResultsResponse)(nil),    // 23: simnode.v1.ResultsResponse
-	(*FileInfo)(nil),           // 24: simnode.v1.FileInfo
-	(*FileRequest)(nil),        // 25: simnode.v1.FileRequest
-	(*FileResponse)(nil),       // 26: simnode.v1.FileResponse
-	(*SubmitRequest)(nil),      // 27: simnode.v1.SubmitRequest
-	(*SubmitResponse)(nil),     // 28: simnode.v1.SubmitResponse
-	(*PauseRequest)(nil),       // 29: simnode.v1.PauseRequest
-	(*PauseResponse)(nil),      // 30: simnode.v1.PauseResponse
-	(*ResumeRequest)(nil),      // 31: simnode.v1.ResumeRequest
-	(*ResumeResponse)(nil),     // 32: simnode.v1.ResumeResponse
-	(*StopRequest)(nil),        // 33: simnode.v1.StopRequest
-	(*StopResponse)(nil),       // 34: simnode.v1.StopResponse
-	(*DrainRequest)(nil),       // 35: simnode.v1.DrainRequest
-	(*DrainResponse)(nil),      // 36: simnode.v1.DrainResponse
-	(*SetPaceRequest)(nil),     // 37: simnode.v1.SetPaceRequest
-	(*SetPaceResponse)(nil),    // 38: simnode.v1.SetPaceResponse
-	(*SaveRequest)(nil),        // 39: simnode.v1.SaveRequest
-	(*SaveResponse)(nil),       // 40: simnode.v1.SaveResponse
-	(*SuspendRequest)(nil),     // 41: simnode.v1.SuspendRequest
-	(*SuspendResponse)(nil),    // 42: simnode.v1.SuspendResponse
-	(*ArchivesRequest)(nil),    // 43: simnode.v1.ArchivesRequest
-	(*ArchivesResponse)(nil),   // 44: simnode.v1.ArchivesResponse
-	(*ArchivedRun)(nil),        // 45: simnode.v1.ArchivedRun
-	(*ArchivedCheckpoint)(nil), // 46: simnode.v1.ArchivedCheckpoint
+	(*Federate)(nil),           // 7: simnode.v1.Federate
+	(*SweepProgress)(nil),      // 8: simnode.v1.SweepProgress
+	(*Load)(nil),               // 9: simnode.v1.Load
+	(*RegionLoad)(nil),         // 10: simnode.v1.RegionLoad
+	(*MapChange)(nil),          // 11: simnode.v1.MapChange
+	(*Node)(nil),               // 12: simnode.v1.Node
+	(*StatusRequest)(nil),      // 13: simnode.v1.StatusRequest
+	(*StatusResponse)(nil),     // 14: simnode.v1.StatusResponse
+	(*NodesRequest)(nil),       // 15: simnode.v1.NodesRequest
+	(*NodesResponse)(nil),      // 16: simnode.v1.NodesResponse
+	(*WatchRequest)(nil),       // 17: simnode.v1.WatchRequest
+	(*WatchResponse)(nil),      // 18: simnode.v1.WatchResponse
+	(*LogsRequest)(nil),        // 19: simnode.v1.LogsRequest
+	(*LogsResponse)(nil),       // 20: simnode.v1.LogsResponse
+	(*LogLine)(nil),            // 21: simnode.v1.LogLine
+	(*LogField)(nil),           // 22: simnode.v1.LogField
+	(*ResultsRequest)(nil),     // 23: simnode.v1.ResultsRequest
+	(*ResultsResponse)(nil),    // 24: simnode.v1.ResultsResponse
+	(*FileInfo)(nil),           // 25: simnode.v1.FileInfo
+	(*FileRequest)(nil),        // 26: simnode.v1.FileRequest
+	(*FileResponse)(nil),       // 27: simnode.v1.FileResponse
+	(*SubmitRequest)(nil),      // 28: simnode.v1.SubmitRequest
+	(*SubmitResponse)(nil),     // 29: simnode.v1.SubmitResponse
+	(*PauseRequest)(nil),       // 30: simnode.v1.PauseRequest
+	(*PauseResponse)(nil),      // 31: simnode.v1.PauseResponse
+	(*ResumeRequest)(nil),      // 32: simnode.v1.ResumeRequest
+	(*ResumeResponse)(nil),     // 33: simnode.v1.ResumeResponse
+	(*StopRequest)(nil),        // 34: simnode.v1.StopRequest
+	(*StopResponse)(nil),       // 35: simnode.v1.StopResponse
+	(*DrainRequest)(nil),       // 36: simnode.v1.DrainRequest
+	(*DrainResponse)(nil),      // 37: simnode.v1.DrainResponse
+	(*SetPaceRequest)(nil),     // 38: simnode.v1.SetPaceRequest
+	(*SetPaceResponse)(nil),    // 39: simnode.v1.SetPaceResponse
+	(*SaveRequest)(nil),        // 40: simnode.v1.SaveRequest
+	(*SaveResponse)(nil),       // 41: simnode.v1.SaveResponse
+	(*SuspendRequest)(nil),     // 42: simnode.v1.SuspendRequest
+	(*SuspendResponse)(nil),    // 43: simnode.v1.SuspendResponse
+	(*ArchivesRequest)(nil),    // 44: simnode.v1.ArchivesRequest
+	(*ArchivesResponse)(nil),   // 45: simnode.v1.ArchivesResponse
+	(*ArchivedRun)(nil),        // 46: simnode.v1.ArchivedRun
+	(*ArchivedCheckpoint)(nil), // 47: simnode.v1.ArchivedCheckpoint
 }
 var file_simnode_proto_depIdxs = []int32{
 	3,  // 0: simnode.v1.Spec.checkpoints:type_name -> simnode.v1.Checkpoints
@@ -3444,54 +3570,55 @@ var file_simnode_proto_depIdxs = []int32{
 	6,  // 4: simnode.v1.Job.progress:type_name -> simnode.v1.Progress
 	5,  // 5: simnode.v1.Job.checkpoint:type_name -> simnode.v1.Checkpoint
 	0,  // 6: simnode.v1.Progress.phase:type_name -> simnode.v1.Phase
-	8,  // 7: simnode.v1.Progress.load:type_name -> simnode.v1.Load
-	7,  // 8: simnode.v1.Progress.sweep:type_name -> simnode.v1.SweepProgress
-	9,  // 9: simnode.v1.Load.regions:type_name -> simnode.v1.RegionLoad
-	10, // 10: simnode.v1.Load.last_change:type_name -> simnode.v1.MapChange
-	4,  // 11: simnode.v1.StatusResponse.jobs:type_name -> simnode.v1.Job
-	11, // 12: simnode.v1.NodesResponse.nodes:type_name -> simnode.v1.Node
-	6,  // 13: simnode.v1.WatchResponse.progress:type_name -> simnode.v1.Progress
-	20, // 14: simnode.v1.LogsResponse.lines:type_name -> simnode.v1.LogLine
-	21, // 15: simnode.v1.LogLine.fields:type_name -> simnode.v1.LogField
-	24, // 16: simnode.v1.ResultsResponse.files:type_name -> simnode.v1.FileInfo
-	1,  // 17: simnode.v1.SubmitRequest.spec:type_name -> simnode.v1.Spec
-	45, // 18: simnode.v1.ArchivesResponse.runs:type_name -> simnode.v1.ArchivedRun
-	46, // 19: simnode.v1.ArchivedRun.checkpoints:type_name -> simnode.v1.ArchivedCheckpoint
-	12, // 20: simnode.v1.Cluster.Status:input_type -> simnode.v1.StatusRequest
-	14, // 21: simnode.v1.Cluster.Nodes:input_type -> simnode.v1.NodesRequest
-	16, // 22: simnode.v1.Cluster.Watch:input_type -> simnode.v1.WatchRequest
-	18, // 23: simnode.v1.Cluster.Logs:input_type -> simnode.v1.LogsRequest
-	22, // 24: simnode.v1.Cluster.Results:input_type -> simnode.v1.ResultsRequest
-	25, // 25: simnode.v1.Cluster.File:input_type -> simnode.v1.FileRequest
-	27, // 26: simnode.v1.Cluster.Submit:input_type -> simnode.v1.SubmitRequest
-	29, // 27: simnode.v1.Cluster.Pause:input_type -> simnode.v1.PauseRequest
-	31, // 28: simnode.v1.Cluster.Resume:input_type -> simnode.v1.ResumeRequest
-	33, // 29: simnode.v1.Cluster.Stop:input_type -> simnode.v1.StopRequest
-	37, // 30: simnode.v1.Cluster.SetPace:input_type -> simnode.v1.SetPaceRequest
-	39, // 31: simnode.v1.Cluster.Save:input_type -> simnode.v1.SaveRequest
-	41, // 32: simnode.v1.Cluster.Suspend:input_type -> simnode.v1.SuspendRequest
-	35, // 33: simnode.v1.Cluster.Drain:input_type -> simnode.v1.DrainRequest
-	43, // 34: simnode.v1.Cluster.Archives:input_type -> simnode.v1.ArchivesRequest
-	13, // 35: simnode.v1.Cluster.Status:output_type -> simnode.v1.StatusResponse
-	15, // 36: simnode.v1.Cluster.Nodes:output_type -> simnode.v1.NodesResponse
-	17, // 37: simnode.v1.Cluster.Watch:output_type -> simnode.v1.WatchResponse
-	19, // 38: simnode.v1.Cluster.Logs:output_type -> simnode.v1.LogsResponse
-	23, // 39: simnode.v1.Cluster.Results:output_type -> simnode.v1.ResultsResponse
-	26, // 40: simnode.v1.Cluster.File:output_type -> simnode.v1.FileResponse
-	28, // 41: simnode.v1.Cluster.Submit:output_type -> simnode.v1.SubmitResponse
-	30, // 42: simnode.v1.Cluster.Pause:output_type -> simnode.v1.PauseResponse
-	32, // 43: simnode.v1.Cluster.Resume:output_type -> simnode.v1.ResumeResponse
-	34, // 44: simnode.v1.Cluster.Stop:output_type -> simnode.v1.StopResponse
-	38, // 45: simnode.v1.Cluster.SetPace:output_type -> simnode.v1.SetPaceResponse
-	40, // 46: simnode.v1.Cluster.Save:output_type -> simnode.v1.SaveResponse
-	42, // 47: simnode.v1.Cluster.Suspend:output_type -> simnode.v1.SuspendResponse
-	36, // 48: simnode.v1.Cluster.Drain:output_type -> simnode.v1.DrainResponse
-	44, // 49: simnode.v1.Cluster.Archives:output_type -> simnode.v1.ArchivesResponse
-	35, // [35:50] is the sub-list for method output_type
-	20, // [20:35] is the sub-list for method input_type
-	20, // [20:20] is the sub-list for extension type_name
-	20, // [20:20] is the sub-list for extension extendee
-	0,  // [0:20] is the sub-list for field type_name
+	9,  // 7: simnode.v1.Progress.load:type_name -> simnode.v1.Load
+	8,  // 8: simnode.v1.Progress.sweep:type_name -> simnode.v1.SweepProgress
+	7,  // 9: simnode.v1.Progress.federates:type_name -> simnode.v1.Federate
+	10, // 10: simnode.v1.Load.regions:type_name -> simnode.v1.RegionLoad
+	11, // 11: simnode.v1.Load.last_change:type_name -> simnode.v1.MapChange
+	4,  // 12: simnode.v1.StatusResponse.jobs:type_name -> simnode.v1.Job
+	12, // 13: simnode.v1.NodesResponse.nodes:type_name -> simnode.v1.Node
+	6,  // 14: simnode.v1.WatchResponse.progress:type_name -> simnode.v1.Progress
+	21, // 15: simnode.v1.LogsResponse.lines:type_name -> simnode.v1.LogLine
+	22, // 16: simnode.v1.LogLine.fields:type_name -> simnode.v1.LogField
+	25, // 17: simnode.v1.ResultsResponse.files:type_name -> simnode.v1.FileInfo
+	1,  // 18: simnode.v1.SubmitRequest.spec:type_name -> simnode.v1.Spec
+	46, // 19: simnode.v1.ArchivesResponse.runs:type_name -> simnode.v1.ArchivedRun
+	47, // 20: simnode.v1.ArchivedRun.checkpoints:type_name -> simnode.v1.ArchivedCheckpoint
+	13, // 21: simnode.v1.Cluster.Status:input_type -> simnode.v1.StatusRequest
+	15, // 22: simnode.v1.Cluster.Nodes:input_type -> simnode.v1.NodesRequest
+	17, // 23: simnode.v1.Cluster.Watch:input_type -> simnode.v1.WatchRequest
+	19, // 24: simnode.v1.Cluster.Logs:input_type -> simnode.v1.LogsRequest
+	23, // 25: simnode.v1.Cluster.Results:input_type -> simnode.v1.ResultsRequest
+	26, // 26: simnode.v1.Cluster.File:input_type -> simnode.v1.FileRequest
+	28, // 27: simnode.v1.Cluster.Submit:input_type -> simnode.v1.SubmitRequest
+	30, // 28: simnode.v1.Cluster.Pause:input_type -> simnode.v1.PauseRequest
+	32, // 29: simnode.v1.Cluster.Resume:input_type -> simnode.v1.ResumeRequest
+	34, // 30: simnode.v1.Cluster.Stop:input_type -> simnode.v1.StopRequest
+	38, // 31: simnode.v1.Cluster.SetPace:input_type -> simnode.v1.SetPaceRequest
+	40, // 32: simnode.v1.Cluster.Save:input_type -> simnode.v1.SaveRequest
+	42, // 33: simnode.v1.Cluster.Suspend:input_type -> simnode.v1.SuspendRequest
+	36, // 34: simnode.v1.Cluster.Drain:input_type -> simnode.v1.DrainRequest
+	44, // 35: simnode.v1.Cluster.Archives:input_type -> simnode.v1.ArchivesRequest
+	14, // 36: simnode.v1.Cluster.Status:output_type -> simnode.v1.StatusResponse
+	16, // 37: simnode.v1.Cluster.Nodes:output_type -> simnode.v1.NodesResponse
+	18, // 38: simnode.v1.Cluster.Watch:output_type -> simnode.v1.WatchResponse
+	20, // 39: simnode.v1.Cluster.Logs:output_type -> simnode.v1.LogsResponse
+	24, // 40: simnode.v1.Cluster.Results:output_type -> simnode.v1.ResultsResponse
+	27, // 41: simnode.v1.Cluster.File:output_type -> simnode.v1.FileResponse
+	29, // 42: simnode.v1.Cluster.Submit:output_type -> simnode.v1.SubmitResponse
+	31, // 43: simnode.v1.Cluster.Pause:output_type -> simnode.v1.PauseResponse
+	33, // 44: simnode.v1.Cluster.Resume:output_type -> simnode.v1.ResumeResponse
+	35, // 45: simnode.v1.Cluster.Stop:output_type -> simnode.v1.StopResponse
+	39, // 46: simnode.v1.Cluster.SetPace:output_type -> simnode.v1.SetPaceResponse
+	41, // 47: simnode.v1.Cluster.Save:output_type -> simnode.v1.SaveResponse
+	43, // 48: simnode.v1.Cluster.Suspend:output_type -> simnode.v1.SuspendResponse
+	37, // 49: simnode.v1.Cluster.Drain:output_type -> simnode.v1.DrainResponse
+	45, // 50: simnode.v1.Cluster.Archives:output_type -> simnode.v1.ArchivesResponse
+	36, // [36:51] is the sub-list for method output_type
+	21, // [21:36] is the sub-list for method input_type
+	21, // [21:21] is the sub-list for extension type_name
+	21, // [21:21] is the sub-list for extension extendee
+	0,  // [0:21] is the sub-list for field type_name
 }
 
 func init() { file_simnode_proto_init() }
@@ -3505,7 +3632,7 @@ func file_simnode_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_simnode_proto_rawDesc), len(file_simnode_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   46,
+			NumMessages:   47,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/simnode/simnode/internal/gate"
@@ -60,6 +61,8 @@ type caller struct {
 	calls int
 	// silentSince is when Watch found the run waiting for it without a call, or zero.
 	silentSince time.Time
+	// federates are those that it has shown last.
+	federates atomic.Pointer[[]participant.Federate]
 }
 
 // New returns the keeper of a run of p.
@@ -82,6 +85,9 @@ func (k *Keeper) Exchange(ctx context.Context, q participant.Request) (*particip
 	r := &participant.Reply{}
 	if q.Describe {
 		r.Description = k.describe()
+	}
+	if q.Federates != nil {
+		c.federates.Store(new(participant.Abridge(*q.Federates)))
 	}
 	if q.Again != 0 {
 		if err := k.compare(ctx, &q, r); err != nil {
