@@ -228,6 +228,7 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 3 cluster unreach
 	root.PersistentPreRunE = expandPaths
 	root.SetFlagErrorFunc(e.flagError)
 	root.AddCommand(e.runCommand(), e.planCommand(), e.viewCommand(), e.sweepCommand(), e.nodeCommand(), e.validateCommand(), e.checkCommand(), e.examplesCommand(), e.modelsCommand(), e.partsCommand(), e.schemaCommand(), e.versionCommand(), e.completionCommand())
+	root.AddCommand(e.rtiCommand(), e.fomCommand())
 	root.AddCommand(e.clusterCommands()...)
 	root.AddCommand(e.steeringCommands()...)
 	root.AddCommand(e.certsCommand(), e.chaosCommand(), e.checkpointCommand(), e.recoverCommand(), e.rejoinCommand(), e.k8sCommand(), e.serveCommand())

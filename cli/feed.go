@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"reflect"
 
 	"github.com/spf13/cobra"
 
@@ -17,20 +18,21 @@ import (
 
 func (e *env) feedCommand() *cobra.Command {
 	var name, job, emit string
+	var flags liveFlags
 	cmd := &cobra.Command{
 		Use:   "feed SOURCE[,options] --participant NAME [flags]",
 		Short: "Send live data to a cluster job, or to a run with --view",
 		Long: `Takes the place of a participant of a job, and sends it the lines of JSON or CSV from SOURCE as inputs, as run --feed
 does. SOURCE is -, a growing file, tcp://HOST:PORT or listen://HOST:PORT. With --emit instead of SOURCE, writes the rows
-of a table as lines.
+of a table as lines. With --hla or --dis instead, connects the job to other simulators from this machine, as run does.
 
 It leaves the job when SOURCE or the job ends. After Ctrl-C or an error, the job waits for it as its terms say, and the
 same command goes on.
 
 ` + clientCodes,
 		Args: func(cmd *cobra.Command, args []string) error {
-			if want := map[bool]int{false: 1}[cmd.Flags().Changed("emit")]; len(args) != want {
-				return fmt.Errorf("feed takes either one source or --emit; name a job with --job: %s", cmd.UseLine())
+			if emits := map[bool]int{true: 1}[cmd.Flags().Changed("emit")]; len(args)+emits+len(flags.gateways.hla)+len(flags.gateways.dis) != 1 {
+				return fmt.Errorf("feed takes either one source or --emit, --hla or --dis; name a job with --job: %s", cmd.UseLine())
 			}
 			return nil
 		},
@@ -38,15 +40,15 @@ same command goes on.
 	cmd.Flags().StringVar(&name, "participant", "", "the `NAME` that the job was given with --participant")
 	cmd.Flags().StringVar(&job, "job", "", "the `JOB` (default: the only one of yours that is unfinished)")
 	cmd.Flags().StringVar(&emit, "emit", "", "write the rows of a `TABLE`[=DEST][,options] instead of sending inputs")
+	flags.gateways.add(cmd.Flags())
 	return e.clientCommand(cmd, func(ctx context.Context, c *api.Client, f *clientFlags, args []string) error {
 		if name == "" {
 			return usage.Errorf("feed needs --participant NAME, with a name that the job was given by submit --participant")
 		}
-		flags := &liveFlags{feeds: args}
-		if len(args) == 0 {
+		if flags.feeds = args; cmd.Flags().Changed("emit") {
 			flags.emits = []string{emit}
 		}
-		live, err := e.openLive(flags)
+		live, err := e.openLive(&flags)
 		if err != nil {
 			return err
 		}
@@ -63,7 +65,7 @@ same command goes on.
 	})
 }
 
-// feedJob lets a feed or an emitter take part in a job, and prints its counts.
+// feedJob lets a liveLine take part in a job, and prints its counts.
 func (e *env) feedJob(ctx context.Context, job *session.Job, name string, line liveLine, format string) error {
 	pace, stopFollowing := followPace(ctx, job)
 	defer stopFollowing()
@@ -87,7 +89,7 @@ func (e *env) feedJob(ctx context.Context, job *session.Job, name string, line l
 }
 
 func hasCounted(counts fmt.Stringer) bool {
-	return counts != feed.Counts{} && counts != feed.Emitted{}
+	return !reflect.ValueOf(counts).IsZero()
 }
 
 // refusalAsUsage makes a usage error of a request that can never succeed, such as an unknown name.

@@ -26,14 +26,18 @@ import (
 	"github.com/simnode/simnode/usage"
 )
 
-// liveFlags holds the values of --feed and --emit.
-type liveFlags struct{ feeds, emits []string }
+// liveFlags holds the values of --feed and --emit, and of the flags for other simulators.
+type liveFlags struct {
+	feeds, emits []string
+	gateways     gatewayFlags
+}
 
 func (l *liveFlags) add(flags *pflag.FlagSet) {
 	flags.StringArrayVar(&l.feeds, "feed", nil,
 		"take inputs as lines of JSON or CSV from `SOURCE`[,options]: -, a growing file, tcp://HOST:PORT or listen://HOST:PORT (repeatable)")
 	flags.StringArrayVar(&l.emits, "emit", nil,
 		"write the rows of a `TABLE`[=DEST][,options] as lines while the run goes: to standard output, a file or a socket (repeatable)")
+	l.gateways.add(flags)
 }
 
 // arguments returns the flags as a command line has them.
@@ -44,10 +48,10 @@ func (l *liveFlags) arguments() (text string) {
 	for _, spec := range l.emits {
 		text += " --emit " + usage.Quote(spec)
 	}
-	return text
+	return text + l.gateways.arguments()
 }
 
-// liveLine is a feed or an emitter that is open.
+// liveLine is a feed, an emitter or a gateway that is open.
 type liveLine struct {
 	// name is that of its participant, and label stands before its messages.
 	name, label string
@@ -55,7 +59,7 @@ type liveLine struct {
 	close       func()
 }
 
-// liveLines are the feeds and emitters of a command.
+// liveLines are the feeds, emitters and gateways of a command.
 type liveLines struct {
 	list []liveLine
 	// takesStdout is set if rows go to standard output.
@@ -85,6 +89,10 @@ func (e *env) openLive(f *liveFlags) (_ *liveLines, err error) {
 		return nil, usage.Wrap(err)
 	}
 	l := &liveLines{takesStdout: slices.ContainsFunc(emits, (*feed.EmitSpec).IsStandard)}
+	if err := f.gateways.open(l); err != nil {
+		l.close()
+		return nil, err
+	}
 	for i, spec := range feeds {
 		label := "feed " + firstPart(f.feeds[i])
 		open, err := feed.Open(spec, os.Stdin)
@@ -152,13 +160,14 @@ func (e *env) openLiveFor(f *runFlags) (*liveLines, error) {
 		l.close()
 		return nil, err
 	}
+	f.Accept = f.live.gateways.accept
 	if l.takesStdout {
 		e.stdout = e.stderr // for the summary
 	}
 	return l, nil
 }
 
-// checkNoneMissing refuses to resume a run that would wait for a feed or an emitter for ever.
+// checkNoneMissing refuses to resume a run that would wait for a liveLine for ever.
 func checkNoneMissing(o *session.Options) error {
 	if o.File != "" && !o.Resume || o.Data == "" {
 		return nil
@@ -174,9 +183,13 @@ func checkNoneMissing(o *session.Options) error {
 	state, _ := d.Gate(saved.Point{}) // the run reports a damaged journal
 	for _, terms := range d.Settings.Participants {
 		flag, number, _ := strings.Cut(terms.Name, ".")
-		isLive := (flag == "feed" || flag == "emit") && number != "" && terms.Silence == 0
+		isGateway := flag == "hla" || flag == "dis"
+		isLive := (flag == "feed" || flag == "emit" || isGateway) && number != "" && terms.Silence == 0
 		given := slices.ContainsFunc(o.Participants, func(t participant.Terms) bool { return t.Name == terms.Name })
 		if p := state.Find(terms.Name); isLive && !given && p != nil && p.Gone == "" {
+			if isGateway {
+				return d.Errorf("the run would wait for its --%s: repeat that flag, or go on without it with --participant %s,silence=1ms,lost=release", flag, terms.Name)
+			}
 			without := map[string]string{"feed": "--feed ", "emit": "--emit TABLE="}[flag] + os.DevNull
 			return d.Errorf("the run would wait for its --%s number %s: repeat each --feed and --emit in their order, or end this one with %s", flag, number, without)
 		}

@@ -103,7 +103,7 @@ func (e *env) flagError(cmd *cobra.Command, err error) error {
 	if unknown, ok := strings.CutPrefix(text, "unknown flag: --"); ok {
 		var names []string
 		cmd.Flags().VisitAll(func(f *pflag.Flag) { names = append(names, f.Name) })
-		if cmd.Name() == "submit" && (unknown == "feed" || unknown == "emit") {
+		if cmd.Name() == "submit" && (unknown == "feed" || unknown == "emit" || unknown == "hla" || unknown == "dis") {
 			text += fmt.Sprintf("; submit the job with --participant NAME, and then use %s feed", e.program)
 		} else if near := scenario.Nearest(unknown, names); near != "" {
 			text += fmt.Sprintf("; did you mean --%s?", near)

@@ -12,6 +12,7 @@ import (
 func groupCommands(root *cobra.Command) {
 	for _, g := range []struct{ id, title, commands string }{
 		{"run", "Run a scenario", "run sweep resume checkpoint serve"},
+		{"federate", "Federate with other simulators", "rti fom"},
 		{"plan", "Plan a run", "plan"},
 		{"scenarios", "Write scenarios and models", "examples models parts validate check schema"},
 		{"debug", "View and debug a run", "view step goto break continue pace inspect trace"},

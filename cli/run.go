@@ -27,6 +27,9 @@ resumes from its last checkpoint. Results do not depend on --nodes, --regions or
 
 With --view, a page in the browser shows the run and steers it, as do pause, step, goto, break and continue.
 
+With --hla, the run is the RTI of an HLA 4 federation and one of its federates (see fom and rti). With --dis, a paced
+run exchanges entities with DIS simulators. Either run can be replayed without the others.
+
 Ctrl-C stops the run cleanly and keeps the output recorded so far; a second Ctrl-C quits immediately.
 
 With --data, the run takes checkpoints and can be resumed after a stop or a crash (see resume).

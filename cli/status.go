@@ -14,6 +14,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 )
@@ -22,7 +23,8 @@ func (e *env) statusCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "status [JOB] [flags]",
 		Short: "Show the status of cluster jobs",
-		Long: `Lists the jobs of a cluster, or describes one.
+		Long: `Lists the jobs of a cluster, or describes one. For a job in an HLA federation, it also shows each federate's time,
+lookahead and request, and whom it waits for.
 
 ` + clientCodes,
 		Args: oneJob,
@@ -103,6 +105,8 @@ type jobJSON struct {
 	Owner string `json:"owner,omitempty"`
 	// Place is the place in the queue, counting from 1.
 	Place int `json:"place,omitempty"`
+	// Federates is omitted unless the job takes part in a federation.
+	Federates []participant.Federate `json:"federates,omitempty"`
 }
 
 type progressJSON struct {
@@ -125,8 +129,8 @@ func newStatusJSON(k api.ClusterStatus, jobs []api.JobStatus) statusJSON {
 		job := jobJSON{ID: j.ID, Name: j.Name, Phase: j.Phase, Submitted: stamp(j.Submitted), Spec: j.Spec, Members: append([]string{}, j.Members...),
 			Regions: j.Regions, Epoch: j.Epoch, Recorder: j.Recorder, Reason: j.Reason, Checkpoint: newSavedJSON(j.Checkpoint),
 			Recoveries: j.Recoveries, LastLoss: j.LastLoss, Archived: j.Archived, ArchiveTrouble: j.ArchiveTrouble, From: j.From,
-			LackingLabels: j.LackingLabels,
-			Key:           j.Key, Stops: j.Stops, Load: newLoadJSON(jobLoad(j)), State: j.State, Owner: j.Owner, Place: j.Place}
+			LackingLabels: j.LackingLabels, Federates: federatesOf(j),
+			Key: j.Key, Stops: j.Stops, Load: newLoadJSON(jobLoad(j)), State: j.State, Owner: j.Owner, Place: j.Place}
 		if j.Progress != nil {
 			p := newProgressJSON(*j.Progress)
 			job.Progress, job.CheckpointTrouble = &p, j.Progress.CheckpointTrouble
@@ -186,7 +190,7 @@ func (e *env) listJobs(k api.ClusterStatus, jobs []api.JobStatus) error {
 	if err := e.table(withoutEmpty(rows, "OWNER", "PRIORITY", "PLACE")); err != nil {
 		return err
 	}
-	return e.describeCurrentLoad(jobs)
+	return cmp.Or(e.describeCurrentLoad(jobs), e.describeFederates(jobs...))
 }
 
 // unlessZero formats n, or returns "" for 0.
@@ -289,7 +293,7 @@ func (e *env) describeJob(j api.JobStatus) error {
 	if err := e.printFacts(append(facts, [2]string{"reason", reason})); err != nil {
 		return err
 	}
-	return e.describeLoad(j)
+	return cmp.Or(e.describeLoad(j), e.describeFederates(j))
 }
 
 // printFacts prints names and values, except where the value is empty.
