@@ -1,0 +1,6 @@
+//go:build !linux
+
+package fedpro
+
+// acknowledge needs TCP_QUICKACK, which only Linux has.
+func (c *conn) acknowledge() {}
