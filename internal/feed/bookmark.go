@@ -96,7 +96,7 @@ func (b *bookmark) begin(p *player, text, header string, timed bool) *mark {
 		b.guess = &guess{earliest: sim.Never}
 		return nil
 	case isFile:
-		p.host.say("this is another file than the run has read so far: reading it from its start")
+		p.host.Say("this is another file than the run has read so far: reading it from its start")
 	}
 	return m
 }
@@ -143,7 +143,7 @@ func (b *bookmark) skipOne(p *player, e *entry) {
 		b.refuse(p, fmt.Sprintf("it is at %v, and one of this file's first %d is for %v", now, b.next-1, at))
 		return
 	}
-	p.host.say("the run has had %d lines, which are taken to be the first of this file", b.next-1)
+	p.host.Say("the run has had %d lines, which are taken to be the first of this file", b.next-1)
 }
 
 // atEnd is called when all that a file holds has been read.

@@ -88,13 +88,13 @@ func (c *clock) timeOf(text, unit string, first sim.Time) (sim.Time, error) {
 	return sim.Time(min(time.Unix(0, s.Nanoseconds).Sub(time.Unix(0, c.zero.Nanoseconds)), time.Duration(sim.Never-1))), nil
 }
 
-// stepWall is the wall time of a step of a paced run.
-const stepWall = 100 * time.Millisecond
+// StepWall is the wall time of a step of a paced run.
+const StepWall = 100 * time.Millisecond
 
-// pacedStep returns the simulated time that passes in stepWall.
-func pacedStep(pace float64) sim.Duration { return max(sim.FromSeconds(pace*stepWall.Seconds()), 1) }
+// PacedStep returns the simulated time that passes in StepWall.
+func PacedStep(pace float64) sim.Duration { return max(sim.FromSeconds(pace*StepWall.Seconds()), 1) }
 
-// nextOnGrid returns the first multiple of step after t, but at most end.
-func nextOnGrid(t sim.Time, step sim.Duration, end sim.Time) sim.Time {
+// NextOnGrid returns the first multiple of step after t, but at most end.
+func NextOnGrid(t sim.Time, step sim.Duration, end sim.Time) sim.Time {
 	return min((t - t%sim.Time(step)).Add(step), end)
 }

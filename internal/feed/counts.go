@@ -72,7 +72,7 @@ type tally struct {
 func (t *tally) sayOnce(topic, format string, args ...any) {
 	if !slices.Contains(t.said, topic) {
 		t.said = append(t.said, topic)
-		t.host.say(format, args...)
+		t.host.Say(format, args...)
 	}
 }
 
@@ -85,9 +85,9 @@ func (t *tally) bad(where string, reason any) {
 	}
 	switch t.named++; {
 	case t.named <= maxBadNamed:
-		t.host.say("%s is bad: %.400s", where, fmt.Sprint(reason))
+		t.host.Say("%s is bad: %.400s", where, fmt.Sprint(reason))
 	case t.named == maxBadNamed+1:
-		t.host.say("further bad lines are only counted")
+		t.host.Say("further bad lines are only counted")
 	}
 }
 
@@ -100,7 +100,7 @@ func (t *tally) nameUnused(columns []string) {
 		}
 	}
 	if len(quoted) > 0 {
-		t.host.say("columns that are not used: %s", strings.Join(quoted, ", "))
+		t.host.Say("columns that are not used: %s", strings.Join(quoted, ", "))
 	}
 }
 

@@ -197,7 +197,7 @@ func (d *socketDestination) write(ctx context.Context, lines []byte) (delivered 
 		if len(lines) > 0 && r.offer(ctx, lines, stall) {
 			delivered = true
 		} else if len(r.queue) == maxUnread && ctx.Err() == nil && r.conn.Close() == nil {
-			d.host.say("the connection with %v is closed, because it does not read fast enough", r.conn.RemoteAddr())
+			d.host.Say("the connection with %v is closed, because it does not read fast enough", r.conn.RemoteAddr())
 		}
 	}
 	return delivered, ctx.Err()

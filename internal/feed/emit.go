@@ -73,7 +73,7 @@ func (e *Emitter) Play(ctx context.Context, h Host) (Emitted, error) {
 	}
 	err := w.play(ctx)
 	if errors.Is(err, errUnread) {
-		h.say("%v; the run goes on without it", err)
+		h.Say("%v; the run goes on without it", err)
 		err = nil
 	}
 	if err == nil {
@@ -153,9 +153,9 @@ func (w *rowWriter) play(ctx context.Context) error {
 			step = min(2*step, longest)
 		}
 		if pace := w.host.Pace(); pace > 0 {
-			step = min(step, pacedStep(pace))
+			step = min(step, PacedStep(pace))
 		}
-		until = nextOnGrid(w.seat.Now(), cmp.Or(w.spec.every, step), end)
+		until = NextOnGrid(w.seat.Now(), cmp.Or(w.spec.every, step), end)
 	}
 }
 
@@ -169,7 +169,7 @@ func (w *rowWriter) awaitReader(ctx context.Context) error {
 				return nil
 			}
 			if !said {
-				w.host.say("the run has no pace, so it waits for a reader")
+				w.host.Say("the run has no pace, so it waits for a reader")
 			}
 			said = true
 		}
@@ -195,7 +195,7 @@ func (w *rowWriter) advance(ctx context.Context, t sim.Time) (*record.Rows, erro
 		return nil, err
 	}
 	if w.Lost == 0 {
-		w.host.say("rows %d to %d are lost, since a run keeps only its last %d: a shorter step, with every=T, avoids that; the table's own file has them all",
+		w.host.Say("rows %d to %d are lost, since a run keeps only its last %d: a shorter step, with every=T, avoids that; the table's own file has them all",
 			w.next, got[0].First-1, record.RecentRows)
 	}
 	w.Lost += got[0].First - w.next

@@ -45,7 +45,7 @@ func (f *Feed) Play(ctx context.Context, h Host) (Counts, error) {
 		}
 	}
 	if f.source.midLine.Load() {
-		h.say("the last line has no line end, so it was not used: with follow=no it is")
+		h.Say("the last line has no line end, so it was not used: with follow=no it is")
 	}
 	return p.Counts, err
 }
@@ -93,7 +93,7 @@ func (p *player) play(ctx context.Context) error {
 	follow := p.spec.follow == "yes" || p.spec.follow == "" && p.host.Pace() > 0
 	defer p.source.start(ctx, p.host, follow)()
 	if p.host.Pace() == 0 && (follow || p.source.socket != nil) {
-		p.host.say("the run has no pace, so it goes only as far as the times of the lines: use --pace to let time pass without them")
+		p.host.Say("the run has no pace, so it goes only as far as the times of the lines: use --pace to let time pass without them")
 	}
 	if err := p.advance(ctx, p.seat.Now()); err != nil { // a resumed run first repeats what it had done
 		return err
@@ -108,7 +108,7 @@ func (p *player) play(ctx context.Context) error {
 		}
 		if p.closed && len(p.streams) == 0 {
 			if p.source.err != nil {
-				p.host.say("reading has failed, and the run goes on without the feed: %v", p.source.err)
+				p.host.Say("reading has failed, and the run goes on without the feed: %v", p.source.err)
 			}
 			break
 		}
@@ -149,7 +149,7 @@ func (p *player) holdBack(ctx context.Context) error {
 func (p *player) gather(ctx context.Context) (until sim.Time, err error) {
 	pace := p.host.Pace()
 	if p.began, p.step = time.Now(), 0; pace > 0 {
-		p.step = cmp.Or(p.spec.every, pacedStep(pace))
+		p.step = cmp.Or(p.spec.every, PacedStep(pace))
 	}
 	if p.clock.origin == "now" && p.clock.zero == nil {
 		p.clock.anchor(stamp{p.began.UnixNano(), true}, p.seat.Now().Add(p.step).Add(p.spec.delay))
@@ -158,7 +158,7 @@ func (p *player) gather(ctx context.Context) (until sim.Time, err error) {
 	if pace == 0 {
 		return p.gatherUnpaced(ctx)
 	}
-	until = nextOnGrid(p.seat.Now(), p.step, p.seat.Description.End)
+	until = NextOnGrid(p.seat.Now(), p.step, p.seat.Description.End)
 	return until, p.gatherPaced(ctx, until)
 }
 
@@ -171,7 +171,7 @@ func (p *player) explainOrigin() {
 	if p.bookmark.earlier.Zero != nil {
 		except = "; but if the source starts with the same line as before, its lines keep their first origin"
 	}
-	p.host.say("origin=now: the run goes on at %v, which stands for %s from here on, so the time without the feed is left out%s",
+	p.host.Say("origin=now: the run goes on at %v, which stands for %s from here on, so the time without the feed is left out%s",
 		p.seat.Now(), p.began.Format(time.RFC3339), except)
 }
 
@@ -194,7 +194,7 @@ func (p *player) timeOfFirst() sim.Time {
 const (
 	// patience is how long a step waits for the line after one that was on time, and how long it
 	// spends on lines that are not.
-	patience = stepWall / 2
+	patience = StepWall / 2
 	// maxPerStep bounds the lines of a step, so that no source holds the run for ever.
 	maxPerStep = 1 << 20
 )

@@ -20,7 +20,7 @@ import (
 	"github.com/simnode/simnode/stored"
 )
 
-// Host is the run in which a feed or an emitter takes part.
+// Host is the run in which a feed, an emitter or a gateway takes part.
 type Host struct {
 	Run participant.Run
 	// Name is that of the participant.
@@ -35,7 +35,8 @@ type Host struct {
 	OtherStates map[string]string
 }
 
-func (h *Host) say(format string, args ...any) { h.Notify(fmt.Sprintf(format, args...)) }
+// Say formats a message for Notify.
+func (h *Host) Say(format string, args ...any) { h.Notify(fmt.Sprintf(format, args...)) }
 
 // heartbeat is the longest wall time without a call, so that the run knows a participant is alive.
 const heartbeat = 250 * time.Millisecond
@@ -51,6 +52,12 @@ func (h *Host) join(ctx context.Context) (s *seat, err error) {
 	s = &seat{run: h.Run}
 	s.Client, err = participant.Join(ctx, s, h.Name)
 	return s, err
+}
+
+// Join takes the participant's place. The errors of the run that its calls return are RunErrors.
+func (h *Host) Join(ctx context.Context) (*participant.Client, error) {
+	s, err := h.join(ctx)
+	return s.Client, err
 }
 
 // Exchange implements participant.Run.

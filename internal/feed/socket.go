@@ -59,11 +59,11 @@ func (s *socket) serve(ctx context.Context, h *Host, use func(net.Conn)) {
 		s.connect(ctx, h, within)
 		return
 	}
-	h.say("listening on %v", s.listener.Addr())
+	h.Say("listening on %v", s.listener.Addr())
 	defer context.AfterFunc(ctx, s.close)()
 	var peers sync.WaitGroup
 	defer peers.Wait()
-	full := sync.OnceFunc(func() { h.say("connections are refused while %d are open", maxPeers) })
+	full := sync.OnceFunc(func() { h.Say("connections are refused while %d are open", maxPeers) })
 	for slots := make(chan struct{}, maxPeers); ctx.Err() == nil; {
 		c, err := s.listener.Accept()
 		if err != nil { // such as a lack of file descriptors
@@ -96,7 +96,7 @@ func (s *socket) connect(ctx context.Context, h *Host, use func(net.Conn)) {
 			}
 		}
 		if wait == firstRetry && ctx.Err() == nil {
-			h.say("%v; trying again until the run ends", err)
+			h.Say("%v; trying again until the run ends", err)
 		}
 		if !sleep(ctx, wait, nil) {
 			return

@@ -173,7 +173,7 @@ func (s *source) follow(ctx context.Context, h *Host, deliver func([]line) bool)
 		case ctx.Err() != nil:
 			return nil
 		case errors.Is(err, errTruncated):
-			h.say("the file was truncated; reading it from its start")
+			h.Say("the file was truncated; reading it from its start")
 			continue
 		case err != nil:
 			return err
@@ -182,7 +182,7 @@ func (s *source) follow(ctx context.Context, h *Host, deliver func([]line) bool)
 		if err != nil {
 			return err
 		}
-		h.say("another file has taken its name; reading that")
+		h.Say("another file has taken its name; reading that")
 		_ = file.Close() // it was only read
 		file = next
 	}

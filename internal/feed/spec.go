@@ -62,8 +62,8 @@ func parsePlace(text string, public bool) (p place, err error) {
 	return p, nil
 }
 
-// options are the parts of a specification after the first. Reading one takes it out.
-type options struct {
+// Options are the parts of a specification after the first. Reading one takes it out.
+type Options struct {
 	keys   []string
 	values map[string]string
 	// known lists the keys that were asked for, and err is the first problem with a value.
@@ -71,15 +71,15 @@ type options struct {
 	err   error
 }
 
-// splitSpec splits a specification at its commas. A part with a comma is quoted as in CSV.
-func splitSpec(text string) (first string, o *options, err error) {
+// SplitSpec splits a specification at its commas. A part with a comma is quoted as in CSV.
+func SplitSpec(text string) (first string, o *Options, err error) {
 	r := csv.NewReader(strings.NewReader(text))
 	r.TrimLeadingSpace, r.LazyQuotes = true, true
 	all, err := r.ReadAll()
 	if err != nil || len(all) != 1 {
 		return "", nil, errors.New("expected one line, with commas before the options")
 	}
-	o = &options{values: map[string]string{}}
+	o = &Options{values: map[string]string{}}
 	for _, part := range all[0][1:] {
 		key, value, _ := strings.Cut(part, "=")
 		switch key, value = strings.TrimSpace(key), strings.TrimSpace(value); {
@@ -93,21 +93,24 @@ func splitSpec(text string) (first string, o *options, err error) {
 	return strings.TrimSpace(all[0][0]), o, nil
 }
 
-func (o *options) text(key string) string {
+// Text returns the value of an option, which is empty unless it was given.
+func (o *Options) Text(key string) string {
 	o.known, o.keys = append(o.known, key), slices.DeleteFunc(o.keys, func(k string) bool { return k == key })
 	return o.values[key]
 }
 
-func (o *options) word(key string, allowed ...string) string {
-	value := o.text(key)
+// Word is Text for one of some values.
+func (o *Options) Word(key string, allowed ...string) string {
+	value := o.Text(key)
 	if value != "" && !slices.Contains(allowed, value) {
 		o.err = cmp.Or(o.err, fmt.Errorf("%s=%s: %s", key, value, spelling.Help(value, "values", allowed)))
 	}
 	return value
 }
 
-func (o *options) duration(key string, least sim.Duration) sim.Duration {
-	value := o.text(key)
+// Duration returns 0 unless the option was given.
+func (o *Options) Duration(key string, least sim.Duration) sim.Duration {
+	value := o.Text(key)
 	d, err := sim.ParseDuration(value)
 	if value != "" && (err != nil || d < least) {
 		o.err = cmp.Or(o.err, fmt.Errorf("%s=%s: expected a time of at least %v, such as 5s", key, value, least))
@@ -115,10 +118,35 @@ func (o *options) duration(key string, least sim.Duration) sim.Duration {
 	return d
 }
 
-func (o *options) path(key string) string {
-	path, err := textfile.ExpandHome(o.text(key))
+// Path is Text with ~ expanded.
+func (o *Options) Path(key string) string {
+	path, err := textfile.ExpandHome(o.Text(key))
 	o.err = cmp.Or(o.err, err)
 	return path
+}
+
+// Named returns the names of the options that are written PREFIX.NAME, in their order.
+func (o *Options) Named(prefix string) (names []string) {
+	o.known = append(o.known, prefix+".NAME")
+	for _, key := range o.keys {
+		if name, ok := strings.CutPrefix(key, prefix+"."); ok {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// Expected notes that the value of an option is not what it should be.
+func (o *Options) Expected(key, what string) {
+	o.err = cmp.Or(o.err, fmt.Errorf("%s=%s: expected %s", key, o.values[key], what))
+}
+
+// Err names an option that was not read, or else the first problem with a value.
+func (o *Options) Err() error {
+	if len(o.keys) > 0 {
+		return fmt.Errorf("unknown option %q: %s", o.keys[0], spelling.Help(o.keys[0], "options", o.known))
+	}
+	return o.err
 }
 
 // Spec describes a feed.
@@ -144,16 +172,16 @@ type column struct{ field, name, unit string }
 
 // ParseSpec reads SOURCE[,OPTION=VALUE...].
 func ParseSpec(text string) (*Spec, error) {
-	source, o, err := splitSpec(text)
+	source, o, err := SplitSpec(text)
 	if err != nil {
 		return nil, err
 	}
 	s := &Spec{
-		entity: o.text("entity"), input: o.text("input"), origin: o.word("origin", "start", "first", "now"),
-		follow: o.word("follow", "yes", "no"), dropsLate: o.word("late", "apply", "drop") == "drop",
-		delay: o.duration("delay", 0), every: o.duration("every", 1), state: o.path("state"),
+		entity: o.Text("entity"), input: o.Text("input"), origin: o.Word("origin", "start", "first", "now"),
+		follow: o.Word("follow", "yes", "no"), dropsLate: o.Word("late", "apply", "drop") == "drop",
+		delay: o.Duration("delay", 0), every: o.Duration("every", 1), state: o.Path("state"),
 	}
-	if s.place, err = parsePlace(source, o.word("public", "yes", "no") == "yes"); err != nil || o.err != nil {
+	if s.place, err = parsePlace(source, o.Word("public", "yes", "no") == "yes"); err != nil || o.err != nil {
 		return nil, cmp.Or(err, o.err)
 	}
 	if s.follow != "" && !s.isFile() {
@@ -200,7 +228,7 @@ type EmitSpec struct {
 
 // ParseEmitSpec reads TABLE[=DESTINATION][,OPTION=VALUE...].
 func ParseEmitSpec(text string) (*EmitSpec, error) {
-	first, o, err := splitSpec(text)
+	first, o, err := SplitSpec(text)
 	if err != nil {
 		return nil, err
 	}
@@ -208,15 +236,15 @@ func ParseEmitSpec(text string) (*EmitSpec, error) {
 	if !named {
 		to = "-"
 	}
-	s := &EmitSpec{table: strings.TrimSpace(table), every: o.duration("every", 1), state: o.path("state")}
-	format := o.word("format", "json", "csv")
-	s.place, err = parsePlace(strings.TrimSpace(to), o.word("public", "yes", "no") == "yes")
+	s := &EmitSpec{table: strings.TrimSpace(table), every: o.Duration("every", 1), state: o.Path("state")}
+	format := o.Word("format", "json", "csv")
+	s.place, err = parsePlace(strings.TrimSpace(to), o.Word("public", "yes", "no") == "yes")
 	s.csv = format == "csv" || format == "" && s.isFile() && strings.HasSuffix(strings.ToLower(s.address), ".csv")
 	switch {
 	case s.table == "":
 		return nil, errors.New("expected the name of a table")
 	case len(o.keys) > 0:
-		return nil, fmt.Errorf("unknown option %q: %s", o.keys[0], spelling.Help(o.keys[0], "options", o.known))
+		return nil, o.Err()
 	}
 	return s, cmp.Or(err, o.err)
 }
