@@ -19,6 +19,9 @@ type ReadQuestion struct {
 	Attributes []string
 	// Shown omits the entities that have not published, or have hidden since.
 	Shown bool
+	// Published adds Labels, and six lists after those of the attributes: X, Y and Z of the
+	// position, and of the velocity in the form of sim.Motion. No attribute can hide these.
+	Published bool `json:",omitempty"`
 }
 
 // Readings holds attributes of entities, in the order of their IDs.
@@ -27,7 +30,12 @@ type Readings struct {
 	Kinds Packed[uint16]
 	// Values has a list for each attribute, with NaN for an entity that lacks it.
 	Values []Packed[float64]
+	// Labels holds those of the kinds' styles, if the question has Published.
+	Labels []string `json:",omitempty"`
 }
+
+// publishedLists is how many lists ReadQuestion.Published adds.
+const publishedLists = 6
 
 // Packed is a list of numbers. It is marshalled as raw memory, like Dots.
 type Packed[T sim.EntityID | uint16 | float64] []T
@@ -59,9 +67,12 @@ func (c *scheduler) read(q *ReadQuestion, t sim.Time) *Readings {
 	w, g := c.w, &c.reading
 	if g.readers == nil || !slices.Equal(g.attributes, q.Attributes) {
 		g.attributes, g.readers = slices.Clone(q.Attributes), make([]*kindReader, len(w.prog.Kinds))
-		g.found.Values = make([]Packed[float64], len(q.Attributes))
+		g.found.Values = make([]Packed[float64], len(q.Attributes)+publishedLists)
 	}
-	g.found.IDs, g.found.Kinds = g.found.IDs[:0], g.found.Kinds[:0]
+	if g.found.Values = g.found.Values[:len(q.Attributes)]; q.Published {
+		g.found.Values = g.found.Values[:len(q.Attributes)+publishedLists]
+	}
+	g.found.IDs, g.found.Kinds, g.found.Labels = g.found.IDs[:0], g.found.Kinds[:0], g.found.Labels[:0]
 	for i, values := range g.found.Values {
 		g.found.Values[i] = values[:0]
 	}
@@ -71,7 +82,9 @@ func (c *scheduler) read(q *ReadQuestion, t sim.Time) *Readings {
 		}
 		for kind := range r.ents.byKind {
 			if q.Kinds&^w.tileKinds&(1<<kind) != 0 {
-				g.add(r, uint16(kind), q.Shown, t)
+				if g.add(r, uint16(kind), q.Shown, t); q.Published {
+					g.addPublished(r, t)
+				}
 			}
 		}
 	}
@@ -99,7 +112,7 @@ func (g *reading) add(r *region, kind uint16, shown bool, t sim.Time) {
 	if k.placed {
 		g.locate(r.view, t)
 	}
-	for j, values := range x.Values {
+	for j, values := range x.Values[:len(g.attributes)] {
 		for i, slot := range g.slots {
 			switch {
 			case k.gauges[j] != nil:
@@ -115,6 +128,24 @@ func (g *reading) add(r *region, kind uint16, shown bool, t sim.Time) {
 			}
 		}
 		x.Values[j] = values
+	}
+}
+
+// addPublished adds the labels, positions and velocities of g.slots.
+func (g *reading) addPublished(r *region, t sim.Time) {
+	lists := g.found.Values[len(g.attributes):]
+	for _, slot := range g.slots {
+		var at, v sim.Vec
+		if r.view != nil {
+			if at = r.view.position(slot, t); r.view.published(slot) {
+				v = r.world.space.Velocity(r.view.latest(slot), t)
+			}
+		}
+		for i, x := range [publishedLists]float64{at.X, at.Y, at.Z, v.X, v.Y, v.Z} {
+			lists[i] = append(lists[i], x)
+		}
+		e := r.ents.at(slot)
+		g.found.Labels = append(g.found.Labels, r.world.prog.Kinds[e.kind].TrackLabel(e.id, r.kinds[e.kind].store.At(e.state)))
 	}
 }
 
@@ -172,6 +203,7 @@ func (x *Readings) merge(y *Readings) *Readings {
 		return y
 	}
 	x.IDs, x.Kinds = append(x.IDs, y.IDs...), append(x.Kinds, y.Kinds...)
+	x.Labels = append(x.Labels, y.Labels...)
 	for i := range min(len(x.Values), len(y.Values)) {
 		x.Values[i] = append(x.Values[i], y.Values[i]...)
 	}
@@ -184,6 +216,11 @@ func (x *Readings) sorted(o *idOrder) *Readings {
 	y := &Readings{IDs: x.IDs.inOrder(order), Kinds: x.Kinds.inOrder(order)}
 	for _, values := range x.Values {
 		y.Values = append(y.Values, values.inOrder(order))
+	}
+	if len(x.Labels) == len(order) {
+		for _, from := range order {
+			y.Labels = append(y.Labels, x.Labels[from])
+		}
 	}
 	return y
 }

@@ -24,6 +24,10 @@ type Description struct {
 	Kinds  []Kind           `json:"kinds"`
 	Tables []Table          `json:"tables"`
 	Agents []*sim.AgentInfo `json:"agents"`
+	// Space is plane, torus or earth, or empty if entities have no positions.
+	Space string `json:"space,omitempty"`
+	// Sides names the values of the attribute side.
+	Sides []sim.Category `json:"sides,omitempty"`
 }
 
 // Kind describes a kind of entities.
@@ -55,6 +59,12 @@ type Column struct {
 // Describe returns the description of a program.
 func Describe(p *sim.Program) *Description {
 	d := &Description{Model: p.Model.Name, Title: p.Title, Start: p.Start, End: p.End, Inputs: p.Inputs, Names: p.Names, Agents: p.Agents}
+	d.Space = map[sim.SpaceKind]string{sim.Plane: "plane", sim.Torus: "torus", sim.Earth: "earth"}[p.Space.Kind]
+	for _, a := range p.NamedAttributes() {
+		if strings.TrimPrefix(strings.ToLower(a.Attribute), "public.") == "side" {
+			d.Sides = a.Categories
+		}
+	}
 	for i, k := range p.Kinds {
 		kind := Kind{Name: k.Name, Withheld: k.Withheld()}
 		if !k.Tiles {

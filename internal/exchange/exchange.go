@@ -1,0 +1,123 @@
+// Package exchange is what the gateways to other simulators share: it reads the entities that a run
+// has published, and makes the inputs by which theirs come in. docs/platforms-inputs.md says what a
+// model must declare for that.
+package exchange
+
+import (
+	"errors"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/participant"
+	"github.com/simnode/simnode/sim"
+)
+
+const degree = math.Pi / 180
+
+// State is what simulators tell each other of an entity.
+type State struct {
+	// Side is the name of one of Description.Sides, or empty.
+	Side string
+	// Position is on the earth the longitude, latitude and altitude.
+	Position sim.Vec
+	// Velocity is in metres a simulated second: along the axes, or east, north and up.
+	Velocity sim.Vec
+}
+
+// Entity is an entity that has published and is not hidden.
+type Entity struct {
+	State
+	ID sim.EntityID
+	// Kind is an index of Description.Kinds.
+	Kind int
+	// Name is its name or else its label. It may be empty, and need not be unique.
+	Name string
+	// Key is that of its reports if it came through an Inlet, and otherwise 0. HLA has the negative
+	// keys and DIS those from 1e10 on, so that each knows which entities not to send back.
+	Key int64
+}
+
+// Kinds returns the numbers of the kinds whose entities may publish.
+func Kinds(d *participant.Description) (kinds []int) {
+	for i, k := range d.Kinds {
+		if d.Space != "" && len(k.Attributes) > 0 { // tiles have none
+			kinds = append(kinds, i)
+		}
+	}
+	return kinds
+}
+
+// Reader reads the published entities.
+type Reader struct {
+	// Question is for participant.Client.AdvanceTo. Its Kinds may be narrowed.
+	Question *node.ReadQuestion
+
+	earth bool
+	sides map[float64]string
+	names map[sim.EntityID]string
+	// side is the index of that attribute, and keys has that of the key for kinds of inlets.
+	side int
+	keys map[int]int
+}
+
+// NewReader returns a reader that also asks for some attributes, as the first of Readings.Values.
+func NewReader(d *participant.Description, attributes ...string) *Reader {
+	q := &node.ReadQuestion{Attributes: append(slices.Clone(attributes), "side"), Shown: true, Published: true}
+	r := &Reader{Question: q, earth: d.Space == "earth", side: len(attributes),
+		sides: map[float64]string{}, names: map[sim.EntityID]string{}, keys: map[int]int{}}
+	for _, kind := range Kinds(d) {
+		q.Kinds |= 1 << kind
+	}
+	for _, side := range d.Sides {
+		r.sides[side.Value] = side.Name
+	}
+	for name, id := range d.Names {
+		r.names[id] = max(r.names[id], name) // it may have several
+	}
+	for _, in := range Inlets(d) {
+		if !slices.Contains(q.Attributes, in.keyAttribute) {
+			q.Attributes = append(q.Attributes, in.keyAttribute)
+		}
+		r.keys[in.Kind] = slices.Index(q.Attributes, in.keyAttribute)
+	}
+	return r
+}
+
+// keyAttribute returns the attribute that holds the keys of a kind's entities, or "". That of a
+// part comes after a variable of the same name, and counts.
+func keyAttribute(k *participant.Kind) string {
+	for _, name := range slices.Backward(k.Attributes) {
+		if strings.HasSuffix("."+strings.ToLower(name), ".key") {
+			return name
+		}
+	}
+	return ""
+}
+
+// Entities returns one entity for each ID of the answer to Question, in their ascending order.
+func (r *Reader) Entities(x *node.Readings) ([]Entity, error) {
+	n := len(r.Question.Attributes)
+	if x == nil || len(x.Values) != n+6 || len(x.Labels) != len(x.IDs) {
+		return nil, errors.New("the run has not told how its entities move: use the same version of simnode on all machines")
+	}
+	list := make([]Entity, len(x.IDs))
+	for i, id := range x.IDs {
+		vec := func(at int) sim.Vec { return sim.Vec{X: x.Values[at][i], Y: x.Values[at+1][i], Z: x.Values[at+2][i]} }
+		e := Entity{State: State{r.sides[x.Values[r.side][i]], vec(n), vec(n + 3)}, ID: id, Kind: int(x.Kinds[i]), Name: r.names[id]}
+		if e.Name == "" {
+			e.Name = x.Labels[i]
+		}
+		if r.earth {
+			sin, cos := fp.Sincos(e.Velocity.X * degree)
+			e.Velocity.X, e.Velocity.Y = e.Velocity.Y*sin, e.Velocity.Y*cos
+		}
+		if at, ok := r.keys[e.Kind]; ok && math.Abs(x.Values[at][i]) <= MaxKey {
+			e.Key = int64(x.Values[at][i])
+		}
+		list[i] = e
+	}
+	return list, nil
+}
