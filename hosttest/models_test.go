@@ -26,6 +26,7 @@ func TestShippedScenariosAgree(t *testing.T) {
 		"crowd":            {"--end", "20 s", "--set", "params.people=1000", "--balance", "every=3s"},
 		"epidemic-town":    {"--end", "3 d"},
 		"epidemic-world":   {"--end", "5 d", "--set", "params.infected=200", "--set", "params.travel=0.2"},
+		"exercise":         {"--end", "2 min"},
 		"grid-chain":       nil,
 		"grid-fault":       nil,
 		"grid-rts79":       {"--end", "1 d", "--set", "params.peak=4500 MW"},
@@ -45,7 +46,7 @@ func TestShippedScenariosAgree(t *testing.T) {
 		"--set", "params.height=100", "--set", "params.column=48", "--set", "params.row=48")
 	counts := []int{1, 2, 3, 4, 8}
 	// To save time.
-	threeOnly := []string{"boids", "epidemic-town", "epidemic-world", "grid-chain", "grid-fault", "grid-rts79", "harbour", "harbour-live", "pursuit", "rescue", "survey",
+	threeOnly := []string{"boids", "epidemic-town", "epidemic-world", "exercise", "grid-chain", "grid-fault", "grid-rts79", "harbour", "harbour-live", "pursuit", "rescue", "survey",
 		"cartpole", "lanchester", "schelling", "traffic", "traffic-town", "wildfire", "wolf-sheep"}
 	if os.Getenv(longTests) != "" {
 		threeOnly = nil

@@ -30,6 +30,7 @@ func shipped() map[string]scenario.Options {
 		"wildfire":       {End: "20 min", Set: []string{"params.side=70", "params.wind=5 m/s", "params.spread=0.9"}},
 		"crowd":          {End: "15 s", Set: []string{"params.people=200", "params.group_radius=5 m"}},
 		"epidemic-world": {End: "8 d", Set: []string{"params.infected=200", "params.travel=0.2", "params.decay=1"}},
+		"exercise":       {End: "2 min"},
 		"grid-chain":     {},
 		"grid-fault":     {},
 		"grid-rts79":     {End: "10 d", Set: []string{"params.peak=3800 MW"}},
@@ -62,7 +63,7 @@ func load(t *testing.T, name string, seed uint64) *scenario.Scenario {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if name == "harbour-live" { // nothing happens in it without reports
+	if name == "harbour-live" || name == "exercise" { // little happens in them without reports
 		s.Program.Journal = sim.NewJournal(platformtest.RandomInputs(s.Program, rand.New(rand.NewPCG(1, 0)), 40, s.Program.End))
 	}
 	return s

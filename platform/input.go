@@ -235,6 +235,11 @@ func (t *template) acceptCommand(a *acceptance, s *Slot, m *Member) {
 		allowed := f.add(arg, choices)
 		use.values[arg.Name] = (&script.Expr{Type: arg.Type}).Within(min(allowed.low, allowed.high), allowed.high)
 	}
+	if m.makes != 0 {
+		kind := w.TemplateName(m.makes)
+		f.fields = append(f.fields, sim.InputField{Name: "kind", Doc: "the template of the platform", Type: sim.TextInput,
+			Enum: []string{kind}, Default: &sim.InputValue{Text: kind}})
+	}
 	m.used = true
 	for _, told := range m.onUse {
 		told(use)

@@ -166,7 +166,9 @@ func (f *form) addName(a argument, names []string) []string {
 			names = append(names, w.globalNames[k])
 		}
 	}
-	if names == nil && a.Type != textType() {
+	if names == nil && a.Type != textType() && isOptional(a) && !limits.Written() {
+		return nil // it can only be left out, so it needs no field
+	} else if names == nil && a.Type != textType() {
 		f.entry.at.Errorf("declare one under "+a.Type.Name+"s", "%s is %v, and the scenario names none", a.Name, a.Type)
 	} else if items := limits.Get("values").Items(); items != nil {
 		all := names

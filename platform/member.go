@@ -30,6 +30,8 @@ type Member struct {
 	cross   func(highest float64) func(*script.Frame, float64) sim.Time
 	choices []string
 	onUse   []func(Use)
+	// makes is what Makes has set, or 0.
+	makes Template
 
 	// run carries out a command, whose arguments have size bytes. It is nil for other members.
 	run  func(p *Platform, args unsafe.Pointer)
@@ -148,6 +150,13 @@ func (m *Member) Drifts() *Member {
 // Scripts may write them without quotes, and any other is a problem.
 func (m *Member) Choices(texts ...string) *Member {
 	m.choices = texts
+	return m
+}
+
+// Makes says that the command keeps platforms of a template. Its input then has the field kind,
+// with that name as its only value, from which other simulators learn what the input is for.
+func (m *Member) Makes(of Template) *Member {
+	m.makes = of
 	return m
 }
 

@@ -1,6 +1,7 @@
 package platform
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -210,6 +211,11 @@ func (p *Platform) Name() Text { return Text(p.core.Public.Name) }
 
 // Side returns the platform's side.
 func (p *Platform) Side() Side { return Side(p.core.Public.Side) }
+
+// SetSide changes the platform's side. With 0, it gets that of its template, which may be none.
+func (p *Platform) SetSide(s Side) {
+	setPublic(p, &p.core.Public.Side, cmp.Or(uint32(s), p.template.public.Side))
+}
 
 // In reports whether the platform is in a group.
 func (p *Platform) In(g Group) bool { return p.core.Public.Groups&g.bit() != 0 }

@@ -31,6 +31,7 @@ func All() []Example {
 		{"epidemic-town", "epidemic", "one case in a town of 50, who infects nobody in a third of the runs", nil},
 		{"epidemic-world", "epidemic", "an epidemic that travels between the world's 500 largest cities",
 			[]string{"data/world-cities/cities.csv", "data/world-cities/README.md"}},
+		{"exercise", "platforms", "a coastal radar and two sides, for other simulators to join by HLA or DIS", nil},
 		{"grid-chain", "platforms", "the fault chain of grid-fault, assembled from parts and rules without Go", nil},
 		{"grid-fault", "grid", "a line fault that opens a breaker, splits a power grid and sheds load",
 			[]string{"data/grid-fault/units.csv", "data/grid-fault/buses.csv", "data/grid-fault/lines.csv", "data/grid-fault/faults.csv"}},

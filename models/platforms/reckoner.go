@@ -22,6 +22,14 @@ type fix struct {
 	Time          sim.Time
 }
 
+// fullFix is a report of the command update. A platform starts from it, so it has Key and Keeper.
+type fullFix struct {
+	Fix        fix
+	Climb, Key float64
+	Side       platform.Side
+	Keeper     int64
+}
+
 type reckonerState struct {
 	Key  float64
 	Last fix
@@ -46,6 +54,9 @@ type reckoner struct {
 	reported    platform.Signal[reckoning]
 	// keepers holds the events that tell each traffic part of a platform that is gone.
 	keepers []sim.Event[trafficKey]
+	// full is nil until takeUpdates. Its state is zero unless the last report was an update.
+	full    *platform.State[fullFix]
+	updated sim.Event[fullFix]
 }
 
 type reckoning struct {
@@ -61,7 +72,7 @@ func reckonerPart() platform.Part {
 	return platform.DefinePart(platform.About{
 		Name: "reckoner", Role: platform.MoverRole, Author: author, Version: 1,
 		Summary: "follows the reports that a traffic part passes on, by dead reckoning",
-		Doc: "It keeps the speed and course of the last report. A platform cannot jump, so after a report it catches up " +
+		Doc: "It keeps the speed, course and climb of the last report. A platform cannot jump, so after a report it catches up " +
 			"with the reported motion at twice max_speed. While no report comes, its errors add up. They are drawn as " +
 			"time passes, so each fork of a run has its own. It cannot be steered, and stands still while it is not working.",
 		Example: "{is: reckoner, max_speed: 60 kt, course_error: \"normal(0 deg, 10 deg)\"}",
@@ -72,7 +83,12 @@ func installReckoner(slot *platform.Slot, set *reckonerSettings) {
 	r := &reckoner{slot: slot, set: set, geometry: geometryOf(slot.World()), state: platform.DefineState[reckonerState](slot),
 		reported: platform.DefineSignal[reckoning](slot, "reported", "a report has come, the first included")}
 	platform.Shared[reckoners](slot)[slot.Template()] = r
-	r.fixed = platform.DefineEvent(slot, "report", sim.Interaction, r.follow)
+	r.fixed = platform.DefineEvent(slot, "report", sim.Interaction, func(p *platform.Platform, f fix) {
+		if r.full != nil {
+			*r.full.Of(p) = fullFix{}
+		}
+		r.follow(p, f)
+	})
 	r.wake = platform.DefineEvent(slot, "reckon", sim.Interaction, func(p *platform.Platform, _ sim.None) {
 		r.state.Of(p).Next = sim.Ref{}
 		r.reckon(p)
@@ -97,9 +113,38 @@ func installReckoner(slot *platform.Slot, set *reckonerSettings) {
 	slot.OnStart(func(p *platform.Platform) {
 		if s := r.state.Of(p); s.Keeper > 0 {
 			r.follow(p, s.Last)
+		} else if u := r.lastUpdate(p); u.Keeper > 0 {
+			s.Key, s.Keeper = u.Key, u.Keeper
+			r.update(p, u)
 		}
 	})
 	slot.OnSwitch(func(p *platform.Platform, _ bool) { r.reckon(p) })
+}
+
+// takeUpdates declares what the command update needs.
+func (r *reckoner) takeUpdates() {
+	if r.full == nil {
+		r.full = new(platform.DefineState[fullFix](r.slot))
+		r.updated = platform.DefineEvent(r.slot, "update", sim.Interaction, r.update)
+	}
+}
+
+func (r *reckoner) lastUpdate(p *platform.Platform) fullFix {
+	if r.full == nil {
+		return fullFix{}
+	}
+	return *r.full.Of(p)
+}
+
+func (r *reckoner) update(p *platform.Platform, u fullFix) {
+	if speed := fp.Norm(u.Fix.Speed, u.Climb); r.flat {
+		u.Climb = 0
+	} else if share := r.set.MaxSpeed / speed; share < 1 {
+		u.Fix.Speed, u.Climb = u.Fix.Speed*share, u.Climb*share
+	}
+	*r.full.Of(p) = u
+	p.SetSide(u.Side)
+	r.follow(p, u.Fix)
 }
 
 // Go does nothing, since a reckoner cannot be steered.
@@ -113,7 +158,14 @@ func (r *reckoner) follow(p *platform.Platform, f fix) {
 	s, from, now := r.state.Of(p), p.Position(), p.Now()
 	s.Last, s.Speed, s.Course, s.Draw = f, min(f.Speed, r.set.MaxSpeed), f.Course, f.Time.Add(r.set.Every)
 	reported, fast := r.world.Heading(f.At, s.Course, s.Speed, f.Time), catchUp*r.set.MaxSpeed
+	u := r.lastUpdate(p)
+	reported.Vel.Z = u.Climb
 	to := r.space.Position(reported, now)
+	if r.earth && u.Keeper > 0 && r.slot.Working(p) {
+		// The altitude may jump, and must: the way over the ground can be too short to climb on.
+		from.Z = to.Z
+		p.Move(sim.At(from))
+	}
 	r.reported.Raise(p, reckoning{f.At, r.space.Distance(from, to)})
 	if from == to || !r.slot.Working(p) {
 		r.reckon(p)
@@ -141,6 +193,12 @@ func (r *reckoner) reckon(p *platform.Platform) {
 		if motion, until = r.keepCourse(p.Position(), s.Course, s.Speed, p.Now()); errs {
 			until = min(until, s.Draw)
 		}
+	}
+	if climb := r.lastUpdate(p).Climb; climb != 0 && r.slot.Working(p) {
+		if s.Speed == 0 {
+			motion = r.world.Heading(p.Position(), s.Course, 0, p.Now())
+		}
+		motion.Vel.Z = climb
 	}
 	p.Move(motion)
 	platform.Reschedule(p, r.wake, &s.Next, until)

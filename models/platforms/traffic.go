@@ -43,6 +43,20 @@ type trafficReport struct {
 	Course float64 `param:"course" unit:"deg" min:"-1e9 deg" max:"1e9 deg" optional:"yes" doc:"clockwise from north"`
 }
 
+type trafficUpdate struct {
+	trafficReport
+	Climb float64       `param:"climb" unit:"m/s" min:"-1e8 m/s" max:"1e8 m/s" optional:"yes" doc:"how fast it rises"`
+	Side  platform.Side `param:"side" optional:"yes" doc:"without one, that of its template"`
+	Gone  bool          `param:"gone" optional:"yes" doc:"whether to drop it instead"`
+}
+
+// trafficFixes holds the last report of each of trafficState.Entries.
+type trafficFixes struct{ Last []fix }
+
+// jumpTime is how long a platform would need at its max_speed, beyond the time between two updates,
+// for the way between them to count as a jump.
+const jumpTime = 10 * sim.Second
+
 type trafficChange struct {
 	trafficKey
 	ID sim.EntityID `param:"id" doc:"its platform"`
@@ -59,6 +73,9 @@ type traffic struct {
 	kept           *reckoner
 	silent         sim.Event[trafficKey]
 	added, dropped platform.Signal[trafficChange]
+	// fixes is nil unless the scenario uses update. States and events count in digests and
+	// checkpoints, so no other scenario has those of that command.
+	fixes *platform.State[trafficFixes]
 }
 
 func trafficPart() platform.Part {
@@ -67,7 +84,8 @@ func trafficPart() platform.Part {
 		Summary: "keeps a platform for each key that is reported to it, such as live ships",
 		Doc: "The first report of a key spawns a platform at its position. Later ones reach that platform's reckoner a " +
 			"lookahead later. After a silence it is removed, and a further report spawns another. All are removed with " +
-			"the platform of this part. It ignores reports while it is not working.",
+			"the platform of this part. It ignores reports while it is not working. An update replaces the platform " +
+			"if that could not have come there at its max_speed, even with 10 s more. No silence follows an update.",
 		Example: "{is: traffic, of: vessel, silence: 10 min}",
 	}, installTraffic)
 }
@@ -83,7 +101,11 @@ func installTraffic(slot *platform.Slot, set *trafficSettings) {
 			t.forget(p, i)
 		}
 	})
-	platform.Command(slot, "report", "tells where the thing with a key is", t.report)
+	platform.Command(slot, "report", "tells where the thing with a key is", func(p *platform.Platform, a trafficReport) {
+		t.report(p, trafficUpdate{trafficReport: a}, false)
+	})
+	update := platform.Command(slot, "update", "is report for an entity of another simulator, which may climb, have a side and jump",
+		t.update).Makes(set.Of)
 	platform.Command(slot, "drop", "removes the platform of a key, if it has one", func(p *platform.Platform, a trafficKey) { t.drop(p, a.Key) })
 	platform.Function(slot, "platform", "", "the platform of a key, or nobody", func(p *platform.Platform, a trafficKey) sim.EntityID {
 		if i, ok := t.state.Of(p).find(a.Key); ok {
@@ -106,11 +128,29 @@ func installTraffic(slot *platform.Slot, set *trafficSettings) {
 		} else if t.kept != nil {
 			t.keeper = len(t.kept.keepers)
 			t.kept.keepers = append(t.kept.keepers, gone)
+			if update.Used() {
+				t.fixes = new(platform.DefineState[trafficFixes](slot))
+				t.kept.takeUpdates()
+			}
 		}
 	})
 }
 
-func (t *traffic) report(p *platform.Platform, a trafficReport) {
+func (t *traffic) update(p *platform.Platform, a trafficUpdate) {
+	if a.Gone {
+		t.drop(p, a.Key)
+		return
+	}
+	if i, known := t.state.Of(p).find(a.Key); known && t.slot.Working(p) {
+		last := t.fixes.Of(p).Last[i]
+		if p.World().Space().Distance(last.At, a.At) > t.kept.set.MaxSpeed*p.Now().Add(jumpTime).Sub(last.Time).Seconds() {
+			t.drop(p, a.Key)
+		}
+	}
+	t.report(p, a, true)
+}
+
+func (t *traffic) report(p *platform.Platform, a trafficUpdate, isUpdate bool) {
 	s, w := t.state.Of(p), p.World()
 	i, known := s.find(a.Key)
 	if !t.slot.Working(p) || p.Removed() || !known && len(s.Entries) >= t.set.Limit {
@@ -118,15 +158,31 @@ func (t *traffic) report(p *platform.Platform, a trafficReport) {
 		return
 	}
 	last := fix{At: w.Space().Wrap(a.At), Speed: a.Speed, Course: a.Course, Time: p.Now()}
-	if known {
+	full := fullFix{Fix: last, Climb: a.Climb, Side: a.Side, Key: a.Key, Keeper: int64(t.keeper + 1)}
+	var id sim.EntityID
+	switch {
+	case known && isUpdate:
+		t.kept.updated.Send(p.Context(), s.Entries[i].ID, w.Lookahead(), full)
+	case known:
 		t.kept.fixed.Send(p.Context(), s.Entries[i].ID, w.Lookahead(), last)
-	} else {
-		id := t.kept.state.Spawn(p, last.At, w.StrengthOf(t.set.Of), reckonerState{Key: a.Key, Last: last, Keeper: int64(t.keeper + 1)})
+	case isUpdate:
+		id = t.kept.full.Spawn(p, last.At, w.StrengthOf(t.set.Of), full)
+	default:
+		id = t.kept.state.Spawn(p, last.At, w.StrengthOf(t.set.Of), reckonerState{Key: a.Key, Last: last, Keeper: full.Keeper})
+	}
+	if t.fixes != nil && known {
+		t.fixes.Of(p).Last[i] = last
+	} else if t.fixes != nil {
+		t.fixes.Of(p).Last = slices.Insert(t.fixes.Of(p).Last, i, last)
+	}
+	if !known {
 		s.Entries = slices.Insert(s.Entries, i, trafficEntry{Key: a.Key, ID: id})
 		t.added.Raise(p, trafficChange{a.trafficKey, id})
 	}
 	p.Context().Cancel(s.Entries[i].Silent)
-	if p.Now().Add(t.set.Silence) != sim.Never {
+	if isUpdate {
+		s.Entries[i].Silent = sim.Ref{}
+	} else if p.Now().Add(t.set.Silence) != sim.Never {
 		s.Entries[i].Silent = t.silent.Schedule(p.Context(), t.set.Silence, a.trafficKey)
 	}
 }
@@ -143,5 +199,8 @@ func (t *traffic) forget(p *platform.Platform, i int) {
 	e := s.Entries[i]
 	p.Context().Cancel(e.Silent)
 	s.Entries = slices.Delete(s.Entries, i, i+1)
+	if t.fixes != nil {
+		t.fixes.Of(p).Last = slices.Delete(t.fixes.Of(p).Last, i, i+1)
+	}
 	t.dropped.Raise(p, trafficChange{trafficKey{e.Key}, e.ID})
 }

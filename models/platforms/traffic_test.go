@@ -52,6 +52,51 @@ func TestTrafficKeepsOnePlatformForEachKey(t *testing.T) {
 	}
 }
 
+const outsideTraffic = `
+end: 100 s
+sides: {blue: {hostile: [red]}, red: {}}
+templates:
+  centre:
+    side: blue
+    accepts: [air.update]
+    parts: {air: {is: traffic, of: plane, silence: 1 s}, eye: {is: sensor, range: 50 km, every: 1 s, sees: [hostile, friendly]}}
+    rules: [{on: air.added, do: count(added)}, {on: eye.found, do: "count(sided)"}]
+  plane:
+    parts: {move: {is: reckoner, max_speed: 50 m/s}}
+    rules: [{at: 50 s, if: move.key == 1, do: "observe(height, position.UP)"}]
+platforms: [{template: centre, name: centre}]
+space: `
+
+func TestUpdatesClimbHaveSidesAndJump(t *testing.T) {
+	for _, space := range []struct {
+		text, east, north, up string
+		far                   float64
+	}{{"{kind: earth}", "lon", "lat", "alt", 1}, {"{kind: plane, size: [200 km, 200 km, 10 km]}", "x", "y", "z", 1e5}} {
+		c := platformtest.New(t, platforms.Model(), strings.Replace(outsideTraffic, "UP", space.up, 1)+space.text)
+		update := func(at sim.Duration, key, east, up float64, v values) {
+			v["key"], v["at."+space.east], v["at."+space.north], v["at."+space.up] = key, east, 0, up
+			c.Send(at*sim.Second, "centre", "air.update", v)
+		}
+		update(0, 1, 0, 100, values{"climb": 5, "side": "red"})
+		update(0, 2, 0, 0, values{}) // it has no side, though its keeper has
+		update(0, 3, 0, 0, values{"climb": 1e8, "speed": 1e15})
+		update(10, 1, 0, 300, values{"climb": 2, "speed": 10, "side": "red"})
+		update(20, 2, space.far, 0, values{})
+		update(30, 3, 0, 0, values{"gone": true})
+		r := c.Run(3)
+		for name, want := range map[string]float64{"height.max": 380, "added": 4, "sided": 1, "platforms.plane": 2} {
+			r.Expect(name, want, 1e-3)
+		}
+	}
+}
+
+func TestUpdatesNeedNeitherSidesNorAThirdAxis(t *testing.T) {
+	c := platformtest.New(t, platforms.Model(), strings.Replace(liveTraffic, "ships.drop]", "ships.update]", 1))
+	c.Send(0, "centre", "ships.update", values{"key": 7, "at.x": 0, "at.y": 0, "speed": 10, "climb": 100})
+	c.Send(10*sim.Second, "centre", "ships.report", values{"key": 7, "at.x": 0, "at.y": 100, "speed": 20})
+	c.Run(2).Expect("y.max", 900, 1e-3)
+}
+
 func TestTrafficNeedsAReckoner(t *testing.T) {
 	text := "end: 1 s\ntemplates: {a: {parts: {all: {is: traffic, of: b}}}, b: {}}\nplatforms: [{template: a}]"
 	platformtest.New(t, platforms.Model(), text).Refused("b has no reckoner")

@@ -43,6 +43,7 @@ const pictures = [
   ["rescue", "rescue", "00:50:00", "select=1&layers="],
   ["harbour", "harbour", "00:20:00", "select=1&layers="],
   ["harbour-live", `harbour-live --inputs ${process.env.AIS_INPUTS}`, "00:15:00", "select=1&layers="],
+  ["exercise", "exercise", "00:10:00", "select=1&layers="],
   ["pursuit", "pursuit", "21 s", "select=1&layers="],
   ["survey", "survey", "840 s", "select=2&layers="],
   ["lanchester", "lanchester --set params.split=true", "230 s", "tab=plots&layers="],
