@@ -1,0 +1,47 @@
+package dis
+
+import (
+	"fmt"
+	"slices"
+)
+
+// Counts says what a gateway has done.
+type Counts struct {
+	// Sent counts PDUs, and Unsent those that the network did not take.
+	Sent, Unsent int64
+	// Received counts PDUs. It is the sum of those in the next line.
+	Received                                                      int64
+	Used, Own, Foreign, Unknown, Bad, Stale, Unmatched, OverLimit int64
+	// Entities counts those that have come, and TimedOut those of them that fell silent.
+	Entities, TimedOut int64
+	// Inputs counts those that the run was given, and Refused those of them that it did not take.
+	Inputs, Refused int64
+}
+
+func (c Counts) String() string {
+	some := func(n int64, what string) string {
+		if n == 0 {
+			return ""
+		}
+		return fmt.Sprintf(", %d %s", n, what)
+	}
+	return fmt.Sprintf("%d PDUs sent", c.Sent) + some(c.Unsent, "not sent") +
+		fmt.Sprintf("; %d received: %d used, %d bad", c.Received, c.Used, c.Bad) + some(c.Unknown, "unknown") +
+		some(c.Own, "own") + some(c.Foreign, "of other exercises") + some(c.Stale, "out of order") +
+		some(c.Unmatched, "without a place in the run") + some(c.OverLimit, "over the limit") +
+		fmt.Sprintf("; %d entities came", c.Entities) + some(c.TimedOut, "timed out") +
+		fmt.Sprintf("; %d inputs", c.Inputs) + some(c.Refused, "refused")
+}
+
+// voice says each sort of message once, so that no peer can fill the terminal.
+type voice struct {
+	notify func(string)
+	said   []string
+}
+
+func (v *voice) sayOnce(format string, args ...any) {
+	if !slices.Contains(v.said, format) {
+		v.said = append(v.said, format)
+		v.notify(fmt.Sprintf(format, args...))
+	}
+}
