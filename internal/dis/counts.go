@@ -8,14 +8,24 @@ import (
 // Counts says what a gateway has done.
 type Counts struct {
 	// Sent counts PDUs, and Unsent those that the network did not take.
-	Sent, Unsent int64
-	// Received counts PDUs. It is the sum of those in the next line.
-	Received                                                      int64
-	Used, Own, Foreign, Unknown, Bad, Stale, Unmatched, OverLimit int64
+	Sent   int64 `json:"sent"`
+	Unsent int64 `json:"unsent"`
+	// Received counts PDUs. It is the sum of Used to OverLimit.
+	Received  int64 `json:"received"`
+	Used      int64 `json:"used"`
+	Own       int64 `json:"own"`
+	Foreign   int64 `json:"foreign"`
+	Unknown   int64 `json:"unknown"`
+	Bad       int64 `json:"bad"`
+	Stale     int64 `json:"stale"`
+	Unmatched int64 `json:"unmatched"`
+	OverLimit int64 `json:"over_limit"`
 	// Entities counts those that have come, and TimedOut those of them that fell silent.
-	Entities, TimedOut int64
+	Entities int64 `json:"entities"`
+	TimedOut int64 `json:"timed_out"`
 	// Inputs counts those that the run was given, and Refused those of them that it did not take.
-	Inputs, Refused int64
+	Inputs  int64 `json:"inputs"`
+	Refused int64 `json:"refused"`
 }
 
 func (c Counts) String() string {

@@ -43,7 +43,7 @@ func (b *bench) after(d time.Duration) []participant.Input {
 	return b.step(b.now)
 }
 
-// expect steps, and compares the inputs with a text that has +KIND for a report and -KIND for a drop.
+// expect steps, and compares the inputs with a text of +KIND for a report and -KIND for a drop.
 func (b *bench) expect(t *testing.T, d time.Duration, want string) []participant.Input {
 	t.Helper()
 	got, inputs := "", b.after(d)

@@ -71,7 +71,7 @@ func TestUpdatesClimbHaveSidesAndJump(t *testing.T) {
 	for _, space := range []struct {
 		text, east, north, up string
 		far                   float64
-	}{{"{kind: earth}", "lon", "lat", "alt", 1}, {"{kind: plane, size: [200 km, 200 km, 10 km]}", "x", "y", "z", 1e5}} {
+	}{{"{kind: earth}", "lon", "lat", "alt", 1}, {"{kind: plane, max: [200 km, 200 km, 10 km]}", "x", "y", "z", 1e5}} {
 		c := platformtest.New(t, platforms.Model(), strings.Replace(outsideTraffic, "UP", space.up, 1)+space.text)
 		update := func(at sim.Duration, key, east, up float64, v values) {
 			v["key"], v["at."+space.east], v["at."+space.north], v["at."+space.up] = key, east, 0, up
