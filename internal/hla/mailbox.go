@@ -2,6 +2,7 @@ package hla
 
 import (
 	"cmp"
+	"fmt"
 	"sync"
 
 	"github.com/simnode/simnode/internal/hla/fedpb"
@@ -34,6 +35,8 @@ type mailbox struct {
 	granted chan struct{}
 	// announced is signalled when labels has grown.
 	announced chan struct{}
+	// fail ends the gateway.
+	fail func(error)
 
 	mu       sync.Mutex
 	messages []message
@@ -51,8 +54,8 @@ type mailbox struct {
 	hasPoint, hasSynchronized bool
 }
 
-func newMailbox() *mailbox {
-	return &mailbox{granted: make(chan struct{}, 1), announced: make(chan struct{}, 1), sizes: map[uint32]int{},
+func newMailbox(fail func(error)) *mailbox {
+	return &mailbox{fail: fail, granted: make(chan struct{}, 1), announced: make(chan struct{}, 1), sizes: map[uint32]int{},
 		guests: map[uint32]*guest{}, objects: map[uint32]bool{}, interactions: map[uint32]bool{}, asked: map[uint32]bool{}}
 }
 
@@ -85,6 +88,8 @@ func (b *mailbox) put(c *fedpb.CallbackRequest) {
 	switch x := c.Callback.(type) {
 	case *fedpb.CallbackRequest_TimeAdvanceGrant, *fedpb.CallbackRequest_TimeRegulationEnabled, *fedpb.CallbackRequest_TimeConstrainedEnabled:
 		signal(b.granted)
+	case *fedpb.CallbackRequest_FederateResigned:
+		b.fail(fmt.Errorf("the run is no federate any more, since %s: make those that run ahead time-constrained", x.FederateResigned.Reason))
 	case *fedpb.CallbackRequest_AnnounceSynchronizationPoint:
 		b.labels, b.hasPoint = append(b.labels, x.AnnounceSynchronizationPoint.Label), true
 		signal(b.announced)

@@ -15,6 +15,9 @@ import (
 // maxRead is how many attributes are read at once. A request takes 256, with the side and keys.
 const maxRead = 190
 
+// maxReserved bounds the names that the run reserves, so that the RTI has room for those of others.
+const maxReserved = 100_000
+
 // objects keeps an object for each published entity of the kinds that have subscribers.
 type objects struct {
 	link       *link
@@ -31,7 +34,8 @@ type objects struct {
 
 	known map[sim.EntityID]*object
 	// round counts the steps.
-	round int
+	round    int
+	reserved int
 }
 
 // reading is a class, with the places of its own attributes among all that are read.
@@ -182,7 +186,7 @@ func (s *objects) commit(regions ...uint32) {
 	}
 }
 
-// register fails if the RTI has no room. It gives an object the scenario's name if that is free.
+// register fails if the RTI has no room. It gives an object its entity's name if that is free.
 func (s *objects) register(o *object, e *exchange.Entity, cells [2]uint32) error {
 	l := s.link
 	r, err := l.try(&fedpb.CallRequest_CreateRegion{CreateRegion: &fedpb.Subjects{Subjects: fedpb.NewHandleSet(s.dimensions...)}})
@@ -194,8 +198,9 @@ func (s *objects) register(o *object, e *exchange.Entity, cells [2]uint32) error
 	s.commit(o.region)
 	class, list := fedpb.NewHandle(o.class.handle), &fedpb.AssociationList{Associations: []*fedpb.Association{
 		{Attributes: fedpb.NewHandleSet(o.class.handles...), Regions: fedpb.NewHandleSet(o.region)}}}
-	isNamed := s.run.Description.Names[e.Name] == e.ID
+	isNamed := e.Name != "" && s.reserved < maxReserved
 	if isNamed {
+		s.reserved++
 		// The registration shows whether the reservation has succeeded.
 		_, _ = l.try(&fedpb.CallRequest_ReserveObjectInstanceName{ReserveObjectInstanceName: &fedpb.Name{Name: e.Name}})
 		r, err = l.try(&fedpb.CallRequest_RegisterObjectInstanceWithNameAndRegions{
