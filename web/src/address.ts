@@ -1,7 +1,7 @@
 // The state of the page, as the part of its address after "#".
 import type { Look } from "./map/projection";
 
-export const tabs = ["inspect", "closest", "plots", "breakpoints", "performance"] as const;
+export const tabs = ["inspect", "closest", "plots", "breakpoints", "performance", "federates"] as const;
 export const layers = ["regions", "trails", "rings", "links"] as const;
 export type Tab = (typeof tabs)[number];
 export type Layer = (typeof layers)[number];

@@ -145,4 +145,15 @@ export interface FrameHeader {
 }
 
 /** Job is the part of a job of api/simnode.proto that the page uses. */
-export interface Job { id: string; name?: string; phase?: string; place?: number; spec?: { sweep?: boolean } }
+export interface Job { id: string; name?: string; phase?: string; place?: number; spec?: { sweep?: boolean }; progress?: { federates?: Federate[] } }
+
+export interface Federate {
+  name?: string;
+  type?: string;
+  regulating?: boolean;
+  constrained?: boolean;
+  time?: string;
+  lookahead?: string;
+  request?: string;
+  waitsFor?: string[];
+}

@@ -1,5 +1,5 @@
 import { type Address, formatAddress, mostSelected, parseAddress } from "./address";
-import type { Job } from "./answers";
+import type { Federate, Job } from "./answers";
 import { Client, type Refusal, refusal } from "./client";
 import { Poll } from "./poll";
 import { Run } from "./run";
@@ -33,6 +33,10 @@ export class Page {
     return this.address.theme ? this.address.theme === "dark" : this.systemIsDark.matches;
   }
 
+  get federates(): Federate[] {
+    return this.jobs?.find((job) => job.id === this.run?.id)?.progress?.federates ?? [];
+  }
+
   /** link is the address of the page as it is. */
   get link(): string {
     return new URL(formatAddress({ ...this.address, ...this.run?.place }), location.href).href;
@@ -53,6 +57,7 @@ export class Page {
 
   set(change: Partial<Address>): void {
     this.address = { ...this.address, ...change };
+    if (change.tab === "federates") this.poll.hurry();
     this.changed();
   }
 
@@ -125,7 +130,8 @@ export class Page {
       this.error = refusal(error);
     }
     this.changed();
-    return this.run ? 5000 : 1000;
+    if (!this.run) return 1000;
+    return this.address.tab === "federates" ? 500 : 5000;
   }
 
   /** openRun waits for the list of jobs only if the address names none. */

@@ -1,7 +1,8 @@
-import { type Tab, tabs } from "../address";
+import { tabs as allTabs, type Tab } from "../address";
 import type { Scene } from "../map/scene";
 import { Breakpoints } from "./Breakpoints";
 import { ClosestPairs } from "./ClosestPairs";
+import { Federates } from "./Federates";
 import { Inspect } from "./Inspect";
 import { Performance } from "./Performance";
 import { Plots } from "./Plots";
@@ -12,11 +13,14 @@ const names: Record<Tab, string> = {
   plots: "Plots",
   breakpoints: "Breakpoints",
   performance: "Performance",
+  federates: "Federates",
 };
 
 export function Panels({ scene }: { scene: Scene }) {
   const { run } = scene;
   const { tab } = run.page.address;
+  const { federates } = run.page;
+  const tabs = allTabs.filter((t) => t !== "federates" || t === tab || federates.length > 0);
   const onKey = (e: KeyboardEvent) => {
     const step = { ArrowLeft: tabs.length - 1, ArrowRight: 1 }[e.key];
     if (!step) return;
@@ -39,6 +43,7 @@ export function Panels({ scene }: { scene: Scene }) {
         {tab === "plots" && <Plots run={run} />}
         {tab === "breakpoints" && <Breakpoints run={run} />}
         {tab === "performance" && <Performance run={run} />}
+        {tab === "federates" && <Federates federates={federates} />}
       </div>
     </aside>
   );
