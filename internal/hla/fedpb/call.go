@@ -101,6 +101,10 @@ func AppendResponse(b []byte, call int, r *CallResponse) ([]byte, error) {
 	if e := r.GetException(); e != nil {
 		return proto.MarshalOptions{}.MarshalAppend(b, &CallResponse{Exception: e})
 	}
+	if bound := r.GetBound(); result(call) == "bound" && !bound.GetValid() {
+		// Pitch's C++ client decodes the time even if it is not valid.
+		r = &CallResponse{Bound: &Optional{Value: NewUint64(0)}}
+	}
 	body, err := proto.Marshal(r)
 	if err != nil {
 		return b, err

@@ -35,6 +35,14 @@ func TestResponsesHaveTheStandardsBytes(t *testing.T) {
 	}
 }
 
+func TestAnUndefinedBoundStillHasATime(t *testing.T) {
+	b, _ := AppendResponse(nil, 100, &CallResponse{Bound: &Optional{}})
+	r, err := ParseResponse(b)
+	if _, ok := r.GetBound().GetValue().Uint64(); !ok || r.Bound.Valid {
+		t.Error(r, err)
+	}
+}
+
 func TestEveryCallOfTheStandardHasAName(t *testing.T) {
 	want := map[int]string{1: "connect", 34: "queryFederationRestoreStatus", 80: "confirmDivestiture",
 		93: "timeAdvanceRequest", 179: "service number 179"}

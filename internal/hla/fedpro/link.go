@@ -25,7 +25,7 @@ type link struct {
 	forgotten uint32    // the newest durable frame that has left the log
 	received  uint32    // the newest durable frame from the peer
 	progress  time.Time // when the peer last took or acknowledged anything
-	ended     bool      // nothing more will be added
+	sealed    bool      // nothing more will be added
 
 	// The frames after log wait in blocks, so that no sender has to copy a long backlog.
 	waiting      [][]byte
@@ -40,9 +40,11 @@ func (l *link) init(id uint64, allWaiting *atomic.Int64) {
 
 // add numbers a frame, which goes out with the next flush.
 func (l *link) add(kind uint32, body []byte) {
-	if l.ended {
-		return
-	}
+	l.sent = following(l.sent)
+	l.addAs(l.sent, kind, body)
+}
+
+func (l *link) addAs(seq, kind uint32, body []byte) {
 	size, to := headerSize+len(body), &l.log
 	if l.waitingBytes > 0 || l.backlog() > maxWrite {
 		if n := len(l.waiting); n == 0 || len(l.waiting[n-1])+size > maxWrite {
@@ -54,8 +56,7 @@ func (l *link) add(kind uint32, body []byte) {
 	if size > cap(*to)-len(*to) {
 		*to = slices.Grow(*to, max(size, 4<<10))
 	}
-	l.sent = following(l.sent)
-	*to = appendFrame(*to, header{seq: l.sent, session: l.id, received: l.received, kind: kind}, body)
+	*to = appendFrame(*to, header{seq: seq, session: l.id, received: l.received, kind: kind}, body)
 }
 
 func (l *link) count(waiting int) {
@@ -157,7 +158,7 @@ func (l *link) exchange(c *conn, read func(*conn) error) error {
 func (l *link) write(c *conn, stop *bool) {
 	for {
 		l.mu.Lock()
-		for !l.refill() && !l.ended && !*stop {
+		for !l.refill() && !l.sealed && !*stop {
 			l.changed.Wait()
 		}
 		if *stop || l.written == l.ready {

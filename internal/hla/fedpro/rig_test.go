@@ -21,6 +21,7 @@ type rig struct {
 	pipes  chan net.Conn
 	closed chan struct{}
 	once   sync.Once
+	cancel func()
 	stop   func()
 
 	mu      sync.Mutex
@@ -33,6 +34,7 @@ func withRig(t *testing.T, test func(*rig)) {
 	synctest.Test(t, func(t *testing.T) {
 		r := &rig{T: t, pipes: make(chan net.Conn), closed: make(chan struct{})}
 		ctx, cancel := context.WithCancel(t.Context())
+		r.cancel = cancel
 		served := make(chan error)
 		go func() { served <- Serve(ctx, r, r, Options{Notify: func(s string) { r.note(&r.notices, s) }}) }()
 		r.stop = sync.OnceFunc(func() {

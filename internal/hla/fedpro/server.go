@@ -14,6 +14,9 @@ import (
 	"time"
 )
 
+// Stopped is why sessions are lost when their server stops.
+const Stopped = "the RTI has stopped"
+
 // Options are the settings of Serve.
 type Options struct {
 	// Silence is how long a session may send nothing, or lack a connection, before it is lost.
@@ -41,7 +44,7 @@ type server struct {
 
 // Serve serves sessions until ctx is done, when it returns nil, or the listener is closed. Before
 // it returns, it closes the listener, sends each peer what is queued and then the callback
-// connectionLost, and closes the Ambassadors as after an orderly end.
+// connectionLost, and closes the Ambassadors with the reason Stopped.
 func Serve(ctx context.Context, listener net.Listener, service Service, options Options) error {
 	if options.Silence <= 0 {
 		options.Silence = DefaultSilence
@@ -89,7 +92,7 @@ func (s *server) stop() {
 	}
 	s.handshakes = nil
 	for _, session := range s.sessions {
-		session.dismiss("", "the RTI has stopped")
+		session.dismiss(Stopped, Stopped)
 	}
 }
 

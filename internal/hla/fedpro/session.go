@@ -3,7 +3,6 @@ package fedpro
 import (
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"runtime"
 	"time"
@@ -23,9 +22,11 @@ type session struct {
 
 	// Guarded by mu.
 	conn    *conn // the newest
-	lost    string
-	calling bool // frames are held back, to go out in one write
-	number  int  // of the service that is being called
+	ended   bool
+	lost    string // why it ended
+	last    uint32 // the newest frame when it ended
+	calling bool   // frames are held back, to go out in one write
+	number  int    // of the service that is being called
 
 	// Used by the session's goroutine only.
 	ambassador Ambassador    // nil once it is closed
@@ -92,11 +93,7 @@ func (s *session) serve(c *conn) error {
 		}
 	}
 	s.release()
-	// The peer closes when it has read everything.
-	defer time.AfterFunc(farewellTime, c.cut).Stop()
-	c.SetReadDeadline(time.Time{})
-	_, err := io.Copy(io.Discard, c.in)
-	return err
+	return s.farewell(c)
 }
 
 // listen sets the time for the next frame, unless the session has ended.
@@ -137,8 +134,8 @@ func (s *session) handle(c *conn, f frame) error {
 		s.release()
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		s.add(terminated, nil)
 		s.end("")
+		s.seal(following(s.sent))
 	default:
 		return violated("it sent a frame of type %d, which has no place in an open session", f.kind)
 	}
@@ -210,32 +207,12 @@ func (s *session) queue(kind uint32, body []byte) {
 		s.end(fmt.Sprintf("it left more than %d MiB unread; it must read faster or subscribe to less",
 			limit>>20))
 	}
+	if s.ended && kind != callReply { // a call in progress is still answered
+		return
+	}
 	s.add(kind, body)
 	if !s.calling || s.backlog() > maxWrite {
 		s.flush()
-	}
-}
-
-func (s *session) lose(why string) { s.dismiss(why, "the RTI gave this federate up: "+why) }
-
-// dismiss ends the session, and tells the peer why.
-func (s *session) dismiss(lost, reason string) {
-	body, _ := proto.Marshal(&fedpb.CallbackRequest{
-		Callback: &fedpb.CallbackRequest_ConnectionLost{ConnectionLost: &fedpb.Reason{Reason: reason}},
-	})
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.add(callback, body)
-	s.end(lost)
-}
-
-// end wakes the session's goroutine, wherever it waits. The caller holds mu.
-func (s *session) end(lost string) {
-	if !s.ended {
-		s.ended, s.lost = true, lost
-		s.flush()
-		s.conn.SetReadDeadline(time.Now())
-		close(s.done)
 	}
 }
 

@@ -199,7 +199,7 @@ func TestStoppingSendsWhatIsQueuedAndOutwaitsNobody(t *testing.T) {
 		r.repeat(c, 10, message(0, 100_000))
 		r.repeat(c, 10, message(1, 100_000))
 		start := time.Now()
-		go r.stop()
+		r.cancel()
 		time.Sleep(time.Second)
 		for range 11 {
 			late.expect(callback)
@@ -210,8 +210,26 @@ func TestStoppingSendsWhatIsQueuedAndOutwaitsNobody(t *testing.T) {
 		if _, err := c.Call(r.Context(), message(0, 0)); err == nil || errors.Is(err, ErrClosed) {
 			r.Fatal(err)
 		}
-		time.Sleep(farewellTime - time.Since(start))
-		r.has(&r.ends, "", "", "")
+		if r.stop(); time.Since(start) > farewellTime {
+			r.Fatalf("stopping took %v", time.Since(start))
+		}
+		r.has(&r.ends, Stopped, Stopped, Stopped)
+	})
+}
+
+func TestADismissedPeerIsAnsweredUntilItKnowsAndThenKeptFromResuming(t *testing.T) {
+	withRig(t, func(r *rig) {
+		p, start := r.session(), time.Now()
+		r.cancel()
+		lost := p.expect(callback)
+		p.send(call, 1, encoded(message(0, 0)))
+		if f := p.expect(callReply, 1); !strings.Contains(string(f.body), "NotConnected") {
+			r.Fatalf("%q", f.body)
+		}
+		p.send(callbackReply, 2, appendWords(nil, lost.seq))
+		if f := p.expect(terminated); f.seq != none || time.Since(start) > 0 {
+			r.Fatalf("%+v after %v", f, time.Since(start))
+		}
 	})
 }
 
