@@ -28,7 +28,7 @@ type execution struct {
 	reserved map[string]*federate
 	regions  map[uint32]*region
 	// updateRegions are those that objects are associated with, in no order.
-	updateRegions []*region
+	updateRegions []outline
 
 	lastFederate, lastObject, lastRegion uint32
 }

@@ -286,9 +286,12 @@ func (f *federate) undelete(d *deletion) {
 	for a, regions := range d.regions {
 		where[a] = filter(regions, func(r *region) bool { return f.x.regions[r.id] != nil })
 	}
-	f.own(o, d.owned, where)
-	if gone := minus(d.owned.set, f.published[o.class].members()); len(gone) > 0 {
-		f.divest(o, d.owned.only(minus(d.owned.set, gone)))
+	owned := d.owned
+	if gone := minus(owned.set, f.published[o.class].members()); len(gone) > 0 {
+		owned = owned.only(minus(owned.set, gone))
+	}
+	if f.own(o, owned, where); len(owned.set) == 0 {
+		f.disown(o)
 	}
 	f.settleDeletion(d)
 }

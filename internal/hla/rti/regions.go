@@ -25,7 +25,7 @@ type box []extent
 // An extent is the range [lower, upper), or not yet set if upper is 0.
 type extent struct{ dimension, lower, upper uint32 }
 
-// overlaps reports whether the boxes have a dimension in common, and overlap in all that they have.
+// overlaps reports whether the boxes share a dimension, and overlap in all that they share.
 func (a box) overlaps(b box) bool {
 	common := false
 	for len(a) > 0 && len(b) > 0 {
@@ -52,6 +52,38 @@ func (r *region) meets(others []*region) bool {
 		}
 	}
 	return len(others) == 0 && (r == nil || len(r.box) > 0)
+}
+
+// hull returns the least box around two that have the same dimensions.
+func (a box) hull(b box) box {
+	h := make(box, len(a))
+	for i, e := range a {
+		h[i] = extent{e.dimension, min(e.lower, b[i].lower), max(e.upper, b[i].upper)}
+	}
+	return h
+}
+
+// An outline repeats a region's first extents, so that a scan seldom has to follow the pointer.
+type outline struct {
+	region *region
+	first  [2]extent
+}
+
+func (r *region) outline() outline {
+	o := outline{region: r}
+	copy(o.first[:], r.box)
+	return o
+}
+
+func (o *outline) misses(b box) bool {
+	for _, p := range b {
+		for _, q := range o.first[:] {
+			if p.dimension == q.dimension && (p.lower >= q.upper || q.lower >= p.upper) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // A placement gives attributes their regions. The lists are sorted, shared and never changed.
@@ -219,7 +251,7 @@ func (f *federate) place(o *object, where placement) {
 			if delete(r.objects, o); r.objects != nil && len(r.objects) == 0 {
 				last := len(x.updateRegions) - 1
 				moved := x.updateRegions[last]
-				x.updateRegions[r.index], moved.index = moved, r.index
+				x.updateRegions[r.index], moved.region.index = moved, r.index
 				x.updateRegions, r.objects = slices.Delete(x.updateRegions, last, last+1), nil
 			}
 		}
@@ -232,7 +264,7 @@ func (f *federate) place(o *object, where placement) {
 		for _, r := range regions {
 			if r.objects == nil {
 				r.objects, r.index = map[*object]struct{}{}, len(x.updateRegions)
-				x.updateRegions = append(x.updateRegions, r)
+				x.updateRegions = append(x.updateRegions, r.outline())
 			}
 			r.objects[o] = struct{}{}
 		}
@@ -255,13 +287,18 @@ func (f *federate) commit(regions []*region) {
 		}
 		maps.Copy(affected, r.objects)
 		if r.subscriptions > 0 {
-			for _, u := range f.x.updateRegions {
-				if u.creator != f && u.box.overlaps(r.box) != u.box.overlaps(r.draft) {
+			hull := r.box.hull(r.draft)
+			for i := range f.x.updateRegions {
+				o := &f.x.updateRegions[i]
+				if u := o.region; !o.misses(hull) && u.box.overlaps(r.box) != u.box.overlaps(r.draft) {
 					maps.Copy(affected, u.objects)
 				}
 			}
 		}
 		r.box = slices.Clone(r.draft)
+		if r.objects != nil {
+			f.x.updateRegions[r.index] = r.outline()
+		}
 	}
 	for _, o := range inOrder(slices.Collect(maps.Keys(affected))) {
 		f.x.review(o)

@@ -89,7 +89,7 @@ func TestRegionsAgreeWithBruteForce(t *testing.T) {
 	}
 }
 
-// BenchmarkManyObjects moves one region and updates one object, among many that have a region each.
+// BenchmarkManyObjects moves one region and updates one object, among many with a region each.
 func BenchmarkManyObjects(b *testing.B) {
 	for _, n := range []int{1000, 100_000} {
 		s := newStage(b)

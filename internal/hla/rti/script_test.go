@@ -20,7 +20,7 @@ import (
 // A line is a session, a service and its arguments in the order of fedpro.proto, then perhaps
 // "! Exception" or "= field value". The indented lines after it are all the callbacks that it
 // causes, with as many arguments as matter. A handle is a name from testdata/traffic.xml, a
-// federate, or the n-th object (o1) or region (r1). @5 is a time or a retraction, and - is nothing.
+// federate, or the n-th object (o1) or region (r1). @5 is a time or retraction; - is nothing.
 type stage struct {
 	testing.TB
 	rti     *RTI
