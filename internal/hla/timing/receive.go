@@ -75,7 +75,7 @@ func (m *Federate) take(h held) {
 }
 
 func (m *Federate) charge(size int) {
-	if m.backlog += size; m.backlog > MaxBacklog && !m.overflowed {
+	if m.backlog += size; m.backlog > MaxBacklog && !m.overflowed && !m.Essential {
 		m.overflowed = true
 		m.notify(Notice{Kind: Overflowed})
 	}
@@ -90,6 +90,9 @@ func (m *Federate) enqueue(l *letter) {
 	at.letters++
 	heap.Push(&m.letters, l)
 	m.charge(l.of.size)
+	if m.Essential {
+		l.of.sender.unread += l.of.size
+	}
 }
 
 func (m *Federate) dequeue(l *letter) {
@@ -99,6 +102,9 @@ func (m *Federate) dequeue(l *letter) {
 	}
 	m.letters.remove(l)
 	m.backlog -= l.of.size
+	if m.Essential {
+		l.of.sender.unread -= l.of.size
+	}
 }
 
 func (m *Federate) deliver(l *letter) {

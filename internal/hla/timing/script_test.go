@@ -85,6 +85,8 @@ func (s *script) query(m *Federate, verb string) string {
 func (s *script) call(m *Federate, verb string, args []string) (err error) {
 	switch verb {
 	case "joins":
+	case "essential":
+		m.Essential = true
 	case "both": // regulating and constrained, without the notices
 		err = errors.Join(m.EnableRegulation(s.time(args[0])), m.EnableConstrained())
 		s.f.Notices()

@@ -43,7 +43,7 @@ type message struct {
 	place
 	stamp  Time
 	round  uint64
-	sender string
+	sender *Federate
 	serial Retraction
 	size   int
 	memo   any
@@ -57,7 +57,7 @@ func (a *message) before(b *message) bool {
 	if a.stamp != b.stamp {
 		return a.stamp < b.stamp
 	}
-	return cmp.Or(cmp.Compare(a.round, b.round), cmp.Compare(a.sender, b.sender), cmp.Compare(a.serial, b.serial)) < 0
+	return cmp.Or(cmp.Compare(a.round, b.round), cmp.Compare(a.sender.Name, b.sender.Name), cmp.Compare(a.serial, b.serial)) < 0
 }
 
 // outbox holds a federate's messages for the times at which it could still send.
@@ -65,10 +65,11 @@ type outbox struct {
 	open     queue[*message]
 	bySerial map[Retraction]*message
 	ahead    int
+	// unread is the size of all its messages that wait for essential federates.
+	unread int
 }
 
-// CheckSend returns the error that Send would return.
-func (m *Federate) CheckSend(msg Message) error {
+func (m *Federate) checkSend(msg Message) error {
 	switch scale, earliest := m.in.scale, m.earliestAt(m.asked()); {
 	case !msg.Ordered || !m.regulating:
 	case earliest > scale.Final():
@@ -78,13 +79,20 @@ func (m *Federate) CheckSend(msg Message) error {
 			scale.Format(msg.Stamp), scale.Format(m.asked()), scale.Format(earliest))
 	case m.ahead+msg.Size+overhead > MaxAhead:
 		return refuse("RTIinternalError", "the federate has sent %d MiB ahead of its time, which is the limit: advance or retract first", MaxAhead>>20)
+	default:
+		for _, c := range msg.Copies {
+			if c.To.Essential && (m.unread+msg.Size > MaxAhead || c.To.backlog+msg.Size > MaxBacklog) {
+				return refuse("RTIinternalError", "%d MiB wait for federate %q, which is at %s: send later, or call enableTimeConstrained to keep its pace",
+					c.To.backlog>>20, c.To.Name, scale.Format(c.To.time))
+			}
+		}
 	}
 	return nil
 }
 
 // Send passes a message on. It returns 0 if that is sent in receive order.
 func (m *Federate) Send(msg Message) (Retraction, error) {
-	if err := m.CheckSend(msg); err != nil {
+	if err := m.checkSend(msg); err != nil {
 		return 0, err
 	}
 	f, size := m.in, msg.Size+overhead
@@ -95,7 +103,7 @@ func (m *Federate) Send(msg Message) (Retraction, error) {
 		return 0, nil
 	}
 	f.serial++
-	sent := &message{stamp: msg.Stamp, sender: m.Name, serial: f.serial, size: size, memo: msg.Memo, copies: make([]letter, len(msg.Copies))}
+	sent := &message{stamp: msg.Stamp, sender: m, serial: f.serial, size: size, memo: msg.Memo, copies: make([]letter, len(msg.Copies))}
 	if at := f.instants[sent.stamp]; at != nil {
 		sent.round = at.round
 	}

@@ -92,6 +92,9 @@ type Federate struct {
 	Name string
 	// Owner is the caller's to use.
 	Owner any
+	// Essential keeps the federate from overflowing: those who send it too much are refused instead.
+	// It is set before the first message, for a federate with asynchronous delivery.
+	Essential bool
 
 	in   *Federation
 	time Time
