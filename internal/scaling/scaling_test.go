@@ -24,16 +24,18 @@ func measured(nodes int) Setting {
 	// Moves are as many as if all birds flew straight. The deviation between nodes is assumed. The
 	// engine's costs at 1,024 nodes also stand for 64 and 256.
 	f := Flock{
-		Lookahead: 100 * sim.Millisecond, CutEvery: 37 * sim.Second, Alone: 2500 * time.Millisecond, Slowdown: 1.28, FrameBytes: 13.6e6,
-		Cut: 2 * 400 * time.Millisecond, Moves: 22_000, MoveOut: 10 * time.Nanosecond, MoveIn: 95 * time.Nanosecond,
-		NodeDeviation: 0.02, StepDeviation: 0.1,
+		Lookahead: 100 * sim.Millisecond, CutEvery: 37 * sim.Second, Alone: 4164 * time.Millisecond, Slowdown: 1.199, FrameBytes: 13.37e6,
+		Cut: 2 * 640 * time.Millisecond, Moves: 22_000, MoveOut: 10 * time.Nanosecond, MoveIn: 95 * time.Nanosecond,
+		NodeDeviation: 0.02, StepDeviation: 0.2912,
 	}
 	switch {
 	case nodes == 2:
-		f.CutEvery, f.Slowdown, f.FrameBytes = 26*sim.Second, 1.2, 7.1e6
+		f.CutEvery, f.Slowdown, f.FrameBytes = 26*sim.Second, 1.118, 7.049e6
+		f.Alone, f.Cut, f.StepDeviation = 3722*time.Millisecond, 2*426*time.Millisecond, 0.08701
 	case nodes > control.MaxRegions/2:
-		f.CutEvery, f.Slowdown, f.FrameBytes = 49*sim.Second, 1.33, 17.9e6
-		f.Cut, f.Moves = 2*730*time.Millisecond, 20_000
+		f.CutEvery, f.Slowdown, f.FrameBytes = 49*sim.Second, 1.194, 17.62e6
+		f.Alone, f.StepDeviation = 3786*time.Millisecond, 0.07555
+		f.Cut, f.Moves = 2*652*time.Millisecond, 20_000
 	}
 	return Setting{
 		Flock: f, Nodes: nodes, Latency: 100 * time.Microsecond, Message: 11600 * time.Nanosecond, Byte: 1.4,
