@@ -34,8 +34,8 @@ cluster internal/scaling
 node scenarios
 record scenario
 record/report k8s view participant
-summary internal/feed internal/gatekeeper platform internal/platformtest
-models internal/spotcheck
+summary internal/feed internal/gatekeeper platform internal/platformtest internal/exchange
+models internal/spotcheck internal/hla internal/dis
 api saved
 replicate k8s/client
 sweep simtest
