@@ -175,6 +175,9 @@ func TestEveryFormOfAModuleGivesTheSameModel(t *testing.T) {
 			t.Errorf("%s gives another model", form)
 		}
 	}
+	if !strings.Contains(written, "<inputDataTypes>") || !strings.Contains(written, "<normalization>") {
+		t.Errorf("the dimension lacks what the schema requires:\n%s", written)
+	}
 	if strings.Contains(written, "line=") || strings.Contains(written, "<sharing>") || !strings.Contains(written, "a &lt;b&gt;&lt;/b&gt; &amp; c") {
 		t.Errorf("it has lines or empty elements, or lacks a text:\n%s", written)
 	}

@@ -2,6 +2,7 @@ package fom
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/xml"
 	"errors"
 	"fmt"
@@ -111,6 +112,10 @@ func (r *reader) Token() (xml.Token, error) {
 func (m *Module) XML() []byte {
 	rooted := *m
 	rooted.Objects, rooted.Interactions = []ObjectClass{withClassDimensions(m.objectRoot())}, []InteractionClass{m.interactionRoot()}
+	rooted.Dimensions = slices.Clone(m.Dimensions)
+	for i := range rooted.Dimensions {
+		rooted.Dimensions[i].complete()
+	}
 	out := bytes.NewBufferString(xml.Header)
 	e := xml.NewEncoder(out)
 	e.Indent("", "  ")
@@ -123,6 +128,17 @@ func (m *Module) XML() []byte {
 		text = empty.ReplaceAll(text, nil)
 	}
 	return append(text, '\n')
+}
+
+// complete fills in what the schema of 2025 requires, and that of 2010 lacks.
+func (d *Dimension) complete() {
+	const none = "NA"
+	if len(d.InputTypes) == 0 {
+		d.InputTypes = []string{none}
+	}
+	for _, text := range []*string{&d.InputDescription, &d.Normalization, &d.OutputSemantics} {
+		*text = cmp.Or(*text, none)
+	}
 }
 
 // withClassDimensions returns a copy in which classes have the dimensions of their attributes.
