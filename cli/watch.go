@@ -113,7 +113,7 @@ func (p *progress) update(job string, now session.Progress) {
 	case changed && now.Reason != "":
 		p.say(summary.OneLine(now.Reason))
 	case waiting != "" && now.Now == was.Now:
-		p.showLine(fmt.Sprintf("%v of %v  %s", now.Now, now.End, summary.OneLine(waiting)))
+		p.showLine(fmt.Sprintf("%v of %v  %s", now.Now, now.End, waiting))
 	case now.Sweep.Status != "":
 		p.showLine(now.Sweep.Status)
 	case now.End > 0 && now.Wall > 0:
