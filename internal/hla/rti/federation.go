@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/hla/fedpb"
+	"github.com/simnode/simnode/internal/hla/fedpro"
 	"github.com/simnode/simnode/internal/hla/fom"
 	"github.com/simnode/simnode/internal/hla/timing"
 )
@@ -181,6 +182,7 @@ func (s *session) join(federation, name, kind string, brought modules) *fedpb.Jo
 	f.handle, f.clock = fedpb.NewHandle(f.id), x.clock.Join(name, f)
 	if ask := s.rti.options.AutoProvide; ask != nil {
 		f.provides = ask(x.name, name)
+		f.clock.Essential = f.provides
 	}
 	x.model, x.federates, s.joined = merged, append(x.federates, f), f
 	for _, p := range x.points {
@@ -261,7 +263,9 @@ func (f *federate) resign(a fedpb.ResignAction) {
 // lose resigns a federate that cannot do so itself. Nobody could take its objects over, so they
 // stay only if its directive expressly divests them.
 func (f *federate) lose(why string) {
-	f.rti.note("federate %q of federation %q was lost and is resigned: %s", f.name, f.x.name, why)
+	if why != fedpro.Stopped {
+		f.rti.note("federate %q of federation %q was lost and is resigned: %s", f.name, f.x.name, why)
+	}
 	f.leave(f.whenLost != fedpb.ResignAction_UNCONDITIONALLY_DIVEST_ATTRIBUTES)
 }
 

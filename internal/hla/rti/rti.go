@@ -19,7 +19,8 @@ type Options struct {
 	Notify func(string)
 	// AutoProvide is asked about each federate that joins, and must not call the RTI. If it agrees,
 	// the federate is asked for the attributes of its objects whenever they come into anybody's
-	// scope, whatever the FOM's switch says.
+	// scope, whatever the FOM's switch says. It is also essential, as package timing has it: it is
+	// never resigned for lagging, and must enable asynchronous delivery.
 	AutoProvide func(federation, federate string) bool
 }
 

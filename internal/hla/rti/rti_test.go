@@ -157,3 +157,22 @@ func TestConcurrentJoinersKeepAllModules(t *testing.T) {
 		s.do("a getObjectClassHandle C%d", i)
 	}
 }
+
+func TestWhoFloodsAnEssentialFederateIsRefused(t *testing.T) {
+	s := newStage(t)
+	s.run(`d connect
+d joinFederationExecutionWithName provider test F
+d subscribeInteractionClass Signal
+d enableTimeConstrained
+  d timeConstrainedEnabled
+a publishInteractionClass Signal
+a enableTimeRegulation @1
+  a timeRegulationEnabled`)
+	tag := make([]byte, timing.MaxAhead/4)
+	for i, exception := range []string{"", "", "", internalError} {
+		s.do("a timeAdvanceRequest @%d", i)
+		s.call("a", &fedpb.CallRequest{Call: &fedpb.CallRequest_SendInteractionWithTime{SendInteractionWithTime: &fedpb.Send{
+			Subject: fedpb.NewHandle(s.symbols["Signal"]), Tag: tag, Time: wide(uint64(i + 1))}}}, exception)
+	}
+	s.do("d queryLogicalTime = time @0")
+}
