@@ -1,8 +1,11 @@
 package hla
 
 import (
+	"errors"
 	"fmt"
 	"sync"
+
+	"github.com/simnode/simnode/internal/hla/fedpro"
 )
 
 // Counts says what has passed between a run and its federation. Received is the sum of Applied,
@@ -70,8 +73,8 @@ func (t *tally) bad(format string, args ...any) {
 func (t *tally) sent(n *int64, c *class, err error) {
 	if err == nil {
 		*n++
-		return
+	} else if errors.As(err, new(*fedpro.Exception)) { // any other error ends the gateway
+		t.Unsent++
+		t.name("messages that are not sent", "a message of class %s is not sent: %v", c.name, err)
 	}
-	t.Unsent++
-	t.name("messages that are not sent", "a message of class %s is not sent: %v", c.name, err)
 }

@@ -67,7 +67,7 @@ func TestReckoningOnTheEarthCrossesTheDateLine(t *testing.T) {
 }
 
 func TestFloodLeavesRoomForOthersAndForTheNextStep(t *testing.T) {
-	b, values := newMailbox(nil), &fedpb.ValueMap{Values: []*fedpb.Value{{Value: make([]byte, 1<<20)}}}
+	b, values := newMailbox(), &fedpb.ValueMap{Values: []*fedpb.Value{{Value: make([]byte, 1<<20)}}}
 	for _, c := range []struct{ senders, kept int }{{2, 2 * 63}, {8, 255}, {1, 63}} {
 		for i := range 100 * c.senders {
 			b.put(&fedpb.CallbackRequest{Callback: &fedpb.CallbackRequest_ReceiveInteraction{

@@ -36,7 +36,7 @@ type federate struct {
 	rows     *rows
 }
 
-func newFederate(ctx context.Context, fail context.CancelCauseFunc, g *Gateway, h feed.Host) *federate {
+func newFederate(ctx context.Context, g *Gateway, h feed.Host) *federate {
 	f := &federate{Gateway: g, ctx: ctx, host: h, tally: &tally{notify: h.Notify, named: map[string]int{}}}
 	f.isQuiet.Store(true)
 	f.rti = rti.New(rti.Options{
@@ -47,7 +47,7 @@ func newFederate(ctx context.Context, fail context.CancelCauseFunc, g *Gateway, 
 			}
 		},
 	})
-	box := newMailbox(fail)
+	box := newMailbox()
 	f.link = &link{ctx: ctx, client: fedpro.Local(&redirection{rti: f.rti, box: box}), box: box}
 	f.lobby = &lobby{rti: f.rti, federation: g.federation, clock: g.clock, tally: f.tally,
 		changed: make(chan struct{}, 1), published: map[publication]bool{}}

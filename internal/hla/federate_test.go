@@ -14,6 +14,7 @@ import (
 
 	"github.com/simnode/simnode/internal/feed"
 	"github.com/simnode/simnode/internal/hla/fedpb"
+	"github.com/simnode/simnode/internal/hla/fedpro"
 	"github.com/simnode/simnode/internal/hla/fom"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/session"
@@ -220,6 +221,31 @@ func TestBadMessagesAreNamedAndNothingIsReadForNobody(t *testing.T) {
 	}
 	x.hasSaid("parameter n of SimnodeInput.say: it has 1 bytes", "lacks the parameter Entity", "unknown entity", "attribute Position", `"green"`,
 		"further bad messages", `SimnodeEntity.boat", which the run does not use: it takes objects of SimnodeEntity.ship`)
+}
+
+func TestFederateThatFloodsTheFutureIsRefusedAndTheRunGoesOn(t *testing.T) {
+	t.Parallel()
+	g := &Gateway{federation: "simnode", name: "simnode"}
+	run := session.Start(t.Context(), optionsFor(t, harbour))
+	f := newFederate(t.Context(), g, feed.Host{Run: run.(participant.Run), Name: "hla", Pace: func() float64 { return 0 }, Notify: func(string) {}})
+	must(t, f.enter())
+	// Without a socket, all messages share one value.
+	p, value := &peer{&link{ctx: t.Context(), client: fedpro.Local(f.lobby)}, t, g.clock}, make([]byte, 1<<20)
+	p.do(&fedpb.CallRequest_Connect{Connect: &fedpb.Connect{}})
+	p.join("a").do(&fedpb.CallRequest_EnableTimeRegulation{EnableTimeRegulation: &fedpb.Timed{Time: p.at(0)}})
+	say, accepted := p.sends("SimnodeInput.say", "n"), int64(0)
+	for i := range 300 {
+		at := 1 + float64(i)/1e4
+		if p.goTo(at); p.interact(say, p.at(at), value) == nil {
+			accepted++
+		}
+	}
+	p.resign()
+	must(t, f.play(func(err error) { t.Error(err) }))
+	_, err := run.Wait(t.Context())
+	if c := f.tally.Counts; err != nil || accepted > 256 || c.Received != accepted || c.Dropped == 0 || c.Bad+c.Dropped != accepted {
+		t.Errorf("%d accepted: %v, %v", accepted, c, err)
+	}
 }
 
 func TestFederateThatKnowsNeitherTheRunNorTime(t *testing.T) {

@@ -87,7 +87,7 @@ func (g *Gateway) addModule(path string) error {
 // may be called once. After an error, the participant still has its place.
 func (g *Gateway) Play(ctx context.Context, h feed.Host) (Counts, error) {
 	ctx, fail := context.WithCancelCause(ctx)
-	f := newFederate(ctx, fail, g, h)
+	f := newFederate(ctx, g, h)
 	var server sync.WaitGroup
 	err := f.enter()
 	if err == nil {

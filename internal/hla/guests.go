@@ -34,7 +34,7 @@ type inlet struct {
 	class *class
 }
 
-// openInlets subscribes to the classes of guests, and removes those of a federation before a resume.
+// openInlets subscribes to the classes of guests, and removes those from before a resume.
 func (r *receiver) openInlets(m *model) error {
 	inlets, err := exchange.Connect(r.link.ctx, r.run)
 	if err != nil || len(inlets) == 0 {

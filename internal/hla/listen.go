@@ -63,7 +63,7 @@ func listen(address string, o *feed.Options, insecure bool) (*port, error) {
 	return p, nil
 }
 
-// completeAddress turns HOST:PORT, or either of them, into an address on which it is safe to listen.
+// completeAddress turns HOST:PORT, or either of them, into an address that is safe to listen on.
 func completeAddress(text string, secure, insecure bool) (string, error) {
 	host, number, err := net.SplitHostPort(text)
 	if err != nil && strings.Trim(text, "0123456789") == "" {

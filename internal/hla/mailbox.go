@@ -2,7 +2,6 @@ package hla
 
 import (
 	"cmp"
-	"fmt"
 	"sync"
 
 	"github.com/simnode/simnode/internal/hla/fedpb"
@@ -21,7 +20,7 @@ type message struct {
 	guest           *guest
 	removes         bool
 	values          []*fedpb.Value
-	// stamp is, unless isOrdered is set, that of the last message before it, which may be its cause.
+	// stamp is, unless isOrdered is set, that of the message before it, which may be its cause.
 	stamp     timing.Time
 	isOrdered bool
 	// from is the sender's name, once the message has been collected.
@@ -35,8 +34,6 @@ type mailbox struct {
 	granted chan struct{}
 	// announced is signalled when labels has grown.
 	announced chan struct{}
-	// fail ends the gateway.
-	fail func(error)
 
 	mu       sync.Mutex
 	messages []message
@@ -54,8 +51,8 @@ type mailbox struct {
 	hasPoint, hasSynchronized bool
 }
 
-func newMailbox(fail func(error)) *mailbox {
-	return &mailbox{fail: fail, granted: make(chan struct{}, 1), announced: make(chan struct{}, 1), sizes: map[uint32]int{},
+func newMailbox() *mailbox {
+	return &mailbox{granted: make(chan struct{}, 1), announced: make(chan struct{}, 1), sizes: map[uint32]int{},
 		guests: map[uint32]*guest{}, objects: map[uint32]bool{}, interactions: map[uint32]bool{}, asked: map[uint32]bool{}}
 }
 
@@ -88,8 +85,6 @@ func (b *mailbox) put(c *fedpb.CallbackRequest) {
 	switch x := c.Callback.(type) {
 	case *fedpb.CallbackRequest_TimeAdvanceGrant, *fedpb.CallbackRequest_TimeRegulationEnabled, *fedpb.CallbackRequest_TimeConstrainedEnabled:
 		signal(b.granted)
-	case *fedpb.CallbackRequest_FederateResigned:
-		b.fail(fmt.Errorf("the run is no federate any more, since %s: make those that run ahead time-constrained", x.FederateResigned.Reason))
 	case *fedpb.CallbackRequest_AnnounceSynchronizationPoint:
 		b.labels, b.hasPoint = append(b.labels, x.AnnounceSynchronizationPoint.Label), true
 		signal(b.announced)
