@@ -11,6 +11,9 @@ import (
 )
 
 func TestABadCallGetsAnExceptionAndTheSessionGoesOn(t *testing.T) {
+	if testing.Short() {
+		t.Skip("moves many megabytes")
+	}
 	many := &fedpb.HandleSet{Handles: slices.Repeat([]*fedpb.Handle{{}}, maxFields)}
 	withRig(t, func(r *rig) {
 		p, seq := r.session(), uint32(0)
@@ -71,6 +74,9 @@ func TestIdleConnectionsLockNobodyOutAndFillNoLog(t *testing.T) {
 }
 
 func TestAPeerThatDoesNotReadIsLostAndNotWaitedFor(t *testing.T) {
+	if testing.Short() {
+		t.Skip("moves many megabytes")
+	}
 	withRig(t, func(r *rig) {
 		r.session()
 		start := time.Now()
@@ -78,9 +84,6 @@ func TestAPeerThatDoesNotReadIsLostAndNotWaitedFor(t *testing.T) {
 		r.has(&r.ends)
 		local := Local(r)
 		defer local.Close()
-		if testing.Short() {
-			return
-		}
 		r.repeat(local, maxBacklog>>20-38, message(0, 1<<20))
 		r.has(&r.ends, "320 MiB unread")
 		if time.Since(start) > stallTime+maxToll {
@@ -107,6 +110,9 @@ func TestAFullServerLosesOnlyThoseWhoLag(t *testing.T) {
 
 // The subscriber never acknowledges either, which costs it nothing but the oldest history.
 func TestAFloodSlowsDownToItsSubscriberAndHoldsUpNobodyElse(t *testing.T) {
+	if testing.Short() {
+		t.Skip("moves many megabytes")
+	}
 	withRig(t, func(r *rig) {
 		const size, count = 256 << 10, 160
 		subscriber, bystander, flooder := r.session(), r.client(), r.client()

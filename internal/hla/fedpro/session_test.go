@@ -81,7 +81,11 @@ func (b *brittle) Write(p []byte) (int, error) {
 }
 
 func TestEverythingArrivesOnceAcrossCutsAndTheWrapOfNumbers(t *testing.T) {
-	for seed := range uint64(60) {
+	seeds := uint64(60)
+	if testing.Short() {
+		seeds = 8
+	}
+	for seed := range seeds {
 		withRig(t, func(r *rig) {
 			random, connections := rand.New(rand.NewPCG(seed, 0)), 0
 			c, err := dial(r.Context(), func(ctx context.Context) (net.Conn, error) {
@@ -160,7 +164,7 @@ func TestSilenceLosesASessionEvenInTheMiddleOfAFrame(t *testing.T) {
 		time.Sleep(DefaultSilence - 1)
 		p.Write([]byte{0})
 		r.has(&r.ends)
-		time.Sleep(1)
+		time.Sleep(time.Nanosecond)
 		r.has(&r.ends, "sent nothing for 1m30s")
 		if f := p.expect(callback); !strings.Contains(string(f.body), "sent nothing") {
 			r.Fatalf("%q", f.body)
