@@ -35,12 +35,18 @@ func (c Counts) String() string {
 		}
 		return fmt.Sprintf(", %d %s", n, what)
 	}
-	return fmt.Sprintf("%d PDUs sent", c.Sent) + some(c.Unsent, "not sent") +
+	count := func(n int64, one, many string) string {
+		if n == 1 {
+			return "1 " + one
+		}
+		return fmt.Sprint(n, " ", many)
+	}
+	return count(c.Sent, "PDU", "PDUs") + " sent" + some(c.Unsent, "not sent") +
 		fmt.Sprintf("; %d received: %d used, %d bad", c.Received, c.Used, c.Bad) + some(c.Unknown, "unknown") +
 		some(c.Own, "own") + some(c.Foreign, "of other exercises") + some(c.Stale, "out of order") +
 		some(c.Unmatched, "without a place in the run") + some(c.OverLimit, "over the limit") +
-		fmt.Sprintf("; %d entities came", c.Entities) + some(c.TimedOut, "timed out") +
-		fmt.Sprintf("; %d inputs", c.Inputs) + some(c.Refused, "refused")
+		"; " + count(c.Entities, "entity", "entities") + " came" + some(c.TimedOut, "timed out") +
+		"; " + count(c.Inputs, "input", "inputs") + some(c.Refused, "refused")
 }
 
 // voice says each sort of message once, so that no peer can fill the terminal.

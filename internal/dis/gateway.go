@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
+	"slices"
 	"sync"
 	"time"
 
@@ -162,7 +163,8 @@ func (p *player) join(ctx context.Context) (first scene, err error) {
 	first.entities, err = p.reader.Entities(step.Read)
 	p.receiver.adopt(first.entities, first.wall)
 	for kind, t := range m.typeOf {
-		if t == nil || p.out == nil {
+		comes := slices.ContainsFunc(inlets, func(in *exchange.Inlet) bool { return in.Kind == kind })
+		if t == nil || p.out == nil && !comes {
 			p.reader.Question.Kinds &^= 1 << kind
 		}
 	}
@@ -181,6 +183,7 @@ func (p *player) play(ctx context.Context, now scene) error {
 		default:
 		}
 		p.scenes <- now
+		p.receiver.compare(now)
 		for _, in := range p.receiver.step(now.moment) {
 			c.Send(in)
 		}

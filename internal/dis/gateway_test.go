@@ -100,6 +100,28 @@ func TestBothSidesReckonRightlyAtAnyPace(t *testing.T) {
 	}
 }
 
+func TestAnEntityAboveItsMaxSpeedIsNotLeftBehind(t *testing.T) {
+	// A ship of the scenario goes at 51 m/s at most. The faster one must be replaced.
+	for speed, within := range map[float64]float64{70: 40, 400: 6 * 400} {
+		synctest.Test(t, func(t *testing.T) {
+			g, w := wired(t, "")
+			o, ship := exercise(t, "12 s"), bandit(1)
+			o.Participants = append(o.Participants, participant.Terms{Name: "judge"})
+			ship.Type.Domain, ship.Velocity = 3, narrow(horizon(monterey())[0].Times(speed))
+			judge, err := session.Join(t.Context(), start(t, o, g, "1").Run, "judge")
+			must(t, err)
+			w.incoming <- ship.encode()
+			r := exchange.NewReader(judge.Description)
+			step, err := judge.AdvanceTo(t.Context(), sim.Time(11*sim.Second), r.Question)
+			must(t, err)
+			entities, err := r.Entities(step.Read)
+			must(t, err)
+			want, _ := ship.reckon(11)
+			expectNear(t, "the ship", centred(entities[len(entities)-1].Position), want, within)
+		})
+	}
+}
+
 func TestAPausedRunKeepsItsEntitiesAliveAndFrozen(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g, w := wired(t, "")

@@ -56,9 +56,22 @@ func TestEachAlgorithmReckonsItsOwnWay(t *testing.T) {
 	}
 }
 
+func TestABarePortIsOnLoopback(t *testing.T) {
+	s, err := parseSpec("3000")
+	if must(t, err); s.listen.String() != "127.0.0.1:3000" {
+		t.Errorf("it would listen on %v", s.listen)
+	}
+}
+
+func TestCountsOfOneAreSingular(t *testing.T) {
+	if got := (Counts{Sent: 1, Entities: 1, Inputs: 1}).String(); got != "1 PDU sent; 0 received: 0 used, 0 bad; 1 entity came; 1 input" {
+		t.Error(got)
+	}
+}
+
 func TestBadOptionsAreNamed(t *testing.T) {
 	for text, want := range map[string]string{
-		"": "one line", "3000": "HOST:PORT", "none": "to=", "to=127.0.0.1:1": "first", "0.0.0.0:0": "public=yes", ":99999": "port",
+		"": "one line", "here": "HOST:PORT", "0,origin=-17,179.8": "colon", "none": "to=", "to=127.0.0.1:1": "first", "0.0.0.0:0": "public=yes", ":99999": "port",
 		":0,to=:1": "host", ":0,exercize=2": `"exercise"`, ":0,exercise=256": "255", ":0,threshold=NaN": "metres",
 		":0,threshold=1km": "metres", ":0,origin=91:0": "LATITUDE", ":0,origin=1": "LATITUDE", ":0,heartbeat=0s": "at least",
 		":0,type.a=1.256": "seven", ":0,type.a=1.1.1.1.1.1.1.1": "seven", ":0,force.a=red": "whole",

@@ -3,6 +3,7 @@ package dis
 import (
 	"cmp"
 	"errors"
+	"math"
 	"net/netip"
 	"slices"
 	"sync"
@@ -21,6 +22,8 @@ const (
 	refresh = sim.Minute
 	// retry is the wait after a report that the run has refused.
 	retry = time.Second
+	// maxLag is by how many seconds an entity falls behind in the run before it is replaced.
+	maxLag = 5
 )
 
 // track is an entity of another simulator.
@@ -33,6 +36,9 @@ type track struct {
 	// told is what the run believes, and before what it did a report earlier.
 	told, before belief
 	refused      time.Time
+	// kept is when the run was last seen to keep up, and lag how many seconds it is behind.
+	kept sim.Time
+	lag  float64
 }
 
 // belief is a report to the run. Its inlet is nil if the run does not have the entity.
@@ -118,7 +124,8 @@ func (r *receiver) take(s *entityState, err error, from netip.AddrPort, now time
 		r.sayOnce("entity %v is not used, since the scenario takes none from outside: %s", s.ID, exchange.NoInletHelp)
 		return &r.counts.Unmatched
 	case r.inletFor(s.Type) == nil:
-		r.sayOnce("entity %v is not used, since no kind has its type %v: with type.%s=0, that kind takes any", s.ID, s.Type, r.inlets[0].KindName)
+		r.sayOnce("entity %v is not used, since no kind from outside has its type %v: add such a kind, with type.KIND=%d.%d",
+			s.ID, s.Type, s.Type.Kind, s.Type.Domain)
 		return &r.counts.Unmatched
 	case !r.covers(s.Location):
 		r.sayOnce("entity %v is not used, since it is more than 1,100 km from the origin", s.ID)
@@ -137,6 +144,29 @@ func (r *receiver) take(s *entityState, err error, from netip.AddrPort, now time
 	}
 	t.last, t.heard = *s, now
 	return &r.counts.Used
+}
+
+// compare finds the entities that the run has moved more slowly than it was told to, for longer
+// than a report takes to arrive. Heights are left out, since a space may have none.
+func (r *receiver) compare(now scene) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, e := range now.entities {
+		t := r.tracks[e.Key]
+		if t == nil || t.account == nil || t.told.inlet == nil {
+			continue
+		}
+		a := r.axesAt(e.Position)
+		level := func(v sim.Vec) float64 { return math.Hypot(v.X, v.Y) }
+		told := t.told.at.Plus(t.told.velocity.Times(now.time.Sub(t.told.time).Seconds()))
+		speed, off := level(a.fromWorld(t.told.velocity)), level(a.fromWorld(minus(told, r.toWorld(e.Position))))
+		if off <= r.threshold || level(e.Velocity) >= 0.99*speed {
+			t.kept = now.time
+		} else if now.time.Sub(t.kept) >= sim.Second {
+			t.kept, t.lag = now.time, off/speed
+			r.sayOnce("entity %v goes at %.4g m/s, and falls behind in the run: raise the max_speed of %s", t.last.ID, speed, t.told.inlet.KindName)
+		}
+	}
 }
 
 // step returns the inputs that bring the run up to what has been heard.
@@ -176,14 +206,14 @@ func (r *receiver) truth(t *track, now moment) belief {
 func (r *receiver) isDue(t *track, now moment) bool {
 	b, told := r.truth(t, now), &t.told
 	age := b.time.Sub(told.time)
-	return b.inlet == nil || b.inlet != told.inlet || b.side != told.side || age >= refresh ||
+	return b.inlet == nil || b.inlet != told.inlet || b.side != told.side || age >= refresh || t.lag > 0 ||
 		minus(told.at.Plus(told.velocity.Times(age.Seconds())), b.at).Length() > r.threshold
 }
 
 // tell appends the inputs for an entity that is due.
 func (r *receiver) tell(inputs []participant.Input, t *track, now moment) []participant.Input {
 	b := r.truth(t, now)
-	if t.told.inlet != nil && t.told.inlet != b.inlet {
+	if t.told.inlet != nil && (t.told.inlet != b.inlet || t.lag > maxLag) {
 		inputs, t.told.inlet = append(inputs, t.told.inlet.Drop(t.key)), nil
 		t.account.spend()
 	}
@@ -198,7 +228,9 @@ func (r *receiver) tell(inputs []participant.Input, t *track, now moment) []part
 		r.sayOnce("the sender of entity %v needs more than %g inputs a second, so its entities lag: raise rate or threshold", t.last.ID, r.rate)
 	default:
 		t.account.spend()
-		t.before, t.told = t.told, b
+		if t.before, t.told, t.lag = t.told, b, 0; t.before.inlet == nil {
+			t.kept = now.time
+		}
 		at := r.fromWorld(b.at)
 		inputs = append(inputs, b.inlet.Report(t.key, exchange.State{Side: b.side, Position: at, Velocity: r.axesAt(at).fromWorld(b.velocity)}))
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 	"net"
+	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -34,8 +35,13 @@ type spec struct {
 // parseSpec reads LISTEN[,OPTION=VALUE...].
 func parseSpec(text string) (*spec, error) {
 	listen, o, err := feed.SplitSpec(text)
-	if err != nil {
+	if err != nil && regexp.MustCompile(`origin=[^,:]*, *[-+.\d]`).MatchString(text) {
+		return nil, errors.New("origin: expected LATITUDE:LONGITUDE with a colon, such as 36.6:-121.9")
+	} else if err != nil {
 		return nil, err
+	}
+	if _, err := strconv.Atoi(listen); err == nil {
+		listen = ":" + listen
 	}
 	s := &spec{
 		version: uint8(whole(o, "version", 7, 6, 7)), exercise: uint8(whole(o, "exercise", 1, 0, 255)),

@@ -16,7 +16,8 @@ import (
 const MaxKey = 1e15
 
 // NoInletHelp tells the user how a scenario gets an inlet.
-const NoInletHelp = "let a platform accept the command update of a traffic part, as the scenario exercise does"
+const NoInletHelp = "accept the command update of a traffic part, as the scenario exercise does; " +
+	"a model in Go declares an input with the fields kind, key, at and gone"
 
 // Inlet is an input by which outside entities come in as those of one kind.
 type Inlet struct {
