@@ -35,9 +35,16 @@ func (c Counts) String() string {
 		}
 		return fmt.Sprintf(format, n)
 	}
-	return fmt.Sprintf("%d messages received: %d applied, %d bad%s%s; %d updates and %d rows sent%s%s",
-		c.Received, c.Applied, c.Bad, some(", %d dropped", c.Dropped), some(", %d not before the end", c.Unreached),
-		c.Updates, c.Rows, some(", %d not sent", c.Unsent), some("; %d classes not used", c.Unused))
+	return fmt.Sprintf("%s received: %d applied, %d bad%s%s; %s and %s sent%s%s",
+		count(c.Received, "message"), c.Applied, c.Bad, some(", %d dropped", c.Dropped), some(", %d not before the end", c.Unreached),
+		count(c.Updates, "update"), count(c.Rows, "row"), some(", %d not sent", c.Unsent), some("; unused classes: %d", c.Unused))
+}
+
+func count(n int64, noun string) string {
+	if n != 1 {
+		noun += "s"
+	}
+	return fmt.Sprint(n, " ", noun)
 }
 
 // maxNamed is how many problems of each topic are named.

@@ -145,6 +145,8 @@ func (f *federate) step(until sim.Time) error {
 	f.objects.removeAbsent(stamp)
 	if f.run.Over() {
 		f.tally.sent(new(int64), f.model.end, f.link.interact(f.model.end, stamp, encodeWhole(int64(f.run.Now()))))
+		// This brings the messages for later times, so that they are counted.
+		f.link.call(&fedpb.CallRequest_FlushQueueRequest{FlushQueueRequest: &fedpb.Timed{Time: stamp}})
 	}
 	return f.link.err
 }

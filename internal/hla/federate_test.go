@@ -70,11 +70,11 @@ func TestInputsTakeEffectAtTheirStampsAndRowsComeBack(t *testing.T) {
 		x := start(t, scale)
 		p := x.join("a")
 		heard, end := p.receives("SimnodeRow.heard", "Row", "Time", "n"), p.receives("SimnodeEnd", "Time")
-		for i, at := range []float64{2, 0.3, 0, 9.9, 10} {
+		for i, at := range []float64{2, 0.3, 0, 9.9, 10, 50} {
 			p.say(at, float64(i))
 		}
 		p.expect(p.goTo(11), "1: Row=0 Time=0 n=2; 1: Row=1 Time=0.3 n=1; 3: Row=2 Time=2 n=0; 10: Row=3 Time=9.9 n=3; 10: Time=10", heard, end)
-		if x.end(p); x.counts != (Counts{Received: 5, Applied: 4, Unreached: 1, Rows: 4}) {
+		if x.end(p); x.counts != (Counts{Received: 6, Applied: 4, Unreached: 2, Rows: 4}) {
 			t.Errorf("%s: %v", scale, x.counts)
 		}
 	}
@@ -213,13 +213,13 @@ func TestBadMessagesAreNamedAndNothingIsReadForNobody(t *testing.T) {
 	update(4, encodeNumbers(0, 0, 0), nil, encodeText("green"))
 	p.say(5, math.Inf(1))
 	p.say(5, math.NaN())
-	p.say(6, 1)
+	update(6, encodeNumbers(0, 0, 0)) // the bad side is forgotten
 	p.owns("boat")
 	p.goTo(11)
 	if x.end(p); x.counts != (Counts{Received: 8, Applied: 1, Bad: 7, Unused: 1}) || x.reads != 0 || strings.Contains(x.said, "\x1b") {
 		t.Errorf("%v, and %d reads", x.counts, x.reads)
 	}
-	x.hasSaid("parameter n of SimnodeInput.say: it has 1 bytes", "lacks the parameter Entity", "unknown entity", "attribute Position", `"green"`,
+	x.hasSaid("parameter n of SimnodeInput.say: it has 1 bytes", "lacks the parameter Entity", `federate "a" for 2s is refused`, "attribute Position", `"green"`,
 		"further bad messages", `SimnodeEntity.boat", which the run does not use: it takes objects of SimnodeEntity.ship`)
 }
 

@@ -103,7 +103,11 @@ func (r *receiver) follow(m *message, at sim.Time) (*participant.Input, error) {
 	}
 	if !isPlaced {
 		state.Position = g.reckon(at, r.run.Description.Space == "earth")
-	} else if g.key == 0 {
+	}
+	if err := in.check(state, isPlaced); err != nil {
+		return nil, fmt.Errorf("object %.70q: %w", g.name, err)
+	}
+	if isPlaced && g.key == 0 {
 		r.lastKey--
 		g.key = r.lastKey
 	}
@@ -111,6 +115,23 @@ func (r *receiver) follow(m *message, at sim.Time) (*participant.Input, error) {
 		return nil, nil
 	}
 	return new(in.Report(g.key, state)), nil
+}
+
+// check finds what the run would refuse, before it is kept and spoils the later updates too.
+func (in inlet) check(state exchange.State, isPlaced bool) error {
+	values := in.Report(-1, state).Values
+	for _, f := range in.Input.Fields {
+		var err error
+		if text, ok := values[f.Name].(string); ok && f.Type == sim.TextInput && (isPlaced || text != "") {
+			err = f.Check(sim.InputValue{Text: text})
+		} else if x, ok := values[f.Name].(float64); ok && f.Type == sim.NumberInput && (isPlaced || f.Name == "speed" || f.Name == "climb") {
+			err = f.Check(sim.InputValue{Number: x})
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // reckon returns where its last state has taken it, for an update that does not say.

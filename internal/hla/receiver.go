@@ -26,6 +26,8 @@ type receiver struct {
 	taken []string
 	// held holds the messages that belong to a later step.
 	held []message
+	// sent holds the messages of this step by the Time of their inputs, which a refusal has too.
+	sent map[*sim.Time]message
 	// lastKey is that of the newest guest. Keys count down.
 	lastKey int64
 }
@@ -80,6 +82,7 @@ func compare(a, b message) int {
 func (r *receiver) deliver(now, until sim.Time) {
 	r.collect(now)
 	slices.SortStableFunc(r.held, compare)
+	r.sent = map[*sim.Time]message{}
 	n := 0
 	for ; n < len(r.held); n++ {
 		m := &r.held[n]
@@ -93,7 +96,7 @@ func (r *receiver) deliver(now, until sim.Time) {
 			continue
 		}
 		if r.tally.Applied++; in != nil {
-			in.Time = &at
+			in.Time, r.sent[&at] = &at, *m
 			r.run.Send(*in)
 		}
 	}
@@ -136,8 +139,15 @@ func (r *receiver) decode(m *message, at sim.Time) (*participant.Input, error) {
 
 func (r *receiver) noteRefused(list []participant.Refused) {
 	for _, x := range list {
-		r.tally.Applied--
-		r.tally.bad("the run refuses a message for %v: %.400s", *x.Input.Time, x.Reason)
+		m, ok := r.sent[x.Input.Time]
+		if !ok {
+			r.tally.name("entities that stay", "an entity of an earlier federation stays: %.400s", x.Reason)
+			continue
+		}
+		if r.tally.Applied--; m.guest != nil {
+			x.Reason = fmt.Sprintf("object %.70q: %s", m.guest.name, x.Reason)
+		}
+		r.tally.bad("a message of federate %.70q for %v is refused: %.400s", m.from, *x.Input.Time, x.Reason)
 	}
 }
 
