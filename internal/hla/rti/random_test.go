@@ -170,11 +170,12 @@ func (m *monkey) finish() {
 	}
 }
 
-func FuzzCalls(f *testing.F) {
-	for seed := range uint64(12) {
-		f.Add(seed)
+func TestRandomCallsKeepCausalityAndLeaveNothingBehind(t *testing.T) {
+	seeds := uint64(12)
+	if testing.Short() {
+		seeds = 1
 	}
-	f.Fuzz(func(t *testing.T, seed uint64) {
+	for seed := range seeds {
 		var logs [2][]byte
 		for i := range logs {
 			m := &monkey{stage: newStage(t), rng: rand.New(rand.NewPCG(seed, 0)), known: map[string]map[uint32]bool{}}
@@ -187,7 +188,7 @@ func FuzzCalls(f *testing.F) {
 			logs[i] = m.log
 		}
 		if !bytes.Equal(logs[0], logs[1]) {
-			t.Fatal("the same calls had other answers")
+			t.Fatalf("seed %d: the same calls had other answers", seed)
 		}
-	})
+	}
 }
