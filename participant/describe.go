@@ -28,6 +28,9 @@ type Description struct {
 	Space string `json:"space,omitempty"`
 	// Sides names the values of the attribute side.
 	Sides []sim.Category `json:"sides,omitempty"`
+	// LeastKey is the least value of a field called key in the run's table of inputs, or 0 if none
+	// is negative. Keys below it are free for the entities of other simulators.
+	LeastKey int64 `json:"least_key,omitempty"`
 }
 
 // Kind describes a kind of entities.
@@ -60,6 +63,7 @@ type Column struct {
 func Describe(p *sim.Program) *Description {
 	d := &Description{Model: p.Model.Name, Title: p.Title, Start: p.Start, End: p.End, Inputs: p.Inputs, Names: p.Names, Agents: p.Agents}
 	d.Space = map[sim.SpaceKind]string{sim.Plane: "plane", sim.Torus: "torus", sim.Earth: "earth"}[p.Space.Kind]
+	d.LeastKey = leastKey(p)
 	for _, a := range p.NamedAttributes() {
 		if strings.TrimPrefix(strings.ToLower(a.Attribute), "public.") == "side" {
 			d.Sides = a.Categories
@@ -92,6 +96,21 @@ func Describe(p *sim.Program) *Description {
 		d.Tables = append(d.Tables, t)
 	}
 	return d
+}
+
+func leastKey(p *sim.Program) (least int64) {
+	for _, info := range p.Inputs {
+		i := slices.IndexFunc(info.Fields, func(f sim.InputField) bool { return f.Name == "key" })
+		if i < 0 {
+			continue
+		}
+		for _, in := range p.Journal.Listed() {
+			if in.Name == info.Name {
+				least = min(least, in.Values[i].Whole, int64(max(min(in.Values[i].Number, 0), -1<<53)))
+			}
+		}
+	}
+	return least
 }
 
 func typeOf(t reflect.Type) string {

@@ -168,6 +168,11 @@ func (j *Journal) Sent() []Input {
 	return slices.DeleteFunc(j.All(), func(in Input) bool { return in.listed })
 }
 
+// Listed returns the inputs of the table, in order.
+func (j *Journal) Listed() []Input {
+	return slices.DeleteFunc(j.All(), func(in Input) bool { return !in.listed })
+}
+
 // Extended returns how many inputs Extend has been given.
 func (j *Journal) Extended() int {
 	j.mu.Lock()

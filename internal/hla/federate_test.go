@@ -133,6 +133,25 @@ func TestSensorSeesAnObjectThatIsReckonedUntilItIsDeleted(t *testing.T) {
 	x.end(p)
 }
 
+func TestLiveObjectsLeaveTheRecordedOnesTheirKeys(t *testing.T) {
+	t.Parallel()
+	var set []string
+	for _, want := range []string{"4: key=-1", "4: key=-1; 4: key=-2"} {
+		o := optionsFor(t, harbour)
+		o.Set = set
+		x := startWith(t, o, patient)
+		p := x.join("a")
+		dropped := p.receives("SimnodeRow.dropped", "key")
+		ship, update := p.owns("ship")
+		update(1, encodeNumbers(500, 0, 0))
+		gone := p.at(3 + float64(len(set))/2)
+		p.do(&fedpb.CallRequest_DeleteObjectInstanceWithTime{DeleteObjectInstanceWithTime: &fedpb.Delete{Subject: ship, Time: gone}})
+		p.expect(p.goTo(11), want, dropped)
+		x.end(p)
+		set = []string{"inputs=" + filepath.Join(o.Out, "inputs.csv")}
+	}
+}
+
 func TestLateSubscribersAndRequestsGetWholeStatesAndOthersChanges(t *testing.T) {
 	t.Parallel()
 	x := start(t, ",federates=2")

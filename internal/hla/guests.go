@@ -54,8 +54,9 @@ func (r *receiver) openInlets(m *model) error {
 		return err
 	}
 	entities, err := reader.Entities(step.Read)
+	r.lastKey = r.run.Description.LeastKey // the table may replay the guests of another federation
 	for _, e := range entities {
-		if e.Key < 0 {
+		if e.Key < r.run.Description.LeastKey {
 			r.run.Send(byKind[e.Kind].Drop(e.Key))
 			r.lastKey = min(r.lastKey, e.Key)
 		}

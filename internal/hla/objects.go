@@ -150,7 +150,7 @@ func (s *objects) place(entities []exchange.Entity) {
 	var moved []uint32
 	for i := range entities {
 		e := &entities[i]
-		if e.Key < 0 {
+		if e.Key < s.run.Description.LeastKey {
 			continue // it stands for a federate's object
 		}
 		o, cells := s.known[e.ID], [2]uint32{s.axes[0].cell(e.Position.X), s.axes[1].cell(e.Position.Y)}
