@@ -34,7 +34,7 @@ type Params struct {
 func Model() sim.Model {
 	return sim.Define(sim.Model{
 		Name:    "airspace",
-		Summary: "air traffic of the United States over a day: flights, radars, losses of separation",
+		Summary: "air traffic between airports: flights, radars, losses of separation",
 		Doc: "Departures for each airport pair are a Poisson process whose rate comes from the flights table, optionally shaped by an hourly profile. " +
 			"Aircraft fly great circles at a flight level chosen by direction. Radars at the busiest airports scan periodically; " +
 			"aircraft check for others within the separation minimum.",

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"math"
 
-	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/models/internal/worldmap"
 	"github.com/simnode/simnode/picture"
 	"github.com/simnode/simnode/sim"
 )
@@ -39,25 +39,31 @@ func (m *model) pictures(f *sim.Final) ([]sim.Picture, error) {
 	for i := range colours {
 		colours[i] = picture.Quantity(float64(i) / float64(len(colours)-1))
 	}
-	box := m.bounds()
-	west, east, south, north, largest, lastDay := box.Min.X, box.Max.X, box.Min.Y, box.Max.Y, int64(0), 0
+	var places []sim.Vec
+	largest, lastDay := int64(0), 0
 	sim.Each(f, m.kind, func(id sim.EntityID, s *town) {
-		largest = max(largest, m.towns[id-1].Population)
+		places, largest = append(places, m.place(int(id)-1)), max(largest, m.towns[id-1].Population)
 		if s.Reached != sim.Never {
 			lastDay = max(lastDay, day(s.Reached))
 		}
 	})
-	scale := (width - 2*margin) / max(east-west, 1.5*(north-south), 0.001)
-	legend, daysEach := int((north-south)*scale)+3*margin, lastDay/len(colours)+1
-	svg := []byte(picture.Start(width, legend+margin) + `<g fill-opacity="0.85">`)
+	frame := worldmap.Fit(places)
+	ground, err := frame.Begin("first-cases")
+	if err != nil {
+		return nil, err
+	}
+	legend, daysEach := frame.Height/10+margin, lastDay/len(colours)+1
+	svg := []byte(picture.Start(width, legend+margin) + `<g transform="scale(0.1)">` + ground + `<g fill-opacity="0.85">`)
 	sim.Each(f, m.kind, func(id sim.EntityID, s *town) {
 		t, colour := m.towns[id-1], unreached
 		if s.Reached != sim.Never {
 			colour = colours[day(s.Reached)/daysEach]
 		}
-		svg = fmt.Appendf(svg, `<circle cx="%.1f" cy="%.1f" r="%.1f" fill="%s"/>`, margin+fp.Unfused((t.Lon-west)*scale),
-			margin+fp.Unfused((north-t.Lat)*scale), max(0.7, 10*math.Sqrt(float64(t.Population)/float64(largest))), colour)
+		x, y := frame.Project(m.place(int(id) - 1))
+		svg = fmt.Appendf(svg, `<circle cx="%.0f" cy="%.0f" r="%.0f" fill="%s"/>`, x, y,
+			max(7, 100*math.Sqrt(float64(t.Population)/float64(largest))), colour)
 	})
+	svg = append(svg, `</g></g></g><g fill-opacity="0.85">`...)
 	for i, colour := range append(colours, unreached) {
 		x, label := margin+135*i, fmt.Sprintf("day %d–%d", i*daysEach, (i+1)*daysEach)
 		if colour == unreached {
@@ -67,7 +73,7 @@ func (m *model) pictures(f *sim.Final) ([]sim.Picture, error) {
 	}
 	return []sim.Picture{{
 		Name: "first-cases", Title: "First case in each town",
-		Caption: "Towns by longitude and latitude. The area of a circle shows the population.", SVG: append(svg, "</g></svg>"...),
+		Caption: "The area of a circle shows the population. " + worldmap.Credit, SVG: append(svg, "</g></svg>"...),
 	}}, nil
 }
 

@@ -1,0 +1,65 @@
+package worldmap
+
+import (
+	"encoding/json"
+	"fmt"
+	"io/fs"
+	"strings"
+
+	"github.com/simnode/simnode/picture"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/web"
+)
+
+// Credit belongs in the caption of a map.
+const Credit = "Equal-area map; coasts and borders: Natural Earth."
+
+// Begin returns SVG that draws sea, land and borders in an element that cuts off what is beyond
+// the map. "</g>" closes it. name must be unique on a page.
+func (m *Map) Begin(name string) (string, error) {
+	e, err := readEarth()
+	if err != nil {
+		return "", err
+	}
+	sea := fmt.Sprintf("M0 0H%dV%dH0z", Width, m.Height)
+	if west, east := m.centre.X-180, m.centre.X+180; m.global {
+		sea = m.path([]sim.Vec{{X: west, Y: 90}, {X: east, Y: 90}, {X: east, Y: -90}, {X: west, Y: -90}, {X: west, Y: 90}}, "z")
+	}
+	return fmt.Sprintf(`<clipPath id="%s-frame"><rect width="%d" height="%d"/></clipPath>`+
+		`<g clip-path="url(#%[1]s-frame)" fill-rule="evenodd" stroke-linejoin="round" stroke-linecap="round">`, name, Width, m.Height) +
+		fmt.Sprintf(`<path d="%s" %s/><path d="%s" %s %s/><path d="%s" fill="none" %s/><path d="%[1]s" fill="none" %[5]s/>`+"\n",
+			sea, picture.Backdrop.Fill(), drawAll(e.Land, m.Area), picture.Paper.Fill(), picture.None.Stroke(),
+			drawAll(e.Borders, m.Line), picture.Rule.Stroke()), nil
+}
+
+// earth has the lines of the live view's map, which web/tools/earth.js makes. Each is x, y, x, y...
+// in hundredths of a degree from the point before.
+type earth struct{ Land, Borders [][]int }
+
+func readEarth() (e earth, err error) {
+	data, err := fs.ReadFile(web.Files(), "assets/earth.json")
+	if err == nil {
+		err = json.Unmarshal(data, &e)
+	}
+	if err != nil {
+		return e, fmt.Errorf("reading the built-in coasts: %w", err)
+	}
+	return e, nil
+}
+
+func drawAll(lines [][]int, draw func([]sim.Vec) string) string {
+	var b strings.Builder
+	for _, steps := range lines {
+		var places []sim.Vec
+		for i, x, y := 0, 0, 0; i+1 < len(steps); i += 2 {
+			// The points at the pole are no coast: they close Antarctica on a flat map.
+			if x, y = x+steps[i], y+steps[i+1]; y > -8990 {
+				places = append(places, sim.Vec{X: float64(x) / 100, Y: float64(y) / 100})
+			}
+		}
+		if len(places) > 1 {
+			b.WriteString(draw(places))
+		}
+	}
+	return b.String()
+}

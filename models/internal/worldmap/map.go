@@ -1,0 +1,155 @@
+// Package worldmap fits an equal-area map to places anywhere on earth, and draws on it in SVG.
+//
+// A place has its longitude in X and its latitude in Y. The picture is measured in tenths of a
+// pixel, so that whole numbers are precise enough, and its y points down.
+package worldmap
+
+import (
+	"math"
+	"slices"
+
+	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/picture"
+	"github.com/simnode/simnode/sim"
+)
+
+// Width is the width of every map.
+const Width = 10 * picture.Width
+
+const degree = math.Pi / 180
+
+// Map is a projection, and the part of it that is shown.
+type Map struct {
+	Height int
+	// Radius is the earth's radius in the units of the picture.
+	Radius float64
+
+	// global selects Equal Earth instead of the azimuthal projection.
+	global bool
+	centre sim.Vec
+	// sin and cos are those of the centre's latitude.
+	sin, cos float64
+	// left and top are subtracted from projected coordinates.
+	left, top float64
+	// reach is the projected distance of the furthest corner from the centre, in earth radii.
+	reach float64
+}
+
+// Fit returns a map that shows the places, of which there must be some, with a margin.
+func Fit(places []sim.Vec) *Map {
+	// The azimuthal projection ends at 2, and flattens shapes badly before that.
+	const maxReach = 1.7
+	lon, span := Longitudes(places)
+	south, north := 90.0, -90.0
+	for _, p := range places {
+		south, north = min(south, p.Y), max(north, p.Y)
+	}
+	if span > 330 { // no meridian is a better edge than the usual one
+		lon = 0
+	}
+	m := around(sim.Vec{X: lon, Y: (south + north) / 2}, places)
+	if span > 180 {
+		if polar := around(sim.Vec{X: lon, Y: math.Copysign(90, south+north)}, places); polar.reach < m.reach {
+			m = polar
+		}
+	}
+	if m.reach > maxReach {
+		m = &Map{global: true, centre: sim.Vec{X: lon}}
+		m.show(0, 0, 2.75, 1.36)
+	}
+	return m
+}
+
+// Longitudes returns the middle and the length of the shortest arc of longitudes with all places.
+func Longitudes(places []sim.Vec) (middle, span float64) {
+	lons := make([]float64, len(places))
+	for i, p := range places {
+		lons[i] = math.Remainder(p.X, 360)
+	}
+	slices.Sort(lons)
+	west, span := lons[0], lons[len(lons)-1]-lons[0]
+	for i, lon := range lons[1:] {
+		if other := lons[i] + 360 - lon; other < span {
+			west, span = lon, other
+		}
+	}
+	return math.Remainder(west+fp.Unfused(span/2), 360), span
+}
+
+// around returns an azimuthal map with the given centre that shows the places.
+func around(centre sim.Vec, places []sim.Vec) *Map {
+	const margin, leastMargin = 0.07, 0.01 // of the extent; in earth radii, about 60 km
+	m := &Map{centre: centre, Radius: 1}
+	m.sin, m.cos = fp.Sincos(centre.Y * degree)
+	left, top := m.Project(places[0])
+	right, bottom := left, top
+	for _, p := range places {
+		x, y := m.Project(p)
+		left, right, top, bottom = min(left, x), max(right, x), min(top, y), max(bottom, y)
+	}
+	edge := max(margin*max(right-left, bottom-top), leastMargin)
+	across, down := fp.Unfused((right-left)/2)+edge, fp.Unfused((bottom-top)/2)+edge
+	// Places along a line would give a strip, or a picture that is taller than a screen.
+	m.show(fp.Unfused((left+right)/2), fp.Unfused((top+bottom)/2), max(across, down/0.8), max(down, across*0.4))
+	return m
+}
+
+// show selects a rectangle by its middle and half its sides, in earth radii.
+func (m *Map) show(x, y, across, down float64) {
+	m.Radius = Width / 2 / across
+	m.left, m.top, m.Height = (x-across)*m.Radius, (y-down)*m.Radius, int(2*down*m.Radius)
+	m.reach = fp.Norm(math.Abs(x)+across, math.Abs(y)+down)
+}
+
+// HasScale reports whether lengths are within a tenth of true everywhere on the map.
+func (m *Map) HasScale() bool { return m.reach < 0.8 }
+
+// Shows reports whether a place is on the map.
+func (m *Map) Shows(p sim.Vec) bool {
+	x, y := m.Project(p)
+	return x >= 0 && y >= 0 && x <= Width && y <= float64(m.Height)
+}
+
+// Project returns where a place is in the picture.
+func (m *Map) Project(p sim.Vec) (x, y float64) {
+	p.X = m.centre.X + math.Remainder(p.X-m.centre.X, 360)
+	at := m.project(p)
+	return at.X, at.Y
+}
+
+// project is like Project, but puts a longitude beyond the edge of a global map on that edge.
+func (m *Map) project(p sim.Vec) sim.Vec {
+	var x, y float64
+	if east := p.X - m.centre.X; m.global {
+		x, y = equalEarth(max(-180, min(east, 180))*degree, p.Y*degree)
+	} else {
+		x, y = m.azimuthal(east*degree, p.Y*degree)
+	}
+	return sim.Vec{X: fp.Unfused(x*m.Radius) - m.left, Y: fp.Unfused(-y*m.Radius) - m.top}
+}
+
+// azimuthal is Lambert's azimuthal equal-area projection (J. Snyder, "Map Projections: A Working
+// Manual", 1987, p. 182), by bearing and distance so that it is defined at the antipode too.
+func (m *Map) azimuthal(lon, lat float64) (x, y float64) {
+	sin, cos := fp.Sincos(lat)
+	sinLon, cosLon := fp.Sincos(lon)
+	x, y = cos*sinLon, fp.Unfused(m.cos*sin)-fp.Unfused(m.sin*cos*cosLon)
+	aside := fp.Norm(x, y)
+	chord := fp.Norm(aside, 1-fp.Unfused(m.sin*sin)-fp.Unfused(m.cos*cos*cosLon))
+	if aside == 0 {
+		return chord, 0
+	}
+	return x * chord / aside, y * chord / aside
+}
+
+// equalEarth is from B. Šavrič, T. Patterson, B. Jenny, "The Equal Earth map projection", 2019.
+func equalEarth(lon, lat float64) (x, y float64) {
+	k := math.Sqrt(3) / 2
+	theta, power, slope := fp.Asin(k*fp.Sin(lat)), 1.0, 0.0
+	for i, a := range [...]float64{1.340264, -0.081106, 0, 0.000893, 0.003796} {
+		y += fp.Unfused(a * power * theta)
+		slope += fp.Unfused(float64(2*i+1) * a * power)
+		power *= theta * theta
+	}
+	return lon * fp.Cos(theta) / (k * slope), y
+}
