@@ -38,6 +38,7 @@ type Event struct {
 	Event, Kind    uint16
 	Entity, Source sim.EntityID
 	Payload        []sim.Field
+	Stamp          Stamp
 }
 
 // Neighbour is an entity as another one sees it, without a label.
@@ -86,7 +87,7 @@ func (r *region) inspect(slot uint32, t sim.Time, inbox []*outbox) *Inspection {
 }
 
 func (r *region) describe(e *entity, m *sim.Message, blobs [][]byte) Event {
-	return Event{m.Time, m.Event(), e.kind, e.id, m.Source(), r.world.prog.PayloadFields(m.Event(), r.payloadAt(m, blobs))}
+	return Event{m.Time, m.Event(), e.kind, e.id, m.Source(), r.world.prog.PayloadFields(m.Event(), r.payloadAt(m, blobs)), StampOf(m)}
 }
 
 // shows reports whether the entity in a slot has published and not hidden since.

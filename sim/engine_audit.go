@@ -54,25 +54,29 @@ func (p *Program) AuditSparingly(lock sync.Locker, budget func(EntityID, Time) i
 func (p *Program) auditWith(entity EntityID, lock sync.Locker, budget func(EntityID, Time) int) {
 	p.audit = func(q *Program) { q.auditWith(entity, lock, budget) }
 	a := &auditor{prog: p, keepFailed: entity != 0, budget: budget, sizes: map[EntityID]int{}}
+	p.wrapHandlers(func(h Handler, kind uint16) Handler {
+		return func(c *Context, state unsafe.Pointer, m *Message) {
+			if entity != 0 && c.self != entity {
+				h(c, state, m)
+				return
+			}
+			lock.Lock()
+			defer lock.Unlock()
+			a.handle(h, kind, c, state, m)
+		}
+	})
+}
+
+func (p *Program) wrapHandlers(wrap func(h Handler, kind uint16) Handler) {
 	for kind, k := range p.Kinds {
-		audited := func(h Handler) Handler {
-			if h == nil {
-				return nil
-			}
-			return func(c *Context, state unsafe.Pointer, m *Message) {
-				if entity != 0 && c.self != entity {
-					h(c, state, m)
-					return
-				}
-				lock.Lock()
-				defer lock.Unlock()
-				a.handle(h, uint16(kind), c, state, m)
-			}
-		}
 		for i, h := range k.Handlers {
-			k.Handlers[i] = audited(h)
+			if h != nil {
+				k.Handlers[i] = wrap(h, uint16(kind))
+			}
 		}
-		k.Start = audited(k.Start)
+		if k.Start != nil {
+			k.Start = wrap(k.Start, uint16(kind))
+		}
 	}
 }
 
@@ -84,6 +88,8 @@ type auditor struct {
 	// keepFailed makes a handler that does not return leave an account of its actions up to then.
 	keepFailed    bool
 	account, data []byte
+	// listens is set for a Listener, whose accounts have no state and are not observed.
+	listens bool
 	// budget is that of AuditSparingly, or nil.
 	budget func(EntityID, Time) int
 	// sizes holds the last encoded size, in bytes, of each state that exceeds its budget.
@@ -130,6 +136,9 @@ func (a *auditor) handle(h Handler, kind uint16, c *Context, state unsafe.Pointe
 	}
 	for _, child := range a.children {
 		a.put(entryState, child.kind, a.prog.Kinds[child.kind].codec.append(a.words(1), child.state))
+	}
+	if a.listens {
+		return
 	}
 	a.put(entryStream, 0, c.rng.AppendState(a.words()))
 	if a.removed || a.includesState(c.self, m) {
@@ -363,8 +372,11 @@ func (p *Program) rowText(s *SeriesInfo, row []byte) string {
 		}
 		return fmt.Sprintf("writes {%s} to %s", strings.Join(columns, " "), s.Name)
 	}
-	label, _, v := (&Observation{Row: row}).Labeled()
-	return fmt.Sprintf("records %v in %s for label number %d", v, s.Name, label)
+	label, op, v := (&Observation{Row: row}).Labeled()
+	if op == OpAdd {
+		return fmt.Sprintf("adds %v to %s for %s", v, s.Name, s.Labels[label])
+	}
+	return fmt.Sprintf("records %v in %s for %s", v, s.Name, s.Labels[label])
 }
 
 // text formats an encoded value for display.
