@@ -25,6 +25,9 @@ func (l *loader) hashInputs(end sim.Time, space sim.Space) *hasher {
 	h.value(reflect.ValueOf(space))
 	params := reflect.ValueOf(l.params).Elem()
 	for _, f := range l.fields {
+		if isUnusedAddition(f.tag, params.Field(f.index)) {
+			continue
+		}
 		h.text(f.name)
 		h.value(params.Field(f.index))
 	}
@@ -32,6 +35,12 @@ func (l *loader) hashInputs(end sim.Time, space sim.Space) *hasher {
 		l.hashDocument(h)
 	}
 	return h
+}
+
+// isUnusedAddition reports whether a parameter or column has the tag added, and is zero. The hash
+// leaves it out, so that runs and sweeps that were stored before the model had it can go on.
+func isUnusedAddition(tag reflect.StructTag, v reflect.Value) bool {
+	return tag.Get("added") == "yes" && v.IsZero()
 }
 
 type hasher struct {
@@ -91,8 +100,8 @@ func (h *hasher) value(v reflect.Value) {
 			return
 		}
 		for i := range v.NumField() {
-			if v.Type().Field(i).IsExported() {
-				h.text(v.Type().Field(i).Name)
+			if f := v.Type().Field(i); f.IsExported() && !isUnusedAddition(f.Tag, v.Field(i)) {
+				h.text(f.Name)
 				h.value(v.Field(i))
 			}
 		}
