@@ -248,7 +248,7 @@ func (e *env) fetchK8sResults(ctx context.Context, c *client.Client, j *client.J
 		return fmt.Errorf("%s is not the summary of a sweep: %w", filepath.Join(dir, summary.File), err)
 	}
 	if err = s.Print(e.stdout, format); err == nil && format != "json" {
-		_, err = fmt.Fprintf(e.stdout, "\n%s has %s\n", dir, strings.Join(sweep.Files(), ", "))
+		_, err = fmt.Fprintf(e.stdout, "\n%s has %s\n", dir, strings.Join(s.Files(), ", "))
 	}
 	return err
 }

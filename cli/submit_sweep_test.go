@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -25,6 +26,7 @@ func TestSubmitGivesWhatSweepGives(t *testing.T) {
 			t.Errorf("%s differs", name)
 		}
 	}
+	fetchesExtraFiles(t, file, ask)
 	for _, c := range []struct {
 		args []string
 		code int
@@ -37,6 +39,31 @@ func TestSubmitGivesWhatSweepGives(t *testing.T) {
 	} {
 		if r := ask(c.args...); r.code != c.code || !strings.Contains(r.stdout+r.stderr, c.text) {
 			t.Errorf("%v: %+v", c.args, r)
+		}
+	}
+}
+
+// fetchesExtraFiles checks that the files of a comparison and of bands arrive from a cluster in a
+// directory and in a store, and go when the results of job-1, which has none, replace them.
+func fetchesExtraFiles(t *testing.T, file string, ask func(...string) result) {
+	here := t.TempDir()
+	design := []string{file, "--vary", "params.entities=3,4", "--set", "sweep.baseline=0", "--set", "sweep.over_time=[ticks]"}
+	succeeds(t, append([]string{"sweep", "--out", here}, design...)...)
+	if r := ask(append([]string{"submit", "--watch"}, design...)...); !strings.Contains(r.stdout, "Differences from point 0") {
+		t.Fatalf("%+v", r)
+	}
+	for _, scheme := range []string{"", "file://"} {
+		there := t.TempDir()
+		for _, job := range []string{"job-2", "job-1"} {
+			if r := ask("results", job, "--out", scheme+there); r.code != Done {
+				t.Fatalf("%+v", r)
+			}
+			for _, name := range []string{"compare.csv", "over_time.parquet"} {
+				got, err := os.ReadFile(filepath.Join(there, name))
+				if job == "job-1" && err == nil || job == "job-2" && string(got) != read(t, filepath.Join(here, name)) {
+					t.Errorf("%s in %s after fetching %s: %d bytes, %v", name, scheme+there, job, len(got), err)
+				}
+			}
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -40,7 +41,7 @@ type sweepFlags struct {
 	replications, workers, regions count
 	yes, quiet                     bool
 	part, only, health, lostAfter  string
-	runsCSV                        string
+	runsCSV, view                  string
 	format                         *word
 }
 
@@ -135,6 +136,8 @@ Exit codes: 0 done, 1 a run failed, 2 bad usage or scenario, 74 the storage of a
 	flags.StringVar(&f.lostAfter, "lost-after", "", "with --merge: take over the share of a part that has been silent for `D` (default 1m)")
 	flags.StringVar(&f.health, "health", "", "serve /healthz and /readyz for probes at `HOST:PORT`, over plain HTTP")
 	flags.StringVar(&f.only, "only", "", "run only `POINT:REPLICATION`, in this process, and print its row")
+	flags.StringVar(&f.view, "view", "", "with --only: open that run in the live view instead; --view=`HOST:PORT` chooses its address")
+	flags.Lookup("view").NoOptDefVal = "127.0.0.1"
 	flags.BoolVar(&f.options.Fresh, "fresh", false, "discard the runs stored in --out")
 	flags.StringVar(&f.runsCSV, "runs-csv", "", "also write the table of runs to `FILE`, as CSV")
 	flags.BoolVar(&f.quiet, "no-progress", false, "do not show progress")
@@ -149,13 +152,16 @@ Exit codes: 0 done, 1 a run failed, 2 bad usage or scenario, 74 the storage of a
 // sweepFile implements "sweep FILE".
 func (e *env) sweepFile(cmd *cobra.Command, f *sweepFlags, file string) (err error) {
 	ctx, flags := cmd.Context(), cmd.Flags()
+	if flags.Changed("view") && !flags.Changed("only") {
+		return usage.Errorf("--view shows one run of a sweep: add --only POINT:REPLICATION, such as --only 0:17")
+	}
 	if flags.Changed("part") {
 		e.batch.Store(true)
 		f.options.Part, err = sweep.ParsePart(f.part)
 	} else if f.options.Merge {
 		err = usage.Errorf("--merge needs --part I/N: a sweep without parts writes its results anyway")
 	}
-	if err = cmp.Or(err, notEmpty(flags, "health", "lost-after", "runs-csv"), f.parseLostAfter(), f.checkRunsCSV()); err != nil {
+	if err = cmp.Or(err, notEmpty(flags, "health", "lost-after", "runs-csv", "view"), f.parseLostAfter(), f.checkRunsCSV()); err != nil {
 		return err
 	}
 	if ctx, err = e.beginPart(ctx, f); err != nil {
@@ -184,8 +190,11 @@ func (e *env) sweepFile(cmd *cobra.Command, f *sweepFlags, file string) (err err
 		return stoppedOr(ctx, err, "before the first run")
 	}
 	loaded.Store(true)
+	if slices.Contains(s.Files(), filepath.Base(f.runsCSV)) {
+		return usage.Errorf("--runs-csv %q is a file of the sweep: choose another name", f.runsCSV)
+	}
 	if flags.Changed("only") {
-		return e.sweepOnly(ctx, s, f.only, f.regions.n)
+		return e.sweepOnly(ctx, s, f)
 	}
 	return e.runSweep(ctx, s, f, s.Run)
 }
@@ -217,14 +226,17 @@ func stoppedOr(ctx context.Context, err error, when string) error {
 	return &session.StoppedError{State: "stopped " + when, Command: "the same command"}
 }
 
-func (e *env) sweepOnly(ctx context.Context, s *sweep.Sweep, which string, regions int) error {
-	a, b, _ := strings.Cut(which, ":")
+func (e *env) sweepOnly(ctx context.Context, s *sweep.Sweep, f *sweepFlags) error {
+	a, b, _ := strings.Cut(f.only, ":")
 	point, badPoint := strconv.Atoi(a)
 	replication, bad := strconv.Atoi(b)
 	if cmp.Or(badPoint, bad) != nil || point < 0 || point >= s.Template.Points || replication < 0 {
-		return usage.Errorf("--only %q: expected POINT:REPLICATION such as 0:17, with a point from 0 to %d", which, s.Template.Points-1)
+		return usage.Errorf("--only %q: expected POINT:REPLICATION such as 0:17, with a point from 0 to %d", f.only, s.Template.Points-1)
 	}
-	row := s.Replicate(ctx, point, replication, regions)
+	if f.view != "" {
+		return e.viewReplication(ctx, s, f, point, replication)
+	}
+	row := s.Replicate(ctx, point, replication, f.regions.n)
 	if row.Error != "" {
 		return cmp.Or(ctx.Err(), errors.New(row.Error))
 	}
@@ -258,7 +270,7 @@ func (e *env) runSweep(ctx context.Context, s *sweep.Sweep, f *sweepFlags, run f
 	}
 	if result != nil && f.format.text != "json" {
 		printed := result.Print(e.stdout, f.format.text)
-		if files := strings.Join(append(sweep.Files(), asrun.Scenario), ", "); printed == nil {
+		if files := strings.Join(append(result.Files(), asrun.Scenario), ", "); printed == nil {
 			took := time.Since(p.made).Round(10 * time.Millisecond)
 			_, printed = fmt.Fprintf(e.stdout, "\n%s in %v; %s has %s\n", runs, took, o.Out, files)
 		}
@@ -374,7 +386,7 @@ from trials of up to three points, of at most 5 s each.`,
 			return e.printJSON(p)
 		}
 		rows := planRows(s, p)
-		for i := 0; i < min(p.Points, shown) && len(s.Template.Factors) > 0; i++ {
+		for i := 0; i < min(p.Points, shown) && len(s.Describe(i)) > 0; i++ {
 			rows = append(rows, []string{fmt.Sprint("point ", i), strings.Join(s.Describe(i), ", ")})
 		}
 		return e.table(rows)
@@ -386,6 +398,9 @@ func planRows(s *sweep.Sweep, p *sweep.Plan) [][]string {
 	runs, took, about, memory := summary.Group(uint64(p.Runs)), roughly(p.Time), "about ", "unknown"
 	if p.Round > 0 {
 		runs += fmt.Sprintf(" to %s; precision is checked after %d at a point, then in rounds of %d", summary.Group(uint64(p.MostRuns)), s.Fewest, p.Round)
+		took += " to " + roughly(p.MostTime)
+	} else if s.Fit != nil {
+		runs += fmt.Sprintf(" to %s; a fit ends when its searches have settled", summary.Group(uint64(p.MostRuns)))
 		took += " to " + roughly(p.MostTime)
 	}
 	if p.AtLeast {

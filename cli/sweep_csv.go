@@ -5,13 +5,11 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"slices"
 
 	"github.com/parquet-go/parquet-go"
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/record"
-	"github.com/simnode/simnode/sweep"
 	"github.com/simnode/simnode/usage"
 )
 
@@ -24,8 +22,6 @@ func (f *sweepFlags) checkRunsCSV() error {
 		return usage.Errorf("--runs-csv needs a whole sweep in a directory: not --part, --only or an object store")
 	case filepath.Ext(f.runsCSV) != ".csv":
 		return usage.Errorf("--runs-csv %q: the name must end in .csv", f.runsCSV)
-	case slices.Contains(sweep.Files(), filepath.Base(f.runsCSV)):
-		return usage.Errorf("--runs-csv %q is a file of the sweep: choose another name", f.runsCSV)
 	}
 	if info, err := os.Stat(filepath.Dir(f.runsCSV)); err != nil || !info.IsDir() {
 		return usage.Errorf("--runs-csv %q: create its directory first", f.runsCSV)

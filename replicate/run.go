@@ -34,6 +34,8 @@ type Options struct {
 type Result struct {
 	End            sim.Time
 	Events, Digest uint64
+	// Entities is the number at the end.
+	Entities int
 	// Results are as in summary.json.
 	Results json.RawMessage
 	// Infinite holds the sign of each infinite result, which appears as null in Results. Its keys
@@ -42,7 +44,8 @@ type Result struct {
 	// Warnings are those of node.Outcome.
 	Warnings []string
 	// Series has the statistics by name; it is empty with Options.Split.
-	Series map[string]sim.Stats
+	Series   map[string]sim.Stats
+	Timeline Timeline
 }
 
 // Run runs one replication. If ctx is done before the end, it returns the error of ctx.
@@ -66,7 +69,7 @@ func Run(ctx context.Context, setup Setup, o Options) (Result, error) {
 		r.Series[s.Name] = recorder.Stats(i)
 	}
 	m := &measured{Recorder: recorder, past: func() (*record.Recorder, error) { return o.From.replay(ctx, p.Model) }}
-	r.Warnings = out.Warnings
+	r.Warnings, r.Entities, r.Timeline = out.Warnings, out.Entities, timelineOf(p)
 	r.Results, r.Infinite, err = summary.ResultsAndInfinities(out.Final(m))
 	return r, cmp.Or(m.err, err)
 }

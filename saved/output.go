@@ -109,8 +109,8 @@ func RemoveResults(dir string) error {
 }
 
 // listedFiles returns the files of the run or sweep whose summary is in dir, or nil if the summary
-// cannot be read. For a sweep it returns a fixed list of names, and reads only the start of the
-// summary, which can be gigabytes long.
+// cannot be read. For a sweep it reads only the start of the summary,
+// which can be gigabytes long.
 func listedFiles(dir string) (paths []string) {
 	f, err := os.Open(filepath.Join(dir, summary.File))
 	if err != nil {
@@ -122,8 +122,8 @@ func listedFiles(dir string) (paths []string) {
 	for object := token == json.Delim('{'); object && err == nil && dec.More(); {
 		switch token, _ = dec.Token(); token {
 		case "output_names":
-			return []string{summary.File, summary.Page, "failed.csv", "points.csv", "runs.parquet"}
-		case "outputs":
+			return append([]string{summary.File, summary.Page, "failed.csv", "points.csv", "runs.parquet"}, paths...)
+		case "outputs", "extra_files":
 			err = dec.Decode(&paths)
 		default:
 			err = dec.Decode(new(json.RawMessage))

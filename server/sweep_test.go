@@ -64,7 +64,8 @@ func submitGated(t *testing.T, n *Node, set ...string) *gatedSweep {
 	t.Cleanup(cancel)
 	g := &gatedSweep{T: t, tickets: t.TempDir(), ctx: ctx}
 	path := file(t, "model: turnstile\nparams: {tickets: '"+g.tickets+"'}\n"+
-		"sweep: {vary: {params.mean: [1, 2]}, until: {output: x, relative: 0.1}, fewest: 60, round: 20, on_error: skip}\n")
+		"sweep: {vary: {params.mean: [1, 2]}, until: {output: x, relative: 0.1}, fewest: 60, round: 20, on_error: skip,\n"+
+		"  baseline: 0, over_time: [drawn]}\n")
 	var err error
 	g.sweep, err = sweep.Load(ctx, sweep.Spec{Name: path, Set: set}, n.config.Models)
 	g.check(err)
@@ -118,7 +119,7 @@ func (g *gatedSweep) finish(n *Node) {
 	g.check(err)
 	_, err = g.sweep.Run(g.ctx, sweep.Options{Out: want, Workers: 1})
 	g.check(err)
-	for _, name := range sweep.Files() {
+	for _, name := range g.sweep.Files() {
 		a, errA := os.ReadFile(filepath.Join(got, name))
 		b, errB := os.ReadFile(filepath.Join(want, name))
 		if g.check(errors.Join(errA, errB)); !bytes.Equal(a, b) {

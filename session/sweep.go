@@ -8,6 +8,7 @@ import (
 	"fmt"
 
 	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
@@ -77,6 +78,11 @@ func (j *Job) SweepResults(ctx context.Context, dir string) (*sweep.Summary, err
 	}
 	if dir == "" {
 		return s, nil
+	}
+	if archive.IsURL(dir) {
+		if err := s.RemoveOtherFiles(ctx, dir); err != nil {
+			return nil, err
+		}
 	}
 	return s, download(ctx, j.fetch, text.Bytes(), results.Files, dir)
 }

@@ -3,6 +3,7 @@ package stats
 import (
 	"math"
 	"strconv"
+	"strings"
 )
 
 // Format prints a mean and the ends of its interval with as many digits as the width of the
@@ -16,6 +17,12 @@ func Format(mean, low, high float64) (meanText, lowText, highText string) {
 			verb, digits = 'e', max(size+decimals, 1)
 		}
 	}
-	text := func(x float64) string { return strconv.FormatFloat(x, verb, int(min(digits, 15)), 64) }
+	text := func(x float64) string {
+		s := strconv.FormatFloat(x, verb, int(min(digits, 15)), 64)
+		if rounded, _ := strconv.ParseFloat(s, 64); rounded == 0 {
+			return strings.TrimPrefix(s, "-")
+		}
+		return s
+	}
 	return text(mean), text(low), text(high)
 }

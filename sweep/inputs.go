@@ -12,6 +12,11 @@ func (s *Sweep) CheckOutput(out string) error { return s.checkOutput(out, false)
 
 // checkOutput also recognizes the input files by their content if the sweep was stored.
 func (s *Sweep) checkOutput(out string, stored bool) error {
+	return s.checkFiles(out, stored, append(s.Files(), saved.EarlierResults(out)...))
+}
+
+// checkFiles returns an error if one of the named files in out is an input.
+func (s *Sweep) checkFiles(out string, stored bool, names []string) error {
 	if out == "" || archive.IsURL(out) {
 		return nil
 	}
@@ -23,5 +28,5 @@ func (s *Sweep) checkOutput(out string, stored bool) error {
 	if !stored {
 		set.Contents = nil
 	}
-	return set.Check(out, append(Files(), saved.EarlierResults(out)...))
+	return set.Check(out, names)
 }

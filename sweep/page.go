@@ -42,6 +42,8 @@ type page struct {
 	Sections []template.HTML
 	Script   template.JS
 	Varied   []factor
+	// Answers come before the overview, and OverTime after it.
+	Answers, OverTime []template.HTML
 	// sample lists the points in tables and scatter plots.
 	sample []int
 }
@@ -61,6 +63,7 @@ type section struct {
 	Response, Details []report.Figure
 	Parallel          *parallel
 	Rows              []pointRow
+	Found             []finding
 }
 
 // pointRow is an output at a point.
@@ -90,6 +93,19 @@ func (s *Summary) Page() ([]byte, error) {
 	}
 	p := newPage(s)
 	room := pageBytes - len(render("page", p))
+	fitting := func(findings []finding) (list []template.HTML) {
+		for _, f := range findings {
+			if text := render("finding", f); len(text) <= room {
+				list, room = append(list, template.HTML(text)), room-len(text) // escaped by the template
+			}
+		}
+		return list
+	}
+	answers := s.findingsAbout("")
+	if s.Comparison != nil {
+		answers = append(answers, s.candidates(s.Outputs[:min(len(s.Outputs), pageOutputs)]))
+	}
+	p.Answers, p.OverTime = fitting(answers), fitting(p.overTime())
 	for i := range min(len(p.Overview), pageOutputs) {
 		text := render("output", p.section(i))
 		if room -= len(text); room < 0 {
@@ -104,9 +120,14 @@ func (s *Summary) Page() ([]byte, error) {
 	return []byte(text), nil
 }
 
+// findingsAbout returns those of the design about an output, or with "" about the whole sweep.
+func (s *Summary) findingsAbout(output string) []finding {
+	return slices.DeleteFunc(s.designFindings(), func(f finding) bool { return f.Output != output })
+}
+
 func newPage(s *Summary) *page {
 	p := &page{
-		Summary: s, Heading: cmp.Or(s.Title, "Sweep of "+s.Model), Level: fmt.Sprintf("%.6g %%", 100*s.Confidence),
+		Summary: s, Heading: cmp.Or(s.Title, "Sweep of "+s.Model), Level: s.level(),
 		Script: template.JS(pageScript),
 	}
 	if len(s.Points) == 0 {
@@ -193,7 +214,7 @@ func (p *page) mean(name string, point int) float64 {
 
 func (p *page) section(index int) *section {
 	o := p.Overview[index]
-	s := &section{page: p, Index: index, Name: o.Name}
+	s := &section{page: p, Index: index, Name: o.Name, Found: p.findingsAbout(o.Name)}
 	shown := slices.Concat(p.sample, []int{o.Lowest.Index, o.Highest.Index})
 	slices.Sort(shown)
 	for _, i := range slices.Compact(shown) {
@@ -208,6 +229,9 @@ func (p *page) section(index int) *section {
 		s.Note = "Every value of this output is " + o.Lowest.Mean + "."
 	default:
 		s.plot(lowest.Mean > 0 && highest.Mean > 1000*lowest.Mean)
+		if p.Comparison != nil {
+			s.Found = append(s.Found, s.comparison())
+		}
 	}
 	return s
 }

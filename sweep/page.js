@@ -63,10 +63,28 @@ function filterOnDrag(figure, rows) {
   }
 }
 
+function completeCommand(box) {
+  const inputs = [...box.querySelectorAll("input")];
+  box.oninput = () => { box.querySelector(".run").textContent = inputs.map(input => input.value || 0).join(":"); };
+  box.oninput();
+  box.querySelector("p").hidden = false;
+  for (const link of document.querySelectorAll("a[data-run]")) {
+    link.onclick = () => {
+      link.dataset.run.split(":").forEach((value, i) => { inputs[i].value = value; });
+      box.oninput();
+    };
+  }
+  if (location.protocol !== "file:" || location.host) return;
+  // On Windows a slash precedes the drive. Only names that every shell leaves alone in quotes are filled in.
+  const dir = decodeURIComponent(location.pathname).replace(/\/[^/]*$/, "").replace(/^\/(?=\w:)/, "");
+  if (/^[\p{L}\p{N} _.:/+,@()-]+$/u.test(dir)) box.querySelector(".dir").textContent = `"${dir}"`;
+}
+
 const sections = [...document.querySelectorAll(".output")];
-chooseOutput(sections);
+if (sections.length) chooseOutput(sections);
 for (const section of sections) {
   const table = section.querySelector(".sortable"), figure = section.querySelector(".parallel");
-  sortOnClick(table);
+  if (table) sortOnClick(table);
   if (figure) filterOnDrag(figure, [...table.tBodies[0].rows]);
 }
+document.querySelectorAll("#open").forEach(completeCommand);

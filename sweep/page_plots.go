@@ -70,11 +70,11 @@ func (s *section) response(f factor, y report.Axis) report.Chart {
 }
 
 // share returns a caption saying that a plot shows only n of the points, or "" if it shows all.
-func (s *section) share(n int) string {
-	if n == len(s.Points) {
+func (p *page) share(n int) string {
+	if n == len(p.Points) {
 		return ""
 	}
-	return fmt.Sprintf("%s of %s points.", s.Count(n), s.Count(len(s.Points)))
+	return fmt.Sprintf("%s of %s points.", p.Count(n), p.Count(len(p.Points)))
 }
 
 func (s *section) boxes(y report.Axis) report.Chart {
@@ -102,11 +102,11 @@ func (s *section) boxes(y report.Axis) report.Chart {
 }
 
 // detail returns a chart about one point.
-func (s *section) detail(title string, point int, marks []report.Mark) report.Chart {
-	if len(s.Points) > 1 {
-		title += fmt.Sprintf(" at point %d", s.Points[point].Point)
+func (p *page) detail(title string, point int, marks []report.Mark) report.Chart {
+	if len(p.Points) > 1 {
+		title += fmt.Sprintf(" at point %d", p.Points[point].Point)
 	}
-	return report.Chart{Title: title, Caption: settings(point, s.Varied), Curves: []report.Curve{{Marks: marks}}}
+	return report.Chart{Title: title, Caption: settings(point, p.Varied), Curves: []report.Curve{{Marks: marks}}}
 }
 
 func (s *section) histogram(point int) report.Chart {

@@ -37,8 +37,8 @@ func (d *Drive) recordUnfinished(ctx context.Context) error {
 // the first batch that has no rows.
 func (d *Drive) eachRow(ctx context.Context, point, n int, f func(Row) error) error {
 	s, finished := d.Sweep, d.counts[point] > 0 && !d.unfinished[point]
-	for from := 0; from < n; from += batchSize {
-		to := min(from+batchSize, n)
+	for from := 0; from < n; from += s.batch() {
+		to := min(from+s.batch(), n)
 		rows, err := d.Ledger.Read(point, from, to)
 		switch err = cmp.Or(err, ctx.Err()); {
 		case err != nil:

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -51,12 +52,19 @@ func (e *execution) claim(ctx context.Context) error {
 // removeResults removes the result files, and the .results files other than mark among names, the
 // files of the ledger.
 func (e *execution) removeResults(ctx context.Context, names map[string]int64, mark string) error {
+	// A summary lists its files. Without one at hand, an earlier sweep may have left any. Otherwise
+	// a file with such a name is the user's.
+	keys := e.Files()
+	isMark := func(name string) bool { return filepath.Ext(name) == resultsSuffix }
+	swept := slices.ContainsFunc(slices.Collect(maps.Keys(names)), isMark)
+	if e.dir != e.Out || swept && !saved.HasResults(e.dir) {
+		keys = append(e.leftOver(), keys...)
+	}
 	if err := saved.RemoveResults(e.dir); err != nil { // they may be of a single run
 		return err
 	}
-	keys := Files()
 	for name := range names {
-		if filepath.Ext(name) == resultsSuffix && name != mark {
+		if isMark(name) && name != mark {
 			keys = append(keys, ledgerDir+"/"+name)
 		}
 	}
@@ -66,6 +74,13 @@ func (e *execution) removeResults(ctx context.Context, names map[string]int64, m
 		}
 	}
 	return nil
+}
+
+// leftOver lists the results that only other sweeps write, apart from names that are inputs here.
+func (e *execution) leftOver() []string {
+	return slices.DeleteFunc(possibleFiles(), func(name string) bool {
+		return slices.Contains(e.Files(), name) || e.checkFiles(e.Out, true, []string{name}) != nil
+	})
 }
 
 // putScenario stores the scenario's files. It writes them to a temporary directory first, since
@@ -138,7 +153,7 @@ func (e *execution) writeResults(ctx context.Context, d *Drive) (*Summary, error
 	}
 	s, err := d.write(ctx, dir)
 	if err == nil && dir != e.Out {
-		err = e.publish(ctx, dir, Files())
+		err = e.publish(ctx, dir, s.Files())
 	}
 	if err == nil && e.JSON != nil {
 		err = copyFile(e.JSON, filepath.Join(e.dir, summary.File))

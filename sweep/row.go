@@ -33,10 +33,18 @@ type Row struct {
 	Replication int    `json:"replication"`
 	Events      uint64 `json:"events,omitempty"`
 	Digest      string `json:"digest,omitempty"`
+	// Key stands for the point's values and seeds, by which another design recognises a stored run.
+	Key string `json:"key,omitempty"`
+	// At is the position of a fit's point, which a worker cannot derive from its number.
+	At []float64 `json:"at,omitempty"`
 	// Outputs are float64, bool, or nil where the model's result is not finite.
 	Outputs map[string]any `json:"outputs,omitempty"`
 	// Infinite has the sign of each output that is nil because it is infinite.
 	Infinite map[string]int `json:"infinite,omitempty"`
+	// Curves has the series that the sweep follows over time.
+	Curves map[string]Curve `json:"curves,omitempty"`
+	// Declared names series of the model, if one that the sweep follows is not among them.
+	Declared []string `json:"declared,omitempty"`
 	// Warnings describe actions of the model that are probably unintended.
 	Warnings []string `json:"warnings,omitempty"`
 	Error    string   `json:"error,omitempty"`
@@ -65,9 +73,12 @@ func (r Row) combine(other Row) Row {
 	switch {
 	case r.Error == "" && other.Error == "":
 		if r.Outputs == nil {
-			return other
+			r, other = other, r
 		}
 		maps.Copy(r.Outputs, other.Outputs)
+		for name, c := range other.Curves {
+			r.setCurve(name, c)
+		}
 		for name, sign := range other.Infinite {
 			r.setInfinite(name, sign)
 		}
@@ -119,6 +130,12 @@ type replicator struct {
 }
 
 func (r *replicator) run(ctx context.Context, row Row) Row {
+	if row.At != nil && !slices.Equal(row.At, r.Template.Position(row.Point)) {
+		if err := r.Template.Place(row.Point, row.At); err != nil {
+			return row.failedWith(err.Error())
+		}
+		r.variant = nil
+	}
 	if r.variant == nil || r.point != row.Point {
 		v, err := r.Template.At(row.Point)
 		if err != nil {
@@ -126,14 +143,15 @@ func (r *replicator) run(ctx context.Context, row Row) Row {
 		}
 		r.point, r.variant = row.Point, v
 	}
-	o := replicate.Options{Regions: r.regions, From: r.fork, Split: r.Split}
-	o.Seed, o.Antithetic = r.Seed(row.Point, row.Replication)
+	o := r.runOptions(row.Point, row.Replication)
+	o.Regions = r.regions
 	result, err := replicate.Run(ctx, r.variant.Program, o)
 	if err != nil {
 		return row.failedWith(err.Error())
 	}
 	row.Events, row.Digest = result.Events, fmt.Sprintf("%016x", result.Digest)
 	r.setOutputs(&row, result)
+	r.setCurves(&row, result)
 	for _, warning := range result.Warnings[:min(len(result.Warnings), maxRowWarnings)] {
 		row.Warnings = append(row.Warnings, clip(warning))
 	}
@@ -202,11 +220,14 @@ func (s *Sweep) shows(name string) bool {
 	return len(s.Outputs) == 0 && !strings.HasPrefix(name, seriesPrefix) || slices.Contains(s.wanted, name)
 }
 
-// reusable reports whether a stored row is still valid. It may not be if on_error or outputs have
-// changed since, or if the timeout was raised.
+// reusable reports whether a stored row is still valid. It may not be if on_error, outputs or
+// the series to follow have changed since, or if the timeout was raised.
 func (s *Sweep) reusable(r Row) bool {
 	if r.Error != "" {
 		return s.Skip && (r.Timeout == 0 || 0 < s.Timeout && s.Timeout <= r.Timeout)
+	}
+	if _, lacks := s.lacksCurve(r); lacks {
+		return false
 	}
 	return !slices.ContainsFunc(s.wanted, func(name string) bool { _, has := r.Outputs[name]; return !has })
 }

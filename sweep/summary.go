@@ -32,6 +32,9 @@ type Summary struct {
 	Failed int `json:"failed"`
 	// Partial is set if the sweep was stopped or has failed. Points without runs are then left out.
 	Partial bool `json:"partial,omitempty"`
+	// ExtraFiles names the results beyond those that every sweep has. It precedes Outputs, where
+	// whoever removes results stops reading.
+	ExtraFiles []string `json:"extra_files,omitempty"`
 	// Outputs are the names of all outputs: those that the sweep names, and then the others.
 	Outputs []string `json:"output_names"`
 	Points  []Point  `json:"points"`
@@ -40,8 +43,14 @@ type Summary struct {
 	// Warnings name unused input and doubtful actions of the model, and say why a number may be
 	// less trustworthy than it looks.
 	Warnings []string `json:"warnings,omitempty"`
+	// Comparison is nil unless the sweep has a baseline.
+	Comparison *Comparison `json:"comparison,omitempty"`
+	Findings
 
 	Factors []scenario.Factor `json:"-"`
+	// bands are those that the report draws.
+	bands  []band
+	opener *opener
 }
 
 // Point is the result at one combination of parameters.
@@ -82,6 +91,12 @@ type Output struct {
 	Missing int `json:"missing,omitempty"`
 	// Infinite counts the runs in which the output is infinite. They are left out likewise.
 	Infinite int `json:"infinite,omitempty"`
+	// Difference is nil at the baseline, and in a sweep without one.
+	Difference *Difference `json:"difference,omitempty"`
+	// MayBeLowest is set if the point is among Best.Lowest.
+	MayBeLowest bool `json:"may_be_lowest,omitempty"`
+	// MayBeHighest is set if the point is among Best.Highest.
+	MayBeHighest bool `json:"may_be_highest,omitempty"`
 
 	// Histogram holds the values behind Quantiles. It is kept for at most maxDetailed points,
 	// evenly spread.
@@ -147,7 +162,11 @@ func (s *Summary) Print(w io.Writer, format string) error {
 		summary.OneLine(s.Model), s.Seed, summary.Group(uint64(s.Runs)), s.headingSuffix())
 	points := s.Points[:min(len(s.Points), maxLines)]
 	outputs := s.Outputs[:min(len(s.Outputs), maxLines/max(len(points), 1))]
-	fmt.Fprintf(t, "OUTPUT\tPOINT\tN\tMEAN [%.6g %% INTERVAL]\n", 100*s.Confidence)
+	if s.Fit != nil || len(s.Sensitivity) > 0 {
+		points = nil // They are only the way to the findings.
+	} else {
+		fmt.Fprintf(t, "OUTPUT\tPOINT\tN\tMEAN [%.6g %% INTERVAL]\n", 100*s.Confidence)
+	}
 	for _, name := range outputs {
 		for _, p := range points {
 			if o := p.Outputs[name]; o != nil {
@@ -157,6 +176,13 @@ func (s *Summary) Print(w io.Writer, format string) error {
 	}
 	if len(points) < len(s.Points) || len(outputs) < len(s.Outputs) {
 		fmt.Fprintf(t, "(%s has all %d points and %d outputs)\n", pointsFile, len(s.Points), len(s.Outputs))
+	}
+	if s.Comparison != nil {
+		s.differences(outputs, points).print(t)
+		s.candidates(outputs).print(t)
+	}
+	for _, f := range s.designFindings() {
+		f.print(t)
 	}
 	for _, f := range s.Failures[:min(len(s.Failures), maxShown)] {
 		fmt.Fprintf(t, "\n%s\n", summary.Printable(f.Error()))

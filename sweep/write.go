@@ -27,9 +27,6 @@ const (
 	maxBins     = 30
 )
 
-// Files lists the results that Write creates, the summary last.
-func Files() []string { return []string{runsFile, pointsFile, failedFile, summary.Page, summary.File} }
-
 // writer writes the results, one point at a time.
 type writer struct {
 	*Drive
@@ -37,8 +34,11 @@ type writer struct {
 	runs, points, failed *record.Table
 	json                 *summaryFile
 	// excerpt is nil unless the summary is brief.
-	excerpt *excerpt
-	warned  summaryWarnings
+	excerpt  *excerpt
+	warned   summaryWarnings
+	analyses []analysis
+	// tables are those that are open.
+	tables []*record.Table
 }
 
 // Write writes the scenario as it ran and the results to a directory. Call it after Run of the
@@ -76,6 +76,11 @@ func (d *Drive) write(ctx context.Context, dir string) (_ *Summary, err error) {
 	if w.excerpt != nil {
 		w.excerpt.restore(w.summary)
 	}
+	for _, a := range w.analyses {
+		if err := a.finish(ctx, dir); err != nil {
+			return nil, err
+		}
+	}
 	page, err := w.summary.Page()
 	if err == nil {
 		err = summary.WriteFile(dir, summary.Page, page)
@@ -95,9 +100,9 @@ func (d *Drive) newWriter() *writer {
 	s, t := d.Sweep, d.Sweep.Template
 	w := &writer{Drive: d, warned: newSummaryWarnings(), summary: &Summary{
 		Scenario: s.Spec.Name, Title: t.Title, Model: t.Model.Name, Seed: t.Seed, Design: s.Design,
-		Confidence: s.Confidence, Runs: d.runs, Failed: d.failed, Partial: d.finished < t.Points,
+		Confidence: s.Confidence, Runs: d.runs, Failed: d.failed, Partial: d.finished < d.planned,
 		Outputs: s.order(maps.Keys(d.columns)), Failures: []*Failure{}, Factors: t.Factors,
-		Points: make([]Point, 0, d.finished+len(d.unfinished)),
+		Points: make([]Point, 0, d.finished+len(d.unfinished)), ExtraFiles: s.extraFiles(),
 	}}
 	for point, count := range d.counts {
 		if count > 0 {
@@ -116,37 +121,68 @@ func (s *Sweep) order(names iter.Seq[string]) []string {
 	return append([]string{}, slices.SortedFunc(names, func(a, b string) int { return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(a, b)) })...)
 }
 
-func (w *writer) writeTables(ctx context.Context, dir string) (err error) {
-	columns := func(like any, names ...string) (list []record.Column) {
-		for _, name := range names {
-			list = append(list, record.Column{Name: name, Like: like})
-		}
-		return list
+// columnsLike returns columns that have the type of like.
+func columnsLike(like any, names ...string) (list []record.Column) {
+	for _, name := range names {
+		list = append(list, record.Column{Name: name, Like: like})
 	}
-	key := columns(0, "point")
+	return list
+}
+
+func numberCells(numbers ...Number) []any {
+	cells := make([]any, len(numbers))
+	for i, x := range numbers {
+		cells[i] = float64(x)
+	}
+	return cells
+}
+
+// distributionColumns are those of Output.cells.
+func distributionColumns() []record.Column {
+	return columnsLike(0.0, "mean", "stderr", "low", "high", "min", "p05", "p25", "p50", "p75", "p95", "max")
+}
+
+func (o *Output) cells() []any {
+	q := o.Quantiles
+	return numberCells(o.Mean, o.StdErr, o.Interval[0], o.Interval[1], o.Min, q.P05, q.P25, q.P50, q.P75, q.P95, o.Max)
+}
+
+// newTable creates a table whose rows begin with the key of a point. writeTables closes it.
+func (w *writer) newTable(dir, name string, columns ...[]record.Column) (*record.Table, error) {
+	key := columnsLike(0, "point")
 	for i, like := range w.key(Point{Values: w.Sweep.Template.Point(0)})[1:] {
 		f := w.summary.Factors[i]
-		key = append(key, columns(like, strings.TrimSuffix(f.Path+"_"+f.Unit, "_"))...)
+		key = append(key, columnsLike(like, strings.TrimSuffix(f.Path+"_"+f.Unit, "_"))...)
 	}
-	run := slices.Concat(key, columns(0, "replication", "seed"))
-	runs := slices.Concat(run, columns(0, "events"), columns("", "digest", "error"))
+	t, err := record.NewTable(dir, name, append(key, slices.Concat(columns...)...))
+	if err == nil {
+		w.tables = append(w.tables, t)
+	}
+	return t, err
+}
+
+func (w *writer) writeTables(ctx context.Context, dir string) (err error) {
+	defer func() {
+		for _, t := range slices.Backward(w.tables) {
+			err = t.Close(err)
+		}
+	}()
+	run := columnsLike(0, "replication", "seed")
+	runs := slices.Concat(run, columnsLike(0, "events"), columnsLike("", "digest", "error"))
 	for _, name := range w.summary.Outputs {
-		runs = append(runs, columns(w.cell(name, false), name)...)
+		runs = append(runs, columnsLike(w.cell(name, false), name)...)
 	}
-	if w.runs, err = record.NewTable(dir, runsFile, runs); err != nil {
+	if w.runs, err = w.newTable(dir, runsFile, runs); err != nil {
 		return err
 	}
-	defer func() { err = w.runs.Close(err) }()
-	if w.points, err = record.NewTable(dir, pointsFile, slices.Concat(key, columns("", "output"), columns(0, "n", "failed"),
-		columns(0.0, "mean", "stderr", "low", "high", "min", "p05", "p25", "p50", "p75", "p95", "max"),
-		columns(0, "missing", "infinite"))); err != nil {
+	if w.points, err = w.newTable(dir, pointsFile, columnsLike("", "output"), columnsLike(0, "n", "failed"),
+		distributionColumns(), columnsLike(0, "missing", "infinite")); err != nil {
 		return err
 	}
-	defer func() { err = w.points.Close(err) }()
-	if w.failed, err = record.NewTable(dir, failedFile, slices.Concat(run, columns("", "error", "command"))); err != nil {
+	if w.failed, err = w.newTable(dir, failedFile, run, columnsLike("", "error", "command")); err != nil {
 		return err
 	}
-	defer func() { err = w.failed.Close(err) }()
+	err = w.beginAnalyses(ctx, dir)
 	for i := 0; i < len(w.summary.Points) && err == nil; i++ {
 		err = w.writePoint(ctx, i)
 	}
@@ -183,6 +219,9 @@ func (w *writer) writePoint(ctx context.Context, index int) error {
 	err := w.eachRow(ctx, p.Point, count, func(r Row) error {
 		d.add(r, r.Replication == count-1)
 		w.warned.addRow(r)
+		for _, a := range w.analyses {
+			a.addRow(r)
+		}
 		return w.writeRun(key, r)
 	})
 	if err != nil {
@@ -203,11 +242,13 @@ func (w *writer) writePoint(ctx context.Context, index int) error {
 		o := d.output(name)
 		p.Outputs[name] = o
 		w.warned.addOutput(name, o, slices.Contains(s.wanted, name))
-		q, cells := o.Quantiles, append(key, name, o.N, p.Failed)
-		for _, x := range []Number{o.Mean, o.StdErr, o.Interval[0], o.Interval[1], o.Min, q.P05, q.P25, q.P50, q.P75, q.P95, o.Max} {
-			cells = append(cells, float64(x))
-		}
+		cells := slices.Concat(key, []any{name, o.N, p.Failed}, o.cells())
 		if err := w.points.Write(append(cells, o.Missing, o.Infinite)); err != nil {
+			return err
+		}
+	}
+	for _, a := range w.analyses {
+		if err := a.addPoint(ctx, &p); err != nil {
 			return err
 		}
 	}
@@ -268,17 +309,11 @@ func (d *distributions) add(r Row, last bool) {
 }
 
 func (d *distributions) output(name string) *Output {
-	m, sample, nan := cmp.Or(d.outputs[name], &outputStats{}), d.samples[name], Number(math.NaN())
-	o := &Output{Estimate: m.estimate(d.sweep.Confidence), Quantiles: Quantiles{nan, nan, nan, nan, nan}, Min: nan, Max: nan}
+	m, sample := cmp.Or(d.outputs[name], &outputStats{}), d.samples[name]
+	o := new(m.distribution(sample, d.sweep.Confidence))
 	o.Missing, o.Infinite = d.n-o.N-m.infinite, m.infinite
-	if len(sample) == 0 {
-		return o
-	}
-	slices.Sort(sample)
-	q := func(p float64) Number { return Number(stats.Quantile(sample, p)) }
-	o.Quantiles = Quantiles{q(0.05), q(0.25), q(0.5), q(0.75), q(0.95)}
-	o.Min, o.Max, o.Proportion, o.Convergence = Number(m.runs.Min), Number(m.runs.Max), m.proportion(), d.convergence[name]
-	if d.convergence != nil {
+	if d.convergence != nil && len(sample) > 0 {
+		o.Convergence = d.convergence[name]
 		o.Histogram = stats.NewHistogram(sample, maxBins)
 	}
 	return o

@@ -26,6 +26,8 @@ type Source struct {
 	Records func(context.Context, record.Query) (*record.Glance, error)
 	// Checkpoints lists the checkpoints from which a replay can start. It may be nil.
 	Checkpoints func(context.Context) ([]Checkpoint, error)
+	// Start is where a fork begins, which has no earlier past to show. Other runs leave it zero.
+	Start Checkpoint
 	// MostEntities is the largest number of initial entities for which replays are allowed. 0 means
 	// no limit.
 	MostEntities int

@@ -1,0 +1,24 @@
+package replicate
+
+import (
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/sim"
+)
+
+// Program returns a new program of the replication, as Run executes it. That of a fork must start
+// from Snapshot.Start.
+func (o Options) Program(setup Setup) (*sim.Program, error) {
+	if o.From != nil {
+		setup = o.From.withInputs(setup)
+	}
+	p, _, image, err := o.open(setup, o.Seed)
+	if err == nil {
+		o.fork(p, image, o.Seed)
+	}
+	return p, err
+}
+
+// Start returns the regions with which a fork begins, and the state for record.Fork.
+func (s *Snapshot) Start() (regions *node.Restore, recording []byte) {
+	return s.image.Image.Fork(), s.image.Recording
+}

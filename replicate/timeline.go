@@ -1,0 +1,21 @@
+package replicate
+
+import "github.com/simnode/simnode/sim"
+
+// Timeline says what the Bins of a result's series mean.
+type Timeline struct {
+	// Series are those that the model declares.
+	Series []*sim.SeriesInfo
+	// End is the planned end of the run, which the model may have stopped earlier.
+	End sim.Time
+	// Span is the time that the bins divide equally. It exceeds End if that is within a step.
+	Span sim.Time
+}
+
+func timelineOf(p *sim.Program) Timeline {
+	t := Timeline{Series: p.Series, End: p.End, Span: p.End}
+	if p.Steps.Every > 0 {
+		_, t.Span = p.Steps.Rows(p.End)
+	}
+	return t
+}

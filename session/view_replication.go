@@ -1,0 +1,80 @@
+package session
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/replicate"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/sweep"
+	"github.com/simnode/simnode/usage"
+	"github.com/simnode/simnode/view"
+)
+
+// ShowReplication runs one replication of a sweep in memory, in the given number of regions, and
+// adds it to the view, paused at its start. A run that the model fails is shown too. notify gets
+// how the run has ended.
+func (v *View) ShowReplication(ctx context.Context, s *sweep.Sweep, point, replication, regions int,
+	notify func(string)) error {
+	if s.Split != nil {
+		return usage.Errorf("a replication of sweep.split consists of many trials and cannot be viewed: " +
+			"view a plain run with run --view")
+	}
+	setup, o, err := s.Replication(point, replication)
+	if err != nil {
+		return err
+	}
+	o.Regions = max(regions, 1)
+	source := view.Source{Setup: func() (*sim.Program, error) { return o.Program(setup) }}
+	if o.From != nil {
+		source.Start.At = o.From.At
+		source.Start.Read = func(_ context.Context, restore func(*node.Restore, []byte) error) error {
+			return restore(o.From.Start())
+		}
+	}
+	p, err := source.Setup()
+	if err != nil {
+		return err
+	}
+	began, end := time.Now(), p.End
+	r, err := replicate.Run(ctx, setup, o)
+	if ctx.Err() != nil {
+		return ctx.Err()
+	}
+	source.Reached, source.Digest = r.End, r.Digest
+	if failure, ok := errors.AsType[*node.Failure](err); ok {
+		source.Reached = failure.Time
+	}
+	var result *summary.Summary
+	if err != nil {
+		notify(fmt.Sprintf("the run fails: %v", err))
+	} else {
+		result = replicationSummary(s, o, r, time.Since(began))
+		notify(fmt.Sprintf("the run has seed %d and digest %s", o.Seed, result.Digest))
+	}
+	viewer := view.New(source)
+	v.add(&viewJob{
+		name:   fmt.Sprintf("%s %d:%d", ScenarioName(s.Spec.Name), point, replication),
+		run:    endedRun(Progress{Now: source.Reached, End: end}, result, err),
+		viewer: func() *view.Viewer { return viewer },
+	})
+	if _, err = viewer.Control(ctx, view.Command{Action: "goto", To: source.Start.At.String()}); err == nil {
+		v.ready()
+	}
+	return err
+}
+
+func replicationSummary(s *sweep.Sweep, o replicate.Options, r replicate.Result,
+	wall time.Duration) *summary.Summary {
+	return &summary.Summary{
+		Scenario: s.Spec.Name, Model: s.Template.Model.Name, Seed: o.Seed,
+		Regions: o.Regions, Workers: o.Regions, End: r.End, EndTime: r.End.Seconds(),
+		Events: r.Events, Entities: r.Entities, Digest: fmt.Sprintf("%016x", r.Digest),
+		Wall: wall.Seconds(), EventsPerSec: float64(r.Events) / max(wall, 1).Seconds(),
+		Outputs: []string{}, Results: r.Results, Warnings: r.Warnings,
+	}
+}

@@ -1,0 +1,76 @@
+package sweep
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/simnode/simnode/record/report"
+	"github.com/simnode/simnode/summary"
+)
+
+// analysis answers a question from the rows and points, which it gets in order while the results
+// are written.
+type analysis interface {
+	addRow(Row)
+	// addPoint follows the rows of a point. What it adds to the point becomes part of the summary.
+	addPoint(context.Context, *Point) error
+	// finish completes the summary, and may write files to dir.
+	finish(ctx context.Context, dir string) error
+}
+
+// beginAnalyses sets up those that the sweep asks for.
+func (w *writer) beginAnalyses(ctx context.Context, dir string) (err error) {
+	if w.analyses, err = w.designAnalyses(dir); err != nil {
+		return err
+	}
+	w.addOpener()
+	if w.Sweep.Baseline != nil {
+		c, err := w.newComparer(ctx, dir)
+		if err != nil {
+			return err
+		}
+		w.analyses = append(w.analyses, c)
+	}
+	if len(w.Sweep.OverTime) > 0 {
+		b, err := w.newBandWriter(dir)
+		if err != nil {
+			return err
+		}
+		w.analyses = append(w.analyses, b)
+	}
+	return nil
+}
+
+// finding is an answer as the text and the report show it.
+type finding struct {
+	Title, Text string
+	Columns     []string
+	Rows        [][]string
+	// Figures may be nil. Only the report calls it.
+	Figures func() []report.Figure
+	// Output, if set, places the finding in the report's section about that output.
+	Output string
+}
+
+// print writes the finding with tabs between its cells.
+func (f finding) print(w io.Writer) {
+	line := func(cells []string) string {
+		var clean []string
+		for _, cell := range cells {
+			clean = append(clean, summary.OneLine(cell))
+		}
+		return strings.Join(clean, "\t")
+	}
+	fmt.Fprintf(w, "\n%s\n", summary.OneLine(f.Title))
+	if f.Text != "" {
+		fmt.Fprintln(w, summary.OneLine(f.Text))
+	}
+	if len(f.Rows) > 0 {
+		fmt.Fprintln(w, strings.ToUpper(line(f.Columns)))
+	}
+	for _, row := range f.Rows {
+		fmt.Fprintln(w, line(row))
+	}
+}

@@ -1,0 +1,131 @@
+package sweep
+
+import (
+	"context"
+	"math"
+	"slices"
+
+	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/stats"
+)
+
+const (
+	bandsFile = "over_time.parquet"
+	// maxBandSample is how many values of a time are kept for its quantiles.
+	maxBandSample = 5000
+)
+
+// band is the distribution of a series over time at one point.
+type band struct {
+	series string
+	// index is that of the point in Summary.Points.
+	index int
+	// first is the curve of the first run, whose times the band has.
+	first Curve
+	at    []Output
+}
+
+// bandTally sums up the curves of one series at one point.
+type bandTally struct {
+	first   Curve
+	stats   []outputStats
+	samples [][]float32
+}
+
+func (t *bandTally) add(replication int, c Curve, antithetic bool) {
+	if n := c.intervals(); t.stats == nil {
+		t.first, t.samples = c, make([][]float32, n)
+		t.stats = slices.Repeat([]outputStats{{paired: antithetic, previous: -1}}, n)
+	}
+	// A model may draw its end at random.
+	aligned := c.End == t.first.End && c.Step == t.first.Step && c.intervals() == len(t.stats)
+	for i := range t.stats {
+		var x float64
+		if aligned {
+			x = c.value(i)
+		} else {
+			x = c.At(t.first.time(i))
+		}
+		if t.stats[i].add(replication, x); finite(x) && len(t.samples[i]) < maxBandSample {
+			t.samples[i] = append(t.samples[i], float32(x))
+		}
+	}
+}
+
+func (t *bandTally) distributions(confidence float64) []Output {
+	at := make([]Output, len(t.stats))
+	var sample []float64
+	for i := range at {
+		sample = sample[:0]
+		for _, x := range t.samples[i] {
+			sample = append(sample, float64(x))
+		}
+		at[i] = t.stats[i].distribution(sample, confidence)
+	}
+	return at
+}
+
+// distribution describes an output, with the quantiles of a sample of it, which it sorts.
+func (m *outputStats) distribution(sample []float64, confidence float64) Output {
+	slices.Sort(sample)
+	q := func(p float64) Number { return Number(stats.Quantile(sample, p)) }
+	o := Output{
+		Estimate: m.estimate(confidence), Min: Number(math.NaN()), Max: Number(math.NaN()),
+		Quantiles: Quantiles{q(0.05), q(0.25), q(0.5), q(0.75), q(0.95)},
+	}
+	if m.runs.N > 0 {
+		o.Min, o.Max, o.Proportion = Number(m.runs.Min), Number(m.runs.Max), m.proportion()
+	}
+	return o
+}
+
+// bandWriter is the analysis of sweep.over_time. It holds the tallies of one point at a time, and
+// the bands of the few points that the report shows.
+type bandWriter struct {
+	*writer
+	table   *record.Table
+	tallies []bandTally
+	// index is that of the current point in Summary.Points.
+	index int
+	// shown has the indexes of the points for the report.
+	shown []int
+}
+
+func (w *writer) newBandWriter(dir string) (_ *bandWriter, err error) {
+	b := &bandWriter{writer: w, tallies: make([]bandTally, len(w.Sweep.OverTime))}
+	for i := range pageCurves {
+		b.shown = append(b.shown, i*(len(w.summary.Points)-1)/(pageCurves-1))
+	}
+	b.table, err = w.newTable(dir, bandsFile, columnsLike("", "series", "unit"),
+		columnsLike(0.0, "time_s"), columnsLike(0, "n"), distributionColumns())
+	return b, err
+}
+
+func (b *bandWriter) addRow(r Row) {
+	for i, name := range b.Sweep.OverTime {
+		if c, has := r.Curves[name]; has {
+			b.tallies[i].add(r.Replication, c, b.Sweep.Antithetic)
+		}
+	}
+}
+
+func (b *bandWriter) addPoint(_ context.Context, p *Point) error {
+	key := b.key(*p)
+	for k, t := range b.tallies {
+		name, at := b.Sweep.OverTime[k], t.distributions(b.Sweep.Confidence)
+		for i, o := range at {
+			cells := append(key, name, t.first.Unit, t.first.time(i), o.N)
+			if err := b.table.Write(append(cells, o.cells()...)); err != nil {
+				return err
+			}
+		}
+		if len(at) > 0 && slices.Contains(b.shown, b.index) {
+			b.summary.bands = append(b.summary.bands, band{name, b.index, t.first, at})
+		}
+	}
+	clear(b.tallies)
+	b.index++
+	return nil
+}
+
+func (*bandWriter) finish(context.Context, string) error { return nil }

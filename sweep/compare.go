@@ -1,0 +1,228 @@
+package sweep
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/simnode/simnode/record"
+)
+
+const (
+	compareFile = "compare.csv"
+	// maxLeaders is how many of the lowest, and of the highest, points every point is tested against.
+	// Testing against all would take the square of their number, and fewer only keep more candidates.
+	maxLeaders = 2
+	// maxCandidates is how many candidates a summary lists.
+	maxCandidates = 100
+)
+
+// Comparison says how the points were compared. Each Output has its own Difference.
+type Comparison struct {
+	// Baseline is the number of the point that the others are compared with.
+	Baseline int `json:"baseline"`
+	// Label has its settings.
+	Label string `json:"label"`
+	// Paired is set if the points have common random numbers.
+	Paired bool `json:"paired"`
+	// Comparisons is the number of differences of one output.
+	Comparisons int `json:"comparisons"`
+	// Best has the candidates by output.
+	Best map[string]*Best `json:"best"`
+}
+
+// Best holds the points that may have the lowest true mean of an output, and the highest. Each set
+// contains that point with at least the confidence of the sweep.
+type Best struct {
+	Lowest  Candidates `json:"lowest"`
+	Highest Candidates `json:"highest"`
+}
+
+// Candidates is a set of points.
+type Candidates struct {
+	Count int `json:"count"`
+	// Points has the numbers of the first 100.
+	Points []int `json:"points"`
+}
+
+func (c *Candidates) add(point int) {
+	if c.Count++; c.Count <= maxCandidates {
+		c.Points = append(c.Points, point)
+	}
+}
+
+// Difference is the mean of an output at a point less that at the baseline. N counts the runs of
+// the point that enter it.
+type Difference struct {
+	Estimate
+	// Joint is the interval by Bonferroni's correction: those of all points hold together.
+	Joint [2]Number `json:"joint_interval"`
+}
+
+// verdict says on which side of the baseline the joint interval lies.
+func (d *Difference) verdict() string {
+	switch {
+	case d.Joint[0] > 0:
+		return "higher"
+	case d.Joint[1] < 0:
+		return "lower"
+	case d.Joint == [2]Number{}:
+		return "same"
+	}
+	return "unclear"
+}
+
+// comparer is the analysis of sweep.baseline.
+type comparer struct {
+	*writer
+	*Comparison
+	table   *record.Table
+	current observations
+	// rivals has, by output, the points that a candidate must stand up to.
+	rivals map[string][]int
+	// known has their observations, by point.
+	known map[int]observations
+	// unmatched counts the points with a difference that leaves out runs of either side.
+	unmatched int
+}
+
+func (w *writer) newComparer(ctx context.Context, dir string) (_ *comparer, err error) {
+	s, outputs := w.Sweep, w.summary.Outputs
+	c := &comparer{writer: w, current: s.newObservations(outputs), Comparison: &Comparison{
+		Baseline: *s.Baseline, Paired: s.Common, Comparisons: max(s.Template.Points-1, 1),
+		Best: map[string]*Best{},
+	}}
+	var settings []string
+	for _, set := range s.Describe(c.Baseline) {
+		settings = append(settings, strings.TrimPrefix(set, "params."))
+	}
+	c.Label = strings.Join(settings, ", ")
+	for _, name := range outputs {
+		c.Best[name] = &Best{Candidates{Points: []int{}}, Candidates{Points: []int{}}}
+	}
+	if err := c.findRivals(ctx); err != nil {
+		return nil, err
+	}
+	c.table, err = w.newTable(dir, compareFile, columnsLike("", "output"), columnsLike(0, "n"),
+		columnsLike(0.0, "difference", "stderr", "low", "high", "joint_low", "joint_high"),
+		columnsLike("", "verdict"), columnsLike(false, "may_be_lowest", "may_be_highest"))
+	return c, err
+}
+
+// read returns the observations of some outputs at a point.
+func (c *comparer) read(ctx context.Context, point int, outputs []string) (observations, error) {
+	all := c.Sweep.newObservations(outputs)
+	return all, c.eachRow(ctx, point, int(c.counts[point]), func(r Row) error {
+		c.Sweep.observe(all, r)
+		return nil
+	})
+}
+
+// findRivals reads all rows to find the leaders of each output, and keeps their observations and
+// those of the baseline.
+func (c *comparer) findRivals(ctx context.Context) (err error) {
+	type leader struct {
+		point int
+		mean  float64
+	}
+	leaders := map[string][]leader{}
+	for _, p := range c.summary.Points {
+		all, err := c.read(ctx, p.Point, c.summary.Outputs)
+		if err != nil {
+			return err
+		}
+		for name, o := range all {
+			if o.units.N < 2 {
+				continue
+			}
+			list := append(leaders[name], leader{p.Point, o.units.Mean})
+			slices.SortStableFunc(list, func(a, b leader) int { return cmp.Compare(a.mean, b.mean) })
+			if len(list) > 2*maxLeaders {
+				list = slices.Delete(list, maxLeaders, maxLeaders+1)
+			}
+			leaders[name] = list
+		}
+	}
+	c.rivals, c.known = map[string][]int{}, map[int]observations{}
+	needed := map[int][]string{}
+	for _, name := range c.summary.Outputs {
+		for _, l := range append(leaders[name], leader{point: c.Baseline}) {
+			c.rivals[name], needed[l.point] = append(c.rivals[name], l.point), append(needed[l.point], name)
+		}
+	}
+	for _, point := range slices.Sorted(maps.Keys(needed)) {
+		if c.known[point], err = c.read(ctx, point, needed[point]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (c *comparer) addRow(r Row) { c.Sweep.observe(c.current, r) }
+
+// risk is the probability of error that each comparison may have.
+func (c *comparer) risk() float64 { return (1 - c.Sweep.Confidence) / float64(c.Comparisons) }
+
+func (c *comparer) addPoint(_ context.Context, p *Point) error {
+	s, key, unmatched := c.Sweep, c.key(*p), false
+	for _, name := range c.summary.Outputs {
+		o, here, base := p.Outputs[name], c.current[name], c.known[c.Baseline][name]
+		c.screen(name, p.Point, o)
+		cells := []any{name, o.N, nil, nil, nil, nil, nil, nil, "baseline"}
+		if p.Point != c.Baseline {
+			x := s.contrast(here, base)
+			d := &Difference{Joint: x.interval(1 - c.risk()), Estimate: Estimate{
+				x.n * s.runsPerObservation(), Number(x.Mean), Number(x.StdErr), x.interval(s.Confidence),
+			}}
+			o.Difference = d
+			unmatched = unmatched || c.Paired && x.n > 0 && x.n < max(here.units.N, base.units.N)
+			cells = slices.Concat([]any{name, d.N},
+				numberCells(d.Mean, d.StdErr, d.Interval[0], d.Interval[1], d.Joint[0], d.Joint[1]),
+				[]any{d.verdict()})
+		}
+		cells = append(cells, o.MayBeLowest, o.MayBeHighest)
+		if err := c.table.Write(append(key, cells...)); err != nil {
+			return err
+		}
+	}
+	if c.current = s.newObservations(c.summary.Outputs); unmatched {
+		c.unmatched++
+	}
+	return nil
+}
+
+// screen keeps a point as a candidate unless a rival beats it in a one-sided test (Nelson, Swann,
+// Goldsman and Song 2001). The true best has Comparisons chances to be beaten by accident.
+func (c *comparer) screen(name string, point int, o *Output) {
+	lowest, highest := o.N > 0, o.N > 0
+	for _, rival := range c.rivals[name] {
+		if rival != point && (lowest || highest) {
+			ends := c.Sweep.contrast(c.current[name], c.known[rival][name]).interval(1 - 2*c.risk())
+			lowest, highest = lowest && !(ends[0] > 0), highest && !(ends[1] < 0)
+		}
+	}
+	if o.MayBeLowest = lowest; lowest {
+		c.Best[name].Lowest.add(point)
+	}
+	if o.MayBeHighest = highest; highest {
+		c.Best[name].Highest.add(point)
+	}
+}
+
+func (c *comparer) finish(context.Context, string) error {
+	s := c.summary
+	s.Comparison = c.Comparison
+	if !slices.ContainsFunc(s.Points, func(p Point) bool { return p.Point == c.Baseline && p.N > 0 }) {
+		s.Warnings = append(s.Warnings, fmt.Sprintf("the baseline, point %d, has no successful run, "+
+			"so there are no differences from it", c.Baseline))
+	}
+	if c.unmatched > 0 {
+		s.Warnings = append(s.Warnings, fmt.Sprintf("at %d of %d points, some runs could not be paired "+
+			"with the baseline's; differences leave them out, and so are not those of the means",
+			c.unmatched, c.Comparisons))
+	}
+	return nil
+}

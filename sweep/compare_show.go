@@ -1,0 +1,141 @@
+package sweep
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/simnode/simnode/record/report"
+	"github.com/simnode/simnode/stats"
+)
+
+// title names the baseline.
+func (c *Comparison) title() string {
+	return fmt.Sprintf("Differences from point %d (%s)", c.Baseline, report.Label(c.Label))
+}
+
+// method says how to read the differences.
+func (c *Comparison) method() string {
+	text := "Runs are independent; sweep.common: true would pair them."
+	if c.Paired {
+		text = "Runs are paired by their seeds."
+	}
+	if c.Comparisons > 1 {
+		text += fmt.Sprintf(" The %d joint intervals of an output hold together, and give the verdicts.",
+			c.Comparisons)
+	}
+	return text
+}
+
+func (s *Summary) level() string { return fmt.Sprintf("%.6g %%", 100*s.Confidence) }
+
+func (s *Summary) differenceColumns() []string {
+	return []string{"n", "Difference [" + s.level() + " interval]", "Joint interval", "Verdict"}
+}
+
+func (d *Difference) texts() []string {
+	joint := "-"
+	if d.Joint[1] > d.Joint[0] {
+		_, low, high := stats.Format(float64(d.Mean), float64(d.Joint[0]), float64(d.Joint[1]))
+		joint = "[" + low + ", " + high + "]"
+	}
+	return []string{strconv.Itoa(d.N), d.String(), joint, d.verdict()}
+}
+
+// differences lists those of some outputs at some points.
+func (s *Summary) differences(outputs []string, points []Point) finding {
+	f := finding{
+		Title: s.Comparison.title(), Text: s.Comparison.method(),
+		Columns: append([]string{"Output", "Point"}, s.differenceColumns()...),
+	}
+	for _, name := range outputs {
+		for _, p := range points {
+			if o := p.Outputs[name]; o != nil && o.Difference != nil {
+				f.Rows = append(f.Rows, append([]string{name, p.Label()}, o.Difference.texts()...))
+			}
+		}
+	}
+	return f
+}
+
+// candidates lists the points that may be the best in some outputs.
+func (s *Summary) candidates(outputs []string) finding {
+	f := finding{
+		Title:   "Points that may be the best",
+		Text:    "Each set holds the point with the truly lowest or highest mean, at " + s.level() + " confidence.",
+		Columns: []string{"Output", "May be lowest", "May be highest"},
+	}
+	for _, name := range outputs {
+		if b := s.Comparison.Best[name]; b != nil {
+			f.Rows = append(f.Rows, []string{report.Label(name), s.setText(b.Lowest), s.setText(b.Highest)})
+		}
+	}
+	return f
+}
+
+// setText names a few points by their settings, and more by their numbers.
+func (s *Summary) setText(c Candidates) string {
+	const maxLabels, maxNumbers = 3, 10
+	if c.Count == len(s.Points) && c.Count > 1 {
+		return "any point"
+	}
+	var labels, numbers []string
+	for _, p := range s.Points[:min(len(s.Points), maxLines)] { // a brief summary has their Params
+		if slices.Contains(c.Points, p.Point) && len(p.Params) <= 2 {
+			labels = append(labels, report.Label(p.Label()))
+		}
+	}
+	if len(labels) == c.Count && c.Count <= maxLabels {
+		return cmp.Or(strings.Join(labels, " or "), "-")
+	}
+	for _, point := range c.Points[:min(len(c.Points), maxNumbers)] {
+		numbers = append(numbers, strconv.Itoa(point))
+	}
+	text := "point " + strings.Join(numbers, ", ")
+	if more := c.Count - len(numbers); more > 0 {
+		text += fmt.Sprintf(" and %d more in %s", more, compareFile)
+	}
+	return text
+}
+
+// comparison shows the differences of the section's output.
+func (s *section) comparison() finding {
+	rows := spread(s.Rows, pageBoxes)
+	f := finding{
+		Title: s.Comparison.title(), Text: s.Comparison.method(),
+		Columns: append([]string{"Point", "At"}, s.differenceColumns()...),
+	}
+	if len(rows) < len(s.Points) {
+		f.Text += " " + s.share(len(rows)) + " All are in " + compareFile + "."
+	}
+	x := report.Axis{Label: "point"}
+	marks := map[string][]report.Mark{}
+	for i, r := range rows {
+		x.Names = append(x.Names, strconv.Itoa(r.Point))
+		if len(s.Varied) == 1 && len(rows) <= pageBoxes/2 {
+			x.Label, x.Names[i] = s.Varied[0].Name, s.Varied[0].text(r.Index)
+		}
+		d := s.at(r.Index).Difference
+		if d == nil {
+			marks["baseline"] = []report.Mark{{X: float64(i)}}
+			continue
+		}
+		at := []string{strconv.Itoa(r.Point), report.Label(settings(r.Index, s.Varied))}
+		f.Rows = append(f.Rows, append(at, d.texts()...))
+		joint := Estimate{Mean: d.Mean, Interval: d.Joint}
+		marks[d.verdict()] = append(marks[d.verdict()], joint.mark(float64(i)))
+	}
+	chart := report.Chart{
+		Title: "Difference from the baseline", Caption: "With joint " + s.Level + " intervals.",
+		X: x, Y: report.Axis{Label: s.Name}, Shape: report.Dots,
+		Curves: []report.Curve{
+			{Name: "baseline", Marks: marks["baseline"]},
+			{Name: "differs", Marks: append(marks["lower"], marks["higher"]...)},
+			{Name: "may be equal", Marks: append(marks["unclear"], marks["same"]...)},
+		},
+	}
+	f.Figures = func() []report.Figure { return []report.Figure{chart.Figure()} }
+	return f
+}

@@ -1,0 +1,91 @@
+package sweep
+
+import (
+	"math"
+
+	"github.com/simnode/simnode/stats"
+)
+
+// observed holds the independent observations of an output at a point: its values, or the means of
+// its antithetic pairs.
+type observed struct {
+	outputStats
+	// values has the first maxSample observations by their number, and NaN for a missing one. Only
+	// common random numbers need them.
+	values []float64
+}
+
+// observations holds those of a point, by output.
+type observations map[string]*observed
+
+func (s *Sweep) newObservations(outputs []string) observations {
+	all := observations{}
+	for _, name := range outputs {
+		all[name] = &observed{outputStats: outputStats{paired: s.Antithetic, previous: -1}}
+	}
+	return all
+}
+
+// observe adds the next row of a point.
+func (s *Sweep) observe(all observations, r Row) {
+	at := r.Replication / s.runsPerObservation()
+	for name, o := range all {
+		had, partner := o.units.N, o.last
+		if o.add(r.Replication, r.output(name)); o.units.N == had || !s.Common || at >= maxSample {
+			continue
+		}
+		for len(o.values) <= at {
+			o.values = append(o.values, math.NaN())
+		}
+		if o.values[at] = o.last; s.Antithetic {
+			o.values[at] = (partner + o.last) / 2
+		}
+	}
+}
+
+// contrast is the difference between the means of an output at two points.
+type contrast struct {
+	stats.Difference
+	// n counts the observations of the first point that enter it.
+	n int
+	// padded is set for booleans, and gives their interval. It includes one more observation of
+	// each extreme (Agresti and Caffo 2000; Bonett and Price 2012), because a few runs that all
+	// agree would otherwise make a difference look certain.
+	padded *stats.Difference
+}
+
+// contrast returns a less b. With common random numbers, it uses the observations that both have.
+func (s *Sweep) contrast(a, b *observed) contrast {
+	with := func(m stats.Moments, low, high float64) stats.Moments {
+		m.Add(low)
+		m.Add(high)
+		return m
+	}
+	var c contrast
+	var padded stats.Difference
+	if s.Common {
+		var pairs stats.Moments
+		for i := range min(len(a.values), len(b.values)) {
+			if d := a.values[i] - b.values[i]; !math.IsNaN(d) {
+				pairs.Add(d)
+			}
+		}
+		c.Difference, c.n, padded = stats.Paired(pairs), pairs.N, stats.Paired(with(pairs, -1, 1))
+	} else {
+		c.Difference, c.n = stats.Welch(a.units, b.units), a.units.N
+		padded = stats.Welch(with(a.units, 0, 1), with(b.units, 0, 1))
+	}
+	if a.proportion() && b.proportion() && finite(c.Mean) {
+		c.padded = &padded
+	}
+	return c
+}
+
+func (c contrast) interval(confidence float64) [2]Number {
+	if c.padded == nil {
+		low, high := c.Interval(confidence)
+		return [2]Number{Number(low), Number(high)}
+	}
+	low, high := c.padded.Interval(confidence)
+	return [2]Number{Number(max(min(low, c.Mean), -1)), Number(min(max(high, c.Mean), 1))}
+}

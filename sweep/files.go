@@ -1,0 +1,55 @@
+package sweep
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/usage"
+)
+
+// Files lists the results that Write creates for every sweep, the summary last.
+func Files() []string { return filesWith(nil) }
+
+// Files lists the results that Write creates for this sweep, the summary last.
+func (s *Sweep) Files() []string { return filesWith(s.extraFiles()) }
+
+// Files lists the results that were written with the summary, which is last.
+func (s *Summary) Files() []string { return filesWith(s.ExtraFiles) }
+
+func filesWith(extra []string) []string {
+	tables := []string{runsFile, pointsFile, failedFile}
+	return slices.Concat(tables, extra, []string{summary.Page, summary.File})
+}
+
+func (s *Sweep) extraFiles() (names []string) {
+	if s.Baseline != nil {
+		names = append(names, compareFile)
+	}
+	if len(s.OverTime) > 0 {
+		names = append(names, bandsFile)
+	}
+	return append(names, s.designFiles()...)
+}
+
+// possibleFiles lists the results that any sweep may have written.
+func possibleFiles() []string {
+	return filesWith(append([]string{compareFile, bandsFile}, allDesignFiles()...))
+}
+
+// RemoveOtherFiles removes from an object store the results that only other sweeps write, so that
+// they are not taken for those of s.
+func (s *Summary) RemoveOtherFiles(ctx context.Context, where string) error {
+	store, err := archive.Open(ctx, where)
+	if err != nil {
+		return usage.Wrap(err)
+	}
+	for _, name := range possibleFiles() {
+		if err == nil && !slices.Contains(s.Files(), name) {
+			err = store.Delete(ctx, name)
+		}
+	}
+	return errors.Join(err, store.Close())
+}
