@@ -3,6 +3,7 @@ package summary
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"math"
 	"os"
 	"path/filepath"
@@ -25,9 +26,17 @@ func (r Run) page(s *Summary, pictures []sim.Picture) ([]byte, error) {
 		Results: json.RawMessage(s.Results), End: program.End, Pictures: pictures, ModelPlots: program.Plots,
 		Warnings: s.Warnings, Files: r.Recorder.Outputs(),
 	}
+	if s.Interrupted {
+		note := fmt.Sprintf("The run was interrupted at %v, before its end at %v.", s.End, program.End)
+		doc.Warnings = append([]string{note}, s.Warnings...)
+	}
 	final := r.Outcome.Final(r.Recorder)
 	for i, info := range program.Series {
-		doc.Series = append(doc.Series, report.Series{Name: info.Name, Unit: info.Unit, Doc: info.Doc, Kind: info.Kind, Stats: r.Recorder.Stats(i),
+		stats := r.Recorder.Stats(i)
+		if info.Kind == sim.CounterSeries || info.Kind == sim.TableSeries {
+			stats.Bins = completed(stats.Bins, r.Outcome.End, program.End)
+		}
+		doc.Series = append(doc.Series, report.Series{Name: info.Name, Unit: info.Unit, Doc: info.Doc, Kind: info.Kind, Stats: stats,
 			LongRun: final.Interval(sim.SeriesIndex(i), sim.AutoWarmup, 0.95)})
 	}
 	doc.Load, doc.Rate = loads(r.Outcome, r.From, program.End)
@@ -69,7 +78,7 @@ func Overrides(dir string) []string {
 const PageBins = 288
 
 // loads returns each region's events per bin, and the events per simulated second in each bin. Bins
-// that an interrupted run did not reach, and bins that start before from, are NaN.
+// that an interrupted run did not finish, and bins that start before from, are NaN.
 func loads(out *node.Outcome, from, end sim.Time) (load [][]float64, rate []float64) {
 	width := end.Seconds() / PageBins
 	rate = make([]float64, PageBins)
@@ -79,16 +88,28 @@ func loads(out *node.Outcome, from, end sim.Time) (load [][]float64, rate []floa
 			bins[i] = float64(n)
 			rate[i] += float64(n) / width
 		}
-		load = append(load, bins)
+		load = append(load, completed(bins, out.End, end))
 	}
 	for i := range rate {
-		late := out.End < end && float64(i)*width >= out.End.Seconds()
-		if late || float64(i)*width < from.Seconds() {
+		if float64(i)*width < from.Seconds() {
 			rate[i] = math.NaN()
 			for _, bins := range load {
 				bins[i] = math.NaN()
 			}
 		}
 	}
-	return load, rate
+	return load, completed(rate, out.End, end)
+}
+
+// completed returns the counts of equal bins of [0, end), with NaN for the bins that end after
+// reached. The count of a part of a bin would look like a sudden fall.
+func completed(counts []float64, reached, end sim.Time) []float64 {
+	counts = slices.Clone(counts)
+	n := sim.Time(len(counts))
+	for i := range n {
+		if stop := end/n*(i+1) + (end%n*(i+1)+n-1)/n; stop > reached {
+			counts[i] = math.NaN()
+		}
+	}
+	return counts
 }

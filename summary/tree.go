@@ -88,8 +88,8 @@ func inline(v any) string {
 
 // number formats an integer in full, and any other number with six significant digits.
 func number(n json.Number) string {
-	if _, err := n.Int64(); err == nil {
-		return n.String()
+	if whole, err := n.Int64(); err == nil {
+		return strconv.FormatInt(whole, 10) // JSON has a -0
 	}
 	f, err := n.Float64()
 	if err != nil {

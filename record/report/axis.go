@@ -81,7 +81,8 @@ func tickLabel(v, step float64) string {
 		return "0"
 	}
 	if a := math.Abs(v); a >= 1e7 || step < 1e-4 {
-		return strconv.FormatFloat(v, 'g', 4, 64)
+		digits := 1 + math.Floor(math.Log10(a)+1e-9) - math.Floor(math.Log10(step)+1e-9)
+		return strconv.FormatFloat(v, 'g', int(max(4, min(digits, 16))), 64)
 	}
 	decimals := max(0, int(math.Ceil(-math.Log10(step)-1e-9)))
 	return group(strconv.FormatFloat(v, 'f', decimals, 64))
@@ -107,7 +108,7 @@ func (a Axis) Scale(v float64) float64 {
 // fit sets the range and the ticks of an axis that shows the given positions.
 func (a Axis) fit(axis *plot.Axis, positions []float64) {
 	if a.Names != nil {
-		axis.Min, axis.Max, axis.Tick.Marker = -0.5, float64(len(a.Names))-0.5, nameTicks(a.Names)
+		axis.Min, axis.Max, axis.Tick.Marker = -0.5, float64(len(a.Names))-0.5, categoryTicks{nameTicks(a.Names)}
 		return
 	}
 	low, high := slices.Min(positions), slices.Max(positions)

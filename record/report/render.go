@@ -56,7 +56,9 @@ func (c centred) FillString(f font.Face, at vg.Point, text string) {
 // document draws the plot as an SVG document in the style of package picture.
 func document(p *plot.Plot, width, height int) (string, error) {
 	canvas := centred{vgsvg.New(vg.Length(width), vg.Length(height))}
-	p.Draw(draw.Crop(draw.New(canvas), 2, -8, 2, -6))
+	area := draw.Crop(draw.New(canvas), 2, -8, 2, -6)
+	spaceLabels(p, area)
+	p.Draw(area)
 	var b bytes.Buffer
 	if _, err := canvas.WriteTo(&b); err != nil {
 		return "", err

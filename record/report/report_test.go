@@ -105,7 +105,7 @@ func TestWholePage(t *testing.T) {
 			t.Errorf("the page lacks %q", want)
 		}
 	}
-	order := []string{`class="facts"`, ">Pictures<", ">Results<", ">Over simulated time<", ">Series<", ">Regions<"}
+	order := []string{">Results<", ">Pictures<", ">Over simulated time<", ">Series<", `class="facts"`, ">Regions<"}
 	at := -1
 	for _, part := range order {
 		i := strings.Index(page, part)

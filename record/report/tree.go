@@ -102,7 +102,7 @@ func (t *tree) orText(text string) *tree {
 }
 
 func jsonNumber(n json.Number) string {
-	if !strings.ContainsAny(n.String(), ".eE") {
+	if n != "-0" && !strings.ContainsAny(n.String(), ".eE") {
 		return group(n.String())
 	}
 	f, err := n.Float64()
