@@ -3,7 +3,6 @@ package queue
 import (
 	"fmt"
 	"math"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -13,10 +12,13 @@ import (
 // Station is a row of the stations table.
 type Station struct {
 	Name     string       `col:"name" key:"yes" doc:"name of the station"`
-	Service  sim.Duration `col:"service" above:"0 s" doc:"mean service time"`
+	Service  sim.Duration `col:"service" default:"0 s" min:"0 s" doc:"mean service time, or the value of service in a service_time; needed unless that does not use it"`
 	Servers  int          `col:"servers" default:"1" min:"1" doc:"number of servers"`
 	Arrivals float64      `col:"arrival_rate" default:"0 1/s" unit:"1/s" min:"0 1/s" max:"1000000 1/s" doc:"rate of arrivals from outside"`
 	Patience sim.Duration `col:"patience" default:"0 s" min:"0 s" doc:"mean time until a waiting customer gives up; 0 means never"`
+
+	ServiceTime string `col:"service_time" default:"" added:"yes" doc:"distribution of the service time; replaces params.service_time"`
+	Capacity    int    `col:"capacity" default:"0" min:"0" added:"yes" doc:"most customers waiting or in service; 0 means no limit"`
 }
 
 // Route is a row of the routes table.
@@ -35,10 +37,7 @@ type network struct {
 }
 
 func newNetwork(b *sim.Builder, p *Params) (n *network, err error) {
-	n = &network{stations: p.Stations}
-	if len(n.stations) == 0 {
-		n.stations = []Station{{Name: "station", Service: p.Service, Servers: p.Servers, Arrivals: p.Arrivals, Patience: p.Patience}}
-	}
+	n = &network{stations: p.allStations()}
 	spec := sim.NetworkSpec{Name: "routes", Noun: "station", NodesFrom: "params.stations", EdgesFrom: "params.routes"}
 	for _, s := range n.stations {
 		spec.Nodes = append(spec.Nodes, s.Name)
@@ -106,11 +105,8 @@ func (t routeSum) roundsToOne() bool {
 
 // Warnings implements sim.Warner.
 func (p *Params) Warnings() (warnings []sim.ParamError) {
-	if len(p.Stations) > 0 && !slices.ContainsFunc(p.Stations, func(s Station) bool { return s.Arrivals > 0 }) {
-		warnings = append(warnings, sim.ParamError{Path: "params.stations",
-			Reason: "no customer ever arrives; give a station an arrival_rate above 0"})
-	}
 	totals := sumRoutes(p.Routes)
+	warnings = append(p.drainWarnings(totals), p.serviceWarnings()...)
 	for i, r := range p.Routes {
 		t := totals[r.From]
 		if t.lastRow != i+1 || math.Abs(t.sum-1) < warningTolerance || !t.roundsToOne() {

@@ -1,12 +1,17 @@
-// Package queue simulates open networks of queueing stations, for which theory has exact answers.
+// Package queue simulates networks of queueing stations, for which theory has exact answers.
 package queue
 
-import "github.com/simnode/simnode/sim"
+import (
+	"math"
+	"slices"
+
+	"github.com/simnode/simnode/sim"
+)
 
 // Params are the parameters of the model.
 type Params struct {
 	Arrivals float64      `param:"arrival_rate" default:"0.8 1/s" unit:"1/s" min:"0 1/s" max:"1000000 1/s" unless:"stations" doc:"without a stations table: rate of arrivals"`
-	Service  sim.Duration `param:"service" default:"1 s" above:"0 s" unless:"stations" doc:"without a stations table: mean service time"`
+	Service  sim.Duration `param:"service" default:"1 s" above:"0 s" unless:"stations" doc:"without a stations table: mean service time, or the value of service in service_time"`
 	Servers  int          `param:"servers" default:"1" min:"1" unless:"stations" doc:"without a stations table: number of servers"`
 	Patience sim.Duration `param:"patience" default:"0 s" min:"0 s" unless:"stations" doc:"without a stations table: mean time until a waiting customer gives up; 0 means never"`
 	Stations []Station    `param:"stations" table:"yes" default:"" doc:"the stations of a network"`
@@ -15,17 +20,22 @@ type Params struct {
 	Urgent   float64      `param:"urgent" default:"0" min:"0" max:"1" doc:"fraction of customers who are served first, without preemption"`
 	Transit  sim.Duration `param:"transit" default:"1 s" min:"0 s" doc:"travel time to a station; also how far regions may run apart"`
 	Warmup   sim.Duration `param:"warmup" time:"point" default:"10 min" min:"0 s" doc:"initial period that the results leave out"`
+
+	ServiceTime string `param:"service_time" default:"" added:"yes" doc:"distribution of the service time, such as lognormal(1 s, 0.5) or uniform(0 s, 2 * service); by default exponential(service)"`
+	Capacity    int    `param:"capacity" default:"0" min:"0" unless:"stations" added:"yes" doc:"without a stations table: most customers waiting or in service, beyond which arrivals are lost; 0 means no limit"`
+	Customers   int    `param:"customers" default:"0" min:"0" max:"1000000" added:"yes" doc:"customers at the first station at the start, such as the population of a closed network"`
 }
 
 // Model returns the model.
 func Model() sim.Model {
 	return sim.Define(sim.Model{
 		Name:    "queue",
-		Summary: "open networks of queueing stations, with priorities and impatient customers",
+		Summary: "open and closed queueing networks, with priorities and impatient customers",
 		Doc: "Customers arrive at stations as Poisson processes, wait for a server, and then move on to another station " +
-			"or leave. Service times and patience are exponential. Without a stations table there is one station.",
+			"or leave. Service times have any distribution, patience is exponential, and room may be limited. " +
+			"Without a stations table there is one station.",
 		Source:  "J. Jackson, Networks of waiting lines, Operations Research 5, 1957",
-		Check:   "Agrees with the formulas for M/M/1, Erlang C, Erlang A, Cobham's priorities and Jackson networks.",
+		Check:   "Agrees with the formulas for M/M/1, M/M/1/K, M/G/1, Erlang A, B and C, Cobham's priorities, Jackson networks and mean value analysis.",
 		Version: 1,
 	}, setup)
 }
@@ -54,6 +64,13 @@ type model struct {
 	inSystem         sim.Gauge
 	wait             sim.LabeledSample
 	delayed, reneged sim.Counter
+	services         []*service
+	// limited is set if a station has a capacity.
+	limited bool
+	// blocked is defined only if limited is set.
+	blocked sim.LabeledCounter
+	// served is defined only if there are customers at the start.
+	served sim.LabeledCounter
 }
 
 func setup(b *sim.Builder, p *Params) error {
@@ -64,10 +81,18 @@ func setup(b *sim.Builder, p *Params) error {
 	if err != nil {
 		return err
 	}
+	services, err := newServices(p)
+	if err != nil {
+		return err
+	}
+	if err := p.checkStations(); err != nil {
+		return err
+	}
 	b.SetLimits(sim.Limits{Lookahead: p.Transit, LocalSends: true})
 	b.SetEnd(sim.Time(2 * sim.Hour))
 	m := &model{
-		Params: p, network: n,
+		Params: p, network: n, services: services,
+		limited:  slices.ContainsFunc(n.stations, func(s Station) bool { return s.Capacity > 0 }),
 		emit:     sim.DefineEvent[sim.None](b, "emit", sim.Planned),
 		arrive:   sim.DefineEvent[customer](b, "arrive", sim.Planned),
 		finish:   sim.DefineEvent[customer](b, "finish", sim.Planned),
@@ -87,13 +112,32 @@ func setup(b *sim.Builder, p *Params) error {
 		n.Place(sim.Add(sources, sim.Vec{}, source{i}), i)
 	}
 	m.servers = sim.DefineResource(b, stations, spec)
+	if m.limited {
+		m.blocked = sim.DefineLabeledCounter(b, "blocked", "", "customers who found a station full, after the warm-up", spec.Labels)
+	}
+	if p.Customers > 0 {
+		m.served = sim.DefineLabeledCounter(b, "served", "", "services completed, after the warm-up", spec.Labels)
+	}
 	sim.OnStart(sources, m.scheduleEmit)
 	sim.Handle(sources, m.emit, m.onEmit)
 	sim.Handle(stations, m.arrive, m.onArrive)
 	sim.Handle(stations, m.finish, m.onFinish)
+	m.addCustomers(b)
 	m.draw(b, stations, sources)
 	b.Results(m.results)
 	return nil
+}
+
+// addCustomers adds those who are there at the start. Their classes are not drawn, because in a
+// closed network that draw would never average out.
+func (m *model) addCustomers(b *sim.Builder) {
+	for i := range m.Customers {
+		j := customer{ordinary}
+		if float64(i) < math.Round(m.Urgent*float64(m.Customers)) {
+			j.Class = urgent
+		}
+		m.arrive.Init(b, m.Entity(0), 0, j)
+	}
 }
 
 // draw declares how the live view shows the model.
@@ -117,7 +161,7 @@ func (m *model) draw(b *sim.Builder, stations sim.Kind[station], sources sim.Kin
 
 // flow returns the customers per hour that the busy servers of a station send along a route.
 func (m *model) flow(route sim.Arc, s *station) float64 {
-	services := float64(sim.Hour) / float64(m.stations[route.From].Service)
+	services := float64(sim.Hour) / float64(m.services[route.From].mean)
 	return float64(s.Line.Busy()) * services * m.Routes[route.Edge].Probability
 }
 
@@ -137,6 +181,12 @@ func (m *model) onEmit(c *sim.Context, s *source, _ sim.None) {
 }
 
 func (m *model) onArrive(c *sim.Context, s *station, j customer) {
+	if room := m.stations[s.Line.Label].Capacity; room > 0 && s.Line.Busy()+s.Line.Waiting() >= room {
+		if c.Now() >= sim.Time(m.Warmup) {
+			m.blocked.Add(c, s.Line.Label, 1)
+		}
+		return
+	}
 	m.inSystem.Add(c, 1)
 	patience := sim.Forever
 	if mean := m.stations[s.Line.Label].Patience; mean > 0 {
@@ -146,7 +196,7 @@ func (m *model) onArrive(c *sim.Context, s *station, j customer) {
 }
 
 func (m *model) onService(c *sim.Context, s *station, j customer, waited sim.Duration) {
-	m.finish.Schedule(c, c.Rand().ExpDuration(m.stations[s.Line.Label].Service), j)
+	m.finish.Schedule(c, m.services[s.Line.Label].draw(c.Rand()), j)
 	if c.Now() < sim.Time(m.Warmup) {
 		return
 	}
@@ -165,6 +215,9 @@ func (m *model) onRenege(c *sim.Context, _ *station, _ customer) {
 
 func (m *model) onFinish(c *sim.Context, s *station, j customer) {
 	m.inSystem.Add(c, -1)
+	if m.Customers > 0 && c.Now() >= sim.Time(m.Warmup) {
+		m.served.Add(c, s.Line.Label, 1)
+	}
 	if route := m.next(s.Line.Label, c.Rand()); route != nil {
 		m.arrive.Send(c, m.Entity(route.To), route.Delay, j)
 	}

@@ -21,6 +21,13 @@ func (m *model) results(f *sim.Final) (map[string]any, error) {
 		results["wait_urgent_s"] = average(wait.ByLabel[urgent].Sum, wait.ByLabel[urgent].Count)
 		results["wait_ordinary_s"] = average(wait.ByLabel[ordinary].Sum, wait.ByLabel[ordinary].Count)
 	}
+	if m.limited {
+		blocked := m.blocked.Of(f).Count
+		results["blocked"] = average(float64(blocked), blocked+visits)
+	}
+	if m.Customers > 0 {
+		results["throughput_per_s"] = m.throughput(f)
+	}
 	inSystem := f.Interval(m.inSystem, m.Warmup, confidence)
 	if results["in_system"] = inSystem.Mean; math.IsNaN(inSystem.Mean) {
 		results["in_system"] = nil
@@ -32,6 +39,15 @@ func (m *model) results(f *sim.Final) (map[string]any, error) {
 		"wait_s":    f.Interval(m.wait, m.Warmup, confidence).String(),
 	}
 	return results, nil
+}
+
+// throughput returns each station's services per second after the warm-up, or nil before its end.
+func (m *model) throughput(f *sim.Final) map[string]any {
+	rates, period := map[string]any{}, f.End.Sub(sim.Time(m.Warmup))
+	for i, served := range m.served.Of(f).ByLabel {
+		rates[m.stations[i].Name] = average(served.Sum*float64(sim.Second), int64(max(period, 0)))
+	}
+	return rates
 }
 
 // average returns sum/n, or nil if n is 0.

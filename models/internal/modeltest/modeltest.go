@@ -5,6 +5,7 @@ import (
 	"math"
 	"os"
 	"path/filepath"
+	"reflect"
 	"testing"
 
 	"github.com/simnode/simnode/node"
@@ -31,6 +32,25 @@ func Open(t testing.TB, m sim.Model, name string, set ...string) *scenario.Varia
 // Run runs a scenario in memory and returns its results and its final state.
 func Run(t testing.TB, v *scenario.Variant, seed, regions int) (map[string]any, *sim.Final) {
 	t.Helper()
+	results, final, _ := run(t, v, seed, regions)
+	return results, final
+}
+
+// SameInRegions returns the results of a scenario. It fails the test if they or the digest depend
+// on the number of regions.
+func SameInRegions(t testing.TB, v *scenario.Variant) map[string]any {
+	t.Helper()
+	want, _, digest := run(t, v, 1, 1)
+	for _, regions := range []int{2, 3} {
+		if got, _, other := run(t, v, 1, regions); other != digest || !reflect.DeepEqual(got, want) {
+			t.Errorf("%d regions give %x and %v, but one gives %x and %v", regions, other, got, digest, want)
+		}
+	}
+	return want
+}
+
+func run(t testing.TB, v *scenario.Variant, seed, regions int) (map[string]any, *sim.Final, uint64) {
+	t.Helper()
 	p, err := v.Program(uint64(seed), false)
 	check(t, err)
 	rec, err := record.New(p, record.Options{})
@@ -41,7 +61,7 @@ func Run(t testing.TB, v *scenario.Variant, seed, regions int) (map[string]any, 
 	final := out.Final(rec)
 	results, err := p.Results(final)
 	check(t, err)
-	return results, final
+	return results, final, out.Digest
 }
 
 // Table writes a table to a temporary file and returns the setting that gives it to a parameter.
