@@ -1,4 +1,4 @@
-// Package epidemic simulates a stochastic SIR epidemic in towns that are linked by travel.
+// Package epidemic simulates a stochastic SIR or SEIR epidemic in towns that are linked by travel.
 package epidemic
 
 import (
@@ -10,6 +10,7 @@ import (
 type Params struct {
 	Beta       float64      `param:"beta" default:"2" min:"0" max:"1000" doc:"contacts per day of an infectious person; each infects a susceptible one"`
 	Gamma      float64      `param:"gamma" default:"1" min:"0.0001" max:"1000" doc:"rate of recovery per day"`
+	Latent     sim.Duration `param:"latent" default:"0 d" min:"0 d" added:"yes" doc:"mean time from infection to being infectious; 0 means at once"`
 	Infected   int64        `param:"infected" default:"1" min:"1" doc:"people who are infectious at the start"`
 	Population int64        `param:"population" default:"50" min:"1" max:"10000000000" unless:"towns" doc:"without a towns table: people in the only town"`
 	Towns      []Town       `param:"towns" table:"yes" default:"" doc:"the towns"`
@@ -25,38 +26,25 @@ type Params struct {
 func Model() sim.Model {
 	return sim.Define(sim.Model{
 		Name:    "epidemic",
-		Summary: "a stochastic SIR epidemic in towns that are linked by travel",
+		Summary: "a stochastic SIR or SEIR epidemic in towns that are linked by travel",
 		Doc: "People are susceptible, infectious or recovered, and mix evenly within a town. Infectious people carry the " +
-			"disease to other towns, more often to large and near ones. Without a towns table there is one town.",
+			"disease to other towns, more often to large and near ones. Without a towns table there is one town. " +
+			"With a latent period, an infected person is first exposed, and not yet infectious.",
 		Source:  "N. Bailey, The total size of a general stochastic epidemic, Biometrika 40, 1953",
 		Check:   "Agrees with the exact distribution of the final size; with beta 2 and gamma 1, a single case infects nobody in 1/3 of the runs.",
 		Version: 1,
 	}, setup)
 }
 
-// A town holds no rates, so that a fork can change them. Its ID is its row in the towns table.
-type town struct {
-	Susceptible, Infectious, Recovered int64
-	// Reached is the time of the first case, or sim.Never.
-	Reached sim.Time
-	// Next is the pending step, or zero.
-	Next    sim.Ref
-	Leaping bool
-}
-
-func (s *town) population() int64 { return s.Susceptible + s.Infectious + s.Recovered }
-
-func (s *town) share(people int64) float64 { return float64(people) / float64(max(1, s.population())) }
-
 // model is what the handlers share. It does not change after setup.
 type model struct {
 	*Params
 	*world
-	kind                   sim.Kind[town]
+	eachTown               func(*sim.Final, func(sim.EntityID, residents))
 	step, arrive           sim.Event[sim.None]
 	leap                   sim.Event[float64] // its length in days
 	infectious, travelling sim.Gauge
-	reached                sim.Gauge
+	reached, exposed       sim.Gauge
 	infections, journeys   sim.Counter
 }
 
@@ -72,7 +60,6 @@ func setup(b *sim.Builder, p *Params) error {
 	b.SetEnd(sim.Time(365 * sim.Day))
 	m := &model{
 		Params: p, world: w,
-		kind:       sim.DefineKind[town](b, "town", "people who mix evenly"),
 		step:       sim.DefineEvent[sim.None](b, "step", sim.Planned),
 		leap:       sim.DefineEvent[float64](b, "leap", sim.Planned),
 		arrive:     sim.DefineEvent[sim.None](b, "arrive", sim.Planned),
@@ -85,17 +72,12 @@ func setup(b *sim.Builder, p *Params) error {
 		m.journeys = sim.DefineCounter(b, "journeys", "", "journeys of infectious people")
 		b.Pictures(m.pictures)
 	}
-	for i, t := range w.towns {
-		s := town{Susceptible: t.Population, Reached: sim.Never}
-		if i == w.origin {
-			s = town{Susceptible: t.Population - p.Infected, Infectious: p.Infected}
-		}
-		sim.Add(m.kind, sim.Vec{}, s)
+	if p.Latent > 0 {
+		m.exposed = sim.DefineGauge(b, "exposed", "", "infected people who are not yet infectious", 0)
+		defineTowns(b, m, func(s *latentTown) residents { return residents{&s.Town, &s.Exposed} })
+	} else {
+		defineTowns(b, m, func(s *town) residents { return residents{town: s} })
 	}
-	sim.OnStart(m.kind, m.schedule)
-	sim.Handle(m.kind, m.step, m.onStep)
-	sim.Handle(m.kind, m.leap, m.onLeap)
-	sim.Handle(m.kind, m.arrive, m.onArrive)
 	m.draw(b)
 	b.Results(m.results)
 	return nil
@@ -103,16 +85,11 @@ func setup(b *sim.Builder, p *Params) error {
 
 // draw declares how the live view shows the model.
 func (m *model) draw(b *sim.Builder) {
-	sim.Draw(m.kind, sim.Style[town]{
-		Label: func(id sim.EntityID, _ *town) string { return m.towns[id-1].Name },
-		Derived: map[string]func(*town) float64{
-			"population":       func(s *town) float64 { return float64(s.population()) },
-			"share_infectious": func(s *town) float64 { return s.share(s.Infectious) },
-			"share_infected":   func(s *town) float64 { return s.share(s.Infectious + s.Recovered) },
-		},
-		Colour: "share_infected", Size: "population",
-	})
-	b.Plot("Infectious people", "infectious")
+	if m.Latent > 0 {
+		b.Plot("Infectious and exposed people", "infectious", "exposed")
+	} else {
+		b.Plot("Infectious people", "infectious")
+	}
 	b.Plot("New cases", "infections")
 	if m.hasTravel() {
 		b.DrawIn(sim.Space{Kind: sim.Earth, Dims: 3, Bounds: m.bounds()}, func(id sim.EntityID) sim.Vec { return m.place(int(id) - 1) })
@@ -121,7 +98,7 @@ func (m *model) draw(b *sim.Builder) {
 }
 
 // rates returns a town's infections, recoveries and proposed journeys per day.
-func (m *model) rates(s *town) (infection, recovery, journey float64) {
+func (m *model) rates(s residents) (infection, recovery, journey float64) {
 	infectious, others := float64(s.Infectious), max(1, s.population()-1)
 	if m.hasTravel() {
 		journey = fp.Unfused(m.Travel * infectious)
@@ -129,18 +106,28 @@ func (m *model) rates(s *town) (infection, recovery, journey float64) {
 	return m.Beta * float64(s.Susceptible) * infectious / float64(others), fp.Unfused(m.Gamma * infectious), journey
 }
 
+// onsets returns how many of the exposed people become infectious per day.
+func (m *model) onsets(exposed int64) float64 {
+	if m.Latent == 0 {
+		return 0
+	}
+	return float64(exposed) * float64(sim.Day) / float64(m.Latent)
+}
+
 // eventsPerLeap bounds the expected events of one infectious person in a leap.
 const eventsPerLeap = 0.1
 
-func (m *model) schedule(c *sim.Context, s *town) {
+func (m *model) schedule(c *sim.Context, s residents) {
 	s.Next, s.Leaping = sim.Ref{}, s.Infectious > m.Exact
 	switch {
 	case s.Leaping:
-		days := eventsPerLeap / (m.Beta + m.Gamma + m.Travel)
+		// A latent period that is too short to matter must not make the leaps tiny.
+		rate := m.Beta + m.Gamma + m.Travel
+		days := eventsPerLeap / (rate + min(m.onsets(1), 10*rate))
 		m.leap.Schedule(c, fromDays(days), days)
-	case s.Infectious > 0:
+	case s.Infectious > 0 || s.exposed() > 0:
 		infection, recovery, journey := m.rates(s)
-		s.Next = m.step.Schedule(c, fromDays(c.Rand().Exp(1/(infection+recovery+journey))), sim.None{})
+		s.Next = m.step.Schedule(c, fromDays(c.Rand().Exp(1/(infection+recovery+journey+m.onsets(s.exposed())))), sim.None{})
 	}
 }
 
@@ -148,46 +135,66 @@ func fromDays(days float64) sim.Duration { return sim.FromSeconds(days * sim.Day
 
 // onStep is a step of Gillespie's direct method. The kind of event is drawn now, not when the step
 // is scheduled, so that forks differ from their first event.
-func (m *model) onStep(c *sim.Context, s *town, _ sim.None) {
+func (m *model) onStep(c *sim.Context, s residents) {
 	infection, recovery, journey := m.rates(s)
-	switch c.Rand().Pick([]float64{infection, recovery, journey}) {
+	switch c.Rand().Pick([]float64{infection, recovery, journey, m.onsets(s.exposed())}) {
 	case 0:
 		m.apply(c, s, 1, 0)
 	case 1:
 		m.apply(c, s, 0, 1)
-	default:
+	case 2:
 		m.proposeJourney(c, s)
+	default:
+		m.becomeInfectious(c, s, 1)
 	}
 	m.schedule(c, s)
 }
 
 // onLeap draws all the events of a short period at once (tau-leaping).
-func (m *model) onLeap(c *sim.Context, s *town, days float64) {
+func (m *model) onLeap(c *sim.Context, s residents, days float64) {
 	infection, recovery, journey := m.rates(s)
 	// Counting each susceptible person at most once keeps the final size free of the leap's bias.
 	susceptible := float64(s.Susceptible)
 	risk := 1 - fp.Exp(-infection*days/max(1, susceptible))
 	infected := min(s.Susceptible, c.Rand().Poisson(susceptible*risk))
+	exposed := s.exposed()
 	m.apply(c, s, infected, min(s.Infectious, c.Rand().Poisson(recovery*days)))
+	if exposed > 0 {
+		m.becomeInfectious(c, s, min(exposed, c.Rand().Poisson(min(m.onsets(exposed)*days, float64(exposed)))))
+	}
 	for range min(s.Infectious, c.Rand().Poisson(journey*days)) {
 		m.proposeJourney(c, s)
 	}
 	m.schedule(c, s)
 }
 
-func (m *model) apply(c *sim.Context, s *town, infected, recovered int64) {
+func (m *model) apply(c *sim.Context, s residents, infected, recovered int64) {
 	s.Susceptible -= infected
-	s.Infectious += infected - recovered
 	s.Recovered += recovered
-	m.infectious.Add(c, float64(infected-recovered))
+	change := -recovered
+	if s.latent == nil {
+		change += infected
+	} else if infected > 0 {
+		*s.latent += infected
+		m.exposed.Add(c, float64(infected))
+	}
+	s.Infectious += change
+	m.infectious.Add(c, float64(change))
 	if infected > 0 {
 		m.infections.Add(c, infected)
 	}
 }
 
+func (m *model) becomeInfectious(c *sim.Context, s residents, n int64) {
+	*s.latent -= n
+	s.Infectious += n
+	m.exposed.Add(c, float64(-n))
+	m.infectious.Add(c, float64(n))
+}
+
 // proposeJourney draws a destination by population and accepts it by distance. That gives the
 // gravity law without a table of all pairs of towns.
-func (m *model) proposeJourney(c *sim.Context, s *town) {
+func (m *model) proposeJourney(c *sim.Context, s residents) {
 	from, to := int(c.Self())-1, m.pickTown(c.Rand())
 	if to == from || !c.Rand().Bernoulli(fp.Pow(1+m.distance(from, to)/m.Reach, -m.Decay)) {
 		return
@@ -198,7 +205,7 @@ func (m *model) proposeJourney(c *sim.Context, s *town) {
 	m.arrive.Send(c, sim.EntityID(to+1), m.Transit, sim.None{})
 }
 
-func (m *model) onArrive(c *sim.Context, s *town, _ sim.None) {
+func (m *model) onArrive(c *sim.Context, s residents) {
 	s.Infectious++
 	m.travelling.Add(c, -1)
 	if s.Reached == sim.Never {

@@ -31,8 +31,9 @@ func finalSizes(n int, beta, gamma float64) []float64 {
 func TestFinalSizeDistribution(t *testing.T) {
 	const runs = 1500
 	// In a town of 2, a rate divided by n instead of n-1 would show.
-	for _, n := range []int{2, 50} {
-		v, counts := modeltest.Open(t, Model(), "epidemic-town", fmt.Sprint("params.population=", n)), make([]float64, n+1)
+	// A latent period changes when people are infected, but not how many.
+	for n, latent := range map[int]string{2: "0 d", 50: "0 d", 6: "12 h"} {
+		v, counts := modeltest.Open(t, Model(), "epidemic-town", fmt.Sprint("params.population=", n), "params.latent="+latent), make([]float64, n+1)
 		for seed := range runs {
 			r, _ := modeltest.Run(t, v, seed, 1)
 			size := r["final_size"].(int64)

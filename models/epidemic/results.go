@@ -10,16 +10,17 @@ import (
 )
 
 func (m *model) results(f *sim.Final) (map[string]any, error) {
-	var people, susceptible int64
-	sim.Each(f, m.kind, func(_ sim.EntityID, s *town) {
+	var people, susceptible, exposed int64
+	m.eachTown(f, func(_ sim.EntityID, s residents) {
 		people += s.population()
 		susceptible += s.Susceptible
+		exposed += s.exposed()
 	})
 	infectious := m.infectious.Of(f)
 	results := map[string]any{
 		"no_spread": m.infections.Of(f).Sum == 0,
 		"peak":      int64(infectious.Max),
-		"ended":     infectious.Last == 0,
+		"ended":     infectious.Last == 0 && exposed == 0,
 	}
 	if m.hasTravel() {
 		people += int64(m.travelling.Of(f).Last)
@@ -41,7 +42,7 @@ func (m *model) pictures(f *sim.Final) ([]sim.Picture, error) {
 	}
 	var places []sim.Vec
 	largest, lastDay := int64(0), 0
-	sim.Each(f, m.kind, func(id sim.EntityID, s *town) {
+	m.eachTown(f, func(id sim.EntityID, s residents) {
 		places, largest = append(places, m.place(int(id)-1)), max(largest, m.towns[id-1].Population)
 		if s.Reached != sim.Never {
 			lastDay = max(lastDay, day(s.Reached))
@@ -54,7 +55,7 @@ func (m *model) pictures(f *sim.Final) ([]sim.Picture, error) {
 	}
 	legend, daysEach := frame.Height/10+margin, lastDay/len(colours)+1
 	svg := []byte(picture.Start(width, legend+margin) + `<g transform="scale(0.1)">` + ground + `<g fill-opacity="0.85">`)
-	sim.Each(f, m.kind, func(id sim.EntityID, s *town) {
+	m.eachTown(f, func(id sim.EntityID, s residents) {
 		t, colour := m.towns[id-1], unreached
 		if s.Reached != sim.Never {
 			colour = colours[day(s.Reached)/daysEach]
