@@ -84,6 +84,7 @@ func (m *model) addLines(b *sim.Builder) {
 	sim.Draw(lines, sim.Style[line]{Label: func(_ sim.EntityID, s *line) string { return m.Lines[s.Status.Row].Name }, Colour: "Status.Open"})
 	sim.Handle(lines, m.fault, func(c *sim.Context, s *line, _ sim.None) {
 		m.recordIncident(c, lineFault, s.Status.Row)
+		c.Logf("fault on line %s", m.Lines[s.Status.Row].Name)
 		if s.Faults++; s.Faults == 1 {
 			s.Trip = m.trip.Schedule(c, m.Breaker, sim.None{})
 		}
@@ -139,13 +140,21 @@ func (m *model) addBuses(b *sim.Builder) {
 	sim.Handle(buses, m.clear, func(_ *sim.Context, s *bus, _ sim.None) { s.Faults-- })
 }
 
-func (m *model) onShed(c *sim.Context, s *bus, mw float64) {
+type shedOrder struct {
+	Load float64 `unit:"MW"`
+}
+
+func (m *model) onShed(c *sim.Context, s *bus, order shedOrder) {
+	mw := order.Load
 	switch {
 	case mw == 0:
 		m.recordIncident(c, loadRestored, s.Row)
+		c.Logf("bus %s restores its load", m.buses[s.Row].Name)
 	case !s.Shedding:
 		m.recordIncident(c, loadShed, s.Row)
 	}
-	s.Shedding = mw > 0
+	if s.Shedding = mw > 0; s.Shedding {
+		c.Logf("bus %s sheds %.4g MW of load", m.buses[s.Row].Name, mw)
+	}
 	m.shedAt.Set(c, s.Row, mw)
 }

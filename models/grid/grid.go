@@ -61,8 +61,8 @@ type model struct {
 
 	unitStatus sim.Event[unit]
 	lineStatus sim.Event[lineStatus]
-	heartbeat  sim.Event[int]     // the bus
-	shed       sim.Event[float64] // in MW
+	heartbeat  sim.Event[int] // the bus
+	shed       sim.Event[shedOrder]
 
 	capacity, unserved, short, islands, lost sim.Gauge
 
@@ -94,7 +94,7 @@ func setup(b *sim.Builder, p *Params) error {
 		unitStatus: sim.DefineEvent[unit](b, "unit_status", sim.Planned),
 		lineStatus: sim.DefineEvent[lineStatus](b, "line_status", sim.Planned),
 		heartbeat:  sim.DefineEvent[int](b, "heartbeat", sim.Planned),
-		shed:       sim.DefineEvent[float64](b, "shed", sim.Planned),
+		shed:       sim.DefineEvent[shedOrder](b, "shed", sim.Planned),
 	}
 	operator := m.newOperator()
 	m.defineSeries(b, len(operator.Islands))

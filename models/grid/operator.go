@@ -146,6 +146,9 @@ func (m *model) balanceIsland(c *sim.Context, s *operator, is *island) watts {
 		return deficit
 	}
 	is.deficit, is.balanced = deficit, true
+	if deficit > 0 {
+		c.Logf("the island of bus %s lacks %.4g MW", m.buses[is.buses[0]].Name, deficit.mw())
+	}
 	for _, bus := range is.buses {
 		shed := 0.0
 		if deficit > 0 {
@@ -153,7 +156,7 @@ func (m *model) balanceIsland(c *sim.Context, s *operator, is *island) watts {
 		}
 		if shed != s.Buses[bus].Shed {
 			s.Buses[bus].Shed = shed
-			m.shed.Send(c, m.Entity(bus), m.Shedding, shed)
+			m.shed.Send(c, m.Entity(bus), m.Shedding, shedOrder{shed})
 		}
 	}
 	return deficit
