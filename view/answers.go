@@ -166,6 +166,8 @@ type Command struct {
 	Pace       float64     `json:"pace,omitempty"`
 	Breakpoint *Breakpoint `json:"breakpoint,omitempty"`
 	ID         int         `json:"id,omitempty"`
+	// Entity makes a step count only the events of that entity.
+	Entity sim.EntityID `json:"entity,omitempty,string"`
 }
 
 // Breakpoint pauses at Time, or else after an event that matches all its other fields.
@@ -181,6 +183,8 @@ type Breakpoint struct {
 	// When is a condition such as "airborne > 500" on a series or an attribute. It matches when it
 	// becomes true.
 	When string `json:"when,omitempty"`
+	// Log matches if the handler logs a line that contains this text, in any case.
+	Log string `json:"log,omitempty"`
 }
 
 // Event is a handled or pending event.
@@ -191,6 +195,8 @@ type Event struct {
 	Kind    string       `json:"kind"`
 	Source  sim.EntityID `json:"source,string"`
 	Payload []sim.Field  `json:"payload"`
+	// Stamp says where the event comes from, for "causes".
+	Stamp string `json:"stamp"`
 }
 
 // Point is x, y and z in the space's units.
@@ -254,6 +260,10 @@ type Traced struct {
 	Effects []string    `json:"effects"`
 	Log     []string    `json:"log"`
 	State   []sim.Field `json:"state"`
+	// Done is its number among the events of its time, from 1.
+	Done uint64 `json:"done"`
+	// Did holds the first 50 effects with their values as fields.
+	Did []sim.Effect `json:"did"`
 	// Failure is the error with which the handler failed the run, if it did. State is then empty.
 	Failure string `json:"failure,omitempty"`
 }
@@ -291,6 +301,8 @@ type Series struct {
 	// Values holds, by series name, a value per interval: the increase of a counter or table, the
 	// average of a gauge, or the mean of a sample.
 	Values map[string][]*float64 `json:"values"`
+	// Unfinished is set if the run may have covered only a part of the last interval.
+	Unfinished bool `json:"unfinished,omitempty"`
 }
 
 // Marks is the answer to "marks?from=TIME&to=TIME": the marks to show on a timeline.

@@ -25,6 +25,8 @@ type breakpoint struct {
 	// event is the index of the event to match, or negative to match any.
 	event int
 	when  *condition
+	// log is Log in lower case.
+	log string
 }
 
 func (b *breakpoint) watches() bool { return b.time < 0 }
@@ -65,12 +67,12 @@ func (v *Viewer) changeBreakpoints(c Command, d *description) error {
 }
 
 func (d *description) breakpoint(asked *Breakpoint) (b *breakpoint, err error) {
-	if asked == nil || asked.Time+asked.Kind+asked.Event+asked.When == "" && asked.Entity == 0 {
-		return nil, errorf(Invalid, "a breakpoint needs a time, an entity, a kind, an event or a condition")
+	if asked == nil || asked.Time+asked.Kind+asked.Event+asked.When+asked.Log == "" && asked.Entity == 0 {
+		return nil, errorf(Invalid, "a breakpoint needs a time, an entity, a kind, an event, a condition or a text to be logged")
 	}
 	b = &breakpoint{Breakpoint: *asked, time: -1, kinds: sim.AnyKind, event: -1}
 	if b.Time != "" {
-		if b.Kind+b.Event+b.When != "" || b.Entity != 0 {
+		if b.Kind+b.Event+b.When+b.Log != "" || b.Entity != 0 {
 			return nil, errorf(Invalid, "a breakpoint at a time takes nothing else: add two, or go to the time first")
 		}
 		b.time, err = d.timeOf(b.Time)
@@ -79,13 +81,10 @@ func (d *description) breakpoint(asked *Breakpoint) (b *breakpoint, err error) {
 	}
 	var words []string
 	if b.Event != "" {
-		names := append(slices.Clone(d.about.Events), "start")
-		if b.event, err = find("event", b.Event, names); err != nil {
+		if b.event, err = d.eventOf(b.Event); err != nil {
 			return nil, err
 		}
-		if b.Event = names[b.event]; b.event == len(names)-1 {
-			b.event = sim.StartEvent
-		}
+		b.Event = d.prog.EventName(uint16(b.event))
 		words = append(words, "event "+b.Event)
 	}
 	if b.Kind != "" {
@@ -108,6 +107,12 @@ func (d *description) breakpoint(asked *Breakpoint) (b *breakpoint, err error) {
 			return nil, err
 		}
 		words = append(words, "when "+strings.TrimSpace(b.When))
+	}
+	if b.Log != "" {
+		if b.log, err = soughtText(b.Log); err != nil {
+			return nil, err
+		}
+		words = append(words, fmt.Sprintf("logs %q", b.Log))
 	}
 	b.Text = strings.Join(words, ", ")
 	return b, nil
@@ -210,6 +215,7 @@ func (c *condition) holds(x float64) bool {
 // watcher stops a replay at breakpoints.
 type watcher struct {
 	breakpoints []*breakpoint
+	listener    *sim.Listener
 	// held[i] is whether the condition of breakpoint i held before the current event.
 	held []bool
 	// tested is when each entity had its last event, if that was after the time from. An attribute
@@ -226,7 +232,7 @@ type watcher struct {
 
 func newWatcher(r *replay, all []*breakpoint) (w *watcher, err error) {
 	w = &watcher{breakpoints: slices.DeleteFunc(slices.Clone(all), func(b *breakpoint) bool { return !b.watches() })}
-	w.held = make([]bool, len(w.breakpoints))
+	w.held, w.listener = make([]bool, len(w.breakpoints)), r.listener
 	if slices.ContainsFunc(all, func(b *breakpoint) bool { return b.when != nil && b.when.attribute != nil }) {
 		w.tested = map[sim.EntityID]sim.Time{}
 		w.from, _ = r.Now()
@@ -257,6 +263,7 @@ func (w *watcher) Before(e *node.Handled) {
 	if w.tested != nil {
 		w.tested[e.Entity] = e.Message.Time
 	}
+	w.listener.On = slices.ContainsFunc(w.breakpoints, func(b *breakpoint) bool { return b.log != "" && b.concerns(e) })
 	for i, b := range w.breakpoints {
 		if b.when != nil && b.concerns(e) {
 			w.held[i] = (b.when.attribute == nil || e.Message.Event() != sim.StartEvent) && w.holds(b.when, e, last)
@@ -270,7 +277,7 @@ func (w *watcher) After(e *node.Handled) bool {
 		_ = w.levels.Observe(e.Observations) // the replay's own recorder reports any error
 	}
 	for i, b := range w.breakpoints {
-		if b.concerns(e) && (b.when == nil || !w.held[i] && w.holds(b.when, e, e.Message.Time)) {
+		if b.concerns(e) && (b.when == nil || !w.held[i] && w.holds(b.when, e, e.Message.Time)) && (b.log == "" || mentions(b.log, w.listener.Log()...)) {
 			w.hit, w.event = b.ID, e.Event()
 			return true
 		}

@@ -97,7 +97,7 @@ func list[T any](s []T) []T {
 func boxOf(b sim.Box) Box { return Box{b.Min.X, b.Min.Y, b.Max.X, b.Max.Y} }
 
 func (d *description) event(e *node.Event) Event {
-	return Event{moment(e.Time), d.prog.EventName(e.Event), e.Entity, d.prog.Kinds[e.Kind].Name, e.Source, list(e.Payload)}
+	return Event{moment(e.Time), d.prog.EventName(e.Event), e.Entity, d.prog.Kinds[e.Kind].Name, e.Source, list(e.Payload), stampText(e.Stamp)}
 }
 
 func (d *description) brief(b node.Brief) Brief {
@@ -118,6 +118,8 @@ func parseTime(text string) (sim.Time, error) {
 	return sim.Time(d), err
 }
 
+var bareNumber = regexp.MustCompile(`^\d+(\.\d+)?$`)
+
 // timeOf parses a time, which must lie within the run.
 func (d *description) timeOf(text string) (sim.Time, error) {
 	switch strings.ToLower(strings.TrimSpace(text)) {
@@ -127,7 +129,9 @@ func (d *description) timeOf(text string) (sim.Time, error) {
 		return d.prog.End, nil
 	}
 	t, err := parseTime(text)
-	switch {
+	switch number := strings.TrimSpace(text); {
+	case err != nil && bareNumber.MatchString(number):
+		return 0, errorf(Invalid, "cannot read the time %[1]q: it needs a unit, as in %[1]ss, %[1]smin or %[1]sh", clip(number))
 	case err != nil:
 		return 0, errorf(Invalid, "cannot read the time %q: expected one since the start, such as 90s, 1h30m or 14:00, or start or end", clip(text))
 	case t > d.prog.End:

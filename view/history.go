@@ -144,7 +144,7 @@ func (v *Viewer) trace(ctx context.Context, d *description, q url.Values) (*Trac
 		return slices.DeleteFunc(origins, func(c Checkpoint) bool { return c.At > from })
 	}
 	prepare := func(r *replay) {
-		r.watcher = tracer
+		r.watcher, tracer.replay = tracer, r
 		r.prog.Audit(id, new(sync.Mutex))
 	}
 	return t, v.runSeparateReplay(ctx, choose, prepare, func(r *replay, failure *node.Failure) (err error) {
@@ -167,8 +167,9 @@ func (v *Viewer) trace(ctx context.Context, d *description, q url.Values) (*Trac
 			if details := r.prog.DetailsAfter(o.Row, id, o.Time); details != nil {
 				h.State = sim.DetailFields(details)
 			}
-			e := node.Event{Time: o.Time, Event: m.Event(), Kind: o.Kind, Entity: id, Source: m.Source(), Payload: h.Payload}
-			t.Events = append(t.Events, Traced{Event: d.event(&e), Effects: h.Effects, Log: h.Log, State: h.State})
+			e := node.Event{Time: o.Time, Event: m.Event(), Kind: o.Kind, Entity: id, Source: m.Source(), Payload: h.Payload, Stamp: o.stamp}
+			did, _ := r.prog.Effects(o.Row, maxItems)
+			t.Events = append(t.Events, Traced{Event: d.event(&e), Effects: h.Effects, Log: h.Log, State: h.State, Done: o.done, Did: list(did)})
 		}
 		if fatal {
 			t.Events[len(t.Events)-1].Failure = failure.Reason
@@ -183,10 +184,19 @@ type tracer struct {
 	entity       sim.EntityID
 	from         sim.Time
 	limit, count int
-	kept         []sim.Observation
+	kept         []tracedAccount
+	replay       *replay
+	// stamp is that of the event being handled.
+	stamp node.Stamp
 }
 
-func (*tracer) Before(*node.Handled) {}
+type tracedAccount struct {
+	sim.Observation
+	done  uint64
+	stamp node.Stamp
+}
+
+func (t *tracer) Before(e *node.Handled) { t.stamp = node.StampOf(e.Message) }
 
 func (t *tracer) After(e *node.Handled) bool {
 	if e.Entity == t.entity && e.Message.Time >= t.from {
@@ -200,7 +210,8 @@ func (t *tracer) add(account sim.Observation) {
 		t.kept = slices.Delete(t.kept, 0, t.limit)
 	}
 	account.Row = slices.Clone(account.Row)
-	t.kept = append(t.kept, account)
+	_, done := t.replay.Now()
+	t.kept = append(t.kept, tracedAccount{account, done, t.stamp})
 }
 
 // defaultOrigin returns the index of the origin at which a trace starts by default: two stored

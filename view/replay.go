@@ -28,6 +28,7 @@ type replay struct {
 	*node.Stepper
 	prog     *sim.Program
 	recorder *record.Recorder
+	listener *sim.Listener
 	// from is the time at which the replay started, and imaged the time at which an image was last
 	// due.
 	from, imaged sim.Time
@@ -61,7 +62,7 @@ type image struct {
 }
 
 // origins lists the origins at or before t, latest first. The last is the start of the run, which
-// has no Read function.
+// has no Read function unless the run is a fork.
 func (l *library) origins(ctx context.Context, t sim.Time) []Checkpoint {
 	l.mu.Lock()
 	var list []Checkpoint
@@ -73,9 +74,9 @@ func (l *library) origins(ctx context.Context, t sim.Time) []Checkpoint {
 		stored, _ := l.source.Checkpoints(ctx) // without them, the replay only takes longer
 		list = append(list, stored...)
 	}
-	list = slices.DeleteFunc(list, func(c Checkpoint) bool { return c.At > t || c.At <= 0 })
+	list = slices.DeleteFunc(list, func(c Checkpoint) bool { return c.At > t || c.At <= l.source.Start.At })
 	slices.SortStableFunc(list, func(a, b Checkpoint) int { return cmp.Compare(b.At, a.At) })
-	return append(slices.CompactFunc(list, func(a, b Checkpoint) bool { return a.At == b.At }), Checkpoint{})
+	return append(slices.CompactFunc(list, func(a, b Checkpoint) bool { return a.At == b.At }), l.source.Start)
 }
 
 // open starts a replay at the first origin that can be read. prepare, if not nil, may modify the
@@ -100,7 +101,7 @@ func (l *library) open(ctx context.Context, origins []Checkpoint, prepare func(*
 		if d.drawing().Place != nil {
 			r.prog.Layout.Space, r.prog.Layout.Place = d.drawing().Space, d.drawing().Place
 		}
-		if prepare != nil {
+		if r.listener = r.prog.Listen(); prepare != nil {
 			prepare(r)
 		}
 		if from.Read == nil {
@@ -145,6 +146,7 @@ func (l *library) advance(r *replay, until sim.Time, w node.Watcher) (stopped bo
 		}
 	}
 	stopped, err = r.Run(until, w)
+	r.listener.On = false
 	r.worked += time.Since(started)
 	return stopped, err
 }
@@ -241,7 +243,11 @@ type countdown struct {
 	also node.Watcher
 }
 
-func (*countdown) Before(*node.Handled) {}
+func (c *countdown) Before(e *node.Handled) {
+	if c.also != nil {
+		c.also.Before(e)
+	}
+}
 
 func (c *countdown) After(e *node.Handled) bool {
 	if c.also != nil {

@@ -71,12 +71,18 @@ func (v *Viewer) answer(ctx context.Context, c Call) (any, error) {
 		return v.entity(ctx, d, q)
 	case "trace":
 		return v.trace(ctx, d, q)
+	case "events":
+		return v.events(ctx, d, q)
+	case "causes":
+		return v.causes(ctx, d, q, maxLinks)
+	case "lanes":
+		return v.lanes(ctx, d, q)
 	case "search":
 		return v.search(ctx, d, q)
 	case "closest":
 		return v.closest(ctx, d, q)
 	case "series":
-		return v.series(ctx, d)
+		return v.seriesSoFar(ctx, d)
 	case "marks":
 		return v.marks(ctx, d, q)
 	case "load":
@@ -84,7 +90,7 @@ func (v *Viewer) answer(ctx context.Context, c Call) (any, error) {
 	case "pictures":
 		return v.pictures(ctx, d)
 	}
-	return nil, errorf(NotFound, "the view has no call %q; it has about, state, control, frame, figures, entity, trace, search, closest, series, marks, load and pictures", clip(c.Name))
+	return nil, errorf(NotFound, "the view has no call %q; it has about, state, control, frame, figures, entity, trace, events, causes, lanes, search, closest, series, marks, load and pictures", clip(c.Name))
 }
 
 // limitOf parses the query parameter limit.

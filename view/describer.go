@@ -1,0 +1,132 @@
+package view
+
+import (
+	"context"
+	"encoding/json"
+	"slices"
+
+	"github.com/simnode/simnode/sim"
+)
+
+const (
+	// maxListed limits the events of an answer.
+	maxListed = 1000
+	// maxListedBytes limits their JSON.
+	maxListedBytes = 4 << 20
+	// maxItems limits each list of an Occurrence.
+	maxItems = 50
+)
+
+// describer is the visitor that describes some events in full. That costs too much to do for each
+// candidate, so an earlier scan chooses them.
+type describer struct {
+	*description
+	wanted []position
+	// current is the event being handled.
+	current Occurrence
+	// state is its entity's state before it.
+	state []sim.Field
+	kept  []described
+	bytes int
+}
+
+type described struct {
+	Occurrence
+	link  link
+	bytes int
+}
+
+// occurrences describes the events at ascending positions.
+func (v *Viewer) occurrences(ctx context.Context, d *description, wanted []position) (Occurrences, error) {
+	all := Occurrences{Events: []Occurrence{}, Linked: []Brief{}}
+	if len(wanted) == 0 {
+		return all, nil
+	}
+	by := &describer{description: d, wanted: wanted}
+	if _, err := v.scan(ctx, v.library.origins(ctx, wanted[0].time), wanted[len(wanted)-1], by); err != nil {
+		return all, err
+	}
+	if len(by.wanted) > 0 {
+		return all, errorf(Refused, "two replays differ at %v: the model is not deterministic, which the command check can explain", by.wanted[0].time)
+	}
+	var ids []sim.EntityID
+	for i, o := range by.kept {
+		if cause := slices.IndexFunc(by.kept[:i], func(c described) bool { return c.link.made(o.link.stamp) }); cause >= 0 {
+			o.Cause = &cause
+		}
+		all.Events, ids = append(all.Events, o.Occurrence), append(ids, o.Source)
+		for _, effect := range o.Did {
+			ids = append(ids, effect.To)
+		}
+	}
+	slices.Sort(ids)
+	ids = slices.DeleteFunc(slices.Compact(ids), func(id sim.EntityID) bool { return !d.mayExist(id) })
+	names := v.names(ctx, ids[:min(len(ids), maxListed/2)])
+	for _, id := range ids {
+		if b, ok := names[id]; ok {
+			all.Linked = append(all.Linked, d.brief(b))
+		}
+	}
+	return all, nil
+}
+
+func (d *describer) begin(e *visit) bool {
+	if len(d.wanted) == 0 || e.at != d.wanted[0] {
+		return false
+	}
+	e.listen()
+	d.wanted, d.state = d.wanted[1:], stateBefore(e)
+	d.current = Occurrence{Event: d.event(new(e.Event())), Done: e.at.done, Changes: []Change{}}
+	d.current.Source = e.Message.Sender()
+	return true
+}
+
+// stateBefore returns nil before a start, since a model's details may rely on its start handler.
+func stateBefore(e *visit) []sim.Field {
+	if e.Message.Event() == sim.StartEvent {
+		return nil
+	}
+	return e.State()
+}
+
+func (d *describer) end(e *visit) bool {
+	o, heard := d.current, e.replay.listener
+	o.Did, o.Omitted = e.replay.prog.Effects(heard.Account(), maxItems)
+	o.Did, o.Log = list(o.Did), firstItems(heard.Log(), &o.Omitted)
+	if o.Failure = e.failure; o.Failure == "" {
+		o.Label, o.Changes = e.Label(), firstItems(changes(d.state, e.State()), &o.Omitted)
+	}
+	data, _ := json.Marshal(o) // Serve reports an error
+	d.kept = append(d.kept, described{o, linkOf(e), len(data)})
+	for d.bytes += len(data); d.bytes > maxListedBytes && len(d.kept) > 1; {
+		d.bytes -= d.kept[0].bytes
+		d.kept = slices.Delete(d.kept, 0, 1)
+	}
+	return false
+}
+
+func firstItems[T any](all []T, omitted *int) []T {
+	n := min(len(all), maxItems)
+	*omitted += len(all) - n
+	return append([]T{}, all[:n]...)
+}
+
+// changes lists the fields that differ. One that only one state has is empty in the other.
+func changes(before, after []sim.Field) (found []Change) {
+	left := slices.Clone(before)
+	for _, f := range after {
+		old := sim.Field{Name: f.Name}
+		if i := slices.IndexFunc(left, func(g sim.Field) bool { return g.Name == f.Name }); i >= 0 {
+			old = left[i]
+			copy(left[1:], left[:i])
+			left = left[1:]
+		}
+		if old.Value != f.Value {
+			found = append(found, Change{old, f})
+		}
+	}
+	for _, f := range left {
+		found = append(found, Change{f, sim.Field{Name: f.Name}})
+	}
+	return found
+}
