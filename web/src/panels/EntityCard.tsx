@@ -8,6 +8,7 @@ import { Pending, Section } from "../parts/controls";
 import { EntityLink, EventItem, Fields } from "../parts/fields";
 import { IconButton } from "../parts/Icon";
 import type { Run } from "../run";
+import { EntitySteps } from "../why/Traced";
 import { History } from "./History";
 
 /** EntityCard shows one entity: all of it, or as one of several only what it is about to do. */
@@ -32,6 +33,7 @@ export function EntityCard({ run, id, whole = false }: { run: Run; id: string; w
         {!whole && <button onClick={() => run.inspect(id, "inspect")}>Inspect</button>}
         <IconButton icon="close" label="Deselect" onClick={() => page.select(toggled(page.address.selected, id))} />
       </div>
+      {whole && <EntitySteps run={run} id={id} />}
       {entity ? <Next run={run} entity={entity} /> : <Pending feed={feed} />}
       {whole && entity && <Present run={run} entity={entity} />}
       {whole && <Section title="History" open><History run={run} id={id} /></Section>}
@@ -49,12 +51,13 @@ function some(shown: number, count: number): string {
 
 function Next({ run, entity }: { run: Run; entity: Entity }) {
   const { pending, region, node } = entity;
+  const why = (stamp: string) => (run.still ? `${run.state.now.text},${run.state.done},${stamp}` : undefined);
   return (
     <>
       <p class="muted">{entity.kind} {entity.id}{region !== undefined && ` · region ${region}`}{node && ` on ${node}`}</p>
       <Section title="About to do" note={some(pending.length, entity.pending_count)} open>
         {!pending.length && <p class="muted">No event is pending.</p>}
-        <ol class="events pending" aria-label="Pending events">{pending.map((event) => <EventItem run={run} event={event} now={entity.time.s} />)}</ol>
+        <ol class="events pending" aria-label="Pending events">{pending.map((event) => <EventItem run={run} event={event} now={entity.time.s} why={why(event.stamp)} />)}</ol>
       </Section>
     </>
   );

@@ -5,8 +5,8 @@ import { useFeed } from "../feed";
 import { formatNumber, formatTick } from "../format";
 import { Chart } from "../parts/Chart";
 import { Pending } from "../parts/controls";
-import { EventItem } from "../parts/fields";
 import type { Run } from "../run";
+import { TracedList } from "../why/Traced";
 
 const mostEvents = 200;
 const listedAtFirst = 8;
@@ -28,16 +28,7 @@ export function History({ run, id }: { run: Run; id: string }) {
         {from.s > 0 && <button class="link" onClick={() => setFromStart(true)}>Look from the start</button>}
       </p>
       <StatePlot run={run} trace={trace} />
-      <ol class="events" aria-label="Last events">
-        {events.slice(-listed).reverse().map((event) => (
-          <EventItem run={run} event={event}>
-            {event.failure && <div class="log failure" role="alert"><b>Failed:</b> {event.failure}</div>}
-            {event.log.map((text) => <div class="log">{text}</div>)}
-            {event.effects.map((text) => <div class="effect muted">{text}</div>)}
-          </EventItem>
-        ))}
-      </ol>
-      {listed < events.length && <button onClick={() => setListed(listed + 40)}>Earlier events</button>}
+      <TracedList run={run} events={events} rows={listed} onMore={() => setListed(listed + 40)} />
     </>
   );
 }

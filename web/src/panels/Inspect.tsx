@@ -56,6 +56,7 @@ function Overview({ run }: { run: Run }) {
         {about.space.kind !== "none" && (
           <li><button class="link" onClick={() => page.set({ tab: "closest" })}>Find which two are closest</button> at a time.</li>
         )}
+        <li><button class="link" onClick={() => page.set({ tab: "events" })}>Find out why something happened</button>.</li>
         <li><button class="link" onClick={() => page.set({ tab: "breakpoints" })}>Stop when something happens</button>.</li>
       </ul>
       <FirstPlot run={run} />

@@ -1,5 +1,6 @@
 import { tabs as allTabs, type Tab } from "../address";
 import type { Scene } from "../map/scene";
+import { Events } from "../why/Events";
 import { Breakpoints } from "./Breakpoints";
 import { ClosestPairs } from "./ClosestPairs";
 import { Federates } from "./Federates";
@@ -13,6 +14,7 @@ const names: Record<Tab, string> = {
   plots: "Plots",
   breakpoints: "Breakpoints",
   performance: "Performance",
+  events: "Events",
   federates: "Federates",
 };
 
@@ -43,6 +45,7 @@ export function Panels({ scene }: { scene: Scene }) {
         {tab === "plots" && <Plots run={run} />}
         {tab === "breakpoints" && <Breakpoints run={run} />}
         {tab === "performance" && <Performance run={run} />}
+        {tab === "events" && <Events run={run} />}
         {tab === "federates" && <Federates federates={federates} />}
       </div>
     </aside>

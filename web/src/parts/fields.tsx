@@ -3,12 +3,17 @@ import type { ComponentChildren } from "preact";
 import type { Event, Field } from "../answers";
 import { formatDuration, formatField, shortID } from "../format";
 import type { Run } from "../run";
+import { inquire } from "../why/inquiry";
 
 export function EntityLink({ run, id, children }: { run: Run; id: string; children?: ComponentChildren }) {
   return <button class="link" title={`Inspect entity ${id}`} onClick={() => run.inspect(id, "inspect")}>{children ?? run.known.get(id)?.label ?? shortID(id)}</button>;
 }
 
-function Value({ run, field }: { run: Run; field: Field }) {
+export function Why({ run, why }: { run: Run; why: string }) {
+  return <button class="link" title="Show the chain of its causes" onClick={() => inquire(run, { why })}>Why?</button>;
+}
+
+export function Value({ run, field }: { run: Run; field: Field }) {
   return field.entity && /^[1-9]\d*$/.test(field.value) ? <EntityLink run={run} id={field.value} /> : <span title={field.value}>{formatField(field)}</span>;
 }
 
@@ -22,7 +27,7 @@ export function Payload({ run, fields }: { run: Run; fields: Field[] }) {
 }
 
 /** EventItem is an event in a list. If now is given, it says how long until the event. */
-export function EventItem({ run, event, now, children }: { run: Run; event: Event; now?: number; children?: ComponentChildren }) {
+export function EventItem({ run, event, now, why, children }: { run: Run; event: Event; now?: number; why?: string; children?: ComponentChildren }) {
   const { time, source } = event;
   return (
     <li>
@@ -33,6 +38,7 @@ export function EventItem({ run, event, now, children }: { run: Run; event: Even
         </span>
         {now !== undefined && <span class="muted">{time.s > now ? `in ${formatDuration(time.s - now)}` : "next"}</span>}
         <button class="link" title={`Go to ${time.text}`} onClick={() => run.goTo(time.text)}>{run.time(time.s)}</button>
+        {why && <Why run={run} why={why} />}
       </div>
       <Payload run={run} fields={event.payload} />
       {children}
