@@ -86,6 +86,10 @@ func (r *replay) bound() sim.Time {
 }
 
 func (v *Viewer) goTo(ctx context.Context, to sim.Time) error {
+	return v.moveTo(ctx, to, v.seekInSight)
+}
+
+func (v *Viewer) moveTo(ctx context.Context, to sim.Time, seek seeker) error {
 	v.locked(func() { v.target, v.last, v.hit = &to, nil, 0 })
 	st, err := v.source.Run.Status(ctx)
 	if err == nil && !st.Over {
@@ -104,7 +108,7 @@ func (v *Viewer) goTo(ctx context.Context, to sim.Time) error {
 			return nil
 		}
 	}
-	r, err := v.seek(ctx, position{time: to})
+	r, err := seek(ctx, position{time: to})
 	if err != nil {
 		return err
 	}
@@ -127,27 +131,45 @@ func verify(r *replay, run Status) error {
 	return err
 }
 
-// seek shows a replay and runs it to a position.
+// seeker shows a replay at a position.
+type seeker func(context.Context, position) (*replay, error)
+
+// seek runs a replay to a position and only then shows it, so that nobody sees, or is left at, the
+// earlier times through which it passes.
 func (v *Viewer) seek(ctx context.Context, to position) (*replay, error) {
-	r, origins := v.replay, v.library.origins(ctx, to.time)
-	if r != nil {
-		if now, done := r.Now(); to.before(position{now, done}) || now < origins[0].At {
-			r = nil
-		}
-	}
-	if err := v.show(ctx, r, origins); err != nil {
+	r, err := v.replayBefore(ctx, to)
+	if err != nil {
 		return nil, err
 	}
-	return v.replay, v.library.reach(ctx, v.replay, to)
+	if err = v.library.reach(ctx, r, to); ctx.Err() == nil {
+		v.show(r)
+	}
+	return r, cmp.Or(err, ctx.Err())
 }
 
-// show makes r the replay that is shown. If r is nil, it opens a new replay from origins.
-func (v *Viewer) show(ctx context.Context, r *replay, origins []Checkpoint) (err error) {
-	if r == nil {
-		if r, err = v.library.open(ctx, origins, nil); err != nil {
-			return err
+// seekInSight is like seek, but shows the replay on its way, as the progress of a long move.
+func (v *Viewer) seekInSight(ctx context.Context, to position) (*replay, error) {
+	r, err := v.replayBefore(ctx, to)
+	if err != nil {
+		return nil, err
+	}
+	v.show(r)
+	return r, v.library.reach(ctx, r, to)
+}
+
+// replayBefore returns the replay with the shortest way to a position: the last one, or a new one.
+func (v *Viewer) replayBefore(ctx context.Context, to position) (*replay, error) {
+	origins := v.library.origins(ctx, to.time)
+	if r := v.replay; r != nil {
+		if now, done := r.Now(); !to.before(position{now, done}) && now >= origins[0].At {
+			return r, nil
 		}
 	}
+	return v.library.open(ctx, origins, nil)
+}
+
+// show makes r the replay that is shown.
+func (v *Viewer) show(r *replay) {
 	v.locked(func() {
 		if old := v.replay; old != nil {
 			if now, _ := old.Now(); now >= v.furthestAt {
@@ -156,13 +178,15 @@ func (v *Viewer) show(ctx context.Context, r *replay, origins []Checkpoint) (err
 		}
 		v.replay, v.shown = r, true
 	})
-	return nil
 }
 
 func (v *Viewer) stepOrder(c Command, d *description) (func(context.Context) error, error) {
 	count := cmp.Or(c.Count, 1)
 	if count > maxSteps || count < -maxSteps {
 		return nil, errorf(Invalid, "%d steps: at most %d are taken at once", count, maxSteps)
+	}
+	if c.Entity != 0 {
+		return v.entityStepOrder(c, count, d)
 	}
 	var by sim.Duration
 	switch unit := strings.ToLower(strings.TrimSpace(c.By)); unit {
@@ -185,9 +209,9 @@ func (v *Viewer) stepOrder(c Command, d *description) (func(context.Context) err
 			return err
 		}
 		if count < 0 {
-			return v.goTo(ctx, at.time-min(at.time, sim.Time(by)))
+			return v.moveTo(ctx, at.time-min(at.time, sim.Time(by)), v.seek)
 		}
-		return v.goTo(ctx, min(at.time.Add(by), d.prog.End))
+		return v.moveTo(ctx, min(at.time.Add(by), d.prog.End), v.seek)
 	}, nil
 }
 
@@ -204,15 +228,19 @@ func (v *Viewer) stepEvents(ctx context.Context, count int) error {
 	// A replay must start before the event after which it is to stop. An origin does not record how
 	// many events preceded it, so try earlier origins until one is early enough.
 	for before := at.time; count < 0 && r.Events() >= to && (r.Events() > 0 || r.from > 0); before = r.from - 1 {
-		if err := v.show(ctx, nil, v.library.origins(ctx, before)); err != nil {
+		if before < v.source.Start.At { // a fork has no earlier events
+			v.show(r)
+			return v.follow(ctx)
+		}
+		if r, err = v.library.open(ctx, v.library.origins(ctx, before), nil); err != nil {
 			return err
 		}
-		r = v.replay
 	}
 	last, err := v.library.step(ctx, r, to-r.Events())
 	if err != nil {
 		return err
 	}
+	v.show(r)
 	v.locked(func() { v.last = last })
 	return v.follow(ctx)
 }

@@ -362,7 +362,7 @@ func TestBadCalls(t *testing.T) {
 		{"control", `{"action":"fly"}`}:                                           "unknown action",
 		{"control", `{"act":"pause"}`}:                                            "unknown field",
 		{"control", `{"action":"goto","to":"2m"}`}:                                "after the end of the run at 1m40s",
-		{"control", `{"action":"goto","to":"12"}`}:                                "such as 90s",
+		{"control", `{"action":"goto","to":"12"}`}:                                "needs a unit",
 		{"control", `{"action":"step","by":"0s"}`}:                                "above 0",
 		{"control", `{"action":"pace","pace":-1}`}:                                "must be positive",
 		{"control", `{"action":"unbreak","id":9}`}:                                "no breakpoint 9",
