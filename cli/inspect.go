@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode/utf8"
@@ -20,11 +21,15 @@ func (e *env) inspectCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "inspect",
 		Short: "Show an entity of a run",
-		Long: `Shows the entity with the id ENTITY at the time that the run is at: its state, what it has published, its pending
+		Long: `Shows the entity with the id or label ENTITY at the time that the run is at: its state, what it has published, its pending
 events and what it sees. It does not pause the run.`,
 	}
-	return e.onView(cmd, "ENTITY", func(ctx context.Context, v *jobView, id string) error {
-		x, err := askView[view.Entity](ctx, v, "entity", url.Values{"id": {id}})
+	return e.onView(cmd, "ENTITY", func(ctx context.Context, v *jobView, name string) error {
+		id, err := v.findEntity(ctx, name)
+		if err != nil {
+			return err
+		}
+		x, err := askView[view.Entity](ctx, v, "entity", url.Values{"id": {fmt.Sprint(uint64(id))}})
 		if err != nil {
 			return err
 		}
@@ -37,16 +42,20 @@ func (e *env) traceCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "trace",
 		Short: "Show the last events of an entity",
-		Long: `Shows the last events that the entity with the id ENTITY has handled up to the time that the run is at, each with its
+		Long: `Shows the last events that the entity with the id or label ENTITY has handled up to the time that the run is at, each with its
 payload, what the handler did and logged, and how the state changed. It finds them by running that time again.`,
 	}
 	cmd.Flags().StringVar(&from, "from", "", "look back as far as `TIME` (default: two checkpoints, or some seconds of work)")
 	cmd.Flags().Var(&limit, "limit", "number of events to show (default 20)")
-	return e.onView(cmd, "ENTITY", func(ctx context.Context, v *jobView, id string) error {
+	return e.onView(cmd, "ENTITY", func(ctx context.Context, v *jobView, name string) error {
+		id, err := v.findEntity(ctx, name)
+		if err != nil {
+			return err
+		}
 		if err := notEmpty(cmd.Flags(), "from"); err != nil {
 			return err
 		}
-		query := url.Values{"id": {id}, "from": {from}}
+		query := url.Values{"id": {fmt.Sprint(uint64(id))}, "from": {from}}
 		if limit.n > 0 {
 			query.Set("limit", limit.String())
 		}
@@ -56,6 +65,37 @@ payload, what the handler did and logged, and how the state changed. It finds th
 		}
 		return v.print(t, traceLines(t))
 	})
+}
+
+// findEntity returns the entity that text names: by its id, by its label, or as the only match of
+// the page's search.
+func (v *jobView) findEntity(ctx context.Context, text string) (sim.EntityID, error) {
+	const listed = 10
+	if text = strings.TrimSpace(text); strings.Trim(text, "0123456789") == "" {
+		return parseEntity(text)
+	}
+	found, err := askView[view.Found](ctx, v, "search", url.Values{"text": {text}})
+	if err != nil {
+		return 0, err
+	}
+	matches := slices.DeleteFunc(slices.Clone(found.Entities), func(b view.Brief) bool { return !strings.EqualFold(b.Label, text) })
+	if len(matches) == 0 {
+		matches = found.Entities
+	}
+	switch len(matches) {
+	case 0:
+		return 0, usage.Errorf("no entity has %q in its label or kind at this time: give a part of a label, or an id", text)
+	case 1:
+		return matches[0].ID, nil
+	}
+	var names []string
+	for _, b := range found.Entities[:min(len(found.Entities), listed)] {
+		names = append(names, summary.OneLine(briefText(b)))
+	}
+	if found.Count > len(names) {
+		names = append(names, "…")
+	}
+	return 0, usage.Errorf("%d entities match %q; give the id of one: %s", found.Count, text, strings.Join(names, ", "))
 }
 
 func parseEntity(text string) (sim.EntityID, error) {

@@ -204,6 +204,7 @@ breakpoints. Ctrl-C only ends the waiting.`,
 	}
 	cmd.Flags().Var(&steps, "count", "number of steps (default 1)")
 	cmd.Flags().BoolVar(&back, "back", false, "step backwards")
+	entity := cmd.Flags().String("entity", "", "count only the events of the entity with this `ID` or label")
 	return e.onView(cmd, "[BY]", func(ctx context.Context, v *jobView, by string) error {
 		if n, err := strconv.Atoi(by); err == nil && n > 0 {
 			return usage.Errorf("%[1]d has no unit: use --count %[1]d for so many events, or a duration such as %[1]ds", n)
@@ -214,6 +215,12 @@ breakpoints. Ctrl-C only ends the waiting.`,
 		c := view.Command{Action: "step", By: by, Count: max(steps.n, 1)}
 		if back {
 			c.Count = -c.Count
+		}
+		if cmd.Flags().Changed("entity") {
+			var err error
+			if c.Entity, err = v.findEntity(ctx, *entity); err != nil {
+				return err
+			}
 		}
 		return v.move(ctx, c)
 	})
@@ -270,17 +277,18 @@ func (e *env) breakCommand() *cobra.Command {
 		Use:   "break",
 		Short: "Add, list or delete breakpoints",
 		Long: `Adds a breakpoint, and lists all. It pauses the run at a TIME, or else after an event that matches all of CONDITION,
---entity, --kind and --event. A CONDITION such as 'airborne > 500' compares a series or an attribute with a number, and
-matches when it becomes true. Without any of them, it only lists the breakpoints.`,
+--entity, --kind, --event and --log. A CONDITION such as 'airborne > 500' compares a series or an attribute with a
+number, and matches when it becomes true. Without any of them, it only lists the breakpoints.`,
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&entity, "entity", "", "match the events of the entity with this `ID`")
+	flags.StringVar(&entity, "entity", "", "match the events of the entity with this `ID` or label")
 	flags.StringVar(&b.Kind, "kind", "", "match the events of entities of this `KIND`")
 	flags.StringVar(&b.Event, "event", "", "match events of this `NAME`")
+	flags.StringVar(&b.Log, "log", "", "match events that log a line with this `TEXT`")
 	flags.StringVar(&remove, "delete", "", "delete breakpoint `N`, or all")
 	return e.onView(cmd, "[TIME|CONDITION]", func(ctx context.Context, v *jobView, at string) error {
-		c, err := parseBreakArgs(b, at, entity, remove)
-		if err = cmp.Or(notEmpty(flags, "entity", "kind", "event", "delete"), err); err != nil {
+		c, err := v.parseBreakArgs(ctx, b, at, entity, remove)
+		if err = cmp.Or(notEmpty(flags, "entity", "kind", "event", "log", "delete"), err); err != nil {
 			return err
 		}
 		var s *view.State
@@ -298,14 +306,14 @@ matches when it becomes true. Without any of them, it only lists the breakpoints
 
 // parseBreakArgs converts the arguments of break into a command. Its Action is empty if the
 // breakpoints are only to be listed.
-func parseBreakArgs(b view.Breakpoint, at, entity, remove string) (c view.Command, err error) {
+func (v *jobView) parseBreakArgs(ctx context.Context, b view.Breakpoint, at, entity, remove string) (c view.Command, err error) {
 	if strings.ContainsAny(at, "<>=!") {
 		b.When = at
 	} else {
 		b.Time = at
 	}
 	if entity != "" {
-		if b.Entity, err = parseEntity(entity); err != nil {
+		if b.Entity, err = v.findEntity(ctx, entity); err != nil {
 			return c, err
 		}
 	}

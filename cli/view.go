@@ -137,15 +137,28 @@ func (e *env) linger(ctx context.Context, v *session.View, say func(string)) {
 	case e.onTerminal():
 		say("the run has ended; its view stays open until Ctrl-C")
 		<-ctx.Done()
-	case v.Idle() < viewIdle:
+	case v.Idle() < viewIdle || v.Revisited(ctx):
 		say(fmt.Sprintf("the run has ended; its view stays open until it has not been used for %v", viewIdle))
-		for idle := v.Idle(); idle < viewIdle && ctx.Err() == nil; idle = v.Idle() {
-			select {
-			case <-ctx.Done():
-			case <-time.After(viewIdle - idle):
-			}
-		}
+		awaitDisuse(ctx, v, viewIdle, say)
 	default:
 		say("the run has ended, and its view closes because nobody is using it; to be in time, add --paused, or open it while the run goes")
+	}
+}
+
+// awaitDisuse waits until a view is at the end of its run and has not been used for limit.
+func awaitDisuse(ctx context.Context, v *session.View, limit time.Duration, say func(string)) {
+	for told := false; ctx.Err() == nil; {
+		revisited := v.Revisited(ctx)
+		left := limit - v.Idle()
+		if left <= 0 {
+			if !revisited {
+				return
+			}
+			if !told {
+				say("the view has been taken back, so it stays open until Ctrl-C, or until it is at the end again")
+			}
+			left, told = limit, true
+		}
+		_ = pauseFor(ctx, left) // the loop ends with ctx
 	}
 }

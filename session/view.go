@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
+	"errors"
 	"fmt"
 	"net"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -15,6 +17,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/usage"
+	"github.com/simnode/simnode/view"
 )
 
 // closeWait is how long Close waits for calls in progress.
@@ -117,6 +120,20 @@ func (v *View) Idle() time.Duration {
 		return Forever
 	}
 	return time.Since(v.used)
+}
+
+// Revisited reports whether somebody has taken a run back after its end, and not yet to the end
+// again. A run that was told to stop does not count, since whoever stopped it waits for the exit.
+func (v *View) Revisited(ctx context.Context) bool {
+	return slices.ContainsFunc(v.list(), func(j *viewJob) bool {
+		r := j.run
+		if r.ended.Err() == nil || errors.As(r.err, new(*StoppedError)) || r.summary != nil && r.summary.Interrupted || !j.viewer().Steers() {
+			return false
+		}
+		s, err := j.viewer().State(ctx)
+		// The replay of a failed run never ends: it comes to rest at the failure.
+		return err == nil && s.Phase != view.Ended && (s.Now.Seconds < s.Reached.Seconds || s.Last != nil)
+	})
 }
 
 // use counts a call as in progress until done is called.
