@@ -1,7 +1,8 @@
 // The state of the page, as the part of its address after "#".
 import type { Look } from "./map/projection";
+import { type Inquiry, parseInquiry } from "./why/inquiry";
 
-export const tabs = ["inspect", "closest", "plots", "breakpoints", "performance", "federates"] as const;
+export const tabs = ["inspect", "closest", "plots", "breakpoints", "performance", "events", "federates"] as const;
 export const layers = ["regions", "trails", "rings", "links"] as const;
 export type Tab = (typeof tabs)[number];
 export type Layer = (typeof layers)[number];
@@ -32,6 +33,7 @@ export interface Address {
   /** plots are the series plotted beside the model's own plots; without them the page chooses. */
   plots?: string[];
   compare: string[];
+  inquiry: Inquiry;
   theme: "" | "light" | "dark";
 }
 
@@ -51,12 +53,13 @@ export function parseAddress(hash: string): Address {
     colour: text("colour") || "style",
     size: text("size") || "style",
     flipped: list("flip"),
-    layers: p.has("layers") ? layers.filter((layer) => text("layers").split(",").includes(layer)) : ["regions"],
+    layers: layers.filter((layer) => text("layers").split(",").includes(layer)),
     tab: tabs.find((tab) => tab === text("tab")) ?? "inspect",
     pairs: text("pairs"),
     inSpace: text("in") === "space",
     plots: p.has("plot") ? list("plot") : undefined,
     compare: list("compare"),
+    inquiry: parseInquiry(p),
     theme: (["light", "dark"] as const).find((theme) => theme === text("theme")) ?? "",
   };
 }
@@ -74,12 +77,13 @@ export function formatAddress(a: Address): string {
   put("colour", a.colour, "style");
   put("size", a.size, "style");
   for (const kind of a.flipped) put("flip", kind);
-  put("layers", a.layers.join(","), "regions");
+  put("layers", a.layers.join(","));
   put("tab", a.tab, "inspect");
   put("pairs", a.pairs);
   put("in", a.inSpace ? "space" : "");
   for (const name of a.plots?.length === 0 ? [""] : (a.plots ?? [])) p.append("plot", name);
   for (const run of a.compare) put("compare", run);
+  for (const [key, value] of Object.entries(a.inquiry)) put(key, value);
   put("theme", a.theme);
   return "#" + p.toString().replaceAll("%2C", ",");
 }

@@ -82,14 +82,14 @@ export interface State {
 
 export type Command =
   | { action: "pause" | "continue" }
-  | { action: "step"; by: string; count: number }
+  | { action: "step"; by: string; count: number; entity?: string }
   | { action: "goto"; to: string }
   | { action: "pace"; pace: number }
   | { action: "break"; breakpoint: Breakpoint }
   | { action: "unbreak"; id: number };
 
-export interface Breakpoint { id?: number; text?: string; time?: string; entity?: string; kind?: string; event?: string; when?: string }
-export interface Event { time: Moment; event: string; entity: string; kind: string; source: string; payload: Field[] }
+export interface Breakpoint { id?: number; text?: string; time?: string; entity?: string; kind?: string; event?: string; when?: string; log?: string }
+export interface Event { time: Moment; event: string; entity: string; kind: string; source: string; payload: Field[]; stamp: string }
 export interface Brief { id: string; kind: string; label?: string; position: [number, number, number] }
 
 export interface Entity extends Brief {
@@ -108,11 +108,12 @@ export interface Entity extends Brief {
 }
 
 export interface Trace { entity: string; from: Moment; to: Moment; count: number; events: Traced[] }
-export interface Traced extends Event { effects: string[]; log: string[]; state: Field[]; failure?: string }
+export interface Effect { text: string; fields?: Field[]; to?: string }
+export interface Traced extends Event { done: number; did: Effect[]; effects: string[]; log: string[]; state: Field[]; failure?: string }
 export interface Found { entities: Brief[]; count: number }
 export interface Closest { time: Moment; pairs: Pair[] }
 export interface Pair { a: Brief; b: Brief; distance_m: number; vertical_m: number; in_space_m: number }
-export interface Series { times_s: number[]; values: Record<string, (number | null)[]> }
+export interface Series { times_s: number[]; values: Record<string, (number | null)[]>; unfinished?: boolean }
 export interface Marks { checkpoints: { number: number; time: Moment }[]; tables: { name: string; count: number; rows: Row[] }[] }
 export interface Row { time: Moment; entity: string; fields: Field[] }
 export interface Load { wall_s: number; regions: Region[] }

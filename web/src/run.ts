@@ -35,6 +35,8 @@ export class Run {
   /** turn is odd while a command is under way. A state that was read during one is stale. */
   private turn = 0;
   private visiting?: Place;
+  /** eventSelection is the selection that the last event made, as opposed to one of the user. */
+  private eventSelection?: string[];
   private waiters: (() => void)[] = [];
 
   static async open(page: Page, id: string): Promise<Run> {
@@ -153,11 +155,16 @@ export class Run {
   }
 
   /** inspect selects an entity and brings it into sight. */
-  async inspect(id: string, tab = this.page.address.tab): Promise<void> {
-    this.page.select([id], tab);
+  inspect(id: string, tab = this.page.address.tab): Promise<void> {
+    return this.inspectAll([id], tab);
+  }
+
+  async inspectAll(ids: string[], tab = this.page.address.tab): Promise<void> {
+    this.page.select(ids, tab);
     // The entity's card tells of a failure.
-    const entity = await this.get<Entity>(query("entity", { id })).catch(() => undefined);
-    if (entity && this.page.address.selected.includes(id)) this.reveal([entity], false);
+    const answers = await Promise.all(this.page.address.selected.map((id) => this.get<Entity>(query("entity", { id })).catch(() => [])));
+    const entities = answers.flat().filter(({ id }) => this.page.address.selected.includes(id));
+    if (entities.length) this.reveal(entities, false);
   }
 
   private async post(command: Command): Promise<boolean> {
@@ -202,8 +209,16 @@ export class Run {
     if (state.phase !== before.phase) this.loadPoll.hurry();
     if (this.still) for (const resolve of this.waiters.splice(0)) resolve();
     // An address has its own selection.
-    if (this.still && state.last && version !== this.version && !this.visiting) void this.inspect(state.last.entity);
+    if (this.still && state.last && version !== this.version && !this.visiting) this.selectEvent(state.last.entity);
     this.page.changed();
+  }
+
+  /** selectEvent selects the entity of an event, unless a step would take away what the user has chosen. */
+  private selectEvent(id: string): void {
+    const { selected, follow } = this.page.address;
+    if (!this.state.hit && selected.length && (follow || selected !== this.eventSelection)) return;
+    void this.inspect(id);
+    this.eventSelection = this.page.address.selected;
   }
 
   private async readLoad(): Promise<number> {

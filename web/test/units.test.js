@@ -18,7 +18,7 @@ const near = (got, want, within = 1e-6) => assert.ok(Math.abs(got - want) <= wit
 
 test("an address is read back as it was written", () => {
   const hash = "#run=job-2&time=1d2h&done=3&look=-90.123,38.5,12.5&select=7,1251731770159841834&follow=7&colour=a+%26+b&flip=x,y" +
-    "&layers=&tab=plots&plot=&compare=job-1&theme=dark";
+    "&layers=regions&tab=plots&plot=&compare=job-1&theme=dark";
   assert.equal(formatAddress(parseAddress(hash)), hash);
   assert.equal(formatAddress(parseAddress("")), "#");
 });

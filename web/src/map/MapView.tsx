@@ -4,6 +4,7 @@ import { query } from "../client";
 import { useFeed } from "../feed";
 import { formatDistance, formatNumber, nameOf, roundDown } from "../format";
 import { IconButton } from "../parts/Icon";
+import { savePicture } from "../parts/picture";
 import type { Run } from "../run";
 import { Gestures } from "./gestures";
 import { Legend } from "./Legend";
@@ -37,11 +38,16 @@ export function MapView({ scene }: { scene: Scene }) {
         <IconButton icon="plus" label="Zoom in" shortcut="+" onClick={() => scene.zoom(1.6)} />
         <IconButton icon="minus" label="Zoom out" shortcut="-" onClick={() => scene.zoom(1 / 1.6)} />
         <IconButton icon="fit" label="Fit the map" shortcut="F" onClick={() => scene.fit()} />
+        <IconButton icon="save" label="Save the map as a picture" onClick={() => save(scene)} />
       </div>
       <ScaleBar scene={scene} />
       <Emptiness scene={scene} />
     </section>
   );
+}
+
+function save({ canvases, frame, run }: Scene): void {
+  savePicture(canvases, [{ text: `${run.title}, at ${run.time((frame?.header.time ?? run.state.now).s)}` }], run.page.dark);
 }
 
 /** Naming learns the label of a selected entity for the map, whichever tab is open. */

@@ -3,6 +3,7 @@ import type { Box, Figure } from "../answers";
 import { alarm, categories, colourNames, font, grey, type Theme } from "../colours";
 import { Feed } from "../feed";
 import type { Run } from "../run";
+import { turned } from "./extent";
 import type { Frame } from "./frame";
 import { write } from "./marks";
 import { enclosed, type Outline, onScreen, outlineOf, type Point, shifts, windowOf } from "./outlines";
@@ -98,8 +99,9 @@ export class Figures {
 
   private takeFixed(figures: Figure[]): void {
     this.fixed = figures.map((figure) => ({ figure, outline: outlineOf(figure, this.run.about.space), colour: grey, strong: false, named: true }));
-    for (const { figure, outline: { box } } of this.fixed) {
+    for (const { figure, outline } of this.fixed) {
       this.note(figure);
+      const box = this.box && this.run.about.space.kind === "earth" ? turned(outline.box, (this.box[0] + this.box[2]) / 2) : outline.box;
       const [x0, y0, x1, y1] = this.box ?? box;
       this.box = [Math.min(x0, box[0]), Math.min(y0, box[1]), Math.max(x1, box[2]), Math.max(y1, box[3])];
     }

@@ -1,5 +1,5 @@
 // What is drawn over the entities.
-import { alarm, font, grey, type Theme, viridis } from "../colours";
+import { alarm, font, grey, type Theme } from "../colours";
 import { clamp, formatShare } from "../format";
 import type { RegionLoad } from "../meter";
 import { cut, line } from "./ground";
@@ -36,7 +36,8 @@ export function drawLinks(g: CanvasRenderingContext2D, links: Float32Array, p: P
 export function drawRegions(g: CanvasRenderingContext2D, regions: RegionLoad[], p: Projection, theme: Theme): void {
   const most = Math.max(...regions.map((region) => region.share));
   g.lineWidth = 1;
-  g.strokeStyle = grey;
+  // Every hue, and grey too, may stand for data.
+  g.strokeStyle = theme.text + "99";
   for (const region of regions) {
     for (const rectangle of region.box ? p.rectangles(region.box) : []) {
       const [x0, y0, x1, y1] = cut(rectangle, p);
@@ -47,14 +48,14 @@ export function drawRegions(g: CanvasRenderingContext2D, regions: RegionLoad[], 
       const above = y0 + y1 < p.height;
       const top = above ? y0 + 14 : y1 - 13;
       const from = Math.max(x0, top < 260 ? Math.min(240, p.width / 3) : top > p.height - 45 ? 150 : 0);
-      const to = Math.min(x1, top < 120 ? p.width - 40 : p.width);
-      drawLoad(g, region, viridis(region.share / most, theme.dark), [from, to], top, theme);
+      const to = Math.min(x1, top < 155 ? p.width - 40 : p.width);
+      drawLoad(g, region, region.share / most, [from, to], top, theme);
     }
   }
 }
 
 /** drawLoad writes as much as fits between from and to. */
-function drawLoad(g: CanvasRenderingContext2D, region: RegionLoad, colour: string, [from, to]: number[], top: number, theme: Theme): void {
+function drawLoad(g: CanvasRenderingContext2D, region: RegionLoad, ofMost: number, [from, to]: number[], top: number, theme: Theme): void {
   g.font = font;
   g.textAlign = "left";
   g.textBaseline = "middle";
@@ -65,8 +66,9 @@ function drawLoad(g: CanvasRenderingContext2D, region: RegionLoad, colour: strin
   const left = Math.round((from + to - width) / 2);
   g.fillStyle = theme.inside + "DD";
   g.fillRect(left, top - 10, width, 19);
-  g.fillStyle = colour;
-  g.fillRect(left + 4, top - 6, 10, 10);
+  g.fillStyle = theme.text;
+  g.strokeRect(left + 6.5, top - 6, 6, 11);
+  g.fillRect(left + 6.5, top + 5, 6, -11 * ofMost);
   g.fillStyle = theme.muted;
   g.fillText(text, left + 19, top);
 }

@@ -118,8 +118,11 @@ export class Scene {
   /** fitted keeps clear of the legend. */
   private fitted(): Look {
     const { space } = this.run.about;
-    const covered = this.legendOpen && this.width > 600 ? legendWidth : 0;
-    const { x, y, span } = fit(space, this.extent ?? space.bounds, this.width - covered, this.height);
+    const box = this.extent ?? space.bounds;
+    // The earth is cut open opposite the middle of the map, so moving a world aside would cut its data.
+    const world = space.kind === "earth" && box[2] - box[0] > 220;
+    const covered = !world && this.legendOpen && this.width > 600 ? legendWidth : 0;
+    const { x, y, span } = fit(space, box, this.width - covered, this.height);
     const perPixel = span / Math.min(this.width - covered, this.height);
     return { x: x - (perPixel * covered) / 2, y, span: perPixel * Math.min(this.width, this.height) };
   }

@@ -4,9 +4,11 @@ import type { Job, Picture, Pictures, Plot, Series, SeriesInfo } from "../answer
 import { refusal } from "../client";
 import { Feed, useFeed } from "../feed";
 import { formatDuration, formatTick } from "../format";
-import { Chart, type Line } from "../parts/Chart";
+import { Chart, keyOf, type Line } from "../parts/Chart";
 import { Check, Pending } from "../parts/controls";
+import { Enlarged } from "../parts/Enlarged";
 import { IconButton } from "../parts/Icon";
+import { savePicture } from "../parts/picture";
 import { type Run, viewPath } from "../run";
 
 /** Source is the series of one run, or why they are missing. */
@@ -77,23 +79,38 @@ function PlotView({ run, plot, sources, onRemove }: { run: Run; plot: Plot; sour
   const interval = intervalOf(sources[0].series);
   const lines = useMemo(() => sources.flatMap(({ run: id, series }, r) => infos.flatMap(({ name, kind }, s): Line[] => {
     if (!series || !Object.hasOwn(series.values, name)) return [];
-    const y = kind === "counter" || kind === "table" ? counts(series, name, interval, run.length) : series.values[name];
+    const y = kind === "counter" || kind === "table" ? counts(series, name, interval) : series.values[name];
     return [{ label: sources.length > 1 ? `${name} (${runName(run.page.jobs, id)})` : name, x: series.times_s, y, series: s, run: r }];
   })), sources.map((source) => source.series));
   const measures = new Set(infos.map((info) => measure(info, interval)));
   const end = Math.max(run.length, ...lines.map((line) => line.x.at(-1) ?? 0));
+  const [zoomed, setZoomed] = useState<[number, number]>();
+  const [large, setLarge] = useState(false);
+  const title = [plot.title, ...measures].filter(Boolean).join(", ");
+  const save = (canvas: HTMLCanvasElement) => savePicture([canvas], [{ text: `${run.title}: ${title}` }, ...lines.map(keyOf)], run.page.dark);
+  const chart = (height?: number) => (
+    <>
+      <Chart title={plot.title} lines={lines} dark={run.page.dark} range={zoomed ?? [0, end]} now={run.state.now.s} height={height}
+        formatX={(t) => formatTick(t, run.length)} onZoom={setZoomed} />
+      {zoomed && (
+        <p class="muted">
+          {zoomed.map((t) => run.time(t, 0)).join(" to ")} · <button class="link" onClick={() => setZoomed(undefined)}>Show the whole run</button>
+        </p>
+      )}
+    </>
+  );
   return (
     <section class="plot">
       <div class="row">
         <h2 class="grow" title={infos.map(({ name, doc }) => `${name}: ${doc}`).join("\n")}>
           {plot.title} <span class="muted">{[...measures].filter(Boolean).join("; ")}</span>
         </h2>
+        {lines.length > 0 && <IconButton icon="fit" label={`Show ${plot.title} large`} onClick={() => setLarge(true)} />}
         {onRemove && <IconButton icon="close" label={`Remove the plot of ${plot.title}`} onClick={onRemove} />}
       </div>
       {onRemove && infos[0].doc && <p class="muted">{infos[0].doc}</p>}
-      {!lines.length ? <p class="muted">Nothing is recorded yet.</p> : (
-        <Chart title={plot.title} lines={lines} dark={run.page.dark} range={[0, end]} now={run.state.now.s} formatX={(t) => formatTick(t, run.length)} />
-      )}
+      {!lines.length ? <p class="muted">Nothing is recorded yet.</p> : chart()}
+      {large && <Enlarged title={title} onSave={save} onClose={() => setLarge(false)}>{chart(Math.max(150, innerHeight - 220))}</Enlarged>}
     </section>
   );
 }
@@ -107,10 +124,9 @@ function intervalOf(series: Series | undefined): number {
  * counts are per interval, so that runs of different lengths can be compared. One that is still being counted is left out,
  * since it would look like a fall.
  */
-function counts(series: Series, name: string, interval: number, end: number): (number | null)[] {
+function counts(series: Series, name: string, interval: number): (number | null)[] {
   const [values, own] = [series.values[name], intervalOf(series)];
-  const last = values.findLastIndex((count) => count !== null);
-  const unfinished = last > 0 && series.times_s[last] + 1.01 * own < end ? last : -1;
+  const unfinished = series.unfinished ? values.length - 1 : -1;
   return values.map((count, i) => (count === null || i === unfinished ? null : count * (interval / own || 1)));
 }
 

@@ -1,8 +1,9 @@
 import { useLayoutEffect, useRef } from "preact/hooks";
 import uPlot from "uplot";
 import { alarm, categories, font, theme } from "../colours";
-import { formatNumber, formatShort } from "../format";
-import { roundDuration } from "../time/presets";
+import { formatNumber } from "../format";
+import { letterWidth, timeTicks, valueLabels } from "./axes";
+import type { Caption } from "./picture";
 
 /** The colour of a Line tells its series, and its dashes tell its run. Both count from 0. */
 export interface Line { label: string; x: number[]; y: (number | null)[]; series?: number; run?: number }
@@ -17,8 +18,11 @@ interface Props {
   formatX: (seconds: number) => string;
   stepped?: boolean;
   height?: number;
+  /** onZoom gets the range that the user has dragged across, or none after a double click. */
+  onZoom?: (range?: [number, number]) => void;
 }
 
+const rightPadding = 24;
 const dashes = [[], [6, 3], [2, 2], [8, 3, 2, 3]];
 
 /** Chart draws lines over time on one axis. */
@@ -39,7 +43,7 @@ export function Chart(props: Props) {
       observer.disconnect();
       chart.destroy();
     };
-  }, [labels, dark]);
+  }, [labels, dark, props.height]);
 
   const drawn = useRef<unknown[]>([]);
   useLayoutEffect(() => {
@@ -47,7 +51,12 @@ export function Chart(props: Props) {
     if (wanted.some((value, i) => value !== drawn.current[i])) plot.current!.setData(joined(lines));
     drawn.current = wanted;
   });
-  return <div ref={element} class="chart" role="figure" aria-label={props.title} />;
+  return <div ref={element} class="chart" role="figure" aria-label={props.title} onDblClick={() => props.onZoom?.()} />;
+}
+
+/** keyOf says how a line is drawn. */
+export function keyOf({ label, series = 0, run = 0 }: Line): Required<Caption> {
+  return { text: label, stroke: categories[series % categories.length] + (run ? "99" : ""), dash: dashes[run % dashes.length] };
 }
 
 function joined(lines: Line[]): uPlot.AlignedData {
@@ -61,19 +70,19 @@ function options(props: () => Props, width: number): uPlot.Options {
   return {
     width,
     height,
-    padding: [8, 22, 0, 0],
-    cursor: { drag: { x: false, y: false }, y: false },
+    padding: [8, rightPadding, 0, 0],
+    cursor: { drag: { x: !!props().onZoom, y: false, setScale: false, dist: 5 }, y: false },
     scales: { x: { time: false, range: () => props().range }, y: { range: (_, least, most) => valueRange(least, most) } },
     axes: [
-      { ...axis, size: 24, splits: (chart, _, least, most) => splits(least, most, chart.width, props().formatX), values: (_, values) => values.map(props().formatX) },
-      { ...axis, size: 58, space: 28, values: (_, values) => values.map(formatShort) },
+      { ...axis, size: 28, gap: 9, splits: (chart, _, least, most) => splits(least, most, chart.bbox.width / uPlot.pxRatio, props().formatX), values: (_, values) => values.map(props().formatX) },
+      { ...axis, size: (_, labels) => Math.max(58, ...(labels ?? []).map((text) => Math.ceil(text.length * letterWidth) + 6)), space: 28, values: (_, values) => valueLabels(values) },
     ],
     series: [
       { label: "at", value: (_, v) => (v === null ? "" : props().formatX(v)) },
-      ...lines.map(({ label, series = 0, run = 0 }, i): uPlot.Series => ({
-        label,
-        stroke: categories[series % categories.length] + (run ? "99" : ""),
-        dash: dashes[run % dashes.length].map((length) => length * devicePixelRatio),
+      ...lines.map(keyOf).map(({ text, stroke, dash }, i): uPlot.Series => ({
+        label: text,
+        stroke,
+        dash: dash.map((length) => length * devicePixelRatio),
         width: 1.5,
         spanGaps: true,
         points: { show: () => props().lines[i].y.filter((v) => v !== null).length < 12 },
@@ -82,7 +91,7 @@ function options(props: () => Props, width: number): uPlot.Options {
       })),
     ],
     legend: { markers: { dash: (_, i) => (["solid", "dashed", "dotted", "double"] as const)[(lines[i - 1]?.run ?? 0) % dashes.length] } },
-    hooks: { draw: [(chart) => markNow(chart, props().now)] },
+    hooks: { draw: [(chart) => markNow(chart, props().now)], setSelect: [(chart) => zoom(chart, props())] },
   };
 }
 
@@ -92,19 +101,25 @@ function valueRange(least: number | null, most: number | null): uPlot.Range.MinM
   return uPlot.rangeNum(least > 0 && least < 0.7 * most ? 0 : least, most, 0.1, true);
 }
 
-/** splits returns as many round times as have room for their labels. */
+/** splits leaves out a last label that the edge would cut. */
 function splits(least: number, most: number, width: number, format: (seconds: number) => string): number[] {
-  for (let parts = 4; most > least && parts >= 1; parts--) {
-    const step = roundDuration((most - least) / parts);
-    const first = Math.ceil(least / step);
-    const times = Array.from({ length: Math.floor(most / step + 1e-9) - first + 1 }, (_, i) => (first + i) * step);
-    if (times.every((t) => (format(t).length + 1) * 8.5 * times.length < width)) return times;
-  }
-  return [];
+  const fits = (t: number) => (format(t).length * letterWidth) / 2 <= rightPadding + (width * (most - t)) / (most - least);
+  return timeTicks(least, most, width, format).filter(fits);
+}
+
+/** zoom goes no closer than two intervals, between which there is nothing more to see. */
+function zoom(chart: uPlot, { onZoom, range }: Props): void {
+  const { left, width } = chart.select;
+  if (!width) return;
+  const [from, to] = [left, left + width].map((x) => chart.posToVal(x, "x"));
+  const least = 2 * (chart.data[0][1] - chart.data[0][0]);
+  chart.setSelect({ left: 0, top: 0, width: 0, height: 0 }, false);
+  const margin = Math.max(0, least - (to - from)) / 2;
+  if (least > 0) onZoom?.([Math.max(range[0], from - margin), Math.min(range[1], to + margin)]);
 }
 
 function markNow(chart: uPlot, now: number | undefined): void {
-  if (now === undefined) return;
+  if (now === undefined || now < chart.scales.x.min! || now > chart.scales.x.max!) return;
   chart.ctx.save();
   chart.ctx.fillStyle = alarm;
   chart.ctx.fillRect(Math.round(chart.valToPos(now, "x", true)), chart.bbox.top, Math.ceil(devicePixelRatio), chart.bbox.height);

@@ -1,5 +1,5 @@
 import { parseSeconds } from "../format";
-import { EntityLink, Payload } from "../parts/fields";
+import { EntityLink, Payload, Why } from "../parts/fields";
 import { IconButton } from "../parts/Icon";
 import type { Run } from "../run";
 
@@ -40,7 +40,7 @@ function Stop({ run }: { run: Run }) {
   return (
     <div class="notice" role="status" aria-label="Last event">
       {!!hit && <div><b>Breakpoint {hit}</b> {breakpoints.find(({ id }) => id === hit)?.text}</div>}
-      {last && <div>After <b>{last.event}</b> at {last.kind} <EntityLink run={run} id={last.entity} /></div>}
+      {last && <div>After <b>{last.event}</b> at {last.kind} <EntityLink run={run} id={last.entity} /> · <Why run={run} why={`${last.time.text},${run.state.done}`} /></div>}
       {last && <Payload run={run} fields={last.payload} />}
     </div>
   );

@@ -1,12 +1,13 @@
-import { useMemo, useState } from "preact/hooks";
+import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { About, Marks, Moment } from "../answers";
 import { categories } from "../colours";
 import { useFeed } from "../feed";
 import { clamp, exactTime, formatField, formatNumber, formatTick, parseSeconds } from "../format";
+import { timeTicks } from "../parts/axes";
 import type { Run } from "../run";
-import { roundDuration, ticks } from "./presets";
+import { roundDuration } from "./presets";
 
-interface Mark { time: Moment; text: string; entity?: string }
+interface Mark { time: Moment; text: string; entities?: string[] }
 interface Lane { name: string; count: number; marks: Mark[] }
 
 /** Timeline shows how far the run is, and below that a lane of marks for its checkpoints and for each table. */
@@ -16,6 +17,13 @@ export function Timeline({ run }: { run: Run }) {
   const lanes = useMemo(() => lanesOf(run.about, answer), [answer]);
   const drawnLanes = useMemo(() => lanes.map((lane, i) => <LaneView run={run} lane={lane} colour={categories[i % categories.length]} />), [lanes, length]);
   const [pointed, setPointed] = useState<number>();
+  const track = useRef<HTMLDivElement>(null);
+  const [trackWidth, setTrackWidth] = useState(0);
+  useLayoutEffect(() => {
+    const observer = new ResizeObserver(([{ contentRect }]) => setTrackWidth(contentRect.width));
+    observer.observe(track.current!);
+    return () => observer.disconnect();
+  }, []);
   const at = (seconds: number) => percent(seconds, length);
   const timeAt = (e: MouseEvent) => {
     const { left, width } = (e.currentTarget as HTMLElement).getBoundingClientRect();
@@ -24,7 +32,7 @@ export function Timeline({ run }: { run: Run }) {
   };
   return (
     <div class="timeline">
-      <div class="track" role="slider" tabIndex={0} aria-label="Timeline"
+      <div ref={track} class="track" role="slider" tabIndex={0} aria-label="Timeline"
         aria-valuemin={0} aria-valuemax={length} aria-valuenow={state.now.s} aria-valuetext={run.time(state.now.s, 0)}
         onPointerMove={(e) => setPointed(timeAt(e))} onPointerLeave={() => setPointed(undefined)}
         onClick={(e) => run.goTo(exactTime(timeAt(e), run.about.end.s))} onKeyDown={(e) => onKey(e, run, lanes)}>
@@ -32,7 +40,7 @@ export function Timeline({ run }: { run: Run }) {
           <div class="reached" style={{ width: at(state.reached.s) }} />
           <div class="passed" style={{ width: at(state.now.s) }} />
         </div>
-        {ticks(length, innerWidth / 70).map((t) => <span class="tick" style={{ left: at(t) }}>{formatTick(t, length)}</span>)}
+        {timeTicks(0, length, trackWidth, (t) => formatTick(t, length)).map((t) => <span class="tick" style={{ left: at(t) }}>{formatTick(t, length)}</span>)}
         {state.breakpoints.map(({ time, text }) => time && <i class="breakpoint" title={text} style={{ left: at(parseSeconds(time)) }} />)}
         {state.target && <i class="now target" style={{ left: at(state.target.s) }} />}
         <i class="now" style={{ left: at(state.now.s) }} />
@@ -54,7 +62,11 @@ function lanesOf(about: About, { checkpoints, tables }: Marks = { checkpoints: [
   const lanes = all.map(({ name, count, rows }): Lane => ({
     name,
     count,
-    marks: rows.map(({ time, entity, fields }) => ({ time, entity, text: fields.map((f) => `${f.name}: ${formatField(f)}`).join("\n") })),
+    marks: rows.map(({ time, entity, fields }) => ({
+      time,
+      entities: [entity, ...fields.filter((f) => f.entity).map((f) => f.value)].filter((id) => id !== "0"),
+      text: fields.map((f) => `${f.name}: ${formatField(f)}`).join("\n"),
+    })),
   }));
   const saved = checkpoints.map(({ number, time }) => ({ time, text: `number ${number}` }));
   return [...lanes, { name: "checkpoints", count: saved.length, marks: saved }];
@@ -74,8 +86,8 @@ function LaneView({ run, lane, colour }: { run: Run; lane: Lane; colour: string 
   );
 }
 
-async function goToMark(run: Run, { time, entity }: Mark): Promise<void> {
-  if ((await run.goTo(time.text)) && entity && entity !== "0") await run.inspect(entity, "inspect");
+async function goToMark(run: Run, { time, entities }: Mark): Promise<void> {
+  if ((await run.goTo(time.text)) && entities?.length) await run.inspectAll(entities, "inspect");
 }
 
 function onKey(e: KeyboardEvent, run: Run, lanes: Lane[]): void {

@@ -39,8 +39,7 @@ function status(run: Run): string {
 export function GoTo({ run, label, id }: { run: Run; label: string; id?: string }) {
   const step = roundDuration(run.length / 10);
   const example = run.time(Math.round((0.58 * run.length) / step) * step).replace(/(:\d\d):00$/, "$1");
-  // A bare number is taken as seconds.
-  return <Entry label={label} id={id} button="Go" placeholder={`e.g. ${example}`} onEnter={(text) => run.goTo(/^[\d.]+$/.test(text) ? `${text}s` : text)} />;
+  return <Entry label={label} id={id} button="Go" placeholder={`e.g. ${example}`} onEnter={(text) => run.goTo(text)} />;
 }
 
 function StepChoice({ run }: { run: Run }) {

@@ -23,9 +23,3 @@ export function paces(length: number): number[] {
 export function steps(length: number): number[] {
   return durations.filter((step) => step <= length / 10 && step >= length / 1e5);
 }
-
-/** ticks returns at most so many round times from 0 to length. */
-export function ticks(length: number, most: number): number[] {
-  const step = roundDuration((2.5 * length) / most);
-  return Array.from({ length: Math.floor(length / step + 1e-9) + 1 }, (_, i) => i * step);
-}
