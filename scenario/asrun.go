@@ -267,6 +267,9 @@ func (w *yamlWriter) flow(n *node) (text string, overridden bool) {
 // because a model may treat a given value differently.
 func (w *yamlWriter) defaults(l *loader) {
 	vary := l.root.present("sweep").present("vary")
+	if l.root.present("sweep").present("table") != nil {
+		w.printf("# In a sweep, the columns of sweep.table replace given values and defaults.\n")
+	}
 	for _, f := range l.fields {
 		given := l.root.present("params").get(f.name) != nil || vary.get("params."+f.name) != nil
 		if given || f.defaultText == "" {

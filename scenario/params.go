@@ -49,6 +49,8 @@ func (l *loader) readParam(f *field, e *entry, to reflect.Value) {
 		e = l.defaultEntry(f)
 	case l.root.present("sweep").present("vary").get(path) != nil:
 		l.add(l.place("params"), path, faultf("use the sweep command, or choose a value with --set "+path+"=VALUE", "only the sweep gives it a value"))
+	case !l.sweeping && l.sweep.Design == tableDesign:
+		l.add(l.place("params"), path, faultf("use the sweep command, or choose a value with --set "+path+"=VALUE", "missing, and only a sweep reads sweep.table"))
 	default:
 		l.add(l.place("params"), path, faultf(f.help(), "missing, and it has no default"))
 	}

@@ -91,7 +91,8 @@ func modelRule(m sim.Model, fields []*field, ownSections []string) object {
 	var required []any
 	for _, f := range fields {
 		if !f.hasDefault {
-			required = append(required, object{"anyOf": []any{requires("params", f.name), requires("sweep", "vary", "params."+f.name)}})
+			required = append(required, object{"anyOf": []any{requires("params", f.name), requires("sweep", "vary", "params."+f.name),
+				requires("sweep", "table")}})
 			then["allOf"] = required
 		}
 	}

@@ -13,7 +13,7 @@ import (
 
 // Sweep says how the points of a sweep are replicated. Defaults are filled in.
 type Sweep struct {
-	// Design is grid, latin or sobol.
+	// Design is grid, latin, sobol, saltelli, morris, table or fit.
 	Design string
 	// Fewest and Most bound the replications of a point. They are equal without Until. Both are
 	// even numbers if Antithetic is set.
@@ -33,7 +33,16 @@ type Sweep struct {
 	Split   *Split
 	// Timeout is the wall time after which a run fails; 0 means no limit.
 	Timeout time.Duration
+	// Baseline is the point that the others are compared with, or nil.
+	Baseline *int
+	// OverTime names the series that are summarised over time.
+	OverTime []string
+	// Fit is nil unless Design is fit.
+	Fit *Fit
 }
+
+// combines reports whether the design has a point for each combination of values.
+func (s *Sweep) combines() bool { return s.Design == gridDesign || s.Design == tableDesign }
 
 // Target is the half-width that the interval of an output must reach. Either Relative or Absolute
 // is set.
@@ -56,6 +65,11 @@ const (
 	gridDesign      = "grid"
 	latinDesign     = "latin"
 	sobolDesign     = "sobol"
+	saltelliDesign  = "saltelli"
+	morrisDesign    = "morris"
+	tableDesign     = "table"
+	fitDesign       = "fit"
+	maxSeries       = 8
 	maxReplications = 1_000_000_000
 	maxRetries      = 100
 )
@@ -68,19 +82,57 @@ func (l *loader) readSweep() {
 	before := l.count
 	var keys sweepKeys
 	n := l.section("sweep")
-	if !l.readKeys(n, "sweep", &keys, "vary", "linked", "until", "split") || l.count != before {
+	if !l.readKeys(n, "sweep", &keys, "vary", "linked", "until", "split", "fit", "baseline") || l.count != before {
 		return
 	}
 	l.sweep = Sweep{Design: cmp.Or(keys.Design, gridDesign), Common: keys.Common, Antithetic: keys.Antithetic, Outputs: keys.Outputs}
 	l.readUntil(n.present("until"), &keys)
 	if l.count == before {
 		l.readReplications(keys)
-		l.checkOutputs()
+		l.checkRepeats("sweep.outputs", keys.Outputs)
 	}
 	l.readOnError(keys.OnError)
 	l.sweep.Timeout = time.Duration(keys.Timeout)
 	l.readSplit(n.present("split"))
-	l.readDesign(n, keys.Points)
+	l.sweep.OverTime = keys.OverTime
+	l.checkSeries("sweep.over_time", keys.OverTime)
+	before = l.count
+	l.readImpliedDesign(n)
+	if l.readFit(n); l.count == before {
+		l.readDesign(n, keys.Points)
+	}
+	if l.count == before {
+		l.readBaseline(n.present("baseline"))
+	}
+}
+
+// readImpliedDesign handles the keys that are a design of their own.
+func (l *loader) readImpliedDesign(section *node) {
+	for _, name := range []string{tableDesign, fitDesign} {
+		if section.present(name) == nil {
+			continue
+		}
+		l.sweep.Design = name
+		for _, other := range []string{"design", "points", fitDesign} {
+			if other != name && section.present(other) != nil {
+				l.reject("sweep."+other, "keep one", "cannot be combined with %s, which chooses the points", name)
+			}
+		}
+	}
+}
+
+// checkSeries checks a list of series that runs are to follow over time.
+func (l *loader) checkSeries(path string, names []string) {
+	switch {
+	case len(names) > maxSeries:
+		l.reject(path, fmt.Sprintf("name at most %d", maxSeries), "%d series are too many", len(names))
+	case len(names) > 0 && l.sweep.Split != nil:
+		l.reject(path, "keep one", "cannot be combined with split")
+	case contains(names, ""):
+		l.reject(path, "name a series of the model", "a name is empty")
+	default:
+		l.checkRepeats(path, names)
+	}
 }
 
 // reject reports a problem at the place where path was written.
@@ -178,10 +230,10 @@ func (l *loader) readReplications(keys sweepKeys) {
 	}
 }
 
-func (l *loader) checkOutputs() {
-	for i, name := range l.sweep.Outputs {
-		if contains(l.sweep.Outputs[:i], name) {
-			l.reject(fmt.Sprintf("sweep.outputs[%d]", i), "keep one", "%s is given twice", quote(name))
+func (l *loader) checkRepeats(path string, names []string) {
+	for i, name := range names {
+		if contains(names[:i], name) {
+			l.reject(fmt.Sprintf("%s[%d]", path, i), "keep one", "%s is given twice", quote(name))
 		}
 	}
 }

@@ -1,11 +1,16 @@
 package scenario
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/simnode/simnode/design"
+	"github.com/simnode/simnode/fp"
 )
+
+// maxAnalysed limits the points of a design for sensitivity, whose means are all kept in memory.
+const maxAnalysed = 1_000_000
 
 // sweepLayout is the design of a sweep.
 type sweepLayout struct {
@@ -50,12 +55,16 @@ func (l *loader) parseVary(at place, path, text string) *node {
 // steps splits the path of an override. The keys of sweep.vary are paths themselves and stay in one
 // piece.
 func (l *loader) steps(path string) []string {
+	if key, ok := strings.CutPrefix(path, baselineKey+"."); ok {
+		return []string{"sweep", "baseline", key}
+	}
 	key, ok := strings.CutPrefix(path, "sweep.vary.")
 	if !ok {
 		return splitPath(path)
 	}
 	var rest []string
-	if i := strings.LastIndex(key, "."); i > 0 && key[:i] != "params" && contains([]string{"from", "to", "step", "count", "scale"}, key[i+1:]) {
+	inner := strings.Fields("from to step count scale distribution mode mean sd median sigma shape")
+	if i := strings.LastIndex(key, "."); i > 0 && key[:i] != "params" && contains(inner, key[i+1:]) {
 		key, rest = key[:i], []string{key[i+1:]}
 	}
 	if vary := l.root.present("sweep").present("vary"); vary != nil {
@@ -71,6 +80,9 @@ func (l *loader) steps(path string) []string {
 // readDesign reads the factors and arranges them on axes.
 func (l *loader) readDesign(section *node, points int) {
 	before := l.count
+	if table := section.present("table"); table != nil && l.sweeping {
+		l.readPointTable(table)
+	}
 	if vary := section.present("vary"); vary != nil {
 		if vary.kind != mapNode {
 			l.reject("sweep.vary", "write, for example, params.radars: [10, 20, 40]", "expected a mapping, not %v", vary.kind)
@@ -87,7 +99,8 @@ func (l *loader) readDesign(section *node, points int) {
 		return
 	}
 	for i, f := range l.factors {
-		if k := slices.IndexFunc(l.factors[:i], func(g *factor) bool { return groups[f] != nil && groups[g] == groups[f] }); k >= 0 {
+		together := func(g *factor) bool { return f.tabled || groups[f] != nil && groups[g] == groups[f] }
+		if k := slices.IndexFunc(l.factors[:i], together); k >= 0 {
 			f.axis = l.factors[k].axis
 		} else {
 			f.axis, l.sizes = len(l.sizes), append(l.sizes, f.size)
@@ -101,7 +114,7 @@ func (l *loader) countPoints(given int) {
 	switch name := l.sweep.Design; {
 	case name == gridDesign && given > 0:
 		l.reject("sweep.points", "remove it, or use design latin or sobol", "a grid has one point for each combination of values")
-	case name == gridDesign:
+	case l.sweep.combines():
 		for _, size := range l.sizes {
 			if size > design.MaxPoints/l.points {
 				l.reject("sweep.vary", "use fewer values, or design latin or sobol", "the grid has more than 100 million points")
@@ -109,13 +122,29 @@ func (l *loader) countPoints(given int) {
 			}
 			l.points *= size
 		}
-	case given == 0:
+	case given == 0 && name != fitDesign:
 		l.reject("sweep.design", "add, for example, points: 64", "design %s needs a number of points", name)
 	case len(l.sizes) == 0 && l.sweeping:
 		l.reject("sweep.design", "add vary, or use --vary", "design %s has nothing to vary", name)
 	case name == sobolDesign && len(l.sizes) > design.MaxSobolAxes:
 		l.reject("sweep.design", "use design latin", "design sobol varies at most %d parameters, not %d", design.MaxSobolAxes, len(l.sizes))
+	case (name == saltelliDesign || name == fitDesign) && len(l.sizes) > design.MaxSaltelliAxes:
+		l.reject("sweep.vary", "find those that matter with design morris", "design %s varies at most %d parameters, not %d", name, design.MaxSaltelliAxes, len(l.sizes))
+	case name == fitDesign:
+		l.countFitPoints()
+	case name == saltelliDesign:
+		l.countBlocks(given, len(l.sizes)+2)
+	case name == morrisDesign:
+		l.countBlocks(given, len(l.sizes)+1)
 	}
+}
+
+func (l *loader) countBlocks(blocks, size int) {
+	if blocks < 2 || blocks > maxAnalysed/size {
+		l.reject("sweep.points", fmt.Sprintf("expected 2 to %d, since each stands for %d points", maxAnalysed/size, size), "%d is out of range", blocks)
+		return
+	}
+	l.points = blocks * size
 }
 
 // isLinked reports whether path is in a group of sweep.linked. A linked list may repeat a value.
@@ -158,6 +187,8 @@ func (l *loader) link(group *node, groups map[*factor]*factor) *fault {
 		f := l.factors[i]
 		members = append(members, f)
 		switch first := members[0]; {
+		case f.tabled:
+			return faultf("put the linked values into the table", "%s is a column of sweep.table", f.Path)
 		case groups[f] != nil:
 			return faultf("name each path once", "%s is linked twice", f.Path)
 		case (f.size == 0) != (first.size == 0):
@@ -197,7 +228,15 @@ func (l *loader) levels(i int) []level {
 		switch l.sweep.Design {
 		case latinDesign:
 			levels[k] = f.sample(design.Latin(l.scenario.Seed, l.points, i, f.axis))
-		case sobolDesign:
+		case saltelliDesign:
+			levels[k] = f.sample(design.Saltelli(l.scenario.Seed, len(l.sizes), i, f.axis))
+		case morrisDesign:
+			u := design.Morris(l.scenario.Seed, len(l.sizes), i, f.axis)
+			if f.distribution != nil { // Its ends are not typical: take the middles of its quarters.
+				u = 0.125 + fp.Unfused(0.75*u)
+			}
+			levels[k] = f.sample(u)
+		case sobolDesign, fitDesign:
 			levels[k] = f.sample(design.Sobol(l.scenario.Seed, i, f.axis))
 		default:
 			levels[k] = f.level(design.Grid(l.sizes, i)[f.axis])

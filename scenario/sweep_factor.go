@@ -34,15 +34,18 @@ func (v Value) Plain() string {
 	return v.Text
 }
 
-// factor is a Factor with its values: a list or a range.
+// factor is a Factor with its values: a list, a range or a distribution.
 type factor struct {
 	Factor
 	at    place
 	field *field
 	// param is the parameter that Path leads into, if any.
-	param      *field
-	list       []level
-	valueRange *valueRange
+	param        *field
+	list         []level
+	valueRange   *valueRange
+	distribution *distribution
+	// tabled is set for a column of sweep.table.
+	tabled bool
 	// size is the number of values, or 0 for a continuous range.
 	size int
 	// axis is the dimension of the design, which linked factors share.
@@ -55,9 +58,16 @@ type factor struct {
 type level struct {
 	Value
 	node *node
+	// sum is a hash of a listed value.
+	sum [32]byte
 }
 
-func (f *factor) key() string { return join("sweep.vary", f.Path) }
+func (f *factor) key() string {
+	if f.tabled {
+		return f.Path
+	}
+	return join("sweep.vary", f.Path)
+}
 
 func (f *factor) readsFile() bool { return f.field.kind == fileField || f.field.kind == tableField }
 
@@ -69,12 +79,15 @@ func (f *factor) level(k int) level {
 	return f.list[k]
 }
 
-// sample returns the value at u in (0, 1).
+// sample returns the value at u in [0, 1].
 func (f *factor) sample(u float64) level {
+	if f.distribution != nil {
+		return f.quantile(f.distribution.along(u))
+	}
 	if f.size == 0 {
 		return f.levelOf(f.valueRange.sample(u))
 	}
-	return f.level(int(u * float64(f.size)))
+	return f.level(min(int(u*float64(f.size)), f.size-1))
 }
 
 // within reports whether path equals outer or is nested below it.
@@ -164,6 +177,8 @@ func (l *loader) readFactor(e *entry) {
 	problem := l.resolve(f)
 	switch {
 	case problem != nil:
+	case e.value.present("distribution") != nil:
+		problem = l.readDistribution(f, e.value)
 	case e.value.kind == mapNode:
 		problem = l.readRange(f, e.value)
 	case e.value.kind != listNode:
@@ -191,7 +206,7 @@ func (l *loader) readList(f *factor, items []*node) {
 			l.tables, l.spellings = map[string]*tableFile{}, spellings{}
 			l.bind(f.field, f.key(), n, v)
 		}
-		if l.count == before {
+		if l.count == before && !f.tabled {
 			l.checkComma(f.field, f.key(), items, i)
 		}
 		if l.count != before {
@@ -203,7 +218,7 @@ func (l *loader) readList(f *factor, items []*node) {
 			h.text(n.text)
 		}
 		sum := h.sum()
-		if seen[sum] && !l.isLinked(f.Path) {
+		if seen[sum] && !f.tabled && !l.isLinked(f.Path) {
 			l.add(n.at, f.key(), faultf("keep one; for more runs raise replications", "%s is given twice", quote(n.summary())))
 			return
 		}
@@ -212,7 +227,7 @@ func (l *loader) readList(f *factor, items []*node) {
 			value.Number, _ = f.inUnit(f.field.exactValue(n.text, v)).Float64()
 		}
 		all.text(string(sum[:]) + value.Text)
-		f.list = append(f.list, level{value, n})
+		f.list = append(f.list, level{value, n, sum})
 	}
 	f.sum = all.sum()
 }

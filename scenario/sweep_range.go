@@ -48,7 +48,7 @@ func (l *loader) readRange(f *factor, n *node) *fault {
 			return nil
 		}
 	}
-	if problem := s.check(keys, l.sweep.Design); problem != nil {
+	if problem := s.check(keys, l.sweep.combines()); problem != nil {
 		return problem
 	}
 	if s.step != nil {
@@ -72,7 +72,7 @@ func (l *loader) readNumber(f *factor, as *field, e *entry) *big.Rat {
 	return f.inUnit(as.exactValue(e.value.text, v))
 }
 
-func (s *valueRange) check(keys rangeKeys, layout string) *fault {
+func (s *valueRange) check(keys rangeKeys, grid bool) *fault {
 	switch order := s.from.Cmp(s.to); {
 	case order > 0, order == 0 && s.step == nil:
 		return faultf("from must be less than to", "the range from %s to %s is empty", quote(keys.From), quote(keys.To))
@@ -86,7 +86,7 @@ func (s *valueRange) check(keys rangeKeys, layout string) *fault {
 		return faultf("keep one", "both step and count are given")
 	case s.step != nil && s.log:
 		return faultf("give the number of values with count", "a log range has no step")
-	case s.step == nil && keys.Count == 0 && layout == gridDesign:
+	case s.step == nil && keys.Count == 0 && grid:
 		return faultf("add one, or use design latin or sobol", "a range in a grid needs a step or a count")
 	case s.whole && s.width().Cmp(big.NewRat(int64(keys.Count)-1, 1)) < 0:
 		return faultf("lower the count", "the range holds fewer than %d whole numbers", keys.Count)
@@ -184,6 +184,12 @@ func (f *factor) levelOf(x *big.Rat) level {
 	} else if x.Cmp(s.to) >= 0 {
 		x, written = s.to, s.toText
 	}
+	return f.written(x, written)
+}
+
+// written formats a number in the factor's unit. If its decimals are too many, it prefers the text
+// that the user has written for it, if any.
+func (f *factor) written(x *big.Rat, written string) level {
 	number, _ := x.Float64()
 	decimals, finite := x.FloatPrec()
 	text := x.FloatString(decimals)
@@ -194,5 +200,5 @@ func (f *factor) levelOf(x *big.Rat) level {
 	if !finite && written != "" {
 		n.text = written
 	}
-	return level{Value{n.yaml(), number}, n}
+	return level{Value: Value{n.yaml(), number}, node: n}
 }

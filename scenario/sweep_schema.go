@@ -11,8 +11,8 @@ import (
 type (
 	sweepKeys struct {
 		Replications int          `min:"1" max:"1000000000" doc:"Runs per point; default 30"`
-		Design       string       `enum:"grid,latin,sobol" doc:"How points are placed; default grid."`
-		Points       int          `min:"1" max:"100000000" doc:"Size of a latin or sobol design"`
+		Design       string       `enum:"grid,latin,sobol,saltelli,morris" doc:"How points are placed; default grid."`
+		Points       int          `min:"1" max:"100000000" doc:"Size of a latin or sobol design; blocks of saltelli; paths of morris"`
 		Common       bool         `doc:"Use the same seeds at every point."`
 		Antithetic   bool         `doc:"Run replications in antithetic pairs."`
 		Fewest       int          `min:"2" max:"1000000000" doc:"Minimum runs per point with until; default 30"`
@@ -22,6 +22,30 @@ type (
 		Outputs      []string     `doc:"Outputs to keep; default all."`
 		OnError      string       `param:"on_error" doc:"stop (the default), skip or retry(N)."`
 		Timeout      sim.Duration `min:"0" doc:"Wall time after which a run fails; default 0 s, no limit"`
+		Table        string       `doc:"A CSV file with a point in each row and a parameter in each column."`
+		OverTime     []string     `param:"over_time" doc:"Series to summarise over time; at most 8."`
+	}
+	fitKeys struct {
+		Minimize  string   `doc:"The output whose mean is to be lowest."`
+		Maximize  string   `doc:"The output whose mean is to be highest."`
+		Observed  string   `doc:"A CSV file with a column time and one for each series."`
+		Series    []string `doc:"The series that are to match the observations."`
+		Survey    int      `min:"1" max:"100000" doc:"Points tried before the searches; default 16 for each range"`
+		Starts    int      `min:"1" max:"64" doc:"Searches that run side by side; default 2"`
+		Rounds    int      `min:"1" max:"1000" doc:"Most points of a search; default 200"`
+		Tolerance float64  `above:"0" doc:"Share of each range within which a search settles; default 0.001"`
+	}
+	distributionKeys struct {
+		Distribution string  `enum:"uniform,triangular,normal,lognormal,exponential,weibull" doc:"What the values are drawn from."`
+		From         string  `doc:"The lowest value."`
+		To           string  `doc:"The highest value."`
+		Mode         string  `doc:"The most likely value of triangular."`
+		Mean         string  `doc:"The mean of normal or exponential."`
+		SD           string  `doc:"The standard deviation of normal."`
+		Median       string  `doc:"The median of lognormal."`
+		Sigma        float64 `above:"0" doc:"The standard deviation of the logarithm of lognormal"`
+		Scale        string  `doc:"The scale of weibull."`
+		Shape        float64 `above:"0" doc:"The shape of weibull"`
 	}
 	targetKeys struct {
 		Output     string  `doc:"The output whose interval is checked."`
@@ -59,7 +83,7 @@ func keyFields(t reflect.Type) []*field {
 func keysSchema[T any](properties object, required ...string) object {
 	for _, f := range keyFields(reflect.TypeFor[T]()) {
 		s := f.schema()
-		if f.name == "confidence" || f.name == "relative" {
+		if f.name == "confidence" || f.name == "relative" || f.name == "tolerance" {
 			s["exclusiveMaximum"] = 1
 		}
 		properties[f.name] = s
@@ -70,13 +94,17 @@ func keysSchema[T any](properties object, required ...string) object {
 
 func sweepSchema() object {
 	target := keysSchema[targetKeys](object{}, "output")
-	values := object{"oneOf": []any{object{"type": "array", "minItems": 1}, keysSchema[rangeKeys](object{}, "from", "to")}}
+	values := object{"oneOf": []any{object{"type": "array", "minItems": 1}, keysSchema[rangeKeys](object{}, "from", "to"),
+		keysSchema[distributionKeys](object{}, "distribution")}}
 	return withDoc(keysSchema[sweepKeys](object{
-		"vary": object{"type": []string{"object", "null"}, "description": "A list or a range of values for each path.",
+		"vary": object{"type": []string{"object", "null"}, "description": "A list, a range or a distribution of values for each path.",
 			"propertyNames": object{"pattern": `^(end|inputs|(params|space)\..+)$`}, "additionalProperties": values},
 		"linked": object{"type": []string{"array", "null"}, "description": "Groups of varied paths that advance together.",
 			"items": object{"type": "array", "minItems": 2, "items": object{"type": "string"}}},
 		"until": object{"description": "Replicate until this precision is reached.", "oneOf": []any{target, object{"type": "array", "items": target}}},
+		"fit":   withDoc(keysSchema[fitKeys](object{}), "Search the ranges for the best values."),
+		"baseline": object{"type": []string{"integer", "object", "null"}, "minimum": 0,
+			"description": "The point that the others are compared with: its number, or its values by path."},
 		"split": withDoc(keysSchema[splitKeys](object{}, "series", "levels", "every"), "Estimate a rare event by multilevel splitting."),
 	}), "Replications and varied parameters for the sweep command.")
 }

@@ -1,7 +1,6 @@
 package scenario
 
 import (
-	"fmt"
 	"reflect"
 	"slices"
 	"sync"
@@ -18,7 +17,8 @@ type Template struct {
 	Seed    uint64
 	Sweep   Sweep
 	Factors []Factor
-	Points  int
+	// Points is the number of points. A fit may need fewer.
+	Points int
 	// Warnings are those of Scenario.Warnings, for all points together and each once.
 	Warnings []string
 	// Hash covers the model and its version, the seed, end, space, parameters, the content of
@@ -32,6 +32,8 @@ type Template struct {
 	// parsed caches a loader for each combination of varied files. The tables of a combination are
 	// parsed together because they share the spelling of names.
 	parsed map[string]*loader
+	// placed holds the positions that a fit has chosen, by point.
+	placed sync.Map
 }
 
 // maxParsed bounds the combinations of varied files that a Template keeps in memory.
@@ -117,11 +119,12 @@ func (l *loader) sweepHash() [32]byte {
 // Point returns the value of each factor at point i, counted from 0, or nil if there is no such
 // point. In a grid the last factor varies fastest.
 func (t *Template) Point(i int) []Value {
-	if i < 0 || i >= t.Points {
+	levels, err := t.levels(i)
+	if err != nil {
 		return nil
 	}
 	values := make([]Value, len(t.Factors))
-	for k, v := range t.first.levels(i) {
+	for k, v := range levels {
 		values[k] = v.Value
 	}
 	return values
@@ -132,10 +135,11 @@ type Variant struct{ loader *loader }
 
 // At returns the scenario at point i.
 func (t *Template) At(i int) (*Variant, error) {
-	if i < 0 || i >= t.Points {
-		return nil, fmt.Errorf("there is no point %d: expected 0 to %d", i, t.Points-1)
+	levels, err := t.levels(i)
+	if err != nil {
+		return nil, err
 	}
-	return t.variant(t.first.levels(i))
+	return t.variant(levels)
 }
 
 func (t *Template) variant(levels []level) (*Variant, error) {

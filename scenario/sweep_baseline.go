@@ -1,0 +1,84 @@
+package scenario
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+	"strconv"
+)
+
+const baselineKey = "sweep.baseline"
+
+// readBaseline finds the point that sweep.baseline names. A single run does not look for it, since
+// the points may come from flags or a table.
+func (l *loader) readBaseline(n *node) {
+	if n == nil {
+		return
+	}
+	point, notNumber := strconv.Atoi(n.text)
+	switch name := l.sweep.Design; {
+	case n.kind != mapNode && notNumber != nil:
+		l.reject(baselineKey, "write, for example, 0 or {params.servers: 2}", "expected the number of a point or its values")
+	case name == fitDesign || name == saltelliDesign || name == morrisDesign:
+		l.reject(baselineKey, "remove it", "design %s has no baseline", name)
+	case !l.sweeping:
+	case l.points < 2:
+		l.reject(baselineKey, "add vary, or use --vary", "there is no other point to compare with")
+	case n.kind == mapNode && !l.sweep.combines():
+		l.reject(baselineKey, "give the number of a point", "design %s draws its values", name)
+	case n.kind == mapNode:
+		if point, problem := l.findPoint(n); problem != nil {
+			l.add(l.place(baselineKey), baselineKey, problem)
+		} else {
+			l.sweep.Baseline = &point
+		}
+	case point < 0 || point >= l.points:
+		l.reject(baselineKey, fmt.Sprintf("expected 0 to %d", l.points-1), "there is no point %d", point)
+	default:
+		l.sweep.Baseline = &point
+	}
+}
+
+// findPoint returns the only point of a grid that has the values in n.
+func (l *loader) findPoint(n *node) (point int, _ *fault) {
+	var paths []string
+	for _, f := range l.factors {
+		paths = append(paths, f.Path)
+	}
+	differs := make([][]func(k int) bool, len(l.sizes))
+	for _, e := range n.entries {
+		i := slices.IndexFunc(paths, func(p string) bool { return samePath(p, e.key) })
+		if i < 0 {
+			return 0, faultf(choiceHelp(e.key, "varied paths", paths), "%s is not varied", quote(e.key))
+		}
+		f := l.factors[i]
+		want := l.meaning(f, e.value)
+		differs[f.axis] = append(differs[f.axis], func(k int) bool { return !reflect.DeepEqual(want, l.meaning(f, f.level(k).node)) })
+	}
+	for axis, size := range l.sizes {
+		var found []int
+		for k := 0; k < size && len(found) < 2; k++ {
+			if !slices.ContainsFunc(differs[axis], func(at func(int) bool) bool { return at(k) }) {
+				found = append(found, k)
+			}
+		}
+		switch len(found) {
+		case 0:
+			return 0, faultf("use values that are varied, with their units; sweep plan shows points", "no point has these values")
+		case 2:
+			return 0, faultf("give a value for each varied path, or the number of a point", "several points have these values")
+		}
+		point = point*size + found[0]
+	}
+	return point, nil
+}
+
+// meaning returns something that is equal for all spellings of a factor's value.
+func (l *loader) meaning(f *factor, n *node) any {
+	if !f.readsFile() && f.field.kind != listField {
+		if v, problem := l.parse(f.field, l.calendar.elapsed(f.field, n.text)); problem == nil {
+			return v.Interface()
+		}
+	}
+	return n.yaml()
+}

@@ -1,0 +1,164 @@
+package scenario
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"math"
+	"math/big"
+	"sort"
+	"strings"
+
+	"github.com/simnode/simnode/fp"
+)
+
+// tail is the probability at each end of a distribution that is never drawn, so that all values
+// are finite.
+const tail = 0x1p-40
+
+// distribution gives the values of an uncertain factor, in the factor's unit.
+type distribution struct {
+	quantile func(p float64) float64
+	// low and high are the probabilities at which it is cut off.
+	low, high float64
+}
+
+// distributionNeeds returns the keys that a distribution must have.
+func distributionNeeds(name string) []string {
+	return map[string][]string{
+		"uniform": {"from", "to"}, "triangular": {"from", "mode", "to"}, "normal": {"mean", "sd"},
+		"lognormal": {"median", "sigma"}, "exponential": {"mean"}, "weibull": {"scale", "shape"},
+	}[name]
+}
+
+// readDistribution reads a distribution, and reports problems as readRange does.
+func (l *loader) readDistribution(f *factor, n *node) *fault {
+	var keys distributionKeys
+	switch {
+	case !f.Numeric:
+		return faultf("list the values, as in [a, b]", "a distribution needs a number, but this is %s", f.field.valueText())
+	case !l.readKeys(n, f.key(), &keys):
+		return nil
+	case l.sweep.combines():
+		return faultf("add, for example, design: sobol and points: 256", "a %s cannot draw from a distribution", l.sweep.Design)
+	}
+	name, needs := keys.Distribution, distributionNeeds(keys.Distribution)
+	help := "give " + strings.Join(needs, ", ")
+	for _, key := range needs {
+		if n.present(key) == nil {
+			return faultf(help, "distribution %s needs %s", name, key)
+		}
+	}
+	f.Unit = f.field.unitOf(keys.From, keys.To, keys.Mean, keys.SD, keys.Median, keys.Mode, keys.Scale)
+	// The mean of whole numbers need not be whole, nor a deviation within the parameter's limits.
+	anyNumber := numberField("")
+	anyNumber.measure = f.field.measure
+	args := map[string]float64{"from": math.Inf(-1), "to": math.Inf(1), "sigma": keys.Sigma, "shape": keys.Shape}
+	for _, e := range n.entries {
+		as := anyNumber
+		switch {
+		case e.key == "distribution" || e.value.kind == nullNode:
+			continue
+		case e.key == "from" || e.key == "to":
+			as = f.field
+		case !contains(needs, e.key):
+			return faultf(help, "distribution %s has no %s", name, e.key)
+		case e.key == "sigma" || e.key == "shape":
+			continue
+		}
+		x := l.readNumber(f, as, e)
+		if x == nil {
+			return nil
+		}
+		args[e.key], _ = x.Float64()
+	}
+	if name == "uniform" {
+		return l.readRange(f, &node{kind: mapNode, at: n.at, entries: []*entry{n.get("from"), n.get("to")}})
+	}
+	quantile, problem := quantileOf(name, args)
+	if problem != nil {
+		return problem
+	}
+	f.distribution = &distribution{quantile, tail, 1 - tail}
+	f.sum = sha256.Sum256(fmt.Appendln(nil, name, args)) // fmt sorts the keys
+	return l.cutOff(f, args["from"], args["to"])
+}
+
+func quantileOf(name string, args map[string]float64) (func(float64) float64, *fault) {
+	from, mode, to := args["from"], args["mode"], args["to"]
+	positive := map[string]string{"normal": "sd", "lognormal": "median", "exponential": "mean", "weibull": "scale"}[name]
+	size := args[positive]
+	normal := func(p float64) float64 { return math.Sqrt2 * fp.Erfinv(fp.Unfused(2*p)-1) }
+	switch {
+	case from >= to:
+		return nil, faultf("from must be less than to", "the range from %v to %v is empty", from, to)
+	case positive != "" && size <= 0:
+		return nil, faultf("expected more than 0", "the %s is %v", positive, size)
+	case name == "normal":
+		return func(p float64) float64 { return args["mean"] + fp.Unfused(size*normal(p)) }, nil
+	case name == "lognormal":
+		return func(p float64) float64 { return size * fp.Exp(fp.Unfused(args["sigma"]*normal(p))) }, nil
+	case name == "exponential":
+		return func(p float64) float64 { return -size * math.Log(1-p) }, nil
+	case name == "weibull":
+		return func(p float64) float64 { return size * fp.Pow(-math.Log(1-p), 1/args["shape"]) }, nil
+	case mode < from || mode > to:
+		return nil, faultf("expected a mode between from and to", "the mode is %v", mode)
+	}
+	return func(p float64) float64 {
+		if p*(to-from) < mode-from {
+			return from + math.Sqrt(p*(to-from)*(mode-from))
+		}
+		return to - math.Sqrt((1-p)*(to-from)*(to-mode))
+	}, nil
+}
+
+// cutOff restricts the distribution of f to a range and to what the parameter allows.
+func (l *loader) cutOff(f *factor, from, to float64) *fault {
+	d := f.distribution
+	if !(d.quantile(d.high)-d.quantile(d.low) < 1e300) {
+		return faultf("narrow it", "the distribution has values that are too large")
+	}
+	inRange := func(p float64) bool { x := f.quantile(p).Number; return from <= x && x <= to }
+	allowed := func(p float64) bool { _, bad := f.field.parse(f.quantile(p).node.text, false); return bad == nil }
+	if !d.keep(inRange) {
+		return faultf("widen the range", "almost none of the distribution is between from and to")
+	}
+	asked := d.high - d.low
+	if !d.keep(allowed) {
+		return faultf(f.field.help(), "almost all of the distribution is out of range")
+	}
+	if lost := 1 - (d.high-d.low)/asked; lost > 0.001 && l.sweeping {
+		l.warn(f.at, f.key(), faultf("cut it off with from and to, or narrow it",
+			"%.3g %% of the distribution is out of range and is not drawn", 100*lost))
+	}
+	return nil
+}
+
+// keep narrows d to the probabilities that ok accepts, which must be an interval. It reports false
+// if it finds none.
+func (d *distribution) keep(ok func(p float64) bool) bool {
+	const steps, probes = 1 << 30, 1 << 10
+	at := func(i int) float64 { return d.along(float64(i) / steps) }
+	for i := steps / probes; i < steps; i += steps / probes {
+		if ok(at(i)) {
+			first := sort.Search(i, func(k int) bool { return ok(at(k)) })
+			more := sort.Search(steps-i, func(k int) bool { return !ok(at(i + k + 1)) })
+			d.low, d.high = at(first), at(i+more)
+			return true
+		}
+	}
+	return false
+}
+
+func (d *distribution) along(u float64) float64 {
+	return min(d.low+fp.Unfused(u*(d.high-d.low)), d.high)
+}
+
+// quantile returns the value below which the share p of the uncut distribution lies.
+func (f *factor) quantile(p float64) level {
+	x := f.distribution.quantile(p)
+	if f.field.whole() {
+		return f.written(new(big.Rat).SetFloat64(math.Round(x)), "")
+	}
+	return f.written(rounded(new(big.Rat).SetFloat64(x)), "")
+}

@@ -1,0 +1,141 @@
+package scenario
+
+import (
+	"fmt"
+	"math/big"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// maxSweepRows limits a table of points or of observations, which every worker holds in memory.
+const maxSweepRows = 100_000
+
+func numberField(name string) *field {
+	return &field{name: name, kind: floatField, typ: reflect.TypeFor[float64](), measure: newMeasure("")}
+}
+
+// openSweepTable reads the header of the table that n names. It returns nil after a problem.
+func (l *loader) openSweepTable(path string, n *node, columns []*field) *tableReader {
+	if !l.openable(path, n, maxTable, tooLargeTable()) {
+		return nil
+	}
+	file, problem := l.files.open(n.text)
+	if problem != nil {
+		l.add(n.at, path, problem)
+		return nil
+	}
+	defer file.Close()
+	t := newTableReader(&field{kind: tableField, columns: columns}, path, l.files.shown(n.text), file, &l.problemList)
+	// A copy, since a single run does not read this table and must have the same dates.
+	t.calendar = new(l.calendar)
+	if !t.begin() {
+		return nil
+	}
+	t.findDates()
+	return t
+}
+
+// eachSweepRow passes the rows to take, and reports whether the table was good.
+func (t *tableReader) eachSweepRow(take func([]cell)) bool {
+	t.eachRow(func(row []cell) bool {
+		ok := !t.isSummary(row) && t.accepts(row) && t.count <= maxSweepRows
+		if ok {
+			take(row)
+		}
+		return ok
+	})
+	if t.count == 0 || t.count > maxSweepRows {
+		t.problem(t.header[0].line, 1, "", faultf(fmt.Sprintf("expected 1 to %d", maxSweepRows), "the table has %d rows", t.count))
+	}
+	if t.problemCount == 0 {
+		t.warnOfTable()
+	}
+	return t.problemCount == 0
+}
+
+// pointColumns returns a column for everything that can be varied. Its further heading is its path.
+func (l *loader) pointColumns() (columns []*field) {
+	paths, fields := l.variablePaths()
+	for i, f := range fields {
+		c := *f
+		if c.kind == fileField || c.kind == tableField || c.kind == listField {
+			c = field{kind: textField, typ: reflect.TypeFor[string](), measure: newMeasure("")}
+		}
+		if c.name = strings.TrimPrefix(paths[i], "params."); contains(paths, c.name) {
+			c.name = paths[i]
+		}
+		c.also, c.optional, c.hasDefault = paths[i:i+1], true, false
+		columns = append(columns, &c)
+	}
+	return columns
+}
+
+// readPointTable makes a factor of each column of sweep.table.
+func (l *loader) readPointTable(n *node) {
+	t := l.openSweepTable("sweep.table", n, l.pointColumns())
+	if t == nil {
+		return
+	}
+	given := slices.DeleteFunc(slices.Clone(t.columns), func(c *column) bool { return c.at < 0 })
+	if len(given) == 0 {
+		help := choiceHelp("", "headings", fieldNames(t.field.columns)) + "; " + t.headerHelp()
+		t.problem(t.header[0].line, 1, "", faultf(help, "no column is named after a parameter"))
+		return
+	}
+	slices.SortStableFunc(given, func(a, b *column) int { return a.at - b.at })
+	for _, c := range given {
+		h := t.header[c.at]
+		f := &factor{Factor: Factor{Path: c.also[0]}, at: t.place(h.line, h.column), tabled: true}
+		if problem := l.resolve(f); problem != nil {
+			l.add(f.at, f.key(), problem)
+			return
+		}
+		c.optional, l.factors = false, append(l.factors, f)
+	}
+	before, items := l.count, make([][]*node, len(given))
+	t.eachSweepRow(func(row []cell) {
+		for i, c := range given {
+			if v, in := t.readCell(c, row), c.in(row); t.problemCount == 0 {
+				f := l.factors[i]
+				f.Unit = f.field.unitOf("1 "+c.unit, "1 "+cellNumeral(in.text).rest)
+				items[i] = append(items[i], l.cellNode(f, t.place(row[0].line, in.column), v))
+			}
+		}
+	})
+	for i := 0; i < len(given) && l.count == before; i++ {
+		l.readList(l.factors[i], items[i])
+	}
+}
+
+// cellNode returns the value of a cell as a scenario would write it.
+func (l *loader) cellNode(f *factor, at place, v reflect.Value) *node {
+	n := &node{kind: scalarNode, at: at}
+	x := new(big.Rat)
+	switch {
+	case !v.IsValid():
+		return n
+	case f.field.kind == listField:
+		return l.parseSet(at, f.Path, v.String())
+	case f.field.kind == durationField:
+		x.Quo(big.NewRat(v.Int(), int64(sim.Second)), f.field.measure.ratio)
+	case f.field.kind == floatField:
+		x.SetString(fmt.Sprint(v.Float()))
+	case f.field.whole():
+		x = f.field.exactValue("", v)
+	case f.field.kind == boolField:
+		n.text = fmt.Sprint(v.Bool())
+		return n
+	default:
+		n.text = v.String()
+		return n
+	}
+	x = f.inUnit(x)
+	if _, finite := x.FloatPrec(); !finite {
+		x = rounded(x)
+	}
+	n.text = f.written(x, "").node.text
+	return n
+}
