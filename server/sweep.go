@@ -188,7 +188,7 @@ func (w *sweeper) complete(ctx context.Context, job *control.Job) ([]byte, error
 	if err := replayRows(ctx, job.Rows, files); err != nil {
 		return nil, fmt.Errorf("restoring finished runs from the cluster log: %w", err)
 	}
-	ledger, d := &loggedLedger{Ledger: files}, newDispatcher(w.Node, job)
+	ledger, d := &loggedLedger{Ledger: files}, newDispatcher(w.Node, job, s)
 	drive := &sweep.Drive{Sweep: s, Ledger: ledger, Runner: d.run, Parallel: max(parallelPoints, 2*d.allWorkers()), Brief: true}
 	run := &sweepRun{d, drive, time.Now()}
 	if job.Active() {

@@ -30,7 +30,8 @@ type runKey [2]int
 // lost.
 type dispatcher struct {
 	*Node
-	job *control.Job
+	job   *control.Job
+	sweep *sweep.Sweep
 
 	mu sync.Mutex
 	// wanted maps each unfinished replication to the channel for its row. Each is either in queue
@@ -45,9 +46,9 @@ type dispatcher struct {
 	timings map[string]sweep.Timing
 }
 
-func newDispatcher(n *Node, job *control.Job) *dispatcher {
+func newDispatcher(n *Node, job *control.Job, s *sweep.Sweep) *dispatcher {
 	return &dispatcher{
-		Node: n, job: job, wanted: map[runKey]chan<- sweep.Row{}, queued: make(chan struct{}),
+		Node: n, job: job, sweep: s, wanted: map[runKey]chan<- sweep.Row{}, queued: make(chan struct{}),
 		problems: map[string]string{}, timings: map[string]sweep.Timing{},
 	}
 }
@@ -134,6 +135,7 @@ func (d *dispatcher) feed(ctx context.Context, node control.Node) error {
 		depth := max(1, int(finished*float64(blockTime)/max(busy, 1)))
 		var queued <-chan struct{}
 		b.Runs, queued = d.handOut(held, workers, depth)
+		b.At = d.positions(b.Runs)
 		began, before := time.Now(), len(held)
 		a, err := d.send(ctx, node, request{Ask: askBlock, Job: d.job.ID, Block: b})
 		if err == nil {
@@ -159,6 +161,17 @@ func (d *dispatcher) feed(ctx context.Context, node control.Node) error {
 		}
 	}
 	return ctx.Err()
+}
+
+// positions returns where a fit has placed the points of some runs.
+func (d *dispatcher) positions(runs []runKey) map[int][]float64 {
+	all := map[int][]float64{}
+	for _, run := range runs {
+		if at := d.sweep.Template.Position(run[0]); at != nil {
+			all[run[0]] = at
+		}
+	}
+	return all
 }
 
 func (d *dispatcher) send(ctx context.Context, node control.Node, q request) (*response, error) {

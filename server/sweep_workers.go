@@ -28,6 +28,14 @@ type block struct {
 	Crew  string   `json:"crew"`
 	First bool     `json:"first,omitempty"`
 	Runs  []runKey `json:"runs,omitempty"`
+	// At has the positions of the points in Runs, if the sweep is a fit.
+	At map[int][]float64 `json:"at,omitempty"`
+}
+
+// sweepTask is a replication that waits for a worker.
+type sweepTask struct {
+	run runKey
+	at  []float64
 }
 
 // sweepWorkers manages this node's worker processes for a sweep.
@@ -37,7 +45,7 @@ type sweepWorkers struct {
 	ctx     context.Context
 	end     context.CancelCauseFunc
 	lease   *time.Timer
-	todo    chan runKey
+	todo    chan sweepTask
 	rows    chan []byte
 	// pool is nil until the sweep has been opened.
 	pool atomic.Pointer[sweep.Pool]
@@ -75,7 +83,7 @@ func (n *Node) takeBlock(ctx context.Context, id string, b block) (*response, er
 	if c == nil || c.id != b.Crew {
 		return nil, errors.New("its workers were restarted")
 	}
-	rows, err := c.exchange(ctx, b.Runs)
+	rows, err := c.exchange(ctx, b.Runs, b.At)
 	a := &response{Data: rows}
 	if pool := c.pool.Load(); pool != nil {
 		a.Timing = pool.Timing()
@@ -84,7 +92,7 @@ func (n *Node) takeBlock(ctx context.Context, id string, b block) (*response, er
 }
 
 func (n *Node) startSweepWorkers(job *control.Job, id string) *sweepWorkers {
-	c := &sweepWorkers{id: id, workers: runsAtOnce(job, n.config.Workers), todo: make(chan runKey, maxBlock), rows: make(chan []byte, maxBlock)}
+	c := &sweepWorkers{id: id, workers: runsAtOnce(job, n.config.Workers), todo: make(chan sweepTask, maxBlock), rows: make(chan []byte, maxBlock)}
 	live, cancel := n.while(n.ctx, job.ID, (*control.Job).Active)
 	c.ctx, c.end = context.WithCancelCause(live)
 	c.lease = time.AfterFunc(workersLease, func() { c.end(errors.New("it lost contact with the coordinator")) })
@@ -100,18 +108,23 @@ func (n *Node) startSweepWorkers(job *control.Job, id string) *sweepWorkers {
 		c.pool.Store(pool)
 		var group sync.WaitGroup
 		for range c.workers {
-			group.Go(func() { c.end(c.work(pool)) })
+			group.Go(func() { c.end(c.work(s, pool)) })
 		}
 		group.Wait()
 	})
 	return c
 }
 
-func (c *sweepWorkers) work(pool *sweep.Pool) (err error) {
+func (c *sweepWorkers) work(s *sweep.Sweep, pool *sweep.Pool) (err error) {
 	for err == nil {
 		select {
-		case run := <-c.todo:
-			err = pool.Run(c.ctx, run[0], run[1:], c.finish)
+		case t := <-c.todo:
+			if t.at != nil {
+				err = s.Template.Place(t.run[0], t.at)
+			}
+			if err == nil {
+				err = pool.Run(c.ctx, t.run[0], t.run[1:], c.finish)
+			}
 		case <-c.ctx.Done():
 			err = c.ctx.Err()
 		}
@@ -133,14 +146,14 @@ func (c *sweepWorkers) finish(r sweep.Row) error {
 
 // exchange queues replications and returns finished rows. It returns as soon as a worker runs out
 // of work or the rows reach piece bytes, and at the latest after blockWait.
-func (c *sweepWorkers) exchange(ctx context.Context, runs []runKey) (rows []byte, err error) {
+func (c *sweepWorkers) exchange(ctx context.Context, runs []runKey, at map[int][]float64) (rows []byte, err error) {
 	if c.held+len(runs) > maxBlock {
 		return nil, fmt.Errorf("%d replications at once: the limit is %d", c.held+len(runs), maxBlock)
 	}
 	c.lease.Reset(workersLease)
 	c.held += len(runs)
 	for _, run := range runs {
-		c.todo <- run
+		c.todo <- sweepTask{run, at[run[0]]}
 	}
 	ctx, cancel := context.WithTimeout(ctx, blockWait)
 	defer cancel()

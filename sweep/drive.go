@@ -45,7 +45,13 @@ type Drive struct {
 	// Brief has the same meaning as Options.Brief.
 	Brief bool
 
+	// earlier, unless nil, finds runs that other designs have stored.
+	earlier func(ctx context.Context, point int, replications []int) (map[int]Row, error)
+	course  fitCourse
+
 	mu sync.Mutex
+	// planned is the number of points. In a fit it is an upper bound until the searches have ended.
+	planned int
 	// counts holds, by point, the number of replications that enter the results.
 	counts []int32
 	// columns records, by output, whether the output is numeric.
@@ -87,12 +93,25 @@ type Progress struct {
 // be a *Failure.
 func (d *Drive) Run(ctx context.Context) error {
 	d.mu.Lock()
-	d.counts, d.columns, d.active = make([]int32, d.Sweep.Template.Points), map[string]bool{}, map[int]*tally{}
-	d.unfinished = map[int]bool{}
+	d.counts, d.columns, d.active = make([]int32, d.Sweep.knownPoints()), map[string]bool{}, map[int]*tally{}
+	d.unfinished, d.planned = map[int]bool{}, len(d.counts)
+	// A part lacks the rows of the others, so the searches are left to the merge.
+	searching := d.Sweep.Fit != nil && d.Part.Of == 0
+	if searching {
+		d.planned = d.Sweep.Template.Points
+	}
 	d.mu.Unlock()
+	if err := d.runPoints(ctx, 0); err != nil || !searching {
+		return err
+	}
+	return d.runSearches(ctx)
+}
+
+// runPoints runs the points from first on.
+func (d *Drive) runPoints(ctx context.Context, first int) error {
 	group, inner := errgroup.WithContext(ctx)
 	group.SetLimit(max(d.Parallel, 1))
-	for point := 0; point < len(d.counts) && inner.Err() == nil; point++ {
+	for point := first; point < len(d.counts) && inner.Err() == nil; point++ {
 		group.Go(func() error { return d.runPoint(inner, point) })
 	}
 	return cmp.Or(group.Wait(), ctx.Err())
@@ -108,7 +127,7 @@ func (d *Drive) runPoint(ctx context.Context, point int) error {
 		check = 0
 	}
 	for n < check {
-		to := min(check, n+batchSize*s.partsPerPoint(d.Part))
+		to := min(check, n+s.batch()*s.partsPerPoint(d.Part))
 		if err := d.tallyBatch(ctx, t, point, n, to); err != nil {
 			return err
 		}
@@ -152,12 +171,16 @@ func (d *Drive) tallyBatch(ctx context.Context, t *tally, point, from, to int) e
 		}
 		waiting = append(waiting, i)
 	}
+	if missing, err = d.adopt(ctx, point, missing, rows); err != nil {
+		return err
+	}
 	advance := func() error {
 		for ; len(waiting) > 0; waiting = waiting[1:] {
 			r, have := rows[waiting[0]]
 			if !have {
 				break
 			}
+			delete(rows, waiting[0]) // curves are large, and many points can be in progress
 			if err := d.count(t, r); err != nil {
 				return err
 			}
@@ -172,7 +195,9 @@ func (d *Drive) tallyBatch(ctx context.Context, t *tally, point, from, to int) e
 	if err != nil || len(missing) == 0 {
 		return err
 	}
+	key := s.pointKey(point)
 	return d.Runner(ctx, point, missing, func(r Row) error {
+		r.Key = key
 		if err := d.Ledger.Append(r); err != nil {
 			return err
 		}
@@ -214,7 +239,7 @@ func (s *Sweep) checkOutputs(r Row) error {
 		names = append(names[:min(len(names), 30)], "series.NAME.mean (or count, sum, min, max, last)")
 		return usage.Errorf("%s: model %s produced no output %q at point %d: %sits outputs are %s", s.Spec.Name, s.Template.Model.Name, name, r.Point, hint, strings.Join(names, ", "))
 	}
-	return nil
+	return cmp.Or(s.checkCurves(r), s.checkObserved(r))
 }
 
 func checkCount(outputs int) error {
@@ -248,7 +273,7 @@ func (d *Drive) Progress() Progress {
 	if begun := d.finished + len(d.active); begun > 0 && len(s.Until) > 0 {
 		each = total / float64(begun)
 	}
-	total += each * float64(s.Template.Points-d.finished-len(d.active))
+	total += each * float64(cmp.Or(d.planned, s.Template.Points)-d.finished-len(d.active))
 	p.Left = max(int(math.Round(total))-p.Done, 0)
 	return p
 }
@@ -262,6 +287,8 @@ func (s *Sweep) Status(p Progress, timeLeft string) string {
 	}
 	if len(s.Until) > 0 {
 		line += "about "
+	} else if s.Fit != nil {
+		line += "at most "
 	}
 	line += fmt.Sprintf("%s left (%s)", summary.Group(uint64(p.Left)), timeLeft)
 	if t := p.Timing; t.Slow() {

@@ -37,6 +37,8 @@ type fileLedger struct {
 	dir string
 	// prefix is the prefix of the names of new files.
 	prefix string
+	// keyOf, unless nil, gives the key that the rows of a point must have.
+	keyOf func(point int) string
 
 	mu    sync.Mutex
 	index map[spanKey][]span
@@ -89,18 +91,26 @@ func decodeLine(line []byte) (point, replication int, data []byte, ok bool) {
 
 // load indexes a file, and returns its first row that has succeeded, if any.
 func (l *fileLedger) load(name string) (sample *Row, err error) {
+	err = l.scan(name, func(_ int, data []byte) {
+		if r := new(Row); sample == nil && json.Unmarshal(data, r) == nil && r.Error == "" {
+			sample = r
+		}
+	})
+	return sample, err
+}
+
+// scan indexes a file, and passes the JSON of each row to see.
+func (l *fileLedger) scan(name string, see func(point int, data []byte)) error {
 	content, err := os.ReadFile(filepath.Join(l.dir, name))
 	at := int64(0)
 	for line := range bytes.Lines(content) {
 		if point, replication, data, ok := decodeLine(line); ok {
 			l.addToIndex(point, replication, span{name, at, at + int64(len(line))})
-			if r := new(Row); sample == nil && json.Unmarshal(data, r) == nil && r.Error == "" {
-				sample = r
-			}
+			see(point, data)
 		}
 		at += int64(len(line))
 	}
-	return sample, err
+	return err
 }
 
 func (l *fileLedger) addToIndex(point, replication int, line span) {
@@ -114,6 +124,15 @@ func (l *fileLedger) addToIndex(point, replication int, line span) {
 
 // Read implements Ledger. Files have no order, so two rows of a replication are combined.
 func (l *fileLedger) Read(point, from, to int) (map[int]Row, error) {
+	key := ""
+	if l.keyOf != nil {
+		key = l.keyOf(point)
+	}
+	return l.readKeyed(key, point, from, to)
+}
+
+// readKeyed is Read for the rows that have a key, or for all if it is empty.
+func (l *fileLedger) readKeyed(key string, point, from, to int) (map[int]Row, error) {
 	var spans []span
 	l.mu.Lock()
 	for block := from / spanSize; block*spanSize < to; block++ {
@@ -129,6 +148,9 @@ func (l *fileLedger) Read(point, from, to int) (map[int]Row, error) {
 		for line := range bytes.Lines(content) {
 			var r Row
 			if p, i, data, ok := decodeLine(line); !ok || p != point || i < from || i >= to || json.Unmarshal(data, &r) != nil || r.Replication != i || r.Point != p {
+				continue
+			}
+			if key != "" && r.Key != key {
 				continue
 			}
 			if was, twice := rows[r.Replication]; twice {

@@ -40,7 +40,7 @@ type Plan struct {
 // to the duration patience. It writes nothing.
 func (s *Sweep) Plan(ctx context.Context, o Options, patience time.Duration) (*Plan, error) {
 	o, n := o.withDefaults(), s.Template.Points
-	p := &Plan{Design: s.Design, Points: n, Runs: n * s.Fewest, MostRuns: n * s.Most, Workers: min(o.Workers, n*s.Most)}
+	p := &Plan{Design: s.Design, Points: n, Runs: s.knownPoints() * s.Fewest, MostRuns: n * s.Most, Workers: min(o.Workers, n*s.Most)}
 	if len(s.Until) > 0 {
 		p.Round = s.Round
 	}
@@ -62,6 +62,10 @@ func (s *Sweep) Plan(ctx context.Context, o Options, patience time.Duration) (*P
 	}
 	p.Time = p.RunTime * math.Ceil(float64(p.Runs)/float64(p.Workers))
 	p.MostTime = p.RunTime * math.Ceil(float64(p.MostRuns)/float64(p.Workers))
+	if fit := s.Fit; fit != nil { // A round waits for the one before it.
+		turns := func(points int) float64 { return math.Ceil(float64(points*s.Most) / float64(p.Workers)) }
+		p.MostTime = p.RunTime * (turns(fit.Survey) + float64(fit.Rounds)*turns(fit.Starts))
+	}
 	return p, nil
 }
 
@@ -80,7 +84,11 @@ func (s *Sweep) ownMemory(outputs int) int64 {
 	points, factors := int64(s.Template.Points), int64(len(s.Template.Factors))
 	cells := min(min(points, pagePoints)*int64(min(outputs, pageOutputs))*(10+factors), pageCells)
 	rows := min(points*int64(s.Most), groupRows)
-	return int64(m.HeapInuse) + points*(perPoint+factors*perValue) + cells*perPageCell +
+	means := int64(0)
+	if s.block > 1 {
+		means = points * int64(outputs) * perSampleValue
+	}
+	return int64(m.HeapInuse) + means + points*(perPoint+factors*perValue) + cells*perPageCell +
 		rows*(fixedColumns+factors+int64(outputs))*perRunCell +
 		int64(min(s.Most, maxSample)*outputs)*perSampleValue
 }

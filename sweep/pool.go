@@ -84,7 +84,7 @@ func (p *Pool) Run(ctx context.Context, point int, replications []int, done func
 			}
 			defer func() { stopWaiting(); p.idle <- w }()
 			for i := range todo {
-				r, err := p.replicate(ctx, &w, Row{Point: point, Replication: i})
+				r, err := p.replicate(ctx, &w, Row{Point: point, Replication: i, At: p.sweep.Template.Position(point)})
 				if err == nil {
 					err = done(r.Row)
 				}

@@ -159,6 +159,9 @@ func (e *execution) openLedger(ctx context.Context, sources []*outputStore) (err
 		return err
 	}
 	e.ledger = newFileLedger(filepath.Join(e.dir, ledgerDir), fmt.Sprintf("%s-%s-%dof%d-", e.id, e.build, e.Part.Index, e.Part.Of))
+	if e.Fit != nil { // With other data or replications, it has placed its points elsewhere.
+		e.ledger.keyOf = e.pointKey
+	}
 	var names []string
 	for _, p := range append(sources, e.store) {
 		for _, name := range p.rowFiles(e.id, e.Part) {
@@ -206,28 +209,32 @@ func (e *execution) verifyBuilds(ctx context.Context) error {
 		if build == e.build {
 			continue
 		}
-		err := e.pool.Run(ctx, was.Point, []int{was.Replication}, func(now Row) error {
-			if now.Timeout > 0 {
-				return usage.Errorf("%s has runs of another program, and replication %d of point %d, repeated to "+
-					"compare them, failed: %s; raise it, or %s",
-					e.Out, was.Replication, was.Point, now.Error, e.startOver())
-			}
-			same := now.Digest == was.Digest
-			for name, v := range now.Outputs {
-				old, had := was.Outputs[name]
-				same = same && (old == v || !had && slices.Contains(e.wanted, name))
-			}
-			if same {
-				return nil
-			}
+		switch now, same, err := e.repeat(ctx, *was); {
+		case err != nil:
+			return err
+		case now.Timeout > 0:
+			return usage.Errorf("%s has runs of another program, and replication %d of point %d, repeated to "+
+				"compare them, failed: %s; raise it, or %s",
+				e.Out, was.Replication, was.Point, now.Error, e.startOver())
+		case !same:
 			return usage.Errorf("%s has runs of another program or architecture, for which this one gets other results (replication %d of point %d): use that program, or %s",
 				e.Out, was.Replication, was.Point, e.startOver())
-		})
-		if err != nil {
-			return err
 		}
 	}
 	return nil
+}
+
+// repeat runs a stored replication again, and reports whether it has the same results.
+func (e *execution) repeat(ctx context.Context, was Row) (now Row, same bool, _ error) {
+	w := <-e.pool.idle
+	defer func() { e.pool.idle <- w }()
+	r, err := e.pool.replicate(ctx, &w, Row{Point: was.Point, Replication: was.Replication, At: was.At})
+	same = r.Row.Digest == was.Digest
+	for name, v := range r.Row.Outputs {
+		old, had := was.Outputs[name]
+		same = same && (old == v || !had && slices.Contains(e.wanted, name))
+	}
+	return r.Row, same, err
 }
 
 // drive completes the ledger.
@@ -259,6 +266,18 @@ func (e *execution) drive(ctx context.Context, merging bool) (*Drive, error) {
 			return err
 		}
 		return e.pool.Run(ctx, point, replications, done)
+	}
+	earlier, err := e.joinFamily(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if len(earlier) > 0 {
+		d.earlier = func(ctx context.Context, point int, replications []int) (map[int]Row, error) {
+			if err := verify(); err != nil {
+				return nil, err
+			}
+			return e.findEarlier(ctx, earlier, point, replications)
+		}
 	}
 	endMirror := func() error { return nil }
 	if e.dir != e.Out {

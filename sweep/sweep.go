@@ -67,6 +67,10 @@ type Sweep struct {
 	rule string
 	// wanted are the outputs that the sweep names.
 	wanted []string
+	// followed are the series that rows hold over time.
+	followed []string
+	// block is the result of blockSize.
+	block int
 }
 
 // Load reads the scenario s.Name and the checkpoint s.From into the spec, and opens it.
@@ -150,7 +154,7 @@ func (s *Sweep) checkSetup(point int) error {
 
 // trialPoints are the first, middle and last point.
 func (s *Sweep) trialPoints() []int {
-	return slices.Compact([]int{0, s.Template.Points / 2, s.Template.Points - 1})
+	return slices.Compact([]int{0, s.knownPoints() / 2, s.knownPoints() - 1})
 }
 
 // Open checks a complete spec. It reads no file but large tables, and runs no model code.
@@ -170,6 +174,21 @@ func Open(s Spec, models []sim.Model) (*Sweep, error) {
 	}
 	w.id = fingerprint(t.Hash, w.Common, w.Antithetic, w.Split, stored.Hash(s.Fork))
 	w.rule = fingerprint(w.id, w.Fewest, w.Most, w.Round, w.Until, w.Confidence, w.Outputs)
+	w.followed, w.block = slices.Clone(w.OverTime), w.blockSize()
+	if w.Fit != nil {
+		if w.Fit.Output != "" {
+			w.wanted = slices.Insert(w.wanted, 0, w.Fit.Output)
+		}
+		for _, o := range w.Fit.Observed {
+			if !slices.Contains(w.followed, o.Series) {
+				w.followed = append(w.followed, o.Series)
+			}
+		}
+	}
+	// Sweeps without these settings keep the rule under which their parts were stored.
+	if w.Baseline != nil || len(w.OverTime) > 0 || w.Fit != nil {
+		w.rule = fingerprint(w.rule, w.Baseline, w.OverTime, w.Fit)
+	}
 	return w, nil
 }
 
@@ -189,9 +208,7 @@ func (s *Sweep) runsPerObservation() int {
 // Seed returns the seed of a replication, and whether it is the antithetic one of its pair. Seeds
 // have 53 bits, so that they survive JSON readers that know only floating-point numbers.
 func (s *Sweep) Seed(point, replication int) (seed uint64, antithetic bool) {
-	if s.Common {
-		point = 0
-	}
+	point = s.seedGroup(point)
 	sum := sha256.Sum256(fmt.Appendf(nil, "simnode sweep %d %d %d", s.Template.Seed, point, replication/s.runsPerObservation()))
 	return binary.BigEndian.Uint64(sum[:]) >> 11, replication%s.runsPerObservation() == 1
 }
@@ -225,6 +242,14 @@ func (s *Sweep) Command(point, replication int) string {
 	words[1] = "sweep"
 	add("--set", s.Spec.Set...)
 	add("--vary", s.Spec.Vary...)
+	if s.Fit != nil {
+		// A grid of this one point has the same seeds, and needs no search to find it.
+		add("--set", "sweep.fit=null")
+		for _, set := range s.Describe(point) {
+			add("--vary", strings.Replace(set, "=", "=[", 1)+"]")
+		}
+		point = 0
+	}
 	add("--seed", s.Spec.Seed)
 	add("--from", s.Spec.From)
 	add("--only", fmt.Sprintf("%d:%d", point, replication))

@@ -88,7 +88,7 @@ func misbehave(p *diceParams) {
 	}
 }
 
-func testModels() []sim.Model { return append(models.All(), dice(), odd(), hog()) }
+func testModels() []sim.Model { return append(models.All(), dice(), odd(), hog(), formulas()) }
 
 func TestMain(m *testing.M) {
 	checkpoint.Probing()

@@ -85,7 +85,7 @@ func (w *writer) warnings() (list []string) {
 	add := func(format string, args ...any) { list = append(list, fmt.Sprintf(format, args...)) }
 	if s.Partial {
 		add("these results are partial: the sweep ended early, with %d of %d points complete; "+
-			"runs that take long may be under-represented", w.finished, len(w.counts))
+			"runs that take long may be under-represented", w.finished, w.planned)
 	}
 	list = append(list, w.Sweep.Template.Warnings...)
 	for _, n := range d.modelWarnings {

@@ -1,0 +1,175 @@
+package sweep
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/record/report"
+	"github.com/simnode/simnode/sim"
+)
+
+// Fitted is the best point that a fit has found.
+type Fitted struct {
+	// Goal is such as "lowest mean of cost".
+	Goal  string `json:"goal"`
+	Point int    `json:"point"`
+	// Params is as in Point.
+	Params map[string]any `json:"params"`
+	// Objective is the mean of the output, or the distance to the observations.
+	Objective Number `json:"objective"`
+	Rounds    int    `json:"rounds"`
+	// Settled is set if all searches have come to rest within the tolerance.
+	Settled bool `json:"settled"`
+	// Command repeats the first replication of the point.
+	Command string `json:"command"`
+
+	charts []report.Chart
+}
+
+// fitWriter is the analysis of a fit.
+type fitWriter struct {
+	*writer
+	// best has the best point of the survey, and then that of each search.
+	best []fitPoint
+	// progress has a curve for each of them, of the best objective by round.
+	progress []report.Curve
+	table    *record.Table
+}
+
+type fitPoint struct {
+	*Point
+	fitScore
+}
+
+func (w *writer) newFitWriter(dir string) (_ *fitWriter, err error) {
+	n := w.Sweep.Fit.Starts + 1
+	f := &fitWriter{writer: w, progress: make([]report.Curve, n)}
+	f.best = slices.Repeat([]fitPoint{{fitScore: fitScore{objective: math.NaN(), loss: math.Inf(1)}}}, n)
+	f.table, err = w.newTable(dir, fitFile, columnsLike(0, "round", "search"), columnsLike(0.0, "objective"), columnsLike("", "command"))
+	return f, err
+}
+
+func (*fitWriter) addRow(Row) {}
+
+func (w *fitWriter) addPoint(ctx context.Context, p *Point) error {
+	if w.unfinished[p.Point] {
+		return nil
+	}
+	score, err := w.score(ctx, p.Point)
+	if err != nil {
+		return err
+	}
+	var step fitStep
+	if i := p.Point - w.Sweep.Fit.Survey; i >= 0 {
+		step = w.course.steps[i]
+	}
+	best, curve := &w.best[step.search], &w.progress[step.search]
+	if score.loss < best.loss {
+		*best = fitPoint{new(*p), score}
+	}
+	curve.Name = fmt.Sprint("search ", step.search)
+	curve.Marks = append(curve.Marks, exactMark(float64(step.round), best.objective))
+	return w.table.Write(append(w.key(*p), step.round, step.search, score.objective, w.Sweep.Command(p.Point, 0)))
+}
+
+func exactMark(x, y float64) report.Mark { return report.Mark{X: x, Y: y, Low: y, High: y} }
+
+func (w *fitWriter) warn(format string, args ...any) {
+	w.summary.Warnings = append(w.summary.Warnings, fmt.Sprintf(format, args...))
+}
+
+func (w *fitWriter) finish(context.Context, string) error {
+	fit := w.Sweep.Fit
+	goal, measure := "lowest ", "mean of "+fit.Output
+	if fit.Maximize {
+		goal = "highest "
+	} else if fit.Output == "" {
+		measure = "distance to the observations"
+	}
+	best := slices.MinFunc(w.best, func(a, b fitPoint) int { return cmp.Compare(a.loss, b.loss) })
+	if best.Point == nil {
+		w.warn("nothing was fitted: no finished point has a finite %s; check the ranges, and that runs give the values", measure)
+		return nil
+	}
+	f := &Fitted{
+		Goal: goal + measure, Point: best.Point.Point, Params: best.Params, Objective: Number(best.objective),
+		Settled: !w.summary.Partial && w.course.unsettled == 0, Command: w.Sweep.Command(best.Point.Point, 0),
+		charts: w.observedCharts(best),
+	}
+	if steps := w.course.steps; len(steps) > 0 {
+		f.Rounds = steps[len(steps)-1].round
+		f.charts = append(f.charts, report.Chart{Title: "Best so far", X: report.Axis{Label: "round"},
+			Y: report.Axis{Label: cmp.Or(fit.Output, "distance")}, Curves: w.progress[1:min(len(w.progress), 9)]})
+	}
+	w.summary.Fit = f
+	w.warnOfDoubts(f)
+	return nil
+}
+
+func (w *fitWriter) warnOfDoubts(f *Fitted) {
+	// These are shares of a range.
+	const nearEnd, farApart = 0.001, 0.1
+	t := w.Sweep.Template
+	if n := w.course.unsettled; n > 0 {
+		w.warn("%d of the fit's searches did not settle in %d rounds; raise sweep.fit.rounds to continue", n, f.Rounds)
+	}
+	at := t.Position(f.Point)
+	for axis, paths := range t.Axes() {
+		if min(at[axis], 1-at[axis]) < nearEnd {
+			w.warn("the best %s is at an end of its range; a better value may lie beyond it", strings.Join(paths, " and "))
+		}
+	}
+	for _, other := range w.best[1:] {
+		if f.Settled && other.Point != nil && farthest(at, t.Position(other.Point.Point)) > farApart && !maps.Equal(other.Params, f.Params) {
+			w.warn("another search ended elsewhere, with %.6g at %s: there may be several optima, too few replications, "+
+				"or parameters that the goal does not determine", other.objective, other.Label())
+			return
+		}
+	}
+}
+
+// observedCharts compares each series at a point with its observations.
+func (w *fitWriter) observedCharts(p fitPoint) (charts []report.Chart) {
+	for i, o := range w.Sweep.Fit.Observed {
+		unit, name := 1.0, "s"
+		for k, larger := range []sim.Duration{sim.Minute, sim.Hour, 24 * sim.Hour} {
+			if slices.Max(o.Times) >= 3*larger {
+				unit, name = larger.Seconds(), []string{"min", "h", "d"}[k]
+			}
+		}
+		curves := []report.Curve{{Name: "mean of the best fit"}, {Name: "observed"}}
+		for k := 0; k < len(o.Times); k += len(o.Times)/pagePoints + 1 {
+			x, m := o.Times[k].Seconds()/unit, p.simulated[i][k]
+			low, high := m.Interval(w.Sweep.Confidence)
+			curves[0].Marks = append(curves[0].Marks, report.Mark{X: x, Y: m.Mean, Low: low, High: high})
+			curves[1].Marks = append(curves[1].Marks, exactMark(x, o.Values[k]))
+		}
+		for _, c := range curves {
+			slices.SortStableFunc(c.Marks, func(a, b report.Mark) int { return cmp.Compare(a.X, b.X) })
+		}
+		charts = append(charts, report.Chart{Title: "Fitted and observed " + o.Series,
+			X: report.Axis{Label: "time (" + name + ")"}, Y: report.Axis{Label: o.Series}, Curves: curves})
+	}
+	return charts
+}
+
+func (f *Fitted) finding() finding {
+	shown := finding{Title: "Best fit", Columns: []string{"Parameter", "Value"},
+		Text: fmt.Sprintf("The %s after %d rounds is %.6g, at point %d. Run it with: %s", f.Goal, f.Rounds, f.Objective, f.Point, f.Command)}
+	for _, path := range slices.Sorted(maps.Keys(f.Params)) {
+		shown.Rows = append(shown.Rows, []string{withoutParams(path), fmt.Sprint(f.Params[path])})
+	}
+	shown.Figures = func() (figures []report.Figure) {
+		for _, c := range f.charts {
+			figures = append(figures, c.Figure())
+		}
+		return figures
+	}
+	return shown
+}

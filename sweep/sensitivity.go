@@ -1,0 +1,237 @@
+package sweep
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/simnode/simnode/design"
+	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/record/report"
+	"github.com/simnode/simnode/stats"
+)
+
+// Sensitivity says how much each parameter matters for an output.
+type Sensitivity struct {
+	Output string `json:"output"`
+	// Effects begin with the parameter that matters most.
+	Effects []Effect `json:"effects"`
+}
+
+// Effect has the Sobol indices First and Total in the design saltelli, and the other measures in
+// the design morris. The N of an estimate counts blocks or paths.
+type Effect struct {
+	// Parameter is a varied path, or linked paths with " + " between them.
+	Parameter string `json:"parameter"`
+	// First is the share of the output's variance that the parameter causes alone.
+	First *Estimate `json:"first,omitempty"`
+	// Total adds the share that it causes together with others.
+	Total *Estimate `json:"total,omitempty"`
+	// MuStar is the mean size of the output's change over the parameter's range.
+	MuStar *Estimate `json:"mu_star,omitempty"`
+	// Mu is the mean of that change with its sign.
+	Mu *Estimate `json:"mu,omitempty"`
+	// Sigma is the standard deviation of that change.
+	Sigma *Number `json:"sigma,omitempty"`
+}
+
+// weight is the measure by which parameters are ranked.
+func (e Effect) weight() Estimate { return *cmp.Or(e.Total, e.MuStar, &Estimate{}) }
+
+// detail is the measure that is shown beside the weight.
+func (e Effect) detail() Estimate { return *cmp.Or(e.First, e.Mu, &Estimate{}) }
+
+// blockSize returns how many consecutive points make one observation of every effect.
+func (s *Sweep) blockSize() int {
+	switch s.Design {
+	case saltelliDesign:
+		return len(s.Template.Axes()) + 2
+	case morrisDesign:
+		return len(s.Template.Axes()) + 1
+	}
+	return 1
+}
+
+// seedGroup returns the first point that has the same seeds as the given one. Points whose
+// difference is an effect share their seeds, or chance would pass for the effect of a parameter.
+// The second point of a block of saltelli is independent of the first in everything.
+func (s *Sweep) seedGroup(point int) int {
+	switch {
+	case s.Common:
+		return 0
+	case s.block <= 1, s.Design == saltelliDesign && point%s.block == 1:
+		return point
+	}
+	return point - point%s.block
+}
+
+// sensitivityWriter is the analysis of the designs saltelli and morris.
+type sensitivityWriter struct {
+	*writer
+	// means has the mean of each output by point, or NaN.
+	means map[string][]float64
+}
+
+func (*sensitivityWriter) addRow(Row) {}
+
+func (w *sensitivityWriter) addPoint(_ context.Context, p *Point) error {
+	for name, o := range p.Outputs {
+		if w.means[name] == nil {
+			w.means[name] = slices.Repeat([]float64{math.NaN()}, len(w.counts))
+		}
+		if !w.unfinished[p.Point] {
+			w.means[name][p.Point] = float64(o.Mean)
+		}
+	}
+	return nil
+}
+
+func (w *sensitivityWriter) finish(_ context.Context, dir string) error {
+	s := w.summary
+	var gaps, constant []string
+	for _, name := range s.Outputs {
+		effects, blocks := w.effects(w.means[name])
+		if blocks < len(w.counts)/w.Sweep.block {
+			gaps = append(gaps, name)
+		}
+		if effects != nil {
+			s.Sensitivity = append(s.Sensitivity, Sensitivity{name, effects})
+		} else if blocks > 1 {
+			constant = append(constant, name)
+		}
+	}
+	warn := func(text string, names []string) {
+		if len(names) > 0 {
+			s.Warnings = append(s.Warnings, text+report.Shorten(strings.Join(names, ", "), 200))
+		}
+	}
+	warn("a point without a value is left out of the sensitivity with its whole block, which can bias that of: ", gaps)
+	warn("no varied parameter was seen to change: ", constant)
+	return w.writeEffects(dir)
+}
+
+// effects returns the ranked effects on an output, if it has any, and the number of blocks that
+// have all their values.
+func (w *sensitivityWriter) effects(means []float64) (list []Effect, complete int) {
+	s := w.Sweep
+	var blocks [][]float64
+	var numbers []int
+	for i := range len(means) / s.block {
+		if y := means[i*s.block:][:s.block]; !slices.ContainsFunc(y, func(x float64) bool { return !finite(x) }) {
+			blocks, numbers = append(blocks, y), append(numbers, i)
+		}
+	}
+	estimate := func(m stats.Moments) *Estimate {
+		return new((&outputStats{numeric: true, runs: m, units: m}).estimate(s.Confidence))
+	}
+	for axis, paths := range s.Template.Axes() {
+		e := Effect{Parameter: strings.Join(paths, " + ")}
+		if s.Design == saltelliDesign {
+			first, total := design.SobolIndices(blocks, axis)
+			e.First, e.Total = estimate(first), estimate(total)
+		} else {
+			var signed, size stats.Moments
+			for i, y := range blocks {
+				x := design.MorrisEffect(s.Template.Seed, numbers[i], y, axis)
+				signed.Add(x)
+				size.Add(math.Abs(x))
+			}
+			e.MuStar, e.Mu, e.Sigma = estimate(size), estimate(signed), new(Number(math.Sqrt(signed.Variance())))
+		}
+		size := cmp.Or(e.Total, e.MuStar)
+		size.Interval[0] = max(size.Interval[0], 0)
+		list = append(list, e)
+	}
+	slices.SortStableFunc(list, func(a, b Effect) int { return cmp.Compare(b.weight().Mean, a.weight().Mean) })
+	if len(blocks) < 2 || !(list[0].weight().Mean > 0) {
+		list = nil
+	}
+	return list, len(blocks)
+}
+
+func (w *sensitivityWriter) writeEffects(dir string) (err error) {
+	measures := "total total_low total_high first first_low first_high"
+	if w.Sweep.Design == morrisDesign {
+		measures = "mu_star mu_star_low mu_star_high mu mu_low mu_high sigma"
+	}
+	t, err := record.NewTable(dir, sensitivityFile, slices.Concat(columnsLike("", "output", "parameter"),
+		columnsLike(0, "n"), columnsLike(0.0, strings.Fields(measures)...)))
+	if err != nil {
+		return err
+	}
+	defer func() { err = t.Close(err) }()
+	for _, of := range w.summary.Sensitivity {
+		for _, e := range of.Effects {
+			cells := []any{of.Output, e.Parameter, e.weight().N}
+			for _, m := range []Estimate{e.weight(), e.detail()} {
+				cells = append(cells, numberCells(m.Mean, m.Interval[0], m.Interval[1])...)
+			}
+			if e.Sigma != nil {
+				cells = append(cells, float64(*e.Sigma))
+			}
+			if err := t.Write(cells); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// sensitivityFindings returns an overview, and then the effects on each output.
+func (s *Summary) sensitivityFindings() []finding {
+	measures, axis := []string{"Total index", "First-order index"}, "share of the variance"
+	text := "The total index is the share of an output's variance in which a parameter has a part; " +
+		"the first-order index is the share that it causes alone."
+	if s.Design == morrisDesign {
+		measures, axis = []string{"Mean size (mu*)", "Mean (mu)", "Spread (sigma)"}, "change over the range"
+		text = "An effect is the change of an output over the range of a parameter. " +
+			"A large spread means that it is not linear, or depends on other parameters or on chance."
+	}
+	list := []finding{{
+		Title: "What matters most", Text: fmt.Sprintf("%s Intervals are at %s; all figures are in %s.", text, s.level(), sensitivityFile),
+		Columns: []string{"Output", "Matters most", measures[0], "Next", measures[0], "Lead"},
+	}}
+	for _, of := range s.Sensitivity[:min(len(s.Sensitivity), pageOutputs)] {
+		if len(of.Effects) > 0 {
+			list[0].Rows = append(list[0].Rows, of.leaders())
+			list = append(list, of.finding(measures, axis))
+		}
+	}
+	return list
+}
+
+// leaders returns the output's row in the overview.
+func (s Sensitivity) leaders() []string {
+	top := s.Effects[0]
+	row := []string{s.Output, withoutParams(top.Parameter), top.weight().String()}
+	if len(s.Effects) == 1 {
+		return append(row, "-", "-", "-")
+	}
+	next, lead := s.Effects[1], "not certain"
+	if top.weight().Interval[0] > next.weight().Interval[1] {
+		lead = "clear"
+	}
+	return append(row, withoutParams(next.Parameter), next.weight().String(), lead)
+}
+
+func (s Sensitivity) finding(measures []string, axis string) finding {
+	f := finding{Title: "What matters for " + s.Output, Output: s.Output, Columns: append([]string{"Parameter"}, measures...)}
+	c := report.Chart{Title: "Effects on " + s.Output, Y: report.Axis{Label: axis}, Shape: report.Dots,
+		Curves: []report.Curve{{Name: measures[0]}, {Name: measures[1]}}}
+	for i, e := range s.Effects[:min(len(s.Effects), maxLines)] {
+		row := []string{withoutParams(e.Parameter), e.weight().String(), e.detail().String()}
+		if e.Sigma != nil {
+			row = append(row, fmt.Sprintf("%.3g", *e.Sigma))
+		}
+		if f.Rows = append(f.Rows, row); i < pageFactors {
+			c.X.Names = append(c.X.Names, report.Label(row[0]))
+			c.Curves[0].Marks = append(c.Curves[0].Marks, e.weight().mark(float64(i)))
+			c.Curves[1].Marks = append(c.Curves[1].Marks, e.detail().mark(float64(i)))
+		}
+	}
+	f.Figures = func() []report.Figure { return []report.Figure{c.Figure()} }
+	return f
+}
