@@ -27,7 +27,7 @@ func viewsRun(t *testing.T, file string, from ...string) *viewed {
 
 func TestAnyReplicationOpensInTheView(t *testing.T) {
 	t.Parallel()
-	dir := scenarioDir(t, "model: queue\nend: 50 s\nparams: {arrival_rate: 0.8 1/s, service: 1 s}\n")
+	dir := scenarioDir(t, "model: queue\nend: 50 s\nparams: {arrival_rate: 0.8 1/s, service: 1 s, warmup: 0 s}\n")
 	file, data := filepath.Join(dir, "s.yaml"), filepath.Join(dir, "data")
 	if code := viewsRun(t, file).end(); code != Done {
 		t.Errorf("exit %d after Ctrl-C", code)

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/record"
 )
 
@@ -198,9 +199,10 @@ func (c *comparer) addPoint(_ context.Context, p *Point) error {
 // Goldsman and Song 2001). The true best has Comparisons chances to be beaten by accident.
 func (c *comparer) screen(name string, point int, o *Output) {
 	lowest, highest := o.N > 0, o.N > 0
+	oneSided := 1 - fp.Unfused(2*c.risk())
 	for _, rival := range c.rivals[name] {
 		if rival != point && (lowest || highest) {
-			ends := c.Sweep.contrast(c.current[name], c.known[rival][name]).interval(1 - 2*c.risk())
+			ends := c.Sweep.contrast(c.current[name], c.known[rival][name]).interval(oneSided)
 			lowest, highest = lowest && !(ends[0] > 0), highest && !(ends[1] < 0)
 		}
 	}
