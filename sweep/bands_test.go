@@ -17,7 +17,7 @@ import (
 // curveOf returns the curve of a run with a bin for each second, which stopped at reached.
 func curveOf(kind sim.SeriesKind, reached int, st sim.Stats) Curve {
 	end := sim.Time(sim.Second.Mul(int64(len(st.Bins))))
-	return newCurve(&sim.SeriesInfo{Kind: kind}, replicate.Result{
+	return newCurve(sim.SeriesInfo{Kind: kind}, replicate.Result{
 		End: sim.Time(sim.Second.Mul(int64(reached))), Series: map[string]sim.Stats{"": st},
 		Timeline: replicate.Timeline{End: end, Span: end},
 	})

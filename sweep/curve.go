@@ -77,7 +77,7 @@ func (c Curve) At(seconds float64) float64 {
 }
 
 // newCurve makes a curve from the bins of a series, of which a model with steps can have many.
-func newCurve(info *sim.SeriesInfo, r replicate.Result) Curve {
+func newCurve(info sim.SeriesInfo, r replicate.Result) Curve {
 	st := r.Series[info.Name]
 	each := (len(st.Bins)-1)/maxIntervals + 1
 	width := r.Timeline.Span.Seconds() / float64(max(len(st.Bins), 1))
