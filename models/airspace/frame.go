@@ -5,7 +5,6 @@ import (
 	"math"
 	"slices"
 
-	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/models/internal/worldmap"
 	"github.com/simnode/simnode/sim"
 )
@@ -60,17 +59,24 @@ func (pl *airportSet) quantile(at func(sim.Vec) float64, q float64) float64 {
 	return at(pl.pos[order[len(order)-1]])
 }
 
-// boxEdge returns points around a box of longitude and latitude, in 24 steps per side.
-func boxEdge(b sim.Box) []sim.Vec {
+// borders returns the lines at which regions meet. The outer sides of the boxes are no borders,
+// since the regions go on beyond them.
+func borders(boxes []sim.Box) (lines [][]sim.Vec) {
 	const steps = 24
-	dx, dy := (b.Max.X-b.Min.X)/steps, (b.Max.Y-b.Min.Y)/steps
-	corners := [5]sim.Vec{b.Min, {X: b.Max.X, Y: b.Min.Y}, b.Max, {X: b.Min.X, Y: b.Max.Y}, b.Min}
-	signs := [4]sim.Vec{{X: dx}, {Y: dy}, {X: -dx}, {Y: -dy}}
-	var out []sim.Vec
-	for i, s := range signs {
-		for k := range steps {
-			out = append(out, sim.Vec{X: corners[i].X + fp.Unfused(s.X*float64(k)), Y: corners[i].Y + fp.Unfused(s.Y*float64(k))})
+	add := func(from sim.Vec, east, north float64) {
+		line := make([]sim.Vec, steps+1)
+		for i := range line {
+			line[i] = sim.Vec{X: from.X + east*float64(i)/steps, Y: from.Y + north*float64(i)/steps}
+		}
+		lines = append(lines, line)
+	}
+	for _, b := range boxes {
+		if slices.ContainsFunc(boxes, func(west sim.Box) bool { return west.Max.X == b.Min.X }) {
+			add(b.Min, 0, b.Max.Y-b.Min.Y)
+		}
+		if slices.ContainsFunc(boxes, func(south sim.Box) bool { return south.Max.Y == b.Min.Y }) {
+			add(b.Min, b.Max.X-b.Min.X, 0)
 		}
 	}
-	return append(out, b.Min)
+	return lines
 }

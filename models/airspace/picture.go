@@ -71,8 +71,8 @@ func (d *drawing) regions(boxes []sim.Box) {
 		return
 	}
 	var b strings.Builder
-	for _, box := range boxes {
-		b.WriteString(d.frame.Line(boxEdge(box)))
+	for _, line := range borders(boxes) {
+		b.WriteString(d.frame.Line(line))
 	}
 	d.svg.Path(b.String(), `fill="none"`, picture.Border.Stroke())
 }

@@ -16,6 +16,9 @@ func TestPictureAcrossThePacific(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	if n := len(borders(f.Regions)); n != 1 {
+		t.Errorf("two regions have %d borders", n)
+	}
 	x := map[string]int{}
 	for _, m := range regexp.MustCompile(`<text x="(\d+)"[^>]*>([A-Z]{3})<`).FindAllStringSubmatch(string(pictures[0].SVG), -1) {
 		x[m[2]], _ = strconv.Atoi(m[1])
