@@ -101,6 +101,10 @@ func (v *viewed) steerAround() {
 	if t := answerOf[view.Trace](v, "trace", "3", "--limit", "1"); len(t.Events) != 1 {
 		v.t.Errorf("trace: %+v", t)
 	}
+	if s := answerOf[view.State](v, "step", "--entity", "2", "--back"); s.Last.Entity != 2 {
+		v.t.Errorf("after a step of entity 2: %+v", s)
+	}
+	v.says(Done, `logs "tick 9"`, "break", "--log", "tick 9")
 	v.says(Done, "breakpoint 2", "break", "--delete", "1")
 	v.says(Done, "no breakpoints", "break", "--delete", "all")
 	v.says(Done, "pace 1e-06 requested", "pace", "1e-06")
