@@ -13,6 +13,7 @@ func TestSweepFitLosesItsCoordinator(t *testing.T) {
 	nodes := testCluster(t, 3, withTurnstile)
 	allVote(t, nodes...)
 	const common = "sweep={on_error: skip, replications: 60, vary: {params.mean: {from: 1, to: 2}}, "
+	submitGated(t, nodes[0], common+"design: saltelli, points: 2}").finish(nodes[0])
 	g := submitGated(t, nodes[0], common+"fit: {maximize: x, survey: 2, rounds: 4}}")
 	g.advance(nodes[0])
 	i := g.driver(nodes, func(sweep.Progress) bool { return true })
@@ -20,5 +21,4 @@ func TestSweepFitLosesItsCoordinator(t *testing.T) {
 	nodes = slices.Delete(nodes, i, i+1)
 	g.driver(nodes, reusing)
 	g.finish(nodes[0])
-	submitGated(t, nodes[0], common+"design: saltelli, points: 2}").finish(nodes[0])
 }
