@@ -90,6 +90,9 @@ func (l *loader) readObserved(n *node, series []string) (list []Observed) {
 	for _, o := range list {
 		if good && len(o.Values) == 0 {
 			t.problem(t.header[0].line, 1, o.Series, faultf("fill it in, or remove it from series", "the column has no values"))
+		} else if good && len(list) > 1 && slices.Min(o.Values) == 0 && slices.Max(o.Values) == 0 {
+			t.problem(t.header[0].line, 1, o.Series, faultf("remove it from series",
+				"all its values are 0, so it cannot be weighed against the other series"))
 		}
 	}
 	return list

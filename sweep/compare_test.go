@@ -238,3 +238,16 @@ func TestAnswersComeAndGoWithTheirKeys(t *testing.T) {
 		}
 	}
 }
+
+func TestRoundingIsNoDifference(t *testing.T) {
+	for _, common := range []string{"true", "false"} {
+		s := designed(t, "model: formulas\nsweep: {baseline: 0, vary: {params.a: [1, 2, 3]}}", "", "sweep.common="+common)
+		outputs, _ := compared(t, s, t.TempDir(), []int32{5, 5, 5}, func(r Row) Row {
+			r.Outputs = map[string]any{"x": []float64{0.1, math.Nextafter(0.1, 1), 0.1 + 1e-12}[r.Point]}
+			return r
+		})
+		if a, b := outputs[1].Difference.verdict(), outputs[2].Difference.verdict(); a != "same" || b != "higher" {
+			t.Errorf("common %s: the verdicts are %s and %s", common, a, b)
+		}
+	}
+}

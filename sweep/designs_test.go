@@ -257,3 +257,32 @@ func TestFitRecoversTheRatesOfAnEpidemic(t *testing.T) {
 	_, err := designed(t, fit, data+"9;1\r\n").Run(t.Context(), Options{Out: out})
 	mentions(t, err, "after the end of the runs")
 }
+
+func TestFitNamesWhatWouldBiasIt(t *testing.T) {
+	const fit = "model: epidemic\nstart: 2020-03-01\nparams: {population: 100}\nsweep:\n  replications: 1\n" +
+		"  vary: {params.beta: {from: 1, to: 4}}\n  fit: {observed: data.csv, series: [infectious], survey: 2, rounds: 1}"
+	got, _ := ran(t, designed(t, fit, "date,infectious\n2020-03-02,5\n2020-03-03,9\n"), Options{})
+	if mentions(t, got.Warnings, "can bias the fit; set end to"); strings.Contains(fmt.Sprint(got.Warnings), "not used") {
+		t.Errorf("the dates count from the start: %q", got.Warnings)
+	}
+	t.Chdir(t.TempDir())
+	check(t, errors.Join(os.WriteFile("s.yaml", []byte(fit), 0o600), os.WriteFile("data.csv", []byte("day,infectious,exposed\n1,5,0\n"), 0o600)))
+	_, err := Load(t.Context(), Spec{Name: "s.yaml", Set: []string{"sweep.fit.series=[infectious,exposed]"}}, testModels())
+	mentions(t, err, "all its values are 0")
+}
+
+func TestFitCountsTheRunsThatItsBestPointLacks(t *testing.T) {
+	s := designed(t, fitRanges+"{minimize: bowl, survey: 2, rounds: 1}", "", "sweep.replications=3")
+	ledger, closeFiles := NewScratchLedger(t.TempDir())
+	defer closeFiles()
+	d := &Drive{Sweep: s, Ledger: ledger, Runner: func(_ context.Context, point int, _ []int, done func(Row) error) (err error) {
+		for i, value := range []any{1.0, nil, nil} {
+			err = errors.Join(err, done(Row{Point: point, Replication: i, Outputs: map[string]any{"bowl": value, "one": 1.0}}))
+		}
+		return err
+	}}
+	check(t, d.Run(t.Context()))
+	got, err := d.Write(t.Context(), t.TempDir())
+	check(t, err)
+	mentions(t, got.Warnings, "2 of the 3 runs at the best point")
+}

@@ -75,6 +75,12 @@ func (s *Sweep) contrast(a, b *observed) contrast {
 		c.Difference, c.n = stats.Welch(a.units, b.units), a.units.N
 		padded = stats.Welch(with(a.units, 0, 1), with(b.units, 0, 1))
 	}
+	// Outputs that differ only in their last bits would otherwise differ with certainty.
+	if rounding := 1e-15 * max(math.Abs(a.units.Mean), math.Abs(b.units.Mean)); c.StdErr <= rounding {
+		if c.StdErr = 0; math.Abs(c.Mean) <= rounding {
+			c.Mean = 0
+		}
+	}
 	if a.proportion() && b.proportion() && finite(c.Mean) {
 		c.padded = &padded
 	}

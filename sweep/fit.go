@@ -109,6 +109,8 @@ type fitScore struct {
 	objective float64
 	// loss is lower for a better objective, and infinite without one.
 	loss float64
+	// lacking counts the runs without a value of the output.
+	lacking int
 	// simulated has the values of the runs, by observed series and time.
 	simulated [][]stats.Moments
 }
@@ -136,6 +138,7 @@ func (d *Drive) score(ctx context.Context, point int) (score fitScore, _ error) 
 		score.objective = d.Sweep.distance(score.simulated)
 	case output.infinite == 0: // The mean of the finite values would flatter such a point.
 		score.objective = float64(output.estimate(d.Sweep.Confidence).Mean)
+		score.lacking = int(d.counts[point]) - output.runs.N
 	}
 	if score.loss = score.objective; !finite(score.loss) {
 		score.loss = math.Inf(1)

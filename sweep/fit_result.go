@@ -40,6 +40,8 @@ type fitWriter struct {
 	// progress has a curve for each of them, of the best objective by round.
 	progress []report.Curve
 	table    *record.Table
+	// curves are those of the last successful run.
+	curves map[string]Curve
 }
 
 type fitPoint struct {
@@ -55,7 +57,11 @@ func (w *writer) newFitWriter(dir string) (_ *fitWriter, err error) {
 	return f, err
 }
 
-func (*fitWriter) addRow(Row) {}
+func (w *fitWriter) addRow(r Row) {
+	if r.Error == "" {
+		w.curves = r.Curves
+	}
+}
 
 func (w *fitWriter) addPoint(ctx context.Context, p *Point) error {
 	if w.unfinished[p.Point] {
@@ -109,6 +115,11 @@ func (w *fitWriter) finish(context.Context, string) error {
 	}
 	w.summary.Fit = f
 	w.warnOfDoubts(f)
+	w.warnOfCoarseCurves()
+	if best.lacking > 0 {
+		w.warn("%d of the %d runs at the best point have no value of %s, and its mean leaves them out",
+			best.lacking, w.counts[f.Point], fit.Output)
+	}
 	return nil
 }
 
@@ -131,6 +142,21 @@ func (w *fitWriter) warnOfDoubts(f *Fitted) {
 				"or parameters that the goal does not determine", other.objective, other.Label())
 			return
 		}
+	}
+}
+
+// warnOfCoarseCurves tells if most of a curve's intervals are spent after the observations.
+func (w *fitWriter) warnOfCoarseCurves() {
+	var last sim.Duration
+	for _, o := range w.Sweep.Fit.Observed {
+		last = max(last, slices.Max(o.Times))
+	}
+	if last == 0 {
+		return
+	}
+	if c := w.curves[w.Sweep.Fit.Observed[0].Series]; c.End > 2*last.Seconds() {
+		w.warn("the runs go on long after the last observation, so series are known only in intervals of %v, "+
+			"which can bias the fit; set end to %v", sim.FromSeconds(c.Step), last)
 	}
 }
 
