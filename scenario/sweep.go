@@ -98,6 +98,9 @@ func (l *loader) readSweep() {
 	l.checkSeries("sweep.over_time", keys.OverTime)
 	before = l.count
 	l.readImpliedDesign(n)
+	if !l.sweeping && (keys.Table != "" || n.present("fit").present("observed") != nil) {
+		l.calendar.used = true // These tables, which a single run does not read, may have dates.
+	}
 	if l.readFit(n); l.count == before {
 		l.readDesign(n, keys.Points)
 	}

@@ -29,8 +29,10 @@ func (l *loader) openSweepTable(path string, n *node, columns []*field) *tableRe
 	}
 	defer file.Close()
 	t := newTableReader(&field{kind: tableField, columns: columns}, path, l.files.shown(n.text), file, &l.problemList)
-	// A copy, since a single run does not read this table and must have the same dates.
-	t.calendar = new(l.calendar)
+	if t.calendar = &l.calendar; !l.calendar.given {
+		// A start that is assumed here must not reach other tables: a single run would lack it.
+		t.calendar = new(l.calendar)
+	}
 	if !t.begin() {
 		return nil
 	}

@@ -95,8 +95,7 @@ func (c *calendar) assumption(f *field, text string) *fault {
 
 // unusedStart warns of a start on which no value depends.
 func (l *loader) unusedStart() []Problem {
-	observes := l.sweep.Fit != nil && l.sweep.Fit.Output == "" // in a table that only sweeps read
-	if !l.calendar.given || l.calendar.used || observes {
+	if !l.calendar.given || l.calendar.used {
 		return nil
 	}
 	help := "remove it"

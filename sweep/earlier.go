@@ -22,7 +22,7 @@ func (s *Sweep) pointKey(point int) string {
 
 // earlierRuns are the rows that one executable has stored for other designs of the same scenario.
 type earlierRuns struct {
-	// ledger is only read. Rows of several designs can have the same point, and differ in their key.
+	// ledger is only read. Rows of several designs can share a point, but not its key.
 	ledger *fileLedger
 	// points has the numbers under which a key is stored.
 	points map[string][]int
@@ -121,7 +121,7 @@ func (e *execution) agreesWith(ctx context.Context, runs *earlierRuns, was Row) 
 	return *runs.agrees, nil
 }
 
-// adopt copies the runs of earlier designs among the missing ones to rows and to the ledger, so that
+// adopt copies the missing runs that earlier designs have to rows and to the ledger, so that
 // parts and merges need not know where they came from. It returns those that are still missing.
 func (d *Drive) adopt(ctx context.Context, point int, missing []int, rows map[int]Row) (left []int, _ error) {
 	if d.earlier == nil || len(missing) == 0 {
