@@ -23,7 +23,7 @@ type letter struct {
 	delivered bool
 }
 
-func (a *letter) before(b *letter) bool { return a.of.before(b.of) }
+func (a *letter) Before(b *letter) bool { return a.of.Before(b.of) }
 
 // held is a copy of a message that was sent in receive order.
 type held struct {

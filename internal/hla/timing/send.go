@@ -52,8 +52,8 @@ type message struct {
 	certain bool
 }
 
-// before is the total order of messages. Within a round it does not depend on their arrival.
-func (a *message) before(b *message) bool {
+// Before is the total order of messages. Within a round it does not depend on their arrival.
+func (a *message) Before(b *message) bool {
 	if a.stamp != b.stamp {
 		return a.stamp < b.stamp
 	}
