@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -33,7 +34,7 @@ import (
 func testNode(t testing.TB, name string, change func(*Config)) *Node {
 	t.Helper()
 	c := Config{
-		Name: name, Cluster: "test", Bind: "127.0.0.1:0", API: "127.0.0.1:0", Dir: filepath.Join(t.TempDir(), name), Role: control.Both,
+		Name: name, Cluster: clusterName(t), Bind: "127.0.0.1:0", API: "127.0.0.1:0", Dir: filepath.Join(t.TempDir(), name), Role: control.Both,
 		Workers: 1, Expected: 1, JobNodes: 1, Models: append(models.All(), probe()), Version: "test",
 	}
 	if testing.Verbose() {
@@ -52,6 +53,12 @@ func testNode(t testing.TB, name string, change func(*Config)) *Node {
 		}
 	})
 	return n
+}
+
+// clusterName keeps tests apart. Nodes go on calling the address of a lost one, whose port a node of
+// another test may have by then.
+func clusterName(t testing.TB) string {
+	return fmt.Sprintf("test-%08x", crc32.ChecksumIEEE([]byte(t.Name())))
 }
 
 type logWriter struct {
