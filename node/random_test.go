@@ -28,7 +28,7 @@ func randomSeeds(usual uint64) (first, end uint64) {
 		return first, end
 	}
 	if testing.Short() {
-		return 0, usual / 5
+		return 0, usual/15 + 1
 	}
 	return 0, usual
 }
