@@ -45,6 +45,15 @@ export function servePaused(scenario, ...args) {
   return serve("run", join(scenarios, scenario), "--paused", ...args);
 }
 
+/** photograph leaves a picture of a part of the page in each theme, if SCREENSHOTS names a directory. */
+export async function photograph(page, name, selector = "aside") {
+  for (const colorScheme of process.env.SCREENSHOTS ? ["dark", "light"] : []) {
+    await page.emulateMedia({ colorScheme });
+    await page.locator(`html[data-theme=${colorScheme}]`).waitFor();
+    await page.locator(selector).screenshot({ path: join(process.env.SCREENSHOTS, `${name}-${colorScheme}.png`) });
+  }
+}
+
 /** weight is that of all of dist, in bytes. */
 export function weight() {
   const dist = fileURLToPath(new URL("../dist", import.meta.url));

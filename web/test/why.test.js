@@ -1,18 +1,9 @@
 // The tab Events, in Chromium. With SCREENSHOTS set to a directory, it leaves a picture of each panel there.
 import assert from "node:assert/strict";
-import { join } from "node:path";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
-import { launch, servePaused, View } from "./harness.js";
-
-async function photograph(page, name) {
-  for (const colorScheme of process.env.SCREENSHOTS ? ["dark", "light"] : []) {
-    await page.emulateMedia({ colorScheme });
-    await page.locator(`html[data-theme=${colorScheme}]`).waitFor();
-    await page.locator("aside").screenshot({ path: join(process.env.SCREENSHOTS, `${name}-${colorScheme}.png`) });
-  }
-}
+import { launch, photograph, servePaused, View } from "./harness.js";
 
 test("rows fold where they repeat, alone or in whole cycles", async () => {
   const { outputFiles } = await build({ entryPoints: [fileURLToPath(new URL("../src/why/fold.ts", import.meta.url))], write: false });
