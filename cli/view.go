@@ -82,7 +82,7 @@ func (e *env) onTerminal() bool {
 
 // openView opens a view, which prints its address as soon as it has something to show.
 func (e *env) openView(address string, say func(string)) (*session.View, error) {
-	return session.OpenView(address, func(v *session.View) {
+	v, err := session.OpenView(address, func(v *session.View) {
 		say("view: " + v.URL())
 		switch {
 		case v.Token != "":
@@ -94,6 +94,10 @@ func (e *env) openView(address string, say func(string)) (*session.View, error) 
 			openBrowser(v.URL())
 		}
 	})
+	if err == nil {
+		v.Program = e.program
+	}
+	return v, err
 }
 
 // openBrowser tries to open url in a browser. It ignores failure, because the address is also

@@ -62,6 +62,8 @@ type Scenario struct {
 	// space, parameters, and the content of tables, files and inputs. Scenarios that differ only in
 	// spelling, units, comments, title, pace or recording have the same hash.
 	Hash [32]byte
+
+	parameters []Parameter
 }
 
 // Setting is the value of one parameter.
@@ -90,6 +92,7 @@ func loadFrom(files source, path string, data []byte, o Options) (*Scenario, err
 	if err := l.load(data); err != nil {
 		return nil, err
 	}
+	l.scenario.parameters = l.parameters()
 	return l.scenario, nil
 }
 

@@ -278,6 +278,10 @@ func TestViewOfAJobsLife(t *testing.T) {
 	refused("job-9", "no job")
 	queued := submit(t, w.c, file(t, viewedPhold), control.Spec{})
 	refused(queued, "is queued behind "+w.job)
+	made := decoded[api.Parameters](t, w.call(api.ParametersCall, ""), nil)
+	if !strings.Contains(made.Fixed, "cluster") || len(made.Parameters) < 3 || made.Parameters[1].Value != w.prog.End.String() {
+		t.Errorf("parameters: %+v", made)
+	}
 
 	// Checkpoints are taken where the job is held, and do not move it.
 	w.goTo(atSecond(5))

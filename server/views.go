@@ -2,6 +2,7 @@ package server
 
 import (
 	"context"
+	"encoding/json"
 	"slices"
 	"sync"
 	"time"
@@ -45,6 +46,31 @@ type viewer struct {
 	close context.CancelFunc
 	// called is the time of the last call. It is guarded by views.mu.
 	called time.Time
+	// parameters answers api.ParametersCall.
+	parameters func() ([]byte, error)
+}
+
+// Serve answers a call.
+func (v *viewer) Serve(ctx context.Context, c view.Call) ([]byte, error) {
+	if c.Name == api.ParametersCall {
+		return v.parameters()
+	}
+	return v.Viewer.Serve(ctx, c)
+}
+
+func (n *Node) parametersOf(job *control.Job, bundle []byte) ([]byte, error) {
+	a := api.Parameters{Fixed: "it is a job of a cluster; submit it again with --set"}
+	err := guard("the setup of "+job.ID, func() error {
+		plan, err := n.unpacker().UnpackOutline(job.Name, bundle, n.config.Models, job.Spec)
+		if err == nil {
+			a.Parameters = plan.Parameters()
+		}
+		return err
+	})
+	if err != nil {
+		return nil, api.Errorf(api.Conflict, "the scenario cannot be set up: %v", err)
+	}
+	return json.Marshal(a)
 }
 
 // lead closes all viewers, and records whether this node is the leader.
@@ -111,6 +137,7 @@ func (s *views) open(id string) (*viewer, error) {
 	v := &viewer{job: id, called: time.Now()}
 	v.ctx, v.close = context.WithCancel(s.node.ctx)
 	v.Viewer = view.New(s.node.viewSource(v.ctx, job, bundle))
+	v.parameters = sync.OnceValues(func() ([]byte, error) { return s.node.parametersOf(job, bundle) })
 	s.list = append(s.list, v)
 	s.group.Go(func() { s.keep(v) })
 	return v, nil

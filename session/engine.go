@@ -145,7 +145,9 @@ func (e *engine) abandon() error {
 	if e.w.start.Manifest != nil {
 		return e.recorder.Close()
 	}
-	e.w.plan.removeAsRun(e.w.out)
+	if e.w.out != "" {
+		e.w.plan.removeAsRun(e.w.out)
+	}
 	return e.recorder.Discard()
 }
 

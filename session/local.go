@@ -66,19 +66,21 @@ type local struct {
 //
 // No goroutine outlives the run, except for a model's setup that is interrupted, a handler that
 // outlasts the grace period, and calls to a disk that hangs.
-func Start(ctx context.Context, o Options) Run {
-	o.Program = cmp.Or(o.Program, "simnode")
-	if o.Notify == nil {
-		o.Notify = func(string) {}
+func Start(ctx context.Context, o Options) Run { return startIn(ctx, &workspace{Options: o}) }
+
+func startIn(ctx context.Context, w *workspace) *local {
+	w.Program = cmp.Or(w.Program, "simnode")
+	if w.Notify == nil {
+		w.Notify = func(string) {}
 	}
 	ended, end := context.WithCancel(context.Background())
 	r := &local{running: make(chan struct{}), ended: ended, changed: make(chan struct{}), progress: Progress{Phase: control.Initialising}}
-	r.workspace = &workspace{Options: o}
+	r.workspace = w
 	ctx, r.stop = context.WithCancelCause(ctx)
 	go func() {
 		defer end()
 		defer r.stop(nil)
-		r.summary, r.err = r.performUnlessHung(ctx, o)
+		r.summary, r.err = r.performUnlessHung(ctx, w.Options)
 	}()
 	return r
 }

@@ -30,15 +30,27 @@ type View struct {
 	Address string
 	// Token is the token that clients need. It is empty if the view listens only on loopback.
 	Token string
+	// Program is the command that the page suggests; the default is "simnode". Set it before a run
+	// is added.
+	Program string
 
 	server *api.Server
 	// ready is called when there is a run to show. Only its first call has an effect.
 	ready   func()
 	shows   atomic.Bool
 	working sync.WaitGroup
+	// life is the context of the runs that clients start. Close ends it.
+	life context.Context
+	end  context.CancelFunc
+	// settingUp is held while such a run is set up.
+	settingUp sync.Mutex
+	// stays counts the calls by which hidden pages keep the view in use.
+	stays atomic.Int32
 
 	mu   sync.Mutex
 	jobs []*viewJob
+	// lastID is the number of the newest job, which may have been discarded.
+	lastID int
 	// users is the number of calls in progress.
 	users int
 	// used is when the last call ended.
@@ -74,6 +86,7 @@ func openView(address string, ready func(*View), backendOf func(*View) api.Backe
 			ready(v)
 		}
 	})
+	v.life, v.end = context.WithCancel(context.Background())
 	v.server = api.New(api.Config{Backend: backendOf(v), Access: access})
 	v.working.Go(func() { _ = v.server.Serve(l) }) // a listener that fails must not end a run
 	return v, nil
@@ -152,7 +165,8 @@ func (v *View) use() (done func()) {
 func (v *View) add(j *viewJob) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	j.id, j.added = fmt.Sprintf("job-%d", len(v.jobs)+1), time.Now()
+	v.lastID++
+	j.id, j.added = fmt.Sprintf("job-%d", v.lastID), time.Now()
 	v.jobs = append(v.jobs, j)
 }
 
@@ -162,11 +176,16 @@ func (v *View) list() []*viewJob {
 	return v.jobs
 }
 
-// Close stops serving and ends all replays. Call it when the runs have ended.
+// Close stops serving and ends all replays, and the runs that clients have started. Call it when
+// the other runs have ended.
 func (v *View) Close() {
 	ctx, cancel := context.WithTimeout(context.Background(), closeWait)
 	defer cancel()
+	v.end()
 	_ = v.server.Shutdown(ctx) // calls that are unfinished by then are cut off
+	for _, j := range v.runAgain() {
+		_, _ = j.run.Wait(ctx) // it has no files to complete
+	}
 	for _, j := range v.list() {
 		j.close()
 	}

@@ -180,7 +180,7 @@ func (b viewBackend) View(ctx context.Context, id string, c view.Call) ([]byte, 
 	if err != nil {
 		return nil, err
 	}
-	return j.serve(ctx, c)
+	return b.v.serve(ctx, j, c)
 }
 
 // Exchange implements api.Exchanger.

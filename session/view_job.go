@@ -29,6 +29,7 @@ type viewJob struct {
 	spec     control.Spec
 	run      *local
 	out      string
+	recipe   recipe
 	// viewer returns the run's viewer in this process. Nodes have their own viewer, so for a run on
 	// nodes it must not be called until the run has ended.
 	viewer func() *view.Viewer
@@ -72,6 +73,8 @@ func sourceOf(p *Plan, models []sim.Model) view.Source {
 // show puts a run that has been opened into its view.
 func (r *local) show(w *workspace) {
 	j := &viewJob{name: ScenarioName(w.plan.Name), spec: w.plan.Spec, run: r, out: w.out}
+	j.recipe = recipeOf(w.plan)
+	j.recipe.origin = w.origin
 	source := sourceOf(w.plan, w.Models)
 	if j.spec.Checkpoints = (control.Checkpoints{}); w.dir != nil {
 		j.spec.Checkpoints, source.Checkpoints = w.policy.Job(), w.writer.Origins

@@ -4,10 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 
+	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/replicate"
+	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/sweep"
@@ -40,6 +44,10 @@ func (v *View) ShowReplication(ctx context.Context, s *sweep.Sweep, point, repli
 	if err != nil {
 		return err
 	}
+	made, err := replicationRecipe(s, point, o, p)
+	if err != nil {
+		return err
+	}
 	began, end := time.Now(), p.End
 	r, err := replicate.Run(ctx, setup, o)
 	if ctx.Err() != nil {
@@ -60,12 +68,35 @@ func (v *View) ShowReplication(ctx context.Context, s *sweep.Sweep, point, repli
 	v.add(&viewJob{
 		name:   fmt.Sprintf("%s %d:%d", ScenarioName(s.Spec.Name), point, replication),
 		run:    endedRun(Progress{Now: source.Reached, End: end}, result, err),
+		recipe: made,
 		viewer: func() *view.Viewer { return viewer },
 	})
 	if _, err = viewer.Control(ctx, view.Command{Action: "goto", To: source.Start.At.String()}); err == nil {
 		v.ready()
 	}
 	return err
+}
+
+func replicationRecipe(s *sweep.Sweep, point int, o replicate.Options, p *sim.Program) (recipe, error) {
+	variant, err := s.Template.At(point)
+	if err != nil {
+		return recipe{}, err
+	}
+	ofSweep := func(set string) bool { return strings.HasPrefix(set, "sweep") }
+	set := slices.DeleteFunc(slices.Clone(s.Spec.Set), ofSweep)
+	r := recipe{parameters: variant.Parameters(p), file: s.Spec.Name, model: s.Template.Model,
+		bundle: s.Spec.Bundle, tables: scenario.InPlace,
+		spec: control.Spec{Seed: fmt.Sprint(o.Seed), End: s.Spec.End, Set: set}}
+	for i, value := range s.Template.Point(point) {
+		r.override(s.Template.Factors[i].Path, value.Text)
+	}
+	switch {
+	case o.From != nil:
+		r.fixed = "it starts from a checkpoint; use sweep --only with --set"
+	case o.Antithetic:
+		r.fixed = "it draws antithetic random numbers; use sweep --only with --set"
+	}
+	return r, nil
 }
 
 func replicationSummary(s *sweep.Sweep, o replicate.Options, r replicate.Result,

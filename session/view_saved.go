@@ -125,7 +125,7 @@ func (s *Stored) openRun(ctx context.Context, dir string) (*viewJob, error) {
 	if participants != nil {
 		p.Program.Journal = p.Program.Journal.With(participants.Since(0))
 	}
-	j, source := &viewJob{spec: p.Spec, out: d.Out()}, sourceOf(p, s.Models)
+	j, source := &viewJob{spec: p.Spec, out: d.Out(), recipe: recipeOf(p)}, sourceOf(p, s.Models)
 	source.Checkpoints = func(context.Context) ([]view.Checkpoint, error) { return origins, nil }
 	if d.Finished() {
 		result, err := d.Summary()
@@ -247,6 +247,7 @@ func (s *Stored) rerun(ctx context.Context, p *Plan, stored *summary.Summary) (_
 	if e.recorder, err = record.New(p.Program, record.Options{}); err != nil {
 		return nil, err
 	}
+	made := recipeOf(p)
 	if planned.Seconds() > stored.EndTime {
 		p.Program.End = stored.End
 	}
@@ -267,7 +268,7 @@ func (s *Stored) rerun(ctx context.Context, p *Plan, stored *summary.Summary) (_
 	if digest := fmt.Sprintf("%016x", out.Digest); digest != stored.Digest {
 		return nil, digestError{fmt.Errorf("it has digest %s, but %s gives %s", stored.Digest, p.Name, digest)}
 	}
-	j, source := &viewJob{spec: p.Spec, run: endedRun(Progress{End: planned}, stored, nil)}, sourceOf(p, s.Models)
+	j, source := &viewJob{spec: p.Spec, recipe: made, run: endedRun(Progress{End: planned}, stored, nil)}, sourceOf(p, s.Models)
 	run := engineRun{j.run, e}
 	source.Run, source.Records = run, run.records
 	viewer := view.New(source)

@@ -36,10 +36,16 @@ type workspace struct {
 	gate *localGate
 	// abandoned is set if the engine did not stop in time and still uses the workspace.
 	abandoned bool
+	// origin is the job of a view that is run again. Such a run comes with its plan, and has no
+	// directories.
+	origin string
 }
 
 // open prepares a new or resumed run, up to its first event. A refusal changes nothing.
 func (w *workspace) open(ctx context.Context) (err error) {
+	if w.origin != "" {
+		return nil
+	}
 	switch err := w.check(); {
 	case err != nil:
 		return err
