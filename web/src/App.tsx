@@ -7,6 +7,7 @@ import { Panels } from "./panels/Panels";
 import { Search } from "./panels/Search";
 import { Entry } from "./parts/controls";
 import { IconButton } from "./parts/Icon";
+import { stayWhileHidden } from "./results/stay";
 import type { Run } from "./run";
 import { Notices } from "./time/Notices";
 import { Timeline } from "./time/Timeline";
@@ -45,6 +46,8 @@ function RunView({ run }: { run: Run }) {
       scene.close();
     };
   }, [scene]);
+  useLayoutEffect(() => stayWhileHidden(run), [run]);
+  useLayoutEffect(() => run.turnToResults(), [run, run.state.phase]);
   return (
     <main>
       <div class="stage">

@@ -37,6 +37,7 @@ export class Run {
   private visiting?: Place;
   /** eventSelection is the selection that the last event made, as opposed to one of the user. */
   private eventSelection?: string[];
+  private endSeen = false;
   private waiters: (() => void)[] = [];
 
   static async open(page: Page, id: string): Promise<Run> {
@@ -97,6 +98,14 @@ export class Run {
       this.known.set(id, { id, kind, label, position });
       if (this.known.size > 1000) this.known.delete(this.known.keys().next().value!);
     }
+  }
+
+  /** turnToResults shows them the first time that the run is at its end, unless the user looks at something else. */
+  turnToResults(): void {
+    if (this.endSeen || this.visiting || this.state.phase !== "ended") return;
+    this.endSeen = true;
+    const { tab, selected } = this.page.address;
+    if (tab === "inspect" && !selected.length && !this.state.failure) this.page.set({ tab: "results" });
   }
 
   /** control sends commands in the order given, and says whether this one was taken. */

@@ -1,5 +1,6 @@
 import { tabs as allTabs, type Tab } from "../address";
 import type { Scene } from "../map/scene";
+import { Results } from "../results/Results";
 import { Events } from "../why/Events";
 import { Breakpoints } from "./Breakpoints";
 import { ClosestPairs } from "./ClosestPairs";
@@ -15,6 +16,7 @@ const names: Record<Tab, string> = {
   breakpoints: "Breakpoints",
   performance: "Performance",
   events: "Events",
+  results: "Results",
   federates: "Federates",
 };
 
@@ -46,6 +48,7 @@ export function Panels({ scene }: { scene: Scene }) {
         {tab === "breakpoints" && <Breakpoints run={run} />}
         {tab === "performance" && <Performance run={run} />}
         {tab === "events" && <Events run={run} />}
+        {tab === "results" && <Results run={run} />}
         {tab === "federates" && <Federates federates={federates} />}
       </div>
     </aside>

@@ -1,0 +1,65 @@
+import type { JSX } from "preact";
+import { useMemo, useState } from "preact/hooks";
+import { formatNumber } from "../format";
+import { flatten, type Outcome, shortName } from "./outcome";
+
+/** mostRows keeps the page quick for a model with a result for each entity. */
+const mostRows = 200;
+
+/** The id of second is empty if no run stands beside the first. */
+interface Pair { first: Outcome; second: Outcome }
+
+function text(value: unknown): string {
+  return typeof value === "number" ? formatNumber(value, 6) : String(value ?? "–").replaceAll(" %", "\u00a0%");
+}
+
+function difference(a: unknown, b: unknown): string {
+  if (a === b) return "same";
+  if (typeof a !== "number" || typeof b !== "number") return "differs";
+  return (b > a ? "+" : "") + formatNumber(b - a);
+}
+
+export function ResultTable({ first, second }: Pair): JSX.Element {
+  const [filter, setFilter] = useState("");
+  const [a, b] = useMemo(() => [first.summary, second.summary].map((s) => new Map(flatten(s?.results))), [first.summary, second.summary]);
+  const names = useMemo(() => [...new Set([...a.keys(), ...b.keys()])], [a, b]);
+  const found = names.filter((name) => name.toLowerCase().includes(filter.toLowerCase()));
+  const row = (name: string, x: unknown, y: unknown): JSX.Element => (
+    <tr key={name}>
+      <th scope="row">{name.split(/(?=\.)/).flatMap((part, i) => (i ? [<wbr key={part} />, part] : part))}</th>
+      {(second.id ? [x, y] : [x]).map((value, i) => (
+        <td key={i ? "second" : "first"} class={typeof value} title={String(value ?? "")}>{text(value)}</td>
+      ))}
+      {second.id && <td class={x === y ? "number muted" : "number changed"}>{first.summary && second.summary && difference(x, y)}</td>}
+    </tr>
+  );
+  return (
+    <>
+      {(names.length > 20 || filter) && <input aria-label="Filter the results" placeholder="Filter by name" value={filter} onInput={(e) => setFilter(e.currentTarget.value)} />}
+      <table aria-label="Results">
+        <thead><tr><th>Result</th><th>{first.id}</th>{second.id && <><th>{second.id}</th><th>Difference</th></>}</tr></thead>
+        <tbody>{found.slice(0, mostRows).map((name) => row(name, a.get(name), b.get(name)))}</tbody>
+        <tfoot class="muted">
+          {row("events", first.summary?.events, second.summary?.events)}
+          {row("digest", first.summary?.digest, second.summary?.digest)}
+        </tfoot>
+      </table>
+      {found.length > mostRows && <p class="muted">{formatNumber(found.length - mostRows)} more: filter them by name.</p>}
+    </>
+  );
+}
+
+export function Changes({ first, second }: Pair): JSX.Element | null {
+  if (!first.recipe || !second.recipe) return null;
+  const [a, b] = [first.recipe, second.recipe].map(({ parameters }) => new Map(parameters.map((p) => [p.path, p.value])));
+  const paths = [...new Set([...a.keys(), ...b.keys()])].filter((path) => a.get(path) !== b.get(path));
+  if (!paths.length) return <p class="muted">Both have the same parameters, seed and end.</p>;
+  return (
+    <table aria-label="Changed parameters">
+      <thead><tr><th>Changed</th><th>{first.id}</th><th>{second.id}</th></tr></thead>
+      <tbody>
+        {paths.map((path) => <tr key={path}><th scope="row">{shortName(path)}</th><td>{text(a.get(path))}</td><td class="changed">{text(b.get(path))}</td></tr>)}
+      </tbody>
+    </table>
+  );
+}
