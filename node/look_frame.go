@@ -37,6 +37,8 @@ type FrameQuestion struct {
 	// Figures asks for the figures of the frame's entities, and of the Selected ones in any case.
 	Figures  bool
 	Selected []sim.EntityID
+	// Where omits the entities that do not meet all of its conditions. It leaves fields alone.
+	Where []Condition `json:",omitempty"`
 }
 
 // Frame is one picture of the live view: a dot for each entity or, if there are more than Limit, a
@@ -58,6 +60,12 @@ type Frame struct {
 	Strides []int
 	// Figures is nil unless they were asked for.
 	Figures *Figures
+	// Tested counts the entities that Where was applied to, inside the box or not.
+	Tested int
+	// Passed counts those that met it.
+	Passed int
+	// Failed lists the Selected ones that did not.
+	Failed []sim.EntityID
 }
 
 // Dot is an entity as the live view draws it.
@@ -117,6 +125,7 @@ func (c *scheduler) frame(q *FrameQuestion, t sim.Time) *Frame {
 	}
 	f.Dots = make(Dots, 0, min(entities, q.Limit+1))
 	colour, size := w.gaugesOf(q.Colour), w.gaugesOf(q.Size)
+	where := newFilter(w.prog, q.Where)
 	var figured []sim.EntityID
 	for _, r := range c.own {
 		v := r.view
@@ -130,12 +139,21 @@ func (c *scheduler) frame(q *FrameQuestion, t sim.Time) *Frame {
 				f.addCells(r, e, max(t, r.now), q.Box != nil)
 				return
 			}
+			if w.prog.Kinds[e.kind].Style.Side > 0 && colour[e.kind](r, slot, t) == 0 {
+				return // an empty cell of a grid
+			}
+			if len(q.Where) > 0 {
+				if f.Tested++; !where.passes(r, slot, t) {
+					if slices.Contains(q.Selected, e.id) {
+						f.Failed = append(f.Failed, e.id)
+					}
+					return
+				}
+				f.Passed++
+			}
 			at := r.drawnAt(slot, t)
 			if _, inside := f.cell(at.X, at.Y); !inside && q.Box != nil {
 				return
-			}
-			if w.prog.Kinds[e.kind].Style.Side > 0 && colour[e.kind](r, slot, t) == 0 {
-				return // an empty cell of a grid
 			}
 			if q.Figures && len(figured) <= maxFigured && w.prog.Kinds[e.kind].HasFigures() && !slices.Contains(q.Selected, e.id) {
 				figured = append(figured, e.id)
@@ -154,7 +172,8 @@ func (c *scheduler) frame(q *FrameQuestion, t sim.Time) *Frame {
 		}
 	}
 	if q.Figures {
-		f.Figures = w.figures(q.Selected, figured, t)
+		selected := slices.DeleteFunc(slices.Clone(q.Selected), func(id sim.EntityID) bool { return slices.Contains(f.Failed, id) })
+		f.Figures = w.figures(selected, figured, t)
 	}
 	return f
 }
@@ -231,6 +250,7 @@ func (f *Frame) merge(g *Frame) *Frame {
 	for i := range min(len(f.Kinds), len(g.Kinds)) {
 		f.Kinds[i] += g.Kinds[i]
 	}
+	f.Tested, f.Passed, f.Failed = f.Tested+g.Tested, f.Passed+g.Passed, append(f.Failed, g.Failed...)
 	f.Arcs, f.Figures = append(f.Arcs, g.Arcs...), f.Figures.merge(g.Figures)
 	if f.Links = append(f.Links, g.Links...); g.Density != nil && f.Density == nil {
 		f.condense()

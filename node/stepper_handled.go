@@ -30,3 +30,11 @@ func (e *Handled) State() []sim.Field {
 	}
 	return kind.Fields(state)
 }
+
+// Motion returns how the event's entity moves. One that has not published stands where it is drawn.
+func (e *Handled) Motion() sim.Motion {
+	if v := e.r.view; v != nil && v.published(e.r.slot) {
+		return v.latest(e.r.slot)
+	}
+	return sim.At(e.r.drawnAt(e.r.slot, e.Message.Time))
+}

@@ -1,0 +1,49 @@
+package node
+
+import (
+	"math"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// Condition compares an attribute with a number. Less, Equal and Greater say which outcomes meet
+// it. An entity without the attribute never does.
+type Condition struct {
+	Attribute            string
+	Number               float64
+	Less, Equal, Greater bool
+}
+
+func (c *Condition) holds(x float64) bool {
+	// A float32 that is shown as 0.1 is not the float64 0.1.
+	if x == c.Number || x == float64(float32(c.Number)) && x != math.Trunc(x) {
+		return c.Equal
+	}
+	return c.Less && x < c.Number || c.Greater && x > c.Number
+}
+
+// filter tests the entities of a frame.
+type filter struct {
+	conditions []Condition
+	// gauges holds, by kind, one for each condition. It is nil if the kind lacks the attribute.
+	gauges [][]Gauge
+}
+
+func newFilter(p *sim.Program, conditions []Condition) filter {
+	f := filter{conditions, make([][]Gauge, len(p.Kinds))}
+	for kind := range f.gauges {
+		for _, c := range conditions {
+			f.gauges[kind] = append(f.gauges[kind], NewGauge(p, uint16(kind), c.Attribute))
+		}
+	}
+	return f
+}
+
+func (f *filter) passes(r *region, slot uint32, t sim.Time) bool {
+	for i, read := range f.gauges[r.ents.at(slot).kind] {
+		if read == nil || !f.conditions[i].holds(read(r, slot, t)) {
+			return false
+		}
+	}
+	return true
+}
