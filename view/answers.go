@@ -223,7 +223,7 @@ type Entity struct {
 	State []sim.Field `json:"state"`
 	// Details is absent unless the kind has its own. State then holds the same in one list.
 	Details []sim.DetailGroup `json:"details,omitempty"`
-	// Linked are the entities that State refers to, as far as they exist.
+	// Linked are the entities that its fields and events refer to, as far as they exist.
 	Linked []Brief `json:"linked"`
 	// Motion and Public are its last publication. They are empty if other entities cannot see it.
 	Motion []sim.Field `json:"motion"`
@@ -252,6 +252,8 @@ type Trace struct {
 	// Count is the number of events that the entity handled between From and To.
 	Count  int      `json:"count"`
 	Events []Traced `json:"events"`
+	// Linked answers linked=1 with the entities that the events refer to, as far as they exist.
+	Linked []Brief `json:"linked,omitempty"`
 }
 
 // Traced is a handled event with its effects.
@@ -374,7 +376,7 @@ type Picture struct {
 // FrameHeader starts the answer to
 //
 //	frame?kinds=A,B&colour=ATTRIBUTE&size=ATTRIBUTE&box=X,Y,X,Y&links=1&edges=1&limit=N
-//	     &figures=1&select=ID,ID
+//	     &figures=1&select=ID,ID&where=CONDITION&where=CONDITION
 //
 // All parameters are optional; without kinds, the frame has all kinds. colour and size apply to the
 // kinds that have the attribute; "style" selects the attribute that each kind's style names. The
@@ -424,6 +426,9 @@ type FrameHeader struct {
 	// Figures answers figures=1. It has those of the selected entities, up to 20, wherever they
 	// are.
 	Figures *FrameFigures `json:"figures,omitempty"`
+	// Filtered answers where, such as "speed > 5" or "side = blue": the dots and the density have
+	// only the entities that meet all of up to 8 conditions. It is absent if none was tested.
+	Filtered *Filtered `json:"filtered,omitempty"`
 }
 
 // EdgeCount is the number of a network's edges in a frame.

@@ -31,7 +31,8 @@ type Change struct {
 // Occurrences lists events in the order in which they ran. Beyond 4 MB, the earliest are left out.
 type Occurrences struct {
 	Events []Occurrence `json:"events"`
-	// Linked are their senders and receivers, as far as those exist at the time shown.
+	// Linked are their senders and receivers and the entities in their fields, as far as those
+	// exist at the time shown.
 	Linked []Brief `json:"linked"`
 }
 

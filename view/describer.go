@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"slices"
+	"strings"
 
 	"github.com/simnode/simnode/sim"
 )
@@ -54,20 +55,35 @@ func (v *Viewer) occurrences(ctx context.Context, d *description, wanted []posit
 		if cause := slices.IndexFunc(by.kept[:i], func(c described) bool { return c.link.made(o.link.stamp) }); cause >= 0 {
 			o.Cause = &cause
 		}
-		all.Events, ids = append(all.Events, o.Occurrence), append(ids, o.Source)
-		for _, effect := range o.Did {
-			ids = append(ids, effect.To)
+		all.Events, ids = append(all.Events, o.Occurrence), append(ids, o.mentioned(o.Did)...)
+		for _, c := range o.Changes {
+			ids = append(ids, linked([]sim.Field{c.Before, c.After})...)
 		}
 	}
+	all.Linked = v.briefs(ctx, d, ids)
+	return all, nil
+}
+
+// mentioned lists the entities that an event and its effects refer to.
+func (e *Event) mentioned(did []sim.Effect) []sim.EntityID {
+	ids := append(linked(e.Payload), e.Source)
+	for _, effect := range did {
+		ids = append(append(ids, effect.To), linked(effect.Fields)...)
+	}
+	return ids
+}
+
+// briefs names the first of some entities, as far as they exist at the time shown.
+func (v *Viewer) briefs(ctx context.Context, d *description, ids []sim.EntityID) (found []Brief) {
 	slices.Sort(ids)
 	ids = slices.DeleteFunc(slices.Compact(ids), func(id sim.EntityID) bool { return !d.mayExist(id) })
 	names := v.names(ctx, ids[:min(len(ids), maxListed/2)])
 	for _, id := range ids {
 		if b, ok := names[id]; ok {
-			all.Linked = append(all.Linked, d.brief(b))
+			found = append(found, d.brief(b))
 		}
 	}
-	return all, nil
+	return list(found)
 }
 
 func (d *describer) begin(e *visit) bool {
@@ -113,8 +129,8 @@ func firstItems[T any](all []T, omitted *int) []T {
 
 // changes lists the fields that differ. One that only one state has is empty in the other.
 func changes(before, after []sim.Field) (found []Change) {
-	left := slices.Clone(before)
-	for _, f := range after {
+	left := foldRefs(before)
+	for _, f := range foldRefs(after) {
 		old := sim.Field{Name: f.Name}
 		if i := slices.IndexFunc(left, func(g sim.Field) bool { return g.Name == f.Name }); i >= 0 {
 			old = left[i]
@@ -129,4 +145,20 @@ func changes(before, after []sim.Field) (found []Change) {
 		found = append(found, Change{f, sim.Field{Name: f.Name}})
 	}
 	return found
+}
+
+// foldRefs returns a copy in which the three fields of each sim.Ref are one, since its numbers mean
+// nothing to a reader.
+func foldRefs(fields []sim.Field) (folded []sim.Field) {
+	for i := 0; i < len(fields); i++ {
+		f := fields[i]
+		if name, ok := strings.CutSuffix(f.Name, ".At"); ok && i+2 < len(fields) && fields[i+1].Name == name+".Key" && fields[i+2].Name == name+".Seq" {
+			if f = (sim.Field{Name: name, Value: "event at " + f.Value}); fields[i+1].Value == "0" && fields[i+2].Value == "0" {
+				f.Value = "no event"
+			}
+			i += 2
+		}
+		folded = append(folded, f)
+	}
+	return folded
 }

@@ -59,6 +59,9 @@ func (d *description) frameQuestion(q url.Values) (f *node.FrameQuestion, err er
 	if f.Size, err = d.attributes(q.Get("size"), func(k Kind) string { return k.Size }); err != nil {
 		return nil, err
 	}
+	if f.Where, err = d.filter(q["where"]); err != nil {
+		return nil, err
+	}
 	if q.Get("box") != "" {
 		f.Box, err = d.box(q.Get("box"))
 	}
@@ -68,18 +71,17 @@ func (d *description) frameQuestion(q url.Values) (f *node.FrameQuestion, err er
 // attributes returns an attribute name for each kind: name itself or, if name is "style", the
 // attribute of the kind's style.
 func (d *description) attributes(name string, style func(Kind) string) (names []string, _ error) {
-	var known []string
-	found := name == ""
-	for i, k := range d.about.Kinds {
-		if name == "style" {
-			names, found = append(names, style(k)), true
-			continue
+	if name != "" && name != "style" {
+		if err := d.checkAttribute(name); err != nil {
+			return nil, err
 		}
-		names, known = append(names, name), append(known, k.Attributes...)
-		found = found || node.NewGauge(d.prog, uint16(i), name) != nil
 	}
-	if !found {
-		return nil, unknown("attribute", name, known)
+	for _, k := range d.about.Kinds {
+		if name == "style" {
+			names = append(names, style(k))
+		} else {
+			names = append(names, name)
+		}
 	}
 	return names, nil
 }
@@ -108,6 +110,7 @@ func encodeFrame(at sim.Time, f *node.Frame, shown *edges, figures *FrameFigures
 	h := FrameHeader{
 		Time: moment(at), Count: len(dots), Links: len(links) / 4, Kinds: f.Kinds, Strides: list(f.Strides), Box: boxOf(f.Box), Figures: figures,
 		Colour: extremes(dots, func(d *node.Dot) float32 { return d.Colour }), Size: extremes(dots, func(d *node.Dot) float32 { return d.Size }),
+		Filtered: filteredOf(f),
 	}
 	if f.Density != nil {
 		h.Width, h.Height = node.DensityWidth, node.DensityHeight

@@ -171,6 +171,13 @@ func (v *Viewer) trace(ctx context.Context, d *description, q url.Values) (*Trac
 			did, _ := r.prog.Effects(o.Row, maxItems)
 			t.Events = append(t.Events, Traced{Event: d.event(&e), Effects: h.Effects, Log: h.Log, State: h.State, Done: o.done, Did: list(did)})
 		}
+		var ids []sim.EntityID
+		for _, e := range t.Events {
+			ids = append(ids, e.mentioned(e.Did)...)
+		}
+		if q.Get("linked") == "1" {
+			t.Linked = v.briefs(ctx, d, ids)
+		}
 		if fatal {
 			t.Events[len(t.Events)-1].Failure = failure.Reason
 		}

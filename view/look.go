@@ -165,7 +165,12 @@ func (v *Viewer) entity(ctx context.Context, d *description, q url.Values) (*Ent
 	for _, n := range x.Sees {
 		seen = append(seen, n.ID)
 	}
-	links := linked(x.State)
+	links := linked(slices.Concat(x.State, x.Public))
+	for _, pending := range e.Pending {
+		links = append(links, slices.DeleteFunc(pending.mentioned(nil), func(other sim.EntityID) bool { return other == id })...)
+	}
+	slices.Sort(links)
+	links = slices.Compact(links)
 	names := v.names(ctx, append(seen, links...))
 	for _, id := range links {
 		if b, ok := names[id]; ok {

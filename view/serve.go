@@ -77,6 +77,8 @@ func (v *Viewer) answer(ctx context.Context, c Call) (any, error) {
 		return v.causes(ctx, d, q, maxLinks)
 	case "lanes":
 		return v.lanes(ctx, d, q)
+	case "tracks":
+		return v.tracks(ctx, d, q)
 	case "search":
 		return v.search(ctx, d, q)
 	case "closest":
@@ -90,7 +92,7 @@ func (v *Viewer) answer(ctx context.Context, c Call) (any, error) {
 	case "pictures":
 		return v.pictures(ctx, d)
 	}
-	return nil, errorf(NotFound, "the view has no call %q; it has about, state, control, frame, figures, entity, trace, events, causes, lanes, search, closest, series, marks, load and pictures", clip(c.Name))
+	return nil, errorf(NotFound, "the view has no call %q; it has about, state, control, frame, figures, entity, trace, events, causes, lanes, tracks, search, closest, series, marks, load and pictures", clip(c.Name))
 }
 
 // limitOf parses the query parameter limit.

@@ -21,6 +21,7 @@ const maxOrders = 100
 type Viewer struct {
 	source  Source
 	library library
+	tracker tracker
 	// program returns the description of the model. That program never runs.
 	program func() (*description, error)
 	made    time.Time
@@ -77,6 +78,7 @@ func New(source Source) *Viewer {
 	v := &Viewer{source: source, made: time.Now(), looking: make(chan struct{}, 1), aside: make(chan struct{}, 1)}
 	v.program = sync.OnceValues(func() (*description, error) { return describe(&v.source) })
 	v.library.source, v.library.program = &v.source, v.program
+	v.tracker.gate = make(chan struct{}, 1)
 	v.closed, v.close = context.WithCancel(context.Background())
 	if source.Run == nil {
 		v.source.Run = endedRun{Status{Now: source.Reached, Digest: source.Digest, Over: true}}

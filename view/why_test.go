@@ -221,3 +221,58 @@ func TestBadQuestionsAboutPastEventsAreRefused(t *testing.T) {
 		}
 	}
 }
+
+func TestAChainOfAForkBeginsAtItsCheckpoint(t *testing.T) {
+	whole := watch(t, pedigrees(), 1)
+	whole.keepImages()
+	start := whole.library.origins(t.Context(), seconds(9))[0]
+	fork := &bench{Viewer: New(Source{Setup: pedigrees(), Start: start, Reached: seconds(18)}), t: t}
+	defer fork.Close()
+	whole.goTo(seconds(18))
+	fork.goTo(seconds(18))
+	for _, e := range ask[Events](fork, "events", "from=9s").Events[:20] {
+		want := slices.DeleteFunc(ask[Causes](whole, "causes", e.query()).Events, func(o Occurrence) bool { return o.Time.Seconds < 9 })
+		got := ask[Causes](fork, "causes", e.query())
+		if got.Root != "fork" || !slices.EqualFunc(got.Events, want, func(a, b Occurrence) bool { return a.Log[0] == b.Log[0] }) {
+			t.Errorf("%s: %s, want the last %d of %s", e.query(), pedigreeOf(got), len(want), e.Log[0])
+		}
+	}
+}
+
+func TestAChainBeginsAtAnInputAndNamesWhatItRefersTo(t *testing.T) {
+	type alarm struct{ Due sim.Ref }
+	type call struct{ For sim.EntityID }
+	model := custom(sim.Space{}, sim.Minute, func(b *sim.Builder) {
+		kind, ring := sim.DefineKind[alarm](b, "alarm", ""), sim.DefineEvent[call](b, "ring", sim.Planned)
+		sim.Handle(kind, sim.DefineInput[sim.None](b, "set", ""), func(c *sim.Context, s *alarm, _ sim.None) {
+			s.Due = ring.Schedule(c, 5*sim.Second, call{2})
+		})
+		sim.Handle(kind, ring, func(*sim.Context, *alarm, call) {})
+		sim.Add(kind, sim.Vec{}, alarm{})
+		sim.Add(kind, sim.Vec{}, alarm{})
+	})
+	b := watch(t, func() (*sim.Program, error) {
+		p, err := model()
+		if err == nil {
+			p.Journal = sim.NewJournal([]sim.Input{{Time: seconds(1), Entity: 1, Name: "set"}, {Time: seconds(3), Entity: 1, Name: "set"}})
+		}
+		return p, err
+	}, 1)
+	b.goTo(seconds(7))
+	past := ask[Causes](b, "causes", "time=6s&done=1")
+	if past.Root != "input" || len(past.Events) != 2 || past.Events[0].Time.Seconds != 1 {
+		t.Fatalf("%+v", past)
+	}
+	if c := past.Events[0].Changes; len(c) != 1 || c[0].Before.Value != "no event" || c[0].After != (sim.Field{Name: "Due", Value: "event at 6s"}) {
+		t.Errorf("a Ref changes as %+v", c)
+	}
+	entity := ask[Entity](b, "entity", "id=1")
+	if c := ask[Causes](b, "causes", "stamp="+entity.Pending[0].Stamp); c.Root != "input" || len(c.Events) != 1 || c.Events[0].Time.Seconds != 3 {
+		t.Errorf("of a pending event: %+v", c)
+	}
+	for i, linked := range [][]Brief{past.Linked, entity.Linked, ask[Trace](b, "trace", "id=1&linked=1").Linked} {
+		if !slices.ContainsFunc(linked, func(b Brief) bool { return b.ID == 2 }) {
+			t.Errorf("answer %d does not name the entity of a payload: %v", i, linked)
+		}
+	}
+}
