@@ -243,7 +243,7 @@ func (c *scheduler) regionViews() (list []RegionView) {
 		v := RegionView{RegionStats: r.stats()}
 		v.Next = c.grants.effective(r.id)
 		if c.w.space != nil && c.w.pmap.SheetOf(r.id) == 0 { // the boxes of other sheets would hide these
-			v.Box = new(c.w.pmap.DrawBox(r.id))
+			v.Box = new(c.w.drawnBox(r.id))
 		}
 		list = append(list, v)
 	}

@@ -69,10 +69,22 @@ type lazyLayout struct {
 func (w *world) layout() *sim.Layout {
 	l := &w.drawn
 	l.once.Do(func() {
-		if l.Space, l.Place = w.prog.DrawnSpace(), w.prog.Layout.Place; l.Space.Kind == sim.NoSpace && l.Place == nil {
+		if l.Space, l.Place = netdraw.Space(w.prog), w.prog.Layout.Place; l.Space.Kind == sim.NoSpace && l.Place == nil {
 			d := netdraw.New(w.prog, w.scenarioEntities, nil)
 			l.Space, l.Place = d.Space, d.Place
 		}
 	})
 	return &l.Layout
+}
+
+// drawnBox returns the box of a region in the live view. If the map has bounds of its own, clipping
+// is left to the page, because those across the antimeridian can cut a region in two.
+func (w *world) drawnBox(region int) sim.Box {
+	b := w.pmap.DrawBox(region)
+	if w.prog.Space.Kind == sim.Earth && netdraw.Space(w.prog) != w.prog.Space {
+		whole := w.pmap.Box(region)
+		b.Min.X, b.Min.Y = max(whole.Min.X, -180), max(whole.Min.Y, -90)
+		b.Max.X, b.Max.Y = min(whole.Max.X, 180), min(whole.Max.Y, 90)
+	}
+	return b
 }

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/netdraw"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record/report"
 	"github.com/simnode/simnode/sim"
@@ -46,6 +47,11 @@ func (r Run) page(s *Summary, pictures []sim.Picture) ([]byte, error) {
 	}
 	if r.Outcome.Map != nil && r.Outcome.Map.Len() > 1 {
 		doc.Map, doc.Partitions = r.Outcome.Map.String(), partitions(r.Outcome)
+		if program.Space.Kind == sim.Earth {
+			for i := range doc.Partitions {
+				doc.Partitions[i].Bounds = netdraw.Space(program).Bounds
+			}
+		}
 	}
 	var b bytes.Buffer
 	err := report.Write(&b, doc)

@@ -32,10 +32,19 @@ type Network struct {
 	TwoWay []bool
 }
 
+// Space returns the space of the map, unless networks decide it. A model on the earth can give its
+// map other bounds with DrawIn, since those of its space are part of every stored run.
+func Space(p *sim.Program) sim.Space {
+	if p.Space.Kind == sim.Earth && p.Layout.Space.Kind == sim.Earth {
+		return p.Layout.Space
+	}
+	return p.DrawnSpace()
+}
+
 // New draws the networks of a program that has so many entities in its scenario. starts holds their
 // initial positions. It is needed only to draw a network without positions in a model's space.
 func New(p *sim.Program, entities int, starts []sim.Vec) *Drawing {
-	d := &Drawing{Space: p.DrawnSpace()}
+	d := &Drawing{Space: Space(p)}
 	for _, n := range p.DrawnNetworks() {
 		d.Networks = append(d.Networks, newNetwork(n))
 	}

@@ -130,6 +130,7 @@ func newAirspace(b *sim.Builder, p *Params) (*airspace, error) {
 	m.declare(b)
 	m.populate(b)
 	m.draw(b)
+	m.fitView(b)
 	return m, nil
 }
 

@@ -41,6 +41,23 @@ func (m *airspace) frame() *worldmap.Map {
 	return whole
 }
 
+// fitView gives the live view the bounds of airports and routes if the model's own space goes the
+// wrong way round the earth. That space cannot change, because stored runs are checked against it.
+func (m *airspace) fitView(b *sim.Builder) {
+	space := b.Space()
+	if space.Bounds != m.net.bounds() || space.Bounds.Max.X-space.Bounds.Min.X <= 180 {
+		return
+	}
+	places := slices.Clone(m.net.pos)
+	for i := range m.net.routes {
+		places = append(places, m.greatCircle(int32(i))...)
+	}
+	top := space.Bounds.Max.Z
+	space.Bounds = worldmap.Bounds(places, 1)
+	space.Bounds.Max.Z = top
+	b.DrawIn(space, func(sim.EntityID) sim.Vec { return sim.Vec{} }) // entities have their own places
+}
+
 // quantile returns the q-quantile of at over the airports, weighted by their movements.
 func (pl *airportSet) quantile(at func(sim.Vec) float64, q float64) float64 {
 	order := make([]int, len(pl.pos))
@@ -59,6 +76,21 @@ func (pl *airportSet) quantile(at func(sim.Vec) float64, q float64) float64 {
 	return at(pl.pos[order[len(order)-1]])
 }
 
+// regionBoxes returns those of a run. If its space may go the wrong way round the earth, the outer
+// ones are continued to the antimeridian, where they meet.
+func regionBoxes(f *sim.Final) []sim.Box {
+	boxes, bounds := slices.Clone(f.Regions), f.Program.Space.Bounds
+	for i := 0; i < len(boxes) && bounds.Max.X-bounds.Min.X > 180; i++ {
+		if boxes[i].Min.X == bounds.Min.X {
+			boxes[i].Min.X = -180
+		}
+		if boxes[i].Max.X == bounds.Max.X {
+			boxes[i].Max.X = 180
+		}
+	}
+	return boxes
+}
+
 // borders returns the lines at which regions meet. The outer sides of the boxes are no borders,
 // since the regions go on beyond them.
 func borders(boxes []sim.Box) (lines [][]sim.Vec) {
@@ -71,7 +103,8 @@ func borders(boxes []sim.Box) (lines [][]sim.Vec) {
 		lines = append(lines, line)
 	}
 	for _, b := range boxes {
-		if slices.ContainsFunc(boxes, func(west sim.Box) bool { return west.Max.X == b.Min.X }) {
+		adjoins := func(west sim.Box) bool { return west != b && math.Mod(west.Max.X-b.Min.X, 360) == 0 }
+		if b.Max.X-b.Min.X < 360 && slices.ContainsFunc(boxes, adjoins) {
 			add(b.Min, 0, b.Max.Y-b.Min.Y)
 		}
 		if slices.ContainsFunc(boxes, func(south sim.Box) bool { return south.Max.Y == b.Min.Y }) {

@@ -57,7 +57,7 @@ func (d *drawing) draw(f *sim.Final, ground string) {
 	fmt.Fprint(s.Writer, ground)
 	d.tracks(f)
 	d.radarDiscs()
-	d.regions(f.Regions)
+	d.regions(regionBoxes(f))
 	shown := d.conflicts(f)
 	d.airports()
 	s.Gend()

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"testing"
 
+	"github.com/simnode/simnode/internal/netdraw"
 	"github.com/simnode/simnode/models/internal/modeltest"
 )
 
@@ -18,6 +19,15 @@ func TestPictureAcrossThePacific(t *testing.T) {
 	}
 	if n := len(borders(f.Regions)); n != 1 {
 		t.Errorf("two regions have %d borders", n)
+	}
+	if lines := borders(regionBoxes(f)); len(lines) != 2 || lines[0][0].X != -180 {
+		t.Errorf("the regions also meet at the antimeridian: %v", lines)
+	}
+	if b := netdraw.Space(f.Program).Bounds; int(b.Min.X) != 139 || int(b.Max.X) != -117 || int(b.Max.Y) != 36 {
+		t.Errorf("the live view shows %v", b)
+	}
+	if b := f.Program.Space.Bounds; int(b.Min.X) != -158 || int(b.Max.X) != 152 {
+		t.Errorf("stored runs do not have the space %v", b)
 	}
 	x := map[string]int{}
 	for _, m := range regexp.MustCompile(`<text x="(\d+)"[^>]*>([A-Z]{3})<`).FindAllStringSubmatch(string(pictures[0].SVG), -1) {

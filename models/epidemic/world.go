@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/simnode/simnode/models/internal/worldmap"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
 )
@@ -76,11 +77,12 @@ func (w *world) place(town int) sim.Vec { return sim.Vec{X: w.towns[town].Lon, Y
 
 func (w *world) distance(from, to int) float64 { return w.earth.Distance(w.place(from), w.place(to)) }
 
-// bounds returns the smallest box around the towns.
+// bounds returns a box around the towns.
 func (w *world) bounds() sim.Box {
-	b := sim.Box{Min: w.place(0), Max: w.place(0)}
-	for _, t := range w.towns {
-		b.Min.X, b.Max.X, b.Min.Y, b.Max.Y = min(b.Min.X, t.Lon), max(b.Max.X, t.Lon), min(b.Min.Y, t.Lat), max(b.Max.Y, t.Lat)
+	const margin = 0.01 // degrees; it keeps the outermost towns inside despite rounding
+	places := make([]sim.Vec, len(w.towns))
+	for town := range places {
+		places[town] = w.place(town)
 	}
-	return b
+	return worldmap.Bounds(places, margin)
 }

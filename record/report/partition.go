@@ -2,6 +2,7 @@ package report
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -24,6 +25,8 @@ type Partition struct {
 	Load []float64
 	// Owners names the node of each region, or is empty.
 	Owners []string
+	// Bounds, unless zero, is the part of the space to draw instead of its own bounds.
+	Bounds sim.Box
 }
 
 // Relative returns each load divided by the mean, or nil if there is no load.
@@ -82,7 +85,7 @@ func (p Partition) bounds() sim.Box {
 		columns := math.Ceil(math.Sqrt(n))
 		return sim.Box{Min: sim.Vec{Y: -math.Ceil(n / columns)}, Max: sim.Vec{X: columns}}
 	}
-	b := p.Map.Space().Spec().Bounds
+	b := cmp.Or(p.Bounds, p.Map.Space().Spec().Bounds)
 	if b.Max.X < b.Min.X {
 		b.Max.X += 360
 	}

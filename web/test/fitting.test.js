@@ -59,3 +59,22 @@ test("values on an axis differ, and zero has no sign", () => {
   assert.deepEqual(valueLabels([-0.001, -1e-19, 0.001]), ["-0.001", "0", "0.001"]);
   assert.deepEqual(valueLabels([-0, 20000]), ["0", "20k"]);
 });
+
+test("a density map is fitted to its occupied cells, also across the date line", () => {
+  for (const [box, columns] of [[space.bounds, [349, 10]], [[162, -90, -162, 90], [80, 280]]]) {
+    const frame = { density: new Uint32Array(360 * 180), header: { box, width: 360, height: 180 } };
+    assert.equal(widened(undefined, frame, { space, kinds: [] }), undefined);
+    for (const column of columns) frame.density[110 * 360 + column] = 5;
+    const shown = widened(undefined, frame, { space, kinds: [] });
+    const p = new Projection(space, fit(space, shown, 800, 600), 800, 600);
+    assert.ok(p.look.span < 30 && [170, -170].every((x) => p.shows(...p.point(x, 20))), `${shown}`);
+  }
+});
+
+test("regions are cut to bounds across the date line", () => {
+  const p = new Projection({ kind: "earth", bounds: [140, -30, -120, 30] }, { x: 180, y: 0, span: 360 }, 360, 360);
+  const parts = (west, east) => p.withinBounds([west, -90, east, 0]).filter(([left]) => left > 0 && left < 360);
+  assert.deepEqual(parts(-180, 180), [[140, 180, 100, 30]]);
+  assert.deepEqual(parts(-150, 150), [[140, 180, 10, 30], [210, 180, 30, 30]]);
+  assert.deepEqual(parts(-100, 100), []);
+});

@@ -18,6 +18,9 @@ const Width = 10 * picture.Width
 
 const degree = math.Pi / 180
 
+// roundTheWorld is the span of longitudes beyond which no edge is better than the usual one.
+const roundTheWorld = 330
+
 // Map is a projection, and the part of it that is shown.
 type Map struct {
 	Height int
@@ -44,7 +47,7 @@ func Fit(places []sim.Vec) *Map {
 	for _, p := range places {
 		south, north = min(south, p.Y), max(north, p.Y)
 	}
-	if span > 330 { // no meridian is a better edge than the usual one
+	if span > roundTheWorld {
 		lon = 0
 	}
 	m := around(sim.Vec{X: lon, Y: (south + north) / 2}, places)
@@ -74,6 +77,20 @@ func Longitudes(places []sim.Vec) (middle, span float64) {
 		}
 	}
 	return math.Remainder(west+fp.Unfused(span/2), 360), span
+}
+
+// Bounds returns the smallest box around the places, with a margin in degrees. Across the
+// antimeridian, its Min.X exceeds its Max.X.
+func Bounds(places []sim.Vec, margin float64) sim.Box {
+	b := sim.Box{Min: sim.Vec{X: -180, Y: 90}, Max: sim.Vec{X: 180, Y: -90}}
+	for _, p := range places {
+		b.Min.Y, b.Max.Y = min(b.Min.Y, max(p.Y-margin, -90)), max(b.Max.Y, min(p.Y+margin, 90))
+	}
+	if middle, span := Longitudes(places); span <= roundTheWorld {
+		reach := fp.Unfused(span/2) + margin
+		b.Min.X, b.Max.X = math.Remainder(middle-reach, 360), math.Remainder(middle+reach, 360)
+	}
+	return b
 }
 
 // around returns an azimuthal map with the given centre that shows the places.

@@ -111,3 +111,20 @@ func TestALineLeavesTheWorldAtOneEdgeAndReturnsAtTheOther(t *testing.T) {
 		}
 	}
 }
+
+func TestBoundsGoTheShortWayRound(t *testing.T) {
+	var everywhere []sim.Vec
+	for lon := -170.0; lon < 180; lon += 20 {
+		everywhere = append(everywhere, sim.Vec{X: lon})
+	}
+	for want, list := range map[[4]float64][]sim.Vec{
+		{176, -23, -178, -16}: places(177, -17, -179, -22),
+		{-6, 49, 6, 90}:       places(5, 90, -5, 50),
+		{179, -1, -179, 1}:    places(180, 0),
+		{-180, -1, 180, 1}:    everywhere,
+	} {
+		if b := Bounds(list, 1); [4]float64{b.Min.X, b.Min.Y, b.Max.X, b.Max.Y} != want {
+			t.Errorf("%v, want %v", b, want)
+		}
+	}
+}

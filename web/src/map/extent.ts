@@ -9,7 +9,7 @@ export function widened(shown: Box | undefined, frame: Frame, about: About, figu
   const { kind, bounds } = about.space;
   if (about.space.on_network && kind !== "earth") return bounds;
   if (kind !== "earth" && about.kinds.some((k) => k.field)) return bounds;
-  if (frame.density.length) return shown ?? frame.header.box;
+  if (frame.density.length) return shown ?? (kind === "earth" ? occupied(frame) : frame.header.box);
   let xs = [frame.x, ...frame.edges.flatMap(({ x0, x1 }) => [x0, x1])].map(sampled);
   const ys = [frame.y, ...frame.edges.flatMap(({ y0, y1 }) => [y0, y1])].map(sampled);
   if (!frame.count && !frame.edgeCount && !figures) return shown;
@@ -25,6 +25,20 @@ export function widened(shown: Box | undefined, frame: Frame, about: About, figu
   const whole = Math.max(bounds[2] - bounds[0], bounds[3] - bounds[1]);
   const cell = Math.max(...about.kinds.map((k) => k.side_m));
   return size > whole / 3 || size + cell === 0 ? bounds : grown([x0, y0, x1, y1], Math.max(0.3 * size, 10 * cell));
+}
+
+/** occupied returns the box on the earth around the cells of a density map that hold entities, if any do. */
+function occupied({ density, header: { box, width, height } }: Frame): Box | undefined {
+  const [across, up] = [(box[2] - box[0] + (box[2] < box[0] ? 360 : 0)) / width, (box[3] - box[1]) / height];
+  const [columns, rows] = [new Set<number>(), new Set<number>()];
+  density.forEach((n, cell) => {
+    if (!n) return;
+    columns.add(cell % width);
+    rows.add(Math.floor(cell / width));
+  });
+  if (!rows.size) return undefined;
+  const [xs] = unwrapped([Float32Array.from(columns, (i) => box[0] + (i + 0.5) * across)]);
+  return onEarth(boxOf(xs, [Float32Array.from(rows, (i) => box[1] + (i + 0.5) * up)], 0), 3 * Math.max(across, up));
 }
 
 export function grown([x0, y0, x1, y1]: Box, margin: number): Box {

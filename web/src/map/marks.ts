@@ -39,7 +39,7 @@ export function drawRegions(g: CanvasRenderingContext2D, regions: RegionLoad[], 
   // Every hue, and grey too, may stand for data.
   g.strokeStyle = theme.text + "99";
   for (const region of regions) {
-    for (const rectangle of region.box ? p.rectangles(region.box) : []) {
+    for (const rectangle of region.box ? p.withinBounds(region.box) : []) {
       const [x0, y0, x1, y1] = cut(rectangle, p);
       if (x1 <= x0 || y1 <= y0) continue;
       g.strokeRect(x0, y0, x1 - x0, y1 - y0);

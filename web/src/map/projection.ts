@@ -30,13 +30,14 @@ export class Projection {
   readonly anchorY: number;
   readonly earth: boolean;
 
-  constructor(readonly space: Space, readonly look: Look, readonly width: number, readonly height: number) {
+  /** covered is the width of the legend. An earth that is narrower than the map lies beside it. */
+  constructor(readonly space: Space, readonly look: Look, readonly width: number, readonly height: number, covered = 0) {
     const [x0, y0, x1, y1] = space.bounds;
     this.earth = space.kind === "earth";
     this.ky = Math.min(width, height) / look.span;
     this.kx = this.ky * (this.earth ? squeeze(look) : 1);
     [this.periodX, this.periodY] = periods(space);
-    this.anchorX = this.earth ? look.x : (x0 + x1) / 2;
+    this.anchorX = this.earth ? look.x + clamp(width - 360 * this.kx, 0, covered) / 2 / this.kx : (x0 + x1) / 2;
     this.anchorY = (y0 + y1) / 2;
   }
 
@@ -66,6 +67,18 @@ export class Projection {
   rectangles([x0, y0, x1, y1]: Box): Box[] {
     const width = x1 - x0 + (this.earth && x1 < x0 ? 360 : 0);
     return (this.earth ? [-360, 0, 360] : [0]).map((turn) => [this.left(x0 + turn), this.top(y1), width * this.kx, (y1 - y0) * this.ky]);
+  }
+
+  /** withinBounds is like rectangles, for the parts of a box inside the bounds. Across the date line there can be two. */
+  withinBounds(box: Box): Box[] {
+    const [west, south, east, north] = this.space.bounds;
+    if (!this.earth) return this.rectangles(box);
+    const [y0, y1] = [Math.max(box[1], south), Math.min(box[3], north)];
+    if (box[2] - box[0] >= 360) return this.rectangles([west, y0, east, y1]);
+    return (west > east ? [[west, 180], [-180, east]] : [[west, east]]).flatMap(([from, to]) => {
+      const [x0, x1] = [Math.max(box[0], from), Math.min(box[2], to)];
+      return x0 < x1 ? this.rectangles([x0, y0, x1, y1]) : [];
+    });
   }
 
   /** pixels returns the width and height of so many metres at y. */
