@@ -1,4 +1,6 @@
+import pickle
 import sys
+from pathlib import Path
 
 import numpy as np
 import pandas as pd
@@ -81,3 +83,43 @@ def test_a_failed_run_raises_with_its_cause():
 def test_values_to_vary_must_be_a_list(values):
     with pytest.raises(simnode.UsageError, match="traffic needs a list"):
         simnode.sweep("queue-mm1", {"traffic": values})
+
+
+def town(vary, replications=1, **keys):
+    keys = {f"sweep.{key}": value for key, value in {"outputs": ["peak"], **keys}.items()}
+    return simnode.sweep("epidemic-town", vary, replications=replications, set=keys)
+
+
+def test_a_table_of_points_is_compared_and_followed_over_time(monkeypatch):
+    pd.DataFrame({"beta": [0.5, 4]}).to_csv("points.csv", index=False)
+    keys = {"table": Path("points.csv"), "baseline": {"params.beta": 0.5}, "common": True}
+    result = town(None, 20, over_time=["infectious"], **keys)
+    assert list(result.tables) == ["points", "runs", "failed", "compare", "over_time"]
+    assert result.compare.verdict.tolist() == ["baseline", "higher"]
+    assert result.compare.difference[1] == pytest.approx(result.points["mean"].diff()[1])
+    with monkeypatch.context() as patch:
+        patch.setitem(sys.modules, "pyarrow", None)
+        assert "compare" in pickle.loads(pickle.dumps(result)).tables
+        with pytest.raises(simnode.SimnodeError, match=r"needs pyarrow: install it$"):
+            _ = result.over_time
+    assert result.over_time.groupby("params_beta").size().to_dict() == {0.5: 288, 4: 288}
+    with pytest.raises(AttributeError, match=r"set sweep\.fit"):
+        _ = result.fit
+
+
+@pytest.mark.parametrize(("design", "column"), [("saltelli", "total"), ("morris", "mu_star")])
+def test_drawn_parameters_are_ranked(design, column):
+    beta = {"distribution": "lognormal", "median": 2, "sigma": 0.5}
+    ranks = town({"beta": beta, "end": ["80 d", "90 d"]}, design=design, points=8).sensitivity
+    assert ranks.parameter.tolist() == ["params.beta", "end"]
+    assert ranks[column][0] > ranks[column][1] == 0
+    assert (ranks.dtypes.iloc[3:] == np.float64).all()
+
+
+def test_a_fit_lists_its_points():
+    pd.DataFrame({"day": [1, 2], "infectious": [3, 6]}).to_csv("cases.csv", index=False)
+    fit = {"observed": Path("cases.csv"), "series": ["infectious"], "survey": 4, "rounds": 2}
+    with pytest.warns(simnode.SimnodeWarning, match="did not settle"):
+        result = town({"beta": {"from": 1, "to": 4}}, fit=fit)
+    assert result.fit["round"].tolist() == [0, 0, 0, 0, 1, 1, 2, 2]
+    assert result.fit.objective.min() == result.summary["fit"]["objective"]

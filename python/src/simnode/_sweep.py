@@ -37,6 +37,7 @@ class SweepResult:
     out: Path = field(repr=False)
     """The output directory. A temporary one lasts as long as this result or its `tables`."""
     tables: Tables = field(repr=False)
+    """The tables below by name, as far as the sweep has them."""
 
     @property
     def points(self) -> Table:
@@ -52,6 +53,32 @@ class SweepResult:
     def failed(self) -> Table:
         """A row for each run that has failed, with its error."""
         return self.tables["failed"]
+
+    @property
+    def compare(self) -> Table:
+        """A row for each point and output: its difference from the baseline, and a verdict."""
+        return self._optional("compare", "sweep.baseline")
+
+    @property
+    def over_time(self) -> Table:
+        """A row for each point, series and time: mean, interval, quantiles. It needs pyarrow."""
+        return self._optional("over_time", "sweep.over_time")
+
+    @property
+    def sensitivity(self) -> Table:
+        """A row for each output and parameter: Sobol indices, or the effects of Morris."""
+        return self._optional("sensitivity", "sweep.design to saltelli or morris")
+
+    @property
+    def fit(self) -> Table:
+        """A row for each point of a fit: round, search, objective. summary["fit"] has the best."""
+        return self._optional("fit", "sweep.fit")
+
+    def _optional(self, name: str, setting: str) -> Table:
+        if name not in self.tables:
+            # Not a UsageError, which would break hasattr and the inspectors of notebooks.
+            raise AttributeError(f"this sweep has no table {name!r}: set {setting}")
+        return self.tables[name]
 
     def _repr_html_(self) -> str:
         points = self.summary["points"]
@@ -90,7 +117,8 @@ def sweep(
 
     Args:
         vary: values by parameter name, or by path such as "end", "inputs" or "space.size". Each
-            is a list, range or array, or a dict such as {"from": 1, "to": 4, "step": 1}.
+            is a list, range or array, or a dict such as {"from": 1, "to": 4, "step": 1} or
+            {"distribution": "normal", "mean": 1, "sd": 0.2}.
         replications: the number of runs at each point; by default the scenario's, or 30.
         from_: a run directory, or "DIR@N", from whose checkpoint every run starts.
         set: also reaches the sweep section, such as {"sweep.common": True}.
@@ -125,6 +153,7 @@ def sweep(
         raise
     display.finish(Progress(1.0, "done", runs=summary["runs"], failed=summary["failed"]))
     files = {"points": out / "points.csv", "runs": runs, "failed": out / "failed.csv"}
+    files |= {Path(name).stem: out / name for name in summary.get("extra_files", ())}
     return SweepResult(
         model=summary["model"],
         seed=summary["seed"],

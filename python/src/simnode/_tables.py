@@ -32,8 +32,18 @@ _TEXTS = {
     "points": "output",
     "runs": "digest error",
     "failed": "error command",
+    "compare": "output verdict",
+    "sensitivity": "output parameter",
 }
-_FLOATS = {"series": _STATISTICS, "series.labels": _STATISTICS, "points": _STATISTICS}
+_FLOATS = {
+    "series": _STATISTICS,
+    "series.labels": _STATISTICS,
+    "points": _STATISTICS,
+    "compare": "difference stderr low high joint_low joint_high",
+    "sensitivity": "total total_low total_high first first_low first_high "
+    "mu_star mu_star_low mu_star_high mu mu_low mu_high sigma",
+    "fit": "objective",
+}
 
 # Only what the program itself writes for a number counts as one: "007" and "1e5" are texts.
 _INTEGER = re.compile(r"0|-?[1-9][0-9]{0,19}")
@@ -42,6 +52,8 @@ _SIGNED = re.compile(r"[-+]([0-9]+\.?[0-9]*|\.[0-9]+)([eE][-+]?[0-9]+)?")
 _CELL = re.compile(r'("[^"]*(?:""[^"]*)*"|[^,"\n]*)[,\n]')
 # Larger chunks are slower, because they keep the garbage collector busy.
 _ROWS_AT_ONCE = 2000
+# A sweep has this table only as Parquet, and its others must stay usable without pyarrow.
+_OVER_TIME = "over_time.parquet"
 
 
 class Scratch:
@@ -115,8 +127,9 @@ class Tables(Mapping[str, Table]):
 
     def __getstate__(self) -> dict[str, Any]:
         # A copy, such as one that a worker process returns, outlives the temporary directory.
-        for name in self._files:
-            self.arrays(name)
+        for name, path in self._files.items():
+            if path.name != _OVER_TIME or importlib.util.find_spec("pyarrow"):
+                self.arrays(name)
         return {**vars(self), "_scratch": None, "_frames": {}}
 
 
@@ -130,7 +143,8 @@ def _stamp(path: Path) -> tuple[int, int, int] | None:
 
 def _parquet(path: Path) -> Arrays:
     if importlib.util.find_spec("pyarrow") is None:
-        raise SimnodeError(f"{path} needs pyarrow: install it, or add csv to record.formats")
+        other = "" if path.name == _OVER_TIME else ", or add csv to record.formats"
+        raise SimnodeError(f"{path} needs pyarrow: install it{other}")
     table = importlib.import_module("pyarrow.parquet").read_table(path)
     return {name: table[name].to_numpy() for name in table.column_names}
 
