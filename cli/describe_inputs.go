@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/simnode/simnode/internal/spelling"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
@@ -70,7 +71,7 @@ func fieldFacts(f sim.InputField) []string {
 		facts = append(facts, fmt.Sprintf("at most %g", *f.Max))
 	}
 	if len(f.Enum) > 0 {
-		facts = append(facts, "one of "+strings.Join(f.Enum, ", "))
+		facts = append(facts, "one of "+spelling.List(f.Enum))
 	}
 	if f.Default == nil {
 		return facts

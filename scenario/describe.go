@@ -1,8 +1,7 @@
 package scenario
 
 import (
-	"strings"
-
+	"github.com/simnode/simnode/internal/spelling"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -63,7 +62,7 @@ func (f *field) allowedText() string {
 		f = f.elem
 	}
 	if len(f.enum) > 0 {
-		return strings.Join(f.enum, ", ")
+		return spelling.List(f.enum)
 	}
 	return f.rangeText()
 }

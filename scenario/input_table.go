@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/simnode/simnode/internal/spelling"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -253,7 +254,7 @@ func missingValueHelp(c *column, of *sim.InputField) string {
 	case c.at < 0:
 		return fmt.Sprintf("add a column %q", of.Name)
 	case len(of.Enum) > 0:
-		return "allowed: " + strings.Join(of.Enum, ", ")
+		return "allowed: " + spelling.List(of.Enum)
 	case of.Type == sim.TextInput:
 		return `write "" for an empty text`
 	case of.Type == sim.EntityInput:

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/spelling"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -221,7 +222,7 @@ func (f *field) help() string {
 	switch f.kind {
 	case textField:
 		if len(f.enum) > 0 {
-			parts = []string{"allowed: " + strings.Join(f.enum, ", ")}
+			parts = []string{"allowed: " + spelling.List(f.enum)}
 		}
 	case intField, uintField, floatField, durationField:
 		if f.measure.name != "" {

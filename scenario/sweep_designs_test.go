@@ -49,6 +49,7 @@ func TestTableOfPointsAsPeopleSaveIt(t *testing.T) {
 	for data, want := range map[string]string{
 		"radars,range\n1,2 km\n1,2 km\n3,50 m":                                  "1|2 km|1|2 km|3|50 m|",
 		"\ufeffMy cases\r\nRange (km);Loud;Mode;Case\r\n1,5;WAHR;Flat;x\r\n;;;": `1.5 km|true|flat|d.csv:2:22`,
+		"radars,_radars,_shar\n1,2,1":                                           "1|",
 		"params.lookahead_min\tend\tshare\n1.5\t2 d\t25%\n":                     "1.5 min|2 d|0.25|",
 		"report,pattern,label,speed (kt)\n\"[1, 2]\",a.txt,,450\n":              `[1, 2]|a.txt|""|450 kt|`,
 	} {
@@ -108,6 +109,11 @@ func TestBadDesignsAreExplained(t *testing.T) {
 		{"table: d.csv", "foo\n1\n", "no column is named"},
 		{"table: d.csv", "radars,share\n1,\n", "the cell is empty"},
 		{"table: d.csv", "radars\n1\n101\n", "d.csv:3"},
+		{"table: d.csv", "share,radras\n1,2\n", `did you mean "radars"? rename the column, or begin`},
+		{"table: d.csv", "share,params.radras\n1,2\n", `did you mean "radars"?`},
+		{"table: d.csv", "share,params.foo\n1,2\n", `"params.foo" is not a parameter`},
+		{"table: d.csv", "radars,params.radars\n1,2\n", "both give params.radars"},
+		{"table: d.csv", "radars,Radars\n1,2\n", "both give params.radars"},
 		{"table: d.csv", "report\n[1\n", "d.csv"},
 		{"table: d.csv, design: sobol", "", "cannot be combined"},
 		{listed + "table: d.csv", "radars\n1\n", "varied already"},

@@ -13,6 +13,8 @@ import (
 // maxSweepRows limits a table of points or of observations, which every worker holds in memory.
 const maxSweepRows = 100_000
 
+const pointTableKey = "sweep.table"
+
 func numberField(name string) *field {
 	return &field{name: name, kind: floatField, typ: reflect.TypeFor[float64](), measure: newMeasure("")}
 }
@@ -33,7 +35,7 @@ func (l *loader) openSweepTable(path string, n *node, columns []*field) *tableRe
 		// A start that is assumed here must not reach other tables: a single run would lack it.
 		t.calendar = new(l.calendar)
 	}
-	if !t.begin() {
+	if t.ofPoints = path == pointTableKey; !t.begin() {
 		return nil
 	}
 	t.findDates()
@@ -75,10 +77,40 @@ func (l *loader) pointColumns() (columns []*field) {
 	return columns
 }
 
+// checkPointHeadings refuses an unused column that repeats or misspells a parameter, whose values
+// would otherwise not be varied. It reports whether there is none.
+func (t *tableReader) checkPointHeadings() bool {
+	const notes = "begin its heading with " + notesPrefix + " to keep it as notes"
+	for _, i := range t.unusedColumns() {
+		h := t.header[i]
+		name, isPath := strings.CutPrefix(h.text, "params.")
+		repeated := slices.IndexFunc(t.columns, func(c *column) bool {
+			like, _ := c.namedBy(name)
+			return c.at >= 0 && like != unlike
+		})
+		meant := slices.IndexFunc(t.columns, func(c *column) bool {
+			return c.at < 0 && c.resembles(name) && t.couldHold(&column{field: c.field, at: i})
+		})
+		switch {
+		case repeated >= 0:
+			c := t.columns[repeated]
+			t.problem(h.line, h.column, "", faultf("remove one, or "+notes,
+				"the columns %s and %s both give %s", quote(t.header[c.at].text), quote(h.text), c.also[0]))
+		case meant >= 0:
+			help := fmt.Sprintf("did you mean %q? rename the column, or %s", t.columns[meant].name, notes)
+			t.problem(h.line, h.column, "", faultf(help, "%s is not a parameter", quote(h.text)))
+		case isPath:
+			help := choiceHelp(name, "headings", fieldNames(t.field.columns))
+			t.problem(h.line, h.column, "", faultf(help, "%s is not a parameter", quote(h.text)))
+		}
+	}
+	return t.problemCount == 0
+}
+
 // readPointTable makes a factor of each column of sweep.table.
 func (l *loader) readPointTable(n *node) {
-	t := l.openSweepTable("sweep.table", n, l.pointColumns())
-	if t == nil {
+	t := l.openSweepTable(pointTableKey, n, l.pointColumns())
+	if t == nil || !t.checkPointHeadings() {
 		return
 	}
 	given := slices.DeleteFunc(slices.Clone(t.columns), func(c *column) bool { return c.at < 0 })

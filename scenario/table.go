@@ -84,6 +84,9 @@ type tableReader struct {
 	problems  *problemList
 	spellings spellings
 	calendar  *calendar
+	// ofPoints is set for a sweep's table of points. A column that it lacks has no default, and one
+	// that it has cannot be empty.
+	ofPoints bool
 	// stream is the text of a streamed table, which is read in place of input.
 	stream *textStream
 	// problemCount counts the table's problems, listed or not.

@@ -136,7 +136,7 @@ func (t *tableReader) readHeader(start scanner) bool {
 	}
 	for _, c := range t.columns {
 		c.unitAssumed = c.unit == "" && !c.impliesUnit()
-		if c.at < 0 {
+		if c.at < 0 && !t.ofPoints {
 			t.checkAbsent(c)
 		}
 		t.refuseUnreadable(c)

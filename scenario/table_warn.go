@@ -141,7 +141,7 @@ func (t *tableReader) unusedColumns() []int {
 func (t *tableReader) warnOfColumns(unused []int) {
 	var missing []string
 	for _, c := range t.columns {
-		if c.at >= 0 {
+		if c.at >= 0 || t.ofPoints {
 			continue
 		}
 		k := slices.IndexFunc(unused, func(i int) bool { return c.looselyResembles(t.header[i].text) })
@@ -172,7 +172,9 @@ func (t *tableReader) warnOfColumns(unused []int) {
 	if len(unused) > 1 {
 		text = "the columns %s are not used"
 	}
-	if len(missing) > 0 {
+	if t.ofPoints {
+		help = choiceHelp(t.header[unused[0]].text, "headings", fieldNames(t.field.columns)) + "; " + help
+	} else if len(missing) > 0 {
 		help = "optional columns that are missing and take their defaults: " + strings.Join(missing, ", ") + "; " + help
 	}
 	t.warn(t.header[unused[0]], "", faultf(help, text, strings.Join(names, ", ")))

@@ -3,6 +3,7 @@ package spelling
 
 import (
 	"fmt"
+	"strconv"
 	"strings"
 	"unicode/utf8"
 )
@@ -10,7 +11,7 @@ import (
 // Help lists the allowed values for a message. It first suggests the one closest to got, if
 // any is close.
 func Help(got, what string, allowed []string) string {
-	list := "allowed: " + strings.Join(allowed, ", ")
+	list := "allowed: " + List(allowed)
 	if len(allowed) == 0 {
 		list = "there are no " + what
 	}
@@ -18,6 +19,17 @@ func Help(got, what string, allowed []string) string {
 		return fmt.Sprintf("did you mean %q? %s", near, list)
 	}
 	return list
+}
+
+// List joins values with commas. It quotes those that could not be seen or told apart otherwise.
+func List(values []string) string {
+	shown := make([]string, len(values))
+	for i, v := range values {
+		if shown[i] = v; v == "" || v != strings.TrimSpace(v) || strings.Contains(v, ",") {
+			shown[i] = strconv.Quote(v)
+		}
+	}
+	return strings.Join(shown, ", ")
 }
 
 // Nearest returns the candidate with the smallest edit distance to word, or "" if none is close.
