@@ -106,21 +106,30 @@ func BatchMeans(values []float64) (Batches, error) {
 	if autocorrelation(short) > maxCorrelation {
 		return Batches{}, ErrCorrelated
 	}
-	return Batches{mean, long.StdErr(), skewness(short) / math.Sqrt(testBatches)}, nil
+	return Batches{mean, long.StdErr(), Skewness(short) / math.Sqrt(testBatches)}, nil
 }
 
 // Interval returns Student's t interval, widened on the side of the long tail (Willink 2005): a run
 // that misses the rare long queues has both a low mean and a low variance. Both ends are NaN for a
 // confidence outside (0, 1).
 func (b Batches) Interval(confidence float64) (low, high float64) {
-	t := critical(studentQuantile(batches-1), confidence)
+	return Difference{b.mean, b.stderr, batches - 1}.SkewedInterval(confidence, b.skewness)
+}
+
+// SkewedInterval is Interval, widened on the side of the long tail (Willink 2005). skewness is that
+// of the estimate: for the mean of n values, their Skewness divided by the root of n.
+func (d Difference) SkewedInterval(confidence, skewness float64) (low, high float64) {
+	if !(d.Freedom > 0) {
+		return math.NaN(), math.NaN()
+	}
+	t := critical(studentQuantile(d.Freedom), confidence)
 	reach := func(skewness float64) float64 {
 		shifted := t - skewness/6
 		cube := 1 + fp.Unfused(skewness*shifted)
 		root := math.Copysign(fp.Pow(math.Abs(cube), 1.0/3), cube)
-		return fp.Unfused(b.stderr * max(t, 3*shifted/(fp.Unfused(root*root)+root+1)))
+		return fp.Unfused(d.StdErr * max(t, 3*shifted/(fp.Unfused(root*root)+root+1)))
 	}
-	return b.mean - reach(b.skewness), b.mean + reach(-b.skewness)
+	return d.Mean - reach(skewness), d.Mean + reach(-skewness)
 }
 
 // alike reports whether two values differ by no more than rounding errors.
@@ -136,11 +145,11 @@ func deviations(values []float64, mean float64, n int) []float64 {
 	return out
 }
 
-// skewness returns the sample skewness, or 0 if the values are constant.
-func skewness(values []float64) float64 {
+// Skewness returns the sample skewness, or 0 if the values are constant or fewer than three.
+func Skewness(values []float64) float64 {
 	m := momentsOf(values)
 	sum, n, deviation := 0.0, float64(m.N), math.Sqrt(m.Variance())
-	if deviation == 0 {
+	if deviation == 0 || n < 3 {
 		return 0
 	}
 	for _, x := range values {

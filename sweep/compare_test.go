@@ -10,6 +10,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -66,8 +67,13 @@ func covers(interval [2]Number, x Number) int {
 
 // checkCoverage checks the intervals of many sweeps of two points whose true means differ by 1.
 func checkCoverage(t *testing.T, keys string, sweeps int, counts []int32, run func(*replicator, Row) Row) {
-	s, dir := diceSweep(t, "baseline: 0, vary: {params.mean: [10, 11]}, "+keys), t.TempDir()
-	r, covered := &replicator{Sweep: s}, 0
+	checkCoverageOf(t, diceSweep(t, "baseline: 0, vary: {params.mean: [10, 11]}, "+keys), keys, sweeps, counts, run)
+}
+
+func checkCoverageOf(t *testing.T, s *Sweep, keys string, sweeps int, counts []int32, run func(*replicator, Row) Row) {
+	// As in a worker process, ballast spares each run its own garbage collections.
+	defer runtime.KeepAlive(make([]byte, 32<<20))
+	r, covered, dir := &replicator{Sweep: s}, 0, t.TempDir()
 	for seed := range uint64(sweeps) {
 		s.Template.Seed = seed
 		outputs, _ := compared(t, s, dir, counts, func(row Row) Row { return run(r, row) })
@@ -85,6 +91,39 @@ func TestDifferencesCoverTheTruthIn200Sweeps(t *testing.T) {
 	checkCoverage(t, "common: true", 200, []int32{30, 30}, func(r *replicator, row Row) Row {
 		return r.run(t.Context(), row)
 	})
+}
+
+// With enough servers, the mean number in the system at time t is rate s (1 - exp(-t/s)), for a mean
+// service time s.
+func TestDifferencesOfAQueueCoverTheTruth(t *testing.T) {
+	if testing.Short() {
+		t.Skip("4,000 runs")
+	}
+	const output = "series.in_system.last"
+	s := diceSweep(t, "baseline: 0, common: true, vary: {params.service: [1 s, 2 s]}, outputs: ["+output+"]",
+		"model=queue", "end=3 s", "params={arrival_rate: 4 1/s, transit: 0 s, servers: 100}")
+	truth := 8*(1-math.Exp(-1.5)) - 4*(1-math.Exp(-3))
+	checkCoverageOf(t, s, "queue", 200, []int32{10, 10}, func(r *replicator, row Row) Row {
+		row.Outputs = map[string]any{"x": number(r.run(t.Context(), row).Outputs[output]) / truth}
+		return row
+	})
+}
+
+// Student's intervals cover only 87 to 90 % of the paired ones.
+func TestSkewedDifferencesCoverTheTruth(t *testing.T) {
+	for _, keys := range []string{"common: true, antithetic: true", "antithetic: true"} {
+		for _, n := range []int32{20, 40} {
+			checkCoverage(t, keys, 400, []int32{n, n}, func(r *replicator, row Row) Row {
+				seed, mirrored := r.Seed(row.Point, row.Replication)
+				u := rand.New(rand.NewPCG(seed, 1)).Float64()
+				if mirrored {
+					u = 1 - u
+				}
+				row.Outputs = map[string]any{"x": -math.Log(u) * (0.1 + float64(row.Point))}
+				return row
+			})
+		}
+	}
 }
 
 // The output is normal, so that a miss is due to the pairing and not to skewness. Its terms cancel

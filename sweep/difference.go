@@ -2,16 +2,21 @@ package sweep
 
 import (
 	"math"
+	"slices"
 
+	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/stats"
 )
+
+// maxWidening is the share by which skewness may lengthen one side of an interval. A few values
+// often look skewed by chance, and more would hide clear differences for little gain in coverage.
+const maxWidening = 0.6
 
 // observed holds the independent observations of an output at a point: its values, or the means of
 // its antithetic pairs.
 type observed struct {
 	outputStats
-	// values has the first maxSample observations by their number, and NaN for a missing one. Only
-	// common random numbers need them.
+	// values has the first maxSample observations by their number, and NaN for a missing one.
 	values []float64
 }
 
@@ -31,7 +36,7 @@ func (s *Sweep) observe(all observations, r Row) {
 	at := r.Replication / s.runsPerObservation()
 	for name, o := range all {
 		had, partner := o.units.N, o.last
-		if o.add(r.Replication, r.output(name)); o.units.N == had || !s.Common || at >= maxSample {
+		if o.add(r.Replication, r.output(name)); o.units.N == had || at >= maxSample {
 			continue
 		}
 		for len(o.values) <= at {
@@ -48,6 +53,8 @@ type contrast struct {
 	stats.Difference
 	// n counts the observations of the first point that enter it.
 	n int
+	// skewness is that of the estimate.
+	skewness float64
 	// padded is set for booleans, and gives their interval. It includes one more observation of
 	// each extreme (Agresti and Caffo 2000; Bonett and Price 2012), because a few runs that all
 	// agree would otherwise make a difference look certain.
@@ -65,15 +72,22 @@ func (s *Sweep) contrast(a, b *observed) contrast {
 	var padded stats.Difference
 	if s.Common {
 		var pairs stats.Moments
+		var differences []float64
 		for i := range min(len(a.values), len(b.values)) {
 			if d := a.values[i] - b.values[i]; !math.IsNaN(d) {
 				pairs.Add(d)
+				differences = append(differences, d)
 			}
 		}
 		c.Difference, c.n, padded = stats.Paired(pairs), pairs.N, stats.Paired(with(pairs, -1, 1))
+		c.skewness = stats.Skewness(differences) / math.Sqrt(float64(pairs.N))
 	} else {
 		c.Difference, c.n = stats.Welch(a.units, b.units), a.units.N
 		padded = stats.Welch(with(a.units, 0, 1), with(b.units, 0, 1))
+		c.skewness = a.skewnessIn(c.StdErr) - b.skewnessIn(c.StdErr)
+	}
+	if !finite(c.skewness) {
+		c.skewness = 0
 	}
 	// Outputs that differ only in their last bits would otherwise differ with certainty.
 	if rounding := 1e-15 * max(math.Abs(a.units.Mean), math.Abs(b.units.Mean)); c.StdErr <= rounding {
@@ -87,10 +101,18 @@ func (s *Sweep) contrast(a, b *observed) contrast {
 	return c
 }
 
+// skewnessIn returns what the mean adds to the skewness of a sum of independent terms that has the
+// given standard error.
+func (o *observed) skewnessIn(stderr float64) float64 {
+	values, share := slices.DeleteFunc(slices.Clone(o.values), math.IsNaN), o.units.StdErr()/stderr
+	return share * share * share * stats.Skewness(values) / math.Sqrt(float64(o.units.N))
+}
+
 func (c contrast) interval(confidence float64) [2]Number {
 	if c.padded == nil {
-		low, high := c.Interval(confidence)
-		return [2]Number{Number(low), Number(high)}
+		low, high := c.SkewedInterval(confidence, c.skewness)
+		reach := fp.Unfused((1 + maxWidening) * min(c.Mean-low, high-c.Mean)) // one side is Student's
+		return [2]Number{Number(max(low, c.Mean-reach)), Number(min(high, c.Mean+reach))}
 	}
 	low, high := c.padded.Interval(confidence)
 	return [2]Number{Number(max(min(low, c.Mean), -1)), Number(min(max(high, c.Mean), 1))}
