@@ -26,7 +26,7 @@ func TestRTS79(t *testing.T) {
 	if testing.Short() {
 		t.Skip("thousands of runs")
 	}
-	result, _ := ran(t, shipped(t, "grid-rts79", Spec{}), Options{})
+	result, _ := ran(t, shipped(t, "grid-rts79", Spec{}), Options{Workers: runtime.GOMAXPROCS(0)})
 	lole := result.Points[0].Outputs["lole"]
 	if !lole.covers(9.394) || lole.Interval[1] > 1.05*lole.Mean {
 		t.Errorf("lole %v after %d runs, want 9.394 to 5 %%", lole.Estimate, lole.N)
@@ -54,9 +54,9 @@ func (k knownAnswer) covered(t testing.TB, n int) int {
 	for seed := 1; seed <= n; seed++ {
 		s := shipped(t, k.scenario, Spec{Seed: fmt.Sprint(seed), Replications: k.replications})
 		group.Go(func() error {
-			sum := s.newTally()
+			sum, r := s.newTally(), &replicator{Sweep: s}
 			for i := range k.replications {
-				sum.add(s.Replicate(t.Context(), 0, i, 1))
+				sum.add(r.run(t.Context(), Row{Replication: i}))
 			}
 			if sum.outputs[k.output].estimate(0.95).covers(k.value) {
 				count.Add(1)
