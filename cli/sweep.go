@@ -233,6 +233,13 @@ func (e *env) sweepOnly(ctx context.Context, s *sweep.Sweep, f *sweepFlags) erro
 	if cmp.Or(badPoint, bad) != nil || point < 0 || point >= s.Template.Points || replication < 0 {
 		return usage.Errorf("--only %q: expected POINT:REPLICATION such as 0:17, with a point from 0 to %d", f.only, s.Template.Points-1)
 	}
+	o := sweep.Options{Out: f.out(s), Workers: f.workers.n, Regions: f.regions.n, Notify: e.notify}
+	if f.options.Out == "" && filepath.Base(f.spec.Name) == asrun.Scenario {
+		o.Out = filepath.Dir(f.spec.Name)
+	}
+	if err := s.Locate(ctx, point, o); err != nil {
+		return err
+	}
 	if f.view != "" {
 		return e.viewReplication(ctx, s, f, point, replication)
 	}
@@ -243,10 +250,15 @@ func (e *env) sweepOnly(ctx context.Context, s *sweep.Sweep, f *sweepFlags) erro
 	return e.printJSON(row)
 }
 
+// out returns --out or its default.
+func (f *sweepFlags) out(s *sweep.Sweep) string {
+	return cmp.Or(f.options.Out, filepath.Join("out", session.ScenarioName(s.Spec.Name)+"-sweep"))
+}
+
 // runSweep runs or merges a sweep, shows its progress and prints its summary.
 func (e *env) runSweep(ctx context.Context, s *sweep.Sweep, f *sweepFlags, run func(context.Context, sweep.Options) (*sweep.Summary, error)) error {
 	p, o := e.newProgress(f.quiet), f.options
-	o.Out = cmp.Or(o.Out, filepath.Join("out", session.ScenarioName(s.Spec.Name)+"-sweep"))
+	o.Out = f.out(s)
 	var last sweep.Progress
 	if o.Brief = true; f.format.text == "json" {
 		o.JSON = afterProgress{p, e.stdout}
@@ -348,6 +360,11 @@ those of a single machine. If the precision asked for needs more runs than the p
 			return stoppedOr(cmd.Context(), err, "before the merge")
 		}
 		defer parts.Close()
+		if old := parts.Outdated; len(old) > 0 && !complete {
+			return usage.Errorf("%d of %d parts, such as %v, ran with another scenario, input file, seed or sweep setting "+
+				"than the part that started last: run all parts with the same ones, or add --complete to finish "+
+				"the sweep of that last part here", len(old), old[0].Of, old[0])
+		}
 		if left := parts.Unfinished; len(left) > 0 && !complete {
 			return usage.Errorf("%d of %d parts are missing or unfinished, such as %v: run them and list their directories, or add --complete to run the rest here", len(left), left[0].Of, left[0])
 		}

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -61,4 +62,24 @@ func TestFailedReplicationOpensInTheView(t *testing.T) {
 	v := startView(t, 0, "sweep", file, "--only", "0:3", "--view=127.0.0.1:0")
 	v.says(Done, "paused at 100ms", "goto", "100ms")
 	v.says(Failed, "panic", "continue")
+}
+
+func TestRunOfAFitOpensInTheView(t *testing.T) {
+	t.Parallel()
+	dir := scenarioDir(t, "model: queue\nend: 50 s\nparams: {warmup: 0 s}\nsweep: {replications: 2, outputs: [wait_s], "+
+		"vary: {params.traffic: {from: 0.5, to: 1}}, fit: {maximize: wait_s, survey: 2, rounds: 3}}\n")
+	out, runs := t.TempDir(), filepath.Join(dir, "runs.csv")
+	succeeds(t, "sweep", filepath.Join(dir, "s.yaml"), "--seed", "9", "--out", out, "--workers", "1", "--runs-csv", runs)
+	table, err := os.ReadFile(runs)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var row sweep.Row
+	r := simnode(t.Context(), "sweep", out, "--only", "7:1")
+	if decode(t, r, &row); !strings.Contains(strings.Split(string(table), "\n")[16], row.Digest) || r.stderr != "" {
+		t.Fatalf("%+v is not the last run of\n%s", r, table)
+	}
+	v := startView(t, 0, "sweep", out, "--only", "7:1", "--view=127.0.0.1:0")
+	v.says(Done, "ended at 50s", "continue")
+	v.says(Done, row.Digest, "results", "--out", t.TempDir())
 }

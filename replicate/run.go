@@ -28,6 +28,8 @@ type Options struct {
 	From *Snapshot
 	// Split, if not nil, replaces the model's results with the probability of a rare event.
 	Split *scenario.Split
+	// Early, if it is within the run, asks for Result.Early.
+	Early sim.Time
 }
 
 // Result is the outcome of a replication.
@@ -46,6 +48,9 @@ type Result struct {
 	// Series has the statistics by name; it is empty with Options.Split.
 	Series   map[string]sim.Stats
 	Timeline Timeline
+	// Early has the End, Series and Timeline of the run up to Options.Early, whose bins are finer
+	// than those of the whole run. It is nil unless that time is within the run.
+	Early *Result
 }
 
 // Run runs one replication. If ctx is done before the end, it returns the error of ctx.
@@ -60,13 +65,17 @@ func Run(ctx context.Context, setup Setup, o Options) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
-	out, err := complete(ctx, p, recorder, o.Regions, o.fork(p, image, o.Seed))
+	sink, err := o.withEarly(p, recorder)
 	if err != nil {
 		return Result{}, err
 	}
-	r := Result{End: out.End, Events: out.Events, Digest: out.Digest, Series: make(map[string]sim.Stats, len(p.Series))}
-	for i, s := range p.Series {
-		r.Series[s.Name] = recorder.Stats(i)
+	out, err := complete(ctx, p, sink, o.Regions, o.fork(p, image, o.Seed))
+	if err != nil {
+		return Result{}, err
+	}
+	r := Result{End: out.End, Events: out.Events, Digest: out.Digest, Series: seriesOf(p, recorder)}
+	if both, is := sink.(*earlyRecording); is {
+		r.Early = &both.result
 	}
 	m := &measured{Recorder: recorder, past: func() (*record.Recorder, error) { return o.From.replay(ctx, p.Model) }}
 	r.Warnings, r.Entities, r.Timeline = out.Warnings, out.Entities, timelineOf(p)
@@ -74,8 +83,16 @@ func Run(ctx context.Context, setup Setup, o Options) (Result, error) {
 	return r, cmp.Or(m.err, err)
 }
 
+func seriesOf(p *sim.Program, recorder *record.Recorder) map[string]sim.Stats {
+	series := make(map[string]sim.Stats, len(p.Series))
+	for i, s := range p.Series {
+		series[s.Name] = recorder.Stats(i)
+	}
+	return series
+}
+
 // complete runs a program to its end and finishes the recording.
-func complete(ctx context.Context, p *sim.Program, recorder *record.Recorder, regions int, from *node.Restore) (*node.Outcome, error) {
+func complete(ctx context.Context, p *sim.Program, recorder recording, regions int, from *node.Restore) (*node.Outcome, error) {
 	out, err := node.Run(ctx, p, node.Options{Regions: regions, Sink: recorder, Restore: from})
 	if err := cmp.Or(err, ctx.Err()); err != nil {
 		return nil, err

@@ -72,6 +72,22 @@ func TestForks(t *testing.T) {
 			}
 		}
 	})
+	t.Run("early series", func(t *testing.T) {
+		for _, o := range []replicate.Options{{}, {From: from}} {
+			long := load(t, clocks, "end=1000 s")
+			short, whole := run(t, load(t, clocks, "end=7 s"), o), run(t, long, o)
+			o.Early = short.End
+			both := run(t, long, o)
+			for name, want := range short.Series {
+				if got := both.Early.Series[name]; fmt.Sprint(got.Bins) != fmt.Sprint(want.Bins) {
+					t.Errorf("fork %v, %s: bins %v, want %v", o.From != nil, name, got.Bins, want.Bins)
+				}
+			}
+			if fmt.Sprint(both.Series) != fmt.Sprint(whole.Series) {
+				t.Errorf("fork %v: the series of the whole run have changed", o.From != nil)
+			}
+		}
+	})
 	t.Run("splitting", func(t *testing.T) {
 		for level, want := range map[float64]float64{55: 1, 56: 0} {
 			if got := run(t, load(t, clocks, "params.step=10"), replicate.Options{From: from, Split: levels("level", 2, 20, level)}); got.Probability != want {

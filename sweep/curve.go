@@ -117,12 +117,21 @@ func newCurve(info sim.SeriesInfo, r replicate.Result) Curve {
 	return c
 }
 
+// fitCurve returns the key of the curve that a fit compares with observations. That curve ends with
+// them, so a row does not serve observations that end at another time.
+func (s *Sweep) fitCurve(series string) string {
+	return fmt.Sprintf("%s until %d", series, int64(s.lastObserved))
+}
+
 // setCurves keeps the series that the sweep follows over time.
 func (s *Sweep) setCurves(row *Row, r replicate.Result) {
 	declared := r.Timeline.Series
 	for _, info := range declared {
 		if slices.Contains(s.followed, info.Name) {
 			row.setCurve(info.Name, newCurve(info, r))
+		}
+		if s.Fit != nil && slices.Contains(s.followed, s.fitCurve(info.Name)) {
+			row.setCurve(s.fitCurve(info.Name), newCurve(info, *cmp.Or(r.Early, &r)))
 		}
 	}
 	if _, lacks := s.lacksCurve(*row); lacks {
@@ -143,7 +152,7 @@ func (r *Row) setCurve(name string, c Curve) {
 func (s *Sweep) lacksCurve(r Row) (name string, lacks bool) {
 	for _, name := range s.followed {
 		if _, has := r.Curves[name]; !has {
-			return name, true
+			return strings.TrimSuffix(name, s.fitCurve("")), true
 		}
 	}
 	return "", false

@@ -21,6 +21,10 @@ type fitCourse struct {
 	steps []fitStep
 	// unsettled counts the searches that have run out of rounds.
 	unsettled int
+	// searches is nil until the survey is complete.
+	searches []*search
+	// sought, unless 0, is a point whose placing ends the drive with errPlaced.
+	sought int
 }
 
 // fitStep says where a point belongs. Both numbers count from 1, and are 0 in the survey.
@@ -41,6 +45,7 @@ func (d *Drive) runSearches(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	d.course.searches = searches
 	for round, left := 1, len(searches); round <= fit.Rounds && left > 0; round++ {
 		if left, err = d.runRound(ctx, round, searches); err != nil {
 			return err
@@ -64,7 +69,7 @@ func (d *Drive) beginSearches(ctx context.Context) (searches []*search, _ error)
 			return nil, err
 		}
 		if finite(score.loss) {
-			searches = append(searches, newSearch(s.Template.Position(point), score.loss))
+			searches = append(searches, newSearch(point, s.Template.Position(point), score.loss))
 		}
 	}
 	slices.SortStableFunc(searches, func(a, b *search) int { return cmp.Compare(a.losses[0], b.losses[0]) })
@@ -82,6 +87,9 @@ func (d *Drive) runRound(ctx context.Context, round int, searches []*search) (le
 		at, err := s.next()
 		if err = cmp.Or(err, d.Sweep.Template.Place(len(d.counts), at)); err != nil {
 			return 0, err
+		}
+		if s.points = append(s.points, len(d.counts)); len(d.counts) == d.course.sought {
+			return 0, errPlaced
 		}
 		moving, d.course.steps = append(moving, s), append(d.course.steps, fitStep{round, i + 1})
 		d.mu.Lock()
@@ -124,7 +132,7 @@ func (d *Drive) score(ctx context.Context, point int) (score fitScore, _ error) 
 	err := d.eachRow(ctx, point, int(d.counts[point]), func(r Row) error {
 		output.add(r.Replication, r.output(fit.Output))
 		for i, o := range fit.Observed {
-			curve := r.Curves[o.Series]
+			curve := r.Curves[d.Sweep.fitCurve(o.Series)]
 			for k, t := range o.Times {
 				if x := curve.At(t.Seconds()); finite(x) {
 					score.simulated[i][k].Add(x)
@@ -175,7 +183,7 @@ func (s *Sweep) checkObserved(r Row) error {
 		return nil
 	}
 	for _, o := range s.Fit.Observed {
-		if last := slices.Max(o.Times); last.Seconds() > r.Curves[o.Series].End {
+		if last := slices.Max(o.Times); last.Seconds() > r.Curves[s.fitCurve(o.Series)].End {
 			return usage.Errorf("%s: sweep.fit.observed has a value of %s at %v, after the end of the runs: "+
 				"raise end, or remove the late rows", s.Spec.Name, o.Series, last)
 		}

@@ -40,8 +40,10 @@ type fitWriter struct {
 	// progress has a curve for each of them, of the best objective by round.
 	progress []report.Curve
 	table    *record.Table
-	// curves are those of the last successful run.
-	curves map[string]Curve
+	// lowest is the lowest loss so far.
+	lowest float64
+	// tied has the points with that loss.
+	tied []int
 }
 
 type fitPoint struct {
@@ -51,17 +53,13 @@ type fitPoint struct {
 
 func (w *writer) newFitWriter(dir string) (_ *fitWriter, err error) {
 	n := w.Sweep.Fit.Starts + 1
-	f := &fitWriter{writer: w, progress: make([]report.Curve, n)}
+	f := &fitWriter{writer: w, progress: make([]report.Curve, n), lowest: math.Inf(1)}
 	f.best = slices.Repeat([]fitPoint{{fitScore: fitScore{objective: math.NaN(), loss: math.Inf(1)}}}, n)
 	f.table, err = w.newTable(dir, fitFile, columnsLike(0, "round", "search"), columnsLike(0.0, "objective"), columnsLike("", "command"))
 	return f, err
 }
 
-func (w *fitWriter) addRow(r Row) {
-	if r.Error == "" {
-		w.curves = r.Curves
-	}
-}
+func (*fitWriter) addRow(Row) {}
 
 func (w *fitWriter) addPoint(ctx context.Context, p *Point) error {
 	if w.unfinished[p.Point] {
@@ -70,6 +68,12 @@ func (w *fitWriter) addPoint(ctx context.Context, p *Point) error {
 	score, err := w.score(ctx, p.Point)
 	if err != nil {
 		return err
+	}
+	if score.loss < w.lowest {
+		w.lowest, w.tied = score.loss, nil
+	}
+	if score.loss == w.lowest {
+		w.tied = append(w.tied, p.Point)
 	}
 	var step fitStep
 	if i := p.Point - w.Sweep.Fit.Survey; i >= 0 {
@@ -115,7 +119,7 @@ func (w *fitWriter) finish(context.Context, string) error {
 	}
 	w.summary.Fit = f
 	w.warnOfDoubts(f)
-	w.warnOfCoarseCurves()
+	w.warnOfTies(f.Point)
 	if best.lacking > 0 {
 		w.warn("%d of the %d runs at the best point have no value of %s, and its mean leaves them out",
 			best.lacking, w.counts[f.Point], fit.Output)
@@ -145,19 +149,42 @@ func (w *fitWriter) warnOfDoubts(f *Fitted) {
 	}
 }
 
-// warnOfCoarseCurves tells if most of a curve's intervals are spent after the observations.
-func (w *fitWriter) warnOfCoarseCurves() {
-	var last sim.Duration
-	for _, o := range w.Sweep.Fit.Observed {
-		last = max(last, slices.Max(o.Times))
+// warnOfTies names the parameters whose best values are arbitrary.
+func (w *fitWriter) warnOfTies(best int) {
+	t := w.Sweep.Template
+	// The last points of a search are close together, and may well tie.
+	near, at, values := max(0.01, 10*w.Sweep.Fit.Tolerance), t.Position(best), t.Point(best)
+	var open []string
+	for k, f := range t.Factors {
+		axis := slices.IndexFunc(t.Axes(), func(paths []string) bool { return slices.Contains(paths, f.Path) })
+		if slices.ContainsFunc(w.tied, func(point int) bool {
+			return math.Abs(t.Position(point)[axis]-at[axis]) > near && t.Point(point)[k].Text != values[k].Text
+		}) {
+			open = append(open, f.Path)
+		} else if w.isIdle(k, axis) {
+			w.warn("changing only %s made no difference where the searches began, so its best value may be "+
+				"arbitrary: fix it, or choose a goal that depends on it", f.Path)
+		}
 	}
-	if last == 0 {
-		return
+	if len(open) > 0 {
+		w.warn("%d points tie for best, so the goal does not determine %s; %s has them all",
+			len(w.tied), strings.Join(open, " and "), fitFile)
 	}
-	if c := w.curves[w.Sweep.Fit.Observed[0].Series]; c.End > 2*last.Seconds() {
-		w.warn("the runs go on long after the last observation, so series are known only in intervals of %v, "+
-			"which can bias the fit; set end to %v", sim.FromSeconds(c.Step), last)
+}
+
+// isIdle reports whether searches have changed a factor alone, and never got another loss by it.
+// Each begins with one step from its start along every axis.
+func (w *fitWriter) isIdle(factor, axis int) (idle bool) {
+	value := func(point int) string { return w.Sweep.Template.Point(point)[factor].Text }
+	for _, s := range w.course.searches {
+		if step := axis + 1; step < len(s.losses) && value(s.points[step]) != value(s.points[0]) {
+			if s.losses[step] != s.losses[0] {
+				return false
+			}
+			idle = true
+		}
 	}
+	return idle
 }
 
 // observedCharts compares each series at a point with its observations.

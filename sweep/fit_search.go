@@ -16,14 +16,16 @@ type search struct {
 	angles [][]float64
 	// losses has the loss at each of them.
 	losses []float64
+	// points has their numbers in the sweep.
+	points []int
 }
 
-func newSearch(at []float64, loss float64) *search {
+func newSearch(point int, at []float64, loss float64) *search {
 	angles := make([]float64, len(at))
 	for i, u := range at {
 		angles[i] = fp.Acos(1 - fp.Unfused(2*u))
 	}
-	return &search{[][]float64{angles}, []float64{loss}}
+	return &search{[][]float64{angles}, []float64{loss}, []int{point}}
 }
 
 // next adds a point and returns its position. The caller then adds its loss. The optimiser cannot

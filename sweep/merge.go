@@ -18,7 +18,9 @@ type Parts struct {
 	Sweep *Sweep
 	// Unfinished lists the parts that are missing or have not finished.
 	Unfinished []Part
-	stores     []*outputStore
+	// Outdated lists those of them that have last worked on another sweep.
+	Outdated []Part
+	stores   []*outputStore
 }
 
 // FindParts opens the directories and object stores that parts have written to. If one was used for
@@ -31,6 +33,8 @@ func FindParts(ctx context.Context, sources []string, models []sim.Model) (_ *Pa
 		}
 	}()
 	var first marker
+	// current says of each part that has started whether it has worked on the chosen sweep.
+	current := map[Part]bool{}
 	for i, where := range sources {
 		if _, err := os.Stat(filepath.Join(where, ledgerDir)); err != nil && !archive.IsURL(where) {
 			return nil, noParts(where)
@@ -51,11 +55,19 @@ func FindParts(ctx context.Context, sources []string, models []sim.Model) (_ *Pa
 		if latest.Rule != first.Rule {
 			return nil, usage.Errorf("%s and %s hold parts of different sweeps: all parts need the same scenario, input files, seed and sweep settings", p.stores[0], at)
 		}
+		for _, m := range markers {
+			current[m.Part] = current[m.Part] || m.Rule == first.Rule
+		}
 	}
 	if len(sources) == 0 {
 		return nil, usage.Errorf("nothing to merge: specify the directories of the parts")
 	}
 	p.Unfinished = unfinished(p.stores, first.Rule, first.Part.Of)
+	for _, part := range p.Unfinished {
+		if is, started := current[part]; started && !is {
+			p.Outdated = append(p.Outdated, part)
+		}
+	}
 	var spec Spec
 	if err := p.stores[0].read(ctx, first.Rule+".sweep", &spec); err != nil {
 		return nil, err

@@ -19,7 +19,7 @@ func (s *Sweep) Replication(point, replication int) (replicate.Setup, replicate.
 }
 
 func (s *Sweep) runOptions(point, replication int) replicate.Options {
-	o := replicate.Options{From: s.fork, Split: s.Split}
+	o := replicate.Options{From: s.fork, Split: s.Split, Early: s.lastObserved}
 	o.Seed, o.Antithetic = s.Seed(point, replication)
 	return o
 }
@@ -42,8 +42,7 @@ func (r notableRun) Which() string { return fmt.Sprintf("%d:%d", r.Point, r.Repl
 
 // addOpener gives the summary an opener, unless a replication is not a single run.
 func (w *writer) addOpener() {
-	// The points of a fit cannot be found by their numbers; fit.csv has their commands.
-	if w.Sweep.Split != nil || w.Sweep.Fit != nil {
+	if w.Sweep.Split != nil {
 		return
 	}
 	o := &opener{extremes: map[string]*[2]notableRun{}}

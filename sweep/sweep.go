@@ -67,8 +67,10 @@ type Sweep struct {
 	rule string
 	// wanted are the outputs that the sweep names.
 	wanted []string
-	// followed are the series that rows hold over time.
+	// followed are the keys of the curves that rows hold: names of series, and their fitCurve.
 	followed []string
+	// lastObserved is the time of a fit's last observation, or 0.
+	lastObserved sim.Time
 	// block is the result of blockSize.
 	block int
 }
@@ -180,9 +182,10 @@ func Open(s Spec, models []sim.Model) (*Sweep, error) {
 			w.wanted = slices.Insert(w.wanted, 0, w.Fit.Output)
 		}
 		for _, o := range w.Fit.Observed {
-			if !slices.Contains(w.followed, o.Series) {
-				w.followed = append(w.followed, o.Series)
-			}
+			w.lastObserved = max(w.lastObserved, sim.Time(slices.Max(o.Times)))
+		}
+		for _, o := range w.Fit.Observed {
+			w.followed = append(w.followed, w.fitCurve(o.Series))
 		}
 	}
 	// Sweeps without these settings keep the rule under which their parts were stored.

@@ -1,0 +1,75 @@
+package sweep
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"sync"
+
+	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/usage"
+)
+
+var errPlaced = errors.New("the point has been placed")
+
+// Locate makes a point known to Replicate and Replication. Only those that a fit has searched for
+// need it: it follows the searches again, through the runs in o.Out and by repeating any others. It
+// writes nothing to o.Out.
+func (s *Sweep) Locate(ctx context.Context, point int, o Options) error {
+	if s.Fit == nil || point < s.Fit.Survey {
+		return nil
+	}
+	dir, err := os.MkdirTemp("", "simnode-sweep-")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(dir)
+	ledger, err := s.copyLedger(ctx, o.Out, dir)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = ledger.flush() }() // it is thrown away
+	o = o.withDefaults()
+	pool := s.NewPool(o.Workers, o.Regions)
+	defer pool.Close()
+	tell := sync.OnceFunc(func() {
+		o.Notify(fmt.Sprintf("point %d of a fit follows from earlier runs: repeating those that %s lacks", point, o.Out))
+	})
+	d := &Drive{Sweep: s, Ledger: ledger, Parallel: o.Workers, course: fitCourse{sought: point}}
+	d.Runner = func(ctx context.Context, point int, replications []int, done func(Row) error) error {
+		tell()
+		return pool.Run(ctx, point, replications, done)
+	}
+	switch err := d.Run(ctx); {
+	case errors.Is(err, errPlaced):
+		return nil
+	case err != nil:
+		return err
+	}
+	return usage.Errorf("the fit ends before point %d: expected a point from 0 to %d", point, len(d.counts)-1)
+}
+
+// copyLedger returns a ledger in dir with the sweep's rows in out, which need not exist.
+func (s *Sweep) copyLedger(ctx context.Context, out, dir string) (*fileLedger, error) {
+	ledger := newFileLedger(dir, "")
+	ledger.keyOf = s.pointKey
+	if _, err := os.Stat(filepath.Join(out, ledgerDir)); err != nil && !archive.IsURL(out) {
+		return ledger, nil
+	}
+	store, err := openOutputStore(ctx, out)
+	if err != nil {
+		return nil, err
+	}
+	defer store.Close()
+	for _, name := range store.rowFiles(s.id, Part{}) {
+		if err := store.download(ctx, name, dir); err != nil {
+			return nil, err
+		}
+		if _, err := ledger.load(name); err != nil {
+			return nil, err
+		}
+	}
+	return ledger, nil
+}
