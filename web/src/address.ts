@@ -2,7 +2,7 @@
 import type { Look } from "./map/projection";
 import { type Inquiry, parseInquiry } from "./why/inquiry";
 
-export const tabs = ["inspect", "closest", "plots", "breakpoints", "performance", "events", "federates"] as const;
+export const tabs = ["inspect", "closest", "plots", "breakpoints", "performance", "events", "results", "federates"] as const;
 export const layers = ["regions", "trails", "rings", "links"] as const;
 export type Tab = (typeof tabs)[number];
 export type Layer = (typeof layers)[number];
@@ -25,6 +25,8 @@ export interface Address {
   /** flipped are the kinds that are shown although their style hides them, or the reverse. */
   flipped: string[];
   layers: Layer[];
+  /** where are the conditions that the entities on the map meet, such as "speed>5". */
+  where: string[];
   tab: Tab;
   /** pairs is the kind whose closest pairs are listed. */
   pairs: string;
@@ -53,6 +55,7 @@ export function parseAddress(hash: string): Address {
     colour: text("colour") || "style",
     size: text("size") || "style",
     flipped: list("flip"),
+    where: list("where").slice(0, 20),
     layers: layers.filter((layer) => text("layers").split(",").includes(layer)),
     tab: tabs.find((tab) => tab === text("tab")) ?? "inspect",
     pairs: text("pairs"),
@@ -78,6 +81,7 @@ export function formatAddress(a: Address): string {
   put("size", a.size, "style");
   for (const kind of a.flipped) put("flip", kind);
   put("layers", a.layers.join(","));
+  for (const condition of a.where) put("where", condition);
   put("tab", a.tab, "inspect");
   put("pairs", a.pairs);
   put("in", a.inSpace ? "space" : "");

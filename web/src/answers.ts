@@ -107,7 +107,7 @@ export interface Entity extends Brief {
   sees_count: number;
 }
 
-export interface Trace { entity: string; from: Moment; to: Moment; count: number; events: Traced[] }
+export interface Trace { entity: string; from: Moment; to: Moment; count: number; events: Traced[]; linked?: Brief[] }
 export interface Effect { text: string; fields?: Field[]; to?: string }
 export interface Traced extends Event { done: number; did: Effect[]; effects: string[]; log: string[]; state: Field[]; failure?: string }
 export interface Found { entities: Brief[]; count: number }
@@ -141,6 +141,7 @@ export interface FrameHeader {
   height: number;
   box: Box;
   strides: number[];
+  filtered?: { tested: number; passed: number; hidden: string[] };
   edges?: { count: number; too_many: boolean }[];
   figures?: { entities: Figured[]; too_many: boolean };
 }

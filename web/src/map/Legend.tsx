@@ -9,6 +9,7 @@ import { Check } from "../parts/controls";
 import type { Run } from "../run";
 import { flipName } from "./edges";
 import { FigureKeys } from "./FigureKeys";
+import { Filter } from "./Filter";
 import type { Scene } from "./scene";
 import { circle, shapeOf, square } from "./shapes";
 import { palette, plain, type Scale, shades } from "./styling";
@@ -30,7 +31,7 @@ export function Legend({ scene }: { scene: Scene }) {
   const dense = !!frame?.density.length;
   return (
     <details class="legend" open={scene.legendOpen} onToggle={(e) => ((scene.legendOpen = e.currentTarget.open), page.changed())}>
-      <summary>Legend</summary>
+      <summary>Legend{page.address.where.length > 0 && " (filtered)"}</summary>
       {about.kinds.map((kind, k) => (!kind.tiles || kind.field) && (
         <Check checked={scene.shown(k)} title={kind.doc} onChange={() => page.set({ flipped: toggled(page.address.flipped, kind.name) })}>
           <Swatch shape={shape(k)} colour={(!kind.field && colours[styling.kindColours[k]]) || grey} />
@@ -46,6 +47,7 @@ export function Legend({ scene }: { scene: Scene }) {
         <ColourKey key={scale.attribute} run={run} scale={scale} shape={shape(styling.colourScales.indexOf(scale))} />
       ))}
       {!dense && used(styling.sizeScales).map((scale) => scale.least < scale.most && <SizeKey scale={scale} />)}
+      <Filter scene={scene} />
       <details>
         <summary>Colour, size and layers</summary>
         <AttributeChoice run={run} what="colour" label="Colour" plain="by kind" />

@@ -9,6 +9,7 @@ import type { Run } from "../run";
 import { Gestures } from "./gestures";
 import { Legend } from "./Legend";
 import { mostNamed } from "./marks";
+import { paintedLegend } from "./paintedLegend";
 import type { Scene } from "./scene";
 
 export function MapView({ scene }: { scene: Scene }) {
@@ -47,7 +48,8 @@ export function MapView({ scene }: { scene: Scene }) {
 }
 
 function save({ canvases, frame, run }: Scene): void {
-  savePicture(canvases, [{ text: `${run.title}, at ${run.time((frame?.header.time ?? run.state.now).s)}` }], run.page.dark);
+  const legend = paintedLegend(document.querySelector(".legend")!, canvases[0]);
+  savePicture(canvases, [{ text: `${run.title}, at ${run.time((frame?.header.time ?? run.state.now).s)}` }], run.page.dark, legend);
 }
 
 /** Naming learns the label of a selected entity for the map, whichever tab is open. */
@@ -108,6 +110,7 @@ function Emptiness({ scene }: { scene: Scene }) {
   if (feed.error && !run.lost) text = feed.error.message;
   else if (!run.about.kinds.some((_, k) => scene.shown(k))) text = "Every kind is switched off.";
   else if (!frame) text = "Loading…";
+  else if (frame.header.filtered?.passed === 0) text = "No entity passes the filter.";
   else if (run.still && !frame.header.kinds.some((count, k) => count && scene.shown(k))) text = "There is nothing to show at this time.";
   return text ? <p class="emptiness">{text}</p> : null;
 }

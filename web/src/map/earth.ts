@@ -16,7 +16,7 @@ export class Earth {
   draw(g: CanvasRenderingContext2D, p: Projection, theme: Theme): void {
     g.save();
     g.beginPath();
-    g.rect(p.left(p.look.x - 180), 0, 360 * p.kx, p.height);
+    g.rect(p.left(p.anchorX - 180), 0, 360 * p.kx, p.height);
     g.clip();
     g.fillStyle = theme.inside;
     g.strokeStyle = theme.coast;

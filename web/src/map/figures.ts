@@ -11,7 +11,7 @@ import type { Projection } from "./projection";
 import { palette, type Styling } from "./styling";
 
 /** mostSelected is maxSelected of view/figures.go. */
-const mostSelected = 20;
+export const mostSelected = 20;
 const mostNames = 60;
 /** Among more figures than this, those that do not stand out are paler. */
 const few = 100;

@@ -89,3 +89,8 @@ export class Frame {
     return [this.x[index] + this.dx[index] * t, this.y[index] + this.dy[index] * t];
   }
 }
+
+/** filtered adds conditions to the call for a frame. */
+export function filtered(call: string, where: string[]): string {
+  return where.length ? `${call}${call.includes("?") ? "&" : "?"}${new URLSearchParams(where.map((text) => ["where", text]))}` : call;
+}

@@ -5,23 +5,25 @@ import { Feed } from "../feed";
 import { clamp, formatNumber, nameOf } from "../format";
 import { sum } from "../meter";
 import type { Run } from "../run";
+import { fitBeside, uncovered } from "./beside";
 import { Clock } from "./clock";
 import { Density, Dots } from "./dots";
 import { Earth } from "./earth";
 import { EdgeLayer, flipName } from "./edges";
 import { grown, widened } from "./extent";
-import { Figures } from "./figures";
-import { Frame } from "./frame";
+import { Figures, mostSelected } from "./figures";
+import { filtered, Frame } from "./frame";
 import { drawGround } from "./ground";
 import { Labels } from "./labels";
 import { drawLinks, drawRegions, drawRing, drawSelected, type Marked } from "./marks";
 import { fit, type Look, nearest, Projection } from "./projection";
 import { Styling } from "./styling";
+import { Tracks } from "./tracks";
 import { Trails } from "./trails";
 
 /** With more entities, edges and cells than this, only those in sight are asked for. */
 const many = 20000;
-const legendWidth = 220;
+const legendWidth = 230;
 
 const wall = () => performance.now() / 1000;
 
@@ -33,6 +35,7 @@ export class Scene {
   readonly dots: Dots;
   readonly edges: EdgeLayer;
   readonly figures: Figures;
+  readonly tracks: Tracks;
   frame?: Frame;
   density?: Density;
   styling: Styling;
@@ -45,6 +48,8 @@ export class Scene {
   private earth?: Earth;
   private earthAsked = false;
   private extent?: Box;
+  /** uncovering is set from when the user fits the map until a frame has all entities. */
+  private uncovering = false;
   /** followed is where following has led, instead of the look of the address. */
   private followed?: { x: number; y: number; instead?: Look };
   private ahead = 0;
@@ -65,6 +70,7 @@ export class Scene {
     this.dots = new Dots(about.kinds);
     this.edges = new EdgeLayer(about.networks);
     this.figures = new Figures(run, () => (this.widen(), page.changed()));
+    this.tracks = new Tracks(run);
     this.labels = new Labels(run);
     this.styling = new Styling(about.kinds, page.address.colour, page.address.size, about.named);
     const get = async (call: string, signal: AbortSignal) => new Frame(await (await run.send(call, signal)).arrayBuffer());
@@ -82,6 +88,7 @@ export class Scene {
   close(): void {
     this.unlisten();
     this.feed.stop();
+    this.tracks.feed.stop();
     this.labels.close();
     this.figures.close();
     cancelAnimationFrame(this.drawing);
@@ -112,19 +119,23 @@ export class Scene {
       this.followed = { x, y, instead: address.look };
     }
     const { x, y } = this.followed && this.followed.instead === address.look ? this.followed : look;
-    return new Projection(space, { x, y, span: look.span }, this.width, this.height);
+    return new Projection(space, { x, y, span: look.span }, this.width, this.height, this.covered);
   }
 
   /** fitted keeps clear of the legend. */
   private fitted(): Look {
     const { space } = this.run.about;
-    const box = this.extent ?? space.bounds;
-    // The earth is cut open opposite the middle of the map, so moving a world aside would cut its data.
-    const world = space.kind === "earth" && box[2] - box[0] > 220;
-    const covered = !world && this.legendOpen && this.width > 600 ? legendWidth : 0;
-    const { x, y, span } = fit(space, box, this.width - covered, this.height);
-    const perPixel = span / Math.min(this.width - covered, this.height);
-    return { x: x - (perPixel * covered) / 2, y, span: perPixel * Math.min(this.width, this.height) };
+    return fitBeside(space, this.extent ?? space.bounds, this.width, this.height, this.covered);
+  }
+
+  private get covered(): number {
+    return this.legendOpen && this.width > legendWidth + 120 ? legendWidth : 0;
+  }
+
+  /** filteredOut is for a selected entity. The server names only the first that it has left out. */
+  filteredOut(id: string): boolean {
+    const hidden = this.frame?.header.filtered?.hidden;
+    return !!hidden && (hidden.includes(id) || (this.run.page.address.selected.indexOf(id) >= mostSelected && this.frame!.indexOf(id) < 0));
   }
 
   shown(kind: number): boolean {
@@ -149,12 +160,17 @@ export class Scene {
   fit(): void {
     this.followed = undefined;
     this.extent = undefined;
+    this.uncovering = true;
     this.widen();
     this.run.page.set({ look: undefined, follow: "" });
   }
 
   private widen(): void {
     if (this.frame && !this.box) this.extent = widened(this.extent, this.frame, this.run.about, this.figures.box);
+    const { space } = this.run.about;
+    if (!this.uncovering || !this.frame || !this.extent || space.kind !== "earth") return;
+    this.extent = uncovered(space, this.extent, this.frame, this.width, this.height, this.covered);
+    this.uncovering = false;
   }
 
   /** at returns the index in the frame of the entity at a point, or -1. */
@@ -202,15 +218,16 @@ export class Scene {
     const known = this.run.known.get(id);
     const k = this.run.about.kinds.findIndex((kind) => kind.name === known?.kind);
     const leftOut = k >= 0 && (!this.shown(k) || this.box || this.frame?.density.length || this.run.about.kinds[k].side_m);
-    return known && leftOut ? [known.position[0], known.position[1]] : undefined;
+    return known && leftOut && !this.filteredOut(id) ? [known.position[0], known.position[1]] : undefined;
   }
 
   private update(): void {
     const { run } = this;
-    const { colour, size, layers, follow } = run.page.address;
+    const { colour, size, layers, follow, where, selected } = run.page.address;
     if (this.followed && !(follow && this.locate(follow))) return this.stay();
     const kinds = run.about.kinds.filter((_, k) => this.shown(k)).map((kind) => kind.name);
     this.moveBox();
+    this.tracks.want();
     this.labels.want(this.frame, (k) => this.shown(k));
     const call = query("frame", {
       kinds: kinds.length < run.about.kinds.length ? kinds.join(",") : "",
@@ -219,10 +236,11 @@ export class Scene {
       links: layers.includes("links") ? 1 : "",
       edges: this.networksShown.includes(true) ? 1 : "",
       box: this.box,
+      select: where.length ? selected.slice(0, mostSelected).join(",") : "",
       ...this.figures.question,
     });
     // While the run goes on, every frame that arrives makes the next one wanted.
-    this.feed.want(kinds.length ? call : undefined, run.version + (run.still ? "" : wall()));
+    this.feed.want(kinds.length ? filtered(call, where) : undefined, run.version + (run.still ? "" : wall()));
     this.drawing ||= requestAnimationFrame(() => this.animate());
   }
 
@@ -312,15 +330,17 @@ export class Scene {
     const cells = this.run.about.kinds.some((kind, k) => (kind.field || kind.side_m) && this.shown(k));
     if (!cells) this.figures.draw(g, frame, this.ahead, this.styling, p, colours);
     this.drawLayers(g, frame, p, colours);
+    if (!cells) this.drawTracks(g, frame, p, colours);
     if (dots.few) dots.drawShapes(g, frame, this.styling, p, colours);
     if (cells) this.figures.draw(g, frame, this.ahead, this.styling, p, colours);
+    if (cells) this.drawTracks(g, frame, p, colours);
     if (page.address.layers.includes("regions") && meter.regions.length > 1) drawRegions(g, meter.regions, p, colours);
     this.labels.draw(g, frame, dots, this.styling.sizes, p, colours);
     this.drawSelection(g, frame, p, colours);
   }
 
   private drawGround(p: Projection, colours: Theme): void {
-    const wanted = JSON.stringify([p.look, colours.dark, !this.earth]);
+    const wanted = JSON.stringify([p.look, p.anchorX, colours.dark, !this.earth]);
     if (wanted === this.groundDrawn) return;
     this.groundDrawn = wanted;
     drawGround(this.ground.getContext("2d")!, p, colours, this.earth);
@@ -328,11 +348,18 @@ export class Scene {
 
   private drawLayers(g: CanvasRenderingContext2D, frame: Frame, p: Projection, colours: Theme): void {
     const { dots, run: { about, page: { address } } } = this;
-    const selected = address.selected.map((id) => frame.indexOf(id)).filter((i) => i >= 0);
+    const selected = address.selected.filter((id) => !this.tracks.of(id) || this.tracks.of(id)?.reached).map((id) => frame.indexOf(id)).filter((i) => i >= 0);
     drawLinks(g, frame.links, p, colours);
     this.trails.draw(g, address.layers.includes("trails") && dots.few ? dots.visible : selected, dots, p);
     if (!address.layers.includes("rings") || !dots.few) return;
     for (const i of dots.visible.filter((i) => !about.kinds[frame.kind[i]].field)) drawRing(g, dots.left[i], dots.top[i], p.pixels(about.kinds[frame.kind[i]].ring_m, frame.y[i]), false);
+  }
+
+  private drawTracks(g: CanvasRenderingContext2D, frame: Frame, p: Projection, colours: Theme): void {
+    for (const id of this.run.page.address.selected) {
+      const i = frame.indexOf(id);
+      if (!this.filteredOut(id)) this.tracks.draw(g, id, frame.header.time.s + this.ahead, i < 0 ? undefined : frame.position(i, this.ahead), p, colours);
+    }
   }
 
   private drawSelection(g: CanvasRenderingContext2D, frame: Frame, p: Projection, colours: Theme): void {

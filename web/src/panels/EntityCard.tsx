@@ -4,15 +4,17 @@ import type { Entity } from "../answers";
 import { query } from "../client";
 import { useFeed } from "../feed";
 import { formatDistance, formatNumber, nameOf } from "../format";
+import type { Scene } from "../map/scene";
 import { Pending, Section } from "../parts/controls";
 import { EntityLink, EventItem, Fields } from "../parts/fields";
 import { IconButton } from "../parts/Icon";
 import type { Run } from "../run";
 import { EntitySteps } from "../why/Traced";
 import { History } from "./History";
+import { TrackProfile } from "./TrackProfile";
 
 /** EntityCard shows one entity: all of it, or as one of several only what it is about to do. */
-export function EntityCard({ run, id, whole = false }: { run: Run; id: string; whole?: boolean }) {
+export function EntityCard({ run, id, scene, whole = false }: { run: Run; id: string; scene?: Scene; whole?: boolean }) {
   const { page } = run;
   const feed = useFeed<Entity>(run, query("entity", { id }));
   const { answer: entity, error } = feed;
@@ -33,8 +35,10 @@ export function EntityCard({ run, id, whole = false }: { run: Run; id: string; w
         {!whole && <button onClick={() => run.inspect(id, "inspect")}>Inspect</button>}
         <IconButton icon="close" label="Deselect" onClick={() => page.select(toggled(page.address.selected, id))} />
       </div>
+      {scene?.filteredOut(id) && <p class="muted">The filter hides it on the map.</p>}
       {whole && <EntitySteps run={run} id={id} />}
       {entity ? <Next run={run} entity={entity} /> : <Pending feed={feed} />}
+      {scene && run.about.space.kind !== "none" && <Section title="Track" open><TrackProfile run={run} tracks={scene.tracks} id={id} /></Section>}
       {whole && entity && <Present run={run} entity={entity} />}
       {whole && <Section title="History" open><History run={run} id={id} /></Section>}
     </article>

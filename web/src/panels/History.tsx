@@ -5,6 +5,7 @@ import { useFeed } from "../feed";
 import { formatNumber, formatTick } from "../format";
 import { Chart } from "../parts/Chart";
 import { Pending } from "../parts/controls";
+import { foldRefs } from "../parts/structure";
 import type { Run } from "../run";
 import { TracedList } from "../why/Traced";
 
@@ -15,7 +16,8 @@ const listedAtFirst = 8;
 export function History({ run, id }: { run: Run; id: string }) {
   const [fromStart, setFromStart] = useState(false);
   const [listed, setListed] = useState(listedAtFirst);
-  const feed = useFeed<Trace>(run, run.still ? query("trace", { id, limit: mostEvents, from: fromStart ? "0s" : "" }) : undefined);
+  const feed = useFeed<Trace>(run, run.still ? query("trace", { id, linked: 1, limit: mostEvents, from: fromStart ? "0s" : "" }) : undefined);
+  useMemo(() => run.remember(...(feed.answer?.linked ?? [])), [feed.answer]);
   if (run.state.phase === "running") return <p><button onClick={() => run.playOrPause()}>Pause to see its history</button></p>;
   const trace = run.still && !feed.busy ? feed.answer : undefined;
   if (!trace) return <Pending feed={feed} text="Running its events again…" />;
@@ -55,7 +57,7 @@ function StatePlot({ run, trace }: { run: Run; trace: Trace }) {
 }
 
 function changingFields(events: Traced[]): Map<string, (number | null)[]> {
-  const names = new Set(events.flatMap((event) => event.state.map((field) => field.name)));
+  const names = new Set(events.flatMap((event) => foldRefs(event.state).map((field) => field.name)));
   const values = (name: string) => events.map((event) => event.state.find((field) => field.name === name)?.number ?? null);
   return new Map([...names].map((name) => [name, values(name)] as const).filter(([, y]) => new Set(y.filter((v) => v !== null)).size > 1));
 }

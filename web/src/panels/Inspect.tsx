@@ -17,7 +17,7 @@ export function Inspect({ scene }: { scene: Scene }) {
   const { run } = scene;
   const { selected } = run.page.address;
   if (!selected.length) return <Overview run={run} />;
-  if (selected.length === 1) return <EntityCard key={selected[0]} run={run} id={selected[0]} whole />;
+  if (selected.length === 1) return <EntityCard key={selected[0]} run={run} id={selected[0]} scene={scene} whole />;
   return (
     <>
       <div class="row">
@@ -25,7 +25,7 @@ export function Inspect({ scene }: { scene: Scene }) {
         <button onClick={() => run.page.select([])}>Select none</button>
       </div>
       {selected.map((id, i) => selected.length === 2
-        ? <EntityCard key={id} run={run} id={id} />
+        ? <EntityCard key={id} run={run} id={id} scene={scene} />
         : <Listed key={id} scene={scene} id={id} labelled={i < mostLabelled} />)}
     </>
   );

@@ -1,12 +1,14 @@
 // Fields and events, as all panels show them.
 import type { ComponentChildren } from "preact";
 import type { Event, Field } from "../answers";
-import { formatDuration, formatField, shortID } from "../format";
+import { formatDuration, formatField, nameOf, shortID } from "../format";
 import type { Run } from "../run";
 import { inquire } from "../why/inquiry";
+import { foldRefs, type Structure, structureOf } from "./structure";
 
 export function EntityLink({ run, id, children }: { run: Run; id: string; children?: ComponentChildren }) {
-  return <button class="link" title={`Inspect entity ${id}`} onClick={() => run.inspect(id, "inspect")}>{children ?? run.known.get(id)?.label ?? shortID(id)}</button>;
+  const known = run.known.get(id);
+  return <button class="link" title={`Inspect entity ${id}`} onClick={() => run.inspect(id, "inspect")}>{children ?? (known ? nameOf(known) : shortID(id))}</button>;
 }
 
 export function Why({ run, why }: { run: Run; why: string }) {
@@ -14,16 +16,27 @@ export function Why({ run, why }: { run: Run; why: string }) {
 }
 
 export function Value({ run, field }: { run: Run; field: Field }) {
+  const structure = structureOf(field);
+  if (structure) return <Items run={run} {...structure} />;
+  if (field.entity && field.value === "0") return <span class="muted">nobody</span>;
   return field.entity && /^[1-9]\d*$/.test(field.value) ? <EntityLink run={run} id={field.value} /> : <span title={field.value}>{formatField(field)}</span>;
 }
 
+function Items({ run, items, rest }: { run: Run } & Structure) {
+  if (!items.length) return <span class="muted">empty</span>;
+  const more = rest && <span class="muted"> {rest}</span>;
+  if (items[0].name) return <><Payload run={run} fields={items} />{more}</>;
+  if (items.some(structureOf)) return <><ol class="items" start={0}>{items.map((item) => <li><Value run={run} field={item} /></li>)}</ol>{more}</>;
+  return <span>{items.map(formatField).join(", ")}{more}</span>;
+}
+
 export function Fields({ run, fields }: { run: Run; fields: Field[] }) {
-  return <dl class="fields">{fields.map((field) => <><dt>{field.name}</dt><dd><Value run={run} field={field} /></dd></>)}</dl>;
+  return <dl class="fields">{foldRefs(fields).map((field) => <><dt>{field.name}</dt><dd><Value run={run} field={field} /></dd></>)}</dl>;
 }
 
 export function Payload({ run, fields }: { run: Run; fields: Field[] }) {
   if (!fields.length) return null;
-  return <div class="payload">{fields.map((field) => <span><span class="muted">{field.name}</span> <Value run={run} field={field} /></span>)}</div>;
+  return <div class="payload">{foldRefs(fields).map((field) => <span><span class="muted">{field.name}</span> <Value run={run} field={field} /></span>)}</div>;
 }
 
 /** EventItem is an event in a list. If now is given, it says how long until the event. */

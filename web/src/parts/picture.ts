@@ -8,17 +8,18 @@ const margin = 10;
 const keyWidth = 24;
 
 /** savePicture downloads stacked canvases of one size as a PNG, named after the first caption. */
-export function savePicture(layers: HTMLCanvasElement[], captions: Caption[], dark: boolean): void {
+export function savePicture(layers: HTMLCanvasElement[], captions: Caption[], dark: boolean, footer?: HTMLCanvasElement): void {
   const [{ width, height, clientWidth }] = layers;
   const ratio = width / clientWidth;
   const canvas = document.createElement("canvas");
   canvas.width = width;
-  canvas.height = height + Math.ceil((captions.length * lineHeight + margin) * ratio);
+  canvas.height = height + Math.ceil((captions.length * lineHeight + margin) * ratio) + (footer?.height ?? 0);
   const g = canvas.getContext("2d");
   if (!g) return;
   g.fillStyle = theme(dark).inside;
   g.fillRect(0, 0, canvas.width, canvas.height);
   for (const layer of layers) g.drawImage(layer, 0, 0);
+  if (footer) g.drawImage(footer, 0, canvas.height - footer.height);
 
   g.setTransform(ratio, 0, 0, ratio, 0, height);
   g.fillStyle = theme(dark).text;

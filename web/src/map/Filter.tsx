@@ -1,0 +1,88 @@
+import type { JSX } from "preact";
+import { useState } from "preact/hooks";
+import { toggled } from "../address";
+import { refusal } from "../client";
+import { formatNumber } from "../format";
+import { IconButton } from "../parts/Icon";
+import type { Run } from "../run";
+import { filtered } from "./frame";
+import type { Scene } from "./scene";
+import { useValues } from "./values";
+
+const operators = { "=": "is", "!=": "is not", ">=": "at least", "<=": "at most", ">": "above", "<": "below", between: "between" };
+
+/** Filter lists the conditions that the entities on the map meet, and adds others. */
+export function Filter({ scene: { run, frame, feed } }: { scene: Scene }): JSX.Element {
+  const [open, setOpen] = useState(false);
+  const { where } = run.page.address;
+  const counts = where.length > 0 && !feed.error && frame?.header.filtered;
+  return (
+    <>
+      {counts && <div class="key"><b>{`${formatNumber(counts.passed)} of ${formatNumber(counts.tested)} shown`}</b></div>}
+      {where.map((text) => <Condition key={text} run={run} text={text} />)}
+      <details onToggle={(e) => setOpen(e.currentTarget.open)}>
+        <summary>Filter</summary>
+        {open && <ConditionForm run={run} />}
+      </details>
+    </>
+  );
+}
+
+function Condition({ run, text }: { run: Run; text: string }): JSX.Element {
+  const [, attribute = "", operator, value] = text.match(/^(.*?) *([<>=!]+) *(.*)$/) ?? [];
+  const { unit, names } = useValues(run, attribute);
+  const shown = attribute ? `${attribute} ${operator} ${names.get(Number(value)) ?? value} ${unit}`.trim() : text;
+  return (
+    <div class="row condition">
+      <span class="grow">{shown}</span>
+      <IconButton icon="close" label={`Remove ${shown}`} onClick={() => run.page.set({ where: toggled(run.page.address.where, text) })} />
+    </div>
+  );
+}
+
+function ConditionForm({ run }: { run: Run }): JSX.Element {
+  const attributes = [...new Set(run.about.kinds.flatMap((kind) => (kind.tiles ? [] : kind.attributes)))];
+  const [attribute, setAttribute] = useState(attributes[0] ?? "");
+  const [operator, setOperator] = useState("=");
+  const [problem, setProblem] = useState("");
+  const { unit, names } = useValues(run, attribute);
+  const read = (typed: FormDataEntryValue): string => {
+    const text = String(typed).trim();
+    const named = [...names].find(([, name]) => name.toLowerCase() === text.toLowerCase());
+    const bare = unit && text.endsWith(unit) ? text.slice(0, -unit.length).trim() : text;
+    return named ? String(named[0]) : /^-?[1-9]\d{0,2}(,\d{3})+(\.\d+)?$/.test(bare) ? bare.replaceAll(",", "") : bare;
+  };
+  const add = async (e: JSX.TargetedSubmitEvent<HTMLFormElement>): Promise<void> => {
+    e.preventDefault();
+    const [first, second] = new FormData(e.currentTarget).getAll("value").map(read).sort((a, b) => Number(a) - Number(b));
+    const added = operator === "between" ? [`>=${first}`, `<=${second}`] : [operator + first];
+    const where = [...new Set([...run.page.address.where, ...added.map((test) => attribute + test)])];
+    try {
+      // A frame of no kinds has the server check the conditions before the map depends on them.
+      await run.send(filtered("frame?kinds=", where));
+      run.page.set({ where });
+      setProblem("");
+    } catch (error) {
+      setProblem(refusal(error).message);
+    }
+  };
+  return (
+    <form class="conditions" onSubmit={add}>
+      <select aria-label="Attribute" value={attribute} onChange={(e) => setAttribute(e.currentTarget.value)}>
+        {attributes.map((name) => <option key={name} value={name}>{name}</option>)}
+      </select>
+      <select aria-label="Comparison" value={operator} onChange={(e) => setOperator(e.currentTarget.value)}>
+        {Object.entries(operators).map(([sign, words]) => <option key={sign} value={sign}>{words}</option>)}
+      </select>
+      <div class="row" key={attribute}>
+        {(operator === "between" ? ["Least", "Most"] : ["Value"]).map((label) => (
+          <input key={label} class="grow" name="value" aria-label={label} placeholder={[...names.values()].join(", ")} list="value-names" autocomplete="off" required />
+        ))}
+        {unit}
+      </div>
+      <datalist id="value-names">{[...names.values()].map((name) => <option key={name} value={name} />)}</datalist>
+      <button type="submit">Add condition</button>
+      {problem && <p role="alert">{problem}</p>}
+    </form>
+  );
+}
