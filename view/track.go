@@ -139,11 +139,13 @@ func (t *tracker) release() {
 	if t.idle != nil {
 		t.idle.Stop()
 	}
-	t.idle = time.AfterFunc(trackIdle, func() {
-		t.gate <- struct{}{}
-		t.replay = nil
-		<-t.gate
-	})
+	t.idle = time.AfterFunc(trackIdle, t.freeReplay)
+	<-t.gate
+}
+
+func (t *tracker) freeReplay() {
+	t.gate <- struct{}{}
+	t.replay = nil
 	<-t.gate
 }
 

@@ -86,7 +86,7 @@ func TestTracksLeadToWhereTheMapHasItsEntities(t *testing.T) {
 					t.Errorf("%s at %d s: %+v has the track %v", name, now, d, points)
 				}
 			}
-			b.tracker.replay = nil // as after a long pause
+			b.tracker.freeReplay() // as after a long pause
 		}
 	}
 }
