@@ -3,6 +3,7 @@ package checkpoint
 import (
 	"bytes"
 	"cmp"
+	"crypto/sha256"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -514,7 +515,7 @@ func sumTree(t testing.TB, dir string) string {
 			return err
 		}
 		data, err := os.ReadFile(path)
-		out = append(out, fmt.Sprintf("%s %x", path, data))
+		out = append(out, fmt.Sprintf("%s %x", path, sha256.Sum256(data)))
 		return err
 	})
 	if err != nil {
