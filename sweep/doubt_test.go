@@ -174,7 +174,7 @@ func TestWarningsOfInputAndRunsAreShownOnce(t *testing.T) {
 func TestWarningsOfTheEngineReachTheSummary(t *testing.T) {
 	s, out := oddSweep(t, "replications: 3, outputs: [u], vary: {params.twice: [false, true]}"), t.TempDir()
 	for _, how := range []string{"new", "from the ledger"} {
-		result, _ := ran(t, s, Options{Out: out, Workers: 2})
+		result, _ := ran(t, s, Options{Out: out})
 		if w := result.Warnings; len(w) != 1 || !strings.HasSuffix(w[0], "(in 3 of 6 runs, first in replication 0 of point 1)") {
 			t.Errorf("%s: %q", how, w)
 		}
@@ -199,7 +199,7 @@ func TestVariedTextIsWrittenAsGiven(t *testing.T) {
 	texts := []string{"St. John's", "Frankfurt (Oder)", `a, "b"`, `c:\d`, "null", "=1+1"}
 	list, _ := json.Marshal(texts)
 	s, out := oddSweep(t, "replications: 2, outputs: [u], vary: {params.text: "+string(list)+"}"), t.TempDir()
-	result, _ := ran(t, s, Options{Out: out, Workers: 2})
+	result, _ := ran(t, s, Options{Out: out})
 	runs, err := parquet.ReadFile[struct {
 		Text string `parquet:"params_text,optional"`
 	}](filepath.Join(out, runsFile))
@@ -249,8 +249,8 @@ func TestTimeoutFailsRunsThatHang(t *testing.T) {
 				return oddSweep(t, "replications: 6, outputs: [u], "+keys, append(set, "params.where="+where)...)
 			}
 			s := load("on_error: skip, timeout: 1 s")
-			ran(t, s, Options{Out: out, Workers: 2, Part: Part{1, 2}})
-			result, _ := ran(t, s, Options{Out: out, Workers: 2})
+			ran(t, s, Options{Out: out, Part: Part{1, 2}})
+			result, _ := ran(t, s, Options{Out: out})
 			if f := result.Failures; len(f) != 1 || f[0].Replication != hung || !strings.Contains(f[0].Reason, "sweep.timeout (1s)") {
 				t.Fatalf("failures %v", f)
 			}
@@ -259,7 +259,7 @@ func TestTimeoutFailsRunsThatHang(t *testing.T) {
 				timeout        string
 				reused, failed int
 			}{{"1 s", 6, 1}, {"1 ms", 6, 1}, {"1 h", 5, 0}, {"1 ms", 6, 0}} {
-				_, p := ran(t, load("on_error: skip, timeout: "+c.timeout), Options{Out: out, Workers: 2})
+				_, p := ran(t, load("on_error: skip, timeout: "+c.timeout), Options{Out: out})
 				if p.Reused != c.reused || p.Failed != c.failed {
 					t.Errorf("timeout %s: %+v", c.timeout, p)
 				}
@@ -343,7 +343,7 @@ func TestStoppedSweepWritesPartialResults(t *testing.T) {
 		}
 	}
 	release()
-	ran(t, s, Options{Out: out, Workers: 2})
+	ran(t, s, Options{Out: out})
 	ran(t, s, Options{Out: want})
 	sameResults(t, "continued", out, want)
 }

@@ -26,7 +26,7 @@ func TestRTS79(t *testing.T) {
 	if testing.Short() {
 		t.Skip("thousands of runs")
 	}
-	result, _ := ran(t, shipped(t, "grid-rts79", Spec{}), Options{Workers: runtime.GOMAXPROCS(0)})
+	result, _ := ran(t, shipped(t, "grid-rts79", Spec{}), Options{})
 	lole := result.Points[0].Outputs["lole"]
 	if !lole.covers(9.394) || lole.Interval[1] > 1.05*lole.Mean {
 		t.Errorf("lole %v after %d runs, want 9.394 to 5 %%", lole.Estimate, lole.N)

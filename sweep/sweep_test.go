@@ -113,12 +113,10 @@ func diceSweep(t testing.TB, section string, set ...string) *Sweep {
 	return s
 }
 
-// ran runs a sweep, by default in a new directory, and returns its summary and last progress. It
-// has one worker by default, since starting one costs more than the runs of most tests.
+// ran runs a sweep, by default in a new directory, and returns its summary and last progress.
 func ran(t testing.TB, s *Sweep, o Options) (result *Summary, last Progress) {
 	t.Helper()
 	o.Out, o.Progress = cmp.Or(o.Out, t.TempDir()), func(p Progress) { last = p }
-	o.Workers = max(o.Workers, 1)
 	result, err := s.Run(t.Context(), o)
 	check(t, err)
 	return result, last
@@ -167,7 +165,7 @@ func TestSameResultsOnAnyWorkersAndParts(t *testing.T) {
 
 func TestStatisticsAgreeWithGonumAndStopAtTheFirstPreciseRound(t *testing.T) {
 	out := t.TempDir()
-	result, _ := ran(t, diceSweep(t, "until: {output: x, relative: 0.05}, fewest: 30, round: 70"), Options{Out: out, Workers: 2})
+	result, _ := ran(t, diceSweep(t, "until: {output: x, relative: 0.05}, fewest: 30, round: 70"), Options{Out: out})
 	rows, err := parquet.ReadFile[struct {
 		Replication int64   `parquet:"replication,optional"`
 		X           float64 `parquet:"x,optional"`
@@ -232,14 +230,14 @@ func TestACrashTakesOnlyItsOwnRun(t *testing.T) {
 		if f, ok := errors.AsType[*Failure](err); !ok || f.Seed != want.Failures[0].Seed || !strings.Contains(f.Reason, reason) || !strings.HasSuffix(f.Command, fmt.Sprint("--seed ", f.Seed)) {
 			t.Errorf("%s: %v", fault, err)
 		}
-		got, _ := ran(t, diceSweep(t, "replications: 15, on_error: retry(1)", "params.fault="+fault), Options{Out: out, Workers: 2})
+		got, _ := ran(t, diceSweep(t, "replications: 15, on_error: retry(1)", "params.fault="+fault), Options{Out: out})
 		if got.Failed != want.Failed || got.Points[0].Outputs["x"].Estimate != want.Points[0].Outputs["x"].Estimate {
 			t.Errorf("%s: %+v", fault, got)
 		}
 	}
 	for fault, policy := range map[string]string{"print": "stop", "killed": "stop", "flaky": "retry(1)"} {
 		s := diceSweep(t, "replications: 15, on_error: "+policy, "params.fault="+fault, "params.mark="+filepath.Join(t.TempDir(), "mark"))
-		if got, _ := ran(t, s, Options{Workers: 2}); got.Points[0].N != 15 {
+		if got, _ := ran(t, s, Options{}); got.Points[0].N != 15 {
 			t.Errorf("%s: %+v", fault, got)
 		}
 	}
