@@ -128,6 +128,19 @@ func (g *memoryGuard) running(w *process, task Row) (ended func()) {
 }
 
 func (g *memoryGuard) see(p limits.Pressure) {
+	// A sample takes memory. Taken while the system kills a worker, it can make Linux kill this
+	// process as well.
+	if g.act(p) {
+		select {
+		case <-g.stop:
+		case <-time.After(releaseTime):
+		}
+	}
+}
+
+// act kills or names the largest worker if need be. It reports whether it leaves a full cgroup to
+// the system.
+func (g *memoryGuard) act(p limits.Pressure) (leftToSystem bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	var w *process
@@ -148,6 +161,7 @@ func (g *memoryGuard) see(p limits.Pressure) {
 	case g.suspects != nil && w.run != nil && g.suspects.name(*w.run, w.alone):
 		g.save()
 	}
+	return p.Full && !g.kills && w != nil && w.run != nil
 }
 
 // largest returns the worker with the most memory, or nil if other processes fill the cgroup.
