@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -13,6 +12,7 @@ import (
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/usage"
 )
 
 // recipe is what a View knows of how a run was made.
@@ -100,11 +100,11 @@ func (r recipe) describe(program, job string) ([]byte, error) {
 }
 
 func (r recipe) command(program, job string) string {
-	words := []string{shellWord(cmp.Or(program, "simnode")), "run", shellWord(r.file)}
+	words := []string{usage.Quote(cmp.Or(program, "simnode")), "run", usage.Quote(r.file)}
 	add := func(flag string, values ...string) {
 		for _, value := range values {
 			if value != "" {
-				words = append(words, flag, shellWord(value))
+				words = append(words, flag, usage.Quote(value))
 			}
 		}
 	}
@@ -115,14 +115,4 @@ func (r recipe) command(program, job string) string {
 		add("--out", "out/"+ScenarioName(r.file)+"-"+job)
 	}
 	return strings.Join(words, " ")
-}
-
-var plainWord = regexp.MustCompile(`^[\w./][\w./=:,+%@-]*$`)
-
-// shellWord is stricter than usage.Quote, since one user may paste what another has typed.
-func shellWord(word string) string {
-	if plainWord.MatchString(word) {
-		return word
-	}
-	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
 }

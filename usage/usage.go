@@ -28,7 +28,7 @@ func Is(err error) bool { return errors.As(err, new(refusal)) }
 
 // Quote returns a word as it must be typed in a shell, for messages that suggest a command.
 func Quote(word string) string {
-	if strings.ContainsAny(word, " \t\n'\"$&;()*?[]<>|\\`") {
+	if strings.ContainsAny(word, " \t\r\n'\"$&;()*?[]{}<>|!^\\`") || strings.IndexAny(word, "#~=") == 0 {
 		return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
 	}
 	return word
