@@ -50,7 +50,7 @@ async function summaryOf(directory) {
   }
 }
 
-test("the page weighs at most 1.5 MB", () => assert.ok(weight() <= 1.5e6, `${weight()} bytes`));
+test("the page weighs less than 1 MB", () => assert.ok(weight() < 1e6, `${weight()} bytes`));
 
 test("a run that is paused, stepped, taken back and broken ends as an undisturbed one", async (t) => {
   const settings = [...fewFlights, "--regions", "3", "--end", "3h"];
