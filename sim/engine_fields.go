@@ -19,6 +19,8 @@ type Field struct {
 	Number *float64 `json:"number,omitempty"`
 	// Entity is set if Value is the ID of an entity.
 	Entity bool `json:"entity,omitempty"`
+	// Items is set for a list or a map. An item that has items itself has no Value.
+	Items *Items `json:"items,omitempty"`
 }
 
 // KindStyle is a Style without its type.
@@ -189,12 +191,12 @@ func eachLeaf(t reflect.Type, yield func(reflect.StructField)) {
 }
 
 func fieldOf(f reflect.StructField, within unsafe.Pointer) Field {
-	p := unsafe.Add(within, f.Offset)
-	field := Field{Name: f.Name, Value: valueText(value(f.Type, p)), Unit: f.Tag.Get("unit"), Entity: f.Type == reflect.TypeFor[EntityID]()}
-	if read := numberReader(f.Type); read != nil {
-		field.Number = finiteOrNil(read(p))
-	}
-	return field
+	z := itemizer{left: shownItems}
+	return z.field(f.Name, f.Tag.Get("unit"), leafValue(f, within), shownDepth)
+}
+
+func leafValue(f reflect.StructField, within unsafe.Pointer) reflect.Value {
+	return value(f.Type, unsafe.Add(within, f.Offset))
 }
 
 func finiteOrNil(v float64) *float64 {

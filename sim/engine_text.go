@@ -52,17 +52,22 @@ func appendValue(dst []byte, v reflect.Value, depth int) []byte {
 	return fmt.Append(dst, v)
 }
 
-// appendMap orders the entries by the text of their keys.
-func appendMap(dst []byte, v reflect.Value, depth int) []byte {
-	type entry struct {
-		key   []byte
-		value reflect.Value
-	}
-	var entries []entry
+type mapEntry struct {
+	key   []byte
+	value reflect.Value
+}
+
+// sortedEntries orders the entries of a map by the text of their keys.
+func sortedEntries(v reflect.Value, depth int) (entries []mapEntry) {
 	for key, value := range v.Seq2() {
-		entries = append(entries, entry{appendValue(nil, key, depth-1), value})
+		entries = append(entries, mapEntry{appendValue(nil, key, depth), value})
 	}
-	slices.SortFunc(entries, func(a, b entry) int { return bytes.Compare(a.key, b.key) })
+	slices.SortFunc(entries, func(a, b mapEntry) int { return bytes.Compare(a.key, b.key) })
+	return entries
+}
+
+func appendMap(dst []byte, v reflect.Value, depth int) []byte {
+	entries := sortedEntries(v, depth-1)
 	return appendItems(dst, "map[", "]", len(entries), func(dst []byte, i int) []byte {
 		return appendValue(append(append(dst, entries[i].key...), ':'), entries[i].value, depth-1)
 	})

@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"slices"
-	"strings"
 
 	"github.com/simnode/simnode/sim"
 )
@@ -110,7 +109,7 @@ func (d *describer) end(e *visit) bool {
 	o.Did, o.Omitted = e.replay.prog.Effects(heard.Account(), maxItems)
 	o.Did, o.Log = list(o.Did), firstItems(heard.Log(), &o.Omitted)
 	if o.Failure = e.failure; o.Failure == "" {
-		o.Label, o.Changes = e.Label(), firstItems(changes(d.state, e.State()), &o.Omitted)
+		o.Label, o.Changes = e.Label(), firstItems(narrowed(changes(d.state, e.State())), &o.Omitted)
 	}
 	data, _ := json.Marshal(o) // Serve reports an error
 	d.kept = append(d.kept, described{o, linkOf(e), len(data)})
@@ -125,40 +124,4 @@ func firstItems[T any](all []T, omitted *int) []T {
 	n := min(len(all), maxItems)
 	*omitted += len(all) - n
 	return append([]T{}, all[:n]...)
-}
-
-// changes lists the fields that differ. One that only one state has is empty in the other.
-func changes(before, after []sim.Field) (found []Change) {
-	left := foldRefs(before)
-	for _, f := range foldRefs(after) {
-		old := sim.Field{Name: f.Name}
-		if i := slices.IndexFunc(left, func(g sim.Field) bool { return g.Name == f.Name }); i >= 0 {
-			old = left[i]
-			copy(left[1:], left[:i])
-			left = left[1:]
-		}
-		if old.Value != f.Value {
-			found = append(found, Change{old, f})
-		}
-	}
-	for _, f := range left {
-		found = append(found, Change{f, sim.Field{Name: f.Name}})
-	}
-	return found
-}
-
-// foldRefs returns a copy in which the three fields of each sim.Ref are one, since its numbers mean
-// nothing to a reader.
-func foldRefs(fields []sim.Field) (folded []sim.Field) {
-	for i := 0; i < len(fields); i++ {
-		f := fields[i]
-		if name, ok := strings.CutSuffix(f.Name, ".At"); ok && i+2 < len(fields) && fields[i+1].Name == name+".Key" && fields[i+2].Name == name+".Seq" {
-			if f = (sim.Field{Name: name, Value: "event at " + f.Value}); fields[i+1].Value == "0" && fields[i+2].Value == "0" {
-				f.Value = "no event"
-			}
-			i += 2
-		}
-		folded = append(folded, f)
-	}
-	return folded
 }

@@ -156,6 +156,9 @@ func linked(fields []sim.Field) (ids []sim.EntityID) {
 	for _, f := range fields {
 		if id, err := strconv.ParseUint(f.Value, 10, 64); f.Entity && err == nil && id != 0 && len(ids) < most {
 			ids = append(ids, sim.EntityID(id))
+		} else if f.Items != nil {
+			within := linked(f.Items.Fields)
+			ids = append(ids, within[:min(len(within), most-len(ids))]...)
 		}
 	}
 	slices.Sort(ids)

@@ -167,6 +167,9 @@ func (v *Viewer) trace(ctx context.Context, d *description, q url.Values) (*Trac
 			if details := r.prog.DetailsAfter(o.Row, id, o.Time); details != nil {
 				h.State = sim.DetailFields(details)
 			}
+			for i := range h.State {
+				h.State[i].Items = nil // they would multiply the size of a long trace
+			}
 			e := node.Event{Time: o.Time, Event: m.Event(), Kind: o.Kind, Entity: id, Source: m.Source(), Payload: h.Payload, Stamp: o.stamp}
 			did, _ := r.prog.Effects(o.Row, maxItems)
 			t.Events = append(t.Events, Traced{Event: d.event(&e), Effects: h.Effects, Log: h.Log, State: h.State, Done: o.done, Did: list(did)})

@@ -62,6 +62,7 @@ func (l *laner) end(e *visit) bool {
 
 func (x *laned) note(c Change, at position) {
 	c.Before.Value, c.After.Value = clip(c.Before.Value), clip(c.After.Value)
+	c.Before.Items, c.After.Items = nil, nil
 	i := slices.IndexFunc(x.Lanes, func(l Lane) bool { return l.Name == c.After.Name })
 	if i < 0 {
 		if i = len(x.Lanes); i == maxLanes {

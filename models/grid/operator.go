@@ -8,13 +8,13 @@ type operator struct {
 	Open  breakers
 	// Islands holds the buses of each island. Islands are ordered by their lowest bus.
 	Islands  [][]int
-	Unserved watts
+	Unserved watts `unit:"W"`
 }
 
 type busView struct {
-	Capacity watts
-	// Shed is the last order to the bus, in MW.
-	Shed float64
+	Capacity watts `unit:"W"`
+	// Shed is the last order to the bus.
+	Shed float64 `unit:"MW"`
 	// Heard is set if a heartbeat has arrived since the last roll call.
 	Heard bool
 	// Missed counts consecutive roll calls without a heartbeat.

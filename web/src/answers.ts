@@ -2,7 +2,8 @@
 
 export interface Moment { text: string; s: number }
 export type Box = [number, number, number, number];
-export interface Field { name: string; value: string; unit?: string; number?: number; entity?: boolean }
+export interface Field { name: string; value: string; unit?: string; number?: number; entity?: boolean; items?: Items }
+export interface Items { named?: boolean; fields?: Field[]; more?: number }
 
 export interface About {
   title: string;

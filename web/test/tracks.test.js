@@ -7,10 +7,10 @@ import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 import { launch, photograph, servePaused, View } from "./harness.js";
 
-const contents = ["map/beside", "map/projection", "map/tracks", "parts/structure"].map((name) => `export * from "./${name}";`).join("");
+const contents = ["map/beside", "map/projection", "map/tracks", "parts/refs"].map((name) => `export * from "./${name}";`).join("");
 const resolveDir = fileURLToPath(new URL("../src", import.meta.url));
 const { outputFiles } = await build({ stdin: { contents, resolveDir }, bundle: true, format: "esm", write: false });
-const { fitBeside, foldRefs, pieces, Projection, structureOf, uncovered } = await import(`data:text/javascript,${encodeURIComponent(outputFiles[0].text)}`);
+const { fitBeside, foldRefs, pieces, Projection, uncovered } = await import(`data:text/javascript,${encodeURIComponent(outputFiles[0].text)}`);
 
 const earth = { kind: "earth", bounds: [-180, -90, 180, 90] };
 let browser;
@@ -72,17 +72,9 @@ test("a remote entity is brought out from behind the legend, and one out of sigh
   assert.deepEqual(uncovered(earth, [-125, 25, -65, 50], { x: [-100, -140, 145], y: [40, 55, 13] }, 840, 600, 230), [-140, 25, -65, 55]);
 });
 
-test("lists are taken apart, and texts are not", () => {
-  const parts = (value) => {
-    const found = structureOf({ value });
-    return found && [...foldRefs(found.items).map((item) => `${item.name}=${item.value}`), found.rest].join("|");
-  };
-  assert.equal(parts("[{A:1 B:[2 3]} {A:4 B:[]} and 7 more]"), "={A:1 B:[2 3]}|={A:4 B:[]}|and 7 more");
-  assert.equal(parts("{Name:New York Due:{At:5s Key:1 Seq:2}}"), "Name=New York|Due={At:5s Key:1 Seq:2}|");
-  assert.equal(parts("{At:5s Key:1 Seq:2}"), "=event at 5s|");
-  assert.equal(parts("map[a:1 b:2]"), "a=1|b=2|");
-  assert.equal(parts("[{A:1} {A…"), "={A:1}|and more");
-  for (const text of ["5", "[New York Boston]", "[1] or [2]", "{x}", "[[1]"]) assert.equal(parts(text), undefined, text);
+test("the three fields of a reference to an event become one", () => {
+  const fields = Object.entries({ At: "1s", "Due.At": "5s", "Due.Key": "1", "Due.Seq": "2" }).map(([name, value]) => ({ name, value }));
+  assert.deepEqual(foldRefs(fields), [fields[0], { name: "Due", value: "event at 5s" }]);
 });
 
 test("an aircraft that is selected late has its whole track, until a filter hides it", async (t) => {
@@ -144,6 +136,8 @@ test("a card shows lists as fields", async (t) => {
   await page.locator(".search input").fill("operator");
   await page.locator(".found li").first().click();
   await page.locator(".fields .items .payload").first().waitFor();
+  await page.locator(".fields .items").getByText("80 MW").waitFor();
   await photograph(page, "lists");
-  assert.doesNotMatch(await page.getByRole("article").textContent(), /[[{]/);
+  // The type of Open writes its own text.
+  assert.deepEqual((await page.getByRole("article").textContent()).match(/.{4}[[{]/g), ["Open["]);
 });

@@ -5,7 +5,7 @@ import { useFeed } from "../feed";
 import { formatNumber, formatTick } from "../format";
 import { Chart } from "../parts/Chart";
 import { Pending } from "../parts/controls";
-import { foldRefs } from "../parts/structure";
+import { foldRefs } from "../parts/refs";
 import type { Run } from "../run";
 import { TracedList } from "../why/Traced";
 

@@ -1,10 +1,10 @@
 // Fields and events, as all panels show them.
 import type { ComponentChildren } from "preact";
-import type { Event, Field } from "../answers";
+import type { Event, Field, Items } from "../answers";
 import { formatDuration, formatField, nameOf, shortID } from "../format";
 import type { Run } from "../run";
 import { inquire } from "../why/inquiry";
-import { foldRefs, type Structure, structureOf } from "./structure";
+import { foldRefs } from "./refs";
 
 export function EntityLink({ run, id, children }: { run: Run; id: string; children?: ComponentChildren }) {
   const known = run.known.get(id);
@@ -16,18 +16,17 @@ export function Why({ run, why }: { run: Run; why: string }) {
 }
 
 export function Value({ run, field }: { run: Run; field: Field }) {
-  const structure = structureOf(field);
-  if (structure) return <Items run={run} {...structure} />;
+  if (field.items) return <ItemList run={run} {...field.items} />;
   if (field.entity && field.value === "0") return <span class="muted">nobody</span>;
   return field.entity && /^[1-9]\d*$/.test(field.value) ? <EntityLink run={run} id={field.value} /> : <span title={field.value}>{formatField(field)}</span>;
 }
 
-function Items({ run, items, rest }: { run: Run } & Structure) {
-  if (!items.length) return <span class="muted">empty</span>;
-  const more = rest && <span class="muted"> {rest}</span>;
-  if (items[0].name) return <><Payload run={run} fields={items} />{more}</>;
-  if (items.some(structureOf)) return <><ol class="items" start={0}>{items.map((item) => <li><Value run={run} field={item} /></li>)}</ol>{more}</>;
-  return <span>{items.map(formatField).join(", ")}{more}</span>;
+function ItemList({ run, named, fields = [], more = 0 }: { run: Run } & Items) {
+  if (!fields.length) return <span class="muted">{more ? "…" : "empty"}</span>;
+  const rest = more > 0 && <span class="muted"> and {more} more</span>;
+  if (named) return <><Payload run={run} fields={fields} />{rest}</>;
+  if (fields.some((item) => item.items)) return <><ol class="items" start={0}>{fields.map((item) => <li><Value run={run} field={item} /></li>)}</ol>{rest}</>;
+  return <span>{fields.map((item, i) => <>{i > 0 && ", "}<Value run={run} field={item} /></>)}{rest}</span>;
 }
 
 export function Fields({ run, fields }: { run: Run; fields: Field[] }) {
