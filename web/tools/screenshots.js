@@ -1,4 +1,4 @@
-// Makes the pictures of docs/view.md and docs/platforms-examples.md. It needs pngquant, which makes them small.
+// Makes the pictures of the live view in the manual. It needs pngquant, which makes them small.
 // Its arguments are a directory and the names of some pictures; the default is all, in the manual.
 // For harbour-live, AIS_INPUTS is the full path of a table of inputs with real reports.
 import { execFileSync } from "node:child_process";
@@ -27,6 +27,11 @@ async function chooseClosest(view) {
   await view.page.getByRole("list", { name: "Pending events" }).nth(1).waitFor();
 }
 
+async function askWhy(view) {
+  await view.page.getByRole("button", { name: "Why?" }).first().click();
+  await view.page.getByRole("list", { name: "Causes" }).waitFor();
+}
+
 /** Each is a name, an example with its flags, a time, the rest of the address, and what is done then. */
 const pictures = [
   ["airspace", "airspace-us", "14:00:00", "tab=plots"],
@@ -36,6 +41,7 @@ const pictures = [
   ["life", "life-r-pentomino", "200 s", "tab=plots"],
   ["queue", "queue-network", "2d 00:00:00", "select=3"],
   ["grid", "grid-fault", "3 s", "tab=breakpoints", breakAtFault],
+  ["why", "grid-fault", "6 s", "tab=events&event=shed", askWhy],
   ["wolf-sheep", "wolf-sheep", "10 s", "tab=plots"],
   ["wildfire", "wildfire", "0d 05:00:00", ""],
   ["traffic", "traffic-town", "00:10:00", "theme=dark"],
