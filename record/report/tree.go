@@ -32,6 +32,16 @@ type part struct {
 	Value *tree
 }
 
+// Folded returns the caption of a part that is shown closed, since it would push the other results
+// off the screen. It is empty for a short part.
+func (p part) Folded() string {
+	const mostOpen = 12
+	if n := len(p.Value.Parts) + len(p.Value.Rows); n > mostOpen {
+		return fmt.Sprint(n, " rows")
+	}
+	return ""
+}
+
 // newTree converts a JSON-encodable value to a tree. It returns nil for null or an empty object.
 func newTree(v any) (*tree, error) {
 	data, err := json.Marshal(v)
