@@ -2,6 +2,7 @@ package node
 
 import (
 	"math"
+	"strconv"
 
 	"github.com/simnode/simnode/sim"
 )
@@ -15,11 +16,19 @@ type Condition struct {
 }
 
 func (c *Condition) holds(x float64) bool {
-	// A float32 that is shown as 0.1 is not the float64 0.1.
-	if x == c.Number || x == float64(float32(c.Number)) && x != math.Trunc(x) {
+	if x == c.Number || isShownAs(x, c.Number) {
 		return c.Equal
 	}
 	return c.Less && x < c.Number || c.Greater && x > c.Number
+}
+
+// isShownAs reports whether the fraction x reads as the number: as a float32, or to six digits.
+func isShownAs(x, number float64) bool {
+	if x == math.Trunc(x) || !(math.Abs(x-number) < math.Abs(x)/1e5) {
+		return false
+	}
+	rounded, _ := strconv.ParseFloat(strconv.FormatFloat(x, 'g', 6, 64), 64)
+	return x == float64(float32(number)) || rounded == number && math.Abs(x) < 1e6
 }
 
 // filter tests the entities of a frame.

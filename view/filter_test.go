@@ -44,11 +44,14 @@ func TestAFilterComesBeforeTheBoxAndTheDensity(t *testing.T) {
 
 func TestAFilterTakesValuesAsShownAndHidesKindsWithoutThem(t *testing.T) {
 	b := watch(t, custom(sim.Space{}, sim.Second, func(b *sim.Builder) {
-		type tank struct{ Level float32 }
-		sim.Add(sim.DefineKind[tank](b, "tank", ""), sim.Vec{}, tank{0.1})
+		type tank struct {
+			Level float32
+			Flow  float64
+		}
+		sim.Add(sim.DefineKind[tank](b, "tank", ""), sim.Vec{}, tank{0.1, 87.853849})
 		sim.Add(sim.DefineKind[int](b, "other", ""), sim.Vec{}, 0)
 	}), 1)
-	for query, want := range map[string]int{"level=0.1": 1, "level>0.1": 0, "level!=5": 1} {
+	for query, want := range map[string]int{"level=0.1": 1, "level>0.1": 0, "level!=5": 1, "flow=87.8538": 1, "flow=87.8539": 0} {
 		if f := frameOf(b, "where="+query); f.Count != want {
 			t.Errorf("%s: %d dots, want %d", query, f.Count, want)
 		}

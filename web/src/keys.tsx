@@ -33,7 +33,7 @@ const shortcuts: Shortcut[] = [
   { keys: ["r"], does: "Regions", act: (scene) => toggleLayer(scene, "regions") },
   { keys: ["w"], does: "Who sends to whom", act: (scene) => toggleLayer(scene, "links") },
   { keys: ["Escape"], shown: "Esc", does: "Select nothing", act: ({ run }) => run.page.select([]) },
-  { keys: ["1", "2", "3", "4", "5", "6"], shown: "1 … 6", does: "Choose a tab", act: ({ run }, which) => run.page.set({ tab: tabs[which] }) },
+  { keys: ["1", "2", "3", "4", "5", "6", "7"], shown: "1 … 7", does: "Choose a tab", act: ({ run }, which) => run.page.set({ tab: tabs[which] }) },
   { keys: ["d"], does: "Dark or light theme", act: ({ run }) => run.page.toggleTheme() },
   { keys: ["?"], does: "This help", act: ({ run }) => run.page.help(true) },
 ];

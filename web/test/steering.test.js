@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, before, test } from "node:test";
-import { launch, servePaused, View } from "./harness.js";
+import { launch, photograph, servePaused, View } from "./harness.js";
 
 let browser;
 let server;
@@ -50,6 +50,7 @@ test("a plot enlarges, zooms, leaves out an unfinished count and is saved", asyn
   await view.tab("Plots");
   await view.click("Show flights large");
   const dialog = page.getByRole("dialog");
+  await photograph(page, "enlarged", "dialog[open]");
   const { x, y, width } = await dialog.locator(".u-over").boundingBox();
   await page.mouse.move(x + 0.76 * width, y + 50);
   await page.mouse.down();

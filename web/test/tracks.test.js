@@ -7,10 +7,10 @@ import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 import { launch, photograph, servePaused, View } from "./harness.js";
 
-const contents = ["map/beside", "map/projection", "map/tracks", "parts/refs"].map((name) => `export * from "./${name}";`).join("");
+const contents = ["map/beside", "map/extent", "map/projection", "map/tracks", "parts/refs"].map((name) => `export * from "./${name}";`).join("");
 const resolveDir = fileURLToPath(new URL("../src", import.meta.url));
 const { outputFiles } = await build({ stdin: { contents, resolveDir }, bundle: true, format: "esm", write: false });
-const { fitBeside, foldRefs, pieces, Projection, uncovered } = await import(`data:text/javascript,${encodeURIComponent(outputFiles[0].text)}`);
+const { fitBeside, foldRefs, pieces, Projection, uncovered, withTrack } = await import(`data:text/javascript,${encodeURIComponent(outputFiles[0].text)}`);
 
 const earth = { kind: "earth", bounds: [-180, -90, 180, 90] };
 let browser;
@@ -72,6 +72,10 @@ test("a remote entity is brought out from behind the legend, and one out of sigh
   assert.deepEqual(uncovered(earth, [-125, 25, -65, 50], { x: [-100, -140, 145], y: [40, 55, 13] }, 840, 600, 230), [-140, 25, -65, 55]);
 });
 
+test("a fitted map takes in a track, the short way round", () => {
+  assert.deepEqual(withTrack([-175, 50, -170, 55], [[0, 160, 40], [9, 188, 52]], "earth"), [-200, 40, -170, 55]);
+});
+
 test("the three fields of a reference to an event become one", () => {
   const fields = Object.entries({ At: "1s", "Due.At": "5s", "Due.Key": "1", "Due.Seq": "2" }).map(([name, value]) => ({ name, value }));
   assert.deepEqual(foldRefs(fields), [fields[0], { name: "Due", value: "event at 5s" }]);
@@ -127,9 +131,11 @@ test("an aircraft that is selected late has its whole track, until a filter hide
   await view.click("Remove altitude >= 9000 m");
   await view.click("Play");
   await page.getByText(/^On the map from 00:.* to 0(1|2):/).waitFor();
+  await view.shows("ended");
+  await page.getByRole("article", { name: / to .*FL/ }).getByText(/removed/).first().waitFor();
 });
 
-test("a card shows lists as fields", async (t) => {
+test("a card shows lists as fields, and leads to the causes of a pending event", async (t) => {
   const view = await open(t, "#time=6s", "grid-fault.yaml");
   const { page } = view;
   await view.shows("paused", "6 s");
@@ -140,4 +146,8 @@ test("a card shows lists as fields", async (t) => {
   await photograph(page, "lists");
   // The type of Open writes its own text.
   assert.deepEqual((await page.getByRole("article").textContent()).match(/.{4}[[{]/g), ["Open["]);
+  await page.getByRole("list", { name: "Pending events" }).getByRole("button", { name: "Why?" }).first().click();
+  await page.getByText("roll_call at operator is due at 6.01 s").waitFor();
+  await page.keyboard.press("7");
+  await page.getByRole("tab", { name: "Results", selected: true }).waitFor();
 });

@@ -41,6 +41,16 @@ function occupied({ density, header: { box, width, height } }: Frame): Box | und
   return onEarth(boxOf(xs, [Float32Array.from(rows, (i) => box[1] + (i + 0.5) * up)], 0), 3 * Math.max(across, up));
 }
 
+/** withTrack widens a box to the points of a track, each of which has a time, x and y. */
+export function withTrack(box: Box, points: number[][], kind: About["space"]["kind"]): Box {
+  if (!points.length || kind === "torus") return box;
+  const [xs, ys] = [1, 2].map((axis) => points.map((point) => point[axis]));
+  let way: Box = [Math.min(...xs), Math.min(...ys), Math.max(...xs), Math.max(...ys)];
+  if (kind === "earth") way = turned(way, (box[0] + box[2]) / 2);
+  const [x0, x1] = [Math.min(box[0], way[0]), Math.max(box[2], way[2])];
+  return [x0, Math.min(box[1], way[1]), kind === "earth" ? Math.min(x1, x0 + 360) : x1, Math.max(box[3], way[3])];
+}
+
 export function grown([x0, y0, x1, y1]: Box, margin: number): Box {
   return [x0 - margin, y0 - margin, x1 + margin, y1 + margin];
 }

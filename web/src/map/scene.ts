@@ -10,7 +10,7 @@ import { Clock } from "./clock";
 import { Density, Dots } from "./dots";
 import { Earth } from "./earth";
 import { EdgeLayer, flipName } from "./edges";
-import { grown, widened } from "./extent";
+import { grown, widened, withTrack } from "./extent";
 import { Figures, mostSelected } from "./figures";
 import { filtered, Frame } from "./frame";
 import { drawGround } from "./ground";
@@ -168,8 +168,9 @@ export class Scene {
   private widen(): void {
     if (this.frame && !this.box) this.extent = widened(this.extent, this.frame, this.run.about, this.figures.box);
     const { space } = this.run.about;
-    if (!this.uncovering || !this.frame || !this.extent || space.kind !== "earth") return;
-    this.extent = uncovered(space, this.extent, this.frame, this.width, this.height, this.covered);
+    if (!this.uncovering || !this.frame || !this.extent) return;
+    for (const id of this.run.page.address.selected) this.extent = withTrack(this.extent, this.tracks.of(id)?.points ?? [], space.kind);
+    if (space.kind === "earth") this.extent = uncovered(space, this.extent, this.frame, this.width, this.height, this.covered);
     this.uncovering = false;
   }
 

@@ -1,4 +1,4 @@
-import { useEffect } from "preact/hooks";
+import { useEffect, useRef } from "preact/hooks";
 import { toggled } from "../address";
 import type { Entity } from "../answers";
 import { query } from "../client";
@@ -24,7 +24,10 @@ export function EntityCard({ run, id, scene, whole = false }: { run: Run; id: st
     page.changed();
   }, [entity, error?.status]);
 
-  const name = entity ? nameOf(entity) : `Entity ${id}`;
+  // It keeps its name after its removal.
+  const lastName = useRef(`Entity ${id}`);
+  if (entity) lastName.current = nameOf(entity);
+  const name = lastName.current;
   const following = page.address.follow === id;
   return (
     <article aria-label={name} aria-busy={run.still && feed.busy}>
@@ -55,13 +58,13 @@ function some(shown: number, count: number): string {
 
 function Next({ run, entity }: { run: Run; entity: Entity }) {
   const { pending, region, node } = entity;
-  const why = (stamp: string) => (run.still ? `${run.state.now.text},${run.state.done},${stamp}` : undefined);
+  const why = ({ stamp, time, event }: Entity["pending"][number]) => (run.still ? [run.state.now.text, run.state.done, stamp, entity.id, time.s, event].join() : undefined);
   return (
     <>
       <p class="muted">{entity.kind} {entity.id}{region !== undefined && ` · region ${region}`}{node && ` on ${node}`}</p>
       <Section title="About to do" note={some(pending.length, entity.pending_count)} open>
         {!pending.length && <p class="muted">No event is pending.</p>}
-        <ol class="events pending" aria-label="Pending events">{pending.map((event) => <EventItem run={run} event={event} now={entity.time.s} why={why(event.stamp)} />)}</ol>
+        <ol class="events pending" aria-label="Pending events">{pending.map((event) => <EventItem run={run} event={event} now={entity.time.s} why={why(event)} />)}</ol>
       </Section>
     </>
   );

@@ -21,7 +21,7 @@ const roots: Record<Causes["root"], string> = {
 
 /** Chain shows an event, its cause, the cause of that, and so on. */
 export function Chain({ run, why }: { run: Run; why: string }): JSX.Element {
-  const [time, done, stamp] = why.split(",");
+  const [time, done, stamp, entity, due, ...name] = why.split(",");
   const back = useRef<HTMLButtonElement>(null);
   // The button that was pressed is gone, and the panel may be scrolled far down.
   useLayoutEffect(() => back.current?.focus(), []);
@@ -33,6 +33,7 @@ export function Chain({ run, why }: { run: Run; why: string }): JSX.Element {
         <h2 class="grow">{stamp ? "Why is this about to happen?" : "Why did this happen?"}</h2>
         <button type="button" ref={back} onClick={() => inquire(run, {})}>All events</button>
       </div>
+      {due && <p><b>{name.join()}</b> at <EntityLink run={run} id={entity} /> is due at {run.time(Number(due))}</p>}
       <Replayed<Causes> run={run} call={query("causes", { time, done, stamp })} version={version}>
         {(causes) => <Links run={run} causes={causes} pending={!!stamp} />}
       </Replayed>

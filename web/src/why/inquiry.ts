@@ -4,7 +4,7 @@ import type { Run } from "../run";
 
 const keys = ["why", "show", "text", "kind", "event", "logged", "own", "from"] as const;
 
-/** Inquiry is empty where nothing is chosen. why is "time,done", with ",stamp" for a pending event. */
+/** Inquiry is empty where nothing is chosen. why is "time,done"; a pending event adds ",stamp,entity,due,name". */
 export type Inquiry = Record<(typeof keys)[number], string>;
 
 export function parseInquiry(parameters: URLSearchParams): Inquiry {
