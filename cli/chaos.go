@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
@@ -68,7 +69,7 @@ Exit codes: 0 all seeds passed, 1 a seed failed, 2 bad usage, 130 interrupted.`,
 // chaosProgress returns a callback that prints a progress line every few seconds.
 func (e *env) chaosProgress() func(chaos.Progress) {
 	start := time.Now()
-	next := start.Add(lineEvery)
+	next := start.Add(cmp.Or(e.firstLine, lineEvery))
 	return func(p chaos.Progress) {
 		now := time.Now()
 		if now.Before(next) {
