@@ -17,30 +17,30 @@ const module = "github.com/simnode/simnode/"
 // layers lists the packages from the bottom up, as in docs/ARCHITECTURE.md. A package may import
 // packages on earlier lines. On its own line, it may import only packages under the same entry.
 const layers = `
-internal/atomicfile internal/bytesize internal/wire internal/exactsum internal/idmap internal/lots internal/spelling internal/label internal/latest
-internal/units
-usage limits watchdog hugepages prefetch textfile fp stored web internal/version internal/stopwatch internal/cputime
-stats picture k8s/image internal/asrun
-internal/inputs
+internal/base/atomicfile internal/base/bytesize internal/base/wire internal/base/exactsum internal/base/idmap internal/base/lots internal/base/spelling internal/base/label internal/base/latest
+internal/base/units
+usage limits watchdog hugepages prefetch textfile fp stored web internal/base/version internal/base/stopwatch internal/base/cputime
+stats picture k8s/image internal/outdir/asrun
+internal/outdir/inputs
 sim
-spatial design internal/netdraw internal/script internal/manual internal/footprint
-partition internal/tracks internal/geodata
-lbts loadbalance internal/gate internal/forecast
+spatial design internal/geo/netdraw internal/rules/script internal/rules/manual internal/sizing/footprint
+partition internal/geo/tracks internal/geo/geodata
+lbts loadbalance internal/live/gate internal/sizing/forecast
 checkpoint
 archive
-control cluster/link cluster/logstore cluster/certs internal/attempts
+control cluster/link cluster/logstore cluster/certs internal/recovery/attempts
 cluster/transport nodeloop
-cluster internal/scaling
+cluster internal/sizing/scaling
 node scenarios
 record scenario
 record/report k8s view participant
-summary internal/feed internal/gatekeeper platform internal/platformtest internal/exchange
-models internal/spotcheck internal/hla internal/dis
+summary internal/live/feed internal/live/gatekeeper platform internal/rules/platformtest internal/gateway/exchange
+models internal/recovery/spotcheck internal/gateway/hla internal/gateway/dis
 api saved
 replicate k8s/client
 sweep simtest
 session
-server internal/lockstep
+server internal/live/lockstep
 chaos examples
 cli
 cmd examples/flock examples/embed examples/tide hosttest k8s/e2e

@@ -18,8 +18,8 @@ import (
 
 	pb "github.com/simnode/simnode/api/simnodev1"
 	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/asrun"
-	"github.com/simnode/simnode/internal/gate"
+	"github.com/simnode/simnode/internal/live/gate"
+	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/scenario"

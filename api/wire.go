@@ -14,7 +14,7 @@ import (
 
 	pb "github.com/simnode/simnode/api/simnodev1"
 	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/label"
+	"github.com/simnode/simnode/internal/base/label"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/sim"
 )

@@ -10,7 +10,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/checkpoint"
-	"github.com/simnode/simnode/internal/atomicfile"
+	"github.com/simnode/simnode/internal/base/atomicfile"
 	"github.com/simnode/simnode/stored"
 )
 

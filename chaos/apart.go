@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/label"
+	"github.com/simnode/simnode/internal/base/label"
 	"github.com/simnode/simnode/sim"
 )
 

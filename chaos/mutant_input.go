@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/gate"
+	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/sim"
 )
 

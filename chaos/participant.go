@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/gate"
+	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/sim"
 )
 

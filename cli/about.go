@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/simnode/simnode/internal/version"
+	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/scenario"
 )
 

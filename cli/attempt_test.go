@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/archive"
-	"github.com/simnode/simnode/internal/attempts"
+	"github.com/simnode/simnode/internal/recovery/attempts"
 )
 
 // batchJob starts the processes of a job as a scheduler would, with a limit of two starts.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/simnode/simnode/internal/bytesize"
+	"github.com/simnode/simnode/internal/base/bytesize"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/session"

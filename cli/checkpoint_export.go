@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/simnode/simnode/checkpoint"
-	"github.com/simnode/simnode/internal/bytesize"
+	"github.com/simnode/simnode/internal/base/bytesize"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/usage"
 )

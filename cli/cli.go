@@ -16,7 +16,7 @@ import (
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/checkpoint"
-	"github.com/simnode/simnode/internal/attempts"
+	"github.com/simnode/simnode/internal/recovery/attempts"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/scenario"

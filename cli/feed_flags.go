@@ -18,7 +18,7 @@ import (
 	"golang.org/x/term"
 
 	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/feed"
+	"github.com/simnode/simnode/internal/live/feed"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/session"

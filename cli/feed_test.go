@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/simnode/simnode/internal/feed"
+	"github.com/simnode/simnode/internal/live/feed"
 	"github.com/simnode/simnode/summary"
 )
 

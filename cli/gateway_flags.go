@@ -7,9 +7,9 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/simnode/simnode/internal/dis"
-	"github.com/simnode/simnode/internal/feed"
-	"github.com/simnode/simnode/internal/hla"
+	"github.com/simnode/simnode/internal/gateway/dis"
+	"github.com/simnode/simnode/internal/gateway/hla"
+	"github.com/simnode/simnode/internal/live/feed"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/usage"
 )

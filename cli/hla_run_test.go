@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/simnode/simnode/internal/hla/fedpb"
-	"github.com/simnode/simnode/internal/hla/fedpro"
+	"github.com/simnode/simnode/internal/gateway/hla/fedpb"
+	"github.com/simnode/simnode/internal/gateway/hla/fedpro"
 	"github.com/simnode/simnode/summary"
 )
 

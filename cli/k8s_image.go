@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/simnode/simnode/internal/atomicfile"
+	"github.com/simnode/simnode/internal/base/atomicfile"
 	"github.com/simnode/simnode/k8s/image"
 	"github.com/simnode/simnode/usage"
 )

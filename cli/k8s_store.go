@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/simnode/simnode/internal/bytesize"
+	"github.com/simnode/simnode/internal/base/bytesize"
 	"github.com/simnode/simnode/k8s/client"
 	"github.com/simnode/simnode/summary"
 )

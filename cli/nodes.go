@@ -8,7 +8,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/label"
+	"github.com/simnode/simnode/internal/base/label"
 )
 
 func (e *env) nodesCommand() *cobra.Command {

@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/simnode/simnode/internal/gate"
+	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/sim"
 )

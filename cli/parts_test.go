@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/internal/manual"
+	"github.com/simnode/simnode/internal/rules/manual"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/models/platforms"
 	"github.com/simnode/simnode/platform"

@@ -13,9 +13,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/simnode/simnode/internal/cputime"
-	"github.com/simnode/simnode/internal/footprint"
-	"github.com/simnode/simnode/internal/forecast"
+	"github.com/simnode/simnode/internal/base/cputime"
+	"github.com/simnode/simnode/internal/sizing/footprint"
+	"github.com/simnode/simnode/internal/sizing/forecast"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"

@@ -6,8 +6,8 @@ import (
 	"time"
 	"unsafe"
 
-	"github.com/simnode/simnode/internal/footprint"
-	"github.com/simnode/simnode/internal/forecast"
+	"github.com/simnode/simnode/internal/sizing/footprint"
+	"github.com/simnode/simnode/internal/sizing/forecast"
 	"github.com/simnode/simnode/sim"
 )
 

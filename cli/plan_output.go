@@ -10,8 +10,8 @@ import (
 	"strings"
 	"text/tabwriter"
 
-	"github.com/simnode/simnode/internal/bytesize"
-	"github.com/simnode/simnode/internal/forecast"
+	"github.com/simnode/simnode/internal/base/bytesize"
+	"github.com/simnode/simnode/internal/sizing/forecast"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 )

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/simnode/simnode/internal/asrun"
+	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/summary"
 )
 

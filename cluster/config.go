@@ -15,7 +15,7 @@ import (
 	"github.com/simnode/simnode/cluster/link"
 	"github.com/simnode/simnode/cluster/transport"
 	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/label"
+	"github.com/simnode/simnode/internal/base/label"
 )
 
 // MaxVoters is the maximum number of Raft voters.

@@ -16,7 +16,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/simnode/simnode/internal/atomicfile"
+	"github.com/simnode/simnode/internal/base/atomicfile"
 )
 
 // joinLoop periodically tries the join addresses that have no live node, because memberlist does

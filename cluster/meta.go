@@ -7,8 +7,8 @@ import (
 	"math"
 
 	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/label"
-	"github.com/simnode/simnode/internal/wire"
+	"github.com/simnode/simnode/internal/base/label"
+	"github.com/simnode/simnode/internal/base/wire"
 )
 
 // meta is the metadata that a node announces in gossip.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/label"
+	"github.com/simnode/simnode/internal/base/label"
 	"github.com/simnode/simnode/partition"
 	"github.com/simnode/simnode/sim"
 )

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/simnode/simnode/internal/gate"
+	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/simnode/simnode/internal/gate"
+	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/sim"
 )

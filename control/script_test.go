@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/simnode/simnode/internal/gate"
+	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/sim"
 )
 

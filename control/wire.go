@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"math"
 
-	"github.com/simnode/simnode/internal/wire"
+	"github.com/simnode/simnode/internal/base/wire"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/sim"
 )

@@ -4,7 +4,7 @@ import (
 	"math"
 	"time"
 
-	"github.com/simnode/simnode/internal/wire"
+	"github.com/simnode/simnode/internal/base/wire"
 	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/sim"
 )

@@ -34,7 +34,7 @@ for target; do
 	echo "building $name"
 	mkdir -p "$work/$name"
 	CGO_ENABLED=0 GOOS=$os GOARCH=$arch GOAMD64=v1 GOARM64=v8.0 go build -trimpath \
-		-ldflags "-s -w -X github.com/simnode/simnode/internal/version.release=$version" -o "$work/$name/" ./cmd/simnode
+		-ldflags "-s -w -X github.com/simnode/simnode/internal/base/version.release=$version" -o "$work/$name/" ./cmd/simnode
 	GOOS=$os GOARCH=$arch "$work/cyclonedx-gomod" bin -json -std -version "$version" \
 		-output "$work/dist/$name.cdx.json" "$work/$name"/simnode*
 	cp LICENSE README.md "$work/$name"

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/simnode/simnode/internal/bytesize"
+	"github.com/simnode/simnode/internal/base/bytesize"
 )
 
 const (

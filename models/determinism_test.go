@@ -10,7 +10,7 @@ import (
 	"runtime"
 	"testing"
 
-	"github.com/simnode/simnode/internal/platformtest"
+	"github.com/simnode/simnode/internal/rules/platformtest"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"

@@ -5,7 +5,7 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/hugepages"
-	"github.com/simnode/simnode/internal/idmap"
+	"github.com/simnode/simnode/internal/base/idmap"
 	"github.com/simnode/simnode/prefetch"
 	"github.com/simnode/simnode/sim"
 )

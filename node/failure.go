@@ -145,7 +145,7 @@ func modelLine() string {
 // a run. Its user has written no Go, so a line of that would not help.
 func failsScenario(function string) bool {
 	const module = "github.com/simnode/simnode/"
-	return function == module+"internal/script.Place.Fail" || function == module+"platform.(*Platform).Fail"
+	return function == module+"internal/rules/script.Place.Fail" || function == module+"platform.(*Platform).Fail"
 }
 
 // firstElement returns the first element of the import path of a function's package. In the

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"sync/atomic"
 
-	"github.com/simnode/simnode/internal/latest"
+	"github.com/simnode/simnode/internal/base/latest"
 	"github.com/simnode/simnode/sim"
 )
 

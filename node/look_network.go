@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 	"sync"
 
-	"github.com/simnode/simnode/internal/netdraw"
+	"github.com/simnode/simnode/internal/geo/netdraw"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -1,7 +1,7 @@
 package node
 
 import (
-	"github.com/simnode/simnode/internal/tracks"
+	"github.com/simnode/simnode/internal/geo/tracks"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"unsafe"
 
-	"github.com/simnode/simnode/internal/lots"
+	"github.com/simnode/simnode/internal/base/lots"
 	"github.com/simnode/simnode/sim"
 )
 

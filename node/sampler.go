@@ -5,8 +5,8 @@ import (
 	"errors"
 	"time"
 
-	"github.com/simnode/simnode/internal/cputime"
-	"github.com/simnode/simnode/internal/forecast"
+	"github.com/simnode/simnode/internal/base/cputime"
+	"github.com/simnode/simnode/internal/sizing/forecast"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -7,7 +7,7 @@ import (
 	"time"
 	"unsafe"
 
-	"github.com/simnode/simnode/internal/forecast"
+	"github.com/simnode/simnode/internal/sizing/forecast"
 	"github.com/simnode/simnode/sim"
 )
 

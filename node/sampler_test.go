@@ -9,7 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/simnode/simnode/internal/forecast"
+	"github.com/simnode/simnode/internal/sizing/forecast"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )

@@ -7,7 +7,7 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/hugepages"
-	"github.com/simnode/simnode/internal/lots"
+	"github.com/simnode/simnode/internal/base/lots"
 	"github.com/simnode/simnode/prefetch"
 	"github.com/simnode/simnode/sim"
 )

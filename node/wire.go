@@ -7,7 +7,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/simnode/simnode/internal/wire"
+	"github.com/simnode/simnode/internal/base/wire"
 	"github.com/simnode/simnode/sim"
 )
 

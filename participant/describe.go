@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/spelling"
+	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )

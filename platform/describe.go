@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/manual"
-	"github.com/simnode/simnode/internal/script"
+	"github.com/simnode/simnode/internal/rules/manual"
+	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )

@@ -4,9 +4,9 @@ import (
 	"reflect"
 	"strings"
 
-	"github.com/simnode/simnode/internal/manual"
-	"github.com/simnode/simnode/internal/script"
-	"github.com/simnode/simnode/internal/units"
+	"github.com/simnode/simnode/internal/base/units"
+	"github.com/simnode/simnode/internal/rules/manual"
+	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/sim"
 )
 

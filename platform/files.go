@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/geodata"
-	"github.com/simnode/simnode/internal/spelling"
+	"github.com/simnode/simnode/internal/base/spelling"
+	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )

@@ -3,7 +3,7 @@ package platform
 import (
 	"strings"
 
-	"github.com/simnode/simnode/internal/script"
+	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/simnode/simnode/internal/geodata"
+	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )

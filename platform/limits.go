@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"math"
 
-	"github.com/simnode/simnode/internal/script"
+	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
 )

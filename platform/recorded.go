@@ -1,8 +1,8 @@
 package platform
 
 import (
-	"github.com/simnode/simnode/internal/geodata"
-	"github.com/simnode/simnode/internal/script"
+	"github.com/simnode/simnode/internal/geo/geodata"
+	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/sim"
 )
 

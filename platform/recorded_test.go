@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/simnode/simnode/internal/platformtest"
+	"github.com/simnode/simnode/internal/rules/platformtest"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )

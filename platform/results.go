@@ -4,8 +4,8 @@ import (
 	"math"
 	"unsafe"
 
-	"github.com/simnode/simnode/internal/script"
-	"github.com/simnode/simnode/internal/spelling"
+	"github.com/simnode/simnode/internal/base/spelling"
+	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/sim"
 )
 

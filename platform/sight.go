@@ -6,8 +6,8 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/internal/script"
-	"github.com/simnode/simnode/internal/spelling"
+	"github.com/simnode/simnode/internal/base/spelling"
+	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )

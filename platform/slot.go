@@ -7,8 +7,8 @@ import (
 	"strings"
 	"unsafe"
 
-	"github.com/simnode/simnode/internal/spelling"
-	"github.com/simnode/simnode/internal/units"
+	"github.com/simnode/simnode/internal/base/spelling"
+	"github.com/simnode/simnode/internal/base/units"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"unsafe"
 
-	"github.com/simnode/simnode/internal/script"
-	"github.com/simnode/simnode/internal/units"
+	"github.com/simnode/simnode/internal/base/units"
+	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/sim"
 )
 

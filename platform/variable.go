@@ -5,7 +5,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/simnode/simnode/internal/script"
+	"github.com/simnode/simnode/internal/rules/script"
 )
 
 // variable is one of a template's vars.

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/tracks"
+	"github.com/simnode/simnode/internal/geo/tracks"
 	"github.com/simnode/simnode/sim"
 )
 

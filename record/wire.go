@@ -5,7 +5,7 @@ import (
 	"errors"
 	"math"
 
-	"github.com/simnode/simnode/internal/wire"
+	"github.com/simnode/simnode/internal/base/wire"
 )
 
 // Saved states and spooled observations use these encodings: an integer is a varint; a float is the

@@ -15,7 +15,7 @@ import (
 	"github.com/gofrs/flock"
 
 	"github.com/simnode/simnode/checkpoint"
-	"github.com/simnode/simnode/internal/spotcheck"
+	"github.com/simnode/simnode/internal/recovery/spotcheck"
 	"github.com/simnode/simnode/stored"
 	"github.com/simnode/simnode/usage"
 )

@@ -14,7 +14,7 @@ import (
 	"path/filepath"
 
 	"github.com/simnode/simnode/checkpoint"
-	"github.com/simnode/simnode/internal/atomicfile"
+	"github.com/simnode/simnode/internal/base/atomicfile"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/stored"

@@ -9,7 +9,7 @@ import (
 	"io/fs"
 	"os"
 
-	"github.com/simnode/simnode/internal/gate"
+	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/stored"
 )

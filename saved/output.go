@@ -12,7 +12,7 @@ import (
 	"github.com/gofrs/flock"
 
 	"github.com/simnode/simnode/archive"
-	"github.com/simnode/simnode/internal/asrun"
+	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/checkpoint"
-	"github.com/simnode/simnode/internal/spotcheck"
+	"github.com/simnode/simnode/internal/recovery/spotcheck"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"

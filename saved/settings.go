@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/gate"
+	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/stored"

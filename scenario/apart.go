@@ -6,7 +6,7 @@ import (
 	"reflect"
 	"slices"
 
-	nodelabel "github.com/simnode/simnode/internal/label"
+	nodelabel "github.com/simnode/simnode/internal/base/label"
 	"github.com/simnode/simnode/sim"
 )
 

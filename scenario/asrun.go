@@ -18,8 +18,8 @@ import (
 
 	"github.com/klauspost/compress/flate"
 
-	"github.com/simnode/simnode/internal/asrun"
-	"github.com/simnode/simnode/internal/version"
+	"github.com/simnode/simnode/internal/base/version"
+	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/stored"
 )
 

@@ -12,7 +12,7 @@ import (
 
 	"github.com/goccy/go-yaml"
 
-	"github.com/simnode/simnode/internal/asrun"
+	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/stored"
 	"github.com/simnode/simnode/textfile"
 )

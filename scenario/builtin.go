@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/simnode/simnode/internal/asrun"
+	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/scenarios"
 )
 

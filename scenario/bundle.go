@@ -13,7 +13,7 @@ import (
 	"strings"
 
 	"github.com/klauspost/compress/zstd"
-	"github.com/simnode/simnode/internal/bytesize"
+	"github.com/simnode/simnode/internal/base/bytesize"
 )
 
 // Size limits of a bundle.

@@ -1,7 +1,7 @@
 package scenario
 
 import (
-	"github.com/simnode/simnode/internal/spelling"
+	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -11,7 +11,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/simnode/simnode/internal/spelling"
+	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/sim"
 )
 

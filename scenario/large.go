@@ -13,7 +13,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/asrun"
+	"github.com/simnode/simnode/internal/outdir/asrun"
 )
 
 // largeTable is the size in bytes above which the file of a streamed table is neither held in

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/simnode/simnode/internal/units"
+	"github.com/simnode/simnode/internal/base/units"
 	"github.com/simnode/simnode/sim"
 )
 

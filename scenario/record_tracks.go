@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/simnode/simnode/internal/tracks"
+	"github.com/simnode/simnode/internal/geo/tracks"
 	"github.com/simnode/simnode/sim"
 )
 

@@ -13,7 +13,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/bytesize"
+	"github.com/simnode/simnode/internal/base/bytesize"
 	"github.com/simnode/simnode/textfile"
 )
 

@@ -8,8 +8,8 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
-	"github.com/simnode/simnode/internal/spelling"
-	"github.com/simnode/simnode/internal/units"
+	"github.com/simnode/simnode/internal/base/spelling"
+	"github.com/simnode/simnode/internal/base/units"
 )
 
 // maxHeading is the maximum length, in bytes, of a heading that is matched inexactly.

@@ -3,7 +3,7 @@ package scenario
 import (
 	"strings"
 
-	"github.com/simnode/simnode/internal/bytesize"
+	"github.com/simnode/simnode/internal/base/bytesize"
 	"github.com/simnode/simnode/textfile"
 )
 

@@ -9,8 +9,8 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/gate"
-	"github.com/simnode/simnode/internal/gatekeeper"
+	"github.com/simnode/simnode/internal/live/gate"
+	"github.com/simnode/simnode/internal/live/gatekeeper"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/summary"
 )

@@ -22,7 +22,7 @@ import (
 	"github.com/simnode/simnode/cluster"
 	"github.com/simnode/simnode/cluster/certs"
 	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/label"
+	"github.com/simnode/simnode/internal/base/label"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/saved"

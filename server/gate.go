@@ -9,9 +9,9 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/gate"
-	"github.com/simnode/simnode/internal/gatekeeper"
-	"github.com/simnode/simnode/internal/latest"
+	"github.com/simnode/simnode/internal/base/latest"
+	"github.com/simnode/simnode/internal/live/gate"
+	"github.com/simnode/simnode/internal/live/gatekeeper"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"

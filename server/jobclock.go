@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/stopwatch"
+	"github.com/simnode/simnode/internal/base/stopwatch"
 )
 
 // stepGap is the longest gap between two grants that counts as running time while a job is paused.

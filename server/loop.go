@@ -11,7 +11,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/latest"
+	"github.com/simnode/simnode/internal/base/latest"
 	"github.com/simnode/simnode/nodeloop"
 )
 

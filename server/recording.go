@@ -13,8 +13,8 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/latest"
-	"github.com/simnode/simnode/internal/stopwatch"
+	"github.com/simnode/simnode/internal/base/latest"
+	"github.com/simnode/simnode/internal/base/stopwatch"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/saved"

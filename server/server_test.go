@@ -19,7 +19,7 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/cluster/certs"
 	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/asrun"
+	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"

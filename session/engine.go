@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/stopwatch"
+	"github.com/simnode/simnode/internal/base/stopwatch"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/node"

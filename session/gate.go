@@ -9,8 +9,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/simnode/simnode/internal/gate"
-	"github.com/simnode/simnode/internal/gatekeeper"
+	"github.com/simnode/simnode/internal/live/gate"
+	"github.com/simnode/simnode/internal/live/gatekeeper"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/record"

@@ -11,8 +11,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/asrun"
-	"github.com/simnode/simnode/internal/atomicfile"
+	"github.com/simnode/simnode/internal/base/atomicfile"
+	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"

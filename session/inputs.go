@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/archive"
-	"github.com/simnode/simnode/internal/asrun"
-	"github.com/simnode/simnode/internal/inputs"
+	"github.com/simnode/simnode/internal/outdir/asrun"
+	"github.com/simnode/simnode/internal/outdir/inputs"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/summary"

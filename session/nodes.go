@@ -13,8 +13,8 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/gate"
-	"github.com/simnode/simnode/internal/label"
+	"github.com/simnode/simnode/internal/base/label"
+	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/saved"

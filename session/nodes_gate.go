@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/api"
-	"github.com/simnode/simnode/internal/gate"
-	"github.com/simnode/simnode/internal/gatekeeper"
+	"github.com/simnode/simnode/internal/live/gate"
+	"github.com/simnode/simnode/internal/live/gatekeeper"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/record"

@@ -12,8 +12,8 @@ import (
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/asrun"
-	"github.com/simnode/simnode/internal/spotcheck"
+	"github.com/simnode/simnode/internal/outdir/asrun"
+	"github.com/simnode/simnode/internal/recovery/spotcheck"
 	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"

@@ -13,8 +13,8 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/archive"
-	"github.com/simnode/simnode/internal/asrun"
-	"github.com/simnode/simnode/internal/atomicfile"
+	"github.com/simnode/simnode/internal/base/atomicfile"
+	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"

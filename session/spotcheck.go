@@ -8,8 +8,8 @@ import (
 	"runtime/debug"
 
 	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/footprint"
-	"github.com/simnode/simnode/internal/spotcheck"
+	"github.com/simnode/simnode/internal/recovery/spotcheck"
+	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/usage"
 )

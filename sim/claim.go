@@ -5,7 +5,7 @@ import (
 	"math"
 	"unsafe"
 
-	"github.com/simnode/simnode/internal/lots"
+	"github.com/simnode/simnode/internal/base/lots"
 )
 
 // Answer is the outcome of a claim. Besides Won, it repeats what was claimed.

@@ -6,8 +6,8 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/hugepages"
-	"github.com/simnode/simnode/internal/idmap"
-	"github.com/simnode/simnode/internal/lots"
+	"github.com/simnode/simnode/internal/base/idmap"
+	"github.com/simnode/simnode/internal/base/lots"
 	"github.com/simnode/simnode/prefetch"
 )
 

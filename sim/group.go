@@ -6,7 +6,7 @@ import (
 	"math"
 	"unsafe"
 
-	"github.com/simnode/simnode/internal/idmap"
+	"github.com/simnode/simnode/internal/base/idmap"
 )
 
 // Group is a set of entities that any entity can list and send to. That an entity has joined or

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"unsafe"
 
-	"github.com/simnode/simnode/internal/exactsum"
+	"github.com/simnode/simnode/internal/base/exactsum"
 )
 
 // Total collects numbers from any entities, for all of them to read. A number counts from one

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/netdraw"
+	"github.com/simnode/simnode/internal/geo/netdraw"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record/report"
 	"github.com/simnode/simnode/sim"

@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/simnode/simnode/internal/bytesize"
+	"github.com/simnode/simnode/internal/base/bytesize"
 	"github.com/simnode/simnode/record/report"
 	"github.com/simnode/simnode/sim"
 )

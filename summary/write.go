@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/simnode/simnode/internal/asrun"
-	"github.com/simnode/simnode/internal/atomicfile"
+	"github.com/simnode/simnode/internal/base/atomicfile"
+	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/scenario"

@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/simnode/simnode/internal/attempts"
+	"github.com/simnode/simnode/internal/recovery/attempts"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/usage"

@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/archive"
-	"github.com/simnode/simnode/internal/version"
+	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/saved"

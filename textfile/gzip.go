@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/simnode/simnode/internal/bytesize"
+	"github.com/simnode/simnode/internal/base/bytesize"
 )
 
 const gzipMagic = "\x1f\x8b"

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/simnode/simnode/internal/bytesize"
+	"github.com/simnode/simnode/internal/base/bytesize"
 )
 
 // maxSmall bounds the files that ReadFile accepts.

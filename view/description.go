@@ -8,8 +8,8 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/simnode/simnode/internal/footprint"
-	"github.com/simnode/simnode/internal/netdraw"
+	"github.com/simnode/simnode/internal/geo/netdraw"
+	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/simnode/simnode/internal/footprint"
+	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"

@@ -137,7 +137,7 @@ func (m *member) cut(around *member, t sim.Time) time.Duration {
 	return check(m.b, time.Since(begun), err)
 }
 
-// BenchmarkMember measures the costs that internal/scaling simulates with: what the engine of one
+// BenchmarkMember measures the costs that internal/sizing/scaling simulates with: what the engine of one
 // member of many takes for a million birds, with its ghosts and all that grows with the regions.
 // It alternates with a flock of that size in one region.
 func BenchmarkMember(b *testing.B) {

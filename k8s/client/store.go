@@ -16,7 +16,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/archive"
-	"github.com/simnode/simnode/internal/asrun"
+	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"

@@ -18,7 +18,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/archive"
-	"github.com/simnode/simnode/internal/attempts"
+	"github.com/simnode/simnode/internal/recovery/attempts"
 	"github.com/simnode/simnode/stored"
 	"github.com/simnode/simnode/summary"
 )

@@ -18,7 +18,7 @@ import (
 	"k8s.io/klog/v2"
 	"k8s.io/streaming/pkg/httpstream"
 
-	"github.com/simnode/simnode/internal/bytesize"
+	"github.com/simnode/simnode/internal/base/bytesize"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/summary"
 )

@@ -12,7 +12,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/simnode/simnode/internal/asrun"
+	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/summary"
 )

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/archive"
-	"github.com/simnode/simnode/internal/attempts"
+	"github.com/simnode/simnode/internal/recovery/attempts"
 )
 
 // newBackoffSpace returns a space for a test that waits while Kubernetes backs off.

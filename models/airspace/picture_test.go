@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"testing"
 
-	"github.com/simnode/simnode/internal/netdraw"
+	"github.com/simnode/simnode/internal/geo/netdraw"
 	"github.com/simnode/simnode/models/internal/modeltest"
 )
 

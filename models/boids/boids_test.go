@@ -7,7 +7,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/simnode/simnode/internal/lots"
+	"github.com/simnode/simnode/internal/base/lots"
 	"github.com/simnode/simnode/models/internal/modeltest"
 	"github.com/simnode/simnode/sim"
 )

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/internal/platformtest"
+	"github.com/simnode/simnode/internal/rules/platformtest"
 	"github.com/simnode/simnode/models/grid"
 	"github.com/simnode/simnode/models/platforms"
 )

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/internal/manual"
-	"github.com/simnode/simnode/internal/platformtest"
+	"github.com/simnode/simnode/internal/rules/manual"
+	"github.com/simnode/simnode/internal/rules/platformtest"
 	"github.com/simnode/simnode/models/platforms"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"

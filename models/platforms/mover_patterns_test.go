@@ -9,7 +9,7 @@ import (
 	"testing"
 	"unsafe"
 
-	"github.com/simnode/simnode/internal/platformtest"
+	"github.com/simnode/simnode/internal/rules/platformtest"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )

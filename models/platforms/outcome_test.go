@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/internal/platformtest"
+	"github.com/simnode/simnode/internal/rules/platformtest"
 )
 
 func outcomeCase(t *testing.T, table string, files ...string) *platformtest.Case {

@@ -9,7 +9,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/simnode/simnode/internal/platformtest"
+	"github.com/simnode/simnode/internal/rules/platformtest"
 	"github.com/simnode/simnode/models/platforms"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/platform"

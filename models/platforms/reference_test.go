@@ -13,7 +13,7 @@ import (
 	"github.com/goccy/go-yaml"
 	"github.com/santhosh-tekuri/jsonschema/v6"
 
-	"github.com/simnode/simnode/internal/manual"
+	"github.com/simnode/simnode/internal/rules/manual"
 	"github.com/simnode/simnode/models/platforms"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"

@@ -1,4 +1,4 @@
-"""Environments that one request resets or steps; see group.go in internal/lockstep."""
+"""Environments that one request resets or steps; see group.go in internal/live/lockstep."""
 
 from __future__ import annotations
 

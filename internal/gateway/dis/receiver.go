@@ -1,0 +1,253 @@
+package dis
+
+import (
+	"cmp"
+	"errors"
+	"math"
+	"net/netip"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/simnode/simnode/internal/gateway/exchange"
+	"github.com/simnode/simnode/participant"
+	"github.com/simnode/simnode/sim"
+)
+
+const (
+	// disorder is for how long after a PDU an older one is passed over. After that, it is taken to
+	// come from a simulator that has started again.
+	disorder = 2 * time.Second
+	// refresh is the longest time without a report, since the run may not have followed one.
+	refresh = sim.Minute
+	// retry is the wait after a report that the run has refused.
+	retry = time.Second
+	// maxLag is by how many seconds an entity falls behind in the run before it is replaced.
+	maxLag = 5
+)
+
+// track is an entity of another simulator.
+type track struct {
+	key int64
+	// account is nil for one that the run had before a resume, until it is heard again.
+	account account
+	last    entityState
+	heard   time.Time
+	// told is what the run believes, and before what it did a report earlier.
+	told, before belief
+	refused      time.Time
+	// kept is when the run was last seen to keep up, and lag how many seconds it is behind.
+	kept sim.Time
+	lag  float64
+}
+
+// belief is a report to the run. Its inlet is nil if the run does not have the entity.
+type belief struct {
+	inlet *exchange.Inlet
+	side  string
+	time  sim.Time
+	// at and velocity are earth-centred, the latter in metres a simulated second.
+	at, velocity sim.Vec
+}
+
+// receiver keeps the last PDU of each entity, and turns those into inputs at each step. So the
+// journal grows with how entities move, and not with how often they are sent. It has neither a
+// socket nor a clock.
+type receiver struct {
+	*mapping
+	// ownPort is the one from which the gateway sends.
+	ownPort uint16
+
+	mu sync.Mutex
+	voice
+	counts  Counts
+	tracks  map[int64]*track
+	quotas  quotas
+	stepped time.Time
+}
+
+func newReceiver(m *mapping, notify func(string)) *receiver {
+	return &receiver{mapping: m, voice: voice{notify: notify}, tracks: map[int64]*track{}, quotas: quotas{}}
+}
+
+// adopt takes over the entities that a resumed run has, so that they go on or time out. It is
+// called before any other method.
+func (r *receiver) adopt(entities []exchange.Entity, now time.Time) {
+	for _, e := range entities {
+		for _, in := range r.inlets {
+			if e.Key >= firstKey && in.Kind == e.Kind {
+				r.tracks[e.Key] = &track{key: e.Key, heard: now, told: belief{inlet: in}}
+			}
+		}
+	}
+}
+
+// hear takes a datagram.
+func (r *receiver) hear(data []byte, from netip.AddrPort, now time.Time) {
+	for more := true; more; more = len(data) > 0 {
+		s, rest, err := decode(data)
+		r.mu.Lock()
+		r.counts.Received++
+		*r.take(&s, err, from, now)++
+		r.mu.Unlock()
+		data = rest
+	}
+}
+
+// take keeps a PDU if it is of use, and returns the count to which it belongs.
+func (r *receiver) take(s *entityState, err error, from netip.AddrPort, now time.Time) *int64 {
+	t, leaves := r.tracks[s.ID.key()], s.Appearance&deactivated != 0
+	if err == nil && !leaves {
+		err = s.check()
+	}
+	switch {
+	case errors.Is(err, errUnknown):
+		r.sayOnce("a PDU from %v is not used: %v", from, err)
+		return &r.counts.Unknown
+	case err != nil:
+		r.sayOnce("a PDU from %v is bad: %v; further ones are only counted", from, err)
+		return &r.counts.Bad
+	case s.Exercise != r.exercise:
+		r.sayOnce("%v sends for exercise %d, which is not used: to join that, add exercise=%[2]d", from, s.Exercise)
+		return &r.counts.Foreign
+	case s.ID.Site == r.site && s.ID.Application == r.application:
+		if from.Port() != r.ownPort {
+			r.sayOnce("%v has this run's site and application, so its entities are not used: choose another with application=N", from)
+		}
+		return &r.counts.Own
+	case t != nil && t.account != nil && isBefore(s.Timestamp, t.last.Timestamp) && now.Sub(t.heard) < disorder:
+		return &r.counts.Stale
+	case leaves && t == nil:
+		return &r.counts.Used
+	case leaves:
+	case len(r.inlets) == 0:
+		r.sayOnce("entity %v is not used, since the scenario takes none from outside: %s", s.ID, exchange.NoInletHelp)
+		return &r.counts.Unmatched
+	case r.inletFor(s.Type) == nil:
+		r.sayOnce("entity %v is not used, since no kind from outside has its type %v: add such a kind, with type.KIND=%d.%d",
+			s.ID, s.Type, s.Type.Kind, s.Type.Domain)
+		return &r.counts.Unmatched
+	case !r.covers(s.Location):
+		r.sayOnce("entity %v is not used, since it is more than 1,100 km from the origin", s.ID)
+		return &r.counts.Unmatched
+	}
+	if t == nil {
+		t = &track{key: s.ID.key()}
+	}
+	if t.account == nil {
+		if t.account = r.quotas.open(from); t.account == nil {
+			r.sayOnce("entity %v from %v is not used: a sender has at most %d, a host 4 times and all 16 times as many", s.ID, from, maxOfSender)
+			return &r.counts.OverLimit
+		}
+		r.tracks[t.key] = t
+		r.counts.Entities++
+	}
+	t.last, t.heard = *s, now
+	return &r.counts.Used
+}
+
+// compare finds the entities that the run has moved more slowly than it was told to, for longer
+// than a report takes to arrive. Heights are left out, since a space may have none.
+func (r *receiver) compare(now scene) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, e := range now.entities {
+		t := r.tracks[e.Key]
+		if t == nil || t.account == nil || t.told.inlet == nil {
+			continue
+		}
+		a := r.axesAt(e.Position)
+		level := func(v sim.Vec) float64 { return math.Hypot(v.X, v.Y) }
+		told := t.told.at.Plus(t.told.velocity.Times(now.time.Sub(t.told.time).Seconds()))
+		speed, off := level(a.fromWorld(t.told.velocity)), level(a.fromWorld(minus(told, r.toWorld(e.Position))))
+		if off <= r.threshold || level(e.Velocity) >= 0.99*speed {
+			t.kept = now.time
+		} else if now.time.Sub(t.kept) >= sim.Second {
+			t.kept, t.lag = now.time, off/speed
+			r.sayOnce("entity %v goes at %.4g m/s, and falls behind in the run: raise the max_speed of %s", t.last.ID, speed, t.told.inlet.KindName)
+		}
+	}
+}
+
+// step returns the inputs that bring the run up to what has been heard.
+func (r *receiver) step(now moment) (inputs []participant.Input) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.quotas.refill(r.rate * now.wall.Sub(r.stepped).Seconds())
+	r.stepped = now.wall
+	var due []*track
+	for _, t := range r.tracks {
+		if r.isDue(t, now) {
+			due = append(due, t)
+		}
+	}
+	// If a sender's rate does not suffice, its entities take turns.
+	slices.SortFunc(due, func(a, b *track) int { return cmp.Or(cmp.Compare(a.told.time, b.told.time), cmp.Compare(a.key, b.key)) })
+	for _, t := range due {
+		inputs = r.tell(inputs, t, now)
+	}
+	r.counts.Inputs += int64(len(inputs))
+	return inputs
+}
+
+// truth returns what the run should believe.
+func (r *receiver) truth(t *track, now moment) belief {
+	age := now.wall.Sub(t.heard)
+	switch {
+	case age > r.timeout || t.last.Appearance&deactivated != 0 || now.wall.Sub(t.refused) < retry:
+		return belief{time: now.time}
+	case t.account == nil:
+		return t.told
+	}
+	at, velocity := t.last.reckon(age.Seconds())
+	return belief{r.inletFor(t.last.Type), r.sideOf[t.last.Force], now.time, at, velocity.Times(1 / now.pace)}
+}
+
+func (r *receiver) isDue(t *track, now moment) bool {
+	b, told := r.truth(t, now), &t.told
+	age := b.time.Sub(told.time)
+	return b.inlet == nil || b.inlet != told.inlet || b.side != told.side || age >= refresh || t.lag > 0 ||
+		minus(told.at.Plus(told.velocity.Times(age.Seconds())), b.at).Length() > r.threshold
+}
+
+// tell appends the inputs for an entity that is due.
+func (r *receiver) tell(inputs []participant.Input, t *track, now moment) []participant.Input {
+	b := r.truth(t, now)
+	if t.told.inlet != nil && (t.told.inlet != b.inlet || t.lag > maxLag) {
+		inputs, t.told.inlet = append(inputs, t.told.inlet.Drop(t.key)), nil
+		t.account.spend()
+	}
+	switch age, left := now.wall.Sub(t.heard), t.last.Appearance&deactivated != 0; {
+	case left && age > disorder || !left && age > r.timeout:
+		t.account.close()
+		if delete(r.tracks, t.key); !left {
+			r.counts.TimedOut++
+		}
+	case b.inlet == nil:
+	case t.account.isSpent(r.rate):
+		r.sayOnce("the sender of entity %v needs more than %g inputs a second, so its entities lag: raise rate or threshold", t.last.ID, r.rate)
+	default:
+		t.account.spend()
+		if t.before, t.told, t.lag = t.told, b, 0; t.before.inlet == nil {
+			t.kept = now.time
+		}
+		at := r.fromWorld(b.at)
+		inputs = append(inputs, b.inlet.Report(t.key, exchange.State{Side: b.side, Position: at, Velocity: r.axesAt(at).fromWorld(b.velocity)}))
+	}
+	return inputs
+}
+
+// noteRefused takes the refusals of the last step. The next one drops those entities, which have
+// most likely left the run's space.
+func (r *receiver) noteRefused(list []participant.Refused) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, x := range list {
+		r.counts.Refused++
+		key, _ := x.Input.Values["key"].(int64)
+		if t := r.tracks[key]; t != nil && t.told.inlet != nil {
+			t.told.inlet, t.refused = t.before.inlet, r.stepped
+			r.sayOnce("the run refuses entity %v: %s; further refusals are only counted", t.last.ID, x.Reason)
+		}
+	}
+}

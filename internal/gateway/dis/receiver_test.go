@@ -1,0 +1,184 @@
+package dis
+
+import (
+	"maps"
+	"math"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/simnode/simnode/internal/gateway/exchange"
+	"github.com/simnode/simnode/internal/live/feed"
+	"github.com/simnode/simnode/models/platforms"
+	"github.com/simnode/simnode/participant"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+)
+
+func exerciseMapping(t testing.TB, options string) *mapping {
+	loaded, err := scenario.Load("../../../scenarios/exercise.yaml", scenario.Options{Models: []sim.Model{platforms.Model()}})
+	must(t, err)
+	s, err := parseSpec("127.0.0.1:0" + options)
+	must(t, err)
+	d := participant.Describe(loaded.Program)
+	m, err := newMapping(s, d, exchange.Inlets(d))
+	must(t, err)
+	return m
+}
+
+// bench is a receiver with a clock.
+type bench struct {
+	*receiver
+	now moment
+}
+
+func newBench(m *mapping) *bench {
+	return &bench{newReceiver(m, func(string) {}), moment{wall: time.Unix(1e9, 0), pace: 1}}
+}
+
+func (b *bench) send(port uint16, s entityState) { b.hear(s.encode(), peer(port), b.now.wall) }
+
+func (b *bench) after(d time.Duration) []participant.Input {
+	b.now.time, b.now.wall = b.now.time.Add(sim.Duration(d)), b.now.wall.Add(d)
+	return b.step(b.now)
+}
+
+// expect steps, and compares the inputs with a text of +KIND for a report and -KIND for a drop.
+func (b *bench) expect(t *testing.T, d time.Duration, want string) []participant.Input {
+	t.Helper()
+	got, inputs := "", b.after(d)
+	for _, in := range inputs {
+		got += map[any]string{false: "+", true: "-"}[in.Values["gone"]] + in.Values["kind"].(string)
+	}
+	if got != want {
+		t.Fatalf("the inputs are %q, not %q", got, want)
+	}
+	return inputs
+}
+
+func TestEachPDUIsCountedForWhatItIs(t *testing.T) {
+	m, good := exerciseMapping(t, ",type.other=none"), bandit(1).encode()
+	with := func(at int, bytes ...byte) []byte { return slices.Concat(good[:at], bytes, good[at+len(bytes):]) }
+	for name, c := range map[string]struct {
+		data []byte
+		want Counts
+	}{
+		"empty":           {nil, Counts{Bad: 1}},
+		"cut":             {good[:143], Counts{Bad: 1}},
+		"cut, no length":  {with(9, 0)[:143], Counts{Bad: 1}},
+		"length too low":  {with(9, 100), Counts{Bad: 1}},
+		"no parameters":   {with(19, 255), Counts{Bad: 1}},
+		"a byte more":     {append(with(0), 0), Counts{Used: 1, Bad: 1}},
+		"NaN position":    {with(48, 255, 255), Counts{Bad: 1}},
+		"NaN velocity":    {with(36, 255, 255), Counts{Bad: 1}},
+		"earth's centre":  {with(48, make([]byte, 24)...), Counts{Bad: 1}},
+		"version":         {with(0, 8), Counts{Unknown: 1}},
+		"fire, no length": {with(2, 2, 2, 0, 0, 0, 0, 0, 0), Counts{Unknown: 1}},
+		"padded bundle":   {slices.Concat(with(2, 2, 2, 0, 0, 0, 0, 0, 20)[:24], good, good), Counts{Unknown: 1, Used: 2}},
+		"exercise":        {with(1, 2), Counts{Foreign: 1}},
+		"own":             {with(12, 0, 1, 7400>>8, 7400&255), Counts{Own: 1}},
+		"munition":        {with(20, 2), Counts{Unmatched: 1}},
+		"across the hour": {slices.Concat(with(4, 255), with(4, 1), with(4, 255)), Counts{Used: 2, Stale: 1}},
+	} {
+		b := newBench(m)
+		b.hear(c.data, peer(1), b.now.wall)
+		if b.counts.Received, b.counts.Entities = 0, 0; b.counts != c.want {
+			t.Errorf("%s: %v", name, b.counts)
+		}
+	}
+}
+
+func TestOnlyNewsOfAnEntityBecomesAnInput(t *testing.T) {
+	b, s := newBench(exerciseMapping(t, "")), bandit(1)
+	b.send(1, s)
+	b.expect(t, time.Second, "+aircraft")
+	s.Location, _ = s.reckon(1)
+	b.send(1, s)
+	b.expect(t, 0, "")
+	s.Force = 1
+	b.send(1, s)
+	b.noteRefused([]participant.Refused{{Input: b.expect(t, 0, "+aircraft")[0]}})
+	b.expect(t, 0, "-aircraft")
+	b.expect(t, retry, "+aircraft")
+	s.Type.Domain = 3
+	b.send(1, s)
+	b.expect(t, 0, "-aircraft+ship")
+	b.send(1, entityState{Version: 7, Exercise: 1, ID: s.ID, Timestamp: 100, Appearance: deactivated})
+	b.expect(t, 0, "-ship")
+	b.send(1, s) // it was overtaken
+	b.expect(t, disorder, "")
+	b.send(1, s) // its simulator has started again
+	b.expect(t, 12*time.Second, "+ship")
+	b.expect(t, time.Second, "-ship")
+	if b.after(time.Second); len(b.tracks)+len(b.quotas) != 0 {
+		t.Errorf("%d tracks and %d quotas are left", len(b.tracks), len(b.quotas))
+	}
+}
+
+func TestAFlooderHoldsUpNoOtherSender(t *testing.T) {
+	b, calm, reported := newBench(exerciseMapping(t, "")), bandit(60000), map[any]int{}
+	for range 11 {
+		for n := range uint16(maxOfSender + 10) {
+			b.send(1, bandit(n))
+		}
+		b.send(2, calm)
+		for _, in := range b.after(feed.StepWall) {
+			reported[in.Values["key"]]++
+		}
+	}
+	// The flooder has its burst and a second of its rate, each time for another entity.
+	if reported[calm.ID.key()] != 11 || len(reported) != 1101 || b.counts.Inputs != 1111 || b.counts.OverLimit != 110 {
+		t.Errorf("%d reports of the calm entity, and %d entities: %v", reported[calm.ID.key()], len(reported), b.counts)
+	}
+	for n := range uint16(5 * maxOfSender) {
+		b.send(3+n, bandit(n))
+	}
+	if len(b.tracks) != 4*maxOfSender {
+		t.Errorf("a host with many ports has %d entities", len(b.tracks))
+	}
+}
+
+func TestSidesGetForcesByOptionNameAndOrder(t *testing.T) {
+	m := &mapping{forceOf: map[string]uint8{"navy": 1, "army": 1}}
+	m.chooseForces([]string{"pirates", "red", "navy", "army", "blue"})
+	if want := (map[string]uint8{"navy": 1, "army": 1, "red": 2, "pirates": 3, "blue": 4}); !maps.Equal(m.forceOf, want) || m.sideOf[1] != "navy" {
+		t.Errorf("the forces are %v", m.forceOf)
+	}
+}
+
+func TestEntityNumbersAreUniqueAndLimited(t *testing.T) {
+	said, now := 0, scene{moment: moment{wall: time.Unix(1e9, 0), pace: 1}}
+	s, numbers := newSender(exerciseMapping(t, ""), func(string) { said++ }), map[uint16]bool{}
+	for id := range sim.EntityID(maxSent + 5) {
+		now.entities = append(now.entities, exchange.Entity{ID: 1<<60 + 13*id}) // 13 divides maxSent
+	}
+	for _, pdu := range s.update(now) {
+		numbers[pdu.ID.Number] = true
+	}
+	if len(numbers) != maxSent || numbers[0] || numbers[maxSent+1] || said != 1 {
+		t.Errorf("%d numbers, %d messages", len(numbers), said)
+	}
+}
+
+func FuzzDatagram(f *testing.F) {
+	m := exerciseMapping(f, "")
+	turning := bandit(2)
+	turning.Algorithm, turning.Spin = rvb, vec32{Z: 0.1}
+	for _, data := range append(openDIS(f), append(bandit(1).encode(), turning.encode()...)) {
+		f.Add(data)
+	}
+	f.Fuzz(func(t *testing.T, data []byte) {
+		b := newBench(m)
+		b.hear(data, peer(1), b.now.wall)
+		for _, in := range append(b.after(0), b.after(10*time.Second)...) {
+			for name, value := range in.Values {
+				if x, _ := value.(float64); math.IsNaN(x) || math.IsInf(x, 0) {
+					t.Errorf("%s is %g", name, x)
+				}
+			}
+		}
+		if b.after(time.Minute); len(b.tracks) != 0 {
+			t.Error("an entity has not timed out")
+		}
+	})
+}

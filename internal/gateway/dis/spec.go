@@ -1,0 +1,145 @@
+package dis
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"math"
+	"net"
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/simnode/simnode/internal/live/feed"
+	"github.com/simnode/simnode/sim"
+)
+
+// spec describes a gateway.
+type spec struct {
+	// listen is nil if nothing is received, and to if nothing is sent.
+	listen, to        *net.UDPAddr
+	version, exercise uint8
+	site, application uint16
+	frame
+	// threshold is in metres.
+	threshold          float64
+	heartbeat, timeout time.Duration
+	// rate bounds the reports that one sender causes in a second.
+	rate   float64
+	forces map[string]uint8
+	// types has nil for a kind that is left out.
+	types map[string]*entityType
+}
+
+// parseSpec reads LISTEN[,OPTION=VALUE...].
+func parseSpec(text string) (*spec, error) {
+	listen, o, err := feed.SplitSpec(text)
+	if err != nil && regexp.MustCompile(`origin=[^,:]*, *[-+.\d]`).MatchString(text) {
+		return nil, errors.New("origin: expected LATITUDE:LONGITUDE with a colon, such as 36.6:-121.9")
+	} else if err != nil {
+		return nil, err
+	}
+	if _, err := strconv.Atoi(listen); err == nil {
+		listen = ":" + listen
+	}
+	s := &spec{
+		version: uint8(whole(o, "version", 7, 6, 7)), exercise: uint8(whole(o, "exercise", 1, 0, 255)),
+		site: uint16(whole(o, "site", 1, 1, 65534)), application: uint16(whole(o, "application", 7400, 1, 65534)),
+		heartbeat: time.Duration(cmp.Or(o.Duration("heartbeat", sim.Duration(feed.StepWall)), 5*sim.Second)),
+		timeout:   time.Duration(cmp.Or(o.Duration("timeout", sim.Duration(feed.StepWall)), 12*sim.Second)),
+		rate:      float64(whole(o, "rate", 100, 1, 100_000)),
+		frame:     frame{readOrigin(o)}, forces: map[string]uint8{}, types: map[string]*entityType{},
+	}
+	var ok bool
+	if s.threshold, ok = number(strings.TrimSuffix(cmp.Or(o.Text("threshold"), "1"), "m"), 0.001, 1e6); !ok {
+		o.Expected("threshold", "metres from 0.001 to 1000000, such as 10m")
+	}
+	for _, side := range o.Named("force") {
+		s.forces[side] = uint8(whole(o, "force."+side, 0, 0, 255))
+	}
+	for _, kind := range o.Named("type") {
+		s.types[kind] = readType(o, "type."+kind)
+	}
+	to, public := o.Text("to"), o.Word("public", "yes", "no") == "yes"
+	if err := o.Err(); err != nil {
+		return nil, err
+	}
+	return s, s.setAddresses(listen, to, public)
+}
+
+func (s *spec) setAddresses(listen, to string, public bool) (err error) {
+	if to != "" {
+		if s.to, err = net.ResolveUDPAddr("udp", to); err != nil {
+			return fmt.Errorf("to=%s: %w: expected HOST:PORT", to, err)
+		}
+		if s.to.Port == 0 || s.to.IP == nil || s.to.IP.IsUnspecified() {
+			return fmt.Errorf("to=%s: expected both a host and a port, such as 127.0.0.1:3001", to)
+		}
+	}
+	switch {
+	case listen == "none" && to == "":
+		return errors.New("it would neither receive nor send: add to=HOST:PORT")
+	case listen == "none" && public:
+		return errors.New("public applies only to an address to listen on")
+	case listen == "none":
+		return nil
+	case !strings.Contains(listen, ":") || strings.ContainsAny(listen, "=/"):
+		return errors.New("expected first the HOST:PORT to listen on, such as 127.0.0.1:3000, or none")
+	case strings.HasPrefix(listen, ":") && !public:
+		listen = "127.0.0.1" + listen
+	}
+	if s.listen, err = net.ResolveUDPAddr("udp", listen); err != nil {
+		return fmt.Errorf("%w: expected HOST:PORT", err)
+	}
+	if !public && !s.listen.IP.IsLoopback() {
+		return fmt.Errorf("%v is not loopback, and whoever reaches it can add entities: add public=yes", s.listen.IP)
+	}
+	return nil
+}
+
+func whole(o *feed.Options, key string, standard, low, high int) int {
+	n, err := strconv.Atoi(cmp.Or(o.Text(key), strconv.Itoa(standard)))
+	if err != nil || n < low || n > high {
+		o.Expected(key, fmt.Sprintf("a whole number from %d to %d", low, high))
+	}
+	return n
+}
+
+func number(text string, low, high float64) (float64, bool) {
+	x, err := strconv.ParseFloat(strings.TrimSpace(text), 64)
+	return x, err == nil && x >= low && x <= high
+}
+
+func readOrigin(o *feed.Options) *sim.Vec {
+	text := o.Text("origin")
+	if text == "" {
+		return nil
+	}
+	first, rest, _ := strings.Cut(text, ":")
+	second, third, _ := strings.Cut(rest, ":")
+	lat, isLat := number(first, -90, 90)
+	lon, isLon := number(second, -180, 180)
+	height, isHeight := number(cmp.Or(third, "0"), -1e5, 1e5)
+	if !isLat || !isLon || !isHeight {
+		o.Expected("origin", "LATITUDE:LONGITUDE[:HEIGHT] in degrees and metres, such as 36.6:-121.9")
+	}
+	return &sim.Vec{X: lon, Y: lat, Z: height}
+}
+
+func readType(o *feed.Options, key string) *entityType {
+	text := o.Text(key)
+	if text == "none" {
+		return nil
+	}
+	var n [7]uint64
+	for i, part := range strings.Split(strings.ReplaceAll(text, ":", "."), ".") {
+		x, err := strconv.ParseUint(part, 10, 16)
+		if err != nil || i >= len(n) || i != 2 && x > math.MaxUint8 {
+			o.Expected(key, "up to seven numbers of an entity type, such as 1.3.225.6, or none")
+			return nil
+		}
+		n[i] = x
+	}
+	return &entityType{uint8(n[0]), uint8(n[1]), uint16(n[2]), [4]uint8{uint8(n[3]), uint8(n[4]), uint8(n[5]), uint8(n[6])}}
+}

@@ -1,0 +1,148 @@
+package hla
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/gateway/exchange"
+	"github.com/simnode/simnode/internal/gateway/hla/fedpb"
+	"github.com/simnode/simnode/internal/gateway/hla/fom"
+	"github.com/simnode/simnode/participant"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/spatial"
+)
+
+// guest is a federate's object, which an entity of the run follows.
+type guest struct {
+	class uint32
+	name  string
+	// isUpdated belongs to the mailbox, and the fields below it to the receiver.
+	isUpdated bool
+	// key is 0 until it has a position. Keys follow the order of the inputs, as handles do not.
+	key    int64
+	state  exchange.State
+	since  sim.Time
+	isGone bool
+}
+
+// inlet is a class whose objects become entities.
+type inlet struct {
+	*exchange.Inlet
+	class *class
+}
+
+// openInlets subscribes to the classes of guests, and removes those from before a resume.
+func (r *receiver) openInlets(m *model) error {
+	inlets, err := exchange.Connect(r.link.ctx, r.run)
+	if err != nil || len(inlets) == 0 {
+		return err
+	}
+	reader, byKind := exchange.NewReader(r.run.Description), map[int]*exchange.Inlet{}
+	reader.Question.Kinds, reader.Question.Shown = 0, false
+	for _, in := range inlets {
+		c := m.kinds[slices.IndexFunc(m.kinds, func(c *class) bool { return c.index == in.Kind })]
+		r.link.call(&fedpb.CallRequest_SubscribeObjectClassAttributes{SubscribeObjectClassAttributes: &fedpb.Subscribe{
+			Subject: fedpb.NewHandle(c.handle), Members: fedpb.NewHandleSet(c.handles[sideAt : velocityAt+1]...)}})
+		r.inlets[c.handle], r.taken, byKind[in.Kind] = inlet{in, c}, append(r.taken, fom.ObjectRoot+"."+c.name), in
+		reader.Question.Kinds |= 1 << in.Kind
+	}
+	step, err := r.run.AdvanceTo(r.link.ctx, r.run.Now(), reader.Question)
+	if err != nil || r.run.Over() {
+		return err
+	}
+	entities, err := reader.Entities(step.Read)
+	r.lastKey = r.run.Description.LeastKey // the table may replay the guests of another federation
+	for _, e := range entities {
+		if e.Key < r.run.Description.LeastKey {
+			r.run.Send(byKind[e.Kind].Drop(e.Key))
+			r.lastKey = min(r.lastKey, e.Key)
+		}
+	}
+	return err
+}
+
+func (r *receiver) inletHelp() string {
+	var list []string
+	for _, in := range r.inlets {
+		list = append(list, in.class.name)
+	}
+	if slices.Sort(list); len(list) == 0 {
+		return "to take objects, " + exchange.NoInletHelp
+	}
+	return "it takes objects of " + strings.Join(list, ", ")
+}
+
+// follow returns the input for an update or a removal, or nil while the guest has no position.
+func (r *receiver) follow(m *message, at sim.Time) (*participant.Input, error) {
+	g := m.guest
+	in, ok := r.inlets[g.class]
+	if !ok || g.isGone {
+		return nil, fmt.Errorf("object %.70q is deleted, or of a class that the run does not take", g.name)
+	}
+	if g.isGone = m.removes; g.isGone && g.key != 0 {
+		return new(in.Drop(g.key)), nil
+	}
+	state, isPlaced := g.state, false
+	for _, v := range m.values {
+		var err error
+		i := slices.Index(in.class.handles, v.Handle.ID())
+		switch i {
+		case sideAt:
+			state.Side, err = decodeText(v.Value)
+		case positionAt:
+			state.Position, err = decodeVector(v.Value)
+			isPlaced = true
+		case velocityAt:
+			state.Velocity, err = decodeVector(v.Value)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("attribute %s of object %.70q: %w", in.class.members[i], g.name, err)
+		}
+	}
+	if !isPlaced {
+		state.Position = g.reckon(at, r.run.Description.Space == "earth")
+	}
+	if err := in.check(state, isPlaced); err != nil {
+		return nil, fmt.Errorf("object %.70q: %w", g.name, err)
+	}
+	if isPlaced && g.key == 0 {
+		r.lastKey--
+		g.key = r.lastKey
+	}
+	if g.state, g.since = state, at; g.key == 0 {
+		return nil, nil
+	}
+	return new(in.Report(g.key, state)), nil
+}
+
+// check finds what the run would refuse, before it is kept and spoils the later updates too.
+func (in inlet) check(state exchange.State, isPlaced bool) error {
+	values := in.Report(-1, state).Values
+	for _, f := range in.Input.Fields {
+		var err error
+		if text, ok := values[f.Name].(string); ok && f.Type == sim.TextInput && (isPlaced || text != "") {
+			err = f.Check(sim.InputValue{Text: text})
+		} else if x, ok := values[f.Name].(float64); ok && f.Type == sim.NumberInput && (isPlaced || f.Name == "speed" || f.Name == "climb") {
+			err = f.Check(sim.InputValue{Number: x})
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// reckon returns where its last state has taken it, for an update that does not say.
+func (g *guest) reckon(at sim.Time, onEarth bool) sim.Vec {
+	p, v, seconds := g.state.Position, g.state.Velocity, at.Sub(g.since).Seconds()
+	if !onEarth || seconds == 0 {
+		return sim.Vec{X: p.X + fp.Unfused(v.X*seconds), Y: p.Y + fp.Unfused(v.Y*seconds), Z: p.Z + fp.Unfused(v.Z*seconds)}
+	}
+	whole := sim.Box{Min: sim.Vec{X: -180, Y: -90}, Max: sim.Vec{X: 180, Y: 90}}
+	earth, _ := spatial.New(sim.Space{Kind: sim.Earth, Dims: 3, Bounds: whole}) // it is valid
+	v.X, v.Y = fp.Atan2(v.X, v.Y)*(180/math.Pi), fp.Norm(v.X, v.Y)
+	return earth.Position(sim.Motion{From: p, Vel: v, Start: g.since, Stop: sim.Never}, at)
+}

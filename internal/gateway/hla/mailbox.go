@@ -1,0 +1,192 @@
+package hla
+
+import (
+	"cmp"
+	"sync"
+
+	"github.com/simnode/simnode/internal/gateway/hla/fedpb"
+	"github.com/simnode/simnode/internal/gateway/hla/fedpro"
+	"github.com/simnode/simnode/internal/gateway/hla/timing"
+)
+
+// The bytes that one federate, and all together, can send to the run for one step. A message counts
+// as its values and messageSize, and each value as valueSize more.
+const maxFromOne, maxFromAll, messageSize, valueSize = 64 << 20, 256 << 20, 256, 128
+
+// message is an interaction, or an update or the removal of a guest.
+type message struct {
+	// subject is the class of an interaction.
+	subject, sender uint32
+	guest           *guest
+	removes         bool
+	values          []*fedpb.Value
+	// stamp is, unless isOrdered is set, that of the message before it, which may be its cause.
+	stamp     timing.Time
+	isOrdered bool
+	// from is the sender's name, once the message has been collected.
+	from string
+}
+
+// mailbox takes the run's callbacks as they come. A queue of them would grow without bound while
+// the run is paused or busy; this keeps only what the next step needs.
+type mailbox struct {
+	// granted has room for the answer to the one request about time that can be pending.
+	granted chan struct{}
+	// announced is signalled when labels has grown.
+	announced chan struct{}
+
+	mu       sync.Mutex
+	messages []message
+	latest   timing.Time
+	dropped  int64
+	sizes    map[uint32]int
+	size     int
+	guests   map[uint32]*guest
+	// objects and interactions hold the classes that have subscribers.
+	objects, interactions map[uint32]bool
+	// asked holds the run's objects for whose whole state somebody waits.
+	asked map[uint32]bool
+	// labels holds the synchronization points that the run has yet to achieve.
+	labels                    []string
+	hasPoint, hasSynchronized bool
+}
+
+func newMailbox() *mailbox {
+	return &mailbox{granted: make(chan struct{}, 1), announced: make(chan struct{}, 1), sizes: map[uint32]int{},
+		guests: map[uint32]*guest{}, objects: map[uint32]bool{}, interactions: map[uint32]bool{}, asked: map[uint32]bool{}}
+}
+
+// redirection is a service for one session, whose callbacks go to a mailbox.
+type redirection struct {
+	fedpro.Outlet
+	rti fedpro.Service
+	box *mailbox
+}
+
+func (r *redirection) Open(out fedpro.Outlet) fedpro.Ambassador {
+	r.Outlet = out
+	return r.rti.Open(r)
+}
+
+func (r *redirection) Callback(c *fedpb.CallbackRequest) { r.box.put(c) }
+
+// signal wakes the reader of a channel with room for one value.
+func signal(wake chan<- struct{}) {
+	select {
+	case wake <- struct{}{}:
+	default:
+	}
+}
+
+// put is called under the RTI's lock, so it makes no call.
+func (b *mailbox) put(c *fedpb.CallbackRequest) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	switch x := c.Callback.(type) {
+	case *fedpb.CallbackRequest_TimeAdvanceGrant, *fedpb.CallbackRequest_TimeRegulationEnabled, *fedpb.CallbackRequest_TimeConstrainedEnabled:
+		signal(b.granted)
+	case *fedpb.CallbackRequest_AnnounceSynchronizationPoint:
+		b.labels, b.hasPoint = append(b.labels, x.AnnounceSynchronizationPoint.Label), true
+		signal(b.announced)
+	case *fedpb.CallbackRequest_FederationSynchronized:
+		b.hasSynchronized = true
+	case *fedpb.CallbackRequest_StartRegistrationForObjectClass:
+		b.objects[x.StartRegistrationForObjectClass.Subject.ID()] = true
+	case *fedpb.CallbackRequest_StopRegistrationForObjectClass:
+		delete(b.objects, x.StopRegistrationForObjectClass.Subject.ID())
+	case *fedpb.CallbackRequest_TurnInteractionsOn:
+		b.interactions[x.TurnInteractionsOn.Subject.ID()] = true
+	case *fedpb.CallbackRequest_TurnInteractionsOff:
+		delete(b.interactions, x.TurnInteractionsOff.Subject.ID())
+	case *fedpb.CallbackRequest_ProvideAttributeValueUpdate:
+		b.asked[x.ProvideAttributeValueUpdate.Subject.ID()] = true
+	case *fedpb.CallbackRequest_DiscoverObjectInstance:
+		d := x.DiscoverObjectInstance
+		b.guests[d.Subject.ID()] = &guest{class: d.Class.ID(), name: d.Name}
+	case *fedpb.CallbackRequest_ReceiveInteraction, *fedpb.CallbackRequest_ReceiveInteractionWithTime:
+		b.receive(cmp.Or(c.GetReceiveInteraction(), c.GetReceiveInteractionWithTime()), nil)
+	case *fedpb.CallbackRequest_ReflectAttributeValues, *fedpb.CallbackRequest_ReflectAttributeValuesWithTime:
+		r := cmp.Or(c.GetReflectAttributeValues(), c.GetReflectAttributeValuesWithTime())
+		if g := b.guests[r.Subject.ID()]; g != nil && b.receive(r, g) {
+			g.isUpdated = true
+		}
+	case *fedpb.CallbackRequest_RemoveObjectInstance, *fedpb.CallbackRequest_RemoveObjectInstanceWithTime:
+		r := cmp.Or(c.GetRemoveObjectInstance(), c.GetRemoveObjectInstanceWithTime())
+		// A removal is never dropped. Each follows an update that was kept, which bounds them.
+		if g := b.guests[r.Subject.ID()]; g != nil && g.isUpdated {
+			b.add(message{sender: r.Producer.ID(), guest: g, removes: true}, r.ReceivedOrder, r.Time)
+		}
+		delete(b.guests, r.Subject.ID())
+	}
+}
+
+// receive reports whether there was room.
+func (b *mailbox) receive(r *fedpb.Receive, g *guest) bool {
+	m, size := message{subject: r.Subject.ID(), sender: r.Producer.ID(), guest: g, values: r.Values.GetValues()}, messageSize
+	for _, v := range m.values {
+		size += valueSize + len(v.Value)
+	}
+	if b.sizes[m.sender]+size > maxFromOne || b.size+size > maxFromAll {
+		b.dropped++
+		return false
+	}
+	b.sizes[m.sender] += size
+	b.size += size
+	b.add(m, r.ReceivedOrder, r.Time)
+	return true
+}
+
+func (b *mailbox) add(m message, order fedpb.OrderType, time *fedpb.Handle) {
+	if bits, ok := time.Uint64(); ok && order == fedpb.OrderType_TIMESTAMP {
+		b.latest, m.isOrdered = timing.Time(bits), true
+	}
+	m.stamp = b.latest
+	b.messages = append(b.messages, m)
+}
+
+func (b *mailbox) takeMessages() (messages []message, dropped int64) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	messages, dropped = b.messages, b.dropped
+	b.messages, b.dropped, b.size = nil, 0, 0
+	clear(b.sizes)
+	return messages, dropped
+}
+
+func (b *mailbox) takeAsked() (asked map[uint32]bool) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	asked, b.asked = b.asked, map[uint32]bool{}
+	return asked
+}
+
+func (b *mailbox) takeLabels() (labels []string) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	labels, b.labels = b.labels, nil
+	return labels
+}
+
+// isSynchronizing reports whether there are points, of which the federation has reached none.
+func (b *mailbox) isSynchronizing() bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.hasPoint && !b.hasSynchronized
+}
+
+// wanted returns the classes of the run that have subscribers.
+func (b *mailbox) wanted(m *model) (kinds, tables []*class) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	for _, c := range m.kinds {
+		if b.objects[c.handle] {
+			kinds = append(kinds, c)
+		}
+	}
+	for _, c := range m.tables {
+		if b.interactions[c.handle] {
+			tables = append(tables, c)
+		}
+	}
+	return kinds, tables
+}

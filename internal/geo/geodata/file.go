@@ -1,0 +1,272 @@
+// Package geodata reads geographic files as people save them: features from GeoJSON and GPX, the
+// road graph of their lines, and terrain from an ESRI ASCII grid.
+//
+// A position is a sim.Vec in the space of the run: longitude, latitude and altitude on the earth,
+// and metres otherwise. Nothing is projected. What the functions return does not change afterwards,
+// so handlers can share it.
+package geodata
+
+import (
+	"bytes"
+	"fmt"
+	"math"
+	"strconv"
+	"time"
+
+	"github.com/simnode/simnode/internal/base/bytesize"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/textfile"
+)
+
+const (
+	// MaxFile is the size in bytes of the largest GeoJSON or GPX file, also when unpacked.
+	MaxFile = 64 << 20
+	// maxMetres bounds coordinates on a plane, and all heights, so that their squares are finite.
+	maxMetres = 1e12
+	// antarctic is the latitude south of which a whole file is more likely swapped than meant.
+	antarctic = -60
+)
+
+// Problem is an error in a file, or a warning about it.
+type Problem struct {
+	// Line counts from 1. It is 0 if the problem concerns the whole file.
+	Line int
+	Text string
+	// Help is the remedy, unless Text has it.
+	Help string
+}
+
+func (p *Problem) Error() string {
+	text := p.Text
+	if p.Line > 0 {
+		text = fmt.Sprintf("line %d: %s", p.Line, text)
+	}
+	if p.Help != "" {
+		text += "; " + p.Help
+	}
+	return text
+}
+
+func problemf(line int, help, format string, args ...any) *Problem {
+	return &Problem{line, fmt.Sprintf(format, args...), help}
+}
+
+// File is the content of a GeoJSON or GPX file.
+type File struct {
+	// Features are in the order of the file. Each has a point, a line or a polygon.
+	Features []Feature
+	Warnings []*Problem
+	earth    bool
+}
+
+// Feature is a GeoJSON feature, or a waypoint, route or track of GPX.
+type Feature struct {
+	// Number counts the features of the file from 1.
+	Number int
+	// Line is where the feature begins in the file.
+	Line int
+	Name string
+	// Properties has its keys in lower case. Values that are not text are in JSON.
+	Properties map[string]string
+	Points     []sim.Vec
+	// Lines have at least two positions each, except for the segments of a GPX track.
+	Lines    [][]sim.Vec
+	Polygons []Polygon
+	// Times holds, for a GPX track, the time of each position of Lines, or the zero time.
+	Times [][]time.Time
+	// HasAltitude is set if the file gives any altitude for the feature.
+	HasAltitude bool
+}
+
+// Polygon is an outline followed by its holes. A ring has at least three vertices, none of which
+// repeats the one before it, and its last vertex is not its first.
+type Polygon [][]sim.Vec
+
+// String names the feature in messages.
+func (f *Feature) String() string {
+	if f.Name == "" {
+		return fmt.Sprintf("feature %d", f.Number)
+	}
+	return fmt.Sprintf("feature %d (%s)", f.Number, quote(f.Name))
+}
+
+// Problemf returns a problem that names the feature and its line.
+func (f *Feature) Problemf(help, format string, args ...any) *Problem {
+	return problemf(f.Line, help, "%v: %s", f, fmt.Sprintf(format, args...))
+}
+
+// positions iterates over all positions of the feature.
+func (f *Feature) positions(yield func(sim.Vec) bool) {
+	lists := append([][]sim.Vec{f.Points}, f.Lines...)
+	for _, p := range f.Polygons {
+		lists = append(lists, p...)
+	}
+	for _, list := range lists {
+		for _, p := range list {
+			if !yield(p) {
+				return
+			}
+		}
+	}
+}
+
+// Read reads GeoJSON or GPX, whichever data holds, for a run on the earth or else on a plane or
+// torus. The error is a *Problem.
+func Read(data []byte, earth bool) (*File, error) {
+	text, problem := decode(data, MaxFile)
+	if problem != nil {
+		return nil, problem
+	}
+	f := &File{earth: earth}
+	switch start := bytes.TrimLeft(text, " \t\n"+recordSeparator); {
+	case len(start) == 0:
+		problem = problemf(0, "export it again", "the file is empty")
+	case start[0] == '<':
+		problem = f.readGPX(text)
+	case start[0] == '{':
+		problem = f.readGeoJSON(text)
+	default:
+		problem = problemf(0, convertHelp, "the file is neither GeoJSON nor GPX: it begins with %s", quote(string(start[:min(len(start), 20)])))
+	}
+	if problem == nil {
+		problem = f.check()
+	}
+	if problem != nil {
+		return nil, problem
+	}
+	return f, nil
+}
+
+const convertHelp = "convert it, as with: ogr2ogr -t_srs EPSG:4326 out.geojson FILE"
+
+// decode unpacks a file and converts it to UTF-8.
+func decode(data []byte, limit int64) ([]byte, *Problem) {
+	if int64(len(data)) > limit {
+		return nil, problemf(0, "cut it to the area of the scenario", "the file is larger than %s", bytesize.MiB(limit))
+	}
+	data, err := textfile.Gunzip(data, limit)
+	if err != nil {
+		return nil, problemf(0, "", "%v", err)
+	}
+	// Decode refuses XML by its declaration, in which a tab means the same as a space.
+	if declaration := []byte("<?xml "); bytes.Contains(data[:min(len(data), 256)], declaration) {
+		data = bytes.Replace(data, declaration, []byte("<?xml\t"), 1)
+	}
+	if data, err = textfile.Decode(data); err != nil {
+		return nil, problemf(0, "", "%v", err)
+	}
+	return data, nil
+}
+
+// check drops the features that have no position, and checks the positions of the others.
+func (f *File) check() *Problem {
+	var kept []Feature
+	var empty tally
+	degrees, swapped := true, true
+	for i := range f.Features {
+		feature := &f.Features[i]
+		if len(feature.Points)+len(feature.Lines)+len(feature.Polygons) == 0 {
+			empty.note(feature.Problemf("remove it", "it has no positions and is not used"))
+			continue
+		}
+		for p := range feature.positions {
+			if text, help := Misplaced(p, f.earth); text != "" {
+				return feature.Problemf(help, "%s", text)
+			}
+			degrees = degrees && math.Abs(p.X) <= 180 && math.Abs(p.Y) <= 90
+			swapped = swapped && p.Y < antarctic && math.Abs(p.X) <= 90
+		}
+		kept = append(kept, *feature)
+	}
+	f.Features, f.Warnings = kept, empty.appendTo(f.Warnings)
+	switch {
+	case len(kept) == 0:
+		return problemf(0, "export it again; was a filter on?", "the file has no points, lines or polygons")
+	case f.earth && swapped:
+		f.Warnings = append(f.Warnings, problemf(0, "if that is not meant, put the longitude before the latitude", "all positions are in the Antarctic"))
+	case !f.earth && degrees && f.hasFineFractions():
+		f.Warnings = append(f.Warnings, problemf(0, earthHelp, "the coordinates look like degrees, but are read as metres"))
+	}
+	return nil
+}
+
+const earthHelp = "for longitudes and latitudes, set space: {kind: earth}"
+
+// hasFineFractions reports whether a coordinate has more than the two decimals that metres need.
+func (f *File) hasFineFractions() bool {
+	for i := range f.Features {
+		for p := range f.Features[i].positions {
+			if math.Round(p.X*100)/100 != p.X || math.Round(p.Y*100)/100 != p.Y {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// Misplaced says what is wrong with a position, if anything.
+func Misplaced(p sim.Vec, earth bool) (text, help string) {
+	x, y := math.Abs(p.X), math.Abs(p.Y)
+	if !(max(x, y, math.Abs(p.Z)) <= maxMetres) {
+		return fmt.Sprintf("the position %g, %g, %g is out of range", p.X, p.Y, p.Z), "correct or remove it"
+	}
+	switch {
+	case !earth, x <= 360 && y <= 90: // Longitudes run on beyond 180 in maps of the Pacific.
+		return "", ""
+	case x <= 90 && y <= 180:
+		return fmt.Sprintf("%s is not a latitude: the coordinates look swapped", number(p.Y)), "put the longitude before the latitude"
+	}
+	return fmt.Sprintf("%s, %s is not a longitude and a latitude: the coordinates look projected", number(p.X), number(p.Y)), convertHelp
+}
+
+// tally counts the places that deserve the same warning, so that it is given once.
+type tally struct {
+	first *Problem
+	count int
+}
+
+func (t *tally) note(p *Problem) {
+	if t.count++; t.count == 1 {
+		t.first = p
+	}
+}
+
+// notef is note without the cost of formatting more than the first problem.
+func (t *tally) notef(line int, help, format string, args ...any) {
+	if t.count++; t.count == 1 {
+		t.first = problemf(line, help, format, args...)
+	}
+}
+
+func (t *tally) appendTo(list []*Problem) []*Problem {
+	if t.count == 0 {
+		return list
+	}
+	if t.count > 1 {
+		t.first.Text += fmt.Sprintf(" (and %d more like it)", t.count-1)
+	}
+	return append(list, t.first)
+}
+
+// lineCounter finds the lines of offsets that do not decrease.
+type lineCounter struct {
+	text          []byte
+	offset, ended int
+}
+
+func (c *lineCounter) at(offset int) int {
+	offset = min(max(offset, c.offset), len(c.text))
+	c.ended += bytes.Count(c.text[c.offset:offset], []byte("\n"))
+	c.offset = offset
+	return c.ended + 1
+}
+
+func quote(s string) string {
+	const most = 60
+	if len(s) > most {
+		s = s[:most] + "..."
+	}
+	return strconv.Quote(s)
+}
+
+func number(x float64) string { return strconv.FormatFloat(x, 'f', -1, 64) }

@@ -1,0 +1,277 @@
+// Package gatekeeper answers the participants of a run, in one process and in a cluster: it checks
+// their inputs, has them journalled, waits for the run, and deals with those that fall silent.
+package gatekeeper
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/simnode/simnode/internal/base/spelling"
+	"github.com/simnode/simnode/internal/live/gate"
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/participant"
+	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/sim"
+)
+
+// longestWait is the wall time after which a request is answered although the run has not arrived.
+const longestWait = 3 * time.Second
+
+// maxRead bounds the attributes and the tables of one request.
+const maxRead = 256
+
+// Run is the run behind a gate. Its methods are called concurrently. An error that is meant for the
+// participant is a *participant.Error.
+type Run interface {
+	// Gate returns the current state, with every change that Commit has accepted.
+	Gate() *gate.State
+	// Commit stores a change, and only then lets it take effect.
+	Commit(ctx context.Context, c gate.Change) error
+	// Await waits until the run has reached t or is ending, but no longer than patience, and says
+	// how far it has come. It returns an error if the run has failed or was stopped.
+	Await(ctx context.Context, t sim.Time, patience time.Duration) (node.Arrival, error)
+	Look(ctx context.Context, q node.Question) (*node.Answer, error)
+	// Rows returns the recent rows of a series, which include all before t. The run has reached t.
+	Rows(ctx context.Context, series int, from int64, t sim.Time) (*record.Rows, error)
+	// Stop ends the run early, for a reason that the user is told.
+	Stop(ctx context.Context, reason string) error
+}
+
+// Keeper implements participant.Run. It is safe for concurrent use.
+type Keeper struct {
+	run Run
+	// prog only describes the model, and need not be the program that runs.
+	prog     *sim.Program
+	describe func() *participant.Description
+
+	mu      sync.Mutex
+	callers map[string]*caller
+}
+
+// caller is what a Keeper knows of a participant besides the gate.
+type caller struct {
+	// sending is held while its inputs are checked and committed.
+	sending sync.Mutex
+	// calls counts those in progress. Like silentSince, it is guarded by Keeper.mu.
+	calls int
+	// silentSince is when Watch found the run waiting for it without a call, or zero.
+	silentSince time.Time
+	// federates are those that it has shown last.
+	federates atomic.Pointer[[]participant.Federate]
+}
+
+// New returns the keeper of a run of p.
+func New(run Run, p *sim.Program) *Keeper {
+	describe := sync.OnceValue(func() *participant.Description { return participant.Describe(p) })
+	return &Keeper{run: run, prog: p, describe: describe, callers: map[string]*caller{}}
+}
+
+func invalid(format string, args ...any) error {
+	return &participant.Error{Text: fmt.Sprintf(format, args...), Invalid: true}
+}
+
+// Exchange implements participant.Run.
+func (k *Keeper) Exchange(ctx context.Context, q participant.Request) (*participant.Reply, error) {
+	if err := k.check(&q); err != nil {
+		return nil, err
+	}
+	c := k.called(q.Participant, 1)
+	defer k.called(q.Participant, -1)
+	r := &participant.Reply{}
+	if q.Describe {
+		r.Description = k.describe()
+	}
+	if q.Federates != nil {
+		c.federates.Store(new(participant.Abridge(*q.Federates)))
+	}
+	if q.Again != 0 {
+		if err := k.compare(ctx, &q, r); err != nil {
+			return nil, err
+		}
+		q.Inputs = nil
+	}
+	if err := k.accept(ctx, c, &q, r); err != nil {
+		return nil, err
+	}
+	p := *k.run.Gate().Find(q.Participant)
+	if err := k.await(ctx, &p, &q, r); err != nil {
+		return nil, err
+	}
+	switch {
+	case q.Leave:
+		return r, k.run.Commit(ctx, gate.Change{Participant: p.Name, Gone: "it has left"})
+	case q.Lost && p.Gone == "":
+		return r, k.lose(ctx, p, r.Over, "has ended without leaving")
+	}
+	return r, nil
+}
+
+func (k *Keeper) check(q *participant.Request) error {
+	state := k.run.Gate()
+	p := state.Find(q.Participant)
+	switch {
+	case state == nil:
+		return invalid("the run has no participants: start it with --participant")
+	case p == nil:
+		var names []string
+		for _, p := range state.Participants {
+			names = append(names, p.Name)
+		}
+		return invalid("the run has no participant %.70q: %s", q.Participant, spelling.Help(q.Participant, "participants", names))
+	case p.Gone != "" && !q.Leave && !q.Lost:
+		return &participant.Error{Text: p.Absence()}
+	case len(q.Inputs) > 0 && (q.Sequence == 0 || q.Sequence > p.Next):
+		return invalid("inputs from number %d on, but the next of participant %s is %d: join again, and send what the run lacks", q.Sequence, p.Name, p.Next)
+	case len(q.Rows) > maxRead || q.Read != nil && len(q.Read.Attributes) > maxRead:
+		return invalid("a request reads at most %d tables and %d attributes", maxRead, maxRead)
+	}
+	for _, t := range q.Rows {
+		if _, err := k.describe().Table(t.Table); err != nil {
+			return invalid("%v", err)
+		}
+	}
+	return nil
+}
+
+// called counts a call that begins or ends.
+func (k *Keeper) called(name string, change int) *caller {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	c := k.caller(name)
+	c.calls, c.silentSince = c.calls+change, time.Time{}
+	return c
+}
+
+// caller returns the entry of a participant. k.mu must be held.
+func (k *Keeper) caller(name string) *caller {
+	if k.callers[name] == nil {
+		k.callers[name] = new(caller)
+	}
+	return k.callers[name]
+}
+
+// accept commits the good inputs of a request and its bound, and lists the others in r.
+func (k *Keeper) accept(ctx context.Context, c *caller, q *participant.Request, r *participant.Reply) error {
+	c.sending.Lock()
+	defer c.sending.Unlock()
+	state := k.run.Gate()
+	p := state.Find(q.Participant)
+	refuse := func(sequence uint64, err error) {
+		r.Refused = append(r.Refused, participant.Refusal{Sequence: sequence, Reason: err.Error()})
+	}
+	change := gate.Change{Participant: p.Name, Next: p.Next, Bound: max(p.Bound, min(q.Until, k.prog.End))}
+	for i := range q.Inputs {
+		sequence, earliest := q.Sequence+uint64(i), p.Bound
+		if sequence < p.Next {
+			earliest = 0 // the request may have raised the bound when it first came
+		}
+		in, err := q.Inputs[i].Resolve(k.prog, earliest)
+		switch in.Participant, in.Sequence, change.Next = p.Name, sequence, max(change.Next, sequence+1); {
+		case sequence < p.Next && state.Has(p.Name, sequence):
+		case sequence < p.Next:
+			refuse(sequence, cmp.Or(err, fmt.Errorf("input %s was refused when it first came, for its time or its entity", in.Name)))
+		case err != nil:
+			refuse(sequence, err)
+		default:
+			change.Inputs = append(change.Inputs, in)
+		}
+	}
+	if change.Check() != nil {
+		return invalid("the inputs of a request are too large: send at most %d KiB at once", gate.MaxChange>>10)
+	}
+	kinds, err := k.kindsOf(ctx, change.Inputs)
+	if err != nil {
+		return err
+	}
+	room := gate.MaxJournal - state.Size
+	change.Inputs = slices.DeleteFunc(change.Inputs, func(in sim.Input) bool {
+		kind, exists := kinds[in.Entity]
+		err := q.Inputs[in.Sequence-q.Sequence].CheckReceiver(k.prog, kind, exists)
+		if room -= gate.SizeOf(&in); room < 0 && err == nil {
+			err = fmt.Errorf("input %s: the journal is full: it holds %d MiB", in.Name, gate.MaxJournal>>20)
+		}
+		if err != nil {
+			refuse(in.Sequence, err)
+		}
+		return err != nil
+	})
+	slices.SortFunc(r.Refused, func(a, b participant.Refusal) int { return cmp.Compare(a.Sequence, b.Sequence) })
+	if change.Next == p.Next && change.Bound == p.Bound {
+		return nil
+	}
+	return k.run.Commit(ctx, change)
+}
+
+// kindsOf returns the kinds of those receivers that exist. Before it takes one for missing, it lets
+// the run catch up with what participants have seen, which a resume or recovery undoes.
+func (k *Keeper) kindsOf(ctx context.Context, inputs []sim.Input) (map[sim.EntityID]uint16, error) {
+	var ids []sim.EntityID
+	for _, in := range inputs {
+		ids = append(ids, in.Entity)
+	}
+	slices.Sort(ids)
+	ids = slices.Compact(ids)
+	kinds := make(map[sim.EntityID]uint16, len(ids))
+	for caughtUp := false; len(kinds) < len(ids); caughtUp = true {
+		a, err := k.run.Look(ctx, node.Question{Name: ids})
+		if err != nil {
+			return nil, err
+		}
+		for _, b := range a.Briefs {
+			kinds[b.ID] = b.Kind
+		}
+		if caughtUp || len(kinds) == len(ids) {
+			break
+		}
+		fence := k.run.Gate().Fence()
+		if at, err := k.run.Await(ctx, fence, longestWait); err != nil {
+			return nil, err
+		} else if at.Now < fence && !at.Ending {
+			return nil, &participant.Error{Text: fmt.Sprintf("the run is at %v, and has to reach %v before it knows an entity", at.Now, fence), Temporary: true}
+		}
+	}
+	return kinds, nil
+}
+
+// await completes a reply with how far the run has come, and what the request reads there.
+func (k *Keeper) await(ctx context.Context, p *gate.Participant, q *participant.Request, r *participant.Reply) error {
+	patience := time.Duration(0)
+	if q.Wait {
+		patience = longestWait
+	}
+	target := p.Bound
+	if target >= k.prog.End {
+		target = sim.Never // wait until the run says that it is ending
+	}
+	at, err := k.run.Await(ctx, target, patience)
+	if err != nil {
+		return err
+	}
+	r.Now, r.Over, r.Bound, r.Next = at.Now, at.Ending || at.Now >= k.prog.End, p.Bound, p.Next
+	for _, holder := range k.run.Gate().Holding(r.Now, r.Over) {
+		r.Waiting = append(r.Waiting, holder.Name)
+	}
+	if !r.Arrived() {
+		return nil
+	}
+	for _, t := range q.Rows {
+		rows, err := k.run.Rows(ctx, slices.IndexFunc(k.prog.Series, func(s *sim.SeriesInfo) bool { return s.Name == t.Table }), t.From, r.Now)
+		if err != nil {
+			return err
+		}
+		r.Rows = append(r.Rows, rows)
+	}
+	if q.Read == nil {
+		return nil
+	}
+	a, err := k.run.Look(ctx, node.Question{At: r.Now, Read: q.Read})
+	if err == nil {
+		r.Read = a.Read
+	}
+	return err
+}

@@ -1,0 +1,70 @@
+package gatekeeper
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/simnode/simnode/internal/live/gate"
+)
+
+// watchEvery is the wall time between two checks for silent participants.
+const watchEvery = 50 * time.Millisecond
+
+// Watch applies their terms to the participants that are silent for too long, until ctx is done.
+// Only the time counts in which the run waits for a participant and has no call from it. notify is
+// told of each that is released.
+func (k *Keeper) Watch(ctx context.Context, notify func(message string)) {
+	tick := time.NewTicker(watchEvery)
+	defer tick.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-tick.C:
+		}
+		var holding []gate.Participant
+		at, err := k.run.Await(ctx, 0, 0)
+		if err == nil {
+			holding = k.run.Gate().Holding(at.Now, at.Ending)
+		}
+		for _, p := range k.overdue(holding, time.Now()) {
+			what := fmt.Sprintf("was silent for %v at %v", p.Silence, at.Now)
+			// After an error, the next check tries again.
+			if k.lose(ctx, p, at.Ending, what) == nil && (p.Release || at.Ending) {
+				notify(fmt.Sprintf("participant %s %s; the run goes on without it", p.Name, what))
+			}
+		}
+	}
+}
+
+// overdue returns those of the participants that hold the run whose silence has passed their limit.
+func (k *Keeper) overdue(holding []gate.Participant, now time.Time) (list []gate.Participant) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	since := map[string]time.Time{}
+	for _, p := range holding {
+		c := k.caller(p.Name)
+		if c.calls > 0 || p.Silence == 0 {
+			continue
+		}
+		if since[p.Name] = c.silentSince; c.silentSince.IsZero() {
+			since[p.Name] = now
+		}
+		if now.Sub(since[p.Name]) >= p.Silence {
+			list = append(list, p)
+		}
+	}
+	for name, c := range k.callers {
+		c.silentSince = since[name]
+	}
+	return list
+}
+
+// lose releases a participant, or stops the run. A run that is complete is never stopped.
+func (k *Keeper) lose(ctx context.Context, p gate.Participant, complete bool, what string) error {
+	if p.Release || complete {
+		return k.run.Commit(ctx, gate.Change{Participant: p.Name, Gone: "it " + what + ", and was released"})
+	}
+	return k.run.Stop(ctx, "participant "+p.Name+" "+what)
+}

@@ -1,0 +1,216 @@
+// Package spotcheck detects that a model has changed since a run was stored, even if its version
+// has not.
+//
+// A Sample is the start of the run, computed in memory and stored with its checkpoints and its end.
+// Another executable repeats the sample before it resumes the run or hands out its results. The
+// length of a sample depends on wall time; no result does.
+package spotcheck
+
+import (
+	"context"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"math"
+	"time"
+
+	"github.com/cespare/xxhash/v2"
+
+	"github.com/simnode/simnode/internal/base/version"
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/summary"
+)
+
+const (
+	// A sample covers 1/share of the simulated time, but takes at least leastWall, so that it has
+	// all of a small run, and at most mostWall, or twice its setup if that is longer.
+	share     = 50
+	leastWall = 20 * time.Millisecond
+	mostWall  = 250 * time.Millisecond
+	// overtime is how many times its limit a sample may take to complete its last instant.
+	overtime = 4
+)
+
+// Sample is what a program computes at the start of a run.
+type Sample struct {
+	// Build is the hash of the executable, and Program its version.
+	Build   string `json:"build"`
+	Program string `json:"program"`
+	// End is the planned end of the run. The sample has all events before At; if that is 0, it
+	// only names the program.
+	End    sim.Time `json:"end,omitempty"`
+	At     sim.Time `json:"at,omitempty"`
+	Events uint64   `json:"events,omitempty"`
+	// Digest, Observations and Results are hashes of a run that is stopped at At.
+	Digest       uint64 `json:"digest,omitempty,string"`
+	Observations uint64 `json:"observations,omitempty,string"`
+	Results      uint64 `json:"results,omitempty,string"`
+}
+
+// Empty returns a sample without events.
+func Empty() *Sample { return &Sample{Build: version.Build(), Program: version.Program()} }
+
+// IsOwn reports whether this executable has taken the sample.
+func (s *Sample) IsOwn() bool { return s.Build != "" && s.Build == version.Build() }
+
+// Take uses up a program to take a sample. If the model fails or is too slow, the sample is empty.
+func Take(ctx context.Context, p *sim.Program) *Sample {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	began := time.Now()
+	r, err := newRun(ctx, p)
+	if err != nil {
+		return Empty()
+	}
+	limit := max(mostWall, 2*time.Since(began))
+	defer time.AfterFunc(overtime*limit, cancel).Stop()
+	began = time.Now()
+	s, err := await(ctx, func() (*Sample, error) {
+		err := r.advance(ctx, p.End, func(now sim.Time) bool {
+			took := time.Since(began)
+			return took > limit || took > leastWall && now >= p.End/share
+		})
+		if err != nil {
+			return nil, err
+		}
+		now, _ := r.Now()
+		return r.sample(ctx, min(now, p.End-1)+1, math.MaxUint64)
+	})
+	if err != nil {
+		return Empty()
+	}
+	return s
+}
+
+// Repeat uses up a program, which must end at s.End, to compute the sample again. If the model
+// fails, the sample is empty. The error is that of ctx.
+func (s *Sample) Repeat(ctx context.Context, p *sim.Program) (*Sample, error) {
+	again, err := await(ctx, func() (*Sample, error) {
+		r, err := newRun(ctx, p)
+		if err != nil {
+			return nil, err
+		}
+		return r.sample(ctx, s.At, s.Events)
+	})
+	if err != nil {
+		return Empty(), ctx.Err()
+	}
+	return again, nil
+}
+
+// Compare returns an error if a repetition differs from the sample, and otherwise a note for the
+// user. The model's results matter only for a finished run, since a resumed one computes its own.
+func (s *Sample) Compare(again *Sample, finished bool) (note string, err error) {
+	other := s.author()
+	what := ""
+	switch {
+	case s.At == 0:
+		return "the run is from " + other + ", and has no sample to compare this one with", nil
+	case again.At != s.At || again.Events != s.Events || again.Digest != s.Digest:
+		what = "events or states"
+	case again.Observations != s.Observations:
+		what = "recorded values"
+	case again.Results != s.Results && finished:
+		what = "results"
+	default:
+		return fmt.Sprintf("the run is from %s; this one agrees with it in a spot check of the "+
+			"first %s events", other, summary.Group(s.Events)), nil
+	}
+	return "", fmt.Errorf("the run is from %s, and this one gives other %s in the first %v",
+		other, what, s.At)
+}
+
+// Unchecked returns the note for a sample that cannot be repeated here.
+func (s *Sample) Unchecked(why error) string {
+	return fmt.Sprintf("the run is from %s, and the spot check of this one is skipped: %v", s.author(), why)
+}
+
+func (s *Sample) author() string {
+	return fmt.Sprintf("another program (%s, build %s)", summary.OneLine(s.Program), summary.OneLine(s.Build))
+}
+
+// await leaves f behind when ctx is done, since a handler may never return.
+func await(ctx context.Context, f func() (*Sample, error)) (*Sample, error) {
+	var s *Sample
+	done := make(chan error, 1)
+	go func() {
+		err := errors.New("the model panicked or exited its goroutine")
+		defer func() {
+			_ = recover() // The run itself reports what is wrong with the model.
+			done <- err
+		}()
+		s, err = f()
+	}()
+	select {
+	case err := <-done:
+		return s, err
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+}
+
+// run is a program in one region, and the sink of its observations.
+type run struct {
+	*node.Stepper
+	program  *sim.Program
+	recorder *record.Recorder
+	observed *xxhash.Digest
+}
+
+func newRun(ctx context.Context, p *sim.Program) (r *run, err error) {
+	r = &run{program: p, observed: xxhash.New()}
+	if r.recorder, err = record.New(p, record.Options{}); err == nil {
+		r.Stepper, err = node.NewStepper(ctx, p, nil, r)
+	}
+	return r, err
+}
+
+// Observe implements sim.Sink.
+func (r *run) Observe(obs []sim.Observation) error {
+	var b []byte
+	for i := range obs {
+		o := &obs[i]
+		b = b[:0]
+		for _, x := range [...]uint64{uint64(o.Time), uint64(o.Series), math.Float64bits(o.Value)} {
+			b = binary.LittleEndian.AppendUint64(b, x)
+		}
+		b = append(b, o.Row...)
+		_, _ = r.observed.Write(b) // Writing to a hash cannot fail.
+	}
+	return r.recorder.Observe(obs)
+}
+
+// advance runs the events before until, in turns, unless enough returns true between two.
+func (r *run) advance(ctx context.Context, until sim.Time, enough func(now sim.Time) bool) error {
+	for ctx.Err() == nil {
+		if now, _ := r.Now(); now >= min(until, r.End()) || enough(now) {
+			return nil
+		}
+		if _, err := r.Run(until, nil); err != nil {
+			return err
+		}
+	}
+	return ctx.Err()
+}
+
+// sample stops the run at until, or earlier once it has more than most events.
+func (r *run) sample(ctx context.Context, until sim.Time, most uint64) (*Sample, error) {
+	err := r.advance(ctx, until, func(sim.Time) bool { return r.Events() > most })
+	if err != nil {
+		return nil, err
+	}
+	s := Empty()
+	s.At, _ = r.Now()
+	s.End, s.Events, s.Observations = r.program.End, r.Events(), r.observed.Sum64()
+	if s.Digest, err = r.Digest(); err == nil {
+		err = r.recorder.Finish(s.At)
+	}
+	if err != nil {
+		return nil, err
+	}
+	results, _, _ := summary.Results(r.Outcome().Final(r.recorder)) // It may have none this early.
+	s.Results = xxhash.Sum64(results)
+	return s, nil
+}

@@ -1,0 +1,193 @@
+package script
+
+import (
+	"math"
+
+	"go.starlark.net/syntax"
+
+	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/base/units"
+)
+
+// Builtin is a function that scripts can call.
+type Builtin struct {
+	Name string
+	// Args lists the arguments, for the manual.
+	Args, Doc string
+	Compile   func(*Call) *Expr
+}
+
+const degree = math.Pi / 180
+
+// Mathematics lists the mathematical functions.
+func Mathematics() []Builtin {
+	plain, angle := Type{Kind: Number}, Type{Kind: Number, Dim: units.Dim{Deg: 1}}
+	return []Builtin{
+		{"min", "a, b, ...", "the least", func(c *Call) *Expr { return extreme(c, math.Min) }},
+		{"max", "a, b, ...", "the greatest", func(c *Call) *Expr { return extreme(c, math.Max) }},
+		{"clamp", "x, low, high", "x, but no less than low and no more than high", clamp},
+		{"abs", "x", "x without its sign", absolute},
+		{"round", "x", "the nearest whole number", ofOne(plain, plain, math.Round)},
+		{"floor", "x", "the whole number at or below x", ofOne(plain, plain, math.Floor)},
+		{"ceil", "x", "the whole number at or above x", ofOne(plain, plain, math.Ceil)},
+		{"sqrt", "x", "the square root, also of the unit", root},
+		{"pow", "x, y", "x to the power y; if x has a unit, y is a fixed whole number", power},
+		{"exp", "x", "e to the power x", ofOne(plain, plain, fp.Exp)},
+		{"log", "x", "the natural logarithm", ofOne(plain, plain, math.Log)},
+		{"log10", "x", "the logarithm to base 10", ofOne(plain, plain, func(x float64) float64 { return math.Log(x) / math.Ln10 })},
+		{"sin", "x", "the sine of an angle", ofOne(angle, plain, func(x float64) float64 { return fp.Sin(x * degree) })},
+		{"cos", "x", "the cosine of an angle", ofOne(angle, plain, func(x float64) float64 { return fp.Cos(x * degree) })},
+		{"tan", "x", "the tangent of an angle", ofOne(angle, plain, func(x float64) float64 { return fp.Sin(x*degree) / fp.Cos(x*degree) })},
+		{"asin", "x", "the angle whose sine is x", ofOne(plain, angle, func(x float64) float64 { return fp.Asin(x) / degree })},
+		{"acos", "x", "the angle whose cosine is x", ofOne(plain, angle, func(x float64) float64 { return fp.Acos(x) / degree })},
+		{"atan2", "y, x", "the angle of the point (x, y) from the x axis", arcTangent},
+		{"len", "list", "the number of elements", length},
+	}
+}
+
+func builtins() []Builtin { return append(Mathematics(), Distributions()...) }
+
+func builtin(name string) *Expr {
+	switch name {
+	case "True", "true":
+		return ConstantBool(true)
+	case "False", "false":
+		return ConstantBool(false)
+	case "pi":
+		return Constant(Type{Kind: Number}, math.Pi)
+	case "inf":
+		return Constant(Type{Kind: Number}, math.Inf(1))
+	}
+	for _, b := range builtins() {
+		if b.Name == name {
+			return NewFunction(b.Compile)
+		}
+	}
+	return nil
+}
+
+func builtinNames() []string {
+	names := []string{"true", "false", "pi", "inf"}
+	for _, b := range builtins() {
+		names = append(names, b.Name)
+	}
+	return names
+}
+
+// ofOne returns a function of one number.
+func ofOne(from, to Type, compute func(float64) float64) func(*Call) *Expr {
+	return func(c *Call) *Expr {
+		c.Takes("x")
+		return defined(c, to, c.Arg("x", from), compute)
+	}
+}
+
+// defined applies a function, and fails where it has no value.
+func defined(c *Call, t Type, x *Expr, compute func(float64) float64) *Expr {
+	e := &Expr{Type: t, Number: func(f *Frame) float64 {
+		of := x.Number(f)
+		y := compute(of)
+		if math.IsNaN(y) {
+			c.Fail(f, "%s(%g) has no value: test the argument first", c.Name, of)
+		}
+		return y
+	}}
+	return e.From(x)
+}
+
+func extreme(c *Call, pick func(a, b float64) float64) *Expr {
+	args := c.alike(c.TakesMany(2)...)
+	if args == nil {
+		return Failed()
+	}
+	e := args[0]
+	for _, next := range args[1:] {
+		e = picked(e, next, pick)
+	}
+	return e
+}
+
+func picked(a, b *Expr, pick func(a, b float64) float64) *Expr {
+	aLow, aHigh := a.Range()
+	bLow, bHigh := b.Range()
+	x, y := a.Number, b.Number
+	e := &Expr{Type: a.Type, Number: func(f *Frame) float64 { return pick(x(f), y(f)) }}
+	return e.Within(pick(aLow, bLow), pick(aHigh, bHigh)).From(a, b)
+}
+
+func clamp(c *Call) *Expr {
+	c.Takes("x", "low", "high")
+	args := c.alike("x", "low", "high")
+	if args == nil {
+		return Failed()
+	}
+	return picked(picked(args[0], args[1], math.Max), args[2], math.Min)
+}
+
+func absolute(c *Call) *Expr {
+	c.Takes("x")
+	x := c.Number("x")
+	low, high := x.Range()
+	return defined(c, x.Type, x, math.Abs).Within(0, max(-low, high))
+}
+
+func root(c *Call) *Expr {
+	c.Takes("x")
+	x := c.Number("x")
+	dim, ok := x.Type.Dim.Root()
+	if !ok {
+		return c.Report("check the units", "%v has no square root", x.Type)
+	}
+	low, high := x.Range()
+	return defined(c, Type{Kind: Number, Dim: dim}, x, math.Sqrt).Within(math.Sqrt(max(low, 0)), math.Sqrt(high))
+}
+
+func power(c *Call) *Expr {
+	c.Takes("x", "y")
+	x, y, t := c.Number("x"), c.Arg("y", Type{Kind: Number}), Type{Kind: Number}
+	if x.OK() && y.OK() && x.Type != t {
+		n, ok := 0.0, y.Const
+		if ok {
+			n = y.Number(nil)
+			t.Dim, ok = t.Dim.Times(x.Type.Dim, int(max(-maxWhole, min(n, maxWhole))))
+		}
+		if !ok || n != math.Trunc(n) {
+			return c.Report("divide it by its unit first", "%v can only be raised to a small, fixed whole number", x.Type)
+		}
+	}
+	e := &Expr{Type: t, Number: func(f *Frame) float64 { return fp.Pow(x.Number(f), y.Number(f)) }}
+	return Checked(e.From(x, y), c.Place)
+}
+
+func arcTangent(c *Call) *Expr {
+	c.Takes("y", "x")
+	args := c.alike("y", "x")
+	if args == nil {
+		return Failed()
+	}
+	e := &Expr{Type: NumberOf("deg"), Number: func(f *Frame) float64 { return fp.Atan2(args[0].Number(f), args[1].Number(f)) / degree }}
+	return e.From(args...)
+}
+
+func length(c *Call) *Expr {
+	c.Takes("list")
+	list := c.Any("list", Type{})
+	if list.OK() && list.Type.Kind != List {
+		return c.Report("", "len needs a list, not %v", list.Type)
+	}
+	e := &Expr{Type: Type{Kind: Number}, Number: func(f *Frame) float64 {
+		_, n := list.List(f)
+		return float64(n)
+	}}
+	return e.From(list)
+}
+
+// IsBuiltin reports whether a name has a meaning in every script.
+func IsBuiltin(name string) bool { return builtin(name) != nil }
+
+// IsKeyword reports whether the parser keeps a word for itself.
+func IsKeyword(word string) bool {
+	n, err := new(syntax.FileOptions).ParseExpr("", word, 0)
+	_, isName := n.(*syntax.Ident)
+	return (err != nil || !isName) && !isFreed(word)
+}

@@ -1,0 +1,427 @@
+package script
+
+import (
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"go.starlark.net/syntax"
+
+	"github.com/simnode/simnode/internal/base/spelling"
+	"github.com/simnode/simnode/sim"
+)
+
+// Limits on one text.
+const (
+	// MaxLength is in bytes.
+	MaxLength = 32 << 10
+	// MaxDepth limits the nesting of expressions and of blocks.
+	MaxDepth = 64
+)
+
+// Source is a text to compile. Its functions take an offset in it, in characters.
+type Source struct {
+	Text string
+	// Report takes a fault of the text: what is wrong, and what to do.
+	Report func(offset int, help, problem string)
+	// Warn takes what is allowed, but probably a mistake.
+	Warn func(offset int, help, doubt string)
+	// Where names a place for the message of a run that fails.
+	Where func(offset int) string
+}
+
+// Want is what is expected of an expression. The zero Want accepts any value.
+type Want struct {
+	Type Type
+	// Choices, if any, are the allowed texts. They may be written without quotes.
+	Choices []string
+	// compared is set for an operand of a comparison.
+	compared bool
+}
+
+// Scope gives the names of a script their meaning.
+type Scope interface {
+	// Lookup returns what a name stands for, or nil. Of several meanings, it prefers one that is
+	// of the wanted type.
+	Lookup(name string, want Type) *Expr
+	// Names lists the names, for suggestions.
+	Names() []string
+	// Help says what to do about an unknown name, or returns "" if it knows nothing better.
+	Help(name string) string
+	// Members lists what may follow a dot after a handle or a position.
+	Members(of *Expr, at Place) []Member
+	// Convert returns e as a value of another type, or nil if it cannot stand for one.
+	Convert(e *Expr, to Type, at Place) *Expr
+	// Text returns the handle of a text.
+	Text(s string) uint64
+	// Compared is Text for one that a script only compares with another.
+	Compared(s string, at Place) uint64
+}
+
+// Compiler compiles the texts that run in one Frame.
+type Compiler struct {
+	// Slots is the length that Frame.Slots needs.
+	Slots int
+}
+
+// unit is the compilation of one text.
+type unit struct {
+	*Compiler
+	source Source
+	scope  Scope
+	// literals holds the numbers by offset, and lines the offset of each line.
+	literals map[int]*Expr
+	lines    []int
+	locals   []*local
+	// assigned holds the locals that have a value on every way to the current statement.
+	assigned []*local
+	// steady is set if the text must give the same value however often it is computed.
+	steady bool
+	// acts is set if the text may have effects.
+	acts         bool
+	depth, loops int
+	faults       int
+}
+
+// Place is a place in a text.
+type Place struct {
+	unit   *unit
+	offset int
+}
+
+// Report reports a fault at the place, and returns Failed.
+func (p Place) Report(help, format string, args ...any) *Expr {
+	return p.unit.report(p.offset, help, format, args...)
+}
+
+// Warn warns of something at the place.
+func (p Place) Warn(help, format string, args ...any) {
+	p.unit.source.Warn(p.offset, help, fmt.Sprintf(format, args...))
+}
+
+// String names the place in its file.
+func (p Place) String() string { return p.unit.source.Where(p.offset) }
+
+// failure is what a constant expression that cannot be computed panics with.
+type failure struct {
+	at     Place
+	reason string
+}
+
+// Fail ends the run. Without a frame it ends the computing of a constant, which is then reported.
+func (p Place) Fail(f *Frame, format string, args ...any) {
+	if f == nil {
+		panic(failure{p, fmt.Sprintf(format, args...)})
+	}
+	panic(&sim.Breach{Reason: p.String() + ": " + fmt.Sprintf(format, args...)})
+}
+
+func (u *unit) report(offset int, help, format string, args ...any) *Expr {
+	u.faults++
+	u.source.Report(offset, help, fmt.Sprintf(format, args...))
+	return Failed()
+}
+
+func (u *unit) offset(p syntax.Position) int {
+	return u.lines[min(max(int(p.Line), 1), len(u.lines))-1] + max(int(p.Col), 1) - 1
+}
+
+func (u *unit) at(p syntax.Position) Place { return Place{u, u.offset(p)} }
+
+func (u *unit) start(n syntax.Node) Place { return u.at(syntax.Start(n)) }
+
+// parse returns the statements of the text, or false if it has reported why there are none.
+func (u *unit) parse() ([]syntax.Stmt, bool) {
+	if len(u.source.Text) > MaxLength {
+		u.report(0, "split it into several rules", "the script is longer than %d bytes", MaxLength)
+		return nil, false
+	}
+	u.literals, u.lines = map[int]*Expr{}, []int{0}
+	for i, r := range []rune(u.source.Text) {
+		if r == '\n' {
+			u.lines = append(u.lines, i+1)
+		}
+	}
+	file, err := new(syntax.FileOptions).Parse("", u.readLiterals(), 0)
+	if err == nil {
+		restoreNames(file)
+		return file.Stmts, true
+	}
+	offset, message := 0, err.Error()
+	if e, ok := errors.AsType[syntax.Error](err); ok {
+		offset, message = u.offset(e.Pos), e.Msg
+	}
+	u.report(offset, syntaxHelp(u.source.Text, message), "not a valid script: %s", message)
+	return nil, false
+}
+
+// Expression compiles a value. It may draw random numbers, but has no other effect.
+func (c *Compiler) Expression(s Source, scope Scope, want Want) *Expr {
+	return (&unit{Compiler: c, source: s, scope: scope}).single(want)
+}
+
+// Steady is like Expression, but refuses random numbers.
+func (c *Compiler) Steady(s Source, scope Scope, want Want) *Expr {
+	return (&unit{Compiler: c, source: s, scope: scope, steady: true}).single(want)
+}
+
+// Condition compiles something to wait for. If it drifts, it has Expr.Next.
+func (c *Compiler) Condition(s Source, scope Scope) *Expr {
+	u := &unit{Compiler: c, source: s, scope: scope, steady: true}
+	e := u.single(Want{Type: Type{Kind: Bool}})
+	if e.Drifts && e.Next == nil {
+		return u.report(0, "compare one distance, or a sum of times and levels, with <, <=, > or >= to a value that only "+
+			"events change; or test it now and then, with every and if", "the exact time at which this becomes true cannot be found")
+	}
+	return e
+}
+
+func (u *unit) single(want Want) *Expr {
+	stmts, ok := u.parse()
+	if !ok {
+		return Failed()
+	}
+	if len(stmts) == 0 {
+		return u.report(0, "", "expected %v, but there is nothing", want.Type)
+	}
+	stmt, ok := stmts[0].(*syntax.ExprStmt)
+	if !ok || len(stmts) > 1 {
+		return u.report(0, "to compare, write ==", "expected %v, not a statement", want.Type)
+	}
+	if e := u.value(stmt.X, want); u.faults == 0 {
+		return e
+	}
+	return Failed()
+}
+
+// value compiles an expression that must have the wanted type.
+func (u *unit) value(n syntax.Expr, want Want) *Expr {
+	return u.fit(u.expr(n, want), want, u.start(n))
+}
+
+// fit returns e as a value of the wanted type.
+func (u *unit) fit(e *Expr, want Want, at Place) *Expr {
+	got, to := e.Type, want.Type
+	switch {
+	case e.adopt != nil && to.Kind == Number:
+		return e.adopt(to)
+	case !e.OK() || got == to && to.Kind != Function:
+		return e
+	case got.Kind == Function:
+		return at.Report("call it with brackets", "this is a function, not a value")
+	case got.Kind == Action:
+		return at.Report("write it as a statement of its own", "this action has no value")
+	case to.Kind == Invalid && got.Kind != Object:
+		return e
+	case to.Kind == Number && FitsAnyUnit(e):
+		return Constant(to, e.Number(nil))
+	}
+	if converted := u.scope.Convert(e, to, at); converted != nil {
+		return converted
+	}
+	help := ""
+	switch names := memberNames(u.members(e, at)); {
+	case got == Type{Kind: Number} && to.Kind == Number:
+		help = fmt.Sprintf("give it a unit, as in %q", to.Dim.Example())
+	case got.Kind == Number && to == Type{Kind: Number}:
+		help = "divide it by its unit, or give one to the other value, such as the first of a variable"
+	case got.Kind == Number && to.Kind == Number:
+		help = "check the units"
+	case to.Kind == Bool && got.Kind != Object:
+		help = "compare it with something"
+	case len(names) > 0 && got.Kind != Handle:
+		help = "after a dot, it has " + strings.Join(names, ", ")
+	}
+	return at.Report(help, "expected %v, not %v", to, got)
+}
+
+// FitsAnyUnit reports whether e is a plain 0 or infinity.
+func FitsAnyUnit(e *Expr) bool {
+	return e.Const && e.Type == Type{Kind: Number} && (e.Number(nil) == 0 || math.IsInf(e.Number(nil), 0))
+}
+
+// expr compiles an expression of any type; want only chooses among the meanings of a name.
+func (u *unit) expr(n syntax.Expr, want Want) (e *Expr) {
+	defer func() {
+		u.depth--
+		if r := recover(); r != nil {
+			f, ok := r.(failure)
+			if !ok {
+				panic(r)
+			}
+			e = f.at.Report("", "%s", f.reason)
+		}
+	}()
+	if u.depth++; u.depth > MaxDepth {
+		return u.start(n).Report("keep parts of it in variables", "the expression is nested more than %d deep", MaxDepth)
+	}
+	switch n := n.(type) {
+	case *syntax.ParenExpr:
+		return u.expr(n.X, want)
+	case *syntax.Literal:
+		return u.literal(n, want)
+	case *syntax.Ident:
+		return u.name(n, want)
+	case *syntax.DotExpr:
+		return u.dot(n)
+	case *syntax.CallExpr:
+		return u.call(n)
+	case *syntax.UnaryExpr:
+		return u.unary(n)
+	case *syntax.BinaryExpr:
+		return u.binary(n)
+	case *syntax.CondExpr:
+		return u.conditional(n, want)
+	case *syntax.TupleExpr:
+		return u.start(n).Report("write decimals with a point, and a position as point(x, y)", "a comma is not expected here")
+	}
+	return u.start(n).Report("loop over a part's list with for", "scripts have no lists, dictionaries, indexes or lambdas of their own")
+}
+
+func (u *unit) literal(n *syntax.Literal, want Want) *Expr {
+	if e := u.literals[u.offset(n.TokenPos)]; e != nil {
+		return e
+	}
+	text, ok := n.Value.(string)
+	switch {
+	case !ok:
+		return u.start(n).Report("write decimal digits", "this is not a number")
+	case want.Choices != nil && !slices.Contains(want.Choices, text):
+		return u.start(n).Report(spelling.Help(text, "values", want.Choices), "%q is not one of the allowed values", text)
+	case want.compared:
+		return ConstantHandle(HandleOf(Text), u.scope.Compared(text, u.start(n)))
+	}
+	return ConstantHandle(HandleOf(Text), u.scope.Text(text))
+}
+
+func (u *unit) name(n *syntax.Ident, want Want) *Expr {
+	if e := u.lookup(n, want); e != nil {
+		return e
+	}
+	if want.Choices != nil {
+		return u.start(n).Report(spelling.Help(n.Name, "values", want.Choices), "unknown name %q", n.Name)
+	}
+	return u.start(n).Report(u.nameHelp(n.Name, want.Type), "unknown name %q", n.Name)
+}
+
+func (u *unit) lookup(n *syntax.Ident, want Want) *Expr {
+	calling := want.Type.Kind == Function
+	if l := u.local(n.Name); l != nil && !calling {
+		return u.read(l, u.start(n))
+	}
+	if slices.Contains(want.Choices, n.Name) {
+		return ConstantHandle(HandleOf(Text), u.scope.Text(n.Name))
+	}
+	e, standard := u.scope.Lookup(n.Name, want.Type), builtin(n.Name)
+	if e == nil || calling && e.OK() && e.Call == nil && standard != nil {
+		return standard
+	}
+	return e
+}
+
+func (u *unit) members(e *Expr, at Place) []Member {
+	switch e.Type.Kind {
+	case Record:
+		var list []Member
+		for _, f := range e.Type.Layout.Fields {
+			list = append(list, Member{f.Name, func() *Expr { return f.Load(e.Record) }})
+		}
+		for _, d := range e.Type.Layout.Derived {
+			list = append(list, Member{d.Name, func() *Expr { return d.Get(e.Record) }})
+		}
+		return list
+	case Handle, Position:
+		return u.scope.Members(e, at)
+	}
+	return e.Members
+}
+
+func memberNames(list []Member) (names []string) {
+	for _, m := range list {
+		names = append(names, m.Name)
+	}
+	return names
+}
+
+func (u *unit) dot(n *syntax.DotExpr) *Expr {
+	of := u.expr(n.X, Want{Type: Type{Kind: Object}})
+	if !of.OK() {
+		return of
+	}
+	list := u.members(of, u.start(n.Name))
+	for _, m := range list {
+		if m.Name == n.Name.Name {
+			return m.Get()
+		}
+	}
+	owner := of.Type.String()
+	help := spelling.Help(n.Name.Name, "names after its dot", memberNames(list))
+	if id, ok := n.X.(*syntax.Ident); ok {
+		if owner = id.Name; owner == "self" && u.scope.Lookup(n.Name.Name, Type{}) != nil {
+			help = "write " + n.Name.Name + " alone"
+		}
+	}
+	return u.start(n.Name).Report(help, "%s has no %q", owner, n.Name.Name)
+}
+
+func (u *unit) conditional(n *syntax.CondExpr, want Want) *Expr {
+	test := u.value(n.Cond, Want{Type: Type{Kind: Bool}})
+	a, b := u.pair(n.True, n.False, want)
+	return choose(u.at(n.If), test, a, b)
+}
+
+// choose compiles "a if test else b", for values of one type.
+func choose(at Place, test, a, b *Expr) *Expr {
+	if !test.OK() || !a.OK() || !b.OK() {
+		return Failed()
+	}
+	e, is := &Expr{Type: a.Type}, test.Bool
+	switch a.Type.Kind {
+	case Bool:
+		e.Bool = either(is, a.Bool, b.Bool)
+	case Handle:
+		e.Handle = either(is, a.Handle, b.Handle)
+	case Position:
+		e.Vec = either(is, a.Vec, b.Vec)
+	case Record:
+		e.Record = either(is, a.Record, b.Record)
+	case Number:
+		aLow, aHigh := a.Range()
+		bLow, bHigh := b.Range()
+		e.Number = either(is, a.Number, b.Number)
+		e.Within(min(aLow, bLow), max(aHigh, bHigh))
+	default:
+		return at.Report("use an if statement", "%v cannot be chosen", a.Type)
+	}
+	return e.From(test, a, b)
+}
+
+func either[T any](is func(*Frame) bool, a, b func(*Frame) T) func(*Frame) T {
+	return func(f *Frame) T {
+		if is(f) {
+			return a(f)
+		}
+		return b(f)
+	}
+}
+
+// pair compiles two expressions that must have one type.
+func (u *unit) pair(x, y syntax.Expr, want Want) (a, b *Expr) {
+	a = u.expr(x, want)
+	b = u.expr(y, Want{a.Type, a.Choices, want.compared})
+	if !a.OK() || !b.OK() {
+		return Failed(), Failed()
+	}
+	if (FitsAnyUnit(a) || a.adopt != nil) && b.Type.Kind == Number && b.adopt == nil && !FitsAnyUnit(b) || a.Type.Kind == Record && b.Type.Kind != Record {
+		return u.fit(a, Want{Type: b.Type}, u.start(x)), b
+	}
+	if a = u.fit(a, Want{}, u.start(x)); !a.OK() {
+		return a, a
+	}
+	if a.adopt != nil && FitsAnyUnit(b) {
+		return a, b
+	}
+	return a, u.fit(b, Want{Type: a.Type}, u.start(y))
+}

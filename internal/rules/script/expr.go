@@ -1,0 +1,211 @@
+package script
+
+import (
+	"fmt"
+	"math"
+	"unsafe"
+
+	"github.com/simnode/simnode/internal/base/units"
+	"github.com/simnode/simnode/sim"
+)
+
+// Frame is what compiled code runs in. Nothing in it outlives an event.
+type Frame struct {
+	Now  sim.Time
+	Rand *sim.Rand
+	// Self is the memory of the variables, and It that of the record that a rule was given.
+	Self, It unsafe.Pointer
+	// Slots holds local variables and arguments. It has Compiler.Slots words.
+	Slots []uint64
+	// Steps counts the turns of loops, up to MaxSteps.
+	Steps int
+	// lists holds copies of the lists that loops are going through.
+	lists []byte
+}
+
+// MaxSteps is how many turns all loops may take in one event.
+const MaxSteps = 1_000_000
+
+// Kind is a kind of value.
+type Kind uint8
+
+// The kinds of value. Invalid is that of an expression whose fault has been reported.
+const (
+	Invalid Kind = iota
+	// Action is the kind of a call that has an effect and no value.
+	Action
+	Bool
+	Number
+	// Handle is a word that stands for something, such as a platform or a text.
+	Handle
+	Position
+	Record
+	// List is a sequence of records.
+	List
+	// Function and Object exist only during compilation: they have Expr.Call and Expr.Members.
+	Function
+	Object
+)
+
+// Type is the type of a value. Types are equal if == says so.
+type Type struct {
+	Kind Kind
+	// Dim is the dimension of a number.
+	Dim units.Dim
+	// Name says what a handle or an object is, such as "platform".
+	Name string
+	// Layout is that of a record, or of the elements of a list.
+	Layout *Layout
+}
+
+// NumberOf returns the type of numbers in a unit, which must exist.
+func NumberOf(unit string) Type {
+	_, dim, ok := units.Parse(unit)
+	if !ok {
+		panic(fmt.Sprintf("unknown unit %q", unit))
+	}
+	return Type{Kind: Number, Dim: dim}
+}
+
+// HandleOf returns the type of the handles of a name.
+func HandleOf(name string) Type { return Type{Kind: Handle, Name: name} }
+
+// Text is the Name of the handles of texts.
+const Text = "text"
+
+// String names the type for messages, with its article.
+func (t Type) String() string {
+	switch t.Kind {
+	case Number:
+		return t.Dim.String()
+	case Handle, Object:
+		if t.Name == "area" {
+			return "an area"
+		}
+		return "a " + t.Name
+	case Record:
+		return "a record"
+	}
+	return [...]string{Invalid: "any value", Action: "an action", Bool: "true or false",
+		Position: "a position", List: "a list", Function: "a function"}[t.Kind]
+}
+
+// Expr is a compiled expression. Its kind says which one of the functions computes it.
+type Expr struct {
+	Type   Type
+	Do     func(*Frame)
+	Bool   func(*Frame) bool
+	Number func(*Frame) float64
+	Handle func(*Frame) uint64
+	Vec    func(*Frame) sim.Vec
+	Record func(*Frame) unsafe.Pointer
+	List   func(*Frame) (first unsafe.Pointer, n int)
+	Call   func(*Call) *Expr
+	// Members are what may follow a dot.
+	Members []Member
+
+	// Const is set if the value is known before the run. Its function then accepts a nil Frame.
+	Const bool
+	// Bounds, unless nil, holds the least and greatest value of a number.
+	Bounds *[2]float64
+	// Choices lists the values that a text can have, if they are known.
+	Choices []string
+	// Assign, if the expression is a variable, compiles the storing of a value of its type.
+	Assign func(value *Expr) func(*Frame)
+
+	// Drifts is set if the value changes between events. A condition can wait for it only if it
+	// has one of the next three.
+	Drifts bool
+	// Rate is the change per second of a number that is linear in time.
+	Rate func(*Frame) float64
+	// Cross compiles the search for the next time at which a number passes a level: it is at most
+	// the level on one side, and above it on the other. No level will exceed highest.
+	Cross func(highest float64) func(f *Frame, level float64) sim.Time
+	// Next is the next time at which a condition may change, or sim.Never.
+	Next func(*Frame) sim.Time
+
+	// adopt is set for a local that has only held a plain 0 or inf. It gives that local a unit.
+	adopt func(Type) *Expr
+}
+
+// Member is a name that may follow a dot. Get is called for each use.
+type Member struct {
+	Name string
+	Get  func() *Expr
+}
+
+// Failed returns the result of an expression whose fault has been reported.
+func Failed() *Expr { return &Expr{} }
+
+// OK reports whether the expression was compiled without a fault.
+func (e *Expr) OK() bool { return e.Type.Kind != Invalid }
+
+// Range returns bounds of a number, which may be infinite.
+func (e *Expr) Range() (low, high float64) {
+	switch {
+	case e.Const:
+		return e.Number(nil), e.Number(nil)
+	case e.Bounds != nil:
+		return e.Bounds[0], e.Bounds[1]
+	}
+	return math.Inf(-1), math.Inf(1)
+}
+
+// Within sets the bounds of a number, unless one is NaN, and returns e.
+func (e *Expr) Within(low, high float64) *Expr {
+	if low <= high {
+		e.Bounds = &[2]float64{low, high}
+	}
+	return e
+}
+
+// Constant returns a number of a type.
+func Constant(t Type, x float64) *Expr {
+	return &Expr{Type: t, Const: true, Number: func(*Frame) float64 { return x }}
+}
+
+// ConstantBool returns true or false.
+func ConstantBool(x bool) *Expr {
+	return &Expr{Type: Type{Kind: Bool}, Const: true, Bool: func(*Frame) bool { return x }}
+}
+
+// ConstantHandle returns a handle of a type.
+func ConstantHandle(t Type, x uint64) *Expr {
+	return &Expr{Type: t, Const: true, Handle: func(*Frame) uint64 { return x }}
+}
+
+// ConstantPosition returns a position.
+func ConstantPosition(x sim.Vec) *Expr {
+	return &Expr{Type: Type{Kind: Position}, Const: true, Vec: func(*Frame) sim.Vec { return x }}
+}
+
+// NewAction returns a call that has an effect and no value.
+func NewAction(do func(*Frame)) *Expr { return &Expr{Type: Type{Kind: Action}, Do: do} }
+
+// NewFunction returns a name that can be called.
+func NewFunction(call func(*Call) *Expr) *Expr { return &Expr{Type: Type{Kind: Function}, Call: call} }
+
+// From completes an expression that depends on nothing but its operands. It fails if one of them
+// has failed, drifts if one drifts, and is computed at once if all are constant.
+func (e *Expr) From(operands ...*Expr) *Expr {
+	constant := true
+	for _, o := range operands {
+		if !o.OK() {
+			return Failed()
+		}
+		constant, e.Drifts = constant && o.Const, e.Drifts || o.Drifts
+	}
+	switch {
+	case !constant:
+		return e
+	case e.Type.Kind == Number:
+		return Constant(e.Type, e.Number(nil))
+	case e.Type.Kind == Bool:
+		return ConstantBool(e.Bool(nil))
+	case e.Type.Kind == Handle:
+		return ConstantHandle(e.Type, e.Handle(nil))
+	case e.Type.Kind == Position:
+		return ConstantPosition(e.Vec(nil))
+	}
+	return e
+}

@@ -1,0 +1,73 @@
+package script
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/simnode/simnode/internal/base/spelling"
+)
+
+// This file holds the remedies for what people write out of habit.
+
+var (
+	wordIs         = regexp.MustCompile(`\bis\b`)
+	wordThenNumber = regexp.MustCompile(`^\s*\pL+ +\d`)
+)
+
+func syntaxHelp(text, message string) string {
+	switch {
+	case strings.Contains(text, "&&") || strings.Contains(text, "||") || strings.Contains(message, "'!'"):
+		return "write and, or and not"
+	case strings.Contains(message, "nesting"):
+		return fmt.Sprintf("a script is nested at most %d deep", MaxDepth)
+	case strings.Contains(message, "**"):
+		return "write pow(x, 2)"
+	case wordIs.MatchString(message):
+		return "write == or !=, as in target == nobody"
+	case strings.Contains(message, "import"):
+		return "remove it; functions such as sqrt and uniform need no import"
+	case strings.Contains(message, "got '='"):
+		return "to compare, write =="
+	case strings.Contains(message, "does not associate"):
+		return "write a < b and b < c"
+	case strings.Contains(message, "end of file") || strings.Contains(message, "want ')'"):
+		return "check the brackets"
+	case strings.Contains(message, "got int literal") && wordThenNumber.MatchString(text):
+		return "write a number first, and then its unit, as in 450 kt"
+	case strings.Contains(message, "want newline") && !strings.Contains(strings.TrimSpace(text), "\n"):
+		return "separate statements with ; or, after \"do: |\", write one on each line"
+	}
+	return "scripts are written like Python"
+}
+
+// nameHelp says what to write instead of an unknown name.
+func (u *unit) nameHelp(name string, want Type) string {
+	switch name {
+	case "int":
+		return "write floor(x) or round(x)"
+	case "float", "str", "bool":
+		return "values need no conversion; to drop a unit, divide by it"
+	case "math", "np", "numpy":
+		return "call the function by its own name, as in sqrt(x)"
+	case "random", "rand":
+		return "write uniform(0, 1), chance(0.3) or another distribution"
+	case "time":
+		return "the time is now"
+	case "range":
+		if want.Kind == Function {
+			return "range is only for loops, as in \"for i in range(3):\""
+		}
+	}
+	if help := u.scope.Help(name); help != "" {
+		return help
+	}
+	if near := spelling.Nearest(name, slices.Concat(u.localNames(), u.scope.Names(), builtinNames())); near != "" {
+		return fmt.Sprintf("did you mean %q?", near)
+	}
+	if want.Kind == Function {
+		return "the command \"parts every-platform\" lists the functions"
+	}
+	return "declare a variable under vars; a text needs quotes"
+}

@@ -1,0 +1,143 @@
+package script
+
+import (
+	"fmt"
+	"math"
+	"math/big"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+
+	"go.starlark.net/syntax"
+
+	"github.com/simnode/simnode/internal/base/units"
+	"github.com/simnode/simnode/sim"
+)
+
+// Starlark has no units, so numbers are read before it parses a text. Each is replaced by a 0 and
+// spaces, which keeps all positions.
+
+var (
+	// Groups: number, unit. The digits are bounded to keep exact arithmetic fast.
+	numberPattern = regexp.MustCompile(`^((?:\d[\d_]{0,40}(?:\.\d{0,40})?|\.\d{1,40})(?:[eE][-+]?\d{1,3})?)` +
+		`( *(?:1/)?[\pL°][\pL\d°]*(?:/\pL[\pL\d]*)*| *%)?`)
+	// operandPattern matches what makes the % before it a remainder rather than a percentage.
+	operandPattern = regexp.MustCompile(`^ *(?:[\d(.]|[\pL_][\pL\d_]*)`)
+)
+
+// maxLiteral is the length of the longest number with its unit, in characters.
+const maxLiteral = 120
+
+// followsValue reports whether a word is a keyword that may follow a value.
+func followsValue(word string) bool {
+	return slices.Contains([]string{"and", "or", "not", "in", "if", "else", "for"}, word)
+}
+
+// isFreed reports whether a word that Starlark reserves is a name here, because scenarios need it.
+func isFreed(word string) bool {
+	return slices.Contains([]string{"load", "from", "class", "yield"}, word)
+}
+
+// fullWidth turns an ASCII letter into its wide form, which hides a reserved word from the parser.
+const fullWidth = 'ａ' - 'a'
+
+// restoreNames undoes that.
+func restoreNames(file *syntax.File) {
+	syntax.Walk(file, func(n syntax.Node) bool {
+		if id, ok := n.(*syntax.Ident); ok {
+			letters := []rune(id.Name)
+			if letters[0] -= fullWidth; isFreed(string(letters)) {
+				id.Name = string(letters)
+			}
+		}
+		_, isWhile := n.(*syntax.WhileStmt) // it is refused anyway
+		return !isWhile
+	})
+}
+
+// readLiterals records the value of every number, and returns the text for the parser.
+func (u *unit) readLiterals() string {
+	// isPlain is set if the last number has no unit, and a / follows it.
+	written, text, isPlain := []rune(u.source.Text), []rune(u.source.Text), false
+	for i := 0; i < len(text); {
+		switch r := text[i]; {
+		case r == '#':
+			for ; i < len(text) && text[i] != '\n'; i++ {
+			}
+		case r == '"' || r == '\'':
+			for i++; i < len(text) && text[i] != r && text[i] != '\n'; i++ {
+				if text[i] == '\\' {
+					i++
+				}
+			}
+			i++
+		case unicode.IsLetter(r) || r == '_':
+			start := i
+			for ; i < len(text) && (unicode.IsLetter(text[i]) || unicode.IsDigit(text[i]) || text[i] == '_'); i++ {
+			}
+			if isFreed(string(text[start:i])) {
+				text[start] += fullWidth
+			}
+		case isDigit(r) || r == '.' && i+1 < len(text) && isDigit(text[i+1]):
+			end := i + u.readLiteral(i, string(text[i:min(len(text), i+maxLiteral)]))
+			if e := u.literals[i]; i > 1 && text[i-1] == '/' && isDigit(written[i-2]) && e.Type.Dim != (units.Dim{}) && isPlain {
+				u.report(i, "write a decimal, as in 0.5 h, or put the divisor in brackets", "a fraction with a unit is ambiguous")
+			}
+			isPlain = u.literals[i].Type == Type{Kind: Number} && end < len(text) && text[end] == '/'
+			for text[i], i = '0', i+1; i < end; i++ {
+				text[i] = ' '
+			}
+		case r != '\n' && r != '\t' && unicode.IsSpace(r):
+			text[i] = ' '
+			i++
+		default:
+			i++
+		}
+	}
+	return string(text)
+}
+
+func isDigit(r rune) bool { return r >= '0' && r <= '9' }
+
+// readLiteral records the number with which text begins, and returns its length in characters.
+func (u *unit) readLiteral(at int, text string) int {
+	g := numberPattern.FindStringSubmatch(text)
+	whole, number, name := g[0], g[1], strings.TrimSpace(g[2])
+	operand := strings.TrimSpace(operandPattern.FindString(text[len(whole):]))
+	if followsValue(name) || name == "%" && operand != "" && !followsValue(operand) {
+		whole, name = number, ""
+	}
+	e, help, problem := quantity(number, name)
+	if problem != "" {
+		u.report(at, help, "%s", problem)
+	}
+	u.literals[at] = e
+	return len([]rune(whole))
+}
+
+// quantity converts a number exactly and rounds it once, like every value of a scenario.
+func quantity(number, name string) (e *Expr, help, problem string) {
+	value, valid := new(big.Rat).SetString(strings.ReplaceAll(number, "_", ""))
+	factor, dim, known := units.Parse(name)
+	switch {
+	case !valid:
+		return Failed(), "", fmt.Sprintf("%q is not a number", number)
+	case name == "%":
+		factor = big.NewRat(1, 100)
+	case !known:
+		if d, err := sim.ParseDuration(number + name); err == nil {
+			return Constant(NumberOf("s"), d.Seconds()), "", ""
+		}
+		help = "to multiply, write *; to divide by a variable, put spaces around /"
+		if near := units.Meant(name); near != "" {
+			help = fmt.Sprintf("did you mean %q?", near)
+		}
+		return Failed(), help, fmt.Sprintf("unknown unit %q", name)
+	}
+	x, _ := value.Mul(value, factor).Float64()
+	if math.IsInf(x, 0) {
+		return Failed(), "", fmt.Sprintf("%s is too large", number)
+	}
+	return Constant(Type{Kind: Number, Dim: dim}, x), "", ""
+}

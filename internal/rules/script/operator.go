@@ -1,0 +1,236 @@
+package script
+
+import (
+	"math"
+
+	"go.starlark.net/syntax"
+
+	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/base/units"
+	"github.com/simnode/simnode/sim"
+)
+
+func (u *unit) unary(n *syntax.UnaryExpr) *Expr {
+	switch n.Op {
+	case syntax.NOT:
+		return not(u.value(n.X, Want{Type: Type{Kind: Bool}}))
+	case syntax.PLUS:
+		return u.number(n.X)
+	case syntax.MINUS:
+		return arithmetic(u.at(n.OpPos), syntax.STAR, Constant(Type{Kind: Number}, -1), u.number(n.X))
+	}
+	return u.at(n.OpPos).Report("", "scripts have no operator %v", n.Op)
+}
+
+func not(e *Expr) *Expr {
+	is := e.Bool
+	return (&Expr{Type: e.Type, Bool: func(f *Frame) bool { return !is(f) }, Next: e.Next}).From(e)
+}
+
+// number compiles a number of any dimension.
+func (u *unit) number(n syntax.Expr) *Expr {
+	e := u.expr(n, Want{Type: Type{Kind: Number}})
+	if e.Type.Kind == Number {
+		return e
+	}
+	return u.fit(e, Want{Type: Type{Kind: Number}}, u.start(n))
+}
+
+func (u *unit) binary(n *syntax.BinaryExpr) *Expr {
+	at := u.at(n.OpPos)
+	switch n.Op {
+	case syntax.AND, syntax.OR:
+		want := Want{Type: Type{Kind: Bool}}
+		return logic(n.Op, u.value(n.X, want), u.value(n.Y, want))
+	case syntax.EQL, syntax.NEQ, syntax.LT, syntax.LE, syntax.GT, syntax.GE:
+		a, b := u.pair(n.X, n.Y, Want{compared: true})
+		return compare(at, n.Op, a, b)
+	case syntax.IN, syntax.NOT_IN:
+		return u.among(n)
+	case syntax.PLUS, syntax.MINUS, syntax.PERCENT, syntax.SLASHSLASH:
+		a, b := u.pair(n.X, n.Y, Want{Type: Type{Kind: Number}})
+		return arithmetic(at, n.Op, a, b)
+	case syntax.STAR:
+		return arithmetic(at, n.Op, u.number(n.X), u.number(n.Y))
+	case syntax.SLASH:
+		return arithmetic(at, n.Op, u.number(n.X), u.divisor(n.Y))
+	}
+	return at.Report("there are and, or, not and pow(x, y)", "scripts have no operator %v", n.Op)
+}
+
+// divisor compiles what follows a /, which may be the name of a unit, as in 0.01/s.
+func (u *unit) divisor(n syntax.Expr) *Expr {
+	if id, ok := n.(*syntax.Ident); ok && u.local(id.Name) == nil && u.scope.Lookup(id.Name, Type{Kind: Number}) == nil {
+		if _, _, isUnit := units.Parse(id.Name); isUnit {
+			e, _, _ := quantity("1", id.Name)
+			return e
+		}
+	}
+	return u.number(n)
+}
+
+// among compiles "x in [a, b]".
+func (u *unit) among(n *syntax.BinaryExpr) *Expr {
+	list, ok := n.Y.(*syntax.ListExpr)
+	if !ok || len(list.List) == 0 || len(list.List) > MaxDepth {
+		return u.start(n.Y).Report("for an area, write inside(area)", "expected 1 to %d values in brackets, such as [a, b]", MaxDepth)
+	}
+	x := u.value(n.X, Want{})
+	if !x.OK() || x.Type.Words() == 0 {
+		return u.fit(x, Want{Type: Type{Kind: Number}}, u.start(n.X))
+	}
+	kept, memory := Field{Type: x.Type}, u.Reserve(x.Type.Words())
+	found, operands := ConstantBool(false), []*Expr{x}
+	for _, item := range list.List {
+		e := u.value(item, Want{x.Type, x.Choices, true})
+		found = logic(syntax.OR, found, compare(u.start(item), syntax.EQL, kept.Load(memory), e))
+		operands = append(operands, e)
+	}
+	keep, is, wanted := kept.Store(memory, x), found.Bool, n.Op == syntax.IN
+	e := &Expr{Type: Type{Kind: Bool}, Bool: func(f *Frame) bool { keep(f); return is(f) == wanted }}
+	return e.From(append(operands, found)...)
+}
+
+func logic(op syntax.Token, a, b *Expr) *Expr {
+	x, y := a.Bool, b.Bool
+	e := &Expr{Type: Type{Kind: Bool}, Bool: func(f *Frame) bool { return x(f) && y(f) }}
+	if op == syntax.OR {
+		e.Bool = func(f *Frame) bool { return x(f) || y(f) }
+	}
+	// While the first operand decides, the second is not computed, and it might fail if it were.
+	decides, first, second := op == syntax.OR, a.Next, b.Next
+	if (first != nil || !a.Drifts) && (second != nil || !b.Drifts) {
+		e.Next = func(f *Frame) sim.Time {
+			next := sim.Never
+			if first != nil {
+				next = first(f)
+			}
+			if second != nil && x(f) != decides {
+				next = min(next, second(f))
+			}
+			return next
+		}
+	}
+	return e.From(a, b)
+}
+
+func compare(at Place, op syntax.Token, a, b *Expr) *Expr {
+	if !a.OK() || !b.OK() {
+		return Failed()
+	}
+	e := &Expr{Type: Type{Kind: Bool}}
+	switch kind := a.Type.Kind; {
+	case op == syntax.NEQ:
+		return not(compare(at, syntax.EQL, a, b))
+	case op == syntax.EQL && kind == Number:
+		e.Bool = equal(a.Number, b.Number)
+	case op == syntax.EQL && kind == Bool:
+		e.Bool = equal(a.Bool, b.Bool)
+	case op == syntax.EQL && kind == Handle:
+		e.Bool = equal(a.Handle, b.Handle)
+	case op == syntax.EQL && kind == Position:
+		e.Bool = equal(a.Vec, b.Vec)
+	case kind != Number:
+		return at.Report("", "%v cannot be compared with %v", a.Type, op)
+	default:
+		e.Bool = order(op, a, b)
+		e.Next = nextChange(op, a, b, e.Bool)
+	}
+	return e.From(a, b)
+}
+
+func equal[T comparable](a, b func(*Frame) T) func(*Frame) bool {
+	return func(f *Frame) bool { return a(f) == b(f) }
+}
+
+func order(op syntax.Token, a, b *Expr) func(*Frame) bool {
+	x, y := a.Number, b.Number
+	switch {
+	case b.Const && op == syntax.LT:
+		level := y(nil)
+		return func(f *Frame) bool { return x(f) < level }
+	case b.Const && op == syntax.GT:
+		level := y(nil)
+		return func(f *Frame) bool { return x(f) > level }
+	case op == syntax.LT:
+		return func(f *Frame) bool { return x(f) < y(f) }
+	case op == syntax.LE:
+		return func(f *Frame) bool { return x(f) <= y(f) }
+	case op == syntax.GT:
+		return func(f *Frame) bool { return x(f) > y(f) }
+	}
+	return func(f *Frame) bool { return x(f) >= y(f) }
+}
+
+// arithmetic compiles an operation on numbers. Those of a sum or a remainder have one type.
+func arithmetic(at Place, op syntax.Token, a, b *Expr) *Expr {
+	switch {
+	case !a.OK() || !b.OK():
+		return Failed()
+	case a.Type.Kind != Number:
+		return at.Report("", "%v needs numbers, not %v", op, a.Type)
+	}
+	for _, operand := range []*Expr{a, b} {
+		if operand.adopt != nil {
+			operand.adopt(operand.Type) // the result's unit depends on it
+		}
+	}
+	x, y := a.Number, b.Number
+	aLow, aHigh := a.Range()
+	bLow, bHigh := b.Range()
+	e, possible := &Expr{Type: a.Type, Rate: rate(op, a, b)}, true
+	switch op {
+	case syntax.PLUS:
+		e.Number = func(f *Frame) float64 { return x(f) + y(f) }
+		e.Within(aLow+bLow, aHigh+bHigh)
+	case syntax.MINUS:
+		e.Number = func(f *Frame) float64 { return x(f) - y(f) }
+		e.Within(aLow-bHigh, aHigh-bLow)
+	case syntax.STAR:
+		e.Type.Dim, possible = a.Type.Dim.Times(b.Type.Dim, 1)
+		e.Number = func(f *Frame) float64 { return fp.Unfused(x(f) * y(f)) }
+		e.spanning(aLow*bLow, aLow*bHigh, aHigh*bLow, aHigh*bHigh)
+	case syntax.SLASH:
+		e.Type.Dim, possible = a.Type.Dim.Times(b.Type.Dim, -1)
+		y = nonZero(at, b)
+		if e.Number = func(f *Frame) float64 { return x(f) / y(f) }; bLow > 0 || bHigh < 0 {
+			e.spanning(aLow/bLow, aLow/bHigh, aHigh/bLow, aHigh/bHigh)
+		}
+	case syntax.SLASHSLASH:
+		y, e.Type = nonZero(at, b), Type{Kind: Number}
+		e.Number = func(f *Frame) float64 { return math.Floor(x(f) / y(f)) }
+	case syntax.PERCENT:
+		y = nonZero(at, b)
+		e.Number = func(f *Frame) float64 { return remainder(x(f), y(f)) }
+		e.Within(min(0, bLow), max(0, bHigh))
+	}
+	if !possible {
+		return at.Report("check the units", "the dimension of the result has too high a power")
+	}
+	return e.From(a, b)
+}
+
+// spanning bounds a number by the least and greatest of four candidates.
+func (e *Expr) spanning(a, b, c, d float64) { e.Within(min(a, b, c, d), max(a, b, c, d)) }
+
+// remainder has the sign of the divisor, as in Python.
+func remainder(x, y float64) float64 {
+	r := math.Mod(x, y)
+	if r != 0 && (r < 0) != (y < 0) {
+		r += y
+	}
+	return r
+}
+
+func nonZero(at Place, e *Expr) func(*Frame) float64 {
+	if low, high := e.Range(); low > 0 || high < 0 {
+		return e.Number
+	}
+	return func(f *Frame) float64 {
+		y := e.Number(f)
+		if y == 0 {
+			at.Fail(f, "division by zero: test the divisor first")
+		}
+		return y
+	}
+}

@@ -1,0 +1,349 @@
+package script
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"unsafe"
+
+	"go.starlark.net/syntax"
+
+	"github.com/simnode/simnode/internal/base/spelling"
+)
+
+// flow says how a statement has ended.
+type flow uint8
+
+const (
+	onward flow = iota
+	continued
+	broken
+	returned
+)
+
+type statement func(*Frame) flow
+
+// local is a variable of one run of a script.
+type local struct {
+	field  Field
+	memory Memory
+	at     Place
+	read   bool
+	// open is set while it has only held a plain 0 or inf, so that its unit is not known.
+	open bool
+}
+
+// Script compiles statements. It returns nil if it has reported a fault.
+func (c *Compiler) Script(s Source, scope Scope) func(*Frame) {
+	u := &unit{Compiler: c, source: s, scope: scope, acts: true}
+	stmts, _ := u.parse()
+	run := u.block(stmts)
+	for _, l := range u.locals {
+		if !l.read && u.faults == 0 {
+			help := "to keep it for other rules, declare it under vars"
+			if near := spelling.Nearest(l.field.Name, scope.Names()); near != "" {
+				help = fmt.Sprintf("did you mean %q? %s", near, help)
+			}
+			l.at.Report(help, "%s is set, but is forgotten when the script ends", l.field.Name)
+		}
+	}
+	if u.faults > 0 {
+		return nil
+	}
+	return func(f *Frame) { run(f) }
+}
+
+func (u *unit) block(stmts []syntax.Stmt) statement {
+	defer func() { u.depth-- }()
+	if u.depth++; u.depth > MaxDepth && len(stmts) > 0 {
+		u.start(stmts[0]).Report("split it into several rules", "the script is nested more than %d deep", MaxDepth)
+		return nil
+	}
+	list := make([]statement, len(stmts))
+	for i, s := range stmts {
+		list[i] = u.statement(s)
+	}
+	if len(list) == 1 {
+		return list[0]
+	}
+	return func(f *Frame) flow {
+		for _, s := range list {
+			if end := s(f); end != onward {
+				return end
+			}
+		}
+		return onward
+	}
+}
+
+func simple(do func(*Frame)) statement { return func(f *Frame) flow { do(f); return onward } }
+
+func ending(end flow) statement { return func(*Frame) flow { return end } }
+
+func (u *unit) statement(s syntax.Stmt) statement {
+	switch s := s.(type) {
+	case *syntax.ExprStmt:
+		return simple(u.action(s.X))
+	case *syntax.AssignStmt:
+		return simple(u.assign(s))
+	case *syntax.IfStmt:
+		return u.branch(s)
+	case *syntax.ForStmt:
+		return u.loop(s)
+	case *syntax.BranchStmt:
+		if s.Token != syntax.PASS && u.loops == 0 {
+			u.start(s).Report("to end the script, write return", "%v is outside a loop", s.Token)
+		}
+		return ending(map[syntax.Token]flow{syntax.BREAK: broken, syntax.CONTINUE: continued}[s.Token])
+	case *syntax.ReturnStmt:
+		if s.Result != nil {
+			u.start(s.Result).Report("write return alone", "a script returns no value")
+		}
+		return ending(returned)
+	}
+	u.start(s).Report("loop with for, and share rules through extends", "scripts have no while, def or load")
+	return nil
+}
+
+// action compiles an expression that stands alone.
+func (u *unit) action(n syntax.Expr) func(*Frame) {
+	e := u.expr(n, Want{Type: Type{Kind: Function}})
+	switch {
+	case e.Type.Kind == Function:
+		u.start(n).Report("call it with brackets", "this does nothing")
+	case e.OK() && e.Do == nil:
+		u.start(n).Report("assign it with =, or remove it", "%v is computed here, but not used", e.Type)
+	}
+	return e.Do
+}
+
+func (u *unit) local(name string) *local {
+	for _, l := range u.locals {
+		if l.field.Name == name {
+			return l
+		}
+	}
+	return nil
+}
+
+func (u *unit) localNames() (names []string) {
+	for _, l := range u.locals {
+		names = append(names, l.field.Name)
+	}
+	return names
+}
+
+// read compiles the use of a local. Its memory holds what another event left there until it is
+// assigned, so it must have been on every way here.
+func (u *unit) read(l *local, at Place) *Expr {
+	l.read = true
+	switch {
+	case l.field.Type.Kind == Invalid:
+		return Failed()
+	case !slices.Contains(u.assigned, l):
+		return at.Report("set it before the if or for", "%s may have no value here", l.field.Name)
+	}
+	e := l.field.Load(l.memory)
+	if l.open {
+		e.adopt = func(t Type) *Expr {
+			if l.open {
+				l.field.Type, l.open = t, false
+			}
+			return u.fit(l.field.Load(l.memory), Want{Type: t}, at)
+		}
+	}
+	return e
+}
+
+// declare returns the local of a name, which gets a value of type t from here on.
+func (u *unit) declare(id *syntax.Ident, t Type) *local {
+	l := u.local(id.Name)
+	if l == nil {
+		l = &local{field: Field{Name: id.Name, Type: t}, memory: u.Reserve(t.Words()), at: u.start(id)}
+		u.locals = append(u.locals, l)
+	}
+	u.assigned = append(u.assigned, l)
+	return l
+}
+
+func (u *unit) assign(s *syntax.AssignStmt) func(*Frame) {
+	if id, ok := s.LHS.(*syntax.Ident); ok {
+		if e := u.scope.Lookup(id.Name, Type{}); u.local(id.Name) != nil || e == nil || e.Call != nil {
+			return u.assignLocal(id, s)
+		}
+	}
+	target := u.expr(s.LHS, Want{})
+	if target.OK() && target.Assign == nil {
+		u.start(s.LHS).Report(u.assignHelp(s.LHS), "this is %v that cannot be assigned", target.Type)
+		return nil
+	}
+	if value := u.assignedValue(s, Want{Type: target.Type, Choices: target.Choices}); target.OK() && value.OK() {
+		return target.Assign(value)
+	}
+	return nil
+}
+
+func (u *unit) assignHelp(target syntax.Expr) string {
+	dot, ok := target.(*syntax.DotExpr)
+	if !ok {
+		return "choose another name"
+	}
+	if of := u.expr(dot.X, Want{Type: Type{Kind: Object}}); slices.Contains(memberNames(of.Members), "set_"+dot.Name.Name) {
+		return "call set_" + dot.Name.Name + "(...) instead"
+	}
+	return "use a command of the part, or send the other platform a message"
+}
+
+func (u *unit) assignLocal(id *syntax.Ident, s *syntax.AssignStmt) func(*Frame) {
+	var want Want
+	l := u.local(id.Name)
+	wasRead := l != nil && l.read
+	if l != nil && !l.open {
+		want.Type = l.field.Type
+	}
+	value := u.assignedValue(s, want)
+	if l != nil && want.Type.Kind == Invalid && !FitsAnyUnit(value) {
+		if l.open && value.Type.Kind == Number {
+			l.field.Type, l.open = value.Type, false
+		}
+		value = u.fit(value, Want{Type: l.field.Type}, u.start(s.RHS))
+	}
+	isNew := l == nil
+	if value.OK() && value.Type.Words() == 0 {
+		value = u.start(s.RHS).Report("use it where it is needed", "%v cannot be kept in a variable", value.Type)
+	}
+	if l = u.declare(id, value.Type); !value.OK() || l.field.Type != value.Type {
+		return nil
+	}
+	l.open = l.open || isNew && FitsAnyUnit(value)
+	l.read = wasRead // x += 1 alone is no use of x
+	return l.field.Store(l.memory, value)
+}
+
+// assignedValue compiles the value that an assignment stores.
+func (u *unit) assignedValue(s *syntax.AssignStmt, want Want) *Expr {
+	value := s.RHS
+	if s.Op != syntax.EQ {
+		value = &syntax.BinaryExpr{X: s.LHS, OpPos: s.OpPos, Op: s.Op - syntax.PLUS_EQ + syntax.PLUS, Y: s.RHS}
+	}
+	return Checked(u.fit(u.expr(value, want), want, u.start(s.RHS)), u.start(s.RHS))
+}
+
+// Checked returns e with a test that it is a number, for a value that is stored or passed on.
+func Checked(e *Expr, at Place) *Expr {
+	if e.Type.Kind != Number || e.Const && !math.IsNaN(e.Number(nil)) {
+		return e
+	}
+	checked, value := *e, e.Number
+	checked.Const = false
+	checked.Number = func(f *Frame) float64 {
+		x := value(f)
+		if math.IsNaN(x) {
+			at.Fail(f, "the value is not a number, as after inf - inf: test for inf first")
+		}
+		return x
+	}
+	return &checked
+}
+
+func (u *unit) branch(s *syntax.IfStmt) statement {
+	is := u.value(s.Cond, Want{Type: Type{Kind: Bool}}).Bool
+	before := slices.Clip(u.assigned)
+	yes := u.block(s.True)
+	ifYes := u.assigned
+	u.assigned = before
+	no := u.block(s.False)
+	switch ifNo := u.assigned; {
+	case leaves(s.False):
+		u.assigned = ifYes
+	case !leaves(s.True):
+		u.assigned = slices.DeleteFunc(slices.Clone(ifYes), func(l *local) bool { return !slices.Contains(ifNo, l) })
+	}
+	return func(f *Frame) flow {
+		if is(f) {
+			return yes(f)
+		}
+		return no(f)
+	}
+}
+
+// leaves reports whether a block never goes on to the statement after it.
+func leaves(block []syntax.Stmt) bool {
+	if len(block) == 0 {
+		return false
+	}
+	switch last := block[len(block)-1].(type) {
+	case *syntax.ReturnStmt:
+		return true
+	case *syntax.BranchStmt:
+		return last.Token != syntax.PASS
+	}
+	return false
+}
+
+func (u *unit) loop(s *syntax.ForStmt) statement {
+	id, ok := s.Vars.(*syntax.Ident)
+	if !ok {
+		u.start(s.Vars).Report("write for x in ...", "expected one name")
+		return nil
+	}
+	count, list, element := u.loopOver(s.X)
+	if l := u.local(id.Name); l != nil && l.field.Type != element && element.Kind != Invalid {
+		u.start(id).Report("choose another name", "%s is %v already", id.Name, l.field.Type)
+	}
+	before, at := slices.Clip(u.assigned), u.start(s)
+	l := u.declare(id, element)
+	l.read = true
+	u.loops++
+	body := u.block(s.Body)
+	u.loops, u.assigned = u.loops-1, before
+	return func(f *Frame) flow {
+		var first unsafe.Pointer
+		n := 0
+		if list != nil {
+			// The body may change the list, and whether in place depends on the layout of the run.
+			first, n = list(f)
+			below := len(f.lists)
+			f.lists = append(f.lists, unsafe.Slice((*byte)(first), uintptr(n)*element.Layout.Size)...)
+			first = unsafe.Pointer(unsafe.SliceData(f.lists[below:]))
+			defer func() { f.lists = f.lists[:below] }()
+		} else {
+			n = int(max(0, min(math.Ceil(count(f)), MaxSteps+1)))
+		}
+		for i := range n {
+			if f.Steps++; f.Steps > MaxSteps {
+				at.Fail(f, "the loops of one event take more than %d turns: make them shorter", MaxSteps)
+			}
+			if list != nil {
+				Copy(l.memory(f), unsafe.Add(first, uintptr(i)*element.Layout.Size), element.Layout.Size)
+			} else {
+				*(*float64)(l.memory(f)) = float64(i)
+			}
+			switch body(f) {
+			case broken:
+				return onward
+			case returned:
+				return returned
+			}
+		}
+		return onward
+	}
+}
+
+// loopOver compiles range(count) or a list, and returns the type of its elements.
+func (u *unit) loopOver(n syntax.Expr) (count func(*Frame) float64, list func(*Frame) (unsafe.Pointer, int), element Type) {
+	if call, ok := n.(*syntax.CallExpr); ok {
+		if id, ok := call.Fn.(*syntax.Ident); ok && id.Name == "range" {
+			c := u.newCall("range", call, "count")
+			return c.Arg("count", Type{Kind: Number}).Number, nil, Type{Kind: Number}
+		}
+	}
+	e := u.expr(n, Want{})
+	if e.Type.Kind == List {
+		return nil, e.List, Type{Kind: Record, Layout: e.Type.Layout}
+	}
+	if e.OK() {
+		u.start(n).Report("write range(n), or a list of a part", "expected something to loop over, not %v", e.Type)
+	}
+	return nil, nil, Type{}
+}
