@@ -11,7 +11,7 @@ import (
 	"testing"
 )
 
-// TestTutorial follows docs/tutorial.md in an empty directory. A block of Go or YAML is the file
+// TestTutorial follows docs/go/tutorial.md in an empty directory. A block of Go or YAML is the file
 // that its first line names. A console block holds commands, each followed by its standard output.
 func TestTutorial(t *testing.T) {
 	if testing.Short() || runtime.GOOS == "windows" {
@@ -21,7 +21,7 @@ func TestTutorial(t *testing.T) {
 	filesOfModule(t, ".go")
 	dir, commands := t.TempDir(), 0
 	block := regexp.MustCompile("(?ms)^```(\\w*)\n(.*?)^```$")
-	for _, m := range block.FindAllStringSubmatch(read(t, "docs/tutorial.md"), -1) {
+	for _, m := range block.FindAllStringSubmatch(read(t, "docs/go/tutorial.md"), -1) {
 		language, text := m[1], m[2]
 		if language != "console" {
 			first, _, _ := strings.Cut(text, "\n")

@@ -16,12 +16,12 @@ import (
 // The manual names every command, flag and key.
 
 func TestCommandsAndFlagsAreDocumented(t *testing.T) {
-	index := read(t, "../docs/command-line.md")
+	index := read(t, "../docs/commands/command-line.md")
 	for _, c := range (&env{program: "simnode"}).root().Commands() {
 		page, text := "", index
 		if c.GroupID != "other" {
-			page = "commands/" + c.GroupID + ".md"
-			text = read(t, "../docs/"+page)
+			page = c.GroupID + ".md"
+			text = read(t, "../docs/commands/"+page)
 		}
 		if !strings.Contains(text, "\n## simnode "+c.Name()+"\n") {
 			t.Errorf("command %s is missing from the page of group %s", c.Name(), c.GroupID)
@@ -47,12 +47,12 @@ func TestHelpGroupsCommandsAsTheManualDoes(t *testing.T) {
 			t.Errorf("command %s has no group: add it to groupCommands", c.Name())
 		}
 	}
-	help, index := simnode(t.Context(), "--help").stdout, read(t, "../docs/command-line.md")
+	help, index := simnode(t.Context(), "--help").stdout, read(t, "../docs/commands/command-line.md")
 	for _, g := range root.Groups() {
 		if !strings.Contains(help, "\n"+g.Title+"\n  ") {
 			t.Errorf("the help lists no command under %q:\n%s", g.Title, help)
 		}
-		row := "| [" + strings.TrimSuffix(g.Title, ":") + "](commands/" + g.ID + ".md) |"
+		row := "| [" + strings.TrimSuffix(g.Title, ":") + "](" + g.ID + ".md) |"
 		if g.ID != "other" && !strings.Contains(index, row) {
 			t.Errorf("the index has no row %q", row)
 		}
@@ -84,8 +84,8 @@ func TestExampleInTheDocumentsIsTheExample(t *testing.T) {
 		t.Errorf("the example has %d lines; a newcomer should see it whole in 60", lines)
 	}
 	code = code[strings.Index(code, "type params"):]
-	if !strings.Contains(read(t, "../docs/your-own-model.md"), "```go\n"+code+"```") {
-		t.Error("docs/your-own-model.md shows other code than examples/flock/main.go")
+	if !strings.Contains(read(t, "../docs/go/your-own-model.md"), "```go\n"+code+"```") {
+		t.Error("docs/go/your-own-model.md shows other code than examples/flock/main.go")
 	}
 }
 

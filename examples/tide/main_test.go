@@ -29,13 +29,13 @@ func TestOwnPartsWorkLikeBuiltInOnes(t *testing.T) {
 }
 
 func TestManualShowsThisProgram(t *testing.T) {
-	page, err := os.ReadFile("../../docs/own-parts.md")
+	page, err := os.ReadFile("../../docs/go/own-parts.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, name := range []string{"main.go", "tide.yaml"} {
 		if text, err := os.ReadFile(name); err != nil || !strings.Contains(string(page), "\n"+string(text)+"```") {
-			t.Errorf("docs/own-parts.md does not show %s as it is: %v", name, err)
+			t.Errorf("docs/go/own-parts.md does not show %s as it is: %v", name, err)
 		}
 	}
 }

@@ -112,7 +112,7 @@ security:
   enabled: true
   # A Secret with the keys ca.crt, tls.crt, tls.key, gossip.key and tokens. The certificate must allow server and
   # client authentication and list RELEASE-0, RELEASE-1 ... as DNS names, and 127.0.0.1 for "kubectl exec".
-  # If empty, the chart makes the Secret RELEASE, with a certificate for 820 days and at least 64 ranks; docs/kubernetes.md
+  # If empty, the chart makes the Secret RELEASE, with a certificate for 820 days and at least 64 ranks; docs/operator/kubernetes.md
   # says how to renew it.
   # "helm upgrade" keeps it. "helm template" and "simnode k8s render" make new keys each time, which Kubernetes
   # refuses to put in place of those in use: to apply such output again, set this to RELEASE.

@@ -26,7 +26,7 @@ func readFile(t *testing.T, path string) []byte {
 }
 
 func yamlBlocks(t *testing.T, page string) (blocks [][]byte) {
-	for _, g := range regexp.MustCompile("(?ms)^```yaml\n(.*?)^```$").FindAllSubmatch(readFile(t, "../../docs/"+page), -1) {
+	for _, g := range regexp.MustCompile("(?ms)^```yaml\n(.*?)^```$").FindAllSubmatch(readFile(t, "../../docs/yaml/"+page), -1) {
 		blocks = append(blocks, g[1])
 	}
 	return blocks
@@ -98,7 +98,7 @@ func TestTheScenariosWithInputsOfTheManualRun(t *testing.T) {
 }
 
 func TestEveryExampleIsShortAndHasAPicture(t *testing.T) {
-	page := readFile(t, "../../docs/platforms-examples.md")
+	page := readFile(t, "../../docs/yaml/platforms-examples.md")
 	for _, e := range scenarios.All() {
 		lines := bytes.Count(readFile(t, "../../scenarios/"+e.Name+".yaml"), []byte("\n"))
 		if e.Model == "platforms" && (lines > 80 || !bytes.Contains(page, []byte("images/view/"+e.Name+".png"))) {

@@ -313,7 +313,7 @@ def test_another_program_is_named(text, message):
 
 @pytest.mark.parametrize("page", ["lockstep.md", "gymnasium.md"])
 def test_the_examples_of_the_pages_run(page):
-    path = Path(__file__).resolve().parents[2] / "docs" / page
+    path = Path(__file__).resolve().parents[2] / "docs" / "python" / page
     if not path.exists():
         pytest.skip("an sdist has no docs")
     examples = [part.partition("```")[0] for part in path.read_text().split("```python\n")[1:]]

@@ -1,5 +1,5 @@
 // Package dis lets a paced run send and receive the Entity State PDUs of IEEE 1278.1 over UDP. A
-// Gateway is a participant, so the journal repeats the run without it. docs/dis.md is the manual.
+// Gateway is a participant, so the journal repeats the run without it. docs/live/dis.md is the manual.
 package dis
 
 import (
