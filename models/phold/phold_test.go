@@ -6,9 +6,8 @@ import (
 	"math"
 	"testing"
 
-	"gonum.org/v1/plot/plotter"
-
 	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/record/report"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -87,7 +86,7 @@ func TestHistogramHasWholeBars(t *testing.T) {
 // accept any number except 1.
 func checkBars(t *testing.T, p Params, each int64) {
 	t.Helper()
-	var bars []plotter.HistogramBin
+	var bars []report.Mark
 	var got int64
 	model := sim.Define(Model(), func(b *sim.Builder, p *Params) error {
 		err := setup(b, p)
@@ -114,12 +113,12 @@ func checkBars(t *testing.T, p Params, each int64) {
 	}
 	sum := 0.0
 	for i, b := range bars {
-		sum += b.Weight
-		if b.Max-b.Min != float64(got) || b.Min != bars[0].Min+float64(int64(i)*got) || b.Min+0.5 != math.Trunc(b.Min+0.5) {
+		sum += b.Y
+		if first := b.X - b.Width/2 + 0.5; b.Width != float64(got) || b.X != bars[0].X+float64(int64(i)*got) || first != math.Trunc(first) {
 			t.Errorf("bar %d is %+v", i, b)
 		}
 	}
-	if sum != float64(p.Entities) || bars[0].Weight == 0 || bars[len(bars)-1].Weight == 0 {
+	if sum != float64(p.Entities) || bars[0].Y == 0 || bars[len(bars)-1].Y == 0 {
 		t.Errorf("%g entities in the bars, not %d", sum, p.Entities)
 	}
 }

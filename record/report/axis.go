@@ -5,10 +5,40 @@ import (
 	"slices"
 	"strconv"
 
-	"gonum.org/v1/plot"
-
+	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/sim"
 )
+
+// scale maps the values from low to high onto an axis of a plot.
+type scale struct {
+	title     string
+	low, high float64
+	ticks     []tick
+	// named says that the labels of the ticks are the names of categories.
+	named bool
+	// start and end are the pixels of low and high, which layOut sets.
+	start, end float64
+}
+
+type tick struct {
+	Value float64
+	Label string
+}
+
+// share returns how far along the axis v lies, from 0 to 1.
+func (s *scale) share(v float64) float64 { return (v - s.low) / (s.high - s.low) }
+
+// contains reports whether v lies on the axis, but for rounding.
+func (s *scale) contains(v float64) bool { return s.share(v) > -1e-6 && s.share(v) < 1+1e-6 }
+
+// pixel returns the coordinate of v, or of the nearest end of the axis. What cannot be drawn, such
+// as the negative end of an interval on a logarithmic axis, lies at the start.
+func (s *scale) pixel(v float64) float64 {
+	if !fits(v) || !(s.share(v) > 0) {
+		return s.start
+	}
+	return s.start + fp.Unfused(min(s.share(v), 1)*(s.end-s.start))
+}
 
 // timeUnit is the unit of a time axis, with the preferred steps between its ticks.
 type timeUnit struct {
@@ -37,15 +67,14 @@ func timeUnitOf(end sim.Time) timeUnit {
 	return timeUnit{"ns", 1e-9, nil}
 }
 
-func (u timeUnit) ticker() plot.Ticker {
-	return plot.TickerFunc(func(low, high float64) []plot.Tick {
-		for _, step := range u.steps {
-			if (high-low)/step <= 10 && (high-low)/step >= 2 {
-				return ticks(low, high, step)
-			}
+// ticks returns the ticks of a time axis from 0 to end, which is in the unit.
+func (u timeUnit) ticks(end float64) []tick {
+	for _, step := range u.steps {
+		if end/step <= 10 && end/step >= 2 {
+			return ticks(0, end, step)
 		}
-		return ticks(low, high, niceStep((high-low)/8))
-	})
+	}
+	return ticks(0, end, niceStep(end/8))
 }
 
 // niceStep rounds x up to 1, 2 or 5 times a power of ten.
@@ -63,14 +92,14 @@ func niceStep(x float64) float64 {
 }
 
 // ticks returns up to 100 labelled ticks at the multiples of step in [low, high].
-func ticks(low, high, step float64) (out []plot.Tick) {
+func ticks(low, high, step float64) (out []tick) {
 	first := math.Ceil(low/step - 1e-9)
 	for i := range 100 {
 		v := (first + float64(i)) * step
 		if v > high+step*1e-9 {
 			break
 		}
-		out = append(out, plot.Tick{Value: v, Label: tickLabel(v, step)})
+		out = append(out, tick{Value: v, Label: tickLabel(v, step)})
 	}
 	return out
 }
@@ -105,11 +134,10 @@ func (a Axis) Scale(v float64) float64 {
 	return v
 }
 
-// fit sets the range and the ticks of an axis that shows the given positions.
-func (a Axis) fit(axis *plot.Axis, positions []float64) {
+// fit returns the scale on which the axis shows the given positions.
+func (a Axis) fit(positions []float64) scale {
 	if a.Names != nil {
-		axis.Min, axis.Max, axis.Tick.Marker = -0.5, float64(len(a.Names))-0.5, categoryTicks{nameTicks(a.Names)}
-		return
+		return scale{title: a.Label, low: -0.5, high: float64(len(a.Names)) - 0.5, ticks: nameTicks(a.Names), named: true}
 	}
 	low, high := slices.Min(positions), slices.Max(positions)
 	pad := (high - low) / 25
@@ -119,33 +147,32 @@ func (a Axis) fit(axis *plot.Axis, positions []float64) {
 	if pad <= 1/largest {
 		pad = 1
 	}
-	axis.Min, axis.Max = low-pad, high+pad
+	low, high = low-pad, high+pad
 	if a.Log {
-		axis.Tick.Marker = logTicks(axis.Min, axis.Max)
-		return
+		return scale{title: a.Label, low: low, high: high, ticks: logTicks(low, high)}
 	}
-	step := niceStep((axis.Max - axis.Min) / 8)
+	step := niceStep((high - low) / 8)
 	if !slices.ContainsFunc(positions, func(v float64) bool { return v != math.Trunc(v) }) {
 		step = max(step, 1)
 	}
-	axis.Tick.Marker = plot.ConstantTicks(ticks(axis.Min, axis.Max, step))
+	return scale{title: a.Label, low: low, high: high, ticks: ticks(low, high, step)}
 }
 
 // nameTicks labels as many categories as there is room for.
-func nameTicks(names []string) (out plot.ConstantTicks) {
+func nameTicks(names []string) (out []tick) {
 	const maxChars, most = 64, 16 // maximum characters and labels along the axis
 	every := (len(names) + most - 1) / most
 	for i := 0; i < len(names); i += every {
-		out = append(out, plot.Tick{Value: float64(i), Label: Shorten(names[i], maxChars*every/len(names))})
+		out = append(out, tick{Value: float64(i), Label: Shorten(names[i], maxChars*every/len(names))})
 	}
 	return out
 }
 
 // logTicks returns ticks at round numbers between 10^low and 10^high.
-func logTicks(low, high float64) (out plot.ConstantTicks) {
+func logTicks(low, high float64) (out []tick) {
 	add := func(v float64) {
 		if at := math.Log10(v); at >= low && at <= high {
-			out = append(out, plot.Tick{Value: at, Label: Number(v)})
+			out = append(out, tick{Value: at, Label: Number(v)})
 		}
 	}
 	if from, to := math.Pow(10, low), math.Pow(10, high); high-low < 1 {

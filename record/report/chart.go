@@ -2,12 +2,10 @@ package report
 
 import (
 	"errors"
+	"fmt"
 	"math"
 	"slices"
-
-	"gonum.org/v1/plot"
-	"gonum.org/v1/plot/vg"
-	"gonum.org/v1/plot/vg/draw"
+	"strings"
 
 	"github.com/simnode/simnode/picture"
 	"github.com/simnode/simnode/sim"
@@ -50,7 +48,7 @@ func (c Chart) Figure() Figure {
 	var svg []byte
 	p, err := c.plot()
 	if err == nil {
-		svg, err = render(p)
+		svg, err = p.render()
 	}
 	f := newFigure(clip(c.Title), clip(c.Caption), svg, err)
 	for i, curve := range c.Curves {
@@ -67,15 +65,14 @@ func (c Chart) Picture(name string) (sim.Picture, error) {
 	if err != nil {
 		return sim.Picture{}, err
 	}
-	svg, err := document(p, picture.Width, picture.Width*3/8)
-	return sim.Picture{Name: name, Title: c.Title, Caption: c.Caption, SVG: []byte(svg)}, err
+	return sim.Picture{Name: name, Title: c.Title, Caption: c.Caption, SVG: p.document(picture.Width, picture.Width*3/8)}, nil
 }
 
-func (c Chart) plot() (*plot.Plot, error) {
-	p := newPlot(c.X.Label, c.Y.Label)
+func (c Chart) plot() (*plot, error) {
+	p := &plot{}
 	var xs, ys []float64
 	for i, curve := range c.Curves {
-		l := layer{shape: c.Shape, colour: picture.Category(i)}
+		l := markLayer{shape: c.Shape, colour: picture.Category(i)}
 		for _, m := range curve.Marks {
 			m = Mark{c.X.Scale(m.X), c.Y.Scale(m.Y), c.Y.Scale(m.Low), c.Y.Scale(m.High), c.Y.Scale(m.BoxLow), c.Y.Scale(m.BoxHigh), m.Width}
 			if !fits(m.X) || !fits(m.Y) {
@@ -89,82 +86,69 @@ func (c Chart) plot() (*plot.Plot, error) {
 			}
 			l.marks, xs, ys = append(l.marks, m), append(xs, m.X-m.Width/2, m.X+m.Width/2), append(ys, m.Y, m.Low, m.High)
 		}
-		p.Add(l)
+		p.layers = append(p.layers, l)
 	}
 	if len(xs) == 0 {
 		return nil, errors.New("no values to plot")
 	}
-	c.X.fit(&p.X, xs)
-	c.Y.fit(&p.Y, slices.DeleteFunc(ys, func(y float64) bool { return !fits(y) }))
 	if c.Shape == Bars {
-		p.Y.Min = 0
+		ys = append(ys, 0)
+	}
+	ys = slices.DeleteFunc(ys, func(y float64) bool { return !fits(y) })
+	p.x, p.y = c.X.fit(xs), c.Y.fit(ys)
+	if c.Shape == Bars && slices.Min(ys) == 0 { // the bars stand on the axis
+		p.y.low = 0
 	}
 	return p, nil
 }
 
 func fits(x float64) bool { return math.Abs(x) <= largest }
 
-// layer draws a curve. Unlike gonum's plotters it puts all marks into three paths, which keeps the
-// page small.
-type layer struct {
+// markLayer draws a curve. It puts all marks into three paths, which keeps the page small.
+type markLayer struct {
 	shape  Shape
 	colour picture.Colour
 	marks  []Mark
 }
 
-// Plot implements plot.Plotter.
-func (l layer) Plot(c draw.Canvas, p *plot.Plot) {
+func (l markLayer) svg(p *plot) string {
 	const manyMarks = 25 // with more marks, dots are smaller or omitted
-	toX, toY := p.Transforms(&c)
-	at := func(x, y float64) vg.Point {
-		if !fits(y) { // such as the negative end of an interval on a logarithmic axis
-			y = p.Y.Min
-		}
-		return vg.Point{X: toX(x), Y: toY(y)}
+	box := func(x, half, low, high float64) string {
+		return polyline(p.point(x-half, low), p.point(x+half, low), p.point(x+half, high), p.point(x-half, high))
 	}
-	box := func(x, half, low, high float64) vg.Path {
-		return vg.Rectangle{Min: at(x-half, low), Max: at(x+half, high)}.Path()
-	}
-	radius, width := vg.Length(2.8), vg.Length(lineWidth)
+	radius, width := 2.8, lineWidth
 	if len(l.marks) > manyMarks && l.shape == Dots {
 		radius, width = 1.5, 0.3
 	}
-	var shaded, lines, solid vg.Path
-	var middle, outline []vg.Point
+	dot := fmt.Sprintf("m%g,0a%[1]g,%[1]g 0 1 0 -%[2]g,0a%[1]g,%[1]g 0 1 0 %[2]g,0", radius, 2*radius)
+	var shaded, lines, solid strings.Builder
+	var middle, outline []string
 	for _, m := range l.marks {
-		centre, low, high := at(m.X, m.Y), at(m.X, m.Low), at(m.X, m.High)
+		centre, low, high := p.point(m.X, m.Y), p.point(m.X, m.Low), p.point(m.X, m.High)
 		switch {
 		case l.shape == Bars:
-			solid = append(solid, box(m.X, m.Width*0.47, 0, m.Y)...)
+			solid.WriteString(box(m.X, m.Width*0.47, 0, m.Y))
 			continue
 		case l.shape == Bands && len(l.marks) > 1:
 			middle, outline = append(middle, centre), slices.Insert(outline, len(middle), high, low)
 		default:
-			lines = append(lines, polyline(low, high)...)
+			lines.WriteString(polyline(low, high))
 		}
 		if l.shape == Boxes {
-			shaded = append(shaded, box(m.X, 0.3, m.BoxLow, m.BoxHigh)...)
+			shaded.WriteString(box(m.X, 0.3, m.BoxLow, m.BoxHigh))
 		}
 		if l.shape != Bands || len(l.marks) <= manyMarks {
-			solid.Move(centre.Add(vg.Point{X: radius}))
-			solid.Arc(centre, radius, 0, 2*math.Pi)
+			solid.WriteString("M" + centre + dot)
 		}
 	}
-	c.SetColor(l.colour.Opacity(0x38))
-	c.Fill(append(shaded, polyline(outline...)...))
-	c.SetLineStyle(draw.LineStyle{Color: l.colour.Opacity(255), Width: width})
-	c.Stroke(append(lines, polyline(middle...)...))
-	c.Fill(solid)
+	return path(shaded.String()+polyline(outline...), l.colour.Fill()+` fill-opacity="0.22"`) +
+		path(lines.String()+polyline(middle...), stroke(l.colour, width)) + path(solid.String(), l.colour.Fill())
 }
 
-// polyline joins points by straight lines.
-func polyline(points ...vg.Point) (path vg.Path) {
-	for i, point := range points {
-		if i == 0 {
-			path.Move(point)
-		} else {
-			path.Line(point)
-		}
+// polyline returns the commands that join points by straight lines.
+func polyline(points ...string) string {
+	if len(points) == 0 {
+		return ""
 	}
-	return path
+	return "M" + strings.Join(points, " ")
 }

@@ -4,13 +4,9 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 	"unicode"
-
-	"gonum.org/v1/plot"
-	"gonum.org/v1/plot/plotter"
-	"gonum.org/v1/plot/vg"
-	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/simnode/simnode/picture"
 	"github.com/simnode/simnode/sim"
@@ -35,14 +31,7 @@ type Line struct {
 }
 
 // drawable reports whether there is a value to draw.
-func drawable(values []float64) bool {
-	for _, v := range values {
-		if !math.IsNaN(v) && math.Abs(v) <= largest {
-			return true
-		}
-	}
-	return false
-}
+func drawable(values []float64) bool { return slices.ContainsFunc(values, fits) }
 
 // PlotSeries draws a series over simulated time up to end.
 func PlotSeries(s Series, end sim.Time) ([]byte, error) {
@@ -119,29 +108,31 @@ func envelope(load [][]float64, bins int) []Line {
 }
 
 func plotLines(lines []Line, end sim.Time, label string, zero bool) ([]byte, error) {
-	unit := timeUnitOf(end)
-	p := newPlot("simulated time ("+unit.name+")", label)
+	p := &plot{}
 	low, high := math.Inf(1), math.Inf(-1)
 	for _, l := range lines {
-		for _, run := range steps(downsample(l.Values), end.Seconds()/unit.seconds) {
-			for _, xy := range run {
-				low, high = min(low, xy.Y), max(high, xy.Y)
+		l.Values = downsample(l.Values)
+		for _, v := range l.Values {
+			if fits(v) {
+				low, high = min(low, v), max(high, v)
 			}
-			line, err := plotter.NewLine(run)
-			if err != nil {
-				return nil, err
-			}
-			line.LineStyle = draw.LineStyle{Color: picture.Category(l.Colour).Opacity(255), Width: lineWidth}
-			p.Add(line)
 		}
+		p.layers = append(p.layers, l)
 	}
 	if low > high {
 		return nil, errors.New("no values to plot")
 	}
-	p.Y.Min, p.Y.Max = valueRange(low, high, zero)
-	p.X.Min, p.X.Max = 0, max(end.Seconds()/unit.seconds, math.SmallestNonzeroFloat32)
-	p.X.Tick.Marker = unit.ticker()
-	return render(p)
+	unit := timeUnitOf(end)
+	length := max(end.Seconds()/unit.seconds, math.SmallestNonzeroFloat32)
+	p.x = scale{title: "simulated time (" + unit.name + ")", high: length, ticks: unit.ticks(length)}
+	p.y = valueScale(label, low, high, zero)
+	return p.render()
+}
+
+// valueScale returns the vertical scale for values in [low, high].
+func valueScale(title string, low, high float64, zero bool) scale {
+	low, high = valueRange(low, high, zero)
+	return scale{title: title, low: low, high: high, ticks: ticks(low, high, niceStep((high-low)/6))}
 }
 
 // valueRange returns the padded axis range for values in [low, high].
@@ -180,25 +171,22 @@ func downsample(values []float64) []float64 {
 	return out
 }
 
-// steps converts the values of equal bins of [0, length) into step lines, which are interrupted
-// where a value is missing.
-func steps(values []float64, length float64) (runs []plotter.XYs) {
-	var run plotter.XYs
-	for i, v := range values {
-		if math.IsNaN(v) || math.Abs(v) > largest {
-			if len(run) > 0 {
-				runs = append(runs, run)
-			}
-			run = nil
+// svg draws the bins as steps along the whole time axis, with a gap where a value is missing.
+func (l Line) svg(p *plot) string {
+	edge := func(bin int) float64 { return p.x.high * float64(bin) / float64(len(l.Values)) }
+	var steps strings.Builder
+	for i, v := range l.Values {
+		switch {
+		case !fits(v):
 			continue
+		case i > 0 && fits(l.Values[i-1]):
+			fmt.Fprintf(&steps, "V%.5g", p.y.pixel(v))
+		default:
+			steps.WriteString("M" + p.point(edge(i), v))
 		}
-		n := float64(len(values))
-		run = append(run, plotter.XY{X: length * float64(i) / n, Y: v}, plotter.XY{X: length * float64(i+1) / n, Y: v})
+		fmt.Fprintf(&steps, "H%.5g", p.x.pixel(edge(i+1)))
 	}
-	if len(run) > 0 {
-		runs = append(runs, run)
-	}
-	return runs
+	return path(steps.String(), stroke(picture.Category(l.Colour), lineWidth))
 }
 
 // PlotRegions draws a bar for the events of each region.
@@ -206,21 +194,16 @@ func PlotRegions(events []uint64) ([]byte, error) {
 	if len(events) == 0 || len(events) > maxBars {
 		return nil, fmt.Errorf("%d regions: a bar chart shows 1 to %d", len(events), maxBars)
 	}
-	values := make(plotter.Values, len(events))
+	bars, high := markLayer{shape: Bars, colour: picture.Category(0)}, float64(len(events))-0.5
 	for i, n := range events {
-		values[i] = float64(n)
+		bars.marks = append(bars.marks, Mark{X: float64(i), Y: float64(n), Width: 0.8})
 	}
-	bars, err := plotter.NewBarChart(values, plotWidth*0.8/vg.Length(len(events)+1))
-	if err != nil {
-		return nil, err
+	p := &plot{
+		x:      scale{title: "region", low: -0.5, high: high, ticks: ticks(0, high, max(1, niceStep(high/12)))},
+		y:      valueScale("events", 0, float64(slices.Max(events)), true),
+		layers: []layer{bars},
 	}
-	bars.Color, bars.LineStyle.Width = picture.Category(0).Opacity(255), 0
-	p := newPlot("region", "events")
-	p.Add(bars)
-	p.X.Min, p.X.Max = -0.5, float64(len(events))-0.5
-	p.X.Tick.Marker = plot.TickerFunc(func(low, high float64) []plot.Tick { return ticks(max(low, 0), high, max(1, niceStep(high/12))) })
-	p.Y.Min, p.Y.Max = valueRange(0, p.Y.Max, true)
-	return render(p)
+	return p.render()
 }
 
 // Label shortens a text to fit an axis or a cell of a table.

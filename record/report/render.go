@@ -1,16 +1,9 @@
 package report
 
 import (
-	"bytes"
-	"regexp"
+	"fmt"
+	"html"
 	"strings"
-
-	"gonum.org/v1/plot"
-	"gonum.org/v1/plot/font"
-	"gonum.org/v1/plot/plotter"
-	"gonum.org/v1/plot/vg"
-	"gonum.org/v1/plot/vg/draw"
-	"gonum.org/v1/plot/vg/vgsvg"
 
 	"github.com/simnode/simnode/picture"
 )
@@ -21,67 +14,87 @@ const plotWidth, plotHeight = 544, 230
 // lineWidth is the width of a plotted line, in pixels.
 const lineWidth = 1.75
 
-// newPlot returns an empty plot in the style of the page.
-func newPlot(x, y string) *plot.Plot {
-	// Measure text in a typeface that gonum includes, and enlarge it, because the reader's typeface
-	// may be wider.
-	measured := font.Font{Typeface: "Liberation", Variant: "Sans", Size: picture.TextSize * 1.15}
-	ink := picture.Ink.Opacity(255)
-	p := plot.New()
-	p.BackgroundColor = nil
-	p.X.Label.Text, p.Y.Label.Text = Label(x), Label(y)
-	for _, axis := range []*plot.Axis{&p.X, &p.Y} {
-		axis.Color, axis.Tick.Color = ink, ink
-		axis.Label.TextStyle.Font, axis.Tick.Label.Font = measured, measured
-		axis.Width, axis.Tick.Width, axis.Tick.Length = 1, 1, 5
-		axis.Padding, axis.Label.Padding = 0, 3
-	}
-	p.Y.Tick.Marker = plot.TickerFunc(func(low, high float64) []plot.Tick { return ticks(low, high, niceStep((high-low)/6)) })
-	grid := plotter.NewGrid()
-	grid.Horizontal = draw.LineStyle{Color: picture.Rule.Opacity(255), Width: 1}
-	grid.Vertical = grid.Horizontal
-	p.Add(grid)
-	return p
+// plot is a pair of axes with the layers that are drawn between them.
+type plot struct {
+	x, y   scale
+	layers []layer
 }
 
-// centred is a canvas that anchors each text at its centre, which works for any typeface.
-type centred struct{ *vgsvg.Canvas }
+// layer is a line or a set of marks in one colour.
+type layer interface {
+	// svg returns the layer's elements, once the plot is laid out.
+	svg(p *plot) string
+}
 
-// FillString implements vg.Canvas.
-func (c centred) FillString(f font.Face, at vg.Point, text string) {
-	at.X += f.Width(text) / 2
-	c.Canvas.FillString(f, at, text)
+// point returns the pixel of a pair of values, as a path writes it.
+func (p *plot) point(x, y float64) string {
+	return fmt.Sprintf("%.5g,%.5g", p.x.pixel(x), p.y.pixel(y))
+}
+
+// path returns the element for a path, or "" if the path has no commands.
+func path(commands, attributes string) string {
+	if commands == "" {
+		return ""
+	}
+	return `<path d="` + commands + `" ` + attributes + "/>\n"
+}
+
+// stroke returns the attributes of a line.
+func stroke(colour any, width float64) string {
+	return fmt.Sprintf(`fill="none" style="stroke:%v" stroke-width="%g"`, colour, width)
+}
+
+// text returns the element for a text whose baseline passes through x, y, or "" for no text.
+func text(x, y float64, content, attributes string) string {
+	if content == "" {
+		return ""
+	}
+	return fmt.Sprintf(`<text x="%.5g" y="%.5g"%s>%s</text>`+"\n", x, y, attributes, html.EscapeString(content))
+}
+
+// draw lays the plot out and returns the SVG document without its opening. The colours of the axes
+// and the grid are in CSS.
+func (p *plot) draw(width, height float64, axisColour, gridColour string) string {
+	p.layOut(width, height)
+	left, right, bottom, top := p.x.start, p.x.end, p.y.start, p.y.end
+	var grid, labels string
+	axes := fmt.Sprintf("M%.5g,%.5gV%.5gH%.5g", left, top, bottom, right)
+	for _, t := range p.x.ticks {
+		x := p.x.pixel(t.Value)
+		grid += fmt.Sprintf("M%.5g,%.5gV%.5g", x, bottom, top)
+		axes += fmt.Sprintf("M%.5g,%.5gv%d", x, bottom, tickLength)
+		labels += text(x, bottom+tickLength+picture.TextSize+1, t.Label, "")
+	}
+	for _, t := range p.y.ticks {
+		y := p.y.pixel(t.Value)
+		grid += fmt.Sprintf("M%.5g,%.5gH%.5g", left, y, right)
+		axes += fmt.Sprintf("M%.5g,%.5gh-%d", left, y, tickLength)
+		labels += text(left-tickLength-labelGap, y+picture.TextSize/3, t.Label, ` text-anchor="end"`)
+	}
+	labels += text((left+right)/2, height-margin-labelGap, p.x.title, "")
+	// A title that is longer than the vertical axis reaches down beside the horizontal one.
+	middle := max((top+bottom)/2, margin+textWidth(p.y.title)/2)
+	labels += text(-middle, margin+picture.TextSize, p.y.title, ` transform="rotate(-90)"`)
+
+	var b strings.Builder
+	// With round caps, a lone value shows as a dot.
+	b.WriteString(`<g stroke-linecap="round" stroke-linejoin="round" text-anchor="middle">` + "\n")
+	b.WriteString(path(grid, stroke(gridColour, 1)) + path(axes, stroke(axisColour, 1)) + labels)
+	for _, l := range p.layers {
+		b.WriteString(l.svg(p))
+	}
+	return b.String() + "</g></svg>\n"
 }
 
 // document draws the plot as an SVG document in the style of package picture.
-func document(p *plot.Plot, width, height int) (string, error) {
-	canvas := centred{vgsvg.New(vg.Length(width), vg.Length(height))}
-	area := draw.Crop(draw.New(canvas), 2, -8, 2, -6)
-	spaceLabels(p, area)
-	p.Draw(area)
-	var b bytes.Buffer
-	if _, err := canvas.WriteTo(&b); err != nil {
-		return "", err
-	}
-	_, drawn, _ := strings.Cut(b.String(), "<g")
-	// a lone value shows as a dot
-	drawn = `<g stroke-linecap="round" stroke-linejoin="round"` + drawn
-	drawn = regexp.MustCompile(`style="font-family:[^"]*">`).ReplaceAllLiteralString(drawn, `text-anchor="middle">`)
-	return picture.Start(width, height) + drawn, nil
+func (p *plot) document(width, height int) []byte {
+	return []byte(picture.Start(width, height) + p.draw(float64(width), float64(height), picture.Ink.String(), picture.Rule.String()))
 }
 
 // render draws the plot as an inline element, whose text and grid colours follow the page's light
 // or dark mode.
-func render(p *plot.Plot) ([]byte, error) {
-	svg, err := document(p, plotWidth, plotHeight)
-	if err != nil {
-		return nil, err
-	}
-	svg, err = inline([]byte(strings.NewReplacer(
-		picture.Paper.Fill(), `fill="none"`,
-		picture.Ink.Fill(), `fill="currentColor"`,
-		"stroke:"+strings.ToUpper(picture.Ink.String()), "stroke:var(--quiet)",
-		"stroke:"+strings.ToUpper(picture.Rule.String()), "stroke:var(--grid)",
-	).Replace(svg)))
+func (p *plot) render() ([]byte, error) {
+	themed := strings.NewReplacer(picture.Paper.Fill(), `fill="none"`, picture.Ink.Fill(), `fill="currentColor"`)
+	svg, err := inline([]byte(themed.Replace(picture.Start(plotWidth, plotHeight)) + p.draw(plotWidth, plotHeight, "var(--quiet)", "var(--grid)")))
 	return []byte(svg), err
 }

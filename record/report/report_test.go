@@ -327,7 +327,7 @@ func TestTimeAxis(t *testing.T) {
 	} {
 		u := timeUnitOf(end)
 		got := u.name + ": "
-		for _, tick := range u.ticker().Ticks(0, end.Seconds()/u.seconds) {
+		for _, tick := range u.ticks(end.Seconds() / u.seconds) {
 			got += tick.Label + " "
 		}
 		if got != want {
