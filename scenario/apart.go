@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	nodelabel "github.com/simnode/simnode/internal/base/label"
+	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -64,7 +65,7 @@ func (l *loader) readApartEntry(n *node, path string) apartEntry {
 	if l.count == before && len(set.kinds)+len(set.groups)+len(set.entities) == 0 {
 		l.add(n.at, path, faultf("list some under kinds, groups or entities", "nothing is kept apart"))
 	}
-	count := &field{kind: intField, typ: reflect.TypeFor[int](), measure: newMeasure(""), min: &limit{"1", 1}, max: &limit{"4096", 4096}}
+	count := &field{kind: intField, typ: reflect.TypeFor[int](), measure: quantity.NewMeasure(""), min: &limit{"1", 1}, max: &limit{"4096", 4096}}
 	bind("regions", count, &set.regions)
 	if bind("label", textList(nil).elem, &set.label) {
 		if err := nodelabel.Check(set.label); err != nil {

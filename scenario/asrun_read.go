@@ -99,7 +99,7 @@ func (s asRunSource) openLarge(name string) (*pinnedFile, *fault) {
 	}
 	file, f := pin(content, in.SHA256)
 	if f != nil {
-		return nil, in.unreadable(errors.New(f.text))
+		return nil, in.unreadable(errors.New(f.Text))
 	}
 	return file, nil
 }
@@ -114,7 +114,7 @@ func (in asRunInput) unreadable(err error) *fault {
 func findCopy(path, entry string) (*zip.File, error) {
 	file, f := openFile(path)
 	if f != nil {
-		return nil, errors.New(f.text)
+		return nil, errors.New(f.Text)
 	}
 	defer file.Close()
 	info, err := file.Stat()

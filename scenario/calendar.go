@@ -5,18 +5,13 @@ import (
 	"strings"
 	"time"
 
+	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/sim"
 )
 
-var (
-	// Groups: date, hours and minutes, seconds, half of the day, zone.
-	datePattern = regexp.MustCompile(`^(\d{4}-\d\d-\d\d)(?:[T ](\d\d?:\d\d)(:\d\d(?:[.,]\d{1,9})?)?` +
-		`(?: ?((?i:[ap]\.?m\.?)))? ?(Z|UTC|[-+]\d\d(?::?\d\d)?)?)?$`)
-	// datePrefix matches text that starts like a date, even if parseDate rejects it.
-	datePrefix = regexp.MustCompile(`^\d{4}-\d\d-\d\d`)
-)
-
-const dateHelp = `expected an ISO date such as "2024-01-31", "2024-01-31 06:00" or "2024-01-31 06:00-05:00"`
+// Groups: date, hours and minutes, seconds, half of the day, zone.
+var datePattern = regexp.MustCompile(`^(\d{4}-\d\d-\d\d)(?:[T ](\d\d?:\d\d)(:\d\d(?:[.,]\d{1,9})?)?` +
+	`(?: ?((?i:[ap]\.?m\.?)))? ?(Z|UTC|[-+]\d\d(?::?\d\d)?)?)?$`)
 
 // parseDate parses an ISO 8601 date with an optional time. A date without a UTC offset takes that
 // of the scenario's start, or else UTC, so that the machine's time zone cannot affect results.
@@ -101,7 +96,7 @@ func (l *loader) readStart() {
 	text, ok := l.text(e, "start")
 	start, valid := new(calendar).parseDate(text)
 	if ok && !valid {
-		l.add(e.value.at, "start", faultf(dateHelp, "%s is not a date", quote(text)))
+		l.add(e.value.at, "start", faultf(quantity.DateHelp, "%s is not a date", quote(text)))
 	}
 	l.calendar = calendar{start: start, known: valid, given: valid}
 	l.calendar.zoned = valid && datePattern.FindStringSubmatch(text)[5] != ""
@@ -112,7 +107,7 @@ func (l *loader) parseEnd(text string) (sim.Duration, *fault) {
 	date, ok := l.calendar.parseDate(text)
 	switch {
 	case !ok:
-		return parseDuration(l.calendar.elapsed(endField(), text))
+		return quantity.ParseDuration(l.calendar.elapsed(endField(), text))
 	case !l.calendar.given:
 		return 0, faultf("add start with the date at time 0, or give a duration such as \"1 d\"",
 			"%s is a date, but the scenario has no start", quote(text))

@@ -68,7 +68,7 @@ func parseCondition(text string, params []*field) (c condition, err error) {
 	switch {
 	case c.operator == "=" && compared.kind == textField:
 		if _, fault := compared.parseText(c.word); fault != nil {
-			return c, fmt.Errorf("%s; %s", fault.text, fault.help)
+			return c, fmt.Errorf("%s; %s", fault.Text, fault.Help)
 		}
 		return c, nil
 	case c.operator == ">" && !inTable && compared.kind != durationField:

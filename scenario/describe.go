@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"github.com/simnode/simnode/internal/base/spelling"
+	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -45,10 +46,10 @@ func Describe(m sim.Model) ([]ParamDoc, error) {
 }
 
 func (f *field) describe() ParamDoc {
-	d := ParamDoc{Name: f.name, Type: f.typeText(), Unit: f.measure.name, Default: f.defaultText,
+	d := ParamDoc{Name: f.name, Type: f.typeText(), Unit: f.measure.Name, Default: f.defaultText,
 		Required: !f.hasDefault && !f.optional, Allowed: f.allowedText(), Unique: f.key, Doc: f.doc, Used: f.usedText()}
-	if f.measure.dimension != plain {
-		d.Units = unitNames(f.measure.dimension)
+	if f.measure.Dimension != quantity.Plain {
+		d.Units = quantity.UnitNames(f.measure.Dimension)
 	}
 	for _, c := range f.columns {
 		d.Columns = append(d.Columns, c.describe())

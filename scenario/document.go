@@ -139,7 +139,7 @@ func (d *Document) report(at place, path string, f *fault, warning bool) {
 // adopt reports what another list holds.
 func (d *Document) adopt(r *problemList) {
 	for i, p := range slices.Concat(r.list, r.warnings) {
-		d.report(place{p.File, p.Line, p.Column}, p.Field, &fault{p.Text, p.Help}, i >= len(r.list))
+		d.report(place{p.File, p.Line, p.Column}, p.Field, &fault{Text: p.Text, Help: p.Help}, i >= len(r.list))
 	}
 }
 

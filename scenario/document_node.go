@@ -7,6 +7,7 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -140,8 +141,8 @@ func (v Node) Words() (texts []string) {
 // Quantity returns a single value in a unit, if it is in one of the notations of scenarios. It
 // reports nothing. A duration is in seconds.
 func (v Node) Quantity(unit string) (float64, bool) {
-	f := field{name: v.path[strings.LastIndex(v.path, ".")+1:], kind: floatField, typ: reflect.TypeFor[float64](), measure: newMeasure(unit)}
-	if !v.IsText() || f.measure.own() {
+	f := field{name: v.path[strings.LastIndex(v.path, ".")+1:], kind: floatField, typ: reflect.TypeFor[float64](), measure: quantity.NewMeasure(unit)}
+	if !v.IsText() || f.measure.Own() {
 		return 0, false
 	}
 	f.setNotation()
@@ -167,7 +168,7 @@ func (v Node) Time() (sim.Time, bool) {
 	if fault == nil && doubt != nil {
 		v.doc.report(v.place(), v.path, doubt, true)
 	}
-	if fault != nil && datePrefix.MatchString(v.node.text) {
+	if fault != nil && quantity.LooksLikeDate(v.node.text) {
 		v.doc.report(v.place(), v.path, fault, false)
 		return 0, true
 	}

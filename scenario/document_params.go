@@ -6,6 +6,7 @@ import (
 	"reflect"
 	"strings"
 
+	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -44,12 +45,12 @@ func declaredParam(index int, name, text string) reflect.StructField {
 			return as(reflect.TypeFor[sim.File](), "")
 		}
 	}
-	number, rest := cutNumber(text)
+	number, rest := quantity.CutNumber(text)
 	// Watts come before angles, among which "5 W" is a longitude.
 	candidates := []reflect.StructField{as(reflect.TypeFor[float64](), ""), as(reflect.TypeFor[float64](), "W")}
-	for u := range allUnits {
-		if u.factor == "1" {
-			candidates = append(candidates, as(reflect.TypeFor[float64](), u.name))
+	for u := range quantity.AllUnits {
+		if u.Factor == "1" {
+			candidates = append(candidates, as(reflect.TypeFor[float64](), u.Name))
 		}
 	}
 	if unit := strings.TrimSpace(rest); number != "" && !strings.ContainsAny(unit, " *()+-") {

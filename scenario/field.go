@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/textfile"
 )
@@ -37,7 +38,7 @@ type field struct {
 	index int
 	// path leads to a column in the Go struct of a row, as for reflect.Value.FieldByIndex.
 	path    []int
-	measure measure
+	measure quantity.Measure
 	// defaultText is the default, as a scenario would write it.
 	defaultText string
 	hasDefault  bool
@@ -118,7 +119,7 @@ func paramFields(m sim.Model) (fields []*field, err error) {
 
 // newField reads the tags of one struct field; nameTag is "param" or "col".
 func newField(sf reflect.StructField, nameTag string) (*field, error) {
-	f := &field{name: sf.Tag.Get(nameTag), doc: sf.Tag.Get("doc"), typ: sf.Type, tag: sf.Tag, measure: newMeasure(sf.Tag.Get("unit"))}
+	f := &field{name: sf.Tag.Get(nameTag), doc: sf.Tag.Get("doc"), typ: sf.Type, tag: sf.Tag, measure: quantity.NewMeasure(sf.Tag.Get("unit"))}
 	if f.name == "" {
 		f.name = strings.ToLower(sf.Name)
 	}
@@ -160,7 +161,7 @@ func (f *field) setStep() error {
 	if !ok || f.kind != tableField {
 		return nil
 	}
-	if f.step, _ = parseDuration(text); f.step == 0 {
+	if f.step, _ = quantity.ParseDuration(text); f.step == 0 {
 		return fmt.Errorf("tag step: %s is not a duration above 0", quote(text))
 	}
 	return nil
@@ -196,11 +197,11 @@ func (f *field) setScalarKind(t reflect.Type) error {
 	switch {
 	case t == reflect.TypeFor[sim.Duration]():
 		f.kind = durationField
-		if f.measure.name == "" {
-			f.measure = newMeasure("s")
+		if f.measure.Name == "" {
+			f.measure = quantity.NewMeasure("s")
 		}
-		if f.measure.dimension != duration {
-			return fmt.Errorf("unit %q of a sim.Duration: use a unit of time or none", f.measure.name)
+		if f.measure.Dimension != quantity.Duration {
+			return fmt.Errorf("unit %q of a sim.Duration: use a unit of time or none", f.measure.Name)
 		}
 	case t.Kind() == reflect.Bool:
 		f.kind = boolField
@@ -256,7 +257,7 @@ func (f *field) checkDefault() error {
 				continue // The zero value.
 			}
 			if _, fault := c.parse(c.defaultText, true); fault != nil {
-				return fmt.Errorf("column %s: default %s: %s", c.name, quote(c.defaultText), fault.text)
+				return fmt.Errorf("column %s: default %s: %s", c.name, quote(c.defaultText), fault.Text)
 			}
 		}
 	case !f.hasDefault, f.kind == fileField:
@@ -264,7 +265,7 @@ func (f *field) checkDefault() error {
 		return f.checkDefaultList()
 	default:
 		if _, fault := f.parse(f.defaultText, false); fault != nil {
-			return fmt.Errorf("default %s: %s", quote(f.defaultText), fault.text)
+			return fmt.Errorf("default %s: %s", quote(f.defaultText), fault.Text)
 		}
 	}
 	return nil
@@ -283,7 +284,7 @@ func (f *field) checkDefaultList() error {
 			return fmt.Errorf("default %s: its elements must be single values", quote(f.defaultText))
 		}
 		if _, fault := f.elem.parse(item.text, false); fault != nil {
-			return fmt.Errorf("default %s: %s", quote(f.defaultText), fault.text)
+			return fmt.Errorf("default %s: %s", quote(f.defaultText), fault.Text)
 		}
 	}
 	return nil
@@ -319,9 +320,9 @@ func (f *field) limit(tag reflect.StructTag, name string) (*limit, error) {
 	if !ok {
 		return nil, nil
 	}
-	exact, fault := f.measure.parse(text, true)
+	exact, fault := f.measure.Parse(text, true)
 	if fault != nil {
-		return nil, fmt.Errorf("tag %s: %s", name, fault.text)
+		return nil, fmt.Errorf("tag %s: %s", name, fault.Text)
 	}
 	value, _ := exact.Float64()
 	return &limit{text, value}, nil
@@ -365,23 +366,21 @@ func (f *field) parseText(text string) (v reflect.Value, _ *fault) {
 }
 
 func (f *field) parseFloat(text string, bare bool) (v reflect.Value, _ *fault) {
-	x, err := 0.0, error(nil)
-	number, rest := cutNumber(text)
-	if bare && number != "" && rest == "" && len(number) <= maxNumberText {
+	var x float64
+	number, rest := quantity.CutNumber(text)
+	if bare && number != "" && rest == "" && len(number) <= quantity.MaxNumberText {
 		// Fast path for the typical cell of a large table. ParseFloat rounds to nearest, so the
 		// result equals that of exact arithmetic.
-		x, err = strconv.ParseFloat(number, 64)
-		if err != nil {
-			return v, faultf("", "%s is too large", quote(text))
-		}
+		x, _ = strconv.ParseFloat(number, 64) // The only error is an overflow, to infinity.
 	} else {
-		r, fault := f.measure.parse(text, bare)
+		r, fault := f.measure.Parse(text, bare)
 		if fault != nil {
 			return v, fault
 		}
-		if x, fault = toFloat(r, text); fault != nil {
-			return v, fault
-		}
+		x, _ = r.Float64()
+	}
+	if math.IsInf(x, 0) {
+		return v, faultf("", "%s is too large", quote(text))
 	}
 	if fault := f.inRange(x, text); fault != nil {
 		return v, fault
@@ -391,13 +390,13 @@ func (f *field) parseFloat(text string, bare bool) (v reflect.Value, _ *fault) {
 
 func (f *field) parseInt(text string, bare bool) (v reflect.Value, _ *fault) {
 	// Fast path for the typical cell of a large table: digits that are a valid value as they are.
-	if bare && f.measure.dimension == plain && digits(text) == len(text) {
+	if bare && f.measure.Dimension == quantity.Plain && quantity.Digits(text) == len(text) {
 		n, err := strconv.ParseInt(text, 10, f.typ.Bits())
 		if err == nil && f.inRange(float64(n), text) == nil {
 			return reflect.ValueOf(n).Convert(f.typ), nil
 		}
 	}
-	r, fault := f.measure.parse(text, bare)
+	r, fault := f.measure.Parse(text, bare)
 	if fault != nil {
 		return v, fault
 	}
@@ -434,7 +433,7 @@ func (f *field) intBounds() (low, high *big.Int) {
 }
 
 func (f *field) parseDuration(text string, bare bool) (v reflect.Value, _ *fault) {
-	r, fault := f.measure.parse(text, bare)
+	r, fault := f.measure.Parse(text, bare)
 	if fault != nil {
 		return v, fault
 	}
@@ -442,23 +441,8 @@ func (f *field) parseDuration(text string, bare bool) (v reflect.Value, _ *fault
 	if fault := f.inRange(x, text); fault != nil {
 		return v, fault
 	}
-	ticks := new(big.Rat).Mul(r, f.measure.ratio)
-	ticks.Mul(ticks, new(big.Rat).SetInt64(int64(sim.Second)))
-	d, fault := roundTicks(ticks, text)
+	d, fault := f.measure.Ticks(r, text)
 	return reflect.ValueOf(d), fault
-}
-
-// roundTicks rounds to the nearest tick, ties away from zero.
-func roundTicks(r *big.Rat, text string) (sim.Duration, *fault) {
-	if r.Sign() < 0 {
-		return 0, faultf("durations must be 0 or more", "%s is negative", quote(text))
-	}
-	n := new(big.Int).Mul(r.Num(), big.NewInt(2))
-	n.Add(n, r.Denom()).Quo(n, new(big.Int).Mul(r.Denom(), big.NewInt(2)))
-	if !n.IsInt64() || n.Int64() == math.MaxInt64 {
-		return 0, faultf("", "%s is beyond the largest simulated time (292 years)", quote(text))
-	}
-	return sim.Duration(n.Int64()), nil
 }
 
 func (f *field) inRange(x float64, text string) *fault {
@@ -490,8 +474,8 @@ func (f *field) rangeText() string {
 
 // limitText prints a limit with its unit.
 func (f *field) limitText(l *limit) string {
-	if _, rest := cutNumber(l.text); rest == "" && f.measure.name != "" {
-		return l.text + " " + f.measure.name
+	if _, rest := quantity.CutNumber(l.text); rest == "" && f.measure.Name != "" {
+		return l.text + " " + f.measure.Name
 	}
 	return l.text
 }
@@ -514,8 +498,8 @@ func (f *field) typeText() string {
 	case listField:
 		return "list of " + f.elem.plural()
 	}
-	if f.measure.dimension != plain {
-		return string(f.measure.dimension)
+	if f.measure.Dimension != quantity.Plain {
+		return string(f.measure.Dimension)
 	}
 	return "number"
 }

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/spelling"
+	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -77,13 +78,13 @@ func (t *inputTable) declareColumns() map[*sim.InputInfo][]int {
 	when := endField()
 	when.name = "time"
 	columns := []*field{when, text("entity", false), text("input", len(t.program.Inputs) <= 1), text("participant", true),
-		{name: "sequence", kind: uintField, typ: reflect.TypeFor[uint64](), measure: newMeasure(""), optional: true}}
+		{name: "sequence", kind: uintField, typ: reflect.TypeFor[uint64](), measure: quantity.NewMeasure(""), optional: true}}
 	indexes := map[*sim.InputInfo][]int{}
 	for _, info := range t.program.Inputs {
 		for i := range info.Fields {
 			f := inputField(&info.Fields[i])
 			at := slices.IndexFunc(columns, func(c *field) bool {
-				return c.name == f.name && c.kind == f.kind && c.measure.name == f.measure.name
+				return c.name == f.name && c.kind == f.kind && c.measure.Name == f.measure.Name
 			})
 			if f.optional = true; at < 0 {
 				at, columns = len(columns), append(columns, f)
@@ -162,7 +163,7 @@ func (t *inputTable) refuse(c *column, row []cell, f *fault) {
 }
 
 func (t *inputTable) readTime(row []cell) sim.Time {
-	if text := t.time.in(row).text; cellNumeral(text).sign == "-" && strings.ContainsAny(text, "123456789") {
+	if text := t.time.in(row).text; cellNumeral(text).Sign == "-" && strings.ContainsAny(text, "123456789") {
 		t.refuse(t.time, row, faultf("a run starts at time 0: make it later, or remove the row", "%s is before the start", quote(text)))
 	} else if v := t.readCell(t.time, row); v.IsValid() {
 		return sim.Time(v.Int())

@@ -6,6 +6,7 @@ import (
 	"reflect"
 	"strings"
 
+	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -24,10 +25,10 @@ func ParseInputValue(p *sim.Program, of *sim.InputField, text string) (sim.Input
 	}
 	v, fault := inputField(of).parse(text, true)
 	switch {
-	case fault != nil && fault.help != "":
-		return sim.InputValue{}, fmt.Errorf("%s: %s", fault.text, fault.help)
+	case fault != nil && fault.Help != "":
+		return sim.InputValue{}, fmt.Errorf("%s: %s", fault.Text, fault.Help)
 	case fault != nil:
-		return sim.InputValue{}, errors.New(fault.text)
+		return sim.InputValue{}, errors.New(fault.Text)
 	}
 	return inputValue(v), nil
 }
@@ -48,20 +49,20 @@ func inputValue(v reflect.Value) sim.InputValue {
 // inputField returns the field that reads a field of an input, in the notations of a parameter.
 // Entities are text to it.
 func inputField(of *sim.InputField) *field {
-	f := &field{name: of.Name, doc: of.Doc, kind: floatField, typ: reflect.TypeFor[float64](), measure: newMeasure(of.Unit)}
+	f := &field{name: of.Name, doc: of.Doc, kind: floatField, typ: reflect.TypeFor[float64](), measure: quantity.NewMeasure(of.Unit)}
 	switch of.Type {
 	case sim.WholeInput:
 		f.kind, f.typ = intField, reflect.TypeFor[int64]()
 	case sim.BoolInput:
-		f.kind, f.typ, f.measure = boolField, reflect.TypeFor[bool](), newMeasure("")
+		f.kind, f.typ, f.measure = boolField, reflect.TypeFor[bool](), quantity.NewMeasure("")
 	case sim.DurationInput:
-		f.kind, f.typ, f.measure = durationField, reflect.TypeFor[sim.Duration](), newMeasure("s")
+		f.kind, f.typ, f.measure = durationField, reflect.TypeFor[sim.Duration](), quantity.NewMeasure("s")
 	case sim.TextInput, sim.EntityInput:
-		f.kind, f.typ, f.measure = textField, reflect.TypeFor[string](), newMeasure("")
+		f.kind, f.typ, f.measure = textField, reflect.TypeFor[string](), quantity.NewMeasure("")
 	}
 	f.setNotation()
-	if f.measure.percent == perhapsFraction && of.Max != nil && *of.Max <= 1 {
-		f.measure.percent = asFraction
+	if f.measure.Percent == quantity.PerhapsFraction && of.Max != nil && *of.Max <= 1 {
+		f.measure.Percent = quantity.AsFraction
 	}
 	return f
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/textfile"
 )
@@ -161,7 +162,7 @@ func needsGuard(text string) bool {
 	if len(text) < 2 {
 		return false
 	}
-	number, rest := cutNumber(text)
+	number, rest := quantity.CutNumber(text)
 	return strings.IndexByte("=@+-", text[0]) >= 0 && (number == "" || rest != "")
 }
 

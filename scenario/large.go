@@ -59,7 +59,7 @@ func TablesIn(dir string) TableStore {
 func regularFile(path string) (io.ReaderAt, error) {
 	file, f := openFile(path)
 	if f != nil {
-		return nil, errors.New(f.text)
+		return nil, errors.New(f.Text)
 	}
 	return fileAt(path), file.Close()
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -29,17 +30,17 @@ func (f *field) listLikelihood(text string) listLikelihood {
 	if text = strings.TrimSpace(text); !f.numeric() || !strings.Contains(text, " ") {
 		return oneValue
 	}
-	if _, fault := f.measure.parse(text, false); fault != nil {
+	if _, fault := f.measure.Parse(text, false); fault != nil {
 		return oneValue
 	}
-	if terms := durationTerm.FindAllStringSubmatch(text, -1); f.measure.dimension == duration && len(terms) > 1 {
+	if terms := durationTerm.FindAllStringSubmatch(text, -1); f.measure.Dimension == quantity.Duration && len(terms) > 1 {
 		return termsLikelihood(text, terms)
 	}
-	n := newNumeral(text)
-	groups := strings.Split(n.body, " ")[1:]
+	n := quantity.NewNumeral(text)
+	groups := strings.Split(n.Body, " ")[1:]
 	padded := func(group string) bool { return group[0] == '0' }
 	switch {
-	case len(groups) == 0, !strings.Contains(text, n.body):
+	case len(groups) == 0, !strings.Contains(text, n.Body):
 		return oneValue
 	case !slices.ContainsFunc(groups, padded):
 		return probablySeveral
@@ -93,8 +94,8 @@ func (l *loader) checkValueSpaces(f *field, path string, n *node) {
 }
 
 func (f *field) readAsOne(text, help string) *fault {
-	one, _ := plainNumber(text)
-	if d, fault := parseDuration(text); f.measure.dimension == duration && fault == nil {
+	one, _ := quantity.PlainNumber(text)
+	if d, fault := quantity.ParseDuration(text); f.measure.Dimension == quantity.Duration && fault == nil {
 		one = d.String()
 	}
 	return faultf(fmt.Sprintf("%s; if one value is meant, write %s", help, one), "%s is read as one value", quote(text))

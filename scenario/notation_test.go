@@ -30,20 +30,6 @@ func TestCoordinates(t *testing.T) {
 	}
 }
 
-func TestClockTimes(t *testing.T) {
-	for text, want := range map[string]string{
-		"1:30:00": "1h30m", "01:30": "1h30m", "1:30 min": "1m30s", "100:00:00.5": "4d4h0.5s", "08:09": "8h9m",
-		"12:15 AM": "15m", "12:15 pm": "12h15m", "8:30 p.m.": "20h30m", "2 days 01:00:00": "2d1h",
-		"PT1H30M": "1h30m", "P1DT0.5S": "1d0.5s",
-		"1:60": "", "13:00 pm": "", "P1M": "", "PT": "", "1:30:00 min": "", "9999999999:00": "",
-	} {
-		d, fault := parseDuration(text)
-		if wanted, _ := sim.ParseDuration(want); d != wanted || (fault != nil) != (want == "") {
-			t.Errorf("%s: got %v, %v; want %s", text, d, fault, want)
-		}
-	}
-}
-
 func TestTablesInOtherNotations(t *testing.T) {
 	for table, want := range map[string]string{
 		"name,load,gain\na,12.5%,-3 %":                                    "[{a 0s 0s 1 0 0 0.125 -0.03}]",

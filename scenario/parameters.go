@@ -46,7 +46,7 @@ func (l *loader) parameters() (list []Parameter) {
 		value, _ := new(yamlWriter).flow(e.value)
 		list = append(list, Parameter{
 			Path: "params." + f.name, Value: value, Default: f.defaultText, Type: f.typeText(),
-			Unit: f.measure.name, Allowed: f.allowedText(), Doc: f.doc,
+			Unit: f.measure.Name, Allowed: f.allowedText(), Doc: f.doc,
 			File: f.kind == fileField || f.kind == tableField,
 		})
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/spelling"
+	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -139,11 +140,11 @@ func (l *loader) varies(path string) bool {
 // parse parses a single value of the scenario. For an integer field, 10,000 is accepted and 10.000
 // is rejected as ambiguous.
 func (l *loader) parse(f *field, text string) (reflect.Value, *fault) {
-	if n := newNumeral(text); f.mustBeWhole(n) && n.validMarks() == eitherMark {
-		if n.asDecimal() == decimalPoint && !l.verbatim() {
-			return reflect.Value{}, n.ambiguity()
+	if n := quantity.NewNumeral(text); f.mustBeWhole(n) && n.ValidMarks() == quantity.EitherMark {
+		if n.AsDecimal() == quantity.DecimalPoint && !l.verbatim() {
+			return reflect.Value{}, n.Ambiguity()
 		}
-		text, _ = n.with(decimalPoint)
+		text, _ = n.With(quantity.DecimalPoint)
 	}
 	v, fault := f.parse(text, false)
 	if fault != nil {
@@ -172,7 +173,7 @@ func (l *loader) bindList(f *field, path string, n *node, to reflect.Value) {
 // thousands group of the previous element.
 func (l *loader) checkComma(f *field, path string, items []*node, i int) {
 	l.checkElementSpaces(f, path, items, i)
-	if item := items[i]; i > 0 && f.numeric() && item.afterBareComma && digits(item.text) == 3 && item.text[0] == '0' && !l.verbatim() {
+	if item := items[i]; i > 0 && f.numeric() && item.afterBareComma && quantity.Digits(item.text) == 3 && item.text[0] == '0' && !l.verbatim() {
 		l.add(item.at, path, faultf("write numbers without thousands commas, and a space between elements",
 			"%s is ambiguous: a comma separates the elements of a list", quote(items[i-1].text+","+item.text)))
 	}
@@ -203,14 +204,14 @@ func (l *loader) openable(path string, n *node, limit int64, tooLarge *fault) bo
 	file, fault := withoutKeeping(l.files).open(n.text)
 	if fault != nil {
 		if !filepath.IsAbs(n.text) {
-			fault.help = strings.TrimPrefix(fault.help+"; paths are relative to the scenario", "; ")
+			fault.Help = strings.TrimPrefix(fault.Help+"; paths are relative to the scenario", "; ")
 		}
 		l.add(n.at, path, fault)
 		return false
 	}
 	defer file.Close()
 	if sizeOf(file) > limit {
-		l.add(n.at, path, faultf(tooLarge.help, "%s: %s", quote(n.text), tooLarge.text))
+		l.add(n.at, path, faultf(tooLarge.Help, "%s: %s", quote(n.text), tooLarge.Text))
 		return false
 	}
 	return true
@@ -225,8 +226,8 @@ func (f *field) help() string {
 			parts = []string{"allowed: " + spelling.List(f.enum)}
 		}
 	case intField, uintField, floatField, durationField:
-		if f.measure.name != "" {
-			parts = []string{f.measure.expected()}
+		if f.measure.Name != "" {
+			parts = []string{f.measure.Expected()}
 		} else if f.kind == floatField {
 			parts = []string{"expected a number"}
 		}

@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/simnode/simnode/internal/base/spelling"
+	"github.com/simnode/simnode/internal/reading/flaw"
 )
 
 // Problem is one thing that is wrong with a scenario.
@@ -62,11 +62,13 @@ func (p Problems) Error() string {
 const maxProblems = 200
 
 // fault is what is wrong with a value, before its place is known.
-type fault struct{ text, help string }
+type fault = flaw.Flaw
 
-func faultf(help, format string, args ...any) *fault {
-	return &fault{fmt.Sprintf(format, args...), help}
-}
+func faultf(help, format string, args ...any) *fault { return flaw.New(help, format, args...) }
+
+func quote(s string) string { return flaw.Quote(s) }
+
+func shorten(s string) string { return flaw.Shorten(s) }
 
 // problemList collects problems and warnings.
 type problemList struct {
@@ -76,7 +78,7 @@ type problemList struct {
 }
 
 func newProblem(at place, field string, f *fault) Problem {
-	return Problem{at.file, at.line, at.column, field, oneLine(f.text), oneLine(f.help)}
+	return Problem{at.file, at.line, at.column, field, oneLine(f.Text), oneLine(f.Help)}
 }
 
 func comparePlaces(a, b Problem) int {
@@ -108,19 +110,6 @@ func (r *problemList) err() error {
 			Text: fmt.Sprintf("and %d more problems", more), Help: "fix these first"})
 	}
 	return r.list
-}
-
-// quote quotes user text for a message, truncating it if it is long.
-func quote(s string) string {
-	const most = 60
-	if len(s) <= most {
-		return fmt.Sprintf("%q", s)
-	}
-	cut := most
-	for cut > 0 && !utf8.RuneStart(s[cut]) {
-		cut--
-	}
-	return fmt.Sprintf("%q...", s[:cut])
 }
 
 func choiceHelp(got, what string, allowed []string) string { return spelling.Help(got, what, allowed) }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync/atomic"
 
+	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/textfile"
 )
@@ -239,7 +240,7 @@ func keyHelp(e *entry) string {
 	switch {
 	case textfile.PlainSpaces(e.key) != e.key:
 		return "replace its no-break space with a plain one; "
-	case digits(e.key) > 0 && e.value.kind == nullNode:
+	case quantity.Digits(e.key) > 0 && e.value.kind == nullNode:
 		return "a comma ends a value inside { }: write numbers without decimal or thousands commas; "
 	}
 	return ""
@@ -332,10 +333,10 @@ func (l *loader) readSeed() {
 }
 
 func (l *loader) takeSeed(e *entry, text string) {
-	f := field{kind: uintField, typ: reflect.TypeFor[uint64](), measure: newMeasure("")}
+	f := field{kind: uintField, typ: reflect.TypeFor[uint64](), measure: quantity.NewMeasure("")}
 	v, fault := l.parse(&f, text)
 	if fault != nil {
-		fault.help = "expected a whole number from 0 to 18446744073709551615"
+		fault.Help = "expected a whole number from 0 to 18446744073709551615"
 		l.add(e.value.at, "seed", fault)
 		return
 	}
@@ -352,11 +353,11 @@ func (l *loader) readEnd() {
 }
 
 func endField() *field {
-	return &field{kind: durationField, measure: newMeasure("s"), time: pointInTime}
+	return &field{kind: durationField, measure: quantity.NewMeasure("s"), time: pointInTime}
 }
 
 func (l *loader) takeEnd(e *entry, text string) {
-	if number, _ := cutNumber(strings.TrimSpace(text)); strings.HasPrefix(number, "-") {
+	if number, _ := quantity.CutNumber(strings.TrimSpace(text)); strings.HasPrefix(number, "-") {
 		l.add(e.value.at, "end", faultf("a run starts at time 0; expected a duration such as \"1 d\"", "%s is before the start", quote(text)))
 		return
 	}
@@ -395,12 +396,12 @@ func (l *loader) takePace(e *entry, text string) {
 		l.scenario.Pace = 0
 		return
 	}
-	f := field{kind: floatField, typ: reflect.TypeFor[float64](), measure: newMeasure("")}
+	f := field{kind: floatField, typ: reflect.TypeFor[float64](), measure: quantity.NewMeasure("")}
 	v, fault := f.parse(text, false)
 	const help = "expected simulated seconds per second, from 1e-9 to 1e9 (1 is real time), or none for as fast as possible"
 	switch {
 	case fault != nil:
-		fault.help = help
+		fault.Help = help
 		l.add(e.value.at, "pace", fault)
 	case v.Float() < minPace || v.Float() > maxPace:
 		l.add(e.value.at, "pace", faultf(help, "%s is out of range", quote(text)))

@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -151,8 +152,8 @@ func (f *field) columnList() string {
 	names := make([]string, len(f.columns))
 	for i, c := range f.columns {
 		names[i] = c.name
-		if c.measure.name != "" {
-			names[i] += " (" + c.measure.name + ")"
+		if c.measure.Name != "" {
+			names[i] += " (" + c.measure.Name + ")"
 		}
 	}
 	return strings.Join(names, ", ")
@@ -165,7 +166,7 @@ func (f *field) defaultValue() any {
 		v, fault := f.parseBool(f.defaultText)
 		return fault == nil && v.Bool()
 	case intField, uintField, floatField:
-		if f.measure.name == "" && json.Valid([]byte(f.defaultText)) {
+		if f.measure.Name == "" && json.Valid([]byte(f.defaultText)) {
 			return json.Number(f.defaultText)
 		}
 	case listField:
@@ -211,16 +212,16 @@ func (f *field) typeSchema() object {
 // numberSchema allows numbers, or text with a unit if the field has one. YAML 1.2 reads 1e6 as a
 // number and some editors read it as text, so plain numbers may be both.
 func (f *field) numberSchema() object {
-	if f.measure.dimension == duration {
+	if f.measure.Dimension == quantity.Duration {
 		return durationSchema()
 	}
-	if f.measure.name != "" {
-		units := []string{f.measure.name}
-		if !f.measure.own() {
-			units = unitNames(f.measure.dimension)
+	if f.measure.Name != "" {
+		units := []string{f.measure.Name}
+		if !f.measure.Own() {
+			units = quantity.UnitNames(f.measure.Dimension)
 		}
 		return object{"type": "string", "pattern": `^\s*` + numberPattern() + `\s*(` + alternatives(units) + `)\s*$`,
-			"examples": []string{f.measure.example()}}
+			"examples": []string{f.measure.Example()}}
 	}
 	s := object{"type": "number"}
 	if f.kind != floatField {
@@ -238,14 +239,6 @@ func (f *field) numberSchema() object {
 		s["exclusiveMinimum"] = f.above.value
 	}
 	return s
-}
-
-// example shows a value in the unit.
-func (m measure) example() string {
-	if m.own() {
-		return "5 " + m.name
-	}
-	return m.dimension.example()
 }
 
 func numberPattern() string { return `[-+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([eE][-+]?[0-9]+)?` }
@@ -277,7 +270,7 @@ func lengthsSchema(doc string) object {
 
 func spaceSchema() object {
 	angle := func(doc string) object {
-		f := field{kind: floatField, measure: newMeasure("deg")}
+		f := field{kind: floatField, measure: quantity.NewMeasure("deg")}
 		return withDoc(f.typeSchema(), doc)
 	}
 	kind := func(name string) object { return object{"const": name} }

@@ -9,6 +9,8 @@ import (
 
 	"github.com/goccy/go-yaml"
 	"github.com/santhosh-tekuri/jsonschema/v6"
+
+	"github.com/simnode/simnode/internal/reading/quantity"
 )
 
 // compiled returns the schema of the test models, checked against the meta-schema.
@@ -190,7 +192,7 @@ func TestDescribe(t *testing.T) {
 	for _, d := range docs {
 		byName[d.Name] = d
 	}
-	want := ParamDoc{Name: "range", Type: "length", Unit: "m", Units: unitNames(length), Default: "5 km", Allowed: "at least 0 m"}
+	want := ParamDoc{Name: "range", Type: "length", Unit: "m", Units: quantity.UnitNames("length"), Default: "5 km", Allowed: "at least 0 m"}
 	if got := byName["range"]; !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v, want %+v", got, want)
 	}

@@ -197,8 +197,8 @@ func readScenario(path string) ([]byte, error) {
 		data, f = readWhole(r, most)
 	}
 	if f != nil {
-		f.help += exampleHelp(path)
-		return nil, Problems{{File: path, Text: f.text, Help: f.help}}
+		f.Help += exampleHelp(path)
+		return nil, Problems{{File: path, Text: f.Text, Help: f.Help}}
 	}
 	return data, nil
 }

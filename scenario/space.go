@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"reflect"
 
+	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
 )
@@ -112,14 +113,14 @@ func (l *loader) lengths(n *node, key string, required bool) []float64 {
 }
 
 func lengthField() *field {
-	return &field{kind: floatField, typ: reflect.TypeFor[float64](), measure: newMeasure("m")}
+	return &field{kind: floatField, typ: reflect.TypeFor[float64](), measure: quantity.NewMeasure("m")}
 }
 
 // angleField returns a field for an angle from -most to most degrees.
 func angleField(most float64) *field {
-	degrees := newMeasure("deg")
-	if degrees.compass = eastWest; most == 90 {
-		degrees.compass = northSouth
+	degrees := quantity.NewMeasure("deg")
+	if degrees.Compass = quantity.EastWest; most == 90 {
+		degrees.Compass = quantity.NorthSouth
 	}
 	return &field{kind: floatField, typ: reflect.TypeFor[float64](), measure: degrees,
 		min: &limit{fmt.Sprint(-most), -most}, max: &limit{fmt.Sprint(most), most}}

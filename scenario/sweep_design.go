@@ -7,6 +7,7 @@ import (
 
 	"github.com/simnode/simnode/design"
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/reading/quantity"
 )
 
 // maxAnalysed limits the points of a design for sensitivity, whose means are all kept in memory.
@@ -42,7 +43,7 @@ func (l *loader) parseVary(at place, path, text string) *node {
 		return l.parseSet(at, path, text)
 	}
 	parts := strings.SplitN(text, ":", 3)
-	if number, _ := cutNumber(text); number == "" || len(parts) == 1 || strings.Contains(text, ",") {
+	if number, _ := quantity.CutNumber(text); number == "" || len(parts) == 1 || strings.Contains(text, ",") {
 		return l.parseSet(at, path, "["+text+"]")
 	}
 	n := &node{kind: mapNode, at: at}

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -109,7 +110,7 @@ func (l *loader) variablePaths() (paths []string, fields []*field) {
 		add(f, "params."+f.name)
 	}
 	text := &field{kind: textField, typ: reflect.TypeFor[string]()}
-	add(&field{kind: durationField, typ: reflect.TypeFor[sim.Duration](), measure: newMeasure("s"), above: &limit{"0", 0}}, "end")
+	add(&field{kind: durationField, typ: reflect.TypeFor[sim.Duration](), measure: quantity.NewMeasure("s"), above: &limit{"0", 0}}, "end")
 	add(&field{kind: listField, typ: reflect.TypeFor[[]float64](), elem: lengthField()}, "space.min", "space.max", "space.size")
 	add(&field{kind: listField, typ: reflect.TypeFor[[]string](), elem: text}, "space.periodic")
 	add(angleField(180), "space.west", "space.east")
@@ -232,8 +233,6 @@ func (l *loader) readList(f *factor, items []*node) {
 	f.sum = all.sum()
 }
 
-func (f *field) whole() bool { return f.kind == intField || f.kind == uintField }
-
 // exactValue returns the unrounded value, in the field's unit, of a text that was parsed as v.
 func (f *field) exactValue(text string, v reflect.Value) *big.Rat {
 	switch f.kind {
@@ -242,7 +241,7 @@ func (f *field) exactValue(text string, v reflect.Value) *big.Rat {
 	case uintField:
 		return new(big.Rat).SetUint64(v.Uint())
 	}
-	x, _ := f.measure.parse(text, false)
+	x, _ := f.measure.Parse(text, false)
 	return x
 }
 
@@ -253,19 +252,19 @@ func (f *field) unitOf(texts ...string) string {
 	}
 	best, found := f.measure, false
 	for _, text := range texts {
-		_, name := cutNumber(text)
-		m := newMeasure(strings.TrimSpace(name))
-		if !f.whole() && m.dimension != plain && m.dimension == best.dimension && (!found || m.ratio.Cmp(best.ratio) < 0) {
+		_, name := quantity.CutNumber(text)
+		m := quantity.NewMeasure(strings.TrimSpace(name))
+		if !f.whole() && m.Dimension != quantity.Plain && m.Dimension == best.Dimension && (!found || m.Ratio.Cmp(best.Ratio) < 0) {
 			best, found = m, true
 		}
 	}
-	return best.name
+	return best.Name
 }
 
 // inUnit converts x from the field's unit to the factor's.
 func (f *factor) inUnit(x *big.Rat) *big.Rat {
-	y := new(big.Rat).Mul(x, f.field.measure.ratio)
-	return y.Quo(y, newMeasure(f.Unit).ratio)
+	y := new(big.Rat).Mul(x, f.field.measure.Ratio)
+	return y.Quo(y, quantity.NewMeasure(f.Unit).Ratio)
 }
 
 // yaml prints a single value or a list so that parseYAML reads it back.
@@ -280,7 +279,7 @@ func (n *node) yaml() string {
 	special := func(r rune) bool {
 		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune(" ./_+-°", r)
 	}
-	number, _ := cutNumber(n.text)
+	number, _ := quantity.CutNumber(n.text)
 	if s := n.text; s == "" || s != strings.TrimSpace(s) || strings.ContainsFunc(s, special) || strings.EqualFold(s, "null") ||
 		s[0] == '-' && number == "" || strings.HasPrefix(s, "...") {
 		return strconv.Quote(s)

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/design"
+	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -63,7 +64,7 @@ func (l *loader) readFit(section *node) {
 }
 
 func (l *loader) readObserved(n *node, series []string) (list []Observed) {
-	columns := []*field{{name: "time", kind: durationField, typ: reflect.TypeFor[sim.Duration](), measure: newMeasure("s"),
+	columns := []*field{{name: "time", kind: durationField, typ: reflect.TypeFor[sim.Duration](), measure: quantity.NewMeasure("s"),
 		time: pointInTime, also: []string{"date", "day", "hour", "minute", "second", "t"}}}
 	for _, name := range series {
 		c := numberField(name)
@@ -75,7 +76,7 @@ func (l *loader) readObserved(n *node, series []string) (list []Observed) {
 		return nil
 	}
 	clock := t.columns[0]
-	if u, is := spelledUnit(strings.ToLower(t.header[clock.at].text)); is && u.dimension == duration && clock.unit == "" {
+	if u, is := quantity.SpelledUnit(strings.ToLower(t.header[clock.at].text)); is && u.Dimension == quantity.Duration && clock.unit == "" {
 		clock.setKnownUnit(u)
 		clock.unitAssumed = false
 	}

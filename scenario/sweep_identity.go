@@ -18,7 +18,7 @@ func (t *Template) Family() [32]byte {
 	h.node(l.root.present("start"))
 	for _, f := range l.factors {
 		h.text(f.Path)
-		h.text(f.field.measure.name)
+		h.text(f.field.measure.Name)
 	}
 	return h.sum()
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -16,7 +17,7 @@ const maxSweepRows = 100_000
 const pointTableKey = "sweep.table"
 
 func numberField(name string) *field {
-	return &field{name: name, kind: floatField, typ: reflect.TypeFor[float64](), measure: newMeasure("")}
+	return &field{name: name, kind: floatField, typ: reflect.TypeFor[float64](), measure: quantity.NewMeasure("")}
 }
 
 // openSweepTable reads the header of the table that n names. It returns nil after a problem.
@@ -66,7 +67,7 @@ func (l *loader) pointColumns() (columns []*field) {
 	for i, f := range fields {
 		c := *f
 		if c.kind == fileField || c.kind == tableField || c.kind == listField {
-			c = field{kind: textField, typ: reflect.TypeFor[string](), measure: newMeasure("")}
+			c = field{kind: textField, typ: reflect.TypeFor[string](), measure: quantity.NewMeasure("")}
 		}
 		if c.name = strings.TrimPrefix(paths[i], "params."); contains(paths, c.name) {
 			c.name = paths[i]
@@ -134,7 +135,7 @@ func (l *loader) readPointTable(n *node) {
 		for i, c := range given {
 			if v, in := t.readCell(c, row), c.in(row); t.problemCount == 0 {
 				f := l.factors[i]
-				f.Unit = f.field.unitOf("1 "+c.unit, "1 "+cellNumeral(in.text).rest)
+				f.Unit = f.field.unitOf("1 "+c.unit, "1 "+cellNumeral(in.text).Rest)
 				items[i] = append(items[i], l.cellNode(f, t.place(row[0].line, in.column), v))
 			}
 		}
@@ -154,7 +155,7 @@ func (l *loader) cellNode(f *factor, at place, v reflect.Value) *node {
 	case f.field.kind == listField:
 		return l.parseSet(at, f.Path, v.String())
 	case f.field.kind == durationField:
-		x.Quo(big.NewRat(v.Int(), int64(sim.Second)), f.field.measure.ratio)
+		x.Quo(big.NewRat(v.Int(), int64(sim.Second)), f.field.measure.Ratio)
 	case f.field.kind == floatField:
 		x.SetString(fmt.Sprint(v.Float()))
 	case f.field.whole():

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/bytesize"
+	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/textfile"
 )
 
@@ -112,7 +113,7 @@ type tableReader struct {
 	lines    rowLines
 	// proven holds the decimal marks that the table's numbers prove. It is valid once surveyed is
 	// set.
-	proven   marks
+	proven   quantity.Marks
 	surveyed bool
 	// hasValues records, for each column of the header, whether any row has a value in it.
 	hasValues []bool
@@ -286,7 +287,7 @@ func (t *tableReader) accepts(row []cell) bool {
 func (t *tableReader) readCell(c *column, row []cell) reflect.Value {
 	at := c.in(row)
 	// Tab-separated files commonly have no quoting at all, and in an angle a quote marks seconds.
-	if i := strings.IndexByte(at.text, '"'); i >= 0 && !at.quoted && t.scanner.separator != '\t' && c.measure.dimension != angle {
+	if i := strings.IndexByte(at.text, '"'); i >= 0 && !at.quoted && t.scanner.separator != '\t' && c.measure.Dimension != quantity.Angle {
 		t.problem(at.line, at.column+i, "", misplacedQuote())
 		return reflect.Value{}
 	}
@@ -313,9 +314,9 @@ func (t *tableReader) cellProblem(c *column, row []cell, f *fault) {
 		f = c.withNumberHelp(at.text, f)
 		switch {
 		case filled(row) == 1 && len(row) > 2:
-			f.help += "; if this row is a note or a subheading, remove it"
+			f.Help += "; if this row is a note or a subheading, remove it"
 		case t.count == 1 && c.numeric() && at.text != "" && numberHelp(at.text) == "" && !slices.ContainsFunc(row, func(x cell) bool { return c.looksValid(x.text) }):
-			f.help += "; if this is a row of units or a second header row, remove it"
+			f.Help += "; if this is a row of units or a second header row, remove it"
 		}
 	}
 	t.problem(at.line, at.column, c.name, f)

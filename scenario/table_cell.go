@@ -8,6 +8,8 @@ import (
 	"unicode/utf8"
 
 	"golang.org/x/text/unicode/norm"
+
+	"github.com/simnode/simnode/internal/reading/quantity"
 )
 
 // column is a declared column of a table, with what is known about it in one file.
@@ -38,7 +40,7 @@ type column struct {
 	// findSuspects.
 	suspects map[uint64]bool
 	// proven are the decimal marks that its cells prove; see surveyMarks.
-	proven marks
+	proven quantity.Marks
 	// total is the sum of the column so far.
 	total float64
 	// subtotal is the sum since the last totals row.
@@ -69,22 +71,22 @@ func isMissingMarker(text string) bool {
 func (c *column) looksValid(text string) bool {
 	if c.numeric() {
 		n := cellNumeral(text)
-		return n.body != "" && len(strings.Fields(n.rest)) <= 1
+		return n.Body != "" && len(strings.Fields(n.Rest)) <= 1
 	}
 	_, fault := c.parse(text, true)
 	return text != "" && fault == nil
 }
 
-// cellNumeral is like newNumeral, but also accepts the accounting forms of negative numbers, (5)
+// cellNumeral is like quantity.NewNumeral, but also accepts the accounting forms of negative numbers, (5)
 // and 5-, and the '5 of a number that a spreadsheet stores as text.
-func cellNumeral(text string) numeral {
+func cellNumeral(text string) quantity.Numeral {
 	inner, bracket := strings.CutPrefix(strings.TrimPrefix(text, "'"), "(")
-	n := newNumeral(inner)
+	n := quantity.NewNumeral(inner)
 	switch {
-	case n.sign == "" && n.body != "" && (bracket && n.rest == ")" || !bracket && n.rest == "-"):
-		return numeral{sign: "-", body: n.body}
+	case n.Sign == "" && n.Body != "" && (bracket && n.Rest == ")" || !bracket && n.Rest == "-"):
+		return quantity.Numeral{Sign: "-", Body: n.Body}
 	case bracket:
-		return numeral{rest: text}
+		return quantity.Numeral{Rest: text}
 	}
 	return n
 }
@@ -113,8 +115,8 @@ func (t *tableReader) value(c *column, text string) (v reflect.Value, _ *fault) 
 }
 
 func (f *field) cellHelp() string {
-	if f.measure.name != "" {
-		return fmt.Sprintf("expected a number in %s, or with its unit", f.measure.name)
+	if f.measure.Name != "" {
+		return fmt.Sprintf("expected a number in %s, or with its unit", f.measure.Name)
 	}
 	return f.help()
 }
@@ -143,75 +145,75 @@ func (s spellings) first(text string) string {
 
 func (t *tableReader) number(c *column, text string) (reflect.Value, *fault) {
 	// Fast path for the typical cell of a large table, which the rest would leave as it is.
-	decimals, ok := plainDecimals(strings.TrimPrefix(text, "-"))
-	if ok && !c.converts() && (decimals != 3 || t.isTyped(c) || t.surveyed && c.proven == decimalPoint) {
+	decimals, ok := quantity.PlainDecimals(strings.TrimPrefix(text, "-"))
+	if ok && !c.converts() && (decimals != 3 || t.isTyped(c) || t.surveyed && c.proven == quantity.DecimalPoint) {
 		return c.parse(text, true)
 	}
 	n := cellNumeral(text)
-	var mark marks
-	if n.validMarks() == eitherMark {
+	var mark quantity.Marks
+	if n.ValidMarks() == quantity.EitherMark {
 		mark = t.decimalMark(c, n)
 	}
 	return c.number(n, mark)
 }
 
 // converts reports whether the header gives another unit than the model's.
-func (c *column) converts() bool { return c.unit != "" && c.unit != c.measure.name }
+func (c *column) converts() bool { return c.unit != "" && c.unit != c.measure.Name }
 
-func (c *column) number(n numeral, mark marks) (reflect.Value, *fault) {
-	text, fault := n.plain(mark)
+func (c *column) number(n quantity.Numeral, mark quantity.Marks) (reflect.Value, *fault) {
+	text, fault := n.Plain(mark)
 	if fault != nil {
 		return reflect.Value{}, fault
 	}
-	if _, rest := cutNumber(text); rest == "" && c.converts() {
+	if _, rest := quantity.CutNumber(text); rest == "" && c.converts() {
 		text += " " + c.unit
-	} else if c.clockUnit != "" && isShortClock(text) {
+	} else if c.clockUnit != "" && quantity.IsShortClock(text) {
 		text += " " + c.clockUnit
 	}
 	return c.parse(text, true)
 }
 
 // decimalMark returns the decimal mark for an ambiguous number such as 1.234 or 1,234. It returns
-// eitherMark if the table does not settle the question.
-func (t *tableReader) decimalMark(c *column, n numeral) marks {
+// EitherMark if the table does not settle the question.
+func (t *tableReader) decimalMark(c *column, n quantity.Numeral) quantity.Marks {
 	if t.isTyped(c) {
-		return decimalPoint
+		return quantity.DecimalPoint
 	}
 	table := t.surveyMarks()
-	decimal, commas := n.asDecimal(), t.scanner.separator == ','
-	thousands := eitherMark &^ decimal
+	decimal, commas := n.AsDecimal(), t.scanner.separator == ','
+	thousands := quantity.EitherMark &^ decimal
 	switch {
 	case c.proven != 0:
 		return c.proven
 	case table == thousands:
 		return thousands
 	case c.mustBeWhole(n) && !c.converts():
-		if commas && table&decimalComma == 0 && decimal == decimalComma {
-			return decimalPoint
+		if commas && table&quantity.DecimalComma == 0 && decimal == quantity.DecimalComma {
+			return quantity.DecimalPoint
 		}
-		return eitherMark
+		return quantity.EitherMark
 	case table != 0:
 		return table
-	case commas && decimal == decimalPoint:
+	case commas && decimal == quantity.DecimalPoint:
 		return decimal
 	}
-	if _, outOfRange := c.number(n, thousands); outOfRange != nil && c.measure.dimension == angle {
+	if _, outOfRange := c.number(n, thousands); outOfRange != nil && c.measure.Dimension == quantity.Angle {
 		return decimal
 	}
-	return eitherMark
+	return quantity.EitherMark
 }
 
 // surveyMarks finds, once, which decimal marks the numbers of each column prove, and returns them
 // all.
-func (t *tableReader) surveyMarks() marks {
+func (t *tableReader) surveyMarks() quantity.Marks {
 	if t.surveyed {
 		return t.proven
 	}
 	t.surveyed = true
 	// Spreadsheets separate with semicolons where the comma is the decimal mark.
-	usual := decimalPoint
+	usual := quantity.DecimalPoint
 	if t.scanner.separator == ';' {
-		usual = decimalComma
+		usual = quantity.DecimalComma
 	}
 	for row := range t.rows {
 		for _, c := range t.columns {
@@ -219,9 +221,9 @@ func (t *tableReader) surveyMarks() marks {
 				continue
 			}
 			n := cellNumeral(c.in(row).text)
-			if m := n.validMarks(); m != eitherMark {
+			if m := n.ValidMarks(); m != quantity.EitherMark {
 				c.proven |= m
-			} else if c.mustBeWhole(n) && !c.converts() && n.asDecimal() != usual && !strings.HasSuffix(n.body, "000") {
+			} else if c.mustBeWhole(n) && !c.converts() && n.AsDecimal() != usual && !strings.HasSuffix(n.Body, "000") {
 				c.proven |= usual // 9,847 is a whole number in one reading only.
 			}
 			t.proven |= c.proven

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/simnode/simnode/internal/reading/quantity"
 )
 
 // The search for the header covers this many rows and bytes at the start of a table.
@@ -186,22 +188,22 @@ func (t *tableReader) findColumn(f *field) *column {
 func (t *tableReader) setUnit(c *column, h cell, name string) {
 	u, known := c.headingUnit(name)
 	switch clock := clockFormatUnit(name); {
-	case name == "", c.measure.own() && name == c.measure.name:
-	case clock != "" && c.measure.dimension == duration:
+	case name == "", c.measure.Own() && name == c.measure.Name:
+	case clock != "" && c.measure.Dimension == quantity.Duration:
 		c.clockUnit = clock
-	case !known || u.dimension != c.measure.dimension:
+	case !known || u.Dimension != c.measure.Dimension:
 		t.problem(h.line, h.column, c.name, faultf(fmt.Sprintf("convert the values if necessary and name the column just %q; %s", c.name, c.cellHelp()),
 			"the heading %s gives the unit %s, which this column cannot be converted from", quote(h.text), quote(name)))
-	case c.unit != "" && c.unit != u.name:
-		t.problem(h.line, h.column, c.name, faultf("keep one", "the header gives two units, %s and %s", c.unit, u.name))
+	case c.unit != "" && c.unit != u.Name:
+		t.problem(h.line, h.column, c.name, faultf("keep one", "the header gives two units, %s and %s", c.unit, u.Name))
 	default:
 		c.setKnownUnit(u)
 	}
 }
 
-func (c *column) setKnownUnit(u unit) {
-	if c.unit = u.name; u.name == "h" || u.name == "min" {
-		c.clockUnit = u.name
+func (c *column) setKnownUnit(u quantity.Unit) {
+	if c.unit = u.Name; u.Name == "h" || u.Name == "min" {
+		c.clockUnit = u.Name
 	}
 }
 
@@ -216,10 +218,10 @@ func (t *tableReader) readUnitRow() {
 			continue
 		}
 		u, known := c.headingUnit(name)
-		if !known && newNumeral(name).body != "" {
+		if !known && quantity.NewNumeral(name).Body != "" {
 			return
 		}
-		found = found || known && u.dimension == c.measure.dimension || name == c.measure.name
+		found = found || known && u.Dimension == c.measure.Dimension || name == c.measure.Name
 	}
 	if !found {
 		return
@@ -306,7 +308,7 @@ func (t *tableReader) checkTitle(row []cell) {
 		list := strings.Fields(h.text)
 		for i, word := range list {
 			announced := i > 0 && slices.Contains([]string{"in", "unit", "units", "x", "×"}, strings.ToLower(strings.Trim(list[i-1], "([:")))
-			if len(list) == 1 || word[0] == '(' || word[0] == '[' || announced || isScale(word) && (i == 0 || digits(list[i-1]) == 0) {
+			if len(list) == 1 || word[0] == '(' || word[0] == '[' || announced || isScale(word) && (i == 0 || quantity.Digits(list[i-1]) == 0) {
 				t.checkTitleUnit(h, bareUnit(word))
 			}
 		}
@@ -319,7 +321,7 @@ func (t *tableReader) checkTitleName(at int, h cell) {
 		return
 	}
 	below := t.header[at].text
-	if _, unit := spelledUnit(bareUnit(below)); !unit && below != "" && strings.IndexAny(below, "([") != 0 {
+	if _, unit := quantity.SpelledUnit(bareUnit(below)); !unit && below != "" && strings.IndexAny(below, "([") != 0 {
 		return
 	}
 	for _, c := range t.columns {
@@ -336,10 +338,10 @@ func isScale(word string) bool {
 }
 
 func (t *tableReader) checkTitleUnit(h cell, word string) {
-	u, known := spelledUnit(word)
+	u, known := quantity.SpelledUnit(word)
 	scale := isScale(word) || slices.Contains([]string{"thousand", "million", "1000"}, fold(word)) && h.text != "1000"
 	for _, c := range t.columns {
-		other := known && u.dimension == c.measure.dimension && u.ratio().Cmp(c.measure.ratio) != 0
+		other := known && u.Dimension == c.measure.Dimension && u.Ratio().Cmp(c.measure.Ratio) != 0
 		if c.at >= 0 && c.numeric() && c.unit == "" && (scale || other) {
 			t.problem(h.line, h.column, c.name, faultf("put the unit in the column's heading, or convert the values and remove this row",
 				"the title above the header says %s, which may be the unit of this column", quote(word)))

@@ -9,7 +9,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/simnode/simnode/internal/base/spelling"
-	"github.com/simnode/simnode/internal/base/units"
+	"github.com/simnode/simnode/internal/reading/quantity"
 )
 
 // maxHeading is the maximum length, in bytes, of a heading that is matched inexactly.
@@ -29,6 +29,10 @@ func isPunctuation(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigi
 
 // words splits a name at punctuation and puts it in lower case.
 func words(s string) []string { return strings.FieldsFunc(strings.ToLower(s), isPunctuation) }
+
+func hasWord(text string, wanted ...string) bool {
+	return slices.ContainsFunc(words(text), func(w string) bool { return slices.Contains(wanted, w) })
+}
 
 func fold(s string) string { return strings.Join(words(s), "") }
 
@@ -53,7 +57,7 @@ func (f *field) namedBy(heading string) (_ likeness, unit string) {
 		switch {
 		case unit == "" && form == name:
 			return respelled, ""
-		case unit == "", f.numeric() && (known || bracketed || unit == f.measure.name):
+		case unit == "", f.numeric() && (known || bracketed || unit == f.measure.Name):
 			return inflected, unit
 		case !f.numeric() && (bracketed || !f.optional && strings.EqualFold(unit, "code")):
 			return inflected, ""
@@ -94,29 +98,21 @@ func bareUnit(s string) string {
 	return strings.TrimPrefix(strings.TrimPrefix(s, "in "), "in_")
 }
 
-// spelledUnit finds a unit by its symbol or by the way that headings spell it.
-func spelledUnit(s string) (unit, bool) {
-	if u, ok := findUnit(s); ok || s == "" {
-		return u, ok
-	}
-	return findUnit(units.Spelled(s))
-}
-
-// headingUnit is spelledUnit for the heading of a column, which may also be in capitals or in
+// headingUnit is quantity.SpelledUnit for the heading of a column, which may also be in capitals or in
 // percent.
-func (f *field) headingUnit(s string) (unit, bool) {
-	if u, ok := spelledUnit(s); ok || s == "" {
+func (f *field) headingUnit(s string) (quantity.Unit, bool) {
+	if u, ok := quantity.SpelledUnit(s); ok || s == "" {
 		return u, ok
 	}
-	if f.measure.percent != noPercent && slices.Contains([]string{"%", "pct", "percent"}, strings.ToLower(s)) {
-		return unit{name: "%"}, true
+	if f.measure.Percent != quantity.NoPercent && slices.Contains([]string{"%", "pct", "percent"}, strings.ToLower(s)) {
+		return quantity.Unit{Name: "%"}, true
 	}
-	for u := range allUnits {
-		if u.dimension == f.measure.dimension && strings.ToUpper(u.name) == s {
+	for u := range quantity.AllUnits {
+		if u.Dimension == f.measure.Dimension && strings.ToUpper(u.Name) == s {
 			return u, true
 		}
 	}
-	return unit{}, false
+	return quantity.Unit{}, false
 }
 
 // clockFormatUnit returns the unit of the first part of a format such as hh:mm, or "".
@@ -145,7 +141,7 @@ func (f *field) resembles(heading string) bool {
 	}
 	got := fold(heading)
 	if rest, ok := strings.CutPrefix(got, name); ok && f.numeric() && len(name) > 2 {
-		if _, known := spelledUnit(rest); known || len(rest) <= 3 { // rangekm
+		if _, known := quantity.SpelledUnit(rest); known || len(rest) <= 3 { // rangekm
 			return true
 		}
 	}

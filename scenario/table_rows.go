@@ -5,6 +5,8 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+
+	"github.com/simnode/simnode/internal/reading/quantity"
 )
 
 // isDecoration reports whether a row is a comment, a horizontal rule, or a header that is repeated
@@ -58,7 +60,7 @@ func (t *tableReader) splitsNumber(row []cell) bool {
 // splits reports whether a column's cell and the next may be one number.
 func (t *tableReader) splits(c *column, row []cell) bool {
 	return t.scanner.separator == ',' && c.numeric() && c.at >= 0 && c.at+1 < len(row) &&
-		!strings.Contains(row[c.at].text, ".") && digits(row[c.at+1].text) > 0
+		!strings.Contains(row[c.at].text, ".") && quantity.Digits(row[c.at+1].text) > 0
 }
 
 // label returns the first non-empty cell of a row.
@@ -147,7 +149,7 @@ func (t *tableReader) mayBeTotal(row []cell) bool {
 			sums++
 		case !strings.ContainsAny(text, "123456789"):
 			zeros++
-		case c.measure.dimension != angle || t.count < 3: // A total may be given a position.
+		case c.measure.Dimension != quantity.Angle || t.count < 3: // A total may be given a position.
 			others++
 		}
 	}

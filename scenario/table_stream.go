@@ -75,7 +75,7 @@ func (l *loader) bindStream(f *field, path string, n *node, to reflect.Value) {
 		return
 	}
 	for _, p := range found.list {
-		l.add(place{p.File, p.Line, p.Column}, p.Field, &fault{p.Text, p.Help})
+		l.add(place{p.File, p.Line, p.Column}, p.Field, &fault{Text: p.Text, Help: p.Help})
 	}
 	l.warnings = append(l.warnings, found.warnings...)
 	l.tables[f.name] = r.tableFile()

@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"fmt"
+	"math/big"
 	"reflect"
 	"regexp"
 	"slices"
@@ -9,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -18,7 +20,7 @@ func (t *tableReader) findDates() {
 	var earliest time.Time
 	var first *column
 	for _, c := range t.columns {
-		if c.at < 0 || c.measure.dimension != duration {
+		if c.at < 0 || c.measure.Dimension != quantity.Duration {
 			continue
 		}
 		if date, ok := t.earliestDate(c); ok {
@@ -47,7 +49,7 @@ func (t *tableReader) earliestDate(c *column) (earliest time.Time, found bool) {
 			continue
 		}
 		date, ok := t.parseDate(c, text)
-		if !ok && !datePrefix.MatchString(text) {
+		if !ok && !quantity.LooksLikeDate(text) {
 			return earliest, false
 		}
 		if ok && (!found || date.Before(earliest)) {
@@ -82,7 +84,7 @@ func parseUnixTime(text string) (time.Time, bool) {
 func (t *tableReader) date(c *column, text string) (reflect.Value, *fault) {
 	date, ok := t.parseDate(c, text)
 	if !ok {
-		return reflect.Value{}, faultf(dateHelp, "%s is not a date", quote(text))
+		return reflect.Value{}, faultf(quantity.DateHelp, "%s is not a date", quote(text))
 	}
 	if c.time == timeStamp && c.kind == durationField {
 		t.calendar.used = true
@@ -110,10 +112,10 @@ func (tl timeline) timeOf(text string) (sim.Duration, bool) {
 		date, ok := tl.calendar.parseDate(text)
 		return sim.Duration(date.Sub(tl.origin)), ok
 	}
-	if d, _, ok := readClock(text); ok && tl.calendar.startOfDay() > 0 {
+	if d, _, ok := quantity.ReadClock(text); ok && tl.calendar.startOfDay() > 0 {
 		return tl.calendar.until(d), true
 	}
-	v, fault := tl.number(cellNumeral(text), decimalPoint)
+	v, fault := tl.number(cellNumeral(text), quantity.DecimalPoint)
 	if fault != nil {
 		return 0, false
 	}
@@ -122,13 +124,14 @@ func (tl timeline) timeOf(text string) (sim.Duration, bool) {
 
 // findTimeline returns column i as a timeline if its heading or its first cell says that it is one.
 func (t *tableReader) findTimeline(i int) (timeline, bool) {
-	f := &field{kind: durationField, typ: reflect.TypeFor[sim.Duration](), measure: newMeasure("s")}
+	f := &field{kind: durationField, typ: reflect.TypeFor[sim.Duration](), measure: quantity.NewMeasure("s")}
 	tl := timeline{column: &column{field: f, at: i}, calendar: t.calendar}
 	for _, word := range words(t.header[i].text) {
-		if u, ok := spelledUnit(word); ok && u.dimension == duration {
-			tl.unit = u.name
+		if u, ok := quantity.SpelledUnit(word); ok && u.Dimension == quantity.Duration {
+			tl.unit = u.Name
 		}
 	}
+	unitTicks, _ := quantity.NewMeasure(tl.unit).Ticks(big.NewRat(1, 1), "")
 	for row := range t.rows {
 		text := tl.in(row).text
 		date, dated := t.calendar.parseDate(text)
@@ -140,9 +143,9 @@ func (t *tableReader) findTimeline(i int) (timeline, bool) {
 			t.calendar.used = true
 		case dated:
 			tl.dated, tl.origin = true, midnight(date)
-		case cellNumeral(text).rest == "" && newMeasure(tl.unit).ticks() > t.field.step && t.repeats(tl.column):
+		case cellNumeral(text).Rest == "" && unitTicks > t.field.step && t.repeats(tl.column):
 			return tl, false // This is a coarser count, such as a day number beside an hour column.
-		case cellNumeral(text).rest == "" && tl.unit == "":
+		case cellNumeral(text).Rest == "" && tl.unit == "":
 			return tl, false
 		}
 		_, ok := tl.timeOf(text)

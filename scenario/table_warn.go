@@ -5,6 +5,8 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+
+	"github.com/simnode/simnode/internal/reading/quantity"
 )
 
 // maxNamedColumns bounds the unused columns that the warning of one table names.
@@ -37,7 +39,7 @@ func (t *tableReader) warn(at cell, name string, f *fault) {
 // warnOf gives one warning for the cells in d, at the first of them.
 func (t *tableReader) warnOf(d warnedCells, name string, f *fault) {
 	if d.count > 1 {
-		f.text += fmt.Sprintf(" (and %d more like it)", d.count-1)
+		f.Text += fmt.Sprintf(" (and %d more like it)", d.count-1)
 	}
 	t.warn(d.first, name, f)
 }
@@ -53,8 +55,8 @@ func (t *tableReader) warnOfTable() {
 	for _, c := range t.columns {
 		if c.bare.count > 0 {
 			t.warnOf(c.bare, c.name, faultf(
-				fmt.Sprintf("write the unit in the cells or in the heading, as in %q", c.name+" ("+c.measure.name+")"),
-				"%s has no unit and is read in %s", quote(c.bare.first.text), c.measure.name))
+				fmt.Sprintf("write the unit in the cells or in the heading, as in %q", c.name+" ("+c.measure.Name+")"),
+				"%s has no unit and is read in %s", quote(c.bare.first.text), c.measure.Name))
 		}
 		if c.assumed.count > 0 {
 			t.warnOf(c.assumed, c.name, t.assumption(c, c.assumed.first.text))
@@ -77,7 +79,7 @@ func (t *tableReader) warnOfTable() {
 // noteAssumptions remembers what was assumed to read v from a cell.
 func (t *tableReader) noteAssumptions(c *column, at cell, v reflect.Value) {
 	if c.unitAssumed && !c.dated && magnitude(v) != 0 { // 0 is the same in every unit.
-		if _, rest := cutNumber("1" + cellNumeral(at.text).rest); rest == "" {
+		if _, rest := quantity.CutNumber("1" + cellNumeral(at.text).Rest); rest == "" {
 			c.bare.note(at)
 		}
 	}
@@ -85,7 +87,7 @@ func (t *tableReader) noteAssumptions(c *column, at cell, v reflect.Value) {
 		c.assumed.note(at)
 	}
 	switch {
-	case c.unit == "%" || c.measure.percent == noPercent || c.measure.percent == asPercent:
+	case c.unit == "%" || c.measure.Percent == quantity.NoPercent || c.measure.Percent == quantity.AsPercent:
 	case strings.Contains(at.text, "%"):
 		c.percents.note(at)
 	case magnitude(v) != 0:
@@ -95,10 +97,10 @@ func (t *tableReader) noteAssumptions(c *column, at cell, v reflect.Value) {
 
 // assumption returns what was assumed to read a cell, unless the heading settles it.
 func (t *tableReader) assumption(c *column, text string) *fault {
-	if c.unit == "%" || c.clockUnit == "min" && isShortClock(text) {
+	if c.unit == "%" || c.clockUnit == "min" && quantity.IsShortClock(text) {
 		return nil
 	}
-	if c.clockUnit != "" && isShortClock(text) {
+	if c.clockUnit != "" && quantity.IsShortClock(text) {
 		if t.calendar.startOfDay() == 0 || c.time != pointInTime {
 			return nil
 		}
@@ -109,14 +111,14 @@ func (t *tableReader) assumption(c *column, text string) *fault {
 // impliesUnit reports whether the column's name leaves no doubt about the unit of a bare number, as
 // mw, range_km and latitude do.
 func (f *field) impliesUnit() bool {
-	if f.measure.dimension == plain || f.measure.compass != "" && f.measure.name != "rad" {
+	if f.measure.Dimension == quantity.Plain || f.measure.Compass != "" && f.measure.Name != "rad" {
 		return true
 	}
 	list := words(f.name)
 	for i := range list {
 		ending := strings.Join(list[i:], "_")
-		if u, ok := spelledUnit(ending); ok && u.dimension == f.measure.dimension && u.ratio().Cmp(f.measure.ratio) == 0 ||
-			ending == strings.ToLower(f.measure.name) {
+		if u, ok := quantity.SpelledUnit(ending); ok && u.Dimension == f.measure.Dimension && u.Ratio().Cmp(f.measure.Ratio) == 0 ||
+			ending == strings.ToLower(f.measure.Name) {
 			return true
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"reflect"
 	"strings"
 
+	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -20,22 +21,6 @@ const (
 	// timeStamp is a pointInTime in recorded data, which may lie before the start or after the end.
 	timeStamp = "stamp"
 )
-
-// readClock returns the time since midnight of text such as 8:30 or 8:30 pm, and whether it has am
-// or pm. It returns false for other text, including lengths such as 8:30 h and 30:00.
-func readClock(text string) (d sim.Duration, half, ok bool) {
-	if !strings.Contains(text, ":") {
-		return 0, false, false
-	}
-	text, _ = plainNumber(text)
-	g := clockPattern.FindStringSubmatch(text)
-	if g == nil {
-		return 0, false, false
-	}
-	d, ok, f := clockDuration(text)
-	half = len(fold(g[5])) == 2
-	return d, half, ok && f == nil && (half || g[1]+g[5] == "" && d <= sim.Day)
-}
 
 // startOfDay returns the time of day of the given start.
 func (c *calendar) startOfDay() sim.Duration {
@@ -56,10 +41,10 @@ func (c *calendar) until(d sim.Duration) sim.Duration {
 
 // elapsed rewrites a time with am or pm as the time since the start. Other text is unchanged.
 func (c *calendar) elapsed(f *field, text string) string {
-	if f.measure.dimension != duration || f.time == timeOfDay {
+	if f.measure.Dimension != quantity.Duration || f.time == timeOfDay {
 		return text
 	}
-	if d, half, ok := readClock(text); ok && half {
+	if d, half, ok := quantity.ReadClock(text); ok && half {
 		return c.until(d).String()
 	}
 	return text
@@ -67,11 +52,11 @@ func (c *calendar) elapsed(f *field, text string) string {
 
 // assumption returns a warning if reading a valid value of f required an assumption, or else nil.
 func (c *calendar) assumption(f *field, text string) *fault {
-	if f.measure.dimension != duration {
-		return f.measure.assumption(text)
+	if f.measure.Dimension != quantity.Duration {
+		return f.measure.Assumption(text)
 	}
 	text = strings.TrimSpace(text)
-	d, half, clock := readClock(text)
+	d, half, clock := quantity.ReadClock(text)
 	date, dated := c.parseDate(text)
 	_, offset := date.Zone()
 	switch start := c.startOfDay(); {
@@ -90,7 +75,7 @@ func (c *calendar) assumption(f *field, text string) *fault {
 		return faultf(fmt.Sprintf("for a time of day add am or pm, or the date; otherwise write %q", d.String()),
 			"%s is read as %v after the start, not as a time of day", quote(text), d)
 	}
-	return f.measure.assumption(text)
+	return f.measure.Assumption(text)
 }
 
 // unusedStart warns of a start on which no value depends.
@@ -116,7 +101,7 @@ func (l *loader) latePoints(end sim.Time) (warnings []Problem) {
 	warn := func(at place, path string, v reflect.Value, count int) {
 		f := faultf("make it earlier, or the run longer", "%v is not before the end of the run, %v", v, end)
 		if count > 1 {
-			f.text += fmt.Sprintf(" (and %d more like it)", count-1)
+			f.Text += fmt.Sprintf(" (and %d more like it)", count-1)
 		}
 		warnings = append(warnings, newWarning(at, path, f))
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -26,17 +27,17 @@ func ParseInputTime(text, unit string, start time.Time) (d sim.Duration, assumed
 	c := &column{field: inputField(&sim.InputField{Type: sim.DurationInput}), clockUnit: clockFormatUnit(unit)}
 	if c.time = pointInTime; unit != "" && c.clockUnit == "" {
 		u, known := c.headingUnit(unit)
-		if !known || u.dimension != duration {
+		if !known || u.Dimension != quantity.Duration {
 			return 0, "", fmt.Errorf("%s is no unit of time", quote(unit))
 		}
 		c.setKnownUnit(u)
 	}
-	v, f := c.number(cellNumeral(cal.elapsed(c.field, text)), decimalPoint)
+	v, f := c.number(cellNumeral(cal.elapsed(c.field, text)), quantity.DecimalPoint)
 	if f != nil {
-		return 0, "", errors.New(f.text)
+		return 0, "", errors.New(f.Text)
 	}
-	if f := cal.assumption(c.field, text); f != nil && (c.clockUnit == "" || !isShortClock(text)) {
-		assumed = f.text + ": " + f.help
+	if f := cal.assumption(c.field, text); f != nil && (c.clockUnit == "" || !quantity.IsShortClock(text)) {
+		assumed = f.Text + ": " + f.Help
 	}
 	return sim.Duration(v.Int()), assumed, nil
 }

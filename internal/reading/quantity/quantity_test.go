@@ -1,16 +1,17 @@
-package scenario
+package quantity
 
 import (
 	"fmt"
 	"math"
 	"math/big"
-	"reflect"
 	"slices"
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/sim"
 	"pgregory.net/rapid"
+
+	"github.com/simnode/simnode/internal/base/units"
+	"github.com/simnode/simnode/sim"
 )
 
 func TestUnits(t *testing.T) {
@@ -29,7 +30,7 @@ func TestUnits(t *testing.T) {
 		{"−1.234,5", "", -1234.5}, {"1’234.5", "", 1234.5}, {"12,34,567", "", 1234567}, {"0,125", "", 0.125}, {"1,234E+03", "", 1234}, {"１２", "", 12},
 		{"7 seats", "seats", 7}, {"1.5", "", 1.5}, {"-1e-3", "", -0.001},
 	} {
-		r, f := newMeasure(c.unit).parse(c.text, false)
+		r, f := NewMeasure(c.unit).Parse(c.text, false)
 		if f != nil {
 			t.Errorf("%s as %s: %v", c.text, c.unit, f)
 			continue
@@ -62,26 +63,25 @@ func TestUnitFaults(t *testing.T) {
 		{strings.Repeat("9", 65) + " m", "m", "is too long"}, {"1e401 m", "m", "too large or too small"}, {"1e99999999999999999999 m", "m", "too large or too small"},
 		{"1e300 h", "s", "292 years"},
 	} {
-		_, f := newMeasure(c.unit).parse(c.text, false)
-		if f == nil || !strings.Contains(f.text+"; "+f.help, c.want) {
+		_, f := NewMeasure(c.unit).Parse(c.text, false)
+		if f == nil || !strings.Contains(f.Text+"; "+f.Help, c.want) {
 			t.Errorf("%s as %s: got %v, want %s", c.text, c.unit, f, c.want)
 		}
 	}
 }
 
 func TestEveryUnitIsKnownToItsDimension(t *testing.T) {
-	for u := range allUnits {
-		if r, ok := new(big.Rat).SetString(u.factor); !ok || r.Sign() <= 0 {
-			t.Errorf("unit %s: factor %q", u.name, u.factor)
+	for u := range AllUnits {
+		if r, ok := new(big.Rat).SetString(u.Factor); !ok || r.Sign() <= 0 {
+			t.Errorf("unit %s: factor %q", u.Name, u.Factor)
 		}
-		if _, err := newMeasure(u.name).parse("1 "+u.name, false); err != nil {
-			t.Errorf("unit %s: %v", u.name, err)
+		if _, err := NewMeasure(u.Name).Parse("1 "+u.Name, false); err != nil {
+			t.Errorf("unit %s: %v", u.Name, err)
 		}
 	}
-	for _, d := range []dimension{length, speed, duration, angle, mass, power, frequency} {
-		names := unitNames(d)
-		if _, err := newMeasure(names[0]).parse(d.example(), false); err != nil {
-			t.Errorf("%s: the example %q: %v", d, d.example(), err)
+	for _, q := range units.Quantities() {
+		if _, err := NewMeasure(q.Units[0].Name).Parse(q.Example, false); err != nil {
+			t.Errorf("%s: the example %q: %v", q.Name, q.Example, err)
 		}
 	}
 }
@@ -90,83 +90,57 @@ func TestEveryUnitIsKnownToItsDimension(t *testing.T) {
 func TestConversionIsExact(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		whole, fraction := rapid.Int64Range(-1e15, 1e15).Draw(t, "whole"), rapid.StringMatching(`[0-9]{1,10}`).Draw(t, "fraction")
-		u := rapid.SampledFrom(slices.Collect(allUnits)).Draw(t, "unit")
-		if u.dimension == duration {
+		u := rapid.SampledFrom(slices.Collect(AllUnits)).Draw(t, "unit")
+		if u.Dimension == Duration {
 			return
 		}
 		number := fmt.Sprintf("%d.%s", whole, fraction)
-		r, f := newMeasure(newMeasureBase(u.dimension)).parse(number+" "+u.name, false)
+		r, f := NewMeasure(newMeasureBase(u.Dimension)).Parse(number+" "+u.Name, false)
 		if f != nil {
 			t.Fatal(f)
 		}
 		a, _ := new(big.Rat).SetString(number)
-		b, _ := new(big.Rat).SetString(u.factor)
+		b, _ := new(big.Rat).SetString(u.Factor)
 		if r.Cmp(a.Mul(a, b)) != 0 {
-			t.Fatalf("%s %s: got %v", number, u.name, r)
+			t.Fatalf("%s %s: got %v", number, u.Name, r)
 		}
 	})
 }
 
 // newMeasureBase names the base unit of a dimension.
-func newMeasureBase(d dimension) string {
-	for u := range allUnits {
-		if u.dimension == d && u.factor == "1" {
-			return u.name
+func newMeasureBase(d Dimension) string {
+	for u := range AllUnits {
+		if u.Dimension == d && u.Factor == "1" {
+			return u.Name
 		}
 	}
 	return ""
 }
 
-// TestBareCellsRoundLikeExactOnes checks that the fast path for cells gives the same float as exact
-// arithmetic.
-func TestBareCellsRoundLikeExactOnes(t *testing.T) {
-	f := field{kind: floatField, typ: reflect.TypeFor[float64](), measure: newMeasure("m")}
-	rapid.Check(t, func(t *rapid.T) {
-		number := rapid.StringMatching(`-?[0-9]{1,20}(\.[0-9]{0,25})?(e-?[0-9]{1,2})?`).Draw(t, "number")
-		quick, f1 := f.parse(number, true)
-		slow, f2 := f.parse(number+" m", true)
-		if f1 != nil || f2 != nil || quick.Float() != slow.Float() {
-			t.Fatalf("%s: %v %v, %v %v", number, quick, f1, slow, f2)
+func TestClockTimes(t *testing.T) {
+	for text, want := range map[string]string{
+		"1:30:00": "1h30m", "01:30": "1h30m", "1:30 min": "1m30s", "100:00:00.5": "4d4h0.5s", "08:09": "8h9m",
+		"12:15 AM": "15m", "12:15 pm": "12h15m", "8:30 p.m.": "20h30m", "2 days 01:00:00": "2d1h",
+		"PT1H30M": "1h30m", "P1DT0.5S": "1d0.5s",
+		"1:60": "", "13:00 pm": "", "P1M": "", "PT": "", "1:30:00 min": "", "9999999999:00": "",
+	} {
+		d, f := ParseDuration(text)
+		if wanted, _ := sim.ParseDuration(want); d != wanted || (f != nil) != (want == "") {
+			t.Errorf("%s: got %v, %v; want %s", text, d, f, want)
 		}
-	})
+	}
 }
 
-func TestDurationsRoundTrip(t *testing.T) {
-	f := field{kind: durationField, typ: reflect.TypeFor[sim.Duration](), measure: newMeasure("s")}
-	rapid.Check(t, func(t *rapid.T) {
-		d := sim.Duration(rapid.Int64Range(0, math.MaxInt64-1).Draw(t, "d"))
-		v, fault := f.parse(d.String(), false)
-		if fault != nil || v.Interface() != d {
-			t.Fatalf("%v: got %v, %v", d, v, fault)
-		}
-	})
-}
-
-// FuzzQuantity checks that any text yields a value in range or a fault of bounded length, for every
-// kind of field.
-func FuzzQuantity(f *testing.F) {
-	for _, s := range []string{"250 km", "1h30m", "1e400 m", "-5", "3 1/h", "0.5", "NaN", ".", "1e-400 s", "5 m", "1 rad", "9999999999 d", "١ km"} {
+// FuzzParse checks that any text yields a value or a flaw of bounded length, in any dimension.
+func FuzzParse(f *testing.F) {
+	for _, s := range []string{"250 km", "1h30m", "1e400 m", "-5", "3 1/h", "1.234,5", "1e-400 s", "8:30 pm", `34°36'18"S`, "5 %"} {
 		f.Add(s)
 	}
-	fields, err := paramFields(towerModel())
-	if err != nil {
-		f.Fatal(err)
-	}
 	f.Fuzz(func(t *testing.T, text string) {
-		for _, field := range fields {
-			if field.kind > durationField {
-				continue
-			}
-			for _, bare := range []bool{false, true} {
-				v, fault := field.parse(text, bare)
-				switch {
-				case fault != nil && (fault.text == "" || len(fault.text)+len(fault.help) > 1000):
-					t.Errorf("%s: fault %q", field.name, fault)
-				case fault == nil && field.kind == floatField && (math.IsNaN(v.Float()) || math.IsInf(v.Float(), 0)):
-					t.Errorf("%s: %q gives %v", field.name, text, v)
-				case fault == nil && field.kind == durationField && v.Int() < 0:
-					t.Errorf("%s: %q gives %v", field.name, text, v)
-				}
+		for _, name := range []string{"", "seats", "m", "min", "deg", "1/s"} {
+			x, problem := NewMeasure(name).Parse(text, len(text)%2 == 0)
+			if (x == nil) == (problem == nil) || problem != nil && (problem.Text == "" || len(problem.String()) > 1000) {
+				t.Errorf("%q in %q: %v, %v", text, name, x, problem)
 			}
 		}
 	})

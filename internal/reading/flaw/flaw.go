@@ -1,0 +1,46 @@
+// Package flaw says what is wrong with something that a user wrote, and what to do about it. The
+// readers of values and files return a Flaw, and their callers add the place.
+package flaw
+
+import (
+	"fmt"
+	"strings"
+	"unicode/utf8"
+)
+
+// Flaw is what is wrong with a value.
+type Flaw struct {
+	Text string
+	// Help says what is allowed. It may be empty.
+	Help string
+}
+
+// New returns a Flaw whose text is formatted as by fmt.Sprintf.
+func New(help, format string, args ...any) *Flaw { return &Flaw{fmt.Sprintf(format, args...), help} }
+
+// String joins the text and the help.
+func (f *Flaw) String() string { return strings.TrimSuffix(f.Text+"; "+f.Help, "; ") }
+
+// Quote quotes a user's text for a message, and truncates a long text.
+func Quote(s string) string {
+	const most = 60
+	if len(s) <= most {
+		return fmt.Sprintf("%q", s)
+	}
+	cut := most
+	for cut > 0 && !utf8.RuneStart(s[cut]) {
+		cut--
+	}
+	return fmt.Sprintf("%q...", s[:cut])
+}
+
+// Shorten truncates a long message from another package.
+func Shorten(s string) string { return Clip(s, 300) }
+
+// Clip cuts s after most bytes, and marks the cut with dots.
+func Clip(s string, most int) string {
+	if len(s) <= most {
+		return s
+	}
+	return strings.ToValidUTF8(s[:most], "") + "..."
+}
