@@ -18,12 +18,12 @@ const module = "github.com/simnode/simnode/"
 // packages on earlier lines. On its own line, it may import only packages under the same entry.
 const layers = `
 internal/base/tier internal/base/atomicfile internal/base/bytesize internal/base/wire internal/base/exactsum internal/base/idmap internal/base/lots internal/base/spelling internal/base/label internal/base/latest
-internal/base/units
+internal/base/units internal/reading/flaw
 usage limits watchdog hugepages prefetch textfile fp stored web internal/base/version internal/base/stopwatch internal/base/cputime
-stats picture k8s/image internal/outdir/asrun
+internal/reading/asciigrid stats picture k8s/image internal/outdir/asrun
 internal/outdir/inputs
 sim
-spatial design internal/geo/netdraw internal/rules/script internal/rules/manual internal/sizing/footprint
+internal/reading/quantity spatial design internal/geo/netdraw internal/rules/script internal/rules/manual internal/sizing/footprint
 partition internal/geo/tracks internal/geo/geodata
 lbts loadbalance internal/live/gate internal/sizing/forecast
 checkpoint

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/bytesize"
+	"github.com/simnode/simnode/internal/reading/flaw"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/textfile"
 )
@@ -87,7 +88,7 @@ func (f *Feature) String() string {
 	if f.Name == "" {
 		return fmt.Sprintf("feature %d", f.Number)
 	}
-	return fmt.Sprintf("feature %d (%s)", f.Number, quote(f.Name))
+	return fmt.Sprintf("feature %d (%s)", f.Number, flaw.Quote(f.Name))
 }
 
 // Problemf returns a problem that names the feature and its line.
@@ -113,7 +114,7 @@ func (f *Feature) positions(yield func(sim.Vec) bool) {
 // Read reads GeoJSON or GPX, whichever data holds, for a run on the earth or else on a plane or
 // torus. The error is a *Problem.
 func Read(data []byte, earth bool) (*File, error) {
-	text, problem := decode(data, MaxFile)
+	text, problem := decode(data)
 	if problem != nil {
 		return nil, problem
 	}
@@ -126,7 +127,7 @@ func Read(data []byte, earth bool) (*File, error) {
 	case start[0] == '{':
 		problem = f.readGeoJSON(text)
 	default:
-		problem = problemf(0, convertHelp, "the file is neither GeoJSON nor GPX: it begins with %s", quote(string(start[:min(len(start), 20)])))
+		problem = problemf(0, convertHelp, "the file is neither GeoJSON nor GPX: it begins with %s", flaw.Quote(string(start[:min(len(start), 20)])))
 	}
 	if problem == nil {
 		problem = f.check()
@@ -140,11 +141,11 @@ func Read(data []byte, earth bool) (*File, error) {
 const convertHelp = "convert it, as with: ogr2ogr -t_srs EPSG:4326 out.geojson FILE"
 
 // decode unpacks a file and converts it to UTF-8.
-func decode(data []byte, limit int64) ([]byte, *Problem) {
-	if int64(len(data)) > limit {
-		return nil, problemf(0, "cut it to the area of the scenario", "the file is larger than %s", bytesize.MiB(limit))
+func decode(data []byte) ([]byte, *Problem) {
+	if len(data) > MaxFile {
+		return nil, problemf(0, "cut it to the area of the scenario", "the file is larger than %s", bytesize.MiB(MaxFile))
 	}
-	data, err := textfile.Gunzip(data, limit)
+	data, err := textfile.Gunzip(data, MaxFile)
 	if err != nil {
 		return nil, problemf(0, "", "%v", err)
 	}
@@ -259,14 +260,6 @@ func (c *lineCounter) at(offset int) int {
 	c.ended += bytes.Count(c.text[c.offset:offset], []byte("\n"))
 	c.offset = offset
 	return c.ended + 1
-}
-
-func quote(s string) string {
-	const most = 60
-	if len(s) > most {
-		s = s[:most] + "..."
-	}
-	return strconv.Quote(s)
 }
 
 func number(x float64) string { return strconv.FormatFloat(x, 'f', -1, 64) }

@@ -15,6 +15,7 @@ import (
 	"github.com/twpayne/go-geom"
 	"github.com/twpayne/go-geom/encoding/geojson"
 
+	"github.com/simnode/simnode/internal/reading/flaw"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -108,9 +109,9 @@ func (f *File) checkCRS(crs *geojson.CRS) *Problem {
 	}
 	switch degrees := wgs84.MatchString(name); {
 	case f.earth && !degrees && name != "":
-		return problemf(0, convertHelp, "the coordinates are in the system %s, not in WGS 84", quote(name))
+		return problemf(0, convertHelp, "the coordinates are in the system %s, not in WGS 84", flaw.Quote(name))
 	case !f.earth && degrees:
-		return problemf(0, earthHelp, "the coordinates are in degrees (%s), but the space is in metres", quote(name))
+		return problemf(0, earthHelp, "the coordinates are in degrees (%s), but the space is in metres", flaw.Quote(name))
 	}
 	return nil
 }
@@ -226,7 +227,7 @@ func (f *Feature) geometryProblem(kind string, err error) *Problem {
 		if kind == "Topology" {
 			return problemf(0, convertHelp, "the file is TopoJSON, not GeoJSON")
 		}
-		return f.Problemf(typesHelp, "%s is not a type of geometry", quote(kind))
+		return f.Problemf(typesHelp, "%s is not a type of geometry", flaw.Quote(kind))
 	case geom.ErrStrideMismatch, geojson.ErrDimensionalityTooLow:
 		return f.Problemf("give two coordinates for all positions, or three for all", "a position of the %s has too few or too many coordinates", kind)
 	}

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/simnode/simnode/internal/reading/flaw"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -35,7 +36,7 @@ func (f *File) readGPX(text []byte) *Problem {
 	err := r.children(func(root xml.StartElement) error {
 		switch {
 		case root.Name.Local != "gpx":
-			return problemf(r.line(), convertHelp, "the file is XML of the kind %s, not GPX", quote(root.Name.Local))
+			return problemf(r.line(), convertHelp, "the file is XML of the kind %s, not GPX", flaw.Quote(root.Name.Local))
 		case !f.earth:
 			return problemf(0, earthHelp, "GPX is in degrees, but the space is in metres")
 		}
@@ -51,7 +52,7 @@ func (f *File) readGPX(text []byte) *Problem {
 	if syntax, ok := errors.AsType[*xml.SyntaxError](err); ok {
 		reason = syntax.Msg
 	}
-	return problemf(r.line(), "correct it, or export the file again", "this is not XML: %s", quote(reason))
+	return problemf(r.line(), "correct it, or export the file again", "this is not XML: %s", flaw.Quote(reason))
 }
 
 func (r gpxReader) line() int {
@@ -157,13 +158,13 @@ func (r gpxReader) point(e xml.StartElement, to *segment) error {
 	lon, lonErr := strconv.ParseFloat(strings.TrimSpace(p.Lon), 64)
 	lat, latErr := strconv.ParseFloat(strings.TrimSpace(p.Lat), 64)
 	if lonErr != nil || latErr != nil {
-		return problemf(line, `expected degrees, as in lat="47.4" lon="8.5"`, "the point is at lat=%s lon=%s", quote(p.Lat), quote(p.Lon))
+		return problemf(line, `expected degrees, as in lat="47.4" lon="8.5"`, "the point is at lat=%s lon=%s", flaw.Quote(p.Lat), flaw.Quote(p.Lon))
 	}
 	at := sim.Vec{X: lon, Y: lat}
 	if text := strings.TrimSpace(p.Ele); text != "" {
 		var err error
 		if at.Z, err = strconv.ParseFloat(text, 64); err != nil {
-			return problemf(line, "expected metres, as in <ele>412.5</ele>", "%s is not an elevation", quote(text))
+			return problemf(line, "expected metres, as in <ele>412.5</ele>", "%s is not an elevation", flaw.Quote(text))
 		}
 		for i := 0; !to.hasAltitude && i < len(to.points); i++ {
 			to.points[i].Z = at.Z
@@ -177,7 +178,7 @@ func (r gpxReader) point(e xml.StartElement, to *segment) error {
 	}
 	when, ok := gpxTime(strings.TrimSpace(p.Time))
 	if !ok {
-		return problemf(line, "expected a time such as 2024-01-31T06:00:00Z", "%s is not a time", quote(p.Time))
+		return problemf(line, "expected a time such as 2024-01-31T06:00:00Z", "%s is not a time", flaw.Quote(p.Time))
 	}
 	to.points, to.times, to.name = append(to.points, at), append(to.times, when), strings.TrimSpace(p.Name)
 	return nil

@@ -66,23 +66,15 @@ func TestAllFormsOfAGridReadTheSame(t *testing.T) {
 func badGrids() map[string]string {
 	with := func(old, text string) string { return strings.Replace(hill, old, text, 1) }
 	return map[string]string{
-		"":                                "not an ASCII grid",
-		"II*\x00":                         "TIFF",
-		"1 2 3":                           "not an ASCII grid",
-		with("nrows 2\n", ""):             "nrows is missing",
-		with("nrows 2", "nrows 2.5"):      "nrows is missing or not",
-		with("nrows 2", "nrows two"):      `line 2: nrows is "two"`,
-		with("nrows 2", "nrows 3"):        "line 8: the file ends after 6 of 3 by 3 heights",
-		with("nrows 2", "nrows 1"):        "line 8: the grid has more than 3 by 1 heights",
-		with("nrows 2", "nrows 2e7"):      "3 by 20000000 cells, more than",
-		with("nrows", "ncols"):            "line 2: the header gives ncols twice",
-		with("cellsize", "cellsiz"):       `line 5: "cellsiz" is not a key`,
-		with("cellsize 10", "dx 10"):      "neither cellsize nor dy",
-		with("cellsize 10", "cellsize 0"): "the size 0",
-		"xllcenter 1\n" + hill:            "both xllcorner and xllcenter",
-		with("6.5", "x"):                  `line 8: "x" is not a height`,
-		with("6.5", "-32768"):             "give it as NODATA_value",
-		with("6.5", "inf"):                "is not a height",
+		"II*\x00":                                    "TIFF",
+		with("nrows 2", "nrows two"):                 `line 2: nrows is "two"`,
+		with("nrows 2", "nrows 3"):                   "line 8: the file ends after 6 of 3 by 3 values",
+		with("nrows 2", "nrows 2e7"):                 "3 by 20000000 cells, more than 40000000",
+		with("ncols 3\nnrows 2", "ncols 2\nnrows 3"): "2 lines of 3 values, but the header has ncols 2 and nrows 3; swap them",
+		with("cellsize 10", "cellsize 1e-10"):        "out of range",
+		with("xllcorner 100", "xllcorner 1e13"):      "out of range",
+		with("6.5", "-32768"):                        `line 8: "-32768" is not a height; expected metres; if it marks missing data, give it as NODATA_value`,
+		with("6.5", "inf"):                           "is not a finite number",
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/simnode/simnode/internal/reading/flaw"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -37,11 +38,11 @@ func (f *File) Roads() (*Roads, error) {
 		}
 		way, ok := direction(feature.Properties)
 		if !ok {
-			ways.note(feature.Problemf("expected yes, no or -1", "oneway is %s, so the road is open in both directions", quote(feature.Properties["oneway"])))
+			ways.note(feature.Problemf("expected yes, no or -1", "oneway is %s, so the road is open in both directions", flaw.Quote(feature.Properties["oneway"])))
 		}
 		limit, ok := speedLimit(feature.Properties["maxspeed"])
 		if !ok {
-			speeds.note(feature.Problemf(`expected km/h as in 50, or "30 mph"`, "maxspeed is %s, so the road has no speed limit", quote(feature.Properties["maxspeed"])))
+			speeds.note(feature.Problemf(`expected km/h as in 50, or "30 mph"`, "maxspeed is %s, so the road has no speed limit", flaw.Quote(feature.Properties["maxspeed"])))
 		}
 		for _, line := range feature.Lines {
 			if !b.addLine(line, way, limit) {

@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/simnode/simnode/internal/reading/flaw"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
 )
@@ -42,7 +43,7 @@ func (r TrackRules) Clean(tracks []Track) []*Problem {
 	c := cleaner{TrackRules: r}
 	for i := range tracks {
 		t := &tracks[i]
-		c.id = quote(t.ID)
+		c.id = flaw.Quote(t.ID)
 		t.Reports = c.withinRun(c.withoutJumps(c.ordered(t.Reports)))
 		c.noteGaps(t.Reports)
 	}
