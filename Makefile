@@ -18,6 +18,6 @@ image:
 		-ldflags "-s -w -X github.com/simnode/simnode/internal/base/version.release=$(VERSION)" -o simnode-linux ./cmd/simnode
 	go run ./cmd/simnode k8s image --executable simnode-linux --tag $(TAG)
 
-# Archives for all platforms in dist/, or for some: make release TARGETS="linux/amd64 darwin/arm64"
+# Archives and wheels for all platforms in dist/, or for some: make release TARGETS="linux/amd64 darwin/arm64"
 release:
 	deploy/release.sh $(TARGETS)

@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
-# Builds release archives, their SBOMs and SHA256SUMS in dist/, which it replaces on success.
+# Builds release archives, their SBOMs, Python wheels and SHA256SUMS in dist/, which it replaces on success.
 #
 #   deploy/release.sh [OS/ARCH ...]
 #
-# The version is the git tag, or VERSION if that is set. Needs Go, git, tar and, for Windows targets, zip.
+# The version is the git tag, or VERSION if that is set. Needs Go, git, tar, for Windows targets zip, and
+# Python with hatchling: python3, or PYTHON if that is set.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -22,6 +23,9 @@ for target; do
 done
 version=${VERSION:-$(git describe --tags --match 'v[0-9]*' --always --dirty)} || fail "not a git checkout; set VERSION"
 [[ $version =~ ^[0-9A-Za-z.+-]+$ ]] || fail "invalid version '$version'; expected one such as v1.2.3"
+python=${PYTHON:-python3}
+"$python" -c 'import hatchling' 2>/dev/null ||
+	fail "the wheels need Python with hatchling: run '$python -m pip install hatchling', or set PYTHON to an interpreter that has it"
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -37,6 +41,7 @@ for target; do
 		-ldflags "-s -w -X github.com/simnode/simnode/internal/base/version.release=$version" -o "$work/$name/" ./cmd/simnode
 	GOOS=$os GOARCH=$arch "$work/cyclonedx-gomod" bin -json -std -version "$version" \
 		-output "$work/dist/$name.cdx.json" "$work/$name"/simnode*
+	"$python" deploy/platform_wheel.py "$work/$name"/simnode* "$target" "$version" "$work/dist" >/dev/null
 	cp LICENSE README.md "$work/$name"
 	cp fp/LICENSE "$work/$name/LICENSE-go-math"
 	if [ "$os" = windows ]; then
@@ -48,7 +53,7 @@ done
 
 checksum=(sha256sum)
 command -v sha256sum >/dev/null || checksum=(shasum -a 256) # macOS
-(cd "$work/dist" && "${checksum[@]}" simnode_* >SHA256SUMS)
+(cd "$work/dist" && "${checksum[@]}" simnode[_-]* >SHA256SUMS)
 rm -rf dist
 mv "$work/dist" dist
 ls dist/*

@@ -67,15 +67,47 @@ def python(call):
     )
 
 
-def test_the_argument_precedes_the_variable_and_the_path(monkeypatch, program):
+@pytest.fixture
+def site(tmp_path, monkeypatch):
+    """Stands in for the site-packages of an environment that has the pure wheel."""
+    site = tmp_path / "env" / "lib" / "site-packages"
+    (site / "simnode-1.0.dist-info").mkdir(parents=True)
+    record(site, "simnode/__init__.py")
+    monkeypatch.setattr("simnode._program._SITE", str(site))
+    return site
+
+
+def record(site, path):
+    with open(site / "simnode-1.0.dist-info" / "RECORD", "a") as file:
+        file.write(f"{path},,\n")
+
+
+@pytest.mark.parametrize("scripts", ["../../bin", "bin"], ids=["environment", "target"])
+def test_the_program_of_the_wheel_precedes_only_the_path(monkeypatch, program, site, scripts):
     own, on_path = script("own", ""), script("simnode", "")
     monkeypatch.setenv("PATH", os.getcwd())
+    (site / scripts).mkdir()
+    bundled = script((site / scripts / "simnode").resolve(), "")
+    record(site, "../../bin/simnode")
+    assert find_program(own) == str(own.absolute())
+    assert find_program() == program
+    monkeypatch.delenv("SIMNODE")
+    assert find_program() == str(bundled)
+    bundled.unlink()
+    assert find_program() == str(on_path.absolute())
+
+
+def test_the_argument_precedes_the_variable_and_the_path(monkeypatch, program, site):
+    own, on_path = script("own", ""), script("simnode", "")
+    monkeypatch.setenv("PATH", os.getcwd())
+    (site / "../../bin").mkdir()
+    script(site / "../../bin/simnode", "")  # The pure wheel has not installed this one.
     assert find_program(own) == str(own.absolute())
     assert find_program() == program
     monkeypatch.delenv("SIMNODE")
     assert find_program() == str(on_path.absolute())
     on_path.unlink()
-    with pytest.raises(simnode.ProgramNotFoundError, match=r"not on the PATH.*program="):
+    with pytest.raises(simnode.ProgramNotFoundError, match=r"not on the PATH.*wheel.*program="):
         simnode.run("queue-mm1")
     monkeypatch.setenv("SIMNODE", "./gone")
     with pytest.raises(simnode.ProgramNotFoundError, match=r"variable SIMNODE\) does not exist"):

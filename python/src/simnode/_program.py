@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import importlib.metadata
 import os
 import shutil
 import signal
@@ -20,13 +21,21 @@ Stream: TypeAlias = "int | IO[Any] | None"
 # Names the inherited pipe that the program watches; see cli/parent.go.
 _LIFELINE_VARIABLE = "SIMNODE_PARENT_PIPE"
 
+# The directory into which the package was installed, usually site-packages.
+_SITE = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
+
 
 def find_program(program: StrPath | None = None) -> str:
-    """Return the absolute path of `program`, else of $SIMNODE, else of simnode on the PATH."""
+    """Return the absolute path of the program.
+
+    It is `program`, else $SIMNODE, else the platform wheel's program, else simnode on the PATH.
+    """
     if program is not None:
         name, origin = os.fspath(program), " (from program=)"
     elif os.environ.get("SIMNODE"):
         name, origin = os.environ["SIMNODE"], " (from the variable SIMNODE)"
+    elif bundled := _bundled_program():
+        return bundled
     else:
         name, origin = "simnode", ""
     path = os.path.expanduser(name)
@@ -40,10 +49,32 @@ def find_program(program: StrPath | None = None) -> str:
         problem = "is not an executable file"
     else:
         problem = "does not exist"
-    raise ProgramNotFoundError(
-        f"the program {name!r}{origin} {problem}: install simnode on the PATH, or give the path of "
-        "simnode or of your own model program as program= or in the variable SIMNODE"
+    advice = (
+        "give the path of simnode or of your own model program as program= or in the variable "
+        "SIMNODE"
     )
+    if not origin:
+        advice = (
+            "install the wheel for this platform, which contains the program (`make release` in "
+            f"simnode's repository builds it), or install simnode on the PATH, or {advice}"
+        )
+    raise ProgramNotFoundError(f"the program {name!r}{origin} {problem}: {advice}")
+
+
+def _bundled_program() -> str | None:
+    """Return the program that was installed with this copy of the package, if there is one.
+
+    A platform wheel holds the program as a script, so the installer chooses its directory and
+    records the path. That directory need not be on the PATH.
+    """
+    name = "simnode.exe" if sys.platform == "win32" else "simnode"
+    paths = [os.path.join("bin", name)]  # pip install --target moves scripts after recording them.
+    for distribution in importlib.metadata.distributions(name="simnode", path=[_SITE]):
+        paths += [str(file) for file in distribution.files or () if file.name == name]
+    for path in paths:
+        if found := shutil.which(os.path.normpath(os.path.join(_SITE, path))):
+            return found
+    return None
 
 
 class Child:
