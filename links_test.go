@@ -10,8 +10,10 @@ import (
 	"testing"
 )
 
+// link matches a relative link in Markdown. Its groups are the path and the anchor.
+var link = regexp.MustCompile(`\]\(([^)#:]*)(?:#([^)]*))?\)`)
+
 func TestLinksLeadSomewhere(t *testing.T) {
-	link := regexp.MustCompile(`\]\(([^)#:]*)(?:#([^)]*))?\)`)
 	links := 0
 	for _, file := range filesOfModule(t, ".md") {
 		for _, m := range link.FindAllStringSubmatch(prose(t, file), -1) {
@@ -29,6 +31,25 @@ func TestLinksLeadSomewhere(t *testing.T) {
 	}
 	if links < 200 {
 		t.Errorf("only %d links were found", links)
+	}
+}
+
+func TestTheFrontPageOfTheManualListsEveryPage(t *testing.T) {
+	front := filepath.Join("docs", "README.md")
+	listed := map[string]bool{front: true}
+	for _, m := range link.FindAllStringSubmatch(prose(t, front), -1) {
+		listed[filepath.Join("docs", m[1])] = true
+	}
+	pages := 0
+	for _, file := range filesOfModule(t, ".md") {
+		if strings.HasPrefix(filepath.ToSlash(file), "docs/") {
+			if pages++; !listed[file] {
+				t.Errorf("%s has no link to %s: add the page to a path or a topic", front, file)
+			}
+		}
+	}
+	if pages < 60 {
+		t.Errorf("only %d pages were found", pages)
 	}
 }
 

@@ -91,6 +91,12 @@ func TestTheFirstScenarioOfTheManualRuns(t *testing.T) {
 	}
 }
 
+func TestTheScenarioOfTheReadmeRuns(t *testing.T) {
+	if runWithoutWarnings(t, yamlBlocks(t, "../../README.md")[0]).Number("found_after.count") == 0 {
+		t.Error("no sheep is found")
+	}
+}
+
 func TestTheScenariosWithInputsOfTheManualRun(t *testing.T) {
 	for _, block := range yamlBlocks(t, "platforms-inputs.md") {
 		runWithoutWarnings(t, block)
