@@ -108,6 +108,9 @@ func (c limitedCluster) await(what string, wanted func(*jobStatus) bool) *status
 // TestAModelLargerThanItsNodesLosesOne runs a model of 8 GB on eight nodes that are each limited to
 // a quarter of that, and kills one after a checkpoint. It needs twice the model's size in memory,
 // and about six times on a disk: TMPDIR must not be a tmpfs, whose files count against the limits.
+//
+// Without cached files, a node takes 1.1 GB, 1.3 GB while a checkpoint is written, and at most 1.4
+// GB after the kill.
 func TestAModelLargerThanItsNodesLosesOne(t *testing.T) {
 	long(t, "many minutes, 16 GB of memory and 50 GB of disk")
 	megabytes, err := strconv.Atoi(cmp.Or(os.Getenv(modelSizeEnv), "8000"))

@@ -59,6 +59,16 @@ func TestRecoveryAfterANodeIsKilled(t *testing.T) {
 // TestRecoveryOfAMillionEntities measures how long a job with a million entities on four nodes
 // stalls when a node is killed: first a member that does not lead, then the leader. It does not run
 // in parallel with other tests.
+//
+// On two EPYC cores, over four trials, the seconds divide as follows:
+//
+//	                     member  leader
+//	process teardown     0.06    0.06
+//	election                     0.6
+//	failure detection    0.3     0.3
+//	new epoch and setup  0.2     0.25
+//	checkpoint restore   0.8     1.05
+//	first grants         0.1     0.15
 func TestRecoveryOfAMillionEntities(t *testing.T) {
 	long(t, "a minute")
 	c := newCluster(t, nodeSpecs(0, 0, 4))

@@ -59,6 +59,11 @@ func inTurn(t *testing.T, names []string, way func(i int) summary) {
 	}
 }
 
+// TestSpeedOnTwoCores compares two workers and two nodes with one worker in one region. On two Xeon
+// cores, that worker takes 9 s for air, 17 s for flock and 75 s for air-x10, where two nodes gain
+// 1.63 (one round; 1.89 on a faster machine). A lookahead of air holds only about 0.3 ms of work
+// for each node, so the exchange of promises counts. In the flock, one node also records an
+// observation for every event while the other waits.
 func TestSpeedOnTwoCores(t *testing.T) {
 	for _, c := range speedCases(t) {
 		t.Run(c.name, func(t *testing.T) {
@@ -75,6 +80,9 @@ func TestSpeedOnTwoCores(t *testing.T) {
 	}
 }
 
+// TestSpeedWithDelayBetweenHosts joins two network namespaces, with a core each, by a switch in the
+// test. The switch is set to 0.5 ms each way, and took 1.3 ms, against 0.1 ms without a delay. On
+// two EPYC cores, flock keeps 0.94 of its speed and air-x10 0.95.
 func TestSpeedWithDelayBetweenHosts(t *testing.T) {
 	for _, c := range speedCases(t)[1:] {
 		t.Run(c.name, func(t *testing.T) {

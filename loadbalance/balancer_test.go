@@ -116,8 +116,13 @@ func drifting(seed uint64) (points []Point, drift func()) {
 	}
 }
 
-// TestDriftingClusters prints the table in docs/PERFORMANCE.md: 16 regions and 100 plans for each
-// seed.
+// TestDriftingClusters balances 40,000 entities, 70% of them in 5 drifting clusters, in 16 regions,
+// with 100 plans for each seed. It prints this table:
+//
+//	method           largest to mean  moved on average  at most
+//	off              4.04             0                 0
+//	plain bisection  1.00             26%               88%
+//	the balancer     1.07             3.6%              8.3%
 func TestDriftingClusters(t *testing.T) {
 	if testing.Short() {
 		t.Skip("200 balances of 40,000 entities")

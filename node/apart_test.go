@@ -127,6 +127,8 @@ func watched(b *testing.B, n int) *sim.Program {
 // needs ghosts of nearly all walkers, and in a region of their own. Both have two workers and the
 // four regions that those get by default. It reports the medians of the ratios of their speeds, and
 // of that to one region.
+//
+// On two EPYC cores, the ratios are 1.4 and 1.1.
 func BenchmarkSensorsApart(b *testing.B) {
 	n := 50_000
 	if testing.Short() {

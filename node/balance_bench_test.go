@@ -40,6 +40,9 @@ func walkers(b *testing.B, n int) *sim.Program {
 // BenchmarkBalancePause measures the pause for the balancer's largest change of map, with a million
 // entities on four members. The members run one after another on one thread, so the pause of a real
 // cluster is estimated as the sum of the slowest member's time in each of the two steps.
+//
+// On two EPYC cores the estimate is about 60 ms, without sampling, the network and the log. Four
+// processes that share those cores pause for about 0.4 s with a million people of the crowd model.
 func BenchmarkBalancePause(b *testing.B) {
 	n := 1_000_000
 	if testing.Short() {

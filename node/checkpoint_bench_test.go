@@ -77,6 +77,12 @@ func warmModel(entities, hot int64) sim.Model {
 // standard error. CHECKPOINT_NONE=1 disables checkpoints on both sides, which shows the noise.
 //
 //	CHECKPOINT_SECONDS=52 go test ./node -run XXX -bench 'Checkpoint$' -benchtime 5x -timeout 30m
+//
+// On two Xeon cores, an increment takes 0.2 to 0.3 s. Against the changed state, 1.45 times the
+// bytes are passed to the database, 1.48 times written by the process and 1.52 times written to the
+// device, with ext4. That leaves out pruning, which rewrites live data about once more. Checkpoints
+// under 4 MB are written twice. At this rate of change, a checkpoint needs up to 52 increments, 6
+// times the state in total.
 func BenchmarkCheckpoint(b *testing.B) {
 	if side := os.Getenv(warmSide); side != "" {
 		for b.Loop() {
@@ -105,6 +111,10 @@ func BenchmarkCheckpoint(b *testing.B) {
 // BenchmarkHugePages compares the same run, without checkpoints, with and without huge pages.
 //
 //	CHECKPOINT_SECONDS=20 go test ./node -run XXX -bench HugePages -benchtime 5x -timeout 30m
+//
+// On two Xeon cores with Linux 6.18, the speedup is 1.13 (1.11 to 1.17 over five pairs). Small
+// models gain nothing, and the request matters only where transparent huge pages are set to
+// madvise.
 func BenchmarkHugePages(b *testing.B) {
 	list, _ := compareWarm(b, plain, smallPages)
 	slices.Sort(list)

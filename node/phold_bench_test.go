@@ -126,6 +126,11 @@ func pholdSizes() []int64 {
 }
 
 // BenchmarkPHOLDOneRegion compares one region on one worker with barePHOLD.
+//
+// The baseline makes the same random draws, but has no digest and breaks no ties. Setup is left
+// out; the engine's start events are timed but not counted. On an EPYC core, the engine is 1.12
+// times as fast with 1,024 and 16,384 entities, 1.44 times with 262,144 and 1.69 times with a
+// million.
 func BenchmarkPHOLDOneRegion(b *testing.B) {
 	for _, n := range pholdSizes() {
 		b.Run(fmt.Sprint(n), func(b *testing.B) {
@@ -147,6 +152,11 @@ func BenchmarkPHOLDOneRegion(b *testing.B) {
 
 // BenchmarkPHOLDTwoWorkers compares two workers on one run with the machine's ceiling: two
 // concurrent, independent runs with one worker each.
+//
+// On two EPYC cores, two regions reach about the ceiling from 262,144 entities on. With 16,384, the
+// case that the time slice and the spin duration are tuned for, runs vary from 0.64 to 1.08 of the
+// ceiling. With 1,024 the share is 0.44: a lookahead holds about 5 µs of work per worker, too
+// little to share.
 func BenchmarkPHOLDTwoWorkers(b *testing.B) {
 	for _, n := range pholdSizes() {
 		for _, regions := range []int{2, 4, 8} {

@@ -176,6 +176,10 @@ func TestSpawnRadiusOverGenerations(t *testing.T) {
 
 // BenchmarkRangeOfAKind reports the processor time of 20,000 drones with a radar of 250 km in four
 // regions, relative to that with one of 500 m.
+//
+// On two EPYC cores, the factor is 1.4 to 1.5 if only the radar's kind has the range, and 2.6 to
+// 2.9 if Limits.Range has it. The remaining cost is the radar's queries, and a ghost of every drone
+// in the radar's region.
 func BenchmarkRangeOfAKind(b *testing.B) {
 	var took [3]float64
 	for b.Loop() {
@@ -188,6 +192,9 @@ func BenchmarkRangeOfAKind(b *testing.B) {
 }
 
 // BenchmarkCutEdges reports the speedup of two workers on a network of towns.
+//
+// The towns are a ring of 400, with a lookahead of 1 ms and edges of 1 s. On two EPYC cores, the
+// speedup is 1.9.
 func BenchmarkCutEdges(b *testing.B) {
 	var took [2]float64
 	for b.Loop() {

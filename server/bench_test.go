@@ -15,6 +15,15 @@ import (
 // so the protocol dominates. With 262,144, the events dominate. Run it with
 //
 //	go test ./server -run XXX -bench Nodes -benchtime 3x
+//
+// Up to 7 nodes advance on each other's promises, and need few grants. On two EPYC cores, one round
+// gave the following; rates vary by half from day to day.
+//
+//	entities  nodes  million events/s  grants/s  frame bytes per event
+//	1,024     2      0.73              3,400     9.0
+//	1,024     4      0.33              2,800     18.2
+//	262,144   2      4.4               720       7.9
+//	262,144   4      3.5               1,400     12.0
 func BenchmarkNodes(b *testing.B) {
 	for _, size := range []struct {
 		entities int

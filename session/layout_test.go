@@ -11,6 +11,21 @@ import (
 	"github.com/simnode/simnode/summary"
 )
 
+// To judge a change of the choice, time simnode run SCENARIO --record off with and without
+// --regions. On two EPYC cores, these are the best seconds of up to three runs, which differ by up
+// to a third:
+//
+//	                                  chosen  default  1 region  2     4
+//	5,000 traders, lookahead of 1 ns  1       0.34     0.33      1.33  1.63
+//	phold                             4       0.09     0.13      0.08  0.09
+//	airspace-us, 10 h                 4       0.86     0.98      0.86  0.87
+//	crowd, 15 s                       4       1.34     2.29      1.47  1.32
+//	epidemic-world                    1       1.24     1.70      1.32  1.09
+//	life                              4       0.59     0.43      0.51  0.56
+//	queue-network                     1       0.05     0.05      0.07  0.09
+//
+// The worst case found is a million entities with a lookahead of 1 ns and 8 events each. That run
+// is too short to repay a change, and takes twice as long as in one region.
 func TestARunChoosesItsRegionsUnlessTheyAreGiven(t *testing.T) {
 	dir := t.TempDir()
 	file := filepath.Join(dir, "thin.yaml")

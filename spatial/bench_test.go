@@ -10,6 +10,9 @@ import (
 // keeps every entity in its R-tree.
 //
 //	go test ./spatial -run XXX -bench CellsAgainstTree -benchtime 20x
+//
+// On an EPYC core with 50,000 entities, the speedups are: flock 13, at rest 6.5, sparse and at rest
+// 2.2, distant towns 12, hopping 4.5, 1% very fast 4.0, worldwide 15.
 func BenchmarkCellsAgainstTree(b *testing.B) {
 	const entities, steps = 50_000, 10_000
 	for _, p := range populations {

@@ -12,6 +12,9 @@ import (
 
 // BenchmarkOverhead sweeps b.N runs that each compute for 10 ms of wall time, and reports the
 // overhead per run: setup, engine, pipes, ledger and tables.
+//
+// The main process peaks at 48 MB for 1,000 runs, and at 54 MB for 10,000. One series over time
+// adds 14 MB to 40,000 runs of a small epidemic, and 18 MB to 160,000.
 func BenchmarkOverhead(b *testing.B) {
 	const work = 10 * time.Millisecond
 	for _, workers := range []int{1, 2} {

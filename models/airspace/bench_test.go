@@ -15,6 +15,8 @@ import (
 // four regions on two workers, without recording. Repeat it with
 //
 //	go test ./models/airspace -run XXX -bench Morning -benchtime 5x
+//
+// On two EPYC cores, two workers are 1.4 times as fast as one in this lighter traffic.
 func BenchmarkMorning(b *testing.B) {
 	run := func(o node.Options) time.Duration {
 		s, err := scenario.Load("../../scenarios/airspace-us.yaml", scenario.Options{Models: []sim.Model{airspace.Model()}, End: "12 h"})

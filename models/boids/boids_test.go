@@ -126,6 +126,17 @@ func TestHeadingsEqualPlainLoops(t *testing.T) {
 	}
 }
 
+// BenchmarkStandard times the large model of ABMFrameworksComparison, and the same with 100 times
+// the area and the agents. The plain loops have one random stream, and no IDs, digest or
+// checkpoints. On two Xeon cores, the engine takes 2.6 and 2.3 times as long as the loops. All at
+// once and at 100 times the size, two workers gain 1.7 to 2.0 and two nodes 1.3 to 1.45. In runs
+// this short, the first use of memory takes up to a fifth of the time.
+//
+// For docs/PERFORMANCE.md, MASON 22 ran in turn with the engine, outside this benchmark: the
+// comparison's own code on Java 17 with the serial collector and a heap of 2 GB, after a warm-up.
+// Each time is the best of two to four rounds, and a round is the median of at least three runs.
+// The code was first made to follow its declarations: a Schelling agent moves in the grid that its
+// neighbours read, dead animals leave field and schedule, and a bird's neighbours end at its sight.
 func BenchmarkStandard(b *testing.B) {
 	for _, size := range []struct {
 		name               string

@@ -30,6 +30,8 @@ func unevenness(out *node.Outcome) (mean float64) {
 
 // TestBordersFollowTheCrowd balances 40,000 people in 16 regions once a second. Their range of
 // sight is shorter than the default, which saves time and hardly changes where they go.
+//
+// The largest region has 1.07 times the mean, and at most 8.6% of the people move.
 func TestBordersFollowTheCrowd(t *testing.T) {
 	t.Parallel()
 	if testing.Short() || raceDetector() {

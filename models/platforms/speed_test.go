@@ -106,6 +106,10 @@ func runWalkers(t testing.TB, n int, program func(testing.TB, int) *sim.Program)
 
 // BenchmarkPlatformsAgainstGo reports the speed of 100,000 platforms with a mover, a sensor and a
 // rule as a share of that of the same model in Go, and the bytes that each takes.
+//
+// The sensor scans every second and finds three others on average. Unlike the sensor, the model in
+// Go does not keep its contacts. The live heap at the end is 914 bytes for each platform, against
+// 445.
 func BenchmarkPlatformsAgainstGo(b *testing.B) {
 	n := 100_000
 	if testing.Short() {

@@ -121,6 +121,13 @@ func TestTooManyPeopleAreRefused(t *testing.T) {
 	}
 }
 
+// BenchmarkStandard follows the method of the benchmark in package boids. On two Xeon cores, the
+// engine takes 3.1 times as long as plain loops, and 4.2 times at 100 times the size. There, all at
+// once, two workers gain 1.7 and two nodes 1.15 to 1.5: a person may move anywhere, so both regions
+// apply every move.
+//
+// On one core, a garbage collection that began in setup lasts through the short run of the large
+// model. With MASON's memory (GOGC=off GOMEMLIMIT=2GiB), the run takes 0.30 of MASON's time.
 func BenchmarkStandard(b *testing.B) {
 	for _, size := range []struct {
 		name                string

@@ -144,6 +144,10 @@ func TestSheepAloneAgreeAllAtOnce(t *testing.T) {
 	modeltest.SameMean(t, "sheep", &got, &want)
 }
 
+// BenchmarkStandard follows the method of the benchmark in package boids. On two Xeon cores, the
+// engine takes 3.0 times as long as plain loops, and 3.4 times at 100 times the size. There, all at
+// once, two workers gain 1.6 and two nodes 1.15 to 1.3: both regions apply the writes to the tiles
+// that both hold, and nodes tell each other of every birth and death.
 func BenchmarkStandard(b *testing.B) {
 	for _, size := range []struct {
 		name                       string

@@ -340,6 +340,8 @@ func FuzzRequest(f *testing.F) {
 	})
 }
 
+// Each environment is a whole run. On an EPYC core its step takes about 7 µs, much of that in cache
+// misses and resets.
 func BenchmarkStepOf64(b *testing.B) {
 	c, r := serve(b, 0), rand.New(rand.NewPCG(1, 1))
 	c.call(`{"call":"open","new":1,"scenario":"cartpole"}`)

@@ -122,6 +122,23 @@ func TestRelaysRelieveABusyCoordinator(t *testing.T) {
 // BenchmarkFlock simulates the weak scaling of the flock. 4,096 nodes take minutes and 5 GB.
 //
 //	go test ./internal/sizing/scaling -run XXX -bench Flock -benchtime 1x
+//
+// Nodes advance on grants alone, and nothing is recorded or balanced. Each row is of one seed:
+//
+//	nodes  efficiency  a cut, s  coordinator busy
+//	2      0.86        0.9       1%
+//	64     0.68        1.5       58%
+//	256    0.67        2.1       65%
+//	1,024  0.65        4.5       57%
+//	4,096  0.68        14        65%
+//
+// At 1,024 nodes, a member with its ghosts takes 1.2 times as long as one region (BenchmarkMember
+// in examples/flock). The protocol, cuts and variation leave 0.78 of that speed. A message costs
+// 11.6 µs at each end (BenchmarkRoundTrip/TLS), and the coordinator and the relays also pay the
+// processor time of their code. A migration costs every other node 95 ns (BenchmarkMove in node).
+// Nodes vary by an assumed 2%. Steps vary as they did in BenchmarkMember, noise included: by 29% in
+// the three middle rows, and 8 to 9% in the others. Two real nodes reach 0.75 to 0.83 with a flock
+// of 400,000.
 func BenchmarkFlock(b *testing.B) {
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(5 << 30))
 	for _, nodes := range []int{2, 64, 256, 1024, 4096} {

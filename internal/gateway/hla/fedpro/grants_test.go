@@ -66,6 +66,8 @@ func (f *federate) advance(steps int) time.Duration {
 }
 
 // BenchmarkGrants takes turns between the servers, so that both meet the same load of the machine.
+//
+// On two Xeon cores, the RTI gives 0.69 to 0.77 of the grants of a server that only grants at once.
 func BenchmarkGrants(b *testing.B) {
 	const steps = 500
 	ours := join(b, func(ctx context.Context, l net.Listener) {
