@@ -22,6 +22,7 @@ internal/base/units internal/reading/flaw
 usage limits watchdog hugepages prefetch textfile fp stored web internal/base/version internal/base/stopwatch internal/base/cputime
 internal/reading/asciigrid stats picture k8s/image internal/outdir/asrun
 internal/outdir/inputs
+sim/internal/codec
 sim
 internal/reading/quantity spatial design internal/geo/netdraw internal/rules/script internal/rules/manual internal/sizing/footprint
 partition internal/geo/tracks internal/geo/geodata

@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"slices"
 	"unsafe"
+
+	"github.com/simnode/simnode/sim/internal/codec"
 )
 
 // Add copies the slices of a state, so it matters whether setup writes to one afterwards. It does
@@ -35,10 +37,8 @@ func (b *Builder) resolveAddedSlices() {
 		if k.given == nil {
 			continue
 		}
-		for i := range k.codec.fields {
-			if f := &k.codec.fields[i]; f.isShareable() && !f.isHooked() {
-				b.resolveAddedField(kind, f)
-			}
+		for _, f := range k.codec.Slices {
+			b.resolveAddedField(kind, f)
 		}
 		k.given = nil
 		p.sliced |= 1 << kind
@@ -50,14 +50,14 @@ func (b *Builder) resolveAddedSlices() {
 	}
 }
 
-func (b *Builder) resolveAddedField(kind int, f *codecField) {
+func (b *Builder) resolveAddedField(kind int, f *codec.Field) {
 	p, k := b.prog, b.prog.Kinds[kind]
-	given := func(i uint32) unsafe.Pointer { return unsafe.Add(k.given.At(i), f.offset) }
-	copied := func(i uint32) unsafe.Pointer { return unsafe.Add(k.initial.At(i), f.offset) }
+	given := func(i uint32) unsafe.Pointer { return unsafe.Add(k.given.At(i), f.Offset) }
+	copied := func(i uint32) unsafe.Pointer { return unsafe.Add(k.initial.At(i), f.Offset) }
 	var changed []uint32
 	var then, now []byte
 	for i := range k.given.used {
-		then, now = f.appendVariable(then[:0], copied(i)), f.appendVariable(now[:0], given(i))
+		then, now = f.Append(then[:0], copied(i)), f.Append(now[:0], given(i))
 		if !bytes.Equal(then, now) {
 			changed = append(changed, i)
 		}
@@ -67,13 +67,13 @@ func (b *Builder) resolveAddedField(kind int, f *codecField) {
 	}
 	holders := map[uintptr]int{}
 	for i := range k.given.used {
-		f.eachSlice(given(i), func(e extent) { holders[e.first]++ })
+		f.EachSlice(given(i), func(e codec.Extent) { holders[e.First]++ })
 	}
 	ambiguous := false
 	for _, i := range changed {
 		shared := false
-		f.eachSlice(given(i), func(e extent) { shared = shared || holders[e.first] > 1 })
-		if shared && overwrites(f.appendVariable(now[:0], given(i)), f.appendVariable(then[:0], copied(i))) {
+		f.EachSlice(given(i), func(e codec.Extent) { shared = shared || holders[e.First] > 1 })
+		if shared && overwrites(f.Append(now[:0], given(i)), f.Append(then[:0], copied(i))) {
 			return
 		}
 		ambiguous = ambiguous || shared
@@ -88,13 +88,13 @@ func (b *Builder) resolveAddedField(kind int, f *codecField) {
 		defer func() { p.leftOutDigest += before - p.keptDigest(1<<kind) }()
 	}
 	for _, i := range changed {
-		value(f.typ, copied(i)).Set(value(f.typ, given(i)))
-		f.detach(copied(i))
+		codec.Value(f.Type, copied(i)).Set(codec.Value(f.Type, given(i)))
+		f.Detach(copied(i))
 	}
 	if ambiguous {
 		b.warn("kind %s, %s: setup wrote to a slice after sim.Add had given it to several entities, "+
 			"and all of them start with its final content: fill it before the first Add, or pass slices.Clone of it",
-			k.Name, k.codec.name(f))
+			k.Name, k.codec.Name(f))
 	}
 }
 

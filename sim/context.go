@@ -8,6 +8,7 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/sim/internal/codec"
 )
 
 // Context is what a handler acts through. It is valid until the handler returns.
@@ -168,8 +169,8 @@ func Spawn[S any](c *Context, k Kind[S], pos Vec, state S) EntityID {
 	prog := k.b.prog
 	id, p := c.beginSpawn(prog, k.id, &pos)
 	*(*S)(p) = state
-	if codec := prog.Kinds[k.id].codec; !codec.plain() {
-		codec.detach(p)
+	if state := prog.Kinds[k.id].codec; !state.Plain() {
+		state.Detach(p)
 	}
 	c.finishSpawn(prog, k.id, pos, id, p)
 	return id
@@ -219,7 +220,7 @@ func (c *Context) Logf(format string, args ...any) {
 // 32 bytes.
 type Public[A any] struct {
 	// padded lists the memory ranges that hold data. It is nil if A has no padding.
-	padded *codec
+	padded *codec.Codec
 	// id is the PublicType.
 	id uint16
 }
@@ -237,13 +238,13 @@ func DefinePublic[A any](b *Builder) Public[A] {
 		}
 		b.prog.public = append(b.prog.public, t)
 	}
-	return Public[A]{paddedCodec[A](), uint16(slices.Index(b.prog.public, t) + 1)}
+	return Public[A]{codec.Padded[A](), uint16(slices.Index(b.prog.public, t) + 1)}
 }
 
 // Publish is Context.Publish with attributes.
 func (p Public[A]) Publish(c *Context, m Motion, a A) {
 	var b Body
-	putPlain(unsafe.Pointer(&b), &a, p.padded)
+	codec.PutPlain(unsafe.Pointer(&b), &a, p.padded)
 	c.public = p.id
 	c.eng.Publish(m, b)
 }

@@ -1,34 +1,57 @@
 // Package sim is the API for writing models.
 //
 // A model declares kinds of entities, each with a Go state type, and the events that entities
-// handle. Entities reach one another only by events and by published state:
+// handle. Entities reach one another only by events, which each entity handles in the order of
+// (time, priority, source entity, source sequence), and by publications, which become visible one
+// lookahead after they are made. So the result of a run depends on the scenario and the seed alone,
+// never on regions, workers or nodes. A model keeps no package-level state: two engines may run it
+// in one process. The package's example is a whole model.
 //
-//   - an event is handled at its simulated time, at each entity in the order of the key
-//     (time, priority, source entity, source sequence);
-//   - a publication made at t is visible to others from t + lookahead on, everywhere.
+// # Index by task
 //
-// Nothing else connects entities, so the result of a run depends on the scenario and the seed alone
-// and never on regions, workers or nodes. A model keeps no package-level state: two engines may run
-// it in one process.
+//   - Declare a model: [Define], [DefineWith], [Model], [Builder], [Builder.SetLimits], [Limits],
+//     [Builder.SetEnd], [Builder.End], [Builder.SetReusable].
+//   - Read and refuse parameters: [File], [Rows], [RowsOf], [BadParam], [ParamError], [UnknownName],
+//     [NameError], [DuplicateError], [Warner].
+//   - Make entities: [DefineKind], [Kind], [EntityID], [Add], [Builder.SetWeight], [OnStart], [Spawn],
+//     [Context.Remove], [StateCodec].
+//   - Handle events: [DefineEvent], [Event], [None], [Priority], [MaxPayload], [Handle], [Context],
+//     [Context.Self], [Context.Source], [Context.Again], [Context.Cancel], [Ref], [DefineGroup], [Group].
+//   - Keep time: [Time], [Duration], [FromSeconds], [ParseDuration], [Context.Now], [Context.Stop],
+//     [Builder.SetStopEvery], [Builder.OnWallClock], [Clock].
+//   - Draw random numbers: [Context.Rand], [Rand], [Shuffle], [Builder.Stream], [Builder.Seed], [NewRand].
+//   - Compute alike everywhere: [Exp], [Log], [Pow], [Sin], [Cos], [Sincos], [Asin], [Acos], [Atan2].
+//   - Move: [Builder.SetSpace], [Builder.Space], [Space], [SpaceKind], [Vec], [Box], [Motion], [At],
+//     [Context.Publish], [Context.Hide], [Context.Position], [DefinePublic], [Public].
+//   - Look around: [Context.Near], [Context.Nearest], [Context.Within], [Context.See], [Context.Offset],
+//     [Seen], [KindSet], [AnyKind].
+//   - Queue for servers: [DefineResource], [ResourceSpec], [Resource], [Queue].
+//   - Run in steps: [Builder.SetSteps], [Activation], [DefinePhase], [Phase], [OnPhase], [Context.Step].
+//   - Live on cells: [Lattice], [Cell], [MaxCells], [Neighbourhood], [Moore], [VonNeumann], [DefineGrid],
+//     [Grid], [Capacity], [MaxGridValue], [Occupy], [Scatter], [Occupant].
+//   - Share numbers: [DefineField], [CellField], [Window], [MaxStencilRadius], [ReadRaster], [Raster],
+//     [ReadRasterWithHoles], [DefineTotal], [DefineStepTotal], [Total], [Tally].
+//   - Compete: [DefineClaim], [Claim], [OnClaim], [Claimable], [OnAnswer], [Answer].
+//   - Travel on networks: [DefineNetwork], [NetworkSpec], [Node], [EarthNode], [NodesOf], [Edge],
+//     [EdgesOf], [Network], [Arc], [Routes], [ByLength], [ByDelay], [ByHops], [Closed].
+//   - Take inputs: [DefineInput], [CheckInput], [MaxInputText], [Builder.SetName], [DefineAgent], [Agent].
+//   - Observe: [DefineCounter], [Counter], [DefineGauge], [Gauge], [DefineSample], [Sample],
+//     [DefineLabeledCounter], [LabeledCounter], [DefineLabeledGauge], [LabeledGauge],
+//     [DefineLabeledSample], [LabeledSample], [DefineTable], [Table], [Context.Logf].
+//   - Report: [Builder.Results], [Final], [Each], [Stats], [Row], [Series], [Interval], [AutoWarmup],
+//     [Builder.Plot], [Builder.Pictures], [Picture].
+//   - Style the live view: [Draw], [Style], [Builder.DrawIn], [Builder.DrawCategories],
+//     [Category], [Colours], [DrawField], [DrawEdges], [EdgeStyle], [DefineAttributes], [Computed].
+//   - Add figures and details: [Builder.Draw], [DrawFigures], [Figure], [FigureShape], [Tone],
+//     [DrawDetails], [DetailGroup], [Field], [Items], [NumberField], [EntityField].
+//   - Make types at run time: [DefineKindOf], [AddWith], [SpawnWith], [DefineColumnTable], [ColumnTable],
+//     [Column], [DefineInputOf], [DefineAgentOf], [InputField], [InputType], [InputValue], [InputColumns].
+//   - Read a model's errors: [Fault] in setup, [Breach] in a run.
 //
-// The smallest model:
+// # Names that a model can ignore
 //
-//	type counter struct{ N int64 }
-//
-//	func setup(b *sim.Builder, p *Params) error {
-//		tick := sim.DefineEvent[sim.None](b, "tick", sim.Planned)
-//		k := sim.DefineKind[counter](b, "counter", "counts once a second")
-//		sim.OnStart(k, func(c *sim.Context, s *counter) {
-//			tick.Schedule(c, sim.Second, sim.None{})
-//		})
-//		sim.Handle(k, tick, func(c *sim.Context, s *counter, _ sim.None) {
-//			s.N++
-//			c.Again(sim.Second)
-//		})
-//		sim.Add(k, sim.Vec{}, counter{})
-//		return nil
-//	}
-//
-// The declarations in the files engine*.go, such as Engine, Message and Program, are the engine's
-// side of this API. Models do not use them.
+// Whatever the index omits of the package and of [Context] is the engine's side of this API, such as
+// [Program], [KindInfo], [Engine], [Message], [Store], [Journal] and [Observation]. So is every method
+// or field that takes or gives one of the engine's types. The members and constants of an indexed
+// type are otherwise for models. The engine's names stay compatible, and no new ones are added.
 package sim

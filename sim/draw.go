@@ -127,9 +127,9 @@ func (k *KindInfo) hasDirectAttribute(name string) bool {
 	if slices.ContainsFunc(k.Style.derived, func(a Attribute) bool { return a.Name == name }) || k.Reader(name) != nil {
 		return true
 	}
-	if k.Style.computed != nil || k.codec.typ.Kind() != reflect.Struct {
+	if k.Style.computed != nil || k.codec.Type.Kind() != reflect.Struct {
 		return false
 	}
-	f, ok := k.codec.typ.FieldByName(name)
+	f, ok := k.codec.Type.FieldByName(name)
 	return ok && len(f.Index) == 1 && name != "_" && numberReader(f.Type) != nil
 }

@@ -1,7 +1,6 @@
 package sim
 
 import (
-	"reflect"
 	"strconv"
 	"unsafe"
 )
@@ -67,8 +66,7 @@ func (p *Program) DetailsAfter(account []byte, id EntityID, at Time) (groups []D
 			return
 		}
 		k := p.Kinds[kind]
-		state := reflect.New(k.codec.typ).UnsafePointer()
-		if _, err := k.codec.load(state, data[8:]); err == nil {
+		if state, err := k.codec.Decode(data[8:]); err == nil {
 			groups = k.Details(id, state, at)
 		}
 	})

@@ -6,6 +6,8 @@ import (
 	"math/bits"
 	"reflect"
 	"unsafe"
+
+	"github.com/simnode/simnode/sim/internal/codec"
 )
 
 // Body is the payload of an event, in place.
@@ -164,7 +166,7 @@ type KindInfo struct {
 	Leave func(c *Context)
 
 	size     uintptr
-	codec    *codec
+	codec    *codec.Codec
 	newPages func(n int) unsafe.Pointer
 	initial  *Store
 	// given holds, during setup, the states that were passed to Add, if they can share slices.
@@ -186,7 +188,7 @@ type EventInfo struct {
 	// Variable is set if the payload has strings or slices.
 	Variable bool
 
-	codec *codec
+	codec *codec.Codec
 }
 
 // InitialEvent is an event of the scenario.

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"sync"
 	"unsafe"
+
+	"github.com/simnode/simnode/sim/internal/codec"
 )
 
 // An account records the inputs and actions of one handler call, as bytes that are equal if and
@@ -135,14 +137,14 @@ func (a *auditor) handle(h Handler, kind uint16, c *Context, state unsafe.Pointe
 		a.put(entryRow, row.series, append(a.words(), row.data...))
 	}
 	for _, child := range a.children {
-		a.put(entryState, child.kind, a.prog.Kinds[child.kind].codec.append(a.words(1), child.state))
+		a.put(entryState, child.kind, a.prog.Kinds[child.kind].codec.Append(a.words(1), child.state))
 	}
 	if a.listens {
 		return
 	}
 	a.put(entryStream, 0, c.rng.AppendState(a.words()))
 	if a.removed || a.includesState(c.self, m) {
-		a.put(entryState, kind, a.prog.Kinds[kind].codec.append(a.words(0), state))
+		a.put(entryState, kind, a.prog.Kinds[kind].codec.Append(a.words(0), state))
 		if delete(a.sizes, c.self); a.budget != nil && !a.removed && len(a.data) > a.budget(c.self, m.Time) {
 			a.sizes[c.self] = len(a.data)
 		}
@@ -208,7 +210,7 @@ func (a *auditor) payload(dst []byte, event uint16, b Body) []byte {
 	if e := a.prog.Events[event]; e.Large() {
 		return e.AppendPayload(dst, a.Payload(&Message{Body: b}))
 	}
-	return a.prog.Events[event].codec.append(dst, unsafe.Pointer(&b))
+	return a.prog.Events[event].codec.Append(dst, unsafe.Pointer(&b))
 }
 
 func (a *auditor) Schedule(d Duration, event uint16, p Priority, b Body) Ref {
@@ -287,12 +289,12 @@ func (p *Program) Handling(account []byte) Handling {
 		case tag == entryStream:
 		case tag == entryPayload:
 			if len(data) > 0 {
-				h.Payload = p.Events[which].codec.decodedFields(data)
+				h.Payload = decodedFields(p.Events[which].codec, data)
 			}
 		case tag == entryLog:
 			h.Log = append(h.Log, clipped(string(data)))
 		case tag == entryState && word(data) == 0:
-			h.State = append(h.State, p.Kinds[which].codec.decodedFields(data[8:])...)
+			h.State = append(h.State, decodedFields(p.Kinds[which].codec, data[8:])...)
 		default:
 			h.Effects = append(h.Effects, clipped(p.entryText(tag, which, data)))
 		}
@@ -323,7 +325,7 @@ func (p *Program) entryText(tag byte, which uint16, data []byte) string {
 		if len(payload) == 0 {
 			return p.EventName(which)
 		}
-		return p.EventName(which) + p.Events[which].codec.text(payload)
+		return p.EventName(which) + decodedText(p.Events[which].codec, payload)
 	}
 	switch tag {
 	case entryPayload:
@@ -350,7 +352,7 @@ func (p *Program) entryText(tag byte, which uint16, data []byte) string {
 	case entryRow:
 		return p.rowText(p.Series[which], data)
 	case entryState:
-		return []string{"leaves its state as ", "gives a child the state "}[at(0)] + p.Kinds[which].codec.text(data[8:])
+		return []string{"leaves its state as ", "gives a child the state "}[at(0)] + decodedText(p.Kinds[which].codec, data[8:])
 	case entryStream:
 		return fmt.Sprintf("leaves its random stream at %x", DigestBytes(0, data))
 	}
@@ -361,13 +363,13 @@ func (p *Program) publicText(publicType uint16, public Body) string {
 	if publicType == 0 {
 		return ""
 	}
-	return fmt.Sprintf(" with %+v", value(p.public[publicType-1], unsafe.Pointer(&public)))
+	return fmt.Sprintf(" with %+v", codec.Value(p.public[publicType-1], unsafe.Pointer(&public)))
 }
 
 func (p *Program) rowText(s *SeriesInfo, row []byte) string {
 	if len(s.Labels) == 0 {
 		var columns []string
-		for _, f := range s.codec.decodedFields(row) {
+		for _, f := range decodedFields(s.codec, row) {
 			columns = append(columns, f.Name+":"+f.Value)
 		}
 		return fmt.Sprintf("writes {%s} to %s", strings.Join(columns, " "), s.Name)
@@ -379,14 +381,14 @@ func (p *Program) rowText(s *SeriesInfo, row []byte) string {
 	return fmt.Sprintf("records %v in %s for %s", v, s.Name, s.Labels[label])
 }
 
-// text formats an encoded value for display.
-func (c *codec) text(data []byte) string {
-	v := reflect.New(c.typ)
-	if _, err := c.load(v.UnsafePointer(), data); err != nil {
+// decodedText formats an encoded value for display.
+func decodedText(c *codec.Codec, data []byte) string {
+	v, err := c.Decode(data)
+	if err != nil {
 		return fmt.Sprintf("{%x}", data)
 	}
-	if v.Elem().Kind() != reflect.Struct {
-		return fmt.Sprintf("{%+v}", v.Elem())
+	if c.Type.Kind() != reflect.Struct {
+		return fmt.Sprintf("{%+v}", codec.Value(c.Type, v))
 	}
-	return fmt.Sprintf("%+v", v.Elem())
+	return fmt.Sprintf("%+v", codec.Value(c.Type, v))
 }

@@ -7,6 +7,8 @@ import (
 	"reflect"
 	"strconv"
 	"unsafe"
+
+	"github.com/simnode/simnode/sim/internal/codec"
 )
 
 // With Program.TraceDetails, the Row of a handled event is UTF-8 text: a line with its payload as
@@ -18,7 +20,7 @@ func (p *Program) PayloadLine(event uint16, payload unsafe.Pointer) []byte {
 	if int(event) >= len(p.Events) || p.Events[event].Size == 0 {
 		return nil
 	}
-	return appendJSON(nil, value(p.Events[event].codec.typ, payload))
+	return appendJSON(nil, codec.Value(p.Events[event].codec.Type, payload))
 }
 
 // AppendLog appends a log line to the Row of a traced event.

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"unsafe"
+
+	"github.com/simnode/simnode/sim/internal/codec"
 )
 
 // This file formats states, payloads and rows for display, field by field.
@@ -67,7 +69,7 @@ func (p *Program) Attributes(kind uint16) (list []Attribute) {
 	if k.Style.computed != nil {
 		return k.appendComputed(list)
 	}
-	add(k.codec.typ, "")
+	add(k.codec.Type, "")
 	for _, t := range p.public {
 		add(t, publicPrefix)
 	}
@@ -99,7 +101,7 @@ func (k *KindInfo) Label(id EntityID, state unsafe.Pointer) string {
 
 // Fields shows a state, and what the kind's style derives from it.
 func (k *KindInfo) Fields(state unsafe.Pointer) []Field {
-	list := fieldsOf(k.codec.typ, state)
+	list := fieldsOf(k.codec.Type, state)
 	for _, a := range k.Style.derived {
 		list = append(list, NumberField(a.Name, a.Read(state), ""))
 	}
@@ -111,7 +113,7 @@ func (p *Program) PayloadFields(event uint16, payload unsafe.Pointer) []Field {
 	if int(event) >= len(p.Events) {
 		return nil
 	}
-	return fieldsOf(p.Events[event].codec.typ, payload)
+	return fieldsOf(p.Events[event].codec.Type, payload)
 }
 
 // PublicFields shows published attributes, read as each type that the model declares for them.
@@ -157,12 +159,12 @@ func (s *SeriesInfo) RowFields(row []byte) (list []Field) {
 }
 
 // decodedFields shows an encoded value.
-func (c *codec) decodedFields(data []byte) []Field {
-	v := reflect.New(c.typ).UnsafePointer()
-	if _, err := c.load(v, data); err != nil {
+func decodedFields(c *codec.Codec, data []byte) []Field {
+	v, err := c.Decode(data)
+	if err != nil {
 		return []Field{{Name: "value", Value: clipped(fmt.Sprintf("%x", data))}}
 	}
-	return fieldsOf(c.typ, v)
+	return fieldsOf(c.Type, v)
 }
 
 func fieldsOf(t reflect.Type, v unsafe.Pointer) (list []Field) {
@@ -196,7 +198,7 @@ func fieldOf(f reflect.StructField, within unsafe.Pointer) Field {
 }
 
 func leafValue(f reflect.StructField, within unsafe.Pointer) reflect.Value {
-	return value(f.Type, unsafe.Add(within, f.Offset))
+	return codec.Value(f.Type, unsafe.Add(within, f.Offset))
 }
 
 func finiteOrNil(v float64) *float64 {

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"unsafe"
+
+	"github.com/simnode/simnode/sim/internal/codec"
 )
 
 // StateFlaw explains why the state of an entity would not survive a checkpoint or a migration to
@@ -15,27 +17,26 @@ func (p *Program) StateFlaw(entity EntityID, states func(yield func(EntityID, ui
 	states(func(id EntityID, kind uint16, state unsafe.Pointer) bool {
 		k := p.Kinds[kind]
 		if !k.Tiles && (entity == 0 || id == entity) {
-			if name, ok := k.codec.lossyHook(state); ok {
+			if name, ok := k.codec.LossyHook(state); ok {
 				flaw = fmt.Sprintf("AppendState and LoadState do not restore all of %s of entity %d of kind %s: encode every field", name, id, k.Name)
 			}
 		}
-		for i := range k.codec.fields {
-			f := &k.codec.fields[i]
-			f.eachSlice(unsafe.Add(state, f.offset), func(e extent) { all = append(all, heldSlice{e, id, k, f}) })
+		for _, f := range k.codec.Slices {
+			f.EachSlice(unsafe.Add(state, f.Offset), func(e codec.Extent) { all = append(all, heldSlice{e, id, k, f}) })
 		}
 		return flaw == ""
 	})
 	if flaw != "" {
 		return flaw
 	}
-	slices.SortStableFunc(all, func(a, b heldSlice) int { return cmp.Compare(a.first, b.first) })
+	slices.SortStableFunc(all, func(a, b heldSlice) int { return cmp.Compare(a.First, b.First) })
 	var farthest heldSlice // the slice with the highest end address so far
 	for _, s := range all {
-		if s.first < farthest.end && (entity == 0 || s.id == entity || farthest.id == entity) {
+		if s.First < farthest.End && (entity == 0 || s.id == entity || farthest.id == entity) {
 			return fmt.Sprintf("%v and %v share the memory of a slice, so what is written to one changes the other, "+
 				"until a resume or a move to another node separates them: assign slices.Clone of it", farthest, s)
 		}
-		if s.end > farthest.end {
+		if s.End > farthest.End {
 			farthest = s
 		}
 	}
@@ -44,28 +45,12 @@ func (p *Program) StateFlaw(entity EntityID, states func(yield func(EntityID, ui
 
 // heldSlice is a slice somewhere in a field of a state.
 type heldSlice struct {
-	extent
+	codec.Extent
 	id    EntityID
 	kind  *KindInfo
-	field *codecField
+	field *codec.Field
 }
 
 func (s heldSlice) String() string {
-	return fmt.Sprintf("%s of entity %d of kind %s", s.kind.codec.name(s.field), s.id, s.kind.Name)
-}
-
-// lossyHook names a StateCodec in the value at p whose encoding leaves something out.
-func (c *codec) lossyHook(p unsafe.Pointer) (name string, found bool) {
-	if c.hook {
-		_, whole := c.reload(p)
-		return "the state", !whole
-	}
-	for i := range c.fields {
-		if f := &c.fields[i]; f.elem != nil && f.isHooked() {
-			if _, whole := f.elem.reload(unsafe.Add(p, f.offset)); !whole {
-				return c.name(f), true
-			}
-		}
-	}
-	return "", false
+	return fmt.Sprintf("%s of entity %d of kind %s", s.kind.codec.Name(s.field), s.id, s.kind.Name)
 }

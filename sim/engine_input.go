@@ -184,9 +184,9 @@ func (p *Program) InputEvent(m *Message, e Engine, kind uint16, in *Input, rank 
 	*m = Message{Time: in.Time, Key: MakeKey(Interaction, 0), Seq: uint64(rank+1)<<16 | uint64(info.event)}
 	switch event := p.Events[info.event]; {
 	case event.Variable:
-		payload := reflect.New(event.codec.typ).UnsafePointer()
+		payload := reflect.New(event.codec.Type).UnsafePointer()
 		info.fill(payload, in.Values)
-		data := event.codec.append(nil, payload)
+		data := event.codec.Append(nil, payload)
 		copy(e.NewPayload(&m.Body, len(data)), data)
 	case event.Large():
 		info.fill(unsafe.Pointer(unsafe.SliceData(e.NewPayload(&m.Body, event.Size))), in.Values)

@@ -115,9 +115,9 @@ func (b *Builder) leaveOut(id EntityID, detached bool) {
 		return
 	}
 	size := k.size
-	if k.given != nil || !k.codec.plain() && k.HasStateCodec() {
+	if k.given != nil || !k.codec.Plain() && k.HasStateCodec() {
 		b.encoded = k.initial.Append(b.encoded[:0], i)
-		b.contents += uint64(len(b.encoded) - k.codec.minSize)
+		b.contents += uint64(len(b.encoded) - k.codec.MinSize)
 	}
 	if b.contents > 0 {
 		size += uintptr(b.contents / uint64(id))

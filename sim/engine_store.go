@@ -3,11 +3,11 @@ package sim
 import (
 	"encoding/binary"
 	"fmt"
-	"reflect"
 	"slices"
 	"unsafe"
 
 	"github.com/simnode/simnode/hugepages"
+	"github.com/simnode/simnode/sim/internal/codec"
 )
 
 const (
@@ -37,7 +37,7 @@ func (s *Store) Alias() *Store {
 }
 
 // HasStateCodec reports whether the kind's state, or a part of it, is encoded by a StateCodec.
-func (k *KindInfo) HasStateCodec() bool { return k.codec.usesHooks() }
+func (k *KindInfo) HasStateCodec() bool { return k.codec.UsesHooks() }
 
 // At returns the state at index i. It is inlined in the event loop.
 func (s *Store) At(i uint32) unsafe.Pointer {
@@ -63,20 +63,20 @@ func (s *Store) Add() uint32 {
 
 // Free gives the index back and clears the state.
 func (s *Store) Free(i uint32) {
-	s.kind.codec.clear(s.At(i))
+	s.kind.codec.Clear(s.At(i))
 	s.free = append(s.free, i)
 }
 
 // Take moves the state at index i of another store of the same kind here and returns its new index.
 func (s *Store) Take(from *Store, i uint32) uint32 {
 	j := s.Add()
-	s.kind.codec.move(s.At(j), from.At(i))
+	s.kind.codec.Move(s.At(j), from.At(i))
 	from.Free(i)
 	return j
 }
 
 // Append appends the canonical encoding of the state at index i.
-func (s *Store) Append(dst []byte, i uint32) []byte { return s.kind.codec.append(dst, s.At(i)) }
+func (s *Store) Append(dst []byte, i uint32) []byte { return s.kind.codec.Append(dst, s.At(i)) }
 
 // DigestShort returns DigestBytes of the encodings of a stream and of the state at index i. It
 // reports false unless the state is a few bytes without padding, which it need not encode.
@@ -85,7 +85,7 @@ func (s *Store) DigestShort(h uint64, r *Rand, i uint32) (digest uint64, ok bool
 	// the state are the rest, which is padded with zeros to whole blocks of 16 bytes.
 	var rest [8]uint64
 	n := 4 + s.size
-	if n >= unsafe.Sizeof(rest) || uintptr(s.kind.codec.fixedSize) != s.size {
+	if n >= unsafe.Sizeof(rest) || uintptr(s.kind.codec.FixedSize) != s.size {
 		return 0, false
 	}
 	mark := uint64('p' | 'c'<<8 | 'g'<<16 | ':'<<24)
@@ -104,12 +104,12 @@ func (s *Store) DigestShort(h uint64, r *Rand, i uint32) (digest uint64, ok bool
 
 // Text formats the state at index i for display.
 func (s *Store) Text(i uint32) string {
-	return fmt.Sprintf("%+v", reflect.NewAt(s.kind.codec.typ, s.At(i)).Elem())
+	return fmt.Sprintf("%+v", codec.Value(s.kind.codec.Type, s.At(i)))
 }
 
 // Load replaces the state at index i by what Append wrote.
 func (s *Store) Load(i uint32, data []byte) error {
-	rest, err := s.kind.codec.load(s.At(i), data)
+	rest, err := s.kind.codec.Load(s.At(i), data)
 	if err != nil {
 		return fmt.Errorf("state of kind %s: %w", s.kind.Name, err)
 	}

@@ -4,11 +4,13 @@ import (
 	"reflect"
 	"testing"
 	"unsafe"
+
+	"github.com/simnode/simnode/sim/internal/codec"
 )
 
 func TestDigestShortEqualsTheDigestOfTheEncoding(t *testing.T) {
 	for size := range 70 {
-		codec, err := newCodec(reflect.ArrayOf(size, reflect.TypeFor[byte]()))
+		c, err := codec.New(reflect.ArrayOf(size, reflect.TypeFor[byte]()))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -16,7 +18,7 @@ func TestDigestShortEqualsTheDigestOfTheEncoding(t *testing.T) {
 		for i := range state {
 			state[i] = byte(r.Uint64())
 		}
-		s := (&KindInfo{codec: codec, size: uintptr(size)}).NewStore()
+		s := (&KindInfo{codec: c, size: uintptr(size)}).NewStore()
 		s.pages = []unsafe.Pointer{unsafe.Pointer(&state[0])}
 		for _, r.mirror = range []int8{0, -1} {
 			got, ok := s.DigestShort(7, &r, 0)

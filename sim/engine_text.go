@@ -8,6 +8,8 @@ import (
 	"strconv"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/simnode/simnode/sim/internal/codec"
 )
 
 // Limits on the display of a value.
@@ -26,7 +28,7 @@ func appendValue(dst []byte, v reflect.Value, depth int) []byte {
 		return append(dst, "…"...)
 	}
 	if v.CanAddr() { // also that of an unexported field
-		v = value(v.Type(), v.Addr().UnsafePointer())
+		v = codec.Value(v.Type(), v.Addr().UnsafePointer())
 	}
 	if v.CanInterface() && v.Type().Implements(reflect.TypeFor[fmt.Stringer]()) {
 		return fmt.Append(dst, v.Interface())

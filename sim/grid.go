@@ -6,6 +6,7 @@ import (
 
 	"github.com/simnode/simnode/hugepages"
 	"github.com/simnode/simnode/prefetch"
+	"github.com/simnode/simnode/sim/internal/codec"
 )
 
 // Capacity says how many entities a cell of a grid can hold.
@@ -36,7 +37,7 @@ type Grid[A comparable] struct {
 	// show holds, by kind, the function that gives an entity's value, or nil.
 	show [maxKinds]func(state unsafe.Pointer) A
 	// padded lists the memory ranges that hold data. It is nil if A has no padding.
-	padded *codec
+	padded *codec.Codec
 	// check is the event that fails the run if an entity has not got the cell that it moved to.
 	check uint16
 	// moveIfWon is the event that answers the claim of MoveIfEmpty.
@@ -78,7 +79,7 @@ func DefineGrid[A comparable](b *Builder, name string, l Lattice, capacity Capac
 	if b.mustBePlain("the value of grid "+name, *new(A)); unsafe.Sizeof(*new(A)) > MaxGridValue {
 		b.faultf("the value of grid %s, a %T: at most %d bytes", name, *new(A), MaxGridValue)
 	}
-	g.padded = paddedCodec[A]()
+	g.padded = codec.Padded[A]()
 	var memory hugepages.Arena
 	g.tiling = newTiling(b, "grid", name, "a tile of the grid", l, g, func() gridTile[A] { return allocate[gridCells[A]](&memory).tile() })
 	g.perSize = 1 / g.Size
@@ -406,7 +407,7 @@ func (g *Grid[A]) write(c *Context, op uint8, cell Cell, id EntityID, kind uint1
 	ch := &c.shared.change
 	ch.Visible, ch.Source, ch.Ticket, ch.Value, ch.Op, ch.Kind = c.now.Add(c.shared.lookahead), id, ticket, [2]uint64{}, op, uint8(kind)
 	ch.Tile, ch.Cell = g.locate(cell)
-	putPlain(unsafe.Pointer(&ch.Value), &v, g.padded)
+	codec.PutPlain(unsafe.Pointer(&ch.Value), &v, g.padded)
 	return c.write(true)
 }
 

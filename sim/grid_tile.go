@@ -5,6 +5,8 @@ import (
 	"errors"
 	"slices"
 	"unsafe"
+
+	"github.com/simnode/simnode/sim/internal/codec"
 )
 
 // gridTile holds the occupants of one tile of a grid, in a list for each cell. The order in a list
@@ -232,13 +234,13 @@ const entrySize = 2 + 1 + 8
 
 // AppendState implements StateCodec.
 func (t *gridTile[A]) AppendState(dst []byte) []byte {
-	padded := paddedCodec[A]()
+	padded := codec.Padded[A]()
 	for i, tag := range t.tags {
 		for e := (entry[A]{t.values[i], tag, t.links[i]}); tag != 0; e = t.more[e.next-1] {
 			dst = binary.LittleEndian.AppendUint16(dst, uint16(i))
 			dst = binary.LittleEndian.AppendUint64(append(dst, byte(e.tag)), uint64(e.id))
 			var value [MaxGridValue]byte
-			putPlain(unsafe.Pointer(&value), &e.value, padded)
+			codec.PutPlain(unsafe.Pointer(&value), &e.value, padded)
 			if dst = append(dst, value[:unsafe.Sizeof(e.value)]...); e.next == 0 {
 				break
 			}
@@ -252,7 +254,7 @@ func (t *gridTile[A]) LoadState(data []byte) error {
 	*t = new(gridCells[A]).tile()
 	size := entrySize + int(unsafe.Sizeof(*new(A)))
 	if len(data)%size != 0 {
-		return errShort
+		return codec.ErrShort
 	}
 	var last *link
 	for record := range slices.Chunk(data, size) {

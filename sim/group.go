@@ -7,6 +7,7 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/base/idmap"
+	"github.com/simnode/simnode/sim/internal/codec"
 )
 
 // Group is a set of entities that any entity can list and send to. That an entity has joined or
@@ -219,7 +220,7 @@ func (t *groupsTile) AppendState(dst []byte) []byte {
 // LoadState implements StateCodec.
 func (t *groupsTile) LoadState(data []byte) error {
 	for t.groups = nil; len(data) > 0; {
-		n, rest, err := readCount(data, 8)
+		n, rest, err := codec.ReadCount(data, 8)
 		if err != nil {
 			return err
 		}

@@ -2,9 +2,10 @@ package sim
 
 import (
 	"reflect"
-	"slices"
 	"strings"
 	"unsafe"
+
+	"github.com/simnode/simnode/sim/internal/codec"
 )
 
 // Kind is a kind of entities whose state is an S.
@@ -96,7 +97,7 @@ type Event[P any] struct {
 	id   uint16
 	prio Priority
 	// codec is nil if P can be copied as it is: it has no padding, strings or slices.
-	codec *codec
+	codec *codec.Codec
 }
 
 // DefineKind declares a kind of entities.
@@ -109,7 +110,7 @@ func DefineKind[S any](b *Builder, name, doc string) Kind[S] {
 // defineKind declares a kind whose state is of type t, and returns its number.
 func (b *Builder) defineKind(name, doc string, t reflect.Type, newPages func(n int) unsafe.Pointer) uint16 {
 	p := b.prog
-	codec, err := newCodec(t)
+	c, err := codec.New(t)
 	if err != nil {
 		b.faultf("kind %s: state %v: %w", name, t, err)
 	}
@@ -121,9 +122,9 @@ func (b *Builder) defineKind(name, doc string, t reflect.Type, newPages func(n i
 			b.faultf("kind %s is declared twice", name)
 		}
 	}
-	info := &KindInfo{Name: name, Doc: doc, codec: codec, size: t.Size(), newPages: newPages}
+	info := &KindInfo{Name: name, Doc: doc, codec: c, size: t.Size(), newPages: newPages}
 	info.initial = info.NewStore()
-	if err == nil && !codec.hook && slices.ContainsFunc(codec.fields, func(f codecField) bool { return f.isShareable() }) {
+	if err == nil && c.IsShareable() {
 		info.given = info.NewStore()
 	}
 	p.Kinds = append(p.Kinds, info)
@@ -136,7 +137,7 @@ func DefineEvent[P any](b *Builder, name string, prio Priority) Event[P] {
 		b.faultf("event %s: priority %d: use one of the five classes", name, prio)
 	}
 	e := Event[P]{id: defineEvent[P](b, name, prio), prio: prio}
-	if c := b.prog.Events[e.id].codec; !c.unpadded() {
+	if c := b.prog.Events[e.id].codec; !c.Unpadded() {
 		e.codec = c
 	}
 	return e
@@ -145,18 +146,18 @@ func DefineEvent[P any](b *Builder, name string, prio Priority) Event[P] {
 // defineEvent declares a type of event of any class, and returns its number.
 func defineEvent[P any](b *Builder, name string, prio Priority) uint16 {
 	p := b.prog
-	codec, err := newCodec(reflect.TypeFor[P]())
+	c, err := codec.New(reflect.TypeFor[P]())
 	switch {
 	case err != nil:
 		reason, _, _ := strings.Cut(err.Error(), ", or give the type the methods") // not for payloads
 		b.faultf("event %s: payload %v: %s", name, reflect.TypeFor[P](), reason)
-	case codec.usesHooks():
+	case c.UsesHooks():
 		b.faultf("event %s: payload %v cannot use AppendState and LoadState: send strings and slices instead", name, reflect.TypeFor[P]())
 	case len(p.Events) == StartEvent:
 		b.faultf("event %s: a model has at most %d types of event", name, StartEvent)
 	}
 	size := unsafe.Sizeof(*new(P))
-	p.Events = append(p.Events, &EventInfo{Name: name, Priority: prio, Size: int(size), Variable: !codec.plain(), codec: codec})
+	p.Events = append(p.Events, &EventInfo{Name: name, Priority: prio, Size: int(size), Variable: !c.Plain(), codec: c})
 	return uint16(len(p.Events) - 1)
 }
 
@@ -222,7 +223,7 @@ func addState[S any](k Kind[S], pos Vec, state *S) (id EntityID, detached bool) 
 	}
 	own := info.initial.At(k.b.add(k.id, pos))
 	*(*S)(own) = *state
-	return EntityID(len(k.b.prog.EntityKind)), info.codec.detach(own)
+	return EntityID(len(k.b.prog.EntityKind)), info.codec.Detach(own)
 }
 
 func (b *Builder) add(kind uint16, pos Vec) uint32 {

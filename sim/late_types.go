@@ -36,7 +36,7 @@ func AddWith[S any](k Kind[S], pos Vec, fill func(s *S)) EntityID {
 	if fill((*S)(state)); k.b.omits() {
 		copyable := true
 		if info.HasStateCodec() {
-			_, copyable = info.codec.reload(state)
+			_, copyable = info.codec.Reload(state)
 		}
 		k.b.leaveOut(id, copyable)
 	}
@@ -65,9 +65,9 @@ func DefineColumnTable(b *Builder, name, doc string, columns []Column) ColumnTab
 		tag := fmt.Sprintf("col:%q unit:%q", c.Name, c.Unit)
 		fields[i] = reflect.StructField{Name: fmt.Sprint("Column", i), Type: c.Type, Tag: reflect.StructTag(tag)}
 	}
-	id, codec := b.defineTable(name, doc, reflect.StructOf(fields))
+	id, c := b.defineTable(name, doc, reflect.StructOf(fields))
 	copy(columns, b.prog.Series[id].Columns)
-	return ColumnTable{id, codec.fixedSize}
+	return ColumnTable{id, c.FixedSize}
 }
 
 // Write adds one row, in the encoding that Column describes.

@@ -1,8 +1,11 @@
 package sim
 
 import (
+	"fmt"
 	"reflect"
 	"unsafe"
+
+	"github.com/simnode/simnode/sim/internal/codec"
 )
 
 // SeriesKind is the kind of an observed series.
@@ -45,7 +48,7 @@ type SeriesInfo struct {
 	// Observation.Labeled.
 	Labels []string
 
-	codec *codec
+	codec *codec.Codec
 }
 
 // Column is a column of a table.
@@ -75,7 +78,7 @@ type Sample struct{ id uint16 }
 // fields carry col:"name" and unit:"m".
 type Table[R any] struct {
 	id    uint16
-	codec *codec
+	codec *codec.Codec
 }
 
 // DefineCounter declares a counter.
@@ -97,16 +100,16 @@ func DefineSample(b *Builder, name, unit, doc string) Sample {
 // DefineTable declares a table of records.
 func DefineTable[R any](b *Builder, name, doc string) Table[R] {
 	b.mustBePlain("table "+name, *new(R))
-	id, codec := b.defineTable(name, doc, reflect.TypeFor[R]())
-	return Table[R]{id, codec}
+	id, c := b.defineTable(name, doc, reflect.TypeFor[R]())
+	return Table[R]{id, c}
 }
 
-func (b *Builder) defineTable(name, doc string, row reflect.Type) (uint16, *codec) {
+func (b *Builder) defineTable(name, doc string, row reflect.Type) (uint16, *codec.Codec) {
 	columns, err := tableColumns(row)
 	if err != nil {
 		b.faultf("table %s: %w", name, err)
 	}
-	c, _ := newCodec(row)
+	c, _ := codec.New(row)
 	return b.series(SeriesInfo{Name: name, Doc: doc, Kind: TableSeries, Columns: columns, codec: c}), c
 }
 
@@ -137,8 +140,8 @@ func (s Sample) Observe(c *Context, v float64) { c.eng.Observe(s.id, OpSet, v) }
 
 // Write adds one row.
 func (t Table[R]) Write(c *Context, row R) {
-	buf := c.eng.ObserveRow(t.id, t.codec.fixedSize)
-	t.codec.put(buf, unsafe.Pointer(&row))
+	buf := c.eng.ObserveRow(t.id, t.codec.FixedSize)
+	t.codec.Put(buf, unsafe.Pointer(&row))
 }
 
 // Stats are the statistics of one series over the run.
@@ -252,9 +255,52 @@ func (t Table[R]) Count(f *Final) int64 { return f.Measured.Stats(int(t.id)).Cou
 func (t Table[R]) Rows(f *Final) (rows []Row[R]) {
 	f.Measured.Rows(int(t.id), func(at Time, e EntityID, data []byte) bool {
 		r := Row[R]{Time: at, Entity: e}
-		t.codec.get(unsafe.Pointer(&r.Row), data)
+		t.codec.Get(unsafe.Pointer(&r.Row), data)
 		rows = append(rows, r)
 		return true
 	})
 	return rows
+}
+
+func (b *Builder) mustBePlain(what string, v any) {
+	if v == nil {
+		b.faultf("%s: an interface is not plain data: use a struct", what)
+		return
+	}
+	c, err := codec.New(reflect.TypeOf(v))
+	switch {
+	case err != nil:
+		b.faultf("%s: %w", what, err)
+	case !c.Plain():
+		b.faultf("%s: %T must have a fixed size: no strings, slices or hooks", what, v)
+	}
+}
+
+// tableColumns lists the columns of a row type.
+func tableColumns(t reflect.Type) ([]Column, error) {
+	if t.Kind() != reflect.Struct || t.NumField() == 0 {
+		return nil, fmt.Errorf("a row must be a struct with at least one field, not %v", t)
+	}
+	var columns []Column
+	offset, seen := 0, map[string]bool{}
+	for i := range t.NumField() {
+		f := t.Field(i)
+		name := f.Tag.Get("col")
+		if name == "" {
+			return nil, fmt.Errorf("field %s has no col tag", f.Name)
+		}
+		if f.Name == "_" || seen[name] {
+			return nil, fmt.Errorf("column %s: each column needs a named field with a unique tag", name)
+		}
+		seen[name] = true
+		switch k := f.Type.Kind(); {
+		case k == reflect.Array && f.Type.Elem().Kind() == reflect.Uint8:
+		case k >= reflect.Bool && k <= reflect.Float64 && k != reflect.Uintptr:
+		default:
+			return nil, fmt.Errorf("column %s: type %v: use booleans, numbers, times, ids and byte arrays", name, f.Type)
+		}
+		columns = append(columns, Column{Name: name, Unit: f.Tag.Get("unit"), Type: f.Type, Offset: offset})
+		offset += int(f.Type.Size())
+	}
+	return columns, nil
 }

@@ -1,8 +1,9 @@
 package sim
 
 import (
-	"reflect"
 	"unsafe"
+
+	"github.com/simnode/simnode/sim/internal/codec"
 )
 
 // A payload is in the Body of its event if it fits. A larger one of fixed size is in the engine's
@@ -13,7 +14,7 @@ const MaxPayload = 1 << 20
 
 func (e Event[P]) body(c *Context, payload *P) (b Body) {
 	switch {
-	case e.codec != nil && !e.codec.plain():
+	case e.codec != nil && !e.codec.Plain():
 		return encodedBody(c, e.id, *payload)
 	case unsafe.Sizeof(*payload) > InlinePayload:
 		e.put(unsafe.Pointer(unsafe.SliceData(c.eng.NewPayload(&b, int(unsafe.Sizeof(*payload))))), payload)
@@ -29,7 +30,7 @@ func (e Event[P]) body(c *Context, payload *P) (b Body) {
 func encodedBody[P any](c *Context, event uint16, payload P) (b Body) {
 	s := c.shared
 	e := s.prog.Events[event]
-	data := e.codec.append(s.encoded[:0], unsafe.Pointer(&payload))
+	data := e.codec.Append(s.encoded[:0], unsafe.Pointer(&payload))
 	if len(data) > MaxPayload {
 		panic(breach("event %s has a payload of %d bytes, and at most %d are allowed: split it into several events", e.Name, len(data), MaxPayload))
 	}
@@ -39,28 +40,7 @@ func encodedBody[P any](c *Context, event uint16, payload P) (b Body) {
 }
 
 // put copies a payload of fixed size to zeroed memory.
-func (e Event[P]) put(dst unsafe.Pointer, payload *P) { putPlain(dst, payload, e.codec) }
-
-// putPlain copies a plain value to zeroed memory without its padding, because the content of
-// padding is arbitrary and payloads are part of the digest. padded is nil if there is no padding.
-func putPlain[T any](dst unsafe.Pointer, v *T, padded *codec) {
-	if padded == nil {
-		*(*T)(dst) = *v
-		return
-	}
-	for _, r := range padded.fields {
-		copy(unsafe.Slice((*byte)(unsafe.Add(dst, r.offset)), r.size),
-			unsafe.Slice((*byte)(unsafe.Add(unsafe.Pointer(v), r.offset)), r.size))
-	}
-}
-
-// paddedCodec returns the codec of a plain type that has padding, and nil for any other type.
-func paddedCodec[T any]() *codec {
-	if c, err := newCodec(reflect.TypeFor[T]()); err == nil && c.plain() && c.fixedSize != int(c.typ.Size()) {
-		return c
-	}
-	return nil
-}
+func (e Event[P]) put(dst unsafe.Pointer, payload *P) { codec.PutPlain(dst, payload, e.codec) }
 
 // Large reports whether the payload is not in the Body, but in memory from Engine.NewPayload.
 func (e *EventInfo) Large() bool { return e.Size > InlinePayload || e.Variable }
@@ -70,9 +50,7 @@ func (e *EventInfo) Decode(data []byte) (unsafe.Pointer, error) {
 	if !e.Variable {
 		return unsafe.Pointer(unsafe.SliceData(data)), nil
 	}
-	payload := reflect.New(e.codec.typ).UnsafePointer()
-	_, err := e.codec.load(payload, data)
-	return payload, err
+	return e.codec.Decode(data)
 }
 
 // AppendPayload appends the canonical encoding of a large payload.
@@ -80,5 +58,5 @@ func (e *EventInfo) AppendPayload(dst []byte, payload []byte) []byte {
 	if e.Variable {
 		return append(dst, payload...)
 	}
-	return e.codec.append(dst, unsafe.Pointer(unsafe.SliceData(payload)))
+	return e.codec.Append(dst, unsafe.Pointer(unsafe.SliceData(payload)))
 }

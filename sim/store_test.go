@@ -11,19 +11,31 @@ import (
 	"unsafe"
 
 	"pgregory.net/rapid"
+
+	"github.com/simnode/simnode/sim/internal/codec"
 )
+
+// kindOf declares a kind, so that its store is made as a model's is.
+func kindOf[S any](t *testing.T, name string) *KindInfo {
+	t.Helper()
+	b := &Builder{prog: &Program{}}
+	k := DefineKind[S](b, name, "")
+	if len(b.errs) > 0 {
+		t.Fatalf("%s: %v", name, b.errs)
+	}
+	return b.prog.Kinds[k.id]
+}
 
 // A store against a map: states stay what they are, where they are, through additions, removals and
 // moves between two stores.
 func TestStoreKeepsStatesInPlace(t *testing.T) {
-	for _, st := range stateTypes() {
-		if !slices.Contains([]string{"flat", "padded", "empty", "nested", "hookedField"}, st.name) {
-			continue
-		}
-		t.Run(st.name, func(t *testing.T) {
-			kind := st.kind(t)
+	for _, kind := range []*KindInfo{
+		kindOf[flat](t, "flat"), kindOf[padded](t, "padded"), kindOf[empty](t, "empty"),
+		kindOf[nested](t, "nested"), kindOf[hookedField](t, "hookedField"),
+	} {
+		t.Run(kind.Name, func(t *testing.T) {
 			rapid.Check(t, func(t *rapid.T) {
-				w := &storeWorld{st: st, stores: [2]*Store{kind.NewStore(), kind.NewStore()}, held: [2]map[uint32]held{{}, {}}}
+				w := &storeWorld{kind: kind, stores: [2]*Store{kind.NewStore(), kind.NewStore()}, held: [2]map[uint32]held{{}, {}}}
 				t.Repeat(map[string]func(*rapid.T){
 					"add":  w.add,
 					"free": w.free,
@@ -37,7 +49,7 @@ func TestStoreKeepsStatesInPlace(t *testing.T) {
 }
 
 type storeWorld struct {
-	st     stateType
+	kind   *KindInfo
 	stores [2]*Store
 	held   [2]map[uint32]held
 }
@@ -48,7 +60,9 @@ type held struct {
 	bytes []byte
 }
 
-func (w *storeWorld) state(p unsafe.Pointer) reflect.Value { return reflect.NewAt(w.st.typ, p).Elem() }
+func (w *storeWorld) state(p unsafe.Pointer) reflect.Value {
+	return codec.Value(w.kind.codec.Type, p)
+}
 
 func (w *storeWorld) keep(side int, i uint32) {
 	s := w.stores[side]
@@ -129,7 +143,7 @@ func (w *storeWorld) check(t *rapid.T) {
 }
 
 func TestStoreReusesWhatIsFree(t *testing.T) {
-	s := newStateType[flat]("flat").kind(t).NewStore()
+	s := kindOf[flat](t, "flat").NewStore()
 	for range 1000 {
 		i := s.Add()
 		(*flat)(s.At(i)).A = 7
@@ -141,7 +155,7 @@ func TestStoreReusesWhatIsFree(t *testing.T) {
 }
 
 func TestFreeReleasesTheStatesMemory(t *testing.T) {
-	s := newStateType[texts]("texts").kind(t).NewStore()
+	s := kindOf[texts](t, "texts").NewStore()
 	i := s.Add()
 	p := (*texts)(s.At(i))
 	*p = texts{"name", 1, []string{"tag"}}
@@ -152,7 +166,7 @@ func TestFreeReleasesTheStatesMemory(t *testing.T) {
 }
 
 func TestStoreLoadNamesTheKind(t *testing.T) {
-	s := newStateType[texts]("radar").kind(t).NewStore()
+	s := kindOf[texts](t, "radar").NewStore()
 	i := s.Add()
 	for _, c := range []struct {
 		data []byte
@@ -168,7 +182,7 @@ func TestStoreLoadNamesTheKind(t *testing.T) {
 }
 
 func TestSlicesOfEmptyStructsKeepTheirLength(t *testing.T) {
-	s := newStateType[[]empty]("nothing").kind(t).NewStore()
+	s := kindOf[[]empty](t, "nothing").NewStore()
 	i, j := s.Add(), s.Add()
 	for _, n := range []int{0, 1, 1000, math.MaxInt} {
 		*(*[]empty)(s.At(i)) = make([]empty, n)
@@ -183,7 +197,7 @@ func TestSlicesOfEmptyStructsKeepTheirLength(t *testing.T) {
 
 // The sum of the digests of all states does not depend on where they lie.
 func TestDigestOfStatesDoesNotDependOnTheirPlace(t *testing.T) {
-	kind := newStateType[padded]("padded").kind(t)
+	kind := kindOf[padded](t, "padded")
 	a, b := kind.NewStore(), kind.NewStore()
 	digest := func(s *Store, i uint32) uint64 {
 		id := EntityID((*padded)(s.At(i)).B)
@@ -193,7 +207,7 @@ func TestDigestOfStatesDoesNotDependOnTheirPlace(t *testing.T) {
 	for n := range uint64(600) {
 		i := a.Add()
 		fillWithGarbage(a.At(i), unsafe.Sizeof(padded{}))
-		copyInto(reflect.NewAt(kind.codec.typ, a.At(i)).Elem(), reflect.ValueOf(&padded{A: uint8(n), B: n}).Elem())
+		copyInto(codec.Value(kind.codec.Type, a.At(i)), reflect.ValueOf(&padded{A: uint8(n), B: n}).Elem())
 		before += digest(a, i)
 	}
 	for n := range uint32(600) {

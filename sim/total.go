@@ -7,6 +7,7 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/base/exactsum"
+	"github.com/simnode/simnode/sim/internal/codec"
 )
 
 // Total collects numbers from any entities, for all of them to read. A number counts from one
@@ -295,7 +296,7 @@ func (t *totalTile) AppendState(dst []byte) []byte {
 // LoadState implements StateCodec.
 func (t *totalTile) LoadState(data []byte) error {
 	if *t = (totalTile{}); len(data) != int(totalSize) {
-		return errShort
+		return codec.ErrShort
 	}
 	copy(unsafe.Slice((*byte)(unsafe.Pointer(t)), totalSize), data)
 	return nil

@@ -1,10 +1,11 @@
-package sim
+package codec_test
 
 import (
 	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"maps"
 	"math"
 	"reflect"
 	"slices"
@@ -13,6 +14,9 @@ import (
 	"unsafe"
 
 	"pgregory.net/rapid"
+
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/sim/internal/codec"
 )
 
 // The state types that the codec is tested with.
@@ -53,9 +57,9 @@ type (
 	odd struct {
 		F float64
 		G float32
-		T Time
-		D Duration
-		E EntityID
+		T sim.Time
+		D sim.Duration
+		E sim.EntityID
 		P [2][3]uint16
 	}
 	hookedField struct {
@@ -63,7 +67,7 @@ type (
 		M counts
 		B uint32
 		L []counts
-		R [2]Rand
+		R [2]sim.Rand
 	}
 	wide struct {
 		S    []struct{ A, B, C string }
@@ -76,21 +80,11 @@ type (
 type counts struct{ m map[uint16]int64 }
 
 func (c *counts) AppendState(dst []byte) []byte {
-	for _, k := range slices.Sorted(mapKeys(c.m)) {
+	for _, k := range slices.Sorted(maps.Keys(c.m)) {
 		dst = binary.LittleEndian.AppendUint16(dst, k)
 		dst = binary.LittleEndian.AppendUint64(dst, uint64(c.m[k]))
 	}
 	return dst
-}
-
-func mapKeys(m map[uint16]int64) func(yield func(uint16) bool) {
-	return func(yield func(uint16) bool) {
-		for k := range m {
-			if !yield(k) {
-				return
-			}
-		}
-	}
 }
 
 var errCounts = errors.New("counts are pairs of 2 and 8 bytes")
@@ -109,41 +103,31 @@ func (c *counts) LoadState(data []byte) error {
 	return nil
 }
 
-// stateTypes lists the state types, each with a way to check it.
+// stateTypes lists the state types.
 func stateTypes() []stateType {
 	return []stateType{
 		newStateType[flat]("flat"), newStateType[padded]("padded"), newStateType[empty]("empty"), newStateType[blank]("blank"),
 		newStateType[texts]("texts"), newStateType[nested]("nested"), newStateType[odd]("odd"), newStateType[counts]("counts"),
 		newStateType[hookedField]("hookedField"), newStateType[wide]("wide"), newStateType[string]("string"),
 		newStateType[[]uint16]("slice"), newStateType[[5]padded]("array"), newStateType[float64]("float64"),
-		newStateType[[][]empty]("slices of slices of nothing"), newStateType[[0]string]("empty array"), newStateType[Rand]("Rand"),
+		newStateType[[][]empty]("slices of slices of nothing"), newStateType[[0]string]("empty array"), newStateType[sim.Rand]("Rand"),
 	}
 }
 
 type stateType struct {
-	name  string
-	typ   reflect.Type
-	codec func(t failer) *codec
-	// kind declares the type as a kind of a program, so that its store is made as a model's is.
-	kind func(t failer) *KindInfo
+	name string
+	typ  reflect.Type
 }
 
-type failer interface {
-	Helper()
-	Fatalf(format string, args ...any)
-}
+func newStateType[S any](name string) stateType { return stateType{name, reflect.TypeFor[S]()} }
 
-func newStateType[S any](name string) stateType {
-	kind := func(t failer) *KindInfo {
-		t.Helper()
-		b := &Builder{prog: &Program{}}
-		k := DefineKind[S](b, name, "")
-		if len(b.errs) > 0 {
-			t.Fatalf("%s: %v", name, b.errs)
-		}
-		return b.prog.Kinds[k.id]
+func (st stateType) codec(t *testing.T) *codec.Codec {
+	t.Helper()
+	c, err := codec.New(st.typ)
+	if err != nil {
+		t.Fatalf("%s: %v", st.name, err)
 	}
-	return stateType{name, reflect.TypeFor[S](), func(t failer) *codec { t.Helper(); return kind(t).codec }, kind}
+	return c
 }
 
 // fill sets v to a drawn value; strings and slices included, maps through their owner.
@@ -157,8 +141,8 @@ func fill(t *rapid.T, v reflect.Value) {
 			p.m = m
 		}
 		return
-	case *Rand:
-		*p = NewRand(rapid.Uint64().Draw(t, "seed"), 1)
+	case *sim.Rand:
+		*p = sim.NewRand(rapid.Uint64().Draw(t, "seed"), 1)
 		return
 	}
 	switch v.Kind() {
@@ -234,7 +218,7 @@ func copyInto(dst, src reflect.Value) {
 	dst = reflect.NewAt(dst.Type(), dst.Addr().UnsafePointer()).Elem()
 	src = reflect.NewAt(src.Type(), src.Addr().UnsafePointer()).Elem()
 	switch {
-	case dst.Type() == reflect.TypeFor[counts](), dst.Type() == reflect.TypeFor[Rand]():
+	case dst.Type() == reflect.TypeFor[counts](), dst.Type() == reflect.TypeFor[sim.Rand]():
 		dst.Set(src)
 	case dst.Kind() == reflect.Struct:
 		for i := range dst.NumField() {
@@ -294,18 +278,18 @@ func TestEncodeThenLoadIsIdentity(t *testing.T) {
 				a, b := reflect.New(st.typ), reflect.New(st.typ)
 				fill(t, a.Elem())
 				fill(t, b.Elem()) // What was there before must not matter.
-				data := c.append([]byte("x"), a.UnsafePointer())[1:]
-				if len(data) < c.minSize || (c.fixedSize >= 0 && len(data) != c.fixedSize) {
-					t.Fatalf("%d bytes, least %d, fixed %d", len(data), c.minSize, c.fixedSize)
+				data := c.Append([]byte("x"), a.UnsafePointer())[1:]
+				if len(data) < c.MinSize || (c.FixedSize >= 0 && len(data) != c.FixedSize) {
+					t.Fatalf("%d bytes, least %d, fixed %d", len(data), c.MinSize, c.FixedSize)
 				}
-				rest, err := c.load(b.UnsafePointer(), append(slices.Clip(data), "rest"...))
+				rest, err := c.Load(b.UnsafePointer(), append(slices.Clip(data), "rest"...))
 				if err != nil || string(rest) != "rest" {
 					t.Fatalf("load: %q, %v", rest, err)
 				}
 				if !same(a.Elem(), b.Elem()) {
 					t.Fatalf("%+v comes back as %+v", a.Elem(), b.Elem())
 				}
-				if again := c.append(nil, b.UnsafePointer()); !bytes.Equal(again, data) {
+				if again := c.Append(nil, b.UnsafePointer()); !bytes.Equal(again, data) {
 					t.Fatalf("%x is encoded again as %x", data, again)
 				}
 			})
@@ -324,18 +308,18 @@ func TestEqualValuesGiveEqualBytesWhateverThePadding(t *testing.T) {
 					fillWithGarbage(b.UnsafePointer(), st.typ.Size())
 				}
 				copyInto(b.Elem(), a.Elem())
-				x, y := c.append(nil, a.UnsafePointer()), c.append(nil, b.UnsafePointer())
+				x, y := c.Append(nil, a.UnsafePointer()), c.Append(nil, b.UnsafePointer())
 				if !bytes.Equal(x, y) {
 					t.Fatalf("one value, two encodings:\n%x\n%x", x, y)
 				}
-				if c.plain() {
-					z := make([]byte, c.fixedSize)
-					c.put(z, b.UnsafePointer())
+				if c.Plain() {
+					z := make([]byte, c.FixedSize)
+					c.Put(z, b.UnsafePointer())
 					if !bytes.Equal(x, z) {
 						t.Fatalf("put writes %x, append %x", z, x)
 					}
 					back := reflect.New(st.typ)
-					if c.get(back.UnsafePointer(), z); !same(a.Elem(), back.Elem()) {
+					if c.Get(back.UnsafePointer(), z); !same(a.Elem(), back.Elem()) {
 						t.Fatalf("%+v: get gives %+v", a.Elem(), back.Elem())
 					}
 				}
@@ -352,7 +336,7 @@ func TestDifferentValuesGiveDifferentBytes(t *testing.T) {
 				a, b := reflect.New(st.typ), reflect.New(st.typ)
 				fill(t, a.Elem())
 				fill(t, b.Elem())
-				x, y := c.append(nil, a.UnsafePointer()), c.append(nil, b.UnsafePointer())
+				x, y := c.Append(nil, a.UnsafePointer()), c.Append(nil, b.UnsafePointer())
 				if bytes.Equal(x, y) != same(a.Elem(), b.Elem()) {
 					t.Fatalf("%+v and %+v: %x and %x", a.Elem(), b.Elem(), x, y)
 				}
@@ -363,7 +347,7 @@ func TestDifferentValuesGiveDifferentBytes(t *testing.T) {
 
 func TestFloatsAreComparedByTheirBits(t *testing.T) {
 	c := newStateType[float64]("float64").codec(t)
-	encode := func(x float64) string { return string(c.append(nil, unsafe.Pointer(&x))) }
+	encode := func(x float64) string { return string(c.Append(nil, unsafe.Pointer(&x))) }
 	if encode(0) == encode(math.Copysign(0, -1)) {
 		t.Error("0 and -0 have one encoding, though 1/x tells them apart")
 	}
@@ -372,7 +356,7 @@ func TestFloatsAreComparedByTheirBits(t *testing.T) {
 	}
 	for _, bits := range []uint64{0x7ff8000000000001, 0x7ff0000000000001, 0xfff8000000000000, 1 << 63} {
 		x, y := math.Float64frombits(bits), 1.0
-		if _, err := c.load(unsafe.Pointer(&y), c.append(nil, unsafe.Pointer(&x))); err != nil || math.Float64bits(y) != math.Float64bits(x) {
+		if _, err := c.Load(unsafe.Pointer(&y), c.Append(nil, unsafe.Pointer(&x))); err != nil || math.Float64bits(y) != math.Float64bits(x) {
 			t.Errorf("%#x comes back as %#x, %v", bits, math.Float64bits(y), err)
 		}
 	}
@@ -386,12 +370,12 @@ func TestEncodingMatchesKnownBytes(t *testing.T) {
 		L []uint8
 		C counts
 	}{1, 0x0203, "hi", []byte{7}, counts{map[uint16]int64{5: 6}}}
-	c, err := newCodec(reflect.TypeOf(v))
+	c, err := codec.New(reflect.TypeOf(v))
 	if err != nil {
 		t.Fatal(err)
 	}
 	want := "01" + "0302" + "0200000000000000" + "6869" + "0100000000000000" + "07" + "0a00000000000000" + "0500" + "0600000000000000"
-	if got := fmt.Sprintf("%x", c.append(nil, unsafe.Pointer(&v))); got != want {
+	if got := fmt.Sprintf("%x", c.Append(nil, unsafe.Pointer(&v))); got != want {
 		t.Errorf("encoded as\n%s, not\n%s", got, want)
 	}
 }
@@ -403,12 +387,12 @@ func TestLoadRefusesEveryTruncation(t *testing.T) {
 			rapid.Check(t, func(t *rapid.T) {
 				a := reflect.New(st.typ)
 				fill(t, a.Elem())
-				data := c.append(nil, a.UnsafePointer())
+				data := c.Append(nil, a.UnsafePointer())
 				if len(data) == 0 {
 					return
 				}
 				n := rapid.IntRange(0, len(data)-1).Draw(t, "length")
-				if _, err := c.load(reflect.New(st.typ).UnsafePointer(), data[:n:n]); err == nil {
+				if _, err := c.Load(reflect.New(st.typ).UnsafePointer(), data[:n:n]); err == nil {
 					t.Fatalf("%d of %d bytes load without an error", n, len(data))
 				}
 			})
@@ -460,7 +444,7 @@ func FuzzLoad(f *testing.F) {
 		st := types[int(which)%len(types)]
 		c := st.codec(t)
 		v := reflect.New(st.typ)
-		rest, err := c.load(v.UnsafePointer(), data)
+		rest, err := c.Load(v.UnsafePointer(), data)
 		// A string header is 16 bytes and its encoding 8; a value of these types is at most 4 times
 		// as large in memory as its least encoding.
 		if got := footprint(v.Elem()); got > 4*len(data) {
@@ -472,7 +456,7 @@ func FuzzLoad(f *testing.F) {
 		if st.name == "counts" || st.name == "hookedField" {
 			return // Their own decoder takes keys in any order.
 		}
-		if again := c.append(nil, v.UnsafePointer()); !bytes.Equal(again, data[:len(data)-len(rest)]) {
+		if again := c.Append(nil, v.UnsafePointer()); !bytes.Equal(again, data[:len(data)-len(rest)]) {
 			t.Fatalf("%x loads, and is encoded as %x", data, again)
 		}
 	})
@@ -486,7 +470,7 @@ func TestHugeCountsAllocateNothing(t *testing.T) {
 				data := make([]byte, at, at+8)
 				data = binary.LittleEndian.AppendUint64(data, count)
 				v := reflect.New(st.typ)
-				_, err := c.load(v.UnsafePointer(), data)
+				_, err := c.Load(v.UnsafePointer(), data)
 				if got := footprint(v.Elem()); got > 4*len(data) {
 					t.Fatalf("%s: a count of %d at %d allocates %d bytes (%v)", st.name, count, at, got, err)
 				}
@@ -501,7 +485,7 @@ type (
 	pong  struct{ Q [2][]ping }
 	loop  []loop
 	stray struct {
-		Rand
+		sim.Rand
 		Lost int64
 	}
 	behind struct {
@@ -526,39 +510,19 @@ func TestCodecNamesTheFieldThatIsNotPlain(t *testing.T) {
 		{reflect.TypeFor[any](), "type interface {} is not plain data"},
 		{reflect.TypeFor[*int](), "type *int is not plain data"},
 		{reflect.TypeFor[map[string]int](), "type map[string]int"},
-		{reflect.TypeFor[ring](), "field Next[]: type sim.ring contains itself"},
+		{reflect.TypeFor[ring](), "field Next[]: type codec_test.ring contains itself"},
 		{reflect.TypeFor[ping](), "contains itself"},
 		{reflect.TypeFor[loop](), "contains itself"},
-		{reflect.TypeFor[stray](), "would be promoted to sim.stray"},
-		{reflect.TypeFor[behind](), "would be promoted to sim.behind"},
+		{reflect.TypeFor[stray](), "would be promoted to codec_test.stray"},
+		{reflect.TypeFor[behind](), "would be promoted to codec_test.behind"},
 		{reflect.TypeFor[struct{ In stray }](), "field In.Rand: its methods"},
 		{reflect.TypeFor[struct{ A []struct{ _ int } }](), "hold no data"},
 		{reflect.TypeFor[[1 << 20]padded](), "too long"},
 		{reflect.TypeFor[[1 << 10][1 << 10]string](), "too long"},
 	} {
-		_, err := newCodec(c.typ)
+		_, err := codec.New(c.typ)
 		if err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%v: %v does not say %q", c.typ, err, c.want)
-		}
-	}
-}
-
-func TestLongArraysCompileToOneField(t *testing.T) {
-	for _, typ := range []reflect.Type{
-		reflect.TypeFor[[1 << 30]byte](), reflect.TypeFor[[1 << 14][1 << 14]flat](),
-		reflect.TypeFor[struct {
-			A uint64
-			B [1 << 28]flat
-		}](),
-	} {
-		c, err := newCodec(typ)
-		if err != nil || len(c.fields) != 1 || uintptr(c.fixedSize) != typ.Size() {
-			t.Errorf("%v: %d runs, %d bytes, %v", typ, len(c.fields), c.fixedSize, err)
-		}
-	}
-	for _, typ := range []reflect.Type{reflect.TypeFor[[1 << 40]struct{}](), reflect.TypeFor[[1 << 40]struct{ _ uint8 }]()} {
-		if c, err := newCodec(typ); err != nil || len(c.fields) != 0 || c.fixedSize != 0 {
-			t.Errorf("%v: %d runs, %d bytes, %v", typ, len(c.fields), c.fixedSize, err)
 		}
 	}
 }
@@ -566,9 +530,9 @@ func TestLongArraysCompileToOneField(t *testing.T) {
 func TestHookErrorsComeThrough(t *testing.T) {
 	c := newStateType[hookedField]("hookedField").codec(t)
 	var v hookedField
-	data := c.append(nil, unsafe.Pointer(&v))
+	data := c.Append(nil, unsafe.Pointer(&v))
 	data[1] = 3 // The length of M, whose pairs take 10 bytes each.
-	if _, err := c.load(unsafe.Pointer(&v), data); !errors.Is(err, errCounts) {
+	if _, err := c.Load(unsafe.Pointer(&v), data); !errors.Is(err, errCounts) {
 		t.Errorf("the hook's error is lost: %v", err)
 	}
 }

@@ -1,0 +1,162 @@
+package codec
+
+import (
+	"bytes"
+	"reflect"
+	"slices"
+	"unsafe"
+)
+
+// Detach gives the value at p its own copy of each of its slices, at any depth. Strings are
+// immutable and stay shared. Detach reports false if a part with hooks could not be copied.
+func (c *Codec) Detach(p unsafe.Pointer) bool {
+	if c.hook {
+		return c.detachHooked(p)
+	}
+	all := true
+	for i := range c.fields {
+		if f := &c.fields[i]; f.isShareable() {
+			all = f.Detach(unsafe.Add(p, f.Offset)) && all
+		}
+	}
+	return all
+}
+
+// IsShareable reports whether a field of the type can be shared by two values.
+func (c *Codec) IsShareable() bool {
+	return slices.ContainsFunc(c.fields, func(f Field) bool { return f.isShareable() })
+}
+
+// isShareable reports whether a field is or holds memory that two values could both write to.
+func (f *Field) isShareable() bool {
+	return f.elem != nil && (f.isHooked() || f.Type.Kind() == reflect.Slice)
+}
+
+func (f *Field) isHooked() bool { return f.elem.Type == f.Type }
+
+// Detach is Codec.Detach for the field at p.
+func (f *Field) Detach(p unsafe.Pointer) bool {
+	if f.isHooked() {
+		return f.elem.Detach(p)
+	}
+	v := Value(f.Type, p)
+	if v.Cap() == 0 {
+		return true
+	}
+	own := reflect.MakeSlice(f.Type, v.Len(), v.Cap()-omittedCapacity(v))
+	reflect.Copy(own, v)
+	v.Set(own)
+	all := true
+	if !f.elem.Plain() {
+		for i := range v.Len() {
+			all = f.elem.Detach(v.Index(i).Addr().UnsafePointer()) && all
+		}
+	}
+	return all
+}
+
+// omittedCapacity returns the capacity that the copy of a slice omits. A buffer keeps its capacity,
+// since a model may reslice the buffer; the copy of a window into a large array omits the rest of
+// that array.
+func omittedCapacity(v reflect.Value) int {
+	const keptBytes = 1 << 10
+	if room := v.Cap() - v.Len(); uintptr(room)*v.Type().Elem().Size() > keptBytes {
+		return room
+	}
+	return 0
+}
+
+// detachHooked copies a value with hooks through its encoding. If the encoding loses something,
+// such as a pointer, the value stays as it is: such a model works as long as no run is resumed and
+// no entity is sent to another node.
+func (c *Codec) detachHooked(p unsafe.Pointer) bool {
+	own, ok := c.Reload(p)
+	if ok {
+		Value(c.Type, p).Set(own)
+	}
+	return ok
+}
+
+// Reload returns the value at p after encoding and decoding, as in a checkpoint, and reports
+// whether nothing was lost.
+func (c *Codec) Reload(p unsafe.Pointer) (own reflect.Value, whole bool) {
+	defer func() { _ = recover() }() // a broken hook is reported where the engine depends on the hook
+	own = reflect.New(c.Type).Elem()
+	data := c.Append(nil, p)
+	if _, err := c.Load(own.Addr().UnsafePointer(), data); err != nil {
+		return own, false
+	}
+	return own, bytes.Equal(data, c.Append(nil, own.Addr().UnsafePointer())) && keepsFields(own, Value(c.Type, p))
+}
+
+// keepsFields reports whether a copy has every field of the original. It follows no pointers.
+func keepsFields(copied, original reflect.Value) bool {
+	switch original.Kind() {
+	case reflect.Struct:
+		for i := range original.NumField() {
+			if !keepsFields(copied.Field(i), original.Field(i)) {
+				return false
+			}
+		}
+		return true
+	case reflect.Array:
+		for i := range original.Len() {
+			if !keepsFields(copied.Index(i), original.Index(i)) {
+				return false
+			}
+		}
+		return true
+	case reflect.Slice, reflect.Map:
+		return copied.Len() == original.Len() && (original.Kind() == reflect.Slice || original.IsNil() || !copied.IsNil())
+	}
+	return copied.IsZero() == original.IsZero()
+}
+
+// Extent is the memory of the elements of a slice.
+type Extent struct{ First, End uintptr }
+
+// EachSlice yields the memory of every non-empty slice in one of Codec.Slices, at any depth.
+func (f *Field) EachSlice(p unsafe.Pointer, yield func(Extent)) {
+	v := Value(f.Type, p)
+	if size := uintptr(v.Len()) * f.elem.Type.Size(); size > 0 {
+		yield(Extent{v.Pointer(), v.Pointer() + size})
+	}
+	for i := 0; i < v.Len() && !f.elem.Plain(); i++ {
+		for _, inner := range f.elem.Slices {
+			inner.EachSlice(unsafe.Add(v.Index(i).Addr().UnsafePointer(), inner.Offset), yield)
+		}
+	}
+}
+
+// Name returns the path of a field within the type of c, such as "Line.waiting".
+func (c *Codec) Name(f *Field) (path string) {
+	for t, offset := c.Type, f.Offset; t.Kind() == reflect.Struct && t != f.Type; {
+		var holder reflect.StructField
+		for field := range t.Fields() {
+			if field.Offset <= offset && field.Type.Size() > 0 {
+				holder = field
+			}
+		}
+		path, t, offset = join(path, holder.Name), holder.Type, offset-holder.Offset
+	}
+	if path == "" {
+		return "the state"
+	}
+	return "field " + path
+}
+
+// LossyHook names a part of the value at p whose hooks leave something out.
+func (c *Codec) LossyHook(p unsafe.Pointer) (name string, found bool) {
+	if c.hook {
+		_, whole := c.Reload(p)
+		return "the state", !whole
+	}
+	for i := range c.fields {
+		if f := &c.fields[i]; f.elem != nil && f.isHooked() {
+			if _, whole := f.elem.Reload(unsafe.Add(p, f.Offset)); !whole {
+				return c.Name(f), true
+			}
+		}
+	}
+	return "", false
+}
