@@ -1,8 +1,5 @@
 .PHONY: build test image release
 
-# Google's storage library would otherwise add 20 MB for gRPC, which simnode does not use.
-export GOFLAGS := -tags=disable_grpc_modules $(shell go env GOFLAGS)
-
 build:
 	go build -o simnode ./cmd/simnode
 

@@ -3,131 +3,89 @@
 package archive
 
 import (
-	"cmp"
 	"context"
+	"crypto/rand"
+	"encoding/base64"
+	"encoding/xml"
 	"errors"
 	"fmt"
+	"net"
 	"net/http"
-	"net/url"
-	"os"
-	"slices"
-	"strings"
-
-	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
-	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
-	"github.com/Azure/azure-sdk-for-go/sdk/azidentity"
-	"github.com/Azure/azure-sdk-for-go/sdk/storage/azblob/bloberror"
-	"github.com/Azure/azure-sdk-for-go/sdk/storage/azblob/container"
-	"gocloud.dev/blob"
-	"gocloud.dev/blob/azureblob"
+	"strconv"
 )
 
-// openAzure opens a container of Azure Blob Storage. It makes the client itself, because gocloud's
-// takes no transport.
-func openAzure(ctx context.Context, name string, query url.Values) (*cloudBucket, error) {
-	if err := checkParameters(query, "storage_account", "domain", "protocol", "localemu"); err != nil {
-		return nil, err
-	}
-	transport := newTransport()
-	options := new(container.ClientOptions)
-	options.Transport, options.Retry.MaxRetries = watch(transport.RoundTrip), sdkAttempts-1
-	var b *blob.Bucket
-	var err error
-	if connection := azureConnection(query.Get("storage_account")); connection != "" {
-		b, err = openAzureConnection(ctx, name, connection, options)
-	} else {
-		b, err = openAzureAccount(ctx, name, query, options)
-	}
-	return &cloudBucket{blob: b, classify: classifyAzure, release: transport.CloseIdleConnections}, err
+// azureStore speaks the API of Azure Blob Storage.
+type azureStore struct{ *rest }
+
+func (s azureStore) get(ctx context.Context, key string, offset int64) (*download, error) {
+	return s.download(ctx, s.objectURL(key), fields{}, offset)
 }
 
-// azureConnection returns the connection string, or "" if there is none. If the URL names an
-// account, a connection string for another one is passed over.
-func azureConnection(account string) string {
-	connection := os.Getenv("AZURE_STORAGE_CONNECTION_STRING")
-	if account == "" || slices.Contains(strings.Split(connection, ";"), "AccountName="+account) ||
-		strings.Contains(connection, "BlobEndpoint=https://"+account+".") {
-		return connection
-	}
-	return ""
+func (s azureStore) put(ctx context.Context, to target, data []byte) error {
+	header := fields{"X-Ms-Blob-Type": "BlockBlob", "Content-Type": contentType, "If-None-Match": onlyIf(!to.replace, "*")}
+	return s.do(ctx, request{http.MethodPut, s.objectURL(to.key), nil, header, data})
 }
 
-func openAzureConnection(ctx context.Context, name, connection string, options *container.ClientOptions) (*blob.Bucket, error) {
-	client, err := container.NewClientFromConnectionString(connection, name, options)
-	if err != nil {
-		return nil, fmt.Errorf("AZURE_STORAGE_CONNECTION_STRING is malformed: %w", err)
-	}
-	return azureblob.OpenBucket(ctx, client, nil)
+// begin starts a list of blocks. Azure itself removes blocks that never become part of an object.
+func (s azureStore) begin(_ context.Context, to target) (*upload, error) {
+	address, writer := s.objectURL(to.key), rand.Text()
+	return &upload{
+		parallel: 2,
+		send: func(ctx context.Context, p part) (string, error) {
+			// The IDs of all writers to an object must differ, but have one length: 64 in Azure's own library.
+			id := base64.StdEncoding.EncodeToString(fmt.Appendf(nil, "%32.32s%032d", writer, p.number))
+			return "<Latest>" + id + "</Latest>", s.do(ctx, request{http.MethodPut, address, fields{"comp": "block", "blockid": id}, nil, p.data})
+		},
+		finish: func(ctx context.Context, receipts string) error {
+			header := fields{"X-Ms-Blob-Content-Type": contentType, "Content-Type": "application/xml", "If-None-Match": onlyIf(!to.replace, "*")}
+			blocks := xml.Header + "<BlockList>" + receipts + "</BlockList>"
+			return s.do(ctx, request{http.MethodPut, address, fields{"comp": "blocklist"}, header, []byte(blocks)})
+		},
+	}, nil
 }
 
-func openAzureAccount(ctx context.Context, name string, query url.Values, options *container.ClientOptions) (*blob.Bucket, error) {
-	account := cmp.Or(query.Get("storage_account"), os.Getenv("AZURE_STORAGE_ACCOUNT"))
-	if account == "" {
-		return nil, errors.New("no storage account is named: add ?storage_account=ACCOUNT to the URL, or set " +
-			"AZURE_STORAGE_ACCOUNT or AZURE_STORAGE_CONNECTION_STRING")
+func (s azureStore) list(ctx context.Context, l listing) (p page, err error) {
+	var answer struct {
+		XMLName xml.Name `xml:"EnumerationResults"`
+		Blobs   []struct {
+			Name string
+			Size int64 `xml:"Properties>Content-Length"`
+		} `xml:"Blobs>Blob"`
+		Dirs       []string `xml:"Blobs>BlobPrefix>Name"`
+		NextMarker string
 	}
-	opener := azureblob.URLOpener{ServiceURLOptions: *azureblob.NewDefaultServiceURLOptions()}
-	service := &opener.ServiceURLOptions
-	service.Protocol = os.Getenv("AZURE_STORAGE_PROTOCOL") // not that of another account's connection string
-	service.SASToken = strings.TrimPrefix(service.SASToken, "?")
-	opener.MakeClient = func(serviceURL azureblob.ServiceURL, _ azureblob.ContainerName) (*container.Client, error) {
-		address, err := url.JoinPath(string(serviceURL), name)
-		if err != nil {
-			return nil, err
-		}
-		if service.SASToken != "" {
-			return container.NewClientWithNoCredential(address, options)
-		}
-		if key := os.Getenv("AZURE_STORAGE_KEY"); key != "" {
-			shared, err := container.NewSharedKeyCredential(account, key)
-			if err != nil {
-				return nil, fmt.Errorf("AZURE_STORAGE_KEY is malformed: %w", err)
-			}
-			return container.NewClientWithSharedKeyCredential(address, shared, options)
-		}
-		identity, err := azidentity.NewDefaultAzureCredential(nil)
-		if err != nil {
-			return nil, err
-		}
-		return container.NewClient(address, azureLogin{identity}, options)
+	query := fields{"restype": "container", "comp": "list", "prefix": s.escape(l.prefix), "delimiter": l.delimiter, "marker": l.token, "maxresults": strconv.Itoa(l.limit)}
+	if err := s.decode(ctx, request{method: http.MethodGet, url: s.base, query: query}, xml.Unmarshal, &answer); err != nil {
+		return p, err
 	}
-	return opener.OpenBucketURL(ctx, &url.URL{Host: name, RawQuery: query.Encode()})
+	for _, o := range answer.Blobs {
+		p.objects = append(p.objects, object{unescape(o.Name), o.Size})
+	}
+	p.dirs, p.next = unescapeAll(answer.Dirs), answer.NextMarker
+	return p, nil
 }
 
-// azureLogin marks the errors of a credential, some of whose types the SDK does not export.
-type azureLogin struct{ azcore.TokenCredential }
-
-func (l azureLogin) GetToken(ctx context.Context, o policy.TokenRequestOptions) (azcore.AccessToken, error) {
-	token, err := l.TokenCredential.GetToken(ctx, o)
-	if err != nil {
-		return token, credentialsError{err}
-	}
-	return token, nil
-}
-
-func classifyAzure(err error) *storeError {
+func explainAzure(e *storeError) *storeError {
 	const credentials = "AZURE_STORAGE_CONNECTION_STRING, AZURE_STORAGE_SAS_TOKEN or AZURE_STORAGE_KEY, or az login"
-	e := newStoreError(err)
-	if response, ok := errors.AsType[*azcore.ResponseError](err); ok {
-		// The SDK's text is a page that may quote the signature.
-		e.status, e.text = response.StatusCode, strings.TrimSpace(fmt.Sprintf("HTTP status %d %s", response.StatusCode, response.ErrorCode))
-	}
-	switch {
-	case bloberror.HasCode(err, bloberror.ContainerNotFound):
+	switch e.code {
+	case "BlobAlreadyExists":
+		e.status = http.StatusPreconditionFailed
+	case "ContainerNotFound":
 		e.advice = "no such container (create it first)"
-	case bloberror.HasCode(err, bloberror.InvalidResourceName, bloberror.OutOfRangeInput):
+	case "InvalidResourceName", "OutOfRangeInput":
 		e.advice = "the name is not valid: that of a container has 3 to 63 lower-case letters, digits and dashes"
-	case bloberror.HasCode(err, bloberror.AuthorizationPermissionMismatch, bloberror.InsufficientAccountPermissions):
+	case "AuthorizationPermissionMismatch", "InsufficientAccountPermissions":
 		e.advice = notAllowed(credentials, "the role Storage Blob Data Contributor, or a SAS token the permissions rcwdl")
-	case bloberror.HasCode(err, bloberror.AuthorizationFailure):
+	case "AuthorizationFailure":
 		e.advice = "access is denied: check the account's network rules, and the credentials from " + credentials
-	case bloberror.HasCode(err, bloberror.InvalidBlockList): // another writer's commit has discarded our blocks
+	case "InvalidBlockList": // another writer's commit has discarded our blocks
 		e.status = http.StatusConflict
-		e.advice = commonAdvice(e, credentials)
-	case strings.Contains(e.text, "no such host") && !errors.As(err, new(credentialsError)): // as gocloud tells it
-		e.advice = "no such storage account; check its name and the network"
+		fallthrough
 	default:
 		e.advice = commonAdvice(e, credentials)
+	}
+	if lookup, ok := errors.AsType[*net.DNSError](e); ok && lookup.IsNotFound && !errors.As(e, new(credentialsError)) {
+		e.advice = "no such storage account; check its name and the network"
 	}
 	return e
 }

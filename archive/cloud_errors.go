@@ -3,23 +3,21 @@
 package archive
 
 import (
+	"cmp"
 	"crypto/tls"
+	"encoding/json"
+	"encoding/xml"
 	"errors"
+	"fmt"
 	"net"
 	"net/http"
 	"regexp"
 	"strings"
 )
 
-// sdkAttempts is how often an SDK sends a request that fails on the network or with a status 5xx.
-const sdkAttempts = 3
+const noSuchBucket = "no such bucket (create it first)"
 
-const (
-	noSuchBucket = "no such bucket (create it first)"
-	wrongClock   = "the store finds this machine's clock wrong; set it"
-)
-
-// credentialsError means that an SDK could not get a token, so that the store was not asked.
+// credentialsError means that no credentials could be had, so that the store was not asked.
 type credentialsError struct{ error }
 
 func (e credentialsError) Unwrap() error { return e.error }
@@ -27,10 +25,34 @@ func (e credentialsError) Unwrap() error { return e.error }
 // urlQuery matches the query of a URL, which may hold a token.
 var urlQuery = regexp.MustCompile(`(://[^\s"?]*)\?[^\s"]*`)
 
-// newStoreError returns an SDK's error as one line without secrets.
+// newStoreError returns an error as one line without secrets.
 func newStoreError(err error) *storeError {
 	text := urlQuery.ReplaceAllString(err.Error(), "$1")
 	return &storeError{text: strings.Join(strings.Fields(text), " "), err: err}
+}
+
+// refusal returns the error in a response: XML from S3 and Azure, JSON from Google, or anything
+// from a proxy.
+func refusal(status int, header http.Header, body []byte) *storeError {
+	var said struct {
+		Code, Message string
+		Error         struct{ Message string }
+	}
+	if said.Code = header.Get("X-Ms-Error-Code"); said.Code == "" { // Azure's body may quote the signature
+		_, _ = xml.Unmarshal(body, &said), json.Unmarshal(body, &said)
+	}
+	e := newStoreError(fmt.Errorf("HTTP status %d %s %s", status, said.Code, cmp.Or(said.Message, said.Error.Message)))
+	e.status, e.code = status, said.Code
+	e.transient = status == http.StatusRequestTimeout || status == http.StatusTooManyRequests ||
+		status >= http.StatusInternalServerError && status != http.StatusNotImplemented && status != http.StatusInsufficientStorage
+	return e
+}
+
+// garbled returns the error for a successful response that makes no sense.
+func garbled(format string, args ...any) *storeError {
+	e := newStoreError(fmt.Errorf(format, args...))
+	e.advice = "the store's answer makes no sense; check the store's address, and any proxy on the way"
+	return e
 }
 
 // commonAdvice returns the advice that is the same for all stores, or "". credentials says where

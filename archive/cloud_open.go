@@ -14,19 +14,7 @@ import (
 	"strconv"
 	"strings"
 	"time"
-
-	"gocloud.dev/blob"
-	"gocloud.dev/blob/memblob"
 )
-
-// Over returns an archive in an open bucket, which Close closes. where names the archive in errors.
-// Operations on such a bucket have no deadline on progress. Over does not exist in a program built
-// with the tag nocloud.
-func Over(bucket *blob.Bucket, where string) *Archive {
-	return newArchive(&cloudBucket{blob: bucket, classify: classifyS3}, where)
-}
-
-func openMemory(where string) (*Archive, error) { return Over(memblob.OpenBucket(nil), where), nil }
 
 // openObjectStore opens a location for which IsObjectStore holds. Its errors leave out the
 // parameters and any password, which a user may have put there by mistake.
@@ -43,24 +31,23 @@ func openObjectStore(ctx context.Context, where string) (*Archive, error) {
 	}
 	query := u.Query()
 	stallTimeout, badTimeout := takeStallTimeout(query)
-	allowOverwrites, badSwitch := takeSwitch(query, "allow_overwrites")
+	allowOverwrites, badSwitch := takeSwitch(query, "allow_overwrites", false)
 	if err := cmp.Or(badTimeout, badSwitch); err != nil {
 		return nil, fmt.Errorf("archive %s: %w", shown, err)
 	}
-	var b *cloudBucket
-	switch scheme {
+	var s store
+	switch client := newREST(stallTimeout); scheme {
 	case "gs":
-		b, err = openGoogle(ctx, u.Host, query, newTransport())
+		s, err = openGoogle(client, u.Host, query)
 	case "azblob":
-		b, err = openAzure(ctx, u.Host, query)
+		s, err = openAzure(client, u.Host, query)
 	default:
-		b, err = openS3(ctx, u.Host, query)
+		s, err = openS3(ctx, client, u.Host, query)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("archive %s: %w", shown, newStoreError(err))
 	}
-	b.stallTimeout = stallTimeout
-	a := newArchive(b, shown)
+	a := newArchive(&cloudBucket{s, requestPause}, shown)
 	a.trusted.Store(allowOverwrites)
 	if prefix != "" {
 		a.prefix = prefix + "/"
@@ -82,10 +69,10 @@ func takeStallTimeout(query url.Values) (time.Duration, error) {
 	return d, nil
 }
 
-// takeSwitch removes a boolean parameter from a query and returns its value, by default false.
-func takeSwitch(query url.Values, name string) (bool, error) {
+// takeSwitch removes a boolean parameter from a query and returns its value.
+func takeSwitch(query url.Values, name string, byDefault bool) (bool, error) {
 	if !query.Has(name) {
-		return false, nil
+		return byDefault, nil
 	}
 	defer query.Del(name)
 	on, err := strconv.ParseBool(query.Get(name))

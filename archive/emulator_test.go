@@ -10,16 +10,15 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net"
+	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strconv"
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/Azure/azure-sdk-for-go/sdk/storage/azblob/container"
 )
 
 // startEmulator starts a program in EMULATORS, and returns the HOST:PORT in its line that has the
@@ -40,23 +39,29 @@ func startEmulator(t *testing.T, ready, program string, args ...string) string {
 	return ""
 }
 
-// startFakeGCS starts fake-gcs-server with the bucket runs. It cannot tell which port it got, so it
-// is given one that was just free.
-func startFakeGCS(t *testing.T) {
-	data := t.TempDir()
-	must(t, os.Mkdir(filepath.Join(data, "runs"), dirMode))
+// startOnFreePort starts an emulator that cannot tell which port it got, on one that was just free.
+func startOnFreePort(t *testing.T, start func(address string) string) string {
 	for range 5 {
 		l, err := net.Listen("tcp", "127.0.0.1:0")
 		must(t, err)
 		must(t, l.Close())
-		address := startEmulator(t, "server started at", "fake-gcs-server", "-scheme=http", "-backend=memory", "-data="+data,
-			"-host=127.0.0.1", "-port="+strconv.Itoa(l.Addr().(*net.TCPAddr).Port), "-public-host=127.0.0.1", "-external-url=http://"+l.Addr().String())
-		if address != "" {
-			t.Setenv("STORAGE_EMULATOR_HOST", address)
-			return
+		if start(l.Addr().String()) != "" {
+			return l.Addr().String()
 		}
 	}
-	t.Fatal("fake-gcs-server does not start")
+	t.Fatal("the emulator does not start")
+	return ""
+}
+
+// startFakeGCS starts fake-gcs-server with the bucket runs.
+func startFakeGCS(t *testing.T) {
+	data := t.TempDir()
+	must(t, os.Mkdir(filepath.Join(data, "runs"), dirMode))
+	t.Setenv("STORAGE_EMULATOR_HOST", startOnFreePort(t, func(address string) string {
+		_, port, _ := net.SplitHostPort(address)
+		return startEmulator(t, "server started at", "fake-gcs-server", "-scheme=http", "-backend=memory", "-data="+data,
+			"-host=127.0.0.1", "-port="+port, "-public-host=127.0.0.1", "-external-url=http://"+address)
+	}))
 }
 
 // startAzurite starts Azurite with the container runs, and returns the parameters that name it.
@@ -68,12 +73,30 @@ func startAzurite(t *testing.T) (query string) {
 	if address == "" {
 		t.Fatal("Azurite does not start")
 	}
-	client, err := container.NewClientFromConnectionString("AccountName=account;AccountKey="+key+";BlobEndpoint=http://"+address+"/account", "runs", nil)
-	must(t, err)
-	_, err = client.Create(t.Context(), nil)
-	must(t, err)
 	t.Setenv("AZURE_STORAGE_KEY", key)
-	return "?storage_account=account&localemu=true&protocol=http&domain=" + address
+	query = "?storage_account=account&localemu=true&protocol=http&domain=" + address
+	client := clientOf(openAt(t, "azblob://runs"+query))
+	must(t, client.do(t.Context(), request{method: http.MethodPut, url: client.base + "?restype=container"}))
+	return query
+}
+
+// startMinIO starts MinIO with the bucket runs, and returns the parameters that name it.
+func startMinIO(t *testing.T) (query string) {
+	for name, value := range map[string]string{
+		"MINIO_ROOT_USER": "dummy", "MINIO_ROOT_PASSWORD": "dummy-secret", "AWS_ACCESS_KEY_ID": "dummy", "AWS_SECRET_ACCESS_KEY": "dummy-secret",
+		"MINIO_BROWSER": "off", "MINIO_UPDATE": "off", "MINIO_CI_CD": "on",
+	} {
+		t.Setenv(name, value)
+	}
+	address := startOnFreePort(t, func(address string) string {
+		return startEmulator(t, "API:", "minio/bin/minio", "server", "--address", address, "--certs-dir", t.TempDir(), t.TempDir())
+	})
+	query = "?endpoint=http://" + address
+	a := openAt(t, "s3://runs"+query)
+	must(t, a.bucket.(*cloudBucket).do(t.Context(), func() error {
+		return clientOf(a).do(t.Context(), request{method: http.MethodPut, url: clientOf(a).base})
+	}))
+	return query
 }
 
 // .ci/stores runs this test.
@@ -83,18 +106,30 @@ func TestEmulatedStores(t *testing.T) {
 	}
 	isolate(t)
 	startFakeGCS(t)
-	for name, root := range map[string]string{"google": "gs://runs/a b", "azure": "azblob://runs/a b" + startAzurite(t)} {
+	s3 := "s3://runs/a b" + startMinIO(t)
+	t.Run("s3/checksums", func(t *testing.T) { testObjects(t, s3+"&request_checksum_calculation=when_supported") })
+	roots := map[string]string{"s3": s3, "google": "gs://runs/a b", "azure": "azblob://runs/a b" + startAzurite(t)}
+	for name, root := range roots {
 		t.Run(name+"/objects", func(t *testing.T) { testObjects(t, root) })
 		t.Run(name+"/resume", func(t *testing.T) { testKillAndResume(t, root) })
 		t.Run(name+"/ranks", func(t *testing.T) { testRanks(t, root) })
 		t.Run(name+"/sweep", func(t *testing.T) { testSweepInParts(t, root) })
 	}
+	t.Run("signatures", func(t *testing.T) { // the emulators do check them
+		t.Setenv("AWS_SECRET_ACCESS_KEY", "wrong")
+		t.Setenv("AZURE_STORAGE_KEY", "d3Jvbmc=")
+		for _, name := range []string{"s3", "azure"} {
+			if err := openAt(t, roots[name]).checkBucket(t.Context()); httpStatus(err) != http.StatusForbidden {
+				t.Errorf("%s with a wrong key: %v", name, err)
+			}
+		}
+	})
 }
 
 func testObjects(t *testing.T, root string) {
 	a := openAt(t, Join(root, "objects"))
 	for _, size := range []int64{0, 1, 2*minUploadPart + 1} {
-		key, content := fmt.Sprint("d/", size), recorded("x", size)
+		key, content := fmt.Sprint("d/ü +&=$:;,@%#?*~(", size), recorded("x", size)
 		for i, data := range [][]byte{content, make([]byte, size)} {
 			if exists, err := a.put(t.Context(), key, size, false, writeBytes(data)); err != nil || exists != (i == 1) {
 				t.Fatalf("write %d of %d bytes: exists %v: %v", i, size, exists, err)
@@ -103,6 +138,15 @@ func testObjects(t *testing.T, root string) {
 		var got bytes.Buffer
 		if must(t, a.Get(t.Context(), key, &got)); !bytes.Equal(got.Bytes(), content) {
 			t.Errorf("%d bytes were read back changed", size)
+		}
+		if sizes, err := a.List(t.Context(), "d"); err != nil || !maps.Equal(sizes, map[string]int64{key[len("d/"):]: size}) {
+			t.Errorf("the listing is %v: %v", sizes, err)
+		}
+		r, err := a.open(t.Context(), key)
+		must(t, err)
+		_, _ = r.Seek(size/2, io.SeekStart)
+		if rest, err := io.ReadAll(r); errors.Join(err, r.Close()) != nil || !bytes.Equal(rest, content[size/2:]) {
+			t.Errorf("the second half of %d bytes was read back changed: %v", size, err)
 		}
 		must(t, errors.Join(a.Delete(t.Context(), key), a.Delete(t.Context(), key)))
 		if _, err := a.open(t.Context(), key); !errors.Is(err, errMissing) {

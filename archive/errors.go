@@ -67,7 +67,11 @@ func (e *ConflictError) Error() string {
 type storeError struct {
 	// status is the HTTP status of the response, or 0 if there was none.
 	status int
-	// advice says what is wrong and what to do, which an SDK's text seldom does. It may be empty.
+	// code is the store's name for the error, such as NoSuchBucket. It may be empty.
+	code string
+	// transient is set if the same request may succeed when it is sent again.
+	transient bool
+	// advice says what is wrong and what to do, which the store's text seldom does. It may be empty.
 	advice string
 	// text replaces that of err, which may have many lines and contain secrets.
 	text string

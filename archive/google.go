@@ -5,47 +5,56 @@ package archive
 import (
 	"cmp"
 	"context"
+	"crypto/rand"
+	"encoding/json"
 	"errors"
+	"fmt"
+	"hash/crc32"
+	"net"
 	"net/http"
 	"net/url"
 	"os"
+	"slices"
+	"strconv"
+	"strings"
 	"sync"
 
 	"cloud.google.com/go/auth"
 	"cloud.google.com/go/auth/credentials"
-	"cloud.google.com/go/storage"
-	"gocloud.dev/blob/gcsblob"
-	"google.golang.org/api/googleapi"
-	"google.golang.org/api/option"
+	"github.com/aws/smithy-go/encoding/httpbinding"
 )
 
 // googleKeyVariable holds the key of a service account itself, for pods, which get the keys of a
 // Secret as environment variables and not as files.
 const googleKeyVariable = "GOOGLE_APPLICATION_CREDENTIALS_JSON"
 
-// openGoogle opens a bucket of Google Cloud Storage. gocloud's own opener would look for
-// credentials at once, keep them for the whole process, and print warnings on standard output.
-//
-// The URL cannot name an endpoint: it may come from stored settings, and the endpoint would get
-// the user's token.
-func openGoogle(ctx context.Context, name string, query url.Values, transport *http.Transport) (*cloudBucket, error) {
-	anonymous, err := takeSwitch(query, "anonymous")
+// googleStore speaks the JSON API of Google Cloud Storage.
+type googleStore struct {
+	*rest
+	uploadURL string
+}
+
+// openGoogle opens a bucket of Google Cloud Storage. The URL cannot name an endpoint: the URL may
+// come from stored settings, and the endpoint would get the user's token.
+func openGoogle(client *rest, bucket string, query url.Values) (store, error) {
+	anonymous, err := takeSwitch(query, "anonymous", false)
 	if err = cmp.Or(err, checkParameters(query, "anonymous")); err != nil {
 		return nil, err
 	}
-	send := watch(transport.RoundTrip)
-	if !anonymous && os.Getenv("STORAGE_EMULATOR_HOST") == "" { // the SDK takes that as its endpoint
-		send = new(googleLogin).authorize(send)
+	service := "https://storage." + cmp.Or(os.Getenv("GOOGLE_CLOUD_UNIVERSE_DOMAIN"), "googleapis.com")
+	if emulator := os.Getenv("STORAGE_EMULATOR_HOST"); emulator != "" {
+		u, err := url.Parse(onlyIf(!strings.Contains(emulator, "://"), "http://") + emulator)
+		if err != nil {
+			return nil, fmt.Errorf("STORAGE_EMULATOR_HOST is not HOST:PORT: %w", err)
+		}
+		service, anonymous = u.Scheme+"://"+u.Host, true
 	}
-	// Without WithoutAuthentication, the SDK would look for credentials of its own.
-	client, err := storage.NewClient(ctx, option.WithHTTPClient(&http.Client{Transport: send}), option.WithoutAuthentication())
-	if err != nil {
-		return nil, err
+	objects := "/storage/v1/b/" + url.PathEscape(bucket) + "/o"
+	client.base, client.special, client.explain = service+objects, func(c byte) bool { return c == '\n' || c == '\r' }, explainGoogle
+	if !anonymous {
+		client.authorize = new(googleLogin).authorize
 	}
-	// By default, the SDK retries some calls for ever and others never. All of ours can be repeated.
-	client.SetRetry(storage.WithPolicy(storage.RetryAlways), storage.WithMaxAttempts(sdkAttempts))
-	b, err := gcsblob.OpenBucket(ctx, nil, name, &gcsblob.Options{Client: client})
-	return &cloudBucket{blob: b, classify: classifyGoogle, release: transport.CloseIdleConnections}, err
+	return googleStore{client, service + "/upload" + objects}, nil
 }
 
 // googleLogin finds credentials on first use.
@@ -57,7 +66,7 @@ type googleLogin struct {
 func (l *googleLogin) credentials() (_ *auth.Credentials, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	options := &credentials.DetectOptions{Scopes: []string{storage.ScopeReadWrite}}
+	options := &credentials.DetectOptions{Scopes: []string{"https://www.googleapis.com/auth/devstorage.read_write"}}
 	switch key := os.Getenv(googleKeyVariable); {
 	case l.found != nil:
 	case key != "":
@@ -68,38 +77,129 @@ func (l *googleLogin) credentials() (_ *auth.Credentials, err error) {
 	return l.found, err
 }
 
-// authorize returns a roundTripper that adds a token to each request.
-func (l *googleLogin) authorize(send roundTripper) roundTripper {
-	return func(r *http.Request) (*http.Response, error) {
-		var token *auth.Token
-		found, err := l.credentials()
-		if err == nil {
-			token, err = found.Token(r.Context())
+func (l *googleLogin) authorize(r *http.Request, _ []byte) error {
+	found, err := l.credentials()
+	if err != nil {
+		return credentialsError{err}
+	}
+	token, err := found.Token(r.Context())
+	if refused, ok := errors.AsType[*auth.Error](err); ok && refused.Temporary() || errors.As(err, new(*net.OpError)) {
+		return err // it is tried again, like a failure of the store
+	}
+	if err != nil {
+		return credentialsError{err}
+	}
+	r.Header.Set("Authorization", "Bearer "+token.Value)
+	return nil
+}
+
+// objectURL returns the address of an object, in which even slashes are escaped.
+func (s googleStore) objectURL(key string) string {
+	return s.base + "/" + httpbinding.EscapePath(s.escape(key), true)
+}
+
+func (s googleStore) head(ctx context.Context, key string) error {
+	return s.do(ctx, request{method: http.MethodGet, url: s.objectURL(key)})
+}
+
+func (s googleStore) get(ctx context.Context, key string, offset int64) (*download, error) {
+	return s.download(ctx, s.objectURL(key)+"?alt=media", fields{}, offset)
+}
+
+func (s googleStore) delete(ctx context.Context, key string) error {
+	return s.do(ctx, request{method: http.MethodDelete, url: s.objectURL(key)})
+}
+
+// create returns the request that starts an upload of the given kind, with the object's metadata.
+func (s googleStore) create(kind string, to target, metadata fields) request {
+	metadata["name"], metadata["contentType"] = s.escape(to.key), contentType
+	body, _ := json.Marshal(metadata) // strings cannot fail
+	query := fields{"uploadType": kind, "name": metadata["name"], "ifGenerationMatch": onlyIf(!to.replace, "0")}
+	return request{http.MethodPost, s.uploadURL, query, fields{"Content-Type": "application/json"}, body}
+}
+
+func (s googleStore) put(ctx context.Context, to target, data []byte) error {
+	q := s.create("multipart", to, fields{"crc32c": encodeCRC(crc32.Checksum(data, crc32.MakeTable(crc32.Castagnoli)))})
+	boundary := rand.Text()
+	head := fmt.Appendf(nil, "--%s\r\nContent-Type: application/json\r\n\r\n%s\r\n--%[1]s\r\nContent-Type: %[3]s\r\n\r\n", boundary, q.body, contentType)
+	q.header["Content-Type"], q.body = "multipart/related; boundary="+boundary, slices.Concat(head, data, []byte("\r\n--"+boundary+"--\r\n"))
+	return s.do(ctx, q)
+}
+
+// begin starts a resumable upload. An unfinished one costs nothing, and expires.
+func (s googleStore) begin(ctx context.Context, to target) (*upload, error) {
+	response, _, err := s.call(ctx, s.create("resumable", to, fields{}))
+	if err != nil {
+		return nil, err
+	}
+	session := response.Header.Get("Location")
+	if session == "" {
+		return nil, garbled("it names no upload")
+	}
+	sum, summed := crc32.New(crc32.MakeTable(crc32.Castagnoli)), 0
+	return &upload{parallel: 1, send: func(ctx context.Context, p part) (string, error) {
+		if p.number > summed { // not for a retry
+			sum.Write(p.data)
+			summed = p.number
 		}
-		if err != nil {
-			if r.Body != nil {
-				_ = r.Body.Close()
-			}
-			return nil, credentialsError{err}
+		return "", s.sendPart(ctx, session, p, sum.Sum32())
+	}}, nil
+}
+
+// sendPart sends a part until the store has kept all of it. The store passes over bytes that it has
+// from an earlier attempt. sum is the checksum of the object up to the part's end.
+func (s googleStore) sendPart(ctx context.Context, session string, p part, sum uint32) error {
+	end := p.offset + int64(len(p.data))
+	total := cmp.Or(onlyIf(p.last, strconv.FormatInt(end, 10)), "*")
+	for from := p.offset; ; {
+		header := fields{"Content-Range": fmt.Sprintf("bytes %d-%d/%s", from, end-1, total), "X-Goog-Hash": onlyIf(p.last, "crc32c="+encodeCRC(sum))}
+		response, _, err := s.call(ctx, request{http.MethodPut, session, nil, header, p.data[from-p.offset:]})
+		if status := httpStatus(err); status == http.StatusNotFound || status == http.StatusGone {
+			return &storeError{status: http.StatusConflict, text: "the store has lost the upload"}
 		}
-		r = r.Clone(r.Context())
-		r.Header.Set("Authorization", "Bearer "+token.Value)
-		return send(r)
+		if err != nil || p.last && response.StatusCode != http.StatusPermanentRedirect {
+			return err
+		}
+		lastKept := int64(-1)
+		_, _ = fmt.Sscanf(response.Header.Get("Range"), "bytes=0-%d", &lastKept) // the header is absent if nothing is kept
+		switch kept := lastKept + 1; {
+		case kept == end && !p.last:
+			return nil
+		case kept <= from || kept >= end:
+			return &storeError{transient: true, text: fmt.Sprintf("the store has kept %d of %d bytes", kept, end)}
+		default:
+			from = kept
+		}
 	}
 }
 
-func classifyGoogle(err error) *storeError {
-	const credentials = "GOOGLE_APPLICATION_CREDENTIALS or " + googleKeyVariable + ", or gcloud auth application-default login"
-	e := newStoreError(err)
-	if response, ok := errors.AsType[*googleapi.Error](err); ok {
-		e.status = response.Code
-	} else if errors.Is(err, storage.ErrObjectNotExist) || errors.Is(err, storage.ErrBucketNotExist) {
-		e.status = http.StatusNotFound
+func (s googleStore) list(ctx context.Context, l listing) (p page, err error) {
+	var answer struct {
+		Items []struct {
+			Name string
+			Size int64 `json:",string"`
+		}
+		Prefixes      []string
+		NextPageToken string
 	}
-	switch {
-	case e.status == http.StatusNotFound && !errors.Is(err, storage.ErrObjectNotExist):
+	query := fields{"prefix": s.escape(l.prefix), "delimiter": l.delimiter, "pageToken": l.token, "maxResults": strconv.Itoa(l.limit),
+		"fields": "items(name,size),prefixes,nextPageToken"}
+	if err := s.decode(ctx, request{method: http.MethodGet, url: s.base, query: query}, json.Unmarshal, &answer); err != nil {
+		return p, err
+	}
+	for _, o := range answer.Items {
+		p.objects = append(p.objects, object{unescape(o.Name), o.Size})
+	}
+	p.dirs, p.next = unescapeAll(answer.Prefixes), answer.NextPageToken
+	return p, nil
+}
+
+func explainGoogle(e *storeError) *storeError {
+	const credentials = "GOOGLE_APPLICATION_CREDENTIALS or " + googleKeyVariable + ", or gcloud auth application-default login"
+	switch e.status {
+	case http.StatusNotFound: // a missing object is never reported
 		e.advice = noSuchBucket
-	case e.status == http.StatusForbidden:
+	case http.StatusForbidden:
 		e.advice = notAllowed(credentials, "the role Storage Object User on the bucket")
 	default:
 		e.advice = commonAdvice(e, credentials)

@@ -48,7 +48,7 @@ type Archive struct {
 //	mem://            a new, empty archive in memory, for tests
 //
 // docs/operator/object-stores.md lists the parameters of each store, and where its credentials come from.
-// A call that moves no data for the parameter stall_timeout, by default 20s, is tried three times
+// A request that moves no data for the parameter stall_timeout, by default 20s, is tried three times
 // and then fails with ErrStalled.
 //
 // Open does not contact an object store, so an unreachable one fails only on first use. In a

@@ -18,10 +18,10 @@ import (
 type bucket interface {
 	exists(ctx context.Context, key string) (bool, error)
 	// put atomically stores what f writes, about size bytes. If the object exists and replace is
-	// false, put leaves it unchanged and reports exists. Unlike the other methods, it leaves retries
-	// to its caller.
+	// false, put leaves it unchanged and reports exists. Unlike the other methods, put leaves the
+	// retry after a conflict to its caller.
 	put(ctx context.Context, key string, size int64, replace bool, f func(io.Writer) error) (exists bool, err error)
-	// open returns errMissing if the object does not exist.
+	// open returns errMissing if the object does not exist. size is -1 if the store does not tell it.
 	open(ctx context.Context, key string) (r io.ReadSeekCloser, size int64, err error)
 	// remove deletes an object. A missing object is not an error.
 	remove(ctx context.Context, key string) error
@@ -70,7 +70,7 @@ func (a *Archive) exists(ctx context.Context, key string) (bool, error) {
 // once per attempt and must write the whole content each time. If the object exists and replace is
 // false, put leaves it unchanged and reports exists.
 func (a *Archive) put(ctx context.Context, key string, size int64, replace bool, f func(w io.Writer) error) (exists bool, err error) {
-	err = retry(ctx, func() (err error) {
+	err = retryConflicts(ctx, func() (err error) {
 		exists, err = a.bucket.put(ctx, a.prefix+key, size, replace, func(w io.Writer) error {
 			content := &objectWriter{to: w}
 			err := f(content)

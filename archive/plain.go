@@ -22,7 +22,11 @@ func (a *Archive) List(ctx context.Context, dir string) (map[string]int64, error
 // Get copies an object to w.
 func (a *Archive) Get(ctx context.Context, key string, w io.Writer) error {
 	return a.withObject(ctx, 0, key, func(r *objectReader) error {
-		if _, err := io.Copy(w, io.LimitReader(r, r.size)); err != nil && r.err == nil {
+		var content io.Reader = r
+		if r.size >= 0 {
+			content = io.LimitReader(r, r.size)
+		}
+		if _, err := io.Copy(w, content); err != nil && r.err == nil {
 			return &unrelatedError{err}
 		}
 		return r.err

@@ -3,124 +3,140 @@
 package archive
 
 import (
-	"cmp"
 	"context"
-	"errors"
+	"encoding/xml"
+	"fmt"
+	"hash/crc32"
+	"html"
 	"net/http"
 	"net/url"
-	"os"
+	"strconv"
 	"strings"
-
-	"github.com/aws/aws-sdk-go-v2/aws"
-	awshttp "github.com/aws/aws-sdk-go-v2/aws/transport/http"
-	"github.com/aws/aws-sdk-go-v2/config"
-	"github.com/aws/aws-sdk-go-v2/credentials/ec2rolecreds"
-	"github.com/aws/aws-sdk-go-v2/service/s3"
-	"github.com/aws/smithy-go"
-	"github.com/aws/smithy-go/logging"
-	"github.com/aws/smithy-go/middleware"
-	"gocloud.dev/blob/s3blob"
 )
 
-// openS3 opens a bucket of Amazon S3, or of a store with its API.
-func openS3(ctx context.Context, name string, query url.Values) (*cloudBucket, error) {
-	if query.Has("endpoint") {
-		// Many other stores, Google's among them, refuse the checksums that the SDK adds by default.
-		region := cmp.Or(os.Getenv("AWS_REGION"), os.Getenv("AWS_DEFAULT_REGION"), "us-east-1")
-		for name, value := range map[string]string{"use_path_style": "true", "request_checksum_calculation": "when_required", "region": region} {
-			if !query.Has(name) && (name != "use_path_style" || !query.Has("s3ForcePathStyle")) {
-				query.Set(name, value)
-			}
-		}
+// s3Store speaks the API of Amazon S3.
+type s3Store struct {
+	*rest
+	// encryption and kmsKey say how new objects are encrypted. They may be empty.
+	encryption, kmsKey string
+	// sendsChecksums and wantsChecksums add a CRC to uploads, and ask for one with downloads.
+	sendsChecksums, wantsChecksums bool
+}
+
+func (s *s3Store) get(ctx context.Context, key string, offset int64) (*download, error) {
+	return s.download(ctx, s.objectURL(key), fields{"X-Amz-Checksum-Mode": onlyIf(s.wantsChecksums, "ENABLED")}, offset)
+}
+
+// newObject returns the headers that describe a new object.
+func (s *s3Store) newObject() fields {
+	return fields{"Content-Type": contentType, "X-Amz-Server-Side-Encryption": s.encryption, "X-Amz-Server-Side-Encryption-Aws-Kms-Key-Id": s.kmsKey}
+}
+
+// addChecksum adds the checksum of data to a header, as a bucket with Object Lock demands.
+func (s *s3Store) addChecksum(header fields, data []byte) fields {
+	if s.sendsChecksums {
+		header["X-Amz-Sdk-Checksum-Algorithm"], header["X-Amz-Checksum-Crc32"] = "CRC32", encodeCRC(crc32.ChecksumIEEE(data))
 	}
-	// The opener understands the parameters, but takes no options for the client that it makes.
-	opener := new(s3blob.URLOpener)
-	plain, err := opener.OpenBucketURL(ctx, &url.URL{Scheme: "s3", Host: name, RawQuery: query.Encode()})
-	if err != nil {
+	return header
+}
+
+func (s *s3Store) put(ctx context.Context, to target, data []byte) error {
+	header := s.addChecksum(s.newObject(), data)
+	header["If-None-Match"] = onlyIf(!to.replace, "*")
+	return s.do(ctx, request{http.MethodPut, s.objectURL(to.key), nil, header, data})
+}
+
+func (s *s3Store) begin(ctx context.Context, to target) (*upload, error) {
+	address, header := s.objectURL(to.key), s.newObject()
+	header["X-Amz-Checksum-Algorithm"] = onlyIf(s.sendsChecksums, "CRC32")
+	var begun struct {
+		ID string `xml:"UploadId"`
+	}
+	if err := s.decode(ctx, request{http.MethodPost, address + "?uploads", nil, header, nil}, xml.Unmarshal, &begun); err != nil {
 		return nil, err
 	}
-	defer plain.Close()
-	var client *s3.Client
-	if !plain.As(&client) {
-		return nil, errors.New("gocloud gives no access to its S3 client")
+	if begun.ID == "" {
+		return nil, garbled("it names no upload")
 	}
-	options := client.Options()
-	if aws.IsCredentialsProvider(options.Credentials, new(ec2rolecreds.Provider)) {
-		// The client for the machine's role has a logger of its own.
-		quiet, err := config.LoadDefaultConfig(ctx, config.WithLogger(logging.Nop{}), config.WithSharedConfigProfile(query.Get("profile")))
-		if err != nil {
-			return nil, err
-		}
-		options.Credentials = quiet.Credentials
+	address += "?uploadId=" + url.QueryEscape(begun.ID)
+	return &upload{
+		parallel: 2,
+		send:     func(ctx context.Context, p part) (string, error) { return s.sendPart(ctx, address, p) },
+		finish:   func(ctx context.Context, receipts string) error { return s.complete(ctx, address, to, receipts) },
+		// If this request fails too, the parts stay until a rule of the bucket removes them.
+		abort: func(ctx context.Context) { _ = s.do(ctx, request{method: http.MethodDelete, url: address}) },
+	}, nil
+}
+
+func (s *s3Store) sendPart(ctx context.Context, address string, p part) (receipt string, err error) {
+	header := s.addChecksum(fields{}, p.data)
+	response, _, err := s.call(ctx, request{http.MethodPut, address, fields{"partNumber": strconv.Itoa(p.number)}, header, p.data})
+	if err != nil {
+		return "", err
 	}
-	b, err := s3blob.OpenBucket(ctx, newS3Client(options), name, &opener.Options)
-	return &cloudBucket{blob: b, classify: classifyS3}, err
+	checksum := onlyIf(s.sendsChecksums, "<ChecksumCRC32>"+header["X-Amz-Checksum-Crc32"]+"</ChecksumCRC32>")
+	return fmt.Sprintf("<Part>%s<ETag>%s</ETag><PartNumber>%d</PartNumber></Part>", checksum, html.EscapeString(response.Header.Get("ETag")), p.number), nil
 }
 
-// newS3Client returns a client that reports progress, prints nothing, and leaves the header
-// Accept-Encoding out of its signatures: Google's front end and some proxies rewrite it.
-func newS3Client(options s3.Options) (client *s3.Client) {
-	client = s3.New(options, func(o *s3.Options) {
-		if buildable, ok := o.HTTPClient.(*awshttp.BuildableClient); ok {
-			o.HTTPClient = buildable.WithTransportOptions(avoidDeadConnections)
+func (s *s3Store) complete(ctx context.Context, address string, to target, receipts string) error {
+	parts := `<CompleteMultipartUpload xmlns="http://s3.amazonaws.com/doc/2006-03-01/">` + receipts + "</CompleteMultipartUpload>"
+	header := fields{"Content-Type": "application/xml", "If-None-Match": onlyIf(!to.replace, "*")}
+	response, body, err := s.call(ctx, request{http.MethodPost, address, nil, header, []byte(parts)})
+	var answer struct{ XMLName xml.Name }
+	// S3 sends the status 200 before it knows the outcome.
+	if err == nil && (xml.Unmarshal(body, &answer) != nil || !strings.HasPrefix(answer.XMLName.Local, "CompleteMultipartUpload")) {
+		return s.explain(refusal(http.StatusInternalServerError, response.Header, body))
+	}
+	return err
+}
+
+func (s *s3Store) list(ctx context.Context, l listing) (p page, err error) {
+	var answer struct {
+		XMLName  xml.Name `xml:"ListBucketResult"`
+		Contents []struct {
+			Key  string
+			Size int64
 		}
-		send := watch(o.HTTPClient.Do)
-		o.HTTPClient = roundTripper(func(r *http.Request) (*http.Response, error) {
-			r.Header.Set("Accept-Encoding", "identity")
-			return send(r)
-		})
-		o.Logger = logging.Nop{}
-		o.APIOptions = append(o.APIOptions, func(stack *middleware.Stack) error {
-			_, _ = stack.Finalize.Remove("DisableAcceptEncodingGzip") // fails if the call has no such step
-			return stack.Initialize.Add(withholdFailedCompletion(client), middleware.Before)
-		})
-	})
-	return client
+		Dirs        []string `xml:"CommonPrefixes>Prefix"`
+		IsTruncated bool
+		Next        string `xml:"NextContinuationToken"`
+	}
+	query := fields{"list-type": "2", "prefix": s.escape(l.prefix), "delimiter": l.delimiter, "continuation-token": l.token, "max-keys": strconv.Itoa(l.limit)}
+	if err := s.decode(ctx, request{method: http.MethodGet, url: s.base, query: query}, xml.Unmarshal, &answer); err != nil {
+		return p, err
+	}
+	if answer.IsTruncated && answer.Next == "" && l.limit == pageSize {
+		return p, garbled("the listing is incomplete, but names no next page")
+	}
+	for _, o := range answer.Contents {
+		p.objects = append(p.objects, object{unescape(o.Key), o.Size})
+	}
+	p.dirs, p.next = unescapeAll(answer.Dirs), answer.Next
+	return p, nil
 }
 
-// withholdFailedCompletion hands the error of a multipart upload's last request to the operation,
-// because the SDK's uploader would print it on standard error. It aborts the upload in its place.
-func withholdFailedCompletion(client *s3.Client) middleware.InitializeMiddleware {
-	return middleware.InitializeMiddlewareFunc("withholdFailedCompletion", func(
-		ctx context.Context, in middleware.InitializeInput, next middleware.InitializeHandler,
-	) (middleware.InitializeOutput, middleware.Metadata, error) {
-		out, metadata, err := next.HandleInitialize(ctx, in)
-		upload, completes := in.Parameters.(*s3.CompleteMultipartUploadInput)
-		op := operationOf(ctx)
-		if err == nil || !completes || op == nil {
-			return out, metadata, err
-		}
-		op.withhold(err)
-		// If this fails too, the parts stay until a rule of the bucket removes them.
-		_, _ = client.AbortMultipartUpload(ctx, &s3.AbortMultipartUploadInput{Bucket: upload.Bucket, Key: upload.Key, UploadId: upload.UploadId})
-		return middleware.InitializeOutput{Result: new(s3.CompleteMultipartUploadOutput)}, metadata, nil
-	})
-}
+const wrongClock = "the store finds this machine's clock wrong; set it"
 
-func classifyS3(err error) *storeError {
+func explainS3(e *storeError) *storeError {
 	const credentials = "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or the files in ~/.aws"
-	e := newStoreError(err)
-	var response interface{ HTTPStatusCode() int }
-	if strings.Contains(e.text, "get credentials") { // the SDK has no type for it
-		e.err = credentialsError{err}
-	} else if errors.As(err, &response) {
-		e.status = response.HTTPStatusCode()
-	}
-	code := ""
-	if api, ok := errors.AsType[smithy.APIError](err); ok && e.status != 0 {
-		code = api.ErrorCode()
-	}
 	switch {
-	case code == "NoSuchBucket":
+	case e.code == "PreconditionFailed":
+		e.status, e.transient = http.StatusPreconditionFailed, false
+	case e.code == "ConditionalRequestConflict" || e.code == "NoSuchUpload": // an attempt whose response was lost may have ended the upload
+		e.status, e.transient = http.StatusConflict, false
+		e.advice = commonAdvice(e, credentials)
+	case e.code == "RequestTimeout":
+		e.transient = true
+	case e.code == "NoSuchBucket":
 		e.advice = noSuchBucket
-	case code == "SignatureDoesNotMatch":
+	case e.code == "SignatureDoesNotMatch":
 		e.advice = "the store computed another signature for the request: either the secret key is wrong, or something on the way " +
 			"changes signed headers, or the store lacks S3's checksums (add request_checksum_calculation=when_required to the URL)"
-	case code == "RequestTimeTooSkewed":
+	case e.code == "RequestTimeTooSkewed":
 		e.advice = wrongClock
-	case code == "AccessDenied":
+	case e.code == "AccessDenied":
 		e.advice = notAllowed(credentials, "the rights to list, get, put and delete objects")
-	case code == "AuthorizationHeaderMalformed" || e.status == http.StatusMovedPermanently:
+	case e.code == "AuthorizationHeaderMalformed" || e.status == http.StatusMovedPermanently:
 		e.advice = "the bucket is in another region; correct region in the URL"
 	case e.status == http.StatusNotImplemented:
 		e.advice = "the store lacks a feature of S3, most likely conditional writes (If-None-Match), which keep runs from " +

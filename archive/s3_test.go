@@ -91,7 +91,7 @@ func signedWell(r *http.Request) bool {
 func TestSignaturesSurviveGooglesFrontEnd(t *testing.T) {
 	store := &memoryStore{ignoresConditions: true, objects: map[string][]byte{}}
 	isolate(t)
-	server := httptest.NewUnstartedServer(store) // the SDK signs and adds checksums differently with TLS
+	server := httptest.NewUnstartedServer(store)
 	server.EnableHTTP2, server.TLS = true, &tls.Config{NextProtos: []string{"h2", "http/1.1"}}
 	server.StartTLS()
 	defer server.Close()
@@ -132,7 +132,7 @@ func TestStoreThatOverwritesIsRefusedBeforeARunIsWritten(t *testing.T) {
 	}
 }
 
-func TestSDKPrintsNothing(t *testing.T) {
+func TestNothingIsPrinted(t *testing.T) {
 	printed, err := os.Create(filepath.Join(t.TempDir(), "stderr"))
 	must(t, err)
 	defer printed.Close()

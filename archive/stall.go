@@ -4,165 +4,85 @@ package archive
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
 	"net/http"
-	"sync"
 	"time"
 )
 
 const defaultStallTimeout = 20 * time.Second
 
-// operation is one attempt at a call to an object store, with all the requests that its SDK makes
-// for it. It is cancelled if no byte of their bodies moves for the bucket's stallTimeout. Only time
-// within await counts, so a caller may take as long as it likes to produce or consume the data.
-type operation struct {
-	// ctx carries the operation to the HTTP client.
+// watch cancels a request if no byte of its body, or of its response's, moves for the stall
+// timeout. Only time spent waiting for the store counts, so a caller may read as slowly as it likes.
+type watch struct {
 	ctx    context.Context
 	cancel context.CancelCauseFunc
-	bucket *cloudBucket
-
-	mu sync.Mutex
-	// timer cancels ctx. It runs while waiting is set, and is nil if there is no limit.
-	timer   *time.Timer
-	waiting bool
-	// withheld is an error that was kept from the SDK, and that await returns.
-	withheld error
+	timer  *time.Timer
+	client *rest
 }
 
-type operationKey struct{}
-
-// operationOf returns the operation that a request belongs to, or nil.
-func operationOf(ctx context.Context) *operation {
-	op, _ := ctx.Value(operationKey{}).(*operation)
-	return op
+// startWatch starts to wait for the store. The caller must end the watch.
+func (c *rest) startWatch(ctx context.Context) *watch {
+	w := &watch{client: c}
+	w.ctx, w.cancel = context.WithCancelCause(ctx)
+	w.timer = time.AfterFunc(c.stallTimeout, func() { w.cancel(ErrStalled) })
+	return w
 }
 
-// start starts an operation. The caller must end it.
-func (b *cloudBucket) start(ctx context.Context) *operation {
-	op := &operation{bucket: b}
-	op.ctx, op.cancel = context.WithCancelCause(context.WithValue(ctx, operationKey{}, op))
-	return op
+func (w *watch) end() {
+	w.timer.Stop()
+	w.cancel(nil)
 }
 
-// do calls f in an operation, and in further ones as retry decides.
-func (b *cloudBucket) do(ctx context.Context, f func(*operation) error) error {
-	return retry(ctx, func() error {
-		op := b.start(ctx)
-		defer op.end()
-		return op.await(func() error { return f(op) })
-	})
-}
-
-func (op *operation) end() { op.cancel(nil) }
-
-// await calls f, which waits for the store, and classifies its error. io.EOF stays as it is.
-func (op *operation) await(f func() error) error {
-	op.setWaiting(true)
-	err := f()
-	op.setWaiting(false)
-	op.mu.Lock()
-	if op.withheld != nil {
-		err = op.withheld
-	}
-	op.mu.Unlock()
+// failure says why the request got no response, or only part of one.
+func (w *watch) failure(err error) error {
 	switch {
-	case err == nil || err == io.EOF:
-		return err
-	case errors.Is(context.Cause(op.ctx), ErrStalled):
+	case errors.Is(context.Cause(w.ctx), ErrStalled):
 		return &storeError{
 			advice: "the store has stopped responding; check it and the network, or raise stall_timeout in the URL",
-			text:   fmt.Sprintf("no data moved for %v", op.bucket.stallTimeout), err: ErrStalled,
+			text:   fmt.Sprintf("no data moved for %v", w.client.stallTimeout), transient: true, err: ErrStalled,
 		}
-	case op.ctx.Err() != nil: // an SDK may report it in words only
-		return op.ctx.Err()
+	case w.ctx.Err() != nil:
+		return w.ctx.Err()
+	case errors.As(err, new(*storeError)):
+		return err
 	}
-	return op.bucket.classify(err)
+	e := newStoreError(err)
+	e.transient = !errors.As(err, new(credentialsError)) && !errors.As(err, new(*tls.CertificateVerificationError))
+	return w.client.explain(e)
 }
 
-func (op *operation) setWaiting(waiting bool) {
-	op.mu.Lock()
-	defer op.mu.Unlock()
-	switch limit := op.bucket.stallTimeout; {
-	case limit == 0:
-		return
-	case !waiting:
-		op.timer.Stop()
-	case op.timer == nil:
-		op.timer = time.AfterFunc(limit, func() { op.cancel(ErrStalled) })
-	default:
-		op.timer.Reset(limit)
-	}
-	op.waiting = waiting
+// requestBody restarts the timer whenever the connection takes more data.
+type requestBody struct {
+	data io.Reader
+	*watch
 }
 
-// moved notes progress.
-func (op *operation) moved() {
-	op.mu.Lock()
-	defer op.mu.Unlock()
-	if op.waiting {
-		op.timer.Reset(op.bucket.stallTimeout)
-	}
+func (b requestBody) Read(p []byte) (int, error) {
+	b.timer.Reset(b.client.stallTimeout)
+	return b.data.Read(p)
 }
 
-// withhold makes the operation fail with err, whatever the SDK returns.
-func (op *operation) withhold(err error) {
-	op.mu.Lock()
-	defer op.mu.Unlock()
-	op.withheld = err
+// responseBody runs the timer during each Read. Close ends the watch.
+type responseBody struct {
+	data io.ReadCloser
+	*watch
 }
 
-// roundTripper is a function as an http.RoundTripper, and as the HTTP client of an SDK.
-type roundTripper func(*http.Request) (*http.Response, error)
-
-func (f roundTripper) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
-
-func (f roundTripper) Do(r *http.Request) (*http.Response, error) { return f(r) }
-
-// watch returns a roundTripper that sends requests with send, and tells their operations of
-// progress. Headers are no progress: an SDK may ask for ever for a body that never comes.
-func watch(send roundTripper) roundTripper {
-	return func(r *http.Request) (*http.Response, error) {
-		op := operationOf(r.Context())
-		if op == nil {
-			return send(r)
-		}
-		if r.Body != nil && r.Body != http.NoBody {
-			r = r.Clone(r.Context())
-			r.Body = watchedBody{r.Body, op}
-			if again := r.GetBody; again != nil {
-				r.GetBody = func() (io.ReadCloser, error) {
-					body, err := again()
-					return watchedBody{body, op}, err
-				}
-			}
-		}
-		response, err := send(r)
-		if err == nil {
-			response.Body = watchedBody{response.Body, op}
-		}
-		return response, err
-	}
-}
-
-type watchedBody struct {
-	io.ReadCloser
-	op *operation
-}
-
-func (b watchedBody) Read(p []byte) (int, error) {
-	n, err := b.ReadCloser.Read(p)
-	if n > 0 {
-		b.op.moved()
+func (b responseBody) Read(p []byte) (int, error) {
+	b.timer.Reset(b.client.stallTimeout)
+	n, err := b.data.Read(p)
+	if b.timer.Stop(); err != nil && err != io.EOF {
+		err = b.failure(err)
 	}
 	return n, err
 }
 
-func newTransport() *http.Transport {
-	t := &http.Transport{Proxy: http.ProxyFromEnvironment, IdleConnTimeout: 90 * time.Second}
-	avoidDeadConnections(t)
-	return t
+func (b responseBody) Close() error {
+	defer b.end()
+	return b.data.Close()
 }
 
 // avoidDeadConnections makes sure that the last attempt after stalls does not use a connection that
@@ -174,5 +94,5 @@ func avoidDeadConnections(t *http.Transport) {
 	if t.TLSClientConfig != nil {
 		t.TLSClientConfig.NextProtos = nil
 	}
-	t.MaxIdleConnsPerHost = stallAttempts - 1
+	t.MaxIdleConnsPerHost = requestAttempts - 1
 }

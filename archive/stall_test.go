@@ -66,9 +66,6 @@ func TestStalledMultipartUploadEnds(t *testing.T) {
 // serveHalf sends the first half of what a request asks for, and then nothing.
 func serveHalf(w http.ResponseWriter, r *http.Request, content []byte, modified time.Time) {
 	whole := httptest.NewRecorder()
-	if ranged := r.Header.Get("X-Ms-Range"); ranged != "" {
-		r.Header.Set("Range", ranged)
-	}
 	http.ServeContent(whole, r, "", modified, bytes.NewReader(content))
 	for name, values := range whole.Header() {
 		w.Header()[name] = values
@@ -171,7 +168,7 @@ func TestOnlyWaitingForTheStoreWithoutProgressCounts(t *testing.T) {
 		}
 
 		pause = defaultStallTimeout + time.Second
-		if err := a.Put(t.Context(), "x", strings.NewReader(content), 10); !errors.Is(err, ErrStalled) || requests != 2+stallAttempts {
+		if err := a.Put(t.Context(), "x", strings.NewReader(content), 10); !errors.Is(err, ErrStalled) || requests != 2+requestAttempts {
 			t.Errorf("after %d requests: %v", requests, err)
 		}
 		ctx, cancel := context.WithTimeout(t.Context(), defaultStallTimeout*3/2)

@@ -15,18 +15,16 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
-	"net/url"
 	"os"
 	"path/filepath"
 	"strings"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
-
-	"github.com/Azure/azure-sdk-for-go/sdk/storage/azblob/container"
+	"time"
 )
 
-// isolate hides the machine's credentials and endpoints, and keeps each SDK from asking a metadata
+// isolate hides the machine's credentials and endpoints, and keeps each library from asking a metadata
 // service for others.
 func isolate(t *testing.T) {
 	for _, entry := range os.Environ() {
@@ -64,7 +62,9 @@ func openMocked(t *testing.T, scheme, query string, handler http.HandlerFunc) *A
 	if scheme == "s3" {
 		query += "&endpoint=" + server.URL
 	}
-	return openAt(t, scheme+"://bucket/name?"+query)
+	a := openAt(t, scheme+"://bucket/name?"+query)
+	a.bucket.(*cloudBucket).pause = time.Millisecond
+	return a
 }
 
 // refuse answers each request with an error in the manner of a store.
@@ -162,21 +162,30 @@ func TestBadURLsAreRefusedWithoutTheirSecrets(t *testing.T) {
 
 // openGoogleAt opens a bucket with credentials, and connects to server in place of Google.
 func openGoogleAt(t *testing.T, server *httptest.Server) *Archive {
-	b, err := openGoogle(t.Context(), "bucket", nil, &http.Transport{DialTLSContext: func(context.Context, string, string) (net.Conn, error) {
+	a := openAt(t, "gs://bucket")
+	clientOf(a).transport.Proxy = nil
+	clientOf(a).transport.DialTLSContext = func(context.Context, string, string) (net.Conn, error) {
 		return net.Dial("tcp", server.Listener.Addr().String())
-	}})
-	must(t, err)
-	t.Cleanup(func() { _ = b.close() })
-	return newArchive(b, "gs://bucket")
+	}
+	return a
 }
 
 // openAzureWith opens a container of an account, whose requests go to send.
-func openAzureWith(t *testing.T, send roundTripper) *Archive {
-	options := new(container.ClientOptions)
-	options.Transport = watch(send)
-	b, err := openAzureAccount(t.Context(), "bucket", url.Values{"storage_account": {"account"}}, options)
-	must(t, err)
-	return newArchive(&cloudBucket{blob: b, classify: classifyAzure, stallTimeout: defaultStallTimeout}, "azblob://bucket")
+func openAzureWith(t *testing.T, send func(*http.Request) (*http.Response, error)) *Archive {
+	a := openAt(t, "azblob://bucket?storage_account=account")
+	clientOf(a).send = send
+	return a
+}
+
+func clientOf(a *Archive) *rest {
+	switch s := a.bucket.(*cloudBucket).store.(type) {
+	case googleStore:
+		return s.rest
+	case azureStore:
+		return s.rest
+	default:
+		return s.(*s3Store).rest
+	}
 }
 
 func TestMissingCredentialsAreNamed(t *testing.T) {

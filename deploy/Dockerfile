@@ -13,7 +13,7 @@ COPY go.mod go.sum ./
 RUN go mod download
 COPY . .
 ARG VERSION
-RUN CGO_ENABLED=0 go build -tags disable_grpc_modules -trimpath -ldflags "-s -w -X github.com/simnode/simnode/internal/base/version.release=$VERSION" -o /image/simnode ./cmd/simnode
+RUN CGO_ENABLED=0 go build -trimpath -ldflags "-s -w -X github.com/simnode/simnode/internal/base/version.release=$VERSION" -o /image/simnode ./cmd/simnode
 # The CA certificates are for archives in object stores.
 RUN install -d -m 1777 /image/tmp /image/data && \
     install -D -m 644 /etc/ssl/certs/ca-certificates.crt /image/etc/ssl/certs/ca-certificates.crt

@@ -1,0 +1,121 @@
+//go:build !nocloud
+
+package archive
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io"
+	"net/http"
+	"sync"
+
+	"github.com/aws/smithy-go"
+	"gocloud.dev/blob"
+	"gocloud.dev/blob/memblob"
+	"gocloud.dev/gcerrors"
+)
+
+// Over returns an archive in an open bucket, which Close closes. where names the archive in errors.
+// Operations on such a bucket have no deadline on progress. Over does not exist in a program built
+// with the tag nocloud.
+func Over(bucket *blob.Bucket, where string) *Archive {
+	return newArchive(&cloudBucket{blobStore{bucket}, requestPause}, where)
+}
+
+func openMemory(where string) (*Archive, error) { return Over(memblob.OpenBucket(nil), where), nil }
+
+// blobStore is a bucket of gocloud.dev as a store. Its errors are never transient, because the
+// bucket's driver has its own retries.
+type blobStore struct{ bucket *blob.Bucket }
+
+// blobError returns gocloud's error as a *storeError, with what Amazon's SDK may have put into it.
+func blobError(ctx context.Context, err error) error {
+	if err == nil || err == io.EOF {
+		return err
+	}
+	if ctx.Err() != nil { // a driver may report the cancellation in words only
+		return ctx.Err()
+	}
+	e := newStoreError(err)
+	if response := interface{ HTTPStatusCode() int }(nil); errors.As(err, &response) {
+		e.status = response.HTTPStatusCode()
+	}
+	if api, ok := errors.AsType[smithy.APIError](err); ok {
+		e.code = api.ErrorCode()
+	}
+	switch explainS3(e); {
+	case gcerrors.Code(err) == gcerrors.FailedPrecondition:
+		e.status = http.StatusPreconditionFailed
+	case gcerrors.Code(err) == gcerrors.NotFound && e.advice == "": // the code is also that of an unknown host of Azure
+		e.status = http.StatusNotFound
+	}
+	e.transient = false
+	return e
+}
+
+func (s blobStore) head(ctx context.Context, key string) error {
+	_, err := s.bucket.Attributes(ctx, key)
+	return blobError(ctx, err)
+}
+
+func (s blobStore) get(ctx context.Context, key string, offset int64) (*download, error) {
+	r, err := s.bucket.NewRangeReader(ctx, key, offset, -1, nil)
+	if err != nil {
+		return nil, blobError(ctx, err)
+	}
+	return &download{r, r.Size(), r.ModTime().UTC().String()}, nil
+}
+
+func writerOptions(to target) *blob.WriterOptions {
+	return &blob.WriterOptions{ContentType: contentType, IfNotExist: !to.replace, BufferSize: to.partSize, MaxConcurrency: 2}
+}
+
+func (s blobStore) put(ctx context.Context, to target, data []byte) error {
+	return blobError(ctx, s.bucket.WriteAll(ctx, to.key, data, writerOptions(to)))
+}
+
+func (s blobStore) begin(ctx context.Context, to target) (*upload, error) {
+	writing, cancel := context.WithCancel(ctx)
+	w, err := s.bucket.NewWriter(writing, to.key, writerOptions(to))
+	if err != nil {
+		cancel()
+		return nil, blobError(ctx, err)
+	}
+	finish := sync.OnceValue(func() error {
+		defer cancel()
+		return blobError(ctx, w.Close())
+	})
+	return &upload{
+		parallel: 1,
+		send: func(_ context.Context, p part) (string, error) {
+			_, err := w.Write(p.data)
+			return "", blobError(ctx, err)
+		},
+		finish: func(context.Context, string) error { return finish() },
+		abort: func(context.Context) {
+			cancel() // otherwise Close would complete the object
+			_ = finish()
+		},
+	}, nil
+}
+
+func (s blobStore) delete(ctx context.Context, key string) error {
+	return blobError(ctx, s.bucket.Delete(ctx, key))
+}
+
+func (s blobStore) list(ctx context.Context, l listing) (p page, err error) {
+	token := cmp.Or(l.token, string(blob.FirstPageToken))
+	entries, next, err := s.bucket.ListPage(ctx, []byte(token), l.limit, &blob.ListOptions{Prefix: l.prefix, Delimiter: l.delimiter})
+	for _, entry := range entries {
+		if entry.IsDir {
+			p.dirs = append(p.dirs, entry.Key)
+		} else {
+			p.objects = append(p.objects, object{entry.Key, entry.Size})
+		}
+	}
+	p.next = string(next)
+	return p, blobError(ctx, err)
+}
+
+func (s blobStore) close() error { return s.bucket.Close() }

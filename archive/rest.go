@@ -1,0 +1,252 @@
+//go:build !nocloud
+
+package archive
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/base64"
+	"encoding/binary"
+	"fmt"
+	"hash"
+	"hash/crc32"
+	"io"
+	"net/http"
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/aws/smithy-go/encoding/httpbinding"
+)
+
+// rest sends the requests of a dialect, which fills in the first four fields.
+type rest struct {
+	// base is the URL to which a slash and a key are appended.
+	base string
+	// special matches the bytes of a key that are escaped.
+	special func(byte) bool
+	// authorize adds credentials to a request with the given body. It may be nil.
+	authorize func(r *http.Request, body []byte) error
+	// explain adds advice to an error, and corrects its status to what the interface store promises.
+	explain func(*storeError) *storeError
+
+	send         func(*http.Request) (*http.Response, error)
+	transport    *http.Transport
+	stallTimeout time.Duration
+}
+
+func newREST(stallTimeout time.Duration) *rest {
+	t := &http.Transport{Proxy: http.ProxyFromEnvironment, IdleConnTimeout: 90 * time.Second}
+	avoidDeadConnections(t)
+	return &rest{send: t.RoundTrip, transport: t, stallTimeout: stallTimeout}
+}
+
+// fields are the headers of a request, or the parameters of its URL. Empty ones are not sent.
+type fields map[string]string
+
+type request struct {
+	method, url   string
+	query, header fields
+	body          []byte
+}
+
+// onlyIf returns the value of a field, or "" to leave the field out.
+func onlyIf(wanted bool, value string) string {
+	if wanted {
+		return value
+	}
+	return ""
+}
+
+// start sends a request, and returns a response that is no refusal. The caller must close its body.
+func (c *rest) start(ctx context.Context, q request) (*http.Response, error) {
+	w := c.startWatch(ctx)
+	response, err := c.roundTrip(w, q)
+	if w.timer.Stop(); err != nil {
+		defer w.end()
+		return nil, w.failure(err)
+	}
+	response.Body = responseBody{response.Body, w}
+	// Google acknowledges a part with the status 308.
+	if response.StatusCode/100 == 2 || response.StatusCode == http.StatusPermanentRedirect && q.header["Content-Range"] != "" {
+		return response, nil
+	}
+	body, _ := readBody(response) // the status is enough
+	return nil, c.explain(refusal(response.StatusCode, response.Header, body))
+}
+
+func (c *rest) roundTrip(w *watch, q request) (*http.Response, error) {
+	r, err := http.NewRequestWithContext(w.ctx, q.method, q.url, nil)
+	if err != nil {
+		return nil, newStoreError(err)
+	}
+	query := r.URL.Query()
+	for name, value := range q.query {
+		if value != "" {
+			query.Set(name, value)
+		}
+	}
+	r.URL.RawQuery = strings.ReplaceAll(query.Encode(), "+", "%20")
+	for name, value := range q.header {
+		if value != "" {
+			r.Header.Set(name, value)
+		}
+	}
+	if r.ContentLength = int64(len(q.body)); r.ContentLength > 0 {
+		r.GetBody = func() (io.ReadCloser, error) { return io.NopCloser(requestBody{bytes.NewReader(q.body), w}), nil }
+		r.Body, _ = r.GetBody()
+	}
+	if c.authorize != nil {
+		if err := c.authorize(r, q.body); err != nil {
+			return nil, err
+		}
+	}
+	r.Header.Set("Accept-Encoding", "identity") // not signed: Google's front end and some proxies rewrite it
+	return c.send(r)
+}
+
+// maxAnswer is the limit on a response that is not an object, in bytes. A page of a listing has about 1 MB.
+const maxAnswer = 64 << 20
+
+func readBody(response *http.Response) ([]byte, error) {
+	defer response.Body.Close()
+	return io.ReadAll(io.LimitReader(response.Body, maxAnswer))
+}
+
+// call sends a request, and returns the response and its whole body.
+func (c *rest) call(ctx context.Context, q request) (*http.Response, []byte, error) {
+	response, err := c.start(ctx, q)
+	if err != nil {
+		return nil, nil, err
+	}
+	body, err := readBody(response)
+	return response, body, err
+}
+
+// do sends a request of whose response only the status matters.
+func (c *rest) do(ctx context.Context, q request) error {
+	_, _, err := c.call(ctx, q)
+	return err
+}
+
+// decode sends a request, and unmarshals the response.
+func (c *rest) decode(ctx context.Context, q request, unmarshal func([]byte, any) error, answer any) error {
+	_, body, err := c.call(ctx, q)
+	if err != nil {
+		return err
+	}
+	if err := unmarshal(body, answer); err != nil {
+		return garbled("its %d bytes cannot be decoded: %v", len(body), err)
+	}
+	return nil
+}
+
+// objectURL returns the address of an object in S3 or Azure.
+func (c *rest) objectURL(key string) string {
+	return c.base + "/" + httpbinding.EscapePath(c.escape(key), false)
+}
+
+func (c *rest) head(ctx context.Context, key string) error {
+	return c.do(ctx, request{method: http.MethodHead, url: c.objectURL(key)})
+}
+
+func (c *rest) delete(ctx context.Context, key string) error {
+	return c.do(ctx, request{method: http.MethodDelete, url: c.objectURL(key)})
+}
+
+func (c *rest) close() error {
+	c.transport.CloseIdleConnections()
+	return nil
+}
+
+// download gets the object at a URL from offset on.
+func (c *rest) download(ctx context.Context, address string, header fields, offset int64) (*download, error) {
+	header["Range"] = onlyIf(offset > 0, fmt.Sprintf("bytes=%d-", offset))
+	response, err := c.start(ctx, request{method: http.MethodGet, url: address, header: header})
+	if err != nil {
+		return nil, err
+	}
+	h := response.Header
+	d := &download{response.Body, response.ContentLength, h.Get("ETag") + h.Get("Last-Modified") + h.Get("X-Goog-Generation")}
+	if response.StatusCode == http.StatusPartialContent {
+		var from, to int64
+		if n, _ := fmt.Sscanf(h.Get("Content-Range"), "bytes %d-%d/%d", &from, &to, &d.size); n != 3 || from != offset {
+			err = garbled("it has the range %q instead of %q", h.Get("Content-Range"), header["Range"])
+		}
+	} else { // the whole object, also from a store that ignores ranges
+		d.ReadCloser = withChecksum(response)
+		if _, err = io.CopyN(io.Discard, d, offset); err == io.EOF {
+			err = &storeError{status: http.StatusRequestedRangeNotSatisfiable, text: "the object is too short"}
+		}
+	}
+	if err != nil {
+		_ = d.Close()
+		return nil, err
+	}
+	return d, nil
+}
+
+// withChecksum returns the body of a whole object, which is checked if the store has sent its CRC.
+func withChecksum(response *http.Response) io.ReadCloser {
+	h := response.Header
+	want, polynomial := h.Get("X-Amz-Checksum-Crc32"), uint32(crc32.IEEE)
+	if _, sums, ok := strings.Cut(strings.Join(h.Values("X-Goog-Hash"), ","), "crc32c="); ok && h.Get("X-Goog-Stored-Content-Encoding") != "gzip" {
+		want, _, _ = strings.Cut(sums, ",")
+		polynomial = crc32.Castagnoli
+	}
+	if want == "" || strings.Contains(want, "-") { // with a dash, it is a checksum of the parts' checksums
+		return response.Body
+	}
+	return checkedBody{response.Body, crc32.New(crc32.MakeTable(polynomial)), want}
+}
+
+type checkedBody struct {
+	io.ReadCloser
+	sum  hash.Hash32
+	want string
+}
+
+func (b checkedBody) Read(p []byte) (int, error) {
+	n, err := b.ReadCloser.Read(p)
+	if b.sum.Write(p[:n]); err == io.EOF && encodeCRC(b.sum.Sum32()) != b.want {
+		return 0, garbled("the object's checksum is %s instead of %s", encodeCRC(b.sum.Sum32()), b.want)
+	}
+	return n, err
+}
+
+func encodeCRC(sum uint32) string {
+	return base64.StdEncoding.EncodeToString(binary.BigEndian.AppendUint32(nil, sum))
+}
+
+// escapeSequence matches a character in the form __0xHEX__, whose number has up to 31 bits.
+var escapeSequence = regexp.MustCompile(`__0x[+-]?0*[0-7]?[[:xdigit:]]{1,7}__`)
+
+// escape returns the name under which gocloud.dev stores a key, and so do existing archives. It
+// escapes the special bytes, the slash of "../", and whatever would be taken for an escape sequence.
+func (c *rest) escape(key string) (name string) {
+	for i := len(key) - 1; i >= 0; i-- {
+		name = key[i:i+1] + name
+		mistakable := strings.HasPrefix(name, "__0x") && strings.HasPrefix(name, cmp.Or(escapeSequence.FindString(name), "none"))
+		if mistakable || c.special(key[i]) || strings.HasSuffix(key[:i+1], "../") {
+			name = fmt.Sprintf("__%#x__", key[i]) + name[1:]
+		}
+	}
+	return name
+}
+
+// unescape returns the key of an object's name.
+func unescape(name string) string {
+	return escapeSequence.ReplaceAllStringFunc(name, func(sequence string) string {
+		r, _ := strconv.ParseInt(sequence[len("__0x"):len(sequence)-len("__")], 16, 32)
+		return string(rune(r))
+	})
+}
+
+func unescapeAll(names []string) []string {
+	for i, name := range names {
+		names[i] = unescape(name)
+	}
+	return names
+}

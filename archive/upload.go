@@ -1,0 +1,149 @@
+//go:build !nocloud
+
+package archive
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io"
+	"net/http"
+	"strings"
+	"unicode/utf8"
+
+	"golang.org/x/sync/errgroup"
+)
+
+const (
+	// minUploadPart is the minimum size of a part, in bytes. A large object has larger parts, because
+	// S3 accepts at most 10,000 of them. The size is whole MiB, as Google needs multiples of 256 KiB.
+	minUploadPart = 8 << 20
+	contentType   = "application/octet-stream"
+)
+
+// target is an object that is being written.
+type target struct {
+	key      string
+	replace  bool
+	partSize int
+}
+
+// upload writes an object in parts. Each function makes one attempt.
+type upload struct {
+	// parallel is how many parts may be under way. With 1, the parts are sent in order.
+	parallel int
+	// send writes a part, and returns what finish needs to know of the part.
+	send func(context.Context, part) (receipt string, err error)
+	// finish creates the object. It gets the receipts of all parts, joined in order. It may be nil.
+	finish func(ctx context.Context, receipts string) error
+	// abort drops the parts after a failure. It may be nil.
+	abort func(context.Context)
+}
+
+// part is a piece of an upload. It is never empty.
+type part struct {
+	// number counts from 1.
+	number int
+	offset int64
+	data   []byte
+	last   bool
+}
+
+func (b *cloudBucket) put(ctx context.Context, key string, size int64, replace bool, f func(io.Writer) error) (exists bool, err error) {
+	if !utf8.ValidString(key) {
+		return false, errors.New("the name of an object must be UTF-8")
+	}
+	w := &partWriter{ctx: ctx, bucket: b, to: target{key, replace, int(max(minUploadPart, size/5000>>20<<20))}}
+	w.next = part{number: 1, data: make([]byte, 0, min(size, int64(w.to.partSize)))}
+	partsCtx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	w.parts, w.partsCtx = errgroup.WithContext(partsCtx)
+	if err = f(w); err == nil {
+		err = w.finish()
+	}
+	if err != nil && w.upload != nil {
+		cancel()
+		if _ = w.parts.Wait(); w.upload.abort != nil {
+			w.upload.abort(ctx)
+		}
+	}
+	// The object may also be this call's own, if the response to an earlier attempt was lost.
+	if !replace && httpStatus(err) == http.StatusPreconditionFailed {
+		return true, nil
+	}
+	return false, err
+}
+
+// partWriter cuts what is written into parts, and holds only the next part and those under way.
+type partWriter struct {
+	ctx    context.Context
+	bucket *cloudBucket
+	to     target
+	next   part
+	// upload is nil as long as the object fits into one part.
+	upload   *upload
+	receipts []*string
+	parts    *errgroup.Group
+	// partsCtx is cancelled when a part fails.
+	partsCtx context.Context
+}
+
+func (w *partWriter) Write(p []byte) (written int, err error) {
+	for written < len(p) {
+		if len(w.next.data) == w.to.partSize {
+			if err := w.sendNext(); err != nil {
+				return written, err
+			}
+			w.next = part{number: w.next.number + 1, offset: w.next.offset + int64(w.to.partSize), data: make([]byte, 0, w.to.partSize)}
+		}
+		n := min(len(p)-written, w.to.partSize-len(w.next.data))
+		w.next.data = append(w.next.data, p[written:written+n]...)
+		written += n
+	}
+	return written, nil
+}
+
+// sendNext starts to send the next part, as soon as few enough parts are under way.
+func (w *partWriter) sendNext() error {
+	if w.upload == nil {
+		if err := w.retry(w.ctx, func() (err error) {
+			w.upload, err = w.bucket.begin(w.ctx, w.to)
+			return err
+		}); err != nil {
+			return err
+		}
+		w.parts.SetLimit(w.upload.parallel)
+	}
+	p, receipt := w.next, new(string)
+	w.receipts = append(w.receipts, receipt)
+	w.parts.Go(func() error {
+		return w.retry(w.partsCtx, func() (err error) {
+			*receipt, err = w.upload.send(w.partsCtx, p)
+			return err
+		})
+	})
+	if w.partsCtx.Err() != nil {
+		return cmp.Or(w.parts.Wait(), w.partsCtx.Err())
+	}
+	return nil
+}
+
+// finish sends the rest, and creates the object.
+func (w *partWriter) finish() error {
+	if w.upload == nil {
+		return w.retry(w.ctx, func() error { return w.bucket.store.put(w.ctx, w.to, w.next.data) })
+	}
+	w.next.last = true
+	if err := cmp.Or(w.sendNext(), w.parts.Wait()); err != nil || w.upload.finish == nil {
+		return err
+	}
+	var receipts strings.Builder
+	for _, receipt := range w.receipts {
+		receipts.WriteString(*receipt)
+	}
+	return w.retry(w.ctx, func() error { return w.upload.finish(w.ctx, receipts.String()) })
+}
+
+func (w *partWriter) retry(ctx context.Context, request func() error) error {
+	return retryRequest(ctx, w.bucket.pause, request)
+}
