@@ -99,7 +99,7 @@ func TestArrowsPointUpwards(t *testing.T) {
 const forUsers = `
 sim spatial fp picture textfile simtest
 platform
-cli models/... scenarios
+cli cli/light models/... scenarios
 scenario session sweep design replicate stats summary record usage
 participant
 api/...

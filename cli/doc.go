@@ -3,6 +3,8 @@
 //
 //	func main() { cli.Main(mymodel.Model()) }
 //
+// Package [github.com/simnode/simnode/cli/light] gives a smaller program that builds faster.
+//
 // The package guarantees:
 //
 //   - The commands, flags, exit codes and JSON keys remain as documented in docs/commands/command-line.md.

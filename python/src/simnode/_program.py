@@ -18,7 +18,7 @@ from ._errors import ProgramNotFoundError
 StrPath: TypeAlias = "str | os.PathLike[str]"
 Stream: TypeAlias = "int | IO[Any] | None"
 
-# Names the inherited pipe that the program watches; see cli/parent.go.
+# Names the inherited pipe that the program watches; see cli/internal/command/parent.go.
 _LIFELINE_VARIABLE = "SIMNODE_PARENT_PIPE"
 
 # The directory into which the package was installed, usually site-packages.

@@ -1,0 +1,70 @@
+package command
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/simnode/simnode/internal/outdir/asrun"
+	"github.com/simnode/simnode/stored"
+	"github.com/simnode/simnode/summary"
+)
+
+const lifeWithAFile = "model: life\nend: 20 s\nrecord: {report: false}\nparams: {pattern: p.rle}\n"
+
+func TestOutputDirectoryRepeatsItsRunAnywhere(t *testing.T) {
+	t.Parallel()
+	for _, more := range [][]string{nil, {"--nodes", "2"}} {
+		dir, moved := scenarioDir(t, lifeWithAFile), filepath.Join(t.TempDir(), "moved")
+		out, pattern := filepath.Join(dir, "o"), read2(t, filepath.Join(dir, "p.rle"))
+		args := []string{"run", filepath.Join(dir, "s.yaml"), "--out", out, "--end", "7s", "--set", "seed=5"}
+		if r := program(t, append(args, more...)...); r.code != Done {
+			t.Fatalf("exit %d: %s", r.code, r.stderr)
+		}
+		want := ranIn(t, out)
+		if text := read2(t, filepath.Join(out, asrun.Scenario)); !strings.Contains(text, "end: 7s  # overridden") ||
+			!strings.Contains(text, stored.Hash([]byte(pattern))) {
+			t.Errorf("the scenario as it ran is\n%s", text)
+		}
+		if os.Rename(out, moved) != nil || os.RemoveAll(dir) != nil {
+			t.Fatal("the directory cannot be moved")
+		}
+		startView(t, 0, "view", moved, "--listen", ":0").says(Done, "paused at 1s", "goto", "1s")
+		succeeds(t, "run", moved, "--out", moved)
+		equalRuns(t, "repeated", ranIn(t, moved), want)
+	}
+}
+
+func TestRunKeepsTheUsersScenarios(t *testing.T) {
+	t.Chdir(tempDirWith(t, map[string]string{"scenario.yaml": "model: probe\n"}))
+	succeeds(t, "run", "scenario.yaml", "--out", ".")
+	succeeds(t, "run", asrun.Scenario, "--out", ".", "--record", "off")
+	if r := simnode(t.Context(), "run", asrun.Scenario, "--out", ".", "--set", "params.mode=panic"); r.code != Failed {
+		t.Errorf("exit %d: %s", r.code, r.stderr)
+	}
+	edited := strings.Replace(read2(t, asrun.Scenario), "mode: panic", "mode: fine", 1)
+	if err := os.WriteFile(asrun.Scenario, []byte(edited), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	r := simnode(t.Context(), "run", asrun.Scenario, "--out", ".")
+	if r.code != BadUsage || !strings.Contains(r.stderr, "rename it") {
+		t.Errorf("exit %d: %s", r.code, r.stderr)
+	}
+	succeeds(t, "run", asrun.Scenario, "--out", "other")
+	if read2(t, asrun.Scenario) != edited || read2(t, "scenario.yaml") != "model: probe\n" {
+		t.Error("a file of the user has changed")
+	}
+}
+
+// asEarlierRelease removes the scenario from an output directory, as if an earlier release had
+// written it.
+func asEarlierRelease(t *testing.T, out string) {
+	t.Helper()
+	remove(t, filepath.Join(out, asrun.Scenario))
+	file := filepath.Join(out, summary.File)
+	text := strings.Replace(read2(t, file), asrun.Scenario, "other.csv", 1)
+	if err := os.WriteFile(file, []byte(text), 0o666); err != nil {
+		t.Fatal(err)
+	}
+}

@@ -1,0 +1,94 @@
+package command
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"strconv"
+
+	"github.com/spf13/cobra"
+
+	"github.com/simnode/simnode/internal/recovery/attempts"
+	"github.com/simnode/simnode/server"
+	"github.com/simnode/simnode/usage"
+)
+
+// These settings have no flags, so that one chart or script also serves programs that lack them.
+const (
+	// batchJobVariable holds the scheduler's ID of the job. Starts are counted for each ID.
+	batchJobVariable = "SIMNODE_BATCH_JOB"
+	// maxStartsVariable holds the number of starts in a row without progress after which a rank or
+	// part fails, or 0 for no limit.
+	maxStartsVariable = "SIMNODE_MAX_STARTS"
+	defaultMaxStarts  = 20
+)
+
+// beginRank records the start of a rank, and returns the context for server.RunRank.
+func (e *Env) beginRank(ctx context.Context, c server.Config) (context.Context, error) {
+	if c.Archive == "" {
+		return ctx, nil
+	}
+	err := e.beginAttempt(ctx, attempts.Options{Where: c.Archive, Name: c.Name, Progress: attempts.RunProgress},
+		"no newer checkpoint was stored", "use more ranks or checkpoint more often")
+	return attempts.NewContext(ctx, e.attempt), err
+}
+
+// beginPart is like beginRank, for a part of a sweep. It does nothing for any other sweep.
+func (e *Env) beginPart(ctx context.Context, f *SweepFlags) (context.Context, error) {
+	if f.options.Part.Of == 0 || f.options.Out == "" || f.only != "" {
+		return ctx, nil
+	}
+	name := fmt.Sprint("part-", f.options.Part.Index)
+	err := e.beginAttempt(ctx, attempts.Options{Where: f.options.Out, Name: name, Progress: attempts.SweepProgress},
+		"no further run was stored", "use fewer --workers or shorter runs")
+	return attempts.NewContext(ctx, e.attempt), err
+}
+
+// beginAttempt records a start, and fails if too many before it were fruitless. lacking and remedy
+// complete that error.
+func (e *Env) beginAttempt(ctx context.Context, o attempts.Options, lacking, remedy string) (err error) {
+	o.Job = os.Getenv(batchJobVariable)
+	if e.attempt, err = attempts.Begin(ctx, o); err != nil && ctx.Err() == nil {
+		e.Notify(fmt.Sprintf("this start cannot be recorded: %v", err))
+	}
+	most := defaultMaxStarts
+	if text := os.Getenv(maxStartsVariable); text != "" {
+		if most, err = strconv.Atoi(text); err != nil || most < 0 {
+			return usage.Errorf("%s=%q: expected a number of starts such as %d, or 0 for no limit", maxStartsVariable, text, defaultMaxStarts)
+		}
+	}
+	if n := e.attempt.Fruitless(); most > 0 && n >= most {
+		return fmt.Errorf("giving up: %s was started %s in a row and %s; the last ends were %s; "+
+			"give it more memory, disk space or time, %s, and start the job again; %s sets this limit",
+			o.Name, Counted(n, "time"), lacking, e.attempt.EarlierEnds(), remedy, maxStartsVariable)
+	}
+	return nil
+}
+
+// endAttempt records the end of a rank or part.
+func (e *Env) endAttempt(ctx context.Context, cmd *cobra.Command, code int, message string) {
+	if e.attempt == nil && code != Done {
+		e.attempt = beginRefusedRank(ctx, cmd)
+	}
+	e.attempt.End(code, message)
+}
+
+// beginRefusedRank records the start of a rank that has failed before its settings were known. It
+// returns nil for any other command, and without a scheduler: then the user has seen the error.
+func beginRefusedRank(ctx context.Context, cmd *cobra.Command) *attempts.Attempt {
+	flags, job := cmd.Flags(), os.Getenv(batchJobVariable)
+	if job == "" || cmd.Name() != "node" || !flags.Changed("job") {
+		return nil
+	}
+	setting := func(name string) string {
+		return cmp.Or(flags.Lookup(name).Value.String(), os.Getenv(server.Setting{Name: name}.Env()))
+	}
+	host, _ := os.Hostname()
+	o := attempts.Options{Where: setting("archive"), Name: cmp.Or(setting("name"), host), Job: job, Progress: attempts.RunProgress}
+	if o.Where == "" {
+		return nil
+	}
+	a, _ := attempts.Begin(ctx, o) // the rank's own error has been printed, and matters more
+	return a
+}

@@ -1,0 +1,315 @@
+// Package command is the core of the command line: its frame, and the commands that every program
+// has. The packages beside it add commands through Extras. Its tests cover those commands too, since
+// each further test program would link the whole command line again.
+package command
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/internal/recovery/attempts"
+	"github.com/simnode/simnode/limits"
+	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/server"
+	"github.com/simnode/simnode/session"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/sweep"
+	"github.com/simnode/simnode/usage"
+)
+
+// The exit codes, which package cli documents.
+const (
+	Done        = 0
+	Failed      = 1
+	BadUsage    = 2
+	Unreachable = 3
+	DiskHangs   = 74
+	Stopped     = 75
+	Interrupted = 130
+)
+
+// Extras are the parts of a command line that other packages implement. A program links only the
+// extras that its entry point names.
+type Extras struct {
+	Commands []func(*Env) *cobra.Command
+	// OpenGateways adds the gateways of --hla and --dis to a list. If OpenGateways is nil, those
+	// flags are refused.
+	OpenGateways func(*GatewayFlags, *LiveLines) error
+}
+
+// Main implements cli.Main.
+func (x Extras) Main(models ...sim.Model) {
+	models = withOwnParts(models)
+	limits.KeepWithinMemory()
+	session.Init()
+	sweep.Init(models)
+	e := &Env{extras: x, Models: models, Stdout: os.Stdout, Stderr: os.Stderr, FirstLine: firstLine}
+	var err error
+	if e.termination, err = limits.OpenTerminationLog(); err != nil {
+		fmt.Fprintln(e.Stderr, summary.Printable(err.Error()))
+	}
+	os.Exit(e.execute(e.untilSignal(), os.Args))
+}
+
+// Run implements cli.Run.
+func (x Extras) Run(ctx context.Context, args []string, stdout, stderr io.Writer, models ...sim.Model) int {
+	return (&Env{extras: x, Models: withOwnParts(models), Stdout: stdout, Stderr: stderr}).execute(ctx, args)
+}
+
+// execute executes a command line and returns its exit code.
+func (e *Env) execute(ctx context.Context, args []string) int {
+	e.Program = "simnode"
+	if len(args) > 0 {
+		e.Program = strings.TrimSuffix(filepath.Base(args[0]), ".exe")
+		args = args[1:]
+	}
+	e.stdoutFile, _ = e.Stdout.(*os.File)
+	out := newDiscardingWriter(e.Stdout)
+	e.Stdout, e.Unread = out, out.unread
+	root := e.root()
+	root.SetArgs(args)
+	cmd, err := root.ExecuteContextC(ctx)
+	err = replaceCanceled(ctx, err)
+	message := terminationMessage(cmd, err)
+	e.termination.End(message)
+	code := e.exit(err)
+	e.endAttempt(ctx, cmd, code, e.termination.Explain(message))
+	return code
+}
+
+// terminationMessage returns the termination message for a finished command.
+func terminationMessage(cmd *cobra.Command, err error) string {
+	if err == nil {
+		return cmd.CommandPath() + ": done"
+	}
+	return summary.Printable(strings.TrimSpace(err.Error()))
+}
+
+// replaceCanceled replaces a context.Canceled error after an interrupt with errCancelled, because
+// the original would read like a malfunction.
+func replaceCanceled(ctx context.Context, err error) error {
+	if ctx.Err() != nil && errors.Is(err, context.Canceled) && !errors.As(err, new(*session.StoppedError)) {
+		return errCancelled
+	}
+	return err
+}
+
+// Env is the state that the commands of one command line share.
+type Env struct {
+	extras         Extras
+	Program        string
+	Models         []sim.Model
+	Stdout, Stderr io.Writer
+	// stdoutFile is the file behind stdout, or nil.
+	stdoutFile *os.File
+	// FirstLine is the delay before the first progress line. 0 means the usual interval.
+	FirstLine time.Duration
+	// progressJSON is set by --progress-json.
+	progressJSON bool
+	// Unread is done once the reader of stdout has gone.
+	Unread context.Context
+	// disk and hungAfter are set only in tests; see session.Options.
+	disk      checkpoint.Disk
+	hungAfter time.Duration
+	// viewIdle replaces defaultViewIdle in tests.
+	viewIdle time.Duration
+	// termination is nil unless the process has a termination log.
+	termination *limits.TerminationLog
+	// batch is set if the process is a rank or a part of a sweep. Its scheduler must replace such a
+	// process however it was stopped.
+	batch atomic.Bool
+	// attempt is the record of a rank or part in its store, or nil.
+	attempt *attempts.Attempt
+	// warned holds the warnings that were printed before the run.
+	warned []string
+	// started is set once a command runs. Earlier errors concern its flags or arguments.
+	started bool
+}
+
+// ErrInterrupted is returned for an interrupted run whose summary has been printed.
+var ErrInterrupted = Printed(errors.New("interrupted"), Interrupted)
+
+// errCancelled is returned by any other command that was interrupted.
+var errCancelled = errors.New("interrupted")
+
+// errInvalid is returned by a validation whose problems have been printed.
+var errInvalid = Printed(errors.New("invalid scenario"), BadUsage)
+
+type printedError struct {
+	error
+	code int
+}
+
+// Printed marks an error as already printed, and gives it an exit code.
+func Printed(err error, code int) error { return printedError{err, code} }
+
+// ExitError gives Err an exit code other than Failed, unless Err's own kind has one.
+type ExitError struct {
+	Err  error
+	Code int
+}
+
+func (e *ExitError) Error() string { return e.Err.Error() }
+func (e *ExitError) Unwrap() error { return e.Err }
+
+// Notify prints a message on stderr, prefixed with the program's name.
+func (e *Env) Notify(message string) {
+	fmt.Fprintf(e.Stderr, "%s: %s\n", e.Program, summary.Printable(message))
+}
+
+// exit prints an error, if necessary, and returns its exit code.
+func (e *Env) exit(err error) int {
+	var problems scenario.Problems
+	var dir *record.DirError
+	var hung *session.HungError
+	var told printedError
+	switch {
+	case err == nil:
+		return Done
+	case errors.As(err, &told):
+		return told.code
+	case errors.As(err, new(*session.StoppedError)):
+		fmt.Fprintln(e.Stderr, summary.Printable(err.Error()))
+		return Stopped
+	case errors.As(err, &problems):
+		fmt.Fprintln(e.Stderr, summary.Printable(problems.Error()))
+		return BadUsage
+	}
+	e.Notify(strings.TrimSpace(err.Error()))
+	if errors.Is(err, session.ErrNotStarted) || errors.Is(err, errCancelled) {
+		return Interrupted
+	}
+	if errors.As(err, &hung) || errors.As(err, new(*server.RankError)) || errors.Is(err, archive.ErrStalled) {
+		return DiskHangs
+	}
+	if !e.started || usage.Is(err) || errors.As(err, &dir) {
+		return BadUsage
+	}
+	if own, ok := errors.AsType[*ExitError](err); ok {
+		return own.Code
+	}
+	return clusterCode(err)
+}
+
+func (e *Env) root() *cobra.Command {
+	root := &cobra.Command{
+		Use:   e.Program,
+		Short: "Deterministic parallel discrete-event simulation",
+		Long: `Runs a discrete-event simulation in parallel by partitioning its space into regions. Results depend only on the
+scenario and the seed, never on the number of regions, workers or nodes.
+
+Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 3 cluster unreachable,
+74 disk or store unresponsive, 75 stopped with a checkpoint, 130 interrupted.`,
+		Args:              KnownCommand,
+		RunE:              func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
+		SilenceErrors:     true,
+		SilenceUsage:      true,
+		CompletionOptions: cobra.CompletionOptions{DisableDefaultCmd: true},
+	}
+	root.Version = e.version()
+	root.SetVersionTemplate("{{.Version}}\n")
+	root.SetOut(e.Stdout)
+	root.SetErr(e.Stderr)
+	root.PersistentPreRunE = expandPaths
+	root.SetFlagErrorFunc(e.flagError)
+	root.AddCommand(e.runCommand(), e.planCommand(), e.viewCommand(), e.sweepCommand(), e.nodeCommand(), e.validateCommand(), e.checkCommand(), e.examplesCommand(), e.modelsCommand(), e.partsCommand(), e.schemaCommand(), e.versionCommand(), e.completionCommand())
+	root.AddCommand(e.clusterCommands()...)
+	root.AddCommand(e.steeringCommands()...)
+	root.AddCommand(e.certsCommand(), e.recoverCommand(), e.rejoinCommand(), e.serveCommand())
+	for _, build := range e.extras.Commands {
+		root.AddCommand(build(e))
+	}
+	for _, c := range root.Commands() {
+		c.DisableFlagsInUseLine = true
+		for _, name := range e.lackingFlags(c) {
+			c.Flags().Lookup(name).Usage += " (left out " + ByLight + ")"
+		}
+		for _, sub := range c.Commands() {
+			sub.DisableFlagsInUseLine = true
+		}
+	}
+	groupCommands(root)
+	return root
+}
+
+// WrapRun wraps a command's function. The wrapper sets started and checks that the platform and
+// the build support the command.
+func (e *Env) WrapRun(run func(cmd *cobra.Command, args []string) error) func(*cobra.Command, []string) error {
+	return func(cmd *cobra.Command, args []string) error {
+		e.started = true
+		if err := cmp.Or(checkPlatform(runtime.GOOS, cmd), e.checkGateways(cmd), checkObjectStores(cmd, args)); err != nil {
+			return err
+		}
+		return run(cmd, args)
+	}
+}
+
+// KnownCommand rejects an unknown command and suggests the nearest known one.
+func KnownCommand(cmd *cobra.Command, args []string) error {
+	if len(args) == 0 {
+		return nil
+	}
+	var names []string
+	for _, c := range cmd.Commands() {
+		names = append(names, c.Name())
+	}
+	return fmt.Errorf("unknown command %q: %savailable commands are %s; see %s --help", args[0], didYouMean(args[0], names), strings.Join(names, ", "), cmd.CommandPath())
+}
+
+// didYouMean suggests the name nearest to a misspelled one, if one is near.
+func didYouMean(name string, names []string) string {
+	if near := scenario.Nearest(name, names); near != "" {
+		return fmt.Sprintf("did you mean %q? ", near)
+	}
+	return ""
+}
+
+// AtMostOneName accepts one argument or none.
+func AtMostOneName(cmd *cobra.Command, args []string) error {
+	if len(args) > 1 {
+		return fmt.Errorf("%s takes at most one name, got extra argument %q", cmd.Name(), args[1])
+	}
+	return nil
+}
+
+// OneFile accepts a scenario file as the only argument.
+func OneFile(cmd *cobra.Command, args []string) error {
+	switch {
+	case len(args) == 0:
+		return fmt.Errorf("%s needs a scenario file: %s", cmd.Name(), cmd.UseLine())
+	case len(args) > 1:
+		return fmt.Errorf("%s takes one scenario file, got extra argument %q: %s", cmd.Name(), args[1], cmd.UseLine())
+	}
+	return nil
+}
+
+// NoArguments rejects any argument.
+func NoArguments(cmd *cobra.Command, args []string) error {
+	if len(args) > 0 {
+		return fmt.Errorf("%s takes no arguments, got %q", cmd.Name(), args[0])
+	}
+	return nil
+}
+
+// ScenarioFiles completes the names of scenario files.
+func ScenarioFiles(_ *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
+	if len(args) > 0 {
+		return nil, cobra.ShellCompDirectiveNoFileComp
+	}
+	return []string{"yaml", "yml", "simnode"}, cobra.ShellCompDirectiveFilterFileExt
+}

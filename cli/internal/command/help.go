@@ -1,0 +1,33 @@
+package command
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+)
+
+// groupCommands sorts the commands of root into the groups that --help shows. The ID of a group
+// names its page in docs/commands; the last group is described in docs/commands/command-line.md.
+func groupCommands(root *cobra.Command) {
+	for _, g := range []struct{ id, title, commands string }{
+		{"run", "Run a scenario", "run sweep resume checkpoint serve"},
+		{"federate", "Federate with other simulators", "rti fom"},
+		{"plan", "Plan a run", "plan"},
+		{"scenarios", "Write scenarios and models", "examples models parts validate check schema"},
+		{"debug", "View and debug a run", "view step goto break continue pace inspect trace"},
+		{"jobs", "Manage the jobs of a cluster",
+			"submit status map watch feed pause save suspend stop results"},
+		{"cluster", "Operate a cluster", "node certs nodes drain rejoin logs archives recover"},
+		{"kubernetes", "Run on Kubernetes", "k8s"},
+		{"other", "Other", "chaos version completion"},
+	} {
+		root.AddGroup(&cobra.Group{ID: g.id, Title: g.title + ":"})
+		for _, c := range root.Commands() {
+			if slices.Contains(strings.Fields(g.commands), c.Name()) {
+				c.GroupID = g.id
+			}
+		}
+	}
+	root.SetHelpCommandGroupID("other")
+}

@@ -1,0 +1,54 @@
+package command
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+
+	"github.com/spf13/pflag"
+
+	"github.com/simnode/simnode/internal/outdir/asrun"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/textfile"
+)
+
+// inputsFlag is --inputs. It stands for a --set of the key inputs, so it goes wherever overrides
+// go, but its file is relative to the working directory.
+type inputsFlag struct {
+	flags *pflag.FlagSet
+	file  string
+}
+
+// addInputsFlag adds --inputs to flags that have --set.
+func addInputsFlag(flags *pflag.FlagSet) {
+	flags.Var(&inputsFlag{flags: flags}, "inputs", "table of inputs from outside, or the output directory of a run with participants (default: from the scenario)")
+}
+
+func (f *inputsFlag) String() string { return f.file }
+func (f *inputsFlag) Type() string   { return "FILE" }
+
+func (f *inputsFlag) Set(text string) error {
+	path, err := textfile.ExpandHome(text)
+	switch {
+	case err != nil:
+		return err
+	case path == "":
+		return errors.New("expected a CSV file, or the output directory of a run with participants")
+	case path == f.file: // expandPaths sets it again
+		return nil
+	case f.file != "":
+		return errors.New("a run has one table of inputs: put all rows into one file")
+	}
+	f.file = path
+	if info, err := os.Stat(path); err == nil && info.IsDir() {
+		path = asrun.JournalIn(path)
+		if _, err := os.Stat(path); err != nil {
+			return fmt.Errorf("the directory has no %s: give a CSV file, or the output directory of a run with participants", asrun.Journal)
+		}
+	}
+	if path, err = filepath.Abs(path); err != nil {
+		return err
+	}
+	return f.flags.Set("set", scenario.SetInputs(path))
+}

@@ -1,0 +1,141 @@
+package command
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// census is a model with an entity for each row of a streamed table. Every cell reaches the digest.
+func census() sim.Model {
+	type row struct {
+		ID      string  `col:"id" key:"yes"`
+		X       float64 `col:"x_m" unit:"m"`
+		Y       float64 `col:"y_m" unit:"m"`
+		Age     int     `col:"age" min:"0"`
+		Address string  `col:"address"`
+	}
+	type params struct {
+		People sim.Rows[row] `param:"people" table:"yes" doc:"a row for each person"`
+	}
+	type state struct {
+		Age, Heard uint64
+		Address    [200]byte
+	}
+	return sim.Define(sim.Model{Name: "census", Version: 1}, func(b *sim.Builder, p *params) error {
+		b.SetLimits(sim.Limits{Lookahead: sim.Second})
+		b.SetSpace(sim.Space{Kind: sim.Plane, Dims: 2, Bounds: sim.Box{Max: sim.Vec{X: 1000, Y: 1000}}})
+		k := sim.DefineKind[state](b, "person", "")
+		tell := sim.DefineEvent[uint64](b, "tell", sim.Planned)
+		pass := func(c *sim.Context, s *state, word uint64) {
+			r := c.Rand()
+			s.Heard += word
+			to := sim.EntityID(1 + r.IntN(int64(p.People.Len())))
+			tell.Send(c, to, sim.Second+r.ExpDuration(10*sim.Second), s.Age+uint64(s.Address[r.IntN(200)]))
+		}
+		sim.OnStart(k, func(c *sim.Context, s *state) { pass(c, s, 1) })
+		sim.Handle(k, tell, pass)
+		for _, person := range p.People.All() {
+			s := state{Age: uint64(person.Age)}
+			copy(s.Address[:], person.Address)
+			sim.Add(k, sim.Vec{X: person.X, Y: person.Y}, s)
+		}
+		return nil
+	})
+}
+
+// censusIn returns a directory with s.yaml and its large table, and the digest of one process.
+func censusIn(t *testing.T) (dir, digest string) {
+	var table strings.Builder
+	table.WriteString("id,x_m,y_m,age,address\n")
+	for i := range 500 {
+		fmt.Fprintf(&table, "p%d,%d,%d,%d,%d %s\n", i, i, i*7%1000, i%90, i, strings.Repeat("x", 9000))
+	}
+	dir = tempDirWith(t, map[string]string{"s.yaml": "model: census\nend: 20 s\nparams: {people: people.csv}\nrecord: {level: raw}\n", "people.csv": table.String()})
+	s, _ := measured(t, dir, "run", "s.yaml", "--out", "ref")
+	return dir, s.Digest
+}
+
+// wantFrom runs a command in dir, and checks its exit code and a part of what it prints.
+func wantFrom(t *testing.T, dir string, code int, text string, args ...string) {
+	t.Helper()
+	cmd, stdout, stderr := process(t, dir, nil, args...)
+	if got := exitCode(cmd.Run()); got != code || !strings.Contains(stdout.String()+stderr.String(), text) {
+		t.Fatalf("%q: exit %d, want %d and %q:\n%s%s", args, got, code, text, stdout, stderr)
+	}
+}
+
+func TestRunsKeepTheirLargeTables(t *testing.T) {
+	skipIfShort(t)
+	t.Parallel()
+	dir, digest := censusIn(t)
+	wantFrom(t, dir, Done, digest, "run", "s.yaml", "--nodes", "2", "--out", "nodes")
+	wantFrom(t, dir, Done, digest, "check", "s.yaml", "--regions", "2")
+	first := leg{args: []string{"run", "s.yaml", "--data", "d", "--archive", "a", "--out", "o", "--pace", "0.1"}}
+	if code, said := first.run(t, dir); code != Stopped {
+		t.Fatalf("exit %d: %s", code, said)
+	}
+	remove(t, filepath.Join(dir, "people.csv"))
+	wantFrom(t, dir, Done, "", "checkpoint", "export", "d", "latest", "run.zip")
+	wantFrom(t, dir, Done, "", "checkpoint", "import", "run.zip", "imported")
+	wantFrom(t, dir, Done, digest, "resume", "imported", "--nodes", "2", "--pace", "none")
+	wantFrom(t, dir, Done, digest, "resume", "a", "--data", "restored", "--pace", "none")
+	wantFrom(t, dir, Done, digest, "run", "nodes/as-run.yaml", "--out", "nodes")
+	wantFrom(t, dir, Done, "", "sweep", "nodes/as-run.yaml", "--replications", "2", "--out", "sweep")
+	wantFrom(t, dir, BadUsage, "no sweep can start from", "sweep", "nodes/as-run.yaml", "--from", "d")
+	table := names(t, filepath.Join(dir, "d", "tables"))[0]
+	alter(t, filepath.Join(dir, "d", "tables", table), 100)
+	wantFrom(t, dir, BadUsage, table+" cannot be read or has changed", "resume", "d")
+	wantFrom(t, dir, Failed, "tables/"+table, "checkpoint", "verify", "d")
+	alter(t, filepath.Join(dir, "a", "tables", table), 100)
+	wantFrom(t, dir, Failed, "tables/"+table, "checkpoint", "verify", "a")
+}
+
+func TestClustersReadLargeTablesFromTheirArchive(t *testing.T) {
+	skipIfShort(t)
+	t.Parallel()
+	dir, digest := censusIn(t)
+	node := func(name string, more ...string) string {
+		return daemonAt(t, dir, name, append([]string{"--api", "127.0.0.1:0", "--bind", "127.0.0.1:0"}, more...)...).at.API
+	}
+	bare, full := node("bare"), node("full", "--archive", "store")
+	wantFrom(t, dir, Failed, "start all nodes with the same --archive", "submit", "s.yaml", "--cluster", bare)
+	wantFrom(t, dir, BadUsage, "only for single runs", "submit", "s.yaml", "--replications", "2", "--cluster", full)
+	wantFrom(t, dir, Done, digest, "submit", "s.yaml", "--watch", "--out", "fetched", "--cluster", full)
+
+	rank := []string{"node", "--job", "s.yaml", "--bind", "127.0.0.1:0", "--api", "127.0.0.1:0", "--data", "rank", "--archive", "ranks"}
+	cmd, _, _ := process(t, dir, nil, append(rank, "--pace", "0.01", "--checkpoint-every", "100ms")...)
+	var stderr lockedBuffer
+	cmd.Stderr = &stderr
+	if err := cmd.Start(); err != nil {
+		t.Fatal(err)
+	}
+	waitFor(t, &stderr, "checkpoint archived")
+	if err := cmd.Process.Signal(syscall.SIGTERM); err != nil || exitCode(cmd.Wait()) != Stopped {
+		t.Fatal(err, stderr.String())
+	}
+	runs, _ := filepath.Glob(filepath.Join(dir, "ranks", "*-job-1"))
+	if len(runs) != 1 || os.CopyFS(filepath.Join(dir, "store", "moved"), os.DirFS(runs[0])) != nil {
+		t.Fatalf("the rank has archived %v", runs)
+	}
+	wantFrom(t, dir, Done, digest, rank...)
+
+	// An archived run has all that it needs.
+	remove(t, filepath.Join(dir, "people.csv"))
+	remove(t, filepath.Join(dir, "store", "tables"))
+	wantFrom(t, dir, Done, digest, "submit", "--from", "moved", "--pace", "none", "--watch", "--cluster", full)
+	wantFrom(t, dir, Done, digest, "run", "fetched/as-run.yaml", "--record", "off")
+}
+
+func TestVerifySaysThatThereAreNoCheckpoints(t *testing.T) {
+	skipIfShort(t)
+	t.Parallel()
+	dir := t.TempDir()
+	wantFrom(t, dir, Done, "", "run", "phold", "--end", "1ms", "--data", "d", "--checkpoint-every", "24h")
+	wantFrom(t, dir, Done, "no checkpoints", "checkpoint", "verify", "d")
+}

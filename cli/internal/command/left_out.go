@@ -1,0 +1,43 @@
+package command
+
+import (
+	"github.com/spf13/cobra"
+
+	"github.com/simnode/simnode/usage"
+)
+
+// ByLight says why a program with the light entry point lacks something, and UseFull how to get it.
+const (
+	ByLight = "by light.Main"
+	UseFull = `in its main.go, import "github.com/simnode/simnode/cli" and call cli.Main instead`
+)
+
+// LeftOut returns a stand-in for a command that the program lacks. The stand-in refuses any
+// arguments and flags with the reason and the remedy.
+func LeftOut(name, reason, remedy string) *cobra.Command {
+	err := leftOut("the command "+name, reason, remedy)
+	return &cobra.Command{
+		Use: name, Short: "(left out " + reason + ")", Long: err.Error(), DisableFlagParsing: true,
+		RunE: func(*cobra.Command, []string) error { return err },
+	}
+}
+
+func leftOut(what, reason, remedy string) error {
+	return usage.Errorf("%s was left out of this program %s: %s", what, reason, remedy)
+}
+
+// lackingFlags returns the names of the flags of cmd that the program lacks.
+func (e *Env) lackingFlags(cmd *cobra.Command) []string {
+	if e.extras.OpenGateways != nil || cmd.Flags().Lookup("hla") == nil {
+		return nil
+	}
+	return []string{"hla", "dis", "insecure"}
+}
+
+// checkGateways refuses the flags of gateways that the program lacks.
+func (e *Env) checkGateways(cmd *cobra.Command) error {
+	if name := FirstGiven(cmd.Flags(), e.lackingFlags(cmd)...); name != "" {
+		return leftOut("--"+name, ByLight, UseFull)
+	}
+	return nil
+}

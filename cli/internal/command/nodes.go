@@ -1,0 +1,67 @@
+package command
+
+import (
+	"context"
+	"strconv"
+
+	"github.com/spf13/cobra"
+
+	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/label"
+)
+
+func (e *Env) nodesCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "nodes [flags]",
+		Short: "List the nodes of a cluster",
+		Long: `Lists the nodes of a cluster with their state, role, voting status and addresses.
+
+` + clientCodes,
+		Args: NoArguments,
+	}
+	return e.clientCommand(cmd, func(ctx context.Context, c *api.Client, f *clientFlags, _ []string) error {
+		nodes, err := c.Nodes(ctx)
+		if err != nil {
+			return err
+		}
+		if f.format.Text == "json" {
+			return e.PrintJSON(map[string]any{"nodes": nodesJSON(nodes)})
+		}
+		rows := [][]string{{"NODE", "STATE", "ROLE", "VOTE", "WORKERS", "ADDRESS", "API", "HEARD", "VERSION", "LABELS"}}
+		for _, n := range nodes {
+			vote := ""
+			switch {
+			case n.Leader:
+				vote = "leader"
+			case n.Voter:
+				vote = "voter"
+			}
+			rows = append(rows, []string{n.Name, n.State, string(n.Role), vote, strconv.Itoa(n.Workers), n.Address, n.API, Stamp(n.Heard), n.Version, n.Labels})
+		}
+		return e.Table(withoutEmpty(rows, "LABELS"))
+	})
+}
+
+// nodeJSON is a node in the output of nodes -o json. Its keys and their order are stable.
+type nodeJSON struct {
+	Name    string       `json:"name"`
+	State   string       `json:"state"`
+	Role    control.Role `json:"role"`
+	Voter   bool         `json:"voter"`
+	Leader  bool         `json:"leader"`
+	Workers int          `json:"workers"`
+	Address string       `json:"address"`
+	API     string       `json:"api"`
+	Heard   string       `json:"heard"`
+	Version string       `json:"version"`
+	Labels  []string     `json:"labels,omitempty"`
+}
+
+func nodesJSON(nodes []api.NodeStatus) []nodeJSON {
+	out := []nodeJSON{}
+	for _, n := range nodes {
+		out = append(out, nodeJSON{n.Name, n.State, n.Role, n.Voter, n.Leader, n.Workers, n.Address, n.API, Stamp(n.Heard), n.Version, label.Split(n.Labels)})
+	}
+	return out
+}

@@ -1,0 +1,209 @@
+package command
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"runtime/debug"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/simnode/simnode/internal/base/cputime"
+	"github.com/simnode/simnode/internal/sizing/footprint"
+	"github.com/simnode/simnode/internal/sizing/forecast"
+	"github.com/simnode/simnode/limits"
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/session"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/usage"
+)
+
+// planFlags holds the flags of plan.
+type planFlags struct {
+	*RunFlags
+	latency, sample time.Duration
+}
+
+const (
+	// plannedNodes is the default of --nodes.
+	plannedNodes = 64
+	// longestPlanFlag bounds --latency and --sample.
+	longestPlanFlag = 24 * sim.Hour
+)
+
+func (e *Env) planCommand() *cobra.Command {
+	f := planFlags{RunFlags: e.NewRunFlags()}
+	f.nodes.Most = node.MaxRegions
+	cmd := &cobra.Command{
+		Use:   "plan FILE [flags]",
+		Short: "Estimate the time and memory of a run on 1, 2, 4, ... nodes",
+		Long: `Runs the scenario in FILE for a few seconds, and prints its memory, its events per lookahead, and the time that
+the whole run would take in one process and on 2, 4, ... nodes like this machine. It says how much of the run it has
+sampled and what it assumes of the rest. It writes no files. For a model that does not fit into one process here,
+it estimates only the memory.
+
+Exit codes: 0 done, 1 the model failed, 2 bad usage or scenario, 130 interrupted.`,
+		Args:              OneFile,
+		ValidArgsFunction: ScenarioFiles,
+	}
+	flags, format := cmd.Flags(), FormatFlag(cmd)
+	latency := flags.String("latency", "200us", "round-trip time `T` between nodes, as ping shows it; 0s for nodes on one machine")
+	sample := flags.String("sample", "5s", "wall time `T` for which to run the scenario, besides its setup")
+	flags.Var(&f.nodes, "nodes", fmt.Sprintf("largest number of nodes to consider (default %d)", plannedNodes))
+	flags.Var(&f.workers, "workers", "number of workers on each node (default: number of CPUs here)")
+	flags.Var(&f.regions, "regions", "number of regions (default: as in run)")
+	f.AddOverrides(flags)
+	f.addRecord(cmd, "override the scenario's recording level")
+	flags.BoolVar(&f.quiet, "no-progress", false, "do not show progress")
+	cmd.RunE = e.WrapRun(func(cmd *cobra.Command, args []string) error {
+		f.File = e.Locate(args[0])
+		err := cmp.Or(f.Parse(flags), parseWall("latency", *latency, 0, &f.latency), parseWall("sample", *sample, sim.Millisecond, &f.sample))
+		if err != nil {
+			return err
+		}
+		p, err := e.plan(cmd.Context(), f)
+		switch {
+		case err != nil:
+			return err
+		case format.Text == "json":
+			return e.PrintJSON(p)
+		}
+		e.Warn(p.Warnings)
+		return p.print(e.Stdout)
+	})
+	return cmd
+}
+
+// parseWall reads the value of a flag that is a wall time.
+func parseWall(name, text string, least sim.Duration, to *time.Duration) error {
+	d, err := sim.ParseDuration(text)
+	switch {
+	case err != nil:
+		return usage.Errorf("--%s: %w", name, err)
+	case d < least || d > longestPlanFlag:
+		return usage.Errorf("--%s: %v is out of range: use from %v to %v", name, d, least, longestPlanFlag)
+	}
+	*to = time.Duration(d)
+	return nil
+}
+
+// sampledRun is all that plan has measured.
+type sampledRun struct {
+	plan    *session.Plan
+	sample  *forecast.Sample
+	layouts []forecast.Layout
+	memory  forecast.Memory
+	setup   time.Duration
+	// sweep describes the sweep of which this is one run, if any.
+	sweep string
+	// tooLarge says why there is no sample, if the model does not fit into this process.
+	tooLarge error
+}
+
+func (e *Env) plan(ctx context.Context, f planFlags) (*planJSON, error) {
+	progress := e.NewProgress(f.quiet)
+	endSetUp := progress.whileSettingUp()
+	r := &sampledRun{memory: forecast.Memory{Empty: uint64(summary.PeakRSS())}}
+	sampler, err := r.setUp(ctx, f.Options)
+	if endSetUp(); err != nil {
+		return nil, err
+	}
+	most, workers := cmp.Or(f.Nodes, plannedNodes), cmp.Or(f.Workers, limits.Processors())
+	if r.tooLarge != nil {
+		r.layouts = layoutsOf(r.plan, most, workers)
+		return r.describeMemory(f.latency, footprint.Free()), nil
+	}
+	if !f.quiet {
+		defer time.AfterFunc(firstLine, func() { progress.Say(fmt.Sprintf("sampling for about %v", f.sample)) }).Stop()
+	}
+	r.sample, err = sampler.Run(ctx, f.sample)
+	if errors.Is(err, node.ErrSampleTooShort) {
+		return nil, usage.Errorf("%s: %w after %v, so nothing can be said of the rest: use a longer --sample", f.File, err, 2*f.sample)
+	} else if err != nil {
+		return nil, err
+	}
+	if r.plan.Level < record.Statistical {
+		for i := range r.sample.Periods {
+			r.sample.Periods[i].Rows = 0 // no file has them
+		}
+	}
+	r.memory.Peak = uint64(summary.PeakRSS())
+	r.layouts = layoutsOf(r.plan, most, workers)
+	for _, l := range r.layouts {
+		if err := sampler.Divide(ctx, l); err != nil {
+			return nil, err
+		}
+	}
+	return r.describe(forecast.Usual(f.latency)), nil
+}
+
+// setUp loads the scenario, or the first point of its sweep. It returns no sampler if it sets
+// tooLarge.
+func (r *sampledRun) setUp(ctx context.Context, o session.Options) (_ *node.Sampler, err error) {
+	if session.IsSweep(ctx, o) {
+		s, err := loadSweepOf(ctx, o)
+		if err != nil {
+			return nil, err
+		}
+		if r.sweep = "This is one run of a sweep"; len(s.Template.Factors) > 0 {
+			o.Set = slices.Concat(o.Set, s.Describe(0))
+			r.sweep += ", at " + strings.Join(s.Describe(0), ", ")
+		}
+	}
+	mark, empty := cputime.Now(), limits.Resident(os.Getpid())
+	if r.plan, err = session.LoadOutline(ctx, o); err != nil {
+		return nil, err
+	}
+	if err := r.plan.Check(); err != nil {
+		return nil, err
+	}
+	_, r.setup = cputime.Since(mark)
+	r.memory.Undivided = undividedBytes(r.plan.Program)
+	if r.tooLarge = footprint.Check(footprint.Rest(r.plan.Program)); r.tooLarge != nil {
+		r.memory.Empty = uint64(empty) // the peak so far may be inherited from a large parent
+		return nil, nil
+	}
+	if r.plan.Program.IsPartial() {
+		r.plan = nil
+		debug.FreeOSMemory() // the outline must not count in the peak
+		mark = cputime.Now()
+		if r.plan, err = session.Load(ctx, o); err != nil {
+			return nil, err
+		}
+	}
+	p := r.plan.Program
+	options := node.Options{Trace: r.plan.Traces(), Tracks: p.Tracks}
+	if options.Trace || options.Tracks != nil || len(p.Series) > 0 {
+		if options.Sink, err = record.New(p, record.Options{}); err != nil {
+			return nil, err
+		}
+	}
+	sampler, err := node.NewSampler(ctx, p, options)
+	_, r.setup = cputime.Since(mark)
+	return sampler, err
+}
+
+// layoutsOf returns one worker, one process, and 2, 4, ... nodes up to the most.
+func layoutsOf(p *session.Plan, most, workers int) []forecast.Layout {
+	layouts := []forecast.Layout{{Nodes: 1, Workers: 1, Regions: p.Regions(1)}}
+	if p.Program.Limits.Lookahead == 0 {
+		return layouts
+	}
+	if regions := p.Regions(workers); min(workers, regions) > 1 {
+		layouts = append(layouts, forecast.Layout{Nodes: 1, Workers: min(workers, regions), Regions: regions})
+	}
+	most = min(most, cmp.Or(p.Spec.Regions, most))
+	for nodes := 1; nodes < most; {
+		nodes = min(2*nodes, most)
+		regions := cmp.Or(p.Spec.Regions, min(2*nodes*workers, node.MaxRegions))
+		layouts = append(layouts, forecast.Layout{Nodes: nodes, Workers: min(workers, (regions+nodes-1)/nodes), Regions: regions})
+	}
+	return layouts
+}

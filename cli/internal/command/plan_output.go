@@ -1,0 +1,226 @@
+package command
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"io"
+	"math"
+	"slices"
+	"strings"
+	"text/tabwriter"
+
+	"github.com/simnode/simnode/internal/base/bytesize"
+	"github.com/simnode/simnode/internal/sizing/forecast"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/summary"
+)
+
+// planJSON is the output of plan -o json.
+type planJSON struct {
+	Scenario string  `json:"scenario"`
+	Model    string  `json:"model"`
+	EndTime  float64 `json:"end_time_s"`
+	// Sampled is the simulated time in which all events were run, and Reached where the last of
+	// it ends.
+	Sampled            float64      `json:"sampled_s"`
+	Reached            float64      `json:"reached_s"`
+	Entities           int          `json:"entities"`
+	Events             float64      `json:"events"`
+	Lookahead          float64      `json:"lookahead_s"`
+	EventsPerLookahead float64      `json:"events_per_lookahead"`
+	Setup              float64      `json:"setup_s"`
+	Latency            float64      `json:"latency_s"`
+	Layouts            []layoutJSON `json:"layouts"`
+	// Recommended is an index into Layouts.
+	Recommended int      `json:"recommended"`
+	Advice      string   `json:"advice"`
+	Assumptions []string `json:"assumptions"`
+	Warnings    []string `json:"warnings,omitempty"`
+
+	run *sampledRun
+}
+
+type layoutJSON struct {
+	Nodes   int     `json:"nodes"`
+	Workers int     `json:"workers"`
+	Regions int     `json:"regions"`
+	Wall    float64 `json:"wall_s"`
+	// Memory is that of one node, or 0 if it is unknown.
+	Memory uint64        `json:"memory_bytes"`
+	Time   forecast.Time `json:"time"`
+}
+
+func (r *sampledRun) describe(costs forecast.Costs) *planJSON {
+	s, program := r.sample, r.plan.Program
+	p := &planJSON{
+		Scenario: r.plan.Name, Model: program.Model.Name, EndTime: s.End.Seconds(), Sampled: s.Covered().Seconds(), Reached: s.Reached().Seconds(),
+		Lookahead: program.Limits.Lookahead.Seconds(), Setup: r.setup.Seconds(), Latency: costs.Latency.Seconds(),
+		Assumptions: r.assumptions(), Warnings: r.plan.Warnings, run: r,
+	}
+	p.Events, p.EventsPerLookahead = s.Events()
+	p.Events, p.EventsPerLookahead = math.Round(p.Events), math.Round(p.EventsPerLookahead)
+	for _, period := range s.Periods {
+		p.Entities = max(p.Entities, period.Entities-len(program.Tiles))
+	}
+	var totals []float64
+	for i, l := range r.layouts {
+		row := layoutJSON{Nodes: l.Nodes, Workers: l.Workers, Regions: l.Regions, Time: s.Time(l, costs)}
+		if i > 0 && l.Nodes == 1 && r.plan.Spec.Regions == 0 && row.Time.Total() > p.Layouts[0].Time.Total() {
+			l, row.Regions, row.Time = r.layouts[0], 1, p.Layouts[0].Time // the run would choose one region
+		}
+		if pace := r.plan.Pace; pace > 0 {
+			row.Time.Waiting += max(s.End.Seconds()/pace-row.Time.Total(), 0)
+		}
+		if row.Wall = row.Time.Total(); r.memory.Peak > 0 {
+			row.Memory = s.PerNode(l, r.memory)
+		}
+		p.Layouts, totals = append(p.Layouts, row), append(totals, p.Setup+row.Wall)
+	}
+	// The workers of one process cost no more than one does.
+	first := 0
+	if len(totals) > 1 && p.Layouts[1].Nodes == 1 && totals[1] < totals[0] {
+		first = 1
+	}
+	p.Recommended = first + forecast.Recommend(totals[first:])
+	p.Advice = p.advice()
+	return p
+}
+
+// growthToMention is the factor by which the load must change within a sample to be mentioned.
+const growthToMention = 1.25
+
+// assumptions says what the forecast rests on besides the sample.
+func (r *sampledRun) assumptions() (list []string) {
+	s, p := r.sample, r.plan.Program
+	add := func(format string, args ...any) { list = append(list, fmt.Sprintf(format, args...)) }
+	if r.sweep != "" {
+		add("%s. Its runs divide among workers and nodes without waiting: take the time of one worker for each.", r.sweep)
+	}
+	if s.Skipped != nil {
+		add("Between the periods, events that seem to affect no other entity were skipped: %s.", strings.Join(s.Skipped, ", "))
+	}
+	if rest := s.End - s.Reached(); rest > s.End/10 {
+		add("After %v, the load and the memory stay as they are at the end of the sample.", roundTo(s.Reached(), s.Reached()))
+		switch growth := s.Growth(); {
+		case growth > growthToMention:
+			add("But the load was rising there, by a factor of %.1f: the run may take longer. Use a longer --sample.", growth)
+		case growth < 1/growthToMention:
+			add("But the load was falling there, to %.0f %%: the run may be shorter. Use a longer --sample.", 100*growth)
+		}
+	}
+	if p.StopEvery > 0 && s.Reached() < s.End {
+		add("The model does not stop the run before its end.")
+	}
+	if len(p.Agents)+len(p.Inputs) > 0 {
+		add("No participant takes part. With one, the run waits for it, and its inputs may change the load.")
+	}
+	if r.plan.Pace > 0 {
+		add("The run keeps to its pace of %g; use --pace none to see how fast it could be.", r.plan.Pace)
+	}
+	if len(r.layouts) > 1 {
+		add("Each worker has a processor to itself, as fast as the one here. Checkpoints and results take no time.")
+	}
+	return list
+}
+
+func (p *planJSON) advice() string {
+	chosen := p.Layouts[p.Recommended]
+	last := p.Layouts[len(p.Layouts)-1]
+	best := slices.MinFunc(p.Layouts, func(a, b layoutJSON) int { return cmp.Compare(a.Wall, b.Wall) })
+	text := "Use " + chosen.name() + "."
+	switch {
+	case p.Lookahead == 0:
+		return text + " A model with lookahead 0 runs in one region only."
+	case last.Nodes == 1:
+		return text
+	case chosen == last:
+		return text + " More may be faster still: see a larger --nodes."
+	case best.Nodes == 1:
+		return text + " Nodes would not be faster; they help only if the memory does not fit."
+	case chosen == best:
+		return text + " More would not be faster."
+	}
+	return fmt.Sprintf("%s More would gain little: %d nodes would save %s.", text, best.Nodes, roughly(chosen.Wall-best.Wall))
+}
+
+func (l layoutJSON) name() string {
+	workers := fmt.Sprint(l.Workers, " workers")
+	if l.Workers == 1 {
+		workers = "1 worker"
+	}
+	if l.Nodes == 1 {
+		return "one process with " + workers
+	}
+	return fmt.Sprintf("%d nodes with %s each", l.Nodes, workers)
+}
+
+// mostly names the largest parts of the time, until they make up three quarters of it.
+func (l layoutJSON) mostly() string {
+	terms := l.Time.Terms()
+	slices.SortStableFunc(terms, func(a, b forecast.Term) int { return cmp.Compare(*b.Seconds, *a.Seconds) })
+	var names []string
+	for sum := 0.0; sum < 0.75*l.Wall; terms = terms[1:] {
+		sum += *terms[0].Seconds
+		names = append(names, fmt.Sprintf("%s %.0f %%", terms[0].Name, 100**terms[0].Seconds/l.Wall))
+	}
+	return strings.Join(names, ", ")
+}
+
+// sampled says how much of the run the sample covers.
+func (p *planJSON) sampled() string {
+	s := p.run.sample
+	if s == nil {
+		return fmt.Sprint("nothing: ", p.run.tooLarge)
+	}
+	share := fmt.Sprintf("%.2g %%", min(100*p.Sampled/p.EndTime, 99))
+	switch covered := sim.Time(s.Covered()); {
+	case covered >= s.End:
+		return fmt.Sprintf("the whole run, to %v", s.End)
+	case covered < s.Reached():
+		return fmt.Sprintf("%s of %v, in periods up to %v", share, s.End, roundTo(s.Reached(), s.Reached()))
+	}
+	return fmt.Sprintf("the first %v of %v (%s)", roundTo(s.Reached(), s.Reached()), s.End, share)
+}
+
+func (p *planJSON) print(w io.Writer) error {
+	var b bytes.Buffer
+	events := summary.Group(uint64(min(p.Events, math.MaxInt64)))
+	if p.Sampled < p.EndTime {
+		events = "about " + short(p.Events)
+	}
+	if p.run.sample == nil {
+		events = "unknown"
+	} else if p.Lookahead > 0 {
+		events += fmt.Sprintf("; %s per lookahead of %v", summary.Group(uint64(p.EventsPerLookahead)), p.run.plan.Program.Limits.Lookahead)
+	}
+	for _, fact := range [][2]string{
+		{"scenario", p.Scenario}, {"model", p.Model}, {"sampled", p.sampled()}, {"entities", summary.Group(uint64(p.Entities))},
+		{"events", events}, {"setup", roughly(p.Setup) + ", in addition to each time below"},
+		{"latency", sim.FromSeconds(p.Latency).String() + " for a round trip"},
+	} {
+		fmt.Fprintf(&b, "%-10s %s\n", fact[0], summary.OneLine(fact[1]))
+	}
+	table := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(table, "\nNODES\tWORKERS EACH\tTIME\tMEMORY EACH\tMOSTLY")
+	for _, l := range p.Layouts {
+		wall, memory := "unknown", "unknown"
+		if p.run.sample != nil {
+			wall = roughly(l.Wall)
+		}
+		if l.Memory > 0 {
+			memory = bytesize.Format(l.Memory)
+		}
+		fmt.Fprintf(table, "%d\t%d\t%s\t%s\t%s\n", l.Nodes, l.Workers, wall, memory, l.mostly())
+	}
+	_ = table.Flush() // Writing to a buffer cannot fail.
+	fmt.Fprintf(&b, "\n%s\n", p.Advice)
+	if len(p.Assumptions) > 0 {
+		fmt.Fprintln(&b, "\nThis assumes:")
+	}
+	for _, line := range p.Assumptions {
+		fmt.Fprintf(&b, "  %s\n", summary.OneLine(line))
+	}
+	_, err := w.Write(b.Bytes())
+	return err
+}

@@ -1,0 +1,124 @@
+package command
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"math"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/simnode/simnode/session"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/summary"
+)
+
+func planOf(t *testing.T, args ...string) (p planJSON) {
+	t.Helper()
+	r := simnode(t.Context(), append([]string{"plan", "-o", "json"}, args...)...)
+	if err := json.Unmarshal([]byte(r.stdout), &p); r.code != Done || err != nil {
+		t.Fatalf("%v: exit %d, %v\n%s%s", args, r.code, err, r.stdout, r.stderr)
+	}
+	return p
+}
+
+func TestPlanOfAShortRunHasItsEventsAndWritesNothing(t *testing.T) {
+	file, _ := probeFile(t, "record: {level: raw}\n")
+	t.Chdir(filepath.Dir(file))
+	p := planOf(t, file, "--end", "30s", "--sample", "1h", "--workers", "2", "--nodes", "6")
+	if got := names(t, "."); !slices.Equal(got, []string{"probe.yaml"}) {
+		t.Errorf("the directory holds %q", got)
+	}
+	s, err := summary.Parse([]byte(simnode(t.Context(), "run", file, "--end", "30s", "-o", "json").stdout))
+	if err != nil || p.Events != float64(s.Events) || p.Entities != s.Entities || p.Sampled != 30 {
+		t.Errorf("plan %+v\nrun %+v, %v", p, s, err)
+	}
+	var layouts []string
+	for _, l := range p.Layouts {
+		layouts = append(layouts, fmt.Sprint(l.Nodes, "x", l.Workers))
+	}
+	if !slices.Equal(layouts, []string{"1x1", "1x2", "2x2", "4x2", "6x2"}) || p.Layouts[p.Recommended].Nodes != 1 {
+		t.Errorf("layouts %v, of which number %d is recommended", layouts, p.Recommended)
+	}
+}
+
+func TestPlanAddsTheLatencyToNodesOnly(t *testing.T) {
+	file, _ := probeFile(t, "")
+	p := planOf(t, file, "--sample", "1h", "--workers", "1", "--nodes", "2", "--latency", "10s")
+	lookaheads := p.Events / p.EventsPerLookahead
+	if one, two := p.Layouts[0].Time, p.Layouts[1].Time; one.Waiting != 0 || two.Waiting < 3*lookaheads || two.Waiting > 15*lookaheads {
+		t.Errorf("about %.0f lookaheads: %+v", lookaheads, p.Layouts)
+	}
+}
+
+func TestPlanSaysWhatItAssumesOrRefuses(t *testing.T) {
+	file, _ := probeFile(t, "")
+	sweep, _ := probeFile(t, "sweep: {replications: 2, vary: {params.entities: [7, 9]}}\n")
+	for _, c := range []struct {
+		args []string
+		code int
+		want string
+	}{
+		{[]string{file}, Done, "sampled    the whole run, to 10s\n"},
+		{[]string{file, "--end", "10000d", "--sample", "200ms"}, Done, "stay as they are at the end of the sample"},
+		{[]string{file, "--set", "params.lookahead=0s"}, Done, "runs in one region only"},
+		{[]string{file, "--pace", "0.01"}, Done, "16.7 min"},
+		{[]string{sweep}, Done, "one run of a sweep, at params.entities=7"},
+		{[]string{file, "--set", "params.mode=panic"}, Failed, "panicked"},
+		{[]string{file, "--latency", "fast"}, BadUsage, "--latency"},
+		{[]string{file, "--sample", "0s"}, BadUsage, "--sample"},
+		{[]string{file, "--set", "params.lookahead=0s", "--regions", "2"}, BadUsage, "lookahead 0"},
+	} {
+		r := simnode(t.Context(), append([]string{"plan", "--nodes", "4", "--sample", "1h"}, c.args...)...)
+		if r.code != c.code || !strings.Contains(r.stdout+r.stderr, c.want) {
+			t.Errorf("%v: exit %d, want %d and %q\n%s%s", c.args[1:], r.code, c.code, c.want, r.stdout, r.stderr)
+		}
+	}
+}
+
+func TestPlanGivesTheMemoryOfAModelThatDoesNotFit(t *testing.T) {
+	file := filepath.Join(tempDirWith(t, map[string]string{"s.yaml": "model: bulky\nend: 1 s\nparams: {entities: 10000}\n"}), "s.yaml")
+	o, fitting := session.Options{File: file, Models: []sim.Model{bulky()}}, new(sampledRun)
+	if sampler, err := fitting.setUp(t.Context(), o); sampler == nil {
+		t.Errorf("no sampler where it fits: %v, %v", err, fitting.tooLarge)
+	}
+	outline, err := session.LoadOutline(t.Context(), o)
+	if err != nil || !outline.Program.IsPartial() {
+		t.Fatal("no outline: ", err)
+	}
+	r := sampledRun{plan: outline, layouts: layoutsOf(outline, 8, 1), tooLarge: errors.New("too large")}
+	onFour := r.describeMemory(0, 0).Layouts[2].Memory
+	for room, advice := range map[uint64]string{math.MaxUint64: "at least 2 nodes", onFour: "at least 4 nodes", 1: "larger machines"} {
+		var text strings.Builder
+		err := r.describeMemory(0, room).print(&text)
+		for _, want := range []string{advice, "nothing: too large", "10,000", "unknown  11.6 MB"} {
+			if err != nil || !strings.Contains(text.String(), want) {
+				t.Errorf("in %d bytes: %v, want %q in\n%s", room, err, want, &text)
+			}
+		}
+	}
+}
+
+func TestSummaryNamesTheNodeThatOthersWaitFor(t *testing.T) {
+	t.Parallel()
+	// Its one entity sleeps in each of its events, so only one node has work.
+	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\nend: 100 s\nparams: {entities: 1, mode: slow, lookahead: 1 s}\n"})
+	cmd, out, errs := process(t, dir, nil, "run", "s.yaml", "--nodes", "2", "--record", "off", "--balance", "off", "-o", "json")
+	if err := cmd.Run(); err != nil {
+		t.Fatalf("%v: %s", err, errs)
+	}
+	s, err := summary.Parse(out.Bytes())
+	if err != nil || s.Limit == nil || len(s.Limit.Nodes) != 2 {
+		t.Fatalf("%v: %s", err, out)
+	}
+	// On a crowded machine, messages may take longer than the handlers.
+	a, b := s.Limit.Nodes[0], s.Limit.Nodes[1]
+	if a.Handlers < b.Handlers {
+		a, b = b, a
+	}
+	if s.Limit.By == "handlers" || a.Name == b.Name || a.Handlers <= 10*b.Handlers || s.Limit.Node != a.Name && s.Limit.WaitingFor != "messages" {
+		t.Errorf("limit %+v", s.Limit)
+	}
+}

@@ -1,0 +1,269 @@
+package command
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"math"
+	"os"
+	"strings"
+	"sync"
+	"time"
+
+	"golang.org/x/term"
+
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/session"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/summary"
+)
+
+const (
+	// barEvery and lineEvery are the intervals between redraws of the bar and between printed
+	// lines.
+	barEvery  = 200 * time.Millisecond
+	LineEvery = 5 * time.Second
+	// firstLine is the delay before a run first shows progress.
+	firstLine = time.Second
+	barWidth  = 24
+)
+
+// progress displays the progress of a run: as a bar that is redrawn in place on a terminal, and
+// otherwise as a line every few seconds.
+type progress struct {
+	// mu allows an interrupt notice to be printed from another goroutine.
+	mu    sync.Mutex
+	w     io.Writer
+	bar   bool
+	width func() int
+	clock func() time.Time
+	next  time.Time
+	drawn bool
+	quiet bool
+	// json is set if lines are printed as JSON, for programs.
+	json bool
+	// record holds the numbers behind the next line.
+	record progressRecord
+	// pauseShown is set once the current pause has been displayed.
+	pauseShown bool
+	// made is the wall time at which setup started.
+	made time.Time
+	// running is set once setup has finished.
+	running bool
+	// seen and trouble are the values that update received last.
+	seen    session.Progress
+	trouble checkpointTrouble
+	// earlier and later are two samples, some seconds apart, from which the speed is computed.
+	earlier, later progressSample
+	// advanced is the sample at which the simulated time last changed. The remaining time is
+	// estimated from it, so that the estimate does not grow while the run stays at one simulated
+	// time.
+	advanced progressSample
+	// origin is the sample from which estimates are computed. For a cluster job it is the first
+	// sample, because the wall time of a job that resumed from an archive excludes the earlier
+	// work. For a local run it is the end of the last pause.
+	origin progressSample
+	// originEvents is the number of events at origin.
+	originEvents uint64
+}
+
+// progressSample is a sample of a run's progress: its simulated time after some wall time.
+type progressSample struct {
+	elapsed time.Duration
+	now     sim.Time
+}
+
+// speedEvery is the interval between the samples for the speed.
+const speedEvery = 2 * time.Second
+
+// NewProgress returns a progress display. A quiet one is used only for messages.
+func (e *Env) NewProgress(quiet bool) *progress {
+	p := &progress{w: e.Stderr, clock: time.Now, quiet: quiet, json: e.progressJSON}
+	if f, ok := e.Stderr.(*os.File); ok && !quiet && !p.json && enableEscapes(f) {
+		p.bar = true
+		p.width = func() int {
+			width, _, err := term.GetSize(int(f.Fd()))
+			if err != nil || width < 1 {
+				return 80
+			}
+			return width
+		}
+	}
+	p.made = p.clock()
+	p.next = p.made.Add(cmp.Or(e.FirstLine, LineEvery))
+	if p.bar || p.json {
+		p.next = p.made.Add(barEvery)
+	}
+	return p
+}
+
+func (p *progress) every() time.Duration {
+	if p.bar || p.json {
+		return barEvery
+	}
+	return LineEvery
+}
+
+// show displays the progress of a run after elapsed wall time, if an update is due.
+func (p *progress) show(n node.Progress, elapsed time.Duration, pace float64) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	speed := p.speed(progressSample{elapsed, n.Now})
+	p.running = true
+	if n.Now != p.advanced.now {
+		p.advanced = progressSample{elapsed, n.Now}
+	}
+	if !p.due() {
+		return
+	}
+	done := float64(n.Now) / float64(n.End)
+	p.record = progressRecord{Done: done, Now: n.Now.Sub(0).Seconds(), End: n.End.Sub(0).Seconds(), Events: n.Events}
+	left := timeLeft(done, p.advanced.elapsed)
+	if o := p.origin; o.elapsed > 0 && n.Now > o.now && n.Events >= p.originEvents && p.advanced.elapsed-o.elapsed >= speedEvery/4 {
+		left = timeLeft(float64(n.Now-o.now)/float64(n.End-o.now), p.advanced.elapsed-o.elapsed)
+		n.Events, elapsed = n.Events-p.originEvents, elapsed-o.elapsed
+	}
+	line := progressText(n, done, elapsed, left) + paceText(speed, pace)
+	if p.bar {
+		full := int(done * barWidth)
+		line = "[" + strings.Repeat("#", full) + strings.Repeat(".", barWidth-full) + "] " + line
+	}
+	p.draw(line)
+}
+
+// showPaused displays that a local run is paused. On a terminal this replaces the bar. Otherwise it
+// prints one line for each time at which the run pauses.
+func (p *progress) showPaused(now session.Progress, moved bool) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	// Reset the samples, so that the pause does not distort the speed.
+	p.running, p.origin, p.originEvents, p.later = true, progressSample{now.Wall, now.Now}, now.Events, progressSample{}
+	if p.pauseShown = p.pauseShown && !moved; (p.bar || !p.pauseShown) && p.due() {
+		p.pauseShown = true
+		p.draw(fmt.Sprintf("paused at %v of %v", now.Now, now.End))
+	}
+}
+
+// due reports whether an update is due and, if so, schedules the next one.
+func (p *progress) due() bool {
+	now := p.clock()
+	if now.Before(p.next) {
+		return false
+	}
+	p.next = now.Add(p.every())
+	return true
+}
+
+// draw prints a line. On a terminal, it overwrites the previous one.
+func (p *progress) draw(line string) {
+	if p.json {
+		p.record.Text = line
+		p.encode("progress", p.record)
+		return
+	}
+	if !p.bar {
+		fmt.Fprintln(p.w, line)
+		return
+	}
+	if most := p.width() - 1; len(line) > most {
+		line = line[:max(most, 0)]
+	}
+	fmt.Fprintf(p.w, "\r\x1b[K%s", line)
+	p.drawn = true
+}
+
+// speed returns the recent number of simulated seconds per wall second, or +Inf if that is not
+// known yet.
+func (p *progress) speed(at progressSample) float64 {
+	// Start over at the first sample, and after a rollback to a checkpoint.
+	if p.later == (progressSample{}) || at.elapsed < p.later.elapsed || at.now < p.later.now {
+		p.earlier, p.later = at, at
+	}
+	speed := math.Inf(1)
+	if passed := at.elapsed - p.earlier.elapsed; passed >= speedEvery/2 {
+		speed = at.now.Sub(p.earlier.now).Seconds() / passed.Seconds()
+	}
+	if at.elapsed-p.later.elapsed >= speedEvery {
+		p.earlier, p.later = p.later, at
+	}
+	return speed
+}
+
+// paceText formats the pace, as in " pace 60", or " pace 23.4 of 60" for a run that cannot keep up.
+func paceText(speed, pace float64) string {
+	const near = 0.95
+	switch {
+	case pace == 0:
+		return ""
+	case speed < near*pace:
+		return fmt.Sprintf("  pace %.3g of %g", speed, pace)
+	}
+	return fmt.Sprintf("  pace %g", pace)
+}
+
+// close erases the bar.
+func (p *progress) close() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.clear()
+}
+
+// Say prints a line immediately.
+func (p *progress) Say(line string) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.json {
+		p.encode("notice", summary.Printable(line))
+		return
+	}
+	p.clear()
+	fmt.Fprintln(p.w, summary.Printable(line))
+}
+
+func (p *progress) clear() {
+	if p.drawn {
+		fmt.Fprint(p.w, "\r\x1b[K")
+		p.drawn = false
+	}
+}
+
+// progressText formats a progress line, as in "42 % 10h4m of 1d 1.31 M events/s 12s left".
+func progressText(n node.Progress, done float64, elapsed time.Duration, left string) string {
+	return fmt.Sprintf("%.0f %%  %v of %v  %s events/s  %s left",
+		100*done, roundTo(n.Now, n.End), n.End, short(float64(n.Events)/elapsed.Seconds()), left)
+}
+
+// timeLeft estimates the remaining wall time from the fraction that is done and the time it took.
+func timeLeft(done float64, took time.Duration) string {
+	if done <= 0 {
+		return "?"
+	}
+	left := float64(took) * (1 - done) / done
+	if left > float64(365*24*time.Hour) {
+		return "over a year"
+	}
+	return time.Duration(left).Round(time.Second).String()
+}
+
+// roundTo rounds t down to the largest unit of which end has at least a hundred, for readability.
+func roundTo(t, end sim.Time) sim.Time {
+	for _, unit := range []sim.Duration{sim.Hour, sim.Minute, sim.Second, sim.Millisecond, sim.Microsecond} {
+		if end/100 >= sim.Time(unit) {
+			return t - t%sim.Time(unit)
+		}
+	}
+	return t
+}
+
+// short formats a rate with three significant digits.
+func short(x float64) string {
+	switch {
+	case x >= 1e9:
+		return fmt.Sprintf("%.3g G", x/1e9)
+	case x >= 1e6:
+		return fmt.Sprintf("%.3g M", x/1e6)
+	case x >= 1e3:
+		return fmt.Sprintf("%.3g k", x/1e3)
+	}
+	return fmt.Sprintf("%.3g", x)
+}

@@ -1,0 +1,34 @@
+package command
+
+import (
+	"encoding/json"
+
+	"github.com/spf13/cobra"
+)
+
+// progressRecord is a line of --progress-json that tells how far a run or sweep has come.
+type progressRecord struct {
+	// Done is the fraction that is done, from 0 to 1.
+	Done float64 `json:"done"`
+	// Text is the line that a terminal would show.
+	Text   string  `json:"text"`
+	Now    float64 `json:"now_s,omitempty"`
+	End    float64 `json:"end_s,omitempty"`
+	Events uint64  `json:"events,omitempty"`
+	Runs   int     `json:"runs,omitempty"`
+	Failed int     `json:"failed,omitempty"`
+	Left   int     `json:"left,omitempty"`
+}
+
+// addProgressJSON adds the flag that makes progress readable for programs.
+func (e *Env) addProgressJSON(cmd *cobra.Command) {
+	cmd.Flags().BoolVar(&e.progressJSON, "progress-json", false,
+		"print progress and notices on standard error as lines of JSON, for programs")
+	cmd.MarkFlagsMutuallyExclusive("progress-json", "no-progress")
+}
+
+// encode prints an object with one key as a line.
+func (p *progress) encode(key string, value any) {
+	// Like all progress, it is dropped if nobody reads it.
+	_ = json.NewEncoder(p.w).Encode(map[string]any{key: value})
+}

@@ -1,0 +1,42 @@
+package command
+
+import (
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"github.com/simnode/simnode/server"
+	"github.com/simnode/simnode/usage"
+)
+
+func (e *Env) rejoinCommand() *cobra.Command {
+	var dir string
+	cmd := &cobra.Command{
+		Use:   "rejoin --data DIR",
+		Short: "Let a removed node join its cluster again",
+		Long: `Takes back a node that drain --remove has removed. Run it on that node's machine. A node that is running
+joins at once, and a stopped one at its next start.
+
+A removed node that has been stopped for ten minutes, or has an empty data directory, joins without this.
+
+Exit codes: 0 done, or the node was not removed, 1 the directory is not a node's or cannot be changed, 2 bad usage.`,
+		Args: NoArguments,
+		RunE: e.WrapRun(func(*cobra.Command, []string) error {
+			if dir == "" {
+				return usage.Errorf("rejoin needs the data directory of the removed node: %s rejoin --data DIR", e.Program)
+			}
+			removed, err := server.Rejoin(dir)
+			if err != nil {
+				return err
+			}
+			outcome := "the node is not removed; nothing was changed"
+			if removed {
+				outcome = "the node may join its cluster again"
+			}
+			_, err = fmt.Fprintln(e.Stdout, outcome)
+			return err
+		}),
+	}
+	cmd.Flags().StringVar(&dir, "data", "", "data directory `DIR` of the removed node")
+	return cmd
+}

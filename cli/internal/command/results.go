@@ -1,0 +1,46 @@
+package command
+
+import (
+	"context"
+	"io"
+
+	"github.com/spf13/cobra"
+
+	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/session"
+)
+
+func (e *Env) resultsCommand() *cobra.Command {
+	dir := ""
+	cmd := &cobra.Command{
+		Use:   "results [JOB] [flags]",
+		Short: "Fetch the summary and files of a finished job",
+		Long: `Prints the summary of a finished job, in the same format as run or sweep. With --out, also downloads its files
+through any node. JOB defaults to your last finished job.
+
+` + clientCodes,
+		Args: oneJob,
+	}
+	cmd.Flags().StringVar(&dir, "out", "", "download the files to `DIR`, created if missing; replaces the files of an earlier run and leaves others alone")
+	return e.clientCommand(cmd, func(ctx context.Context, c *api.Client, f *clientFlags, args []string) error {
+		if err := NotEmpty(cmd.Flags(), "out"); err != nil {
+			return err
+		}
+		job, err := pickEnded(ctx, c, args)
+		if err != nil {
+			return err
+		}
+		var s interface{ Print(io.Writer, string) error }
+		j := session.Attach(c, job)
+		status, err := j.Status(ctx)
+		if status.Spec.Sweep {
+			s, err = j.SweepResults(ctx, dir)
+		} else if err == nil {
+			s, err = j.Results(ctx, dir)
+		}
+		if err != nil {
+			return err
+		}
+		return s.Print(e.Stdout, f.format.Text)
+	})
+}

@@ -1,0 +1,133 @@
+package command
+
+import (
+	"cmp"
+	"context"
+	"runtime"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/session"
+	"github.com/simnode/simnode/usage"
+)
+
+// resumeCommand returns the resume command, which resumes either a saved run or a cluster job.
+func (e *Env) resumeCommand() *cobra.Command {
+	f, at, job := e.NewRunFlags(), "", ""
+	cmd := &cobra.Command{Short: "Resume a run from a checkpoint, or a paused or suspended job", Args: oneJob}
+	cmd.Use = "resume DIR|WHERE|JOB [flags]"
+	cmd.Long = `Resumes the run in DIR (created by run --data) from its newest checkpoint and continues checkpointing.
+The results and recorded files are bit-identical to those of an uninterrupted run, on any number of regions
+and nodes. Use --nodes to resume in several processes, or --regions without --nodes to resume in one.
+
+Given an archive WHERE (a directory or URL used with --archive), restores the run into the new directory
+--data and continues archiving to WHERE.
+
+Given a cluster JOB, resumes that job if it is paused or suspended. JOB is optional if only one job is
+unfinished.
+
+Instead of the argument, --data DIR, --from WHERE or --job JOB say which of the three is meant.
+
+Exit codes: 0 done, 1 the run failed, 2 bad usage or unusable directory, 3 cluster unreachable,
+74 disk or store unresponsive, 75 stopped with a checkpoint, 130 interrupted.`
+	client := e.clientFlags(cmd)
+	flags := cmd.Flags()
+	flags.StringVar(&at, "at", "latest", "resume from checkpoint `N`, or latest; later checkpoints are abandoned")
+	flags.Var(&f.nodes, "nodes", "number of node processes, which share the workers (default: as in the original run; a single process with --regions)")
+	flags.Var(&f.regions, "regions", "number of regions (default: as in the original run)")
+	flags.Var(&f.workers, "workers", "number of regions to run in parallel (default: as in the original run)")
+	flags.StringVar(&f.End, "end", "", "new end time `T`, such as \"6 h\"")
+	flags.StringVar(&f.Pace, "pace", "", "new pace: at most `X` simulated seconds per second, or none")
+	f.addRecord(cmd, "recording level from this point on")
+	flags.StringArrayVar(&f.Set, "set", nil, "override end, pace, apart or a record setting, as `path=value` (repeatable)")
+	flags.StringVar(&f.Data, "data", "", "run directory `DIR` to resume, or a new or empty one to restore an archived run into")
+	flags.StringVar(&f.From, "from", "", "archive `WHERE` to restore the run from")
+	flags.StringVar(&job, "job", "", "cluster `JOB` to resume")
+	flags.StringVar(&f.Out, "out", "", "new output directory `DIR`; the output recorded so far is copied there")
+	f.balance.add(flags, "as last given for this run, or auto")
+	f.addLocal(flags)
+	cmd.RunE = e.WrapRun(func(cmd *cobra.Command, args []string) error {
+		isJob, err := meansJob(cmd, client, args)
+		if err != nil {
+			return err
+		}
+		if job != "" {
+			args = []string{job}
+		}
+		if isJob {
+			return client.call(cmd, args, e.move("resume", control.Running, (*session.Job).Continue))
+		}
+		f.At, err = saved.ParseNumber(at)
+		if err := cmp.Or(needsUnix(runtime.GOOS, "resuming from a directory or archive"), err, f.Parse(flags), f.setSource(args)); err != nil {
+			return err
+		}
+		return e.run(cmd.Context(), f, client.format.Text)
+	})
+	return cmd
+}
+
+// setSource interprets the argument of resume as an archive or a run directory, by its content.
+func (f *RunFlags) setSource(args []string) error {
+	switch {
+	case len(args) == 0:
+	case saved.IsArchive(args[0]):
+		f.From = args[0]
+	case f.Data != "":
+		return usage.Errorf("--data applies only to archives, and %s is not one: a run directory is resumed in place", args[0])
+	default:
+		f.Data = args[0]
+	}
+	return nil
+}
+
+// meansJob reports whether resume refers to a cluster job. The flags decide, or else the argument.
+func meansJob(cmd *cobra.Command, client *clientFlags, args []string) (bool, error) {
+	flags := cmd.Flags()
+	var ofJob, ofRun string
+	flags.Visit(func(f *pflag.Flag) {
+		if slices.Contains([]string{"job", "cluster", "token", "ca", "cert", "key"}, f.Name) {
+			ofJob = f.Name
+		} else if f.Name != "output" {
+			ofRun = cmp.Or(ofRun, f.Name)
+		}
+	})
+	name := cmp.Or(args...)
+	isRun := name != "" && (saved.HoldsRun(name) || saved.IsArchive(name)) || flags.Changed("data") || flags.Changed("from")
+	switch {
+	case len(args) > 0 && (flags.Changed("job") || flags.Changed("from")):
+		return false, usage.Errorf("--job and --from take the place of the argument %q: use only one", name)
+	case len(args) > 0 && name == "":
+		return false, usage.Errorf("the argument is empty: specify a run directory, an archive or a job")
+	case flags.Changed("balance") && !isRun:
+		return false, usage.Errorf("--balance needs the directory or archive of a run, and none was found: a job in a cluster keeps the setting it was submitted with")
+	case ofJob != "" && ofRun != "":
+		return false, usage.Errorf("--%s applies to a cluster job and --%s to a run directory: use only one", ofJob, ofRun)
+	case ofRun != "" && name == "" && !isRun:
+		return false, usage.Errorf("--%s applies to a run directory: specify the directory", ofRun)
+	case ofRun != "" || ofJob != "" || name == "":
+		return ofRun == "", NotEmpty(flags, "job")
+	case !isRun && !control.IsJobID(name):
+		return false, usage.Errorf("%s contains no run and is no job ID such as job-1: specify a run directory with --data, an archive with --from, or a cluster job with --job", usage.Quote(name))
+	case isRun && control.IsJobID(name) && hasLiveJob(cmd, client, name):
+		return false, usage.Errorf("%[1]s is both a saved run here and a job in the cluster: use --data %[1]s for a run directory, --from %[1]s for an archive, or --job %[1]s", name)
+	}
+	return !isRun, nil
+}
+
+// hasLiveJob reports whether a cluster answers promptly that it has an unfinished job with that ID.
+func hasLiveJob(cmd *cobra.Command, client *clientFlags, id string) bool {
+	c, err := client.connect(cmd)
+	if err != nil {
+		return false
+	}
+	defer c.Close()
+	ctx, cancel := context.WithTimeout(cmd.Context(), 2*time.Second)
+	defer cancel()
+	s, err := session.Attach(c, id).Status(ctx)
+	return err == nil && !s.Phase.Ended()
+}

@@ -1,0 +1,159 @@
+package command
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/simnode/simnode/participant"
+	"github.com/simnode/simnode/session"
+	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/usage"
+)
+
+func (e *Env) runCommand() *cobra.Command {
+	f := e.NewRunFlags()
+	cmd := &cobra.Command{
+		Use:   "run FILE [flags]",
+		Short: "Run a scenario",
+		Long: `Runs the scenario in FILE, prints a summary and writes the results to a directory. FILE can also be the name
+of a built-in scenario (see examples), or an output directory, whose as-run.yaml repeats its run.
+
+With --nodes, the run uses a temporary cluster of local processes. If one dies, it is restarted and the run
+resumes from its last checkpoint. Results do not depend on --nodes, --regions or --workers.
+
+With --view, a page in the browser shows the run and steers it, as do pause, step, goto, break and continue.
+
+With --hla, the run is the RTI of an HLA 4 federation and one of its federates (see fom and rti). With --dis, a paced
+run exchanges entities with DIS simulators. Either run can be replayed without the others.
+
+Ctrl-C stops the run cleanly and keeps the output recorded so far; a second Ctrl-C quits immediately.
+
+With --data, the run takes checkpoints and can be resumed after a stop or a crash (see resume).
+Ctrl-C and SIGTERM then take a final checkpoint and exit with code 75. With --resume, the same command
+starts the run or continues it, which suits Kubernetes, systemd and shell loops.
+
+Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 74 disk or store unresponsive,
+75 stopped with a checkpoint, 130 interrupted.`,
+		Args:              OneFile,
+		ValidArgsFunction: ScenarioFiles,
+	}
+	flags := cmd.Flags()
+	flags.Var(&f.regions, "regions", "number of regions (default: chosen from the events per lookahead, at most two per worker)")
+	flags.Var(&f.workers, "workers", "number of regions to run in parallel (default: number of CPUs, at most one per region)")
+	flags.Var(&f.nodes, "nodes", "number of node processes, which share the workers")
+	f.balance.add(flags, "auto")
+	f.AddOverrides(flags)
+	flags.StringVar(&f.Out, "out", "", "output directory `DIR`, created if missing; replaces the files of an earlier run and leaves others alone (default out/NAME for NAME.yaml)")
+	format := FormatFlag(cmd)
+	f.addRecord(cmd, "override the scenario's recording level")
+	flags.StringVar(&f.Profile, "cpuprofile", "", "write a CPU profile of the run to `FILE`, for go tool pprof")
+	flags.StringVar(&f.Data, "data", "", "run directory `DIR` for checkpoints, created if missing; enables resume")
+	flags.BoolVar(&f.Fresh, "fresh", false, "delete the existing run in --data and start over")
+	flags.BoolVar(&f.Resume, "resume", false, "continue this run if --data or --archive holds it, and start it otherwise")
+	f.addLocal(flags)
+	e.addProgressJSON(cmd)
+	cmd.RunE = e.WrapRun(func(cmd *cobra.Command, args []string) error {
+		f.File = e.Locate(args[0])
+		if err := cmp.Or(f.Parse(flags), f.checkData(flags)); err != nil {
+			return err
+		}
+		return e.run(cmd.Context(), f, format.Text)
+	})
+	return cmd
+}
+
+// checkData returns an error for a flag that has no effect without --data.
+func (f *RunFlags) checkData(flags *pflag.FlagSet) error {
+	names, why := []string{"keep", "keep-every", "archive", "grace", "fresh", "resume"}, ": with --nodes alone, checkpoints are temporary"
+	if f.Nodes == 0 {
+		names, why = append([]string{"checkpoint-every", "checkpoint-every-sim", "mtbf"}, names...), ""
+	}
+	if i := slices.IndexFunc(names, flags.Changed); i >= 0 && f.Data == "" {
+		return usage.Errorf("--%s needs --data, the directory for checkpoints%s", names[i], why)
+	}
+	return nil
+}
+
+// run starts or resumes a run on this machine, with its view if it has one.
+func (e *Env) run(ctx context.Context, f *RunFlags, format string) (err error) {
+	p := e.NewProgress(f.quiet)
+	resumes := f.File == "" || f.Resume
+	if f.view == "" && slices.ContainsFunc(f.Participants, func(t participant.Terms) bool { return !resumes || !t.Release || t.Silence == 0 }) {
+		return usage.Errorf("--participant needs --view, the address at which participants join%s",
+			map[bool]string{true: "; to go on without one, use --participant NAME,silence=1ms,lost=release"}[resumes])
+	}
+	if f.view == "" {
+		return e.follow(ctx, f, p, format)
+	}
+	if f.View, err = e.openView(f.view, p.Say); err != nil {
+		return err
+	}
+	defer f.View.Close()
+	if err = e.follow(ctx, f, p, format); !f.View.Shows() {
+		return err
+	}
+	code := e.exit(err) // print the run's error before waiting
+	e.linger(ctx, f.View, p.Say)
+	if err == nil {
+		return nil
+	}
+	return Printed(err, code)
+}
+
+// follow executes a run, shows its progress and prints its summary.
+func (e *Env) follow(ctx context.Context, f *RunFlags, p *progress, format string) error {
+	f.Notify, f.Warn = p.Say, e.warnWith(p.Say)
+	live, err := e.openLiveFor(f)
+	if err != nil {
+		return err
+	}
+	defer live.close()
+	endSetUp := p.whileSettingUp()
+	run := session.Start(ctx, f.Options)
+	wait := live.start(ctx, run, f)
+	var endAnnouncing func()
+	untilEnd := context.WithoutCancel(ctx)
+	// Follow fails only if its context is done, which untilEnd never is.
+	_ = run.Follow(untilEnd, func(now session.Progress) {
+		// Until the scenario is loaded, an interrupt ends the command immediately.
+		if now.End > 0 && endAnnouncing == nil {
+			endAnnouncing = announceStop(ctx, p)
+		}
+		p.update("", now)
+	})
+	if endAnnouncing != nil {
+		endAnnouncing()
+	}
+	endSetUp()
+	s, err := wait()
+	return e.printSummary(s, err, format)
+}
+
+// announceStop acknowledges an interrupt immediately, because a handler may take long to return.
+func announceStop(ctx context.Context, p *progress) (end func()) {
+	said := make(chan struct{})
+	stop := context.AfterFunc(ctx, func() {
+		defer close(said)
+		p.Say("stopping; press Ctrl-C again to quit")
+	})
+	return func() {
+		if !stop() {
+			<-said
+		}
+	}
+}
+
+// printSummary prints a run's summary, or returns err if the run failed.
+func (e *Env) printSummary(s *summary.Summary, err error, format string) error {
+	if err != nil {
+		return err
+	}
+	if err := e.WithoutRepeats(s, format).Print(e.Stdout, format); err != nil || !s.Interrupted {
+		return err
+	}
+	return ErrInterrupted
+}

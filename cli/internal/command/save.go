@@ -1,0 +1,145 @@
+package command
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/session"
+	"github.com/simnode/simnode/summary"
+)
+
+func (e *Env) saveCommand() *cobra.Command {
+	noWait := false
+	cmd := &cobra.Command{
+		Use:   "save [JOB] [flags]",
+		Short: "Checkpoint a cluster job now",
+		Long: `Takes an extra checkpoint of a running or paused job and waits until it is stored.
+JOB is optional if only one of your jobs is unfinished. Ctrl-C stops waiting but does not cancel the checkpoint.
+
+` + clientCodes,
+		Args: oneJob,
+	}
+	cmd.Flags().BoolVar(&noWait, "no-wait", false, "return without waiting for the checkpoint")
+	return e.clientCommand(cmd, func(ctx context.Context, c *api.Client, f *clientFlags, args []string) error {
+		job, err := pickLive(ctx, c, args)
+		if err != nil {
+			return err
+		}
+		run := session.Attach(c, job)
+		after, err := run.RequestSave(ctx)
+		if err != nil {
+			return err
+		}
+		if noWait {
+			return e.printRequested(f, job, "save", fmt.Sprintf("%s: checkpoint requested", summary.OneLine(job)))
+		}
+		j, err := run.AwaitSaved(ctx, after)
+		if err != nil {
+			return err
+		}
+		return e.printCheckpoint(f, j, "saved")
+	})
+}
+
+func (e *Env) suspendCommand() *cobra.Command {
+	noWait := false
+	cmd := &cobra.Command{
+		Use:   "suspend [JOB] [flags]",
+		Short: "Checkpoint a cluster job and release its nodes",
+		Long: `Takes a final checkpoint of a running or paused job, waits until it is stored and releases the nodes for the
+next job. simnode resume JOB continues from that checkpoint on the nodes available at that time.
+JOB is optional if only one of your jobs is unfinished. Ctrl-C stops waiting but does not cancel the suspension.
+
+A sweep keeps its finished runs, and repeats those under way. Any other job that takes no checkpoints cannot be
+suspended; pause it instead.
+
+` + clientCodes,
+		Args: oneJob,
+	}
+	cmd.Flags().BoolVar(&noWait, "no-wait", false, "return without waiting for the checkpoint")
+	return e.clientCommand(cmd, func(ctx context.Context, c *api.Client, f *clientFlags, args []string) error {
+		job, err := pickLive(ctx, c, args)
+		if err != nil {
+			return err
+		}
+		run := session.Attach(c, job)
+		if err := run.Suspend(ctx); err != nil {
+			return err
+		}
+		if noWait {
+			return e.printRequested(f, job, string(control.Suspending), fmt.Sprintf("%s: suspend requested", summary.OneLine(job)))
+		}
+		j, err := run.AwaitSuspended(ctx)
+		if err != nil {
+			return err
+		}
+		return e.printCheckpoint(f, j, "suspended")
+	})
+}
+
+// printRequested prints the confirmation of a request.
+func (e *Env) printRequested(f *clientFlags, job, asked, text string) error {
+	if f.format.Text == "json" {
+		return e.PrintJSON(struct {
+			Job   string `json:"job"`
+			Asked string `json:"asked"`
+		}{job, asked})
+	}
+	_, err := fmt.Fprintln(e.Stdout, text)
+	return err
+}
+
+// printCheckpoint prints the newest checkpoint of a job.
+func (e *Env) printCheckpoint(f *clientFlags, j *api.JobStatus, what string) error {
+	if f.format.Text == "json" {
+		return e.PrintJSON(struct {
+			Job        string        `json:"job"`
+			Phase      control.Phase `json:"phase"`
+			Checkpoint *savedJSON    `json:"checkpoint"`
+		}{j.ID, j.Phase, newSavedJSON(j.Checkpoint)})
+	}
+	text := checkpointText(j.Checkpoint)
+	if j.Spec.Sweep {
+		text = "its finished runs are stored"
+	}
+	return e.Printf("%s is %s: %s\n", summary.OneLine(j.ID), what, text)
+}
+
+// savedJSON is a checkpoint in the output of status, save and suspend. Its keys and their order are
+// stable.
+type savedJSON struct {
+	Number    uint64  `json:"number"`
+	Time      float64 `json:"time_s"`
+	Committed string  `json:"committed,omitempty"`
+	Bytes     uint64  `json:"bytes"`
+	Entities  uint64  `json:"entities"`
+	Events    uint64  `json:"events"`
+	Parts     int     `json:"parts"`
+	Archived  bool    `json:"archived"`
+}
+
+func newSavedJSON(c *api.CheckpointStatus) *savedJSON {
+	if c == nil {
+		return nil
+	}
+	return &savedJSON{c.Number, c.At.Seconds(), Stamp(c.Committed), c.Bytes, c.Entities, c.Events, c.Parts, c.Archived}
+}
+
+// checkpointText describes a checkpoint in one line.
+func checkpointText(c *api.CheckpointStatus) string {
+	if c == nil {
+		return "there is no checkpoint"
+	}
+	text := fmt.Sprintf("checkpoint %d at %v, %s bytes written, %s entities", c.Number, c.At, summary.Group(c.Bytes), summary.Group(c.Entities))
+	if !c.Committed.IsZero() {
+		text += ", stored " + Stamp(c.Committed)
+	}
+	if c.Archived {
+		text += ", archived"
+	}
+	return text
+}

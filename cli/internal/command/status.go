@@ -1,0 +1,310 @@
+package command
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/participant"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/summary"
+)
+
+func (e *Env) statusCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "status [JOB] [flags]",
+		Short: "Show the status of cluster jobs",
+		Long: `Lists the jobs of a cluster, or describes one. For a job in an HLA federation, it also shows each federate's time,
+lookahead and request, and whom it waits for.
+
+` + clientCodes,
+		Args: oneJob,
+	}
+	return e.clientCommand(cmd, func(ctx context.Context, c *api.Client, f *clientFlags, args []string) error {
+		job := ""
+		if len(args) > 0 {
+			job = args[0]
+		}
+		k, jobs, err := e.askStatus(ctx, c, job)
+		switch {
+		case err != nil:
+			return err
+		case f.format.Text == "json":
+			return e.PrintJSON(newStatusJSON(k, jobs))
+		case job != "":
+			return e.describeJob(jobs[0])
+		}
+		return e.listJobs(k, jobs)
+	})
+}
+
+// askStatus returns the status of one job or of all, and warns if the answer may be stale.
+func (e *Env) askStatus(ctx context.Context, c *api.Client, job string) (api.ClusterStatus, []api.JobStatus, error) {
+	k, jobs, err := c.Status(ctx, job)
+	if err == nil && k.Old != "" {
+		fmt.Fprintf(e.Stderr, "%s: this may be stale: %s\n", e.Program, summary.OneLine(k.Old))
+	}
+	return k, jobs, err
+}
+
+// statusJSON is the output of status -o json. Its keys and their order are stable.
+type statusJSON struct {
+	Cluster string    `json:"cluster"`
+	Node    string    `json:"node"`
+	Leader  string    `json:"leader"`
+	Term    uint64    `json:"term"`
+	Jobs    []jobJSON `json:"jobs"`
+	// Old is the reason why this status may be stale, or empty.
+	Old string `json:"old,omitempty"`
+}
+
+type jobJSON struct {
+	ID        string        `json:"id"`
+	Name      string        `json:"name"`
+	Phase     control.Phase `json:"phase"`
+	Submitted string        `json:"submitted,omitempty"`
+	Spec      control.Spec  `json:"spec"`
+	Members   []string      `json:"members"`
+	Regions   int           `json:"regions"`
+	Epoch     uint64        `json:"epoch"`
+	Recorder  string        `json:"recorder,omitempty"`
+	Reason    string        `json:"reason,omitempty"`
+	Progress  *progressJSON `json:"progress,omitempty"`
+	// Checkpoint is the newest checkpoint.
+	Checkpoint *savedJSON `json:"checkpoint,omitempty"`
+	// CheckpointTrouble is the reason why a later checkpoint could not be stored.
+	CheckpointTrouble string `json:"checkpoint_trouble,omitempty"`
+	// Recoveries is the number of recoveries.
+	Recoveries int `json:"recoveries"`
+	// LastLoss is the cause of the last recovery.
+	LastLoss string `json:"last_loss,omitempty"`
+	// LackingLabels lists the labels to which the scenario ties regions, and that no member has.
+	LackingLabels []string `json:"lacking_labels,omitempty"`
+	// Archived is the number of the newest checkpoint in the archive.
+	Archived uint64 `json:"archived,omitempty"`
+	// ArchiveTrouble is the reason why copying to the archive fails.
+	ArchiveTrouble string `json:"archive_trouble,omitempty"`
+	From           string `json:"from,omitempty"`
+	// Key is the key of the submission.
+	Key string `json:"key,omitempty"`
+	// Stops describes when and why nodes were stopped.
+	Stops []string `json:"stops,omitempty"`
+	// Load is omitted until the job has regions.
+	Load *loadJSON `json:"load,omitempty"`
+	// State is Phase, or "queued" or "stopped".
+	State string `json:"state"`
+	Owner string `json:"owner,omitempty"`
+	// Place is the place in the queue, counting from 1.
+	Place int `json:"place,omitempty"`
+	// Federates is omitted unless the job takes part in a federation.
+	Federates []participant.Federate `json:"federates,omitempty"`
+}
+
+type progressJSON struct {
+	Phase  control.Phase `json:"phase"`
+	Time   float64       `json:"time_s"`
+	End    float64       `json:"end_time_s"`
+	Events uint64        `json:"events"`
+	Rate   float64       `json:"events_per_s"`
+	Wall   float64       `json:"wall_s"`
+	// Pace is the limit in simulated seconds per wall second. 0 means unlimited.
+	Pace   float64 `json:"pace,omitempty"`
+	Reason string  `json:"reason,omitempty"`
+	// Sweep is omitted for a single run.
+	Sweep api.SweepProgress `json:"sweep,omitzero"`
+}
+
+func newStatusJSON(k api.ClusterStatus, jobs []api.JobStatus) statusJSON {
+	out := statusJSON{k.Cluster, k.Node, k.Leader, k.Term, []jobJSON{}, k.Old}
+	for _, j := range jobs {
+		job := jobJSON{ID: j.ID, Name: j.Name, Phase: j.Phase, Submitted: Stamp(j.Submitted), Spec: j.Spec, Members: append([]string{}, j.Members...),
+			Regions: j.Regions, Epoch: j.Epoch, Recorder: j.Recorder, Reason: j.Reason, Checkpoint: newSavedJSON(j.Checkpoint),
+			Recoveries: j.Recoveries, LastLoss: j.LastLoss, Archived: j.Archived, ArchiveTrouble: j.ArchiveTrouble, From: j.From,
+			LackingLabels: j.LackingLabels, Federates: federatesOf(j),
+			Key: j.Key, Stops: j.Stops, Load: newLoadJSON(jobLoad(j)), State: j.State, Owner: j.Owner, Place: j.Place}
+		if j.Progress != nil {
+			p := newProgressJSON(*j.Progress)
+			job.Progress, job.CheckpointTrouble = &p, j.Progress.CheckpointTrouble
+		}
+		out.Jobs = append(out.Jobs, job)
+	}
+	return out
+}
+
+func newProgressJSON(p api.Progress) progressJSON {
+	now, end := p.Now.Seconds(), p.End.Seconds()
+	if max(now, end) >= 1 {
+		now, end = toMillis(now), toMillis(end) // a shorter run keeps its full precision
+	}
+	return progressJSON{p.Phase, now, end, p.Events, math.Round(p.Rate), toMillis(p.Wall.Seconds()), p.Pace, p.Reason, p.Sweep}
+}
+
+// toMillis rounds seconds to milliseconds.
+func toMillis(s float64) float64 { return math.Round(s*1000) / 1000 }
+
+// Stamp formats a wall time, or returns "" for the zero time.
+func Stamp(t time.Time) string {
+	if t.IsZero() {
+		return ""
+	}
+	return t.UTC().Format(time.RFC3339)
+}
+
+func (e *Env) listJobs(k api.ClusterStatus, jobs []api.JobStatus) error {
+	leader := k.Leader
+	if leader == "" {
+		leader = "none"
+	}
+	if err := e.Printf("cluster %s, leader %s\n", summary.OneLine(k.Cluster), summary.OneLine(leader)); err != nil {
+		return err
+	}
+	if len(jobs) == 0 {
+		_, err := fmt.Fprintln(e.Stdout, "no jobs")
+		return err
+	}
+	rows := [][]string{{"JOB", "NAME", "PHASE", "DONE", "EVENTS", "SAVED", "NODES", "OWNER", "PRIORITY", "PLACE", "REASON"}}
+	for _, j := range jobs {
+		done, events, reason := "", "", j.Reason
+		if p := j.Progress; p != nil {
+			if done = percent(*p); p.Events > 0 {
+				events = summary.Group(p.Events)
+			}
+			reason = cmp.Or(reason, p.Reason, p.CheckpointTrouble)
+		}
+		saved := ""
+		if c := j.Checkpoint; c != nil && !j.Phase.Ended() {
+			saved = fmt.Sprintf("%d at %v", c.Number, c.At)
+		}
+		rows = append(rows, []string{j.ID, j.Name, j.State, done, events, saved, strings.Join(j.Members, ","),
+			j.Owner, unlessZero(j.Spec.Priority), unlessZero(j.Place), cmp.Or(reason, j.ArchiveTrouble)})
+	}
+	if err := e.Table(withoutEmpty(rows, "OWNER", "PRIORITY", "PLACE")); err != nil {
+		return err
+	}
+	return cmp.Or(e.describeCurrentLoad(jobs), e.describeFederates(jobs...))
+}
+
+// unlessZero formats n, or returns "" for 0.
+func unlessZero(n int) string {
+	if n == 0 {
+		return ""
+	}
+	return strconv.Itoa(n)
+}
+
+// withoutEmpty removes those of the named columns that are empty below the header.
+func withoutEmpty(rows [][]string, columns ...string) [][]string {
+	for _, name := range columns {
+		i := slices.Index(rows[0], name)
+		if slices.ContainsFunc(rows[1:], func(row []string) bool { return row[i] != "" }) {
+			continue
+		}
+		for k := range rows {
+			rows[k] = slices.Delete(rows[k], i, i+1)
+		}
+	}
+	return rows
+}
+
+// percent formats the completed fraction of the simulated time, or of a sweep's runs.
+func percent(p api.Progress) string {
+	if all := p.Sweep.Runs + p.Sweep.Left; all > 0 {
+		return fmt.Sprintf("%d %%", 100*p.Sweep.Runs/all)
+	}
+	if p.End <= 0 {
+		return ""
+	}
+	return strconv.Itoa(int(100*float64(p.Now)/float64(p.End))) + " %"
+}
+
+// reached returns the known facts about a job's progress.
+func reached(p api.Progress) (facts [][2]string) {
+	switch {
+	case p.Sweep.Status != "":
+		facts = append(facts, [2]string{"sweep", p.Sweep.Status}, [2]string{"done", percent(p)})
+	case p.End > 0:
+		facts = append(facts, [2]string{"time", fmt.Sprintf("%v of %v", roundTo(p.Now, p.End), p.End)}, [2]string{"done", percent(p)})
+	case p.Now > 0:
+		facts = append(facts, [2]string{"time", p.Now.String()})
+	}
+	if p.Events > 0 {
+		facts = append(facts, [2]string{"events", summary.Group(p.Events)}, [2]string{"rate", short(p.Rate) + " events/s"})
+	}
+	if p.Pace > 0 {
+		facts = append(facts, [2]string{"pace", fmt.Sprintf("%g", p.Pace)})
+	}
+	if p.Wall > 0 {
+		facts = append(facts, [2]string{"wall", p.Wall.Round(time.Millisecond).String()})
+	}
+	return facts
+}
+
+// savedFacts returns the facts about a job's checkpoints.
+func savedFacts(j api.JobStatus) (facts [][2]string) {
+	if j.From != "" {
+		facts = append(facts, [2]string{"from", j.From})
+	}
+	if j.Checkpoint != nil {
+		facts = append(facts, [2]string{"saved", checkpointText(j.Checkpoint)})
+	}
+	if j.Progress != nil {
+		facts = append(facts, [2]string{"not saved", j.Progress.CheckpointTrouble})
+	}
+	if j.Archived > 0 {
+		facts = append(facts, [2]string{"archived", fmt.Sprintf("checkpoint %d", j.Archived)})
+	}
+	if j.Recoveries > 0 {
+		facts = append(facts, [2]string{"recoveries", strconv.Itoa(j.Recoveries)})
+	}
+	for _, stop := range j.Stops {
+		facts = append(facts, [2]string{"stop", stop})
+	}
+	return append(facts, [2]string{"last loss", j.LastLoss}, [2]string{"archive", j.ArchiveTrouble})
+}
+
+func (e *Env) describeJob(j api.JobStatus) error {
+	facts := [][2]string{{"job", j.ID}, {"name", j.Name}, {"key", j.Key}, {"owner", j.Owner}, {"phase", j.State},
+		{"place", unlessZero(j.Place)}, {"priority", unlessZero(j.Spec.Priority)}, {"submitted", Stamp(j.Submitted)}}
+	if limit := j.Spec.TimeLimit; limit > 0 {
+		facts = append(facts, [2]string{"time limit", (sim.Duration(limit) * sim.Millisecond).String()})
+	}
+	facts = append(facts, [2]string{"nodes", strings.Join(j.Members, ", ")}, [2]string{"recorder", j.Recorder},
+		[2]string{"apart", control.Untied(j.LackingLabels)})
+	if j.Regions > 0 {
+		facts = append(facts, [2]string{"regions", strconv.Itoa(j.Regions)})
+	}
+	reason := j.Reason
+	if p := j.Progress; p != nil {
+		facts = append(facts, reached(*p)...)
+		if reason == "" {
+			reason = p.Reason
+		}
+	}
+	facts = append(facts, savedFacts(j)...)
+	if err := e.printFacts(append(facts, [2]string{"reason", reason})); err != nil {
+		return err
+	}
+	return cmp.Or(e.describeLoad(j), e.describeFederates(j))
+}
+
+// printFacts prints names and values, except where the value is empty.
+func (e *Env) printFacts(facts [][2]string) error {
+	for _, fact := range facts {
+		if fact[1] == "" {
+			continue
+		}
+		if err := e.Printf("%-10s %s\n", fact[0], summary.OneLine(fact[1])); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,56 @@
+package command
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/session"
+	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/view"
+)
+
+func (e *Env) stopCommand() *cobra.Command {
+	return e.moveCommand("stop", control.Stopping, (*session.Job).Stop, "Stop a cluster job, or a run with --view, early",
+		`Stops a job at the simulated time it has reached. The output recorded so far is finalized and the summary
+is marked as interrupted. A sweep has the results of its finished runs. Any other job that is
+queued or suspended ends without results.`)
+}
+
+func (e *Env) pauseCommand() *cobra.Command {
+	return e.moveCommand("pause", control.Paused, (*session.Job).Pause, "Pause a cluster job, or a run with --view",
+		`Pauses a running job without affecting its results. Continue it with resume or continue.`)
+}
+
+// moveCommand returns a command that asks for a job to enter another phase.
+func (e *Env) moveCommand(name string, to control.Phase, ask func(*session.Job, context.Context) error, what, long string) *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   name + " [JOB] [flags]",
+		Short: what,
+		Long:  long + " JOB is optional if only one of your jobs is unfinished.\n\n" + clientCodes,
+		Args:  oneJob,
+	}
+	return e.clientCommand(cmd, e.move(name, to, ask))
+}
+
+func (e *Env) move(name string, to control.Phase, ask func(*session.Job, context.Context) error) clientFunc {
+	return func(ctx context.Context, c *api.Client, f *clientFlags, args []string) error {
+		job, err := pickLive(ctx, c, args)
+		if err == nil {
+			err = ask(session.Attach(c, job), ctx)
+		}
+		action := map[control.Phase]string{control.Paused: "pause", control.Running: "continue"}[to]
+		if err != nil && action != "" && clusterCode(err) != Unreachable {
+			if ended, done := steerReplay(ctx, c, args, view.Command{Action: action}); done {
+				job, err = ended, nil
+			}
+		}
+		if err != nil {
+			return err
+		}
+		return e.printRequested(f, job, string(to), fmt.Sprintf("%s: %s requested", summary.OneLine(job), name))
+	}
+}

@@ -1,0 +1,179 @@
+package command
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/textfile"
+	"github.com/simnode/simnode/usage"
+)
+
+func (e *Env) submitCommand() *cobra.Command {
+	f, name, watch := e.NewRunFlags(), "", false
+	design, once := NewSweepFlags(), false
+	f.nodes.Most, f.keep.Most = node.MaxRegions, control.MostKept
+	cmd := &cobra.Command{
+		Use:   "submit FILE [flags]",
+		Short: "Submit a scenario to a cluster",
+		Long: `Validates the scenario in FILE, bundles it with the files it reads, submits it to a cluster and prints the job ID.
+With --watch, follows the job until it finishes; Ctrl-C stops watching and leaves the job running.
+
+A scenario with a sweep section, or any with --replications, --vary or --fork, is submitted as a sweep: the nodes
+share its runs, and the results are those of the sweep command. --once submits a single run instead.
+
+With --from NAME, resumes a run from the cluster's archive instead, on any number of nodes and regions. It uses
+the newest checkpoint, or the one selected with NAME@NUMBER; simnode archives lists the runs.
+
+Results do not depend on nodes, regions, workers or checkpoints. A job that loses a node resumes on the
+remaining nodes from its last checkpoint, or from the beginning if it has none.
+
+` + strings.Replace(watchCodes, "bad usage", "bad usage or scenario", 1),
+		Args:              submitted,
+		ValidArgsFunction: ScenarioFiles,
+	}
+	flags := cmd.Flags()
+	flags.StringVar(&name, "name", "", "display `NAME` of the job (default: derived from FILE)")
+	f.AddOverrides(flags)
+	f.addRecord(cmd, "override the scenario's recording level")
+	flags.Var(&f.regions, "regions", "number of regions (default: two per worker; 1 with zero lookahead or in a sweep)")
+	flags.Var(&f.nodes, "nodes", "number of worker nodes to wait for (default: the expected cluster size)")
+	flags.Var(&f.workers, "workers", "number of regions, or runs of a sweep, each node runs in parallel (default: its number of CPUs)")
+	f.balance.add(flags, "auto, or with --from that of the archived run")
+	f.addSchedule(flags)
+	f.addParticipants(flags)
+	flags.StringVar(&f.From, "from", "", "resume archived run `NAME`; NAME@N selects checkpoint N")
+	design.AddDesign(flags)
+	flags.StringVar(&design.Spec.From, "fork", "", "start every run of a sweep from the newest checkpoint in `DIR`, or from DIR@N")
+	flags.BoolVar(&once, "once", false, "submit a single run even if the scenario has a sweep section")
+	flags.Var((*priority)(&f.Priority), "priority", "priority from -1000 to 1000: a higher one goes first, and suspends a running job with a lower one (default 0)")
+	flags.Var((*timeLimit)(&f.TimeLimit), "time-limit", "stop the job, with its results so far, when it has had the nodes for wall time T (default: no limit)")
+	flags.BoolVar(&watch, "watch", false, "follow the job until it finishes and print its summary instead of its ID")
+	flags.BoolVar(&f.quiet, "no-progress", false, "do not show progress with --watch")
+	flags.StringVar(&f.Out, "out", "", "with --watch, download the results to `DIR` when the job has finished")
+	flags.StringVar(&f.Key, "job-key", "", "make retries harmless: if the cluster has a job with key `K`, use that one; --key K does the same unless --cert or SIMNODE_CERT is set")
+	client := e.clientFlags(cmd)
+	client.wait.add(flags, "a cluster that is not there yet")
+	submit := func(ctx context.Context, c *api.Client, cf *clientFlags, args []string) error {
+		if len(args) > 0 {
+			f.File = e.Locate(args[0])
+		}
+		if err := f.Parse(flags); err != nil {
+			return err
+		}
+		f.Notify, f.Warn, f.Patience = e.Notify, e.Warn, cf.wait.Duration
+		job, err := e.submitJob(cmd, c, name, f, design, once)
+		switch {
+		case err != nil:
+			return err
+		case watch:
+			p := e.NewProgress(f.quiet)
+			if !f.quiet {
+				p.Say(summary.OneLine(job.ID) + " submitted")
+			}
+			return e.watch(ctx, job, cf.format.Text, f.Out, p)
+		case cf.format.Text == "json":
+			return e.PrintJSON(map[string]string{"job": job.ID})
+		}
+		_, err = fmt.Fprintln(e.Stdout, summary.OneLine(job.ID))
+		return err
+	}
+	cmd.RunE = e.WrapRun(func(cmd *cobra.Command, args []string) error {
+		if err := cmp.Or(NotEmpty(flags, "job-key", "key"), checkOut(flags, f.Out, watch)); err != nil {
+			return err
+		}
+		if isJobKey(flags, client.key) {
+			f.Key, client.key, flags.Lookup("key").Changed = client.key, "", false
+		}
+		return client.call(cmd, args, submit)
+	})
+	return cmd
+}
+
+// priority is the value of --priority.
+type priority int
+
+func (p *priority) String() string { return "" }
+func (p *priority) Type() string   { return "N" }
+
+func (p *priority) Set(text string) error {
+	n, err := strconv.Atoi(text)
+	if err != nil || n < -control.MaxPriority || n > control.MaxPriority {
+		return fmt.Errorf("use a whole number from %d to %d; higher goes first", -control.MaxPriority, control.MaxPriority)
+	}
+	*p = priority(n)
+	return nil
+}
+
+// timeLimit is the value of --time-limit.
+type timeLimit time.Duration
+
+func (l *timeLimit) String() string { return "" }
+func (l *timeLimit) Type() string   { return "T" }
+
+func (l *timeLimit) Set(text string) error {
+	d, err := sim.ParseDuration(text)
+	if err != nil || d <= 0 || time.Duration(d) > control.MaxTimeLimit {
+		return errors.New("use a wall time with its unit, such as 90m or 2h, of at most 100 years")
+	}
+	*l = timeLimit(d)
+	return nil
+}
+
+// isJobKey reports whether --key is a job key rather than a private key. A private key needs a
+// certificate, and names a key file.
+func isJobKey(flags *pflag.FlagSet, key string) bool {
+	if !flags.Changed("key") || flags.Changed("job-key") || flags.Changed("cert") || os.Getenv("SIMNODE_CERT") != "" {
+		return false
+	}
+	data, _ := textfile.ReadFile(key)
+	return !bytes.Contains(data, []byte("PRIVATE KEY"))
+}
+
+// checkOut rejects an unusable --out before the job is submitted, rather than after it has run.
+func checkOut(flags *pflag.FlagSet, out string, watch bool) error {
+	switch {
+	case flags.Changed("out") && !watch:
+		return usage.Errorf("--out needs --watch; without it, fetch the files later with results --out")
+	case out == "" || archive.IsURL(out):
+		return nil
+	}
+	lock, err := saved.LockOutput(out)
+	if err != nil {
+		return err
+	}
+	return lock.Close()
+}
+
+// submitted accepts a scenario as the only argument, or no argument with --from.
+func submitted(cmd *cobra.Command, args []string) error {
+	flags := cmd.Flags()
+	if !flags.Changed("from") {
+		return OneFile(cmd, args)
+	}
+	if len(args) > 0 {
+		return fmt.Errorf("specify either a scenario (%q) or --from, not both", args[0])
+	}
+	for _, name := range []string{"seed", "end", "inputs", "set", "record"} {
+		if flags.Changed(name) {
+			return fmt.Errorf("--%s cannot be used with --from: the run keeps its original settings", name)
+		}
+	}
+	return nil
+}

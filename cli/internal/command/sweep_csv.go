@@ -1,0 +1,91 @@
+package command
+
+import (
+	"errors"
+	"io"
+	"os"
+	"path/filepath"
+
+	"github.com/parquet-go/parquet-go"
+
+	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/usage"
+)
+
+// checkRunsCSV refuses a --runs-csv that could not be written, before the sweep runs.
+func (f *SweepFlags) checkRunsCSV() error {
+	switch {
+	case f.runsCSV == "":
+		return nil
+	case f.part != "" || f.only != "" || archive.IsURL(f.options.Out):
+		return usage.Errorf("--runs-csv needs a whole sweep in a directory: not --part, --only or an object store")
+	case filepath.Ext(f.runsCSV) != ".csv":
+		return usage.Errorf("--runs-csv %q: the name must end in .csv", f.runsCSV)
+	}
+	if info, err := os.Stat(filepath.Dir(f.runsCSV)); err != nil || !info.IsDir() {
+		return usage.Errorf("--runs-csv %q: create its directory first", f.runsCSV)
+	}
+	return nil
+}
+
+// copyAsCSV writes a sweep's table of runs as CSV, for readers without a Parquet library.
+func copyAsCSV(from, to string) (err error) {
+	in, err := os.Open(from)
+	if err != nil {
+		return err
+	}
+	defer in.Close()
+	info, err := in.Stat()
+	if err != nil {
+		return err
+	}
+	file, err := parquet.OpenFile(in, info.Size())
+	if err != nil {
+		return err
+	}
+	var columns []record.Column
+	for _, field := range file.Schema().Fields() {
+		like := cellOf(parquet.ZeroValue(field.Type().Kind()))
+		columns = append(columns, record.Column{Name: field.Name(), Like: like})
+	}
+	table, err := record.NewTable(filepath.Dir(to), filepath.Base(to), columns)
+	if err != nil {
+		return err
+	}
+	defer func() { err = table.Close(err) }()
+	reader := parquet.NewReader(file)
+	defer reader.Close()
+	rows, cells := make([]parquet.Row, 256), make([]any, len(columns))
+	for {
+		n, err := reader.ReadRows(rows)
+		for _, row := range rows[:n] {
+			for i, value := range row {
+				cells[i] = cellOf(value)
+			}
+			if err := table.Write(cells); err != nil {
+				return err
+			}
+		}
+		if errors.Is(err, io.EOF) {
+			return nil
+		} else if err != nil {
+			return err
+		}
+	}
+}
+
+// cellOf returns a value as record.Table takes it.
+func cellOf(v parquet.Value) any {
+	switch {
+	case v.IsNull():
+		return nil
+	case v.Kind() == parquet.Boolean:
+		return v.Boolean()
+	case v.Kind() == parquet.Int64:
+		return int(v.Int64())
+	case v.Kind() == parquet.Double:
+		return v.Double()
+	}
+	return string(v.ByteArray())
+}

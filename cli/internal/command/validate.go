@@ -1,0 +1,168 @@
+package command
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/session"
+	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/sweep"
+)
+
+func (e *Env) validateCommand() *cobra.Command {
+	var format *Word
+	f := e.NewRunFlags()
+	cmd := &cobra.Command{
+		Use:   "validate FILE [flags]",
+		Short: "Check a scenario without running it",
+		Long: `Checks the scenario in FILE and prints every problem, one per line, with file:line:column, the field, the
+allowed values and a spelling suggestion. A valid scenario gets a one-line summary, and on standard error a
+warning for all input that is not used or is read under an assumption. If its platforms are made of parts, the
+summary is followed by the limits that are derived from them, each with the part that set it. The inputs
+that the scenario takes and its agents come last.
+
+Exit codes: 0 valid, 2 invalid.`,
+		Args:              OneFile,
+		ValidArgsFunction: ScenarioFiles,
+		RunE: e.WrapRun(func(cmd *cobra.Command, args []string) error {
+			file := e.Locate(args[0])
+			f.File = file
+			s, err := loadOrFirstPoint(cmd.Context(), f.Options)
+			if errors.Is(err, session.ErrNotStarted) {
+				return err
+			}
+			var warnings []string
+			if err == nil {
+				warnings = slices.Concat(inputWarnings(cmd.Context(), s, f.Options), s.Program.Warnings)
+			}
+			if format.Text == "json" {
+				return e.validateJSON(file, s, warnings, err)
+			}
+			if err != nil {
+				return err
+			}
+			for _, w := range warnings {
+				fmt.Fprintf(e.Stderr, "warning: %s\n", w)
+			}
+			err = e.Printf("ok: %s: model %s, %s entities, end %v, %s\n", file, s.Model.Name,
+				summary.Group(uint64(len(s.Program.EntityKind))), s.Program.End, possibleRegions(s))
+			for _, note := range s.Notes {
+				fmt.Fprintf(e.Stdout, "  %s\n", summary.Printable(note))
+			}
+			for _, line := range describeOutside(s.Program) {
+				fmt.Fprintf(e.Stdout, "  %s\n", line)
+			}
+			return err
+		}),
+	}
+	f.AddOverrides(cmd.Flags())
+	format = FormatFlag(cmd)
+	return cmd
+}
+
+// loadOrFirstPoint loads a scenario. If the scenario leaves a required value to its sweep, it loads
+// the sweep's first point.
+func loadOrFirstPoint(ctx context.Context, o session.Options) (*session.Plan, error) {
+	p, err := session.LoadOutline(ctx, o)
+	if !errors.As(err, new(scenario.Problems)) {
+		return p, err
+	}
+	s, noSweep := loadSweepOf(ctx, o)
+	if noSweep != nil || len(s.Template.Factors) == 0 {
+		return nil, err
+	}
+	o.Set = slices.Concat(o.Set, s.Describe(0))
+	return session.LoadOutline(ctx, o)
+}
+
+func loadSweepOf(ctx context.Context, o session.Options) (*sweep.Sweep, error) {
+	return sweep.Load(ctx, sweep.Spec{Name: o.File, Seed: o.Seed, End: o.End, Set: o.Set}, o.Models)
+}
+
+// inputWarnings returns the warnings of the scenario's run and of its sweep, if it has one.
+func inputWarnings(ctx context.Context, p *session.Plan, o session.Options) []string {
+	if !session.IsSweep(ctx, o) {
+		return p.Warnings
+	}
+	s, err := loadSweepOf(ctx, o)
+	if err != nil {
+		return p.Warnings // the sweep command reports the error
+	}
+	warnings := s.Template.Warnings
+	for _, w := range p.Warnings {
+		if !slices.Contains(warnings, w) {
+			warnings = append(warnings, w)
+		}
+	}
+	return warnings
+}
+
+// possibleRegions describes how many regions a scenario allows.
+func possibleRegions(s *session.Plan) string {
+	if s.Program.Limits.Lookahead == 0 {
+		return "1 region only (lookahead 0)"
+	}
+	return fmt.Sprintf("any number of regions (lookahead %v)", s.Program.Limits.Lookahead)
+}
+
+// verdict is the JSON output of validate.
+type verdict struct {
+	File     string        `json:"file"`
+	OK       bool          `json:"ok"`
+	Problems []problemJSON `json:"problems"`
+	Warnings []string      `json:"warnings,omitempty"`
+	// The remaining fields are set only for a valid scenario.
+	Model    string  `json:"model,omitempty"`
+	Entities int     `json:"entities,omitempty"`
+	EndTime  float64 `json:"end_time_s,omitempty"`
+	// A Lookahead of 0 allows only one region.
+	Lookahead *float64 `json:"lookahead_s,omitempty"`
+	// Notes says what the model has derived from the scenario.
+	Notes []string `json:"notes,omitempty"`
+	outsideJSON
+}
+
+type problemJSON struct {
+	File   string `json:"file"`
+	Line   int    `json:"line,omitempty"`
+	Column int    `json:"column,omitempty"`
+	Field  string `json:"field,omitempty"`
+	Text   string `json:"text"`
+	Help   string `json:"help,omitempty"`
+}
+
+// validateJSON prints the verdict as one JSON object. Problems are included in it and are not
+// printed separately.
+func (e *Env) validateJSON(file string, s *session.Plan, warnings []string, err error) error {
+	v := verdict{File: file, OK: err == nil, Problems: []problemJSON{}, Warnings: warnings}
+	var problems scenario.Problems
+	switch {
+	case err == nil:
+		p := s.Program
+		lookahead := p.Limits.Lookahead.Seconds()
+		v.Model, v.Entities, v.EndTime, v.Lookahead = s.Model.Name, len(p.EntityKind), p.End.Seconds(), &lookahead
+		v.Notes, v.outsideJSON = s.Notes, outsideJSON{p.Inputs, p.Agents}
+	case errors.As(err, &problems):
+		for _, p := range problems {
+			v.Problems = append(v.Problems, problemJSON(p))
+		}
+	default:
+		return err
+	}
+	data, err := summary.Encode(v)
+	if err != nil {
+		return err
+	}
+	if _, err := e.Stdout.Write(data); err != nil {
+		return err
+	}
+	if !v.OK {
+		return errInvalid
+	}
+	return nil
+}

@@ -1,0 +1,54 @@
+package command
+
+import (
+	"encoding/json"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/simnode/simnode/sim"
+)
+
+func TestValidateShowsTheWarningsOfRunAndSweep(t *testing.T) {
+	file := filepath.Join(tempDirWith(t, map[string]string{
+		"s.yaml": "model: queue\nparams: {stations: s.csv}\nsweep: {vary: {params.servers: [1, 2]}}\n",
+		"s.csv":  "name,service,arrival_rate\ndesk,5,1 1/min\n",
+	}), "s.yaml")
+	r := simnode(t.Context(), "validate", file)
+	if r.code != Done || strings.Count(r.stderr, "warning: ") != 2 ||
+		!strings.Contains(r.stderr, "params.servers: not used") || !strings.Contains(r.stderr, `"5" has no unit`) {
+		t.Errorf("got %+v", r)
+	}
+	var v verdict
+	r = simnode(t.Context(), "validate", file, "-o", "json")
+	if err := json.Unmarshal([]byte(r.stdout), &v); err != nil || !v.OK || len(v.Warnings) != 2 || r.stderr != "" {
+		t.Errorf("got %+v, %v", r, err)
+	}
+}
+
+func TestValidateShowsTheWarningsOfSetup(t *testing.T) {
+	m := sim.Define(sim.Model{Name: "twice"}, func(b *sim.Builder, _ *struct{}) error {
+		b.SetEnd(sim.Time(sim.Second))
+		b.SetEnd(sim.Time(sim.Hour))
+		sim.Add(sim.DefineKind[struct{ N int }](b, "thing", ""), sim.Vec{}, struct{ N int }{})
+		return nil
+	})
+	dir := tempDirWith(t, map[string]string{"s.yaml": "model: twice\n"})
+	file := filepath.Join(dir, "s.yaml")
+	for _, args := range [][]string{{"validate", file}, {"run", file, "--out", filepath.Join(dir, "o")}} {
+		var out, errs strings.Builder
+		code := Run(t.Context(), append([]string{"simnode"}, args...), &out, &errs, m)
+		if text := out.String() + errs.String(); code != Done || strings.Count(text, "setup calls SetEnd") != 1 {
+			t.Errorf("%s: exit %d: %s", args[0], code, text)
+		}
+	}
+}
+
+func TestModelsSaysWhenInputIsUsed(t *testing.T) {
+	text := strings.Join(strings.Fields(simnode(t.Context(), "models", "queue").stdout), " ")
+	for _, want := range []string{"not used if params.stations is given", "a bare number is in s"} {
+		if !strings.Contains(text, want) {
+			t.Errorf("%q is missing in %s", want, text)
+		}
+	}
+}

@@ -1,0 +1,168 @@
+package command
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"runtime"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/simnode/simnode/session"
+)
+
+// defaultViewIdle is how long the view of a finished run stays open while unused, if there is no
+// terminal on which to press Ctrl-C.
+const defaultViewIdle = 10 * time.Second
+
+func (e *Env) viewCommand() *cobra.Command {
+	s, address, quiet := session.Stored{Models: e.Models}, "", false
+	cmd := &cobra.Command{
+		Use:   "view DIR... [flags]",
+		Short: "Look at finished or stopped runs in the browser",
+		Long: `Serves the live view of finished or stopped runs until Ctrl-C, with a job for each DIR. Commands such as goto and
+inspect work on them too. Nothing in DIR is changed, except that the checkpoints of a killed run are repaired.
+
+DIR is a run directory (run --data) or an output directory (run --out). The latter has no checkpoints, so its
+as-run.yaml is run again first, and must end with the same digest.
+
+Exit codes: 0 done, 2 bad usage or unusable directory, 130 interrupted before the view was ready.`,
+		Args: func(cmd *cobra.Command, args []string) error {
+			if len(args) == 0 || slices.Contains(args, "") {
+				return fmt.Errorf("view needs a run directory or an output directory: %s", cmd.UseLine())
+			}
+			return nil
+		},
+	}
+	flags := cmd.Flags()
+	flags.StringVar(&address, "listen", "", "address `HOST:PORT` of the view (default "+defaultCluster()+", or a free port if that is taken)")
+	flags.StringVar(&s.File, "scenario", "", "scenario `FILE` of an output directory (default: its as-run.yaml, or else the one that its summary names)")
+	flags.StringArrayVar(&s.Set, "set", nil, "override `path=value` that the run of an output directory had, if the directory does not name it (repeatable)")
+	flags.BoolVar(&quiet, "no-progress", false, "do not show progress")
+	cmd.RunE = e.WrapRun(func(cmd *cobra.Command, args []string) error {
+		if err := NotEmpty(flags, "listen", "scenario"); err != nil {
+			return err
+		}
+		p := e.NewProgress(quiet)
+		defer p.close()
+		v, err := e.openView(address, p.Say)
+		if err != nil {
+			return err
+		}
+		defer v.Close()
+		s.Dirs, s.Notify, s.Progress = args, p.Say, func(now session.Progress) { p.update("", now) }
+		if err := v.Show(cmd.Context(), s); err != nil {
+			return err
+		}
+		p.Say("the view stays open until Ctrl-C")
+		<-cmd.Context().Done()
+		return nil
+	})
+	return cmd
+}
+
+// addView adds the flags for a live view.
+func (f *RunFlags) addView(flags *pflag.FlagSet) {
+	flags.StringVar(&f.view, "view", "", "serve a live view for the browser and for commands such as step; --view=`HOST:PORT` chooses its address")
+	flags.Lookup("view").NoOptDefVal = "127.0.0.1"
+	flags.BoolVar(&f.Paused, "paused", false, "begin paused, before the first event; needs --view")
+}
+
+// onTerminal reports whether standard error is a terminal.
+func (e *Env) onTerminal() bool {
+	f, ok := e.Stderr.(*os.File)
+	return ok && enableEscapes(f)
+}
+
+// openView opens a view, which prints its address as soon as it has something to show.
+func (e *Env) openView(address string, say func(string)) (*session.View, error) {
+	v, err := session.OpenView(address, func(v *session.View) {
+		say("view: " + v.URL())
+		switch {
+		case v.Token != "":
+			say("the connection is not encrypted, and whoever has this address can steer the run; give commands the whole address as --cluster")
+		case v.Address != defaultCluster():
+			say(fmt.Sprintf("commands such as %s step need --cluster %s", e.Program, v.Address))
+		}
+		if e.onTerminal() {
+			openBrowser(v.URL())
+		}
+	})
+	if err == nil {
+		v.Program = e.Program
+	}
+	return v, err
+}
+
+// openBrowser tries to open url in a browser. It ignores failure, because the address is also
+// printed.
+func openBrowser(url string) {
+	args := browserCommand(runtime.GOOS, os.Getenv("BROWSER"), url)
+	if cmd := exec.Command(args[0], args[1:]...); startDetached(cmd) == nil {
+		go cmd.Wait()
+	}
+}
+
+// browserCommand returns the command that opens url. browser follows the convention of $BROWSER: a
+// list of commands, in which %s may stand for the URL.
+func browserCommand(goos, browser, url string) []string {
+	for choice := range strings.SplitSeq(browser, string(os.PathListSeparator)) {
+		if _, err := exec.LookPath(choice); err == nil { // a path may contain spaces
+			return []string{choice, url}
+		}
+		if !strings.Contains(choice, "%s") {
+			choice += " %s"
+		}
+		args := strings.Fields(strings.ReplaceAll(choice, "%s", url))
+		if _, err := exec.LookPath(args[0]); err == nil {
+			return args
+		}
+	}
+	switch goos {
+	case "darwin":
+		return []string{"open", url}
+	case "windows":
+		return []string{"rundll32", "url.dll,FileProtocolHandler", url}
+	}
+	return []string{"xdg-open", url}
+}
+
+// linger keeps the view of a finished run open: until Ctrl-C on a terminal, and otherwise until it
+// is idle.
+func (e *Env) linger(ctx context.Context, v *session.View, say func(string)) {
+	switch viewIdle := cmp.Or(e.viewIdle, defaultViewIdle); {
+	case ctx.Err() != nil:
+	case e.onTerminal():
+		say("the run has ended; its view stays open until Ctrl-C")
+		<-ctx.Done()
+	case v.Idle() < viewIdle || v.Revisited(ctx):
+		say(fmt.Sprintf("the run has ended; its view stays open until it has not been used for %v", viewIdle))
+		awaitDisuse(ctx, v, viewIdle, say)
+	default:
+		say("the run has ended, and its view closes because nobody is using it; to be in time, add --paused, or open it while the run goes")
+	}
+}
+
+// awaitDisuse waits until a view is at the end of its run and has not been used for limit.
+func awaitDisuse(ctx context.Context, v *session.View, limit time.Duration, say func(string)) {
+	for told := false; ctx.Err() == nil; {
+		revisited := v.Revisited(ctx)
+		left := limit - v.Idle()
+		if left <= 0 {
+			if !revisited {
+				return
+			}
+			if !told {
+				say("the view has been taken back, so it stays open until Ctrl-C, or until it is at the end again")
+			}
+			left, told = limit, true
+		}
+		_ = pauseFor(ctx, left) // the loop ends with ctx
+	}
+}

@@ -1,0 +1,55 @@
+package command
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/simnode/simnode/summary"
+)
+
+func TestWarningsComeBeforeTheRunAndAtTheTopOfTheReport(t *testing.T) {
+	dir := tempDirWith(t, map[string]string{"airports.csv": strings.ReplaceAll(airportsCSV, "\n", ",<b>spare\n"),
+		"s.yaml": "model: airspace\nend: 1 min\nparams: {radars: 1, airports: airports.csv, flights: flights.csv}\n", "flights.csv": flightsCSV})
+	file, out := filepath.Join(dir, "s.yaml"), filepath.Join(dir, "o")
+	r := simnode(t.Context(), "run", file, "--out", out, "-o", "json")
+	s, err := summary.Parse([]byte(r.stdout))
+	if err != nil {
+		t.Fatalf("%v: %s", err, r.stderr)
+	}
+	if len(s.Warnings) != 1 || r.stderr != "warning: "+s.Warnings[0]+"\n" {
+		t.Fatalf("warnings %q; standard error has %q", s.Warnings, r.stderr)
+	}
+	top, _, _ := strings.Cut(read2(t, filepath.Join(out, summary.Page)), `<dl class="facts">`)
+	if !strings.Contains(top, "&lt;b&gt;spare") {
+		t.Errorf("the report begins with %s", top)
+	}
+	startCluster(t)
+	if r := simnode(t.Context(), "submit", file); !strings.Contains(r.stderr, s.Warnings[0]) {
+		t.Errorf("submit: exit %d: %s", r.code, r.stderr)
+	}
+
+	terminal, err := os.Create(filepath.Join(t.TempDir(), "terminal"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer terminal.Close()
+	runWithoutProgress(t.Context(), []string{"simnode", "run", file, "--out", out}, terminal, terminal)
+	if text := read2(t, terminal.Name()); strings.Count(text, s.Warnings[0]) != 1 || !strings.Contains(text, "shown above") {
+		t.Errorf("one terminal shows\n%s", text)
+	}
+}
+
+func TestDroppedEventsAreInSummaryAndReport(t *testing.T) {
+	t.Parallel()
+	for _, more := range [][]string{{"--regions", "1"}, {"--nodes", "2"}} {
+		file, out := probeFile(t, "params: {mode: drop}\n")
+		r := program(t, append([]string{"run", file, "--out", out}, more...)...)
+		const text = "37 events to removed entities"
+		if !strings.Contains(r.stdout, text) || !strings.Contains(read2(t, filepath.Join(out, summary.Page)), text) ||
+			!strings.Contains(read2(t, filepath.Join(out, summary.File)), `"dropped_events": 37`) {
+			t.Errorf("%q: exit %d: %s%s", more, r.code, r.stdout, r.stderr)
+		}
+	}
+}

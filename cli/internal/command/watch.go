@@ -1,0 +1,158 @@
+package command
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/live/gate"
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/session"
+	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/usage"
+)
+
+// watchCodes is the help text on the exit codes of commands that wait for a job to end.
+const watchCodes = "Exit codes: 0 done, 1 the job failed, 2 bad usage, 3 cluster unreachable, 130 interrupted."
+
+func (e *Env) watchCommand() *cobra.Command {
+	quiet := false
+	cmd := &cobra.Command{
+		Use:   "watch [JOB] [flags]",
+		Short: "Follow a cluster job until it finishes",
+		Long: `Shows a job's progress, then its summary. Ctrl-C stops watching and leaves the job running.
+JOB defaults to your only unfinished job, or to your last if all have finished.
+
+` + watchCodes,
+		Args: oneJob,
+	}
+	cmd.Flags().BoolVar(&quiet, "no-progress", false, "do not show progress")
+	f := e.clientFlags(cmd)
+	f.wait.add(cmd.Flags(), "a cluster and a job that are not there yet")
+	cmd.RunE = e.WrapRun(func(cmd *cobra.Command, args []string) error {
+		return f.call(cmd, args, func(ctx context.Context, c *api.Client, f *clientFlags, args []string) error {
+			if f.wait.Duration > 0 {
+				if err := session.Patiently(ctx, f.wait.Duration, e.Notify, func() error { return hasJob(ctx, c, args) }); err != nil {
+					return err
+				}
+			}
+			job, err := pickAny(ctx, c, args)
+			if err != nil {
+				return err
+			}
+			return e.watch(ctx, session.Attach(c, job), f.format.Text, "", e.NewProgress(quiet))
+		})
+	})
+	return cmd
+}
+
+// hasJob returns session.ErrNoJob if the named job has not been submitted yet or, without a name,
+// if none of the caller's has.
+func hasJob(ctx context.Context, c *api.Client, args []string) error {
+	_, jobs, err := c.Status(ctx, "")
+	if err != nil || len(args) > 0 && !control.IsJobID(args[0]) {
+		return err
+	}
+	if len(args) == 0 {
+		jobs = slices.DeleteFunc(jobs, func(j api.JobStatus) bool { return j.Foreign })
+	}
+	if len(jobs) == 0 || len(args) > 0 && control.JobNumber(args[0]) > control.JobNumber(jobs[len(jobs)-1].ID) {
+		return usage.Wrap(session.ErrNoJob)
+	}
+	return nil
+}
+
+// watch follows a job to its end and prints its summary. If out is not empty, it also fetches the
+// files. An interrupt ends only the watching, not the job.
+func (e *Env) watch(ctx context.Context, job *session.Job, format, out string, p *progress) error {
+	err := job.Follow(ctx, func(now session.Progress) { p.update(job.ID, now) })
+	p.close()
+	if err == nil {
+		if s, _ := job.Status(ctx); s.Spec.Sweep && s.Progress != nil {
+			return e.printSweep(ctx, job, *s.Progress, format, out)
+		}
+		s, err := job.Wait(ctx)
+		if err == nil && out != "" {
+			s, err = job.Results(ctx, out)
+		}
+		return e.printSummary(s, err, format)
+	}
+	if ctx.Err() != nil {
+		p.Say(fmt.Sprintf("%[1]s continues: follow it with %[2]s watch %[1]s, or stop it with %[2]s stop %[1]s", job.ID, e.Program))
+	}
+	return err
+}
+
+// update displays the changes in a run's progress. job is empty for a local run, whose phase
+// changes are not printed.
+func (p *progress) update(job string, now session.Progress) {
+	if p.quiet {
+		return
+	}
+	// In lock-step a run waits for its participants many times a second, which is no news.
+	waiting := ""
+	if gate.IsWaiting(now.Reason) {
+		waiting, now.Reason = now.Reason, ""
+	}
+	changed := now.Phase != p.seen.Phase || now.Reason != p.seen.Reason
+	was := p.seen
+	p.seen = now
+	p.trouble.announce(p, now)
+	switch {
+	case now.Phase == control.Paused && job == "":
+		p.showPaused(now, changed || now.Now != was.Now)
+	case now.Phase != control.Running:
+		if job != "" && changed && !now.Phase.Ended() {
+			p.Say(phaseText(job, now))
+		}
+	case changed && now.Reason != "":
+		p.Say(summary.OneLine(now.Reason))
+	case waiting != "" && now.Now == was.Now:
+		p.showLine(fmt.Sprintf("%v of %v  %s", now.Now, now.End, waiting))
+	case now.Sweep.Status != "":
+		p.showLine(now.Sweep.Status)
+	case now.End > 0 && now.Wall > 0:
+		// Wall time also goes back when ranks have formed a new cluster.
+		if job != "" && now.Events > 0 && (p.origin.elapsed == 0 || now.Wall < p.origin.elapsed) {
+			p.origin, p.originEvents = progressSample{now.Wall, now.Now}, now.Events
+		}
+		p.show(node.Progress{Now: now.Now, End: now.End, Events: now.Events}, now.Wall, now.Pace)
+	}
+}
+
+// checkpointTrouble is the reason why a job's last checkpoint could not be stored, or empty.
+type checkpointTrouble string
+
+// announce prints a message when the trouble changes. It does not announce a recovery while the job
+// is not running or a node is silent, because the state is then unknown.
+func (t *checkpointTrouble) announce(p *progress, now api.Progress) {
+	next := checkpointTrouble(now.CheckpointTrouble)
+	if next == *t || next == "" && (now.Phase != control.Running || now.Reason != "") {
+		return
+	}
+	*t = next
+	if next == "" {
+		p.Say("checkpointing recovered")
+		return
+	}
+	p.Say(summary.OneLine(now.CheckpointTrouble) + "; the run continues and will retry")
+}
+
+// phaseText describes a job's phase, with its reason if there is one.
+func phaseText(job string, p api.Progress) string {
+	line := fmt.Sprintf("%s is %s", job, p.Phase)
+	switch {
+	case p.Phase == control.Done && strings.HasPrefix(p.Reason, "stopped "):
+		line = job + " was " + p.Reason
+	case strings.HasPrefix(p.Reason, "queued "):
+		line = job + " is " + p.Reason
+	case p.Reason != "":
+		line += ": " + p.Reason
+	}
+	return summary.OneLine(line)
+}

@@ -1,0 +1,29 @@
+// Package gatewaycmd connects the command line to other simulators. It implements the commands rti
+// and fom, and opens the gateways of the flags --hla and --dis.
+package gatewaycmd
+
+import (
+	"slices"
+
+	"github.com/simnode/simnode/cli/internal/command"
+	"github.com/simnode/simnode/internal/gateway/dis"
+	"github.com/simnode/simnode/internal/gateway/hla"
+	"github.com/simnode/simnode/usage"
+)
+
+// Open adds the gateways of the flags to l. The caller closes l, also after an error.
+func Open(g *command.GatewayFlags, l *command.LiveLines) error {
+	switch {
+	case len(g.HLA) > 1 || len(g.DIS) > 1:
+		return usage.Errorf("--hla and --dis can each be given once: put options after the address, with commas")
+	case slices.Contains(g.HLA, "") || slices.Contains(g.DIS, ""):
+		return usage.Errorf("--hla and --dis must not be empty: give HOST:PORT or omit the flag")
+	case g.Insecure && len(g.HLA) == 0:
+		return usage.Errorf("--insecure applies only to --hla: omit it")
+	}
+	err := command.OpenLines(l, "hla", g.HLA, func(i int) (*hla.Gateway, error) { return hla.Open(g.HLA[i], g.Insecure) })
+	if err == nil {
+		err = command.OpenLines(l, "dis", g.DIS, func(i int) (*dis.Gateway, error) { return dis.Open(g.DIS[i]) })
+	}
+	return usage.Wrap(err)
+}

@@ -1,0 +1,158 @@
+//go:build !nok8s
+
+package k8scmd
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/cli/internal/command"
+	"github.com/simnode/simnode/k8s"
+	"github.com/simnode/simnode/k8s/client"
+	"github.com/simnode/simnode/session"
+	"github.com/simnode/simnode/usage"
+)
+
+// maxClientSide is the size, in bytes, of the largest bundle that a plain "kubectl apply" accepts.
+// That command copies the ConfigMap, in base64, into an annotation of at most 256 KiB.
+const maxClientSide = 188 << 10
+
+func (e *env) k8sRenderCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "render [FILE] [flags]",
+		Short: "Print Kubernetes manifests for a scenario or a standing cluster",
+		Long: `Validates the scenario in FILE and prints manifests that run it, with the scenario and its tables inside. They are
+those of the Helm chart, and no cluster is contacted:
+
+  simnode k8s render airspace-us --ranks 4 --image IMAGE | kubectl apply -f -
+
+A scenario with a sweep section, or any with --replications or --vary, becomes a sweep; --once makes a single run
+instead. --shape cluster needs no FILE and makes a standing cluster for simnode submit.
+
+The output holds new secret keys unless --secret names a Secret, and a new claim for checkpoints and results unless
+--claim or --store is given. "kubectl delete -f" deletes that claim too; deleting the Job leaves all other objects.
+
+Exit codes: 0 done, 2 bad usage, values or scenario.`,
+		Args: func(cmd *cobra.Command, args []string) error {
+			if len(args) == 0 {
+				return nil
+			}
+			return command.OneFile(cmd, args)
+		},
+		ValidArgsFunction: command.ScenarioFiles,
+	}
+	f := e.releaseFlags(cmd)
+	shape := command.NewWord("SHAPE", "run", "sweep", "cluster")
+	shape.Text = "" // no default
+	shape.Add(cmd, "shape", "", "run, sweep or cluster (default: run or sweep, according to FILE)")
+	cmd.RunE = e.WrapRun(func(cmd *cobra.Command, args []string) error {
+		r, err := e.release(cmd, f, args)
+		if err != nil {
+			return err
+		}
+		if r.tooLarge {
+			return usage.Errorf("the scenario and its tables are %d KiB when packed, and a ConfigMap holds %d: write them to the claim or an "+
+				"object store with \"%s k8s pack %s --out WHERE\", and name that place with --packed-at", len(r.packed)>>10, maxInConfigMap>>10, e.Program, args[0])
+		}
+		manifests, err := r.Render()
+		if err != nil {
+			return err
+		}
+		if len(r.packed) > maxClientSide && k8s.Get(r.Values, "scenario.packed") != nil {
+			fmt.Fprintf(e.Stderr, "the packed scenario has %d KiB, too much for a plain kubectl apply: use kubectl apply --server-side\n", len(r.packed)>>10)
+		}
+		if r.shape == "cluster" && r.Namespace == "" && bytes.Contains(manifests, []byte("\nkind: Secret\n")) {
+			fmt.Fprintf(e.Stderr, "without --namespace, the certificate lacks the Service's full name, %s-api.NAMESPACE.svc, "+
+				"so clients in other namespaces cannot verify it: add --namespace\n", r.Name)
+		}
+		_, err = e.Stdout.Write(manifests)
+		return err
+	})
+	return cmd
+}
+
+func (e *env) k8sRoleCommand() *cobra.Command {
+	namespace := ""
+	cmd := &cobra.Command{
+		Use:   "role [flags]",
+		Short: "Print the Kubernetes Role that the k8s commands need",
+		Long: `Prints a Role named simnode with the rights that the k8s commands need in a namespace. No cluster is contacted.
+An administrator grants it with:
+
+  simnode k8s role -n NAMESPACE | kubectl apply -f -
+  kubectl create rolebinding simnode -n NAMESPACE --role simnode --user USER
+
+Exit codes: 0 done, 2 bad usage.`,
+		Args: command.NoArguments,
+	}
+	cmd.Flags().StringVarP(&namespace, "namespace", "n", "", "Kubernetes `NAMESPACE` (default: that of the current context)")
+	cmd.RunE = e.WrapRun(func(cmd *cobra.Command, _ []string) error {
+		role, err := client.Role(namespace)
+		if err = cmp.Or(err, command.NotEmpty(cmd.Flags(), "namespace")); err == nil {
+			_, err = e.Stdout.Write(role)
+		}
+		return err
+	})
+	return cmd
+}
+
+func (e *env) k8sPackCommand() *cobra.Command {
+	out := ""
+	cmd := &cobra.Command{
+		Use:   "pack FILE [flags]",
+		Short: "Pack a scenario and its tables into one file",
+		Long: `Validates the scenario in FILE and packs it with the files that it reads. Every command accepts the packed scenario
+as its FILE, also in an object store, and gives the same results as with the original.
+
+The flags select the files to pack, such as a table that only --set or --vary names. They are not stored: give them
+again when you run it.
+
+Exit codes: 0 done, 1 it could not be written, 2 bad usage or scenario.`,
+		Args:              command.OneFile,
+		ValidArgsFunction: command.ScenarioFiles,
+	}
+	f := e.newK8sFlags(cmd.Flags())
+	cmd.Flags().StringVar(&out, "out", "", "`WHERE` to write: NAME.simnode, also at an s3://, gs:// or azblob:// URL (default NAME.simnode for NAME.yaml)")
+	cmd.RunE = e.WrapRun(func(cmd *cobra.Command, args []string) error {
+		if err := f.run.Parse(cmd.Flags()); err != nil {
+			return err
+		}
+		f.run.File = e.Locate(args[0])
+		out = cmp.Or(out, session.ScenarioName(f.run.File)+".simnode")
+		// This check also prevents overwriting the original scenario.
+		if name, _, _ := strings.Cut(out, "?"); filepath.Ext(name) != ".simnode" {
+			return usage.Errorf("--out %q: expected the name of a file that ends in .simnode", out)
+		}
+		shape, err := f.pickShape(cmd.Context(), cmd.Flags(), "")
+		if err != nil {
+			return err
+		}
+		packed, err := e.packScenario(cmd, f, shape)
+		if err != nil {
+			return err
+		}
+		if err := writePacked(cmd.Context(), out, packed); err != nil {
+			return err
+		}
+		return e.Printf("wrote %s (%d bytes)\n", out, len(packed))
+	})
+	return cmd
+}
+
+func writePacked(ctx context.Context, where string, packed []byte) error {
+	if archive.IsURL(where) {
+		return archive.Upload(ctx, where, packed)
+	}
+	if err := os.MkdirAll(filepath.Dir(where), 0o755); err != nil {
+		return err
+	}
+	return os.WriteFile(where, packed, 0o644)
+}

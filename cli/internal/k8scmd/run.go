@@ -1,0 +1,249 @@
+//go:build !nok8s
+
+package k8scmd
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/simnode/simnode/cli/internal/command"
+	"github.com/simnode/simnode/k8s"
+	"github.com/simnode/simnode/k8s/client"
+	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/session"
+	"github.com/simnode/simnode/stored"
+	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/sweep"
+	"github.com/simnode/simnode/usage"
+)
+
+// kubeFlags holds the flags that select a Kubernetes cluster.
+type kubeFlags struct{ client.Options }
+
+// newKubeFlags adds the flags that select a cluster, and --namespace unless the command has it.
+func newKubeFlags(cmd *cobra.Command) *kubeFlags {
+	f, flags := &kubeFlags{}, cmd.Flags()
+	flags.StringVar(&f.Kubeconfig, "kubeconfig", "", "kubeconfig `FILE` (default KUBECONFIG, or ~/.kube/config)")
+	flags.StringVar(&f.Context, "context", "", "`NAME` of a context in the kubeconfig (default: the current one)")
+	if flags.Lookup("namespace") == nil {
+		flags.StringP("namespace", "n", "", "Kubernetes `NAMESPACE` (default: that of the current context)")
+	}
+	return f
+}
+
+// open creates a client that prints its notifications through say.
+func (f *kubeFlags) open(cmd *cobra.Command, say func(string)) (*client.Client, error) {
+	if err := command.NotEmpty(cmd.Flags(), "kubeconfig", "context", "namespace"); err != nil {
+		return nil, err
+	}
+	f.Namespace, f.Notify = cmd.Flags().Lookup("namespace").Value.String(), say
+	c, err := client.Open(f.Options)
+	if err == nil {
+		c.Kubectl = strings.Join(append([]string{"kubectl"}, f.clusterFlags()...), " ")
+	}
+	return c, err
+}
+
+// clusterFlags returns the flags that chose the cluster, quoted for a shell.
+func (f *kubeFlags) clusterFlags() (words []string) {
+	for _, flag := range [][2]string{{"--context", f.Context}, {"--kubeconfig", f.Kubeconfig}} {
+		if flag[1] != "" {
+			words = append(words, flag[0], usage.Quote(flag[1]))
+		}
+	}
+	return words
+}
+
+// k8sHint returns a k8s command line for the same cluster and namespace, ready to paste.
+func (e *env) k8sHint(f *kubeFlags, words ...string) string {
+	if f.Namespace != "" {
+		words = append(words, "--namespace", usage.Quote(f.Namespace))
+	}
+	return e.Program + " k8s " + strings.Join(append(words, f.clusterFlags()...), " ")
+}
+
+func (e *env) k8sRunCommand() *cobra.Command {
+	out, quiet := "", false
+	cmd := &cobra.Command{
+		Use:   "run FILE [flags]",
+		Short: "Run a scenario or a sweep on Kubernetes and fetch its results",
+		Long: `Applies the manifests of k8s render with kubectl's kubeconfig, follows the job, fetches its results and prints its summary.
+
+Ctrl-C leaves the job running. The same command attaches to it again, and continues it after k8s stop.
+
+Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 3 the API server is unreachable,
+75 the job was stopped and can be continued, 130 interrupted.`,
+		Args:              command.OneFile,
+		ValidArgsFunction: command.ScenarioFiles,
+	}
+	f := e.releaseFlags(cmd)
+	format := command.FormatFlag(cmd)
+	cmd.Flags().StringVar(&out, "out", "", "fetch the results to `DIR` (default out/NAME)")
+	cmd.Flags().BoolVar(&quiet, "no-progress", false, "do not show progress")
+	return e.k8sClientCommand(cmd, func(ctx context.Context, c *client.Client, kube *kubeFlags, args []string) error {
+		if err := command.NotEmpty(cmd.Flags(), "out"); err != nil {
+			return err
+		}
+		f.namespace, f.run.Out = c.Namespace, out
+		r, err := e.release(cmd, f, args)
+		if err != nil {
+			return err
+		}
+		if out != "" { // detect an unusable directory before the run, not after it
+			lock, err := saved.LockOutput(out)
+			if err != nil {
+				return err
+			}
+			lock.Close()
+		}
+		if err := startRelease(ctx, c, r, releaseName(f.run.File), kube.Notify); err != nil {
+			return err
+		}
+		j, err := c.Follow(ctx, r.Name, !quiet)
+		if err == nil {
+			err = e.k8sResults(ctx, c, kube, j, out, format.Text)
+		}
+		if errors.Is(err, context.Canceled) || errors.As(err, new(*client.UnreachableError)) {
+			kube.Notify(fmt.Sprintf("job %s stays on the cluster; come back to it with the same command, or stop it with: %s", r.Name, e.k8sHint(kube, "stop", r.Name)))
+		}
+		return err
+	})
+}
+
+// startRelease applies a release. A bundle that is too large for a ConfigMap is uploaded to the
+// store under name.
+func startRelease(ctx context.Context, c *client.Client, r *k8sRelease, name string, say func(string)) error {
+	var upload *client.Upload
+	if r.tooLarge {
+		// The path depends on the content, so that a different scenario yields a different job.
+		upload = &client.Upload{Name: "scenario-" + stored.Hash(r.packed)[:10] + "/" + name + ".simnode", Data: r.packed}
+		place, _ := k8s.Get(r.Values, "storage.path").(string)
+		k8s.Set(r.Values, "scenario.location", cmp.Or(place, r.Name)+"/"+upload.Name)
+	}
+	objects, err := r.Objects()
+	if err != nil {
+		return err
+	}
+	outcome, err := c.Apply(ctx, objects, upload, k8s.Get(r.Values, "sweep.parallelism") != nil)
+	if err != nil {
+		return err
+	}
+	verb := map[client.Outcome]string{client.Created: "created", client.Attached: "attached to", client.Continued: "continuing"}[outcome]
+	say(fmt.Sprintf("%s job %s in namespace %s", verb, r.Name, c.Namespace))
+	if err := c.Remember(ctx, objects); err != nil && ctx.Err() == nil {
+		say(fmt.Sprintf("warning: once the job is gone, k8s results may need --path and --image: %v", err))
+	}
+	return nil
+}
+
+func (e *env) k8sResultsCommand() *cobra.Command {
+	out := ""
+	cmd := &cobra.Command{
+		Use:   "results NAME [flags]",
+		Short: "Fetch the results of a job on Kubernetes from its store",
+		Long: `Fetches the files of a finished run or sweep from its store, and prints its summary. The job may also have been
+made with k8s render or Helm. If it failed, the exit code is that of its run. After simnode stop, it fetches the
+results so far and exits with 130.
+
+` + k8sGoneHelp + k8sCodes,
+		Args: oneRelease,
+	}
+	format, store := command.FormatFlag(cmd), newStoreFlags(cmd, true)
+	cmd.Flags().StringVar(&out, "out", "", "fetch the results to `DIR` (default out/NAME)")
+	return e.k8sClientCommand(cmd, func(ctx context.Context, c *client.Client, kube *kubeFlags, args []string) error {
+		if err := command.NotEmpty(cmd.Flags(), "out"); err != nil {
+			return err
+		}
+		j, err := store.inspect(ctx, c, args[0])
+		if err != nil {
+			return err
+		}
+		if j.State != client.Failed {
+			for _, m := range j.Messages {
+				e.Notify(m)
+			}
+		}
+		switch {
+		case j.State == client.Done || j.State == client.Failed:
+		case j.Gone:
+			return fmt.Errorf("the work of job %s is %s and has no results yet; k8s run with the same store and path continues it", j.Name, j.State)
+		default:
+			return fmt.Errorf("job %s is %s and has no results yet; see %s", j.Name, j.State, e.k8sHint(kube, "status", j.Name))
+		}
+		return e.k8sResults(ctx, c, kube, j, out, format.Text)
+	})
+}
+
+// k8sResults fetches and prints the results of a job that has ended, or returns an error that
+// explains why it has none.
+func (e *env) k8sResults(ctx context.Context, c *client.Client, kube *kubeFlags, j *client.Job, dir, format string) error {
+	dir = cmp.Or(dir, filepath.Join("out", j.Name))
+	switch {
+	case j.State == client.Stopped:
+		return &session.StoppedError{State: "job " + j.Name + " is stopped", Command: "the same command"}
+	case j.State == client.Done:
+		return e.fetchK8sResults(ctx, c, j, dir, format)
+	case j.ExitCode != command.Interrupted:
+		return e.failureOf(kube, j)
+	}
+	if err := e.fetchK8sResults(ctx, c, j, dir, format); err != nil {
+		if ctx.Err() != nil || errors.As(err, new(*client.UnreachableError)) {
+			return err
+		}
+		e.Notify(err.Error())
+		return e.failureOf(kube, j)
+	}
+	e.hintRestart(kube, j)
+	return &command.ExitError{Err: fmt.Errorf("job %s was ended early by simnode stop; %s has its results so far", j.Name, dir), Code: command.Interrupted}
+}
+
+func (e *env) fetchK8sResults(ctx context.Context, c *client.Client, j *client.Job, dir, format string) error {
+	text, err := c.Fetch(ctx, j, dir)
+	if err != nil {
+		return err
+	}
+	if j.Shape != "sweep" {
+		s, err := summary.Parse(text)
+		if err != nil {
+			return err
+		}
+		return e.WithoutRepeats(s, format).Print(e.Stdout, format)
+	}
+	var s sweep.Summary
+	if err := json.Unmarshal(text, &s); err != nil {
+		return fmt.Errorf("%s is not the summary of a sweep: %w", filepath.Join(dir, summary.File), err)
+	}
+	if err = s.Print(e.Stdout, format); err == nil && format != "json" {
+		err = e.Printf("\n%s has %s\n", dir, strings.Join(s.Files(), ", "))
+	}
+	return err
+}
+
+// failureOf returns the error of a failed job. It prints the advice first, so that the reason is
+// the last line.
+func (e *env) failureOf(kube *kubeFlags, j *client.Job) error {
+	code := command.Failed
+	if slices.Contains([]int{command.BadUsage, command.Interrupted}, j.ExitCode) {
+		code = j.ExitCode
+	}
+	e.hintRestart(kube, j)
+	why := j.Reason
+	if why == "" && len(j.Messages) > 0 {
+		why = j.Messages[0]
+	}
+	return &command.ExitError{Err: fmt.Errorf("job %s failed: %s", j.Name, cmp.Or(why, "no reason was recorded")), Code: code}
+}
+
+func (e *env) hintRestart(kube *kubeFlags, j *client.Job) {
+	if !j.Gone {
+		e.Notify("the job can be started again once it is removed, as with: " + e.k8sHint(kube, "stop", j.Name, "--delete"))
+	}
+}

@@ -1,0 +1,210 @@
+//go:build !nok8s
+
+package k8scmd
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/simnode/simnode/cli/internal/command"
+	"github.com/simnode/simnode/internal/base/bytesize"
+	"github.com/simnode/simnode/k8s/client"
+	"github.com/simnode/simnode/summary"
+)
+
+const k8sGoneHelp = `If the Job is gone, its work is looked for in the claim NAME-store. For another store, give --claim or --store, and
+--path, as they were given to k8s run.
+
+`
+
+// storeFlags holds the flags that lead to a store without a Job.
+type storeFlags struct {
+	k8sFlags
+	flags *pflag.FlagSet
+	names []string
+}
+
+// newStoreFlags adds the flags that lead to a store and, if place is set, to a place in it.
+func newStoreFlags(cmd *cobra.Command, place bool) *storeFlags {
+	f, own := &storeFlags{flags: cmd.Flags()}, pflag.NewFlagSet("", pflag.ContinueOnError)
+	own.SortFlags = false
+	own.String("claim", "", "`NAME` of the claim that is the store")
+	own.String("store", "", "`URL` of the object store")
+	own.String("store-secret", "", "`NAME` of a Secret with the credentials for --store")
+	if place {
+		own.String("path", "", "`PLACE` within the store (default: the job's)")
+	}
+	own.String("image", "", "container `IMAGE` of the pod that reads the store (default: the job's, or SIMNODE_IMAGE)")
+	own.StringArrayVar(&f.files, "values", nil, "YAML `FILE` with values of the Helm chart for that pod (repeatable)")
+	own.StringArrayVar(&f.values, "value", nil, "set a value of the Helm chart with `key=value`, such as serviceAccountName=sim (repeatable)")
+	own.VisitAll(func(flag *pflag.Flag) { f.names = append(f.names, flag.Name) })
+	f.flags.AddFlagSet(own)
+	return f
+}
+
+func (f *storeFlags) access() (client.Access, error) {
+	values, err := f.chartValues(f.flags)
+	a := client.Access{Values: values, DefaultImage: os.Getenv("SIMNODE_IMAGE")}
+	// The variable must not replace the image with which the job is known to work.
+	if !f.flags.Changed("image") && values["image"] == a.DefaultImage {
+		delete(values, "image")
+	}
+	return a, err
+}
+
+func (f *storeFlags) locate(ctx context.Context, c *client.Client, name string) (*client.Job, error) {
+	access, err := f.access()
+	if err != nil {
+		return nil, err
+	}
+	return c.Locate(ctx, name, access)
+}
+
+// inspect returns the status of a job, from its store if need be.
+func (f *storeFlags) inspect(ctx context.Context, c *client.Client, name string) (*client.Job, error) {
+	j, err := f.locate(ctx, c, name)
+	if err != nil {
+		return nil, err
+	}
+	return j, c.Inspect(ctx, j)
+}
+
+func storedSize(s *client.Stored) string {
+	return fmt.Sprintf("%s in %s", bytesize.Format(uint64(max(s.Bytes, 0))), command.Counted(s.Files, "file"))
+}
+
+func (e *env) k8sListCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "list [flags]",
+		Short: "List the runs and sweeps in the stores on Kubernetes",
+		Long: `Lists the runs and sweeps that stores hold, whether or not their Jobs still exist. It looks into the claims that
+simnode has made in the namespace and into the stores of its jobs, or only into the one that --claim or --store names.
+It starts a short-lived pod for each store.
+
+Exit codes: 0 done, 1 a store cannot be read, 2 bad usage or missing permission, 3 the API server is unreachable.`,
+		Args: command.NoArguments,
+	}
+	format, store := command.FormatFlag(cmd), newStoreFlags(cmd, false)
+	return e.k8sClientCommand(cmd, func(ctx context.Context, c *client.Client, _ *kubeFlags, _ []string) error {
+		access, err := store.access()
+		if err != nil {
+			return err
+		}
+		all, unread := c.Survey(ctx, access)
+		switch {
+		case len(all) == 0 && unread != nil:
+		case format.Text == "json":
+			err = e.PrintJSON(map[string]any{"stored": all})
+		case len(all) == 0:
+			_, err = fmt.Fprintln(e.Stdout, "no stored runs or sweeps; --claim or --store names another store")
+		default:
+			rows := [][]string{{"STORE", "PATH", "SHAPE", "STATE", "SIZE", "LAST START", "USED BY"}}
+			for _, w := range all {
+				rows = append(rows, []string{
+					w.Claim + w.URL, w.Path, w.Shape, string(w.State), bytesize.Format(uint64(max(w.Bytes, 0))), command.Stamp(w.Last.Started), strings.Join(w.Jobs, ","),
+				})
+			}
+			err = e.Table(rows)
+		}
+		return cmp.Or(unread, err)
+	})
+}
+
+func (e *env) k8sDeleteCommand() *cobra.Command {
+	dryRun := false
+	cmd := &cobra.Command{
+		Use:   "delete NAME [flags]",
+		Short: "Delete the checkpoints and results of a job on Kubernetes",
+		Long: `Deletes the checkpoints and results of a run or a sweep from its store, for good, and then its Job if that still
+exists. It refuses while pods use the place. Other places, other files and the claim itself stay.
+
+` + k8sGoneHelp + k8sCodes,
+		Args: oneRelease,
+	}
+	format, store := command.FormatFlag(cmd), newStoreFlags(cmd, true)
+	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "only say what would be deleted")
+	return e.k8sClientCommand(cmd, func(ctx context.Context, c *client.Client, _ *kubeFlags, args []string) error {
+		j, err := store.locate(ctx, c, args[0])
+		if err != nil {
+			return err
+		}
+		erased, err := c.Erase(ctx, j, dryRun)
+		switch {
+		case erased == nil:
+			return err
+		case format.Text == "json":
+			return cmp.Or(e.PrintJSON(erased), err)
+		}
+		_, unprinted := fmt.Fprint(e.Stdout, summary.Printable(describeErased(c, erased, dryRun)))
+		return cmp.Or(err, unprinted)
+	})
+}
+
+func describeErased(c *client.Client, erased *client.Erased, dryRun bool) string {
+	var b strings.Builder
+	verb := "deleted"
+	if dryRun {
+		verb = "would delete"
+	}
+	if s := erased.Stored; s == nil {
+		fmt.Fprintf(&b, "nothing is stored at %s\n", erased.Place)
+	} else {
+		fmt.Fprintf(&b, "%s the %s at %s (%s): %s\n", verb, s.Shape, erased.Place, s.State, storedSize(s))
+		if s.Others > 0 {
+			fmt.Fprintf(&b, "keeping %s there that simnode did not write\n", command.Counted(s.Others, "file"))
+		}
+	}
+	if len(erased.Objects) > 0 {
+		fmt.Fprintf(&b, "%s %s\n", verb, strings.Join(erased.Objects, ", "))
+	}
+	if erased.OwnClaim != "" {
+		fmt.Fprintf(&b, "the claim stays; if nothing else needs it: %s delete pvc %s --namespace %s\n", c.Kubectl, erased.OwnClaim, c.Namespace)
+	}
+	return b.String()
+}
+
+// k8sStoreCommand returns the hidden command that the transfer pods of package k8s/client run.
+func (e *env) k8sStoreCommand() *cobra.Command {
+	cmd := &cobra.Command{Use: "store", Short: "Work on a store, inside a pod", Hidden: true, Args: command.KnownCommand}
+	add := func(verb, short string, run func(ctx context.Context, where string) error) {
+		cmd.AddCommand(&cobra.Command{
+			Use: verb + " WHERE", Short: short, Args: cobra.ExactArgs(1),
+			RunE: e.WrapRun(func(cmd *cobra.Command, args []string) error { return run(cmd.Context(), args[0]) }),
+		})
+	}
+	answer := func(v any, err error) error {
+		if err != nil {
+			return err
+		}
+		return e.PrintJSON(v)
+	}
+	cmd.AddCommand(&cobra.Command{
+		Use: "wait", Short: "Do nothing until interrupted", Args: command.NoArguments,
+		RunE: e.WrapRun(func(cmd *cobra.Command, _ []string) error {
+			<-cmd.Context().Done()
+			return nil
+		}),
+	})
+	add("get", "Write the results in WHERE to standard output as a tar stream", func(ctx context.Context, where string) error {
+		return client.SendResults(ctx, where, e.Stdout)
+	})
+	add("put", "Store the file of the tar stream on standard input at WHERE", func(ctx context.Context, where string) error {
+		return client.ReceiveFile(ctx, where, cmd.InOrStdin())
+	})
+	add("list", "Describe the places below WHERE in JSON", func(ctx context.Context, where string) error {
+		return answer(client.SurveyStore(ctx, where))
+	})
+	add("show", "Describe the place WHERE in JSON", func(ctx context.Context, where string) error {
+		return answer(client.DescribePlace(ctx, where))
+	})
+	add("delete", "Delete the work at the place WHERE, and describe it in JSON", func(ctx context.Context, where string) error {
+		return answer(client.ErasePlace(ctx, where))
+	})
+	return cmd
+}
