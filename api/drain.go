@@ -7,6 +7,7 @@ import (
 	"connectrpc.com/connect"
 
 	pb "github.com/simnode/simnode/api/simnodev1"
+	"github.com/simnode/simnode/internal/base/wait"
 )
 
 // The states that a drained node goes through. Once it is Leaving, nothing depends on it.
@@ -84,10 +85,8 @@ func (c *Client) drain(ctx context.Context, node string, remove bool, see func(s
 		case !isTransient(err) || time.Since(heard) > c.options.Patience:
 			return err
 		}
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-time.After(drainPollInterval):
+		if err := wait.Sleep(ctx, drainPollInterval); err != nil {
+			return err
 		}
 	}
 }

@@ -9,8 +9,8 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
-	"time"
 
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/participant"
 )
 
@@ -169,7 +169,7 @@ func (c *Client) post(ctx context.Context, job, call string, q, reply any) error
 		}
 		return err
 	}
-	for {
+	for range wait.Poll(ctx, probeInterval) {
 		// Probing the nodes before every call would take longer than the call.
 		done, err := c.try(ctx, c.nodes[c.last.Load()], ask)
 		if !done && len(c.nodes) > 1 {
@@ -181,10 +181,6 @@ func (c *Client) post(ctx context.Context, job, call string, q, reply any) error
 		if !early {
 			return json.Unmarshal(data, reply)
 		}
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-time.After(probeInterval):
-		}
 	}
+	return ctx.Err()
 }

@@ -14,6 +14,7 @@ import (
 
 	pb "github.com/simnode/simnode/api/simnodev1"
 	"github.com/simnode/simnode/api/simnodev1/simnodev1connect"
+	"github.com/simnode/simnode/internal/base/wait"
 )
 
 // A client with several addresses probes a node before it sends a request. Sending first and
@@ -61,17 +62,13 @@ func (c *Client) each(ctx context.Context, why intent, ask func(*endpoint) error
 		return err
 	}
 	deadline := time.Now().Add(c.options.Call)
-	for {
+	for range wait.Poll(ctx, probeInterval) {
 		again, err := c.round(ctx, why, ask)
 		if !again || time.Now().After(deadline) {
 			return err
 		}
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-time.After(probeInterval):
-		}
 	}
+	return ctx.Err()
 }
 
 // round probes the nodes, starting with the one that answered last, and tries the healthy ones. If

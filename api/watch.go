@@ -11,6 +11,7 @@ import (
 	"connectrpc.com/connect"
 
 	pb "github.com/simnode/simnode/api/simnodev1"
+	"github.com/simnode/simnode/internal/base/wait"
 )
 
 // errSilent ends the stream of a node that keeps its connection open but does not respond, as when
@@ -24,7 +25,8 @@ var errSilent = errors.New("has stopped responding")
 func (c *Client) Watch(ctx context.Context, job string, see func(Progress) error) error {
 	var lost time.Time
 	var last Progress
-	for told := false; ; {
+	told := false
+	for range wait.Poll(ctx, 300*time.Millisecond) {
 		heard := false
 		err := c.each(ctx, reads, func(node *endpoint) error {
 			return c.watchAt(ctx, node, job, func(p Progress) error {
@@ -45,12 +47,8 @@ func (c *Client) Watch(ctx context.Context, job string, see func(Progress) error
 				return err
 			}
 		}
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-time.After(300 * time.Millisecond):
-		}
 	}
+	return ctx.Err()
 }
 
 // watchAt follows a job at one node. It returns nil only if the job has ended.
@@ -102,10 +100,8 @@ func (c *Client) watchAt(ctx context.Context, node *endpoint, job string, see fu
 func (c *Client) untilSilent(ctx context.Context, node *endpoint, messages *atomic.Uint64) bool {
 	for {
 		before := messages.Load()
-		select {
-		case <-ctx.Done():
+		if wait.Sleep(ctx, c.options.Call/10) != nil {
 			return false
-		case <-time.After(c.options.Call / 10):
 		}
 		if messages.Load() != before {
 			continue

@@ -1,6 +1,7 @@
 package checkpoint
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -9,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/watchdog"
 )
 
@@ -39,9 +41,7 @@ func (e *HungError) Error() string {
 func WatchDisk(dir string, disk Disk, limit time.Duration, hung func(error)) (end func()) {
 	ended := make(chan struct{})
 	late := sync.OnceFunc(func() {
-		select {
-		case <-ended:
-		default:
+		if !wait.IsClosed(ended) {
 			hung(&HungError{dir, limit})
 		}
 	})
@@ -50,10 +50,8 @@ func WatchDisk(dir string, disk Disk, limit time.Duration, hung func(error)) (en
 			answered := watchdog.Watch(limit, late)
 			disk.probe(dir)
 			answered()
-			select {
-			case <-ended:
+			if wait.Within(context.Background(), limit/probesPerTimeout, ended) {
 				return
-			case <-time.After(limit / probesPerTimeout):
 			}
 		}
 	}()

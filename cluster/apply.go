@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/simnode/simnode/internal/base/wait"
 )
 
 // applyQueue is the timeout for enqueuing a command in Raft.
@@ -97,9 +99,7 @@ func (c *Cluster) applyHere(ctx context.Context, request byte, command []byte) (
 		if _, bootstrapped, _ := c.machine.facts(); bootstrapped {
 			break
 		}
-		select {
-		case <-stateChanged:
-		case <-ctx.Done():
+		if !wait.For(ctx, stateChanged) {
 			return nil, fmt.Errorf("the cluster is not bootstrapped yet: it needs %d of the %d expected coordinator nodes", quorum(c.c.Expected), c.c.Expected)
 		}
 		if rep.State() != raft.Leader {

@@ -2,6 +2,8 @@ package cluster
 
 import (
 	"sync"
+
+	"github.com/simnode/simnode/internal/base/wait"
 )
 
 // callbackQueue calls functions sequentially on its own goroutine. The queue is unbounded because
@@ -25,7 +27,7 @@ func (d *callbackQueue) push(f func()) {
 	d.mu.Lock()
 	d.queue = append(d.queue, f)
 	d.mu.Unlock()
-	signal(d.wake)
+	wait.Signal(d.wake)
 }
 
 // once schedules f to run after the queued functions. It replaces the function of an earlier call
@@ -34,7 +36,7 @@ func (d *callbackQueue) once(f func()) {
 	d.mu.Lock()
 	d.single = f
 	d.mu.Unlock()
-	signal(d.wake)
+	wait.Signal(d.wake)
 }
 
 func (d *callbackQueue) run() {

@@ -12,6 +12,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/simnode/simnode/cluster/logstore"
+	"github.com/simnode/simnode/internal/base/wait"
 )
 
 // ErrStopped means that a call could not complete because the node has stopped.
@@ -218,7 +219,7 @@ func (c *Cluster) notifyStateChange() {
 	close(c.change)
 	c.change = make(chan struct{})
 	c.mu.Unlock()
-	signal(c.kick)
+	wait.Signal(c.kick)
 }
 
 // stateChanged returns a channel that is closed at the next change of state.
@@ -275,7 +276,7 @@ func (c *Cluster) trouble(err error) {
 	default:
 		c.c.Log.Warn("the log cannot be written", "error", err)
 	}
-	signal(c.kick)
+	wait.Signal(c.kick)
 }
 
 // Stop stops the node immediately; other nodes see this as a crash. For a graceful shutdown, call

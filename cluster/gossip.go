@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/memberlist"
+
+	"github.com/simnode/simnode/internal/base/wait"
 )
 
 // peer is a node as gossip knows it. It is immutable, except for the value behind heard.
@@ -102,16 +104,11 @@ func startGossip(c *Config, n network, m meta, changed func()) (*gossip, error) 
 
 // run updates the table, joins other nodes and announces metadata until ctx is done.
 func (g *gossip) run(ctx context.Context) {
-	var wait sync.WaitGroup
-	defer wait.Wait()
-	wait.Go(func() { g.joinLoop(ctx) })
-	wait.Go(func() { g.announceLoop(ctx) })
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-g.wake:
-		}
+	var loops sync.WaitGroup
+	defer loops.Wait()
+	loops.Go(func() { g.joinLoop(ctx) })
+	loops.Go(func() { g.announceLoop(ctx) })
+	for wait.For(ctx, g.wake) {
 		if g.take() {
 			g.save()
 			g.changed()
@@ -215,27 +212,15 @@ func (g *gossip) markHeard(name string) {
 func (g *gossip) announce(m meta) {
 	b := m.append(nil)
 	if old := g.own.Swap(&b); string(*old) != string(b) {
-		signal(g.dirty)
+		wait.Signal(g.dirty)
 	}
 }
 
 // announced reports whether the latest metadata has been handed to memberlist.
 func (g *gossip) announced() bool { return string(*g.own.Load()) == string(*g.announcedMeta.Load()) }
 
-func signal(c chan struct{}) {
-	select {
-	case c <- struct{}{}:
-	default:
-	}
-}
-
 func (g *gossip) announceLoop(ctx context.Context) {
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-g.dirty:
-		}
+	for wait.For(ctx, g.dirty) {
 		b := g.own.Load()
 		// An error only means that the update has not been broadcast yet. It stays queued and is
 		// part of every full state exchange. A longer timeout would delay shutdown.
@@ -264,7 +249,7 @@ func (g *gossip) enqueue(e peerEvent) {
 	g.queueMu.Lock()
 	g.queue = append(g.queue, e)
 	g.queueMu.Unlock()
-	signal(g.wake)
+	wait.Signal(g.wake)
 }
 
 // admit refuses nodes with an invalid name, invalid metadata or another protocol version.

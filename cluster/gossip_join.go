@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/atomicfile"
+	"github.com/simnode/simnode/internal/base/wait"
 )
 
 // joinLoop periodically tries the join addresses that have no live node, because memberlist does
@@ -31,10 +32,8 @@ func (g *gossip) joinLoop(ctx context.Context) {
 			pause = min(pause, 500*time.Millisecond)
 		}
 		pause += rand.N(pause/4 + 1)
-		select {
-		case <-ctx.Done():
+		if wait.Sleep(ctx, pause) != nil {
 			return
-		case <-time.After(pause):
 		}
 	}
 }
@@ -72,7 +71,7 @@ func (g *gossip) joinOnce(ctx context.Context) bool {
 	defer g.mu.Unlock()
 	if reached && !g.contacted {
 		g.contacted = true
-		signal(g.wake)
+		wait.Signal(g.wake)
 	}
 	return g.contacted
 }

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/simnode/simnode/internal/base/wait"
 )
 
 // lease extends a leader's lease for followers whose heartbeats have a long round-trip time.
@@ -48,9 +50,7 @@ func newLease(base time.Duration) *lease { return &lease{base: base, contacts: m
 // fills in a synthetic success instead.
 func (l *lease) heartbeat(name string, term uint64, resp *raft.AppendEntriesResponse, send func(*raft.AppendEntriesResponse) error) error {
 	b, expires := l.begin(name, term, send)
-	select {
-	case <-b.done:
-	case <-time.After(l.base / 4):
+	if !wait.Within(context.Background(), l.base/4, b.done) {
 		if time.Until(expires) > l.base {
 			*resp = raft.AppendEntriesResponse{Term: term, Success: true}
 			return nil

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/simnode/simnode/internal/base/wait"
 )
 
 // Fresh is the barrier for linearizable reads. It waits until this node has applied every command
@@ -55,7 +57,7 @@ func (c *Cluster) readIndexOnce(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("leader %s: %w", name, err)
 	}
-	for {
+	for range wait.Poll(ctx, 2*time.Millisecond) {
 		rep := c.replica()
 		switch {
 		case rep == nil:
@@ -67,12 +69,8 @@ func (c *Cluster) readIndexOnce(ctx context.Context) error {
 		if done || err != nil {
 			return err
 		}
-		select {
-		case <-ctx.Done():
-			return fmt.Errorf("this node has not applied entry %d of the log yet, which leader %s has committed", to.index, name)
-		case <-time.After(2 * time.Millisecond):
-		}
 	}
+	return fmt.Errorf("this node has not applied entry %d of the log yet, which leader %s has committed", to.index, name)
 }
 
 // commitment is a commit index, together with the formation of the log that it refers to.

@@ -9,6 +9,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/simnode/simnode/cluster/logstore"
+	"github.com/simnode/simnode/internal/base/wait"
 )
 
 // replica is this node's Raft instance.
@@ -217,10 +218,8 @@ func (c *Cluster) becomeLeader(rep *replica) {
 	for rep.State() == raft.Leader {
 		term := rep.CurrentTerm()
 		if err := rep.await(context.Background(), rep.Barrier(0)); err != nil {
-			select {
-			case <-rep.done:
+			if wait.Within(context.Background(), 5*time.Millisecond, rep.done) {
 				return
-			case <-time.After(5 * time.Millisecond):
 			}
 			continue
 		}

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/simnode/simnode/internal/base/wait"
 )
 
 // shutdownLimit is how long replica.stop waits for Raft to shut down before it returns an error. It
@@ -30,14 +32,7 @@ func (rep *replica) stop() error {
 	}
 }
 
-func (rep *replica) stopped() bool {
-	select {
-	case <-rep.done:
-		return true
-	default:
-		return false
-	}
-}
+func (rep *replica) stopped() bool { return wait.IsClosed(rep.done) }
 
 // await waits until a future completes, ctx is done or the replica stops. Never wait for a queued
 // future in any other way: Raft does not complete those that are still queued when it shuts down.

@@ -1,6 +1,7 @@
 package limits
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"runtime/debug"
@@ -8,6 +9,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/bytesize"
+	"github.com/simnode/simnode/internal/base/wait"
 )
 
 const (
@@ -116,12 +118,10 @@ func (c cgroup) watch(stop <-chan struct{}, see func(memory)) {
 		return
 	}
 	go func() {
-		for {
-			select {
-			case <-stop:
-				return
-			case <-time.After(time.Duration(min(max((m.limit-m.used)/fastestGrowth, 10), 1000)) * time.Millisecond):
-			}
+		pause := func() time.Duration {
+			return time.Duration(min(max((m.limit-m.used)/fastestGrowth, 10), 1000)) * time.Millisecond
+		}
+		for !wait.Within(context.Background(), pause(), stop) {
 			m = c.memory().after(m)
 			see(m)
 		}

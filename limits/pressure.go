@@ -1,10 +1,13 @@
 package limits
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"strings"
 	"time"
+
+	"github.com/simnode/simnode/internal/base/wait"
 )
 
 const (
@@ -72,12 +75,10 @@ func (c cgroup) watchPressure(stop <-chan struct{}, processes int64, see func(Pr
 		p.Filling = p.Used >= p.Limit/2 && room <= 2*(p.Used-min(low, lowBefore))
 		see(p)
 		pause := min(max(time.Duration(room/fastestGrowth/processes), minPressurePause/time.Millisecond), 1000) * time.Millisecond
-		select {
-		case <-stop:
+		if wait.Within(context.Background(), pause, stop) {
 			return
-		case <-time.After(pause):
-			age += pause
 		}
+		age += pause
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
@@ -255,7 +256,8 @@ func (c *Client) sizeOf(in *Input) int {
 
 func (c *Client) exchange(ctx context.Context, q Request) (*Reply, error) {
 	q.Participant = c.name
-	for began := time.Now(); ; {
+	began := time.Now()
+	for range wait.Poll(ctx, retryAfter) {
 		r, err := c.Run.Exchange(ctx, q)
 		if err == nil {
 			c.last = Reply{Now: r.Now, Over: r.Over, Bound: r.Bound}
@@ -264,10 +266,6 @@ func (c *Client) exchange(ctx context.Context, q Request) (*Reply, error) {
 		if !isTemporary(err) || time.Since(began) >= c.Patience {
 			return nil, err
 		}
-		select {
-		case <-time.After(retryAfter):
-		case <-ctx.Done():
-			return nil, ctx.Err()
-		}
 	}
+	return nil, ctx.Err()
 }

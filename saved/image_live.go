@@ -13,6 +13,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/usage"
 )
 
@@ -30,10 +31,8 @@ func readLiveImage(ctx context.Context, where string, number uint64) (image *Ima
 		if image, err = readFromCopy(ctx, where, number); !errors.Is(err, errChanged) && !IsDamage(err) {
 			return image, err
 		}
-		select {
-		case <-time.After(pause):
-		case <-ctx.Done():
-			return nil, ctx.Err()
+		if err := wait.Sleep(ctx, pause); err != nil {
+			return nil, err
 		}
 	}
 	return nil, usage.Errorf("run directory %s is in use, and cannot be read beside its run: %v: pause the run, or fork from its --archive", where, err)

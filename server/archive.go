@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/internal/base/wait"
 )
 
 // ArchiveTiming holds the timeouts of a node's archive operations. A zero field selects its
@@ -93,21 +94,14 @@ func (v *lazyArchive) close() error {
 // returns an error, and a channel left that is closed when f does return. Otherwise left is nil.
 func callWithTimeout(ctx context.Context, d time.Duration, f func(context.Context) error) (left <-chan struct{}, err error) {
 	ctx, cancel := context.WithTimeout(ctx, d)
-	done, returned := make(chan error, 1), make(chan struct{})
-	go func() {
-		defer close(returned)
+	var result error
+	returned := wait.Go(func() {
 		defer cancel()
-		done <- guard("the archive", func() error { return f(ctx) })
-	}()
-	select {
-	case err = <-done:
-		return nil, err
-	case <-ctx.Done():
-	}
-	select { // give f a moment to notice that its context is done
-	case err = <-done:
-		return nil, err
-	case <-time.After(time.Second):
+		result = guard("the archive", func() error { return f(ctx) })
+	})
+	<-ctx.Done()
+	if !wait.Within(context.Background(), time.Second, returned) {
 		return returned, fmt.Errorf("no response within %v", d)
 	}
+	return nil, result
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/internal/live/gatekeeper"
 	"github.com/simnode/simnode/participant"
@@ -146,16 +147,8 @@ func (n *Node) serveGate(ctx context.Context, q *request) (a *response, err erro
 }
 
 func (g *jobGate) exchange(ctx context.Context, q *participant.Request) (*participant.Reply, error) {
-	select {
-	case <-g.ready:
-	default:
-		soon, cancel := context.WithTimeout(ctx, readyWithin)
-		defer cancel()
-		select {
-		case <-g.ready:
-		case <-soon.Done():
-			return nil, g.notRunning()
-		}
+	if !wait.IsClosed(g.ready) && !wait.Within(ctx, readyWithin, g.ready) {
+		return nil, g.notRunning()
 	}
 	if g.failure != nil {
 		return nil, api.Errorf(api.Conflict, "coordinator %s cannot set up %s: %v", g.node.config.Name, g.id, g.failure)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/view"
 )
 
@@ -39,7 +40,7 @@ func (n *Node) askLeader(ctx context.Context, q request) (*response, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	go func() {
-		for sleep(ctx, watchEvery) {
+		for wait.Sleep(ctx, watchEvery) == nil {
 			// A leader that was restarted at once has its old name, but not the request.
 			if now, nowTerm := n.cluster.Leader(); now != leader || nowTerm != term {
 				cancel()
@@ -97,9 +98,7 @@ func (b backend) Steer(ctx context.Context, id string, to control.Phase) bool {
 		if job := state.Job(id); job == nil || job.Phase != control.Running {
 			break
 		}
-		select {
-		case <-updated:
-		case <-ctx.Done():
+		if !wait.For(ctx, updated) {
 			return false
 		}
 	}
@@ -139,7 +138,7 @@ const standstill = 1e-30
 // job's real pace.
 func (b backend) pauseAtStart(id string, pace float64) {
 	pause, _ := json.Marshal(view.Command{Action: "pause"}) // never fails
-	for given := false; sleep(b.ctx, readyEvery); {
+	for given := false; wait.Sleep(b.ctx, readyEvery) == nil; {
 		if job := b.machine.state.Load().Job(id); job == nil || job.Phase.Ended() {
 			return
 		}

@@ -5,6 +5,7 @@ import (
 	"sync"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/wait"
 )
 
 // commandQueue is a queue of commands to append to the Raft log. It drops a command whose key is
@@ -24,10 +25,7 @@ func (o *commandQueue) put(cmd control.Command) {
 		}
 	}
 	o.list = append(o.list, cmd)
-	select {
-	case o.more <- struct{}{}:
-	default:
-	}
+	wait.Signal(o.more)
 }
 
 func (o *commandQueue) next(ctx context.Context) (cmd control.Command, ok bool) {
@@ -39,9 +37,7 @@ func (o *commandQueue) next(ctx context.Context) (cmd control.Command, ok bool) 
 			return cmd, true
 		}
 		o.mu.Unlock()
-		select {
-		case <-o.more:
-		case <-ctx.Done():
+		if !wait.For(ctx, o.more) {
 			return cmd, false
 		}
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/wait"
 )
 
 // drainLinger is the longest that a drained node waits for a client to see the end of the drain
@@ -200,10 +201,7 @@ func (n *Node) handOver(ctx context.Context, permanent bool) error {
 				cancel()
 			}
 		}
-		select {
-		case <-updated:
-		case <-time.After(pollInterval):
-		case <-ctx.Done():
+		if wait.Within(ctx, pollInterval, updated); ctx.Err() != nil {
 			return fmt.Errorf("%s was not handed over in time", job.ID)
 		}
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/nodeloop"
@@ -537,19 +538,15 @@ func (e *executor) resign(why string) {
 // stop drops the job and waits until all of the executor's goroutines have ended or ctx is done.
 func (e *executor) stop(ctx context.Context) error {
 	e.Drop("the node is shutting down")
-	done := make(chan struct{})
 	e.stopArchiver()
-	go func() {
-		defer close(done)
+	done := wait.Go(func() {
 		if k := e.replicaStore.Load(); k != nil {
 			e.retire(k)
 		}
 		e.group.Wait()
-	}()
-	select {
-	case <-done:
-		return nil
-	case <-ctx.Done():
+	})
+	if !wait.For(ctx, done) {
 		return fmt.Errorf("model code is still running: %w", ctx.Err())
 	}
+	return nil
 }

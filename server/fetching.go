@@ -9,11 +9,11 @@ import (
 	"path/filepath"
 	"strconv"
 	"sync"
-	"time"
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/stored"
 )
@@ -147,17 +147,8 @@ func (e *executor) fromArchive(s *task, c *control.Checkpoint, part int, f func(
 			return &control.Unable{Err: err}
 		}
 		e.noteArchiveError(s, err.Error())
-		timer := time.NewTimer(pause)
-		select {
-		case <-timer.C:
-		case <-s.ctx.Done():
-		}
-		timer.Stop()
-		if left != nil {
-			select {
-			case <-left:
-			case <-s.ctx.Done():
-			}
+		if wait.Sleep(s.ctx, pause) == nil && left != nil {
+			wait.For(s.ctx, left)
 		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/wait"
 )
 
 const (
@@ -114,10 +115,7 @@ func (n *Node) saveSince(ctx context.Context, id string, newest uint64) (uint64,
 			cancel()
 			asked = err == nil
 		}
-		select {
-		case <-updated:
-		case <-time.After(pollInterval):
-		case <-ctx.Done():
+		if wait.Within(ctx, pollInterval, updated); ctx.Err() != nil {
 			return 0, fmt.Errorf("it was not committed within %v", n.config.Grace)
 		}
 	}
@@ -151,10 +149,7 @@ func (n *Node) awaitPropagation(ctx context.Context, id string, number uint64) {
 			if err == nil && a.Knows {
 				break
 			}
-			select {
-			case <-time.After(pollInterval):
-			case <-ctx.Done():
-			}
+			_ = wait.Sleep(ctx, pollInterval) // the loop ends with ctx
 		}
 	}
 }
@@ -189,10 +184,7 @@ func (n *Node) awaitArchived(ctx context.Context, id string, number uint64) erro
 				return fmt.Errorf("it is stored, but not in the archive: %s", trouble)
 			}
 		}
-		select {
-		case <-updated:
-		case <-time.After(pollInterval):
-		case <-ctx.Done():
+		if wait.Within(ctx, pollInterval, updated); ctx.Err() != nil {
 			return errors.New("it is stored, but not in the archive yet")
 		}
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/latest"
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/nodeloop"
 )
 
@@ -108,12 +109,7 @@ func (l *loop) wake() {
 	}
 }
 
-func (l *loop) notify() {
-	select {
-	case l.signal <- struct{}{}:
-	default:
-	}
-}
+func (l *loop) notify() { wait.Signal(l.signal) }
 
 // put adds an input to the inbox. It does not block.
 func (l *loop) put(in control.Input) {

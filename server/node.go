@@ -22,6 +22,7 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/cluster"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/nodeloop"
 	"github.com/simnode/simnode/saved"
 )
@@ -430,10 +431,8 @@ func (n *Node) tidy() {
 		if err := n.exec.prune(state); err != nil {
 			n.log.Warn("checkpoints of finished jobs cannot be removed", "error", err)
 		}
-		select {
-		case <-n.ctx.Done():
+		if !wait.For(n.ctx, updated) {
 			return
-		case <-updated:
 		}
 	}
 }
@@ -494,9 +493,7 @@ func (n *Node) resign(ctx context.Context, why string) {
 			return
 		}
 		n.exec.resign(why)
-		select {
-		case <-updated:
-		case <-ctx.Done():
+		if !wait.For(ctx, updated) {
 			return
 		}
 	}
@@ -513,15 +510,8 @@ func (n *Node) Close() error {
 // CloseWithin closes a node whose state is no longer needed. It waits at most d for a handler or a
 // disk.
 func (n *Node) CloseWithin(d time.Duration) {
-	closed := make(chan struct{})
-	go func() {
-		defer close(closed)
-		_ = n.Close() // nothing depends on it
-	}()
-	select {
-	case <-closed:
-	case <-time.After(d):
-	}
+	closed := wait.Go(func() { _ = n.Close() }) // nothing depends on the error
+	wait.Within(context.Background(), d, closed)
 }
 
 // stopComponents stops the components that startComponents has started, in reverse order. The start

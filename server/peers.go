@@ -13,6 +13,7 @@ import (
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/cluster/link"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/internal/live/gatekeeper"
 	"github.com/simnode/simnode/node"
@@ -269,13 +270,8 @@ func (p *peers) send(ctx context.Context, node string, kind byte, v any) error {
 func (p *peers) sendRaw(ctx context.Context, node string, payload []byte) error {
 	for {
 		err := p.links.Send(node, payload)
-		if !errors.Is(err, link.ErrFull) {
+		if !errors.Is(err, link.ErrFull) || wait.Sleep(ctx, 2*time.Millisecond) != nil {
 			return err
-		}
-		select {
-		case <-ctx.Done():
-			return err
-		case <-time.After(2 * time.Millisecond):
 		}
 	}
 }

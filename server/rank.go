@@ -18,6 +18,7 @@ import (
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/cluster"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/summary"
@@ -152,16 +153,9 @@ func claimScratch(c Config) (dir string, release func(), err error) {
 		return "", nil, usage.Errorf("another rank named %s is running in %s: give each its own --name", c.Name, c.Dir)
 	}
 	return dir, func() {
-		removed := make(chan struct{})
-		go func() {
-			defer close(removed)
-			// Errors are ignored, because the next rank with this name removes any leftovers.
-			_ = errors.Join(os.RemoveAll(dir), lock.Close())
-		}()
-		select {
-		case <-removed:
-		case <-time.After(leaveTimeout): // the disk hangs
-		}
+		// Errors are ignored, because the next rank with this name removes any leftovers.
+		removed := wait.Go(func() { _ = errors.Join(os.RemoveAll(dir), lock.Close()) })
+		wait.Within(context.Background(), leaveTimeout, removed) // the disk may hang
 	}, nil
 }
 

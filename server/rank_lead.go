@@ -13,6 +13,7 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/summary"
 )
@@ -40,12 +41,7 @@ func rankJob(s *control.State) *control.Job {
 // storeWait without success, lead passes the error to Config.Failed and returns.
 func (r *rank) lead(ctx context.Context, n *Node, v *rivals) {
 	worked, trouble := time.Now(), ""
-	for pause := rankTick; ; {
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(pause):
-		}
+	for pause := rankTick; wait.Sleep(ctx, pause) == nil; {
 		var err error
 		if leader, _ := n.cluster.Leader(); leader == n.Name() {
 			err = r.step(ctx, backend{n}, v)

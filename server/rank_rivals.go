@@ -16,6 +16,7 @@ import (
 
 	"github.com/simnode/simnode/cluster"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/wait"
 )
 
 // Ranks that start without the others cannot know from gossip whether those have a cluster of their
@@ -174,10 +175,8 @@ func (v *rivals) watch(n *Node) {
 			failing = err != nil
 		}
 		led = leads
-		select {
-		case <-n.ctx.Done():
+		if !wait.For(n.ctx, tick) {
 			return
-		case <-tick:
 		}
 	}
 }

@@ -6,6 +6,8 @@ import (
 	"runtime"
 	"runtime/metrics"
 	"time"
+
+	"github.com/simnode/simnode/internal/base/wait"
 )
 
 // collectOften collects garbage sooner than limits.CollectEarly, until ctx is done. The final
@@ -16,14 +18,7 @@ func collectOften(ctx context.Context) {
 		return
 	}
 	s := []metrics.Sample{{Name: "/memory/classes/heap/objects:bytes"}, {Name: "/gc/heap/live:bytes"}, {Name: "/gc/scan/total:bytes"}}
-	tick := time.NewTicker(5 * time.Millisecond)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
-		}
+	for tick := time.Tick(5 * time.Millisecond); wait.For(ctx, tick); {
 		if metrics.Read(s); isWorthCollecting(s[0].Value.Uint64(), s[1].Value.Uint64(), s[2].Value.Uint64()) {
 			runtime.GC()
 		}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/cluster"
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/stored"
 )
 
@@ -63,10 +64,8 @@ func (n *Node) resumeRemoval() {
 			n.log.Warn("the removal failed; the node stays in the cluster", "reason", errors.Join(err, unmarked))
 			return
 		}
-		select {
-		case <-n.ctx.Done():
+		if wait.Sleep(n.ctx, removedPoll) != nil {
 			return
-		case <-time.After(removedPoll):
 		}
 	}
 }
@@ -96,10 +95,8 @@ func AwaitRejoin(ctx context.Context, c Config) bool {
 		defer c.Probes.removed.Store(false)
 	}
 	for !errors.Is(os.Chtimes(mark, time.Time{}, time.Now()), fs.ErrNotExist) {
-		select {
-		case <-ctx.Done():
+		if wait.Sleep(ctx, removedPoll) != nil {
 			return false
-		case <-time.After(removedPoll):
 		}
 	}
 	return true

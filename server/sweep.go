@@ -15,6 +15,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/sweep"
@@ -99,7 +100,7 @@ func (w *sweeper) serveTerm(ctx context.Context) {
 	driven := map[string]chan struct{}{}
 	for ctx.Err() == nil {
 		// This comes first, so that the state shows what those turns have logged.
-		maps.DeleteFunc(driven, func(_ string, over chan struct{}) bool { return isClosed(over) })
+		maps.DeleteFunc(driven, func(_ string, over chan struct{}) bool { return wait.IsClosed(over) })
 		state, updated := w.machine.watch()
 		for _, job := range state.Jobs {
 			if job.Spec.Sweep && (job.Active() || job.Phase == control.Stopping) && driven[job.ID] == nil {
@@ -129,15 +130,6 @@ func (w *sweeper) serveTerm(ctx context.Context) {
 	}
 }
 
-func isClosed(c <-chan struct{}) bool {
-	select {
-	case <-c:
-		return true
-	default:
-		return false
-	}
-}
-
 // runTurn runs a sweep and logs its suspension or its end, unless ctx is done first.
 func (w *sweeper) runTurn(ctx context.Context, job *control.Job) {
 	ctx, cancel := w.while(ctx, job.ID, func(j *control.Job) bool { return !j.Phase.Ended() })
@@ -164,7 +156,7 @@ func (w *sweeper) runTurn(ctx context.Context, job *control.Job) {
 		end.Phase, end.Reason = control.Failed, fmt.Sprintf("%.8000s", err)
 	}
 	// A draining node waits and does not end the sweep, because the results would leave with it.
-	for w.drain.started() && sleep(ctx, sweepTick) {
+	for w.drain.started() && wait.Sleep(ctx, sweepTick) == nil {
 	}
 	if ctx.Err() == nil && w.commitCommand(ctx, control.Command{End: w.withOutcome(end)}) == nil {
 		w.log.Info("sweep ended", "job", job.ID, "phase", end.Phase)
@@ -295,14 +287,4 @@ func (b backend) submitSweep(ctx context.Context, s api.Submission) (string, err
 		return "", api.Errorf(api.Invalid, "%v", err)
 	}
 	return b.enqueue(ctx, &control.Submit{Key: s.Key, Name: cmp.Or(s.Name, session.ScenarioName(w.Spec.Name)), Spec: s.Spec}, s.Bundle)
-}
-
-// sleep waits for d, and reports false if ctx is done first.
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-time.After(d):
-		return true
-	case <-ctx.Done():
-		return false
-	}
 }

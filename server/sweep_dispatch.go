@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/sweep"
 )
 
@@ -96,7 +97,7 @@ func (d *dispatcher) feedNodes(ctx context.Context) {
 	var group sync.WaitGroup
 	defer group.Wait()
 	feeding := map[control.Node]context.CancelFunc{}
-	for more := ctx.Err() == nil; more; more = sleep(ctx, sweepTick) {
+	for err := ctx.Err(); err == nil; err = wait.Sleep(ctx, sweepTick) {
 		takers := d.takers()
 		for node, stopFeeding := range feeding {
 			if !slices.Contains(takers, node) {
@@ -115,7 +116,7 @@ func (d *dispatcher) feedNodes(ctx context.Context) {
 			group.Go(func() {
 				for err := d.feed(ctx, node); ctx.Err() == nil; err = d.feed(ctx, node) {
 					d.noteProblem(node.Name, err.Error())
-					sleep(ctx, blockTime)
+					_ = wait.Sleep(ctx, blockTime) // the loop ends with ctx
 				}
 			})
 		}
@@ -153,11 +154,7 @@ func (d *dispatcher) feed(ctx context.Context, node control.Node) error {
 			d.noteProblem(node.Name, "")
 		}
 		if before == 0 {
-			select {
-			case <-queued:
-			case <-time.After(blockWait):
-			case <-ctx.Done():
-			}
+			wait.Within(ctx, blockWait, queued)
 		}
 	}
 	return ctx.Err()
@@ -182,7 +179,7 @@ func (d *dispatcher) send(ctx context.Context, node control.Node, q request) (*r
 	// sent before it reached a restarted node.
 	linking, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	for d.cluster.Boot(node.Name) != node.Boot && sleep(linking, sweepTick) {
+	for d.cluster.Boot(node.Name) != node.Boot && wait.Sleep(linking, sweepTick) == nil {
 	}
 	return d.peers.ask(ctx, node.Name, q)
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/sweep"
 )
 
@@ -51,7 +52,7 @@ func (l *loggedLedger) take(stop bool) (rows []sweep.Row) {
 func (l *loggedLedger) replicate(ctx context.Context, commit func(batch []byte) error) (err error) {
 	defer l.take(true)
 	for more := true; more && err == nil; {
-		more = sleep(ctx, commitEvery)
+		more = wait.Sleep(ctx, commitEvery) == nil
 		for rows := l.take(false); len(rows) > 0 && err == nil; {
 			var batch bytes.Buffer
 			zip := gzip.NewWriter(&batch)

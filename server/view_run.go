@@ -11,6 +11,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
@@ -115,8 +116,7 @@ func (j *viewedJob) Hold(ctx context.Context, until sim.Time) error {
 		case job.Phase == control.Running:
 			err = j.move(control.Paused)
 		case job.Phase == control.Initialising: // only a running job can be paused
-			sleep(ctx, readyEvery)
-			err = ctx.Err()
+			err = wait.Sleep(ctx, readyEvery)
 		case job.Phase == control.Paused:
 			j.node.loop.put(control.Hold{Job: j.id, Until: until, Paused: state.Applied})
 			return nil
@@ -176,7 +176,7 @@ func (j *viewedJob) ask(ctx context.Context, do func(*control.Job, control.Posit
 		if e, ok := errors.AsType[*api.Error](err); !ok || e.Kind != api.Unavailable || time.Now().After(end) {
 			return err
 		}
-		if !sleep(ctx, readyEvery) {
+		if wait.Sleep(ctx, readyEvery) != nil {
 			return ctx.Err()
 		}
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/view"
@@ -171,7 +172,7 @@ func (s *views) needed(v *viewer) bool {
 // has had no call for viewerIdle and steers no job in progress.
 func (s *views) keep(v *viewer) {
 	defer v.Close()
-	for sleep(v.ctx, time.Second) {
+	for wait.Sleep(v.ctx, time.Second) == nil {
 		s.mu.Lock()
 		if s.node.machine.state.Load().Job(v.job) == nil || time.Since(v.called) > viewerIdle && !s.needed(v) {
 			v.close()

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/internal/live/gatekeeper"
 	"github.com/simnode/simnode/node"
@@ -166,9 +167,7 @@ func (r *local) Exchange(ctx context.Context, q participant.Request) (reply *par
 	if !errors.Is(err, ErrEnded) {
 		return reply, err
 	}
-	select {
-	case <-r.ended.Done():
-	case <-ctx.Done():
+	if !wait.For(ctx, r.ended.Done()) {
 		return nil, ctx.Err()
 	}
 	text := ErrEnded.Error()

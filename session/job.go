@@ -10,6 +10,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
@@ -218,10 +219,8 @@ func (j *Job) await(ctx context.Context, done func(*api.JobStatus) (bool, error)
 		if over, err := done(s); over || err != nil {
 			return s, err
 		}
-		select {
-		case <-time.After(pollEvery):
-		case <-ctx.Done():
-			return s, ctx.Err()
+		if err := wait.Sleep(ctx, pollEvery); err != nil {
+			return s, err
 		}
 	}
 }

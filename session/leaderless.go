@@ -8,6 +8,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/summary"
 )
 
@@ -22,13 +23,9 @@ const (
 // function that stops it.
 func explainWait(ctx context.Context, c *api.Client, notify func(string)) (stop func()) {
 	over, cancel := context.WithCancel(ctx)
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
-		select {
-		case <-over.Done():
+	done := wait.Go(func() {
+		if wait.Sleep(over, explainDelay) != nil {
 			return
-		case <-time.After(explainDelay):
 		}
 		ctx, cancel := context.WithTimeout(ctx, explainTimeout)
 		defer cancel()
@@ -37,7 +34,7 @@ func explainWait(ctx context.Context, c *api.Client, notify func(string)) (stop 
 			return
 		}
 		notify("waiting for a coordinator: " + describeCoordinatorNodes(nodes))
-	}()
+	})
 	return func() {
 		cancel()
 		<-done

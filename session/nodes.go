@@ -14,6 +14,7 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/label"
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/record"
@@ -284,12 +285,7 @@ func (n *nodes) suspend(ctx context.Context) error {
 // failure has to be written to their Raft log.
 func (n *nodes) watchDisk(ctx context.Context, giveUp func(error)) {
 	reached := sim.Time(-1)
-	for {
-		select {
-		case <-time.After(supervisor.UnableWait):
-		case <-ctx.Done():
-			return
-		}
+	for wait.Sleep(ctx, supervisor.UnableWait) == nil {
 		soon, cancel := context.WithTimeout(ctx, 2*time.Second)
 		s, _ := n.Status(soon)
 		cancel()

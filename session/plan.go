@@ -12,6 +12,7 @@ import (
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/internal/recovery/spotcheck"
 	"github.com/simnode/simnode/loadbalance"
@@ -177,15 +178,7 @@ func newPlan(name string, s *scenario.Scenario, bundle []byte, spec control.Spec
 func interruptibly(ctx context.Context, name string, setUp func() (*Plan, error)) (*Plan, error) {
 	var p *Plan
 	err := usage.Errorf("%s: the model's setup exited its goroutine (runtime.Goexit): this is a bug in the model", name)
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
-		p, err = setUp()
-	}()
-	select {
-	case <-ctx.Done():
-	case <-done:
-	}
+	wait.For(ctx, wait.Go(func() { p, err = setUp() }))
 	if ctx.Err() != nil {
 		return nil, ErrNotStarted
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/internal/base/wait"
 )
 
 // Forever is a Patience without a limit.
@@ -23,7 +24,7 @@ var ErrNoJob = errors.New("the job has not been submitted yet")
 // most patience. It reports what it is waiting for to notify, which may be nil.
 func Patiently(ctx context.Context, patience time.Duration, notify func(string), ask func() error) error {
 	began, notified := time.Now(), map[string]bool{}
-	for {
+	for range wait.Poll(ctx, retryEvery) {
 		err := ask()
 		lost, isLost := errors.AsType[*api.Unreachable](err)
 		what := "the cluster"
@@ -42,10 +43,6 @@ func Patiently(ctx context.Context, patience time.Duration, notify func(string),
 			notified[what] = true
 			notify(fmt.Sprintf("waiting for %s: %v", what, err))
 		}
-		select {
-		case <-time.After(retryEvery):
-		case <-ctx.Done():
-			return ctx.Err()
-		}
 	}
+	return ctx.Err()
 }

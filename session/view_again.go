@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/view"
 )
@@ -111,9 +112,7 @@ func (v *View) discard(ctx context.Context, j *viewJob) error {
 		return api.Errorf(api.Conflict, "%s was not started from the view, so it cannot be discarded", j.id)
 	}
 	j.run.stop(nil)
-	select {
-	case <-j.run.ended.Done():
-	case <-ctx.Done():
+	if !wait.For(ctx, j.run.ended.Done()) {
 		return ctx.Err()
 	}
 	j.close()

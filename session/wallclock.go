@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/sim"
 )
@@ -48,18 +49,12 @@ func (p *Plan) StartWallClock(progress func() Progress, warn func(string)) (stop
 
 func (w *wallClock) repeat(e sim.WallClockEvent) {
 	defer func() { w.ended(e, recover()) }()
-	tick := time.NewTicker(e.Every)
-	defer tick.Stop()
-	for {
+	for tick := time.Tick(e.Every); ; wait.For(w.ctx, tick) {
 		clock, running := w.read()
 		if !running {
 			return
 		}
 		e.Call(clock)
-		select {
-		case <-tick.C:
-		case <-w.ctx.Done():
-		}
 	}
 }
 

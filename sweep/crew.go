@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/recovery/attempts"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
@@ -115,7 +116,7 @@ func (c *crew) merge(ctx context.Context, share Part) (*Summary, error) {
 		if !errors.Is(err, saved.ErrOutputLocked) {
 			return result, err
 		}
-		if sayWaiting(); !sleep(ctx, lockRetry) {
+		if sayWaiting(); wait.Sleep(ctx, lockRetry) != nil {
 			return nil, ctx.Err()
 		}
 	}
@@ -158,7 +159,7 @@ func (c *crew) watch(ctx context.Context) (lost *Part, err error) {
 			pause = min(max(time.Since(began)/8, pause+time.Duration(len(c.pulses))*lookPausePerFile), c.beatEvery()/2)
 		}
 		// The jitter lets one of several waiting parts be the first to take a share.
-		if !sleep(ctx, pause-rand.N(pause/2)) {
+		if wait.Sleep(ctx, pause-rand.N(pause/2)) != nil {
 			return nil, ctx.Err()
 		}
 	}

@@ -1,11 +1,13 @@
 package sweep
 
 import (
+	"context"
 	"os"
 	"slices"
 	"sync"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/usage"
 )
@@ -131,10 +133,7 @@ func (g *memoryGuard) see(p limits.Pressure) {
 	// A sample takes memory. Taken while the system kills a worker, it can make Linux kill this
 	// process as well.
 	if g.act(p) {
-		select {
-		case <-g.stop:
-		case <-time.After(releaseTime):
-		}
+		wait.Within(context.Background(), releaseTime, g.stop)
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/internal/base/wait"
 )
 
 const (
@@ -79,7 +80,7 @@ func (m *mirror) unsent() (rows int) {
 func finalContext(ctx context.Context) (context.Context, context.CancelFunc) {
 	final, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	stop := context.AfterFunc(ctx, func() {
-		sleep(final, signalGrace)
+		_ = wait.Sleep(final, signalGrace) // cancel follows either way
 		cancel()
 	})
 	return final, func() { stop(); cancel() }
@@ -97,7 +98,7 @@ func persist(ctx context.Context, notify func(string), f func() error) error {
 		if first {
 			notify(fmt.Sprintf("%v; retrying for up to %v", err, retryFor))
 		}
-		if !sleep(ctx, pause) {
+		if wait.Sleep(ctx, pause) != nil {
 			return err
 		}
 	}

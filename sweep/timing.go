@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"sync"
 	"time"
+
+	"github.com/simnode/simnode/internal/base/wait"
 )
 
 const (
@@ -103,21 +105,11 @@ func (w *stopwatch) timing(now time.Time) Timing {
 func sleepInSteps(ctx context.Context, d time.Duration) bool {
 	step := min(max(d/10, time.Millisecond), time.Second)
 	for ; d > 0; d -= step {
-		if !sleep(ctx, min(d, step)) {
+		if wait.Sleep(ctx, min(d, step)) != nil {
 			return false
 		}
 	}
 	return true
-}
-
-// sleep waits for d, and reports false if ctx is done first.
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-time.After(d):
-		return true
-	case <-ctx.Done():
-		return false
-	}
 }
 
 // callWithTimeout returns the result of f. It abandons f when ctx is done, or with errTimeout when

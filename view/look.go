@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
@@ -45,7 +46,7 @@ func (v *Viewer) spaced(ctx context.Context, look func() error) error {
 		if left <= 0 {
 			break
 		}
-		if err := sleep(ctx, min(left, 5*tick)); err != nil { // the run may pause meanwhile
+		if err := wait.Sleep(ctx, min(left, 5*tick)); err != nil { // the run may pause meanwhile
 			return err
 		}
 	}
@@ -110,7 +111,7 @@ func (v *Viewer) awaitReplay(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	return sleep(ctx, tick)
+	return wait.Sleep(ctx, tick)
 }
 
 // settledLook is like look, but first waits until the view has stopped moving.
@@ -130,14 +131,12 @@ func (v *Viewer) settledLook(ctx context.Context, q node.Question) (a *node.Answ
 
 // settle waits until the view is not moving.
 func (v *Viewer) settle(ctx context.Context) error {
-	for {
+	for range wait.Poll(ctx, tick) {
 		if s, err := v.State(ctx); err != nil || s.Phase != Moving {
 			return err
 		}
-		if err := sleep(ctx, tick); err != nil {
-			return err
-		}
 	}
+	return ctx.Err()
 }
 
 func (v *Viewer) entity(ctx context.Context, d *description, q url.Values) (*Entity, error) {

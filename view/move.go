@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
@@ -23,26 +24,18 @@ const (
 	maxSteps = 1_000_000_000
 )
 
-func sleep(ctx context.Context, d time.Duration) error {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
-	}
-	return ctx.Err()
-}
-
 // hold pauses the run, at until if that is still ahead, and waits until the run is held or has
 // ended.
 func (v *Viewer) hold(ctx context.Context, until sim.Time) (Status, error) {
 	run := v.source.Run
 	st, err := run.Status(ctx)
-	for wait, requested := time.Millisecond, false; err == nil && !st.Over && !(st.Held && st.Now >= until); wait = min(2*wait, tick) {
+	for delay, requested := time.Millisecond, false; err == nil && !st.Over && !(st.Held && st.Now >= until); delay = min(2*delay, tick) {
 		// Repeat the request if another client has continued the run, or if a new coordinator has
 		// forgotten until.
 		if !requested || !st.Paused || st.Held {
 			err, requested = unlessGone(run.Hold(ctx, until)), true
 		}
-		if err = cmp.Or(err, sleep(ctx, wait)); err == nil {
+		if err = cmp.Or(err, wait.Sleep(ctx, delay)); err == nil {
 			st, err = run.Status(ctx)
 		}
 	}
@@ -319,7 +312,7 @@ func (p *player) runSlice(ctx context.Context) (done bool, err error) {
 	}
 	goal := p.goal(at.time, st)
 	if r == nil {
-		return false, cmp.Or(unlessGone(p.source.Run.Hold(ctx, goal)), sleep(ctx, tick))
+		return false, cmp.Or(unlessGone(p.source.Run.Hold(ctx, goal)), wait.Sleep(ctx, tick))
 	}
 	if p.watcher == nil && !st.Over {
 		if at.time >= st.Now { // the replay has caught up with the run
@@ -329,7 +322,7 @@ func (p *player) runSlice(ctx context.Context) (done bool, err error) {
 		goal = min(goal, st.Now)
 	}
 	if at.time >= goal {
-		return false, cmp.Or(p.lead(ctx, r, st), sleep(ctx, tick))
+		return false, cmp.Or(p.lead(ctx, r, st), wait.Sleep(ctx, tick))
 	}
 	var w node.Watcher
 	if p.watcher != nil {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/cluster/link"
+	"github.com/simnode/simnode/internal/base/wait"
 )
 
 // ErrForgotten is returned by SendWait if the node is forgotten during the wait.
@@ -147,18 +148,12 @@ func (m *Mesh) Boot(name string) string {
 
 // Drain waits until all nodes have acknowledged all messages sent to them.
 func (m *Mesh) Drain(ctx context.Context) error {
-	ticker := time.NewTicker(tick)
-	defer ticker.Stop()
-	for {
+	for range wait.Poll(ctx, tick) {
 		if !slices.ContainsFunc(m.Stats(), func(s PeerStats) bool { return s.Backlog > 0 }) {
 			return nil
 		}
-		select {
-		case <-ticker.C:
-		case <-ctx.Done():
-			return context.Cause(ctx)
-		}
 	}
+	return context.Cause(ctx)
 }
 
 // Forget drops the link to a node, with its queued messages. If either side sends again, a new link
@@ -299,15 +294,8 @@ func (m *Mesh) enter() bool {
 
 // watch advances the timers of all links, and closes dead connections.
 func (m *Mesh) watch() {
-	ticker := time.NewTicker(tick)
-	defer ticker.Stop()
 	var checked time.Duration
-	for {
-		select {
-		case <-ticker.C:
-		case <-m.ctx.Done():
-			return
-		}
+	for ticks := time.Tick(tick); wait.For(m.ctx, ticks); {
 		now := m.now()
 		check := now-checked >= m.o.Keepalive
 		if check {

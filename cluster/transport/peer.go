@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/cluster/link"
+	"github.com/simnode/simnode/internal/base/wait"
 )
 
 // peer is the link to one node.
@@ -115,14 +116,6 @@ func (p *peer) end(why error) {
 	}
 }
 
-// signal does a non-blocking send on a channel with capacity 1.
-func signal(c chan struct{}) {
-	select {
-	case c <- struct{}{}:
-	default:
-	}
-}
-
 func (p *peer) send(message []byte) error {
 	p.mu.Lock()
 	err := p.session.Send(message)
@@ -130,7 +123,7 @@ func (p *peer) send(message []byte) error {
 	if err != nil {
 		return fmt.Errorf("sending to %s: %w", p.name, err)
 	}
-	signal(p.wake)
+	wait.Signal(p.wake)
 	return nil
 }
 
@@ -151,7 +144,7 @@ func (p *peer) tick(now time.Duration) {
 	ready := p.session.Ready()
 	p.mu.Unlock()
 	if ready {
-		signal(p.wake)
+		wait.Signal(p.wake)
 	}
 }
 
@@ -162,7 +155,7 @@ func (p *peer) check(now time.Duration, addr string, known bool) {
 	out, in := p.out, p.in
 	p.keepalive = true
 	p.mu.Unlock()
-	signal(p.wake)
+	wait.Signal(p.wake)
 	for _, c := range []*connection{out, in} {
 		if c == nil || c.busy.Load() {
 			continue
@@ -192,23 +185,10 @@ func (p *peer) run() {
 			p.m.t.event(Event{What: Unreachable, Peer: p.name, Err: err})
 		}
 		backoff = min(max(2*backoff, p.m.o.BackoffMin), p.m.o.BackoffMax)
-		if p.pause(backoff/2 + rand.N(backoff)) {
+		if wait.Within(p.ctx, backoff/2+rand.N(backoff), p.dialNow) {
 			backoff = 0
 		}
 	}
-}
-
-// pause waits for d. It returns early if the link ends or dialNow is signalled.
-func (p *peer) pause(d time.Duration) (dialNow bool) {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-	case <-p.ctx.Done():
-	case <-p.dialNow:
-		return true
-	}
-	return false
 }
 
 // dial connects to the node's current address.
@@ -338,7 +318,7 @@ func (p *peer) listen(conn net.Conn) {
 	if p.ctx.Err() != nil {
 		c.fail(context.Cause(p.ctx))
 	}
-	signal(p.dialNow) // the node is up, so dial it now
+	wait.Signal(p.dialNow) // the node is up, so dial it now
 	p.read(c)
 	p.mu.Lock()
 	p.readers--
@@ -448,7 +428,7 @@ func (p *peer) take(c *connection, frame []byte) error {
 	p.mu.Unlock()
 
 	if ready {
-		signal(p.wake)
+		wait.Signal(p.wake)
 	}
 	if cameUp {
 		p.m.t.event(Event{What: LinkUp, Peer: p.name, Addr: addr})

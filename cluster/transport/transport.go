@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/cluster/link"
+	"github.com/simnode/simnode/internal/base/wait"
 )
 
 // ErrClosed is returned after the Transport, Mesh or layer has been closed.
@@ -195,23 +196,13 @@ func (t *Transport) accept(l net.Listener) {
 			t.counts.AcceptErrors++
 			t.mu.Unlock()
 			t.event(Event{What: AcceptFailed, Err: fmt.Errorf("%w; retrying in %v", err, pause)})
-			t.sleep(pause)
+			_ = wait.Sleep(t.ctx, pause) // the next round sees a closed Transport
 			continue
 		}
 		pause = 0
 		if t.admit(conn) {
 			t.wait.Go(func() { t.handleAccepted(conn) })
 		}
-	}
-}
-
-// sleep waits for d, or until the Transport is closed.
-func (t *Transport) sleep(d time.Duration) {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-	case <-t.ctx.Done():
 	}
 }
 

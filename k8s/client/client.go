@@ -30,6 +30,7 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/usage"
 )
 
@@ -223,11 +224,9 @@ func (c *Client) await(ctx context.Context, look func() (done bool, err error)) 
 		case time.Since(lost) > c.outageTimeout:
 			return err
 		}
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
 		// Poll large jobs and busy servers less often.
-		case <-time.After(c.poll + min(4*time.Since(began), 10*c.poll)):
+		if err := wait.Sleep(ctx, c.poll+min(4*time.Since(began), 10*c.poll)); err != nil {
+			return err
 		}
 	}
 }

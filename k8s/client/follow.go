@@ -11,6 +11,8 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/simnode/simnode/internal/base/wait"
 )
 
 // once prints each notification only the first time. It is safe for concurrent use.
@@ -195,7 +197,7 @@ func (f *follower) concludeGone(ctx context.Context) error {
 // watchPods reports every change of the selected pods until ctx is done. Polling alone would miss
 // the termination message of an evicted pod, which vanishes as soon as it has one.
 func (c *Client) watchPods(ctx context.Context, selector string, changed func(Pod)) {
-	for {
+	for range wait.Poll(ctx, 4*c.poll) {
 		if stream, err := c.request("GET", pods()).Param("labelSelector", selector).Param("watch", "true").Stream(ctx); err == nil {
 			for events := json.NewDecoder(stream); ; {
 				var event struct{ Object corev1.Pod }
@@ -205,11 +207,6 @@ func (c *Client) watchPods(ctx context.Context, selector string, changed func(Po
 				changed(newPod(&event.Object))
 			}
 			stream.Close()
-		}
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(4 * c.poll):
 		}
 	}
 }

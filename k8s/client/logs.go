@@ -15,6 +15,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/usage"
 )
 
@@ -180,10 +181,7 @@ func (r *rankLog) followPod(ctx context.Context, log *podLog) error {
 			r.notified.say(log.pod.uid, fmt.Sprintf("the log of pod %s cannot be read; trying again: %s", log.pod.Name, logTrouble(err)))
 		}
 		if !news || !ended {
-			select {
-			case <-ctx.Done():
-			case <-time.After(r.poll):
-			}
+			_ = wait.Sleep(ctx, r.poll) // await sees the end of ctx
 		}
 		if err := r.await(ctx, func() (bool, error) { err := r.refresh(ctx); return err == nil, err }); err != nil {
 			return err
@@ -211,10 +209,8 @@ func (r *rankLog) readWatched(ctx context.Context, log *podLog, follow bool) err
 	watching.Go(func() {
 		for {
 			before := log.progress.Load()
-			select {
-			case <-reading.Done():
+			if wait.Sleep(reading, r.silence) != nil {
 				return
-			case <-time.After(r.silence):
 			}
 			if log.printing.Load() || log.progress.Load() != before {
 				continue

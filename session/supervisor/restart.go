@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/summary"
 )
 
@@ -82,12 +83,8 @@ func (p *Cluster) list() []*child {
 func (p *Cluster) replace(ctx context.Context, i int) (*child, error) {
 	var err error
 	for try := range startTries {
-		if try > 0 {
-			select {
-			case <-time.After(restartPause):
-			case <-ctx.Done():
-				return nil, ctx.Err()
-			}
+		if try > 0 && wait.Sleep(ctx, restartPause) != nil {
+			return nil, ctx.Err()
 		}
 		var c *child
 		if c, err = p.restart(i, try >= startTries/2); err != nil {
@@ -153,7 +150,7 @@ const unresponsiveTimeout = 2 * time.Minute
 // no leader.
 func (p *Cluster) Ask(ctx context.Context, question func(*api.Client) error) error {
 	var since time.Time
-	for {
+	for range wait.Poll(ctx, restartPause) {
 		c, err := p.client()
 		if err != nil {
 			return err
@@ -171,12 +168,8 @@ func (p *Cluster) Ask(ctx context.Context, question func(*api.Client) error) err
 			// Not %w: the cause is no unreachable external cluster.
 			return fmt.Errorf("the nodes have not responded for %v: %v", unresponsiveTimeout, err)
 		}
-		select {
-		case <-time.After(restartPause):
-		case <-ctx.Done():
-			return context.Cause(ctx)
-		}
 	}
+	return context.Cause(ctx)
 }
 
 // isTransient reports whether an error may be transient.

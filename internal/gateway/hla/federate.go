@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/gateway/hla/fedpb"
 	"github.com/simnode/simnode/internal/gateway/hla/fedpro"
 	"github.com/simnode/simnode/internal/gateway/hla/rti"
@@ -172,11 +173,7 @@ func (f *federate) awaitFederates() error {
 
 func (f *federate) await(enough func(attendance) bool) error {
 	for f.ctx.Err() == nil && !enough(f.lobby.current()) {
-		select {
-		case <-f.lobby.changed:
-		case <-time.After(glance):
-		case <-f.ctx.Done():
-		}
+		wait.Within(f.ctx, glance, f.lobby.changed)
 	}
 	return f.ctx.Err()
 }

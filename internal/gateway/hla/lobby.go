@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/gateway/hla/fedpb"
 	"github.com/simnode/simnode/internal/gateway/hla/fedpro"
 )
@@ -50,7 +51,7 @@ func (l *lobby) change(do func(*attendance)) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	do(&l.attendance)
-	signal(l.changed)
+	wait.Signal(l.changed)
 }
 
 func (l *lobby) current() attendance {

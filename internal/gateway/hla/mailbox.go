@@ -3,7 +3,9 @@ package hla
 import (
 	"cmp"
 	"sync"
+	"time"
 
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/gateway/hla/fedpb"
 	"github.com/simnode/simnode/internal/gateway/hla/fedpro"
 	"github.com/simnode/simnode/internal/gateway/hla/timing"
@@ -70,24 +72,16 @@ func (r *redirection) Open(out fedpro.Outlet) fedpro.Ambassador {
 
 func (r *redirection) Callback(c *fedpb.CallbackRequest) { r.box.put(c) }
 
-// signal wakes the reader of a channel with room for one value.
-func signal(wake chan<- struct{}) {
-	select {
-	case wake <- struct{}{}:
-	default:
-	}
-}
-
 // put is called under the RTI's lock, so it makes no call.
 func (b *mailbox) put(c *fedpb.CallbackRequest) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	switch x := c.Callback.(type) {
 	case *fedpb.CallbackRequest_TimeAdvanceGrant, *fedpb.CallbackRequest_TimeRegulationEnabled, *fedpb.CallbackRequest_TimeConstrainedEnabled:
-		signal(b.granted)
+		wait.Signal(b.granted)
 	case *fedpb.CallbackRequest_AnnounceSynchronizationPoint:
 		b.labels, b.hasPoint = append(b.labels, x.AnnounceSynchronizationPoint.Label), true
-		signal(b.announced)
+		wait.Signal(b.announced)
 	case *fedpb.CallbackRequest_FederationSynchronized:
 		b.hasSynchronized = true
 	case *fedpb.CallbackRequest_StartRegistrationForObjectClass:

@@ -11,6 +11,8 @@ import (
 	"sync"
 	"syscall"
 	"time"
+
+	"github.com/simnode/simnode/internal/base/wait"
 )
 
 // destination takes lines of rows.
@@ -162,7 +164,7 @@ func (d *socketDestination) send(ctx context.Context, c net.Conn, header []byte)
 	d.mu.Lock()
 	d.readers = append(d.readers, r)
 	d.mu.Unlock()
-	signal(d.joined)
+	wait.Signal(d.joined)
 	defer func() {
 		d.mu.Lock()
 		defer d.mu.Unlock()
@@ -228,7 +230,7 @@ func (d *socketDestination) close() error {
 		r.offer(ctx, nil, longestStall)
 	}
 	for _, r := range readers {
-		sleep(ctx, longestStall, r.gone)
+		wait.Within(ctx, longestStall, r.gone)
 	}
 	d.stop()
 	<-d.done

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
@@ -173,7 +174,7 @@ func (w *rowWriter) awaitReader(ctx context.Context) error {
 			}
 			said = true
 		}
-		sleep(ctx, heartbeat, d.joined)
+		wait.Within(ctx, heartbeat, d.joined)
 		if _, err := w.seat.Allow(ctx, 0); err != nil {
 			return err
 		}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/usage"
@@ -135,9 +136,9 @@ func (p *player) holdBack(ctx context.Context) error {
 		return nil
 	}
 	// The run makes up for a part of the time for which it is held.
-	wait := time.Duration(sim.FromSeconds(p.spec.delay.Seconds()/pace + lbts.CatchUp.Seconds()))
-	for began := time.Now(); time.Since(began) < wait; {
-		sleep(ctx, min(heartbeat, wait-time.Since(began)), nil)
+	hold := time.Duration(sim.FromSeconds(p.spec.delay.Seconds()/pace + lbts.CatchUp.Seconds()))
+	for began := time.Now(); time.Since(began) < hold; {
+		_ = wait.Sleep(ctx, min(heartbeat, hold-time.Since(began))) // advance sees the end of ctx
 		if err := p.advance(ctx, p.seat.Now()); err != nil {
 			return err
 		}
@@ -234,9 +235,9 @@ func (p *player) gatherPaced(ctx context.Context, until sim.Time) error {
 		case p.isSettled(behind):
 			return nil
 		case behind:
-			sleep(ctx, pollEvery, p.source.wake)
+			wait.Within(ctx, pollEvery, p.source.wake)
 		case now.Before(expected):
-			sleep(ctx, expected.Sub(now), p.source.wake)
+			wait.Within(ctx, expected.Sub(now), p.source.wake)
 		default:
 			return nil
 		}
@@ -262,7 +263,7 @@ func (p *player) gatherUnpaced(ctx context.Context) (until sim.Time, err error) 
 		} else if got && !behind || p.isSettled(behind) {
 			break
 		} else {
-			sleep(ctx, heartbeat-time.Since(p.began), p.source.wake)
+			wait.Within(ctx, heartbeat-time.Since(p.began), p.source.wake)
 		}
 	}
 	end, horizon := p.seat.Description.End, p.latest

@@ -8,6 +8,8 @@ import (
 	"os"
 	"path/filepath"
 	"time"
+
+	"github.com/simnode/simnode/internal/base/wait"
 )
 
 // pollEvery is the wall time between two looks at a file that has no more to read.
@@ -54,8 +56,8 @@ func (f *follower) Read(p []byte) (int, error) {
 		}
 		last := bytes.TrimRight(f.tail, "\x00\x1a \t")
 		f.atEnd(true, len(last) > 0 && !bytes.ContainsAny(last[len(last)-1:], "\r\n"))
-		if !sleep(f.ctx, pollEvery, nil) {
-			return 0, f.ctx.Err()
+		if err := wait.Sleep(f.ctx, pollEvery); err != nil {
+			return 0, err
 		}
 	}
 }

@@ -9,6 +9,8 @@ import (
 	"sync"
 	"syscall"
 	"time"
+
+	"github.com/simnode/simnode/internal/base/wait"
 )
 
 // maxPeers is the number of connections that a listening socket serves at once.
@@ -67,7 +69,7 @@ func (s *socket) serve(ctx context.Context, h *Host, use func(net.Conn)) {
 	for slots := make(chan struct{}, maxPeers); ctx.Err() == nil; {
 		c, err := s.listener.Accept()
 		if err != nil { // such as a lack of file descriptors
-			sleep(ctx, firstRetry, nil)
+			_ = wait.Sleep(ctx, firstRetry) // the loop ends with ctx
 			continue
 		}
 		select {
@@ -87,18 +89,18 @@ func (s *socket) serve(ctx context.Context, h *Host, use func(net.Conn)) {
 // has lasted.
 func (s *socket) connect(ctx context.Context, h *Host, use func(net.Conn)) {
 	dialer := net.Dialer{Timeout: lastRetry}
-	for wait := firstRetry; ; wait = min(2*wait, lastRetry) {
+	for pause := firstRetry; ; pause = min(2*pause, lastRetry) {
 		c, err := dialer.DialContext(ctx, s.network, s.address)
 		if began := time.Now(); err == nil {
 			use(c)
 			if err = errors.New("the connection has ended"); time.Since(began) > time.Second {
-				wait = firstRetry
+				pause = firstRetry
 			}
 		}
-		if wait == firstRetry && ctx.Err() == nil {
+		if pause == firstRetry && ctx.Err() == nil {
 			h.Say("%v; trying again until the run ends", err)
 		}
-		if !sleep(ctx, wait, nil) {
+		if wait.Sleep(ctx, pause) != nil {
 			return
 		}
 	}

@@ -11,6 +11,8 @@ import (
 	"strconv"
 	"sync"
 	"sync/atomic"
+
+	"github.com/simnode/simnode/internal/base/wait"
 )
 
 // stream carries the lines of standard input, a file or a connection from their reader to the
@@ -97,7 +99,7 @@ func (s *source) start(ctx context.Context, h *Host, follow bool) (stop func()) 
 	read := func() {
 		s.err = s.read(ctx, h, follow)
 		close(s.streams)
-		signal(s.wake)
+		wait.Signal(s.wake)
 	}
 	if s.file == nil && s.socket == nil {
 		go read()
@@ -139,7 +141,7 @@ func (s *source) newStream(ctx context.Context, peer string) (deliver func([]lin
 	to := &stream{peer: peer, batches: make(chan []line, 16)}
 	select {
 	case s.streams <- to:
-		signal(s.wake)
+		wait.Signal(s.wake)
 	case <-ctx.Done():
 	}
 	deliver = func(lines []line) bool {
@@ -148,14 +150,14 @@ func (s *source) newStream(ctx context.Context, peer string) (deliver func([]lin
 		}
 		select {
 		case to.batches <- lines:
-			signal(s.wake)
+			wait.Signal(s.wake)
 		case <-ctx.Done():
 		}
 		return ctx.Err() == nil
 	}
 	return deliver, func() {
 		close(to.batches)
-		signal(s.wake)
+		wait.Signal(s.wake)
 	}
 }
 
@@ -166,7 +168,7 @@ func (s *source) follow(ctx context.Context, h *Host, deliver func([]line) bool)
 	for {
 		err := readLines(&follower{ctx: ctx, file: file, atEnd: func(is, midLine bool) {
 			if s.midLine.Store(midLine); s.atEnd.Swap(is) != is {
-				signal(s.wake)
+				wait.Signal(s.wake)
 			}
 		}}, func(lines []line) bool { return ctx.Err() == nil && deliver(lines) })
 		switch {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/live/gate"
 )
 
@@ -15,14 +16,7 @@ const watchEvery = 50 * time.Millisecond
 // Only the time counts in which the run waits for a participant and has no call from it. notify is
 // told of each that is released.
 func (k *Keeper) Watch(ctx context.Context, notify func(message string)) {
-	tick := time.NewTicker(watchEvery)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
-		}
+	for tick := time.Tick(watchEvery); wait.For(ctx, tick); {
 		var holding []gate.Participant
 		at, err := k.run.Await(ctx, 0, 0)
 		if err == nil {

@@ -2,11 +2,14 @@ package lockstep
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"path"
 	"runtime"
 	"strings"
 	"time"
+
+	"github.com/simnode/simnode/internal/base/wait"
 )
 
 const (
@@ -21,16 +24,9 @@ const (
 // watch looks after long requests until the server ends: it reads on for them, so that an interrupt
 // and the end of the stream are seen, and says where one is stuck.
 func (s *server) watch() {
-	tick := time.NewTicker(watchEvery)
-	defer tick.Stop()
 	var request, progress uint64
 	since, told := time.Now(), false
-	for {
-		select {
-		case <-s.life.Done():
-			return
-		case <-tick.C:
-		}
+	for tick := time.Tick(watchEvery); wait.For(s.life, tick); {
 		s.mu.Lock()
 		long, patience := s.current != 0 && s.current == request, cmp.Or(s.StuckAfter, 10*time.Second)
 		if request = s.current; long && s.ahead == nil {
@@ -102,15 +98,8 @@ func innermost(stack string) string {
 
 // awaitSessions gives participants time to tell their runs that they are lost.
 func (s *server) awaitSessions() {
-	left := make(chan struct{})
 	s.mu.Lock() // no session is added from here on
-	go func() {
-		defer close(left)
-		s.sessions.Wait()
-	}()
+	left := wait.Go(s.sessions.Wait)
 	s.mu.Unlock()
-	select {
-	case <-left:
-	case <-time.After(leaveWithin):
-	}
+	wait.Within(context.Background(), leaveWithin, left)
 }

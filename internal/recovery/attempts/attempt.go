@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/internal/base/wait"
 )
 
 const (
@@ -158,12 +159,8 @@ func (a *Attempt) update(change func(*Record) bool) <-chan struct{} {
 
 // await waits for a write, unless its disk hangs.
 func await(saved <-chan struct{}) {
-	if saved == nil {
-		return
-	}
-	select {
-	case <-saved:
-	case <-time.After(saveTimeout + time.Second):
+	if saved != nil {
+		wait.Within(context.Background(), saveTimeout+time.Second, saved)
 	}
 }
 

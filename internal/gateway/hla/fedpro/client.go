@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"sync"
 
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/gateway/hla/fedpb"
 )
 
@@ -109,9 +110,4 @@ func (c *Client) take() (l letter, ok bool) {
 	return l, true
 }
 
-func (c *Client) ring() {
-	select {
-	case c.arrived <- struct{}{}:
-	default:
-	}
-}
+func (c *Client) ring() { wait.Signal(c.arrived) }

@@ -11,6 +11,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/gateway/hla/fedpb"
 )
 
@@ -167,13 +168,8 @@ func (r *remote) handle(f frame) error {
 }
 
 func (r *remote) beat() {
-	for tick := time.Tick(heartbeatInterval); ; {
-		select {
-		case <-tick:
-			r.send(heartbeat, nil, nil)
-		case <-r.client.over.Done():
-			return
-		}
+	for tick := time.Tick(heartbeatInterval); wait.For(r.client.over, tick); {
+		r.send(heartbeat, nil, nil)
 	}
 }
 
@@ -218,10 +214,7 @@ func (r *remote) taken(seq uint32) {
 func (r *remote) close(orderly bool) {
 	if orderly {
 		r.send(terminate, nil, nil)
-		select {
-		case <-r.client.over.Done():
-		case <-time.After(farewellTime):
-		}
+		_ = wait.Sleep(r.client.over, farewellTime) // the server's answer ends the sleep
 	}
 	r.client.end(ErrClosed)
 	r.running.Wait()

@@ -1,6 +1,7 @@
 package fedpro
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -9,6 +10,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/gateway/hla/fedpb"
 )
 
@@ -157,10 +159,7 @@ func (s *session) call(f frame) {
 	s.flush()
 	s.mu.Unlock()
 	if s.owed >= time.Millisecond { // timers are no finer
-		select {
-		case <-time.After(s.owed):
-		case <-s.done:
-		}
+		wait.Within(context.Background(), s.owed, s.done)
 		s.owed = 0
 	}
 }

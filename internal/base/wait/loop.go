@@ -1,0 +1,68 @@
+package wait
+
+import "time"
+
+// Schedule says when a Loop makes attempts, besides those that Wake asks for.
+type Schedule struct {
+	// Period, unless 0, is the interval between regular attempts.
+	Period time.Duration
+	// Backoff, unless 0, is the delay before a failed attempt is repeated. The delay doubles with
+	// each further failure, up to MaxBackoff.
+	Backoff, MaxBackoff time.Duration
+}
+
+// Loop does work in the background that may fail and is then tried again, such as copying to an
+// archive. Its attempts never overlap.
+type Loop struct {
+	wake, stop chan struct{}
+	done       <-chan struct{}
+}
+
+// Start starts a Loop, which first waits for Wake or Period. attempt is given the error of the
+// attempt before, so that it can tell the user when trouble begins and when it ends.
+func Start(s Schedule, attempt func(previous error) error) *Loop {
+	l := &Loop{wake: make(chan struct{}, 1), stop: make(chan struct{})}
+	l.done = Go(func() {
+		var err error
+		var retry <-chan time.Time
+		for tick, delay := time.Tick(s.Period), s.Backoff; l.awaitTurn(tick, retry); {
+			if err = attempt(err); err == nil || s.Backoff == 0 {
+				retry, delay = nil, s.Backoff
+			} else {
+				retry, delay = time.After(delay), min(2*delay, s.MaxBackoff)
+			}
+		}
+	})
+	return l
+}
+
+// awaitTurn waits until an attempt is due. It reports false if the loop is to end.
+func (l *Loop) awaitTurn(tick, retry <-chan time.Time) bool {
+	select {
+	case <-l.wake:
+		return true
+	case <-tick:
+	case <-retry:
+	case <-l.stop:
+	}
+	stopped := IsClosed(l.stop) // read first, so that no Wake before Stop is missed
+	select {
+	case <-l.wake:
+		return true
+	default:
+		return !stopped
+	}
+}
+
+// Wake asks for an attempt: at once, or after the running one. Several such requests count as one.
+func (l *Loop) Wake() { Signal(l.wake) }
+
+// Woken lets a running attempt take a request of Wake, which then causes no further attempt.
+func (l *Loop) Woken() <-chan struct{} { return l.wake }
+
+// Stop ends the loop after the running attempt, and after one that Wake has asked for. It returns a
+// channel that is closed then. Stop must be called exactly once.
+func (l *Loop) Stop() (done <-chan struct{}) {
+	close(l.stop)
+	return l.done
+}

@@ -1,0 +1,72 @@
+// Package wait sleeps, polls and retries in wall time, and gives up when a context is done.
+package wait
+
+import (
+	"context"
+	"time"
+)
+
+// For waits until c delivers or is closed. It reports false if ctx is done first.
+func For[T any](ctx context.Context, c <-chan T) bool {
+	select {
+	case <-c:
+		return true
+	case <-ctx.Done():
+		return false
+	}
+}
+
+// Within is like For, but also reports false once limit has passed.
+func Within(ctx context.Context, limit time.Duration, c <-chan struct{}) bool {
+	select {
+	case <-c:
+		return true
+	case <-time.After(limit):
+	case <-ctx.Done():
+	}
+	return false
+}
+
+// Sleep waits until d has passed or ctx is done, and returns ctx.Err().
+func Sleep(ctx context.Context, d time.Duration) error {
+	Within(ctx, d, nil)
+	return ctx.Err()
+}
+
+// Poll is for a range loop that sleeps for pause between its rounds. The first round always runs,
+// and at once. The loop ends by itself only when ctx is done.
+func Poll(ctx context.Context, pause time.Duration) func(round func() bool) {
+	return func(round func() bool) {
+		for round() && Sleep(ctx, pause) == nil {
+		}
+	}
+}
+
+// Go calls f on a new goroutine, and returns a channel that is closed when the goroutine ends. With
+// For or Within, the caller can abandon a call that hangs.
+func Go(f func()) (done <-chan struct{}) {
+	ended := make(chan struct{})
+	go func() {
+		defer close(ended)
+		f()
+	}()
+	return ended
+}
+
+// Signal wakes the reader of a channel with room for one value. It never blocks.
+func Signal(wake chan<- struct{}) {
+	select {
+	case wake <- struct{}{}:
+	default:
+	}
+}
+
+// IsClosed reports whether a channel on which nothing is sent has been closed.
+func IsClosed(c <-chan struct{}) bool {
+	select {
+	case <-c:
+		return true
+	default:
+		return false
+	}
+}
