@@ -5,10 +5,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync/atomic"
 	"time"
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/usage"
 )
 
@@ -75,9 +77,10 @@ type archiver struct {
 	out    string
 	to     *archive.Archive
 	copier *Copier // nil until the archive has been reached
-	next   chan heldCheckpoint
+	// next is the checkpoint that waits to be copied, or nil.
+	next   atomic.Pointer[heldCheckpoint]
+	loop   *wait.Loop
 	cancel context.CancelFunc
-	done   chan struct{}
 }
 
 // heldCheckpoint is a checkpoint that is protected from pruning until release is called.
@@ -98,7 +101,7 @@ func (w *Writer) OpenArchive(ctx context.Context, required bool) error {
 	if err != nil {
 		return usage.Wrap(err)
 	}
-	a := &archiver{w: w, store: w.dir.store, out: w.dir.Out(), to: to, next: make(chan heldCheckpoint, 1), done: make(chan struct{})}
+	a := &archiver{w: w, store: w.dir.store, out: w.dir.Out(), to: to}
 	if err := a.begin(ctx); err != nil {
 		if required || IsDamage(err) || errors.As(err, new(*archive.OtherRunError)) || errors.As(err, new(*AheadError)) {
 			return usage.Wrap(errors.Join(err, to.Close()))
@@ -106,8 +109,8 @@ func (w *Writer) OpenArchive(ctx context.Context, required bool) error {
 		w.notify(fmt.Sprintf("archive %s cannot be used: %v; the run continues and will retry at each checkpoint", to, err))
 	}
 	ctx, a.cancel = context.WithCancel(context.WithoutCancel(ctx))
+	a.loop = wait.Start(wait.Schedule{}, func(previous error) error { return a.copyNext(ctx, previous) })
 	w.archiver = a
-	go a.run(ctx)
 	return nil
 }
 
@@ -134,35 +137,34 @@ func (a *archiver) begin(ctx context.Context) error {
 }
 
 // offer queues a checkpoint for copying, replacing any that is already queued. It does nothing if
-// the store refuses to hold the checkpoint. Calls must not overlap.
+// the store refuses to hold the checkpoint.
 func (a *archiver) offer(m *checkpoint.Manifest) {
 	release, err := a.store.Hold(m.Number)
 	if err != nil {
 		return // already pruned, so a newer checkpoint exists
 	}
-	select {
-	case old := <-a.next:
+	if old := a.next.Swap(&heldCheckpoint{m, release}); old != nil {
 		old.release()
-	default:
 	}
-	a.next <- heldCheckpoint{m, release}
+	a.loop.Wake()
 }
 
-func (a *archiver) run(ctx context.Context) {
-	defer close(a.done)
-	failing := false
-	for m := range a.next {
-		err := a.copy(ctx, m.Manifest)
-		m.release()
-		switch {
-		case ctx.Err() != nil: // CloseArchive has reported the cancellation
-		case err != nil:
-			a.w.notify(fmt.Sprintf("checkpoint %d was not copied to archive %s: %v; will retry at the next checkpoint", m.Number, a.to, err))
-		case failing:
-			a.w.notify(fmt.Sprintf("archiving recovered: checkpoint %d at %v", m.Number, m.At))
-		}
-		failing = err != nil
+// copyNext copies the queued checkpoint. It tells the user of each failure, and of a recovery.
+func (a *archiver) copyNext(ctx context.Context, previous error) error {
+	m := a.next.Swap(nil)
+	if m == nil { // the attempt before has taken it
+		return previous
 	}
+	err := a.copy(ctx, m.Manifest)
+	m.release()
+	switch {
+	case ctx.Err() != nil: // CloseArchive has reported the cancellation
+	case err != nil:
+		a.w.notify(fmt.Sprintf("checkpoint %d was not copied to archive %s: %v; will retry at the next checkpoint", m.Number, a.to, err))
+	case previous != nil:
+		a.w.notify(fmt.Sprintf("archiving recovered: checkpoint %d at %v", m.Number, m.At))
+	}
+	return err
 }
 
 func (a *archiver) copy(ctx context.Context, m *checkpoint.Manifest) (err error) {
@@ -200,28 +202,20 @@ func (w *Writer) CloseArchive(timeout time.Duration) {
 		return
 	}
 	defer a.cancel()
-	close(a.next)
-	if newest := w.Newest(); newest != nil && newest.Number > w.after && !a.wait(min(timeout, lingerTimeout)) {
+	done := a.loop.Stop()
+	endsWithin := func(d time.Duration) bool { return wait.Within(context.Background(), d, done) }
+	if newest := w.Newest(); newest != nil && newest.Number > w.after && !endsWithin(min(timeout, lingerTimeout)) {
 		w.notify(fmt.Sprintf("waiting for checkpoint %d to be copied to archive %s", newest.Number, a.to))
-		if !a.wait(timeout - lingerTimeout) {
+		if !endsWithin(timeout - lingerTimeout) {
 			w.notify(fmt.Sprintf("checkpoint %d was not copied to archive %s: timed out", newest.Number, a.to))
 			a.cancel()
 		}
 	}
-	if !a.wait(lingerTimeout) {
+	if !endsWithin(lingerTimeout) {
 		// The copy is blocked in the file system. Leave the store open, because closing it would
 		// block too.
 		w.dir.store = nil
 	} else if err := a.to.Close(); err != nil {
 		w.notify(fmt.Sprintf("archive %s: %v", a.to, err))
-	}
-}
-
-func (a *archiver) wait(timeout time.Duration) bool {
-	select {
-	case <-a.done:
-		return true
-	case <-time.After(timeout):
-		return false
 	}
 }

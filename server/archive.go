@@ -99,7 +99,7 @@ func callWithTimeout(ctx context.Context, d time.Duration, f func(context.Contex
 		defer cancel()
 		result = guard("the archive", func() error { return f(ctx) })
 	})
-	<-ctx.Done()
+	<-ctx.Done() // f has returned, or gets a moment to notice that its time is up
 	if !wait.Within(context.Background(), time.Second, returned) {
 		return returned, fmt.Errorf("no response within %v", d)
 	}

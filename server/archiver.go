@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/saved/replica"
 )
@@ -41,8 +42,7 @@ type archiver struct {
 	start        saved.Recording
 	ctx          context.Context
 	cancel       context.CancelFunc
-	wake         chan struct{}
-	done         chan struct{}
+	loop         *wait.Loop
 
 	mu sync.Mutex
 	// newest is the number of the epoch's newest committed checkpoint.
@@ -58,16 +58,19 @@ type archiver struct {
 	// trouble is the error of the last attempt, or empty if it succeeded.
 	trouble string
 
-	// copier is not guarded by mu. Only run and the calls that it makes use it.
+	// copier is not guarded by mu. Only the loop's attempts use it.
 	copier *saved.Copier
 }
 
-func newArchiver(e *executor, s *task) *archiver {
-	a := &archiver{
-		e: e, replicaStore: s.replicaStore, job: s.job, me: s.me, about: s.run, start: s.start, wake: make(chan struct{}, 1), done: make(chan struct{}),
-		put: map[uint64]bool{},
-	}
+// startArchiver starts an archiver, which copies checkpoints until stop is called.
+func startArchiver(e *executor, s *task) *archiver {
+	a := &archiver{e: e, replicaStore: s.replicaStore, job: s.job, me: s.me, about: s.run, start: s.start, put: map[uint64]bool{}}
 	a.ctx, a.cancel = context.WithCancel(context.Background())
+	a.loop = wait.Start(wait.Schedule{Backoff: e.archive.times.Pause, MaxBackoff: maxRetryDelay}, a.catchUp)
+	e.group.Go(func() {
+		<-a.ctx.Done()
+		<-a.loop.Stop()
+	})
 	return a
 }
 
@@ -76,10 +79,7 @@ func (a *archiver) committed(n uint64, wall time.Duration) {
 	a.mu.Lock()
 	a.newest, a.wall = max(a.newest, n), wall
 	a.mu.Unlock()
-	select {
-	case a.wake <- struct{}{}:
-	default:
-	}
+	a.loop.Wake()
 }
 
 // has returns the recent checkpoints for which this member's part is archived, and the error of the
@@ -100,19 +100,16 @@ func (a *archiver) status() (noted uint64, trouble string) {
 
 func (a *archiver) records() bool { return a.me == a.job.Recorder }
 
-// run copies checkpoints until stop is called.
-func (a *archiver) run() {
-	defer close(a.done)
+// catchUp copies until the newest checkpoint is in the archive, or a copy fails.
+func (a *archiver) catchUp(error) error {
 	times := a.e.archive.times
-	pause := times.Pause
 	for a.ctx.Err() == nil {
 		a.mu.Lock()
 		newest := a.newest
 		idle := a.put[newest] && (!a.records() || a.noted >= newest)
 		a.mu.Unlock()
 		if idle || newest == 0 {
-			a.sleep(0)
-			continue
+			break
 		}
 		left, err := callWithTimeout(a.ctx, times.Look, a.openRun)
 		if err == nil {
@@ -121,39 +118,17 @@ func (a *archiver) run() {
 		if err == nil && a.records() {
 			left, err = callWithTimeout(a.ctx, times.Copy, a.complete)
 		}
-		if left != nil {
-			a.note(err)
-			select { // wait for the hung call, since further calls would hang too
-			case <-left:
-			case <-a.ctx.Done():
-			}
-		}
 		if errors.Is(err, errSuperseded) {
 			continue
 		}
-		a.note(err)
-		if err == nil {
-			pause = times.Pause
-			continue
+		if a.note(err); left != nil {
+			wait.For(a.ctx, left) // further calls would hang too
 		}
-		a.sleep(pause)
-		pause = min(2*pause, maxRetryDelay)
+		if err != nil {
+			return err
+		}
 	}
-}
-
-// sleep waits for a commit or for stop, but no longer than d unless d is 0.
-func (a *archiver) sleep(d time.Duration) {
-	var over <-chan time.Time
-	if d > 0 {
-		timer := time.NewTimer(d)
-		defer timer.Stop()
-		over = timer.C
-	}
-	select {
-	case <-a.wake:
-	case <-over:
-	case <-a.ctx.Done():
-	}
+	return nil
 }
 
 // note records the outcome of an attempt, and logs it if it differs from the previous one.
@@ -232,14 +207,10 @@ func (a *archiver) complete(ctx context.Context) error {
 		if trouble != "" {
 			return errors.New(trouble)
 		}
-		timer := time.NewTimer(pause)
-		select {
-		case <-timer.C:
-		case <-a.wake:
-			timer.Stop()
+		if wait.Within(ctx, pause, a.loop.Woken()) {
 			return errSuperseded
-		case <-ctx.Done():
-			timer.Stop()
+		}
+		if ctx.Err() != nil {
 			return fmt.Errorf("other nodes have not copied their parts of checkpoint %d", newest)
 		}
 	}
@@ -314,11 +285,10 @@ func (e *executor) archiverFor(s *task) *archiver {
 	if a != nil && a.job.Epoch == s.job.Epoch {
 		return a
 	}
-	a = newArchiver(e, s)
+	a = startArchiver(e, s)
 	if old := e.archiver.Swap(a); old != nil {
 		old.stop()
 	}
-	e.group.Go(a.run)
 	return a
 }
 

@@ -38,16 +38,9 @@ func (c *crew) beat(ctx context.Context, name string) (end func(remove bool), er
 	if err := put(); err != nil {
 		return nil, err
 	}
-	failing := false
-	stop := every(c.beatEvery(), func() {
-		err := put()
-		if err != nil && !failing && ctx.Err() == nil {
-			c.Notify(fmt.Sprintf("%v; other parts may take this one for lost and repeat its runs", err))
-		}
-		failing = err != nil
-	})
+	loop := keepStoring(ctx, c.beatEvery(), c.Notify, "other parts may take this one for lost and repeat its runs", put)
 	return func(remove bool) {
-		if stop(); remove {
+		if <-loop.Stop(); remove {
 			ctx, cancel := finalContext(ctx)
 			defer cancel()
 			_ = c.store.Delete(ctx, key) // a silent file only costs the others a wait

@@ -34,16 +34,10 @@ type mirror struct {
 // startMirror uploads periodically. The returned function ends that with a final upload. If it
 // fails, its error refers to the ledger's directory, which the caller must therefore keep.
 func startMirror(ctx context.Context, store *outputStore, l *fileLedger, notify func(string)) (end func() error) {
-	m, failing := &mirror{store, l, map[string]int64{}}, false
-	stop := every(uploadEvery, func() {
-		err := m.send(ctx)
-		if err != nil && !failing && ctx.Err() == nil {
-			notify(fmt.Sprintf("%v; the sweep continues and will retry", err))
-		}
-		failing = err != nil
-	})
+	m := &mirror{store, l, map[string]int64{}}
+	loop := keepStoring(ctx, uploadEvery, notify, "the sweep continues and will retry", func() error { return m.send(ctx) })
 	return func() error {
-		stop()
+		<-loop.Stop()
 		ctx, cancel := finalContext(ctx)
 		defer cancel()
 		if err := persist(ctx, notify, func() error { return m.send(ctx) }); err != nil {
@@ -74,6 +68,18 @@ func (m *mirror) unsent() (rows int) {
 		rows += bytes.Count(data[min(m.sent[name], int64(len(data))):], []byte("\n"))
 	}
 	return rows
+}
+
+// keepStoring calls write periodically. When writes begin to fail, it tells the user the error and
+// its consequence.
+func keepStoring(ctx context.Context, period time.Duration, notify func(string), consequence string, write func() error) *wait.Loop {
+	return wait.Start(wait.Schedule{Period: period}, func(previous error) error {
+		err := write()
+		if err != nil && previous == nil && ctx.Err() == nil {
+			notify(fmt.Sprintf("%v; %s", err, consequence))
+		}
+		return err
+	})
 }
 
 // finalContext returns a context for last writes, which is done signalGrace after ctx is.

@@ -16,6 +16,7 @@ import (
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/internal/base/version"
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/saved"
@@ -283,15 +284,16 @@ func (e *execution) drive(ctx context.Context, merging bool) (*Drive, error) {
 	if e.dir != e.Out {
 		endMirror = startMirror(ctx, e.store, e.ledger, e.Notify)
 	}
-	report := func() {
+	report := func(error) error {
 		p := d.Progress()
 		p.Timing = e.pool.Timing()
 		e.Progress(p)
+		return nil
 	}
-	stop := every(200*time.Millisecond, report)
+	reports := wait.Start(wait.Schedule{Period: 200 * time.Millisecond}, report)
 	err = d.Run(ctx)
-	stop()
-	report()
+	reports.Wake() // for the final numbers
+	<-reports.Stop()
 	unsent, unflushed := endMirror(), e.ledger.flush()
 	if e.unsent = unsent != nil; !e.unsent && unflushed == nil {
 		e.pool.guard.settle(e.ledger)

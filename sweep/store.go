@@ -225,19 +225,3 @@ func (p *outputStore) upload(ctx context.Context, dir, key string, had int64) (i
 	}
 	return size, nil
 }
-
-// every calls f periodically until stop is called. stop waits for a running call of f.
-func every(period time.Duration, f func()) (stop func()) {
-	quit := make(chan struct{})
-	go func() {
-		for tick := time.Tick(period); ; {
-			select {
-			case <-tick:
-				f()
-			case <-quit:
-				return
-			}
-		}
-	}()
-	return func() { quit <- struct{}{} }
-}
