@@ -2,15 +2,16 @@ package node
 
 import (
 	"cmp"
-	"container/heap"
 	"fmt"
+	"os"
 	"slices"
 
+	"github.com/simnode/simnode/internal/base/disksort"
 	"github.com/simnode/simnode/sim"
 )
 
-// This file sorts the members' final states by ID without holding them all: it sorts a few
-// megabytes at a time, and merges the sorted lists.
+// This file sorts the members' final states by ID without holding them all, and keeps the sorted
+// states in blocks that can be read again.
 
 const (
 	// spoolLimit is how many bytes of final states are sorted at a time, and stay in memory.
@@ -20,11 +21,10 @@ const (
 	// take a hundredth of the whole model.
 	blockSize, maxBlockSize = 4 << 10, 16 << 10
 	blockStates             = 16
-	// keySize is the size of a stateKey in bytes.
-	keySize = 16
 
 	// An encoded final state is an ID, a kind, a length, the state, and with a space a position.
-	finalHeadSize = 8 + 2 + 4
+	idSize        = 8
+	finalHeadSize = idSize + 2 + 4
 	positionSize  = 3 * 8
 )
 
@@ -118,86 +118,60 @@ func (c *stateCursor) next() (err error) {
 
 // sort checks the states of a.pieces and moves them to a.sorted.
 func (a *Assembly) sort() error {
-	partly := &spool{dir: a.arrived.dir, limit: a.arrived.limit, large: a.arrived.large}
+	dir, sorter := a.arrived.dir, &disksort.Sorter{Limit: a.arrived.limit}
+	if dir != "" {
+		// Lists of a job's files leave out partial ones.
+		sorter.Create = func() (*os.File, error) { return os.CreateTemp(dir, ".states-*.partial") }
+	}
+	defer sorter.Close() // its file is of no more use
 	a.sorted.spool.large = a.arrived.large
-	defer partly.close()
-	cursors, err := a.sortPieces(partly)
-	if err != nil {
+	if err := a.addPieces(sorter); err != nil {
 		return err
 	}
 	a.pieces = nil
 	a.arrived.close()
-	heap.Init(&cursors)
-	for len(cursors) > 0 {
-		c := cursors[0]
-		if err := cmp.Or(a.sorted.add(c.state), c.next()); err != nil {
+	var state finalState
+	for key, rest := range sorter.All() {
+		state = append(le.AppendUint64(state[:0], key[0]), rest...)
+		if err := a.sorted.add(state); err != nil {
 			return err
 		}
-		if c.state == nil {
-			heap.Pop(&cursors)
-		} else {
-			heap.Fix(&cursors, 0)
-		}
+	}
+	if err := sorter.Err(); err != nil {
+		return a.sortingError(err)
 	}
 	return a.sorted.endBlock()
 }
 
-// stateKey is a state's ID and its offset among the states that are sorted together.
-type stateKey struct {
-	id     sim.EntityID
-	offset int
+func (a *Assembly) sortingError(err error) error {
+	return fmt.Errorf("the final states cannot be sorted in %s, which needs room for twice their size: %w: check that disk", a.arrived.dir, err)
 }
 
-// sortPieces writes a.pieces to sorted lists, and returns a cursor at the first state of each.
-func (a *Assembly) sortPieces(to *spool) (cursors cursorHeap, err error) {
-	var data []byte
-	var keys []stateKey
+// addPieces checks the states of a.pieces and adds them to a sorter, with their IDs as keys.
+func (a *Assembly) addPieces(to *disksort.Sorter) (err error) {
 	stores := make([]*sim.Store, len(a.prog.Kinds))
 	for i, k := range a.prog.Kinds {
 		stores[i] = k.NewStore()
 	}
 	// A member's states are in order unless entities have come or gone, and then make one list.
 	slices.SortStableFunc(a.pieces, func(x, y resultPiece) int { return cmp.Compare(x.from, y.from) })
-	var lists []*stateList
-	for i, p := range a.pieces {
-		start := len(data)
-		if data, err = a.arrived.read(data, p.spooled); err != nil {
-			return nil, err
+	var data []byte
+	for _, p := range a.pieces {
+		if data, err = a.arrived.read(data[:0], p.spooled); err != nil {
+			return err
 		}
-		d := newReader(data[start:])
-		for d.Err() == nil && d.Len() > 0 {
-			offset := len(data) - d.Len()
-			keys = append(keys, stateKey{a.checkState(d, stores), offset})
-		}
-		if err := d.done(); err != nil {
-			return nil, fmt.Errorf("result of member %d: %w", p.from, err)
-		}
-		if len(data)+keySize*len(keys) < to.limit && i < len(a.pieces)-1 {
-			continue
-		}
-		slices.SortFunc(keys, func(x, y stateKey) int { return cmp.Compare(x.id, y.id) })
-		if len(lists) == 0 || keys[0].id <= lists[len(lists)-1].last {
-			lists = append(lists, &stateList{spool: to})
-		}
-		list := lists[len(lists)-1]
-		for _, k := range keys {
-			if err := list.add(a.firstState(data[k.offset:])); err != nil {
-				return nil, err
+		for d := newReader(data); d.Len() > 0; {
+			start := len(data) - d.Len()
+			id := a.checkState(d, stores)
+			if d.Err() != nil {
+				return fmt.Errorf("result of member %d: %w", p.from, d.done())
+			}
+			if err := to.Add(disksort.Key{uint64(id)}, data[start+idSize:len(data)-d.Len()]); err != nil {
+				return a.sortingError(err)
 			}
 		}
-		if err := list.endBlock(); err != nil {
-			return nil, err
-		}
-		list.open, data, keys = nil, data[:0], keys[:0]
 	}
-	for _, list := range lists {
-		c := a.cursor(list)
-		if err := c.next(); err != nil {
-			return nil, err
-		}
-		cursors = append(cursors, c)
-	}
-	return cursors, nil
+	return nil
 }
 
 // checkState decodes a final state on trial, so that a damaged one is found before the model's
@@ -216,18 +190,4 @@ func (a *Assembly) checkState(d *reader, stores []*sim.Store) sim.EntityID {
 	}
 	stores[kind].Free(i)
 	return id
-}
-
-// cursorHeap is a heap.Interface with the cursor at the least ID on top.
-type cursorHeap []*stateCursor
-
-func (h cursorHeap) Len() int           { return len(h) }
-func (h cursorHeap) Less(i, j int) bool { return h[i].state.id() < h[j].state.id() }
-func (h cursorHeap) Swap(i, j int)      { h[i], h[j] = h[j], h[i] }
-func (h *cursorHeap) Push(c any)        { *h = append(*h, c.(*stateCursor)) }
-
-func (h *cursorHeap) Pop() any {
-	c := (*h)[len(*h)-1]
-	*h = (*h)[:len(*h)-1]
-	return c
 }

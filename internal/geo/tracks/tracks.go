@@ -2,11 +2,14 @@ package tracks
 
 import (
 	"bufio"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/disksort"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -16,10 +19,15 @@ func Formats() []string { return []string{"geojson", "czml", "kml"} }
 // FileName returns the name of the file in a format.
 func FileName(format string) string { return "tracks." + format }
 
+// batchBytes bounds the moves that a Set holds in memory.
+const batchBytes = 32 << 20
+
 // Set collects the moves of a run and writes their tracks. Close must be called.
 type Set struct {
-	prog   *sim.Program
-	sorter sorter
+	prog *sim.Program
+	// sorter orders the moves by kind, entity and sequence. A record is a time and a row.
+	sorter disksort.Sorter
+	record []byte
 	// limit is maxPoints, except in tests.
 	limit int
 	// published tells, by kind, whether any entity has published.
@@ -30,7 +38,8 @@ type Set struct {
 
 // NewSet returns a Set for p.Tracks. It may create a file at the path scratch.
 func NewSet(p *sim.Program, scratch string) *Set {
-	return &Set{prog: p, sorter: sorter{path: scratch, limit: batchBytes}, limit: maxPoints, published: make([]bool, len(p.Kinds))}
+	sorter := disksort.Sorter{Limit: batchBytes, Create: func() (*os.File, error) { return os.Create(scratch) }}
+	return &Set{prog: p, sorter: sorter, limit: maxPoints, published: make([]bool, len(p.Kinds))}
 }
 
 // Add takes an observation with sim.OpMove. The order of the calls does not matter.
@@ -43,11 +52,12 @@ func (s *Set) Add(o *sim.Observation) error {
 	if s.last = max(s.last, m.Time); m.Motion.Stop != sim.Never {
 		s.last = max(s.last, m.Motion.Stop)
 	}
-	return s.sorter.add(&m, o.Row)
+	s.record = append(binary.AppendUvarint(s.record[:0], uint64(m.Time)), o.Row...)
+	return s.sorter.Add(disksort.Key{uint64(m.Kind), uint64(m.Entity), m.Seq}, s.record)
 }
 
 // Close removes the scratch file.
-func (s *Set) Close() error { return s.sorter.close() }
+func (s *Set) Close() error { return s.sorter.Close() }
 
 // Write writes the tracks up to the time end, to one file for each of the program's formats. It
 // returns warnings about the tracks that are missing.
@@ -74,13 +84,20 @@ func (s *Set) Write(end sim.Time, files []io.Writer) (warnings []string, err err
 			}
 		}
 	}}
-	err = s.sorter.each(func(m *Move) error {
-		if m.Action != Add || !s.published[m.Kind] {
-			t.move(m)
+	var m Move
+	for key, record := range s.sorter.All() {
+		at, n := binary.Uvarint(record)
+		if m, err = Decode(&sim.Observation{Kind: uint16(key[0]), Entity: sim.EntityID(key[1]), Time: sim.Time(at), Row: record[n:]}); err != nil {
+			return nil, err
 		}
-		return failed
-	})
-	if err != nil {
+		if m.Action != Add || !s.published[m.Kind] {
+			t.move(&m)
+		}
+		if failed != nil {
+			return nil, failed
+		}
+	}
+	if err := s.sorter.Err(); err != nil {
 		return nil, err
 	}
 	t.finish()

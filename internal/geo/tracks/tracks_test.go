@@ -375,10 +375,13 @@ func TestSortingOnDiskChangesNoByte(t *testing.T) {
 	slices.SortStableFunc(moves, func(a, b Move) int { return int(a.Time/second - b.Time/second) })
 	want := write(t, program(earth(), 1), 100*second, moves)
 	for _, limit := range []int{1, 1000, 20_000} {
-		var set *Set
-		got := write(t, program(earth(), 1), 100*second, moves, func(s *Set) { set, s.sorter.limit = s, limit })
-		if len(set.sorter.ends) < 2 || got.files[0].String() != want.files[0].String() {
-			t.Errorf("%d batches of %d bytes give other tracks", len(set.sorter.ends), limit)
+		spilled := false
+		got := write(t, program(earth(), 1), 100*second, moves, func(s *Set) {
+			create := s.sorter.Create
+			s.sorter.Limit, s.sorter.Create = limit, func() (*os.File, error) { spilled = true; return create() }
+		})
+		if !spilled || got.files[0].String() != want.files[0].String() {
+			t.Errorf("batches of %d bytes give other tracks, or none was written (%t)", limit, !spilled)
 		}
 	}
 }
