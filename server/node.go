@@ -25,6 +25,7 @@ import (
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/nodeloop"
 	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/server/internal/settings"
 )
 
 // Protocol is the version of the protocol between nodes. Nodes with another version are refused.
@@ -279,7 +280,7 @@ func (n *Node) clusterConfig(boot string) cluster.Config {
 	if c.Certs != nil {
 		out.TLS = c.Certs.Config()
 	}
-	if out.Timing == (cluster.Timing{}) && onLoopback(c.Bind) {
+	if out.Timing == (cluster.Timing{}) && settings.OnLoopback(c.Bind) {
 		out.Timing = cluster.Loopback()
 	}
 	return out
@@ -291,7 +292,7 @@ func (n *Node) apiConfig() api.Config {
 	c := &n.config
 	out := api.Config{
 		Backend: backend{n}, Metrics: n.metrics, Log: n.log,
-		Access: api.Access{Tokens: c.Tokens, Certificates: c.Certs != nil, Open: c.Tokens == nil && onLoopback(c.API)},
+		Access: api.Access{Tokens: c.Tokens, Certificates: c.Certs != nil, Open: c.Tokens == nil && settings.OnLoopback(c.API)},
 	}
 	if c.Certs != nil {
 		out.TLS = c.Certs.Config()

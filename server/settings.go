@@ -2,11 +2,10 @@ package server
 
 import (
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/server/internal/settings"
 	"github.com/simnode/simnode/textfile"
 )
 
@@ -75,61 +74,41 @@ func SettingsOfNode() []Setting {
 // since other users can see flags.
 const EnvGossipKey = "SIMNODE_GOSSIP_KEY"
 
-// given is a setting's raw value and its source, such as "--role", "SIMNODE_ROLE" or "node.yaml:3".
-type given struct{ text, from string }
-
 // Settings holds the raw values that the user has given, by setting name.
 type Settings struct {
-	values map[string]given
+	values map[string]settings.Value
 	// gossipKey is the value of EnvGossipKey.
-	gossipKey given
+	gossipKey settings.Value
 }
 
 // Gather merges the values from flags, the environment and a configuration file. flags is keyed by
 // setting name. file is the file's name for errors and data its content; both are empty if there is
 // no file. On error, the result holds the values that could be read.
 func Gather(flags map[string]string, env func(string) (string, bool), file string, data []byte) (Settings, error) {
-	s := Settings{values: map[string]given{}}
-	lines, err := parseFile(file, data)
+	s := Settings{values: map[string]settings.Value{}}
+	var keys []string
+	for _, setting := range SettingsOfNode() {
+		keys = append(keys, setting.Key())
+	}
+	lines, err := settings.ParseFile(file, data, keys)
 	// Continue after errors in the file, so that all errors are reported together.
 	for _, setting := range SettingsOfNode() {
 		if v, ok := lines[setting.Key()]; ok {
 			s.values[setting.Name] = v
 		}
 		if v, ok := env(setting.Env()); ok && v != "" {
-			s.values[setting.Name] = given{v, setting.Env()}
+			s.values[setting.Name] = settings.Value{Text: v, From: setting.Env()}
 		}
 		if v, ok := flags[setting.Name]; ok {
-			s.values[setting.Name] = given{v, "--" + setting.Name}
+			s.values[setting.Name] = settings.Value{Text: v, From: "--" + setting.Name}
 		}
 		if v, ok := s.values[setting.Name]; ok && IsPath(setting.Value) {
-			path, homeless := textfile.ExpandHome(v.text)
-			s.values[setting.Name], err = given{path, v.from}, errors.Join(err, homeless)
+			path, homeless := textfile.ExpandHome(v.Text)
+			s.values[setting.Name], err = settings.Value{Text: path, From: v.From}, errors.Join(err, homeless)
 		}
 	}
 	if v, ok := env(EnvGossipKey); ok && v != "" {
-		s.gossipKey = given{v, EnvGossipKey}
+		s.gossipKey = settings.Value{Text: v, From: EnvGossipKey}
 	}
 	return s, err
-}
-
-// errorf returns an error about the value, prefixed with its source.
-func (g given) errorf(format string, args ...any) error {
-	return fmt.Errorf("%s: %s", g.from, fmt.Sprintf(format, args...))
-}
-
-// unknownKey returns the error for an unknown key in the file, and suggests the nearest valid key.
-func unknownKey(at, key string) error {
-	var keys []string
-	for _, s := range SettingsOfNode() {
-		keys = append(keys, s.Key())
-	}
-	if near := scenario.Nearest(key, keys); near != "" {
-		return fmt.Errorf("%s: unknown key %q: did you mean %q?", at, key, near)
-	}
-	return fmt.Errorf("%s: unknown key %q: valid keys are %s", at, key, strings.Join(keys, ", "))
-}
-
-func isKey(key string) bool {
-	return slices.ContainsFunc(SettingsOfNode(), func(s Setting) bool { return s.Key() == key })
 }

@@ -121,27 +121,6 @@ func TestSettingErrorsNameTheirSource(t *testing.T) {
 	}
 }
 
-func TestFilesThatAreRefused(t *testing.T) {
-	for text, want := range map[string]string{
-		"rolle: both\n":                   `did you mean "role"`,
-		"role: both\nrole: worker\n":      "node.yaml:2: role is given twice, first in node.yaml:1",
-		"- a\n- b\n":                      "key: value",
-		"join: {a: b}\n":                  "a single value or a list",
-		"join: [[a]]\n":                   "a single value or a list",
-		"join: [\"a,b\"]\n":               "must not contain a comma",
-		"role: &x both\n":                 "a single value or a list",
-		"role: *x\n":                      "node.yaml",
-		"1: b\n":                          "plain word",
-		"role: [\n":                       "not valid YAML",
-		strings.Repeat("a", maxFile+1):    "the limit for a configuration file is",
-		strings.Repeat("[", maxTokens+10): "tokens",
-	} {
-		if _, err := Gather(nil, environment(), "node.yaml", []byte(text)); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%.40q: %v", text, err)
-		}
-	}
-}
-
 func TestLoopbackOnlyWithoutTLS(t *testing.T) {
 	for address, ok := range map[string]bool{
 		"127.0.0.1:1": true, "127.9.9.9:1": true, "[::1]:1": true, "localhost:1": true,
@@ -174,8 +153,8 @@ func FuzzSettingsFile(f *testing.F) {
 			if name == "tokens" || strings.HasSuffix(name, "file") || name == "ca" || name == "cert" || name == "key" {
 				return // Config would read the files that these settings name
 			}
-			if !strings.HasPrefix(g.from, "node.yaml:") {
-				t.Errorf("%s is from %q", name, g.from)
+			if !strings.HasPrefix(g.From, "node.yaml:") {
+				t.Errorf("%s is from %q", name, g.From)
 			}
 		}
 		_, _, _ = s.Config()

@@ -1,8 +1,9 @@
-package server
+package settings
 
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -11,6 +12,7 @@ import (
 	"github.com/goccy/go-yaml/parser"
 	"github.com/goccy/go-yaml/token"
 
+	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/textfile"
 )
 
@@ -21,8 +23,9 @@ const (
 	maxTokens = 2000
 )
 
-// parseFile parses a configuration file: a YAML mapping from keys to scalars or lists of scalars.
-func parseFile(file string, data []byte) (values map[string]given, err error) {
+// ParseFile parses a configuration file: a YAML mapping from some of keys to scalars or lists of
+// scalars. After an error in one entry, it still returns the values of the other entries.
+func ParseFile(file string, data []byte, keys []string) (values map[string]Value, err error) {
 	if len(data) > maxFile {
 		return nil, fmt.Errorf("%s: %d bytes: the limit for a configuration file is %d", file, len(data), maxFile)
 	}
@@ -42,26 +45,26 @@ func parseFile(file string, data []byte) (values map[string]given, err error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: not valid YAML: %s", file, strings.SplitN(err.Error(), "\n", 2)[0])
 	}
-	values = map[string]given{}
+	values = map[string]Value{}
 	var errs []error
 	for _, d := range doc.Docs {
-		errs = append(errs, parseBody(file, d.Body, values))
+		errs = append(errs, parseBody(file, d.Body, keys, values))
 	}
 	return values, errors.Join(errs...)
 }
 
-func parseBody(file string, body ast.Node, values map[string]given) error {
+func parseBody(file string, body ast.Node, keys []string, values map[string]Value) error {
 	switch b := body.(type) {
 	case nil, *ast.CommentGroupNode, *ast.NullNode:
 		return nil
 	case *ast.MappingNode:
 		var errs []error
 		for _, v := range b.Values {
-			errs = append(errs, parseEntry(file, v, values))
+			errs = append(errs, parseEntry(file, v, keys, values))
 		}
 		return errors.Join(errs...)
 	case *ast.MappingValueNode:
-		return parseEntry(file, b, values)
+		return parseEntry(file, b, keys, values)
 	}
 	return fmt.Errorf("%s: write \"key: value\" on each line", place(file, body.GetToken()))
 }
@@ -73,17 +76,20 @@ func place(file string, t *token.Token) string {
 	return fmt.Sprintf("%s:%d", file, t.Position.Line)
 }
 
-func parseEntry(file string, e *ast.MappingValueNode, values map[string]given) error {
+func parseEntry(file string, e *ast.MappingValueNode, keys []string, values map[string]Value) error {
 	at := place(file, e.Key.GetToken())
 	key, ok := e.Key.(*ast.StringNode)
 	if !ok {
 		return fmt.Errorf("%s: a key must be a plain word", at)
 	}
-	if !isKey(key.Value) {
-		return unknownKey(at, key.Value)
+	if !slices.Contains(keys, key.Value) {
+		if near := spelling.Nearest(key.Value, keys); near != "" {
+			return fmt.Errorf("%s: unknown key %q: did you mean %q?", at, key.Value, near)
+		}
+		return fmt.Errorf("%s: unknown key %q: valid keys are %s", at, key.Value, strings.Join(keys, ", "))
 	}
 	if before, twice := values[key.Value]; twice {
-		return fmt.Errorf("%s: %s is given twice, first in %s", at, key.Value, before.from)
+		return fmt.Errorf("%s: %s is given twice, first in %s", at, key.Value, before.From)
 	}
 	text, err := parseValue(e.Value)
 	if err != nil {
@@ -92,7 +98,7 @@ func parseEntry(file string, e *ast.MappingValueNode, values map[string]given) e
 	if strings.ContainsRune(text, utf8.RuneError) {
 		return fmt.Errorf("%s: %s: the value is not valid UTF-8; save the file as UTF-8", at, key.Value)
 	}
-	values[key.Value] = given{text, at}
+	values[key.Value] = Value{text, at}
 	return nil
 }
 
