@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"encoding/xml"
+	"errors"
 	"fmt"
 	"html"
 	"io"
@@ -443,4 +444,23 @@ func FuzzMoves(f *testing.F) {
 		}
 		write(t, program(earth(), 1000), 2*second, []Move{m}, func(s *Set) { s.limit = 100 }).lines(t)
 	})
+}
+
+// BenchmarkManyMoves sorts and writes more moves than fit into one batch.
+func BenchmarkManyMoves(b *testing.B) {
+	const entities, steps = 10_000, 100
+	p := program(earth(), 1)
+	p.Tracks.Formats = []string{"geojson"}
+	for b.Loop() {
+		s, o := NewSet(p, filepath.Join(b.TempDir(), "scratch")), sim.Observation{}
+		for i := range entities * steps {
+			m := Move{Action: Leave, Seq: uint64(i)} // which leaves the tracer nothing to do
+			o.Entity, o.Time, o.Row = sim.EntityID(1+i*7919%entities), sim.Time(i), m.AppendRow(o.Row[:0])
+			if err := s.Add(&o); err != nil {
+				b.Fatal(err)
+			}
+		}
+		_, err := s.Write(second, []io.Writer{io.Discard})
+		check(b, errors.Join(err, s.Close()))
+	}
 }
