@@ -2,7 +2,6 @@ package api
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -18,6 +17,7 @@ import (
 
 	pb "github.com/simnode/simnode/api/simnodev1"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/loadbalance"
@@ -125,9 +125,7 @@ func (c calls) Nodes(context.Context, *connect.Request[pb.NodesRequest]) (*conne
 
 // streaming returns a child of ctx that is also cancelled when the server shuts down.
 func (s *Server) streaming(ctx context.Context) (context.Context, context.CancelFunc) {
-	ctx, cancel := context.WithCancel(ctx)
-	stop := context.AfterFunc(s.closing, cancel)
-	return ctx, func() { stop(); cancel() }
+	return wait.Either(ctx, s.closing)
 }
 
 // ended returns the error with which a stream ends: Unavailable if the server is shutting down,
@@ -303,14 +301,8 @@ func (c calls) File(ctx context.Context, r *connect.Request[pb.FileRequest], to 
 func (s *Server) download(w http.ResponseWriter, r *http.Request) {
 	name := r.PathValue("name")
 	file, err := s.open(r.Context(), r.PathValue("job"), name)
-	var e *Error
-	switch {
-	case errors.As(err, &e):
-		plain(w, httpStatus(e.Kind), e.Text)
-		return
-	case err != nil:
-		s.log.Error("API call failed", "call", "download", "error", err)
-		plain(w, http.StatusInternalServerError, errInternal.Error())
+	if err != nil {
+		s.plainError(r.Context(), w, "download", err)
 		return
 	}
 	defer file.Close()

@@ -95,21 +95,28 @@ func (s *Server) answer(ctx context.Context, w http.ResponseWriter, call string,
 	if err == nil {
 		data, err = json.Marshal(reply)
 	}
-	var e *Error
 	switch {
 	case errors.As(err, new(*NotRunning)):
 		plain(w, http.StatusTooEarly, err.Error())
-	case errors.As(ExchangeError(err), &e):
-		plain(w, httpStatus(e.Kind), e.Text)
-	case err != nil && ctx.Err() != nil:
-		plain(w, httpStatus(Unavailable), "the server is shutting down")
 	case err != nil:
-		s.log.Error("API call failed", "call", call, "error", err)
-		plain(w, http.StatusInternalServerError, errInternal.Error())
+		s.plainError(ctx, w, call, ExchangeError(err))
 	default:
 		w.Header().Set("Content-Type", "application/json")
 		w.Header().Set("X-Content-Type-Options", "nosniff")
 		_, _ = w.Write(append(data, '\n')) // a client that was disconnected will retry
+	}
+}
+
+// plainError sends the error of a plain HTTP call. An unexpected error is only logged.
+func (s *Server) plainError(ctx context.Context, w http.ResponseWriter, call string, err error) {
+	switch e, ok := errors.AsType[*Error](err); {
+	case ok:
+		plain(w, httpStatus(e.Kind), e.Text)
+	case ctx.Err() != nil:
+		plain(w, httpStatus(Unavailable), "the server is shutting down")
+	default:
+		s.log.Error("API call failed", "call", call, "error", err)
+		plain(w, http.StatusInternalServerError, errInternal.Error())
 	}
 }
 

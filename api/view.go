@@ -81,24 +81,17 @@ func (s *Server) view(w http.ResponseWriter, r *http.Request) {
 		_ = json.Unmarshal(c.Body, &command) // err says so if it is not a command
 		s.logChange(ctx, "View", err, "job", clip(r.PathValue("job")), "action", clip(command.Action))
 	}
-	var e *Error
-	switch {
-	case errors.As(ViewError(err), &e):
-		plain(w, httpStatus(e.Kind), e.Text)
-	case err != nil && ctx.Err() != nil:
-		plain(w, httpStatus(Unavailable), "the server is shutting down")
-	case err != nil:
-		s.log.Error("API call failed", "call", "view "+clip(c.Name), "error", err)
-		plain(w, http.StatusInternalServerError, errInternal.Error())
-	default:
-		h := w.Header()
-		if h.Set("Content-Type", "application/json"); c.Name == view.FrameCall {
-			h.Set("Content-Type", "application/octet-stream")
-		}
-		h.Set("X-Content-Type-Options", "nosniff")
-		h.Set("Cache-Control", "no-store")
-		_, _ = w.Write(data) // a client that was disconnected will retry
+	if err != nil {
+		s.plainError(ctx, w, "view "+clip(c.Name), ViewError(err))
+		return
 	}
+	h := w.Header()
+	if h.Set("Content-Type", "application/json"); c.Name == view.FrameCall {
+		h.Set("Content-Type", "application/octet-stream")
+	}
+	h.Set("X-Content-Type-Options", "nosniff")
+	h.Set("Cache-Control", "no-store")
+	_, _ = w.Write(data) // a client that was disconnected will retry
 }
 
 // ViewError turns a *view.Error into an *Error, and leaves other errors as they are.

@@ -55,12 +55,10 @@ func (d *callbackQueue) run() {
 		d.queue, d.single = nil, nil
 		d.mu.Unlock()
 		for _, f := range queue {
-			select {
-			case <-d.done:
+			if wait.IsClosed(d.done) {
 				return
-			default:
-				f()
 			}
+			f()
 		}
 	}
 }

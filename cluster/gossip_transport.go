@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/memberlist"
+
+	"github.com/simnode/simnode/internal/base/wait"
 )
 
 // packets is a memberlist.Transport on the node's port.
@@ -44,12 +46,7 @@ func (p *packets) read() {
 	buf := make([]byte, maxPacket)
 	for {
 		n, from, err := p.net.ReadPacket(buf)
-		select {
-		case <-p.done:
-			return
-		default:
-		}
-		if errors.Is(err, net.ErrClosed) {
+		if wait.IsClosed(p.done) || errors.Is(err, net.ErrClosed) {
 			return
 		}
 		if err != nil || n == 0 {

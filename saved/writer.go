@@ -10,6 +10,7 @@ import (
 
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/wait"
 )
 
 // failureNoticeInterval is the minimum interval between notices that checkpoints are still failing.
@@ -168,12 +169,8 @@ func (w *Writer) Await(ctx context.Context, request func(context.Context) (uint6
 		if newest != nil && newest.Number >= number {
 			return nil
 		}
-		if err == nil {
-			select {
-			case <-changed:
-			case <-ctx.Done():
-				err = context.Cause(ctx)
-			}
+		if err == nil && !wait.For(ctx, changed) {
+			err = context.Cause(ctx)
 		}
 	}
 	return err

@@ -13,6 +13,7 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
@@ -114,23 +115,18 @@ func (b backend) trySetup(ctx context.Context, s api.Submission, more func(*sess
 		return &control.Submit{MostRegions: p.MostRegions, Pace: p.Pace}, nil
 	}
 	job = new(control.Submit)
-	done := make(chan error, 1)
-	go func() {
-		done <- guard("the scenario's setup", func() error {
-			plan, err := b.unpacker().UnpackOutline(s.Name, s.Bundle, b.config.Models, s.Spec)
-			if err != nil {
-				return err
-			}
-			if err := plan.Check(); err != nil {
-				return err
-			}
-			job.MostRegions, job.Pace, job.Apart = plan.MostRegions(), plan.Pace, control.ApartOf(plan.Program)
-			return more(plan)
-		})
-	}()
-	select {
-	case err = <-done:
-	case <-ctx.Done():
+	err = guardUntil(ctx, "the scenario's setup", func() error {
+		plan, err := b.unpacker().UnpackOutline(s.Name, s.Bundle, b.config.Models, s.Spec)
+		if err != nil {
+			return err
+		}
+		if err := plan.Check(); err != nil {
+			return err
+		}
+		job.MostRegions, job.Pace, job.Apart = plan.MostRegions(), plan.Pace, control.ApartOf(plan.Program)
+		return more(plan)
+	})
+	if ctx.Err() != nil {
 		return nil, ctx.Err()
 	}
 	var told *api.Error
@@ -169,19 +165,16 @@ func (b backend) commitCommand(ctx context.Context, cmd control.Command) (contro
 
 // applied waits until this node has applied the command with the given key.
 func (b backend) applied(ctx context.Context, key string) error {
-	for {
-		state, updated := b.machine.watch()
-		if slices.ContainsFunc(state.Keys, func(a control.Answered) bool { return a.Key == key }) {
-			return nil
-		}
-		select {
-		case <-updated:
-		case <-ctx.Done():
-			return api.Errorf(api.Unavailable, "the request succeeded, but this node has not caught up yet; check again in a moment")
-		case <-b.ctx.Done():
-			return api.Errorf(api.Unavailable, "this node is shutting down; try another node")
-		}
+	ctx, cancel := wait.Either(ctx, b.ctx)
+	defer cancel()
+	hasKey := func(a control.Answered) bool { return a.Key == key }
+	switch {
+	case b.machine.await(ctx, func(s *control.State) bool { return slices.ContainsFunc(s.Keys, hasKey) }):
+		return nil
+	case b.ctx.Err() != nil:
+		return api.Errorf(api.Unavailable, "this node is shutting down; try another node")
 	}
+	return api.Errorf(api.Unavailable, "the request succeeded, but this node has not caught up yet; check again in a moment")
 }
 
 // apply appends a command to the Raft log and returns its answer. The caller sets cmd.Key.
@@ -293,51 +286,48 @@ func (b backend) Watch(ctx context.Context, id string) (<-chan api.Progress, err
 	if b.machine.state.Load().Job(id) == nil {
 		return nil, api.Errorf(api.NotFound, "no job %q", id)
 	}
-	out := make(chan api.Progress, 1)
-	b.group.Go(func() {
+	return stream(ctx, b.Node, 1, func(ctx context.Context, out chan<- api.Progress) { b.watch(ctx, id, out) }), nil
+}
+
+// stream returns a channel with room for size values, which fill sends on a goroutine of the node.
+// The context of fill is also done when the node shuts down. The channel closes when fill returns.
+func stream[T any](ctx context.Context, n *Node, size int, fill func(context.Context, chan<- T)) <-chan T {
+	out := make(chan T, size)
+	n.group.Go(func() {
 		defer close(out)
-		b.watch(ctx, id, out)
+		ctx, cancel := wait.Either(ctx, n.ctx)
+		defer cancel()
+		fill(ctx, out)
 	})
-	return out, nil
+	return out
 }
 
 func (b backend) watch(ctx context.Context, id string, out chan<- api.Progress) {
-	tick := time.NewTicker(watchEvery)
-	defer tick.Stop()
 	var last api.Progress
-	for first := true; ; first = false {
+	for first, tick := true, time.Tick(watchEvery); ; first = false {
 		_, updated := b.machine.watch()
 		job := b.job(id)
 		if job == nil {
 			return
 		}
 		if p := b.progressOf(ctx, job); first || p != last {
-			select {
-			case out <- p:
-			case <-ctx.Done():
-				return
-			case <-b.ctx.Done():
+			if !wait.Send(ctx, out, p) {
 				return
 			}
 			last = p
 		}
-		if job.Phase.Ended() {
-			return
-		}
-		if !b.changed(ctx, job, updated, tick.C) {
+		if job.Phase.Ended() || !b.changed(ctx, job, updated, tick) {
 			return
 		}
 	}
 }
 
 // changed waits for the next tick, or until the job changes its phase or is forgotten. It returns
-// false if ctx is done or the node shuts down.
+// false if ctx is done.
 func (b backend) changed(ctx context.Context, job *control.Job, updated <-chan struct{}, tick <-chan time.Time) bool {
 	for {
 		select {
 		case <-ctx.Done():
-			return false
-		case <-b.ctx.Done():
 			return false
 		case <-tick:
 			return true
@@ -365,56 +355,33 @@ func (b backend) Save(ctx context.Context, id string) error {
 
 // Logs implements api.Backend.
 func (b backend) Logs(ctx context.Context, q api.LogQuery) (<-chan api.LogLine, error) {
-	out := make(chan api.LogLine, 64)
+	const backlog = 64
 	if q.Node == "" || q.Node == b.config.Name {
-		b.group.Go(func() {
-			defer close(out)
-			b.ownLogs(ctx, q, out)
-		})
-		return out, nil
+		return stream(ctx, b.Node, backlog, func(ctx context.Context, out chan<- api.LogLine) { b.ownLogs(ctx, q, out) }), nil
 	}
 	first, err := b.peers.ask(ctx, q.Node, request{Ask: askLogs, Last: q.Lines})
 	if err != nil {
 		return nil, err
 	}
-	b.group.Go(func() {
-		defer close(out)
-		b.otherLogs(ctx, q, first, out)
-	})
-	return out, nil
+	return stream(ctx, b.Node, backlog, func(ctx context.Context, out chan<- api.LogLine) { b.otherLogs(ctx, q, first, out) }), nil
 }
 
 func (b backend) ownLogs(ctx context.Context, q api.LogQuery, out chan<- api.LogLine) {
 	at := b.logLines.before(q.Lines)
 	for {
 		lines, next, updated := b.logLines.after(at, maxLinesPerResponse)
-		if !b.passLines(ctx, lines, out) {
+		if !passLines(ctx, lines, out) {
 			return
 		}
-		at = next
-		if len(lines) > 0 {
-			continue
-		}
-		if !q.Follow {
-			return
-		}
-		select {
-		case <-updated:
-		case <-ctx.Done():
-			return
-		case <-b.ctx.Done():
+		if at = next; len(lines) == 0 && !(q.Follow && wait.For(ctx, updated)) {
 			return
 		}
 	}
 }
 
-func (b backend) passLines(ctx context.Context, lines []api.LogLine, out chan<- api.LogLine) bool {
+func passLines(ctx context.Context, lines []api.LogLine, out chan<- api.LogLine) bool {
 	for _, line := range lines {
-		select {
-		case out <- line:
-		case <-ctx.Done():
-			return false
-		case <-b.ctx.Done():
+		if !wait.Send(ctx, out, line) {
 			return false
 		}
 	}
@@ -426,17 +393,11 @@ func (b backend) passLines(ctx context.Context, lines []api.LogLine, out chan<- 
 // stream without an error.
 func (b backend) otherLogs(ctx context.Context, q api.LogQuery, a *response, out chan<- api.LogLine) {
 	for {
-		if !b.passLines(ctx, a.Lines, out) || len(a.Lines) == 0 && !q.Follow {
+		if !passLines(ctx, a.Lines, out) || len(a.Lines) == 0 && !q.Follow {
 			return
 		}
-		if len(a.Lines) == 0 {
-			select {
-			case <-time.After(watchEvery):
-			case <-ctx.Done():
-				return
-			case <-b.ctx.Done():
-				return
-			}
+		if len(a.Lines) == 0 && wait.Sleep(ctx, watchEvery) != nil {
+			return
 		}
 		next, err := b.peers.ask(ctx, q.Node, request{Ask: askLogs, After: a.After})
 		if err != nil {

@@ -127,7 +127,7 @@ func (n *Node) serveGate(ctx context.Context, q *request) (a *response, err erro
 	if g == nil || g.id != q.Job {
 		return nil, errNoKeeper
 	}
-	ctx, cancel := g.during(ctx)
+	ctx, cancel := wait.Either(ctx, g.life)
 	defer cancel()
 	switch a = new(response); {
 	case q.Ask == askExchange && q.Exchange != nil:

@@ -37,14 +37,7 @@ func (b backend) Results(ctx context.Context, id string) (api.Results, error) {
 
 // resultAt returns the result of a job that is stored on the given node.
 func (b backend) resultAt(ctx context.Context, node, id string) (*result, error) {
-	if node == b.config.Name {
-		r, err := b.store.load(id)
-		if err == nil && r == nil {
-			err = api.Errorf(api.NotFound, "the results of %s are no longer in the data directory of node %s", id, node)
-		}
-		return r, err
-	}
-	a, err := b.peers.ask(ctx, node, request{Ask: askResult, Job: id})
+	a, err := b.askNode(ctx, node, request{Ask: askResult, Job: id})
 	if err != nil {
 		return nil, err
 	}

@@ -93,16 +93,10 @@ func (b backend) Steer(ctx context.Context, id string, to control.Phase) bool {
 	defer cancel()
 	// The viewer's pause takes effect after a moment. Wait for it, because the caller expects to
 	// find the job paused.
-	for to == control.Paused {
-		state, updated := b.machine.watch()
-		if job := state.Job(id); job == nil || job.Phase != control.Running {
-			break
-		}
-		if !wait.For(ctx, updated) {
-			return false
-		}
-	}
-	return true
+	return to != control.Paused || b.machine.await(ctx, func(state *control.State) bool {
+		job := state.Job(id)
+		return job == nil || job.Phase != control.Running
+	})
 }
 
 // serveSteer is the leader's side of Steer.

@@ -195,10 +195,7 @@ func (n *Node) handOver(ctx context.Context, permanent bool) error {
 		} else {
 			n.drain.report("waiting for a checkpoint of " + job.ID + " on the other nodes")
 			if !job.Asked {
-				soon, cancel := context.WithTimeout(ctx, proposeTimeout)
-				// A failed request is retried in the next round.
-				_, _ = backend{n}.commitCommand(soon, control.Command{Save: &control.Save{Job: job.ID}})
-				cancel()
+				_ = n.askToSave(ctx, job.ID) // a failed request is retried in the next round
 			}
 		}
 		if wait.Within(ctx, pollInterval, updated); ctx.Err() != nil {

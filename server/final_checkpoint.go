@@ -109,16 +109,18 @@ func (n *Node) saveSince(ctx context.Context, id string, newest uint64) (uint64,
 		if err := led(); err != nil {
 			return 0, err
 		}
-		if !asked {
-			soon, cancel := context.WithTimeout(ctx, proposeTimeout)
-			_, err := backend{n}.commitCommand(soon, control.Command{Save: &control.Save{Job: id}})
-			cancel()
-			asked = err == nil
-		}
+		asked = asked || n.askToSave(ctx, id) == nil
 		if wait.Within(ctx, pollInterval, updated); ctx.Err() != nil {
 			return 0, fmt.Errorf("it was not committed within %v", n.config.Grace)
 		}
 	}
+}
+
+// askToSave requests a checkpoint of a job, but gives up after proposeTimeout.
+func (n *Node) askToSave(ctx context.Context, id string) error {
+	ctx, cancel := context.WithTimeout(ctx, proposeTimeout)
+	defer cancel()
+	return backend{n}.Save(ctx, id)
 }
 
 // watchLeaderLoss returns a function that fails once its calls have found no coordinator for longer

@@ -1,11 +1,13 @@
 package server
 
 import (
+	"context"
 	"encoding/json"
 	"sync"
 	"sync/atomic"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/wait"
 )
 
 // machine holds the replicated state. Package cluster applies the commands of the Raft log to it.
@@ -94,6 +96,17 @@ func (m *machine) watch() (*control.State, <-chan struct{}) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.state.Load(), m.updated
+}
+
+// await calls met with the current state and after each change, until met returns true. It reports
+// false if ctx is done first.
+func (m *machine) await(ctx context.Context, met func(*control.State) bool) bool {
+	for state, updated := m.watch(); !met(state); state, updated = m.watch() {
+		if !wait.For(ctx, updated) {
+			return false
+		}
+	}
+	return true
 }
 
 // beganAt returns when a job last started or resumed, in Unix milliseconds. It

@@ -10,6 +10,7 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/latest"
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/internal/live/gatekeeper"
 	"github.com/simnode/simnode/node"
@@ -75,12 +76,8 @@ func (s *gates) follow() *jobGate {
 func (s *gates) keeper(job string) *gatekeeper.Keeper {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if g := s.current; g != nil && g.id == job {
-		select {
-		case <-g.ready:
-			return g.keeper
-		default:
-		}
+	if g := s.current; g != nil && g.id == job && wait.IsClosed(g.ready) {
+		return g.keeper
 	}
 	return nil
 }
@@ -129,13 +126,6 @@ func (g *jobGate) keep(job *control.Job) {
 	g.keeper.Watch(g.life, func(message string) { g.node.log.Warn(message, "job", g.id) })
 }
 
-// during returns a context that also ends when the gate closes.
-func (g *jobGate) during(ctx context.Context) (context.Context, context.CancelFunc) {
-	ctx, cancel := context.WithCancel(ctx)
-	stop := context.AfterFunc(g.life, cancel)
-	return ctx, func() { stop(); cancel() }
-}
-
 func (g *jobGate) notRunning() error {
 	return &api.NotRunning{Text: g.id + " is being set up, recovered or finished; repeat the request"}
 }
@@ -182,13 +172,11 @@ func (g *jobGate) query(ctx context.Context, t sim.Time, do func(*control.Job, c
 	if !ok || job == nil || job.Epoch != at.Epoch {
 		return g.notRunning()
 	}
-	select {
-	case g.queries <- struct{}{}:
-		defer func() { <-g.queries }()
-		return do(job, at)
-	case <-ctx.Done():
+	if !wait.Send(ctx, g.queries, struct{}{}) {
 		return g.notRunning()
 	}
+	defer func() { <-g.queries }()
+	return do(job, at)
 }
 
 // errDisturbed is returned for a look that overlaps a cut, at which an entity that migrates may be

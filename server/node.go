@@ -421,8 +421,7 @@ const proposeTimeout = 5 * time.Second
 // stops.
 func (n *Node) tidy() {
 	seen := uint64(0)
-	for {
-		state, updated := n.machine.watch()
+	n.machine.await(n.ctx, func(state *control.State) bool {
 		if state.NextJob != seen {
 			seen = state.NextJob
 			if err := n.store.prune(state); err != nil {
@@ -432,10 +431,8 @@ func (n *Node) tidy() {
 		if err := n.exec.prune(state); err != nil {
 			n.log.Warn("checkpoints of finished jobs cannot be removed", "error", err)
 		}
-		if !wait.For(n.ctx, updated) {
-			return
-		}
-	}
+		return false
+	})
 }
 
 // Name returns the name of the node.
@@ -487,17 +484,14 @@ const resignTimeout = time.Second
 func (n *Node) resign(ctx context.Context, why string) {
 	ctx, cancel := context.WithTimeout(ctx, resignTimeout)
 	defer cancel()
-	for {
-		state, updated := n.machine.watch()
+	n.machine.await(ctx, func(state *control.State) bool {
 		job := state.Current()
-		if job == nil || job.Epoch == 0 || !slices.Contains(job.Members, n.config.Name) {
-			return
+		member := job != nil && job.Epoch != 0 && slices.Contains(job.Members, n.config.Name)
+		if member {
+			n.exec.resign(why)
 		}
-		n.exec.resign(why)
-		if !wait.For(ctx, updated) {
-			return
-		}
-	}
+		return !member
+	})
 }
 
 // Close stops the node at once, as a crash would, except that it waits for running handlers.
@@ -528,19 +522,16 @@ func (n *Node) stopComponents(ctx context.Context) error {
 	if n.cluster != nil {
 		errs = append(errs, n.cluster.Stop())
 	}
-	done := make(chan struct{})
-	go func() {
+	done := wait.Go(func() {
 		n.group.Wait()
 		n.views.wait()
 		n.gates.wait()
 		n.peers.wait()
 		n.currentWorkers.group.Wait()
-		close(done)
-	}()
-	select {
-	case <-done:
+	})
+	if wait.For(ctx, done) {
 		errs = append(errs, n.exec.stop(ctx)) // the loop, which owned the executor, has ended
-	case <-ctx.Done():
+	} else {
 		errs = append(errs, ctx.Err())
 	}
 	if n.exec != nil {

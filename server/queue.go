@@ -64,23 +64,17 @@ func (n *Node) withOutcome(end *control.End) *control.End {
 // false for it.
 func (n *Node) while(ctx context.Context, id string, holds func(*control.Job) bool) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancel(ctx)
-	check := func() <-chan struct{} {
-		state, updated := n.machine.watch()
-		if job := state.Job(id); job == nil || !holds(job) {
-			cancel()
-		}
-		return updated
+	over := func(state *control.State) bool {
+		job := state.Job(id)
+		return job == nil || !holds(job)
 	}
-	go func(updated <-chan struct{}) {
-		for {
-			select {
-			case <-updated:
-				updated = check()
-			case <-ctx.Done():
-				return
-			}
-		}
-	}(check())
+	if over(n.machine.state.Load()) {
+		cancel()
+	}
+	go func() {
+		defer cancel()
+		n.machine.await(ctx, over)
+	}()
 	return ctx, cancel
 }
 

@@ -185,13 +185,11 @@ func (v *rivals) watch(n *Node) {
 // it returns without waiting for f.
 func (v *rivals) inTurn(ctx context.Context, f func(context.Context) error) error {
 	return callWithShortTimeout(ctx, func(ctx context.Context) error {
-		select {
-		case v.turn <- struct{}{}:
-			defer func() { <-v.turn }()
-			return f(ctx)
-		case <-ctx.Done():
+		if !wait.Send(ctx, v.turn, struct{}{}) {
 			return ctx.Err()
 		}
+		defer func() { <-v.turn }()
+		return f(ctx)
 	})
 }
 

@@ -40,10 +40,15 @@ func (r *roster) set(nodes []control.Node) {
 	r.nodes = nodes
 }
 
-func (r *roster) workers(name string) int {
+// all returns the nodes, which the caller must not change.
+func (r *roster) all() []control.Node {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for _, n := range r.nodes {
+	return r.nodes
+}
+
+func (r *roster) workers(name string) int {
+	for _, n := range r.all() {
 		if n.Name == name {
 			return max(n.Workers, 1)
 		}
@@ -53,9 +58,7 @@ func (r *roster) workers(name string) int {
 
 // names returns the names of all known nodes.
 func (r *roster) names() (list []string) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	for _, n := range r.nodes {
+	for _, n := range r.all() {
 		list = append(list, n.Name)
 	}
 	return list
@@ -74,16 +77,12 @@ func (r *roster) present(self string) []string {
 
 // isAlive reports whether the named node is alive and not leaving.
 func (r *roster) isAlive(name string) bool {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return slices.ContainsFunc(r.nodes, func(n control.Node) bool { return n.Name == name && n.Alive && !n.Leaving })
+	return slices.ContainsFunc(r.all(), func(n control.Node) bool { return n.Name == name && n.Alive && !n.Leaving })
 }
 
 // working counts the nodes that could work for a job.
 func (r *roster) working() (n int) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	for _, node := range r.nodes {
+	for _, node := range r.all() {
 		if node.Able() && !node.Draining {
 			n++
 		}
@@ -93,7 +92,5 @@ func (r *roster) working() (n int) {
 
 // except returns all nodes but the named one.
 func (r *roster) except(name string) []control.Node {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return slices.DeleteFunc(slices.Clone(r.nodes), func(n control.Node) bool { return n.Name == name })
+	return slices.DeleteFunc(slices.Clone(r.all()), func(n control.Node) bool { return n.Name == name })
 }

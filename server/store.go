@@ -8,7 +8,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"strconv"
 	"strings"
 	"time"
 
@@ -213,8 +212,7 @@ func (s store) prune(state *control.State) error {
 		return err
 	}
 	for _, e := range entries {
-		number, err := strconv.ParseUint(strings.TrimPrefix(e.Name(), "job-"), 10, 64)
-		if err != nil || !control.IsJobID(e.Name()) || number > state.NextJob || state.Job(e.Name()) != nil {
+		if !wasAssigned(e.Name(), state) || state.Job(e.Name()) != nil {
 			continue
 		}
 		if err := s.remove(e.Name()); err != nil {

@@ -263,24 +263,18 @@ func (e *executor) look(ctx context.Context, q *request) (*response, error) {
 	if s == nil {
 		return nil, e.notHere(q.Job)
 	}
-	a, done := &response{}, make(chan error, 1)
-	go func() { // Look blocks until a cut ends or the task is dropped
-		done <- guard("a label or derived attribute of the model", func() (err error) {
-			a.Look, err = s.part.Look(*q.Look)
-			return err
-		})
-	}()
-	select {
-	case err := <-done:
-		if err == nil {
-			return a, nil
-		}
-		if !errors.Is(err, node.ErrNotRunning) {
-			return nil, api.Errorf(api.Conflict, "%v", err)
-		}
-	case <-ctx.Done():
+	a := &response{}
+	err := guardUntil(ctx, "a label or derived attribute of the model", func() (err error) {
+		a.Look, err = s.part.Look(*q.Look) // blocks until a cut ends or the task is dropped
+		return err
+	})
+	switch {
+	case err == nil:
+		return a, nil
+	case ctx.Err() != nil, errors.Is(err, node.ErrNotRunning):
+		return nil, e.notHere(q.Job)
 	}
-	return nil, e.notHere(q.Job)
+	return nil, api.Errorf(api.Conflict, "%v", err)
 }
 
 // glance serves a query of the recording. The response is empty unless this member is the recorder.

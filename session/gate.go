@@ -73,19 +73,11 @@ func (g *localGate) watch() (stop func()) {
 	if g == nil {
 		return func() {}
 	}
-	ctx, cancel := context.WithCancel(context.Background())
-	var watcher sync.WaitGroup
-	watcher.Go(func() {
-		select {
-		case <-g.run.running:
+	return wait.Beside(context.Background(), func(ctx context.Context) {
+		if wait.For(ctx, g.run.running) {
 			g.keeper.Watch(ctx, g.run.workspace.Notify)
-		case <-ctx.Done():
 		}
 	})
-	return func() {
-		cancel()
-		watcher.Wait()
-	}
 }
 
 func (g *localGate) close() error {
@@ -229,21 +221,12 @@ func (e *engine) hurry(ctx context.Context) (stop func()) {
 	if fence <= w.start.At || fence >= w.plan.Program.End {
 		return func() {}
 	}
-	ctx, cancel := context.WithCancel(ctx)
-	var helper sync.WaitGroup
 	e.steering.Lock() // before the run can be steered
-	helper.Go(func() {
-		select {
-		case e.steer <- node.Speed{Paused: true, Until: fence}: // so it stops there, even if the fence rises
-		case <-ctx.Done():
-		}
+	return wait.Beside(ctx, func(ctx context.Context) {
+		wait.Send(ctx, e.steer, node.Speed{Paused: true, Until: fence}) // so it stops there, even if the fence rises
 		e.steering.Unlock()
 		if e.lens.Await(ctx, fence); ctx.Err() == nil {
 			_ = e.change(ctx, func(*node.Speed) {}) // it fails only once the run has ended
 		}
 	})
-	return func() {
-		cancel()
-		helper.Wait()
-	}
 }

@@ -22,8 +22,7 @@ const (
 // explainWait notifies the user if a slow request is waiting for a coordinator. It returns a
 // function that stops it.
 func explainWait(ctx context.Context, c *api.Client, notify func(string)) (stop func()) {
-	over, cancel := context.WithCancel(ctx)
-	done := wait.Go(func() {
+	return wait.Beside(ctx, func(over context.Context) {
 		if wait.Sleep(over, explainDelay) != nil {
 			return
 		}
@@ -35,10 +34,6 @@ func explainWait(ctx context.Context, c *api.Client, notify func(string)) (stop 
 		}
 		notify("waiting for a coordinator: " + describeCoordinatorNodes(nodes))
 	})
-	return func() {
-		cancel()
-		<-done
-	}
 }
 
 // describeCoordinatorNodes lists the available and the missing nodes among those that may

@@ -11,6 +11,7 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"
@@ -93,22 +94,18 @@ func (r *local) performUnlessHung(ctx context.Context, o Options) (*summary.Summ
 		defer checkpoint.WatchDisk(o.Data, o.Disk, cmp.Or(o.HungAfter, time.Minute), func(err error) { hung <- err })()
 	}
 	var s *summary.Summary
-	done := make(chan error, 1)
-	go func() {
-		err := errors.New("the model's results exited their goroutine (runtime.Goexit): this is a bug in the model")
-		defer func() { done <- cmp.Or(err, r.workspace.close()) }()
+	err := errors.New("the model's results exited their goroutine (runtime.Goexit): this is a bug in the model")
+	done := wait.Go(func() {
+		defer func() { err = cmp.Or(err, r.workspace.close()) }()
 		s, err = r.perform(ctx, r.workspace)
-	}()
+	})
 	select {
-	case err := <-done:
+	case <-done:
 		return s, err
 	case err := <-hung:
 		err = &HungError{err, o.resumeCommand()}
 		r.stop(err)
-		select { // give node processes time to exit
-		case <-done:
-		case <-time.After(5 * time.Second):
-		}
+		wait.Within(context.Background(), 5*time.Second, done) // give node processes time to exit
 		return nil, err
 	}
 }
@@ -222,9 +219,8 @@ func (r *local) final(p Progress) Progress {
 
 // steer calls f once the run is running, with a context that also ends with the run.
 func (r *local) steer(ctx context.Context, f func(backend, context.Context) error) (err error) {
-	ctx, cancel := context.WithCancel(ctx)
+	ctx, cancel := wait.Either(ctx, r.ended)
 	defer cancel()
-	defer context.AfterFunc(r.ended, cancel)()
 	select {
 	case <-r.running:
 		err = f(r.backend, ctx)

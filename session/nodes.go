@@ -158,12 +158,11 @@ func (n *nodes) supervise(ctx context.Context, job api.Submission) (s *summary.S
 	}
 	watchers.Go(func() { n.watchDisk(alive, giveUp) })
 	watchers.Go(func() {
-		select {
-		case <-ctx.Done():
-			if err := n.halt(alive, context.Cause(ctx)); err != nil {
-				giveUp(err)
-			}
-		case <-alive.Done():
+		if !wait.For(alive, ctx.Done()) {
+			return
+		}
+		if err := n.halt(alive, context.Cause(ctx)); err != nil {
+			giveUp(err)
 		}
 	})
 	if err := n.Follow(alive, n.report); err != nil {

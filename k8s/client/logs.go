@@ -8,7 +8,6 @@ import (
 	"io"
 	"slices"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -201,12 +200,10 @@ func logTrouble(err error) string {
 // readWatched is readLog, but gives up on a silent stream once the pod should not go on. The stream
 // from a lost machine stays open.
 func (r *rankLog) readWatched(ctx context.Context, log *podLog, follow bool) error {
-	var watching sync.WaitGroup
-	defer watching.Wait()
 	reading, cancel := context.WithCancel(ctx)
 	defer cancel()
 	watcher := *r // its refreshes are its own
-	watching.Go(func() {
+	defer wait.Beside(reading, func(reading context.Context) {
 		for {
 			before := log.progress.Load()
 			if wait.Sleep(reading, r.silence) != nil {
@@ -220,7 +217,7 @@ func (r *rankLog) readWatched(ctx context.Context, log *podLog, follow bool) err
 				cancel()
 			}
 		}
-	})
+	})()
 	err := r.readLog(reading, log, follow)
 	if err != nil && log.printErr == nil && reading.Err() != nil {
 		return errors.New("its machine does not answer")

@@ -53,6 +53,30 @@ func Go(f func()) (done <-chan struct{}) {
 	return ended
 }
 
+// Beside calls f on a new goroutine. stop cancels the context of f, and waits until f has returned.
+func Beside(ctx context.Context, f func(context.Context)) (stop func()) {
+	ctx, cancel := context.WithCancel(ctx)
+	done := Go(func() { f(ctx) })
+	return func() { cancel(); <-done }
+}
+
+// Either returns a child of ctx that is also cancelled when other is done.
+func Either(ctx, other context.Context) (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithCancel(ctx)
+	stop := context.AfterFunc(other, cancel)
+	return ctx, func() { stop(); cancel() }
+}
+
+// Send waits until c takes v. It reports false if ctx is done first.
+func Send[T any](ctx context.Context, c chan<- T, v T) bool {
+	select {
+	case c <- v:
+		return true
+	case <-ctx.Done():
+		return false
+	}
+}
+
 // Signal wakes the reader of a channel with room for one value. It never blocks.
 func Signal(wake chan<- struct{}) {
 	select {
