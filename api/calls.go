@@ -116,11 +116,7 @@ func (s *Server) find(id string) *control.Job {
 }
 
 func (c calls) Nodes(context.Context, *connect.Request[pb.NodesRequest]) (*connect.Response[pb.NodesResponse], error) {
-	out := &pb.NodesResponse{}
-	for _, n := range c.config.Backend.Nodes() {
-		out.Nodes = append(out.Nodes, toNode(n))
-	}
-	return connect.NewResponse(out), nil
+	return connect.NewResponse(&pb.NodesResponse{Nodes: convert(c.config.Backend.Nodes(), toNode)}), nil
 }
 
 // streaming returns a child of ctx that is also cancelled when the server shuts down.
@@ -506,11 +502,7 @@ func (c calls) Archives(ctx context.Context, _ *connect.Request[pb.ArchivesReque
 	if err != nil {
 		return nil, c.clientError("Archives", err)
 	}
-	out := &pb.ArchivesResponse{Where: where}
-	for _, run := range runs {
-		out.Runs = append(out.Runs, toArchivedRun(run))
-	}
-	return connect.NewResponse(out), nil
+	return connect.NewResponse(&pb.ArchivesResponse{Where: where, Runs: convert(runs, toArchivedRun)}), nil
 }
 
 // answer returns err if it is not nil, and otherwise a response that holds empty.

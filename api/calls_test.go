@@ -88,12 +88,12 @@ func TestProtocolsOnOnePort(t *testing.T) {
 	defer two.CloseIdleConnections()
 	defer one.CloseIdleConnections()
 	for name, c := range map[string]simnodev1connect.ClusterClient{
-		"grpc":       simnodev1connect.NewClusterClient(two, "http://"+address, connect.WithGRPC(), connect.WithInterceptors(bearer(readToken))),
-		"grpc-web":   simnodev1connect.NewClusterClient(one, "http://"+address, connect.WithGRPCWeb(), connect.WithInterceptors(bearer(readToken))),
-		"grpc-web-2": simnodev1connect.NewClusterClient(two, "http://"+address, connect.WithGRPCWeb(), connect.WithInterceptors(bearer(readToken))),
-		"connect":    simnodev1connect.NewClusterClient(one, "http://"+address, connect.WithInterceptors(bearer(readToken))),
-		"json":       simnodev1connect.NewClusterClient(one, "http://"+address, connect.WithProtoJSON(), connect.WithInterceptors(bearer(readToken))),
-		"gzip":       simnodev1connect.NewClusterClient(two, "http://"+address, connect.WithSendGzip(), connect.WithInterceptors(bearer(readToken))),
+		"grpc":       simnodev1connect.NewClusterClient(two, "http://"+address, connect.WithGRPC(), connect.WithInterceptors(bearerToken(readToken))),
+		"grpc-web":   simnodev1connect.NewClusterClient(one, "http://"+address, connect.WithGRPCWeb(), connect.WithInterceptors(bearerToken(readToken))),
+		"grpc-web-2": simnodev1connect.NewClusterClient(two, "http://"+address, connect.WithGRPCWeb(), connect.WithInterceptors(bearerToken(readToken))),
+		"connect":    simnodev1connect.NewClusterClient(one, "http://"+address, connect.WithInterceptors(bearerToken(readToken))),
+		"json":       simnodev1connect.NewClusterClient(one, "http://"+address, connect.WithProtoJSON(), connect.WithInterceptors(bearerToken(readToken))),
+		"gzip":       simnodev1connect.NewClusterClient(two, "http://"+address, connect.WithSendGzip(), connect.WithInterceptors(bearerToken(readToken))),
 	} {
 		t.Run(name, func(t *testing.T) {
 			a, err := c.Status(t.Context(), connect.NewRequest(&pb.StatusRequest{Job: "job-2"}))

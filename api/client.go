@@ -134,7 +134,7 @@ func NewClient(o ClientOptions) (*Client, error) {
 		if err != nil {
 			return nil, err
 		}
-		client := simnodev1connect.NewClusterClient(c.http, base, connect.WithInterceptors(bearer(o.Token)), connect.WithReadMaxBytes(64<<20))
+		client := simnodev1connect.NewClusterClient(c.http, base, connect.WithInterceptors(bearerToken(o.Token)), connect.WithReadMaxBytes(64<<20))
 		c.nodes = append(c.nodes, &endpoint{ClusterClient: client, index: i, address: address, url: base})
 	}
 	return c, nil
@@ -236,9 +236,6 @@ func baseURL(address string, withTLS bool) (string, error) {
 // hostChars holds the characters that are valid in host names and IP addresses.
 const hostChars = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789.-_:"
 
-// bearer returns an interceptor that sets the User-Agent of calls and adds the token, if any.
-func bearer(token string) connect.Interceptor { return bearerToken(token) }
-
 type bearerToken string
 
 func (b bearerToken) WrapUnary(next connect.UnaryFunc) connect.UnaryFunc {
@@ -321,24 +318,14 @@ func (c *Client) Status(ctx context.Context, job string) (ClusterStatus, []JobSt
 	if err != nil {
 		return ClusterStatus{}, nil, err
 	}
-	var jobs []JobStatus
-	for _, j := range a.Jobs {
-		jobs = append(jobs, fromJob(j))
-	}
-	return ClusterStatus{a.Cluster, a.Node, a.Leader, a.Term, a.Old}, jobs, nil
+
+	return ClusterStatus{a.Cluster, a.Node, a.Leader, a.Term, a.Old}, convert(a.Jobs, fromJob), nil
 }
 
 // Nodes lists the nodes in order of name.
 func (c *Client) Nodes(ctx context.Context) ([]NodeStatus, error) {
 	a, err := call(ctx, c, reads, 1, &pb.NodesRequest{}, (*endpoint).Nodes)
-	if err != nil {
-		return nil, err
-	}
-	var nodes []NodeStatus
-	for _, n := range a.Nodes {
-		nodes = append(nodes, fromNode(n))
-	}
-	return nodes, nil
+	return convert(a.GetNodes(), fromNode), err
 }
 
 // Submit submits a job and returns its ID. After an *Unreachable error the job may exist anyway, if
@@ -371,10 +358,7 @@ func (c *Client) Save(ctx context.Context, job string) (after uint64, err error)
 // empty if the node has none.
 func (c *Client) Archives(ctx context.Context) (where string, runs []ArchivedRun, err error) {
 	a, err := call(ctx, c, reads, 4, &pb.ArchivesRequest{}, (*endpoint).Archives)
-	for _, r := range a.GetRuns() {
-		runs = append(runs, fromArchivedRun(r))
-	}
-	return a.GetWhere(), runs, err
+	return a.GetWhere(), convert(a.GetRuns(), fromArchivedRun), err
 }
 
 // Move requests a change of a job's phase to control.Paused, Running, Suspending or Stopping.

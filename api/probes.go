@@ -8,6 +8,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
+
+	"github.com/simnode/simnode/internal/base/wait"
 )
 
 // Probes serves /healthz, /readyz and /metrics on a separate port, over plain HTTP and without
@@ -16,7 +18,7 @@ import (
 type Probes struct {
 	addr net.Addr
 	http *http.Server
-	done chan struct{}
+	done <-chan struct{}
 }
 
 // ServeProbes listens on address, and serves in the background until Close. If ready is nil, the
@@ -30,14 +32,11 @@ func ServeProbes(address string, ready func() error, metrics prometheus.Gatherer
 		ready = func() error { return nil }
 	}
 	limits := Limits{}.withDefaults()
-	p := &Probes{addr: l.Addr(), done: make(chan struct{}), http: &http.Server{
+	p := &Probes{addr: l.Addr(), http: &http.Server{
 		Handler:     probeRoutes(ready, metrics, limits),
 		ReadTimeout: limits.Header, WriteTimeout: limits.Write, IdleTimeout: limits.Idle, MaxHeaderBytes: 16 << 10,
 	}}
-	go func() {
-		defer close(p.done)
-		_ = p.http.Serve(newLimitListener(l, limits.Connections)) // a failure shows as failing probes
-	}()
+	p.done = wait.Go(func() { _ = p.http.Serve(newLimitListener(l, limits.Connections)) }) // a failure shows as failing probes
 	return p, nil
 }
 

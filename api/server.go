@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -59,25 +60,9 @@ type Limits struct {
 }
 
 func (l Limits) withDefaults() Limits {
-	for _, n := range []struct {
-		to       *int
-		fallback int
-	}{{&l.Connections, 512}, {&l.Submits, 2}, {&l.Streams, 256}} {
-		if *n.to == 0 {
-			*n.to = n.fallback
-		}
-	}
-	for _, d := range []struct {
-		to       *time.Duration
-		fallback time.Duration
-	}{
-		{&l.Header, 5 * time.Second}, {&l.Body, 20 * time.Second}, {&l.SubmitBody, 10 * time.Minute},
-		{&l.Write, 20 * time.Second}, {&l.Idle, 60 * time.Second}, {&l.Wait, 20 * time.Second},
-	} {
-		if *d.to == 0 {
-			*d.to = d.fallback
-		}
-	}
+	l.Connections, l.Submits, l.Streams = cmp.Or(l.Connections, 512), cmp.Or(l.Submits, 2), cmp.Or(l.Streams, 256)
+	l.Header, l.Body, l.SubmitBody = cmp.Or(l.Header, 5*time.Second), cmp.Or(l.Body, 20*time.Second), cmp.Or(l.SubmitBody, 10*time.Minute)
+	l.Write, l.Idle, l.Wait = cmp.Or(l.Write, 20*time.Second), cmp.Or(l.Idle, 60*time.Second), cmp.Or(l.Wait, 20*time.Second)
 	return l
 }
 

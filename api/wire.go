@@ -288,3 +288,11 @@ func toCheckpoints(c *pb.Checkpoints) control.Checkpoints {
 		MTBF: c.GetMtbfMs(),
 	}
 }
+
+// convert converts each item of a list. It returns nil for an empty list.
+func convert[A, B any](list []A, one func(A) B) (out []B) {
+	for _, item := range list {
+		out = append(out, one(item))
+	}
+	return out
+}

@@ -110,12 +110,12 @@ func (b backend) enqueue(ctx context.Context, job *control.Submit, bundles ...[]
 
 // trySetup sets up a submission as the job's members will, and returns a command with what
 // follows from the scenario. It calls the function more for additional checks of the plan.
-func (b backend) trySetup(ctx context.Context, s api.Submission, more func(*session.Plan) error) (job *control.Submit, err error) {
+func (b backend) trySetup(ctx context.Context, s api.Submission, more func(*session.Plan) error) (*control.Submit, error) {
 	if p := b.config.Parent; p != nil && p.MostRegions > 0 {
 		return &control.Submit{MostRegions: p.MostRegions, Pace: p.Pace}, nil
 	}
-	job = new(control.Submit)
-	err = guardUntil(ctx, "the scenario's setup", func() error {
+	job := new(control.Submit)
+	err := guardUntil(ctx, "the scenario's setup", func() error {
 		plan, err := b.unpacker().UnpackOutline(s.Name, s.Bundle, b.config.Models, s.Spec)
 		if err != nil {
 			return err

@@ -134,15 +134,7 @@ func (n *Node) keepReached(end *control.End) *control.End {
 		p = &progress{}
 	}
 	n.progressSource.last.fill(end.Job, end.Epoch, p)
-	if r.Reached == 0 {
-		r.Reached = p.Now
-	}
-	if r.End == 0 {
-		r.End = p.End
-	}
-	if r.Events == 0 {
-		r.Events = p.Events
-	}
+	r.Reached, r.End, r.Events = cmp.Or(r.Reached, p.Now), cmp.Or(r.End, p.End), cmp.Or(r.Events, p.Events)
 	if began := n.machine.beganAt(end.Job); r.Wall == 0 && began > 0 {
 		r.Wall = max(time.Since(time.UnixMilli(began)), 0)
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/view"
 )
@@ -94,12 +95,7 @@ func (b viewBackend) Watch(ctx context.Context, id string) (<-chan api.Progress,
 	b.v.working.Go(func() {
 		defer done()
 		defer close(out)
-		_ = j.run.Follow(ctx, func(Progress) { // only its context could make it fail
-			select {
-			case out <- j.progress(ctx):
-			case <-ctx.Done():
-			}
-		})
+		_ = j.run.Follow(ctx, func(Progress) { wait.Send(ctx, out, j.progress(ctx)) }) // only its context could make it fail
 	})
 	return out, nil
 }

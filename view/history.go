@@ -8,6 +8,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
@@ -99,8 +100,8 @@ func (v *Viewer) runSeparateReplay(ctx context.Context, choose func([]Checkpoint
 	if err := v.settle(ctx); err != nil {
 		return err
 	}
-	if err := admit(ctx, v.aside); err != nil {
-		return err
+	if !wait.Send(ctx, v.aside, struct{}{}) {
+		return ctx.Err()
 	}
 	defer func() { <-v.aside }()
 	at, st, err := v.where(ctx)

@@ -26,8 +26,8 @@ const (
 
 // spaced runs look after any earlier look has finished and the spacing has elapsed.
 func (v *Viewer) spaced(ctx context.Context, look func() error) error {
-	if err := admit(ctx, v.looking); err != nil {
-		return err
+	if !wait.Send(ctx, v.looking, struct{}{}) {
+		return ctx.Err()
 	}
 	defer func() { <-v.looking }()
 	for {

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )
@@ -72,8 +73,8 @@ func (s *scanner) recoverStyle() {
 // scan replays from the first origin that can be read, up to a position or a failure. It returns
 // the time of that origin.
 func (v *Viewer) scan(ctx context.Context, origins []Checkpoint, to position, by visitor) (from sim.Time, err error) {
-	if err := admit(ctx, v.aside); err != nil {
-		return 0, err
+	if !wait.Send(ctx, v.aside, struct{}{}) {
+		return 0, ctx.Err()
 	}
 	defer func() { <-v.aside }()
 	r, err := v.library.open(ctx, origins, nil)

@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"strconv"
 
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/node"
 )
 
@@ -28,9 +29,8 @@ const (
 
 // Serve answers a call.
 func (v *Viewer) Serve(ctx context.Context, c Call) ([]byte, error) {
-	ctx, cancel := context.WithCancel(ctx)
+	ctx, cancel := wait.Either(ctx, v.closed)
 	defer cancel()
-	defer context.AfterFunc(v.closed, cancel)()
 	answer, err := v.answer(ctx, c)
 	if failure, ok := errors.AsType[*node.Failure](err); ok {
 		err = errorf(Refused, "%v", failure)
@@ -105,14 +105,4 @@ func limitOf(q url.Values, usual, most int) (int, error) {
 		return 0, errorf(Invalid, "limit %q: expected a number from 1 to %d", clip(q.Get("limit")), most)
 	}
 	return n, nil
-}
-
-// admit acquires a semaphore of capacity one. The caller releases it by receiving from gate.
-func admit(ctx context.Context, gate chan struct{}) error {
-	select {
-	case gate <- struct{}{}:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
@@ -92,8 +93,8 @@ func (v *Viewer) tracks(ctx context.Context, d *description, q url.Values) (*Tra
 		return nil, errorf(Refused, "the model has no space, so its entities have no tracks")
 	}
 	t := &v.tracker
-	if err := admit(ctx, t.gate); err != nil {
-		return nil, err
+	if !wait.Send(ctx, t.gate, struct{}{}) {
+		return nil, ctx.Err()
 	}
 	defer t.release()
 	to, err := v.positionOf(ctx, d, nil)

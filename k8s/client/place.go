@@ -13,7 +13,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/simnode/simnode/archive"
@@ -199,8 +198,7 @@ func (c *Client) Remember(ctx context.Context, objects []map[string]any) error {
 	for _, object := range objects {
 		o := unstructured.Unstructured{Object: object}
 		if values := o.GetAnnotations()[valuesAnnotation]; values != "" {
-			r := c.request("PATCH", claims(), o.GetName()).SetHeader("Content-Type", string(types.MergePatchType)).Param("fieldManager", fieldManager)
-			return c.do(ctx, r, map[string]any{"metadata": map[string]any{"annotations": map[string]string{valuesAnnotation: values}}}, nil)
+			return c.patch(ctx, claims(), o.GetName(), map[string]any{"metadata": map[string]any{"annotations": map[string]string{valuesAnnotation: values}}})
 		}
 	}
 	return nil

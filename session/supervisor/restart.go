@@ -31,14 +31,8 @@ func (p *Cluster) Watch(ctx context.Context, lost func(what string), giveUp func
 	short := make([]int, len(p.children))
 	gone := make(chan int)
 	await := func(i int, c *child) {
-		select {
-		case <-c.ended:
-		case <-ctx.Done():
-			return
-		}
-		select {
-		case gone <- i:
-		case <-ctx.Done():
+		if wait.For(ctx, c.ended) {
+			wait.Send(ctx, gone, i)
 		}
 	}
 	for i, c := range p.list() {

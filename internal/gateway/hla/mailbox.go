@@ -3,7 +3,6 @@ package hla
 import (
 	"cmp"
 	"sync"
-	"time"
 
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/gateway/hla/fedpb"

@@ -139,19 +139,15 @@ func (s *source) read(ctx context.Context, h *Host, follow bool) error {
 // newStream hands a stream to the player.
 func (s *source) newStream(ctx context.Context, peer string) (deliver func([]line) bool, end func()) {
 	to := &stream{peer: peer, batches: make(chan []line, 16)}
-	select {
-	case s.streams <- to:
+	if wait.Send(ctx, s.streams, to) {
 		wait.Signal(s.wake)
-	case <-ctx.Done():
 	}
 	deliver = func(lines []line) bool {
 		if len(to.batches) == cap(to.batches) {
 			to.backlog.Store(true)
 		}
-		select {
-		case to.batches <- lines:
+		if wait.Send(ctx, to.batches, lines) {
 			wait.Signal(s.wake)
-		case <-ctx.Done():
 		}
 		return ctx.Err() == nil
 	}

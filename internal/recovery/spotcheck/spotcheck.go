@@ -17,6 +17,7 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"github.com/simnode/simnode/internal/base/version"
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
@@ -134,21 +135,15 @@ func (s *Sample) author() string {
 // await leaves f behind when ctx is done, since a handler may never return.
 func await(ctx context.Context, f func() (*Sample, error)) (*Sample, error) {
 	var s *Sample
-	done := make(chan error, 1)
-	go func() {
-		err := errors.New("the model panicked or exited its goroutine")
-		defer func() {
-			_ = recover() // The run itself reports what is wrong with the model.
-			done <- err
-		}()
+	err := errors.New("the model panicked or exited its goroutine")
+	done := wait.Go(func() {
+		defer func() { _ = recover() }() // The run itself reports what is wrong with the model.
 		s, err = f()
-	}()
-	select {
-	case err := <-done:
-		return s, err
-	case <-ctx.Done():
+	})
+	if !wait.For(ctx, done) {
 		return nil, ctx.Err()
 	}
+	return s, err
 }
 
 // run is a program in one region, and the sink of its observations.
