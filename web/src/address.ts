@@ -1,6 +1,5 @@
 // The state of the page, as the part of its address after "#".
 import type { Look } from "./map/projection";
-import { type Inquiry, parseInquiry } from "./why/inquiry";
 
 export const tabs = ["inspect", "closest", "plots", "breakpoints", "performance", "events", "results", "federates"] as const;
 export const layers = ["regions", "trails", "rings", "links"] as const;
@@ -9,6 +8,11 @@ export type Layer = (typeof layers)[number];
 
 /** mostSelected keeps the address short enough to share. */
 export const mostSelected = 200;
+
+const inquiryKeys = ["why", "show", "text", "kind", "event", "logged", "own", "from"] as const;
+
+/** Inquiry is empty where nothing is chosen. why is "time,done"; a pending event adds ",stamp,entity,due,name". */
+export type Inquiry = Record<(typeof inquiryKeys)[number], string>;
 
 export interface Address {
   run: string;
@@ -62,7 +66,7 @@ export function parseAddress(hash: string): Address {
     inSpace: text("in") === "space",
     plots: p.has("plot") ? list("plot") : undefined,
     compare: list("compare"),
-    inquiry: parseInquiry(p),
+    inquiry: Object.fromEntries(inquiryKeys.map((key) => [key, text(key)])) as Inquiry,
     theme: (["light", "dark"] as const).find((theme) => theme === text("theme")) ?? "",
   };
 }

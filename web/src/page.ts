@@ -1,11 +1,12 @@
 import { type Address, formatAddress, mostSelected, parseAddress } from "./address";
 import type { Federate, Job } from "./answers";
 import { Client, type Refusal, refusal } from "./client";
+import type { Host } from "./host";
 import { Poll } from "./poll";
 import { Run } from "./run";
 
 /** Page is all that the page knows. Components read it, and are rendered again when it has changed. */
-export class Page {
+export class Page implements Host {
   address = parseAddress("");
   jobs?: Job[];
   run?: Run;

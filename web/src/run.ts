@@ -1,8 +1,8 @@
 import type { About, Brief, Command, Entity, Load, State } from "./answers";
 import { query, type Refusal, refusal } from "./client";
 import { formatTime } from "./format";
+import type { Host } from "./host";
 import { Meter } from "./meter";
-import type { Page } from "./page";
 import { Poll } from "./poll";
 import { watchablePace } from "./time/presets";
 
@@ -40,13 +40,13 @@ export class Run {
   private endSeen = false;
   private waiters: (() => void)[] = [];
 
-  static async open(page: Page, id: string): Promise<Run> {
+  static async open(page: Host, id: string): Promise<Run> {
     const get = async (call: string) => (await page.client.send(viewPath(id, call))).json();
     const [about, state] = await Promise.all([get("about"), get("state")]);
     return new Run(page, id, about, state);
   }
 
-  private constructor(readonly page: Page, readonly id: string, readonly about: About, public state: State) {}
+  private constructor(readonly page: Host, readonly id: string, readonly about: About, public state: State) {}
 
   close(): void {
     this.statePoll.stop();

@@ -31,7 +31,8 @@ export function Filter({ scene: { run, frame, feed } }: { scene: Scene }): JSX.E
 function Condition({ run, text }: { run: Run; text: string }): JSX.Element {
   const [, attribute = "", operator, value] = text.match(/^(.*?) *([<>=!]+) *(.*)$/) ?? [];
   const { unit, names } = useValues(run, attribute);
-  const shown = attribute ? `${attribute} ${operator} ${names.get(Number(value)) ?? value} ${unit}`.trim() : text;
+  const missingUnit = Number.isNaN(Number(value)) ? "" : unit;
+  const shown = attribute ? `${attribute} ${operator} ${names.get(Number(value)) ?? value} ${missingUnit}`.trim() : text;
   return (
     <div class="row condition">
       <span class="grow">{shown}</span>
@@ -49,8 +50,11 @@ function ConditionForm({ run }: { run: Run }): JSX.Element {
   const read = (typed: FormDataEntryValue): string => {
     const text = String(typed).trim();
     const named = [...names].find(([, name]) => name.toLowerCase() === text.toLowerCase());
-    const bare = unit && text.endsWith(unit) ? text.slice(0, -unit.length).trim() : text;
-    return named ? String(named[0]) : /^-?[1-9]\d{0,2}(,\d{3})+(\.\d+)?$/.test(bare) ? bare.replaceAll(",", "") : bare;
+    if (named) return String(named[0]);
+    const ungrouped = text.replace(/^-?[1-9]\d{0,2}(,\d{3})+(?![\d,])/, (digits) => digits.replaceAll(",", ""));
+    // The server converts any other unit.
+    const bare = unit && ungrouped.endsWith(unit) ? ungrouped.slice(0, -unit.length).trim() : "";
+    return bare && !Number.isNaN(Number(bare)) ? bare : ungrouped;
   };
   const add = async (e: JSX.TargetedSubmitEvent<HTMLFormElement>): Promise<void> => {
     e.preventDefault();

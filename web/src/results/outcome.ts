@@ -2,7 +2,7 @@
 import { useEffect, useState } from "preact/hooks";
 import type { State } from "../answers";
 import { refusal } from "../client";
-import type { Page } from "../page";
+import type { Host } from "../host";
 import { Poll } from "../poll";
 import { viewPath } from "../run";
 
@@ -18,7 +18,7 @@ export interface Summary { results: unknown; warnings?: string[]; interrupted?: 
 export interface Outcome { id: string; recipe?: Recipe; state?: State; summary?: Summary; problem?: string }
 
 /** useOutcome follows a job until it has its summary. */
-export function useOutcome(page: Page, id: string): Outcome {
+export function useOutcome(page: Host, id: string): Outcome {
   const [outcome, setOutcome] = useState<Outcome>({ id });
   useEffect(() => {
     if (!id) return;
