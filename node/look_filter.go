@@ -3,6 +3,7 @@ package node
 import (
 	"math"
 	"strconv"
+	"strings"
 
 	"github.com/simnode/simnode/sim"
 )
@@ -13,6 +14,21 @@ type Condition struct {
 	Attribute            string
 	Number               float64
 	Less, Equal, Greater bool
+}
+
+// Gauge finds the attribute in a kind, whose name may precede it as in "radar.range". It returns
+// nil if the kind lacks the attribute. A built-in attribute has only a Name and a Unit.
+func (c *Condition) Gauge(p *sim.Program, kind uint16) (Gauge, sim.Attribute) {
+	name := c.Attribute
+	if prefix, rest, ok := strings.Cut(name, "."); ok && strings.EqualFold(prefix, p.Kinds[kind].Name) && NewGauge(p, kind, name) == nil {
+		name = rest
+	}
+	a, ok := p.Attribute(kind, name)
+	if !ok {
+		a.Name = strings.ToLower(name)
+		a.Unit = map[string]string{"x": "m", "y": "m", "z": "m", "altitude": "m", "longitude": "deg", "latitude": "deg", "speed": "m/s"}[a.Name]
+	}
+	return NewGauge(p, kind, name), a
 }
 
 func (c *Condition) holds(x float64) bool {
@@ -42,7 +58,8 @@ func newFilter(p *sim.Program, conditions []Condition) filter {
 	f := filter{conditions, make([][]Gauge, len(p.Kinds))}
 	for kind := range f.gauges {
 		for _, c := range conditions {
-			f.gauges[kind] = append(f.gauges[kind], NewGauge(p, uint16(kind), c.Attribute))
+			read, _ := c.Gauge(p, uint16(kind))
+			f.gauges[kind] = append(f.gauges[kind], read)
 		}
 	}
 	return f

@@ -73,20 +73,24 @@ func (l *attributeList) add(name string, e *script.Expr, has func(*core) bool) {
 	w := l.template.world
 	switch {
 	case e.Type.Kind == script.Number:
-		l.offer(name, has, e.Number)
+		l.offer(name, e.Type.Dim.Unit(), has, e.Number)
 	case e.Type.Kind == script.Bool:
-		l.offer(name, has, func(f *script.Frame) float64 {
+		l.offer(name, "", has, func(f *script.Frame) float64 {
 			if e.Bool(f) {
 				return 1
 			}
 			return 0
 		})
 	case e.Type == script.HandleOf(sideName):
-		l.offer(name, has, func(f *script.Frame) float64 { return float64(e.Handle(f)) })
+		l.offer(name, "", has, func(f *script.Frame) float64 { return float64(e.Handle(f)) })
 	case e.Type.Kind == script.Position:
 		l.withhold(name, "it is a position: read its coordinates, such as "+name+"."+w.axisNames()[0])
 		for axis, coordinate := range w.axisNames() {
-			l.offer(name+"."+coordinate, has, func(f *script.Frame) float64 {
+			unit := "m"
+			if w.earth && axis < 2 {
+				unit = "deg"
+			}
+			l.offer(name+"."+coordinate, unit, has, func(f *script.Frame) float64 {
 				v := e.Vec(f)
 				return [...]float64{v.X, v.Y, v.Z}[axis]
 			})
@@ -107,9 +111,9 @@ func (l *attributeList) add(name string, e *script.Expr, has func(*core) bool) {
 	}
 }
 
-func (l *attributeList) offer(name string, has func(*core) bool, get func(*script.Frame) float64) {
+func (l *attributeList) offer(name, unit string, has func(*core) bool, get func(*script.Frame) float64) {
 	t := l.template
-	l.list = append(l.list, sim.Computed[core]{Name: name, Read: func(id sim.EntityID, state *core, now sim.Time) float64 {
+	l.list = append(l.list, sim.Computed[core]{Name: name, Unit: unit, Read: func(id sim.EntityID, state *core, now sim.Time) float64 {
 		x := math.NaN()
 		if has(state) {
 			t.look(id, state, now, func(p *Platform) { x = get(&p.frame) })

@@ -15,11 +15,13 @@ type Computed[S any] struct {
 	// Withheld, in place of Read, tells those who ask for the name why it is no attribute, as in
 	// "it is a text: record it in a table".
 	Withheld string
+	// Unit, such as "m", lets breakpoints and filters compare the attribute with "3 km".
+	Unit string
 }
 
 type computed struct {
-	name, withheld string
-	read           func(id EntityID, state unsafe.Pointer, now Time) float64
+	name, withheld, unit string
+	read                 func(id EntityID, state unsafe.Pointer, now Time) float64
 }
 
 // DefineAttributes gives a kind these attributes instead of the fields of its state and what it
@@ -29,7 +31,7 @@ func DefineAttributes[S any](k Kind[S], list ...Computed[S]) {
 	info := k.b.prog.Kinds[k.id]
 	info.Style.computed = make([]computed, len(list))
 	for i, a := range list {
-		c, read := computed{name: a.Name, withheld: a.Withheld}, a.Read
+		c, read := computed{name: a.Name, withheld: a.Withheld, unit: a.Unit}, a.Read
 		if a.Name == "" || (read == nil) == (a.Withheld == "") {
 			k.b.faultf("attribute %q of kind %s needs a name, and either Read or Withheld", a.Name, info.Name)
 		}
@@ -44,7 +46,7 @@ func DefineAttributes[S any](k Kind[S], list ...Computed[S]) {
 func (k *KindInfo) appendComputed(list []Attribute) []Attribute {
 	for _, c := range k.Style.computed {
 		if c.read != nil {
-			list = append(list, Attribute{c.name, false, func(unsafe.Pointer) float64 { return math.NaN() }})
+			list = append(list, Attribute{c.name, false, func(unsafe.Pointer) float64 { return math.NaN() }, c.unit})
 		}
 	}
 	return list

@@ -40,7 +40,7 @@ func Draw[S any](k Kind[S], s Style[S]) {
 		if derive == nil {
 			k.b.faultf("style of kind %s: derived attribute %q has no function", info.Name, name)
 		}
-		info.Style.derived = append(info.Style.derived, Attribute{name, false, func(state unsafe.Pointer) float64 { return derive((*S)(state)) }})
+		info.Style.derived = append(info.Style.derived, Attribute{Name: name, Read: func(state unsafe.Pointer) float64 { return derive((*S)(state)) }})
 	}
 	slices.SortFunc(info.Style.derived, func(a, b Attribute) int { return strings.Compare(a.Name, b.Name) })
 	if !(s.Side >= 0 && finite(s.Side) && s.Ring >= 0 && finite(s.Ring)) {

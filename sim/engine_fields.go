@@ -48,6 +48,8 @@ type Attribute struct {
 	Public bool
 	// Read returns NaN for an attribute that needs the time; see KindInfo.Reader.
 	Read func(unsafe.Pointer) float64
+	// Unit is that of the field's tag, "s" for a time or a duration, or empty.
+	Unit string
 }
 
 // publicPrefix starts the names of published attributes.
@@ -60,7 +62,11 @@ func (p *Program) Attributes(kind uint16) (list []Attribute) {
 		eachLeaf(t, func(f reflect.StructField) {
 			read := numberReader(f.Type)
 			if read != nil && !slices.ContainsFunc(list, func(a Attribute) bool { return a.Name == prefix+f.Name }) {
-				list = append(list, Attribute{prefix + f.Name, prefix != "", func(v unsafe.Pointer) float64 { return read(unsafe.Add(v, f.Offset)) }})
+				unit := f.Tag.Get("unit")
+				if f.Type == reflect.TypeFor[Time]() || f.Type == reflect.TypeFor[Duration]() {
+					unit = "s"
+				}
+				list = append(list, Attribute{prefix + f.Name, prefix != "", func(v unsafe.Pointer) float64 { return read(unsafe.Add(v, f.Offset)) }, unit})
 			}
 		})
 	}

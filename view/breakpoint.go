@@ -2,10 +2,7 @@ package view
 
 import (
 	"fmt"
-	"math"
-	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/simnode/simnode/node"
@@ -103,7 +100,7 @@ func (d *description) breakpoint(asked *Breakpoint) (b *breakpoint, err error) {
 		words = append(words, fmt.Sprintf("entity %d", b.Entity))
 	}
 	if b.When != "" {
-		if b.when, err = d.condition(b.When, b.kinds); err != nil {
+		if b.when, err = d.condition(b.When, b.kinds, true); err != nil {
 			return nil, err
 		}
 		words = append(words, "when "+strings.TrimSpace(b.When))
@@ -126,90 +123,6 @@ func (d *description) handles(kinds sim.KindSet, event int) bool {
 		}
 	}
 	return false
-}
-
-// condition compares a series, or else an attribute, with a number.
-type condition struct {
-	series int
-	// attribute is nil for a condition on a series. Otherwise it has an entry per kind, which is
-	// nil if the kind lacks the attribute.
-	attribute []node.Gauge
-	operator  string
-	number    float64
-}
-
-var conditionSyntax = regexp.MustCompile(`^\s*([^<>=!]*[^<>=!\s])\s*(<=|>=|==|!=|<|>|=)\s*([^<>=!]*[^<>=!\s])\s*$`)
-
-func (d *description) condition(text string, kinds sim.KindSet) (*condition, error) {
-	parts := conditionSyntax.FindStringSubmatch(text)
-	if parts == nil || len(text) > 200 {
-		return nil, errorf(Invalid, "cannot read the condition %q: expected a name, one of < <= > >= == != and a number, such as \"airborne > 500\"", clip(text))
-	}
-	c := &condition{operator: parts[2]}
-	var err error
-	if c.number, err = parseNumber(parts[3]); err != nil {
-		return nil, errorf(Invalid, "condition %q: %q is not a number, true, false or a duration", clip(text), clip(parts[3]))
-	}
-	var names []string
-	for _, s := range d.prog.Series {
-		names = append(names, s.Name)
-	}
-	// Names ignore case, but an attribute in the exact spelling precedes a series in another.
-	spelled := slices.ContainsFunc(d.about.Kinds, func(k Kind) bool { return slices.Contains(k.Attributes, parts[1]) })
-	if c.series, err = find("series", parts[1], names); err == nil && (!spelled || names[c.series] == parts[1]) {
-		return c, nil
-	}
-	c.attribute = make([]node.Gauge, len(d.prog.Kinds))
-	for i, k := range d.about.Kinds {
-		if kinds&(1<<i) == 0 {
-			continue
-		}
-		names = append(names, k.Attributes...)
-		name := parts[1]
-		if kind, rest, ok := strings.Cut(name, "."); ok && strings.EqualFold(kind, k.Name) {
-			name = rest
-		}
-		if !strings.EqualFold(name, "region") { // a replay has only one region
-			c.attribute[i] = node.NewGauge(d.prog, uint16(i), name)
-		}
-	}
-	switch {
-	case slices.ContainsFunc(c.attribute, func(g node.Gauge) bool { return g != nil }):
-		return c, nil
-	case strings.EqualFold(parts[1], "region"):
-		return nil, errorf(Invalid, "a condition cannot use the region, which differs between runs of a scenario: use a coordinate")
-	}
-	return nil, unknown("series or attribute", parts[1], slices.DeleteFunc(names, func(n string) bool { return n == "region" }))
-}
-
-func parseNumber(text string) (float64, error) {
-	switch strings.ToLower(text) {
-	case "true":
-		return 1, nil
-	case "false":
-		return 0, nil
-	}
-	if x, err := strconv.ParseFloat(text, 64); err == nil && !math.IsNaN(x) {
-		return x, nil
-	}
-	t, err := parseTime(text)
-	return t.Seconds(), err
-}
-
-func (c *condition) holds(x float64) bool {
-	switch c.operator {
-	case "<":
-		return x < c.number
-	case "<=":
-		return x <= c.number
-	case ">":
-		return x > c.number
-	case ">=":
-		return x >= c.number
-	case "!=":
-		return x < c.number || x > c.number // false for NaN
-	}
-	return x == c.number
 }
 
 // watcher stops a replay at breakpoints.

@@ -19,7 +19,7 @@ func TestSpellingDecidesBetweenASeriesAndAnAttribute(t *testing.T) {
 		t.Fatal(err)
 	}
 	for name, isAttribute := range map[string]bool{"energy": false, "ENERGY": false, "Energy": true, "ant.energy": true} {
-		if c, err := d.condition(name+" > 6", sim.AnyKind); err != nil || (c.attribute != nil) != isAttribute {
+		if c, err := d.condition(name+" > 6", sim.AnyKind, true); err != nil || (c.attribute != nil) != isAttribute {
 			t.Errorf("%s: %+v, %v", name, c, err)
 		}
 	}
@@ -27,7 +27,7 @@ func TestSpellingDecidesBetweenASeriesAndAnAttribute(t *testing.T) {
 
 func TestAnAttributeThatChangesBetweenEventsIsNoticedAtTheNext(t *testing.T) {
 	script(t, walkers(nil), []expected{
-		{Command{Action: "break", Breakpoint: &Breakpoint{When: "x > 7", Entity: 1}}, "paused 0s+0 run 0s"},
+		{Command{Action: "break", Breakpoint: &Breakpoint{When: "x > 700 cm", Entity: 1}}, "paused 0s+0 run 0s"},
 		{Command{Action: "continue"}, "paused 11s+1 stride of 1 hit 1 run 11s"},
 		{Command{Action: "continue"}, "ended 1m40s+0 run 1m40s"},
 	})

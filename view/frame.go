@@ -71,17 +71,18 @@ func (d *description) frameQuestion(q url.Values) (f *node.FrameQuestion, err er
 // attributes returns an attribute name for each kind: name itself or, if name is "style", the
 // attribute of the kind's style.
 func (d *description) attributes(name string, style func(Kind) string) (names []string, _ error) {
-	if name != "" && name != "style" {
-		if err := d.checkAttribute(name); err != nil {
-			return nil, err
-		}
-	}
-	for _, k := range d.about.Kinds {
+	var known []string
+	exists := name == "" || name == "style"
+	for i, k := range d.about.Kinds {
+		exists, known = exists || node.NewGauge(d.prog, uint16(i), name) != nil, append(known, k.Attributes...)
 		if name == "style" {
 			names = append(names, style(k))
 		} else {
 			names = append(names, name)
 		}
+	}
+	if !exists {
+		return nil, unknown("attribute", name, known)
 	}
 	return names, nil
 }

@@ -84,7 +84,7 @@ func (v *Viewer) answer(ctx context.Context, c Call) (any, error) {
 	case "closest":
 		return v.closest(ctx, d, q)
 	case "series":
-		return v.seriesSoFar(ctx, d)
+		return v.series(ctx, d)
 	case "marks":
 		return v.marks(ctx, d, q)
 	case "load":

@@ -149,6 +149,9 @@ func compareWithRules(t *testing.T, r *rand.Rand, c *platformtest.Case) (compare
 			if compared++; got != want && !(math.IsNaN(got) && math.IsNaN(want)) {
 				t.Fatalf("at %v, %s of %s %d reads %v, but a rule sees %v", row.at, name, views.p.Kinds[row.kind].Name, row.id, got, want)
 			}
+			if _, a := (&node.Condition{Attribute: name}).Gauge(views.p, row.kind); a.Unit != row.fields[i].Unit {
+				t.Fatalf("%s is in %q, but a rule records it in %q", name, a.Unit, row.fields[i].Unit)
+			}
 		}
 	}
 	readAttributes(t, read, end, &node.ReadQuestion{})

@@ -65,7 +65,9 @@ func (c Chart) Picture(name string) (sim.Picture, error) {
 	if err != nil {
 		return sim.Picture{}, err
 	}
-	return sim.Picture{Name: name, Title: c.Title, Caption: c.Caption, SVG: p.document(picture.Width, picture.Width*3/8)}, nil
+	const width, height = picture.Width, picture.Width * 3 / 8
+	svg := picture.Start(width, height) + p.draw(width, height, picture.Ink.String(), picture.Rule.String())
+	return sim.Picture{Name: name, Title: c.Title, Caption: c.Caption, SVG: []byte(svg)}, nil
 }
 
 func (c Chart) plot() (*plot, error) {

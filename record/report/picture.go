@@ -7,26 +7,21 @@ import (
 	"fmt"
 	"html"
 	"io"
+	"slices"
 	"strings"
 )
 
-// allowedElements returns the elements that a picture may contain: those that draw or describe, but
-// none that runs a script or loads a resource.
-func allowedElements() map[string]bool {
-	set := make(map[string]bool)
-	for _, name := range strings.Fields(`svg g defs symbol use path rect circle ellipse line polyline polygon text tspan
-		textPath title desc style clipPath mask pattern marker linearGradient radialGradient stop image
-		filter feGaussianBlur feOffset feBlend feColorMatrix feMerge feMergeNode feFlood feComposite`) {
-		set[name] = true
-	}
-	return set
-}
+// allowedElements are those that a picture may contain: they draw or describe, and none runs a
+// script or loads a resource.
+const allowedElements = `svg g defs symbol use path rect circle ellipse line polyline polygon text tspan
+	textPath title desc style clipPath mask pattern marker linearGradient radialGradient stop image
+	filter feGaussianBlur feOffset feBlend feColorMatrix feMerge feMergeNode feFlood feComposite`
 
 // inline rewrites an SVG picture so that it can be embedded in the page. It drops comments,
 // declarations and namespaces, escapes all text, and fails on anything but drawing.
 func inline(svg []byte) (string, error) {
 	d := xml.NewDecoder(bytes.NewReader(svg))
-	in := &inliner{allowedElements: allowedElements()}
+	in := &inliner{allowed: strings.Fields(allowedElements)}
 	for {
 		t, err := d.RawToken()
 		if errors.Is(err, io.EOF) {
@@ -42,10 +37,10 @@ func inline(svg []byte) (string, error) {
 }
 
 type inliner struct {
-	out             strings.Builder
-	allowedElements map[string]bool
-	stack           []string
-	done            bool
+	out     strings.Builder
+	allowed []string
+	stack   []string
+	done    bool
 }
 
 func (in *inliner) end() (string, error) {
@@ -93,7 +88,7 @@ func (in *inliner) start(e xml.StartElement) error {
 		return errors.New("it contains more than one svg element")
 	case len(in.stack) == 0 && name != "svg":
 		return fmt.Errorf("it begins with %s and not with svg", name)
-	case !in.allowedElements[name]:
+	case !slices.Contains(in.allowed, name):
 		return fmt.Errorf("it contains the element %s, which is not a drawing element", name)
 	}
 	in.out.WriteString("<" + name)

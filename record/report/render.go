@@ -86,11 +86,6 @@ func (p *plot) draw(width, height float64, axisColour, gridColour string) string
 	return b.String() + "</g></svg>\n"
 }
 
-// document draws the plot as an SVG document in the style of package picture.
-func (p *plot) document(width, height int) []byte {
-	return []byte(picture.Start(width, height) + p.draw(float64(width), float64(height), picture.Ink.String(), picture.Rule.String()))
-}
-
 // render draws the plot as an inline element, whose text and grid colours follow the page's light
 // or dark mode.
 func (p *plot) render() ([]byte, error) {

@@ -233,10 +233,6 @@ func drawing(p sim.Picture, remaining budget) Figure {
 	return f
 }
 
-func (v *view) plot(list *[]Figure, title, caption string, svg []byte, err error) {
-	*list = append(*list, newFigure(title, caption, svg, err))
-}
-
 func newFigure(title, caption string, svg []byte, err error) Figure {
 	f := Figure{Title: title, Caption: caption, SVG: template.HTML(svg)}
 	if err != nil {
@@ -248,7 +244,7 @@ func newFigure(title, caption string, svg []byte, err error) Figure {
 func (v *view) addPlots() {
 	if drawable(v.Rate) {
 		svg, err := PlotLine(Line{Values: v.Rate}, v.End, "events per simulated second", true)
-		v.plot(&v.Plots, "Event rate", "", svg, err)
+		v.Plots = append(v.Plots, newFigure("Event rate", "", svg, err))
 	}
 	remaining, shown, all := plotBudget, 0, 0
 	v.addModelPlots(&remaining)
@@ -261,7 +257,7 @@ func (v *view) addPlots() {
 		}
 		svg, err := PlotSeries(s, v.End)
 		if name, doc := clip(s.Name), clip(s.Doc); remaining.spend(len(svg), name, doc) {
-			v.plot(&v.Plots, name, doc, svg, err)
+			v.Plots = append(v.Plots, newFigure(name, doc, svg, err))
 			shown++
 		}
 	}
@@ -287,30 +283,26 @@ func (v *view) addLoads() {
 	}
 	if len(v.RegionEvents) > 1 {
 		svg, err := PlotRegions(v.RegionEvents)
-		v.plot(&v.Loads, "Events by region", "", svg, err)
+		v.Loads = append(v.Loads, newFigure("Events by region", "", svg, err))
 	}
 	if len(v.Load) > 1 {
 		svg, err := PlotLoad(v.Load, v.End)
-		v.plot(&v.Loads, "Load by region over simulated time", "", svg, err)
+		v.Loads = append(v.Loads, newFigure("Load by region over simulated time", "", svg, err))
 		v.Loads[len(v.Loads)-1].Legend = loadLegend(len(v.Load))
 	}
 	for _, p := range v.Partitions {
 		svg, err := inline(p.SVG())
-		v.plot(&v.Loads, p.Title, p.Caption, []byte(svg), err)
+		v.Loads = append(v.Loads, newFigure(p.Title, p.Caption, []byte(svg), err))
 	}
 }
 
 // loadLegend returns the legend for the lines of PlotLoad.
 func loadLegend(regions int) (legend []entry) {
-	add := func(colour int, name string) { legend = append(legend, newEntry(colour, name)) }
 	if regions > picture.Categories {
-		add(1, "largest")
-		add(0, "mean")
-		add(2, "smallest")
-		return legend
+		return []entry{newEntry(1, "largest"), newEntry(0, "mean"), newEntry(2, "smallest")}
 	}
 	for i := range regions {
-		add(i, fmt.Sprintf("region %d", i))
+		legend = append(legend, newEntry(i, fmt.Sprintf("region %d", i)))
 	}
 	return legend
 }
@@ -323,13 +315,11 @@ func describe(s Series) seriesRow {
 	switch {
 	case s.Kind == sim.CounterSeries:
 		row.Total = Number(st.Sum)
+		return row
 	case s.Kind == sim.TableSeries, s.Kind == sim.SampleSeries && st.Count == 0:
 		return row
 	case s.Kind == sim.SampleSeries:
 		row.Total, row.Median, row.P95 = Number(st.Sum), Number(st.Quantiles[2]), Number(st.Quantiles[4])
-	}
-	if s.Kind == sim.CounterSeries {
-		return row
 	}
 	row.Mean, row.Deviation = Number(st.Mean), Number(math.Sqrt(st.Variance))
 	row.Min, row.Max, row.Last = Number(st.Min), Number(st.Max), Number(st.Last)

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -77,7 +78,10 @@ func (b *budget) buildTree(v any) *tree {
 			t.Parts = append(t.Parts, part{clip(name), b.buildTree(v[name])})
 		}
 		t.More = more(len(v) - len(t.Parts))
-		return t.orText("–")
+		if len(t.Parts) == 0 {
+			t.Text = "–"
+		}
+		return t
 	case []any:
 		b.spend(tableMarkup)
 		return b.buildList(v)
@@ -104,13 +108,6 @@ func more(n int) string {
 	return fmt.Sprintf("and %s more in summary.json", group(fmt.Sprint(n)))
 }
 
-func (t *tree) orText(text string) *tree {
-	if len(t.Parts) == 0 {
-		t.Text = text
-	}
-	return t
-}
-
 func jsonNumber(n json.Number) string {
 	if n != "-0" && !strings.ContainsAny(n.String(), ".eE") {
 		return group(n.String())
@@ -122,14 +119,7 @@ func jsonNumber(n json.Number) string {
 	return Number(f)
 }
 
-func keys(m map[string]any) []string {
-	names := make([]string, 0, len(m))
-	for name := range m {
-		names = append(names, name)
-	}
-	slices.SortFunc(names, compareKeys)
-	return names
-}
+func keys(m map[string]any) []string { return slices.SortedFunc(maps.Keys(m), compareKeys) }
 
 // compareKeys orders integer keys numerically, and before all other keys, which it orders as text.
 func compareKeys(a, b string) int {
@@ -138,10 +128,9 @@ func compareKeys(a, b string) int {
 	switch {
 	case errM == nil && errN == nil && m != n:
 		return cmp.Compare(m, n)
-	case (errM == nil) != (errN == nil):
-		if errM == nil {
-			return -1
-		}
+	case errM == nil && errN != nil:
+		return -1
+	case errM != nil && errN == nil:
 		return 1
 	}
 	return strings.Compare(a, b)
@@ -184,12 +173,7 @@ func allKeys(list []any) []string {
 		if !ok {
 			return nil
 		}
-		for name := range m {
-			all[name] = nil
-		}
-	}
-	if len(all) == 0 {
-		return nil
+		maps.Copy(all, m)
 	}
 	return keys(all)
 }
