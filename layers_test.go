@@ -32,6 +32,7 @@ archive
 control cluster/link cluster/logstore cluster/certs internal/recovery/attempts
 cluster/transport nodeloop
 cluster internal/sizing/scaling
+node/internal/eventqueue
 node scenarios
 record scenario
 record/report k8s view participant

@@ -20,12 +20,12 @@ func (r *region) enqueue(t sim.Time, key, seq uint64, at place, b sim.Body) {
 		r.freeBlob(&sim.Message{Seq: seq, Body: b})
 		return
 	}
-	at = at.in(r.queue.era)
-	if s := r.queue.slot(t); s != nil {
-		s.Time, s.Key, s.Seq, s.Dst, s.Body = t, key, seq, uint64(at), b
+	dst := uint64(at.inRegion()) | r.queue.Era
+	if s := r.queue.Slot(t); s != nil {
+		s.Time, s.Key, s.Seq, s.Dst, s.Body = t, key, seq, dst, b
 		return
 	}
-	r.queue.pushLate(&sim.Message{Time: t, Key: key, Seq: seq, Dst: uint64(at), Body: b})
+	r.queue.PushLate(&sim.Message{Time: t, Key: key, Seq: seq, Dst: dst, Body: b})
 }
 
 func (r *region) nextSeq() uint64 {
@@ -91,21 +91,19 @@ func (r *region) Again(d sim.Duration) sim.Ref {
 func (r *region) Send(to sim.EntityID, d sim.Duration, event uint16, p sim.Priority, b sim.Body) {
 	at := place(to) - 1
 	if to == r.self.id {
-		at = place(r.msg.Dst).in(0)
+		at = place(r.msg.Dst).inRegion()
 	} else if uint64(at) >= r.byID || d < r.world.lookahead {
 		r.send(to, d, event, p, b)
 		return
 	}
 	q, t := r.queue, r.now+sim.Time(d)
-	day := q.days.of(t)
-	bucket := &q.ring[day&(ringDays-1)]
-	if t <= r.now || t == sim.Never || day <= q.day || day >= q.limit || bucket.n&(chunkEvents-1) == 0 {
+	bucket, ok := q.Room(t)
+	if !ok || t <= r.now || t == sim.Never {
 		r.send(to, d, event, p, b)
 		return
 	}
-	m := bucket.add(t)
-	m.Time, m.Dst, m.Body = t, uint64(at|q.era), b
-	q.n++
+	m := q.Add(bucket, t)
+	m.Time, m.Dst, m.Body = t, uint64(at)|q.Era, b
 	e := r.self
 	e.seq++
 	m.Key, m.Seq = sim.MakeKey(p, e.id), e.seq<<16|uint64(event)
@@ -208,7 +206,7 @@ func (r *region) Cancel(ref sim.Ref) bool {
 	if m.Source() != r.self.id {
 		r.breach("entity %d cannot cancel an event scheduled by entity %d", r.self.id, m.Source())
 	}
-	return ref.At != sim.Never && r.queue.cancel(eventID{ref.Key, ref.Seq}, ref.At, r.msg.Time)
+	return ref.At != sim.Never && r.queue.Cancel(ref, r.msg.Time)
 }
 
 // Stop implements sim.Engine.

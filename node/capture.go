@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/simnode/simnode/node/internal/eventqueue"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -38,13 +39,10 @@ type Capture struct {
 type regionCapture struct {
 	r     *region
 	phase phase
-	queue *frozenQueue
-	// bucket is the index of the next frozen bucket to write. The late events are written after the
-	// last bucket.
-	bucket int
-	blobs  [][]byte
-	taken  slotSet
-	used   uint32
+	queue *eventqueue.Snapshot
+	blobs [][]byte
+	taken slotSet
+	used  uint32
 
 	counts   counts
 	waiting  []publication
@@ -55,7 +53,7 @@ type regionCapture struct {
 	// events collects the pending events of the entities in this increment. added collects those of
 	// other entities, if they were queued after era held, the last that is already committed.
 	events, added eventChunk
-	held          place
+	held          uint64
 	info          CapturedRegion
 }
 
@@ -101,7 +99,7 @@ const (
 func (w *world) trackChanges() {
 	for _, r := range w.local() {
 		r.track = new(tracker)
-		r.queue.era = firstEra
+		r.queue.Era = eventqueue.FirstEra
 		r.grow(r.ents.used)
 	}
 }
@@ -136,12 +134,12 @@ func (r *region) freeze(n uint64, at sim.Time) *regionCapture {
 	r.startIncrement(n, at)
 	r.ctx.Protect()
 	s := &regionCapture{
-		r: r, queue: r.queue.freeze(), blobs: slices.Clone(r.blobs.data), taken: t.taken, used: r.ents.used,
+		r: r, queue: r.queue.Freeze(), blobs: slices.Clone(r.blobs.data), taken: t.taken, used: r.ents.used,
 		counts:   counts{r.events, r.dropped, r.removedDigest, r.stopAsked, r.warnings},
 		entities: r.ents.len(), events: eventChunk{kind: ChunkEvents}, added: eventChunk{kind: ChunkAdded}, held: t.held,
 		writes: r.ownWrites(),
 	}
-	s.info = CapturedRegion{Region: r.id, Base: t.base(), Entities: uint64(s.entities), Events: uint64(s.queue.n)}
+	s.info = CapturedRegion{Region: r.id, Base: t.base(), Entities: uint64(s.entities), Events: uint64(r.queue.Len())}
 	if r.view != nil {
 		r.view.before = r.beforeShown // not needed earlier: the first checkpoint is a full one
 		r.freezeView(s)
@@ -269,25 +267,9 @@ func (k *Capture) obstacle() error {
 // writeEvents writes the pending events of a batch of buckets. It needs no lock, because a frozen
 // queue does not change.
 func (s *regionCapture) writeEvents(put Put) error {
-	var err error
-	take := func(m *sim.Message) bool {
-		err = s.writeEvent(m, put)
-		return err == nil
-	}
-	f := s.queue
-	for range batchBuckets {
-		if s.bucket >= len(f.buckets) || !f.buckets[s.bucket].each(take) {
-			break
-		}
-		s.bucket++
-	}
-	if err != nil || s.bucket < len(f.buckets) {
+	done, err := s.queue.Read(batchBuckets, func(m *sim.Message) error { return s.writeEvent(m, put) })
+	if !done {
 		return err
-	}
-	for i := range f.late {
-		if !take(&f.late[i]) {
-			return err
-		}
 	}
 	for _, c := range []*eventChunk{&s.events, &s.added} {
 		if len(c.buf) > 0 && err == nil {
@@ -303,13 +285,13 @@ func (s *regionCapture) writeEvents(put Put) error {
 // event that an earlier increment still supplies. If the receiver has no slot, it only notes the
 // event's time in s.orphans.
 func (s *regionCapture) writeEvent(m *sim.Message, put Put) error {
-	to, c := place(m.Dst), &s.events
-	switch slot := to.slot(); {
+	c := &s.events
+	switch slot := place(m.Dst).slot(); {
 	case slot >= s.used:
 		s.orphans = append(s.orphans, m.Time)
 		return nil
 	case s.taken.has(slot):
-	case to.era() > s.held:
+	case m.Dst&eventqueue.LastEra > s.held:
 		c = &s.added
 	default:
 		return nil
@@ -321,7 +303,7 @@ func (s *regionCapture) writeEvent(m *sim.Message, put Put) error {
 	if len(c.buf) == 0 {
 		c.buf = c.near.begin(c.buf, s.r.track.at)
 	}
-	c.buf = appendPending(c.buf, &c.near, m, blob, s.queue.isCancelled(m))
+	c.buf = appendPending(c.buf, &c.near, m, blob, s.queue.IsCancelled(m))
 	if len(c.buf) < chunkSize {
 		return nil
 	}
@@ -360,7 +342,7 @@ func (k *Capture) writeEntities(s *regionCapture, put Put) error {
 // thaw lets the region's queue reuse its frozen chunks.
 func (k *Capture) thaw(s *regionCapture) {
 	k.scheduler.reserve(s.r.id)
-	s.r.queue.thaw()
+	s.r.queue.Thaw()
 	k.scheduler.release(s.r.id)
 }
 
@@ -445,7 +427,7 @@ func (k *Capture) end(how func(*region)) {
 		c.reserve(s.r.id)
 		if !k.ended {
 			how(s.r)
-			s.r.queue.thaw()
+			s.r.queue.Thaw()
 		}
 		c.release(s.r.id)
 	}

@@ -197,7 +197,7 @@ func (c *localRun) period(t sim.Time) (all work) {
 func (w *world) changeCost() uint64 {
 	n := tileCost * len(w.prog.Tiles)
 	for _, r := range w.rs {
-		n += r.ents.len() + r.queue.n
+		n += r.ents.len() + r.queue.Len()
 	}
 	return uint64(n)
 }

@@ -156,7 +156,8 @@ func (r *region) takeEvents(leaving []migrant) (events []pendingEvent) {
 		leaves.add(l.slot)
 	}
 	events = make([]pendingEvent, 0, len(leaving))
-	r.queue.extract(leaves, func(m *sim.Message, cancelled bool) bool {
+	mayLeave := func(m *sim.Message) bool { return leaves.has(place(m.Dst).slot()) }
+	r.queue.Extract(mayLeave, func(m *sim.Message, cancelled bool) bool {
 		slot := place(m.Dst).slot()
 		take := leaves.has(slot) && r.ents.at(slot).gen == place(m.Dst).gen()
 		if take {
@@ -258,10 +259,7 @@ func (r *region) forward(m *sim.Message, d *destination, cancelled bool) {
 	if r.blobs.used > 0 && r.isLarge(m) {
 		n.Body.A = to.blobs.put(r.blobs.take(m.Body.A))
 	}
-	to.queue.push(&n)
-	if cancelled {
-		to.queue.markCancelled(eventID{m.Key, m.Seq}, m.Time)
-	}
+	to.queue.PushPending(&n, cancelled)
 }
 
 // vacate frees the slot of an entity that has migrated. If the entity's ghost list includes r, it

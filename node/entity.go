@@ -4,6 +4,7 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/hugepages"
+	"github.com/simnode/simnode/node/internal/eventqueue"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -127,7 +128,7 @@ type place uint64
 
 const (
 	slotBits   = 28
-	genBits    = 20
+	genBits    = eventqueue.EraShift - slotBits
 	genMask    = 1<<genBits - 1
 	maxSlots   = 1<<slotBits - 1
 	maxRegions = 1 << 12
@@ -141,18 +142,8 @@ func makePlace(region int, slot, gen uint32) place {
 
 func (p place) region() int { return int(p >> (slotBits + genBits)) }
 
-// In a queued event, the region bits of the place hold the era in which it was queued. Each
-// checkpoint starts a new era, so an event's era tells whether it was queued after the last
-// committed checkpoint.
-const (
-	firstEra place = 1 << (slotBits + genBits)
-	lastEra  place = (1<<16 - 1) << (slotBits + genBits)
-)
-
-func (p place) era() place { return p & lastEra }
-
-// in returns p with its era replaced.
-func (p place) in(era place) place { return p&^lastEra | era }
+// inRegion returns p without its region. In a queued event, the bits of the region hold the era.
+func (p place) inRegion() place { return p &^ eventqueue.LastEra }
 
 func (p place) slot() uint32 { return uint32(p) & maxSlots }
 func (p place) gen() uint32  { return uint32(p>>slotBits) & genMask }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/simnode/simnode/node/internal/eventqueue"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -50,7 +51,7 @@ func (p *Part) EndErasSoon() { p.w.endErasSoon() }
 
 func (w *world) endErasSoon() {
 	for _, r := range w.local() {
-		r.queue.era = lastEra - firstEra
+		r.queue.Era = eventqueue.LastEra - eventqueue.FirstEra
 	}
 }
 
@@ -111,8 +112,8 @@ func (in Inside) Region(p sim.Vec) int { return in.w.pmap.Region(p) }
 func (in Inside) Pending(id sim.EntityID) []int {
 	counts := make([]int, in.w.regions)
 	for _, r := range in.w.rs {
-		r.queue.extract(nil, func(m *sim.Message, _ bool) bool {
-			if at := in.w.dir.find(id); at.region() == r.id && at.in(0) == place(m.Dst).in(0) {
+		r.queue.Extract(nil, func(m *sim.Message, _ bool) bool {
+			if at := in.w.dir.find(id); at.region() == r.id && at.inRegion() == place(m.Dst).inRegion() {
 				counts[r.id]++
 			}
 			return false

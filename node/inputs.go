@@ -92,7 +92,7 @@ func (r *region) queueInputs() {
 		}
 		if e := r.ents.at(at.slot()); w.prog.InputEvent(&c.msg, r, e.kind, in, rank) {
 			c.msg.Dst = uint64(at)
-			r.queue.push(&c.msg)
+			r.queue.Push(&c.msg)
 			r.dropped--
 		}
 	}

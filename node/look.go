@@ -254,33 +254,19 @@ func (c *scheduler) regionViews() (list []RegionView) {
 // order until yield returns false. It skips cancelled events and those for removed entities. blobs
 // holds the event's payload if that is large.
 func (r *region) eachPending(inbox []*outbox, yield func(m *sim.Message, blobs [][]byte) bool) {
-	more := true
-	visit := func(m *sim.Message, blobs [][]byte) {
-		at := place(m.Dst)
-		if _, cancelled := r.queue.cancelled[eventID{m.Key, m.Seq}]; cancelled || !r.awaits(at) {
+	visit := func(m *sim.Message, blobs [][]byte) (more bool) {
+		return r.queue.IsCancelled(m) || !r.awaits(place(m.Dst)) || yield(m, blobs)
+	}
+	for m := range r.queue.All {
+		if !visit(m, r.blobs.data) {
 			return
-		}
-		more = yield(m, blobs)
-	}
-	q := r.queue
-	for i := q.next; i < len(q.refs) && more; i++ {
-		visit(q.open.at(q.refs[i].i), r.blobs.data)
-	}
-	for i := 0; i < len(q.late) && more; i++ {
-		visit(&q.lateMsgs[q.late[i].i], r.blobs.data)
-	}
-	for day := range int64(ringDays + 1) {
-		b := &q.far
-		if day < ringDays {
-			b = &q.ring[(q.day+1+day)&(ringDays-1)]
-		}
-		for i := uint32(0); i < uint32(b.n) && more; i++ {
-			visit(b.at(i), r.blobs.data)
 		}
 	}
 	for _, o := range inbox {
-		for i := 0; i < len(o.msgs) && more; i++ {
-			visit(&o.msgs[i], o.blobs)
+		for i := range o.msgs {
+			if !visit(&o.msgs[i], o.blobs) {
+				return
+			}
 		}
 	}
 }

@@ -167,7 +167,7 @@ func (r *region) expectNear(radius float64) {
 		}
 		return
 	}
-	m := r.queue.upcoming()
+	m := r.queue.Ahead(1)
 	if m == nil {
 		return
 	}

@@ -330,16 +330,18 @@ func (r *region) readEvents(d *reader, at place) {
 		if d.Err() != nil {
 			return
 		}
-		if err := r.world.checkBlob(&m, blob); err != nil {
-			d.Fail(err)
-			return
-		}
-		if m.Dst = uint64(at); blob != nil {
-			m.Body.A = r.blobs.put(append(alignedBytes(len(blob))[:0], blob...))
-		}
-		r.queue.push(&m)
-		if cancelled {
-			r.queue.markCancelled(eventID{m.Key, m.Seq}, m.Time)
-		}
+		r.queueDecoded(d, &m, at, blob, cancelled)
 	}
+}
+
+// queueDecoded queues a pending event that d has read, for the entity at a place.
+func (r *region) queueDecoded(d *reader, m *sim.Message, at place, blob []byte, cancelled bool) {
+	if err := r.world.checkBlob(m, blob); err != nil {
+		d.Fail(err)
+		return
+	}
+	if m.Dst = uint64(at); blob != nil {
+		m.Body.A = r.blobs.put(append(alignedBytes(len(blob))[:0], blob...))
+	}
+	r.queue.PushPending(m, cancelled)
 }

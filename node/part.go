@@ -334,7 +334,7 @@ func (p *Part) held() { p.options.Wake() }
 // are small compared with the lookahead, some region of the run always has a whole bucket before
 // its bound, unless the pace or the horizon caps it.
 func (p *Part) eager(r *region) bool {
-	if !p.workersStarted || p.running == 0 && r.queue.width() > p.w.apart/2 || time.Since(p.granted) >= boundWait {
+	if !p.workersStarted || p.running == 0 && r.queue.Width() > p.w.apart/2 || time.Since(p.granted) >= boundWait {
 		return true
 	}
 	if p.boundTimer == nil {

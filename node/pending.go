@@ -103,6 +103,12 @@ func (s *sentQueue) each(f func(p *publication)) {
 	}
 }
 
+// ref refers to a publication by the time at which it becomes visible and its index in the list.
+type ref struct {
+	t sim.Time
+	i uint32
+}
+
 // publicationHeap holds publications from other regions, which arrive in any order. It is a binary
 // heap ordered by time and sequence number; the order between different entities does not matter.
 type publicationHeap struct {

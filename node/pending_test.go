@@ -74,10 +74,10 @@ func TestPublisherOverhead(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		held := int(heapInUse()-before) - 8*entities
 		for _, r := range run.w.rs {
-			held -= r.queue.bytes()
+			r.queue, r.msg = nil, nil // events are not counted here
 		}
+		held := int(heapInUse()-before) - 8*entities
 		runtime.KeepAlive(run)
 		per := float64(held) / entities
 		t.Logf("%s, %d regions: %.0f bytes per entity", c.name, c.regions, per)

@@ -5,6 +5,7 @@ import (
 	"math/bits"
 	"sync/atomic"
 
+	"github.com/simnode/simnode/node/internal/eventqueue"
 	"github.com/simnode/simnode/prefetch"
 	"github.com/simnode/simnode/sim"
 )
@@ -15,7 +16,7 @@ type region struct {
 	_     padding
 	id    int
 	world *world
-	queue *queue
+	queue *eventqueue.Queue
 	ents  table
 	kinds []regionKind
 	ctx   *sim.Context
@@ -156,7 +157,7 @@ func (r *region) take(m *sim.Message, blob []byte) {
 	if blob != nil {
 		m.Body.A = r.blobs.put(blob)
 	}
-	r.queue.push(m)
+	r.queue.Push(m)
 }
 
 // applyBatches applies batches from other regions, and resets them.
@@ -181,7 +182,7 @@ func (r *region) applyBatches(in []*outbox) {
 func newRegion(w *world, id int, spare *region) *region {
 	r := &region{id: id, world: w, out: make([]*outbox, w.regions)}
 	if spare == nil {
-		r.queue, r.obs = newQueue(w.maxDayWidth()), new(obsBatch)
+		r.queue, r.obs = eventqueue.New(w.maxDayWidth()), new(obsBatch)
 	} else {
 		r.reuse(spare)
 	}
@@ -196,8 +197,8 @@ func newRegion(w *world, id int, spare *region) *region {
 	r.steps.seek(w.prog, 0)
 	r.inputs.seek(w.prog.Journal, 0)
 	r.needsSlowPath = w.trace || w.large || w.prog.DefersWrites()
-	r.queue.prefetch = r.prefetch
-	r.queue.dropped = func(m *sim.Message) { r.freeBlob(m) }
+	r.queue.Prefetch = r.prefetch
+	r.queue.Dropped = r.freeBlob
 	for i, k := range w.prog.Kinds {
 		r.kinds = append(r.kinds, regionKind{k.Handlers, k.Start, nil, k.Leave, w.prog.Range(uint16(i))})
 	}
@@ -232,9 +233,9 @@ func (r *region) runEvents(bound sim.Time, budget uint64) {
 // runDays does the work of runEvents for a model without phases.
 func (r *region) runDays(bound sim.Time, budget uint64) {
 	for first := r.events; r.events-first < budget && r.events < r.sliceEnd.Load(); {
-		end := min(bound, r.queue.dayEnd())
+		end := min(bound, r.queue.DayEnd())
 		r.handle(end)
-		if end == bound || r.queue.peek() >= bound {
+		if end == bound || r.queue.Peek() >= bound {
 			break
 		}
 	}
@@ -244,10 +245,13 @@ func (r *region) runDays(bound sim.Time, budget uint64) {
 // exceed a 1 MiB L2 cache by enough to outweigh the extra instructions.
 const prefetchFrom = 20_000
 
+// prefetchBatch is the most upcoming events whose receivers are prefetched at once.
+const prefetchBatch = 128
+
 // prefetch loads the headers, then the states, then the positions of the receivers of upcoming
 // events. Nothing depends on these reads, so the processor overlaps their cache misses, which the
 // handlers would suffer one by one. It returns the number of events after which to call it again.
-func (r *region) prefetch(refs []ref) (n int) {
+func (r *region) prefetch(refs []eventqueue.Ref) (n int) {
 	v := r.view
 	placed := v != nil && v.scene.Large()
 	if r.ents.used < prefetchFrom && !placed {
@@ -259,7 +263,7 @@ func (r *region) prefetch(refs []ref) (n int) {
 	}
 	slots := make([]uint32, 0, prefetchBatch)
 	for _, ref := range refs[:n] {
-		if slot := place(r.queue.open.at(ref.i).Dst).slot(); slot < r.ents.used {
+		if slot := place(r.queue.At(ref).Dst).slot(); slot < r.ents.used {
 			slots = append(slots, slot)
 		}
 	}
@@ -295,9 +299,9 @@ const (
 func (r *region) handle(end sim.Time) {
 	for r.events < r.sliceEnd.Load() {
 		var m *sim.Message
-		if q := r.queue; q.next < q.fastEnd && q.refs[q.next].t < end {
-			m = q.takeNext()
-		} else if m = q.pop(end); m == nil {
+		if q := r.queue; q.HasNext(end) {
+			m = q.TakeNext()
+		} else if m = q.Pop(end); m == nil {
 			return
 		}
 		slot := place(m.Dst).slot()
@@ -428,4 +432,4 @@ func (r *region) digest() (sum uint64, err error) {
 func (r *region) next() sim.Time { return min(r.nextEvent(), r.inputs.at) }
 
 // nextEvent returns the time of the next event or phase.
-func (r *region) nextEvent() sim.Time { return min(r.queue.peek(), r.steps.at) }
+func (r *region) nextEvent() sim.Time { return min(r.queue.Peek(), r.steps.at) }

@@ -252,24 +252,13 @@ func (w *world) takeEvent(d *reader, m *sim.Message, blob []byte, cancelled bool
 		d.fail("event at %v for entity %d, which does not exist", m.Time, m.Dst)
 		return
 	}
-	if err := w.checkBlob(m, blob); err != nil {
-		d.Fail(err)
-		return
-	}
-	r := w.rs[at.region()]
-	if m.Dst = uint64(at); blob != nil {
-		m.Body.A = r.blobs.put(append(alignedBytes(len(blob))[:0], blob...))
-	}
-	r.queue.push(m)
-	if cancelled {
-		r.queue.markCancelled(eventID{m.Key, m.Seq}, m.Time)
-	}
+	w.rs[at.region()].queueDecoded(d, m, at, blob, cancelled)
 }
 
 // orphan queues an event without a receiver, so that it is counted as dropped at its time.
 func (x *restorer) orphan(t sim.Time) {
 	r := x.w.local()[0]
-	r.queue.push(&sim.Message{Time: t, Seq: sim.StartEvent, Dst: uint64(makePlace(r.id, maxSlots, 1))})
+	r.queue.Push(&sim.Message{Time: t, Seq: sim.StartEvent, Dst: uint64(makePlace(r.id, maxSlots, 1))})
 }
 
 // rest applies one record of a ChunkRegion.

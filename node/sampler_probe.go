@@ -55,9 +55,9 @@ func (s *Sampler) withHandlers(wrap func(eventType, sim.Handler) sim.Handler) []
 
 // runProbe runs one event as a probe.
 func (s *Sampler) runProbe(until sim.Time) error {
-	r, q := s.r, s.r.queue
-	if s.expected = (expectedEvent{}); q.next < len(q.refs) {
-		if slot := place(q.open.at(q.refs[q.next].i).Dst).slot(); slot < r.ents.used {
+	r, next := s.r, s.r.queue.Ahead(0)
+	if s.expected = (expectedEvent{}); next != nil {
+		if slot := place(next.Dst).slot(); slot < r.ents.used {
 			s.expected = expectedEvent{r.ents.at(slot).id, r.ents.at(slot).last}
 		}
 	}

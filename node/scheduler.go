@@ -309,7 +309,7 @@ func (c *scheduler) choose(id int) (int, sim.Time) {
 		if next >= bound {
 			continue
 		}
-		rank := c.rank(r, k%c.workers == id, bound, min(r.queue.worthwhile(next), fence))
+		rank := c.rank(r, k%c.workers == id, bound, min(r.queue.Worthwhile(next), fence))
 		if rank > bestRank || rank == bestRank && rank > 0 && next < bestNext {
 			best, bestBound, bestRank, bestNext = i, bound, rank, next
 		}

@@ -39,7 +39,7 @@ func (r *region) Spawn(kind uint16, pos sim.Vec) (sim.EntityID, unsafe.Pointer) 
 		r.births = append(r.births, birth{id, r.msg.Time})
 	}
 	if k.start != nil {
-		r.queue.push(startMessage(r.msg.Time, makePlace(r.id, slot, e.gen), id))
+		r.queue.Push(startMessage(r.msg.Time, makePlace(r.id, slot, e.gen), id))
 	}
 	return id, store.At(e.state)
 }

@@ -67,7 +67,7 @@ func (s *Stepper) Renew(ctx context.Context, p *sim.Program, from *Restore, sink
 
 // reuse takes over those buffers of another region that are most of what a small run allocates.
 func (r *region) reuse(old *region) {
-	r.queue, r.obs = old.queue.renew(r.world.maxDayWidth()), old.obs
+	r.queue, r.obs = old.queue.Renew(r.world.maxDayWidth()), old.obs
 	r.obs.obs, r.obs.rows = r.obs.obs[:0], r.obs.rows[:0]
 	if len(old.ents.pages) == 1 {
 		clear(old.ents.pages[0][:old.ents.used])

@@ -155,9 +155,9 @@ func (r *region) activate() {
 		}
 		m := &s.msg
 		m.Key, m.Dst = sim.PhaseKey(0)|turn.Lot, turn.Value
-		queued := r.queue.n
+		queued := r.queue.Len()
 		r.deliver(m, slot, e, mixHead(m, &m.Body))
-		if len(s.followUps) > 0 || r.queue.n != queued {
+		if len(s.followUps) > 0 || r.queue.Len() != queued {
 			r.finishTurn(queued)
 		}
 	}
@@ -191,7 +191,7 @@ func (r *region) deliver(m *sim.Message, slot uint32, e *entity, hash uint64) {
 // queue before the turn.
 func (r *region) finishTurn(queued int) {
 	s := &r.steps
-	for len(s.followUps) > 0 && r.queue.n == queued && r.events < r.sliceEnd.Load() {
+	for len(s.followUps) > 0 && r.queue.Len() == queued && r.events < r.sliceEnd.Load() {
 		m, last := &s.followUp, len(s.followUps)-1
 		*m, s.followUps = s.followUps[last], s.followUps[:last]
 		slot := place(m.Dst).slot()
@@ -203,9 +203,9 @@ func (r *region) finishTurn(queued int) {
 	}
 	// Only the queue can order the rest among other events, or keep it until the next time slice.
 	for i := range s.followUps {
-		r.queue.push(&s.followUps[i])
+		r.queue.Push(&s.followUps[i])
 	}
-	if s.followUps = s.followUps[:0]; r.queue.n != queued && r.queue.holdsAt(s.at) {
+	if s.followUps = s.followUps[:0]; r.queue.Len() != queued && r.queue.HoldsAt(s.at) {
 		s.inTurn = false
 		r.handle(s.at + 1)
 		s.inTurn = true

@@ -4,6 +4,7 @@ import (
 	"math"
 	"math/bits"
 
+	"github.com/simnode/simnode/node/internal/eventqueue"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -68,7 +69,7 @@ type tracker struct {
 
 	// held is the last era whose events a committed checkpoint holds, and taking the last era of
 	// the capture in progress.
-	held, taking place
+	held, taking uint64
 
 	// buf is the chunk being filled, either by the capture or by a worker that is about to change
 	// an entity.
@@ -135,12 +136,12 @@ func (r *region) grow(slots uint32) {
 func (r *region) startIncrement(n uint64, at sim.Time) {
 	t, used := r.track, r.ents.used
 	t.at, r.checkpointedAt = at, max(at, 1)
-	if r.queue.era == lastEra {
-		r.queue.renumber(t.held)
+	if r.queue.Era == eventqueue.LastEra {
+		r.queue.Renumber(t.held)
 		t.held = 0
 	}
-	t.taking = r.queue.era
-	r.queue.era += firstEra
+	t.taking = r.queue.Era
+	r.queue.Era += eventqueue.FirstEra
 	r.grow(used)
 	t.before = t.rolling
 	due := r.changed

@@ -330,7 +330,7 @@ func (w *world) populate(ctx context.Context, owner []uint16) error {
 		at := makePlace(r.id, slot, 0)
 		w.dir.set(id, at)
 		if p.Kinds[kind].Start != nil {
-			r.queue.push(startMessage(0, at, id))
+			r.queue.Push(startMessage(0, at, id))
 		}
 	}
 	w.queueInitialEvents()
@@ -383,7 +383,7 @@ func (w *world) queueInitialEvents() {
 		e := r.ents.at(at.slot())
 		e.seq++
 		if ev.At != sim.Never {
-			r.queue.push(&sim.Message{
+			r.queue.Push(&sim.Message{
 				Time: ev.At, Key: sim.MakeKey(p.Events[ev.Event].Priority, ev.Entity),
 				Seq: e.seq<<16 | uint64(ev.Event), Dst: uint64(at), Body: ev.Body,
 			})

@@ -1,7 +1,6 @@
-package node
+package eventqueue
 
 import (
-	"context"
 	"fmt"
 	"math"
 	"runtime"
@@ -61,7 +60,7 @@ func (p *plainQueue) pending(id eventID) bool {
 // run, and none is pushed before it.
 type queueWorld struct {
 	t     *rapid.T
-	q     *queue
+	q     *Queue
 	plain plainQueue
 	floor sim.Time
 	seq   uint64
@@ -81,7 +80,7 @@ func (w *queueWorld) push(at sim.Time, source uint64) {
 		at--
 	}
 	m := w.message(at, source)
-	w.q.push(&m)
+	w.q.Push(&m)
 	w.plain.push(m)
 }
 
@@ -118,7 +117,7 @@ func (w *queueWorld) pushSome() {
 func (w *queueWorld) popOne() {
 	bound := w.drawTime()
 	want, ok := w.plain.pop(bound)
-	got := w.q.pop(bound)
+	got := w.q.Pop(bound)
 	if (got != nil) != ok || ok && *got != want {
 		w.t.Fatalf("pop below %d gives %+v, want %+v %v", bound, got, want, ok)
 	}
@@ -152,7 +151,7 @@ func (w *queueWorld) cancelOne() {
 	m := list[rapid.IntRange(0, len(list)-1).Draw(w.t, "which")]
 	id := eventID{m.Key, m.Seq}
 	want := w.plain.pending(id)
-	if got := w.q.cancel(id, m.Time, w.floor); got != want {
+	if got := w.q.Cancel(sim.Ref{At: m.Time, Key: m.Key, Seq: m.Seq}, w.floor); got != want {
 		w.t.Fatalf("cancel of %+v at %d: %v, want %v", m, w.floor, got, want)
 	}
 	if want {
@@ -160,7 +159,7 @@ func (w *queueWorld) cancelOne() {
 	}
 }
 
-// extract removes the events of every n-th receiver, including cancelled ones, for a random n.
+// Extract removes the events of every n-th receiver, including cancelled ones, for a random n.
 func (w *queueWorld) extract() {
 	mod := rapid.Uint64Range(1, 4).Draw(w.t, "taken of")
 	var got, want, kept []sim.Message
@@ -172,7 +171,7 @@ func (w *queueWorld) extract() {
 		}
 	}
 	gone := 0
-	w.q.extract(nil, func(m *sim.Message, cancelled bool) bool {
+	w.q.Extract(nil, func(m *sim.Message, cancelled bool) bool {
 		if m.Dst%mod != 0 {
 			return false
 		}
@@ -195,14 +194,14 @@ func (w *queueWorld) extract() {
 }
 
 func (w *queueWorld) check() {
-	if got, want := w.q.peek(), w.plain.peek(); got != want {
+	if got, want := w.q.Peek(), w.plain.peek(); got != want {
 		w.t.Fatalf("peek %d, want %d", got, want)
 	}
 	if got, want := w.q.len(), len(w.plain.list)-len(w.plain.cancelled); got != want {
 		w.t.Fatalf("len %d, want %d", got, want)
 	}
-	if end := w.q.dayEnd(); end <= w.q.peek() && w.q.peek() != sim.Never {
-		w.t.Fatalf("the day of %d ends at %d", w.q.peek(), end)
+	if end := w.q.DayEnd(); end <= w.q.Peek() && w.q.Peek() != sim.Never {
+		w.t.Fatalf("the day of %d ends at %d", w.q.Peek(), end)
 	}
 }
 
@@ -213,7 +212,7 @@ func drawWidest() *rapid.Generator[sim.Duration] {
 func TestQueueEqualsSortedSlice(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
-		w := &queueWorld{t: t, q: newQueue(drawWidest().Draw(t, "widest")), plain: plainQueue{cancelled: map[eventID]bool{}}}
+		w := &queueWorld{t: t, q: New(drawWidest().Draw(t, "widest")), plain: plainQueue{cancelled: map[eventID]bool{}}}
 		w.scale = rapid.SampledFrom([]sim.Duration{1, 50, sim.Microsecond, sim.Second, sim.Day, 50 * 365 * sim.Day}).Draw(t, "scale")
 		if rapid.IntRange(0, 5).Draw(t, "start late") == 0 {
 			w.floor = sim.Never - 1 - sim.Time(rapid.Int64Range(0, 1<<40).Draw(t, "before never"))
@@ -231,7 +230,7 @@ func TestQueueEqualsSortedSlice(t *testing.T) {
 		}
 		for {
 			want, ok := w.plain.pop(sim.Never)
-			got := w.q.pop(sim.Never)
+			got := w.q.Pop(sim.Never)
 			if (got != nil) != ok || ok && *got != want {
 				t.Fatalf("at the end: pop gives %+v, want %+v %v", got, want, ok)
 			}
@@ -239,7 +238,7 @@ func TestQueueEqualsSortedSlice(t *testing.T) {
 				break
 			}
 		}
-		if w.q.n != 0 || len(w.q.cancelled) != 0 || w.q.peek() != sim.Never {
+		if w.q.n != 0 || len(w.q.cancelled) != 0 || w.q.Peek() != sim.Never {
 			t.Fatalf("the empty queue holds %d events, %d cancelled", w.q.n, len(w.q.cancelled))
 		}
 	})
@@ -299,26 +298,26 @@ func TestQueueReshapes(t *testing.T) {
 }
 
 func reshapeOnce(t *testing.T, widest sim.Duration, seed uint64, shapes map[sim.Duration]bool) {
-	q, h, r := newQueue(widest), &plainHeap{}, sim.NewRand(seed, 5)
+	q, h, r := New(widest), &plainHeap{}, sim.NewRand(seed, 5)
 	seq, now := uint64(0), sim.Time(0)
 	push := func(at sim.Time) {
 		seq++
 		m := sim.Message{Time: at, Key: sim.MakeKey(sim.Priority(seq%5), sim.EntityID(seq%97+1)), Seq: seq << 16, Body: sim.Body{A: seq}}
-		q.push(&m)
+		q.Push(&m)
 		h.push(m)
 	}
 	pop := func() {
-		m := q.pop(sim.Never)
+		m := q.Pop(sim.Never)
 		want := h.pop()
 		if m == nil || *m != want {
 			t.Fatalf("pop gives %+v, want %+v", m, want)
 		}
 		now = m.Time
-		shapes[q.width()] = true
+		shapes[q.Width()] = true
 	}
 	for phase := range 2 {
 		// The first burst falls within one future day; the second has a random spread.
-		base, spread := q.endOf(now).Add(2*q.width()), max(q.width()/2, 1)
+		base, spread := q.endOf(now).Add(2*q.Width()), max(q.Width()/2, 1)
 		crowd := 20_000
 		if phase == 0 && widest >= 100*sim.Millisecond {
 			crowd = 9 * bucketTarget // makes days shorter
@@ -342,7 +341,7 @@ func reshapeOnce(t *testing.T, widest sim.Duration, seed uint64, shapes map[sim.
 	for len(*h) > 0 {
 		pop()
 	}
-	if q.pop(sim.Never) != nil || q.n != 0 {
+	if q.Pop(sim.Never) != nil || q.n != 0 {
 		t.Fatalf("%d events left over", q.n)
 	}
 }
@@ -350,22 +349,22 @@ func reshapeOnce(t *testing.T, widest sim.Duration, seed uint64, shapes map[sim.
 // TestQueueFarEventsStayCheap checks that, if days are tiny compared with the gaps between events,
 // the events moved per pop do not grow with the size of the queue.
 func TestQueueFarEventsStayCheap(t *testing.T) {
-	q, r := newQueue(1), sim.NewRand(1, 1)
+	q, r := New(1), sim.NewRand(1, 1)
 	const pending = 20_000
 	for i := range uint64(pending) {
-		q.push(&sim.Message{Time: sim.Time(r.ExpDuration(sim.Second)), Key: i + 1, Seq: 1 << 16})
+		q.Push(&sim.Message{Time: sim.Time(r.ExpDuration(sim.Second)), Key: i + 1, Seq: 1 << 16})
 	}
 	const pops = 20_000
 	moved := 0
 	for i := range uint64(pops) {
 		limit, before := q.limit, q.moved
-		m := *q.pop(sim.Never)
+		m := *q.Pop(sim.Never)
 		// The queue resets q.moved whenever it evaluates its width, and leaves out the events that
 		// a new width moves. So a pop that shifts the ring counts as moving at least all events.
 		if q.limit != limit || q.moved != before {
 			moved += max(q.moved-before, pending)
 		}
-		q.push(&sim.Message{Time: m.Time.Add(r.ExpDuration(sim.Second)), Key: i + 1, Seq: 2 << 16})
+		q.Push(&sim.Message{Time: m.Time.Add(r.ExpDuration(sim.Second)), Key: i + 1, Seq: 2 << 16})
 	}
 	if per := float64(moved) / pops; per > 50 {
 		t.Errorf("%.0f events are moved for each that runs", per)
@@ -373,16 +372,16 @@ func TestQueueFarEventsStayCheap(t *testing.T) {
 }
 
 // hold fills a queue as PHOLD does, and runs it until its width has settled.
-func hold(q *queue, pending, pops int) {
+func hold(q *Queue, pending, pops int) {
 	r := sim.NewRand(3, 3)
 	for i := range uint64(pending) {
-		q.push(&sim.Message{Time: sim.Time(r.ExpDuration(sim.Second)), Key: i + 1, Seq: 1 << 16})
+		q.Push(&sim.Message{Time: sim.Time(r.ExpDuration(sim.Second)), Key: i + 1, Seq: 1 << 16})
 	}
 	for range pops {
-		m := *q.pop(sim.Never)
+		m := *q.Pop(sim.Never)
 		m.Time = m.Time.Add(100*sim.Millisecond + r.ExpDuration(900*sim.Millisecond))
 		m.Seq += 1 << 16
-		q.push(&m)
+		q.Push(&m)
 	}
 }
 
@@ -400,7 +399,7 @@ func TestQueueBytesPerEvent(t *testing.T) {
 	}
 	const pending = 1_000_000
 	before := heapInUse()
-	q := newQueue(100 * sim.Millisecond)
+	q := New(100 * sim.Millisecond)
 	hold(q, pending, 2*pending)
 	used := int(heapInUse() - before)
 	t.Logf("%.1f bytes per pending event by its own count, %.1f by the runtime's", float64(q.bytes())/pending, float64(used)/pending)
@@ -414,16 +413,16 @@ func TestQueueBytesPerEvent(t *testing.T) {
 }
 
 func TestQueueAllocatesNothingInSteadyState(t *testing.T) {
-	q := newQueue(100 * sim.Millisecond)
+	q := New(100 * sim.Millisecond)
 	hold(q, 20_000, 400_000)
 	r := sim.NewRand(4, 4)
 	const pops = 100_000
 	per := testing.AllocsPerRun(1, func() {
 		for range pops {
-			m := *q.pop(sim.Never)
+			m := *q.Pop(sim.Never)
 			m.Time = m.Time.Add(100*sim.Millisecond + r.ExpDuration(900*sim.Millisecond))
 			m.Seq += 1 << 16
-			q.push(&m)
+			q.Push(&m)
 		}
 	}) / pops
 	if per > 0.001 {
@@ -431,51 +430,20 @@ func TestQueueAllocatesNothingInSteadyState(t *testing.T) {
 	}
 }
 
-// TestEntityOverhead measures the engine's memory per entity, excluding states, as the difference
-// between a million entities and a thousand.
-func TestEntityOverhead(t *testing.T) {
-	if testing.Short() {
-		t.Skip("a million entities")
-	}
-	square := sim.Space{Kind: sim.Plane, Dims: 2, Bounds: sim.Box{Max: sim.Vec{X: 1000, Y: 1000}}}
-	const few, many = 1000, 1_001_000
-	for _, space := range []sim.Space{{}, square} {
-		for _, regions := range []int{1, 2} {
-			per := float64(heldBy(t, many, space, regions)-heldBy(t, few, space, regions)) / (many - few)
-			t.Logf("space %d, %d regions: %.1f bytes per entity", space.Kind, regions, per)
-			if per > 100 {
-				t.Errorf("space %d, %d regions: %.1f bytes per entity beside its state, more than 100", space.Kind, regions, per)
-			}
-		}
-	}
-}
-
-// heldBy returns the bytes that a world with this many entities uses, excluding their states.
-func heldBy(t *testing.T, entities int, space sim.Space, regions int) int {
-	type state struct{ N uint64 }
-	before := heapInUse()
-	m := sim.Define(sim.Model{Name: "many"}, func(b *sim.Builder, _ *struct{}) error {
-		b.SetSpace(space)
-		b.SetLimits(sim.Limits{Lookahead: sim.Second, Range: 1, Speed: 1})
-		k := sim.DefineKind[state](b, "one", "")
-		for i := range entities {
-			sim.Add(k, sim.Vec{X: float64(i % 1000), Y: float64(i/1000) * 0.9}, state{1})
-		}
-		return nil
-	})
-	p, err := sim.NewProgram(m, &struct{}{}, sim.Space{}, 1, sim.Time(sim.Second))
-	if err != nil {
-		t.Fatal(err)
-	}
-	w, err := newWorld(context.Background(), p, Options{Regions: regions, Workers: 1}, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	held := int(heapInUse()-before) - 8*entities
-	runtime.KeepAlive(w)
-	runtime.KeepAlive(p)
-	return held
-}
-
 // len returns how many events are pending.
-func (q *queue) len() int { return q.n - len(q.cancelled) }
+func (q *Queue) len() int { return q.n - len(q.cancelled) }
+
+// bytes estimates how much memory the queue holds.
+func (q *Queue) bytes() int {
+	chunks := len(q.pool) + len(q.open.chunks) - q.recycled + len(q.far.chunks)
+	lists := cap(q.open.chunks) + cap(q.far.chunks) + cap(q.pool) + 3*cap(q.lists)
+	for _, l := range q.lists {
+		lists += cap(l)
+	}
+	for i := range q.ring {
+		chunks += len(q.ring[i].chunks)
+		lists += cap(q.ring[i].chunks)
+	}
+	return chunks*chunkEvents*64 + lists*8 + (cap(q.refs)+cap(q.late))*16 +
+		cap(q.lateMsgs)*64 + cap(q.lateFree)*4 + len(q.ring)*40 + cap(q.counts)*4
+}

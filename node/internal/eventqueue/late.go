@@ -1,12 +1,10 @@
-package node
+package eventqueue
 
-import (
-	"github.com/simnode/simnode/sim"
-)
+import "github.com/simnode/simnode/sim"
 
-// Late events are kept in a 4-ary heap of refs into lateMsgs.
-
-func (q *queue) pushLate(m *sim.Message) {
+// PushLate adds a copy of an event for which Slot has returned nil. Late events are kept in a 4-ary
+// heap of refs into lateMsgs.
+func (q *Queue) PushLate(m *sim.Message) {
 	q.n++
 	q.fastEnd = 0
 	i := uint32(len(q.lateMsgs))
@@ -17,17 +15,17 @@ func (q *queue) pushLate(m *sim.Message) {
 	} else {
 		q.lateMsgs = append(q.lateMsgs, *m)
 	}
-	q.late = append(q.late, ref{m.Time, i})
+	q.late = append(q.late, Ref{m.Time, i})
 	q.siftUp(len(q.late) - 1)
 }
 
-func (q *queue) lateFirst(m *sim.Message) bool {
+func (q *Queue) lateFirst(m *sim.Message) bool {
 	top := q.late[0]
 	return top.t < m.Time || top.t == m.Time && q.lateMsgs[top.i].Before(m)
 }
 
 // popLate removes and returns the first late event if it is before bound, and nil otherwise.
-func (q *queue) popLate(bound sim.Time) *sim.Message {
+func (q *Queue) popLate(bound sim.Time) *sim.Message {
 	top := q.late[0]
 	if top.t >= bound {
 		return nil
@@ -46,11 +44,11 @@ func (q *queue) popLate(bound sim.Time) *sim.Message {
 	return &q.popped
 }
 
-func (q *queue) lateLess(a, b ref) bool {
+func (q *Queue) lateLess(a, b Ref) bool {
 	return a.t < b.t || a.t == b.t && q.lateMsgs[a.i].Before(&q.lateMsgs[b.i])
 }
 
-func (q *queue) siftUp(i int) {
+func (q *Queue) siftUp(i int) {
 	r := q.late[i]
 	for i > 0 {
 		parent := (i - 1) / 4
@@ -63,7 +61,7 @@ func (q *queue) siftUp(i int) {
 	q.late[i] = r
 }
 
-func (q *queue) siftDown(i int) {
+func (q *Queue) siftDown(i int) {
 	r := q.late[i]
 	for {
 		best, first := -1, 4*i+1

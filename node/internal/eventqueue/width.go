@@ -1,4 +1,4 @@
-package node
+package eventqueue
 
 import (
 	"math/bits"
@@ -12,7 +12,7 @@ import (
 // with a reciprocal (T. Granlund, P. L. Montgomery, Division by Invariant Integers using
 // Multiplication, 1994).
 type days struct {
-	// width is that of a day, in ticks, from 1 to widestDay.
+	// width is the width of a day, in ticks, from 1 to widestDay.
 	width uint64
 	// magic is 2^(63+shift)/width, rounded up.
 	magic uint64
@@ -43,8 +43,8 @@ func (d *days) of(t sim.Time) int64 {
 func (d *days) start(day int64) sim.Time { return sim.Time(uint64(day) * d.width) }
 
 // narrow shortens the days because b holds far too many events, and reports whether it did. It does
-// nothing if it shortened them recently, or if b's events are all at nearly the same time.
-func (q *queue) narrow(b *bucket) bool {
+// nothing if the days were shortened recently, or if b's events are all at nearly the same time.
+func (q *Queue) narrow(b *Bucket) bool {
 	over := bits.Len32(uint32(b.n) / bucketTarget)
 	if q.days.width == 1 || q.narrowCooldown > 0 {
 		return false
@@ -53,7 +53,7 @@ func (q *queue) narrow(b *bucket) bool {
 	for i := range uint32(b.n) {
 		hi = max(hi, b.at(i).Time)
 	}
-	width := max(q.width()>>over, 1)
+	width := max(q.Width()>>over, 1)
 	if hi.Sub(b.min) < width {
 		return false
 	}
@@ -64,12 +64,12 @@ func (q *queue) narrow(b *bucket) bool {
 
 // adjust adapts the width of a day to the number of events in recently opened buckets, and reports
 // whether the width changed.
-func (q *queue) adjust() bool {
+func (q *Queue) adjust() bool {
 	if q.opened < 16 {
 		return false
 	}
 	per := q.ran / q.opened
-	width := q.width()
+	width := q.Width()
 	switch {
 	case per > 2*bucketTarget:
 		width /= 2
@@ -80,7 +80,7 @@ func (q *queue) adjust() bool {
 	}
 	width = max(width, 1)
 	q.opened, q.ran, q.ranLate, q.moved, q.spreads = 0, 0, 0, 0, 0
-	if width == q.width() {
+	if width == q.Width() {
 		return false
 	}
 	q.setWidth(width)
@@ -88,19 +88,19 @@ func (q *queue) adjust() bool {
 }
 
 // wider returns the next larger width in the series most, most/2, most/4 and so on, or the current
-// width if none is larger.
-func (q *queue) wider(most sim.Duration) sim.Duration {
+// Width if none is larger.
+func (q *Queue) wider(most sim.Duration) sim.Duration {
 	width := most
-	for width/2 > q.width() {
+	for width/2 > q.Width() {
 		width /= 2
 	}
-	return max(width, q.width())
+	return max(width, q.Width())
 }
 
 // widen lengthens the days, even beyond widest, if the ring spans so little time that far events
 // are redistributed again and again. It reports whether it did.
-func (q *queue) widen() bool {
-	if q.spreads < 4 && q.opened < 16 || q.width() == widestDay {
+func (q *Queue) widen() bool {
+	if q.spreads < 4 && q.opened < 16 || q.Width() == widestDay {
 		return false
 	}
 	// The number of far events moved per event run. A late event costs more than a few moves.
@@ -109,14 +109,13 @@ func (q *queue) widen() bool {
 		return false
 	}
 	q.opened, q.ran, q.ranLate, q.moved, q.spreads = 0, 0, 0, 0, 0
-	q.setWidth(min(q.width()<<min(bits.Len(uint(moves)), 3), widestDay))
+	q.setWidth(min(q.Width()<<min(bits.Len(uint(moves)), 3), widestDay))
 	return true
 }
 
-// setWidth changes the width of a day. The open bucket and the late events are left as they are.
-// They run first, so the new ring starts with the day that contains the first time after the open
-// day.
-func (q *queue) setWidth(width sim.Duration) {
+// setWidth changes the width of a day. The open and the late events stay where they are and run
+// first, so the new ring starts with the day that contains the first time after the open day.
+func (q *Queue) setWidth(width sim.Duration) {
 	end := q.openEnd()
 	all := q.takeBuckets(nil)
 	q.days = daysOf(width)
@@ -128,4 +127,4 @@ func (q *queue) setWidth(width sim.Duration) {
 }
 
 // openEnd is the first time after the open day.
-func (q *queue) openEnd() sim.Time { return q.days.start(q.day + 1) }
+func (q *Queue) openEnd() sim.Time { return q.days.start(q.day + 1) }

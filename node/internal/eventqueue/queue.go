@@ -1,4 +1,14 @@
-package node
+// Package eventqueue is a region's event queue: a calendar queue (R. Brown, 1988) with the lazy
+// sorting of the ladder queue (Tang, Goh, Thng, 2005). Simulated time is divided into intervals of
+// equal width, called days. A ring holds one bucket per day, and a bucket is sorted when its day is
+// opened. Late events, which fall into the open day or an earlier one, go into a heap. Far events,
+// beyond the ring, go into one unsorted bucket. A push costs one copy to the end of a chunk, and a
+// Pop an amortized share of one sort. Neither allocates once the pool has enough chunks.
+//
+// The width of a day adapts to the number of events. The lookahead bounds the width, so that events
+// from other regions fall into days that are not open yet, unless most events would then be far.
+// The width never affects the order of events, which is always (time, key, seq).
+package eventqueue
 
 import (
 	"math"
@@ -19,9 +29,6 @@ const (
 	bucketTarget = 4096
 	// burst is the number of events beyond which a bucket is oversized.
 	burst = 8 * bucketTarget
-	// prefetchBatch is the maximum number of upcoming events whose receivers are prefetched at
-	// once.
-	prefetchBatch = 128
 	// smallSort is the largest number of events that is sorted by insertion alone.
 	smallSort = 24
 	// widestDay is the maximum width of a day in ticks. It keeps the end of every day within a
@@ -39,8 +46,8 @@ func (c *chunk) at(i uint32) *sim.Message {
 	return (*sim.Message)(unsafe.Add(unsafe.Pointer(c), uintptr(i%chunkEvents)*unsafe.Sizeof(c[0])))
 }
 
-// bucket holds events unsorted: those of one day, or the far events.
-type bucket struct {
+// Bucket holds events unsorted: the events of one day, or the far events.
+type Bucket struct {
 	// tail is the last chunk, which is being filled.
 	tail *chunk
 	n    int32
@@ -52,72 +59,62 @@ type bucket struct {
 	chunks []*chunk
 }
 
-// ref refers to an event by its time and its index in the open bucket or in lateMsgs.
-type ref struct {
+// Ref refers to an event by its time and its index in the open bucket or in lateMsgs.
+type Ref struct {
 	t sim.Time
 	i uint32
 }
 
-// queue is a region's event queue: a calendar queue (R. Brown, 1988) with the lazy sorting of the
-// ladder queue (Tang, Goh, Thng, 2005). Simulated time is divided into intervals of equal width,
-// called days. A ring holds one bucket per day, which is sorted when it is opened. Late events,
-// which fall into the open day or before it, go into a heap. Far events, beyond the ring, go into
-// one unsorted bucket. A push costs one copy to the end of a chunk, and a pop an amortized share of
-// one sort. Neither allocates once the pool has enough chunks.
-//
-// The width of a day adapts to the number of events. It is bounded by the lookahead, so that events
-// from other regions fall into days that are not open yet, unless most events would then be far.
-// The width never affects the order of events, which is always (time, key, seq).
-type queue struct {
-	_    padding
+// Queue holds the pending events of one region. It is not safe for concurrent use.
+type Queue struct {
+	_    [128]byte // keeps other workers' data off the cache lines
 	days days
-	// widest is the normal upper limit on the width of a day; only widen exceeds it.
+	// widest is the normal upper limit on the width of a day; only widen exceeds the limit.
 	widest sim.Duration
-	// day is the open day; events of days up to it are in open or late.
+	// day is the open day; the events of that day and of earlier ones are in open or late.
 	day int64
 	// limit is the first day beyond the ring; events from that day on go into far.
 	limit int64
-	ring  *[ringDays]bucket
+	ring  *[ringDays]Bucket
 	// filled has a bit for each bucket of the ring that holds events.
 	filled []uint64
-	far    bucket
+	far    Bucket
 	pool   []*chunk
 	memory hugepages.Arena
-	// era is stamped into the Dst of each event that is pushed. See firstEra.
-	era place
+	// Era is stamped into the Dst of each event that is pushed. See FirstEra.
+	Era uint64
 	// frozen is set while a capture reads a snapshot of the queue.
 	frozen bool
-	// spent holds the snapshot's chunks whose events have run. thaw returns them to the pool.
+	// spent holds the snapshot's chunks whose events have run. Thaw returns them to the pool.
 	spent []*chunk
 	// lists holds empty chunk slices for reuse by buckets.
 	lists [][]*chunk
 
-	open bucket
-	refs []ref
+	open Bucket
+	refs []Ref
 	next int
 	// recycled is the number of leading chunks of the open bucket that were released. See recycle.
 	recycled int
 	counts   *[sortGroups]uint32
-	late     []ref
+	late     []Ref
 	lateMsgs []sim.Message
 	lateFree []uint32
 	// popped is a copy of the late event being handled, whose entry in lateMsgs may be reused
 	// meanwhile.
 	popped sim.Message
 
-	n int
-	// cancelled holds the events that were cancelled but are still queued, with their times.
-	cancelled map[eventID]sim.Time
-	// prefetch loads data for the events that are about to be popped. It returns the number of
-	// events after which to call it again.
-	prefetch func(refs []ref) int
-	// prefetched is the index in refs up to which prefetch has run.
+	n         int
+	cancelled cancelledSet
+	// Prefetch loads data for the events that are about to be popped. It returns the number of
+	// events until its next call.
+	Prefetch func(refs []Ref) int
+	// prefetched is the index in refs up to which Prefetch has run.
 	prefetched int
-	// fastEnd is the index in refs before which a caller may use takeNext instead of pop, because
-	// there are no late or cancelled events and prefetch has run that far.
+	// fastEnd is the index in refs before which a caller may use TakeNext instead of Pop, because
+	// there are no late or cancelled events and Prefetch has run that far.
 	fastEnd int
-	// dropped, if not nil, is called for each cancelled event that pop discards.
-	dropped func(m *sim.Message)
+	// Dropped, if not nil, is called for each cancelled event that Pop discards.
+	Dropped func(m *sim.Message)
 
 	// opened, ran and ranLate count the buckets opened, the events run and the late events run
 	// since the width was last evaluated.
@@ -127,35 +124,35 @@ type queue struct {
 	moved, spreads int
 	// narrowCooldown is the number of buckets to open before narrow may shorten the days again.
 	narrowCooldown int
-	_              padding
+	_              [128]byte
 }
 
 // eventID identifies an event uniquely, by its key (priority and source) and sequence number.
 type eventID struct{ key, seq uint64 }
 
-// newQueue returns an empty queue. Days normally have the width widest, or a half, a quarter and so
-// on of it, so that a whole number of days fits into a lookahead that is a multiple of widest.
-func newQueue(widest sim.Duration) *queue {
-	q := &queue{ring: new([ringDays]bucket), filled: make([]uint64, ringDays/64), counts: new([sortGroups]uint32)}
+// New returns an empty queue. Days normally have the width widest, widest/2, widest/4 and so on,
+// so that a whole number of days fits into a lookahead that is a multiple of widest.
+func New(widest sim.Duration) *Queue {
+	q := &Queue{ring: new([ringDays]Bucket), filled: make([]uint64, ringDays/64), counts: new([sortGroups]uint32)}
 	return q.begin(widest)
 }
 
-// renew is newQueue with the memory of q, which must not be used again.
-func (q *queue) renew(widest sim.Duration) *queue {
+// Renew is New with the memory of q, which must not be used again.
+func (q *Queue) Renew(widest sim.Duration) *Queue {
 	if q.frozen {
-		return newQueue(widest)
+		return New(widest)
 	}
 	for w, set := range q.filled {
 		for ; set != 0; set &= set - 1 {
-			q.ring[w<<6+bits.TrailingZeros64(set)] = bucket{}
+			q.ring[w<<6+bits.TrailingZeros64(set)] = Bucket{}
 		}
 	}
 	clear(q.filled)
-	return (&queue{ring: q.ring, filled: q.filled, counts: q.counts, pool: q.pool, lists: q.lists}).begin(widest)
+	return (&Queue{ring: q.ring, filled: q.filled, counts: q.counts, pool: q.pool, lists: q.lists}).begin(widest)
 }
 
-func (q *queue) begin(widest sim.Duration) *queue {
-	q.widest, q.cancelled, q.far = min(max(widest, 1), widestDay), make(map[eventID]sim.Time), bucket{min: sim.Never}
+func (q *Queue) begin(widest sim.Duration) *Queue {
+	q.widest, q.cancelled, q.far = min(max(widest, 1), widestDay), cancelledSet{}, Bucket{min: sim.Never}
 	width := q.widest
 	for width > firstDay {
 		width /= 2
@@ -165,30 +162,37 @@ func (q *queue) begin(widest sim.Duration) *queue {
 	return q
 }
 
-// push adds a copy of m, stamped with the current era.
-func (q *queue) push(m *sim.Message) {
-	if s := q.slot(m.Time); s != nil {
+// Push adds a copy of m, stamped with the current era.
+func (q *Queue) Push(m *sim.Message) {
+	if s := q.Slot(m.Time); s != nil {
 		*s = *m
-		s.Dst = uint64(place(m.Dst).in(q.era))
+		s.Dst = m.Dst&^LastEra | q.Era
 		return
 	}
 	late := *m
-	late.Dst = uint64(place(m.Dst).in(q.era))
-	q.pushLate(&late)
+	late.Dst = m.Dst&^LastEra | q.Era
+	q.PushLate(&late)
+}
+
+// PushPending is Push for an event from another queue, where the event may have been cancelled.
+func (q *Queue) PushPending(m *sim.Message, cancelled bool) {
+	if q.Push(m); cancelled {
+		q.markCancelled(eventID{m.Key, m.Seq}, m.Time)
+	}
 }
 
 // pushBack adds a copy of an event that was queued before, and keeps its era.
-func (q *queue) pushBack(m *sim.Message) {
-	if s := q.slot(m.Time); s != nil {
+func (q *Queue) pushBack(m *sim.Message) {
+	if s := q.Slot(m.Time); s != nil {
 		*s = *m
 		return
 	}
-	q.pushLate(m)
+	q.PushLate(m)
 }
 
-// slot reserves room for an event at time t, which the caller must fill in at once. This saves a
-// copy for most events. slot returns nil for a late event; the caller must then use pushLate.
-func (q *queue) slot(t sim.Time) *sim.Message {
+// Slot reserves room for an event at time t, which the caller must fill in at once, with Era in
+// its Dst. That saves a copy. Slot returns nil for a late event; the caller must then use PushLate.
+func (q *Queue) Slot(t sim.Time) *sim.Message {
 	day := q.days.of(t)
 	if day <= q.day {
 		return nil
@@ -209,8 +213,22 @@ func (q *queue) slot(t sim.Time) *sim.Message {
 	return b.add(t)
 }
 
+// Room returns the bucket for time t, and reports whether that bucket is in the ring and has room in
+// its last chunk. Add can then replace Slot. Unlike Slot, both methods are inlined.
+func (q *Queue) Room(t sim.Time) (*Bucket, bool) {
+	day := q.days.of(t)
+	b := &q.ring[day&(ringDays-1)]
+	return b, day > q.day && day < q.limit && b.n&(chunkEvents-1) != 0
+}
+
+// Add is Slot for a bucket in which Room has found room.
+func (q *Queue) Add(b *Bucket, t sim.Time) *sim.Message {
+	q.n++
+	return b.add(t)
+}
+
 // add reserves an entry for an event at time t in the last chunk, which must have room.
-func (b *bucket) add(t sim.Time) *sim.Message {
+func (b *Bucket) add(t sim.Time) *sim.Message {
 	k := b.n
 	b.n++
 	if t < b.min {
@@ -220,7 +238,7 @@ func (b *bucket) add(t sim.Time) *sim.Message {
 }
 
 // extend gives b another chunk.
-func (q *queue) extend(b *bucket) {
+func (q *Queue) extend(b *Bucket) {
 	if n := len(q.lists); b.chunks == nil && n > 0 {
 		b.chunks, q.lists = q.lists[n-1], q.lists[:n-1]
 	}
@@ -228,7 +246,7 @@ func (q *queue) extend(b *bucket) {
 	b.chunks = append(b.chunks, b.tail)
 }
 
-func (q *queue) newChunk() *chunk {
+func (q *Queue) newChunk() *chunk {
 	if n := len(q.pool); n > 0 {
 		c := q.pool[n-1]
 		q.pool = q.pool[:n-1]
@@ -240,20 +258,22 @@ func (q *queue) newChunk() *chunk {
 }
 
 // empty resets b, whose chunks have been released, and keeps its chunk slice for reuse.
-func (q *queue) empty(b *bucket) {
+func (q *Queue) empty(b *Bucket) {
 	if cap(b.chunks) > 0 && (!q.frozen || b.frozen == 0) {
 		q.lists = append(q.lists, b.chunks[:0])
 	}
-	*b = bucket{min: sim.Never}
+	*b = Bucket{min: sim.Never}
 }
 
-func (b *bucket) at(i uint32) *sim.Message {
+func (b *Bucket) at(i uint32) *sim.Message {
 	return b.chunks[i/chunkEvents].at(i)
 }
 
-// peek returns the earliest time of a queued event, or Never. A cancelled event counts until pop
-// discards it.
-func (q *queue) peek() sim.Time {
+// Len returns the number of queued events. A cancelled event counts until Pop discards it.
+func (q *Queue) Len() int { return q.n }
+
+// Peek returns the earliest time of a queued event, or Never. Cancelled events count as in Len.
+func (q *Queue) Peek() sim.Time {
 	t := sim.Never
 	if q.next < len(q.refs) {
 		t = q.refs[q.next].t
@@ -270,25 +290,25 @@ func (q *queue) peek() sim.Time {
 	return q.far.min
 }
 
-// holdsAt reports whether an event is queued for time t. None may be queued for an earlier time.
-func (q *queue) holdsAt(t sim.Time) bool {
+// HoldsAt reports whether an event is queued for time t. None may be queued for an earlier time.
+func (q *Queue) HoldsAt(t sim.Time) bool {
 	if day := q.days.of(t); day > q.day && day < q.limit {
 		b := &q.ring[day&(ringDays-1)] // saves the search for the next day
 		return b.n > 0 && b.min == t
 	}
-	return q.peek() == t
+	return q.Peek() == t
 }
 
-// dayEnd returns the end of the next event's day. Running up to that time uses whole buckets.
-func (q *queue) dayEnd() sim.Time {
-	return q.endOf(q.peek())
+// DayEnd returns the end of the next event's day. Running up to that time uses whole buckets.
+func (q *Queue) DayEnd() sim.Time {
+	return q.endOf(q.Peek())
 }
 
-// width returns how long a day is.
-func (q *queue) width() sim.Duration { return sim.Duration(q.days.width) }
+// Width returns how long a day is.
+func (q *Queue) Width() sim.Duration { return sim.Duration(q.days.width) }
 
 // endOf returns the end of the day that t lies in.
-func (q *queue) endOf(t sim.Time) sim.Time {
+func (q *Queue) endOf(t sim.Time) sim.Time {
 	if t == sim.Never {
 		return sim.Never
 	}
@@ -299,12 +319,12 @@ func (q *queue) endOf(t sim.Time) sim.Time {
 	return end
 }
 
-// worthwhile returns the bound that makes it worth running from time t: the end of t's day, but no
+// Worthwhile returns the bound up to which a run from time t pays: the end of t's day, but no
 // more than widest after t, since a widened day may exceed any grant.
-func (q *queue) worthwhile(t sim.Time) sim.Time { return min(q.endOf(t), t.Add(q.widest)) }
+func (q *Queue) Worthwhile(t sim.Time) sim.Time { return min(q.endOf(t), t.Add(q.widest)) }
 
 // nextDay returns the first day after the open one with events in the ring, or -1.
-func (q *queue) nextDay() int64 {
+func (q *Queue) nextDay() int64 {
 	start := q.day + 1
 	if start >= q.limit {
 		return -1
@@ -322,9 +342,9 @@ func (q *queue) nextDay() int64 {
 	return -1
 }
 
-// pop removes and returns the first event if it is before bound, and returns nil otherwise. It
-// discards cancelled events on the way. The message is valid until the next call of pop.
-func (q *queue) pop(bound sim.Time) *sim.Message {
+// Pop removes and returns the first event if it is before bound, and returns nil otherwise. It
+// discards cancelled events on the way. The message is valid until the next call of Pop.
+func (q *Queue) Pop(bound sim.Time) *sim.Message {
 	for {
 		m := q.popAny(bound)
 		if m == nil || len(q.cancelled) == 0 || !q.takeCancelled(m) {
@@ -333,36 +353,41 @@ func (q *queue) pop(bound sim.Time) *sim.Message {
 	}
 }
 
-// upcoming returns the event after the next in the open bucket, or nil.
-func (q *queue) upcoming() *sim.Message {
-	if q.next+1 >= len(q.refs) {
+// Ahead returns the event that is k places after the next one in the open bucket, or nil.
+func (q *Queue) Ahead(k int) *sim.Message {
+	if q.next+k >= len(q.refs) {
 		return nil
 	}
-	return q.open.at(q.refs[q.next+1].i)
+	return q.open.at(q.refs[q.next+k].i)
 }
 
-// takeNext removes and returns the next event of the open bucket. If q.next < q.fastEnd, that is
-// the event that pop would return, but takeNext checks no bound.
-func (q *queue) takeNext() *sim.Message {
+// At returns the event of a Ref that was passed to Prefetch.
+func (q *Queue) At(r Ref) *sim.Message { return q.open.at(r.i) }
+
+// HasNext reports whether TakeNext can replace Pop. Unlike Pop, both methods are inlined.
+func (q *Queue) HasNext(bound sim.Time) bool { return q.next < q.fastEnd && q.refs[q.next].t < bound }
+
+// TakeNext removes and returns the next event of the open bucket, without checking a bound.
+func (q *Queue) TakeNext() *sim.Message {
 	i := q.refs[q.next].i
 	q.next++
 	q.n--
 	return q.open.at(i)
 }
 
-func (q *queue) takeCancelled(m *sim.Message) bool {
+func (q *Queue) takeCancelled(m *sim.Message) bool {
 	id := eventID{m.Key, m.Seq}
 	if _, ok := q.cancelled[id]; !ok {
 		return false
 	}
 	delete(q.cancelled, id)
-	if q.dropped != nil {
-		q.dropped(m)
+	if q.Dropped != nil {
+		q.Dropped(m)
 	}
 	return true
 }
 
-func (q *queue) popAny(bound sim.Time) *sim.Message {
+func (q *Queue) popAny(bound sim.Time) *sim.Message {
 	for {
 		if q.next < len(q.refs) {
 			r := q.refs[q.next]
@@ -379,32 +404,32 @@ func (q *queue) popAny(bound sim.Time) *sim.Message {
 			if len(q.late)+len(q.cancelled) == 0 {
 				q.fastEnd = q.prefetched
 			}
-			return q.takeNext()
+			return q.TakeNext()
 		}
 		if len(q.late) > 0 {
 			return q.popLate(bound)
 		}
-		if q.peek() >= bound || !q.openNext() {
+		if q.Peek() >= bound || !q.openNext() {
 			return nil
 		}
 	}
 }
 
 // prefetchAhead prefetches for the upcoming events.
-func (q *queue) prefetchAhead() {
+func (q *Queue) prefetchAhead() {
 	if len(q.refs) > burst {
 		q.recycle()
 	}
 	q.prefetched = len(q.refs)
-	if q.prefetch != nil {
-		q.prefetched = q.next + q.prefetch(q.refs[q.next:])
+	if q.Prefetch != nil {
+		q.prefetched = q.next + q.Prefetch(q.refs[q.next:])
 	}
 }
 
-// recycle releases the leading chunks of the open bucket whose events have all run, as far as they
-// ran in the order in which they were queued. The start events of all entities do, so the events
-// that they schedule take over their memory.
-func (q *queue) recycle() {
+// recycle releases the leading chunks of the open bucket whose events have all run, as far as the
+// events ran in the order in which they were queued. The start events of all entities run in that
+// order, so the events that start handlers schedule take over the memory of the start events.
+func (q *Queue) recycle() {
 	for ; (q.recycled+1)*chunkEvents <= q.next; q.recycled++ {
 		first := q.recycled * chunkEvents
 		for k, r := range q.refs[first : first+chunkEvents] {
@@ -417,7 +442,7 @@ func (q *queue) recycle() {
 }
 
 // openNext opens the next day that has events, and reports whether there is one.
-func (q *queue) openNext() bool {
+func (q *Queue) openNext() bool {
 	q.close()
 	if q.limit-q.day < ringDays/2 {
 		if !q.widen() && !q.adjust() {
@@ -453,7 +478,7 @@ func (q *queue) openNext() bool {
 }
 
 // close releases the open bucket, all of whose events have been removed.
-func (q *queue) close() {
+func (q *Queue) close() {
 	for i := q.recycled; i < len(q.open.chunks); i++ {
 		q.release(&q.open, i)
 	}
@@ -466,13 +491,13 @@ func (q *queue) close() {
 }
 
 // spread advances the ring to start after the open day, and moves the far events that now fit into
-// it.
-func (q *queue) spread() {
+// the ring.
+func (q *Queue) spread() {
 	q.limit = windowEnd(q.day)
 	q.moved += int(q.far.n)
 	q.spreads++
 	far := q.far
-	q.far = bucket{min: sim.Never}
+	q.far = Bucket{min: sim.Never}
 	q.pour(&far, q.pushBack)
 }
 
@@ -484,16 +509,16 @@ func windowEnd(day int64) int64 {
 	return day + ringDays
 }
 
-// takeBuckets removes and returns the buckets that hold events for any of slots, or for any slot at
-// all if slots is nil. It never takes the open bucket. The caller must pour each one.
-func (q *queue) takeBuckets(slots slotSet) (all []bucket) {
-	if q.far.holdsFor(slots) {
-		all, q.far = append(all, q.far), bucket{min: sim.Never}
+// takeBuckets removes and returns the buckets that hold an event for which wanted returns true, or
+// any event if wanted is nil. It never takes the open bucket. The caller must pour each bucket.
+func (q *Queue) takeBuckets(wanted func(m *sim.Message) bool) (all []Bucket) {
+	if q.far.holds(wanted) {
+		all, q.far = append(all, q.far), Bucket{min: sim.Never}
 	}
 	for w, set := range q.filled {
 		for ; set != 0; set &= set - 1 {
-			if b := &q.ring[w<<6+bits.TrailingZeros64(set)]; b.holdsFor(slots) {
-				all, *b = append(all, *b), bucket{}
+			if b := &q.ring[w<<6+bits.TrailingZeros64(set)]; b.holds(wanted) {
+				all, *b = append(all, *b), Bucket{}
 				q.filled[w] &^= set & -set
 			}
 		}
@@ -501,9 +526,9 @@ func (q *queue) takeBuckets(slots slotSet) (all []bucket) {
 	return all
 }
 
-func (b *bucket) holdsFor(slots slotSet) bool {
+func (b *Bucket) holds(wanted func(m *sim.Message) bool) bool {
 	for i := range uint32(b.n) {
-		if slots == nil || slots.has(place(b.at(i).Dst).slot()) {
+		if wanted == nil || wanted(b.at(i)) {
 			return true
 		}
 	}
@@ -511,7 +536,7 @@ func (b *bucket) holdsFor(slots slotSet) bool {
 }
 
 // pour calls f for each event of a bucket that was removed from the queue, and releases its chunks.
-func (q *queue) pour(b *bucket, f func(m *sim.Message)) {
+func (q *Queue) pour(b *Bucket, f func(m *sim.Message)) {
 	for i := range uint32(b.n) {
 		if i%chunkEvents == 0 && i > 0 {
 			q.release(b, int(i/chunkEvents-1))
@@ -523,19 +548,4 @@ func (q *queue) pour(b *bucket, f func(m *sim.Message)) {
 		q.release(b, n-1)
 	}
 	q.empty(b)
-}
-
-// bytes estimates how much memory the queue holds.
-func (q *queue) bytes() int {
-	chunks := len(q.pool) + len(q.open.chunks) - q.recycled + len(q.far.chunks)
-	lists := cap(q.open.chunks) + cap(q.far.chunks) + cap(q.pool) + 3*cap(q.lists)
-	for _, l := range q.lists {
-		lists += cap(l)
-	}
-	for i := range q.ring {
-		chunks += len(q.ring[i].chunks)
-		lists += cap(q.ring[i].chunks)
-	}
-	return chunks*chunkEvents*64 + lists*8 + (cap(q.refs)+cap(q.late))*16 +
-		cap(q.lateMsgs)*64 + cap(q.lateFree)*4 + len(q.ring)*40 + cap(q.counts)*4
 }

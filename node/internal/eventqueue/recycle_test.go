@@ -1,4 +1,4 @@
-package node
+package eventqueue
 
 import (
 	"testing"
@@ -15,11 +15,11 @@ func TestQueueRecyclesABurst(t *testing.T) {
 		ordered int
 		frozen  bool
 	}{{"in order", n, false}, {"half in order", n/2 + 5, false}, {"frozen", n, true}} {
-		q, h, r := newQueue(sim.Second), &plainHeap{}, sim.NewRand(1, 2)
-		q.prefetch = func(refs []ref) int { return min(len(refs), prefetchBatch) }
+		q, h, r := New(sim.Second), &plainHeap{}, sim.NewRand(1, 2)
+		q.Prefetch = func(refs []Ref) int { return min(len(refs), 128) }
 		push := func(at sim.Time, source int) {
 			m := sim.Message{Time: at, Key: sim.MakeKey(sim.System, sim.EntityID(source+1)), Body: sim.Body{A: r.Uint64()}}
-			q.push(&m)
+			q.Push(&m)
 			h.push(m)
 		}
 		for i := range n {
@@ -30,16 +30,16 @@ func TestQueueRecyclesABurst(t *testing.T) {
 			}
 		}
 		before := q.bytes()
-		var snapshot *frozenQueue
+		var snapshot *Snapshot
 		for i := range 2 * n {
-			if m, want := q.pop(sim.Never), h.pop(); m == nil || *m != want {
+			if m, want := q.Pop(sim.Never), h.pop(); m == nil || *m != want {
 				t.Fatalf("%s: event %d is %+v, want %+v", c.name, i, m, want)
 			}
 			if i < n {
 				push(sim.Time(sim.Second).Add(r.ExpDuration(sim.Second)), i)
 			}
 			if i == 100 && c.frozen {
-				snapshot = q.freeze()
+				snapshot = q.Freeze()
 			}
 			if i == n-1 && c.ordered == n && !c.frozen && q.bytes() > before*3/2 {
 				t.Errorf("%s: the queue has grown from %d to %d bytes", c.name, before, q.bytes())
@@ -49,11 +49,11 @@ func TestQueueRecyclesABurst(t *testing.T) {
 			continue
 		}
 		source := 101
-		snapshot.buckets[len(snapshot.buckets)-1].each(func(m *sim.Message) bool {
+		_ = snapshot.buckets[len(snapshot.buckets)-1].each(func(m *sim.Message) error {
 			if source++; m.Time != 0 || m.Key != sim.MakeKey(sim.System, sim.EntityID(source)) {
 				t.Fatalf("the snapshot has %+v for source %d", m, source)
 			}
-			return true
+			return nil
 		})
 		if source != n {
 			t.Errorf("the snapshot ends at source %d, want %d", source, n)

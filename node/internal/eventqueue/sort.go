@@ -1,4 +1,4 @@
-package node
+package eventqueue
 
 import (
 	"math/bits"
@@ -14,12 +14,12 @@ const sortGroups = 1 << 12
 
 // sort fills refs with the events of the open bucket in order. A counting sort groups them by the
 // upper bits of their time within the day, and each group is then sorted by comparison.
-func (q *queue) sort() {
+func (q *Queue) sort() {
 	n := int(q.open.n)
 	q.refs = slices.Grow(q.refs[:0], n)[:n]
 	if n <= smallSort {
 		for i := range q.refs {
-			q.refs[i] = ref{q.open.tail[i].Time, uint32(i)}
+			q.refs[i] = Ref{q.open.tail[i].Time, uint32(i)}
 		}
 		q.insertion(q.refs)
 		return
@@ -64,19 +64,19 @@ func (g grouping) count(events []sim.Message) {
 }
 
 //go:noinline
-func (g grouping) place(events []sim.Message, first uint32, refs []ref) {
+func (g grouping) place(events []sim.Message, first uint32, refs []Ref) {
 	counts := g.counts[:]
 	for i := range events {
 		t := events[i].Time
 		group := uint64(t-g.base) >> (g.shift & 63) % sortGroups
 		at := counts[group]
 		counts[group] = at + 1
-		refs[at] = ref{t, first + uint32(i)}
+		refs[at] = Ref{t, first + uint32(i)}
 	}
 }
 
 // sortEach sorts each group of refs. ends holds the end index of each group.
-func (q *queue) sortEach(ends []uint32) {
+func (q *Queue) sortEach(ends []uint32) {
 	start := uint32(0)
 	for _, end := range ends {
 		group := q.refs[start:end]
@@ -85,7 +85,7 @@ func (q *queue) sortEach(ends []uint32) {
 			q.insertion(group)
 			continue
 		}
-		slices.SortFunc(group, func(a, b ref) int {
+		slices.SortFunc(group, func(a, b Ref) int {
 			if q.less(a, b) {
 				return -1
 			}
@@ -94,7 +94,7 @@ func (q *queue) sortEach(ends []uint32) {
 	}
 }
 
-func (q *queue) insertion(refs []ref) {
+func (q *Queue) insertion(refs []Ref) {
 	for i := 1; i < len(refs); i++ {
 		if refs[i-1].t < refs[i].t {
 			continue
@@ -109,7 +109,7 @@ func (q *queue) insertion(refs []ref) {
 	}
 }
 
-func (q *queue) less(a, b ref) bool {
+func (q *Queue) less(a, b Ref) bool {
 	if a.t != b.t {
 		return a.t < b.t
 	}

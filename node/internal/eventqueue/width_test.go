@@ -1,4 +1,4 @@
-package node
+package eventqueue
 
 import (
 	"math"
@@ -13,22 +13,22 @@ import (
 func TestDaysWidenBeyondATinyLookahead(t *testing.T) {
 	for _, lookahead := range []sim.Duration{1, sim.Microsecond, 20 * sim.Microsecond} {
 		const pending = 50_000
-		q, r := newQueue(lookahead), sim.NewRand(1, 1)
+		q, r := New(lookahead), sim.NewRand(1, 1)
 		for i := range uint64(pending) {
-			q.push(&sim.Message{Time: sim.Time(r.ExpDuration(sim.Second)), Seq: i})
+			q.Push(&sim.Message{Time: sim.Time(r.ExpDuration(sim.Second)), Seq: i})
 		}
 		windows := 0
 		for range 3 * pending {
 			limit := q.limit
-			m := *q.pop(sim.Never)
+			m := *q.Pop(sim.Never)
 			if q.limit != limit {
 				windows++
 			}
 			m.Time += sim.Time(lookahead + r.ExpDuration(sim.Second))
-			q.push(&m)
+			q.Push(&m)
 		}
 		if windows > 20 {
-			t.Errorf("lookahead %v: the far events were moved %d times, with days of %v", lookahead, windows, q.width())
+			t.Errorf("lookahead %v: the far events were moved %d times, with days of %v", lookahead, windows, q.Width())
 		}
 	}
 }

@@ -1,0 +1,92 @@
+package eventqueue
+
+import "github.com/simnode/simnode/sim"
+
+// This file cancels queued events, and extracts the events of entities that migrate.
+
+// Cancel marks an event as cancelled. The event stays queued until Pop discards it. Cancel returns
+// false and does nothing if the event has already run or been cancelled; now is the current
+// simulated time.
+func (q *Queue) Cancel(event sim.Ref, now sim.Time) bool {
+	id, at := eventID{event.Key, event.Seq}, event.At
+	if _, done := q.cancelled[id]; done || at < now || at == now && !q.pendingNow(id, at) {
+		return false
+	}
+	q.markCancelled(id, at)
+	return true
+}
+
+// IsCancelled reports whether a queued event has been cancelled.
+func (q *Queue) IsCancelled(m *sim.Message) bool { return q.cancelled.has(m) }
+
+// cancelledSet holds the times of the events that were cancelled but are still queued.
+type cancelledSet map[eventID]sim.Time
+
+func (s cancelledSet) has(m *sim.Message) bool {
+	_, ok := s[eventID{m.Key, m.Seq}]
+	return ok
+}
+
+// markCancelled marks a queued event as cancelled.
+func (q *Queue) markCancelled(id eventID, at sim.Time) { q.cancelled[id], q.fastEnd = at, 0 }
+
+// pendingNow reports whether an event at the current time is still queued. At any other time, the
+// time stamp alone shows whether the event has run.
+func (q *Queue) pendingNow(id eventID, at sim.Time) bool {
+	if day := q.days.of(at); day > q.day { // a turn is not queued, so it opens no day
+		b := &q.far
+		if day < q.limit {
+			b = &q.ring[day&(ringDays-1)]
+		}
+		for i := range uint32(b.n) {
+			if m := b.at(i); m.Key == id.key && m.Seq == id.seq {
+				return true
+			}
+		}
+	}
+	for _, r := range q.refs[q.next:] {
+		if r.t > at {
+			break
+		}
+		if m := q.open.at(r.i); m.Key == id.key && m.Seq == id.seq {
+			return true
+		}
+	}
+	for _, r := range q.late {
+		if m := &q.lateMsgs[r.i]; r.t == at && m.Key == id.key && m.Seq == id.seq {
+			return true
+		}
+	}
+	return false
+}
+
+// Extract removes every event for which take returns true; take must copy the event, and is told
+// whether the event was cancelled. If wanted is not nil, a bucket without a wanted event may be
+// skipped.
+func (q *Queue) Extract(wanted func(m *sim.Message) bool, take func(m *sim.Message, cancelled bool) bool) {
+	all := q.takeBuckets(wanted)
+	rest := make([]sim.Message, 0, len(q.refs)-q.next+len(q.late))
+	for _, r := range q.refs[q.next:] {
+		rest = append(rest, *q.open.at(r.i))
+	}
+	for _, r := range q.late {
+		rest = append(rest, q.lateMsgs[r.i])
+	}
+	q.close()
+	q.late, q.lateMsgs, q.lateFree = q.late[:0], q.lateMsgs[:0], q.lateFree[:0]
+	q.n -= len(rest)
+	keep := func(m *sim.Message) {
+		switch gone := q.IsCancelled(m); {
+		case !take(m, gone):
+			q.pushBack(m)
+		case gone:
+			delete(q.cancelled, eventID{m.Key, m.Seq})
+		}
+	}
+	for i := range rest {
+		keep(&rest[i])
+	}
+	for i := range all {
+		q.pour(&all[i], keep)
+	}
+}
