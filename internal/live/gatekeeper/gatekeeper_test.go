@@ -1,0 +1,273 @@
+package gatekeeper
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"pgregory.net/rapid"
+
+	"github.com/simnode/simnode/internal/live/gate"
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/participant"
+	"github.com/simnode/simnode/sim"
+)
+
+type (
+	request = participant.Request
+	inputs  = []participant.Input
+)
+
+var pilot, tower = gate.Terms{Name: "pilot"}, gate.Terms{Name: "tower"}
+
+func TestBadRequestsChangeNothing(t *testing.T) {
+	one, long := inputs{push("cart", 0, 1)}, push("cart", 0, 1)
+	long.Values["note"] = strings.Repeat("x", sim.MaxInputText)
+	for want, q := range map[string]request{
+		`no participant "pilto": did you mean`: {Participant: "pilto"},
+		"inputs from number 0 on":              {Participant: "pilot", Inputs: one},
+		"inputs from number 2 on":              {Participant: "pilot", Sequence: 2, Inputs: one},
+		`unknown table "pushes"`:               {Participant: "pilot", Rows: []participant.RowsFrom{{Table: "pushes"}}},
+		"at most 256 tables":                   {Participant: "pilot", Rows: make([]participant.RowsFrom, maxRead+1)},
+		"and 256 attributes":                   {Participant: "pilot", Read: &node.ReadQuestion{Attributes: make([]string, maxRead+1)}},
+		"too large":                            {Participant: "pilot", Sequence: 1, Inputs: slices.Repeat(inputs{long}, gate.MaxChange/sim.MaxInputText)},
+	} {
+		k, run := newKeeper(t, pilot)
+		q.Until = second
+		_, err := k.Exchange(t.Context(), q)
+		if e, ok := errors.AsType[*participant.Error](err); !ok || !e.Invalid || !strings.Contains(e.Text, want) || run.commits > 0 {
+			t.Errorf("got %v and %d commits, want an invalid request: %s", err, run.commits, want)
+		}
+	}
+	k, _ := newKeeper(t)
+	if _, err := k.Exchange(t.Context(), request{Participant: "pilot"}); err == nil || !strings.Contains(err.Error(), "--participant") {
+		t.Errorf("without participants: %v", err)
+	}
+}
+
+func TestBadInputsAreRefusedOneByOneAndUseUpTheirNumbers(t *testing.T) {
+	k, run := newKeeper(t, pilot)
+	exchange(t, k, request{Participant: "pilot", Until: 2 * second})
+	r := exchange(t, k, request{Participant: "pilot", Sequence: 1, Inputs: inputs{
+		push("wall", 2*second, 1), push("cart", 2*second, 2), push("cart", 2*second-1, 3), push("9", 2*second, 4),
+		push("cart", 3*second, 101), push("cart", 3*second, 6), push("cart", end, 7),
+	}})
+	if got := run.journal(); got != "2@2s=2 6@3s=6" || r.Next != 8 || !slices.Equal(refused(r), []uint64{1, 3, 4, 5, 7}) {
+		t.Fatalf("journal %s, next %d, refusals %v", got, r.Next, r.Refused)
+	}
+	for i, want := range []string{"kind wall do not take it", "in the past", "unknown entity", "too large", "not before the end"} {
+		if !strings.Contains(r.Refused[i].Reason, want) {
+			t.Errorf("%v does not say %q", r.Refused[i], want)
+		}
+	}
+}
+
+// Replies get lost, so participants repeat requests, also after later ones.
+func TestRepeatedRequestsHaveNoFurtherEffect(t *testing.T) {
+	rapid.Check(t, func(draw *rapid.T) {
+		k, run := newKeeper(t, pilot)
+		var sent []request
+		var refusals [][]uint64
+		next, bound := uint64(1), sim.Time(0)
+		times := rapid.Map(rapid.Int64Range(0, 6), func(s int64) sim.Time { return sim.Time(s) * second })
+		for range rapid.IntRange(1, 6).Draw(draw, "requests") {
+			q := request{Participant: "pilot", Sequence: next, Until: times.Draw(draw, "until")}
+			var want []uint64
+			for range rapid.IntRange(0, 4).Draw(draw, "inputs") {
+				to, at := rapid.SampledFrom([]string{"cart", "cart", "wall", "9"}).Draw(draw, "to"), times.Draw(draw, "at")
+				if q.Inputs = append(q.Inputs, push(to, at, 1)); to != "cart" || at < bound {
+					want = append(want, next)
+				}
+				next++
+			}
+			bound, sent, refusals = max(bound, q.Until), append(sent, q), append(refusals, want)
+			for _, i := range []int{len(sent) - 1, rapid.IntRange(0, len(sent)-1).Draw(draw, "repeated")} {
+				before, repeat := run.commits, run.Gate().Find("pilot").Next == next && run.Gate().Fence() == bound
+				r, err := k.Exchange(t.Context(), sent[i])
+				if err != nil || r.Next != next || r.Bound != bound || !slices.Equal(refused(r), refusals[i]) || repeat && run.commits != before {
+					draw.Fatalf("request %d: %+v, %v after %d commits; want next %d, bound %v, refused %v", i, r, err, run.commits-before, next, bound, refusals[i])
+				}
+			}
+		}
+		if got, want := len(run.Gate().Since(0)), int(next)-1-len(slices.Concat(refusals...)); got != want {
+			draw.Fatalf("the journal has %d inputs, want %d", got, want)
+		}
+	})
+}
+
+func TestConcurrentRepeatsAreCommittedOnce(t *testing.T) {
+	k, run := newKeeper(t, pilot)
+	var calls sync.WaitGroup
+	for range 8 {
+		calls.Go(func() {
+			r, err := k.Exchange(t.Context(), request{Participant: "pilot", Sequence: 1, Inputs: inputs{push("cart", 0, 5)}, Until: second})
+			if err != nil || len(r.Refused) > 0 {
+				t.Errorf("%+v, %v", r, err)
+			}
+		})
+	}
+	if calls.Wait(); run.commits != 1 || run.journal() != "1@0s=5" {
+		t.Errorf("%d commits, journal %s", run.commits, run.journal())
+	}
+}
+
+func TestFailedCommitIsReportedAndCanBeRepeated(t *testing.T) {
+	k, run := newKeeper(t, pilot)
+	run.broken = errors.New("the disk is full")
+	q := request{Participant: "pilot", Sequence: 1, Inputs: inputs{push("cart", 0, 5)}}
+	if _, err := k.Exchange(t.Context(), q); !errors.Is(err, run.broken) {
+		t.Fatalf("got %v", err)
+	}
+	run.broken = nil
+	if r := exchange(t, k, q); len(r.Refused) > 0 || run.journal() != "1@0s=5" {
+		t.Errorf("refusals %v, journal %s", r.Refused, run.journal())
+	}
+}
+
+func TestFullJournalRefusesInputsButLetsTimePass(t *testing.T) {
+	k, run := newKeeper(t, pilot)
+	exchange(t, k, request{Participant: "pilot", Sequence: 1, Inputs: inputs{push("cart", 0, 1)}})
+	run.state.Size = gate.MaxJournal - run.state.Size // room for exactly one more
+	r := exchange(t, k, request{Participant: "pilot", Sequence: 2, Inputs: inputs{push("cart", 0, 2), push("cart", 0, 3)}, Until: second})
+	if run.journal() != "1@0s=1 2@0s=2" || r.Now != second || len(r.Refused) != 1 || !strings.Contains(r.Refused[0].Reason, "journal is full") {
+		t.Errorf("journal %s, reply %+v", run.journal(), r)
+	}
+}
+
+func TestRunWaitsAtTheFenceOfTheSlowestParticipant(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		k, _ := newKeeper(t, pilot, tower)
+		exchange(t, k, request{Participant: "tower", Until: 2 * second})
+		q := request{Participant: "pilot", Until: 5 * second, Rows: []participant.RowsFrom{{Table: "track", From: 7}}, Read: &node.ReadQuestion{}}
+		for wait, want := range map[bool]time.Duration{false: 0, true: longestWait} {
+			began := time.Now()
+			q.Wait = wait
+			r := exchange(t, k, q)
+			if r.Now != 2*second || r.Arrived() || !slices.Equal(r.Waiting, []string{"tower"}) || r.Rows != nil || r.Read != nil || time.Since(began) != want {
+				t.Errorf("wait %t: %+v after %v", wait, r, time.Since(began))
+			}
+		}
+		exchange(t, k, request{Participant: "tower", Leave: true})
+		r := exchange(t, k, q)
+		if got := fmt.Sprint(r.Now, r.Waiting, *r.Rows[0], r.Read.Labels); got != "5s [pilot] {7 [5s] [] [1]} [5s]" {
+			t.Errorf("after the tower has left: %s", got)
+		}
+		if r := exchange(t, k, request{Participant: "pilot", Until: second}); r.Bound != 5*second || r.Over {
+			t.Errorf("an earlier promise gives %+v", r)
+		}
+		if r := exchange(t, k, request{Participant: "pilot", Until: sim.Never, Wait: true}); r.Bound != end || r.Now != end || !r.Over {
+			t.Errorf("a promise beyond the end gives %+v", r)
+		}
+	})
+}
+
+func TestParticipantThatHasLeftCanOnlyLeaveAgain(t *testing.T) {
+	k, run := newKeeper(t, pilot)
+	leave := request{Participant: "pilot", Sequence: 1, Inputs: inputs{push("cart", 0, 5)}, Leave: true}
+	exchange(t, k, leave)
+	exchange(t, k, leave)
+	exchange(t, k, request{Participant: "pilot", Lost: true})
+	_, err := k.Exchange(t.Context(), request{Participant: "pilot"})
+	if err == nil || !gate.IsAbsence(err.Error()) || run.journal() != "1@0s=5" || run.Gate().Fence() != sim.Never || len(run.stops) > 0 {
+		t.Errorf("got %v, journal %s, fence %v, stops %q", err, run.journal(), run.Gate().Fence(), run.stops)
+	}
+}
+
+// After a resume, the run lacks for a while an entity that a participant has already seen.
+func TestReceiverIsMissingOnlyOnceTheRunHasCaughtUp(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		k, run := newKeeper(t, pilot)
+		run.reach, run.spawnAt = second, 4*second
+		exchange(t, k, request{Participant: "pilot", Until: 5 * second})
+		q := request{Participant: "pilot", Sequence: 1, Inputs: inputs{push("3", 5*second, 1), push("4", 5*second, 2)}}
+		_, err := k.Exchange(t.Context(), q)
+		if e, ok := errors.AsType[*participant.Error](err); !ok || !e.Temporary || run.Gate().Find("pilot").Next != 1 {
+			t.Fatalf("while the run is behind: %v", err)
+		}
+		run.reach = end
+		if r := exchange(t, k, q); run.journal() != "1@5s=1" || !slices.Equal(refused(r), []uint64{2}) {
+			t.Errorf("journal %s, refusals %v", run.journal(), r.Refused)
+		}
+	})
+}
+
+func TestAgainComparesWithTheInputsSinceTimeLastPassed(t *testing.T) {
+	k, run := newKeeper(t, pilot, tower)
+	a, b, wall := push("cart", second, 2), push("cart", second, 3), push("wall", second, 2)
+	exchange(t, k, request{Participant: "pilot", Sequence: 1, Inputs: inputs{push("cart", second, 1)}, Until: second})
+	exchange(t, k, request{Participant: "pilot", Sequence: 2, Inputs: inputs{a}})
+	exchange(t, k, request{Participant: "tower", Sequence: 1, Inputs: inputs{push("cart", second, 9)}})
+	exchange(t, k, request{Participant: "pilot", Sequence: 3, Inputs: inputs{b}})
+	respelt := participant.Input{ID: 1, Name: "push", Values: map[string]any{"force": "2", "for": "1000 ms"}}
+	commits := run.commits
+	for name, c := range map[string]struct {
+		from   uint64
+		inputs inputs
+		// want is what has been compared, what is left, and what is refused.
+		want string
+	}{
+		"all, and a new one":  {1, inputs{a, b, a}, "2 0 []"},
+		"the first":           {1, inputs{a}, "1 3 []"},
+		"the rest":            {3, inputs{b}, "1 0 []"},
+		"in other words":      {1, inputs{respelt, b}, "2 0 []"},
+		"another value":       {1, inputs{b, a}, "0 2 []"},
+		"another time":        {1, inputs{push("cart", 2*second, 2)}, "0 2 []"},
+		"bad ones in between": {1, inputs{wall, a, push("cart", 0, 3), b}, "4 0 [4 6]"},
+	} {
+		r := exchange(t, k, request{Participant: "pilot", Sequence: 4, Again: c.from, Inputs: c.inputs})
+		if got := fmt.Sprint(r.Compared, r.Again, refused(r)); got != c.want || run.commits != commits {
+			t.Errorf("%s: %s after %d commits, want %s", name, got, run.commits-commits, c.want)
+		}
+	}
+}
+
+func TestExplainNamesTheFederatesOfThoseWhoHoldTheRun(t *testing.T) {
+	k, _ := newKeeper(t, pilot, gate.Terms{Name: "pilot2"})
+	exchange(t, k, request{Participant: "pilot", Federates: &[]participant.Federate{{Name: "run", WaitsFor: []string{"a"}}, {Name: "a"}}})
+	exchange(t, k, request{Participant: "pilot2", Federates: &[]participant.Federate{{Name: "run", WaitsFor: []string{"b"}}}})
+	for text, want := range map[string]string{
+		"waiting for participant pilot2":         " (federate b)",
+		"waiting for participants pilot, pilot2": " (federates a, b)",
+		"paused by pilot":                        "",
+	} {
+		if got := k.Explain(text); got != text+want {
+			t.Errorf("got %q, want %q", got, text+want)
+		}
+	}
+	if exchange(t, k, request{Participant: "pilot2", Leave: true}); len(k.Federates()) != 2 {
+		t.Errorf("after one has left: %v", k.Federates())
+	}
+}
+
+func TestCallsReachTheRunThroughJSON(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		_, run := newKeeper(t, pilot)
+		call := func(sent Call) Answer {
+			var c Call
+			text, err := json.Marshal(sent)
+			err = errors.Join(err, json.Unmarshal(text, &c))
+			a, failed := c.On(t.Context(), run)
+			if err := errors.Join(err, failed); err != nil {
+				t.Fatal(err)
+			}
+			return a
+		}
+		call(Call{Commit: &gate.Change{Participant: "pilot", Bound: second}})
+		began := time.Now()
+		if a := call(Call{Time: end, Patience: time.Hour}); a.Arrival.Now != second || time.Since(began) != longestWait {
+			t.Errorf("%+v after %v", a.Arrival, time.Since(began))
+		}
+		if a := call(Call{Rows: &RowsCall{Series: 1, From: 7}, Time: second}); fmt.Sprint(*a.Rows) != "{7 [1s] [] [1]}" {
+			t.Errorf("rows %v", *a.Rows)
+		}
+		if a := call(Call{Look: &node.Question{Name: []sim.EntityID{2}}}); len(a.Look.Briefs) != 1 || a.Look.Briefs[0].Kind != 1 {
+			t.Errorf("look %+v", a.Look)
+		}
+	})
+}

@@ -1,0 +1,116 @@
+package gatekeeper
+
+import (
+	"errors"
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/simnode/simnode/internal/live/gate"
+)
+
+// watched runs a test in simulated wall time, with a keeper that watches its participants.
+func watched(t *testing.T, terms []gate.Terms, test func(t *testing.T, k *Keeper, run *fakeRun, notices chan string)) {
+	synctest.Test(t, func(t *testing.T) {
+		k, run := newKeeper(t, terms...)
+		notices := make(chan string, 10)
+		go k.Watch(t.Context(), func(message string) { notices <- message })
+		test(t, k, run, notices)
+	})
+}
+
+func pass(d time.Duration) {
+	time.Sleep(d)
+	synctest.Wait()
+}
+
+func isGone(run *fakeRun, name string) bool { return run.Gate().Find(name).Gone != "" }
+
+func TestSilenceStopsTheRunOrReleasesTheParticipant(t *testing.T) {
+	for _, release := range []bool{false, true} {
+		watched(t, []gate.Terms{{Name: "pilot", Silence: time.Second, Release: release}}, func(t *testing.T, _ *Keeper, run *fakeRun, notices chan string) {
+			if pass(time.Second); isGone(run, "pilot") || len(run.stopped()) > 0 {
+				t.Fatal("the participant is lost too early")
+			}
+			pass(watchEvery)
+			if isGone(run, "pilot") != release || slices.Equal(run.stopped(), []string{"participant pilot was silent for 1s at 0s"}) == release {
+				t.Fatalf("release %t: gate %+v, stops %q", release, run.Gate(), run.stopped())
+			}
+			if pass(time.Minute); release && <-notices != "participant pilot was silent for 1s at 0s; the run goes on without it" || len(notices) > 0 {
+				t.Errorf("release %t: a wrong notice, or %d too many", release, len(notices))
+			}
+		})
+	}
+}
+
+func TestCallsRestartTheSilence(t *testing.T) {
+	watched(t, []gate.Terms{{Name: "pilot", Silence: time.Second}}, func(t *testing.T, k *Keeper, run *fakeRun, _ chan string) {
+		for range 5 {
+			pass(910 * time.Millisecond)
+			exchange(t, k, request{Participant: "pilot"})
+		}
+		if len(run.stopped()) > 0 {
+			t.Errorf("stops %q", run.stopped())
+		}
+	})
+}
+
+// The tower has no limit, and holds the run.
+func TestSilenceCountsOnlyWhileTheRunWaitsForTheParticipant(t *testing.T) {
+	watched(t, []gate.Terms{{Name: "pilot", Silence: time.Second}, tower}, func(t *testing.T, k *Keeper, run *fakeRun, _ chan string) {
+		exchange(t, k, request{Participant: "pilot", Until: second})
+		pass(time.Minute)
+		exchange(t, k, request{Participant: "tower", Until: 2 * second})
+		if pass(time.Second); len(run.stopped()) > 0 {
+			t.Fatalf("stops %q", run.stopped())
+		}
+		if pass(2 * watchEvery); !slices.Equal(run.stopped(), []string{"participant pilot was silent for 1s at 1s"}) {
+			t.Errorf("stops %q", run.stopped())
+		}
+	})
+}
+
+func TestParticipantInALongCallIsNotSilent(t *testing.T) {
+	watched(t, []gate.Terms{{Name: "pilot", Silence: time.Second}}, func(t *testing.T, k *Keeper, run *fakeRun, _ chan string) {
+		k.called("pilot", 1)
+		if pass(time.Minute); len(run.stopped()) > 0 {
+			t.Fatalf("stops %q", run.stopped())
+		}
+		k.called("pilot", -1)
+		if pass(2 * time.Second); len(run.stopped()) != 1 {
+			t.Errorf("after the call: stops %q", run.stopped())
+		}
+	})
+}
+
+func TestCompleteRunIsNotStopped(t *testing.T) {
+	watched(t, []gate.Terms{{Name: "pilot", Silence: time.Second}}, func(t *testing.T, k *Keeper, run *fakeRun, notices chan string) {
+		exchange(t, k, request{Participant: "pilot", Until: end})
+		if pass(2 * time.Second); !isGone(run, "pilot") || len(run.stopped()) > 0 || len(notices) != 1 {
+			t.Errorf("gate %+v, stops %q, %d notices", run.Gate(), run.stopped(), len(notices))
+		}
+	})
+}
+
+func TestReleaseIsRepeatedUntilItIsStored(t *testing.T) {
+	watched(t, []gate.Terms{{Name: "pilot", Silence: time.Second, Release: true}}, func(t *testing.T, _ *Keeper, run *fakeRun, notices chan string) {
+		run.locked(func() { run.broken = errors.New("no leader") })
+		if pass(time.Minute); len(notices) > 0 {
+			t.Fatalf("notice without a release: %s", <-notices)
+		}
+		run.locked(func() { run.broken = nil })
+		if pass(watchEvery); !isGone(run, "pilot") || len(notices) != 1 {
+			t.Errorf("gate %+v, %d notices", run.Gate(), len(notices))
+		}
+	})
+}
+
+func TestLostParticipantGetsItsTerms(t *testing.T) {
+	k, run := newKeeper(t, gate.Terms{Name: "pilot", Release: true}, tower)
+	exchange(t, k, request{Participant: "pilot", Lost: true})
+	exchange(t, k, request{Participant: "tower", Lost: true})
+	if !isGone(run, "pilot") || isGone(run, "tower") || !slices.Equal(run.stops, []string{"participant tower has ended without leaving"}) {
+		t.Errorf("gate %+v, stops %q", run.Gate(), run.stops)
+	}
+}
