@@ -45,34 +45,22 @@ func (p *Part) Result(at sim.Time, yield func(piece []byte, last bool) error) er
 
 // summary encodes the start of the result: everything except the final states.
 func (p *Part) summary(at sim.Time) ([]byte, error) {
-	var digest, events, dropped uint64
-	entities := 0
-	var loads []byte
-	all := p.w.past.warnings
 	for _, r := range p.own {
 		p.takeInbox(r)
 		if next := r.next(); next < at && p.failure == nil {
 			return nil, fmt.Errorf("internal error: the run ended at %v while region %d is at %v", at, r.id, next)
 		}
 		r.applyWrites(at)
-		sum, err := r.digest()
-		if err != nil {
-			return nil, err
-		}
-		digest += sum
-		events += r.events
-		dropped += r.dropped
-		all.add(&r.warnings)
-		entities += r.ents.len()
-		loads = appendLoad(loads, r)
 	}
-	digest += p.w.past.removedDigest
-	events += p.w.past.events
-	dropped += p.w.past.dropped
+	digest, err := p.w.digest()
+	if err != nil {
+		return nil, err
+	}
+	t := p.w.totals()
 	piece := le.AppendUint64(nil, digest)
-	piece = le.AppendUint64(piece, events)
-	piece = le.AppendUint64(piece, dropped)
-	piece = le.AppendUint64(all.append(piece), uint64(entities))
+	piece = le.AppendUint64(piece, t.Events)
+	piece = le.AppendUint64(piece, t.Dropped)
+	piece = le.AppendUint64(t.warnings.append(piece), uint64(t.Entities))
 	piece = le.AppendUint64(piece, uint64(p.cuts))
 	piece = le.AppendUint64(piece, uint64(p.migrated))
 	piece = appendPartition(appendPartition(piece, p.w.firstMap), p.w.pmap)
@@ -83,7 +71,10 @@ func (p *Part) summary(at sim.Time) ([]byte, error) {
 	}
 	piece = le.AppendUint64(piece, uint64(p.balanced.LongestPause))
 	piece = le.AppendUint32(p.appendSpent(piece), uint32(len(p.own)))
-	return append(piece, loads...), nil
+	for i, r := range p.own {
+		piece = appendLoad(piece, r.id, t.Regions[i])
+	}
+	return piece, nil
 }
 
 // appendPartition appends a map, which may be nil.
@@ -108,14 +99,13 @@ func (d *reader) partition() *partition.Map {
 
 const minLoadSize = 2 + 8 + 8 + 8 + 4
 
-func appendLoad(dst []byte, r *region) []byte {
-	dst = le.AppendUint16(dst, uint16(r.id))
-	dst = le.AppendUint64(dst, r.events)
-	dst = le.AppendUint64(dst, uint64(r.ents.len()))
-	dst = le.AppendUint64(dst, uint64(r.busy))
-	bins := r.load.close(r.events)
-	dst = le.AppendUint32(dst, uint32(len(bins)))
-	for _, n := range bins {
+func appendLoad(dst []byte, region int, l RegionLoad) []byte {
+	dst = le.AppendUint16(dst, uint16(region))
+	dst = le.AppendUint64(dst, l.Events)
+	dst = le.AppendUint64(dst, uint64(l.Entities))
+	dst = le.AppendUint64(dst, uint64(l.Busy))
+	dst = le.AppendUint32(dst, uint32(len(l.Bins)))
+	for _, n := range l.Bins {
 		dst = le.AppendUint64(dst, n)
 	}
 	return dst
@@ -150,11 +140,10 @@ func (r *region) states(piece []byte, end sim.Time, yield func([]byte, bool) err
 
 // Assembly combines the results of all members on the recorder.
 type Assembly struct {
-	prog     *sim.Program
-	started  []bool
-	ended    []bool
-	out      Outcome
-	warnings warnings
+	prog    *sim.Program
+	started []bool
+	ended   []bool
+	totals  totals
 	// pieces locates the final states in arrived, until Outcome moves them to sorted.
 	pieces  []resultPiece
 	arrived spool
@@ -179,7 +168,7 @@ func NewAssemblyIn(dir string, p *sim.Program, members int) *Assembly {
 	empty := spool{dir: dir, limit: spoolLimit}
 	return &Assembly{
 		prog: p, started: make([]bool, members), ended: make([]bool, members),
-		out:     Outcome{Spent: make([]Spent, members)},
+		totals:  totals{Outcome: Outcome{Spent: make([]Spent, members)}},
 		arrived: empty, sorted: stateList{spool: &empty}, kept: map[sim.EntityID]unsafe.Pointer{},
 	}
 }
@@ -220,11 +209,11 @@ func (a *Assembly) Take(from int, piece []byte, last bool) (complete bool, err e
 }
 
 func (a *Assembly) readSummary(from int, d *reader) {
-	o := &a.out
+	o := &a.totals
 	o.Digest += d.Uint64()
 	o.Events += d.Uint64()
 	o.Dropped += d.Uint64()
-	a.warnings.add(new(d.warnings()))
+	o.warnings.add(new(d.warnings()))
 	o.Entities += int(d.Uint64())
 	o.Cuts = max(o.Cuts, int(d.Uint64()))
 	o.Migrated += int(d.Uint64())
@@ -262,12 +251,7 @@ func (a *Assembly) Outcome(at sim.Time, how control.Ending) (*Outcome, error) {
 		a.fail(err)
 		return nil, err
 	}
-	o := a.out
-	o.Entities -= len(a.prog.Tiles)
-	o.Warnings = a.warnings.lines(a.prog)
-	o.End = min(at, a.prog.End)
-	o.Stopped = how == control.EndStopped
-	o.Interrupted = !o.Stopped && o.End < a.prog.End
-	o.prog, o.states, o.position = a.prog, a.each, a.position
-	return &o, nil
+	o := a.totals.outcome(a.prog, min(at, a.prog.End), how == control.EndStopped)
+	o.states, o.position = a.each, a.position
+	return o, nil
 }

@@ -78,9 +78,10 @@ func RunUntil(ctx context.Context, p *sim.Program, u Until) (*Outcome, *Image, e
 	if err != nil {
 		return nil, nil, err
 	}
-	out := &Outcome{End: s.now, Interrupted: reached, Events: s.r.events, prog: p, states: s.c.w.states, position: s.c.w.position}
-	out.Warnings = s.warnings()
-	if out.Digest, err = s.r.digest(); err != nil || !reached {
+	out := s.Outcome()
+	out.Digest, err = s.Digest()
+	out.Events, out.DigestSinceRestore = s.r.events, out.Digest-s.c.w.past.removedDigest
+	if err != nil || !reached {
 		return out, nil, err
 	}
 	image, err := s.Image()

@@ -99,6 +99,9 @@ type Outcome struct {
 	// Digest is a hash of every final state and of each entity's events in the order it handled
 	// them.
 	Digest uint64
+	// DigestSinceRestore is set by RunUntil only. It is Digest without the entities that were removed
+	// before Until.Restore.
+	DigestSinceRestore uint64
 	// Choice is nil if the number of regions was fixed.
 	Choice *Choice
 	// Map is the first map with the final number of regions, or nil without a space.
@@ -247,9 +250,6 @@ func (c *localRun) runToEnd(ctx context.Context, o Options) (*Outcome, error) {
 		err = broken
 	}
 	out.Elapsed, out.Spent = elapsed, spent.within(elapsed)
-	if err == nil && ctx.Err() != nil && out.Interrupted {
-		return out, nil
-	}
 	return out, err
 }
 
@@ -330,37 +330,75 @@ func (c *localRun) eventLoop(ctx context.Context, o Options) error {
 func (c *localRun) outcome() (*Outcome, error) {
 	c.mu.Lock() // excludes looks
 	defer c.mu.Unlock()
-	w := c.w
-	out := &Outcome{End: min(c.reached(), w.prog.End), Map: w.firstMap, Balanced: c.balanced, Cuts: c.cuts, Migrated: c.migrated, prog: w.prog, states: w.states}
-	out.Balanced.Map, out.position = w.pmap, w.position
+	w, end := c.w, min(c.reached(), c.w.prog.End)
 	if c.stopped {
-		out.Stopped, out.End = true, c.stopAt
+		end = c.stopAt
 	}
-	out.Interrupted = !out.Stopped && out.End < w.prog.End
-	out.Events, out.Dropped, out.Digest = w.past.events, w.past.dropped, w.past.removedDigest
-	all := w.past.warnings
-	digests, broken := make([]uint64, w.regions), make([]error, w.regions)
-	var group sync.WaitGroup
-	for i, r := range w.rs {
+	for _, r := range w.rs {
 		c.takeInbox(r)
-		r.applyWrites(out.End)
-		group.Go(func() { digests[i], broken[i] = r.digest() })
-		out.Events += r.events
-		out.Dropped += r.dropped
-		all.add(&r.warnings)
-		out.Entities += r.ents.len()
-		out.Regions = append(out.Regions, RegionLoad{r.events, r.ents.len(), time.Duration(r.busy), r.load.close(r.events)})
+		r.applyWrites(end)
 	}
-	if c.chooser != nil {
+	out := w.outcome(end, c.stopped)
+	out.Balanced, out.Cuts, out.Migrated = c.balanced, c.cuts, c.migrated
+	if out.Balanced.Map = w.pmap; c.chooser != nil {
 		c.chooser.complete(out, w)
 	}
-	out.Entities -= len(w.prog.Tiles)
-	out.Warnings = all.lines(w.prog)
-	group.Wait()
-	for _, d := range digests {
-		out.Digest += d
+	var err error
+	out.Digest, err = w.digest()
+	return out, err
+}
+
+// totals is what regions add up to: the fields of an Outcome that are sums, and the warnings.
+type totals struct {
+	Outcome
+	warnings warnings
+}
+
+// totals adds up the local regions and the checkpoint that they resumed from, without the digest.
+func (w *world) totals() totals {
+	t := totals{Outcome{Events: w.past.events, Dropped: w.past.dropped, Map: w.firstMap}, w.past.warnings}
+	for _, r := range w.local() {
+		t.Events += r.events
+		t.Dropped += r.dropped
+		t.Entities += r.ents.len()
+		t.Regions = append(t.Regions, RegionLoad{r.events, r.ents.len(), time.Duration(r.busy), r.load.close(r.events)})
+		t.warnings.add(&r.warnings)
 	}
-	return out, errors.Join(broken...)
+	return t
+}
+
+// outcome completes the totals of all regions of a run that has reached end. Every Outcome is
+// built here.
+func (t totals) outcome(p *sim.Program, end sim.Time, stopped bool) *Outcome {
+	o := &t.Outcome
+	o.prog, o.End, o.Stopped, o.Interrupted = p, end, stopped, !stopped && end < p.End
+	o.Entities -= len(p.Tiles)
+	o.Warnings = t.warnings.lines(p)
+	return o
+}
+
+// outcome returns the outcome without its digest. The world must hold all regions of the run.
+func (w *world) outcome(end sim.Time, stopped bool) *Outcome {
+	o := w.totals().outcome(w.prog, end, stopped)
+	o.states, o.position = w.states, w.position
+	return o
+}
+
+// digest adds up the digests of the local regions, and of the entities that were removed before the
+// checkpoint that the regions resumed from.
+func (w *world) digest() (uint64, error) {
+	regions := w.local()
+	digests, broken := make([]uint64, len(regions)), make([]error, len(regions))
+	var group sync.WaitGroup
+	for i, r := range regions {
+		group.Go(func() { digests[i], broken[i] = r.digest() })
+	}
+	group.Wait()
+	sum := w.past.removedDigest
+	for _, d := range digests {
+		sum += d
+	}
+	return sum, errors.Join(broken...)
 }
 
 // States calls yield for every entity that exists at the end, in the order of ids.

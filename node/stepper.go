@@ -305,22 +305,11 @@ func (s *Stepper) Look(q Question) (*Answer, error) {
 
 // Outcome returns the outcome of a run that ends at the current time, without its digest.
 func (s *Stepper) Outcome() *Outcome {
-	w := s.c.w
-	return &Outcome{End: s.now, Interrupted: s.now < s.End(), Events: s.Events(), Map: w.firstMap, prog: w.prog, states: w.states,
-		position: w.position, Dropped: w.past.dropped + s.r.dropped, Warnings: s.warnings()}
-}
-
-func (s *Stepper) warnings() []string {
-	all := s.c.w.past.warnings
-	all.add(&s.r.warnings)
-	return all.lines(s.c.w.prog)
+	return s.c.w.outcome(s.now, s.now >= s.End() && s.End() < s.c.w.prog.End)
 }
 
 // Digest returns the digest of a run that ends after the last event handled.
-func (s *Stepper) Digest() (uint64, error) {
-	d, err := s.r.digest()
-	return d + s.c.w.past.removedDigest, err
-}
+func (s *Stepper) Digest() (uint64, error) { return s.c.w.digest() }
 
 // Image captures the current state. No event at the current time may have run yet.
 func (s *Stepper) Image() (*Image, error) { return s.c.image(s.now) }

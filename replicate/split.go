@@ -110,7 +110,8 @@ func (s *splitter) extend(ctx context.Context, p *sim.Program, from path, seed u
 		s.result.Warnings = out.Warnings
 	}
 	s.result.Events += out.Events
-	s.result.Digest = sim.Digest(s.result.Digest, out.Digest, uint64(out.End))
+	// Like Events, the digest covers each trial from its restore on. Stored sweeps hold this digest.
+	s.result.Digest = sim.Digest(s.result.Digest, out.DigestSinceRestore, uint64(out.End))
 	return path{from.seed, from.antithetic, peak, image}, nil
 }
 
