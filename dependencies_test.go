@@ -8,6 +8,12 @@ import (
 	"testing"
 )
 
+// These patterns match the import paths of heavy libraries.
+const (
+	kubernetes = `k8s|Masterminds|jsonschema`
+	cloud      = `gocloud|aws|Azure|cloud\.google|googleapis|google\.golang\.org/(api|grpc)|opentelemetry.io/otel/sdk`
+)
+
 // dependenciesMatching returns the packages that pkg needs, with the given build tags, whose import
 // paths match pattern.
 func dependenciesMatching(t *testing.T, pkg, tags, pattern string) []string {
@@ -26,11 +32,25 @@ func TestSimNeedsNoLinearAlgebra(t *testing.T) {
 	}
 }
 
-func TestBuildTagsLeaveOutTheirLibraries(t *testing.T) {
+func TestModelsAndTheirTestsLinkNothingHeavy(t *testing.T) {
 	const (
-		kubernetes = `k8s|Masterminds|jsonschema`
-		cloud      = `gocloud|aws|Azure|cloud\.google|googleapis|google\.golang\.org/(api|grpc)|opentelemetry.io/otel/sdk`
+		archives = cloud + `|simnode/(archive|saved)$`
+		extras   = kubernetes + `|simnode/(chaos|internal/gateway/(hla|dis))(/|$)`
 	)
+	for pkg, pattern := range map[string]string{
+		"./simtest":        archives + "|" + extras,
+		"./models/...":     archives + "|" + extras,
+		"./cli/light":      extras,
+		"./examples/flock": extras,
+		"./examples/tide":  extras,
+	} {
+		if found := dependenciesMatching(t, pkg, "", pattern); len(found) > 0 {
+			t.Errorf("%s depends on %v", pkg, found)
+		}
+	}
+}
+
+func TestBuildTagsLeaveOutTheirLibraries(t *testing.T) {
 	for _, c := range []struct {
 		tags              string
 		kubernetes, cloud bool

@@ -37,7 +37,7 @@ node scenarios
 record scenario
 record/report k8s view participant
 summary internal/live/feed internal/live/gatekeeper platform internal/rules/platformtest internal/gateway/exchange
-models internal/recovery/spotcheck internal/gateway/hla internal/gateway/dis
+models internal/recovery/compare internal/recovery/spotcheck internal/gateway/hla internal/gateway/dis
 api saved
 replicate k8s/client
 sweep simtest

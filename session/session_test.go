@@ -12,7 +12,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/simnode/simnode/api"
-	"github.com/simnode/simnode/cli"
+	"github.com/simnode/simnode/cli/light"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/saved"
@@ -25,7 +25,7 @@ import (
 func TestMain(m *testing.M) {
 	session.Init()
 	if len(os.Args) > 1 && (os.Args[1] == "node" || os.Args[1] == "run") {
-		cli.Main(append(models.All(), hoppers(new(atomic.Int64)))...)
+		light.Main(append(models.All(), hoppers(new(atomic.Int64)))...)
 	}
 	goleak.VerifyTestMain(m)
 }

@@ -6,7 +6,7 @@ package simtest
 import (
 	"testing"
 
-	"github.com/simnode/simnode/replicate"
+	"github.com/simnode/simnode/internal/recovery/compare"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -24,7 +24,7 @@ func Same(t testing.TB, m sim.Model, file string, regions ...int) {
 		}
 		return s.Program, nil
 	}
-	if _, err := replicate.Compare(t.Context(), setup, regions, nil); err != nil {
+	if _, err := compare.Runs(t.Context(), setup, regions, nil); err != nil {
 		t.Errorf("%s: %v", file, err)
 	}
 }

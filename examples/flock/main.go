@@ -5,7 +5,7 @@ package main
 import (
 	"math"
 
-	"github.com/simnode/simnode/cli"
+	"github.com/simnode/simnode/cli/light"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -57,4 +57,4 @@ func setup(b *sim.Builder, p *params) error {
 	return nil
 }
 
-func main() { cli.Main(model()) }
+func main() { light.Main(model()) }

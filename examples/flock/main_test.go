@@ -6,7 +6,7 @@ import (
 	"encoding/json"
 	"testing"
 
-	"github.com/simnode/simnode/cli"
+	"github.com/simnode/simnode/cli/light"
 )
 
 type summary struct {
@@ -19,7 +19,7 @@ func run(t *testing.T, args ...string) summary {
 	t.Helper()
 	var out, errs bytes.Buffer
 	args = append([]string{"flock", "run", "flock.yaml", "--set", "params.birds=200", "--set", "params.side=400 m", "-o", "json", "--no-progress", "--out", t.TempDir()}, args...)
-	if code := cli.Run(context.Background(), args, &out, &errs, model()); code != cli.Done {
+	if code := light.Run(context.Background(), args, &out, &errs, model()); code != 0 {
 		t.Fatalf("exit %d: %s", code, errs.String())
 	}
 	var s summary

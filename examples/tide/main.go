@@ -4,7 +4,7 @@ package main
 import (
 	"math"
 
-	"github.com/simnode/simnode/cli"
+	"github.com/simnode/simnode/cli/light"
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/models/platforms"
@@ -12,7 +12,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-func main() { cli.Main(append(models.All(), platforms.Model(tideService(), meterPart()))...) }
+func main() { light.Main(append(models.All(), platforms.Model(tideService(), meterPart()))...) }
 
 // sea is what a service with the role "sea" provides.
 type sea interface{ Level(at sim.Time) float64 }

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/cli"
+	"github.com/simnode/simnode/cli/light"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/models/platforms"
 )
@@ -21,8 +21,8 @@ func TestOwnPartsWorkLikeBuiltInOnes(t *testing.T) {
 		"schema":                                                  "the height of high water",
 	} {
 		var out, errs strings.Builder
-		code := cli.Run(t.Context(), strings.Fields("tide "+command), &out, &errs, all...)
-		if code != cli.Done || !strings.Contains(strings.Join(strings.Fields(out.String()), " "), want) {
+		code := light.Run(t.Context(), strings.Fields("tide "+command), &out, &errs, all...)
+		if code != 0 || !strings.Contains(strings.Join(strings.Fields(out.String()), " "), want) {
 			t.Errorf("%s: exit %d, without %q:\n%s%s", command, code, want, &out, &errs)
 		}
 	}

@@ -13,12 +13,12 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/recovery/compare"
 	"github.com/simnode/simnode/internal/rules/platformtest"
 	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/models/platforms"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
-	"github.com/simnode/simnode/replicate"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -171,8 +171,8 @@ func TestRandomScenariosHaveOneAnswerInAllLayouts(t *testing.T) {
 			c := randomScenario(t, r, randomSpaces()[seed%5])
 			compareLayouts(t, r, c)
 			if seed%7 == 1 { // this also compares the states after each event, and is slow
-				_, err := replicate.Compare(t.Context(), func() (*sim.Program, error) { return c.Load().Program, nil }, []int{1, 5}, nil)
-				if _, differs := errors.AsType[*replicate.Difference](err); differs {
+				_, err := compare.Runs(t.Context(), func() (*sim.Program, error) { return c.Load().Program, nil }, []int{1, 5}, nil)
+				if _, differs := errors.AsType[*compare.Difference](err); differs {
 					t.Error(err)
 				}
 			}

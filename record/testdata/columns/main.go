@@ -6,7 +6,7 @@ import (
 	"errors"
 	"math"
 
-	"github.com/simnode/simnode/cli"
+	"github.com/simnode/simnode/cli/light"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/sim"
 )
@@ -28,7 +28,7 @@ type row struct {
 
 func main() {
 	model := sim.Define(sim.Model{Name: "columns", Summary: "every type of column", Version: 1}, setup)
-	cli.Main(append(models.All(), model)...)
+	light.Main(append(models.All(), model)...)
 }
 
 func setup(b *sim.Builder, p *params) error {
