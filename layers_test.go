@@ -20,7 +20,7 @@ const layers = `
 internal/base/tier internal/base/atomicfile internal/base/bytesize internal/base/wire internal/base/exactsum internal/base/idmap internal/base/lots internal/base/spelling internal/base/label internal/base/latest internal/base/disksort internal/base/wait
 internal/base/units internal/reading/flaw
 usage limits watchdog hugepages prefetch textfile fp stored web internal/base/version internal/base/stopwatch internal/base/cputime
-internal/reading/asciigrid stats picture k8s/image internal/outdir/asrun
+internal/reading/asciigrid internal/reading/csvtext stats picture k8s/image internal/outdir/asrun
 internal/outdir/inputs
 sim/internal/codec
 sim
@@ -32,7 +32,7 @@ archive
 control cluster/link cluster/logstore cluster/certs internal/recovery/attempts
 cluster/transport nodeloop
 cluster internal/sizing/scaling
-node/internal/eventqueue
+node/internal/eventqueue scenario/internal/yamltree scenario/internal/parquettext
 node scenarios
 record scenario
 record/report k8s view participant

@@ -8,6 +8,7 @@ import (
 
 	nodelabel "github.com/simnode/simnode/internal/base/label"
 	"github.com/simnode/simnode/internal/reading/quantity"
+	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -28,21 +29,21 @@ type apartEntry struct {
 func (l *loader) readApart() {
 	const example = "expected a list such as [{kinds: [radar], label: big}]"
 	l.apart = nil
-	e := l.root.get(apartKey)
+	e := l.root.Get(apartKey)
 	switch {
-	case e == nil || e.value.kind == nullNode:
+	case e == nil || e.Value.Kind == yamltree.Null:
 		return
-	case e.value.kind != listNode:
-		l.add(e.value.at, apartKey, faultf(example, "expected a list, not %v", e.value.kind))
+	case e.Value.Kind != yamltree.List:
+		l.add(e.Value.At, apartKey, faultf(example, "expected a list, not %v", e.Value.Kind))
 		return
-	case len(e.value.items) > maxApart:
-		l.add(e.value.at, apartKey, faultf("join some of them", "%d sets: the limit is %d", len(e.value.items), maxApart))
+	case len(e.Value.Items) > maxApart:
+		l.add(e.Value.At, apartKey, faultf("join some of them", "%d sets: the limit is %d", len(e.Value.Items), maxApart))
 		return
 	}
-	for i, n := range e.value.items {
+	for i, n := range e.Value.Items {
 		path, before := fmt.Sprintf("%s[%d]", apartKey, i), l.count
-		if n.kind != mapNode {
-			l.add(n.at, path, faultf(example, "expected a mapping, not %v", n.kind))
+		if n.Kind != yamltree.Mapping {
+			l.add(n.At, path, faultf(example, "expected a mapping, not %v", n.Kind))
 		} else if set := l.readApartEntry(n, path); l.count == before {
 			l.apart = append(l.apart, set)
 		}
@@ -53,9 +54,9 @@ func (l *loader) readApartEntry(n *node, path string) apartEntry {
 	set, before := apartEntry{path: path}, l.count
 	l.knownKeys(n, path, []string{"kinds", "groups", "entities", "regions", "label"})
 	bind := func(key string, f *field, to any) bool {
-		e, before := n.get(key), l.count
+		e, before := n.Get(key), l.count
 		if e != nil {
-			l.bind(f, join(path, key), e.value, reflect.ValueOf(to).Elem())
+			l.bind(f, join(path, key), e.Value, reflect.ValueOf(to).Elem())
 		}
 		return e != nil && l.count == before
 	}
@@ -63,13 +64,13 @@ func (l *loader) readApartEntry(n *node, path string) apartEntry {
 	bind("groups", textList(nil), &set.groups)
 	bind("entities", textList(nil), &set.entities)
 	if l.count == before && len(set.kinds)+len(set.groups)+len(set.entities) == 0 {
-		l.add(n.at, path, faultf("list some under kinds, groups or entities", "nothing is kept apart"))
+		l.add(n.At, path, faultf("list some under kinds, groups or entities", "nothing is kept apart"))
 	}
 	count := &field{kind: intField, typ: reflect.TypeFor[int](), measure: quantity.NewMeasure(""), min: &limit{"1", 1}, max: &limit{"4096", 4096}}
 	bind("regions", count, &set.regions)
 	if bind("label", textList(nil).elem, &set.label) {
 		if err := nodelabel.Check(set.label); err != nil {
-			l.add(n.get("label").value.at, join(path, "label"), faultf("", "%v", err))
+			l.add(n.Get("label").Value.At, join(path, "label"), faultf("", "%v", err))
 		}
 	}
 	return set

@@ -10,7 +10,6 @@ import (
 	"math"
 	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -20,6 +19,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/outdir/asrun"
+	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/stored"
 )
 
@@ -152,31 +152,25 @@ func (a *AsRun) overridden() (*loader, error) {
 	if l.root = parseYAML(l.file, a.text, &l.problemList); l.root == nil {
 		return nil, l.err()
 	}
-	l.root.kind = mapNode // An empty file gets everything from overrides.
+	l.root.Kind = yamltree.Mapping // An empty file gets everything from overrides.
 	l.applySets("model")
 	l.readModel()
 	l.applySets("")
 	l.applyVary()
 	flags := [][2]string{{"seed", o.Seed}, {"end", o.End}, {"record.level", a.Level}}
 	if o.Replications > 0 {
-		l.root.present("sweep").remove("until", "fewest", "most")
+		l.root.Present("sweep").Remove("until", "fewest", "most")
 		flags = append(flags, [2]string{"sweep.replications", strconv.Itoa(o.Replications)})
 	}
 	for _, flag := range flags {
-		if at := (place{file: setFlag}); flag[1] != "" {
-			if f := l.set(at, flag[0], &node{kind: scalarNode, at: at, text: flag[1]}); f != nil {
+		if at := (place{File: setFlag}); flag[1] != "" {
+			if f := l.set(at, flag[0], &node{Kind: yamltree.Scalar, At: at, Text: flag[1]}); f != nil {
 				l.add(at, flag[0], f)
 			}
 		}
 	}
-	l.root.remove("pace")
+	l.root.Remove("pace")
 	return l, l.err()
-}
-
-func (n *node) remove(keys ...string) {
-	if n != nil {
-		n.entries = slices.DeleteFunc(n.entries, func(e *entry) bool { return contains(keys, e.key) })
-	}
 }
 
 // render returns as-run.yaml without its checksum.
@@ -185,107 +179,46 @@ func (a *AsRun) render(inputs []asRunInput) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	w := &yamlWriter{file: a.path}
-	w.printf("# The scenario as it ran. To repeat it, give this file to the command run or sweep.\n")
+	w := new(bytes.Buffer)
+	fmt.Fprintf(w, "# The scenario as it ran. To repeat it, give this file to the command run or sweep.\n")
 	for _, key := range l.sections() {
-		if e := l.root.get(key); e != nil {
-			w.entry("", e)
+		if e := l.root.Get(key); e != nil {
+			w.WriteString(e.Block("", a.path))
 		}
 		if key == "params" {
-			w.defaults(l)
+			l.writeDefaults(w)
 		}
 	}
-	w.printf("\n%s:\n  program: %s\n", asRunKey, yamlText(version.Program()))
-	w.printf("  model_version: %d\n", l.scenario.Model.Version)
+	fmt.Fprintf(w, "\n%s:\n  program: %s\n", asRunKey, yamltree.Quote(version.Program()))
+	fmt.Fprintf(w, "  model_version: %d\n", l.scenario.Model.Version)
 	if a.From != "" {
-		w.printf("  from: %s  # give this to sweep --from\n", yamlText(filepath.ToSlash(a.From)))
+		fmt.Fprintf(w, "  from: %s  # give this to sweep --from\n", yamltree.Quote(filepath.ToSlash(a.From)))
 	}
 	if a.verbatim {
-		w.printf("  verbatim: true  # tables are plain CSV, as an earlier release read them\n")
+		fmt.Fprintf(w, "  verbatim: true  # tables are plain CSV, as an earlier release read them\n")
 	}
 	if len(inputs) > 0 {
-		w.printf("  inputs:  # read from their copies in %s\n", asrun.Inputs)
+		fmt.Fprintf(w, "  inputs:  # read from their copies in %s\n", asrun.Inputs)
 	}
 	for _, in := range inputs {
-		w.printf("    - name: %q\n      copy: %q\n      bytes: %d\n      sha256: %q\n",
+		fmt.Fprintf(w, "    - name: %q\n      copy: %q\n      bytes: %d\n      sha256: %q\n",
 			in.Name, in.Copy, in.Bytes, in.SHA256)
 	}
 	return w.Bytes(), nil
 }
 
-// yamlWriter writes the tree of a scenario so that parseYAML reads it back.
-type yamlWriter struct {
-	bytes.Buffer
-	// file is the scenario's path. A value from any other place is an override.
-	file string
-}
-
-func (w *yamlWriter) printf(format string, args ...any) { fmt.Fprintf(w, format, args...) }
-
-func (w *yamlWriter) entry(indent string, e *entry) {
-	w.printf("%s%s:", indent, yamlText(e.key))
-	if e.value.kind == mapNode && len(e.value.entries) > 0 {
-		w.printf("\n")
-		for _, below := range e.value.entries {
-			w.entry(indent+"  ", below)
-		}
-		return
-	}
-	text, overridden := w.flow(e.value)
-	if w.printf(" %s", text); overridden {
-		w.printf("  # overridden")
-	}
-	w.printf("\n")
-}
-
-// flow returns a value on one line, and whether any of it comes from an override.
-func (w *yamlWriter) flow(n *node) (text string, overridden bool) {
-	overridden = n.at.file != w.file
-	var parts []string
-	add := func(prefix string, below *node) {
-		text, changed := w.flow(below)
-		parts, overridden = append(parts, prefix+text), overridden || changed
-	}
-	switch n.kind {
-	case scalarNode:
-		return yamlText(n.text), overridden
-	case listNode:
-		for _, item := range n.items {
-			add("", item)
-		}
-		return "[" + strings.Join(parts, ", ") + "]", overridden
-	case mapNode:
-		for _, e := range n.entries {
-			add(yamlText(e.key)+": ", e.value)
-		}
-		return "{" + strings.Join(parts, ", ") + "}", overridden
-	}
-	return "null", overridden
-}
-
-// defaults writes the default of each parameter that was not given. It writes them as comments,
-// because a model may treat a given value differently.
-func (w *yamlWriter) defaults(l *loader) {
-	vary := l.root.present("sweep").present("vary")
-	if l.root.present("sweep").present("table") != nil {
-		w.printf("# In a sweep, the columns of sweep.table replace given values and defaults.\n")
+// writeDefaults writes the default of each parameter that was not given. It writes them as
+// comments, because a model may treat a given value differently.
+func (l *loader) writeDefaults(w io.Writer) {
+	vary := l.root.Present("sweep").Present("vary")
+	if l.root.Present("sweep").Present("table") != nil {
+		fmt.Fprintf(w, "# In a sweep, the columns of sweep.table replace given values and defaults.\n")
 	}
 	for _, f := range l.fields {
-		given := l.root.present("params").get(f.name) != nil || vary.get("params."+f.name) != nil
+		given := l.root.Present("params").Get(f.name) != nil || vary.Get("params."+f.name) != nil
 		if given || f.defaultText == "" {
 			continue
 		}
-		text, _ := w.flow(l.defaultEntry(f).value)
-		w.printf("# default: params.%s: %s\n", f.name, text)
+		fmt.Fprintf(w, "# default: params.%s: %s\n", f.name, l.defaultEntry(f).Value.Flow())
 	}
-}
-
-// plainText matches text that needs no quotes in YAML, either in a list or after a key.
-var plainText = regexp.MustCompile(`^-?[A-Za-z0-9_]( ?[A-Za-z0-9_./+%-])*$`)
-
-func yamlText(s string) string {
-	if plainText.MatchString(s) && !strings.EqualFold(s, "null") && !strings.Contains(s, " -") {
-		return s
-	}
-	return strconv.Quote(s)
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/goccy/go-yaml"
 
 	"github.com/simnode/simnode/internal/outdir/asrun"
+	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/stored"
 	"github.com/simnode/simnode/textfile"
 )
@@ -51,9 +52,9 @@ func openAsRun(f *scenarioFile, fresh string) (*scenarioFile, error) {
 		return nil, r.err()
 	}
 	if err := yaml.Unmarshal(section, &parsed); err != nil {
-		r.add(place{f.path, len(blank(before)) + 1, 1}, asRunKey, faultf(
+		r.add(place{File: f.path, Line: len(blank(before)) + 1, Column: 1}, asRunKey, faultf(
 			"restore the section, or remove it to read the input files from disk",
-			"cannot be read: %s", firstLine(err.Error())))
+			"cannot be read: %s", yamltree.FirstLine(err.Error())))
 		return nil, r.err()
 	}
 	copies := slices.DeleteFunc(parsed[asRunKey].Inputs, func(in asRunInput) bool { return in.Name == fresh })

@@ -6,7 +6,6 @@ import (
 	"reflect"
 	"strings"
 	"testing"
-	"unicode/utf8"
 
 	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/stored"
@@ -140,30 +139,6 @@ func TestAsRunKeepsFilesOfTheUser(t *testing.T) {
 			t.Errorf("%q became %q", file, data)
 		}
 	}
-}
-
-func FuzzYAMLTextIsReadBack(f *testing.F) {
-	for _, s := range []string{"", "1 d", "-3", "Null", "~", "a - b", "1e3", "0x1F", "a: b", "a #b", "[", " a",
-		"10,000", `a\b"`, "\n\t\x00\x1b\x7f", "\u00a0\u2028\ufeff\U000e0001é", "12:30", "5 %", "-.inf"} {
-		f.Add(s)
-	}
-	f.Fuzz(func(t *testing.T, s string) {
-		if !utf8.ValidString(s) || len(s) > 1000 {
-			return
-		}
-		var r problemList
-		q := yamlText(s)
-		n := parseYAML("f", []byte("a: "+q+"  # c\nb: ["+q+", {k: "+q+"}]\n"), &r)
-		if n == nil {
-			t.Fatalf("%s: %v", q, r.err())
-		}
-		list := n.child("b")
-		for _, v := range []*node{n.child("a"), list.child("0"), list.child("1").child("k")} {
-			if v.kind != scalarNode || v.text != s {
-				t.Errorf("%s is read as %q", q, v.text)
-			}
-		}
-	})
 }
 
 func FuzzAsRunSection(f *testing.F) {

@@ -13,7 +13,9 @@ import (
 	"strings"
 
 	"github.com/klauspost/compress/zstd"
+
 	"github.com/simnode/simnode/internal/base/bytesize"
+	"github.com/simnode/simnode/scenario/internal/yamltree"
 )
 
 // Size limits of a bundle.
@@ -289,7 +291,7 @@ func (a *bundleReader) read(keep bool) (*bundleSource, error) {
 	for _, t := range c.Large {
 		u.show[t.Name] = t.Shown
 	}
-	if u.scenario, err = a.entry(scenarioEntry, maxScenario); err != nil {
+	if u.scenario, err = a.entry(scenarioEntry, yamltree.MaxBytes); err != nil {
 		return nil, err
 	}
 	for i, f := range c.Files {

@@ -15,6 +15,8 @@ import (
 
 	"github.com/klauspost/compress/zstd"
 	"pgregory.net/rapid"
+
+	"github.com/simnode/simnode/scenario/internal/yamltree"
 )
 
 const bundled = "model: tower\nparams:\n  plain: 1\n  airports: data/../a.csv\n  pattern: deep/p.rle\n"
@@ -189,7 +191,7 @@ func TestDamagedBundles(t *testing.T) {
 		"no path":         {mustArchive(t, contents{Format: 1}, "x"), "it names the scenario with 0 bytes"},
 		"long path":       {mustArchive(t, contents{1, strings.Repeat("x", maxShownName+1), nil, true, nil}, "x"), "it names the scenario with 8193 bytes"},
 		"no scenario":     {mustArchive(t, list()), "it ends before scenario.yaml"},
-		"large scenario":  {mustArchive(t, list(), strings.Repeat("#", maxScenario+1)), "its scenario.yaml has 1048577 bytes; at most 1048576 are read"},
+		"large scenario":  {mustArchive(t, list(), strings.Repeat("#", yamltree.MaxBytes+1)), "its scenario.yaml has 1048577 bytes; at most 1048576 are read"},
 		"missing file":    {mustArchive(t, list(packedFile{"a", "a"}), "x"), "it ends before files/0"},
 		"unlisted file":   {mustArchive(t, list(), "x", "y"), `it contains "files/0", which is not listed in its index`},
 		"twice":           {mustArchive(t, list(packedFile{"a", "a"}, packedFile{"a", "b"}), "x", "y", "z"), `file "a" is out of order`},

@@ -89,14 +89,14 @@ func (c *calendar) since(date time.Time, text string) (sim.Duration, *fault) {
 }
 
 func (l *loader) readStart() {
-	e := l.root.get("start")
+	e := l.root.Get("start")
 	if e == nil {
 		return
 	}
 	text, ok := l.text(e, "start")
 	start, valid := new(calendar).parseDate(text)
 	if ok && !valid {
-		l.add(e.value.at, "start", faultf(quantity.DateHelp, "%s is not a date", quote(text)))
+		l.add(e.Value.At, "start", faultf(quantity.DateHelp, "%s is not a date", quote(text)))
 	}
 	l.calendar = calendar{start: start, known: valid, given: valid}
 	l.calendar.zoned = valid && datePattern.FindStringSubmatch(text)[5] != ""

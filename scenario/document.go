@@ -7,6 +7,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/simnode/simnode/scenario/internal/yamltree"
 )
 
 // Reader is implemented by the parameters of a model whose scenarios have nested sections of their
@@ -139,7 +141,7 @@ func (d *Document) report(at place, path string, f *fault, warning bool) {
 // adopt reports what another list holds.
 func (d *Document) adopt(r *problemList) {
 	for i, p := range slices.Concat(r.list, r.warnings) {
-		d.report(place{p.File, p.Line, p.Column}, p.Field, &fault{Text: p.Text, Help: p.Help}, i >= len(r.list))
+		d.report(p.place(), p.Field, p.fault(), i >= len(r.list))
 	}
 }
 
@@ -155,7 +157,7 @@ func (l *loader) reader() Reader {
 func (l *loader) sections() []string {
 	keys := sections()
 	if r := l.reader(); r != nil {
-		keys = slices.DeleteFunc(keys, func(key string) bool { return key == inputsKey && contains(r.Sections(), key) })
+		keys = slices.DeleteFunc(keys, func(key string) bool { return key == inputsKey && slices.Contains(r.Sections(), key) })
 		return slices.Insert(keys, slices.Index(keys, "params")+1, r.Sections()...)
 	}
 	return keys
@@ -166,7 +168,7 @@ func (l *loader) sections() []string {
 func (l *loader) setUpDocument() {
 	l.documentFiles.addOrigin(l.file, "", l.data)
 	for _, key := range l.reader().Sections() {
-		rejoinCalls(l.root.present(key), key, &l.problemList)
+		yamltree.RejoinCalls(l.root.Present(key), key, l.add)
 	}
 	if l.setUp(); l.count == 0 {
 		// The times of inputs may be dates, which count from the start.
@@ -185,7 +187,7 @@ func (l *loader) setUpDocument() {
 func (l *loader) setUpVariedLibraries() {
 	for _, f := range l.factors {
 		for k := 1; k < len(f.list) && l.count == 0; k++ {
-			if !f.readsFile() || !isYAML(f.list[k].node.text) {
+			if !f.readsFile() || !isYAML(f.list[k].node.Text) {
 				continue
 			}
 			point := l.atPoint(l.levelsWith(f, k))
@@ -218,7 +220,7 @@ func (l *loader) closeDocument(d *Document) {
 func (l *loader) hashDocument(h *hasher) {
 	for _, key := range append(l.reader().Sections(), "start") {
 		h.text(key)
-		h.node(l.root.present(key))
+		h.node(l.root.Present(key))
 	}
 	for _, name := range slices.Sorted(maps.Keys(l.document.inputs)) {
 		sum := l.document.inputs[name]
@@ -231,14 +233,14 @@ func (h *hasher) node(n *node) {
 	if n == nil {
 		n = &node{}
 	}
-	h.number(uint64(n.kind))
-	h.text(n.text)
-	h.number(uint64(len(n.items) + len(n.entries)))
-	for _, item := range n.items {
+	h.number(uint64(n.Kind))
+	h.text(n.Text)
+	h.number(uint64(len(n.Items) + len(n.Entries)))
+	for _, item := range n.Items {
 		h.node(item)
 	}
-	for _, e := range n.entries {
-		h.text(e.key)
-		h.node(e.value)
+	for _, e := range n.Entries {
+		h.text(e.Key)
+		h.node(e.Value)
 	}
 }

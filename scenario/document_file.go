@@ -8,6 +8,7 @@ import (
 	"reflect"
 	"strings"
 
+	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/textfile"
 )
 
@@ -59,7 +60,7 @@ func (v Node) content(name string, limit int64) (data []byte, ok bool) {
 	defer v.doc.adopt(&l.problemList)
 	files.mu.Lock()
 	defer files.mu.Unlock()
-	if !l.openable(v.path, &node{at: v.place(), text: name}, limit, tooLargeFile(limit)) {
+	if !l.openable(v.path, &node{At: v.place(), Text: name}, limit, tooLargeFile(limit)) {
 		return nil, false
 	}
 	data, fault := readFile(files.source, name, limit)
@@ -71,12 +72,12 @@ func (v Node) content(name string, limit int64) (data []byte, ok bool) {
 
 // Include returns the content of the YAML file that v names. It is missing after a problem.
 func (v Node) Include() Node {
-	f := v.read(reflect.TypeFor[*node](), maxScenario, func(name string, data []byte, f *parsedFile) bool {
+	f := v.read(reflect.TypeFor[*node](), yamltree.MaxBytes, func(name string, data []byte, f *parsedFile) bool {
 		var r problemList
 		defer v.doc.adopt(&r)
 		shown := v.doc.files.shown(name)
 		root := parseYAML(shown, data, &r)
-		rejoinCalls(root, "", &r)
+		yamltree.RejoinCalls(root, "", r.add)
 		v.doc.files.addOrigin(shown, name, data)
 		f.value = root
 		return root != nil
@@ -144,6 +145,6 @@ func (t Table) Has(column string) bool {
 
 // Cell returns a single value at the place of a row, counted from 0, for reports.
 func (t Table) Cell(row int, column, text string) Node {
-	at := place{t.file.path, t.file.lines.of(row), 1}
-	return Node{t.by.doc, &node{kind: scalarNode, at: at, text: text, madeUp: true}, join(t.by.path, column), at}
+	at := place{File: t.file.path, Line: t.file.lines.of(row), Column: 1}
+	return Node{t.by.doc, &node{Kind: yamltree.Scalar, At: at, Text: text, MadeUp: true}, join(t.by.path, column), at}
 }

@@ -4,9 +4,11 @@ import (
 	"fmt"
 	"path"
 	"reflect"
+	"slices"
 	"strings"
 
 	"github.com/simnode/simnode/internal/reading/quantity"
+	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -17,15 +19,15 @@ const maxOwnParams = 200
 func (l *loader) declareParams() {
 	var members []reflect.StructField
 	l.fields = nil
-	params := l.root.present("params")
-	rejoinCalls(params, "params", &l.problemList)
-	for i := 0; params != nil && i < len(params.entries); i++ {
-		e := params.entries[i]
+	params := l.root.Present("params")
+	yamltree.RejoinCalls(params, "params", l.add)
+	for i := 0; params != nil && i < len(params.Entries); i++ {
+		e := params.Entries[i]
 		if i == maxOwnParams {
-			l.add(e.at, join("params", e.key), faultf("put data into a table", "a scenario has at most %d params", maxOwnParams))
+			l.add(e.At, join("params", e.Key), faultf("put data into a table", "a scenario has at most %d params", maxOwnParams))
 			break
 		}
-		member := declaredParam(i, e.key, e.value.text)
+		member := declaredParam(i, e.Key, e.Value.Text)
 		f, _ := newField(member, "param") // it accepts every type that declaredParam chooses
 		f.index = i
 		members, l.fields = append(members, member), append(l.fields, f)
@@ -70,7 +72,7 @@ func declaredParam(index int, name, text string) reflect.StructField {
 }
 
 func isYAML(name string) bool {
-	return contains([]string{".yaml", ".yml"}, strings.ToLower(path.Ext(name)))
+	return slices.Contains([]string{".yaml", ".yml"}, strings.ToLower(path.Ext(name)))
 }
 
 // newParams returns zero parameters of the type that l.fields describe.

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/reading/quantity"
+	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/textfile"
 )
@@ -279,11 +280,11 @@ func (f *field) checkDefaultList() error {
 	if list == nil {
 		return fmt.Errorf("default %s: it is not a list such as [1, 2]", quote(f.defaultText))
 	}
-	for _, item := range list.items {
-		if item.kind != scalarNode {
+	for _, item := range list.Items {
+		if item.Kind != yamltree.Scalar {
 			return fmt.Errorf("default %s: its elements must be single values", quote(f.defaultText))
 		}
-		if _, fault := f.elem.parse(item.text, false); fault != nil {
+		if _, fault := f.elem.parse(item.Text, false); fault != nil {
 			return fmt.Errorf("default %s: %s", quote(f.defaultText), fault.Text)
 		}
 	}
@@ -293,7 +294,7 @@ func (f *field) checkDefaultList() error {
 // defaultList parses the default of a list parameter. It returns nil if the default is not a list.
 func (f *field) defaultList() *node {
 	var r problemList
-	if n := parseYAML("", []byte(f.defaultText), &r); n != nil && n.kind == listNode {
+	if n := parseYAML("", []byte(f.defaultText), &r); n != nil && n.Kind == yamltree.List {
 		return n
 	}
 	return nil

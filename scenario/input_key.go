@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -24,7 +25,7 @@ func overriddenInputs(set []string) (name string) {
 	for _, s := range set {
 		if path, value, _ := strings.Cut(s, "="); strings.TrimSpace(path) == inputsKey {
 			if n := parseYAML(setFlag, []byte(value), new(problemList)); n != nil {
-				name = n.text
+				name = n.Text
 			}
 		}
 	}
@@ -34,17 +35,17 @@ func overriddenInputs(set []string) (name string) {
 // inputsName returns the name of the table of inputs, or "" if there is none.
 func (l *loader) inputsName() string {
 	if n := l.inputsNode(); n != nil {
-		return n.text
+		return n.Text
 	}
 	return ""
 }
 
 // inputsNode returns the value of the key, or nil. A model's own section of that name comes first.
 func (l *loader) inputsNode() *node {
-	if r := l.reader(); r != nil && contains(r.Sections(), inputsKey) {
+	if r := l.reader(); r != nil && slices.Contains(r.Sections(), inputsKey) {
 		return nil
 	}
-	return l.root.present(inputsKey)
+	return l.root.Present(inputsKey)
 }
 
 // checkInputsKey reports a table of inputs that cannot be opened. Its rows are read after the
@@ -52,10 +53,10 @@ func (l *loader) inputsNode() *node {
 func (l *loader) checkInputsKey() {
 	switch n := l.inputsNode(); {
 	case n == nil:
-	case n.kind != scalarNode:
-		l.add(n.at, inputsKey, faultf("put the inputs into a CSV file with the columns time, entity, input and their fields",
-			"expected a file name, not %v", n.kind))
-	case n.text != "":
+	case n.Kind != yamltree.Scalar:
+		l.add(n.At, inputsKey, faultf("put the inputs into a CSV file with the columns time, entity, input and their fields",
+			"expected a file name, not %v", n.Kind))
+	case n.Text != "":
 		l.openable(inputsKey, n, maxTable, tooLargeTable())
 	}
 }
@@ -123,7 +124,7 @@ func (l *loader) hashInputsFile(h *hasher) {
 		data, _ := readFile(l.files, name, maxTable) // checkInputs reports the fault
 		h.text(inputsKey)
 		h.text(string(data))
-		h.node(l.root.present("start"))
+		h.node(l.root.Present("start"))
 	}
 }
 

@@ -56,7 +56,7 @@ func readInputTable(r *tableReader, p *sim.Program) []sim.Input {
 		if len(p.Inputs) > 0 {
 			break
 		}
-		t.problem(row[0].line, 1, "", faultf("remove the table, or use it with the scenario that it is for",
+		t.problem(row[0].Line, 1, "", faultf("remove the table, or use it with the scenario that it is for",
 			"model %s takes no inputs in this scenario", p.Model.Name))
 		return nil
 	}
@@ -120,7 +120,7 @@ func (t *inputTable) bindColumns(indexes map[*sim.InputInfo][]int) {
 func (t *inputTable) isJournal() bool { return t.participant.at >= 0 && t.sequence.at >= 0 }
 
 func (t *inputTable) inputName(row []cell) string {
-	name := unguarded(t.input.in(row).text)
+	name := unguarded(t.input.in(row).Text)
 	if name == "" && len(t.program.Inputs) == 1 {
 		return t.program.Inputs[0].Name
 	}
@@ -133,7 +133,7 @@ func (t *inputTable) readInput(row []cell) bool {
 	if !t.accepts(row) {
 		return false
 	}
-	in := sim.Input{Time: t.readTime(row), Participant: strings.Clone(unguarded(t.participant.in(row).text))}
+	in := sim.Input{Time: t.readTime(row), Participant: strings.Clone(unguarded(t.participant.in(row).Text))}
 	if v := t.readCell(t.sequence, row); v.IsValid() {
 		in.Sequence = v.Uint()
 	}
@@ -150,7 +150,7 @@ func (t *inputTable) readInput(row []cell) bool {
 		return false
 	}
 	if err := info.Check(in.Values); err != nil {
-		t.problem(row[0].line, 1, "", faultf("change or remove the row", "input %s is refused: %s", info.Name, shorten(err.Error())))
+		t.problem(row[0].Line, 1, "", faultf("change or remove the row", "input %s is refused: %s", info.Name, shorten(err.Error())))
 		return false
 	}
 	t.keep(in, row)
@@ -159,11 +159,11 @@ func (t *inputTable) readInput(row []cell) bool {
 
 // refuse reports a fault in a cell, or at the start of a row that lacks the cell.
 func (t *inputTable) refuse(c *column, row []cell, f *fault) {
-	t.problem(cmp.Or(c.in(row).line, row[0].line), max(c.in(row).column, 1), c.name, f)
+	t.problem(cmp.Or(c.in(row).Line, row[0].Line), max(c.in(row).Column, 1), c.name, f)
 }
 
 func (t *inputTable) readTime(row []cell) sim.Time {
-	if text := t.time.in(row).text; cellNumeral(text).Sign == "-" && strings.ContainsAny(text, "123456789") {
+	if text := t.time.in(row).Text; cellNumeral(text).Sign == "-" && strings.ContainsAny(text, "123456789") {
 		t.refuse(t.time, row, faultf("a run starts at time 0: make it later, or remove the row", "%s is before the start", quote(text)))
 	} else if v := t.readCell(t.time, row); v.IsValid() {
 		return sim.Time(v.Int())
@@ -173,7 +173,7 @@ func (t *inputTable) readTime(row []cell) sim.Time {
 
 // readReceiver returns the entity of a row. info is nil if the row's input is unknown.
 func (t *inputTable) readReceiver(row []cell, info *sim.InputInfo) sim.EntityID {
-	p, text := t.program, t.entity.in(row).text
+	p, text := t.program, t.entity.in(row).Text
 	id, f := t.entityIn(text)
 	switch {
 	case text == "":
@@ -219,10 +219,10 @@ func (t *inputTable) readValue(c *column, row []cell, info *sim.InputInfo, of *s
 	case t.lacks(c, row, of):
 		f = faultf(missingValueHelp(c, of), "input %s needs a value for %s", info.Name, of.Name)
 	case of.Type == sim.TextInput:
-		v.Text, f = inputText(of, strings.Clone(unguarded(at.text)))
-	case of.Type == sim.EntityInput && at.text != "0":
+		v.Text, f = inputText(of, strings.Clone(unguarded(at.Text)))
+	case of.Type == sim.EntityInput && at.Text != "0":
 		var id sim.EntityID
-		id, f = t.entityIn(at.text)
+		id, f = t.entityIn(at.Text)
 		v.Whole = int64(id)
 	case of.Type != sim.EntityInput:
 		parsed := t.readCell(c, row)
@@ -244,10 +244,10 @@ func (t *inputTable) readValue(c *column, row []cell, info *sim.InputInfo, of *s
 // may stem from a program that quotes every cell.
 func (t *inputTable) lacks(c *column, row []cell, of *sim.InputField) bool {
 	at := c.in(row)
-	if of.Type != sim.TextInput || at.text != "" || !at.quoted {
-		return c.isMissing(at.text)
+	if of.Type != sim.TextInput || at.Text != "" || !at.Quoted {
+		return c.isMissing(at.Text)
 	}
-	return len(of.Enum) > 0 && !contains(of.Enum, "") || of.Default != nil && t.time.in(row).quoted && !t.isJournal()
+	return len(of.Enum) > 0 && !slices.Contains(of.Enum, "") || of.Default != nil && t.time.in(row).Quoted && !t.isJournal()
 }
 
 func missingValueHelp(c *column, of *sim.InputField) string {
@@ -278,7 +278,7 @@ func (t *inputTable) checkOtherCells(row []cell, info *sim.InputInfo) {
 	columns := t.columns[len(sim.InputColumns()):]
 	for i, c := range columns {
 		same := func(other *column) bool { return other.at == c.at }
-		if c.at < 0 || c.at >= len(row) || row[c.at].text == "" || isMissingMarker(row[c.at].text) ||
+		if c.at < 0 || c.at >= len(row) || row[c.at].Text == "" || isMissingMarker(row[c.at].Text) ||
 			slices.ContainsFunc(t.fields[info], same) || slices.ContainsFunc(columns[:i], same) {
 			continue
 		}
@@ -289,7 +289,7 @@ func (t *inputTable) checkOtherCells(row []cell, info *sim.InputInfo) {
 				help += " " + strconv.Quote(f.Name)
 			}
 		}
-		t.problem(row[c.at].line, row[c.at].column, c.name, faultf(help, "input %s has no field %s", info.Name, c.name))
+		t.problem(row[c.at].Line, row[c.at].Column, c.name, faultf(help, "input %s has no field %s", info.Name, c.name))
 	}
 }
 
@@ -317,7 +317,7 @@ func (t *inputTable) warnOfInputs() {
 	}
 	if t.late.count > 0 {
 		t.warnOf(t.late, t.time.name, faultf("make it earlier, or the run longer",
-			"the row is not used, because %s is not before the end of the run, %v", quote(t.late.first.text), t.program.End))
+			"the row is not used, because %s is not before the end of the run, %v", quote(t.late.first.Text), t.program.End))
 	}
 	if t.repeats.count > 0 {
 		t.warnOf(t.repeats, "", faultf("remove it, or give it a sequence number of its own",

@@ -12,5 +12,5 @@ func IsSweep(path string, o Options) bool {
 		return true
 	}
 	f, err := find(path, o)
-	return err == nil && parseYAML(f.path, f.text, new(problemList)).get("sweep") != nil
+	return err == nil && parseYAML(f.path, f.text, new(problemList)).Get("sweep") != nil
 }

@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/outdir/asrun"
+	"github.com/simnode/simnode/internal/reading/csvtext"
 )
 
 // largeTable is the size in bytes above which the file of a streamed table is neither held in
@@ -139,7 +140,7 @@ type pinnedFile struct {
 func pin(content *io.SectionReader, want string) (*pinnedFile, *fault) {
 	p := &pinnedFile{content: content, size: content.Size()}
 	if p.size > maxStreamed {
-		return nil, tableBeyond(maxStreamed)
+		return nil, csvtext.TooLarge(maxStreamed)
 	}
 	sum, buffer := sha256.New(), make([]byte, 32*pinnedBlock)
 	for at := int64(0); at < p.size; at += int64(len(buffer)) {

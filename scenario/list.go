@@ -75,21 +75,21 @@ func termsLikelihood(text string, terms [][]string) listLikelihood {
 // that it started with.
 func (l *loader) checkElementSpaces(f *field, path string, items []*node, i int) {
 	n, alone := items[i], len(items) == 1
-	switch likelihood := f.listLikelihood(n.text); {
+	switch likelihood := f.listLikelihood(n.Text); {
 	case likelihood == probablySeveral && alone && !l.fromBundle():
-		l.add(n.at, path, faultf("separate values with commas, or write one value without spaces",
-			"%s is ambiguous: it may be one value or several", quote(n.text)))
+		l.add(n.At, path, faultf("separate values with commas, or write one value without spaces",
+			"%s is ambiguous: it may be one value or several", quote(n.Text)))
 	case likelihood == probablySeveral, likelihood == perhapsSeveral && alone:
-		l.warn(n.at, path, f.readAsOne(n.text, "separate values with commas"))
+		l.warn(n.At, path, f.readAsOne(n.Text, "separate values with commas"))
 	}
 }
 
 // checkValueSpaces warns of a single value that looks like several. "3 600 s" is plausible in a
 // scenario file, but on a command line it may be an attempt to vary a parameter.
 func (l *loader) checkValueSpaces(f *field, path string, n *node) {
-	sum := len(durationTerm.FindAllString(n.text, 2)) > 1
-	if (sum || n.at.file == setFlag) && f.listLikelihood(n.text) == probablySeveral {
-		l.warn(n.at, path, f.readAsOne(n.text, "to try several values, use sweep --vary with commas"))
+	sum := len(durationTerm.FindAllString(n.Text, 2)) > 1
+	if (sum || n.At.File == setFlag) && f.listLikelihood(n.Text) == probablySeveral {
+		l.warn(n.At, path, f.readAsOne(n.Text, "to try several values, use sweep --vary with commas"))
 	}
 }
 

@@ -39,13 +39,12 @@ func seedAndEnd(p *sim.Program) []Parameter {
 
 func (l *loader) parameters() (list []Parameter) {
 	for _, f := range l.fields {
-		e := l.root.present("params").get(f.name)
+		e := l.root.Present("params").Get(f.name)
 		if e == nil {
 			e = l.defaultEntry(f)
 		}
-		value, _ := new(yamlWriter).flow(e.value)
 		list = append(list, Parameter{
-			Path: "params." + f.name, Value: value, Default: f.defaultText, Type: f.typeText(),
+			Path: "params." + f.name, Value: e.Value.Flow(), Default: f.defaultText, Type: f.typeText(),
 			Unit: f.measure.Name, Allowed: f.allowedText(), Doc: f.doc,
 			File: f.kind == fileField || f.kind == tableField,
 		})

@@ -9,6 +9,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/reading/quantity"
+	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -24,22 +25,22 @@ func (l *loader) readParams() {
 	l.knownKeys(section, "params", fieldNames(l.fields))
 	to := reflect.ValueOf(l.params).Elem()
 	for _, f := range l.fields {
-		l.readParam(f, section.get(f.name), to.Field(f.index))
+		l.readParam(f, section.Get(f.name), to.Field(f.index))
 	}
 }
 
 // section returns a top-level section of the file, or an empty one if it is missing. A value that
 // is not a mapping is reported and treated as empty.
 func (l *loader) section(name string) *node {
-	e := l.root.get(name)
-	if e == nil || e.value.kind == nullNode {
-		return &node{kind: mapNode}
+	e := l.root.Get(name)
+	if e == nil || e.Value.Kind == yamltree.Null {
+		return &node{Kind: yamltree.Mapping}
 	}
-	if e.value.kind != mapNode {
-		l.add(e.value.at, name, faultf("write its keys below it, indented", "expected a mapping, not %v", e.value.kind))
-		return &node{kind: mapNode}
+	if e.Value.Kind != yamltree.Mapping {
+		l.add(e.Value.At, name, faultf("write its keys below it, indented", "expected a mapping, not %v", e.Value.Kind))
+		return &node{Kind: yamltree.Mapping}
 	}
-	return e.value
+	return e.Value
 }
 
 func (l *loader) readParam(f *field, e *entry, to reflect.Value) {
@@ -49,7 +50,7 @@ func (l *loader) readParam(f *field, e *entry, to reflect.Value) {
 	case given:
 	case f.hasDefault:
 		e = l.defaultEntry(f)
-	case l.root.present("sweep").present("vary").get(path) != nil:
+	case l.root.Present("sweep").Present("vary").Get(path) != nil:
 		l.add(l.place("params"), path, faultf("use the sweep command, or choose a value with --set "+path+"=VALUE", "only the sweep gives it a value"))
 	case !l.sweeping && l.sweep.Design == tableDesign:
 		l.add(l.place("params"), path, faultf("use the sweep command, or choose a value with --set "+path+"=VALUE", "missing, and only a sweep reads sweep.table"))
@@ -60,43 +61,28 @@ func (l *loader) readParam(f *field, e *entry, to reflect.Value) {
 		return
 	}
 	if !given {
-		l.files.allowBuiltin(e.value.text)
+		l.files.allowBuiltin(e.Value.Text)
 	}
-	if e.value.kind == nullNode && given {
-		l.add(e.at, path, faultf(f.noValueHelp(), "has no value"))
+	if e.Value.Kind == yamltree.Null && given {
+		l.add(e.At, path, faultf(f.noValueHelp(), "has no value"))
 		return
 	}
-	l.bind(f, path, e.value, to)
+	l.bind(f, path, e.Value, to)
 	if given && !l.varies(path) {
-		l.checkValueSpaces(f, path, e.value)
+		l.checkValueSpaces(f, path, e.Value)
 	}
-	l.scenario.Settings = append(l.scenario.Settings, Setting{f.name, e.value.summary(), given})
+	l.scenario.Settings = append(l.scenario.Settings, Setting{f.name, e.Value.Summary(), given})
 }
 
 // defaultEntry returns the default, which paramFields has checked, as if it had been written.
 func (l *loader) defaultEntry(f *field) *entry {
 	at := l.place("model")
-	n := &node{kind: scalarNode, at: at, text: f.defaultText}
+	n := &node{Kind: yamltree.Scalar, At: at, Text: f.defaultText}
 	if f.kind == listField && f.defaultText != "" {
 		n = f.defaultList()
-		n.moveTo(at)
+		n.MoveTo(at)
 	}
-	return &entry{f.name, at, n}
-}
-
-// summary formats a value on one line.
-func (n *node) summary() string {
-	switch n.kind {
-	case listNode:
-		parts := make([]string, len(n.items))
-		for i, item := range n.items {
-			parts[i] = item.summary()
-		}
-		return "[" + strings.Join(parts, ", ") + "]"
-	case scalarNode:
-		return n.text
-	}
-	return ""
+	return &entry{Key: f.name, At: at, Value: n}
 }
 
 // bind reads the value n into to.
@@ -105,8 +91,8 @@ func (l *loader) bind(f *field, path string, n *node, to reflect.Value) {
 		l.bindList(f, path, n, to)
 		return
 	}
-	if n.kind != scalarNode {
-		l.add(n.at, path, faultf(f.help(), "expected a single value, not %v", n.kind))
+	if n.Kind != yamltree.Scalar {
+		l.add(n.At, path, faultf(f.help(), "expected a single value, not %v", n.Kind))
 		return
 	}
 	switch f.kind {
@@ -115,9 +101,9 @@ func (l *loader) bind(f *field, path string, n *node, to reflect.Value) {
 	case tableField:
 		l.bindTable(f, path, n, to)
 	default:
-		v, fault := l.parse(f, l.calendar.elapsed(f, n.text))
+		v, fault := l.parse(f, l.calendar.elapsed(f, n.Text))
 		if fault != nil {
-			l.add(n.at, path, fault)
+			l.add(n.At, path, fault)
 			return
 		}
 		to.Set(v)
@@ -127,8 +113,8 @@ func (l *loader) bind(f *field, path string, n *node, to reflect.Value) {
 
 // warnOfReading warns if a valid value could also have been interpreted in another way.
 func (l *loader) warnOfReading(f *field, path string, n *node) {
-	if assumed := l.calendar.assumption(f, n.text); assumed != nil {
-		l.warn(n.at, path, assumed)
+	if assumed := l.calendar.assumption(f, n.Text); assumed != nil {
+		l.warn(n.At, path, assumed)
 	}
 }
 
@@ -154,16 +140,16 @@ func (l *loader) parse(f *field, text string) (reflect.Value, *fault) {
 }
 
 func (l *loader) bindList(f *field, path string, n *node, to reflect.Value) {
-	if n.kind == scalarNode && n.text == "" {
+	if n.Kind == yamltree.Scalar && n.Text == "" {
 		return // An empty default.
 	}
-	if n.kind != listNode {
-		l.add(n.at, path, faultf("write it in brackets, such as [1, 2]", "expected a list, not %v", n.kind))
+	if n.Kind != yamltree.List {
+		l.add(n.At, path, faultf("write it in brackets, such as [1, 2]", "expected a list, not %v", n.Kind))
 		return
 	}
-	list := reflect.MakeSlice(f.typ, len(n.items), len(n.items))
-	for i, item := range n.items {
-		l.checkComma(f.elem, path, n.items, i)
+	list := reflect.MakeSlice(f.typ, len(n.Items), len(n.Items))
+	for i, item := range n.Items {
+		l.checkComma(f.elem, path, n.Items, i)
 		l.bind(f.elem, fmt.Sprintf("%s[%d]", path, i), item, list.Index(i))
 	}
 	to.Set(list)
@@ -173,45 +159,45 @@ func (l *loader) bindList(f *field, path string, n *node, to reflect.Value) {
 // thousands group of the previous element.
 func (l *loader) checkComma(f *field, path string, items []*node, i int) {
 	l.checkElementSpaces(f, path, items, i)
-	if item := items[i]; i > 0 && f.numeric() && item.afterBareComma && quantity.Digits(item.text) == 3 && item.text[0] == '0' && !l.verbatim() {
-		l.add(item.at, path, faultf("write numbers without thousands commas, and a space between elements",
-			"%s is ambiguous: a comma separates the elements of a list", quote(items[i-1].text+","+item.text)))
+	if item := items[i]; i > 0 && f.numeric() && item.AfterBareComma && quantity.Digits(item.Text) == 3 && item.Text[0] == '0' && !l.verbatim() {
+		l.add(item.At, path, faultf("write numbers without thousands commas, and a space between elements",
+			"%s is ambiguous: a comma separates the elements of a list", quote(items[i-1].Text+","+item.Text)))
 	}
 }
 
 func (l *loader) bindFile(f *field, path string, n *node, to reflect.Value) {
-	if n.text == "" && f.hasDefault && f.defaultText == "" {
+	if n.Text == "" && f.hasDefault && f.defaultText == "" {
 		return // The empty default means that there is no file.
 	}
 	if !l.openable(path, n, maxFile, tooLargeFile(maxFile)) {
 		return
 	}
-	data, fault := readFile(l.files, n.text, maxFile)
+	data, fault := readFile(l.files, n.Text, maxFile)
 	if fault != nil {
-		l.add(n.at, path, fault)
+		l.add(n.At, path, fault)
 		return
 	}
-	to.Set(reflect.ValueOf(sim.File{Name: n.text, Data: data}))
+	to.Set(reflect.ValueOf(sim.File{Name: n.Text, Data: data}))
 }
 
 // openable reports whether the file named by n exists, is a regular file and has at most limit
 // bytes. It does not read the file.
 func (l *loader) openable(path string, n *node, limit int64, tooLarge *fault) bool {
-	if n.text == "" || strings.ContainsRune(n.text, 0) {
-		l.add(n.at, path, faultf("paths are relative to the scenario", "expected a file name"))
+	if n.Text == "" || strings.ContainsRune(n.Text, 0) {
+		l.add(n.At, path, faultf("paths are relative to the scenario", "expected a file name"))
 		return false
 	}
-	file, fault := withoutKeeping(l.files).open(n.text)
+	file, fault := withoutKeeping(l.files).open(n.Text)
 	if fault != nil {
-		if !filepath.IsAbs(n.text) {
+		if !filepath.IsAbs(n.Text) {
 			fault.Help = strings.TrimPrefix(fault.Help+"; paths are relative to the scenario", "; ")
 		}
-		l.add(n.at, path, fault)
+		l.add(n.At, path, fault)
 		return false
 	}
 	defer file.Close()
 	if sizeOf(file) > limit {
-		l.add(n.at, path, faultf(tooLarge.Help, "%s: %s", quote(n.text), tooLarge.Text))
+		l.add(n.At, path, faultf(tooLarge.Help, "%s: %s", quote(n.Text), tooLarge.Text))
 		return false
 	}
 	return true

@@ -64,6 +64,8 @@ const maxProblems = 200
 // fault is what is wrong with a value, before its place is known.
 type fault = flaw.Flaw
 
+type place = flaw.Place
+
 func faultf(help, format string, args ...any) *fault { return flaw.New(help, format, args...) }
 
 func quote(s string) string { return flaw.Quote(s) }
@@ -78,8 +80,12 @@ type problemList struct {
 }
 
 func newProblem(at place, field string, f *fault) Problem {
-	return Problem{at.file, at.line, at.column, field, oneLine(f.Text), oneLine(f.Help)}
+	return Problem{at.File, at.Line, at.Column, field, oneLine(f.Text), oneLine(f.Help)}
 }
+
+func (p Problem) place() place { return place{File: p.File, Line: p.Line, Column: p.Column} }
+
+func (p Problem) fault() *fault { return &fault{Text: p.Text, Help: p.Help} }
 
 func comparePlaces(a, b Problem) int {
 	return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line), cmp.Compare(a.Column, b.Column))

@@ -97,7 +97,7 @@ func (l *loader) setupProblems(err error) {
 	var failed *streamError
 	switch {
 	case errors.As(err, &failed):
-		l.add(place{file: failed.file}, failed.path, failed.fault)
+		l.add(place{File: failed.file}, failed.path, failed.fault)
 		return
 	case errors.As(err, &own):
 		l.add(l.place("model"), "model", faultf(modelBugHelp, "model %s: %s", l.scenario.Model.Name, err.Error()))
@@ -152,7 +152,7 @@ func (l *loader) rowPlace(p *sim.ParamError, otherwise place) place {
 	if line == 0 {
 		return otherwise
 	}
-	return place{l.tables[splitPath(p.Path)[1]].path, line, 1}
+	return place{File: l.tables[splitPath(p.Path)[1]].path, Line: line, Column: 1}
 }
 
 // checkProgram checks what setup declared.

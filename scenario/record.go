@@ -3,6 +3,7 @@ package scenario
 import (
 	"fmt"
 	"reflect"
+	"slices"
 )
 
 // Record holds the recording settings of a run.
@@ -43,7 +44,7 @@ func (l *loader) readRecord() {
 
 func (l *loader) refuseRepeats(path string, list []string) {
 	for i, item := range list {
-		if contains(list[:i], item) {
+		if slices.Contains(list[:i], item) {
 			path := fmt.Sprintf("%s[%d]", path, i)
 			l.add(l.place(path), path, faultf("keep one", "%s is given twice", item))
 		}
@@ -51,7 +52,7 @@ func (l *loader) refuseRepeats(path string, list []string) {
 }
 
 func (l *loader) bindKey(n *node, key string, f *field, to any) {
-	if e := n.get(key); e != nil {
-		l.bind(f, "record."+key, e.value, reflect.ValueOf(to).Elem())
+	if e := n.Get(key); e != nil {
+		l.bind(f, "record."+key, e.Value, reflect.ValueOf(to).Elem())
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/geo/tracks"
+	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -38,7 +39,7 @@ func (l *loader) readTracks(n *node) {
 	l.bindKey(n, "tracks", textList(tracks.Formats()), &t.formats)
 	l.bindKey(n, "track_kinds", textList(nil), &t.kinds)
 	l.bindKey(n, "track_tolerance", toleranceField(), &t.tolerance)
-	if e := n.get("track_origin"); e != nil {
+	if e := n.Get("track_origin"); e != nil {
 		l.readTrackOrigin(e)
 	}
 	if l.count == before {
@@ -50,11 +51,11 @@ func (l *loader) readTracks(n *node) {
 		t.formats = nil
 	case len(t.formats) == 0:
 		for _, key := range trackOptions() {
-			if e := n.get(key); e != nil {
-				l.warn(e.at, "record."+key, faultf("remove it, or add formats to record.tracks", "not used, because no tracks are recorded"))
+			if e := n.Get(key); e != nil {
+				l.warn(e.At, "record."+key, faultf("remove it, or add formats to record.tracks", "not used, because no tracks are recorded"))
 			}
 		}
-	case n.get("track_kinds") != nil && len(t.kinds) == 0:
+	case n.Get("track_kinds") != nil && len(t.kinds) == 0:
 		l.add(l.place("record.track_kinds"), "record.track_kinds", faultf("name the kinds to track, or remove it", "the list is empty"))
 	case l.sweeping:
 		l.warn(l.place("record.tracks"), "record.tracks", faultf("for the tracks of one run, use the command run", "not used, because a sweep writes no tracks"))
@@ -64,16 +65,16 @@ func (l *loader) readTracks(n *node) {
 
 func (l *loader) readTrackOrigin(e *entry) {
 	const path, help = "record.track_origin", "expected a place such as {lat: 40.5 deg, lon: -74 deg}"
-	if e.value.kind != mapNode {
-		l.add(e.value.at, path, faultf(help, "expected a mapping, not %v", e.value.kind))
+	if e.Value.Kind != yamltree.Mapping {
+		l.add(e.Value.At, path, faultf(help, "expected a mapping, not %v", e.Value.Kind))
 		return
 	}
-	l.knownKeys(e.value, path, []string{"lat", "lon"})
+	l.knownKeys(e.Value, path, []string{"lat", "lon"})
 	angle := func(key string, most float64, to *float64) {
-		if a := e.value.get(key); a != nil {
-			l.bind(angleField(most), join(path, key), a.value, reflect.ValueOf(to).Elem())
+		if a := e.Value.Get(key); a != nil {
+			l.bind(angleField(most), join(path, key), a.Value, reflect.ValueOf(to).Elem())
 		} else {
-			l.add(e.value.at, join(path, key), faultf(help, "missing"))
+			l.add(e.Value.At, join(path, key), faultf(help, "missing"))
 		}
 	}
 	angle("lat", 90, &l.tracks.origin.Y)
@@ -103,12 +104,12 @@ func (l *loader) setTracks(p *sim.Program) (warnings []Problem) {
 		t.Start = l.calendar.start.UTC()
 	}
 	// kepler.gl knows a time in seconds by its 9 or 10 digits.
-	if at := t.Start.Unix(); (at < 1e8 || at >= 1e10) && contains(t.Formats, "geojson") {
+	if at := t.Start.Unix(); (at < 1e8 || at >= 1e10) && slices.Contains(t.Formats, "geojson") {
 		warnings = append(warnings, newWarning(l.place("start"), "start",
 			faultf("to animate tracks.geojson there, choose another start", "kepler.gl reads only times from March 1973 to 2286")))
 	}
-	if e := l.root.present("record").get("track_origin"); e != nil && p.Space.Kind == sim.Earth {
-		warnings = append(warnings, newWarning(e.at, "record.track_origin", faultf("remove it", "not used, because the space is the earth")))
+	if e := l.root.Present("record").Get("track_origin"); e != nil && p.Space.Kind == sim.Earth {
+		warnings = append(warnings, newWarning(e.At, "record.track_origin", faultf("remove it", "not used, because the space is the earth")))
 	}
 	p.SetTracks(t)
 	return warnings
@@ -136,14 +137,14 @@ func (l *loader) trackedKinds(p *sim.Program) (tracked []bool, warnings []Proble
 			onGrid = append(onGrid, k.Name)
 		case !k.Tiles:
 			possible = append(possible, k.Name)
-			tracked[i] = contains(named, k.Name) || len(named) == 0 && !k.Style.Hidden && k.Style.Side == 0
+			tracked[i] = slices.Contains(named, k.Name) || len(named) == 0 && !k.Style.Hidden && k.Style.Side == 0
 		}
 	}
 	for i, name := range named {
 		path := fmt.Sprintf("record.track_kinds[%d]", i)
-		if contains(onGrid, name) {
+		if slices.Contains(onGrid, name) {
 			l.add(l.place(path), path, faultf(choiceHelp("", "other kinds", possible), "kind %s cannot be tracked: %s", name, noPublications))
-		} else if !contains(possible, name) {
+		} else if !slices.Contains(possible, name) {
 			l.add(l.place(path), path, faultf(choiceHelp(name, "kinds to track", possible), "unknown kind %s", quote(name)))
 		}
 	}

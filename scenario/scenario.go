@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 
 	"github.com/simnode/simnode/internal/reading/quantity"
+	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/textfile"
 )
@@ -153,14 +154,14 @@ func sections() []string {
 
 func (l *loader) run() {
 	switch {
-	case l.root.kind == nullNode:
-		l.root.kind = mapNode
+	case l.root.Kind == yamltree.Null:
+		l.root.Kind = yamltree.Mapping
 		if len(l.options.Set) == 0 {
-			l.add(l.root.at, "", faultf("begin with \"model: NAME\"; "+choiceHelp("", "models", l.modelNames()), "the scenario is empty"))
+			l.add(l.root.At, "", faultf("begin with \"model: NAME\"; "+choiceHelp("", "models", l.modelNames()), "the scenario is empty"))
 			return
 		}
-	case l.root.kind != mapNode:
-		l.add(l.root.at, "", faultf("begin with \"model: NAME\"", "a scenario must be a mapping, not %v", l.root.kind))
+	case l.root.Kind != yamltree.Mapping:
+		l.add(l.root.At, "", faultf("begin with \"model: NAME\"", "a scenario must be a mapping, not %v", l.root.Kind))
 		return
 	}
 	l.applySets("model")
@@ -213,10 +214,10 @@ func (l *loader) run() {
 
 // knownKeys reports the keys of a section that are not among the allowed ones.
 func (l *loader) knownKeys(n *node, path string, allowed []string) {
-	for _, e := range n.entries {
-		if !contains(allowed, e.key) {
-			help := keyHelp(e) + l.misplacedHelp(path, e.key, allowed) + choiceHelp(e.key, "keys here", allowed)
-			l.add(e.at, join(path, e.key), faultf(help, "unknown key"))
+	for _, e := range n.Entries {
+		if !slices.Contains(allowed, e.Key) {
+			help := keyHelp(e) + l.misplacedHelp(path, e.Key, allowed) + choiceHelp(e.Key, "keys here", allowed)
+			l.add(e.At, join(path, e.Key), faultf(help, "unknown key"))
 		}
 	}
 }
@@ -228,7 +229,7 @@ func (l *loader) misplacedHelp(path, key string, allowed []string) string {
 	case nearest(key, allowed) != "":
 	case path == "" && param != "":
 		return fmt.Sprintf("did you mean %q? ", join("params", param))
-	case path == "params" && contains(sections(), key):
+	case path == "params" && slices.Contains(sections(), key):
 		return fmt.Sprintf("did you mean %q outside params? ", key)
 	}
 	return ""
@@ -238,21 +239,12 @@ func (l *loader) misplacedHelp(path, key string, allowed []string) string {
 // number.
 func keyHelp(e *entry) string {
 	switch {
-	case textfile.PlainSpaces(e.key) != e.key:
+	case textfile.PlainSpaces(e.Key) != e.Key:
 		return "replace its no-break space with a plain one; "
-	case quantity.Digits(e.key) > 0 && e.value.kind == nullNode:
+	case quantity.Digits(e.Key) > 0 && e.Value.Kind == yamltree.Null:
 		return "a comma ends a value inside { }: write numbers without decimal or thousands commas; "
 	}
 	return ""
-}
-
-func contains(list []string, s string) bool {
-	for _, x := range list {
-		if x == s {
-			return true
-		}
-	}
-	return false
 }
 
 func (l *loader) modelNames() []string {
@@ -265,9 +257,9 @@ func (l *loader) modelNames() []string {
 
 // readModel finds the model and its parameters' declaration.
 func (l *loader) readModel() bool {
-	e := l.root.get("model")
+	e := l.root.Get("model")
 	if e == nil {
-		l.add(l.root.at, "model", faultf(choiceHelp("", "models", l.modelNames()), "missing"))
+		l.add(l.root.At, "model", faultf(choiceHelp("", "models", l.modelNames()), "missing"))
 		return false
 	}
 	name, ok := l.text(e, "model")
@@ -280,7 +272,7 @@ func (l *loader) readModel() bool {
 		}
 		fields, err := paramFields(m)
 		if err != nil {
-			l.add(e.value.at, "model", faultf(modelBugHelp, "%v", err))
+			l.add(e.Value.At, "model", faultf(modelBugHelp, "%v", err))
 			return false
 		}
 		l.scenario.Model, l.fields = m, fields
@@ -289,21 +281,21 @@ func (l *loader) readModel() bool {
 		}
 		return true
 	}
-	l.add(e.value.at, "model", faultf(choiceHelp(name, "models", l.modelNames()), "unknown model %s", quote(name)))
+	l.add(e.Value.At, "model", faultf(choiceHelp(name, "models", l.modelNames()), "unknown model %s", quote(name)))
 	return false
 }
 
 // text returns the text of a single value.
 func (l *loader) text(e *entry, path string) (string, bool) {
-	if e.value.kind != scalarNode {
-		l.add(e.value.at, path, faultf("set a single value, or remove the line", "expected a single value, not %v", e.value.kind))
+	if e.Value.Kind != yamltree.Scalar {
+		l.add(e.Value.At, path, faultf("set a single value, or remove the line", "expected a single value, not %v", e.Value.Kind))
 		return "", false
 	}
-	return e.value.text, true
+	return e.Value.Text, true
 }
 
 func (l *loader) readTitle() {
-	if e := l.root.get("title"); e != nil {
+	if e := l.root.Get("title"); e != nil {
 		l.scenario.Title, _ = l.text(e, "title")
 	}
 }
@@ -312,13 +304,13 @@ func (l *loader) readTitle() {
 // the file. A value from --set is returned even if a flag overrides it, so that a mistake in it is
 // still reported.
 func (l *loader) entriesFor(key, flag string) (entries []*entry) {
-	written := l.root.get(key)
-	if written != nil && (flag == "" || written.value.at.file == setFlag) {
+	written := l.root.Get(key)
+	if written != nil && (flag == "" || written.Value.At.File == setFlag) {
 		entries = append(entries, written)
 	}
 	if flag != "" {
-		at := place{file: "--" + key}
-		entries = append(entries, &entry{key, at, &node{kind: scalarNode, at: at, text: flag}})
+		at := place{File: "--" + key}
+		entries = append(entries, &entry{Key: key, At: at, Value: &node{Kind: yamltree.Scalar, At: at, Text: flag}})
 	}
 	return entries
 }
@@ -337,7 +329,7 @@ func (l *loader) takeSeed(e *entry, text string) {
 	v, fault := l.parse(&f, text)
 	if fault != nil {
 		fault.Help = "expected a whole number from 0 to 18446744073709551615"
-		l.add(e.value.at, "seed", fault)
+		l.add(e.Value.At, "seed", fault)
 		return
 	}
 	l.scenario.Seed = v.Uint()
@@ -358,19 +350,19 @@ func endField() *field {
 
 func (l *loader) takeEnd(e *entry, text string) {
 	if number, _ := quantity.CutNumber(strings.TrimSpace(text)); strings.HasPrefix(number, "-") {
-		l.add(e.value.at, "end", faultf("a run starts at time 0; expected a duration such as \"1 d\"", "%s is before the start", quote(text)))
+		l.add(e.Value.At, "end", faultf("a run starts at time 0; expected a duration such as \"1 d\"", "%s is before the start", quote(text)))
 		return
 	}
 	d, fault := l.parseEnd(text)
 	switch {
 	case fault != nil:
-		l.add(e.value.at, "end", fault)
+		l.add(e.Value.At, "end", fault)
 	case d == 0:
-		l.add(e.value.at, "end", faultf("a run starts at time 0; expected a duration such as \"1 d\"", "the run ends when it starts"))
+		l.add(e.Value.At, "end", faultf("a run starts at time 0; expected a duration such as \"1 d\"", "the run ends when it starts"))
 	default:
 		l.end = sim.Time(d)
-		l.warnOfReading(endField(), "end", e.value)
-		l.checkValueSpaces(endField(), "end", e.value)
+		l.warnOfReading(endField(), "end", e.Value)
+		l.checkValueSpaces(endField(), "end", e.Value)
 	}
 }
 
@@ -402,9 +394,9 @@ func (l *loader) takePace(e *entry, text string) {
 	switch {
 	case fault != nil:
 		fault.Help = help
-		l.add(e.value.at, "pace", fault)
+		l.add(e.Value.At, "pace", fault)
 	case v.Float() < minPace || v.Float() > maxPace:
-		l.add(e.value.at, "pace", faultf(help, "%s is out of range", quote(text)))
+		l.add(e.Value.At, "pace", faultf(help, "%s is out of range", quote(text)))
 	default:
 		l.scenario.Pace = v.Float()
 	}
@@ -413,18 +405,18 @@ func (l *loader) takePace(e *entry, text string) {
 // place returns where the field at path was written, or the nearest section above it, or the line
 // of the model.
 func (l *loader) place(path string) place {
-	at, n := place{file: l.file, line: 1, column: 1}, l.root
-	if e := l.root.get("model"); e != nil {
-		at = e.at
+	at, n := place{File: l.file, Line: 1, Column: 1}, l.root
+	if e := l.root.Get("model"); e != nil {
+		at = e.At
 	}
 	for _, step := range splitPath(path) {
-		next := n.child(step)
+		next := n.Child(step)
 		if next == nil {
 			return at
 		}
-		at = next.at
-		if e := n.get(step); e != nil && next.kind == mapNode {
-			at = e.at
+		at = next.At
+		if e := n.Get(step); e != nil && next.Kind == yamltree.Mapping {
+			at = e.At
 		}
 		n = next
 	}

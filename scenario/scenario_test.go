@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -262,7 +263,7 @@ func TestBadInputLine100MB(t *testing.T) {
 // quadratic time.
 func TestHostileText(t *testing.T) {
 	for _, unit := range []string{"[", "\"", "a: ", "- a\n", "é", "a:\n  b: 1\n"} {
-		for _, size := range []int{maxScenario, maxTokens / 2} {
+		for _, size := range []int{yamltree.MaxBytes, yamltree.MaxTokens / 2} {
 			text := strings.Repeat(unit, size/len(unit))
 			_, err := load("s.yaml", []byte(text), Options{Models: testModels()})
 			if err == nil || len(err.Error()) > 100_000 {

@@ -182,9 +182,9 @@ func (f *field) defaultItems() []any {
 	if n == nil {
 		return items
 	}
-	for _, i := range n.items {
+	for _, i := range n.Items {
 		e := *f.elem
-		e.defaultText = i.text
+		e.defaultText = i.Text
 		items = append(items, e.defaultValue())
 	}
 	return items

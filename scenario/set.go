@@ -2,12 +2,12 @@ package scenario
 
 import (
 	"slices"
-	"strconv"
 	"strings"
 	"unicode"
 	"unicode/utf8"
 
 	"github.com/simnode/simnode/internal/base/bytesize"
+	"github.com/simnode/simnode/scenario/internal/yamltree"
 )
 
 // setFlag is the file name in the place of a value that comes from an override.
@@ -27,27 +27,13 @@ func splitPath(path string) []string {
 	return strings.Split(path, ".")
 }
 
-// child returns the value below n at a step of a path: a key or the index of a list.
-func (n *node) child(step string) *node {
-	if n.kind == listNode {
-		if i, err := strconv.Atoi(step); err == nil && i >= 0 && i < len(n.items) {
-			return n.items[i]
-		}
-		return nil
-	}
-	if e := n.get(step); e != nil {
-		return e.value
-	}
-	return nil
-}
-
 // applySets applies the overrides of the model if only is "model", and all other overrides if only
 // is empty. Unknown keys are reported later, when all keys are checked.
 func (l *loader) applySets(only string) {
 	for _, s := range l.options.Set {
 		path, value, ok := strings.Cut(s, "=")
 		path = strings.TrimSpace(path)
-		at := place{file: setFlag}
+		at := place{File: setFlag}
 		if (path == "model") != (only == "model") {
 			continue
 		}
@@ -85,31 +71,20 @@ func missingPart(hasSign bool) string {
 
 // parseSet parses the value of an override, and sets the place of all its nodes to at.
 func (l *loader) parseSet(at place, path, value string) *node {
-	if len(value) > maxScenario {
-		l.add(at, path, faultf("", "the value is larger than %s", bytesize.MiB(maxScenario)))
+	if len(value) > yamltree.MaxBytes {
+		l.add(at, path, faultf("", "the value is larger than %s", bytesize.MiB(yamltree.MaxBytes)))
 		return nil
 	}
 	var r problemList
-	v := parseYAML(at.file, []byte(value), &r)
+	v := parseYAML(at.File, []byte(value), &r)
 	for _, p := range r.list {
 		l.add(at, path, faultf(p.Help, "%s", p.Text))
 	}
 	if v == nil || r.count > 0 {
 		return nil
 	}
-	v.moveTo(at)
+	v.MoveTo(at)
 	return v
-}
-
-func (n *node) moveTo(at place) {
-	n.at = at
-	for _, i := range n.items {
-		i.moveTo(at)
-	}
-	for _, e := range n.entries {
-		e.at = at
-		e.value.moveTo(at)
-	}
 }
 
 // set stores v at path, creating any missing sections.
@@ -117,41 +92,20 @@ func (l *loader) set(at place, path string, v *node) *fault {
 	steps := l.steps(path)
 	n := l.root
 	for i, step := range steps[:len(steps)-1] {
-		if next := n.child(step); next != nil && next.kind != nullNode {
+		if next := n.Child(step); next != nil && next.Kind != yamltree.Null {
 			n = next
 			continue
 		}
 		next := l.defaultList(steps[:i+1])
 		if next == nil {
-			next = &node{kind: mapNode, at: at}
+			next = &node{Kind: yamltree.Mapping, At: at}
 		}
-		if f := n.put(at, step, next); f != nil {
+		if f := n.Put(at, step, next); f != nil {
 			return f
 		}
 		n = next
 	}
-	return n.put(at, steps[len(steps)-1], v)
-}
-
-// put sets the value of a key, or of an existing list element.
-func (n *node) put(at place, step string, v *node) *fault {
-	switch n.kind {
-	case listNode:
-		i, err := strconv.Atoi(step)
-		if err != nil || i < 0 || i >= len(n.items) {
-			return faultf("indexes start at 0", "the list has %d elements and none at %s", len(n.items), quote(step))
-		}
-		n.items[i] = v
-	case mapNode:
-		if e := n.get(step); e != nil {
-			e.at, e.value = at, v
-			return nil
-		}
-		n.entries = append(n.entries, &entry{step, at, v})
-	default:
-		return faultf("set the whole value", "found %v above %s, expected a mapping or a list", n.kind, quote(step))
-	}
-	return nil
+	return n.Put(at, steps[len(steps)-1], v)
 }
 
 // defaultList returns the default of the list parameter at steps, so that an override can set its
@@ -165,7 +119,7 @@ func (l *loader) defaultList(steps []string) *node {
 			continue
 		}
 		if n := f.defaultList(); n != nil {
-			n.moveTo(place{file: setFlag})
+			n.MoveTo(place{File: setFlag})
 			return n
 		}
 	}

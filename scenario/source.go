@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/bytesize"
+	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/textfile"
 )
 
@@ -189,7 +190,7 @@ func readScenario(path string) ([]byte, error) {
 	var data []byte
 	if f == nil {
 		defer file.Close()
-		r, most := bufio.NewReader(file), int64(maxScenario)
+		r, most := bufio.NewReader(file), int64(yamltree.MaxBytes)
 		// An error from Peek recurs in readWhole.
 		if head, _ := r.Peek(len(zstdMagic)); isPacked(head) {
 			most = MaxPacked

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
+	"slices"
 
 	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/sim"
@@ -26,20 +27,20 @@ func spaceKeys(kind string) []string {
 func (l *loader) readSpace() {
 	before := l.count
 	n := l.section("space")
-	if len(n.entries) == 0 {
+	if len(n.Entries) == 0 {
 		return
 	}
-	e := n.get("kind")
+	e := n.Get("kind")
 	if e == nil {
-		l.add(n.at, "space.kind", faultf(choiceHelp("", "kinds", spaceKinds()), "missing"))
+		l.add(n.At, "space.kind", faultf(choiceHelp("", "kinds", spaceKinds()), "missing"))
 		return
 	}
 	kind, ok := l.text(e, "space.kind")
 	if !ok {
 		return
 	}
-	if !contains(spaceKinds(), kind) {
-		l.add(e.value.at, "space.kind", faultf(choiceHelp(kind, "kinds", spaceKinds()), "unknown kind of space %s", quote(kind)))
+	if !slices.Contains(spaceKinds(), kind) {
+		l.add(e.Value.At, "space.kind", faultf(choiceHelp(kind, "kinds", spaceKinds()), "unknown kind of space %s", quote(kind)))
 		return
 	}
 	l.knownKeys(n, "space", spaceKeys(kind))
@@ -91,22 +92,22 @@ func spaceFault(s sim.Space, err error) (path, reason string) {
 // is missing or invalid.
 func (l *loader) lengths(n *node, key string, required bool) []float64 {
 	path := "space." + key
-	e := n.get(key)
+	e := n.Get(key)
 	if e == nil {
 		if required {
-			l.add(n.at, path, faultf("expected two or three lengths, such as [100 km, 100 km]", "missing"))
+			l.add(n.At, path, faultf("expected two or three lengths, such as [100 km, 100 km]", "missing"))
 		}
 		return nil
 	}
 	before := l.count
 	var list []float64
 	f := field{kind: listField, typ: reflect.TypeFor[[]float64](), elem: lengthField()}
-	l.bind(&f, path, e.value, reflect.ValueOf(&list).Elem())
+	l.bind(&f, path, e.Value, reflect.ValueOf(&list).Elem())
 	if l.count != before {
 		return nil
 	}
 	if len(list) != 2 && len(list) != 3 {
-		l.add(e.value.at, path, faultf("expected two or three, such as [100 km, 100 km]", "%d lengths", len(list)))
+		l.add(e.Value.At, path, faultf("expected two or three, such as [100 km, 100 km]", "%d lengths", len(list)))
 		return nil
 	}
 	return list
@@ -128,7 +129,7 @@ func angleField(most float64) *field {
 
 // corner reads space.min, which must have dims axes.
 func (l *loader) corner(n *node, dims int) (sim.Vec, bool) {
-	if n.get("min") == nil {
+	if n.Get("min") == nil {
 		return sim.Vec{}, true
 	}
 	low := l.lengths(n, "min", false)
@@ -181,7 +182,7 @@ func (l *loader) readTorus(n *node) {
 
 // periodic reads which axes wrap around; by default all.
 func (l *loader) periodic(n *node, dims int) (p [3]bool, ok bool) {
-	e := n.get("periodic")
+	e := n.Get("periodic")
 	if e == nil {
 		for i := range dims {
 			p[i] = true
@@ -193,12 +194,12 @@ func (l *loader) periodic(n *node, dims int) (p [3]bool, ok bool) {
 	var list []string
 	f := field{kind: listField, typ: reflect.TypeFor[[]string](),
 		elem: &field{kind: textField, typ: reflect.TypeFor[string](), enum: axes}}
-	l.bind(&f, "space.periodic", e.value, reflect.ValueOf(&list).Elem())
+	l.bind(&f, "space.periodic", e.Value, reflect.ValueOf(&list).Elem())
 	if l.count != before {
 		return p, false
 	}
 	for i, axis := range axes {
-		p[i] = contains(list, axis)
+		p[i] = slices.Contains(list, axis)
 	}
 	return p, true
 }
@@ -217,11 +218,11 @@ func (l *loader) readEarth(n *node) {
 		{"south", &box.Min.Y, -90, latitude}, {"north", &box.Max.Y, 90, latitude},
 	} {
 		*side.to = side.whole
-		e := n.get(side.key)
+		e := n.Get(side.key)
 		if e == nil {
 			continue
 		}
-		l.bind(side.field, "space."+side.key, e.value, reflect.ValueOf(side.to).Elem())
+		l.bind(side.field, "space."+side.key, e.Value, reflect.ValueOf(side.to).Elem())
 	}
 	if l.count == before {
 		l.space = sim.Space{Kind: sim.Earth, Dims: 3, Bounds: box}

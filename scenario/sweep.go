@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"fmt"
 	"reflect"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -76,7 +78,7 @@ const (
 
 // readSweep reads the sweep section and the flags that amend it.
 func (l *loader) readSweep() {
-	if l.root.get("sweep") == nil && !l.sweeping {
+	if l.root.Get("sweep") == nil && !l.sweeping {
 		return
 	}
 	before := l.count
@@ -86,38 +88,38 @@ func (l *loader) readSweep() {
 		return
 	}
 	l.sweep = Sweep{Design: cmp.Or(keys.Design, gridDesign), Common: keys.Common, Antithetic: keys.Antithetic, Outputs: keys.Outputs}
-	l.readUntil(n.present("until"), &keys)
+	l.readUntil(n.Present("until"), &keys)
 	if l.count == before {
 		l.readReplications(keys)
 		l.checkRepeats("sweep.outputs", keys.Outputs)
 	}
 	l.readOnError(keys.OnError)
 	l.sweep.Timeout = time.Duration(keys.Timeout)
-	l.readSplit(n.present("split"))
+	l.readSplit(n.Present("split"))
 	l.sweep.OverTime = keys.OverTime
 	l.checkSeries("sweep.over_time", keys.OverTime)
 	before = l.count
 	l.readImpliedDesign(n)
-	if !l.sweeping && (keys.Table != "" || n.present("fit").present("observed") != nil) {
+	if !l.sweeping && (keys.Table != "" || n.Present("fit").Present("observed") != nil) {
 		l.calendar.used = true // These tables, which a single run does not read, may have dates.
 	}
 	if l.readFit(n); l.count == before {
 		l.readDesign(n, keys.Points)
 	}
 	if l.count == before {
-		l.readBaseline(n.present("baseline"))
+		l.readBaseline(n.Present("baseline"))
 	}
 }
 
 // readImpliedDesign handles the keys that are a design of their own.
 func (l *loader) readImpliedDesign(section *node) {
 	for _, name := range []string{tableDesign, fitDesign} {
-		if section.present(name) == nil {
+		if section.Present(name) == nil {
 			continue
 		}
 		l.sweep.Design = name
 		for _, other := range []string{"design", "points", fitDesign} {
-			if other != name && section.present(other) != nil {
+			if other != name && section.Present(other) != nil {
 				l.reject("sweep."+other, "keep one", "cannot be combined with %s, which chooses the points", name)
 			}
 		}
@@ -131,7 +133,7 @@ func (l *loader) checkSeries(path string, names []string) {
 		l.reject(path, fmt.Sprintf("name at most %d", maxSeries), "%d series are too many", len(names))
 	case len(names) > 0 && l.sweep.Split != nil:
 		l.reject(path, "keep one", "cannot be combined with split")
-	case contains(names, ""):
+	case slices.Contains(names, ""):
 		l.reject(path, "name a series of the model", "a name is empty")
 	default:
 		l.checkRepeats(path, names)
@@ -154,9 +156,9 @@ func (l *loader) readUntil(n *node, keys *sweepKeys) {
 	l.checkFraction("sweep.confidence", keys.Confidence, "0.95 for 95%")
 	switch {
 	case n == nil:
-	case n.kind == listNode:
-		for i, item := range n.items {
-			l.readTarget(item, fmt.Sprintf("sweep.until[%d]", i), keys, len(n.items) == 1)
+	case n.Kind == yamltree.List:
+		for i, item := range n.Items {
+			l.readTarget(item, fmt.Sprintf("sweep.until[%d]", i), keys, len(n.Items) == 1)
 		}
 	default:
 		l.readTarget(n, "sweep.until", keys, true)
@@ -191,10 +193,10 @@ func (l *loader) readTarget(n *node, path string, keys *sweepKeys, single bool) 
 // innerOrOuter returns the value of fewest or most, which may be written inside a target or outside
 // it. If it is written in both places, one must be an override.
 func (l *loader) innerOrOuter(target, key string, inside, outside int) int {
-	if inside == 0 || outside != 0 && l.place("sweep."+key).file == setFlag {
+	if inside == 0 || outside != 0 && l.place("sweep."+key).File == setFlag {
 		return outside
 	}
-	if path := join(target, key); outside != 0 && l.place(path).file != setFlag {
+	if path := join(target, key); outside != 0 && l.place(path).File != setFlag {
 		l.reject(path, "keep one", "%s is given twice", key)
 	}
 	return inside
@@ -206,9 +208,9 @@ func (l *loader) readReplications(keys sweepKeys) {
 	s.Round = cmp.Or(keys.Round, 100)
 	switch n := l.options.Replications; {
 	case n < 0 || n > maxReplications:
-		l.add(place{file: "--replications"}, "", faultf(fmt.Sprintf("expected 1 to %d", maxReplications), "%d is out of range", n))
+		l.add(place{File: "--replications"}, "", faultf(fmt.Sprintf("expected 1 to %d", maxReplications), "%d is out of range", n))
 	case n%2 == 1 && s.Antithetic:
-		l.add(place{file: "--replications"}, "", faultf(pairs, "%d is odd", n))
+		l.add(place{File: "--replications"}, "", faultf(pairs, "%d is odd", n))
 	case n > 0:
 		s.Until, s.Fewest, s.Most = nil, n, n
 		keys = sweepKeys{Round: keys.Round}
@@ -235,7 +237,7 @@ func (l *loader) readReplications(keys sweepKeys) {
 
 func (l *loader) checkRepeats(path string, names []string) {
 	for i, name := range names {
-		if contains(names[:i], name) {
+		if slices.Contains(names[:i], name) {
 			l.reject(fmt.Sprintf("%s[%d]", path, i), "keep one", "%s is given twice", quote(name))
 		}
 	}
@@ -270,14 +272,6 @@ func (l *loader) readSplit(n *node) {
 	l.sweep.Split = (*Split)(&s)
 }
 
-// present returns the value of a key, or nil if it is missing or null.
-func (n *node) present(key string) *node {
-	if e := n.get(key); e != nil && e.value.kind != nullNode {
-		return e.value
-	}
-	return nil
-}
-
 // readKeys fills the tagged struct that to points to from the mapping n, and reports whether it
 // found no problems. The keys in others are allowed, but left for the caller to read.
 func (l *loader) readKeys(n *node, path string, to any, others ...string) bool {
@@ -285,12 +279,12 @@ func (l *loader) readKeys(n *node, path string, to any, others ...string) bool {
 	v := reflect.ValueOf(to).Elem()
 	for i, f := range keyFields(v.Type()) {
 		others = append(others, f.name)
-		if value := n.present(f.name); value != nil {
+		if value := n.Present(f.name); value != nil {
 			l.bind(f, join(path, f.name), value, v.Field(i))
 		}
 	}
-	if n.kind != mapNode {
-		l.add(n.at, path, faultf("its keys are "+strings.Join(others, ", "), "expected a mapping, not %v", n.kind))
+	if n.Kind != yamltree.Mapping {
+		l.add(n.At, path, faultf("its keys are "+strings.Join(others, ", "), "expected a mapping, not %v", n.Kind))
 	}
 	l.knownKeys(n, path, others)
 	return l.count == before

@@ -5,6 +5,8 @@ import (
 	"reflect"
 	"slices"
 	"strconv"
+
+	"github.com/simnode/simnode/scenario/internal/yamltree"
 )
 
 const baselineKey = "sweep.baseline"
@@ -15,18 +17,18 @@ func (l *loader) readBaseline(n *node) {
 	if n == nil {
 		return
 	}
-	point, notNumber := strconv.Atoi(n.text)
+	point, notNumber := strconv.Atoi(n.Text)
 	switch name := l.sweep.Design; {
-	case n.kind != mapNode && notNumber != nil:
+	case n.Kind != yamltree.Mapping && notNumber != nil:
 		l.reject(baselineKey, "write, for example, 0 or {params.servers: 2}", "expected the number of a point or its values")
 	case name == fitDesign || name == saltelliDesign || name == morrisDesign:
 		l.reject(baselineKey, "remove it", "design %s has no baseline", name)
 	case !l.sweeping:
 	case l.points < 2:
 		l.reject(baselineKey, "add vary, or use --vary", "there is no other point to compare with")
-	case n.kind == mapNode && !l.sweep.combines():
+	case n.Kind == yamltree.Mapping && !l.sweep.combines():
 		l.reject(baselineKey, "give the number of a point", "design %s draws its values", name)
-	case n.kind == mapNode:
+	case n.Kind == yamltree.Mapping:
 		if point, problem := l.findPoint(n); problem != nil {
 			l.add(l.place(baselineKey), baselineKey, problem)
 		} else {
@@ -46,13 +48,13 @@ func (l *loader) findPoint(n *node) (point int, _ *fault) {
 		paths = append(paths, f.Path)
 	}
 	differs := make([][]func(k int) bool, len(l.sizes))
-	for _, e := range n.entries {
-		i := slices.IndexFunc(paths, func(p string) bool { return samePath(p, e.key) })
+	for _, e := range n.Entries {
+		i := slices.IndexFunc(paths, func(p string) bool { return samePath(p, e.Key) })
 		if i < 0 {
-			return 0, faultf(choiceHelp(e.key, "varied paths", paths), "%s is not varied", quote(e.key))
+			return 0, faultf(choiceHelp(e.Key, "varied paths", paths), "%s is not varied", quote(e.Key))
 		}
 		f := l.factors[i]
-		want := l.meaning(f, e.value)
+		want := l.meaning(f, e.Value)
 		differs[f.axis] = append(differs[f.axis], func(k int) bool { return !reflect.DeepEqual(want, l.meaning(f, f.level(k).node)) })
 	}
 	for axis, size := range l.sizes {
@@ -76,9 +78,9 @@ func (l *loader) findPoint(n *node) (point int, _ *fault) {
 // meaning returns something that is equal for all spellings of a factor's value.
 func (l *loader) meaning(f *factor, n *node) any {
 	if !f.readsFile() && f.field.kind != listField {
-		if v, problem := l.parse(f.field, l.calendar.elapsed(f.field, n.text)); problem == nil {
+		if v, problem := l.parse(f.field, l.calendar.elapsed(f.field, n.Text)); problem == nil {
 			return v.Interface()
 		}
 	}
-	return n.yaml()
+	return n.YAML()
 }

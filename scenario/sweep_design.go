@@ -8,6 +8,7 @@ import (
 	"github.com/simnode/simnode/design"
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/reading/quantity"
+	"github.com/simnode/simnode/scenario/internal/yamltree"
 )
 
 // maxAnalysed limits the points of a design for sensitivity, whose means are all kept in memory.
@@ -23,7 +24,7 @@ type sweepLayout struct {
 
 // applyVary writes the --vary flags into the sweep section.
 func (l *loader) applyVary() {
-	at := place{file: "--vary"}
+	at := place{File: "--vary"}
 	for _, flag := range l.options.Vary {
 		path, text, ok := strings.Cut(flag, "=")
 		if path = strings.TrimSpace(path); !ok || !isPath(path) {
@@ -46,9 +47,9 @@ func (l *loader) parseVary(at place, path, text string) *node {
 	if number, _ := quantity.CutNumber(text); number == "" || len(parts) == 1 || strings.Contains(text, ",") {
 		return l.parseSet(at, path, "["+text+"]")
 	}
-	n := &node{kind: mapNode, at: at}
+	n := &node{Kind: yamltree.Mapping, At: at}
 	for i, key := range []string{"from", "to", "step"}[:len(parts)] {
-		n.entries = append(n.entries, &entry{key, at, &node{kind: scalarNode, at: at, text: strings.TrimSpace(parts[i])}})
+		n.Entries = append(n.Entries, &entry{Key: key, At: at, Value: &node{Kind: yamltree.Scalar, At: at, Text: strings.TrimSpace(parts[i])}})
 	}
 	return n
 }
@@ -65,13 +66,13 @@ func (l *loader) steps(path string) []string {
 	}
 	var rest []string
 	inner := strings.Fields("from to step count scale distribution mode mean sd median sigma shape")
-	if i := strings.LastIndex(key, "."); i > 0 && key[:i] != "params" && contains(inner, key[i+1:]) {
+	if i := strings.LastIndex(key, "."); i > 0 && key[:i] != "params" && slices.Contains(inner, key[i+1:]) {
 		key, rest = key[:i], []string{key[i+1:]}
 	}
-	if vary := l.root.present("sweep").present("vary"); vary != nil {
-		for _, e := range vary.entries {
-			if samePath(e.key, key) {
-				key = e.key
+	if vary := l.root.Present("sweep").Present("vary"); vary != nil {
+		for _, e := range vary.Entries {
+			if samePath(e.Key, key) {
+				key = e.Key
 			}
 		}
 	}
@@ -81,21 +82,21 @@ func (l *loader) steps(path string) []string {
 // readDesign reads the factors and arranges them on axes.
 func (l *loader) readDesign(section *node, points int) {
 	before := l.count
-	if table := section.present("table"); table != nil && l.sweeping {
+	if table := section.Present("table"); table != nil && l.sweeping {
 		l.readPointTable(table)
 	}
-	if vary := section.present("vary"); vary != nil {
-		if vary.kind != mapNode {
-			l.reject("sweep.vary", "write, for example, params.radars: [10, 20, 40]", "expected a mapping, not %v", vary.kind)
+	if vary := section.Present("vary"); vary != nil {
+		if vary.Kind != yamltree.Mapping {
+			l.reject("sweep.vary", "write, for example, params.radars: [10, 20, 40]", "expected a mapping, not %v", vary.Kind)
 		}
-		for _, e := range vary.entries {
+		for _, e := range vary.Entries {
 			l.readFactor(e)
 		}
 	}
 	if l.count != before {
 		return
 	}
-	groups := l.readLinked(section.present("linked"))
+	groups := l.readLinked(section.Present("linked"))
 	if l.count != before {
 		return
 	}
@@ -150,9 +151,9 @@ func (l *loader) countBlocks(blocks, size int) {
 
 // isLinked reports whether path is in a group of sweep.linked. A linked list may repeat a value.
 func (l *loader) isLinked(path string) bool {
-	linked := l.root.present("sweep").present("linked")
-	return linked != nil && slices.ContainsFunc(linked.items, func(group *node) bool {
-		return slices.ContainsFunc(group.items, func(n *node) bool { return samePath(n.text, path) })
+	linked := l.root.Present("sweep").Present("linked")
+	return linked != nil && slices.ContainsFunc(linked.Items, func(group *node) bool {
+		return slices.ContainsFunc(group.Items, func(n *node) bool { return samePath(n.Text, path) })
 	})
 }
 
@@ -161,14 +162,14 @@ func (l *loader) readLinked(n *node) map[*factor]*factor {
 	if n == nil {
 		return nil
 	}
-	if n.kind != listNode || slices.ContainsFunc(n.items, func(group *node) bool { return len(group.items) < 2 }) {
+	if n.Kind != yamltree.List || slices.ContainsFunc(n.Items, func(group *node) bool { return len(group.Items) < 2 }) {
 		l.reject("sweep.linked", "write, for example, [[params.a, params.b]]", "expected a list of groups of two or more paths")
 		return nil
 	}
 	groups := map[*factor]*factor{}
-	for _, group := range n.items {
+	for _, group := range n.Items {
 		if problem := l.link(group, groups); problem != nil {
-			l.add(group.at, "sweep.linked", problem)
+			l.add(group.At, "sweep.linked", problem)
 		}
 	}
 	return groups
@@ -180,10 +181,10 @@ func (l *loader) link(group *node, groups map[*factor]*factor) *fault {
 		paths = append(paths, f.Path)
 	}
 	var members []*factor
-	for _, item := range group.items {
-		i := slices.IndexFunc(paths, func(p string) bool { return samePath(p, item.text) })
+	for _, item := range group.Items {
+		i := slices.IndexFunc(paths, func(p string) bool { return samePath(p, item.Text) })
 		if i < 0 {
-			return faultf(choiceHelp(item.text, "varied paths", paths), "%s is not varied", quote(item.summary()))
+			return faultf(choiceHelp(item.Text, "varied paths", paths), "%s is not varied", quote(item.Summary()))
 		}
 		f := l.factors[i]
 		members = append(members, f)

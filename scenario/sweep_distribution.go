@@ -5,10 +5,12 @@ import (
 	"fmt"
 	"math"
 	"math/big"
+	"slices"
 	"sort"
 	"strings"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/scenario/internal/yamltree"
 )
 
 // tail is the probability at each end of a distribution that is never drawn, so that all values
@@ -44,7 +46,7 @@ func (l *loader) readDistribution(f *factor, n *node) *fault {
 	name, needs := keys.Distribution, distributionNeeds(keys.Distribution)
 	help := "give " + strings.Join(needs, ", ")
 	for _, key := range needs {
-		if n.present(key) == nil {
+		if n.Present(key) == nil {
 			return faultf(help, "distribution %s needs %s", name, key)
 		}
 	}
@@ -53,26 +55,26 @@ func (l *loader) readDistribution(f *factor, n *node) *fault {
 	anyNumber := numberField("")
 	anyNumber.measure = f.field.measure
 	args := map[string]float64{"from": math.Inf(-1), "to": math.Inf(1), "sigma": keys.Sigma, "shape": keys.Shape}
-	for _, e := range n.entries {
+	for _, e := range n.Entries {
 		as := anyNumber
 		switch {
-		case e.key == "distribution" || e.value.kind == nullNode:
+		case e.Key == "distribution" || e.Value.Kind == yamltree.Null:
 			continue
-		case e.key == "from" || e.key == "to":
+		case e.Key == "from" || e.Key == "to":
 			as = f.field
-		case !contains(needs, e.key):
-			return faultf(help, "distribution %s has no %s", name, e.key)
-		case e.key == "sigma" || e.key == "shape":
+		case !slices.Contains(needs, e.Key):
+			return faultf(help, "distribution %s has no %s", name, e.Key)
+		case e.Key == "sigma" || e.Key == "shape":
 			continue
 		}
 		x := l.readNumber(f, as, e)
 		if x == nil {
 			return nil
 		}
-		args[e.key], _ = x.Float64()
+		args[e.Key], _ = x.Float64()
 	}
 	if name == "uniform" {
-		return l.readRange(f, &node{kind: mapNode, at: n.at, entries: []*entry{n.get("from"), n.get("to")}})
+		return l.readRange(f, &node{Kind: yamltree.Mapping, At: n.At, Entries: []*entry{n.Get("from"), n.Get("to")}})
 	}
 	quantile, problem := quantileOf(name, args)
 	if problem != nil {
@@ -119,7 +121,7 @@ func (l *loader) cutOff(f *factor, from, to float64) *fault {
 		return faultf("narrow it", "the distribution has values that are too large")
 	}
 	inRange := func(p float64) bool { x := f.quantile(p).Number; return from <= x && x <= to }
-	allowed := func(p float64) bool { _, bad := f.field.parse(f.quantile(p).node.text, false); return bad == nil }
+	allowed := func(p float64) bool { _, bad := f.field.parse(f.quantile(p).node.Text, false); return bad == nil }
 	if !d.keep(inRange) {
 		return faultf("widen the range", "almost none of the distribution is between from and to")
 	}

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"unicode"
 
 	"github.com/simnode/simnode/internal/reading/quantity"
+	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -174,20 +174,20 @@ func (l *loader) conflict(path string) *fault {
 }
 
 func (l *loader) readFactor(e *entry) {
-	f := &factor{Factor: Factor{Path: e.key}, at: e.at}
+	f := &factor{Factor: Factor{Path: e.Key}, at: e.At}
 	problem := l.resolve(f)
 	switch {
 	case problem != nil:
-	case e.value.present("distribution") != nil:
-		problem = l.readDistribution(f, e.value)
-	case e.value.kind == mapNode:
-		problem = l.readRange(f, e.value)
-	case e.value.kind != listNode:
-		problem = faultf("write [10, 20, 40] or {from: 10, to: 40, step: 10}", "expected a list or a range, not %v", e.value.kind)
-	case len(e.value.items) == 0:
+	case e.Value.Present("distribution") != nil:
+		problem = l.readDistribution(f, e.Value)
+	case e.Value.Kind == yamltree.Mapping:
+		problem = l.readRange(f, e.Value)
+	case e.Value.Kind != yamltree.List:
+		problem = faultf("write [10, 20, 40] or {from: 10, to: 40, step: 10}", "expected a list or a range, not %v", e.Value.Kind)
+	case len(e.Value.Items) == 0:
 		problem = faultf("give at least one value", "the list is empty")
 	default:
-		l.readList(f, e.value.items)
+		l.readList(f, e.Value.Items)
 	}
 	if problem != nil {
 		l.add(f.at, f.key(), problem)
@@ -200,7 +200,7 @@ func (l *loader) readFactor(e *entry) {
 // values are opened only when loading a sweep.
 func (l *loader) readList(f *factor, items []*node) {
 	before, all, seen := l.count, newHasher(), map[[32]byte]bool{}
-	f.size, f.Unit = len(items), f.field.unitOf(items[0].text)
+	f.size, f.Unit = len(items), f.field.unitOf(items[0].Text)
 	for i, n := range items {
 		v := reflect.New(f.field.typ).Elem()
 		if l.sweeping || !f.readsFile() {
@@ -213,19 +213,19 @@ func (l *loader) readList(f *factor, items []*node) {
 		if l.count != before {
 			return
 		}
-		h, value := newHasher(), Value{Text: n.yaml()}
+		h, value := newHasher(), Value{Text: n.YAML()}
 		h.value(v)
 		if f.readsFile() {
-			h.text(n.text)
+			h.text(n.Text)
 		}
 		sum := h.sum()
 		if seen[sum] && !f.tabled && !l.isLinked(f.Path) {
-			l.add(n.at, f.key(), faultf("keep one; for more runs raise replications", "%s is given twice", quote(n.summary())))
+			l.add(n.At, f.key(), faultf("keep one; for more runs raise replications", "%s is given twice", quote(n.Summary())))
 			return
 		}
 		seen[sum] = true
 		if f.Numeric {
-			value.Number, _ = f.inUnit(f.field.exactValue(n.text, v)).Float64()
+			value.Number, _ = f.inUnit(f.field.exactValue(n.Text, v)).Float64()
 		}
 		all.text(string(sum[:]) + value.Text)
 		f.list = append(f.list, level{value, n, sum})
@@ -265,24 +265,4 @@ func (f *field) unitOf(texts ...string) string {
 func (f *factor) inUnit(x *big.Rat) *big.Rat {
 	y := new(big.Rat).Mul(x, f.field.measure.Ratio)
 	return y.Quo(y, quantity.NewMeasure(f.Unit).Ratio)
-}
-
-// yaml prints a single value or a list so that parseYAML reads it back.
-func (n *node) yaml() string {
-	if n.kind == listNode {
-		parts := make([]string, len(n.items))
-		for i, item := range n.items {
-			parts[i] = item.yaml()
-		}
-		return "[" + strings.Join(parts, ", ") + "]"
-	}
-	special := func(r rune) bool {
-		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune(" ./_+-°", r)
-	}
-	number, _ := quantity.CutNumber(n.text)
-	if s := n.text; s == "" || s != strings.TrimSpace(s) || strings.ContainsFunc(s, special) || strings.EqualFold(s, "null") ||
-		s[0] == '-' && number == "" || strings.HasPrefix(s, "...") {
-		return strconv.Quote(s)
-	}
-	return n.text
 }

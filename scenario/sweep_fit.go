@@ -36,7 +36,7 @@ type Observed struct {
 }
 
 func (l *loader) readFit(section *node) {
-	n, keys := section.present("fit"), fitKeys{Starts: 2, Rounds: 200, Tolerance: 0.001}
+	n, keys := section.Present("fit"), fitKeys{Starts: 2, Rounds: 200, Tolerance: 0.001}
 	if n == nil || !l.readKeys(n, "sweep.fit", &keys) {
 		return
 	}
@@ -50,7 +50,7 @@ func (l *loader) readFit(section *node) {
 		l.reject("sweep.fit", help, "expected exactly one of minimize, maximize and observed")
 	case (keys.Observed == "") != (len(keys.Series) == 0):
 		l.reject("sweep.fit", help, "observed and series need each other")
-	case section.present("common") != nil && !l.sweep.Common:
+	case section.Present("common") != nil && !l.sweep.Common:
 		l.reject("sweep.common", "remove it", "a fit uses the same seeds at every point")
 	case keys.Survey > 0 && keys.Survey < keys.Starts:
 		l.reject("sweep.fit.survey", "raise survey or lower starts", "%d is less than starts (%d)", keys.Survey, keys.Starts)
@@ -59,7 +59,7 @@ func (l *loader) readFit(section *node) {
 	l.sweep.Fit = &Fit{Output: cmp.Or(keys.Minimize, keys.Maximize), Maximize: keys.Maximize != "",
 		Survey: keys.Survey, Starts: keys.Starts, Rounds: keys.Rounds, Tolerance: keys.Tolerance}
 	if keys.Observed != "" && l.sweeping && l.count == before {
-		l.sweep.Fit.Observed = l.readObserved(n.present("observed"), keys.Series)
+		l.sweep.Fit.Observed = l.readObserved(n.Present("observed"), keys.Series)
 	}
 }
 
@@ -76,7 +76,7 @@ func (l *loader) readObserved(n *node, series []string) (list []Observed) {
 		return nil
 	}
 	clock := t.columns[0]
-	if u, is := quantity.SpelledUnit(strings.ToLower(t.header[clock.at].text)); is && u.Dimension == quantity.Duration && clock.unit == "" {
+	if u, is := quantity.SpelledUnit(strings.ToLower(t.header[clock.at].Text)); is && u.Dimension == quantity.Duration && clock.unit == "" {
 		clock.setKnownUnit(u)
 		clock.unitAssumed = false
 	}
@@ -90,9 +90,9 @@ func (l *loader) readObserved(n *node, series []string) (list []Observed) {
 	})
 	for _, o := range list {
 		if good && len(o.Values) == 0 {
-			t.problem(t.header[0].line, 1, o.Series, faultf("fill it in, or remove it from series", "the column has no values"))
+			t.problem(t.header[0].Line, 1, o.Series, faultf("fill it in, or remove it from series", "the column has no values"))
 		} else if good && len(list) > 1 && slices.Min(o.Values) == 0 && slices.Max(o.Values) == 0 {
-			t.problem(t.header[0].line, 1, o.Series, faultf("remove it from series",
+			t.problem(t.header[0].Line, 1, o.Series, faultf("remove it from series",
 				"all its values are 0, so it cannot be weighed against the other series"))
 		}
 	}

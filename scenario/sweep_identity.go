@@ -15,7 +15,7 @@ func (t *Template) Family() [32]byte {
 	}
 	h := l.hashInputs(l.end, l.space)
 	l.hashInputsFile(h)
-	h.node(l.root.present("start"))
+	h.node(l.root.Present("start"))
 	for _, f := range l.factors {
 		h.text(f.Path)
 		h.text(f.field.measure.Name)
@@ -31,7 +31,7 @@ func (t *Template) PointHash(i int) [32]byte {
 	for k, v := range levels {
 		if f := t.first.factors[k]; f.list == nil {
 			h := newHasher()
-			if x, problem := f.field.parse(v.node.text, false); problem == nil {
+			if x, problem := f.field.parse(v.node.Text, false); problem == nil {
 				h.value(x)
 			}
 			v.sum = h.sum()

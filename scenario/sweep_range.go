@@ -9,6 +9,7 @@ import (
 
 	"github.com/simnode/simnode/design"
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/scenario/internal/yamltree"
 )
 
 // valueRange is a range of numbers in the unit of its factor.
@@ -36,15 +37,15 @@ func (l *loader) readRange(f *factor, n *node) *fault {
 	}
 	f.Log, f.Unit, f.size = keys.Scale == "log", f.field.unitOf(keys.From, keys.To, keys.Step), keys.Count
 	s := &valueRange{fromText: keys.From, toText: keys.To, log: f.Log, whole: f.field.whole()}
-	if s.from = l.readNumber(f, f.field, n.get("from")); s.from == nil {
+	if s.from = l.readNumber(f, f.field, n.Get("from")); s.from == nil {
 		return nil
 	}
-	if s.to = l.readNumber(f, f.field, n.get("to")); s.to == nil {
+	if s.to = l.readNumber(f, f.field, n.Get("to")); s.to == nil {
 		return nil
 	}
 	if keys.Step != "" {
 		unbounded := &field{kind: f.field.kind, typ: f.field.typ, measure: f.field.measure}
-		if s.step = l.readNumber(f, unbounded, n.get("step")); s.step == nil {
+		if s.step = l.readNumber(f, unbounded, n.Get("step")); s.step == nil {
 			return nil
 		}
 	}
@@ -64,12 +65,12 @@ func (l *loader) readRange(f *factor, n *node) *fault {
 
 // readNumber returns a key of a range in the factor's unit, or nil after reporting a problem.
 func (l *loader) readNumber(f *factor, as *field, e *entry) *big.Rat {
-	v, problem := l.parse(as, e.value.text)
+	v, problem := l.parse(as, e.Value.Text)
 	if problem != nil {
-		l.add(e.value.at, join(f.key(), e.key), problem)
+		l.add(e.Value.At, join(f.key(), e.Key), problem)
 		return nil
 	}
-	return f.inUnit(as.exactValue(e.value.text, v))
+	return f.inUnit(as.exactValue(e.Value.Text, v))
 }
 
 func (s *valueRange) check(keys rangeKeys, grid bool) *fault {
@@ -101,7 +102,7 @@ func (f *factor) checkDistinct() *fault {
 	for _, start := range []int{0, max(window-1, f.size-window)} {
 		var previous any
 		for k := start; k < min(start+window, f.size); k++ {
-			text := f.level(k).node.text
+			text := f.level(k).node.Text
 			v, problem := f.field.parse(text, false)
 			if problem != nil {
 				return problem
@@ -196,9 +197,9 @@ func (f *factor) written(x *big.Rat, written string) level {
 	if len(text) > 24 {
 		text, finite = strconv.FormatFloat(number, 'e', -1, 64), false
 	}
-	n := &node{kind: scalarNode, at: f.at, text: strings.TrimSpace(text + " " + f.Unit)}
+	n := &node{Kind: yamltree.Scalar, At: f.at, Text: strings.TrimSpace(text + " " + f.Unit)}
 	if !finite && written != "" {
-		n.text = written
+		n.Text = written
 	}
-	return level{Value: Value{n.yaml(), number}, node: n}
+	return level{Value: Value{n.YAML(), number}, node: n}
 }

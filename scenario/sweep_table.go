@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/reading/quantity"
+	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -25,13 +26,13 @@ func (l *loader) openSweepTable(path string, n *node, columns []*field) *tableRe
 	if !l.openable(path, n, maxTable, tooLargeTable()) {
 		return nil
 	}
-	file, problem := l.files.open(n.text)
+	file, problem := l.files.open(n.Text)
 	if problem != nil {
-		l.add(n.at, path, problem)
+		l.add(n.At, path, problem)
 		return nil
 	}
 	defer file.Close()
-	t := newTableReader(&field{kind: tableField, columns: columns}, path, l.files.shown(n.text), file, &l.problemList)
+	t := newTableReader(&field{kind: tableField, columns: columns}, path, l.files.shown(n.Text), file, &l.problemList)
 	if t.calendar = &l.calendar; !l.calendar.given {
 		// A start that is assumed here must not reach other tables: a single run would lack it.
 		t.calendar = new(l.calendar)
@@ -53,7 +54,7 @@ func (t *tableReader) eachSweepRow(take func([]cell)) bool {
 		return ok
 	})
 	if t.count == 0 || t.count > maxSweepRows {
-		t.problem(t.header[0].line, 1, "", faultf(fmt.Sprintf("expected 1 to %d", maxSweepRows), "the table has %d rows", t.count))
+		t.problem(t.header[0].Line, 1, "", faultf(fmt.Sprintf("expected 1 to %d", maxSweepRows), "the table has %d rows", t.count))
 	}
 	if t.problemCount == 0 {
 		t.warnOfTable()
@@ -69,7 +70,7 @@ func (l *loader) pointColumns() (columns []*field) {
 		if c.kind == fileField || c.kind == tableField || c.kind == listField {
 			c = field{kind: textField, typ: reflect.TypeFor[string](), measure: quantity.NewMeasure("")}
 		}
-		if c.name = strings.TrimPrefix(paths[i], "params."); contains(paths, c.name) {
+		if c.name = strings.TrimPrefix(paths[i], "params."); slices.Contains(paths, c.name) {
 			c.name = paths[i]
 		}
 		c.also, c.optional, c.hasDefault = paths[i:i+1], true, false
@@ -84,7 +85,7 @@ func (t *tableReader) checkPointHeadings() bool {
 	const notes = "begin its heading with " + notesPrefix + " to keep it as notes"
 	for _, i := range t.unusedColumns() {
 		h := t.header[i]
-		name, isPath := strings.CutPrefix(h.text, "params.")
+		name, isPath := strings.CutPrefix(h.Text, "params.")
 		repeated := slices.IndexFunc(t.columns, func(c *column) bool {
 			like, _ := c.namedBy(name)
 			return c.at >= 0 && like != unlike
@@ -95,14 +96,14 @@ func (t *tableReader) checkPointHeadings() bool {
 		switch {
 		case repeated >= 0:
 			c := t.columns[repeated]
-			t.problem(h.line, h.column, "", faultf("remove one, or "+notes,
-				"the columns %s and %s both give %s", quote(t.header[c.at].text), quote(h.text), c.also[0]))
+			t.problem(h.Line, h.Column, "", faultf("remove one, or "+notes,
+				"the columns %s and %s both give %s", quote(t.header[c.at].Text), quote(h.Text), c.also[0]))
 		case meant >= 0:
 			help := fmt.Sprintf("did you mean %q? rename the column, or %s", t.columns[meant].name, notes)
-			t.problem(h.line, h.column, "", faultf(help, "%s is not a parameter", quote(h.text)))
+			t.problem(h.Line, h.Column, "", faultf(help, "%s is not a parameter", quote(h.Text)))
 		case isPath:
 			help := choiceHelp(name, "headings", fieldNames(t.field.columns))
-			t.problem(h.line, h.column, "", faultf(help, "%s is not a parameter", quote(h.text)))
+			t.problem(h.Line, h.Column, "", faultf(help, "%s is not a parameter", quote(h.Text)))
 		}
 	}
 	return t.problemCount == 0
@@ -117,13 +118,13 @@ func (l *loader) readPointTable(n *node) {
 	given := slices.DeleteFunc(slices.Clone(t.columns), func(c *column) bool { return c.at < 0 })
 	if len(given) == 0 {
 		help := choiceHelp("", "headings", fieldNames(t.field.columns)) + "; " + t.headerHelp()
-		t.problem(t.header[0].line, 1, "", faultf(help, "no column is named after a parameter"))
+		t.problem(t.header[0].Line, 1, "", faultf(help, "no column is named after a parameter"))
 		return
 	}
 	slices.SortStableFunc(given, func(a, b *column) int { return a.at - b.at })
 	for _, c := range given {
 		h := t.header[c.at]
-		f := &factor{Factor: Factor{Path: c.also[0]}, at: t.place(h.line, h.column), tabled: true}
+		f := &factor{Factor: Factor{Path: c.also[0]}, at: t.place(h.Line, h.Column), tabled: true}
 		if problem := l.resolve(f); problem != nil {
 			l.add(f.at, f.key(), problem)
 			return
@@ -135,8 +136,8 @@ func (l *loader) readPointTable(n *node) {
 		for i, c := range given {
 			if v, in := t.readCell(c, row), c.in(row); t.problemCount == 0 {
 				f := l.factors[i]
-				f.Unit = f.field.unitOf("1 "+c.unit, "1 "+cellNumeral(in.text).Rest)
-				items[i] = append(items[i], l.cellNode(f, t.place(row[0].line, in.column), v))
+				f.Unit = f.field.unitOf("1 "+c.unit, "1 "+cellNumeral(in.Text).Rest)
+				items[i] = append(items[i], l.cellNode(f, t.place(row[0].Line, in.Column), v))
 			}
 		}
 	})
@@ -147,7 +148,7 @@ func (l *loader) readPointTable(n *node) {
 
 // cellNode returns the value of a cell as a scenario would write it.
 func (l *loader) cellNode(f *factor, at place, v reflect.Value) *node {
-	n := &node{kind: scalarNode, at: at}
+	n := &node{Kind: yamltree.Scalar, At: at}
 	x := new(big.Rat)
 	switch {
 	case !v.IsValid():
@@ -161,16 +162,16 @@ func (l *loader) cellNode(f *factor, at place, v reflect.Value) *node {
 	case f.field.whole():
 		x = f.field.exactValue("", v)
 	case f.field.kind == boolField:
-		n.text = fmt.Sprint(v.Bool())
+		n.Text = fmt.Sprint(v.Bool())
 		return n
 	default:
-		n.text = v.String()
+		n.Text = v.String()
 		return n
 	}
 	x = f.inUnit(x)
 	if _, finite := x.FloatPrec(); !finite {
 		x = rounded(x)
 	}
-	n.text = f.written(x, "").node.text
+	n.Text = f.written(x, "").node.Text
 	return n
 }

@@ -6,21 +6,22 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/base/bytesize"
+	"github.com/simnode/simnode/internal/reading/csvtext"
 	"github.com/simnode/simnode/internal/reading/quantity"
+	"github.com/simnode/simnode/scenario/internal/parquettext"
 	"github.com/simnode/simnode/textfile"
 )
 
 // Limits on a table. Sizes are in bytes.
 const (
-	maxTable = 256 << 20
+	maxTable = csvtext.MaxTable
 	// maxStreamed limits a streamed table, as a file and as text.
 	maxStreamed = 64 << 30
-	// maxRow limits the size of a row, which an unclosed quote can make as long as the file.
-	maxRow = 1 << 20
 	// maxTableProblems bounds how many problems of one table are listed.
 	maxTableProblems = 20
 )
+
+type cell = csvtext.Cell
 
 // tableFile records the positions of a table's rows and headings, for messages.
 type tableFile struct {
@@ -33,7 +34,7 @@ type tableFile struct {
 
 // bindTable reads the table that n names.
 func (l *loader) bindTable(f *field, path string, n *node, to reflect.Value) {
-	if n.text == "" && f.hasDefault && f.defaultText == "" {
+	if n.Text == "" && f.hasDefault && f.defaultText == "" {
 		return // The empty default means that there is no table.
 	}
 	if f.streamed {
@@ -43,13 +44,13 @@ func (l *loader) bindTable(f *field, path string, n *node, to reflect.Value) {
 	if !l.openable(path, n, maxTable, tooLargeTable()) {
 		return
 	}
-	file, fault := l.files.open(n.text)
+	file, fault := l.files.open(n.Text)
 	if fault != nil {
-		l.add(n.at, path, fault)
+		l.add(n.At, path, fault)
 		return
 	}
 	defer file.Close()
-	name := l.files.shown(n.text)
+	name := l.files.shown(n.Text)
 	r := newTableReader(f, path, name, file, &l.problemList)
 	r.spellings, r.calendar = l.spellings, &l.calendar
 	if slices.ContainsFunc(l.fields, func(f *field) bool { return f.streamed }) {
@@ -68,7 +69,7 @@ func (t *tableReader) tableFile() *tableFile {
 	table := &tableFile{t.file, t.lines, map[string]place{}}
 	for _, c := range t.columns {
 		if c.at >= 0 && t.hasValues[c.at] {
-			table.headings[c.name] = t.place(t.header[c.at].line, t.header[c.at].column)
+			table.headings[c.name] = t.place(t.header[c.at].Line, t.header[c.at].Column)
 		}
 	}
 	return table
@@ -96,14 +97,14 @@ type tableReader struct {
 	last place
 
 	// parquet holds the columns of a Parquet file, in the order of the header.
-	parquet []parquetColumn
+	parquet []parquettext.Column
 
 	header  []cell
 	columns []*column
 	// scanner is at the next row.
-	scanner scanner
+	scanner csvtext.Scanner
 	// body stays at the first row below the header.
-	body scanner
+	body csvtext.Scanner
 	// width is the number of cells in the first row.
 	width int
 	// count is the number of data rows so far, good or bad.
@@ -125,11 +126,7 @@ func newTableReader(f *field, path, file string, r io.Reader, to *problemList) *
 	return &tableReader{field: f, path: path, file: file, input: r, problems: to, spellings: spellings{}, calendar: &calendar{}}
 }
 
-func tooLargeTable() *fault { return tableBeyond(maxTable) }
-
-func tableBeyond(limit int64) *fault {
-	return faultf("remove unused columns and rows", "the table is larger than %s", bytesize.MiB(limit))
-}
+func tooLargeTable() *fault { return csvtext.TooLarge(maxTable) }
 
 // readText reads, unpacks and decodes the whole table.
 func (t *tableReader) readText() (string, *fault) {
@@ -145,8 +142,8 @@ func (t *tableReader) readText() (string, *fault) {
 		return "", faultf("", "%v", err)
 	}
 	file := inMemory(data)
-	if t.scanner.byRow = isParquet(file); t.scanner.byRow {
-		text, columns, f := parquetText(file)
+	if t.scanner.ByRow = parquettext.IsParquet(file); t.scanner.ByRow {
+		text, columns, f := parquettext.ReadAll(file)
 		t.parquet = columns
 		return text, f
 	}
@@ -187,30 +184,30 @@ func (t *tableReader) readRows(typ reflect.Type, take func(reflect.Value)) {
 func (t *tableReader) begin() bool {
 	text, fault := t.readText()
 	if fault != nil {
-		t.problem(t.scanner.firstLine(), 1, "", fault)
+		t.problem(t.scanner.FirstLine(), 1, "", fault)
 		return false
 	}
-	return t.readHeader(scanner{text: text})
+	return t.readHeader(csvtext.Scanner{Text: text})
 }
 
 // eachRow consumes the rows below the header. read reports whether it has taken a row as data.
 func (t *tableReader) eachRow(read func([]cell) bool) {
 	buffer := make([]cell, 0, len(t.header)+1)
 	for {
-		t.nextLine = t.scanner.line
-		row, err := t.scanner.next(buffer)
+		t.nextLine = t.scanner.Line
+		row, err := t.scanner.Next(buffer)
 		if err != nil {
-			t.problem(err.line, err.column, "", err.fault)
+			t.problem(err.Line, err.Column, "", err.Flaw)
 			continue
 		}
 		if row == nil {
 			break
 		}
-		if row[0].line > t.nextLine {
-			t.gaps.note(cell{line: t.nextLine})
+		if row[0].Line > t.nextLine {
+			t.gaps.note(cell{Line: t.nextLine})
 		}
 		if !t.isDecoration(row) && read(row) {
-			t.lines.add(row[0].line)
+			t.lines.add(row[0].Line)
 		}
 	}
 	if more := t.problemCount - maxTableProblems; more > 0 {
@@ -223,10 +220,10 @@ func (t *tableReader) rows(yield func([]cell) bool) {
 	buffer := make([]cell, 0, len(t.header)+1)
 	s := t.body
 	if t.stream != nil {
-		s.more = t.stream.from(s.passed + int64(len(s.text)))
+		s.More = t.stream.from(s.Passed + int64(len(s.Text)))
 	}
-	for s.fill() {
-		if row, _ := s.next(buffer); row != nil && !t.isDecoration(row) && !yield(row) {
+	for s.Fill() {
+		if row, _ := s.Next(buffer); row != nil && !t.isDecoration(row) && !yield(row) {
 			return
 		}
 	}
@@ -237,7 +234,7 @@ func (t *tableReader) place(line, column int) place {
 	if line == 0 {
 		column = 0
 	}
-	return place{t.file, line, column}
+	return place{File: t.file, Line: line, Column: column}
 }
 
 // problem reports a fault in the table. Faults beyond maxTableProblems are only counted.
@@ -273,11 +270,11 @@ func (t *tableReader) readRow(row []cell, to reflect.Value) bool {
 func (t *tableReader) accepts(row []cell) bool {
 	t.count++
 	if fault := t.checkWidth(row); fault != nil {
-		t.problem(row[0].line, 1, "", fault)
+		t.problem(row[0].Line, 1, "", fault)
 		return false
 	}
 	for i, c := range row[:min(len(row), len(t.header))] {
-		t.hasValues[i] = t.hasValues[i] || c.text != ""
+		t.hasValues[i] = t.hasValues[i] || c.Text != ""
 	}
 	return true
 }
@@ -287,19 +284,19 @@ func (t *tableReader) accepts(row []cell) bool {
 func (t *tableReader) readCell(c *column, row []cell) reflect.Value {
 	at := c.in(row)
 	// Tab-separated files commonly have no quoting at all, and in an angle a quote marks seconds.
-	if i := strings.IndexByte(at.text, '"'); i >= 0 && !at.quoted && t.scanner.separator != '\t' && c.measure.Dimension != quantity.Angle {
-		t.problem(at.line, at.column+i, "", misplacedQuote())
+	if i := strings.IndexByte(at.Text, '"'); i >= 0 && !at.Quoted && t.scanner.Separator != '\t' && c.measure.Dimension != quantity.Angle {
+		t.problem(at.Line, at.Column+i, "", csvtext.MisplacedQuote())
 		return reflect.Value{}
 	}
-	v, fault := t.value(c, at.text)
+	v, fault := t.value(c, at.Text)
 	if fault == nil {
-		fault = c.unique(v, at, row[0].line, t.scanner.lineWord())
+		fault = c.unique(v, at, row[0].Line, t.scanner.LineWord())
 	}
 	if fault != nil {
 		t.cellProblem(c, row, fault)
 		return reflect.Value{}
 	}
-	if v.IsValid() && !c.isMissing(at.text) {
+	if v.IsValid() && !c.isMissing(at.Text) {
 		c.total += magnitude(v)
 		c.subtotal += magnitude(v)
 		t.noteAssumptions(c, at, v)
@@ -311,13 +308,13 @@ func (t *tableReader) readCell(c *column, row []cell) reflect.Value {
 func (t *tableReader) cellProblem(c *column, row []cell, f *fault) {
 	at := row[max(c.at, 0)]
 	if t.problemCount < maxTableProblems {
-		f = c.withNumberHelp(at.text, f)
+		f = c.withNumberHelp(at.Text, f)
 		switch {
-		case filled(row) == 1 && len(row) > 2:
+		case csvtext.Filled(row) == 1 && len(row) > 2:
 			f.Help += "; if this row is a note or a subheading, remove it"
-		case t.count == 1 && c.numeric() && at.text != "" && numberHelp(at.text) == "" && !slices.ContainsFunc(row, func(x cell) bool { return c.looksValid(x.text) }):
+		case t.count == 1 && c.numeric() && at.Text != "" && numberHelp(at.Text) == "" && !slices.ContainsFunc(row, func(x cell) bool { return c.looksValid(x.Text) }):
 			f.Help += "; if this is a row of units or a second header row, remove it"
 		}
 	}
-	t.problem(at.line, at.column, c.name, f)
+	t.problem(at.Line, at.Column, c.name, f)
 }

@@ -180,7 +180,7 @@ func (t *tableReader) decimalMark(c *column, n quantity.Numeral) quantity.Marks 
 		return quantity.DecimalPoint
 	}
 	table := t.surveyMarks()
-	decimal, commas := n.AsDecimal(), t.scanner.separator == ','
+	decimal, commas := n.AsDecimal(), t.scanner.Separator == ','
 	thousands := quantity.EitherMark &^ decimal
 	switch {
 	case c.proven != 0:
@@ -212,7 +212,7 @@ func (t *tableReader) surveyMarks() quantity.Marks {
 	t.surveyed = true
 	// Spreadsheets separate with semicolons where the comma is the decimal mark.
 	usual := quantity.DecimalPoint
-	if t.scanner.separator == ';' {
+	if t.scanner.Separator == ';' {
 		usual = quantity.DecimalComma
 	}
 	for row := range t.rows {
@@ -220,7 +220,7 @@ func (t *tableReader) surveyMarks() quantity.Marks {
 			if !c.numeric() {
 				continue
 			}
-			n := cellNumeral(c.in(row).text)
+			n := cellNumeral(c.in(row).Text)
 			if m := n.ValidMarks(); m != quantity.EitherMark {
 				c.proven |= m
 			} else if c.mustBeWhole(n) && !c.converts() && n.AsDecimal() != usual && !strings.HasSuffix(n.Body, "000") {
@@ -239,7 +239,7 @@ func (c *column) unique(v reflect.Value, at cell, line int, lineWord string) *fa
 	}
 	key := v.Interface()
 	if first, is := c.seen[key]; is {
-		return faultf("keep one", "duplicate %s: %ss %d and %d", quote(at.text), lineWord, first, line)
+		return faultf("keep one", "duplicate %s: %ss %d and %d", quote(at.Text), lineWord, first, line)
 	}
 	c.seen[key] = line
 	return nil

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/reading/csvtext"
 	"github.com/simnode/simnode/internal/reading/quantity"
 )
 
@@ -21,27 +22,27 @@ func separators(text string) string {
 	if line = strings.Trim(line, `"`); len(line) == len("sep=;") && strings.EqualFold(line[:4], "sep=") {
 		return line[4:]
 	}
-	return ",;\t|"
+	return csvtext.Separators
 }
 
 // findHeader chooses the separator and the first row that name the most columns, and leaves the
 // scanner after that row. It returns the rows above it.
-func (t *tableReader) findHeader(start scanner) (above [][]cell, _ *scanError) {
+func (t *tableReader) findHeader(start csvtext.Scanner) (above [][]cell, _ *csvtext.Error) {
 	if t.parquet != nil {
 		t.scanner = start
-		t.scanner.separator, t.scanner.byRow = ',', true
-		header, err := t.scanner.row(nil)
+		t.scanner.Separator, t.scanner.ByRow = ',', true
+		header, err := t.scanner.Row(nil)
 		t.header = header
 		return nil, err
 	}
 	best := -1
-	var broken *scanError
-	for i, separator := range []byte(separators(start.text)) {
+	var broken *csvtext.Error
+	for i, separator := range []byte(separators(start.Text)) {
 		s := start
-		s.separator, s.line = separator, 1
+		s.Separator, s.Line = separator, 1
 		var rows [][]cell
-		for len(rows) <= maxTitleRows && s.offset() < maxTitleBytes && s.fill() {
-			row, err := s.next(nil)
+		for len(rows) <= maxTitleRows && s.Offset() < maxTitleBytes && s.Fill() {
+			row, err := s.Next(nil)
 			if i == 0 && len(rows) == 0 {
 				broken = err
 			}
@@ -98,9 +99,9 @@ func (f *field) cutHeading() (name, unit string) {
 // match another column better.
 func (t *tableReader) headingsOf(f *field, row []cell) (found []int, best likeness) {
 	for i, h := range row {
-		like, _ := f.namedBy(h.text)
+		like, _ := f.namedBy(h.Text)
 		better := func(other *field) bool {
-			l, _ := other.namedBy(h.text)
+			l, _ := other.namedBy(h.Text)
 			return l > like && f.heading == ""
 		}
 		if like == unlike || like < best || slices.ContainsFunc(t.field.columns, better) {
@@ -115,11 +116,11 @@ func (t *tableReader) headingsOf(f *field, row []cell) (found []int, best likene
 }
 
 // readHeader finds the columns by name, and their units. start is at the start of the text.
-func (t *tableReader) readHeader(start scanner) bool {
-	start.fill()
+func (t *tableReader) readHeader(start csvtext.Scanner) bool {
+	start.Fill()
 	above, err := t.findHeader(start)
 	if err != nil {
-		t.problem(err.line, err.column, "", err.fault)
+		t.problem(err.Line, err.Column, "", err.Flaw)
 		return false
 	}
 	if t.header == nil {
@@ -132,9 +133,9 @@ func (t *tableReader) readHeader(start scanner) bool {
 	}
 	t.readUnitRow()
 	t.body = t.scanner
-	t.body.more = nil // Otherwise all text that is read from here on would stay in memory.
-	if len(separators(start.text)) > 1 && t.isColumnWithCommas() {
-		t.scanner.separator, t.body.separator = '\t', '\t'
+	t.body.More = nil // Otherwise all text that is read from here on would stay in memory.
+	if len(separators(start.Text)) > 1 && t.isColumnWithCommas() {
+		t.scanner.Separator, t.body.Separator = '\t', '\t'
 	}
 	for _, c := range t.columns {
 		c.unitAssumed = c.unit == "" && !c.impliesUnit()
@@ -174,10 +175,10 @@ func (t *tableReader) findColumn(f *field) *column {
 	h := t.header[found[0]]
 	if len(found) > 1 {
 		second := t.header[found[1]]
-		t.problem(second.line, second.column, f.name, faultf("keep one", "two columns have this name: %s and %s", quote(h.text), quote(second.text)))
+		t.problem(second.Line, second.Column, f.name, faultf("keep one", "two columns have this name: %s and %s", quote(h.Text), quote(second.Text)))
 	}
 	c.at = found[0]
-	_, unit := as.namedBy(h.text)
+	_, unit := as.namedBy(h.Text)
 	t.setUnit(c, h, unit)
 	_, unit = f.cutHeading()
 	t.setUnit(c, h, unit)
@@ -192,10 +193,10 @@ func (t *tableReader) setUnit(c *column, h cell, name string) {
 	case clock != "" && c.measure.Dimension == quantity.Duration:
 		c.clockUnit = clock
 	case !known || u.Dimension != c.measure.Dimension:
-		t.problem(h.line, h.column, c.name, faultf(fmt.Sprintf("convert the values if necessary and name the column just %q; %s", c.name, c.cellHelp()),
-			"the heading %s gives the unit %s, which this column cannot be converted from", quote(h.text), quote(name)))
+		t.problem(h.Line, h.Column, c.name, faultf(fmt.Sprintf("convert the values if necessary and name the column just %q; %s", c.name, c.cellHelp()),
+			"the heading %s gives the unit %s, which this column cannot be converted from", quote(h.Text), quote(name)))
 	case c.unit != "" && c.unit != u.Name:
-		t.problem(h.line, h.column, c.name, faultf("keep one", "the header gives two units, %s and %s", c.unit, u.Name))
+		t.problem(h.Line, h.Column, c.name, faultf("keep one", "the header gives two units, %s and %s", c.unit, u.Name))
 	default:
 		c.setKnownUnit(u)
 	}
@@ -210,10 +211,10 @@ func (c *column) setKnownUnit(u quantity.Unit) {
 // readUnitRow consumes a row of units below the header, if there is one.
 func (t *tableReader) readUnitRow() {
 	ahead := t.scanner
-	row, _ := ahead.next(nil)
+	row, _ := ahead.Next(nil)
 	found := false
 	for _, c := range t.columns {
-		name := bareUnit(c.in(row).text)
+		name := bareUnit(c.in(row).Text)
 		if !c.numeric() || name == "" {
 			continue
 		}
@@ -229,7 +230,7 @@ func (t *tableReader) readUnitRow() {
 	t.scanner = ahead
 	for _, c := range t.columns {
 		if h := c.in(row); c.numeric() {
-			t.setUnit(c, h, bareUnit(h.text))
+			t.setUnit(c, h, bareUnit(h.Text))
 		}
 	}
 }
@@ -238,21 +239,21 @@ func (t *tableReader) readUnitRow() {
 // resembles it in name and content, since those values would otherwise be silently lost.
 func (t *tableReader) checkAbsent(c *column) {
 	if c.heading != "" {
-		t.problem(t.header[0].line, 1, c.name, faultf(t.headerHelp(), "the table has no column %q", c.heading))
+		t.problem(t.header[0].Line, 1, c.name, faultf(t.headerHelp(), "the table has no column %q", c.heading))
 		return
 	}
 	rename, required := "", !c.optional || c.required
 	for i, h := range t.header {
-		if h.text == "" || !c.resembles(h.text) || slices.ContainsFunc(t.columns, func(c *column) bool { return c.at == i }) {
+		if h.Text == "" || !c.resembles(h.Text) || slices.ContainsFunc(t.columns, func(c *column) bool { return c.at == i }) {
 			continue
 		}
 		if required {
-			rename = fmt.Sprintf("did you mean the column %s? then rename it; ", quote(h.text))
+			rename = fmt.Sprintf("did you mean the column %s? then rename it; ", quote(h.Text))
 			break
 		}
 		if t.couldHold(&column{field: c.field, at: i}) {
-			t.problem(h.line, h.column, c.name, faultf(fmt.Sprintf("did you mean %q? rename it or, if it is something else, add an empty column %[1]q", c.name),
-				"the heading %s may mean the optional column %q", quote(h.text), c.name))
+			t.problem(h.Line, h.Column, c.name, faultf(fmt.Sprintf("did you mean %q? rename it or, if it is something else, add an empty column %[1]q", c.name),
+				"the heading %s may mean the optional column %q", quote(h.Text), c.name))
 			return
 		}
 	}
@@ -260,14 +261,14 @@ func (t *tableReader) checkAbsent(c *column) {
 		rename += "it may also be called " + strings.Join(c.also, ", ") + "; "
 	}
 	if required {
-		t.problem(t.header[0].line, 1, c.name, faultf(rename+t.headerHelp(), "the table has no column %q", c.name))
+		t.problem(t.header[0].Line, 1, c.name, faultf(rename+t.headerHelp(), "the table has no column %q", c.name))
 	}
 }
 
 // couldHold reports whether the first value in a column is of the column's type.
 func (t *tableReader) couldHold(c *column) bool {
 	for row := range t.rows {
-		if text := c.in(row).text; !c.isMissing(text) {
+		if text := c.in(row).Text; !c.isMissing(text) {
 			return c.looksValid(text)
 		}
 	}
@@ -282,7 +283,7 @@ func (t *tableReader) headerHelp() string {
 			shown = append(shown, fmt.Sprintf("and %d more", len(t.header)-i))
 			break
 		}
-		shown = append(shown, strings.Trim(quote(h.text), `"`))
+		shown = append(shown, strings.Trim(quote(h.Text), `"`))
 	}
 	help := "columns found: " + strings.Join(shown, ", ")
 	if t.parquet == nil && (t.score(t.header) == 0 || len(t.header) == 1) {
@@ -295,17 +296,17 @@ func (t *tableReader) headerHelp() string {
 // units.
 func (t *tableReader) checkTitle(row []cell) {
 	misfit := func(c *column) bool {
-		text := c.in(row).text
+		text := c.in(row).Text
 		return !(c.optional && c.isMissing(text)) && !c.looksValid(text)
 	}
-	if len(row) == len(t.header) && filled(row) > 1 && !slices.ContainsFunc(t.columns, misfit) {
-		t.problem(row[0].line, 1, "", faultf("move the header to the top, or remove the row if it is a title",
-			"this row looks like data but is above the header in line %d", t.header[0].line))
+	if len(row) == len(t.header) && csvtext.Filled(row) > 1 && !slices.ContainsFunc(t.columns, misfit) {
+		t.problem(row[0].Line, 1, "", faultf("move the header to the top, or remove the row if it is a title",
+			"this row looks like data but is above the header in line %d", t.header[0].Line))
 		return
 	}
 	for at, h := range row {
 		t.checkTitleName(at, h)
-		list := strings.Fields(h.text)
+		list := strings.Fields(h.Text)
 		for i, word := range list {
 			announced := i > 0 && slices.Contains([]string{"in", "unit", "units", "x", "×"}, strings.ToLower(strings.Trim(list[i-1], "([:")))
 			if len(list) == 1 || word[0] == '(' || word[0] == '[' || announced || isScale(word) && (i == 0 || quantity.Digits(list[i-1]) == 0) {
@@ -320,13 +321,13 @@ func (t *tableReader) checkTitleName(at int, h cell) {
 	if at >= len(t.header) {
 		return
 	}
-	below := t.header[at].text
+	below := t.header[at].Text
 	if _, unit := quantity.SpelledUnit(bareUnit(below)); !unit && below != "" && strings.IndexAny(below, "([") != 0 {
 		return
 	}
 	for _, c := range t.columns {
-		if like, _ := c.namedBy(h.text); c.at < 0 && like != unlike {
-			t.problem(h.line, h.column, c.name, faultf("put all headings in one row", "the heading %s is above the header in line %d", quote(h.text), t.header[0].line))
+		if like, _ := c.namedBy(h.Text); c.at < 0 && like != unlike {
+			t.problem(h.Line, h.Column, c.name, faultf("put all headings in one row", "the heading %s is above the header in line %d", quote(h.Text), t.header[0].Line))
 		}
 	}
 }
@@ -339,12 +340,27 @@ func isScale(word string) bool {
 
 func (t *tableReader) checkTitleUnit(h cell, word string) {
 	u, known := quantity.SpelledUnit(word)
-	scale := isScale(word) || slices.Contains([]string{"thousand", "million", "1000"}, fold(word)) && h.text != "1000"
+	scale := isScale(word) || slices.Contains([]string{"thousand", "million", "1000"}, fold(word)) && h.Text != "1000"
 	for _, c := range t.columns {
 		other := known && u.Dimension == c.measure.Dimension && u.Ratio().Cmp(c.measure.Ratio) != 0
 		if c.at >= 0 && c.numeric() && c.unit == "" && (scale || other) {
-			t.problem(h.line, h.column, c.name, faultf("put the unit in the column's heading, or convert the values and remove this row",
+			t.problem(h.Line, h.Column, c.name, faultf("put the unit in the column's heading, or convert the values and remove this row",
 				"the title above the header says %s, which may be the unit of this column", quote(word)))
 		}
 	}
+}
+
+// refuseUnreadable reports a column that is used but whose values cannot be read.
+func (t *tableReader) refuseUnreadable(c *column) {
+	if t.parquet == nil || c.at < 0 || t.parquet[c.at].Unreadable == "" {
+		return
+	}
+	h := t.header[c.at]
+	t.problem(h.Line, h.Column, c.name, faultf("export it as a plain column of numbers, text, booleans, dates or times",
+		"the column %s %s", quote(h.Text), t.parquet[c.at].Unreadable))
+}
+
+// isTyped reports whether the file stores a column's values as something other than text.
+func (t *tableReader) isTyped(c *column) bool {
+	return t.parquet != nil && c.at >= 0 && !t.parquet[c.at].IsText
 }

@@ -16,6 +16,7 @@ import (
 
 	"github.com/parquet-go/parquet-go"
 
+	"github.com/simnode/simnode/internal/reading/csvtext"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
 )
@@ -162,7 +163,7 @@ func TestParquetTableProblemsNameTheRowAndColumn(t *testing.T) {
 		`a.csv:3:2: params.airports.iata: duplicate "A": rows 1 and 3`,
 		`a.csv:3:3: params.airports.latitude: the cell is empty`,
 		`a.csv:4:3: params.airports.latitude: "NaN" is not`)
-	table = parquetOf(t, []writtenAirport{{strings.Repeat("x", maxRow), "A", &good, 1}})
+	table = parquetOf(t, []writtenAirport{{strings.Repeat("x", csvtext.MaxRow), "A", &good, 1}})
 	wantProblems(t, withTable, map[string]string{"a.csv": string(table)}, nil, "a.csv: params.airports: row 1 is longer than 1 MiB")
 }
 
@@ -261,19 +262,6 @@ func TestParquetTableThatIsCutShortIsRefused(t *testing.T) {
 	for n := 5; n < len(data); n += 1 + n/20 {
 		if _, r := rowsOf[shop](t, data[:n]); !strings.HasPrefix(fmt.Sprint(r.err()), "t.data: rows: the Parquet file is cut short") {
 			t.Fatalf("%d bytes: %v", n, r.err())
-		}
-	}
-}
-
-func TestParquetTableWithEndlessMetadataIsRefused(t *testing.T) {
-	for name, footer := range map[string]string{
-		"a huge list":        "\x29\xfc\xff\xff\xff\xff\x07",
-		"structs in structs": strings.Repeat("\xfc", 2*maxParquetParts),
-		"lists in lists":     "\xf9" + strings.Repeat("\x19", 1000),
-	} {
-		data := append(binary.LittleEndian.AppendUint32([]byte(parquetMagic+footer), uint32(len(footer))), parquetMagic...)
-		if _, r := rowsOf[shop](t, data); !strings.HasPrefix(fmt.Sprint(r.err()), "t.data: rows: the Parquet file ") {
-			t.Errorf("%s: %v", name, r.err())
 		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/reading/csvtext"
 	"github.com/simnode/simnode/internal/reading/quantity"
 )
 
@@ -15,12 +16,12 @@ func (t *tableReader) isDecoration(row []cell) bool {
 	if len(t.header) == 1 {
 		return false
 	}
-	first := row[0].text
+	first := row[0].Text
 	comment := len(row) != len(t.header) && strings.HasPrefix(first, "#") && (len(row) == 1 || strings.HasPrefix(first, "# "))
 	// A lone dash is a value in a table of text, and "no unit" or "nothing" under a number.
-	rule := !slices.ContainsFunc(row, func(c cell) bool { return strings.Trim(c.text, "-:+") != "" }) &&
-		(len(label(row).text) > 2 || slices.ContainsFunc(t.columns, func(c *column) bool { return c.numeric() && c.in(row).text != "" }))
-	return comment || rule || slices.EqualFunc(row, t.header, func(a, b cell) bool { return a.text == b.text })
+	rule := !slices.ContainsFunc(row, func(c cell) bool { return strings.Trim(c.Text, "-:+") != "" }) &&
+		(len(label(row).Text) > 2 || slices.ContainsFunc(t.columns, func(c *column) bool { return c.numeric() && c.in(row).Text != "" }))
+	return comment || rule || slices.EqualFunc(row, t.header, func(a, b cell) bool { return a.Text == b.Text })
 }
 
 // checkWidth returns a fault if the cells of a row may not line up with their headings.
@@ -28,25 +29,25 @@ func (t *tableReader) checkWidth(row []cell) *fault {
 	if t.width == 0 {
 		t.width = len(row)
 	}
-	if len(t.header) > 1 && !row[0].quoted && strings.HasPrefix(row[0].text, "# ") {
+	if len(t.header) > 1 && !row[0].Quoted && strings.HasPrefix(row[0].Text, "# ") {
 		return faultf("remove the row or, if it is data, quote its first cell", "the row starts like a comment but has as many cells as the header")
 	}
-	if slices.ContainsFunc(t.columns, func(c *column) bool { return t.splits(c, row) && c.at+1 < len(t.header) && t.header[c.at+1].text == "" }) {
+	if slices.ContainsFunc(t.columns, func(c *column) bool { return t.splits(c, row) && c.at+1 < len(t.header) && t.header[c.at+1].Text == "" }) {
 		return faultf("quote numbers with decimal or thousands commas, or give the column a heading", "a number is followed by digits in a column without a heading")
 	}
 	help := "quote text that contains commas"
 	switch n := len(t.header); {
-	case len(row) <= n && filled(t.header[len(row):]) == 0:
+	case len(row) <= n && csvtext.Filled(t.header[len(row):]) == 0:
 		return nil
 	case len(row) == 1:
 		help = "use the header's separator in every row, and begin a note with #"
 	case len(row) < n:
 		help = "keep the separators of empty cells"
-	case len(row) == t.width && filled(row[n:]) == 0 && (t.count > 1 || !t.splitsNumber(row)):
+	case len(row) == t.width && csvtext.Filled(row[n:]) == 0 && (t.count > 1 || !t.splitsNumber(row)):
 		return nil // Every row ends with a separator.
 	case t.splitsNumber(row):
 		help = "quote text with commas and numbers with decimal or thousands commas; if all rows end with a comma, end the header with one too"
-	case t.scanner.separator != ',':
+	case t.scanner.Separator != ',':
 		help = "give every column a heading, and quote text that contains the separator"
 	}
 	return faultf(help, "the row has %d cells and the header has %d", len(row), len(t.header))
@@ -59,13 +60,13 @@ func (t *tableReader) splitsNumber(row []cell) bool {
 
 // splits reports whether a column's cell and the next may be one number.
 func (t *tableReader) splits(c *column, row []cell) bool {
-	return t.scanner.separator == ',' && c.numeric() && c.at >= 0 && c.at+1 < len(row) &&
-		!strings.Contains(row[c.at].text, ".") && quantity.Digits(row[c.at+1].text) > 0
+	return t.scanner.Separator == ',' && c.numeric() && c.at >= 0 && c.at+1 < len(row) &&
+		!strings.Contains(row[c.at].Text, ".") && quantity.Digits(row[c.at+1].Text) > 0
 }
 
 // label returns the first non-empty cell of a row.
 func label(row []cell) cell {
-	return row[max(slices.IndexFunc(row, func(c cell) bool { return c.text != "" }), 0)]
+	return row[max(slices.IndexFunc(row, func(c cell) bool { return c.Text != "" }), 0)]
 }
 
 func meansTotal(word string) bool {
@@ -80,34 +81,34 @@ func meansTotal(word string) bool {
 // decide, since Total is also a name: the numbers have to add up. Doubtful rows are reported.
 func (t *tableReader) isSummary(row []cell) bool {
 	l := label(row)
-	if len(l.text) <= 3 && !strings.EqualFold(l.text, "sum") && l.text != "All" && !t.scanner.atEnd() {
+	if len(l.Text) <= 3 && !strings.EqualFold(l.Text, "sum") && l.Text != "All" && !t.scanner.AtEnd() {
 		return false // Most rows start with a short code or number, which cannot mean "total".
 	}
-	name := words(l.text)
-	labelled := slices.ContainsFunc(name, meansTotal) || l.text == "All" // as pandas calls it
+	name := words(l.Text)
+	labelled := slices.ContainsFunc(name, meansTotal) || l.Text == "All" // as pandas calls it
 	// SUM in capitals may well be a code.
-	bare := labelled && meansTotal(fold(l.text)) && l.text != "SUM"
-	unnamed := slices.ContainsFunc(t.columns, func(c *column) bool { return c.kind == textField && !c.optional && c.in(row).text == "" })
-	adds := (labelled || unnamed && row[0].text == "" && t.scanner.atEnd()) && t.addsUp(row)
+	bare := labelled && meansTotal(fold(l.Text)) && l.Text != "SUM"
+	unnamed := slices.ContainsFunc(t.columns, func(c *column) bool { return c.kind == textField && !c.optional && c.in(row).Text == "" })
+	adds := (labelled || unnamed && row[0].Text == "" && t.scanner.AtEnd()) && t.addsUp(row)
 	switch {
-	case adds && (labelled && unnamed || bare && t.count > 1 && t.scanner.atEnd()):
+	case adds && (labelled && unnamed || bare && t.count > 1 && t.scanner.AtEnd()):
 		for _, c := range t.columns {
 			c.subtotal = 0
 		}
 		return true
-	case adds && (t.count > 1 || bare && t.scanner.atEnd()):
-		t.problem(l.line, l.column, "", faultf("remove it or, if it is data, move it elsewhere", "this looks like a totals row: it holds the sum of the rows above it"))
+	case adds && (t.count > 1 || bare && t.scanner.AtEnd()):
+		t.problem(l.Line, l.Column, "", faultf("remove it or, if it is data, move it elsewhere", "this looks like a totals row: it holds the sum of the rows above it"))
 		return true
-	case bare && (t.count == 0 || t.scanner.atEnd()):
-		t.problem(l.line, l.column, "", faultf("remove it or, if it is data, move it between other rows",
-			"%s looks like a totals row, but does not hold the sums of the rows above it", quote(l.text)))
+	case bare && (t.count == 0 || t.scanner.AtEnd()):
+		t.problem(l.Line, l.Column, "", faultf("remove it or, if it is data, move it between other rows",
+			"%s looks like a totals row, but does not hold the sums of the rows above it", quote(l.Text)))
 		return true
-	case filled(row) == 1 && filled(t.header) > 1 && len(name) > 1 && l.line > t.nextLine && t.count > 0 && t.scanner.atEnd():
-		t.problem(l.line, l.column, "", faultf("remove it or, if it is data, the empty row above it", "%s looks like a note below the table", quote(l.text)))
+	case csvtext.Filled(row) == 1 && csvtext.Filled(t.header) > 1 && len(name) > 1 && l.Line > t.nextLine && t.count > 0 && t.scanner.AtEnd():
+		t.problem(l.Line, l.Column, "", faultf("remove it or, if it is data, the empty row above it", "%s looks like a note below the table", quote(l.Text)))
 		return true
-	case t.count > 1 && t.scanner.atEnd() && t.mayBeTotal(row):
+	case t.count > 1 && t.scanner.AtEnd() && t.mayBeTotal(row):
 		t.warn(l, "", faultf("remove it or, if it is data, move it between other rows",
-			"%s is read as data, but holds the sum of the rows above it", quote(l.text)))
+			"%s is read as data, but holds the sum of the rows above it", quote(l.Text)))
 	}
 	return false
 }
@@ -119,7 +120,7 @@ func (t *tableReader) addsUp(row []cell) bool {
 
 // holdsSum reports whether the row's number in column c is the sum of the column so far.
 func (t *tableReader) holdsSum(c *column, row []cell) bool {
-	text := c.in(row).text
+	text := c.in(row).Text
 	if !c.numeric() || text == "" {
 		return false
 	}
@@ -141,7 +142,7 @@ func (t *tableReader) holdsSum(c *column, row []cell) bool {
 func (t *tableReader) mayBeTotal(row []cell) bool {
 	var names, sums, zeros, others int
 	for _, c := range t.columns {
-		switch text := c.in(row).text; {
+		switch text := c.in(row).Text; {
 		case text == "" || c.time != "":
 		case !c.numeric():
 			names++
@@ -153,7 +154,7 @@ func (t *tableReader) mayBeTotal(row []cell) bool {
 			others++
 		}
 	}
-	return sums > 0 && (hasWord(label(row).text, "all", "overall", "combined", "whole", "entire") ||
+	return sums > 0 && (hasWord(label(row).Text, "all", "overall", "combined", "whole", "entire") ||
 		names == 1 && others == 0 && (t.count > 2 || sums+zeros > 2))
 }
 

@@ -9,6 +9,7 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/simnode/simnode/internal/reading/csvtext"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -67,15 +68,15 @@ func (l *loader) bindStream(f *field, path string, n *node, to reflect.Value) {
 	}
 	rows := to.Addr().Interface().(streamedParam)
 	var found problemList
-	r := newTableReader(f, path, l.files.shown(n.text), nil, &found)
+	r := newTableReader(f, path, l.files.shown(n.Text), nil, &found)
 	r.spellings, r.calendar = nil, &l.calendar
 	table, failure := r.check(file, rows.RowType())
 	if failure != nil { // Whatever else was found may come from text that is cut short.
-		l.add(r.place(r.scanner.firstLine(), 1), path, failure)
+		l.add(r.place(r.scanner.FirstLine(), 1), path, failure)
 		return
 	}
 	for _, p := range found.list {
-		l.add(place{p.File, p.Line, p.Column}, p.Field, &fault{Text: p.Text, Help: p.Help})
+		l.add(p.place(), p.Field, p.fault())
 	}
 	l.warnings = append(l.warnings, found.warnings...)
 	l.tables[f.name] = r.tableFile()
@@ -86,7 +87,7 @@ func (l *loader) bindStream(f *field, path string, n *node, to reflect.Value) {
 
 // openStreamed returns the file that n names, or nil if it has reported why not.
 func (l *loader) openStreamed(path string, n *node) *io.SectionReader {
-	file, f := l.files.openLarge(n.text)
+	file, f := l.files.openLarge(n.Text)
 	if file != nil {
 		return io.NewSectionReader(file, 0, file.size)
 	}
@@ -95,10 +96,10 @@ func (l *loader) openStreamed(path string, n *node) *io.SectionReader {
 		if !l.openable(path, n, maxTable, tooLargeTable()) {
 			return nil
 		}
-		data, f = readFile(l.files, n.text, maxTable)
+		data, f = readFile(l.files, n.Text, maxTable)
 	}
 	if f != nil {
-		l.add(n.at, path, f)
+		l.add(n.At, path, f)
 		return nil
 	}
 	return inMemory(data)
@@ -107,10 +108,10 @@ func (l *loader) openStreamed(path string, n *node) *io.SectionReader {
 // check is read for a streamed table. The fault is one that keeps the text from being read.
 func (t *tableReader) check(file *io.SectionReader, row reflect.Type) (_ *streamedTable, f *fault) {
 	t.stream, t.parquet, f = openText(file)
-	if t.scanner.byRow = t.parquet != nil; f != nil {
+	if t.scanner.ByRow = t.parquet != nil; f != nil {
 		return nil, f
 	}
-	if !t.readHeader(scanner{more: t.stream.from(0)}) {
+	if !t.readHeader(csvtext.Scanner{More: t.stream.from(0)}) {
 		return nil, t.stream.failure
 	}
 	t.findDates()
@@ -127,7 +128,7 @@ func (t *tableReader) check(file *io.SectionReader, row reflect.Type) (_ *stream
 			}
 		}
 	})
-	s.sum, t.scanner.text = h.sum(), ""
+	s.sum, t.scanner.Text = h.sum(), ""
 	return s, t.stream.failure
 }
 
@@ -142,7 +143,7 @@ func (t *tableReader) findSuspects() {
 		}
 		var blocks [256][]uint64 // One list would need several times its size to grow.
 		for row := range t.rows {
-			if v, f := t.value(c, c.in(row).text); f == nil && v.IsValid() {
+			if v, f := t.value(c, c.in(row).Text); f == nil && v.IsValid() {
 				x := keyHash(v)
 				blocks[byte(x>>32)] = append(blocks[byte(x>>32)], x)
 			}
@@ -187,13 +188,13 @@ func (s *streamedTable) Each(to any, yield func() bool) error {
 		if t.stream.failure != nil {
 			break
 		}
-		if !t.lines.is(n, row[0].line) {
+		if !t.lines.is(n, row[0].Line) {
 			continue // a totals row
 		}
 		value.SetZero()
 		for _, c := range t.columns {
 			// These very bytes have been read without a fault.
-			if v, _ := t.value(c, c.in(row).text); v.IsValid() {
+			if v, _ := t.value(c, c.in(row).Text); v.IsValid() {
 				value.FieldByIndex(c.path).Set(v)
 			}
 		}
@@ -214,5 +215,5 @@ type streamError struct {
 }
 
 func (e *streamError) Error() string {
-	return newProblem(place{file: e.file}, e.path, e.fault).String()
+	return newProblem(place{File: e.file}, e.path, e.fault).String()
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/parquet-go/parquet-go"
 
 	"github.com/simnode/simnode/internal/outdir/asrun"
+	"github.com/simnode/simnode/internal/reading/csvtext"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -32,7 +33,7 @@ func sameAsSlice[T comparable](t testing.TB, name string, data []byte) (rows []T
 		}
 		values[i] = reflect.New(typ).Elem()
 		loaders[i] = &loader{files: &bundleSource{tolerant: true, files: map[string][]byte{"t": data}}, tables: map[string]*tableFile{}}
-		loaders[i].bindTable(f, "rows", &node{text: "t"}, values[i])
+		loaders[i].bindTable(f, "rows", &node{Text: "t"}, values[i])
 	}
 	slice, stream := loaders[0], loaders[1]
 	if !reflect.DeepEqual(stream.problemList, slice.problemList) || stream.calendar != slice.calendar {
@@ -96,7 +97,7 @@ func TestRowsAcrossThePiecesOfAStream(t *testing.T) {
 	if testing.Short() {
 		return
 	}
-	for _, last := range []string{"s7,1,\n", "z,far,\n", "z,1,\"" + strings.Repeat("open\n", maxRow/4)} {
+	for _, last := range []string{"s7,1,\n", "z,far,\n", "z,1,\"" + strings.Repeat("open\n", csvtext.MaxRow/4)} {
 		if _, problems := sameAsSlice[shop](t, last[:5], []byte(longTable(last))); problems != 1 {
 			t.Errorf("%.5s: %d problems", last, problems)
 		}

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"io"
 
+	"github.com/simnode/simnode/internal/reading/csvtext"
+	"github.com/simnode/simnode/scenario/internal/parquettext"
 	"github.com/simnode/simnode/textfile"
 )
 
@@ -21,19 +23,19 @@ type textStream struct {
 }
 
 // openText returns the text of a CSV or Parquet file and, for the latter, its columns.
-func openText(file *io.SectionReader) (*textStream, []parquetColumn, *fault) {
-	if isParquet(file) {
-		table, f := openParquet(file, maxStreamed)
+func openText(file *io.SectionReader) (*textStream, []parquettext.Column, *fault) {
+	if parquettext.IsParquet(file) {
+		table, f := parquettext.Open(file, maxStreamed)
 		if f != nil {
-			return nil, []parquetColumn{}, orFileFault(file, f)
+			return nil, []parquettext.Column{}, orFileFault(file, f)
 		}
 		return &textStream{begin: func() nextPiece {
-			next := table.pieces()
+			next := table.Pieces()
 			return func() ([]byte, bool, *fault) {
 				piece, more, f := next()
 				return piece, more, orFileFault(file, f)
 			}
-		}}, table.columns, nil
+		}}, table.Columns, nil
 	}
 	if isGzippedParquet(file) {
 		return nil, nil, faultf("unpack it: Parquet compresses its own pages", "a gzipped Parquet file cannot be streamed")
@@ -57,7 +59,7 @@ func isGzippedParquet(file *io.SectionReader) bool {
 		return false
 	}
 	head, _ := io.ReadAll(io.LimitReader(z, 16)) // Reading it as text reports an error.
-	return isParquet(inMemory(head))
+	return parquettext.IsParquet(inMemory(head))
 }
 
 func textFault(err error) *fault {
@@ -65,7 +67,7 @@ func textFault(err error) *fault {
 	case err == nil, err == io.EOF:
 		return nil
 	case errors.Is(err, textfile.ErrTooLarge):
-		return tableBeyond(maxStreamed)
+		return csvtext.TooLarge(maxStreamed)
 	}
 	return faultf("", "%v", err)
 }
@@ -83,9 +85,9 @@ func orFileFault(file *io.SectionReader, f *fault) *fault {
 }
 
 // from reads the text again, and returns what follows its first skip bytes.
-func (s *textStream) from(skip int64) *textPiece {
+func (s *textStream) from(skip int64) *csvtext.Piece {
 	var next nextPiece
-	return &textPiece{fetch: func() (string, bool) {
+	return &csvtext.Piece{Fetch: func() (string, bool) {
 		if next == nil {
 			next = s.begin()
 		}
@@ -97,24 +99,4 @@ func (s *textStream) from(skip int64) *textPiece {
 		skip -= n
 		return string(piece[n:]), more
 	}}
-}
-
-// textPiece is a link in the chain of a text's pieces. It is fetched once, for whichever copy of a
-// scanner gets there first, and is freed when all copies have passed it.
-type textPiece struct {
-	// fetch is nil once text and next are valid.
-	fetch func() (text string, more bool)
-	text  string
-	next  *textPiece
-}
-
-func (p *textPiece) read() (text string, next *textPiece) {
-	if p.fetch != nil {
-		var more bool
-		if p.text, more = p.fetch(); more {
-			p.next = &textPiece{fetch: p.fetch}
-		}
-		p.fetch = nil
-	}
-	return p.text, p.next
 }

@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"github.com/simnode/simnode/internal/reading/csvtext"
 )
 
 const withTable = "model: tower\nparams: {plain: 1, airports: a.csv}\n"
@@ -190,7 +192,7 @@ func FuzzTable(f *testing.F) {
 
 // An overlong row is reported at its own line, even after a quoted cell that spans several lines.
 func TestLongRowsAreReportedAtTheirLine(t *testing.T) {
-	long := strings.Repeat("x", maxRow+1<<16)
+	long := strings.Repeat("x", csvtext.MaxRow+1<<16)
 	for name, c := range map[string]struct {
 		table string
 		line  int

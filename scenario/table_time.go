@@ -44,7 +44,7 @@ func (t *tableReader) findDates() {
 // and no other values.
 func (t *tableReader) earliestDate(c *column) (earliest time.Time, found bool) {
 	for row := range t.rows {
-		text := strings.TrimSpace(c.in(row).text)
+		text := strings.TrimSpace(c.in(row).Text)
 		if c.isMissing(text) {
 			continue
 		}
@@ -126,14 +126,14 @@ func (tl timeline) timeOf(text string) (sim.Duration, bool) {
 func (t *tableReader) findTimeline(i int) (timeline, bool) {
 	f := &field{kind: durationField, typ: reflect.TypeFor[sim.Duration](), measure: quantity.NewMeasure("s")}
 	tl := timeline{column: &column{field: f, at: i}, calendar: t.calendar}
-	for _, word := range words(t.header[i].text) {
+	for _, word := range words(t.header[i].Text) {
 		if u, ok := quantity.SpelledUnit(word); ok && u.Dimension == quantity.Duration {
 			tl.unit = u.Name
 		}
 	}
 	unitTicks, _ := quantity.NewMeasure(tl.unit).Ticks(big.NewRat(1, 1), "")
 	for row := range t.rows {
-		text := tl.in(row).text
+		text := tl.in(row).Text
 		date, dated := t.calendar.parseDate(text)
 		switch {
 		case dated && t.field.step < sim.Day && !t.hasTimeOfDay(tl.column) && t.repeats(tl.column):
@@ -158,7 +158,7 @@ func (t *tableReader) findTimeline(i int) (timeline, bool) {
 func (t *tableReader) repeats(c *column) bool {
 	var cells []string
 	for row := range t.rows {
-		if cells = append(cells, c.in(row).text); len(cells) == 2 {
+		if cells = append(cells, c.in(row).Text); len(cells) == 2 {
 			return cells[0] == cells[1]
 		}
 	}
@@ -169,7 +169,7 @@ func (t *tableReader) repeats(c *column) bool {
 // midnight.
 func (t *tableReader) hasTimeOfDay(c *column) bool {
 	for row := range t.rows {
-		if strings.Contains(c.in(row).text, ":") {
+		if strings.Contains(c.in(row).Text, ":") {
 			return true
 		}
 	}
@@ -201,11 +201,11 @@ func (t *tableReader) checkTimeline(tl timeline) {
 	var offset sim.Duration
 	n := 0
 	for row := range t.rows {
-		if !t.lines.is(n, row[0].line) {
+		if !t.lines.is(n, row[0].Line) {
 			continue // a totals row
 		}
 		at := tl.in(row)
-		got, ok := tl.timeOf(at.text)
+		got, ok := tl.timeOf(at.Text)
 		if n == 0 && got == step {
 			offset = step
 		}
@@ -214,10 +214,10 @@ func (t *tableReader) checkTimeline(tl timeline) {
 		if off := got - offset - taken; ok && (off == 0 || !tl.dated && got <= sim.Day && off%sim.Day == 0) {
 			continue
 		}
-		at.line = row[0].line
+		at.Line = row[0].Line
 		t.warn(at, "", faultf(fmt.Sprintf("give one row for every %v, in order and without gaps", step),
 			"the column %s is not used: this row says %s, but is taken for time %v because it is row %d",
-			quote(t.header[tl.at].text), quote(at.text), taken, n))
+			quote(t.header[tl.at].Text), quote(at.Text), taken, n))
 		return
 	}
 }

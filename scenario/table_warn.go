@@ -33,7 +33,7 @@ func (t *tableReader) warn(at cell, name string, f *fault) {
 	if name != "" {
 		path = join(path, name)
 	}
-	t.problems.warn(t.place(at.line, max(at.column, 1)), path, f)
+	t.problems.warn(t.place(at.Line, max(at.Column, 1)), path, f)
 }
 
 // warnOf gives one warning for the cells in d, at the first of them.
@@ -56,15 +56,15 @@ func (t *tableReader) warnOfTable() {
 		if c.bare.count > 0 {
 			t.warnOf(c.bare, c.name, faultf(
 				fmt.Sprintf("write the unit in the cells or in the heading, as in %q", c.name+" ("+c.measure.Name+")"),
-				"%s has no unit and is read in %s", quote(c.bare.first.text), c.measure.Name))
+				"%s has no unit and is read in %s", quote(c.bare.first.Text), c.measure.Name))
 		}
 		if c.assumed.count > 0 {
-			t.warnOf(c.assumed, c.name, t.assumption(c, c.assumed.first.text))
+			t.warnOf(c.assumed, c.name, t.assumption(c, c.assumed.first.Text))
 		}
 		if c.percents.count > 0 && c.nonPercents.count > 0 {
 			t.warnOf(c.nonPercents, c.name, faultf("write all of them with a percent sign, or none",
 				"%s has no percent sign, unlike %s, and is read as a fraction, so that 1 is 100%%",
-				quote(c.nonPercents.first.text), quote(c.percents.first.text)))
+				quote(c.nonPercents.first.Text), quote(c.percents.first.Text)))
 		}
 	}
 	unused, timed := t.checkTimelines(t.unusedColumns())
@@ -79,16 +79,16 @@ func (t *tableReader) warnOfTable() {
 // noteAssumptions remembers what was assumed to read v from a cell.
 func (t *tableReader) noteAssumptions(c *column, at cell, v reflect.Value) {
 	if c.unitAssumed && !c.dated && magnitude(v) != 0 { // 0 is the same in every unit.
-		if _, rest := quantity.CutNumber("1" + cellNumeral(at.text).Rest); rest == "" {
+		if _, rest := quantity.CutNumber("1" + cellNumeral(at.Text).Rest); rest == "" {
 			c.bare.note(at)
 		}
 	}
-	if t.assumption(c, at.text) != nil {
+	if t.assumption(c, at.Text) != nil {
 		c.assumed.note(at)
 	}
 	switch {
 	case c.unit == "%" || c.measure.Percent == quantity.NoPercent || c.measure.Percent == quantity.AsPercent:
-	case strings.Contains(at.text, "%"):
+	case strings.Contains(at.Text, "%"):
 		c.percents.note(at)
 	case magnitude(v) != 0:
 		c.nonPercents.note(at)
@@ -131,7 +131,7 @@ func (t *tableReader) unusedColumns() []int {
 	var unused []int
 	for i, h := range t.header {
 		declared := slices.ContainsFunc(t.columns, func(c *column) bool { return c.at == i })
-		if !declared && !strings.HasPrefix(h.text, notesPrefix) && (h.text != "" || t.hasValues[i]) {
+		if !declared && !strings.HasPrefix(h.Text, notesPrefix) && (h.Text != "" || t.hasValues[i]) {
 			unused = append(unused, i)
 		}
 	}
@@ -146,14 +146,14 @@ func (t *tableReader) warnOfColumns(unused []int) {
 		if c.at >= 0 || t.ofPoints {
 			continue
 		}
-		k := slices.IndexFunc(unused, func(i int) bool { return c.looselyResembles(t.header[i].text) })
+		k := slices.IndexFunc(unused, func(i int) bool { return c.looselyResembles(t.header[i].Text) })
 		if k < 0 {
 			missing = append(missing, c.name)
 			continue
 		}
 		h := t.header[unused[k]]
 		t.warn(h, "", faultf(fmt.Sprintf("did you mean %q? without that column, its default is used", c.name),
-			"the column %s is not used", quote(h.text)))
+			"the column %s is not used", quote(h.Text)))
 		unused = slices.Delete(unused, k, k+1)
 	}
 	if len(unused) == 0 {
@@ -161,8 +161,8 @@ func (t *tableReader) warnOfColumns(unused []int) {
 	}
 	var names []string
 	for _, i := range unused[:min(len(unused), maxNamedColumns)] {
-		name := quote(t.header[i].text)
-		if t.header[i].text == "" {
+		name := quote(t.header[i].Text)
+		if t.header[i].Text == "" {
 			name = fmt.Sprintf("%d (no heading)", i+1)
 		}
 		names = append(names, name)
@@ -175,7 +175,7 @@ func (t *tableReader) warnOfColumns(unused []int) {
 		text = "the columns %s are not used"
 	}
 	if t.ofPoints {
-		help = choiceHelp(t.header[unused[0]].text, "headings", fieldNames(t.field.columns)) + "; " + help
+		help = choiceHelp(t.header[unused[0]].Text, "headings", fieldNames(t.field.columns)) + "; " + help
 	} else if len(missing) > 0 {
 		help = "optional columns that are missing and take their defaults: " + strings.Join(missing, ", ") + "; " + help
 	}

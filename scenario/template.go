@@ -66,7 +66,7 @@ func openTemplate(files source, path string, data []byte, o Options) (*Template,
 		return nil, err
 	}
 	// Every point copies the tree, and none needs the lists in this section.
-	l.root.entries = slices.DeleteFunc(l.root.entries, func(e *entry) bool { return e.key == "sweep" })
+	l.root.Entries = slices.DeleteFunc(l.root.Entries, func(e *entry) bool { return e.Key == "sweep" })
 	s := l.scenario
 	t := &Template{Title: s.Title, Model: s.Model, Seed: s.Seed, Sweep: l.sweep, Points: l.points, Hash: l.sweepHash(),
 		first: l, parsed: map[string]*loader{l.variedFiles(l.levels(0)): l}}
@@ -193,7 +193,7 @@ func (l *loader) variedFiles(levels []level) (names string) {
 func (l *loader) atPoint(levels []level) *loader {
 	c := *l
 	c.warnings = nil
-	c.root, c.scenario = l.root.clone(), &Scenario{Model: l.scenario.Model, Seed: l.scenario.Seed}
+	c.root, c.scenario = l.root.Clone(), &Scenario{Model: l.scenario.Model, Seed: l.scenario.Seed}
 	c.setLevels(levels)
 	c.readEnd()
 	c.readSpace()
@@ -218,18 +218,6 @@ func (l *loader) setLevels(levels []level) {
 			l.add(f.at, f.key(), problem)
 		}
 	}
-}
-
-func (n *node) clone() *node {
-	c := *n
-	c.items, c.entries = slices.Clone(n.items), slices.Clone(n.entries)
-	for i, item := range n.items {
-		c.items[i] = item.clone()
-	}
-	for i, e := range n.entries {
-		c.entries[i] = &entry{e.key, e.at, e.value.clone()}
-	}
-	return &c
 }
 
 // Program runs the model's setup on its own copy of the parameters and checks the result. The error

@@ -53,9 +53,9 @@ func (l *loader) unused() []Problem {
 	warnings := l.unusedStart()
 	for _, f := range l.fields {
 		path := join("params", f.name)
-		if e := l.root.present("params").get(f.name); e != nil {
+		if e := l.root.Present("params").Get(f.name); e != nil {
 			if why := l.whyUnused(f); why != "" {
-				warnings = append(warnings, newWarning(e.at, path, faultf("remove it", "not used, because %s", why)))
+				warnings = append(warnings, newWarning(e.At, path, faultf("remove it", "not used, because %s", why)))
 				continue
 			}
 		}
@@ -148,7 +148,7 @@ func (l *loader) shallowParams() any {
 func (l *loader) rereadParam(f *field) {
 	to := l.valueOf(f)
 	to.SetZero()
-	l.readParam(f, l.section("params").get(f.name), to)
+	l.readParam(f, l.section("params").Get(f.name), to)
 }
 
 func (l *loader) valueOf(f *field) reflect.Value {

@@ -21,6 +21,12 @@ func New(help, format string, args ...any) *Flaw { return &Flaw{fmt.Sprintf(form
 // String joins the text and the help.
 func (f *Flaw) String() string { return strings.TrimSuffix(f.Text+"; "+f.Help, "; ") }
 
+// Place is where a value was written. Line and Column count from 1, and are 0 in a flag.
+type Place struct {
+	File         string
+	Line, Column int
+}
+
 // Quote quotes a user's text for a message, and truncates a long text.
 func Quote(s string) string {
 	const most = 60

@@ -1,10 +1,10 @@
-package scenario
+package parquettext
 
 import "encoding/binary"
 
 // storedBytes decodes the encodings of Parquet. Its decoders yield one value for each call, so that
-// no count in a file decides how much is allocated. On bytes that make no sense they set broken
-// and yield anything.
+// no count in a file decides how much is allocated. On bytes that make no sense the decoders
+// set broken and yield arbitrary values.
 type storedBytes struct {
 	data   []byte
 	broken *bool
@@ -93,10 +93,11 @@ func (s *storedBytes) runs(width uint64) func() uint64 {
 // deltaBlocks walks the miniblocks of DELTA_BINARY_PACKED.
 type deltaBlocks struct {
 	*storedBytes
-	// perBlock is the number of miniblocks in a block, and size that of numbers in a miniblock.
+	// perBlock is the number of miniblocks in a block, and size is the count of numbers in each.
 	perBlock, size uint64
 	count, first   uint64
-	// least and widths are the smallest difference in the block and its miniblocks to come.
+	// least is the smallest difference in the block, and widths holds the bit width of each of the
+	// block's remaining miniblocks.
 	least  uint64
 	widths []byte
 }
@@ -121,7 +122,7 @@ func (d *deltaBlocks) next() (_ *storedBytes, width uint64) {
 	return d.part(d.size / 8 * width), width
 }
 
-// deltas decodes DELTA_BINARY_PACKED, and leaves s after it.
+// deltas decodes DELTA_BINARY_PACKED, and moves s past the encoded numbers.
 func (s *storedBytes) deltas() func() uint64 {
 	own := *s
 	end := s.deltaBlocks()
@@ -177,8 +178,8 @@ func (s *storedBytes) streams(width int) func() []byte {
 	}
 }
 
-// dictionary returns the function that looks up a value of width bytes or, if width is 0, one that
-// follows its length.
+// dictionary returns the function that looks up a value of width bytes. If width is 0, each
+// value is stored after its length.
 func (s *storedBytes) dictionary(width int) func(index uint64) []byte {
 	all := s.data
 	var starts []uint32

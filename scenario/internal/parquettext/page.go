@@ -1,4 +1,4 @@
-package scenario
+package parquettext
 
 import (
 	"bytes"
@@ -13,17 +13,19 @@ import (
 	"github.com/klauspost/compress/zstd"
 	"github.com/parquet-go/parquet-go/format"
 	"github.com/pierrec/lz4/v4"
+
+	"github.com/simnode/simnode/internal/reading/csvtext"
 )
 
-var errParquetPage = errors.New("a page is malformed")
+var errPage = errors.New("a page is malformed")
 
 // chunkReader reads the values of one column in one row group.
 type chunkReader struct {
-	pass   *parquetPass
-	column *parquetColumn
+	pass   *tablePass
+	column *Column
 	codec  format.CompressionCodec
-	// pages is the part of the chunk that has not been fetched, and ahead what has been fetched but
-	// not read.
+	// pages is the part of the chunk that has not been fetched, and ahead is the part that has been
+	// fetched but not read.
 	pages io.LimitedReader
 	ahead []byte
 	// pageSize is the number of bytes held for the current page of values.
@@ -35,12 +37,12 @@ type chunkReader struct {
 
 	// left counts the cells that remain in the current page.
 	left int
-	// defined returns 0 for a null. It is nil if the column has none.
+	// defined returns 0 for a null. It is nil if the column cannot have nulls.
 	defined func() uint64
 	value   func() []byte
 }
 
-func newChunkReader(p *parquetPass, c *parquetColumn, chunk *parquetChunk) *chunkReader {
+func newChunkReader(p *tablePass, c *Column, chunk *columnChunk) *chunkReader {
 	r := &chunkReader{pass: p, column: c, codec: chunk.Pages.Codec}
 	start, size := chunk.Pages.Data, chunk.Pages.Size
 	if at := chunk.Pages.Dictionary; at > 0 && (at < start || start == 0) {
@@ -74,7 +76,7 @@ func (r *chunkReader) readHeader() (h format.PageHeader, n int, err error) {
 		if n, err = decodeThrift(r.ahead, &h); err == nil {
 			r.ahead = r.ahead[n:]
 		}
-		if err == nil || !more || size >= maxParquetFooter {
+		if err == nil || !more || size >= maxFooter {
 			return h, n, err
 		}
 	}
@@ -94,7 +96,7 @@ func (r *chunkReader) next() (value []byte, given bool, _ error) {
 		value = r.value()
 	}
 	if width := r.column.width(); r.broken || given && width > 0 && len(value) != width {
-		return nil, false, errParquetPage
+		return nil, false, errPage
 	}
 	return value, given, nil
 }
@@ -103,20 +105,20 @@ func (r *chunkReader) readPage() error {
 	h, n, err := r.readHeader()
 	packed, size := int(h.CompressedPageSize), int(h.UncompressedPageSize)
 	if err != nil || size < 0 || packed < 0 || int64(packed) > int64(len(r.ahead))+r.pages.N {
-		return errParquetPage
+		return errPage
 	}
-	// The header counts too, so that chunks that share their pages cannot take without end.
+	// The header counts too, so that reading ends even if many chunks point to the same pages.
 	if r.pass.room -= int64(n) + int64(max(size, packed)); r.pass.room < 0 {
-		return errParquetTooLarge
+		return errTooLarge
 	}
-	if r.pass.held += max(size, packed) - r.pageSize; r.pass.held > maxTable {
-		return errParquetPages
+	if r.pass.held += max(size, packed) - r.pageSize; r.pass.held > csvtext.MaxTable {
+		return errPages
 	}
 	if r.pageSize = max(size, packed); h.Type == format.DictionaryPage {
-		r.pageSize = 0 // It is held to the end of the chunk.
+		r.pageSize = 0 // A dictionary is held to the end of the chunk.
 	}
 	if !r.fetch(packed) || r.broken {
-		return errParquetPage
+		return errPage
 	}
 	page := r.ahead[:packed:packed]
 	if r.ahead = r.ahead[packed:]; h.CRC != 0 && uint32(h.CRC) != crc32.ChecksumIEEE(page) {
@@ -130,7 +132,7 @@ func (r *chunkReader) readPage() error {
 	}
 	switch h.Type {
 	case format.DictionaryPage:
-		if r.column.Type.V == format.Boolean && len(page) > 0 { // Its two values are bits.
+		if r.column.Type.V == format.Boolean && len(page) > 0 { // The two booleans are stored as bits.
 			page = []byte{page[0] & 1, page[0] >> 1 & 1}
 		}
 		r.entry = r.over(page).dictionary(r.column.width())
@@ -167,7 +169,7 @@ func (r *chunkReader) beginPageV2(h *format.DataPageHeaderV2, page *storedBytes,
 
 func (r *chunkReader) beginValues(encoding format.Encoding, cells int, page *storedBytes) error {
 	if r.left = cells; cells < 0 {
-		return errParquetPage
+		return errPage
 	}
 	// A page of nulls may have no values at all, so the decoder is made when the first is needed.
 	r.value = func() []byte {
@@ -210,7 +212,7 @@ func (r *chunkReader) decoder(encoding format.Encoding, page *storedBytes) func(
 }
 
 // unpacker decompresses pages into no more memory than their headers declare.
-// Its decoder starts no goroutine, so it need not be closed.
+// The Zstandard decoder starts no goroutine, and so need not be closed.
 type unpacker struct{ zstd *zstd.Decoder }
 
 func (u *unpacker) unpack(codec format.CompressionCodec, packed []byte, size int) ([]byte, error) {

@@ -1,4 +1,4 @@
-package scenario
+package parquettext
 
 import (
 	"encoding/binary"
@@ -11,6 +11,8 @@ import (
 
 	"github.com/parquet-go/parquet-go/deprecated"
 	"github.com/parquet-go/parquet-go/format"
+
+	"github.com/simnode/simnode/internal/reading/csvtext"
 )
 
 // maxDecimalBytes and maxDecimalScale admit the widest decimals in use, which have 76 digits.
@@ -19,22 +21,22 @@ const (
 	maxDecimalScale = 76
 )
 
-const otherParquetType = "has a type that tables cannot hold"
+const otherType = "has a type that tables cannot hold"
 
-func newParquetColumn(e *format.SchemaElement, chunk int) parquetColumn {
-	c := parquetColumn{SchemaElement: e, chunk: chunk}
+func newColumn(e *format.SchemaElement, chunk int) Column {
+	c := Column{SchemaElement: e, chunk: chunk}
 	if !e.Type.Valid || e.NumChildren.V > 0 || e.RepetitionType.V == format.Repeated {
-		c.unreadable = "is nested: it holds lists, maps or structs"
+		c.Unreadable = "is nested: it holds lists, maps or structs"
 		return c
 	}
 	if c.chooseWriter(); c.write == nil {
-		c.unreadable = otherParquetType
+		c.Unreadable = otherType
 	}
 	return c
 }
 
 // width returns the size of a stored value in bytes, or 0 if values differ in size.
-func (c *parquetColumn) width() int {
+func (c *Column) width() int {
 	switch c.Type.V {
 	case format.Boolean:
 		return 1
@@ -50,9 +52,9 @@ func (c *parquetColumn) width() int {
 	return 0
 }
 
-// logicalType returns the meaning of the values, which older programs give as a converted type. It
-// is nil if there is none.
-func (c *parquetColumn) logicalType() any {
+// logicalType returns the meaning of the values, which older programs give as a converted type.
+// The result is nil if the file gives no meaning.
+func (c *Column) logicalType() any {
 	if c.LogicalType.Value != nil || !c.ConvertedType.Valid {
 		return c.LogicalType.Value
 	}
@@ -81,12 +83,12 @@ func (c *parquetColumn) logicalType() any {
 }
 
 // chooseWriter sets write, unless the column's type has no text.
-func (c *parquetColumn) chooseWriter() {
+func (c *Column) chooseWriter() {
 	whole := c.Type.V == format.Int32 || c.Type.V == format.Int64
 	array := c.Type.V == format.ByteArray || c.Type.V == format.FixedLenByteArray && c.width() > 0
 	switch t := c.logicalType().(type) {
 	case nil, *format.NullType, *format.StringType, *format.EnumType, *format.JsonType:
-		if c.write, c.isText = plainWriter(c.Type.V), array; array {
+		if c.write, c.IsText = plainWriter(c.Type.V), array; array {
 			c.write = appendQuoted
 		}
 	case *format.UUIDType:
@@ -112,7 +114,7 @@ func (c *parquetColumn) chooseWriter() {
 	case *format.TimeType:
 		if unix := unixIn(t.Unit); whole && unix != nil {
 			c.write = func(text, v []byte) []byte {
-				if storedInt(v) < 0 { // Its clock would read as the end of the hour before.
+				if storedInt(v) < 0 { // Formatting would show a time in the hour before.
 					return append(text, "a negative time of day"...)
 				}
 				at := unix(storedInt(v)).UTC()
@@ -131,7 +133,7 @@ func (c *parquetColumn) chooseWriter() {
 
 const secondsPerDay = 24 * 60 * 60
 
-// plainWriter returns the writer of values that have no logical type and are no arrays of bytes.
+// plainWriter returns the writer of values that have no logical type and are not byte arrays.
 func plainWriter(t format.Type) func(text, value []byte) []byte {
 	switch t {
 	case format.Boolean:
@@ -225,7 +227,7 @@ func timeWriter(layout string, unix func(int64) time.Time) func(text, value []by
 // appendQuoted appends a string as a quoted cell. Line endings become \n, as they do in a CSV file.
 func appendQuoted(text, v []byte) []byte {
 	text = append(text, '"')
-	for i, b := range v[:min(len(v), 2*maxRow)] { // Any longer row is refused as well.
+	for i, b := range v[:min(len(v), 2*csvtext.MaxRow)] { // The row of a truncated value is still too long.
 		switch {
 		case b == '"':
 			text = append(text, '"', '"')

@@ -1,0 +1,229 @@
+// Package csvtext splits CSV text into rows and cells, for tables, feeds and the options of flags.
+package csvtext
+
+import (
+	"strings"
+
+	"github.com/simnode/simnode/internal/base/bytesize"
+	"github.com/simnode/simnode/internal/reading/flaw"
+	"github.com/simnode/simnode/textfile"
+)
+
+const (
+	// MaxTable limits the bytes of a table that are in memory at one time.
+	MaxTable = 256 << 20
+	// MaxRow limits the bytes of a row, which an unclosed quote can make as long as the file.
+	MaxRow = 1 << 20
+	// Separators lists the separators among which a reader looks for that of a header.
+	Separators = ",;\t|"
+)
+
+// Cell is one value of a table, without its quotes and the spaces outside them.
+type Cell struct {
+	Text         string
+	Line, Column int
+	Quoted       bool
+}
+
+// Scanner splits decoded text into rows as RFC 4180 does. Unlike encoding/csv it allows spaces
+// around quotes and Excel's ="007", and tells quoted cells from bare ones. A copy of a scanner
+// looks ahead.
+type Scanner struct {
+	// Text is the whole text or, in a streamed table, a window that holds at least the next row.
+	Text string
+	// More is the text after the window, or nil.
+	More *Piece
+	// Passed is the number of bytes before the window.
+	Passed    int64
+	Separator byte
+	// at is the offset of the next byte.
+	at int
+	// Line is the line number of the next byte.
+	Line int
+	// start is the offset at which the current line begins.
+	start int
+	// ByRow is set for text that was made from a Parquet file, which has no lines. A line number
+	// then counts the rows below the header, and a column number the cells.
+	ByRow bool
+}
+
+// FirstLine returns the number of the first line.
+func (s *Scanner) FirstLine() int {
+	if s.ByRow {
+		return 0
+	}
+	return 1
+}
+
+// LineWord returns what a line number counts, for messages.
+func (s *Scanner) LineWord() string {
+	if s.ByRow {
+		return "row"
+	}
+	return "line"
+}
+
+// Error is a row that cannot be split.
+type Error struct {
+	Line, Column int
+	Flaw         *flaw.Flaw
+}
+
+// MisplacedQuote is the flaw of a quote that neither opens nor closes a cell.
+func MisplacedQuote() *flaw.Flaw {
+	return flaw.New("quote the cell, and write a quote inside as \"\"", "misplaced quote")
+}
+
+// Next returns the next row that is not empty, reusing buffer. It returns nil, nil at the end.
+func (s *Scanner) Next(buffer []Cell) ([]Cell, *Error) {
+	for line, from := s.Line, s.Offset(); s.Fill(); {
+		if s.Offset()-from > MaxTable { // A copy that looks ahead keeps the skipped text in memory.
+			s.stop()
+			return nil, &Error{line, 1, flaw.New("remove them", "more than %s of empty rows follow", bytesize.MiB(MaxTable))}
+		}
+		row, err := s.Row(buffer[:0])
+		if err != nil || Filled(row) > 0 || len(row) == 1 && row[0].Quoted {
+			return row, err
+		}
+		buffer = row
+	}
+	return nil, nil
+}
+
+// Offset returns the position of the next byte in the whole text.
+func (s *Scanner) Offset() int64 { return s.Passed + int64(s.at) }
+
+// Fill moves the window until it holds the longest row possible, and reports whether text is left.
+func (s *Scanner) Fill() bool {
+	for s.More != nil && len(s.Text)-s.at <= MaxRow+1 {
+		text, more := s.More.read()
+		s.Text, s.More = s.Text[s.at:]+text, more
+		s.Passed, s.start, s.at = s.Offset(), s.start-s.at, 0
+	}
+	return s.at < len(s.Text)
+}
+
+// stop skips the rest of the text.
+func (s *Scanner) stop() { s.at, s.More = len(s.Text), nil }
+
+// AtEnd reports whether only empty rows are left.
+func (s *Scanner) AtEnd() bool {
+	if rest := s.Text[min(s.at, len(s.Text)):]; len(rest) > 0 && startsCell(rest[0]) {
+		return false // AtEnd is called for every row, which must not be scanned twice.
+	}
+	ahead := *s
+	row, err := ahead.Next(nil)
+	return row == nil && err == nil
+}
+
+// startsCell reports whether c is an ASCII letter or digit, which no separator is.
+func startsCell(c byte) bool { return '0' <= c && c <= '9' || 'a' <= c|0x20 && c|0x20 <= 'z' }
+
+// Filled returns the number of non-empty cells in a row.
+func Filled(row []Cell) int {
+	n := 0
+	for _, c := range row {
+		if c.Text != "" {
+			n++
+		}
+	}
+	return n
+}
+
+// Row appends the cells of the next row to row, even if all of them are empty.
+func (s *Scanner) Row(row []Cell) ([]Cell, *Error) {
+	line, limit := s.Line, s.at+MaxRow
+	for {
+		c := Cell{Line: s.Line, Column: s.at - s.start + 1}
+		if s.ByRow {
+			c.Line, c.Column = line, len(row)+1
+		}
+		n, ok := s.cut(&c, s.Text[s.at:min(limit+1, len(s.Text))])
+		if s.advance(n); s.at > limit {
+			s.stop()
+			return nil, &Error{line, 1, flaw.New("is a closing quote missing?", "a row is longer than %s", bytesize.MiB(MaxRow))}
+		}
+		if !ok {
+			rest, _, _ := strings.Cut(s.Text[s.at:], "\n")
+			s.advance(len(rest))
+			return nil, &Error{c.Line, c.Column, MisplacedQuote()}
+		}
+		row = append(row, c)
+		if s.at == len(s.Text) {
+			return row, nil
+		}
+		if s.advance(1); s.at == s.start {
+			if s.ByRow {
+				s.Line = line + 1
+			}
+			return row, nil
+		}
+	}
+}
+
+// cut reads the cell at the start of text into c and returns its length.
+func (s *Scanner) cut(c *Cell, text string) (n int, ok bool) {
+	n = s.untilSeparator(text)
+	c.Text = strings.TrimFunc(text[:n], textfile.IsSpace)
+	if c.Quoted = strings.HasPrefix(strings.TrimPrefix(c.Text, "="), `"`); !c.Quoted {
+		return n, true
+	}
+	open := strings.IndexByte(text, '"') + 1
+	for n = open; ; n++ {
+		i := strings.IndexByte(text[n:], '"')
+		if i < 0 {
+			return len(text), false
+		}
+		if n += i + 1; !strings.HasPrefix(text[n:], `"`) {
+			break
+		}
+	}
+	c.Text = strings.ReplaceAll(text[open:n-1], `""`, `"`)
+	if strings.HasPrefix(c.Text, `="`) && strings.HasSuffix(c.Text, `"`) && strings.Count(c.Text, `"`) == 2 {
+		c.Text = c.Text[2 : len(c.Text)-1]
+	}
+	end := n + s.untilSeparator(text[n:])
+	return end, strings.TrimFunc(text[n:end], textfile.IsSpace) == ""
+}
+
+func (s *Scanner) untilSeparator(text string) int {
+	for i := range len(text) {
+		if text[i] == s.Separator || text[i] == '\n' {
+			return i
+		}
+	}
+	return len(text)
+}
+
+func (s *Scanner) advance(n int) {
+	for end := s.at + n; s.at < end; s.at++ {
+		if s.Text[s.at] == '\n' {
+			s.Line, s.start = s.Line+1, s.at+1
+		}
+	}
+}
+
+// Piece is a link in the chain of a text's pieces. A piece is fetched once, for the first copy of a
+// Scanner that reaches it, and is freed when all copies have passed it.
+type Piece struct {
+	// Fetch reads this piece, and on later calls the following ones. It is nil once text is valid.
+	Fetch func() (text string, more bool)
+	text  string
+	next  *Piece
+}
+
+func (p *Piece) read() (text string, next *Piece) {
+	if p.Fetch != nil {
+		var more bool
+		if p.text, more = p.Fetch(); more {
+			p.next = &Piece{Fetch: p.Fetch}
+		}
+		p.Fetch = nil
+	}
+	return p.text, p.next
+}
+
+// TooLarge is the flaw of a table that has more than limit bytes.
+func TooLarge(limit int64) *flaw.Flaw {
+	return flaw.New("remove unused columns and rows", "the table is larger than %s", bytesize.MiB(limit))
+}

@@ -1,0 +1,365 @@
+// Package parquettext turns a Parquet table into the CSV text of the same table, so that one reader
+// interprets both formats.
+//
+// The Parquet library decodes only the metadata. The library's reader of pages allocates whatever a
+// damaged length or count says, and without end for a damaged LZ4 page.
+package parquettext
+
+import (
+	"bytes"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/parquet-go/parquet-go/encoding/thrift"
+	"github.com/parquet-go/parquet-go/format"
+
+	"github.com/simnode/simnode/internal/base/bytesize"
+	"github.com/simnode/simnode/internal/reading/csvtext"
+	"github.com/simnode/simnode/internal/reading/flaw"
+)
+
+const (
+	magic = "PAR1"
+	// maxFooter limits the size of the metadata, in bytes.
+	maxFooter = 16 << 20
+	// maxParts limits the row groups and columns together.
+	maxParts = 100_000
+)
+
+var (
+	errTooLarge = errors.New("too large")
+	errPages    = errors.New("pages too large")
+	errMetadata = errors.New("its metadata cannot be read")
+)
+
+// fileFooter is the part of format.FileMetaData that is needed. It takes far less memory.
+type fileFooter struct {
+	Schema []format.SchemaElement `thrift:"2,required"`
+	Rows   int64                  `thrift:"3,required"`
+	Groups []rowGroup             `thrift:"4,required"`
+}
+
+type rowGroup struct {
+	Chunks []columnChunk `thrift:"1,required"`
+	Rows   int64         `thrift:"3,required"`
+}
+
+// columnChunk locates the pages of one column in one row group.
+type columnChunk struct {
+	Pages struct {
+		Codec      format.CompressionCodec `thrift:"4,required"`
+		Size       int64                   `thrift:"7,required"`
+		Data       int64                   `thrift:"9,required"`
+		Dictionary int64                   `thrift:"11,optional"`
+	} `thrift:"3,optional"`
+	Encrypted []byte `thrift:"9,optional"`
+}
+
+// Column is a top-level column of a Parquet file.
+type Column struct {
+	*format.SchemaElement
+	// chunk is the index of the column's chunk in a row group.
+	chunk int
+	// write appends a value, as it is stored, to CSV text.
+	write func(text, value []byte) []byte
+	// IsText is set if the values are strings, which may hold numbers in any notation.
+	IsText bool
+	// Unreadable, unless empty, says why the column's cells are left empty.
+	Unreadable string
+}
+
+// IsParquet reports whether a file is a Parquet file, whole or not. A table of text may start with
+// the magic letters too, but no control character is next to the letters there.
+func IsParquet(file *io.SectionReader) bool {
+	var head, tail [len(magic) + 1]byte
+	if _, err := file.ReadAt(head[:], 0); err != nil {
+		return false
+	}
+	_, _ = file.ReadAt(tail[:], file.Size()-int64(len(tail))) // Open meets the same error.
+	start := string(head[:len(magic)])
+	return start == magic && head[len(start)] == 0x15 ||
+		(start == magic || start == "PARE") && string(tail[:]) == "\x00"+start
+}
+
+// Table is a Parquet file whose metadata has been checked.
+type Table struct {
+	file    *io.SectionReader
+	groups  []rowGroup
+	Columns []Column
+	// limit is the number of bytes that the table may have as text.
+	limit int64
+}
+
+// Open reads and checks the metadata. limit is the number of bytes that the text may have.
+func Open(file *io.SectionReader, limit int64) (*Table, *flaw.Flaw) {
+	footer, f := readFooter(file)
+	if f != nil {
+		return nil, f
+	}
+	columns, err := footer.columns()
+	if err != nil {
+		return nil, damaged(err)
+	}
+	if footer.Rows > limit/int64(len(columns)) { // A cell takes a byte or more.
+		return nil, csvtext.TooLarge(limit)
+	}
+	return &Table{file, footer.Groups, columns, limit}, nil
+}
+
+// ReadAll returns a Parquet file as CSV text, and its columns.
+func ReadAll(file *io.SectionReader) (string, []Column, *flaw.Flaw) {
+	table, f := Open(file, csvtext.MaxTable)
+	if f != nil {
+		return "", nil, f
+	}
+	var text strings.Builder
+	for next, more := table.Pieces(), true; more; {
+		var piece []byte
+		piece, more, f = next()
+		text.Grow(len(piece)) // Grow doubles the capacity, which copies less than Write alone.
+		text.Write(piece)
+	}
+	return text.String(), table.Columns, f
+}
+
+func damaged(err error) *flaw.Flaw {
+	return flaw.New("copy or export it again", "the Parquet file is damaged: %v", err)
+}
+
+func readFooter(file *io.SectionReader) (*fileFooter, *flaw.Flaw) {
+	var head [len(magic)]byte
+	var tail [4 + len(magic)]byte
+	end := file.Size() - int64(len(tail))
+	_, _ = file.ReadAt(head[:], 0)
+	_, _ = file.ReadAt(tail[:], end)
+	switch {
+	case string(head[:]) != magic:
+		return nil, flaw.New("export it without encryption", "the Parquet file is encrypted")
+	case end < int64(len(head)) || !bytes.HasSuffix(tail[:], head[:]):
+		return nil, flaw.New("copy or export it again, or wait until it is written", "the Parquet file is cut short")
+	}
+	size := int64(binary.LittleEndian.Uint32(tail[:]))
+	if size > end {
+		return nil, damaged(errMetadata)
+	}
+	footer, err := new(fileFooter), errTooLarge
+	if size <= maxFooter {
+		data := make([]byte, size)
+		if _, err = file.ReadAt(data, end-size); err == nil {
+			_, err = decodeThrift(data, footer)
+		}
+	}
+	if errors.Is(err, errTooLarge) {
+		return nil, flaw.New("export it again, with fewer columns or larger row groups",
+			"the Parquet file declares more than %d row groups and columns, or more than %s of metadata",
+			maxParts, bytesize.MiB(maxFooter))
+	} else if err != nil {
+		return nil, damaged(errMetadata)
+	}
+	return footer, nil
+}
+
+// columns returns the top-level columns, once it has checked that the row groups fit them.
+func (f *fileFooter) columns() (columns []Column, _ error) {
+	// The schema is a tree in preorder. inside counts the remaining elements of a nested column.
+	chunks, inside := 0, 0
+	for i := 1; i < len(f.Schema); i++ {
+		e := &f.Schema[i]
+		if inside == 0 {
+			columns = append(columns, newColumn(e, chunks))
+		} else {
+			inside--
+		}
+		if e.NumChildren.V > 0 {
+			inside += int(e.NumChildren.V)
+		} else if e.Type.Valid {
+			chunks++
+		}
+	}
+	if len(columns) == 0 || inside > 0 || len(columns) != int(f.Schema[0].NumChildren.V) {
+		return nil, errors.New("its list of columns is incomplete")
+	}
+	left := f.Rows
+	for i, g := range f.Groups {
+		if len(g.Chunks) != chunks || g.Rows < 0 || g.Rows > left {
+			return nil, fmt.Errorf("row group %d does not fit the table", i+1)
+		}
+		left -= g.Rows
+		for k := range columns {
+			if c := &columns[k]; c.Unreadable == "" {
+				c.Unreadable = g.Chunks[c.chunk].whyUnreadable()
+			}
+		}
+	}
+	if left != 0 {
+		return nil, errors.New("row groups are missing")
+	}
+	return columns, nil
+}
+
+func (c *columnChunk) whyUnreadable() string {
+	switch c.Pages.Codec {
+	case format.Uncompressed, format.Snappy, format.Gzip, format.Brotli, format.Zstd, format.Lz4Raw:
+		if len(c.Encrypted) > 0 {
+			return "is encrypted"
+		}
+		return ""
+	}
+	return "is compressed with something other than Snappy, gzip, Brotli, Zstandard or LZ4_RAW"
+}
+
+// tablePass is one reading of a table. It holds one page of each column at a time.
+type tablePass struct {
+	Table
+	// readers read the current row group, of which left rows remain. The reader of an unreadable
+	// column is nil.
+	readers []*chunkReader
+	left    int64
+	// rows counts the rows so far, with the header, and size counts their bytes.
+	rows int
+	size int64
+	// room is the number of bytes that the pages to come may unpack to.
+	room int64
+	// held is the number of bytes in the pages that readers hold.
+	held int
+	unpacker
+}
+
+// Pieces begins a reading of the table as CSV text. Each call of the result returns the next piece,
+// which is valid until the next call. more is false after the last piece and after a flaw.
+func (t *Table) Pieces() func() (piece []byte, more bool, _ *flaw.Flaw) {
+	const pieceSize = 1 << 20
+	p := &tablePass{Table: *t, room: t.limit}
+	var text []byte
+	return func() (_ []byte, more bool, f *flaw.Flaw) {
+		for text = text[:0]; f == nil && len(text) < pieceSize; {
+			if p.rows > 0 && p.left == 0 && !p.nextGroup() {
+				return text, false, nil
+			}
+			text, f = p.appendRow(text)
+		}
+		return text, f == nil, f
+	}
+}
+
+// nextGroup begins the next row group that has rows, and reports whether there is one.
+func (p *tablePass) nextGroup() bool {
+	for len(p.groups) > 0 && p.groups[0].Rows == 0 {
+		p.groups = p.groups[1:]
+	}
+	if len(p.groups) == 0 {
+		return false
+	}
+	g := p.groups[0]
+	p.groups, p.left, p.held = p.groups[1:], g.Rows, 0
+	p.readers = make([]*chunkReader, len(p.Columns))
+	for i := range p.Columns {
+		if c := &p.Columns[i]; c.Unreadable == "" {
+			p.readers[i] = newChunkReader(p, c, &g.Chunks[c.chunk])
+		}
+	}
+	return true
+}
+
+// appendRow appends the header or the next row.
+func (p *tablePass) appendRow(text []byte) (_ []byte, f *flaw.Flaw) {
+	start := len(text)
+	for i := range p.Columns {
+		if p.rows == 0 {
+			text = appendQuoted(text, []byte(p.Columns[i].Name))
+		} else if text, f = p.appendCell(text, p.readers[i]); f != nil {
+			return text[:start], f
+		}
+		if text = append(text, ','); len(text)-start > csvtext.MaxRow {
+			return text[:start], flaw.New("remove the columns that are not used", "row %d is longer than %s", p.rows, bytesize.MiB(csvtext.MaxRow))
+		}
+	}
+	text[len(text)-1] = '\n'
+	if p.size += int64(len(text) - start); p.size > p.limit {
+		return text[:start], csvtext.TooLarge(p.limit)
+	}
+	p.rows, p.left = p.rows+1, max(p.left-1, 0)
+	return text, nil
+}
+
+func (p *tablePass) appendCell(text []byte, r *chunkReader) ([]byte, *flaw.Flaw) {
+	if r == nil {
+		return text, nil
+	}
+	value, given, err := r.next()
+	if err == nil && p.left == 1 && r.left > 0 {
+		err = errors.New("it has more values than its row group has rows")
+	}
+	switch {
+	case err == nil && given:
+		return r.column.write(text, value), nil
+	case err == nil:
+		return text, nil
+	case errors.Is(err, errTooLarge):
+		return text, csvtext.TooLarge(p.limit)
+	case errors.Is(err, errPages):
+		return text, flaw.New("export it with smaller pages or row groups",
+			"the pages that hold row %d are larger than %s together", p.rows, bytesize.MiB(csvtext.MaxTable))
+	}
+	return text, damaged(fmt.Errorf("column %s cannot be read from row %d on: %w", flaw.Quote(r.column.Name), p.rows, err))
+}
+
+// decodeThrift decodes the struct at the start of data, and returns its length.
+func decodeThrift(data []byte, to any) (n int, err error) {
+	defer func() {
+		if recover() != nil {
+			err = errMetadata
+		}
+	}()
+	r := &boundedThrift{thriftReader: new(thrift.CompactProtocol).NewReaderFromBytes(data).(thriftReader), size: len(data)}
+	err = thrift.NewDecoder(r).Decode(to)
+	return r.BytesRead(), err
+}
+
+// thriftReader has Discard, without which the decoder loses its place when it skips a string.
+type thriftReader interface {
+	thrift.Reader
+	Discard(n int) (int, error)
+}
+
+// boundedThrift limits the allocation and recursion that a damaged file can cause in the decoder.
+type boundedThrift struct {
+	thriftReader
+	size int
+	// open counts the structs that have been announced and have not ended.
+	open int
+}
+
+func (r *boundedThrift) ReadField() (thrift.Field, error) {
+	f, err := r.thriftReader.ReadField()
+	if err != nil {
+		return f, err
+	}
+	if f.Type == thrift.STOP {
+		r.open--
+	}
+	return f, r.announce(f.Type, 1)
+}
+
+func (r *boundedThrift) ReadList() (thrift.List, error) {
+	l, err := r.thriftReader.ReadList()
+	if err != nil || l.Type == thrift.LIST || int(l.Size) > r.size-r.BytesRead() {
+		return l, errMetadata
+	}
+	return l, r.announce(l.Type, int(l.Size))
+}
+
+func (r *boundedThrift) announce(t thrift.Type, n int) error {
+	switch t {
+	case thrift.MAP, thrift.SET: // Parquet has neither.
+		return errMetadata
+	case thrift.STRUCT:
+		if r.open += n; r.open > maxParts {
+			return errTooLarge
+		}
+	}
+	return nil
+}

@@ -1,0 +1,301 @@
+package yamltree
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/goccy/go-yaml"
+	"github.com/goccy/go-yaml/ast"
+	"github.com/goccy/go-yaml/lexer"
+	"github.com/goccy/go-yaml/parser"
+	"github.com/goccy/go-yaml/token"
+
+	"github.com/simnode/simnode/internal/reading/flaw"
+	"github.com/simnode/simnode/textfile"
+)
+
+// Limits on a scenario file. The parser is recursive and takes quadratic time on deep nesting, so
+// the tokens are checked before parsing.
+const (
+	MaxBytes   = 1 << 20
+	MaxTokens  = 20_000
+	maxNesting = 32
+	maxIndent  = 200
+)
+
+// A Reporter takes a problem. path holds the keys that lead to the value, and may be empty.
+type Reporter func(at flaw.Place, path string, f *flaw.Flaw)
+
+// Parse reads one document. It returns nil after a problem that leaves no tree. A document of
+// comments alone is a null node.
+func Parse(file string, data []byte, report Reporter) (root *Node) {
+	defer func() {
+		if p := recover(); p != nil {
+			root = nil
+			report(startOf(file), "", flaw.New("write it in plain block style", "the YAML parser cannot read this file (%v)", p))
+		}
+	}()
+	data, err := textfile.DecodeYAML(data)
+	if err != nil {
+		report(startOf(file), "", flaw.New("", "%v", err))
+		return nil
+	}
+	if !checkText(file, data, report) {
+		return nil
+	}
+	tokens := lexer.Tokenize(string(data))
+	if !checkTokens(file, tokens, report) {
+		return nil
+	}
+	parsed, err := parser.Parse(tokens, 0, parser.AllowDuplicateMapKey())
+	if err != nil {
+		report(syntaxFault(file, err))
+		return nil
+	}
+	if len(parsed.Docs) == 0 || parsed.Docs[0].Body == nil {
+		return &Node{At: startOf(file)}
+	}
+	if len(parsed.Docs) > 1 {
+		report(secondDocument(file, parsed.Docs[1]), "", flaw.New("keep one", "a scenario must be a single YAML document, but a second one starts here"))
+		return nil
+	}
+	c := converter{file: file, report: report}
+	return c.node(parsed.Docs[0].Body, "")
+}
+
+func startOf(file string) flaw.Place { return flaw.Place{File: file, Line: 1, Column: 1} }
+
+func secondDocument(file string, d *ast.DocumentNode) flaw.Place {
+	if d.Start != nil && d.Start.Position != nil {
+		return tokenPlace(file, d.Start)
+	}
+	if d.Body != nil {
+		return tokenPlace(file, d.Body.GetToken())
+	}
+	return startOf(file)
+}
+
+// checkText reports whether data is valid UTF-8 without control characters other than tab and
+// newline. The first other character is reported.
+func checkText(file string, data []byte, report Reporter) bool {
+	line, start := 1, 0
+	for i := 0; i < len(data); {
+		c, size := utf8.DecodeRune(data[i:])
+		// The column is computed only on demand, because the line may be as long as the file.
+		at := func() flaw.Place {
+			return flaw.Place{File: file, Line: line, Column: utf8.RuneCount(data[start:i]) + 1}
+		}
+		switch {
+		case c == utf8.RuneError && size == 1:
+			report(at(), "", flaw.New("save the file as UTF-8", "byte 0x%02x is not valid UTF-8", data[i]))
+			return false
+		case c == '\n':
+			line, start = line+1, i+1
+		case c < ' ' && c != '\t', c == 0x7f:
+			report(at(), "", flaw.New("is this a text file? remove the character", "control character 0x%02x", c))
+			return false
+		}
+		i += size
+	}
+	return true
+}
+
+// checkTokens rejects YAML features that scenarios do not support, and input that would make the
+// parser slow.
+func checkTokens(file string, tokens token.Tokens, report Reporter) bool {
+	if len(tokens) > MaxTokens {
+		report(startOf(file), "", flaw.New("put large data into a CSV table", "the file has %d YAML tokens; the limit is %d", len(tokens), MaxTokens))
+		return false
+	}
+	depth, line, dashes := 0, 0, 0
+	for _, t := range tokens {
+		if f := refuse(t.Type); f != nil {
+			report(tokenPlace(file, t), "", f)
+			return false
+		}
+		if t.Position.Line != line {
+			line, dashes = t.Position.Line, 0
+			if t.Position.Column > maxIndent && depth == 0 && t.Type != token.CommentType {
+				report(tokenPlace(file, t), "", flaw.New("indent by two spaces per level", "this line is indented by more than %d columns", maxIndent))
+				return false
+			}
+		}
+		switch t.Type {
+		case token.SequenceStartType, token.MappingStartType:
+			depth++
+		case token.SequenceEndType, token.MappingEndType:
+			depth--
+		case token.SequenceEntryType, token.MappingValueType:
+			dashes++
+		case token.CollectEntryType:
+			dashes = 0
+		}
+		if depth > maxNesting || dashes > maxNesting {
+			report(tokenPlace(file, t), "", flaw.New("", "nested more than %d deep", maxNesting))
+			return false
+		}
+	}
+	return true
+}
+
+func refuse(t token.Type) *flaw.Flaw {
+	switch t {
+	case token.AnchorType, token.AliasType, token.MergeKeyType:
+		return flaw.New("write the value out where it is needed", "anchors, aliases and merge keys are not supported in scenarios")
+	case token.TagType:
+		return flaw.New("remove the tag, or quote text that starts with !", "YAML tags are not supported in scenarios")
+	case token.MappingKeyType:
+		return flaw.New("write \"key: value\"", "complex keys (?) are not supported in scenarios")
+	case token.DirectiveType:
+		return flaw.New("remove it", "YAML directives (%%) are not supported in scenarios")
+	}
+	return nil
+}
+
+func tokenPlace(file string, t *token.Token) flaw.Place {
+	if t == nil || t.Position == nil {
+		return startOf(file)
+	}
+	return flaw.Place{File: file, Line: max(t.Position.Line, 1), Column: max(t.Position.Column, 1)}
+}
+
+// syntaxFault turns an error of the parser into a problem.
+func syntaxFault(file string, err error) (flaw.Place, string, *flaw.Flaw) {
+	var y yaml.Error
+	if !errors.As(err, &y) {
+		return startOf(file), "", flaw.New("", "not valid YAML: %s", FirstLine(err.Error()))
+	}
+	message, help := FirstLine(y.GetMessage()), ""
+	switch {
+	case strings.Contains(message, `\t`) || strings.Contains(message, "\t"):
+		message, help = "a tab where spaces are needed", "YAML is indented with spaces"
+	case strings.Contains(message, "mapping value is not allowed"):
+		help = "check the indentation, and quote text that contains \": \""
+	case strings.Contains(message, "value is not allowed in this context"):
+		help = "check the indentation; if a value begins with a quote and goes on after it, put all of it in 'single quotes'"
+	case strings.Contains(message, "non-map value"):
+		help = "write \"key: value\""
+	}
+	return tokenPlace(file, y.GetToken()), "", flaw.New(help, "not valid YAML: %s", message)
+}
+
+// FirstLine shortens a message of the YAML library.
+func FirstLine(s string) string {
+	s, _, _ = strings.Cut(s, "\n")
+	return flaw.Clip(s, 200)
+}
+
+// converter converts the YAML parser's syntax tree into nodes.
+type converter struct {
+	file   string
+	report Reporter
+}
+
+func (c *converter) node(a ast.Node, path string) *Node {
+	if a == nil {
+		return &Node{At: startOf(c.file)}
+	}
+	n := &Node{At: tokenPlace(c.file, a.GetToken())}
+	if t := a.GetToken(); t != nil && t.Prev != nil && t.Prev.Type == token.CollectEntryType {
+		n.AfterBareComma = t.Position.Line == t.Prev.Position.Line && t.Position.Column == t.Prev.Position.Column+1
+	}
+	switch a := a.(type) {
+	case *ast.NullNode:
+	case *ast.MappingNode:
+		n.Kind = Mapping
+		for _, v := range a.Values {
+			c.entry(n, v, path)
+		}
+	case *ast.MappingValueNode:
+		n.Kind = Mapping
+		c.entry(n, a, path)
+	case *ast.SequenceNode:
+		n.Kind = List
+		for i, v := range a.Values {
+			n.Items = append(n.Items, c.node(v, fmt.Sprintf("%s[%d]", path, i)))
+		}
+	case *ast.StringNode:
+		n.Kind, n.Text = Scalar, a.Value
+	case *ast.LiteralNode:
+		n.Kind = Scalar
+		if a.Value != nil {
+			n.Text = a.Value.Value
+		}
+	case *ast.IntegerNode, *ast.FloatNode, *ast.BoolNode, *ast.InfinityNode, *ast.NanNode:
+		n.Kind, n.Text = Scalar, a.GetToken().Value
+	default:
+		c.report(n.At, path, flaw.New("", "this kind of YAML value (%s) is not supported in scenarios", a.Type()))
+	}
+	if n.Kind == Mapping && len(n.Entries) > 0 {
+		// The parser gives the place of the first colon; people look for the first key.
+		n.At = n.Entries[0].At
+	}
+	return n
+}
+
+func (c *converter) entry(n *Node, v *ast.MappingValueNode, path string) {
+	at := tokenPlace(c.file, v.Key.GetToken())
+	var key string
+	switch k := v.Key.(type) {
+	case *ast.StringNode:
+		key = k.Value
+	case *ast.NullNode, *ast.IntegerNode, *ast.FloatNode, *ast.BoolNode, *ast.InfinityNode, *ast.NanNode:
+		key = k.GetToken().Value
+	default:
+		c.report(at, path, flaw.New("write \"key: value\"", "a key must be a plain word"))
+		return
+	}
+	if first := n.Get(key); first != nil {
+		c.report(at, Join(path, key), flaw.New("keep one", "duplicate key; first defined on line %d", first.At.Line))
+		return
+	}
+	n.Entries = append(n.Entries, &Entry{Key: key, At: at, Value: c.node(v.Value, Join(path, key))})
+}
+
+// RejoinCalls finds the calls that YAML has split at a comma, as in {do: f(a, b)}. It reports each
+// call and joins the pieces again, so that the pieces cause no further problems.
+func RejoinCalls(n *Node, path string, report Reporter) {
+	if n == nil {
+		return
+	}
+	for i := 0; i < len(n.Items); i++ {
+		at := fmt.Sprintf("%s[%d]", path, i)
+		pieces := rejoin(n.Items[i], at, report, len(n.Items)-i-1, func(k int) (string, bool) {
+			return n.Items[i+1+k].Text, n.Items[i+1+k].Kind == Scalar
+		})
+		n.Items = append(n.Items[:i+1], n.Items[i+1+pieces:]...)
+		RejoinCalls(n.Items[i], at, report)
+	}
+	for i := 0; i < len(n.Entries); i++ {
+		e := n.Entries[i]
+		pieces := rejoin(e.Value, Join(path, e.Key), report, len(n.Entries)-i-1, func(k int) (string, bool) {
+			return n.Entries[i+1+k].Key, n.Entries[i+1+k].Value.Kind == Null
+		})
+		n.Entries = append(n.Entries[:i+1], n.Entries[i+1+pieces:]...)
+		RejoinCalls(e.Value, Join(path, e.Key), report)
+	}
+}
+
+// rejoin appends to a single value the pieces that close the value's brackets, and returns the
+// number of pieces.
+func rejoin(n *Node, path string, report Reporter, most int, piece func(k int) (string, bool)) int {
+	open := func(text string) bool { return strings.Count(text, "(") > strings.Count(text, ")") }
+	text, k := n.Text, 0
+	for ; open(text); k++ {
+		if k == most {
+			return 0
+		}
+		next, ok := piece(k)
+		if !ok {
+			return 0
+		}
+		text += ", " + next
+	}
+	if k > 0 {
+		n.Text = text
+		report(n.At, path, flaw.New("put it in quotes: "+flaw.Quote(text), "inside { } and [ ], YAML ends a value at the first comma"))
+	}
+	return k
+}
