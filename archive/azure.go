@@ -55,14 +55,8 @@ func (s azureStore) list(ctx context.Context, l listing) (p page, err error) {
 		NextMarker string
 	}
 	query := fields{"restype": "container", "comp": "list", "prefix": s.escape(l.prefix), "delimiter": l.delimiter, "marker": l.token, "maxresults": strconv.Itoa(l.limit)}
-	if err := s.decode(ctx, request{method: http.MethodGet, url: s.base, query: query}, xml.Unmarshal, &answer); err != nil {
-		return p, err
-	}
-	for _, o := range answer.Blobs {
-		p.objects = append(p.objects, object{unescape(o.Name), o.Size})
-	}
-	p.dirs, p.next = unescapeAll(answer.Dirs), answer.NextMarker
-	return p, nil
+	err = s.decode(ctx, request{method: http.MethodGet, url: s.base, query: query}, xml.Unmarshal, &answer)
+	return unescapedPage([]listedObject(answer.Blobs), answer.Dirs, answer.NextMarker), err
 }
 
 func explainAzure(e *storeError) *storeError {

@@ -56,11 +56,8 @@ type cloudBucket struct {
 	store
 	// pause is the minimum time before a failed request is sent again.
 	pause time.Duration
-}
-
-// do makes a call that is one request, with all retries.
-func (b *cloudBucket) do(ctx context.Context, request func() error) error {
-	return retryConflicts(ctx, func() error { return retryRequest(ctx, b.pause, request) })
+	// minPart is the minimum size of a part of an upload, in bytes.
+	minPart int64
 }
 
 func (b *cloudBucket) exists(ctx context.Context, key string) (bool, error) {
@@ -77,7 +74,7 @@ func (b *cloudBucket) exists(ctx context.Context, key string) (bool, error) {
 	return err == nil, err
 }
 
-func (b *cloudBucket) open(ctx context.Context, key string) (io.ReadSeekCloser, int64, error) {
+func (b *cloudBucket) open(ctx context.Context, key string) (io.ReadCloser, int64, error) {
 	var first *download
 	err := b.do(ctx, func() (err error) {
 		first, err = b.get(ctx, key, 0)
@@ -136,23 +133,6 @@ func (r *cloudReader) Read(p []byte) (n int, err error) {
 		return err
 	})
 	return n, err
-}
-
-func (r *cloudReader) Seek(offset int64, whence int) (int64, error) {
-	switch whence {
-	case io.SeekCurrent:
-		offset += r.offset
-	case io.SeekEnd:
-		offset += r.size
-	}
-	if offset < 0 {
-		return 0, errors.New("cannot seek before the start of an object")
-	}
-	if offset != r.offset {
-		_ = r.Close()
-		r.offset = offset
-	}
-	return offset, nil
 }
 
 // Close ends the current request.

@@ -47,7 +47,7 @@ func openObjectStore(ctx context.Context, where string) (*Archive, error) {
 	if err != nil {
 		return nil, fmt.Errorf("archive %s: %w", shown, newStoreError(err))
 	}
-	a := newArchive(&cloudBucket{s, requestPause}, shown)
+	a := newArchive(&cloudBucket{s, requestPause, minUploadPart}, shown)
 	a.trusted.Store(allowOverwrites)
 	if prefix != "" {
 		a.prefix = prefix + "/"

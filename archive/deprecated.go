@@ -47,43 +47,22 @@ func (a *Archive) CopyIncrements(ctx context.Context, from *Archive, m *checkpoi
 	if err != nil {
 		return err
 	}
+	sizes, err := from.increments(ctx)
+	if err != nil {
+		return err
+	}
 	for _, n := range list {
-		if err := a.copyIncrement(ctx, from, m.Number, n); err != nil {
+		var unread error
+		err := a.putIncrement(ctx, n, sizes[n.id], func(w io.Writer) error {
+			unread = from.readIncrement(ctx, m.Number, n, w)
+			return unread
+		})
+		if unread != nil && errors.Is(err, unread) { // a failed write also fails the reading
+			return unread
+		}
+		if err != nil {
 			return err
 		}
 	}
 	return nil
-}
-
-// copyIncrement verifies an increment while it copies it. Damage is attributed to checkpoint
-// number.
-func (a *Archive) copyIncrement(ctx context.Context, from *Archive, number uint64, n needed) error {
-	root, err := a.root(ctx, n.id)
-	if err != nil {
-		return err
-	}
-	if root != "" {
-		return a.sameRoot(n.id, root, n.root)
-	}
-	return from.withObject(ctx, number, n.id.key(), func(r *objectReader) error {
-		var invalid error
-		_, err := a.put(ctx, n.id.key(), r.size, false, func(w io.Writer) error {
-			if _, err := r.Seek(0, io.SeekStart); err != nil { // put may retry
-				return err
-			}
-			p, err := checkpoint.CheckIncrement(io.TeeReader(r, w), n.id.key())
-			if invalid = n.id.check(p, err); invalid == nil && p.Root != n.root {
-				invalid = errors.New("its root is not the one that the checkpoint needs")
-			}
-			return invalid
-		})
-		switch {
-		case invalid != nil && errors.Is(err, invalid): // a failed write also fails the check
-			return invalid
-		case err != nil:
-			return &unrelatedError{err}
-		}
-		a.cacheRoot(n.id, n.root)
-		return nil
-	})
 }

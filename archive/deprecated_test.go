@@ -61,8 +61,17 @@ func TestCopyIncrementsRestartsAfterAConflict(t *testing.T) {
 func TestCopyIncrementsDoesNotBlameTheSourceForAFailedWrite(t *testing.T) {
 	from := openWithRun(t, "mem://")
 	m := archived(t, from, newSource(t, 1), 1, 1)[0]
-	to, _ := openMock(t, http.StatusNotImplemented)
-	if err := to.CopyIncrements(t.Context(), from, m); err == nil || errors.As(err, new(*DamageError)) {
-		t.Errorf("got %v, want the store's error", err)
+	for _, partSize := range []int64{4, minUploadPart} { // the write fails while the source is read, and afterwards
+		to := openMocked(t, "s3", "", func(w http.ResponseWriter, r *http.Request) {
+			if r.Method == http.MethodHead {
+				w.WriteHeader(http.StatusNotFound)
+			} else {
+				w.WriteHeader(http.StatusNotImplemented)
+			}
+		})
+		to.bucket.(*cloudBucket).minPart = partSize
+		if err := to.CopyIncrements(t.Context(), from, m); httpStatus(err) != http.StatusNotImplemented || errors.As(err, new(*DamageError)) {
+			t.Errorf("got %v, want the store's error", err)
+		}
 	}
 }

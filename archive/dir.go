@@ -120,7 +120,7 @@ func (b *dirBucket) syncNames(key string) error {
 	}
 }
 
-func (b *dirBucket) open(ctx context.Context, key string) (io.ReadSeekCloser, int64, error) {
+func (b *dirBucket) open(ctx context.Context, key string) (io.ReadCloser, int64, error) {
 	if there, err := b.exists(ctx, key); !there {
 		return nil, 0, cmp.Or(err, errMissing)
 	}

@@ -144,7 +144,8 @@ func testObjects(t *testing.T, root string) {
 		}
 		r, err := a.open(t.Context(), key)
 		must(t, err)
-		_, _ = r.Seek(size/2, io.SeekStart)
+		cut := r.ReadCloser.(*cloudReader) // as if its connection broke in the middle
+		_, cut.offset = cut.Close(), size/2
 		if rest, err := io.ReadAll(r); errors.Join(err, r.Close()) != nil || !bytes.Equal(rest, content[size/2:]) {
 			t.Errorf("the second half of %d bytes was read back changed: %v", size, err)
 		}

@@ -37,7 +37,11 @@ func (a *Archive) Fetch(ctx context.Context, number uint64, parts []int, to chec
 	err = atomicfile.CreateDir(to.Dir, ".fetch", func(temp string) error {
 		o := to
 		o.Dir, o.ReadOnly = temp, false
-		return a.fill(ctx, c.Manifest, refs, o)
+		s, err := checkpoint.Open(o)
+		if err != nil {
+			return err
+		}
+		return errors.Join(a.add(ctx, c.Manifest, refs, s), s.Close())
 	})
 	if err != nil {
 		return nil, err
@@ -48,14 +52,14 @@ func (a *Archive) Fetch(ctx context.Context, number uint64, parts []int, to chec
 	return checkpoint.Open(to)
 }
 
-// fill creates a store, adds the given parts of a checkpoint to it, and closes it.
-func (a *Archive) fill(ctx context.Context, m *checkpoint.Manifest, refs []checkpoint.PartRef, o checkpoint.Options) (err error) {
-	s, err := checkpoint.Open(o)
+// FetchInto copies a checkpoint into an open store, which may hold older checkpoints of the same
+// run. It skips the increments that the store already has.
+func (a *Archive) FetchInto(ctx context.Context, number uint64, s *checkpoint.Store) error {
+	c, err := a.Checkpoint(ctx, number)
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, s.Close()) }()
-	return a.add(ctx, m, refs, s)
+	return a.add(ctx, c.Manifest, c.Manifest.Parts, s)
 }
 
 // add imports the increments of the given parts that s lacks, and commits the checkpoint in s.
@@ -153,29 +157,29 @@ func (a *Archive) FetchFiles(ctx context.Context, number uint64, dir string) (er
 	return stored.SyncDir(dir)
 }
 
+// ReadFile writes a recorded file, as it was at a checkpoint, to w, starting at byte offset from.
+func (a *Archive) ReadFile(ctx context.Context, number uint64, name string, from int64, w io.Writer) error {
+	c, err := a.Checkpoint(ctx, number)
+	if err != nil {
+		return err
+	}
+	i := slices.IndexFunc(c.Files, func(f File) bool { return f.Name == name })
+	if i < 0 {
+		return a.damage(number, manifestKey(number), errors.New("it names no file "+name))
+	}
+	return a.writeFile(ctx, number, c.Files[i], from, w)
+}
+
 // writeFile writes a checkpoint's file to w, starting at byte offset from.
 func (a *Archive) writeFile(ctx context.Context, number uint64, f File, from int64, w io.Writer) error {
-	at := from
 	for _, p := range f.Pieces {
-		if p.Until <= at {
+		if p.Until <= from {
 			continue
 		}
-		h := pieceHeader{f.Name, p.Epoch, p.From, p.To}
-		err := a.withObject(ctx, number, h.key(), func(r *objectReader) error {
-			_, err := h.read(r, r.size, func(from int64, data []byte) error {
-				begin := min(max(at-from, 0), int64(len(data)))
-				end := min(max(p.Until-from, begin), int64(len(data)))
-				if _, err := w.Write(data[begin:end]); err != nil {
-					return &unrelatedError{err}
-				}
-				return nil
-			})
-			return err
-		})
-		if err != nil {
+		if _, err := a.readPiece(ctx, number, f.header(p), from, p.Until, w); err != nil {
 			return err
 		}
-		at = p.Until
+		from = p.Until
 	}
 	return nil
 }

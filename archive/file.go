@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"hash"
 	"io"
+	"math"
 	"path"
 	"slices"
 	"strconv"
@@ -44,10 +45,12 @@ type pieceHeader struct {
 	To    int64  `json:"to"`
 }
 
+func (f File) header(p Piece) pieceHeader { return pieceHeader{f.Name, p.Epoch, p.From, p.To} }
+
 // maxPieceHeader is the maximum size of a header, in bytes.
 const maxPieceHeader = 1 << 16
 
-func (h *pieceHeader) key() string {
+func (h pieceHeader) key() string {
 	return fmt.Sprintf("files/%s/%020d-%019d-%019d", h.Name, h.Epoch, h.From, h.To)
 }
 
@@ -66,7 +69,7 @@ func parsePiece(key string) (h pieceHeader, ok bool) {
 }
 
 // check validates the file name and the byte range.
-func (h *pieceHeader) check() error {
+func (h pieceHeader) check() error {
 	if err := checkName(h.Name); err != nil {
 		return err
 	}
@@ -84,16 +87,6 @@ func checkName(name string) error {
 		return fmt.Errorf("%q is not a valid name for a recorded file", name)
 	}
 	return nil
-}
-
-// encode returns the magic line, the header's length and the header.
-func (h *pieceHeader) encode() ([]byte, error) {
-	text, err := json.Marshal(h)
-	if err != nil {
-		return nil, err
-	}
-	b := binary.BigEndian.AppendUint32([]byte(pieceMagic), uint32(len(text)))
-	return append(b, text...), nil
 }
 
 // PutFile stores bytes [from, to) of a recorded file, reading them from the same offsets in r.
@@ -117,17 +110,15 @@ func (a *Archive) PutFile(ctx context.Context, epoch uint64, name string, from, 
 	if err != nil || !there {
 		return err
 	}
-	return a.samePiece(ctx, &h, r)
+	return a.samePiece(ctx, h, r)
 }
 
 // write writes the piece's object to w, with the file's bytes from r, and returns its checksum.
-func (h *pieceHeader) write(w io.Writer, r io.ReaderAt) ([]byte, error) {
+func (h pieceHeader) write(w io.Writer, r io.ReaderAt) ([]byte, error) {
 	sum := sha256.New()
 	both := io.MultiWriter(w, sum)
-	head, err := h.encode()
-	if err != nil {
-		return nil, err
-	}
+	text, _ := json.Marshal(h) // a string and integers cannot fail
+	head := append(binary.BigEndian.AppendUint32([]byte(pieceMagic), uint32(len(text))), text...)
 	if _, err := both.Write(head); err != nil {
 		return nil, err
 	}
@@ -144,40 +135,52 @@ func (h *pieceHeader) write(w io.Writer, r io.ReaderAt) ([]byte, error) {
 }
 
 // samePiece returns a *ConflictError if the stored piece differs from the bytes in r.
-func (a *Archive) samePiece(ctx context.Context, h *pieceHeader, r io.ReaderAt) error {
+func (a *Archive) samePiece(ctx context.Context, h pieceHeader, r io.ReaderAt) error {
 	want, err := h.write(io.Discard, r)
 	if err != nil {
 		return a.failed("compare", h.key(), err)
 	}
-	var have []byte
-	err = a.withObject(ctx, 0, h.key(), func(in *objectReader) (err error) {
-		have, err = h.read(in, in.size, func(int64, []byte) error { return nil })
-		return err
-	})
+	have, err := a.readPiece(ctx, 0, h, 0, 0, io.Discard)
 	if err == nil && !bytes.Equal(have, want) {
 		err = &ConflictError{a.where, h.key(), "these bytes of the file differ"}
 	}
 	return err
 }
 
-// read verifies that an object of size bytes is this piece, and returns its checksum. It calls f
-// with each block of the file and its offset. The blocks can be trusted only if read returns no
-// error.
-func (h *pieceHeader) read(r io.Reader, size int64, f func(at int64, data []byte) error) ([]byte, error) {
+// readPiece verifies a piece, and returns its checksum. It writes the piece's share of bytes
+// [from, to) of the file to w. These bytes can be trusted only if there is no error. Damage is
+// attributed to checkpoint number.
+func (a *Archive) readPiece(ctx context.Context, number uint64, h pieceHeader, from, to int64, w io.Writer) (sum []byte, err error) {
+	err = a.withObject(ctx, number, h.key(), func(r *objectReader) (err error) {
+		sum, err = h.read(r, from, to, w)
+		return err
+	})
+	return sum, err
+}
+
+func (h pieceHeader) read(r *objectReader, from, to int64, w io.Writer) ([]byte, error) {
 	sum := sha256.New()
 	in := io.TeeReader(r, sum)
 	have, length, err := readPieceHeader(in)
 	if err != nil {
 		return nil, err
 	}
-	if have != *h {
+	if have != h {
 		return nil, fmt.Errorf("it has bytes %d to %d of file %s in epoch %d", have.From, have.To, have.Name, have.Epoch)
 	}
-	if want := length + h.To - h.From + sha256.Size; size != want {
-		return nil, fmt.Errorf("it has %d bytes instead of %d", size, want)
+	if want := length + h.To - h.From + sha256.Size; r.size != want {
+		return nil, fmt.Errorf("it has %d bytes instead of %d", r.size, want)
 	}
-	if err := h.readBytes(in, f); err != nil {
-		return nil, err
+	buf := make([]byte, min(h.To-h.From, 1<<18))
+	for at := h.From; at < h.To; at += int64(len(buf)) {
+		n := min(int64(len(buf)), h.To-at)
+		if _, err := io.ReadFull(in, buf[:n]); err != nil {
+			return nil, errors.New("it is truncated")
+		}
+		begin := min(max(from-at, 0), n)
+		if _, err := w.Write(buf[begin:min(max(to-at, begin), n)]); err != nil {
+			return nil, &unrelatedError{err}
+		}
 	}
 	return readSum(r, sum)
 }
@@ -201,21 +204,6 @@ func readPieceHeader(r io.Reader) (h pieceHeader, length int64, err error) {
 	return h, int64(len(head)) + int64(n), h.check()
 }
 
-func (h *pieceHeader) readBytes(r io.Reader, f func(at int64, data []byte) error) error {
-	buf := make([]byte, min(h.To-h.From, 1<<18))
-	for at := h.From; at < h.To; {
-		b := buf[:min(int64(len(buf)), h.To-at)]
-		if _, err := io.ReadFull(r, b); err != nil {
-			return errors.New("it is truncated")
-		}
-		if err := f(at, b); err != nil {
-			return err
-		}
-		at += int64(len(b))
-	}
-	return nil
-}
-
 func readSum(r io.Reader, sum hash.Hash) ([]byte, error) {
 	var end [sha256.Size + 1]byte
 	n, err := io.ReadFull(r, end[:])
@@ -231,15 +219,12 @@ func readSum(r io.Reader, sum hash.Hash) ([]byte, error) {
 // pieces lists the pieces of a recorded file, ordered by epoch and offset.
 func (a *Archive) pieces(ctx context.Context, name string) (list []pieceHeader, err error) {
 	all, err := a.list(ctx, "files/"+name)
-	if err != nil {
-		return nil, err
-	}
 	for _, o := range all {
 		if h, ok := parsePiece(o.key); ok && h.Name == name {
 			list = append(list, h)
 		}
 	}
-	return list, nil
+	return list, err
 }
 
 // Covered returns the length of the prefix of a recorded file that the archive holds without gaps,
@@ -252,11 +237,7 @@ func (a *Archive) Covered(ctx context.Context, name string) (int64, error) {
 	if err != nil {
 		return 0, err
 	}
-	most := int64(0)
-	for _, p := range list {
-		most = max(most, p.To)
-	}
-	_, end := cover(list, most)
+	_, end := cover(list, math.MaxInt64)
 	return end, nil
 }
 

@@ -20,7 +20,6 @@ func archiveFormat() stored.Format[stored.Document] {
 
 // sealedHeader returns the start of a JSON object's first line, which gives the object's kind. The
 // SHA-256 of the remaining content follows it.
-
 func sealedHeader(what string) string { return "simnode archive, " + what + ", sha256 " }
 
 func seal(what string, v any) ([]byte, error) { return stored.SealCompact(sealedHeader(what), v) }

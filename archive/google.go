@@ -9,7 +9,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"hash/crc32"
 	"net"
 	"net/http"
 	"net/url"
@@ -51,10 +50,19 @@ func openGoogle(client *rest, bucket string, query url.Values) (store, error) {
 	}
 	objects := "/storage/v1/b/" + url.PathEscape(bucket) + "/o"
 	client.base, client.special, client.explain = service+objects, func(c byte) bool { return c == '\n' || c == '\r' }, explainGoogle
+	client.send = (&http.Client{Transport: client.transport, CheckRedirect: keepMethod}).Do
 	if !anonymous {
 		client.authorize = new(googleLogin).authorize
 	}
 	return googleStore{client, service + "/upload" + objects}, nil
+}
+
+// keepMethod refuses a redirect that would turn a write into a GET, whose success would mislead.
+func keepMethod(r *http.Request, via []*http.Request) error {
+	if r.Method != via[0].Method || len(via) >= 10 {
+		return http.ErrUseLastResponse
+	}
+	return nil
 }
 
 // googleLogin finds credentials on first use.
@@ -119,7 +127,7 @@ func (s googleStore) create(kind string, to target, metadata fields) request {
 }
 
 func (s googleStore) put(ctx context.Context, to target, data []byte) error {
-	q := s.create("multipart", to, fields{"crc32c": encodeCRC(crc32.Checksum(data, crc32.MakeTable(crc32.Castagnoli)))})
+	q := s.create("multipart", to, fields{"crc32c": addToSum(newCRC32C(), data)})
 	boundary := rand.Text()
 	head := fmt.Appendf(nil, "--%s\r\nContent-Type: application/json\r\n\r\n%s\r\n--%[1]s\r\nContent-Type: %[3]s\r\n\r\n", boundary, q.body, contentType)
 	q.header["Content-Type"], q.body = "multipart/related; boundary="+boundary, slices.Concat(head, data, []byte("\r\n--"+boundary+"--\r\n"))
@@ -136,23 +144,23 @@ func (s googleStore) begin(ctx context.Context, to target) (*upload, error) {
 	if session == "" {
 		return nil, garbled("it names no upload")
 	}
-	sum, summed := crc32.New(crc32.MakeTable(crc32.Castagnoli)), 0
+	sum, summed := newCRC32C(), 0
 	return &upload{parallel: 1, send: func(ctx context.Context, p part) (string, error) {
 		if p.number > summed { // not for a retry
 			sum.Write(p.data)
 			summed = p.number
 		}
-		return "", s.sendPart(ctx, session, p, sum.Sum32())
+		return "", s.sendPart(ctx, session, p, addToSum(sum, nil))
 	}}, nil
 }
 
 // sendPart sends a part until the store has kept all of it. The store passes over bytes that it has
 // from an earlier attempt. sum is the checksum of the object up to the part's end.
-func (s googleStore) sendPart(ctx context.Context, session string, p part, sum uint32) error {
+func (s googleStore) sendPart(ctx context.Context, session string, p part, sum string) error {
 	end := p.offset + int64(len(p.data))
 	total := cmp.Or(onlyIf(p.last, strconv.FormatInt(end, 10)), "*")
 	for from := p.offset; ; {
-		header := fields{"Content-Range": fmt.Sprintf("bytes %d-%d/%s", from, end-1, total), "X-Goog-Hash": onlyIf(p.last, "crc32c="+encodeCRC(sum))}
+		header := fields{"Content-Range": fmt.Sprintf("bytes %d-%d/%s", from, end-1, total), "X-Goog-Hash": onlyIf(p.last, "crc32c="+sum)}
 		response, _, err := s.call(ctx, request{http.MethodPut, session, nil, header, p.data[from-p.offset:]})
 		if status := httpStatus(err); status == http.StatusNotFound || status == http.StatusGone {
 			return &storeError{status: http.StatusConflict, text: "the store has lost the upload"}
@@ -184,14 +192,8 @@ func (s googleStore) list(ctx context.Context, l listing) (p page, err error) {
 	}
 	query := fields{"prefix": s.escape(l.prefix), "delimiter": l.delimiter, "pageToken": l.token, "maxResults": strconv.Itoa(l.limit),
 		"fields": "items(name,size),prefixes,nextPageToken"}
-	if err := s.decode(ctx, request{method: http.MethodGet, url: s.base, query: query}, json.Unmarshal, &answer); err != nil {
-		return p, err
-	}
-	for _, o := range answer.Items {
-		p.objects = append(p.objects, object{unescape(o.Name), o.Size})
-	}
-	p.dirs, p.next = unescapeAll(answer.Prefixes), answer.NextPageToken
-	return p, nil
+	err = s.decode(ctx, request{method: http.MethodGet, url: s.base, query: query}, json.Unmarshal, &answer)
+	return unescapedPage([]listedObject(answer.Items), answer.Prefixes, answer.NextPageToken), err
 }
 
 func explainGoogle(e *storeError) *storeError {

@@ -122,9 +122,6 @@ func newArchive(b bucket, where string) *Archive {
 }
 
 func openDir(dir string) (*Archive, error) {
-	if dir == "" {
-		return nil, errors.New("an archive needs a directory")
-	}
 	abs, err := filepath.Abs(dir)
 	if err != nil {
 		return nil, fmt.Errorf("archive %s: %w", dir, err)
@@ -171,7 +168,7 @@ func (a *Archive) Sub(name string) (*Archive, error) {
 
 // Names returns the sorted names of the subdirectories that hold a run.
 func (a *Archive) Names(ctx context.Context) ([]string, error) {
-	dirs, err := a.subdirs(ctx)
+	dirs, err := a.Dirs(ctx, "")
 	if err != nil {
 		return nil, err
 	}
@@ -188,6 +185,5 @@ func (a *Archive) Names(ctx context.Context) ([]string, error) {
 			names = append(names, name)
 		}
 	}
-	slices.Sort(names)
 	return names, nil
 }

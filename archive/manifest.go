@@ -98,7 +98,7 @@ func (a *Archive) checkParts(ctx context.Context, m *checkpoint.Manifest) error 
 	}
 	for _, ref := range m.Parts {
 		id := increment{m.Number, ref.Part}
-		if !here[id] {
+		if _, ok := here[id]; !ok {
 			return fmt.Errorf("archive %s: checkpoint %d cannot be committed: %s is missing", a.where, m.Number, id.key())
 		}
 		p, err := a.readPartHeader(ctx, m.Number, id)
@@ -109,7 +109,8 @@ func (a *Archive) checkParts(ctx context.Context, m *checkpoint.Manifest) error 
 			return err
 		}
 		for _, l := range p.Chain {
-			if older := (increment{l.Number, ref.Part}); !here[older] {
+			older := increment{l.Number, ref.Part}
+			if _, ok := here[older]; !ok {
 				return fmt.Errorf("archive %s: checkpoint %d cannot be committed: it builds on %s, which is missing", a.where, m.Number, older.key())
 			}
 			if l.Number < ref.Base || !slices.Contains(m.Chain, l.Number) {
@@ -201,11 +202,10 @@ func (a *Archive) Checkpoints(ctx context.Context) ([]Checkpoint, error) {
 	var list []Checkpoint
 	var bad []error
 	for _, n := range numbers {
-		c, err := a.Checkpoint(ctx, n)
-		switch damage := (*DamageError)(nil); {
+		switch c, err := a.Checkpoint(ctx, n); {
 		case err == nil:
 			list = append(list, *c)
-		case errors.As(err, &damage):
+		case isDamage(err):
 			bad = append(bad, err)
 		case errors.Is(err, ErrUnknown): // pruned since the listing
 		default:
@@ -221,15 +221,9 @@ type Size struct{ Written, Shared int64 }
 
 // Sizes returns the Size of each checkpoint in list.
 func (a *Archive) Sizes(ctx context.Context, list []Checkpoint) ([]Size, error) {
-	all, err := a.list(ctx, "parts")
+	bytes, err := a.increments(ctx)
 	if err != nil {
 		return nil, err
-	}
-	bytes := make(map[increment]int64)
-	for _, o := range all {
-		if id, ok := parseIncrement(o.key); ok {
-			bytes[id] = o.size
-		}
 	}
 	sizes := make([]Size, len(list))
 	for i, c := range list {

@@ -18,11 +18,10 @@ import (
 type bucket interface {
 	exists(ctx context.Context, key string) (bool, error)
 	// put atomically stores what f writes, about size bytes. If the object exists and replace is
-	// false, put leaves it unchanged and reports exists. Unlike the other methods, put leaves the
-	// retry after a conflict to its caller.
+	// false, put leaves it unchanged and reports exists. put may call f several times.
 	put(ctx context.Context, key string, size int64, replace bool, f func(io.Writer) error) (exists bool, err error)
 	// open returns errMissing if the object does not exist. size is -1 if the store does not tell it.
-	open(ctx context.Context, key string) (r io.ReadSeekCloser, size int64, err error)
+	open(ctx context.Context, key string) (r io.ReadCloser, size int64, err error)
 	// remove deletes an object. A missing object is not an error.
 	remove(ctx context.Context, key string) error
 	// list returns all objects under a prefix, in any order.
@@ -49,8 +48,7 @@ func (a *Archive) failed(doing, key string, err error) error {
 
 // damage wraps err in a *DamageError, unless err only says that the object has another format.
 func (a *Archive) damage(number uint64, key string, err error) error {
-	var other *stored.FormatError
-	if errors.As(err, &other) {
+	if other, ok := errors.AsType[*stored.FormatError](err); ok {
 		return fmt.Errorf("archive %s: %w", a.where, other)
 	}
 	return &DamageError{Where: a.where, Object: key, Number: number, Err: err}
@@ -70,13 +68,10 @@ func (a *Archive) exists(ctx context.Context, key string) (bool, error) {
 // once per attempt and must write the whole content each time. If the object exists and replace is
 // false, put leaves it unchanged and reports exists.
 func (a *Archive) put(ctx context.Context, key string, size int64, replace bool, f func(w io.Writer) error) (exists bool, err error) {
-	err = retryConflicts(ctx, func() (err error) {
-		exists, err = a.bucket.put(ctx, a.prefix+key, size, replace, func(w io.Writer) error {
-			content := &objectWriter{to: w}
-			err := f(content)
-			return cmp.Or(content.err, err)
-		})
-		return err
+	exists, err = a.bucket.put(ctx, a.prefix+key, size, replace, func(w io.Writer) error {
+		content := &objectWriter{to: w}
+		err := f(content)
+		return cmp.Or(content.err, err)
 	})
 	if err != nil {
 		return false, a.failed("write", key, err)
@@ -109,22 +104,34 @@ func (a *Archive) open(ctx context.Context, key string) (*objectReader, error) {
 	if err != nil {
 		return nil, a.failed("read", key, err)
 	}
-	return &objectReader{ReadSeekCloser: r, size: size}, nil
+	return &objectReader{ReadCloser: r, size: size}, nil
 }
 
 // objectReader records read errors, so that they can be told apart from damaged content.
 type objectReader struct {
-	io.ReadSeekCloser
+	io.ReadCloser
 	size int64
 	err  error
 }
 
 func (r *objectReader) Read(b []byte) (int, error) {
-	n, err := r.ReadSeekCloser.Read(b)
+	n, err := r.ReadCloser.Read(b)
 	if err != nil && err != io.EOF { // an error that wraps io.EOF is a broken connection
 		r.err = err
 	}
 	return n, err
+}
+
+// copyTo copies the object to w, whose errors are no damage to the object.
+func (r *objectReader) copyTo(w io.Writer) error {
+	var content io.Reader = r
+	if r.size >= 0 {
+		content = io.LimitReader(r, r.size)
+	}
+	if _, err := io.Copy(w, content); err != nil && r.err == nil {
+		return &unrelatedError{err}
+	}
+	return r.err
 }
 
 // withObject opens an object and calls f with it. A missing object or an error from f is reported
@@ -197,21 +204,15 @@ func (a *Archive) checkBucket(ctx context.Context) error {
 	return nil
 }
 
-// subdirs returns the names of the location's immediate subdirectories.
-func (a *Archive) subdirs(ctx context.Context) ([]string, error) {
-	names, err := a.bucket.subdirs(ctx, a.prefix)
-	if err != nil {
-		return nil, a.failed("list", "subdirectories", err)
+// removeIf removes the objects under a subdirectory whose keys are unwanted.
+func (a *Archive) removeIf(ctx context.Context, subdir string, unwanted func(key string) bool) error {
+	all, err := a.list(ctx, subdir)
+	for _, o := range all {
+		if err == nil && unwanted(o.key) {
+			err = a.Delete(ctx, o.key)
+		}
 	}
-	return names, nil
-}
-
-// remove deletes an object. A missing object is not an error.
-func (a *Archive) remove(ctx context.Context, key string) error {
-	if err := a.bucket.remove(ctx, a.prefix+key); err != nil {
-		return a.failed("remove", key, err)
-	}
-	return nil
+	return err
 }
 
 // writeBytes returns a content function for put that writes data.

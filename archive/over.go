@@ -20,7 +20,7 @@ import (
 // Operations on such a bucket have no deadline on progress. Over does not exist in a program built
 // with the tag nocloud.
 func Over(bucket *blob.Bucket, where string) *Archive {
-	return newArchive(&cloudBucket{blobStore{bucket}, requestPause}, where)
+	return newArchive(&cloudBucket{blobStore{bucket}, requestPause, minUploadPart}, where)
 }
 
 func openMemory(where string) (*Archive, error) { return Over(memblob.OpenBucket(nil), where), nil }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -41,27 +42,31 @@ func (a *Archive) PutPart(ctx context.Context, from *checkpoint.Store, number ui
 	if err != nil {
 		return err
 	}
-	id := increment{number, part}
-	switch root, err := a.root(ctx, id); {
+	return a.putIncrement(ctx, needed{increment{number, part}, p.Root}, int64(p.Ref().Bytes), func(w io.Writer) error {
+		return from.ExportIncrement(number, part, w)
+	})
+}
+
+// putIncrement stores what write writes, about size bytes, unless the archive has the increment.
+func (a *Archive) putIncrement(ctx context.Context, n needed, size int64, write func(io.Writer) error) error {
+	switch root, err := a.root(ctx, n.id); {
 	case err != nil:
 		return err
 	case root != "":
-		return a.sameRoot(id, root, p.Root)
+		return a.sameRoot(n.id, root, n.root)
 	}
-	there, err := a.put(ctx, id.key(), int64(p.Ref().Bytes), false, func(w io.Writer) error {
-		return from.ExportIncrement(number, part, w)
-	})
+	there, err := a.put(ctx, n.id.key(), size, false, write)
 	if err != nil {
 		return err
 	}
 	if there { // another writer stored it first
-		root, err := a.root(ctx, id)
+		root, err := a.root(ctx, n.id)
 		if err != nil {
 			return err
 		}
-		return a.sameRoot(id, root, p.Root)
+		return a.sameRoot(n.id, root, n.root)
 	}
-	a.cacheRoot(id, p.Root)
+	a.cacheRoot(n.id, n.root)
 	return nil
 }
 
@@ -121,35 +126,29 @@ func (i increment) check(p *checkpoint.Part, err error) error {
 	return err
 }
 
-// increments returns the set of increments in the archive.
-func (a *Archive) increments(ctx context.Context) (map[increment]bool, error) {
+// increments returns the size in bytes of each increment in the archive.
+func (a *Archive) increments(ctx context.Context) (map[increment]int64, error) {
 	all, err := a.list(ctx, "parts")
-	if err != nil {
-		return nil, err
-	}
-	here := make(map[increment]bool)
+	sizes := make(map[increment]int64)
 	for _, o := range all {
 		if id, ok := parseIncrement(o.key); ok {
-			here[id] = true
+			sizes[id] = o.size
 		}
 	}
-	return here, nil
+	return sizes, err
 }
 
 // Next returns a number larger than that of any checkpoint or increment in the archive.
 func (a *Archive) Next(ctx context.Context) (uint64, error) {
-	newest := uint64(0)
 	numbers, err := a.Numbers(ctx)
 	if err != nil {
 		return 0, err
-	}
-	if len(numbers) > 0 {
-		newest = numbers[len(numbers)-1]
 	}
 	here, err := a.increments(ctx)
 	if err != nil {
 		return 0, err
 	}
+	newest := slices.Max(append(numbers, 0))
 	for id := range here {
 		newest = max(newest, id.number)
 	}

@@ -3,6 +3,7 @@ package archive
 import (
 	"context"
 	"io"
+	"slices"
 	"strings"
 )
 
@@ -19,18 +20,22 @@ func (a *Archive) List(ctx context.Context, dir string) (map[string]int64, error
 	return sizes, err
 }
 
+// Dirs returns the sorted names of the directories directly below dir, which is "" for the top.
+func (a *Archive) Dirs(ctx context.Context, dir string) ([]string, error) {
+	if dir != "" {
+		dir += "/"
+	}
+	names, err := a.bucket.subdirs(ctx, a.prefix+dir)
+	if err != nil {
+		return nil, a.failed("list", "subdirectories", err)
+	}
+	slices.Sort(names)
+	return names, nil
+}
+
 // Get copies an object to w.
 func (a *Archive) Get(ctx context.Context, key string, w io.Writer) error {
-	return a.withObject(ctx, 0, key, func(r *objectReader) error {
-		var content io.Reader = r
-		if r.size >= 0 {
-			content = io.LimitReader(r, r.size)
-		}
-		if _, err := io.Copy(w, content); err != nil && r.err == nil {
-			return &unrelatedError{err}
-		}
-		return r.err
-	})
+	return a.withObject(ctx, 0, key, func(r *objectReader) error { return r.copyTo(w) })
 }
 
 // Put creates or replaces an object atomically.
@@ -42,5 +47,10 @@ func (a *Archive) Put(ctx context.Context, key string, content io.ReaderAt, size
 	return err
 }
 
-// Delete removes an object.
-func (a *Archive) Delete(ctx context.Context, key string) error { return a.remove(ctx, key) }
+// Delete removes an object. A missing object is not an error.
+func (a *Archive) Delete(ctx context.Context, key string) error {
+	if err := a.bucket.remove(ctx, a.prefix+key); err != nil {
+		return a.failed("remove", key, err)
+	}
+	return nil
+}

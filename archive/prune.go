@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"maps"
 	"os"
 	"path"
 	"path/filepath"
@@ -34,7 +35,7 @@ func (a *Archive) Prune(ctx context.Context, last, every int) error {
 			continue
 		}
 		// Remove manifests first, so that none names a removed object.
-		if err := a.remove(ctx, manifestKey(c.Manifest.Number)); err != nil {
+		if err := a.Delete(ctx, manifestKey(c.Manifest.Number)); err != nil {
 			return err
 		}
 	}
@@ -66,23 +67,14 @@ func (a *Archive) pruneParts(ctx context.Context, kept []Checkpoint, newest uint
 			}
 		}
 	}
-	objects, err := a.list(ctx, "parts")
-	if err != nil {
-		return err
-	}
-	for _, o := range objects {
-		id, ok := parseIncrement(finishedKey(o.key))
-		if !ok || id.number > newest || needed[id] && o.key == id.key() {
-			continue
-		}
-		if err := a.remove(ctx, o.key); err != nil {
-			return err
-		}
-		a.mu.Lock()
-		delete(a.roots, id)
-		a.mu.Unlock()
-	}
-	return nil
+	err := a.removeIf(ctx, "parts", func(key string) bool {
+		id, ok := parseIncrement(finishedKey(key))
+		return ok && id.number <= newest && (!needed[id] || key != id.key())
+	})
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	maps.DeleteFunc(a.roots, func(id increment, _ string) bool { return id.number <= newest && !needed[id] })
+	return err
 }
 
 // prunePieces removes the file pieces that neither a kept nor a future checkpoint needs.
@@ -91,8 +83,7 @@ func (a *Archive) prunePieces(ctx context.Context, kept []Checkpoint, newest Che
 	for _, c := range kept {
 		for _, f := range c.Files {
 			for _, p := range f.Pieces {
-				h := pieceHeader{f.Name, p.Epoch, p.From, p.To}
-				needed[h.key()] = true
+				needed[f.header(p).key()] = true
 			}
 		}
 	}
@@ -104,21 +95,11 @@ func (a *Archive) prunePieces(ctx context.Context, kept []Checkpoint, newest Che
 			epoch = max(epoch, p.Epoch)
 		}
 	}
-	objects, err := a.list(ctx, "files")
-	if err != nil {
-		return err
-	}
-	for _, o := range objects {
-		h, ok := parsePiece(finishedKey(o.key))
+	return a.removeIf(ctx, "files", func(key string) bool {
+		h, ok := parsePiece(finishedKey(key))
 		pending := h.Epoch > epoch || h.Epoch == epoch && h.To > length[h.Name]
-		if !ok || pending || needed[o.key] {
-			continue
-		}
-		if err := a.remove(ctx, o.key); err != nil {
-			return err
-		}
-	}
-	return nil
+		return ok && !pending && !needed[key]
+	})
 }
 
 // removeUnfinished removes the temporary manifest files, numbered up to newest, that killed writers
@@ -127,20 +108,10 @@ func (a *Archive) removeUnfinished(ctx context.Context, newest uint64) error {
 	if a.dir == "" {
 		return nil
 	}
-	objects, err := a.list(ctx, "checkpoints")
-	if err != nil {
-		return err
-	}
-	for _, o := range objects {
-		n, ok := parseManifest(finishedKey(o.key))
-		if !ok || n > newest || o.key == finishedKey(o.key) {
-			continue
-		}
-		if err := a.remove(ctx, o.key); err != nil {
-			return err
-		}
-	}
-	return nil
+	return a.removeIf(ctx, "checkpoints", func(key string) bool {
+		n, ok := parseManifest(finishedKey(key))
+		return ok && n <= newest && key != finishedKey(key)
+	})
 }
 
 // finishedKey returns the final name of a temporary file, which has the form NAME.NUMBER.tmp. It
@@ -157,15 +128,11 @@ func finishedKey(key string) string {
 // lacks its data.
 func (a *Archive) Clear(ctx context.Context) error {
 	for _, subdir := range []string{"checkpoints", "parts", "files", tablesDir} {
-		all, err := a.list(ctx, subdir)
-		for _, o := range all {
-			err = cmp.Or(err, a.remove(ctx, o.key))
-		}
-		if err != nil {
+		if err := a.removeIf(ctx, subdir, func(string) bool { return true }); err != nil {
 			return err
 		}
 	}
-	if err := cmp.Or(a.remove(ctx, bundleObject), a.remove(ctx, runObject)); err != nil || a.dir == "" || a.prefix == "" {
+	if err := cmp.Or(a.Delete(ctx, bundleObject), a.Delete(ctx, runObject)); err != nil || a.dir == "" || a.prefix == "" {
 		return err
 	}
 	// Only empty directories remain.

@@ -6,11 +6,13 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"crypto/sha1"
+	"crypto/sha256"
 	"encoding/base64"
-	"encoding/binary"
 	"fmt"
 	"hash"
 	"hash/crc32"
+	"hash/crc64"
 	"io"
 	"net/http"
 	"regexp"
@@ -21,7 +23,7 @@ import (
 	"github.com/aws/smithy-go/encoding/httpbinding"
 )
 
-// rest sends the requests of a dialect, which fills in the first four fields.
+// rest sends the requests of a dialect, which fills in the first four fields and may replace others.
 type rest struct {
 	// base is the URL to which a slash and a key are appended.
 	base string
@@ -188,36 +190,44 @@ func (c *rest) download(ctx context.Context, address string, header fields, offs
 	return d, nil
 }
 
-// withChecksum returns the body of a whole object, which is checked if the store has sent its CRC.
+// withChecksum returns the body of a whole object, which is checked if the store has sent a checksum.
 func withChecksum(response *http.Response) io.ReadCloser {
 	h := response.Header
-	want, polynomial := h.Get("X-Amz-Checksum-Crc32"), uint32(crc32.IEEE)
 	if _, sums, ok := strings.Cut(strings.Join(h.Values("X-Goog-Hash"), ","), "crc32c="); ok && h.Get("X-Goog-Stored-Content-Encoding") != "gzip" {
-		want, _, _ = strings.Cut(sums, ",")
-		polynomial = crc32.Castagnoli
+		want, _, _ := strings.Cut(sums, ",")
+		return checkedBody{response.Body, newCRC32C(), want}
 	}
-	if want == "" || strings.Contains(want, "-") { // with a dash, it is a checksum of the parts' checksums
-		return response.Body
+	const nvme = 0x9a6c9329ac4bc9b5 // the polynomial of CRC-64/NVME
+	sums := []hash.Hash{crc32.NewIEEE(), newCRC32C(), crc64.New(crc64.MakeTable(nvme)), sha1.New(), sha256.New()}
+	for i, kind := range []string{"Crc32", "Crc32c", "Crc64nvme", "Sha1", "Sha256"} {
+		// With a dash, the value is a checksum of the parts' checksums.
+		if want := h.Get("X-Amz-Checksum-" + kind); want != "" && !strings.Contains(want, "-") {
+			return checkedBody{response.Body, sums[i], want}
+		}
 	}
-	return checkedBody{response.Body, crc32.New(crc32.MakeTable(polynomial)), want}
+	return response.Body
 }
 
 type checkedBody struct {
 	io.ReadCloser
-	sum  hash.Hash32
+	sum  hash.Hash
 	want string
 }
 
 func (b checkedBody) Read(p []byte) (int, error) {
 	n, err := b.ReadCloser.Read(p)
-	if b.sum.Write(p[:n]); err == io.EOF && encodeCRC(b.sum.Sum32()) != b.want {
-		return 0, garbled("the object's checksum is %s instead of %s", encodeCRC(b.sum.Sum32()), b.want)
+	if b.sum.Write(p[:n]); err == io.EOF && addToSum(b.sum, nil) != b.want {
+		return 0, garbled("the object's checksum is %s instead of %s", addToSum(b.sum, nil), b.want)
 	}
 	return n, err
 }
 
-func encodeCRC(sum uint32) string {
-	return base64.StdEncoding.EncodeToString(binary.BigEndian.AppendUint32(nil, sum))
+func newCRC32C() hash.Hash { return crc32.New(crc32.MakeTable(crc32.Castagnoli)) }
+
+// addToSum adds data to a checksum, and returns the checksum as the stores write it.
+func addToSum(sum hash.Hash, data []byte) string {
+	sum.Write(data)
+	return base64.StdEncoding.EncodeToString(sum.Sum(nil))
 }
 
 // escapeSequence matches a character in the form __0xHEX__, whose number has up to 31 bits.
@@ -244,9 +254,20 @@ func unescape(name string) string {
 	})
 }
 
-func unescapeAll(names []string) []string {
-	for i, name := range names {
-		names[i] = unescape(name)
+// listedObject is an entry of a listing, whose name is still escaped.
+type listedObject = struct {
+	Name string
+	Size int64
+}
+
+// unescapedPage returns a page with keys in place of the store's names.
+func unescapedPage(objects []listedObject, dirs []string, next string) page {
+	p := page{next: next}
+	for _, o := range objects {
+		p.objects = append(p.objects, object{unescape(o.Name), o.Size})
 	}
-	return names
+	for _, dir := range dirs {
+		p.dirs = append(p.dirs, unescape(dir))
+	}
+	return p
 }

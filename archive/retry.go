@@ -1,3 +1,5 @@
+//go:build !nocloud
+
 package archive
 
 import (
@@ -7,34 +9,40 @@ import (
 	"math/rand/v2"
 	"net/http"
 	"time"
+
+	"github.com/simnode/simnode/internal/base/wait"
 )
 
 const (
 	conflictAttempts = 6
 	requestAttempts  = 3
-	// A pause is the minimum before the first retry, and doubles with each further retry.
-	conflictPause = 50 * time.Millisecond
-	requestPause  = 500 * time.Millisecond
+	// requestPause is the minimum before the first retry. The minimum doubles with each further retry.
+	requestPause = 500 * time.Millisecond
 )
+
+// do makes a call that is one request, with all retries.
+func (b *cloudBucket) do(ctx context.Context, request func() error) error {
+	return b.retryConflicts(ctx, func() error { return b.retry(ctx, request) })
+}
 
 // retryConflicts repeats a call after the status 409, which S3 answers when two requests for the
 // same object overlap. An upload in parts must then start again. It returns the last error.
-func retryConflicts(ctx context.Context, call func() error) error {
-	for attempt, pause := 1, conflictPause; ; attempt, pause = attempt+1, 2*pause {
+func (b *cloudBucket) retryConflicts(ctx context.Context, call func() error) error {
+	for attempt, pause := 1, b.pause/10; ; attempt, pause = attempt+1, 2*pause {
 		err := call()
 		if httpStatus(err) != http.StatusConflict || attempt == conflictAttempts {
 			return err
 		}
-		if !backOff(ctx, pause) {
+		if wait.Sleep(ctx, pause+rand.N(pause)) != nil { // jitter keeps two writers from colliding again
 			return fmt.Errorf("%w: %w", err, ctx.Err())
 		}
 	}
 }
 
-// retryRequest repeats a request after a transient failure, and returns the last error.
-func retryRequest(ctx context.Context, pause time.Duration, request func() error) error {
+// retry repeats a request after a transient failure, and returns the last error.
+func (b *cloudBucket) retry(ctx context.Context, request func() error) error {
 	var stalled error
-	for attempt := 1; ; attempt, pause = attempt+1, 2*pause {
+	for attempt, pause := 1, b.pause; ; attempt, pause = attempt+1, 2*pause {
 		err := request()
 		switch {
 		case stalled != nil && errors.Is(err, context.DeadlineExceeded): // the stall has used up the caller's time
@@ -45,7 +53,7 @@ func retryRequest(ctx context.Context, pause time.Duration, request func() error
 			return fmt.Errorf("%w, in each of %d attempts", err, attempt)
 		case errors.Is(err, ErrStalled): // the stall was the pause
 			stalled = err
-		case !backOff(ctx, pause):
+		case wait.Sleep(ctx, pause+rand.N(pause)) != nil:
 			return fmt.Errorf("%w: %w", err, ctx.Err())
 		}
 	}
@@ -54,14 +62,4 @@ func retryRequest(ctx context.Context, pause time.Duration, request func() error
 func isTransient(err error) bool {
 	e, ok := errors.AsType[*storeError](err)
 	return ok && e.transient
-}
-
-// backOff waits for one to two times pause, and reports false if ctx is done first.
-func backOff(ctx context.Context, pause time.Duration) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(pause + rand.N(pause)): // jitter keeps two writers from colliding again
-		return true
-	}
 }

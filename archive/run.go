@@ -92,7 +92,7 @@ func (a *Archive) CheckWrites(ctx context.Context) (err error) {
 			return err
 		}
 	}
-	_ = a.remove(ctx, key) // a run can do without the right to delete
+	_ = a.Delete(ctx, key) // a run can do without the right to delete
 	if !exists {
 		return fmt.Errorf("archive %s: %w, so two runs could overwrite each other's checkpoints: for Google Cloud Storage use "+
 			"gs://; otherwise upgrade the store, or add allow_overwrites=true to the URL if only one run will ever write there", a.where, ErrOverwrites)

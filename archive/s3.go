@@ -19,7 +19,7 @@ type s3Store struct {
 	*rest
 	// encryption and kmsKey say how new objects are encrypted. They may be empty.
 	encryption, kmsKey string
-	// sendsChecksums and wantsChecksums add a CRC to uploads, and ask for one with downloads.
+	// sendsChecksums and wantsChecksums add a CRC to uploads, and ask for a checksum with downloads.
 	sendsChecksums, wantsChecksums bool
 }
 
@@ -35,7 +35,7 @@ func (s *s3Store) newObject() fields {
 // addChecksum adds the checksum of data to a header, as a bucket with Object Lock demands.
 func (s *s3Store) addChecksum(header fields, data []byte) fields {
 	if s.sendsChecksums {
-		header["X-Amz-Sdk-Checksum-Algorithm"], header["X-Amz-Checksum-Crc32"] = "CRC32", encodeCRC(crc32.ChecksumIEEE(data))
+		header["X-Amz-Sdk-Checksum-Algorithm"], header["X-Amz-Checksum-Crc32"] = "CRC32", addToSum(crc32.NewIEEE(), data)
 	}
 	return header
 }
@@ -94,7 +94,7 @@ func (s *s3Store) list(ctx context.Context, l listing) (p page, err error) {
 	var answer struct {
 		XMLName  xml.Name `xml:"ListBucketResult"`
 		Contents []struct {
-			Key  string
+			Name string `xml:"Key"`
 			Size int64
 		}
 		Dirs        []string `xml:"CommonPrefixes>Prefix"`
@@ -102,17 +102,11 @@ func (s *s3Store) list(ctx context.Context, l listing) (p page, err error) {
 		Next        string `xml:"NextContinuationToken"`
 	}
 	query := fields{"list-type": "2", "prefix": s.escape(l.prefix), "delimiter": l.delimiter, "continuation-token": l.token, "max-keys": strconv.Itoa(l.limit)}
-	if err := s.decode(ctx, request{method: http.MethodGet, url: s.base, query: query}, xml.Unmarshal, &answer); err != nil {
-		return p, err
+	err = s.decode(ctx, request{method: http.MethodGet, url: s.base, query: query}, xml.Unmarshal, &answer)
+	if err == nil && answer.IsTruncated && answer.Next == "" && l.limit == pageSize {
+		err = garbled("the listing is incomplete, but names no next page")
 	}
-	if answer.IsTruncated && answer.Next == "" && l.limit == pageSize {
-		return p, garbled("the listing is incomplete, but names no next page")
-	}
-	for _, o := range answer.Contents {
-		p.objects = append(p.objects, object{unescape(o.Key), o.Size})
-	}
-	p.dirs, p.next = unescapeAll(answer.Dirs), answer.Next
-	return p, nil
+	return unescapedPage([]listedObject(answer.Contents), answer.Dirs, answer.Next), err
 }
 
 const wrongClock = "the store finds this machine's clock wrong; set it"

@@ -111,9 +111,10 @@ var (
 func (p s3Place) resolve(ctx context.Context, cfg aws.Config) (a s3Address, err error) {
 	// The client of STS, which the credentials need anyway, knows the options and the domain of each region.
 	options := sts.NewFromConfig(cfg).Options().EndpointOptions
-	a.service, a.region = "s3", strings.Replace(cmp.Or(options.ResolvedRegion, cfg.Region), "aws-global", "us-east-1", 1)
+	a.service, a.region = "s3", strings.NewReplacer("aws-global", "us-east-1", "-fips-", "-", "fips-", "", "-fips", "").Replace(cfg.Region)
 	regional, err := sts.NewDefaultEndpointResolverV2().ResolveEndpoint(ctx, sts.EndpointParameters{Region: &a.region})
-	fips, dualStack := onlyIf(options.UseFIPSEndpoint == aws.FIPSEndpointStateEnabled, "-fips"), onlyIf(options.UseDualStackEndpoint == aws.DualStackEndpointStateEnabled, ".dualstack")
+	fips := onlyIf(options.UseFIPSEndpoint == aws.FIPSEndpointStateEnabled || strings.Contains(cfg.Region, "fips"), "-fips")
+	dualStack := onlyIf(options.UseDualStackEndpoint == aws.DualStackEndpointStateEnabled, ".dualstack")
 	endpoint := cmp.Or(p.endpoint, configuredEndpoint(ctx, cfg))
 	if a.region == "" || endpoint == "" && (err != nil || strings.ContainsAny(a.region, "./@:")) {
 		return a, fmt.Errorf("the region is %q: add the bucket's to the URL, as in ?region=eu-central-1, or set AWS_REGION", a.region)

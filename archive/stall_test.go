@@ -50,14 +50,14 @@ func TestStalledMultipartUploadEnds(t *testing.T) {
 	defer close(released)
 	for _, stallsAt := range []string{http.MethodPut, http.MethodPost} {
 		store := new(mockStore)
-		a := openMocked(t, "s3", "stall_timeout=200ms", func(w http.ResponseWriter, r *http.Request) {
+		a := openMocked(t, "s3", "stall_timeout=50ms", func(w http.ResponseWriter, r *http.Request) {
 			if r.URL.Query().Has("uploadId") && (r.Method == stallsAt || r.Method == http.MethodDelete) {
 				<-released
 				return
 			}
 			store.ServeHTTP(w, r)
 		})
-		if err := a.Put(t.Context(), "x", bytes.NewReader(make([]byte, 2*minUploadPart+1)), 2*minUploadPart+1); !errors.Is(err, ErrStalled) {
+		if _, err := putInSmallParts(t, a, "x", writeBytes([]byte("0123456789"))); !errors.Is(err, ErrStalled) {
 			t.Errorf("at %s: %v", stallsAt, err)
 		}
 	}
@@ -79,11 +79,11 @@ func serveHalf(w http.ResponseWriter, r *http.Request, content []byte, modified 
 
 func TestDownloadContinuesWhereItStalledUnlessTheObjectChanged(t *testing.T) {
 	var all sync.WaitGroup
-	content := []byte("0123456789")
+	content := []byte("01234567")
 	for _, scheme := range schemes {
 		for _, changes := range []bool{false, true} {
 			var version atomic.Int64
-			a := openMocked(t, scheme, "stall_timeout=500ms", func(w http.ResponseWriter, r *http.Request) {
+			a := openMocked(t, scheme, "stall_timeout=200ms", func(w http.ResponseWriter, r *http.Request) {
 				if changes {
 					version.Add(1)
 				}
@@ -104,9 +104,9 @@ func TestDownloadContinuesWhereItStalledUnlessTheObjectChanged(t *testing.T) {
 func TestSlowResponseOfEachStoreIsNotCutOff(t *testing.T) {
 	var all sync.WaitGroup
 	for scheme, listing := range map[string]string{"s3": "<ListBucketResult/>", "gs": "{}", "azblob": "<EnumerationResults><Blobs/></EnumerationResults>"} {
-		a := openMocked(t, scheme, "stall_timeout=1s", func(w http.ResponseWriter, _ *http.Request) {
+		a := openMocked(t, scheme, "stall_timeout=400ms", func(w http.ResponseWriter, _ *http.Request) {
 			w.Header().Set("Content-Type", "application/xml")
-			for range 75 {
+			for range 30 {
 				fmt.Fprint(w, " ")
 				w.(http.Flusher).Flush()
 				time.Sleep(20 * time.Millisecond)

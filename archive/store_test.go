@@ -31,7 +31,8 @@ func isolate(t *testing.T) {
 		name, _, _ := strings.Cut(entry, "=")
 		for _, prefix := range []string{"AWS_", "AZURE_", "GOOGLE_", "STORAGE_EMULATOR_"} {
 			if strings.HasPrefix(name, prefix) {
-				t.Setenv(name, "")
+				t.Setenv(name, "") // restores the value later
+				must(t, os.Unsetenv(name))
 			}
 		}
 	}
@@ -63,7 +64,7 @@ func openMocked(t *testing.T, scheme, query string, handler http.HandlerFunc) *A
 		query += "&endpoint=" + server.URL
 	}
 	a := openAt(t, scheme+"://bucket/name?"+query)
-	a.bucket.(*cloudBucket).pause = time.Millisecond
+	a.bucket.(*cloudBucket).pause = 100 * time.Microsecond
 	return a
 }
 

@@ -53,14 +53,7 @@ func (a *Archive) GetTable(ctx context.Context, hash string, w io.Writer) error 
 	if err != nil {
 		return err
 	}
-	return a.withObject(ctx, 0, key, func(r *objectReader) error {
-		return writeHashed(w, hash, func(w io.Writer) error {
-			if _, err := io.Copy(w, io.LimitReader(r, r.size)); err != nil && r.err == nil {
-				return &unrelatedError{err}
-			}
-			return r.err
-		})
-	})
+	return a.withObject(ctx, 0, key, func(r *objectReader) error { return writeHashed(w, hash, r.copyTo) })
 }
 
 func writeHashed(w io.Writer, hash string, write func(io.Writer) error) error {

@@ -53,8 +53,18 @@ func (b *cloudBucket) put(ctx context.Context, key string, size int64, replace b
 	if !utf8.ValidString(key) {
 		return false, errors.New("the name of an object must be UTF-8")
 	}
-	w := &partWriter{ctx: ctx, bucket: b, to: target{key, replace, int(max(minUploadPart, size/5000>>20<<20))}}
-	w.next = part{number: 1, data: make([]byte, 0, min(size, int64(w.to.partSize)))}
+	to := target{key, replace, int(max(b.minPart, size/5000>>20<<20))}
+	err = b.retryConflicts(ctx, func() error { return b.write(ctx, to, size, f) })
+	// The object may also be this call's own, if the response to an earlier attempt was lost.
+	if !replace && httpStatus(err) == http.StatusPreconditionFailed {
+		return true, nil
+	}
+	return false, err
+}
+
+// write makes one attempt at a whole object of about size bytes.
+func (b *cloudBucket) write(ctx context.Context, to target, size int64, f func(io.Writer) error) (err error) {
+	w := &partWriter{ctx: ctx, bucket: b, to: to, next: part{number: 1, data: make([]byte, 0, min(max(size, 0), int64(to.partSize)))}}
 	partsCtx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	w.parts, w.partsCtx = errgroup.WithContext(partsCtx)
@@ -67,11 +77,7 @@ func (b *cloudBucket) put(ctx context.Context, key string, size int64, replace b
 			w.upload.abort(ctx)
 		}
 	}
-	// The object may also be this call's own, if the response to an earlier attempt was lost.
-	if !replace && httpStatus(err) == http.StatusPreconditionFailed {
-		return true, nil
-	}
-	return false, err
+	return err
 }
 
 // partWriter cuts what is written into parts, and holds only the next part and those under way.
@@ -106,7 +112,7 @@ func (w *partWriter) Write(p []byte) (written int, err error) {
 // sendNext starts to send the next part, as soon as few enough parts are under way.
 func (w *partWriter) sendNext() error {
 	if w.upload == nil {
-		if err := w.retry(w.ctx, func() (err error) {
+		if err := w.bucket.retry(w.ctx, func() (err error) {
 			w.upload, err = w.bucket.begin(w.ctx, w.to)
 			return err
 		}); err != nil {
@@ -117,7 +123,7 @@ func (w *partWriter) sendNext() error {
 	p, receipt := w.next, new(string)
 	w.receipts = append(w.receipts, receipt)
 	w.parts.Go(func() error {
-		return w.retry(w.partsCtx, func() (err error) {
+		return w.bucket.retry(w.partsCtx, func() (err error) {
 			*receipt, err = w.upload.send(w.partsCtx, p)
 			return err
 		})
@@ -131,7 +137,7 @@ func (w *partWriter) sendNext() error {
 // finish sends the rest, and creates the object.
 func (w *partWriter) finish() error {
 	if w.upload == nil {
-		return w.retry(w.ctx, func() error { return w.bucket.store.put(w.ctx, w.to, w.next.data) })
+		return w.bucket.retry(w.ctx, func() error { return w.bucket.store.put(w.ctx, w.to, w.next.data) })
 	}
 	w.next.last = true
 	if err := cmp.Or(w.sendNext(), w.parts.Wait()); err != nil || w.upload.finish == nil {
@@ -141,9 +147,5 @@ func (w *partWriter) finish() error {
 	for _, receipt := range w.receipts {
 		receipts.WriteString(*receipt)
 	}
-	return w.retry(w.ctx, func() error { return w.upload.finish(w.ctx, receipts.String()) })
-}
-
-func (w *partWriter) retry(ctx context.Context, request func() error) error {
-	return retryRequest(ctx, w.bucket.pause, request)
+	return w.bucket.retry(w.ctx, func() error { return w.upload.finish(w.ctx, receipts.String()) })
 }

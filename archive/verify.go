@@ -3,6 +3,7 @@ package archive
 import (
 	"context"
 	"errors"
+	"io"
 
 	"github.com/simnode/simnode/checkpoint"
 )
@@ -37,9 +38,9 @@ func (a *Archive) Verify(ctx context.Context, progress func(Verdict)) error {
 	if err != nil {
 		return err
 	}
-	v := &verifier{a: a, seen: make(map[string]error)}
+	seen := verified{}
 	for _, n := range numbers {
-		c, err := v.checkpoint(ctx, n)
+		c, err := a.verify(ctx, n, seen)
 		if errors.Is(err, ErrUnknown) {
 			continue // pruned since the listing
 		}
@@ -55,79 +56,58 @@ func (a *Archive) Verify(ctx context.Context, progress func(Verdict)) error {
 // Check reads one checkpoint's manifest and the increments and file pieces that it needs, and
 // returns the first error. Unlike Verify, it does not read the run object and the bundle.
 func (a *Archive) Check(ctx context.Context, number uint64) error {
-	v := &verifier{a: a, seen: make(map[string]error)}
-	_, err := v.checkpoint(ctx, number)
+	_, err := a.verify(ctx, number, verified{})
 	return err
 }
 
-func isDamage(err error) bool {
-	var damage *DamageError
-	return errors.As(err, &damage)
+func isDamage(err error) bool { return errors.As(err, new(*DamageError)) }
+
+// verified caches the result for each object, so that one shared by several checkpoints is read once.
+type verified map[string]error
+
+func (v verified) once(what string, f func() error) error {
+	if _, ok := v[what]; !ok {
+		v[what] = f()
+	}
+	return v[what]
 }
 
-// verifier caches results, so that an object shared by several checkpoints is verified once.
-type verifier struct {
-	a    *Archive
-	seen map[string]error
-}
-
-// checkpoint reads a manifest and verifies the objects that it needs.
-func (v *verifier) checkpoint(ctx context.Context, number uint64) (*Checkpoint, error) {
-	c, err := v.a.Checkpoint(ctx, number)
+// verify reads a manifest and the increments and file pieces that it needs, and returns the first error.
+func (a *Archive) verify(ctx context.Context, number uint64, seen verified) (*Checkpoint, error) {
+	c, err := a.Checkpoint(ctx, number)
 	if err != nil {
 		return nil, err
 	}
-	return c, v.objects(ctx, c)
-}
-
-// objects verifies the increments and file pieces of c, and returns the first error.
-func (v *verifier) objects(ctx context.Context, c *Checkpoint) error {
-	number := c.Manifest.Number
-	list, err := v.a.needs(ctx, c.Manifest, c.Manifest.Parts)
+	list, err := a.needs(ctx, c.Manifest, c.Manifest.Parts)
 	if err != nil {
-		return err
+		return c, err
 	}
 	for _, n := range list {
-		if err := v.once(n.id.key()+" "+n.root, func() error { return v.increment(ctx, number, n) }); err != nil {
-			return err
+		if err := seen.once(n.id.key()+" "+n.root, func() error { return a.readIncrement(ctx, number, n, io.Discard) }); err != nil {
+			return c, err
 		}
 	}
 	for _, f := range c.Files {
 		for _, p := range f.Pieces {
-			h := pieceHeader{f.Name, p.Epoch, p.From, p.To}
-			if err := v.once(h.key(), func() error { return v.piece(ctx, number, h) }); err != nil {
+			h := f.header(p)
+			if err := seen.once(h.key(), func() error {
+				_, err := a.readPiece(ctx, number, h, 0, 0, io.Discard)
 				return err
+			}); err != nil {
+				return c, err
 			}
 		}
 	}
-	return nil
+	return c, nil
 }
 
-func (v *verifier) once(what string, f func() error) error {
-	if err, ok := v.seen[what]; ok {
-		return err
-	}
-	err := f()
-	v.seen[what] = err
-	return err
-}
-
-func (v *verifier) increment(ctx context.Context, number uint64, n needed) error {
-	return v.a.withObject(ctx, number, n.id.key(), func(r *objectReader) error {
-		p, err := checkpoint.CheckIncrement(r, n.id.key())
-		if err := n.id.check(p, err); err != nil {
-			return err
-		}
-		if p.Root != n.root {
+// readIncrement verifies an increment while copying it to w. Damage is attributed to checkpoint number.
+func (a *Archive) readIncrement(ctx context.Context, number uint64, n needed, w io.Writer) error {
+	return a.withObject(ctx, number, n.id.key(), func(r *objectReader) error {
+		p, err := checkpoint.CheckIncrement(io.TeeReader(r, w), n.id.key())
+		if err = n.id.check(p, err); err == nil && p.Root != n.root {
 			return errors.New("its root is not the one that the checkpoint needs")
 		}
-		return nil
-	})
-}
-
-func (v *verifier) piece(ctx context.Context, number uint64, h pieceHeader) error {
-	return v.a.withObject(ctx, number, h.key(), func(r *objectReader) error {
-		_, err := h.read(r, r.size, func(int64, []byte) error { return nil })
 		return err
 	})
 }
