@@ -47,7 +47,7 @@ func nodeSpecs(coordinators, workers, both int) (list []nodeSpec) {
 
 // cluster is a cluster of node processes, with helpers that run client commands against it.
 type cluster struct {
-	t    *testing.T
+	t    testing.TB
 	dir  string
 	list []nodeSpec
 	// address holds the IP address of each node in list.
@@ -68,7 +68,7 @@ type cluster struct {
 
 // newCluster defines a cluster whose nodes have their own loopback addresses. It does not start
 // them.
-func newCluster(t *testing.T, list []nodeSpec) *cluster {
+func newCluster(t testing.TB, list []nodeSpec) *cluster {
 	t.Helper()
 	c := &cluster{t: t, dir: t.TempDir(), list: list}
 	block := loopback(t)
@@ -81,7 +81,7 @@ func newCluster(t *testing.T, list []nodeSpec) *cluster {
 
 // loopback returns the first three octets of loopback addresses that no other test uses. They
 // derive from a port that stays bound until the test ends.
-func loopback(t *testing.T) string {
+func loopback(t testing.TB) string {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -325,7 +325,7 @@ func (c *cluster) alone(file string, args ...string) summary {
 	return parse(c.t, out)
 }
 
-func parse(t *testing.T, out []byte) (s summary) {
+func parse(t testing.TB, out []byte) (s summary) {
 	t.Helper()
 	if err := json.Unmarshal(out, &s); err != nil || s.Digest == "" {
 		t.Fatalf("no summary: %v in %s", err, out)
@@ -403,7 +403,7 @@ func absent(err error) bool {
 
 // sameFiles compares two output directories. It skips the files named in but, and those that
 // contain wall time, overrides or the borders of regions.
-func sameFiles(t *testing.T, got, want string, but ...string) {
+func sameFiles(t testing.TB, got, want string, but ...string) {
 	t.Helper()
 	a, b := names(t, got), names(t, want)
 	if !slices.Equal(a, b) {
@@ -428,7 +428,7 @@ func sameFiles(t *testing.T, got, want string, but ...string) {
 	}
 }
 
-func names(t *testing.T, dir string) (list []string) {
+func names(t testing.TB, dir string) (list []string) {
 	t.Helper()
 	entries, err := os.ReadDir(dir)
 	if err != nil {

@@ -14,6 +14,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 // savedRun returns the process, not yet started, of a run whose run directory is on the given disk.
@@ -101,7 +103,8 @@ func mount(t *testing.T, args ...string) (dir string) {
 // TestRunSurvivesAFullDisk fills the checkpoint disk during a run and then frees it. The run
 // reports both, and ends with the same results as a run without checkpoints.
 func TestRunSurvivesAFullDisk(t *testing.T) {
-	slow(t)
+	tier.Slow(t)
+	t.Parallel()
 	disk := mount(t, "-t", "tmpfs", "-o", "size=400m", "none")
 	c := &cluster{t: t, dir: t.TempDir()}
 	file := c.scenario(phold(400, "36500 d"))
@@ -123,7 +126,8 @@ func TestRunSurvivesAFullDisk(t *testing.T) {
 // TestRunOnNodesSurvivesAFullDisk is like TestRunSurvivesAFullDisk for a run on local nodes, which
 // keep their own data elsewhere.
 func TestRunOnNodesSurvivesAFullDisk(t *testing.T) {
-	slow(t)
+	tier.Slow(t)
+	t.Parallel()
 	disk := mount(t, "-t", "tmpfs", "-o", "size=400m", "none")
 	c := &cluster{t: t, dir: t.TempDir()}
 	file := c.scenario(phold(400, "36500 d"))
@@ -145,6 +149,7 @@ func TestRunOnNodesSurvivesAFullDisk(t *testing.T) {
 // TestRunOnNodesFinishesOnAFullDisk checks that a run on local nodes finishes although the disk of
 // its run directory is full, and that a later resume succeeds.
 func TestRunOnNodesFinishesOnAFullDisk(t *testing.T) {
+	tier.Slow(t)
 	t.Parallel()
 	long(t, "10 s")
 	disk := mount(t, "-t", "tmpfs", "-o", "size=300m", "none")
@@ -180,6 +185,7 @@ func freezable(t *testing.T) (disk string, freeze, thaw func()) {
 // TestRunSurvivesABriefDiskHang freezes the checkpoint disk for a while. The run loses nothing and
 // continues.
 func TestRunSurvivesABriefDiskHang(t *testing.T) {
+	tier.Slow(t)
 	t.Parallel()
 	long(t, "30 s")
 	disk, freeze, thaw := freezable(t)
@@ -206,6 +212,7 @@ const (
 // that is blocked on a disk exit only once the disk responds. The run then resumes from its last
 // checkpoint.
 func TestRunExitsAfterALongDiskHang(t *testing.T) {
+	tier.Slow(t)
 	t.Parallel()
 	long(t, "80 s")
 	disk, freeze, thaw := freezable(t)
@@ -225,6 +232,7 @@ func TestRunExitsAfterALongDiskHang(t *testing.T) {
 // TestRecoveryAfterANodesDiskHangs freezes one node's checkpoint disk. The node logs this and
 // exits, and the others recover from the last checkpoint without it.
 func TestRecoveryAfterANodesDiskHangs(t *testing.T) {
+	tier.Slow(t)
 	t.Parallel()
 	long(t, "50 s")
 	disk, freeze, thaw := freezable(t)
@@ -251,6 +259,7 @@ func TestRecoveryAfterANodesDiskHangs(t *testing.T) {
 // TestSuspensionIsNotMistakenForADiskHang suspends a run for longer than a disk may hang. The run
 // must not mistake this for a hanging disk.
 func TestSuspensionIsNotMistakenForADiskHang(t *testing.T) {
+	tier.Slow(t)
 	t.Parallel()
 	long(t, "90 s")
 	disk, c := t.TempDir(), &cluster{t: t, dir: t.TempDir()}

@@ -11,12 +11,13 @@
 // of a test, or at the start of the next if a test was killed. Processes always end with the test
 // that started them.
 //
-// With -short, only one test runs. Long tests run only with SIMNODE_LONG_TESTS=1:
+// By default, one test runs for each kind of fault. Variants and the tests that need root are in
+// the slow tier, and the long tier has more:
 //
+//	SIMNODE_SLOW_TESTS=1 go test -v -timeout 30m ./hosttest/
 //	SIMNODE_LONG_TESTS=1 go test -v -timeout 2h ./hosttest/
 //
-// With SIMNODE_FAILOVER_LIMIT=3s, the tests that measure failovers fail if one takes longer than
-// that.
+// BenchmarkFailover and BenchmarkRecovery measure how long a job stalls after a loss.
 //
 // The tests of memory limits need root and cgroup v1. SIMNODE_MODEL_MB=800 shrinks their model of
 // 8 GB to a tenth.

@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/sim"
 )
@@ -21,10 +22,13 @@ import (
 // TestKilledRunsWithInputsEqualTheirReplays has two participants send random inputs to a run, which
 // is killed at random moments and resumed in other layouts. The long test has 200 such runs.
 func TestKilledRunsWithInputsEqualTheirReplays(t *testing.T) {
-	slow(t)
-	runs := uint64(4)
-	if os.Getenv(longTests) != "" {
+	lengthy(t)
+	runs := uint64(1)
+	switch {
+	case tier.IsLong():
 		runs = 200
+	case tier.IsSlow():
+		runs = 4
 	}
 	for seed := range runs {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {

@@ -16,6 +16,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 // get fetches a page.
@@ -40,7 +42,7 @@ const maxResident = 400 << 20
 // TestJobSurvivesGarbageOnAllPorts sends invalid TCP and UDP data to all ports of the nodes while a
 // job runs.
 func TestJobSurvivesGarbageOnAllPorts(t *testing.T) {
-	slow(t)
+	lengthy(t)
 	c := newCluster(t, nodeSpecs(1, 2, 0))
 	file := c.scenario(pacedPhold(200, 5*time.Second))
 	want := c.alone(file)
@@ -105,7 +107,8 @@ func garbage(ctx context.Context, seed uint64, address string) {
 // TestJobSurvivesAConnectionFlood holds more connections open to every port than a node accepts,
 // and occasionally sends a byte on them. The job, its nodes and its clients must not be blocked.
 func TestJobSurvivesAConnectionFlood(t *testing.T) {
-	slow(t)
+	tier.Slow(t)
+	t.Parallel()
 	c := newCluster(t, nodeSpecs(1, 2, 0))
 	file := c.scenario(pacedPhold(200, 6*time.Second))
 	want := c.alone(file)
@@ -171,7 +174,8 @@ func flood(ctx context.Context, from, address string, each int) {
 // TestJobSurvivesConnectionResets repeatedly resets all connections between nodes. Frames in flight
 // are retransmitted, and the job is unaffected.
 func TestJobSurvivesConnectionResets(t *testing.T) {
-	slow(t)
+	tier.Slow(t)
+	t.Parallel()
 	if os.Getuid() != 0 {
 		t.Skip("resetting the connections of others needs root")
 	}

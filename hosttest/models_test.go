@@ -8,12 +8,15 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
+
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 // TestShippedScenariosAgree runs every shipped scenario on one to eight nodes, and compares
 // digests, results and files with those of a run in one process.
 func TestShippedScenariosAgree(t *testing.T) {
-	slow(t)
+	tier.Slow(t)
+	t.Parallel()
 	short := map[string][]string{
 		"airspace-us":      {"--end", "15 min"},
 		"boids":            {"--end", "10 s", "--set", "params.activation=all-at-once"},
@@ -48,7 +51,7 @@ func TestShippedScenariosAgree(t *testing.T) {
 	// To save time.
 	threeOnly := []string{"boids", "epidemic-town", "epidemic-world", "exercise", "grid-chain", "grid-fault", "grid-rts79", "harbour", "harbour-live", "pursuit", "rescue", "survey",
 		"cartpole", "lanchester", "schelling", "traffic", "traffic-town", "wildfire", "wolf-sheep"}
-	if os.Getenv(longTests) != "" {
+	if tier.IsLong() {
 		threeOnly = nil
 		for name := range short {
 			short[name] = nil
@@ -93,9 +96,10 @@ func TestShippedScenariosAgree(t *testing.T) {
 // its run directory on eight nodes; the long test also uses one and three. The digest, results and
 // files must equal those of an uninterrupted run.
 func TestShippedScenariosResumeOnNodes(t *testing.T) {
-	slow(t)
+	tier.Slow(t)
+	t.Parallel()
 	counts := []int{8}
-	if os.Getenv(longTests) != "" {
+	if tier.IsLong() {
 		counts = []int{1, 3, 8}
 	}
 	// The simulated seconds to run after the resume.

@@ -4,15 +4,17 @@ package hosttest
 
 import (
 	"fmt"
-	"os"
 	"testing"
 	"time"
+
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 // TestHostsAgree runs a job on three hosts without faults. The nodes use TLS, and find each other
 // through a name that resolves to all of them.
 func TestHostsAgree(t *testing.T) {
-	slow(t)
+	tier.Slow(t)
+	t.Parallel()
 	h := newHosts(t, nodeSpecs(0, 0, 3))
 	// Remove all other join addresses.
 	for _, m := range h.list {
@@ -28,7 +30,8 @@ func TestHostsAgree(t *testing.T) {
 
 // TestJobSurvivesPacketLoss drops 1% of the incoming packets of every host.
 func TestJobSurvivesPacketLoss(t *testing.T) {
-	slow(t)
+	tier.Slow(t)
+	t.Parallel()
 	h := newHosts(t, nodeSpecs(0, 0, 3))
 	for i := range h.list {
 		h.filter(i, "numgen random mod 100 == 0 drop")
@@ -40,14 +43,15 @@ func TestJobSurvivesPacketLoss(t *testing.T) {
 // loss, and compares them with runs in one process. The long test uses one to eight hosts, with and
 // without delay and loss.
 func TestJobSurvivesDelayAndLoss(t *testing.T) {
-	slow(t)
+	tier.Slow(t)
+	t.Parallel()
 	type row struct {
 		nodes int
 		delay time.Duration
 		loss  float64
 	}
 	table := []row{{3, 5 * time.Millisecond, 0.01}}
-	if os.Getenv(longTests) != "" {
+	if tier.IsLong() {
 		table = nil
 		for _, n := range []int{1, 2, 3, 4, 8} {
 			table = append(table, row{n, 0, 0}, row{n, 5 * time.Millisecond, 0.01})
@@ -100,7 +104,8 @@ func TestJobSurvivesAFlappingHost(t *testing.T) {
 // TestTakeoverFromALeaderInTheMinority cuts the leader and one more of five voters off from the
 // network. One of the other three takes the job over.
 func TestTakeoverFromALeaderInTheMinority(t *testing.T) {
-	slow(t)
+	tier.Slow(t)
+	t.Parallel()
 	h := newHosts(t, nodeSpecs(5, 2, 0))
 	h.useAPIsOf("w0", "w1")
 	h.runWithFault(pacedPhold(1000, 5*time.Second), func() {

@@ -19,15 +19,13 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/simnode/simnode/cli"
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/models"
 )
 
 // programEnv names the environment variable that holds the path of the test binary. A process that
 // inherits it acts as cmd/simnode, which saves linking that program too.
 const programEnv = "SIMNODE_UNDER_TEST"
-
-// longTests names the environment variable that enables long tests.
-const longTests = "SIMNODE_LONG_TESTS"
 
 func TestMain(m *testing.M) {
 	if program() != "" {
@@ -65,8 +63,8 @@ func pollWithin(limit time.Duration, holds func() bool) bool {
 	return false
 }
 
-// slow runs a test in parallel with others, or skips it under -short.
-func slow(t *testing.T) {
+// lengthy runs a test in parallel with others, or skips it under -short.
+func lengthy(t *testing.T) {
 	t.Helper()
 	if testing.Short() {
 		t.Skip("takes several seconds")
@@ -77,14 +75,14 @@ func slow(t *testing.T) {
 // long skips the test unless long tests are enabled.
 func long(t *testing.T, takes string) {
 	t.Helper()
-	if os.Getenv(longTests) == "" {
-		t.Skipf("takes %s; %s=1 runs it", takes, longTests)
+	if !tier.IsLong() {
+		t.Skipf("takes %s; SIMNODE_LONG_TESTS=1 runs it", takes)
 	}
 }
 
 // process is a simnode process that can be killed, suspended and restarted.
 type process struct {
-	t    *testing.T
+	t    testing.TB
 	dir  string
 	name string
 	// enter is the command prefix that runs the process on its own host. It is empty for this host.

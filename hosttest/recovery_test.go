@@ -11,6 +11,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 // frequentCheckpoints returns the flags for very frequent checkpoints.
@@ -38,7 +40,7 @@ func (c *cluster) kill(names ...string) {
 // the recorder. The job recovers from its last checkpoint, and ends with the same results and files
 // as a run in one process.
 func TestRecoveryAfterANodeIsKilled(t *testing.T) {
-	slow(t)
+	lengthy(t)
 	c := newCluster(t, nodeSpecs(0, 0, 3))
 	file := c.scenario(pacedPhold(400, 8*time.Second))
 	want := c.alone(file)
@@ -56,9 +58,10 @@ func TestRecoveryAfterANodeIsKilled(t *testing.T) {
 	c.same(job, want)
 }
 
-// TestRecoveryOfAMillionEntities measures how long a job with a million entities on four nodes
-// stalls when a node is killed: first a member that does not lead, then the leader. It does not run
-// in parallel with other tests.
+// BenchmarkRecovery measures how long a job with a million entities on four nodes stalls when a
+// node is killed: first a member that does not lead, then the leader.
+//
+//	go test ./hosttest -run XXX -bench Recovery -benchtime 1x
 //
 // On two EPYC cores, over four trials, the seconds divide as follows:
 //
@@ -69,33 +72,35 @@ func TestRecoveryAfterANodeIsKilled(t *testing.T) {
 //	new epoch and setup  0.2     0.25
 //	checkpoint restore   0.8     1.05
 //	first grants         0.1     0.15
-func TestRecoveryOfAMillionEntities(t *testing.T) {
-	long(t, "a minute")
-	c := newCluster(t, nodeSpecs(0, 0, 4))
-	s := endlessScenarios(t)[0]
-	s.args = append(s.args, "--set", "params.entities=1000000")
+func BenchmarkRecovery(b *testing.B) {
+	c := newCluster(b, nodeSpecs(0, 0, 4))
+	s := endlessScenarios(b)[0]
+	if !testing.Short() {
+		s.args = append(s.args, "--set", "params.entities=1000000")
+	}
 	c.start()
 	job := c.submit(s.file, append(slices.Clone(s.args), "--checkpoint-every", "5s")...)
 	all := []string{"b0", "b1", "b2", "b3"}
 	c.waitMembers(all...)
-	var took []time.Duration
-	for i := range 2 {
+	var took [2]time.Duration
+	for i := range 2 * b.N {
 		victim := c.waitProgress(0, 0).leader
-		if i == 0 {
+		if i%2 == 0 {
 			victim = all[(slices.Index(all, victim)+1)%len(all)]
 		}
 		began := time.Now()
 		c.kill(victim)
 		c.recovered(i + 1)
-		took = append(took, time.Since(began))
+		took[i%2] += time.Since(began)
 		c.nodes[victim].start()
 		c.waitAlive(victim)
 		saved := c.job(func(*jobStatus) bool { return true }).Checkpoint.Number
 		c.job(func(j *jobStatus) bool { return j.Checkpoint.Number > saved })
 	}
 	c.stopAndCompare(job, s)
-	t.Logf("until simulated time advanced again: %v after a member was killed, %v after the coordinator was", took[0].Round(time.Millisecond), took[1].Round(time.Millisecond))
-	checkFailoverLimit(t, took)
+	b.ReportMetric(0, "ns/op")
+	b.ReportMetric(took[0].Seconds()/float64(b.N), "s/member")
+	b.ReportMetric(took[1].Seconds()/float64(b.N), "s/leader")
 }
 
 // recovered waits until the last job has had the given number of recoveries, and simulated time has
@@ -147,7 +152,7 @@ func TestRecoveryAfterMemberAndPartnerAreKilled(t *testing.T) {
 // TestRecoveryAfterAllNodesAreKilled kills all nodes at once and restarts them. The job recovers
 // from its last checkpoint.
 func TestRecoveryAfterAllNodesAreKilled(t *testing.T) {
-	slow(t)
+	lengthy(t)
 	c := newCluster(t, nodeSpecs(0, 0, 3))
 	file := c.scenario(pacedPhold(400, 6*time.Second))
 	want := c.alone(file)
@@ -263,11 +268,12 @@ func (c *cluster) leave(names ...string) {
 // TestJobContinuesOnAnotherNumberOfNodes continues a job on twice as many nodes, then on one fewer,
 // on one more, and finally on a single node. New nodes join, and others are killed or leave.
 func TestJobContinuesOnAnotherNumberOfNodes(t *testing.T) {
-	slow(t)
+	tier.Slow(t)
+	t.Parallel()
 	c := newCluster(t, nodeSpecs(1, 6, 0))
 	c.useAPIsOf("c0")
 	lose := c.leave
-	if os.Getenv(longTests) != "" {
+	if tier.IsLong() {
 		lose = func(names ...string) { c.t.Helper(); c.kill(names...) }
 	}
 	s := endlessScenarios(t)[0]
@@ -295,7 +301,8 @@ func TestJobContinuesOnAnotherNumberOfNodes(t *testing.T) {
 // TestNodesJoinAgain checks that a lost member can become a member again, both with its data and
 // with an empty data directory, and that the job can then recover from its checkpoint parts.
 func TestNodesJoinAgain(t *testing.T) {
-	slow(t)
+	tier.Slow(t)
+	t.Parallel()
 	c := newCluster(t, nodeSpecs(1, 3, 0))
 	c.useAPIsOf("c0")
 	s := endlessScenarios(t)[0]
@@ -333,9 +340,9 @@ func (c *cluster) refused(nodes ...string) (n float64) {
 // and for at least 30 s in the long test. When it continues, its stale messages are refused, and it
 // becomes a member again.
 func TestSuspendedMemberRejoins(t *testing.T) {
-	slow(t)
+	lengthy(t)
 	pause := time.Duration(0)
-	if os.Getenv(longTests) != "" {
+	if tier.IsLong() {
 		pause = 30 * time.Second
 	}
 	c := newCluster(t, nodeSpecs(3, 3, 0))

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/cluster/certs"
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/server"
 )
 
@@ -156,7 +157,8 @@ func (c *cluster) another(name string, k int, edit ...string) *process {
 // with another CA, one whose certificate has another name, one with another gossip key, and one
 // without TLS.
 func TestUnauthorizedNodesAreKeptOut(t *testing.T) {
-	slow(t)
+	tier.Slow(t)
+	t.Parallel()
 	c := newCluster(t, nodeSpecs(1, 2, 0))
 	c.secure()
 	if err := certs.Create(filepath.Join(c.dir, "others"), []string{"x1", "w1"}, c.address); err != nil {
@@ -188,7 +190,8 @@ func TestUnauthorizedNodesAreKeptOut(t *testing.T) {
 // TestTwoClustersDoNotMerge starts two clusters that have each other's nodes among their join
 // addresses. Each runs its own job.
 func TestTwoClustersDoNotMerge(t *testing.T) {
-	slow(t)
+	tier.Slow(t)
+	t.Parallel()
 	north, south := newCluster(t, nodeSpecs(1, 1, 0)), newCluster(t, nodeSpecs(0, 0, 2))
 	for _, c := range []*cluster{north, south} {
 		for _, m := range c.list {
@@ -215,7 +218,8 @@ func TestTwoClustersDoNotMerge(t *testing.T) {
 // TestOtherVersionIsRefused checks that a node with another protocol version cannot join.
 // Its program is built from the same source, with only the version changed.
 func TestOtherVersionIsRefused(t *testing.T) {
-	slow(t)
+	tier.Slow(t)
+	t.Parallel()
 	c := newCluster(t, nodeSpecs(1, 1, 0))
 	source, err := filepath.Abs("../server/node.go")
 	if err != nil {

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 // unitSetting returns the words of all lines of the systemd unit that set a key.
@@ -47,7 +49,8 @@ func unitRestarts(t *testing.T, p *process) bool {
 }
 
 func TestUnitRestartsACrashedNodeButNotAMisconfiguredOne(t *testing.T) {
-	slow(t)
+	tier.Slow(t)
+	t.Parallel()
 	environment := unitSetting(t, "Environment")
 	taken, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

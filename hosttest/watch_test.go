@@ -20,7 +20,7 @@ type shipped struct {
 }
 
 // smallScenarios returns shipped scenarios that are small enough for tests on a slow network.
-func smallScenarios(t *testing.T) []shipped {
+func smallScenarios(t testing.TB) []shipped {
 	return []shipped{
 		{"airspace", source(t, "airspace-us"), []string{"--end", "3 min", "--set", "params.traffic=0.05"}},
 		{"life", source(t, "life-r-pentomino"), []string{"--set", "params.generations=20", "--set", "params.report=[0,20]",
@@ -30,7 +30,7 @@ func smallScenarios(t *testing.T) []shipped {
 }
 
 // endlessScenarios returns small shipped scenarios whose end no test reaches.
-func endlessScenarios(t *testing.T) []shipped {
+func endlessScenarios(t testing.TB) []shipped {
 	return []shipped{
 		{"phold", source(t, "phold"), []string{"--end", "36500 d", "--set", "params.entities=400"}},
 		{"airspace", source(t, "airspace-us"), []string{"--end", "36500 d", "--set", "params.traffic=0.05"}},
@@ -40,7 +40,7 @@ func endlessScenarios(t *testing.T) []shipped {
 }
 
 // source returns the absolute path of a shipped scenario.
-func source(t *testing.T, name string) string {
+func source(t testing.TB, name string) string {
 	t.Helper()
 	path, err := filepath.Abs("../scenarios/" + name + ".yaml")
 	if err == nil {

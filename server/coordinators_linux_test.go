@@ -2,13 +2,13 @@ package server
 
 import (
 	"fmt"
-	"os"
 	"slices"
 	"testing"
 	"time"
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -22,100 +22,103 @@ func endless() []shippedScenario {
 	)
 }
 
-// failoverLimit names the environment variable that limits the duration of a failover, such as 3s.
-const failoverLimit = "SIMNODE_FAILOVER_LIMIT"
-
 // losses returns how many times a run loses its coordinator.
 func losses() int {
 	switch {
-	case os.Getenv(longTests) != "":
+	case tier.IsLong():
 		return 20
-	case testing.Short():
-		return 1
+	case tier.IsSlow():
+		return 3
 	}
-	return 3
+	return 1
+}
+
+// A loss takes the leadership from a node. taken reports whether another node has the job.
+type loss func(t testing.TB, l *lan, leader *Node, taken func() bool)
+
+func stepDown(t testing.TB, _ *lan, leader *Node, _ func() bool) {
+	if err := leader.StepDown(t.Context()); err != nil {
+		t.Log(err) // it may no longer be the leader
+	}
+}
+
+func cutOff(_ testing.TB, l *lan, leader *Node, taken func() bool) {
+	l.cut(leader.Name())
+	poll(taken) // the caller tries again if no node took over
+	l.heal()
 }
 
 // The coordinator, which owns regions, steps down repeatedly while a job runs.
 func TestTakeoverAfterCoordinatorStepsDown(t *testing.T) {
 	variant(t)
 	t.Parallel()
-	loseCoordinators(t, func(t *testing.T, _ *lan, leader *Node, _ func() bool) (heal func()) {
-		if err := leader.StepDown(t.Context()); err != nil {
-			t.Log(err) // it may no longer be the leader
-		}
-		return func() {}
-	})
+	testTakeovers(t, stepDown)
 }
 
 // The coordinator, which owns regions, is repeatedly cut off from the other nodes until one of them
 // takes the running job over. No node counts as lost.
 func TestTakeoverAfterCoordinatorIsCutOff(t *testing.T) {
 	t.Parallel()
-	loseCoordinators(t, func(_ *testing.T, l *lan, leader *Node, taken func() bool) (heal func()) {
-		l.cut(leader.Name())
-		poll(taken) // the caller tries again if no node took over
-		return l.heal
-	})
+	testTakeovers(t, cutOff)
 }
 
-// loseCoordinators runs each model on three nodes that repeatedly lose their coordinator. It then
-// stops the run, and compares it with a run in one process that ends at the same time. A loss
-// counts once a coordinator of a later term has taken the job over and advanced simulated time.
-func loseCoordinators(t *testing.T, lose func(t *testing.T, l *lan, leader *Node, taken func() bool) (heal func())) {
+func testTakeovers(t *testing.T, lose loss) {
 	for _, s := range endless() {
 		t.Run(s.name, func(t *testing.T) {
 			t.Parallel()
-			l := newLAN(t, 0, 0)
-			nodes := lanCluster(t, l, 3, nil)
-			c := client(t, nodes[0])
-			job := submit(t, c, s.path, s.spec)
-			w := &watcher{t: t, nodes: nodes, job: job}
-			now := w.moves(0, 0)
-			var took []time.Duration
-			for range losses() {
-				before, began := w.takeovers(), time.Now()
-				for w.takeovers() == before {
-					leader := w.moves(0, 0)
-					lose(t, l, leader.node, func() bool { return w.takeovers() > before })()
-				}
-				next := w.moves(now.term, now.at)
-				now = w.moves(next.term-1, next.at)
-				took = append(took, time.Since(began))
-			}
-			if n := w.takeovers(); n < uint64(losses()) {
-				t.Errorf("the job was taken over %d times, not %d", n, losses())
-			}
-			if j := nodes[0].machine.state.Load().Job(job); j.Phase != control.Running || j.Recoveries > 0 || len(j.Members) != len(nodes) {
-				t.Errorf("%s with %d recoveries and %d members after the losses", j.Phase, j.Recoveries, len(j.Members))
-			}
-			w.stopped(c, s)
-			slices.Sort(took)
-			t.Logf("%d losses, %d takeovers; until simulated time moved on: median %v, most %v", len(took), w.takeovers(), took[len(took)/2].Round(time.Millisecond), took[len(took)-1].Round(time.Millisecond))
-			limit(t, took[len(took)-1])
+			loseCoordinators(t, s, losses(), lose)
 		})
 	}
 }
 
-// limit fails the test if a failover took longer than failoverLimit allows.
-func limit(t *testing.T, took time.Duration) {
-	t.Helper()
-	text := os.Getenv(failoverLimit)
-	if text == "" {
-		return
+// BenchmarkTakeover measures how long PHOLD stalls when it loses a coordinator that owns regions.
+//
+//	go test ./server -run XXX -bench Takeover -benchtime 20x
+func BenchmarkTakeover(b *testing.B) {
+	measure := func(b *testing.B, lose loss) {
+		took := loseCoordinators(b, endless()[0], b.N, lose)
+		b.ReportMetric(0, "ns/op")
+		b.ReportMetric(took[len(took)/2].Seconds(), "median-s")
+		b.ReportMetric(took[len(took)-1].Seconds(), "longest-s")
 	}
-	most, err := time.ParseDuration(text)
-	if err != nil {
-		t.Fatalf("%s: %v", failoverLimit, err)
+	b.Run("steps-down", func(b *testing.B) { measure(b, stepDown) })
+	b.Run("cut-off", func(b *testing.B) { measure(b, cutOff) })
+}
+
+// loseCoordinators runs a scenario on three nodes that lose their coordinator n times. It then
+// stops the run, and compares it with a run in one process that ends at the same time. A loss
+// counts once a coordinator of a later term has taken the job over and advanced simulated time.
+// loseCoordinators returns the sorted durations of the losses.
+func loseCoordinators(t testing.TB, s shippedScenario, n int, lose loss) (took []time.Duration) {
+	l := newLAN(t, 0, 0)
+	nodes := lanCluster(t, l, 3, nil)
+	c := client(t, nodes[0])
+	job := submit(t, c, s.path, s.spec)
+	w := &watcher{t: t, nodes: nodes, job: job}
+	now := w.moves(0, 0)
+	for range n {
+		before, began := w.takeovers(), time.Now()
+		for w.takeovers() == before {
+			lose(t, l, w.moves(0, 0).node, func() bool { return w.takeovers() > before })
+		}
+		next := w.moves(now.term, now.at)
+		now = w.moves(next.term-1, next.at)
+		took = append(took, time.Since(began))
 	}
-	if took > most {
-		t.Errorf("a failover took %v, more than %v", took, most)
+	if got := w.takeovers(); got < uint64(n) {
+		t.Errorf("the job was taken over %d times, not %d", got, n)
 	}
+	if j := nodes[0].machine.state.Load().Job(job); j.Phase != control.Running || j.Recoveries > 0 || len(j.Members) != len(nodes) {
+		t.Errorf("%s with %d recoveries and %d members after the losses", j.Phase, j.Recoveries, len(j.Members))
+	}
+	w.stopped(c, s)
+	slices.Sort(took)
+	return took
 }
 
 // watcher observes a job through the internal state of its nodes.
 type watcher struct {
-	t     *testing.T
+	t     testing.TB
 	nodes []*Node
 	job   string
 }
