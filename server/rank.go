@@ -70,6 +70,8 @@ type rank struct {
 	failed chan error
 	// abandoned lists the formations of the clusters in which this rank has given way.
 	abandoned []uint64
+	// lastBind and lastAPI are the addresses of the rank's last node.
+	lastBind, lastAPI string
 }
 
 // RunRank runs a node until the run that o describes has ended, and returns its summary. All
@@ -167,11 +169,10 @@ func (r *rank) runNode(ctx context.Context) (*ending, error) {
 	}
 	v := newRivals(r.store, r.config, len(r.abandoned) > 0)
 	r.config.disposable = &cluster.Disposable{Permit: v.permit, Abandoned: r.abandoned}
-	n, err := Start(ctx, r.config)
+	n, err := r.startNode(ctx)
 	if err != nil {
 		return nil, &RankError{err}
 	}
-	r.config.Bind, r.config.API = keepPort(r.config.Bind, n.Address()), keepPort(r.config.API, n.API())
 	n.group.Go(func() { r.lead(n.ctx, n, v) })
 	n.group.Go(func() { v.watch(n) })
 
@@ -243,14 +244,28 @@ func (r *rank) show(ctx context.Context, n *Node, v *rivals, job *control.Job) {
 	}
 }
 
-// keepPort returns address with port 0 replaced by the port of used, so that the rank's next node
-// listens on the same port.
+// startNode starts a node on the ports of the rank's last node, which the other ranks know. If the
+// system chose those ports, another program may have taken one since, and the system chooses again.
+func (r *rank) startNode(ctx context.Context) (*Node, error) {
+	c := r.config
+	c.Bind, c.API = keepPort(c.Bind, r.lastBind), keepPort(c.API, r.lastAPI)
+	n, err := Start(ctx, c)
+	if err != nil && (c.Bind != r.config.Bind || c.API != r.config.API) {
+		n, err = Start(ctx, r.config)
+	}
+	if err == nil {
+		r.lastBind, r.lastAPI = n.Address(), n.API()
+	}
+	return n, err
+}
+
+// keepPort returns address with port 0 replaced by the port of used, if any.
 func keepPort(address, used string) string {
 	host, port, _ := net.SplitHostPort(address)
-	if port == "0" {
-		_, port, _ = net.SplitHostPort(used)
+	if _, kept, err := net.SplitHostPort(used); port == "0" && err == nil {
+		return net.JoinHostPort(host, kept)
 	}
-	return net.JoinHostPort(host, port)
+	return address
 }
 
 // watchClusterLoss returns a function that gives the reason to abandon the node's cluster, or "" if

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"net"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -17,6 +18,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/session"
@@ -195,6 +197,28 @@ func TestRanksEndWithTheirRun(t *testing.T) {
 	}
 }
 
+func TestNextNodeOfARankStartsAlthoughItsPortIsTaken(t *testing.T) {
+	t.Parallel()
+	taken, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer taken.Close()
+	for _, r := range []*rank{{lastBind: taken.Addr().String()}, {lastAPI: taken.Addr().String()}} {
+		r.config = Config{Name: "a", Cluster: clusterName(t), Bind: "127.0.0.1:0", API: "127.0.0.1:0", Dir: t.TempDir(), Role: control.Both, Expected: 1}
+		n, err := r.startNode(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		if r.lastBind != n.Address() || r.lastAPI != n.API() {
+			t.Errorf("the rank keeps %s and %s, and its node has %s and %s", r.lastBind, r.lastAPI, n.Address(), n.API())
+		}
+		if err := n.Close(); err != nil {
+			t.Error(err)
+		}
+	}
+}
+
 func TestRankComesBack(t *testing.T) {
 	r := newRanked(t)
 	r.start("abc", 3)
@@ -226,7 +250,7 @@ func TestRanksOutliveTheirMajority(t *testing.T) {
 }
 
 func TestRunResumesOnDifferentNumberOfRanks(t *testing.T) {
-	variant(t)
+	tier.Slow(t)
 	r := newRanked(t)
 	for i, names := range []string{"abc", "d", "ef"} {
 		r.start(names, len(names))
@@ -262,7 +286,7 @@ func TestRanksSkipDamagedCheckpoints(t *testing.T) {
 }
 
 func TestRanksRepeatTheEndWhoseResultsAreLost(t *testing.T) {
-	variant(t)
+	tier.Slow(t)
 	r := newRanked(t)
 	r.options.Out = t.TempDir()
 	lock, err := saved.LockOutput(r.options.Out) // keeps the results on the recorder
