@@ -11,6 +11,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 // childVariable marks the test binary as a child process. Its value is a childRequest in JSON.
@@ -96,7 +98,7 @@ func TestCommitsSurviveKills(t *testing.T) {
 	switch {
 	case long():
 		kills = 500
-	case testing.Short():
+	case !tier.IsSlow():
 		kills = 16
 	}
 	seed := uint64(1)

@@ -18,12 +18,15 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 // mountTmpfs mounts a small file system, or skips the test. The test must not be parallel: a child
 // process that another test starts briefly holds all open files, and with them their space.
 func mountTmpfs(t *testing.T, options string) string {
 	t.Helper()
+	tier.Slow(t)
 	dir := t.TempDir()
 	if err := unix.Mount("tmpfs", dir, "tmpfs", 0, options); err != nil {
 		t.Skipf("skipped: a tmpfs cannot be mounted here: %v", err)
@@ -497,9 +500,7 @@ func failingTables(dir string) error {
 
 // TestCommitsSurviveIOErrors uses strace to inject EIO into some syncs of logs and tables.
 func TestCommitsSurviveIOErrors(t *testing.T) {
-	if testing.Short() {
-		t.Skip("strace is slow")
-	}
+	tier.Slow(t)
 	t.Parallel()
 	strace, err := exec.LookPath("strace")
 	if err != nil {
@@ -697,9 +698,7 @@ func diskUse(t testing.TB, dir string) int64 {
 //
 // Over 1,000 checkpoints of 2 MB of live data, the directory stays within 23 MB.
 func TestPruningKeepsTheDiskBounded(t *testing.T) {
-	if testing.Short() {
-		t.Skip("slow, and starts no goroutines that other tests do not")
-	}
+	tier.Slow(t)
 	t.Parallel()
 	o := small(t.TempDir())
 	s := mustOpen(t, o)

@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
+
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 // model is a simple reference for what a store must hold.
@@ -34,7 +36,7 @@ func TestAgainstModel(t *testing.T) {
 	switch {
 	case long():
 		runs = 300
-	case testing.Short():
+	case !tier.IsSlow():
 		runs = 2
 	}
 	for seed := range runs {

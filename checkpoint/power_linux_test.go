@@ -11,6 +11,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 // volatileDisk models what a power loss may leave of a directory. A log keeps its synced contents
@@ -98,7 +100,7 @@ func copyFiles(from, to string, names ...string) error {
 func TestCommitsSurviveLossOfUnsyncedPages(t *testing.T) {
 	// Not parallel: it keeps the processors busy for as long as it lasts.
 	losses := 20
-	if testing.Short() {
+	if !tier.IsSlow() {
 		losses = 8
 	}
 	o := small(filepath.Join(t.TempDir(), "s"))

@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 // TestPruningDuringRestore reads checkpoints while newer commits prune them.
@@ -45,7 +47,7 @@ func TestPruningDuringRestore(t *testing.T) {
 		})
 	}
 	last := uint64(60)
-	if testing.Short() {
+	if !tier.IsSlow() {
 		last = 20
 	}
 	for n := uint64(2); n <= last; n++ {

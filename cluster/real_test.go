@@ -19,6 +19,7 @@ import (
 	"github.com/simnode/simnode/cluster/certs"
 	"github.com/simnode/simnode/cluster/logstore"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 // These tests run nodes over the loopback network with their logs on disk.
@@ -338,6 +339,7 @@ func TestLeaderWhoseDiskHangsIsReplaced(t *testing.T) {
 }
 
 func TestLeaderWithAFullDiskStepsDown(t *testing.T) {
+	tier.Slow(t)
 	t.Parallel()
 	if os.Geteuid() != 0 {
 		t.Skip("SKIPPED: only root can mount a tmpfs of a given size")

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/sim"
 	"pgregory.net/rapid"
 )
@@ -968,7 +969,7 @@ func TestFoundSchedules(t *testing.T) {
 func TestSchedules(t *testing.T) {
 	t.Parallel()
 	count := uint64(600)
-	if testing.Short() {
+	if !tier.IsSlow() {
 		count = 150
 	}
 	if os.Getenv("SIMNODE_LONG_TESTS") == "1" {
@@ -998,7 +999,7 @@ func TestSchedules(t *testing.T) {
 func TestSchedulesFromAnArchive(t *testing.T) {
 	t.Parallel()
 	count := uint64(400)
-	if testing.Short() {
+	if !tier.IsSlow() {
 		count = 100
 	}
 	if os.Getenv("SIMNODE_LONG_TESTS") == "1" {

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/sim"
 	"pgregory.net/rapid"
 )
@@ -120,9 +121,7 @@ func TestCommandsAreAppliedOnce(t *testing.T) {
 }
 
 func TestBoundsOfTheState(t *testing.T) {
-	if testing.Short() {
-		t.Skip("thousands of commands")
-	}
+	tier.Slow(t)
 	t.Parallel()
 	s, hash := withBundle(t)
 	for k := range MaxJobs {

@@ -9,6 +9,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 // cgroup is a memory cgroup of version 1 below that of the test, whose own limit thus still holds.
@@ -20,6 +22,7 @@ type cgroup struct {
 // newCgroup creates a cgroup with a limit in bytes and without swap space, or skips the test.
 func newCgroup(t *testing.T, limit int) cgroup {
 	t.Helper()
+	tier.Slow(t)
 	own, _ := os.ReadFile("/proc/self/cgroup")
 	m := regexp.MustCompile(`(?m):memory:(.*)$`).FindSubmatch(own)
 	if m == nil {

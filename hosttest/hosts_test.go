@@ -10,6 +10,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 const prefix = "simnode-t"
@@ -44,6 +46,7 @@ func newHosts(t *testing.T, list []nodeSpec) *hosts {
 // makeHosts creates a host for each node. plug must give the host its device eth0.
 func makeHosts(t *testing.T, list []nodeSpec, plug func(h *hosts, i int)) *hosts {
 	t.Helper()
+	tier.Slow(t)
 	if os.Getuid() != 0 {
 		t.Skip("network namespaces need root")
 	}

@@ -8,6 +8,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 func TestMonitoringUsesMetricsThatExist(t *testing.T) {
@@ -49,6 +51,7 @@ func TestChartCarriesRulesAndDashboard(t *testing.T) {
 }
 
 func TestAlertsFire(t *testing.T) {
+	tier.Slow(t)
 	t.Parallel()
 	if _, err := exec.LookPath("promtool"); err != nil {
 		t.Skip("promtool is not installed")

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/cluster/certs"
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/usage"
 )
 
@@ -262,6 +263,7 @@ func TestBadValuesAreRefused(t *testing.T) {
 }
 
 func TestHelmRendersTheSameObjects(t *testing.T) {
+	tier.Slow(t)
 	t.Parallel()
 	if _, err := exec.LookPath("helm"); err != nil {
 		t.Skip("helm is not installed")

@@ -10,6 +10,7 @@ import (
 	"runtime"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/rules/platformtest"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/node"
@@ -107,14 +108,15 @@ func run(t *testing.T, name string, seed uint64, level record.Level, o node.Opti
 }
 
 // TestOneAnswer checks that every shipped model gives the same digest, results and recorded bytes
-// for every number of regions, workers and processors. Taking every third combination still pairs
-// each number of regions with each number of workers. The long test takes all combinations.
+// for every number of regions, workers and processors. The test takes every sixth combination, the
+// slow tier every third, which pairs each number of regions with each number of workers, and the
+// long tier all.
 func TestOneAnswer(t *testing.T) {
 	every := 3
 	switch {
-	case os.Getenv("SIMNODE_LONG_TESTS") == "1":
+	case tier.IsLong():
 		every = 1
-	case testing.Short():
+	case !tier.IsSlow():
 		every = 6
 	}
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(0))
@@ -142,12 +144,16 @@ func TestOneAnswer(t *testing.T) {
 	}
 }
 
-// TestTenSeeds checks that each of ten seeds gives a different answer for each model, and that the
+// TestSeeds checks that each seed gives a different answer for each model, and that the
 // answer is the same in 4 regions.
-func TestTenSeeds(t *testing.T) {
+func TestSeeds(t *testing.T) {
+	seeds := uint64(2)
+	if tier.IsSlow() {
+		seeds = 10
+	}
 	for name := range shipped() {
 		seen := make(map[uint64]uint64)
-		for seed := range uint64(10) {
+		for seed := range seeds {
 			one := run(t, name, seed, record.Statistical, node.Options{Regions: 1, Workers: 1})
 			four := run(t, name, seed, record.Statistical, node.Options{Regions: 4, Workers: 2})
 			if one != four {

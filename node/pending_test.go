@@ -8,6 +8,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -34,9 +35,7 @@ func TestSentIsAQueue(t *testing.T) {
 // TestPublisherOverhead measures the engine's memory for an entity that queries and publishes once
 // a second, excluding its state and its pending event.
 func TestPublisherOverhead(t *testing.T) {
-	if testing.Short() {
-		t.Skip("many entities")
-	}
+	tier.Slow(t)
 	const entities = 200_000
 	plane := sim.Space{Kind: sim.Plane, Dims: 2, Bounds: sim.Box{Max: sim.Vec{X: 14000, Y: 14000}}}
 	earth := sim.Space{Kind: sim.Earth, Dims: 3, Bounds: sim.Box{Max: sim.Vec{X: 0.125, Y: 0.125}}}

@@ -15,6 +15,7 @@ import (
 	"github.com/parquet-go/parquet-go"
 	"pgregory.net/rapid"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -800,9 +801,7 @@ func TestResumeKeepsParquetEncoding(t *testing.T) {
 
 // TestResumeLargeRun exceeds exactValues and keptRows, and fills many spool blocks.
 func TestResumeLargeRun(t *testing.T) {
-	if testing.Short() {
-		t.Skip("a large run")
-	}
+	tier.Slow(t)
 	t.Parallel()
 	const n = keptRows + 5000
 	p := program(t, 1e9, 7)

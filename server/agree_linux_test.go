@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 // longTests names the environment variable that enables long tests.
@@ -43,7 +44,7 @@ func TestShippedModelsAgree(t *testing.T) {
 		for _, n := range []int{1, 2, 3, 4, 8} {
 			table = append(table, row{n, 0, 0}, row{n, 5 * time.Millisecond, 100})
 		}
-	case testing.Short():
+	case !tier.IsSlow():
 		table = table[:1]
 	}
 	want := map[string]outcome{}

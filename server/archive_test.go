@@ -14,6 +14,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -240,7 +241,7 @@ func removeFile(t *testing.T, path string) {
 // A job that resumed from the archive loses a member before its first own checkpoint. It resumes
 // from the archive again.
 func TestMemberLostAfterResumeFromArchive(t *testing.T) {
-	variant(t)
+	tier.Slow(t)
 	t.Parallel()
 	path, want := undisturbed(t)
 	where := t.TempDir()

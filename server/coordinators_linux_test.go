@@ -50,7 +50,7 @@ func cutOff(_ testing.TB, l *lan, leader *Node, taken func() bool) {
 
 // The coordinator, which owns regions, steps down repeatedly while a job runs.
 func TestTakeoverAfterCoordinatorStepsDown(t *testing.T) {
-	variant(t)
+	tier.Slow(t)
 	t.Parallel()
 	testTakeovers(t, stepDown)
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/cluster"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -102,7 +103,7 @@ func joinNode(t testing.TB, name string, to *Node, capacity float64) *Node {
 }
 
 func TestRollingRestartLeavesNoNodeIdle(t *testing.T) {
-	variant(t)
+	tier.Slow(t)
 	t.Parallel()
 	path, want := undisturbed(t)
 	nodes := testCluster(t, 3, soonHandedOver)
@@ -148,7 +149,7 @@ func TestJoinAndDrain(t *testing.T) {
 
 // The recording moves with the job, even if it has no files.
 func TestDrainOfTheRecorder(t *testing.T) {
-	variant(t)
+	tier.Slow(t)
 	t.Parallel()
 	for _, level := range []string{"off", "summary", "statistical"} {
 		t.Run(level, func(t *testing.T) {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/participant"
@@ -166,8 +167,8 @@ func TestParticipantOutlastsTheLossOfANode(t *testing.T) {
 }
 
 func TestParticipantOutlastsAHandover(t *testing.T) {
+	tier.Slow(t)
 	t.Parallel()
-	variant(t)
 	first := testNode(t, "a", soonHandedOver)
 	c := client(t, first)
 	job := submit(t, c, file(t, cartpoles), withPilot())

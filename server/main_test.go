@@ -11,6 +11,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/sweep"
 )
@@ -48,9 +49,9 @@ func variant(t *testing.T) {
 	}
 }
 
-// cases returns its arguments, or only the first under -short.
+// cases returns its arguments in the slow tier, and otherwise only the first.
 func cases[T any](all ...T) []T {
-	if testing.Short() {
+	if !tier.IsSlow() {
 		return all[:1]
 	}
 	return all

@@ -7,6 +7,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sweep"
 )
@@ -107,6 +108,7 @@ func TestSuspendedSweepGoesOnWithItsRuns(t *testing.T) {
 }
 
 func TestSweepStoppedWhileSuspendedHasResults(t *testing.T) {
+	tier.Slow(t)
 	t.Parallel()
 	n := testNode(t, "a", withTurnstile)
 	c, g := client(t, n), submitGated(t, n)

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/session"
 )
 
@@ -78,7 +79,7 @@ func TestWaitingRanksSayHowLongTheyWait(t *testing.T) {
 }
 
 func TestLostClusterFormsAgainWithoutAllRanks(t *testing.T) {
-	variant(t)
+	tier.Slow(t)
 	r := newImpatient(t)
 	r.start("a", 3)
 	r.running("a")
@@ -150,7 +151,7 @@ func TestYoungerOfTwoGroupsGivesWay(t *testing.T) {
 }
 
 func TestLateRankDoesNotRepeatAStoppedRunButARetryDoes(t *testing.T) {
-	variant(t)
+	tier.Slow(t)
 	r := newImpatient(t)
 	r.start("a", 3)
 	job := r.running("a")

@@ -12,6 +12,7 @@ import (
 
 	"github.com/simnode/simnode/cluster"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 // shutDownWhenDrained does what the node command does, and returns a function that waits for it.
@@ -99,7 +100,7 @@ func TestDrainedNodeIsNotReportedAsRemoved(t *testing.T) {
 }
 
 func TestInterruptedRemovalIsResumed(t *testing.T) {
-	variant(t)
+	tier.Slow(t)
 	t.Parallel()
 	nodes := testCluster(t, 2, nil)
 	allVote(t, nodes...)

@@ -19,6 +19,7 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/cluster/certs"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/node"
@@ -469,7 +470,7 @@ func TestPauseResumeStop(t *testing.T) {
 
 // When a member shuts down, the others continue the job. Without a checkpoint, they start it again.
 func TestShutdownOfAMember(t *testing.T) {
-	variant(t)
+	tier.Slow(t)
 	t.Parallel()
 	nodes := testCluster(t, 3, nil)
 	c := client(t, nodes[0])

@@ -4,11 +4,13 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/sweep"
 )
 
 // The next coordinator continues the fit, and tells the other node where its points are.
 func TestSweepFitLosesItsCoordinator(t *testing.T) {
+	tier.Slow(t)
 	t.Parallel()
 	nodes := testCluster(t, 3, withTurnstile)
 	allVote(t, nodes...)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
@@ -163,7 +164,7 @@ func TestSweepLosesANode(t *testing.T) {
 
 // The only node restarts as a pure coordinator, so a new node has to run the rest.
 func TestSweepSurvivesARestart(t *testing.T) {
-	variant(t)
+	tier.Slow(t)
 	t.Parallel()
 	first := testNode(t, "a", withTurnstile)
 	g := submitGated(t, first)

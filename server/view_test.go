@@ -15,6 +15,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/session"
@@ -222,8 +223,8 @@ func TestViewKeepsTheDigestOfEveryModel(t *testing.T) {
 			"params.width=60", "params.height=60", "params.column=28", "params.row=28"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if testing.Short() && name != "crowd" && name != "phold" {
-				t.Skip("two models are enough for the race detector")
+			if name != "crowd" && name != "phold" {
+				tier.Slow(t)
 			}
 			seed := rand.Uint64()
 			t.Logf("seed %d", seed)

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -219,7 +220,7 @@ func TestSceneEqualsBruteForce(t *testing.T) {
 
 func TestMillionInOneCell(t *testing.T) {
 	n := 1_000_000
-	if testing.Short() {
+	if !tier.IsSlow() {
 		n /= 50
 	}
 	for _, name := range []string{"plane2", "torus3", "earth"} {

@@ -13,6 +13,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 // container is a memory cgroup of version 1 below that of the test. That version lacks
@@ -24,6 +26,7 @@ type container struct {
 }
 
 func newContainer(t *testing.T, killsWhole bool) *container {
+	tier.Slow(t)
 	own, _ := os.ReadFile("/proc/self/cgroup")
 	m := regexp.MustCompile(`(?m):memory:(.*)$`).FindSubmatch(own)
 	if m == nil {
@@ -145,9 +148,7 @@ func TestRunsThatFitOnlyAloneSucceed(t *testing.T) {
 }
 
 func TestKillsFromOutsideBlameNoRun(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long")
-	}
+	tier.Slow(t)
 	t.Parallel()
 	c, s := newContainer(t, true), hogSweep(t, "replications: 1", "params.size=160")
 	o := order{Spec: s.Spec, Out: t.TempDir(), Part: Part{0, 1}}

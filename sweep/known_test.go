@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"golang.org/x/sync/errgroup"
+
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 func shipped(t testing.TB, name string, spec Spec) *Sweep {
@@ -23,9 +25,7 @@ func (e Estimate) covers(x float64) bool {
 }
 
 func TestRTS79(t *testing.T) {
-	if testing.Short() {
-		t.Skip("thousands of runs")
-	}
+	tier.Slow(t)
 	result, _ := ran(t, shipped(t, "grid-rts79", Spec{}), Options{})
 	lole := result.Points[0].Outputs["lole"]
 	if !lole.covers(9.394) || lole.Interval[1] > 1.05*lole.Mean {

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 func identity(name, boot string, session uint64) Identity {
@@ -181,7 +183,7 @@ func pair(t testing.TB, cfg Config) (a, b *host) {
 // can check that the faults of interest occurred.
 func bySeed(t *testing.T, test func(t *testing.T, rnd *rand.Rand) Stats) (sum Stats) {
 	n := uint64(1500)
-	if testing.Short() {
+	if !tier.IsSlow() {
 		n = 200
 	}
 	for seed := range n {

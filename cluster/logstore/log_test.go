@@ -17,6 +17,8 @@ import (
 	"github.com/hashicorp/raft"
 	"go.uber.org/goleak"
 	"pgregory.net/rapid"
+
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -202,7 +204,7 @@ func TestLogAgainstAMap(t *testing.T) {
 func TestPowerLossKeepsCompletedWrites(t *testing.T) {
 	t.Parallel()
 	seeds := uint64(3000)
-	if testing.Short() {
+	if !tier.IsSlow() {
 		seeds = 500
 	}
 	for seed := range seeds {
@@ -274,6 +276,9 @@ func TestBitFlipNeverChangesTheLogSilently(t *testing.T) {
 	names, _ := d.List()
 	for _, name := range names {
 		for bit := range len(d.files[name].data) * 8 {
+			if !tier.IsSlow() && bit%8 != bit/8%8 { // one bit of each byte
+				continue
+			}
 			damaged := d.restart(rand.New(rand.NewPCG(0, 0)))
 			damaged.files[name].data[bit/8] ^= 1 << (bit % 8)
 			l, err := Open(damaged, Options{Owner: owner, SegmentSize: 300})
@@ -412,6 +417,7 @@ func TestFullTmpfsFailsOnlyAppends(t *testing.T) {
 // tmpfs mounts a small file system for a test, or skips it.
 func tmpfs(t *testing.T, options string) string {
 	t.Helper()
+	tier.Slow(t)
 	if os.Geteuid() != 0 {
 		t.Skip("SKIPPED: only root can mount a tmpfs of a given size")
 	}

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/cluster/link"
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 // echo serves a layer by sending back everything that it receives.
@@ -323,7 +324,7 @@ func TestManyConnectionsLeaveNothing(t *testing.T) {
 	a, b := start(t, n, "a", "1", patient), start(t, n, "b", "1", patient)
 	echo(t, b, 2)
 	total := 10_000
-	if testing.Short() {
+	if !tier.IsSlow() {
 		total = 1000
 	}
 	goroutines, files := 0, 0

@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 // way returns the kind of network that a new link from a to b uses.
@@ -44,6 +46,7 @@ func TestNodesOfOneMachineUseUnixSockets(t *testing.T) {
 
 // Any user can bind the name of an abstract Unix socket. A link must not use another user's socket.
 func TestSocketOfAnotherUserIsNotUsed(t *testing.T) {
+	tier.Slow(t)
 	if os.Getuid() != 0 {
 		t.Skip("only root can act as another user")
 	}

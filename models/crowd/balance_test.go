@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/node"
 )
@@ -33,8 +34,9 @@ func unevenness(out *node.Outcome) (mean float64) {
 //
 // The largest region has 1.07 times the mean, and at most 8.6% of the people move.
 func TestBordersFollowTheCrowd(t *testing.T) {
+	tier.Slow(t)
 	t.Parallel()
-	if testing.Short() || raceDetector() {
+	if raceDetector() {
 		t.Skip("four million events")
 	}
 	policy, _ := loadbalance.ParsePolicy("every=1s,by=entities")

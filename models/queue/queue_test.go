@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/models/internal/modeltest"
 	"github.com/simnode/simnode/sim"
 )
@@ -83,9 +84,7 @@ func TestAgreesWithTheory(t *testing.T) {
 }
 
 func TestIntervalsOfOneRunCoverTheTruth(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes a hundred runs or more")
-	}
+	tier.Slow(t)
 	t.Parallel()
 	const runs = 200
 	cases := []struct {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/recovery/attempts"
 )
 
@@ -110,6 +111,7 @@ func TestPartThatNeverStoresARunGivesUp(t *testing.T) {
 }
 
 func TestPartThatStoresRunsNeverGivesUp(t *testing.T) {
+	tier.Slow(t)
 	j := newBatchJob(t)
 	stored := func() (text string) {
 		files, _ := filepath.Glob(filepath.Join(j.dir, "store", "ledger", "*.rows"))
@@ -128,7 +130,7 @@ func TestPartThatStoresRunsNeverGivesUp(t *testing.T) {
 }
 
 func TestRankGivesUpOnlyIfItHasWorkAndNeverAdvances(t *testing.T) {
-	skipIfShort(t)
+	tier.Slow(t)
 	j := newBatchJob(t)
 	for range 3 {
 		j.evict(rankArgs("--expect", "2"), func(r attempts.Record, _ string) bool { return r.Waiting })

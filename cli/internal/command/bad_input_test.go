@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 const (
@@ -93,7 +95,7 @@ func TestBadInput(t *testing.T) {
 }
 
 func TestLineOf100MB(t *testing.T) {
-	skipIfShort(t)
+	tier.Slow(t)
 	t.Parallel()
 	line := bytes.Repeat([]byte("a"), 100<<20)
 	for _, c := range []struct{ name, before string }{{"s.yaml", "model: "}, {"airports.csv", "iata,latitude,longitude\n"}} {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/summary"
@@ -37,6 +38,7 @@ func TestBalanceInSummaryAndReport(t *testing.T) {
 }
 
 func TestResumeRemembersBalance(t *testing.T) {
+	tier.Slow(t)
 	t.Parallel()
 	for _, c := range []struct{ run, resume, want string }{{"", "", ""}, {"--balance=every=7s", "", "every=7s"}, {"--balance=auto", "--balance=off", "off"}} {
 		data := filepath.Join(suspended(t, "model: probe\nend: 10 s\npace: 0.001\n", 1, strings.Fields(c.run)...), "d")

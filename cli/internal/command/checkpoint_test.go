@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/saved"
 )
 
@@ -165,7 +166,7 @@ func TestResumeFromExportAndArchive(t *testing.T) {
 	}
 	list := listed(t, data)
 	more := 500.0
-	if testing.Short() {
+	if !tier.IsSlow() {
 		more = 100
 	}
 	end := fmt.Sprintf("%.9f s", list[len(list)-1].At+more)
@@ -242,7 +243,7 @@ func badImports(t *testing.T, file, dir string) {
 		}
 	}
 	step := 1
-	if testing.Short() {
+	if !tier.IsSlow() {
 		step = 5
 	}
 	for i := 0; i < 12; i += step {

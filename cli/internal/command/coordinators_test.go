@@ -9,6 +9,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/session/supervisor"
 	"github.com/simnode/simnode/summary"
 )
@@ -167,7 +168,7 @@ func TestJobSurvivesKilledCoordinators(t *testing.T) {
 	switch {
 	case longTests():
 		kills = 20
-	case testing.Short():
+	case !tier.IsSlow():
 		kills, coords = 1, 3
 	}
 	c := newCoordinated(t, coords, 2)

@@ -4,10 +4,12 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 func TestDetailsAreTheSameAcrossAResumeOnNodes(t *testing.T) {
-	skipIfShort(t)
+	tier.Slow(t)
 	t.Parallel()
 	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\nend: 1 min\nrecord: {formats: [csv, parquet], details: true}\n"})
 	ref, _ := reference(t, dir, "raw")

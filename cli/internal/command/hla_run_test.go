@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/gateway/hla/fedpb"
 	"github.com/simnode/simnode/internal/gateway/hla/fedpro"
 	"github.com/simnode/simnode/summary"
@@ -82,7 +83,7 @@ func (y *shipyard) launch(second uint64) {
 }
 
 func TestFederationOutlivesANodeAndHasTheDigestOfItsReplay(t *testing.T) {
-	skipIfShort(t)
+	tier.Slow(t)
 	t.Parallel()
 	dir := t.TempDir()
 	r := startOnNodes(t, dir, "run", "exercise", "--end", "20 s", "--out", "o", "--nodes", "3", "--checkpoint-every-sim", "4s",

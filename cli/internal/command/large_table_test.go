@@ -8,6 +8,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -97,7 +98,7 @@ func TestRunsKeepTheirLargeTables(t *testing.T) {
 }
 
 func TestClustersReadLargeTablesFromTheirArchive(t *testing.T) {
-	skipIfShort(t)
+	tier.Slow(t)
 	t.Parallel()
 	dir, digest := censusIn(t)
 	node := func(name string, more ...string) string {

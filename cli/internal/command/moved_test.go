@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 // movedAway moves the run directory and the output directory of a run to another place.
@@ -53,7 +55,7 @@ func TestMovedRunResumes(t *testing.T) {
 
 // A moved run directory with checkpoints written by nodes resumes too.
 func TestMovedRunOfNodesResumes(t *testing.T) {
-	skipIfShort(t)
+	tier.Slow(t)
 	t.Parallel()
 	for _, left := range []func(*testing.T, ...string) (string, ran){leftByNodes, leftByRelease} {
 		dir, ref := left(t)

@@ -17,6 +17,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/summary"
 )
 
@@ -87,7 +88,7 @@ func TestFreshProcessesAgree(t *testing.T) {
 	switch {
 	case longTests():
 		processes = 20
-	case testing.Short():
+	case !tier.IsSlow():
 		processes = 4
 	}
 	for name, text := range scenarios {

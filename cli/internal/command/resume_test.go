@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/summary"
 )
@@ -24,7 +25,7 @@ func longTests() bool { return os.Getenv("SIMNODE_LONG_TESTS") == "1" }
 // half a second.
 func savedScenarios() map[string]string {
 	probe, phold, flights := "1 h", "4000", "1000"
-	if testing.Short() {
+	if !tier.IsSlow() {
 		probe, phold, flights = "15 min", "1200", "300"
 	}
 	return map[string]string{
@@ -171,13 +172,13 @@ func TestResumedRunsEqualUndisturbedOnes(t *testing.T) {
 	switch {
 	case longTests():
 		want, least = 34, 200
-	case testing.Short():
+	case !tier.IsSlow():
 		want, least = 1, 2
 	}
 	total := 0
 	for model, text := range savedScenarios() {
 		for _, level := range []string{"statistical", "raw"} {
-			if testing.Short() && level == "raw" {
+			if !tier.IsSlow() && level == "raw" {
 				continue
 			}
 			dir := scenarioDir(t, text)
@@ -230,7 +231,7 @@ func TestKilledRunsEqualUndisturbedOnes(t *testing.T) {
 	total := 0
 	for model, text := range savedScenarios() {
 		for _, level := range []string{"statistical", "raw"} {
-			if testing.Short() && level == "raw" {
+			if !tier.IsSlow() && level == "raw" {
 				continue
 			}
 			dir := scenarioDir(t, text)

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/saved"
 )
 
@@ -117,7 +118,7 @@ func TestResumeOnOtherNumbersOfNodes(t *testing.T) {
 	if !longTests() {
 		longer = strings.NewReplacer("end: 40 s", "end: 100 s", "generations: 60", "generations: 300")
 		scenarios = map[string]string{"phold": scenarios["phold"], "life": scenarios["life"]}
-		if testing.Short() {
+		if !tier.IsSlow() {
 			delete(scenarios, "life")
 		}
 		levels = levels[:1]
@@ -191,7 +192,7 @@ func leftByNodes(t *testing.T, more ...string) (dir string, ref ran) {
 
 // A run that is killed before its first checkpoint starts again with all its original settings.
 func TestResumeOnNodesFromTheBeginning(t *testing.T) {
-	skipIfShort(t)
+	tier.Slow(t)
 	t.Parallel()
 	dir := tempDirWith(t, map[string]string{"s.yaml": slowScenario})
 	given := []string{"--seed", "7", "--end", "20 s", "--set", "params.entities=10", "--record", "statistical"}
@@ -212,7 +213,7 @@ func TestResumeOnNodesFromTheBeginning(t *testing.T) {
 // A node that is killed just after a resume is replaced, and the run recovers from the checkpoint
 // that it resumed from.
 func TestNodeKilledJustAfterResume(t *testing.T) {
-	skipIfShort(t)
+	tier.Slow(t)
 	t.Parallel()
 	dir, ref := leftByNodes(t)
 	r := startOnNodes(t, dir, "resume", "d", "--nodes", "3", "--pace", "20", "--checkpoint-every", "1h")
@@ -227,7 +228,7 @@ func TestNodeKilledJustAfterResume(t *testing.T) {
 
 // A resume on nodes also accepts another end time.
 func TestResumeOnNodesWithAnotherEnd(t *testing.T) {
-	skipIfShort(t)
+	tier.Slow(t)
 	t.Parallel()
 	dir, _ := leftByNodes(t)
 	for _, args := range [][]string{
@@ -243,7 +244,7 @@ func TestResumeOnNodesWithAnotherEnd(t *testing.T) {
 
 // A run on nodes writes an ordinary archive, from which it resumes after its directories are lost.
 func TestArchiveOfARunOnNodes(t *testing.T) {
-	skipIfShort(t)
+	tier.Slow(t)
 	t.Parallel()
 	dir, ref := leftByNodes(t, "--archive", "a")
 	for _, lost := range []string{"d", "o"} {
@@ -269,6 +270,7 @@ func TestArchiveOfARunOnNodes(t *testing.T) {
 // A run on nodes whose handlers do not return ends after its grace period, or immediately on a
 // second signal.
 func TestGraceOfNodes(t *testing.T) {
+	tier.Slow(t)
 	t.Parallel()
 	for grace, want := range map[string]string{
 		"300ms": "stopping; press Ctrl-C again to quit\nstopped; the final checkpoint was not written: timed out after 300ms; there is no checkpoint yet, so the run will start over; resume with: simnode resume d\n",

@@ -9,6 +9,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 // onNodes is a run with --nodes: a parent process and its node processes.
@@ -109,7 +111,7 @@ func TestRunSurvivesSuccessiveNodeKills(t *testing.T) {
 
 // A run fails with a clear error if a node cannot be restarted.
 func TestRunNodesGivesUp(t *testing.T) {
-	skipIfShort(t)
+	tier.Slow(t)
 	t.Parallel()
 	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\nend: 10000 d\n"})
 	r := startOnNodes(t, dir, "run", "s.yaml", "--out", "o", "--nodes", "2", "--checkpoint-every", "none")
@@ -133,6 +135,7 @@ func TestRunNodesGivesUp(t *testing.T) {
 
 // Ctrl-C ends a run cleanly even just after a node was lost.
 func TestRunNodesInterruptedWhileOneIsLost(t *testing.T) {
+	tier.Slow(t)
 	t.Parallel()
 	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\nend: 10000 d\n"})
 	r := startOnNodes(t, dir, "run", "s.yaml", "--out", "o", "--nodes", "2", "--checkpoint-every", "100ms")

@@ -12,6 +12,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/session/supervisor"
 	"github.com/simnode/simnode/summary"
 )
@@ -85,7 +86,7 @@ func TestRunNodesEqualsOneProcess(t *testing.T) {
 	}
 	variants := regexp.MustCompile(`"(regions|workers)": [0-9]+`)
 	ways := [][]string{{"--regions", "3"}, {"--nodes", "3"}, {"--nodes", "1"}, {"--nodes", "2", "--regions", "7", "--workers", "3"}, {"--nodes", "4"}, {"--nodes", "8"}}
-	if testing.Short() {
+	if !tier.IsSlow() {
 		delete(scenarios, "phold")
 		delete(scenarios, "life")
 		ways = ways[:2]
@@ -131,7 +132,7 @@ func TestRunNodesEqualsOneProcess(t *testing.T) {
 func TestRunNodesFailsAsOneProcess(t *testing.T) {
 	t.Parallel()
 	modes := []string{"panic", "results-error", "breach", "nan", "results-panic", "picture-name"}
-	if testing.Short() {
+	if !tier.IsSlow() {
 		modes = modes[:2]
 	}
 	for _, mode := range modes {

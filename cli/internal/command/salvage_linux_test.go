@@ -6,14 +6,13 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/summary"
 )
 
 // A file size limit simulates the full disk.
 func TestFullDiskKeepsTheRowsOfNodes(t *testing.T) {
-	if testing.Short() {
-		t.Skip("the nodes take seconds to give up")
-	}
+	tier.Slow(t)
 	t.Parallel()
 	file, out := probeFile(t, "end: 10000 d\nrecord: {level: raw, formats: [csv, parquet]}\n")
 	cmd, _, stderr := process(t, filepath.Dir(file), nil, "run", file, "--nodes", "2", "--out", out, "--no-progress")

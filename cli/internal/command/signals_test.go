@@ -17,6 +17,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/summary"
 )
 
@@ -131,9 +132,8 @@ func TestRandomInterrupts(t *testing.T) {
 	switch {
 	case longTests():
 		runs = 200
-	case testing.Short():
-		t.Skip("large scenarios")
 	default:
+		tier.Slow(t)
 		t.Parallel()
 	}
 	models := [][]string{{"airspace-us", "--end", "30 d"}, {"phold", "--end", "1 d"}, {"crowd", "--end", "1 d"},

@@ -12,6 +12,8 @@ import (
 	"sync/atomic"
 	"syscall"
 	"testing"
+
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 // storeThat returns the URL of a store that keeps nothing, and lets answer handle a request first.
@@ -34,6 +36,7 @@ func fakeCredentials(tmp string) []string {
 }
 
 func TestASignalEndsASweepWhoseStoreHangs(t *testing.T) {
+	tier.Slow(t)
 	t.Parallel()
 	var hangs atomic.Bool
 	out := storeThat(t, func(_ http.ResponseWriter, r *http.Request) bool {

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/sweep"
 )
 
@@ -27,7 +28,7 @@ func TestSweepInterruptedTwentyTimes(t *testing.T) {
 	t.Parallel()
 	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\nend: 2 s\nparams: {mode: slow}\nsweep: {outputs: [series.ticks.sum]}\n"})
 	times, interrupted := 20, 0
-	if testing.Short() {
+	if !tier.IsSlow() {
 		times = 4
 	}
 	args := []string{"sweep", "s.yaml", "--vary", "params.entities=3,4", "--replications", fmt.Sprint(5 * times), "--no-progress", "--out"}

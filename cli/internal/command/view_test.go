@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/view"
 )
 
@@ -343,6 +344,7 @@ func TestTextOfAModelIsSafeForTerminals(t *testing.T) {
 }
 
 func TestSteeringOnNodesChangesNoResult(t *testing.T) {
+	tier.Slow(t)
 	t.Parallel()
 	dir := scenarioDir(t, "model: probe\n")
 	want, _ := reference(t, dir, "raw")

@@ -14,6 +14,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/gateway/exchange"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/session"
@@ -215,6 +216,7 @@ func capture(list []written) []byte {
 }
 
 func TestTsharkDecodesThePositions(t *testing.T) {
+	tier.Slow(t)
 	if _, err := exec.LookPath("tshark"); err != nil {
 		t.Skip("tshark is not installed, so nothing else has read these PDUs")
 	}

@@ -15,6 +15,7 @@ import (
 
 	"golang.org/x/text/encoding/unicode"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/usage"
 )
@@ -82,9 +83,7 @@ func recording(n int) (lines []string, want []heard) {
 }
 
 func TestRecordingIsPlayedAtThePaceAndNeverLate(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it plays many lines")
-	}
+	tier.Slow(t)
 	lines, want := recording(3 * windowLines)
 	lines[100] += "59 s,-1\n" // it holds up none of those behind it
 	text, want := "time,n\n"+strings.Join(lines, ""), append(want, heard{At: 59 * second, N: -1})

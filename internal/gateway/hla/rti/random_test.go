@@ -12,6 +12,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/gateway/hla/fedpb"
 )
 
@@ -172,7 +173,7 @@ func (m *monkey) finish() {
 
 func TestRandomCallsKeepCausalityAndLeaveNothingBehind(t *testing.T) {
 	seeds := uint64(12)
-	if testing.Short() {
+	if !tier.IsSlow() {
 		seeds = 1
 	}
 	for seed := range seeds {

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strconv"
 	"testing"
+
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 // trial is a federation whose federates make random calls.
@@ -19,7 +21,7 @@ type trial struct {
 
 func TestRandomFederationsAgreeWithTheOracle(t *testing.T) {
 	seeds := 10_000
-	if testing.Short() {
+	if !tier.IsSlow() {
 		seeds = 500
 	}
 	sure, retracted := 0, 0
