@@ -58,7 +58,7 @@ func TestTooFewNodesFormOneClusterThatLateOnesJoin(t *testing.T) {
 		for _, i := range names[len(permits):] {
 			tc.addDisposable(fmt.Sprint("n", i))
 		}
-		wait(t, "all to vote and get work", func() bool { led := leader(t, tc.nodes); return led.Metrics().Voters == 5 && led.usable() == 5 })
+		eventually(t, "all to vote and get work", func() bool { led := leader(t, tc.nodes); return led.Metrics().Voters == 5 && led.usable() == 5 })
 		agree(t, tc.nodes, 1)
 	})
 }
@@ -101,7 +101,7 @@ func TestRivalClustersShareNoNodesUntilOneIsAbandoned(t *testing.T) {
 		agree(t, kept, 1)
 		agree(t, given, 1)
 		given[0].Seek(kept[0].Addr())
-		wait(t, "gossip to merge", func() bool { return kept[0].Metrics().Alive == 5 && given[0].Metrics().Alive == 5 })
+		eventually(t, "gossip to merge", func() bool { return kept[0].Metrics().Alive == 5 && given[0].Metrics().Alive == 5 })
 		time.Sleep(10 * time.Second)
 		if a, b := kept[0].usable(), given[0].usable(); a != len(kept) || b != len(given) {
 			t.Fatalf("groups of %d and %d would give work to %d and %d nodes", len(kept), len(given), a, b)
@@ -114,7 +114,7 @@ func TestRivalClustersShareNoNodesUntilOneIsAbandoned(t *testing.T) {
 			tc.start(split + i)
 			time.Sleep(time.Duration(rnd.IntN(5000)) * time.Millisecond)
 		}
-		wait(t, "all to get work", func() bool { return kept[0].usable() == 5 })
+		eventually(t, "all to get work", func() bool { return kept[0].usable() == 5 })
 		if list := agree(t, tc.nodes, 1); !slices.Equal(list, []string{"kept"}) {
 			t.Errorf("commands: %q", list)
 		}

@@ -25,7 +25,7 @@ func TestExitedProcessIsDetectedWithoutGossip(t *testing.T) {
 	t.Parallel()
 	nodes := realCluster(t, 3, func(_ int, c *Config, _ *realNode) { c.Timing.Probe = time.Hour })
 	leadsReal(t, nodes)
-	wait(t, "links", func() bool {
+	eventually(t, "links", func() bool {
 		for _, n := range nodes {
 			for _, o := range nodes {
 				if n != o && n.net.Boot(o.config.Name) == "" {
@@ -38,14 +38,14 @@ func TestExitedProcessIsDetectedWithoutGossip(t *testing.T) {
 	gone := nodes[2]
 	gone.halt(t)
 	for _, n := range nodes[:2] {
-		wait(t, "the end of a process to be told", func() bool {
+		eventually(t, "the end of a process to be told", func() bool {
 			alive, known := n.events.alive("n2")
 			return known && !alive
 		})
 	}
 	gone.start(t)
 	for _, n := range nodes[:2] {
-		wait(t, "its successor to be told", func() bool {
+		eventually(t, "its successor to be told", func() bool {
 			alive, _ := n.events.alive("n2")
 			return alive
 		})
@@ -95,7 +95,7 @@ func TestDeathIsReportedAfterAGracePeriod(t *testing.T) {
 			t.Fatal(err)
 		}
 		lost.Cluster = nil
-		wait(t, "gossip to take it for dead", func() bool { return !led.gossip.peer(name).alive })
+		eventually(t, "gossip to take it for dead", func() bool { return !led.gossip.peer(name).alive })
 		synctest.Wait()
 		if alive, _ := led.events.alive(name); !alive {
 			t.Fatal("others are told at once")

@@ -34,6 +34,6 @@ func TestGossipIsNotReadBeforeTheNodeIsRegistered(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer g.stop()
-		wait(t, "the packet to be read", func() bool { return len(w.packets) == 0 })
+		eventually(t, "the packet to be read", func() bool { return len(w.packets) == 0 })
 	})
 }

@@ -258,8 +258,8 @@ func (n *testNode) check(t testing.TB) {
 	}
 }
 
-// wait polls until a condition holds, and fails the test after a minute.
-func wait(t testing.TB, what string, ok func() bool) {
+// eventually polls until a condition holds, and fails the test after a minute.
+func eventually(t testing.TB, what string, ok func() bool) {
 	t.Helper()
 	for end := time.Now().Add(60 * time.Second); time.Now().Before(end); time.Sleep(10 * time.Millisecond) {
 		if ok() {
@@ -283,7 +283,7 @@ func (tc *testCluster) alive() []*testNode {
 // leader waits for a leader that all the given nodes follow.
 func leader(t testing.TB, nodes []*testNode) (led *testNode) {
 	t.Helper()
-	wait(t, "a leader", func() bool {
+	eventually(t, "a leader", func() bool {
 		led = nil
 		for _, n := range nodes {
 			if n.leads() != 0 {
@@ -323,7 +323,7 @@ func apply(t testing.TB, n *testNode, text string) string {
 // agree waits until the nodes have the same commands and returns them.
 func agree(t testing.TB, nodes []*testNode, least int) []string {
 	t.Helper()
-	wait(t, fmt.Sprintf("%d commands everywhere", least), func() bool {
+	eventually(t, fmt.Sprintf("%d commands everywhere", least), func() bool {
 		first := nodes[0].fsm.list()
 		return len(first) >= least && !slices.ContainsFunc(nodes, func(n *testNode) bool { return !slices.Equal(n.fsm.list(), first) })
 	})

@@ -99,7 +99,7 @@ func pacedCluster(t *testing.T, voters, workers int) (*testCluster, map[*testNod
 		}
 		tc.start(i)
 	}
-	wait(t, "all voters", func() bool { return leader(t, tc.nodes).Metrics().Voters == voters })
+	eventually(t, "all voters", func() bool { return leader(t, tc.nodes).Metrics().Voters == voters })
 	apply(t, tc.nodes[0], "first")
 	agree(t, tc.nodes, 1)
 	return tc, speeds
@@ -201,7 +201,7 @@ func TestLogReplicatesOverASlowNetwork(t *testing.T) {
 				speeds[led].breakAfter.Store(int64((all - 2) * c.size))
 				tc.loseDisk(tc.nodes[(slices.Index(tc.nodes, led)+1)%3])
 				agree(t, tc.nodes, all)
-				wait(t, "three voters", func() bool { return led.Metrics().Voters == 3 })
+				eventually(t, "three voters", func() bool { return led.Metrics().Voters == 3 })
 				if c.size <= maxAppend && steady(t, tc, 5, piece).leads() != term {
 					t.Error("the leader changed")
 				}

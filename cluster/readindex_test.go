@@ -24,7 +24,7 @@ func TestReadsAfterFreshAreLinearizable(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 4, func(i int, c *Config) { c.snapshotAfter, c.kept = 20, 5 })
 		defer tc.stop()
-		wait(t, "four voters", func() bool { return leader(t, tc.nodes).Metrics().Voters == 4 })
+		eventually(t, "four voters", func() bool { return leader(t, tc.nodes).Metrics().Voters == 4 })
 		stale, list := 0, []string(nil)
 		check := func(text string, by *testNode) {
 			apply(t, by, text)
@@ -72,7 +72,7 @@ func TestFreshFailsInAMinority(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 3, nil)
 		defer tc.stop()
-		wait(t, "three voters", func() bool { return leader(t, tc.nodes).Metrics().Voters == 3 })
+		eventually(t, "three voters", func() bool { return leader(t, tc.nodes).Metrics().Voters == 3 })
 		led := leader(t, tc.nodes)
 		var others []string
 		for _, n := range tc.nodes {

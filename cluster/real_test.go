@@ -104,7 +104,7 @@ func realCluster(t testing.TB, count int, change func(i int, c *Config, n *realN
 // leadsReal waits for a leader that all nodes follow.
 func leadsReal(t testing.TB, nodes []*realNode) (led *realNode) {
 	t.Helper()
-	wait(t, "a leader", func() bool {
+	eventually(t, "a leader", func() bool {
 		led = nil
 		for _, n := range nodes {
 			if n.leads() != 0 {
@@ -133,7 +133,7 @@ func applyReal(t testing.TB, n *realNode, text string) string {
 func agreeReal(t testing.TB, nodes []*realNode, want []string) {
 	t.Helper()
 	for _, n := range nodes {
-		wait(t, fmt.Sprintf("%q on %s", want, n.config.Name), func() bool { return slices.Equal(n.fsm.list(), want) })
+		eventually(t, fmt.Sprintf("%q on %s", want, n.config.Name), func() bool { return slices.Equal(n.fsm.list(), want) })
 	}
 }
 
@@ -145,9 +145,9 @@ func without(nodes []*realNode, out ...*realNode) []*realNode {
 // soon as it has proposed it, and the promotion is lost if the leader stops at that point.
 func voters(t testing.TB, n *realNode, count int) {
 	t.Helper()
-	wait(t, fmt.Sprint(count, " voters"), func() bool { return n.Metrics().Voters == count })
+	eventually(t, fmt.Sprint(count, " voters"), func() bool { return n.Metrics().Voters == count })
 	last := n.Metrics().Last
-	wait(t, "the voters to be committed", func() bool { return n.Metrics().Committed >= last })
+	eventually(t, "the voters to be committed", func() bool { return n.Metrics().Committed >= last })
 }
 
 func TestRealLeaderIsLostAndComesBack(t *testing.T) {
@@ -365,7 +365,7 @@ func TestLeaderWithAFullDiskStepsDown(t *testing.T) {
 	applyReal(t, rest[0], big)
 	applyReal(t, rest[0], "c")
 	next := leadsReal(t, rest)
-	wait(t, "the full disk to be noticed", func() bool { return led.log.has("the disk is full") && led.Metrics().DiskFull })
+	eventually(t, "the full disk to be noticed", func() bool { return led.log.has("the disk is full") && led.Metrics().DiskFull })
 	// The new leader stays, because the node with the full disk starts no election.
 	time.Sleep(2 * time.Second)
 	if next.leads() == 0 {
@@ -375,7 +375,7 @@ func TestLeaderWithAFullDiskStepsDown(t *testing.T) {
 		t.Fatal(err)
 	}
 	agreeReal(t, nodes, []string{"a", big, "c"})
-	wait(t, "the disk to have room", func() bool { return !led.Metrics().DiskFull })
+	eventually(t, "the disk to have room", func() bool { return !led.Metrics().DiskFull })
 }
 
 func smallDisk(t *testing.T) string {
@@ -399,7 +399,7 @@ func TestOtherVersionIsRefusedByTheTransport(t *testing.T) {
 			c.Version = 2
 		}
 	})
-	wait(t, "both versions to be named", func() bool {
+	eventually(t, "both versions to be named", func() bool {
 		return nodes[1].log.has("speaks version 1, this node (n1) version 2") && nodes[0].log.has("speaks version 2, this node (n0) version 1")
 	})
 	if nodes[0].Metrics().Alive != 1 || nodes[1].Metrics().Alive != 1 {
@@ -414,7 +414,7 @@ func TestRealTwoClustersDoNotMerge(t *testing.T) {
 			c.Cluster = "other"
 		}
 	})
-	wait(t, "both clusters to be named", func() bool { return nodes[1].log.has(`test`) && nodes[0].log.has(`\"other\"`) })
+	eventually(t, "both clusters to be named", func() bool { return nodes[1].log.has(`test`) && nodes[0].log.has(`\"other\"`) })
 	leadsReal(t, nodes[:1])
 	if nodes[0].Metrics().Alive != 1 || nodes[1].Metrics().Alive != 1 || nodes[1].Metrics().Founded {
 		t.Error("they met, or a node that reached nobody founded a cluster")
@@ -475,16 +475,16 @@ func TestRealStartAndStopLeaveNothingBehind(t *testing.T) {
 		n := &realNode{config: Config{Name: "x", Cluster: "test", Bind: "127.0.0.1:0", Dir: t.TempDir(), Expected: 1, Version: 1, Timing: Loopback(),
 			GossipKey: []byte("0123456789abcdef"), Join: []string{nodes[0].Addr()}, Role: control.Works}}
 		n.start(t)
-		wait(t, "it to take part", func() bool { return n.replica() != nil && nodes[0].Metrics().Others == 1 })
+		eventually(t, "it to take part", func() bool { return n.replica() != nil && nodes[0].Metrics().Others == 1 })
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		if err := n.Leave(ctx); err != nil {
 			t.Fatal(err)
 		}
 		cancel()
-		wait(t, "it to be gone", func() bool { return nodes[0].Metrics().Others == 0 })
+		eventually(t, "it to be gone", func() bool { return nodes[0].Metrics().Others == 0 })
 	}
-	wait(t, "files to be closed", func() bool { return count() <= before+3 })
-	wait(t, "goroutines to end", func() bool { return runtime.NumGoroutine() <= goroutines+5 })
+	eventually(t, "files to be closed", func() bool { return count() <= before+3 })
+	eventually(t, "goroutines to end", func() bool { return runtime.NumGoroutine() <= goroutines+5 })
 }
 
 func TestJoinByName(t *testing.T) {
@@ -495,7 +495,7 @@ func TestJoinByName(t *testing.T) {
 	n.config.Name, n.config.Dir, n.config.Bind, n.config.Join = "n1", t.TempDir(), "127.0.0.1:0", []string{"no-such-host.invalid", "localhost:" + port}
 	n.start(t)
 	defer n.halt(t)
-	wait(t, "two nodes", func() bool { return nodes[0].Metrics().Alive == 2 && n.replica() != nil })
+	eventually(t, "two nodes", func() bool { return nodes[0].Metrics().Alive == 2 && n.replica() != nil })
 }
 
 func TestConfigIsChecked(t *testing.T) {

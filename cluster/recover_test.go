@@ -28,7 +28,7 @@ func TestLostMajorityIsExplainedAndRecovered(t *testing.T) {
 		for round := range 2 {
 			term := leader(t, tc.nodes).leads()
 			tc.halt(tc.nodes[2:5]...)
-			wait(t, "the leader to step down", func() bool { return tc.nodes[0].leads()+tc.nodes[1].leads() == 0 })
+			eventually(t, "the leader to step down", func() bool { return tc.nodes[0].leads()+tc.nodes[1].leads() == 0 })
 			for i := 2; i < 5; i++ {
 				tc.nodes[i].config.Dir = t.TempDir()
 				tc.start(i)
@@ -44,7 +44,7 @@ func TestLostMajorityIsExplainedAndRecovered(t *testing.T) {
 				}
 			}
 			tc.recoverNode(round, false)
-			wait(t, "five voters", func() bool { return leader(t, tc.nodes).Metrics().Voters == 5 })
+			eventually(t, "five voters", func() bool { return leader(t, tc.nodes).Metrics().Voters == 5 })
 			apply(t, tc.nodes[5], fmt.Sprint(round))
 			agree(t, tc.nodes, 2+round)
 			if now := leader(t, tc.nodes).leads(); now <= term {
@@ -60,7 +60,7 @@ func TestMistakenRecoveryDestroysNothing(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc, _ := pacedCluster(t, 3, 0)
 		tc.halt(tc.nodes[1:]...)
-		wait(t, "the cause", func() bool { return strings.Contains(tc.nodes[0].WhyNoLeader(), "unreachable: n1, n2") })
+		eventually(t, "the cause", func() bool { return strings.Contains(tc.nodes[0].WhyNoLeader(), "unreachable: n1, n2") })
 		tc.recoverNode(0, false)
 		apply(t, tc.nodes[0], "new")
 		for i := 1; i < 3; i++ {

@@ -57,7 +57,7 @@ func newSizedCluster(t *testing.T, n int) sizedCluster {
 // settles waits until all live nodes vote, no others do, and all report the given size.
 func (tc sizedCluster) settles(size int) {
 	tc.t.Helper()
-	wait(tc.t, fmt.Sprint("size ", size), func() bool {
+	eventually(tc.t, fmt.Sprint("size ", size), func() bool {
 		return !slices.ContainsFunc(tc.alive(), func(n *testNode) bool {
 			m := n.Metrics()
 			return m.Voters != len(tc.alive()) || m.Others != 0 || tc.sizes[n].Load() != int64(size)

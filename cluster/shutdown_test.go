@@ -33,7 +33,7 @@ func TestStopWhileReplayingTheLog(t *testing.T) {
 		}
 		for range 10 {
 			tc.start(0)
-			wait(t, "the replay to begin", func() bool { return len(n.fsm.list()) > 0 })
+			eventually(t, "the replay to begin", func() bool { return len(n.fsm.list()) > 0 })
 			applied := make(chan error)
 			go func() {
 				_, err := n.Apply(t.Context(), []byte("0"))

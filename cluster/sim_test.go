@@ -26,7 +26,7 @@ func TestThreeNodesForm(t *testing.T) {
 		tc := memCluster(t, 3, nil)
 		defer tc.stop()
 		led := leader(t, tc.nodes)
-		wait(t, "three voters", func() bool { return led.voters() == "n0 n1 n2" })
+		eventually(t, "three voters", func() bool { return led.voters() == "n0 n1 n2" })
 		for i, n := range tc.nodes {
 			if got := apply(t, n, fmt.Sprint("c", i)); got != fmt.Sprint(i) {
 				t.Fatalf("answer %q", got)
@@ -75,7 +75,7 @@ func TestFiveVoteAndWorkersDoNot(t *testing.T) {
 		})
 		defer tc.stop()
 		led := leader(t, tc.nodes)
-		wait(t, "five voters", func() bool {
+		eventually(t, "five voters", func() bool {
 			m := led.Metrics()
 			return m.Voters == 5 && m.Others == 3
 		})
@@ -93,7 +93,7 @@ func TestTwentyFailoversLoseNoCommand(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 5, nil)
 		defer tc.stop()
-		wait(t, "five voters", func() bool { return leader(t, tc.nodes).Metrics().Voters == 5 })
+		eventually(t, "five voters", func() bool { return leader(t, tc.nodes).Metrics().Voters == 5 })
 		var term uint64
 		for i := range 20 {
 			led := leader(t, tc.nodes)
@@ -128,7 +128,7 @@ func TestApplyThroughElections(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 3, nil)
 		defer tc.stop()
-		wait(t, "three voters", func() bool { return leader(t, tc.nodes).Metrics().Voters == 3 })
+		eventually(t, "three voters", func() bool { return leader(t, tc.nodes).Metrics().Voters == 3 })
 		var wg sync.WaitGroup
 		for i, n := range tc.nodes {
 			cluster := n.Cluster
@@ -164,7 +164,7 @@ func TestMinorityAcceptsNoCommands(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 5, nil)
 		defer tc.stop()
-		wait(t, "five voters", func() bool { return leader(t, tc.nodes).Metrics().Voters == 5 })
+		eventually(t, "five voters", func() bool { return leader(t, tc.nodes).Metrics().Voters == 5 })
 		led := leader(t, tc.nodes)
 		apply(t, led, "before")
 		k := slices.Index(tc.nodes, led)
@@ -184,7 +184,7 @@ func TestMinorityAcceptsNoCommands(t *testing.T) {
 			}
 		}
 		part(true)
-		wait(t, "the minority to have no leader", func() bool { return led.leads() == 0 })
+		eventually(t, "the minority to have no leader", func() bool { return led.leads() == 0 })
 		ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
 		defer cancel()
 		if _, err := led.Apply(ctx, []byte("minority")); err == nil {
@@ -227,7 +227,7 @@ func TestPartialPartitionCausesNoElectionStorm(t *testing.T) {
 			inBubble(t, func(t *testing.T) {
 				tc := memCluster(t, 3, nil)
 				defer tc.stop()
-				wait(t, "three voters", func() bool { return leader(t, tc.nodes).Metrics().Voters == 3 })
+				eventually(t, "three voters", func() bool { return leader(t, tc.nodes).Metrics().Voters == 3 })
 				led := leader(t, tc.nodes)
 				order := []*testNode{led}
 				for _, n := range tc.nodes {
@@ -260,7 +260,7 @@ func TestClusterSurvivesFlappingNodes(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 3, nil)
 		defer tc.stop()
-		wait(t, "three voters", func() bool { return leader(t, tc.nodes).Metrics().Voters == 3 })
+		eventually(t, "three voters", func() bool { return leader(t, tc.nodes).Metrics().Voters == 3 })
 		rnd := rand.New(rand.NewPCG(1, 2))
 		names := []string{"n0", "n1", "n2"}
 		for range 30 {
@@ -280,7 +280,7 @@ func TestVoterThatIsGoneIsReplaced(t *testing.T) {
 		tc := memCluster(t, 6, nil)
 		defer tc.stop()
 		led := leader(t, tc.nodes)
-		wait(t, "five voters and one more", func() bool { m := led.Metrics(); return m.Voters == 5 && m.Others == 1 })
+		eventually(t, "five voters and one more", func() bool { m := led.Metrics(); return m.Voters == 5 && m.Others == 1 })
 		apply(t, led, "one")
 		var gone *testNode
 		spare := ""
@@ -299,7 +299,7 @@ func TestVoterThatIsGoneIsReplaced(t *testing.T) {
 		if m := led.Metrics(); m.Voters != 5 || m.Others != 1 || m.Dead != 1 {
 			t.Fatalf("half a minute after the loss: %+v", m)
 		}
-		wait(t, "the spare to vote", func() bool {
+		eventually(t, "the spare to vote", func() bool {
 			v := led.voters()
 			m := led.Metrics()
 			return m.Voters == 5 && m.Others == 0 && strings.Contains(v, spare) && !strings.Contains(v, gone.config.Name)
@@ -309,7 +309,7 @@ func TestVoterThatIsGoneIsReplaced(t *testing.T) {
 		// The replaced node returns with its old log. It deletes the log and rejoins as a
 		// non-voter.
 		tc.start(slices.Index(tc.nodes, gone))
-		wait(t, "it to be back", func() bool { m := led.Metrics(); return m.Voters == 5 && m.Others == 1 && m.Alive == 6 })
+		eventually(t, "it to be back", func() bool { m := led.Metrics(); return m.Voters == 5 && m.Others == 1 && m.Alive == 6 })
 		apply(t, gone, "three")
 		agree(t, tc.nodes, 3)
 		if gone.fsm.resets == 0 || !gone.log.has("removed from the cluster") {
@@ -323,7 +323,7 @@ func TestThreeVotersStayWhenOneIsGone(t *testing.T) {
 		tc := memCluster(t, 3, nil)
 		defer tc.stop()
 		led := leader(t, tc.nodes)
-		wait(t, "three voters", func() bool { return led.Metrics().Voters == 3 })
+		eventually(t, "three voters", func() bool { return led.Metrics().Voters == 3 })
 		k := (slices.Index(tc.nodes, led) + 1) % 3
 		if err := tc.nodes[k].Stop(); err != nil {
 			t.Fatal(err)
@@ -346,7 +346,7 @@ func TestVoterWithAnEmptyDiskLosesItsVote(t *testing.T) {
 		tc := memCluster(t, 3, nil)
 		defer tc.stop()
 		led := leader(t, tc.nodes)
-		wait(t, "three voters", func() bool { return led.Metrics().Voters == 3 })
+		eventually(t, "three voters", func() bool { return led.Metrics().Voters == 3 })
 		apply(t, led, "one")
 		k := (slices.Index(tc.nodes, led) + 1) % 3
 		n, other := tc.nodes[k], tc.nodes[(k+1)%3]
@@ -365,7 +365,7 @@ func TestVoterWithAnEmptyDiskLosesItsVote(t *testing.T) {
 		tc.net.isolate(led.config.Name, []string{"n0", "n1", "n2"}, false)
 		// The old leader and the third are a majority again.
 		led = leader(t, []*testNode{led, other})
-		wait(t, "it to lose its vote and get it back", func() bool { return led.Metrics().Voters == 3 && n.replica() != nil })
+		eventually(t, "it to lose its vote and get it back", func() bool { return led.Metrics().Voters == 3 && n.replica() != nil })
 		apply(t, led, "two")
 		agree(t, tc.nodes, 2)
 		if !led.log.has("came back with an empty disk") {
@@ -379,7 +379,7 @@ func TestLeaveAndComeBack(t *testing.T) {
 		tc := memCluster(t, 4, nil)
 		defer tc.stop()
 		led := leader(t, tc.nodes)
-		wait(t, "four voters", func() bool { return led.Metrics().Voters == 4 })
+		eventually(t, "four voters", func() bool { return led.Metrics().Voters == 4 })
 		apply(t, led, "one")
 		// The leader leaves.
 		k := slices.Index(tc.nodes, led)
@@ -395,14 +395,14 @@ func TestLeaveAndComeBack(t *testing.T) {
 		led.check(t)
 		led.Cluster = nil
 		next := leader(t, tc.alive())
-		wait(t, "three voters", func() bool { m := next.Metrics(); return m.Voters == 3 && m.Others == 0 })
+		eventually(t, "three voters", func() bool { m := next.Metrics(); return m.Voters == 3 && m.Others == 0 })
 		apply(t, next, "two")
 		if n, _ := led.stores.logs.LastIndex(); n != 0 {
 			t.Errorf("its log has %d entries yet", n)
 		}
-		wait(t, "it to be forgotten", func() bool { return len(next.Nodes()) == 3 })
+		eventually(t, "it to be forgotten", func() bool { return len(next.Nodes()) == 3 })
 		tc.start(k)
-		wait(t, "four voters", func() bool { return next.Metrics().Voters == 4 })
+		eventually(t, "four voters", func() bool { return next.Metrics().Voters == 4 })
 		agree(t, tc.nodes, 2)
 	})
 }
@@ -425,7 +425,7 @@ func TestStepDownTransfersLeadership(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 3, nil)
 		defer tc.stop()
-		wait(t, "three voters", func() bool { return leader(t, tc.nodes).Metrics().Voters == 3 })
+		eventually(t, "three voters", func() bool { return leader(t, tc.nodes).Metrics().Voters == 3 })
 		for range 5 {
 			led := leader(t, tc.nodes)
 			term := led.leads()
@@ -449,7 +449,7 @@ func TestSeparatelyBootstrappedClustersDoNotMerge(t *testing.T) {
 		apply(t, a, "a")
 		apply(t, b, "b")
 		healPartitions(tc)
-		wait(t, "gossip to merge", func() bool { return a.Metrics().Alive == 4 && b.Metrics().Alive == 4 })
+		eventually(t, "gossip to merge", func() bool { return a.Metrics().Alive == 4 && b.Metrics().Alive == 4 })
 		time.Sleep(time.Minute)
 		for i, n := range tc.nodes {
 			if want := []string{"a", "b"}[i/2]; !slices.Equal(n.fsm.list(), []string{want}) {
@@ -470,7 +470,7 @@ func TestUnusedClusterYields(t *testing.T) {
 		startTwoGroups(tc, 2)
 		// Each bootstrapping node is cut off before it has invited the other node of its group.
 		names := []string{"n0", "n1", "n2", "n3"}
-		wait(t, "two foundings", func() bool {
+		eventually(t, "two foundings", func() bool {
 			done := 0
 			for _, i := range []int{0, 2} {
 				if tc.nodes[i].replica() != nil {
@@ -487,7 +487,7 @@ func TestUnusedClusterYields(t *testing.T) {
 			}
 		}
 		healPartitions(tc)
-		wait(t, "one cluster", func() bool {
+		eventually(t, "one cluster", func() bool {
 			for _, n := range tc.nodes {
 				if m := n.Metrics(); m.Voters != 4 || !m.Founded {
 					return false
@@ -609,7 +609,7 @@ func TestClusterRestartsWithoutItsSeed(t *testing.T) {
 		tc := memCluster(t, 3, nil)
 		defer tc.stop()
 		led := leader(t, tc.nodes)
-		wait(t, "three voters", func() bool { return led.Metrics().Voters == 3 })
+		eventually(t, "three voters", func() bool { return led.Metrics().Voters == 3 })
 		apply(t, led, "x")
 		time.Sleep(5 * time.Second)
 		for _, n := range tc.nodes {
@@ -632,7 +632,7 @@ func TestSnapshotReachesANewNode(t *testing.T) {
 		tc := memCluster(t, 2, nil)
 		defer tc.stop()
 		led := leader(t, tc.nodes)
-		wait(t, "two voters", func() bool { return led.Metrics().Voters == 2 })
+		eventually(t, "two voters", func() bool { return led.Metrics().Voters == 2 })
 		var wg sync.WaitGroup
 		for i := range 100 {
 			wg.Go(func() {
@@ -650,7 +650,7 @@ func TestSnapshotReachesANewNode(t *testing.T) {
 		tc.nodes[2].config.Name, tc.nodes[2].config.Dir = "n2", t.TempDir()
 		tc.nodes[2].config.Join = []string{tc.nodes[0].addr.String()}
 		tc.start(2)
-		wait(t, "three voters", func() bool { return led.Metrics().Voters == 3 })
+		eventually(t, "three voters", func() bool { return led.Metrics().Voters == 3 })
 		if list := agree(t, tc.nodes, 100); len(list) != 100 {
 			t.Fatalf("%d commands", len(list))
 		}
@@ -693,7 +693,7 @@ func TestJoinsAndLeavesLeaveNothingBehind(t *testing.T) {
 			if i == rounds/10 {
 				goroutines, heap = measure()
 			}
-			wait(t, "it to be there", func() bool { return led.Metrics().Others == 1 && churn.replica() != nil })
+			eventually(t, "it to be there", func() bool { return led.Metrics().Others == 1 && churn.replica() != nil })
 			ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 			var err error
 			if i%3 == 2 {
@@ -706,7 +706,7 @@ func TestJoinsAndLeavesLeaveNothingBehind(t *testing.T) {
 				t.Fatal(err)
 			}
 			churn.Cluster = nil
-			wait(t, "it to be gone", func() bool {
+			eventually(t, "it to be gone", func() bool {
 				time.Sleep(time.Second)
 				return led.Metrics().Others == 0 || i%3 == 2
 			})
@@ -718,7 +718,7 @@ func TestJoinsAndLeavesLeaveNothingBehind(t *testing.T) {
 			led.log.reset()
 			tc.start(1)
 		}
-		wait(t, "it to be there", func() bool { return led.Metrics().Others == 1 })
+		eventually(t, "it to be there", func() bool { return led.Metrics().Others == 1 })
 		if first, _ := led.stores.logs.FirstIndex(); first == 1 {
 			t.Error("the log was never cut")
 		}
@@ -747,7 +747,7 @@ func TestOrphanOfAnUnusedClusterYields(t *testing.T) {
 		if err := tc.nodes[0].enter(invitation{formation: 1, boot: tc.nodes[0].Cluster.c.Boot}); err != nil {
 			t.Fatal(err)
 		}
-		wait(t, "the other founding", func() bool { return tc.nodes[1].replica() != nil })
+		eventually(t, "the other founding", func() bool { return tc.nodes[1].replica() != nil })
 		tc.net.isolate("n1", names, true)
 		if err := tc.nodes[2].Stop(); err != nil {
 			t.Fatal(err)
@@ -757,7 +757,7 @@ func TestOrphanOfAnUnusedClusterYields(t *testing.T) {
 		tc.net.isolate("n1", names, false)
 		tc.net.isolate("n0", names, false)
 		time.Sleep(LAN().GoneAfter)
-		wait(t, "one cluster", func() bool {
+		eventually(t, "one cluster", func() bool {
 			m := tc.nodes[1].Metrics()
 			return m.Founded && m.Voters == 2 && tc.nodes[0].currentFormation() == tc.nodes[1].currentFormation()
 		})
@@ -806,7 +806,7 @@ func TestRestAndComeBack(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 3, func(i int, c *Config) { c.Release = fmt.Sprint("v", i, strings.Repeat("x", 100*i)) })
 		defer tc.stop()
-		wait(t, "three voters", func() bool { return leader(t, tc.nodes).Metrics().Voters == 3 })
+		eventually(t, "three voters", func() bool { return leader(t, tc.nodes).Metrics().Voters == 3 })
 		apply(t, tc.nodes[0], "one")
 		seen := func(by *testNode, name string) (found NodeInfo) {
 			for _, n := range by.Nodes() {
@@ -831,7 +831,7 @@ func TestRestAndComeBack(t *testing.T) {
 			n.check(t)
 			n.Cluster = nil
 			for _, o := range tc.alive() {
-				wait(t, "it to be known as stopped", func() bool { i := seen(o, name); return i.Stopping && !i.Alive && !i.Leaving })
+				eventually(t, "it to be known as stopped", func() bool { i := seen(o, name); return i.Stopping && !i.Alive && !i.Leaving })
 			}
 			time.Sleep(30 * time.Second)
 			if i := seen(other, name); !i.Stopping || !i.Voter {
@@ -840,7 +840,7 @@ func TestRestAndComeBack(t *testing.T) {
 			apply(t, leader(t, tc.alive()), "without "+name)
 			tc.start(k)
 			for _, o := range tc.nodes {
-				wait(t, "it to be back", func() bool { i := seen(o, name); return i.Alive && !i.Stopping && i.Voter })
+				eventually(t, "it to be back", func() bool { i := seen(o, name); return i.Alive && !i.Stopping && i.Voter })
 			}
 		}
 		agree(t, tc.nodes, 4)
@@ -853,7 +853,7 @@ func TestGracefulShutdownLogsNoWarning(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 3, nil)
 		defer tc.stop()
-		wait(t, "three voters", func() bool { return leader(t, tc.nodes).Metrics().Voters == 3 })
+		eventually(t, "three voters", func() bool { return leader(t, tc.nodes).Metrics().Voters == 3 })
 		for _, n := range tc.nodes {
 			n.log.reset()
 		}
@@ -893,7 +893,7 @@ func TestRefusedJoinIsExplainedRepeatedly(t *testing.T) {
 		defer tc.stop()
 		for range 3 {
 			tc.nodes[1].log.reset()
-			wait(t, "the reason", func() bool { return tc.nodes[1].log.has("the cluster has no leader") })
+			eventually(t, "the reason", func() bool { return tc.nodes[1].log.has("the cluster has no leader") })
 			if !tc.nodes[1].log.has("cannot_join") || !tc.nodes[1].log.has(tc.nodes[0].addr.String()) {
 				t.Error("it does not say why it cannot join")
 			}

@@ -64,7 +64,7 @@ func TestShippedModelsAgree(t *testing.T) {
 			for _, s := range shipped() {
 				began := time.Now()
 				job := submit(t, c, s.path, s.spec)
-				if p := wait(t, c, job); p.Phase != control.Done {
+				if p := waitForEnd(t, c, job); p.Phase != control.Done {
 					t.Fatalf("%s: %+v", s.name, p)
 				}
 				if j := nodes[0].machine.state.Load().Job(job); len(j.Members) != r.nodes || j.Recoveries > 0 {

@@ -42,7 +42,7 @@ func TestTiedRegionsFollowTheirLabel(t *testing.T) {
 	runsOn(t, a, job, "a")
 	lacks("big")
 	moveJob(t, c, job, control.Running)
-	if p := wait(t, c, job); p.Phase != control.Done {
+	if p := waitForEnd(t, c, job); p.Phase != control.Done {
 		t.Fatalf("%+v", p)
 	}
 	got := fetch(t, c, job)

@@ -81,7 +81,7 @@ func TestSuspendAndResume(t *testing.T) {
 		t.Errorf("%+v", s.Checkpoint)
 	}
 	second := submit(t, client(t, nodes[1]), file(t, "model: probe\n"), control.Spec{})
-	if p := wait(t, c, second); p.Phase != control.Done {
+	if p := waitForEnd(t, c, second); p.Phase != control.Done {
 		t.Errorf("the job after it: %+v", p)
 	}
 	if _, err := c.Save(t.Context(), job); err == nil {
@@ -90,7 +90,7 @@ func TestSuspendAndResume(t *testing.T) {
 	if err := c.Move(t.Context(), job, control.Running); err != nil {
 		t.Fatal(err)
 	}
-	if p := wait(t, c, job); p.Phase != control.Done {
+	if p := waitForEnd(t, c, job); p.Phase != control.Done {
 		t.Fatalf("%+v", p)
 	}
 	same(t, fetch(t, c, job), want)
@@ -127,7 +127,7 @@ func TestResumeFromArchiveAfterAllDisksAreLost(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if p := wait(t, c, job); p.Phase != control.Done {
+			if p := waitForEnd(t, c, job); p.Phase != control.Done {
 				t.Fatalf("%+v", p)
 			}
 			_, jobs, err := c.Status(t.Context(), job)
@@ -161,7 +161,7 @@ func TestRecoveryFromArchiveAfterMemberAndPartnerAreLost(t *testing.T) {
 			t.Error(err)
 		}
 	}
-	if p := wait(t, c, job); p.Phase != control.Done {
+	if p := waitForEnd(t, c, job); p.Phase != control.Done {
 		t.Fatalf("%+v", p)
 	}
 	j := nodes[3].machine.state.Load().Job(job)
@@ -191,7 +191,7 @@ func TestArchiveThatCannotBeUsed(t *testing.T) {
 	removeFile(t, where)
 	archived(t, c, job, 1)
 	await(t, c, job, "no trouble", func(j *api.JobStatus) bool { return j.ArchiveTrouble == "" || j.Phase.Ended() })
-	if p := wait(t, c, job); p.Phase != control.Done {
+	if p := waitForEnd(t, c, job); p.Phase != control.Done {
 		t.Fatalf("%+v", p)
 	}
 	same(t, fetch(t, c, job), want)
@@ -271,7 +271,7 @@ func TestMemberLostAfterResumeFromArchive(t *testing.T) {
 	if err := nodes[2].Close(); err != nil {
 		t.Error(err)
 	}
-	if p := wait(t, c, job); p.Phase != control.Done {
+	if p := waitForEnd(t, c, job); p.Phase != control.Done {
 		t.Fatalf("%+v", p)
 	}
 	if j := nodes[0].machine.state.Load().Job(job); j.Recoveries != 1 || j.Restore.Number != from.Number {
@@ -310,7 +310,7 @@ func TestDamagedArchivedCheckpointIsRefused(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if p := wait(t, c, job); p.Phase != control.Failed || !strings.Contains(p.Reason, fmt.Sprintf("cannot resume from checkpoint %d", newest.Number)) {
+	if p := waitForEnd(t, c, job); p.Phase != control.Failed || !strings.Contains(p.Reason, fmt.Sprintf("cannot resume from checkpoint %d", newest.Number)) {
 		t.Errorf("%+v", p)
 	}
 	flip(t, filepath.Join(where, run.Name, fmt.Sprintf("checkpoints/%019d", newest.Number)))
@@ -325,7 +325,7 @@ func TestDamagedArchivedCheckpointIsRefused(t *testing.T) {
 	if job, err = c.Submit(t.Context(), api.Submission{From: fmt.Sprintf("%s@%d", run.Name, before.Number)}); err != nil {
 		t.Fatal(err)
 	}
-	if p := wait(t, c, job); p.Phase != control.Done {
+	if p := waitForEnd(t, c, job); p.Phase != control.Done {
 		t.Fatalf("%+v", p)
 	}
 	same(t, fetch(t, c, job), want)
@@ -375,7 +375,7 @@ func TestDamagedRecordingIsReplacedByPartnersCopy(t *testing.T) {
 	if err := c.Move(t.Context(), job, control.Running); err != nil {
 		t.Fatal(err)
 	}
-	if p := wait(t, c, job); p.Phase != control.Done {
+	if p := waitForEnd(t, c, job); p.Phase != control.Done {
 		t.Fatalf("%+v", p)
 	}
 	if j := nodes[1].machine.state.Load().Job(job); j.Recorder == recorder || !strings.Contains(j.LastLoss, "has no good copy") {
@@ -393,7 +393,7 @@ func TestSetupThatFails(t *testing.T) {
 	removeFile(t, jobs)
 	writeFile(t, jobs, "no directory")
 	job := submit(t, c, file(t, "model: probe\n"), control.Spec{})
-	if p := wait(t, c, job); p.Phase != control.Failed || !strings.Contains(p.Reason, "cannot be set up") {
+	if p := waitForEnd(t, c, job); p.Phase != control.Failed || !strings.Contains(p.Reason, "cannot be set up") {
 		t.Errorf("%+v", p)
 	}
 }
@@ -418,7 +418,7 @@ func TestArchiveThatHangs(t *testing.T) {
 	c := client(t, nodes[0])
 	job := submit(t, c, path, slower(4000))
 	await(t, c, job, "trouble", func(j *api.JobStatus) bool { return j.ArchiveTrouble != "" })
-	if p := wait(t, c, job); p.Phase != control.Done {
+	if p := waitForEnd(t, c, job); p.Phase != control.Done {
 		t.Fatalf("%+v", p)
 	}
 	same(t, fetch(t, c, job), want)

@@ -43,7 +43,7 @@ func benchNodes(b *testing.B, n, entities, end int) {
 	var seconds float64
 	for range b.N {
 		job := submit(b, c, path, control.Spec{})
-		if p := wait(b, c, job); p.Phase != control.Done {
+		if p := waitForEnd(b, c, job); p.Phase != control.Done {
 			b.Fatalf("%+v", p)
 		}
 		s := fetch(b, c, job).summary

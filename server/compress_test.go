@@ -20,7 +20,7 @@ func TestCompressedLinks(t *testing.T) {
 		nodes := testCluster(t, 2, func(c *Config) { c.Compress = compress })
 		c := client(t, nodes[0])
 		job := submit(t, c, path, control.Spec{})
-		if p := wait(t, c, job); p.Phase != control.Done {
+		if p := waitForEnd(t, c, job); p.Phase != control.Done {
 			t.Fatalf("%+v", p)
 		}
 		same(t, fetch(t, c, job), want)

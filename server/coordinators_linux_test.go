@@ -167,7 +167,7 @@ func (w *watcher) stopped(c *api.Client, s shippedScenario) {
 	if err := c.Move(w.t.Context(), w.job, control.Stopping); err != nil {
 		w.t.Fatal(err)
 	}
-	if p := wait(w.t, c, w.job); p.Phase != control.Done {
+	if p := waitForEnd(w.t, c, w.job); p.Phase != control.Done {
 		w.t.Fatalf("%+v", p)
 	}
 	got := fetch(w.t, c, w.job)

@@ -82,7 +82,7 @@ func finishesWithoutLoss(t *testing.T, n *Node, job string, want outcome) {
 	t.Helper()
 	c := client(t, n)
 	moveJob(t, c, job, control.Running)
-	if p := wait(t, c, job); p.Phase != control.Done {
+	if p := waitForEnd(t, c, job); p.Phase != control.Done {
 		t.Fatalf("%+v", p)
 	}
 	if j := n.machine.state.Load().Job(job); j.Recoveries != 0 {
@@ -193,7 +193,7 @@ func TestNewcomerWithoutTheModelDoesNotFailTheJob(t *testing.T) {
 	testNode(t, "b", func(c *Config) { c.Join, c.Models = []string{a.Address()}, c.Models[:1] })
 	await(t, c, job, "the loss of b", func(j *api.JobStatus) bool { return j.Recoveries == 1 })
 	moveJob(t, c, job, control.Running)
-	if p := wait(t, c, job); p.Phase != control.Done {
+	if p := waitForEnd(t, c, job); p.Phase != control.Done {
 		t.Fatalf("%+v", p)
 	}
 	same(t, fetch(t, c, job), want)

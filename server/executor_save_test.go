@@ -46,7 +46,7 @@ func TestCheckpointsThatCannotBeStored(t *testing.T) {
 	if s.Checkpoint == nil {
 		t.Errorf("the trouble is over without a checkpoint: %+v", s)
 	}
-	if p := wait(t, c, job); p.Phase != control.Done {
+	if p := waitForEnd(t, c, job); p.Phase != control.Done {
 		t.Fatalf("%+v", p)
 	}
 	same(t, fetch(t, c, job), want)

@@ -72,7 +72,7 @@ func TestEpochEndsWhilePartsAreFetched(t *testing.T) {
 	if err := c.Move(t.Context(), id, control.Stopping); err != nil {
 		t.Fatal(err)
 	}
-	wait(t, c, id)
+	waitForEnd(t, c, id)
 	was := n.machine.state.Load().Job(id)
 	var from *control.Checkpoint
 	for i := range was.Checkpoints {

@@ -51,7 +51,7 @@ func TestShutdownOfAllNodesTakesFinalCheckpoint(t *testing.T) {
 			}
 			saved := first.Number
 			c = client(t, nodes[n-1])
-			if p := wait(t, c, job); p.Phase != control.Done {
+			if p := waitForEnd(t, c, job); p.Phase != control.Done {
 				t.Fatalf("%+v", p)
 			}
 			if j := nodes[0].machine.state.Load().Job(job); j.Restore == nil || j.Restore.Number < saved {
@@ -94,7 +94,7 @@ func TestShutdownOfAMemberTakesFinalCheckpoint(t *testing.T) {
 	if j.Newest() == nil || j.Newest().At < sim.Time(2*sim.Second) || archivedUpTo(j) < j.Newest().Number {
 		t.Errorf("%+v", j.Newest())
 	}
-	if p := wait(t, c, job); p.Phase != control.Done {
+	if p := waitForEnd(t, c, job); p.Phase != control.Done {
 		t.Fatalf("%+v", p)
 	}
 	if j := nodes[0].machine.state.Load().Job(job); j.Restore == nil {

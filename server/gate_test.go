@@ -113,7 +113,7 @@ func (p *pilot) land(n *Node, job string) {
 	for range 2 { // the reply to the first may be lost
 		_, err = p.Leave(p.ctx)
 		must(p.t, err)
-		if last := wait(p.t, client(p.t, n), job); last.Phase != control.Done || last.Reason != "" {
+		if last := waitForEnd(p.t, client(p.t, n), job); last.Phase != control.Done || last.Reason != "" {
 			p.t.Fatalf("%+v", last)
 		}
 	}
@@ -231,7 +231,7 @@ func TestSilentParticipantIsReleasedOrStopsTheJob(t *testing.T) {
 	for release, want := range map[bool]string{true: "", false: "stopped because participant pilot was silent for 50ms at 0"} {
 		spec := control.Spec{Participants: []participant.Terms{{Name: "pilot", Silence: 50 * time.Millisecond, Release: release}}}
 		job := submit(t, c, file(t, cartpoles), spec)
-		last := wait(t, c, job)
+		last := waitForEnd(t, c, job)
 		if last.Phase != control.Done || !strings.HasPrefix(last.Reason, want) || release != (last.Reason == "") || release != (last.Now == last.End) {
 			t.Errorf("release %v: %+v", release, last)
 		}

@@ -45,7 +45,7 @@ func TestRecoveryAfterMembersDiskHangs(t *testing.T) {
 	saved := nodes[0].machine.state.Load().Job(job).Newest().Number
 	closed := make(chan error)
 	go func() { closed <- nodes[1].Close() }() // a real process would exit here
-	if p := wait(t, c, job); p.Phase != control.Done {
+	if p := waitForEnd(t, c, job); p.Phase != control.Done {
 		t.Fatalf("%+v", p)
 	}
 	if j := nodes[0].machine.state.Load().Job(job); j.Recoveries != 1 || j.Restore == nil || j.Restore.Number < 2 || j.Restore.Number > saved {

@@ -54,7 +54,7 @@ func TestPauseStopsTheClockOfAJob(t *testing.T) {
 	if err := c.Move(t.Context(), job, control.Stopping); err != nil {
 		t.Fatal(err)
 	}
-	wait(t, c, job)
+	waitForEnd(t, c, job)
 	if wall := fetch(t, c, job).summary.Wall; before == 0 || wall != clock.Elapsed().Seconds() {
 		t.Errorf("the summary has %v s, and the clock %v", wall, clock.Elapsed())
 	}

@@ -56,7 +56,7 @@ func TestJobsThatTakeTurnsEqualOneProcess(t *testing.T) {
 		if err := c.SetPace(ctx, job, 0); err != nil {
 			t.Fatal(err)
 		}
-		wait(t, c, job)
+		waitForEnd(t, c, job)
 		want, err := local(t, path, control.Spec{Seed: []string{"2", "1"}[i]})
 		if err != nil {
 			t.Fatal(err)

@@ -53,7 +53,7 @@ func TestRemovalShrinksTheCluster(t *testing.T) {
 	stays := nodes[2]
 	c := client(t, stays)
 	done := submit(t, c, path, control.Spec{})
-	wait(t, c, done)
+	waitForEnd(t, c, done)
 	running := pausedJob(t, c, path, slower(2000))
 	queued := submit(t, c, path, control.Spec{})
 	for _, n := range nodes[:2] { // the first leads, and has recorded the finished job
@@ -69,13 +69,13 @@ func TestRemovalShrinksTheCluster(t *testing.T) {
 		t.Errorf("removing the last node: %v", err)
 	}
 	finishesWithoutLoss(t, stays, running, want)
-	wait(t, c, queued)
+	waitForEnd(t, c, queued)
 
 	endAll(t, nodes[2:])
 	stays = restartNode(t, stays, stays)
 	c = client(t, stays)
 	later := submit(t, c, path, control.Spec{})
-	wait(t, c, later)
+	waitForEnd(t, c, later)
 	for _, job := range []string{done, queued, later} {
 		same(t, fetch(t, c, job), want)
 	}

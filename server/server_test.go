@@ -140,8 +140,8 @@ func packed(t testing.TB, path string) []byte {
 	return bundle.Data
 }
 
-// wait follows a job to its end.
-func wait(t testing.TB, c *api.Client, job string) api.Progress {
+// waitForEnd follows a job to its end.
+func waitForEnd(t testing.TB, c *api.Client, job string) api.Progress {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
@@ -276,11 +276,11 @@ func TestRunEqualsOneProcess(t *testing.T) {
 			nodes := testCluster(t, n, nil)
 			c := client(t, nodes[n-1])
 			job := submit(t, c, path, control.Spec{Regions: 5})
-			if p := wait(t, c, job); p.Phase != control.Done {
+			if p := waitForEnd(t, c, job); p.Phase != control.Done {
 				t.Fatalf("%+v", p)
 			}
 			other := client(t, nodes[0])
-			wait(t, other, job)
+			waitForEnd(t, other, job)
 			same(t, fetch(t, other, job), want)
 		})
 	}
@@ -315,7 +315,7 @@ func TestJobsEqualOneProcess(t *testing.T) {
 				t.Fatalf("in one process: %v", failure)
 			}
 			job := submit(t, c, path, s.spec)
-			p := wait(t, c, job)
+			p := waitForEnd(t, c, job)
 			if s.fail {
 				if p.Phase != control.Failed || p.Reason != failure.Error() {
 					t.Errorf("%+v, not failed: %v", p, failure)
@@ -324,14 +324,14 @@ func TestJobsEqualOneProcess(t *testing.T) {
 				t.Fatalf("%+v", p)
 			}
 			other := client(t, nodes[1])
-			wait(t, other, job)
+			waitForEnd(t, other, job)
 			same(t, fetch(t, other, job), want)
 		})
 	}
 	// A call of runtime.Goexit, or a value that cannot be recorded, fails the job and not the node.
 	for mode, want := range map[string]string{"results-goexit": "runtime.Goexit", "nan": "the value is NaN"} {
 		job := submit(t, c, file(t, "model: probe\nparams: {mode: "+mode+"}\n"), control.Spec{})
-		if p := wait(t, c, job); p.Phase != control.Failed || !strings.Contains(p.Reason, want) {
+		if p := waitForEnd(t, c, job); p.Phase != control.Failed || !strings.Contains(p.Reason, want) {
 			t.Errorf("%s: %+v", mode, p)
 		}
 	}
@@ -408,7 +408,7 @@ func TestLeaderChangesKeepResults(t *testing.T) {
 			}
 		}
 	}
-	if p := wait(t, c, job); p.Phase != control.Done {
+	if p := waitForEnd(t, c, job); p.Phase != control.Done {
 		t.Fatalf("%+v", p)
 	}
 	same(t, fetch(t, c, job), want)
@@ -434,7 +434,7 @@ func TestPauseResumeStop(t *testing.T) {
 	if err := c.Move(t.Context(), job, control.Running); err != nil {
 		t.Fatal(err)
 	}
-	if p := wait(t, c, job); p.Phase != control.Done {
+	if p := waitForEnd(t, c, job); p.Phase != control.Done {
 		t.Fatalf("%+v", p)
 	}
 	same(t, fetch(t, c, job), want)
@@ -445,13 +445,13 @@ func TestPauseResumeStop(t *testing.T) {
 	if err := c.Move(t.Context(), second, control.Stopping); err != nil {
 		t.Fatal(err)
 	}
-	if p := wait(t, c, second); p.Phase != control.Done || p.Reason != "stopped before it began" {
+	if p := waitForEnd(t, c, second); p.Phase != control.Done || p.Reason != "stopped before it began" {
 		t.Errorf("%+v", p)
 	}
 	if err := c.Move(t.Context(), first, control.Stopping); err != nil {
 		t.Fatal(err)
 	}
-	if p := wait(t, c, first); p.Phase != control.Done || !strings.HasPrefix(p.Reason, "stopped by a user at ") {
+	if p := waitForEnd(t, c, first); p.Phase != control.Done || !strings.HasPrefix(p.Reason, "stopped by a user at ") {
 		t.Fatalf("%+v", p)
 	}
 	o := fetch(t, c, first)
@@ -482,7 +482,7 @@ func TestShutdownOfAMember(t *testing.T) {
 	if err := nodes[2].Shutdown(ctx); err != nil {
 		t.Error(err)
 	}
-	if p := wait(t, c, job); p.Phase != control.Done {
+	if p := waitForEnd(t, c, job); p.Phase != control.Done {
 		t.Errorf("%+v", p)
 	}
 	same(t, fetch(t, c, job), want)
@@ -505,7 +505,7 @@ func TestRecoveryAfterAnyMemberIsLost(t *testing.T) {
 			if err := nodes[lost].Close(); err != nil {
 				t.Error(err)
 			}
-			if p := wait(t, c, job); p.Phase != control.Done {
+			if p := waitForEnd(t, c, job); p.Phase != control.Done {
 				t.Fatalf("%+v", p)
 			}
 			j := rest[0].machine.state.Load().Job(job)
@@ -535,7 +535,7 @@ func TestResultsOfAnyNodeAtOnce(t *testing.T) {
 	for range 3 {
 		for _, first := range nodes {
 			job := submit(t, client(t, first), path, control.Spec{})
-			if p := wait(t, client(t, first), job); p.Phase != control.Done {
+			if p := waitForEnd(t, client(t, first), job); p.Phase != control.Done {
 				t.Fatalf("%+v", p)
 			}
 			for _, n := range nodes {
@@ -559,7 +559,7 @@ func TestRestartKeepsResults(t *testing.T) {
 	n := testNode(t, "a", keep)
 	c := client(t, n)
 	job := submit(t, c, file(t, "model: probe\n"), control.Spec{})
-	wait(t, c, job)
+	waitForEnd(t, c, job)
 	want := fetch(t, c, job)
 	if err := n.Shutdown(t.Context()); err != nil {
 		t.Fatal(err)
@@ -570,7 +570,7 @@ func TestRestartKeepsResults(t *testing.T) {
 	if next != "job-2" {
 		t.Errorf("the next job is %s", next)
 	}
-	wait(t, c, next)
+	waitForEnd(t, c, next)
 	same(t, fetch(t, c, job), want)
 	if _, err := Start(t.Context(), n.config); err == nil || !strings.Contains(err.Error(), "another node is using the data directory") {
 		t.Errorf("a second node in one directory: %v", err)
@@ -634,7 +634,7 @@ func TestTLSAndTokens(t *testing.T) {
 	}
 	c := ask("", true)
 	job := submit(t, c, file(t, "model: probe\n"), control.Spec{})
-	if p := wait(t, c, job); p.Phase != control.Done {
+	if p := waitForEnd(t, c, job); p.Phase != control.Done {
 		t.Errorf("%+v", p)
 	}
 	var told *api.Error
@@ -722,7 +722,7 @@ func TestMetrics(t *testing.T) {
 	if err := c.Move(t.Context(), job, control.Stopping); err != nil {
 		t.Error(err)
 	}
-	wait(t, c, job)
+	waitForEnd(t, c, job)
 }
 
 // Pruning removes the results of forgotten jobs, and nothing else.

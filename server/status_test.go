@@ -45,6 +45,6 @@ func TestEveryNodeReportsTheLoad(t *testing.T) {
 	if err := c.Move(t.Context(), job, control.Stopping); err != nil {
 		t.Fatal(err)
 	}
-	wait(t, c, job)
+	waitForEnd(t, c, job)
 	await(nodes[0], func(l *api.Load) bool { return l.Imbalance == 0 && l.Regions[0].Events > 0 })
 }

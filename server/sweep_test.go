@@ -115,7 +115,7 @@ func (g *gatedSweep) driver(nodes []*Node, with func(sweep.Progress) bool) (i in
 func (g *gatedSweep) finish(n *Node) {
 	g.check(os.RemoveAll(g.tickets))
 	c, got, want := client(g.T, n), g.TempDir(), g.TempDir()
-	last := wait(g.T, c, g.job.ID)
+	last := waitForEnd(g.T, c, g.job.ID)
 	s, err := session.Attach(c, g.job.ID).SweepResults(g.ctx, got)
 	g.check(err)
 	_, err = g.sweep.Run(g.ctx, sweep.Options{Out: want, Workers: 1})
@@ -205,13 +205,13 @@ func TestStoppedSweepKeepsItsResults(t *testing.T) {
 		return timing.Finished > 0 && timing.Running > 0
 	})
 	g.check(g.job.Stop(g.ctx))
-	if p := wait(t, client(t, a), g.job.ID); p.Phase != control.Done || p.Reason != "stopped by a user" {
+	if p := waitForEnd(t, client(t, a), g.job.ID); p.Phase != control.Done || p.Reason != "stopped by a user" {
 		t.Errorf("stopped: %+v", p)
 	}
 	g.partial()
 
 	g = submitGated(t, b, "sweep.timeout=10ms", "sweep.on_error=stop")
-	wait(t, client(t, a), g.job.ID)
+	waitForEnd(t, client(t, a), g.job.ID)
 	if f := g.partial().Failures; len(f) == 0 || !strings.Contains(f[0].Reason, "sweep.timeout") {
 		t.Errorf("failures %v", f)
 	}
@@ -234,13 +234,13 @@ func TestSweepIsAJob(t *testing.T) {
 		}
 	}
 	g.check(errors.Join(stopped.job.Stop(ctx), os.Remove(failing.tickets)))
-	if p := wait(t, c, stopped.job.ID); p.Reason != "stopped by a user" {
+	if p := waitForEnd(t, c, stopped.job.ID); p.Reason != "stopped by a user" {
 		t.Errorf("stopped: %+v", p)
 	}
-	if p := wait(t, c, failing.job.ID); p.Phase != control.Failed || !strings.Contains(p.Reason, "repeat it with") {
+	if p := waitForEnd(t, c, failing.job.ID); p.Phase != control.Failed || !strings.Contains(p.Reason, "repeat it with") {
 		t.Errorf("failing: %+v", p)
 	}
-	if p := wait(t, c, single); p.Phase != control.Done {
+	if p := waitForEnd(t, c, single); p.Phase != control.Done {
 		t.Errorf("single run: %+v", p)
 	}
 	eventually(g.T, "a pause", func() bool { return g.job.Pause(ctx) == nil })

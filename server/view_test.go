@@ -160,7 +160,7 @@ func (w *watched) finish() {
 
 func (w *watched) checkDigest() {
 	w.t.Helper()
-	if p := wait(w.t, w.c, w.job); p.Phase != control.Done {
+	if p := waitForEnd(w.t, w.c, w.job); p.Phase != control.Done {
 		w.t.Fatalf("%+v", p)
 	}
 	p, _ := w.setup()
@@ -307,7 +307,7 @@ func TestViewOfAJobsLife(t *testing.T) {
 		t.Errorf("suspended: %+v", s)
 	}
 	w.compare(atSecond(10))
-	wait(t, w.c, queued)
+	waitForEnd(t, w.c, queued)
 	if err := errors.Join(w.c.SetPace(ctx, w.job, standstill), w.c.Move(ctx, w.job, control.Running)); err != nil {
 		t.Fatal(err)
 	}

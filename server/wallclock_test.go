@@ -75,7 +75,7 @@ func TestWallClockContinuesWhileAJobIsPaused(t *testing.T) {
 	}
 	must(c.SetPace(t.Context(), job, 0))
 	must(c.Move(t.Context(), job, control.Running))
-	if p := wait(t, c, job); p.Phase != control.Done || len(heard) != 1 {
+	if p := waitForEnd(t, c, job); p.Phase != control.Done || len(heard) != 1 {
 		t.Errorf("called on %v; the job ended as %+v", heard, p)
 	}
 }
