@@ -2,12 +2,12 @@ package checkpoint
 
 import (
 	"cmp"
-	"crypto/sha256"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"maps"
 	"slices"
+
+	"github.com/simnode/simnode/stored"
 )
 
 const (
@@ -115,10 +115,9 @@ func (s *Store) commit(m *Manifest) error {
 	if err := s.setRecord(m.Number, manifestKey(m.Number), value); err != nil {
 		return err
 	}
-	sum := sha256.Sum256(value)
 	s.mu.Lock()
 	s.manifests = append(s.manifests, c)
-	s.head.Commits = append(s.head.Commits, commit{m.Number, hex.EncodeToString(sum[:])})
+	s.head.Commits = append(s.head.Commits, commit{m.Number, stored.Hash(value)})
 	s.usedNumber(m.Number)
 	s.mu.Unlock()
 	return s.writeHead()
@@ -141,13 +140,7 @@ func (m *Manifest) clone() *Manifest {
 
 func (s *Store) index(number uint64) (int, bool) {
 	return slices.BinarySearchFunc(s.manifests, number, func(m *manifestRecord, n uint64) int {
-		switch {
-		case m.Manifest.Number < n:
-			return -1
-		case m.Manifest.Number > n:
-			return 1
-		}
-		return 0
+		return cmp.Compare(m.Manifest.Number, n)
 	})
 }
 

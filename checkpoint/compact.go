@@ -113,10 +113,7 @@ func (s *Store) checkSpaceToCompact(live int64) error {
 		return err
 	}
 	_, count := s.tables()
-	if n := spareDescriptors(s.dir, count+spareFiles); n < count+spareFiles {
-		return &FullError{Dir: s.dir, What: "descriptors", Need: uint64(count + spareFiles), Free: uint64(n)}
-	}
-	return nil
+	return s.checkDescriptors(count + spareFiles)
 }
 
 // confirmRemoved removes from s.dead those of ids that have no chunks left. It checks because the

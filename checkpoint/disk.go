@@ -76,28 +76,19 @@ func (s *Store) checkSpace(need int64) error {
 	if inodes < spareInodes {
 		return &FullError{Dir: s.dir, What: "inodes", Need: spareInodes, Free: inodes}
 	}
-	if n := spareDescriptors(s.dir, spareFiles); n < spareFiles {
-		return &FullError{Dir: s.dir, What: "descriptors", Need: spareFiles, Free: uint64(n)}
-	}
-	return nil
+	return s.checkDescriptors(spareFiles)
 }
 
-// spareDescriptors returns how many more files the process can open, up to n.
-func spareDescriptors(dir string, n int) int {
-	held := make([]*os.File, 0, n)
-	defer func() {
-		for _, f := range held {
-			f.Close()
-		}
-	}()
-	for range n {
-		f, err := os.Open(dir)
+// checkDescriptors returns a *FullError unless the process can open need more files.
+func (s *Store) checkDescriptors(need int) error {
+	for free := range need {
+		f, err := os.Open(s.dir)
 		if err != nil {
-			break
+			return &FullError{Dir: s.dir, What: "descriptors", Need: uint64(need), Free: uint64(free)}
 		}
-		held = append(held, f)
+		defer f.Close()
 	}
-	return len(held)
+	return nil
 }
 
 // ballastSize is the size in bytes of the ballast file, which reserves the disk space that the

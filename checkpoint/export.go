@@ -33,7 +33,7 @@ func (s *Store) Export(number uint64, w io.Writer) error {
 	if err != nil {
 		return err
 	}
-	var parts [][]*Part
+	var parts []*Part
 	h := exportHeader{Format: exportFormat().Version(), Number: number, Job: s.job}
 	for _, ref := range m.Parts {
 		var chain []*Part
@@ -45,17 +45,15 @@ func (s *Store) Export(number uint64, w io.Writer) error {
 		if err != nil {
 			return err
 		}
-		parts = append(parts, chain)
+		parts = append(parts, chain...)
 	}
 	out := newStreamWriter(w, streamMagic)
 	if err := out.json(recordHeader, h); err != nil {
 		return err
 	}
-	for _, chain := range parts {
-		for _, p := range chain {
-			if err := s.exportPart(out, p); err != nil {
-				return err
-			}
+	for _, p := range parts {
+		if err := s.exportPart(out, p); err != nil {
+			return err
 		}
 	}
 	if err := out.json(recordManifest, m); err != nil {
@@ -195,11 +193,33 @@ func (in *streamReader) readEnd(h exportHeader, v exportVisitor) error {
 	return v.end(m)
 }
 
+// partWriter writes the increments of a stream into a store.
+type partWriter struct {
+	store  *Store
+	writer *Writer
+}
+
+// begin starts to write p, whose expected size in bytes is estimate.
+func (w *partWriter) begin(p *Part, estimate int64) (err error) {
+	if w.writer, err = w.store.write(p.increment(), p.Chain, estimate); err != nil {
+		return err
+	}
+	for _, g := range p.Regions {
+		if err := w.writer.Describe(g); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (w *partWriter) chunk(region int, kind byte, data []byte) error {
+	return w.writer.Put(region, kind, data)
+}
+
 // importer writes an exported checkpoint into a new store.
 type importer struct {
-	o        Options
-	store    *Store
-	writer   *Writer
+	o Options
+	partWriter
 	manifest *Manifest
 }
 
@@ -217,21 +237,7 @@ func (im *importer) header(h exportHeader) error {
 }
 
 func (im *importer) part(p *Part) error {
-	w, err := im.store.write(p.increment(), p.Chain, 0)
-	if err != nil {
-		return err
-	}
-	im.writer = w
-	for _, g := range p.Regions {
-		if err := w.Describe(g); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func (im *importer) chunk(region int, kind byte, data []byte) error {
-	return im.writer.Put(region, kind, data)
+	return im.begin(p, 0)
 }
 
 func (im *importer) partEnd(p *Part) error {
@@ -240,7 +246,7 @@ func (im *importer) partEnd(p *Part) error {
 		return err
 	}
 	if got.Root != p.Root {
-		return &DamageError{Dir: "the exported checkpoint", Offset: -1, Number: p.Number, Part: p.Part, Region: -1, Chunk: -1, Detail: "the chunks differ from those written"}
+		return wrongPart("the exported checkpoint", p, "the chunks differ from those written")
 	}
 	return nil
 }

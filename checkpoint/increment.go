@@ -38,10 +38,9 @@ func (s *Store) ExportIncrement(number uint64, part int, w io.Writer) error {
 // If root is not empty, the part must have that root. A wrong root, or altered or truncated data,
 // gives a *DamageError, and the part is not stored.
 func (s *Store) ImportIncrement(r io.Reader, name, root string) (*Part, error) {
-	im := &incrementImporter{store: s, name: name, root: root}
+	im := &incrementImporter{partWriter: partWriter{store: s}, name: name, root: root}
 	defer im.abort()
-	err := readIncrement(r, name, exportFormat(), im)
-	if err != nil {
+	if err := readIncrement(r, name, exportFormat(), im); err != nil {
 		return nil, err
 	}
 	return im.writer.Close()
@@ -94,11 +93,9 @@ func readIncrement(r io.Reader, name string, format streamFormat, v partVisitor)
 
 // incrementImporter writes an exported increment into a store.
 type incrementImporter struct {
-	store  *Store
-	name   string
-	root   string
-	list   *Part
-	writer *Writer
+	partWriter
+	name string
+	root string
 }
 
 func (im *incrementImporter) abort() {
@@ -107,24 +104,11 @@ func (im *incrementImporter) abort() {
 	}
 }
 
-func (im *incrementImporter) part(p *Part) (err error) {
+func (im *incrementImporter) part(p *Part) error {
 	if im.root != "" && p.Root != im.root {
 		return wrongPart(im.name, p, fmt.Sprintf("the part has root %s instead of %s", p.Root, im.root))
 	}
-	im.list = p
-	if im.writer, err = im.store.write(p.increment(), p.Chain, int64(min(p.bytes(), maxNumber))); err != nil {
-		return err
-	}
-	for _, g := range p.Regions {
-		if err := im.writer.Describe(g); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func (im *incrementImporter) chunk(region int, kind byte, data []byte) error {
-	return im.writer.Put(region, kind, data)
+	return im.begin(p, int64(min(p.bytes(), maxNumber)))
 }
 
 // partEnd checks the root of the imported chunks against p before the writer is closed.
@@ -151,15 +135,14 @@ type regionRoot struct {
 
 func (h *partHasher) part(p *Part) error {
 	h.list, h.roots = p, make(map[int]*regionRoot)
+	for _, g := range p.Regions {
+		h.roots[g.Region] = &regionRoot{Hash: sha256.New()}
+	}
 	return nil
 }
 
 func (h *partHasher) chunk(region int, kind byte, data []byte) error {
 	r := h.roots[region]
-	if r == nil {
-		r = &regionRoot{Hash: sha256.New()}
-		h.roots[region] = r
-	}
 	head := header(h.list.increment().chunkKey(region, r.chunks), kind, data)
 	r.Write(head[:])
 	r.chunks++
@@ -169,11 +152,7 @@ func (h *partHasher) chunk(region int, kind byte, data []byte) error {
 
 func (h *partHasher) partEnd(p *Part) error {
 	for _, g := range p.Regions {
-		r := h.roots[g.Region]
-		if r == nil {
-			r = &regionRoot{Hash: sha256.New()}
-		}
-		if r.bytes != g.Bytes || hex.EncodeToString(r.Sum(nil)) != g.Root {
+		if r := h.roots[g.Region]; r.bytes != g.Bytes || hex.EncodeToString(r.Sum(nil)) != g.Root {
 			e := wrongPart(h.name, p, "the chunks differ from those written")
 			e.Region = g.Region
 			return e

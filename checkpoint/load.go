@@ -1,14 +1,14 @@
 package checkpoint
 
 import (
-	"crypto/sha256"
 	"encoding/binary"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"maps"
 	"math"
 	"slices"
+
+	"github.com/simnode/simnode/stored"
 )
 
 // load reads all records from the database and checks them against the head.
@@ -62,7 +62,6 @@ func (s *Store) loadManifests() error {
 	found := make(map[uint64]string)
 	err := s.records(keyManifest, func(key, value []byte) error {
 		n := binary.BigEndian.Uint64(key[1:])
-		sum := sha256.Sum256(value)
 		m, err := decodeManifest(value)
 		if err == nil && m.Manifest.Number != n {
 			err = errors.New("it is stored under the wrong key")
@@ -70,7 +69,7 @@ func (s *Store) loadManifests() error {
 		if err != nil {
 			return s.badManifest(n, err.Error())
 		}
-		found[n] = hex.EncodeToString(sum[:])
+		found[n] = stored.Hash(value)
 		if n > newest || slices.ContainsFunc(s.head.Commits, func(c commit) bool { return c.Number == n }) {
 			s.manifests = append(s.manifests, m)
 		} else {

@@ -1,6 +1,7 @@
 package checkpoint
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/binary"
 	"encoding/hex"
@@ -133,11 +134,7 @@ func (p *Part) increment() increment { return increment{p.Number, p.Part} }
 // root computes Root.
 func (p *Part) root() string {
 	h := sha256.New()
-	u := func(v uint64) {
-		var b [8]byte
-		binary.BigEndian.PutUint64(b[:], v)
-		h.Write(b[:])
-	}
+	u := func(v uint64) { h.Write(binary.BigEndian.AppendUint64(nil, v)) }
 	text := func(s string) {
 		u(uint64(len(s)))
 		h.Write([]byte(s))
@@ -186,18 +183,8 @@ func (p *Part) check() error {
 
 // has reports whether n is the number of p or of an increment in its chain.
 func (p *Part) has(n uint64) bool {
-	if n == p.Number {
-		return true
-	}
-	_, ok := slices.BinarySearchFunc(p.Chain, n, func(l Link, n uint64) int {
-		if l.Number < n {
-			return -1
-		} else if l.Number > n {
-			return 1
-		}
-		return 0
-	})
-	return ok
+	_, ok := slices.BinarySearchFunc(p.Chain, n, func(l Link, n uint64) int { return cmp.Compare(l.Number, n) })
+	return ok || n == p.Number
 }
 
 // Check validates the manifest. A format other than the current one gives a *stored.FormatError.

@@ -2,6 +2,7 @@ package checkpoint
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -87,7 +88,7 @@ func repair(r probeRequest) error {
 	if err := removeEmpty(r.Dir); err != nil {
 		return err
 	}
-	db, err := openDatabase(r.Dir, max(orDefault(r.Memory, defaultMemory), s.sums.Memory), false, s.log)
+	db, err := openDatabase(r.Dir, max(cmp.Or(r.Memory, defaultMemory), s.sums.Memory), false, s.log)
 	if err != nil {
 		return damaged(r.Dir, dbName, "%v", err)
 	}
@@ -153,7 +154,8 @@ func Probe(dir string, memory int64) error {
 		return fmt.Errorf("checkpoint directory %s was not closed cleanly, and the recovery process was terminated: %w", dir, err)
 	}
 	if err != nil {
-		return damaged(dir, dbName, "the database crashes on it: %v: %s", err, firstLine(stderr.String()))
+		firstLine, _, _ := strings.Cut(strings.TrimSpace(stderr.String()), "\n")
+		return damaged(dir, dbName, "the database crashes on it: %v: %s", err, firstLine)
 	}
 	var a probeAnswer
 	if err := json.Unmarshal(stdout.Bytes(), &a); err != nil {
@@ -170,11 +172,6 @@ func Probe(dir string, memory int64) error {
 		return fmt.Errorf("checkpoint directory %s was not closed cleanly and is %w", dir, ErrInUse)
 	}
 	return fmt.Errorf("checkpoint directory %s was not closed cleanly and cannot be recovered: %s", dir, a.Error)
-}
-
-func firstLine(s string) string {
-	line, _, _ := strings.Cut(strings.TrimSpace(s), "\n")
-	return line
 }
 
 // recoverUnclean repairs a directory that was not closed cleanly.

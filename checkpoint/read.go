@@ -250,19 +250,14 @@ func (s *Store) Verify(progress func(number uint64, part int)) error {
 	}
 	defer done()
 	s.mu.Lock()
-	seen := make(map[increment]bool)
 	var ids []increment
 	for _, m := range s.manifests {
 		for _, part := range m.Held {
-			for _, id := range s.chain(increment{m.Manifest.Number, part}) {
-				if !seen[id] {
-					seen[id] = true
-					ids = append(ids, id)
-				}
-			}
+			ids = append(ids, s.chain(increment{m.Manifest.Number, part})...)
 		}
 	}
 	slices.SortFunc(ids, increment.compare)
+	ids = slices.Compact(ids)
 	parts := make([]*Part, len(ids))
 	for i, id := range ids {
 		parts[i] = s.parts[id]

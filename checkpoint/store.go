@@ -1,6 +1,7 @@
 package checkpoint
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -163,13 +164,11 @@ func newStore(o Options, format stored.Format[string]) (*Store, error) {
 		return nil, errors.New("checkpoints: memory, reserve and retention counts must not be negative")
 	}
 	s := &Store{
-		options: o, format: format, dir: o.Dir, disk: o.Disk, log: o.Log, readOnly: o.ReadOnly, job: o.Job, node: o.Node,
-		memtable: memtableFor(orDefault(o.Memory, defaultMemory)),
-		reserve:  orDefault(o.Reserve, defaultReserve),
-		keep:     retention{int(orDefault(int64(o.KeepLast), defaultKeep)), o.KeepEvery},
-	}
-	if s.log == nil {
-		s.log = slog.New(slog.DiscardHandler)
+		options: o, format: format, dir: o.Dir, disk: o.Disk, readOnly: o.ReadOnly, job: o.Job, node: o.Node,
+		log:      cmp.Or(o.Log, slog.New(slog.DiscardHandler)),
+		memtable: memtableFor(cmp.Or(o.Memory, defaultMemory)),
+		reserve:  cmp.Or(o.Reserve, defaultReserve),
+		keep:     retention{cmp.Or(o.KeepLast, defaultKeep), o.KeepEvery},
 	}
 	s.forget()
 	return s, nil
@@ -184,13 +183,6 @@ func (s *Store) forget() {
 	s.garbage = make(map[increment]bool)
 	s.dead = make(map[increment]bool)
 	s.held = make(map[increment]int)
-}
-
-func orDefault(v, d int64) int64 {
-	if v == 0 {
-		return d
-	}
-	return v
 }
 
 // acquire locks the directory: shared for reading, exclusive for writing. For writing, it first
@@ -327,7 +319,7 @@ func (s *Store) removeTempFiles() error {
 
 // start opens and loads the database. Its files must already be verified.
 func (s *Store) start(o Options) error {
-	memory := orDefault(o.Memory, defaultMemory)
+	memory := cmp.Or(o.Memory, defaultMemory)
 	if !s.readOnly {
 		if err := s.checkSpaceToOpen(); err != nil {
 			return err
@@ -386,11 +378,7 @@ func (s *Store) Close() error {
 	for _, w := range s.open {
 		w.batch.Cancel()
 	}
-	err := s.closeDatabase(failed)
-	if e := s.lock.Close(); err == nil {
-		err = e
-	}
-	return err
+	return cmp.Or(s.closeDatabase(failed), s.lock.Close())
 }
 
 // closeDatabase closes the database. Unless the store is read-only or failed is not nil, it then
@@ -462,9 +450,7 @@ func (s *Store) fail(err error) error {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.failed == nil {
-		s.failed = err
-	}
+	s.failed = cmp.Or(s.failed, err)
 	return fmt.Errorf("write to checkpoint directory %s: %w", s.dir, err)
 }
 

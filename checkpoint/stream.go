@@ -50,9 +50,7 @@ func newStreamWriter(w io.Writer, magic string) *streamWriter {
 
 func (out *streamWriter) write(b []byte) {
 	out.sum.Write(b)
-	if out.err == nil {
-		_, out.err = out.w.Write(b)
-	}
+	_, out.err = out.w.Write(b) // w repeats its first error
 }
 
 func (out *streamWriter) record(kind byte, pieces ...[]byte) error {
