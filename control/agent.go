@@ -3,6 +3,7 @@ package control
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/simnode/simnode/sim"
@@ -98,7 +99,9 @@ func (a *Agent) Step(now time.Duration, in Input) []Output {
 	case Heard:
 		a.handleMessage(in)
 	case Tick:
-		a.tick()
+		if a.assignment != nil {
+			a.progress()
+		}
 	case Prepared:
 		if s := a.at(in.Epoch); s != nil && s.stage == Preparing {
 			a.prepared(in)
@@ -205,12 +208,7 @@ func (a *Agent) drop(s *assignment) {
 }
 
 func (a *Agent) join(job *Job) {
-	me := -1
-	for i, name := range job.Members {
-		if name == a.self {
-			me = i
-		}
-	}
+	me := slices.Index(job.Members, a.self)
 	if me < 0 {
 		return
 	}
@@ -389,12 +387,6 @@ func (a *Agent) handleMember(h Heard) {
 	}
 }
 
-func (a *Agent) tick() {
-	if a.assignment != nil {
-		a.progress()
-	}
-}
-
 // try reports whether err is nil. If it is not, try stops this member's work on the job and reports
 // err to the coordinator.
 func (a *Agent) try(err error) bool {
@@ -405,8 +397,7 @@ func (a *Agent) try(err error) bool {
 }
 
 func (a *Agent) failWith(err error) {
-	var unable *Unable
-	a.assignment.elsewhere = errors.As(err, &unable)
+	_, a.assignment.elsewhere = errors.AsType[*Unable](err)
 	a.fail(err.Error())
 }
 

@@ -1,6 +1,7 @@
 package control
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -238,13 +239,7 @@ func (a *Agent) sendFrames(c *Collected) {
 
 // before reports whether the event that caused f precedes the event that caused o.
 func (f *Failure) before(o *Failure) bool {
-	switch {
-	case f.Time != o.Time:
-		return f.Time < o.Time
-	case f.Key != o.Key:
-		return f.Key < o.Key
-	}
-	return f.Seq < o.Seq
+	return cmp.Or(cmp.Compare(f.Time, o.Time), cmp.Compare(f.Key, o.Key), cmp.Compare(f.Seq, o.Seq)) < 0
 }
 
 // runDeferred performs the actions that must wait until no region is in a time slice: the end of

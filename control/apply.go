@@ -2,6 +2,7 @@ package control
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
@@ -12,6 +13,7 @@ import (
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/loadbalance"
+	"github.com/simnode/simnode/stored"
 )
 
 // Apply returns the state after a command, and the command's answer. It does not modify s or
@@ -92,9 +94,7 @@ func (s *State) found(c *Found) error {
 		return fmt.Errorf("this cluster is %q, not %q: a data directory serves one cluster", s.Cluster, c.Cluster)
 	}
 	s.Cluster = c.Cluster
-	if s.ID == "" {
-		s.ID = c.ID
-	}
+	s.ID = cmp.Or(s.ID, c.ID)
 	return nil
 }
 
@@ -136,9 +136,9 @@ func (s *State) upload(c *Upload) error {
 	n.Data = make([]byte, 0, end)
 	n.Data = append(append(n.Data, b.Data...), c.Data...)
 	if len(n.Data) == n.Size {
-		if sum := sha256.Sum256(n.Data); hex.EncodeToString(sum[:]) != n.Hash {
+		if sum := stored.Hash(n.Data); sum != n.Hash {
 			s.dropBundle(n.Hash)
-			return fmt.Errorf("bundle %s arrived whole but has the hash %s: send it again", short(n.Hash), short(hex.EncodeToString(sum[:])))
+			return fmt.Errorf("bundle %s arrived whole but has the hash %s: send it again", short(n.Hash), short(sum))
 		}
 		n.Complete = true
 	}
@@ -162,12 +162,7 @@ func (s *State) needed(hash string) bool {
 
 // dropIdle drops the oldest bundles that no job needs, until at most MaxIdle of them remain.
 func (s *State) dropIdle() {
-	idle := 0
-	for _, b := range s.Bundles {
-		if !s.needed(b.Hash) {
-			idle++
-		}
-	}
+	idle := count(s.Bundles, func(b *Bundle) bool { return !s.needed(b.Hash) })
 	if idle <= MaxIdle {
 		return
 	}
@@ -178,6 +173,16 @@ func (s *State) dropIdle() {
 		idle--
 		return true
 	})
+}
+
+// count returns the number of elements that match.
+func count[T any](list []T, matches func(T) bool) (n int) {
+	for _, x := range list {
+		if matches(x) {
+			n++
+		}
+	}
+	return n
 }
 
 const noBundle = "is not here or not whole"
@@ -198,13 +203,7 @@ func (s *State) submit(c *Submit, at int64) (string, error) {
 	if b == nil || !b.Complete {
 		return "", fmt.Errorf("bundle %s %s: upload it before the job", short(c.Bundle), noBundle)
 	}
-	waiting := 0
-	for _, j := range s.Jobs {
-		if !j.Phase.Ended() {
-			waiting++
-		}
-	}
-	if waiting >= MaxJobs {
+	if waiting := count(s.Jobs, func(j *Job) bool { return !j.Phase.Ended() }); waiting >= MaxJobs {
 		return "", fmt.Errorf("the queue is full (%d jobs are waiting): stop one or try again later", waiting)
 	}
 	s.NextJob++
@@ -251,12 +250,7 @@ func (s *State) put(j *Job) {
 	if !s.needed(j.Bundle) {
 		s.dropBundle(j.Bundle)
 	}
-	ended := 0
-	for _, x := range s.Jobs {
-		if x.Phase.Ended() {
-			ended++
-		}
-	}
+	ended := count(s.Jobs, func(x *Job) bool { return x.Phase.Ended() })
 	s.Jobs = slices.DeleteFunc(s.Jobs, func(x *Job) bool {
 		if ended <= KeptJobs || !x.Phase.Ended() {
 			return false
@@ -372,10 +366,7 @@ func (c *Command) check() error {
 }
 
 func (c *Found) check() error {
-	if err := checkText("id of a cluster", c.ID, 0, 64); err != nil {
-		return err
-	}
-	return checkText("name of a cluster", c.Cluster, 1, 256)
+	return cmp.Or(checkText("id of a cluster", c.ID, 0, 64), checkText("name of a cluster", c.Cluster, 1, 256))
 }
 
 func checkText(what, text string, least, most int) error {
@@ -405,28 +396,18 @@ func (c *Upload) check() error {
 }
 
 func (c *Submit) check() error {
-	if err := checkHash(c.Bundle); err != nil {
-		return err
-	}
-	if err := checkText("name of a scenario", c.Name, 0, 4096); err != nil {
-		return err
-	}
-	if err := checkText("key of a job", c.Key, 0, MaxKey); err != nil {
-		return err
-	}
-	if err := checkText("name of a user", c.User, 0, MaxUser); err != nil {
+	if err := cmp.Or(
+		checkHash(c.Bundle),
+		checkText("name of a scenario", c.Name, 0, 4096),
+		checkText("key of a job", c.Key, 0, MaxKey),
+		checkText("name of a user", c.User, 0, MaxUser),
+	); err != nil {
 		return err
 	}
 	if c.MostRegions < 0 {
 		return fmt.Errorf("%d regions at most: 0 is no bound, 1 or more is one", c.MostRegions)
 	}
-	if err := lbts.CheckPace(c.Pace); err != nil {
-		return err
-	}
-	if err := errors.Join(c.From.check(), checkApart(c.Apart)); err != nil {
-		return err
-	}
-	return c.Spec.Check()
+	return cmp.Or(lbts.CheckPace(c.Pace), errors.Join(c.From.check(), checkApart(c.Apart)), c.Spec.Check())
 }
 
 // Check validates the settings independently of the scenario.
@@ -460,13 +441,7 @@ func (s *Spec) Check() error {
 }
 
 func (c *Start) check() error {
-	if err := checkText("job", c.Job, 1, 64); err != nil {
-		return err
-	}
-	if err := c.Restore.check(); err != nil {
-		return err
-	}
-	return checkMembers(c.Members, c.Boots, c.Owner, c.Recorder)
+	return cmp.Or(checkText("job", c.Job, 1, 64), c.Restore.check(), checkMembers(c.Members, c.Boots, c.Owner, c.Recorder))
 }
 
 // checkMembers validates an assignment of regions to members. Names must be unique, and each member
@@ -484,10 +459,7 @@ func checkMembers(members, boots []string, owner []int, recorder int) error {
 	}
 	seen := make(map[string]bool, len(members)) // looked up, never iterated
 	for i, name := range members {
-		if err := checkText("name of a node", name, 1, 256); err != nil {
-			return err
-		}
-		if err := checkText("process of a node", boots[i], 0, 256); err != nil {
+		if err := cmp.Or(checkText("name of a node", name, 1, 256), checkText("process of a node", boots[i], 0, 256)); err != nil {
 			return err
 		}
 		if seen[name] {
@@ -509,10 +481,7 @@ func checkMembers(members, boots []string, owner []int, recorder int) error {
 }
 
 func (c *End) check() error {
-	if err := checkText("job", c.Job, 1, 64); err != nil {
-		return err
-	}
-	if err := checkText("reason", c.Reason, 0, maxText); err != nil {
+	if err := cmp.Or(checkText("job", c.Job, 1, 64), checkText("reason", c.Reason, 0, maxText)); err != nil {
 		return err
 	}
 	if !c.Phase.Ended() {

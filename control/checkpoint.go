@@ -1,6 +1,7 @@
 package control
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -207,10 +208,7 @@ func Needed(kept []Checkpoint) (list []uint64) {
 
 // keep returns the checkpoints in list that the policy retains, but at most the newest MostKept.
 func (s *Checkpoints) keep(list []Checkpoint) (kept []Checkpoint) {
-	last := s.KeepLast
-	if last == 0 {
-		last = DefaultKeepLast
-	}
+	last := cmp.Or(s.KeepLast, DefaultKeepLast)
 	for i := range list {
 		c := &list[i]
 		if i >= len(list)-last || s.KeepEvery > 0 && c.Number/s.KeepEvery > c.Parent/s.KeepEvery {

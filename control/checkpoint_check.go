@@ -1,6 +1,7 @@
 package control
 
 import (
+	"cmp"
 	"encoding/hex"
 	"fmt"
 )
@@ -78,10 +79,7 @@ func (p *CheckpointPart) check(number uint64) error {
 }
 
 func (c *Recover) check() error {
-	if err := checkText("job", c.Job, 1, 64); err != nil {
-		return err
-	}
-	if err := checkText("reason", c.Reason, 0, maxLoss); err != nil {
+	if err := cmp.Or(checkText("job", c.Job, 1, 64), checkText("reason", c.Reason, 0, maxLoss)); err != nil {
 		return err
 	}
 	if c.Hop < 0 {
@@ -100,10 +98,7 @@ func (c *Recover) check() error {
 			return err
 		}
 	}
-	if err := c.Restore.check(); err != nil {
-		return err
-	}
-	return checkMembers(c.Members, c.Boots, c.Owner, c.Recorder)
+	return cmp.Or(c.Restore.check(), checkMembers(c.Members, c.Boots, c.Owner, c.Recorder))
 }
 
 func (d *Damage) check() error {

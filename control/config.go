@@ -73,13 +73,11 @@ func (c Config) withDefaults() Config {
 	c.UnableWait = orDefault(c.UnableWait, 2*time.Minute)
 	c.GatherFor = orDefault(c.GatherFor, time.Second)
 	c.PauseLimit = orDefault(c.PauseLimit, time.Minute)
-	if c.MostRecoveries <= 0 {
-		c.MostRecoveries = 10
-	}
+	c.MostRecoveries = orDefault(c.MostRecoveries, 10)
 	return c
 }
 
-func orDefault(d, def time.Duration) time.Duration {
+func orDefault[T int | time.Duration](d, def T) T {
 	if d <= 0 {
 		return def
 	}

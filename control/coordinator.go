@@ -74,11 +74,7 @@ func (c *Coordinator) Counts() CoordinatorCounts { return c.counts }
 // Step processes one input and returns the actions to perform, in order. The time now is measured
 // from the coordinator's creation. The result is valid until the next call.
 func (c *Coordinator) Step(now time.Duration, in Input) []Output {
-	c.clock.step(now)
-	c.out = c.out[:0]
-	c.handleInput(in)
-	c.drive()
-	return c.out
+	return c.StepAll(now, []Input{in})
 }
 
 // StepAll is like Step for several inputs at once. It computes the outputs only once, which is

@@ -41,15 +41,12 @@ func appendEnvelope(dst []byte, m *Envelope) []byte {
 
 func (r *reader) envelope(h Header) *Envelope {
 	m := &Envelope{Header: h, Coordinator: r.text("coordinator")}
-	if n := r.count("letters", r.Len(), 4); n > 0 {
-		m.Letters = make([]Letter, n)
-	}
-	for i := range m.Letters {
+	m.Letters = readList(r, "letters", r.Len(), 4, func() Letter {
 		member, kind := r.index("member", MaxMembers), r.byte("kind")
 		if !relayed(kind) {
 			r.fail("%s is in an envelope", kindName(kind))
 		}
-		m.Letters[i] = Letter{member, r.message(kind)}
-	}
+		return Letter{member, r.message(kind)}
+	})
 	return m
 }

@@ -1,6 +1,7 @@
 package control
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -43,10 +44,7 @@ func (o *Origin) check() error {
 	if o == nil {
 		return nil
 	}
-	if err := checkText("name of an archived run", o.Run, 1, 256); err != nil {
-		return err
-	}
-	if err := o.Checkpoint.check(); err != nil {
+	if err := cmp.Or(checkText("name of an archived run", o.Run, 1, 256), o.Checkpoint.check()); err != nil {
 		return err
 	}
 	if len(o.Checkpoint.Chain) == 0 {

@@ -1,6 +1,7 @@
 package control
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -210,9 +211,7 @@ func chooseCheckpoint(job *Job, able []Node, damaged []Damage, wait holderWait) 
 		if missing == nil {
 			return from, r, nil
 		}
-		if first == nil {
-			first = missing
-		}
+		first = cmp.Or(first, missing)
 		if !missing.permanent && wait.older {
 			return nil, nil, missing
 		}

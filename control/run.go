@@ -389,7 +389,7 @@ func (c *Coordinator) advanceSteps() {
 				c.afterFrozen()
 			}
 		case stepCompletingCut:
-			if r.all(func(m *member) bool { return m.cut == r.cut }) {
+			if r.cutComplete() {
 				r.step = stepSettling
 				c.ask()
 			}
@@ -407,7 +407,7 @@ func (c *Coordinator) advanceSteps() {
 		case stepRunning:
 			c.advance()
 		case stepCutting:
-			if r.all(func(m *member) bool { return m.cut == r.cut }) {
+			if r.cutComplete() {
 				c.reopen()
 			}
 		case stepEnding:
@@ -451,7 +451,7 @@ func (c *Coordinator) afterFrozen() {
 	case r.cut == 0 && r.job.Restore != nil:
 		r.step = stepRestoring
 		c.ask()
-	case len(r.behindCut()) > 0:
+	case !r.cutComplete():
 		r.step = stepCompletingCut
 		c.ask()
 	default:
@@ -460,15 +460,8 @@ func (c *Coordinator) afterFrozen() {
 	}
 }
 
-// behindCut lists members that have not completed the last cut.
-func (r *run) behindCut() (list []int) {
-	for i := range r.members {
-		if r.members[i].cut != r.cut {
-			list = append(list, i)
-		}
-	}
-	return list
-}
+// cutComplete reports whether all members have completed the last cut.
+func (r *run) cutComplete() bool { return r.all(func(m *member) bool { return m.cut == r.cut }) }
 
 // startSolver starts the solver from the members' Full messages.
 func (c *Coordinator) startSolver() {

@@ -1,6 +1,9 @@
 package control
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+)
 
 // Limits of Job.Stops.
 const (
@@ -19,10 +22,7 @@ type NoteStop struct {
 }
 
 func (c *NoteStop) check() error {
-	if err := checkText("job", c.Job, 1, 64); err != nil {
-		return err
-	}
-	return checkText("reason for a stop", c.Text, 1, MaxStop)
+	return cmp.Or(checkText("job", c.Job, 1, 64), checkText("reason for a stop", c.Text, 1, MaxStop))
 }
 
 func (s *State) noteStop(c *NoteStop) error {

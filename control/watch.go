@@ -2,6 +2,7 @@ package control
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -54,15 +55,8 @@ func (c *Coordinator) watchMember(i int) {
 // dead reports whether gossip suspects a member's process or no longer lists it. It returns false
 // until the first Members input.
 func (c *Coordinator) dead(m *member) bool {
-	if !c.haveGossip {
-		return false
-	}
-	for _, n := range c.nodes {
-		if n.Name == m.name && n.Boot == m.boot {
-			return !n.Alive
-		}
-	}
-	return true
+	alive := func(n Node) bool { return n.Name == m.name && n.Boot == m.boot && n.Alive }
+	return c.haveGossip && !slices.ContainsFunc(c.nodes, alive)
 }
 
 func (c *Coordinator) lossReason(m *member, silent time.Duration) string {

@@ -52,11 +52,7 @@ func Append(dst []byte, m Message) []byte {
 	case *Report:
 		return appendAsides(appendReports(dst, m.Regions), &m.Asides)
 	case *CutDone:
-		dst = number(number(dst, m.Number), uint64(len(m.Next)))
-		for _, t := range m.Next {
-			dst = appendTime(dst, t)
-		}
-		return appendAsides(appendLookahead(dst, m.Lookahead), &m.Asides)
+		return appendAsides(numbers(numbers(number(dst, m.Number), m.Next), m.Lookahead), &m.Asides)
 	case *Recorded:
 		return blob(dst, m.Result)
 	case *Broken:
@@ -98,10 +94,7 @@ func IsBatch(message []byte) bool { return len(message) > 0 && message[0] == kin
 
 func appendPart(dst []byte, p *CheckpointPart) []byte {
 	dst = text(text(text(dst, p.Member), p.Boot), p.Partner)
-	dst = number(flag(dst, p.Archived), uint64(len(p.Regions)))
-	for _, r := range p.Regions {
-		dst = number(dst, uint64(r))
-	}
+	dst = numbers(flag(dst, p.Archived), p.Regions)
 	dst = number(number(text(dst, p.Root), p.Base), uint64(p.Chunks))
 	for _, n := range [...]uint64{p.Bytes, p.Entities, p.Events, p.Digest} {
 		dst = number(dst, n)
@@ -122,10 +115,10 @@ func flag(dst []byte, on bool) []byte {
 	return append(dst, 0)
 }
 
-func numbers(dst []byte, list []uint64) []byte {
+func numbers[T ~int | ~int64 | ~uint64](dst []byte, list []T) []byte {
 	dst = number(dst, uint64(len(list)))
 	for _, n := range list {
-		dst = number(dst, n)
+		dst = number(dst, uint64(n))
 	}
 	return dst
 }
@@ -324,15 +317,11 @@ func (r *reader) message(kind byte) Message {
 	case kindObserved:
 		return &Observed{h, r.number("frame"), r.blob("observations")}
 	case kindFinal:
-		return r.final(h)
+		last := r.flag("last")
+		return &Final{h, r.blob("result"), last}
 	}
 	r.Fail(&Malformed{0, fmt.Sprintf("kind %d is unknown", kind)})
 	return nil
-}
-
-func (r *reader) final(h Header) Message {
-	last := r.flag("last")
-	return &Final{h, r.blob("result"), last}
 }
 
 func (r *reader) finish(h Header) *Finish {
@@ -359,69 +348,42 @@ func (r *reader) frozen(h Header) *Frozen {
 
 func (r *reader) part() CheckpointPart {
 	p := CheckpointPart{Member: r.text("node"), Boot: r.text("process"), Partner: r.text("partner"), Archived: r.flag("archived")}
-	for n := r.count("regions", MaxRegions, 1); n > 0; n-- {
-		p.Regions = append(p.Regions, r.index("region", MaxRegions))
-	}
+	p.Regions = readList(r, "regions", MaxRegions, 1, func() int { return r.index("region", MaxRegions) })
 	p.Root, p.Base, p.Chunks = r.text("root"), r.number("base"), r.index("chunks", math.MaxInt32)
 	p.Bytes, p.Entities, p.Events, p.Digest = r.number("bytes"), r.number("entities"), r.number("events"), r.number("digest")
 	return p
 }
 
 func (r *reader) full(h Header) *Full {
-	m := &Full{Header: h}
-	for n := r.count("regions", MaxRegions, 3); n > 0; n-- {
-		m.Regions = append(m.Regions, RegionState{r.index("region", MaxRegions), r.time("next event"), r.time("bound")})
-	}
-	m.Shape = r.shape()
-	m.Asides = r.asides()
-	return m
+	regions := readList(r, "regions", MaxRegions, 3, func() RegionState {
+		return RegionState{r.index("region", MaxRegions), r.time("next event"), r.time("bound")}
+	})
+	return &Full{h, regions, r.shape(), r.asides()}
 }
 
 func (r *reader) grants() []lbts.Grant {
-	n := r.count("grants", MaxRegions, 3)
-	if n == 0 {
-		return nil
-	}
-	list := make([]lbts.Grant, n)
-	for i := range list {
-		list[i] = lbts.Grant{Region: r.index("region", MaxRegions), Bound: r.time("bound"), Needs: r.needs()}
-	}
-	return list
+	return readList(r, "grants", MaxRegions, 3, func() lbts.Grant {
+		return lbts.Grant{Region: r.index("region", MaxRegions), Bound: r.time("bound"), Needs: r.needs()}
+	})
 }
 
-func (r *reader) needs() (list []lbts.Need) {
-	if n := r.count("needs", MaxRegions, 2); n > 0 {
-		list = make([]lbts.Need, n)
-	}
-	for i := range list {
-		list[i] = lbts.Need{From: r.index("region", MaxRegions), Batch: r.number("frame")}
-	}
-	return list
+func (r *reader) needs() []lbts.Need {
+	return readList(r, "needs", MaxRegions, 2, func() lbts.Need {
+		return lbts.Need{From: r.index("region", MaxRegions), Batch: r.number("frame")}
+	})
 }
 
 func (r *reader) reports() []lbts.Report {
-	n := r.count("reports", MaxRegions, 4)
-	if n == 0 {
-		return nil
-	}
-	list := make([]lbts.Report, n)
-	for i := range list {
-		x := &list[i]
+	return readList(r, "reports", MaxRegions, 4, func() (x lbts.Report) {
 		x.Region, x.Next = r.index("region", MaxRegions), r.time("next event")
-		if k := r.count("channels sent on", MaxRegions, 3); k > 0 {
-			x.Sent = make([]lbts.Sent, k)
-		}
-		for j := range x.Sent {
-			x.Sent[j] = lbts.Sent{To: r.index("region", MaxRegions), Batch: r.number("frame"), Least: r.time("least time")}
-		}
-		if k := r.count("channels received from", MaxRegions, 2); k > 0 {
-			x.Received = make([]lbts.Received, k)
-		}
-		for j := range x.Received {
-			x.Received[j] = lbts.Received{From: r.index("region", MaxRegions), Batch: r.number("frame")}
-		}
-	}
-	return list
+		x.Sent = readList(r, "channels sent on", MaxRegions, 3, func() lbts.Sent {
+			return lbts.Sent{To: r.index("region", MaxRegions), Batch: r.number("frame"), Least: r.time("least time")}
+		})
+		x.Received = readList(r, "channels received from", MaxRegions, 2, func() lbts.Received {
+			return lbts.Received{From: r.index("region", MaxRegions), Batch: r.number("frame")}
+		})
+		return x
+	})
 }
 
 func (r *reader) asides() Asides {
@@ -494,27 +456,11 @@ func (r *reader) time(what string) sim.Time {
 func (r *reader) duration(what string) sim.Duration { return sim.Duration(r.time(what)) }
 
 func (r *reader) times(what string) []sim.Time {
-	n := r.count(what, MaxRegions, 1)
-	if n == 0 {
-		return nil
-	}
-	list := make([]sim.Time, n)
-	for i := range list {
-		list[i] = r.time(what)
-	}
-	return list
+	return readList(r, what, MaxRegions, 1, func() sim.Time { return r.time(what) })
 }
 
 func (r *reader) numbers(what string) []uint64 {
-	n := r.count(what, MaxMembers, 1)
-	if n == 0 {
-		return nil
-	}
-	list := make([]uint64, n)
-	for i := range list {
-		list[i] = r.number(what)
-	}
-	return list
+	return readList(r, what, MaxMembers, 1, func() uint64 { return r.number(what) })
 }
 
 // index reads a number, and fails the reader unless it is below most.
@@ -536,6 +482,17 @@ func (r *reader) count(what string, most, size int) int {
 		return 0
 	}
 	return int(n)
+}
+
+// readList reads a list's length as count does, and then each element. An empty list is nil.
+func readList[T any](r *reader, what string, most, size int, element func() T) (list []T) {
+	if n := r.count(what, most, size); n > 0 {
+		list = make([]T, n)
+	}
+	for i := range list {
+		list[i] = element()
+	}
+	return list
 }
 
 func (r *reader) blob(what string) []byte {

@@ -34,7 +34,7 @@ func (r *reader) agenda() Agenda {
 
 func appendShape(dst []byte, s *Shape) []byte {
 	dst = appendDuration(appendDuration(appendTime(dst, s.End), s.CutEvery), s.StopEvery)
-	dst = number(appendLookahead(dst, s.Lookahead), s.Digest)
+	dst = number(numbers(dst, s.Lookahead), s.Digest)
 	return float(number(float(blob(dst, s.Map), s.Margin), uint64(s.Workers)), s.Capacity)
 }
 
@@ -45,19 +45,8 @@ func (r *reader) shape() Shape {
 	}
 }
 
-func appendLookahead(dst []byte, list []sim.Duration) []byte {
-	dst = number(dst, uint64(len(list)))
-	for _, d := range list {
-		dst = appendDuration(dst, d)
-	}
-	return dst
-}
-
-func (r *reader) lookahead() (list []sim.Duration) {
-	for range r.count("lookahead", MaxRegions*MaxRegions, 1) {
-		list = append(list, r.duration("lookahead"))
-	}
-	return list
+func (r *reader) lookahead() []sim.Duration {
+	return readList(r, "lookahead", MaxRegions*MaxRegions, 1, func() sim.Duration { return r.duration("lookahead") })
 }
 
 func appendCounters(dst []byte, list []loadbalance.Counters) []byte {
@@ -68,14 +57,13 @@ func appendCounters(dst []byte, list []loadbalance.Counters) []byte {
 	return dst
 }
 
-func (r *reader) counters() (list []loadbalance.Counters) {
-	for range r.count("counters", MaxRegions, 4) {
-		list = append(list, loadbalance.Counters{
+func (r *reader) counters() []loadbalance.Counters {
+	return readList(r, "counters", MaxRegions, 4, func() loadbalance.Counters {
+		return loadbalance.Counters{
 			Busy: time.Duration(r.duration("busy time")), Events: r.number("events"),
 			Entities: r.index("entities", math.MaxInt32), Ghosts: r.index("ghosts", math.MaxInt32),
-		})
-	}
-	return list
+		}
+	})
 }
 
 func appendSamples(dst []byte, regions [][]loadbalance.Sample) []byte {
@@ -90,16 +78,13 @@ func appendSamples(dst []byte, regions [][]loadbalance.Sample) []byte {
 	return dst
 }
 
-func (r *reader) samples() (regions [][]loadbalance.Sample) {
-	for range r.count("sampled regions", MaxRegions, 1) {
-		var list []loadbalance.Sample
-		for range r.count("samples", maxSamples, 6) {
-			list = append(list, loadbalance.Sample{
+func (r *reader) samples() [][]loadbalance.Sample {
+	return readList(r, "sampled regions", MaxRegions, 1, func() []loadbalance.Sample {
+		return readList(r, "samples", maxSamples, 6, func() loadbalance.Sample {
+			return loadbalance.Sample{
 				Pos:      sim.Vec{X: r.float("x"), Y: r.float("y"), Z: r.float("z")},
 				Entities: r.float("entities"), Active: r.flag("active"), Pairs: r.index("pairs", math.MaxInt32),
-			})
-		}
-		regions = append(regions, list)
-	}
-	return regions
+			}
+		})
+	})
 }
