@@ -111,15 +111,9 @@ func runSeed(seed uint64, o *Options, refs *references) *Result {
 // seed.
 func Campaign(ctx context.Context, o Options) *Report {
 	c := &campaign{o: o, refs: newReferences(), next: o.Seed}
-	if c.o.Again == 0 {
-		c.o.Again = 50
-	}
-	if c.o.MostFindings == 0 {
-		c.o.MostFindings = 5
-	}
-	if c.o.Workers == 0 {
-		c.o.Workers = limits.Processors()
-	}
+	c.o.Again = cmp.Or(o.Again, 50)
+	c.o.MostFindings = cmp.Or(o.MostFindings, 5)
+	c.o.Workers = cmp.Or(o.Workers, limits.Processors())
 	start := time.Now()
 	var group sync.WaitGroup
 	for range c.o.Workers {

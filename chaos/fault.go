@@ -161,15 +161,9 @@ func (w *world) leave(h *host, f *fault) func() {
 // putBack kills a host's process, replaces its disk with old, and starts a new process a second
 // later.
 func (w *world) putBack(h *host, old *disk) {
-	if h.p != nil {
-		h.kill()
-	}
+	h.kill()
 	h.disk = old
-	w.after(time.Second, func() {
-		if h.p == nil {
-			h.start()
-		}
-	})
+	w.after(time.Second, h.revive)
 }
 
 // triggerAmbush is called when the members start a cut or the end of the run. It schedules an

@@ -22,15 +22,11 @@ type gossip struct {
 }
 
 func newGossip(w *world, seed uint64) *gossip {
-	g := &gossip{w: w, r: newStream(seed, streamGossip)}
-	for range w.hosts {
-		g.heard = append(g.heard, make([]time.Duration, len(w.hosts)))
-		g.boot = append(g.boot, make([]string, len(w.hosts)))
-		g.leaving = append(g.leaving, make([]bool, len(w.hosts)))
-		g.draining = append(g.draining, make([]bool, len(w.hosts)))
-		g.lastView = append(g.lastView, nil)
+	n := len(w.hosts)
+	return &gossip{
+		w: w, r: newStream(seed, streamGossip), lastView: make([][]control.Node, n),
+		heard: square[time.Duration](n), boot: square[string](n), leaving: square[bool](n), draining: square[bool](n),
 	}
-	return g
 }
 
 // round runs one round of gossip on every running node, and schedules the next round.

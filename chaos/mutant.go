@@ -115,17 +115,20 @@ func changes[T control.Message](change func(p *process, m T)) func(*process, con
 	}
 }
 
-// asidesOf returns the additional data (control.Asides) that a report carries, or nil.
-func asidesOf(m control.Message) *control.Asides {
-	switch m := m.(type) {
-	case *control.Report:
-		return &m.Asides
-	case *control.Full:
-		return &m.Asides
-	case *control.CutDone:
-		return &m.Asides
+// changesAsides returns a Mutant.send function that applies change to the control.Asides of every
+// message that has them.
+func changesAsides(change func(*control.Asides)) func(*process, control.Message) control.Message {
+	return func(_ *process, m control.Message) control.Message {
+		switch m := m.(type) {
+		case *control.Report:
+			change(&m.Asides)
+		case *control.Full:
+			change(&m.Asides)
+		case *control.CutDone:
+			change(&m.Asides)
+		}
+		return m
 	}
-	return nil
 }
 
 // Mutants returns a new instance of every mutant that seeds without participants catch. Mutants
@@ -219,24 +222,9 @@ func reportMutants() []*Mutant {
 				m.Regions[i].Next = m.Regions[i].Next.Add(1)
 			}
 		})},
-		{Name: "reports forget failures", send: func(_ *process, m control.Message) control.Message {
-			if a := asidesOf(m); a != nil {
-				a.Failure = nil
-			}
-			return m
-		}},
-		{Name: "reports forget that an entity asked for the end", send: func(_ *process, m control.Message) control.Message {
-			if a := asidesOf(m); a != nil {
-				a.StopAsked = false
-			}
-			return m
-		}},
-		{Name: "reports forget observations", send: func(_ *process, m control.Message) control.Message {
-			if a := asidesOf(m); a != nil {
-				a.Observed = 0
-			}
-			return m
-		}},
+		{Name: "reports forget failures", send: changesAsides(func(a *control.Asides) { a.Failure = nil })},
+		{Name: "reports forget that an entity asked for the end", send: changesAsides(func(a *control.Asides) { a.StopAsked = false })},
+		{Name: "reports forget observations", send: changesAsides(func(a *control.Asides) { a.Observed = 0 })},
 	}
 }
 

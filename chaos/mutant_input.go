@@ -5,7 +5,6 @@ import (
 
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/live/gate"
-	"github.com/simnode/simnode/sim"
 )
 
 // updates brings the journal of a task up to a gate.
@@ -44,55 +43,4 @@ func (m *Mutant) shown(s *control.State) *control.State {
 		seen.Jobs = append(seen.Jobs, &j)
 	}
 	return &seen
-}
-
-// inputMutants returns the mutants that only seeds with participants can catch.
-func inputMutants() []*Mutant {
-	return []*Mutant{
-		{Name: "a member loses an input", extend: func(j *sim.Journal, inputs []sim.Input, fence sim.Time) {
-			j.Extend(inputs[min(len(inputs), 1):], fence)
-		}},
-		{Name: "a member takes an input twice", extend: func(j *sim.Journal, inputs []sim.Input, fence sim.Time) {
-			j.Extend(append(inputs, inputs[:min(len(inputs), 1)]...), fence)
-		}},
-		{Name: "simultaneous inputs keep the order of the log", extend: func(j *sim.Journal, inputs []sim.Input, fence sim.Time) {
-			for i := range inputs {
-				inputs[i].Participant, inputs[i].Sequence = "", uint64(j.Extended()+i)
-			}
-			j.Extend(inputs, fence)
-		}},
-		{Name: "a member is a tick ahead of the fence", extend: func(j *sim.Journal, inputs []sim.Input, fence sim.Time) {
-			j.Extend(inputs, fence.Add(1))
-		}},
-		{Name: "a member moves its fence only with an input", extend: func(j *sim.Journal, inputs []sim.Input, fence sim.Time) {
-			if len(inputs) > 0 {
-				j.Extend(inputs, fence)
-			}
-		}},
-		{Name: "the log acknowledges an input that it drops", take: func(c *gate.Change, _ *gate.Participant) {
-			c.Inputs = c.Inputs[:len(c.Inputs)/2]
-		}},
-		{Name: "the log takes a repeat for new inputs", take: func(c *gate.Change, p *gate.Participant) {
-			if c.Next != p.Next {
-				return
-			}
-			c.Inputs = slices.DeleteFunc(c.Inputs, func(in sim.Input) bool { return in.Time < p.Bound })
-			for i := range c.Inputs {
-				c.Inputs[i].Sequence, c.Next = c.Next, c.Next+1
-			}
-		}},
-		{Name: "a coordinator grants beyond the fence", gate: func(*control.Job) *gate.State { return nil }},
-		{Name: "a coordinator does not wait for participants to leave", gate: func(j *control.Job) *gate.State {
-			if j.Gate != nil && !slices.ContainsFunc(j.Gate.Participants, func(p gate.Participant) bool { return p.Gone == "" && p.Bound < sim.Time(30*sim.Second) }) {
-				return nil // no program ends later
-			}
-			return j.Gate
-		}},
-		{Name: "the floor at the fence is left out", send: func(p *process, m control.Message) control.Message {
-			if f, ok := m.(*control.Floor); ok && f.At == p.w.truth.jobs[f.Epoch].wanted.fence() && p.coord.Status().Saving == 0 {
-				return nil
-			}
-			return m
-		}},
-	}
 }

@@ -27,15 +27,18 @@ type network struct {
 }
 
 func newNetwork(w *world, seed uint64, nodes int) *network {
-	n := &network{w: w, r: newStream(seed, streamNetwork)}
-	for range nodes {
-		n.cut = append(n.cut, make([]int, nodes))
-		n.conn = append(n.conn, make([]int, nodes))
-		n.line = append(n.line, make([][][]byte, nodes))
-		n.due = append(n.due, make([]int, nodes))
-		n.last = append(n.last, make([]time.Duration, nodes))
+	return &network{
+		w: w, r: newStream(seed, streamNetwork), cut: square[int](nodes), conn: square[int](nodes),
+		line: square[[][]byte](nodes), due: square[int](nodes), last: square[time.Duration](nodes),
 	}
-	return n
+}
+
+// square returns a table with an entry for each pair of nodes.
+func square[T any](nodes int) (rows [][]T) {
+	for range nodes {
+		rows = append(rows, make([]T, nodes))
+	}
+	return rows
 }
 
 func (n *network) connection(a, b int) *int { return &n.conn[min(a, b)][max(a, b)] }

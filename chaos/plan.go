@@ -247,15 +247,7 @@ func drawLength(r *stream) time.Duration {
 // settle makes permanent crashes temporary where the cluster or its jobs cannot spare the node, and
 // computes the plan's length.
 func (p *plan) settle(s *settings) {
-	voters, workers := 0, 0
-	for _, role := range s.roles {
-		if role != control.Works {
-			voters++
-		}
-		if role != control.Coordinates {
-			workers++
-		}
-	}
+	workers, voters := s.countRoles()
 	spare, need := (voters-1)/2, 1
 	for _, j := range s.jobs {
 		if j.nodes != tooManyNodes {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"sort"
 	"sync"
 
 	"github.com/simnode/simnode/node"
@@ -86,22 +87,13 @@ func resultsOf(p *sim.Program, out *node.Outcome) (string, error) {
 
 // below returns the number of observations before t.
 func (r *reference) below(t sim.Time) int {
-	lo, hi := 0, len(r.obs)
-	for lo < hi {
-		mid := (lo + hi) / 2
-		if r.obs[mid].at < t {
-			lo = mid + 1
-		} else {
-			hi = mid
-		}
-	}
-	return lo
+	return sort.Search(len(r.obs), func(i int) bool { return r.obs[i].at >= t })
 }
 
 // references caches references for the seeds that share a program. It is safe for concurrent use.
 type references struct {
 	mu   sync.Mutex
-	kept map[refKey]*refEntry // looked up, never iterated
+	kept map[refKey]func() (*reference, error) // looked up, never iterated
 	ages []refKey
 }
 
@@ -110,24 +102,18 @@ type refKey struct {
 	trace bool
 }
 
-type refEntry struct {
-	once sync.Once
-	ref  *reference
-	err  error
-}
-
 // maxKept is the capacity of the cache of references.
 const maxKept = 64
 
-func newReferences() *references { return &references{kept: map[refKey]*refEntry{}} }
+func newReferences() *references { return &references{kept: map[refKey]func() (*reference, error){}} }
 
 func (c *references) of(seed uint64, trace bool) (*reference, error) {
 	k := refKey{seed, trace}
 	c.mu.Lock()
-	e := c.kept[k]
-	if e == nil {
-		e = &refEntry{}
-		c.kept[k] = e
+	get := c.kept[k]
+	if get == nil {
+		get = sync.OnceValues(func() (*reference, error) { return runReference(seed, -1, trace) })
+		c.kept[k] = get
 		c.ages = append(c.ages, k)
 		if len(c.ages) > maxKept {
 			delete(c.kept, c.ages[0])
@@ -135,6 +121,5 @@ func (c *references) of(seed uint64, trace bool) (*reference, error) {
 		}
 	}
 	c.mu.Unlock()
-	e.once.Do(func() { e.ref, e.err = runReference(seed, -1, trace) })
-	return e.ref, e.err
+	return get()
 }

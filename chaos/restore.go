@@ -180,13 +180,10 @@ func (e *executor) restored(s *task) {
 	}
 	s.restored = true
 	in := control.RestoreEnded{Epoch: s.job.Epoch}
-	switch {
-	case s.recorder != nil && !s.recorder.resumed:
+	if s.recorder != nil && !s.recorder.resumed {
 		in.Err = "nobody told what was recorded"
-	default:
-		if err := s.part.EndRestore(); err != nil {
-			in.Err = err.Error()
-		}
+	} else if err := s.part.EndRestore(); err != nil {
+		in.Err = err.Error()
 	}
 	s.truth.restoredAt(s)
 	e.p.put(in)

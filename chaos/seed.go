@@ -146,28 +146,16 @@ func drawSettings(seed uint64) *settings {
 	r := newStream(seed, streamTopology)
 	s := &settings{}
 	nodes := pick(r, 1, 2, 2, 3, 3, 3, 4, 4, 5, 6, 7, 8)
-	workers, voters := 0, 0
 	for range nodes {
 		role := pick(r, control.Both, control.Both, control.Both, control.Works, control.Coordinates)
-		if role != control.Coordinates {
-			workers++
-		}
-		if role != control.Works {
-			voters++
-		}
 		s.roles = append(s.roles, role)
 		s.workers = append(s.workers, 1+r.n(2))
 		s.rates = append(s.rates, 1)
 	}
-	if workers == 0 || voters == 0 {
+	if workers, voters := s.countRoles(); workers == 0 || voters == 0 {
 		s.roles[0] = control.Both
 	}
-	workers = 0
-	for _, role := range s.roles {
-		if role != control.Coordinates {
-			workers++
-		}
-	}
+	workers, _ := s.countRoles()
 	s.draw(newStream(seed, streamSettings))
 	for range pick(r, 1, 1, 1, 2) {
 		j := jobSettings{program: seed / programShare, trace: r.Bernoulli(0.5), at: r.in(0, 2*time.Second)}
@@ -185,6 +173,19 @@ func drawSettings(seed uint64) *settings {
 		s.drawRelays(newStream(seed, streamRelays))
 	}
 	return s
+}
+
+// countRoles returns the numbers of nodes that work and that vote.
+func (s *settings) countRoles() (workers, voters int) {
+	for _, role := range s.roles {
+		if role != control.Coordinates {
+			workers++
+		}
+		if role != control.Works {
+			voters++
+		}
+	}
+	return workers, voters
 }
 
 // drawSaves draws the checkpoint schedules and the timing of checkpoint storage.

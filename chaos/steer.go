@@ -79,9 +79,6 @@ func (u *user) step() {
 // force.
 func (u *user) noteHold(p *process) {
 	if at := p.coord.Position(); at.Steered {
-		if u.heldAt == nil {
-			u.heldAt = map[sim.Time]bool{} // looked up, never iterated
-		}
 		u.heldAt[at.Now] = true
 	}
 }

@@ -1,6 +1,7 @@
 package chaos
 
 import (
+	"slices"
 	"time"
 
 	"github.com/simnode/simnode/control"
@@ -48,12 +49,8 @@ type truth struct {
 }
 
 func newTruth(w *world) *truth {
-	t := &truth{w: w, jobs: map[uint64]*jobTruth{}}
-	for range w.hosts {
-		t.heard = append(t.heard, make([]time.Duration, len(w.hosts)))
-		t.well = append(t.well, make([]time.Duration, len(w.hosts)))
-	}
-	return t
+	n := len(w.hosts)
+	return &truth{w: w, jobs: map[uint64]*jobTruth{}, heard: square[time.Duration](n), well: square[time.Duration](n)}
 }
 
 // moved counts a process that leaves or joins, under the job's current phase. It counts nothing if
@@ -139,11 +136,8 @@ func (t *truth) claim(p *process, job *control.Job, me int) *jobTruth {
 		j = &jobTruth{
 			t: t, job: job, wanted: t.w.user.of(job),
 			procs: make([]*process, n), tasks: make([]*task, n), flights: make([][]flight, n*n),
-			moving: make([]int, n*n), sent: make([]uint64, n*n), got: make([]uint64, n*n), ran: make([]sim.Time, regions), eff: make([]sim.Time, regions), cutAt: -1,
+			moving: make([]int, n*n), sent: make([]uint64, n*n), got: make([]uint64, n*n), ran: slices.Repeat([]sim.Time{-1}, regions), eff: make([]sim.Time, regions), cutAt: -1,
 			checked: make([]sim.Time, regions),
-		}
-		for i := range j.ran {
-			j.ran[i] = -1
 		}
 		t.w.checkLabels(job)
 		t.jobs[job.Epoch] = j
@@ -270,14 +264,7 @@ func (t *truth) sent(p *process, to int, m control.Message) {
 	j.flights[k] = append(j.flights[k], f)
 }
 
-func (j *jobTruth) member(name string) int {
-	for m, x := range j.job.Members {
-		if x == name {
-			return m
-		}
-	}
-	return -1
-}
+func (j *jobTruth) member(name string) int { return slices.Index(j.job.Members, name) }
 
 // contents decodes an event frame.
 func (t *truth) contents(s *task, data []byte) (list []node.Content) {
@@ -341,10 +328,8 @@ func (t *truth) checkSlice(s *task) {
 		if fence := j.wanted.fence(); x.Now >= fence {
 			t.w.fail("region %d of %s ran an event at %v, beyond its fence at %v", x.Region, s.p.boot, x.Now, fence)
 		}
-		if j.cutting {
-			if x.Now >= j.cutAt {
-				t.w.fail("region %d of %s ran an event at %v while all cut at %v", x.Region, s.p.boot, x.Now, j.cutAt)
-			}
+		if j.cutting && x.Now >= j.cutAt {
+			t.w.fail("region %d of %s ran an event at %v while all cut at %v", x.Region, s.p.boot, x.Now, j.cutAt)
 		}
 		j.ran[x.Region] = x.Now
 	}

@@ -1,14 +1,13 @@
 package chaos
 
 import (
-	"crypto/sha256"
-	"encoding/hex"
 	"fmt"
 	"slices"
 	"time"
 
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/stored"
 )
 
 // user submits jobs, and pauses and stops them.
@@ -21,7 +20,7 @@ type user struct {
 	// steps is the random stream that decides when and how far a paused job is advanced.
 	steps *stream
 	// heldAt is the set of times that the job was at while a control.Hold was in force. Only at
-	// these times may the job cut twice.
+	// these times may the job cut twice. It is never iterated.
 	heldAt map[sim.Time]bool
 	// steered describes the last control.Hold that advanced the paused job.
 	steered steering
@@ -48,7 +47,7 @@ type wanted struct {
 }
 
 func newUser(w *world, seed uint64) *user {
-	u := &user{w: w, r: newStream(seed, streamUser), steps: newStream(seed, streamSteps)}
+	u := &user{w: w, r: newStream(seed, streamUser), steps: newStream(seed, streamSteps), heldAt: map[sim.Time]bool{}}
 	for _, j := range w.settings.jobs {
 		u.wanted = append(u.wanted, &wanted{jobSettings: j, spec: jobSpec{j.program, j.trace}})
 	}
@@ -89,17 +88,12 @@ func (u *user) satisfied() bool {
 func (u *user) submit(x *wanted) {
 	x.job = ""
 	x.submitKey = u.ask(control.Command{Submit: &control.Submit{
-		Name: "chaos", Bundle: hashOf(x.spec.bundle()), Pace: x.pace, Apart: x.apart,
+		Name: "chaos", Bundle: stored.Hash(x.spec.bundle()), Pace: x.pace, Apart: x.apart,
 		Spec: control.Spec{
 			Regions: x.regions, Nodes: x.nodes, Checkpoints: x.checkpoints, Balance: x.balance, Priority: x.priority, TimeLimit: x.timeLimit.Milliseconds(),
 			Participants: x.terms(),
 		},
 	}}, x.spec.bundle())
-}
-
-func hashOf(data []byte) string {
-	sum := sha256.Sum256(data)
-	return hex.EncodeToString(sum[:])
 }
 
 // ask proposes a command and returns its key at once. Retries are scheduled until the command is in
