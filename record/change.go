@@ -5,8 +5,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-
-	"github.com/simnode/simnode/sim"
 )
 
 // traced reports whether events were recorded, now or before the level was lowered.
@@ -135,16 +133,5 @@ func (r *Recorder) catchUp(fresh []*output) error {
 	for i, s := range r.series {
 		tables[i] = among(s.table)
 	}
-	return r.spool.read(r.series, func(o *sim.Observation) (bool, error) {
-		if o.Op == sim.OpMove {
-			return true, nil
-		}
-		if o.Series == sim.TraceSeries {
-			return true, events.write(r.eventRow(o))
-		}
-		if to := tables[o.Series]; to != nil {
-			return true, to.write(r.tableRow(r.series[o.Series], o))
-		}
-		return true, nil
-	})
+	return r.unspool(tables, events)
 }

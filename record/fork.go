@@ -18,8 +18,7 @@ func Fork(p *sim.Program, state []byte) (*Recorder, error) {
 		return nil, err
 	}
 	s, err := decodeState(state, r.series)
-	var change *ChangeError
-	if errors.As(err, &change) {
+	if change, ok := errors.AsType[*ChangeError](err); ok {
 		change.Remedy = "keep the parameters that decide it as they were"
 	}
 	if err != nil {

@@ -1,7 +1,9 @@
 package record
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 
 	"github.com/simnode/simnode/sim"
 )
@@ -34,10 +36,8 @@ func (l Level) String() string {
 
 // ParseLevel parses the name of a level.
 func ParseLevel(text string) (Level, error) {
-	for i, name := range Levels() {
-		if name == text {
-			return Level(i), nil
-		}
+	if i := slices.Index(Levels(), text); i >= 0 {
+		return Level(i), nil
 	}
 	return Off, fmt.Errorf("recording level %q: use off, summary, statistical or raw", text)
 }
@@ -133,10 +133,7 @@ type ChangeError struct {
 }
 
 func (e *ChangeError) Error() string {
-	remedy := e.Remedy
-	if remedy == "" {
-		remedy = "resume with the saved settings"
-	}
+	remedy := cmp.Or(e.Remedy, "resume with the saved settings")
 	return fmt.Sprintf("saved recording: the %s was %s and is now %s: %s", e.What, e.Saved, e.Asked, remedy)
 }
 

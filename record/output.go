@@ -156,9 +156,7 @@ func fileNames(tables []string) []string {
 	names := make([]string, len(tables))
 	for i, t := range tables {
 		base := strings.Map(fileRune, t)
-		if len(base) > 100 {
-			base = base[:100]
-		}
+		base = base[:min(len(base), 100)]
 		if strings.Trim(base, "-") == "" {
 			base = "table"
 		}

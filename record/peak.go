@@ -30,23 +30,14 @@ func (r *Recorder) Peak(index int) *Peak {
 	for _, k := range r.prog.Kinds {
 		p.kinds = append(p.kinds, k.Name)
 	}
-	m := s.meter
-	if l, ok := m.(*labeled); ok {
-		m = l.total
+	if l, ok := s.meter.(*labeled); ok {
 		for _, each := range l.each {
 			if g, ok := each.(*gauge); ok {
 				p.levels = append(p.levels, g.level)
 			}
 		}
 	}
-	switch m := m.(type) {
-	case *gauge:
-		p.Max = m.level
-	case *counter:
-		if p.Max = m.total.value(); m.rows {
-			p.Max = float64(m.count)
-		}
-	default:
+	if p.Max = r.Level(index); s.info.Kind == sim.SampleSeries {
 		p.Max = math.Inf(-1)
 	}
 	p.value.total = p.Max

@@ -38,7 +38,7 @@ func (q *quantiles) add(v float64) {
 	q.min, q.max = min(q.min, v), max(q.max, v)
 	q.n++
 	if q.counts != nil {
-		q.count(v)
+		q.count(bucket(v), 1)
 		return
 	}
 	if len(q.exact) < exactValues {
@@ -47,19 +47,19 @@ func (q *quantiles) add(v float64) {
 	}
 	q.counts = new([pages]*[1 << pageBits]int64)
 	for _, w := range q.exact {
-		q.count(w)
+		q.count(bucket(w), 1)
 	}
 	q.exact = nil
-	q.count(v)
+	q.count(bucket(v), 1)
 }
 
-func (q *quantiles) count(v float64) {
-	b := bucket(v)
+// count adds n values to bucket b.
+func (q *quantiles) count(b uint64, n int64) {
 	page := &q.counts[b>>pageBits]
 	if *page == nil {
 		*page = new([1 << pageBits]int64)
 	}
-	(*page)[b&(1<<pageBits-1)]++
+	(*page)[b&(1<<pageBits-1)] += n
 }
 
 // bucket returns the index of v's bucket. Indexes are ordered like the values.

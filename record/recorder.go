@@ -253,9 +253,7 @@ func (r *Recorder) Observe(obs []sim.Observation) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	err := r.take(obs)
-	if r.failed == nil {
-		r.failed = err
-	}
+	r.failed = cmp.Or(r.failed, err)
 	return err
 }
 
@@ -466,15 +464,22 @@ func (r *Recorder) fill(late []*output) error {
 			return err
 		}
 	}
+	tables := make([]table, len(r.series))
+	for i, s := range r.series {
+		tables[i] = s.late
+	}
+	return r.unspool(tables, r.lateEvents)
+}
+
+// unspool writes the spooled rows to tables, which is indexed by series, and the events to events.
+func (r *Recorder) unspool(tables []table, events table) error {
 	return r.spool.read(r.series, func(o *sim.Observation) (bool, error) {
-		if o.Op == sim.OpMove {
-			return true, nil
-		}
-		if o.Series == sim.TraceSeries {
-			return true, r.lateEvents.write(r.eventRow(o))
-		}
-		if s := r.series[o.Series]; s.late != nil {
-			return true, s.late.write(r.tableRow(s, o))
+		switch {
+		case o.Op == sim.OpMove:
+		case o.Series == sim.TraceSeries:
+			return true, events.write(r.eventRow(o))
+		case tables[o.Series] != nil:
+			return true, tables[o.Series].write(r.tableRow(r.series[o.Series], o))
 		}
 		return true, nil
 	})

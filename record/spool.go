@@ -6,6 +6,7 @@ import (
 	"hash/crc32"
 	"io"
 	"math"
+	"slices"
 
 	"github.com/simnode/simnode/sim"
 )
@@ -125,7 +126,7 @@ func readSpool(f io.ReaderAt, length int64, series []*series, yield func(o *sim.
 		if n > length-at-blockHead {
 			return &DamageError{spoolName + partial, reason(nil, "the block at byte %d has %d bytes, and %d are left", at, n, length-at-blockHead)}
 		}
-		body = grow(body, int(n))
+		body = slices.Grow(body[:0], int(n))[:n]
 		if _, err := io.ReadFull(in, body); err != nil {
 			return &DamageError{spoolName + partial, reason(err, "the block at byte %d is truncated", at)}
 		}
@@ -138,14 +139,6 @@ func readSpool(f io.ReaderAt, length int64, series []*series, yield func(o *sim.
 		at += blockHead + n
 	}
 	return nil
-}
-
-// grow returns a slice of n bytes, reusing b if its capacity suffices.
-func grow(b []byte, n int) []byte {
-	if cap(b) < n {
-		return make([]byte, n)
-	}
-	return b[:n]
 }
 
 func readBlock(body []byte, at int64, series []*series, yield func(o *sim.Observation) (bool, error)) (more bool, err error) {

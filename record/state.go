@@ -282,7 +282,7 @@ func (s *saved) readSeries(r *reader, declared *series) (out savedSeries, err er
 			out.recent.load(r, declared.size)
 		}
 		out.kept = int(r.integer(keptRows))
-		if s.level == Off || s.formats&formatLate != 0 {
+		if s.late() {
 			out.rows.load(r, out.kept, declared.size)
 		}
 	}
@@ -448,11 +448,7 @@ func (q *quantiles) load(r *reader) {
 			r.Fail(errInvalid)
 			return
 		}
-		page := &q.counts[bucket>>pageBits]
-		if *page == nil {
-			*page = new([1 << pageBits]int64)
-		}
-		(*page)[bucket&(1<<pageBits-1)] += n
+		q.count(bucket, n)
 		left -= n
 	}
 }

@@ -2,6 +2,7 @@ package summary
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"math"
@@ -18,10 +19,8 @@ import (
 
 // page renders the HTML report.
 func (r Run) page(s *Summary, pictures []sim.Picture) ([]byte, error) {
-	title, program := r.Scenario.Title, r.Scenario.Program
-	if title == "" {
-		title = program.Model.Name + ": " + program.Model.Summary
-	}
+	program := r.Scenario.Program
+	title := cmp.Or(r.Scenario.Title, program.Model.Name+": "+program.Model.Summary)
 	doc := report.Report{
 		Title: title, Model: s.Model, Scenario: s.Scenario, Facts: s.facts(), Overrides: setupOverrides(r.Scenario.Set),
 		Results: json.RawMessage(s.Results), End: program.End, Pictures: pictures, ModelPlots: program.Plots,

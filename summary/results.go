@@ -67,8 +67,8 @@ func (n *nuller) encode(results map[string]any) (data json.RawMessage, warnings 
 
 // nonFinite returns the number that encoding/json rejected, if err is such a rejection.
 func nonFinite(err error) (x float64, found bool) {
-	var refused *json.UnsupportedValueError
-	if !errors.As(err, &refused) || !refused.Value.CanFloat() {
+	refused, ok := errors.AsType[*json.UnsupportedValueError](err)
+	if !ok || !refused.Value.CanFloat() {
 		return 0, false
 	}
 	return refused.Value.Float(), true

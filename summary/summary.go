@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/bytesize"
+	"github.com/simnode/simnode/internal/base/numeral"
 	"github.com/simnode/simnode/record/report"
 	"github.com/simnode/simnode/sim"
 )
@@ -133,13 +134,7 @@ func formatRSS(n int64) string {
 }
 
 // Group formats a number with commas between thousands.
-func Group(n uint64) string {
-	s := strconv.FormatUint(n, 10)
-	for i := len(s) - 3; i > 0; i -= 3 {
-		s = s[:i] + "," + s[i:]
-	}
-	return s
-}
+func Group(n uint64) string { return numeral.Group(strconv.FormatUint(n, 10)) }
 
 // Print writes the summary in the given format.
 func (s *Summary) Print(w io.Writer, format string) error {

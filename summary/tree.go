@@ -4,9 +4,10 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
-	"sort"
 	"strconv"
 	"strings"
+
+	"github.com/simnode/simnode/internal/base/numeral"
 )
 
 // shownEntries is the number of entries of a list or map that the text shows. The JSON has all.
@@ -14,7 +15,7 @@ const shownEntries = 12
 
 // printTree prints decoded JSON, with map keys sorted.
 func printTree(b *bytes.Buffer, indent string, m map[string]any) {
-	keys := sortedKeys(m)
+	keys := numeral.SortedKeys(m)
 	width := 0
 	for _, k := range keys[:min(len(keys), shownEntries)] {
 		if _, section := m[k].(map[string]any); !section {
@@ -35,26 +36,6 @@ func printTree(b *bytes.Buffer, indent string, m map[string]any) {
 	}
 }
 
-// sortedKeys returns a map's keys: integers in numeric order, then the others in lexical order.
-func sortedKeys(m map[string]any) []string {
-	keys := make([]string, 0, len(m))
-	for k := range m {
-		keys = append(keys, k)
-	}
-	sort.Slice(keys, func(i, j int) bool {
-		a, errA := strconv.ParseInt(keys[i], 10, 64)
-		b, errB := strconv.ParseInt(keys[j], 10, 64)
-		switch {
-		case errA == nil && errB == nil && a != b:
-			return a < b
-		case (errA == nil) != (errB == nil):
-			return errA == nil
-		}
-		return keys[i] < keys[j]
-	})
-	return keys
-}
-
 // inline formats a value on one line.
 func inline(v any) string {
 	switch v := v.(type) {
@@ -62,10 +43,6 @@ func inline(v any) string {
 		return "-"
 	case json.Number:
 		return number(v)
-	case string:
-		return v
-	case bool:
-		return strconv.FormatBool(v)
 	case []any:
 		var parts []string
 		for i, x := range v {
@@ -78,7 +55,7 @@ func inline(v any) string {
 		return strings.Join(parts, ", ")
 	case map[string]any:
 		var parts []string
-		for _, k := range sortedKeys(v) {
+		for _, k := range numeral.SortedKeys(v) {
 			parts = append(parts, k+" "+inline(v[k]))
 		}
 		return "{" + strings.Join(parts, ", ") + "}"

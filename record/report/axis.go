@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/base/numeral"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -114,7 +115,7 @@ func tickLabel(v, step float64) string {
 		return strconv.FormatFloat(v, 'g', int(max(4, min(digits, 16))), 64)
 	}
 	decimals := max(0, int(math.Ceil(-math.Log10(step)-1e-9)))
-	return group(strconv.FormatFloat(v, 'f', decimals, 64))
+	return numeral.Group(strconv.FormatFloat(v, 'f', decimals, 64))
 }
 
 // Axis is an axis of a Chart.

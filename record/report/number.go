@@ -4,6 +4,8 @@ import (
 	"math"
 	"strconv"
 	"strings"
+
+	"github.com/simnode/simnode/internal/base/numeral"
 )
 
 // Number formats a float for display, with six significant digits and thousands separators.
@@ -13,7 +15,7 @@ func Number(v float64) string {
 	case math.IsNaN(v):
 		return "–"
 	case v == math.Trunc(v) && a < 1e15:
-		return group(strconv.FormatFloat(v, 'f', 0, 64))
+		return numeral.Group(strconv.FormatFloat(v, 'f', 0, 64))
 	case a >= 1e15 || a < 1e-4 || math.IsInf(v, 0):
 		return strconv.FormatFloat(v, 'g', 6, 64)
 	default:
@@ -22,22 +24,6 @@ func Number(v float64) string {
 		if strings.Contains(s, ".") {
 			s = strings.TrimRight(strings.TrimRight(s, "0"), ".")
 		}
-		return group(s)
+		return numeral.Group(s)
 	}
-}
-
-// group inserts commas between the thousands of a decimal number.
-func group(s string) string {
-	sign := ""
-	if strings.HasPrefix(s, "-") {
-		sign, s = "-", s[1:]
-	}
-	whole, fraction, has := strings.Cut(s, ".")
-	for i := len(whole) - 3; i > 0; i -= 3 {
-		whole = whole[:i] + "," + whole[i:]
-	}
-	if has {
-		whole += "." + fraction
-	}
-	return sign + whole
 }

@@ -129,16 +129,9 @@ func loadsResource(style string) bool {
 	if strings.ContainsAny(s, `\`) || strings.Contains(s, "@import") || strings.Contains(s, "image-set") {
 		return true
 	}
-	for {
-		_, after, found := strings.Cut(s, "url(")
-		if !found {
-			return false
-		}
-		if !strings.HasPrefix(strings.TrimLeft(after, ` "'`), "#") {
-			return true
-		}
-		s = after
-	}
+	return slices.ContainsFunc(strings.Split(s, "url(")[1:], func(target string) bool {
+		return !strings.HasPrefix(strings.TrimLeft(target, ` "'`), "#")
+	})
 }
 
 func qualified(n xml.Name) string {

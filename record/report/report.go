@@ -12,6 +12,7 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/numeral"
 	"github.com/simnode/simnode/picture"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/stats"
@@ -272,7 +273,7 @@ func (v *view) addLoads() {
 	shown := v.RegionEvents[:min(len(v.RegionEvents), maxBars)]
 	v.Omitted.Regions = omitted(len(shown), len(v.RegionEvents), "regions", "")
 	for i, n := range shown {
-		row := regionRow{Region: fmt.Sprint(i), Events: group(fmt.Sprint(n)), Share: "–", Busy: "–"}
+		row := regionRow{Region: fmt.Sprint(i), Events: numeral.Group(fmt.Sprint(n)), Share: "–", Busy: "–"}
 		if total > 0 {
 			row.Share = fmt.Sprintf("%.1f %%", 100*float64(n)/float64(total))
 		}
@@ -310,7 +311,7 @@ func loadLegend(regions int) (legend []entry) {
 // describe formats the statistics of a series, with a dash for those that do not apply.
 func describe(s Series) seriesRow {
 	st := s.Stats
-	row := seriesRow{Name: clip(s.Name), Unit: clip(s.Unit), Doc: clip(s.Doc), Kind: s.Kind.String(), Count: group(fmt.Sprint(st.Count)),
+	row := seriesRow{Name: clip(s.Name), Unit: clip(s.Unit), Doc: clip(s.Doc), Kind: s.Kind.String(), Count: numeral.Group(fmt.Sprint(st.Count)),
 		Total: "–", Mean: "–", Deviation: "–", Min: "–", Median: "–", P95: "–", Max: "–", Last: "–"}
 	switch {
 	case s.Kind == sim.CounterSeries:

@@ -6,9 +6,9 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
-	"slices"
-	"strconv"
 	"strings"
+
+	"github.com/simnode/simnode/internal/base/numeral"
 )
 
 // These limits on a single list or map leave room for the other results.
@@ -70,7 +70,7 @@ func (b *budget) buildTree(v any) *tree {
 	case map[string]any:
 		b.spend(tableMarkup)
 		t := &tree{}
-		for _, name := range keys(v) {
+		for _, name := range numeral.SortedKeys(v) {
 			if len(t.Parts) == shownKeys || *b < 0 {
 				break
 			}
@@ -105,35 +105,18 @@ func more(n int) string {
 	if n == 0 {
 		return ""
 	}
-	return fmt.Sprintf("and %s more in summary.json", group(fmt.Sprint(n)))
+	return fmt.Sprintf("and %s more in summary.json", numeral.Group(fmt.Sprint(n)))
 }
 
 func jsonNumber(n json.Number) string {
 	if n != "-0" && !strings.ContainsAny(n.String(), ".eE") {
-		return group(n.String())
+		return numeral.Group(n.String())
 	}
 	f, err := n.Float64()
 	if err != nil {
 		return n.String()
 	}
 	return Number(f)
-}
-
-func keys(m map[string]any) []string { return slices.SortedFunc(maps.Keys(m), compareKeys) }
-
-// compareKeys orders integer keys numerically, and before all other keys, which it orders as text.
-func compareKeys(a, b string) int {
-	m, errM := strconv.ParseInt(a, 10, 64)
-	n, errN := strconv.ParseInt(b, 10, 64)
-	switch {
-	case errM == nil && errN == nil && m != n:
-		return cmp.Compare(m, n)
-	case errM == nil && errN != nil:
-		return -1
-	case errM != nil && errN == nil:
-		return 1
-	}
-	return strings.Compare(a, b)
 }
 
 // buildList converts a list of objects to a table, and any other list to one line of text.
@@ -175,7 +158,7 @@ func allKeys(list []any) []string {
 		}
 		maps.Copy(all, m)
 	}
-	return keys(all)
+	return numeral.SortedKeys(all)
 }
 
 // flat formats a value on one line.
