@@ -166,11 +166,7 @@ func (in Input) portable() Input {
 	in.Values = maps.Clone(in.Values)
 	for name, v := range in.Values {
 		switch x := v.(type) {
-		case sim.Duration:
-			in.Values[name] = fmt.Sprintf("%d ns", x)
-		case sim.Time:
-			in.Values[name] = fmt.Sprintf("%d ns", x)
-		case time.Duration:
+		case sim.Duration, sim.Time, time.Duration:
 			in.Values[name] = fmt.Sprintf("%d ns", x)
 		case float64:
 			if math.IsNaN(x) || math.IsInf(x, 0) {

@@ -21,9 +21,15 @@ type analysis interface {
 }
 
 // beginAnalyses sets up those that the sweep asks for.
-func (w *writer) beginAnalyses(ctx context.Context, dir string) (err error) {
-	if w.analyses, err = w.designAnalyses(dir); err != nil {
-		return err
+func (w *writer) beginAnalyses(ctx context.Context, dir string) error {
+	if w.Sweep.Fit != nil {
+		f, err := w.newFitWriter(dir)
+		if err != nil {
+			return err
+		}
+		w.analyses = append(w.analyses, f)
+	} else if w.Sweep.block > 1 {
+		w.analyses = append(w.analyses, &sensitivityWriter{w, map[string][]float64{}})
 	}
 	w.addOpener()
 	if w.Sweep.Baseline != nil {

@@ -31,12 +31,17 @@ func (s *Sweep) extraFiles() (names []string) {
 	if len(s.OverTime) > 0 {
 		names = append(names, bandsFile)
 	}
-	return append(names, s.designFiles()...)
+	if s.Fit != nil {
+		names = append(names, fitFile)
+	} else if s.block > 1 {
+		names = append(names, sensitivityFile)
+	}
+	return names
 }
 
 // possibleFiles lists the results that any sweep may have written.
 func possibleFiles() []string {
-	return filesWith(append([]string{compareFile, bandsFile}, allDesignFiles()...))
+	return filesWith([]string{compareFile, bandsFile, sensitivityFile, fitFile})
 }
 
 // RemoveOtherFiles removes from an object store the results that only other sweeps write, so that

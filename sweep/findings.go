@@ -17,18 +17,6 @@ type Findings struct {
 	Fit         *Fitted       `json:"fit,omitempty"`
 }
 
-// designAnalyses returns the analyses that fill in Findings.
-func (w *writer) designAnalyses(dir string) ([]analysis, error) {
-	switch s := w.Sweep; {
-	case s.Fit != nil:
-		f, err := w.newFitWriter(dir)
-		return []analysis{f}, err
-	case s.block > 1:
-		return []analysis{&sensitivityWriter{w, map[string][]float64{}}}, nil
-	}
-	return nil, nil
-}
-
 // designFindings presents Findings.
 func (s *Summary) designFindings() []finding {
 	switch {
@@ -39,19 +27,5 @@ func (s *Summary) designFindings() []finding {
 	}
 	return nil
 }
-
-// designFiles lists the files that designAnalyses write for this sweep.
-func (s *Sweep) designFiles() []string {
-	switch {
-	case s.Fit != nil:
-		return []string{fitFile}
-	case s.block > 1:
-		return []string{sensitivityFile}
-	}
-	return nil
-}
-
-// allDesignFiles lists what designFiles can return.
-func allDesignFiles() []string { return []string{sensitivityFile, fitFile} }
 
 func withoutParams(paths string) string { return strings.ReplaceAll(paths, "params.", "") }

@@ -74,9 +74,6 @@ func (f *summaryFile) finish(s *Summary) error {
 	return f.failed(f.file.Commit())
 }
 
-// discard removes the file unless it is finished.
-func (f *summaryFile) discard() { f.file.Discard() }
-
 func (f *summaryFile) failed(err error) error {
 	if err == nil {
 		return nil

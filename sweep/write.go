@@ -68,7 +68,7 @@ func (d *Drive) write(ctx context.Context, dir string) (_ *Summary, err error) {
 	if w.json, err = createSummary(dir, w.summary); err != nil {
 		return nil, err
 	}
-	defer w.json.discard()
+	defer w.json.file.Discard()
 	if err := w.writeTables(ctx, dir); err != nil {
 		return nil, err
 	}

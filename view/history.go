@@ -148,7 +148,7 @@ func (v *Viewer) trace(ctx context.Context, d *description, q url.Values) (*Trac
 		return nil, err
 	}
 	t := &Trace{Entity: id, Events: []Traced{}}
-	tracer := &tracer{entity: id, from: from, limit: limit}
+	tracer := &tracer{entity: id, from: from, kept: recent[tracedAccount]{most: limit}}
 	choose := func(origins []Checkpoint) []Checkpoint {
 		if q.Get("from") == "" {
 			return origins[defaultOrigin(origins):]
@@ -160,11 +160,7 @@ func (v *Viewer) trace(ctx context.Context, d *description, q url.Values) (*Trac
 		r.prog.Audit(id, new(sync.Mutex))
 	}
 	return t, v.runSeparateReplay(ctx, choose, prepare, func(r *replay, failure *node.Failure) (err error) {
-		defer func() {
-			if cause := recover(); cause != nil {
-				err = errorf(Refused, "%v: %v", node.ErrStyle, cause)
-			}
-		}()
+		defer recoverStyle(&err)
 		now, _ := r.Now()
 		if from > now {
 			return errorf(Invalid, "a trace looks back from %v, and %v is later: go to a later time first", now, from)
@@ -173,8 +169,8 @@ func (v *Viewer) trace(ctx context.Context, d *description, q url.Values) (*Trac
 		if fatal {
 			tracer.add(*r.Fatal())
 		}
-		t.From, t.To, t.Count = moment(max(from, r.from)), moment(now), tracer.count
-		for _, o := range tracer.kept[max(0, len(tracer.kept)-limit):] {
+		t.From, t.To, t.Count = moment(max(from, r.from)), moment(now), tracer.kept.count
+		for _, o := range tracer.kept.list() {
 			m, h := sim.Message{Key: o.Key, Seq: o.Seq}, r.prog.Handling(o.Row)
 			if details := r.prog.DetailsAfter(o.Row, id, o.Time); details != nil {
 				h.State = sim.DetailFields(details)
@@ -203,11 +199,10 @@ func (v *Viewer) trace(ctx context.Context, d *description, q url.Values) (*Trac
 // tracer keeps the last trace observations of an audited entity, in the order in which the entity
 // handled its events.
 type tracer struct {
-	entity       sim.EntityID
-	from         sim.Time
-	limit, count int
-	kept         []tracedAccount
-	replay       *replay
+	entity sim.EntityID
+	from   sim.Time
+	kept   recent[tracedAccount]
+	replay *replay
 	// stamp is that of the event being handled.
 	stamp node.Stamp
 }
@@ -228,12 +223,9 @@ func (t *tracer) After(e *node.Handled) bool {
 }
 
 func (t *tracer) add(account sim.Observation) {
-	if t.count++; len(t.kept) == 2*t.limit {
-		t.kept = slices.Delete(t.kept, 0, t.limit)
-	}
 	account.Row = slices.Clone(account.Row)
 	_, done := t.replay.Now()
-	t.kept = append(t.kept, tracedAccount{account, done, t.stamp})
+	t.kept.add(tracedAccount{account, done, t.stamp})
 }
 
 // defaultOrigin returns the index of the origin at which a trace starts by default: two stored

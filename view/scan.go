@@ -49,7 +49,7 @@ type scanner struct {
 }
 
 func (s *scanner) Before(h *node.Handled) {
-	defer s.recoverStyle()
+	defer recoverStyle(&s.err)
 	e := &s.visit
 	e.Handled, e.serial, e.replay.listener.On = h, h.Serial(), false
 	e.at.time, e.at.done = e.replay.Now()
@@ -57,16 +57,17 @@ func (s *scanner) Before(h *node.Handled) {
 }
 
 func (s *scanner) After(*node.Handled) bool {
-	defer s.recoverStyle()
+	defer recoverStyle(&s.err)
 	begun := s.begun
 	s.begun = false
 	return begun && s.end(&s.visit) || s.visit.at == s.to
 }
 
-// recoverStyle keeps a panic in a model's labels or details from passing for one of its handler.
-func (s *scanner) recoverStyle() {
+// recoverStyle, when deferred, keeps a panic in a model's labels or details from passing for a
+// panic of its handler.
+func recoverStyle(err *error) {
 	if cause := recover(); cause != nil {
-		s.err = errorf(Refused, "%v: %v", node.ErrStyle, cause)
+		*err = errorf(Refused, "%v: %v", node.ErrStyle, cause)
 	}
 }
 

@@ -1,6 +1,7 @@
 package life
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"strconv"
@@ -100,16 +101,12 @@ func newLife(b *sim.Builder, p *Params) (*grid, error) {
 
 func newGrid(p *Params, pattern Pattern) (*grid, error) {
 	g := &grid{
-		width: p.Width, height: p.Height, rule: pattern.Rule, report: p.Report,
+		width:  cmp.Or(p.Width, pattern.Width+2*p.Margin),
+		height: cmp.Or(p.Height, pattern.Height+2*p.Margin),
+		rule:   pattern.Rule, report: p.Report,
 		wrapX: p.Wrap == "x" || p.Wrap == "both",
 		wrapY: p.Wrap == "y" || p.Wrap == "both",
 		last:  sim.Time(generation.Mul(p.Generations)),
-	}
-	if g.width == 0 {
-		g.width = pattern.Width + 2*p.Margin
-	}
-	if g.height == 0 {
-		g.height = pattern.Height + 2*p.Margin
 	}
 	if n := int64(g.width) * int64(g.height); n > maxCells {
 		return nil, sim.BadParam("params.width", "a grid of %d x %d has %d cells: use at most %d", g.width, g.height, n, maxCells)

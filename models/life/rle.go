@@ -2,6 +2,7 @@ package life
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"math/bits"
 	"slices"
@@ -73,11 +74,9 @@ func ParseRule(text string) (Rule, error) {
 	}
 	b, errB := neighbourCounts(strings.TrimLeft(birth, "Bb"))
 	s, errS := neighbourCounts(strings.TrimLeft(survival, "Ss"))
-	switch {
-	case errB != nil:
-		return Rule{}, fmt.Errorf("rule %q: %w", text, errB)
-	case errS != nil:
-		return Rule{}, fmt.Errorf("rule %q: %w", text, errS)
+	switch err := cmp.Or(errB, errS); {
+	case err != nil:
+		return Rule{}, fmt.Errorf("rule %q: %w", text, err)
 	case b&1 == 1:
 		return Rule{}, fmt.Errorf("rule %q: B0 is not supported: empty space would change everywhere", text)
 	}
@@ -233,10 +232,7 @@ func (r *reader) skipLine() {
 // skipComments moves to the next line that is neither empty nor a comment.
 func (r *reader) skipComments() {
 	for r.at < len(r.text) {
-		line := r.text[r.at:]
-		if n := bytes.IndexByte(line, '\n'); n >= 0 {
-			line = line[:n]
-		}
+		line, _, _ := bytes.Cut(r.text[r.at:], []byte("\n"))
 		if line = bytes.TrimFunc(line, textfile.IsSpace); len(line) > 0 && line[0] != '#' {
 			return
 		}
@@ -261,10 +257,7 @@ func (r *reader) header() error {
 	if r.at == len(r.text) {
 		return r.fail(r.at, "no header: expected a line like \"x = 3, y = 3, rule = B3/S23\"")
 	}
-	line := r.text[r.at:]
-	if n := bytes.IndexByte(line, '\n'); n >= 0 {
-		line = line[:n]
-	}
+	line, _, _ := bytes.Cut(r.text[r.at:], []byte("\n"))
 	if len(line) > 1000 {
 		return r.fail(r.at, "a header of %d characters: expected a line like \"x = 3, y = 3, rule = B3/S23\"", len(line))
 	}
