@@ -15,7 +15,7 @@ import (
 // reports the medians of the event rates and of their ratios. The rates come from the summary, and
 // cover the time from the first event to the last. Run it with:
 //
-//	go test ./cli -run XXX -bench FourProcesses -benchtime 7x
+//	go test ./cli/internal/command -run XXX -bench FourProcesses -benchtime 7x
 func BenchmarkFourProcesses(b *testing.B) {
 	dir := b.TempDir()
 	text := "model: phold\nend: 200 s\nparams: {entities: 262144, population: 1, lookahead: 0.1 s, mean: 1 s, remote: 0.5}\nrecord: {level: off}\n"
