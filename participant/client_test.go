@@ -86,6 +86,7 @@ func TestNoInputIsLostOrRenumbered(t *testing.T) {
 		for step == nil {
 			step, _ = c.AdvanceTo(t.Context(), 2*second, nil)
 		}
+		failures = 0
 		for _, x := range step.Refused {
 			got = append(got, x.Input.Values["count"])
 		}

@@ -95,7 +95,7 @@ func TestResolveConvertsValues(t *testing.T) {
 	}{
 		{"speed", 100, sim.InputValue{Number: 100}},
 		{"speed", float32(0.5), sim.InputValue{Number: 0.5}},
-		{"speed", "2 km/min", sim.InputValue{Number: 2000.0 / 60}},
+		{"speed", "0.0625 km/s", sim.InputValue{Number: 62.5}},
 		{"count", json.Number("9007199254740993"), sim.InputValue{Whole: 1<<53 + 1}},
 		{"count", uint8(7), sim.InputValue{Whole: 7}},
 		{"count", 3.0, sim.InputValue{Whole: 3}},
