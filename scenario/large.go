@@ -116,7 +116,7 @@ func (t LargeTable) pin(from TableStore) (*pinnedFile, *fault) {
 
 var errChanged = errors.New("the file has changed since it was first read")
 
-// fileFault describes an error in reading the file of a streamed table.
+// fileFault describes an error in reading a file.
 func fileFault(err error) *fault {
 	if errors.Is(err, errChanged) {
 		return faultf("leave it as it is while the run needs it; restore it, or start again", "%v", errChanged)

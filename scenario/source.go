@@ -119,11 +119,17 @@ func sizeOf(r io.Reader) int64 {
 	return 0
 }
 
-// readAtMost reads up to limit+1 bytes, so that the caller can detect input that exceeds limit.
-func readAtMost(r io.Reader, limit int64) ([]byte, *fault) {
-	data := bytes.NewBuffer(make([]byte, 0, min(sizeOf(r), limit)+bytes.MinRead))
-	if _, err := data.ReadFrom(io.LimitReader(r, limit+1)); err != nil {
-		return nil, faultf("", "cannot be read: %s", reason(err))
+// readWhole reads all of r, or returns tooLarge if r has more than limit bytes.
+func readWhole(r io.Reader, limit int64, tooLarge *fault) ([]byte, *fault) {
+	size := sizeOf(r)
+	if size > limit {
+		return nil, tooLarge
+	}
+	data := bytes.NewBuffer(make([]byte, 0, size+bytes.MinRead))
+	if n, err := data.ReadFrom(io.LimitReader(r, limit+1)); err != nil {
+		return nil, fileFault(err)
+	} else if n > limit {
+		return nil, tooLarge
 	}
 	return data.Bytes(), nil
 }
@@ -147,15 +153,9 @@ func (k *keepingSource) keep(name string) ([]byte, *fault) {
 	}
 	defer file.Close()
 	tooLarge := faultf("remove unused columns and files", "the scenario and its files are larger than %s", bytesize.MiB(maxUnpacked))
-	if sizeOf(file) > k.left {
-		return nil, tooLarge
-	}
-	data, f := readAtMost(file, k.left)
+	data, f := readWhole(file, k.left, tooLarge)
 	if f != nil {
 		return nil, f
-	}
-	if int64(len(data)) > k.left {
-		return nil, tooLarge
 	}
 	k.left -= int64(len(data))
 	k.kept[name] = data
@@ -169,15 +169,7 @@ func readFile(s source, name string, most int64) ([]byte, *fault) {
 		return nil, f
 	}
 	defer file.Close()
-	return readWhole(file, most)
-}
-
-func readWhole(file io.Reader, most int64) ([]byte, *fault) {
-	data, f := readAtMost(file, most)
-	if int64(len(data)) > most {
-		return nil, tooLargeFile(most)
-	}
-	return data, f
+	return readWhole(file, most, tooLargeFile(most))
 }
 
 func tooLargeFile(limit int64) *fault {
@@ -195,7 +187,7 @@ func readScenario(path string) ([]byte, error) {
 		if head, _ := r.Peek(len(zstdMagic)); isPacked(head) {
 			most = MaxPacked
 		}
-		data, f = readWhole(r, most)
+		data, f = readWhole(r, most, tooLargeFile(most))
 	}
 	if f != nil {
 		f.Help += exampleHelp(path)
@@ -212,7 +204,7 @@ func openFile(path string) (*os.File, *fault) {
 	case errors.Is(err, fs.ErrNotExist):
 		return nil, faultf(missingHelp(path), "there is no file %s", quote(path))
 	case err != nil:
-		return nil, faultf("", "cannot be read: %s", reason(err))
+		return nil, fileFault(err)
 	case info.IsDir():
 		return nil, faultf("specify a file in it", "%s is a directory", quote(path))
 	case !info.Mode().IsRegular():
@@ -220,7 +212,7 @@ func openFile(path string) (*os.File, *fault) {
 	}
 	file, err := os.Open(path)
 	if err != nil {
-		return nil, faultf("", "cannot be read: %s", reason(err))
+		return nil, fileFault(err)
 	}
 	return file, nil
 }

@@ -130,12 +130,9 @@ func tooLargeTable() *fault { return csvtext.TooLarge(maxTable) }
 
 // readText reads, unpacks and decodes the whole table.
 func (t *tableReader) readText() (string, *fault) {
-	data, f := readAtMost(t.input, maxTable)
+	data, f := readWhole(t.input, maxTable, tooLargeTable())
 	if f != nil {
 		return "", f
-	}
-	if len(data) > maxTable {
-		return "", tooLargeTable()
 	}
 	data, err := textfile.Gunzip(data, maxTable)
 	if err != nil {

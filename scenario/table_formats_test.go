@@ -221,3 +221,17 @@ func TestVerbatimBundlesKeepTheirHash(t *testing.T) {
 		}
 	}
 }
+
+func TestVerbatimTablesMustBePlainCSV(t *testing.T) {
+	const header = "iata,latitude,longitude\n"
+	for table, want := range map[string]string{
+		"":                        `a.csv:1:1: params.airports: cannot be read: the table has no column "iata"`,
+		header + "\nA,1\n":        "a.csv:3:1: params.airports: the row has 2 cells and the header has 3",
+		header + "A, \"1\",2\n":   "a.csv:2:3: params.airports: misplaced quote",
+		header + "\"A\" ,1,2\r\n": "a.csv:2:1: params.airports: misplaced quote",
+	} {
+		b := &bundleSource{files: map[string][]byte{"a.csv": []byte(table)}}
+		_, err := loadFrom(b, "s.yaml", []byte(withTable), Options{Models: testModels()})
+		wantError(t, err, want)
+	}
+}

@@ -1,14 +1,12 @@
 package scenario
 
 import (
-	"bytes"
 	"cmp"
-	"encoding/csv"
-	"fmt"
-	"io"
 	"reflect"
 	"slices"
 	"strings"
+
+	"github.com/simnode/simnode/internal/reading/csvtext"
 )
 
 // verbatim reports whether the scenario's bundle lacks contents.Tolerant, or its as_run section
@@ -19,51 +17,45 @@ func (l *loader) verbatim() bool { return isVerbatim(l.files) }
 // readVerbatim reads a table strictly by RFC 4180: headings match exactly, text keeps its spaces,
 // and every row is data.
 func (t *tableReader) readVerbatim() reflect.Value {
-	rows, err := t.verbatimRows()
+	rows := reflect.MakeSlice(t.field.typ, 0, 0)
+	data, f := readWhole(t.input, maxTable, tooLargeTable())
+	if f != nil {
+		t.problem(1, 1, "", f)
+		return rows
+	}
+	s := csvtext.NewScanner(strings.TrimPrefix(string(data), "\ufeff"), ',', csvtext.Strict)
+	header, err := s.Next(nil)
+	at := make([]int, len(t.field.columns))
+	for i, c := range t.field.columns {
+		at[i] = slices.IndexFunc(header, func(h cell) bool { return strings.TrimSpace(h.Text) == c.name })
+		if err == nil && at[i] < 0 && (!c.optional || header == nil) {
+			err = &csvtext.Error{Line: 1, Column: 1, Flaw: faultf("", "cannot be read: the table has no column %q", c.name)}
+		}
+	}
+	for row := []cell(nil); err == nil; {
+		if row, err = s.Next(row); row == nil {
+			break
+		}
+		if line := row[0].Line; len(row) != len(header) {
+			err = &csvtext.Error{Line: line, Column: 1, Flaw: faultf("", "the row has %d cells and the header has %d", len(row), len(header))}
+		} else {
+			rows = reflect.Append(rows, t.verbatimRow(row, at, line))
+			t.lines.add(line)
+		}
+	}
 	if err != nil {
-		t.problem(1, 1, "", faultf("", "cannot be read: %s", reason(err)))
+		t.problem(err.Line, err.Column, "", err.Flaw)
 	}
 	return rows
 }
 
-func (t *tableReader) verbatimRows() (reflect.Value, error) {
-	rows := reflect.MakeSlice(t.field.typ, 0, 0)
-	data, err := io.ReadAll(t.input)
-	if err != nil {
-		return rows, err
-	}
-	r := csv.NewReader(bytes.NewReader(bytes.TrimPrefix(data, []byte("\ufeff"))))
-	header, err := r.Read()
-	if err != nil {
-		return rows, err
-	}
-	at := make([]int, len(t.field.columns))
-	for i, c := range t.field.columns {
-		at[i] = slices.IndexFunc(header, func(h string) bool { return strings.TrimSpace(h) == c.name })
-		if at[i] < 0 && !c.optional {
-			return rows, fmt.Errorf("the table has no column %q", c.name)
-		}
-	}
-	for {
-		record, err := r.Read()
-		if err == io.EOF {
-			return rows, nil
-		} else if err != nil {
-			return rows, err
-		}
-		line, _ := r.FieldPos(0)
-		rows = reflect.Append(rows, t.verbatimRow(record, at, line))
-		t.lines.add(line)
-	}
-}
-
 // verbatimRow reads one record; at holds the position of each column in it, or -1.
-func (t *tableReader) verbatimRow(record []string, at []int, line int) reflect.Value {
+func (t *tableReader) verbatimRow(record []cell, at []int, line int) reflect.Value {
 	row := reflect.New(t.field.typ.Elem()).Elem()
 	for i, c := range t.field.columns {
 		text := ""
 		if at[i] >= 0 {
-			text = record[at[i]]
+			text = record[at[i]].Text
 		}
 		if c.kind != textField {
 			text = strings.TrimSpace(text)

@@ -1,13 +1,14 @@
 package feed
 
 import (
-	"encoding/csv"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/simnode/simnode/internal/reading/csvtext"
 )
 
 // cell is a value of a line: a string, or from JSON also a json.Number, a bool or a list.
@@ -24,7 +25,7 @@ type parser struct {
 	// header is the last header as it was written, and columns what it names.
 	header    string
 	columns   []string
-	separator rune
+	separator byte
 	// inBody is set once the current file or connection has had a header or a line of JSON. Until
 	// then, one without a header of its own has that of the one before.
 	inBody bool
@@ -59,10 +60,10 @@ func (p *parser) parse(l line) ([]cell, error) {
 // takeHeader takes a line as the header if it names a column that is used.
 func (p *parser) takeHeader(text string) bool {
 	var columns []string
-	var separator rune
+	var separator byte
 	most := 0
-	for _, r := range ",;\t|" {
-		cells, _ := splitCSV(text, r)
+	for _, candidate := range []byte(csvtext.Separators) {
+		cells := csvtext.Split(text, candidate, csvtext.Inches)
 		used := 0
 		for _, name := range cells {
 			if p.isUsed(strings.TrimSpace(name)) {
@@ -70,7 +71,7 @@ func (p *parser) takeHeader(text string) bool {
 			}
 		}
 		if used > most {
-			columns, separator, most = cells, r, used
+			columns, separator, most = cells, candidate, used
 		}
 	}
 	if most == 0 {
@@ -83,29 +84,10 @@ func (p *parser) takeHeader(text string) bool {
 	return true
 }
 
-func splitCSV(text string, separator rune) ([]string, error) {
-	if !strings.Contains(text, `"`) {
-		return strings.Split(text, string(separator)), nil
-	}
-	r := csv.NewReader(strings.NewReader(text))
-	// A quote within a cell that does not start with one is plain text, as in 12" for inches.
-	r.Comma, r.TrimLeadingSpace = separator, separator != '\t'
-	cells, err := r.Read()
-	if errors.Is(err, csv.ErrBareQuote) {
-		r = csv.NewReader(strings.NewReader(text))
-		r.Comma, r.TrimLeadingSpace, r.LazyQuotes = separator, separator != '\t', true
-		cells, err = r.Read()
-	}
-	if err != nil {
-		return nil, errors.New("its quotes do not match: a cell ends in the line in which it starts")
-	}
-	return cells, nil
-}
-
 func (p *parser) parseCSV(text string) (cells []cell, err error) {
-	texts, err := splitCSV(text, p.separator)
-	if err != nil {
-		return nil, err
+	texts := csvtext.Split(text, p.separator, csvtext.Inches)
+	if texts == nil {
+		return nil, errors.New("its quotes do not match: a cell ends in the line in which it starts")
 	}
 	for i, text := range texts {
 		if text = strings.TrimSpace(text); text == "" {

@@ -2,7 +2,6 @@ package feed
 
 import (
 	"cmp"
-	"encoding/csv"
 	"errors"
 	"fmt"
 	"net"
@@ -12,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/spelling"
+	"github.com/simnode/simnode/internal/reading/csvtext"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/textfile"
 )
@@ -73,14 +73,12 @@ type Options struct {
 
 // SplitSpec splits a specification at its commas. A part with a comma is quoted as in CSV.
 func SplitSpec(text string) (first string, o *Options, err error) {
-	r := csv.NewReader(strings.NewReader(text))
-	r.TrimLeadingSpace, r.LazyQuotes = true, true
-	all, err := r.ReadAll()
-	if err != nil || len(all) != 1 {
+	parts := csvtext.Split(text, ',', csvtext.Lax)
+	if parts == nil {
 		return "", nil, errors.New("expected one line, with commas before the options")
 	}
 	o = &Options{values: map[string]string{}}
-	for _, part := range all[0][1:] {
+	for _, part := range parts[1:] {
 		key, value, _ := strings.Cut(part, "=")
 		switch key, value = strings.TrimSpace(key), strings.TrimSpace(value); {
 		case key == "" || value == "":
@@ -90,7 +88,7 @@ func SplitSpec(text string) (first string, o *Options, err error) {
 		}
 		o.keys, o.values[key] = append(o.keys, key), value
 	}
-	return strings.TrimSpace(all[0][0]), o, nil
+	return strings.TrimSpace(parts[0]), o, nil
 }
 
 // Text returns the value of an option, which is empty unless it was given.

@@ -3,6 +3,7 @@ package csvtext
 
 import (
 	"strings"
+	"unicode"
 
 	"github.com/simnode/simnode/internal/base/bytesize"
 	"github.com/simnode/simnode/internal/reading/flaw"
@@ -25,9 +26,25 @@ type Cell struct {
 	Quoted       bool
 }
 
-// Scanner splits decoded text into rows as RFC 4180 does. Unlike encoding/csv it allows spaces
-// around quotes and Excel's ="007", and tells quoted cells from bare ones. A copy of a scanner
-// looks ahead.
+// Dialect is a set of rules for quotes and spaces. All dialects read RFC 4180.
+type Dialect uint8
+
+const (
+	// Spreadsheet also allows spaces around cells and quotes, and Excel's ="007". A row without any
+	// value counts as empty, and a row has at most MaxRow bytes.
+	Spreadsheet Dialect = iota
+	// Strict allows nothing else, and keeps all spaces.
+	Strict
+	// Lax takes a quote that neither opens nor closes a cell as text, and lets a quote stay open.
+	// Spaces before a cell are dropped, unless tabs separate the cells.
+	Lax
+	// Inches is Lax from the first quote within a bare cell, as in 12", to the end of that row.
+	// Before such a quote, a quoted cell must be closed properly.
+	Inches
+)
+
+// Scanner splits decoded text into rows. A copy of a Scanner looks ahead. The dialect is
+// Spreadsheet unless NewScanner has set another.
 type Scanner struct {
 	// Text is the whole text or, in a streamed table, a window that holds at least the next row.
 	Text string
@@ -44,7 +61,30 @@ type Scanner struct {
 	start int
 	// ByRow is set for text that was made from a Parquet file, which has no lines. A line number
 	// then counts the rows below the header, and a column number the cells.
-	ByRow bool
+	ByRow   bool
+	dialect Dialect
+	// lax is set while the rules of Lax apply to the current row.
+	lax bool
+}
+
+// NewScanner returns a Scanner for a whole text, whose lines end with LF or CRLF.
+func NewScanner(text string, separator byte, d Dialect) *Scanner {
+	text = strings.ReplaceAll(strings.TrimSuffix(text, "\r"), "\r\n", "\n")
+	return &Scanner{Text: text, Separator: separator, Line: 1, dialect: d}
+}
+
+// Split returns the texts of the cells in one row. It returns nil if the text is not exactly one
+// row, or has a misplaced quote.
+func Split(text string, separator byte, d Dialect) (texts []string) {
+	s := NewScanner(text, separator, d)
+	row, _ := s.Next(make([]Cell, 0, strings.Count(text, string(separator))+1))
+	if row == nil || !s.AtEnd() {
+		return nil
+	}
+	for _, c := range row {
+		texts = append(texts, c.Text)
+	}
+	return texts
 }
 
 // FirstLine returns the number of the first line.
@@ -81,8 +121,9 @@ func (s *Scanner) Next(buffer []Cell) ([]Cell, *Error) {
 			s.stop()
 			return nil, &Error{line, 1, flaw.New("remove them", "more than %s of empty rows follow", bytesize.MiB(MaxTable))}
 		}
+		counts := s.dialect != Spreadsheet && s.Text[s.at] != '\n'
 		row, err := s.Row(buffer[:0])
-		if err != nil || Filled(row) > 0 || len(row) == 1 && row[0].Quoted {
+		if err != nil || counts || Filled(row) > 0 || len(row) == 1 && row[0].Quoted {
 			return row, err
 		}
 		buffer = row
@@ -133,6 +174,9 @@ func Filled(row []Cell) int {
 // Row appends the cells of the next row to row, even if all of them are empty.
 func (s *Scanner) Row(row []Cell) ([]Cell, *Error) {
 	line, limit := s.Line, s.at+MaxRow
+	if s.lax = s.dialect == Lax; s.dialect != Spreadsheet {
+		limit = len(s.Text)
+	}
 	for {
 		c := Cell{Line: s.Line, Column: s.at - s.start + 1}
 		if s.ByRow {
@@ -163,28 +207,54 @@ func (s *Scanner) Row(row []Cell) ([]Cell, *Error) {
 
 // cut reads the cell at the start of text into c and returns its length.
 func (s *Scanner) cut(c *Cell, text string) (n int, ok bool) {
+	if s.dialect != Spreadsheet {
+		return s.cutPlain(c, text)
+	}
 	n = s.untilSeparator(text)
 	c.Text = strings.TrimFunc(text[:n], textfile.IsSpace)
 	if c.Quoted = strings.HasPrefix(strings.TrimPrefix(c.Text, "="), `"`); !c.Quoted {
 		return n, true
 	}
-	open := strings.IndexByte(text, '"') + 1
-	for n = open; ; n++ {
-		i := strings.IndexByte(text[n:], '"')
-		if i < 0 {
-			return len(text), false
-		}
-		if n += i + 1; !strings.HasPrefix(text[n:], `"`) {
-			break
-		}
+	if c.Text, n, ok = s.unquote(text); !ok {
+		return n, false
 	}
-	c.Text = strings.ReplaceAll(text[open:n-1], `""`, `"`)
 	if strings.HasPrefix(c.Text, `="`) && strings.HasSuffix(c.Text, `"`) && strings.Count(c.Text, `"`) == 2 {
 		c.Text = c.Text[2 : len(c.Text)-1]
 	}
 	end := n + s.untilSeparator(text[n:])
 	return end, strings.TrimFunc(text[n:end], textfile.IsSpace) == ""
 }
+
+// cutPlain is cut for the dialects other than Spreadsheet.
+func (s *Scanner) cutPlain(c *Cell, text string) (n int, ok bool) {
+	n = s.untilSeparator(text)
+	if c.Text = text[:n]; s.dialect != Strict && s.Separator != '\t' {
+		c.Text = strings.TrimLeftFunc(c.Text, unicode.IsSpace)
+	}
+	quote := strings.IndexByte(c.Text, '"')
+	if c.Quoted = quote == 0; !c.Quoted {
+		s.lax = s.lax || quote > 0 && s.dialect == Inches
+		return n, quote < 0 || s.lax
+	}
+	c.Text, n, ok = s.unquote(text)
+	return n, s.lax || ok && s.endsCell(text[n:])
+}
+
+// unquote returns the content of the first quotes in text, and the offset after the closing quote.
+func (s *Scanner) unquote(text string) (content string, n int, closed bool) {
+	open := strings.IndexByte(text, '"') + 1
+	for n = open; ; n++ {
+		i := strings.IndexByte(text[n:], '"')
+		if i < 0 {
+			return strings.ReplaceAll(text[open:], `""`, `"`), len(text), false
+		}
+		if n += i + 1; !strings.HasPrefix(text[n:], `"`) && (!s.lax || s.endsCell(text[n:])) {
+			return strings.ReplaceAll(text[open:n-1], `""`, `"`), n, true
+		}
+	}
+}
+
+func (s *Scanner) endsCell(rest string) bool { return rest == "" || s.untilSeparator(rest[:1]) == 0 }
 
 func (s *Scanner) untilSeparator(text string) int {
 	for i := range len(text) {
