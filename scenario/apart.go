@@ -53,22 +53,15 @@ func (l *loader) readApart() {
 func (l *loader) readApartEntry(n *node, path string) apartEntry {
 	set, before := apartEntry{path: path}, l.count
 	l.knownKeys(n, path, []string{"kinds", "groups", "entities", "regions", "label"})
-	bind := func(key string, f *field, to any) bool {
-		e, before := n.Get(key), l.count
-		if e != nil {
-			l.bind(f, join(path, key), e.Value, reflect.ValueOf(to).Elem())
-		}
-		return e != nil && l.count == before
-	}
-	bind("kinds", textList(nil), &set.kinds)
-	bind("groups", textList(nil), &set.groups)
-	bind("entities", textList(nil), &set.entities)
+	l.bindKey(n, path, "kinds", textList(nil), &set.kinds)
+	l.bindKey(n, path, "groups", textList(nil), &set.groups)
+	l.bindKey(n, path, "entities", textList(nil), &set.entities)
 	if l.count == before && len(set.kinds)+len(set.groups)+len(set.entities) == 0 {
 		l.add(n.At, path, faultf("list some under kinds, groups or entities", "nothing is kept apart"))
 	}
 	count := &field{kind: intField, typ: reflect.TypeFor[int](), measure: quantity.NewMeasure(""), min: &limit{"1", 1}, max: &limit{"4096", 4096}}
-	bind("regions", count, &set.regions)
-	if bind("label", textList(nil).elem, &set.label) {
+	l.bindKey(n, path, "regions", count, &set.regions)
+	if l.bindKey(n, path, "label", textList(nil).elem, &set.label) {
 		if err := nodelabel.Check(set.label); err != nil {
 			l.add(n.Get("label").Value.At, join(path, "label"), faultf("", "%v", err))
 		}
@@ -97,8 +90,8 @@ func (l *loader) setApart(p *sim.Program) {
 	case p.Limits.Lookahead == 0:
 		l.warn(l.place(apartKey), apartKey, faultf("remove it", "not used, because the model has lookahead 0 here and runs in one region"))
 	case len(x.kindIn) == len(x.kindNames()):
-		l.add(l.place(apartKey), apartKey, faultf("leave one set out: it is then the rest, which has its own regions too",
-			"all kinds are kept apart, so nothing is left for the other regions"))
+		l.reject(apartKey, "leave one set out: it is then the rest, which has its own regions too",
+			"all kinds are kept apart, so nothing is left for the other regions")
 	}
 }
 

@@ -166,9 +166,7 @@ func readCopy(path string, in asRunInput) ([]byte, error) {
 
 // isVerbatim reports whether the files of a source are read as loader.verbatim describes.
 func isVerbatim(s source) bool {
-	switch s := s.(type) {
-	case *keepingSource:
-		return isVerbatim(s.source)
+	switch s := withoutKeeping(s).(type) {
 	case *bundleSource:
 		return !s.tolerant
 	case asRunSource:

@@ -97,7 +97,7 @@ func exampleHelp(path string) string {
 	for _, e := range scenarios.All() {
 		names = append(names, e.Name, e.Model)
 	}
-	near := nearest(strings.TrimSuffix(filepath.Base(path), filepath.Ext(path)), names)
+	near := Nearest(strings.TrimSuffix(filepath.Base(path), filepath.Ext(path)), names)
 	for _, e := range scenarios.All() {
 		if (near == e.Name || near == e.Model) && !isFile(path) {
 			return fmt.Sprintf(" (the built-in example is named %q)", e.Name)

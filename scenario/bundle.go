@@ -3,12 +3,11 @@ package scenario
 import (
 	"archive/tar"
 	"bytes"
-	"crypto/sha256"
-	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"slices"
 	"strings"
 
@@ -16,6 +15,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/bytesize"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
+	"github.com/simnode/simnode/stored"
 )
 
 // Size limits of a bundle.
@@ -88,8 +88,7 @@ func Pack(path string, o Options) (*Bundle, error) {
 	if err != nil {
 		return nil, err
 	}
-	sum := sha256.Sum256(packed)
-	return &Bundle{Data: packed, Hash: hex.EncodeToString(sum[:]), Scenario: s}, nil
+	return &Bundle{Data: packed, Hash: stored.Hash(packed), Scenario: s}, nil
 }
 
 // packRead packs the scenario at path with the files that read opens.
@@ -111,11 +110,7 @@ func packRead(path string, o Options, read func(*scenarioFile) error) ([]byte, e
 
 // pack returns the compressed archive of a scenario and the files that it read.
 func pack(path string, scenario []byte, files *keepingSource) ([]byte, error) {
-	names := make([]string, 0, len(files.kept))
-	for name := range files.kept {
-		names = append(names, name)
-	}
-	slices.Sort(names)
+	names := slices.Sorted(maps.Keys(files.kept))
 	if n := len(names) + len(files.large); n > maxNames {
 		return nil, fmt.Errorf("the scenario references %d files, but a bundle holds at most %d", n, maxNames)
 	}
@@ -291,17 +286,11 @@ func (a *bundleReader) read(keep bool) (*bundleSource, error) {
 	for _, t := range c.Large {
 		u.show[t.Name] = t.Shown
 	}
-	if u.scenario, err = a.entry(scenarioEntry, yamltree.MaxBytes); err != nil {
+	if u.scenario, err = a.entry(scenarioEntry, yamltree.MaxBytes, true); err != nil {
 		return nil, err
 	}
 	for i, f := range c.Files {
-		if !keep {
-			if err := a.skip(fileEntry(i)); err != nil {
-				return nil, err
-			}
-			continue
-		}
-		if u.files[f.Name], err = a.entry(fileEntry(i), a.left); err != nil {
+		if u.files[f.Name], err = a.entry(fileEntry(i), a.left, keep); err != nil {
 			return nil, err
 		}
 		u.show[f.Name] = f.Shown
@@ -316,7 +305,7 @@ func (a *bundleReader) read(keep bool) (*bundleSource, error) {
 
 // contents reads and checks the list of files.
 func (a *bundleReader) contents() (*contents, error) {
-	data, err := a.entry(contentsEntry, maxContents)
+	data, err := a.entry(contentsEntry, maxContents, true)
 	if err != nil {
 		return nil, err
 	}
@@ -370,26 +359,19 @@ func (a *bundleReader) next(name string, most int64) (*tar.Header, error) {
 	return h, nil
 }
 
-// entry reads the next entry. It allocates for the data actually present, not for the size that the
-// header claims.
-func (a *bundleReader) entry(name string, most int64) ([]byte, error) {
+// entry reads the next entry, and discards the content unless keep is set. It allocates for the
+// data actually present, not for the size that the header claims.
+func (a *bundleReader) entry(name string, most int64, keep bool) (data []byte, err error) {
 	if _, err := a.next(name, most); err != nil {
 		return nil, err
 	}
-	data, err := io.ReadAll(a.tar)
+	if keep {
+		data, err = io.ReadAll(a.tar)
+	} else {
+		_, err = io.Copy(io.Discard, a.tar)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("its %s is damaged: %s", name, shorten(err.Error()))
 	}
 	return data, nil
-}
-
-// skip reads and discards the next entry.
-func (a *bundleReader) skip(name string) error {
-	if _, err := a.next(name, a.left); err != nil {
-		return err
-	}
-	if _, err := io.Copy(io.Discard, a.tar); err != nil {
-		return fmt.Errorf("its %s is damaged: %s", name, shorten(err.Error()))
-	}
-	return nil
 }

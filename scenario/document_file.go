@@ -60,14 +60,7 @@ func (v Node) content(name string, limit int64) (data []byte, ok bool) {
 	defer v.doc.adopt(&l.problemList)
 	files.mu.Lock()
 	defer files.mu.Unlock()
-	if !l.openable(v.path, &node{At: v.place(), Text: name}, limit, tooLargeFile(limit)) {
-		return nil, false
-	}
-	data, fault := readFile(files.source, name, limit)
-	if fault != nil {
-		l.add(v.place(), v.path, fault)
-	}
-	return data, fault == nil
+	return l.readNamed(v.path, &node{At: v.place(), Text: name}, limit, tooLargeFile(limit))
 }
 
 // Include returns the content of the YAML file that v names. It is missing after a problem.

@@ -121,14 +121,11 @@ func (v Node) Known(keys ...string) {
 
 // Words returns all single values in v, at any depth.
 func (v Node) Words() (texts []string) {
-	if v.node == nil {
-		return nil
-	}
-	for n := range v.node.All {
+	v.node.Walk(func(n *node) {
 		if n.Kind == yamltree.Scalar {
 			texts = append(texts, n.Text)
 		}
-	}
+	})
 	return texts
 }
 

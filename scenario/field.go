@@ -102,10 +102,8 @@ func paramFields(m sim.Model) (fields []*field, err error) {
 		if err := f.checkDefault(); err != nil {
 			return nil, fmt.Errorf("model %s: parameter %s: %w", m.Name, f.name, err)
 		}
-		for _, other := range fields {
-			if other.name == f.name {
-				return nil, fmt.Errorf("model %s: two parameters are called %s", m.Name, f.name)
-			}
+		if slices.Contains(fieldNames(fields), f.name) {
+			return nil, fmt.Errorf("model %s: two parameters are called %s", m.Name, f.name)
 		}
 		f.index = i
 		fields = append(fields, f)
@@ -301,19 +299,12 @@ func (f *field) defaultList() *node {
 }
 
 func (f *field) setLimits(tag reflect.StructTag) error {
-	of := f
-	if f.elem != nil {
-		of = f.elem
-	}
-	var err error
-	if of.min, err = f.limit(tag, "min"); err != nil {
-		return err
-	}
-	if of.max, err = f.limit(tag, "max"); err != nil {
-		return err
-	}
-	of.above, err = f.limit(tag, "above")
-	return err
+	of := cmp.Or(f.elem, f)
+	var errs [3]error
+	of.min, errs[0] = f.limit(tag, "min")
+	of.max, errs[1] = f.limit(tag, "max")
+	of.above, errs[2] = f.limit(tag, "above")
+	return cmp.Or(errs[:]...)
 }
 
 func (f *field) limit(tag reflect.StructTag, name string) (*limit, error) {

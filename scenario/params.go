@@ -32,15 +32,12 @@ func (l *loader) readParams() {
 // section returns a top-level section of the file, or an empty one if it is missing. A value that
 // is not a mapping is reported and treated as empty.
 func (l *loader) section(name string) *node {
-	e := l.root.Get(name)
-	if e == nil || e.Value.Kind == yamltree.Null {
-		return &node{Kind: yamltree.Mapping}
+	if n := l.root.Present(name); n != nil && n.Kind == yamltree.Mapping {
+		return n
+	} else if n != nil {
+		l.add(n.At, name, faultf("write its keys below it, indented", "expected a mapping, not %v", n.Kind))
 	}
-	if e.Value.Kind != yamltree.Mapping {
-		l.add(e.Value.At, name, faultf("write its keys below it, indented", "expected a mapping, not %v", e.Value.Kind))
-		return &node{Kind: yamltree.Mapping}
-	}
-	return e.Value
+	return &node{Kind: yamltree.Mapping}
 }
 
 func (l *loader) readParam(f *field, e *entry, to reflect.Value) {
@@ -111,6 +108,16 @@ func (l *loader) bind(f *field, path string, n *node, to reflect.Value) {
 	}
 }
 
+// bindKey reads a key of the section at path into the variable that to points to. It reports
+// whether the key is there and its value is valid.
+func (l *loader) bindKey(section *node, path, key string, f *field, to any) bool {
+	e, before := section.Get(key), l.count
+	if e != nil {
+		l.bind(f, join(path, key), e.Value, reflect.ValueOf(to).Elem())
+	}
+	return e != nil && l.count == before
+}
+
 // warnOfReading warns if a valid value could also have been interpreted in another way.
 func (l *loader) warnOfReading(f *field, path string, n *node) {
 	if assumed := l.calendar.assumption(f, n.Text); assumed != nil {
@@ -169,15 +176,21 @@ func (l *loader) bindFile(f *field, path string, n *node, to reflect.Value) {
 	if n.Text == "" && f.hasDefault && f.defaultText == "" {
 		return // The empty default means that there is no file.
 	}
-	if !l.openable(path, n, maxFile, tooLargeFile(maxFile)) {
-		return
+	if data, ok := l.readNamed(path, n, maxFile, tooLargeFile(maxFile)); ok {
+		to.Set(reflect.ValueOf(sim.File{Name: n.Text, Data: data}))
 	}
-	data, fault := readFile(l.files, n.Text, maxFile)
+}
+
+// readNamed returns the content of the file that n names, or reports why it cannot.
+func (l *loader) readNamed(path string, n *node, limit int64, tooLarge *fault) (data []byte, ok bool) {
+	if !l.openable(path, n, limit, tooLarge) {
+		return nil, false
+	}
+	data, fault := readFile(l.files, n.Text, limit)
 	if fault != nil {
 		l.add(n.At, path, fault)
-		return
 	}
-	to.Set(reflect.ValueOf(sim.File{Name: n.Text, Data: data}))
+	return data, fault == nil
 }
 
 // openable reports whether the file named by n exists, is a regular file and has at most limit

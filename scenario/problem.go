@@ -120,13 +120,15 @@ func (r *problemList) err() error {
 
 func choiceHelp(got, what string, allowed []string) string { return spelling.Help(got, what, allowed) }
 
-func nearest(word string, candidates []string) string { return spelling.Nearest(word, candidates) }
+// Nearest returns the candidate whose spelling is closest to word, or "" if none is close enough to
+// suggest. Ties go to the earliest candidate.
+func Nearest(word string, candidates []string) string { return spelling.Nearest(word, candidates) }
 
-// nearestName is like nearest, for large sets of candidates. It breaks ties in favour of those with
+// nearestName is like Nearest, for large sets of candidates. It breaks ties in favour of those with
 // the same first letter as name.
 func nearestName(name string, candidates []string) string {
 	alike := slices.DeleteFunc(slices.Clone(candidates), func(c string) bool {
 		return c == "" || name == "" || !strings.EqualFold(c[:1], name[:1])
 	})
-	return nearest(name, append(alike, candidates...))
+	return Nearest(name, append(alike, candidates...))
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 
 	"github.com/simnode/simnode/sim"
@@ -100,17 +101,13 @@ func (l *loader) setupProblems(err error) {
 		l.add(place{File: failed.file}, failed.path, failed.fault)
 		return
 	case errors.As(err, &own):
-		l.add(l.place("model"), "model", faultf(modelBugHelp, "model %s: %s", l.scenario.Model.Name, err.Error()))
+		l.reject("model", modelBugHelp, "model %s: %s", l.scenario.Model.Name, err.Error())
 		return
 	case !errors.As(err, &p):
-		l.add(l.place("model"), "model", faultf("", "%s", err.Error()))
+		l.reject("model", "", "%s", err.Error())
 		return
 	}
-	at := l.place(p.Path)
-	if p.Row > 0 {
-		at = l.rowPlace(p, at)
-	}
-	l.add(at, p.Path, faultf("", "%s", l.reason(err, p)))
+	l.add(l.rowPlace(p, l.place(p.Path)), p.Path, faultf("", "%s", l.reason(err, p)))
 }
 
 // reason returns the message for a ParamError. It adds the line numbers of a duplicate, or the
@@ -159,7 +156,7 @@ func (l *loader) rowPlace(p *sim.ParamError, otherwise place) place {
 func (l *loader) checkProgram(p *sim.Program) {
 	model := l.place("model")
 	if p.End <= 0 {
-		l.add(l.place("end"), "end", faultf("set an end, such as \"1 d\"", "the run ends at %v, not after its start", p.End))
+		l.reject("end", "set an end, such as \"1 d\"", "the run ends at %v, not after its start", p.End)
 	}
 	l.checkEvents(p, model)
 	if p.Space.Kind == sim.NoSpace {
@@ -177,11 +174,7 @@ func (l *loader) checkProgram(p *sim.Program) {
 // not handle.
 func (l *loader) checkEvents(p *sim.Program, model place) {
 	for e, info := range p.Events {
-		handled := false
-		for _, k := range p.Kinds {
-			handled = handled || handles(k, e)
-		}
-		if !handled {
+		if !slices.ContainsFunc(p.Kinds, func(k *sim.KindInfo) bool { return handles(k, e) }) {
 			l.add(model, "model", faultf(modelBugHelp, "event %s is declared, but no kind handles it", info.Name))
 		}
 	}
@@ -205,7 +198,7 @@ func handles(k *sim.KindInfo, event int) bool {
 // checkPlaces checks the range and the position of every entity.
 func (l *loader) checkPlaces(p *sim.Program, space *spatial.Space) {
 	if err := space.CheckRange(p.LongestRange()); err != nil {
-		l.add(l.place("space"), "space", faultf("make the space larger or the range smaller", "%s", err.Error()))
+		l.reject("space", "make the space larger or the range smaller", "%s", err.Error())
 	}
 	const shown = 5
 	bad := 0
@@ -215,10 +208,10 @@ func (l *loader) checkPlaces(p *sim.Program, space *spatial.Space) {
 			continue
 		}
 		if bad++; bad <= shown {
-			l.add(l.place("space"), "space", faultf("", "entity %d of kind %s: %s", i+1, p.Kinds[p.EntityKind[i]].Name, err.Error()))
+			l.reject("space", "", "entity %d of kind %s: %s", i+1, p.Kinds[p.EntityKind[i]].Name, err.Error())
 		}
 	}
 	if bad > shown {
-		l.add(l.place("space"), "space", faultf("", "and %d more entities with invalid positions", bad-shown))
+		l.reject("space", "", "and %d more entities with invalid positions", bad-shown)
 	}
 }

@@ -36,15 +36,15 @@ func textList(allowed []string) *field {
 func (l *loader) readTracks(n *node) {
 	t, before := &l.tracks, l.count
 	*t = trackSettings{}
-	l.bindKey(n, "tracks", textList(tracks.Formats()), &t.formats)
-	l.bindKey(n, "track_kinds", textList(nil), &t.kinds)
-	l.bindKey(n, "track_tolerance", toleranceField(), &t.tolerance)
+	l.bindKey(n, "record", "tracks", textList(tracks.Formats()), &t.formats)
+	l.bindKey(n, "record", "track_kinds", textList(nil), &t.kinds)
+	l.bindKey(n, "record", "track_tolerance", toleranceField(), &t.tolerance)
 	if e := n.Get("track_origin"); e != nil {
 		l.readTrackOrigin(e)
 	}
 	if l.count == before {
-		l.refuseRepeats("record.tracks", t.formats)
-		l.refuseRepeats("record.track_kinds", t.kinds)
+		l.checkRepeats("record.tracks", t.formats, shorten)
+		l.checkRepeats("record.track_kinds", t.kinds, shorten)
 	}
 	switch {
 	case l.count > before:
@@ -56,7 +56,7 @@ func (l *loader) readTracks(n *node) {
 			}
 		}
 	case n.Get("track_kinds") != nil && len(t.kinds) == 0:
-		l.add(l.place("record.track_kinds"), "record.track_kinds", faultf("name the kinds to track, or remove it", "the list is empty"))
+		l.reject("record.track_kinds", "name the kinds to track, or remove it", "the list is empty")
 	case l.sweeping:
 		l.warn(l.place("record.tracks"), "record.tracks", faultf("for the tracks of one run, use the command run", "not used, because a sweep writes no tracks"))
 	}
@@ -71,9 +71,7 @@ func (l *loader) readTrackOrigin(e *entry) {
 	}
 	l.knownKeys(e.Value, path, []string{"lat", "lon"})
 	angle := func(key string, most float64, to *float64) {
-		if a := e.Value.Get(key); a != nil {
-			l.bind(angleField(most), join(path, key), a.Value, reflect.ValueOf(to).Elem())
-		} else {
+		if l.bindKey(e.Value, path, key, angleField(most), to); e.Value.Get(key) == nil {
 			l.add(e.Value.At, join(path, key), faultf(help, "missing"))
 		}
 	}
@@ -88,8 +86,8 @@ func (l *loader) setTracks(p *sim.Program) (warnings []Problem) {
 		return nil
 	}
 	if p.Space.Kind == sim.NoSpace {
-		l.add(l.place("record.tracks"), "record.tracks", faultf("remove it",
-			"model %s has no space, so its entities have no positions to track", p.Model.Name))
+		l.reject("record.tracks", "remove it",
+			"model %s has no space, so its entities have no positions to track", p.Model.Name)
 		return nil
 	}
 	t := sim.Tracks{Formats: s.formats, Named: len(s.kinds) > 0, Tolerance: s.tolerance, Origin: s.origin,
@@ -143,9 +141,9 @@ func (l *loader) trackedKinds(p *sim.Program) (tracked []bool, warnings []Proble
 	for i, name := range named {
 		path := fmt.Sprintf("record.track_kinds[%d]", i)
 		if slices.Contains(onGrid, name) {
-			l.add(l.place(path), path, faultf(choiceHelp("", "other kinds", possible), "kind %s cannot be tracked: %s", name, noPublications))
+			l.reject(path, choiceHelp("", "other kinds", possible), "kind %s cannot be tracked: %s", name, noPublications)
 		} else if !slices.Contains(possible, name) {
-			l.add(l.place(path), path, faultf(choiceHelp(name, "kinds to track", possible), "unknown kind %s", quote(name)))
+			l.reject(path, choiceHelp(name, "kinds to track", possible), "unknown kind %s", quote(name))
 		}
 	}
 	at, grid := l.place("record.tracks"), strings.Join(onGrid, ", ")
@@ -169,7 +167,7 @@ func addTrackSchema(properties object) object {
 		"description": "Formats in which to write the tracks of the entities. The model needs a space."}
 	properties["track_kinds"] = object{"type": "array", "items": object{"type": scalarTypes()}, "uniqueItems": true,
 		"description": "The kinds that get tracks; by default, those that the live view shows as dots."}
-	properties["track_tolerance"] = withDoc(lengthSchema(),
+	properties["track_tolerance"] = withDoc(lengthField().typeSchema(),
 		"How far a track may be from its entity at any time, from 0.001 m to 100 km; by default 10 m, or a thousandth of a smaller plane or torus.")
 	properties["track_origin"] = object{"type": "object", "additionalProperties": false, "required": []string{"lat", "lon"},
 		"properties":  object{"lat": angleField(90).typeSchema(), "lon": angleField(180).typeSchema()},

@@ -171,7 +171,8 @@ func (l *loader) run() {
 	l.knownKeys(l.root, "", l.sections())
 	l.readTitle()
 	before := l.count
-	l.readSeed()
+	l.scenario.Seed = 1
+	l.readOverridable("seed", l.options.Seed, l.takeSeed)
 	l.readStart()
 	if hasModel {
 		l.readSweep()
@@ -194,7 +195,7 @@ func (l *loader) run() {
 	l.checkInputsKey()
 	runnable := hasModel && l.count == before
 	l.readApart()
-	l.readPace()
+	l.readOverridable("pace", l.options.Pace, l.takePace)
 	l.readRecord()
 	switch {
 	case l.hasSections && hasSpace:
@@ -225,8 +226,8 @@ func (l *loader) knownKeys(n *node, path string, allowed []string) {
 // misplacedHelp suggests the section in which a key belongs, if it resembles no key of the section
 // where it was written.
 func (l *loader) misplacedHelp(path, key string, allowed []string) string {
-	switch param := nearest(key, fieldNames(l.fields)); {
-	case nearest(key, allowed) != "":
+	switch param := Nearest(key, fieldNames(l.fields)); {
+	case Nearest(key, allowed) != "":
 	case path == "" && param != "":
 		return fmt.Sprintf("did you mean %q? ", join("params", param))
 	case path == "params" && slices.Contains(sections(), key):
@@ -300,36 +301,26 @@ func (l *loader) readTitle() {
 	}
 }
 
-// entriesFor returns the entries that supply a key's value. The last one wins, so a flag overrides
-// the file. A value from --set is returned even if a flag overrides it, so that a mistake in it is
-// still reported.
-func (l *loader) entriesFor(key, flag string) (entries []*entry) {
-	written := l.root.Get(key)
-	if written != nil && (flag == "" || written.Value.At.File == setFlag) {
-		entries = append(entries, written)
-	}
-	if flag != "" {
-		at := place{File: "--" + key}
-		entries = append(entries, &entry{Key: key, At: at, Value: &node{Kind: yamltree.Scalar, At: at, Text: flag}})
-	}
-	return entries
-}
-
-func (l *loader) readSeed() {
-	l.scenario.Seed = 1
-	for _, e := range l.entriesFor("seed", l.options.Seed) {
-		if text, ok := l.text(e, "seed"); ok {
-			l.takeSeed(e, text)
+// readOverridable passes to take each single value that is given for a top-level key. The flag comes
+// last, and so overrides the file. A value from --set is passed even if the flag overrides it, so
+// that a mistake in the value is still reported.
+func (l *loader) readOverridable(key, flag string, take func(*node)) {
+	if e := l.root.Get(key); e != nil && (flag == "" || e.Value.At.File == setFlag) {
+		if _, ok := l.text(e, key); ok {
+			take(e.Value)
 		}
 	}
+	if flag != "" {
+		take(&node{Kind: yamltree.Scalar, At: place{File: "--" + key}, Text: flag})
+	}
 }
 
-func (l *loader) takeSeed(e *entry, text string) {
+func (l *loader) takeSeed(n *node) {
 	f := field{kind: uintField, typ: reflect.TypeFor[uint64](), measure: quantity.NewMeasure("")}
-	v, fault := l.parse(&f, text)
+	v, fault := l.parse(&f, n.Text)
 	if fault != nil {
 		fault.Help = "expected a whole number from 0 to 18446744073709551615"
-		l.add(e.Value.At, "seed", fault)
+		l.add(n.At, "seed", fault)
 		return
 	}
 	l.scenario.Seed = v.Uint()
@@ -337,32 +328,28 @@ func (l *loader) takeSeed(e *entry, text string) {
 
 func (l *loader) readEnd() {
 	l.end = sim.Never
-	for _, e := range l.entriesFor("end", l.options.End) {
-		if text, ok := l.text(e, "end"); ok {
-			l.takeEnd(e, text)
-		}
-	}
+	l.readOverridable("end", l.options.End, l.takeEnd)
 }
 
 func endField() *field {
 	return &field{kind: durationField, measure: quantity.NewMeasure("s"), time: pointInTime}
 }
 
-func (l *loader) takeEnd(e *entry, text string) {
-	if number, _ := quantity.CutNumber(strings.TrimSpace(text)); strings.HasPrefix(number, "-") {
-		l.add(e.Value.At, "end", faultf("a run starts at time 0; expected a duration such as \"1 d\"", "%s is before the start", quote(text)))
+func (l *loader) takeEnd(n *node) {
+	if number, _ := quantity.CutNumber(strings.TrimSpace(n.Text)); strings.HasPrefix(number, "-") {
+		l.add(n.At, "end", faultf("a run starts at time 0; expected a duration such as \"1 d\"", "%s is before the start", quote(n.Text)))
 		return
 	}
-	d, fault := l.parseEnd(text)
+	d, fault := l.parseEnd(n.Text)
 	switch {
 	case fault != nil:
-		l.add(e.Value.At, "end", fault)
+		l.add(n.At, "end", fault)
 	case d == 0:
-		l.add(e.Value.At, "end", faultf("a run starts at time 0; expected a duration such as \"1 d\"", "the run ends when it starts"))
+		l.add(n.At, "end", faultf("a run starts at time 0; expected a duration such as \"1 d\"", "the run ends when it starts"))
 	default:
 		l.end = sim.Time(d)
-		l.warnOfReading(endField(), "end", e.Value)
-		l.checkValueSpaces(endField(), "end", e.Value)
+		l.warnOfReading(endField(), "end", n)
+		l.checkValueSpaces(endField(), "end", n)
 	}
 }
 
@@ -375,28 +362,20 @@ const (
 	maxPace = 1e9
 )
 
-func (l *loader) readPace() {
-	for _, e := range l.entriesFor("pace", l.options.Pace) {
-		if text, ok := l.text(e, "pace"); ok {
-			l.takePace(e, text)
-		}
-	}
-}
-
-func (l *loader) takePace(e *entry, text string) {
-	if text == NoPace {
+func (l *loader) takePace(n *node) {
+	if n.Text == NoPace {
 		l.scenario.Pace = 0
 		return
 	}
 	f := field{kind: floatField, typ: reflect.TypeFor[float64](), measure: quantity.NewMeasure("")}
-	v, fault := f.parse(text, false)
+	v, fault := f.parse(n.Text, false)
 	const help = "expected simulated seconds per second, from 1e-9 to 1e9 (1 is real time), or none for as fast as possible"
 	switch {
 	case fault != nil:
 		fault.Help = help
-		l.add(e.Value.At, "pace", fault)
+		l.add(n.At, "pace", fault)
 	case v.Float() < minPace || v.Float() > maxPace:
-		l.add(e.Value.At, "pace", faultf(help, "%s is out of range", quote(text)))
+		l.add(n.At, "pace", faultf(help, "%s is out of range", quote(n.Text)))
 	default:
 		l.scenario.Pace = v.Float()
 	}

@@ -421,7 +421,7 @@ func TestSettings(t *testing.T) {
 func TestNearest(t *testing.T) {
 	words := []string{"radars", "range", "report", "seed"}
 	for word, want := range map[string]string{"radrs": "radars", "Radars": "radars", "rnage": "range", "sede": "seed", "zzz": "", "": "", strings.Repeat("r", 1000): ""} {
-		if got := nearest(word, words); got != want {
+		if got := Nearest(word, words); got != want {
 			t.Errorf("%s: got %q, want %q", word, got, want)
 		}
 	}

@@ -177,8 +177,7 @@ func (f *field) defaultValue() any {
 
 func (f *field) defaultItems() []any {
 	items := []any{}
-	var r problemList
-	n := parseYAML("", []byte(f.defaultText), &r)
+	n := f.defaultList()
 	if n == nil {
 		return items
 	}
@@ -262,17 +261,12 @@ func dateSchema() object {
 	return object{"type": "string", "pattern": datePattern.String(), "examples": []string{"2024-01-31", "2024-01-31 06:00"}}
 }
 
-func lengthSchema() object { return lengthField().typeSchema() }
-
 func lengthsSchema(doc string) object {
-	return object{"type": "array", "items": lengthSchema(), "minItems": 2, "maxItems": 3, "description": doc}
+	return object{"type": "array", "items": lengthField().typeSchema(), "minItems": 2, "maxItems": 3, "description": doc}
 }
 
 func spaceSchema() object {
-	angle := func(doc string) object {
-		f := field{kind: floatField, measure: quantity.NewMeasure("deg")}
-		return withDoc(f.typeSchema(), doc)
-	}
+	angle := func(doc string) object { return withDoc(angleField(180).typeSchema(), doc) }
 	kind := func(name string) object { return object{"const": name} }
 	plane := object{"kind": kind("plane"), "min": lengthsSchema("The lower corner; default 0."),
 		"max": lengthsSchema("The upper corner. The bounds guide the initial partition into regions.")}

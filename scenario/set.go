@@ -13,11 +13,6 @@ import (
 // setFlag is the file name in the place of a value that comes from an override.
 const setFlag = "--set"
 
-func sorted(s []string) []string {
-	slices.Sort(s)
-	return s
-}
-
 // splitPath splits "params.report[2]" or "params.report.2" into its steps.
 func splitPath(path string) []string {
 	path = strings.ReplaceAll(strings.ReplaceAll(path, "[", "."), "]", "")

@@ -225,7 +225,8 @@ func missingHelp(path string) string {
 	}
 	defer dir.Close()
 	names, _ := dir.Readdirnames(1000)
-	if near := nearest(filepath.Base(path), sorted(names)); near != "" {
+	slices.Sort(names)
+	if near := Nearest(filepath.Base(path), names); near != "" {
 		return fmt.Sprintf("did you mean %q?", near)
 	}
 	return "check the path"

@@ -62,7 +62,7 @@ func (l *loader) checkSpace(s sim.Space) *spatial.Space {
 	sp, err := spatial.New(s)
 	if err != nil {
 		path, reason := spaceFault(s, err)
-		l.add(l.place(path), path, faultf("", "%s", reason))
+		l.reject(path, "", "%s", reason)
 	}
 	return sp
 }
@@ -92,22 +92,15 @@ func spaceFault(s sim.Space, err error) (path, reason string) {
 // is missing or invalid.
 func (l *loader) lengths(n *node, key string, required bool) []float64 {
 	path := "space." + key
-	e := n.Get(key)
-	if e == nil {
-		if required {
-			l.add(n.At, path, faultf("expected two or three lengths, such as [100 km, 100 km]", "missing"))
-		}
-		return nil
+	if required && n.Get(key) == nil {
+		l.add(n.At, path, faultf("expected two or three lengths, such as [100 km, 100 km]", "missing"))
 	}
-	before := l.count
 	var list []float64
-	f := field{kind: listField, typ: reflect.TypeFor[[]float64](), elem: lengthField()}
-	l.bind(&f, path, e.Value, reflect.ValueOf(&list).Elem())
-	if l.count != before {
+	if !l.bindKey(n, "space", key, lengthsField(), &list) {
 		return nil
 	}
 	if len(list) != 2 && len(list) != 3 {
-		l.add(e.Value.At, path, faultf("expected two or three, such as [100 km, 100 km]", "%d lengths", len(list)))
+		l.add(n.Child(key).At, path, faultf("expected two or three, such as [100 km, 100 km]", "%d lengths", len(list)))
 		return nil
 	}
 	return list
@@ -115,6 +108,10 @@ func (l *loader) lengths(n *node, key string, required bool) []float64 {
 
 func lengthField() *field {
 	return &field{kind: floatField, typ: reflect.TypeFor[float64](), measure: quantity.NewMeasure("m")}
+}
+
+func lengthsField() *field {
+	return &field{kind: listField, typ: reflect.TypeFor[[]float64](), elem: lengthField()}
 }
 
 // angleField returns a field for an angle from -most to most degrees.
@@ -137,7 +134,7 @@ func (l *loader) corner(n *node, dims int) (sim.Vec, bool) {
 		return sim.Vec{}, false
 	}
 	if len(low) != dims {
-		l.add(l.place("space.min"), "space.min", faultf(fmt.Sprintf("give %d", dims), "%d lengths, and the space has %d axes", len(low), dims))
+		l.reject("space.min", fmt.Sprintf("give %d", dims), "%d lengths, and the space has %d axes", len(low), dims)
 		return sim.Vec{}, false
 	}
 	return vec(low), true
@@ -182,20 +179,9 @@ func (l *loader) readTorus(n *node) {
 
 // periodic reads which axes wrap around; by default all.
 func (l *loader) periodic(n *node, dims int) (p [3]bool, ok bool) {
-	e := n.Get("periodic")
-	if e == nil {
-		for i := range dims {
-			p[i] = true
-		}
-		return p, true
-	}
-	before := l.count
 	axes := []string{"x", "y", "z"}[:dims]
-	var list []string
-	f := field{kind: listField, typ: reflect.TypeFor[[]string](),
-		elem: &field{kind: textField, typ: reflect.TypeFor[string](), enum: axes}}
-	l.bind(&f, "space.periodic", e.Value, reflect.ValueOf(&list).Elem())
-	if l.count != before {
+	list := axes
+	if n.Get("periodic") != nil && !l.bindKey(n, "space", "periodic", textList(axes), &list) {
 		return p, false
 	}
 	for i, axis := range axes {
@@ -218,11 +204,7 @@ func (l *loader) readEarth(n *node) {
 		{"south", &box.Min.Y, -90, latitude}, {"north", &box.Max.Y, 90, latitude},
 	} {
 		*side.to = side.whole
-		e := n.Get(side.key)
-		if e == nil {
-			continue
-		}
-		l.bind(side.field, "space."+side.key, e.Value, reflect.ValueOf(side.to).Elem())
+		l.bindKey(n, "space", side.key, side.field, side.to)
 	}
 	if l.count == before {
 		l.space = sim.Space{Kind: sim.Earth, Dims: 3, Bounds: box}

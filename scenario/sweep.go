@@ -91,7 +91,7 @@ func (l *loader) readSweep() {
 	l.readUntil(n.Present("until"), &keys)
 	if l.count == before {
 		l.readReplications(keys)
-		l.checkRepeats("sweep.outputs", keys.Outputs)
+		l.checkRepeats("sweep.outputs", keys.Outputs, quote)
 	}
 	l.readOnError(keys.OnError)
 	l.sweep.Timeout = time.Duration(keys.Timeout)
@@ -136,7 +136,7 @@ func (l *loader) checkSeries(path string, names []string) {
 	case slices.Contains(names, ""):
 		l.reject(path, "name a series of the model", "a name is empty")
 	default:
-		l.checkRepeats(path, names)
+		l.checkRepeats(path, names, quote)
 	}
 }
 
@@ -235,10 +235,11 @@ func (l *loader) readReplications(keys sweepKeys) {
 	}
 }
 
-func (l *loader) checkRepeats(path string, names []string) {
+// checkRepeats reports each name that a list has already. show formats a name for the message.
+func (l *loader) checkRepeats(path string, names []string, show func(string) string) {
 	for i, name := range names {
 		if slices.Contains(names[:i], name) {
-			l.reject(fmt.Sprintf("%s[%d]", path, i), "keep one", "%s is given twice", quote(name))
+			l.reject(fmt.Sprintf("%s[%d]", path, i), "keep one", "%s is given twice", show(name))
 		}
 	}
 }

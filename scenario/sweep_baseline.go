@@ -43,17 +43,12 @@ func (l *loader) readBaseline(n *node) {
 
 // findPoint returns the only point of a grid that has the values in n.
 func (l *loader) findPoint(n *node) (point int, _ *fault) {
-	var paths []string
-	for _, f := range l.factors {
-		paths = append(paths, f.Path)
-	}
 	differs := make([][]func(k int) bool, len(l.sizes))
 	for _, e := range n.Entries {
-		i := slices.IndexFunc(paths, func(p string) bool { return samePath(p, e.Key) })
-		if i < 0 {
-			return 0, faultf(choiceHelp(e.Key, "varied paths", paths), "%s is not varied", quote(e.Key))
+		f, problem := l.varied(e.Key, e.Key)
+		if problem != nil {
+			return 0, problem
 		}
-		f := l.factors[i]
 		want := l.meaning(f, e.Value)
 		differs[f.axis] = append(differs[f.axis], func(k int) bool { return !reflect.DeepEqual(want, l.meaning(f, f.level(k).node)) })
 	}

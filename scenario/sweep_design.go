@@ -175,18 +175,24 @@ func (l *loader) readLinked(n *node) map[*factor]*factor {
 	return groups
 }
 
-func (l *loader) link(group *node, groups map[*factor]*factor) *fault {
+// varied returns the factor that has a path. written is the path for a message.
+func (l *loader) varied(path, written string) (*factor, *fault) {
 	var paths []string
 	for _, f := range l.factors {
-		paths = append(paths, f.Path)
+		if paths = append(paths, f.Path); samePath(f.Path, path) {
+			return f, nil
+		}
 	}
+	return nil, faultf(choiceHelp(path, "varied paths", paths), "%s is not varied", quote(written))
+}
+
+func (l *loader) link(group *node, groups map[*factor]*factor) *fault {
 	var members []*factor
 	for _, item := range group.Items {
-		i := slices.IndexFunc(paths, func(p string) bool { return samePath(p, item.Text) })
-		if i < 0 {
-			return faultf(choiceHelp(item.Text, "varied paths", paths), "%s is not varied", quote(item.Summary()))
+		f, problem := l.varied(item.Text, item.Summary())
+		if problem != nil {
+			return problem
 		}
-		f := l.factors[i]
 		members = append(members, f)
 		switch first := members[0]; {
 		case f.tabled:

@@ -109,10 +109,9 @@ func (l *loader) variablePaths() (paths []string, fields []*field) {
 	for _, f := range l.fields {
 		add(f, "params."+f.name)
 	}
-	text := &field{kind: textField, typ: reflect.TypeFor[string]()}
 	add(&field{kind: durationField, typ: reflect.TypeFor[sim.Duration](), measure: quantity.NewMeasure("s"), above: &limit{"0", 0}}, "end")
-	add(&field{kind: listField, typ: reflect.TypeFor[[]float64](), elem: lengthField()}, "space.min", "space.max", "space.size")
-	add(&field{kind: listField, typ: reflect.TypeFor[[]string](), elem: text}, "space.periodic")
+	add(lengthsField(), "space.min", "space.max", "space.size")
+	add(textList(nil), "space.periodic")
 	add(angleField(180), "space.west", "space.east")
 	add(angleField(90), "space.south", "space.north")
 	add(&field{kind: fileField, typ: reflect.TypeFor[sim.File](), hasDefault: true}, inputsKey)
@@ -132,7 +131,7 @@ func (l *loader) resolve(f *factor) *fault {
 		for k, p := range paths {
 			names[k] = p[strings.Index(p, ".")+1:]
 		}
-		if k := slices.Index(names, nearest(f.Path[strings.Index(f.Path, ".")+1:], names)); k >= 0 {
+		if k := slices.Index(names, Nearest(f.Path[strings.Index(f.Path, ".")+1:], names)); k >= 0 {
 			help = choiceHelp(paths[k], "paths", paths)
 		}
 		return faultf(help, "unknown parameter")

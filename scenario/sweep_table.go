@@ -23,17 +23,12 @@ func numberField(name string) *field {
 
 // openSweepTable reads the header of the table that n names. It returns nil after a problem.
 func (l *loader) openSweepTable(path string, n *node, columns []*field) *tableReader {
-	if !l.openable(path, n, maxTable, tooLargeTable()) {
-		return nil
-	}
-	file, problem := l.files.open(n.Text)
-	if problem != nil {
-		l.add(n.At, path, problem)
+	t, file := l.openTable(&field{kind: tableField, columns: columns}, path, n)
+	if t == nil {
 		return nil
 	}
 	defer file.Close()
-	t := newTableReader(&field{kind: tableField, columns: columns}, path, l.files.shown(n.Text), file, &l.problemList)
-	if t.calendar = &l.calendar; !l.calendar.given {
+	if !l.calendar.given {
 		// A start that is assumed here must not reach other tables: a single run would lack it.
 		t.calendar = new(l.calendar)
 	}

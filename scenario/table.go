@@ -41,18 +41,12 @@ func (l *loader) bindTable(f *field, path string, n *node, to reflect.Value) {
 		l.bindStream(f, path, n, to)
 		return
 	}
-	if !l.openable(path, n, maxTable, tooLargeTable()) {
-		return
-	}
-	file, fault := l.files.open(n.Text)
-	if fault != nil {
-		l.add(n.At, path, fault)
+	r, file := l.openTable(f, path, n)
+	if r == nil {
 		return
 	}
 	defer file.Close()
-	name := l.files.shown(n.Text)
-	r := newTableReader(f, path, name, file, &l.problemList)
-	r.spellings, r.calendar = l.spellings, &l.calendar
+	r.spellings = l.spellings
 	if slices.ContainsFunc(l.fields, func(f *field) bool { return f.streamed }) {
 		r.spellings = nil // Its names have to match those of the streamed table.
 	}
@@ -62,6 +56,21 @@ func (l *loader) bindTable(f *field, path string, n *node, to reflect.Value) {
 		to.Set(r.read())
 	}
 	l.tables[f.name] = r.tableFile()
+}
+
+// openTable returns a reader of the table that n names and the file to close, or nil after a problem.
+func (l *loader) openTable(f *field, path string, n *node) (*tableReader, io.Closer) {
+	if !l.openable(path, n, maxTable, tooLargeTable()) {
+		return nil, nil
+	}
+	file, fault := l.files.open(n.Text)
+	if fault != nil {
+		l.add(n.At, path, fault)
+		return nil, nil
+	}
+	r := newTableReader(f, path, l.files.shown(n.Text), file, &l.problemList)
+	r.calendar = &l.calendar
+	return r, file
 }
 
 // tableFile returns the positions of what has been read.

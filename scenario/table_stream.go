@@ -91,18 +91,12 @@ func (l *loader) openStreamed(path string, n *node) *io.SectionReader {
 	if file != nil {
 		return io.NewSectionReader(file, 0, file.size)
 	}
-	var data []byte
-	if f == nil {
-		if !l.openable(path, n, maxTable, tooLargeTable()) {
-			return nil
-		}
-		data, f = readFile(l.files, n.Text, maxTable)
-	}
 	if f != nil {
 		l.add(n.At, path, f)
-		return nil
+	} else if data, ok := l.readNamed(path, n, maxTable, tooLargeTable()); ok {
+		return inMemory(data)
 	}
-	return inMemory(data)
+	return nil
 }
 
 // check is read for a streamed table. The fault is one that keeps the text from being read.
@@ -182,7 +176,7 @@ func (s *streamedTable) Len() int { return s.reader.lines.count }
 // Each implements sim.RowSource.
 func (s *streamedTable) Each(to any, yield func() bool) error {
 	t, calendar, value := *s.reader, s.calendar, reflect.ValueOf(to).Elem()
-	t.stream, t.calendar = &textStream{begin: t.stream.begin}, &calendar
+	t.stream, t.calendar = &textStream{file: t.stream.file, begin: t.stream.begin}, &calendar
 	n := 0
 	for row := range t.rows {
 		if t.stream.failure != nil {

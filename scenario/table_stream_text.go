@@ -17,6 +17,7 @@ type nextPiece func() (piece []byte, more bool, _ *fault)
 // textStream is the text of a streamed table, for one goroutine. Text that cannot be read ends
 // early, so its reader has to look at failure before it believes a row.
 type textStream struct {
+	file *io.SectionReader
 	// begin starts to read the text from its start.
 	begin   func() nextPiece
 	failure *fault
@@ -29,13 +30,7 @@ func openText(file *io.SectionReader) (*textStream, []parquettext.Column, *fault
 		if f != nil {
 			return nil, []parquettext.Column{}, orFileFault(file, f)
 		}
-		return &textStream{begin: func() nextPiece {
-			next := table.Pieces()
-			return func() ([]byte, bool, *fault) {
-				piece, more, f := next()
-				return piece, more, orFileFault(file, f)
-			}
-		}}, table.Columns, nil
+		return &textStream{file: file, begin: func() nextPiece { return table.Pieces() }}, table.Columns, nil
 	}
 	if isGzippedParquet(file) {
 		return nil, nil, faultf("unpack it: Parquet compresses its own pages", "a gzipped Parquet file cannot be streamed")
@@ -44,11 +39,11 @@ func openText(file *io.SectionReader) (*textStream, []parquettext.Column, *fault
 	if err != nil {
 		return nil, nil, orFileFault(file, textFault(err))
 	}
-	return &textStream{begin: func() nextPiece {
+	return &textStream{file: file, begin: func() nextPiece {
 		next := text.Pieces()
 		return func() ([]byte, bool, *fault) {
 			piece, err := next()
-			return piece, err == nil, orFileFault(file, textFault(err))
+			return piece, err == nil, textFault(err)
 		}
 	}}, nil, nil
 }
@@ -75,9 +70,6 @@ func textFault(err error) *fault {
 // orFileFault returns f, unless f comes from a file that has changed or cannot be read, which
 // decoders take for damage.
 func orFileFault(file *io.SectionReader, f *fault) *fault {
-	if f == nil {
-		return nil
-	}
 	if _, err := io.Copy(io.Discard, io.NewSectionReader(file, 0, file.Size())); err != nil {
 		return fileFault(err)
 	}
@@ -93,7 +85,7 @@ func (s *textStream) from(skip int64) *csvtext.Piece {
 		}
 		piece, more, f := next()
 		if f != nil {
-			s.failure = f
+			s.failure = orFileFault(s.file, f)
 		}
 		n := min(skip, int64(len(piece)))
 		skip -= n

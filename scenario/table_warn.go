@@ -193,5 +193,5 @@ func (f *field) looselyResembles(heading string) bool {
 			return true
 		}
 	}
-	return f.resembles(heading) || nearest(fold(heading), []string{fold(f.name)}) != ""
+	return f.resembles(heading) || Nearest(fold(heading), []string{fold(f.name)}) != ""
 }

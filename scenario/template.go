@@ -2,7 +2,6 @@ package scenario
 
 import (
 	"reflect"
-	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -66,7 +65,7 @@ func openTemplate(files source, path string, data []byte, o Options) (*Template,
 		return nil, err
 	}
 	// Every point copies the tree, and none needs the lists in this section.
-	l.root.Entries = slices.DeleteFunc(l.root.Entries, func(e *entry) bool { return e.Key == "sweep" })
+	l.root.Remove("sweep")
 	s := l.scenario
 	t := &Template{Title: s.Title, Model: s.Model, Seed: s.Seed, Sweep: l.sweep, Points: l.points, Hash: l.sweepHash(),
 		first: l, parsed: map[string]*loader{l.variedFiles(l.levels(0)): l}}
@@ -89,14 +88,8 @@ func (l *loader) checkSpaces(f *factor) error {
 	if !within(f.Path, "space") || f.size == 0 {
 		return nil
 	}
-	levels := l.levels(0)
 	for k := f.size - max(len(f.list), 1); k < f.size; k++ {
-		for i, g := range l.factors {
-			if g.axis == f.axis {
-				levels[i] = g.level(k)
-			}
-		}
-		if err := l.atPoint(levels).err(); err != nil {
+		if err := l.atPoint(l.levelsWith(f, k)).err(); err != nil {
 			return err
 		}
 	}

@@ -38,12 +38,9 @@ type Problem struct {
 }
 
 func (p *Problem) Error() string {
-	text := p.Text
+	text := (&flaw.Flaw{Text: p.Text, Help: p.Help}).String()
 	if p.Line > 0 {
-		text = fmt.Sprintf("line %d: %s", p.Line, text)
-	}
-	if p.Help != "" {
-		text += "; " + p.Help
+		return fmt.Sprintf("line %d: %s", p.Line, text)
 	}
 	return text
 }

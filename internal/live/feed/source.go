@@ -120,7 +120,7 @@ func (s *source) read(ctx context.Context, h *Host, follow bool) error {
 	deliver, end := s.newStream(ctx, "")
 	defer end()
 	switch {
-	case s.place.isStandard():
+	case s.place.IsStandard():
 		return readLines(s.stdin, deliver)
 	case s.file != nil && follow:
 		return s.follow(ctx, h, deliver)

@@ -27,8 +27,10 @@ type place struct {
 	listens bool
 }
 
-func (p *place) isStandard() bool { return p.text == "-" }
-func (p *place) isFile() bool     { return p.network == "" && !p.isStandard() }
+// IsStandard reports whether the place is standard input or output.
+func (p *place) IsStandard() bool { return p.text == "-" }
+
+func (p *place) isFile() bool { return p.network == "" && !p.IsStandard() }
 
 func parsePlace(text string, public bool) (p place, err error) {
 	scheme, rest, isURL := strings.Cut(text, "://")
@@ -247,18 +249,15 @@ func ParseEmitSpec(text string) (*EmitSpec, error) {
 	return s, cmp.Or(err, o.err)
 }
 
-// IsStandard reports whether the rows go to standard output.
-func (s *EmitSpec) IsStandard() bool { return s.isStandard() }
-
 // CheckTogether returns an error if two of the feeds and streams would get in each other's way.
 func CheckTogether(feeds []*Spec, emits []*EmitSpec) error {
 	for i, f := range feeds {
-		if f.isStandard() && slices.ContainsFunc(feeds[:i], func(o *Spec) bool { return o.isStandard() }) {
+		if f.IsStandard() && slices.ContainsFunc(feeds[:i], func(o *Spec) bool { return o.IsStandard() }) {
 			return errors.New("two feeds read standard input: give one of them a file or a socket")
 		}
 	}
 	for i, e := range emits {
-		if slices.ContainsFunc(emits[:i], func(o *EmitSpec) bool { return e.isStandard() && o.isStandard() || e.isSameFile(&o.place) }) {
+		if slices.ContainsFunc(emits[:i], func(o *EmitSpec) bool { return e.IsStandard() && o.IsStandard() || e.isSameFile(&o.place) }) {
 			return fmt.Errorf("two tables go to %s: give each a destination of its own, as in TABLE=FILE", e.text)
 		}
 		if slices.ContainsFunc(feeds, func(f *Spec) bool { return e.isSameFile(&f.place) }) {

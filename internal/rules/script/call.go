@@ -63,12 +63,6 @@ func (u *unit) arguments(name string, n *syntax.CallExpr) *Call {
 	return c
 }
 
-func (u *unit) newCall(name string, n *syntax.CallExpr, params ...string) *Call {
-	c := u.arguments(name, n)
-	c.Takes(params...)
-	return c
-}
-
 func keyword(b *syntax.BinaryExpr) string { return b.X.(*syntax.Ident).Name }
 
 // Takes names the parameters in their order.

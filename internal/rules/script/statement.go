@@ -334,7 +334,8 @@ func (u *unit) loop(s *syntax.ForStmt) statement {
 func (u *unit) loopOver(n syntax.Expr) (count func(*Frame) float64, list func(*Frame) (unsafe.Pointer, int), element Type) {
 	if call, ok := n.(*syntax.CallExpr); ok {
 		if id, ok := call.Fn.(*syntax.Ident); ok && id.Name == "range" {
-			c := u.newCall("range", call, "count")
+			c := u.arguments("range", call)
+			c.Takes("count")
 			return c.Arg("count", Type{Kind: Number}).Number, nil, Type{Kind: Number}
 		}
 	}

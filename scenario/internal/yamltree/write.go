@@ -20,20 +20,12 @@ func (e *Entry) Block(indent, file string) string {
 		}
 		return strings.Join(lines, "")
 	}
-	if text += " " + e.Value.Flow(); e.Value.isOverridden(file) {
+	overridden := false
+	e.Value.Walk(func(part *Node) { overridden = overridden || part.At.File != file })
+	if text += " " + e.Value.Flow(); overridden {
 		text += "  # overridden"
 	}
 	return text + "\n"
-}
-
-// isOverridden reports whether any part of a value was written elsewhere than in file.
-func (n *Node) isOverridden(file string) bool {
-	for part := range n.All {
-		if part.At.File != file {
-			return true
-		}
-	}
-	return false
 }
 
 // Flow returns a value on one line that Parse reads back.

@@ -105,13 +105,25 @@ func (n *Node) Put(at flaw.Place, step string, v *Node) *flaw.Flaw {
 
 // MoveTo gives one place to n and to all keys and values below n.
 func (n *Node) MoveTo(at flaw.Place) {
-	n.At = at
-	for _, i := range n.Items {
-		i.MoveTo(at)
+	n.Walk(func(part *Node) {
+		part.At = at
+		for _, e := range part.Entries {
+			e.At = at
+		}
+	})
+}
+
+// Walk visits n and every value below n, in the order in which they were written. n may be nil.
+func (n *Node) Walk(visit func(*Node)) {
+	if n == nil {
+		return
+	}
+	visit(n)
+	for _, item := range n.Items {
+		item.Walk(visit)
 	}
 	for _, e := range n.Entries {
-		e.At = at
-		e.Value.MoveTo(at)
+		e.Value.Walk(visit)
 	}
 }
 
@@ -120,14 +132,6 @@ func (n *Node) Remove(keys ...string) {
 	if n != nil {
 		n.Entries = slices.DeleteFunc(n.Entries, func(e *Entry) bool { return slices.Contains(keys, e.Key) })
 	}
-}
-
-// All yields n and every value below n, in the order in which they were written.
-func (n *Node) All(yield func(*Node) bool) { n.walk(yield) }
-
-func (n *Node) walk(yield func(*Node) bool) bool {
-	return yield(n) && !slices.ContainsFunc(n.Items, func(item *Node) bool { return !item.walk(yield) }) &&
-		!slices.ContainsFunc(n.Entries, func(e *Entry) bool { return !e.Value.walk(yield) })
 }
 
 // Clone returns a deep copy.
