@@ -1,12 +1,14 @@
 package client
 
 import (
+	"bufio"
 	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"regexp"
+	"strings"
 	"sync"
 	"time"
 
@@ -227,15 +229,16 @@ func (c *Client) showProgress(ctx context.Context, live <-chan Pod, unit string)
 		if err != nil {
 			continue
 		}
-		_ = eachLine(stream, func(line string) error {
-			if isProgress.MatchString(line) {
+		for lines := bufio.NewReader(stream); err == nil; {
+			var line string
+			line, err = lines.ReadString('\n')
+			if line = strings.TrimSuffix(line, "\n"); isProgress.MatchString(line) {
 				if unit == "part" { // a part knows only its own share
 					line = fmt.Sprintf("part %d: %s", p.Rank, line)
 				}
 				c.notify(line)
 			}
-			return nil
-		})
+		}
 		stream.Close()
 	}
 }

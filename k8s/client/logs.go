@@ -307,20 +307,3 @@ func (l *podLog) flush() error {
 	}
 	return l.add(l.unfinished)
 }
-
-// eachLine calls f with each line of r, however long.
-func eachLine(r io.Reader, f func(line string) error) error {
-	for lines := bufio.NewReader(r); ; {
-		line, err := lines.ReadString('\n')
-		if line != "" {
-			if err := f(strings.TrimSuffix(line, "\n")); err != nil {
-				return err
-			}
-		}
-		if err == io.EOF {
-			return nil
-		} else if err != nil {
-			return fmt.Errorf("reading the log: %w", err)
-		}
-	}
-}

@@ -186,8 +186,7 @@ func printChaos(e *command.Env, r *chaos.Report, first uint64, asJSON bool) erro
 			in.Accepted, in.Repeats, in.Released, in.Endings)
 	}
 	printKills(&b, &c.Kills)
-	_, err := fmt.Fprint(e.Stdout, b.String())
-	return err
+	return e.Printf("%s", b.String())
 }
 
 // printKills prints a table of killed processes, by their role and by the job's phase.

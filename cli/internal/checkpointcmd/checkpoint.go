@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -326,17 +327,13 @@ Exit codes: 0 all intact, 1 damaged data found, 2 bad usage.`,
 }
 
 func (e *env) printVerified(list []saved.Verdict, format string) error {
-	intact := true
-	for _, c := range list {
-		intact = intact && c.Intact
-	}
+	intact := !slices.ContainsFunc(list, func(c saved.Verdict) bool { return !c.Intact })
 	if format == "json" {
 		if err := e.PrintJSON(map[string]any{"intact": intact, "checkpoints": list}); err != nil {
 			return err
 		}
 	} else if len(list) == 0 {
-		_, err := fmt.Fprintln(e.Stdout, "there are no checkpoints to verify")
-		return err
+		return e.Printf("there are no checkpoints to verify\n")
 	} else {
 		for _, c := range list {
 			text := "intact"

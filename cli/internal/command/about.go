@@ -2,7 +2,6 @@ package command
 
 import (
 	"fmt"
-	"io"
 
 	"github.com/spf13/cobra"
 
@@ -32,8 +31,7 @@ func (e *Env) versionCommand() *cobra.Command {
 		Short: "Print version, commit and Go version",
 		Args:  NoArguments,
 		RunE: e.WrapRun(func(*cobra.Command, []string) error {
-			_, err := fmt.Fprintln(e.Stdout, e.version())
-			return err
+			return e.Printf("%s\n", e.version())
 		}),
 	}
 }
@@ -61,17 +59,13 @@ func (e *Env) completionCommand() *cobra.Command {
 			return nil
 		},
 		RunE: e.WrapRun(func(cmd *cobra.Command, args []string) error {
-			return e.completion(cmd.Root(), args[0], e.Stdout)
+			switch args[0] {
+			case "bash":
+				return cmd.Root().GenBashCompletionV2(e.Stdout, true)
+			case "zsh":
+				return cmd.Root().GenZshCompletion(e.Stdout)
+			}
+			return cmd.Root().GenFishCompletion(e.Stdout, true)
 		}),
 	}
-}
-
-func (e *Env) completion(root *cobra.Command, shell string, w io.Writer) error {
-	switch shell {
-	case "bash":
-		return root.GenBashCompletionV2(w, true)
-	case "zsh":
-		return root.GenZshCompletion(w)
-	}
-	return root.GenFishCompletion(w, true)
 }

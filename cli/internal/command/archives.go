@@ -2,7 +2,6 @@ package command
 
 import (
 	"context"
-	"fmt"
 	"strconv"
 
 	"github.com/spf13/cobra"
@@ -73,8 +72,7 @@ func (e *Env) listArchives(where string, runs []api.ArchivedRun) error {
 		return err
 	}
 	if len(runs) == 0 {
-		_, err := fmt.Fprintln(e.Stdout, "no runs")
-		return err
+		return e.Printf("no runs\n")
 	}
 	rows := [][]string{{"RUN", "NAME", "MODEL", "NEWEST", "TIME", "STORED", "PROBLEM"}}
 	for _, r := range runs {

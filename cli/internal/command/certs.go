@@ -3,6 +3,7 @@ package command
 import (
 	"fmt"
 	"path/filepath"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -44,12 +45,7 @@ Exit codes: 0 done, 1 a file could not be written, 2 bad usage.`,
 			if format.Text == "json" {
 				return e.PrintJSON(map[string]any{"files": files})
 			}
-			for _, file := range files {
-				if _, err := fmt.Fprintln(e.Stdout, file); err != nil {
-					return err
-				}
-			}
-			return nil
+			return e.Printf("%s\n", strings.Join(files, "\n"))
 		}),
 	}
 	cmd.Flags().StringVar(&dir, "dir", "certs", "directory `DIR` for the CA and certificates, created if missing")

@@ -45,10 +45,9 @@ func (e *Env) clusterCommands() []*cobra.Command {
 
 // clusterCode returns the exit code for a cluster's error, and Failed for any other.
 func clusterCode(err error) int {
-	var lost *api.Unreachable
 	var refused *api.Error
 	switch {
-	case errors.As(err, &lost):
+	case errors.As(err, new(*api.Unreachable)):
 		return Unreachable
 	case !errors.As(err, &refused):
 		return Failed
@@ -129,9 +128,7 @@ func (f *clientFlags) connect(cmd *cobra.Command) (*api.Client, error) {
 		values, _ := url.ParseQuery(fragment)
 		f.token = cmp.Or(values.Get("token"), f.token)
 	}
-	if f.cluster == "" {
-		f.cluster = defaultCluster()
-	}
+	f.cluster = cmp.Or(f.cluster, defaultCluster())
 	config, err := f.tls()
 	if err != nil {
 		return nil, usage.Wrap(err)
@@ -203,10 +200,7 @@ func (e *Env) Table(rows [][]string) error {
 	w := tabwriter.NewWriter(e.Stdout, 0, 0, 2, ' ', 0)
 	for _, row := range rows {
 		for i, cell := range row {
-			if cell == "" {
-				cell = "-"
-			}
-			row[i] = summary.OneLine(cell)
+			row[i] = summary.OneLine(cmp.Or(cell, "-"))
 		}
 		if _, err := fmt.Fprintln(w, strings.Join(row, "\t")); err != nil {
 			return err

@@ -175,8 +175,6 @@ func (e *Env) Notify(message string) {
 // exit prints an error, if necessary, and returns its exit code.
 func (e *Env) exit(err error) int {
 	var problems scenario.Problems
-	var dir *record.DirError
-	var hung *session.HungError
 	var told printedError
 	switch {
 	case err == nil:
@@ -194,10 +192,10 @@ func (e *Env) exit(err error) int {
 	if errors.Is(err, session.ErrNotStarted) || errors.Is(err, errCancelled) {
 		return Interrupted
 	}
-	if errors.As(err, &hung) || errors.As(err, new(*server.RankError)) || errors.Is(err, archive.ErrStalled) {
+	if errors.As(err, new(*session.HungError)) || errors.As(err, new(*server.RankError)) || errors.Is(err, archive.ErrStalled) {
 		return DiskHangs
 	}
-	if !e.started || usage.Is(err) || errors.As(err, &dir) {
+	if !e.started || usage.Is(err) || errors.As(err, new(*record.DirError)) {
 		return BadUsage
 	}
 	if own, ok := errors.AsType[*ExitError](err); ok {

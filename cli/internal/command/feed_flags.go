@@ -18,6 +18,7 @@ import (
 	"golang.org/x/term"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/live/feed"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/saved"
@@ -271,12 +272,10 @@ func isEnding(ctx context.Context, run session.Run) bool {
 // followPace returns a function that gives a run's current pace. Its first call waits until the run
 // has reported one, or has ended.
 func followPace(ctx context.Context, run session.Run) (pace func() float64, stop func()) {
-	ctx, cancel := context.WithCancel(ctx)
 	var bits atomic.Uint64
 	known := make(chan struct{})
 	isKnown := sync.OnceFunc(func() { close(known) })
-	var follower sync.WaitGroup
-	follower.Go(func() {
+	stop = wait.Beside(ctx, func(ctx context.Context) {
 		defer isKnown()
 		// If the run cannot be followed, the participant's own calls fail too, and say why.
 		_ = run.Follow(ctx, func(p session.Progress) {
@@ -290,8 +289,5 @@ func followPace(ctx context.Context, run session.Run) (pace func() float64, stop
 		<-known
 		return math.Float64frombits(bits.Load())
 	}
-	return pace, func() {
-		cancel()
-		follower.Wait()
-	}
+	return pace, stop
 }

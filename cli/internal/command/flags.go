@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -50,13 +51,11 @@ func (w *Word) String() string { return w.Text }
 func (w *Word) Type() string   { return w.name }
 
 func (w *Word) Set(text string) error {
-	for _, a := range w.allowed {
-		if a == text {
-			w.Text = text
-			return nil
-		}
+	if !slices.Contains(w.allowed, text) {
+		return fmt.Errorf("%sallowed: %s", didYouMean(text, w.allowed), strings.Join(w.allowed, ", "))
 	}
-	return fmt.Errorf("%sallowed: %s", didYouMean(text, w.allowed), strings.Join(w.allowed, ", "))
+	w.Text = text
+	return nil
 }
 
 // Add registers w as a flag of cmd, with shell completion.

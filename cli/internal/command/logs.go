@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -32,10 +33,7 @@ a JSON object.
 	cmd.Flags().BoolVar(&follow, "follow", false, "stream new lines until interrupted")
 	cmd.Flags().Var(&lines, "lines", "number of recent lines to show (default 100)")
 	return e.clientCommand(cmd, func(ctx context.Context, c *api.Client, f *clientFlags, args []string) error {
-		q := api.LogQuery{Follow: follow, Lines: lines.N}
-		if len(args) > 0 {
-			q.Node = args[0]
-		}
+		q := api.LogQuery{Node: cmp.Or(args...), Follow: follow, Lines: lines.N}
 		show := e.logText
 		if f.format.Text == "json" {
 			show = e.logJSON
@@ -60,8 +58,7 @@ func (e *Env) logText(l api.LogLine) error {
 		}
 		fmt.Fprintf(&b, " %s=%s", summary.OneLine(f.Key), value)
 	}
-	_, err := fmt.Fprintln(e.Stdout, b.String())
-	return err
+	return e.Printf("%s\n", b.String())
 }
 
 func (e *Env) logJSON(l api.LogLine) error {
@@ -73,15 +70,10 @@ func (e *Env) logJSON(l api.LogLine) error {
 	for _, f := range l.Fields {
 		fields = append(fields, field(f))
 	}
-	data, err := json.Marshal(struct {
+	return json.NewEncoder(e.Stdout).Encode(struct {
 		Time   string  `json:"time"`
 		Level  string  `json:"level"`
 		Text   string  `json:"text"`
 		Fields []field `json:"fields"`
 	}{l.Time.UTC().Format(time.RFC3339Nano), l.Level, l.Text, fields})
-	if err != nil {
-		return err
-	}
-	_, err = e.Stdout.Write(append(data, '\n'))
-	return err
 }

@@ -12,7 +12,6 @@ import (
 	"github.com/simnode/simnode/internal/rules/manual"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
-	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"
 )
 
@@ -119,12 +118,7 @@ func (e *Env) modelsJSON(models []sim.Model, named bool) error {
 			list[i].outsideJSON = outsideJSON{p.Inputs, p.Agents}
 		}
 	}
-	data, err := summary.Encode(map[string]any{"models": list})
-	if err != nil {
-		return err
-	}
-	_, err = e.Stdout.Write(data)
-	return err
+	return e.PrintJSON(map[string]any{"models": list})
 }
 
 func paramsJSON(params []scenario.ParamDoc) []paramJSON {

@@ -16,6 +16,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/server"
@@ -152,11 +153,7 @@ func (e *Env) node(ctx context.Context, flags *pflag.FlagSet, f *nodeFlags) erro
 		}
 		return shutDownNode(n, config.Grace)
 	}
-	ended := make(chan struct{})
-	go func() {
-		defer close(ended)
-		_, _ = io.Copy(io.Discard, os.Stdin)
-	}()
+	ended := wait.Go(func() { _, _ = io.Copy(io.Discard, os.Stdin) })
 	select {
 	case <-ended:
 	case <-n.Drained():

@@ -3,7 +3,6 @@ package command
 import (
 	"cmp"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 	"text/tabwriter"
@@ -12,7 +11,6 @@ import (
 
 	"github.com/simnode/simnode/internal/rules/manual"
 	"github.com/simnode/simnode/sim"
-	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"
 )
 
@@ -54,7 +52,7 @@ rules. With NAME, describes one: its settings, and the attributes, functions, co
 			case err != nil:
 				return err
 			case format.Text == "json":
-				return e.topicsJSON(topics)
+				return e.PrintJSON(map[string]any{"parts": topics})
 			case len(args) == 0:
 				return e.listTopics(topics)
 			}
@@ -62,8 +60,7 @@ rules. With NAME, describes one: its settings, and the attributes, functions, co
 			for _, t := range topics {
 				texts = append(texts, e.topicText(t))
 			}
-			_, err = io.WriteString(e.Stdout, strings.Join(texts, "\n"))
-			return err
+			return e.Printf("%s", strings.Join(texts, "\n"))
 		}),
 	}
 	cmd.Flags().StringVar(&model, "model", "", "the `NAME` of the model, if the program has several that are made of parts")
@@ -118,15 +115,6 @@ func findTopics(all []manual.Topic, name string) ([]manual.Topic, error) {
 	}
 	names := topicNames(all)
 	return nil, usage.Errorf("unknown part %q: %savailable parts, services and topics: %s", name, didYouMean(name, names), strings.Join(names, ", "))
-}
-
-func (e *Env) topicsJSON(topics []manual.Topic) error {
-	data, err := summary.Encode(map[string]any{"parts": topics})
-	if err != nil {
-		return err
-	}
-	_, err = e.Stdout.Write(data)
-	return err
 }
 
 func (e *Env) listTopics(topics []manual.Topic) error {

@@ -145,10 +145,7 @@ func (p *planJSON) advice() string {
 }
 
 func (l layoutJSON) name() string {
-	workers := fmt.Sprint(l.Workers, " workers")
-	if l.Workers == 1 {
-		workers = "1 worker"
-	}
+	workers := Counted(l.Workers, "worker")
 	if l.Nodes == 1 {
 		return "one process with " + workers
 	}

@@ -1,8 +1,11 @@
 package command
 
 import (
+	"context"
 	"fmt"
 	"time"
+
+	"github.com/simnode/simnode/internal/base/wait"
 )
 
 // whileSettingUp displays the elapsed setup time until the run reports progress or the returned
@@ -11,22 +14,12 @@ func (p *progress) whileSettingUp() (end func()) {
 	if p.quiet {
 		return func() {}
 	}
-	stop, ended := make(chan struct{}), make(chan struct{})
-	go func() {
-		defer close(ended)
-		tick := time.NewTicker(barEvery)
-		defer tick.Stop()
-		for p.showSetUp() {
-			select {
-			case <-stop:
-				return
-			case <-tick.C:
-			}
+	stop := wait.Beside(context.Background(), func(ctx context.Context) {
+		for tick := time.Tick(barEvery); p.showSetUp() && wait.For(ctx, tick); {
 		}
-	}()
+	})
 	return func() {
-		close(stop)
-		<-ended
+		stop()
 		p.close()
 	}
 }

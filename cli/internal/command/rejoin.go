@@ -1,8 +1,6 @@
 package command
 
 import (
-	"fmt"
-
 	"github.com/spf13/cobra"
 
 	"github.com/simnode/simnode/server"
@@ -29,12 +27,10 @@ Exit codes: 0 done, or the node was not removed, 1 the directory is not a node's
 			if err != nil {
 				return err
 			}
-			outcome := "the node is not removed; nothing was changed"
 			if removed {
-				outcome = "the node may join its cluster again"
+				return e.Printf("the node may join its cluster again\n")
 			}
-			_, err = fmt.Fprintln(e.Stdout, outcome)
-			return err
+			return e.Printf("the node is not removed; nothing was changed\n")
 		}),
 	}
 	cmd.Flags().StringVar(&dir, "data", "", "data directory `DIR` of the removed node")

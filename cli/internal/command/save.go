@@ -89,8 +89,7 @@ func (e *Env) printRequested(f *clientFlags, job, asked, text string) error {
 			Asked string `json:"asked"`
 		}{job, asked})
 	}
-	_, err := fmt.Fprintln(e.Stdout, text)
-	return err
+	return e.Printf("%s\n", text)
 }
 
 // printCheckpoint prints the newest checkpoint of a job.

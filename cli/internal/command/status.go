@@ -30,10 +30,7 @@ lookahead and request, and whom it waits for.
 		Args: oneJob,
 	}
 	return e.clientCommand(cmd, func(ctx context.Context, c *api.Client, f *clientFlags, args []string) error {
-		job := ""
-		if len(args) > 0 {
-			job = args[0]
-		}
+		job := cmp.Or(args...)
 		k, jobs, err := e.askStatus(ctx, c, job)
 		switch {
 		case err != nil:
@@ -132,8 +129,7 @@ func newStatusJSON(k api.ClusterStatus, jobs []api.JobStatus) statusJSON {
 			LackingLabels: j.LackingLabels, Federates: federatesOf(j),
 			Key: j.Key, Stops: j.Stops, Load: newLoadJSON(jobLoad(j)), State: j.State, Owner: j.Owner, Place: j.Place}
 		if j.Progress != nil {
-			p := newProgressJSON(*j.Progress)
-			job.Progress, job.CheckpointTrouble = &p, j.Progress.CheckpointTrouble
+			job.Progress, job.CheckpointTrouble = new(newProgressJSON(*j.Progress)), j.Progress.CheckpointTrouble
 		}
 		out.Jobs = append(out.Jobs, job)
 	}
@@ -160,16 +156,11 @@ func Stamp(t time.Time) string {
 }
 
 func (e *Env) listJobs(k api.ClusterStatus, jobs []api.JobStatus) error {
-	leader := k.Leader
-	if leader == "" {
-		leader = "none"
-	}
-	if err := e.Printf("cluster %s, leader %s\n", summary.OneLine(k.Cluster), summary.OneLine(leader)); err != nil {
+	if err := e.Printf("cluster %s, leader %s\n", summary.OneLine(k.Cluster), summary.OneLine(cmp.Or(k.Leader, "none"))); err != nil {
 		return err
 	}
 	if len(jobs) == 0 {
-		_, err := fmt.Fprintln(e.Stdout, "no jobs")
-		return err
+		return e.Printf("no jobs\n")
 	}
 	rows := [][]string{{"JOB", "NAME", "PHASE", "DONE", "EVENTS", "SAVED", "NODES", "OWNER", "PRIORITY", "PLACE", "REASON"}}
 	for _, j := range jobs {
@@ -285,9 +276,7 @@ func (e *Env) describeJob(j api.JobStatus) error {
 	reason := j.Reason
 	if p := j.Progress; p != nil {
 		facts = append(facts, reached(*p)...)
-		if reason == "" {
-			reason = p.Reason
-		}
+		reason = cmp.Or(reason, p.Reason)
 	}
 	facts = append(facts, savedFacts(j)...)
 	if err := e.printFacts(append(facts, [2]string{"reason", reason})); err != nil {

@@ -15,6 +15,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/summary"
@@ -93,14 +94,6 @@ func splitJob(cmd *cobra.Command, what string, args []string) (arg string, job [
 	return cmp.Or(args...), job, nil
 }
 
-func pauseFor(ctx context.Context, d time.Duration) error {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
-	}
-	return ctx.Err()
-}
-
 // askView makes a read-only call to the view, and retries while the view is unavailable.
 func askView[A any](ctx context.Context, v *jobView, name string, query url.Values) (*A, error) {
 	for begun := time.Now(); ; {
@@ -108,7 +101,7 @@ func askView[A any](ctx context.Context, v *jobView, name string, query url.Valu
 		if e, ok := errors.AsType[*api.Error](err); !ok || e.Kind != api.Unavailable || time.Since(begun) > viewTimeout {
 			return answer, err
 		}
-		if err := pauseFor(ctx, viewPoll); err != nil {
+		if err := wait.Sleep(ctx, viewPoll); err != nil {
 			return nil, err
 		}
 	}
@@ -152,11 +145,11 @@ func (v *jobView) move(ctx context.Context, c view.Command) error {
 		v.Notify(fmt.Sprintf("%s is suspended, so this moves only a replay of it; %s resume %[1]s continues the job", v.job, v.Program))
 	}
 	p := v.NewProgress(false)
-	for wait := time.Millisecond; err == nil && (s.Phase == view.Moving || s.Phase == view.Running && c.Action == "continue"); wait = min(2*wait, viewPoll) {
+	for pause := time.Millisecond; err == nil && (s.Phase == view.Moving || s.Phase == view.Running && c.Action == "continue"); pause = min(2*pause, viewPoll) {
 		if p.bar {
 			p.showLine(stateText(s))
 		}
-		if err = pauseFor(ctx, wait); err == nil {
+		if err = wait.Sleep(ctx, pause); err == nil {
 			s, err = askView[view.State](ctx, v, "state", nil)
 		}
 	}

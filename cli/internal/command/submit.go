@@ -91,8 +91,7 @@ remaining nodes from its last checkpoint, or from the beginning if it has none.
 		case cf.format.Text == "json":
 			return e.PrintJSON(map[string]string{"job": job.ID})
 		}
-		_, err = fmt.Fprintln(e.Stdout, summary.OneLine(job.ID))
-		return err
+		return e.Printf("%s\n", summary.OneLine(job.ID))
 	}
 	cmd.RunE = e.WrapRun(func(cmd *cobra.Command, args []string) error {
 		if err := cmp.Or(NotEmpty(flags, "job-key", "key"), checkOut(flags, f.Out, watch)); err != nil {
@@ -170,10 +169,8 @@ func submitted(cmd *cobra.Command, args []string) error {
 	if len(args) > 0 {
 		return fmt.Errorf("specify either a scenario (%q) or --from, not both", args[0])
 	}
-	for _, name := range []string{"seed", "end", "inputs", "set", "record"} {
-		if flags.Changed(name) {
-			return fmt.Errorf("--%s cannot be used with --from: the run keeps its original settings", name)
-		}
+	if name := FirstGiven(flags, "seed", "end", "inputs", "set", "record"); name != "" {
+		return fmt.Errorf("--%s cannot be used with --from: the run keeps its original settings", name)
 	}
 	return nil
 }

@@ -19,6 +19,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/internal/base/bytesize"
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/scenario"
@@ -95,18 +96,11 @@ func (e *Env) LoadSweep(cmd *cobra.Command, f *SweepFlags, file string) (*sweep.
 // a model's setup cannot be interrupted.
 func loadUntilDone(ctx context.Context, spec sweep.Spec, models []sim.Model) (*sweep.Sweep, error) {
 	var s *sweep.Sweep
-	done := make(chan error, 1)
-	go func() {
-		var err error
-		s, err = sweep.Load(ctx, spec, models)
-		done <- err
-	}()
-	select {
-	case err := <-done:
-		return s, err
-	case <-ctx.Done():
+	var err error
+	if !wait.For(ctx, wait.Go(func() { s, err = sweep.Load(ctx, spec, models) })) {
 		return nil, ctx.Err()
 	}
+	return s, err
 }
 
 func (e *Env) sweepCommand() *cobra.Command {

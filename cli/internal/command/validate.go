@@ -144,8 +144,7 @@ func (e *Env) validateJSON(file string, s *session.Plan, warnings []string, err 
 	switch {
 	case err == nil:
 		p := s.Program
-		lookahead := p.Limits.Lookahead.Seconds()
-		v.Model, v.Entities, v.EndTime, v.Lookahead = s.Model.Name, len(p.EntityKind), p.End.Seconds(), &lookahead
+		v.Model, v.Entities, v.EndTime, v.Lookahead = s.Model.Name, len(p.EntityKind), p.End.Seconds(), new(p.Limits.Lookahead.Seconds())
 		v.Notes, v.outsideJSON = s.Notes, outsideJSON{p.Inputs, p.Agents}
 	case errors.As(err, &problems):
 		for _, p := range problems {
@@ -154,15 +153,8 @@ func (e *Env) validateJSON(file string, s *session.Plan, warnings []string, err 
 	default:
 		return err
 	}
-	data, err := summary.Encode(v)
-	if err != nil {
+	if err := e.PrintJSON(v); err != nil || v.OK {
 		return err
 	}
-	if _, err := e.Stdout.Write(data); err != nil {
-		return err
-	}
-	if !v.OK {
-		return errInvalid
-	}
-	return nil
+	return errInvalid
 }

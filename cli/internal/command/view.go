@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/session"
 )
 
@@ -163,6 +164,6 @@ func awaitDisuse(ctx context.Context, v *session.View, limit time.Duration, say 
 			}
 			left, told = limit, true
 		}
-		_ = pauseFor(ctx, left) // the loop ends with ctx
+		_ = wait.Sleep(ctx, left) // the loop ends with ctx
 	}
 }

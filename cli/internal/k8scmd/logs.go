@@ -4,7 +4,6 @@ package k8scmd
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/spf13/cobra"
 
@@ -29,10 +28,7 @@ func (e *env) k8sLogsCommand() *cobra.Command {
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
 		defer context.AfterFunc(e.Unread, cancel)()
-		err := c.Logs(ctx, args[0], rank, follow, func(line string) error {
-			_, err := fmt.Fprintln(e.Stdout, summary.Printable(line))
-			return err
-		})
+		err := c.Logs(ctx, args[0], rank, follow, func(line string) error { return e.Printf("%s\n", summary.Printable(line)) })
 		if e.Unread.Err() != nil {
 			return nil
 		}
