@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -203,12 +204,7 @@ func gather(first LogLine, from <-chan LogLine) []*pb.LogLine {
 }
 
 func (s *Server) knows(node string) bool {
-	for _, n := range s.config.Backend.Nodes() {
-		if n.Name == node {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(s.config.Backend.Nodes(), func(n NodeStatus) bool { return n.Name == node })
 }
 
 func (c calls) Results(ctx context.Context, r *connect.Request[pb.ResultsRequest]) (*connect.Response[pb.ResultsResponse], error) {
@@ -318,10 +314,7 @@ func contentType(name string) string {
 	kind := map[string]string{
 		".html": "text/html; charset=utf-8", ".json": "application/json", ".csv": "text/csv; charset=utf-8", ".svg": "image/svg+xml",
 	}[path.Ext(name)]
-	if kind == "" {
-		return "application/octet-stream"
-	}
-	return kind
+	return cmp.Or(kind, "application/octet-stream")
 }
 
 func (c calls) Submit(ctx context.Context, r *connect.Request[pb.SubmitRequest]) (*connect.Response[pb.SubmitResponse], error) {
@@ -330,10 +323,7 @@ func (c calls) Submit(ctx context.Context, r *connect.Request[pb.SubmitRequest])
 		return nil, wireError(err)
 	}
 	job, err := c.config.Backend.Submit(ctx, s)
-	if err != nil {
-		return nil, c.clientError("Submit", err)
-	}
-	return connect.NewResponse(&pb.SubmitResponse{Job: job}), nil
+	return answer(&pb.SubmitResponse{Job: job}, c.clientError("Submit", err))
 }
 
 // Limits of a submission.
@@ -482,10 +472,7 @@ func (c calls) Save(ctx context.Context, r *connect.Request[pb.SaveRequest]) (*c
 	if n := j.Newest(); n != nil {
 		out.After = n.Number
 	}
-	if err := c.config.Backend.Save(ctx, id); err != nil {
-		return nil, c.clientError("Save", err)
-	}
-	return connect.NewResponse(out), nil
+	return answer(out, c.clientError("Save", c.config.Backend.Save(ctx, id)))
 }
 
 func takesNoCheckpoints(j *control.Job) bool { return j.Spec.Checkpoints == (control.Checkpoints{}) }
@@ -499,18 +486,15 @@ func noCheckpoints(j *control.Job) *Error {
 
 func (c calls) Archives(ctx context.Context, _ *connect.Request[pb.ArchivesRequest]) (*connect.Response[pb.ArchivesResponse], error) {
 	where, runs, err := c.config.Backend.Archives(ctx)
-	if err != nil {
-		return nil, c.clientError("Archives", err)
-	}
-	return connect.NewResponse(&pb.ArchivesResponse{Where: where, Runs: convert(runs, toArchivedRun)}), nil
+	return answer(&pb.ArchivesResponse{Where: where, Runs: convert(runs, toArchivedRun)}, c.clientError("Archives", err))
 }
 
 // answer returns err if it is not nil, and otherwise a response that holds empty.
-func answer[T any](empty *T, err error) (*connect.Response[T], error) {
+func answer[T any](message *T, err error) (*connect.Response[T], error) {
 	if err != nil {
 		return nil, err
 	}
-	return connect.NewResponse(empty), nil
+	return connect.NewResponse(message), nil
 }
 
 // move requests a change of a job's phase. Requesting the current phase is not an error. The
@@ -541,10 +525,7 @@ func (s *Server) move(ctx context.Context, id string, to control.Phase) error {
 		to == control.Paused && j.Phase != control.Running, to == control.Suspending && !live:
 		return wireError(Errorf(Conflict, "%s is %s and cannot be %s; %s", id, j.Status(), verb, wantedPhase(to)))
 	}
-	if err := s.config.Backend.Move(ctx, id, to); err != nil {
-		return s.clientError(fmt.Sprintf("move to %s", to), err)
-	}
-	return nil
+	return s.clientError(fmt.Sprintf("move to %s", to), s.config.Backend.Move(ctx, id, to))
 }
 
 func wantedPhase(to control.Phase) string {

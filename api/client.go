@@ -2,6 +2,7 @@ package api
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -115,12 +116,7 @@ type Client struct {
 
 // NewClient returns a client. It connects on the first call.
 func NewClient(o ClientOptions) (*Client, error) {
-	if o.Call == 0 {
-		o.Call = 30 * time.Second
-	}
-	if o.Patience == 0 {
-		o.Patience = 30 * time.Second
-	}
+	o.Call, o.Patience = cmp.Or(o.Call, 30*time.Second), cmp.Or(o.Patience, 30*time.Second)
 	dial := &net.Dialer{Timeout: 5 * time.Second}
 	c := &Client{options: o, http: &http.Client{
 		Transport: clearText{&http.Transport{DialContext: dial.DialContext, TLSClientConfig: o.TLS, TLSHandshakeTimeout: 5 * time.Second,

@@ -47,10 +47,7 @@ func (c calls) Drain(ctx context.Context, r *connect.Request[pb.DrainRequest]) (
 	default:
 		err = Errorf(Conflict, "only the nodes of a standing cluster can be removed")
 	}
-	if err != nil {
-		return nil, c.clientError("Drain", err)
-	}
-	return connect.NewResponse(&pb.DrainResponse{State: s.State, Step: s.Step}), nil
+	return answer(&pb.DrainResponse{State: s.State, Step: s.Step}, c.clientError("Drain", err))
 }
 
 // Drain asks the cluster to move a node's work to the other nodes, and waits until the node has

@@ -91,12 +91,10 @@ func (s *Server) acquire(r *http.Request) (release func(), _ *Error) {
 	}
 	switch path {
 	case simnodev1connect.ClusterSubmitProcedure:
-		wait := time.NewTimer(s.limits.Wait)
-		defer wait.Stop()
 		select {
 		case s.submits <- struct{}{}:
 			return func() { <-s.submits }, nil
-		case <-wait.C:
+		case <-time.After(s.limits.Wait):
 		case <-s.closing.Done():
 		case <-r.Context().Done():
 		}

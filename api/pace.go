@@ -22,8 +22,5 @@ func (c calls) SetPace(ctx context.Context, r *connect.Request[pb.SetPaceRequest
 	if err := lbts.CheckPace(r.Msg.Pace); err != nil {
 		return nil, wireError(Errorf(Invalid, "%v", err))
 	}
-	if err := c.config.Backend.SetPace(ctx, r.Msg.Job, r.Msg.Pace); err != nil {
-		return nil, c.clientError("SetPace", err)
-	}
-	return connect.NewResponse(&pb.SetPaceResponse{}), nil
+	return answer(&pb.SetPaceResponse{}, c.clientError("SetPace", c.config.Backend.SetPace(ctx, r.Msg.Job, r.Msg.Pace)))
 }

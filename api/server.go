@@ -92,9 +92,7 @@ type Server struct {
 // New returns a server that is not listening yet. Call Serve, or use Handler in another server.
 func New(c Config) *Server {
 	s := &Server{config: c, limits: c.Limits.withDefaults(), log: c.Log, rules: rules(), errors: connect.NewErrorWriter(strict())}
-	if s.log == nil {
-		s.log = slog.New(slog.DiscardHandler)
-	}
+	s.log = cmp.Or(s.log, slog.New(slog.DiscardHandler))
 	s.submits, s.streams = make(chan struct{}, s.limits.Submits), make(chan struct{}, s.limits.Streams)
 	s.closing, s.close = context.WithCancel(context.Background())
 	s.handler = s.guard(s.routes())

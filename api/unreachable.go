@@ -55,10 +55,7 @@ func (u *Unreachable) Misconfigured() bool {
 
 func (u *Unreachable) Unwrap() error { return u.Err }
 
-func isUnreachable(err error) bool {
-	var u *Unreachable
-	return errors.As(err, &u)
-}
+func isUnreachable(err error) bool { return errors.As(err, new(*Unreachable)) }
 
 func isDialError(err error) bool {
 	op, ok := errors.AsType[*net.OpError](err)

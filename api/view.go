@@ -112,18 +112,13 @@ func (c *Client) View(ctx context.Context, job string, call view.Call) (data []b
 		why = writes
 	}
 	err := c.each(ctx, why, func(node *endpoint) (err error) {
-		data, err = c.viewAt(ctx, node, job, call)
+		address := node.url + pathJobs + url.PathEscape(job) + "/view/" + url.PathEscape(call.Name) + "?" + call.Query
+		_, data, err = c.fetch(ctx, viewMethod(call.Name), address, bytes.NewReader(call.Body))
 		if why == writes && err != nil && !isDialError(err) {
 			return final{c.convertError(ctx, node, err)} // a step must not be taken twice
 		}
 		return err
 	})
-	return data, err
-}
-
-func (c *Client) viewAt(ctx context.Context, node *endpoint, job string, call view.Call) ([]byte, error) {
-	address := node.url + pathJobs + url.PathEscape(job) + "/view/" + url.PathEscape(call.Name) + "?" + call.Query
-	_, data, err := c.fetch(ctx, viewMethod(call.Name), address, bytes.NewReader(call.Body))
 	return data, err
 }
 

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"math"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
@@ -86,12 +87,7 @@ func phases() []control.Phase {
 }
 
 func toPhase(p control.Phase) pb.Phase {
-	for i, q := range phases() {
-		if p == q {
-			return pb.Phase(i)
-		}
-	}
-	return pb.Phase_PHASE_UNSPECIFIED
+	return max(pb.Phase(slices.Index(phases(), p)), pb.Phase_PHASE_UNSPECIFIED)
 }
 
 func fromPhase(p pb.Phase) control.Phase {
@@ -204,8 +200,7 @@ func fromJob(j *pb.Job) JobStatus {
 		out.Checkpoint = fromCheckpoint(c)
 	}
 	if j.GetProgress() != nil {
-		p := fromProgress(j.GetProgress())
-		out.Progress = &p
+		out.Progress = new(fromProgress(j.GetProgress()))
 	}
 	return out
 }
@@ -235,12 +230,7 @@ func DescribeCheckpoint(c *control.Checkpoint) *CheckpointStatus {
 }
 
 func inArchive(c *control.Checkpoint) bool {
-	for i := range c.Parts {
-		if !c.Parts[i].Archived {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(c.Parts, func(p control.CheckpointPart) bool { return !p.Archived })
 }
 
 func toArchivedRun(r ArchivedRun) *pb.ArchivedRun {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/stopwatch"
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/node"
@@ -223,18 +224,16 @@ func (e *engine) change(ctx context.Context, edit func(*node.Speed)) error {
 	defer e.steering.Unlock()
 	speed := *e.speed.Load()
 	edit(&speed)
-	select {
-	case e.steer <- speed:
-		e.timing.Lock()
-		defer e.timing.Unlock()
-		e.speed.Store(&speed)
-		if !speed.Paused || speed.Until > 0 {
-			e.clock.Start()
-		}
-		return nil
-	case <-ctx.Done():
+	if !wait.Send(ctx, e.steer, speed) {
 		return ctx.Err()
 	}
+	e.timing.Lock()
+	defer e.timing.Unlock()
+	e.speed.Store(&speed)
+	if !speed.Paused || speed.Until > 0 {
+		e.clock.Start()
+	}
+	return nil
 }
 
 func (e *engine) SetPace(ctx context.Context, pace float64) error {

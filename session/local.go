@@ -293,10 +293,8 @@ func (r *local) Stop(context.Context) error {
 }
 
 func (r *local) Wait(ctx context.Context) (*summary.Summary, error) {
-	select {
-	case <-r.ended.Done():
-		return r.summary, r.err
-	case <-ctx.Done():
+	if !wait.For(ctx, r.ended.Done()) {
 		return nil, ctx.Err()
 	}
+	return r.summary, r.err
 }

@@ -11,6 +11,7 @@ import (
 	"sync"
 
 	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/nodeloop"
 )
 
@@ -240,10 +241,8 @@ func (c *copier) end(ctx context.Context, sum copySum) error {
 			return err
 		}
 	}
-	select {
-	case <-c.failed:
+	if wait.IsClosed(c.failed) {
 		return c.err
-	default:
-		return nil
 	}
+	return nil
 }

@@ -168,7 +168,6 @@ func (p *Cluster) Ask(ctx context.Context, question func(*api.Client) error) err
 
 // isTransient reports whether an error may be transient.
 func isTransient(err error) bool {
-	var none *api.Unreachable
-	var refusal *api.Error
-	return errors.As(err, &none) || errors.As(err, &refusal) && refusal.Kind == api.Unavailable
+	refusal, ok := errors.AsType[*api.Error](err)
+	return errors.As(err, new(*api.Unreachable)) || ok && refusal.Kind == api.Unavailable
 }

@@ -61,12 +61,10 @@ func Begin(ctx context.Context, o Options) (*Attempt, error) {
 		defer close(begun)
 		err = withStore(ctx, o.Where, func(s *archive.Archive) error { return a.begin(ctx, s, r, o) })
 	}()
-	select {
-	case <-begun:
-		return a, err
-	case <-ctx.Done():
+	if !wait.For(ctx, begun) {
 		return a, fmt.Errorf("%s: %w", archive.Shown(o.Where), ctx.Err())
 	}
+	return a, err
 }
 
 // begin completes r from what the store holds, and stores it.
