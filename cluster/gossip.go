@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -157,12 +158,7 @@ func (g *gossip) take() (changed bool) {
 func (g *gossip) all() []*peer {
 	g.mu.RLock()
 	defer g.mu.RUnlock()
-	all := make([]*peer, 0, len(g.peers))
-	for _, p := range g.peers {
-		all = append(all, p)
-	}
-	slices.SortFunc(all, func(a, b *peer) int { return strings.Compare(a.name, b.name) })
-	return all
+	return slices.SortedFunc(maps.Values(g.peers), func(a, b *peer) int { return strings.Compare(a.name, b.name) })
 }
 
 func (g *gossip) peer(name string) *peer {

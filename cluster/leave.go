@@ -191,24 +191,8 @@ func (c *Cluster) isLastVoter() bool {
 		return true
 	}
 	servers, _, err := configuration(rep)
-	if err != nil {
+	if err != nil || !slices.Equal(voterNames(servers), []string{c.c.Name}) {
 		return false
 	}
-	voters := 0
-	self := false
-	for _, s := range servers {
-		if s.voter {
-			voters++
-			self = self || s.name == c.c.Name
-		}
-	}
-	if !self || voters > 1 {
-		return false
-	}
-	for _, p := range c.gossip.all() {
-		if p.name != c.c.Name && p.alive && !p.meta.leaving && mayVote(p.meta.role) {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(founders(c.gossip.all()), func(p *peer) bool { return p.name != c.c.Name })
 }

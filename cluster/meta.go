@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/label"
@@ -60,13 +61,7 @@ func (m *meta) append(b []byte) []byte {
 			flags |= 1 << i
 		}
 	}
-	role := byte(0)
-	for i, r := range roles {
-		if r == m.role {
-			role = byte(i)
-		}
-	}
-	b = append(b, flags, role)
+	b = append(b, flags, byte(max(slices.Index(roles, m.role), 0)))
 	for _, v := range []uint64{uint64(m.workers), m.instance, m.formation, m.term, math.Float64bits(m.capacity)} {
 		b = binary.AppendUvarint(b, v)
 	}

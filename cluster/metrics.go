@@ -1,7 +1,5 @@
 package cluster
 
-import ()
-
 // Metrics holds this node's gauges and counters.
 type Metrics struct {
 	// Term is the current Raft term. Elections is the number of elections that this node has won.
@@ -29,13 +27,8 @@ func (c *Cluster) Metrics() Metrics {
 	if rep := c.replica(); rep != nil {
 		m.Term, m.Last, m.Committed, m.Applied = rep.CurrentTerm(), rep.LastIndex(), rep.CommitIndex(), rep.AppliedIndex()
 		servers, _, _ := configuration(rep)
-		for _, s := range servers {
-			if s.voter {
-				m.Voters++
-			} else {
-				m.Others++
-			}
-		}
+		m.Voters = len(voterNames(servers))
+		m.Others = len(servers) - m.Voters
 	}
 	for _, p := range c.gossip.all() {
 		if p.alive {

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -63,13 +64,7 @@ func plan(v view) []change {
 	for _, p := range v.peers {
 		peers[p.name] = p
 	}
-	servers := slices.Clone(v.servers)
-	slices.SortFunc(servers, func(a, b server) int {
-		if a.name < b.name {
-			return -1
-		}
-		return 1
-	})
+	servers := slices.SortedFunc(slices.Values(v.servers), func(a, b server) int { return cmp.Compare(a.name, b.name) })
 	alive := func(name string) bool {
 		p := peers[name]
 		return name == v.self || p != nil && p.alive && p.meta.running

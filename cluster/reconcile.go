@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"maps"
+	"slices"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -266,7 +267,6 @@ func (t *reconciler) logForeignNodes(formation uint64, bootstrapped bool, peers 
 // prune forgets nodes that have been dead for some time and are not in the Raft configuration.
 func (t *reconciler) prune(rep *replica) {
 	c := t.c
-	var member map[string]bool
 	for _, p := range c.gossip.all() {
 		limit := 2 * c.c.Timing.GoneAfter
 		if p.meta.leaving {
@@ -275,17 +275,11 @@ func (t *reconciler) prune(rep *replica) {
 		if p.alive || time.Since(p.since) < limit {
 			continue
 		}
-		if member == nil {
-			servers, _, err := configuration(rep)
-			if err != nil {
-				return
-			}
-			member = map[string]bool{}
-			for _, s := range servers {
-				member[s.name] = true
-			}
+		servers, _, err := configuration(rep)
+		if err != nil {
+			return
 		}
-		if !member[p.name] {
+		if !slices.ContainsFunc(servers, func(s server) bool { return s.name == p.name }) {
 			c.gossip.forget(p.name)
 			c.net.Forget(p.name)
 			rep.trans.lease.forget(p.name)

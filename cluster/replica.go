@@ -127,12 +127,7 @@ func (rep *replica) scan() error {
 		if err := rep.store.logs.GetLog(i, &l); err != nil {
 			return err
 		}
-		if l.Type != raft.LogCommand || len(l.Data) == 0 {
-			continue
-		}
-		if l.Data[0] == entryBootstrapped {
-			rep.bootstrapped = true
-		}
+		rep.bootstrapped = l.Type == raft.LogCommand && len(l.Data) > 0 && l.Data[0] == entryBootstrapped
 	}
 	rep.scanned = max(rep.scanned, last)
 	return nil

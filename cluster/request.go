@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"slices"
 	"sync"
 	"time"
 )
@@ -349,11 +350,7 @@ func (c *Cluster) status(asking string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, v := range servers {
-		if v.name == asking {
-			s.member = true
-		}
-	}
+	s.member = slices.ContainsFunc(servers, func(v server) bool { return v.name == asking })
 	return s.encode(), nil
 }
 

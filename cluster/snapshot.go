@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -89,10 +90,7 @@ func (s *snapshot) Release() {}
 // Restore implements raft.FSM. A damaged snapshot leaves the state unchanged.
 func (m *machine) Restore(r io.ReadCloser) error {
 	s, err := readSnapshot(r, snapshotFormat())
-	if cerr := r.Close(); err == nil {
-		err = cerr
-	}
-	if err != nil {
+	if err := cmp.Or(err, r.Close()); err != nil {
 		return err
 	}
 	if err := m.fsm.Restore(s.data); err != nil {

@@ -5,7 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -168,10 +170,7 @@ func (s *raftStreams) dropAccepted() { s.drop("") }
 func (s *raftStreams) Close() error {
 	s.mu.Lock()
 	s.closed = true
-	conns := make([]*trackedConn, 0, len(s.conns))
-	for c := range s.conns {
-		conns = append(conns, c)
-	}
+	conns := slices.Collect(maps.Keys(s.conns))
 	s.mu.Unlock()
 	errs := []error{s.layer.Close()}
 	for _, c := range conns {

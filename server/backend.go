@@ -129,8 +129,7 @@ func (b backend) trySetup(ctx context.Context, s api.Submission, more func(*sess
 	if ctx.Err() != nil {
 		return nil, ctx.Err()
 	}
-	var told *api.Error
-	if err != nil && !errors.As(err, &told) {
+	if err != nil && !errors.As(err, new(*api.Error)) {
 		err = api.Errorf(api.Invalid, "%v", err)
 	}
 	return job, err

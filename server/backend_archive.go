@@ -128,21 +128,17 @@ func (b backend) origin(ctx context.Context, s *api.Submission) (from *control.O
 		return b.adoptTables(ctx, a, s.Bundle)
 	})
 	var told *api.Error
-	var damage *archive.DamageError
-	var other *stored.FormatError
 	switch {
 	case errors.As(err, &told):
 		return nil, nil, "", told
-	case errors.As(err, &damage), errors.As(err, &other):
+	case errors.As(err, new(*archive.DamageError)), errors.As(err, new(*stored.FormatError)):
 		return nil, nil, "", api.Errorf(api.Conflict, "archived run %s: %v", name, err)
 	case err != nil:
 		return nil, nil, "", api.Errorf(api.Unavailable, "the archive of node %s cannot be read: %v", b.config.Name, err)
 	case settings.Arch != runtime.GOARCH:
 		return nil, nil, "", api.Errorf(api.Conflict, "run %s started on architecture %s, but this machine is %s: floating-point results may differ, so resume it on %s", name, settings.Arch, runtime.GOARCH, settings.Arch)
 	}
-	if s.Name == "" {
-		s.Name = settings.Name
-	}
+	s.Name = cmp.Or(s.Name, settings.Name)
 	s.Spec.Seed, s.Spec.End, s.Spec.Set, s.Spec.Record = settings.Seed, settings.End, settings.Set, settings.Record
 	s.Spec.Pace = cmp.Or(s.Spec.Pace, settings.Pace)
 	s.Spec.Balance = cmp.Or(s.Spec.Balance, settings.Balance)
@@ -168,9 +164,8 @@ func pickCheckpoint(ctx context.Context, a *archive.Archive, name string, number
 		return c, err
 	}
 	list, err := a.Checkpoints(ctx)
-	var damage *archive.DamageError
 	switch n := len(list); {
-	case errors.As(err, &damage) && n > 0:
+	case errors.As(err, new(*archive.DamageError)) && n > 0:
 		return nil, api.Errorf(api.Conflict, "archived run %s: %v; the newest checkpoint whose manifest is intact is %d: use %s@%d to resume from it", name, err, list[n-1].Manifest.Number, name, list[n-1].Manifest.Number)
 	case err != nil:
 		return nil, err

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -21,11 +22,7 @@ func (b backend) Results(ctx context.Context, id string) (api.Results, error) {
 		return api.Results{}, err
 	}
 	if r == nil || r.Recorder == "" {
-		reason := job.Reason
-		if reason == "" {
-			reason = string(job.Phase)
-		}
-		return api.Results{}, api.Errorf(api.NotFound, "%s has no results: %s", id, reason)
+		return api.Results{}, api.Errorf(api.NotFound, "%s has no results: %s", id, cmp.Or(job.Reason, string(job.Phase)))
 	}
 	if r.Summary == "" && job.Phase == control.Done {
 		if r, err = b.resultAt(ctx, b.holder(ctx, id, r), id); err != nil {

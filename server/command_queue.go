@@ -2,6 +2,7 @@ package server
 
 import (
 	"context"
+	"slices"
 	"sync"
 
 	"github.com/simnode/simnode/control"
@@ -19,10 +20,8 @@ type commandQueue struct {
 func (o *commandQueue) put(cmd control.Command) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	for _, c := range o.list {
-		if c.Key == cmd.Key {
-			return
-		}
+	if slices.ContainsFunc(o.list, func(c control.Command) bool { return c.Key == cmd.Key }) {
+		return
 	}
 	o.list = append(o.list, cmd)
 	wait.Signal(o.more)

@@ -124,8 +124,10 @@ type task struct {
 	recording    *recording // nil except on the recorder
 	replicaStore *replica.Store
 	saves        saves
-	retrieval    retrieval
-	fetched      *fetched
+	// undelivered counts the members, this one included, that have yet to deliver all their pieces of
+	// the checkpoint that the epoch resumes from.
+	undelivered atomic.Int64
+	fetched     *fetched
 	// trouble is the reason why the archive cannot be read, if any.
 	trouble atomic.Pointer[string]
 	ended   bool
@@ -168,15 +170,13 @@ func (e *executor) Prepare(job *control.Job, me int) {
 		if dropped {
 			return
 		}
-		var bad *unreadable
-		if errors.As(err, &bad) {
+		if bad, ok := errors.AsType[*unreadable](err); ok {
 			e.input(bad.asInput(s)) // the coordinator starts another epoch
 			return
 		}
 		p := control.Prepared{Epoch: job.Epoch}
 		if err != nil {
-			var unable *control.Unable
-			p.Err, p.Elsewhere = err.Error(), errors.As(err, &unable)
+			p.Err, p.Elsewhere = err.Error(), errors.As(err, new(*control.Unable))
 		}
 		e.input(p)
 	})
@@ -222,7 +222,7 @@ func (e *executor) prepare(s *task, data []byte) error {
 	}
 	if from := s.job.Restore; from != nil {
 		o.Restore = &node.RestoredFrom{At: from.At}
-		s.retrieval.waits = len(s.job.Members) // this member counts too
+		s.undelivered.Store(int64(len(s.job.Members)))
 	}
 	if s.part, err = node.NewPart(s.ctx, program, o); err != nil {
 		return err

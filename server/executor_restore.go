@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
 
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
@@ -12,22 +11,6 @@ import (
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/stored"
 )
-
-// retrieval tracks the restore of a task. The restore ends when this member has read its parts and
-// has received the last piece from every other member.
-type retrieval struct {
-	mu    sync.Mutex
-	waits int
-}
-
-// done notes that one member, possibly this one, has delivered all its pieces. It reports whether
-// all members have.
-func (r *retrieval) done() bool {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.waits--
-	return r.waits == 0
-}
 
 // record opens a task's recording, or continues the recording of the checkpoint that the task
 // resumes from.
@@ -141,8 +124,7 @@ func (e *executor) Retrieve() {
 		case errors.As(err, &bad):
 			e.input(bad.asInput(s))
 		case err != nil:
-			var unable *control.Unable
-			e.input(control.RestoreEnded{Epoch: s.job.Epoch, Err: err.Error(), Elsewhere: errors.As(err, &unable)})
+			e.input(control.RestoreEnded{Epoch: s.job.Epoch, Err: err.Error(), Elsewhere: errors.As(err, new(*control.Unable))})
 		default:
 			e.restored(s)
 		}
@@ -223,7 +205,7 @@ func (e *executor) TakeRestored(from int, data []byte, last bool) error {
 // restored notes that one member has delivered all its pieces. Once all members have, it ends the
 // restore and reports the outcome to the agent.
 func (e *executor) restored(s *task) {
-	if !s.retrieval.done() {
+	if s.undelivered.Add(-1) != 0 {
 		return
 	}
 	s.fetched.close()

@@ -1,7 +1,6 @@
 package server
 
 import (
-	"context"
 	"errors"
 	"os"
 	"path/filepath"
@@ -103,9 +102,4 @@ func (e *executor) prune(state *control.State) error {
 func wasAssigned(id string, state *control.State) bool {
 	n, err := strconv.ParseUint(strings.TrimPrefix(id, "job-"), 10, 64)
 	return control.IsJobID(id) && err == nil && n <= state.NextJob
-}
-
-// deliver sends a payload, waiting while the link is full.
-func (n *Node) deliver(ctx context.Context, to string, payload []byte) error {
-	return n.peers.sendRaw(ctx, to, payload)
 }

@@ -132,18 +132,15 @@ func (e *executor) fromArchive(s *task, c *control.Checkpoint, part int, f func(
 			}
 			return f(ctx, a)
 		})
-		var damage *archive.DamageError
-		var full *checkpoint.FullError
-		var other *stored.FormatError
 		switch {
 		case s.ctx.Err() != nil:
 			return errDropped
 		case err == nil:
 			e.noteArchiveError(s, "")
 			return nil
-		case errors.As(err, &damage), errors.Is(err, archive.ErrUnknown), errors.Is(err, archive.ErrNone):
+		case errors.As(err, new(*archive.DamageError)), errors.Is(err, archive.ErrUnknown), errors.Is(err, archive.ErrNone):
 			return &unreadable{part, err}
-		case errors.As(err, &full), errors.As(err, &other):
+		case errors.As(err, new(*checkpoint.FullError)), errors.As(err, new(*stored.FormatError)):
 			return &control.Unable{Err: err}
 		}
 		e.noteArchiveError(s, err.Error())

@@ -138,7 +138,7 @@ func (n *Node) startComponents(ctx context.Context) error {
 		models: c.Models, frames: &n.frames, self: c.Name, workers: c.Workers, capacity: max(c.Capacity, 0), workersAt: n.nodes.workers, store: n.store, log: n.log,
 		input:   func(in control.Input) { n.loop.put(in) },
 		wake:    func() { n.loop.wake() },
-		deliver: n.deliver,
+		deliver: n.peers.sendRaw,
 		room:    func(ctx context.Context, to string) error { return n.loop.room(ctx, to) },
 		full:    func() bool { return n.loop.full() },
 		archive: newLazyArchive(c.Archive, c.ArchiveTiming),
@@ -159,9 +159,7 @@ func (n *Node) startComponents(ctx context.Context) error {
 		c.Failed = failed(c.Name)
 	}
 	c.OrderFor = cmp.Or(c.OrderFor, 30*time.Second)
-	if c.Control.ExpectedNodes == 0 {
-		c.Control.ExpectedNodes = c.JobNodes
-	}
+	c.Control.ExpectedNodes = cmp.Or(c.Control.ExpectedNodes, c.JobNodes)
 	c.Control.LostAfter = cmp.Or(c.Control.LostAfter, lostAfter)
 	n.loop = newLoop(c.Name, boot, c.Control, n.exec, n.log)
 	n.loop.propose = n.commandQueue.put
@@ -182,8 +180,7 @@ func (n *Node) startComponents(ctx context.Context) error {
 	late := &lateLinks{ready: make(chan struct{}), done: n.ctx.Done()}
 	n.loop.links, n.peers.links = late, late
 	if n.cluster, err = cluster.Start(ctx, n.clusterConfig(boot)); err != nil {
-		var listen *net.OpError
-		if errors.As(err, &listen) && listen.Op == "listen" {
+		if listen, ok := errors.AsType[*net.OpError](err); ok && listen.Op == "listen" {
 			err = fmt.Errorf("cannot listen for cluster traffic: %w; choose another address with --bind (%s)", err, settingHint("bind"))
 		}
 		return errors.Join(err, listener.Close())
@@ -253,10 +250,7 @@ func (l *lateLinks) Boot(of string) string {
 
 func (n *Node) clusterConfig(boot string) cluster.Config {
 	c := &n.config
-	advertised := c.APIAdvertise
-	if advertised == "" {
-		advertised = n.apiAt.String()
-	}
+	advertised := cmp.Or(c.APIAdvertise, n.API())
 	out := cluster.Config{
 		Name: c.Name, Cluster: c.Cluster, Boot: boot, Bind: c.Bind, Advertise: c.Advertise, API: advertised, Join: c.Join,
 		Dir: filepath.Join(c.Dir, logDir), Role: c.Role, Workers: c.Workers, Capacity: c.Capacity, Labels: c.Labels, Expected: c.Expected, GossipKey: c.GossipKey,
@@ -330,16 +324,14 @@ func (n *Node) members(nodes []control.Node) {
 }
 
 func (n *Node) shrunk(workers int) {
-	n.nodes.resize(workers)
+	n.nodes.size.Store(int64(workers))
 	n.loop.put(control.Shrunk{Workers: workers})
 }
 
 // received handles a payload from a link. A payload that cannot be handled is counted and dropped.
 func (n *Node) received(from, boot string, payload []byte) {
-	if err := n.receive(from, boot, payload); err != nil {
-		if n.refused.count() {
-			n.log.Warn("message refused", "from", from, "error", err)
-		}
+	if err := n.receive(from, boot, payload); err != nil && n.refused.count() {
+		n.log.Warn("message refused", "from", from, "error", err)
 	}
 }
 

@@ -369,8 +369,7 @@ func (p *peers) reply(ctx context.Context, to string, q *request) {
 	a, err := p.serve(ctx, q)
 	if err != nil {
 		a = &response{Kind: api.Unavailable, Error: err.Error()}
-		var told *api.Error
-		if errors.As(err, &told) {
+		if told, ok := errors.AsType[*api.Error](err); ok {
 			a.Kind = told.Kind
 		}
 	}

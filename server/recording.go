@@ -149,10 +149,7 @@ const maxAdmitted = 16
 // Withholding grants cannot, since the run has ended.
 func (e *executor) awaitRecorder() {
 	s := e.published.Load()
-	if s == nil || !s.ready.Load() || s.recording == nil {
-		return
-	}
-	if s.recording.failed() != nil {
+	if s == nil || !s.ready.Load() || s.recording == nil || s.recording.failed() != nil {
 		return
 	}
 	wait := maxFinalWait
@@ -194,16 +191,14 @@ func (r *recording) run() {
 	}
 	r.close(err)
 	r.wake()
-	var unable *control.Unable
-	r.input(control.Recording{Epoch: r.task.job.Epoch, Err: err.Error(), Elsewhere: errors.As(err, &unable)})
+	r.input(control.Recording{Epoch: r.task.job.Epoch, Err: err.Error(), Elsewhere: errors.As(err, new(*control.Unable))})
 }
 
 // asNodeError wraps a recording error in a *control.Unable, since another node has another disk and
 // may succeed. It leaves nil and errDropped as they are, and also the error for an observation that
 // cannot be recorded, which is the model's and would occur on any node.
 func asNodeError(err error) error {
-	var bad *record.ObservationError
-	if err == nil || errors.Is(err, errDropped) || errors.As(err, &bad) {
+	if err == nil || errors.Is(err, errDropped) || errors.As(err, new(*record.ObservationError)) {
 		return err
 	}
 	return &control.Unable{Err: err}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/simnode/simnode/control"
 )
@@ -13,25 +14,12 @@ type roster struct {
 	mu    sync.Mutex
 	nodes []control.Node
 	// size is the number of worker nodes of a cluster that has been shrunk, and otherwise 0.
-	size int
-}
-
-func (r *roster) resize(workers int) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.size = workers
-}
-
-// limit returns the most worker nodes that a job waits for by default, or 0 for no limit.
-func (r *roster) limit() int {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return r.size
+	size atomic.Int64
 }
 
 // jobNodes returns the number of worker nodes that a job waits for by default.
 func (n *Node) jobNodes() int {
-	return min(n.config.JobNodes, cmp.Or(n.nodes.limit(), n.config.JobNodes))
+	return min(n.config.JobNodes, cmp.Or(int(n.nodes.size.Load()), n.config.JobNodes))
 }
 
 func (r *roster) set(nodes []control.Node) {

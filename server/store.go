@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -169,22 +170,14 @@ func (s store) open(id, name string) (*os.File, error) {
 	case r == nil:
 		return nil, api.Errorf(api.NotFound, "the files of %s are no longer here", id)
 	}
-	for _, f := range r.Files {
-		if f.Name != name {
-			continue
-		}
-		dir, err := s.job(id)
-		if err != nil {
-			return nil, err
-		}
-		root, err := os.OpenRoot(filesOf(dir))
-		if err != nil {
-			return nil, err
-		}
-		defer root.Close()
-		return root.Open(name)
+	if !slices.ContainsFunc(r.Files, func(f api.File) bool { return f.Name == name }) {
+		return nil, api.Errorf(api.NotFound, "%s has no file %q", id, name)
 	}
-	return nil, api.Errorf(api.NotFound, "%s has no file %q", id, name)
+	dir, err := s.job(id)
+	if err != nil {
+		return nil, err
+	}
+	return os.OpenInRoot(filesOf(dir), name)
 }
 
 // piece is the maximum number of bytes of a file in one response to another node.

@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
@@ -97,14 +98,7 @@ func (f *Files) reload() {
 	}
 }
 
-func same(a, b [3][]byte) bool {
-	for i := range a {
-		if !bytes.Equal(a[i], b[i]) {
-			return false
-		}
-	}
-	return true
-}
+func same(a, b [3][]byte) bool { return slices.EqualFunc(a[:], b[:], bytes.Equal) }
 
 // read parses and checks the CA, certificate and key. It also returns the bytes that it read, even
 // after an error.

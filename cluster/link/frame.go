@@ -1,6 +1,7 @@
 package link
 
 import (
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -121,9 +122,7 @@ const maxRefusal = 1 << 10
 // Length returns the size of the whole frame, given its first PrefixSize bytes. It returns an error
 // if the frame is empty or larger than limit. A limit of 0 means MaxFrame.
 func Length(prefix []byte, limit int) (int, error) {
-	if limit == 0 {
-		limit = MaxFrame
-	}
+	limit = cmp.Or(limit, MaxFrame)
 	if len(prefix) < PrefixSize {
 		return 0, fmt.Errorf("%w: %d bytes, a frame begins with %d", ErrFrame, len(prefix), PrefixSize)
 	}

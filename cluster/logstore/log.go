@@ -181,9 +181,7 @@ func (l *Log) guarded(do func() error) error {
 	if err == nil {
 		return nil
 	}
-	var sync *syncError
-	var path *fs.PathError
-	if errors.As(err, &sync) || errors.As(err, &path) && !IsFull(err) {
+	if errors.As(err, new(*syncError)) || errors.As(err, new(*fs.PathError)) && !IsFull(err) {
 		l.abandoned = true
 		return fmt.Errorf("%w (%w)", err, ErrAbandoned)
 	}

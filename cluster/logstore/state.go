@@ -7,6 +7,7 @@ import (
 	"hash/crc32"
 	"io/fs"
 	"os"
+	"slices"
 
 	"github.com/simnode/simnode/stored"
 )
@@ -125,12 +126,7 @@ func readState(f File, format stored.Format[logFiles]) (s state, fresh bool, err
 		return state{}, false, other
 	}
 	switch {
-	case errA == nil && errB == nil:
-		if b.serial > a.serial {
-			return b, false, nil
-		}
-		return a, false, nil
-	case errA == nil:
+	case errA == nil && (errB != nil || a.serial >= b.serial):
 		return a, false, nil
 	case errB == nil:
 		return b, false, nil
@@ -157,12 +153,7 @@ func Owner(path string) (string, error) {
 }
 
 func allZero(b []byte) bool {
-	for _, v := range b {
-		if v != 0 {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(b, func(v byte) bool { return v != 0 })
 }
 
 // writeState writes s to both slots of the state file f, and then syncs the file.

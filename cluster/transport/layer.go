@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"net"
 	"sync"
+
+	"github.com/simnode/simnode/internal/base/wait"
 )
 
 // Stream is a connection whose preambles have been exchanged.
@@ -77,19 +79,15 @@ func (l *layer) offer(s *Stream) {
 		l.t.refused(s.peer, s, fmt.Errorf("%d streams of kind %d wait already", waitingStreams, l.kind))
 		return
 	}
-	select {
-	case <-l.ended: // the stream may have been queued after Close emptied the queue
+	if wait.IsClosed(l.ended) { // the stream may have been queued after Close emptied the queue
 		l.empty()
-	default:
 	}
 }
 
 // Accept waits for the next stream. It returns ErrClosed once the listener is closed.
 func (l *layer) Accept() (net.Conn, error) {
-	select {
-	case <-l.ended:
+	if wait.IsClosed(l.ended) {
 		return nil, ErrClosed
-	default:
 	}
 	select {
 	case s := <-l.streams:

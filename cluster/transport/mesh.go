@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"net"
 	"slices"
 	"sync"
@@ -220,11 +221,7 @@ func (m *Mesh) Stats() []PeerStats {
 func (m *Mesh) all() []*peer {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
-	peers := make([]*peer, 0, len(m.peers))
-	for _, p := range m.peers {
-		peers = append(peers, p)
-	}
-	return peers
+	return slices.Collect(maps.Values(m.peers))
 }
 
 // peer returns the link to a node, creating it if necessary.
