@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -39,12 +40,7 @@ func Memory() int64 { return ownCgroup("memory").memory().limit }
 func KillsWholeGroup() bool { return ownCgroup("memory").killsWhole() }
 
 func (c cgroup) killsWhole() bool {
-	for _, dir := range c.dirs {
-		if number(c.text(dir, "memory.oom.group")) == 1 {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(c.dirs, func(dir string) bool { return number(c.text(dir, "memory.oom.group")) == 1 })
 }
 
 // WatchPressure calls see with samples of this process's cgroup until stop is closed. It samples

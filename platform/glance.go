@@ -3,6 +3,7 @@ package platform
 import (
 	"math"
 	"reflect"
+	"slices"
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/rules/script"
@@ -59,12 +60,7 @@ func (s *scope) fixture(of *script.Expr) *script.Expr {
 }
 
 func (t *template) canMove() bool {
-	for _, s := range t.slots {
-		if s.part.Role == MoverRole {
-			return true
-		}
-	}
-	return t.moves
+	return t.moves || slices.ContainsFunc(t.slots, func(s *Slot) bool { return s.part.Role == MoverRole })
 }
 
 func (s *scope) positionOf(of *script.Expr, at script.Place) *script.Expr {

@@ -279,9 +279,7 @@ func (p *Platform) spawn(t *template, at sim.Vec, complete func(child *core)) si
 		*child = t.newCore(at)
 		child.Generation = generation + 1
 		child.Parent, child.Public.Groups = p.ID(), child.Public.Groups|p.core.Public.Groups
-		if child.Public.Side == 0 {
-			child.Public.Side = p.core.Public.Side
-		}
+		child.Public.Side = cmp.Or(child.Public.Side, p.core.Public.Side)
 		complete(child)
 	})
 }

@@ -4,6 +4,7 @@
 package rti
 
 import (
+	"cmp"
 	"fmt"
 	"sync"
 
@@ -144,9 +145,7 @@ func (s *session) Call(request *fedpb.CallRequest) {
 
 // Close resigns a federate that has not done so itself.
 func (s *session) Close(lost string) {
-	if lost == "" {
-		lost = "it ended its session without resigning"
-	}
+	lost = cmp.Or(lost, "it ended its session without resigning")
 	s.rti.change(func() {
 		if f := s.joined; f != nil {
 			f.lose(lost)
