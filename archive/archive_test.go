@@ -15,6 +15,7 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 var bundle = []byte("a scenario")
@@ -191,7 +192,10 @@ const storeVariable = "SIMNODE_TEST_ARCHIVE"
 // an object store.
 func TestArchiveAndFetch(t *testing.T) {
 	t.Parallel()
-	locations := []string{filepath.Join(t.TempDir(), "deep", "a"), "file://" + filepath.Join(t.TempDir(), "b c"), "mem://"}
+	locations := []string{"file://" + filepath.Join(t.TempDir(), "deep", "b c"), "mem://"}
+	if tier.IsSlow() {
+		locations = append(locations, filepath.Join(t.TempDir(), "deep", "a"))
+	}
 	store := os.Getenv(storeVariable)
 	if store != "" {
 		locations = append(locations, store)
@@ -235,7 +239,7 @@ func TestArchiveAndFetch(t *testing.T) {
 		if _, err := root.Run(t.Context()); !errors.Is(err, ErrNone) {
 			t.Fatal(err)
 		}
-		if where == "file://"+filepath.Join(filepath.Dir(where), "b%20c") {
+		if strings.HasPrefix(where, "file://") {
 			if _, err := os.Stat(filepath.Join(root.dir, "job-1", "run")); err != nil || filepath.Base(root.dir) != "b c" {
 				t.Fatal(err)
 			}
