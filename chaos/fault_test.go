@@ -130,6 +130,7 @@ func TestTakeoverAfterCoordinatorKilled(t *testing.T) {
 func TestStoppedMemberIsReplacedAndRefused(t *testing.T) {
 	t.Parallel()
 	list := scene{
+		rare:     true,
 		settings: func(_ *stream, s *settings) { s.jobs[0].nodes = sceneWorkers - 1 },
 		plan: func(r *stream, p *plan) {
 			p.again(r, 1, 300*time.Millisecond, fault{kind: pause, a: sceneLeaders + r.n(sceneWorkers), lasts: 30 * time.Second})
