@@ -72,7 +72,7 @@ func parseAzureConnection(connection string) (a *azureAccount, err error) {
 	for setting := range strings.SplitSeq(strings.TrimRight(connection, ";"), ";") {
 		name, value, ok := strings.Cut(setting, "=")
 		if set[name] = value; !ok {
-			return nil, errors.New("expected NAME=VALUE;NAME=VALUE;...")
+			return nil, errors.New("expected settings of the form NAME=VALUE with semicolons between them")
 		}
 	}
 	a = &azureAccount{name: set["AccountName"]}
