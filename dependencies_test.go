@@ -10,7 +10,7 @@ import (
 
 // These patterns match the import paths of heavy libraries.
 const (
-	kubernetes = `k8s|Masterminds|jsonschema`
+	kubernetes = `k8s(\.io|/|$)|Masterminds|jsonschema`
 	cloud      = `gocloud|aws|Azure|cloud\.google|googleapis|google\.golang\.org/(api|grpc)|opentelemetry.io/otel/sdk`
 )
 
@@ -26,9 +26,9 @@ func dependenciesMatching(t *testing.T, pkg, tags, pattern string) []string {
 	return slices.DeleteFunc(strings.Fields(string(out)), func(path string) bool { return !re.MatchString(path) })
 }
 
-func TestSimNeedsNoLinearAlgebra(t *testing.T) {
-	if found := dependenciesMatching(t, "./sim", "", `^gonum\.org/v1/gonum/(lapack|blas|mat)(/|$)`); len(found) > 0 {
-		t.Errorf("sim depends on %v", found)
+func TestProgramNeedsNoLinearAlgebra(t *testing.T) {
+	if found := dependenciesMatching(t, "./cmd/simnode", "", `^gonum\.org/v1/gonum/(lapack|blas|mat)(/|$)`); len(found) > 0 {
+		t.Errorf("the program depends on %v", found)
 	}
 }
 

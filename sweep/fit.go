@@ -84,8 +84,7 @@ func (d *Drive) runRound(ctx context.Context, round int, searches []*search) (le
 		if s.settled(fit.Tolerance) {
 			continue
 		}
-		at, err := s.next()
-		if err = cmp.Or(err, d.Sweep.Template.Place(len(d.counts), at)); err != nil {
+		if err := d.Sweep.Template.Place(len(d.counts), s.next()); err != nil {
 			return 0, err
 		}
 		if s.points = append(s.points, len(d.counts)); len(d.counts) == d.course.sought {

@@ -4,8 +4,6 @@ import (
 	"math"
 	"slices"
 
-	"gonum.org/v1/gonum/optimize"
-
 	"github.com/simnode/simnode/fp"
 )
 
@@ -28,25 +26,26 @@ func newSearch(point int, at []float64, loss float64) *search {
 	return &search{[][]float64{angles}, []float64{loss}, []int{point}}
 }
 
-// next adds a point and returns its position. The caller then adds its loss. The optimiser cannot
-// be suspended, so it goes through the known losses again, which costs far less than a run.
-func (s *search) next() (at []float64, _ error) {
+// next adds a point and returns its position. The caller then adds its loss. The descent is not kept
+// between calls: it goes through the known losses again, which costs far less than a run.
+func (s *search) next() (at []float64) {
 	asked := 0
-	problem := optimize.Problem{Func: func(angles []float64) float64 {
+	try := func(angles []float64) vertex {
 		if asked++; asked <= len(s.losses) {
-			return min(s.losses[asked-1], math.MaxFloat64)
+			return vertex{angles, min(s.losses[asked-1], math.MaxFloat64)}
 		}
 		if at == nil {
-			s.angles = append(s.angles, slices.Clone(angles))
+			s.angles = append(s.angles, angles)
 			for _, a := range angles {
 				at = append(at, (1-fp.Cos(a))/2)
 			}
 		}
-		return 0
-	}}
-	settings := &optimize.Settings{FuncEvaluations: len(s.losses) + 1, Converger: optimize.NeverTerminate{}}
-	_, err := optimize.Minimize(problem, s.angles[0], settings, &optimize.NelderMead{SimplexSize: 0.3})
-	return at, err
+		return vertex{angles, 0}
+	}
+	for x := newSimplex(s.angles[0], 0.3, try); at == nil; {
+		x.step()
+	}
+	return at
 }
 
 // settled reports whether the last points, as many as two simplexes have, are all within tolerance

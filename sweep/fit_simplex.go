@@ -1,0 +1,90 @@
+package sweep
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/simnode/simnode/fp"
+)
+
+// simplex is the state of the method of Nelder and Mead, with the coefficients of Gao and Han (2012).
+// A stored fit continues only if its points are tried again to the last bit, so the order of the
+// arithmetic must stay.
+type simplex struct {
+	// vertices is sorted by loss, and centre is the mean of all but the last.
+	vertices []vertex
+	centre   []float64
+	try      func(at []float64) vertex
+}
+
+type vertex struct {
+	at   []float64
+	loss float64
+}
+
+// newSimplex tries start, and a point at the distance size from start along each axis.
+func newSimplex(start []float64, size float64, try func([]float64) vertex) *simplex {
+	x, first := &simplex{try: try}, try(start)
+	for axis := range start {
+		at := slices.Clone(start)
+		at[axis] += size
+		x.vertices = append(x.vertices, try(at))
+	}
+	x.vertices = append(x.vertices, first)
+	x.sort()
+	return x
+}
+
+func (x *simplex) sort() {
+	slices.SortFunc(x.vertices, func(a, b vertex) int { return cmp.Compare(a.loss, b.loss) })
+	x.centre = make([]float64, len(x.vertices)-1)
+	for axis := range x.centre {
+		for _, v := range x.vertices[:len(x.centre)] {
+			x.centre[axis] += v.at[axis]
+		}
+		x.centre[axis] /= float64(len(x.centre))
+	}
+}
+
+// along tries the point at a share of the way from one point to another.
+func (x *simplex) along(from, to []float64, share float64) vertex {
+	at := make([]float64, len(from))
+	for axis := range at {
+		at[axis] = fp.Unfused((to[axis]-from[axis])*share) + from[axis]
+	}
+	return x.try(at)
+}
+
+// step replaces the worst vertex by a point on its line through the centre. If that line has no
+// better point, the simplex shrinks towards the best vertex.
+func (x *simplex) step() {
+	n := len(x.centre)
+	best, worst, dims := x.vertices[0], x.vertices[n], float64(max(n, 2))
+	contraction, improves := 0.75-1/(2*dims), true
+	next := x.along(x.centre, worst.at, -1)
+	switch reflected := next; {
+	case reflected.loss < best.loss:
+		if expanded := x.along(x.centre, worst.at, -(1 + 2/dims)); expanded.loss < reflected.loss {
+			next = expanded
+		}
+	case reflected.loss < x.vertices[n-1].loss:
+	case reflected.loss < worst.loss:
+		next = x.along(x.centre, worst.at, -contraction)
+		improves = next.loss <= reflected.loss
+	default:
+		next = x.along(x.centre, worst.at, contraction)
+		improves = next.loss < worst.loss
+	}
+	if !improves {
+		for i := 1; i <= n; i++ {
+			x.vertices[i] = x.along(best.at, x.vertices[i].at, 1-1/dims)
+		}
+		x.sort()
+		return
+	}
+	place := slices.IndexFunc(x.vertices, func(v vertex) bool { return v.loss >= next.loss })
+	x.vertices = slices.Insert(x.vertices[:n], place, next)
+	for axis, share := 0, 1/float64(n); axis < n; axis++ {
+		x.centre[axis] = x.centre[axis] - fp.Unfused(share*x.vertices[n].at[axis]) + fp.Unfused(share*next.at[axis])
+	}
+}
