@@ -458,6 +458,7 @@ func TestRealFiveCoordinatorsLoseTwoLeaders(t *testing.T) {
 }
 
 func TestRealStartAndStopLeaveNothingBehind(t *testing.T) {
+	tier.Slow(t)
 	nodes := realCluster(t, 1, nil)
 	leadsReal(t, nodes)
 	count := func() int {

@@ -40,6 +40,7 @@ func (c *cluster) kill(names ...string) {
 // the recorder. The job recovers from its last checkpoint, and ends with the same results and files
 // as a run in one process.
 func TestRecoveryAfterANodeIsKilled(t *testing.T) {
+	tier.Slow(t)
 	lengthy(t)
 	c := newCluster(t, nodeSpecs(0, 0, 3))
 	file := c.scenario(pacedPhold(400, 8*time.Second))

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/partition"
 	"github.com/simnode/simnode/sim"
 )
@@ -124,9 +125,7 @@ func drifting(seed uint64) (points []Point, drift func()) {
 //	plain bisection  1.00             26%               88%
 //	the balancer     1.07             3.6%              8.3%
 func TestDriftingClusters(t *testing.T) {
-	if testing.Short() {
-		t.Skip("200 balances of 40,000 entities")
-	}
+	tier.Slow(t)
 	t.Parallel()
 	const regions, balances, seeds = 16, 100, 2
 	methods := []string{"balancer"}

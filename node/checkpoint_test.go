@@ -116,7 +116,7 @@ func TestCheckpointsResumeToTheSameEnd(t *testing.T) {
 	if n, err := strconv.Atoi(os.Getenv("SIMNODE_SEEDS")); err == nil {
 		seeds = n
 	} else if testing.Short() {
-		seeds = 20
+		seeds = 5
 	}
 	taken, resumed, later := 0, 0, 0
 	for seed := range uint64(seeds) {

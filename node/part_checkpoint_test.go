@@ -125,7 +125,7 @@ func TestPartsResume(t *testing.T) {
 	if n, err := strconv.Atoi(os.Getenv("SIMNODE_SEEDS")); err == nil {
 		seeds = n
 	} else if testing.Short() {
-		seeds = 12
+		seeds = 5
 	}
 	taken, resumed, added := 0, 0, 0
 	for seed := range uint64(seeds) {

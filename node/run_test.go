@@ -17,6 +17,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/models/phold"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
@@ -313,7 +314,7 @@ func TestBackPressure(t *testing.T) {
 			}})
 	}
 	for regions := 1; regions < 3; regions++ {
-		if testing.Short() && regions == 1 {
+		if !tier.IsSlow() && regions == 1 {
 			continue
 		}
 		made.Store(0)

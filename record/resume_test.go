@@ -862,9 +862,7 @@ func TestResumeLargeRun(t *testing.T) {
 // TestAlteredStates alters each byte of a state and corrects its checksum. The state must be
 // refused or resume without a panic.
 func TestAlteredStates(t *testing.T) {
-	if testing.Short() {
-		t.Skip("thousands of resumes")
-	}
+	tier.Slow(t)
 	t.Parallel()
 	few, state := resumable(t, Options{})
 	for i := range exactValues {

@@ -5,6 +5,7 @@ import (
 	"math"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/replicate"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -35,9 +36,7 @@ func overflow(arrivals, seconds float64, n int) (total float64) {
 
 // Estimates are skewed, so they are compared by ratio. Each stage may add an error of a tenth.
 func TestSplittingMatchesTheory(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes a thousand runs or more")
-	}
+	tier.Slow(t)
 	setup := load(t, "{model: queue, end: 150 s, params: {arrival_rate: 0.6 1/s, transit: 0 s}}")
 	split := levels("in_system", 1200, 9, 12, 15, 18, 21, 24, 27, 30)
 	got := run(t, setup, replicate.Options{Split: split})

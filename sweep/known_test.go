@@ -71,9 +71,7 @@ func (k knownAnswer) covered(t testing.TB, n int) int {
 // Even with an exact interval, the count is outside 93 to 97 for a quarter of all sets of seeds. If
 // a change to a model moves the count, BenchmarkCoverage distinguishes chance from a bug.
 func TestCoverage(t *testing.T) {
-	if testing.Short() {
-		t.Skip("thousands of runs")
-	}
+	tier.Slow(t)
 	for _, k := range knownAnswers() {
 		n := k.covered(t, 100)
 		if t.Logf("%s: %d of 100", k.scenario, n); n < 93 || n > 97 {

@@ -13,6 +13,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/k8s"
 )
 
@@ -120,6 +121,7 @@ func TestJobWaitsForTheObjectsOfTheEarlierOneToGo(t *testing.T) {
 
 // Another Apply runs to its end before each request of this one in turn.
 func TestOnlyOneOfTwoCreatesTheJob(t *testing.T) {
+	tier.Slow(t)
 	for _, ranks := range []int{2, 5} {
 		for turn, overtaken := int32(1), true; overtaken; turn++ {
 			s := newServer(t)

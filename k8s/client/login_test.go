@@ -21,6 +21,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/usage"
 )
 
@@ -82,6 +83,7 @@ func touch(t *testing.T, dir, name string) {
 }
 
 func TestLoginMayTakeLongerThanARequest(t *testing.T) {
+	tier.Slow(t)
 	t.Parallel()
 	dir := t.TempDir()
 	g := newGuarded(t, "good", plugin(dir, "until [ -e go ]; do sleep 0.1; done; give good"))
