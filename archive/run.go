@@ -2,6 +2,7 @@ package archive
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/json"
@@ -39,12 +40,8 @@ func (a *Archive) Begin(ctx context.Context, run Run, bundle []byte) error {
 		return errors.New("an archive needs the id of the run")
 	}
 	hash, version := stored.Hash(bundle), a.format.Version()
-	if run.Format == 0 {
-		run.Format = version
-	}
-	if run.Bundle == "" {
-		run.Bundle = hash
-	}
+	run.Format = cmp.Or(run.Format, version)
+	run.Bundle = cmp.Or(run.Bundle, hash)
 	if run.Format != version || run.Bundle != hash {
 		return fmt.Errorf("archive %s: the archived run has format %d and scenario %.12s, but this run has %d and %.12s", a.where, run.Format, run.Bundle, version, hash)
 	}

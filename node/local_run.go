@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/simnode/simnode/lbts"
@@ -149,12 +150,7 @@ func (c *localRun) setCut(t sim.Time) {
 
 // stopAsked reports whether an entity has asked for the end of the run.
 func (c *localRun) stopAsked() bool {
-	for _, r := range c.w.rs {
-		if r.stopAsked {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(c.w.rs, func(r *region) bool { return r.stopAsked })
 }
 
 // idle implements grantSource. It performs the next cut or ends the run, unless the regions are

@@ -298,9 +298,7 @@ func (x *restorer) rest(d *reader) {
 			x.orphan(t)
 		}
 	default:
-		if d.Err() == nil {
-			d.fail("record of kind %d", kind)
-		}
+		d.fail("record of kind %d", kind)
 	}
 }
 
@@ -347,10 +345,7 @@ func (w *world) takePublication(heard map[publicationID]bool, p *publication) {
 // query it, the ghost costs only a little time until it disappears.
 func (w *world) takeRemnant(m *remnant, at sim.Time) {
 	for _, r := range w.local() {
-		if r.view == nil {
-			continue
-		}
-		if r.view.scene.Find(m.id) == 0 {
+		if r.view != nil && r.view.scene.Find(m.id) == 0 {
 			r.view.addGhost(&ghost{id: m.id, visible: m.visible, seen: m.seen}, at)
 		}
 	}
@@ -410,8 +405,6 @@ func (w *world) applyRestoreRecord(d *reader, heard map[publicationID]bool, at s
 			w.takeRemnant(&m, at)
 		}
 	default:
-		if d.Err() == nil {
-			d.fail("record of kind %d", kind)
-		}
+		d.fail("record of kind %d", kind)
 	}
 }

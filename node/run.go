@@ -161,16 +161,12 @@ func Check(p *sim.Program, o Options) error {
 }
 
 func (o Options) withDefaults() Options {
-	if o.Regions == 0 {
-		o.Regions = 1
-	}
+	o.Regions = cmp.Or(o.Regions, 1)
 	if o.Workers == 0 {
 		o.Workers = limits.Processors()
 	}
 	o.Workers = min(o.Workers, o.Regions)
-	if o.ChainLimit == 0 {
-		o.ChainLimit = 1_000_000
-	}
+	o.ChainLimit = cmp.Or(o.ChainLimit, 1_000_000)
 	return o
 }
 
@@ -246,11 +242,8 @@ func (c *localRun) runToEnd(ctx context.Context, o Options) (*Outcome, error) {
 	}
 	elapsed := time.Since(start)
 	out, broken := c.outcome()
-	if err == nil {
-		err = broken
-	}
 	out.Elapsed, out.Spent = elapsed, spent.within(elapsed)
-	return out, err
+	return out, cmp.Or(err, broken)
 }
 
 // execute starts the workers, and delivers observations and progress on the calling goroutine until
@@ -274,9 +267,7 @@ func (c *localRun) execute(ctx context.Context, o Options) error {
 	if err == nil {
 		err = c.deliverTimed()
 	}
-	if saved := c.finishCheckpoints(); err == nil {
-		err = saved
-	}
+	err = cmp.Or(err, c.finishCheckpoints())
 	if err == nil && c.failure != nil {
 		err = c.failure
 	}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/cputime"
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/sizing/forecast"
 	"github.com/simnode/simnode/sim"
 )
@@ -62,7 +63,7 @@ func NewSampler(ctx context.Context, p *sim.Program, o Options) (*Sampler, error
 	}
 	s.r = s.stepper.r
 	s.plain = s.r.kinds
-	s.probing = s.withHandlers(s.probed)
+	s.probing = withHandlers(s.plain, s.probed)
 	s.r.load.countWindows(max(p.Limits.Lookahead, 1))
 	return s, nil
 }
@@ -73,11 +74,7 @@ func NewSampler(ctx context.Context, p *sim.Program, o Options) (*Sampler, error
 func (s *Sampler) Run(ctx context.Context, limit time.Duration) (*forecast.Sample, error) {
 	s.probeEvery = limit / samplePeriods / periodProbes
 	var err error
-	done := make(chan struct{})
-	go func() { // a handler may exit its goroutine
-		defer close(done)
-		err = s.run(ctx, limit)
-	}()
+	done := wait.Go(func() { err = s.run(ctx, limit) }) // a handler may exit its goroutine
 	select {
 	case <-done:
 	case <-ctx.Done():

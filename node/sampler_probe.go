@@ -36,9 +36,9 @@ type expectedEvent struct {
 	last   sim.Time
 }
 
-// withHandlers returns a copy of the region's kinds in which wrap has replaced each handler.
-func (s *Sampler) withHandlers(wrap func(eventType, sim.Handler) sim.Handler) []regionKind {
-	kinds := slices.Clone(s.plain)
+// withHandlers returns a copy of a region's kinds in which wrap has replaced each handler.
+func withHandlers(plain []regionKind, wrap func(eventType, sim.Handler) sim.Handler) []regionKind {
+	kinds := slices.Clone(plain)
 	for i := range kinds {
 		k := &kinds[i]
 		if k.handlers = slices.Clone(k.handlers); k.start != nil {

@@ -114,7 +114,7 @@ func (s *Sampler) skim(ctx context.Context, intervals map[eventType]sim.Duration
 func (s *Sampler) skip(ctx context.Context, intervals map[eventType]sim.Duration, until sim.Time) error {
 	r := s.r
 	s.sample.Skipped = nil
-	r.kinds = s.withHandlers(func(t eventType, h sim.Handler) sim.Handler {
+	r.kinds = withHandlers(s.plain, func(t eventType, h sim.Handler) sim.Handler {
 		interval := intervals[t]
 		if interval == 0 {
 			return h

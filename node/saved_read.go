@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/spatial"
 )
 
 // SavedEntity is an entity in a checkpoint.
@@ -47,7 +48,7 @@ type SavedRegion struct{ Entities, Events, Digest uint64 }
 func ReadSaved(ctx context.Context, p *sim.Program, at sim.Time, chunks RegionChunks, entity func(*SavedEntity) error, event func(*SavedEvent) error) (SavedRegion, error) {
 	s := &savedReader{prog: p, at: at, onEntity: entity, onEvent: event}
 	if p.Space.Kind != sim.NoSpace {
-		space, err := newSpace(p)
+		space, err := spatial.New(p.Space)
 		if err != nil {
 			return s.sum, err
 		}

@@ -2,7 +2,6 @@ package node
 
 import (
 	"context"
-	"slices"
 	"unsafe"
 
 	"github.com/simnode/simnode/lbts"
@@ -91,19 +90,10 @@ func newStepper(ctx context.Context, p *sim.Program, o Options) (*Stepper, error
 // once, before Run.
 func (s *Stepper) Count() {
 	s.c.w.stepwise = true
-	for i := range s.r.kinds {
-		k := &s.r.kinds[i]
-		k.handlers, k.start = slices.Clone(k.handlers), s.counted(k.start)
-		for event, h := range k.handlers {
-			k.handlers[event] = s.counted(h)
-		}
-	}
+	copy(s.r.kinds, withHandlers(s.r.kinds, s.counted))
 }
 
-func (s *Stepper) counted(h sim.Handler) sim.Handler {
-	if h == nil {
-		return nil
-	}
+func (s *Stepper) counted(_ eventType, h sim.Handler) sim.Handler {
 	return func(c *sim.Context, state unsafe.Pointer, m *sim.Message) {
 		if m.Time != s.now {
 			s.now, s.done = m.Time, 0

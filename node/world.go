@@ -103,8 +103,6 @@ type world struct {
 	buffers [][]byte
 }
 
-func newSpace(p *sim.Program) (*spatial.Space, error) { return spatial.New(p.Space) }
-
 // members describes which member of a cluster owns each region.
 type members struct {
 	owner []int
@@ -223,7 +221,7 @@ const manyEntities = 1 << 20
 func (w *world) setGeometry() (err error) {
 	p := w.prog
 	if p.Space.Kind != sim.NoSpace {
-		w.space, err = newSpace(p)
+		w.space, err = spatial.New(p.Space)
 		return err
 	}
 	if w.localSends {

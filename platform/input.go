@@ -88,10 +88,7 @@ func (p *Platform) Decline(format string, args ...any) {
 
 // message returns a type of message that the scenario declares, or nil.
 func (w *World) message(name string) *MessageType {
-	if i := slices.IndexFunc(w.messages, func(t *MessageType) bool { return !t.ofParts && t.Name == name }); i >= 0 {
-		return w.messages[i]
-	}
-	return nil
+	return firstWith(w.messages, func(t *MessageType) bool { return !t.ofParts && t.Name == name })
 }
 
 func (w *World) messageHelp(got string, names []string) string {

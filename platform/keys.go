@@ -9,11 +9,8 @@ type key struct {
 	shape object
 }
 
-func keyNames(keys []key) (names []string) {
-	for _, k := range keys {
-		names = append(names, k.name)
-	}
-	return names
+func keyNames(keys []key) []string {
+	return namesOf(keys, func(k key) string { return k.name })
 }
 
 // libraryKeys are the sections that an included file may have.

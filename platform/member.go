@@ -213,11 +213,7 @@ func (s *Slot) arguments(t reflect.Type) []argument {
 
 // passed compiles the arguments of a call, and reports whether one of them drifts.
 func passed[A any](s *Slot, m *Member, c *script.Call) (compute func(*script.Frame) *A, drifts bool) {
-	names := make([]string, len(m.args))
-	for i, a := range m.args {
-		names[i] = a.Name
-	}
-	c.Takes(names...)
+	c.Takes(namesOf(m.args, func(a argument) string { return a.Name })...)
 	// Only this call writes to its memory, so an argument that is left out stays zero.
 	memory, use := c.Reserve(int(unsafe.Sizeof(*new(A))+7)/8), Use{name: c.Name, values: map[string]*script.Expr{}, has: c.Has}
 	use.report = func(help, format string, args ...any) { c.Report(help, format, args...) }

@@ -73,10 +73,7 @@ func (t *MessageType) New(p *Platform) Message {
 
 // Fields returns the names of the fields that the scenario has declared.
 func (t *MessageType) Fields() (names []string) {
-	for _, f := range t.layout.Fields[standardFields:] {
-		names = append(names, f.Name)
-	}
-	return names
+	return namesOf(t.layout.Fields[standardFields:], func(f script.Field) string { return f.Name })
 }
 
 // Sends declares that the part makes messages of a type.
@@ -168,12 +165,9 @@ func (t *MessageType) compile(c *script.Call) *script.Expr {
 }
 
 func (w *World) messageOf(t script.Type) *MessageType {
-	for _, m := range w.messages {
-		if t.Kind == script.Record && (t.Layout == m.layout || slices.Contains(m.bounded, t.Layout)) {
-			return m
-		}
-	}
-	return nil
+	return firstWith(w.messages, func(m *MessageType) bool {
+		return t.Kind == script.Record && (t.Layout == m.layout || slices.Contains(m.bounded, t.Layout))
+	})
 }
 
 // checkMessages reports the messages that nobody receives, and warns of those that nobody sends.

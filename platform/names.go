@@ -3,6 +3,7 @@ package platform
 import (
 	"fmt"
 	"hash/fnv"
+	"slices"
 	"strings"
 
 	"github.com/simnode/simnode/internal/rules/script"
@@ -94,4 +95,20 @@ func (w *World) valueText(e *script.Expr, f *script.Frame) string {
 		fields = append(fields, field.Name+": "+w.valueText(field.Load(e.Record), f))
 	}
 	return "{" + strings.Join(fields, ", ") + "}"
+}
+
+// firstWith returns the first element that matches, or nil.
+func firstWith[T any](list []*T, matches func(*T) bool) *T {
+	if i := slices.IndexFunc(list, matches); i >= 0 {
+		return list[i]
+	}
+	return nil
+}
+
+// namesOf returns the name of each element.
+func namesOf[T any](list []T, name func(T) string) (names []string) {
+	for _, x := range list {
+		names = append(names, name(x))
+	}
+	return names
 }

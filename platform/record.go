@@ -33,12 +33,7 @@ const maxColumns = 50
 var tableNamePattern = regexp.MustCompile(`^[a-z][a-z0-9_]{0,59}$`)
 
 func (w *World) table(name string) *table {
-	for _, t := range w.tables {
-		if t.name == name {
-			return t
-		}
-	}
-	return nil
+	return firstWith(w.tables, func(t *table) bool { return t.name == name })
 }
 
 // compileRecord compiles the keys record, columns and tolerance of a rule. It returns nil if there

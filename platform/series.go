@@ -32,8 +32,7 @@ func (s *scope) seriesOf(c *script.Call, value *script.Expr) *series {
 	if e := s.own(name); e != nil && e.Type.Kind == script.Handle {
 		c.Warn("choose another name; for results by "+name+", write a table with record", "this is one series called %s, whatever the value of %[1]s", name)
 	}
-	if i := slices.IndexFunc(w.series, func(o *series) bool { return o.name == name }); i >= 0 {
-		o := w.series[i]
+	if o := firstWith(w.series, func(o *series) bool { return o.name == name }); o != nil {
 		if o.function != c.Name || o.typ != value.Type && !script.FitsAnyUnit(value) {
 			c.Report("choose another name, or check the units", "%s is given %v by %s at %v", name, o.typ, o.function, o.first)
 		}

@@ -142,10 +142,7 @@ func (s *Slot) Lacks(role string) {
 
 // mayHave reports whether a part with a problem, such as a misspelt kind, may be meant for a role.
 func (s *Slot) mayHave(role string) bool {
-	var names []string
-	for _, part := range s.world.catalogue {
-		names = append(names, part.Name)
-	}
+	names := namesOf(s.world.catalogue, func(part Part) string { return part.Name })
 	meant := slices.Index(names, spelling.Nearest(s.world.resolved(s.Setting("is")).Text(), names))
 	return meant < 0 || s.world.catalogue[meant].Role == role
 }
@@ -182,10 +179,7 @@ func (s *Slot) Parts(setting string) []*Slot {
 }
 
 func (s *Slot) named(list scenario.Node, what string, among []*Slot) (found []*Slot) {
-	var names []string
-	for _, o := range among {
-		names = append(names, o.name)
-	}
+	names := namesOf(among, (*Slot).Name)
 	for _, item := range list.Items() {
 		name := s.world.resolved(item).Text()
 		if i := slices.Index(names, name); i >= 0 {

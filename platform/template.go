@@ -80,19 +80,11 @@ type template struct {
 }
 
 func (w *World) definition(name string) *definition {
-	for _, d := range w.definitions {
-		if d.name == name {
-			return d
-		}
-	}
-	return nil
+	return firstWith(w.definitions, func(d *definition) bool { return d.name == name })
 }
 
-func (w *World) definitionNames() (names []string) {
-	for _, d := range w.definitions {
-		names = append(names, d.name)
-	}
-	return names
+func (w *World) definitionNames() []string {
+	return namesOf(w.definitions, func(d *definition) string { return d.name })
 }
 
 // definitionAt returns the definition that a node names, or nil.
@@ -261,12 +253,7 @@ func (w *World) readPublic(node scenario.Node, to *public) {
 }
 
 func (t *template) slot(name string) *Slot {
-	for _, s := range t.slots {
-		if s.name == name {
-			return s
-		}
-	}
-	return nil
+	return firstWith(t.slots, func(s *Slot) bool { return s.name == name })
 }
 
 // addParts adds the parts of one definition. One with the name of an inherited part changes its

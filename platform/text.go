@@ -192,10 +192,8 @@ func (w *World) declareHandle(typeName, name string, at scenario.Node, handle in
 func (w *World) global(name string, want script.Type) *script.Expr {
 	meanings := w.globals[name]
 	for _, t := range []script.Type{want, positionType(), platformType()} {
-		for _, e := range meanings {
-			if e.Type == t {
-				return e
-			}
+		if e := firstWith(meanings, func(e *script.Expr) bool { return e.Type == t }); e != nil {
+			return e
 		}
 	}
 	if meanings == nil {

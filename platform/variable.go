@@ -21,19 +21,11 @@ type variable struct {
 }
 
 func (t *template) variable(name string) *variable {
-	for _, v := range t.vars {
-		if v.Name == name {
-			return v
-		}
-	}
-	return nil
+	return firstWith(t.vars, func(v *variable) bool { return v.Name == name })
 }
 
-func (t *template) variableNames() (names []string) {
-	for _, v := range t.vars {
-		names = append(names, v.Name)
-	}
-	return names
+func (t *template) variableNames() []string {
+	return namesOf(t.vars, func(v *variable) string { return v.Name })
 }
 
 // readVariables declares the variables. Each has the type of its initial value, which may use

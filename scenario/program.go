@@ -113,8 +113,7 @@ func (l *loader) setupProblems(err error) {
 // reason returns the message for a ParamError. It adds the line numbers of a duplicate, or the
 // closest match for an unknown name.
 func (l *loader) reason(err error, p *sim.ParamError) string {
-	var unknown *sim.NameError
-	if errors.As(err, &unknown) {
+	if unknown, ok := errors.AsType[*sim.NameError](err); ok {
 		if near := nearestName(unknown.Name, unknown.Known); near != "" {
 			return fmt.Sprintf("%s; did you mean %s?", p.Reason, quote(near))
 		}

@@ -234,8 +234,7 @@ func missingHelp(path string) string {
 
 // reason strips the path from an error of package os.
 func reason(err error) string {
-	var p *fs.PathError
-	if errors.As(err, &p) {
+	if p, ok := errors.AsType[*fs.PathError](err); ok {
 		return p.Err.Error()
 	}
 	return shorten(err.Error())

@@ -43,11 +43,7 @@ func (m *Moments) StdErr() float64 { return math.Sqrt(m.Variance() / float64(m.N
 // Interval returns Student's t interval for the mean of independent values. Both ends are NaN for
 // fewer than two values or a confidence outside (0, 1).
 func (m *Moments) Interval(confidence float64) (low, high float64) {
-	if m.N < 2 {
-		return math.NaN(), math.NaN()
-	}
-	half := fp.Unfused(critical(studentQuantile(float64(m.N-1)), confidence) * m.StdErr())
-	return m.Mean - half, m.Mean + half
+	return Paired(*m).Interval(confidence)
 }
 
 // Wilson returns the score interval for a proportion p observed in n trials. Both ends are NaN

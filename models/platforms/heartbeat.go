@@ -144,15 +144,12 @@ func installMonitor(slot *platform.Slot, set *monitorSettings) {
 			o.Due = p.Now().Add(o.Patience)
 		}
 	})
-	type which struct {
-		ID sim.EntityID `param:"platform"`
-	}
 	platform.Attribute(slot, "platforms", "", "all that it has ever heard", func(p *platform.Platform) []monitored { return m.state.Of(p).Platforms })
 	platform.Attribute(slot, "missing", "", "how many of them are lost", func(p *platform.Platform) int { return m.state.Of(p).Lost })
 	platform.Attribute(slot, "alive", "", "how many of them are not", func(p *platform.Platform) int {
 		return len(m.state.Of(p).Platforms) - m.state.Of(p).Lost
 	})
-	platform.Function(slot, "hears", "", "whether it has heard a platform and has not lost it", func(p *platform.Platform, a which) bool {
+	platform.Function(slot, "hears", "", "whether it has heard a platform and has not lost it", func(p *platform.Platform, a whom) bool {
 		i, known := m.state.Of(p).find(a.ID)
 		return known && !m.state.Of(p).Platforms[i].Lost
 	})

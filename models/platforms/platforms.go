@@ -39,3 +39,8 @@ func Model(own ...platform.Part) sim.Model {
 		Version: 1,
 	}, slices.Concat(Parts(), own)...)
 }
+
+// whom is the argument of a function or command that is about one platform.
+type whom struct {
+	ID sim.EntityID `param:"platform"`
+}

@@ -1,6 +1,7 @@
 package platforms
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"reflect"
@@ -121,10 +122,7 @@ func newRoadMap(slot *platform.Slot, node scenario.Node, roads *platform.Roads, 
 		m.flat = append(m.flat, m.flatten(at))
 	}
 	for i, e := range m.net.Edges() {
-		limit := roads.Limits[i]
-		if limit == 0 {
-			limit = math.Inf(1)
-		}
+		limit := cmp.Or(roads.Limits[i], math.Inf(1))
 		m.limits, m.oneWay = append(m.limits, limit), append(m.oneWay, spec.Edges[i].OneWay)
 		if e.Length > 0 {
 			m.shortcut = max(m.shortcut, space.Distance(spec.Positions[e.From], spec.Positions[e.To])/e.Length)
@@ -168,8 +166,7 @@ func (m *roadMap) flatten(at sim.Vec) sim.Vec {
 	if at.Z, origin.Z = 0, 0; space.Spec().Kind != sim.Earth {
 		return at
 	}
-	east, north := fp.Sincos(m.world.Bearing(origin, at) * (math.Pi / 180))
-	return sim.Vec{X: east, Y: north}.Times(space.Distance(origin, at))
+	return courseVector(m.world.Bearing(origin, at), space.Distance(origin, at))
 }
 
 // roadSpot is a place on an edge, at a share of the way from its first node.

@@ -191,9 +191,6 @@ func (s *sensor) check() {
 }
 
 func (s *sensor) declareNames() {
-	type whom struct {
-		ID sim.EntityID `param:"platform"`
-	}
 	type direction struct {
 		Direction float64 `param:"direction" unit:"deg"`
 	}

@@ -123,9 +123,6 @@ func (k *track) describe(c *platform.Contact) {
 }
 
 func (t *tracker) declareNames() {
-	type whom struct {
-		ID sim.EntityID `param:"platform"`
-	}
 	confirmed := func(p *platform.Platform, id sim.EntityID) *keptTrack {
 		state := t.state.Of(p)
 		if at, known := state.find(id); known && state.Tracks[at].Confirmed {

@@ -4,6 +4,7 @@
 package exchange
 
 import (
+	"cmp"
 	"errors"
 	"math"
 	"slices"
@@ -106,10 +107,7 @@ func (r *Reader) Entities(x *node.Readings) ([]Entity, error) {
 	list := make([]Entity, len(x.IDs))
 	for i, id := range x.IDs {
 		vec := func(at int) sim.Vec { return sim.Vec{X: x.Values[at][i], Y: x.Values[at+1][i], Z: x.Values[at+2][i]} }
-		e := Entity{State: State{r.sides[x.Values[r.side][i]], vec(n), vec(n + 3)}, ID: id, Kind: int(x.Kinds[i]), Name: r.names[id]}
-		if e.Name == "" {
-			e.Name = x.Labels[i]
-		}
+		e := Entity{State: State{r.sides[x.Values[r.side][i]], vec(n), vec(n + 3)}, ID: id, Kind: int(x.Kinds[i]), Name: cmp.Or(r.names[id], x.Labels[i])}
 		if r.earth {
 			sin, cos := fp.Sincos(e.Velocity.X * degree)
 			e.Velocity.X, e.Velocity.Y = e.Velocity.Y*sin, e.Velocity.Y*cos

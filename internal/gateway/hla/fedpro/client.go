@@ -92,7 +92,7 @@ func (c *Client) put(l letter) {
 	if c.over.Err() == nil {
 		l.size += 128 // for its structures
 		c.inbox, c.bytes = append(c.inbox, l), c.bytes+l.size
-		c.ring()
+		wait.Signal(c.arrived)
 	}
 }
 
@@ -105,9 +105,7 @@ func (c *Client) take() (l letter, ok bool) {
 	l, c.inbox[0] = c.inbox[0], l
 	c.inbox, c.bytes = c.inbox[1:], c.bytes-l.size
 	if len(c.inbox) > 0 {
-		c.ring() // for another goroutine in Next
+		wait.Signal(c.arrived) // for another goroutine in Next
 	}
 	return l, true
 }
-
-func (c *Client) ring() { wait.Signal(c.arrived) }

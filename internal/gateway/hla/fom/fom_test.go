@@ -203,3 +203,13 @@ func FuzzParse(f *testing.F) {
 		}
 	})
 }
+
+// Directed returns the sorted handles of the interaction classes that can be directed at objects
+// of the class, inherited ones too.
+func (c *Class) Directed() (handles []uint32) {
+	for ; c != nil; c = c.Parent {
+		handles = append(handles, c.directed...)
+	}
+	slices.Sort(handles)
+	return slices.Compact(handles)
+}

@@ -69,9 +69,6 @@ type Classes struct {
 	members uint32
 }
 
-// Len returns the highest handle.
-func (t *Classes) Len() int { return len(t.list) }
-
 // At returns the class for a handle.
 func (t *Classes) At(handle uint32) *Class {
 	if handle == 0 || uint64(handle) > uint64(len(t.list)) {
@@ -170,16 +167,6 @@ func (c *Class) Members() []*Member {
 func (c *Class) Dimensions() (handles []uint32) {
 	for ; c != nil; c = c.Parent {
 		handles = append(handles, c.dimensions...)
-	}
-	slices.Sort(handles)
-	return slices.Compact(handles)
-}
-
-// Directed returns the sorted handles of the interaction classes that can be directed at objects
-// of the class, inherited ones too.
-func (c *Class) Directed() (handles []uint32) {
-	for ; c != nil; c = c.Parent {
-		handles = append(handles, c.directed...)
 	}
 	slices.Sort(handles)
 	return slices.Compact(handles)

@@ -1,6 +1,7 @@
 package timing
 
 import (
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"math"
@@ -170,3 +171,6 @@ func TestDecodeTakesOnlyTimesOfTheScale(t *testing.T) {
 		}
 	}
 }
+
+// Bytes returns the standard's encoding.
+func (t Time) Bytes() []byte { return binary.BigEndian.AppendUint64(nil, uint64(t)) }

@@ -14,9 +14,6 @@ type Time uint64
 // never is later than every time and bound.
 const never = Time(math.MaxUint64)
 
-// Bytes returns the standard's encoding.
-func (t Time) Bytes() []byte { return binary.BigEndian.AppendUint64(nil, uint64(t)) }
-
 // Scale is a representation of logical time.
 type Scale uint8
 
