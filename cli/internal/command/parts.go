@@ -74,7 +74,7 @@ func (e *Env) topics(model string) ([]manual.Topic, error) {
 		if i := slices.IndexFunc(e.Models, manual.Has); i >= 0 {
 			return manual.Of(e.Models[i]), nil
 		}
-		return nil, usage.Errorf("this program has no model that is made of parts: pass platforms.Model() to cli.Main")
+		return nil, usage.Errorf("this program has no model that is made of parts: pass platforms.Model() to Main")
 	}
 	m, err := e.findModel(model)
 	if err != nil {
