@@ -90,7 +90,7 @@ test("an aircraft that is selected late has its whole track, until a filter hide
   await page.getByText("Filter", { exact: true }).click();
   await view.choose("Attribute", "altitude");
   await submit(page, "Value", "high");
-  await page.getByRole("alert").filter({ hasText: "expected a number" }).waitFor();
+  await page.getByRole("alert").filter({ hasText: "altitude is in m" }).waitFor();
   await view.choose("Comparison", "between");
   await page.getByLabel("Least", { exact: true }).fill("9,000 m");
   await submit(page, "Most", "20000");

@@ -1,0 +1,37 @@
+//go:build !nocloud
+
+package archive
+
+import (
+	"bytes"
+	"strings"
+	"testing"
+
+	"gocloud.dev/blob"
+	"gocloud.dev/blob/memblob"
+)
+
+// Over is released, and .ci/api does not see it.
+var _ func(*blob.Bucket, string) *Archive = Over
+
+func TestOverUsesAndClosesTheCallersBucket(t *testing.T) {
+	ctx, bucket := t.Context(), memblob.OpenBucket(nil)
+	a := Over(bucket, "my bucket")
+	inParts := bytes.Repeat([]byte("abc"), minUploadPart)
+	must(t, a.Put(ctx, "d/large", bytes.NewReader(inParts), int64(len(inParts))))
+	if got, err := bucket.ReadAll(ctx, "d/large"); err != nil || !bytes.Equal(got, inParts) {
+		t.Errorf("the bucket has %d of %d bytes: %v", len(got), len(inParts), err)
+	}
+	must(t, bucket.WriteAll(ctx, "d/small", []byte("text"), nil))
+	var got strings.Builder
+	if err := a.Get(ctx, "d/small", &got); err != nil || got.String() != "text" {
+		t.Errorf("got %q, %v", got.String(), err)
+	}
+	if err := a.Get(ctx, "d/none", &got); err == nil || !strings.Contains(err.Error(), "my bucket") {
+		t.Errorf("a missing object gives %v", err)
+	}
+	must(t, a.Close())
+	if _, err := bucket.Exists(ctx, "d/small"); err == nil {
+		t.Error("the bucket is still open")
+	}
+}
