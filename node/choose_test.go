@@ -10,6 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )
@@ -186,7 +187,7 @@ func TestPausesAndCheckpointsSurviveAChangeOfRegions(t *testing.T) {
 func TestChangesOfRegionsLeaveResultsAlone(t *testing.T) {
 	t.Parallel()
 	changes := 0
-	first, end := randomSeeds(18)
+	first, end := tier.Seeds(18)
 	for seed := first; seed < end; seed++ {
 		recipe := []func(uint64) *recipe{drawRecipe, drawLayeredRecipe, drawReachRecipe}[seed%3](seed)
 		if recipe.program(t).Limits.Lookahead == 0 {

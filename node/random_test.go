@@ -4,34 +4,17 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/partition"
 	"github.com/simnode/simnode/sim"
 )
-
-// randomSeeds returns the seeds of a test: the usual number of them from 0, or what SIMNODE_SEEDS
-// says, as "1000" or "500-1000".
-func randomSeeds(usual uint64) (first, end uint64) {
-	from, to, isRange := strings.Cut(os.Getenv("SIMNODE_SEEDS"), "-")
-	if !isRange {
-		from, to = "0", from
-	}
-	first, _ = strconv.ParseUint(from, 10, 64)
-	if end, err := strconv.ParseUint(to, 10, 64); err == nil {
-		return first, end
-	}
-	if testing.Short() {
-		return 0, usual/15 + 1
-	}
-	return 0, usual
-}
 
 // TestRandomModelsEqualReference runs each random model in one region, and then in two random
 // layouts, of which the second mostly resumes from a checkpoint of the first.
@@ -46,7 +29,7 @@ func TestRandomModelsEqualReferenceWithReach(t *testing.T) { compareSeeds(t, 200
 
 func compareSeeds(t *testing.T, usual uint64, draw func(seed uint64) *recipe) {
 	t.Parallel()
-	first, end := randomSeeds(usual)
+	first, end := tier.Seeds(usual)
 	met, wrong := map[string]int{}, 0
 	for seed := first; seed < end && wrong < 10; seed++ {
 		if err := compareLayouts(t, draw(seed), met); err != nil {

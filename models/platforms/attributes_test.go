@@ -13,6 +13,7 @@ import (
 
 	"github.com/goccy/go-yaml"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/rules/platformtest"
 	"github.com/simnode/simnode/models/platforms"
 	"github.com/simnode/simnode/node"
@@ -166,7 +167,7 @@ func TestAttributesBetweenEventsAreWhatRulesSee(t *testing.T) {
 	if testing.Short() {
 		t.Skip("it takes seconds")
 	}
-	for seed, end := layoutSeeds(); seed < end; seed++ {
+	for seed, end := tier.Seeds(3); seed < end; seed++ {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			r := rand.New(rand.NewPCG(seed, 1))
 			if n := compareWithRules(t, r, randomScenario(t, r, randomSpaces()[seed%5])); n < 1000 {

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/rules/manual"
 	"github.com/simnode/simnode/internal/rules/platformtest"
 	"github.com/simnode/simnode/models/platforms"
@@ -202,7 +203,7 @@ func commandsOfParts(flat bool) map[string][]string {
 }
 
 func TestNoAcceptedCommandFailsARun(t *testing.T) {
-	first, end := layoutSeeds()
+	first, end := tier.Seeds(3)
 	spaces := append(randomSpaces(), randomSpace{"", "[%.4f m, %.4f m]", "x (m),y (m)", 0, 12000})
 	commands := map[bool]map[string][]string{false: commandsOfParts(false), true: commandsOfParts(true)}
 	for seed := 2 * first; seed < 2*end; seed++ {

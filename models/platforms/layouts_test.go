@@ -6,13 +6,12 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
-	"os"
 	"path/filepath"
 	"regexp"
-	"strconv"
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/recovery/compare"
 	"github.com/simnode/simnode/internal/rules/platformtest"
 	"github.com/simnode/simnode/loadbalance"
@@ -148,24 +147,8 @@ func answerIn(t *testing.T, p *sim.Program, o node.Options) (a layoutAnswer) {
 	return a
 }
 
-// layoutSeeds returns the usual seeds, or what SIMNODE_SEEDS says, as "1000" or "500-1000".
-func layoutSeeds() (first, end uint64) {
-	from, to, isRange := strings.Cut(os.Getenv("SIMNODE_SEEDS"), "-")
-	if !isRange {
-		from, to = "0", from
-	}
-	first, _ = strconv.ParseUint(from, 10, 64)
-	if end, err := strconv.ParseUint(to, 10, 64); err == nil {
-		return first, end
-	}
-	if testing.Short() {
-		return 0, 1
-	}
-	return 0, 3
-}
-
 func TestRandomScenariosHaveOneAnswerInAllLayouts(t *testing.T) {
-	for seed, end := layoutSeeds(); seed < end; seed++ {
+	for seed, end := tier.Seeds(3); seed < end; seed++ {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			r := rand.New(rand.NewPCG(seed, 0))
 			c := randomScenario(t, r, randomSpaces()[seed%5])
