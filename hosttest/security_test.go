@@ -23,7 +23,7 @@ import (
 // all nodes. Clients use a user's certificate.
 func (c *cluster) secure() {
 	c.t.Helper()
-	args := []string{program(), "certs", "me", "--dir", "certs"}
+	args := []string{program(), "certs", "--user", "me", "--dir", "certs"}
 	for i, m := range c.list {
 		args = append(args, m.name, "--host", c.address[i])
 	}

@@ -25,13 +25,22 @@ func Verify(pair tls.Certificate, roots *x509.CertPool, usage x509.ExtKeyUsage) 
 	return err
 }
 
-// Names returns the node names that a certificate is valid for: its DNS names or, if it has none,
-// its common name.
+// Names returns the node names that a certificate is valid for. A certificate from Create is valid
+// for its common name alone, because its DNS names include hosts that other certificates share. Any
+// other certificate is valid for its DNS names or, if it has none, for its common name.
 func Names(c *x509.Certificate) []string {
-	if len(c.DNSNames) == 0 {
+	created := c.Issuer.CommonName == caName && slices.Equal(c.Subject.Organization, []string{organization})
+	if created || len(c.DNSNames) == 0 {
 		return []string{c.Subject.CommonName}
 	}
 	return c.DNSNames
+}
+
+// IsClientOnly reports whether a certificate is that of a user, which no node may present: it is
+// restricted to purposes other than server authentication.
+func IsClientOnly(c *x509.Certificate) bool {
+	uses := c.ExtKeyUsage
+	return len(uses) > 0 && !slices.Contains(uses, x509.ExtKeyUsageServerAuth) && !slices.Contains(uses, x509.ExtKeyUsageAny)
 }
 
 // CheckNode returns an error if other nodes would reject the certificate from a node with the given

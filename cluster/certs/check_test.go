@@ -16,7 +16,8 @@ func TestCertificatesUnfitForANode(t *testing.T) {
 		want   string
 	}{
 		{func(*x509.Certificate) {}, "<nil>"},
-		{func(c *x509.Certificate) { c.DNSNames = []string{"me"} }, `is for ["me"], but this node is named "a"`},
+		{func(c *x509.Certificate) { c.Subject.CommonName, c.DNSNames = "me", []string{"me", "a"} }, `is for ["me"], but this node is named "a"`},
+		{func(c *x509.Certificate) { c.Subject.Organization, c.DNSNames = nil, []string{"me"} }, `is for ["me"], but this node is named "a"`},
 		{func(c *x509.Certificate) { c.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth} }, "both server and client"},
 		{func(c *x509.Certificate) { c.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth} }, "both server and client"},
 		{func(c *x509.Certificate) { c.NotAfter = time.Now().Add(-time.Minute) }, "valid from"},
@@ -45,6 +46,25 @@ func TestCertificatesUnfitForANode(t *testing.T) {
 		}
 		if !strings.Contains(fmt.Sprint(err), c.want) {
 			t.Errorf("got %v, want %s", err, c.want)
+		}
+	}
+}
+
+func TestNodesNameStaysOutOfOtherCertificates(t *testing.T) {
+	dir := t.TempDir()
+	if err := Create(dir, []string{"a"}, nil); err != nil {
+		t.Fatal(err)
+	}
+	if err := CreateWithUsers(dir, []string{"b", "c"}, []string{"me"}, []string{"a", "B", "front"}); err != nil {
+		t.Fatal(err)
+	}
+	for name, want := range map[string]string{"b": "[b localhost front]", "c": "[c localhost front]", "me": "[]"} {
+		pair, err := LoadPair(filepath.Join(dir, CertFile(name)), filepath.Join(dir, KeyFile(name)))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := fmt.Sprint(pair.Leaf.DNSNames); got != want || IsClientOnly(pair.Leaf) != (name == "me") {
+			t.Errorf("%s is valid for %s and %v, want %s", name, got, pair.Leaf.ExtKeyUsage, want)
 		}
 	}
 }

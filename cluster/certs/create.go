@@ -17,6 +17,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -35,6 +36,12 @@ const (
 	CAKeyFile = "ca-key.pem"
 )
 
+// The common name of the CA that Create generates, and the organization of all its certificates.
+const (
+	caName       = "simnode CA"
+	organization = "simnode"
+)
+
 // CertFile returns the file name that Create uses for a node's certificate.
 func CertFile(node string) string { return node + ".pem" }
 
@@ -45,9 +52,15 @@ var nodeName = regexp.MustCompile(`^[A-Za-z0-9]([A-Za-z0-9._-]{0,62}[A-Za-z0-9])
 
 // Create writes certificates for the named nodes to dir. They are signed by the CA in dir, which is
 // created if there is none. Each certificate is valid for its node's name, for hosts (the names or
-// IP addresses at which nodes are reached), and for localhost, 127.0.0.1 and ::1. After an error,
-// the files created so far remain, and all of them are complete.
-func Create(dir string, names, hosts []string) error {
+// IP addresses at which nodes are reached), and for localhost, 127.0.0.1 and ::1. A host that is
+// the name of a certificate in dir goes into that certificate alone. After an error, the files
+// created so far remain, and all of them are complete.
+func Create(dir string, names, hosts []string) error { return CreateWithUsers(dir, names, nil, hosts) }
+
+// CreateWithUsers is like Create, and also writes certificates for users. A user's certificate
+// serves only a client: it is valid for no node and no host.
+func CreateWithUsers(dir string, nodes, users, hosts []string) error {
+	names := slices.Concat(nodes, users)
 	if err := check(dir, names, hosts); err != nil {
 		return err
 	}
@@ -58,12 +71,25 @@ func Create(dir string, names, hosts []string) error {
 	if err != nil {
 		return err
 	}
-	for _, name := range names {
-		if err := createNode(dir, name, hosts, ca, key); err != nil {
-			return fmt.Errorf("certificate of node %q: %w", name, err)
+	shared := append([]string{"localhost", "127.0.0.1", "::1"}, sharedHosts(dir, names, hosts)...)
+	for i, name := range names {
+		var validFor []string
+		if i < len(nodes) {
+			validFor = append([]string{name}, shared...)
+		}
+		if err := issue(dir, name, validFor, ca, key); err != nil {
+			return fmt.Errorf("certificate of %q: %w", name, err)
 		}
 	}
 	return nil
+}
+
+// sharedHosts returns the hosts that are not among names, and have no certificate in dir.
+func sharedHosts(dir string, names, hosts []string) []string {
+	return slices.DeleteFunc(slices.Clone(hosts), func(host string) bool {
+		_, missing := os.Lstat(filepath.Join(dir, CertFile(host)))
+		return missing == nil || slices.ContainsFunc(names, func(name string) bool { return strings.EqualFold(name, host) })
+	})
 }
 
 // check validates the arguments of Create before anything is written.
@@ -116,7 +142,7 @@ func authority(dir string) (*x509.Certificate, *ecdsa.PrivateKey, error) {
 }
 
 func createCA(certPath, keyPath string) (*x509.Certificate, *ecdsa.PrivateKey, error) {
-	template, key, err := template("simnode CA", CAValidity)
+	template, key, err := template(caName, CAValidity)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -135,7 +161,8 @@ func createCA(certPath, keyPath string) (*x509.Certificate, *ecdsa.PrivateKey, e
 	return ca, key, writePair(certPath, keyPath, der, key)
 }
 
-func createNode(dir, name string, hosts []string, ca *x509.Certificate, caKey *ecdsa.PrivateKey) error {
+// issue writes the certificate of a node that is reached at hosts or, without hosts, of a user.
+func issue(dir, name string, hosts []string, ca *x509.Certificate, caKey *ecdsa.PrivateKey) error {
 	template, key, err := template(name, NodeValidity)
 	if err != nil {
 		return err
@@ -144,9 +171,11 @@ func createNode(dir, name string, hosts []string, ca *x509.Certificate, caKey *e
 		template.NotAfter = ca.NotAfter
 	}
 	template.KeyUsage = x509.KeyUsageDigitalSignature
-	template.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth}
-	template.DNSNames = []string{name}
-	for _, host := range append([]string{"localhost", "127.0.0.1", "::1"}, hosts...) {
+	template.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}
+	if len(hosts) > 0 {
+		template.ExtKeyUsage = append(template.ExtKeyUsage, x509.ExtKeyUsageServerAuth)
+	}
+	for _, host := range hosts {
 		if ip := net.ParseIP(host); ip != nil {
 			template.IPAddresses = append(template.IPAddresses, ip)
 		} else if !slices.Contains(template.DNSNames, host) {
@@ -172,7 +201,7 @@ func template(name string, valid time.Duration) (*x509.Certificate, *ecdsa.Priva
 	now := time.Now()
 	return &x509.Certificate{
 		SerialNumber: serial,
-		Subject:      pkix.Name{CommonName: name, Organization: []string{"simnode"}},
+		Subject:      pkix.Name{CommonName: name, Organization: []string{organization}},
 		NotBefore:    now.Add(-skew),
 		NotAfter:     now.Add(valid),
 	}, key, nil

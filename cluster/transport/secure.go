@@ -56,8 +56,11 @@ func verifyChain(state tls.ConnectionState, base *tls.Config) error {
 	return err
 }
 
-// verifyName checks that a verified certificate carries the node's name.
+// verifyName checks that a verified certificate is a node's, and carries the node's name.
 func verifyName(state tls.ConnectionState, name string) error {
+	if certs.IsClientOnly(state.PeerCertificates[0]) {
+		return fmt.Errorf("%w: the peer claims to be node %q, but its certificate allows only client authentication", ErrCertificate, name)
+	}
 	names := certs.Names(state.PeerCertificates[0])
 	if slices.Contains(names, name) {
 		return nil

@@ -3,17 +3,21 @@ package transport
 import (
 	"bytes"
 	"crypto/tls"
+	"crypto/x509"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
 	"net"
 	"os"
+	"path/filepath"
 	"runtime"
 	"strings"
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/simnode/simnode/cluster/certs"
 
 	"github.com/simnode/simnode/cluster/link"
 	"github.com/simnode/simnode/internal/base/tier"
@@ -181,6 +185,40 @@ func TestCertificatesNameNodes(t *testing.T) {
 	for _, c := range []*tls.Config{{}, {Certificates: old.Certificates}} {
 		if _, err := Listen(Options{Self: identity("a", "1"), Bind: "127.0.0.1:0", TLS: c}); err == nil {
 			t.Error("TLS without authorities is taken")
+		}
+	}
+}
+
+func TestUsersCertificateServesNoNode(t *testing.T) {
+	dir := t.TempDir()
+	// The certificate of "old" lists the host b, because b has no certificate yet.
+	if err := errors.Join(certs.Create(dir, []string{"old"}, []string{"b"}), certs.CreateWithUsers(dir, []string{"a", "b"}, []string{"me"}, nil)); err != nil {
+		t.Fatal(err)
+	}
+	holding := func(name string) change {
+		pair, err := certs.LoadPair(filepath.Join(dir, certs.CertFile(name)), filepath.Join(dir, certs.KeyFile(name)))
+		ca, unread := os.ReadFile(filepath.Join(dir, certs.CAFile))
+		if err := errors.Join(err, unread); err != nil {
+			t.Fatal(err)
+		}
+		pool := x509.NewCertPool()
+		pool.AppendCertsFromPEM(ca)
+		return secure(&tls.Config{Certificates: []tls.Certificate{pair}, RootCAs: pool, ClientCAs: pool})
+	}
+	n := newNetwork()
+	a := start(t, n, "a", "1", holding("a"))
+	echo(t, a, 2)
+	for _, c := range []struct {
+		node, holder string
+		want         error
+	}{{"b", "b", nil}, {"b", "old", ErrRefused}, {"localhost", "b", ErrRefused}, {"me", "me", ErrRefused}, {"b", "me", ErrRefused}} {
+		conn, err := start(t, n, c.node, "1", holding(c.holder)).Dial(2, "a", a.Addr().String(), time.Minute)
+		if err == nil {
+			_, err = ask(conn, "x")
+			_ = conn.Close()
+		}
+		if !errors.Is(err, c.want) {
+			t.Errorf("node %s with the certificate of %s: %v", c.node, c.holder, err)
 		}
 	}
 }

@@ -3,6 +3,7 @@ package command
 import (
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -13,20 +14,21 @@ import (
 
 func (e *Env) certsCommand() *cobra.Command {
 	var dir string
-	var hosts []string
+	var users, hosts []string
 	var format *Word
 	cmd := &cobra.Command{
 		Use:   "certs NAME... [flags]",
 		Short: "Generate TLS certificates for a cluster",
-		Long: `Generates a certificate and key for each NAME, which is a node or a user who connects with --cert and --key.
+		Long: `Generates a certificate and key for each node NAME, and for each --user who connects with --cert and --key.
 They are signed by the CA in --dir, which is created if needed. Existing files are never overwritten.
 
-A certificate is valid for its NAME, localhost and each --host. A node needs ` + certs.CAFile + `, NAME.pem and
-NAME-key.pem. Keep ` + certs.CAKeyFile + ` off the nodes: anyone who has it can issue certificates.
+A node's certificate is valid for its NAME, localhost and each --host that is not the name of another certificate.
+A user's certificate is valid for no node and no host. A node needs ` + certs.CAFile + `, NAME.pem and NAME-key.pem.
+Keep ` + certs.CAKeyFile + ` off the nodes: anyone who has it can issue certificates.
 
 Exit codes: 0 done, 1 a file could not be written, 2 bad usage.`,
 		Args: func(cmd *cobra.Command, args []string) error {
-			if len(args) == 0 {
+			if len(args)+len(users) == 0 {
 				return fmt.Errorf("certs needs at least one name: %s", cmd.UseLine())
 			}
 			return nil
@@ -35,11 +37,14 @@ Exit codes: 0 done, 1 a file could not be written, 2 bad usage.`,
 			if dir == "" {
 				return usage.Errorf("--dir must not be empty: set a value or omit the flag")
 			}
-			if err := certs.Create(dir, names, hosts); err != nil {
+			if len(names) == 0 && len(hosts) > 0 {
+				return usage.Errorf("--host applies to the certificates of nodes, and no node is named: omit the flag")
+			}
+			if err := certs.CreateWithUsers(dir, names, users, hosts); err != nil {
 				return err
 			}
 			files := []string{filepath.Join(dir, certs.CAFile)}
-			for _, name := range names {
+			for _, name := range slices.Concat(names, users) {
 				files = append(files, filepath.Join(dir, certs.CertFile(name)), filepath.Join(dir, certs.KeyFile(name)))
 			}
 			if format.Text == "json" {
@@ -50,6 +55,7 @@ Exit codes: 0 done, 1 a file could not be written, 2 bad usage.`,
 	}
 	cmd.Flags().StringVar(&dir, "dir", "certs", "directory `DIR` for the CA and certificates, created if missing")
 	cmd.Flags().StringArrayVar(&hosts, "host", nil, "additional `HOST` name or IP address of the nodes (repeatable)")
+	cmd.Flags().StringArrayVar(&users, "user", nil, "also generate a certificate for the user `NAME`, which cannot serve a node (repeatable)")
 	format = FormatFlag(cmd)
 	return cmd
 }

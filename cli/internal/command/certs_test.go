@@ -19,7 +19,7 @@ import (
 func TestCerts(t *testing.T) {
 	k := startCluster(t)
 	dir := filepath.Join(t.TempDir(), "certs")
-	r := simnode(t.Context(), "certs", "a", "operator", "--dir", dir, "--host", "127.0.0.1")
+	r := simnode(t.Context(), "certs", "a", "--user", "operator", "--dir", dir, "--host", "127.0.0.1")
 	at := func(name string) string { return filepath.Join(dir, name) }
 	if want := strings.Join([]string{at("ca.pem"), at("a.pem"), at("a-key.pem"), at("operator.pem"), at("operator-key.pem")}, "\n") + "\n"; r.code != Done || r.stdout != want {
 		t.Fatalf("%+v", r)
@@ -80,7 +80,7 @@ func TestCerts(t *testing.T) {
 	if r := simnode(t.Context(), "certs", "a", "--dir", dir); r.code == Done || !strings.Contains(r.stderr, "exists") {
 		t.Errorf("%+v", r)
 	}
-	for _, args := range []string{"certs", "certs --dir= a"} {
+	for _, args := range []string{"certs", "certs --dir= a", "certs --user me --host a"} {
 		if r := simnode(t.Context(), strings.Fields(args)...); r.code != BadUsage {
 			t.Errorf("%s: %+v", args, r)
 		}
