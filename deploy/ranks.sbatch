@@ -50,15 +50,16 @@ mkdir -p "$dir"
 keys=$(mktemp -d "$(realpath "$dir")/keys.XXXXXX")
 trap 'rm -rf "$keys"' EXIT
 mapfile -t names < <(seq -f 'rank-%.0f' 0 $((ranks - 1)))
-"$SIMNODE" certs "${names[@]}" me --dir "$keys" --host "${first//[][]/}" >/dev/null
+"$SIMNODE" certs "${names[@]}" --user me --dir "$keys" --host "${first//[][]/}" >/dev/null
 (umask 077 && head -c 32 /dev/urandom | base64 >"$keys/gossip.key")
 printf 'to reach this run: export SIMNODE_CLUSTER=%q SIMNODE_CA=%q SIMNODE_CERT=%q SIMNODE_KEY=%q\n' \
 	"$first:$((port + 1))" "$keys/ca.pem" "$keys/me.pem" "$keys/me-key.pem"
 
 # Slurm cannot replace a single task, so --wait ends the job a minute after it has lost one.
 # --grace leaves a margin to Slurm's default KillWait of 30 s.
+# --export hands the tasks this script's variables, also after sbatch --export has named only some.
 code=0
-srun --ntasks "$ranks" --cpus-per-task "$cpus" --label --kill-on-bad-exit=0 --wait=60 \
+srun --export=ALL --ntasks "$ranks" --cpus-per-task "$cpus" --label --kill-on-bad-exit=0 --wait=60 \
 	bash -c "$(declare -f address rank); rank \"\$@\"" rank "$keys" "$port" \
 	--job "$scenario" --expect "$ranks" --join "$first:$port" --grace 15s \
 	--archive "$dir/checkpoints" --out "$dir/results" "$@" || code=$?

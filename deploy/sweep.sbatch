@@ -25,8 +25,9 @@ export SIMNODE_BATCH_JOB=$SLURM_ARRAY_JOB_ID GOMAXPROCS=$cpus
 trap : TERM
 
 # The signal before the time limit goes only to job steps, so the part is one.
+# --export hands the part this script's variables, also after sbatch --export has named only some.
 code=0
-srun --cpus-per-task "$cpus" "${SIMNODE:-simnode}" sweep "$scenario" \
+srun --export=ALL --cpus-per-task "$cpus" "${SIMNODE:-simnode}" sweep "$scenario" \
 	--part "$SLURM_ARRAY_TASK_ID/$parts" --merge --out "$dir" "$@" || code=$?
 
 # 75 means "told to end". If the task still counts as running, the time limit is near. Otherwise
