@@ -120,7 +120,7 @@ func (s *State) Job(id string) *Job {
 
 func (s *State) upload(c *Upload) error {
 	b := s.Bundle(c.Hash)
-	if b == nil {
+	if b == nil || !b.Complete && b.Size != c.Size && c.Offset == 0 {
 		b = &Bundle{Hash: c.Hash, Size: c.Size}
 	}
 	end := c.Offset + len(c.Data)
@@ -129,15 +129,16 @@ func (s *State) upload(c *Upload) error {
 		return fmt.Errorf("bundle %s has %d bytes, not %d", short(c.Hash), b.Size, c.Size)
 	case end <= len(b.Data) && bytes.Equal(b.Data[c.Offset:end], c.Data):
 		return nil
-	case c.Offset != len(b.Data):
+	case b.Complete:
+		return fmt.Errorf("piece at byte %d differs from bundle %s, which is complete", c.Offset, short(c.Hash))
+	case c.Offset > len(b.Data):
 		return fmt.Errorf("piece of bundle %s at byte %d, but byte %d is next", short(c.Hash), c.Offset, len(b.Data))
 	}
+	// A piece replaces what differs from it, so that a damaged upload can be sent again.
 	n := *b
-	n.Data = make([]byte, 0, end)
-	n.Data = append(append(n.Data, b.Data...), c.Data...)
+	n.Data = slices.Concat(b.Data[:c.Offset], c.Data)
 	if len(n.Data) == n.Size {
 		if sum := stored.Hash(n.Data); sum != n.Hash {
-			s.dropBundle(n.Hash)
 			return fmt.Errorf("bundle %s arrived whole but has the hash %s: send it again", short(n.Hash), short(sum))
 		}
 		n.Complete = true

@@ -107,7 +107,7 @@ type (
 		ID      string `json:"id,omitempty"`
 	}
 	// Upload adds a piece to a bundle at Offset. Pieces must come in order; a duplicate succeeds
-	// without effect.
+	// without effect. In an incomplete bundle, a piece that differs replaces all from Offset on.
 	Upload struct {
 		Hash   string `json:"hash"`
 		Size   int    `json:"size"`

@@ -640,3 +640,29 @@ func FuzzUnmarshalCommand(f *testing.F) {
 		(&State{}).Apply(c)
 	})
 }
+
+func TestDamagedBundleCanBeSentAgain(t *testing.T) {
+	const right = "first middle last"
+	hash, keys := hashOf([]byte(right)), 0
+	send := func(s *State, text string) (*State, string) {
+		var answer Answered
+		for at := 0; at < len(text) && answer.Error == ""; at += 6 {
+			keys++
+			piece := []byte(text[at:min(at+6, len(text))])
+			s, answer = s.Apply(Command{Key: fmt.Sprint(keys), Upload: &Upload{Hash: hash, Size: len(text), Offset: at, Data: piece}})
+		}
+		return s, answer.Error
+	}
+	for _, wrong := range []string{"First middle last", "first Middle last", "first middle Last", "first middle"} {
+		s, refusal := send(&State{}, wrong)
+		if !strings.Contains(refusal, "send it again") {
+			t.Fatalf("%q: %q", wrong, refusal)
+		}
+		if s, refusal = send(s, right); refusal != "" || !s.Bundle(hash).Complete {
+			t.Fatalf("after %q: %q", wrong, refusal)
+		}
+		if s, refusal = send(s, wrong); refusal == "" || string(s.Bundle(hash).Data) != right {
+			t.Errorf("%q has changed the complete bundle to %q: %q", wrong, s.Bundle(hash).Data, refusal)
+		}
+	}
+}
