@@ -20,7 +20,7 @@ type census struct {
 }
 
 func (c *Cluster) census(rep *replica) (n census) {
-	servers, _, _ := configuration(rep)
+	servers, _ := configuration(rep)
 	for _, name := range voterNames(servers) {
 		switch p := c.gossip.peer(name); {
 		case name == c.c.Name:
@@ -144,7 +144,7 @@ func (t *reconciler) warnNoLeader(peers []*peer) {
 	}
 	args := []any{"for", now.Sub(t.led).Round(time.Second), "nodes", strings.Join(list, ", ")}
 	if rep := c.replica(); rep != nil {
-		if servers, _, err := configuration(rep); err == nil {
+		if servers, err := configuration(rep); err == nil {
 			args = append(args, "voters", strings.Join(voterNames(servers), ", "))
 		}
 	} else {

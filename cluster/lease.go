@@ -132,7 +132,7 @@ func (rep *replica) verify(ctx context.Context, term uint64) error {
 		if err := rep.await(ctx, rep.VerifyLeader()); err != nil {
 			return err
 		}
-		servers, _, err := configuration(rep)
+		servers, err := configuration(rep)
 		if err != nil {
 			return err
 		}

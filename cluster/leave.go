@@ -18,7 +18,7 @@ func (c *Cluster) StepDown(ctx context.Context) error {
 	if rep == nil || rep.State() != raft.Leader {
 		return nil
 	}
-	servers, _, err := configuration(rep)
+	servers, err := configuration(rep)
 	if err != nil || !slices.ContainsFunc(servers, func(s server) bool { return s.voter && s.name != c.c.Name }) {
 		return err
 	}
@@ -71,7 +71,7 @@ func (c *Cluster) CheckMajority(permanent bool) error {
 	if rep == nil {
 		return nil
 	}
-	servers, _, err := configuration(rep)
+	servers, err := configuration(rep)
 	if err != nil {
 		return err
 	}
@@ -190,7 +190,7 @@ func (c *Cluster) isLastVoter() bool {
 	if rep == nil {
 		return true
 	}
-	servers, _, err := configuration(rep)
+	servers, err := configuration(rep)
 	if err != nil || !slices.Equal(voterNames(servers), []string{c.c.Name}) {
 		return false
 	}

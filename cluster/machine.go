@@ -31,7 +31,7 @@ type machine struct {
 	index        uint64 // index of the last entry applied
 }
 
-var _ raft.ConfigurationStore = (*machine)(nil)
+var _ raft.FSM = (*machine)(nil)
 
 // applyResult is the result of machine.Apply, which Raft passes to the future.
 type applyResult struct {
@@ -105,11 +105,6 @@ func (m *machine) Apply(l *raft.Log) any {
 	}
 	return applyResult{err: fmt.Errorf("log entry %d is of kind %d, which this version does not know", l.Index, l.Data[0])}
 }
-
-// StoreConfiguration does nothing, but its presence makes Raft count configuration entries as
-// applied. Otherwise, in a cluster where nodes come and go but nothing else happens, Raft would
-// take no snapshot and the log would grow forever.
-func (m *machine) StoreConfiguration(uint64, raft.Configuration) {}
 
 // reset returns the machine and the FSM to their initial state.
 func (m *machine) reset() error {

@@ -108,7 +108,7 @@ type NodeInfo struct {
 func (c *Cluster) Nodes() []NodeInfo {
 	voters := map[string]bool{}
 	if rep := c.replica(); rep != nil {
-		servers, _, _ := configuration(rep)
+		servers, _ := configuration(rep)
 		for _, s := range servers {
 			voters[s.name] = s.voter
 		}

@@ -26,7 +26,7 @@ func (c *Cluster) Metrics() Metrics {
 	c.mu.RUnlock()
 	if rep := c.replica(); rep != nil {
 		m.Term, m.Last, m.Committed, m.Applied = rep.CurrentTerm(), rep.LastIndex(), rep.CommitIndex(), rep.AppliedIndex()
-		servers, _, _ := configuration(rep)
+		servers, _ := configuration(rep)
 		m.Voters = len(voterNames(servers))
 		m.Others = len(servers) - m.Voters
 	}

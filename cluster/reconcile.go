@@ -110,7 +110,10 @@ func (t *reconciler) maybeBootstrap(peers []*peer) error {
 func (t *reconciler) lead(rep *replica, term uint64) {
 	c := t.c
 	for c.leads() == term && c.ctx.Err() == nil {
-		servers, index, err := configuration(rep)
+		// Raft refuses a change unless index is that of its latest configuration. Since index is read
+		// first, a plan that was made for an earlier configuration never takes effect.
+		index := rep.configured.Load()
+		servers, err := configuration(rep)
 		if err != nil {
 			return
 		}
@@ -275,7 +278,7 @@ func (t *reconciler) prune(rep *replica) {
 		if p.alive || time.Since(p.since) < limit {
 			continue
 		}
-		servers, _, err := configuration(rep)
+		servers, err := configuration(rep)
 		if err != nil {
 			return
 		}
@@ -315,16 +318,15 @@ func (t *reconciler) drop(rep *replica, name string) {
 	}
 }
 
-// configuration returns the servers of the latest Raft configuration, committed or not, and the
-// index that Raft reports for it. GetConfiguration does not fill in that index, so it is 0.
-func configuration(rep *replica) ([]server, uint64, error) {
+// configuration returns the servers of the latest Raft configuration, committed or not.
+func configuration(rep *replica) ([]server, error) {
 	future := rep.GetConfiguration()
 	if err := future.Error(); err != nil { // does not block: this future is never queued
-		return nil, 0, err
+		return nil, err
 	}
 	var servers []server
 	for _, s := range future.Configuration().Servers {
 		servers = append(servers, server{string(s.ID), s.Suffrage == raft.Voter})
 	}
-	return servers, future.Index(), nil
+	return servers, nil
 }

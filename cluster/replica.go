@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -22,6 +24,8 @@ type replica struct {
 	// formation is the formation that the log belongs to.
 	formation uint64
 	done      chan struct{}
+	// configured is the log index of the last configuration applied. Raft does not report it.
+	configured atomic.Uint64
 
 	// scanned is the last index that scan has read. It is guarded by Cluster.replicaMu.
 	scanned uint64
@@ -72,13 +76,41 @@ func (c *Cluster) newReplica(formation uint64, bootstrap bool) (*replica, error)
 			return fail(fmt.Errorf("bootstrapping the cluster: %w", err))
 		}
 	}
-	if rep.Raft, err = raft.NewRaft(rc, stoppable{c.machine, rep.stopped}, store.logs, store.stable, store.snaps, rep.trans); err != nil {
+	if rep.Raft, err = raft.NewRaft(rc, configTracker{stoppable{c.machine, rep.stopped}, rep}, store.logs, store.stable, store.snaps, rep.trans); err != nil {
 		return fail(fmt.Errorf("raft: %w", err))
 	}
 	if bootstrap {
 		rep.campaign()
 	}
 	return rep, nil
+}
+
+// configTracker is the FSM that Raft sees. It keeps replica.configured up to date.
+type configTracker struct {
+	stoppable
+	rep *replica
+}
+
+var _ raft.ConfigurationStore = configTracker{}
+
+// StoreConfiguration also makes Raft count configuration entries as applied. Otherwise, in a
+// cluster where nodes come and go but nothing else happens, Raft would take no snapshot and the log
+// would grow forever.
+func (t configTracker) StoreConfiguration(index uint64, _ raft.Configuration) {
+	t.rep.configured.Store(index)
+}
+
+// Restore takes the index from the newest snapshot. If Raft restores an older snapshot, the log
+// holds the configurations between the two.
+func (t configTracker) Restore(r io.ReadCloser) error {
+	snapshots, err := t.rep.store.snaps.List()
+	if err != nil {
+		return errors.Join(err, r.Close())
+	}
+	if len(snapshots) > 0 {
+		t.rep.configured.Store(snapshots[0].ConfigurationIndex)
+	}
+	return t.stoppable.Restore(r)
 }
 
 // campaign makes the only voter of a new cluster elect itself without waiting for a leader. Raft

@@ -346,7 +346,7 @@ func (c *Cluster) status(asking string) ([]byte, error) {
 		return nil, errors.New("this node has not joined the log")
 	}
 	s := status{formation: rep.formation, last: rep.LastIndex(), leads: c.leads() != 0}
-	servers, _, err := configuration(rep)
+	servers, err := configuration(rep)
 	if err != nil {
 		return nil, err
 	}

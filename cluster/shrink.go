@@ -22,7 +22,7 @@ func (c *Cluster) size() int {
 	if rep == nil || !c.machine.isShrunk() {
 		return 0
 	}
-	servers, _, _ := configuration(rep)
+	servers, _ := configuration(rep)
 	size := 0
 	for _, s := range servers {
 		// A member that gossip does not know yet counts, since it may be restarting.

@@ -660,6 +660,36 @@ func TestSnapshotReachesANewNode(t *testing.T) {
 		if got, want := tc.nodes[2].Metrics().Commands, led.Metrics().Commands; got != want {
 			t.Errorf("%d commands counted, %d by the leader", got, want)
 		}
+		// After a restart, the last configuration is known only from a snapshot.
+		time.Sleep(time.Second)
+		want := led.replica().configured.Load()
+		if err := tc.nodes[2].replica().Snapshot().Error(); err != nil {
+			t.Fatal(err)
+		}
+		tc.halt(tc.nodes...)
+		tc.start(2)
+		if got := tc.nodes[2].replica().configured.Load(); got != want {
+			t.Errorf("the restored configuration has index %d, not %d", got, want)
+		}
+	})
+}
+
+func TestPlanForAnEarlierConfigurationIsRefused(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
+		tc := memCluster(t, 3, nil)
+		defer tc.stop()
+		led := leader(t, tc.nodes)
+		eventually(t, "three voters", func() bool { return led.Metrics().Voters == 3 })
+		time.Sleep(time.Second)
+		rep, r := led.replica(), reconciler{c: led.Cluster}
+		planned := rep.configured.Load()
+		remove := change{act: actRemove, name: "absent"}
+		if _, err := r.make(rep, led.leads(), remove, planned); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := r.make(rep, led.leads(), remove, planned); err == nil || !strings.Contains(err.Error(), "configuration changed") {
+			t.Errorf("a second change for configuration %d: %v", planned, err)
+		}
 	})
 }
 
