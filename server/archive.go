@@ -92,6 +92,7 @@ func (v *lazyArchive) close() error {
 // callWithTimeout calls f with a context that expires after d. If f has not returned a second after
 // that context is done, as on a hung file system, callWithTimeout abandons the call. It then
 // returns an error, and a channel left that is closed when f does return. Otherwise left is nil.
+// After an error, the caller must therefore leave alone the variables that f writes.
 func callWithTimeout(ctx context.Context, d time.Duration, f func(context.Context) error) (left <-chan struct{}, err error) {
 	ctx, cancel := context.WithTimeout(ctx, d)
 	var result error

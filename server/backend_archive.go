@@ -19,11 +19,13 @@ import (
 )
 
 // Archives implements api.Backend.
-func (b backend) Archives(ctx context.Context) (where string, runs []api.ArchivedRun, err error) {
+func (b backend) Archives(ctx context.Context) (string, []api.ArchivedRun, error) {
 	if b.exec.archive == nil {
 		return "", nil, nil
 	}
-	_, err = callWithTimeout(ctx, b.exec.archive.times.Look, func(ctx context.Context) error {
+	var where string
+	var runs []api.ArchivedRun
+	_, err := callWithTimeout(ctx, b.exec.archive.times.Look, func(ctx context.Context) error {
 		all, err := b.exec.archive.all(ctx)
 		if err != nil {
 			return err
@@ -104,6 +106,7 @@ func (b backend) origin(ctx context.Context, s *api.Submission) (from *control.O
 		return nil, nil, "", api.Errorf(api.Invalid, "node %s has no archive: start it with --archive, or use a node that has one", b.config.Name)
 	}
 	var settings saved.Settings
+	var bundle []byte
 	var c *archive.Checkpoint
 	_, err = callWithTimeout(ctx, b.exec.archive.times.Copy, func(ctx context.Context) error {
 		a, err := b.exec.archive.run(ctx, name)
@@ -119,13 +122,13 @@ func (b backend) origin(ctx context.Context, s *api.Submission) (from *control.O
 		if settings, err = saved.ArchivedSettings(a, run); err != nil {
 			return api.Errorf(api.Conflict, "archived run %s: %v", name, err)
 		}
-		if s.Bundle, err = a.Bundle(ctx); err != nil {
+		if bundle, err = a.Bundle(ctx); err != nil {
 			return err
 		}
 		if c, err = pickCheckpoint(ctx, a, name, number); err != nil {
 			return err
 		}
-		return b.adoptTables(ctx, a, s.Bundle)
+		return b.adoptTables(ctx, a, bundle)
 	})
 	var told *api.Error
 	switch {
@@ -138,7 +141,7 @@ func (b backend) origin(ctx context.Context, s *api.Submission) (from *control.O
 	case settings.Arch != runtime.GOARCH:
 		return nil, nil, "", api.Errorf(api.Conflict, "run %s started on architecture %s, but this machine is %s: floating-point results may differ, so resume it on %s", name, settings.Arch, runtime.GOARCH, settings.Arch)
 	}
-	s.Name = cmp.Or(s.Name, settings.Name)
+	s.Name, s.Bundle = cmp.Or(s.Name, settings.Name), bundle
 	s.Spec.Seed, s.Spec.End, s.Spec.Set, s.Spec.Record = settings.Seed, settings.End, settings.Set, settings.Record
 	s.Spec.Pace = cmp.Or(s.Spec.Pace, settings.Pace)
 	s.Spec.Balance = cmp.Or(s.Spec.Balance, settings.Balance)

@@ -49,13 +49,14 @@ func (e *executor) startingPoint(s *task) saved.Point {
 		switch {
 		case m != nil || source.Node != e.self:
 		case source.Archive:
-			_ = e.fromArchive(s, c, source.Part, func(ctx context.Context, a *archive.Archive) error {
-				archived, err := a.Checkpoint(ctx, c.Number)
-				if err == nil {
-					m = archived.Manifest
-				}
+			var archived *archive.Checkpoint
+			err := e.fromArchive(s, c, source.Part, func(ctx context.Context, a *archive.Archive) (err error) {
+				archived, err = a.Checkpoint(ctx, c.Number)
 				return err
 			})
+			if err == nil { // after an error, the call may still be running
+				m = archived.Manifest
+			}
 		default:
 			if store, err := s.replicaStore.Open(); err == nil {
 				if m, err = store.Manifest(c.Number); err != nil {
