@@ -114,6 +114,9 @@ type scheduler struct {
 
 	// timeSlices counts the time slices run.
 	timeSlices int
+	// spunInVain is the value of timeSlices when a worker last went to sleep. No worker busy-waits
+	// again until another time slice has run, so a run that waits for a participant is idle.
+	spunInVain int
 	// sliceEvents, if not 0, is a fixed event budget for time slices, regardless of their cost.
 	sliceEvents uint64
 	// yield is set when a time slice woke a goroutine that may need this worker's processor.
@@ -363,8 +366,8 @@ func (c *scheduler) changed() {
 // wait blocks until the next call of changed. If c.spin is set, it spins before it sleeps, since a
 // change comes soon while other workers are running.
 func (c *scheduler) wait() {
-	seen := c.version.Load()
-	if c.spin {
+	seen, ran := c.version.Load(), c.timeSlices
+	if c.spin && ran != c.spunInVain {
 		c.mu.Unlock()
 		for range idleSpins {
 			if c.version.Load() != seen {
@@ -375,6 +378,7 @@ func (c *scheduler) wait() {
 		c.mu.Lock()
 	}
 	if c.version.Load() == seen {
+		c.spunInVain = ran
 		c.sleep()
 	}
 }

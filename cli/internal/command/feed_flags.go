@@ -20,6 +20,7 @@ import (
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/live/feed"
+	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/session"
@@ -166,19 +167,26 @@ func (e *Env) openLiveFor(f *RunFlags) (*LiveLines, error) {
 	for _, line := range l.list {
 		f.Participants = append(f.Participants, participant.Terms{Name: line.name})
 	}
-	if err := checkNoneMissing(&f.Options); err != nil {
+	if err := checkDirLacksNoLine(&f.Options); err != nil {
 		l.close()
 		return nil, err
 	}
 	f.Accept = f.live.gateways.accept
+	if !saved.HoldsRun(f.Data) {
+		// An archive has no journal, so a run that is restored waits for all its participants.
+		f.Accept = func(p *session.Plan) error {
+			terms := p.Spec.Participants
+			return cmp.Or(usage.Wrap(checkNoLineMissing(terms, gate.New(terms, 0, nil), f.Participants)), f.live.gateways.accept(p))
+		}
+	}
 	if l.takesStdout {
 		e.Stdout = e.Stderr // for the summary
 	}
 	return l, nil
 }
 
-// checkNoneMissing refuses to resume a run that would wait for a liveLine for ever.
-func checkNoneMissing(o *session.Options) error {
+// checkDirLacksNoLine applies checkNoLineMissing to a run that resumes from its run directory.
+func checkDirLacksNoLine(o *session.Options) error {
 	if o.File != "" && !o.Resume || o.Data == "" {
 		return nil
 	}
@@ -191,17 +199,26 @@ func checkNoneMissing(o *session.Options) error {
 		return nil
 	}
 	state, _ := d.Gate(saved.Point{}) // the run reports a damaged journal
-	for _, terms := range d.Settings.Participants {
+	if err := checkNoLineMissing(d.Settings.Participants, state, o.Participants); err != nil {
+		return d.Errorf("%v", err)
+	}
+	return nil
+}
+
+// checkNoLineMissing refuses a run that would wait for a liveLine for ever: one of all its
+// participants that is not gone, and that the command line does not name.
+func checkNoLineMissing(all []participant.Terms, state *gate.State, named []participant.Terms) error {
+	for _, terms := range all {
 		flag, number, _ := strings.Cut(terms.Name, ".")
 		isGateway := flag == "hla" || flag == "dis"
 		isLive := (flag == "feed" || flag == "emit" || isGateway) && number != "" && terms.Silence == 0
-		given := slices.ContainsFunc(o.Participants, func(t participant.Terms) bool { return t.Name == terms.Name })
+		given := slices.ContainsFunc(named, func(t participant.Terms) bool { return t.Name == terms.Name })
 		if p := state.Find(terms.Name); isLive && !given && p != nil && p.Gone == "" {
 			if isGateway {
-				return d.Errorf("the run would wait for its --%s: repeat that flag, or go on without it with --participant %s,silence=1ms,lost=release", flag, terms.Name)
+				return fmt.Errorf("the run would wait for its --%s: repeat that flag, or go on without it with --participant %s,silence=1ms,lost=release", flag, terms.Name)
 			}
 			without := map[string]string{"feed": "--feed ", "emit": "--emit TABLE="}[flag] + os.DevNull
-			return d.Errorf("the run would wait for its --%s number %s: repeat each --feed and --emit in their order, or end this one with %s", flag, number, without)
+			return fmt.Errorf("the run would wait for its --%s number %s: repeat each --feed and --emit in their order, or end this one with %s", flag, number, without)
 		}
 	}
 	return nil

@@ -1,11 +1,13 @@
 package command
 
 import (
+	"context"
 	"encoding/csv"
 	"fmt"
 	"math"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -193,4 +195,30 @@ func TestHarbourIsForecastFromItsLiveFeed(t *testing.T) {
 	if way < 1000 || !(missed < 150) { // its position is sampled every 5 s
 		t.Errorf("the forecast is %.0f m from where %.0f m on its last course lead", missed, way)
 	}
+}
+
+func TestRunFromAnArchiveAsksForItsFeed(t *testing.T) {
+	t.Parallel()
+	dir, flags := pushes(t)
+	at := func(name string) string { return filepath.Join(dir, name) }
+	run := append([]string{"run", "--out", at("out"), "--archive", at("archive"), "--checkpoint-every-sim", "100ms"}, flags...)
+	// The first run follows its file, so it waits after the last line until it is stopped.
+	ctx, stop := context.WithCancel(t.Context())
+	defer stop()
+	first := make(chan int, 1)
+	go func() {
+		first <- simnode(ctx, append(slices.Clip(run), "--data", at("d"), "--feed", at("pushes.csv")+",follow=yes", "--emit", "balance="+at("rows.csv")+",every=50ms")...).code
+	}()
+	eventually(t, func() bool { data, _ := os.ReadFile(at("rows.csv")); return strings.Contains(string(data), ",0.14,") })
+	stop()
+	if code := <-first; code != Stopped {
+		t.Fatalf("exit code %d", code)
+	}
+	for _, args := range [][]string{{"resume", at("archive")}, append(run, "--resume")} {
+		r := simnode(t.Context(), append(args, "--data", at("fetched"))...)
+		if _, err := os.Stat(at("fetched")); r.code != BadUsage || !strings.Contains(r.stderr, "repeat each --feed") || err == nil {
+			t.Errorf("%s: exit code %d, run directory %v: %s", args[0], r.code, err, r.stderr)
+		}
+	}
+	succeeds(t, "resume", at("archive"), "--data", at("fetched"), "--feed", os.DevNull, "--emit", "balance="+os.DevNull)
 }

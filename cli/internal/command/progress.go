@@ -53,6 +53,8 @@ type progress struct {
 	// seen and trouble are the values that update received last.
 	seen    session.Progress
 	trouble checkpointTrouble
+	// standstill is used only by a quiet display.
+	standstill standstill
 	// earlier and later are two samples, some seconds apart, from which the speed is computed.
 	earlier, later progressSample
 	// advanced is the sample at which the simulated time last changed. The remaining time is
@@ -203,6 +205,7 @@ func paceText(speed, pace float64) string {
 
 // close erases the bar.
 func (p *progress) close() {
+	p.standstill.end()
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.clear()

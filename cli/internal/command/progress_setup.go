@@ -12,7 +12,7 @@ import (
 // function is called.
 func (p *progress) whileSettingUp() (end func()) {
 	if p.quiet {
-		return func() {}
+		return p.close
 	}
 	stop := wait.Beside(context.Background(), func(ctx context.Context) {
 		for tick := time.Tick(barEvery); p.showSetUp() && wait.For(ctx, tick); {

@@ -6,11 +6,14 @@ import (
 	"os/exec"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"pgregory.net/rapid"
 
+	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/usage"
 )
@@ -230,4 +233,31 @@ func TestErrorsHoldNoControlCharacters(t *testing.T) {
 	if strings.ContainsAny(b.String(), "\x1b\x00\a") || strings.Count(b.String(), "\n") != 2 {
 		t.Errorf("printed %q", &b)
 	}
+}
+
+func TestQuietDisplayNamesWhatHoldsTimeBack(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var b bytes.Buffer
+		p := &progress{w: &b, quiet: true}
+		hold := func(phase control.Phase, at sim.Time, reason string, d time.Duration) {
+			for range d / time.Second {
+				p.update("", session.Progress{Phase: phase, Now: at * sim.Time(sim.Second), Reason: reason})
+				time.Sleep(time.Second)
+			}
+		}
+		for at := range sim.Time(9) { // in lock-step
+			hold(control.Running, at, "waiting for participant pilot", 2*time.Second)
+		}
+		hold(control.Running, 9, "", time.Minute)
+		hold(control.Running, 10, "waiting for participant feed.1", time.Minute)
+		hold(control.Running, 11, "waiting for participant feed.1", time.Minute)
+		hold(control.Paused, 12, "", time.Minute)
+		hold(control.Done, 13, "stopped", time.Minute)
+		hold(control.Running, 14, "nothing heard from n2", time.Second)
+		p.close()
+		time.Sleep(time.Minute)
+		if want := "time stands at 10s: waiting for participant feed.1\ntime stands at 12s: the run is paused\n"; b.String() != want {
+			t.Errorf("got %q, not %q", &b, want)
+		}
+	})
 }

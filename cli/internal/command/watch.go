@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -13,6 +15,7 @@ import (
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/session"
+	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"
 )
@@ -92,6 +95,7 @@ func (e *Env) watch(ctx context.Context, job *session.Job, format, out string, p
 // changes are not printed.
 func (p *progress) update(job string, now session.Progress) {
 	if p.quiet {
+		p.watchStandstill(now)
 		return
 	}
 	// In lock-step a run waits for its participants many times a second, which is no news.
@@ -122,6 +126,45 @@ func (p *progress) update(job string, now session.Progress) {
 			p.origin, p.originEvents = progressSample{now.Wall, now.Now}, now.Events
 		}
 		p.show(node.Progress{Now: now.Now, End: now.End, Events: now.Events}, now.Wall, now.Pace)
+	}
+}
+
+// standstill is the state of progress.watchStandstill.
+type standstill struct {
+	at    sim.Time
+	cause string
+	timer *time.Timer
+	// named holds the causes that were printed, as keys.
+	named sync.Map
+}
+
+// watchStandstill prints what holds a run back, once its time has stood still for LineEvery. It
+// serves a display without progress lines, and prints each cause only once.
+func (p *progress) watchStandstill(now session.Progress) {
+	s, cause := &p.standstill, summary.OneLine(now.Reason)
+	switch {
+	case now.Phase.Ended():
+		cause = ""
+	case now.Phase == control.Paused:
+		cause = "the run is paused"
+	}
+	if now.Now == s.at && cause == s.cause {
+		return
+	}
+	s.end()
+	if s.at, s.cause = now.Now, cause; cause == "" {
+		return
+	}
+	s.timer = time.AfterFunc(LineEvery, func() {
+		if _, again := s.named.LoadOrStore(cause, nil); !again {
+			p.Say(fmt.Sprintf("time stands at %v: %s", now.Now, cause))
+		}
+	})
+}
+
+func (s *standstill) end() {
+	if s.timer != nil {
+		s.timer.Stop()
 	}
 }
 
