@@ -103,6 +103,7 @@ func installReckoner(slot *platform.Slot, set *reckonerSettings) {
 	}).Linear(func(*platform.Platform) float64 { return 1 })
 	platform.Attribute(slot, "speed", "m/s", "the speed that it reckons with, also while it catches up",
 		func(p *platform.Platform) float64 { return r.state.Of(p).Speed })
+	platform.Attribute(slot, "max_speed", "m/s", "the highest speed that it believes", func(*platform.Platform) float64 { return set.MaxSpeed })
 	platform.DefineCommonSignal[sim.None](slot, "removed", "").Listen(slot, func(p *platform.Platform, _ *sim.None) {
 		if s := r.state.Of(p); s.Keeper > 0 && int(s.Keeper) <= len(r.keepers) {
 			r.keepers[s.Keeper-1].Send(p.Context(), p.Parent(), r.world.Lookahead(), trafficKey{s.Key})

@@ -14,6 +14,7 @@ import (
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/spatial"
 )
 
 const degree = math.Pi / 180
@@ -28,6 +29,31 @@ type State struct {
 	Velocity sim.Vec
 }
 
+// After returns the position some time later: along a straight line or, on the earth, along a great
+// circle with a steady climb.
+func (s State) After(d sim.Duration, onEarth bool) sim.Vec {
+	p, v, seconds := s.Position, s.Velocity, d.Seconds()
+	if !onEarth || d == 0 {
+		return sim.Vec{X: p.X + fp.Unfused(v.X*seconds), Y: p.Y + fp.Unfused(v.Y*seconds), Z: p.Z + fp.Unfused(v.Z*seconds)}
+	}
+	v.X, v.Y = fp.Atan2(v.X, v.Y)*(180/math.Pi), fp.Norm(v.X, v.Y)
+	return earth().Position(sim.Motion{From: p, Vel: v, Stop: sim.Never}, sim.Time(d))
+}
+
+// Distance returns how far apart two positions are over the ground.
+func Distance(a, b sim.Vec, onEarth bool) float64 {
+	if onEarth {
+		return earth().Distance(a, b)
+	}
+	return fp.Norm(a.X-b.X, a.Y-b.Y)
+}
+
+func earth() *spatial.Space {
+	whole := sim.Box{Min: sim.Vec{X: -180, Y: -90}, Max: sim.Vec{X: 180, Y: 90}}
+	s, _ := spatial.New(sim.Space{Kind: sim.Earth, Dims: 3, Bounds: whole}) // it is valid
+	return s
+}
+
 // Entity is an entity that has published and is not hidden.
 type Entity struct {
 	State
@@ -39,6 +65,8 @@ type Entity struct {
 	// Key is that of its reports if it came through an Inlet, and otherwise 0. HLA has the negative
 	// keys and DIS those from 1e10 on, so that each knows which entities not to send back.
 	Key int64
+	// Strength is the attribute of that name, or 0.
+	Strength float64
 }
 
 // Kinds returns the numbers of the kinds whose entities may publish.
@@ -59,14 +87,15 @@ type Reader struct {
 	earth bool
 	sides map[float64]string
 	names map[sim.EntityID]string
-	// side is the index of that attribute, and keys has that of the key for kinds of inlets.
+	// side is the index of that attribute, which the strength follows. keys has the index of the
+	// key for kinds of inlets.
 	side int
 	keys map[int]int
 }
 
 // NewReader returns a reader that also asks for some attributes, as the first of Readings.Values.
 func NewReader(d *participant.Description, attributes ...string) *Reader {
-	q := &node.ReadQuestion{Attributes: append(slices.Clone(attributes), "side"), Shown: true, Published: true}
+	q := &node.ReadQuestion{Attributes: append(slices.Clone(attributes), "side", "strength"), Shown: true, Published: true}
 	r := &Reader{Question: q, earth: d.Space == "earth", side: len(attributes),
 		sides: map[float64]string{}, names: map[sim.EntityID]string{}, keys: map[int]int{}}
 	for _, kind := range Kinds(d) {
@@ -87,11 +116,11 @@ func NewReader(d *participant.Description, attributes ...string) *Reader {
 	return r
 }
 
-// keyAttribute returns the attribute that holds the keys of a kind's entities, or "". That of a
-// part comes after a variable of the same name, and counts.
-func keyAttribute(k *participant.Kind) string {
+// attribute returns the full name of a kind's attribute, or "". A part's attribute comes after a
+// variable of the same name, and counts.
+func attribute(k *participant.Kind, short string) string {
 	for _, name := range slices.Backward(k.Attributes) {
-		if strings.HasSuffix("."+strings.ToLower(name), ".key") {
+		if strings.HasSuffix("."+strings.ToLower(name), "."+short) {
 			return name
 		}
 	}
@@ -114,6 +143,9 @@ func (r *Reader) Entities(x *node.Readings) ([]Entity, error) {
 		}
 		if at, ok := r.keys[e.Kind]; ok && math.Abs(x.Values[at][i]) <= MaxKey {
 			e.Key = int64(x.Values[at][i])
+		}
+		if strength := x.Values[r.side+1][i]; !math.IsNaN(strength) {
+			e.Strength = strength
 		}
 		list[i] = e
 	}

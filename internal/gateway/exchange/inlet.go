@@ -1,6 +1,7 @@
 package exchange
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math"
@@ -29,6 +30,8 @@ type Inlet struct {
 	receiver     sim.EntityID
 	axes         [3]string
 	keyAttribute string
+	// maxSpeed is 0 until it has been read.
+	maxSpeed float64
 }
 
 // Inlets returns at most one inlet for each kind, in the order of the inputs. Only those of Connect
@@ -44,7 +47,7 @@ func Inlets(d *participant.Description) (list []*Inlet) {
 			continue
 		}
 		for _, kind := range Kinds(d) {
-			in.Kind, in.KindName, in.keyAttribute = kind, d.Kinds[kind].Name, keyAttribute(&d.Kinds[kind])
+			in.Kind, in.KindName, in.keyAttribute = kind, d.Kinds[kind].Name, attribute(&d.Kinds[kind], "key")
 			taken := slices.ContainsFunc(list, func(o *Inlet) bool { return o.Kind == kind })
 			if !taken && slices.Contains(in.field("kind").Enum, in.KindName) {
 				list = append(list, new(in))
@@ -87,6 +90,24 @@ func (in *Inlet) field(name string) *sim.InputField {
 		return &in.Input.Fields[i]
 	}
 	return nil
+}
+
+// Climbs reports whether the inlet's entities follow a reported height and climb.
+func (in *Inlet) Climbs() bool { return in.field(in.axes[2]) != nil && in.field("climb") != nil }
+
+// MaxSpeed returns the attribute max_speed of the inlet's entities. It is infinite if they lack the
+// attribute, or the run has had none of them yet. Call it between two steps, before Send.
+func (in *Inlet) MaxSpeed(ctx context.Context, c *participant.Client) (float64, error) {
+	if name := attribute(&c.Description.Kinds[in.Kind], "max_speed"); name != "" && in.maxSpeed == 0 {
+		step, err := c.AdvanceTo(ctx, c.Now(), &node.ReadQuestion{Kinds: 1 << in.Kind, Attributes: []string{name}, Shown: true})
+		if err != nil {
+			return 0, err
+		}
+		if x := step.Read; x != nil && len(x.IDs) > 0 && x.Values[0][0] > 0 {
+			in.maxSpeed = x.Values[0][0]
+		}
+	}
+	return cmp.Or(in.maxSpeed, math.Inf(1)), nil
 }
 
 // Report returns the input that adds or moves the entity with a key. What the input has no field

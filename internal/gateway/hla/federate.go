@@ -144,6 +144,9 @@ func (f *federate) step(until sim.Time) error {
 	// A row may name an entity that was born or removed in this step, so it comes in between.
 	f.rows.send(from, stamp)
 	f.objects.removeAbsent(stamp)
+	if err := f.receiver.nameTooFast(); err != nil {
+		return err
+	}
 	if f.run.Over() {
 		f.tally.sent(new(int64), f.model.end, f.link.interact(f.model.end, stamp, encodeWhole(int64(f.run.Now()))))
 		// This brings the messages for later times, so that they are counted.

@@ -1,18 +1,17 @@
 package hla
 
 import (
+	"cmp"
 	"fmt"
-	"math"
+	"maps"
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/gateway/exchange"
 	"github.com/simnode/simnode/internal/gateway/hla/fedpb"
 	"github.com/simnode/simnode/internal/gateway/hla/fom"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/sim"
-	"github.com/simnode/simnode/spatial"
 )
 
 // guest is a federate's object, which an entity of the run follows.
@@ -26,12 +25,17 @@ type guest struct {
 	state  exchange.State
 	since  sim.Time
 	isGone bool
+	// mark is a position that it had at the time marked, and covered its speed up to there.
+	mark    sim.Vec
+	marked  sim.Time
+	covered float64
 }
 
 // inlet is a class whose objects become entities.
 type inlet struct {
 	*exchange.Inlet
-	class *class
+	class   *class
+	fastest *topSpeed
 }
 
 // openInlets subscribes to the classes of guests, and removes those from before a resume.
@@ -46,7 +50,7 @@ func (r *receiver) openInlets(m *model) error {
 		c := m.kinds[slices.IndexFunc(m.kinds, func(c *class) bool { return c.index == in.Kind })]
 		r.link.call(&fedpb.CallRequest_SubscribeObjectClassAttributes{SubscribeObjectClassAttributes: &fedpb.Subscribe{
 			Subject: fedpb.NewHandle(c.handle), Members: fedpb.NewHandleSet(c.handles[sideAt : velocityAt+1]...)}})
-		r.inlets[c.handle], r.taken, byKind[in.Kind] = inlet{in, c}, append(r.taken, fom.ObjectRoot+"."+c.name), in
+		r.inlets[c.handle], r.taken, byKind[in.Kind] = inlet{in, c, &topSpeed{}}, append(r.taken, fom.ObjectRoot+"."+c.name), in
 		reader.Question.Kinds |= 1 << in.Kind
 	}
 	step, err := r.run.AdvanceTo(r.link.ctx, r.run.Now(), reader.Question)
@@ -110,11 +114,12 @@ func (r *receiver) follow(m *message, at sim.Time) (*participant.Input, error) {
 	}
 	if isPlaced && g.key == 0 {
 		r.lastKey--
-		g.key = r.lastKey
+		g.key, g.mark, g.marked = r.lastKey, state.Position, at
 	}
 	if g.state, g.since = state, at; g.key == 0 {
 		return nil, nil
 	}
+	in.noteSpeed(g, r.run.Description.Space == "earth")
 	return new(in.Report(g.key, state)), nil
 }
 
@@ -137,12 +142,49 @@ func (in inlet) check(state exchange.State, isPlaced bool) error {
 
 // reckon returns where its last state has taken it, for an update that does not say.
 func (g *guest) reckon(at sim.Time, onEarth bool) sim.Vec {
-	p, v, seconds := g.state.Position, g.state.Velocity, at.Sub(g.since).Seconds()
-	if !onEarth || seconds == 0 {
-		return sim.Vec{X: p.X + fp.Unfused(v.X*seconds), Y: p.Y + fp.Unfused(v.Y*seconds), Z: p.Z + fp.Unfused(v.Z*seconds)}
+	return g.state.After(at.Sub(g.since), onEarth)
+}
+
+// topSpeed is the highest speed of an inlet's objects, and the name of the object that had it.
+type topSpeed struct {
+	name    string
+	speed   float64
+	isNamed bool
+}
+
+// noteSpeed takes the speed of an object without a velocity from its positions. That speed must
+// last for two intervals of a second or more, since an object may jump.
+func (in inlet) noteSpeed(g *guest, onEarth bool) {
+	v := g.state.Velocity
+	if !in.Climbs() {
+		v.Z = 0
 	}
-	whole := sim.Box{Min: sim.Vec{X: -180, Y: -90}, Max: sim.Vec{X: 180, Y: 90}}
-	earth, _ := spatial.New(sim.Space{Kind: sim.Earth, Dims: 3, Bounds: whole}) // it is valid
-	v.X, v.Y = fp.Atan2(v.X, v.Y)*(180/math.Pi), fp.Norm(v.X, v.Y)
-	return earth.Position(sim.Motion{From: p, Vel: v, Start: g.since, Stop: sim.Never}, at)
+	speed := v.Length()
+	if interval := g.since.Sub(g.marked); interval >= sim.Second {
+		covered := exchange.Distance(g.mark, g.state.Position, onEarth) / interval.Seconds()
+		speed = cmp.Or(speed, min(covered, g.covered))
+		g.mark, g.marked, g.covered = g.state.Position, g.since, covered
+	}
+	if speed > in.fastest.speed {
+		in.fastest.name, in.fastest.speed = g.name, speed
+	}
+}
+
+// nameTooFast tells, once for each class, of an object that the run cannot keep up with.
+func (r *receiver) nameTooFast() error {
+	for _, class := range slices.Sorted(maps.Keys(r.inlets)) {
+		in := r.inlets[class]
+		if in.fastest.speed == 0 || in.fastest.isNamed {
+			continue
+		}
+		limit, err := in.MaxSpeed(r.link.ctx, r.run)
+		if err != nil {
+			return err
+		}
+		if in.fastest.isNamed = in.fastest.speed > limit*(1+1e-6); in.fastest.isNamed {
+			r.tally.name("objects that are too fast", "object %.70q goes at %.4g m/s, and falls behind in the run: raise the max_speed of %s, which is %.4g m/s",
+				in.fastest.name, in.fastest.speed, in.KindName, limit)
+		}
+	}
+	return nil
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// maxRead is how many attributes are read at once. A request takes 256, with the side and keys.
+// maxRead is how many attributes are read at once. A request takes 256, with those of exchange.
 const maxRead = 190
 
 // maxReserved bounds the names that the run reserves, so that the RTI has room for those of others.
