@@ -20,9 +20,11 @@ type Counts struct {
 	Stale     int64 `json:"stale"`
 	Unmatched int64 `json:"unmatched"`
 	OverLimit int64 `json:"over_limit"`
-	// Entities counts those that have come, and TimedOut those of them that fell silent.
-	Entities int64 `json:"entities"`
-	TimedOut int64 `json:"timed_out"`
+	// Entities counts those that have come, TimedOut those of them that fell silent, and Destroyed
+	// those that were left out of the run as destroyed.
+	Entities  int64 `json:"entities"`
+	TimedOut  int64 `json:"timed_out"`
+	Destroyed int64 `json:"destroyed"`
 	// Inputs counts those that the run was given, and Refused those of them that it did not take.
 	Inputs  int64 `json:"inputs"`
 	Refused int64 `json:"refused"`
@@ -45,7 +47,7 @@ func (c Counts) String() string {
 		fmt.Sprintf("; %d received: %d used, %d bad", c.Received, c.Used, c.Bad) + some(c.Unknown, "unknown") +
 		some(c.Own, "own") + some(c.Foreign, "of other exercises") + some(c.Stale, "out of order") +
 		some(c.Unmatched, "without a place in the run") + some(c.OverLimit, "over the limit") +
-		"; " + count(c.Entities, "entity", "entities") + " came" + some(c.TimedOut, "timed out") +
+		"; " + count(c.Entities, "entity", "entities") + " came" + some(c.TimedOut, "timed out") + some(c.Destroyed, "destroyed") +
 		"; " + count(c.Inputs, "input", "inputs") + some(c.Refused, "refused")
 }
 

@@ -3,6 +3,7 @@ package dis
 import (
 	"math"
 
+	"github.com/simnode/simnode/internal/gateway/exchange"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
 )
@@ -68,9 +69,14 @@ func geodetic(p sim.Vec) sim.Vec {
 	return sim.Vec{X: math.Atan2(p.Y, p.X) / degree, Y: math.Atan2(z, r) / degree, Z: math.Hypot(r, z) - n}
 }
 
-// frame lays the space of a run on the earth. A flat one touches it at origin, which is otherwise
-// nil.
-type frame struct{ origin *sim.Vec }
+// frame lays the space of a run on the earth.
+type frame struct {
+	// origin is where a flat space touches the earth, with its height above the ellipsoid. It is nil
+	// for a run on the earth.
+	origin *sim.Vec
+	// geoid is the height of the sea above the ellipsoid, in metres.
+	geoid float64
+}
 
 // axesAt returns what a metre of the run is along each axis. The run's earth is a sphere, so a
 // velocity must be stretched to agree with how positions on the ellipsoid change.
@@ -80,6 +86,7 @@ func (f frame) axesAt(at sim.Vec) axes {
 	}
 	a := horizon(at)
 	east, north := radii(a[2].Z)
+	at.Z += f.geoid
 	return axes{a[0].Times((east + at.Z) / spatial.EarthRadius), a[1].Times((north + at.Z) / spatial.EarthRadius), a[2]}
 }
 
@@ -87,14 +94,19 @@ func (f frame) toWorld(at sim.Vec) sim.Vec {
 	if f.origin != nil {
 		return centred(*f.origin).Plus(horizon(*f.origin).toWorld(at))
 	}
-	return centred(at)
+	return centred(at.Plus(sim.Vec{Z: f.geoid}))
 }
 
 func (f frame) fromWorld(p sim.Vec) sim.Vec {
 	if f.origin != nil {
 		return horizon(*f.origin).fromWorld(minus(p, centred(*f.origin)))
 	}
-	return geodetic(p)
+	return minus(geodetic(p), sim.Vec{Z: f.geoid})
+}
+
+// ahead returns the earth-centred position to which the run takes an entity in some time.
+func (f frame) ahead(s exchange.State, d sim.Duration) sim.Vec {
+	return f.toWorld(s.After(d, f.origin == nil))
 }
 
 // covers reports false more than about 1,100 km from the origin of a flat space, in which the far

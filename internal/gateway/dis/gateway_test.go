@@ -1,7 +1,9 @@
 package dis
 
 import (
+	"bytes"
 	"encoding/binary"
+	"encoding/csv"
 	"encoding/json"
 	"fmt"
 	"net"
@@ -99,6 +101,80 @@ func TestBothSidesReckonRightlyAtAnyPace(t *testing.T) {
 			}
 		})
 	}
+}
+
+const mast = `model: platforms
+space: {kind: earth}
+templates:
+  mast:
+    accepts: [jets.update]
+    parts: {radar: {is: sensor, range: 500 km, every: 50 ms}, jets: {is: traffic, of: aircraft}}
+    rules: [{on: radar.detected, record: plots, columns: {at: it.position}}]
+  aircraft: {parts: {move: {is: reckoner, max_speed: 4000 m/s}}}
+platforms: [{template: mast, at: {lat: 80 deg, lon: 7 deg}}]
+`
+
+// plot flies an entity past the mast, and returns how far off the radar has had it at worst.
+func plot(t *testing.T, s entityState, options string, pace float64, end sim.Duration) (worst float64, x *trial) {
+	g, w := wired(t, options)
+	o := judged(t, mast, end)
+	o.Participants = o.Participants[:1]
+	x = start(t, o, g, fmt.Sprint(pace))
+	w.incoming <- s.encode()
+	x.wait(t)
+	table, err := os.ReadFile(filepath.Join(o.Out, "plots.csv"))
+	must(t, err)
+	rows, err := csv.NewReader(bytes.NewReader(table)).ReadAll()
+	if must(t, err); len(rows) < 50 {
+		t.Fatalf("the radar has %d plots", len(rows))
+	}
+	for _, row := range rows[1:] {
+		column := func(name string) float64 {
+			value, _ := number(row[slices.Index(rows[0], name)], -1e9, 1e9)
+			return value
+		}
+		want, _ := s.reckon(column("time_s") / pace)
+		worst = max(worst, minus(centred(sim.Vec{X: column("at_lon_deg"), Y: column("at_lat_deg"), Z: column("at_alt_m")}), want).Length())
+	}
+	return worst, x
+}
+
+func TestARadarHasAnEntityWithinTheThreshold(t *testing.T) {
+	at := sim.Vec{X: 7, Y: 80, Z: 9000}
+	for _, c := range []struct {
+		name            string
+		velocity, turn  sim.Vec
+		threshold, pace float64
+		seconds         sim.Duration
+	}{
+		{"fast", sim.Vec{X: 2500}, sim.Vec{}, 1, 1, 10},
+		{"slow motion", sim.Vec{X: 1000}, sim.Vec{}, 1, 0.5, 4},
+		{"quick motion", sim.Vec{X: 2500, Z: 100}, sim.Vec{}, 1, 5, 40},
+		// The run renews its course after 10 km, which only a look at the run reveals.
+		{"wide threshold", sim.Vec{X: 1000}, sim.Vec{}, 100, 1, 40},
+		{"a course that turns with north", sim.Vec{X: 3900}, sim.Vec{}, 1, 1, 4},
+		{"turning", sim.Vec{X: 200, Z: 20}, sim.Vec{Y: 5}, 2, 1, 5},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			s, h := bandit(1), horizon(at)
+			s.Algorithm, s.Location, s.Velocity, s.Acceleration = fvw, centred(at), narrow(h.toWorld(c.velocity)), narrow(h.toWorld(c.turn))
+			// A sensor sees each correction a lookahead late.
+			worst, x := plot(t, s, fmt.Sprint(",timeout=1m,threshold=", c.threshold), c.pace, c.seconds*sim.Second)
+			if worst > 1.3*c.threshold || x.counts.Inputs > 10 {
+				t.Errorf("%s: the entity is up to %.2f m off: %v", c.name, worst, x.counts)
+			}
+		})
+	}
+}
+
+func TestAnEntityThatClimbsAboveItsMaxSpeedIsNamed(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, at := bandit(1), sim.Vec{X: 7, Y: 80}
+		s.Location, s.Velocity = centred(at), narrow(horizon(at)[2].Times(5000))
+		if _, x := plot(t, s, "", 1, 4*sim.Second); !strings.Contains(x.said, "goes at 5000 m/s, and falls behind") {
+			t.Errorf("the gateway says %q", x.said)
+		}
+	})
 }
 
 func TestAnEntityAboveItsMaxSpeedIsNotLeftBehind(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 	"net"
 	"net/netip"
 	"os"
+	"path/filepath"
 	"strings"
 	"sync"
 	"testing"
@@ -104,19 +105,35 @@ func exercise(t *testing.T, end string) session.Options {
 		Regions: 1, Workers: 1, Participants: []participant.Terms{{Name: "dis"}}}
 }
 
+// judged returns the options for a scenario that a second participant reads.
+func judged(t *testing.T, scenario string, end sim.Duration) session.Options {
+	o := exercise(t, end.String())
+	o.File, o.Participants = filepath.Join(t.TempDir(), "s.yaml"), append(o.Participants, participant.Terms{Name: "judge"})
+	must(t, os.WriteFile(o.File, []byte(scenario), 0o600))
+	return o
+}
+
 // trial is a run with a gateway. counts and err are set once wait has returned.
 type trial struct {
 	session.Run
 	playing sync.WaitGroup
 	counts  Counts
 	err     error
+
+	mu   sync.Mutex
+	said string
 }
 
 func start(t *testing.T, o session.Options, g *Gateway, pace string) *trial {
 	o.Pace = pace
 	x := &trial{Run: session.Start(context.Background(), o)}
 	factor, _ := number(pace, 0, 1e9)
-	h := feed.Host{Run: x.Run.(participant.Run), Name: "dis", Pace: func() float64 { return factor }, Notify: func(text string) { t.Log(text) }}
+	h := feed.Host{Run: x.Run.(participant.Run), Name: "dis", Pace: func() float64 { return factor }, Notify: func(text string) {
+		t.Log(text)
+		x.mu.Lock()
+		defer x.mu.Unlock()
+		x.said += text + "\n"
+	}}
 	x.playing.Go(func() {
 		if x.counts, x.err = g.Play(t.Context(), h); x.err != nil {
 			_ = x.Stop(context.Background())

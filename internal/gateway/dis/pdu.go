@@ -5,19 +5,25 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"time"
 
 	"github.com/simnode/simnode/sim"
 )
 
 // Sizes in bytes.
-const headerSize, stateSize, parameterSize = 12, 144, 16
+const headerSize, stateSize, updateSize, parameterSize = 12, 144, 72, 16
 
-// The PDU type, its protocol family, and the character set of markings.
-const entityStateType, entityFamily, ascii = 1, 1, 1
+// The protocol versions from DIS 2.0.4 to IEEE 1278.1-2012 lay out an Entity State PDU alike.
+const oldestVersion, newestVersion = 4, 7
 
-// Bits of an entity's appearance.
-const frozen, deactivated = 1 << 21, 1 << 23
+func isKnown(version uint8) bool { return version >= oldestVersion && version <= newestVersion }
+
+// The PDU types, their protocol family, and the character set of markings.
+const entityStateType, entityUpdateType, entityFamily, ascii = 1, 67, 1, 1
+
+// Bits of an entity's appearance. destroyed is the highest of four degrees of damage.
+const destroyed, frozen, deactivated = 3 << 3, 1 << 21, 1 << 23
 
 // entityID names an entity in an exercise.
 type entityID struct{ Site, Application, Number uint16 }
@@ -32,6 +38,11 @@ const firstKey = 1e10
 // key gives each part five decimal digits. Site 0, which some programs leave there, becomes 65536.
 func (id entityID) key() int64 {
 	return (int64(id.Site-1)+1)*firstKey + int64(id.Application)*1e5 + int64(id.Number)
+}
+
+// idOf is the inverse of key.
+func idOf(key int64) entityID {
+	return entityID{uint16(key / firstKey), uint16(key % firstKey / 1e5), uint16(key % 1e5)}
 }
 
 // entityType holds kind, domain, country, category, subcategory, specific and extra.
@@ -79,6 +90,12 @@ type entityState struct {
 	_            uint32
 }
 
+// updatedBy returns the state after an Entity State Update PDU, which has only some of the fields.
+func (s entityState) updatedBy(u *entityState) entityState {
+	s.Timestamp, s.Velocity, s.Location, s.Orientation, s.Appearance = u.Timestamp, u.Velocity, u.Location, u.Orientation, u.Appearance
+	return s
+}
+
 func (s entityState) encode() []byte {
 	s.PDUType, s.Family, s.Length, s.Parameters, s.CharacterSet = entityStateType, entityFamily, stateSize, 0, ascii
 	data, _ := binary.Append(nil, binary.BigEndian, &s) // its size is fixed
@@ -86,7 +103,7 @@ func (s entityState) encode() []byte {
 }
 
 // errUnknown is the problem of a PDU that may be right, but is not read.
-var errUnknown = errors.New("only Entity State PDUs of versions 6 and 7 are read")
+var errUnknown = errors.New("only Entity State and Entity State Update PDUs of versions 4 to 7 are read")
 
 // decode reads the first PDU of a datagram. rest is empty if there is no telling where the next is.
 func decode(data []byte) (s entityState, rest []byte, err error) {
@@ -95,12 +112,13 @@ func decode(data []byte) (s entityState, rest []byte, err error) {
 	}
 	version, kind, length := data[0], data[2], int(binary.BigEndian.Uint16(data[8:]))
 	switch {
-	case version != 6 && version != 7:
+	case !isKnown(version):
 		return s, nil, fmt.Errorf("it has version %d: %w", version, errUnknown)
 	case length > len(data) || length > 0 && length < headerSize:
 		return s, nil, fmt.Errorf("its length field says %d bytes, but it has %d", length, len(data))
-	case kind != entityStateType:
-		if version == 7 { // which aligns bundled PDUs
+	case kind != entityStateType && kind != entityUpdateType:
+		// Version 7 aligns bundled PDUs, but senders differ whatever version they name.
+		if length < len(data) && !isKnown(data[length]) {
 			length = min((length+7)&^7, len(data))
 		}
 		if length > 0 {
@@ -108,13 +126,19 @@ func decode(data []byte) (s entityState, rest []byte, err error) {
 		}
 		return s, rest, fmt.Errorf("it has type %d: %w", kind, errUnknown)
 	}
-	_, short := binary.Decode(data, binary.BigEndian, &s)
-	size := stateSize + parameterSize*int(s.Parameters)
+	fields, size := data, stateSize
+	if kind == entityUpdateType {
+		// An update lacks the types after its first 20 bytes, and all that follows the appearance.
+		head := min(20, len(data))
+		fields, size = slices.Concat(data[:head], make([]byte, 16), data[head:min(updateSize, len(data))], make([]byte, 56)), updateSize
+	}
+	_, short := binary.Decode(fields, binary.BigEndian, &s)
+	size += parameterSize * int(s.Parameters)
 	if length == 0 { // as some libraries leave it
 		length = min(size, len(data))
 	}
 	if short != nil || length != size {
-		return s, nil, fmt.Errorf("it has %d bytes, but an Entity State PDU with %d parameters has %d", length, s.Parameters, size)
+		return s, nil, fmt.Errorf("it has %d bytes, but a PDU of type %d with %d parameters has %d", length, kind, s.Parameters, size)
 	}
 	return s, data[size:], nil
 }

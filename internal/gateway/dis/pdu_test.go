@@ -25,11 +25,11 @@ func TestThePDUsOfOpenDISAreRead(t *testing.T) {
 
 func TestCoordinatesComeBack(t *testing.T) {
 	expectNear(t, "the pole", geodetic(sim.Vec{Z: 6356752.3142}), sim.Vec{Y: 90}, 1e-4)
-	expectNear(t, "a flat space", frame{&sim.Vec{}}.toWorld(sim.Vec{X: 1, Y: 2, Z: 3}), sim.Vec{X: semiMajor + 3, Y: 1, Z: 2}, 1e-9)
+	expectNear(t, "a flat space", frame{origin: &sim.Vec{}}.toWorld(sim.Vec{X: 1, Y: 2, Z: 3}), sim.Vec{X: semiMajor + 3, Y: 1, Z: 2}, 1e-9)
 	r := rand.New(rand.NewPCG(1, 2))
 	for range 1000 {
 		at := sim.Vec{X: 360*r.Float64() - 180, Y: 180*r.Float64() - 90, Z: math.Pow(4e7, r.Float64()) - 1e4}
-		for _, f := range []frame{{}, {new(monterey())}} {
+		for _, f := range []frame{{}, {geoid: -32}, {origin: new(monterey())}} {
 			expectNear(t, "a position", f.fromWorld(f.toWorld(at)), at, 1e-6)
 		}
 		h := horizon(at)
@@ -75,6 +75,7 @@ func TestBadOptionsAreNamed(t *testing.T) {
 		":0,to=:1": "host", ":0,exercize=2": `"exercise"`, ":0,exercise=256": "255", ":0,threshold=NaN": "metres",
 		":0,threshold=1km": "metres", ":0,origin=91:0": "LATITUDE", ":0,origin=1": "LATITUDE", ":0,heartbeat=0s": "at least",
 		":0,type.a=1.256": "seven", ":0,type.a=1.1.1.1.1.1.1.1": "seven", ":0,force.a=red": "whole",
+		":0,geoid=egm96": "-200 to 200", ":0,version=3": "4 to 7", ":0,destroyed=kep": `"keep"`,
 	} {
 		if _, err := parseSpec(text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v", text, err)

@@ -3,13 +3,13 @@ package dis
 import (
 	"cmp"
 	"errors"
-	"math"
 	"net/netip"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/simnode/simnode/internal/gateway/exchange"
+	"github.com/simnode/simnode/internal/live/feed"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/sim"
 )
@@ -24,6 +24,11 @@ const (
 	retry = time.Second
 	// maxLag is by how many seconds an entity falls behind in the run before it is replaced.
 	maxLag = 5
+	// A report reaches its entity a lookahead later. usualDelay is the default of platforms, and
+	// after longestDelay the run is taken to have followed the report.
+	usualDelay, longestDelay = 100 * sim.Millisecond, sim.Second
+	// maxUnknown is how many unknown types and versions of PDUs are named.
+	maxUnknown = 10
 )
 
 // track is an entity of another simulator.
@@ -33,9 +38,11 @@ type track struct {
 	account account
 	last    entityState
 	heard   time.Time
-	// told is what the run believes, and before what it did a report earlier.
-	told, before belief
-	refused      time.Time
+	stands  bool
+	// told is the last report, and before the one before. held is what the run believes: the last
+	// report, or what the run has been seen to make of it.
+	told, before, held belief
+	refused            time.Time
 	// kept is when the run was last seen to keep up, and lag how many seconds it is behind.
 	kept sim.Time
 	lag  float64
@@ -44,10 +51,8 @@ type track struct {
 // belief is a report to the run. Its inlet is nil if the run does not have the entity.
 type belief struct {
 	inlet *exchange.Inlet
-	side  string
 	time  sim.Time
-	// at and velocity are earth-centred, the latter in metres a simulated second.
-	at, velocity sim.Vec
+	exchange.State
 }
 
 // receiver keeps the last PDU of each entity, and turns those into inputs at each step. So the
@@ -60,6 +65,8 @@ type receiver struct {
 
 	mu sync.Mutex
 	voice
+	// unknown names the types and versions that are not read.
+	unknown voice
 	counts  Counts
 	tracks  map[int64]*track
 	quotas  quotas
@@ -67,7 +74,7 @@ type receiver struct {
 }
 
 func newReceiver(m *mapping, notify func(string)) *receiver {
-	return &receiver{mapping: m, voice: voice{notify: notify}, tracks: map[int64]*track{}, quotas: quotas{}}
+	return &receiver{mapping: m, voice: voice{notify: notify}, unknown: voice{notify: notify}, tracks: map[int64]*track{}, quotas: quotas{}}
 }
 
 // adopt takes over the entities that a resumed run has, so that they go on or time out. It is
@@ -76,7 +83,7 @@ func (r *receiver) adopt(entities []exchange.Entity, now time.Time) {
 	for _, e := range entities {
 		for _, in := range r.inlets {
 			if e.Key >= firstKey && in.Kind == e.Kind {
-				r.tracks[e.Key] = &track{key: e.Key, heard: now, told: belief{inlet: in}}
+				r.tracks[e.Key] = &track{key: e.Key, heard: now, stands: e.Velocity == sim.Vec{}, told: belief{inlet: in}}
 			}
 		}
 	}
@@ -97,12 +104,15 @@ func (r *receiver) hear(data []byte, from netip.AddrPort, now time.Time) {
 // take keeps a PDU if it is of use, and returns the count to which it belongs.
 func (r *receiver) take(s *entityState, err error, from netip.AddrPort, now time.Time) *int64 {
 	t, leaves := r.tracks[s.ID.key()], s.Appearance&deactivated != 0
+	isUpdate := s.PDUType == entityUpdateType
 	if err == nil && !leaves {
 		err = s.check()
 	}
 	switch {
 	case errors.Is(err, errUnknown):
-		r.sayOnce("a PDU from %v is not used: %v", from, err)
+		if len(r.unknown.said) < maxUnknown {
+			r.unknown.sayOnce("a PDU from %v is not used: "+err.Error(), from)
+		}
 		return &r.counts.Unknown
 	case err != nil:
 		r.sayOnce("a PDU from %v is bad: %v; further ones are only counted", from, err)
@@ -116,14 +126,18 @@ func (r *receiver) take(s *entityState, err error, from netip.AddrPort, now time
 		}
 		return &r.counts.Own
 	case t != nil && t.account != nil && isBefore(s.Timestamp, t.last.Timestamp) && now.Sub(t.heard) < disorder:
+		r.sayOnce("a PDU of entity %v is not used, since its timestamp is earlier than the last one; further ones are only counted", s.ID)
 		return &r.counts.Stale
 	case leaves && t == nil:
 		return &r.counts.Used
 	case leaves:
+	case isUpdate && (t == nil || t.account == nil):
+		r.sayOnce("an Entity State Update PDU of entity %v is not used, since no Entity State PDU of it has been", s.ID)
+		return &r.counts.Unmatched
 	case len(r.inlets) == 0:
 		r.sayOnce("entity %v is not used, since the scenario takes none from outside: %s", s.ID, exchange.NoInletHelp)
 		return &r.counts.Unmatched
-	case r.inletFor(s.Type) == nil:
+	case !isUpdate && r.inletFor(s.Type) == nil:
 		r.sayOnce("entity %v is not used, since no kind from outside has its type %v: add such a kind, with type.KIND=%d.%d",
 			s.ID, s.Type, s.Type.Kind, s.Type.Domain)
 		return &r.counts.Unmatched
@@ -142,12 +156,31 @@ func (r *receiver) take(s *entityState, err error, from netip.AddrPort, now time
 		r.tracks[t.key] = t
 		r.counts.Entities++
 	}
-	t.last, t.heard = *s, now
+	if r.isWreck(s) && !r.isWreck(&t.last) {
+		r.counts.Destroyed++
+		r.sayOnce("entity %v is destroyed, and so is left out of the run: to keep such entities, add destroyed=keep", s.ID)
+	}
+	if isUpdate {
+		*s = t.last.updatedBy(s)
+	}
+	t.last, t.heard, t.stands = *s, now, s.stands()
 	return &r.counts.Used
 }
 
-// compare finds the entities that the run has moved more slowly than it was told to, for longer
-// than a report takes to arrive. Heights are left out, since a space may have none.
+func (r *receiver) isWreck(s *entityState) bool {
+	return s.Appearance&destroyed == destroyed && !r.keepsDestroyed
+}
+
+// timeoutOf returns for how long an entity may be silent, and the option that says so.
+func (r *receiver) timeoutOf(t *track) (time.Duration, string) {
+	if t.stands {
+		return r.standingTimeout, "standing_timeout"
+	}
+	return r.timeout, "timeout"
+}
+
+// compare notes where the run has the entities, since a model may reckon in its own way. It also
+// finds those that the run has moved more slowly than it was told to.
 func (r *receiver) compare(now scene) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -156,13 +189,17 @@ func (r *receiver) compare(now scene) {
 		if t == nil || t.account == nil || t.told.inlet == nil {
 			continue
 		}
-		a := r.axesAt(e.Position)
-		level := func(v sim.Vec) float64 { return math.Hypot(v.X, v.Y) }
-		told := t.told.at.Plus(t.told.velocity.Times(now.time.Sub(t.told.time).Seconds()))
-		speed, off := level(a.fromWorld(t.told.velocity)), level(a.fromWorld(minus(told, r.toWorld(e.Position))))
-		if off <= r.threshold || level(e.Velocity) >= 0.99*speed {
+		age := now.time.Sub(t.told.time)
+		if !t.told.inlet.Climbs() {
+			e.Position.Z, e.Velocity.Z = t.told.Position.Z+t.told.Velocity.Z*age.Seconds(), t.told.Velocity.Z
+		}
+		if age >= longestDelay {
+			t.held.State, t.held.time = e.State, now.time
+		}
+		speed, off := t.told.Velocity.Length(), minus(r.ahead(t.told.State, age), r.toWorld(e.Position)).Length()
+		if off <= r.threshold || e.Velocity.Length() >= 0.99*speed {
 			t.kept = now.time
-		} else if now.time.Sub(t.kept) >= sim.Second {
+		} else if now.time.Sub(t.kept) >= longestDelay {
 			t.kept, t.lag = now.time, off/speed
 			r.sayOnce("entity %v goes at %.4g m/s, and falls behind in the run: raise the max_speed of %s", t.last.ID, speed, t.told.inlet.KindName)
 		}
@@ -193,21 +230,30 @@ func (r *receiver) step(now moment) (inputs []participant.Input) {
 // truth returns what the run should believe.
 func (r *receiver) truth(t *track, now moment) belief {
 	age := now.wall.Sub(t.heard)
-	switch {
-	case age > r.timeout || t.last.Appearance&deactivated != 0 || now.wall.Sub(t.refused) < retry:
+	switch timeout, _ := r.timeoutOf(t); {
+	case age > timeout || t.last.Appearance&deactivated != 0 || r.isWreck(&t.last) || now.wall.Sub(t.refused) < retry:
 		return belief{time: now.time}
 	case t.account == nil:
 		return t.told
 	}
 	at, velocity := t.last.reckon(age.Seconds())
-	return belief{r.inletFor(t.last.Type), r.sideOf[t.last.Force], now.time, at, velocity.Times(1 / now.pace)}
+	at = r.fromWorld(at)
+	velocity = r.axesAt(at).fromWorld(velocity.Times(1 / now.pace))
+	return belief{r.inletFor(t.last.Type), now.time, exchange.State{Side: r.sideOf[t.last.Force], Position: at, Velocity: velocity}}
 }
 
 func (r *receiver) isDue(t *track, now moment) bool {
 	b, told := r.truth(t, now), &t.told
-	age := b.time.Sub(told.time)
-	return b.inlet == nil || b.inlet != told.inlet || b.side != told.side || age >= refresh || t.lag > 0 ||
-		minus(told.at.Plus(told.velocity.Times(age.Seconds())), b.at).Length() > r.threshold
+	if b.inlet == nil || t.account == nil {
+		return b.inlet == nil
+	}
+	strays := func(in sim.Duration) bool {
+		at, _ := t.last.reckon(now.wall.Sub(t.heard).Seconds() + in.Seconds()/now.pace)
+		return minus(r.ahead(t.held.State, now.time.Add(in).Sub(t.held.time)), at).Length() > r.threshold
+	}
+	// A report that waits for the next step must still come in time.
+	return b.inlet != told.inlet || b.Side != told.Side || b.time.Sub(told.time) >= refresh || t.lag > 0 ||
+		strays(max(0, t.held.time.Sub(now.time))) || strays(feed.PacedStep(now.pace)+usualDelay)
 }
 
 // tell appends the inputs for an entity that is due.
@@ -217,22 +263,25 @@ func (r *receiver) tell(inputs []participant.Input, t *track, now moment) []part
 		inputs, t.told.inlet = append(inputs, t.told.inlet.Drop(t.key)), nil
 		t.account.spend()
 	}
+	timeout, option := r.timeoutOf(t)
 	switch age, left := now.wall.Sub(t.heard), t.last.Appearance&deactivated != 0; {
-	case left && age > disorder || !left && age > r.timeout:
+	case left && age > disorder || !left && age > timeout:
 		t.account.close()
-		if delete(r.tracks, t.key); !left {
+		if delete(r.tracks, t.key); !left && !r.isWreck(&t.last) {
 			r.counts.TimedOut++
+			r.sayOnce("entity %v is removed after %v without a PDU: if its simulator sends so rarely, raise %s", idOf(t.key), timeout, option)
 		}
 	case b.inlet == nil:
 	case t.account.isSpent(r.rate):
 		r.sayOnce("the sender of entity %v needs more than %g inputs a second, so its entities lag: raise rate or threshold", t.last.ID, r.rate)
 	default:
 		t.account.spend()
-		if t.before, t.told, t.lag = t.told, b, 0; t.before.inlet == nil {
+		if t.before, t.told, t.held, t.lag = t.told, b, b, 0; t.before.inlet == nil {
 			t.kept = now.time
 		}
-		at := r.fromWorld(b.at)
-		inputs = append(inputs, b.inlet.Report(t.key, exchange.State{Side: b.side, Position: at, Velocity: r.axesAt(at).fromWorld(b.velocity)}))
+		// A reckoner takes the course from where the report reaches it, which counts near a pole.
+		t.held.time, t.held.Position = b.time.Add(usualDelay), b.After(usualDelay, r.origin == nil)
+		inputs = append(inputs, b.inlet.Report(t.key, b.State))
 	}
 	return inputs
 }

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -63,22 +64,29 @@ func TestEachPDUIsCountedForWhatItIs(t *testing.T) {
 		data []byte
 		want Counts
 	}{
-		"empty":           {nil, Counts{Bad: 1}},
-		"cut":             {good[:143], Counts{Bad: 1}},
-		"cut, no length":  {with(9, 0)[:143], Counts{Bad: 1}},
-		"length too low":  {with(9, 100), Counts{Bad: 1}},
-		"no parameters":   {with(19, 255), Counts{Bad: 1}},
-		"a byte more":     {append(with(0), 0), Counts{Used: 1, Bad: 1}},
-		"NaN position":    {with(48, 255, 255), Counts{Bad: 1}},
-		"NaN velocity":    {with(36, 255, 255), Counts{Bad: 1}},
-		"earth's centre":  {with(48, make([]byte, 24)...), Counts{Bad: 1}},
-		"version":         {with(0, 8), Counts{Unknown: 1}},
-		"fire, no length": {with(2, 2, 2, 0, 0, 0, 0, 0, 0), Counts{Unknown: 1}},
-		"padded bundle":   {slices.Concat(with(2, 2, 2, 0, 0, 0, 0, 0, 20)[:24], good, good), Counts{Unknown: 1, Used: 2}},
-		"exercise":        {with(1, 2), Counts{Foreign: 1}},
-		"own":             {with(12, 0, 1, 7400>>8, 7400&255), Counts{Own: 1}},
-		"munition":        {with(20, 2), Counts{Unmatched: 1}},
-		"across the hour": {slices.Concat(with(4, 255), with(4, 1), with(4, 255)), Counts{Used: 2, Stale: 1}},
+		"empty":                 {nil, Counts{Bad: 1}},
+		"cut":                   {good[:143], Counts{Bad: 1}},
+		"cut, no length":        {with(9, 0)[:143], Counts{Bad: 1}},
+		"length too low":        {with(9, 100), Counts{Bad: 1}},
+		"no parameters":         {with(19, 255), Counts{Bad: 1}},
+		"a byte more":           {append(with(0), 0), Counts{Used: 1, Bad: 1}},
+		"NaN position":          {with(48, 255, 255), Counts{Bad: 1}},
+		"NaN velocity":          {with(36, 255, 255), Counts{Bad: 1}},
+		"earth's centre":        {with(48, make([]byte, 24)...), Counts{Bad: 1}},
+		"version":               {with(0, 8), Counts{Unknown: 1}},
+		"fire, no length":       {with(2, 2, 2, 0, 0, 0, 0, 0, 0), Counts{Unknown: 1}},
+		"padded bundle":         {slices.Concat(with(2, 2, 2, 0, 0, 0, 0, 0, 20)[:24], good, good), Counts{Unknown: 1, Used: 2}},
+		"version 3":             {with(0, 3), Counts{Unknown: 1}},
+		"versions 4 and 5":      {slices.Concat(with(0, 4), with(0, 5)), Counts{Used: 2}},
+		"padded in version 5":   {slices.Concat(with(0, 5, 1, 2, 2, 0, 0, 0, 0, 0, 20)[:20], make([]byte, 4), good), Counts{Unknown: 1, Used: 1}},
+		"unpadded in version 7": {slices.Concat(with(2, 2, 2, 0, 0, 0, 0, 0, 20)[:20], good), Counts{Unknown: 1, Used: 1}},
+		"updates":               {slices.Concat(updateOf(bandit(1)), good, updateOf(bandit(1)), good), Counts{Unmatched: 1, Used: 3}},
+		"cut update":            {updateOf(bandit(1))[:15], Counts{Bad: 1}},
+		"cut update, no length": {slices.Concat(with(2, 67, 1, 0, 0, 0, 0, 0, 0)[:15]), Counts{Bad: 1}},
+		"exercise":              {with(1, 2), Counts{Foreign: 1}},
+		"own":                   {with(12, 0, 1, 7400>>8, 7400&255), Counts{Own: 1}},
+		"munition":              {with(20, 2), Counts{Unmatched: 1}},
+		"across the hour":       {slices.Concat(with(4, 255), with(4, 1), with(4, 255)), Counts{Used: 2, Stale: 1}},
 	} {
 		b := newBench(m)
 		b.hear(c.data, peer(1), b.now.wall)
@@ -112,6 +120,103 @@ func TestOnlyNewsOfAnEntityBecomesAnInput(t *testing.T) {
 	b.expect(t, time.Second, "-ship")
 	if b.after(time.Second); len(b.tracks)+len(b.quotas) != 0 {
 		t.Errorf("%d tracks and %d quotas are left", len(b.tracks), len(b.quotas))
+	}
+}
+
+// updateOf returns the Entity State Update PDU of a state.
+func updateOf(s entityState) []byte {
+	data := s.encode()
+	data[2], data[9], data[18] = entityUpdateType, updateSize, 0
+	return slices.Concat(data[:20], data[36:88])
+}
+
+func TestAnUpdateMovesAnEntityAndKeepsIt(t *testing.T) {
+	b, s := newBench(exerciseMapping(t, "")), bandit(1)
+	b.send(1, s)
+	b.expect(t, 10*time.Second, "+aircraft")
+	s.Location = centred(sim.Vec{X: -122, Y: 36, Z: 500})
+	b.hear(updateOf(s), peer(1), b.now.wall)
+	v := b.expect(t, 0, "+aircraft")[0].Values
+	expectNear(t, "the entity", sim.Vec{X: v["at.lon"].(float64), Y: v["at.lat"].(float64), Z: v["at.alt"].(float64)}, sim.Vec{X: -122, Y: 36, Z: 500}, 1e-6)
+	if b.after(10 * time.Second); v["side"] != "red" || b.counts.TimedOut != 0 {
+		t.Errorf("its side is %v: %v", v["side"], b.counts)
+	}
+}
+
+func TestAStandingEntityMayBeSilentForLonger(t *testing.T) {
+	moored, fixed, held, starting := bandit(1), bandit(1), bandit(1), bandit(1)
+	moored.Velocity, fixed.Algorithm, held.Appearance = vec32{X: 0.001}, static, frozen
+	starting.Velocity, starting.Acceleration, starting.Algorithm = vec32{}, vec32{X: 1}, fvw
+	for i, c := range []struct {
+		options string
+		entityState
+		seconds int
+	}{
+		{"", moored, 144}, {"", fixed, 144}, {"", held, 144}, {"", starting, 12}, {"", bandit(1), 12},
+		{",timeout=3s", moored, 3}, {",timeout=3s,standing_timeout=20s", moored, 20}, {",standing_timeout=20s", bandit(1), 12},
+	} {
+		b, said, seconds := newBench(exerciseMapping(t, c.options)), "", -1
+		b.notify = func(text string) { said += text }
+		for b.send(1, c.entityState); len(b.tracks) > 0 && seconds < 200; seconds++ {
+			b.after(time.Second)
+		}
+		if seconds != c.seconds || b.counts.TimedOut != 1 || !strings.Contains(said, "entity 2:3:1 is removed") {
+			t.Errorf("entity %d stays for %d s, not %d: %v: %s", i, seconds, c.seconds, b.counts, said)
+		}
+	}
+}
+
+func TestADestroyedEntityLeavesTheRunUnlessItIsKept(t *testing.T) {
+	for options, want := range map[string][]string{"": {"+aircraft", "", "-aircraft", "", "+aircraft", "-aircraft"}, ",destroyed=keep": {"+aircraft", "", "", "", "", ""}} {
+		b, s := newBench(exerciseMapping(t, options)), bandit(1)
+		for i, appearance := range []uint32{0, 2 << 3, destroyed, destroyed, 1 << 3, destroyed} {
+			s.Appearance = appearance
+			b.send(1, s)
+			b.expect(t, 0, want[i])
+		}
+		if b.after(time.Hour); options == "" && (b.counts.Destroyed != 2 || b.counts.TimedOut != 0 || len(b.tracks) != 0) {
+			t.Errorf("the counts are %v", b.counts)
+		}
+	}
+}
+
+func TestAnEntityThatHasLostItsStrengthIsSentAsDestroyed(t *testing.T) {
+	s, now := newSender(exerciseMapping(t, ""), nil), scene{moment: moment{wall: time.Unix(1e9, 0), pace: 1}}
+	var got []uint32
+	for _, entities := range [][]exchange.Entity{{{ID: 1}}, {{ID: 1, Strength: 2}}, {{ID: 1, Strength: 1}}, {{ID: 1}}, nil} {
+		now.entities = entities
+		for _, pdu := range s.update(now) {
+			got = append(got, pdu.Appearance)
+		}
+	}
+	if want := []uint32{0, destroyed, destroyed | deactivated}; !slices.Equal(got, want) {
+		t.Errorf("the entity appears as %x, not %x", got, want)
+	}
+}
+
+func TestTheGeoidCountsInBothDirections(t *testing.T) {
+	m, ship := exerciseMapping(t, ",geoid=-34m"), bandit(1)
+	b, sea := newBench(m), sim.Vec{X: -122, Y: 36.7}
+	ship.Location = centred(sea.Plus(sim.Vec{Z: -34}))
+	b.send(1, ship)
+	if height := b.expect(t, 0, "+aircraft")[0].Values["at.alt"].(float64); math.Abs(height) > 1e-6 {
+		t.Errorf("the ship is received at %g m", height)
+	}
+	sent := newSender(m, nil).update(scene{b.now, []exchange.Entity{{ID: 1, State: exchange.State{Position: sea}}}})
+	expectNear(t, "the ship that is sent", sent[0].Location, ship.Location, 1e-6)
+	flat, err := parseSpec("0,origin=36.7:-122,geoid=-34")
+	must(t, err)
+	expectNear(t, "the origin", flat.toWorld(sim.Vec{}), ship.Location, 1e-6)
+}
+
+func TestEachUnknownTypeIsNamedUpToALimit(t *testing.T) {
+	var said []string
+	r := newReceiver(exerciseMapping(t, ""), func(text string) { said = append(said, text) })
+	for i := range byte(40) {
+		r.hear([]byte{7, 1, 2 + i/2, 2, 0, 0, 0, 0, 0, 12, 0, 0}, peer(1), time.Time{})
+	}
+	if len(said) != maxUnknown || !strings.Contains(said[1], "type 3") || r.counts.Unknown != 40 {
+		t.Errorf("%v: %q", r.counts, said)
 	}
 }
 
@@ -177,7 +282,7 @@ func FuzzDatagram(f *testing.F) {
 				}
 			}
 		}
-		if b.after(time.Minute); len(b.tracks) != 0 {
+		if b.after(3 * time.Minute); len(b.tracks) != 0 {
 			t.Error("an entity has not timed out")
 		}
 	})

@@ -45,6 +45,12 @@ func (s *entityState) reckon(t float64) (at, velocity sim.Vec) {
 	return s.Location.Plus(way), velocity
 }
 
+// stands reports whether the entity moves less than a metre in a minute.
+func (s *entityState) stands() bool {
+	at, _ := s.reckon(1)
+	return minus(at, s.Location).Length() < 1.0/60
+}
+
 func straight(v, a sim.Vec, t float64) (way, velocity sim.Vec) {
 	return v.Times(t).Plus(a.Times(t * t / 2)), v.Plus(a.Times(t))
 }

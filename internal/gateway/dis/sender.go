@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/gateway/exchange"
+	"github.com/simnode/simnode/internal/live/feed"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -30,6 +31,8 @@ type ghost struct {
 	// nose is the direction in which it last moved, in the run's axes.
 	nose    sim.Vec
 	present bool
+	// hadStrength tells an entity that has lost its strength from one that never had any.
+	hadStrength bool
 }
 
 // sender decides which PDUs to send. It has neither a socket nor a clock.
@@ -58,7 +61,7 @@ func (s *sender) update(now scene) (out []entityState) {
 			continue
 		}
 		g.present = true
-		if next := s.describe(g, e, now.moment); s.isDue(g, &next, now.wall) {
+		if next := s.describe(g, e, now.moment); s.isDue(g, e, &next, now.moment) {
 			g.last, g.sent, out = next, now.wall, append(out, next)
 		}
 	}
@@ -69,7 +72,7 @@ func (s *sender) update(now scene) (out []entityState) {
 			continue
 		}
 		g.last.Location, _ = g.last.reckon(now.wall.Sub(g.sent).Seconds())
-		g.last.Appearance, g.last.Timestamp, g.last.Velocity = deactivated, timestamp(now.wall), vec32{}
+		g.last.Appearance, g.last.Timestamp, g.last.Velocity = g.last.Appearance&destroyed|deactivated, timestamp(now.wall), vec32{}
 		out, s.taken[g.last.ID.Number] = append(out, g.last), false
 		delete(s.byID, g.id)
 	}
@@ -110,15 +113,21 @@ func (s *sender) describe(g *ghost, e *exchange.Entity, now moment) entityState 
 	if now.pace == 0 {
 		next.Appearance = frozen
 	}
+	if g.hadStrength = g.hadStrength || e.Strength > 0; g.hadStrength && e.Strength <= 0 {
+		next.Appearance |= destroyed
+	}
 	return next
 }
 
-func (s *sender) isDue(g *ghost, next *entityState, now time.Time) bool {
-	last, age := &g.last, now.Sub(g.sent)
+// isDue also looks at the next step, since no PDU can be sent before that.
+func (s *sender) isDue(g *ghost, e *exchange.Entity, next *entityState, now moment) bool {
+	last, age := &g.last, now.wall.Sub(g.sent)
 	if g.sent.IsZero() || age >= s.heartbeat || next.Force != last.Force || next.Appearance != last.Appearance {
 		return true
 	}
 	believed, _ := last.reckon(age.Seconds())
+	soon, _ := last.reckon((age + feed.StepWall).Seconds())
 	return minus(believed, next.Location).Length() > s.threshold ||
+		now.pace > 0 && minus(soon, s.ahead(e.State, feed.PacedStep(now.pace))).Length() > s.threshold ||
 		dot(body(last.Orientation.wide())[0], body(next.Orientation.wide())[0]) < math.Cos(turnThreshold)
 }

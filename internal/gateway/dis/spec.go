@@ -23,8 +23,10 @@ type spec struct {
 	site, application uint16
 	frame
 	// threshold is in metres.
-	threshold          float64
-	heartbeat, timeout time.Duration
+	threshold float64
+	// timeout is for entities that move, and standingTimeout for the others.
+	heartbeat, timeout, standingTimeout time.Duration
+	keepsDestroyed                      bool
 	// rate bounds the reports that one sender causes in a second.
 	rate   float64
 	forces map[string]uint8
@@ -43,17 +45,22 @@ func parseSpec(text string) (*spec, error) {
 	if _, err := strconv.Atoi(listen); err == nil {
 		listen = ":" + listen
 	}
+	// The standard's time-outs are 2.4 heartbeats: of 5 s, or of a minute for an entity that stands.
+	wall := func(key string) time.Duration { return time.Duration(o.Duration(key, sim.Duration(feed.StepWall))) }
+	timeout := wall("timeout")
 	s := &spec{
-		version: uint8(whole(o, "version", 7, 6, 7)), exercise: uint8(whole(o, "exercise", 1, 0, 255)),
+		version: uint8(whole(o, "version", 7, oldestVersion, newestVersion)), exercise: uint8(whole(o, "exercise", 1, 0, 255)),
 		site: uint16(whole(o, "site", 1, 1, 65534)), application: uint16(whole(o, "application", 7400, 1, 65534)),
-		heartbeat: time.Duration(cmp.Or(o.Duration("heartbeat", sim.Duration(feed.StepWall)), 5*sim.Second)),
-		timeout:   time.Duration(cmp.Or(o.Duration("timeout", sim.Duration(feed.StepWall)), 12*sim.Second)),
-		rate:      float64(whole(o, "rate", 100, 1, 100_000)),
-		frame:     frame{readOrigin(o)}, forces: map[string]uint8{}, types: map[string]*entityType{},
+		heartbeat: cmp.Or(wall("heartbeat"), 5*time.Second), timeout: cmp.Or(timeout, 12*time.Second),
+		standingTimeout: cmp.Or(wall("standing_timeout"), timeout, 144*time.Second),
+		keepsDestroyed:  o.Word("destroyed", "remove", "keep") == "keep",
+		threshold:       metres(o, "threshold", "1", 0.001, 1e6),
+		rate:            float64(whole(o, "rate", 100, 1, 100_000)),
+		frame:           frame{readOrigin(o), metres(o, "geoid", "0", -200, 200)},
+		forces:          map[string]uint8{}, types: map[string]*entityType{},
 	}
-	var ok bool
-	if s.threshold, ok = number(strings.TrimSuffix(cmp.Or(o.Text("threshold"), "1"), "m"), 0.001, 1e6); !ok {
-		o.Expected("threshold", "metres from 0.001 to 1000000, such as 10m")
+	if s.origin != nil {
+		s.origin.Z += s.geoid
 	}
 	for _, side := range o.Named("force") {
 		s.forces[side] = uint8(whole(o, "force."+side, 0, 0, 255))
@@ -104,6 +111,14 @@ func whole(o *feed.Options, key string, standard, low, high int) int {
 		o.Expected(key, fmt.Sprintf("a whole number from %d to %d", low, high))
 	}
 	return n
+}
+
+func metres(o *feed.Options, key, standard string, low, high float64) float64 {
+	x, ok := number(strings.TrimSuffix(cmp.Or(o.Text(key), standard), "m"), low, high)
+	if !ok {
+		o.Expected(key, fmt.Sprintf("metres from %g to %.0f, such as 10m", low, high))
+	}
+	return x
 }
 
 func number(text string, low, high float64) (float64, bool) {
