@@ -134,6 +134,9 @@ func (m *Federate) grant(t, optimistic Time) {
 	if m.request == Flush {
 		n.Kind, n.Optimistic = Flushed, optimistic
 	}
+	if m.enabling {
+		n.Kind, m.enabling = Regulating, false
+	}
 	m.time, m.passed, m.request = t, max(m.passed, m.request.passes(t)), 0
 	m.notify(n)
 }

@@ -32,6 +32,10 @@ type actor struct {
 	lastPlain    int
 	// goal and galt hold from a call until its notices.
 	goal, galt float64
+	// told is the greatest GALT or LITS that it has queried.
+	told float64
+	// enabling says that its request is the advance with which it becomes regulating.
+	enabling bool
 }
 
 type mail struct {
@@ -132,8 +136,14 @@ func (o *oracle) check(notices []Notice) {
 		case Delivered:
 			o.delivered(a, n)
 		case Granted, Flushed:
+			must(!a.enabling, a, "a grant for which it has not asked")
 			o.granted(a, n)
 		case Regulating:
+			if a.enabling {
+				o.granted(a, n)
+				a.enabling = false
+				break
+			}
 			must(t >= a.time && a.firstOwed() >= t, a, "it is moved back, or past a message")
 			a.regulating, a.time, a.target, a.past = true, t, t, max(a.past, t)
 			a.floors = []float64{t + a.lookahead, a.past}
@@ -198,6 +208,7 @@ func (o *oracle) checkAtRest(a *actor) {
 	must(a.request == 0 || !o.due(a), a, "a grant is withheld")
 	must(!a.constraining || a.galt < a.time, a, "it could be constrained")
 	must(!a.constrained || a.galt >= a.past, a, "somebody may send into its past")
+	must(a.galt >= a.told, a, "a GALT that it was told has fallen")
 	must(len(a.undo) == 0, a, "a retraction is lost")
 	must((a.request != 0 || a.constraining) == (len(a.real.WaitsFor()) > 0), a, "a deadlock")
 	for _, m := range a.owed {
@@ -207,8 +218,8 @@ func (o *oracle) checkAtRest(a *actor) {
 		t, ok := query()
 		return ok && o.number(t) == want || !ok && math.IsInf(want, 1)
 	}
-	must(same(a.galt, a.real.GALT), a, "a wrong GALT")
-	must(same(min(a.galt, a.firstOwed()), a.real.LITS), a, "a wrong LITS")
+	must(same(a.galt, a.real.PeekGALT), a, "a wrong GALT")
+	must(same(min(a.galt, a.firstOwed()), a.real.PeekLITS), a, "a wrong LITS")
 }
 
 // checkOneOrder checks that any two receivers have got the messages of both in the same order.

@@ -20,13 +20,14 @@ type trial struct {
 }
 
 func TestRandomFederationsAgreeWithTheOracle(t *testing.T) {
-	seeds := 10_000
-	if !tier.IsSlow() {
-		seeds = 500
+	usual := uint64(500)
+	if tier.IsSlow() {
+		usual = 10_000
 	}
-	sure, retracted := 0, 0
-	for seed := range seeds {
-		x := &trial{r: rand.New(rand.NewPCG(uint64(seed), 0)), tick: []float64{0.1, 1}[seed%2]}
+	first, end := tier.Seeds(usual)
+	seeds, sure, retracted := int(end-first), 0, 0
+	for seed := first; seed < end; seed++ {
+		x := &trial{r: rand.New(rand.NewPCG(seed, 0)), tick: []float64{0.1, 1}[seed%2]}
 		x.scale = Scale(seed % 2)
 		if err := x.run(); err != nil {
 			t.Fatalf("seed %d: %v", seed, err)
@@ -59,9 +60,21 @@ func (x *trial) run() (err error) {
 		}
 		x.act(a)
 		x.check(x.f.Notices())
+		x.query()
 	}
 	x.finish()
 	return nil
+}
+
+// query now and then tells a federate its GALT or LITS, also while the federate advances.
+func (x *trial) query() {
+	if len(x.joined) == 0 || x.r.IntN(3) > 0 {
+		return
+	}
+	a := x.joined[x.r.IntN(len(x.joined))]
+	if t, ok := []func() (Time, bool){a.real.GALT, a.real.LITS}[x.r.IntN(2)](); ok {
+		a.told = max(a.told, x.number(t))
+	}
 }
 
 func (x *trial) interval() float64 { return x.tick * []float64{0, 0, 1, 1, 2, 3, 7}[x.r.IntN(7)] }
@@ -125,9 +138,13 @@ func (x *trial) crash(a *actor) {
 
 func (x *trial) switchRegulation(a *actor) {
 	if a.regulating {
-		a.regulating = !allowed(a, true, a.real.DisableRegulation())
+		a.regulating = !allowed(a, !a.enabling, a.real.DisableRegulation())
 	} else if d := x.interval(); allowed(a, a.request == 0, a.real.EnableRegulation(x.time(d))) {
-		a.lookahead = d
+		if a.lookahead = d; a.real.enabling {
+			a.regulating, a.enabling, a.request = true, true, AdvanceAvailable
+			a.time, a.target = x.number(a.real.time), x.number(a.real.target)
+			a.floors = []float64{a.target + d}
+		}
 	}
 }
 
@@ -147,6 +164,9 @@ func (x *trial) ask(a *actor, r Request, t float64) {
 
 // send often takes the earliest time stamp that is allowed, and always tries the one before that.
 func (x *trial) send(a *actor) {
+	if a.enabling {
+		return
+	}
 	m := &mail{number: len(x.mail) + 1, from: a}
 	msg := Message{Ordered: x.r.IntN(5) > 0, Memo: m}
 	for _, b := range x.joined {

@@ -104,13 +104,16 @@ type Federate struct {
 	// passed is the earliest time stamp that is not in its past, while it is constrained.
 	passed Time
 
-	regulating bool
-	lookahead  Time
+	// enabling is set while its request is the advance with which it becomes regulating.
+	regulating, enabling bool
+	lookahead            Time
 	// promised is the greatest sum of its time and lookahead so far. earliest, the least stamp that
 	// it may send, is just after that if an inclusive advance without lookahead has led there.
 	promised, earliest Time
 	// bound and galt are the results of the last call of solve.
 	bound, galt Time
+	// told is the greatest GALT or LITS that it has been told. Its galt never falls below.
+	told Time
 
 	// constraining is set while it waits to become constrained.
 	constrained, constraining bool
@@ -137,10 +140,11 @@ func (m *Federate) Resign() {
 	m.Drop(func(any) bool { return true })
 }
 
-// EnableRegulation makes the federate regulating at once. If it could otherwise send into the past
-// of a constrained federate, it is moved to the time of the one that is furthest ahead.
+// EnableRegulation makes the federate regulating. If it could otherwise send into the past of a
+// constrained federate, it is moved to the time of the one that is furthest ahead. If it would still
+// lower a GALT that was told, it advances until it does not, which a constrained one may wait for.
 func (m *Federate) EnableRegulation(lookahead Time) error {
-	if m.regulating {
+	if m.Regulating() {
 		return refuse("TimeRegulationAlreadyEnabled", "the federate is regulating: use modifyLookahead to change its lookahead")
 	}
 	if err := m.checkGranted(); err != nil {
@@ -163,9 +167,27 @@ func (m *Federate) EnableRegulation(lookahead Time) error {
 	}
 	m.regulating, m.lookahead, m.promised, m.earliest = true, lookahead, 0, max(passed, m.passed)
 	m.promise(m.time)
-	m.notify(Notice{Kind: Regulating, Time: m.time})
+	if told := m.in.brokenPromise(); told > 0 {
+		m.enabling, m.request, m.target = true, AdvanceAvailable, scale.between(lookahead, told)
+		m.promise(m.target)
+		m.deliverHeld()
+	} else {
+		m.notify(Notice{Kind: Regulating, Time: m.time})
+	}
 	m.in.settle()
 	return nil
+}
+
+// brokenPromise returns the greatest GALT that was told and no longer holds, or 0. A federate can
+// lower its own, by waking another that waits for its next message.
+func (f *Federation) brokenPromise() (told Time) {
+	f.solve()
+	for _, m := range f.federates {
+		if m.galt < m.told {
+			told = max(told, m.told)
+		}
+	}
+	return told
 }
 
 // DisableRegulation lets the others go on without the federate. Its messages become final.
@@ -232,13 +254,16 @@ func (m *Federate) SetAsynchronous(on bool) error {
 }
 
 func (m *Federate) checkRegulating() error {
-	if !m.regulating {
+	if !m.Regulating() {
 		return refuse("TimeRegulationIsNotEnabled", "the federate is not regulating: call enableTimeRegulation first")
 	}
 	return nil
 }
 
 func (m *Federate) checkGranted() error {
+	if m.enabling {
+		return refuse("RequestForTimeRegulationPending", "a regulating federate is still behind: wait for timeRegulationEnabled")
+	}
 	if m.request != 0 {
 		return refuse("InTimeAdvancingState", "%v(%s) is pending: wait for its grant", m.request, m.in.scale.Format(m.target))
 	}
