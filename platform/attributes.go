@@ -31,6 +31,10 @@ func (t *template) attributes() []sim.Computed[core] {
 	for _, v := range t.vars {
 		l.add(v.Name, v.Variable(), func(state *core) bool { return state.Started || state.Given&v.bit != 0 })
 	}
+	if t.world.replay != nil && t.variable("track") == nil {
+		absent := func(f *script.Frame) bool { return platformOf(f).core.Absent }
+		l.add("track.pending", &script.Expr{Type: boolType(), Bool: absent}, always)
+	}
 	for _, c := range t.carries {
 		aboard := func(f *script.Frame) float64 { return float64(*c.aboard(platformOf(f))) }
 		l.add("aboard("+t.world.TemplateName(c.of)+")", &script.Expr{Type: plainType(), Number: aboard}, started)

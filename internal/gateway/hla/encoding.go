@@ -8,6 +8,7 @@ import (
 	"math"
 	"unicode/utf16"
 
+	"github.com/simnode/simnode/internal/gateway/hla/fom"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -25,14 +26,7 @@ func encodeNumbers(list ...float64) []byte {
 
 func encodeVector(v sim.Vec) []byte { return encodeNumbers(v.X, v.Y, v.Z) }
 
-func encodeText(text string) []byte {
-	units := utf16.Encode([]rune(text))
-	b := binary.BigEndian.AppendUint32(nil, uint32(len(units)))
-	for _, u := range units {
-		b = binary.BigEndian.AppendUint16(b, u)
-	}
-	return b
-}
+func encodeText(text string) []byte { return fom.EncodeText(text) }
 
 // encodeCell converts a value of a row, of one of the types of participant.Column.
 func encodeCell(typ string, cell []byte) []byte {

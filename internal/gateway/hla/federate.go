@@ -1,14 +1,15 @@
 package hla
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"reflect"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
-	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/gateway/hla/fedpb"
 	"github.com/simnode/simnode/internal/gateway/hla/fedpro"
 	"github.com/simnode/simnode/internal/gateway/hla/rti"
@@ -49,7 +50,7 @@ func newFederate(ctx context.Context, g *Gateway, h feed.Host) *federate {
 		},
 	})
 	box := newMailbox()
-	f.link = &link{ctx: ctx, client: fedpro.Local(&redirection{rti: f.rti, box: box}), box: box}
+	f.link = &link{ctx: ctx, client: fedpro.Local(&redirection{rti: f.rti, box: box}), box: box, answer: f.answer}
 	f.lobby = &lobby{rti: f.rti, federation: g.federation, clock: g.clock, tally: f.tally,
 		changed: make(chan struct{}, 1), published: map[publication]bool{}}
 	return f
@@ -94,8 +95,9 @@ func (f *federate) play(fail context.CancelCauseFunc) error {
 		}
 	})
 	err := f.awaitFederates()
-	// The first step has no length, and tells the state from which the run starts.
-	for until := f.run.Now(); err == nil; until = feed.NextOnGrid(until, f.stepLength(), f.run.Description.End) {
+	next := func(t sim.Time) sim.Time { return feed.NextOnGrid(t, f.stepLength(), f.run.Description.End) }
+	// The first step of a resumed run has no length, and tells the state from which it goes on.
+	for until := cmp.Or(f.run.Now(), next(0)); err == nil; until = next(until) {
 		if err = f.step(until); f.run.Over() {
 			break
 		}
@@ -126,14 +128,20 @@ func (f *federate) stepLength() sim.Duration {
 // step runs the events before until. The grant shows that all messages for them have come.
 func (f *federate) step(until sim.Time) error {
 	from, stamp := f.run.Now(), f.clock.encode(until)
+	// The request lets others advance, who must have their answers by then.
+	if err := f.answer(); err != nil {
+		return err
+	}
 	if f.link.advance(stamp); f.link.err != nil {
 		return f.link.err
 	}
+	if err := f.answer(); err != nil {
+		return err
+	}
 	f.receiver.nameUnused(f.lobby.takeFresh())
 	f.receiver.deliver(from, until)
-	kinds, tables := f.link.box.wanted(f.model)
-	f.rows.wanted = tables
-	step, err := f.run.AdvanceTo(f.ctx, until, f.objects.question(kinds))
+	_, f.rows.wanted = f.link.box.wanted(f.model)
+	step, err := f.run.AdvanceTo(f.ctx, until, f.objects.question(f.objects.wanted, until))
 	if err != nil {
 		return err
 	}
@@ -155,6 +163,24 @@ func (f *federate) step(until sim.Time) error {
 	return f.link.err
 }
 
+// answer gives federates the objects that they have subscribed to or asked for, as those are
+// between two steps. A federate that waits for them may be holding the run.
+func (f *federate) answer() error {
+	if kinds, _ := f.link.box.wanted(f.model); !slices.Equal(kinds, f.objects.wanted) {
+		f.rows.wanted = nil
+		step, err := f.run.AdvanceTo(f.ctx, f.run.Now(), f.objects.question(kinds, f.run.Now()))
+		if f.rows.read = nil; err != nil {
+			return err
+		}
+		f.receiver.noteRefused(step.Refused)
+		if _, err := f.objects.refresh(step.Read); err != nil {
+			return err
+		}
+	}
+	f.objects.answer()
+	return f.link.err
+}
+
 // glance is the wall time between two looks at what sends no signal.
 const glance = 200 * time.Millisecond
 
@@ -168,15 +194,34 @@ func (f *federate) awaitFederates() error {
 		return nil
 	}
 	f.host.Say("the run waits at %v for %s to join", f.run.Now(), map[bool]string{true: "a federate", false: fmt.Sprint(n, " federates")}[n == 1])
-	return f.await(func(a attendance) bool {
-		isSettled := time.Since(a.prepared) >= f.settle && (a.hasAdvanced || !f.link.box.isSynchronizing())
-		return a.arrived >= n && (a.preparing == 0 || isSettled)
+	var once sync.Once
+	return f.await(f.link.box.questioned, func(a attendance) bool {
+		if a.arrived < n || a.preparing > 0 && time.Since(a.prepared) < f.settle {
+			return false
+		}
+		point := f.link.box.openPoint()
+		if point == nil || a.preparing == 0 || a.hasAdvanced {
+			return true
+		}
+		once.Do(func() {
+			f.host.Say("the run waits for its federates to achieve the synchronization point %.70q", *point)
+		})
+		return false
 	})
 }
 
-func (f *federate) await(enough func(attendance) bool) error {
+// await answers whenever questioned is signalled, which may be nil.
+func (f *federate) await(questioned <-chan struct{}, enough func(attendance) bool) error {
 	for f.ctx.Err() == nil && !enough(f.lobby.current()) {
-		wait.Within(f.ctx, glance, f.lobby.changed)
+		select {
+		case <-f.ctx.Done():
+		case <-f.lobby.changed:
+		case <-time.After(glance):
+		case <-questioned:
+			if err := f.answer(); err != nil {
+				return err
+			}
+		}
 	}
 	return f.ctx.Err()
 }
@@ -226,7 +271,7 @@ func (f *federate) leave() error {
 		return err
 	}
 	began := time.Now()
-	err := f.await(func(a attendance) bool { return a.sessions == 0 || time.Since(began) >= f.linger })
+	err := f.await(nil, func(a attendance) bool { return a.sessions == 0 || time.Since(began) >= f.linger })
 	if left := f.members(); err == nil && len(left) > 0 {
 		f.host.Say("federate %.70q has not resigned within %v of the end: linger=T gives it longer", left[0].Name, f.linger)
 	}

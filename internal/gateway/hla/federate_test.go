@@ -332,8 +332,10 @@ func TestStoppedRunResumesAtItsTimeWithoutOldRowsAndObjects(t *testing.T) {
 	if now := p.seconds(p.do(&fedpb.CallRequest_QueryLogicalTime{QueryLogicalTime: &fedpb.Empty{}}).Time); now != 3 {
 		t.Errorf("it joins at %v", now)
 	}
+	p.answered(p.asynchronous().watches("SimnodeEntity.boat", "Position"), "Position=30")
+	p.do(&fedpb.CallRequest_UnsubscribeObjectClass{UnsubscribeObjectClass: subject(p.watches("SimnodeEntity.boat").handle)})
 	heard, dropped := p.receives("SimnodeRow.heard", "Row", "n"), p.receives("SimnodeRow.dropped", "Time")
 	p.say(4, 2)
-	p.expect(p.goTo(11), "4: Time=3; 5: Row=1 n=2", heard, dropped)
+	p.expect(p.goTo(11), "3: removed; 4: Time=3; 5: Row=1 n=2", heard, dropped)
 	x.end(p)
 }

@@ -15,6 +15,8 @@ type link struct {
 	box    *mailbox
 	// err is the first error of a call that the run cannot do without.
 	err error
+	// answer serves the questions of federates while a request waits. None come before they join.
+	answer func() error
 }
 
 // try makes a call that the RTI may refuse. Only this method is safe for concurrent use.
@@ -36,9 +38,12 @@ func (l *link) call(call fedpb.Call) *fedpb.CallResponse {
 
 // request makes a call about time, and waits until it is granted.
 func (l *link) request(call fedpb.Call) {
-	if l.call(call); l.err == nil {
+	for l.call(call); l.err == nil; {
 		select {
 		case <-l.box.granted:
+			return
+		case <-l.box.questioned:
+			l.err = l.answer()
 		case <-l.ctx.Done():
 			l.err = l.ctx.Err()
 		}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/simnode/simnode/internal/base/wait"
@@ -91,8 +92,17 @@ type visitor struct {
 	// exception names that of the last call, if it had one.
 	exception string
 	// modules holds those with which it would have created the federation.
-	modules               []*fedpb.Module
-	isMember, isPreparing bool
+	modules []*fedpb.Module
+	// Another federate's call can end both, by resigning this one.
+	isMember, isPreparing atomic.Bool
+}
+
+func (v *visitor) Callback(c *fedpb.CallbackRequest) {
+	if c.GetFederateResigned() != nil {
+		v.isMember.Store(false)
+		v.endPreparing(func(a *attendance) { a.arrived-- })
+	}
+	v.Outlet.Callback(c)
 }
 
 func (v *visitor) Respond(r *fedpb.CallResponse) {
@@ -101,7 +111,7 @@ func (v *visitor) Respond(r *fedpb.CallResponse) {
 }
 
 func (v *visitor) Call(q *fedpb.CallRequest) {
-	if !v.isMember {
+	if !v.isMember.Load() {
 		v.approach(q)
 		return
 	}
@@ -114,21 +124,20 @@ func (v *visitor) Call(q *fedpb.CallRequest) {
 	case *fedpb.CallRequest_PublishInteractionClass:
 		v.lobby.publish(publication{x.PublishInteractionClass.GetSubject().ID(), false})
 	case *fedpb.CallRequest_ResignFederationExecution:
-		v.isMember = false
+		v.isMember.Store(false)
 		v.endPreparing(func(*attendance) {})
 	case *fedpb.CallRequest_TimeAdvanceRequest, *fedpb.CallRequest_TimeAdvanceRequestAvailable,
 		*fedpb.CallRequest_NextMessageRequest, *fedpb.CallRequest_NextMessageRequestAvailable, *fedpb.CallRequest_FlushQueueRequest:
 		v.endPreparing(func(a *attendance) { a.hasAdvanced = true })
 	}
 	begins := func(word string) bool { return strings.HasPrefix(q.Name(), word) }
-	if v.isPreparing && slices.ContainsFunc([]string{"publish", "subscribe", "enable", "synchronization"}, begins) {
+	if v.isPreparing.Load() && slices.ContainsFunc([]string{"publish", "subscribe", "enable", "synchronization"}, begins) {
 		v.lobby.change(func(a *attendance) { a.prepared = time.Now() })
 	}
 }
 
 func (v *visitor) endPreparing(also func(*attendance)) {
-	if v.isPreparing {
-		v.isPreparing = false
+	if v.isPreparing.Swap(false) {
 		v.lobby.change(func(a *attendance) { a.preparing--; also(a) })
 	}
 }
@@ -156,7 +165,9 @@ func (v *visitor) approach(q *fedpb.CallRequest) {
 	case complete != nil && federation != l.federation:
 		l.tally.name("other federations", "a federate asks for federation %.70q, but the run is in %q: federation=NAME changes that", federation, l.federation)
 	case complete != nil && v.exception == "":
-		v.isMember, v.isPreparing, v.modules = true, true, nil
+		v.modules = nil
+		v.isMember.Store(true)
+		v.isPreparing.Store(true)
 		l.change(func(a *attendance) { a.arrived, a.preparing, a.prepared = a.arrived+1, a.preparing+1, time.Now() })
 	}
 }

@@ -35,6 +35,8 @@ type mailbox struct {
 	granted chan struct{}
 	// announced is signalled when labels has grown.
 	announced chan struct{}
+	// questioned is signalled when objects or unanswered has grown.
+	questioned chan struct{}
 
 	mu       sync.Mutex
 	messages []message
@@ -45,15 +47,19 @@ type mailbox struct {
 	guests   map[uint32]*guest
 	// objects and interactions hold the classes that have subscribers.
 	objects, interactions map[uint32]bool
-	// asked holds the run's objects for whose whole state somebody waits.
-	asked map[uint32]bool
+	// asked holds the run's objects for whose whole state somebody waits at the next step, and
+	// unanswered those for which somebody may wait without advancing.
+	asked, unanswered map[uint32]bool
 	// labels holds the synchronization points that the run has yet to achieve.
-	labels                    []string
-	hasPoint, hasSynchronized bool
+	labels []string
+	// firstPoint is nil until a point is announced.
+	firstPoint      *string
+	hasSynchronized bool
 }
 
 func newMailbox() *mailbox {
 	return &mailbox{granted: make(chan struct{}, 1), announced: make(chan struct{}, 1), sizes: map[uint32]int{},
+		questioned: make(chan struct{}, 1), unanswered: map[uint32]bool{},
 		guests: map[uint32]*guest{}, objects: map[uint32]bool{}, interactions: map[uint32]bool{}, asked: map[uint32]bool{}}
 }
 
@@ -79,12 +85,14 @@ func (b *mailbox) put(c *fedpb.CallbackRequest) {
 	case *fedpb.CallbackRequest_TimeAdvanceGrant, *fedpb.CallbackRequest_TimeRegulationEnabled, *fedpb.CallbackRequest_TimeConstrainedEnabled:
 		wait.Signal(b.granted)
 	case *fedpb.CallbackRequest_AnnounceSynchronizationPoint:
-		b.labels, b.hasPoint = append(b.labels, x.AnnounceSynchronizationPoint.Label), true
+		label := x.AnnounceSynchronizationPoint.Label
+		b.labels, b.firstPoint = append(b.labels, label), cmp.Or(b.firstPoint, &label)
 		wait.Signal(b.announced)
 	case *fedpb.CallbackRequest_FederationSynchronized:
 		b.hasSynchronized = true
 	case *fedpb.CallbackRequest_StartRegistrationForObjectClass:
 		b.objects[x.StartRegistrationForObjectClass.Subject.ID()] = true
+		wait.Signal(b.questioned)
 	case *fedpb.CallbackRequest_StopRegistrationForObjectClass:
 		delete(b.objects, x.StopRegistrationForObjectClass.Subject.ID())
 	case *fedpb.CallbackRequest_TurnInteractionsOn:
@@ -92,7 +100,9 @@ func (b *mailbox) put(c *fedpb.CallbackRequest) {
 	case *fedpb.CallbackRequest_TurnInteractionsOff:
 		delete(b.interactions, x.TurnInteractionsOff.Subject.ID())
 	case *fedpb.CallbackRequest_ProvideAttributeValueUpdate:
-		b.asked[x.ProvideAttributeValueUpdate.Subject.ID()] = true
+		id := x.ProvideAttributeValueUpdate.Subject.ID()
+		b.asked[id], b.unanswered[id] = true, true
+		wait.Signal(b.questioned)
 	case *fedpb.CallbackRequest_DiscoverObjectInstance:
 		d := x.DiscoverObjectInstance
 		b.guests[d.Subject.ID()] = &guest{class: d.Class.ID(), name: d.Name}
@@ -146,11 +156,12 @@ func (b *mailbox) takeMessages() (messages []message, dropped int64) {
 	return messages, dropped
 }
 
-func (b *mailbox) takeAsked() (asked map[uint32]bool) {
+// take empties b.asked or b.unanswered.
+func (b *mailbox) take(set *map[uint32]bool) (taken map[uint32]bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	asked, b.asked = b.asked, map[uint32]bool{}
-	return asked
+	taken, *set = *set, map[uint32]bool{}
+	return taken
 }
 
 func (b *mailbox) takeLabels() (labels []string) {
@@ -160,11 +171,14 @@ func (b *mailbox) takeLabels() (labels []string) {
 	return labels
 }
 
-// isSynchronizing reports whether there are points, of which the federation has reached none.
-func (b *mailbox) isSynchronizing() bool {
+// openPoint returns the first synchronization point, unless the federation has reached any.
+func (b *mailbox) openPoint() *string {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return b.hasPoint && !b.hasSynchronized
+	if b.hasSynchronized {
+		return nil
+	}
+	return b.firstPoint
 }
 
 // wanted returns the classes of the run that have subscribers.

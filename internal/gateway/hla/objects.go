@@ -2,6 +2,7 @@ package hla
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"slices"
 
@@ -18,6 +19,9 @@ const maxRead = 190
 // maxReserved bounds the names that the run reserves, so that the RTI has room for those of others.
 const maxReserved = 100_000
 
+// pendingAttribute is 1 for a platform whose recorded track has yet to begin.
+const pendingAttribute = "track.pending"
+
 // objects keeps an object for each published entity of the kinds that have subscribers.
 type objects struct {
 	link       *link
@@ -26,7 +30,7 @@ type objects struct {
 	axes       []axis
 	dimensions []uint32
 
-	// wanted holds the classes that are read, and attributes those of them all.
+	// wanted holds the classes that are read, and attributes pendingAttribute and those of them all.
 	wanted     []*class
 	attributes []string
 	reader     *exchange.Reader
@@ -48,7 +52,9 @@ type object struct {
 	class          *class
 	handle, region uint32
 	cells          [2]uint32
-	// sent holds the last value of each attribute, and is nil if all are due.
+	// values holds the value of each attribute at the run's time.
+	values [][]byte
+	// sent holds those of the last step, and is nil if all are due.
 	sent [][]byte
 	// round is the last in which its entity was there.
 	round int
@@ -69,16 +75,23 @@ func newObjects(l *link, m *model, run *participant.Client, t *tally) *objects {
 	return s
 }
 
-// question returns what the next step must read for some classes, or nil.
-func (s *objects) question(wanted []*class) *node.ReadQuestion {
+// question returns what must be read for some classes at a time, or nil.
+func (s *objects) question(wanted []*class, at sim.Time) *node.ReadQuestion {
 	if len(wanted) == 0 {
 		s.wanted = nil
 		return nil
 	}
-	if slices.Equal(wanted, s.wanted) {
-		return s.reader.Question
+	if !slices.Equal(wanted, s.wanted) {
+		s.want(wanted)
 	}
-	s.wanted, s.attributes, s.byKind = wanted, nil, map[int]*reading{}
+	// Nothing is published before the events of time 0, and those cannot run while a federate may
+	// still send for that time. So the entities count as setup has left them.
+	s.reader.Question.Shown = at > 0
+	return s.reader.Question
+}
+
+func (s *objects) want(wanted []*class) {
+	s.wanted, s.attributes, s.byKind = wanted, []string{pendingAttribute}, map[int]*reading{}
 	var kinds sim.KindSet
 	for _, c := range wanted {
 		r := &reading{class: c}
@@ -92,14 +105,14 @@ func (s *objects) question(wanted []*class) *node.ReadQuestion {
 	}
 	s.reader = exchange.NewReader(s.run.Description, s.attributes[:min(len(s.attributes), maxRead)]...)
 	s.reader.Question.Kinds = kinds
-	return s.reader.Question
 }
 
 // complete returns the values of all attributes, of which the step has read the first.
 func (s *objects) complete(read *node.Readings) ([]node.Packed[float64], error) {
 	values := slices.Clone(read.Values[:min(len(s.attributes), maxRead)])
 	for names := range slices.Chunk(s.attributes[len(values):], maxRead) {
-		step, err := s.run.AdvanceTo(s.link.ctx, s.run.Now(), &node.ReadQuestion{Kinds: s.reader.Question.Kinds, Attributes: names, Shown: true})
+		q := &node.ReadQuestion{Kinds: s.reader.Question.Kinds, Attributes: names, Shown: s.reader.Question.Shown}
+		step, err := s.run.AdvanceTo(s.link.ctx, s.run.Now(), q)
 		if err != nil {
 			return nil, err
 		}
@@ -111,47 +124,77 @@ func (s *objects) complete(read *node.Readings) ([]node.Packed[float64], error) 
 	return values, nil
 }
 
-// update registers new entities, and sends what has changed or was asked for.
-func (s *objects) update(read *node.Readings, stamp *fedpb.Handle) error {
-	if s.round++; s.wanted == nil {
-		return nil
+// refresh registers new entities, and returns the objects of all that were read, with their values.
+func (s *objects) refresh(read *node.Readings) (list []*object, err error) {
+	if s.wanted == nil {
+		return nil, nil
 	}
 	entities, err := s.reader.Entities(read)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	columns, err := s.complete(read)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	// The regions move first: the RTI then asks for the objects that have come into somebody's.
-	s.place(entities)
-	asked := s.link.box.takeAsked()
+	s.place(entities, columns[0])
 	for i, e := range entities {
 		o := s.known[e.ID]
 		if o == nil || o.round != s.round {
 			continue
 		}
-		values := [][]byte{idAt: encodeWhole(int64(e.ID)), nameAt: encodeText(e.Name), sideAt: encodeText(e.Side),
+		o.values = [][]byte{idAt: encodeWhole(int64(e.ID)), nameAt: encodeText(e.Name), sideAt: encodeText(e.Side),
 			positionAt: encodeVector(e.Position), velocityAt: encodeVector(e.Velocity)}
 		for _, at := range s.byKind[e.Kind].places {
-			values = append(values, encodeNumbers(columns[at][i]))
+			o.values = append(o.values, encodeNumbers(columns[at][i]))
 		}
+		list = append(list, o)
+	}
+	return list, nil
+}
+
+// update sends what has changed in a step or was asked for.
+func (s *objects) update(read *node.Readings, stamp *fedpb.Handle) error {
+	s.round++
+	// The regions move first: the RTI then asks for the objects that have come into somebody's.
+	list, err := s.refresh(read)
+	asked := s.link.box.take(&s.link.box.asked)
+	for _, o := range list {
 		if asked[o.handle] {
 			o.sent = nil
 		}
-		s.send(o, values, stamp)
+		s.send(o, stamp)
 	}
-	return nil
+	return err
+}
+
+// answer sends the present values to those who have asked. The updates have no time, so that they
+// arrive without an advance. They are not counted, since their number depends on the wall clock.
+func (s *objects) answer() {
+	unanswered := s.link.box.take(&s.link.box.unanswered)
+	if len(unanswered) == 0 {
+		return
+	}
+	var list []*object
+	for _, o := range s.known {
+		if unanswered[o.handle] {
+			list = append(list, o)
+		}
+	}
+	slices.SortFunc(list, func(a, b *object) int { return cmp.Compare(a.handle, b.handle) })
+	for _, o := range list {
+		s.link.call(&fedpb.CallRequest_UpdateAttributeValues{UpdateAttributeValues: &fedpb.Send{
+			Subject: fedpb.NewHandle(o.handle), Values: o.class.valueMap(o.values)}})
+	}
 }
 
 // place gives each of the run's own entities an object, with a region where it is.
-func (s *objects) place(entities []exchange.Entity) {
+func (s *objects) place(entities []exchange.Entity, pending []float64) {
 	var moved []uint32
 	for i := range entities {
 		e := &entities[i]
-		if e.Key < s.run.Description.LeastKey {
-			continue // it stands for a federate's object
+		if e.Key < s.run.Description.LeastKey || pending[i] == 1 {
+			continue // it stands for a federate's object, or is not there yet
 		}
 		o, cells := s.known[e.ID], [2]uint32{s.axes[0].cell(e.Position.X), s.axes[1].cell(e.Position.Y)}
 		if o == nil {
@@ -216,10 +259,10 @@ func (s *objects) register(o *object, e *exchange.Entity, cells [2]uint32) error
 	return err
 }
 
-func (s *objects) send(o *object, values [][]byte, stamp *fedpb.Handle) {
-	changed := slices.Clone(values)
+func (s *objects) send(o *object, stamp *fedpb.Handle) {
+	changed := slices.Clone(o.values)
 	for i, last := range o.sent {
-		if bytes.Equal(last, values[i]) {
+		if bytes.Equal(last, o.values[i]) {
 			changed[i] = nil
 		}
 	}
@@ -227,7 +270,7 @@ func (s *objects) send(o *object, values [][]byte, stamp *fedpb.Handle) {
 		_, err := s.link.try(&fedpb.CallRequest_UpdateAttributeValuesWithTime{UpdateAttributeValuesWithTime: &fedpb.Send{
 			Subject: fedpb.NewHandle(o.handle), Values: m, Time: stamp}})
 		if s.tally.sent(&s.tally.Updates, o.class, err); err == nil {
-			o.sent = values
+			o.sent = o.values
 		}
 	}
 }

@@ -22,7 +22,7 @@ type receiver struct {
 	// inputs and inlets hold the classes that the run subscribes to, by their handles.
 	inputs map[uint32]*class
 	inlets map[uint32]inlet
-	// taken holds their full names.
+	// taken holds their full names, and that of the RTI's own interactions.
 	taken []string
 	// held holds the messages that belong to a later step.
 	held []message
@@ -33,7 +33,8 @@ type receiver struct {
 }
 
 func newReceiver(l *link, m *model, run *participant.Client, t *tally, c clock) *receiver {
-	r := &receiver{link: l, run: run, tally: t, clock: c, inputs: map[uint32]*class{}, inlets: map[uint32]inlet{}}
+	r := &receiver{link: l, run: run, tally: t, clock: c, inputs: map[uint32]*class{}, inlets: map[uint32]inlet{},
+		taken: []string{fom.InteractionRoot + "." + fom.Manager}}
 	for _, c := range m.inputs {
 		l.findInteractionClass(c)
 		l.call(&fedpb.CallRequest_SubscribeInteractionClass{SubscribeInteractionClass: subject(c.handle)})

@@ -242,6 +242,7 @@ func (f *federate) subscribe(k class, where placement, active bool) {
 			f.subscribed[k][a][r] = active
 		}
 	}
+	f.noteUnserved(k, keys(where))
 	f.resubscribed(k)
 }
 
@@ -268,7 +269,9 @@ func (f *federate) resubscribed(k class) {
 		g.adviseClasses(func(p class) bool { return f.x.derives(p, k) })
 	}
 	for _, o := range f.x.instances(k) {
-		f.review(o)
+		if f.review(o) {
+			f.known[o.id].hasAsked = true
+		}
 		f.x.adviseOwner(o)
 	}
 }

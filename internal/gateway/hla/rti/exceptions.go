@@ -2,7 +2,6 @@ package rti
 
 import (
 	"fmt"
-	"math"
 	"strings"
 
 	"github.com/simnode/simnode/internal/gateway/hla/fedpb"
@@ -62,6 +61,7 @@ const (
 	maxPairs         = 1 << 20  // of attribute and region in one call
 	maxDimensions    = 32       // of one region
 	maxFormerNames   = 4096     // of federates that have resigned
+	maxNotesOfMOM    = 5        // of one federate
 	maxModules       = 128      // of one call
 	maxModuleBytes   = 32 << 20 // of one call, unpacked
 )
@@ -74,7 +74,7 @@ func within(n, limit int, what string) {
 
 // next draws a handle. None is used twice, so that a stale one never means something else.
 func next(last *uint32) uint32 {
-	require(*last < math.MaxUint32, internalError, "the handles are used up; create a new federation")
+	require(*last < firstManaged-1, internalError, "the handles are used up; create a new federation")
 	*last++
 	return *last
 }

@@ -30,6 +30,12 @@ type execution struct {
 	regions  map[uint32]*region
 	// updateRegions are those that objects are associated with, in no order.
 	updateRegions []outline
+	// manager stands for the RTI as the owner of the MOM's objects. It is no member.
+	manager *federate
+	// managed is the federation's object in the MOM.
+	managed *object
+	// autoProvide overrides the FOM's switch, unless it is nil.
+	autoProvide *bool
 
 	lastFederate, lastObject, lastRegion uint32
 }
@@ -58,6 +64,13 @@ type federate struct {
 	stale bool
 	// overflowed says that too much waits for it.
 	overflowed bool
+
+	// managed is its object in the MOM, whose subscribers were last told of reported.
+	managed  *object
+	reported profile
+	// reportsTime says that HLAsetTiming has asked for its periodic attributes.
+	reportsTime bool
+	notesOfMOM  int
 }
 
 func (s *session) connectionServices(c call, out *response) bool {
@@ -146,7 +159,8 @@ func (r *RTI) create(c creation, brought modules) {
 		objects: map[uint32]*object{}, named: map[string]*object{},
 		byClass:  map[class]map[uint32]*object{},
 		reserved: map[string]*federate{}, regions: map[uint32]*region{}}
-	r.executions[name] = x
+	x.manager = &federate{handle: &fedpb.Handle{}, switches: switches{provides: true}}
+	x.managed, r.executions[name] = x.manage(nil), x
 	r.noteIgnored(x, model{fom.New()})
 }
 
@@ -185,6 +199,8 @@ func (s *session) join(federation, name, kind string, brought modules) *fedpb.Jo
 		f.clock.Essential = f.provides
 	}
 	x.model, x.federates, s.joined = merged, append(x.federates, f), f
+	f.managed = x.manage(f)
+	x.reportChanges(x.managed)
 	for _, p := range x.points {
 		if p.open {
 			p.announce(f)
@@ -246,18 +262,21 @@ func resignAction(c call) fedpb.ResignAction {
 	return a
 }
 
-func (f *federate) resign(a fedpb.ResignAction) {
-	both := a == fedpb.ResignAction_DELETE_OBJECTS_THEN_DIVEST ||
+func deletes(a fedpb.ResignAction) bool {
+	return a == fedpb.ResignAction_DELETE_OBJECTS || a == fedpb.ResignAction_DELETE_OBJECTS_THEN_DIVEST ||
 		a == fedpb.ResignAction_CANCEL_THEN_DELETE_THEN_DIVEST
-	deletes := both || a == fedpb.ResignAction_DELETE_OBJECTS
+}
+
+func (f *federate) resign(a fedpb.ResignAction) {
+	both := deletes(a) && a != fedpb.ResignAction_DELETE_OBJECTS
 	if !both && a != fedpb.ResignAction_UNCONDITIONALLY_DIVEST_ATTRIBUTES {
 		for _, o := range f.ownObjects() {
-			require(deletes && f.owns(o, fom.PrivilegeHandle), "FederateOwnsAttributes",
+			require(deletes(a) && f.owns(o, fom.PrivilegeHandle), "FederateOwnsAttributes",
 				"the federate owns attributes of %q; resign with DELETE_OBJECTS_THEN_DIVEST", o.name)
 		}
 	}
 	f.rti.note("federate %q resigned from federation %q", f.name, f.x.name)
-	f.leave(deletes)
+	f.leave(deletes(a))
 }
 
 // lose resigns a federate that cannot do so itself. Nobody could take its objects over, so they
@@ -293,6 +312,8 @@ func (f *federate) leave(deletes bool) {
 	for _, g := range x.federates {
 		g.adviseAllClasses()
 	}
+	x.retire(f.managed)
+	x.reportChanges(x.managed)
 	// Its last messages come before the synchronization that its leaving completes.
 	f.clock.Resign()
 	x.dispatch()

@@ -36,7 +36,7 @@ func (s *session) load(c call) (m modules) {
 	require(len(list) <= maxModules, "ErrorReadingFOM", "there are %d modules, and the limit is %d",
 		len(list), maxModules)
 	withMIM, _ := r.(*fedpb.CreateWithMIM)
-	if len(list) == 0 && withMIM == nil {
+	if len(list) == 0 && !c.says("create") {
 		return m
 	}
 	s.rti.parsing.Lock()
@@ -49,6 +49,9 @@ func (s *session) load(c call) (m modules) {
 	}
 	for _, module := range list {
 		m.list = append(m.list, parse(module, "FOM", &room))
+	}
+	if c.says("create") {
+		m.list = append(m.list, fom.Management())
 	}
 	s.rti.locked(func() {
 		if x := s.rti.executions[r.GetFederation()]; x != nil && c.says("join") {
@@ -63,7 +66,7 @@ func (s *session) load(c call) (m modules) {
 func (m modules) onto(base model) model {
 	switch {
 	case len(m.list) == 0:
-		return model{cmp.Or(base.Model, fom.New())}
+		return base
 	case base.Model != m.base:
 		m.merged, m.err = base.With(m.list...)
 	}

@@ -26,6 +26,8 @@ type object struct {
 	turnedOn []uint32
 	// holds counts its views, and a deletion that can be retracted. Without any it is gone.
 	holds int
+	// about is the federate that an object of the MOM describes.
+	about *federate
 }
 
 func (o *object) with(attributes []uint32, tag []byte) *fedpb.Members {
@@ -188,7 +190,9 @@ func (f *federate) checkOwns(o *object, attribute uint32) {
 
 func (f *federate) reportOwner(o *object, set []uint32) {
 	unowned := minus(set, o.owned.members())
-	if owned := minus(set, unowned); len(owned) > 0 {
+	if owned := minus(set, unowned); len(owned) > 0 && o.owner == f.x.manager {
+		f.tell(&fedpb.CallbackRequest_AttributeIsOwnedByRTI{AttributeIsOwnedByRTI: o.with(owned, nil)})
+	} else if len(owned) > 0 {
 		report := &fedpb.MembersWith{Subject: o.handle, Members: fedpb.NewHandleSet(owned...), Other: o.owner.handle}
 		f.tell(&fedpb.CallbackRequest_InformAttributeOwnership{InformAttributeOwnership: report})
 	}
@@ -231,9 +235,20 @@ func (f *federate) request(objects []*object, where placement, tag []byte) {
 			return slices.ContainsFunc(where[a], func(r *region) bool { return r.meets(o.regions[a]) })
 		})
 		if len(set) > 0 && o.owner != f {
-			o.owner.tell(&fedpb.CallbackRequest_ProvideAttributeValueUpdate{
-				ProvideAttributeValueUpdate: o.with(set, tag)})
+			if v := f.known[o.id]; v != nil {
+				v.hasAsked = true
+			}
+			f.askOwner(o, set, tag)
 		}
+	}
+}
+
+// askOwner has the values of some attributes sent to the federate.
+func (f *federate) askOwner(o *object, set []uint32, tag []byte) {
+	if o.owner != f.x.manager {
+		o.owner.tell(&fedpb.CallbackRequest_ProvideAttributeValueUpdate{ProvideAttributeValueUpdate: o.with(set, tag)})
+	} else if v := f.known[o.id]; v != nil {
+		f.reflect(v, set, false)
 	}
 }
 

@@ -26,6 +26,8 @@ type monkey struct {
 	known  map[string]map[uint32]bool
 	log    []byte
 	serial uint64
+	// galt is the last GALT that each federate was told.
+	galt map[string]uint64
 }
 
 func (m *monkey) scramble(message protoreflect.Message) {
@@ -62,6 +64,9 @@ retract $m
 enableTimeRegulation @1; enableTimeConstrained
 nextMessageRequest $t
 flushQueueRequest $t
+queryGALT
+subscribeObjectClassAttributes Federate federateName,timeRegulating,timeManagerState,GALT
+subscribeObjectClassAttributes Federation federatesInFederation
 createRegion X; setRangeBounds $r X 0:5; commitRegionModifications $r; associateRegionsForUpdates $o place/$r
 subscribeObjectClassAttributesWithRegions Bus place/$r true
 subscribeObjectClassDirectedInteractionsUniversally Vehicle Signal
@@ -74,6 +79,7 @@ func (m *monkey) step(who string) {
 	case f == nil:
 		line = "connect; joinFederationExecutionWithName " + who + " test F"
 		delete(m.known, who)
+		delete(m.galt, who)
 	case m.rng.IntN(300) == 0:
 		m.do("%s crashes", who)
 		return
@@ -111,6 +117,15 @@ func (m *monkey) send(who string, request *fedpb.CallRequest) {
 	}
 	if serial, ok := out.Retraction.GetValue().Uint64(); ok {
 		m.serial = serial
+	}
+	if galt, ok := out.Bound.GetValue().Uint64(); ok && request.GetQueryGALT() != nil {
+		if galt < m.galt[who] {
+			m.Fatalf("the GALT of %s has fallen from %d to %d", who, m.galt[who], galt)
+		}
+		m.galt[who] = galt
+	}
+	if request.GetResignFederationExecution() != nil {
+		delete(m.galt, who)
 	}
 	if r := request.GetLocalDeleteObjectInstance(); r != nil {
 		remove(m.known, who, r.Subject.ID())
@@ -154,8 +169,8 @@ func (m *monkey) finish() {
 			}
 		}
 		declared := len(f.defaults)
-		for id := range uint32(8) {
-			k := class{id >= 4, id % 4}
+		for id := range uint32(32) {
+			k := class{id >= 16, id % 16}
 			declared += len(f.published[k].members()) + len(f.directs[k]) + len(f.heeds[k])
 			for _, i := range f.subscribed[k] {
 				declared += len(i)
@@ -166,20 +181,21 @@ func (m *monkey) finish() {
 			m.Fatalf("%s is charged %d entries for %d", f.name, f.entries, declared)
 		}
 	}
+	remove(m.x.byClass, m.x.managed.class, m.x.managed.id)
 	if x := m.x; len(x.objects)+len(x.byClass)+len(x.named)+len(x.reserved)+len(x.regions)+len(x.updateRegions)+len(x.points) > 0 {
 		m.Fatalf("left behind: %+v", x)
 	}
 }
 
 func TestRandomCallsKeepCausalityAndLeaveNothingBehind(t *testing.T) {
-	seeds := uint64(12)
-	if !tier.IsSlow() {
-		seeds = 1
+	usual := uint64(1)
+	if tier.IsSlow() {
+		usual = 12
 	}
-	for seed := range seeds {
+	for seed, end := tier.Seeds(usual); seed < end; seed++ {
 		var logs [2][]byte
 		for i := range logs {
-			m := &monkey{stage: newStage(t), rng: rand.New(rand.NewPCG(seed, 0)), known: map[string]map[uint32]bool{}}
+			m := &monkey{stage: managedStage(t), galt: map[string]uint64{}, rng: rand.New(rand.NewPCG(seed, 0)), known: map[string]map[uint32]bool{}}
 			m.x = m.rti.executions["F"]
 			for range 2000 {
 				m.step(string("abc"[m.rng.IntN(3)]))

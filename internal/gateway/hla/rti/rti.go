@@ -20,8 +20,9 @@ type Options struct {
 	Notify func(string)
 	// AutoProvide is asked about each federate that joins, and must not call the RTI. If it agrees,
 	// the federate is asked for the attributes of its objects whenever they come into anybody's
-	// scope, whatever the FOM's switch says. It is also essential, as package timing has it: it is
-	// never resigned for lagging, and must enable asynchronous delivery.
+	// scope, whatever the FOM's switch says. Its updates without a time are answers, which reach
+	// only those who have asked or have no values yet. It is also essential, as package timing has
+	// it: it is never resigned for lagging, and must enable asynchronous delivery.
 	AutoProvide func(federation, federate string) bool
 }
 
@@ -136,7 +137,7 @@ func (s *session) Call(request *fedpb.CallRequest) {
 				out = &response{Exception: e}
 			}
 		}
-		if f != nil {
+		if f = cmp.Or(f, s.joined); f != nil {
 			f.x.drain()
 		}
 		s.out.Respond(out)

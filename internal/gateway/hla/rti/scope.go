@@ -21,6 +21,11 @@ type view struct {
 	// removal has arrived in receive order, and waits for what is queued.
 	removal   *delivery
 	forgotten bool
+	// hasValues says that an update was sent. hasAsked says that the federate has since requested
+	// one, or subscribed to more. Both decide who gets the answers of Options.AutoProvide.
+	hasValues, hasAsked bool
+	// reflected has the last values that were sent of an object of the MOM.
+	reflected map[uint32][]byte
 }
 
 func (f *federate) view(h *fedpb.Handle) *view {
@@ -33,6 +38,9 @@ func (f *federate) view(h *fedpb.Handle) *view {
 
 func (f *federate) learn(o *object, k class) *view {
 	v := &view{object: o, class: k}
+	if o.owner == f.x.manager {
+		v.reflected = map[uint32][]byte{}
+	}
 	f.known[o.id], f.knownAs[o.name] = v, v
 	o.holds++
 	return v
@@ -57,10 +65,10 @@ func (x *execution) review(o *object) {
 }
 
 // review brings the federate's scope of an object up to date, and lets it discover the object
-// once anything is in scope.
-func (f *federate) review(o *object) {
+// once anything is in scope. It reports whether the scope has grown.
+func (f *federate) review(o *object) bool {
 	if o.owner == f {
-		return
+		return false
 	}
 	v, k := f.known[o.id], o.class
 	if v != nil {
@@ -74,9 +82,9 @@ func (f *federate) review(o *object) {
 	provides := o.owner != nil && o.owner.provides
 	if v == nil {
 		if len(scope) == 0 {
-			return
+			return false
 		}
-		v, provides = f.learn(o, k), provides || f.x.enabled("autoProvide")
+		v, provides = f.learn(o, k), provides || f.x.autoProvides()
 		found := &fedpb.Discover{Subject: o.handle, Class: fedpb.NewHandle(k.id), Name: o.name, Producer: o.owner.handle}
 		f.tell(&fedpb.CallbackRequest_DiscoverObjectInstance{DiscoverObjectInstance: found})
 	}
@@ -90,9 +98,9 @@ func (f *federate) review(o *object) {
 		f.tell(&fedpb.CallbackRequest_AttributesInScope{AttributesInScope: o.with(came, nil)})
 	}
 	if len(came) > 0 && provides {
-		o.owner.tell(&fedpb.CallbackRequest_ProvideAttributeValueUpdate{
-			ProvideAttributeValueUpdate: o.with(came, nil)})
+		f.askOwner(o, came, nil)
 	}
+	return len(came) > 0
 }
 
 // meets reports whether what is sent with these regions is subscribed to.

@@ -161,10 +161,12 @@ func (f *federate) sendUpdate(o *object, m *message) timing.Retraction {
 	if len(m.parts) == 0 {
 		return 0
 	}
+	isAnswer := f.provides && !m.timed
 	for _, g := range f.x.federates {
-		if v := g.known[o.id]; v != nil && len(v.scope) > 0 {
+		if v := g.known[o.id]; v != nil && len(v.scope) > 0 && (!isAnswer || v.hasAsked || !v.hasValues) {
 			if d := (&delivery{message: m, to: g, view: v, scope: v.scope}); d.wanted() {
 				m.add(d)
+				v.hasValues, v.hasAsked = true, v.hasAsked && !isAnswer
 			}
 		}
 	}
@@ -196,7 +198,14 @@ func (f *federate) interact(c call, values *fedpb.ValueMap, regions []*region) t
 			}
 		}
 	}
-	return f.send(m)
+	serial := f.send(m)
+	if name, isManaged := x.managedName(sent); isManaged {
+		// The call succeeds, as the standard has it: its target may have resigned a moment ago.
+		if e := try(func() { f.obey(sent, name, values.GetValues()) }); e != nil {
+			f.noteOfMOM("has sent %s in vain: %s", name, e.Details)
+		}
+	}
+	return serial
 }
 
 func (f *federate) direct(r *fedpb.SendDirected, m *message) timing.Retraction {

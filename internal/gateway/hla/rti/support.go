@@ -88,7 +88,8 @@ func (f *federate) supportServices(c call, out *response) bool {
 		out.Number = x.askedClass(c).id
 	case "normalizeObjectInstanceHandle":
 		out.Number = c.subject().ID()
-		require(0 < out.Number && out.Number <= x.lastObject, "InvalidObjectInstanceHandle",
+		isManaged := firstManaged <= out.Number && out.Number <= firstManaged+x.lastFederate
+		require(0 < out.Number && out.Number <= x.lastObject || isManaged, "InvalidObjectInstanceHandle",
 			"no object has had the handle %d", out.Number)
 	default:
 		return false

@@ -34,6 +34,13 @@ func (m model) initialSwitches() switches {
 	return s
 }
 
+func (x *execution) autoProvides() bool {
+	if x.autoProvide != nil {
+		return *x.autoProvide
+	}
+	return x.enabled("autoProvide")
+}
+
 func (f *federate) switchServices(c call, out *response) bool {
 	// access gets or sets a switch, and reports whether that turns it on.
 	access := func(value *bool) bool {
@@ -69,7 +76,7 @@ func (f *federate) switchServices(c call, out *response) bool {
 	case "setAutomaticResignDirective":
 		f.whenLost = resignAction(c)
 	case "getAutoProvideSwitch":
-		out.Flag = f.x.enabled("autoProvide")
+		out.Flag = f.x.autoProvides()
 	case "getAdvisoriesUseKnownClassSwitch", "getNonRegulatedGrantSwitch":
 		out.Flag = true
 	case "getServiceReportingSwitch", "getExceptionReportingSwitch", "getSendServiceReportsToFileSwitch",
@@ -77,7 +84,7 @@ func (f *federate) switchServices(c call, out *response) bool {
 		out.Flag = false
 	case "setServiceReportingSwitch", "setExceptionReportingSwitch", "setSendServiceReportsToFileSwitch":
 		require(!c.args.(*fedpb.Switch).On, internalError,
-			"%s cannot turn reports on, since simnode has no management object model", c.name)
+			"%s cannot turn reports on, since simnode sends none", c.name)
 	default:
 		return false
 	}

@@ -86,6 +86,12 @@ func optional[T ~uint64](v T, valid bool) *fedpb.Optional {
 // and clears the queues of what nobody wants, which would else end a nextMessageRequest.
 func (x *execution) drain() {
 	for {
+		for _, f := range x.federates {
+			if now := f.profile(); now != f.reported {
+				f.reported = now
+				x.reportChanges(f.managed)
+			}
+		}
 		x.dispatch()
 		i := slices.IndexFunc(x.federates, func(f *federate) bool { return f.stale || f.overflowed })
 		if i < 0 {

@@ -1,0 +1,93 @@
+package hla
+
+import (
+	"encoding/binary"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/simnode/simnode/internal/gateway/hla/fedpb"
+)
+
+// answered waits, without advancing, for values in receive order, and compares those.
+func (p *peer) answered(c *class, want string) {
+	p.t.Helper()
+	list := p.until("reflectAttributeValues")
+	if got := showValues(c, list[len(list)-1].GetReflectAttributeValues().Values.Values); got != " "+want {
+		p.t.Errorf("got%s, want %s", got, want)
+	}
+}
+
+func (p *peer) asynchronous() *peer {
+	p.do(&fedpb.CallRequest_EnableAsynchronousDelivery{EnableAsynchronousDelivery: &fedpb.Empty{}})
+	return p
+}
+
+func (p *peer) requests(c *class) {
+	p.do(&fedpb.CallRequest_RequestClassAttributeValueUpdate{RequestClassAttributeValueUpdate: &fedpb.Members{
+		Subject: fedpb.NewHandle(c.handle), Members: fedpb.NewHandleSet(c.handles...)}})
+}
+
+func TestObjectsComeBeforeTheStartPointAndTimeZeroStaysOpen(t *testing.T) {
+	t.Parallel()
+	x := start(t, "")
+	p := x.join("a").asynchronous()
+	p.do(&fedpb.CallRequest_RegisterFederationSynchronizationPoint{RegisterFederationSynchronizationPoint: &fedpb.Point{Label: "populated"}})
+	boat := p.watches("SimnodeEntity.boat", "Name", "Side", "Position")
+	p.answered(boat, "Name=Tern Side=blue Position=0")
+	p.requests(boat)
+	p.answered(boat, "Name=Tern Side=blue Position=0")
+	heard := p.receives("SimnodeRow.heard", "Time")
+	p.say(0, 1)
+	p.do(&fedpb.CallRequest_SynchronizationPointAchieved{SynchronizationPointAchieved: &fedpb.PointAchieved{Label: "populated", Successfully: true}})
+	p.expect(p.goTo(2.5), "1: Name=Tern Side=blue Position=10; 1: Time=0; 2: Position=20", boat, heard)
+	x.end(p)
+}
+
+func TestLateJoinerThatHoldsTheRunIsAnsweredAndNobodyElse(t *testing.T) {
+	t.Parallel()
+	x := start(t, "")
+	early := x.join("early").asynchronous()
+	early.answered(early.watches("SimnodeEntity.boat", "Position"), "Position=0")
+	early.goTo(3.5)
+	late := x.join("late").asynchronous()
+	boat := late.watches("SimnodeEntity.boat", "Position")
+	late.answered(boat, "Position=30")
+	late.answered(late.watches("SimnodeEntity.tower", "Name"), "Name=Tower") // which was not read so far
+	late.requests(boat)
+	late.answered(boat, "Position=30")
+	late.ask(11)
+	if slices.ContainsFunc(early.goTo(11), func(c *fedpb.CallbackRequest) bool { return c.GetReflectAttributeValues() != nil }) {
+		t.Error("a federate got the answer to another")
+	}
+	x.end(early, late)
+}
+
+func TestTrackThatBeginsLaterIsNoObjectAtTheStart(t *testing.T) {
+	t.Parallel()
+	o := optionsFor(t, "model: platforms\nend: 5 s\ntemplates: {ship: {}}\nplatforms: [{template: ship, tracks: t.csv}]\n")
+	must(t, os.WriteFile(filepath.Join(filepath.Dir(o.File), "t.csv"),
+		[]byte("id,time,x,y\nlate,2.5,7,0\nlate,9,7,0\nearly,0,3,0\nearly,9,3,0\n"), 0o666))
+	x := startWith(t, o, patient)
+	p := x.join("a")
+	ship := p.watches("SimnodeEntity.ship", "Position")
+	p.expect(p.goTo(6), "+early; 1: Position=3; +late; 3: Position=7", ship)
+	x.end(p)
+}
+
+func TestRunStartsWithoutAFederateThatTheMOMHasResigned(t *testing.T) {
+	t.Parallel()
+	x := start(t, "")
+	dead, p := x.join("dead"), x.join("a")
+	resign := p.sends("HLAmanager.HLAfederate.HLAservice.HLAresignFederationExecution", "HLAfederate", "HLAresignAction")
+	h := p.do(&fedpb.CallRequest_GetFederateHandle{GetFederateHandle: &fedpb.Name{Name: "dead"}}).Handle
+	must(t, p.interact(resign, p.at(0), append(binary.BigEndian.AppendUint32(nil, 4), h.Data...), []byte{0, 0, 0, 4}))
+	p.goTo(11)
+	dead.until("federateResigned")
+	dead.client.Close()
+	if x.end(p); strings.Contains(x.said, "does not use") {
+		t.Error("the run has complained of the interaction")
+	}
+}
