@@ -17,10 +17,13 @@ type Computed[S any] struct {
 	Withheld string
 	// Unit, such as "m", lets breakpoints and filters compare the attribute with "3 km".
 	Unit string
+	// Unlisted keeps it out of all lists, so that only those who know its name read it.
+	Unlisted bool
 }
 
 type computed struct {
 	name, withheld, unit string
+	unlisted             bool
 	read                 func(id EntityID, state unsafe.Pointer, now Time) float64
 }
 
@@ -31,7 +34,7 @@ func DefineAttributes[S any](k Kind[S], list ...Computed[S]) {
 	info := k.b.prog.Kinds[k.id]
 	info.Style.computed = make([]computed, len(list))
 	for i, a := range list {
-		c, read := computed{name: a.Name, withheld: a.Withheld, unit: a.Unit}, a.Read
+		c, read := computed{name: a.Name, withheld: a.Withheld, unit: a.Unit, unlisted: a.Unlisted}, a.Read
 		if a.Name == "" || (read == nil) == (a.Withheld == "") {
 			k.b.faultf("attribute %q of kind %s needs a name, and either Read or Withheld", a.Name, info.Name)
 		}
@@ -45,7 +48,7 @@ func DefineAttributes[S any](k Kind[S], list ...Computed[S]) {
 // appendComputed appends the attributes of DefineAttributes.
 func (k *KindInfo) appendComputed(list []Attribute) []Attribute {
 	for _, c := range k.Style.computed {
-		if c.read != nil {
+		if c.read != nil && !c.unlisted {
 			list = append(list, Attribute{c.name, false, func(unsafe.Pointer) float64 { return math.NaN() }, c.unit})
 		}
 	}

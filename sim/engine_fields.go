@@ -2,6 +2,7 @@ package sim
 
 import (
 	"fmt"
+	"math"
 	"reflect"
 	"slices"
 	"strings"
@@ -87,7 +88,10 @@ func (p *Program) Attributes(kind uint16) (list []Attribute) {
 func (p *Program) Attribute(kind uint16, name string) (Attribute, bool) {
 	list := p.Attributes(kind)
 	if p.Kinds[kind].Reader(name) != nil {
-		return list[slices.IndexFunc(list, func(a Attribute) bool { return a.Name == name })], true
+		if i := slices.IndexFunc(list, func(a Attribute) bool { return a.Name == name }); i >= 0 {
+			return list[i], true
+		}
+		return Attribute{Name: name, Read: func(unsafe.Pointer) float64 { return math.NaN() }}, true // unlisted
 	}
 	for _, a := range list {
 		if strings.EqualFold(a.Name, name) || strings.EqualFold(a.Name, publicPrefix+name) {

@@ -133,12 +133,12 @@ func (m *model) entity(d *participant.Description) fom.ObjectClass {
 
 func (m *model) entities(d *participant.Description) fom.ObjectClass {
 	base, classes, inlets := m.entity(d), names{}, exchange.Inlets(d)
-	// Position, Side and the existence of the object tell these already.
+	// Position and Side tell these already.
 	told := []string{"position.x", "position.y", "position.z", "position.lon", "position.lat", "position.alt", "x", "y", "z"}
 	if d.Space == "earth" {
 		told = append(told[:6], "longitude", "latitude", "altitude")
 	}
-	if told = append(told, pendingAttribute); len(d.Sides) > 0 {
+	if len(d.Sides) > 0 {
 		told = append(told, "side")
 	}
 	for _, i := range exchange.Kinds(d) {

@@ -20,7 +20,7 @@ const maxRead = 190
 const maxReserved = 100_000
 
 // pendingAttribute is 1 for a platform whose recorded track has yet to begin.
-const pendingAttribute = "track.pending"
+const pendingAttribute = "pending(track)"
 
 // objects keeps an object for each published entity of the kinds that have subscribers.
 type objects struct {
