@@ -1,47 +1,21 @@
 package scenario
 
 import (
-	"regexp"
-	"strings"
 	"time"
 
 	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/sim"
 )
 
-// Groups: date, hours and minutes, seconds, half of the day, zone.
-var datePattern = regexp.MustCompile(`^(\d{4}-\d\d-\d\d)(?:[T ](\d\d?:\d\d)(:\d\d(?:[.,]\d{1,9})?)?` +
-	`(?: ?((?i:[ap]\.?m\.?)))? ?(Z|UTC|[-+]\d\d(?::?\d\d)?)?)?$`)
-
-// parseDate parses an ISO 8601 date with an optional time. A date without a UTC offset takes that
-// of the scenario's start, or else UTC, so that the machine's time zone cannot affect results.
+// parseDate parses a date with an optional time. A date without a UTC offset takes that of the
+// scenario's start, or else UTC, so that the machine's time zone cannot affect results.
 func (c *calendar) parseDate(text string) (time.Time, bool) {
-	if len(text) < len(time.DateOnly) || text[4] != '-' {
-		return time.Time{}, false
+	offset := "+0000"
+	if c.given && c.start.Location() != time.UTC {
+		offset = c.start.Format("-0700")
 	}
-	g := datePattern.FindStringSubmatch(text)
-	if g == nil {
-		return time.Time{}, false
-	}
-	clock, zone := "00:00:00", "+0000"
-	if c.given && g[5] == "" {
-		zone = c.start.Format("-0700")
-	}
-	if g[2] != "" {
-		clock = g[2] + g[3]
-		if g[3] == "" {
-			clock += ":00"
-		}
-	}
-	if strings.ContainsAny(g[5], "+-") {
-		zone = (strings.ReplaceAll(g[5], ":", "") + "00")[:len(zone)]
-	}
-	layout := time.DateTime
-	if g[4] != "" {
-		layout, clock = "2006-01-02 3:04:05pm", clock+fold(g[4])
-	}
-	t, err := time.ParseInLocation(layout+"-0700", g[1]+" "+clock+zone, time.UTC)
-	return t, err == nil
+	date, _, ok := quantity.ParseDate(text, offset)
+	return date, ok
 }
 
 func formatDate(t time.Time) string {
@@ -94,12 +68,11 @@ func (l *loader) readStart() {
 		return
 	}
 	text, ok := l.text(e, "start")
-	start, valid := new(calendar).parseDate(text)
+	start, zoned, valid := quantity.ParseDate(text, "+0000")
 	if ok && !valid {
 		l.add(e.Value.At, "start", faultf(quantity.DateHelp, "%s is not a date", quote(text)))
 	}
-	l.calendar = calendar{start: start, known: valid, given: valid}
-	l.calendar.zoned = valid && datePattern.FindStringSubmatch(text)[5] != ""
+	l.calendar = calendar{start: start, known: valid, given: valid, zoned: valid && zoned}
 }
 
 // parseEnd reads the end as a duration, a time of day or a date.

@@ -6,6 +6,7 @@ import (
 	"path"
 	"path/filepath"
 	"reflect"
+	"slices"
 	"strings"
 
 	"github.com/simnode/simnode/scenario/internal/yamltree"
@@ -99,19 +100,29 @@ type Table struct {
 }
 
 // Table reads the table that v names. The fields of row have the tags that sim.Define describes.
-func (v Node) Table(row reflect.Type) (Table, bool) {
+func (v Node) Table(row reflect.Type) (Table, bool) { return v.table(row, false) }
+
+// Recording is Table for what a receiver or logger wrote. An optional cell that cannot be read, or
+// stands for no value, counts as empty, and any other row that cannot be read is left out. Both
+// get a warning. The table is refused if most of its rows, or most of a column, cannot be read.
+func (v Node) Recording(row reflect.Type) (Table, bool) { return v.table(row, true) }
+
+func (v Node) table(row reflect.Type, recorded bool) (Table, bool) {
 	declared, err := newField(reflect.StructField{Name: "Table", Type: reflect.SliceOf(row), Tag: `table:"yes"`}, "param")
 	if err != nil {
 		v.Errorf(modelBugHelp, "%v", err)
 		return Table{}, false
 	}
-	d := v.doc
-	f := v.read(declared.typ, maxTable, func(name string, data []byte, f *parsedFile) bool {
+	d, key := v.doc, declared.typ
+	if recorded {
+		key = reflect.PointerTo(key)
+	}
+	f := v.read(key, maxTable, func(name string, data []byte, f *parsedFile) bool {
 		var problems problemList
 		defer d.adopt(&problems)
 		d.update(func() { f.calendar = d.calendar })
 		r := newTableReader(declared, v.path, d.files.shown(name), bytes.NewReader(data), &problems)
-		r.calendar = &f.calendar
+		r.calendar, r.recorded = &f.calendar, recorded
 		rows := r.read()
 		f.value = Table{Rows: rows, file: r.tableFile()}
 		return problems.count == 0
@@ -134,6 +145,12 @@ func (v Node) Table(row reflect.Type) (Table, bool) {
 func (t Table) Has(column string) bool {
 	_, ok := t.file.headings[column]
 	return ok
+}
+
+// Missing reports whether a recording has a column, but no value for it in a row, counted from 0.
+func (t Table) Missing(row int, column string) bool {
+	_, missing := slices.BinarySearch(t.file.missing[column], row)
+	return missing
 }
 
 // Cell returns a single value at the place of a row, counted from 0, for reports.

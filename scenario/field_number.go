@@ -50,7 +50,7 @@ func numberHelp(text string) string {
 		{`%$`, "a percentage is read as a fraction, and only where there is no unit"},
 		{`\p{Sc}`, "write the number without the currency sign"},
 		{`^\d+:\d\d`, `a clock time is a duration, written as in "1:30:00"`},
-		{`^\d{4}-\d\d-\d\d`, "dates are read only as times, in a column that holds nothing else"},
+		{`^\d{4}[-/]\d\d[-/]\d\d`, "dates are read only as times, in a column that holds nothing else"},
 		{`^\d+[/.]\d+[/.]\d+ \d+:\d\d|^\d\d? \pL{3,} \d{4}`, "write a date as 2024-01-31 06:00"},
 		{`^\d+[-/]\d+[-/]\d+|^\d\d?\.\d\d?\.\d+$|^\d\d?(-|\. )[A-Z]\pL\pL$`, "this looks like a date: write it as 2024-01-31, unless a spreadsheet made it of a number"},
 		{`°\s*(\d|\p{Lu}$)`, `write a coordinate as -34.6, 34.6 S or 34°36'12"S`},

@@ -258,7 +258,7 @@ func durationSchema() object {
 }
 
 func dateSchema() object {
-	return object{"type": "string", "pattern": datePattern.String(), "examples": []string{"2024-01-31", "2024-01-31 06:00"}}
+	return object{"type": "string", "pattern": quantity.DatePattern, "examples": []string{"2024-01-31", "2024-01-31 06:00"}}
 }
 
 func lengthsSchema(doc string) object {

@@ -30,6 +30,8 @@ type tableFile struct {
 	lines rowLines
 	// headings holds the place of each declared column that has values.
 	headings map[string]place
+	// missing holds column.missing by the column's name.
+	missing map[string][]int
 }
 
 // bindTable reads the table that n names.
@@ -75,8 +77,9 @@ func (l *loader) openTable(f *field, path string, n *node) (*tableReader, io.Clo
 
 // tableFile returns the positions of what has been read.
 func (t *tableReader) tableFile() *tableFile {
-	table := &tableFile{t.file, t.lines, map[string]place{}}
+	table := &tableFile{t.file, t.lines, map[string]place{}, map[string][]int{}}
 	for _, c := range t.columns {
+		table.missing[c.name] = c.missing
 		if c.at >= 0 && t.hasValues[c.at] {
 			table.headings[c.name] = t.place(t.header[c.at].Line, t.header[c.at].Column)
 		}
@@ -98,6 +101,10 @@ type tableReader struct {
 	// ofPoints is set for a sweep's table of points. A column that it lacks has no default, and one
 	// that it has cannot be empty.
 	ofPoints bool
+	// recorded is set for a recording; see Node.Recording.
+	recorded bool
+	// oddRows counts the rows of a recording that cannot be read.
+	oddRows oddCells
 	// stream is the text of a streamed table, which is read in place of input.
 	stream *textStream
 	// problemCount counts the table's problems, listed or not.
@@ -175,13 +182,13 @@ func (t *tableReader) read() reflect.Value {
 func (t *tableReader) readRows(typ reflect.Type, take func(reflect.Value)) {
 	value := reflect.New(typ).Elem()
 	t.eachRow(func(row []cell) bool {
-		ok := !t.isSummary(row) && t.readRow(row, value)
+		ok := t.recorded && t.readRecorded(row, value) || !t.recorded && !t.isSummary(row) && t.readRow(row, value)
 		if ok {
 			take(value)
 		}
 		return ok
 	})
-	if t.problemCount == 0 {
+	if t.reportOdd(); t.problemCount == 0 {
 		t.warnOfTable()
 	}
 }
@@ -202,7 +209,12 @@ func (t *tableReader) eachRow(read func([]cell) bool) {
 	for {
 		t.nextLine = t.scanner.Line
 		row, err := t.scanner.Next(buffer)
-		if err != nil {
+		// A misplaced quote that takes further lines with it is more than one odd row.
+		if err != nil && t.recorded && t.scanner.Line == err.Line && *err.Flaw == *csvtext.MisplacedQuote() {
+			t.count++
+			t.oddRows.note(cell{Line: err.Line, Column: err.Column}, err.Flaw)
+			continue
+		} else if err != nil {
 			t.problem(err.Line, err.Column, "", err.Flaw)
 			continue
 		}
@@ -274,40 +286,62 @@ func (t *tableReader) readRow(row []cell, to reflect.Value) bool {
 
 // accepts counts a data row, and reports whether its cells line up with their headings.
 func (t *tableReader) accepts(row []cell) bool {
+	fault := t.countRow(row)
+	if fault != nil {
+		t.problem(row[0].Line, 1, "", fault)
+	}
+	return fault == nil
+}
+
+// countRow is accepts, but leaves the fault to its caller.
+func (t *tableReader) countRow(row []cell) *fault {
 	t.count++
 	if fault := t.checkWidth(row); fault != nil {
-		t.problem(row[0].Line, 1, "", fault)
-		return false
+		return fault
 	}
 	for i, c := range row[:min(len(row), len(t.header))] {
 		t.hasValues[i] = t.hasValues[i] || c.Text != ""
 	}
-	return true
+	return nil
 }
 
 // readCell returns the value of a column in a row. It is invalid if the cell has a problem, or
 // leaves the column its zero value.
 func (t *tableReader) readCell(c *column, row []cell) reflect.Value {
-	at := c.in(row)
+	v, at, fault := t.parseCell(c, row)
+	switch {
+	case fault == nil:
+	case at != c.in(row):
+		t.problem(at.Line, at.Column, "", fault)
+	case c.osmSpeed:
+		c.odd.note(at, faultf(`expected km/h as in 50, or "30 mph"`, "%s is not one speed limit", quote(at.Text)))
+	default:
+		t.cellProblem(c, row, fault)
+	}
+	return v
+}
+
+// parseCell is readCell, but leaves the fault to its caller. at is the cell, or the place of a
+// misplaced quote in it.
+func (t *tableReader) parseCell(c *column, row []cell) (_ reflect.Value, at cell, _ *fault) {
+	at = c.in(row)
 	// Tab-separated files commonly have no quoting at all, and in an angle a quote marks seconds.
 	if i := strings.IndexByte(at.Text, '"'); i >= 0 && !at.Quoted && t.scanner.Separator != '\t' && c.measure.Dimension != quantity.Angle {
-		t.problem(at.Line, at.Column+i, "", csvtext.MisplacedQuote())
-		return reflect.Value{}
+		return reflect.Value{}, cell{Line: at.Line, Column: at.Column + i}, csvtext.MisplacedQuote()
 	}
 	v, fault := t.value(c, at.Text)
 	if fault == nil {
 		fault = c.unique(v, at, row[0].Line, t.scanner.LineWord())
 	}
 	if fault != nil {
-		t.cellProblem(c, row, fault)
-		return reflect.Value{}
+		return reflect.Value{}, at, fault
 	}
 	if v.IsValid() && !c.isMissing(at.Text) {
 		c.total += magnitude(v)
 		c.subtotal += magnitude(v)
 		t.noteAssumptions(c, at, v)
 	}
-	return v
+	return v, at, nil
 }
 
 // cellProblem reports a bad cell along with its likely cause.

@@ -32,6 +32,14 @@ type column struct {
 	percents warnedCells
 	// nonPercents counts the non-zero cells without a percent sign.
 	nonPercents warnedCells
+	// odd counts the cells that cannot be read, and count as empty.
+	odd oddCells
+	// notAvailable counts the cells of a recording that stand for no value.
+	notAvailable warnedCells
+	// missing lists the rows of a recording that have no value in the column.
+	missing []int
+	// osmSpeed is set for the column maxspeed of OpenStreetMap, which also holds lists and words.
+	osmSpeed bool
 	// dated is set if the cells are dates.
 	dated bool
 	// seen holds the line of each value of a key column.

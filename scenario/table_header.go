@@ -138,6 +138,9 @@ func (t *tableReader) readHeader(start csvtext.Scanner) bool {
 		t.scanner.Separator, t.body.Separator = '\t', '\t'
 	}
 	for _, c := range t.columns {
+		if c.osmSpeed = c.at >= 0 && t.header[c.at].Text == "maxspeed" && slices.Contains(c.also, "maxspeed"); c.osmSpeed && c.unit == "" {
+			c.unit = "km/h"
+		}
 		c.unitAssumed = c.unit == "" && !c.impliesUnit()
 		if c.at < 0 && !t.ofPoints {
 			t.checkAbsent(c)
@@ -259,6 +262,9 @@ func (t *tableReader) checkAbsent(c *column) {
 	}
 	if len(c.also) > 0 {
 		rename += "it may also be called " + strings.Join(c.also, ", ") + "; "
+	}
+	if c.isPlaneAxis() && slices.ContainsFunc(t.header, func(h cell) bool { return hasWord(h.Text, "lat", "latitude") }) {
+		rename = "the table has degrees, but these positions are in metres: " + degreesHelp + "; "
 	}
 	if required {
 		t.problem(t.header[0].Line, 1, c.name, faultf(rename+t.headerHelp(), "the table has no column %q", c.name))

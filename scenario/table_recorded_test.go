@@ -78,9 +78,9 @@ func TestTimeStampsMayBeUnixTimesAndLieBeforeTheStart(t *testing.T) {
 		t.Fatal(err)
 	}
 	var r problemList
-	reader := newTableReader(f, "rows", "t.csv", strings.NewReader("time\n2020-06-29T23:59:58Z\n1593475201.25\n1593475199500\n"), &r)
+	reader := newTableReader(f, "rows", "t.csv", strings.NewReader("time\n2020-06-29T23:59:58Z\n1593475201.25\n1593475199500\n\"1593475202,5\"\n1593475203000.0\n"), &r)
 	reader.calendar = &calendar{start: time.Date(2020, 6, 30, 0, 0, 0, 0, time.UTC), known: true, given: true, zoned: true}
-	want := []stamped{{-2 * sim.Second}, {1250 * sim.Millisecond}, {-500 * sim.Millisecond}}
+	want := []stamped{{-2 * sim.Second}, {1250 * sim.Millisecond}, {-500 * sim.Millisecond}, {2500 * sim.Millisecond}, {3 * sim.Second}}
 	if got := reader.read().Interface(); !reflect.DeepEqual(got, want) || !reflect.DeepEqual(r, problemList{}) {
 		t.Errorf("got %v, %+v", got, r)
 	}

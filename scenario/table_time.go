@@ -41,31 +41,35 @@ func (t *tableReader) findDates() {
 }
 
 // earliestDate returns the earliest date in a column. found is false unless the column has dates
-// and no other values.
+// and no other values or, in a recording, no more other values than dates.
 func (t *tableReader) earliestDate(c *column) (earliest time.Time, found bool) {
+	lead := 0
 	for row := range t.rows {
 		text := strings.TrimSpace(c.in(row).Text)
 		if c.isMissing(text) {
 			continue
 		}
 		date, ok := t.parseDate(c, text)
-		if !ok && !quantity.LooksLikeDate(text) {
+		if ok || quantity.LooksLikeDate(text) {
+			lead++
+		} else if lead--; !t.recorded {
 			return earliest, false
 		}
 		if ok && (!found || date.Before(earliest)) {
 			earliest, found = date, true
 		}
 	}
-	return earliest, found
+	return earliest, found && lead >= 0
 }
 
 // unixTime matches the seconds or milliseconds since 1970 of a date from 2001 to 2096.
-var unixTime = regexp.MustCompile(`^([1-3]\d{9})(?:\.(\d{1,9})|(\d{3}))?$`)
+var unixTime = regexp.MustCompile(`^([1-3]\d{9})(?:[.,](\d{1,9})|(\d{3})(?:[.,]0+)?)?$`)
 
 // parseDate reads a date or, in a column of time stamps, a Unix time.
 func (t *tableReader) parseDate(c *column, text string) (time.Time, bool) {
 	if date, ok := t.calendar.parseDate(text); ok || c.time != timeStamp {
-		return date, ok
+		// Programs write the first or the last of all years where they have no date.
+		return date, ok && !(t.recorded && (date.Year() <= 1 || date.Year() == 9999))
 	}
 	return parseUnixTime(text)
 }

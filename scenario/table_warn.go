@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"fmt"
+	"math"
 	"reflect"
 	"slices"
 	"strings"
@@ -67,12 +68,40 @@ func (t *tableReader) warnOfTable() {
 				quote(c.nonPercents.first.Text), quote(c.percents.first.Text)))
 		}
 	}
+	t.warnOfDegrees()
 	unused, timed := t.checkTimelines(t.unusedColumns())
 	t.warnOfColumns(unused)
 	// In a table of one column, an empty line is an empty cell.
 	if t.gaps.count > 0 && (t.field.step > 0 && !timed || len(t.header) == 1) {
 		t.warnOf(t.gaps, "", faultf("fill in the missing value, or remove the line",
 			"this empty row is skipped, which moves the later rows up"))
+	}
+}
+
+const degreesHelp = "project them to metres, or give them as lat and lon where the model takes positions on the earth"
+
+func (f *field) isPlaneAxis() bool { return (f.name == "x" || f.name == "y") && f.measure.Name == "m" }
+
+// warnOfDegrees warns if the columns x and y have no unit, and hold what may well be longitudes and
+// latitudes: numbers up to 180, not all of them whole.
+func (t *tableReader) warnOfDegrees() {
+	axes := slices.DeleteFunc(slices.Clone(t.columns), func(c *column) bool { return !c.isPlaneAxis() || c.bare.count == 0 })
+	if len(axes) != 2 {
+		return
+	}
+	fractions := false
+	for row := range t.rows {
+		for _, c := range axes {
+			v, _ := t.value(c, c.in(row).Text)
+			if x := math.Abs(magnitude(v)); x <= 181 { // AIS has 181 for no position.
+				fractions = fractions || x != math.Floor(x)
+			} else if !c.isMissing(c.in(row).Text) {
+				return
+			}
+		}
+	}
+	if fractions {
+		t.warn(t.header[axes[0].at], axes[0].name, faultf(degreesHelp, "the coordinates look like degrees, but are read as metres"))
 	}
 }
 

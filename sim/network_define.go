@@ -21,16 +21,16 @@ type Edge struct {
 
 // Node is a row of a table of nodes on a plane or torus. It can be embedded like Edge.
 type Node struct {
-	Name string  `col:"name" key:"yes" doc:"name of the node"`
+	Name string  `col:"name" also:"osmid,node_id,id" key:"yes" doc:"name of the node"`
 	X    float64 `col:"x" unit:"m" doc:"position towards the east"`
 	Y    float64 `col:"y" unit:"m" doc:"position towards the north"`
 }
 
 // EarthNode is a row of a table of nodes on the earth. It can be embedded like Edge.
 type EarthNode struct {
-	Name string  `col:"name" key:"yes" doc:"name of the node"`
-	Lat  float64 `col:"lat" unit:"deg" min:"-90 deg" max:"90 deg" doc:"degrees north"`
-	Lon  float64 `col:"lon" unit:"deg" min:"-180 deg" max:"180 deg" doc:"degrees east"`
+	Name string  `col:"name" also:"osmid,node_id,id" key:"yes" doc:"name of the node"`
+	Lat  float64 `col:"lat" also:"latitude,y" unit:"deg" min:"-90 deg" max:"90 deg" doc:"degrees north"`
+	Lon  float64 `col:"lon" also:"longitude,lng,x" unit:"deg" min:"-180 deg" max:"180 deg" doc:"degrees east"`
 }
 
 func (e Edge) edge() Edge               { return e }
@@ -137,7 +137,7 @@ func (n *Network) addEdge(spec *NetworkSpec, i int) error {
 			return badRow(spec.EdgesFrom, i, "the edge from %q to %q leads nowhere: name the %s at each end", e.From, e.To, spec.Noun)
 		case !known && len(spec.Nodes) > 0:
 			return UnknownName(spec.EdgesFrom, i+1, name, slices.Sorted(slices.Values(n.names)),
-				"unknown %s %q: use a name from %s", spec.Noun, name, spec.NodesFrom)
+				"unknown %s %q%s: use a name from %s", spec.Noun, name, n.moreUnknown(spec.Edges[i+1:]), spec.NodesFrom)
 		case !known:
 			node = len(n.names)
 			n.numbers[name], n.names = node, append(n.names, name)
@@ -159,6 +159,21 @@ func (n *Network) addEdge(spec *NetworkSpec, i int) error {
 		n.arcs = append(n.arcs, a)
 	}
 	return nil
+}
+
+// moreUnknown counts, for a message, the edges that name an unknown node.
+func (n *Network) moreUnknown(edges []Edge) string {
+	count := 0
+	for _, e := range edges {
+		_, from := n.numbers[e.From]
+		if _, to := n.numbers[e.To]; !from || !to {
+			count++
+		}
+	}
+	if count == 0 {
+		return ""
+	}
+	return fmt.Sprintf(" (and %d more like it)", count)
 }
 
 // badRow makes the error of the row with index i.

@@ -52,7 +52,6 @@ var (
 	// Groups: weeks, days, hours, minutes, seconds. Years and months have no fixed length.
 	isoDurationPattern = regexp.MustCompile(strings.ReplaceAll(
 		`^P(?:#W)?(?:#D)?(?:T(?:#H)?(?:#M)?(?:#S)?)?$`, "#", "("+decimalPattern+")"))
-	datePrefix = regexp.MustCompile(`^\d{4}-\d\d-\d\d`)
 )
 
 // decimal returns the value of a match of decimalPattern, and 0 for "".
@@ -194,9 +193,3 @@ func (m Measure) Assumption(text string) *flaw.Flaw {
 	}
 	return nil
 }
-
-// DateHelp says how a date is written.
-const DateHelp = `expected an ISO date such as "2024-01-31", "2024-01-31 06:00" or "2024-01-31 06:00-05:00"`
-
-// LooksLikeDate reports whether text starts like a date, valid or not.
-func LooksLikeDate(text string) bool { return datePrefix.MatchString(text) }

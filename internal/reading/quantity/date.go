@@ -1,0 +1,49 @@
+package quantity
+
+import (
+	"cmp"
+	"regexp"
+	"strings"
+	"time"
+)
+
+// DateHelp says how a date is written.
+const DateHelp = `expected an ISO date such as "2024-01-31", "2024-01-31 06:00" or "2024-01-31 06:00-05:00"`
+
+// DatePattern matches the dates that ParseDate reads. Go and Java follow an offset with the name of
+// its zone, which adds nothing. Groups: date, hours and minutes, seconds, half of the day, zone.
+const DatePattern = `^(\d{4}-\d\d?-\d\d?|\d{4}/\d\d?/\d\d?)(?:[Tt ](\d\d?:\d\d)(:\d\d(?:[.,]\d+)?)?(?: ?((?i:[ap]\.?m\.?)))? ?` +
+	`(?:([Zz]|UTC|GMT|(?:UTC|GMT)?[-+]\d\d(?::?\d\d)?)(?: [A-Z][A-Za-z]{2,4}| [-+]\d{2,4}|\[[\w/+-]+\])?(?: m=[-+][\d.]+)?)?)?$`
+
+var (
+	datePattern = regexp.MustCompile(DatePattern)
+	datePrefix  = regexp.MustCompile(`^\d{4}-\d\d-\d\d|^(19|20)\d\d/\d\d?/\d\d?($|[T ]\d)`)
+)
+
+// LooksLikeDate reports whether text starts like a date, valid or not.
+func LooksLikeDate(text string) bool { return datePrefix.MatchString(text) }
+
+// ParseDate reads a date that begins with its year, and may have a time. zoned reports whether the
+// text gives its offset from UTC. Otherwise the date takes offset, which is written as "+0100".
+func ParseDate(text, offset string) (date time.Time, zoned, ok bool) {
+	if len(text) < len("2006/1/2") || text[4] != '-' && text[4] != '/' {
+		return date, false, false
+	}
+	g := datePattern.FindStringSubmatch(text)
+	if g == nil {
+		return date, false, false
+	}
+	if zoned = g[5] != ""; zoned {
+		signed := cmp.Or(strings.TrimLeft(g[5], "ZzUTCGM"), "+00")
+		offset = (strings.ReplaceAll(signed, ":", "") + "00")[:len("+0000")]
+	}
+	if strings.HasSuffix(text, " UTC") && zoned && offset[1:] != "0000" {
+		return date, false, false // The offset and the name disagree.
+	}
+	layout, clock := "2006-1-2 15:04:05", cmp.Or(g[2], "00:00")+cmp.Or(g[3], ":00")
+	if g[4] != "" {
+		layout, clock = "2006-1-2 3:04:05pm", clock+clockSuffix(g[4])
+	}
+	date, err := time.ParseInLocation(layout+"-0700", strings.ReplaceAll(g[1], "/", "-")+" "+clock+offset, time.UTC)
+	return date, zoned, err == nil
+}

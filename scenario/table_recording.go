@@ -1,0 +1,102 @@
+package scenario
+
+import (
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// This file reads a recording: a table that a receiver or logger wrote, in which a few rows are
+// damaged and many values are not available.
+
+// oddCells counts the cells or rows that cannot be read, and are passed over.
+type oddCells struct {
+	warnedCells
+	// fault is that of the first.
+	fault *fault
+}
+
+func (o *oddCells) note(at cell, f *fault) {
+	if o.warnedCells.note(at); o.count == 1 {
+		o.fault = f
+	}
+}
+
+// readRecorded is readRow for a recording.
+func (t *tableReader) readRecorded(row []cell, to reflect.Value) bool {
+	if f := t.countRow(row); f != nil {
+		t.oddRows.note(row[0], f)
+		return false
+	}
+	to.SetZero()
+	var missing []*column
+	for _, c := range t.columns {
+		at := c.in(row)
+		given := !c.isMissing(strings.TrimSpace(at.Text))
+		if given && c.optional && c.kind != textField && t.isNotAvailable(c, at.Text) {
+			c.notAvailable.note(at)
+			row[c.at].Text, given = "", false
+		}
+		v, place, f := t.parseCell(c, row)
+		if f != nil && (!c.optional || c.required) {
+			t.oddRows.note(cell{Line: row[0].Line, Column: place.Column}, c.withNumberHelp(at.Text, f))
+			return false
+		} else if f != nil {
+			c.odd.note(place, c.withNumberHelp(at.Text, f))
+			v, _ = t.value(c, "")
+		}
+		if v.IsValid() {
+			to.FieldByIndex(c.path).Set(v)
+		}
+		if c.at >= 0 && (!given || f != nil) {
+			missing = append(missing, c)
+		}
+	}
+	for _, c := range missing {
+		c.missing = append(c.missing, t.lines.count)
+	}
+	return true
+}
+
+// isNotAvailable reports whether text is how a program, ADS-B or AIS says that there is no value.
+func (t *tableReader) isNotAvailable(c *column, text string) bool {
+	switch text = strings.ToLower(text); text {
+	case "nan", "-nan", "none", "-", "ground":
+		return true
+	}
+	var headings []string
+	switch x, _ := strconv.ParseFloat(strings.Replace(text, ",", ".", 1), 64); x {
+	case 102.3:
+		headings = []string{"sog", "speed"}
+	case 360, -49.6: // MarineCadastre reads the 12 bits of 360 with a sign.
+		headings = []string{"cog", "course"}
+	case 511:
+		headings = []string{"heading", "trueheading", "hdg"}
+	case -128:
+		headings = []string{"rot", "turn", "rateofturn"}
+	default:
+		return false
+	}
+	return hasWord(t.header[c.at].Text, headings...) && slices.ContainsFunc(t.header, func(h cell) bool { return hasWord(h.Text, "mmsi") })
+}
+
+// reportOdd warns of what was passed over. A recording is refused if that is most of its rows, or
+// most of a column.
+func (t *tableReader) reportOdd() {
+	report := func(o oddCells, name, outcome string) {
+		if t.recorded && 2*o.count > t.count {
+			t.problem(o.first.Line, max(o.first.Column, 1), name,
+				faultf(o.fault.Help, "%s (%d of %d rows cannot be read)", o.fault.Text, o.count, t.count))
+		} else if o.count > 0 {
+			t.warnOf(o.warnedCells, name, faultf(o.fault.Help, "%s, so %s", o.fault.Text, outcome))
+		}
+	}
+	report(t.oddRows, "", "this row is not used")
+	for _, c := range t.columns {
+		report(c.odd, c.name, "the cell counts as empty")
+		if c.notAvailable.count > 0 {
+			t.warnOf(c.notAvailable, c.name, faultf("", "%s stands for no value, so the cell counts as empty", quote(c.notAvailable.first.Text)))
+		}
+	}
+}
