@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/geo/geodata"
+	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -18,8 +19,6 @@ const (
 	// defaultMaxSpeed is above the ground speed of any airliner.
 	defaultMaxSpeed = "400 m/s"
 	defaultMaxGap   = "30 min"
-	// noValue stands for an empty cell of a coordinate.
-	noValue = 1e300
 	// noColumn is the heading in columns of one that is not to be read.
 	noColumn = "none"
 )
@@ -110,6 +109,7 @@ func (w *World) tracksOfGPX(b *batch) (f trackFile) {
 		return f
 	}
 	f.warn = func(p *geodata.Problem) { w.warnOfFile(node, p) }
+	anyAltitude := slices.ContainsFunc(found, func(f *geodata.Feature) bool { return f.HasAltitude })
 	var earliest time.Time
 	for _, feature := range found {
 		earliest = slices.MinFunc(slices.DeleteFunc(append(slices.Concat(feature.Times...), earliest), time.Time.IsZero), time.Time.Compare)
@@ -120,6 +120,9 @@ func (w *World) tracksOfGPX(b *batch) (f trackFile) {
 	for _, feature := range found {
 		track, times := geodata.Track{ID: cmp.Or(feature.Name, fmt.Sprint("track ", feature.Number))}, slices.Concat(feature.Times...)
 		for i, at := range slices.Concat(feature.Lines...) {
+			if !feature.HasAltitude && anyAltitude {
+				at.Z = math.NaN()
+			}
 			if !times[i].IsZero() {
 				since, _ := w.doc.Since(times[i])
 				track.Reports = append(track.Reports, geodata.Report{At: sim.Time(since), Position: w.fitted(at), Row: feature.Line})
@@ -148,11 +151,14 @@ func (w *World) trackColumns(b *batch) []column {
 	}
 	axes := w.axisNames()
 	for axis, name := range axes[:w.space.Spec().Dims] {
-		tag := byDefault(noValue) + also(w.axisHeadings()[axis])
+		headings, tag := w.axisHeadings()[axis], optionalTag
 		if axis < 2 {
 			tag += ` required:"yes"`
 		}
-		columns = append(columns, column{name, w.axisType(axis), tag, nil})
+		if axis < 2 && w.earth { // as GDAL and QGIS call them
+			headings += [...]string{",x", ",y"}[axis]
+		}
+		columns = append(columns, column{name, w.axisType(axis), tag + also(headings), nil})
 	}
 	return w.withHeadings(b.node.Get("columns"), b.template.withVariableColumns(columns))
 }
@@ -179,7 +185,7 @@ func (w *World) withHeadings(node scenario.Node, columns []column) (kept []colum
 // tracksOfTable reads a table with one report in each row.
 func (w *World) tracksOfTable(b *batch, shared *recording) (f trackFile) {
 	columns := w.trackColumns(b)
-	table, ok := w.resolved(b.node.Get("tracks")).Table(rowType(columns))
+	table, ok := w.resolved(b.node.Get("tracks")).Recording(rowType(columns))
 	if !ok {
 		return f
 	}
@@ -193,21 +199,14 @@ func (w *World) tracksOfTable(b *batch, shared *recording) (f trackFile) {
 	numbers, axes, skipped := map[string]int{}, w.axisNames(), []int{}
 	for row := range table.Rows.Len() {
 		id, at := field(row, "id").String(), sim.Vec{X: field(row, axes[0]).Float(), Y: field(row, axes[1]).Float()}
-		// AIS reports an unknown position as 181 and 91.
-		if at.X == noValue || at.Y == noValue || w.earth && at.X == 181 && at.Y == 91 || id == "" && table.Has("id") {
+		if table.Missing(row, axes[0]) || table.Missing(row, axes[1]) || id == "" && table.Has("id") {
 			skipped = append(skipped, row)
 			continue
 		}
-		z := field(row, axes[2])
-		if z.IsValid() && z.Float() != noValue {
-			at.Z = z.Float()
-		}
-		if text, _ := geodata.Misplaced(at, w.earth); text != "" {
-			table.Cell(row, axes[0], "").Errorf("correct it, or name the right headings under columns", "%s", text)
-			return f
-		}
-		if at = w.fitted(at); z.IsValid() && z.Float() == noValue {
+		if table.Missing(row, axes[2]) {
 			at.Z = math.NaN()
+		} else if z := field(row, axes[2]); z.IsValid() {
+			at.Z = z.Float()
 		}
 		n, known := numbers[id]
 		if !known {
@@ -222,10 +221,46 @@ func (w *World) tracksOfTable(b *batch, shared *recording) (f trackFile) {
 	if len(skipped) > 0 {
 		table.Cell(skipped[0], axes[0], "").Warnf("", "this row has no ID or no position, and is not used (%d in all)", len(skipped))
 	}
+	warnings, refusal := geodata.Sift(f.tracks, w.earth)
+	if refusal != nil {
+		table.Cell(refusal.Line, axes[0], "").Errorf(refusal.Help, "%s", refusal.Text)
+		return f
+	}
+	for _, p := range warnings {
+		table.Cell(p.Line, axes[0], "").Warnf(p.Help, "%s", p.Text)
+	}
+	for _, track := range f.tracks {
+		for i, r := range track.Reports {
+			if track.Reports[i].Position = w.fitted(r.Position); math.IsNaN(r.Position.Z) {
+				track.Reports[i].Position.Z = r.Position.Z
+			}
+		}
+	}
 	for k, c := range columns {
 		if c.variable != nil && table.Has(c.name) {
-			shared.columns = append(shared.columns, w.columnValues(table, k, c.variable))
+			shared.columns = append(shared.columns, w.heldValues(table, k, c, f.tracks))
 		}
 	}
 	return f
+}
+
+// heldValues is columnValues for tracks. A report without a value leaves the variable as it is,
+// and a platform starts with the last value so far.
+func (w *World) heldValues(table scenario.Table, k int, c column, tracks []geodata.Track) func(int, *script.Frame) {
+	set, source := w.columnValues(table, k, c.variable), make([]int32, table.Rows.Len())
+	for _, track := range tracks {
+		last := int32(-1)
+		for _, r := range slices.SortedStableFunc(slices.Values(track.Reports), geodata.ByTime) {
+			// An empty cell holds the variable's initial value, if that is constant.
+			if !table.Missing(r.Row, c.name) || last < 0 && c.variable.initial.Const {
+				last = int32(r.Row)
+			}
+			source[r.Row] = last
+		}
+	}
+	return func(row int, f *script.Frame) {
+		if !table.Missing(row, c.name) || !(*core)(f.Self).Started && source[row] >= 0 {
+			set(int(source[row]), f)
+		}
+	}
 }

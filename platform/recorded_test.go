@@ -89,7 +89,7 @@ platforms: [{template: plane, tracks: t.csv}]
 1593475230,b2,47.04,8,SWR1,2000
 1593475240,b2,47.05,8,SWR1,2000
 `)
-	expectWarnings(t, c, "t.csv:5:1: platforms[0].tracks.lon: this row has no ID or no position", `t.csv:7:1: platforms[0].tracks.time: "b2" would need`,
+	expectWarnings(t, c, `t.csv:2:1: platforms[0].tracks.time: this report of "a1" has no altitude`, "t.csv:5:1: platforms[0].tracks.lon: this row has no ID or no position", `t.csv:7:1: platforms[0].tracks.time: "b2" would need`,
 		`t.csv:10:1: platforms[0].tracks.time: this report of "b2" is after the end`)
 	r := c.Run(2)
 	r.Expect("lat.min", r.Number("lat.max"), 1e-12)
@@ -116,7 +116,8 @@ templates:
       - {at: 370 min, do: "observe(height, position.alt)"}
 platforms: [{template: walker, tracks: w.gpx}]
 `, "w.gpx", twoWalks)
-	expectWarnings(t, c, `w.gpx:2: feature 1 ("hut"): it is no GPX track`, "since 2024-03-01 00:00:00", "1 of its points have no time", `"Bo" has only this report`)
+	expectWarnings(t, c, `w.gpx:2: feature 1 ("hut"): it is no GPX track`, "since 2024-03-01 00:00:00", "1 of its points have no time", `"Bo" has no altitude`,
+		`"Bo" has only this report`)
 	r := c.Run(2)
 	r.Expect("began.count", 2, 0)
 	r.Expect("began.min", 6*3600, 0)

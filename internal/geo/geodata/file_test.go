@@ -79,7 +79,7 @@ func TestGPXGivesWaypointsRoutesAndTracks(t *testing.T) {
 		{Number: 1, Line: 4, Name: "Hütte", Points: []sim.Vec{{X: 8.25, Y: 47.5, Z: 400}}, HasAltitude: true},
 		{Number: 2, Line: 5, Name: "up", Lines: [][]sim.Vec{{{X: 2, Y: 1}, {X: 4, Y: 3}}}},
 		{Number: 3, Line: 6, Name: "Anna & Bo", HasAltitude: true,
-			Lines: [][]sim.Vec{{{X: 2, Y: 1, Z: 7}, {X: 2, Y: 1.5, Z: 7}, {X: 2, Y: 2, Z: 7}}, {{X: 6, Y: 5}}},
+			Lines: [][]sim.Vec{{{X: 2, Y: 1, Z: 7}, {X: 2, Y: 1.5, Z: 7}, {X: 2, Y: 2, Z: 7}}, {{X: 6, Y: 5, Z: 7}}},
 			Times: [][]time.Time{{at(0), at(1.5), {}}, {at(3)}}},
 	}
 	if f := mustRead(t, walk, true); !reflect.DeepEqual(f.Features, want) {
@@ -169,8 +169,8 @@ func refusals() map[string]string {
 		walk[:strings.Index(walk, "<trkpt")]:              "line 7: this is not XML",
 		strings.Replace(walk, `"47.5"`, `"47,5"`, 1):      `line 4: the point is at lat="47,5"`,
 		strings.Replace(walk, `"47.5"`, `"NaN"`, 1):       "line 4: the position",
-		strings.Replace(walk, ">7<", ">7 m<", 1):          `line 8: "7 m" is not an elevation`,
-		strings.Replace(walk, "2024-03-01T", "1/3/24", 1): "line 7: \"1/3/2406:00:00Z\" is not a time",
+		strings.Replace(walk, ">400<", ">400 m<", 1):      `line 4: "400 m" is not an elevation`,
+		strings.ReplaceAll(walk, "2024-03-01T", "1/3/24"): "line 7: \"1/3/2406:00:00Z\" is not a time",
 	}
 }
 

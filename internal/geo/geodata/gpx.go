@@ -2,14 +2,17 @@ package geodata
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/xml"
 	"errors"
 	"io"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/simnode/simnode/internal/reading/flaw"
+	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -26,10 +29,12 @@ type gpxPoint struct {
 type gpxReader struct {
 	*xml.Decoder
 	file *File
+	// odd counts the points of tracks that cannot be read.
+	odd *tally
 }
 
 func (f *File) readGPX(text []byte) *Problem {
-	r := gpxReader{xml.NewDecoder(bytes.NewReader(text)), f}
+	r := gpxReader{xml.NewDecoder(bytes.NewReader(text)), f, &tally{}}
 	// The text is UTF-8 by now, whatever its declaration says.
 	r.CharsetReader = func(_ string, input io.Reader) (io.Reader, error) { return input, nil }
 	r.Entity = xml.HTMLEntity
@@ -43,7 +48,7 @@ func (f *File) readGPX(text []byte) *Problem {
 		return r.children(r.feature)
 	})
 	if err == io.EOF {
-		return nil
+		return r.reportOdd()
 	}
 	if p, ok := errors.AsType[*Problem](err); ok {
 		return p
@@ -53,6 +58,21 @@ func (f *File) readGPX(text []byte) *Problem {
 		reason = syntax.Msg
 	}
 	return problemf(r.line(), "correct it, or export the file again", "this is not XML: %s", flaw.Quote(reason))
+}
+
+// reportOdd warns of the points that cannot be read, or refuses the file if they are the most.
+func (r gpxReader) reportOdd() *Problem {
+	good := 0
+	for i := range r.file.Features {
+		good += len(slices.Concat(r.file.Features[i].Times...))
+	}
+	if r.odd.count > good {
+		return r.odd.first
+	} else if r.odd.count > 0 {
+		r.odd.first.Text += ", so the point is not used"
+	}
+	r.file.Warnings = r.odd.appendTo(r.file.Warnings)
+	return nil
 }
 
 func (r gpxReader) line() int {
@@ -85,12 +105,13 @@ func (r gpxReader) feature(e xml.StartElement) (err error) {
 	case "wpt":
 		var s segment
 		err = r.point(e, &s)
-		f.Points, f.Name, f.HasAltitude = s.points, s.name, s.hasAltitude
+		f.Points, f.Name = s.points, s.name
 	case "rte", "trk":
 		err = r.path(&f)
 	default:
 		return r.Skip()
 	}
+	f.HasAltitude = fillElevations(append([][]sim.Vec{f.Points}, f.Lines...))
 	r.file.Features = append(r.file.Features, f)
 	return err
 }
@@ -120,7 +141,6 @@ func (r gpxReader) path(f *Feature) error {
 	default:
 		f.Lines = [][]sim.Vec{route.points}
 	}
-	f.HasAltitude = route.hasAltitude
 	return nil
 }
 
@@ -130,21 +150,35 @@ func (r gpxReader) trackSegment(f *Feature) error {
 		if e.Name.Local != "trkpt" {
 			return r.Skip()
 		}
-		return r.point(e, &s)
+		err := r.point(e, &s)
+		if p, ok := errors.AsType[*Problem](err); ok {
+			r.odd.note(p)
+			return nil
+		}
+		return err
 	})
 	if len(s.points) > 0 {
 		f.Lines, f.Times = append(f.Lines, s.points), append(f.Times, s.times)
-		f.HasAltitude = f.HasAltitude || s.hasAltitude
 	}
 	return err
 }
 
-// segment collects points. One without an elevation takes that of the point before it or, at the
-// start, the first that follows.
+// fillElevations gives a point without an elevation that of the point before it or, at the start,
+// the first that follows. It reports whether there is any.
+func fillElevations(lists [][]sim.Vec) bool {
+	var heights []*float64
+	for _, list := range lists {
+		for i := range list {
+			heights = append(heights, &list[i].Z)
+		}
+	}
+	return fillAltitudes(heights)
+}
+
+// segment collects points. The altitude of one without an elevation is NaN.
 type segment struct {
-	points      []sim.Vec
-	times       []time.Time
-	hasAltitude bool
+	points []sim.Vec
+	times  []time.Time
 	// name is that of the last point.
 	name string
 }
@@ -160,36 +194,18 @@ func (r gpxReader) point(e xml.StartElement, to *segment) error {
 	if lonErr != nil || latErr != nil {
 		return problemf(line, `expected degrees, as in lat="47.4" lon="8.5"`, "the point is at lat=%s lon=%s", flaw.Quote(p.Lat), flaw.Quote(p.Lon))
 	}
-	at := sim.Vec{X: lon, Y: lat}
-	if text := strings.TrimSpace(p.Ele); text != "" {
-		var err error
-		if at.Z, err = strconv.ParseFloat(text, 64); err != nil {
-			return problemf(line, "expected metres, as in <ele>412.5</ele>", "%s is not an elevation", flaw.Quote(text))
-		}
-		for i := 0; !to.hasAltitude && i < len(to.points); i++ {
-			to.points[i].Z = at.Z
-		}
-		to.hasAltitude = true
-	} else if n := len(to.points); n > 0 {
-		at.Z = to.points[n-1].Z
+	ele, err := strconv.ParseFloat(cmp.Or(strings.TrimSpace(p.Ele), "NaN"), 64)
+	if err != nil {
+		return problemf(line, "expected metres, as in <ele>412.5</ele>", "%s is not an elevation", flaw.Quote(p.Ele))
 	}
-	if text, _ := Misplaced(at, true); text != "" {
+	at := sim.Vec{X: lon, Y: lat, Z: ele}
+	if text, _ := Misplaced(atKnownAltitude(at), true); text != "" {
 		return problemf(line, "expected lat from -90 to 90, lon from -180 to 180, and ele in metres", "%s", text)
 	}
-	when, ok := gpxTime(strings.TrimSpace(p.Time))
-	if !ok {
+	when, _, ok := quantity.ParseDate(strings.TrimSpace(p.Time), "+0000")
+	if !ok && strings.TrimSpace(p.Time) != "" {
 		return problemf(line, "expected a time such as 2024-01-31T06:00:00Z", "%s is not a time", flaw.Quote(p.Time))
 	}
-	to.points, to.times, to.name = append(to.points, at), append(to.times, when), strings.TrimSpace(p.Name)
+	to.points, to.times, to.name = append(to.points, at), append(to.times, when.UTC()), strings.TrimSpace(p.Name)
 	return nil
-}
-
-// gpxTime reads a time, which is UTC unless it has an offset. No text gives the zero time.
-func gpxTime(text string) (time.Time, bool) {
-	for _, layout := range []string{time.RFC3339, "2006-01-02T15:04:05Z0700", "2006-01-02T15:04:05"} {
-		if t, err := time.ParseInLocation(layout, strings.Replace(text, " ", "T", 1), time.UTC); err == nil {
-			return t.UTC(), true
-		}
-	}
-	return time.Time{}, text == ""
 }

@@ -19,6 +19,9 @@ type Report struct {
 	Row int
 }
 
+// ByTime orders reports.
+func ByTime(a, b Report) int { return cmp.Compare(a.At, b.At) }
+
 // Track is the reports of one thing.
 type Track struct {
 	ID      string
@@ -48,7 +51,7 @@ func (r TrackRules) Clean(tracks []Track) []*Problem {
 		c.noteGaps(t.Reports)
 	}
 	var warnings []*Problem
-	for _, t := range []tally{c.unsorted, c.repeated, c.jumps, c.early, c.late, c.gaps, c.single} {
+	for _, t := range []tally{c.unsorted, c.repeated, c.noAltitude, c.fewAltitudes, c.jumps, c.early, c.late, c.gaps, c.single} {
 		warnings = t.appendTo(warnings)
 	}
 	return warnings
@@ -59,6 +62,7 @@ type cleaner struct {
 	// id is that of the current track, in quotes.
 	id                                                   string
 	unsorted, repeated, jumps, early, late, gaps, single tally
+	noAltitude, fewAltitudes                             tally
 }
 
 func (c *cleaner) ordered(reports []Report) []Report {
@@ -67,7 +71,7 @@ func (c *cleaner) ordered(reports []Report) []Report {
 			c.unsorted.notef(reports[i].Row, "", "this report of %s is earlier than the one above it, and is put in order", c.id)
 		}
 	}
-	slices.SortStableFunc(reports, func(a, b Report) int { return cmp.Compare(a.At, b.At) })
+	slices.SortStableFunc(reports, ByTime)
 	kept := reports[:min(len(reports), 1)]
 	for _, report := range reports[len(kept):] {
 		if report.At == kept[len(kept)-1].At {
@@ -76,22 +80,89 @@ func (c *cleaner) ordered(reports []Report) []Report {
 			kept = append(kept, report)
 		}
 	}
-	return withAltitudes(kept)
+	return c.withAltitudes(kept)
 }
 
-// withAltitudes gives a report without an altitude the last known one, or else the first.
-func withAltitudes(reports []Report) []Report {
-	known := 0.0
-	if i := slices.IndexFunc(reports, func(r Report) bool { return !math.IsNaN(r.Position.Z) }); i >= 0 {
-		known = reports[i].Position.Z
-	}
+func (c *cleaner) withAltitudes(reports []Report) []Report {
+	var unknown []int
+	heights := make([]*float64, len(reports))
 	for i := range reports {
-		if z := reports[i].Position.Z; !math.IsNaN(z) {
-			known = z
+		if heights[i] = &reports[i].Position.Z; math.IsNaN(*heights[i]) {
+			unknown = append(unknown, reports[i].Row)
 		}
-		reports[i].Position.Z = known
+	}
+	if !fillAltitudes(heights) && len(unknown) > 0 {
+		c.noAltitude.notef(unknown[0], "give it altitudes, or remove it", "%s has no altitude in any report, and is put at 0 m", c.id)
+		return reports
+	}
+	for _, row := range unknown {
+		c.fewAltitudes.notef(row, "", "this report of %s has no altitude, and takes the last known one, or else the first", c.id)
 	}
 	return reports
+}
+
+// fillAltitudes replaces each NaN by the last known altitude, or else the first, or else 0. It
+// reports whether any is known.
+func fillAltitudes(heights []*float64) bool {
+	known, first := 0.0, slices.IndexFunc(heights, func(z *float64) bool { return !math.IsNaN(*z) })
+	if first >= 0 {
+		known = *heights[first]
+	}
+	for _, z := range heights {
+		if !math.IsNaN(*z) {
+			known = *z
+		}
+		*z = known
+	}
+	return first >= 0
+}
+
+// atKnownAltitude returns a position with 0 for an unknown altitude.
+func atKnownAltitude(p sim.Vec) sim.Vec {
+	if math.IsNaN(p.Z) {
+		p.Z = 0
+	}
+	return p
+}
+
+// AIS reports a longitude and a latitude that are not available as these.
+const noLongitude, noLatitude = 181, 91
+
+// Sift removes the reports whose position is not available or impossible, and warns of them. It
+// returns a refusal instead if the positions are wrong as a whole: if most are impossible, or if
+// tracks move on steadily through impossible ones, as with swapped columns beyond 90 degrees east.
+func Sift(tracks []Track, earth bool) (warnings []*Problem, refusal *Problem) {
+	var unknown, impossible tally
+	var good, steady int
+	for i := range tracks {
+		t := &tracks[i]
+		// Longitudes run on beyond 180 in maps of the Pacific.
+		pacific := slices.ContainsFunc(t.Reports, func(r Report) bool { return r.Position.X >= 179 && r.Position.X <= 360 && r.Position.X != noLongitude })
+		kept, last := t.Reports[:0], sim.Vec{}
+		for _, r := range t.Reports {
+			at := atKnownAltitude(r.Position)
+			if earth && (at.Y == noLatitude || at.X == noLongitude && !pacific) {
+				unknown.notef(r.Row, "", "the latitude 91 or longitude 181 stands for no position, so this row is not used")
+				continue
+			}
+			if text, _ := Misplaced(at, earth); text == "" {
+				kept, good = append(kept, r), good+1
+			} else {
+				impossible.notef(r.Row, "correct it or, if columns are swapped, name the right headings under columns", "%s", text)
+				if at.Y != last.Y && math.Abs(at.X-last.X)+math.Abs(at.Y-last.Y) < 2 {
+					steady++
+				}
+			}
+			last = at
+		}
+		t.Reports = kept
+	}
+	if impossible.count > good || 20*steady > good {
+		return nil, impossible.appendTo(nil)[0]
+	} else if impossible.count > 0 {
+		impossible.first.Text = "this row has no possible position, and is not used"
+	}
+	return impossible.appendTo(unknown.appendTo(nil)), nil
 }
 
 // withoutJumps keeps the longest run of possible legs, and on either side of it each report that

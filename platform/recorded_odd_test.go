@@ -1,0 +1,95 @@
+package platform_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/simnode/simnode/internal/rules/platformtest"
+)
+
+func recordingCase(t *testing.T, name, content string) *platformtest.Case {
+	return platformtest.New(t, dataModel(), `
+start: 2024-05-01T10:00:00Z
+end: 1 h
+space: {kind: earth}
+templates:
+  craft:
+    vars: {sog: 0 m/s}
+    rules: [{on: position_reported, do: "observe(height, position.alt); observe(pace, sog)"}]
+platforms: [{template: craft, tracks: `+name+`}]
+`, name, content)
+}
+
+const aisHeader = "MMSI,time,lat,lon,alt (m),SOG (m/s)\n"
+
+func TestOneOddRowIsNamedAndDoesNotRefuseARecording(t *testing.T) {
+	const first, last = "7,2024-05-01 10:00:03.123456789 +0000 UTC,55.5,11,100,5\n", "7,2024/05/01 10:02:00+00,55.505,11,100,5\n"
+	for row, c := range map[string]struct {
+		reports float64
+		warning string
+	}{
+		"7,2024-05-01 10:01,91,0,100,5":         {2, "stands for no position"},
+		"7,2024-05-01 10:01,55.5,181,100,5":     {2, "stands for no position"},
+		"7,2024-05-01 10:01,102.2,11,100,5":     {2, "no possible position"},
+		"7,2024-05-01 10:01,null,null,100,5":    {2, "no ID or no position"},
+		"7,2024-05-01 10:01,north,11,100,5":     {2, "so this row is not used"},
+		"7,,55.5,11,100,5":                      {2, "the cell is empty, so this row is not used"},
+		"7,NaT,55.5,11,100,5":                   {2, `"NaT" is not a date`},
+		"7,0001-01-01 00:00,55.5,11,100,5":      {2, "is not a date"},
+		"7,2024-05-01 10:01,55.":                {2, "the row has 3 cells"},
+		`7,"2024"-05-01 10:01,55.5,11,100,5`:    {2, "misplaced quote"},
+		"7,2024-05-01 10:01,55.5,11,,":          {3, `this report of "7" has no altitude`},
+		"7,2024-05-01 10:01,55.5,11,100,102.30": {3, `"102.30" stands for no value`},
+		"7,2024-05-01 10:01,55.5,11,100,NaN":    {3, `"NaN" stands for no value`},
+		"7,2024-05-01 10:01,55.5,11,100,fast":   {3, "so the cell counts as empty"},
+	} {
+		t.Run(row, func(t *testing.T) {
+			recording := recordingCase(t, "t.csv", aisHeader+first+row+"\n"+last)
+			expectWarnings(t, recording, c.warning)
+			expectWarnings(t, recording, "t.csv:3:")
+			r := recording.Run()
+			r.Expect("height.count", c.reports, 0)
+			r.Expect("height.min", 100, 0)
+			r.Expect("pace.min", 5, 0)
+			r.Expect("pace.max", 5, 0)
+		})
+	}
+}
+
+func TestMissingAltitudesAreNamed(t *testing.T) {
+	c := recordingCase(t, "t.csv", "hex,time (s),Y,X,alt (m)\na,0,52,13,ground\na,9,52,13,ground\na,60,52,13,300\nb,0,52,13,\nb,60,52,13,\n")
+	expectWarnings(t, c, "start: not used", `"ground" stands for no value, so the cell counts as empty (and 1 more`, `this report of "a" has no altitude`,
+		`t.csv:5:1: platforms[0].tracks.time: "b" has no altitude in any report, and is put at 0 m`)
+	c.Run().Expect("height.mean", 900/5, 1e-9)
+}
+
+func TestAReceiverThatRepeatsAnImpossibleLatitudeHasNotSwappedItsColumns(t *testing.T) {
+	c := recordingCase(t, "t.csv", "id,time (s),lat,lon\na,0,1,11\na,1,99,11\na,2,99,11.001\na,60,1,11\n")
+	c.Run().Expect("height.count", 2, 0)
+}
+
+func TestLongitude181IsAPlaceInThePacific(t *testing.T) {
+	c := recordingCase(t, "t.csv", "id,time (s),lat,lon\na,0,1,180.5\na,600,1,181\n")
+	c.Run().Expect("height.count", 2, 0)
+}
+
+func TestARecordingThatIsWrongAsAWholeIsRefused(t *testing.T) {
+	for rows, want := range map[string]string{
+		"7,0 s,-122.1,37,0,0\n7,60 s,-122.1,37,0,0":                   "the coordinates look swapped",
+		"7,0 s,89.9,20,0,0\n7,60 s,89.95,20,0,0\n7,99 s,90.05,20,0,0": "the coordinates look swapped",
+		"7,0 s,6200000,500000,0,0":                                    "the coordinates look projected",
+		"7,01/05/2024 10:00,55,11,0,0\n7,01/05/2024 10:01,55,11,0,0":  "2 of 2 rows cannot be read",
+		"7,0 s,55,11,high,0\n7,60 s,55,11,low,0":                      "2 of 2 rows cannot be read",
+		"7,0 s,55,11,0,0\n7,1 s,55,11,0,0\n7,\"2 s\n7,3 s,55,11,0,0":  "misplaced quote",
+	} {
+		recordingCase(t, "t.csv", aisHeader+rows).Refused(want)
+	}
+}
+
+func TestAnOddGPXPointIsNamed(t *testing.T) {
+	const point = `<trkpt lat="47" lon="8"><ele>400</ele><time>2024/05/01 10:00:00+00</time></trkpt>`
+	later := strings.NewReplacer("10:00", "10:05", "<ele>400</ele>", "").Replace(point)
+	c := recordingCase(t, "t.gpx", "<gpx><trk><trkseg>"+point+strings.Replace(point, "47", "91", 1)+"</trkseg><trkseg>"+later+"</trkseg></trk></gpx>")
+	expectWarnings(t, c, "so the point is not used")
+	c.Run().Expect("height.min", 400, 0)
+}
