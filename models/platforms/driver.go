@@ -135,14 +135,15 @@ func (d *driver) Stop(p *platform.Platform) {
 func (d *driver) Go(p *platform.Platform, target sim.Vec) {
 	d.Stop(p)
 	state, roads := d.state.Of(p), d.ways
-	from, to := roads.nearest(p.Position()), roads.nearest(target)
-	state.Join = roads.position(from)
+	starts := roads.nearest(p.Position())
+	state.Join = roads.position(starts[0])
 	// Another road may be as near, as under a bridge.
-	if state.On > 0 && int(state.On) <= len(roads.limits) {
-		from, _ = roads.project(int(state.On-1), roads.flatten(p.Position()))
-		state.Join = p.Position()
+	if on := int(state.On - 1); on >= 0 && on < len(roads.limits) {
+		here, _ := roads.project(on, roads.flatten(p.Position()))
+		starts = slices.DeleteFunc(starts, func(s roadSpot) bool { return !roads.isWayBack(s.edge, on) })
+		starts, state.Join = slices.Insert(starts, 0, here), p.Position()
 	}
-	legs, ok := roads.between(from, to)
+	to, legs, ok := roads.between(starts, roads.nearest(target))
 	if !ok {
 		if !d.noWay.Heard(p.Template()) {
 			p.Decline("%s finds no way from %s to %s: connect the roads, or add a rule \"on: %s.no_way\"",

@@ -131,3 +131,48 @@ platforms: [{template: van, at: `+file[2]+`}]
 `, "ridge.asc", strings.Replace(ridge, "1000", file[1], 1), "road.json", `{"type": "LineString", "coordinates": `+file[0]+`}`).Run().Expect("height.max", 100, 1e-9)
 	}
 }
+
+func streetTrip(t *testing.T, nodes, links, rules string) *platformtest.Case {
+	return platformtest.New(t, platforms.Model(), `
+end: 2 h
+templates:
+  van:
+    parts: {move: {is: driver, roads: links.csv, nodes: nodes.csv, speed: 20 m/s}}
+    rules:
+      - {on: start, do: "move.go(point(9 km, 0 km))"}
+      - {on: move.arrived, do: "observe(driven, move.travelled); observe(arrival, now)"}
+      `+rules+`
+platforms: [{template: van, at: [10 km, 0 km]}]
+`, "nodes.csv", nodes, "links.csv", links)
+}
+
+const streetEnds = "osmid,x (m),y (m)\na,0,0\nb,10000,0\nm,5000,0\n"
+
+func TestADriverUsesEitherSideOfAStreetOfOneWayLinks(t *testing.T) {
+	for _, rows := range []string{"a,b,true\nb,a,true", "b,a,true\na,b,true", "a,b,true\nb,m,true\nm,a,true", "a,b,false\nb,a,false"} {
+		links := "from,to,one_way\n" + rows
+		streetTrip(t, streetEnds, links, "").Run().Expect("driven.max", 1000, 1e-6)
+		streetTrip(t, streetEnds, links, `- {at: 100 s, do: "move.go(point(9.5 km, 0 km))"}`).Run().Expect("driven.max", 1500, 1e-6)
+	}
+}
+
+func TestMaxspeedInATableIsThatOfOpenStreetMap(t *testing.T) {
+	c := streetTrip(t, streetEnds, "u,v,oneway,maxspeed\nm,b,False,36\na,m,False,\"['30', '40']\"", "")
+	c.Run().Expect("arrival.max", 100, 1e-6)
+	if got := strings.Join(c.Load().Warnings, "\n"); !strings.Contains(got, "is not one speed limit") {
+		t.Errorf("warnings: %s", got)
+	}
+}
+
+func TestFlawsOfRoadTablesAreNamed(t *testing.T) {
+	streetTrip(t, streetEnds, "u,v\na,b\na,north\neast,b", "").Refused(`unknown node "north" (2 of the roads name one)`)
+	streetTrip(t, "name,lat,lon\na,60.1,24.9", "u,v\na,a", "").Refused("the table has degrees", "the table has degrees")
+	for want, c := range map[string]*platformtest.Case{
+		"the coordinates look like degrees": streetTrip(t, "name,x,y\na,24.94,60.17\nb,24.95,60.17", "u,v\na,b", ""),
+		"are the lengths in degrees":        streetTrip(t, streetEnds, "u,v,length (m)\na,b,0.09", ""),
+	} {
+		if got := strings.Join(c.Load().Warnings, "\n"); !strings.Contains(got, want) {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+}

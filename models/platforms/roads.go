@@ -39,8 +39,8 @@ type roadSource struct {
 }
 
 type roadRow struct {
-	From   string  `col:"from"`
-	To     string  `col:"to"`
+	From   string  `col:"from" also:"u,source"`
+	To     string  `col:"to" also:"v,target"`
 	Length float64 `col:"length" unit:"m" default:"0 m" min:"0 m"`
 	OneWay bool    `col:"one_way" default:"false"`
 	Limit  float64 `col:"speed_limit" also:"maxspeed,speed" unit:"m/s" default:"0 m/s" min:"0 m/s"`
@@ -91,11 +91,12 @@ func readRoadTables(w *platform.World, set *driverSettings, to *platform.Roads, 
 		to.Spec.Nodes, to.Spec.Positions = sim.NodesOf(rows)
 	}
 	names := slices.Sorted(slices.Values(to.Spec.Nodes))
+	var unknown []scenario.Node
 	for i, row := range edges.Rows.Interface().([]roadRow) {
 		for _, name := range []string{row.From, row.To} {
 			if _, known := slices.BinarySearch(names, name); !known {
-				edges.Cell(i, "from", name).Errorf("use a name from "+set.Nodes.Text(), "unknown node %q", name)
-				return false
+				unknown = append(unknown, edges.Cell(i, "from", name))
+				break
 			}
 		}
 		to.Spec.Edges = append(to.Spec.Edges, sim.Edge{From: row.From, To: row.To, Length: row.Length, OneWay: row.OneWay})
@@ -103,8 +104,10 @@ func readRoadTables(w *platform.World, set *driverSettings, to *platform.Roads, 
 	}
 	if len(to.Limits) == 0 {
 		set.Roads.Errorf("add some rows", "there are no roads")
+	} else if len(unknown) > 0 {
+		unknown[0].Errorf("use a name from "+set.Nodes.Text(), "unknown node %q (%d of the roads name one)", unknown[0].Text(), len(unknown))
 	}
-	return len(to.Limits) > 0
+	return len(to.Limits) > 0 && len(unknown) == 0
 }
 
 func newRoadMap(slot *platform.Slot, node scenario.Node, roads *platform.Roads, terrain platform.Terrain) *roadMap {
@@ -130,7 +133,10 @@ func newRoadMap(slot *platform.Slot, node scenario.Node, roads *platform.Roads, 
 		a, b := m.flat[e.From], m.flat[e.To]
 		m.index.Insert([2]float64{min(a.X, b.X), min(a.Y, b.Y)}, [2]float64{max(a.X, b.X), max(a.Y, b.Y)}, i)
 	}
-	m.warnOfIslands(node)
+	if m.warnOfIslands(node); m.shortcut > 100 {
+		node.Warnf("are the lengths in degrees or kilometres? convert them, or leave them out",
+			"the ends of a road are %.0f times as far apart as its length in metres", m.shortcut)
+	}
 	return m
 }
 
@@ -192,18 +198,48 @@ func (m *roadMap) project(edge int, at sim.Vec) (roadSpot, float64) {
 	return roadSpot{edge, share}, to.Plus(way.Times(-share)).Length()
 }
 
-// nearest returns the spot that is nearest to a position. In a tie, the first edge wins.
-func (m *roadMap) nearest(position sim.Vec) roadSpot {
+// nearest returns the spot that is nearest to a position, where the first edge wins a tie. It is
+// followed by the spots of other edges that pass through the same point, as when a street is listed
+// once for each direction.
+func (m *roadMap) nearest(position sim.Vec) []roadSpot {
 	at, best, least := m.flatten(position), roadSpot{}, math.Inf(1)
+	var near []roadSpot
 	m.index.Nearby(func(low, high [2]float64, _ int, _ bool) float64 {
 		return fp.Norm(max(low[0]-at.X, 0, at.X-high[0]), max(low[1]-at.Y, 0, at.Y-high[1]))
 	}, func(_, _ [2]float64, edge int, toBox float64) bool {
-		if spot, d := m.project(edge, at); d < least || d == least && edge < best.edge {
+		spot, d := m.project(edge, at)
+		if d < least || d == least && edge < best.edge {
 			best, least = spot, d
+		}
+		if d <= least+atNode {
+			near = append(near, spot)
 		}
 		return toBox <= least+atNode
 	})
-	return best
+	near = slices.DeleteFunc(near, func(s roadSpot) bool {
+		// All the edges of a node are open to a spot at that node anyway.
+		return s == best || s.isEnd() && best.isEnd() || m.flatAt(s).Plus(m.flatAt(best).Times(-1)).Length() > atNode
+	})
+	slices.SortFunc(near, func(a, b roadSpot) int { return cmp.Compare(a.edge, b.edge) })
+	return slices.Insert(near, 0, best)
+}
+
+func (s roadSpot) isEnd() bool { return s.share == 0 || s.share == 1 }
+
+// course returns the flat way from the first node of an edge to the second.
+func (m *roadMap) course(edge int) sim.Vec {
+	e := m.net.Edges()[edge]
+	return m.flat[e.To].Plus(m.flat[e.From].Times(-1))
+}
+
+func (m *roadMap) flatAt(s roadSpot) sim.Vec {
+	return m.flat[m.net.Edges()[s.edge].From].Plus(m.course(s.edge).Times(s.share))
+}
+
+// isWayBack reports whether an edge runs against a one-way edge, as the other side of its street.
+func (m *roadMap) isWayBack(edge, of int) bool {
+	a, b := m.course(edge), m.course(of)
+	return m.oneWay[of] && fp.Unfused(a.X*b.X)+fp.Unfused(a.Y*b.Y) < -0.9999*a.Length()*b.Length()
 }
 
 func (m *roadMap) position(s roadSpot) sim.Vec {
@@ -243,27 +279,42 @@ func (w roadWays) links(s roadSpot, leaving bool) (links []roadLink) {
 	return links
 }
 
-// between returns the legs from one spot to the last node before another. There are none if the way
-// stays on one edge.
-func (w roadWays) between(from, to roadSpot) (legs []roadLeg, ok bool) {
-	least, first, last := math.Inf(1), -1, -1
-	if from.edge == to.edge && (to.share >= from.share || !w.oneWay[from.edge]) {
-		least, ok = math.Abs(to.share-from.share)*w.cost(from.edge), true
-	}
-	for _, exit := range w.links(from, true) {
-		for _, entry := range w.links(to, false) {
-			if cost, found := w.routes.Cost(exit.node, entry.node); found && exit.cost+cost+entry.cost < least {
-				least, first, last, ok = exit.cost+cost+entry.cost, exit.node, entry.node, true
+// between chooses the cheapest way from one of some spots to one of others. It returns its end,
+// and the legs to the last node before that. There are no legs if the way stays on one edge.
+func (w roadWays) between(starts, ends []roadSpot) (to roadSpot, legs []roadLeg, ok bool) {
+	least, first, last, from := math.Inf(1), -1, -1, starts[0]
+	for _, start := range starts {
+		for _, end := range ends {
+			// Rounding must not decide between ways of the same cost.
+			if cost, exit, entry := w.cheapest(start, end); cost < least*(1-1e-9) {
+				least, first, last, from, to, ok = cost, exit, entry, start, end, true
 			}
 		}
 	}
 	if first < 0 {
-		return nil, ok
+		return to, nil, ok
 	}
 	legs = []roadLeg{{int32(from.edge), int32(first)}}
 	arcs, _ := w.routes.Path(first, last)
 	for _, a := range arcs {
 		legs = append(legs, roadLeg{int32(a.Edge), int32(a.To)})
 	}
-	return legs, true
+	return to, legs, true
+}
+
+// cheapest returns the least cost from one spot to another, which may be infinite, and the first
+// and last node of that way. These are -1 if the way stays on one edge.
+func (w roadWays) cheapest(from, to roadSpot) (least float64, first, last int) {
+	least, first, last = math.Inf(1), -1, -1
+	if behind := (from.share - to.share) * w.course(from.edge).Length(); from.edge == to.edge && (behind <= atNode || !w.oneWay[from.edge]) {
+		least = math.Abs(to.share-from.share) * w.cost(from.edge)
+	}
+	for _, exit := range w.links(from, true) {
+		for _, entry := range w.links(to, false) {
+			if cost, found := w.routes.Cost(exit.node, entry.node); found && exit.cost+cost+entry.cost < least {
+				least, first, last = exit.cost+cost+entry.cost, exit.node, entry.node
+			}
+		}
+	}
+	return least, first, last
 }

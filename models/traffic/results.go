@@ -28,20 +28,25 @@ func (s *junction) vehicles() (n int) {
 // results leaves out the means of nothing.
 func (t *traffic) results(f *sim.Final) (map[string]any, error) {
 	var all tally
+	var cells int64
 	sim.Each(f, t.junctions, func(_ sim.EntityID, s *junction) {
 		m := s.Measured
 		all = tally{m.Steps, all.Moved + m.Moved, all.Trips + m.Trips, all.TripSteps + m.TripSteps}
+		for _, a := range s.Approaches {
+			cells += int64(t.lanes[a.Lane].cells)
+		}
 	})
-	results := map[string]any{"cells": t.cells, "vehicles": t.vehicles, "density": float64(t.vehicles) / float64(t.cells)}
+	vehicles := t.vehiclesIn(cells)
+	results := map[string]any{"cells": cells, "vehicles": vehicles, "density": float64(vehicles) / float64(cells)}
 	mean := func(name string, sum, count float64) {
 		if count > 0 {
 			results[name] = sum / count
 		}
 	}
 	moved, steps := float64(all.Moved), float64(all.Steps)
-	mean("flow", moved, steps*float64(t.cells))
-	mean("speed", moved, steps*float64(t.vehicles))
-	mean("speed_km_h", moved*cellLength*3.6, steps*float64(t.vehicles))
+	mean("flow", moved, steps*float64(cells))
+	mean("speed", moved, steps*float64(vehicles))
+	mean("speed_km_h", moved*cellLength*3.6, steps*float64(vehicles))
 	if len(t.Roads) > 0 {
 		results["trips"], results["unreachable"] = all.Trips, t.unreachable.Of(f).Sum
 		mean("trip_s", float64(all.TripSteps), float64(all.Trips))
@@ -68,8 +73,8 @@ func (t *traffic) draw(b *sim.Builder) {
 // density returns the share of a lane's cells that hold a vehicle, or NaN against a one-way road.
 func (t *traffic) density(a sim.Arc, end *junction) float64 {
 	l := t.lanes[t.laneOf(a)]
-	if l.cells == 0 {
+	if l.cells == 0 || l.unused {
 		return math.NaN()
 	}
-	return float64(len(end.Approaches[l.approach].Vehicles)) / float64(l.cells)
+	return float64(len(t.approachOf(end, t.laneOf(a)).Vehicles)) / float64(l.cells)
 }

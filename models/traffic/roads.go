@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"math"
+	"slices"
 
 	"github.com/simnode/simnode/sim"
 )
@@ -16,8 +17,8 @@ const (
 
 // Road is a row of the table of roads.
 type Road struct {
-	From   string  `col:"from" doc:"junction at one end"`
-	To     string  `col:"to" doc:"junction at the other end"`
+	From   string  `col:"from" also:"u,source" doc:"junction at one end"`
+	To     string  `col:"to" also:"v,target" doc:"junction at the other end"`
 	Length float64 `col:"length" unit:"m" default:"0 m" min:"0 m" doc:"length of the road; 0 for the distance between its junctions"`
 	OneWay bool    `col:"one_way" default:"false" doc:"whether it has only the lane from the first junction to the second"`
 	Limit  float64 `col:"limit" unit:"m/s" default:"0 m/s" min:"0 m/s" doc:"speed limit, rounded to a multiple of 27 km/h; 0 for none"`
@@ -28,6 +29,8 @@ type lane struct {
 	from, to int
 	// cells is 0 if the lane does not exist.
 	cells int32
+	// unused is set for a lane that the review of the roads has left out.
+	unused bool
 	// limit is the highest speed in cells per step.
 	limit int32
 	// exit is the lane's index in the Exits of junction from.
@@ -52,6 +55,13 @@ func newRoads(b *sim.Builder, p *Params) (*roads, error) {
 	}
 	spec := sim.NetworkSpec{Name: "roads", Noun: "junction", NodesFrom: "params.junctions", EdgesFrom: "params.roads"}
 	spec.Nodes, spec.Positions = sim.NodesOf(junctions)
+	if len(p.Roads) > 0 && len(p.EarthJunctions) > 0 {
+		if len(junctions) > 0 {
+			return nil, sim.BadParam("params.earth_junctions", "params.junctions gives the positions too: keep one")
+		}
+		spec.Nodes, spec.Positions = sim.NodesOf(p.EarthJunctions)
+		spec.NodesFrom, spec.Space = "params.earth_junctions", earthAround(spec.Positions)
+	}
 	for _, road := range table {
 		spec.Edges = append(spec.Edges, sim.Edge{From: road.From, To: road.To, Length: road.Length, Delay: lookahead})
 	}
@@ -61,30 +71,47 @@ func newRoads(b *sim.Builder, p *Params) (*roads, error) {
 	}
 	r := &roads{net: net, lanes: make([]lane, 2*len(table))}
 	exits, approaches := make([]int, net.Nodes()), make([]int, net.Nodes())
+	review := reviewRoads(table)
 	for i, e := range net.Edges() {
 		if e.Length == 0 {
-			return nil, badRoad(i, "the road from %q to %q has no length: give it one, or give its junctions different positions in params.junctions", table[i].From, table[i].To)
+			count := len(slices.DeleteFunc(slices.Clone(net.Edges()), func(e sim.Arc) bool { return e.Length > 0 }))
+			return nil, badRoad(i, "the road from %q to %q has no length%s: give it one, or give its junctions different positions in %s",
+				table[i].From, table[i].To, andMore(count), spec.NodesFrom)
 		}
-		l := lane{from: e.From, to: e.To, cells: inCells(e.Length, maxCells+1), limit: p.limit(table[i])}
+		l := lane{from: e.From, to: e.To, cells: inCells(e.Length, maxCells+1), limit: p.limit(table[i]), unused: review.unused[i]}
 		for back := range 2 {
-			l.exit, l.approach = exits[l.from], approaches[l.to]
-			exits[l.from]++
-			approaches[l.to]++
-			r.lanes[2*i+back], r.cells = l, r.cells+int64(l.cells)
+			if l.exit, l.approach = exits[l.from], approaches[l.to]; !l.unused {
+				exits[l.from]++
+				approaches[l.to]++
+				r.cells += int64(l.cells)
+			}
+			r.lanes[2*i+back] = l
 			if l.from, l.to = l.to, l.from; table[i].OneWay || l.from == l.to {
 				break
+			}
+			if twin, ok := review.wayBack[i]; ok {
+				l.limit = p.limit(table[twin])
 			}
 		}
 		if r.cells > maxCells {
 			return nil, badRoad(i, "the lanes up to this road have more than %d cells of 7.5 m: check the lengths and their unit", maxCells)
 		}
 	}
-	for i, e := range net.Edges() {
-		if exits[e.To] == 0 {
-			return nil, badRoad(i, "the one-way road from %q ends at %q, which no road leaves: add one, or make this one two-way", table[i].From, table[i].To)
-		}
+	if r.cells == 0 {
+		return nil, badRoad(0, "all roads are one-way and lead to dead ends: add a way back, or make some two-way")
 	}
 	return r, nil
+}
+
+// earthAround returns the part of the earth that holds some positions.
+func earthAround(positions []sim.Vec) sim.Space {
+	const margin = 0.001 // degrees
+	low, high := sim.Vec{X: 180, Y: 90}, sim.Vec{X: -180, Y: -90}
+	for _, at := range positions {
+		low = sim.Vec{X: max(min(low.X, at.X-margin), -180), Y: max(min(low.Y, at.Y-margin), -90)}
+		high = sim.Vec{X: min(max(high.X, at.X+margin), 180), Y: min(max(high.Y, at.Y+margin), 90)}
+	}
+	return sim.Space{Kind: sim.Earth, Dims: 3, Bounds: sim.Box{Min: low, Max: high}}
 }
 
 func badRoad(i int, format string, args ...any) error {
@@ -124,26 +151,8 @@ func (r *roads) laneOf(a sim.Arc) int32 {
 
 // steps is the cost of an arc: the time that it takes at the speed limit.
 func (r *roads) steps(a sim.Arc) float64 {
-	if l := r.lanes[r.laneOf(a)]; l.cells > 0 {
+	if l := r.lanes[r.laneOf(a)]; l.cells > 0 && !l.unused {
 		return float64(l.cells) / float64(l.limit)
 	}
 	return sim.Closed
-}
-
-// Warnings names the first road that is too short for the automaton to be exact.
-func (p *Params) Warnings() []sim.ParamError {
-	at := map[string]sim.Node{}
-	for _, j := range p.Junctions {
-		at[j.Name] = j
-	}
-	for i, road := range p.Roads {
-		from, to := at[road.From], at[road.To]
-		length := cmp.Or(road.Length, math.Hypot(to.X-from.X, to.Y-from.Y))
-		if limit := p.limit(road); length > 0 && inCells(length, limit) < limit {
-			return []sim.ParamError{{Path: "params.roads", Row: i + 1, Reason: fmt.Sprintf(
-				"a road of %.4g m is shorter than a step's drive of %g m, and slows the vehicles, which pass one junction in a step at most: "+
-					"join such roads to their neighbours, or give them a lower limit", length, float64(limit)*cellLength)}}
-		}
-	}
-	return nil
 }

@@ -9,16 +9,17 @@ import (
 
 // Params are the parameters of the model.
 type Params struct {
-	Roads        []Road       `table:"yes" default:"" doc:"the roads; a ring without them"`
-	Junctions    []sim.Node   `table:"yes" default:"" needs:"roads" doc:"positions of the junctions, for the map and for missing lengths"`
-	Cells        int64        `default:"10000" min:"1" max:"100000000" unless:"roads" doc:"cells of the ring"`
-	Stretches    int64        `default:"32" min:"1" max:"1000000" unless:"roads" doc:"most roads that the ring is cut into"`
-	Density      float64      `default:"0.1" min:"0" max:"1" doc:"share of the cells that hold a vehicle"`
-	TopSpeed     int32        `param:"top_speed" default:"5" min:"1" max:"100" doc:"highest speed in cells per step, of 27 km/h each"`
-	Slowdown     float64      `default:"0.25" min:"0" max:"1" doc:"probability that a vehicle slows down in a step"`
-	Destinations int          `default:"200" min:"2" max:"1000000" needs:"roads" doc:"most junctions that are destinations, drawn at random"`
-	Patience     sim.Duration `default:"30 s" min:"1 s" needs:"roads" doc:"wait at a junction after which a driver takes any road"`
-	Warmup       sim.Duration `default:"0 s" min:"0 s" time:"point" doc:"start of the time that the results cover"`
+	Roads          []Road          `table:"yes" default:"" doc:"the roads; a ring without them"`
+	Junctions      []sim.Node      `table:"yes" default:"" needs:"roads" doc:"positions of the junctions, for the map and for missing lengths"`
+	EarthJunctions []sim.EarthNode `param:"earth_junctions" table:"yes" default:"" needs:"roads" added:"yes" doc:"instead of junctions: their latitudes and longitudes"`
+	Cells          int64           `default:"10000" min:"1" max:"100000000" unless:"roads" doc:"cells of the ring"`
+	Stretches      int64           `default:"32" min:"1" max:"1000000" unless:"roads" doc:"most roads that the ring is cut into"`
+	Density        float64         `default:"0.1" min:"0" max:"1" doc:"share of the cells that hold a vehicle"`
+	TopSpeed       int32           `param:"top_speed" default:"5" min:"1" max:"100" doc:"highest speed in cells per step, of 27 km/h each"`
+	Slowdown       float64         `default:"0.25" min:"0" max:"1" doc:"probability that a vehicle slows down in a step"`
+	Destinations   int             `default:"200" min:"2" max:"1000000" needs:"roads" doc:"most junctions that are destinations, drawn at random"`
+	Patience       sim.Duration    `default:"30 s" min:"1 s" needs:"roads" doc:"wait at a junction after which a driver takes any road"`
+	Warmup         sim.Duration    `default:"0 s" min:"0 s" time:"point" doc:"start of the time that the results cover"`
 }
 
 // lookahead is the delay of every event between junctions. They arrive before the next step.
@@ -76,7 +77,6 @@ type traffic struct {
 	*roads
 	routes       *sim.Routes
 	destinations []int32
-	vehicles     int64
 
 	junctions sim.Kind[junction]
 	enter     sim.Event[vehicle]
@@ -97,7 +97,7 @@ func setup(b *sim.Builder, p *Params) error {
 	b.SetSteps(sim.Second, sim.AllAtOnce)
 	b.SetLimits(sim.Limits{Lookahead: lookahead, LocalSends: true})
 	t := &traffic{
-		Params: p, roads: r, routes: r.net.Routes(r.steps), vehicles: int64(math.Round(p.Density * float64(r.cells))),
+		Params: p, roads: r, routes: r.net.Routes(r.steps),
 		junctions:   sim.DefineKind[junction](b, "junction", "moves the vehicles on the lanes that lead to it"),
 		enter:       sim.DefineEvent[vehicle](b, "enter", sim.Planned),
 		room:        sim.DefineEvent[roomNews](b, "room", sim.Planned),
@@ -115,12 +115,14 @@ func setup(b *sim.Builder, p *Params) error {
 	return nil
 }
 
+func (p *Params) vehiclesIn(cells int64) int64 { return int64(math.Round(p.Density * float64(cells))) }
+
 // populate adds the junctions, with vehicles at rest in cells that are drawn at random.
 func (t *traffic) populate(b *sim.Builder) {
 	junctions := make([]junction, t.net.Nodes())
-	r, cells, vehicles := b.Stream("vehicles"), t.cells, t.vehicles
+	r, cells, vehicles := b.Stream("vehicles"), t.cells, t.vehiclesIn(t.cells)
 	for i, l := range t.lanes {
-		if l.cells == 0 {
+		if l.cells == 0 || l.unused {
 			continue
 		}
 		a := approach{Lane: int32(i)}
@@ -186,6 +188,24 @@ func (t *traffic) plan(c *sim.Context, s *junction, here int, v *vehicle) {
 	v.Destination, v.Next = none, anyExit(c, s)
 }
 
+// exitOf returns a junction's exit into a lane. The search is for a stored run that began with
+// unused lanes: there, a lane may come later than its index says.
+func (t *traffic) exitOf(s *junction, lane int32) *exit {
+	i := t.lanes[lane].exit
+	for s.Exits[i].Lane != lane {
+		i++
+	}
+	return &s.Exits[i]
+}
+
+func (t *traffic) approachOf(s *junction, lane int32) *approach {
+	i := t.lanes[lane].approach
+	for s.Approaches[i].Lane != lane {
+		i++
+	}
+	return &s.Approaches[i]
+}
+
 func anyExit(c *sim.Context, s *junction) int32 {
 	return s.Exits[c.Rand().IntN(int64(len(s.Exits)))].Lane
 }
@@ -224,7 +244,7 @@ func (t *traffic) advance(c *sim.Context, s *junction, a *approach) (moved int64
 	if a.Waited >= t.Patience {
 		first.Next = anyExit(c, s)
 	}
-	out, obstacle := &s.Exits[t.lanes[first.Next].exit], l.cells
+	out, obstacle := t.exitOf(s, first.Next), l.cells
 	if out.Entered != c.Step() {
 		obstacle += out.Room
 	}
@@ -264,15 +284,14 @@ func (t *traffic) pass(c *sim.Context, s *junction, out *exit, v vehicle) {
 }
 
 func (t *traffic) onEnter(c *sim.Context, s *junction, v vehicle) {
-	l := &t.lanes[v.Next]
+	l, a := &t.lanes[v.Next], t.approachOf(s, v.Next)
 	t.plan(c, s, l.to, &v)
-	a := &s.Approaches[l.approach]
 	a.Vehicles, a.Room = append(a.Vehicles, v), v.Cell
 }
 
 func (t *traffic) onRoom(c *sim.Context, s *junction, news roomNews) {
 	// The sender knew nothing yet of a vehicle that entered in this step.
-	if out := &s.Exits[t.lanes[news.Lane].exit]; out.Entered != c.Step() {
+	if out := t.exitOf(s, news.Lane); out.Entered != c.Step() {
 		out.Room = news.Room
 	}
 }

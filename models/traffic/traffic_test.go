@@ -212,7 +212,7 @@ func TestTownKeepsMovingAndHasOneDigest(t *testing.T) {
 func TestBadRoadsAreNamed(t *testing.T) {
 	for rows, want := range map[string]string{
 		"market,mill,,no\nmill,markt,,no":  `roads.csv:3:1: params.roads: unknown junction "markt": use a name from params.junctions; did you mean "market"?`,
-		"market,mill,,no\nmill,quay,,yes":  `roads.csv:3:1: params.roads: the one-way road from "mill" ends at "quay", which no road leaves`,
+		"market,mill,,no\nmill,quay,,yes":  `roads.csv:3:1: params.roads: the road from "mill" to "quay" is one-way to a dead end`,
 		"market,mill,,no\nmill,mill,,no":   `roads.csv:3:1: params.roads: the road from "mill" to "mill" has no length`,
 		"market,mill,1e300,no":             "roads.csv:2:1: params.roads: the lanes up to this road have more than",
 		"market,mill,,no\nmill,quay,10,no": "roads.csv:3:1: params.roads: a road of 10 m is shorter than a step's drive of 22.5 m",

@@ -1,0 +1,82 @@
+package traffic
+
+import (
+	"fmt"
+	"maps"
+	"strings"
+	"testing"
+
+	"github.com/simnode/simnode/models/internal/modeltest"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+)
+
+const triangle = "u,v,oneway,length (m)\na,b,False,150\nb,c,False,150\nc,a,False,150\n"
+
+// messages returns the warnings or the error of a scenario.
+func messages(set ...string) string {
+	s, err := scenario.Load("traffic", scenario.Options{Models: []sim.Model{Model()}, Set: set})
+	if err != nil {
+		return err.Error()
+	}
+	return strings.Join(s.Warnings, "\n")
+}
+
+func TestAnExportedMapGivesTheResultOfACleanOne(t *testing.T) {
+	want, _ := run(t, 100, modeltest.Table(t, "roads", triangle))
+	for rows, warning := range map[string]string{
+		"b,a,False,150.001\nc,b,False,150\na,c,False,150":     "adds no lanes (and 2 more like it)",
+		"a,north,True,150\nb,east,True,150\neast,far,True,75": "is one-way to a dead end, and is not used (and 2 more like it)",
+	} {
+		roads := modeltest.Table(t, "roads", triangle+rows)
+		if got, _ := run(t, 100, roads); !maps.Equal(got, want) || got["cells"] != int64(120) {
+			t.Errorf("%s: got %v, want %v", rows, got, want)
+		}
+		if got := messages(roads); !strings.Contains(got, warning) {
+			t.Errorf("got %s, want %s", got, warning)
+		}
+	}
+}
+
+func TestParallelRoadsAreKept(t *testing.T) {
+	for _, row := range []string{"a,b,False,150", "b,a,False,300", "b,a,True,150"} {
+		if got, _ := run(t, 1, modeltest.Table(t, "roads", triangle+row)); got["cells"].(int64) <= 120 {
+			t.Errorf("%s: %v", row, got)
+		}
+	}
+}
+
+func TestDegreesAreConvertedOrNamed(t *testing.T) {
+	const nodes = "osmid,y,x\na,60,24.94\nb,60,24.95\n" // 556 m apart
+	roads := modeltest.Table(t, "roads", "u,v\na,b")
+	if got, _ := run(t, 1, roads, modeltest.Table(t, "earth_junctions", nodes)); got["cells"] != int64(2*74) {
+		t.Errorf("got %v", got)
+	}
+	got := messages(roads, modeltest.Table(t, "junctions", nodes))
+	if !strings.Contains(got, "look like degrees") || !strings.Contains(got, "params.earth_junctions") {
+		t.Error(got)
+	}
+}
+
+func TestFlawsOfANetworkAreCounted(t *testing.T) {
+	junctions := modeltest.Table(t, "junctions", "name,x (m),y (m)\na,0,0\nb,99,0\nc,0,99\nd,0,0\ne,99,99")
+	for table, want := range map[string]string{
+		triangle + "a,north,True,150\neast,b,True,150": `unknown junction "north" (and 1 more like it)`,
+		triangle + "a,d,False,\nd,a,True,":             "has no length (and 1 more like it)",
+		triangle + "a,d,True,150\nd,e,False,150":       `from "a" to "d" is one-way, and no way leads back`,
+		"u,v,oneway\na,b,True\nb,c,True":               "all roads are one-way and lead to dead ends",
+	} {
+		if got := messages(junctions, modeltest.Table(t, "roads", table)); !strings.Contains(got, want) {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+}
+
+// A stored run may have begun with lanes that are now unused.
+func TestLanesAreFoundBehindUnusedOnes(t *testing.T) {
+	x := &traffic{roads: &roads{lanes: []lane{{unused: true}, {}}}}
+	s := &junction{Exits: []exit{{Lane: 0}, {Lane: 1}}, Approaches: []approach{{Lane: 0}, {Lane: 1}}}
+	if got := fmt.Sprint(x.exitOf(s, 0).Lane, x.exitOf(s, 1).Lane, x.approachOf(s, 1).Lane); got != "0 1 1" {
+		t.Error(got)
+	}
+}
