@@ -261,7 +261,7 @@ func (s *Slot) argument(c *script.Call, a argument, use *Use, first bool, choice
 	}
 	value := c.Arg(a.Name, a.Type, choices...)
 	if limit, bounded := s.limitOf(a.tag, a.Type); bounded && value.OK() {
-		return limit.enforce(value, func(f *script.Frame, problem string) { c.Fail(f, "%s of %s: %s", a.Name, c.Name, problem) })
+		return limit.enforce(limit.postponed(value, c.Place), func(f *script.Frame, problem string) { c.Fail(f, "%s of %s: %s", a.Name, c.Name, problem) })
 	}
 	return value
 }

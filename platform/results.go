@@ -150,7 +150,10 @@ func (w *World) readResults() func(*sim.Final) (map[string]any, error) {
 		}
 		value := w.literal(e.Value, boolType())
 		if value == nil {
-			value = w.compiler.Steady(source(e.Value), resultScope{&scope{world: w, at: e.Value}}, script.Want{})
+			// A result that fails is null, and refuses no run.
+			w.compiler.Under(script.Undecided, func() {
+				value = w.compiler.Steady(source(e.Value), resultScope{&scope{world: w, at: e.Value}}, script.Want{})
+			})
 		}
 		if own[e.Key] = value; value.OK() && value.Type.Kind != script.Number && value.Type.Kind != script.Bool {
 			e.Value.Errorf("", "expected a number or true or false, not %v", value.Type)

@@ -80,18 +80,46 @@ func (r *rule) compile(t *template, misspelt bool) {
 	case has("on"):
 		r.compileOn(t)
 	case has("when"):
-		in := t.scope()
-		if in.at = r.node.Get("when"); w.literal(in.at, boolType()) == nil {
-			r.when = w.compiler.Condition(source(in.at), in)
-		}
-		t.needRuling()
-		r.fire, t.conditions = r.compileBody(t, t.scope(), r.name), append(t.conditions, r)
+		r.compileWhen(t)
 	default:
 		in := t.scope()
 		in.unknownIt = len(triggers) == 0
-		r.compileTimer(t)
-		r.fire = r.compileBody(t, in, r.name)
+		test := r.compileIf(in)
+		if w.compileTrigger(test, func() { r.compileTimer(t) }) {
+			r.at, r.every = nil, nil
+		}
+		r.fire = r.compileBody(t, in, test, r.name)
 	}
+}
+
+func (r *rule) compileIf(in *scope) *script.Expr {
+	if node := r.node.Get("if"); node.Written() {
+		return in.world.expression(node, in, script.Want{Type: boolType()})
+	}
+	return script.ConstantBool(true)
+}
+
+// compileTrigger compiles the trigger of a rule whose if is test. It reports whether to leave the
+// trigger out, because it cannot be computed and the test is never true.
+func (w *World) compileTrigger(test *script.Expr, compile func()) (void bool) {
+	if w.compiler.If(test, true) == script.Unreachable {
+		return w.compiler.Under(script.Unreachable, compile)
+	}
+	compile()
+	return false
+}
+
+func (r *rule) compileWhen(t *template) {
+	w, in := t.world, t.scope()
+	var test *script.Expr
+	w.compiler.Under(script.Undecided, func() { test = r.compileIf(t.scope()) })
+	if in.at = r.node.Get("when"); w.literal(in.at, boolType()) != nil ||
+		w.compileTrigger(test, func() { r.when = w.compiler.Condition(source(in.at), in) }) {
+		r.when = script.ConstantBool(false)
+	}
+	t.needRuling()
+	w.compiler.Under(w.compiler.If(r.when, true), func() { r.fire = r.compileBody(t, t.scope(), test, r.name) })
+	t.conditions = append(t.conditions, r)
 }
 
 // compileOn compiles the rule once for each of its signals, since their records differ.
@@ -105,7 +133,7 @@ func (r *rule) compileOn(t *template) {
 		if in.unknownIt = s == nil; s != nil {
 			in.it = s.layout
 		}
-		if fire := r.compileBody(t, in, fmt.Sprint(r.name, strings.Repeat("'", i))); s != nil {
+		if fire := r.compileBody(t, in, r.compileIf(in), fmt.Sprint(r.name, strings.Repeat("'", i))); s != nil {
 			s.listen(t, listener{ruleRank, fire})
 		}
 	}
@@ -183,7 +211,8 @@ func (t *template) duration(node scenario.Node, in *scope, limits reflect.Struct
 	if !e.OK() {
 		return e
 	}
-	return t.world.common.limited(limits, node, e)
+	l, _ := t.world.common.limitOf(limits, e.Type)
+	return t.world.common.limited(limits, node, l.postponed(e, t.world.compiler.Start(source(node))))
 }
 
 func (r *rule) startTimer(p *Platform) {
@@ -206,13 +235,15 @@ func (r *rule) repeat(p *Platform) {
 	}
 }
 
-// compileBody compiles what happens once the rule is triggered.
-func (r *rule) compileBody(t *template, in *scope, name string) func(*Platform) {
+// compileBody compiles what happens once the rule is triggered. Its if is test.
+func (r *rule) compileBody(t *template, in *scope, test *script.Expr, name string) (act func(*Platform)) {
 	w := t.world
-	act := r.compileAction(t, in)
-	if node := r.node.Get("after"); node.Written() {
-		act = delayed(w, name+"-after", t.duration(node, in, `min:"0 s"`), in.it, act)
-	}
+	w.compiler.Under(w.compiler.If(test, true), func() {
+		act = r.compileAction(t, in)
+		if node := r.node.Get("after"); node.Written() {
+			act = delayed(w, name+"-after", t.duration(node, in, `min:"0 s"`), in.it, act)
+		}
+	})
 	if node := r.node.Get("once"); node.Written() && w.flag(node) {
 		always := act
 		t.needRuling()
@@ -223,14 +254,13 @@ func (r *rule) compileBody(t *template, in *scope, name string) func(*Platform) 
 			}
 		}
 	}
-	node := r.node.Get("if")
-	if !node.Written() {
+	if !r.node.Get("if").Written() {
 		return act
 	}
-	holds := w.expression(node, in, script.Want{Type: boolType()}).Bool
+	holds, then := test.Bool, act
 	return func(p *Platform) {
 		if holds(&p.frame) {
-			act(p)
+			then(p)
 		}
 	}
 }

@@ -315,13 +315,26 @@ func (s *Slot) limitOf(tag reflect.StructTag, t script.Type) (l limit, bounded b
 	return l, said != nil
 }
 
+func (l limit) problem(x float64, t script.Type) string {
+	return fmt.Sprintf("%s is out of range: expected %s", quantityText(x, t), l.text)
+}
+
+// postponed returns e, but hides from enforce a constant that is out of range under a guard.
+func (l limit) postponed(e *script.Expr, at script.Place) *script.Expr {
+	if x, _ := e.Range(); e.Const && (x < l.low || x > l.high) && at.Excuses(l.problem(x, e.Type)) {
+		nearest := max(l.low, min(x, l.high))
+		return (&script.Expr{Type: e.Type, Number: e.Number}).Within(nearest, nearest)
+	}
+	return e
+}
+
 // enforce returns e with a test of its range. A constant is tested at once, with a nil frame, and
 // replaced by an allowed value if it fails.
 func (l limit) enforce(e *script.Expr, fail func(f *script.Frame, problem string)) *script.Expr {
 	test := func(f *script.Frame) float64 {
 		x := e.Number(f)
 		if !(x >= l.low && x <= l.high) {
-			fail(f, fmt.Sprintf("%s is out of range: expected %s", quantityText(x, e.Type), l.text))
+			fail(f, l.problem(x, e.Type))
 			return 0
 		}
 		return x

@@ -9,6 +9,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/base/units"
+	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -221,7 +222,7 @@ func (s *Slot) install(user scenario.Node) bool {
 		return false
 	case s.stage == declared && !s.broken:
 		s.stage = installing
-		s.runInstall()
+		s.world.compiler.Under(script.Unguarded, s.runInstall) // the user may be under a guard
 		s.stage = installed
 	}
 	return !s.broken

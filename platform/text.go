@@ -84,7 +84,7 @@ func (w *World) expression(node scenario.Node, in *scope, want script.Want) *scr
 func (w *World) fixed(node scenario.Node, want script.Want) *script.Expr {
 	e := w.literal(node, want.Type)
 	if e == nil {
-		e = w.compiler.Steady(source(node), &scope{world: w, at: node}, want)
+		w.compiler.Under(script.Unguarded, func() { e = w.compiler.Steady(source(node), &scope{world: w, at: node}, want) })
 	}
 	if e.OK() && !e.Const {
 		node.Errorf("write a value, or an expression of params", "this must be known before the run")

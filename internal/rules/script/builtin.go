@@ -34,7 +34,7 @@ func Mathematics() []Builtin {
 		{"pow", "x, y", "x to the power y; if x has a unit, y is a fixed whole number", power},
 		{"exp", "x", "e to the power x", ofOne(plain, plain, fp.Exp)},
 		{"log", "x", "the natural logarithm", ofOne(plain, plain, math.Log)},
-		{"log10", "x", "the logarithm to base 10", ofOne(plain, plain, func(x float64) float64 { return math.Log(x) / math.Ln10 })},
+		{"log10", "x", "the logarithm to base 10", ofOne(plain, plain, log10)},
 		{"sin", "x", "the sine of an angle", ofOne(angle, plain, func(x float64) float64 { return fp.Sin(x * degree) })},
 		{"cos", "x", "the cosine of an angle", ofOne(angle, plain, func(x float64) float64 { return fp.Cos(x * degree) })},
 		{"tan", "x", "the tangent of an angle", ofOne(angle, plain, func(x float64) float64 { return fp.Sin(x*degree) / fp.Cos(x*degree) })},
@@ -93,6 +93,15 @@ func defined(c *Call, t Type, x *Expr, compute func(float64) float64) *Expr {
 		return y
 	}}
 	return e.From(x)
+}
+
+// log10 is exact for a power of ten, so that floor(log10(1000)) is 3.
+func log10(x float64) float64 {
+	y := math.Log(x) / math.Ln10
+	if n := math.Round(y); math.Abs(n) < 300 && math.Pow10(int(n)) == x {
+		return n
+	}
+	return y
 }
 
 func extreme(c *Call, pick func(a, b float64) float64) *Expr {

@@ -64,6 +64,10 @@ type Scope interface {
 type Compiler struct {
 	// Slots is the length that Frame.Slots needs.
 	Slots int
+	// Guard applies to the code that is being compiled.
+	Guard Guard
+	// excused counts the constants that have failed under guards.
+	excused int
 }
 
 // unit is the compilation of one text.
@@ -83,6 +87,8 @@ type unit struct {
 	acts         bool
 	depth, loops int
 	faults       int
+	// exits counts the statements that may run and leave their block, by how they leave it.
+	exits [returned + 1]int
 }
 
 // Place is a place in a text.
@@ -368,7 +374,16 @@ func (u *unit) dot(n *syntax.DotExpr) *Expr {
 
 func (u *unit) conditional(n *syntax.CondExpr, want Want) *Expr {
 	test := u.value(n.Cond, Want{Type: Type{Kind: Bool}})
-	a, b := u.pair(n.True, n.False, want)
+	var a, b *Expr
+	voidA := u.Under(u.If(test, true), func() { a = u.expr(n.True, want) })
+	voidB := u.Under(u.If(test, false), func() { b = u.expr(n.False, Want{a.Type, a.Choices, want.compared}) })
+	switch a, b = u.match(a, b, n.True, n.False); {
+	case !a.OK() || !b.OK():
+	case voidA:
+		a = b
+	case voidB:
+		b = a
+	}
 	return choose(u.at(n.If), test, a, b)
 }
 
@@ -410,7 +425,11 @@ func either[T any](is func(*Frame) bool, a, b func(*Frame) T) func(*Frame) T {
 // pair compiles two expressions that must have one type.
 func (u *unit) pair(x, y syntax.Expr, want Want) (a, b *Expr) {
 	a = u.expr(x, want)
-	b = u.expr(y, Want{a.Type, a.Choices, want.compared})
+	return u.match(a, u.expr(y, Want{a.Type, a.Choices, want.compared}), x, y)
+}
+
+// match gives one type to a and b, which were compiled from x and y.
+func (u *unit) match(a, b *Expr, x, y syntax.Expr) (*Expr, *Expr) {
 	if !a.OK() || !b.OK() {
 		return Failed(), Failed()
 	}

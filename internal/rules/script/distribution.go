@@ -97,10 +97,6 @@ func (d distribution) compile(c *Call) *Expr {
 		return p
 	}
 	e := &Expr{Type: args[0].Type, Number: func(f *Frame) float64 { return d.draw(f.Rand, parameters(f)) }}
-	if !slices.ContainsFunc(args, func(e *Expr) bool { return !e.Const }) {
-		p := parameters(nil)
-		e.Number = func(f *Frame) float64 { return d.draw(f.Rand, p) }
-	}
 	switch d.support {
 	case notNegative:
 		e.Within(0, math.Inf(1))
@@ -109,7 +105,14 @@ func (d distribution) compile(c *Call) *Expr {
 		_, high := args[len(args)-1].Range()
 		e.Within(low, high)
 	}
-	return e
+	if slices.ContainsFunc(args, (*Expr).varies) {
+		return e
+	}
+	return e.attempt(func() *Expr {
+		p := parameters(nil)
+		e.Number = func(f *Frame) float64 { return d.draw(f.Rand, p) }
+		return e
+	})
 }
 
 func chance(c *Call) *Expr {
@@ -120,7 +123,10 @@ func chance(c *Call) *Expr {
 		return p
 	}
 	if low, high := p.Range(); low > 1 || high < 0 {
-		return c.Report("write 0.3 or 30%", "a probability is from 0 to 1")
+		return (&Expr{Type: Type{Kind: Bool}, Bool: func(f *Frame) bool {
+			c.Fail(f, "a probability is from 0 to 1: write 0.3 or 30%%")
+			return false
+		}}).From()
 	}
 	return &Expr{Type: Type{Kind: Bool}, Bool: func(f *Frame) bool { return f.Rand.Bernoulli(p.Number(f)) }}
 }

@@ -106,7 +106,7 @@ type Expr struct {
 
 	// Const is set if the value is known before the run. Its function then accepts a nil Frame.
 	Const bool
-	// Bounds, unless nil, holds the least and greatest value of a number.
+	// Bounds, unless nil, holds the least and greatest value of a number, or of a position's Z.
 	Bounds *[2]float64
 	// Choices lists the values that a text can have, if they are known.
 	Choices []string
@@ -126,6 +126,10 @@ type Expr struct {
 
 	// adopt is set for a local that has only held a plain 0 or inf. It gives that local a unit.
 	adopt func(Type) *Expr
+	// fails is set for what would be a constant if it could be computed.
+	fails bool
+	// outcome, unless nil, is the only value that a condition can have, although it is no constant.
+	outcome *bool
 }
 
 // Member is a name that may follow a dot. Get is called for each use.
@@ -193,11 +197,16 @@ func (e *Expr) From(operands ...*Expr) *Expr {
 		if !o.OK() {
 			return Failed()
 		}
-		constant, e.Drifts = constant && o.Const, e.Drifts || o.Drifts
+		constant, e.Drifts = constant && !o.varies(), e.Drifts || o.Drifts
 	}
-	switch {
-	case !constant:
+	if !constant {
 		return e
+	}
+	return e.attempt(e.computed)
+}
+
+func (e *Expr) computed() *Expr {
+	switch {
 	case e.Type.Kind == Number:
 		return Constant(e.Type, e.Number(nil))
 	case e.Type.Kind == Bool:

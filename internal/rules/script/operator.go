@@ -24,7 +24,11 @@ func (u *unit) unary(n *syntax.UnaryExpr) *Expr {
 
 func not(e *Expr) *Expr {
 	is := e.Bool
-	return (&Expr{Type: e.Type, Bool: func(f *Frame) bool { return !is(f) }, Next: e.Next}).From(e)
+	opposite := &Expr{Type: e.Type, Bool: func(f *Frame) bool { return !is(f) }, Next: e.Next}
+	if value, known := e.decided(); known {
+		opposite.outcome = new(!value)
+	}
+	return opposite.From(e)
 }
 
 // number compiles a number of any dimension.
@@ -41,7 +45,12 @@ func (u *unit) binary(n *syntax.BinaryExpr) *Expr {
 	switch n.Op {
 	case syntax.AND, syntax.OR:
 		want := Want{Type: Type{Kind: Bool}}
-		return logic(n.Op, u.value(n.X, want), u.value(n.Y, want))
+		var b *Expr
+		a := u.value(n.X, want)
+		if u.Under(u.If(a, n.Op == syntax.AND), func() { b = u.value(n.Y, want) }) && b.OK() {
+			b = ConstantBool(n.Op == syntax.OR)
+		}
+		return logic(n.Op, a, b)
 	case syntax.EQL, syntax.NEQ, syntax.LT, syntax.LE, syntax.GT, syntax.GE:
 		a, b := u.pair(n.X, n.Y, Want{compared: true})
 		return compare(at, n.Op, a, b)
@@ -80,14 +89,19 @@ func (u *unit) among(n *syntax.BinaryExpr) *Expr {
 		return u.fit(x, Want{Type: Type{Kind: Number}}, u.start(n.X))
 	}
 	kept, memory := Field{Type: x.Type}, u.Reserve(x.Type.Words())
-	found, operands := ConstantBool(false), []*Expr{x}
+	found, known, operands := ConstantBool(false), ConstantBool(false), []*Expr{x}
 	for _, item := range list.List {
 		e := u.value(item, Want{x.Type, x.Choices, true})
 		found = logic(syntax.OR, found, compare(u.start(item), syntax.EQL, kept.Load(memory), e))
-		operands = append(operands, e)
+		if operands = append(operands, e); x.Const {
+			known = logic(syntax.OR, known, compare(u.start(item), syntax.EQL, x, e))
+		}
 	}
 	keep, is, wanted := kept.Store(memory, x), found.Bool, n.Op == syntax.IN
 	e := &Expr{Type: Type{Kind: Bool}, Bool: func(f *Frame) bool { keep(f); return is(f) == wanted }}
+	if value, ok := known.decided(); ok && x.Const {
+		e.outcome = new(value == wanted)
+	}
 	return e.From(append(operands, found)...)
 }
 
@@ -110,6 +124,13 @@ func logic(op syntax.Token, a, b *Expr) *Expr {
 			}
 			return next
 		}
+	}
+	p, knowsA := a.decided()
+	q, knowsB := b.decided()
+	if knowsA && p == decides || knowsB && q == decides {
+		e.outcome = &decides
+	} else if knowsA && knowsB {
+		e.outcome = &p
 	}
 	return e.From(a, b)
 }
@@ -174,6 +195,9 @@ func arithmetic(at Place, op syntax.Token, a, b *Expr) *Expr {
 		if operand.adopt != nil {
 			operand.adopt(operand.Type) // the result's unit depends on it
 		}
+	}
+	if op == syntax.SLASH && at.unit.Guard == Unreachable && b.Const && b.Number(nil) == 0 {
+		a = Constant(a.Type, 0) // the quotient then fails at once, rather than having no bounds
 	}
 	x, y := a.Number, b.Number
 	aLow, aHigh := a.Range()

@@ -41,7 +41,7 @@ func sourceOf(text string, problems *[]string) Source {
 		func(offset int, help, problem string) {
 			*problems = append(*problems, fmt.Sprintf("%d: %s; %s", offset, problem, help))
 		},
-		nil,
+		func(int, string, string) {},
 		func(offset int) string { return fmt.Sprint(offset) }}
 }
 
@@ -75,6 +75,7 @@ func scripts() map[string]float64 {
 		"out = 12.5% + 7 % 4 + 1_000":                                                              1003.125,
 		"out = -7 % 4 + -7 // 2":                                                                   -3,
 		"out = sin(90°) + sqrt(9 m2) / 1 m":                                                        4,
+		"out = floor(log10(1000)) + ceil(log10(0.1))":                                              2,
 		"out = 1 if far > 0 else 2":                                                                2,
 		"out = clamp(a, 0, 1) + max(a, b, 0) + abs(-1)":                                            5,
 		`out = 1 if "5 km" != "5000 m" else 2 # 3 xy`:                                              1,

@@ -37,7 +37,8 @@ type local struct {
 func (c *Compiler) Script(s Source, scope Scope) func(*Frame) {
 	u := &unit{Compiler: c, source: s, scope: scope, acts: true}
 	stmts, _ := u.parse()
-	run := u.block(stmts)
+	var run statement
+	u.Under(u.Guard, func() { run = u.block(stmts) }) // a return guards only the rest of this text
 	for _, l := range u.locals {
 		if !l.read && u.faults == 0 {
 			help := "to keep it for other rules, declare it under vars"
@@ -78,7 +79,13 @@ func (u *unit) block(stmts []syntax.Stmt) statement {
 
 func simple(do func(*Frame)) statement { return func(f *Frame) flow { do(f); return onward } }
 
-func ending(end flow) statement { return func(*Frame) flow { return end } }
+func (u *unit) ending(end flow) statement {
+	if end != onward && u.Guard != Unreachable {
+		u.exits[end]++
+		u.Guard = Unreachable
+	}
+	return func(*Frame) flow { return end }
+}
 
 func (u *unit) statement(s syntax.Stmt) statement {
 	switch s := s.(type) {
@@ -94,12 +101,12 @@ func (u *unit) statement(s syntax.Stmt) statement {
 		if s.Token != syntax.PASS && u.loops == 0 {
 			u.start(s).Report("to end the script, write return", "%v is outside a loop", s.Token)
 		}
-		return ending(map[syntax.Token]flow{syntax.BREAK: broken, syntax.CONTINUE: continued}[s.Token])
+		return u.ending(map[syntax.Token]flow{syntax.BREAK: broken, syntax.CONTINUE: continued}[s.Token])
 	case *syntax.ReturnStmt:
 		if s.Result != nil {
 			u.start(s.Result).Report("write return alone", "a script returns no value")
 		}
-		return ending(returned)
+		return u.ending(returned)
 	}
 	u.start(s).Report("loop with for, and share rules through extends", "scripts have no while, def or load")
 	return nil
@@ -243,16 +250,22 @@ func Checked(e *Expr, at Place) *Expr {
 		}
 		return x
 	}
+	if e.Const && at.unit.Guard != Unguarded {
+		return checked.From()
+	}
 	return &checked
 }
 
 func (u *unit) branch(s *syntax.IfStmt) statement {
-	is := u.value(s.Cond, Want{Type: Type{Kind: Bool}}).Bool
-	before := slices.Clip(u.assigned)
-	yes := u.block(s.True)
+	test := u.value(s.Cond, Want{Type: Type{Kind: Bool}})
+	is, before, exits := test.Bool, slices.Clip(u.assigned), u.exits
+	yes, afterYes := u.guardedBlock(u.If(test, true), s.True)
 	ifYes := u.assigned
 	u.assigned = before
-	no := u.block(s.False)
+	no, afterNo := u.guardedBlock(u.If(test, false), s.False)
+	if u.exits != exits {
+		u.Guard = max(min(afterYes, afterNo), Undecided)
+	}
 	switch ifNo := u.assigned; {
 	case leaves(s.False):
 		u.assigned = ifYes
@@ -265,6 +278,15 @@ func (u *unit) branch(s *syntax.IfStmt) statement {
 		}
 		return no(f)
 	}
+}
+
+// guardedBlock compiles a block under a guard, and returns the guard at its end.
+func (u *unit) guardedBlock(g Guard, stmts []syntax.Stmt) (run statement, end Guard) {
+	u.Under(g, func() {
+		run = u.block(stmts)
+		end = u.Guard
+	})
+	return run, end
 }
 
 // leaves reports whether a block never goes on to the statement after it.
@@ -287,16 +309,15 @@ func (u *unit) loop(s *syntax.ForStmt) statement {
 		u.start(s.Vars).Report("write for x in ...", "expected one name")
 		return nil
 	}
-	count, list, element := u.loopOver(s.X)
+	turns, list, element := u.loopOver(s.X)
 	if l := u.local(id.Name); l != nil && l.field.Type != element && element.Kind != Invalid {
 		u.start(id).Report("choose another name", "%s is %v already", id.Name, l.field.Type)
 	}
 	before, at := slices.Clip(u.assigned), u.start(s)
 	l := u.declare(id, element)
 	l.read = true
-	u.loops++
-	body := u.block(s.Body)
-	u.loops, u.assigned = u.loops-1, before
+	body, count := u.loopBody(s.Body, turns), turns.Number
+	u.assigned = before
 	return func(f *Frame) flow {
 		var first unsafe.Pointer
 		n := 0
@@ -330,21 +351,36 @@ func (u *unit) loop(s *syntax.ForStmt) statement {
 	}
 }
 
+// loopBody compiles the body of a loop, which its number of turns guards.
+func (u *unit) loopBody(stmts []syntax.Stmt, turns *Expr) statement {
+	runs, exits := Failed(), u.exits
+	if turns.Const {
+		runs = ConstantBool(turns.Number(nil) > 0)
+	}
+	u.loops++
+	body, _ := u.guardedBlock(u.If(runs, true), stmts)
+	u.loops--
+	if u.exits[continued], u.exits[broken] = exits[continued], exits[broken]; u.exits != exits {
+		u.Guard = max(u.Guard, Undecided)
+	}
+	return body
+}
+
 // loopOver compiles range(count) or a list, and returns the type of its elements.
-func (u *unit) loopOver(n syntax.Expr) (count func(*Frame) float64, list func(*Frame) (unsafe.Pointer, int), element Type) {
+func (u *unit) loopOver(n syntax.Expr) (count *Expr, list func(*Frame) (unsafe.Pointer, int), element Type) {
 	if call, ok := n.(*syntax.CallExpr); ok {
 		if id, ok := call.Fn.(*syntax.Ident); ok && id.Name == "range" {
 			c := u.arguments("range", call)
 			c.Takes("count")
-			return c.Arg("count", Type{Kind: Number}).Number, nil, Type{Kind: Number}
+			return c.Arg("count", Type{Kind: Number}), nil, Type{Kind: Number}
 		}
 	}
 	e := u.expr(n, Want{})
 	if e.Type.Kind == List {
-		return nil, e.List, Type{Kind: Record, Layout: e.Type.Layout}
+		return Failed(), e.List, Type{Kind: Record, Layout: e.Type.Layout}
 	}
 	if e.OK() {
 		u.start(n).Report("write range(n), or a list of a part", "expected something to loop over, not %v", e.Type)
 	}
-	return nil, nil, Type{}
+	return Failed(), nil, Type{}
 }
