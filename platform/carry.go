@@ -134,11 +134,11 @@ func (s *scope) spawning(c *script.Call) (*template, func(*script.Frame)) {
 	}
 	t.spawned = true
 	var stores []func(f *script.Frame, child *core)
-	where := s.world.ownPosition().Vec
+	where := s.world.ownPosition()
 	for _, name := range names {
 		v := t.variable(name)
 		if v == nil && name == "at" && c.Name == "spawn" {
-			where = c.Arg(name, positionType()).Vec
+			where = c.Arg(name, positionType())
 			s.world.spawnRadius.raise(anyDistance, s.at.Path())
 			continue
 		}
@@ -154,9 +154,10 @@ func (s *scope) spawning(c *script.Call) (*template, func(*script.Frame)) {
 			child.Given |= v.bit
 		})
 	}
+	t.spawnedBy(s.template, where)
 	return t, func(f *script.Frame) {
 		p := platformOf(f)
-		p.spawn(t, where(f), func(child *core) {
+		p.spawn(t, where.Vec(f), func(child *core) {
 			for _, store := range stores {
 				store(f, child)
 			}

@@ -55,7 +55,7 @@ func (s *scope) point(c *script.Call) *script.Expr {
 	e := &script.Expr{Type: positionType(), Vec: func(f *script.Frame) sim.Vec {
 		return w.checked(c, f, sim.Vec{X: axes[0].Number(f), Y: axes[1].Number(f), Z: axes[2].Number(f)})
 	}}
-	return e.From(axes[:]...)
+	return e.Within(axes[2].Range()).From(axes[:]...)
 }
 
 // checked returns a position, and fails if it cannot be one.

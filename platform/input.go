@@ -229,8 +229,9 @@ func (t *template) acceptCommand(a *acceptance, s *Slot, m *Member) {
 		if i == 0 && m.choices != nil {
 			choices = m.choices
 		}
-		allowed := f.add(arg, choices)
-		use.values[arg.Name] = (&script.Expr{Type: arg.Type}).Within(min(allowed.low, allowed.high), allowed.high)
+		if allowed := f.add(arg, choices); arg.Type.Kind == script.Number {
+			use.values[arg.Name] = (&script.Expr{Type: arg.Type}).Within(min(allowed.low, allowed.high), allowed.high)
+		}
 	}
 	if m.makes != 0 {
 		kind := w.TemplateName(m.makes)

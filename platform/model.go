@@ -110,6 +110,9 @@ type compilation struct {
 	ownPositions map[*script.Expr]bool
 	// later runs when all rules are compiled, and last after that.
 	later, last []func()
+	// inheritances pass on prospects to spawned templates, during the one survey.
+	inheritances []func()
+	surveyed     sync.Once
 	// handlers set the handlers of a template, once it has a kind.
 	handlers []func(t *template)
 }

@@ -141,10 +141,12 @@ func (p *Platform) Matches(s Selection, other *sim.Seen) bool {
 		return true
 	}
 	a := p.world.public.Of(other)
-	return s.kinds>>other.Kind&1 != 0 &&
-		(s.sides == 0 || s.sides>>a.Side&1 != 0) &&
-		(s.groups == 0 || s.groups&a.Groups != 0) &&
+	return s.kinds>>other.Kind&1 != 0 && s.admits(a.Side, a.Groups) &&
 		(s.relations == 0 || s.relations>>p.Relation(Side(a.Side))&1 != 0)
+}
+
+func (s *selection) admits(side, groups uint32) bool {
+	return (s.sides == 0 || s.sides>>side&1 != 0) && (s.groups == 0 || s.groups&groups != 0)
 }
 
 // Near returns the chosen platforms within a radius that Slot.Looks has declared, ordered by

@@ -77,6 +77,8 @@ type template struct {
 	// count is the number of its platforms at the start, and ids holds the first of them.
 	count int
 	ids   []sim.EntityID
+
+	prospect prospect
 }
 
 func (w *World) definition(name string) *definition {

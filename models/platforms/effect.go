@@ -22,6 +22,8 @@ type effect struct {
 type effects struct {
 	effectors []*effector
 	exclusive map[string]*effect
+	// removers holds, for each template, the effectors that seek its platforms to remove them.
+	removers [64][]*effector
 }
 
 // stroke is an effect on its way. One that has missed still frees the target.
@@ -50,6 +52,9 @@ func joinEffect(e *effector) *effect {
 		for _, o := range all.effectors {
 			if o.Gives.Given() && o.store == e.store {
 				e.givers = append(e.givers, o)
+			}
+			if o != e && o.slot.Template() == e.slot.Template() && o.Exclusive && e.Exclusive && (o.effect == e.effect || o.Removes && e.Removes) {
+				e.rivals = append(e.rivals, o)
 			}
 		}
 	})

@@ -30,7 +30,7 @@ type effectorSettings struct {
 	Outcome     string                             `optional:"yes" doc:"that service, if there are several"`
 
 	Every platform.Number `unit:"s" min:"0 s" optional:"yes" doc:"the period at which it uses itself on one of its targets in reach, unless it is busy"`
-	Pick  string          `enum:"nearest,random" default:"nearest" doc:"which of them it takes"`
+	Pick  string          `enum:"nearest,random" default:"nearest" doc:"which of them it takes; if it is exclusive, nearest passes over those that are taken"`
 }
 
 // effector is one slot of that part. effector_use.go has the course of a use, and effect.go what
@@ -50,6 +50,8 @@ type effector struct {
 	receivers map[platform.Template]platform.Store
 	// givers are the effectors of the template that give from the same store, with this one.
 	givers []*effector
+	// rivals are the other effectors of the template whose work would make its own pointless.
+	rivals []*effector
 
 	repeat, due, end sim.Event[sim.None]
 	stroke           sim.Event[stroke]
@@ -88,6 +90,9 @@ func effectorPart() platform.Part {
 			"One lookahead before done, the target gets the event that effect names, and what one of removes, damage and gives says. " +
 			"Damage from many adds up, and a target whose strength is used up is removed. " +
 			"An exclusive use first claims its target: of simultaneous claims one wins by lot, and others miss until that use has ended. " +
+			"With every and pick: nearest, the loser claims the next nearest at once, and misses only if all are taken. " +
+			"Each claim lasts two lookaheads, which count towards takes. Effectors on different platforms share out their targets " +
+			"only if they are exclusive and have the same effect. " +
 			"A use stops if the part ceases to work, except in its last two lookaheads. " +
 			"The share from an outcome service scales damage and gives, and is the chance of any other effect.",
 		Example: "{is: effector, reach: 30 m, takes: 4 min, effect: rescued, removes: true}",
@@ -119,6 +124,9 @@ func installEffector(slot *platform.Slot, set *effectorSettings) {
 	})
 	if set.Every.Given() {
 		e.installRepeat()
+	}
+	if slot.Setting("targets").Exists() {
+		slot.Meets(set.Targets, e.checkTargets)
 	}
 	slot.Draw(func(p *platform.Platform) []platform.Figure {
 		if target := e.state.Of(p).Target; target != 0 {
@@ -184,6 +192,28 @@ func (e *effector) checkSettings() {
 	}
 }
 
+// checkTargets warns of targets that are too high or low, and of those that the effectors of
+// several platforms would work on all at once.
+func (e *effector) checkTargets(target platform.Template, height, _ float64) {
+	all, name := platform.Shared[effects](e.slot), e.slot.World().TemplateName(target)
+	if _, reach := e.Reach.Range(); height > reach {
+		e.slot.Setting("reach").Warnf("raise it, or narrow targets", "the altitudes that the scenario gives %s and %s differ by "+
+			"a height of at least %.7g m, which is more than the reach of %.7g m", e.slot, name, height, reach)
+	}
+	if !e.seeks() || !e.Removes {
+		return
+	}
+	for _, o := range all.removers[target] {
+		named := e.slot.Setting("effect").Exists() && o.slot.Setting("effect").Exists()
+		if o.Effect != e.Effect && !named && (o.slot.Template() != e.slot.Template() || !e.slot.Single()) {
+			e.slot.Setting("removes").Warnf("give both the same effect, as in \"effect: "+o.Effect+"\"",
+				"%s and %s may spend their time on the same %s, because their effects have different names", o.slot, e.slot, name)
+			break
+		}
+	}
+	all.removers[target] = append(all.removers[target], e)
+}
+
 // findStores finds the effector's own store, and those of its targets.
 func (e *effector) findStores() {
 	if !e.Uses.Exists() && !e.Gives.Given() {
@@ -226,14 +256,43 @@ func (e *effector) installRepeat() {
 	e.slot.OnSwitch(func(p *platform.Platform, _ bool) { wait(p) })
 }
 
-func (e *effector) useOnAny(p *platform.Platform) {
+// inReach returns the fit targets in reach, the nearest first.
+func (e *effector) inReach(p *platform.Platform) []sim.Seen {
 	reach := bounded(e.Reach.Of(p), e.Reach)
-	near := slices.DeleteFunc(p.Near(reach, e.Targets), func(s sim.Seen) bool { return slant(p, &s) > reach || !e.canFill(p, &s) })
-	switch {
+	return slices.DeleteFunc(p.Near(reach, e.Targets), func(s sim.Seen) bool { return slant(p, &s) > reach || !e.canFill(p, &s) })
+}
+
+func (e *effector) useOnAny(p *platform.Platform) {
+	switch near := e.inReach(p); {
 	case len(near) == 0:
 	case e.Pick == "random":
-		e.start(p, &near[p.Rand().IntN(int64(len(near)))])
+		e.start(p, &near[p.Rand().IntN(int64(len(near)))], p.Now())
 	default:
-		e.start(p, &near[0])
+		e.start(p, &near[max(e.firstFree(p, near), 0)], p.Now())
 	}
+}
+
+// seeks reports whether the effector passes over targets that are taken.
+func (e *effector) seeks() bool { return e.Exclusive && e.Every.Given() && e.Pick != "random" }
+
+// firstFree returns the index of the first target that no rival is working on, or -1.
+func (e *effector) firstFree(p *platform.Platform, targets []sim.Seen) int {
+	return slices.IndexFunc(targets, func(target sim.Seen) bool {
+		return !slices.ContainsFunc(e.rivals, func(o *effector) bool { return o.state.Of(p).Target == target.ID })
+	})
+}
+
+// claimNext follows a lost claim with one on the next nearest target, and reports whether there is
+// one. Only a target knows whether it is taken.
+func (e *effector) claimNext(p *platform.Platform) bool {
+	s, near := e.state.Of(p), e.inReach(p)
+	lost, began := slices.IndexFunc(near, func(target sim.Seen) bool { return target.ID == s.Target }), s.Began
+	next := e.firstFree(p, near[lost+1:])
+	// Targets that move may change their order for ever, so each gets only one turn on average.
+	if lost < 0 || next < 0 || p.Now().Sub(began)/(2*p.World().Lookahead()) >= sim.Duration(len(near)) {
+		return false
+	}
+	*s = effectorState{}
+	e.start(p, &near[lost+1+next], began)
+	return true
 }

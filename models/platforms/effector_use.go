@@ -19,6 +19,8 @@ const (
 	useStopping
 	useWorking
 	useStruck
+	// useCommanded is useClaiming for the command use of an effector that otherwise seeks.
+	useCommanded
 )
 
 type effectorState struct {
@@ -100,7 +102,10 @@ func (e *effector) use(p *platform.Platform, target sim.EntityID) {
 	case !p.Matches(e.Targets, &seen) || !e.canFill(p, &seen):
 		e.miss(p, target, missedUnfit)
 	default:
-		e.start(p, &seen)
+		e.start(p, &seen, p.Now())
+		if s := e.state.Of(p); s.Stage == useClaiming && e.seeks() {
+			s.Stage = useCommanded
+		}
 	}
 }
 
@@ -138,16 +143,17 @@ func (e *effector) unpromised(p *platform.Platform) float64 {
 	return max(level, 0)
 }
 
-// start begins a use on a fit target in reach.
-func (e *effector) start(p *platform.Platform, seen *sim.Seen) {
+// start begins a use on a fit target in reach. Its time counts from began, which is that of the
+// first claim.
+func (e *effector) start(p *platform.Platform, seen *sim.Seen, began sim.Time) {
 	target, cost := p.Contact(seen), max(e.uses.Of(p), 0)
 	if !e.canPay(p, cost) {
 		e.miss(p, target.ID, missedEmpty)
 		return
 	}
 	s := e.state.Of(p)
-	*s = effectorState{Target: target.ID, Cost: cost, Began: p.Now(),
-		Until: p.Now().Add(max(sim.FromSeconds(e.Takes.Of(p, target)), e.lookaheads()*p.World().Lookahead()))}
+	*s = effectorState{Target: target.ID, Cost: cost, Began: began,
+		Until: max(began.Add(sim.FromSeconds(e.Takes.Of(p, target))), p.Now().Add(e.lookaheads()*p.World().Lookahead()))}
 	if share := e.share(p, target); share > 0 {
 		s.Amount = share * (e.Damage.Of(p, target) + e.Gives.Of(p))
 	} else {
@@ -181,11 +187,13 @@ func (e *effector) share(p *platform.Platform, target platform.Contact) float64 
 // awaits reports whether the answer to a claim is that of this effector.
 func (e *effector) awaits(p *platform.Platform, a sim.Answer) bool {
 	s := e.state.Of(p)
-	return (s.Stage == useClaiming || s.Stage == useStopping) && s.Target == a.Target && p.Now().Sub(s.Began) == 2*p.World().Lookahead()
+	return (s.Stage == useClaiming || s.Stage == useCommanded || s.Stage == useStopping) && s.Target == a.Target &&
+		p.Now() > s.Began && p.Now().Sub(s.Began)%(2*p.World().Lookahead()) == 0
 }
 
 func (e *effector) answered(p *platform.Platform, won bool) {
 	switch s := e.state.Of(p); {
+	case !won && s.Stage == useClaiming && e.seeks() && e.claimNext(p):
 	case !won:
 		e.finish(p, receipt{Miss: missedTaken})
 	case s.Stage == useStopping:
@@ -240,7 +248,7 @@ func (e *effector) strike(p *platform.Platform) {
 
 func (e *effector) stop(p *platform.Platform, _ sim.None) {
 	switch s := e.state.Of(p); s.Stage {
-	case useClaiming:
+	case useClaiming, useCommanded:
 		s.Stage = useStopping
 	case useWorking:
 		if s.Due != (sim.Ref{}) {

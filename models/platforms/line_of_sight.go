@@ -32,6 +32,17 @@ func (l lineOfSight) raised(at sim.Vec, height float64) sim.Vec {
 	return at
 }
 
+// warnOfHeights warns if a range on the earth is less than the height between the part and a
+// platform that it chooses.
+func warnOfHeights(slot *platform.Slot, whom platform.Selection, reach float64, help string) {
+	slot.Meets(whom, func(other platform.Template, _, most float64) {
+		if w := slot.World(); most > reach && w.Space().Spec().Kind == sim.Earth {
+			slot.Setting("range").Warnf(help, "the height between %s and %s can be %.7g m, which is more than the range of %.7g m, "+
+				"but on the earth a range counts only the distance over the ground", slot, w.TemplateName(other), most, reach)
+		}
+	})
+}
+
 // clear reports whether two antennas at a distance see each other.
 func (l lineOfSight) clear(from, to sim.Vec, distance float64) bool {
 	return (!l.horizon || distance <= horizonBetween(from.Z, to.Z)) && (l.terrain == nil || l.terrain.Clear(from, to))

@@ -143,6 +143,13 @@ func installMover(slot *platform.Slot, set *moverSettings) {
 	m.declareCommands()
 	m.declareAttributes()
 	m.checkSettings()
+	if set.Altitude.Given() {
+		slot.Climbs(set.Altitude.Range())
+	} else {
+		for _, at := range m.world.Points(set.Route) {
+			slot.Climbs(at.Z)
+		}
+	}
 	m.supply = findSupply(slot, set.supplySettings, m.steer)
 	slot.Later(m.declareSpeed)
 	slot.OnStart(func(p *platform.Platform) {
@@ -175,6 +182,15 @@ func (m *mover) checkSettings() {
 	}
 	if m.set.Climb != 0 {
 		m.slot.Setting("climb").Errorf(thirdAxisHelp, noThirdAxis)
+	}
+}
+
+// headsFor declares the altitudes of a command's destination, unless the mover holds its own.
+func (m *mover) headsFor(argument string) func(platform.Use) {
+	return func(u platform.Use) {
+		if !m.set.Altitude.Given() {
+			u.Climbs(m.slot, argument)
+		}
 	}
 }
 

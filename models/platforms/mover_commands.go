@@ -37,7 +37,8 @@ func (m *mover) declareCommands() {
 	type course struct {
 		Course float64 `param:"course" unit:"deg" min:"-1e9 deg" max:"1e9 deg" doc:"clockwise from north"`
 	}
-	platform.Command(m.slot, "go", "goes to a position, and stops there", func(p *platform.Platform, a position) { m.Go(p, a.Position) })
+	platform.Command(m.slot, "go", "goes to a position, and stops there", func(p *platform.Platform, a position) { m.Go(p, a.Position) }).
+		OnUse(m.headsFor("position"))
 	platform.Command(m.slot, "head", "keeps a course; on the earth it corrects it every 10 km", func(p *platform.Platform, a course) {
 		m.begin(p, moverTask{Mode: modeHead, Course: a.Course, To: p.Position()})
 	})
@@ -63,6 +64,7 @@ func (m *mover) declareSetters() {
 		m.state.Of(p).Altitude = a.Altitude
 		m.steer(p)
 	}).OnUse(func(u platform.Use) {
+		u.Climbs(m.slot, "altitude")
 		if m.climbs = true; m.flat {
 			u.Errorf(thirdAxisHelp, noThirdAxis)
 		}
@@ -103,7 +105,7 @@ func (m *mover) declareWaypoints() {
 	}
 	platform.Command(m.slot, "follow", "goes to each point of a route in turn", func(p *platform.Platform, a follow) {
 		m.begin(p, moverTask{Mode: modeFollow, Subject: uint64(a.Route), Repeat: m.repetition(a.repeatArgument), Size: a.size(), Reverse: a.Reverse})
-	})
+	}).OnUse(m.headsFor("route"))
 	platform.Command(m.slot, "wander", "goes to one random position in an area after another; its legs may leave a concave one",
 		func(p *platform.Platform, a wander) {
 			m.begin(p, moverTask{Mode: modeWander, Subject: uint64(a.Area), Size: a.size()})

@@ -99,6 +99,9 @@ func (r *radio) audienceOf(t *platform.MessageType) (a radioAudience) {
 	if !r.wired() {
 		a.platforms = r.slot.World().Select(templates...)
 	}
+	if _, reach := r.set.Range.Range(); r.set.Range.Word() == "" {
+		warnOfHeights(r.slot, a.platforms, reach, "raise the range, or put the two on different networks")
+	}
 	return a
 }
 

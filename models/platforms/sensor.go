@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math"
 	"slices"
+	"strings"
 
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
@@ -97,7 +98,9 @@ func installSensor(slot *platform.Slot, set *sensorSettings) {
 	if set.Range.Given() {
 		reach = set.Range.Highest()
 	}
-	slot.Looks(reach)
+	if slot.Looks(reach); !strings.Contains(strings.Join(slot.Setting("probability").Words(), ""), ".alt") {
+		warnOfHeights(slot, set.Sees, reach, "narrow sees, or write probability: 1 if abs(it.position.alt - position.alt) < ... else 0")
+	}
 	slot.OnStart(func(p *platform.Platform) {
 		state := s.state.Of(p)
 		if state.Range, state.Direction = reach, set.Direction.Of(p); set.Range.Given() {
