@@ -94,6 +94,23 @@ func TestAtMostThreeFinishedPartsStay(t *testing.T) {
 	}
 }
 
+func TestPartsThatDiedWhileWaitingDoNotSendOthersAway(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		out := t.TempDir()
+		end := member(t, out, 3, 4, "z").startShare(t)
+		for i, machine := range []string{"a", "b"} {
+			dead := member(t, out, i, 4, machine)
+			kill, err := dead.beat(t.Context(), dead.watchName())
+			check(t, err)
+			kill(false)
+		}
+		time.AfterFunc(time.Minute, func() { end(false) })
+		if lost, err := member(t, out, 2, 4, "c").watch(t.Context()); err != nil || lost == nil || *lost != (Part{3, 4}) {
+			t.Errorf("%v, %v", lost, err)
+		}
+	})
+}
+
 func TestAWaitingPartGivesUpOnAStoreThatFails(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		out := t.TempDir()
