@@ -196,6 +196,7 @@ func (w *World) result(e *script.Expr, f *sim.Final) (value any) {
 	}()
 	frame := &w.newPlatform().frame
 	if frame.Self = unsafe.Pointer(f); e.Type.Kind == script.Bool {
+		value = (*bool)(nil) // If the expression fails, a sweep still knows the type.
 		return e.Bool(frame)
 	}
 	return orNull(e.Number(frame))

@@ -43,6 +43,8 @@ type Result struct {
 	// Infinite holds the sign of each infinite result, which appears as null in Results. Its keys
 	// are paths such as queues.2.wait.
 	Infinite map[string]int
+	// NullBooleans names the results that are booleans without a value.
+	NullBooleans []string
 	// Warnings are those of node.Outcome.
 	Warnings []string
 	// Series has the statistics by name; it is empty with Options.Split.
@@ -79,7 +81,7 @@ func Run(ctx context.Context, setup Setup, o Options) (Result, error) {
 	}
 	m := &measured{Recorder: recorder, past: func() (*record.Recorder, error) { return o.From.replay(ctx, p.Model) }}
 	r.Warnings, r.Entities, r.Timeline = out.Warnings, out.Entities, timelineOf(p)
-	r.Results, r.Infinite, err = summary.ResultsAndInfinities(out.Final(m))
+	r.Results, r.Infinite, r.NullBooleans, err = summary.ResultsAndNulls(out.Final(m))
 	return r, cmp.Or(m.err, err)
 }
 

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"math"
 	"reflect"
+	"slices"
 	"strings"
 
 	"github.com/simnode/simnode/sim"
@@ -29,9 +30,24 @@ func encodeResults(results map[string]any) (data json.RawMessage, warnings []str
 // ResultsAndInfinities is like Results, for a sweep. Instead of warnings it returns the sign of
 // each infinite result, keyed by a name such as queues.2.wait.
 func ResultsAndInfinities(f *sim.Final) (data json.RawMessage, signs map[string]int, err error) {
+	data, signs, _, err = ResultsAndNulls(f)
+	return data, signs, err
+}
+
+// ResultsAndNulls is like ResultsAndInfinities. It also returns the sorted names of the booleans
+// without a value, which are the keys of the results that hold a nil *bool.
+func ResultsAndNulls(f *sim.Final) (data json.RawMessage, signs map[string]int, booleans []string, err error) {
 	n := new(nuller)
-	data, _, err = askResults(f, n.encode)
-	return data, n.signs, err
+	data, _, err = askResults(f, func(results map[string]any) (json.RawMessage, []string, error) {
+		for name, v := range results {
+			if v == (*bool)(nil) {
+				booleans = append(booleans, name)
+			}
+		}
+		return n.encode(results)
+	})
+	slices.Sort(booleans)
+	return data, n.signs, booleans, err
 }
 
 func (n *nuller) encode(results map[string]any) (data json.RawMessage, warnings []string, err error) {

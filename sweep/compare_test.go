@@ -39,7 +39,7 @@ func compared(t *testing.T, s *Sweep, dir string, counts []int32, run func(Row) 
 			ledger[point] = append(ledger[point], run(Row{Point: point, Replication: i}))
 		}
 	}
-	w := (&Drive{Sweep: s, Ledger: ledger, counts: counts, columns: map[string]bool{"x": true}}).newWriter()
+	w := (&Drive{Sweep: s, Ledger: ledger, counts: counts, columns: map[string]outputType{"x": numericOutput}}).newWriter()
 	c, err := w.newComparer(t.Context(), dir)
 	check(t, err)
 	defer c.table.Close(context.Canceled)

@@ -54,8 +54,8 @@ type Drive struct {
 	planned int
 	// counts holds, by point, the number of replications that enter the results.
 	counts []int32
-	// columns records, by output, whether the output is numeric.
-	columns map[string]bool
+	// columns has the type of each output.
+	columns map[string]outputType
 	active  map[int]*tally
 	// unfinished marks the points that a stopped Run left incomplete and whose stored rows Write
 	// has counted.
@@ -93,8 +93,11 @@ type Progress struct {
 // be a *Failure.
 func (d *Drive) Run(ctx context.Context) error {
 	d.mu.Lock()
-	d.counts, d.columns, d.active = make([]int32, d.Sweep.knownPoints()), map[string]bool{}, map[int]*tally{}
+	d.counts, d.columns, d.active = make([]int32, d.Sweep.knownPoints()), map[string]outputType{}, map[int]*tally{}
 	d.unfinished, d.planned = map[int]bool{}, len(d.counts)
+	for _, name := range d.Sweep.wanted { // They have their columns even if all runs fail.
+		d.columns[name] = unknownOutput
+	}
 	// A part lacks the rows of the others, so the searches are left to the merge.
 	searching := d.Sweep.Fit != nil && d.Part.Of == 0
 	if searching {
@@ -148,7 +151,7 @@ func (d *Drive) runPoint(ctx context.Context, point int) error {
 func (d *Drive) recordPoint(point, n int, t *tally) error {
 	d.counts[point], d.runs, d.failed = int32(n), d.runs+t.n+t.failed, d.failed+t.failed
 	for name, m := range t.outputs {
-		d.columns[name] = d.columns[name] || m.numeric
+		d.columns[name] = max(d.columns[name], m.outputType())
 	}
 	return checkCount(len(d.columns))
 }

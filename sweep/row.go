@@ -41,6 +41,8 @@ type Row struct {
 	Outputs map[string]any `json:"outputs,omitempty"`
 	// Infinite has the sign of each output that is nil because it is infinite.
 	Infinite map[string]int `json:"infinite,omitempty"`
+	// NullBooleans names the outputs that are nil, but are booleans when they have a value.
+	NullBooleans []string `json:"null_booleans,omitempty"`
 	// Curves has the series that the sweep follows over time.
 	Curves map[string]Curve `json:"curves,omitempty"`
 	// Declared names series of the model, if one that the sweep follows is not among them.
@@ -81,6 +83,9 @@ func (r Row) combine(other Row) Row {
 		}
 		for name, sign := range other.Infinite {
 			r.setInfinite(name, sign)
+		}
+		if len(r.NullBooleans) == 0 {
+			r.NullBooleans = other.NullBooleans
 		}
 		if len(r.Warnings) == 0 {
 			r.Warnings = other.Warnings
@@ -191,7 +196,7 @@ func (s *Sweep) setOutputs(row *Row, r replicate.Result) {
 			}
 		}
 	}
-	row.Outputs = all
+	row.Outputs, row.NullBooleans = all, r.NullBooleans
 }
 
 // flatten adds the numbers and booleans in a decoded JSON value, under names such as

@@ -35,6 +35,7 @@ func (t *tally) add(r Row) {
 			t.outputs[name] = m
 		}
 		m.add(r.Replication, r.output(name))
+		m.nullBoolean = m.nullBoolean || slices.Contains(r.NullBooleans, name)
 	}
 }
 
@@ -43,6 +44,8 @@ type outputStats struct {
 	paired bool
 	// numeric is set if some value is not a boolean.
 	numeric bool
+	// nullBoolean is set if some run has named the output among its NullBooleans.
+	nullBoolean bool
 	// runs covers the finite value of every run.
 	runs stats.Moments
 	// units covers the independent observations: the runs, or the means of complete antithetic
@@ -75,6 +78,26 @@ func (m *outputStats) add(replication int, value any) {
 		m.units.Add((m.last + x) / 2)
 	}
 	m.previous, m.last = replication, x
+}
+
+// outputType is what runs have shown of the type of an output. If they differ, the highest holds.
+type outputType int
+
+const (
+	// unknownOutput has had no value. It is written as a number, since NaN is the usual cause.
+	unknownOutput outputType = iota
+	booleanOutput
+	numericOutput
+)
+
+func (m *outputStats) outputType() outputType {
+	switch {
+	case m.numeric:
+		return numericOutput
+	case m.proportion() || m.nullBoolean:
+		return booleanOutput
+	}
+	return unknownOutput
 }
 
 func (m *outputStats) proportion() bool { return !m.numeric && m.runs.N > 0 }

@@ -202,7 +202,7 @@ func (w *writer) key(p Point) []any {
 
 // cell returns an output in the type of its column.
 func (w *writer) cell(name string, value any) any {
-	if w.columns[name] {
+	if w.columns[name] != booleanOutput {
 		return number(value)
 	}
 	return value
