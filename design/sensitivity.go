@@ -70,7 +70,8 @@ func morrisMove(seed uint64, axes, path, axis int) (level, step int) {
 	return int(random(seed, uint64(path), uint64(axis)+1) % 4), int(permute(order, uint64(axes), uint64(axis)))
 }
 
-// MorrisEffect returns the slope along an axis, given the values y at the points of a path.
+// MorrisEffect returns the slope along an axis, given the values y at the points of a path. It
+// takes the step to be 2/3, so the caller must correct it for values that are rounded or listed.
 func MorrisEffect(seed uint64, path int, y []float64, axis int) float64 {
 	level, step := morrisMove(seed, len(y)-1, path, axis)
 	low, high := y[step], y[step+1]

@@ -1,12 +1,12 @@
 package scenario
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/simnode/simnode/design"
-	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 )
@@ -136,8 +136,35 @@ func (l *loader) countPoints(given int) {
 		l.countFitPoints()
 	case name == saltelliDesign:
 		l.countBlocks(given, len(l.sizes)+2)
+		if fewest := fewestBlocks(len(l.sizes)); given < fewest && l.sweeping {
+			l.warn(l.place("sweep.points"), "sweep.points", faultf(fmt.Sprintf("use at least %d", fewest),
+				"with %d blocks, parameters move in step, so indices and their intervals can be far off", given))
+		}
 	case name == morrisDesign:
 		l.countBlocks(given, len(l.sizes)+1)
+		l.warnOfUnorderedLists()
+	}
+}
+
+// fewestBlocks returns how many blocks design saltelli needs. In a shorter Sobol sequence, two
+// coordinates are always in the same half of their ranges, or always in opposite halves.
+func fewestBlocks(axes int) int {
+	i, _ := slices.BinarySearch([]int{0, 1, 2, 5, 11}, axes)
+	return []int{0, 4, 16, 32, 64, 128}[i]
+}
+
+// warnOfUnorderedLists names the lists that the two steps of design morris do not represent. The
+// steps connect up to three values, and further sorted numbers lie between the levels.
+func (l *loader) warnOfUnorderedLists() {
+	rising := func(a, b level) int { return cmp.Compare(a.Number, b.Number) }
+	falling := func(a, b level) int { return rising(b, a) }
+	for _, f := range l.factors {
+		sorted := f.Numeric && (slices.IsSortedFunc(f.list, rising) || slices.IsSortedFunc(f.list, falling))
+		if len(f.list) > 3 && !sorted && l.sweeping {
+			at := func(i float64) string { return quote(f.sample(i / 3).Plain()) }
+			l.warn(f.at, f.key(), faultf("use design saltelli, or list numbers in order",
+				"of these %d values, design morris compares only %s with %s, and %s with %s", f.size, at(0), at(2), at(1), at(3)))
+		}
 	}
 }
 
@@ -239,11 +266,7 @@ func (l *loader) levels(i int) []level {
 		case saltelliDesign:
 			levels[k] = f.sample(design.Saltelli(l.scenario.Seed, len(l.sizes), i, f.axis))
 		case morrisDesign:
-			u := design.Morris(l.scenario.Seed, len(l.sizes), i, f.axis)
-			if f.distribution != nil { // Its ends are not typical: take the middles of its quarters.
-				u = 0.125 + fp.Unfused(0.75*u)
-			}
-			levels[k] = f.sample(u)
+			levels[k] = f.sampleTypical(design.Morris(l.scenario.Seed, len(l.sizes), i, f.axis))
 		case sobolDesign, fitDesign:
 			levels[k] = f.sample(design.Sobol(l.scenario.Seed, i, f.axis))
 		default:

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/design"
 	"github.com/simnode/simnode/stats"
 )
 
@@ -134,6 +135,29 @@ func TestBadDesignsAreExplained(t *testing.T) {
 		if _, err := sweepWithData(c[0], c[1]); err == nil || !strings.Contains(err.Error(), c[2]) {
 			t.Errorf("%q: %v", c, err)
 		}
+	}
+}
+
+func TestFewestBlocksKeepCoordinatesApart(t *testing.T) {
+	inStep := func(axes, blocks int) bool {
+		seen := map[string]bool{}
+		for axis := range 2 * axes {
+			var halves []bool
+			for i := range blocks {
+				halves = append(halves, (design.Sobol(1, i, axis) < 0.5) == (design.Sobol(1, 0, axis) < 0.5))
+			}
+			seen[fmt.Sprint(halves)] = true
+		}
+		return len(seen) < 2*axes
+	}
+	for axes := 1; axes <= design.MaxSaltelliAxes; axes++ {
+		if n := fewestBlocks(axes); inStep(axes, n) || !inStep(axes, n/2) {
+			t.Errorf("%d blocks are not the fewest for %d axes", n, axes)
+		}
+	}
+	s, err := sweepWithData("design: saltelli, points: 8, vary: {params.radars: [1, 2], params.share: [0, 1]}", "")
+	if err != nil || !strings.Contains(fmt.Sprint(s.Warnings), "use at least 16") {
+		t.Errorf("%v, %+v", err, s)
 	}
 }
 

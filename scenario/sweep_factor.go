@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/sim"
@@ -89,6 +90,34 @@ func (f *factor) sample(u float64) level {
 		return f.levelOf(f.valueRange.sample(u))
 	}
 	return f.level(min(int(u*float64(f.size)), f.size-1))
+}
+
+// sampleTypical is like sample, but leaves out the outer eighths of a distribution.
+func (f *factor) sampleTypical(u float64) level {
+	if f.distribution != nil {
+		u = 0.125 + fp.Unfused(0.75*u)
+	}
+	return f.sample(u)
+}
+
+// Span is the place of a factor in the design.
+type Span struct {
+	// Axis is an index of Template.Axes.
+	Axis int
+	// Low and High are the extreme numbers, or the middles of a distribution's outer quarters.
+	Low, High float64
+}
+
+// Spans returns the span of each of Factors.
+func (t *Template) Spans() (spans []Span) {
+	for _, f := range t.first.factors {
+		s := Span{f.axis, f.sampleTypical(0).Number, f.sampleTypical(1).Number}
+		for _, v := range f.list {
+			s.Low, s.High = min(s.Low, v.Number), max(s.High, v.Number)
+		}
+		spans = append(spans, s)
+	}
+	return spans
 }
 
 // within reports whether path equals outer or is nested below it.

@@ -29,7 +29,7 @@ func (w *writer) beginAnalyses(ctx context.Context, dir string) error {
 		}
 		w.analyses = append(w.analyses, f)
 	} else if w.Sweep.block > 1 {
-		w.analyses = append(w.analyses, &sensitivityWriter{w, map[string][]float64{}})
+		w.analyses = append(w.analyses, &sensitivityWriter{writer: w, means: map[string][]float64{}})
 	}
 	w.addOpener()
 	if w.Sweep.Baseline != nil {

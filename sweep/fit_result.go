@@ -11,6 +11,7 @@ import (
 
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/record/report"
+	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -43,7 +44,8 @@ type fitWriter struct {
 	// lowest is the lowest loss so far.
 	lowest float64
 	// tied has the points with that loss.
-	tied []int
+	tied  []int
+	spans []scenario.Span
 }
 
 type fitPoint struct {
@@ -53,7 +55,7 @@ type fitPoint struct {
 
 func (w *writer) newFitWriter(dir string) (_ *fitWriter, err error) {
 	n := w.Sweep.Fit.Starts + 1
-	f := &fitWriter{writer: w, progress: make([]report.Curve, n), lowest: math.Inf(1)}
+	f := &fitWriter{writer: w, progress: make([]report.Curve, n), lowest: math.Inf(1), spans: w.Sweep.Template.Spans()}
 	f.best = slices.Repeat([]fitPoint{{fitScore: fitScore{objective: math.NaN(), loss: math.Inf(1)}}}, n)
 	f.table, err = w.newTable(dir, fitFile, columnsLike(0, "round", "search"), columnsLike(0.0, "objective"), columnsLike("", "command"))
 	return f, err
@@ -134,14 +136,15 @@ func (w *fitWriter) warnOfDoubts(f *Fitted) {
 	if n := w.course.unsettled; n > 0 {
 		w.warn("%d of the fit's searches did not settle in %d rounds; raise sweep.fit.rounds to continue", n, f.Rounds)
 	}
-	at := t.Position(f.Point)
-	for axis, paths := range t.Axes() {
-		if min(at[axis], 1-at[axis]) < nearEnd {
-			w.warn("the best %s is at an end of its range; a better value may lie beyond it", strings.Join(paths, " and "))
+	at, values := t.Position(f.Point), t.Point(f.Point)
+	for k, s := range w.spans {
+		// A whole number or a step at an end stands for many positions.
+		if x := values[k].Number; s.Low < s.High && (x == s.Low || x == s.High || min(at[s.Axis], 1-at[s.Axis]) < nearEnd) {
+			w.warn("the best %s is at an end of its range; a better value may lie beyond it", t.Factors[k].Path)
 		}
 	}
 	for _, other := range w.best[1:] {
-		if f.Settled && other.Point != nil && farthest(at, t.Position(other.Point.Point)) > farApart && !maps.Equal(other.Params, f.Params) {
+		if f.Settled && other.Point != nil && slices.Max(w.distances(f.Point, other.Point.Point)) > farApart {
 			w.warn("another search ended elsewhere, with %.6g at %s: there may be several optima, too few replications, "+
 				"or parameters that the goal does not determine", other.objective, other.Label())
 			return
@@ -149,19 +152,28 @@ func (w *fitWriter) warnOfDoubts(f *Fitted) {
 	}
 }
 
+// distances returns how far apart two points are in each factor, as a share of its range.
+func (w *fitWriter) distances(a, b int) []float64 {
+	t, list := w.Sweep.Template, make([]float64, len(w.spans))
+	from, to := t.Point(a), t.Point(b)
+	for k, s := range w.spans {
+		if from[k] != to[k] {
+			list[k] = math.Abs(t.Position(a)[s.Axis] - t.Position(b)[s.Axis])
+		}
+	}
+	return list
+}
+
 // warnOfTies names the parameters whose best values are arbitrary.
 func (w *fitWriter) warnOfTies(best int) {
 	t := w.Sweep.Template
 	// The last points of a search are close together, and may well tie.
-	near, at, values := max(0.01, 10*w.Sweep.Fit.Tolerance), t.Position(best), t.Point(best)
+	near := max(0.01, 10*w.Sweep.Fit.Tolerance)
 	var open []string
 	for k, f := range t.Factors {
-		axis := slices.IndexFunc(t.Axes(), func(paths []string) bool { return slices.Contains(paths, f.Path) })
-		if slices.ContainsFunc(w.tied, func(point int) bool {
-			return math.Abs(t.Position(point)[axis]-at[axis]) > near && t.Point(point)[k].Text != values[k].Text
-		}) {
+		if slices.ContainsFunc(w.tied, func(point int) bool { return w.distances(best, point)[k] > near }) {
 			open = append(open, f.Path)
-		} else if w.isIdle(k, axis) {
+		} else if w.isIdle(k, w.spans[k].Axis) {
 			w.warn("changing only %s made no difference where the searches began, so its best value may be "+
 				"arbitrary: fix it, or choose a goal that depends on it", f.Path)
 		}

@@ -22,7 +22,7 @@ type Sensitivity struct {
 }
 
 // Effect has the Sobol indices First and Total in the design saltelli, and the other measures in
-// the design morris. The N of an estimate counts blocks or paths.
+// the design morris. The N of an estimate counts blocks, or the paths that change the parameter.
 type Effect struct {
 	// Parameter is a varied path, or linked paths with " + " between them.
 	Parameter string `json:"parameter"`
@@ -73,6 +73,8 @@ type sensitivityWriter struct {
 	*writer
 	// means has the mean of each output by point, or NaN.
 	means map[string][]float64
+	// steps is the result of morrisSteps, in the design morris.
+	steps [][]float64
 }
 
 func (*sensitivityWriter) addRow(Row) {}
@@ -91,7 +93,15 @@ func (w *sensitivityWriter) addPoint(_ context.Context, p *Point) error {
 
 func (w *sensitivityWriter) finish(_ context.Context, dir string) error {
 	s := w.summary
-	var gaps, constant []string
+	var gaps, constant, still []string
+	if s.Design == morrisDesign {
+		w.steps = w.Sweep.morrisSteps()
+	}
+	for axis, steps := range w.steps {
+		if isStill(steps) {
+			still = append(still, w.Sweep.Template.Axes()[axis]...)
+		}
+	}
 	for _, name := range s.Outputs {
 		effects, blocks := w.effects(w.means[name])
 		if blocks < len(w.counts)/w.Sweep.block {
@@ -110,6 +120,7 @@ func (w *sensitivityWriter) finish(_ context.Context, dir string) error {
 	}
 	warn("a point without a value is left out of the sensitivity with its whole block, which can bias that of: ", gaps)
 	warn("no varied parameter was seen to change: ", constant)
+	warn("the effect is 0 because every path keeps one value of: ", still)
 	return w.writeEffects(dir)
 }
 
@@ -133,12 +144,7 @@ func (w *sensitivityWriter) effects(means []float64) (list []Effect, complete in
 			first, total := design.SobolIndices(blocks, axis)
 			e.First, e.Total = estimate(first), estimate(total)
 		} else {
-			var signed, size stats.Moments
-			for i, y := range blocks {
-				x := design.MorrisEffect(s.Template.Seed, numbers[i], y, axis)
-				signed.Add(x)
-				size.Add(math.Abs(x))
-			}
+			signed, size := w.morrisEffects(blocks, numbers, axis)
 			e.MuStar, e.Mu, e.Sigma = estimate(size), estimate(signed), new(Number(math.Sqrt(signed.Variance())))
 		}
 		size := cmp.Or(e.Total, e.MuStar)
@@ -210,9 +216,10 @@ func (s Sensitivity) leaders() []string {
 	if len(s.Effects) == 1 {
 		return append(row, "-", "-", "-")
 	}
-	next, lead := s.Effects[1], "not certain"
-	if top.weight().Interval[0] > next.weight().Interval[1] {
-		lead = "clear"
+	// Equal effects without any spread differ by rounding errors.
+	next, lead, least := s.Effects[1], "clear", top.weight().Interval[0]*(1-1e-6)
+	if slices.ContainsFunc(s.Effects[1:], func(e Effect) bool { return !(e.weight().Interval[1] < least) }) {
+		lead = "not certain"
 	}
 	return append(row, withoutParams(next.Parameter), next.weight().String(), lead)
 }
