@@ -36,7 +36,7 @@ func TestLabelsSurviveAResume(t *testing.T) {
 	const want = `name,label,kind,unit,count,sum,mean,variance,min,max,last
 c,a,counter,m,0,0,,,,,0
 c,'=b,counter,m,2,5,,,,,5
-g,a,gauge,m,2,24,3,1,0,4,2
+g,a,gauge,m,2,24,3,1,2,4,2
 g,'=b,gauge,m,1,24,3,9,0,6,6
 s,a,sample,m,2,6,3,8,1,5,1
 s,'=b,sample,m,0,0,,,,,

@@ -92,9 +92,14 @@ func (s *sample) stats(sim.Time) sim.Stats {
 
 // gauge tracks a level over time. Durations are computed in whole ticks before conversion to float.
 type gauge struct {
-	count    int64
-	level    float64
+	count int64
+	level float64
+	// min and max cover the levels before since that have lasted some time. The levels between
+	// simultaneous events depend on the order of those events, and say nothing about the model.
 	min, max float64
+	// everyLevel is set in a recording that an earlier release started. Its min and max include
+	// those levels too, and go on doing so, to end as that release would.
+	everyLevel bool
 	// since is the time up to which the level has been integrated.
 	since sim.Time
 	// integral is the integral of the level over ticks. It is exact for whole-number levels while
@@ -116,7 +121,17 @@ func (g *gauge) observe(o *sim.Observation, _ int) {
 	} else {
 		g.level = o.Value
 	}
-	g.min, g.max = min(g.min, g.level), max(g.max, g.level)
+	if g.everyLevel {
+		g.min, g.max = g.extremes()
+	}
+}
+
+// extremes returns min and max with the present level.
+func (g *gauge) extremes() (least, most float64) {
+	if g.since == 0 && !g.everyLevel {
+		return g.level, g.level
+	}
+	return min(g.min, g.level), max(g.max, g.level)
 }
 
 // advance integrates the level up to t. A sample at exactly t gets the level before the events at
@@ -129,6 +144,7 @@ func (g *gauge) advance(t sim.Time) {
 	if t <= g.since {
 		return
 	}
+	g.min, g.max = g.extremes()
 	span := float64(t.Sub(g.since))
 	g.integral.add(float64(g.level * span))
 	g.moments.add(g.level, span)
@@ -143,7 +159,8 @@ func (g *gauge) advance(t sim.Time) {
 func (g *gauge) stats(end sim.Time) sim.Stats {
 	g.advance(end)
 	st := sim.Stats{Count: g.count, Sum: g.integral.value() / float64(sim.Second), Mean: g.level,
-		Min: g.min, Max: g.max, Last: g.level, At: g.at, Bins: slices.Clone(g.bins)}
+		Last: g.level, At: g.at, Bins: slices.Clone(g.bins)}
+	st.Min, st.Max = g.extremes()
 	for range g.asked {
 		st.At = append(st.At, math.NaN())
 	}

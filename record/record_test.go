@@ -232,6 +232,9 @@ func checkGauge(t *rapid.T, st sim.Stats, levels []float64, last float64, reache
 	if !near(st.Sum, total/1e9) || !near(st.Mean, mean) || !near(st.Variance, squares) || st.Last != last {
 		t.Fatalf("sum %g mean %g variance %g last %g, want %g %g %g %g", st.Sum, st.Mean, st.Variance, st.Last, total/1e9, mean, squares, last)
 	}
+	if held := append(slices.Clip(levels), last); st.Min != slices.Min(held) || st.Max != slices.Max(held) {
+		t.Fatalf("min %g max %g, want %g %g", st.Min, st.Max, slices.Min(held), slices.Max(held))
+	}
 }
 
 func checkAsked(t *rapid.T, st sim.Stats, obs []sim.Observation, at []sim.Time, reached sim.Time) {

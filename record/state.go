@@ -111,7 +111,8 @@ const (
 	formatDetails
 	// formatTracks is set if the spool has the moves of tracks.
 	formatTracks
-	formatsEnd
+	// formatLasting is set if the recording has gauges, unless those have gauge.everyLevel.
+	formatLasting
 
 	formatsAsked = formatCSV | formatParquet | formatRebin
 )
@@ -143,6 +144,11 @@ func (r *Recorder) formatBits() byte {
 	}
 	if r.late {
 		b |= formatLate
+	}
+	for _, s := range r.series {
+		if g, ok := total(s.meter).(*gauge); ok && !g.everyLevel {
+			b |= formatLasting
+		}
 	}
 	return b
 }
@@ -242,7 +248,7 @@ func decodeState(state []byte, series []*series) (*saved, error) {
 	s.grid.end = sim.Time(r.integer(math.MaxInt64))
 	s.now = sim.Time(r.integer(math.MaxInt64))
 	n := r.integer(math.MaxInt64)
-	if r.Err() != nil || s.level > Raw || s.formats >= formatsEnd || s.grid.n < 1 || sim.Time(s.grid.n) > s.grid.end {
+	if r.Err() != nil || s.level > Raw || s.grid.n < 1 || sim.Time(s.grid.n) > s.grid.end {
 		return nil, &DamageError{"", reason(nil, "it is truncated or contains invalid data")}
 	}
 	if n != int64(len(series)) {
@@ -273,7 +279,9 @@ func (s *saved) readSeries(r *reader, declared *series) (out savedSeries, err er
 	info.At = readTimes(r, r.count())
 	if r.Err() == nil && r.Len() >= s.grid.n {
 		out.at, out.meter = info.At, newMeter(&info, s.grid)
-		out.meter.load(r, s.now)
+		if out.meter.load(r, s.now); s.formats&formatLasting == 0 {
+			countEveryLevel(out.meter)
+		}
 	} else {
 		r.Fail(errInvalid)
 	}
@@ -290,6 +298,17 @@ func (s *saved) readSeries(r *reader, declared *series) (out savedSeries, err er
 		return out, &DamageError{"", reason(nil, "series %s is truncated or contains invalid data", info.Name)}
 	}
 	return out, nil
+}
+
+func countEveryLevel(m meter) {
+	switch m := m.(type) {
+	case *gauge:
+		m.everyLevel = true
+	case *labeled:
+		for _, part := range append(slices.Clip(m.each), m.total) {
+			countEveryLevel(part)
+		}
+	}
 }
 
 // appendTimes delta-encodes ascending times.

@@ -154,7 +154,7 @@ type Stats struct {
 	Mean float64
 	// Variance is the variance of a sample, with divisor n-1, or that of a gauge weighted by time.
 	Variance float64
-	// Min and Max are the extreme values, including the start value of a gauge.
+	// Min and Max are the extreme values. A gauge's level counts only if it has lasted some time.
 	Min, Max float64
 	// Last is the last value of a gauge or sample, or the total of a counter.
 	Last float64
