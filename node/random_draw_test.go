@@ -41,6 +41,8 @@ type recipe struct {
 	Inputs []sim.Input
 	// Apart, if not 0, is the seed of drawApart.
 	Apart uint64
+	// Buffers is true for the models of drawBufferRecipe.
+	Buffers bool
 }
 
 // behaviour describes the behaviour of the entities of one kind.

@@ -43,6 +43,7 @@ type rich struct {
 	Nested []struct{ Inner [2][]uint32 }
 	Tally  tally
 	Line   sim.Queue[uint32]
+	Stock  stock
 }
 
 // tally is a state with its own AppendState and LoadState.
@@ -92,6 +93,10 @@ type randomModel struct {
 	reach
 	outside outsideEvents
 	space   *spatial.Space
+	// buffers is nil unless the recipe has Buffers.
+	buffers *buffers
+	// adding is the ID of the entity that setup adds next.
+	adding sim.EntityID
 
 	tick, loop, orphan sim.Event[sim.None]
 	notes              []sim.Event[letter] // one for each priority
@@ -135,9 +140,15 @@ type agent struct {
 	sight float64
 }
 
-func setUpRandom(b *sim.Builder, p *recipe) (err error) {
+func setUpRandom(b *sim.Builder, p *recipe) error { return (&randomModel{recipe: p}).setUp(b) }
+
+func (m *randomModel) setUp(b *sim.Builder) (err error) {
 	withResults(b)
-	m := &randomModel{recipe: p}
+	p := m.recipe
+	if p.Buffers {
+		m.buffers = newBuffers(p.Seed)
+		defer m.buffers.finish()
+	}
 	b.SetSpace(p.Space)
 	b.SetLimits(p.Limits)
 	if p.StopEvery > 0 {
@@ -162,6 +173,7 @@ func setUpRandom(b *sim.Builder, p *recipe) (err error) {
 	sim.OnStart(m.breeder, func(c *sim.Context, _ *sim.None) { sim.Spawn(c, m.breeder, m.position(c), sim.None{}) })
 	r := b.Stream("places")
 	for i := range p.Entities {
+		m.adding++
 		id := m.someKind(r, i).add(m.place(r))
 		b.SetWeight(id, oneOf(r, 1, 1, 0, 9.0))
 		if r.Bernoulli(0.3) {
@@ -237,7 +249,13 @@ func (m *randomModel) declareRich(b *sim.Builder, i int) {
 	})
 	template := rich{List: make([]int16, 2, 4), Nested: []struct{ Inner [2][]uint32 }{{[2][]uint32{{1}, {2, 3}}}}, Tally: tally{map[uint8]uint8{}}}
 	m.kinds = append(m.kinds, randomKind{
-		add: func(at sim.Vec) sim.EntityID { return sim.Add(k, at, template) },
+		add: func(at sim.Vec) sim.EntityID {
+			s := template
+			if m.buffers != nil {
+				s.Stock = m.buffers.next(m.adding)
+			}
+			return sim.Add(k, at, s)
+		},
 		spawn: func(c *sim.Context, at sim.Vec, s core, parent *rich) sim.EntityID {
 			child := template
 			if parent != nil {
@@ -409,6 +427,9 @@ func (a agent) doRich(what action) {
 	a.fold(uint64(s.List[0]) + uint64(inner[0]) + uint64(s.Tally.counts[0]))
 	s.List[0]++
 	inner[0]++
+	for i := range s.Stock.First {
+		s.Stock.First[i]++ // must not show in another entity
+	}
 	s.Tally.counts[uint8(r.IntN(3))]++
 	s.List = append(s.List[:min(len(s.List), 1+int(r.IntN(5)))], int16(a.Hash))
 	s.Name = string(binary.AppendUvarint(nil, a.Hash%1000))

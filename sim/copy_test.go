@@ -3,6 +3,7 @@ package sim
 import (
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -93,6 +94,65 @@ func TestSlicesThatSetupWritesAfterAdd(t *testing.T) {
 			add(k, b)
 			a[0], b[0] = 2, 1
 		}, "[2][1]", ""},
+		"own slices are filled in beside a buffer": {func(k Kind[node]) {
+			own, buf := []int{0}, []int{1}
+			add(k, own)
+			add(k, buf)
+			buf[0] = 2
+			add(k, buf)
+			own[0] = 100
+		}, "[100][1][2]", ""},
+		"a new slice follows a cleared buffer": {func(k Kind[node]) {
+			own, buf := []int{0, 0}, []int{1}
+			add(k, buf)
+			buf[0] = 2
+			add(k, buf)
+			clear(buf)
+			add(k, own)
+			own[0] = 100
+		}, "[1][2][100 0]", ""},
+		"only a zero byte of a buffer changes": {func(k Kind[node]) {
+			buf := []int{256}
+			add(k, buf)
+			buf[0]++
+			add(k, buf)
+		}, "[256][257]", ""},
+		"a buffer returns to its first content": {func(k Kind[node]) {
+			buf := []int{0}
+			for _, buf[0] = range []int{1, 0, 1} {
+				add(k, buf)
+			}
+		}, "[1][0][1]", ""},
+		"append moves a buffer, which is then sorted": {func(k Kind[node]) {
+			var buf []int
+			for _, values := range [][]int{{0}, {3, 2}, {6, 5, 4}} {
+				buf = buf[:0]
+				for _, v := range values {
+					buf = append(buf, v)
+				}
+				slices.Sort(buf)
+				add(k, buf)
+			}
+			clear(buf)
+		}, "[0][2 3][4 5 6]", ""},
+		"windows of one array are filled in": {func(k Kind[node]) {
+			all := []int{-1, -1, -1}
+			add(k, all[:1])
+			add(k, all[1:])
+			copy(all, []int{1, 2, 3})
+		}, "[1][2 3]", ""},
+		"overlapping windows are overwritten in between": {func(k Kind[node]) {
+			all := []int{1, 2, 3}
+			add(k, all[:2])
+			all[1] = 4
+			add(k, all[1:])
+		}, "[1 2][4 3]", ""},
+		"all have one, overwritten after the last Add": {func(k Kind[node]) {
+			all := []int{-1}
+			add(k, all)
+			add(k, all)
+			all[0] = 5
+		}, "[5][5]", "kind cell, field Links.To: setup wrote to a slice"},
 		"all have one, filled in as they are added": {func(k Kind[node]) {
 			all := make([]int, 2)
 			for i := range all {
@@ -113,11 +173,77 @@ func TestSlicesThatSetupWritesAfterAdd(t *testing.T) {
 	}
 }
 
+func TestABufferServesSeveralKindsAndFields(t *testing.T) {
+	type route struct{ Out, Back []float64 }
+	p, lorries := built(t, func(b *Builder, k Kind[route]) {
+		buf := []float64{2}
+		Add(k, Vec{}, route{Out: buf})
+		buf[0] = 3
+		Add(DefineKind[[][]float64](b, "barge", ""), Vec{}, [][]float64{buf})
+		buf[0] = 4
+		Add(k, Vec{}, route{Back: buf})
+		buf[0] = 5
+	})
+	if got := fmt.Sprint(*lorries[0], p.Kinds[1].initial.Text(0), *lorries[2], p.Warnings); got != "{[2] []}[[3]]{[] [4]} []" {
+		t.Error(got)
+	}
+}
+
+func TestSlicesOfStateCodecsFollowTheRuleForSlices(t *testing.T) {
+	_, states := built(t, func(_ *Builder, k Kind[[]ledger]) {
+		own, buf := []ledger{{counts: map[byte]byte{0: 0}}}, []ledger{{counts: map[byte]byte{0: 1}}}
+		Add(k, Vec{}, own)
+		Add(k, Vec{}, buf)
+		buf[0].counts[0] = 2
+		Add(k, Vec{}, buf)
+		own[0].counts[0] = 100
+	})
+	for i, want := range []byte{100, 1, 2} {
+		if got := (*states[i])[0].counts[0]; got != want {
+			t.Errorf("entity %d has %d, want %d", i+1, got, want)
+		}
+	}
+}
+
+// BenchmarkSetupWithSlices adds a million entities with a slice each.
+func BenchmarkSetupWithSlices(b *testing.B) {
+	type state struct {
+		Level, Age float64
+		Links      []int64
+	}
+	for _, way := range []string{"unchanged", "reused", "filled"} {
+		m := Define(Model{Name: "m"}, func(b *Builder, _ *struct{}) error {
+			k, links := DefineKind[state](b, "k", ""), make([]int64, 4)
+			for range 1_000_000 {
+				if way != "reused" {
+					links = make([]int64, 4)
+				}
+				if id := Add(k, Vec{}, state{Links: links}); way != "unchanged" {
+					links[0] = int64(id)
+				}
+			}
+			return nil
+		})
+		for name, keep := range map[string]Keep{"whole": nil, "partial": everyTenth} {
+			b.Run(way+"/"+name, func(b *testing.B) {
+				for b.ReportAllocs(); b.Loop(); {
+					if _, err := NewPartialProgram(m, m.NewParams(), Space{}, 1, 1, keep); err != nil {
+						b.Fatal(err)
+					}
+				}
+			})
+		}
+	}
+}
+
+func everyTenth(id EntityID, _ uintptr) bool { return id%10 == 0 }
+
 func TestSetupIsWarnedOfCallsThatItRepeats(t *testing.T) {
 	plane := Space{Kind: Plane, Dims: 2}
 	for want, setup := range map[string]func(b *Builder){
 		"SetEnd(2s) after SetEnd(1s)": func(b *Builder) { b.SetEnd(Time(Second)); b.SetEnd(Time(2 * Second)) },
 		`Stream("a") more than once`:  func(b *Builder) { b.Stream("a"); b.Stream("b"); b.Stream("a"); b.Stream("a"); b.Stream("b") },
+		"without a Kind":              func(b *Builder) { b.SetSpace(Space{Dims: 2}) },
 		"SetSpace twice":              func(b *Builder) { b.SetSpace(plane); b.SetSpace(Space{Kind: Earth}) },
 		"":                            func(b *Builder) { b.SetEnd(5); b.SetEnd(5); b.SetSpace(plane); b.SetSpace(plane); b.Stream("a") },
 	} {

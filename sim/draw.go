@@ -66,7 +66,7 @@ func (b *Builder) DrawIn(s Space, place func(id EntityID) Vec) {
 	if s.Kind == NoSpace || s.Kind > Earth || place == nil || !finite(high.X-low.X) || !finite(high.Y-low.Y) {
 		b.faultf("DrawIn needs a plane, a torus or the earth with finite bounds, and a function")
 	}
-	b.prog.Layout.Space, b.prog.Layout.Place = s, place
+	b.prog.Layout.Space, b.prog.Layout.Place = s.withDefaults(), place
 }
 
 // DrawnSpace returns the space of the live view's map.

@@ -169,8 +169,8 @@ type KindInfo struct {
 	codec    *codec.Codec
 	newPages func(n int) unsafe.Pointer
 	initial  *Store
-	// given holds, during setup, the states that were passed to Add, if they can share slices.
-	given *Store
+	// needsAdd is set if states can share slices, and the kind is not from DefineKindOf.
+	needsAdd bool
 	// added counts the entities of a setup that may leave out states.
 	added uint32
 	// grid is the grid that the kind occupies, or nil.
@@ -263,7 +263,7 @@ type Program struct {
 	taken bool
 	// lacking holds the kinds of which setup has left out states.
 	lacking KindSet
-	// sliced holds the kinds whose slices setup can fill in after Add.
+	// sliced holds the kinds for which Add has copied a slice, which setup can fill in afterwards.
 	sliced KindSet
 	// leftOutDigest and initialDigest are the parts of StatesDigest for the states that were left
 	// out, and for all initial events.

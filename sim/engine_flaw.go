@@ -52,5 +52,5 @@ type heldSlice struct {
 }
 
 func (s heldSlice) String() string {
-	return fmt.Sprintf("%s of entity %d of kind %s", s.kind.codec.Name(s.field), s.id, s.kind.Name)
+	return fmt.Sprintf("%s of entity %d of kind %s", s.field.Name(), s.id, s.kind.Name)
 }

@@ -46,8 +46,8 @@ type omitter struct {
 
 // NewPartialProgram is NewProgram, but may leave out the states that keep refuses, and the initial
 // events of their entities. It keeps states that their StateCodec cannot copy, all states of a kind
-// whose slices setup fills in after Add, and small states of a model with a grid. It may run setup
-// more than once.
+// that may hold a slice which setup fills in after Add, and small states of a model with a grid. It
+// may run setup more than once.
 func NewPartialProgram(m Model, params any, space Space, seed uint64, end Time, keep Keep) (*Program, error) {
 	return NewSizedProgram(m, params, space, seed, end, keep, 0)
 }
@@ -114,8 +114,8 @@ func (b *Builder) leaveOut(id EntityID, detached bool) {
 		b.free(id)
 		return
 	}
-	size := k.size
-	if k.given != nil || !k.codec.Plain() && k.HasStateCodec() {
+	size, sliced := k.size, p.sliced>>kind&1 != 0
+	if k.needsAdd || !k.codec.Plain() && k.HasStateCodec() {
 		b.encoded = k.initial.Append(b.encoded[:0], i)
 		b.contents += uint64(len(b.encoded) - k.codec.MinSize)
 	}
@@ -124,9 +124,9 @@ func (b *Builder) leaveOut(id EntityID, detached bool) {
 	}
 	switch {
 	case b.hasGrid && size < smallOnGrid || b.keep(id, size):
-	case k.given != nil && k.grid != nil && k.grid.shows(kind): // revisit would hold them all
+	case k.needsAdd && k.grid != nil && k.grid.shows(kind): // revisit would hold them all
 		b.whole |= 1 << kind
-	case k.given != nil && isWatched(k.added-1):
+	case sliced && isWatched(k.added-1):
 		b.watched = append(b.watched, id)
 	default:
 		b.drop(id)
@@ -147,10 +147,7 @@ func (b *Builder) drop(id EntityID) {
 func (b *Builder) free(id EntityID) {
 	p := b.prog
 	kind, i := p.EntityKind[id-1], p.EntityState[id-1]
-	k := p.Kinds[kind]
-	if k.initial.Free(i); k.given != nil {
-		k.given.Free(i)
-	}
+	p.Kinds[kind].initial.Free(i)
 	p.EntityState[id-1] = leftOut
 	p.lacking |= 1 << kind
 }
@@ -172,7 +169,8 @@ func (b *Builder) addInitial(e InitialEvent) {
 
 // revisit runs setup again to show visit the states of some kinds, in no particular order. What
 // reads a state cannot do so before it is left out: it may be declared later, or use what setup
-// computes later. Only states that setup can still change are held until it returns.
+// computes later. Only states that setup can still change are held until it returns. A state may
+// be shown more than once.
 func (p *Program) revisit(kinds KindSet, visit func(id EntityID, kind uint16, state unsafe.Pointer)) (err error) {
 	defer func() {
 		if r := recover(); r != nil {
@@ -182,8 +180,12 @@ func (p *Program) revisit(kinds KindSet, visit func(id EntityID, kind uint16, st
 			err = fmt.Errorf("setting model %s up again to read its states: %w", p.Model.Name, err)
 		}
 	}()
+	return p.revisitKeeping(kinds&p.sliced, kinds, visit)
+}
+
+func (p *Program) revisitKeeping(whole, kinds KindSet, visit func(id EntityID, kind uint16, state unsafe.Pointer)) error {
 	q := p.again.program(p.Model)
-	b := &Builder{prog: q, omitter: omitter{whole: kinds & p.sliced}}
+	b := &Builder{prog: q, omitter: omitter{whole: whole}}
 	b.visit = func(id EntityID, state unsafe.Pointer) {
 		if kind := q.EntityKind[id-1]; kinds>>kind&1 != 0 {
 			visit(id, kind, state)
@@ -195,7 +197,9 @@ func (p *Program) revisit(kinds KindSet, visit func(id EntityID, kind uint16, st
 	if !sameCounts(p.Kinds, q.Kinds) {
 		b.errorf("setup must add the same entities each time that it runs")
 	}
-	b.resolveAddedSlices()
+	if b.resolveAddedSlices(); b.refill != 0 {
+		return p.revisitKeeping(whole|b.refill, kinds, visit)
+	}
 	for i, kind := range q.EntityKind {
 		if id := EntityID(i + 1); q.HasState(id) {
 			b.visit(id, q.Kinds[kind].initial.At(q.EntityState[i]))

@@ -131,6 +131,60 @@ func TestPartialProgramLeavesOutSlicesUnlessTheyAreFilledIn(t *testing.T) {
 	}
 }
 
+// A kind that is filled in is kept whole. Another kind is too only if it may share such a slice.
+func TestPartialProgramSeesABufferInAnotherKind(t *testing.T) {
+	for sharer, want := range map[int]int{-1: 297, 130: 0} {
+		_, _, missing := partialAndWhole(t, everyHundredth, func(b *Builder) {
+			hubs, leaves, own := DefineKind[[]int](b, "hub", ""), DefineKind[[]int](b, "leaf", ""), []int{1}
+			Add(hubs, Vec{}, own)
+			own[0] = 2
+			for i := range 300 {
+				links := []int{i}
+				if i == sharer {
+					links = own
+				}
+				Add(leaves, Vec{}, links)
+			}
+		})
+		if missing != want {
+			t.Errorf("sharer %d: %d states are left out, want %d", sharer, missing, want)
+		}
+	}
+}
+
+func TestPartialProgramLeavesOutTheUsersOfManyBuffers(t *testing.T) {
+	_, _, missing := partialAndWhole(t, everyHundredth, func(b *Builder) {
+		k := DefineKind[[]int](b, "k", "")
+		for range 100 {
+			buf := []int{0}
+			for buf[0] = 0; buf[0] < 3; buf[0]++ {
+				Add(k, Vec{}, buf)
+			}
+		}
+	})
+	if missing != 297 {
+		t.Errorf("%d states are left out, want 297", missing)
+	}
+}
+
+// The labels of one kind need a second look at its states, and at those that share its buffers.
+func TestPartialProgramHasLabelsFromBuffersOfSeveralKinds(t *testing.T) {
+	p, _, _ := partialAndWhole(t, everyHundredth, func(b *Builder) {
+		lorries, barges, route := DefineKind[[]int](b, "lorry", ""), DefineKind[[1][]int](b, "barge", ""), []int{11}
+		Add(lorries, Vec{}, route)
+		route[0] = 22
+		Add(barges, Vec{}, [1][]int{route})
+		for range 100 {
+			Add(lorries, Vec{}, []int{33})
+		}
+		Draw(lorries, Style[[]int]{Label: func(_ EntityID, s *[]int) string { return fmt.Sprint(*s) }})
+	})
+	p.SetTracks(Tracks{Kinds: []bool{true, false}})
+	if err := p.CompleteLabels(); err != nil || p.HasState(1) || p.Tracks.Added[0].Label != "[11]" {
+		t.Errorf("the tracks begin with %v; %v", p.Tracks.Added[0], err)
+	}
+}
+
 func TestPartialProgramKeepsWhatItsStateCodecCannotCopy(t *testing.T) {
 	_, _, missing := partialAndWhole(t, everyHundredth, func(b *Builder) {
 		k, counts := DefineKind[ledger](b, "k", ""), map[byte]byte{0: 0}

@@ -345,7 +345,7 @@ func allocate[T any](memory *hugepages.Arena) *T {
 // addTile adds a tile and returns its state.
 func (b *Builder) addTile(t Tile) unsafe.Pointer {
 	k := b.prog.Kinds[t.Kind]
-	k.Tiles, k.given, t.state = true, nil, k.initial.Add()
+	k.Tiles, t.state = true, k.initial.Add()
 	b.prog.Tiles = append(b.prog.Tiles, t)
 	return k.initial.At(t.state)
 }

@@ -70,6 +70,17 @@ type Space struct {
 	Periodic [3]bool
 }
 
+// withDefaults completes a space on the earth, as a scenario does.
+func (s Space) withDefaults() Space {
+	if s.Kind == Earth && s.Dims == 0 {
+		s.Dims = 3
+	}
+	if s.Kind == Earth && s.Bounds == (Box{}) {
+		s.Bounds = Box{Min: Vec{X: -180, Y: -90}, Max: Vec{X: 180, Y: 90}}
+	}
+	return s
+}
+
 // period returns the length after which each axis wraps around, or infinity.
 func (s *Space) period() Vec {
 	axis := func(i int, length float64) float64 {

@@ -123,10 +123,7 @@ func (b *Builder) defineKind(name, doc string, t reflect.Type, newPages func(n i
 		}
 	}
 	info := &KindInfo{Name: name, Doc: doc, codec: c, size: t.Size(), newPages: newPages}
-	info.initial = info.NewStore()
-	if err == nil && c.IsShareable() {
-		info.given = info.NewStore()
-	}
+	info.initial, info.needsAdd = info.NewStore(), err == nil && c.IsShareable()
 	p.Kinds = append(p.Kinds, info)
 	return uint16(len(p.Kinds) - 1)
 }
@@ -210,6 +207,9 @@ func Add[S any](k Kind[S], pos Vec, state S) EntityID {
 	if k.b.omits() {
 		k.b.leaveOut(id, detached)
 	}
+	if len(k.b.slices.adding) > 0 {
+		k.b.slices.finishEntity(k.b.prog.HasState(id))
+	}
 	return id
 }
 
@@ -218,12 +218,9 @@ func addState[S any](k Kind[S], pos Vec, state *S) (id EntityID, detached bool) 
 		panic(breach("Add may only be called in setup: in a handler, call Spawn"))
 	}
 	info := k.b.prog.Kinds[k.id]
-	if info.given != nil {
-		*(*S)(info.given.At(info.given.Add())) = *state
-	}
 	own := info.initial.At(k.b.add(k.id, pos))
 	*(*S)(own) = *state
-	return EntityID(len(k.b.prog.EntityKind)), info.codec.Detach(own)
+	return EntityID(len(k.b.prog.EntityKind)), info.codec.DetachNoting(own, k.b.noteSlice)
 }
 
 func (b *Builder) add(kind uint16, pos Vec) uint32 {

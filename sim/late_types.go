@@ -19,7 +19,7 @@ func DefineKindOf[S any](b *Builder, name, doc string, t reflect.Type) Kind[S] {
 	k := Kind[S]{b, b.defineKind(name, doc, t, func(n int) unsafe.Pointer {
 		return reflect.MakeSlice(reflect.SliceOf(t), n*pageSize, n*pageSize).UnsafePointer()
 	})}
-	b.prog.Kinds[k.id].given = nil
+	b.prog.Kinds[k.id].needsAdd = false
 	return k
 }
 
@@ -28,7 +28,7 @@ func DefineKindOf[S any](b *Builder, name, doc string, t reflect.Type) Kind[S] {
 // fill has returned.
 func AddWith[S any](k Kind[S], pos Vec, fill func(s *S)) EntityID {
 	info := k.b.prog.Kinds[k.id]
-	if info.given != nil {
+	if info.needsAdd {
 		panic(breach("kind %s was not declared with DefineKindOf: call Add instead of AddWith", info.Name))
 	}
 	id, _ := addState(k, pos, new(S))

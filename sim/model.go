@@ -134,6 +134,7 @@ type Builder struct {
 	totals *Kind[totalTile]
 	// refill holds the kinds for which setup must run again, keeping all their states.
 	refill KindSet
+	slices sliceLog
 	omitter
 }
 
@@ -197,8 +198,12 @@ func (b *Builder) SetStopEvery(d Duration) {
 func (b *Builder) Space() Space { return b.prog.Space }
 
 // SetSpace sets the space of a run whose scenario gives none. It must come before the first entity.
-// The first call counts; a later one with another space gets a warning.
+// The first call counts; a later one with another space gets a warning. On the earth, Dims and
+// Bounds may be left out.
 func (b *Builder) SetSpace(s Space) {
+	if s = s.withDefaults(); s.Kind == NoSpace && s != (Space{}) {
+		b.warn("setup calls SetSpace with a sim.Space without a Kind, which sets no space: give it sim.Plane, sim.Torus or sim.Earth")
+	}
 	if b.prog.Space.Kind != NoSpace {
 		if b.spaceSet && s != b.prog.Space {
 			b.warn("setup calls SetSpace twice with different spaces, and only the first call counts: call it once")

@@ -44,6 +44,8 @@ type Field struct {
 	// nil for a range of memory.
 	elem *Codec
 	Type reflect.Type
+	// path leads to a field of variable size from the outermost type.
+	path string
 }
 
 // New compiles the codec of t, or says why t is not plain data.
@@ -152,7 +154,7 @@ func (c *Codec) addField(t reflect.Type, offset uintptr, path string, within []r
 		return c.add(t, offset, path, within)
 	}
 	e, err := compile(t, path, within)
-	c.fields = append(c.fields, Field{Offset: offset, size: t.Size(), elem: e, Type: t})
+	c.fields = append(c.fields, Field{Offset: offset, size: t.Size(), elem: e, Type: t, path: path})
 	return err
 }
 
@@ -207,7 +209,7 @@ func (c *Codec) addVariable(t reflect.Type, offset uintptr, path string, within 
 	if e.MinSize == 0 && elem.Size() > 0 {
 		return fmt.Errorf("field %s: elements of type %v hold no data", path, elem)
 	}
-	c.fields = append(c.fields, Field{Offset: offset, size: t.Size(), elem: e, Type: t})
+	c.fields = append(c.fields, Field{Offset: offset, size: t.Size(), elem: e, Type: t, path: path})
 	return nil
 }
 
@@ -223,7 +225,8 @@ func (c *Codec) Append(dst []byte, p unsafe.Pointer) []byte {
 		binary.LittleEndian.PutUint64(dst[at:], uint64(len(dst)-at-8))
 		return dst
 	}
-	for _, f := range c.fields {
+	for i := range c.fields {
+		f := &c.fields[i]
 		q := unsafe.Add(p, f.Offset)
 		if f.elem == nil {
 			dst = append(dst, unsafe.Slice((*byte)(q), f.size)...)

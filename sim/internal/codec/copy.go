@@ -4,19 +4,29 @@ import (
 	"bytes"
 	"reflect"
 	"slices"
+	"strings"
 	"unsafe"
 )
 
 // Detach gives the value at p its own copy of each of its slices, at any depth. Strings are
 // immutable and stay shared. Detach reports false if a part with hooks could not be copied.
-func (c *Codec) Detach(p unsafe.Pointer) bool {
+func (c *Codec) Detach(p unsafe.Pointer) bool { return c.detach(p, 0, nil) }
+
+// Note is told of a slice that was copied and is not empty. index is that of the element that holds
+// the slice in an outer one, or 0, and capacity is that of the original.
+type Note func(s CopiedSlice, index, capacity int)
+
+// DetachNoting is Detach, and calls note for each slice that has no hooks around it.
+func (c *Codec) DetachNoting(p unsafe.Pointer, note Note) bool { return c.detach(p, 0, note) }
+
+func (c *Codec) detach(p unsafe.Pointer, index int, note Note) bool {
 	if c.hook {
 		return c.detachHooked(p)
 	}
 	all := true
 	for i := range c.fields {
 		if f := &c.fields[i]; f.isShareable() {
-			all = f.Detach(unsafe.Add(p, f.Offset)) && all
+			all = f.detach(unsafe.Add(p, f.Offset), index, note) && all
 		}
 	}
 	return all
@@ -34,8 +44,7 @@ func (f *Field) isShareable() bool {
 
 func (f *Field) isHooked() bool { return f.elem.Type == f.Type }
 
-// Detach is Codec.Detach for the field at p.
-func (f *Field) Detach(p unsafe.Pointer) bool {
+func (f *Field) detach(p unsafe.Pointer, index int, note Note) bool {
 	if f.isHooked() {
 		return f.elem.Detach(p)
 	}
@@ -45,11 +54,19 @@ func (f *Field) Detach(p unsafe.Pointer) bool {
 	}
 	own := reflect.MakeSlice(f.Type, v.Len(), v.Cap()-omittedCapacity(v))
 	reflect.Copy(own, v)
+	if note != nil && v.Len() > 0 && f.elem.Type.Size() > 0 {
+		then := own
+		if f.elem.hook || f.elem.IsShareable() {
+			then = reflect.MakeSlice(f.Type, v.Len(), v.Len())
+			reflect.Copy(then, v)
+		}
+		note(CopiedSlice{f, v.UnsafePointer(), v.Len(), own.UnsafePointer(), then.UnsafePointer()}, index, v.Cap())
+	}
 	v.Set(own)
 	all := true
 	if !f.elem.Plain() {
 		for i := range v.Len() {
-			all = f.elem.Detach(v.Index(i).Addr().UnsafePointer()) && all
+			all = f.elem.detach(v.Index(i).Addr().UnsafePointer(), i, note) && all
 		}
 	}
 	return all
@@ -128,17 +145,9 @@ func (f *Field) EachSlice(p unsafe.Pointer, yield func(Extent)) {
 	}
 }
 
-// Name returns the path of a field within the type of c, such as "Line.waiting".
-func (c *Codec) Name(f *Field) (path string) {
-	for t, offset := c.Type, f.Offset; t.Kind() == reflect.Struct && t != f.Type; {
-		var holder reflect.StructField
-		for field := range t.Fields() {
-			if field.Offset <= offset && field.Type.Size() > 0 {
-				holder = field
-			}
-		}
-		path, t, offset = join(path, holder.Name), holder.Type, offset-holder.Offset
-	}
+// Name names the field in messages, as in "field Line.waiting".
+func (f *Field) Name() string {
+	path := strings.TrimRight(f.path, "[]")
 	if path == "" {
 		return "the state"
 	}
@@ -154,7 +163,7 @@ func (c *Codec) LossyHook(p unsafe.Pointer) (name string, found bool) {
 	for i := range c.fields {
 		if f := &c.fields[i]; f.elem != nil && f.isHooked() {
 			if _, whole := f.elem.Reload(unsafe.Add(p, f.Offset)); !whole {
-				return c.Name(f), true
+				return f.Name(), true
 			}
 		}
 	}
