@@ -97,6 +97,9 @@ func (l *loader) setupProblems(err error) {
 	var own *sim.Fault
 	var failed *streamError
 	switch {
+	case isAboutSpace(err):
+		l.rejectModelSpace(err)
+		return
 	case errors.As(err, &failed):
 		l.add(place{File: failed.file}, failed.path, failed.fault)
 		return
@@ -160,11 +163,13 @@ func (l *loader) checkProgram(p *sim.Program) {
 	l.checkEvents(p, model)
 	if p.Space.Kind == sim.NoSpace {
 		if p.LongestRange() > 0 {
-			l.add(model, "space", faultf("add a space to the scenario", "model %s declares a range of %g m but has no space", p.Model.Name, p.LongestRange()))
+			l.add(model, "space", faultf("add a space to the scenario, or call SetSpace in the model's setup", "model %s declares a range of %g m but has no space", p.Model.Name, p.LongestRange()))
 		}
 		return
 	}
-	if space := l.checkSpace(p.Space); space != nil {
+	if space, err := spatial.New(p.Space); err != nil {
+		l.rejectModelSpace(err)
+	} else {
 		l.checkPlaces(p, space)
 	}
 }
@@ -196,8 +201,12 @@ func handles(k *sim.KindInfo, event int) bool {
 
 // checkPlaces checks the range and the position of every entity.
 func (l *loader) checkPlaces(p *sim.Program, space *spatial.Space) {
+	path, whose := "space", ""
+	if l.space.Kind == sim.NoSpace {
+		path, whose = "model", fmt.Sprintf("in the space that model %s sets, ", p.Model.Name)
+	}
 	if err := space.CheckRange(p.LongestRange()); err != nil {
-		l.reject("space", "make the space larger or the range smaller", "%s", err.Error())
+		l.reject(path, "make the space larger or the range smaller", "%s%s", whose, err.Error())
 	}
 	const shown = 5
 	bad := 0
@@ -207,10 +216,10 @@ func (l *loader) checkPlaces(p *sim.Program, space *spatial.Space) {
 			continue
 		}
 		if bad++; bad <= shown {
-			l.reject("space", "", "entity %d of kind %s: %s", i+1, p.Kinds[p.EntityKind[i]].Name, err.Error())
+			l.reject(path, "", "%sentity %d of kind %s: %s", whose, i+1, p.Kinds[p.EntityKind[i]].Name, err.Error())
 		}
 	}
 	if bad > shown {
-		l.reject("space", "", "and %d more entities with invalid positions", bad-shown)
+		l.reject(path, "", "and %d more entities with invalid positions", bad-shown)
 	}
 }

@@ -512,8 +512,8 @@ func TestProgramProblems(t *testing.T) {
 	}
 	check([]string{"params.space=false"}, "end: the run ends at 0s, not after its start",
 		"entity 1 of kind idle begins with event tick, which its kind does not handle", "space: model odd declares a range of 5 m but has no space")
-	check(nil, "end: ", "space: entity 1 of kind idle: latitude", "entity 2", "entity 3", "entity 4", "entity 5",
-		"and 4 more entities with invalid positions", "begins with event tick")
+	check(nil, "end: ", "begins with event tick", "model: in the space that model odd sets, entity 1 of kind idle: latitude",
+		"entity 2", "entity 3", "entity 4", "entity 5", "and 4 more entities with invalid positions")
 	check([]string{"space.kind=earth", "space.east=-180 deg"}, "--set space.west: from -180 to -180: the bounds must differ")
 }
 

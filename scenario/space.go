@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"strings"
 
 	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/sim"
@@ -52,19 +53,26 @@ func (l *loader) readSpace() {
 	default:
 		l.readEarth(n)
 	}
-	if l.count == before {
-		l.checkSpace(l.space)
+	if _, err := spatial.New(l.space); err != nil && l.count == before {
+		path, reason := spaceFault(l.space, err)
+		l.reject(path, "", "%s", reason)
 	}
 }
 
-// checkSpace builds the space with package spatial, and reports any error as a problem.
-func (l *loader) checkSpace(s sim.Space) *spatial.Space {
-	sp, err := spatial.New(s)
-	if err != nil {
-		path, reason := spaceFault(s, err)
-		l.reject(path, "", "%s", reason)
+// isAboutSpace reports whether an error is one of spatial.New, and not one of a position or shape.
+func isAboutSpace(err error) bool {
+	e, ok := errors.AsType[*spatial.Error](err)
+	return ok && (slices.Contains([]string{"kind", "dims", "periodic"}, e.Field) || strings.HasPrefix(e.Field, "bounds."))
+}
+
+// rejectModelSpace reports an error of spatial.New that setup has met or caused. The scenario's own
+// space has passed that check before.
+func (l *loader) rejectModelSpace(err error) {
+	help := "correct the sim.Space in the model's setup, or the parameters from which setup computes it"
+	if e, ok := errors.AsType[*spatial.Error](err); ok && e.Field == "kind" && l.space.Kind == sim.NoSpace {
+		help = "the model must call SetSpace with a Kind before spatial.New, unless the scenario has a space"
 	}
-	return sp
+	l.reject("model", help, "model %s uses an invalid space: %v", l.scenario.Model.Name, err)
 }
 
 // spaceFault returns the scenario key that an error from package spatial refers to, and its reason.
