@@ -230,3 +230,24 @@ func TestRankWaitSetting(t *testing.T) {
 		}
 	}
 }
+
+// Only one rank coordinates, so the cluster forms before the other rank is there.
+func TestRunWaitsForARankThatOnlyWorks(t *testing.T) {
+	r := newRanked(t)
+	r.change = func(c *Config) {
+		if c.Expected, c.RankWait = 1, time.Hour; c.Name == "b" {
+			c.Role = control.Works
+		}
+	}
+	r.start("a", 2)
+	state := &r.nodes()[0].machine.state
+	eventually(r, "the cluster", func() bool { return state.Load().ID != "" })
+	time.Sleep(5 * rankTick) // time in which a leader that does not wait would submit
+	if job := rankJob(state.Load()); job != nil {
+		t.Errorf("%s was submitted without rank b", job.ID)
+	}
+	r.start("b", 2)
+	r.running("ab")
+	r.release()
+	r.finished("ab")
+}
