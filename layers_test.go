@@ -21,7 +21,7 @@ internal/base/tier internal/base/atomicfile internal/base/bytesize internal/base
 internal/base/units internal/reading/flaw
 usage limits watchdog hugepages prefetch textfile fp stored web internal/base/version internal/base/stopwatch internal/base/cputime
 internal/reading/asciigrid internal/reading/csvtext stats picture k8s/image internal/outdir/asrun
-internal/outdir/inputs
+internal/outdir/inputs internal/geo/crs
 sim/internal/codec
 sim
 internal/reading/quantity spatial design internal/geo/netdraw internal/rules/script internal/rules/manual internal/sizing/footprint

@@ -185,25 +185,19 @@ func (w *World) routeFromFile(node scenario.Node) (points []sim.Vec) {
 // areaFromFile unites all the polygons that a node chooses.
 func (w *World) areaFromFile(node scenario.Node) *area {
 	file, found := w.features(node, sortOfFeature{"polygon", func(f *geodata.Feature) bool { return len(f.Polygons) > 0 }})
-	var union geodata.Area
-	var outlines, rings [][]sim.Vec
-	for _, f := range found {
-		pieces, err := f.Area(w.space)
-		if !w.fileAccepted(file, err) {
-			return &area{}
-		}
-		union = append(union, pieces...)
-		for _, polygon := range f.Polygons {
-			outlines = append(outlines, w.levelled(polygon[0]))
-			for _, ring := range polygon {
-				rings = append(rings, w.levelled(ring))
-			}
-		}
-	}
-	if union == nil {
+	union, err := geodata.Unite(w.space, found)
+	if !w.fileAccepted(file, err) || len(found) == 0 {
 		return &area{}
 	}
-	return &area{shape: union, outline: rings, draw: w.aroundPolygons(outlines)}
+	w.warnOfFile(file, union.Warnings...)
+	var outlines, rings [][]sim.Vec
+	for _, polygon := range union.Outlines {
+		outlines = append(outlines, w.levelled(polygon[0]))
+		for _, ring := range polygon {
+			rings = append(rings, w.levelled(ring))
+		}
+	}
+	return &area{shape: union.Area, outline: rings, draw: w.aroundPolygons(outlines)}
 }
 
 // levelled returns a ring at the altitude 0. On a torus it may run over the edge.
@@ -252,7 +246,10 @@ type Heights struct{ grid *geodata.Grid }
 
 // ReadHeights reads the ESRI ASCII grid that a setting names, and reports its problems.
 func (w *World) ReadHeights(node scenario.Node) (Heights, bool) {
-	grid, ok := readGeographic(w, node, geodata.ReadGrid)
+	prj := w.resolved(node).Projection()
+	grid, ok := readGeographic(w, node, func(data []byte, earth bool) (*geodata.Grid, error) {
+		return geodata.ReadGrid(data, prj, earth)
+	})
 	if !ok {
 		return Heights{}, false
 	}

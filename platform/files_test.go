@@ -90,3 +90,14 @@ func TestMistakesWithFilesOfFeaturesHaveARemedy(t *testing.T) {
 			"bow.json", `{"type":"Polygon","coordinates":[[[0,0],[1,1],[1,0],[0,1]]]}`).Refused(want)
 	}
 }
+
+func TestPlatformsSpreadEvenlyOverAnAreaThatReachesAPole(t *testing.T) {
+	r := platformtest.New(t, dataModel(), `
+end: 1 s
+space: {kind: earth}
+templates: {post: {rules: [{on: start, do: "observe(lat, position.lat / 1 deg); observe(west, 1 if position.lon < 0 deg else 0)"}]}}
+platforms: [{template: post, count: 2000, in: a.geojson}]
+`, "a.geojson", `{"type":"Polygon","coordinates":[[[90,-90],[360,-90],[360,-70],[90,-70]]]}`).Run()
+	r.Expect("lat.max", -70.05, 0.05)
+	r.Expect("west.mean", 2.0/3, 0.04)
+}

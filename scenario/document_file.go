@@ -32,12 +32,9 @@ func ReadFile[T any](v Node, parse func(data []byte) (T, error)) (result T, ok b
 
 // read returns the file that v names, parsed as a type, or nil if it has reported why not.
 func (v Node) read(as reflect.Type, limit int64, parse func(name string, data []byte, f *parsedFile) bool) *parsedFile {
-	name, files := v.Text(), v.doc.files
+	name, files := v.fileName(), v.doc.files
 	if v.Exists() && !v.IsText() {
 		return nil
-	}
-	if from := v.origin().name; from != "" && name != "" && !filepath.IsAbs(name) && name[0] != '~' {
-		name = path.Join(path.Dir(filepath.ToSlash(from)), name)
 	}
 	files.mu.Lock()
 	f := files.parsed[parsedKey{name, as}]
@@ -53,6 +50,15 @@ func (v Node) read(as reflect.Type, limit int64, parse func(name string, data []
 	}
 	v.doc.update(func() { v.doc.inputs[name] = f.sum })
 	return f
+}
+
+// fileName returns the name of the file that v names, relative to the scenario.
+func (v Node) fileName() string {
+	name := v.Text()
+	if from := v.origin().name; from != "" && name != "" && !filepath.IsAbs(name) && name[0] != '~' {
+		return path.Join(path.Dir(filepath.ToSlash(from)), name)
+	}
+	return name
 }
 
 func (v Node) content(name string, limit int64) (data []byte, ok bool) {

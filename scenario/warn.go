@@ -44,7 +44,7 @@ func warningLines(warnings []Problem) []string {
 
 // runWarnings returns the warnings of a scenario that has been read without problems.
 func (l *loader) runWarnings() []Problem {
-	return slices.Concat(l.warnings, l.unused(), l.modelWarnings())
+	return slices.Concat(l.warnings, l.unused(), l.modelWarnings(), l.rasterWarnings())
 }
 
 // unused returns warnings for an unused start, and for the parameters and columns that were given
@@ -104,7 +104,7 @@ func (l *loader) sweepWarnings() []string {
 		varied := slices.DeleteFunc(here, func(w Problem) bool {
 			return !slices.ContainsFunc(l.factors, func(f *factor) bool { return within(f.Path, w.Field) })
 		})
-		warnings = slices.Concat(warnings, varied, point.modelWarnings(), point.latePoints(point.end))
+		warnings = slices.Concat(warnings, varied, point.modelWarnings(), point.rasterWarnings(), point.latePoints(point.end))
 	}
 	return warningLines(append(warnings, unused...))
 }

@@ -14,6 +14,8 @@ func (c *pass) searchEarth() bool {
 	switch {
 	case aMoves && bMoves:
 		return c.searchPair()
+	case aMoves && c.shape.outline != nil && c.shape.outline.onMap:
+		return c.searchMap()
 	case aMoves:
 		return c.searchTurn(a, b.direction(b.elapsed(c.start)))
 	case bMoves:

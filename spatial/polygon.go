@@ -27,7 +27,7 @@ func (p point) dot(q point) float64   { return fp.Unfused(p.x*q.x) + fp.Unfused(
 func (p point) cross(q point) float64 { return fp.Unfused(p.x*q.y) - fp.Unfused(p.y*q.x) }
 
 // outline is a polygon in a plane whose origin is the middle of the polygon. On the earth, that
-// plane is the gnomonic projection, in which great circles are straight.
+// plane is the gnomonic projection, in which great circles are straight, unless onMap is set.
 type outline struct {
 	vertices []point
 	// reach is the largest absolute coordinate on each axis, with the border.
@@ -36,6 +36,8 @@ type outline struct {
 	border float64
 	// up, east and north are the frame of the middle, on the earth.
 	up, east, north vec3
+	// onMap is set by MapPolygon. On the earth, the plane is then that of longitude and latitude.
+	onMap bool
 }
 
 // Polygon returns the shape with the given vertices, in either direction; the last may repeat the
@@ -47,11 +49,17 @@ type outline struct {
 //
 // The border is as wide as the rounding of positions needs: about 1e-14 of the largest coordinate,
 // or 0.1 µm on the earth. The error is an *Error that names a vertex, counting from 1.
-func (s *Space) Polygon(vertices []sim.Vec) (*Shape, error) {
+func (s *Space) Polygon(vertices []sim.Vec) (*Shape, error) { return s.polygon(vertices, &outline{}) }
+
+func (s *Space) polygon(vertices []sim.Vec, o *outline) (*Shape, error) {
 	vs := slices.Clone(vertices)
 	for i := range vs {
 		vs[i].Z = 0
-		if err := s.CheckPosition(vs[i]); err != nil {
+		checked := vs[i]
+		if o.onMap {
+			checked.X = s.axes[0].wrap(checked.X)
+		}
+		if err := s.CheckPosition(checked); err != nil {
 			return nil, vertexFault(vs, i, "%v", err)
 		}
 	}
@@ -61,14 +69,13 @@ func (s *Space) Polygon(vertices []sim.Vec) (*Shape, error) {
 	if len(vs) < 3 {
 		return nil, fault("vertices", "%d given: a polygon needs at least 3 different ones", len(vs))
 	}
-	h, place := &Shape{space: s, outline: &outline{}}, (*Shape).placeFlat
-	if s.spec.Kind == sim.Earth {
+	h, place := &Shape{space: s, outline: o}, (*Shape).placeFlat
+	if s.spec.Kind == sim.Earth && !o.onMap {
 		place = (*Shape).placeOnEarth
 	}
 	if err := place(h, vs); err != nil {
 		return nil, err
 	}
-	o := h.outline
 	for _, v := range o.vertices {
 		o.reach = point{max(o.reach.x, math.Abs(v.x)+o.border), max(o.reach.y, math.Abs(v.y)+o.border)}
 	}
@@ -87,7 +94,7 @@ func vertexFault(vs []sim.Vec, i int, format string, args ...any) error {
 	return fault(vertexName(vs, i), format, args...)
 }
 
-// placeFlat sets the centre, the vertices and the border of a polygon on a plane or torus.
+// placeFlat sets the centre, the vertices and the border of a polygon on a plane, torus or map.
 func (h *Shape) placeFlat(vs []sim.Vec) error {
 	var middle sim.Vec
 	o := h.outline
@@ -107,7 +114,11 @@ func (h *Shape) placeFlat(vs []sim.Vec) error {
 			continue
 		}
 		o.border = max(o.border, borderWidth*max(-a.lo, a.hi))
-		if hi-lo >= a.period {
+		if h.space.spec.Kind == sim.Earth {
+			if hi-lo > maxMapWidth {
+				return vertexFault(vs, last, "is more than %d degrees from %s: divide the polygon", maxMapWidth, vertexName(vs, first))
+			}
+		} else if hi-lo >= a.period {
 			return vertexFault(vs, last, "is %v m from %s along axis %s: a polygon must be narrower than the torus, which is %v m",
 				hi-lo, vertexName(vs, first), axisName(i), a.period)
 		}
@@ -175,7 +186,7 @@ func (o *outline) side(i int) (a, b point) { return o.vertices[i], o.vertices[(i
 func (o *outline) checkSimple(vs []sim.Vec) error {
 	order := make([]int, len(vs))
 	for i := range order {
-		if a, b := o.side(i); o.onSide(a, a, b) {
+		if a, b := o.side(i); !o.onMap && o.onSide(a, a, b) {
 			return vertexFault(vs, i+1, "is at the same place as %s: remove one of them", vertexName(vs, i))
 		}
 		order[i] = i
@@ -209,9 +220,9 @@ func (o *outline) checkSides(vs []sim.Vec, i, j int) error {
 		return vertexFault(vs, vertex, "lies on the side from %s to %s: %s", vertexName(vs, side), vertexName(vs, side+1), help)
 	}
 	switch {
-	case !jFollows && o.onSide(a, b, c):
+	case !o.onMap && !jFollows && o.onSide(a, b, c):
 		return touch(j, i)
-	case !iFollows && o.onSide(c, d, a):
+	case !o.onMap && !iFollows && o.onSide(c, d, a):
 		return touch(i, j)
 	case !jFollows && !iFollows && o.separates(a, b, c, d) && o.separates(c, d, a, b):
 		return vertexFault(vs, i, "the side to %s crosses the side from %s to %s: %s",

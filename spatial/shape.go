@@ -36,6 +36,9 @@ func (h *Shape) holds(centre, p sim.Vec) bool {
 	switch {
 	case o == nil:
 		return s.apart(centre, p) <= h.radius
+	case s.spec.Kind == sim.Earth && o.onMap:
+		at := h.mapPoint(p.X, p.Y)
+		return o.contains(at) || o.contains(at.east(-360)) || o.contains(at.east(360))
 	case s.spec.Kind == sim.Earth:
 		up, _, _ := frame(p.X, p.Y)
 		return dot(up, o.up) > 0 && o.contains(o.project(up))

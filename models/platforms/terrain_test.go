@@ -43,3 +43,13 @@ func TestAGridMustFitTheScenario(t *testing.T) {
 		}
 	}
 }
+
+func TestTheSystemOfAGridIsReadFromBesideIt(t *testing.T) {
+	for unit, warned := range map[string]bool{"FEET": true, "METERS": false} {
+		c := platformtest.New(t, platforms.Model(), "end: 1 s\nservices: {ground: {is: grid, file: ridge.asc}}\ntemplates: {post: {}}\nplatforms: [{template: post}]",
+			"ridge.asc", ridge, "ridge.prj", "Projection STATEPLANE\nUnits "+unit)
+		if got := strings.Join(c.Load().Warnings, "\n"); strings.Contains(got, "ridge.asc: the coordinates are in feet") != warned {
+			t.Errorf("%s: %s", unit, got)
+		}
+	}
+}

@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/models/internal/modeltest"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
 )
 
 // crossings returns the share of runs in which the fire crosses a square of 66 cells a side.
@@ -69,6 +71,39 @@ func TestWindAndSlopeScaleTheSpread(t *testing.T) {
 		}
 		if got, want := float64(sum)/runs, 1/(1-p); math.Abs(got-want) > 4*math.Sqrt(p/runs)/(1-p) {
 			t.Errorf("%+v: %.3f trees burn on average, not %.3f", c, got, want)
+		}
+	}
+}
+
+func TestATerrainThatIsNotInMetresGetsAWarning(t *testing.T) {
+	for _, c := range []struct{ cell, prj, want string }{
+		{"0.000277777778", "", "hills.asc: the coordinates look like degrees"},
+		{"0.5", "Projection GEOGRAPHIC", "hills.asc: the coordinates are in degrees"},
+		{"30", "EPSG:3857", "Web Mercator"},
+		{"0.05", "Projection UTM", "[]"},
+		{"30", "", "[]"},
+	} {
+		dir := t.TempDir()
+		for name, text := range map[string]string{
+			"s.yaml":    "model: wildfire\nparams: {terrain: hills.asc}",
+			"hills.asc": "ncols 2 nrows 2 xllcorner 23.5 yllcorner 0.1 cellsize " + c.cell + "\n1 2\n3 4",
+			"hills.prj": c.prj,
+		} {
+			if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
+				t.Fatal(err)
+			}
+		}
+		o := scenario.Options{Models: []sim.Model{Model()}}
+		bundle, err := scenario.Pack(filepath.Join(dir, "s.yaml"), o)
+		if err != nil {
+			t.Fatal(err)
+		}
+		s, err := scenario.LoadBundle(bundle.Data, o)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := fmt.Sprint(s.Warnings); !strings.Contains(got, c.want) {
+			t.Errorf("%+v: got %s", c, got)
 		}
 	}
 }

@@ -21,22 +21,6 @@ type Piece struct {
 	Holes   []*spatial.Shape
 }
 
-// Area returns the area of the feature's polygons. The error is a *Problem.
-func (f *Feature) Area(space *spatial.Space) (Area, error) {
-	var area Area
-	for i, polygon := range f.Polygons {
-		shapes := make([]*spatial.Shape, len(polygon))
-		for j, ring := range polygon {
-			var err error
-			if shapes[j], err = space.Polygon(ring); err != nil {
-				return nil, f.Problemf("repair it, as with: ogr2ogr -makevalid out.geojson FILE", "ring %d of polygon %d: %v", j+1, i+1, err)
-			}
-		}
-		area = append(area, Piece{shapes[0], shapes[1:]})
-	}
-	return area, nil
-}
-
 // Contains reports whether p is in the area.
 func (a Area) Contains(p sim.Vec) bool {
 	holds := func(s *spatial.Shape) bool { return s.Contains(p) }

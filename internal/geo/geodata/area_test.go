@@ -18,7 +18,7 @@ func TestCrossingsOfAnAreaEqualBruteForce(t *testing.T) {
 	r := rand.New(rand.NewPCG(3, 4))
 	for _, earth := range []bool{false, true} {
 		space, crossings := mustSpace(t, earth), 0
-		area, err := mustRead(t, lakes, earth).Features[0].Area(space)
+		area, err := unite(space, mustRead(t, lakes, earth))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -51,7 +51,7 @@ func TestCrossingsOfAnAreaEqualBruteForce(t *testing.T) {
 
 func TestAPolygonThatCrossesItselfIsNamed(t *testing.T) {
 	f := mustRead(t, collection(feature(`"name":"bow"`, `{"type":"Polygon","coordinates":[[[0,0],[1,1],[1,0],[0,1]]]}`)), false)
-	if _, err := f.Features[0].Area(mustSpace(t, false)); err == nil || !strings.Contains(err.Error(), `line 2: feature 1 ("bow"): ring 1 of polygon 1: `) {
+	if _, err := unite(mustSpace(t, false), f); err == nil || !strings.Contains(err.Error(), `line 2: feature 1 ("bow"): ring 1 of polygon 1: `) {
 		t.Error(err)
 	}
 }

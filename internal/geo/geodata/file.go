@@ -10,10 +10,12 @@ import (
 	"bytes"
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 	"time"
 
 	"github.com/simnode/simnode/internal/base/bytesize"
+	"github.com/simnode/simnode/internal/geo/crs"
 	"github.com/simnode/simnode/internal/reading/flaw"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/textfile"
@@ -49,12 +51,23 @@ func problemf(line int, help, format string, args ...any) *Problem {
 	return &Problem{line, fmt.Sprintf(format, args...), help}
 }
 
+// appendFlaw appends a flaw of the whole file, unless it is nil.
+func appendFlaw(list []*Problem, f *flaw.Flaw) []*Problem {
+	if f == nil {
+		return list
+	}
+	return append(list, &Problem{0, f.Text, f.Help})
+}
+
 // File is the content of a GeoJSON or GPX file.
 type File struct {
 	// Features are in the order of the file. Each has a point, a line or a polygon.
 	Features []Feature
 	Warnings []*Problem
 	earth    bool
+	// system is the one that a GeoJSON file names.
+	system            crs.System
+	slivers, longLegs tally
 }
 
 // Feature is a GeoJSON feature, or a waypoint, route or track of GPX.
@@ -74,6 +87,8 @@ type Feature struct {
 	Times [][]time.Time
 	// HasAltitude is set if the file gives any altitude for the feature.
 	HasAltitude bool
+	// slivers holds the rings and lines with too few positions, while the feature is read.
+	slivers []*Problem
 }
 
 // Polygon is an outline followed by its holes. A ring has at least three vertices, none of which
@@ -108,6 +123,18 @@ func (f *Feature) positions(yield func(sim.Vec) bool) {
 	}
 }
 
+// roundToPoles mends the vertices of polygons that rounding has moved beyond a pole.
+func (f *Feature) roundToPoles() {
+	const rounding = 1e-3
+	for _, ring := range slices.Concat(f.Polygons...) {
+		for i, p := range ring {
+			if math.Abs(p.Y) < 90+rounding {
+				ring[i].Y = min(max(p.Y, -90), 90)
+			}
+		}
+	}
+}
+
 // Read reads GeoJSON or GPX, whichever data holds, for a run on the earth or else on a plane or
 // torus. The error is a *Problem.
 func Read(data []byte, earth bool) (*File, error) {
@@ -136,6 +163,12 @@ func Read(data []byte, earth bool) (*File, error) {
 }
 
 const convertHelp = "convert it, as with: ogr2ogr -t_srs EPSG:4326 out.geojson FILE"
+
+// GDAL takes a file that names no system for degrees, and would leave it as it is.
+const (
+	unnamedToDegrees = "-s_srs EPSG:CODE -t_srs EPSG:4326"
+	unnamedHelp      = ", with the code of the file's system"
+)
 
 // decode unpacks a file and converts it to UTF-8.
 func decode(data []byte) ([]byte, *Problem) {
@@ -167,6 +200,9 @@ func (f *File) check() *Problem {
 			empty.note(feature.Problemf("remove it", "it has no positions and is not used"))
 			continue
 		}
+		if f.earth {
+			feature.roundToPoles()
+		}
 		for p := range feature.positions {
 			if text, help := Misplaced(p, f.earth); text != "" {
 				return feature.Problemf(help, "%s", text)
@@ -176,12 +212,19 @@ func (f *File) check() *Problem {
 		}
 		kept = append(kept, *feature)
 	}
-	f.Features, f.Warnings = kept, empty.appendTo(f.Warnings)
+	f.Features, f.Warnings = kept, f.longLegs.appendTo(f.slivers.appendTo(empty.appendTo(f.Warnings)))
 	switch {
+	case len(kept) == 0 && f.slivers.count > 0:
+		return f.slivers.first
 	case len(kept) == 0:
 		return problemf(0, "export it again; was a filter on?", "the file has no points, lines or polygons")
 	case f.earth && swapped:
 		f.Warnings = append(f.Warnings, problemf(0, "if that is not meant, put the longitude before the latitude", "all positions are in the Antarctic"))
+	case !f.earth && f.system.Kind != crs.Unnamed && (f.system.Kind != crs.Unknown || !degrees):
+		for p := range kept[0].positions {
+			f.Warnings = appendFlaw(f.Warnings, f.system.AsMetres(p.X, p.Y, crs.Features))
+			break
+		}
 	case !f.earth && degrees && f.hasFineFractions():
 		f.Warnings = append(f.Warnings, problemf(0, earthHelp, "the coordinates look like degrees, but are read as metres"))
 	}
@@ -214,7 +257,8 @@ func Misplaced(p sim.Vec, earth bool) (text, help string) {
 	case x <= 90 && y <= 180:
 		return fmt.Sprintf("%s is not a latitude: the coordinates look swapped", number(p.Y)), "put the longitude before the latitude"
 	}
-	return fmt.Sprintf("%s, %s is not a longitude and a latitude: the coordinates look projected", number(p.X), number(p.Y)), convertHelp
+	return fmt.Sprintf("%s, %s is not a longitude and a latitude: the coordinates look projected", number(p.X), number(p.Y)),
+		crs.Features.Convert(unnamedToDegrees) + unnamedHelp
 }
 
 // tally counts the places that deserve the same warning, so that it is given once.

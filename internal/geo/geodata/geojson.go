@@ -15,6 +15,7 @@ import (
 	"github.com/twpayne/go-geom"
 	"github.com/twpayne/go-geom/encoding/geojson"
 
+	"github.com/simnode/simnode/internal/geo/crs"
 	"github.com/simnode/simnode/internal/reading/flaw"
 	"github.com/simnode/simnode/sim"
 )
@@ -27,10 +28,6 @@ const (
 
 	typesHelp = "expected FeatureCollection, Feature, Point, LineString, Polygon, their Multi forms, or GeometryCollection"
 )
-
-// wgs84 matches the names of longitude and latitude on WGS 84, and on ETRS89 and NAD83, which are
-// within two metres of it.
-var wgs84 = regexp.MustCompile(`(?i)(CRS:?84h?|WGS ?84|\b(4326|4979|4258|4269))$`)
 
 // object is any GeoJSON object. Features stay undecoded, so that a problem can name its feature.
 type object struct {
@@ -97,21 +94,25 @@ func syntaxProblem(err error, start int, lines *lineCounter) *Problem {
 	return problemf(lines.at(start), "look for a missing or extra comma, quote or bracket", "this is not JSON: %v", err)
 }
 
-func (f *File) checkCRS(crs *geojson.CRS) *Problem {
-	if crs == nil {
+// checkCRS refuses a system that cannot be meant for the space, and notes any other for check.
+func (f *File) checkCRS(member *geojson.CRS) *Problem {
+	if member == nil {
 		return nil
 	}
-	name := crs.Type
-	for _, key := range []string{"href", "code", "name"} {
-		if v, ok := crs.Properties[key]; ok {
+	name := member.Type
+	for _, key := range []string{"href", "urn", "wkid", "code", "name"} {
+		if v, ok := member.Properties[key]; ok {
 			name = fmt.Sprint(v)
 		}
 	}
-	switch degrees := wgs84.MatchString(name); {
-	case f.earth && !degrees && name != "":
-		return problemf(0, convertHelp, "the coordinates are in the system %s, not in WGS 84", flaw.Quote(name))
-	case !f.earth && degrees:
-		return problemf(0, earthHelp, "the coordinates are in degrees (%s), but the space is in metres", flaw.Quote(name))
+	if name == "" || name == f.system.Name {
+		return nil
+	}
+	switch f.system = crs.Parse([]byte(name)); {
+	case f.earth && !f.system.WGS84:
+		return problemf(0, convertHelp, "the coordinates are in the system %s, not in WGS 84", flaw.Quote(f.system.Name))
+	case !f.earth && f.system.WGS84:
+		return problemf(0, earthHelp, "the coordinates are in degrees (%s), but the space is in metres", flaw.Quote(f.system.Name))
 	}
 	return nil
 }
@@ -130,6 +131,12 @@ func (f *File) addFeature(o *object, line int) *Problem {
 		if problem := cmp.Or(f.checkCRS(o.CRS), f.checkCRS(g.CRS), feature.addGeometry(g, 0)); problem != nil {
 			return problem
 		}
+	}
+	for _, p := range feature.slivers {
+		f.slivers.note(p)
+	}
+	if feature.slivers = nil; f.earth {
+		feature.noteLongLegs(&f.longLegs)
 	}
 	f.Features = append(f.Features, feature)
 	return nil
@@ -190,16 +197,14 @@ func (f *Feature) addGeometry(g *geojson.Geometry, depth int) *Problem {
 	case *geom.Point, *geom.MultiPoint:
 		f.Points = append(f.Points, vecs(t)...)
 	case *geom.LineString:
-		return f.addLines([]geom.T{t})
+		f.addLines([]geom.T{t})
 	case *geom.MultiLineString:
-		return f.addLines(parts(t.NumLineStrings(), t.LineString))
+		f.addLines(parts(t.NumLineStrings(), t.LineString))
 	case *geom.Polygon:
-		return f.addPolygon(t)
+		f.addPolygon(t)
 	case *geom.MultiPolygon:
 		for i := range t.NumPolygons() {
-			if p := f.addPolygon(t.Polygon(i)); p != nil {
-				return p
-			}
+			f.addPolygon(t.Polygon(i))
 		}
 	}
 	return nil
@@ -236,20 +241,20 @@ func (f *Feature) geometryProblem(kind string, err error) *Problem {
 		"the coordinates are not those of a %s", kind)
 }
 
-func (f *Feature) addLines(lines []geom.T) *Problem {
+func (f *Feature) addLines(lines []geom.T) {
 	for _, l := range lines {
 		switch line := vecs(l); len(line) {
 		case 0:
 		case 1:
-			return f.Problemf("add another, or make it a Point", "a line has only one position")
+			f.slivers = append(f.slivers, f.Problemf("add another, or make it a Point", "a line has only one position, and is not used"))
 		default:
 			f.Lines = append(f.Lines, line)
 		}
 	}
-	return nil
 }
 
-func (f *Feature) addPolygon(p *geom.Polygon) *Problem {
+// addPolygon leaves out a ring that rounding has flattened, and the holes of such an outline.
+func (f *Feature) addPolygon(p *geom.Polygon) {
 	var rings Polygon
 	for i, r := range parts(p.NumLinearRings(), p.LinearRing) {
 		same := func(a, b sim.Vec) bool { return a.X == b.X && a.Y == b.Y }
@@ -257,15 +262,19 @@ func (f *Feature) addPolygon(p *geom.Polygon) *Problem {
 		if n := len(ring); n > 1 && same(ring[0], ring[n-1]) {
 			ring = ring[:n-1]
 		}
-		if len(ring) < 3 {
-			return f.Problemf("give at least 3, or remove it", "ring %d of polygon %d has %d different positions", i+1, len(f.Polygons)+1, len(ring))
+		if len(ring) >= 3 {
+			rings = append(rings, ring)
+			continue
 		}
-		rings = append(rings, ring)
+		f.slivers = append(f.slivers, f.Problemf("give at least 3, or remove it",
+			"ring %d of polygon %d has %d different positions, and is not used", i+1, len(f.Polygons)+1, len(ring)))
+		if i == 0 {
+			return
+		}
 	}
 	if len(rings) > 0 {
 		f.Polygons = append(f.Polygons, rings)
 	}
-	return nil
 }
 
 func parts[T geom.T](n int, part func(int) T) []geom.T {

@@ -3,7 +3,7 @@ package geodata
 import (
 	"math"
 
-	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/geo/crs"
 	"github.com/simnode/simnode/internal/reading/asciigrid"
 	"github.com/simnode/simnode/internal/reading/flaw"
 )
@@ -40,15 +40,16 @@ type Grid struct {
 }
 
 // ReadGrid reads an ESRI ASCII grid of heights in metres. Its coordinates are degrees for a run on
-// the earth, and metres otherwise. The error is a *Problem.
-func ReadGrid(data []byte, earth bool) (*Grid, error) {
+// the earth, and metres otherwise. prj is the content of its .prj file, if it has one. The error is
+// a *Problem.
+func ReadGrid(data, prj []byte, earth bool) (*Grid, error) {
 	r := &asciigrid.Reader{MaxBytes: MaxGrid, MaxCells: MaxCells, MaxValue: maxHeight}
 	f := r.ReadHeader(data)
 	if f != nil {
 		return nil, &Problem{r.Line, f.Text, f.Help}
 	}
 	g := &Grid{earth: earth, columns: r.X.Cells, rows: r.Y.Cells, west: r.X.Centre, south: r.Y.Centre, dx: r.X.Side, dy: r.Y.Side}
-	if p := g.checkPlace(); p != nil {
+	if p := g.checkPlace(r.X, r.Y, crs.Parse(prj)); p != nil {
 		return nil, p
 	}
 	var missing tally
@@ -70,18 +71,27 @@ func ReadGrid(data []byte, earth bool) (*Grid, error) {
 	return g, nil
 }
 
-// checkPlace checks the position of the grid and the size of its cells.
-func (g *Grid) checkPlace() *Problem {
-	width, north := fp.Unfused(float64(g.columns-1)*g.dx), g.south+fp.Unfused(float64(g.rows-1)*g.dy)
-	const rounding = 1e-3
-	switch degrees := math.Abs(g.west) <= 360 && width <= 360+rounding && g.south >= -90-rounding && north <= 90+rounding; {
+// checkPlace checks the position of the grid, the size of its cells and its system.
+func (g *Grid) checkPlace(x, y asciigrid.Axis, system crs.System) *Problem {
+	convert := crs.Terrain.Convert("-t_srs EPSG:4326")
+	if system.Kind == crs.Unnamed {
+		convert = crs.Terrain.Convert(unnamedToDegrees) + unnamedHelp
+	}
+	switch {
 	case min(g.dx, g.dy) < minCell || max(g.dx, g.dy, math.Abs(g.west), math.Abs(g.south)) > maxMetres:
 		return problemf(0, "correct the header", "the grid begins at %g, %g and has cells of %g by %g, which is out of range", g.west, g.south, g.dx, g.dy)
-	case g.earth && !degrees:
-		return problemf(0, "convert it, as with: gdalwarp -t_srs EPSG:4326 -of AAIGrid FILE out.asc",
+	case g.earth && !crs.FitsDegrees(x, y):
+		return problemf(0, convert,
 			"the grid begins at %s, %s and has cells of %s, which are not degrees: it looks projected", number(g.west), number(g.south), number(g.dx))
-	case !g.earth && degrees && g.dx < 0.1:
-		g.Warnings = append(g.Warnings, problemf(0, earthHelp, "the cells of %s look like degrees, but are read as metres", number(g.dx)))
+	case g.earth && system.Kind != crs.Unnamed && !system.WGS84:
+		g.Warnings = append(g.Warnings, problemf(0, convert, "the coordinates are in the system %s, but are read as WGS 84", flaw.Quote(system.Name)))
+	case !g.earth:
+		f := system.GridAsMetres(x, y, crs.Terrain)
+		if f != nil && crs.FitsDegrees(x, y) {
+			f.Help = earthHelp + ", or " + f.Help
+		}
+		g.Warnings = appendFlaw(g.Warnings, f)
 	}
+	g.Warnings = appendFlaw(g.Warnings, system.AsHeights())
 	return nil
 }

@@ -1,0 +1,206 @@
+// Package crs recognises the coordinate reference system that a file names, and says so if its
+// coordinates are not what a run takes them for. It projects nothing.
+package crs
+
+import (
+	_ "embed"
+	"fmt"
+	"math"
+	"path"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/reading/asciigrid"
+	"github.com/simnode/simnode/internal/reading/flaw"
+	"github.com/simnode/simnode/textfile"
+)
+
+// Kind is what the coordinates of a system measure.
+type Kind string
+
+const (
+	// Unnamed is the kind of a file that names no system.
+	Unnamed Kind = ""
+	Unknown Kind = "unknown"
+	Degrees Kind = "degrees"
+	// Metres are within 1 % of metres on the ground, wherever the system is meant to be used.
+	Metres Kind = "metres"
+	// Stretched are the other metres of a map, such as those of Web Mercator.
+	Stretched Kind = "stretched"
+	// Feet includes the rare yards, links and chains.
+	Feet Kind = "feet"
+)
+
+// System is a coordinate reference system.
+type System struct {
+	Name string
+	Kind Kind
+	// WGS84 is set for degrees on WGS 84, or on a datum within two metres of it.
+	WGS84 bool
+	// HeightsInFeet is set if the system says that heights are not in metres.
+	HeightsInFeet bool
+	webMercator   bool
+}
+
+// codes has a line for each kind, with the ranges of its codes. testdata/systems.py writes it.
+//
+//go:embed codes.txt
+var codes string
+
+var (
+	codePattern = regexp.MustCompile(`\b\d{4,6}\b`)
+	wgs84Name   = regexp.MustCompile(`(?i)(CRS:?8[34]h?|WGS ?84)$`)
+
+	// The patterns below read WKT 1, as ESRI and GDAL write it, WKT 2, and the keys of ArcInfo.
+	wktName     = regexp.MustCompile(`(?i)"([^"]*)"|^projection\s+(\w+)`)
+	wktVertical = regexp.MustCompile(`(?is)VERT_?C(R?S)\s*\[.*|zunits\s+\w+`)
+	wktFeet     = regexp.MustCompile(`(?i)units?\s*(\[\s*"[^"]*)?(foot|feet|yard|link|chain)`)
+	wktPlane    = regexp.MustCompile(`(?i)(?:PROJECTION|METHOD)\s*\[\s*"[^"]*|^projection\s+\w+`)
+	wktDegrees  = regexp.MustCompile(`(?i)GEO[GD]CR?S|^projection\s+geographic`)
+	wktModern   = regexp.MustCompile(`(?i)(WGS|GRS)[ _]?(19)?8[04]|NAD83|CGCS2000`)
+	wktWeb      = regexp.MustCompile(`(?i)(web|pseudo)[ _-]mercator|auxiliary_sphere`)
+	// wktRegional matches the projections that are made for a region, and fit the ground there.
+	wktRegional = regexp.MustCompile(`(?i)transverse|gauss|utm|stateplane|oblique|hotine|skew|laborde|lambert$|albers|conic|stereographic|azimuthal|krovak|cassini|zealand|local|urban|igac`)
+	// wktFitted matches a cylinder that is made to fit the ground at a latitude other than 0.
+	wktFitted = regexp.MustCompile(`(?is)(mercator|equidistant.cylindrical|equirectangular).*standard.parallel[^,]*,\s*-?[0.]*[1-9]`)
+)
+
+// coded returns the system of a name with a code. Of a compound system, the first code counts.
+func coded(name string) System {
+	s := System{Name: name, Kind: Unknown}
+	code, _ := strconv.Atoi(codePattern.FindString(name))
+	switch {
+	case name == "":
+		return System{}
+	case wgs84Name.MatchString(name) || slices.Contains([]int{4326, 4979, 4258, 4269}, code):
+		return System{Name: name, Kind: Degrees, WGS84: true}
+	}
+	s.webMercator = slices.Contains([]int{3857, 3785, 900913, 102100, 102113}, code)
+	for line := range strings.Lines(codes) {
+		kind, ranges, _ := strings.Cut(line, " ")
+		for r := range strings.FieldsSeq(ranges) {
+			from, to, _ := strings.Cut(r, "-")
+			first, _ := strconv.Atoi(from)
+			if last, _ := strconv.Atoi(to); first <= code && code <= max(first, last) {
+				s.Kind = Kind(kind)
+			}
+		}
+	}
+	return s
+}
+
+// Parse returns the system of a name such as EPSG:3857, which may be a URN or an address, or the
+// system that the content of a .prj file describes.
+func Parse(prj []byte) System {
+	prj, _ = textfile.Decode(prj) // What is not text names no system.
+	name := wktName.FindStringSubmatch(string(prj))
+	if name == nil {
+		return coded(strings.TrimSpace(string(prj)))
+	}
+	text := wktVertical.ReplaceAllString(string(prj), "")
+	s := System{Name: name[1] + name[2], Kind: Unknown, HeightsInFeet: wktFeet.Match(wktVertical.Find(prj)), webMercator: wktWeb.MatchString(text)}
+	switch projection := wktPlane.FindString(text); {
+	case wktDegrees.MatchString(projection), projection == "" && wktDegrees.MatchString(text):
+		s.Kind, s.WGS84 = Degrees, wktModern.MatchString(text)
+	case wktFeet.MatchString(text):
+		s.Kind = Feet
+	case wktRegional.MatchString(projection), wktFitted.MatchString(text):
+		s.Kind = Metres
+	case projection != "":
+		s.Kind = Stretched
+	}
+	return s
+}
+
+// Beside returns the names that the .prj file of a grid may have.
+func Beside(grid string) []string {
+	if strings.EqualFold(path.Ext(grid), ".gz") {
+		grid = grid[:len(grid)-len(".gz")]
+	}
+	stem := strings.TrimSuffix(grid, path.Ext(grid))
+	return []string{stem + ".prj", stem + ".PRJ"}
+}
+
+// FitsDegrees reports whether the centres of a grid's cells can be longitudes and latitudes.
+func FitsDegrees(x, y asciigrid.Axis) bool {
+	const rounding = 1e-3
+	width, north := fp.Unfused(float64(x.Cells-1)*x.Side), y.Centre+fp.Unfused(float64(y.Cells-1)*y.Side)
+	return math.Abs(x.Centre) <= 360 && width <= 360+rounding && y.Centre >= -90-rounding && north <= 90+rounding
+}
+
+// GridAsMetres is AsMetres for a grid. Without a known system, small cells at small coordinates
+// are a sign of degrees.
+func (s System) GridAsMetres(x, y asciigrid.Axis, format Format) *flaw.Flaw {
+	if (s.Kind == Unnamed || s.Kind == Unknown) && FitsDegrees(x, y) && x.Side < 0.1 {
+		s = System{Kind: Degrees}
+	}
+	middle := func(a asciigrid.Axis) float64 { return a.Edge + fp.Unfused(float64(a.Cells)*a.Side/2) }
+	return s.AsMetres(middle(x), middle(y), format)
+}
+
+// Format is the format of a file, which decides how it is converted.
+type Format int
+
+const (
+	Features Format = iota
+	Terrain
+	// Raster is a grid that must have no holes, so that it has to stay a rectangle.
+	Raster
+)
+
+// Convert returns the advice to convert a file with some options of GDAL.
+func (f Format) Convert(options string) string {
+	if f == Features {
+		return "convert it, as with: ogr2ogr " + options + " out.geojson FILE"
+	}
+	return "convert it, as with: gdalwarp " + options + " -r bilinear -dstnodata -9999 -of AAIGrid FILE out.asc"
+}
+
+// AsMetres says why coordinates near x, y are not metres on the ground, or returns nil.
+func (s System) AsMetres(x, y float64, format Format) *flaw.Flaw {
+	const radius, degree = 6378137, math.Pi / 180
+	name := flaw.Quote(s.Name)
+	help := format.Convert("-t_srs EPSG:326NN") + ", with the UTM zone for NN, and 327NN south of the equator"
+	switch {
+	case s.Kind == Degrees && s.Name == "":
+		return flaw.New(format.Convert("-s_srs EPSG:4326 "+format.target(x, y)), "the coordinates look like degrees, but are read as metres")
+	case s.Kind == Degrees:
+		return flaw.New(format.Convert(format.target(x, y)), "the coordinates are in degrees (%s), but are read as metres", name)
+	case s.webMercator:
+		lat := fp.Unfused(2*fp.Atan2(fp.Exp(y/radius), 1)) - math.Pi/2
+		return flaw.New(format.Convert(format.target(x/radius/degree, lat/degree)),
+			"the coordinates are in Web Mercator (%s), whose unit is %.3f m on the ground here, but are read as metres", name, fp.Cos(lat))
+	case s.Kind == Feet:
+		return flaw.New(help, "the coordinates are in feet or a like unit (%s), but are read as metres", name)
+	case s.Kind == Stretched:
+		return flaw.New(help, "the system %s stretches lengths by more than 1 %% in places, but its coordinates are read as metres on the ground", name)
+	case s.Kind == Unknown:
+		return flaw.New("if they are something else, "+help, "the system %s is not known, and its coordinates are read as metres on the ground", name)
+	}
+	return nil
+}
+
+// target returns the option for a system whose metres are those on the ground at a place.
+func (f Format) target(lon, lat float64) string {
+	lon = math.Remainder(lon, 360)
+	if f == Raster {
+		return fmt.Sprintf(`-t_srs "+proj=eqc +lat_ts=%.2f +lon_0=%.2f +datum=WGS84"`, lat, lon)
+	}
+	code := 32601 + int((lon+180)/6)%60
+	if lat < 0 {
+		code += 100
+	}
+	return fmt.Sprint("-t_srs EPSG:", code)
+}
+
+// AsHeights says why the values of a grid are not heights in metres, or returns nil.
+func (s System) AsHeights() *flaw.Flaw {
+	if !s.HeightsInFeet {
+		return nil
+	}
+	return flaw.New("convert them, as with: gdal_translate -ot Float32 -scale 0 1 0 0.3048 -of AAIGrid FILE out.asc, and remove the vertical system from out.prj",
+		"the .prj file gives heights in feet, but they are read as metres")
+}

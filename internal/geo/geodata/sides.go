@@ -1,0 +1,193 @@
+package geodata
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/spatial"
+)
+
+// On the earth, a line of GeoJSON is straight in longitude and latitude, while platforms move along
+// great circles. The bow of a side or leg is the greatest distance between the two, in metres.
+const (
+	// smallBow is the bow up to which the sides of an area may be great circles.
+	smallBow = 1
+	// outlineBow is the bow of the legs into which Outline divides a side.
+	outlineBow = 10
+	// warnedBow is the bow from which a leg of a route or road gets a warning.
+	warnedBow = 1000
+
+	maxLegsOfSide = 256
+	// longestLeg is in degrees. A leg of 180 would not say which way it goes.
+	longestLeg = 45
+)
+
+// bow returns an upper bound on the bow from a to b, by the greatest curvature of the line.
+func bow(a, b sim.Vec) float64 {
+	const degree = math.Pi / 180
+	if a.X == b.X {
+		return 0
+	}
+	high, low := max(math.Abs(a.Y), math.Abs(b.Y)), max(min(a.Y, b.Y), -max(a.Y, b.Y), 0)
+	lon, north := math.Abs(b.X-a.X)*degree, (b.Y-a.Y)*degree
+	length := fp.Norm(lon*fp.Cos(low*degree), north)
+	return spatial.EarthRadius / 8 * fp.Sin(high*degree) * lon * (length + north*north/max(length, 1e-300))
+}
+
+// sides iterates over the ends of the sides of a ring.
+func sides(ring []sim.Vec) func(yield func(a, b sim.Vec) bool) {
+	return func(yield func(a, b sim.Vec) bool) {
+		for i := 0; i < len(ring) && yield(ring[i], ring[(i+1)%len(ring)]); i++ {
+		}
+	}
+}
+
+// beside returns b with the longitude that is the short way from a.
+func beside(a, b sim.Vec) sim.Vec {
+	b.X -= fp.Unfused(360 * math.Round((b.X-a.X)/360))
+	return b
+}
+
+func (f *Feature) noteLongLegs(long *tally) {
+	for _, line := range f.Lines {
+		for i := 1; i < len(line); i++ {
+			if bow(line[i-1], beside(line[i-1], line[i])) > warnedBow {
+				long.notef(f.Line, "to follow the line of the map, add vertices, as with: ogr2ogr -segmentize 0.1 out.geojson FILE",
+					"%v: a platform takes the great circle from vertex %d to the next, which is not the straight line that a map shows", f, i)
+			}
+		}
+	}
+}
+
+// Union is the area of some features.
+type Union struct {
+	Area
+	// Outlines has the polygons with enough corners to be joined by the legs of a platform.
+	Outlines []Polygon
+	Warnings []*Problem
+}
+
+// Unite returns the union of the features' polygons. The error is a *Problem.
+func Unite(space *spatial.Space, features []*Feature) (*Union, error) {
+	var r Union
+	var wide, stitched tally
+	earth := space.Spec().Kind == sim.Earth
+	for _, f := range features {
+		for i, polygon := range f.Polygons {
+			shapes, outline := make([]*spatial.Shape, len(polygon)), slices.Clone(polygon)
+			for j, ring := range polygon {
+				shape, err := space.MapPolygon(ring)
+				span := widestSide(ring)
+				if earth && span > 180 && (err != nil || !slices.ContainsFunc(ring, func(p sim.Vec) bool { return p.Y != ring[0].Y })) {
+					if short, shortErr := space.MapPolygon(shortWay(ring)); shortErr == nil {
+						shape, err, outline[j] = short, nil, shortWay(ring)
+						stitched.notef(f.Line, "cut it at the 180th meridian, as GeoJSON asks",
+							"%v: ring %d of polygon %d is no polygon on a map, so its sides are taken the short way round the earth", f, j+1, i+1)
+					}
+				} else if earth && span > 180 && span < 360 {
+					wide.notef(f.Line, "to cross the 180th meridian, write 190 for -170; if the long way is meant, add a vertex on it",
+						"%v: a side spans %.6g degrees of longitude, and goes the long way round the earth, as on a map", f, span)
+				}
+				if shapes[j] = shape; err != nil {
+					return nil, f.Problemf("repair it, as with: ogr2ogr -makevalid out.geojson FILE", "ring %d of polygon %d: %v", j+1, i+1, err)
+				}
+			}
+			r.Area, r.Outlines = append(r.Area, Piece{shapes[0], shapes[1:]}), append(r.Outlines, outline)
+		}
+	}
+	r.Warnings = stitched.appendTo(wide.appendTo(nil))
+	if earth && !r.useGreatCircles(space, features) {
+		for _, polygon := range r.Outlines {
+			for j, ring := range polygon {
+				polygon[j] = divided(ring)
+			}
+		}
+	}
+	return &r, nil
+}
+
+// widestSide returns the most degrees of longitude that a side spans, other than along a pole.
+func widestSide(ring []sim.Vec) (span float64) {
+	for a, b := range sides(ring) {
+		if a.Y != b.Y || math.Abs(a.Y) < 90 {
+			span = max(span, math.Abs(b.X-a.X))
+		}
+	}
+	return span
+}
+
+// shortWay reads a ring as programs for the globe write it, such as D3: it may jump at the 180th
+// meridian, and may go round the nearer pole.
+func shortWay(ring []sim.Vec) []sim.Vec {
+	way, north := []sim.Vec{ring[0]}, 0.0
+	for a, b := range sides(ring) {
+		last := way[len(way)-1]
+		way = append(way, beside(last, b))
+		north += fp.Unfused(math.Abs(way[len(way)-1].X-last.X) * (a.Y + b.Y))
+	}
+	if end, pole := way[len(ring)], math.Copysign(90, north); end.X != ring[0].X {
+		// The meridian that closes the ring meets no side if it starts nearest to the pole.
+		start := slices.Index(way, slices.MaxFunc(way, func(a, b sim.Vec) int { return cmp.Compare(a.Y*pole, b.Y*pole) }))
+		for _, p := range way[1 : start+1] {
+			way = append(way, sim.Vec{X: p.X + (end.X - ring[0].X), Y: p.Y})
+		}
+		return append(way[start:], sim.Vec{X: way[len(way)-1].X, Y: pole}, sim.Vec{X: way[start].X, Y: pole})
+	}
+	return way[:len(ring)]
+}
+
+// useGreatCircles makes an area of short sides the same as one whose corners a scenario lists, to
+// the bit, and reports whether it has. Polygons that may touch are left as they are, since great
+// circles would open gaps between them.
+func (r *Union) useGreatCircles(space *spatial.Space, features []*Feature) bool {
+	var boxes []sim.Box
+	for _, polygon := range r.Outlines {
+		box := sim.Box{Min: polygon[0][0], Max: polygon[0][0]}
+		for _, ring := range polygon {
+			for a, b := range sides(ring) {
+				if bow(a, b) > smallBow || math.Abs(b.X-a.X) >= 180 {
+					return false
+				}
+				box = sim.Box{Min: sim.Vec{X: min(box.Min.X, a.X), Y: min(box.Min.Y, a.Y)}, Max: sim.Vec{X: max(box.Max.X, a.X), Y: max(box.Max.Y, a.Y)}}
+			}
+		}
+		boxes = append(boxes, box)
+	}
+	slices.SortFunc(boxes, func(a, b sim.Box) int { return cmp.Compare(a.Min.X, b.Min.X) })
+	for i, a := range boxes {
+		for j := i + 1; j < len(boxes) && boxes[j].Min.X <= a.Max.X; j++ {
+			if boxes[j].Min.Y <= a.Max.Y && a.Min.Y <= boxes[j].Max.Y {
+				return false
+			}
+		}
+	}
+	var area Area
+	for _, f := range features {
+		for _, polygon := range f.Polygons {
+			shapes := make([]*spatial.Shape, len(polygon))
+			for j, ring := range polygon {
+				var err error
+				if shapes[j], err = space.Polygon(ring); err != nil {
+					return false
+				}
+			}
+			area = append(area, Piece{shapes[0], shapes[1:]})
+		}
+	}
+	r.Area = area
+	return true
+}
+
+// divided returns a ring with so many corners that great circles between them follow its sides.
+func divided(ring []sim.Vec) (corners []sim.Vec) {
+	for a, b := range sides(ring) {
+		legs := math.Ceil(max(1, min(math.Sqrt(bow(a, b)/outlineBow), maxLegsOfSide), max(math.Abs(b.X-a.X), math.Abs(b.Y-a.Y))/longestLeg))
+		for i := 0.0; i < legs; i++ {
+			corners = append(corners, sim.Vec{X: a.X + fp.Unfused((b.X-a.X)*(i/legs)), Y: a.Y + fp.Unfused((b.Y-a.Y)*(i/legs))})
+		}
+	}
+	return corners
+}
