@@ -3,6 +3,7 @@
 package crs
 
 import (
+	"cmp"
 	_ "embed"
 	"fmt"
 	"math"
@@ -30,7 +31,7 @@ const (
 	Metres Kind = "metres"
 	// Stretched are the other metres of a map, such as those of Web Mercator.
 	Stretched Kind = "stretched"
-	// Feet includes the rare yards, links and chains.
+	// Feet includes the rare yards, links, chains and kilometres.
 	Feet Kind = "feet"
 )
 
@@ -57,11 +58,13 @@ var (
 	// The patterns below read WKT 1, as ESRI and GDAL write it, WKT 2, and the keys of ArcInfo.
 	wktName     = regexp.MustCompile(`(?i)"([^"]*)"|^projection\s+(\w+)`)
 	wktVertical = regexp.MustCompile(`(?is)VERT_?C(R?S)\s*\[.*|zunits\s+\w+`)
-	wktFeet     = regexp.MustCompile(`(?i)units?\s*(\[\s*"[^"]*)?(foot|feet|yard|link|chain)`)
+	wktFeet     = regexp.MustCompile(`(?i)units?\s*(\[\s*"[^"]*)?(foot|feet|yard|link|chain|(milli|centi|kilo)met)`)
 	wktPlane    = regexp.MustCompile(`(?i)(?:PROJECTION|METHOD)\s*\[\s*"[^"]*|^projection\s+\w+`)
 	wktDegrees  = regexp.MustCompile(`(?i)GEO[GD]CR?S|^projection\s+geographic`)
 	wktModern   = regexp.MustCompile(`(?i)(WGS|GRS)[ _]?(19)?8[04]|NAD83|CGCS2000`)
 	wktWeb      = regexp.MustCompile(`(?i)(web|pseudo)[ _-]mercator|auxiliary_sphere`)
+	// wktAxes matches the axes of WKT 2, whose parameters may have other units.
+	wktAxes = regexp.MustCompile(`(?s)\bCS\s*\[.*`)
 	// wktRegional matches the projections that are made for a region, and fit the ground there.
 	wktRegional = regexp.MustCompile(`(?i)transverse|gauss|utm|stateplane|oblique|hotine|skew|laborde|lambert$|albers|conic|stereographic|azimuthal|krovak|cassini|zealand|local|urban|igac`)
 	// wktFitted matches a cylinder that is made to fit the ground at a latitude other than 0.
@@ -105,7 +108,7 @@ func Parse(prj []byte) System {
 	switch projection := wktPlane.FindString(text); {
 	case wktDegrees.MatchString(projection), projection == "" && wktDegrees.MatchString(text):
 		s.Kind, s.WGS84 = Degrees, wktModern.MatchString(text)
-	case wktFeet.MatchString(text):
+	case wktFeet.MatchString(cmp.Or(wktAxes.FindString(text), text)):
 		s.Kind = Feet
 	case wktRegional.MatchString(projection), wktFitted.MatchString(text):
 		s.Kind = Metres

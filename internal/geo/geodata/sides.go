@@ -20,7 +20,7 @@ const (
 	// warnedBow is the bow from which a leg of a route or road gets a warning.
 	warnedBow = 1000
 
-	maxLegsOfSide = 256
+	maxLegsOfSide = 1024
 	// longestLeg is in degrees. A leg of 180 would not say which way it goes.
 	longestLeg = 45
 )

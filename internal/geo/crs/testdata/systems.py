@@ -91,6 +91,7 @@ def written(code, authority):
 
 
 osr.SetPROJSearchPath(f"{sys.prefix}/share/proj")  # The environment need not be activated.
+gdal.SetConfigOption("OSR_USE_NON_DEPRECATED", "NO")
 gdal.UseExceptions()
 gdal.PushErrorHandler("CPLQuietErrorHandler")
 if sys.argv[1] == "table":
