@@ -59,6 +59,9 @@ type Sweep struct {
 	scenario.Sweep
 	// Program is the command that messages suggest.
 	Program string
+	// AsRun, unless empty, is the path of the sweep's as-run.yaml, which commands then name in place
+	// of the scenario and its overrides.
+	AsRun string
 
 	fork *replicate.Snapshot
 	// id is the same for sweeps whose rows are interchangeable.
@@ -227,7 +230,13 @@ func (s *Sweep) Describe(point int) (sets []string) {
 // Command returns the command line that repeats one replication. It is a plain run command whenever
 // that is equivalent.
 func (s *Sweep) Command(point, replication int) string {
-	words := []string{s.Program, "run", usage.Quote(s.Spec.Name)}
+	spec, plain := s.Spec, s.fork == nil && s.Split == nil
+	if s.AsRun != "" {
+		spec = Spec{Name: s.AsRun, From: spec.From}
+		// --set inputs= would name a file beside as-run.yaml, and not its copy.
+		plain = plain && !slices.ContainsFunc(s.Template.Factors, func(f scenario.Factor) bool { return f.Path == "inputs" })
+	}
+	words := []string{s.Program, "run", usage.Quote(spec.Name)}
 	add := func(flag string, values ...string) {
 		for _, v := range values {
 			if v != "" {
@@ -235,16 +244,16 @@ func (s *Sweep) Command(point, replication int) string {
 			}
 		}
 	}
-	add("--end", s.Spec.End)
-	if seed, antithetic := s.Seed(point, replication); !antithetic && s.fork == nil && s.Split == nil {
-		add("--set", slices.DeleteFunc(slices.Clone(s.Spec.Set), func(set string) bool { return strings.HasPrefix(set, "sweep") })...)
+	add("--end", spec.End)
+	if seed, antithetic := s.Seed(point, replication); plain && !antithetic {
+		add("--set", slices.DeleteFunc(slices.Clone(spec.Set), func(set string) bool { return strings.HasPrefix(set, "sweep") })...)
 		add("--set", s.Describe(point)...)
 		add("--seed", fmt.Sprint(seed))
 		return strings.Join(words, " ")
 	}
 	words[1] = "sweep"
-	add("--set", s.Spec.Set...)
-	add("--vary", s.Spec.Vary...)
+	add("--set", spec.Set...)
+	add("--vary", spec.Vary...)
 	if s.Fit != nil {
 		// A grid of this one point has the same seeds, and needs no search to find it.
 		add("--set", "sweep.fit=null")
@@ -253,8 +262,8 @@ func (s *Sweep) Command(point, replication int) string {
 		}
 		point = 0
 	}
-	add("--seed", s.Spec.Seed)
-	add("--from", s.Spec.From)
+	add("--seed", spec.Seed)
+	add("--from", spec.From)
 	add("--only", fmt.Sprintf("%d:%d", point, replication))
 	return strings.Join(words, " ")
 }

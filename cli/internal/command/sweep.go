@@ -40,7 +40,7 @@ type SweepFlags struct {
 	Spec                           sweep.Spec
 	options                        sweep.Options
 	Replications, workers, regions Count
-	Yes, quiet                     bool
+	Yes, quiet, asRun              bool
 	part, only, health, lostAfter  string
 	runsCSV, view                  string
 	format                         *Word
@@ -133,6 +133,7 @@ Exit codes: 0 done, 1 a run failed, 2 bad usage or scenario, 74 the storage of a
 	flags.Lookup("view").NoOptDefVal = "127.0.0.1"
 	flags.BoolVar(&f.options.Fresh, "fresh", false, "discard the runs stored in --out")
 	flags.StringVar(&f.runsCSV, "runs-csv", "", "also write the table of runs to `FILE`, as CSV")
+	flags.BoolVar(&f.asRun, "repeat-as-run", false, "let the commands that repeat runs name as-run.yaml in --out, for files that will not last")
 	flags.BoolVar(&f.quiet, "no-progress", false, "do not show progress")
 	e.addProgressJSON(cmd)
 	cmd.RunE = e.WrapRun(func(cmd *cobra.Command, args []string) error {
@@ -183,6 +184,9 @@ func (e *Env) sweepFile(cmd *cobra.Command, f *SweepFlags, file string) (err err
 		return stoppedOr(ctx, err, "before the first run")
 	}
 	loaded.Store(true)
+	if f.asRun {
+		s.AsRun = strings.TrimRight(f.out(s), "/") + "/" + asrun.Scenario
+	}
 	if slices.Contains(s.Files(), filepath.Base(f.runsCSV)) {
 		return usage.Errorf("--runs-csv %q is a file of the sweep: choose another name", f.runsCSV)
 	}
