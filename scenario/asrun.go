@@ -179,6 +179,9 @@ func (a *AsRun) render(inputs []asRunInput) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+	if l.hasSections {
+		l.wrapTexts()
+	}
 	w := new(bytes.Buffer)
 	fmt.Fprintf(w, "# The scenario as it ran. To repeat it, give this file to the command run or sweep.\n")
 	for _, key := range l.sections() {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"path"
 	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -27,13 +28,52 @@ func (l *loader) declareParams() {
 			l.add(e.At, join("params", e.Key), faultf("put data into a table", "a scenario has at most %d params", maxOwnParams))
 			break
 		}
+		if e.Value.Kind == yamltree.Scalar && readsAsText(e.Value) {
+			l.textParams[e.Key] = true
+		}
 		member := declaredParam(i, e.Key, e.Value.Text)
+		if l.textParams[e.Key] {
+			member.Type, member.Tag = reflect.TypeFor[string](), declaredParam(i, e.Key, "").Tag
+		}
 		f, _ := newField(member, "param") // it accepts every type that declaredParam chooses
 		f.index = i
 		members, l.fields = append(members, member), append(l.fields, f)
 	}
 	l.ownParams = reflect.StructOf(members)
 }
+
+// unwrapTexts replaces each param that is written as {text: VALUE} by its value, and notes its name.
+func (l *loader) unwrapTexts() {
+	l.textParams = map[string]bool{}
+	for i, params := 0, l.root.Present("params"); params != nil && i < len(params.Entries); i++ {
+		e := params.Entries[i]
+		if text := e.Value.Present("text"); text != nil && text.Kind == yamltree.Scalar && len(e.Value.Entries) == 1 {
+			e.Value, l.textParams[e.Key] = text, true
+		}
+	}
+}
+
+// wrapTexts undoes unwrapTexts where a value would be read as another type.
+func (l *loader) wrapTexts() {
+	for name := range l.textParams {
+		if e := l.root.Present("params").Get(name); e != nil && e.Value.Kind == yamltree.Scalar && !readsAsText(e.Value) {
+			e.Value = &node{Kind: yamltree.Mapping, At: e.At, Entries: []*entry{{Key: "text", At: e.At, Value: e.Value}}}
+		}
+	}
+}
+
+// computedPattern matches a value that begins with a number, or may be an expression.
+var computedPattern = regexp.MustCompile(`^[-+]?\.?\d|\(|params\.`)
+
+// readsAsText reports whether a single value declares a param that is a text.
+func readsAsText(n *node) bool {
+	_, isAngle := Node{node: n}.Quantity("deg") // such as "N 50"
+	return declaredParam(0, "", n.Text).Type.Kind() == reflect.String && !isAngle && !computedPattern.MatchString(n.Text)
+}
+
+// IsTextParam reports whether the file declares a param as a text, whatever an override has made of
+// its value.
+func (d *Document) IsTextParam(name string) bool { return d.textParams[name] }
 
 // declaredParam returns the field for a parameter whose value is written as text.
 func declaredParam(index int, name, text string) reflect.StructField {

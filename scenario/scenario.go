@@ -141,7 +141,9 @@ type loader struct {
 	hasSections bool
 	data        []byte
 	// ownParams is the type of params, which has the fields that the scenario declares.
-	ownParams     reflect.Type
+	ownParams reflect.Type
+	// textParams has the names of the params that the file declares as texts.
+	textParams    map[string]bool
 	documentFiles *documentFiles
 	// document is what the last setup has read.
 	document *Document
@@ -277,6 +279,7 @@ func (l *loader) readModel() bool {
 			return false
 		}
 		l.scenario.Model, l.fields = m, fields
+		l.unwrapTexts()
 		if _, l.hasSections = m.NewParams().(Reader); l.hasSections {
 			l.declareParams()
 		}

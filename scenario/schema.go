@@ -105,7 +105,9 @@ func modelRule(m sim.Model, fields []*field, ownSections []string) object {
 
 func paramsSchema(m sim.Model, fields []*field) object {
 	if _, ok := m.NewParams().(Reader); ok {
-		return object{"type": []string{"object", "null"}, "additionalProperties": object{"type": scalarTypes()}, "maxProperties": maxOwnParams,
+		single := object{"type": scalarTypes()}
+		text := object{"type": "object", "properties": object{"text": single}, "required": []string{"text"}, "additionalProperties": false}
+		return object{"type": []string{"object", "null"}, "additionalProperties": object{"anyOf": []any{single, text}}, "maxProperties": maxOwnParams,
 			"description": "The scenario's own parameters, which it uses as params.NAME and a sweep can vary."}
 	}
 	properties := object{}
