@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"fmt"
 	"unsafe"
 
 	"github.com/simnode/simnode/lbts"
@@ -291,6 +292,26 @@ func (s *Stepper) Fatal() *sim.Observation {
 func (s *Stepper) Look(q Question) (*Answer, error) {
 	q.At = s.now
 	return s.c.Look(q)
+}
+
+// Visit calls f with a context at the current time, and the state of an entity that exists. The
+// call is no event: f must only read, and draws from a copy of the entity's random stream.
+func (s *Stepper) Visit(id sim.EntityID, f func(c *sim.Context, state unsafe.Pointer)) (err error) {
+	r, slot := s.c.w.locate(id)
+	e := *r.ents.at(slot)
+	seq, msg, self := e.seq, r.msg, r.self
+	defer func() {
+		r.msg, r.self = msg, self
+		if v := recover(); v != nil {
+			err = fmt.Errorf("%v", v)
+		}
+	}()
+	r.slot, r.self, r.msg = slot, &e, &sim.Message{Time: s.now, Key: sim.MakeKey(sim.Statistics, id)}
+	r.ctx.Begin(s.now, id, &e.rng, r.msg)
+	if f(r.ctx, r.kinds[e.kind].store.At(e.state)); e.seq != seq {
+		r.breach("it has scheduled, sent or spawned, but must only read")
+	}
+	return nil
 }
 
 // Outcome returns the outcome of a run that ends at the current time, without its digest.

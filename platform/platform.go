@@ -53,6 +53,8 @@ type Platform struct {
 	// queue holds the signals of the event, and words their records.
 	queue []queued
 	words []uint64
+	// last holds what AtEnd was given in the event.
+	last []func()
 	// depth is the length of the chain of signals and conditions that led to the running code.
 	depth int
 	// changed is set while what others see of the platform is not published.
@@ -124,7 +126,10 @@ func (p *Platform) settle() {
 			break
 		}
 	}
-	p.queue, p.words, p.depth, p.changed = p.queue[:0], p.words[:0], 0, false
+	for _, f := range p.last {
+		f()
+	}
+	p.queue, p.words, p.last, p.depth, p.changed = p.queue[:0], p.words[:0], nil, 0, false
 	if p.removed {
 		return
 	}
@@ -134,6 +139,13 @@ func (p *Platform) settle() {
 	if changed {
 		p.publish()
 	}
+}
+
+// AtEnd calls f when all signals and conditions of the event have run. f must raise no signal,
+// and change nothing that others see.
+func (p *Platform) AtEnd(f func()) {
+	p.reserve(0) // so that the event settles
+	p.last = append(p.last, f)
 }
 
 func (p *Platform) deepen(from int) {

@@ -294,6 +294,25 @@ func handleIn[P any](t *template, e sim.Event[P], h func(p *Platform, payload P)
 	})
 }
 
+// OnCutOff is sim.OnCutOff for the platforms of the slot's template. One that has not started tells
+// what idle holds.
+func OnCutOff[O any](s *Slot, a sim.Agent[O], idle O, f func(p *Platform, asked bool) (O, float64)) {
+	t := s.template
+	s.world.handlers = append(s.world.handlers, func(of *template) {
+		if of != t {
+			return
+		}
+		sim.OnCutOff(t.kind, a, func(c *sim.Context, state *core, asked bool) (O, float64) {
+			if !state.Started {
+				return idle, 0
+			}
+			p := t.begin(c, state)
+			defer t.world.spare.Put(p)
+			return f(p, asked)
+		})
+	})
+}
+
 // DefineClaim declares a claim whose name is unique in the scenario. A platform of any template can
 // make it, and can be its target; see sim.OnClaim and sim.OnAnswer.
 func DefineClaim(s *Slot, name string, decide func(target *Platform) bool, answer func(p *Platform, a sim.Answer)) *sim.Claim {

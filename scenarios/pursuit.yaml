@@ -3,7 +3,7 @@
 # which flees and swerves.
 model: platforms
 title: Pursuit and evasion
-end: 75001 ms    # just after the 60th step
+end: 75001 ms    # just after the 60th step, so that the end cuts off the 61st
 
 params:
   agents: 2      # with 1, controllers steer only the pursuer

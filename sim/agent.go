@@ -7,6 +7,8 @@ import (
 	"reflect"
 	"slices"
 	"unsafe"
+
+	"github.com/simnode/simnode/internal/base/cutoff"
 )
 
 // AgentInfo is a declared type of agent.
@@ -22,7 +24,11 @@ type AgentInfo struct {
 	Entities []EntityID `json:"entities"`
 	// Series is the index of its table in Program.Series.
 	Series int `json:"series"`
+
+	cutOffs
 }
+
+type cutOffs = cutoff.Handlers
 
 // Agent is a type of entity that an outside controller steers, as in reinforcement learning. Such
 // an entity asks whenever it needs a decision, with what it observes and the reward since it last
@@ -72,6 +78,7 @@ func DefineAgentOf[A any](b *Builder, name, doc string, observations []InputFiel
 
 func (b *Builder) defineAgent(name, doc string, observations []InputField, action uint16) *AgentInfo {
 	info := &AgentInfo{Name: name, Doc: doc, Observations: slices.Clone(observations), Action: b.inputOf(action, "DefineAgent").Name}
+	info.cutOffs = cutoff.New()
 	var columns []Column
 	for i, f := range observations {
 		info.Observations[i].Type = NumberInput
@@ -99,12 +106,31 @@ func (a Agent[O]) Ask(c *Context, observation O, reward float64) { a.write(c, ob
 // End ends the entity's episode.
 func (a Agent[O]) End(c *Context, observation O, reward float64) { a.write(c, observation, reward, 1) }
 
+// OnCutOff sets what an entity of kind k tells its controller if the episode is over before the
+// entity has ended it: the run stops, or reaches its end or a limit of steps. f returns the
+// observation at that time, in which NaN keeps the last value, and the reward since the entity last
+// asked. asked is set if that was at the last instant, so that no further step has begun. f is no
+// event of the run: it may look around and draw random numbers, but must change nothing.
+func OnCutOff[S, O any](k Kind[S], a Agent[O], f func(c *Context, s *S, asked bool) (O, float64)) {
+	cutoff.Of(a.info)[k.id] = func(c any, state unsafe.Pointer, asked bool) []byte {
+		observation, reward := f(c.(*Context), (*S)(state), asked)
+		row := make([]byte, a.rowSize())
+		a.fill(row, observation, reward, 0)
+		return row
+	}
+}
+
+func (a Agent[O]) rowSize() int { return 8*len(a.info.Observations) + 9 }
+
 func (a Agent[O]) write(c *Context, observation O, reward float64, done byte) {
+	a.fill(c.eng.ObserveRow(uint16(a.info.Series), a.rowSize()), observation, reward, done)
+}
+
+func (a Agent[O]) fill(row []byte, observation O, reward float64, done byte) {
 	if !finite(reward) {
 		panic(breach("agent %s: the reward is %g: give a finite number", a.info.Name, reward))
 	}
 	n := len(a.info.Observations)
-	row := c.eng.ObserveRow(uint16(a.info.Series), 8*n+9)
 	a.values(row, observation)
 	putFloat(row, n, reward)
 	row[8*n+8] = done

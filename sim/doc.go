@@ -34,7 +34,8 @@
 //   - Compete: [DefineClaim], [Claim], [OnClaim], [Claimable], [OnAnswer], [Answer].
 //   - Travel on networks: [DefineNetwork], [NetworkSpec], [Node], [EarthNode], [NodesOf], [Edge],
 //     [EdgesOf], [Network], [Arc], [Routes], [ByLength], [ByDelay], [ByHops], [Closed].
-//   - Take inputs: [DefineInput], [CheckInput], [MaxInputText], [Builder.SetName], [DefineAgent], [Agent].
+//   - Take inputs: [DefineInput], [CheckInput], [MaxInputText], [Builder.SetName], [DefineAgent], [Agent],
+//     [OnCutOff].
 //   - Observe: [DefineCounter], [Counter], [DefineGauge], [Gauge], [DefineSample], [Sample],
 //     [DefineLabeledCounter], [LabeledCounter], [DefineLabeledGauge], [LabeledGauge],
 //     [DefineLabeledSample], [LabeledSample], [DefineTable], [Table], [Context.Logf].

@@ -3,6 +3,7 @@ package platforms
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 
 	"github.com/simnode/simnode/platform"
@@ -14,7 +15,7 @@ type agentSettings struct {
 	Action     string          `doc:"the message that answers it, which the template must accept"`
 	Observes   scenario.Node   `doc:"its observations by name: each an expression that is a number or true or false, or {value: ..., min: ..., max: ...}, which keeps it within bounds"`
 	Every      platform.Number `unit:"s" above:"0 s" optional:"yes" doc:"the time after which it asks again; without one, only the command ask does"`
-	Reward     platform.Number `min:"-1e15" max:"1e15" optional:"yes" doc:"what it earns each time it asks or ends, except at the start"`
+	Reward     platform.Number `min:"-1e15" max:"1e15" optional:"yes" doc:"what it earns each time it asks, ends or is cut off, except at the start"`
 	Done       scenario.Node   `optional:"yes" doc:"a condition on which it ends instead of asking"`
 	Controlled bool            `default:"true" doc:"false hides it from controllers, and leaves it to its rules"`
 }
@@ -84,7 +85,9 @@ func installAgent(slot *platform.Slot, set *agentSettings) {
 	})
 	a.ended.Listen(slot, func(p *platform.Platform, _ *sim.None) {
 		a.state.Of(p).Ended = true
-		a.write(p, a.declared.End)
+		values, reward := a.completeStep(p)
+		// The rules on ended have yet to run, and may give a prize.
+		p.AtEnd(func() { a.write(p, a.declared.End, values, reward+a.state.Of(p).tell()) })
 	})
 }
 
@@ -166,6 +169,7 @@ func (a *agent) declare(observations []sim.InputField) {
 	}
 	*has = true
 	a.declared = sim.DefineAgentOf(b, a.slot.String(), "what "+template+" observes when it asks for "+a.set.Action, observations, action.Input)
+	platform.OnCutOff(a.slot, a.declared, slices.Repeat([]float64{math.NaN()}, len(observations)), a.cutOff)
 	a.slot.OnAdd(func(id sim.EntityID, name string) {
 		if name == "" {
 			unnamed++
@@ -191,7 +195,8 @@ func (a *agent) takeTurn(p *platform.Platform) {
 		s.Ended = true
 		a.ended.Raise(p, sim.None{})
 	case a.slot.Working(p):
-		a.write(p, a.declared.Ask)
+		values, reward := a.completeStep(p)
+		a.write(p, a.declared.Ask, values, reward)
 		s.Asked++
 		a.asked.Raise(p, sim.None{})
 		if a.set.Every.Given() {
@@ -200,18 +205,56 @@ func (a *agent) takeTurn(p *platform.Platform) {
 	}
 }
 
-// write computes a row also if nobody is to read it, since that may draw random numbers.
-func (a *agent) write(p *platform.Platform, row func(*sim.Context, []float64, float64)) {
+// completeStep computes a row also if nobody is to read it, since that may draw random numbers.
+func (a *agent) completeStep(p *platform.Platform) (values []float64, reward float64) {
 	s := a.state.Of(p)
 	if s.Asked > 0 {
 		s.Earned += a.set.Reward.Of(p)
 	}
+	return a.observe(p, platform.Number.Of), s.tell()
+}
+
+// tell moves what has been earned to the total, and returns the amount.
+func (s *agentState) tell() (reward float64) {
+	reward, s.Total, s.Earned = s.Earned, s.Total+s.Earned, 0
+	return reward
+}
+
+func (a *agent) observe(p *platform.Platform, compute func(platform.Number, *platform.Platform) float64) []float64 {
 	values := make([]float64, len(a.observations))
 	for i, o := range a.observations {
-		values[i] = max(o.low, min(o.value.Of(p), o.high))
+		values[i] = max(o.low, min(compute(o.value, p), o.high))
 	}
+	return values
+}
+
+func (a *agent) write(p *platform.Platform, row func(*sim.Context, []float64, float64), values []float64, reward float64) {
 	if a.set.Controlled && p.Parent() == 0 {
-		row(p.Context(), values, s.Earned)
+		row(p.Context(), values, reward)
 	}
-	s.Total, s.Earned = s.Total+s.Earned, 0
+}
+
+// cutOff completes the step that is under way, without a change to the state.
+func (a *agent) cutOff(p *platform.Platform, asked bool) (values []float64, reward float64) {
+	s := a.state.Of(p)
+	if reward = s.Earned; s.Asked > 0 && !asked {
+		if x := attempt(a.set.Reward, p); !math.IsNaN(x) && !math.IsInf(x, 0) {
+			reward += x
+		}
+	}
+	return a.observe(p, attempt), reward
+}
+
+// attempt returns NaN for a number that cannot be computed. A run often stops because a platform
+// that the agent observes is gone.
+func attempt(n platform.Number, p *platform.Platform) (x float64) {
+	defer func() {
+		v := recover()
+		if _, failed := v.(*sim.Breach); failed {
+			x = math.NaN()
+		} else if v != nil {
+			panic(v)
+		}
+	}()
+	return n.Of(p)
 }

@@ -52,6 +52,27 @@ func TestAnAgentAsksUntilItIsDoneOrRemoved(t *testing.T) {
 	}
 }
 
+func TestTheRulesOnEndedAddToTheLastRow(t *testing.T) {
+	c := platformtest.New(t, platforms.Model(), strings.Replace(climber, "on: removed", "on: mind.ended", 1))
+	c.Send(1, "climber-1", "step", values{"by": -1})
+	if files := answerIn(t, c.Load().Program, node.Options{}).files; !strings.Contains(files, ",-1,0,-51,true") {
+		t.Error(files)
+	}
+}
+
+func TestAParamThatIsATextStaysOne(t *testing.T) {
+	const text = `
+end: 2 s
+params: {gate: %s}
+templates: {t: {rules: [{on: start, do: status = params.gate}, {at: 1 s, if: 'status == "007"', do: count(matched)}]}}
+platforms: [{template: t}]`
+	for value, set := range map[string][]string{"north": {"params.gate=007"}, "{text: 007}": nil, `"007"`: nil} {
+		c := platformtest.New(t, platforms.Model(), fmt.Sprintf(text, value))
+		c.Set = set
+		c.Run().Expect("matched", 1, 0)
+	}
+}
+
 func TestMistakesInAnAgentHaveHints(t *testing.T) {
 	for _, test := range [][3]string{
 		{"action: step", "action: stepp", `did you mean "step"`},

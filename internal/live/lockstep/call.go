@@ -18,7 +18,8 @@ type call struct {
 	Call string `json:"call"`
 	// Release lists objects that the client has dropped. It goes with any call.
 	Release []uint32 `json:"release"`
-	// ID is the object that is called, New the number for one that is made, and From a snapshot.
+	// ID is the object that is called, New the number for one that is made, and From a snapshot
+	// or what is copied or saved.
 	ID   uint32 `json:"id"`
 	New  uint32 `json:"new"`
 	From uint32 `json:"from"`
@@ -53,10 +54,13 @@ type call struct {
 	Table string `json:"table"`
 	Row   int64  `json:"row"`
 
-	// group
+	// group; its environments continue those of the group From, or those that save_group has
+	// returned as Saved.
 	Agents    []string `json:"agents"`
 	Copies    int      `json:"copies"`
 	Autoreset bool     `json:"autoreset"`
+	MostSteps int      `json:"most_steps"`
+	Saved     string   `json:"saved"`
 
 	// close
 	Lost bool `json:"lost"`
@@ -133,6 +137,10 @@ func (s *server) dispatch(c *call, a *answer) (r run, err error) {
 		r, err = s.attach(c)
 	case "fork":
 		r, err = s.fork(c)
+	case "copy":
+		r, err = s.copyRun(c)
+	case "save_group":
+		return nil, s.saveGroup(c, a)
 	default:
 		if r, err = find[run](s, c.ID); err != nil {
 			return nil, err

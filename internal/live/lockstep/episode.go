@@ -4,7 +4,9 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"unsafe"
 
+	"github.com/simnode/simnode/internal/base/cutoff"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/usage"
 )
@@ -20,6 +22,8 @@ type episode struct {
 	heard bool
 	// reported is set once a step has told the client that no agent is left.
 	reported bool
+	// steps counts those since the reset.
+	steps int
 }
 
 // agent is an entity that the client steers.
@@ -30,12 +34,17 @@ type agent struct {
 	action *sim.InputInfo
 	// at is where its observations begin.
 	at int
-	// reward is what it has earned since the client was last told.
-	reward                       float64
-	asked, terminated, truncated bool
+	standing
 }
 
-func (a *agent) done() bool { return a.terminated || a.truncated }
+// standing is what changes in an agent.
+type standing struct {
+	// Reward is what the agent has earned since the client was last told.
+	Reward                       float64
+	Asked, Terminated, Truncated bool
+}
+
+func (a *agent) done() bool { return a.Terminated || a.Truncated }
 
 func newEpisode(p *sim.Program, names []string) (*episode, error) {
 	e := &episode{agents: make([]agent, 0, len(names)), byEntity: make(map[sim.EntityID]int, len(names))}
@@ -113,18 +122,18 @@ func (e *episode) observe(obs []sim.Observation) {
 		for j := range n {
 			e.observations[a.at+j] = floatAt(o.Row, j)
 		}
-		a.reward += floatAt(o.Row, n)
-		a.terminated = o.Row[8*n+8] != 0
-		a.asked, e.heard = !a.terminated, true
+		a.Reward += floatAt(o.Row, n)
+		a.Terminated = o.Row[8*n+8] != 0
+		a.Asked, e.heard = !a.Terminated, true
 	}
 }
 
 // awaitAgents runs to one tick after the next instant at which an agent asks or ends, or until the
-// run is over or has none left.
-func (m *memory) awaitAgents() error {
+// run is over or has none left. last is set for the last step that the episode may take.
+func (m *memory) awaitAgents(last bool) error {
 	e := m.episode
 	for i := range e.agents {
-		e.agents[i].asked = false
+		e.agents[i].Asked = false
 	}
 	e.heard = false
 	_, over := m.status()
@@ -138,14 +147,39 @@ func (m *memory) awaitAgents() error {
 	}
 	stopped := over && m.stepper.End() < m.prog.End
 	for i := range e.agents {
-		if a := &e.agents[i]; !a.done() {
-			_, exists := m.stepper.KindOf(a.entity)
-			a.terminated = !exists || stopped
-			a.truncated = over && !a.terminated
-			a.asked = a.asked && !a.done()
+		a := &e.agents[i]
+		if !a.done() {
+			kind, exists := m.stepper.KindOf(a.entity)
+			// An agent that asks at the limit has told all, as under Gymnasium's TimeLimit.
+			if exists && (over || last && !a.Asked) {
+				if err := m.cutOff(a, kind); err != nil {
+					return m.fail(fmt.Errorf("OnCutOff of agent %q: %w", a.name, err))
+				}
+			}
+			a.Terminated = !exists || stopped
+			a.Truncated = over && !a.Terminated
 		}
+		a.Truncated = a.Truncated || last
+		a.Asked = a.Asked && !a.done()
 	}
 	return nil
+}
+
+// cutOff takes the last observations and reward of an agent that has not ended its episode.
+func (m *memory) cutOff(a *agent, kind uint16) error {
+	handler := cutoff.Of(a.info)[kind]
+	if handler == nil {
+		return nil
+	}
+	return m.stepper.Visit(a.entity, func(c *sim.Context, state unsafe.Pointer) {
+		row, n := handler(c, state, a.Asked), len(a.info.Observations)
+		for j := range n {
+			if x := floatAt(row, j); !math.IsNaN(x) {
+				m.episode.observations[a.at+j] = x
+			}
+		}
+		a.Reward += floatAt(row, n)
+	})
 }
 
 // input turns an action, which has a number for each field, into an input that has been checked.

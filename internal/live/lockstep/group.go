@@ -23,6 +23,8 @@ type group struct {
 	names []string
 	// autoreset makes the step after an environment's last reset it instead.
 	autoreset bool
+	// mostSteps is the step at which an episode is truncated, or 0.
+	mostSteps int
 	// observed and acted count the observations and the fields of actions in one environment.
 	observed, acted int
 	// inputs holds those of a step, and starts says where those of each environment begin.
@@ -42,11 +44,11 @@ func newGroup(m *memory, c *call) (*group, error) {
 		return nil, err
 	}
 	g := &group{runs: []*memory{m}, names: c.Agents, autoreset: c.Autoreset, observed: len(e.observations), acted: e.fields()}
-	g.processors = limits.Processors()
+	g.processors, g.mostSteps = limits.Processors(), c.MostSteps
 	for range c.Copies - 1 {
 		g.runs = append(g.runs, &memory{server: m.server, source: m.source})
 	}
-	return g, nil
+	return g, g.continueFrom(c)
 }
 
 func (e *episode) fields() (n int) {
@@ -141,7 +143,7 @@ func (g *group) begin(m *memory, seed uint64) error {
 		return err
 	}
 	m.episode = e
-	return m.awaitAgents()
+	return m.awaitAgents(false)
 }
 
 func (g *group) check(m *memory) error {
@@ -183,14 +185,11 @@ func (g *group) step(request []byte) error {
 	}
 	return g.each(func(i int, m *memory) error {
 		if m.episode.reported && g.autoreset {
-			if err := g.begin(m, seedAfter(m.seed)); err != nil {
-				return err
-			}
-			m.episode.forgetRewards()
-			return nil
+			return g.begin(m, seedAfter(m.seed))
 		}
 		m.journal(g.inputs[g.starts[i]:g.starts[i+1]])
-		err := m.awaitAgents()
+		m.episode.steps++
+		err := m.awaitAgents(m.episode.steps == g.mostSteps)
 		m.episode.reported = m.episode.done()
 		return err
 	})
@@ -203,7 +202,7 @@ func (g *group) addInputs(m *memory, actions, given []byte) error {
 	now, over := m.status()
 	for i := range m.episode.agents {
 		a := &m.episode.agents[i]
-		if a.asked && !over && (given == nil || given[i] != 0) {
+		if a.Asked && !over && (given == nil || given[i] != 0) {
 			in, err := a.input(actions, now)
 			if err != nil {
 				return refusal{fmt.Sprintf("input %s for %q: %v", a.action.Name, a.name, err)}
@@ -215,16 +214,10 @@ func (g *group) addInputs(m *memory, actions, given []byte) error {
 	return nil
 }
 
-func (e *episode) forgetRewards() {
-	for i := range e.agents {
-		e.agents[i].reward = 0
-	}
-}
-
 // appendState appends these arrays, each for all environments: the time in seconds, the
 // observations and the agents' rewards as float64, and a byte for each agent that says whether it
-// is terminated, whether it is truncated, and whether it asks. The end of an episode is left for a
-// step to report.
+// is terminated, whether it is truncated, and whether it asks. Rewards and the end of an episode
+// are left for a step to report.
 func (g *group) appendState(b []byte) []byte {
 	n, agents, start := len(g.runs), len(g.names), len(b)
 	b = append(b, make([]byte, n*(8+8*g.observed+11*agents))...)
@@ -233,15 +226,17 @@ func (g *group) appendState(b []byte) []byte {
 	for i, m := range g.runs {
 		e := m.episode
 		now, _ := m.stepper.Now()
-		binary.LittleEndian.PutUint64(times[8*i:], math.Float64bits(now.Seconds()))
+		binary.LittleEndian.PutUint64(times[8*i:], math.Float64bits(seconds(now)))
 		appendWords(observations[8*i*g.observed:][:0], e.observations)
 		untold := !e.reported && e.done()
 		for j := range e.agents {
 			a, k := &e.agents[j], i*agents+j
-			binary.LittleEndian.PutUint64(rewards[8*k:], math.Float64bits(a.reward))
-			flags[k], flags[n*agents+k], flags[2*n*agents+k] = byteOf(a.terminated && !untold), byteOf(a.truncated && !untold), byteOf(a.asked)
+			if e.steps > 0 {
+				binary.LittleEndian.PutUint64(rewards[8*k:], math.Float64bits(a.Reward))
+				a.Reward = 0
+			}
+			flags[k], flags[n*agents+k], flags[2*n*agents+k] = byteOf(a.Terminated && !untold), byteOf(a.Truncated && !untold), byteOf(a.Asked)
 		}
-		e.forgetRewards()
 	}
 	return b
 }

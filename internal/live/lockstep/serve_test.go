@@ -41,6 +41,7 @@ func orders(hang <-chan struct{}) sim.Model {
 			tick.Schedule(c, sim.Duration(s.Period)*sim.Second, sim.None{})
 		}
 		sim.OnStart(kind, ask)
+		sim.OnCutOff(kind, agent, func(_ *sim.Context, s *state, _ bool) (state, float64) { return *s, 0.5 })
 		sim.Handle(kind, tick, func(c *sim.Context, s *state, _ sim.None) { ask(c, s) })
 		sim.Handle(kind, told, func(c *sim.Context, s *state, o order) {
 			switch s.Told++; o.What {
@@ -225,13 +226,13 @@ func TestAStepEndsAtTheNextAskAndAnswersOnlyThoseWhoAsked(t *testing.T) {
 		// want has the time, how often a and b were told, their rewards, and the flags.
 		want string
 	}{
-		{nil, "0 0 0 1 1 [0 0 0 0 1 1]"},
-		{[]float64{count, count}, "2 1 0 1 0 [0 0 0 0 1 0]"},
+		{nil, "0 0 0 0 0 [0 0 0 0 1 1]"},
+		{[]float64{count, count}, "2 1 0 2 1 [0 0 0 0 1 0]"},
 		{[]float64{count, leave}, "3 1 1 0 1 [0 0 0 0 0 1]"},
 		{[]float64{leave, leave}, "4 2 1 1 0 [0 1 0 0 1 0]"},
 		{[]float64{leave, count}, "4 2 1 0 0 [1 1 0 0 0 0]"},
-		{nil, "0 0 0 1 1 [0 0 0 0 1 1]"},
-		{[]float64{stop, count}, "[1 1 0 0 0 0]"},
+		{nil, "0 0 0 0 0 [0 0 0 0 1 1]"},
+		{[]float64{stop, count}, "1 1 1 1.5 1.5 [1 1 0 0 0 0]"},
 	} {
 		var b []byte
 		if step.actions == nil {
@@ -282,6 +283,8 @@ func fuzzed() (list [][]byte) {
 		`"restore","id":1,"from":3`, `"fork","from":3,"new":4,"seed":5`, `"subscribe","id":1,"new":2,"table":"serve"`,
 		`"rows","id":2,"row":1`, `"read","id":1,"kinds":["servant"],"attributes":["told"]`, `"results","id":1`, `"inputs","id":1`,
 		`"send","id":1,"input":"order","entities":["a","2"],"values":{"what":["count","leave"]},"to":9000000000`,
+		`"copy","from":1,"new":4`, `"save_group","from":9`, `"group","id":4,"new":8,"agents":["a"],"copies":1,"most_steps":2,"from":9`,
+		`"group","id":4,"new":9,"agents":["a","b"],"copies":1,"saved":"[{\"Seed\":1,\"Now\":5}]"`,
 		`"status","id":1,"release":[4]`, `"group","id":4,"new":9,"agents":["b","a"],"copies":1,"autoreset":true`,
 	} {
 		list = append(list, []byte("\x00"+`{"call":`+text+"}"))

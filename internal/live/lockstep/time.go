@@ -62,3 +62,11 @@ func (t *instant) in(r run) (*sim.Time, error) {
 	}
 	return new(sim.Time(d)), err
 }
+
+// seconds returns the float64 that is nearest to a time. Time.Seconds rounds a late time twice.
+func seconds(t sim.Time) float64 {
+	if t < 1<<53 {
+		return t.Seconds()
+	}
+	return float64(t/1e9) + (t % 1e9).Seconds()
+}
