@@ -58,13 +58,13 @@ def test_inputs_become_a_csv_table():
         }
     )
     for table in frame, frame.set_index("time"):
-        _inputs.write_inputs(table, Path("i.csv"))
-        assert Path("i.csv").read_text().splitlines() == [
+        written = _inputs.Frames().write(table, "inputs", Path())
+        assert written.read_text().splitlines() == [
             "time,entity,input,text,count,open,wait,participant,sequence",
             '1500 ms,9223372036854775809,say,"a, ""b""",,true,60 s,,',
             "2000000001 ns,2,set,,3,false,,,",
         ]
-    _inputs.write_inputs({"time": np.array([0.25]), "entity": [1]}, Path("i.csv"))
-    assert Path("i.csv").read_text() == "time,entity,participant,sequence\n250 ms,1,,\n"
+    written = _inputs.Frames().write({"time": np.array([0.25]), "entity": [1]}, "inputs", Path())
+    assert written.read_text() == "time,entity,participant,sequence\n250 ms,1,,\n"
     with pytest.raises(simnode.UsageError, match="differ in length"):
-        _inputs.write_inputs({"time": [1], "entity": []}, Path("i.csv"))
+        _inputs.Frames().write({"time": [1], "entity": []}, "inputs", Path())

@@ -74,7 +74,10 @@ class Subscription:
     def _decode(self, data: memoryview, count: int) -> NDArray[np.void]:
         rows = np.empty(count, self.dtype)
         rows["time_ns"] = times = np.frombuffer(data, "<i8", count)
-        rows["time_s"], rows["entity"] = times / 1e9, np.frombuffer(data, "<i8", count, 8 * count)
+        rows["time_s"], rows["entity"] = (
+            _seconds(times),
+            np.frombuffer(data, "<i8", count, 8 * count),
+        )
         if count and self._columns:
             stored = np.frombuffer(data, self._stored, count, 16 * count)
             for i, (name, column) in enumerate(zip(self._names, self._columns, strict=True)):
@@ -82,7 +85,7 @@ class Subscription:
                 if column["type"] == "text":
                     rows[name] = np.char.decode(values, "utf-8", "replace")
                 else:
-                    rows[name] = values / 1e9 if column["type"] == "time" else values
+                    rows[name] = _seconds(values) if column["type"] == "time" else values
         return rows
 
     def close(self) -> None:
@@ -91,6 +94,11 @@ class Subscription:
 
     def __repr__(self) -> str:
         return f"<subscription to {self.table}, {self._next:,} rows read>"
+
+
+def _seconds(ns: NDArray[np.int64]) -> NDArray[np.float64]:
+    """Round as `Simulation.now` does. Beyond 2**53, a plain division would round twice."""
+    return np.where(ns < 2**53, ns / 1e9, ns // 10**9 + ns % 10**9 / 1e9)
 
 
 def _stored(column: Mapping[str, Any]) -> str:

@@ -10,16 +10,16 @@ import os
 import sys
 import tempfile
 import warnings
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 from pathlib import Path
 from subprocess import PIPE
 from typing import Any
 
 from ._errors import RunError, SimnodeWarning, UsageError, exit_error
-from ._inputs import InputsFile, write_inputs
+from ._inputs import Frames
 from ._program import Child, StrPath, find_program
 from ._progress import Display, Progress
-from ._scenario import Scenario, ScenarioFile, scenario_file
+from ._scenario import Scenario, ScenarioFile, with_file
 from ._tables import Table
 from ._values import scalar_text
 
@@ -49,44 +49,45 @@ def local_path(argument: str, path: StrPath) -> Path:
     return Path(os.path.abspath(os.path.expanduser(text)))
 
 
-def inputs_file(
-    inputs: StrPath | Table | None, directory: Path
-) -> tuple[Path | None, InputsFile | None]:
-    """Return the path of the argument `inputs`, and its file if that had to be written."""
-    if inputs is None:
-        return None, None
+def inputs_file(inputs: StrPath | Table | None, frames: Frames) -> Path | None:
+    """Return the path of the argument `inputs`, which is written if it is a table."""
     if isinstance(inputs, str | os.PathLike):
-        return local_path("inputs", inputs), None
-    written = write_inputs(inputs, directory / "inputs.csv")
-    return written.path, written
+        return local_path("inputs", inputs)
+    return None if inputs is None else frames.write(inputs, "inputs")
 
 
 def execute(
     program: StrPath | None,
     verb: str,
     scenario: Scenario,
-    own_flags: Iterable[str],
+    own_flags: Sequence[str],
     user_flags: Sequence[str],
     display: Display,
-    inputs: InputsFile | None = None,
+    frames: Frames,
 ) -> dict[str, Any]:
     """Run `program verb scenario`, issue its warnings and return its summary."""
     if isinstance(user_flags, str):
         raise UsageError(f"flags= takes a list, such as {user_flags.split()!r}")
     path = find_program(program)
-    # Standard output goes to a file, so that only one pipe needs a reader.
-    with scenario_file(scenario, inputs) as file, tempfile.TemporaryFile() as stdout:
+
+    def attempt(file: ScenarioFile) -> tuple[ScenarioFile, _Listener, str]:
         command = [path, verb, *user_flags, *own_flags, "--progress-json", "--output=json"]
+        if verb == "sweep" and (file.temporary or frames.files):
+            command.append("--repeat-as-run")
         command += ["--", file.argument]
         if any("\0" in word for word in command):
             raise UsageError("an argument contains the character NUL")
-        with Child(command, stdout=stdout, stderr=PIPE) as child:
-            listener = _Listener(child, file, display)
-            code = listener.follow()
-        stdout.seek(0)
-        printed = stdout.read().decode(errors="replace")
-    if code != 0:
-        raise exit_error(path, code, "\n".join(listener.lines))
+        # Standard output goes to a file, so that only one pipe needs a reader.
+        with tempfile.TemporaryFile() as stdout:
+            with Child(command, stdout=stdout, stderr=PIPE) as child:
+                listener = _Listener(child, file, display)
+                code = listener.follow()
+            if code != 0:
+                raise exit_error(path, code, "\n".join(listener.lines))
+            stdout.seek(0)
+            return file, listener, stdout.read().decode(errors="replace")
+
+    file, listener, printed = with_file(scenario, frames, attempt)
     for line in listener.lines:
         _pass_on(line)
     summary = _summary(path, printed)

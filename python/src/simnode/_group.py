@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import os
 import struct
 from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
 from typing import Any
 
 import numpy as np
@@ -11,6 +13,8 @@ from numpy.typing import DTypeLike, NDArray
 
 from ._connection import HEADER, RESET, STEP, Handle, frame
 from ._errors import UsageError
+from ._inputs import map_frames
+from ._scenario import Scenario
 from ._simulation import Simulation, checked_seed
 from ._spaces import Actions, box
 
@@ -44,17 +48,40 @@ def agent_names(simulation: Simulation, chosen: Sequence[str] | None) -> list[st
     return known if chosen is None else list(chosen)
 
 
-class Group:
-    """Copies of a simulation, and arrays that each reply overwrites. A row is an environment."""
+@dataclass
+class Plan:
+    """What a group is made from, in this process or another."""
 
-    def __init__(
-        self, first: Simulation, agents: Sequence[Agent], copies: int, autoreset: bool
-    ) -> None:
-        self.simulation = first
+    scenario: Scenario
+    options: Mapping[str, Any]
+    agents: Sequence[Agent]
+    most_steps: int | None
+    copies: int = 1
+    autoreset: bool = False
+
+    def __post_init__(self) -> None:
+        # The caller may change its dicts and its directory before the plan is used again.
+        given = [self.scenario, self.options]
+        self.scenario, self.options = map_frames(given, lambda frame, _: frame.copy())
+        if isinstance(self.scenario, str | os.PathLike) and os.path.exists(self.scenario):
+            self.scenario = os.path.abspath(self.scenario)
+
+
+class Group:
+    """Copies of a simulation, and arrays that each reply overwrites. A row is an environment.
+
+    A deep copy continues from snapshots. A pickle holds seeds and inputs, which are run again.
+    """
+
+    def __init__(self, first: Simulation | None, plan: Plan, source: Any = None) -> None:
+        self.simulation = first = first or Simulation(plan.scenario, **plan.options)
+        self.plan, agents, copies = plan, plan.agents, plan.copies
         self._handle: Handle | None = Handle(first._live().connection)
         self.exchange = self._handle.connection.exchange
         number, names = self._handle.number, [agent.name for agent in agents]
-        first._call("group", new=number, agents=names, copies=copies, autoreset=autoreset)
+        more = {"most_steps": plan.most_steps} if plan.most_steps else {}
+        more.update(source or {}, autoreset=plan.autoreset)
+        first._call("group", new=number, agents=names, copies=copies, **more)
         self._address, self._begun = struct.pack("<II", number, 0), False
 
         acted, each = sum(agent.actions.width for agent in agents), len(agents)
@@ -86,6 +113,27 @@ class Group:
             np.frombuffer(modes, np.uint8)[~mask] = _KEEP
         self.exchange(frame(RESET, self._address + values + modes), self.reply)
         self._begun = True
+
+    def _as_source(self) -> dict[str, int]:
+        if self._handle is None:
+            raise UsageError("the environment is closed")
+        return {"from": self._handle.number}
+
+    def __deepcopy__(self, memo: object) -> Group:
+        source, own = self._as_source(), self.simulation._live()
+        first = Simulation._on(own.connection, self.simulation._frames)
+        first._call("copy", new=first._live().number, **{"from": own.number})
+        twin = Group(first, self.plan, source)
+        twin.__setstate__((self._begun, self.simulation._restores))
+        return twin
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        source = self._as_source()
+        saved = str(self.simulation._live().connection.call("save_group", **source)[1], "utf-8")
+        return Group, (None, self.plan, {"saved": saved}), (self._begun, self.simulation._restores)
+
+    def __setstate__(self, state: tuple[bool, int]) -> None:
+        self._begun, self.simulation._restores = state
 
     def close(self) -> None:
         """Free the runs."""

@@ -1,13 +1,16 @@
-"""Gives the program a table of inputs that is a file, a DataFrame or a dict of columns."""
+"""Gives the program tables that are DataFrames, and inputs that are a dict of columns."""
 
 from __future__ import annotations
 
 import bisect
 import csv
+import functools
+import hashlib
+import io
 import itertools
 import os
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -15,13 +18,16 @@ from typing import Any
 import numpy as np
 
 from ._errors import UsageError
+from ._tables import Scratch
 from ._values import duration_text, scalar_text
 
 
 @dataclass(frozen=True)
-class InputsFile:
-    """A table of inputs that was written for the program."""
+class _File:
+    """A table that was written for the program."""
 
+    name: str
+    """The argument or key that has the table."""
     path: Path
     lines: Sequence[int]
     """The line on which each row begins."""
@@ -32,52 +38,102 @@ class InputsFile:
 
         def place(match: re.Match[str]) -> str:
             row = bisect.bisect_right(self.lines, int(match["line"] or 0)) - 1
-            text = "inputs" if row < 0 else f"inputs, row {self.labels[row]}"
+            text = self.name if row < 0 else f"{self.name}, row {self.labels[row]}"
             return f"{text}, column {match['column']}" if match["column"] else text
 
         name = re.escape(os.path.join(self.path.parent.name, self.path.name))
         file = rf"(?:{re.escape(str(self.path.parent.parent))}|[^\s\"]*?)[/\\]?{name}"
-        where = r"(?::(?P<line>\d+)(?::\d+)?)?(?:: inputs(?:\.(?P<column>[^:\s]+))?(?=:))?"
+        key = rf"(?:: {re.escape(self.name)}(?:\.(?P<column>[^:\s]+))?(?=:))?"
+        where = r"(?::(?P<line>\d+)(?::\d+)?)?" + key
         return re.sub(file + where, place, message) if self.path.parent.name in message else message
 
 
-def write_inputs(table: Any, path: Path) -> InputsFile:
-    """Write a DataFrame, or a dict of columns, as a CSV table of inputs."""
-    labels = None
-    if hasattr(table, "reset_index") and hasattr(table, "columns"):
+def is_frame(value: object) -> bool:
+    """Tell a DataFrame, without importing pandas."""
+    return hasattr(value, "reset_index") and hasattr(value, "columns")
+
+
+def map_frames(value: Any, change: Callable[[Any, str], object], key: str = "") -> Any:
+    """Copy nested dicts and lists, with each DataFrame changed. `change` also gets its path."""
+    if isinstance(value, Mapping):
+        return {k: map_frames(v, change, f"{key}.{k}".lstrip(".")) for k, v in value.items()}
+    if isinstance(value, list | tuple):
+        return [map_frames(each, change, key) for each in value]
+    return change(value, key) if is_frame(value) else value
+
+
+class Frames:
+    """Writes the tables among the arguments of a call as CSV files.
+
+    The name of a file can be part of a scenario's hash. So a file is named by its content, and lies
+    in `kept`, if there is such a directory, for a run or sweep that may continue later.
+    """
+
+    def __init__(self, kept: Path | None = None) -> None:
+        self.files: list[_File] = []
+        self._kept = kept
+
+    @functools.cached_property
+    def scratch(self) -> Scratch:
+        """The temporary directory of the call."""
+        return Scratch()
+
+    def replace(self, value: Any, key: str = "") -> Any:
+        """Return an argument with a path in place of each DataFrame."""
+        return map_frames(value, lambda frame, at: self.write(frame, at, self._kept), key)
+
+    def write(self, table: Any, key: str, directory: Path | None = None) -> Path:
+        """Write the table at a path of the scenario, and return its file."""
+        rows, labels = _rows(table, key)
+        text = io.StringIO()
+        csv.writer(text).writerows(rows)
+        data = text.getvalue().encode()
+        name = hashlib.sha256(data).hexdigest()[:16]
+        path = (directory or self.scratch.path) / "frames" / f"{name}.csv"
+        path.parent.mkdir(parents=True, exist_ok=True)
+        if not path.exists() or path.read_bytes() != data:
+            path.write_bytes(data)
+        heights = (1 + "".join(row).count("\n") for row in rows[:-1])
+        lines = list(itertools.accumulate(heights, initial=1))[1:]
+        self.files.append(_File(key, path, lines, range(len(lines)) if labels is None else labels))
+        return path
+
+
+def _rows(table: Any, key: str) -> tuple[list[list[str]], Any]:
+    """Return the header and rows of a DataFrame or a dict of columns, and the labels of rows."""
+    labels, inputs = None, key in ("inputs", "sweep.vary.inputs")
+    if is_frame(table):
         labels = table.index
-        table = table.reset_index() if "time" in table.index.names else table
+        named = [name for name in labels.names if name is not None and name not in table.columns]
+        if "time" in named or (named and not inputs):
+            table = table.reset_index(named)
     elif not isinstance(table, Mapping):
         kind = type(table).__name__
-        raise UsageError(f"inputs= takes a path, a DataFrame or a dict of columns, not a {kind}")
+        raise UsageError(f"{key}= takes a path, a DataFrame or a dict of columns, not a {kind}")
     names, columns = [], []
     for name, values in table.items():
         if isinstance(values, str) or not hasattr(values, "__iter__"):
-            raise UsageError(f"inputs=: column {name!r} must be a list, with a value for each row")
+            raise UsageError(f"{key}=: column {name!r} must be a list, with a value for each row")
         try:
-            columns.append([_cell(name, value) for value in values])
+            columns.append([_cell(value, inputs and name == "time") for value in values])
         except UsageError as error:
-            raise UsageError(f"inputs=: column {name!r}: {error}") from None
+            raise UsageError(f"{key}=: column {name!r}: {error}") from None
         names.append(str(name))
     if len(set(map(len, columns))) > 1:
-        raise UsageError("inputs=: the columns differ in length")
+        raise UsageError(f"{key}=: the columns differ in length")
     # With the columns of a journal, the program expects numbers without units.
-    added = [name for name in ("participant", "sequence") if name not in map(str.lower, names)]
-    rows = [[*names, *added], *([*row, *[""] * len(added)] for row in zip(*columns, strict=True))]
-    with open(path, "w", encoding="utf-8", newline="") as file:
-        csv.writer(file).writerows(rows)
-    heights = (1 + "".join(row).count("\n") for row in rows[:-1])
-    lines = list(itertools.accumulate(heights, initial=1))[1:]
-    return InputsFile(path, lines, range(len(lines)) if labels is None else labels)
+    added = [n for n in ("participant", "sequence") if inputs and n not in map(str.lower, names)]
+    rows = ([*row, *[""] * len(added)] for row in zip(*columns, strict=True))
+    return [[*names, *added], *rows], labels
 
 
-def _cell(column: str, value: Any) -> str:
+def _cell(value: Any, is_time: bool) -> str:
     if isinstance(value, str):
         if "\0" in value:
             raise UsageError("a text contains the character NUL")
     elif str(value) in ("None", "nan", "NaT", "<NA>"):
         return ""
-    if column == "time" and not isinstance(value, np.datetime64):
+    if is_time and not isinstance(value, np.datetime64):
         return duration_text(value)
     # pandas makes floats of whole numbers in a column that has gaps.
     if isinstance(value, float) and value.is_integer() and abs(value) < 2**53:

@@ -11,10 +11,11 @@ from typing import Any, Literal
 
 from . import _html
 from ._command import execute, flags_of, inputs_file, local_path
+from ._inputs import Frames
 from ._program import StrPath
 from ._progress import Progress, ProgressOption, display_for
 from ._scenario import Scenario
-from ._tables import Scratch, Table, Tables
+from ._tables import Table, Tables
 from ._values import Duration, duration_text, set_texts
 
 
@@ -102,17 +103,17 @@ def run(
         SimnodeError: with the program's message.
         KeyboardInterrupt: after the program has stopped cleanly.
     """
-    display, scratch = display_for(progress), Scratch()
+    data = None if data is None else local_path("data", data)
+    display, frames = display_for(progress), Frames(data and data / "results")
+    scratch = frames.scratch
     try:
-        data = None if data is None else local_path("data", data)
         # A resumed run continues the files of the earlier one, so those must not be temporary.
         out = (data or scratch.path) / "results" if out is None else local_path("out", out)
-        table, written = inputs_file(inputs, scratch.path)
         own = flags_of(
             seed=seed,
             end=None if end is None else duration_text(end),
-            set=set_texts(params, set),
-            inputs=table,
+            set=set_texts(frames.replace(params, "params"), frames.replace(set)),
+            inputs=inputs_file(inputs, frames),
             regions=regions,
             workers=workers,
             nodes=nodes,
@@ -121,7 +122,7 @@ def run(
             resume=True if resume else None,
             record=record,
         )
-        summary = execute(program, "run", scenario, own, flags, display, written)
+        summary = execute(program, "run", scenario, own, flags, display, frames)
     except BaseException:
         scratch.remove()  # A notebook keeps the traceback, and with it this frame.
         raise

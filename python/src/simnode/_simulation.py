@@ -11,7 +11,7 @@ import shutil
 import warnings
 from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
-from typing import Any, Literal
+from typing import Any, Literal, TypeVar
 
 import numpy as np
 
@@ -19,23 +19,26 @@ from ._arrays import Entities, Subscription
 from ._command import inputs_file, local_path
 from ._connection import Connection, Handle, connect
 from ._errors import InputError, SimnodeError, SimnodeWarning, UsageError
+from ._inputs import Frames, is_frame
 from ._program import StrPath
-from ._scenario import Scenario, scenario_file
-from ._tables import Scratch, Table
-from ._values import Duration, duration_text, nanoseconds, scalar_text, set_texts
+from ._scenario import Scenario, ScenarioFile, with_file
+from ._tables import Table
+from ._values import COARSE, Duration, duration_text, nanoseconds, scalar_text, seconds, set_texts
+
+_T = TypeVar("_T")
 
 
 class Snapshot:
     """The whole state of a simulation at one time. The program keeps it as long as this object."""
 
-    def __init__(self, handle: Handle, now_ns: int, scratch: Scratch | None) -> None:
-        self._handle, self._scratch = handle, scratch
+    def __init__(self, handle: Handle, now_ns: int, frames: Frames | None) -> None:
+        self._handle, self._frames = handle, frames
         self.now_ns = now_ns
-        self.now = now_ns / 1e9
+        self.now = seconds(now_ns)
 
     def fork(self, seed: int | None = None) -> Simulation:
         """Return a simulation that continues from here: exactly, or with other random numbers."""
-        fork = Simulation._on(self._handle.connection, self._scratch)
+        fork = Simulation._on(self._handle.connection, self._frames)
         source = {"from": self._handle.number}
         fork._call("fork", new=fork._live().number, seed=checked_seed(seed), **source)
         return fork
@@ -92,9 +95,9 @@ class Simulation:
         program: StrPath | None = None,
     ) -> None:
         options = {
-            "regions": _count("regions", regions),
-            "workers": _count("workers", workers),
-            "nodes": _count("nodes", nodes),
+            "regions": checked_count("regions", regions),
+            "workers": checked_count("workers", workers),
+            "nodes": checked_count("nodes", nodes),
             "out": None if out is None else str(local_path("out", out)),
             "data": None if data is None else str(local_path("data", data)),
             "resume": bool(resume) or None,
@@ -103,18 +106,18 @@ class Simulation:
             "pace": None if pace is None else scalar_text(pace),
         }
         session = {name: value for name, value in options.items() if value is not None}
-        overrides = set_texts(params, set)
-        scratch = Scratch() if session or inputs is not None else None
-        table, written = inputs_file(inputs, scratch.path) if scratch else (None, None)
-        if table:
+        frames = Frames(None if data is None else local_path("data", data) / "results")
+        overrides = set_texts(frames.replace(params, "params"), frames.replace(set))
+        if table := inputs_file(inputs, frames):
             overrides += set_texts(set={"inputs": table})
         # A participant waits for its run, which would hold up all others in its process.
-        self._begin(connect(program, shared and not session, timeout), scratch)
-        if scratch and session:
+        self._begin(connect(program, shared and not session, timeout), frames)
+        if session:
             self._in_memory = False
-            default = Path(str(session.get("data", scratch.path)), "results")
+            default = Path(str(session.get("data", frames.scratch.path)), "results")
             self.out = Path(str(session.setdefault("out", str(default))))
-        with scenario_file(scenario, written) as file:
+
+        def attempt(file: ScenarioFile) -> list[str]:
             try:
                 answer, _ = self._call(
                     "open",
@@ -126,14 +129,20 @@ class Simulation:
                     session=session or None,
                 )
             except SimnodeError as error:
-                self._handle = None  # A notebook keeps the traceback, and with it this object.
                 raise type(error)(file.tidy(error.message), error.exit_code) from None
-        for text in answer.get("warnings", []):
-            warnings.warn(file.tidy(text), SimnodeWarning, stacklevel=2)
+            return [file.tidy(text) for text in answer.get("warnings", [])]
 
-    def _begin(self, connection: Connection, scratch: Scratch | None) -> None:
+        try:
+            doubts = with_file(scenario, frames, attempt)
+        except SimnodeError:
+            self._handle = None  # A notebook keeps the traceback, and with it this object.
+            raise
+        for text in doubts:
+            warnings.warn(text, SimnodeWarning, stacklevel=2)
+
+    def _begin(self, connection: Connection, frames: Frames | None) -> None:
         self._handle = Handle(connection)
-        self._scratch, self._in_memory = scratch, True
+        self._frames, self._in_memory = frames, True
         # The time and whether the run is over, as of a number of requests.
         self._state, self._state_after = (0, False), -1
         # A read that has followed an advance is sent with the next, which saves a round trip.
@@ -142,9 +151,9 @@ class Simulation:
         self._advanced_after = -1
 
     @classmethod
-    def _on(cls, connection: Connection, scratch: Scratch | None = None) -> Simulation:
+    def _on(cls, connection: Connection, frames: Frames | None = None) -> Simulation:
         simulation = cls.__new__(cls)
-        simulation._begin(connection, scratch)
+        simulation._begin(connection, frames)
         return simulation
 
     def _live(self) -> Handle:
@@ -168,7 +177,7 @@ class Simulation:
     @property
     def now(self) -> float:
         """The simulated time in seconds."""
-        return self._status()[0] / 1e9
+        return seconds(self._status()[0])
 
     @property
     def now_ns(self) -> int:
@@ -196,7 +205,15 @@ class Simulation:
 
         If the scenario has a `start`, `t` may be a datetime, or a text such as "8:30 am".
         """
-        return self._advance(to=_time(t))
+        return self._advance(to=_time(self._unrounded(t)))
+
+    def _unrounded(self, t: _T) -> _T | float:
+        """Return `now` in place of a late time that is `now` as far as a float can tell."""
+        if not isinstance(t, float) or t < COARSE:
+            return t
+        now = self.now
+        is_later = getattr(t, "ns", 0) > self.now_ns
+        return now if now - math.ulp(now) <= t <= now and not is_later else t
 
     def _advance(self, **time: int | str) -> float:
         habit, self._habit, self._ahead = self._habit, None, None
@@ -204,7 +221,7 @@ class Simulation:
         self._advanced_after = self._state_after
         if habit and answer["value"]:
             self._ahead = habit, answer.get("count", 0), data
-        return float(answer["now"] / 1e9)
+        return seconds(answer["now"])
 
     def finish(self) -> dict[str, Any]:
         """Run to the end, and return `results`."""
@@ -217,13 +234,13 @@ class Simulation:
         `now` is then one nanosecond later. If no event is left, run to the end and return None.
         """
         time = self._call("next_event")[0].get("value")
-        return None if time is None else float(time / 1e9)
+        return None if time is None else seconds(time)
 
     def send(
         self,
         entity: int | str | Iterable[int | str],
         input: str,
-        values: Mapping[str, object] | None = None,
+        values: Mapping[str, object] | Table | None = None,
         /,
         *,
         at: Duration | datetime.datetime | Mapping[str, object] | None = None,
@@ -233,17 +250,19 @@ class Simulation:
 
         Args:
             values, fields: the input's fields. A number is in the unit of its field; a text such
-                as "12 kt" has its own. A list or array has a value for each entity.
+                as "12 kt" has its own. A list, array or DataFrame has a value for each entity.
             at: when the input takes effect; by default `now`. A dict is the field called at.
 
         Raises:
             InputError: with the reason for each input that is refused. The others take effect.
         """
+        if values is not None and is_frame(values):
+            values = dict(values.items())
         if values is not None and not isinstance(values, Mapping):
             raise InputError(f"input {input}: name the field of {values!r:.40}, as in FIELD=...")
         if isinstance(at, Mapping):
             fields["at"], at = at, None
-        given = _flat({**(values or {}), **fields})
+        given, at = _flat({**(values or {}), **fields}), self._unrounded(at)
         try:
             answer, _ = self._call("send", input=input, **_send_arguments(input, entity, given, at))
         except InputError:
@@ -294,7 +313,7 @@ class Simulation:
     def snapshot(self) -> Snapshot:
         """Return the state, with the statistics and the inputs that are still to come."""
         handle = Handle(self._live().connection)
-        return Snapshot(handle, self._call("snapshot", new=handle.number)[0]["now"], self._scratch)
+        return Snapshot(handle, self._call("snapshot", new=handle.number)[0]["now"], self._frames)
 
     def restore(self, snapshot: Snapshot) -> None:
         """Go to a snapshot of this simulation or of a fork, as if nothing had happened since."""
@@ -425,7 +444,8 @@ def checked_seed(seed: object) -> int | None:
     raise UsageError(f"a seed is a whole number from 0 to 2**64 - 1, not {seed!r}")
 
 
-def _count(argument: str, value: object) -> int | None:
+def checked_count(argument: str, value: object) -> int | None:
+    """Return an argument that counts something as an int."""
     if value is None:
         return None
     if isinstance(value, numbers.Integral) and int(value) > 0:

@@ -11,11 +11,12 @@ from typing import Any
 
 from . import _html
 from ._command import execute, flags_of, inputs_file, local_path
-from ._errors import UsageError
+from ._errors import RunError, UsageError
+from ._inputs import Frames, is_frame
 from ._program import StrPath
 from ._progress import Progress, ProgressOption, display_for
 from ._scenario import Scenario
-from ._tables import Scratch, Table, Tables
+from ._tables import Table, Tables
 from ._values import Duration, duration_text, set_texts, yaml_text
 
 
@@ -129,26 +130,29 @@ def sweep(
 
     The other arguments and the exceptions are those of `run`.
     """
-    display, scratch = display_for(progress), Scratch()
+    out = None if out is None else local_path("out", out)
+    display, frames = display_for(progress), Frames(out)
+    scratch = frames.scratch
     try:
-        out = scratch.path / "results" if out is None else local_path("out", out)
+        out = out or scratch.path / "results"
         runs = scratch.path / "runs.csv"
-        table, written = inputs_file(inputs, scratch.path)
         own = flags_of(
-            vary=_vary_texts({} if vary is None else vary),
+            vary=_vary_texts({} if vary is None else vary, frames),
             replications=replications,
             seed=seed,
             end=None if end is None else duration_text(end),
-            set=set_texts(params, set),
-            inputs=table,
+            set=set_texts(frames.replace(params, "params"), frames.replace(set)),
+            inputs=inputs_file(inputs, frames),
             regions=regions,
             workers=workers,
             out=out,
             runs_csv=runs,
             **{"from": None if from_ is None else os.fspath(from_)},
         )
-        summary = execute(program, "sweep", scenario, own, flags, display, written)
-    except BaseException:
+        summary = execute(program, "sweep", scenario, own, flags, display, frames)
+    except BaseException as error:
+        if isinstance(error, RunError) and str(scratch.path / "results") in error.message:
+            scratch.remove.detach()  # The command that repeats the failure needs as-run.yaml.
         scratch.remove()  # A notebook keeps the traceback, and with it this frame.
         raise
     display.finish(Progress(1.0, "done", runs=summary["runs"], failed=summary["failed"]))
@@ -164,11 +168,23 @@ def sweep(
         warnings=summary["warnings"],
         summary=summary,
         out=out,
-        tables=Tables(files, scratch),
+        tables=Tables(files, scratch, _text_columns(vary or {}, summary)),
     )
 
 
-def _vary_texts(vary: Mapping[str, object]) -> list[str]:
+def _text_columns(vary: Mapping[str, object], summary: Mapping[str, Any]) -> list[str]:
+    """Return the columns of params that were given texts, and that the program took as texts."""
+    taken = summary["points"][0]["params"] if summary["points"] else {}
+    return [
+        path.replace(".", "_")
+        for key, values in vary.items()
+        if isinstance(taken.get(path := "params." + key.removeprefix("params.")), str)
+        and isinstance(values, Iterable)
+        and any(isinstance(each, str) for each in values)
+    ]
+
+
+def _vary_texts(vary: Mapping[str, object], frames: Frames) -> list[str]:
     if not isinstance(vary, Mapping):
         raise UsageError(f"vary= takes a dict, not a {type(vary).__name__}")
     texts = []
@@ -178,9 +194,11 @@ def _vary_texts(vary: Mapping[str, object]) -> list[str]:
         # The order of a set of texts differs between processes, and the seeds follow the order.
         if isinstance(values, str | bytes | set | frozenset) or not isinstance(values, Iterable):
             raise UsageError(f"vary=: {key} needs a list of values or a dict, not {values!r}")
+        if is_frame(values):
+            raise UsageError(f"vary=: {key} needs a list of tables, not one DataFrame")
         whole = key in ("end", "inputs") or key.startswith(("params.", "space."))
         path = key if whole else f"params.{key}"
         if not isinstance(values, Mapping):
             values = [duration_text(each) if key == "end" else each for each in values]
-        texts.append(f"{path}={yaml_text(values)}")
+        texts.append(f"{path}={yaml_text(frames.replace(values, path))}")
     return texts

@@ -72,8 +72,12 @@ def _remove(path: Path, owner: int) -> None:
 class Tables(Mapping[str, Table]):
     """The tables of a result by name. Each is read when it is first used."""
 
-    def __init__(self, files: Mapping[str, Path], scratch: Scratch | None) -> None:
-        self._files = dict(files)
+    _texts: Sequence[str] = ()
+
+    def __init__(
+        self, files: Mapping[str, Path], scratch: Scratch | None, texts: Sequence[str] = ()
+    ) -> None:
+        self._files, self._texts = dict(files), texts
         self._stamps = {name: _stamp(path) for name, path in files.items()}
         self._scratch = scratch
         self._arrays: dict[str, Arrays] = {}
@@ -99,7 +103,8 @@ class Tables(Mapping[str, Table]):
                 raise SimnodeError(
                     f"{path} was replaced or removed before it was read: give each run its own out="
                 )
-            self._arrays[name] = _read_csv(name, path) if path.suffix == ".csv" else _parquet(path)
+            is_csv = path.suffix == ".csv"
+            self._arrays[name] = _read_csv(name, path, self._texts) if is_csv else _parquet(path)
         return self._arrays[name]
 
     def __getitem__(self, name: str) -> Table:
@@ -149,8 +154,8 @@ def _parquet(path: Path) -> Arrays:
     return {name: table[name].to_numpy() for name in table.column_names}
 
 
-def _read_csv(table: str, path: Path) -> Arrays:
-    texts = {*_TEXTS.get(table, "").split(), *_begin_with_empty_text(path)}
+def _read_csv(table: str, path: Path, known_texts: Sequence[str] = ()) -> Arrays:
+    texts = {*known_texts, *_TEXTS.get(table, "").split(), *_begin_with_empty_text(path)}
     floats = {"time_s", *_FLOATS.get(table, "").split()}
     while True:
         chunks = _read_chunks(path, texts)

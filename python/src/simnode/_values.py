@@ -19,10 +19,31 @@ Duration: TypeAlias = "float | str | datetime.timedelta | np.timedelta64"
 """Seconds, a text with a unit such as "6 h", or a timedelta."""
 
 
+COARSE = 2**23
+"""From this many seconds on, which is 97 days, a float cannot tell nanoseconds apart."""
+
+
+class ExactSeconds(float):
+    """A late time that remembers its nanoseconds, so that it returns to the program unchanged."""
+
+    ns: int
+
+
+def seconds(ns: int) -> float:
+    """Return nanoseconds as the nearest number of seconds."""
+    if (time := ns / 10**9) < COARSE:
+        return time
+    exact = ExactSeconds(time)
+    exact.ns = ns
+    return exact
+
+
 def nanoseconds(value: float | datetime.timedelta | np.timedelta64) -> int:
     """Return a timedelta, or a number of seconds, as the nearest number of nanoseconds."""
     if type(value) is int:
         return value * 10**9
+    if isinstance(value, ExactSeconds):
+        return value.ns
     if isinstance(value, datetime.timedelta):
         whole = (value.days * 86_400 + value.seconds) * 10**9 + value.microseconds * 1000
         return whole + int(getattr(value, "nanoseconds", 0))  # of a pandas.Timedelta
@@ -69,7 +90,7 @@ def scalar_text(value: object) -> str:
         return os.path.abspath(os.path.expanduser(os.fsdecode(value)))
     raise UsageError(
         f"a value of type {type(value).__name__} cannot be passed to simnode: "
-        "give a number, text, bool, timedelta, date, Path, list or dict"
+        "give a number, text, bool, timedelta, date, Path, DataFrame, list or dict"
     )
 
 

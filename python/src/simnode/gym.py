@@ -2,12 +2,14 @@
 
 A step sends the action, and runs to one tick after the next instant at which an agent asks or ends.
 Further arguments of all three classes, such as `params` and `end`, are those of `Simulation`.
+`max_episode_steps` truncates an episode at that step. All three can be deep-copied and pickled.
 """
 
 from __future__ import annotations
 
 import numbers
 import struct
+import warnings
 from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
@@ -17,10 +19,10 @@ from gymnasium.vector import AutoresetMode
 from gymnasium.vector.utils import batch_space
 from numpy.typing import NDArray
 
-from ._errors import InputError, UsageError
-from ._group import Agent, Group, agent_names
+from ._errors import InputError, SimnodeWarning, UsageError
+from ._group import Agent, Group, Plan, agent_names
 from ._scenario import Scenario
-from ._simulation import Simulation
+from ._simulation import Simulation, checked_count
 
 if TYPE_CHECKING:
     _ParallelBase = object
@@ -39,9 +41,29 @@ Info = dict[str, Any]
 _MOST_PREPARED = 256
 
 
+class _NoRenderingError(UsageError, TypeError):
+    """Libraries try a render_mode first, and go on without one after a TypeError."""
+
+
+class _Copyable:
+    """An environment whose copies make the attributes anew that refer to its group."""
+
+    _BOUND: tuple[str, ...]
+
+    def _bind(self) -> None:
+        raise NotImplementedError
+
+    def __getstate__(self) -> dict[str, Any]:
+        return {name: value for name, value in vars(self).items() if name not in self._BOUND}
+
+    def __setstate__(self, state: dict[str, Any]) -> None:
+        vars(self).update(state)
+        self._bind()
+
+
 def _open(scenario: Scenario, render_mode: str | None, options: Mapping[str, Any]) -> Simulation:
     if render_mode is not None:
-        raise UsageError(f"render_mode={render_mode!r}: replay an episode in the view instead")
+        raise _NoRenderingError(f"render_mode={render_mode!r}: replay episodes in the view instead")
     if "seed" in options:
         raise UsageError("an environment gets its seed from reset(seed=...)")
     for name in "regions", "workers", "nodes", "out", "data", "resume", "record", "view", "pace":
@@ -63,12 +85,21 @@ def _only_agent(simulation: Simulation, name: str | None, dtype: type[Any]) -> A
     return Agent(names[0], simulation.description, dtype)
 
 
+def _limit(steps: int | None) -> int | None:
+    return None if steps == -1 else checked_count("max_episode_steps", steps)  # -1 as in make
+
+
+def _warn_of_silence(agent: str) -> None:
+    message = f"agent {agent!r} never asked in its episode, so no action has an effect: "
+    warnings.warn(message + "is it switched off, or the end too early?", SimnodeWarning, 3)
+
+
 def _no_options(options: Mapping[str, Any] | None) -> None:
     if options:
         gymnasium.logger.warn("reset has no use for the options %s", ", ".join(map(str, options)))
 
 
-class Env(gymnasium.Env[Observation, Any]):
+class Env(_Copyable, gymnasium.Env[Observation, Any]):
     """One agent of a scenario. `info` has the simulated `time_s`.
 
     Args:
@@ -76,12 +107,15 @@ class Env(gymnasium.Env[Observation, Any]):
         dtype: that of observations.
     """
 
+    _BOUND = ("simulation", "_observation", "_unpack", "_prepared")
+
     def __init__(
         self,
         scenario: Scenario,
         *,
         agent: str | None = None,
         dtype: type[Any] = np.float32,
+        max_episode_steps: int | None = None,
         render_mode: str | None = None,
         **options: Any,
     ) -> None:
@@ -90,18 +124,22 @@ class Env(gymnasium.Env[Observation, Any]):
         own = _only_agent(self.simulation, agent, dtype)
         self.observation_names = own.observation_names
         self.observation_space, self.action_space = own.observation_space, own.actions.space
-        self._group = group = Group(self.simulation, [own], 1, autoreset=False)
+        plan = Plan(scenario, options, [own], _limit(max_episode_steps))
+        self._group = Group(self.simulation, plan)
         self._store, self._dtype = own.actions.store, np.dtype(dtype)
-        self._observation = group.observations[0]
-        self._unpack = struct.Struct(f"<8xd{self._observation.nbytes}xd??").unpack_from
+        self._bind()
         # If the episode has ended, the number of restores by then: a later one takes it back.
         self._ended: int | None = None
+
+    def _bind(self) -> None:
+        self.simulation, self._observation = self._group.simulation, self._group.observations[0]
+        self._unpack = struct.Struct(f"<8xd{self._observation.nbytes}xd??").unpack_from
         self._prepared: dict[Any, bytes] = {}
-        space: gymnasium.Space[Any] = own.actions.space
+        space: gymnasium.Space[Any] = self.action_space
         if isinstance(space, gymnasium.spaces.Discrete) and int(space.n) <= _MOST_PREPARED:
             for action in range(int(space.start), int(space.start) + int(space.n)):
-                self._store(action, group.actions)
-                self._prepared[action] = bytes(group.request)
+                self._store(action, self._group.actions)
+                self._prepared[action] = bytes(self._group.request)
 
     def reset(
         self, *, seed: int | None = None, options: dict[str, Any] | None = None
@@ -110,6 +148,8 @@ class Env(gymnasium.Env[Observation, Any]):
         _no_options(options)
         self._group.reset([seed])
         self._ended = None
+        if not self._group.asked[0, 0]:
+            _warn_of_silence(self._group.plan.agents[0].name)
         super().reset(seed=None if seed is None else int(seed))
         return self._observation.astype(self._dtype), {"time_s": float(self._group.times[0])}
 
@@ -135,12 +175,14 @@ class Env(gymnasium.Env[Observation, Any]):
         self._group.close()
 
 
-class VectorEnv(gymnasium.vector.VectorEnv[Observation, Any, NDArray[Any]]):
+class VectorEnv(_Copyable, gymnasium.vector.VectorEnv[Observation, Any, NDArray[Any]]):
     """Copies of an `Env`, which one message steps.
 
     Args:
         autoreset_mode: Gymnasium's; by default, the step after an episode's last resets it.
     """
+
+    _BOUND = ("_outcome",)
 
     def __init__(
         self,
@@ -150,6 +192,7 @@ class VectorEnv(gymnasium.vector.VectorEnv[Observation, Any, NDArray[Any]]):
         agent: str | None = None,
         dtype: type[Any] = np.float32,
         autoreset_mode: AutoresetMode | str = AutoresetMode.NEXT_STEP,
+        max_episode_steps: int | None = None,
         render_mode: str | None = None,
         **options: Any,
     ) -> None:
@@ -157,7 +200,8 @@ class VectorEnv(gymnasium.vector.VectorEnv[Observation, Any, NDArray[Any]]):
         simulation = _open(scenario, render_mode, options)
         own = _only_agent(simulation, agent, dtype)
         self.num_envs = num_envs = int(num_envs)
-        self._group = group = Group(simulation, [own], num_envs, mode == AutoresetMode.NEXT_STEP)
+        limit, autoreset = _limit(max_episode_steps), mode == AutoresetMode.NEXT_STEP
+        self._group = Group(simulation, Plan(scenario, options, [own], limit, num_envs, autoreset))
         self.metadata = {"autoreset_mode": mode, "render_modes": []}
         self.observation_names = own.observation_names
         self.single_observation_space = own.observation_space
@@ -166,8 +210,12 @@ class VectorEnv(gymnasium.vector.VectorEnv[Observation, Any, NDArray[Any]]):
         self.action_space = batch_space(own.actions.space, num_envs)
         self._store, self._dtype = own.actions.store, np.dtype(dtype)
         self._same_step = mode == AutoresetMode.SAME_STEP
-        self._outcome = group.rewards[:, 0], group.terminated[:, 0], group.truncated[:, 0]
         self._all = np.ones(num_envs, bool)
+        self._bind()
+
+    def _bind(self) -> None:
+        group = self._group
+        self._outcome = group.rewards[:, 0], group.terminated[:, 0], group.truncated[:, 0]
 
     def reset(
         self,
@@ -215,6 +263,10 @@ class VectorEnv(gymnasium.vector.VectorEnv[Observation, Any, NDArray[Any]]):
         return observations, rewards, terminated, truncated, info
 
     def _info(self, mask: NDArray[np.bool_]) -> Info:
+        group = self._group
+        # Only a reset leaves an agent without a question and without an end.
+        if not group.asked.all() and not (group.asked | group.terminated | group.truncated).all():
+            _warn_of_silence(group.plan.agents[0].name)
         times = self._group.times.copy() if mask is self._all else self._group.times * mask
         return {"time_s": times, "_time_s": mask.copy()}
 
@@ -224,7 +276,7 @@ class VectorEnv(gymnasium.vector.VectorEnv[Observation, Any, NDArray[Any]]):
             self._group.close()
 
 
-class ParallelEnv(_ParallelBase):
+class ParallelEnv(_Copyable, _ParallelBase):
     """Several agents of a scenario, with PettingZoo's parallel API. It works without PettingZoo.
 
     An agent whose info has `asked` false keeps its last observation, and its action is not sent.
@@ -233,12 +285,15 @@ class ParallelEnv(_ParallelBase):
         agents: the names of their entities; by default all.
     """
 
+    _BOUND = ("simulation", "_actions", "_observations")
+
     def __init__(
         self,
         scenario: Scenario,
         *,
         agents: Sequence[str] | None = None,
         dtype: type[Any] = np.float32,
+        max_episode_steps: int | None = None,
         render_mode: str | None = None,
         **options: Any,
     ) -> None:
@@ -252,9 +307,16 @@ class ParallelEnv(_ParallelBase):
         own = [Agent(name, description, dtype) for name in self.possible_agents]
         self.observation_spaces = {a.name: a.observation_space for a in own}
         self.action_spaces = {a.name: a.actions.space for a in own}
-        self._group, self._dtype = Group(self.simulation, own, 1, autoreset=False), dtype
+        plan = Plan(scenario, options, own, _limit(max_episode_steps))
+        self._group, self._dtype = Group(self.simulation, plan), dtype
+        # The agents that have yet to ask in this episode.
+        self._silent: set[str] = set()
         self._index = {a.name: i for i, a in enumerate(own)}
         self._stores = [a.actions.store for a in own]
+        self._bind()
+
+    def _bind(self) -> None:
+        self.simulation, own = self._group.simulation, self._group.plan.agents
         ends = np.cumsum([a.actions.width for a in own])
         self._actions = np.split(self._group.actions, ends[:-1], axis=1)
         ends = np.cumsum([len(a.observation_names) for a in own])
@@ -274,7 +336,7 @@ class ParallelEnv(_ParallelBase):
         """Begin a run with `seed`, and run until an agent asks."""
         _no_options(options)
         self._group.reset([seed])
-        self.agents = list(self.possible_agents)
+        self.agents, self._silent = list(self.possible_agents), set(self.possible_agents)
         return self._observe(), self._infos()
 
     def step(
@@ -298,6 +360,9 @@ class ParallelEnv(_ParallelBase):
         terminated, truncated = self._each(group.terminated), self._each(group.truncated)
         step = self._observe(), self._each(group.rewards), terminated, truncated, self._infos()
         self.agents = [a for a in self.agents if not terminated[a] and not truncated[a]]
+        for name in sorted(self._silent.difference(self.agents)):
+            self._silent.remove(name)
+            _warn_of_silence(name)
         return step
 
     def _each(self, array: NDArray[Any]) -> dict[str, Any]:
@@ -309,6 +374,7 @@ class ParallelEnv(_ParallelBase):
 
     def _infos(self) -> dict[str, Info]:
         time, asked = float(self._group.times[0]), self._each(self._group.asked)
+        self._silent = {name for name in self._silent if not asked[name]}
         return {name: {"time_s": time, "asked": asked[name]} for name in self.agents}
 
     @property
