@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"runtime"
 	"runtime/debug"
+	"strings"
 
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/recovery/spotcheck"
@@ -23,8 +24,9 @@ const (
 
 // SpotCheck gives a packed plan the sample that Saved stores with its checkpoints. If was is nil,
 // it takes a new sample. If another executable took was, it repeats that sample, and returns a
-// usage error if the two differ, or else a note for the user. finished is true if the stored
-// results are wanted. An outline skips a sample for which the process lacks the memory.
+// usage error if the two differ and the model was not corrected since, or else a note for the user.
+// finished is true if the stored results are wanted. An outline skips a sample for which the
+// process lacks the memory.
 //
 // It replaces the plan's Program, so it must be called before that is used.
 func (p *Plan) SpotCheck(ctx context.Context, was *spotcheck.Sample, finished bool) (note string, err error) {
@@ -35,14 +37,13 @@ func (p *Plan) SpotCheck(ctx context.Context, was *spotcheck.Sample, finished bo
 // gets an empty sample in place of a new one.
 func (p *Plan) SpotCheckOn(ctx context.Context, nodes int, was *spotcheck.Sample, finished bool) (note string, err error) {
 	if was != nil && was.IsOwn() {
-		p.sample = was
-		return "", nil
+		p.sample, p.note = was, was.Mixed
+		return p.note, nil
 	}
 	switch isNew := was == nil || was.At == 0; {
 	case isNew && (finished || nodes > 1 && isTooLargeToSample(p.Program) || p.checkRoom() != nil):
-		if p.sample = spotcheck.Empty(); was != nil {
-			p.note, err = was.Compare(p.sample, finished)
-		}
+		p.sample = spotcheck.Empty()
+		p.note, err = p.sample.Follow(was, p.Model, finished)
 		return p.note, err
 	case isNew:
 		if err := p.setUpWhole(ctx, p.Program.End); err != nil {
@@ -51,7 +52,7 @@ func (p *Plan) SpotCheckOn(ctx context.Context, nodes int, was *spotcheck.Sample
 		p.sample = spotcheck.Take(ctx, p.Program)
 	default:
 		if why := p.checkRoom(); why != nil {
-			p.sample, p.note = was, was.Unchecked(why) // a larger machine can still repeat it
+			p.sample, p.note = was, was.Warning(was.Unchecked(why)) // a larger machine can still repeat it
 			return p.note, nil
 		}
 		if err := p.setUpWhole(ctx, was.End); err != nil {
@@ -61,13 +62,10 @@ func (p *Plan) SpotCheckOn(ctx context.Context, nodes int, was *spotcheck.Sample
 			return "", err
 		}
 	}
-	if was != nil {
-		if note, err = was.Compare(p.sample, finished); err != nil {
-			return "", usage.Wrap(&otherProgramError{err})
-		}
+	if p.note, err = p.sample.Follow(was, p.Model, finished); err != nil {
+		return "", usage.Wrap(&otherProgramError{err})
 	}
-	p.note = note
-	return note, p.setUpAgain(ctx, p.Spec, p.keep)
+	return p.note, p.setUpAgain(ctx, p.Spec, p.keep)
 }
 
 func isTooLargeToSample(p *sim.Program) bool {
@@ -142,5 +140,9 @@ func (w *workspace) checkFinished(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return w.spotCheck(ctx, p, was, true)
+	if err := w.spotCheck(ctx, p, was, true); err != nil {
+		return err
+	}
+	w.uncorrected = strings.TrimPrefix(p.sample.Mixed[len(was.Mixed):], "; ")
+	return nil
 }

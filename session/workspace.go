@@ -39,6 +39,8 @@ type workspace struct {
 	// origin is the job of a view that is run again. Such a run comes with its plan, and has no
 	// directories.
 	origin string
+	// uncorrected is the warning for a run that had finished before its model was corrected.
+	uncorrected string
 }
 
 // open prepares a new or resumed run, up to its first event. A refusal changes nothing.
@@ -279,6 +281,9 @@ func (w *workspace) finishedBefore() (*summary.Summary, error) {
 	s, err := d.Summary()
 	if err != nil {
 		return nil, err
+	}
+	if w.uncorrected != "" {
+		s.Warnings = append(s.Warnings, w.uncorrected)
 	}
 	where := "its results are not in " + d.Out() + " any more"
 	if len(s.Outputs) == 0 {

@@ -23,8 +23,12 @@ type Model struct {
 	// Limits says in plain text which sizes of scenario the model refuses, beyond the ranges of its
 	// parameters.
 	Limits string
-	// Version changes whenever the same scenario gives another result.
+	// Version changes whenever the same scenario gives another result, except for a correction.
 	Version int
+	// Corrections names, oldest first, the wrong results that were corrected without a change to the
+	// meaning of stored states. Runs and sweeps from before a correction go on, with a warning. They
+	// store the length of the list, so only append to it.
+	Corrections []string
 
 	params func() any
 	setup  func(b *Builder, params any) error

@@ -93,7 +93,7 @@ func (e *execution) findEarlier(ctx context.Context, in []*earlierRuns, point in
 				if !have || r.Error != "" || !e.reusable(r) {
 					continue
 				}
-				r.Point, r.At = point, e.Template.Position(point)
+				r.Point, r.At, r.Corrections = point, e.Template.Position(point), len(e.Template.Model.Corrections)
 				if agrees, err := e.agreesWith(ctx, runs, r); err != nil {
 					return nil, err
 				} else if agrees {

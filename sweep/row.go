@@ -33,6 +33,8 @@ type Row struct {
 	Replication int    `json:"replication"`
 	Events      uint64 `json:"events,omitempty"`
 	Digest      string `json:"digest,omitempty"`
+	// Corrections is the length of the model's Corrections, in a row without an error.
+	Corrections int `json:"corrections,omitempty"`
 	// Key stands for the point's values and seeds, by which another design recognises a stored run.
 	Key string `json:"key,omitempty"`
 	// At is the position of a fit's point, which a worker cannot derive from its number.
@@ -155,6 +157,7 @@ func (r *replicator) run(ctx context.Context, row Row) Row {
 		return row.failedWith(err.Error())
 	}
 	row.Events, row.Digest = result.Events, fmt.Sprintf("%016x", result.Digest)
+	row.Corrections = len(r.Template.Model.Corrections)
 	r.setOutputs(&row, result)
 	r.setCurves(&row, result)
 	for _, warning := range result.Warnings[:min(len(result.Warnings), maxRowWarnings)] {

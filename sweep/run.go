@@ -203,8 +203,9 @@ func (e *execution) startOver() string {
 
 // verifyBuilds repeats a replication of each other executable in the ledger. A model that was
 // edited without a new version, or another architecture, would otherwise mix its numbers with this
-// one's.
-func (e *execution) verifyBuilds(ctx context.Context) error {
+// one's. Only the runs from before a correction of the model may differ.
+func (e *execution) verifyBuilds(ctx context.Context, d *Drive) error {
+	agrees := true
 	for _, build := range slices.Sorted(maps.Keys(e.samples)) {
 		was := e.samples[build]
 		if build == e.build {
@@ -217,11 +218,15 @@ func (e *execution) verifyBuilds(ctx context.Context) error {
 			return usage.Errorf("%s has runs of another program, and replication %d of point %d, repeated to "+
 				"compare them, failed: %s; raise it, or %s",
 				e.Out, was.Replication, was.Point, now.Error, e.startOver())
+		case !same && e.uncorrected(was.Corrections) != "":
+			agrees = false
+			e.Notify(e.Out + ": " + e.uncorrected(was.Corrections))
 		case !same:
 			return usage.Errorf("%s has runs of another program or architecture, for which this one gets other results (replication %d of point %d): use that program, or %s",
 				e.Out, was.Replication, was.Point, e.startOver())
 		}
 	}
+	d.agrees = agrees
 	return nil
 }
 
@@ -245,7 +250,8 @@ func (e *execution) drive(ctx context.Context, merging bool) (*Drive, error) {
 		return nil, err
 	}
 	e.pool.guard.keep(suspects)
-	verify := sync.OnceValue(func() error { return e.verifyBuilds(ctx) })
+	d := &Drive{Sweep: e.Sweep, Ledger: e.ledger, Part: e.Part, Parallel: e.Workers, Brief: e.Brief}
+	verify := sync.OnceValue(func() error { return e.verifyBuilds(ctx, d) })
 	// Any machine can merge the rows of one executable, as long as it adds no rows.
 	if !merging || len(e.samples) > 1 {
 		if err := verify(); err != nil {
@@ -261,7 +267,6 @@ func (e *execution) drive(ctx context.Context, merging bool) (*Drive, error) {
 			return nil, err
 		}
 	}
-	d := &Drive{Sweep: e.Sweep, Ledger: e.ledger, Part: e.Part, Parallel: e.Workers, Brief: e.Brief}
 	d.Runner = func(ctx context.Context, point int, replications []int, done func(Row) error) error {
 		if err := verify(); err != nil {
 			return err

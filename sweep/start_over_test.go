@@ -28,3 +28,27 @@ func TestPartOfAChangedProgramSaysHowToStartOverOnKubernetes(t *testing.T) {
 		}
 	}
 }
+
+func TestSweepFromBeforeACorrectionGoesOnAndSaysSo(t *testing.T) {
+	for _, c := range []struct {
+		edit   string
+		warned bool
+	}{{"", false}, {"yes", true}} {
+		t.Setenv("DICE_EDIT", "")
+		var said []string
+		o := Options{Out: t.TempDir(), Workers: 1, Notify: func(text string) { said = append(said, text) }}
+		ran(t, diceSweep(t, "replications: 2"), o)
+		build, _ := thisBuild()
+		files, _ := filepath.Glob(filepath.Join(o.Out, ledgerDir, "*.rows"))
+		check(t, os.Rename(files[0], strings.Replace(files[0], build, strings.Repeat("0", 16), 1)))
+		t.Setenv("DICE_EDIT", c.edit)
+		s := diceSweep(t, "replications: 3")
+		s.Template.Model.Corrections = []string{"loaded dice"}
+		result, p := ran(t, s, o)
+		for _, texts := range [][]string{said, result.Warnings} {
+			if strings.Contains(strings.Join(texts, "\n"), "corrected since (loaded dice)") != c.warned || p.Reused != 2 {
+				t.Errorf("edit %q: %q, %+v", c.edit, texts, p)
+			}
+		}
+	}
+}

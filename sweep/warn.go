@@ -2,8 +2,11 @@ package sweep
 
 import (
 	"fmt"
+	"math"
 	"regexp"
 	"slices"
+
+	"github.com/simnode/simnode/internal/recovery/spotcheck"
 )
 
 // maxWarningsPerKind limits a summary's warnings about outputs and, separately, its warnings from
@@ -22,6 +25,8 @@ type summaryWarnings struct {
 	modelWarnings     []*modelWarning
 	moreModelWarnings bool
 	numbers           *regexp.Regexp
+	// corrections is the least Row.Corrections.
+	corrections int
 }
 
 // leftOut counts the values of an output that its statistics lack.
@@ -37,12 +42,15 @@ type modelWarning struct {
 
 func newSummaryWarnings() summaryWarnings {
 	return summaryWarnings{
-		constant: map[string]int{}, leftOut: map[string]leftOut{},
+		constant: map[string]int{}, leftOut: map[string]leftOut{}, corrections: math.MaxInt,
 		numbers: regexp.MustCompile(`-?\b\d([.,]?[\wµ]|[+-]\d)*`),
 	}
 }
 
 func (d *summaryWarnings) addRow(r Row) {
+	if r.Error == "" {
+		d.corrections = min(d.corrections, r.Corrections)
+	}
 	run := [2]int{r.Point, r.Replication}
 	for _, text := range r.Warnings {
 		pattern := d.numbers.ReplaceAllLiteralString(text, "0")
@@ -80,12 +88,25 @@ func (d *summaryWarnings) addOutput(name string, o *Output, wanted bool) {
 	}
 }
 
+// uncorrected returns the warning about rows with the given Corrections, or "" if they lack none.
+func (s *Sweep) uncorrected(known int) string {
+	corrected := spotcheck.CorrectedSince(s.Template.Model, known)
+	if corrected == "" {
+		return ""
+	}
+	return "stored runs are from another program, and " + corrected + "; they are kept, so with any new runs " +
+		"the results mix both programs: for corrected results, start over with sweep --fresh, or with a new job"
+}
+
 func (w *writer) warnings() (list []string) {
 	s, d := w.summary, &w.warned
 	add := func(format string, args ...any) { list = append(list, fmt.Sprintf(format, args...)) }
 	if s.Partial {
 		add("these results are partial: the sweep ended early, with %d of %d points complete; "+
 			"runs that take long may be under-represented", w.finished, w.planned)
+	}
+	if text := w.Sweep.uncorrected(d.corrections); text != "" && !w.agrees {
+		list = append(list, text)
 	}
 	list = append(list, w.Sweep.Template.Warnings...)
 	for _, n := range d.modelWarnings {

@@ -44,6 +44,8 @@ func Model() sim.Model {
 			"detections and conflicts equal a brute-force oracle record for record.",
 		Limits:  fmt.Sprintf("At most %d aircraft airborne on average, and %d departures per day.", maxAirborne, maxDepartures),
 		Version: 1,
+
+		Corrections: []string{"the minimum and maximum of gauges"},
 	}, setup)
 }
 

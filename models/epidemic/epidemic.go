@@ -33,6 +33,8 @@ func Model() sim.Model {
 		Source:  "N. Bailey, The total size of a general stochastic epidemic, Biometrika 40, 1953",
 		Check:   "Agrees with the exact distribution of the final size; with beta 2 and gamma 1, a single case infects nobody in 1/3 of the runs.",
 		Version: 1,
+
+		Corrections: []string{"the minimum and maximum of gauges"},
 	}, setup)
 }
 

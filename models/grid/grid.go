@@ -45,6 +45,8 @@ func Model() sim.Model {
 		Source:  "IEEE Reliability Test System, IEEE Transactions on Power Apparatus and Systems 98(6), 1979",
 		Check:   "The test system's loss-of-load expectation is 9.394 h a year, as its capacity outage table gives.",
 		Version: 1,
+
+		Corrections: []string{"the minimum and maximum of gauges"},
 	}, setup)
 }
 

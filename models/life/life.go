@@ -39,6 +39,8 @@ func Model() sim.Model {
 		Check:   "The r-pentomino has 121 cells at generation 100 and 116 at 1103; random patterns on planes and tori equal a plain array of cells.",
 		Limits:  fmt.Sprintf("A grid has at most %d cells (width times height), a pattern at most %d live cells.", maxCells, MaxLive),
 		Version: 1,
+
+		Corrections: []string{"the minimum and maximum of gauges"},
 	}, setup)
 }
 

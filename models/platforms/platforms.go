@@ -37,6 +37,10 @@ func Model(own ...platform.Part) sim.Model {
 		Check:   "Scenarios give those answers within their confidence intervals, and detections equal a brute-force search.",
 		Limits:  "At most 10 million platforms at the start, of 62 templates with 32 parts, 64 variables and 64 rules each.",
 		Version: 1,
+		Corrections: []string{
+			"the sides of areas from files", "drivers' detours", "missing values in tracks", "effectors that compete",
+			"agents' last rewards", "log10", "the minimum and maximum of gauges",
+		},
 	}, slices.Concat(Parts(), own)...)
 }
 

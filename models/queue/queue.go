@@ -37,6 +37,8 @@ func Model() sim.Model {
 		Source:  "J. Jackson, Networks of waiting lines, Operations Research 5, 1957",
 		Check:   "Agrees with the formulas for M/M/1, M/M/1/K, M/G/1, Erlang A, B and C, Cobham's priorities, Jackson networks and mean value analysis.",
 		Version: 1,
+
+		Corrections: []string{"the minimum and maximum of gauges"},
 	}, setup)
 }
 

@@ -20,5 +20,7 @@ func Model() sim.Model {
 			"and the published maximum of 0.318 for a top speed of 5 and a slowdown of 0.5.",
 		Limits:  "All lanes together have at most 100 million cells.",
 		Version: 1,
+
+		Corrections: []string{"two-way roads that are listed twice, and one-way dead ends"},
 	}, setup)
 }

@@ -12,6 +12,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"strings"
 	"time"
 
 	"github.com/cespare/xxhash/v2"
@@ -48,6 +49,10 @@ type Sample struct {
 	Digest       uint64 `json:"digest,omitempty,string"`
 	Observations uint64 `json:"observations,omitempty,string"`
 	Results      uint64 `json:"results,omitempty,string"`
+	// Corrections is the length of the model's Corrections.
+	Corrections int `json:"corrections,omitempty"`
+	// Mixed is the warning of a run that went on after a correction. Later samples inherit it.
+	Mixed string `json:"mixed,omitempty"`
 }
 
 // Empty returns a sample without events.
@@ -121,6 +126,44 @@ func (s *Sample) Compare(again *Sample, finished bool) (note string, err error) 
 	}
 	return "", fmt.Errorf("the run is from %s, and this one gives other %s in the first %v",
 		other, what, s.At)
+}
+
+// Follow is was.Compare for the sample that takes the place of was, which may be nil. It accepts a
+// difference if the model was corrected in between, and then adds a warning to s.Mixed.
+func (s *Sample) Follow(was *Sample, m sim.Model, finished bool) (note string, err error) {
+	if was == nil {
+		return "", nil
+	}
+	s.Mixed = was.Mixed
+	corrected := CorrectedSince(m, was.Corrections)
+	// A correction of results may not reach what the run has recorded so far.
+	note, err = was.Compare(s, finished || corrected != "")
+	if err == nil || corrected == "" {
+		return s.Warning(note), err
+	}
+	outcome := "the run goes on, so its results mix both programs"
+	if finished {
+		outcome = "the run had finished, so its results are not corrected"
+	}
+	s.Mixed = s.Warning(fmt.Sprintf("the run is from %s, and %s; %s: for corrected results, start over "+
+		"with run --fresh, or with a new job or archive", was.author(), corrected, outcome))
+	return s.Mixed, nil
+}
+
+// Warning returns s.Mixed followed by a note. Either may be empty.
+func (s *Sample) Warning(note string) string {
+	if s.Mixed == "" || note == "" {
+		return s.Mixed + note
+	}
+	return s.Mixed + "; " + note
+}
+
+// CorrectedSince names a model's corrections after the first known ones, or returns "".
+func CorrectedSince(m sim.Model, known int) string {
+	if known < 0 || known >= len(m.Corrections) {
+		return ""
+	}
+	return fmt.Sprintf("model %s was corrected since (%s)", m.Name, strings.Join(m.Corrections[known:], "; "))
 }
 
 // Unchecked returns the note for a sample that cannot be repeated here.
@@ -199,6 +242,7 @@ func (r *run) sample(ctx context.Context, until sim.Time, most uint64) (*Sample,
 	s := Empty()
 	s.At, _ = r.Now()
 	s.End, s.Events, s.Observations = r.program.End, r.Events(), r.observed.Sum64()
+	s.Corrections = len(r.program.Model.Corrections)
 	if s.Digest, err = r.Digest(); err == nil {
 		err = r.recorder.Finish(s.At)
 	}

@@ -1,0 +1,36 @@
+package session
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/simnode/simnode/internal/recovery/spotcheck"
+	"github.com/simnode/simnode/usage"
+)
+
+func TestRunFromBeforeACorrectionGoesOnAndKeepsItsWarning(t *testing.T) {
+	o := blocksOnNodes(t, 0, new(int))
+	o.Models[0].Corrections = []string{"first", "second"}
+	p := openedPlan(t, o)
+	check := func(was spotcheck.Sample, finished bool) (string, error) {
+		return p.SpotCheck(t.Context(), &was, finished)
+	}
+	other := spotcheck.Sample{Build: "other", End: p.Program.End, At: 1, Digest: 1, Corrections: 1}
+	if note, err := check(other, true); err != nil || !strings.Contains(note, "are not corrected") {
+		t.Errorf("a finished run: %q, %v", note, err)
+	}
+	warning, err := check(other, false)
+	if err != nil || !strings.Contains(warning, "corrected since (second)") || !strings.Contains(warning, "mix") {
+		t.Fatalf("a stopped run: %q, %v", warning, err)
+	}
+	next := *p.Sample()
+	for _, next.Build = range []string{next.Build, "rebuilt"} {
+		if note, err := check(next, false); err != nil || !strings.HasPrefix(note, warning) || p.note != note || p.Sample().Mixed != warning {
+			t.Errorf("a later resume of build %s: %q, %v", next.Build, note, err)
+		}
+	}
+	next.Digest++
+	if note, err := check(next, false); !usage.Is(err) {
+		t.Errorf("an edit after the last correction: %q, %v", note, err)
+	}
+}
