@@ -199,7 +199,8 @@ func (w *World) tracksOfTable(b *batch, shared *recording) (f trackFile) {
 	numbers, axes, skipped := map[string]int{}, w.axisNames(), []int{}
 	for row := range table.Rows.Len() {
 		id, at := field(row, "id").String(), sim.Vec{X: field(row, axes[0]).Float(), Y: field(row, axes[1]).Float()}
-		if table.Missing(row, axes[0]) || table.Missing(row, axes[1]) || id == "" && table.Has("id") {
+		// AIS reports an unknown position as 181 and 91. Such a row must not decide the tracks' order.
+		if table.Missing(row, axes[0]) || table.Missing(row, axes[1]) || w.earth && at.X == 181 && at.Y == 91 || id == "" && table.Has("id") {
 			skipped = append(skipped, row)
 			continue
 		}
