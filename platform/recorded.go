@@ -85,7 +85,8 @@ func (r *replay) begin(b *sim.Builder, id sim.EntityID, track *recorded) {
 func (r *replay) reach(p *Platform, n reportNumber) {
 	i := int(n.Report)
 	if int(n.Track) >= len(r.tracks) || i >= len(r.tracks[n.Track].Reports) || r.tracks[n.Track].Reports[i].At != p.Now() {
-		p.Fail("the recorded tracks are not those with which the run began: keep their files, start, max_gap and max_speed")
+		p.Fail("the recorded tracks are not those with which the run began: keep their files, start, max_gap and max_speed, " +
+			"or start over if the model was corrected since")
 	}
 	track := r.tracks[n.Track]
 	p.Move(track.motion(i))

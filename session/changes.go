@@ -31,6 +31,11 @@ func LoadSavedOutline(ctx context.Context, d *saved.Dir, models []sim.Model) (*P
 func loadSaved(ctx context.Context, d *saved.Dir, models []sim.Model, keep sim.Keep) (*Plan, error) {
 	s := &d.Settings
 	p, err := unpackSaved(ctx, d, models, keep)
+	corrected := slices.IndexFunc(models, func(m sim.Model) bool { return m.Name == s.Model && len(m.Corrections) > 0 })
+	if corrected >= 0 && errors.As(err, new(scenario.Problems)) {
+		return nil, d.Errorf("this program refuses the run's scenario, and model %s has been corrected (%s): resume with the program "+
+			"that started the run, or mend this and start over with run --fresh: %v", s.Model, strings.Join(models[corrected].Corrections, "; "), err)
+	}
 	if err != nil {
 		return nil, err
 	}
