@@ -108,8 +108,6 @@ type compilation struct {
 	sentByParts            map[*MessageType]bool
 	// ownPositions holds the expressions that stand for the platform's position.
 	ownPositions map[*script.Expr]bool
-	// otherReadings compiles the value of a param as the type that it was not declared with.
-	otherReadings map[*script.Expr]func() *script.Expr
 	// later runs when all rules are compiled, and last after that.
 	later, last []func()
 	// inheritances pass on prospects to spawned templates, during the one survey.
@@ -125,7 +123,6 @@ func newWorld(b *sim.Builder, p *params) *World {
 		layouts: map[layoutKey]*script.Layout{}, globals: map[string][]*script.Expr{}, usedParams: map[string]bool{},
 		openParams: map[string]bool{}, shared: map[reflect.Type]any{}, sentByParts: map[*MessageType]bool{},
 		ownPositions: map[*script.Expr]bool{}, given: map[Text]bool{}, padding: map[*script.Layout][]uintptr{},
-		otherReadings: map[*script.Expr]func() *script.Expr{},
 	}
 	w.services, w.keepsApart = &template{world: w}, p.doc.Section("apart").Exists()
 	w.common = &Slot{world: w, template: w.services, at: w.doc.Section("model")}

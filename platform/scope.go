@@ -165,13 +165,8 @@ func (s *scope) Names() []string {
 }
 
 // Convert lets a record stand for its platform or its position, a platform for its position, and a
-// fixed text for what it names. See also World.param.
+// fixed text for what it names.
 func (s *scope) Convert(e *script.Expr, to script.Type, at script.Place) *script.Expr {
-	if other := s.world.otherReadings[e]; other != nil && (to == textType() || e.Type == textType() && to.Kind != script.Handle) {
-		if read := other(); read.Type == to {
-			return read
-		}
-	}
 	switch {
 	case e.Type.Kind == script.Record && (to == platformType() || to == positionType()):
 		fields := slices.DeleteFunc(slices.Clone(e.Type.Layout.Fields), func(f script.Field) bool { return f.Type != to })

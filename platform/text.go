@@ -213,34 +213,13 @@ func (w *World) params() *script.Expr {
 	return e
 }
 
-// param compiles a param as the type that the file declares. Where a script needs the other of a
-// text and a number or bool, Convert takes that from otherReadings.
 func (w *World) param(name string, node scenario.Node) *script.Expr {
 	w.usedParams[name] = true
-	asText := func() *script.Expr { return script.ConstantHandle(textType(), uint64(w.Text(node.Text()))) }
-	asWritten := func() *script.Expr { return w.paramAsWritten(name, node) }
-	if !node.IsText() || w.isFormula(node.Text()) {
-		return asWritten()
-	}
-	declared, other := asWritten, asText
-	if w.doc.IsTextParam(name) {
-		declared, other = asText, asWritten
-	}
-	e := declared()
-	w.otherReadings[e] = other
-	return e
-}
-
-// isFormula reports whether the value of a param uses others, or begins with a call of a function.
-func (w *World) isFormula(text string) bool {
-	name, _, isCall := strings.Cut(text, "(")
-	return strings.Contains(text, "params.") || isCall && (script.IsBuiltin(name) || (&scope{world: w}).function(name) != nil)
-}
-
-func (w *World) paramAsWritten(name string, node scenario.Node) *script.Expr {
 	switch {
 	case !node.IsText():
 		return script.Failed() // the loader reports it
+	case w.doc.IsTextParam(name):
+		return script.ConstantHandle(textType(), uint64(w.Text(node.Text())))
 	case w.openParams[name]:
 		node.Errorf("", "the value depends on itself")
 		return script.Failed()

@@ -27,10 +27,10 @@ type Reader interface {
 // A run may be set up again, from any goroutine. The document then has the files that it read the
 // first time, and ignores reports.
 type Document struct {
-	root       *node
-	file       string
-	files      *documentFiles
-	textParams map[string]bool
+	root    *node
+	file    string
+	files   *documentFiles
+	asTexts []string
 
 	// mu guards the rest.
 	mu       sync.Mutex
@@ -200,7 +200,7 @@ func (l *loader) setUpVariedLibraries() {
 
 // newDocument returns the document of the loader's tree, and parameters that have read it.
 func (l *loader) newDocument() (*Document, Reader) {
-	d := &Document{root: l.root, file: l.file, files: l.documentFiles, calendar: l.calendar, textParams: l.textParams,
+	d := &Document{root: l.root, file: l.file, files: l.documentFiles, calendar: l.calendar, asTexts: l.asTexts,
 		reported: map[Problem]bool{}, inputs: map[string][32]byte{}}
 	r := l.reader()
 	r.Read(d)

@@ -71,9 +71,57 @@ func readsAsText(n *node) bool {
 	return declaredParam(0, "", n.Text).Type.Kind() == reflect.String && !isAngle && !computedPattern.MatchString(n.Text)
 }
 
-// IsTextParam reports whether the file declares a param as a text, whatever an override has made of
-// its value.
-func (d *Document) IsTextParam(name string) bool { return d.textParams[name] }
+// IsTextParam reports whether a param is to be read as a text, whatever its value looks like.
+func (d *Document) IsTextParam(name string) bool { return slices.Contains(d.asTexts, name) }
+
+// codePattern matches a value without a unit that may be meant as a text: 007, 555-1234 or true.
+var codePattern = regexp.MustCompile(`(?i)^([-+]?\.?\d[\d_.,/-]*(e[-+]?\d+)?|true|false)$`)
+
+// checkedProgram runs the setup and reports what is wrong with it. The codes in text params are
+// read as texts first. If the scenario is refused, each value is read as what it looks like, and
+// then made a text again if that mends a problem or, for a code, causes none.
+func (l *loader) checkedProgram(seed uint64, antithetic bool) *sim.Program {
+	if !l.hasSections {
+		return l.checkedReading(seed, antithetic)
+	}
+	before, params := *l, l.root.Present("params")
+	read := func(asTexts []string) (loader, *sim.Program) {
+		c := before
+		c.asTexts = asTexts
+		p := c.checkedReading(seed, antithetic)
+		return c, p
+	}
+	codes := slices.DeleteFunc(fieldNames(l.fields), func(name string) bool {
+		return !l.textParams[name] || params.Present(name) == nil || !codePattern.MatchString(params.Present(name).Text)
+	})
+	var program *sim.Program
+	if *l, program = read(codes); l.count == before.count {
+		return program
+	} else if len(codes) > 0 {
+		*l, program = read(nil)
+	}
+	for _, name := range fieldNames(l.fields) {
+		isCode := slices.Contains(codes, name)
+		if !isCode && !l.mayNeedText(name, params.Present(name)) {
+			continue
+		}
+		if c, p := read(append(slices.Clip(l.asTexts), name)); c.count < l.count || isCode && c.count == before.count {
+			*l, program = c, p
+		}
+	}
+	return program
+}
+
+// mayNeedText reports whether a problem may come from not reading a param as a text. A mistake in a
+// formula is reported instead.
+func (l *loader) mayNeedText(name string, value *node) bool {
+	if value == nil || strings.Contains(value.Text, "params.") || !l.textParams[name] && callPattern.MatchString(value.Text) {
+		return false
+	}
+	return slices.ContainsFunc(l.list, func(p Problem) bool { return p.Field == join("params", name) || strings.Contains(p.Text, "a text") })
+}
+
+var callPattern = regexp.MustCompile(`\w\(`)
 
 // declaredParam returns the field for a parameter whose value is written as text.
 func declaredParam(index int, name, text string) reflect.StructField {

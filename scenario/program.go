@@ -25,8 +25,8 @@ func (l *loader) setUp() {
 	}
 }
 
-// checkedProgram runs the setup and reports what is wrong with it.
-func (l *loader) checkedProgram(seed uint64, antithetic bool) *sim.Program {
+// checkedReading runs the setup once and reports what is wrong with it.
+func (l *loader) checkedReading(seed uint64, antithetic bool) *sim.Program {
 	program, err := l.newProgram(seed, antithetic)
 	if l.hasSections && l.count > 0 {
 		return nil // Whatever else the setup has met follows from those problems.

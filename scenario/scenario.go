@@ -142,8 +142,10 @@ type loader struct {
 	data        []byte
 	// ownParams is the type of params, which has the fields that the scenario declares.
 	ownParams reflect.Type
-	// textParams has the names of the params that the file declares as texts.
+	// textParams has the params that the file declares as texts, and asTexts those that the setup
+	// is to read as texts although they look like something else.
 	textParams    map[string]bool
+	asTexts       []string
 	documentFiles *documentFiles
 	// document is what the last setup has read.
 	document *Document

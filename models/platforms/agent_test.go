@@ -60,19 +60,6 @@ func TestTheRulesOnEndedAddToTheLastRow(t *testing.T) {
 	}
 }
 
-func TestAParamThatIsATextStaysOne(t *testing.T) {
-	const text = `
-end: 2 s
-params: {gate: %s}
-templates: {t: {rules: [{on: start, do: status = params.gate}, {at: 1 s, if: 'status == "007"', do: count(matched)}]}}
-platforms: [{template: t}]`
-	for value, set := range map[string][]string{"north": {"params.gate=007"}, "{text: 007}": nil, `"007"`: nil} {
-		c := platformtest.New(t, platforms.Model(), fmt.Sprintf(text, value))
-		c.Set = set
-		c.Run().Expect("matched", 1, 0)
-	}
-}
-
 func TestMistakesInAnAgentHaveHints(t *testing.T) {
 	for _, test := range [][3]string{
 		{"action: step", "action: stepp", `did you mean "step"`},

@@ -42,11 +42,24 @@ def test_a_text_in_a_dict_stays_a_text(text):
     assert simnode.run(gate(text, "south"), params={"gate": "south"}).results["matched"] == 1
 
 
+@pytest.mark.parametrize("text", ["007", "2024-01-01", "555-1234"])
+def test_a_text_in_a_dict_is_recorded_as_it_is(text):
+    scenario = gate(text, "")
+    scenario["params"] |= {"n": "1e3", "far": "5 km", "twice": "params.far * 2"}
+    columns = {"gate": "kept", "n": "params.n + 1", "far": "params.twice"}
+    scenario["templates"]["t"]["rules"] = [{"on": "start", "record": "t", "columns": columns}]
+    table = simnode.run(scenario).tables["t"]
+    assert table[["gate", "n", "far_m"]].values.tolist() == [[text, 1001, 10000]]
+
+
 def test_a_text_in_a_dict_is_a_number_where_only_that_will_do():
     scenario = gate("1e-3", "")
     scenario["templates"]["t"]["rules"] = [{"at": "1 s", "do": "count(sum, 1 + 1000 * kept)"}]
     assert simnode.run(scenario).results["sum"] == 2
     assert simnode.Simulation(scenario).finish()["sum"] == 2
+    for values in [1, 2], {"from": 1, "to": 2, "step": 1}:
+        points = simnode.sweep(scenario, {"gate": values}, replications=1).summary["points"]
+        assert [point["params"]["params.gate"] for point in points] == [1, 2]
 
 
 @pytest.mark.parametrize("texts", [TEXTS, ["7", "007"], ["true", "false"], ["1", "2"]])
@@ -73,6 +86,8 @@ def test_the_commands_of_a_dict_repeat_its_failures(program, more):
     more = {"sweep.on_error": "skip", **more}
     result = simnode.sweep(DIVIDES, {"x": [0, 1]}, replications=2, set=more, seed=5, end=9)
     assert len(result.failed) >= 2
+    for error in result.failed["error"]:
+        assert error.startswith("scenario: ")
     for command in result.failed["command"]:
         again = repeat(program, command)
         assert (again.returncode, "division by zero" in again.stderr) == (1, True)
@@ -98,6 +113,11 @@ def fleet(table):
         "templates": {"t": {"rules": [{"at": "1 s", "do": "count(far, position.x / 1 m)"}]}},
         "platforms": [{"template": "t", "table": "params.boats"}],
     }
+
+
+def test_a_row_without_values_is_named():
+    with pytest.warns(simnode.SimnodeWarning, match="params.boats, row 7: rows without any value"):
+        assert simnode.run(fleet(BOATS.reindex([0, 7, 1]))).results["far"] == 3500
 
 
 def test_a_frame_stands_for_a_table():

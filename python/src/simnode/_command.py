@@ -87,7 +87,7 @@ def execute(
             stdout.seek(0)
             return file, listener, stdout.read().decode(errors="replace")
 
-    file, listener, printed = with_file(scenario, frames, attempt)
+    file, listener, printed = with_file(scenario, frames, attempt, own_flags)
     for line in listener.lines:
         _pass_on(line)
     summary = _summary(path, printed)

@@ -10,6 +10,7 @@ import io
 import itertools
 import os
 import re
+import warnings
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
@@ -17,7 +18,7 @@ from typing import Any
 
 import numpy as np
 
-from ._errors import UsageError
+from ._errors import SimnodeWarning, UsageError
 from ._tables import Scratch
 from ._values import duration_text, scalar_text
 
@@ -95,7 +96,11 @@ class Frames:
             path.write_bytes(data)
         heights = (1 + "".join(row).count("\n") for row in rows[:-1])
         lines = list(itertools.accumulate(heights, initial=1))[1:]
-        self.files.append(_File(key, path, lines, range(len(lines)) if labels is None else labels))
+        labels = range(len(lines)) if labels is None else labels
+        self.files.append(_File(key, path, lines, labels))
+        if empty := [labels[i] for i, row in enumerate(rows[1:]) if len(row) > 1 and not any(row)]:
+            doubt = f"{key}, row {empty[0]}: rows without any value are left out ({len(empty)})"
+            warnings.warn(doubt, SimnodeWarning, stacklevel=2)
         return path
 
 

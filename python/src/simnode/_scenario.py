@@ -6,7 +6,7 @@ import contextlib
 import os
 import re
 import tempfile
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import TypeAlias, TypeVar
 
@@ -16,7 +16,7 @@ from ._values import yaml_text
 
 Scenario: TypeAlias = "str | os.PathLike[str] | Mapping[str, object]"
 _T = TypeVar("_T")
-_OTHER_TYPE = re.compile(r"[-+]?\.?\d[\d_.,]*(e[-+]?\d+)?|true|false", re.IGNORECASE)
+_OTHER_TYPE = re.compile(r"[-+]?\.?\d[\d_.,/-]*(e[-+]?\d+)?|true|false", re.IGNORECASE)
 
 
 @dataclass(frozen=True)
@@ -36,32 +36,27 @@ class ScenarioFile:
         return re.sub(re.escape(self.argument) + r"(:\d+:\d+)?", "scenario", message)
 
 
-def with_file(scenario: Scenario, frames: Frames, use: Callable[[ScenarioFile], _T]) -> _T:
+def with_file(
+    scenario: Scenario, frames: Frames, use: Callable[[ScenarioFile], _T], flags: Sequence[str] = ()
+) -> _T:
     """Call `use` with the scenario's file.
 
-    A text such as "007" or "true" among the params of a dict stays a text, unless the scenario is
-    then refused. The text is a number or bool in that case, as it would be in a file.
+    A text such as "007", "555-1234" or "true" among the params of a dict declares a text, unless
+    `flags` give it numbers or the scenario is then refused. It is read as in a file in those cases.
     """
-    readings = [scenario]
     if isinstance(scenario, Mapping):
-        readings = [plain := frames.replace(scenario)]
-        if isinstance(params := plain.get("params"), dict) and (texts := _ambiguous(params)):
-            readings.insert(0, {**plain, "params": params | texts})
-    refusals = []
-    for reading in readings:
-        try:
-            with _scenario_file(reading, frames) as file:
+        scenario = plain = frames.replace(scenario)
+        numeric = re.findall(r"params\.(\w+)=\[?-?\d", " ".join(flags))  # Texts are quoted.
+        if isinstance(params := plain.get("params"), dict) and (texts := _codes(params, numeric)):
+            marked = {**plain, "params": params | texts}
+            with contextlib.suppress(UsageError), _scenario_file(marked, frames) as file:
                 return use(file)
-        except UsageError as error:
-            refusals.append(error)
-    try:
-        raise refusals[0]
-    finally:
-        refusals.clear()  # A cycle with the traceback would keep the simulation's process.
+    with _scenario_file(scenario, frames) as file:
+        return use(file)
 
 
-def _ambiguous(params: Mapping[str, object]) -> dict[str, object]:
-    texts = {name: value for name, value in params.items() if isinstance(value, str)}
+def _codes(params: Mapping[str, object], numeric: Sequence[str]) -> dict[str, object]:
+    texts = {k: v for k, v in params.items() if isinstance(v, str) and k not in numeric}
     return {name: {"text": text} for name, text in texts.items() if _OTHER_TYPE.fullmatch(text)}
 
 

@@ -50,6 +50,7 @@ _INTEGER = re.compile(r"0|-?[1-9][0-9]{0,19}")
 _FLOAT = re.compile(r"|-?(0|[1-9][0-9]{0,19})(\.[0-9]+)?(e[-+][0-9]{2,3})?|[-+]Inf|NaN")
 _SIGNED = re.compile(r"[-+]([0-9]+\.?[0-9]*|\.[0-9]+)([eE][-+]?[0-9]+)?")
 _CELL = re.compile(r'("[^"]*(?:""[^"]*)*"|[^,"\n]*)[,\n]')
+_DICT_FILE = re.compile(r"\.?simnode-\w{8}\.yaml(:\d+:\d+)?")
 # Larger chunks are slower, because they keep the garbage collector busy.
 _ROWS_AT_ONCE = 2000
 # A sweep has this table only as Parquet, and its others must stay usable without pyarrow.
@@ -105,6 +106,8 @@ class Tables(Mapping[str, Table]):
                 )
             is_csv = path.suffix == ".csv"
             self._arrays[name] = _read_csv(name, path, self._texts) if is_csv else _parquet(path)
+            if name in ("failed", "runs") and "error" in (table := self._arrays[name]):
+                table["error"][:] = [_DICT_FILE.sub("scenario", text) for text in table["error"]]
         return self._arrays[name]
 
     def __getitem__(self, name: str) -> Table:
