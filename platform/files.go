@@ -95,7 +95,9 @@ func (w *World) features(node scenario.Node, sort sortOfFeature) (file scenario.
 	if !ok {
 		return file, nil
 	}
-	w.warnOfFile(file, content.Warnings...)
+	if !node.Get("feature").Written() {
+		w.warnOfFile(file, content.Warnings...)
+	}
 	var others []*geodata.Feature
 	for i := range content.Features {
 		if f := &content.Features[i]; sort.in(f) {
@@ -112,6 +114,7 @@ func (w *World) features(node scenario.Node, sort sortOfFeature) (file scenario.
 		if found = slices.DeleteFunc(found, func(f *geodata.Feature) bool { return f.Name != name }); len(found) == 0 {
 			wanted.Errorf(help, "%s has no %s called %q", w.resolved(file).Text(), sort.noun, name)
 		}
+		w.warnOfFile(file, content.WarningsOf(found)...)
 	case len(others) > 0:
 		w.warnOfFile(file, others[0].Problemf("write {file: ..., feature: NAME} to choose what is used",
 			"it is no %s, and is not used here (%d in all)", sort.noun, len(others)))

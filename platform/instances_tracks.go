@@ -196,11 +196,14 @@ func (w *World) tracksOfTable(b *batch, shared *recording) (f trackFile) {
 		}
 		return reflect.Value{}
 	}
-	numbers, axes, skipped := map[string]int{}, w.axisNames(), []int{}
+	numbers, axes, skipped, hasIDs := map[string]int{}, w.axisNames(), []int{}, false
+	for row := 0; row < table.Rows.Len() && !hasIDs; row++ {
+		hasIDs = !isNoLabel(field(row, "id").String())
+	}
 	for row := range table.Rows.Len() {
 		id, at := field(row, "id").String(), sim.Vec{X: field(row, axes[0]).Float(), Y: field(row, axes[1]).Float()}
 		// AIS reports an unknown position as 181 and 91. Such a row must not decide the tracks' order.
-		if table.Missing(row, axes[0]) || table.Missing(row, axes[1]) || w.earth && at.X == 181 && at.Y == 91 || id == "" && table.Has("id") {
+		if table.Missing(row, axes[0]) || table.Missing(row, axes[1]) || w.earth && at.X == 181 && at.Y == 91 || hasIDs && isNoLabel(id) {
 			skipped = append(skipped, row)
 			continue
 		}
@@ -214,7 +217,7 @@ func (w *World) tracksOfTable(b *batch, shared *recording) (f trackFile) {
 			n, numbers[id] = len(f.tracks), len(f.tracks)
 			f.tracks, f.names = append(f.tracks, geodata.Track{ID: cmp.Or(id, "track")}), append(f.names, "")
 		}
-		if name := field(row, "name"); name.IsValid() && f.names[n] == "" {
+		if name := field(row, "name"); name.IsValid() && f.names[n] == "" && !isNoLabel(name.String()) {
 			f.names[n] = strings.TrimSpace(name.String())
 		}
 		f.tracks[n].Reports = append(f.tracks[n].Reports, geodata.Report{At: sim.Time(field(row, "time").Int()), Position: at, Row: row})
@@ -243,6 +246,11 @@ func (w *World) tracksOfTable(b *batch, shared *recording) (f trackFile) {
 		}
 	}
 	return f
+}
+
+// isNoLabel reports whether an ID or a name is missing. Case counts: a ship may be called NAN.
+func isNoLabel(text string) bool {
+	return slices.Contains([]string{"", "NA", "N/A", "n/a", "<NA>", "NULL", "null", `\N`, "NaN", "nan", "None", "-"}, strings.TrimSpace(text))
 }
 
 // heldValues is columnValues for tracks. A report without a value leaves the variable as it is,

@@ -101,3 +101,36 @@ func TestARowWithoutAPositionDoesNotDecideTheOrderOfTracks(t *testing.T) {
 		t.Errorf("digest %x, and %x without that row", got, want)
 	}
 }
+
+func TestAMarkerOfNoValueIsNoIDAndNoName(t *testing.T) {
+	c := recordingCase(t, "t.csv", "id,time,lat,lon\na,2024-05-01 10:01,1,1\nNA,2024-05-01 10:01,2,1\nnull,2024-05-01 10:01,3,1\n"+
+		"NaN,2024-05-01 10:01,4,1\na,2024-05-01 10:02,1,1\n")
+	expectWarnings(t, c, "no ID or no position, and is not used (3 in all)")
+	platformtest.New(t, dataModel(), `
+end: 1 h
+templates: {craft: {rules: [{on: start, if: name == 'FIN1', do: "observe(named, 1)"}]}}
+platforms: [{template: craft, tracks: t.csv}]
+`, "t.csv", "id,time (s),x (m),y (m),callsign\na,0,0,0,NA\na,9,0,0,FIN1\n").Run().Expect("named.count", 1, 0)
+}
+
+func TestARoundedUnixTimeIsNamed(t *testing.T) {
+	recordingCase(t, "t.csv", "id,time,lat,lon\na,1.71456E+09,1,1\n").Refused("a Unix time that has been rounded")
+}
+
+func TestTimeStampsAreReadAsProgramsWriteThem(t *testing.T) {
+	for _, c := range [][2]string{
+		{"time", "2024-06-01 10:01:10"}, {"time_utc", "2024-06-01 08:01:10"}, {"time (UTC)", "2024-06-01 08:01:10"},
+		{"BaseDateTime", "2024-06-01T08:01:10"}, {"time (UTC)", "2024-06-01 09:01:10+01:00"}, {"utc", "20240601080110"},
+		{"time", "20240601100110"}, {"time", "20240601T080110Z"}, {"time", "1717228870"}, {"time", "1717228870000000"},
+		{"time (us)", "1717228870000000"}, {"time_ns", "1717228870000000000"}, {"time", "1.71722887e9"}, {"time", "1.71722887E+12"},
+	} {
+		t.Run(c[0]+" "+c[1], func(t *testing.T) {
+			platformtest.New(t, dataModel(), `
+start: 2024-06-01T10:00:00+02:00
+end: 1 h
+templates: {craft: {rules: [{on: start, do: "observe(begun, now)"}]}}
+platforms: [{template: craft, tracks: t.csv}]
+`, "t.csv", "id,x (m),y (m),"+c[0]+"\na,0,0,"+c[1]+"\n").Run().Expect("begun.mean", 70, 0)
+		})
+	}
+}

@@ -154,13 +154,13 @@ func fewestBlocks(axes int) int {
 }
 
 // warnOfUnorderedLists names the lists that the two steps of design morris do not represent. The
-// steps connect up to three values, and further sorted numbers lie between the levels.
+// steps give the slope of up to three numbers, and further sorted numbers lie between the levels.
 func (l *loader) warnOfUnorderedLists() {
 	rising := func(a, b level) int { return cmp.Compare(a.Number, b.Number) }
 	falling := func(a, b level) int { return rising(b, a) }
 	for _, f := range l.factors {
 		sorted := f.Numeric && (slices.IsSortedFunc(f.list, rising) || slices.IsSortedFunc(f.list, falling))
-		if len(f.list) > 3 && !sorted && l.sweeping {
+		if (len(f.list) > 3 && !sorted || len(f.list) == 3 && !f.Numeric) && l.sweeping {
 			at := func(i float64) string { return quote(f.sample(i / 3).Plain()) }
 			l.warn(f.at, f.key(), faultf("use design saltelli, or list numbers in order",
 				"of these %d values, design morris compares only %s with %s, and %s with %s", f.size, at(0), at(2), at(1), at(3)))

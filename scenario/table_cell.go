@@ -42,6 +42,8 @@ type column struct {
 	osmSpeed bool
 	// dated is set if the cells are dates.
 	dated bool
+	// utc is set if the header says that the column's dates are in UTC.
+	utc bool
 	// seen holds the line of each value of a key column.
 	seen map[any]int
 	// suspects, unless nil, holds the hashes of the only values that may occur twice; see
@@ -108,6 +110,8 @@ func (t *tableReader) value(c *column, text string) (v reflect.Value, _ *fault) 
 		text = strings.TrimSpace(text)
 	}
 	switch given := !c.isMissing(text); {
+	case given && c.time == timeStamp && c.unit == "" && roundedUnixTime.MatchString(text):
+		return v, faultf("export the times with all their digits", "%s looks like a Unix time that has been rounded", quote(text))
 	case given && c.dated:
 		return t.date(c, text)
 	case given && c.numeric():

@@ -180,7 +180,7 @@ func (t *tableReader) findColumn(f *field) *column {
 		second := t.header[found[1]]
 		t.problem(second.Line, second.Column, f.name, faultf("keep one", "two columns have this name: %s and %s", quote(h.Text), quote(second.Text)))
 	}
-	c.at = found[0]
+	c.at, c.utc = found[0], utcHeading.MatchString(fold(h.Text))
 	_, unit := as.namedBy(h.Text)
 	t.setUnit(c, h, unit)
 	_, unit = f.cutHeading()
@@ -193,6 +193,8 @@ func (t *tableReader) setUnit(c *column, h cell, name string) {
 	u, known := c.headingUnit(name)
 	switch clock := clockFormatUnit(name); {
 	case name == "", c.measure.Own() && name == c.measure.Name:
+	case slices.Contains([]string{"UTC", "GMT", "Z"}, strings.ToUpper(name)) && c.measure.Dimension == quantity.Duration:
+		c.utc = true
 	case clock != "" && c.measure.Dimension == quantity.Duration:
 		c.clockUnit = clock
 	case !known || u.Dimension != c.measure.Dimension:

@@ -4,9 +4,7 @@ import (
 	"fmt"
 	"math/big"
 	"reflect"
-	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -62,26 +60,17 @@ func (t *tableReader) earliestDate(c *column) (earliest time.Time, found bool) {
 	return earliest, found && lead >= 0
 }
 
-// unixTime matches the seconds or milliseconds since 1970 of a date from 2001 to 2096.
-var unixTime = regexp.MustCompile(`^([1-3]\d{9})(?:[.,](\d{1,9})|(\d{3})(?:[.,]0+)?)?$`)
-
-// parseDate reads a date or, in a column of time stamps, a Unix time.
+// parseDate reads a date or, in a column of time stamps, any time stamp.
 func (t *tableReader) parseDate(c *column, text string) (time.Time, bool) {
-	if date, ok := t.calendar.parseDate(text); ok || c.time != timeStamp {
+	dates := t.calendar
+	if c.utc {
+		dates = &calendar{}
+	}
+	if date, ok := dates.parseDate(text); ok || c.time != timeStamp {
 		// Programs write the first or the last of all years where they have no date.
 		return date, ok && !(t.recorded && (date.Year() <= 1 || date.Year() == 9999))
 	}
-	return parseUnixTime(text)
-}
-
-func parseUnixTime(text string) (time.Time, bool) {
-	g := unixTime.FindStringSubmatch(text)
-	if g == nil {
-		return time.Time{}, false
-	}
-	seconds, _ := strconv.ParseInt(g[1], 10, 64)
-	nanoseconds, _ := strconv.ParseInt((g[2] + g[3] + "000000000")[:9], 10, 64)
-	return time.Unix(seconds, nanoseconds).UTC(), true
+	return dates.parseStamp(text, c.unit)
 }
 
 // date reads a cell of a column of dates.

@@ -126,6 +126,9 @@ func (t *tableReader) noteAssumptions(c *column, at cell, v reflect.Value) {
 
 // assumption returns what was assumed to read a cell, unless the heading settles it.
 func (t *tableReader) assumption(c *column, text string) *fault {
+	if _, offset := t.calendar.start.Zone(); c.utc && offset != 0 && !c.dated && strings.Contains(text, ":") {
+		return faultf("add the date, or give start in UTC", "%s has no date, and is not read as UTC", quote(text))
+	}
 	if c.unit == "%" || c.clockUnit == "min" && quantity.IsShortClock(text) {
 		return nil
 	}

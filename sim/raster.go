@@ -60,7 +60,7 @@ func readRaster(f File, fill *float64) (*Raster, error) {
 			return *fill, nil
 		}
 		at := l.Centre(Cell{c.Column, l.Height - 1 - c.Row})
-		return 0, flaw.New("fill the hole, or crop the raster",
+		return 0, flaw.New("fill the hole, or crop the raster; to fill the corners that gdalwarp leaves, run (GDAL 3.11): gdal raster fill-nodata FILE filled.asc",
 			"row %d from the top, column %d has no data (%s), at position %g, %g", c.Row+1, c.Column+1, c.Word, at.X, at.Y)
 	})
 	if problem != nil {

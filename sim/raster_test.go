@@ -48,6 +48,7 @@ func TestRasterErrorsNameThePlace(t *testing.T) {
 		{strings.Replace(rasterHead, "-9999", "-3.4028234663852886e+38", 1) + "1 2 3\n4 -3.4028235e+38 6", "column 2 has no data"},
 		{rasterHead + "1 2 3\n4 -9999 6", "a.asc:8: row 2 from the top, column 2 has no data (-9999), at position 115, -15"},
 		{rasterHead + "1 2 3\n4 -nan 6", "a.asc:8: row 2 from the top, column 2 has no data (-nan)"},
+		{rasterHead + "-9999 2 3\n4 5 6", "gdal raster fill-nodata FILE"},
 		{rasterHead + "1 2 3\n4 1e999 6", `a.asc:8: "1e999" in row 2 from the top, column 2 is not a finite number`},
 		{rasterHead + "1 2\n3 4\n5 6", "a.asc: there are 3 lines of 2 values, but the header has ncols 3 and nrows 2; swap them"},
 		{change("cellsize 10", "dx 10\ndy 20"), "square cells"},

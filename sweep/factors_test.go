@@ -131,6 +131,10 @@ func TestMorrisTakesAChangeOfTextAsItIs(t *testing.T) {
 	if e.MuStar.Mean != 5 || *e.Sigma != 0 {
 		t.Errorf("mu* %v, sigma %v", e.MuStar, *e.Sigma)
 	}
+	mentions(t, s.Template.Warnings, `of these 3 values, design morris compares only "a" with "c", and "b" with "c"`)
+	if got := (Estimate{Mean: 60.00000000003, Interval: [2]Number{60.00000000002, 60.00000000004}}).String(); got != "60" {
+		t.Errorf("rounding errors are shown: %s", got)
+	}
 	s = typedSweep(t, 1, "design: morris, points: 12, vary: {params.text.0: [a, b, c, d, e]}")
 	mentions(t, s.Template.Warnings, `of these 5 values, design morris compares only "a" with "d", and "b" with "e"`)
 }

@@ -137,7 +137,7 @@ func (e Estimate) String() string {
 	switch {
 	case !finite(float64(e.Mean)):
 		return "-"
-	case !(high > low):
+	case !(high-low > 1e-11*math.Abs(high)): // Varied values are rounded to 12 digits.
 		return fmt.Sprintf("%.8g", e.Mean)
 	}
 	mean, from, to := stats.Format(float64(e.Mean), low, high)

@@ -99,7 +99,7 @@ func installSensor(slot *platform.Slot, set *sensorSettings) {
 		reach = set.Range.Highest()
 	}
 	if slot.Looks(reach); !strings.Contains(strings.Join(slot.Setting("probability").Words(), ""), ".alt") {
-		warnOfHeights(slot, set.Sees, reach, "narrow sees, or write probability: 1 if abs(it.position.alt - position.alt) < ... else 0")
+		warnOfHeights(slot, set.Sees, reach, "narrow sees, or scan, as with every: 5 s, and write probability: 1 if abs(it.position.alt - position.alt) < ... else 0")
 	}
 	slot.OnStart(func(p *platform.Platform) {
 		state := s.state.Of(p)

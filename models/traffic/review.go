@@ -57,8 +57,9 @@ func reviewRoads(table []Road) *review {
 	return r
 }
 
-// traps returns the one-way roads after which no way leads back to the busiest junction.
-func (r *review) traps(table []Road) (rows []int, hub string) {
+// traps returns the one-way roads after which no way leads back to the busiest junction, and the
+// roads from which none leads there.
+func (r *review) traps(table []Road) (rows, cutOff []int, hub string) {
 	for i, road := range table {
 		if !r.unused[i] && len(r.into[road.To]) > len(r.into[hub]) {
 			hub = road.To
@@ -77,9 +78,11 @@ func (r *review) traps(table []Road) (rows []int, hub string) {
 	for i, road := range table {
 		if !r.unused[i] && leadsBack[road.From] && !leadsBack[road.To] {
 			rows = append(rows, i)
+		} else if !r.unused[i] && !leadsBack[road.From] {
+			cutOff = append(cutOff, i)
 		}
 	}
-	return rows, hub
+	return rows, cutOff, hub
 }
 
 // Warnings names the roads that are not used, that trap vehicles, or that are too short for the
@@ -92,10 +95,11 @@ func (p *Params) Warnings() (warnings []sim.ParamError) {
 			warnings = append(warnings, sim.ParamError{Path: "params.roads", Row: rows[0] + 1, Reason: reason})
 		}
 	}
-	traps, hub := r.traps(p.Roads)
+	traps, cutOff, hub := r.traps(p.Roads)
 	warn(r.repeated, "is taken for the way back of a two-way road above, and adds no lanes", "for further lanes, list one-way roads")
 	warn(r.deadEnds, "is one-way to a dead end, and is not used", "to use it, add a road that leaves there, or make it two-way")
 	warn(traps, fmt.Sprintf("is one-way, and no way leads back to %q, so vehicles gather beyond it", hub), "remove it, or add a way back")
+	warn(cutOff, fmt.Sprintf("is cut off from %q, so some destinations are unreachable", hub), "remove it, or connect it")
 	return append(warnings, p.shortRoad(r)...)
 }
 

@@ -64,6 +64,7 @@ func TestFlawsOfANetworkAreCounted(t *testing.T) {
 		triangle + "a,north,True,150\neast,b,True,150": `unknown junction "north" (and 1 more like it)`,
 		triangle + "a,d,False,\nd,a,True,":             "has no length (and 1 more like it)",
 		triangle + "a,d,True,150\nd,e,False,150":       `from "a" to "d" is one-way, and no way leads back`,
+		triangle + "d,e,False,150":                     `from "d" to "e" is cut off from`,
 		"u,v,oneway\na,b,True\nb,c,True":               "all roads are one-way and lead to dead ends",
 	} {
 		if got := messages(junctions, modeltest.Table(t, "roads", table)); !strings.Contains(got, want) {

@@ -66,8 +66,8 @@ type File struct {
 	Warnings []*Problem
 	earth    bool
 	// system is the one that a GeoJSON file names.
-	system            crs.System
-	slivers, longLegs tally
+	system                   crs.System
+	empty, slivers, longLegs tally
 }
 
 // Feature is a GeoJSON feature, or a waypoint, route or track of GPX.
@@ -87,7 +87,7 @@ type Feature struct {
 	Times [][]time.Time
 	// HasAltitude is set if the file gives any altitude for the feature.
 	HasAltitude bool
-	// slivers holds the rings and lines with too few positions, while the feature is read.
+	// slivers holds the rings and lines with too few positions.
 	slivers []*Problem
 }
 
@@ -192,12 +192,11 @@ func decode(data []byte) ([]byte, *Problem) {
 // check drops the features that have no position, and checks the positions of the others.
 func (f *File) check() *Problem {
 	var kept []Feature
-	var empty tally
 	degrees, swapped := true, true
 	for i := range f.Features {
 		feature := &f.Features[i]
 		if len(feature.Points)+len(feature.Lines)+len(feature.Polygons) == 0 {
-			empty.note(feature.Problemf("remove it", "it has no positions and is not used"))
+			f.empty.note(feature.Problemf("remove it", "it has no positions and is not used"))
 			continue
 		}
 		if f.earth {
@@ -212,7 +211,7 @@ func (f *File) check() *Problem {
 		}
 		kept = append(kept, *feature)
 	}
-	f.Features, f.Warnings = kept, f.longLegs.appendTo(f.slivers.appendTo(empty.appendTo(f.Warnings)))
+	f.Features, f.Warnings = kept, f.longLegs.appendTo(f.slivers.appendTo(f.empty.appendTo(f.Warnings)))
 	switch {
 	case len(kept) == 0 && f.slivers.count > 0:
 		return f.slivers.first
@@ -229,6 +228,21 @@ func (f *File) check() *Problem {
 		f.Warnings = append(f.Warnings, problemf(0, earthHelp, "the coordinates look like degrees, but are read as metres"))
 	}
 	return nil
+}
+
+// WarningsOf is Warnings without the flaws of features other than the chosen ones.
+func (f *File) WarningsOf(chosen []*Feature) []*Problem {
+	var slivers, longLegs tally
+	for _, feature := range chosen {
+		for _, p := range feature.slivers {
+			slivers.note(new(*p))
+		}
+		if f.longLegs.count > 0 {
+			feature.noteLongLegs(&longLegs)
+		}
+	}
+	ofFeature := func(p *Problem) bool { return p == f.empty.first || p == f.slivers.first || p == f.longLegs.first }
+	return longLegs.appendTo(slivers.appendTo(slices.DeleteFunc(slices.Clone(f.Warnings), ofFeature)))
 }
 
 const earthHelp = "for longitudes and latitudes, set space: {kind: earth}"

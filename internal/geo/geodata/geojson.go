@@ -133,9 +133,9 @@ func (f *File) addFeature(o *object, line int) *Problem {
 		}
 	}
 	for _, p := range feature.slivers {
-		f.slivers.note(p)
+		f.slivers.note(new(*p))
 	}
-	if feature.slivers = nil; f.earth {
+	if f.earth {
 		feature.noteLongLegs(&f.longLegs)
 	}
 	f.Features = append(f.Features, feature)

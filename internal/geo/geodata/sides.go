@@ -73,7 +73,7 @@ type Union struct {
 // Unite returns the union of the features' polygons. The error is a *Problem.
 func Unite(space *spatial.Space, features []*Feature) (*Union, error) {
 	var r Union
-	var wide, stitched tally
+	var wide, stitched, looped tally
 	earth := space.Spec().Kind == sim.Earth
 	for _, f := range features {
 		for i, polygon := range f.Polygons {
@@ -90,15 +90,21 @@ func Unite(space *spatial.Space, features []*Feature) (*Union, error) {
 				} else if earth && span > 180 && span < 360 {
 					wide.notef(f.Line, "to cross the 180th meridian, write 190 for -170; if the long way is meant, add a vertex on it",
 						"%v: a side spans %.6g degrees of longitude, and goes the long way round the earth, as on a map", f, span)
+				} else if err != nil {
+					if mended, mendedErr := space.MapPolygon(withoutSmallLoops(ring)); mendedErr == nil {
+						shape, err, outline[j] = mended, nil, withoutSmallLoops(ring)
+						looped.notef(f.Line, "", "%v: ring %d of polygon %d crosses itself slightly, and the small loops are left out", f, j+1, i+1)
+					}
 				}
 				if shapes[j] = shape; err != nil {
-					return nil, f.Problemf("repair it, as with: ogr2ogr -makevalid out.geojson FILE", "ring %d of polygon %d: %v", j+1, i+1, err)
+					return nil, f.Problemf("redraw it or, if no ring in the file jumps the 180th meridian, repair it with: ogr2ogr -makevalid out.geojson FILE",
+						"ring %d of polygon %d: %v", j+1, i+1, err)
 				}
 			}
 			r.Area, r.Outlines = append(r.Area, Piece{shapes[0], shapes[1:]}), append(r.Outlines, outline)
 		}
 	}
-	r.Warnings = stitched.appendTo(wide.appendTo(nil))
+	r.Warnings = looped.appendTo(stitched.appendTo(wide.appendTo(nil)))
 	if earth && !r.useGreatCircles(space, features) {
 		for _, polygon := range r.Outlines {
 			for j, ring := range polygon {
@@ -107,6 +113,35 @@ func Unite(space *spatial.Space, features []*Feature) (*Union, error) {
 		}
 	}
 	return &r, nil
+}
+
+// withoutSmallLoops cuts off the loops that simplifying or rounding leaves in a ring: those of a
+// few vertices and under a thousandth of its area.
+func withoutSmallLoops(ring []sim.Vec) []sim.Vec {
+	const mostVertices, largestShare = 8, 1e-3
+	turn := func(a, b, c sim.Vec) float64 {
+		return fp.Unfused((b.X-a.X)*(c.Y-a.Y)) - fp.Unfused((b.Y-a.Y)*(c.X-a.X))
+	}
+	size := func(ring []sim.Vec) (sum float64) {
+		for a, b := range sides(ring) {
+			sum += turn(ring[0], a, b)
+		}
+		return math.Abs(sum)
+	}
+	ring, limit := slices.Clone(ring), largestShare*size(ring)
+	for range len(ring) + mostVertices { // The ring is rotated, so that each side comes first.
+		for k := 2; k <= mostVertices && k+2 < len(ring); k++ {
+			a, b, c, d := ring[0], ring[1], ring[k], ring[k+1]
+			if from, to := turn(c, d, a), turn(c, d, b); from*to < 0 && turn(a, b, c)*turn(a, b, d) < 0 {
+				at := sim.Vec{X: a.X + fp.Unfused((b.X-a.X)*(from/(from-to))), Y: a.Y + fp.Unfused((b.Y-a.Y)*(from/(from-to)))}
+				if size(append([]sim.Vec{at}, ring[1:k+1]...)) < limit {
+					ring = append([]sim.Vec{a, at}, ring[k+1:]...)
+				}
+			}
+		}
+		ring = append(ring[1:], ring[0])
+	}
+	return ring
 }
 
 // widestSide returns the most degrees of longitude that a side spans, other than along a pole.

@@ -211,3 +211,25 @@ func TestPeerAreasHoldWhatGDALSays(t *testing.T) {
 	}
 	t.Logf("%d areas: points wrong up to %.2g m from a border, %d crossings up to %.2g m off", len(cases), worstPoint, crossed, worstCrossing)
 }
+
+func TestOnlyASlightCrossingIsAccepted(t *testing.T) {
+	for _, ring := range []string{"[[0,0],[9.1,0],[9,-0.1],[9,9],[0,9]]", "[[9,-0.1],[9,9],[0,9],[0,0],[9.1,0]]"} {
+		u := mustUnite(t, polygon(ring))
+		if !u.Contains(sim.Vec{X: 8.99, Y: 0.01}) || u.Contains(sim.Vec{X: 9.01, Y: -0.01}) || !strings.Contains(fmt.Sprint(u.Warnings), "slightly") {
+			t.Errorf("%s: %v", ring, u)
+		}
+	}
+	if _, err := unite(mustSpace(t, true), mustRead(t, polygon("[[0,0],[12,0],[9,-3],[9,9],[0,9]]"), true)); err == nil {
+		t.Error("a large loop is accepted")
+	}
+}
+
+func TestOnlyChosenFeaturesGetWarnings(t *testing.T) {
+	const square = "[[0,0],[1,0],[1,1],[0,1]]"
+	f := mustRead(t, collection(feature("", polygon(square)), feature("", polygon(square+",[[0,0],[1,1]]"))), true)
+	for i := range f.Features {
+		if got := f.WarningsOf([]*Feature{&f.Features[i]}); len(got) != i {
+			t.Errorf("feature %d: %v", i+1, got)
+		}
+	}
+}
