@@ -127,6 +127,7 @@ func TestSlicesThatSetupWritesAfterAdd(t *testing.T) {
 			var buf []int
 			for _, values := range [][]int{{0}, {3, 2}, {6, 5, 4}} {
 				buf = buf[:0]
+				//lint:ignore S1011 the old array must be written to before append moves it
 				for _, v := range values {
 					buf = append(buf, v)
 				}

@@ -256,6 +256,7 @@ func TestQuietDisplayNamesWhatHoldsTimeBack(t *testing.T) {
 		hold(control.Running, 14, "nothing heard from n2", time.Second)
 		p.close()
 		time.Sleep(time.Minute)
+		synctest.Wait()
 		if want := "time stands at 10s: waiting for participant feed.1\ntime stands at 12s: the run is paused\n"; b.String() != want {
 			t.Errorf("got %q, not %q", &b, want)
 		}

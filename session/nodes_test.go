@@ -1,0 +1,23 @@
+package session_test
+
+import (
+	"testing"
+
+	"github.com/simnode/simnode/session"
+)
+
+// With one worker, only the set is a reason for a second region.
+func TestSetsReachTheJobOnNodes(t *testing.T) {
+	if testing.Short() {
+		t.Skip("starts processes")
+	}
+	t.Parallel()
+	o := pushedCarts(t, "100 ms")
+	o.Nodes, o.Workers, o.Regions, o.Participants = 1, 1, 0, nil
+	o.Set = append(o.Set, "apart=[{entities: [1], label: big}]")
+	s, err := session.Start(t.Context(), o).Wait(t.Context())
+	check(t, err)
+	if s.Regions != 2 {
+		t.Errorf("%d regions", s.Regions)
+	}
+}
