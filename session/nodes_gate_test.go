@@ -58,7 +58,7 @@ func joinAsPilot(tb testing.TB, ctx context.Context, run session.Run) *participa
 }
 
 // leave leaves a run at its end, and returns its digest.
-func leave(t *testing.T, ctx context.Context, p *participant.Client, run session.Run) string {
+func leave(t testing.TB, ctx context.Context, p *participant.Client, run session.Run) string {
 	t.Helper()
 	_, err := p.Leave(ctx)
 	check(t, err)
