@@ -96,7 +96,7 @@ func (f *federate) play(fail context.CancelCauseFunc) error {
 	})
 	err := f.awaitFederates()
 	next := func(t sim.Time) sim.Time { return feed.NextOnGrid(t, f.stepLength(), f.run.Description.End) }
-	// The first step of a resumed run has no length, and tells the state from which it goes on.
+	// The first step of a resumed run has no length, and only sends the checkpoint's state.
 	for until := cmp.Or(f.run.Now(), next(0)); err == nil; until = next(until) {
 		if err = f.step(until); f.run.Over() {
 			break

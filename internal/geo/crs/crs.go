@@ -46,7 +46,9 @@ type System struct {
 	webMercator   bool
 }
 
-// codes has a line for each kind, with the ranges of its codes. testdata/systems.py writes it.
+// codes has a line for each kind, with the ranges of its codes. testdata/systems.py writes it from
+// PROJ's copy of the EPSG Dataset, which belongs to the International Association of Oil & Gas
+// Producers.
 //
 //go:embed codes.txt
 var codes string

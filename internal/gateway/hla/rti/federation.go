@@ -68,7 +68,7 @@ type federate struct {
 	// managed is its object in the MOM, whose subscribers were last told of reported.
 	managed  *object
 	reported profile
-	// reportsTime says that HLAsetTiming has asked for its periodic attributes.
+	// reportsTime is set once HLAsetTiming has asked for the federate's periodic attributes.
 	reportsTime bool
 	notesOfMOM  int
 }

@@ -180,7 +180,7 @@ func (f *federate) noteUnserved(k class, set []uint32) {
 	}
 }
 
-// obey carries out an interaction of the MOM. It throws what is wrong with the interaction.
+// obey executes an interaction of the MOM, and throws an exception if the interaction is invalid.
 func (f *federate) obey(k class, name string, values []*fedpb.Value) {
 	x := f.x
 	// word reads a parameter of 32 bits. A handle may have the count of its bytes before it.

@@ -21,8 +21,8 @@ type view struct {
 	// removal has arrived in receive order, and waits for what is queued.
 	removal   *delivery
 	forgotten bool
-	// hasValues says that an update was sent. hasAsked says that the federate has since requested
-	// one, or subscribed to more. Both decide who gets the answers of Options.AutoProvide.
+	// hasValues is set once an update was sent, and hasAsked if the federate has since requested
+	// another, or subscribed to more. Both decide who gets the answers of Options.AutoProvide.
 	hasValues, hasAsked bool
 	// reflected has the last values that were sent of an object of the MOM.
 	reflected map[uint32][]byte

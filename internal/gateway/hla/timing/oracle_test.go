@@ -34,7 +34,7 @@ type actor struct {
 	goal, galt float64
 	// told is the greatest GALT or LITS that it has queried.
 	told float64
-	// enabling says that its request is the advance with which it becomes regulating.
+	// enabling is set if the pending request is the advance that makes the federate regulating.
 	enabling bool
 }
 
