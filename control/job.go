@@ -154,6 +154,8 @@ type Spec struct {
 	Workers int `json:"workers,omitempty"`
 	// Balance is the load balancing policy as the user wrote it; see loadbalance.ParsePolicy.
 	Balance string `json:"balance,omitempty"`
+	// Sync is the synchronization as the user wrote it; see lbts.ParseSync.
+	Sync string `json:"sync,omitempty"`
 	// Checkpoints is the checkpoint schedule and retention policy.
 	Checkpoints Checkpoints `json:"checkpoints,omitzero"`
 	// Sweep is set if the bundle is a sweep. Regions then applies to each run, and Workers is the

@@ -53,6 +53,8 @@ type Choice struct {
 	Changes int
 	// At is the simulated time of the last change.
 	At sim.Time
+	// Speculative is set if the final regions speculated at the end of the run.
+	Speculative bool
 }
 
 // chooser chooses the number of regions of a single-process run. It outlasts rollbacks and changes.

@@ -52,7 +52,7 @@ func (r *region) checkJump(to sim.Vec, now sim.Time) {
 // from each generation to the next.
 func (v *view) forgetLeads(t sim.Time) {
 	for slot := range uint32(len(v.leads)) {
-		if !v.published(slot) || v.own(slot).at.Add(v.world.lookahead) <= t {
+		if !v.published(slot) || v.own(slot).at.Add(v.world.visibility) <= t {
 			v.leads[slot] = 0
 		}
 	}

@@ -96,7 +96,7 @@ func (w *world) computeMargins() {
 		w.cutEvery = w.usualCutEvery()
 		return
 	}
-	aged := fp.Unfused(l.Speed * l.Lookahead.Seconds())
+	aged := fp.Unfused(l.Speed * w.visibility.Seconds())
 	w.slack = max(w.usualSight/4, w.width()/64, 8*aged)
 	w.cutEvery = max(sim.FromSeconds(w.slack/l.Speed), 1)
 	// Between cuts, both the observer and the observed entity can move by up to slack + maxLead.
@@ -111,7 +111,7 @@ func (w *world) computeMargins() {
 // not declare.
 func (w *world) freeHop() float64 {
 	l := w.limits
-	return fp.Unfused(l.Speed*l.Lookahead.Seconds()) + l.Range/100 + fp.Unfused(40*w.tolerance)
+	return fp.Unfused(l.Speed*w.visibility.Seconds()) + l.Range/100 + fp.Unfused(40*w.tolerance)
 }
 
 // width is the mean side of a region in metres.

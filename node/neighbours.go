@@ -49,7 +49,7 @@ func (r *region) checkReach(to sim.EntityID, event uint16) {
 		r.breach("event %s sent to entity %d, which is not visible within the range of %g m: with Limits.LocalSends the receiver "+
 			"must be in range and must have published its position at least one lookahead (%v) earlier, even if it never moves; "+
 			"call Context.Publish in its OnStart handler, raise Limits.Range, %s",
-			r.world.prog.EventName(event), to, r.sight(), r.world.lookahead, r.world.otherWays())
+			r.world.prog.EventName(event), to, r.sight(), r.world.visibility, r.world.otherWays())
 	}
 }
 

@@ -119,7 +119,7 @@ func (v *view) markPublished(slot uint32, id sim.EntityID, at sim.Time) {
 func (v *view) adopt(slot uint32, id sim.EntityID, m *sim.Motion, at sim.Time, was marks) {
 	v.markPublished(slot, id, at)
 	v.marks[slot] |= was & (hidden | settled)
-	v.adopted = max(v.adopted, at.Add(v.world.lookahead))
+	v.adopted = max(v.adopted, at.Add(v.world.visibility))
 	v.storeMotion(slot, m)
 }
 

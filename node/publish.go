@@ -59,14 +59,14 @@ func (r *region) Publish(m sim.Motion, public sim.Body) {
 // it to the other regions in the entity's ghost list.
 func (r *region) announce(p *publication) {
 	v := r.view
-	p.visible, p.id, p.seq, p.handle = r.msg.Time.Add(r.world.lookahead), r.self.id, r.nextSeq(), v.own(r.slot).handle
+	p.visible, p.id, p.seq, p.handle = r.msg.Time.Add(r.world.visibility), r.self.id, r.nextSeq(), v.own(r.slot).handle
 	v.due = min(v.due, p.visible)
 	for _, i := range v.ghostLists.at(r.slot).regions {
 		if i != r.id {
 			r.outTo(i).publish(p)
 		}
 	}
-	if r.world.lookahead == 0 {
+	if r.world.visibility == 0 {
 		v.advance(r.msg.Time)
 	}
 }

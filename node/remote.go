@@ -126,8 +126,8 @@ func (r *region) least(o *outbox, to int) sim.Time {
 	w := r.world
 	least := min(o.least, o.writes.least())
 	for i := range o.pubs {
-		published := o.pubs[i].visible - sim.Time(w.lookahead)
-		least = min(least, published.Add(w.members.lookahead.At(r.id, to)))
+		published := o.pubs[i].visible - sim.Time(w.visibility)
+		least = min(least, published.Add(max(w.members.lookahead.At(r.id, to), w.visibility)))
 	}
 	return least
 }

@@ -24,6 +24,8 @@ type Options struct {
 	// ChooseRegions makes Regions the number at the start, and the largest. The run has fewer while
 	// a lookahead holds too few events to keep them busy.
 	ChooseRegions bool
+	// Sync says whether regions may run beyond their bounds. A single region never needs to.
+	Sync lbts.Sync
 	// Workers is the number of workers; 0 means one per processor. It is limited to one per region.
 	Workers int
 	// Sink receives the observations in event order. If it is nil, none are collected.
@@ -104,6 +106,9 @@ type Outcome struct {
 	DigestSinceRestore uint64
 	// Choice is nil if the number of regions was fixed.
 	Choice *Choice
+	// Speculation counts the rounds since the run started or last resumed. It is zero if the run was
+	// conservative throughout.
+	Speculation lbts.Speculation
 	// Map is the first map with the final number of regions, or nil without a space.
 	Map      *partition.Map
 	Balanced Balanced

@@ -42,6 +42,9 @@ func (w *world) computeDigest(owner []uint16) {
 	if w.limits.Distant > 0 || len(w.watchers) > 0 {
 		h = sim.Digest(h, uint64(w.limits.Distant), math.Float64bits(p.LongestRange()))
 	}
+	if w.visibility > w.lookahead {
+		h = sim.Digest(h, uint64(w.visibility), 0)
+	}
 	for _, k := range p.Kinds {
 		h = sim.DigestBytes(h, []byte(k.Name))
 	}

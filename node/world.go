@@ -31,6 +31,8 @@ type world struct {
 
 	limits    sim.Limits
 	lookahead sim.Duration
+	// visibility is the delay after which a publication becomes visible.
+	visibility sim.Duration
 	// apart is the least lookahead between two regions at the start. It only guides how often they
 	// report.
 	apart      sim.Duration
@@ -147,6 +149,7 @@ func partitioned(ctx context.Context, p *sim.Program, o Options, m *members) (*w
 		cutEvery: sim.Forever, buffers: make([][]byte, o.Regions),
 		tagged: p.PublicTypes() > 1, maxLead: math.Inf(1), sight: make([]float64, o.Regions),
 	}
+	w.visibility = max(p.Limits.Visibility, w.lookahead)
 	if o.Sink != nil {
 		w.tracks = o.Tracks
 	}

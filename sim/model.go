@@ -114,6 +114,10 @@ type Limits struct {
 	SpawnRadius float64
 	// Distant, if not 0, exempts from LocalSends the sends whose delay is at least this.
 	Distant Duration
+	// Visibility, if not 0, is the delay after which a publication becomes visible, instead of
+	// Lookahead. It must be at least that. A model with fast messages runs better in parallel if its
+	// entities may see each other later.
+	Visibility Duration
 }
 
 // Builder is what setup declares a model with. Faults are collected and reported together.
