@@ -21,6 +21,7 @@ import (
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/internal/outdir/asrun"
+	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/scenario"
@@ -402,13 +403,16 @@ func ParseFrom(text string) (name string, number uint64, _ *Error) {
 const runNameChars = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789.-_"
 
 func checkSpec(s control.Spec) *Error {
-	for _, word := range []struct{ name, text string }{{"seed", s.Seed}, {"end", s.End}, {"pace", s.Pace}, {"balance", s.Balance}} {
+	for _, word := range []struct{ name, text string }{{"seed", s.Seed}, {"end", s.End}, {"pace", s.Pace}, {"balance", s.Balance}, {"sync", s.Sync}} {
 		if len(word.text) > maxWord || !printable(word.text) {
 			return Errorf(Invalid, "spec.%s: expected at most %d bytes of printable text", word.name, maxWord)
 		}
 	}
 	if _, err := loadbalance.ParsePolicy(s.Balance); err != nil {
 		return Errorf(Invalid, "spec.balance: %v", err)
+	}
+	if _, err := lbts.ParseSync(s.Sync); err != nil {
+		return Errorf(Invalid, "spec.sync: %v", err)
 	}
 	if s.Record != "" {
 		if _, err := record.ParseLevel(s.Record); err != nil {

@@ -100,14 +100,14 @@ func fromPhase(p pb.Phase) control.Phase {
 func toSpec(s control.Spec) *pb.Spec {
 	return &pb.Spec{Seed: s.Seed, End: s.End, Set: s.Set, Record: s.Record,
 		Regions: clampCount(s.Regions), Nodes: clampCount(s.Nodes), Workers: clampCount(s.Workers),
-		Checkpoints: fromCheckpoints(s.Checkpoints), Pace: s.Pace, Balance: s.Balance, Sweep: s.Sweep,
+		Checkpoints: fromCheckpoints(s.Checkpoints), Pace: s.Pace, Balance: s.Balance, Sync: s.Sync, Sweep: s.Sweep,
 		Priority: int32(max(math.MinInt32, min(s.Priority, math.MaxInt32))), TimeLimitMs: s.TimeLimit, Participants: toTerms(s.Participants)}
 }
 
 func fromSpec(s *pb.Spec) control.Spec {
 	return control.Spec{Seed: s.GetSeed(), End: s.GetEnd(), Set: s.GetSet(), Record: s.GetRecord(),
 		Regions: int(s.GetRegions()), Nodes: int(s.GetNodes()), Workers: int(s.GetWorkers()),
-		Checkpoints: toCheckpoints(s.GetCheckpoints()), Pace: s.GetPace(), Balance: s.GetBalance(), Sweep: s.GetSweep(),
+		Checkpoints: toCheckpoints(s.GetCheckpoints()), Pace: s.GetPace(), Balance: s.GetBalance(), Sync: s.GetSync(), Sweep: s.GetSweep(),
 		Priority: int(s.GetPriority()), TimeLimit: s.GetTimeLimitMs(), Participants: fromTerms(s.GetParticipants())}
 }
 

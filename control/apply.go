@@ -425,7 +425,7 @@ func (s *Spec) Check() error {
 	case s.TimeLimit < 0 || s.TimeLimit > MaxTimeLimit.Milliseconds():
 		return fmt.Errorf("time limit of %d ms: up to 100 years are possible, 0 is none", s.TimeLimit)
 	}
-	total := len(s.Seed) + len(s.End) + len(s.Record) + len(s.Pace) + len(s.Balance)
+	total := len(s.Seed) + len(s.End) + len(s.Record) + len(s.Pace) + len(s.Balance) + len(s.Sync)
 	for _, set := range s.Set {
 		total += len(set)
 	}
@@ -434,6 +434,9 @@ func (s *Spec) Check() error {
 	}
 	if _, err := loadbalance.ParsePolicy(s.Balance); err != nil {
 		return fmt.Errorf("balance: %w", err)
+	}
+	if _, err := lbts.ParseSync(s.Sync); err != nil {
+		return fmt.Errorf("sync: %w", err)
 	}
 	if s.Sweep && len(s.Participants) > 0 {
 		return errors.New("a sweep has no participants: give its scenario a table of inputs")

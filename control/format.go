@@ -22,6 +22,7 @@ func logFormat() stored.Format[stored.Document] {
 		allowOutOfTurn, // version 4 adds the order of the queue
 		func(stored.Document) error { return nil }, // version 5 adds participants
 		func(stored.Document) error { return nil }, // version 6 adds sets that are kept apart
+		func(stored.Document) error { return nil }, // version 7 adds the synchronization of a job
 	}}
 }
 

@@ -116,7 +116,7 @@ func TestCommandLines(t *testing.T) {
 		"run-s3": "node --job=s3://bucket/runs/inputs/town.simnode" + query + " --out=s3://bucket/runs/sim/results" + query + " --expect=3" + node +
 			" --grace=30s --archive=s3://bucket/runs/sim/checkpoints" + query + keys,
 		"run-everything": "node --job=/scenario/town.simnode --end=6 h --out=/store/team/town/results --regions=1024 --seed=18446744073709551615" +
-			" --balance=every=30s --keep=5 --keep-every=1000000 --pace=0.5 --record=raw --checkpoint-every=1m --checkpoint-every-sim=1 h --expect=100" +
+			" --balance=every=30s --keep=5 --keep-every=1000000 --pace=0.5 --record=raw --sync=conservative --checkpoint-every=1m --checkpoint-every-sim=1 h --expect=100" +
 			node + " --grace=100s --archive=/store/team/town/checkpoints" + keys + " --workers=8",
 		"sweep-s3": "sweep s3://inputs/queue.simnode?region=eu-west-1 --part=$(JOB_COMPLETION_INDEX)/200 --merge --out=s3://bucket/sim/results" +
 			" --seed=7 --replications=1000000 --vary=params.servers=1,2,3 --yes=true --workers=2",

@@ -36,6 +36,7 @@ type Settings struct {
 	Record  string   `json:"record,omitempty"`
 	Pace    string   `json:"pace,omitempty"`
 	Balance string   `json:"balance,omitempty"`
+	Sync    string   `json:"sync,omitempty"`
 	// Participants lists the outside programs that take part in the run.
 	Participants []gate.Terms `json:"participants,omitempty"`
 	// Out is the output directory: absolute, or relative to the run directory.
@@ -66,7 +67,7 @@ func NewSettings(name string, s *scenario.Scenario, bundle []byte, spec control.
 	return Settings{
 		Format: runFormat().Version(), ID: stored.Hash([]byte(hash + " " + packed)), Name: name,
 		Model: s.Program.Model.Name, ModelVersion: s.Program.Model.Version, Hash: hash, Bundle: packed, Arch: runtime.GOARCH,
-		Seed: spec.Seed, End: spec.End, Set: spec.Set, Record: spec.Record, Pace: spec.Pace, Balance: spec.Balance,
+		Seed: spec.Seed, End: spec.End, Set: spec.Set, Record: spec.Record, Pace: spec.Pace, Balance: spec.Balance, Sync: spec.Sync,
 		Participants: spec.Participants, Out: resultsName, Policy: policy,
 	}
 }
@@ -74,7 +75,7 @@ func NewSettings(name string, s *scenario.Scenario, bundle []byte, spec control.
 // Spec returns the settings as a job's spec.
 func (s *Settings) Spec() control.Spec {
 	return control.Spec{
-		Seed: s.Seed, End: s.End, Set: s.Set, Record: s.Record, Pace: s.Pace, Balance: s.Balance,
+		Seed: s.Seed, End: s.End, Set: s.Set, Record: s.Record, Pace: s.Pace, Balance: s.Balance, Sync: s.Sync,
 		Regions: s.Regions, Workers: s.Workers, Nodes: s.Nodes, Checkpoints: s.Policy.Job(), Participants: s.Participants,
 	}
 }

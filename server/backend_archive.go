@@ -145,6 +145,7 @@ func (b backend) origin(ctx context.Context, s *api.Submission) (from *control.O
 	s.Spec.Seed, s.Spec.End, s.Spec.Set, s.Spec.Record = settings.Seed, settings.End, settings.Set, settings.Record
 	s.Spec.Pace = cmp.Or(s.Spec.Pace, settings.Pace)
 	s.Spec.Balance = cmp.Or(s.Spec.Balance, settings.Balance)
+	s.Spec.Sync = cmp.Or(s.Spec.Sync, settings.Sync)
 	if s.Spec.Participants, err = gate.ChangeTerms(settings.Participants, s.Spec.Participants); err != nil {
 		return nil, nil, "", api.Errorf(api.Invalid, "run %s: %v", name, err)
 	}

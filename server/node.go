@@ -29,7 +29,7 @@ import (
 )
 
 // Protocol is the version of the protocol between nodes. Nodes with another version are refused.
-const Protocol = 11
+const Protocol = 12
 
 // Node is a node of a cluster. Its methods may be called from any goroutine.
 type Node struct {

@@ -76,7 +76,7 @@ func replan(ctx context.Context, d *saved.Dir, o *Options) (p *Plan, err error) 
 	if s.Participants, err = gate.ChangeTerms(d.Settings.Participants, o.Participants); err != nil {
 		return nil, d.Errorf("%v", err)
 	}
-	s.Balance = cmp.Or(o.Balance, s.Balance)
+	s.Balance, s.Sync = cmp.Or(o.Balance, s.Balance), cmp.Or(o.Sync, s.Sync)
 	before := *s
 	if o.File != "" { // the options describe the whole run, not changes to it
 		s.Seed, s.End, s.Set, s.Pace, s.Record = o.Seed, o.End, o.Set, o.Pace, o.Record

@@ -14,6 +14,7 @@ import (
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/stopwatch"
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/node"
@@ -101,6 +102,9 @@ func (e *engine) prepare(ctx context.Context) (o node.Options, err error) {
 	o.Regions, o.Workers = regionsAndWorkers(p.Spec, p.Program)
 	o.ChooseRegions = p.Spec.Regions == 0
 	if o.Balance, err = loadbalance.ParsePolicy(p.Spec.Balance); err != nil {
+		return o, err
+	}
+	if o.Sync, err = lbts.ParseSync(p.Spec.Sync); err != nil {
 		return o, err
 	}
 	if e.recorder, err = p.OpenRecorder(p.RecordOptions(w.out, w.dir != nil), w.start.Recording); err != nil {

@@ -73,7 +73,7 @@ func prepare(ctx context.Context, name string, o Options, keep sim.Keep) (s api.
 	if p, err = pack(ctx, o, keep); err != nil {
 		return s, nil, err
 	}
-	o.warn(p)
+	o.warn(p, true)
 	source, err := scenario.CheckBundle(p.Bundle) // source is o.File, unless that is a bundle
 	s.Name, s.Bundle = cmp.Or(name, ScenarioName(source)), p.Bundle
 	return s, p, cmp.Or(err, p.Check(), p.CheckDownload(o.Out))

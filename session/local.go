@@ -125,7 +125,7 @@ func (r *local) perform(ctx context.Context, w *workspace) (*summary.Summary, er
 	if err := r.openGate(w); err != nil {
 		return nil, err
 	}
-	w.warn(w.plan)
+	w.warn(w.plan, false)
 	if r.backend = newEngine(w, r.publish); w.plan.Spec.Nodes > 0 {
 		r.backend = &nodes{w: w, publish: r.publish}
 	}

@@ -35,6 +35,8 @@ type Options struct {
 	Nodes int
 	// Balance is "auto", "off" or "every=T".
 	Balance string
+	// Sync is "auto", "conservative" or "speculative".
+	Sync string
 
 	// Out is the output directory; the default for NAME.yaml is out/NAME.
 	Out string
@@ -116,7 +118,7 @@ func (o *Options) check() error {
 
 func (o *Options) spec() control.Spec {
 	return control.Spec{
-		Seed: o.Seed, End: o.End, Set: o.Set, Record: o.Record, Pace: o.Pace, Balance: o.Balance,
+		Seed: o.Seed, End: o.End, Set: o.Set, Record: o.Record, Pace: o.Pace, Balance: o.Balance, Sync: o.Sync,
 		Regions: o.Regions, Workers: o.Workers, Nodes: o.Nodes, Participants: o.Participants,
 	}
 }
@@ -142,9 +144,16 @@ func (o *Options) accept(p *Plan) error {
 	return o.Accept(p)
 }
 
-func (o *Options) warn(p *Plan) {
-	if o.Warn != nil && p != nil && len(p.Warnings) > 0 {
-		o.Warn(p.Warnings)
+func (o *Options) warn(p *Plan, submitted bool) {
+	if o.Warn == nil || p == nil {
+		return
+	}
+	regions, onNodes := p.Spec.Regions, submitted || p.Spec.Nodes > 0
+	if !onNodes {
+		regions = p.Regions(p.Spec.Workers)
+	}
+	if warnings := p.warningsIn(regions, onNodes); len(warnings) > 0 {
+		o.Warn(warnings)
 	}
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/internal/recovery/spotcheck"
+	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
@@ -190,8 +191,30 @@ func (p *Plan) Check() error {
 	if _, err := loadbalance.ParsePolicy(p.Spec.Balance); err != nil {
 		return usage.Errorf("the run's balance setting: %w; override it with --balance", err)
 	}
+	if _, err := lbts.ParseSync(p.Spec.Sync); err != nil {
+		return usage.Errorf("the run's sync setting: %w; override it with --sync", err)
+	}
 	return usage.Wrap(cmp.Or(p.CheckRun(max(p.Spec.Regions, 1), max(p.Spec.Workers, 1)),
 		node.Check(p.Program, node.Options{Regions: p.Spec.Regions, Workers: p.Spec.Workers, Pace: p.Pace})))
+}
+
+// warningsIn returns the scenario's warnings, and one more if the run is told to speculate in a
+// layout that cannot. regions is 0 if their number is not known yet.
+func (p *Plan) warningsIn(regions int, onNodes bool) []string {
+	var why string
+	switch {
+	case p.Spec.Sync != lbts.Speculative.String():
+		return p.Warnings
+	case p.MostRegions() == 1:
+		why = "the model has lookahead 0 here and runs in one region"
+	case regions == 1:
+		why = "the run has one region: use more --workers or --regions"
+	case onNodes && p.Pace > 0:
+		why = "nodes do not speculate at a pace: use --pace none, or one process"
+	default:
+		return p.Warnings
+	}
+	return append(slices.Clip(p.Warnings), "--sync speculative: not used, because "+why)
 }
 
 // MostRegions returns the number of regions that the program allows.
@@ -304,6 +327,11 @@ func (p *Plan) removeAsRun(dir string) {
 // Summarize completes r from the plan, lets the model compute its results, and writes them.
 func (p *Plan) Summarize(r summary.Run) (*summary.Summary, error) {
 	r.Scenario, r.Name, r.Level, r.ShowBalance = p.Scenario, p.Name, p.Level, p.Spec.Balance != ""
+	if r.ShowSync = p.Spec.Sync != ""; r.ShowSync && r.Outcome.Speculation.Rounds == 0 {
+		onNodes := slices.ContainsFunc(r.Outcome.Spent, func(s node.Spent) bool { return s.Node != "" })
+		r.Scenario = new(*p.Scenario)
+		r.Scenario.Warnings = p.warningsIn(r.Regions, onNodes)
+	}
 	r.Note, r.Repeats = cmp.Or(r.Note, p.note), cmp.Or(r.Repeats, p.repeats)
 	if p.writesTable() {
 		if err := p.finishTable(cmp.Or(r.Path, r.Dir)); err != nil {

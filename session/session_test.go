@@ -159,7 +159,7 @@ func TestBadOptions(t *testing.T) {
 	const file = "../scenarios/phold.yaml"
 	for _, o := range []session.Options{
 		{}, {From: "a"}, {File: file, At: 3}, {File: file, Resume: true}, {File: file, Nodes: -1}, {File: file, Regions: -1},
-		{File: file, Workers: -1}, {File: file, Record: "all"}, {File: file, Balance: "often"},
+		{File: file, Workers: -1}, {File: file, Record: "all"}, {File: file, Balance: "often"}, {File: file, Sync: "often"},
 		{File: file, Checkpoints: saved.Policy{Keep: 2}}, {File: file, Data: t.TempDir(), Checkpoints: saved.Policy{Keep: -1}},
 	} {
 		o.Models, o.Out = models.All(), t.TempDir()

@@ -17,6 +17,7 @@ import (
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/outdir/asrun"
+	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/saved"
@@ -251,7 +252,7 @@ func (s *Stored) rerun(ctx context.Context, p *Plan, stored *summary.Summary) (_
 	if planned.Seconds() > stored.EndTime {
 		p.Program.End = stored.End
 	}
-	o := node.Options{Sink: e.recorder, Lens: &e.lens, StopWait: stopWait}
+	o := node.Options{Sink: e.recorder, Lens: &e.lens, StopWait: stopWait, Sync: lbts.Auto}
 	if s.Progress != nil {
 		o.Progress = func(n node.Progress) {
 			if n.Events > 0 {

@@ -26,6 +26,8 @@ type Limit struct {
 	Shares
 	// Nodes is empty for a run in one process.
 	Nodes []NodeShares `json:"nodes,omitempty"`
+	// Sync is set if the run has speculated, or --sync was given.
+	Sync *Sync `json:"sync,omitempty"`
 }
 
 // Shares divides the wall time of the workers. The parts add up to 1, but for rounding.

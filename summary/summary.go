@@ -117,6 +117,9 @@ func (s *Summary) facts() []report.Fact {
 	if s.Layout != "" {
 		facts = append(facts, report.Fact{Name: "layout", Value: s.Layout})
 	}
+	if s.Limit != nil && s.Limit.Sync != nil {
+		facts = append(facts, report.Fact{Name: "sync", Value: s.Limit.Sync.String()})
+	}
 	if s.Dropped > 0 {
 		facts = append(facts, report.Fact{Name: "dropped", Value: Group(s.Dropped) + " events to removed entities"})
 	}

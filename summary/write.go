@@ -47,6 +47,8 @@ type Run struct {
 	From sim.Time
 	// ShowBalance adds the load balancing statistics to the summary.
 	ShowBalance bool
+	// ShowSync names the synchronization even if the run has never speculated.
+	ShowSync bool
 	// Note is a warning from the spot check of a resumed run, if any.
 	Note string
 	// Repeats is the digest of the run that this one repeats, if any. Another digest is a warning.
@@ -87,6 +89,9 @@ func (r Run) summary(results json.RawMessage, warnings []string, pictures []sim.
 	if out.Choice != nil {
 		s.Layout = describeChoice(out.Choice, r.Regions)
 	}
+	if s.Limit != nil && (r.ShowSync || out.Speculation.Rounds > 0) {
+		s.Limit.Sync = newSync(out)
+	}
 	if r.ShowBalance {
 		s.Balance = newBalance(out.Balanced)
 	}
@@ -101,13 +106,7 @@ func (r Run) summary(results json.RawMessage, warnings []string, pictures []sim.
 
 // describeChoice returns Summary.Layout.
 func describeChoice(c *node.Choice, regions int) string {
-	count := func(n uint64, what string) string {
-		if n != 1 {
-			what += "s"
-		}
-		return Group(n) + " " + what
-	}
-	text := count(uint64(regions), "region")
+	text := counted(uint64(regions), "region")
 	if c.Changes > 0 {
 		unit := sim.Time(1) // whole seconds, milliseconds or microseconds
 		for unit < sim.Time(sim.Second) && c.At/unit >= 1000 {
@@ -117,7 +116,7 @@ func describeChoice(c *node.Choice, regions int) string {
 	}
 	why := "kept as a change would not pay in so short a run"
 	if c.PerLookahead > 0 {
-		why = "chosen for " + count(c.PerLookahead, "event") + " per lookahead"
+		why = "chosen for " + counted(c.PerLookahead, "event") + " per lookahead"
 	}
 	return text + ", " + why + "; override with --regions"
 }

@@ -137,7 +137,9 @@ type Spec struct {
 	// limit.
 	TimeLimitMs int64 `protobuf:"varint,13,opt,name=time_limit_ms,json=timeLimitMs,proto3" json:"time_limit_ms,omitempty"`
 	// The outside programs for whose inputs the job waits. They call POST /jobs/JOB/exchange.
-	Participants  []*Participant `protobuf:"bytes,14,rep,name=participants,proto3" json:"participants,omitempty"`
+	Participants []*Participant `protobuf:"bytes,14,rep,name=participants,proto3" json:"participants,omitempty"`
+	// How regions keep in step: "auto" (the default), "conservative" or "speculative".
+	Sync          string `protobuf:"bytes,15,opt,name=sync,proto3" json:"sync,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -268,6 +270,13 @@ func (x *Spec) GetParticipants() []*Participant {
 		return x.Participants
 	}
 	return nil
+}
+
+func (x *Spec) GetSync() string {
+	if x != nil {
+		return x.Sync
+	}
+	return ""
 }
 
 // Participant names a participant of a job, and says what happens if it is lost.
@@ -3240,7 +3249,7 @@ var File_simnode_proto protoreflect.FileDescriptor
 const file_simnode_proto_rawDesc = "" +
 	"\n" +
 	"\rsimnode.proto\x12\n" +
-	"simnode.v1\"\x9c\x03\n" +
+	"simnode.v1\"\xb0\x03\n" +
 	"\x04Spec\x12\x12\n" +
 	"\x04seed\x18\x01 \x01(\tR\x04seed\x12\x10\n" +
 	"\x03end\x18\x02 \x01(\tR\x03end\x12\x10\n" +
@@ -3256,7 +3265,8 @@ const file_simnode_proto_rawDesc = "" +
 	"\x05sweep\x18\v \x01(\bR\x05sweep\x12\x1a\n" +
 	"\bpriority\x18\f \x01(\x05R\bpriority\x12\"\n" +
 	"\rtime_limit_ms\x18\r \x01(\x03R\vtimeLimitMs\x12;\n" +
-	"\fparticipants\x18\x0e \x03(\v2\x17.simnode.v1.ParticipantR\fparticipants\"Z\n" +
+	"\fparticipants\x18\x0e \x03(\v2\x17.simnode.v1.ParticipantR\fparticipants\x12\x12\n" +
+	"\x04sync\x18\x0f \x01(\tR\x04sync\"Z\n" +
 	"\vParticipant\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x1d\n" +
 	"\n" +

@@ -46,6 +46,7 @@ run:
   pace: ""
   record: ""
   balance: ""
+  sync: ""
   checkpointEvery: ""
   checkpointEverySim: ""
   mtbf: ""

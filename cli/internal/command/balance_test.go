@@ -81,6 +81,7 @@ func TestLoadCommands(t *testing.T) {
 		{"run crowd --balance=", BadUsage, "expected auto, off or every=T"},
 		{"submit crowd --balance every=0s", BadUsage, "invalid interval"},
 		{"resume job-1 --balance off", BadUsage, "keeps the setting it was submitted with"},
+		{"resume job-1 --sync auto", BadUsage, "--sync needs the directory"},
 	} {
 		r := simnode(t.Context(), strings.Fields(c.args)...)
 		if text := strings.Join(strings.Fields(r.stdout+r.stderr), " "); r.code != c.code || !strings.Contains(text, c.want) || strings.Contains(text, "\x1b") {

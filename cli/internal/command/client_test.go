@@ -331,6 +331,7 @@ func TestSubmitGivesWhatRunGives(t *testing.T) {
 
 // same removes from a summary the values that differ between two runs.
 func same(text, dir string) string {
+	text = regexp.MustCompile(`(?m)^sync .*\n`).ReplaceAllString(text, "")
 	text = regexp.MustCompile(`(?m)^(wall|rate|peak RSS|limited by) .*$`).ReplaceAllString(mask(text), "$1")
 	if dir == "" {
 		return text

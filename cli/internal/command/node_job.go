@@ -31,6 +31,7 @@ func (e *Env) addJobFlags(cmd *cobra.Command) *jobFlags {
 	f.AddOverrides(flags)
 	f.addRecord(own, "override the scenario's recording level")
 	f.balance.add(flags, "auto")
+	f.sync.add(flags, "auto")
 	f.addSchedule(flags)
 	flags.VisitAll(func(flag *pflag.Flag) {
 		flag.Usage = "with --job: " + flag.Usage

@@ -50,6 +50,7 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or unusable directory, 3 clust
 	flags.StringVar(&job, "job", "", "cluster `JOB` to resume")
 	flags.StringVar(&f.Out, "out", "", "new output directory `DIR`; the output recorded so far is copied there")
 	f.balance.add(flags, "as last given for this run, or auto")
+	f.sync.add(flags, "as last given for this run, or auto")
 	f.addLocal(flags)
 	cmd.RunE = e.WrapRun(func(cmd *cobra.Command, args []string) error {
 		isJob, err := meansJob(cmd, client, args)
@@ -98,13 +99,13 @@ func meansJob(cmd *cobra.Command, client *clientFlags, args []string) (bool, err
 	})
 	name := cmp.Or(args...)
 	isRun := name != "" && (saved.HoldsRun(name) || saved.IsArchive(name)) || flags.Changed("data") || flags.Changed("from")
-	switch {
+	switch kept := FirstGiven(flags, "balance", "sync"); {
 	case len(args) > 0 && (flags.Changed("job") || flags.Changed("from")):
 		return false, usage.Errorf("--job and --from take the place of the argument %q: use only one", name)
 	case len(args) > 0 && name == "":
 		return false, usage.Errorf("the argument is empty: specify a run directory, an archive or a job")
-	case flags.Changed("balance") && !isRun:
-		return false, usage.Errorf("--balance needs the directory or archive of a run, and none was found: a job in a cluster keeps the setting it was submitted with")
+	case kept != "" && !isRun:
+		return false, usage.Errorf("--%s needs the directory or archive of a run, and none was found: a job in a cluster keeps the setting it was submitted with", kept)
 	case ofJob != "" && ofRun != "":
 		return false, usage.Errorf("--%s applies to a cluster job and --%s to a run directory: use only one", ofJob, ofRun)
 	case ofRun != "" && name == "" && !isRun:

@@ -46,6 +46,7 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 74 disk or store 
 	flags.Var(&f.workers, "workers", "number of regions to run in parallel (default: number of CPUs, at most one per region)")
 	flags.Var(&f.nodes, "nodes", "number of node processes, which share the workers")
 	f.balance.add(flags, "auto")
+	f.sync.add(flags, "auto")
 	f.AddOverrides(flags)
 	flags.StringVar(&f.Out, "out", "", "output directory `DIR`, created if missing; replaces the files of an earlier run and leaves others alone (default out/NAME for NAME.yaml)")
 	format := FormatFlag(cmd)

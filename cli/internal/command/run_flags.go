@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
@@ -29,6 +30,7 @@ type RunFlags struct {
 	keep, keepEvery              Count
 	record                       Word
 	balance                      balanceFlag
+	sync                         syncFlag
 	every, everySim, mtbf, grace string
 	quiet                        bool
 	// view is the address of the live view, or empty if there is none.
@@ -89,6 +91,7 @@ func (f *RunFlags) AddForPods(cmd *cobra.Command) {
 	flags.Var(&f.regions, "regions", "number of regions (default: two per worker; 1 with zero lookahead or in a sweep)")
 	flags.Var(&f.workers, "workers", "number of regions, or runs of a sweep, each pod runs in parallel (default: its number of CPUs)")
 	f.balance.add(flags, "auto")
+	f.sync.add(flags, "auto")
 	flags.StringVar(&f.grace, "grace", "", "time `T` allowed for the final checkpoint when a pod is told to end (default 30s)")
 	f.keep.Most = control.MostKept
 	f.addSchedule(flags)
@@ -122,6 +125,7 @@ func (f *RunFlags) Parse(flags *pflag.FlagSet) error {
 	p.Grace = time.Duration(duration("grace", f.grace, "", sim.Millisecond))
 	p.Keep, p.KeepEvery = f.keep.N, f.keepEvery.N
 	f.Regions, f.Workers, f.Nodes, f.Record, f.Balance = f.regions.N, f.workers.N, f.nodes.N, f.record.Text, f.balance.text
+	f.Sync = f.sync.text
 	return err
 }
 
@@ -143,4 +147,22 @@ func (b *balanceFlag) Set(text string) error {
 	b.text = text
 	_, err := loadbalance.ParsePolicy(text)
 	return err
+}
+
+// syncFlag holds a valid synchronization. It is empty if the flag was not given.
+type syncFlag struct{ text string }
+
+func (s *syncFlag) add(flags *pflag.FlagSet, byDefault string) {
+	flags.Var(s, "sync", "how regions keep in step: conservative ones wait, speculative ones run ahead and undo, and auto chooses (default: "+byDefault+")")
+}
+
+func (s *syncFlag) String() string { return s.text }
+func (s *syncFlag) Type() string   { return "HOW" }
+
+func (s *syncFlag) Set(text string) error {
+	if _, err := lbts.ParseSync(text); err != nil || text == "" {
+		return errors.New("expected auto, conservative or speculative")
+	}
+	s.text = text
+	return nil
 }

@@ -87,7 +87,7 @@ func newLoadJSON(l *api.Load) *loadJSON {
 }
 
 func balanceFacts(j api.JobStatus) [][2]string {
-	l, facts := jobLoad(j), [][2]string{{"balance", j.Spec.Balance}}
+	l, facts := jobLoad(j), [][2]string{{"sync", j.Spec.Sync}, {"balance", j.Spec.Balance}}
 	if l.Imbalance > 0 {
 		facts = append(facts, [2]string{"imbalance", fmt.Sprintf("%.2f (largest to mean load of a worker)", l.Imbalance)})
 	}

@@ -56,6 +56,7 @@ remaining nodes from its last checkpoint, or from the beginning if it has none.
 	flags.Var(&f.nodes, "nodes", "number of worker nodes to wait for (default: the expected cluster size)")
 	flags.Var(&f.workers, "workers", "number of regions, or runs of a sweep, each node runs in parallel (default: its number of CPUs)")
 	f.balance.add(flags, "auto, or with --from that of the archived run")
+	f.sync.add(flags, "auto, or with --from that of the archived run")
 	f.addSchedule(flags)
 	f.addParticipants(flags)
 	flags.StringVar(&f.From, "from", "", "resume archived run `NAME`; NAME@N selects checkpoint N")

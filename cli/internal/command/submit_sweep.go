@@ -33,7 +33,7 @@ func (e *Env) submitJob(cmd *cobra.Command, c *api.Client, name string, f *RunFl
 	case single, asked == "" && !session.IsSweep(cmd.Context(), f.Options):
 		return session.Submit(cmd.Context(), c, name, f.Options)
 	}
-	if flag := FirstGiven(flags, "pace", "record", "balance", "checkpoint-every", "checkpoint-every-sim", "mtbf", "keep", "keep-every", "participant"); flag != "" {
+	if flag := FirstGiven(flags, "pace", "record", "balance", "sync", "checkpoint-every", "checkpoint-every-sim", "mtbf", "keep", "keep-every", "participant"); flag != "" {
 		return nil, usage.Errorf("--%s does not apply to a sweep: omit it, or submit a single run with --once", flag)
 	}
 	if err := NotEmpty(flags, "fork"); err != nil {

@@ -72,7 +72,7 @@ func k8sValueFlags() []valueFlag {
 		{"ranks", "ranks", "run cluster"}, {"secret", "security.existingSecret", "run cluster"},
 		{"packed-at", "scenario.location", "run sweep"}, {"regions", "regions", "run sweep"},
 		{"seed", "scenario.seed", "run sweep"}, {"end", "scenario.end", "run sweep"}, {"set", "scenario.set", "run sweep"},
-		{"pace", "run.pace", "run"}, {"record", "run.record", "run"}, {"balance", "run.balance", "run"},
+		{"pace", "run.pace", "run"}, {"record", "run.record", "run"}, {"balance", "run.balance", "run"}, {"sync", "run.sync", "run"},
 		{"checkpoint-every", "run.checkpointEvery", "run"}, {"checkpoint-every-sim", "run.checkpointEverySim", "run"},
 		{"mtbf", "run.mtbf", "run"}, {"keep", "run.keep", "run"}, {"keep-every", "run.keepEvery", "run"},
 		{"parts", "sweep.parts", "sweep"}, {"parallelism", "sweep.parallelism", "sweep"},
@@ -269,6 +269,7 @@ func (f *k8sFlags) takeOverrides(values map[string]any) {
 	r, d := f.run, f.design
 	r.Seed, r.End, r.Set = text("scenario.seed"), text("scenario.end"), list("scenario.set")
 	r.Pace, r.Record, r.Balance, r.Regions = text("run.pace"), text("run.record"), text("run.balance"), number("regions")
+	r.Sync, _ = k8s.Get(values, "run.sync").(string)
 	d.Spec.Vary, d.Replications.N, d.Yes = list("sweep.vary"), number("sweep.replications"), text("sweep.allowManyPoints") == "true"
 }
 

@@ -47,7 +47,7 @@
   {{- include "simnode.flags" (dict "job" (include "simnode.scenario" .)) }}
   {{- include "simnode.jobFlags" . }}
   {{- with .Values.run }}
-    {{- include "simnode.flags" (dict "pace" .pace "record" .record "balance" .balance "keep" .keep "keep-every" .keepEvery) }}
+    {{- include "simnode.flags" (dict "pace" .pace "record" .record "balance" .balance "sync" .sync "keep" .keep "keep-every" .keepEvery) }}
     {{- include "simnode.flags" (dict "checkpoint-every" .checkpointEvery "checkpoint-every-sim" .checkpointEverySim "mtbf" .mtbf "rank-wait" .rankWait) }}
   {{- end }}
 - --expect={{ int .Values.ranks }}

@@ -6,7 +6,7 @@ workers: 8
 regions: 1024
 graceSeconds: 100
 scenario: {packed: "KLUv\n/QRg\n", name: town, seed: "18446744073709551615", end: 6 h}
-run: {pace: 0.5, record: raw, balance: every=30s, checkpointEvery: 1m, checkpointEverySim: 1 h, keep: 5, keepEvery: 1000000}
+run: {pace: 0.5, record: raw, balance: every=30s, sync: conservative, checkpointEvery: 1m, checkpointEverySim: 1 h, keep: 5, keepEvery: 1000000}
 job: {suspend: true, backoffLimitPerIndex: 0, activeDeadlineSeconds: 1000000, ttlSecondsAfterFinished: 0}
 storage: {existingClaim: shared, path: team/town}
 security: {extraNames: [sim.example.org]}
