@@ -25,6 +25,7 @@ var ErrSampleTooShort = errors.New("the first instant of simulated time has not 
 type Sampler struct {
 	stepper *Stepper
 	r       *region
+	engine  probingEngine
 	// prog is the program with the kinds and weights of its entities, but without their states.
 	prog sim.Program
 	// starts is the number of start events.
@@ -62,6 +63,7 @@ func NewSampler(ctx context.Context, p *sim.Program, o Options) (*Sampler, error
 		return nil, err
 	}
 	s.r = s.stepper.r
+	s.noteEffects()
 	s.plain = s.r.kinds
 	s.probing = withHandlers(s.plain, s.probed)
 	s.r.load.countWindows(max(p.Limits.Lookahead, 1))
@@ -170,6 +172,9 @@ func (s *Sampler) runPeriod(ctx context.Context, until sim.Time, bound func() si
 		To: min(r.next(), until, s.sample.End), Handlers: alone - recording, Recording: recording,
 		Events: r.events - events, Publications: s.publications() - sent, Observations: s.sink.observations, Rows: s.sink.rows,
 		Windows: float64(max(r.load.windows-windows, min(r.events-events, 1))), Entities: r.ents.len(), Probes: len(s.open),
+	}
+	for _, probe := range s.open {
+		p.StateBytes += float64(s.plain[probe.to.kind].store.Size()) / float64(p.Probes)
 	}
 	if r.view != nil {
 		p.Published = r.view.count

@@ -16,6 +16,7 @@ import (
 	"github.com/simnode/simnode/internal/base/cputime"
 	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/internal/sizing/forecast"
+	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
@@ -61,6 +62,7 @@ Exit codes: 0 done, 1 the model failed, 2 bad usage or scenario, 130 interrupted
 	flags.Var(&f.regions, "regions", "number of regions (default: as in run)")
 	f.AddOverrides(flags)
 	f.addRecord(cmd, "override the scenario's recording level")
+	f.sync.add(flags, "the faster in each layout")
 	flags.BoolVar(&f.quiet, "no-progress", false, "do not show progress")
 	cmd.RunE = e.WrapRun(func(cmd *cobra.Command, args []string) error {
 		f.File = e.Locate(args[0])
@@ -137,7 +139,11 @@ func (e *Env) plan(ctx context.Context, f planFlags) (*planJSON, error) {
 	r.memory.Peak = uint64(summary.PeakRSS())
 	r.layouts = layoutsOf(r.plan, most, workers)
 	for _, l := range r.layouts {
-		if err := sampler.Divide(ctx, l); err != nil {
+		err := sampler.Divide(ctx, l)
+		if other, ok := speculating(r.plan, l); err == nil && ok && other != l {
+			err = sampler.Divide(ctx, other)
+		}
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -206,4 +212,17 @@ func layoutsOf(p *session.Plan, most, workers int) []forecast.Layout {
 		layouts = append(layouts, forecast.Layout{Nodes: nodes, Workers: min(workers, (regions+nodes-1)/nodes), Regions: regions})
 	}
 	return layouts
+}
+
+// speculatingNodes is the number of nodes up to which a job chooses to speculate.
+const speculatingNodes = 16
+
+// speculating returns the layout that a run has instead of l if it speculates, and whether it may.
+func speculating(p *session.Plan, l forecast.Layout) (forecast.Layout, bool) {
+	if l.Nodes == 1 && p.Spec.Regions == 0 {
+		l.Regions = min(l.Regions, max(l.Workers, len(p.Program.Apart)+1))
+	}
+	sync, _ := lbts.ParseSync(p.Spec.Sync) // Plan.Check has accepted it
+	chosen := sync == lbts.Auto && p.Program.Steps.Every == 0 && l.Nodes <= speculatingNodes
+	return l, (chosen || sync == lbts.Speculative) && l.Regions > 1 && (l.Nodes == 1 || p.Pace == 0)
 }

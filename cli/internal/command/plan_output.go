@@ -12,6 +12,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/bytesize"
 	"github.com/simnode/simnode/internal/sizing/forecast"
+	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 )
@@ -49,6 +50,10 @@ type layoutJSON struct {
 	// Memory is that of one node, or 0 if it is unknown.
 	Memory uint64        `json:"memory_bytes"`
 	Time   forecast.Time `json:"time"`
+	// Sync is empty in one region, and without a sample.
+	Sync string `json:"sync,omitempty"`
+	// EventsPerRound is 0 unless the regions speculate.
+	EventsPerRound float64 `json:"events_per_round,omitempty"`
 }
 
 func (r *sampledRun) describe(costs forecast.Costs) *planJSON {
@@ -68,6 +73,17 @@ func (r *sampledRun) describe(costs forecast.Costs) *planJSON {
 		row := layoutJSON{Nodes: l.Nodes, Workers: l.Workers, Regions: l.Regions, Time: s.Time(l, costs)}
 		if i > 0 && l.Nodes == 1 && r.plan.Spec.Regions == 0 && row.Time.Total() > p.Layouts[0].Time.Total() {
 			l, row.Regions, row.Time = r.layouts[0], 1, p.Layouts[0].Time // the run would choose one region
+		}
+		if l.Regions > 1 {
+			row.Sync = lbts.Conservative.String()
+		}
+		if other, ok := speculating(r.plan, r.layouts[i]); ok {
+			t, name := s.SpeculativeTime(other, costs), lbts.Speculative.String()
+			// Fewer regions alone are no reason to speculate.
+			if t.Total() < min(row.Time.Total(), s.Time(other, costs).Total()) || r.plan.Spec.Sync == name {
+				l, row.Regions, row.Time = other, other.Regions, t
+				row.Sync, row.EventsPerRound = name, math.Round(s.EventsPerRound(l))
+			}
 		}
 		if pace := r.plan.Pace; pace > 0 {
 			row.Time.Waiting += max(s.End.Seconds()/pace-row.Time.Total(), 0)
@@ -118,6 +134,9 @@ func (r *sampledRun) assumptions() (list []string) {
 	if r.plan.Pace > 0 {
 		add("The run keeps to its pace of %g; use --pace none to see how fast it could be.", r.plan.Pace)
 	}
+	if r.plan.Spec.Sync == lbts.Speculative.String() {
+		add("--sync speculative is not used in one region, nor on nodes at a pace.")
+	}
 	if len(r.layouts) > 1 {
 		add("Each worker has a processor to itself, as fast as the one here. Checkpoints and results take no time.")
 	}
@@ -129,6 +148,9 @@ func (p *planJSON) advice() string {
 	last := p.Layouts[len(p.Layouts)-1]
 	best := slices.MinFunc(p.Layouts, func(a, b layoutJSON) int { return cmp.Compare(a.Wall, b.Wall) })
 	text := "Use " + chosen.name() + "."
+	if chosen.EventsPerRound > 0 {
+		text += fmt.Sprintf(" With --sync speculative, a round holds about %s.", Counted(int(chosen.EventsPerRound), "event"))
+	}
 	switch {
 	case p.Lookahead == 0:
 		return text + " A model with lookahead 0 runs in one region only."
@@ -199,7 +221,7 @@ func (p *planJSON) print(w io.Writer) error {
 		fmt.Fprintf(&b, "%-10s %s\n", fact[0], summary.OneLine(fact[1]))
 	}
 	table := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "\nNODES\tWORKERS EACH\tTIME\tMEMORY EACH\tMOSTLY")
+	fmt.Fprintln(table, "\nNODES\tWORKERS EACH\tTIME\tMEMORY EACH\tSYNC\tMOSTLY")
 	for _, l := range p.Layouts {
 		wall, memory := "unknown", "unknown"
 		if p.run.sample != nil {
@@ -208,7 +230,7 @@ func (p *planJSON) print(w io.Writer) error {
 		if l.Memory > 0 {
 			memory = bytesize.Format(l.Memory)
 		}
-		fmt.Fprintf(table, "%d\t%d\t%s\t%s\t%s\n", l.Nodes, l.Workers, wall, memory, l.mostly())
+		fmt.Fprintf(table, "%d\t%d\t%s\t%s\t%s\t%s\n", l.Nodes, l.Workers, wall, memory, cmp.Or(l.Sync, "-"), l.mostly())
 	}
 	_ = table.Flush() // Writing to a buffer cannot fail.
 	fmt.Fprintf(&b, "\n%s\n", p.Advice)

@@ -122,3 +122,14 @@ func TestSummaryNamesTheNodeThatOthersWaitFor(t *testing.T) {
 		t.Errorf("limit %+v", s.Limit)
 	}
 }
+
+func TestPlanSpeculatesWhereALookaheadHoldsFewEvents(t *testing.T) {
+	for flags, want := range map[string]string{
+		"": "speculative", "--sync conservative": "conservative", "--pace 1": "conservative", "--set params.lookahead=0.9s": "conservative",
+	} {
+		p := planOf(t, strings.Fields("phold --end 3s --sample 1h --workers 2 --nodes 2 --latency 1s --set params.lookahead=1us "+flags)...)
+		if l := p.Layouts[2]; p.Layouts[0].Sync != "" || l.Sync != want || (l.EventsPerRound > 10) != (want == "speculative") {
+			t.Errorf("%q: %+v", flags, p.Layouts)
+		}
+	}
+}

@@ -19,6 +19,12 @@ type Costs struct {
 	Report time.Duration
 	// Meeting is what the workers of one process lose by waiting for each other in a lookahead.
 	Meeting time.Duration
+	// Round is what they lose in a round of speculation.
+	Round time.Duration
+	// Log is the time to log an event so that it can be undone, besides Copy.
+	Log time.Duration
+	// Copy is the time to copy 1,000 bytes of state.
+	Copy time.Duration
 	// Item is the time to encode, carry and decode one event, publication or observation.
 	Item time.Duration
 	// Ghost is the time to apply one publication to a ghost.
@@ -38,7 +44,7 @@ func Usual(latency time.Duration) Costs {
 	return Costs{
 		Latency: latency, Message: 140 * time.Microsecond, Report: 10 * time.Microsecond, Meeting: 8 * time.Microsecond,
 		Item: 400 * time.Nanosecond, Ghost: 250 * time.Nanosecond, Survey: 250 * time.Nanosecond, Row: 600 * time.Nanosecond,
-		Crowding: 0.2,
+		Crowding: 0.2, Round: 3 * time.Microsecond, Log: 40 * time.Nanosecond, Copy: 100 * time.Nanosecond,
 	}
 }
 
@@ -51,10 +57,10 @@ const (
 )
 
 // exchange returns the seconds for which nodes wait in each lookahead: for their neighbours'
-// promises, or else for a report to the coordinator and its grant.
-func (c Costs) exchange(nodes int) float64 {
+// promises, or else for a report to the coordinator and its grant, as in each round.
+func (c Costs) exchange(nodes int, speculative bool) float64 {
 	messages := time.Duration(2)
-	if nodes <= promisingNodes {
+	if nodes <= promisingNodes && !speculative {
 		messages = 1
 	}
 	return (messages*c.oneWay() + time.Duration(nodes)*c.Report).Seconds()
@@ -100,9 +106,15 @@ func (t Time) Total() (sum float64) {
 }
 
 // Time returns the expected time of the whole run, if each worker has a processor to itself.
-func (s *Sample) Time(l Layout, c Costs) (all Time) {
+func (s *Sample) Time(l Layout, c Costs) Time { return s.time(l, c, false) }
+
+// SpeculativeTime is Time for regions that speculate. Imbalance includes what is undone, since a
+// region runs too far only while it would otherwise wait.
+func (s *Sample) SpeculativeTime(l Layout, c Costs) Time { return s.time(l, c, true) }
+
+func (s *Sample) time(l Layout, c Costs, speculative bool) (all Time) {
 	for i, weight := range s.weights() {
-		t := s.Periods[i].time(l, c)
+		t := s.Periods[i].time(l, c, speculative)
 		for k, term := range t.Terms() {
 			*all.Terms()[k].Seconds += fp.Unfused(weight * *term.Seconds)
 		}
@@ -111,7 +123,7 @@ func (s *Sample) Time(l Layout, c Costs) (all Time) {
 }
 
 // time is the cost model: the wall time of one period in a layout.
-func (p *Period) time(l Layout, c Costs) (t Time) {
+func (p *Period) time(l Layout, c Costs, speculative bool) (t Time) {
 	d, workers := p.Divisions[l], float64(l.parallel())
 	events, publications := float64(p.Events), float64(p.Publications)
 	each := func(n float64, cost time.Duration) float64 { return fp.Unfused(n * cost.Seconds()) }
@@ -120,17 +132,21 @@ func (p *Period) time(l Layout, c Costs) (t Time) {
 	if l.Regions > 1 {
 		handlers += fp.Unfused(c.Crowding * handlers)
 	}
+	windows, meeting := p.windows(d), c.Meeting
+	if speculative {
+		handlers += each(events, c.Log) + each(events*p.StateBytes/1000, c.Copy)
+		// Rounds that are hardly longer than a lookahead save nothing.
+		if rounds := p.rounds(d); 2*rounds <= windows {
+			windows, meeting = rounds, c.Round
+		}
+	}
 	t.Handlers = handlers / workers
 	t.Ghosts = each(publications*d.Ghosts, c.Ghost) / workers
-	windows := p.Windows
-	if d.Lookahead > 0 && p.To > p.From {
-		windows = min(windows, p.seconds()/d.Lookahead.Seconds())
-	}
 	if workers > 1 {
 		// The probes of an even load also seem uneven, by chance.
 		uneven := max(d.Busiest-busiest(float64(p.Probes), workers), 0)
 		t.Imbalance = (min(busiest(events/windows, workers)+uneven, 1) - 1/workers) * handlers
-		t.Waiting = each(windows, c.Meeting)
+		t.Waiting = each(windows, meeting)
 	}
 	cuts := 0.0
 	if l.Regions > 1 && d.CutEvery > 0 && d.CutEvery != sim.Forever {
@@ -139,7 +155,7 @@ func (p *Period) time(l Layout, c Costs) (t Time) {
 	}
 	recording := p.Recording.Seconds() + each(float64(p.Rows), c.Row)
 	if l.Nodes > 1 {
-		t.Waiting = windows * c.exchange(l.Nodes)
+		t.Waiting = windows * c.exchange(l.Nodes, speculative)
 		t.Messages = each(fp.Unfused(events*d.RemoteEvents)+fp.Unfused(publications*d.RemoteGhosts), c.Item) / workers
 		t.Cuts += each(cuts, cutMessages*c.oneWay())
 		recording += each(float64(p.Observations), c.Item)

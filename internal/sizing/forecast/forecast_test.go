@@ -72,7 +72,7 @@ func TestEachCostGoesIntoItsTerm(t *testing.T) {
 		{Costs{Row: us / 2}, Time{Recording: 4}},
 		{Costs{Crowding: 0.2}, Time{Handlers: 2.5}},
 	} {
-		got := p.time(l, c.costs)
+		got := p.time(l, c.costs, false)
 		c.want.Handlers, c.want.Imbalance = c.want.Handlers+12.5, got.Imbalance
 		for i, term := range got.Terms() {
 			if !near(*term.Seconds, *c.want.Terms()[i].Seconds, 1e-9) || got.Imbalance > 0.1 {
@@ -81,7 +81,7 @@ func TestEachCostGoesIntoItsTerm(t *testing.T) {
 			}
 		}
 	}
-	if got := p.time(l, Costs{Row: 10 * us}).Total(); !near(got, 160, 1e-9) {
+	if got := p.time(l, Costs{Row: 10 * us}, false).Total(); !near(got, 160, 1e-9) {
 		t.Errorf("%v s, although the recorder takes 160", got)
 	}
 }
@@ -91,7 +91,7 @@ func TestWorkThatCannotBeDividedGainsNothing(t *testing.T) {
 	sparse, lopsided := period(0, 1e6, 1), period(0, 1, 1e6)
 	lopsided.Probes, lopsided.Divisions = 1e6, map[Layout]Division{l: {Busiest: 1}}
 	for _, p := range []Period{sparse, lopsided} {
-		if got := p.time(l, Costs{}).Total(); !near(got, 1, 0.01) {
+		if got := p.time(l, Costs{}, false).Total(); !near(got, 1, 0.01) {
 			t.Errorf("%v s for 1 s of %+v", got, p)
 		}
 	}
@@ -99,9 +99,9 @@ func TestWorkThatCannotBeDividedGainsNothing(t *testing.T) {
 
 func TestALongerLookaheadBetweenRegionsSavesExchanges(t *testing.T) {
 	l, p := Layout{Nodes: 2, Workers: 1, Regions: 4}, period(0, 100, 1000)
-	usual := p.time(l, Usual(0)).Waiting
+	usual := p.time(l, Usual(0), false).Waiting
 	p.Divisions = map[Layout]Division{l: {Lookahead: 10 * sim.Second}}
-	if got := p.time(l, Usual(0)).Waiting; !near(got, usual/10, 1e-9) {
+	if got := p.time(l, Usual(0), false).Waiting; !near(got, usual/10, 1e-9) {
 		t.Errorf("waiting %v s, want a tenth of %v", got, usual)
 	}
 }
@@ -147,6 +147,21 @@ func TestTheSmallestLayoutNearTheBestIsRecommended(t *testing.T) {
 	for want, times := range [][]float64{{8, 4, 2, 1}, {1000, 600, 450, 500}, {1000, 500, 250, 240}, {1000, 500, 250, 125}} {
 		if got := Recommend(times); got != want {
 			t.Errorf("%v: layout %d, want %d", times, got, want)
+		}
+	}
+}
+
+func TestARoundLastsUntilTheFirstCrossingArrives(t *testing.T) {
+	l := Layout{Nodes: 1, Workers: 2, Regions: 2}
+	for delay, want := range map[sim.Duration]float64{0: 10, sim.Millisecond: 110} {
+		d := Division{Lookahead: 1}
+		for range 100 {
+			d.RoundEnds = append(d.RoundEnds, delay)
+		}
+		s := Sample{End: second(1), Periods: []Period{{To: second(1), Events: 1e5, Windows: 1e5, Probes: 1000, Divisions: map[Layout]Division{l: d}}}}
+		per, waiting := s.EventsPerRound(l), s.SpeculativeTime(l, Usual(0)).Waiting
+		if !near(per, want, 0.01) || !near(waiting, 1e5/want*3e-6, 0.01) {
+			t.Errorf("every tenth event crosses after %v: %v events per round, %v s of waiting", delay, per, waiting)
 		}
 	}
 }

@@ -47,6 +47,8 @@ type Period struct {
 	Entities, Published int
 	// Probes is the number of events from which the divisions were computed.
 	Probes int
+	// StateBytes is the mean size of the state of their receivers, without slices.
+	StateBytes float64
 	// Divisions says how the work divides in each layout.
 	Divisions map[Layout]Division
 }
@@ -68,6 +70,9 @@ type Division struct {
 	CutEvery sim.Duration
 	// Locating is the time to find the regions that need an entity, which depends on the space.
 	Locating time.Duration
+	// RoundEnds says how long after its event each probe would end a round of speculating regions,
+	// in rising order. It omits the probes that would not.
+	RoundEnds []sim.Duration
 }
 
 // Reached returns the end of the last period.
