@@ -36,7 +36,7 @@ func sectionKeys() []key {
 	return append(libraryKeys(),
 		key{"platforms", "the platforms at the start: a list of entries", nil},
 		key{"results", "further results by name: expressions of params, end, and the series that rules write", mappingOf(single())},
-		key{"lookahead", "how late platforms see and affect each other; by default 100 ms, or less if a part needs that", single()})
+		key{"lookahead", "how late platforms see and affect each other; by default 100 ms, or less if a part needs that. If it is given, radios may be faster", single()})
 }
 
 // publicKeys are those that both templates and entries of platforms have.

@@ -31,6 +31,20 @@ func (d derived) text(unit string) string {
 	return fmt.Sprintf("%.6g %s, set by %s", d.value, unit, d.by)
 }
 
+// leastDelay is the shortest of some delays, with the part that has it. It is zero if there is none.
+type leastDelay struct {
+	value sim.Duration
+	by    string
+}
+
+func (l *leastDelay) lower(d sim.Duration, by string) {
+	if d > 0 && (l.value == 0 || d < l.value) {
+		*l = leastDelay{d, by}
+	}
+}
+
+func (l leastDelay) isBelow(d sim.Duration) bool { return l.value > 0 && l.value < d }
+
 // Moves declares the highest speed at which the part moves its platform, in m/s.
 func (s *Slot) Moves(speed float64) {
 	s.template.moves = true
@@ -55,13 +69,17 @@ func (s *Slot) Spawns(radius float64) {
 // Delays declares that the part needs a lookahead of at most d, which must be above 0: it sends
 // events with that delay, or needs the answer to a claim within twice that.
 func (s *Slot) Delays(d sim.Duration) {
-	if w := s.world; d > 0 && (w.delayBy == "" || d < w.delay) {
-		w.delay, w.delayBy = d, s.at.Path()
-	}
+	s.world.allowed.lower(d, s.at.Path())
+	s.Transmits(d)
 }
 
-// Lookahead returns the least delay of an effect on another platform. It is known once the run has
-// started.
+// Transmits declares that the part sends events with a delay of d or more, which must be above 0.
+// Unlike Delays it lets the scenario set a longer lookahead, so its events may arrive before their
+// sender can be seen.
+func (s *Slot) Transmits(d sim.Duration) { s.world.fastest.lower(d, s.at.Path()) }
+
+// Lookahead returns how late platforms see each other. It is also the least delay of an effect on
+// another platform, but see Slot.Transmits. It is known once the run has started.
 func (w *World) Lookahead() sim.Duration { return w.lookahead }
 
 // farthest returns the longest range that a space allows or needs.
@@ -81,22 +99,29 @@ func farthest(space sim.Space) float64 {
 
 func (w *World) deriveLookahead() {
 	by := "default"
-	if w.lookahead = defaultLookahead; w.delayBy != "" && w.delay < defaultLookahead {
-		w.lookahead, by = w.delay, w.delayBy
+	if w.lookahead = defaultLookahead; w.fastest.isBelow(defaultLookahead) {
+		w.lookahead, by = w.fastest.value, w.fastest.by
+		longest := w.allowed
+		if longest.lower(defaultLookahead, ""); longest.value > w.lookahead {
+			by += fmt.Sprintf("; with \"lookahead: %v\" only messages are that fast, which runs better in parallel", longest.value)
+		}
 	}
 	if node := w.doc.Section("lookahead"); node.Exists() {
 		if e := w.fixed(node, script.Want{Type: secondsType()}); e.OK() {
 			switch d := sim.FromSeconds(e.Number(nil)); {
 			case d <= 0 || d > 365*24*sim.Hour:
 				node.Errorf("expected 1 ns to a year", "%v is out of range", d)
-			case w.delayBy != "" && d > w.delay:
-				node.Errorf("shorten it, or make that part slower", "%v is more than the %v that %s allows", d, w.delay, w.delayBy)
+			case w.allowed.isBelow(d):
+				node.Errorf("shorten it, or make that part slower", "%v is more than the %v that %s allows", d, w.allowed.value, w.allowed.by)
 			default:
 				w.lookahead, by = d, "the key lookahead"
 			}
 		}
 	}
 	w.doc.Note("lookahead: %v, set by %s", w.lookahead, by)
+	if w.fastest.lower(w.lookahead, by); w.fastest.isBelow(w.lookahead) {
+		w.doc.Note("fastest message: %v, set by %s", w.fastest.value, w.fastest.by)
+	}
 }
 
 // setLimits derives the limits of the engine from the parts and rules.
@@ -106,6 +131,12 @@ func (w *World) setLimits() {
 	// The margin allows for rounding. A speed of 0 would tell the engine that positions may jump.
 	const margin, leastSpeed = 1 + 1e-6, 1e-6
 	limits := sim.Limits{Lookahead: w.lookahead, Speed: max(w.speed.value*margin, leastSpeed), SpawnRadius: w.spawnRadius.value * margin}
+	if w.fastest.isBelow(w.lookahead) {
+		limits.Lookahead, limits.Visibility = w.fastest.value, w.lookahead
+		for _, claim := range w.claims {
+			claim.SetDelay(w.lookahead)
+		}
+	}
 	if w.speed.by != "" {
 		w.doc.Note("speed: %s", w.speed.text("m/s"))
 	}

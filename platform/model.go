@@ -69,9 +69,11 @@ type World struct {
 
 	lookahead          sim.Duration
 	speed, spawnRadius derived
-	// delay is the longest lookahead that the parts allow, if delayBy names one.
-	delay   sim.Duration
-	delayBy string
+	// allowed is the longest lookahead that the parts allow.
+	allowed leastDelay
+	// fastest is the least delay of any event for another platform: the lookahead of the engine.
+	fastest leastDelay
+	claims  []*sim.Claim
 
 	public           sim.Public[public]
 	started, removed Signal[sim.None]

@@ -8,7 +8,7 @@ import (
 )
 
 // Roll lists the platforms of one template, wherever they are, and needs no range. Those of the
-// scenario are on it from time 0, and a spawned one a lookahead after its start.
+// scenario are on it from time 0, and a spawned one at most a lookahead after its start.
 type Roll struct{ group *sim.Group }
 
 // Roll returns the roll of the slot's template.

@@ -120,8 +120,9 @@ func (s *scope) setRelation(c *script.Call) *script.Expr {
 		}
 		if p.Relation(change.Toward) != change.Relation {
 			total.Add(p.context, float64(4*(total.Read(p.context).Count+1)+int64(change.Relation)))
-			sides.changed.Broadcast(p.context, sides.listeners, w.lookahead, change)
-			sides.changed.Schedule(p.context, w.lookahead, change)
+			// The news must arrive just when the total shows the change.
+			sides.changed.Broadcast(p.context, sides.listeners, w.fastest.value, change)
+			sides.changed.Schedule(p.context, w.fastest.value, change)
 		}
 	})
 }

@@ -317,6 +317,7 @@ func OnCutOff[O any](s *Slot, a sim.Agent[O], idle O, f func(p *Platform, asked 
 // make it, and can be its target; see sim.OnClaim and sim.OnAnswer.
 func DefineClaim(s *Slot, name string, decide func(target *Platform) bool, answer func(p *Platform, a sim.Answer)) *sim.Claim {
 	claim := sim.DefineClaim(s.world.builder, name)
+	s.world.claims = append(s.world.claims, claim)
 	s.world.handlers = append(s.world.handlers, func(t *template) {
 		sim.OnClaim(t.kind, claim, func(c *sim.Context, state *core) bool {
 			if state.Absent {

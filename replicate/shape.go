@@ -28,6 +28,8 @@ func shapeOf(p *sim.Program) shape {
 	return s
 }
 
+func (s shape) visibility() sim.Duration { return max(s.limits.Visibility, s.limits.Lookahead) }
+
 // admits returns an error if a run with shape s cannot continue with shape now.
 func (s shape) admits(now shape) error {
 	changed := func(what string, was, now any) error {
@@ -48,6 +50,8 @@ func (s shape) admits(now shape) error {
 		return changed("the space", s.space, now.space)
 	case s.limits.Lookahead != now.limits.Lookahead:
 		return changed("the lookahead", s.limits.Lookahead, now.limits.Lookahead)
+	case s.visibility() != now.visibility():
+		return changed("the delay of visibility", s.visibility(), now.visibility())
 	// Motions under way could exceed a lower speed limit.
 	case speed > 0 && (s.limits.Speed == 0 || speed < s.limits.Speed):
 		return changed("the speed limit in m/s", s.limits.Speed, speed)

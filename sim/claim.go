@@ -152,6 +152,9 @@ type Claim struct {
 	answering
 	// claimed is the event at the target, and granted the one that tells the winner.
 	claimed, granted uint16
+	b                *Builder
+	// delay is that of SetDelay, or 0.
+	delay Duration
 }
 
 // claimant is the payload of the events of a Claim.
@@ -162,7 +165,7 @@ type claimant struct {
 
 // DefineClaim declares a type of claim on entities.
 func DefineClaim(b *Builder, name string) *Claim {
-	cl := &Claim{answering: newAnswering(b, name)}
+	cl := &Claim{answering: newAnswering(b, name), b: b}
 	cl.decide = func(c *Context, _ Cell, ticket uint64) bool { return c.shared.isMarked(ticket, c.now) }
 	cl.claimed = defineEvent[claimant](b, name, claimClass)
 	cl.granted = defineEvent[claimant](b, name+"-granted", System)
@@ -173,13 +176,30 @@ func DefineClaim(b *Builder, name string) *Claim {
 	return cl
 }
 
+// SetDelay makes the claim and its answer each take d instead of one lookahead, if that is longer.
+// It is for the setup of a model without steps.
+func (cl *Claim) SetDelay(d Duration) {
+	b := cl.b
+	name := b.prog.Events[cl.claimed].Name
+	if b.done {
+		panic(breach("claim %s: SetDelay may only be called in setup", name))
+	}
+	cl.delay = d
+	b.later = append(b.later, func() {
+		if d < 0 || b.prog.Steps.Every > 0 {
+			b.faultf("claim %s cannot have a delay of %v: that must be 0 or more, and needs a model without steps", name, d)
+		}
+	})
+}
+
 // On claims an entity. The claim reaches it after one lookahead, and the answer comes after two.
 // The claim is lost if the entity is gone by then, refuses it, or has granted another.
 func (cl *Claim) On(c *Context, target EntityID) {
 	s := c.shared
-	ticket := cl.await(c, s.lookahead.Mul(2), request{Target: target}, open)
+	delay := max(s.lookahead, cl.delay)
+	ticket := cl.await(c, delay.Mul(2), request{Target: target}, open)
 	lot := lots.Draw(s.prog.LotSeed(c.now), uint64(c.self))
-	c.post(target, s.lookahead, MakeKey(claimClass, EntityID(lot)), cl.claimed, Body{A: uint64(c.self), B: ticket})
+	c.post(target, delay, MakeKey(claimClass, EntityID(lot)), cl.claimed, Body{A: uint64(c.self), B: ticket})
 }
 
 // OnClaim sets how entities of kind k decide on a claim. The claims of one time come in an order
@@ -191,11 +211,12 @@ func OnClaim[S any](k Kind[S], cl *Claim, h func(c *Context, s *S) bool) {
 		if s.isMarked(taken, c.now) || !h(c, (*S)(state)) {
 			return
 		}
-		if s.mark(taken, c.now); s.lookahead == 0 {
+		delay := max(s.lookahead, cl.delay)
+		if s.mark(taken, c.now); delay == 0 {
 			s.mark(m.Body.B, c.now) // the claimant is in this region
 			return
 		}
-		c.post(EntityID(m.Body.A), s.lookahead, MakeKey(System, c.self), cl.granted, Body{A: uint64(c.self), B: m.Body.B})
+		c.post(EntityID(m.Body.A), delay, MakeKey(System, c.self), cl.granted, Body{A: uint64(c.self), B: m.Body.B})
 	})
 }
 

@@ -94,6 +94,8 @@ func (c *Context) Cancel(r Ref) bool { return c.eng.Cancel(r) }
 //
 // A publication replaces the one before it as a whole, so the entity has no attributes after this
 // one. To keep them, use Public.Publish every time.
+//
+// Limits.Visibility, if declared, replaces the lookahead here and in Hide, Remove and Seen.
 func (c *Context) Publish(m Motion) {
 	c.public = 0
 	c.eng.Publish(m, Body{})

@@ -103,6 +103,10 @@ func TestBadUseOfGroupsPayloadsAndLimitsIsNamed(t *testing.T) {
 		"range -1 m of kind body":       func(_ *sim.Builder, k sim.Kind[body]) { k.SetRange(-1) },
 		"spawn radius 2 m needs a":      func(b *sim.Builder, _ sim.Kind[body]) { b.SetLimits(sim.Limits{SpawnRadius: 2}) },
 		"distant sends needs LocalSend": func(b *sim.Builder, _ sim.Kind[body]) { b.SetLimits(sim.Limits{Distant: 2}) },
+		"-1ns of visibility must be":    func(b *sim.Builder, _ sim.Kind[body]) { b.SetLimits(sim.Limits{Visibility: -1}) },
+		"2ns of visibility must be":     func(b *sim.Builder, _ sim.Kind[body]) { b.SetLimits(sim.Limits{Lookahead: 3, Visibility: 2}) },
+		"cannot be used with steps":     func(b *sim.Builder, _ sim.Kind[body]) { b.SetLimits(sim.Limits{Visibility: 2}) },
+		"eat cannot have a delay":       func(b *sim.Builder, _ sim.Kind[body]) { sim.DefineClaim(b, "eat").SetDelay(2) },
 		"at least the lookahead of 3": func(b *sim.Builder, _ sim.Kind[body]) {
 			b.SetLimits(sim.Limits{Lookahead: 3, Distant: 2, LocalSends: true})
 		},

@@ -117,6 +117,7 @@ type Limits struct {
 	// Visibility, if not 0, is the delay after which a publication becomes visible, instead of
 	// Lookahead. It must be at least that. A model with fast messages runs better in parallel if its
 	// entities may see each other later.
+	// It needs a space and no steps. Grids, fields, groups, totals and claims keep the Lookahead.
 	Visibility Duration
 }
 
@@ -253,6 +254,9 @@ func (b *Builder) SetLimits(l Limits) {
 		b.errorf("the delay %v of distant sends needs LocalSends: without it, any send may go anywhere", l.Distant)
 	case l.Distant != 0 && l.Distant < l.Lookahead:
 		b.errorf("the delay %v of distant sends must be at least the lookahead of %v", l.Distant, l.Lookahead)
+	}
+	if l.Visibility != 0 && l.Visibility < max(l.Lookahead, 0) {
+		b.errorf("the delay %v of visibility must be at least the lookahead of %v, or 0 to be the same", l.Visibility, l.Lookahead)
 	}
 	b.prog.Limits = l
 }
@@ -393,6 +397,12 @@ func (b *Builder) check() {
 		b.errs = append(b.errs, BadParam("end", "missing: set an end time, such as \"1 d\""))
 	case p.End < 0:
 		b.errs = append(b.errs, BadParam("end", "%v is before the start: use 0 or later", p.End))
+	}
+	switch v := p.Limits.Visibility; {
+	case v > 0 && p.Steps.Every > 0:
+		b.errorf("the delay %v of visibility cannot be used with steps, where each phase sees what the last has published: omit it", v)
+	case v > 0 && p.Space.Kind == NoSpace:
+		b.errorf("the delay %v of visibility needs a space, since only publications have it: call SetSpace, or omit it", v)
 	}
 	if len(p.EntityKind) == 0 {
 		b.errorf("model %s has no entities", p.Model.Name)

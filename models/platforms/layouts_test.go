@@ -14,6 +14,7 @@ import (
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/internal/recovery/compare"
 	"github.com/simnode/simnode/internal/rules/platformtest"
+	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/models/platforms"
 	"github.com/simnode/simnode/node"
@@ -191,7 +192,7 @@ func compareLayouts(t *testing.T, r *rand.Rand, c *platformtest.Case) {
 		if got != want {
 			sameFiles := got.files == want.files
 			got.files, want.files = "", ""
-			t.Errorf("%s in %d regions, balancing %v; the same files: %v\n%+v\nin one region:\n%+v", what, o.Regions, o.Balance.Mode, sameFiles, got, want)
+			t.Errorf("%s in %d regions, %v, balancing %v; the same files: %v\n%+v\nin one region:\n%+v", what, o.Regions, o.Sync, o.Balance.Mode, sameFiles, got, want)
 		}
 	}
 	want := answerIn(t, c.Load().Program, node.Options{})
@@ -199,11 +200,13 @@ func compareLayouts(t *testing.T, r *rand.Rand, c *platformtest.Case) {
 		t.Errorf("only the rule at 70 s is meant to fail: %s", want.failure)
 	}
 	o := randomLayout(r, nil)
+	o.Sync = lbts.Speculative
 	same("a run", o, answerIn(t, c.Load().Program, o), want)
 
 	image := watchedUntil(t, c.Load().Program, sim.Time(1+r.Int64N(int64(65*sim.Second))))
 	// The recorder starts anew, so that only the digest and a failure can be compared.
 	o = randomLayout(r, image.Restore())
+	o.Sync = lbts.Sync(r.IntN(3))
 	got := answerIn(t, c.Load().Program, o)
 	got.results, got.files = want.results, want.files
 	same("a resume", o, got, want)

@@ -82,7 +82,7 @@ func radioPart() platform.Part {
 			"An unlimited range ignores terrain. A radio that is not working neither sends nor receives. " +
 			"Each radio takes a message once, however many relays pass it on. " +
 			"A platform can be reached from a lookahead after it is spawned. At the start of the run, a radio with a range " +
-			"waits a lookahead for the others to be visible, so its messages arrive no sooner than after two; " +
+			"waits a lookahead for the others to be visible, so its messages arrive no sooner than after two, or after one and its least delay if that is shorter; " +
 			"they are dropped if its platform is removed meanwhile. Where there are relays, delays also need a greatest value.",
 		Example: "{is: radio, range: horizon, delay: 2 s, loss: 0.05}",
 	}, installRadio)
@@ -178,7 +178,7 @@ func (r *radio) transmit(p *platform.Platform, k packet) {
 
 // spread sends a packet to all that receive it, with a delay that counts from a time.
 func (r *radio) spread(p *platform.Platform, k packet, since sim.Time) {
-	delay := max(r.set.Delay.Duration(p)-p.Now().Sub(since), p.World().Lookahead())
+	delay := max(r.set.Delay.Duration(p)-p.Now().Sub(since), min(p.World().Lookahead(), r.leastDelay))
 	if p.Now().Add(delay) == sim.Never {
 		return
 	}

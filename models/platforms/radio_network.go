@@ -22,6 +22,8 @@ type radioReach struct {
 	audiences []radioAudience
 	// floodLasts is the longest that its messages can be relayed for, or 0 without relays.
 	floodLasts sim.Duration
+	// leastDelay may be shorter than the lookahead.
+	leastDelay sim.Duration
 	// roll is set if a wire can reach it.
 	roll *platform.Roll
 }
@@ -38,7 +40,8 @@ var usesIt = regexp.MustCompile(`\bit\s*\.`)
 func (r *radio) declareLimits() {
 	slot, set := r.slot, r.set
 	if least, _ := set.Delay.Range(); least >= sim.Duration(1).Seconds() {
-		slot.Delays(sim.FromSeconds(least))
+		r.leastDelay = sim.FromSeconds(least)
+		slot.Transmits(r.leastDelay)
 	} else if delay := slot.Setting("delay"); set.Delay.Given() {
 		help := fmt.Sprintf("bound it, as in max(10 ms, %s); the larger the bound, the faster the run", delay.Text())
 		if _, fixed := set.Delay.Fixed(); fixed {

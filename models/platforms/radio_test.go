@@ -38,6 +38,38 @@ platforms: [{template: post}, {template: post, at: [2 km, 0 m]}, {template: post
 	}
 }
 
+func TestOnlyARadioIsFasterThanAGivenLookahead(t *testing.T) {
+	const text = `
+end: 1 min
+messages: {hello: {}}
+templates:
+  post:
+    parts:
+      vhf: {is: radio, range: 2 km, delay: 10 us}
+      eye: {is: sensor, range: 2 km}
+      arm: {is: effector, effect: touched, reach: 2 km, exclusive: true}
+    rules:
+      - {at: 1 s, do: vhf.send(hello())}
+      - {on: vhf.hello, do: "observe(heard, now); arm.use(it.sender)"}
+      - {on: eye.found, do: "observe(seen, now)"}
+      - {on: arm.done, do: "observe(used, now)"}
+platforms: [{template: post}, {template: post, at: [1 km, 0 m]}]
+`
+	for _, c := range []struct {
+		key, note string
+		late      float64
+	}{{"", `with "lookahead: 100ms"`, 10e-6}, {"lookahead: 100ms", "fastest message: 10", 0.1}} {
+		s := platformtest.New(t, platforms.Model(), text+c.key)
+		if notes := fmt.Sprint(s.Load().Notes); !strings.Contains(notes, c.note) {
+			t.Errorf("want %q in %s", c.note, notes)
+		}
+		r := s.Run(2)
+		r.Expect("heard.max", 1.00001, 1e-9)
+		r.Expect("seen.max", c.late, 1e-9)
+		r.Expect("used.max", 1.00001+4*c.late, 1e-9)
+	}
+}
+
 // radioPost is a platform of a random scenario. It sends one message: to all, one or a group.
 type radioPost struct {
 	x, y, reach, network, to int

@@ -107,6 +107,9 @@ func possibleRegions(s *session.Plan) string {
 	if s.Program.Limits.Lookahead == 0 {
 		return "1 region only (lookahead 0)"
 	}
+	if l := s.Program.Limits; l.Visibility > l.Lookahead {
+		return fmt.Sprintf("any number of regions (lookahead %v, visibility after %v)", l.Lookahead, l.Visibility)
+	}
 	return fmt.Sprintf("any number of regions (lookahead %v)", s.Program.Limits.Lookahead)
 }
 
@@ -122,6 +125,8 @@ type verdict struct {
 	EndTime  float64 `json:"end_time_s,omitempty"`
 	// A Lookahead of 0 allows only one region.
 	Lookahead *float64 `json:"lookahead_s,omitempty"`
+	// Visibility is 0 unless the model declares that delay.
+	Visibility float64 `json:"visibility_s,omitempty"`
 	// Notes says what the model has derived from the scenario.
 	Notes []string `json:"notes,omitempty"`
 	outsideJSON
@@ -145,6 +150,7 @@ func (e *Env) validateJSON(file string, s *session.Plan, warnings []string, err 
 	case err == nil:
 		p := s.Program
 		v.Model, v.Entities, v.EndTime, v.Lookahead = s.Model.Name, len(p.EntityKind), p.End.Seconds(), new(p.Limits.Lookahead.Seconds())
+		v.Visibility = p.Limits.Visibility.Seconds()
 		v.Notes, v.outsideJSON = s.Notes, outsideJSON{p.Inputs, p.Agents}
 	case errors.As(err, &problems):
 		for _, p := range problems {
