@@ -23,8 +23,9 @@ type executor struct {
 }
 
 var (
-	_ control.Executor = (*executor)(nil)
-	_ control.Promiser = (*executor)(nil)
+	_ control.Executor   = (*executor)(nil)
+	_ control.Promiser   = (*executor)(nil)
+	_ control.Speculator = (*executor)(nil)
 )
 
 // task is a process's part of one job.
@@ -45,6 +46,8 @@ type task struct {
 	gone    bool
 	// windows is set once the member has had a window.
 	windows bool
+	// rounds is set once the member has had a speculative window.
+	rounds bool
 	// cutting is set while this member is in a cut.
 	cutting  bool
 	deferred []func()
@@ -236,6 +239,26 @@ func (e *executor) Open(end sim.Time, needs []lbts.Need) error {
 	return err
 }
 
+// Speculate implements control.Speculator.
+func (e *executor) Speculate(end sim.Time) {
+	s := e.current("speculate")
+	switch {
+	case end == 0 && (!s.rounds || s.holding && e.w.mutant.says("rounds left running")):
+		return
+	case end > 0 && e.w.mutant.says("long rounds"):
+		end = end.Add(100 * sim.Millisecond)
+	}
+	s.rounds = true
+	s.part.Speculate(end)
+	s.startSlices()
+	s.wakeIfAsked()
+}
+
+// Speculated implements control.Speculator.
+func (e *executor) Speculated() control.Speculated {
+	return e.current("state its rounds").part.Speculated()
+}
+
 // Hold implements control.Executor.
 func (e *executor) Hold(on bool) {
 	s := e.task
@@ -277,7 +300,11 @@ func (e *executor) Collect() control.Collected {
 func (e *executor) Receive(from int, n uint64, data []byte) error {
 	s := e.current("receive events")
 	s.truth.received(s, from, n, data)
-	err := s.part.Receive(from, n, e.w.mutant.promised(data))
+	err := s.part.Receive(from, n, e.w.mutant.stated(e.w.mutant.promised(data)))
+	if s.rounds {
+		s.woken = true // as the end of a round may have done by wall time
+		e.w.truth.checkRegions(s)
+	}
 	s.startSlices()
 	s.wakeIfAsked()
 	return err

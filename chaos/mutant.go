@@ -134,7 +134,7 @@ func changesAsides(change func(*control.Asides)) func(*process, control.Message)
 // Mutants returns a new instance of every mutant that seeds without participants catch. Mutants
 // keep no state between runs, but some keep state within a run.
 func Mutants() []*Mutant {
-	return slices.Concat(linkMutants(), takeoverMutants(), reportMutants(), memberMutants(), checkpointMutants(), balanceMutants(), windowMutants(), relayMutants())
+	return slices.Concat(linkMutants(), takeoverMutants(), reportMutants(), memberMutants(), checkpointMutants(), balanceMutants(), windowMutants(), relayMutants(), roundMutants())
 }
 
 func linkMutants() []*Mutant {

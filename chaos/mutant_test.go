@@ -3,6 +3,8 @@ package chaos
 import (
 	"testing"
 	"time"
+
+	"github.com/simnode/simnode/lbts"
 )
 
 // firstSeeds gives, for some mutants, a starting seed from which they are caught quickly. Two of
@@ -33,7 +35,14 @@ func hardScenes() map[string]scene {
 			p.faults = append(p.faults, fault{kind: elect, at: at + time.Duration(1+k)*20*time.Millisecond})
 		}
 	}
+	speculative := func(_ *stream, s *settings) { s.sync = lbts.Speculative }
+	slowRounds := func(_ *stream, s *settings) { s.sync, s.sliceEvents = lbts.Speculative, 8 }
 	return map[string]scene{
+		"the edge of a round is a tick too late":          {settings: slowRounds},
+		"the floor of a round is too late":                {settings: speculative},
+		"rounds pass the end of their window":             {settings: speculative},
+		"a takeover forgets what rounds have committed":   {settings: slowRounds, plan: stopped},
+		"a takeover leaves the rounds running":            {settings: slowRounds, plan: stopped},
 		"gaps are not recomputed for a new map":           {settings: balanced(16, 3, "every=300ms")},
 		"an entity that a new map moves is kept twice":    {settings: balanced(6, 3, "every=300ms")},
 		"a member keeps the old map":                      {settings: balanced(6, 3, "every=300ms")},

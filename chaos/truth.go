@@ -311,14 +311,21 @@ func (j *jobTruth) received(s *task, from int, number uint64, data []byte) {
 	}
 }
 
-// checkSlice runs after a time slice. It checks that the time of each region's last event has not
-// gone back, and is before the region's bound and before any cut in progress.
+// checkSlice runs after a time slice.
 func (t *truth) checkSlice(s *task) {
 	t.slicesRun++
 	t.w.snipe()
-	j := s.truth
+	t.checkRegions(s)
+}
+
+// checkRegions checks that the time of each region's last committed event has not gone back, and is
+// before the region's bound and before any cut in progress.
+func (t *truth) checkRegions(s *task) {
+	j, committed := s.truth, s.part.Speculated().Reached
 	for _, x := range s.part.Stats() {
-		j.checkPromised(s, x.Region, x.Bound)
+		if x.Bound > committed { // a round shows that nothing came, not that nothing could
+			j.checkPromised(s, x.Region, x.Bound)
+		}
 		if x.Events == 0 {
 			continue
 		}

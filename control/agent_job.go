@@ -149,7 +149,7 @@ func (a *Agent) assume(from string, m *Assume) {
 func (a *Agent) freeze() {
 	a.exec.Hold(true)
 	a.assignment.stage = Freezing
-	a.openWindow(0, nil)
+	a.openWindow(&Window{})
 	a.collect()
 }
 
@@ -475,6 +475,9 @@ func (a *Agent) answerCut() {
 func (a *Agent) memberStatus() Asides {
 	asides := a.assignment.status
 	asides.Counters = a.exec.Counters()
+	if s, ok := a.exec.(Speculator); ok {
+		asides.Speculated = s.Speculated()
+	}
 	return asides
 }
 

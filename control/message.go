@@ -54,6 +54,8 @@ type (
 		Cut   uint64
 		End   sim.Time
 		Needs []lbts.Need
+		// Speculative is set if the members advance in rounds instead.
+		Speculative bool
 	}
 	// Cut starts the cut with the given Number at time At, which every region has reached.
 	Cut struct {
@@ -240,6 +242,8 @@ type Asides struct {
 	Hop float64
 	// Window is the member's Promiser.WindowWidth. Only Full and CutDone state it.
 	Window sim.Duration
+	// Speculated is zero unless the member is a Speculator.
+	Speculated Speculated
 }
 
 // RegionState is the state of one region in a Full message.

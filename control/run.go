@@ -80,6 +80,7 @@ type run struct {
 	// due is the buffer of dueRegions.
 	due     []int
 	windows windows
+	sync    synchronization
 
 	// floorSent is the last floor sent to the recorder.
 	floorSent sim.Time
@@ -499,6 +500,7 @@ func (c *Coordinator) startSolver() {
 		c.fail(fmt.Sprintf("internal error: %v; please report it", err))
 		return
 	}
+	r.startSync()
 	// A later checkpoint must not precede what is already recorded, so the pace must not cap the
 	// run before the recorder's floor. Nor before the last cut, which can lie beyond all grants.
 	least := max(r.maxGranted(), r.cutAt, r.members[r.job.Recorder].frozen.Floor)

@@ -43,30 +43,38 @@ func (r *run) resetWindows(t sim.Time) {
 // reaches the cap or the fence.
 func (c *Coordinator) moveWindow() {
 	r, w := c.run, &c.run.windows
-	if r.failure != nil && w.open {
-		// The member that has failed promises nothing more, so the others might never report.
+	switched := r.job.Pace == 0 && r.reviewSync()
+	if switched {
+		w.end = r.solver.Floor()
+	}
+	// A member that has failed promises nothing more, so the others might never report.
+	if (switched || r.failure != nil) && w.open {
 		w.open = false
 		for i := range r.members {
 			c.send(i, &Window{Header: c.header(), Cut: r.cut})
 		}
 	}
-	if w.width == 0 || r.failure != nil || r.job.Pace > 0 {
+	width := w.width
+	if r.sync.speculative {
+		width = r.speculativeWidth()
+	}
+	if width == 0 || r.failure != nil || r.job.Pace > 0 {
 		return
 	}
 	floor, last := r.solver.Floor(), w.end
-	end := min(floor.Add(w.width), r.limit)
+	end := min(floor.Add(width), r.limit)
 	if end <= max(last, floor) || end < min(r.cap, r.fence()) && end-last < (last-floor)/2 {
 		return
 	}
 	// If the floor has jumped over a whole window, events are too far apart for promises.
-	if w.end = end; floor > last.Add(w.width) {
+	if w.end = end; floor > last.Add(width) && !r.sync.speculative {
 		return
 	}
-	w.open, end = true, r.solver.Window(w.width)
+	w.open, end = true, r.solver.Window(width)
 	c.counts.Messages += uint64(len(r.members))
 	for i := range r.members {
-		m := &Window{Header: c.header(), Cut: r.cut, End: end}
-		for region := r.first[i]; region < r.first[i+1]; region++ {
+		m := &Window{Header: c.header(), Cut: r.cut, End: end, Speculative: r.sync.speculative}
+		for region := r.first[i]; region < r.first[i+1] && !m.Speculative; region++ {
 			m.Needs = r.solver.Needs(region, end, m.Needs)
 		}
 		m.Needs = r.lastOfEachMember(m.Needs)
@@ -90,12 +98,17 @@ func (a *Agent) window(m *Window) {
 		a.counts.OldTerm++
 		return
 	}
-	a.openWindow(m.End, m.Needs)
+	a.openWindow(m)
 }
 
-func (a *Agent) openWindow(end sim.Time, needs []lbts.Need) {
-	if p, ok := a.exec.(Promiser); ok {
-		a.try(p.Open(end, needs))
+func (a *Agent) openWindow(m *Window) {
+	if s, ok := a.exec.(Speculator); ok && m.Speculative {
+		s.Speculate(m.End)
+	} else if ok {
+		s.Speculate(0)
+	}
+	if p, ok := a.exec.(Promiser); ok && !m.Speculative {
+		a.try(p.Open(m.End, m.Needs))
 	}
 }
 

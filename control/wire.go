@@ -24,7 +24,7 @@ func Append(dst []byte, m Message) []byte {
 	case *Grants:
 		return appendGrants(number(number(dst, m.Serial), m.Cut), m.Grants)
 	case *Window:
-		return appendNeeds(appendTime(number(dst, m.Cut), m.End), m.Needs)
+		return flag(appendNeeds(appendTime(number(dst, m.Cut), m.End), m.Needs), m.Speculative)
 	case *Envelope:
 		return appendEnvelope(dst, m)
 	case *Cut:
@@ -164,6 +164,7 @@ const (
 	asideFailure
 	asideHop
 	asideWindow
+	asideSpeculated
 )
 
 func appendAsides(dst []byte, a *Asides) []byte {
@@ -183,6 +184,9 @@ func appendAsides(dst []byte, a *Asides) []byte {
 	if a.Window != 0 {
 		bits |= asideWindow
 	}
+	if a.Speculated != (Speculated{}) {
+		bits |= asideSpeculated
+	}
 	dst = appendCounters(number(number(append(dst, bits), a.Observed), a.Events), a.Counters)
 	if f := a.Failure; f != nil {
 		dst = text(number(number(appendTime(dst, f.Time), f.Key), f.Seq), f.Text)
@@ -192,6 +196,10 @@ func appendAsides(dst []byte, a *Asides) []byte {
 	}
 	if a.Window != 0 {
 		dst = appendDuration(dst, a.Window)
+	}
+	if s := &a.Speculated; bits&asideSpeculated != 0 {
+		dst = number(number(number(dst, s.Counts.Rounds), s.Counts.Kept), s.Counts.Undone)
+		dst = flag(appendTime(dst, s.Reached), s.Promising)
 	}
 	return dst
 }
@@ -268,7 +276,7 @@ func (r *reader) message(kind byte) Message {
 	case kindGrants:
 		return &Grants{h, r.number("serial"), r.number("cut"), r.grants()}
 	case kindWindow:
-		return &Window{h, r.number("cut"), r.time("end of the window"), r.needs()}
+		return &Window{h, r.number("cut"), r.time("end of the window"), r.needs(), r.flag("speculative")}
 	case kindEnvelope:
 		return r.envelope(h)
 	case kindCut:
@@ -388,7 +396,7 @@ func (r *reader) reports() []lbts.Report {
 
 func (r *reader) asides() Asides {
 	bits := r.byte("asides")
-	if bits&^(asideStop|asideBacklog|asideFailure|asideHop|asideWindow) != 0 {
+	if bits&^(asideStop|asideBacklog|asideFailure|asideHop|asideWindow|asideSpeculated) != 0 {
 		r.fail("asides %#x are unknown", bits)
 	}
 	a := Asides{StopAsked: bits&asideStop != 0, Backlog: bits&asideBacklog != 0}
@@ -404,6 +412,12 @@ func (r *reader) asides() Asides {
 	if bits&asideWindow != 0 {
 		if a.Window = r.duration("window"); a.Window == 0 {
 			r.fail("a window without width")
+		}
+	}
+	if bits&asideSpeculated != 0 {
+		counts := lbts.Speculation{Rounds: r.number("rounds"), Kept: r.number("kept"), Undone: r.number("undone")}
+		if a.Speculated = (Speculated{counts, r.time("reached"), r.flag("promising")}); a.Speculated == (Speculated{}) {
+			r.fail("speculation without content")
 		}
 	}
 	return a

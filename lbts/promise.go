@@ -11,6 +11,10 @@ func (s *Solver) Window(width sim.Duration) sim.Time {
 	return end
 }
 
+// Reserve makes time t count as granted in MaxGiven. A takeover calls it with what rounds have
+// committed, which no bound of the solver need cover.
+func (s *Solver) Reserve(t sim.Time) { s.highest = max(s.highest, t) }
+
 // Needs appends the batches in flight to region i that may affect it before time t.
 func (s *Solver) Needs(i int, t sim.Time, needs []Need) []Need {
 	for _, k := range s.pending[i] {

@@ -186,6 +186,9 @@ func (r *region) post(region int, away bool, m *sim.Message) {
 		r.freeBlob(m)
 		return
 	}
+	if r.speculating != nil {
+		r.speculating.logPost(region, m.Time)
+	}
 	var blob []byte
 	if r.blobs.used > 0 && r.isLarge(m) {
 		blob = r.blobs.take(m.Body.A)

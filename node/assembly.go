@@ -10,6 +10,7 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/partition"
 	"github.com/simnode/simnode/sim"
 )
@@ -70,6 +71,7 @@ func (p *Part) summary(at sim.Time) ([]byte, error) {
 		p.balanced.LongestPause = 0 // without wall time, the same calls produce the same frames
 	}
 	piece = le.AppendUint64(piece, uint64(p.balanced.LongestPause))
+	piece = le.AppendUint64(le.AppendUint64(le.AppendUint64(piece, p.speculation.Rounds), p.speculation.Kept), p.speculation.Undone)
 	piece = le.AppendUint32(p.appendSpent(piece), uint32(len(p.own)))
 	for i, r := range p.own {
 		piece = appendLoad(piece, r.id, t.Regions[i])
@@ -221,6 +223,7 @@ func (a *Assembly) readSummary(from int, d *reader) {
 	o.Balanced.Moved += int(d.Uint64())
 	o.Balanced.MostMoved += int(d.Uint64())
 	o.Balanced.LongestPause = max(o.Balanced.LongestPause, time.Duration(d.Uint64()))
+	o.Speculation = o.Speculation.Beside(lbts.Speculation{Rounds: d.Uint64(), Kept: d.Uint64(), Undone: d.Uint64()})
 	o.Spent[from] = d.spent()
 	for range d.count(minLoadSize) {
 		region := d.region(MaxRegions)

@@ -12,18 +12,23 @@ type blobs struct {
 	data [][]byte
 	free []uint32
 	used int
+	// log is nil unless the region speculates.
+	log *undoLog
 }
 
 func (b *blobs) put(data []byte) uint64 {
 	b.used++
+	i := uint64(len(b.data))
 	if n := len(b.free); n > 0 {
-		i := b.free[n-1]
-		b.free = b.free[:n-1]
+		i, b.free = uint64(b.free[n-1]), b.free[:n-1]
 		b.data[i] = data
-		return uint64(i)
+	} else {
+		b.data = append(b.data, data)
 	}
-	b.data = append(b.data, data)
-	return uint64(len(b.data) - 1)
+	if b.log != nil {
+		b.log.payloads.add(b.log.logTime, blobChange{index: i})
+	}
+	return i
 }
 
 // take removes a payload and returns it.
@@ -31,7 +36,9 @@ func (b *blobs) take(i uint64) []byte {
 	data := b.data[i]
 	b.data[i] = nil
 	b.free = append(b.free, uint32(i))
-	b.used--
+	if b.used--; b.log != nil {
+		b.log.payloads.add(b.log.logTime, blobChange{taken: true, data: data})
+	}
 	return data
 }
 

@@ -397,6 +397,8 @@ func (c *scheduler) reserve(i int) (waited time.Duration) {
 	defer c.mu.Unlock()
 	c.wanted[i] = true
 	c.wants++
+	c.rounds.preempted.Store(true)
+	c.grants.giveUpRound()
 	for started := time.Now(); c.busy[i] || c.captureBlocked; waited = time.Since(started) {
 		c.sleep()
 	}

@@ -3,6 +3,7 @@ package node
 import (
 	"time"
 
+	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -12,7 +13,7 @@ import (
 // costs a dense model nothing, reviews their load at cuts, and changes to the number that fits.
 //
 // The times of the reviews and what they count follow from the events alone. Wall time matters only
-// if handlers are so slow that a few events are worth a region.
+// if handlers are so slow that a few events are worth a region, and for speculation (choose_sync.go).
 
 const (
 	// regionEvents is the number of plain events in a window that are worth a region.
@@ -61,6 +62,7 @@ type Choice struct {
 // While the run executes, it is guarded by scheduler.mu.
 type chooser struct {
 	Choice
+	syncChooser
 	// prog is the program without its initial states and events. It can still be partitioned.
 	prog sim.Program
 	// most and workers are the numbers of regions and workers at the start.
@@ -98,11 +100,16 @@ type work struct {
 
 // newChooser returns nil if there is nothing to choose. p must not have been taken yet.
 func newChooser(p *sim.Program, o Options) *chooser {
-	if !o.ChooseRegions || o.Regions == 1 {
+	ch := &chooser{most: o.Regions, workers: o.Workers}
+	ch.fixedRegions = !o.ChooseRegions
+	ch.maySpeculate = o.Sync == lbts.Auto && suitsSpeculation(p) && (o.Workers > 1 || ch.fixedRegions)
+	if o.Regions == 1 || o.Sync == lbts.Speculative || ch.fixedRegions && !ch.maySpeculate {
 		return nil
 	}
-	ch := &chooser{prog: *p, most: o.Regions, workers: o.Workers}
-	ch.prog.EntityState, ch.prog.Initial = nil, nil
+	if o.ChooseRegions {
+		ch.prog = *p
+		ch.prog.EntityState, ch.prog.Initial = nil, nil
+	}
 	return ch
 }
 
@@ -116,6 +123,7 @@ func (c *localRun) chooseWith(ch *chooser, t sim.Time) {
 	}
 	// The first review only starts a period, since the start events say nothing about the rest.
 	ch.before, ch.wanted = nil, 0
+	c.setSpeculative(ch.Speculative && c.w.regions > 1)
 	ch.due, ch.interval = t.Add(1), max(ch.interval, c.w.lookahead)
 	c.setCut(t)
 }
@@ -135,6 +143,7 @@ func (c *localRun) review(t sim.Time) {
 	}
 	if ch.pick != nil {
 		ch.wanted = ch.pick()
+		c.setSpeculative(ch.maySpeculate && !c.speculative && w.regions > 1)
 		return
 	}
 	done := c.period(t)
@@ -144,6 +153,10 @@ func (c *localRun) review(t sim.Time) {
 	ch.wanted = 0
 	shares, per := done.shares(w), max(done.events/done.windows, 1)
 	regions := ch.regionsFor(shares/done.windows, w.regions)
+	if c.reviewSync(t, done, regions == 1) {
+		ch.PerLookahead, ch.wantedFor = per, per
+		return
+	}
 	if regions == w.regions {
 		ch.PerLookahead = per
 		c.startPeriod(t)
@@ -165,7 +178,7 @@ func (c *localRun) review(t sim.Time) {
 // startPeriod starts to count the work of each region at the cut at time t.
 func (c *localRun) startPeriod(t sim.Time) {
 	ch, w := c.chooser, c.w
-	ch.since, ch.before = t, make([]work, w.regions)
+	ch.since, ch.before, ch.roundsBefore = t, make([]work, w.regions), c.roundsWork()
 	if w.regions > 1 {
 		ch.lookahead = sim.Forever
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -128,6 +129,9 @@ func (c *localRun) catchUp(ctx context.Context, o Options, t sim.Time) (*world, 
 	quiet := Options{
 		Regions: o.Regions, Workers: o.Workers, Trace: o.Trace, Tracks: o.Tracks, Bins: o.Bins, ChainLimit: o.ChainLimit,
 		Balance: o.Balance, StopWait: time.Nanosecond, hop: o.hop,
+	}
+	if c.speculative {
+		quiet.Sync = lbts.Speculative
 	}
 	if o.Sink != nil {
 		quiet.Sink = discard{}

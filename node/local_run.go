@@ -50,6 +50,11 @@ type localRun struct {
 	// changeAt is the time at which the run has ended to change its number of regions, or 0.
 	changeAt sim.Time
 
+	// roundsTime is the wall time in rounds.
+	roundsTime time.Duration
+	// earlierSpeculation holds the counts from before the last rollback or change of regions.
+	earlierSpeculation lbts.Speculation
+
 	// rested is the last fence at which the run has come to rest, or -1.
 	rested sim.Time
 	// endingAt is the end of a complete run that waits for its participants to leave, or 0.
@@ -66,6 +71,7 @@ func newLocalRun(ctx context.Context, w *world, o Options, t sim.Time) (*localRu
 	c := &localRun{saver: newSaver(o.Checkpoints, t), lastReshape: t, created: time.Now(), until: w.prog.End, rested: -1}
 	c.scheduler = newScheduler(w, o.Workers, c)
 	if w.regions > 1 {
+		c.speculative = o.Sync == lbts.Speculative
 		c.horizon = lbts.NewHorizon(horizonSpan, o.Workers, t, 0)
 	}
 	c.speed = Speed{Pace: o.Pace, Paused: o.Paused}
@@ -89,6 +95,7 @@ func newLocalRun(ctx context.Context, w *world, o Options, t sim.Time) (*localRu
 // takeOver carries the state of a run over from old, which c continues at time t.
 func (c *localRun) takeOver(old *localRun, t sim.Time) {
 	c.cuts, c.migrated, c.balanced, c.finishCapture = old.cuts, old.migrated, old.balanced, old.finishCapture
+	c.earlierSpeculation = old.earlierSpeculation.Plus(old.speculation)
 	c.chooseWith(old.chooser, t)
 	if c.speed = old.speed; c.speed.Paused {
 		c.pace.Lift(max(c.speed.Until, min(old.pace.Line(), old.goal)))
@@ -211,7 +218,7 @@ func (c *localRun) capHere() {
 	for _, r := range c.w.rs {
 		reached = max(reached, r.now)
 	}
-	here := reached.Add(1)
+	here := max(reached.Add(1), c.rounds.reached)
 	if c.isPaced() {
 		here = max(here, c.reached()) // paced time advances even without events
 	}

@@ -131,6 +131,7 @@ func (c *scheduler) Look(q Question) (a *Answer, err error) {
 	defer c.mu.Unlock()
 	c.looking++
 	c.preempt()
+	c.grants.giveUpRound()
 	defer func() {
 		c.looking--
 		c.changed()

@@ -66,8 +66,8 @@ type PartOptions struct {
 const boundWait = 300 * time.Microsecond
 
 // Part runs the regions that one member of a cluster owns, under grants from the coordinator and
-// promises from its neighbours. It has the methods of control.Executor and control.Promiser. They may
-// be called while workers run, from one goroutine at a time.
+// promises from its neighbours. It has the methods of control.Executor, control.Promiser and
+// control.Speculator. They may be called while workers run, from one goroutine at a time.
 type Part struct {
 	*scheduler
 	shape   control.Shape
@@ -75,6 +75,9 @@ type Part struct {
 	group   sync.WaitGroup
 
 	promises
+	exchanges exchanges
+	// committed is rounds.reached as of the last round that has settled.
+	committed sim.Time
 
 	// next holds each local region's next event time, and each other region's last promise.
 	next []sim.Time
@@ -188,6 +191,7 @@ func newMembers(o PartOptions) (*members, error) {
 
 func newPart(w *world, shape control.Shape, o PartOptions) *Part {
 	p := &Part{shape: shape, options: o, cutting: -1}
+	p.exchanges = exchanges{floors: newGathering(), edges: newGathering(), leastSent: sim.Never}
 	if p.options.Wake == nil {
 		p.options.Wake = func() {}
 	}
@@ -254,17 +258,15 @@ func (p *Part) Stop() {
 func (p *Part) Turn() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	i, bound := p.choose(0)
-	if i < 0 {
-		if p.hold {
-			p.grants.held()
-		} else {
-			p.grants.idle()
-		}
-		return false
+	switch {
+	case p.runNext(0):
+		return true
+	case p.hold:
+		p.grants.held()
+	default:
+		p.grants.idle()
 	}
-	p.runSlice(i, bound)
-	return true
+	return false
 }
 
 // Shape returns the description of the program that the coordinator needs.
@@ -302,6 +304,7 @@ func (p *Part) report(r *region, next sim.Time) {
 	for _, m := range r.sealed {
 		piece := r.pieces[m]
 		for _, s := range piece.sent {
+			p.exchanges.leastSent = min(p.exchanges.leastSent, s.least)
 			sent := &p.sent[r.id][s.region]
 			if sent.Batch > 0 {
 				s.least = min(s.least, sent.Least)
@@ -452,6 +455,7 @@ func (p *Part) Receive(from int, n uint64, data []byte) error {
 	}
 	p.retryGrants()
 	p.retryWindow()
+	p.completeRound()
 	if len(list)+len(births) > 0 {
 		p.scheduleReceipt(more)
 	}

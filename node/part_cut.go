@@ -26,7 +26,7 @@ func (p *Part) Cut(t sim.Time) ([][]byte, error) {
 		}
 		p.takeInbox(r)
 	}
-	p.cutting = t
+	p.cutting, p.exchanges.end = t, 0
 	p.delays.beginCut()
 	migrated, out := p.w.reshape(t)
 	p.migrated, p.leaving = p.migrated+migrated, migrated

@@ -161,14 +161,19 @@ func (p *Part) addPromises() {
 		p.made[k] = max(p.made[k], p.promise(r))
 	}
 	for _, m := range p.neighbours {
-		if len(p.outgoing[m]) == 0 {
-			p.outgoing[m] = append(p.outgoing[m], p.sparePiece().open())
-		}
-		last := p.outgoing[m][len(p.outgoing[m])-1]
+		last := p.lastPiece(m)
 		for k, r := range p.own {
 			last.data = appendPromise(last.data, r.id, p.made[k])
 		}
 	}
+}
+
+// lastPiece returns the end of the next frame for a member.
+func (p *Part) lastPiece(member int) *piece {
+	if len(p.outgoing[member]) == 0 {
+		p.outgoing[member] = append(p.outgoing[member], p.sparePiece().open())
+	}
+	return p.outgoing[member][len(p.outgoing[member])-1]
 }
 
 // promised implements recipient.
@@ -177,7 +182,8 @@ func (p *Part) promised(region int, t sim.Time) { p.next[region] = max(p.next[re
 // inWindow reports whether the member is sure to reach the end of its window without another grant,
 // so that the coordinator can wait for its reports.
 func (p *Part) inWindow() bool {
-	return p.window > 0 && !p.hold && p.failure == nil && p.slowest() < p.window
+	end := max(p.window, p.exchanges.end)
+	return end > 0 && !p.hold && p.failure == nil && p.slowest() < end
 }
 
 // reportDue reports whether the coordinator should hear of the changes now.
@@ -192,5 +198,5 @@ func (p *Part) reportDue() bool {
 		return true
 	}
 	// Promises cross a gap between events a lookahead at a time, and a grant crosses it at once.
-	return !slices.ContainsFunc(p.own, func(r *region) bool { return p.next[r.id] <= p.bound(r.id).Add(p.w.apart) })
+	return !p.speculative && !slices.ContainsFunc(p.own, func(r *region) bool { return p.next[r.id] <= p.bound(r.id).Add(p.w.apart) })
 }

@@ -28,6 +28,8 @@ type testCluster struct {
 	windows bool
 	window  sim.Time
 	reports int
+	// speculative, if not 0, is the width of windows in which the members speculate.
+	speculative sim.Duration
 
 	// cap is the next cut, stopAt the next time at which entities may end the run.
 	cap, stopAt sim.Time
@@ -165,12 +167,15 @@ func (c *testCluster) grant() {
 
 // moveWindow queues a new window for all members, or closes the last after a failure.
 func (c *testCluster) moveWindow() {
-	if !c.windows {
+	if !c.windows && c.speculative == 0 {
 		return
 	}
 	width, end := sim.Forever, sim.Time(0)
 	for _, p := range c.parts {
 		width = min(width, p.WindowWidth())
+	}
+	if c.speculative > 0 {
+		width = c.speculative
 	}
 	if c.failure == nil && c.hop == 0 && width > 0 {
 		end = c.solver.Window(width)
@@ -181,6 +186,10 @@ func (c *testCluster) moveWindow() {
 	c.window = end
 	n := len(c.parts)
 	for m, p := range c.parts {
+		if c.speculative > 0 {
+			c.links[n*(n+1)+m] = append(c.links[n*(n+1)+m], func() { p.Speculate(end) })
+			continue
+		}
 		var needs []lbts.Need
 		for i, owner := range c.owner {
 			if owner == m {
@@ -246,6 +255,10 @@ func (c *testCluster) step() bool {
 		}
 	default:
 		m := pick(len(c.parts))
+		if c.speculative > 0 && c.rand.Bernoulli(0.03) { // gives up a round
+			c.parts[m].Hold(true)
+			c.parts[m].Hold(false)
+		}
 		ran := c.parts[m].Turn()
 		if c.rand.Bernoulli(0.5) {
 			c.flush(m)

@@ -73,24 +73,50 @@ func (s *sentQueue) next() sim.Time {
 // push appends an entry and returns it. The caller must set all of its fields.
 func (s *sentQueue) push() *publication {
 	if s.tail%sentPageSize == 0 {
-		if s.tail/sentPageSize-s.head/sentPageSize == uint64(len(s.pages)) {
-			before := *s
-			s.pages = make([]*sentPage, max(1, 2*len(s.pages)))
-			for n := s.head; n < s.tail; n += sentPageSize {
-				*s.page(n) = *before.page(n)
-			}
-		}
-		*s.page(s.tail) = s.spare.Get().(*sentPage)
+		s.addPage(s.tail)
 	}
 	s.tail++
 	return s.at(s.tail - 1)
 }
 
+// addPage adds the page for publication n, which lies just before or after the pages in use.
+func (s *sentQueue) addPage(n uint64) {
+	if len(s.pages) == 0 || *s.page(n) != nil {
+		before := *s
+		s.pages = make([]*sentPage, max(1, 2*len(s.pages)))
+		for k := s.head - s.head%sentPageSize; k < s.tail; k += sentPageSize {
+			*s.page(k) = *before.page(k)
+		}
+	}
+	*s.page(n) = s.spare.Get().(*sentPage)
+}
+
+func (s *sentQueue) dropPage(n uint64) {
+	s.spare.Put(*s.page(n))
+	*s.page(n) = nil
+}
+
+// unpop puts back the publication that pop has removed last.
+func (s *sentQueue) unpop(p *publication) {
+	if s.head%sentPageSize == 0 {
+		s.addPage(s.head - 1)
+	}
+	s.head--
+	*s.at(s.head) = *p
+}
+
+// truncate removes the publications from number tail on.
+func (s *sentQueue) truncate(tail uint64) {
+	for s.tail > tail {
+		if s.tail--; s.tail%sentPageSize == 0 {
+			s.dropPage(s.tail)
+		}
+	}
+}
+
 func (s *sentQueue) pop() {
 	if s.head++; s.head%sentPageSize == 0 {
-		page := s.page(s.head - 1)
-		s.spare.Put(*page)
-		*page = nil
+		s.dropPage(s.head - 1)
 	}
 }
 

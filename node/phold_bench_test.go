@@ -9,7 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/simnode/simnode/models/phold"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )
@@ -20,13 +19,7 @@ import (
 //	go test ./node -run XXX -bench PHOLD -benchtime 7x -timeout 30m
 
 func pholdProgram(t testing.TB, entities int64, end sim.Duration) *sim.Program {
-	p := &phold.Params{Entities: entities, Population: 1, Lookahead: 100 * sim.Millisecond, Mean: sim.Second,
-		Remote: 0.5, Destinations: "uniform", Radius: 3}
-	prog, err := sim.NewProgram(phold.Model(), p, sim.Space{}, 1, sim.Time(end))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return prog
+	return pholdWithLookahead(t, entities, 100*sim.Millisecond, end)
 }
 
 // runPHOLD returns the outcome and the events per second, excluding setup. Start events are not

@@ -36,6 +36,7 @@ func (c *scheduler) preemptUntil(done <-chan struct{}) {
 
 // preempt ends every time slice as soon as its current handler returns.
 func (c *scheduler) preempt() {
+	c.rounds.preempted.Store(true)
 	for _, r := range c.own {
 		r.sliceEnd.Store(0)
 	}
@@ -45,6 +46,7 @@ func (c *scheduler) preempt() {
 func (c *scheduler) setHold(on bool) {
 	if c.hold = on; on {
 		c.preempt()
+		c.grants.giveUpRound()
 	}
 	c.changed()
 }

@@ -56,7 +56,7 @@ type behaviour struct {
 	Rests float64
 	// Shy is the share of entities that do not publish at their start.
 	Shy float64
-	// Rich kinds have slices, strings, a StateCodec and a resource in their state.
+	// Rich kinds have slices, strings and a resource in their state, and some a StateCodec.
 	Rich bool
 	// Heading, if not NaN, is the direction of all movement in radians.
 	Heading float64

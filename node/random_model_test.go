@@ -41,9 +41,21 @@ type rich struct {
 	Name   string
 	List   []int16
 	Nested []struct{ Inner [2][]uint32 }
-	Tally  tally
 	Line   sim.Queue[uint32]
 	Stock  stock
+}
+
+// coded is the state of a rich kind with a StateCodec.
+type coded struct {
+	Rich  rich
+	Tally tally
+}
+
+// extras is what a handler of a rich kind has besides its rich state. tally may be nil.
+type extras struct {
+	tally   *tally
+	request func(job uint32, priority int, patience sim.Duration)
+	release func()
 }
 
 // tally is a state with its own AppendState and LoadState.
@@ -125,15 +137,15 @@ type randomKind struct {
 	spawn func(c *sim.Context, at sim.Vec, s core, parent *rich) sim.EntityID
 }
 
-// agent is the entity that handles an event; rich and resource are nil for a plain kind.
+// agent is the entity that handles an event; rich and extras are nil for a plain kind.
 type agent struct {
 	*randomModel
 	*core
-	c        *sim.Context
-	r        *sim.Rand
-	habits   *behaviour
-	rich     *rich
-	resource *sim.Resource[rich, uint32]
+	c      *sim.Context
+	r      *sim.Rand
+	habits *behaviour
+	rich   *rich
+	extras *extras
 	// isWalker is set for an entity on the grid.
 	isWalker bool
 	// sight is the range of the entity's kind.
@@ -231,37 +243,51 @@ func (m *randomModel) declarePlain(b *sim.Builder, i int) {
 }
 
 // declareRich declares a kind whose entities all start from one template, or from their parent.
+// Every third has a StateCodec, which keeps its events from running speculatively.
 func (m *randomModel) declareRich(b *sim.Builder, i int) {
-	k := sim.DefineKind[rich](b, fmt.Sprint("rich", i), "")
-	resource := sim.DefineResource(b, k, sim.ResourceSpec[rich, uint32]{
+	if (m.Seed+uint64(i))%3 > 0 {
+		declareRichAs(m, b, i, rich{}, func(s *rich) (*rich, *tally) { return s, nil })
+		return
+	}
+	declareRichAs(m, b, i, coded{Tally: tally{map[uint8]uint8{}}}, func(s *coded) (*rich, *tally) { return &s.Rich, &s.Tally })
+}
+
+func declareRichAs[S any](m *randomModel, b *sim.Builder, i int, template S, parts func(*S) (*rich, *tally)) {
+	richOf := func(s *S) *rich { r, _ := parts(s); return r }
+	k := sim.DefineKind[S](b, fmt.Sprint("rich", i), "")
+	resource := sim.DefineResource(b, k, sim.ResourceSpec[S, uint32]{
 		Name: fmt.Sprint("desk", i), Labels: []string{"desk"}, Servers: []int{1 + i%2},
-		Queue: func(s *rich) *sim.Queue[uint32] { return &s.Line },
-		Start: func(c *sim.Context, s *rich, job uint32, waited sim.Duration) {
-			s.Core.fold(uint64(waited))
+		Queue: func(s *S) *sim.Queue[uint32] { return &richOf(s).Line },
+		Start: func(c *sim.Context, s *S, job uint32, waited sim.Duration) {
+			richOf(s).Core.fold(uint64(waited))
 			m.served.Schedule(c, c.Rand().ExpDuration(2*m.Step), job)
 		},
-		Renege: func(_ *sim.Context, s *rich, job uint32) { s.Core.fold(uint64(job)) },
+		Renege: func(_ *sim.Context, s *S, job uint32) { richOf(s).Core.fold(uint64(job)) },
 	})
-	sim.Handle(k, m.served, func(c *sim.Context, s *rich, _ uint32) { resource.Release(c, s) })
+	sim.Handle(k, m.served, func(c *sim.Context, s *S, _ uint32) { resource.Release(c, s) })
 	sight := setRange(m, k, i)
-	handleAll(m, k, func(c *sim.Context, s *rich) agent {
-		return agent{m, &s.Core, c, c.Rand(), &m.Kinds[i], s, resource, false, sight}
+	handleAll(m, k, func(c *sim.Context, s *S) agent {
+		r, counts := parts(s)
+		x := &extras{tally: counts, release: func() { resource.Release(c, s) }}
+		x.request = func(job uint32, priority int, patience sim.Duration) { resource.Request(c, s, job, priority, patience) }
+		return agent{m, &r.Core, c, c.Rand(), &m.Kinds[i], r, x, false, sight}
 	})
-	template := rich{List: make([]int16, 2, 4), Nested: []struct{ Inner [2][]uint32 }{{[2][]uint32{{1}, {2, 3}}}}, Tally: tally{map[uint8]uint8{}}}
+	*richOf(&template) = rich{List: make([]int16, 2, 4), Nested: []struct{ Inner [2][]uint32 }{{[2][]uint32{{1}, {2, 3}}}}}
 	m.kinds = append(m.kinds, randomKind{
 		add: func(at sim.Vec) sim.EntityID {
 			s := template
 			if m.buffers != nil {
-				s.Stock = m.buffers.next(m.adding)
+				richOf(&s).Stock = m.buffers.next(m.adding)
 			}
 			return sim.Add(k, at, s)
 		},
 		spawn: func(c *sim.Context, at sim.Vec, s core, parent *rich) sim.EntityID {
 			child := template
+			r := richOf(&child)
 			if parent != nil {
-				child = *parent
+				*r = *parent
 			}
-			child.Core, child.Line = s, sim.Queue[uint32]{}
+			r.Core, r.Line = s, sim.Queue[uint32]{}
 			return sim.Spawn(c, k, at, child)
 		},
 	})
@@ -420,17 +446,20 @@ func (a agent) do(what action) {
 func (a agent) doRich(what action) {
 	s, r := a.rich, a.r
 	if what == request {
-		a.resource.Request(a.c, s, uint32(a.Hash), int(r.IntN(3)), oneOf(r, 0, a.Step, sim.Forever))
+		a.extras.request(uint32(a.Hash), int(r.IntN(3)), oneOf(r, 0, a.Step, sim.Forever))
 		return
 	}
 	inner := s.Nested[0].Inner[r.IntN(2)]
-	a.fold(uint64(s.List[0]) + uint64(inner[0]) + uint64(s.Tally.counts[0]))
+	a.fold(uint64(s.List[0]) + uint64(inner[0]))
 	s.List[0]++
 	inner[0]++
 	for i := range s.Stock.First {
 		s.Stock.First[i]++ // must not show in another entity
 	}
-	s.Tally.counts[uint8(r.IntN(3))]++
+	if key, t := uint8(r.IntN(3)), a.extras.tally; t != nil {
+		a.fold(uint64(t.counts[0]))
+		t.counts[key]++
+	}
 	s.List = append(s.List[:min(len(s.List), 1+int(r.IntN(5)))], int16(a.Hash))
 	s.Name = string(binary.AppendUvarint(nil, a.Hash%1000))
 }
@@ -505,7 +534,7 @@ func (a agent) commit(f violation) {
 		a.labeled.Set(c, 3, 1)
 	case idleRelease:
 		if a.rich != nil && a.rich.Line.Busy() == 0 {
-			a.resource.Release(c, a.rich)
+			a.extras.release()
 		}
 	default:
 		a.commitInSpace(f)

@@ -44,6 +44,9 @@ func drawReachRecipe(seed uint64) *recipe {
 	if l.Speed > 0 && r.Bernoulli(0.5) {
 		l.SpawnRadius = l.Range * oneOf(r, 0.1, 0.5, 2)
 	}
+	if p.Space.Kind != sim.NoSpace && p.Layers == nil && l.Lookahead > 0 && r.Bernoulli(0.4) {
+		l.Visibility = l.Lookahead + oneOf(r, 0, 1, 100*sim.Millisecond, sim.Second)
+	}
 	return p
 }
 

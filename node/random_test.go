@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/partition"
@@ -17,7 +18,7 @@ import (
 )
 
 // TestRandomModelsEqualReference runs each random model in one region, and then in two random
-// layouts, of which the second mostly resumes from a checkpoint of the first.
+// layouts, of which one speculates, and the second mostly resumes from a checkpoint of the first.
 func TestRandomModelsEqualReference(t *testing.T) { compareSeeds(t, 400, drawRecipe) }
 
 // TestRandomModelsEqualReferenceWithLayers does the same with steps, grids, fields, totals and
@@ -38,7 +39,7 @@ func compareSeeds(t *testing.T, usual uint64, draw func(seed uint64) *recipe) {
 		}
 	}
 	t.Log(met)
-	for _, what := range []string{"failures", "stops", "drops", "warnings", "migrations", "new maps", "resumes", "clusters", "clusters that went back"} {
+	for _, what := range []string{"failures", "stops", "drops", "warnings", "migrations", "new maps", "resumes", "clusters", "clusters that went back", "undone events"} {
 		if met[what] == 0 && end-first >= 50 {
 			t.Errorf("the seeds must bring about %s", what)
 		}
@@ -56,6 +57,8 @@ type trial struct {
 	shelf *memoryStore
 	// got is what the last layout observed.
 	got *tape
+	// sync is that of the next layout.
+	sync lbts.Sync
 }
 
 // ending is the result of one layout: an outcome, or the message of a failure.
@@ -88,6 +91,7 @@ func compareLayouts(t testing.TB, p *recipe, met map[string]int) error {
 		if i == 2 {
 			return nil
 		}
+		x.sync = []lbts.Sync{lbts.Conservative, lbts.Speculative}[(p.Seed+uint64(i))%2]
 		got = x.next()
 	}
 }
@@ -131,6 +135,8 @@ func (x *trial) compare(got, one ending, want *refOutcome) error {
 	if have := finalPositions(x.t, o); !maps.Equal(have, want.positions) {
 		return fmt.Errorf("final positions %v\nwant %v", have, want.positions)
 	}
+	x.met["undone events"] += int(o.Speculation.Undone)
+	x.met["kept events"] += int(o.Speculation.Kept)
 	x.count("migrations", o.Migrated > 0)
 	x.count("new maps", o.Balanced.Moved > 0)
 	return nil
@@ -139,6 +145,9 @@ func (x *trial) compare(got, one ending, want *refOutcome) error {
 // next runs the model in another layout, and picks the checkpoint for the one after that.
 func (x *trial) next() (e ending) {
 	regions := oneOf(x.rand, 1, 2, 3, 4, 6, 8, 16)
+	if x.sync == lbts.Speculative {
+		regions = max(regions, 2)
+	}
 	if x.recipe.Limits.Lookahead == 0 {
 		regions = 1
 	}
@@ -157,7 +166,7 @@ func (x *trial) next() (e ending) {
 	if x.from, x.shelf = nil, taken; len(taken.taken) > 0 && x.rand.Bernoulli(0.7) {
 		x.from = oneOf(x.rand, taken.taken...)
 	}
-	e.layout += ", " + start
+	e.layout += ", " + x.sync.String() + ", " + start
 	return e
 }
 
@@ -172,7 +181,7 @@ func (x *trial) rewind(to *memoryCheckpoint) {
 
 func (x *trial) inOneProcess(regions int, taken *memoryStore) ending {
 	r := x.rand
-	o := node.Options{Regions: regions, Workers: 1 + int(r.IntN(3)), Sink: x.got, Trace: true, ChainLimit: chainLimit}
+	o := node.Options{Regions: regions, Sync: x.sync, Workers: 1 + int(r.IntN(3)), Sink: x.got, Trace: true, ChainLimit: chainLimit}
 	if r.Bernoulli(0.4) {
 		o.Balance = erraticPolicy(r.Uint64())
 		o.Balance.Every *= sim.Duration(1 + r.IntN(10))
@@ -225,12 +234,17 @@ func (x *trial) inCluster(regions int, taken *memoryStore) ending {
 		sheets := x.drawSheets(members * (regions / members))
 		seed := x.rand.Uint64()
 		c.testCluster = newTestClusterWith(x.t, seed, members, regions/members, program, x.got, func(_ int, o *node.PartOptions) {
-			o.Window = []int{-1, 1, 4, 64}[seed%4]
+			if o.Window = []int{-1, 1, 4, 64}[seed%4]; x.sync == lbts.Speculative {
+				o.Window = -1
+			}
 			o.Checkpoints, o.ChainLimit, o.Hop, o.TurnEvents = true, chainLimit, hop, oneOf[uint64](x.rand, 1, 8, 100)
 			if o.Sheets = sheets; from != nil {
 				o.Restore = &node.RestoredFrom{At: from.at}
 			}
 		})
+		if x.sync == lbts.Speculative && regions > 1 {
+			c.speculative = []sim.Duration{sim.Second / 3, sim.Hour}[seed%2]
+		}
 		if from != nil {
 			c.restore(on, from)
 		}

@@ -356,7 +356,7 @@ func (r *reference) Publish(m sim.Motion, public sim.Body) {
 }
 
 func (r *reference) announce(p refPub) {
-	p.visible = r.msg.Time.Add(r.prog.Limits.Lookahead)
+	p.visible = r.msg.Time.Add(max(r.prog.Limits.Lookahead, r.prog.Limits.Visibility))
 	r.self.seq++
 	r.self.pubs = append(r.self.pubs, p)
 }

@@ -5,6 +5,7 @@ import (
 	"math/bits"
 	"sync/atomic"
 
+	"github.com/simnode/simnode/internal/base/undo"
 	"github.com/simnode/simnode/node/internal/eventqueue"
 	"github.com/simnode/simnode/prefetch"
 	"github.com/simnode/simnode/sim"
@@ -52,9 +53,12 @@ type region struct {
 	tiles  tiles
 	inputs inputCursor
 
-	// needsSlowPath is set if every event needs slowPath, because it is traced, may have a large
-	// payload, or may follow a write to a tile.
+	// needsSlowPath is set if every event needs slowPath, because it is traced or speculative, may
+	// have a large payload, or may follow a write to a tile.
 	needsSlowPath bool
+	// speculating is nil unless the region has run beyond its bound, and has not settled yet.
+	speculating *speculator
+	undoContext undo.Context
 	// digested holds the hash of the current event's large payload, and replaces the event's body
 	// in the digest.
 	digested sim.Body
@@ -140,6 +144,9 @@ type outbox struct {
 
 func newOutbox() *outbox { return &outbox{least: sim.Never} }
 
+// isEmpty reports whether the outbox holds nothing for a local region.
+func (o *outbox) isEmpty() bool { return len(o.msgs)+len(o.pubs)+o.writes.len() == 0 }
+
 // add adds an event; blob is its payload if that is large.
 func (o *outbox) add(m *sim.Message, blob []byte) {
 	if blob != nil {
@@ -196,15 +203,18 @@ func newRegion(w *world, id int, spare *region) *region {
 	}
 	r.steps.seek(w.prog, 0)
 	r.inputs.seek(w.prog.Journal, 0)
-	r.needsSlowPath = w.trace || w.large || w.prog.DefersWrites()
+	r.needsSlowPath = w.needsSlowPath()
+	r.queue.FollowEvents(w.regions == 1)
 	r.queue.Prefetch = r.prefetch
-	r.queue.Dropped = r.freeBlob
+	r.queue.Dropped = r.discardCancelled
 	for i, k := range w.prog.Kinds {
 		r.kinds = append(r.kinds, regionKind{k.Handlers, k.Start, nil, k.Leave, w.prog.Range(uint16(i))})
 	}
 	r.load = newLoad(w.bins, w.prog.End)
 	return r
 }
+
+func (w *world) needsSlowPath() bool { return w.trace || w.large || w.prog.DefersWrites() }
 
 // run handles the events strictly before bound, in order. Once it has handled budget events, it
 // stops at the end of the queue's current day. It stops earlier at r.sliceEnd, which limits days
@@ -345,12 +355,15 @@ func (r *region) handle(end sim.Time) {
 	}
 }
 
-// slowPath does the work that only some events need: change tracking, load bins, writes to
-// tiles, tracing and hashing a large payload. It returns the body to add to the digest.
+// slowPath does the work that only some events need: change tracking, the undo log, load bins,
+// writes to tiles, tracing and hashing a large payload. It returns the body to add to the digest.
 func (r *region) slowPath() *sim.Body {
 	m := r.msg
 	if r.self.last < r.checkpointedAt {
 		r.touch(r.slot)
+	}
+	if r.speculating != nil {
+		r.speculating.logEvent()
 	}
 	if m.Time >= r.load.next {
 		r.load.open(m.Time, r.events)
@@ -370,7 +383,16 @@ func (r *region) slowPath() *sim.Body {
 
 // drop discards and counts an event whose receiver was removed.
 func (r *region) drop(m *sim.Message) {
-	r.dropped++
+	if r.dropped++; r.speculating != nil {
+		r.speculating.logDiscard(*m, false)
+	}
+	r.freeBlob(m)
+}
+
+func (r *region) discardCancelled(m *sim.Message) {
+	if r.speculating != nil {
+		r.speculating.logDiscard(*m, true)
+	}
 	r.freeBlob(m)
 }
 

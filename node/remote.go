@@ -12,7 +12,7 @@ import (
 // members: it encodes one piece for each member. An event frame is a sequence of pieces, and a
 // piece is a sequence of segments. A segment holds the events, publications and writes from one
 // region to another, the entities that a region has spawned (births), the spawned entities that it
-// has removed (deaths), or its promise.
+// has removed (deaths), or its promise; or the floor or the edge of a member's round.
 //
 // Births let every member locate a spawned entity. An ID can only be learned from a message or
 // publication sent after the spawn, so no region can use it before the spawn time plus the
@@ -24,6 +24,8 @@ const (
 	segmentBirths
 	segmentDeaths
 	segmentPromise
+	segmentFloor
+	segmentEdge
 )
 
 // piece holds the segments from one region to one other member. data starts with control.FrameRoom
@@ -215,6 +217,8 @@ type recipient interface {
 	inboxOf(i int) *outbox
 	// promised receives the promise of another member's region.
 	promised(region int, t sim.Time)
+	// stated receives the floor or the edge of another member's round.
+	stated(segment byte, t sim.Time)
 }
 
 // readFrame decodes and applies an event frame from another member, and records births and deaths
@@ -249,6 +253,12 @@ func (w *world) readFrame(from int, data []byte, to recipient) (list []arrival, 
 			}
 			if d.Err() == nil {
 				to.promised(region, t)
+			}
+		case segmentFloor, segmentEdge:
+			if t := sim.Time(d.Uint64()); t < 0 {
+				d.fail("a round at %v", t)
+			} else if d.Err() == nil {
+				to.stated(kind, t)
 			}
 		default:
 			if d.Err() == nil {

@@ -21,7 +21,7 @@ import (
 type Options struct {
 	// Regions is the number of regions; 0 means 1.
 	Regions int
-	// ChooseRegions makes Regions the number at the start, and the largest. The run has fewer while
+	// ChooseRegions makes Regions the largest number, and usually the first. The run has fewer while
 	// a lookahead holds too few events to keep them busy.
 	ChooseRegions bool
 	// Sync says whether regions may run beyond their bounds. A single region never needs to.
@@ -199,6 +199,7 @@ func prepare(ctx context.Context, p *sim.Program, o Options) (*localRun, error) 
 	}
 	o = o.withDefaults()
 	ch := newChooser(p, o)
+	o = o.startingFor(p)
 	if err := p.Take(); err != nil {
 		return nil, err
 	}
@@ -230,6 +231,7 @@ func prepare(ctx context.Context, p *sim.Program, o Options) (*localRun, error) 
 // of regions that its chooser wants.
 func (c *localRun) runToEnd(ctx context.Context, o Options) (*Outcome, error) {
 	o = o.withDefaults()
+	o.Regions = c.w.regions
 	start := time.Now()
 	var spent Spent
 	err := c.executeTimed(ctx, o, &spent)
@@ -336,7 +338,8 @@ func (c *localRun) outcome() (*Outcome, error) {
 	}
 	out := w.outcome(end, c.stopped)
 	out.Balanced, out.Cuts, out.Migrated = c.balanced, c.cuts, c.migrated
-	if out.Balanced.Map = w.pmap; c.chooser != nil {
+	out.Speculation = c.earlierSpeculation.Plus(c.speculation)
+	if out.Balanced.Map = w.pmap; c.chooser != nil && !c.chooser.fixedRegions {
 		c.chooser.complete(out, w)
 	}
 	var err error

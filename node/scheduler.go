@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/sim"
 )
@@ -53,6 +54,13 @@ type grantSource interface {
 	eager(r *region) bool
 	// held is called when the hold flag is set and no region is running.
 	held()
+	// inRounds reports whether the regions advance in rounds instead of time slices of their own.
+	inRounds() bool
+	// runRounds lets a worker lead rounds, and reports whether there was anything to do. It may
+	// release scheduler.mu meanwhile.
+	runRounds(worker int) bool
+	// giveUpRound frees the regions if their round waits for other members.
+	giveUpRound()
 }
 
 // scheduler assigns regions to workers. mu guards the scheduler's state, except that a running
@@ -123,6 +131,13 @@ type scheduler struct {
 	yield bool
 	// reading is guarded by mu.
 	reading reading
+
+	// speculative is set while the run has chosen rounds.
+	speculative bool
+	// rounds belongs to the worker that leads them, as long as it has the regions.
+	rounds rounds
+	// speculation holds the counts of the rounds as of their last time slice.
+	speculation lbts.Speculation
 }
 
 // pendingObs holds observations of one region that the collector has not received yet.
@@ -154,8 +169,11 @@ func (c *scheduler) work(id int, done *bool) {
 		if c.hold && c.running == 0 {
 			c.grants.held()
 		}
-		if i, bound := c.choose(id); i >= 0 {
-			c.runSlice(i, bound)
+		if c.rounds.wantsHelp.Load() {
+			c.assist(id)
+			continue
+		}
+		if c.runNext(id) {
 			c.yieldProcessor()
 			continue
 		}
@@ -164,6 +182,18 @@ func (c *scheduler) work(id int, done *bool) {
 		}
 	}
 	*done = true
+}
+
+// runNext runs rounds or one region's time slice, and reports whether either was possible.
+func (c *scheduler) runNext(worker int) bool {
+	if c.grants.runRounds(worker) {
+		return true
+	}
+	i, bound := c.choose(worker)
+	if i >= 0 {
+		c.runSlice(i, bound)
+	}
+	return i >= 0
 }
 
 // yieldProcessor yields the processor if the last time slice woke another goroutine.
@@ -200,6 +230,7 @@ func (c *scheduler) runSlice(i int, bound sim.Time) {
 	c.running++
 	c.timeSlices++
 	budget, limit := c.budget(r)
+	speculates := c.speculative
 	r.sliceEnd.Store(r.events + limit)
 	c.mu.Unlock()
 	// This is deferred because a handler may exit the goroutine.
@@ -215,6 +246,7 @@ func (c *scheduler) runSlice(i int, bound sim.Time) {
 	}()
 
 	start := time.Now()
+	r.queue.FollowEvents(c.w.regions == 1 || speculates)
 	r.applyBatches(in)
 	r.run(bound, budget)
 	if r.view != nil {
@@ -252,7 +284,7 @@ func (c *scheduler) budget(r *region) (least, limit uint64) {
 func (c *scheduler) finishSlice(r *region) {
 	for _, j := range r.receivers {
 		o := r.out[j]
-		if len(o.msgs)+len(o.pubs)+o.writes.len() == 0 {
+		if o.isEmpty() {
 			continue
 		}
 		if len(o.msgs) > 0 {
@@ -292,7 +324,7 @@ func (c *scheduler) newOutbox() *outbox {
 // worker's own regions. A region whose grant ends inside that bucket is chosen only if the
 // grantSource is eager. Ties go to the region that is farthest behind.
 func (c *scheduler) choose(id int) (int, sim.Time) {
-	if c.hold || c.looking > 0 {
+	if c.hold || c.looking > 0 || c.grants.inRounds() {
 		return -1, 0
 	}
 	best, bestBound, bestRank, bestNext, fence := -1, sim.Time(0), 0, sim.Never, c.w.fence()
@@ -344,6 +376,7 @@ func (c *scheduler) end(fault error) {
 		c.over = true
 		close(c.finished)
 		c.preempt()
+		c.grants.giveUpRound()
 	}
 	c.changed()
 }

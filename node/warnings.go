@@ -48,6 +48,10 @@ func (w *warning) follows(m *sim.Message) bool {
 func (r *region) wantsWarning(t topic) bool { return r.warnings.first[t].follows(r.msg) }
 
 func (r *region) warn(t topic, format string, args ...any) {
+	if r.speculating != nil {
+		r.speculating.postpone()
+		return
+	}
 	f := r.currentFailure()
 	f.Reason = fmt.Sprintf(format, args...)
 	r.warnings.first[t] = warning{f.Time, f.key, f.seq, f.Error()}

@@ -339,6 +339,22 @@ func (e *executor) WindowWidth() sim.Duration {
 	return s.part.WindowWidth()
 }
 
+// Speculate implements control.Speculator.
+func (e *executor) Speculate(end sim.Time) {
+	if s, err := e.current(); err == nil {
+		s.part.Speculate(end)
+	}
+}
+
+// Speculated implements control.Speculator.
+func (e *executor) Speculated() control.Speculated {
+	s, err := e.current()
+	if err != nil {
+		return control.Speculated{}
+	}
+	return s.part.Speculated()
+}
+
 // Open implements control.Promiser.
 func (e *executor) Open(end sim.Time, needs []lbts.Need) error {
 	s, err := e.current()

@@ -8,6 +8,7 @@ import (
 	"github.com/simnode/simnode/hugepages"
 	"github.com/simnode/simnode/internal/base/idmap"
 	"github.com/simnode/simnode/internal/base/lots"
+	"github.com/simnode/simnode/internal/base/undo"
 	"github.com/simnode/simnode/prefetch"
 )
 
@@ -187,6 +188,9 @@ func (c *Context) Bind(p *Program, e TileEngine) (tiles []unsafe.Pointer) {
 		if k.grid != nil {
 			c.shared.grid = k.grid
 		}
+	}
+	if engine, ok := e.(undo.Engine); ok {
+		engine.UseContext(undoContext{c})
 	}
 	return c.shared.tiles
 }

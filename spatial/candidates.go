@@ -53,7 +53,7 @@ func (sc *Scene) findCandidates(q *Query, radius float64, box *sim.Box) {
 		return
 	}
 	if q.Now < sc.now {
-		sc.addAllCandidates(q)
+		sc.findPastCandidates(q, radius)
 		return
 	}
 	var p probe

@@ -116,6 +116,7 @@ func (t *tuning) found(n int) { t.treeSavings -= searchCost * n }
 func (sc *Scene) rebuild() {
 	g, t := &sc.cells, &sc.tuning
 	g.built, g.speed, g.magnitude = sc.now, 0, 0
+	sc.speeds.known = false
 	reach := t.meanRadius
 	if t.queries > 0 {
 		t.meanRadius = t.radiusSum / float64(t.queries)

@@ -9,7 +9,7 @@ import (
 // Scene holds the published state of entities (motion, kind and attributes) and answers neighbour
 // queries. It is not safe for concurrent use. DESIGN.md explains how it works.
 //
-// A query for a time before that of an earlier call is also answered, by scanning every entity.
+// A query for a time before that of an earlier call is also answered, the more slowly the earlier it is.
 type Scene struct {
 	records
 	space *Space
@@ -23,6 +23,7 @@ type Scene struct {
 	waiting []Handle
 
 	tuning     tuning
+	speeds     speedBound
 	sieve      sieve
 	candidates candidates
 	results    resultBuffers
@@ -75,6 +76,9 @@ func (sc *Scene) Show(h Handle, m *sim.Motion, kind uint16, public *sim.Body, no
 	sc.tuning.treeSavings -= boxCost
 	r := sc.at(h)
 	sc.set(h, r, m, kind, public)
+	if sc.speeds.known {
+		sc.speeds.include(sc.space, m)
+	}
 	switch {
 	case !sc.space.finiteMotion(m):
 		sc.unindex(r)

@@ -6,7 +6,7 @@ import "github.com/simnode/simnode/sim"
 // heap of refs into lateMsgs.
 func (q *Queue) PushLate(m *sim.Message) {
 	q.n++
-	q.fastEnd = 0
+	q.lateAt = min(q.lateAt, m.Time)
 	i := uint32(len(q.lateMsgs))
 	if n := len(q.lateFree); n > 0 {
 		i = q.lateFree[n-1]
@@ -30,18 +30,28 @@ func (q *Queue) popLate(bound sim.Time) *sim.Message {
 	if top.t >= bound {
 		return nil
 	}
-	last := len(q.late) - 1
-	q.late[0] = q.late[last]
-	q.late = q.late[:last]
-	if last > 0 {
-		q.siftDown(0)
-	}
-	q.lateFree = append(q.lateFree, top.i)
+	q.removeLate(0)
 	q.n--
 	q.ran++
 	q.ranLate++
 	q.popped = q.lateMsgs[top.i]
 	return &q.popped
+}
+
+// removeLate removes entry i of the heap.
+func (q *Queue) removeLate(i int) {
+	last := len(q.late) - 1
+	q.lateFree = append(q.lateFree, q.late[i].i)
+	q.late[i] = q.late[last]
+	q.late = q.late[:last]
+	if i < last {
+		if q.siftDown(i); i > 0 {
+			q.siftUp(i)
+		}
+	}
+	if q.lateAt = sim.Never; last > 0 {
+		q.lateAt = q.late[0].t
+	}
 }
 
 func (q *Queue) lateLess(a, b Ref) bool {

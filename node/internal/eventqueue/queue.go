@@ -6,8 +6,8 @@
 // Pop an amortized share of one sort. Neither allocates once the pool has enough chunks.
 //
 // The width of a day adapts to the number of events. The lookahead bounds the width, so that events
-// from other regions fall into days that are not open yet, unless most events would then be far.
-// The width never affects the order of events, which is always (time, key, seq).
+// from other regions fall into days that are not open yet, unless most events would then be far or
+// the region never waits for a bound. The width never affects the order of events, which is always (time, key, seq).
 package eventqueue
 
 import (
@@ -71,6 +71,9 @@ type Queue struct {
 	days days
 	// widest is the normal upper limit on the width of a day; only widen exceeds the limit.
 	widest sim.Duration
+	// follows lifts that limit while days hold few events, and followed is set once a day has been
+	// widened for that reason.
+	follows, followed bool
 	// day is the open day; the events of that day and of earlier ones are in open or late.
 	day int64
 	// limit is the first day beyond the ring; events from that day on go into far.
@@ -95,8 +98,12 @@ type Queue struct {
 	next int
 	// recycled is the number of leading chunks of the open bucket that were released. See recycle.
 	recycled int
-	counts   *[sortGroups]uint32
-	late     []Ref
+	// disordered is set if refs is not in order before next, because of Unpush.
+	disordered bool
+	counts     *[sortGroups]uint32
+	late       []Ref
+	// lateAt is the time of the first late event, or Never.
+	lateAt   sim.Time
 	lateMsgs []sim.Message
 	lateFree []uint32
 	// popped is a copy of the late event being handled, whose entry in lateMsgs may be reused
@@ -111,7 +118,7 @@ type Queue struct {
 	// prefetched is the index in refs up to which Prefetch has run.
 	prefetched int
 	// fastEnd is the index in refs before which a caller may use TakeNext instead of Pop, because
-	// there are no late or cancelled events and Prefetch has run that far.
+	// there are no cancelled events and Prefetch has run that far.
 	fastEnd int
 	// Dropped, if not nil, is called for each cancelled event that Pop discards.
 	Dropped func(m *sim.Message)
@@ -158,7 +165,7 @@ func (q *Queue) begin(widest sim.Duration) *Queue {
 		width /= 2
 	}
 	q.days = daysOf(width)
-	q.day, q.limit = -1, ringDays-1
+	q.day, q.limit, q.lateAt = -1, ringDays-1, sim.Never
 	return q
 }
 
@@ -274,12 +281,9 @@ func (q *Queue) Len() int { return q.n }
 
 // Peek returns the earliest time of a queued event, or Never. Cancelled events count as in Len.
 func (q *Queue) Peek() sim.Time {
-	t := sim.Never
+	t := q.lateAt
 	if q.next < len(q.refs) {
-		t = q.refs[q.next].t
-	}
-	if len(q.late) > 0 {
-		t = min(t, q.late[0].t)
+		t = min(t, q.refs[q.next].t)
 	}
 	if t != sim.Never || q.n == 0 {
 		return t
@@ -365,7 +369,9 @@ func (q *Queue) Ahead(k int) *sim.Message {
 func (q *Queue) At(r Ref) *sim.Message { return q.open.at(r.i) }
 
 // HasNext reports whether TakeNext can replace Pop. Unlike Pop, both methods are inlined.
-func (q *Queue) HasNext(bound sim.Time) bool { return q.next < q.fastEnd && q.refs[q.next].t < bound }
+func (q *Queue) HasNext(bound sim.Time) bool {
+	return q.next < q.fastEnd && q.refs[q.next].t < bound && q.refs[q.next].t < q.lateAt
+}
 
 // TakeNext removes and returns the next event of the open bucket, without checking a bound.
 func (q *Queue) TakeNext() *sim.Message {
@@ -398,10 +404,10 @@ func (q *Queue) popAny(bound sim.Time) *sim.Message {
 			if r.t >= bound {
 				return nil
 			}
-			if q.next == q.prefetched {
+			if q.next >= q.prefetched {
 				q.prefetchAhead()
 			}
-			if len(q.late)+len(q.cancelled) == 0 {
+			if len(q.cancelled) == 0 {
 				q.fastEnd = q.prefetched
 			}
 			return q.TakeNext()
@@ -444,6 +450,10 @@ func (q *Queue) recycle() {
 // openNext opens the next day that has events, and reports whether there is one.
 func (q *Queue) openNext() bool {
 	q.close()
+	if q.followed && !q.follows {
+		q.followed = false
+		q.setWidth(min(q.Width(), q.widest))
+	}
 	if q.limit-q.day < ringDays/2 {
 		if !q.widen() && !q.adjust() {
 			q.spread()
@@ -487,7 +497,7 @@ func (q *Queue) close() {
 	if cap(q.refs) > 16*bucketTarget && len(q.refs) < cap(q.refs)/16 {
 		q.refs = nil // oversized by a burst, such as the start events of all entities
 	}
-	q.refs, q.next, q.fastEnd, q.recycled = q.refs[:0], 0, 0, 0
+	q.refs, q.next, q.fastEnd, q.recycled, q.disordered = q.refs[:0], 0, 0, 0, false
 }
 
 // spread advances the ring to start after the open day, and moves the far events that now fit into

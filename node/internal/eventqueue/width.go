@@ -73,6 +73,8 @@ func (q *Queue) adjust() bool {
 	switch {
 	case per > 2*bucketTarget:
 		width /= 2
+	case q.follows && width >= q.widest && 2*per < q.fittingDay():
+		width, q.followed = min(width*sim.Duration(min(q.fittingDay()/max(per, 1), mostWidening)), widestDay), true
 	case per < bucketTarget/4 && q.ranLate < q.ran/4:
 		width = q.wider(q.widest)
 	case q.ranLate > q.ran/2 && per > 64:
@@ -85,6 +87,22 @@ func (q *Queue) adjust() bool {
 	}
 	q.setWidth(width)
 	return true
+}
+
+// mostWidening is the largest factor by which days grow at once.
+const mostWidening = 256
+
+// FollowEvents says whether days may be wider than the lookahead allows, if they hold few events.
+// That pays unless the region often stops at a bound.
+func (q *Queue) FollowEvents(on bool) { q.follows = on }
+
+// fittingDay returns the number of events for a day that follows them. The larger its share of the
+// queued events, the more new events are late.
+func (q *Queue) fittingDay() int {
+	if q.ranLate > q.ran/3 {
+		return min(q.n/32, smallSort)
+	}
+	return min(q.n/32, bucketTarget/2)
 }
 
 // wider returns the next larger width in the series most, most/2, most/4 and so on, or the current
@@ -109,7 +127,7 @@ func (q *Queue) widen() bool {
 		return false
 	}
 	q.opened, q.ran, q.ranLate, q.moved, q.spreads = 0, 0, 0, 0, 0
-	q.setWidth(min(q.Width()<<min(bits.Len(uint(moves)), 3), widestDay))
+	q.setWidth(min(q.Width()*sim.Duration(min(1<<bits.Len(uint(moves)), mostWidening)), widestDay))
 	return true
 }
 

@@ -1,0 +1,36 @@
+package chaos
+
+import (
+	"encoding/binary"
+
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/sim"
+)
+
+func roundMutants() []*Mutant {
+	return []*Mutant{
+		{Name: "the edge of a round is a tick too late", lie: "late edge"},
+		{Name: "the floor of a round is too late", lie: "late floor"},
+		{Name: "a takeover forgets what rounds have committed", send: changes(func(_ *process, m *control.Full) { m.Speculated.Reached = 0 })},
+		{Name: "a takeover leaves the rounds running", lie: "rounds left running"},
+		{Name: "rounds pass the end of their window", lie: "long rounds"},
+	}
+}
+
+// stated returns an event frame as the node.Part receives it. Two mutants raise the floor or the
+// edge in a frame that holds nothing else: a kind and a time.
+func (m *Mutant) stated(frame []byte) []byte {
+	const floor, edge, size = 5, 6, 1 + 8
+	var late sim.Duration
+	switch {
+	case len(frame) != size:
+		return frame
+	case frame[0] == floor && m.says("late floor"):
+		late = sim.Second
+	case frame[0] == edge && m.says("late edge"):
+		late = 1
+	}
+	t := sim.Time(binary.LittleEndian.Uint64(frame[1:]))
+	binary.LittleEndian.PutUint64(frame[1:], uint64(t.Add(late)))
+	return frame
+}

@@ -1,0 +1,155 @@
+// Package undo saves the states of entities before speculative events, and restores them in place.
+// It also connects the engine to a sim.Context, so that package sim needs no exported name for that.
+package undo
+
+import (
+	"bytes"
+	"reflect"
+	"unsafe"
+)
+
+// Context is what an engine needs of a sim.Context in order to speculate.
+type Context interface {
+	// StateType returns the type of a kind's state.
+	StateType(kind int) reflect.Type
+	// Redirect sends the actions of handlers to an engine, which is a sim.Engine and sim.TileEngine.
+	Redirect(engine any)
+	// Forget drops what the context has noted during events that were undone.
+	Forget()
+}
+
+// Engine is an engine that gets a Context from sim.Context.Bind.
+type Engine interface{ UseContext(Context) }
+
+// Layout says where the values of a type point to other memory.
+type Layout struct {
+	size uintptr
+	// links lists the strings and slices.
+	links []link
+}
+
+// link is a string or a slice. Both start with a pointer.
+type link struct {
+	offset uintptr
+	// element is nil for a string, whose bytes never change.
+	element *Layout
+}
+
+// LayoutOf returns the layout of a type that consists of numbers, strings, arrays, slices and
+// structs, and does not contain itself.
+func LayoutOf(t reflect.Type) *Layout {
+	l := &Layout{size: t.Size()}
+	switch t.Kind() {
+	case reflect.String:
+		l.links = []link{{}}
+	case reflect.Slice:
+		l.links = []link{{element: LayoutOf(t.Elem())}}
+	case reflect.Struct:
+		for f := range t.Fields() {
+			if f.Name != "_" {
+				l.include(LayoutOf(f.Type), f.Offset)
+			}
+		}
+	case reflect.Array:
+		if t.Len() == 0 {
+			break
+		}
+		element := LayoutOf(t.Elem())
+		for i := 0; i < t.Len() && !element.IsFlat(); i++ {
+			l.include(element, uintptr(i)*element.size)
+		}
+	}
+	return l
+}
+
+func (l *Layout) include(part *Layout, offset uintptr) {
+	for _, k := range part.links {
+		l.links = append(l.links, link{offset + k.offset, k.element})
+	}
+}
+
+// IsFlat reports whether a copy of a value's bytes is a complete copy.
+func (l *Layout) IsFlat() bool { return len(l.links) == 0 }
+
+// Log holds earlier contents of memory. The zero value is empty.
+type Log struct {
+	blocks []block
+	data   []byte
+	// pointers repeats the pointers among data, where the garbage collector does not see them.
+	pointers []pointer
+}
+
+// block is a range of memory that was saved, with the start of its entries in the Log's lists.
+type block struct {
+	address        unsafe.Pointer
+	data, pointers int
+}
+
+type pointer struct {
+	address *unsafe.Pointer
+	was     unsafe.Pointer
+}
+
+type sliceHeader struct {
+	first    unsafe.Pointer
+	len, cap uintptr
+}
+
+// spareBytes is the most unused capacity of a slice that is saved, since a model may reslice a buffer.
+const spareBytes = 1 << 10
+
+// Mark returns the position to which Restore goes back.
+func (g *Log) Mark() int { return len(g.blocks) }
+
+// Bytes returns the size of the saved contents.
+func (g *Log) Bytes() int { return len(g.data) }
+
+// Save saves the value at p, with the elements of its slices at any depth.
+func (g *Log) Save(l *Layout, p unsafe.Pointer) { g.save(l, p, 1) }
+
+func (g *Log) save(l *Layout, first unsafe.Pointer, n uintptr) {
+	g.blocks = append(g.blocks, block{first, len(g.data), len(g.pointers)})
+	g.data = append(g.data, unsafe.Slice((*byte)(first), n*l.size)...)
+	for _, k := range l.links {
+		for i := range n {
+			address := (*unsafe.Pointer)(unsafe.Add(first, i*l.size+k.offset))
+			g.pointers = append(g.pointers, pointer{address, *address})
+		}
+	}
+	for _, k := range l.links {
+		for i := uintptr(0); i < n && k.element != nil; i++ {
+			s := (*sliceHeader)(unsafe.Add(first, i*l.size+k.offset))
+			if size := k.element.size; s.cap > 0 && size > 0 {
+				g.save(k.element, s.first, s.saved(size))
+			}
+		}
+	}
+}
+
+// saved returns how many elements of the given size to save.
+func (s *sliceHeader) saved(size uintptr) uintptr {
+	if (s.cap-s.len)*size <= spareBytes {
+		return s.cap
+	}
+	return s.len + spareBytes/size
+}
+
+// Restore gives all that was saved since a mark its earlier content, and drops it from the log.
+func (g *Log) Restore(mark int) {
+	for i := len(g.blocks) - 1; i >= mark; i-- {
+		b := g.blocks[i]
+		was := g.data[b.data:]
+		// Unchanged memory is not written: it may be a table that other regions are reading.
+		if now := unsafe.Slice((*byte)(b.address), len(was)); !bytes.Equal(now, was) {
+			for _, p := range g.pointers[b.pointers:] {
+				*p.address = p.was // with the write barrier that copy lacks
+			}
+			copy(now, was)
+		}
+		g.data, g.pointers = g.data[:b.data], g.pointers[:b.pointers]
+	}
+	g.blocks = g.blocks[:mark]
+}
+
+// Clear empties the log.
+func (g *Log) Clear() { g.blocks, g.data, g.pointers = g.blocks[:0], g.data[:0], g.pointers[:0] }

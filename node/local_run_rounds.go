@@ -1,0 +1,59 @@
+package node
+
+import (
+	"time"
+
+	"github.com/simnode/simnode/lbts"
+	"github.com/simnode/simnode/sim"
+)
+
+// inRounds implements grantSource. After a failure, ordinary time slices run what precedes it.
+func (c *localRun) inRounds() bool { return c.speculative && c.failure == nil }
+
+// runRounds implements grantSource. It runs rounds until the cap is reached or it is preempted.
+func (c *localRun) runRounds(worker int) bool {
+	if !c.inRounds() || !c.isQuiet() || c.solver.Floor() >= c.cap {
+		return false
+	}
+	x, floor, end, started := &c.rounds, c.solver.Floor(), c.cap, time.Now()
+	c.beginRounds()
+	c.mu.Unlock()
+	// This is deferred because a handler may exit the goroutine.
+	defer func() {
+		if x.dismiss(); x.isUnsettled() {
+			x.settle(worker, x.readEdge())
+		}
+		c.mu.Lock()
+		c.roundsTime += time.Since(started)
+		c.endRounds()
+		c.reportAll()
+	}()
+	for due := false; floor < end && !due; {
+		x.edge.Store(int64(end))
+		x.advance(worker, min(floor.Add(c.w.lookahead), end))
+		x.settle(worker, x.readEdge())
+		floor, due = sim.Never, x.preempted.Load()
+		for _, s := range x.all {
+			floor, due = min(floor, s.earliest), due || s.mustReport
+		}
+	}
+	return true
+}
+
+// reportAll finishes the time slices of all regions at one moment, as the solver requires of
+// regions that have passed events to each other without telling it.
+func (c *localRun) reportAll() {
+	reports := make([]lbts.Report, len(c.own))
+	for i, r := range c.own {
+		if reports[i] = (lbts.Report{Region: i, Next: r.next()}); r.failure != nil {
+			reports[i].Next = min(r.next(), r.failure.Time)
+		}
+	}
+	c.check(c.solver.ReportAll(reports))
+	for _, r := range c.own {
+		c.finishSlice(r)
+	}
+}
+
+// giveUpRound implements grantSource. A round in one process waits for nothing outside.
+func (c *localRun) giveUpRound() {}

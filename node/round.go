@@ -1,0 +1,134 @@
+package node
+
+import (
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/simnode/simnode/lbts"
+	"github.com/simnode/simnode/sim"
+)
+
+// In a round, each region runs the events that are safe, and then speculates. Its sends wait in
+// its outboxes, and the earliest of their time stamps, among all regions, is the round's edge. Then
+// each region settles: it undoes the events from the edge on, and passes on the remaining sends.
+// These are breathing time buckets (J. Steinman, "SPEEDES", 1991); lbts/DESIGN.md has the proof.
+
+const (
+	// A region speculates on up to leastSpeculated events plus speculatedFactor times what it usually
+	// keeps, so that a region with little to do does not run far ahead in vain.
+	leastSpeculated, speculatedFactor = 32, 3
+	// mostSpeculated keeps the log of a round within the cache.
+	mostSpeculated = 2048
+)
+
+// share is the part of a speculator that other workers use between the tasks of a round.
+type share struct {
+	counts lbts.Speculation
+	// savedBytes is the total size of the large states that were saved.
+	savedBytes uint64
+
+	_ padding
+	// claimed and finished are the numbers of the last tasks that a worker has taken and completed.
+	claimed, finished atomic.Uint64
+	// earliest is the time of the first event that the region has or has sent, after it has settled.
+	earliest sim.Time
+	// mustReport is set if the region has failed, or has many observations.
+	mustReport bool
+
+	_ padding
+	// arrived holds the batches from the last round. Their senders hold arriving.
+	arriving sync.Mutex
+	arrived  []*outbox
+	_        padding
+}
+
+// advance runs the region's events before time safe, and then speculates up to the edge.
+func (s *speculator) advance(safe sim.Time) {
+	r, x := s.region, s.rounds
+	defer s.endAdvance(time.Since(x.created)) // a handler may exit the goroutine
+	s.takeArrived()
+	if r.next() < safe {
+		r.sliceEnd.Store(r.events + x.safeEvents)
+		r.run(safe, x.safeEvents)
+		for _, j := range r.receivers {
+			x.lowerEdge(r.out[j].earliest())
+		}
+	}
+	if next := r.next(); r.failure == nil && next >= safe && next < x.readEdge() {
+		r.applyWrites(safe)
+		s.speculate(min(leastSpeculated+speculatedFactor*s.usualKept, mostSpeculated, x.safeEvents))
+	}
+}
+
+// earliest returns the first time at which the batch has an effect, or Never.
+func (o *outbox) earliest() sim.Time {
+	t := min(o.least, o.writes.least())
+	if len(o.pubs) > 0 {
+		t = min(t, o.pubs[0].visible)
+	}
+	return t
+}
+
+// speculate handles up to so many events with a log. It stops before an input, a phase or a write
+// that becomes visible, since those cannot be undone.
+func (s *speculator) speculate(events uint64) {
+	r := s.region
+	defer r.recoverFailure()
+	r.ctx.Seal()
+	s.beginLog(events)
+	for end := r.events + events; r.events < end && len(r.obs.obs) < fullObservations && !s.rounds.preempted.Load(); {
+		s.seenEdge = s.rounds.readEdge()
+		bound := min(s.seenEdge, r.inputs.at, r.steps.at, r.tiles.due)
+		if r.queue.Peek() >= bound {
+			break
+		}
+		r.sliceEnd.Store(end)
+		r.handle(bound)
+	}
+	r.msg = nil
+}
+
+// endAdvance ends the round no later than where the region has stopped. A failure during
+// speculation only postpones its event, which may have lacked a message.
+func (s *speculator) endAdvance(started time.Duration) {
+	r, x := s.region, s.rounds
+	if x.lowerEdge(r.next()); r.failure != nil {
+		if x.lowerEdge(r.failure.Time); r.speculating != nil {
+			r.failure = nil
+		}
+	}
+	if x.timed {
+		r.busy += int64(time.Since(x.created) - started)
+	}
+}
+
+// settle ends the region's round at time edge, and passes its batches to the local regions.
+func (s *speculator) settle(edge sim.Time) {
+	r := s.region
+	if r.speculating != nil {
+		s.endLog(edge)
+	}
+	earliest := r.next()
+	for _, j := range r.receivers {
+		o, to := r.out[j], s.rounds.byRegion[j]
+		if to == nil || o.isEmpty() {
+			continue
+		}
+		if s.spareOut[j] == nil {
+			s.spareOut[j] = newOutbox()
+		}
+		earliest, r.out[j], s.spareOut[j] = min(earliest, o.least), s.spareOut[j], o
+		to.arriving.Lock()
+		to.arrived = append(to.arrived, o)
+		to.arriving.Unlock()
+	}
+	s.earliest, s.mustReport = earliest, r.failure != nil || len(r.obs.obs) >= fullObservations/4
+}
+
+func (s *speculator) takeArrived() {
+	if len(s.arrived) > 0 {
+		s.applyBatches(s.arrived)
+		s.arrived = s.arrived[:0]
+	}
+}

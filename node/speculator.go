@@ -1,0 +1,139 @@
+package node
+
+import (
+	"slices"
+	"unsafe"
+
+	"github.com/simnode/simnode/internal/base/undo"
+	"github.com/simnode/simnode/sim"
+)
+
+// speculator is the sim.Engine of a region while the region runs beyond its bound. It logs each
+// action that can be undone. An action that cannot be undone postpones its event: the round ends
+// before the event, which is then safe in the next round.
+type speculator struct {
+	_ padding
+	*region
+	rounds *rounds
+	undoLog
+	// ownKinds is the region's table of kinds. guardedKinds replaces it during speculation, and
+	// postpones the events of kinds whose states cannot be saved.
+	ownKinds, guardedKinds []regionKind
+	// seenEdge is the round's edge when the region last read it.
+	seenEdge sim.Time
+	// usualKept is a moving mean of the events kept in a round.
+	usualKept uint64
+	// spareOut holds, by receiving region, the outbox of the round before.
+	spareOut []*outbox
+	share
+}
+
+// UseContext implements undo.Engine.
+func (r *region) UseContext(c undo.Context) { r.undoContext = c }
+
+func newSpeculator(r *region, x *rounds) *speculator {
+	s := &speculator{region: r, rounds: x, ownKinds: r.kinds, guardedKinds: slices.Clone(r.kinds), spareOut: make([]*outbox, len(r.out))}
+	postpone := func(*sim.Context, unsafe.Pointer, *sim.Message) { s.postpone() }
+	for i, k := range r.world.prog.Kinds {
+		var how stateCopy
+		// A model's own encoding may lose something, and must not make results depend on speculation.
+		if guarded := &s.guardedKinds[i]; k.Tiles || k.HasStateCodec() {
+			guarded.start, guarded.handlers = postpone, slices.Repeat([]sim.Handler{postpone}, len(k.Handlers))
+		} else {
+			how = newStateCopy(r.undoContext.StateType(i), k.Leave != nil)
+		}
+		s.copies = append(s.copies, how)
+	}
+	return s
+}
+
+// postpone ends the round before the event being handled. The handler runs on, and is undone.
+func (s *speculator) postpone() { s.reaches(s.now) }
+
+// reaches ends the round no later than time t.
+func (s *speculator) reaches(t sim.Time) {
+	if t < s.seenEdge {
+		s.rounds.lowerEdge(t)
+		s.sliceEnd.Store(0)
+	}
+}
+
+// Send implements sim.Engine.
+func (s *speculator) Send(to sim.EntityID, d sim.Duration, event uint16, p sim.Priority, b sim.Body) {
+	r := s.region
+	queued := r.queue.Len()
+	r.Send(to, d, event, p, b)
+	s.logPush(queued, sim.Ref{At: r.now + sim.Time(d), Key: sim.MakeKey(p, r.self.id), Seq: r.self.seq<<16 | uint64(event)})
+}
+
+// Schedule implements sim.Engine.
+func (s *speculator) Schedule(d sim.Duration, event uint16, p sim.Priority, b sim.Body) sim.Ref {
+	queued := s.queue.Len()
+	ref := s.region.Schedule(d, event, p, b)
+	s.logPush(queued, ref)
+	return ref
+}
+
+// Again implements sim.Engine.
+func (s *speculator) Again(d sim.Duration) sim.Ref {
+	queued := s.queue.Len()
+	ref := s.region.Again(d)
+	s.logPush(queued, ref)
+	return ref
+}
+
+// Post implements sim.TileEngine.
+func (s *speculator) Post(to sim.EntityID, d sim.Duration, key uint64, event uint16, b sim.Body) uint64 {
+	queued := s.queue.Len()
+	seq := s.region.Post(to, d, key, event, b)
+	s.logPush(queued, sim.Ref{At: s.now.Add(d), Key: key, Seq: seq})
+	return seq
+}
+
+// Cancel implements sim.Engine.
+func (s *speculator) Cancel(ref sim.Ref) bool {
+	cancelled := s.region.Cancel(ref)
+	if cancelled {
+		s.onUndo(func() { s.queue.Uncancel(ref) })
+	}
+	return cancelled
+}
+
+// Publish implements sim.Engine.
+func (s *speculator) Publish(m sim.Motion, public sim.Body) {
+	if s.view == nil || !s.view.published(s.slot) {
+		s.postpone()
+		return
+	}
+	s.logPublication()
+	s.region.Publish(m, public)
+}
+
+// Hide implements sim.Engine.
+func (s *speculator) Hide() {
+	if v := s.view; v != nil && v.published(s.slot) && v.marks[s.slot]&hidden == 0 {
+		s.logPublication()
+	}
+	s.region.Hide()
+}
+
+// Spawn implements sim.Engine. The handler gets a state to fill, but no entity is added.
+func (s *speculator) Spawn(kind uint16, _ sim.Vec) (sim.EntityID, unsafe.Pointer) {
+	s.postpone()
+	store := s.kinds[kind].store
+	state := store.Add()
+	s.onUndo(func() { store.Free(state) })
+	return sim.ChildID(s.self.id, s.nextSeq()), store.At(state)
+}
+
+// Remove implements sim.Engine.
+func (s *speculator) Remove() { s.postpone() }
+
+// Stop implements sim.Engine.
+func (s *speculator) Stop() { s.postpone() }
+
+// Change implements sim.TileEngine.
+func (s *speculator) Change(*sim.Change) { s.postpone() }
+
+// Patch implements sim.TileEngine.
+func (s *speculator) Patch(sim.Patch) { s.postpone() }

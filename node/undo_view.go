@@ -1,0 +1,121 @@
+package node
+
+import (
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/spatial"
+)
+
+// viewLog is the part of an undoLog that concerns publications.
+type viewLog struct {
+	// shown lists the publications that have become visible, by the time at which they did.
+	shown  history[shownPublication]
+	owners history[ownerBefore]
+}
+
+// shownPublication is a publication with what the scene held of its entity before.
+type shownPublication struct {
+	publication
+	// inScene is the entity's handle, or 0 if the publication was skipped.
+	inScene spatial.Handle
+	// isOwn is set if the publication was in view.sent.
+	isOwn      bool
+	wasVisible bool
+	was        seenEntity
+}
+
+// ownerBefore holds what a publication changes besides the scene.
+type ownerBefore struct {
+	slot  uint32
+	marks marks
+	own   own
+	lead  float64
+	aside sim.Motion
+	// sent is the tail of view.sent.
+	sent uint64
+	// longestHop and largestLead are those of the region's warnings.
+	longestHop, largestLead float64
+}
+
+// logPublication is called before the current entity publishes again, or hides.
+func (s *speculator) logPublication() {
+	s.logOwner(s.slot, s.now)
+	for _, i := range s.view.ghostLists.at(s.slot).regions {
+		if i != s.id {
+			s.logPost(i, s.now.Add(s.world.visibility))
+		}
+	}
+}
+
+func (s *speculator) logOwner(slot uint32, at sim.Time) {
+	v := s.view
+	s.owners.add(at, ownerBefore{slot, v.marks[slot], *v.own(slot), v.lead(slot), v.aside[slot], v.sent.tail, s.warnings.hop, s.warnings.lead})
+}
+
+// showDue is view.showDue with a log. It runs before the handler, whose queries then find nothing due.
+func (s *speculator) showDue() {
+	v := s.view
+	if len(v.droppedGhosts) > 0 {
+		v.purge()
+	}
+	for {
+		own := v.sent.next()
+		switch v.due = min(own, v.remote.next()); {
+		case v.due > s.now:
+			return
+		case v.due == own:
+			p := v.sent.at(v.sent.head)
+			s.logShown(p, p.handle, true)
+			v.showSent(s.now)
+		default:
+			p := v.remote.first()
+			s.logShown(p, v.scene.Enter(p.id), false)
+			if slot, ok := v.arrivedAt(p); ok {
+				s.logOwner(slot, p.visible)
+			}
+			v.showRemote(s.now)
+		}
+	}
+}
+
+// logShown is called before p becomes visible. A removed entity is only hidden until the commit,
+// so that it keeps its handle.
+func (s *speculator) logShown(p *publication, h spatial.Handle, isOwn bool) {
+	entry := shownPublication{publication: *p, inScene: h, isOwn: isOwn, wasVisible: s.view.scene.Visible(h)}
+	if h != 0 {
+		motion, kind, public := s.view.scene.Shown(h)
+		entry.was = seenEntity{motion, public, taggedKind(kind)}
+	}
+	s.shown.add(p.visible, entry)
+	p.final = false
+}
+
+// settleView undoes what has changed in the view from time edge on, and commits the rest.
+func (s *speculator) settleView(edge sim.Time) {
+	v := s.view
+	for i := range s.shown {
+		if x := &s.shown[i]; x.at < edge && x.change.final {
+			v.scene.Remove(x.change.inScene)
+		}
+	}
+	s.shown.settle(edge, func(x *shownPublication) {
+		if x.inScene != 0 {
+			if v.scene.Show(x.inScene, &x.was.motion, uint16(x.was.kind), &x.was.public, 0); !x.wasVisible {
+				v.scene.Hide(x.inScene)
+			}
+		}
+		if v.due = min(v.due, x.visible); x.isOwn {
+			v.sent.unpop(&x.publication)
+		} else {
+			v.remote.push(&x.publication)
+		}
+	})
+	s.owners.settle(edge, func(x *ownerBefore) {
+		if v.mark(x.slot, x.marks); x.marks&aside != 0 {
+			v.aside[x.slot] = x.aside
+		}
+		*v.own(x.slot) = x.own
+		v.setLead(x.slot, x.lead)
+		v.sent.truncate(x.sent)
+		s.warnings.hop, s.warnings.lead = x.longestHop, x.largestLead
+	})
+}

@@ -1,0 +1,51 @@
+package spatial
+
+import (
+	"math"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// A region that has undone events asks for times just before that of its scene. The index cannot
+// go back, so such a query searches the present as much farther as any entity can have moved.
+
+// speedBound bounds the motions of a scene. It is kept only from the first query for the past until
+// the next rebuild.
+type speedBound struct {
+	known bool
+	// fastest is the highest speed, in metres per second.
+	fastest float64
+	// magnitude bounds the numbers from which positions at time 0 are computed.
+	magnitude float64
+}
+
+func (b *speedBound) include(s *Space, m *sim.Motion) {
+	speed := s.Speed(*m)
+	b.fastest = max(b.fastest, speed)
+	b.magnitude = max(b.magnitude, math.Abs(m.From.X), math.Abs(m.From.Y), math.Abs(m.From.Z), speed*math.Abs(m.Start.Seconds()))
+}
+
+// findPastCandidates is findCandidates for a time before that of the scene.
+func (sc *Scene) findPastCandidates(q *Query, radius float64) {
+	sc.advance(sc.now, radius)
+	b := &sc.speeds
+	if !b.known {
+		*b = speedBound{known: true}
+		for _, h := range sc.All {
+			m, _, _ := sc.Shown(h)
+			b.include(sc.space, &m)
+		}
+	}
+	moved := b.fastest*(sc.now.Seconds()-q.Now.Seconds()) + 4*float64Error*(b.magnitude+b.fastest*math.Abs(sc.now.Seconds()))
+	if !(moved < sc.chart.size) {
+		sc.addAllCandidates(q)
+		return
+	}
+	var p probe
+	sc.probeBall(&p, sc.centre(q), radius+moved)
+	present := Query{Now: sc.now, Self: q.Self}
+	sc.searchCells(&present, &p)
+	if sc.candidates.maxError += moved; sc.boxes.Len() > 0 {
+		sc.searchBoxes(&present, &p)
+	}
+}
