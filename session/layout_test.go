@@ -42,7 +42,7 @@ func TestARunChoosesItsRegionsUnlessTheyAreGiven(t *testing.T) {
 	if given.Regions != 4 || given.Workers != 2 || strings.Contains(text, "layout") {
 		t.Errorf("with 4 regions:\n%s", text)
 	}
-	chosen, text := run(session.Options{File: file, Out: filepath.Join(dir, "c")})
+	chosen, text := run(session.Options{File: file, Out: filepath.Join(dir, "c"), Sync: "conservative"})
 	said := strings.Contains(text, "chosen for 1 event per lookahead; override with --regions\n")
 	if chosen.Digest != given.Digest || chosen.Regions != 1 || chosen.Workers != 1 || !said {
 		t.Errorf("by default, want digest %s:\n%s", given.Digest, text)

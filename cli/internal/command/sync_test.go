@@ -16,6 +16,7 @@ func TestSyncIsUsedOrNamed(t *testing.T) {
 		want string
 	}{
 		{"run --sync conservative --regions 2", Done, "\nsync       conservative\n"},
+		{"run --sync speculative --regions 2", Done, "\nsync       speculative: "},
 		{"run --sync speculative --workers 1", Done, "\n  --sync speculative: not used, because the run has one region"},
 		{"run --sync speculative --set params.lookahead=0s", Done, "not used, because the model has lookahead 0"},
 		{"run --sync=", BadUsage, "expected auto, conservative or speculative"},
