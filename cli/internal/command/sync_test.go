@@ -31,9 +31,9 @@ func TestSyncIsUsedOrNamed(t *testing.T) {
 
 func TestSyncReachesNodesAndIsRemembered(t *testing.T) {
 	t.Parallel()
-	file, _ := probeFile(t, "")
+	file, out := probeFile(t, "")
 	data := filepath.Join(t.TempDir(), "d")
-	r := program(t, "run", file, "--data", data, "--nodes", "2", "--pace", "1000", "--sync", "speculative")
+	r := program(t, "run", file, "--out", out, "--data", data, "--nodes", "2", "--pace", "1000", "--sync", "speculative")
 	if !strings.Contains(r.stdout, "nodes do not speculate at a pace") {
 		t.Errorf("exit %d: %s%s", r.code, r.stdout, r.stderr)
 	}
