@@ -33,6 +33,7 @@ func TestShippedScenariosAgree(t *testing.T) {
 		"grid-chain":       nil,
 		"grid-fault":       nil,
 		"grid-rts79":       {"--end", "1 d", "--set", "params.peak=4500 MW"},
+		"ising":            {"--end", "3 s", "--set", "params.side=16", "--set", "params.warmup=0s"},
 		"lanchester":       {"--end", "220 s", "--set", "params.split=true", "--set", "params.blue=20", "--set", "params.red=12"},
 		"harbour":          {"--end", "10 min"},
 		"harbour-live":     nil,
@@ -50,12 +51,13 @@ func TestShippedScenariosAgree(t *testing.T) {
 	counts := []int{1, 2, 3, 4, 8}
 	// To save time.
 	threeOnly := []string{"boids", "epidemic-town", "epidemic-world", "exercise", "grid-chain", "grid-fault", "grid-rts79", "harbour", "harbour-live", "pursuit", "rescue", "survey",
-		"cartpole", "lanchester", "schelling", "traffic", "traffic-town", "wildfire", "wolf-sheep"}
+		"cartpole", "ising", "lanchester", "schelling", "traffic", "traffic-town", "wildfire", "wolf-sheep"}
 	if tier.IsLong() {
 		threeOnly = nil
 		for name := range short {
 			short[name] = nil
 		}
+		short["ising"] = []string{"--set", "params.side=32"}
 		short["airspace-us"] = []string{"--end", "4 h"}
 		for _, name := range []string{"boids", "schelling", "wolf-sheep"} {
 			short[name] = []string{"--set", "params.activation=all-at-once"}

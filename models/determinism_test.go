@@ -35,6 +35,7 @@ func shipped() map[string]scenario.Options {
 		"grid-chain":     {},
 		"grid-fault":     {},
 		"grid-rts79":     {End: "10 d", Set: []string{"params.peak=3800 MW"}},
+		"ising":          {End: "3 s", Set: []string{"params.side=12", "params.temperature=3", "params.warmup=0 s"}},
 		"lanchester":     {End: "4 min", Set: []string{"params.split=true", "params.blue=20", "params.red=12"}},
 		"harbour":        {End: "4 min"},
 		"harbour-live":   {End: "4 min"},

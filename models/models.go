@@ -8,6 +8,7 @@ import (
 	"github.com/simnode/simnode/models/crowd"
 	"github.com/simnode/simnode/models/epidemic"
 	"github.com/simnode/simnode/models/grid"
+	"github.com/simnode/simnode/models/ising"
 	"github.com/simnode/simnode/models/life"
 	"github.com/simnode/simnode/models/phold"
 	"github.com/simnode/simnode/models/platforms"
@@ -22,7 +23,7 @@ import (
 // All returns the built-in models, sorted by name.
 func All() []sim.Model {
 	return []sim.Model{
-		airspace.Model(), boids.Model(), cartpole.Model(), crowd.Model(), epidemic.Model(), grid.Model(), life.Model(),
+		airspace.Model(), boids.Model(), cartpole.Model(), crowd.Model(), epidemic.Model(), grid.Model(), ising.Model(), life.Model(),
 		phold.Model(), platforms.Model(), queue.Model(), schelling.Model(), traffic.Model(), wildfire.Model(), wolfsheep.Model(),
 	}
 }

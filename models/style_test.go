@@ -35,7 +35,7 @@ func TestEveryModelCanBeShown(t *testing.T) {
 			}
 			return true
 		})
-		if labels == 0 && name != "phold" {
+		if labels == 0 && name != "phold" && name != "ising" {
 			t.Errorf("%s: no entity has a label", name)
 		}
 		pictures, err := p.Pictures(final)

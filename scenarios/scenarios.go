@@ -40,6 +40,7 @@ func All() []Example {
 		{"harbour", "platforms", "shore radars that track recorded vessels and report to a traffic centre, without Go",
 			[]string{"data/harbour/ais.csv", "data/harbour/README.md"}},
 		{"harbour-live", "platforms", "vessels that follow live reports, and go on by dead reckoning for a forecast, without Go", nil},
+		{"ising", "ising", "spins that flip one at a time, with a magnetisation of 0.9113", nil},
 		{"lanchester", "platforms", "two forces that meet and fight, as aggregates or as single units", nil},
 		{"life-r-pentomino", "life", "the r-pentomino in the Game of Life, until it settles", []string{"data/r-pentomino.rle"}},
 		{"phold", "phold", "the standard benchmark of parallel discrete-event simulation", nil},

@@ -18,7 +18,7 @@ func shortRun(t *testing.T, name string, more ...string) *summary.Summary {
 		more = append(more, "--set", "params.report=[]")
 	}
 	end := "20 s"
-	if name == "crowd" || name == "phold" || strings.HasPrefix(name, "life") { // these have many entities
+	if name == "crowd" || name == "ising" || name == "phold" || strings.HasPrefix(name, "life") { // these have many entities
 		end = "3 s"
 	}
 	r := simnode(t.Context(), append([]string{"run", name, "--end", end, "--record", "off", "-o", "json"}, more...)...)

@@ -1,0 +1,82 @@
+// Package ising is the kinetic Ising model on a square lattice, in continuous time.
+package ising
+
+import "github.com/simnode/simnode/sim"
+
+// Model returns the model.
+func Model() sim.Model {
+	return sim.Define(sim.Model{
+		Name:    "ising",
+		Summary: "spins that flip one at a time, with next to no lookahead",
+		Doc: "Every spin has a Poisson clock that rings once a second on average. " +
+			"The spin then flips with Glauber's probability, and tells its four neighbours.",
+		Source:  "R. Glauber, Time-dependent statistics of the Ising model, Journal of Mathematical Physics 4, 1963.",
+		Check:   "The magnetisation agrees with Onsager's formula, which gives 0.9113 at a temperature of 2.",
+		Version: 1,
+	}, setup)
+}
+
+// Params are the parameters of the model.
+type Params struct {
+	Side        int          `default:"256" min:"4" max:"4096" doc:"spins along each side of the torus"`
+	Temperature float64      `default:"2" above:"0" doc:"in units of the coupling"`
+	Delay       sim.Duration `default:"1 ns" min:"0 s" doc:"time until the neighbours know of a flip, and so the lookahead"`
+	Work        int          `default:"0" min:"0" doc:"idle rounds of arithmetic in each attempt, to stand for a costlier model"`
+	Warmup      sim.Duration `default:"20 s" min:"0 s" time:"point" doc:"time that the magnetisation leaves out"`
+}
+
+type spin struct {
+	Value int8   // +1 or -1
+	Field int8   // the sum of the neighbours, as far as it is known here
+	Noise uint64 // the outcome of Params.Work
+}
+
+func setup(b *sim.Builder, p *Params) error {
+	side := float64(p.Side)
+	b.SetSpace(sim.Space{Kind: sim.Torus, Dims: 2, Periodic: [3]bool{true, true}, Bounds: sim.Box{Max: sim.Vec{X: side, Y: side}}})
+	b.SetLimits(sim.Limits{Lookahead: p.Delay})
+	b.SetEnd(sim.Time(40 * sim.Second))
+
+	spins := sim.DefineKind[spin](b, "spin", "tries to flip at random times")
+	attempt := sim.DefineEvent[sim.None](b, "attempt", sim.Planned)
+	flipped := sim.DefineEvent[int8](b, "flipped", sim.Interaction)
+	flips := sim.DefineCounter(b, "flips", "1", "attempts that succeeded")
+	seen := sim.DefineSample(b, "magnetisation", "1", "the spins at one attempt in 16 after the warm-up")
+	sim.Draw(spins, sim.Style[spin]{Colour: "Value", Side: 1})
+
+	var chance [5]float64 // of a flip, by the number of neighbours that agree
+	for agree := range chance {
+		chance[agree] = 1 / (1 + sim.Exp(float64(4*agree-8)/p.Temperature))
+	}
+	site := func(x, y int) sim.EntityID { return sim.EntityID((y+p.Side)%p.Side*p.Side + (x+p.Side)%p.Side + 1) }
+
+	sim.OnStart(spins, func(c *sim.Context, _ *spin) { attempt.Schedule(c, c.Rand().ExpDuration(sim.Second), sim.None{}) })
+	sim.Handle(spins, attempt, func(c *sim.Context, s *spin, _ sim.None) {
+		for range p.Work {
+			s.Noise = s.Noise*6364136223846793005 + 1
+		}
+		if c.Now() >= sim.Time(p.Warmup) && c.Rand().IntN(16) == 0 {
+			seen.Observe(c, float64(s.Value))
+		}
+		if c.Rand().Bernoulli(chance[(s.Value*s.Field+4)/2]) {
+			s.Value = -s.Value
+			flips.Add(c, 1)
+			x, y := int(c.Self()-1)%p.Side, int(c.Self()-1)/p.Side
+			for _, to := range [...]sim.EntityID{site(x-1, y), site(x+1, y), site(x, y-1), site(x, y+1)} {
+				flipped.Send(c, to, p.Delay, s.Value)
+			}
+		}
+		c.Again(c.Rand().ExpDuration(sim.Second))
+	})
+	sim.Handle(spins, flipped, func(_ *sim.Context, s *spin, value int8) { s.Field += 2 * value })
+
+	for y := range p.Side {
+		for x := range p.Side {
+			sim.Add(spins, sim.Vec{X: float64(x) + 0.5, Y: float64(y) + 0.5}, spin{Value: 1, Field: 4})
+		}
+	}
+	b.Results(func(f *sim.Final) (map[string]any, error) {
+		return map[string]any{"magnetisation": seen.Of(f).Mean, "flips": flips.Of(f).Sum}, nil
+	})
+	return nil
+}
