@@ -73,7 +73,7 @@ func (w *World) drawPlaces() {
 	draw := func(name string, f sim.Figure) {
 		// One that is written where it is used has its path for a name, and is read again for each
 		// template that inherits it.
-		if namePattern.MatchString(name) {
+		if isScriptName(name) {
 			f.Name = name
 		}
 		if key := [2]string{f.Layer, fmt.Sprint(name, f.Points[0])}; !drawn[key] {

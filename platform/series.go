@@ -38,7 +38,7 @@ func (s *scope) seriesOf(c *script.Call, value *script.Expr) *series {
 		}
 		return o
 	}
-	if !namePattern.MatchString(name) || w.isResult(name) || len(w.series) == maxSeries {
+	if !isScriptName(name) || w.isResult(name) || len(w.series) == maxSeries {
 		c.Report(fmt.Sprintf("use letters, digits and _, and at most %d names; platforms, strength and those of tables are taken", maxSeries),
 			"%q cannot name a series", name)
 		return nil

@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/rules/script"
@@ -12,8 +13,13 @@ import (
 
 // This file compiles the single values of a scenario.
 
-// namePattern matches what a script can use as a name.
-var namePattern = regexp.MustCompile(`^[\pL_][\pL\d_]{0,59}$`)
+// isScriptName reports whether a script can use text as a name. A pattern that counted the letters
+// would take milliseconds to compile, at every start of the program.
+func isScriptName(text string) bool {
+	return utf8.RuneCountInString(text) <= 60 && wordPattern.MatchString(text)
+}
+
+var wordPattern = regexp.MustCompile(`^[\pL_][\pL\d_]*$`)
 
 func source(node scenario.Node) script.Source {
 	return script.Source{
@@ -98,7 +104,7 @@ func (w *World) fixed(node scenario.Node, want script.Want) *script.Expr {
 func (w *World) textOrExpression(node scenario.Node, in *scope, want script.Type) *script.Expr {
 	if node.IsText() && (want == textType() || want.Kind == script.Invalid) {
 		text := w.resolved(node).Text()
-		isWords := !strings.ContainsAny(text, `()."'+*/<>=`) && (text == "" || namePattern.MatchString(strings.Fields(text + " x")[0]))
+		isWords := !strings.ContainsAny(text, `()."'+*/<>=`) && (text == "" || isScriptName(strings.Fields(text + " x")[0]))
 		if known := in.Lookup(text, want) != nil || script.IsBuiltin(text); isWords && (want == textType() || !known && !strings.Contains(text, " - ")) {
 			return script.ConstantHandle(textType(), uint64(w.Text(text)))
 		}
@@ -165,7 +171,7 @@ func (w *World) nameHelp(got string, t script.Type) string {
 
 // ValidName reports whether a name can be used in scripts, and reports a problem if not.
 func ValidName(name string, at scenario.Node) bool {
-	if !namePattern.MatchString(name) || script.IsKeyword(name) {
+	if !isScriptName(name) || script.IsKeyword(name) {
 		at.Errorf("use up to 60 letters, digits and _, starting with a letter, and no word of the script language", "%q cannot be a name", name)
 		return false
 	}
