@@ -60,6 +60,8 @@ type Config struct {
 	// Parent is set for a node of a local run (--nodes). Such a node sends its checkpoints to the
 	// process that started it, and records into a directory that this process names.
 	Parent *saved.Remote
+	// Spin lets a node with one processor poll briefly for the next message before it sleeps.
+	Spin bool
 	// ownTables is set for a rank, which reads large tables from the files of its scenario.
 	ownTables scenario.TableStore
 	// Grace is how long Shutdown waits for a final checkpoint and for the handover of the node's

@@ -49,6 +49,8 @@ type loop struct {
 	// woken is set when the executor has something to collect.
 	woken  atomic.Bool
 	signal chan struct{}
+	// turned tells spin that inputs have been handled. It is closed when the loop has exited.
+	turned chan struct{}
 	// asks carries requests for the coordinator's position, each a channel for the reply.
 	asks chan chan control.Position
 	// ended is closed when the loop has exited.
@@ -89,6 +91,7 @@ func newLoop(self, boot string, cfg control.Config, exec *executor, log *slog.Lo
 	l := &loop{
 		agent: control.NewAgent(self, boot, cfg, exec), coord: control.NewCoordinator(self, cfg), exec: exec,
 		log: log, start: time.Now(), signal: make(chan struct{}, 1), asks: make(chan chan control.Position), ended: make(chan struct{}),
+		turned: make(chan struct{}, 1),
 	}
 	l.hasRoom = sync.NewCond(&l.mu)
 	l.grantWaits = prometheus.NewHistogram(prometheus.HistogramOpts{
@@ -177,6 +180,7 @@ func (l *loop) run(ctx context.Context) {
 			for l.take() {
 				l.turn()
 			}
+			wait.Signal(l.turned)
 		case to := <-l.asks:
 			l.take()
 			l.turn()
@@ -213,6 +217,7 @@ func (l *loop) position(ctx context.Context) (control.Position, error) {
 
 func (l *loop) close() {
 	close(l.ended)
+	close(l.turned)
 	l.mu.Lock()
 	l.over = true
 	l.hasRoom.Broadcast()

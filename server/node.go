@@ -11,6 +11,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -178,17 +179,20 @@ func (n *Node) startComponents(ctx context.Context) error {
 	}
 	n.apiAt = listener.Addr()
 	late := &lateLinks{ready: make(chan struct{}), done: n.ctx.Done()}
-	n.loop.links, n.peers.links = late, late
+	n.peers.links = late
 	if n.cluster, err = cluster.Start(ctx, n.clusterConfig(boot)); err != nil {
 		if listen, ok := errors.AsType[*net.OpError](err); ok && listen.Op == "listen" {
 			err = fmt.Errorf("cannot listen for cluster traffic: %w; choose another address with --bind (%s)", err, settingHint("bind"))
 		}
 		return errors.Join(err, listener.Close())
 	}
-	late.links, n.exec.unacknowledged = n.cluster, n.cluster.Backlog
+	late.links, n.loop.links, n.exec.unacknowledged = n.cluster, n.cluster, n.cluster.Backlog
 	close(late.ready)
 
 	n.group.Go(func() { n.loop.run(n.ctx) })
+	if c.Spin && runtime.GOMAXPROCS(0) == 1 {
+		n.group.Go(n.loop.spin)
+	}
 	n.group.Go(n.propose)
 	n.group.Go(n.tidy)
 	n.group.Go(n.sweeper.run)
@@ -388,6 +392,8 @@ func (n *Node) propose() {
 			n.log.Error("this node does not belong to this cluster", "error", answer.Error)
 		case answer.Error != "":
 			n.log.Debug("stale decision ignored", "key", cmd.Key, "answer", answer.Error)
+		case cmd.Start != nil:
+			n.cluster.Announce() // the members set the job up only once they know of the commit
 		case cmd.Move != nil && cmd.Move.To == control.Running: // proposed with the first grants
 			n.log.Info("job running", "job", cmd.Move.Job)
 		}

@@ -1,0 +1,22 @@
+package server
+
+import "time"
+
+// spinFor is how long an idle node polls for the next message before it sleeps.
+const spinFor = 100 * time.Microsecond
+
+// spin keeps a process with one processor from sleeping between turns that follow each other
+// closely, because waking it costs both sides more than a message does. With more processors,
+// another thread would sleep on the sockets all the same. It returns when the loop has ended.
+func (l *loop) spin() {
+	var since time.Duration
+	// After an error the node sleeps instead.
+	_ = whileIdle(func() bool {
+		if len(l.turned) == 0 && time.Since(l.start)-since < spinFor {
+			return true
+		}
+		_, open := <-l.turned
+		since = time.Since(l.start)
+		return open
+	})
+}

@@ -1,0 +1,35 @@
+package server
+
+import (
+	"encoding/binary"
+	"errors"
+	"os"
+
+	"golang.org/x/sys/unix"
+)
+
+// whileIdle calls again whenever no other goroutine can run, until it returns false. It waits for
+// a descriptor that it has just made ready, so the runtime polls all sockets between two calls and
+// does not sleep. A loop with runtime.Gosched would keep it from polling them.
+func whileIdle(again func() bool) error {
+	fd, err := unix.Eventfd(0, unix.EFD_NONBLOCK|unix.EFD_CLOEXEC)
+	if err != nil {
+		return err
+	}
+	f := os.NewFile(uintptr(fd), "idle")
+	defer f.Close()
+	raw, err := f.SyscallConn()
+	if err != nil {
+		return err
+	}
+	one := binary.NativeEndian.AppendUint64(nil, 1)
+	var failed error
+	err = raw.Read(func(uintptr) (done bool) {
+		if !again() {
+			return true
+		}
+		_, failed = unix.Write(fd, one)
+		return failed != nil
+	})
+	return errors.Join(err, failed)
+}
