@@ -24,7 +24,7 @@ import (
 const (
 	// probeTimeout is how long the client waits for a silent node before it tries the next one.
 	probeTimeout = 3 * time.Second
-	// probeInterval is the pause between rounds of probes while a write waits for a leader.
+	// probeInterval is the longest pause between rounds of probes while a write waits for a leader.
 	probeInterval = 100 * time.Millisecond
 )
 
@@ -62,13 +62,15 @@ func (c *Client) each(ctx context.Context, why intent, ask func(*endpoint) error
 		return err
 	}
 	deadline := time.Now().Add(c.options.Call)
-	for range wait.Poll(ctx, probeInterval) {
+	for pause := probeInterval / 32; ; pause = min(2*pause, probeInterval) {
 		again, err := c.round(ctx, why, ask)
 		if !again || time.Now().After(deadline) {
 			return err
 		}
+		if err := wait.Sleep(ctx, pause); err != nil {
+			return err
+		}
 	}
-	return ctx.Err()
 }
 
 // round probes the nodes, starting with the one that answered last, and tries the healthy ones. If

@@ -112,8 +112,8 @@ func (g *gossip) run(ctx context.Context) {
 	for wait.For(ctx, g.wake) {
 		if g.take() {
 			g.save()
-			g.changed()
 		}
+		g.changed() // the first contact may allow a bootstrap, even if the table is the same
 	}
 }
 

@@ -116,7 +116,8 @@ func (n *nodes) run(ctx context.Context, recordIn string) (s *summary.Summary, e
 		return nil, err
 	}
 	defer service.Close()
-	defer func() { n.cluster.Stop(errors.Is(err, ErrNotStarted)) }()
+	// Before the start and after the results, the nodes have nothing to finish.
+	defer func() { n.cluster.Stop(err == nil || errors.Is(err, ErrNotStarted)) }()
 	spec := p.Spec
 	spec.Checkpoints = n.w.policy.Job()
 	spec.Workers = (cmp.Or(spec.Workers, limits.Processors()) + spec.Nodes - 1) / spec.Nodes

@@ -117,6 +117,7 @@ func (p *Cluster) restart(i int, elsewhere bool) (*child, error) {
 		c.at = at // keep the addresses even if the process never reports them
 	}
 	p.children[i] = c
+	p.order(c)
 	return c, nil
 }
 

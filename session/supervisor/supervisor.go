@@ -52,6 +52,8 @@ type Cluster struct {
 	labels []string
 	// letSleep undoes stayAwake. It is nil if that was not called.
 	letSleep func()
+	// spin is Orders.Spin.
+	spin bool
 
 	// mu guards children and closed. A child that exits is replaced, unless closed is set.
 	mu       sync.Mutex
@@ -63,7 +65,7 @@ type Cluster struct {
 type child struct {
 	name      string
 	cmd       *exec.Cmd
-	stdin     io.Closer
+	stdin     io.WriteCloser
 	output    *tail
 	at        Address
 	announced chan announcement
@@ -123,7 +125,7 @@ func (p *Cluster) Start(ctx context.Context, o Options) error {
 	n := o.Nodes
 	p.labels = strings.Split(o.Labels, " ")
 	if !o.Paced {
-		p.letSleep = stayAwake(n)
+		p.letSleep, p.spin = stayAwake(n), n <= limits.Processors()
 	}
 	p.args = []string{"node", "--temporary", "--output", "json", "--tokens", tokens, "--workers", strconv.Itoa(o.Workers),
 		"--job-nodes", strconv.Itoa(n), "--log-level", "warn"}
@@ -136,11 +138,13 @@ func (p *Cluster) Start(ctx context.Context, o Options) error {
 			return err
 		}
 		p.children = append(p.children, c)
-		if i == 0 {
-			if err := p.awaitListening(ctx, c); err != nil {
-				return err
-			}
-		}
+	}
+	p.order(p.children[0])
+	if err := p.awaitListening(ctx, p.children[0]); err != nil {
+		return err
+	}
+	for _, c := range p.children[1:] {
+		p.order(c)
 	}
 	for _, c := range p.children[1:] {
 		if err := p.awaitListening(ctx, c); err != nil {
@@ -153,26 +157,15 @@ func (p *Cluster) Start(ctx context.Context, o Options) error {
 // anyPort is the listen address for a free loopback port.
 const anyPort = "127.0.0.1:0"
 
-// startNode starts the process of node i of n on the given listen addresses. The node joins those
-// that have already started.
+// startNode starts the process of node i of n on the given listen addresses. It waits for order.
 func (p *Cluster) startNode(i, n int, bind, api string) (*child, error) {
 	name := fmt.Sprintf("%s%0*d", nodePrefix, len(strconv.Itoa(n)), i+1)
 	args := append(slices.Clone(p.args), "--name", name, "--data", filepath.Join(p.dir, name), "--bind", bind, "--api", api)
 	if i < len(p.labels) && p.labels[i] != "" {
 		args = append(args, "--label", p.labels[i])
 	}
-	var others []string
-	for k, c := range p.children {
-		if k != i && c.at.Address != "" {
-			others = append(others, c.at.Address)
-		}
-	}
-	if len(others) > 0 {
-		args = append(args, "--join", strings.Join(others, ","))
-	}
 	if i > 0 {
-		// The first node founds the cluster alone, since the others are started only once it
-		// listens.
+		// The first node founds the cluster alone, since the others join only once it listens.
 		args = append(args, "--expect", strconv.Itoa(n))
 	}
 	return p.startChild(i, n, name, args)

@@ -2,6 +2,7 @@ package command
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -16,6 +17,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/simnode/simnode/cluster"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/saved"
@@ -115,9 +117,8 @@ func (e *Env) node(ctx context.Context, flags *pflag.FlagSet, f *nodeFlags) erro
 		// before it has removed its data.
 		signal.Ignore(syscall.SIGPIPE)
 		config.Control.UnableWait = supervisor.UnableWait
-		if ticket := os.Getenv(supervisor.TicketVariable); ticket != "" {
-			config.Archive = "" // the parent process does the archiving
-			if config.Parent, err = saved.Join(ticket, config.Name); err != nil {
+		if ticket, ok := os.LookupEnv(supervisor.TicketVariable); ok {
+			if err := joinLocalRun(&config, ticket); err != nil {
 				return err
 			}
 		}
@@ -167,6 +168,26 @@ func (e *Env) node(ctx context.Context, flags *pflag.FlagSet, f *nodeFlags) erro
 		os.Exit(Failed)
 	}
 	os.Exit(Done)
+	return nil
+}
+
+// joinLocalRun completes the configuration of a node that a supervisor has started.
+func joinLocalRun(config *server.Config, ticket string) (err error) {
+	if ticket != "" {
+		config.Archive = "" // the parent process does the archiving
+		if config.Parent, err = saved.Join(ticket, config.Name); err != nil {
+			return err
+		}
+	}
+	var orders supervisor.Orders
+	if err := json.NewDecoder(os.Stdin).Decode(&orders); err != nil {
+		return fmt.Errorf("the process that started this node has sent no orders: %w", err)
+	}
+	config.Join, config.Spin = orders.Join, orders.Spin
+	if len(config.Join) == 0 {
+		config.Timing = cluster.Loopback()
+		config.Timing.Settle = time.Nanosecond // there is no earlier cluster to hear of
+	}
 	return nil
 }
 

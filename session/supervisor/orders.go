@@ -1,0 +1,23 @@
+package supervisor
+
+import "encoding/json"
+
+// Orders is what a node with TicketVariable reads from its standard input, as JSON, before it
+// listens. Unlike arguments, orders can follow the start, so all processes load at the same time.
+type Orders struct {
+	// Join holds the addresses of the other nodes. It is empty for the founder of the cluster.
+	Join []string `json:"join"`
+	// Spin is set if the node shares its processors with no other, and the run has no pace.
+	Spin bool `json:"spin"`
+}
+
+// order tells a new process to join the other nodes whose addresses are known.
+func (p *Cluster) order(c *child) {
+	o := Orders{Spin: p.spin}
+	for _, other := range p.children {
+		if other != c && other.at.Address != "" {
+			o.Join = append(o.Join, other.at.Address)
+		}
+	}
+	_ = json.NewEncoder(c.stdin).Encode(o) // awaitListening reports a process that has exited
+}
