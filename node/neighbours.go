@@ -73,6 +73,21 @@ func (r *region) See(id sim.EntityID) (sim.Seen, bool) {
 
 // Near implements sim.Engine.
 func (r *region) Near(radius float64, kinds sim.KindSet) []sim.Seen {
+	q := r.queryNear(radius, kinds)
+	return r.untag(r.view.scene.Near(q))
+}
+
+// Gather implements sim.Gatherer.
+func (r *region) Gather(radius float64, kinds sim.KindSet, publicType uint16) []sim.Term {
+	if !r.world.tagged {
+		publicType = 0
+	}
+	q := r.queryNear(radius, kinds)
+	return r.view.scene.Gather(q, publicType)
+}
+
+// queryNear is query for a radius that the model has chosen.
+func (r *region) queryNear(radius float64, kinds sim.KindSet) *spatial.Query {
 	r.needSpace("Near")
 	if !(radius <= r.sight()) {
 		r.breach("query radius %g m exceeds the range of %g m that the model declares: raise Limits.Range, or the range of this kind with SetRange", radius, r.sight())
@@ -81,7 +96,7 @@ func (r *region) Near(radius float64, kinds sim.KindSet) []sim.Seen {
 	if r.view.scene.Large() {
 		r.expectNear(radius)
 	}
-	return r.untag(r.view.scene.Near(q))
+	return q
 }
 
 // Nearest implements sim.Engine.

@@ -8,6 +8,9 @@ import (
 // resultBuffers holds the buffers for query results.
 type resultBuffers struct {
 	seen []sim.Seen
+	// terms and unsorted are memory for Gather.
+	terms    []sim.Term
+	unsorted []sim.Seen
 	// motions holds the motions that results have pointed to since the last Release.
 	motions []sim.Motion
 	// batch is set only on the earth, and only if the processor has fast trigonometry.
@@ -29,12 +32,7 @@ func (sc *Scene) refine(q *Query, radius float64, handles []Handle) []sim.Seen {
 	if n > cap(a.motions)-len(a.motions) { // earlier results keep the old array
 		a.motions = make([]sim.Motion, 0, max(n+n/4, min(2*cap(a.motions), 1<<14)))
 	}
-	var centre sim.Vec
-	if q.FromSelf {
-		centre = sc.Position(q.Self, q.Now)
-	} else {
-		centre = sc.space.Wrap(q.Center)
-	}
+	centre := sc.exactCentre(q)
 	motions := a.motions[len(a.motions):][:n]
 	a.motions = a.motions[:len(a.motions)+n]
 	n = 0
@@ -51,6 +49,14 @@ func (sc *Scene) refine(q *Query, radius float64, handles []Handle) []sim.Seen {
 		handles, motions, n = handles[done:], motions[done:], n+found
 	}
 	return a.seen[:n]
+}
+
+// exactCentre returns the canonical position that a query measures from.
+func (sc *Scene) exactCentre(q *Query) sim.Vec {
+	if q.FromSelf {
+		return sc.Position(q.Self, q.Now)
+	}
+	return sc.space.Wrap(q.Center)
 }
 
 // refineOne is refine for one entity in any space. It returns 1 if the entity matches, else 0.

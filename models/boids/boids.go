@@ -12,6 +12,7 @@ type Params struct {
 	Cohere     float64        `default:"0.03" min:"0" max:"1" doc:"weight of the way to the neighbours"`
 	Separate   float64        `default:"0.015" min:"0" max:"1" doc:"weight of the way from those that are too close"`
 	Match      float64        `default:"0.05" min:"0" max:"1" doc:"weight of the neighbours' headings"`
+	Summed     bool           `default:"false" added:"yes" doc:"add up the neighbours without listing them, which is faster and rounds differently"`
 }
 
 // bird has a heading of length 1.
@@ -22,20 +23,29 @@ func setup(b *sim.Builder, p *Params) error {
 	b.SetSteps(sim.Second, p.Activation)
 	b.SetLimits(sim.Limits{Range: p.Sight, Speed: 1})
 	birds, public := sim.DefineKind[bird](b, "bird", "flies a metre in each step"), sim.DefinePublic[bird](b)
+	sum := sim.DefineNearSum[bird](b)
 	neighbours := sim.DefineStepTotal(b, "neighbours", "1", "birds in sight, summed over all birds")
 	sim.OnStart(birds, func(c *sim.Context, s *bird) { public.Publish(c, sim.At(c.Position()), *s) })
 	sim.OnPhase(birds, sim.DefinePhase(b, "fly"), func(c *sim.Context, s *bird) {
-		at, seen, turn := c.Position(), c.Near(p.Sight, birds.Set()), sim.Vec{}
-		for i := range seen {
-			other, pull := &seen[i], p.Cohere
-			if other.Distance < p.Separation {
-				pull -= p.Separate
+		at, seen, turn := c.Position(), 0, sim.Vec{}
+		if p.Summed {
+			all, crowding := sum.Near(c, p.Sight, p.Separation, birds.Set())
+			seen = all.Count
+			turn = all.Offset.Times(p.Cohere).Plus(crowding.Offset.Times(-p.Separate)).Plus(all.Public.Heading.Times(p.Match))
+		} else {
+			list := c.Near(p.Sight, birds.Set())
+			seen = len(list)
+			for i := range list {
+				other, pull := &list[i], p.Cohere
+				if other.Distance < p.Separation {
+					pull -= p.Separate
+				}
+				turn = turn.Plus(c.Offset(at, other.Position).Times(pull)).Plus(public.Of(other).Heading.Times(p.Match))
 			}
-			turn = turn.Plus(c.Offset(at, other.Position).Times(pull)).Plus(public.Of(other).Heading.Times(p.Match))
 		}
-		s.Heading = s.Heading.Plus(turn.Times(1 / float64(max(len(seen), 1)))).Unit()
+		s.Heading = s.Heading.Plus(turn.Times(1 / float64(max(seen, 1)))).Unit()
 		public.Publish(c, sim.At(at.Plus(s.Heading)), *s)
-		neighbours.Add(c, float64(len(seen)))
+		neighbours.Add(c, float64(seen))
 	})
 	for r, i := b.Stream("birds"), 0; i < p.Birds; i++ {
 		sim.Add(birds, sim.Vec{X: r.Uniform(0, p.Side), Y: r.Uniform(0, p.Side)}, bird{r.Direction()})

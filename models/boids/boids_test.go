@@ -88,10 +88,18 @@ func initial(p *sim.Program) (birds []flier) {
 	return birds
 }
 
-func TestHeadingsEqualPlainLoops(t *testing.T) {
+func TestHeadingsEqualPlainLoops(t *testing.T) { compareHeadings(t, "params.summed=false") }
+
+func TestSummedHeadingsEqualPlainLoops(t *testing.T) { compareHeadings(t, "params.summed=true") }
+
+func TestSummedFlockIsTheSameInAnyRegions(t *testing.T) {
+	modeltest.SameInRegions(t, modeltest.Open(t, Model(), "boids", "params.summed=true", modeltest.AllAtOnce, modeltest.Steps(6)))
+}
+
+func compareHeadings(t *testing.T, summed string) {
 	const steps = 12
 	for _, activation := range []sim.Activation{sim.OneAfterAnother, sim.AllAtOnce} {
-		v := modeltest.Open(t, Model(), "boids", "params.activation="+string(activation), modeltest.Steps(steps))
+		v := modeltest.Open(t, Model(), "boids", "params.activation="+string(activation), summed, modeltest.Steps(steps))
 		p, err := v.Program(7, false)
 		if err != nil {
 			t.Fatal(err)
@@ -146,8 +154,8 @@ func BenchmarkStandard(b *testing.B) {
 			break
 		}
 		set := []string{fmt.Sprint("params.side=", size.side, " m"), fmt.Sprint("params.birds=", size.birds), modeltest.Steps(size.steps)}
-		b.Run(size.name, func(b *testing.B) {
-			v := modeltest.Open(b, Model(), "boids", set...)
+		againstLoops := func(b *testing.B, summed string) {
+			v := modeltest.Open(b, Model(), "boids", append(set, "params.summed="+summed)...)
 			modeltest.AgainstLoops(b, v, func(seed int) func() {
 				p, err := v.Program(uint64(seed), false)
 				if err != nil {
@@ -162,7 +170,9 @@ func BenchmarkStandard(b *testing.B) {
 					}
 				}
 			})
-		})
+		}
+		b.Run(size.name, func(b *testing.B) { againstLoops(b, "false") })
+		b.Run(size.name+"-summed", func(b *testing.B) { againstLoops(b, "true") })
 		b.Run(size.name+"-all-at-once", func(b *testing.B) {
 			modeltest.TwoWorkers(b, modeltest.Open(b, Model(), "boids", append(set, modeltest.AllAtOnce)...))
 		})
