@@ -142,9 +142,12 @@ func (r *region) activate() {
 	s := &r.steps
 	s.inTurn = true
 	large := len(s.turns) >= prefetchTurnsFrom || r.ents.used >= prefetchFrom || r.view != nil && r.view.scene.Large()
+	medium := r.world.hasGrid && r.ents.used >= prefetchPlacesFrom
 	for s.done < len(s.turns) && r.events < r.sliceEnd.Load() {
 		if large && uint(s.done)%turnBatch == 0 {
 			r.prefetchTurns()
+		} else if medium && uint(s.done)%turnBatch == 0 {
+			r.prefetchPlaces()
 		}
 		turn := s.turns[s.done]
 		s.done++
@@ -233,7 +236,25 @@ const (
 	// prefetchTurnsFrom is the number of turns from which that pays. It is lower than prefetchFrom
 	// because a turn has more data than an event, and costs less.
 	prefetchTurnsFrom = 4000
+	// prefetchPlacesFrom is the number of entities from which the cheaper prefetchPlaces pays.
+	prefetchPlacesFrom = 2000
 )
+
+// prefetchPlaces prefetches the headers and places for the next batch, in a model with a grid.
+func (r *region) prefetchPlaces() {
+	s := &r.steps
+	if s.done+2*turnBatch > len(s.turns) {
+		return
+	}
+	places := uintptr(unsafe.Pointer(unsafe.SliceData(r.view.places)))
+	var lines [2 * turnBatch]uintptr
+	for i, turn := range (*[turnBatch]lots.Entry)(s.turns[s.done+turnBatch:]) {
+		slot := place(turn.Value).slot()
+		lines[i] = uintptr(unsafe.Pointer(r.ents.at(slot)))
+		lines[turnBatch+i] = places + uintptr(slot)*unsafe.Sizeof(sim.Vec{}) + 8
+	}
+	prefetch.Lines(lines[:])
+}
 
 // prefetchTurns prefetches the headers and places for the batch after the next. For the next batch,
 // which has those, it prefetches what they point to.

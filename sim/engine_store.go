@@ -63,7 +63,11 @@ func (s *Store) Add() uint32 {
 
 // Free gives the index back and clears the state.
 func (s *Store) Free(i uint32) {
-	s.kind.codec.Clear(s.At(i))
+	if s.kind.codec.Plain() {
+		clear(unsafe.Slice((*byte)(s.At(i)), s.size))
+	} else {
+		s.kind.codec.Clear(s.At(i))
+	}
 	s.free = append(s.free, i)
 }
 
@@ -83,9 +87,9 @@ func (s *Store) Append(dst []byte, i uint32) []byte { return s.kind.codec.Append
 func (s *Store) DigestShort(h uint64, r *Rand, i uint32) (digest uint64, ok bool) {
 	// An encoded stream is a mark of 4 bytes and its two words, big-endian. Its last 4 bytes and
 	// the state are the rest, which is padded with zeros to whole blocks of 16 bytes.
-	var rest [8]uint64
+	const words = 8
 	n := 4 + s.size
-	if n >= unsafe.Sizeof(rest) || uintptr(s.kind.codec.FixedSize) != s.size {
+	if n >= 8*words || uintptr(s.kind.codec.FixedSize) != s.size {
 		return 0, false
 	}
 	mark := uint64('p' | 'c'<<8 | 'g'<<16 | ':'<<24)
@@ -93,9 +97,13 @@ func (s *Store) DigestShort(h uint64, r *Rand, i uint32) (digest uint64, ok bool
 		mark ^= (':' ^ '~') << 24
 	}
 	high, low := binary.BigEndian.Uint64(r.state[:8]), binary.BigEndian.Uint64(r.state[8:])
-	rest[0] = low >> 32
-	copy(sliceAs[byte](rest[:])[4:], unsafe.Slice((*byte)(s.At(i)), s.size))
 	h = Digest(h, mark|high<<32, high>>32|low<<32)
+	if s.size == 8 { // reading words across the copy below would stall the processor
+		state := binary.LittleEndian.Uint64((*[8]byte)(s.At(i))[:])
+		return Digest(Digest(h, low>>32|state<<32, state>>32), uint64(16+n), 0), true
+	}
+	rest := [words]uint64{low >> 32}
+	copy(sliceAs[byte](rest[:])[4:], unsafe.Slice((*byte)(s.At(i)), s.size))
 	for k := uintptr(0); k <= n/16; k++ {
 		h = Digest(h, rest[2*k%8], rest[(2*k+1)%8])
 	}

@@ -259,6 +259,23 @@ func (g *Grid[A]) Cell(c *Context) Cell { return g.cellOf(g.self(c).place) }
 // Move moves the entity to a cell. With OnePerCell, the run fails if the cell is taken when the
 // move becomes visible; where entities may want the same cell, use Claim first.
 func (g *Grid[A]) Move(c *Context, to Cell) {
+	// The usual case has no value to show, and goes to another cell of the same writable tile.
+	if s, own := c.shared, &c.shared.own; unsafe.Sizeof(*new(A)) == 0 && own.id == c.self && !g.single && g.inside(to) {
+		from := g.cellOf(own.place)
+		tile, j := g.locate(to)
+		if t := (*gridTile[A])(s.writable[tile]); t != nil && uint((from.X^to.X)|(from.Y^to.Y))-1 < tileSide-1 {
+			*own.place = g.centre(to, g.Size)
+			_, i := g.locate(from)
+			alone := t.tags[i]&continued == 0
+			if t.add(j, own.id, own.kind, *new(A)); alone {
+				t.tags[i] = 0
+				t.taken--
+			} else {
+				t.removePresent(i, own.id)
+			}
+			return
+		}
+	}
 	own := g.self(c)
 	if !g.inside(to) {
 		to = g.wrap(to, g.what)
