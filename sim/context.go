@@ -110,7 +110,11 @@ func (c *Context) Position() Vec { return c.eng.Position() }
 // crosses the antimeridian likewise.
 func (c *Context) Offset(from, to Vec) Vec {
 	p := &c.shared.period
-	return Vec{shortWay(to.X-from.X, p.X), shortWay(to.Y-from.Y, p.Y), shortWay(to.Z-from.Z, p.Z)}
+	x, y, z := to.X-from.X, to.Y-from.Y, to.Z-from.Z
+	if (x+x)*(x+x) < p.X*p.X && (y+y)*(y+y) < p.Y*p.Y && z == 0 { // the usual case
+		return Vec{x, y, z}
+	}
+	return Vec{shortWay(x, p.X), shortWay(y, p.Y), shortWay(z, p.Z)}
 }
 
 func shortWay(d, period float64) float64 {

@@ -110,6 +110,10 @@ func (sc *Scene) Shown(h Handle) (m sim.Motion, kind uint16, public sim.Body) {
 // Position returns an entity's position at time t, exactly as Space.Position computes it.
 func (sc *Scene) Position(h Handle, t sim.Time) sim.Vec {
 	r := sc.at(h)
+	// An entity at rest needs no arithmetic, unless that may change the sign of a zero.
+	if math.Float64bits(r.vx)|math.Float64bits(r.vy) == 0 && r.has&^hasPublic == 0 && r.x*r.y != 0 {
+		return sim.Vec{X: r.x, Y: r.y}
+	}
 	dt := elapsed(r.start, r.stop, t)
 	p, vel := sim.Vec{X: r.x, Y: r.y}, sim.Vec{X: r.vx, Y: r.vy}
 	if r.has&hasHeight != 0 {
