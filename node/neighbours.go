@@ -1,6 +1,7 @@
 package node
 
 import (
+	"github.com/simnode/simnode/internal/base/exactsum"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
 )
@@ -77,8 +78,10 @@ func (r *region) Near(radius float64, kinds sim.KindSet) []sim.Seen {
 	return r.untag(r.view.scene.Near(q))
 }
 
-// Gather implements sim.Gatherer.
-func (r *region) Gather(radius float64, kinds sim.KindSet, publicType uint16) []sim.Term {
+var _ exactsum.Gatherer[sim.KindSet] = (*region)(nil)
+
+// Gather implements exactsum.Gatherer.
+func (r *region) Gather(radius float64, kinds sim.KindSet, publicType uint16) []exactsum.Term {
 	if !r.world.tagged {
 		publicType = 0
 	}

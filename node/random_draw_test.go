@@ -20,7 +20,8 @@ type recipe struct {
 	Kinds    []behaviour
 	// Step is the usual time between two ticks of an entity.
 	Step sim.Duration
-	// PublicTypes is how many types of attributes are declared: 1 to 3.
+	// PublicTypes is how many types of attributes are declared: 1 to 3. With more than one,
+	// lookNear also sums.
 	PublicTypes int
 	// StopEvery, if not 0, lets entities stop the run from StopFrom on.
 	StopEvery sim.Duration

@@ -78,7 +78,7 @@ type (
 		Level int32
 		Age   float64
 	}
-	wealth   struct{ Coins [4]uint64 }
+	wealth   struct{ Coins [4]float64 }
 	sighting struct {
 		Other sim.EntityID `col:"other"`
 		Dist  float64      `col:"distance" unit:"m"`
@@ -111,6 +111,7 @@ type randomModel struct {
 	mood   sim.Public[mood]
 	wealth sim.Public[wealth]
 	size   sim.Public[uint16]
+	riches sim.NearSum[wealth]
 
 	counter   sim.Counter
 	gauge     sim.Gauge
@@ -206,7 +207,7 @@ func (m *randomModel) declare(b *sim.Builder) {
 	}
 	m.mood = sim.DefinePublic[mood](b)
 	if m.PublicTypes > 1 {
-		m.wealth = sim.DefinePublic[wealth](b)
+		m.wealth, m.riches = sim.DefinePublic[wealth](b), sim.DefineNearSum[wealth](b)
 	}
 	if m.PublicTypes > 2 {
 		m.size = sim.DefinePublic[uint16](b)

@@ -26,7 +26,9 @@ func (a agent) doInSpace(what action) {
 	case hide:
 		c.Hide()
 	case lookNear:
-		a.see(c.Near(a.sight*oneOf(r, 1, 1, 1, r.Float64(), 0), a.someKinds()))
+		radius, kinds := a.sight*oneOf(r, 1, 1, 1, r.Float64(), 0), a.someKinds()
+		a.sum(radius, kinds)
+		a.see(c.Near(radius, kinds))
 	case lookNearest:
 		a.see(c.Nearest(int(r.IntN(6))-1, a.someKinds()))
 	case lookWithin:
@@ -44,6 +46,17 @@ func (a agent) someKinds() sim.KindSet {
 	return oneOf(a.r, sim.AnyKind, sim.AnyKind, first|second)
 }
 
+func (a agent) sum(radius float64, kinds sim.KindSet) {
+	if a.PublicTypes == 1 || a.Hash%2 == 0 {
+		return
+	}
+	all, inner := a.riches.Near(a.c, radius, radius/2, kinds)
+	for _, s := range []sim.Summed[wealth]{all, inner} {
+		a.foldFloats(float64(s.Count), s.Offset.X, s.Offset.Y, s.Offset.Z, s.Distance)
+		a.foldFloats(s.Public.Coins[:]...)
+	}
+}
+
 func (a agent) see(list []sim.Seen) {
 	for i := range list {
 		o := &list[i]
@@ -51,7 +64,7 @@ func (a agent) see(list []sim.Seen) {
 		a.fold(uint64(o.ID) ^ uint64(o.Kind)<<32 ^ uint64(o.Motion.Start) ^ uint64(o.Motion.Stop) ^ uint64(m.Level))
 		a.foldFloats(o.Distance, o.Position.X, o.Position.Y, o.Position.Z, o.Motion.From.X, o.Motion.Vel.Y, m.Age)
 		if a.PublicTypes > 1 {
-			a.fold(a.wealth.Of(o).Coins[3] ^ a.wealth.Of(o).Coins[0])
+			a.foldFloats(a.wealth.Of(o).Coins[3], a.wealth.Of(o).Coins[0])
 		}
 		if a.PublicTypes > 2 {
 			a.fold(uint64(a.size.Of(o)))
@@ -75,7 +88,7 @@ func (a agent) publish(m sim.Motion) {
 	case 1:
 		a.mood.Publish(a.c, m, mood{a.Kin, a.c.Now().Seconds()})
 	case 2:
-		a.wealth.Publish(a.c, m, wealth{[4]uint64{a.Hash, 3: 1}})
+		a.wealth.Publish(a.c, m, wealth{[4]float64{math.Float64frombits(a.Hash), float64(int64(a.Hash)), 3: 1}})
 	case 3:
 		a.size.Publish(a.c, m, uint16(a.Hash))
 	}

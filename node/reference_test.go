@@ -373,6 +373,7 @@ func (r *reference) Position() sim.Vec {
 	return r.space.Position(r.self.motion, r.msg.Time)
 }
 
+// Near also gives sim.NearSum its meaning, since the reference has no Gather.
 func (r *reference) Near(radius float64, kinds sim.KindSet) (list []sim.Seen) {
 	here := r.Position()
 	r.require(radius <= r.prog.Range(r.self.kind), "exceeds the range")

@@ -23,6 +23,7 @@
 //   - Compute alike everywhere: [Exp], [Log], [Pow], [Sin], [Cos], [Sincos], [Asin], [Acos], [Atan2].
 //   - Move: [Builder.SetSpace], [Builder.Space], [Space], [SpaceKind], [Vec], [Box], [Motion], [At],
 //     [Context.Publish], [Context.Hide], [Context.Position], [DefinePublic], [Public].
+//   - Sum over neighbours: [DefineNearSum], [NearSum], [NearSum.Near], [Summed].
 //   - Look around: [Context.Near], [Context.Nearest], [Context.Within], [Context.See], [Context.Offset],
 //     [Seen], [KindSet], [AnyKind].
 //   - Queue for servers: [DefineResource], [ResourceSpec], [Resource], [Queue].

@@ -57,14 +57,14 @@ func (n NearSum[A]) Near(c *Context, radius, innerRadius float64, kinds KindSet)
 	return all, inner
 }
 
-func (s *Summed[A]) set(terms []Term) {
+func (s *Summed[A]) set(terms []exactsum.Term) {
 	var sums exactsum.Row
 	exactsum.Columns(&sums, sliceAs[exactsum.Row](terms))
-	t := (*Term)(unsafe.Pointer(&sums))
+	t := (*exactsum.Term)(unsafe.Pointer(&sums))
 	s.Count, s.Offset, s.Distance, s.Public = len(terms), t.Offset, t.Distance, *(*A)(unsafe.Pointer(&t.Public))
 }
 
-func keepCloser(terms []Term, radius float64) []Term {
+func keepCloser(terms []exactsum.Term, radius float64) []exactsum.Term {
 	n := 0
 	for i := range terms {
 		if terms[i].Distance < radius {
@@ -75,30 +75,16 @@ func keepCloser(terms []Term, radius float64) []Term {
 	return terms[:n]
 }
 
-// Term is what one neighbour adds to a Summed. It is for engines.
-type Term struct {
-	Offset   Vec
-	Distance float64
-	Public   Body
-}
-
-// Gatherer is an Engine that has a faster way to a NearSum than Engine.Near.
-type Gatherer interface {
-	// Gather returns a term for each entity that Near would return, in any order. Attributes of
-	// another type than publicType are zero. The caller may change the slice.
-	Gather(radius float64, kinds KindSet, publicType uint16) []Term
-}
-
-func (c *Context) gather(radius float64, kinds KindSet, publicType uint16) (terms []Term) {
+func (c *Context) gather(radius float64, kinds KindSet, publicType uint16) (terms []exactsum.Term) {
 	if publicType == 0 {
 		panic(breach("a NearSum was used that has not been declared: get it from DefineNearSum in setup"))
 	}
-	if g, ok := c.shared.engine.(Gatherer); ok {
+	if g, ok := c.shared.engine.(exactsum.Gatherer[KindSet]); ok {
 		return g.Gather(radius, kinds, publicType)
 	}
 	at := c.Position()
 	for _, s := range c.Near(radius, kinds) {
-		terms = append(terms, Term{c.Offset(at, s.Position), s.Distance, Public[Body]{id: publicType}.Of(&s)})
+		terms = append(terms, exactsum.Term{Offset: c.Offset(at, s.Position), Distance: s.Distance, Public: Public[Body]{id: publicType}.Of(&s)})
 	}
 	return terms
 }

@@ -4,6 +4,7 @@ import (
 	"math"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/base/exactsum"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -13,22 +14,23 @@ const tagShift = 6
 // Gather returns a term for each entity that Near would return, in an order that depends on the
 // index. A term has attributes only if the bits of its kind above the lowest six equal tag. The
 // sign of a zero in its offset is not defined.
-func (sc *Scene) Gather(q *Query, tag uint16) []sim.Term {
+func (sc *Scene) Gather(q *Query, tag uint16) []exactsum.Term {
 	sc.findCandidates(q, q.Radius, nil)
 	a, rest := &sc.results, sc.candidates.handles
 	if len(rest) == 0 {
 		return nil
 	}
-	if sc.tuning.found(len(rest)); sc.Large() {
+	if sc.Large() {
 		sc.Expect(rest...)
 	}
 	if len(rest) > cap(a.terms) {
-		a.terms = make([]sim.Term, 0, len(rest)+len(rest)/4)
+		a.terms = make([]exactsum.Term, 0, len(rest)+len(rest)/4)
 	}
 	terms, centre, axes := a.terms, sc.exactCentre(q), &sc.space.axes
 	if !sc.chart.hasZ {
 		terms, rest = sc.placePlanar(q, tag, rest, terms)
 		terms = sc.space.measureTerms(centre, q.Radius, terms)
+		sc.tuning.found(len(terms))
 	}
 	if len(rest) == 0 {
 		return terms
@@ -37,12 +39,13 @@ func (sc *Scene) Gather(q *Query, tag uint16) []sim.Term {
 	a.seen, a.unsorted = a.unsorted, a.seen
 	seen := sc.refine(q, q.Radius, rest)
 	a.seen, a.unsorted = a.unsorted, a.seen
+	sc.tuning.found(len(seen))
 	for i := range seen {
 		s := &seen[i]
 		if s.Kind>>tagShift != tag {
 			s.Public = sim.Body{}
 		}
-		terms = append(terms, sim.Term{Distance: s.Distance, Public: s.Public, Offset: sim.Vec{
+		terms = append(terms, exactsum.Term{Distance: s.Distance, Public: s.Public, Offset: sim.Vec{
 			X: shortWay(s.Position.X-centre.X, axes[0].lap()),
 			Y: shortWay(s.Position.Y-centre.Y, axes[1].lap()),
 			Z: shortWay(s.Position.Z-centre.Z, axes[2].lap()),
@@ -53,12 +56,13 @@ func (sc *Scene) Gather(q *Query, tag uint16) []sim.Term {
 
 // placePlanar makes terms that hold positions instead of offsets, in two dimensions. It leaves the
 // entities that have a third coordinate or must be wrapped in rest, so that its loop calls nothing.
-func (sc *Scene) placePlanar(q *Query, tag uint16, handles []Handle, terms []sim.Term) (placed []sim.Term, rest []Handle) {
+func (sc *Scene) placePlanar(q *Query, tag uint16, handles []Handle, terms []exactsum.Term) (placed []exactsum.Term, rest []Handle) {
 	terms = terms[:len(handles)]
 	n, left := 0, 0
 	for _, h := range handles {
 		r := sc.at(h)
 		if !r.is(q.Kinds) {
+			sc.tuning.found(1)
 			continue
 		}
 		x, y, has := r.x, r.y, r.has
@@ -86,7 +90,7 @@ func (sc *Scene) placePlanar(q *Query, tag uint16, handles []Handle, terms []sim
 }
 
 // measureTerms completes the terms of placePlanar, and returns those within radius.
-func (s *Space) measureTerms(centre sim.Vec, radius float64, terms []sim.Term) []sim.Term {
+func (s *Space) measureTerms(centre sim.Vec, radius float64, terms []exactsum.Term) []exactsum.Term {
 	lapX, lapY, z := s.axes[0].lap(), s.axes[1].lap(), -centre.Z
 	plain := min(radius, lapX/4, lapY/4) // so near that the way round cannot be shorter
 	for i := len(terms) - 1; i >= 0; i-- {

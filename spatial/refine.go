@@ -2,6 +2,7 @@ package spatial
 
 import (
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/base/exactsum"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -9,7 +10,7 @@ import (
 type resultBuffers struct {
 	seen []sim.Seen
 	// terms and unsorted are memory for Gather.
-	terms    []sim.Term
+	terms    []exactsum.Term
 	unsorted []sim.Seen
 	// motions holds the motions that results have pointed to since the last Release.
 	motions []sim.Motion

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/base/exactsum"
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/sim"
 )
@@ -133,7 +134,9 @@ func (s *sceneOracle) ask() {
 		q.Radius, corner = pick(s.Rand, edge.Distance, edge.Distance, math.Nextafter(edge.Distance, 0)), edge.Position
 	}
 	near := slices.DeleteFunc(slices.Clone(want), func(e sim.Seen) bool { return e.Distance > q.Radius })
-	first := slices.Clone(s.Near(&q))
+	first := s.Near(&q)
+	s.gather(q, centre, near) // which must leave that list alone
+	first = slices.Clone(first)
 	if s.IntN(2) == 0 {
 		q.Radius = inf
 	} else {
@@ -148,6 +151,24 @@ func (s *sceneOracle) ask() {
 	s.equal("Within", q, s.Within(&q, b), want)
 	s.equal("Near", q, first, near) // its motions have outlived two queries
 	s.Release()
+}
+
+// gather compares the terms of a query with the entities that it must find.
+func (s *sceneOracle) gather(q Query, centre sim.Vec, want []sim.Seen) {
+	c, excess := sim.NewContext(nil), map[exactsum.Term]int{}
+	c.Bind(&sim.Program{Space: s.space.spec}, nil)
+	for _, term := range s.Gather(&q, 0) {
+		excess[term]++
+	}
+	for _, e := range want {
+		excess[exactsum.Term{Offset: c.Offset(s.space.Wrap(centre), e.Position), Distance: e.Distance, Public: e.Public}]--
+	}
+	for term, n := range excess {
+		if n != 0 {
+			s.t.Errorf("Gather %+v: %+v comes %d times too often", q, term, n)
+			return
+		}
+	}
 }
 
 // locate compares the positions of some entities, computed together, with those of their motions.

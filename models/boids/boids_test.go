@@ -5,10 +5,12 @@ import (
 	"math"
 	"math/rand/v2"
 	"slices"
+	"sync"
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/lots"
 	"github.com/simnode/simnode/models/internal/modeltest"
+	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -92,8 +94,21 @@ func TestHeadingsEqualPlainLoops(t *testing.T) { compareHeadings(t, "params.summ
 
 func TestSummedHeadingsEqualPlainLoops(t *testing.T) { compareHeadings(t, "params.summed=true") }
 
-func TestSummedFlockIsTheSameInAnyRegions(t *testing.T) {
-	modeltest.SameInRegions(t, modeltest.Open(t, Model(), "boids", "params.summed=true", modeltest.AllAtOnce, modeltest.Steps(6)))
+func TestSummedFlockIsTheSameInRegionsAndUnderAudit(t *testing.T) {
+	v := modeltest.Open(t, Model(), "boids", "params.summed=true", modeltest.AllAtOnce, modeltest.Steps(4))
+	modeltest.SameInRegions(t, v)
+	p, err := v.Program(1, false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	p.Audit(0, new(sync.Mutex))
+	out, err := node.Run(t.Context(), p, node.Options{Regions: 2, Workers: 2})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, want := modeltest.Elapsed(t, v, 1, 1, 1); out.Digest != want {
+		t.Errorf("digest %x under audit, %x without", out.Digest, want)
+	}
 }
 
 func compareHeadings(t *testing.T, summed string) {
