@@ -5,10 +5,12 @@ import (
 	"math"
 	"math/rand/v2"
 	"slices"
+	"sync"
 	"testing"
 
 	"github.com/simnode/simnode/internal/base/lots"
 	"github.com/simnode/simnode/models/internal/modeltest"
+	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -88,10 +90,31 @@ func initial(p *sim.Program) (birds []flier) {
 	return birds
 }
 
-func TestHeadingsEqualPlainLoops(t *testing.T) {
+func TestHeadingsEqualPlainLoops(t *testing.T) { compareHeadings(t, "params.summed=false") }
+
+func TestSummedHeadingsEqualPlainLoops(t *testing.T) { compareHeadings(t, "params.summed=true") }
+
+func TestSummedFlockIsTheSameInRegionsAndUnderAudit(t *testing.T) {
+	v := modeltest.Open(t, Model(), "boids", "params.summed=true", modeltest.AllAtOnce, modeltest.Steps(4))
+	modeltest.SameInRegions(t, v)
+	p, err := v.Program(1, false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	p.Audit(0, new(sync.Mutex))
+	out, err := node.Run(t.Context(), p, node.Options{Regions: 2, Workers: 2})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, want := modeltest.Elapsed(t, v, 1, 1, 1); out.Digest != want {
+		t.Errorf("digest %x under audit, %x without", out.Digest, want)
+	}
+}
+
+func compareHeadings(t *testing.T, summed string) {
 	const steps = 12
 	for _, activation := range []sim.Activation{sim.OneAfterAnother, sim.AllAtOnce} {
-		v := modeltest.Open(t, Model(), "boids", "params.activation="+string(activation), modeltest.Steps(steps))
+		v := modeltest.Open(t, Model(), "boids", "params.activation="+string(activation), summed, modeltest.Steps(steps))
 		p, err := v.Program(7, false)
 		if err != nil {
 			t.Fatal(err)
@@ -146,8 +169,8 @@ func BenchmarkStandard(b *testing.B) {
 			break
 		}
 		set := []string{fmt.Sprint("params.side=", size.side, " m"), fmt.Sprint("params.birds=", size.birds), modeltest.Steps(size.steps)}
-		b.Run(size.name, func(b *testing.B) {
-			v := modeltest.Open(b, Model(), "boids", set...)
+		againstLoops := func(b *testing.B, summed string) {
+			v := modeltest.Open(b, Model(), "boids", append(set, "params.summed="+summed)...)
 			modeltest.AgainstLoops(b, v, func(seed int) func() {
 				p, err := v.Program(uint64(seed), false)
 				if err != nil {
@@ -162,7 +185,9 @@ func BenchmarkStandard(b *testing.B) {
 					}
 				}
 			})
-		})
+		}
+		b.Run(size.name, func(b *testing.B) { againstLoops(b, "false") })
+		b.Run(size.name+"-summed", func(b *testing.B) { againstLoops(b, "true") })
 		b.Run(size.name+"-all-at-once", func(b *testing.B) {
 			modeltest.TwoWorkers(b, modeltest.Open(b, Model(), "boids", append(set, modeltest.AllAtOnce)...))
 		})
