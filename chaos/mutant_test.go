@@ -35,8 +35,8 @@ func hardScenes() map[string]scene {
 			p.faults = append(p.faults, fault{kind: elect, at: at + time.Duration(1+k)*20*time.Millisecond})
 		}
 	}
-	speculative := func(_ *stream, s *settings) { s.sync = lbts.Speculative }
-	slowRounds := func(_ *stream, s *settings) { s.sync, s.sliceEvents = lbts.Speculative, 8 }
+	speculative := func(_ *stream, s *settings) { s.synchronization = lbts.Speculative }
+	slowRounds := func(_ *stream, s *settings) { s.synchronization, s.sliceEvents = lbts.Speculative, 8 }
 	return map[string]scene{
 		"the edge of a round is a tick too late":          {settings: slowRounds},
 		"the floor of a round is too late":                {settings: speculative},

@@ -83,8 +83,8 @@ type settings struct {
 	batched bool
 	// window is node.PartOptions.Window. The narrower it is, the fewer members are neighbours.
 	window int
-	// sync is that of all jobs.
-	sync lbts.Sync
+	// synchronization is that of all jobs.
+	synchronization lbts.Sync
 	// relays is zero unless the members are grouped.
 	relays nodeloop.Relays
 
@@ -171,7 +171,7 @@ func drawSettings(seed uint64) *settings {
 	s.drawPace(newStream(seed, streamPace))
 	s.drawCapacities(newStream(seed, streamCapacities))
 	s.window = pick(newStream(seed, streamWindows), -1, 0, 0, 1, 2, 8)
-	s.sync = [8]lbts.Sync{5: lbts.Speculative, 7: lbts.Auto}[seed%8]
+	s.synchronization = [8]lbts.Sync{5: lbts.Speculative, 7: lbts.Auto}[seed%8]
 	s.drawApart(newStream(seed, streamApart))
 	if seed%relayShare == 0 {
 		s.drawRelays(newStream(seed, streamRelays))

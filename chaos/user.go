@@ -91,7 +91,7 @@ func (u *user) submit(x *wanted) {
 		Name: "chaos", Bundle: stored.Hash(x.spec.bundle()), Pace: x.pace, Apart: x.apart,
 		Spec: control.Spec{
 			Regions: x.regions, Nodes: x.nodes, Checkpoints: x.checkpoints, Balance: x.balance, Priority: x.priority, TimeLimit: x.timeLimit.Milliseconds(),
-			Participants: x.terms(), Sync: u.w.settings.sync.String(),
+			Participants: x.terms(), Sync: u.w.settings.synchronization.String(),
 		},
 	}}, x.spec.bundle())
 }
