@@ -2,6 +2,7 @@ package node
 
 import (
 	"fmt"
+	"unsafe"
 
 	"github.com/simnode/simnode/sim"
 )
@@ -89,7 +90,7 @@ func (r *region) Again(d sim.Duration) sim.Ref {
 // Send implements sim.Engine. It is a fast path for the common event, whose receiver's place is
 // known without a lookup and whose bucket has room in its last chunk. Other events go through send.
 func (r *region) Send(to sim.EntityID, d sim.Duration, event uint16, p sim.Priority, b sim.Body) {
-	at := place(to) - 1
+	at := place(to - r.firstID)
 	if to == r.self.id {
 		at = place(r.msg.Dst).inRegion()
 	} else if uint64(at) >= r.byID || d < r.world.lookahead {
@@ -104,6 +105,7 @@ func (r *region) Send(to sim.EntityID, d sim.Duration, event uint16, p sim.Prior
 	}
 	m := q.Add(bucket, t)
 	m.Time, m.Dst, m.Body = t, uint64(at)|q.Era, b
+	r.pipeline.pushed = uintptr(unsafe.Pointer(m))
 	e := r.self
 	e.seq++
 	m.Key, m.Seq = sim.MakeKey(p, e.id), e.seq<<16|uint64(event)

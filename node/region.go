@@ -7,7 +7,6 @@ import (
 
 	"github.com/simnode/simnode/internal/base/undo"
 	"github.com/simnode/simnode/node/internal/eventqueue"
-	"github.com/simnode/simnode/prefetch"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -21,9 +20,10 @@ type region struct {
 	ents  table
 	kinds []regionKind
 	ctx   *sim.Context
-	// byID is the largest ID for which Send may skip the directory and use slot ID - 1. It is 0 if
-	// there are several regions or sends must be checked for range.
-	byID uint64
+	// byID is the number of IDs from firstID on for which Send may skip the directory and use slot
+	// ID - firstID. It is 0 if entities can migrate or sends must be checked for range.
+	byID    uint64
+	firstID sim.EntityID
 
 	// msg, slot and self are the event being handled, and the slot and header of its receiver.
 	msg  *sim.Message
@@ -74,7 +74,8 @@ type region struct {
 	// removedDigest is the sum of the digests of removed entities.
 	removedDigest uint64
 	// now is the time of the last event handled.
-	now sim.Time
+	now      sim.Time
+	pipeline pipeline
 	// prefetchSum keeps the compiler from dropping the reads of prefetch.
 	prefetchSum uint32
 	// chained counts the zero-delay events sent at time chainedAt. It is used only with lookahead
@@ -194,8 +195,12 @@ func newRegion(w *world, id int, spare *region) *region {
 		r.reuse(spare)
 	}
 	r.ctx = sim.NewContext(r)
-	if w.regions == 1 && !w.localSends {
-		r.byID = uint64(w.scenarioEntities)
+	switch starts := w.dir.starts; {
+	case w.localSends:
+	case w.regions == 1:
+		r.firstID, r.byID = 1, uint64(w.scenarioEntities)
+	case starts != nil:
+		r.firstID, r.byID = sim.EntityID(starts[id]+1), starts[id+1]-starts[id]
 	}
 	r.tiles = tiles{
 		states: r.ctx.Bind(w.prog, r), slots: make([]uint32, len(w.prog.Tiles)),
@@ -251,63 +256,13 @@ func (r *region) runDays(bound sim.Time, budget uint64) {
 	}
 }
 
-// prefetchFrom is the number of entities from which prefetching pays: their headers and states then
-// exceed a 1 MiB L2 cache by enough to outweigh the extra instructions.
-const prefetchFrom = 20_000
-
-// prefetchBatch is the most upcoming events whose receivers are prefetched at once.
-const prefetchBatch = 128
-
-// prefetch loads the headers, then the states, then the positions of the receivers of upcoming
-// events. Nothing depends on these reads, so the processor overlaps their cache misses, which the
-// handlers would suffer one by one. It returns the number of events after which to call it again.
-func (r *region) prefetch(refs []eventqueue.Ref) (n int) {
-	v := r.view
-	placed := v != nil && v.scene.Large()
-	if r.ents.used < prefetchFrom && !placed {
-		return len(refs)
-	}
-	n = min(len(refs), prefetchBatch)
-	if placed {
-		n = min(n, prefetchBatch/4) // each spatial event uses much of the cache
-	}
-	slots := make([]uint32, 0, prefetchBatch)
-	for _, ref := range refs[:n] {
-		if slot := place(r.queue.At(ref).Dst).slot(); slot < r.ents.used {
-			slots = append(slots, slot)
-		}
-	}
-	sum := uint32(0)
-	for _, slot := range slots {
-		sum += r.ents.at(slot).state
-	}
-	for _, slot := range slots {
-		if e := r.ents.at(slot); e.flags&flagLive != 0 {
-			store := r.kinds[e.kind].store
-			if store.Size() > largeState {
-				prefetch.Bytes(store.At(e.state), min(store.Size(), mostPrefetched))
-			} else {
-				sum += uint32(*(*byte)(store.At(e.state)))
-			}
-		}
-	}
-	if placed {
-		sum += v.prefetch(slots)
-	}
-	r.prefetchSum = sum
-	return max(1, n-2) // expectNear looks two ahead
-}
-
-// A state of more than largeState bytes is prefetched whole, up to mostPrefetched.
-const (
-	largeState     = 192
-	mostPrefetched = 512
-)
-
 // handle runs the handlers of the events before end, until r.sliceEnd is reached. For a typical
 // event, all calls but the one to the handler are inlined.
 func (r *region) handle(end sim.Time) {
 	for r.events < r.sliceEnd.Load() {
+		if r.pipeline.on {
+			r.stepPipeline()
+		}
 		var m *sim.Message
 		if q := r.queue; q.HasNext(end) {
 			m = q.TakeNext()

@@ -19,6 +19,9 @@ type speculator struct {
 	// ownKinds is the region's table of kinds. guardedKinds replaces it during speculation, and
 	// postpones the events of kinds whose states cannot be saved.
 	ownKinds, guardedKinds []regionKind
+	// unchecked is the largest ID to which an event goes straight into an outbox. It is 0 if events
+	// may need a check of their range, a large payload or an encoding.
+	unchecked uint64
 	// seenEdge is the round's edge when the region last read it.
 	seenEdge sim.Time
 	// usualKept is a moving mean of the events kept in a round.
@@ -33,6 +36,9 @@ func (r *region) UseContext(c undo.Context) { r.undoContext = c }
 
 func newSpeculator(r *region, x *rounds) *speculator {
 	s := &speculator{region: r, rounds: x, ownKinds: r.kinds, guardedKinds: slices.Clone(r.kinds), spareOut: make([]*outbox, len(r.out))}
+	if w := r.world; !w.localSends && !w.large && !w.hasOtherMembers() {
+		s.unchecked = uint64(w.scenarioEntities)
+	}
 	postpone := func(*sim.Context, unsafe.Pointer, *sim.Message) { s.postpone() }
 	for i, k := range r.world.prog.Kinds {
 		var how stateCopy
@@ -58,12 +64,46 @@ func (s *speculator) reaches(t sim.Time) {
 	}
 }
 
-// Send implements sim.Engine.
+// Send implements sim.Engine. Like region.Send, it is a fast path for an event that needs no checks.
 func (s *speculator) Send(to sim.EntityID, d sim.Duration, event uint16, p sim.Priority, b sim.Body) {
 	r := s.region
+	at, t, n := place(to-r.firstID), r.now+sim.Time(d), len(s.pushes)
+	if to == r.self.id {
+		at = place(r.msg.Dst).inRegion()
+	} else if uint64(at) >= r.byID || d < r.world.lookahead {
+		s.send(to, d, event, p, b)
+		return
+	}
+	bucket, ok := r.queue.Room(t)
+	if !ok || t <= r.now || t == sim.Never || n == cap(s.pushes) {
+		s.send(to, d, event, p, b)
+		return
+	}
+	m, e := r.queue.Add(bucket, t), r.self
+	m.Time, m.Dst, m.Body = t, uint64(at)|r.queue.Era, b
+	r.pipeline.pushed = uintptr(unsafe.Pointer(m))
+	e.seq++
+	m.Key, m.Seq = sim.MakeKey(p, e.id), e.seq<<16|uint64(event)
+	s.pushes = s.pushes[:n+1]
+	s.pushes[n] = timed[sim.Ref]{r.now, sim.Ref{At: t, Key: m.Key, Seq: m.Seq}}
+}
+
+func (s *speculator) send(to sim.EntityID, d sim.Duration, event uint16, p sim.Priority, b sim.Body) {
+	r := s.region
+	ref := sim.Ref{At: r.now + sim.Time(d), Key: sim.MakeKey(p, r.self.id), Seq: (r.self.seq+1)<<16 | uint64(event)}
+	if w := r.world; uint64(to)-1 < s.unchecked && d >= w.lookahead && ref.At > r.now && ref.At != sim.Never {
+		if at := w.dir.find(to); at.region() != r.id && at.slot() != maxSlots {
+			r.self.seq++
+			o := s.logPost(at.region(), ref.At)
+			o.msgs, o.least = slices.Grow(o.msgs, 1)[:len(o.msgs)+1], min(o.least, ref.At)
+			m := &o.msgs[len(o.msgs)-1]
+			m.Time, m.Key, m.Seq, m.Dst, m.Body = ref.At, ref.Key, ref.Seq, uint64(at), b
+			return
+		}
+	}
 	queued := r.queue.Len()
-	r.Send(to, d, event, p, b)
-	s.logPush(queued, sim.Ref{At: r.now + sim.Time(d), Key: sim.MakeKey(p, r.self.id), Seq: r.self.seq<<16 | uint64(event)})
+	r.send(to, d, event, p, b)
+	s.logPush(queued, ref)
 }
 
 // Schedule implements sim.Engine.

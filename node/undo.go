@@ -138,11 +138,16 @@ func (s *speculator) logPush(before int, event sim.Ref) {
 	}
 }
 
-// logPost is called before an effect at time t goes into the outbox for a region.
-func (s *speculator) logPost(region int, t sim.Time) {
+// logPost is called before an effect at time t goes into the outbox for a region, and returns it.
+func (s *speculator) logPost(region int, t sim.Time) *outbox {
 	o := s.outTo(region)
-	s.posts.add(s.logTime, outboxLength{int32(region), int32(len(o.msgs)), int32(len(o.blobs)), int32(len(o.pubs)), int32(o.sent), len(o.away), o.least})
+	s.posts = slices.Grow(s.posts, 1)[:len(s.posts)+1]
+	last := &s.posts[len(s.posts)-1]
+	n := &last.change
+	last.at, n.region, n.away, n.least = s.logTime, int32(region), len(o.away), o.least
+	n.msgs, n.blobs, n.pubs, n.sent = int32(len(o.msgs)), int32(len(o.blobs)), int32(len(o.pubs)), int32(o.sent)
 	s.reaches(t)
+	return o
 }
 
 // logDiscard logs an event that leaves the queue unhandled: it was cancelled, or has no receiver.

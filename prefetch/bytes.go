@@ -13,3 +13,6 @@ func Bytes(p unsafe.Pointer, n uintptr)
 //
 //go:noescape
 func Lines(addresses []uintptr)
+
+// Four is Lines for four addresses, without a loop.
+func Four(a, b, c, d uintptr)

@@ -30,3 +30,15 @@ count:
 	DECQ BX
 	JNS  line
 	RET
+
+// func Four(a, b, c, d uintptr)
+TEXT ·Four(SB), NOSPLIT, $0-32
+	MOVQ       a+0(FP), AX
+	MOVQ       b+8(FP), BX
+	MOVQ       c+16(FP), CX
+	MOVQ       d+24(FP), DX
+	PREFETCHT0 (AX)
+	PREFETCHT0 (BX)
+	PREFETCHT0 (CX)
+	PREFETCHT0 (DX)
+	RET

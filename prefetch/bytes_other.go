@@ -9,3 +9,6 @@ func Bytes(unsafe.Pointer, uintptr) {}
 
 // Lines does nothing on this processor.
 func Lines([]uintptr) {}
+
+// Four does nothing on this processor.
+func Four(a, b, c, d uintptr) {}

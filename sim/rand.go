@@ -149,7 +149,7 @@ func panicBadParam(distribution, rule string, x float64) {
 // Exp returns an exponential number with the given mean of 0 or more, by inversion.
 func (r *Rand) Exp(mean float64) float64 {
 	requireParam(mean >= 0, "Exp", "the mean must be 0 or more", mean)
-	return fp.Unfused(-mean * math.Log(r.openFloat64()))
+	return fp.Unfused(-mean * logOfUniform(r.openFloat64()))
 }
 
 // ExpDuration returns an exponential duration with the given mean of 0 or more, rounded to the
@@ -157,7 +157,7 @@ func (r *Rand) Exp(mean float64) float64 {
 func (r *Rand) ExpDuration(mean Duration) Duration {
 	requireParam(mean >= 0, "ExpDuration", "the mean must be 0 or more", float64(mean))
 	// The call of r.openFloat64 is inlined by hand.
-	x := fp.Unfused(-float64(mean) * math.Log(openUnit(r.pcg().Uint64()^uint64(r.mirror))))
+	x := fp.Unfused(-float64(mean) * logOfUniform(openUnit(r.pcg().Uint64()^uint64(r.mirror))))
 	if x >= math.MaxInt64 {
 		return Forever
 	}

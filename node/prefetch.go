@@ -1,0 +1,109 @@
+package node
+
+import (
+	"unsafe"
+
+	"github.com/simnode/simnode/node/internal/eventqueue"
+	"github.com/simnode/simnode/prefetch"
+	"github.com/simnode/simnode/sim"
+)
+
+// This file loads what the next events will need into the cache.
+
+// prefetchFrom is the number of entities from which prefetching pays: their headers and states then
+// exceed a 1 MiB L2 cache by enough to outweigh the extra instructions.
+const prefetchFrom = 20_000
+
+// prefetchBatch is the most upcoming events whose receivers are prefetched at once.
+const prefetchBatch = 128
+
+// prefetch loads the headers, then the states, then the positions of the receivers of upcoming
+// events. Nothing depends on these reads, so the processor overlaps their cache misses, which the
+// handlers would suffer one by one. It returns the number of events after which to call it again.
+func (r *region) prefetch(refs []eventqueue.Ref) (n int) {
+	v := r.view
+	placed := v != nil && v.scene.Large()
+	if r.startPipeline(placed) || r.ents.used < prefetchFrom && !placed {
+		return len(refs)
+	}
+	n = min(len(refs), prefetchBatch)
+	if placed {
+		n = min(n, prefetchBatch/4) // each spatial event uses much of the cache
+	}
+	slots := make([]uint32, 0, prefetchBatch)
+	for _, ref := range refs[:n] {
+		if slot := place(r.queue.At(ref).Dst).slot(); slot < r.ents.used {
+			slots = append(slots, slot)
+		}
+	}
+	sum := uint32(0)
+	for _, slot := range slots {
+		sum += r.ents.at(slot).state
+	}
+	for _, slot := range slots {
+		if e := r.ents.at(slot); e.flags&flagLive != 0 {
+			store := r.kinds[e.kind].store
+			if store.Size() > largeState {
+				prefetch.Bytes(store.At(e.state), min(store.Size(), mostPrefetched))
+			} else {
+				sum += uint32(*(*byte)(store.At(e.state)))
+			}
+		}
+	}
+	if placed {
+		sum += v.prefetch(slots)
+	}
+	r.prefetchSum = sum
+	return max(1, n-2) // expectNear looks two ahead
+}
+
+// A state of more than largeState bytes is prefetched whole, up to mostPrefetched.
+const (
+	largeState     = 192
+	mostPrefetched = 512
+)
+
+// pipelineFrom is the number of entities from which a pipeline pays.
+const pipelineFrom = 6000
+
+// pipeline prefetches one step with each event, so that the cache misses overlap with the handlers.
+// An event leads to its receiver's header, and the header to the state.
+type pipeline struct {
+	on bool
+	// event and header are what the last step has prefetched. Their memory may have been reused since,
+	// which only wastes a prefetch.
+	event  *sim.Message
+	header *entity
+	// pushed is the address of the event that Send has queued last. Its bucket will fill the next one.
+	pushed uintptr
+}
+
+// startPipeline turns the pipeline on if the region has many entities, and all states are small.
+func (r *region) startPipeline(placed bool) bool {
+	on := !placed && r.ents.used >= pipelineFrom
+	for i := 0; on && i < len(r.kinds); i++ {
+		on = r.kinds[i].store.Size() <= largeState
+	}
+	if r.pipeline.on = on; on && r.pipeline.event == nil {
+		r.pipeline.event, r.pipeline.header = new(sim.Message), new(entity)
+	}
+	return on
+}
+
+func (r *region) stepPipeline() {
+	p := &r.pipeline
+	event := r.queue.Ahead(3)
+	if event == nil {
+		return
+	}
+	var state unsafe.Pointer
+	header := p.header
+	if header.flags&flagLive != 0 {
+		state = r.kinds[header.kind].store.At(header.state)
+	}
+	if slot := place(p.event.Dst).slot(); slot < r.ents.used {
+		header = r.ents.at(slot)
+	}
+	p.event, p.header = event, header
+	prefetch.Four(uintptr(unsafe.Pointer(event)), uintptr(unsafe.Pointer(header)), uintptr(state), p.pushed+unsafe.Sizeof(*event))
+}
