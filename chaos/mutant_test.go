@@ -36,7 +36,6 @@ func hardScenes() map[string]scene {
 		}
 	}
 	speculative := func(_ *stream, s *settings) { s.synchronization = lbts.Speculative }
-	slowRounds := func(_ *stream, s *settings) { s.synchronization, s.sliceEvents = lbts.Speculative, 8 }
 	return map[string]scene{
 		"the edge of a round is a tick too late":          {settings: slowRounds},
 		"the floor of a round is too late":                {settings: speculative},

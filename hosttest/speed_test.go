@@ -64,8 +64,26 @@ func inTurn(t *testing.T, names []string, way func(i int) summary) {
 // 1.63 (one round; 1.89 on a faster machine). A lookahead of air holds only about 0.3 ms of work
 // for each node, so the exchange of promises counts. In the flock, one node also records an
 // observation for every event while the other waits.
-func TestSpeedOnTwoCores(t *testing.T) {
-	for _, c := range speedCases(t) {
+func TestSpeedOnTwoCores(t *testing.T) { onTwoCores(t, speedCases(t)) }
+
+// TestSpeedWithTinyLookaheads does the same for models that speculate.
+func TestSpeedWithTinyLookaheads(t *testing.T) {
+	long(t, "five minutes")
+	radio, err := filepath.Abs("testdata/radio.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	const phold = "--record off --set params.lookahead=1us --set params.entities="
+	onTwoCores(t, []speedCase{
+		{"phold-16384", program(), "phold", strings.Fields(phold + "16384 --end 300s")},
+		{"phold-262144", program(), "phold", strings.Fields(phold + "262144 --end 30s")},
+		{"ising", program(), "ising", strings.Fields("--set params.side=512")},
+		{"radio", program(), radio, nil},
+	})
+}
+
+func onTwoCores(t *testing.T, cases []speedCase) {
+	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
 			layouts := []string{"--regions 1 --workers 1", "--workers 2", "--nodes 2 --workers 2"}
 			inTurn(t, layouts, func(i int) summary {

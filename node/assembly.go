@@ -72,6 +72,9 @@ func (p *Part) summary(at sim.Time) ([]byte, error) {
 	}
 	piece = le.AppendUint64(piece, uint64(p.balanced.LongestPause))
 	piece = le.AppendUint64(le.AppendUint64(le.AppendUint64(piece, p.speculation.Rounds), p.speculation.Kept), p.speculation.Undone)
+	if piece = append(piece, 0); p.speculative {
+		piece[len(piece)-1] = 1
+	}
 	piece = le.AppendUint32(p.appendSpent(piece), uint32(len(p.own)))
 	for i, r := range p.own {
 		piece = appendLoad(piece, r.id, t.Regions[i])
@@ -224,6 +227,7 @@ func (a *Assembly) readSummary(from int, d *reader) {
 	o.Balanced.MostMoved += int(d.Uint64())
 	o.Balanced.LongestPause = max(o.Balanced.LongestPause, time.Duration(d.Uint64()))
 	o.Speculation = o.Speculation.Beside(lbts.Speculation{Rounds: d.Uint64(), Kept: d.Uint64(), Undone: d.Uint64()})
+	o.Speculative = d.Uint8() != 0 || o.Speculative
 	o.Spent[from] = d.spent()
 	for range d.count(minLoadSize) {
 		region := d.region(MaxRegions)

@@ -54,8 +54,6 @@ type Choice struct {
 	Changes int
 	// At is the simulated time of the last change.
 	At sim.Time
-	// Speculative is set if the final regions speculated at the end of the run.
-	Speculative bool
 }
 
 // chooser chooses the number of regions of a single-process run. It outlasts rollbacks and changes.
@@ -123,7 +121,7 @@ func (c *localRun) chooseWith(ch *chooser, t sim.Time) {
 	}
 	// The first review only starts a period, since the start events say nothing about the rest.
 	ch.before, ch.wanted = nil, 0
-	c.setSpeculative(ch.Speculative && c.w.regions > 1)
+	c.setSpeculative(ch.speculative && c.w.regions > 1)
 	ch.due, ch.interval = t.Add(1), max(ch.interval, c.w.lookahead)
 	c.setCut(t)
 }

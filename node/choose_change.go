@@ -44,7 +44,7 @@ func (c *localRun) changeRegions(ctx context.Context, o *Options) (*localRun, er
 			c.exchangeStates(next.w)
 		}
 		o.Regions, o.Workers = changed.Regions, changed.Workers
-		ch.Choice, ch.earlier = Choice{PerLookahead: ch.wantedFor, Changes: ch.Changes + 1, At: t, Speculative: ch.Speculative}, load
+		ch.Choice, ch.earlier = Choice{PerLookahead: ch.wantedFor, Changes: ch.Changes + 1, At: t}, load
 	case ownCodec:
 		ch.stuck = true
 		if next, err = c.inSameRegions(ctx, *o, t); err != nil {

@@ -12,8 +12,8 @@ import (
 
 // What speculation adds to the time for which regions are busy.
 const (
-	roundTime    = time.Microsecond // for each region
-	logTime      = 40 * time.Nanosecond
+	roundTime    = 4 * time.Microsecond // for each region
+	logTime      = 30 * time.Nanosecond
 	kilobyteTime = 100 * time.Nanosecond // of saved states
 )
 
@@ -51,6 +51,8 @@ func (o Options) startingFor(p *sim.Program) Options {
 // syncChooser is the part of a chooser that decides whether regions speculate.
 type syncChooser struct {
 	maySpeculate bool
+	// speculative is the choice, which the next localRun takes over.
+	speculative bool
 	// fixedRegions is set if only the synchronization is chosen.
 	fixedRegions bool
 	// tries counts how often speculation has been given up.
@@ -95,7 +97,7 @@ func (c *localRun) reviewSync(t sim.Time, done work, sparse bool) bool {
 	case w.regions > 1:
 		c.setSpeculative(true)
 	case c.repaysChange(t, done.busy/4) && !ch.stuck:
-		ch.wanted, ch.Speculative = speculativeRegions(w.prog, ch.most, ch.workers), true
+		ch.wanted, ch.speculative = speculativeRegions(w.prog, ch.most, ch.workers), true
 	}
 	c.startPeriod(t)
 	return true
@@ -129,7 +131,7 @@ func (c *localRun) repaysChange(t sim.Time, saved time.Duration) bool {
 	return float64(saved.Microseconds())*periods >= float64(2*(c.w.changeCost()+leastEvidence))
 }
 
-func (c *localRun) setSpeculative(on bool) { c.speculative, c.chooser.Speculative = on, on }
+func (c *localRun) setSpeculative(on bool) { c.speculative, c.chooser.speculative = on, on }
 
 func (c *localRun) giveUpSpeculation() {
 	ch := c.chooser

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )
@@ -183,7 +184,7 @@ func TestPausesAndCheckpointsSurviveAChangeOfRegions(t *testing.T) {
 	})
 }
 
-// Random models change their regions again and again, beside checkpoints and rollbacks.
+// Random models change their regions and synchronization again and again, beside checkpoints and rollbacks.
 func TestChangesOfRegionsLeaveResultsAlone(t *testing.T) {
 	t.Parallel()
 	changes := 0
@@ -196,7 +197,7 @@ func TestChangesOfRegionsLeaveResultsAlone(t *testing.T) {
 		want, got, s, r := &tape{}, &tape{}, &memoryStore{}, sim.NewRand(seed, 9)
 		one, failure := node.Run(t.Context(), recipe.program(t), node.Options{Sink: want, Trace: true, ChainLimit: chainLimit})
 		o := choosing()
-		o.Sink, o.Trace, o.ChainLimit = got, true, chainLimit
+		o.Sink, o.Trace, o.ChainLimit, o.Sync = got, true, chainLimit, lbts.Auto
 		o.Checkpoints = &node.Checkpoints{
 			Every: 3 * sim.Second, Number: s.next,
 			Snapshot: func() ([]byte, error) { return []byte(strconv.Itoa(len(got.lines))), nil },

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"runtime"
 	"slices"
 	"sync"
 
@@ -131,7 +132,10 @@ func (w *world) eachView(t sim.Time, f func(k int, r *region)) {
 			r.view.advance(t)
 		}
 		if r.ents.used >= concurrentFrom || r.view.scene.Large() {
-			group.Go(do)
+			group.Go(func() {
+				runtime.Gosched() // a spinning worker's processor takes only goroutines that have yielded
+				do()
+			})
 		} else {
 			do()
 		}

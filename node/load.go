@@ -61,6 +61,16 @@ func (l *load) open(t sim.Time, events uint64) {
 	l.next = min(l.binEnd, l.windowEnd)
 }
 
+// estimateWindows counts the windows of so many events from time first to last, as if the events
+// were evenly spread.
+func (l *load) estimateWindows(first, last sim.Time, events uint64) {
+	if last >= l.windowEnd {
+		l.windows += min(events, 1+uint64(last.Sub(max(first, l.windowEnd))/l.window))
+		l.windowEnd = last.Add(l.window)
+		l.next = min(l.binEnd, l.windowEnd)
+	}
+}
+
 // openBin closes the open bin and opens the one that contains t.
 func (l *load) openBin(t sim.Time, events uint64) {
 	l.bins[l.bin] += events - l.from

@@ -1,6 +1,8 @@
 package node
 
 import (
+	"runtime"
+
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/sim"
 )
@@ -106,6 +108,9 @@ func (p *Part) runRounds(worker int) bool {
 			p.giveUpRound()
 		}
 	}()
+	if p.workersStarted {
+		runtime.Gosched() // with one processor, lets the floor leave, for which the others wait
+	}
 	x.advance(worker, min(floor.Add(p.w.lookahead), end))
 	return true
 }

@@ -40,11 +40,15 @@ func (r *region) prefetch(refs []eventqueue.Ref) (n int) {
 	for _, slot := range slots {
 		sum += r.ents.at(slot).state
 	}
+	most := uintptr(mostPrefetched)
+	if r.speculating != nil {
+		most *= 2 // the log reads all of a state
+	}
 	for _, slot := range slots {
 		if e := r.ents.at(slot); e.flags&flagLive != 0 {
 			store := r.kinds[e.kind].store
 			if store.Size() > largeState {
-				prefetch.Bytes(store.At(e.state), min(store.Size(), mostPrefetched))
+				prefetch.Bytes(store.At(e.state), min(store.Size(), most))
 			} else {
 				sum += uint32(*(*byte)(store.At(e.state)))
 			}
@@ -106,4 +110,15 @@ func (r *region) stepPipeline() {
 	}
 	p.event, p.header = event, header
 	prefetch.Four(uintptr(unsafe.Pointer(event)), uintptr(unsafe.Pointer(header)), uintptr(state), p.pushed+unsafe.Sizeof(*event))
+}
+
+// prefetchSlices prefetches what the log will save for the next event, beyond its receiver's state.
+func (s *speculator) prefetchSlices() {
+	m := s.queue.Ahead(0)
+	if m == nil || place(m.Dst).slot() >= s.ents.used {
+		return
+	}
+	if e := s.ents.at(place(m.Dst).slot()); e.flags&flagLive != 0 && s.copies[e.kind].layout != nil {
+		s.copies[e.kind].layout.Prefetch(s.kinds[e.kind].store.At(e.state))
+	}
 }

@@ -120,6 +120,8 @@ func (m *randomModel) declareLayers(b *sim.Builder) {
 	if l.Every > 0 {
 		b.SetSteps(l.Every, l.Activation)
 		l.totals = append(l.totals, sim.DefineStepTotal(b, "step-total", "1", ""))
+	} else if m.Limits.Lookahead > 0 {
+		l.claims[0].SetDelay(sim.Duration(m.Seed%3) * 200 * sim.Millisecond)
 	}
 	for i := range l.Phases {
 		l.phases = append(l.phases, sim.DefinePhase(b, fmt.Sprint("phase", i)))

@@ -14,13 +14,25 @@ import (
 // each region settles: it undoes the events from the edge on, and passes on the remaining sends.
 // These are breathing time buckets (J. Steinman, "SPEEDES", 1991); lbts/DESIGN.md has the proof.
 
-const (
-	// A region speculates on up to leastSpeculated events plus speculatedFactor times what it usually
-	// keeps, so that a region with little to do does not run far ahead in vain.
-	leastSpeculated, speculatedFactor = 32, 3
-	// mostSpeculated keeps the log of a round within the cache.
-	mostSpeculated = 2048
-)
+// allowance limits how far a region speculates in one round.
+type allowance struct {
+	// percent is relative to the events that the region usually keeps, besides leastSpeculated.
+	percent uint64
+	events  uint64
+	// bytes limits the saved states.
+	bytes int
+}
+
+const leastSpeculated = 32
+
+// allowance returns limits that keep the log within the cache. The rounds of members cost more than
+// cache misses do, but a member learns late of another's edge, and would run far ahead in vain.
+func (w *world) allowance() allowance {
+	if w.hasOtherMembers() {
+		return allowance{percent: 135, events: 1 << 14, bytes: 2 << 20}
+	}
+	return allowance{percent: 300, events: 768, bytes: 128 << 10}
+}
 
 // share is the part of a speculator that other workers use between the tasks of a round.
 type share struct {
@@ -49,7 +61,9 @@ func (s *speculator) advance(safe sim.Time) {
 	defer s.endAdvance(time.Since(x.created)) // a handler may exit the goroutine
 	s.takeArrived()
 	if r.next() < safe {
-		r.sliceEnd.Store(r.events + x.safeEvents)
+		if r.sliceEnd.Store(r.events + x.safeEvents); x.preempted.Load() {
+			r.sliceEnd.Store(r.events + 1)
+		}
 		r.run(safe, x.safeEvents)
 		for _, j := range r.receivers {
 			x.lowerEdge(r.out[j].earliest())
@@ -57,7 +71,7 @@ func (s *speculator) advance(safe sim.Time) {
 	}
 	if next := r.next(); r.failure == nil && next >= safe && next < x.readEdge() {
 		r.applyWrites(safe)
-		s.speculate(min(leastSpeculated+speculatedFactor*s.usualKept, mostSpeculated, x.safeEvents))
+		s.speculate(min(leastSpeculated+s.usualKept*x.allowed.percent/100, x.allowed.events, x.safeEvents))
 	}
 }
 

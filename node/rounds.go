@@ -21,6 +21,7 @@ type rounds struct {
 	workers  int
 	// safeEvents is the most events that a region runs before its bound in one round.
 	safeEvents uint64
+	allowed    allowance
 	// timed is set if the regions measure their wall time, from created on.
 	timed   bool
 	created time.Time
@@ -61,6 +62,7 @@ func (c *scheduler) beginRounds() {
 	if x.all == nil {
 		x.byRegion, x.workers, x.created = make([]*speculator, c.w.regions), c.workers, time.Now()
 		x.safeEvents, x.timed = cmp.Or(c.sliceEvents, singleRegionBudget), c.sliceEvents == 0
+		x.allowed = c.w.allowance()
 		for _, r := range c.own {
 			x.byRegion[r.id] = newSpeculator(r, x)
 			x.all = append(x.all, x.byRegion[r.id])
@@ -193,7 +195,7 @@ const tightPolls = 4000
 func backOff(polls int) {
 	switch {
 	case polls < tightPolls:
-	case polls < tightPolls+idleSpins/10:
+	case polls < tightPolls+idleSpins:
 		runtime.Gosched()
 	default:
 		time.Sleep(50 * time.Microsecond)

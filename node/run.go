@@ -109,6 +109,8 @@ type Outcome struct {
 	// Speculation counts the rounds since the run started or last resumed. It is zero if the run was
 	// conservative throughout.
 	Speculation lbts.Speculation
+	// Speculative is set if the regions still speculated at the end.
+	Speculative bool
 	// Map is the first map with the final number of regions, or nil without a space.
 	Map      *partition.Map
 	Balanced Balanced
@@ -338,7 +340,7 @@ func (c *localRun) outcome() (*Outcome, error) {
 	}
 	out := w.outcome(end, c.stopped)
 	out.Balanced, out.Cuts, out.Migrated = c.balanced, c.cuts, c.migrated
-	out.Speculation = c.earlierSpeculation.Plus(c.speculation)
+	out.Speculation, out.Speculative = c.earlierSpeculation.Plus(c.speculation), c.speculative
 	if out.Balanced.Map = w.pmap; c.chooser != nil && !c.chooser.fixedRegions {
 		c.chooser.complete(out, w)
 	}

@@ -91,7 +91,7 @@ func (s *speculator) Send(to sim.EntityID, d sim.Duration, event uint16, p sim.P
 func (s *speculator) send(to sim.EntityID, d sim.Duration, event uint16, p sim.Priority, b sim.Body) {
 	r := s.region
 	ref := sim.Ref{At: r.now + sim.Time(d), Key: sim.MakeKey(p, r.self.id), Seq: (r.self.seq+1)<<16 | uint64(event)}
-	if w := r.world; uint64(to)-1 < s.unchecked && d >= w.lookahead && ref.At > r.now && ref.At != sim.Never {
+	if w := r.world; uint64(to)-1 < s.unchecked && to != r.self.id && d >= w.lookahead && ref.At > r.now && ref.At != sim.Never {
 		if at := w.dir.find(to); at.region() != r.id && at.slot() != maxSlots {
 			r.self.seq++
 			o := s.logPost(at.region(), ref.At)
@@ -108,10 +108,8 @@ func (s *speculator) send(to sim.EntityID, d sim.Duration, event uint16, p sim.P
 
 // Schedule implements sim.Engine.
 func (s *speculator) Schedule(d sim.Duration, event uint16, p sim.Priority, b sim.Body) sim.Ref {
-	queued := s.queue.Len()
-	ref := s.region.Schedule(d, event, p, b)
-	s.logPush(queued, ref)
-	return ref
+	s.Send(s.self.id, d, event, p, b)
+	return sim.Ref{At: s.now.Add(d), Key: sim.MakeKey(p, s.self.id), Seq: s.self.seq<<16 | uint64(event)}
 }
 
 // Again implements sim.Engine.

@@ -92,9 +92,6 @@ type blobChange struct {
 	data  []byte
 }
 
-// mostLoggedBytes is the size of the saved states at which a region ends a round.
-const mostLoggedBytes = 1 << 20
-
 // logEvent saves the event that is about to be handled, and its receiver.
 func (s *speculator) logEvent() {
 	r, n := s.region, len(s.handled)
@@ -119,8 +116,11 @@ func (s *speculator) logEvent() {
 }
 
 func (s *speculator) logLargeState(how *stateCopy, state unsafe.Pointer) {
-	if s.largeStates.Save(how.layout, state); s.largeStates.Bytes() > mostLoggedBytes {
+	if s.largeStates.Save(how.layout, state); s.largeStates.Bytes() > s.rounds.allowed.bytes {
 		s.reaches(s.now + 1)
+	}
+	if s.ents.used >= pipelineFrom {
+		s.prefetchSlices()
 	}
 	if how.onGrid {
 		slot, was := s.slot, s.view.places[s.slot]
@@ -227,6 +227,7 @@ func (s *speculator) commitEvents() {
 	r, kept := s.region, uint64(len(s.handled))
 	if r.now = s.safeNow; kept > 0 {
 		r.now = s.handled[kept-1].msg.Time
+		r.load.estimateWindows(s.handled[0].msg.Time, r.now, kept)
 	}
 	for i := uint64(0); i < kept && r.now >= r.load.next; i++ {
 		if t := s.handled[i].msg.Time; t >= r.load.next {

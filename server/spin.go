@@ -3,7 +3,7 @@ package server
 import "time"
 
 // spinFor is how long an idle node polls for the next message before it sleeps.
-const spinFor = 100 * time.Microsecond
+const spinFor = time.Millisecond
 
 // spin keeps a process with one processor from sleeping between turns that follow each other
 // closely, because waking it costs both sides more than a message does. With more processors,

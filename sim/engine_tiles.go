@@ -165,6 +165,7 @@ type shared struct {
 
 	// The rest is memory for reuse.
 	change  Change
+	large   Body
 	encoded []byte
 	lines   []uintptr
 	found   unsafe.Pointer

@@ -17,7 +17,10 @@ func (e Event[P]) body(c *Context, payload *P) (b Body) {
 	case e.codec != nil && !e.codec.Plain():
 		return encodedBody(c, e.id, *payload)
 	case unsafe.Sizeof(*payload) > InlinePayload:
-		e.put(unsafe.Pointer(unsafe.SliceData(c.eng.NewPayload(&b, int(unsafe.Sizeof(*payload))))), payload)
+		large := &c.shared.large // b would escape, and cost every payload an allocation
+		*large = Body{}
+		e.put(unsafe.Pointer(unsafe.SliceData(c.eng.NewPayload(large, int(unsafe.Sizeof(*payload))))), payload)
+		return *large
 	default:
 		e.put(unsafe.Pointer(&b), payload)
 	}

@@ -221,6 +221,9 @@ func TestSceneEqualsBruteForce(t *testing.T) {
 				}
 				for range 40 {
 					s.time += sim.Time(pick(s.Rand, 0, 1, s.Int64N(1e8), s.Int64N(2e9)))
+					if s.IntN(4) == 0 { // as after events were undone
+						s.time = max(0, s.time-sim.Time(pick(s.Rand, 2, s.Int64N(1e8), s.Int64N(3e9))))
+					}
 					for range s.IntN(2 + len(s.shown)/20) {
 						s.change(s.IntN(len(s.shown)))
 					}

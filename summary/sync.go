@@ -9,8 +9,7 @@ import (
 
 // Sync says how the regions kept in step; see lbts.Speculation for the counts.
 type Sync struct {
-	// Mode is "speculative" if the run has speculated and is not known to have given that up, and
-	// otherwise "conservative".
+	// Mode is "speculative" if the run still speculated at its end, and otherwise "conservative".
 	Mode   string `json:"mode"`
 	Rounds uint64 `json:"rounds"`
 	Kept   uint64 `json:"kept"`
@@ -19,7 +18,7 @@ type Sync struct {
 
 func newSync(out *node.Outcome) *Sync {
 	mode, counts := lbts.Conservative, out.Speculation
-	if counts.Rounds > 0 && (out.Choice == nil || out.Choice.Speculative) {
+	if counts.Rounds > 0 && out.Speculative {
 		mode = lbts.Speculative
 	}
 	return &Sync{mode.String(), counts.Rounds, counts.Kept, counts.Undone}

@@ -1,7 +1,7 @@
 # Walkers look 100 m far every second, and find three others on average. About every ten seconds,
 # each greets those within 100 m by a radio whose delay of 10 µs is the lookahead.
 model: platforms
-end: 30 s
+end: 15 s
 space: {kind: plane, max: [31623 m, 31623 m]}
 messages: {hello: {}}
 templates:

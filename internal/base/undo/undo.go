@@ -6,6 +6,8 @@ import (
 	"bytes"
 	"reflect"
 	"unsafe"
+
+	"github.com/simnode/simnode/prefetch"
 )
 
 // Context is what an engine needs of a sim.Context in order to speculate.
@@ -122,6 +124,19 @@ func (g *Log) save(l *Layout, first unsafe.Pointer, n uintptr) {
 			if size := k.element.size; s.cap > 0 && size > 0 {
 				g.save(k.element, s.first, s.saved(size))
 			}
+		}
+	}
+}
+
+// Prefetch prefetches the start of each slice in the value at p, for a later Save.
+func (l *Layout) Prefetch(p unsafe.Pointer) {
+	const most = 256
+	for _, k := range l.links {
+		if k.element == nil {
+			continue
+		}
+		if s := (*sliceHeader)(unsafe.Add(p, k.offset)); s.cap > 0 {
+			prefetch.Bytes(s.first, min(s.cap*k.element.size, most))
 		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"reflect"
 	"testing"
 
+	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/scenario"
@@ -32,30 +33,31 @@ func Open(t testing.TB, m sim.Model, name string, set ...string) *scenario.Varia
 // Run runs a scenario in memory and returns its results and its final state.
 func Run(t testing.TB, v *scenario.Variant, seed, regions int) (map[string]any, *sim.Final) {
 	t.Helper()
-	results, final, _ := run(t, v, seed, regions)
+	results, final, _ := run(t, v, seed, regions, lbts.Conservative)
 	return results, final
 }
 
 // SameInRegions returns the results of a scenario. It fails the test if they or the digest depend
-// on the number of regions.
+// on the number of regions or their synchronization.
 func SameInRegions(t testing.TB, v *scenario.Variant) map[string]any {
 	t.Helper()
-	want, _, digest := run(t, v, 1, 1)
-	for _, regions := range []int{2, 3} {
-		if got, _, other := run(t, v, 1, regions); other != digest || !reflect.DeepEqual(got, want) {
+	want, _, digest := run(t, v, 1, 1, lbts.Conservative)
+	for i, sync := range []lbts.Sync{lbts.Speculative, lbts.Conservative} {
+		regions := 2 + i
+		if got, _, other := run(t, v, 1, regions, sync); other != digest || !reflect.DeepEqual(got, want) {
 			t.Errorf("%d regions give %x and %v, but one gives %x and %v", regions, other, got, digest, want)
 		}
 	}
 	return want
 }
 
-func run(t testing.TB, v *scenario.Variant, seed, regions int) (map[string]any, *sim.Final, uint64) {
+func run(t testing.TB, v *scenario.Variant, seed, regions int, sync lbts.Sync) (map[string]any, *sim.Final, uint64) {
 	t.Helper()
 	p, err := v.Program(uint64(seed), false)
 	check(t, err)
 	rec, err := record.New(p, record.Options{})
 	check(t, err)
-	out, err := node.Run(t.Context(), p, node.Options{Regions: regions, Workers: 1, Sink: rec})
+	out, err := node.Run(t.Context(), p, node.Options{Regions: regions, Workers: 1, Sync: sync, Sink: rec})
 	check(t, err)
 	check(t, rec.Finish(out.End))
 	final := out.Final(rec)

@@ -1,0 +1,62 @@
+package undo
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"reflect"
+	"runtime"
+	"testing"
+	"unsafe"
+)
+
+type item struct {
+	Name  string
+	Parts [2][]int16
+}
+
+type state struct {
+	Flag  bool
+	Items []item
+	Ring  []byte
+	None  []struct{}
+}
+
+func (s *state) change(r *rand.Rand) {
+	switch n := len(s.Items); r.IntN(6) {
+	case 0:
+		s.Items = s.Items[:r.IntN(n+1)]
+	case 1:
+		s.Ring = s.Ring[:r.IntN(cap(s.Ring))]
+		s.Ring[:cap(s.Ring)][r.IntN(cap(s.Ring))]++
+	case 2:
+		s.Flag, s.None = !s.Flag, append(s.None, struct{}{})
+	default:
+		s.Items = append(s.Items, item{})
+		it := &s.Items[r.IntN(n+1)]
+		it.Name, it.Parts[1] = fmt.Sprint(r.Int()), append(it.Parts[1][:len(it.Parts[1])/2], int16(r.Int()), 1)
+	}
+}
+
+func (s *state) text() string { return fmt.Sprint(*s, s.Ring[:cap(s.Ring)], cap(s.Items)) }
+
+func TestRestoreGoesBackToAnyMark(t *testing.T) {
+	r, layout := rand.New(rand.NewPCG(1, 2)), LayoutOf(reflect.TypeFor[state]())
+	s, log := &state{Ring: make([]byte, 0, 8)}, new(Log)
+	for round := range 200 {
+		var marks []int
+		var texts []string
+		for range 1 + r.IntN(20) {
+			marks, texts = append(marks, log.Mark()), append(texts, s.text())
+			log.Save(layout, unsafe.Pointer(s))
+			s.change(r)
+		}
+		if round%10 == 0 {
+			runtime.GC() // the log alone holds what was replaced
+		}
+		back := r.IntN(len(marks))
+		if log.Restore(marks[back]); s.text() != texts[back] {
+			t.Fatalf("round %d: %s\nwant %s", round, s.text(), texts[back])
+		}
+		log.Clear()
+	}
+}

@@ -1,0 +1,149 @@
+package node_test
+
+import (
+	"fmt"
+	"math"
+	"runtime"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+
+	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/lbts"
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/sim"
+)
+
+// hashedTape is a cheaper tape, which tells only whether observations differ.
+type hashedTape struct{ hash uint64 }
+
+func (s *hashedTape) Observe(obs []sim.Observation) error {
+	for i := range obs {
+		o := &obs[i]
+		s.hash = sim.Digest(sim.Digest(s.hash, uint64(o.Time), o.Key), o.Seq^uint64(o.Series)<<48, math.Float64bits(o.Value))
+		s.hash = sim.DigestBytes(s.hash, o.Row)
+	}
+	return nil
+}
+
+// TestRandomModelsSpeculate compares speculation with one region. It leaves out the reference,
+// checkpoints and clusters, so that SIMNODE_SEEDS=0-100000 takes minutes.
+func TestRandomModelsSpeculate(t *testing.T) {
+	t.Parallel()
+	var all lbts.Speculation
+	first, end := tier.Seeds(100)
+	for seed := first; seed < end; seed++ {
+		r := new(sim.NewRand(seed, 8))
+		draws := []func(uint64) *recipe{drawRecipe, drawReachRecipe, drawInputRecipe, drawLayeredRecipe}
+		p := &recipe{}
+		for p.Limits.Lookahead == 0 {
+			p = draws[r.Pick([]float64{14, 4, 1, 1})](r.Uint64() >> 1)
+		}
+		answer := func(o node.Options) string {
+			sink := new(hashedTape)
+			o.Sink, o.ChainLimit = sink, chainLimit
+			out, err := node.Run(t.Context(), p.program(t), o)
+			if err != nil {
+				return fmt.Sprint(sink.hash, err)
+			}
+			all = all.Plus(out.Speculation)
+			return fmt.Sprint(sink.hash, out.Digest, out.Events, out.Dropped, out.End, out.Warnings)
+		}
+		o := node.Options{Regions: oneOf(r, 2, 2, 3), Workers: 1, Sync: lbts.Speculative}
+		if got, want := answer(o), answer(node.Options{}); got != want {
+			t.Fatalf("seed %d in %d regions: %s\nwant %s", seed, o.Regions, got, want)
+		}
+	}
+	if t.Logf("%+v", all); end-first >= 50 && min(all.Kept, all.Undone) == 0 {
+		t.Error("the seeds must keep and undo events")
+	}
+}
+
+// warned returns a model in which entity 1 calls fail at 2 s, unless entity 2 has warned it. One
+// worker runs the region of entity 1 first, and so too early.
+func warned(t *testing.T, warns bool, fail func()) *sim.Program {
+	return loadProgram(t, 10*sim.Second, func(b *sim.Builder) {
+		b.SetLimits(sim.Limits{Lookahead: 1})
+		k := sim.DefineKind[bool](b, "post", "")
+		idle, act := sim.DefineEvent[sim.None](b, "idle", sim.Planned), sim.DefineEvent[sim.None](b, "act", sim.Planned)
+		warn := sim.DefineEvent[sim.None](b, "warn", sim.Planned)
+		sim.Handle(k, idle, func(c *sim.Context, _ *bool, _ sim.None) { c.Again(sim.Millisecond) })
+		sim.Handle(k, warn, func(_ *sim.Context, isWarned *bool, _ sim.None) { *isWarned = true })
+		sim.Handle(k, act, func(c *sim.Context, isWarned *bool, _ sim.None) {
+			if c.Self() == 2 && warns {
+				warn.Send(c, 1, 1, sim.None{})
+			} else if c.Self() == 1 && !*isWarned {
+				fail()
+			}
+		})
+		act.Init(b, sim.Add(k, sim.Vec{}, false), sim.Time(2*sim.Second), sim.None{})
+		act.Init(b, sim.Add(k, sim.Vec{}, false), sim.Time(2*sim.Second)-2, sim.None{})
+		idle.Init(b, 2, 7, sim.None{})
+	})
+}
+
+func TestAHandlerThatFailsTooEarlyHasNotFailed(t *testing.T) {
+	for reason, end := range map[string]func(){"panicked: unwarned": func() { panic("unwarned") }, "exited its goroutine": runtime.Goexit} {
+		for workers := 1; workers <= 2; workers++ {
+			var calls atomic.Int32
+			fail := func() { calls.Add(1); end() }
+			o := node.Options{Regions: 2, Workers: workers, Sync: lbts.Speculative}
+			compareOutcomes(t, reason, mustRun(t, warned(t, true, fail), o), mustRun(t, warned(t, true, fail), node.Options{}))
+			if workers == 1 && calls.Load() == 0 {
+				t.Errorf("%s: the handler never ran too early", reason)
+			}
+			if _, err := node.Run(t.Context(), warned(t, false, fail), o); err == nil || !strings.Contains(err.Error(), reason) {
+				t.Errorf("without a warning, %d workers end with %v, want %q", workers, err, reason)
+			}
+		}
+	}
+}
+
+func TestTheRunChoosesItsSynchronization(t *testing.T) {
+	chatter := func(c *sim.Context, _ *lossy) { c.Rand().Uint64() }
+	for _, c := range []struct {
+		name         string
+		setup        func(*sim.Builder)
+		fixed        bool
+		regions      int
+		tried, stays bool
+	}{
+		{"distinct times", tickers(2000, never, drawOne), false, 2, true, true},
+		{"given regions", tickers(2000, never, drawOne), true, 4, true, true},
+		{"shared instants", tickers(1200, always, drawOne), false, 2, false, false},
+		{"busy later", tickers(2000, func(s int64) bool { return s > 12 }, drawOne), true, 4, true, false},
+		{"nothing can be undone", tickers(2000, never, chatter), false, 1, true, false},
+		{"turns", turns(400), false, 1, false, false},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			end, o := 60*sim.Second, choosing()
+			o.Sync, o.ChooseRegions, o.Bins = lbts.Auto, !c.fixed, 7
+			got, want := mustRun(t, loadProgram(t, end, c.setup), o), mustRun(t, loadProgram(t, end, c.setup), node.Options{Bins: o.Bins})
+			compareOutcomes(t, c.name, got, want)
+			if len(got.Regions) != c.regions || got.Speculation.Rounds > 0 != c.tried || got.Speculative != c.stays {
+				t.Errorf("%s: %d regions, %+v, speculative at the end: %t", c.name, len(got.Regions), got.Speculation, got.Speculative)
+			}
+			bins := make([]uint64, o.Bins)
+			for _, r := range got.Regions {
+				for i, n := range r.Bins {
+					bins[i] += n
+				}
+			}
+			if !slices.Equal(bins, want.Regions[0].Bins) {
+				t.Errorf("%s: the loads add up to %v, want %v", c.name, bins, want.Regions[0].Bins)
+			}
+		})
+	}
+}
+
+// These regions are large enough for the pipeline, and for days that follow the events.
+func TestLargeRegionsSpeculate(t *testing.T) {
+	t.Parallel()
+	program := func() *sim.Program { return pholdWithLookahead(t, 13_000, sim.Microsecond, 6*sim.Second) }
+	got := mustRun(t, program(), node.Options{Regions: 2, Sync: lbts.Speculative})
+	if compareOutcomes(t, "PHOLD", got, mustRun(t, program(), node.Options{})); got.Speculation.Kept < got.Events/2 {
+		t.Errorf("%+v of %d events", got.Speculation, got.Events)
+	}
+}
