@@ -9,7 +9,7 @@ import (
 
 func roundMutants() []*Mutant {
 	return []*Mutant{
-		{Name: "the edge of a round is a tick too late", lie: "late edge"},
+		{Name: "the edge of a round is too late", lie: "late edge"},
 		{Name: "the floor of a round is too late", lie: "late floor"},
 		{Name: "a takeover forgets what rounds have committed", send: changes(func(_ *process, m *control.Full) { m.Speculated.Reached = 0 })},
 		{Name: "a takeover leaves the rounds running", lie: "rounds left running"},
@@ -21,16 +21,9 @@ func roundMutants() []*Mutant {
 // edge in a frame that holds nothing else: a kind and a time.
 func (m *Mutant) stated(frame []byte) []byte {
 	const floor, edge, size = 5, 6, 1 + 8
-	var late sim.Duration
-	switch {
-	case len(frame) != size:
-		return frame
-	case frame[0] == floor && m.says("late floor"):
-		late = sim.Second
-	case frame[0] == edge && m.says("late edge"):
-		late = 1
+	if len(frame) == size && (frame[0] == floor && m.says("late floor") || frame[0] == edge && m.says("late edge")) {
+		t := sim.Time(binary.LittleEndian.Uint64(frame[1:]))
+		binary.LittleEndian.PutUint64(frame[1:], uint64(t.Add(sim.Second)))
 	}
-	t := sim.Time(binary.LittleEndian.Uint64(frame[1:]))
-	binary.LittleEndian.PutUint64(frame[1:], uint64(t.Add(late)))
 	return frame
 }

@@ -18,6 +18,7 @@ var firstSeeds = map[string]uint64{
 	"a takeover takes a cut for complete":               651,
 	"what is read of a checkpoint is not checked":       49,
 	"a failure leaves the windows open":                 361,
+	"a takeover leaves the rounds running":              75,
 	"windows forget what they need":                     24,
 	"reports forget failures":                           36,
 	"reports forget that an entity asked for the end":   192,
@@ -37,7 +38,7 @@ func hardScenes() map[string]scene {
 	}
 	speculative := func(_ *stream, s *settings) { s.synchronization = lbts.Speculative }
 	return map[string]scene{
-		"the edge of a round is a tick too late":          {settings: slowRounds},
+		"the edge of a round is too late":                 {settings: slowRounds},
 		"the floor of a round is too late":                {settings: speculative},
 		"rounds pass the end of their window":             {settings: speculative},
 		"a takeover forgets what rounds have committed":   {settings: slowRounds, plan: stopped},

@@ -10,7 +10,7 @@ import (
 
 // This file loads what the next events will need into the cache.
 
-// prefetchFrom is the number of entities from which prefetching pays: their headers and states then
+// prefetchFrom is the number of entities from which batches pay: their headers and states then
 // exceed a 1 MiB L2 cache by enough to outweigh the extra instructions.
 const prefetchFrom = 20_000
 

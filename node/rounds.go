@@ -136,16 +136,14 @@ func (x *rounds) await(task uint64) {
 	}
 }
 
-// dismiss lets the other workers go. If a handler has exited the leader's goroutine, regions may not
-// have advanced; then nothing speculative of the round is kept.
+// dismiss lets the other workers go. If a handler has exited the leader's goroutine, it completes the
+// task on other goroutines, which further handlers may exit too.
 func (x *rounds) dismiss() {
 	x.wantsHelp.Store(false)
 	task := x.task.Load()
 	for _, s := range x.all {
-		if s.claimed.CompareAndSwap(task-1, task) {
-			x.lowerEdge(0)
-			s.takeArrived()
-			s.finished.Store(task)
+		if s.claimed.Load() != task {
+			go s.perform(task)
 		}
 	}
 	x.await(task)

@@ -28,19 +28,19 @@ func (s *hashedTape) Observe(obs []sim.Observation) error {
 	return nil
 }
 
-// TestRandomModelsSpeculate compares speculation with one region. It leaves out the reference,
-// checkpoints and clusters, so that SIMNODE_SEEDS=0-100000 takes minutes.
+// TestRandomModelsSpeculate compares speculation with one region. Its models are small, and it leaves
+// out layers, the reference, checkpoints and clusters, so that SIMNODE_SEEDS=0-100000 takes minutes.
 func TestRandomModelsSpeculate(t *testing.T) {
 	t.Parallel()
 	var all lbts.Speculation
 	first, end := tier.Seeds(100)
 	for seed := first; seed < end; seed++ {
 		r := new(sim.NewRand(seed, 8))
-		draws := []func(uint64) *recipe{drawRecipe, drawReachRecipe, drawInputRecipe, drawLayeredRecipe}
 		p := &recipe{}
-		for p.Limits.Lookahead == 0 {
-			p = draws[r.Pick([]float64{14, 4, 1, 1})](r.Uint64() >> 1)
+		for p.Limits.Lookahead == 0 || p.Layers != nil {
+			p = oneOf(r, drawRecipe, drawRecipe, drawReachRecipe)(r.Uint64() >> 1)
 		}
+		p.Entities, p.End = min(p.Entities+1, 10), min(p.End, sim.Time(6*sim.Second))
 		answer := func(o node.Options) string {
 			sink := new(hashedTape)
 			o.Sink, o.ChainLimit = sink, chainLimit

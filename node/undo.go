@@ -211,7 +211,7 @@ func (s *speculator) undoEvents(edge sim.Time) {
 		*e = h.header
 		if how := &s.copies[e.kind]; how.layout != nil {
 			s.largeStates.Restore(int(h.state[0]))
-		} else {
+		} else if how.words > 0 {
 			copy(unsafe.Slice((*uint64)(r.kinds[e.kind].store.At(e.state)), how.words), h.state[:])
 		}
 		r.queue.Unpop(&h.msg, false)

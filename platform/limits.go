@@ -103,7 +103,7 @@ func (w *World) deriveLookahead() {
 		w.lookahead, by = w.fastest.value, w.fastest.by
 		longest := w.allowed
 		if longest.lower(defaultLookahead, ""); longest.value > w.lookahead {
-			by += fmt.Sprintf("; with \"lookahead: %v\" only messages are that fast, which runs better in parallel", longest.value)
+			by += fmt.Sprintf("; with \"lookahead: %v\" only messages are that fast, which can run better in parallel", longest.value)
 		}
 	}
 	if node := w.doc.Section("lookahead"); node.Exists() {

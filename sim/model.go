@@ -256,7 +256,7 @@ func (b *Builder) SetLimits(l Limits) {
 		b.errorf("the delay %v of distant sends must be at least the lookahead of %v", l.Distant, l.Lookahead)
 	}
 	if l.Visibility != 0 && l.Visibility < max(l.Lookahead, 0) {
-		b.errorf("the delay %v of visibility must be at least the lookahead of %v, or 0 to be the same", l.Visibility, l.Lookahead)
+		b.errorf("the delay %v of visibility must be at least the lookahead of %v, or 0 to be the same: change Limits.Visibility", l.Visibility, l.Lookahead)
 	}
 	b.prog.Limits = l
 }

@@ -13,8 +13,8 @@ func TestAStoredSummarySaysHowMuchWasUndone(t *testing.T) {
 	counts := lbts.Speculation{Rounds: 7, Kept: 1970, Undone: 30}
 	for want, out := range map[string]*node.Outcome{
 		"conservative":                              {},
-		"speculative" + counted:                     {Speculation: counts},
-		"conservative, after speculating" + counted: {Speculation: counts, Choice: &node.Choice{}},
+		"speculative" + counted:                     {Speculation: counts, Speculative: true},
+		"conservative, after speculating" + counted: {Speculation: counts},
 	} {
 		data, _ := (&Summary{Limit: &Limit{Sync: newSync(out)}}).JSON()
 		s, err := Parse(data)

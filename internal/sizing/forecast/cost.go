@@ -44,7 +44,7 @@ func Usual(latency time.Duration) Costs {
 	return Costs{
 		Latency: latency, Message: 140 * time.Microsecond, Report: 10 * time.Microsecond, Meeting: 8 * time.Microsecond,
 		Item: 400 * time.Nanosecond, Ghost: 250 * time.Nanosecond, Survey: 250 * time.Nanosecond, Row: 600 * time.Nanosecond,
-		Crowding: 0.2, Round: 3 * time.Microsecond, Log: 40 * time.Nanosecond, Copy: 100 * time.Nanosecond,
+		Crowding: 0.2, Round: 10 * time.Microsecond, Log: 40 * time.Nanosecond, Copy: 100 * time.Nanosecond,
 	}
 }
 

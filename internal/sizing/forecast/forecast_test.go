@@ -160,7 +160,7 @@ func TestARoundLastsUntilTheFirstCrossingArrives(t *testing.T) {
 		}
 		s := Sample{End: second(1), Periods: []Period{{To: second(1), Events: 1e5, Windows: 1e5, Probes: 1000, Divisions: map[Layout]Division{l: d}}}}
 		per, waiting := s.EventsPerRound(l), s.SpeculativeTime(l, Usual(0)).Waiting
-		if !near(per, want, 0.01) || !near(waiting, 1e5/want*3e-6, 0.01) {
+		if !near(per, want, 0.01) || !near(waiting, 1e5/want*10e-6, 0.01) {
 			t.Errorf("every tenth event crosses after %v: %v events per round, %v s of waiting", delay, per, waiting)
 		}
 	}

@@ -7,7 +7,8 @@
 //
 // The width of a day adapts to the number of events. The lookahead bounds the width, so that events
 // from other regions fall into days that are not open yet, unless most events would then be far or
-// the region never waits for a bound. The width never affects the order of events, which is always (time, key, seq).
+// the region never waits for a bound. The width never affects the order of events, which is always
+// (time, key, seq).
 package eventqueue
 
 import (
