@@ -1,7 +1,6 @@
 package node
 
 import (
-	"runtime"
 	"slices"
 	"sync"
 
@@ -132,10 +131,7 @@ func (w *world) eachView(t sim.Time, f func(k int, r *region)) {
 			r.view.advance(t)
 		}
 		if r.ents.used >= concurrentFrom || r.view.scene.Large() {
-			group.Go(func() {
-				runtime.Gosched() // a spinning worker's processor takes only goroutines that have yielded
-				do()
-			})
+			group.Go(do)
 		} else {
 			do()
 		}

@@ -52,8 +52,8 @@ func BenchmarkPHOLDAgainstNS3(b *testing.B) {
 // BenchmarkPHOLDInstructions counts instructions per event, which is free of timing noise. It runs
 // itself under valgrind, and subtracts a short run from a long one.
 //
-// With 16,384 entities an event takes 649 instructions, the model's included. Prefetching adds to
-// that from 20,000 entities per region.
+// With 16,384 entities an event takes 742 instructions, the model's included. Below 6,000 entities per
+// region nothing is prefetched, and it takes 648.
 func BenchmarkPHOLDInstructions(b *testing.B) {
 	run := func(seconds int) float64 {
 		out, _ := runPHOLD(b, 16384, sim.Duration(seconds)*sim.Second, node.Options{Regions: 1, Workers: 1})

@@ -121,9 +121,7 @@ func pholdSizes() []int64 {
 // BenchmarkPHOLDOneRegion compares one region on one worker with barePHOLD.
 //
 // The baseline makes the same random draws, but has no digest and breaks no ties. Setup is left
-// out; the engine's start events are timed but not counted. On an EPYC core, the engine is 1.12
-// times as fast with 1,024 and 16,384 entities, 1.44 times with 262,144 and 1.69 times with a
-// million.
+// out; the engine's start events are timed but not counted.
 func BenchmarkPHOLDOneRegion(b *testing.B) {
 	for _, n := range pholdSizes() {
 		b.Run(fmt.Sprint(n), func(b *testing.B) {

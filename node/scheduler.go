@@ -402,24 +402,18 @@ func (c *scheduler) wait() {
 	seen, ran := c.version.Load(), c.timeSlices
 	if c.spin && ran != c.spunInVain {
 		c.mu.Unlock()
-		c.spinUntilChanged(seen)
+		for range idleSpins {
+			if c.version.Load() != seen {
+				break
+			}
+			runtime.Gosched()
+		}
+		c.mu.Lock()
 	}
 	if c.version.Load() == seen {
 		c.spunInVain = ran
 		c.sleep()
 	}
-}
-
-// spinUntilChanged locks mu once the version is no longer seen, or after idleSpins. It also spins
-// during a cut, which holds mu, so that its processor is awake for a share of that cut.
-func (c *scheduler) spinUntilChanged(seen uint64) {
-	for range idleSpins {
-		if c.version.Load() != seen && c.mu.TryLock() {
-			return
-		}
-		runtime.Gosched()
-	}
-	c.mu.Lock()
 }
 
 func (c *scheduler) sleep() {
