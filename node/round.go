@@ -58,7 +58,8 @@ type share struct {
 // advance runs the region's events before time safe, and then speculates up to the edge.
 func (s *speculator) advance(safe sim.Time) {
 	r, x := s.region, s.rounds
-	defer s.endAdvance(time.Since(x.created)) // a handler may exit the goroutine
+	started := time.Since(x.created)
+	defer s.endAdvance(started) // a handler may exit the goroutine
 	s.takeArrived()
 	if r.next() < safe {
 		if r.sliceEnd.Store(r.events + x.safeEvents); x.preempted.Load() {
