@@ -3,6 +3,7 @@ package spatial
 import (
 	"math"
 
+	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -36,7 +37,8 @@ func (sc *Scene) findPastCandidates(q *Query, radius float64) {
 			b.include(sc.space, &m)
 		}
 	}
-	moved := b.fastest*(sc.now.Seconds()-q.Now.Seconds()) + 4*float64Error*(b.magnitude+b.fastest*math.Abs(sc.now.Seconds()))
+	magnitude := b.magnitude + fp.Unfused(b.fastest*math.Abs(sc.now.Seconds()))
+	moved := fp.Unfused(b.fastest*(sc.now.Seconds()-q.Now.Seconds())) + fp.Unfused(4*float64Error*magnitude)
 	if !(moved < sc.chart.size) {
 		sc.addAllCandidates(q)
 		return
