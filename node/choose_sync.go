@@ -78,7 +78,7 @@ func (c *localRun) roundsWork() roundsWork {
 	return k
 }
 
-// reviewSync judges the synchronization in the period that ends at time t. sparse says that
+// reviewSync judges the synchronization in the period that ends at time t. sparse is set if
 // conservative regions would not pay. It reports whether it has also judged the number of regions.
 func (c *localRun) reviewSync(t sim.Time, done work, sparse bool) bool {
 	ch, w := c.chooser, c.w

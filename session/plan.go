@@ -198,8 +198,8 @@ func (p *Plan) Check() error {
 		node.Check(p.Program, node.Options{Regions: p.Spec.Regions, Workers: p.Spec.Workers, Pace: p.Pace})))
 }
 
-// warningsIn returns the scenario's warnings, and one more if the run is told to speculate in a
-// layout that cannot. regions is 0 if their number is not known yet.
+// warningsIn returns the scenario's warnings, and one more if --sync asks for speculation in a
+// layout without it. regions is 0 if their number is not known yet.
 func (p *Plan) warningsIn(regions int, onNodes bool) []string {
 	var why string
 	switch {
