@@ -26,6 +26,8 @@ sim/internal/codec
 sim
 internal/reading/quantity spatial design internal/geo/netdraw internal/rules/script internal/rules/manual internal/sizing/footprint
 partition internal/geo/tracks internal/geo/geodata
+internal/geo/streets
+geo internal/roads
 lbts loadbalance internal/live/gate internal/sizing/forecast
 checkpoint
 archive

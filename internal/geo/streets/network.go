@@ -1,0 +1,55 @@
+// Package streets reads road networks as directed links between junctions, with the turns that are
+// allowed among them. Positions are in the space of the run, as in package geodata.
+package streets
+
+import (
+	"github.com/simnode/simnode/internal/geo/geodata"
+	"github.com/simnode/simnode/sim"
+)
+
+// Network is a road network. It does not change once it has been read, so handlers can share it.
+type Network struct {
+	Junctions []Junction
+	Links     []Link
+	// Backdrop holds the water, parks and other surroundings in the file, for Builder.DrawBase.
+	Backdrop []sim.Figure
+	// Credit is the line that the data's licence demands on every map, if any.
+	Credit string
+	// Notes say what was kept and what was dropped.
+	Notes    []string
+	Warnings []*geodata.Problem
+}
+
+// Junction is a place where links meet or end.
+type Junction struct {
+	// Name is unique: the ID in the file, or else a number from 1.
+	Name string
+	At   sim.Vec
+}
+
+// Link is a road from one junction to the next, in one direction.
+type Link struct {
+	// From and To are indexes in Network.Junctions.
+	From, To int32
+	// Next lists the links into which a vehicle may turn at junction To, in ascending order.
+	Next []int32
+	// Name is that of the street, and may be empty.
+	Name string
+	// Shape is the course from junction From to junction To, with the positions of both.
+	Shape []sim.Vec
+	// Length is in metres.
+	Length float64
+	// FreeTime is how many seconds the link takes without other traffic.
+	FreeTime float64
+	// Lanes is at least 1.
+	Lanes float64
+	// Capacity is the most vehicles that can leave in a second of green. It is above 0.
+	Capacity float64
+	// Signal is set if the link ends at traffic lights.
+	Signal bool
+	// B and Power define the link's travel-time function, which is that of the Bureau of Public
+	// Roads: FreeTime × (1 + B × (flow / Capacity)^Power).
+	B, Power float64
+	// Toll is in the unit of the file.
+	Toll float64
+}
