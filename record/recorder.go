@@ -87,6 +87,9 @@ func New(p *sim.Program, o Options) (*Recorder, error) {
 	if err != nil || o.Level == Off {
 		return r, err
 	}
+	if err := checkModelFiles(p); err != nil {
+		return nil, err
+	}
 	if err := makeDir(o.Dir); err != nil {
 		return nil, err
 	}

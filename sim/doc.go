@@ -41,11 +41,11 @@
 //     [DefineLabeledCounter], [LabeledCounter], [DefineLabeledGauge], [LabeledGauge],
 //     [DefineLabeledSample], [LabeledSample], [DefineTable], [Table], [Context.Logf].
 //   - Report: [Builder.Results], [Final], [Each], [Stats], [Row], [Series], [Interval], [AutoWarmup],
-//     [Builder.Plot], [Builder.Pictures], [Picture].
+//     [Builder.Plot], [Builder.Pictures], [Picture], [EdgeHistory], [Builder.File].
 //   - Style the live view: [Draw], [Style], [Builder.DrawIn], [Builder.DrawCategories],
 //     [Category], [Colours], [DrawField], [DrawEdges], [EdgeStyle], [DefineAttributes], [Computed].
-//   - Add figures and details: [Builder.Draw], [DrawFigures], [Figure], [FigureShape], [Tone],
-//     [DrawDetails], [DetailGroup], [Field], [Items], [NumberField], [EntityField].
+//   - Add figures and details: [Builder.Draw], [Builder.DrawBase], [DrawFigures], [Figure], [FigureShape],
+//     [Tone], [DrawDetails], [DetailGroup], [Field], [Items], [NumberField], [EntityField].
 //   - Make types at run time: [DefineKindOf], [AddWith], [SpawnWith], [DefineColumnTable], [ColumnTable],
 //     [Column], [DefineInputOf], [DefineAgentOf], [InputField], [InputType], [InputValue], [InputColumns].
 //   - Read a model's errors: [Fault] in setup, [Breach] in a run.

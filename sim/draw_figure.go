@@ -87,19 +87,27 @@ const (
 func (b *Builder) Draw(figures ...Figure) {
 	b.mustBeInSetup("Draw")
 	for _, f := range figures {
-		least := map[FigureShape]int{LineFigure: 2, AreaFigure: 3, PointFigure: 1, SectorFigure: 1}[f.Shape]
-		switch err := f.check(); {
-		case err != nil:
-			b.faultf("%v", err)
-		case f.Shape == LinkFigure || f.FromEntity || f.Relative:
-			b.faultf("%s depends on an entity: draw it with DrawFigures", f.title())
-		case len(f.Points) < least:
-			b.errorf("%s has %d points, and needs at least %d", f.title(), len(f.Points), least)
-		case !f.drawable():
-			b.errorf("%s has a number that is not finite, or a negative radius or angle", f.title())
-		}
+		b.checkFixedFigure(f)
 	}
 	b.prog.Layout.figures = append(b.prog.Layout.figures, figures...)
+}
+
+// checkFixedFigure reports whether a figure can be drawn without an entity, and records why not.
+func (b *Builder) checkFixedFigure(f Figure) bool {
+	least := map[FigureShape]int{LineFigure: 2, AreaFigure: 3, PointFigure: 1, SectorFigure: 1}[f.Shape]
+	switch err := f.check(); {
+	case err != nil:
+		b.faultf("%v", err)
+	case f.Shape == LinkFigure || f.FromEntity || f.Relative:
+		b.faultf("%s depends on an entity: draw it with DrawFigures", f.title())
+	case len(f.Points) < least:
+		b.errorf("%s has %d points, and needs at least %d", f.title(), len(f.Points), least)
+	case !f.drawable():
+		b.errorf("%s has a number that is not finite, or a negative radius or angle", f.title())
+	default:
+		return true
+	}
+	return false
 }
 
 // DrawFigures gives the entities of a kind figures of their own, such as a route, the coverage of a

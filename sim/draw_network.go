@@ -3,6 +3,8 @@ package sim
 import (
 	"math"
 	"unsafe"
+
+	"github.com/simnode/simnode/internal/base/annex"
 )
 
 // EdgeStyle says how the live view shows the state of a network's edges. Each direction of an edge
@@ -17,6 +19,9 @@ type EdgeStyle[S any] struct {
 	Value func(a Arc, s *S) float64
 	// Name and Unit describe Value in the legend.
 	Name, Unit string
+	// Max, if above 0, makes Value a load from 0 to Max, as of a road: the scale of colours is fixed,
+	// arcs with little load recede, and one-way edges have no arrows.
+	Max float64
 	// Broken reports whether nothing can pass an arc, which is then dashed and in the alarm colour.
 	Broken func(a Arc, s *S) bool
 }
@@ -34,11 +39,14 @@ func DrawEdges[S any](n *Network, k Kind[S], s EdgeStyle[S]) {
 	if s.Broken != nil {
 		style.broken = func(a Arc, state unsafe.Pointer) bool { return s.Broken(a, (*S)(state)) }
 	}
-	layout := &k.b.prog.Layout
-	if layout.edgeStyles == nil {
-		layout.edgeStyles = map[*Network]*NetworkStyle{}
+	if !(s.Max >= 0 && finite(s.Max)) {
+		k.b.errorf("DrawEdges: Max is %g, and must be 0 or more, and finite", s.Max)
 	}
-	layout.edgeStyles[n] = style
+	layout, a := &k.b.prog.Layout, annex.Of(k.b.prog)
+	if layout.edgeStyles == nil {
+		layout.edgeStyles, a.Max = map[*Network]*NetworkStyle{}, map[*Network]float64{}
+	}
+	layout.edgeStyles[n], a.Max[n] = style, s.Max
 }
 
 // NetworkStyle is an EdgeStyle without its type. It is for engines.

@@ -7,6 +7,7 @@ import (
 	"reflect"
 	"unsafe"
 
+	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/sim/internal/codec"
 )
 
@@ -284,7 +285,10 @@ type Program struct {
 	audit    func(*Program)
 	results  func(*Final) (map[string]any, error)
 	pictures func(*Final) ([]Picture, error)
+	annexHolder
 }
+
+type annexHolder = annex.Holder[annex.Annex[Figure, Network, Final, EdgeHistory]]
 
 // Range returns how far the entities of a kind can look, in metres.
 func (p *Program) Range(kind uint16) float64 {
@@ -338,9 +342,12 @@ func (p *Program) EventName(e uint16) string {
 	return fmt.Sprintf("event-%d", e)
 }
 
-// ReadsStates reports whether the model makes results or pictures, for which it may look at final
-// states.
-func (p *Program) ReadsStates() bool { return p.results != nil || p.pictures != nil }
+// ReadsStates reports whether the model makes results, pictures, histories of edges or files, for
+// which it may look at final states.
+func (p *Program) ReadsStates() bool {
+	a := annex.Of(p)
+	return p.results != nil || p.pictures != nil || len(a.Histories)+len(a.Files) > 0
+}
 
 // HasPictures reports whether the model draws any.
 func (p *Program) HasPictures() bool { return p.pictures != nil }

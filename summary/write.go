@@ -1,15 +1,18 @@
 package summary
 
 import (
+	"bufio"
 	"cmp"
 	"encoding/json"
 	"fmt"
 	"math"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/internal/base/atomicfile"
 	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/node"
@@ -73,7 +76,7 @@ func (r Run) Write() (*Summary, error) {
 	if r.Level < record.Summary {
 		return s, nil
 	}
-	return s, r.writeFiles(s, pictures)
+	return s, r.writeFiles(s, final, pictures)
 }
 
 func (r Run) summary(results json.RawMessage, warnings []string, pictures []sim.Picture) *Summary {
@@ -127,6 +130,9 @@ func (r Run) fileNames(pictures []sim.Picture) []string {
 	if r.Level < record.Summary {
 		return names
 	}
+	for _, f := range r.modelFiles() {
+		names = append(names, f.Name)
+	}
 	if r.Inputs != "" {
 		names = append(names, r.Inputs)
 	}
@@ -140,15 +146,31 @@ func (r Run) fileNames(pictures []sim.Picture) []string {
 	return append(names, File)
 }
 
-// writeFiles writes the pictures, the report and finally the summary. A file that cannot be written
-// is omitted from the summary, which may still fit on a full disk.
-func (r Run) writeFiles(s *Summary, pictures []sim.Picture) error {
+// modelFiles returns the model's own files, if the level calls for them.
+func (r Run) modelFiles() []annex.File[sim.Final] {
+	if r.Level < record.Statistical {
+		return nil
+	}
+	return annex.Of(r.Scenario.Program).Files
+}
+
+// writeFiles writes the model's files, the pictures, the report and finally the summary. A file
+// that cannot be written is omitted from the summary, which may still fit on a full disk.
+func (r Run) writeFiles(s *Summary, final *sim.Final, pictures []sim.Picture) error {
 	var first error
-	write := func(name string, data []byte) {
-		if err := WriteFile(cmp.Or(r.Path, r.Dir), name, data); err != nil {
+	dir := cmp.Or(r.Path, r.Dir)
+	written := func(name string, err error) {
+		if err != nil {
 			first = cmp.Or(first, err)
 			s.Outputs = slices.DeleteFunc(s.Outputs, func(path string) bool { return filepath.Base(path) == name })
 		}
+	}
+	write := func(name string, data []byte) { written(name, WriteFile(dir, name, data)) }
+	for _, f := range r.modelFiles() {
+		written(f.Name, streamFile(dir, f.Name, func(file *os.File) error {
+			w := bufio.NewWriterSize(file, 64<<10)
+			return cmp.Or(askModel(final, "file", func() error { return f.Write(final, w) }), w.Flush())
+		}))
 	}
 	if r.Scenario.Record.Report {
 		for _, p := range pictures {
@@ -170,9 +192,16 @@ func (r Run) writeFiles(s *Summary, pictures []sim.Picture) error {
 
 // WriteFile writes a file of an output directory under a temporary name, and then renames it.
 func WriteFile(dir, name string, data []byte) error {
+	return streamFile(dir, name, func(f *os.File) error {
+		_, err := f.Write(data)
+		return err
+	})
+}
+
+func streamFile(dir, name string, fill func(*os.File) error) error {
 	path := filepath.Join(dir, name)
 	o := atomicfile.Options{Suffix: ".partial", Mode: 0o666}
-	if err := atomicfile.WriteBytes(path, o, data); err != nil {
+	if err := atomicfile.Write(path, o, fill); err != nil {
 		return fmt.Errorf("writing %s: %w", path, err)
 	}
 	return nil
