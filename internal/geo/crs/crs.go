@@ -1,5 +1,5 @@
-// Package crs recognises the coordinate reference system that a file names, and says so if its
-// coordinates are not what a run takes them for. It projects nothing.
+// Package crs recognises the coordinate reference system that a file names, and converts its
+// coordinates to those of a run.
 package crs
 
 import (
@@ -44,6 +44,10 @@ type System struct {
 	// HeightsInFeet is set if the system says that heights are not in metres.
 	HeightsInFeet bool
 	webMercator   bool
+	// unit is in metres or degrees, and 0 if it is not known.
+	unit float64
+	// geodesy is nil if the system's place on the earth is not known.
+	geodesy *geodesy
 }
 
 // codes has a line for each kind, with the ranges of its codes. testdata/systems.py writes it from
@@ -64,7 +68,7 @@ var (
 	wktPlane    = regexp.MustCompile(`(?i)(?:PROJECTION|METHOD)\s*\[\s*"[^"]*|^projection\s+\w+`)
 	wktDegrees  = regexp.MustCompile(`(?i)GEO[GD]CR?S|^projection\s+geographic`)
 	wktModern   = regexp.MustCompile(`(?i)(WGS|GRS)[ _]?(19)?8[04]|NAD83|CGCS2000`)
-	wktWeb      = regexp.MustCompile(`(?i)(web|pseudo)[ _-]mercator|auxiliary_sphere`)
+	wktWeb      = regexp.MustCompile(`(?i)(web|pseudo)[ _-]mercator|auxiliary_sphere|\+b=6378137\b`)
 	// wktAxes matches the axes of WKT 2, whose parameters may have other units.
 	wktAxes = regexp.MustCompile(`(?s)\bCS\s*\[.*`)
 	// wktRegional matches the projections that are made for a region, and fit the ground there.
@@ -72,6 +76,9 @@ var (
 	// wktFitted matches a cylinder that is made to fit the ground at a latitude other than 0.
 	wktFitted = regexp.MustCompile(`(?is)(mercator|equidistant.cylindrical|equirectangular).*standard.parallel[^,]*,\s*-?[0.]*[1-9]`)
 )
+
+// Coded returns the system of a code of EPSG or ESRI.
+func Coded(code int) System { return coded(fmt.Sprint("EPSG:", code)) }
 
 // coded returns the system of a name with a code. Of a compound system, the first code counts.
 func coded(name string) System {
@@ -81,7 +88,7 @@ func coded(name string) System {
 	case name == "":
 		return System{}
 	case wgs84Name.MatchString(name) || slices.Contains([]int{4326, 4979, 4258, 4269}, code):
-		return System{Name: name, Kind: Degrees, WGS84: true}
+		return System{Name: name, Kind: Degrees, WGS84: true, geodesy: &geodesy{ellipsoid: wgs84()}}
 	}
 	s.webMercator = slices.Contains([]int{3857, 3785, 900913, 102100, 102113}, code)
 	for line := range strings.Lines(codes) {
@@ -94,13 +101,19 @@ func coded(name string) System {
 			}
 		}
 	}
+	if d, ok := definitionOf(code); ok || s.webMercator {
+		if s.Kind == Unknown { // PROJ could not tell the stretch.
+			s.Kind = Stretched
+		}
+		return s.defined(d)
+	}
 	return s
 }
 
 // Parse returns the system of a name such as EPSG:3857, which may be a URN or an address, or the
 // system that the content of a .prj file describes.
 func Parse(prj []byte) System {
-	prj, _ = textfile.Decode(prj) // What is not text names no system.
+	prj, _ = textfile.Decode(prj[:min(len(prj), MaxDescription)]) // What is not text names no system.
 	name := wktName.FindStringSubmatch(string(prj))
 	if name == nil {
 		return coded(strings.TrimSpace(string(prj)))
@@ -116,6 +129,12 @@ func Parse(prj []byte) System {
 		s.Kind = Metres
 	case projection != "":
 		s.Kind = Stretched
+	}
+	if d, ok := readWKT(string(prj)); ok && s.Kind != Unknown && (s.Kind == Degrees) == (d.Method == "") {
+		if s.Kind != Degrees && math.Abs(d.Unit-1) > MaxStretch {
+			s.Kind = Feet
+		}
+		return s.defined(d)
 	}
 	return s
 }
@@ -166,7 +185,7 @@ func (f Format) Convert(options string) string {
 
 // AsMetres says why coordinates near x, y are not metres on the ground, or returns nil.
 func (s System) AsMetres(x, y float64, format Format) *flaw.Flaw {
-	const radius, degree = 6378137, math.Pi / 180
+	const radius = 6378137
 	name := flaw.Quote(s.Name)
 	help := format.Convert("-t_srs EPSG:326NN") + ", with the UTM zone for NN, and 327NN south of the equator"
 	switch {
@@ -194,10 +213,7 @@ func (f Format) target(lon, lat float64) string {
 	if f == Raster {
 		return fmt.Sprintf(`-t_srs "+proj=eqc +lat_ts=%.2f +lon_0=%.2f +datum=WGS84"`, lat, lon)
 	}
-	code := 32601 + int((lon+180)/6)%60
-	if lat < 0 {
-		code += 100
-	}
+	code, _ := utmZone(lon, lat)
 	return fmt.Sprint("-t_srs EPSG:", code)
 }
 

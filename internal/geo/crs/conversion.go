@@ -1,0 +1,169 @@
+package crs
+
+import (
+	"fmt"
+	"math"
+	"slices"
+
+	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/reading/flaw"
+)
+
+// MaxStretch is the share by which metres on the ground may differ from true ones.
+const MaxStretch = 0.01
+
+// Conversion leads from the coordinates of a file to the space of a run: degrees on WGS 84 on the
+// earth, and metres on the ground otherwise. It gives the same bits on every processor of an
+// architecture, and may be shared.
+type Conversion struct {
+	// Warning is what the user must be told of the conversion, or nil.
+	Warning *flaw.Flaw
+	// Plane names the system of the resulting metres. It is "" on the earth, and if not known.
+	Plane string
+	steps chain
+	// toEarth leads from the resulting metres to WGS 84. It is nil if that way is not known.
+	toEarth chain
+	// x and y are the middle of the file, converted.
+	x, y float64
+}
+
+// Forward converts a position of the file. A position beyond the system's range may give NaN. A
+// longitude may run on beyond 180, so that neighbours stay neighbours.
+func (c *Conversion) Forward(x, y float64) (float64, float64) { return c.steps.forward(x, y) }
+
+// Inverse undoes Forward: to a few millimetres with a datum shift, and better without.
+func (c *Conversion) Inverse(x, y float64) (float64, float64) { return c.steps.inverse(x, y) }
+
+// IsIdentity reports whether the coordinates are used as they are.
+func (c *Conversion) IsIdentity() bool { return len(c.steps) == 0 }
+
+// Agrees reports whether two conversions onto a plane put a place at the same coordinates, within
+// the accuracy of datum shifts. It also holds if one of the systems is not known.
+func (c *Conversion) Agrees(other *Conversion) bool {
+	const metres = 10
+	if c.toEarth == nil || other.toEarth == nil {
+		return true
+	}
+	x, y := other.toEarth.inverse(c.toEarth.forward(c.x, c.y))
+	return fp.Norm(x-c.x, y-c.y) < metres
+}
+
+// Stretch returns the share by which lengths near a converted position differ from those on the
+// ground, or 0 if that is not known.
+func (c *Conversion) Stretch(x, y float64) (share float64) {
+	if c.toEarth == nil {
+		return 0
+	}
+	lon, lat := c.toEarth.forward(x, y)
+	lat = min(max(lat, -89), 89)
+	const angle = 1e-4
+	e, sin := wgs84(), fp.Sin(lat*degree)
+	x, y = c.toEarth.inverse(lon, lat)
+	for _, leg := range [][3]float64{{angle, 0, e.parallel(lat * degree)}, {0, angle, e.a * e.w2(1) / (e.w2(sin) * math.Sqrt(e.w2(sin)))}} {
+		u, v := c.toEarth.inverse(lon+leg[0], lat+leg[1])
+		share = max(share, math.Abs(fp.Norm(u-x, v-y)/(leg[2]*angle*degree)-1))
+	}
+	return share
+}
+
+// Into returns the conversion of a file of features whose middle is x, y, in its own coordinates.
+//
+// On a plane, metres on the ground stay, and feet become metres. Degrees, Web Mercator and metres
+// that are stretched at the middle become metres of the middle's UTM zone. Coordinates in a system
+// that is not known stay with a warning on a plane, and are refused on the earth.
+func (s System) Into(earth bool, x, y float64) (*Conversion, *flaw.Flaw) {
+	return s.IntoAs(Features, earth, x, y)
+}
+
+// IntoAs is Into with the advice that suits a format.
+func (s System) IntoAs(format Format, earth bool, x, y float64) (*Conversion, *flaw.Flaw) {
+	name, help := flaw.Quote(s.Name), format.Convert("-t_srs EPSG:4326")
+	switch {
+	case s.Kind == Unnamed, earth && s.WGS84:
+		return &Conversion{}, nil
+	case s.geodesy == nil && earth && s.Kind == Unknown:
+		return nil, flaw.New(format.Convert("-s_srs EPSG:CODE -t_srs EPSG:4326")+", with the code of the file's system", "the system %s is not known", name)
+	case s.geodesy == nil && earth:
+		return nil, flaw.New(help, "the projection or the datum of the system %s is not known", name)
+	case s.geodesy == nil && s.Kind == Feet && s.unit > 0:
+		return &Conversion{steps: chain{linear(s.unit, s.unit, 0, 0)}, Warning: s.scaled()}, nil
+	case s.geodesy == nil:
+		return &Conversion{Warning: s.AsMetres(x, y, format)}, nil
+	}
+	toEarth, doubt := s.toEarth(x, y)
+	lon, lat := toEarth.forward(x, y)
+	if !earth && s.Kind != Degrees && !s.webMercator {
+		c := &Conversion{Plane: name, toEarth: toEarth, x: x, y: y}
+		if s.Kind == Feet {
+			c.steps, c.Warning = chain{linear(s.unit, s.unit, 0, 0)}, s.scaled()
+			c.toEarth = append(chain{c.steps.reversed()}, toEarth...)
+			c.x, c.y = c.Forward(x, y)
+		}
+		if s.Kind == Metres || !(c.Stretch(c.x, c.y) > MaxStretch) {
+			return c, nil
+		}
+	}
+	if !(math.Abs(lon) <= 540 && math.Abs(lat) <= 90) {
+		return nil, flaw.New("is that the system of the file?", "the position %.10g, %.10g is beyond the range of the system %s", x, y, name)
+	}
+	if earth {
+		c := &Conversion{steps: toEarth}
+		if doubt != "" {
+			c.Warning = flaw.New("for better, "+help+", with PROJ's grids or a shift of your own", "the datum of the system %s %s", name, doubt)
+		}
+		return c, nil
+	}
+	code, zone := utmZone(lon, lat)
+	utm := Coded(code).geodesy.fromDegrees
+	c := &Conversion{Plane: fmt.Sprintf("UTM zone %s (EPSG:%d)", zone, code), steps: slices.Concat(toEarth, utm), toEarth: chain{utm.reversed()}}
+	c.x, c.y = c.Forward(x, y)
+	from := "degrees"
+	if s.webMercator {
+		from = "Web Mercator"
+	} else if s.Kind != Degrees {
+		from = "a map that stretches lengths here"
+	}
+	c.Warning = flaw.New("give other positions in those metres", "the coordinates are converted from %s (%s) to metres of %s, in which the middle of the file is %.0f, %.0f", from, name, c.Plane, c.x, c.y)
+	return c, nil
+}
+
+func (s System) scaled() *flaw.Flaw {
+	return flaw.New("give other positions in metres", "the coordinates are in feet or a like unit (%s), and are multiplied by %.9g to give metres", flaw.Quote(s.Name), s.unit)
+}
+
+// toEarth returns the way to WGS 84 by the best shift for a position, and any doubt about it.
+func (s System) toEarth(x, y float64) (c chain, doubt string) {
+	const tolerated = 10 // metres
+	g := s.geodesy
+	c = chain{g.fromDegrees.reversed()}
+	if s.WGS84 || len(g.shifts) == 0 && g.isModern() {
+		return c, ""
+	}
+	if len(g.shifts) == 0 {
+		return c, "is not known and is taken for WGS 84, so positions may be off by hundreds of metres"
+	}
+	lon, lat := c.forward(x, y)
+	best, least := g.shifts[0], math.Inf(1)
+	for _, h := range g.shifts {
+		half := mul(0.5, h.east-h.west)
+		if outside := max(math.Abs(math.Remainder(lon-h.west-half, 360))-half, h.south-lat, lat-h.north, 0); outside < least {
+			best, least = h, outside
+		}
+	}
+	if best.accuracy > tolerated {
+		doubt = fmt.Sprintf("is shifted to WGS 84 with an accuracy of %g m", best.accuracy)
+	}
+	if best.helmert != (helmert{}) {
+		c = append(c, best.between(g.ellipsoid, wgs84()))
+	}
+	return c, doubt
+}
+
+// utmZone returns the EPSG code and the name of the regular zone of a position.
+func utmZone(lon, lat float64) (code int, name string) {
+	zone := 1 + int((math.Remainder(lon, 360)+180)/6)%60
+	if lat < 0 {
+		return 32700 + zone, fmt.Sprint(zone, "S")
+	}
+	return 32600 + zone, fmt.Sprint(zone, "N")
+}

@@ -1,0 +1,154 @@
+package crs
+
+import (
+	"cmp"
+	"math"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// MaxDescription is the size in bytes of the largest .prj file.
+const MaxDescription = 1 << 16
+
+// element is a keyword of WKT with what stands in its brackets.
+type element struct {
+	keyword string
+	// words are the texts and numbers.
+	words    []string
+	children []*element
+}
+
+var wktToken = regexp.MustCompile(`"(?:[^"]|"")*"|\w+\s*[\[(]|[\])]|[^\s,"\[\]()]+`)
+
+// parseWKT returns an element that holds those of a text, or nil if the brackets do not match.
+func parseWKT(text string) *element {
+	const maxDepth = 16
+	open := []*element{{}}
+	for _, token := range wktToken.FindAllString(text, -1) {
+		switch top, last := open[len(open)-1], token[len(token)-1]; {
+		case last == '[' || last == '(':
+			child := &element{keyword: strings.ToUpper(strings.TrimSpace(token[:len(token)-1]))}
+			top.children, open = append(top.children, child), append(open, child)
+		case last == ']' || last == ')':
+			open = open[:len(open)-1]
+		default:
+			top.words = append(top.words, strings.Trim(token, `"`))
+		}
+		if len(open) == 0 || len(open) > maxDepth {
+			return nil
+		}
+	}
+	if len(open) > 1 {
+		return nil
+	}
+	return open[0]
+}
+
+// all returns the children that have one of some keywords. Like the other methods, it accepts nil.
+func (e *element) all(keywords ...string) []*element {
+	if e == nil {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(e.children), func(c *element) bool { return !slices.Contains(keywords, c.keyword) })
+}
+
+// find returns the first element within e, at any depth, that has one of some keywords, or nil.
+func (e *element) find(keywords ...string) *element {
+	if e == nil || slices.Contains(keywords, e.keyword) {
+		return e
+	}
+	for _, c := range e.children {
+		if found := c.find(keywords...); found != nil {
+			return found
+		}
+	}
+	return nil
+}
+
+func (e *element) word(i int) string {
+	if e == nil || i >= len(e.words) {
+		return ""
+	}
+	return e.words[i]
+}
+
+// number returns 0 if the word is missing, and NaN if it is no number.
+func (e *element) number(i int) float64 {
+	x, err := strconv.ParseFloat(cmp.Or(e.word(i), "0"), 64)
+	if err != nil {
+		return math.NaN()
+	}
+	return x
+}
+
+// unit returns the unit of e or of its axes, in metres or radians, or else a default.
+func (e *element) unit(otherwise float64) float64 {
+	for _, holder := range append([]*element{e}, e.all("AXIS")...) {
+		if units := holder.all("UNIT", "LENGTHUNIT", "ANGLEUNIT", "SCALEUNIT"); len(units) > 0 {
+			return units[0].number(1)
+		}
+	}
+	return otherwise
+}
+
+// inDegrees converts an angular unit. Files round the size of a degree.
+func inDegrees(radians float64) float64 {
+	if math.Abs(radians/degree-1) < 1e-3 {
+		return 1
+	}
+	return radians / degree
+}
+
+// readWKT reads WKT 1 as ESRI and GDAL write it, and WKT 2.
+func readWKT(text string) (d Definition, ok bool) {
+	root := parseWKT(text)
+	system := root.find("PROJCS", "PROJCRS", "PROJECTEDCRS", "GEOGCS", "GEOGCRS", "GEODCRS", "GEOGRAPHICCRS", "GEODETICCRS")
+	if system == nil || root.find("DERIVINGCONVERSION") != nil {
+		return d, false
+	}
+	shape, meridian := system.find("SPHEROID", "ELLIPSOID"), system.find("PRIMEM")
+	angular := cmp.Or(system.find("GEOGCS"), system.find("BASEGEOGCRS", "BASEGEODCRS"), system).unit(degree)
+	d = Definition{
+		Datum: system.find("DATUM", "ENSEMBLE").word(0), SemiMajor: shape.number(1) * shape.unit(1), InverseFlattening: shape.number(2),
+		Meridian: meridian.number(1) * inDegrees(meridian.unit(degree)), ToWGS84: readShift(root), Unit: inDegrees(angular),
+	}
+	if !strings.HasPrefix(system.keyword, "PROJ") {
+		return d, true
+	}
+	d.Method, d.Unit, d.Parameters = cmp.Or(system.find("PROJECTION", "METHOD").word(0), "?"), system.unit(1), map[string]float64{}
+	for _, p := range cmp.Or(system.find("CONVERSION"), system).all("PARAMETER") {
+		unit := inDegrees(p.unit(angular))
+		switch shortName(parameterNames, p.word(0)) {
+		case "x0", "y0":
+			unit = p.unit(d.Unit)
+		case "k", "xscale":
+			unit = p.unit(1)
+		}
+		d.Parameters[p.word(0)] = p.number(1) * unit
+	}
+	for _, axis := range system.all("AXIS") {
+		d.axes += strings.ToLower(axis.word(1))
+	}
+	return d, true
+}
+
+// readShift returns the shift to WGS 84 that a description includes, if any.
+func readShift(root *element) (shift []float64) {
+	if given := root.find("TOWGS84"); given != nil {
+		for i := range given.words {
+			shift = append(shift, given.number(i))
+		}
+	}
+	bound := root.find("ABRIDGEDTRANSFORMATION")
+	if method := squeeze(bound.find("METHOD").word(0)); strings.HasPrefix(method, "positionvector") || strings.HasPrefix(method, "geocentrictranslations") {
+		for _, p := range bound.all("PARAMETER") {
+			shift = append(shift, p.number(1))
+		}
+		if len(shift) == 7 {
+			shift[6] = (shift[6] - 1) * 1e6
+		}
+	}
+	return shift
+}
