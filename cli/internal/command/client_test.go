@@ -224,10 +224,17 @@ func (k *smallCluster) Watch(ctx context.Context, job string) (<-chan api.Progre
 
 func (k *smallCluster) Move(_ context.Context, job string, to control.Phase) error {
 	k.mu.Lock()
-	defer k.mu.Unlock()
 	k.moves = append(k.moves, job+" "+string(to))
-	if to == control.Suspending {
-		go k.take(job, control.Suspended)
+	progress := k.at[job]
+	k.mu.Unlock()
+	for _, j := range k.Jobs() {
+		// Like a real cluster, it has logged the new phase when it answers.
+		if j.ID == job && to == control.Suspending {
+			moved := *j
+			moved.Phase = to
+			k.put(moved, progress)
+			go k.take(job, control.Suspended)
+		}
 	}
 	return nil
 }
