@@ -46,9 +46,7 @@ type named struct {
 func (w *World) readPlatforms() {
 	section := w.doc.Section("platforms")
 	entries := section.Items()
-	if len(entries) == 0 && !section.IsMapping() {
-		section.Errorf("list some, such as \"platforms: [{template: NAME, count: 10, in: AREA}]\"", "there are no platforms")
-	}
+	w.listsPlatforms = len(entries) > 0 || section.IsMapping()
 	var fromFiles []*batch
 	for i, node := range entries {
 		b := w.newBatch(i, node)
@@ -74,6 +72,13 @@ func (w *World) readPlatforms() {
 	}
 	for _, b := range w.batches {
 		w.readValues(b)
+	}
+}
+
+// checkPopulated reports a scenario in which nothing could happen.
+func (w *World) checkPopulated() {
+	if !w.listsPlatforms && w.populations == nil {
+		w.doc.Section("platforms").Errorf("list some, such as \"platforms: [{template: NAME, count: 10, in: AREA}]\"", "there are no platforms")
 	}
 }
 

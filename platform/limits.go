@@ -99,7 +99,9 @@ func farthest(space sim.Space) float64 {
 
 func (w *World) deriveLookahead() {
 	by := "default"
-	if w.lookahead = defaultLookahead; w.fastest.isBelow(defaultLookahead) {
+	if w.lookahead = defaultLookahead; len(w.templates) == 0 && w.fastest.value > 0 {
+		w.lookahead, by = w.fastest.value, w.fastest.by // nobody sees anybody
+	} else if w.fastest.isBelow(defaultLookahead) {
 		w.lookahead, by = w.fastest.value, w.fastest.by
 		longest := w.allowed
 		if longest.lower(defaultLookahead, ""); longest.value > w.lookahead {

@@ -112,6 +112,10 @@ type compilation struct {
 	ownPositions map[*script.Expr]bool
 	// later runs when all rules are compiled, and last after that.
 	later, last []func()
+	// listsPlatforms is set unless the section platforms is empty.
+	listsPlatforms bool
+	// populations add the entities of services.
+	populations []func()
 	// inheritances pass on prospects to spawned templates, during the one survey.
 	inheritances []func()
 	surveyed     sync.Once
@@ -168,6 +172,9 @@ func setup(b *sim.Builder, p *params) error {
 	w.defineHandlers()
 	w.defineTables()
 	w.addPlatforms()
+	for _, add := range w.populations {
+		add()
+	}
 	w.draw()
 	b.Results(results)
 	b.SetReusable()
@@ -200,6 +207,7 @@ func (w *World) assemble() {
 		f()
 	}
 	w.checkMessages()
+	w.checkPopulated()
 }
 
 func (w *World) defineKinds() {

@@ -48,6 +48,15 @@ func (o *series) figures() []figure {
 	}
 }
 
+// Result adds a number in a base unit to the results, as SERVICE.NAME. It is null where of returns
+// NaN. The section results can use it.
+func (s *Slot) Result(name, unit string, of func(f *sim.Final) float64) {
+	if !s.part.service {
+		panic("only a service can call Result")
+	}
+	s.results = append(s.results, figure{name, s.numberType(unit), of})
+}
+
 // resultScope is the scope of the section results. Its Frame.Self is a *sim.Final.
 type resultScope struct{ *scope }
 
@@ -107,6 +116,13 @@ func (s resultScope) names() (names []script.Member) {
 			add(&parts, slot.name, gauges)
 		}
 		add(&names, t.name, parts)
+	}
+	for _, service := range w.services.slots {
+		var results []script.Member
+		for _, g := range service.results {
+			results = append(results, script.Member{Name: g.name, Get: g.expr})
+		}
+		add(&names, service.name, results)
 	}
 	for i, name := range w.sides.names {
 		strength := func(f *sim.Final) float64 { return w.takeCensus(f).strengths[i+1] }
@@ -168,6 +184,12 @@ func (w *World) readResults() func(*sim.Final) (map[string]any, error) {
 				if figures[g.name] = orNull(g.of(f)); g.name == "" {
 					results[o.name] = figures[""]
 				}
+			}
+		}
+		for _, service := range w.services.slots {
+			figures := map[string]any{}
+			for _, g := range service.results {
+				results[service.name], figures[g.name] = figures, orNull(g.of(f))
 			}
 		}
 		for name, e := range own {

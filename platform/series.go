@@ -58,6 +58,7 @@ func (s *scope) seriesOf(c *script.Call, value *script.Expr) *series {
 // isResult reports whether a name is taken among the results and tables.
 func (w *World) isResult(name string) bool {
 	return name == "platforms" || name == "strength" || w.table(name) != nil ||
+		slices.ContainsFunc(w.services.slots, func(s *Slot) bool { return s.name == name && s.results != nil }) ||
 		slices.ContainsFunc(w.series, func(o *series) bool { return o.name == name })
 }
 

@@ -36,6 +36,7 @@ type Slot struct {
 	signals  []*signal
 	provided any
 	gauges   []*series
+	results  []figure
 	// found is set once another part has looked up what it provides.
 	found    bool
 	start    []func(*Platform)
@@ -65,8 +66,8 @@ func (s *Slot) Template() Template { return s.template.handle }
 // World returns the scenario.
 func (s *Slot) World() *World { return s.world }
 
-// Builder returns the builder of the run, for series, networks and groups. Kinds and limits are
-// declared by this package.
+// Builder returns the builder of the run, for series, networks and groups. Limits are declared by
+// this package, and so are kinds, but see Slot.Populate.
 func (s *Slot) Builder() *sim.Builder { return s.world.builder }
 
 // Unit returns the base unit that "own" stands for.
@@ -86,8 +87,18 @@ func (s *Slot) Setting(name string) scenario.Node {
 // Errorf reports a problem of the part as a whole. Help says what to do.
 func (s *Slot) Errorf(help, format string, args ...any) { s.at.Key().Errorf(help, format, args...) }
 
+// Note adds a line to what validate says of the scenario.
+func (s *Slot) Note(format string, args ...any) {
+	s.world.doc.Note("%s: %s", s, fmt.Sprintf(format, args...))
+}
+
 // Later calls f when all parts and rules of all templates are known.
 func (s *Slot) Later(f func()) { s.world.later = append(s.world.later, f) }
+
+// Populate lets a service have entities of its own, which are no platforms and must not publish. It
+// calls add to declare and add them, unless the scenario has problems. The platforms have been added
+// by then, and the lookahead is known.
+func (s *Slot) Populate(add func()) { s.world.populations = append(s.world.populations, add) }
 
 // OnStart calls f when a platform starts, before its rules and in the order of the parts.
 func (s *Slot) OnStart(f func(p *Platform)) { s.start = append(s.start, f) }

@@ -1,0 +1,277 @@
+package roads
+
+import (
+	"slices"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// junction is the state of an entity that holds the queues of the links that end there, and counts
+// the room on those that start there.
+type junction struct {
+	// Queues has one for each link that ends here, and then one for each exit, in which trips wait to
+	// start. The latter are called driveways.
+	Queues []queue
+	Exits  []exit
+	// Busy lists the queues in which vehicles wait.
+	Busy []int32
+	// Wake is when serve will be called next, or 0.
+	Wake sim.Time
+	// Departed counts the trips of the first iteration that have started here.
+	Departed  int32
+	Iteration int32
+	// Reporting is set while an event is due that writes the rows of the current interval.
+	Reporting bool
+}
+
+type queue struct {
+	Waiting []waiter
+	// Open is the time from which the capacity lets the next vehicle leave.
+	Open sim.Time
+	// Tallies has one for each interval of the iteration, up to the last in which anything happened.
+	Tallies []tally
+}
+
+// waiter is a vehicle at the end of a link, or in a driveway.
+type waiter struct {
+	Journey journey
+	Arrived sim.Time
+	// Next is the link that it will enter, or noLink.
+	Next int32
+	// Guest is 0 unless the vehicle stands for another entity; see Gate.
+	Guest sim.EntityID
+}
+
+// exit is a link as the junction at its start knows it.
+type exit struct {
+	// Room is the number of vehicles that may still enter. It is negative after a gridlock.
+	Room int32
+	// Clock and Shares decide which queue gets the last room, by start-time fair queueing (Goyal, Vin
+	// and Cheng, 1996): each vehicle advances its queue's share by its link's headway.
+	Clock  sim.Duration
+	Shares []sim.Duration
+}
+
+// vacancy tells a junction of a change of the room on one of its exits.
+type vacancy struct{ Exit, Room int32 }
+
+// arrive handles a vehicle that has driven to the end of its link.
+func (t *Traffic) arrive(c *sim.Context, s *junction, j journey) {
+	l := &t.links[j.Vehicle.Link]
+	if j.Vehicle.iteration() != s.Iteration {
+		t.abandon(c, &j.Vehicle)
+		t.vacate(c, l, 1)
+		return
+	}
+	w := waiter{Journey: j, Arrived: c.Now()}
+	w.Next = t.router.turn(&w.Journey)
+	t.join(c, s, l.queue, l, &w)
+}
+
+// depart starts a trip.
+func (t *Traffic) depart(c *sim.Context, s *junction, j journey) {
+	t.driving.Add(c, 1)
+	first := j.Vehicle.Link
+	t.join(c, s, s.driveway(t.links[first].exit), nil, &waiter{Journey: j, Arrived: c.Now(), Next: first})
+}
+
+func (s *junction) driveway(exit int32) int32 { return int32(len(s.Queues)-len(s.Exits)) + exit }
+
+// join lets a vehicle pass if nothing holds it up, and otherwise queues it. from is its link, or nil
+// in a driveway. It reports whether the vehicle was queued.
+func (t *Traffic) join(c *sim.Context, s *junction, k int32, from *link, w *waiter) bool {
+	q, now := &s.Queues[k], c.Now()
+	if len(q.Waiting) == 0 && q.Open <= now && t.hasRoom(s, w.Next) && (from == nil || from.signal.greenFrom(now) == now) {
+		t.pass(c, s, q, from, w, false)
+		return false
+	}
+	w.Journey.Rest = slices.Clone(w.Journey.Rest)
+	q.Waiting = append(q.Waiting, *w)
+	t.noteQueue(c, s, q)
+	if len(q.Waiting) == 1 {
+		s.Busy = append(s.Busy, k)
+		t.wakeAt(c, s, t.due(s, q, from, now))
+	}
+	return true
+}
+
+func (t *Traffic) hasRoom(s *junction, link int32) bool {
+	return link == noLink || s.Exits[t.links[link].exit].Room > 0
+}
+
+// linkOf returns the link at whose end a queue with vehicles is, or nil for a driveway.
+func (t *Traffic) linkOf(s *junction, k int32) *link {
+	if k >= s.driveway(0) {
+		return nil
+	}
+	return &t.links[s.Queues[k].Waiting[0].Journey.Vehicle.Link]
+}
+
+// due returns the first time from now on at which the first vehicle of a queue may leave, unless
+// the room on its next link changes.
+func (t *Traffic) due(s *junction, q *queue, from *link, now sim.Time) sim.Time {
+	w := &q.Waiting[0]
+	switch hasRoom := t.hasRoom(s, w.Next); {
+	case from == nil && hasRoom:
+		return now
+	case from == nil:
+		return sim.Never
+	case hasRoom:
+		return from.signal.greenFrom(max(q.Open, now))
+	}
+	return from.signal.greenFrom(max(from.signal.greenFrom(max(q.Open, w.Arrived)).Add(t.Patience), now))
+}
+
+// serve lets all vehicles go that may, and sets the time at which to look again.
+func (t *Traffic) serve(c *sim.Context, s *junction) {
+	for now := c.Now(); ; {
+		chosen, least, wake := -1, sim.Duration(0), sim.Never
+		for i, k := range s.Busy {
+			q := &s.Queues[k]
+			if due := t.due(s, q, t.linkOf(s, k), now); due > now {
+				wake = min(wake, due)
+			} else if share := t.shareOf(s, k); chosen < 0 || share < least {
+				chosen, least = i, share
+			}
+		}
+		if chosen < 0 {
+			t.wakeAt(c, s, wake)
+			return
+		}
+		t.release(c, s, chosen, least)
+	}
+}
+
+// shareOf returns the rank of a queue among those that want the same exit. The lowest goes first.
+func (t *Traffic) shareOf(s *junction, k int32) sim.Duration {
+	next := s.Queues[k].Waiting[0].Next
+	if next == noLink {
+		return 0
+	}
+	x := &s.Exits[t.links[next].exit]
+	if len(x.Shares) == 0 {
+		return x.Clock
+	}
+	return max(x.Clock, x.Shares[k])
+}
+
+// release lets the first vehicle of the queue s.Busy[i] go.
+func (t *Traffic) release(c *sim.Context, s *junction, i int, share sim.Duration) {
+	k := s.Busy[i]
+	q, from := &s.Queues[k], t.linkOf(s, k)
+	w := q.Waiting[0]
+	if w.Next != noLink {
+		next := &t.links[w.Next]
+		x := &s.Exits[next.exit]
+		if x.Room <= 0 {
+			t.noteGridlock(c, s, &w)
+		}
+		if x.Room <= 1 {
+			if len(x.Shares) == 0 {
+				x.Shares = make([]sim.Duration, len(s.Queues))
+			}
+			if x.Clock, x.Shares[k] = share, share+next.headway; from != nil {
+				x.Shares[k] = share + from.headway
+			}
+		}
+	}
+	// A short queue keeps its memory, and a long one is not copied for each vehicle.
+	if len(q.Waiting) <= 8 {
+		q.Waiting = slices.Delete(q.Waiting, 0, 1)
+	} else {
+		q.Waiting = q.Waiting[1:]
+	}
+	if len(q.Waiting) == 0 {
+		s.Busy = slices.Delete(s.Busy, i, i+1)
+	}
+	t.pass(c, s, q, from, &w, true)
+}
+
+// pass takes a vehicle across the junction.
+func (t *Traffic) pass(c *sim.Context, s *junction, q *queue, from *link, w *waiter, queued bool) {
+	t.notePassage(c, s, q, from, w)
+	if from != nil {
+		if q.Open = from.signal.afterGreen(c.Now(), from.headway); w.Guest == 0 || queued {
+			t.vacate(c, from, 1)
+		}
+	}
+	switch v := &w.Journey.Vehicle; {
+	case w.Guest != 0:
+		t.permits[v.Turns[0]].Send(c, w.Guest, t.lookahead, Ticket(v.Trip))
+	case w.Next == noLink:
+		t.finish(c, v)
+	default:
+		next := &t.links[w.Next]
+		if v.Link = w.Next; t.assigned == nil {
+			s.Exits[next.exit].Room--
+		}
+		t.arrival.send(c, t.entityOf(next.to), next.time, &w.Journey)
+	}
+}
+
+// vacate tells the junction at the start of a link that the link has more room.
+func (t *Traffic) vacate(c *sim.Context, l *link, room int32) {
+	if t.assigned == nil {
+		t.vacated.Send(c, t.entityOf(l.from), Reaction, vacancy{l.exit, room})
+	}
+}
+
+func (t *Traffic) takeVacancy(c *sim.Context, s *junction, v vacancy) {
+	x := &s.Exits[v.Exit]
+	if x.Room += v.Room; len(s.Busy) > 0 && x.Room <= v.Room {
+		t.serve(c, s)
+	}
+}
+
+// wakeAt has serve called at a time, unless it will be earlier.
+func (t *Traffic) wakeAt(c *sim.Context, s *junction, at sim.Time) {
+	if at != sim.Never && (s.Wake == 0 || at < s.Wake) {
+		s.Wake = at
+		t.wake.ScheduleAt(c, at, sim.None{})
+	}
+}
+
+func (t *Traffic) takeWake(c *sim.Context, s *junction, _ sim.None) {
+	if s.Wake == c.Now() {
+		s.Wake = 0
+		t.serve(c, s)
+	}
+}
+
+// Ticket tells the requests of a guest apart.
+type Ticket uint32
+
+// request is a guest that has reached the end of a link.
+type request struct {
+	Link, Next int32
+	Ticket     Ticket
+	// Permit is the index of the answer in Traffic.permits.
+	Permit uint32
+}
+
+// Gate lets entities that drive by themselves, the guests, queue with the other vehicles. A guest
+// uses the capacity of each link, and takes room while it waits.
+type Gate struct {
+	traffic *Traffic
+	permit  uint32
+}
+
+// NewGate returns a gate whose guests get the event permit when they may go on.
+func (t *Traffic) NewGate(permit sim.Event[Ticket]) Gate {
+	t.permits = append(t.permits, permit)
+	return Gate{t, uint32(len(t.permits) - 1)}
+}
+
+// Ask queues a guest that will reach the end of a link after d, and wants to enter the next. If
+// nothing holds the guest up, the permit comes after d, or after two lookaheads if that is later.
+func (g Gate) Ask(c *sim.Context, link, next int32, d sim.Duration, ticket Ticket) {
+	t := g.traffic
+	t.asked.Send(c, t.entityOf(t.links[link].to), max(d-t.lookahead, t.lookahead), request{link, next, ticket, g.permit})
+}
+
+func (t *Traffic) takeRequest(c *sim.Context, s *junction, r request) {
+	l, v := &t.links[r.Link], vehicle{Trip: uint32(r.Ticket), Link: r.Link, Turns: turnList{uint64(r.Permit)}}
+	if t.join(c, s, l.queue, l, &waiter{Journey: journey{Vehicle: v}, Arrived: c.Now(), Next: r.Next, Guest: c.Source()}) {
+		t.vacate(c, l, -1)
+	}
+}

@@ -1,0 +1,203 @@
+package roads
+
+import (
+	"strconv"
+	"strings"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// recording is the part of a Traffic that observes it.
+type recording struct {
+	driving  sim.Gauge
+	tripTime sim.Sample
+	unrouted sim.Counter
+	// These series have a label for each iteration.
+	iterationTime, saving sim.LabeledSample
+	squeezed              sim.LabeledCounter
+
+	tripRows     sim.Table[tripRow]
+	linkRows     sim.Table[linkRow]
+	gridlockRows sim.Table[gridlockRow]
+	report       sim.Event[sim.None]
+	// names holds that of each junction, as tables have it.
+	names []name
+}
+
+// name is that of a junction, cut to fit a column.
+type name [24]byte
+
+type tripRow struct {
+	Trip   int32   `col:"trip"`
+	From   name    `col:"from"`
+	To     name    `col:"to"`
+	Depart float64 `col:"depart" unit:"s"`
+	Time   float64 `col:"travel_time" unit:"s"`
+}
+
+type linkRow struct {
+	Link     int32   `col:"link"`
+	From     name    `col:"from"`
+	To       name    `col:"to"`
+	Start    float64 `col:"start" unit:"s"`
+	Vehicles int32   `col:"vehicles"`
+	Time     float64 `col:"travel_time" unit:"s"`
+	Queue    int32   `col:"queue"`
+}
+
+type gridlockRow struct {
+	Iteration int32   `col:"iteration"`
+	Junction  name    `col:"junction"`
+	Link      int32   `col:"link"`
+	Next      int32   `col:"next_link"`
+	Waited    float64 `col:"waited" unit:"s"`
+}
+
+// tally is what has happened at a queue in one interval.
+type tally struct {
+	// Left counts the vehicles that have left, and LeftWait sums their waits.
+	Left int32
+	// Entered counts those that entered the link in the interval, once they have left.
+	Entered               int32
+	LeftWait, EnteredWait sim.Duration
+	// Longest is the most vehicles that have waited at once.
+	Longest int32
+}
+
+func (t *Traffic) defineRecording() {
+	b, prefix := t.builder, t.Name+"."
+	iterations := make([]string, t.Iterations)
+	for i := range iterations {
+		iterations[i] = strconv.Itoa(i + 1)
+	}
+	t.driving = sim.DefineGauge(b, prefix+"driving", "", "vehicles that are under way or wait to start", 0)
+	t.tripTime = sim.DefineSample(b, prefix+"trip_time", "s", "time from the planned departure to the arrival, in the last iteration")
+	t.unrouted = sim.DefineCounter(b, prefix+"without_route", "", "trips to a junction that no route leads to")
+	t.squeezed = sim.DefineLabeledCounter(b, prefix+"gridlocks", "", "vehicles that have squeezed into a full link, by iteration", iterations)
+	if t.Iterations > 1 {
+		t.iterationTime = sim.DefineLabeledSample(b, prefix+"time_by_iteration", "s", "time of a trip", iterations)
+		t.saving = sim.DefineLabeledSample(b, prefix+"saving", "s",
+			"time that a trip would have saved on the fastest route, by iteration", iterations[:t.Iterations-1])
+	}
+	t.tripRows = sim.DefineTable[tripRow](b, t.Name+"_trips", "the trips that have arrived in the last iteration")
+	t.linkRows = sim.DefineTable[linkRow](b, t.Name+"_links", "the traffic of the last iteration, by link and interval")
+	t.gridlockRows = sim.DefineTable[gridlockRow](b, t.Name+"_gridlocks", "the vehicles that have squeezed into a full link")
+	t.report = defineEvent(t, t.junctions, "report", sim.Statistics, t.writeLinks)
+	t.names = make([]name, len(t.Network.Junctions))
+	for j, at := range t.Network.Junctions {
+		copy(t.names[j][:], strings.ToValidUTF8(at.Name[:min(len(at.Name), len(name{}))], ""))
+	}
+}
+
+// intervalAt returns the interval of an iteration that holds a time.
+func (t *Traffic) intervalAt(s *junction, at sim.Time) int {
+	return int(min(max(at.Sub(t.startOf(s.Iteration)), 0)/t.Interval, MaxIntervals-1))
+}
+
+func (q *queue) tally(interval int) *tally {
+	for len(q.Tallies) <= interval {
+		q.Tallies = append(q.Tallies, tally{})
+	}
+	return &q.Tallies[interval]
+}
+
+// current returns a queue's tally of the present interval, and sees that its row will be written.
+func (t *Traffic) current(c *sim.Context, s *junction, q *queue) *tally {
+	interval := t.intervalAt(s, c.Now())
+	if !s.Reporting && t.isLast(s.Iteration) {
+		t.reportAfter(c, s, interval)
+	}
+	return q.tally(interval)
+}
+
+// reportAfter has the rows of an interval written in its last instant.
+func (t *Traffic) reportAfter(c *sim.Context, s *junction, interval int) {
+	if at := min(t.startOf(s.Iteration).Add(t.Interval.Mul(int64(interval)+1)), t.end) - 1; at >= c.Now() {
+		s.Reporting = true
+		t.report.ScheduleAt(c, at, sim.None{})
+	}
+}
+
+func (t *Traffic) noteQueue(c *sim.Context, s *junction, q *queue) {
+	now := t.current(c, s, q)
+	now.Longest = max(now.Longest, int32(len(q.Waiting)))
+}
+
+func (t *Traffic) notePassage(c *sim.Context, s *junction, q *queue, from *link, w *waiter) {
+	if !t.isLast(s.Iteration) {
+		t.noteWait(s, q, from, w, c.Now())
+	} else if from != nil {
+		now := t.current(c, s, q)
+		now.Left, now.LeftWait = now.Left+1, now.LeftWait.Add(c.Now().Sub(w.Arrived))
+	}
+}
+
+// noteWait counts a vehicle's wait for the routes of the next iteration.
+func (t *Traffic) noteWait(s *junction, q *queue, from *link, w *waiter, now sim.Time) {
+	entered := w.Arrived
+	if from != nil {
+		entered -= sim.Time(from.time)
+	}
+	then := q.tally(t.intervalAt(s, entered))
+	then.Entered, then.EnteredWait = then.Entered+1, then.EnteredWait.Add(now.Sub(w.Arrived))
+}
+
+// writeLinks writes a row for each link to the junction that has had traffic in the interval.
+func (t *Traffic) writeLinks(c *sim.Context, s *junction, _ sim.None) {
+	here, interval := t.junctionOf(c.Self()), t.intervalAt(s, c.Now())
+	continues := c.Now() < t.end-1 && len(s.Busy) > 0
+	for k, i := range t.router.entries[here] {
+		q, l := &s.Queues[k], &t.links[i]
+		if interval < len(q.Tallies) && q.Tallies[interval] != (tally{}) {
+			was := q.Tallies[interval]
+			t.linkRows.Write(c, linkRow{
+				Link: i + 1, From: t.names[l.from], To: t.names[here], Start: t.Interval.Mul(int64(interval)).Seconds(),
+				Vehicles: was.Left, Time: t.meanTime(l, was), Queue: was.Longest,
+			})
+		}
+		if continues && len(q.Waiting) > 0 {
+			q.tally(interval + 1).Longest = int32(len(q.Waiting))
+		}
+	}
+	if s.Reporting = false; continues {
+		t.reportAfter(c, s, interval+1)
+	}
+}
+
+// meanTime returns the seconds that the vehicles which have left a link took for it. If all are still
+// waiting, it counts the interval as their wait.
+func (t *Traffic) meanTime(l *link, sum tally) float64 {
+	switch {
+	case sum.Left > 0:
+		return (l.time + sum.LeftWait/sim.Duration(sum.Left)).Seconds()
+	case sum.Longest > 0:
+		return (l.time + t.Interval).Seconds()
+	}
+	return l.time.Seconds()
+}
+
+func (t *Traffic) noteGridlock(c *sim.Context, s *junction, w *waiter) {
+	t.squeezed.Add(c, int(s.Iteration), 1)
+	t.gridlockRows.Write(c, gridlockRow{
+		Iteration: s.Iteration + 1, Junction: t.names[t.junctionOf(c.Self())],
+		Link: w.Journey.Vehicle.Link + 1, Next: w.Next + 1, Waited: c.Now().Sub(w.Arrived).Seconds(),
+	})
+}
+
+// finish ends a trip at its destination.
+func (t *Traffic) finish(c *sim.Context, v *vehicle) {
+	trip, seconds := &t.trips[v.trip()], t.abandon(c, v)
+	if t.isLast(v.iteration()) {
+		t.tripTime.Observe(c, seconds)
+		t.tripRows.Write(c, tripRow{trip.Number, t.names[trip.From], t.names[trip.To], trip.Depart.Seconds(), seconds})
+	}
+}
+
+// abandon ends a trip wherever it is, and returns its seconds so far.
+func (t *Traffic) abandon(c *sim.Context, v *vehicle) float64 {
+	seconds := (c.Now() - t.startOf(v.iteration()) - t.trips[v.trip()].Depart).Seconds()
+	if t.driving.Add(c, -1); t.Iterations > 1 {
+		t.iterationTime.Observe(c, int(v.iteration()), seconds)
+	}
+	return seconds
+}

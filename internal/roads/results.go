@@ -1,0 +1,200 @@
+package roads
+
+import (
+	"bufio"
+	"encoding/json"
+	"io"
+	"math"
+
+	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/sim"
+)
+
+// Result is a number among the results of a run. It is NaN if it has no value.
+type Result struct {
+	Name, Unit string
+	Of         func(f *sim.Final) float64
+}
+
+// Results lists the results, which are those of the last iteration.
+func (t *Traffic) Results() []Result {
+	mean := func(s sim.Stats) float64 { return s.Sum / float64(s.Count) }
+	list := []Result{
+		{"trips", "", func(*sim.Final) float64 { return float64(len(t.trips)) }},
+		{"arrived", "", func(f *sim.Final) float64 { return float64(t.tripTime.Of(f).Count) }},
+		{"under_way", "", func(f *sim.Final) float64 { return t.driving.Of(f).Last }},
+		{"without_route", "", func(f *sim.Final) float64 { return t.unrouted.Of(f).Sum }},
+		{"trip_time", "s", func(f *sim.Final) float64 { return mean(t.tripTime.Of(f)) }},
+		{"distance", "m", t.distance},
+		{"gridlocks", "", func(f *sim.Final) float64 { return t.squeezed.Of(f).ByLabel[t.Iterations-1].Sum }},
+	}
+	if t.assigned != nil {
+		return append(list, Result{"gap", "", func(*sim.Final) float64 { return t.assigned.Gap }})
+	}
+	if t.Iterations == 1 {
+		return list
+	}
+	return append(list,
+		Result{"first_trip_time", "s", func(f *sim.Final) float64 { return mean(t.iterationTime.Of(f).ByLabel[0]) }},
+		Result{"gap", "", func(f *sim.Final) float64 {
+			return mean(t.saving.Of(f).ByLabel[t.Iterations-2]) / mean(t.iterationTime.Of(f).ByLabel[t.Iterations-2])
+		}})
+}
+
+// tallies returns those of each link at the end of the run, and the most that any has.
+func (t *Traffic) tallies(f *sim.Final) (byLink [][]tally, intervals int) {
+	byLink = make([][]tally, len(t.links))
+	sim.Each(f, t.junctions, func(id sim.EntityID, s *junction) {
+		for k, link := range t.router.entries[t.junctionOf(id)] {
+			if t.isLast(s.Iteration) {
+				byLink[link], intervals = s.Queues[k].Tallies, max(intervals, len(s.Queues[k].Tallies))
+			}
+		}
+	})
+	return byLink, intervals
+}
+
+func sum(tallies []tally) (all tally) {
+	for _, one := range tallies {
+		all.Left, all.LeftWait, all.Longest = all.Left+one.Left, all.LeftWait.Add(one.LeftWait), max(all.Longest, one.Longest)
+	}
+	return all
+}
+
+// distance returns the metres that all vehicles have driven.
+func (t *Traffic) distance(f *sim.Final) (metres float64) {
+	byLink, _ := t.tallies(f)
+	for i, tallies := range byLink {
+		metres += fp.Unfused(float64(sum(tallies).Left) * t.Network.Links[i].Length)
+	}
+	return metres
+}
+
+// load returns the share of a link's room that so many waiting vehicles take. Without queues, it is
+// the share of the link's capacity that is used.
+func (t *Traffic) load(link int32, waiting float64) float64 {
+	if a := t.assigned; a != nil {
+		return a.Flows[link] / (t.Network.Links[link].Capacity * a.Seconds)
+	}
+	return min(waiting/float64(t.links[link].room), 1)
+}
+
+// Draw shows the load of the links on a network, in which edge e is a piece of link linkOf[e], and
+// has the links written as GeoJSON.
+func (t *Traffic) Draw(net *sim.Network, linkOf []int32) {
+	sim.Draw(t.junctions, sim.Style[junction]{
+		Hidden: true,
+		Label:  func(id sim.EntityID, _ *junction) string { return t.Network.Junctions[t.junctionOf(id)].Name },
+	})
+	sim.DrawEdges(net, t.junctions, sim.EdgeStyle[junction]{
+		Name:   "load",
+		Entity: func(a sim.Arc) sim.EntityID { return t.entityOf(t.links[linkOf[a.Edge]].to) },
+		Value: func(a sim.Arc, s *junction) float64 {
+			link := linkOf[a.Edge]
+			return t.load(link, float64(len(s.Queues[t.links[link].queue].Waiting)))
+		},
+	})
+	net.MapHistory(func(f *sim.Final) sim.EdgeHistory {
+		byLink, intervals := t.tallies(f)
+		history := sim.EdgeHistory{Name: "load", Start: t.startOf(int32(t.Iterations - 1)), Every: t.Interval}
+		for i := range intervals {
+			values := make([]float32, len(linkOf))
+			for e, link := range linkOf {
+				if i < len(byLink[link]) {
+					values[e] = float32(t.load(link, t.meanQueue(byLink[link][i])))
+				}
+			}
+			history.Values = append(history.Values, values)
+		}
+		return history
+	})
+	t.builder.File(t.Name+"_links.geojson", t.writeGeoJSON)
+}
+
+// meanQueue estimates the mean length of a queue in an interval by Little's law.
+func (t *Traffic) meanQueue(one tally) float64 {
+	if one.Left == 0 {
+		return float64(one.Longest)
+	}
+	return min(float64(one.LeftWait)/float64(t.Interval), float64(one.Longest))
+}
+
+type linkFeature struct {
+	Type     string `json:"type"`
+	Geometry struct {
+		Type        string       `json:"type"`
+		Coordinates [][2]float64 `json:"coordinates"`
+	} `json:"geometry"`
+	Properties linkProperties `json:"properties"`
+}
+
+type linkProperties struct {
+	Link     int     `json:"link"`
+	From     string  `json:"from"`
+	To       string  `json:"to"`
+	Name     string  `json:"name"`
+	Length   float64 `json:"length_m"`
+	Lanes    float64 `json:"lanes"`
+	Capacity float64 `json:"capacity_per_h"`
+	Room     int32   `json:"room,omitempty"`
+	FreeTime float64 `json:"free_time_s"`
+	Signal   bool    `json:"signal"`
+
+	Vehicles    int32    `json:"vehicles"`
+	Equilibrium *float64 `json:"equilibrium_vehicles,omitempty"`
+	Time        float64  `json:"travel_time_s"`
+	Queue       int32    `json:"queue"`
+
+	Interval   float64   `json:"interval_s"`
+	VehiclesBy []int32   `json:"vehicles_by_interval"`
+	TimeBy     []float64 `json:"travel_time_s_by_interval"`
+	QueueBy    []int32   `json:"queue_by_interval"`
+}
+
+func thousandths(x float64) float64 { return math.Round(x*1000) / 1000 }
+
+func (t *Traffic) properties(i int, tallies []tally, intervals int) linkProperties {
+	given, l, all := &t.Network.Links[i], &t.links[i], sum(tallies)
+	p := linkProperties{
+		Link: i + 1, From: t.Network.Junctions[l.from].Name, To: t.Network.Junctions[l.to].Name, Name: given.Name,
+		Length: thousandths(given.Length), Lanes: given.Lanes, Capacity: thousandths(given.Capacity * 3600), Room: l.room,
+		FreeTime: thousandths(given.FreeTime), Signal: l.signal != nil,
+		Vehicles: all.Left, Time: thousandths(t.meanTime(l, all)), Queue: all.Longest, Interval: t.Interval.Seconds(),
+		VehiclesBy: make([]int32, intervals), TimeBy: make([]float64, intervals), QueueBy: make([]int32, intervals),
+	}
+	if t.assigned != nil {
+		p.Equilibrium, p.Room = new(thousandths(t.assigned.Flows[i])), 0
+	}
+	for k := range intervals {
+		var one tally
+		if k < len(tallies) {
+			one = tallies[k]
+		}
+		p.VehiclesBy[k], p.TimeBy[k], p.QueueBy[k] = one.Left, thousandths(t.meanTime(l, one)), one.Longest
+	}
+	return p
+}
+
+// writeGeoJSON writes every link with its traffic in the last iteration, a line for each.
+func (t *Traffic) writeGeoJSON(f *sim.Final, to io.Writer) error {
+	w := bufio.NewWriter(to) // keeps its first error for Flush
+	credit, _ := json.Marshal(t.Network.Credit)
+	w.WriteString(`{"type":"FeatureCollection","attribution":` + string(credit) + `,"features":[` + "\n")
+	byLink, intervals := t.tallies(f)
+	encoder, feature := json.NewEncoder(w), linkFeature{Type: "Feature"}
+	feature.Geometry.Type = "LineString"
+	for i, tallies := range byLink {
+		if i > 0 {
+			w.WriteByte(',')
+		}
+		feature.Properties, feature.Geometry.Coordinates = t.properties(i, tallies, intervals), feature.Geometry.Coordinates[:0]
+		for _, at := range t.Network.Links[i].Shape {
+			feature.Geometry.Coordinates = append(feature.Geometry.Coordinates, [2]float64{at.X, at.Y})
+		}
+		if err := encoder.Encode(&feature); err != nil {
+			return err
+		}
+	}
+	w.WriteString("]}\n")
+	return w.Flush()
+}

@@ -1,0 +1,256 @@
+package roads
+
+import (
+	"math"
+	"slices"
+	"sync"
+
+	"github.com/simnode/simnode/internal/geo/streets"
+)
+
+// Router finds the cheapest routes along the allowed turns of a network. It is A* with landmarks
+// (Goldberg and Harrelson, 2005). Costs are whole numbers, so that equal routes tie exactly. Any
+// number of handlers may use a Router at once.
+type Router struct {
+	net   *streets.Network
+	steps []step
+	// turns holds streets.Link.Next of all links.
+	turns []int32
+	// exits and entries list, by junction, the links that leave and that reach it.
+	exits, entries [][]int32
+	bearings       []bearing
+	// scratch holds *search.
+	scratch sync.Pool
+}
+
+// step repeats what a search needs of a link, so that the search reads little memory.
+type step struct {
+	to, cost int32
+	// firstTurn and endTurn are the link's range in Router.turns.
+	firstTurn, endTurn int32
+}
+
+const (
+	landmarks = 8
+	// unreachable is the highest cost of a link, and that of a landmark without a way.
+	unreachable = 1 << 29
+)
+
+// bearing holds the costs from each landmark to a junction, and then the negated costs back.
+type bearing [2 * landmarks]int32
+
+// NewRouter returns a router for the given cost of each link, which counts to a thousandth.
+func NewRouter(net *streets.Network, cost func(link int) float64) *Router {
+	n := len(net.Junctions)
+	r := &Router{net: net, steps: make([]step, len(net.Links)), exits: make([][]int32, n), entries: make([][]int32, n)}
+	for i := range net.Links {
+		l, first := &net.Links[i], int32(len(r.turns))
+		r.turns = append(r.turns, l.Next...)
+		r.steps[i] = step{l.To, int32(min(math.Round(cost(i)*1000), unreachable)), first, int32(len(r.turns))}
+		r.exits[l.From], r.entries[l.To] = append(r.exits[l.From], int32(i)), append(r.entries[l.To], int32(i))
+	}
+	r.placeLandmarks()
+	r.scratch.New = func() any { return &search{labels: make([]label, len(r.steps))} }
+	return r
+}
+
+func (r *Router) next(link int32) []int32 {
+	s := &r.steps[link]
+	return r.turns[s.firstTurn:s.endTurn]
+}
+
+// placeLandmarks puts each landmark as far as it can be from those before it.
+func (r *Router) placeLandmarks() {
+	net := r.net
+	r.bearings = make([]bearing, len(net.Junctions))
+	forth := func(link int32) int32 { return net.Links[link].To }
+	back := func(link int32) int32 { return net.Links[link].From }
+	nearest := r.spread(net.Links[0].From, r.exits, forth)
+	for k := range landmarks {
+		mark := int32(slices.Index(nearest, slices.Max(nearest)))
+		from, to := r.spread(mark, r.exits, forth), r.spread(mark, r.entries, back)
+		for j := range r.bearings {
+			r.bearings[j][k], r.bearings[j][landmarks+k] = from[j], -to[j]
+			if away := min(from[j], to[j]); k == 0 || away < nearest[j] {
+				nearest[j] = away
+			}
+		}
+	}
+}
+
+// spread returns the cost from a junction to all others along some links, whatever the turns.
+func (r *Router) spread(source int32, links [][]int32, farEnd func(link int32) int32) []int32 {
+	costs := slices.Repeat([]int32{unreachable}, len(links))
+	costs[source] = 0
+	for frontier := (heap{{0, source}}); len(frontier) > 0; {
+		e := frontier.pop()
+		if e.key != uint64(costs[e.item]) {
+			continue
+		}
+		for _, link := range links[e.item] {
+			if j, cost := farEnd(link), costs[e.item]+r.steps[link].cost; cost < costs[j] {
+				costs[j] = cost
+				frontier.push(entry{uint64(cost), j})
+			}
+		}
+	}
+	return costs
+}
+
+// leastCost returns a lower bound of the cost from a junction to the one with the bearing goal.
+func (r *Router) leastCost(junction int32, goal *bearing) (least int32) {
+	for k, cost := range &r.bearings[junction] {
+		least = max(least, goal[k]-cost)
+	}
+	return least
+}
+
+// query asks for a route that begins with one of some links, and ends at a junction.
+type query struct {
+	first []int32
+	to    int32
+	// onto is a link into which the route must be able to turn at its end, or noLink.
+	onto int32
+	// salt chooses among routes of equal cost.
+	salt uint32
+	// delays, unless nil, are added to the costs, for a departure at depart milliseconds.
+	delays *delays
+	depart int64
+}
+
+const noLink = -1
+
+// search is the memory of one query.
+type search struct {
+	labels   []label
+	frontier heap
+	// round tells the labels of this query from those of earlier ones.
+	round uint32
+	route []int32
+}
+
+// label is the cheapest way found to the end of a link.
+type label struct {
+	cost     int64
+	previous int32
+	// round is search.round, or one more once the way is final.
+	round uint32
+}
+
+// find calls use with the cheapest route and its cost, and reports whether there is one. The route
+// is valid during the call.
+func (r *Router) find(q query, use func(route []int32, cost int64)) bool {
+	s := r.scratch.Get().(*search)
+	defer r.scratch.Put(s)
+	if s.round += 2; s.round == 0 {
+		clear(s.labels)
+		s.round = 2
+	}
+	last := r.explore(s, &q)
+	if last == noLink {
+		return false
+	}
+	s.route = s.route[:0]
+	for link := last; link != noLink; link = s.labels[link].previous {
+		s.route = append(s.route, link)
+	}
+	slices.Reverse(s.route)
+	use(s.route, s.labels[last].cost)
+	return true
+}
+
+// explore returns the last link of the cheapest route, or noLink.
+func (r *Router) explore(s *search, q *query) int32 {
+	// Among equal estimates the latest comes first, so that the search of a regular grid goes
+	// straight to its goal.
+	const orderBits = 24
+	goal, order, salt := &r.bearings[q.to], uint64(0), q.salt
+	s.frontier = s.frontier[:0]
+	for from, links, reached := int32(noLink), q.first, int64(0); ; {
+		salt = salt*747796405 + 2891336453
+		k := int(uint64(salt>>8) * uint64(len(links)) >> 24)
+		for range links {
+			if k++; k >= len(links) {
+				k = 0
+			}
+			link := links[k]
+			cost, held := reached+r.cost(q, link, from == noLink, reached), &s.labels[link]
+			if held.round > s.round || held.round == s.round && held.cost <= cost {
+				continue
+			}
+			*held, order = label{cost, from, s.round}, (order-1)&(1<<orderBits-1)
+			s.frontier.push(entry{uint64(cost+int64(r.leastCost(r.steps[link].to, goal)))<<orderBits | order, link})
+		}
+		for from = noLink; from == noLink || s.labels[from].round > s.round; from = s.frontier.pop().item {
+			if len(s.frontier) == 0 {
+				return noLink
+			}
+		}
+		s.labels[from].round++
+		links, reached = r.next(from), s.labels[from].cost
+		if r.steps[from].to == q.to && (q.onto == noLink || slices.Contains(links, q.onto)) {
+			return from
+		}
+	}
+}
+
+// cost returns that of a link for a vehicle that reaches it so long after its departure.
+func (r *Router) cost(q *query, link int32, isFirst bool, after int64) int64 {
+	cost := int64(r.steps[link].cost)
+	if q.delays != nil {
+		cost += q.delays.onLink(link, isFirst, q.depart+after)
+	}
+	return cost
+}
+
+// costOf returns the cost of a route as find would count it.
+func (r *Router) costOf(q query, route []int32) (sum int64) {
+	for i, link := range route {
+		sum += r.cost(&q, link, i == 0, sum)
+	}
+	return sum
+}
+
+// Between returns the cheapest links that lead from the end of one link to the start of another.
+func (r *Router) Between(from, to int32) (route []int32, ok bool) {
+	if slices.Contains(r.next(from), to) {
+		return nil, true
+	}
+	ok = r.find(query{first: r.next(from), to: r.net.Links[to].From, onto: to}, func(found []int32, _ int64) { route = slices.Clone(found) })
+	return route, ok
+}
+
+// heap is a binary heap. With container/heap, each push would allocate.
+type heap []entry
+
+type entry struct {
+	key  uint64
+	item int32
+}
+
+func (h *heap) push(e entry) {
+	*h = append(*h, e)
+	h.raise(len(*h)-1, e)
+}
+
+// raise puts e into the free place i, or above it.
+func (h heap) raise(i int, e entry) {
+	for ; i > 0 && e.key < h[(i-1)/2].key; i = (i - 1) / 2 {
+		h[i] = h[(i-1)/2]
+	}
+	h[i] = e
+}
+
+func (h *heap) pop() entry {
+	s, n := *h, len(*h)-1
+	least, free := s[0], 0
+	for child := 1; child < n; child = 2*free + 1 {
+		if child+1 < n && s[child+1].key < s[child].key {
+			child++
+		}
+		s[free], free = s[child], child
+	}
+	s.raise(free, s[n])
+	*h = s[:n]
+	return least
+}

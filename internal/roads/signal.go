@@ -1,0 +1,82 @@
+package roads
+
+import (
+	"math"
+
+	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/geo/streets"
+	"github.com/simnode/simnode/sim"
+)
+
+// Signal is the plan of the lights at the end of a link: they turn green at Start in every Cycle,
+// and stay so for Green. The zero value is always green.
+type Signal struct{ Cycle, Start, Green sim.Duration }
+
+// intoCycle returns how long ago the lights last turned green.
+func (s *Signal) intoCycle(t sim.Time) sim.Duration {
+	return (sim.Duration(t) + s.Cycle - s.Start%s.Cycle) % s.Cycle
+}
+
+// greenFrom returns the first time from t on at which the lights are green. s may be nil.
+func (s *Signal) greenFrom(t sim.Time) sim.Time {
+	if s == nil {
+		return t
+	}
+	if into := s.intoCycle(t); into >= s.Green {
+		return t.Add(s.Cycle - into)
+	}
+	return t
+}
+
+// afterGreen returns the time at which the lights have been green for d since t, when they are
+// green too. s may be nil.
+func (s *Signal) afterGreen(t sim.Time, d sim.Duration) sim.Time {
+	if s == nil {
+		return t.Add(d)
+	}
+	return t.Add(d).Add((s.Cycle - s.Green).Mul(int64((s.intoCycle(t) + d) / s.Green)))
+}
+
+// meanWait returns the seconds that a lone vehicle waits on average. s may be nil.
+func (s *Signal) meanWait() float64 {
+	if s == nil {
+		return 0
+	}
+	red := (s.Cycle - s.Green).Seconds()
+	return red * red / (2 * s.Cycle.Seconds())
+}
+
+// clearance is the time between the phases of a usual plan in which all lights are red.
+const clearance = 3 * sim.Second
+
+// UsualSignals returns a plan for each link, which is zero unless the link ends at lights. Roads
+// from north and south have the first half of the cycle, and the others the second. So the several
+// junctions of one wide crossing agree.
+func UsualSignals(net *streets.Network, earth bool, cycle sim.Duration) []Signal {
+	// Directions count from the widest road of a junction, in case the streets run diagonally.
+	widest := make([]*streets.Link, len(net.Junctions))
+	for i := range net.Links {
+		if l := &net.Links[i]; l.Signal && (widest[l.To] == nil || l.Capacity > widest[l.To].Capacity) {
+			widest[l.To] = l
+		}
+	}
+	plans := make([]Signal, len(net.Links))
+	for i := range net.Links {
+		if l := &net.Links[i]; l.Signal {
+			skew := math.Remainder(quarterTurns(widest[l.To], earth), 1)
+			phase := sim.Duration(math.Round(quarterTurns(l, earth)-skew)) & 1
+			plans[i] = Signal{Cycle: cycle, Start: phase * cycle / 2, Green: cycle/2 - clearance}
+		}
+	}
+	return plans
+}
+
+// quarterTurns returns the course at the end of a link, in right angles from north.
+func quarterTurns(l *streets.Link, earth bool) float64 {
+	from, to := l.Shape[len(l.Shape)-2], l.Shape[len(l.Shape)-1]
+	east := to.X - from.X
+	if earth {
+		east = math.Remainder(east, 360) * fp.Cos(to.Y*math.Pi/180)
+	}
+	return fp.Atan2(east, to.Y-from.Y) / (math.Pi / 2)
+}

@@ -1,0 +1,239 @@
+// Package roads simulates road traffic as queues, like MATSim and the mesoscopic mode of SUMO.
+// docs/yaml/roads.md has the rules.
+//
+// Only junctions are entities. A vehicle is an event that is on its way to the end of a link, or an
+// entry in the queue there. The junction at the start of a link counts its room, and learns of each
+// vehicle that has left. So a vehicle costs two events a link, and no junction waits for an answer.
+package roads
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/geo/streets"
+	"github.com/simnode/simnode/sim"
+)
+
+const (
+	// Reaction is the time after which the room that a vehicle has left can be taken. It is also the
+	// least time on a link, and so the least delay between junctions.
+	Reaction = sim.Second
+	// MaxTrips, MaxIterations and MaxIntervals limit a run. The last is for each iteration.
+	MaxTrips      = 1 << tripBits
+	MaxIterations = 200
+	MaxIntervals  = 3000
+	// longest bounds the seconds on a link, and between two vehicles.
+	longest = 1e6
+)
+
+// Options describes the traffic on a network.
+type Options struct {
+	// Name starts the names of its kinds, events, series and files.
+	Name    string
+	Network *streets.Network
+	// Signals is empty, or holds the plan of each link.
+	Signals []Signal
+	// Spacing is the length of a lane that a vehicle takes in a jam, in metres.
+	Spacing float64
+	// Patience is how long the first vehicle of a link waits for room before it squeezes in.
+	Patience sim.Duration
+	// Interval is the length of those in which vehicles are counted and times are learned.
+	Interval sim.Duration
+	// Iterations follow each other, and each takes Period.
+	Iterations int
+	Period     sim.Duration
+}
+
+// Traffic is the traffic of one run. It does not change once Add has been called.
+type Traffic struct {
+	Options
+	builder *sim.Builder
+	links   []link
+	router  *Router
+	// trips is ordered by origin and departure. Those of junction j start at firstTrip[j].
+	trips     []Trip
+	firstTrip []int32
+	// assigned is nil unless travel-time functions replace the queues.
+	assigned *Assignment
+	// first is the entity of junction 0.
+	first sim.EntityID
+	// end is that of the run.
+	end sim.Time
+	// lookahead is the delay of events between guests and junctions.
+	lookahead sim.Duration
+
+	junctions          sim.Kind[junction]
+	arrival, departure journeyEvent
+	vacated            sim.Event[vacancy]
+	asked              sim.Event[request]
+	wake               sim.Event[sim.None]
+	permits            []sim.Event[Ticket]
+	learning
+	recording
+}
+
+// link holds what junctions need of a streets.Link.
+type link struct {
+	from, to int32
+	// exit and queue are its indexes in the Exits of junction from and the Queues of junction to.
+	exit, queue int32
+	room        int32
+	// time is what it takes to its end, and headway the least time between two that leave.
+	time, headway sim.Duration
+	// signal is nil without lights.
+	signal *Signal
+}
+
+func bounded(seconds float64) sim.Duration { return sim.FromSeconds(min(seconds, longest)) }
+
+// New prepares the traffic of some trips, and takes over their slice. With an assignment, links take
+// the times that it gives them, and have no queues.
+func New(o Options, trips []Trip, assigned *Assignment) *Traffic {
+	net := o.Network
+	t := &Traffic{Options: o, links: make([]link, len(net.Links)), trips: trips, assigned: assigned}
+	exits, queues := make([]int32, len(net.Junctions)), make([]int32, len(net.Junctions))
+	for i := range net.Links {
+		given, l := &net.Links[i], &t.links[i]
+		*l = link{from: given.From, to: given.To, exit: exits[given.From], queue: queues[given.To], room: 1}
+		exits[l.from]++
+		queues[l.to]++
+		if assigned != nil {
+			l.time = max(bounded(assigned.Times[i]), Reaction)
+			continue
+		}
+		l.time, l.headway = max(bounded(given.FreeTime), Reaction), max(bounded(1/given.Capacity), 1)
+		// A short link must hold all that are under way at its capacity, or it would lower that.
+		underWay := math.Ceil(given.Capacity * (l.time + Reaction).Seconds())
+		l.room = int32(min(max(math.Floor(given.Length*given.Lanes/o.Spacing), underWay+1), MaxTrips))
+		if len(o.Signals) > 0 && o.Signals[i].Green < o.Signals[i].Cycle {
+			l.signal = &o.Signals[i]
+		}
+	}
+	t.router = NewRouter(net, func(i int) float64 { return t.DrivingTime(i) + t.MeanWait(i) })
+	t.orderTrips()
+	return t
+}
+
+// DrivingTime returns the seconds that a vehicle takes from the start of a link to its queue.
+func (t *Traffic) DrivingTime(link int) float64 { return t.links[link].time.Seconds() }
+
+// MeanWait returns the seconds that a lone vehicle waits at the lights of a link, on average.
+func (t *Traffic) MeanWait(link int) float64 { return fp.Unfused(t.links[link].signal.meanWait()) }
+
+// HasQueues reports whether vehicles hold each other up.
+func (t *Traffic) HasQueues() bool { return t.assigned == nil }
+
+func (t *Traffic) orderTrips() {
+	t.firstTrip = make([]int32, len(t.Network.Junctions)+2)
+	for _, trip := range t.trips {
+		t.firstTrip[trip.From+2]++
+	}
+	for j := 2; j < len(t.firstTrip); j++ {
+		t.firstTrip[j] += t.firstTrip[j-1]
+	}
+	ordered := make([]Trip, len(t.trips))
+	for _, trip := range t.trips {
+		ordered[t.firstTrip[trip.From+1]] = trip
+		t.firstTrip[trip.From+1]++
+	}
+	t.trips = ordered
+	for j := range t.Network.Junctions {
+		slices.SortStableFunc(t.tripsFrom(int32(j)), func(a, b Trip) int { return cmp.Compare(a.Depart, b.Depart) })
+	}
+}
+
+func (t *Traffic) tripsFrom(junction int32) []Trip {
+	return t.trips[t.firstTrip[junction]:t.firstTrip[junction+1]]
+}
+
+func (t *Traffic) entityOf(junction int32) sim.EntityID { return t.first + sim.EntityID(junction) }
+func (t *Traffic) junctionOf(id sim.EntityID) int32     { return int32(id - t.first) }
+
+// startOf returns the time at which an iteration starts. The first has the number 0.
+func (t *Traffic) startOf(iteration int32) sim.Time { return sim.Time(t.Period.Mul(int64(iteration))) }
+
+func (t *Traffic) isLast(iteration int32) bool { return int(iteration) == t.Iterations-1 }
+
+// Add declares the kinds, events and series, and adds the entities. The run must have its end.
+func (t *Traffic) Add(b *sim.Builder, lookahead sim.Duration) {
+	t.builder, t.end, t.lookahead = b, b.End(), lookahead
+	t.junctions = sim.DefineKind[junction](b, t.Name+".junction", "holds the queues of the roads that end there")
+	t.arrival, t.departure = defineJourneyEvent(t, "arrive", t.arrive), defineJourneyEvent(t, "depart", t.depart)
+	t.vacated = defineEvent(t, t.junctions, "room", sim.Interaction, t.takeVacancy)
+	t.wake = defineEvent(t, t.junctions, "serve", sim.State, t.takeWake)
+	t.asked = defineEvent(t, t.junctions, "ask", sim.Planned, t.takeRequest)
+	firstDeparture := defineEvent(t, t.junctions, "set_out", sim.Planned, t.setOut)
+	sim.OnStart(t.junctions, func(c *sim.Context, _ *junction) {
+		if trips := t.tripsFrom(t.junctionOf(c.Self())); len(trips) > 0 {
+			firstDeparture.ScheduleAt(c, trips[0].Depart, sim.None{})
+		}
+		if t.Iterations > 1 {
+			t.closing.ScheduleAt(c, t.startOf(1)-sim.Time(ClosingTime), sim.None{})
+		}
+	})
+	t.defineRecording()
+	for j, at := range t.Network.Junctions {
+		exits := t.router.exits[j]
+		s := junction{Queues: make([]queue, len(t.router.entries[j])+len(exits)), Exits: make([]exit, len(exits))}
+		for k, link := range exits {
+			s.Exits[k].Room = t.links[link].room
+		}
+		if id := sim.Add(t.junctions, at.At, s); j == 0 {
+			t.first = id
+		}
+	}
+	if t.Iterations > 1 {
+		t.addPlanners()
+	}
+}
+
+func defineEvent[S, P any](t *Traffic, k sim.Kind[S], name string, class sim.Priority, h func(*sim.Context, *S, P)) sim.Event[P] {
+	e := sim.DefineEvent[P](t.builder, t.Name+"."+name, class)
+	sim.Handle(k, e, h)
+	return e
+}
+
+// setOut starts the junction's next trip of the first iteration.
+func (t *Traffic) setOut(c *sim.Context, s *junction, _ sim.None) {
+	here := t.junctionOf(c.Self())
+	if j, ok := t.firstJourney(t.firstTrip[here] + s.Departed); ok {
+		t.depart(c, s, j)
+	} else {
+		t.unrouted.Add(c, 1)
+	}
+	if s.Departed++; int(s.Departed) < len(t.tripsFrom(here)) {
+		c.Again(t.tripsFrom(here)[s.Departed].Depart.Sub(c.Now()))
+	}
+}
+
+// firstJourney returns the journey of a trip in the first iteration, if any route leads there.
+func (t *Traffic) firstJourney(trip int32) (j journey, ok bool) {
+	if t.assigned == nil {
+		ok = t.router.find(t.queryOf(trip), func(route []int32, _ int64) { j = t.router.pack(route) })
+	} else if route := t.assigned.routes[t.trips[trip].Number-1]; route != nil {
+		j, ok = t.router.pack(route), true
+	}
+	j.Vehicle.Trip = uint32(trip)
+	return j, ok
+}
+
+func (t *Traffic) queryOf(index int32) query {
+	trip := &t.trips[index]
+	return query{
+		first: t.router.exits[trip.From], to: trip.To, onto: noLink,
+		salt: uint32(trip.Number) * 0x9e3779b9, depart: int64(trip.Depart) / int64(sim.Millisecond),
+	}
+}
+
+// WithoutRoute returns a trip that no route serves, among a sample of the trips.
+func (t *Traffic) WithoutRoute() (trip Trip, found bool) {
+	const sample = 200
+	for i := 0; i < len(t.trips); i += len(t.trips)/sample + 1 {
+		if _, ok := t.firstJourney(int32(i)); !ok {
+			return t.trips[i], true
+		}
+	}
+	return trip, false
+}

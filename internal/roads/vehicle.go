@@ -1,0 +1,111 @@
+package roads
+
+import (
+	"math/bits"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// vehicle is the payload of the event at which a vehicle reaches the end of a link. It carries its
+// route, and still fits into an event, so that driving allocates nothing.
+type vehicle struct {
+	// Trip holds the index of the trip, and above tripBits the iteration.
+	Trip  uint32
+	Link  int32
+	Turns turnList
+}
+
+const tripBits = 24
+
+func (v *vehicle) trip() int32      { return int32(v.Trip & (1<<tripBits - 1)) }
+func (v *vehicle) iteration() int32 { return int32(v.Trip >> tripBits) }
+
+// turnList holds the next turns of a route, from the lowest bit on. A turn is a number from 1 among
+// those that its link allows, in as few bits as those need. The number 0 ends the list.
+type turnList [3]uint64
+
+// journey is a vehicle with the further lists of a route that is too long for one.
+type journey struct {
+	Vehicle vehicle
+	Rest    []turnList
+}
+
+func turnWidth(turns []int32) int { return bits.Len(uint(len(turns))) }
+
+// pack returns the journey along a route, at its first link.
+func (r *Router) pack(route []int32) (j journey) {
+	j.Vehicle.Link = route[0]
+	var list turnList
+	lists, used := 0, 0
+	flush := func() {
+		if lists++; lists == 1 {
+			j.Vehicle.Turns = list
+		} else {
+			j.Rest = append(j.Rest, list)
+		}
+		list, used = turnList{}, 0
+	}
+	for i, link := range route[1:] {
+		turns, turn := r.next(route[i]), uint64(1)
+		for turns[turn-1] != link {
+			turn++
+		}
+		width := turnWidth(turns)
+		if used+width > 64*len(list) {
+			flush()
+		}
+		if list[used/64] |= turn << (used % 64); used%64+width > 64 {
+			list[used/64+1] = turn >> (64 - used%64)
+		}
+		used += width
+	}
+	flush()
+	return j
+}
+
+// turn takes the next turn from a journey, and returns the link that follows, or noLink.
+func (r *Router) turn(j *journey) int32 {
+	turns, t := r.next(j.Vehicle.Link), &j.Vehicle.Turns
+	width := uint(turnWidth(turns))
+	if t[0]&(1<<width-1) == 0 {
+		if len(j.Rest) == 0 {
+			return noLink
+		}
+		*t, j.Rest = j.Rest[0], j.Rest[1:]
+	}
+	turn := t[0] & (1<<width - 1)
+	*t = turnList{t[0]>>width | t[1]<<(64-width), t[1]>>width | t[2]<<(64-width), t[2] >> width}
+	return turns[turn-1]
+}
+
+// unpack appends the links of a journey to route.
+func (r *Router) unpack(route []int32, j journey) []int32 {
+	for ; j.Vehicle.Link != noLink; j.Vehicle.Link = r.turn(&j) {
+		route = append(route, j.Vehicle.Link)
+	}
+	return route
+}
+
+// journeyEvent is an event that carries a journey, in two forms.
+type journeyEvent struct {
+	short sim.Event[vehicle]
+	long  sim.Event[journey]
+}
+
+func defineJourneyEvent(t *Traffic, name string, h func(c *sim.Context, s *junction, j journey)) journeyEvent {
+	e := journeyEvent{
+		sim.DefineEvent[vehicle](t.builder, t.Name+"."+name, sim.Planned),
+		sim.DefineEvent[journey](t.builder, t.Name+"."+name+"_far", sim.Planned),
+	}
+	sim.Handle(t.junctions, e.short, func(c *sim.Context, s *junction, v vehicle) { h(c, s, journey{Vehicle: v}) })
+	sim.Handle(t.junctions, e.long, h)
+	return e
+}
+
+func (e *journeyEvent) send(c *sim.Context, to sim.EntityID, d sim.Duration, j *journey) {
+	if len(j.Rest) == 0 {
+		e.short.Send(c, to, d, j.Vehicle)
+	} else {
+		e.long.Send(c, to, d, *j)
+	}
+}

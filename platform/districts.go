@@ -1,0 +1,51 @@
+package platform
+
+import (
+	"slices"
+	"strconv"
+
+	"github.com/simnode/simnode/internal/geo/geodata"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+)
+
+// District is a polygon of a file, with its name.
+type District struct {
+	// Name is the feature's, or else its number in the file.
+	Name string
+	// Bounds holds all its corners.
+	Bounds sim.Box
+	area   geodata.Area
+}
+
+// Contains reports whether a position is in the district.
+func (d *District) Contains(at sim.Vec) bool {
+	low, high := d.Bounds.Min, d.Bounds.Max
+	return at.Y >= low.Y && at.Y <= high.Y && (at.X >= low.X && at.X <= high.X || high.X > 180) && d.area.Contains(level(at))
+}
+
+// ReadDistricts returns each polygon of the file that a setting names, and reports its problems. It
+// reports false if the setting names no file of features, as for a table.
+func (w *World) ReadDistricts(node scenario.Node) (districts []District, isFeatures bool) {
+	if !w.namesFeatures(node) {
+		return nil, false
+	}
+	file, found := w.features(node, sortOfFeature{"polygon", func(f *geodata.Feature) bool { return len(f.Polygons) > 0 }})
+	for _, f := range found {
+		union, err := geodata.Unite(w.space, []*geodata.Feature{f})
+		if !w.fileAccepted(file, err) {
+			return nil, true
+		}
+		w.warnOfFile(file, union.Warnings...)
+		var corners places
+		for _, at := range slices.Concat(slices.Concat(f.Polygons...)...) {
+			corners.extend(at)
+		}
+		d := District{f.Name, corners.extent, union.Area}
+		if d.Name == "" {
+			d.Name = strconv.Itoa(f.Number)
+		}
+		districts = append(districts, d)
+	}
+	return districts, true
+}
