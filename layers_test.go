@@ -24,7 +24,7 @@ internal/reading/asciigrid internal/reading/csvtext stats picture k8s/image inte
 internal/outdir/inputs internal/geo/crs internal/base/undo
 sim/internal/codec
 sim
-internal/reading/quantity spatial design internal/geo/netdraw internal/rules/script internal/rules/manual internal/sizing/footprint
+internal/reading/quantity spatial design internal/geo/osm internal/geo/netdraw internal/rules/script internal/rules/manual internal/sizing/footprint
 partition internal/geo/tracks internal/geo/geodata
 internal/geo/streets
 geo internal/roads

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/simnode/simnode/geo"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -51,6 +52,8 @@ type World struct {
 	groups   []string
 	messages []*MessageType
 	texts    map[Text]string
+	// streets holds the road networks whose notes have been given.
+	streets []*geo.Streets
 
 	definitions []*definition
 	// templates holds those of which there can be platforms, and byKind the same by kind.

@@ -36,11 +36,11 @@ func (f *File) Roads() (*Roads, error) {
 			others.note(feature.Problemf("remove it, or draw it as a line", "it is not a line, and is not used as a road"))
 			continue
 		}
-		way, ok := direction(feature.Properties)
+		way, ok := Direction(feature.Tag)
 		if !ok {
 			ways.note(feature.Problemf("expected yes, no or -1", "oneway is %s, so the road is open in both directions", flaw.Quote(feature.Properties["oneway"])))
 		}
-		limit, ok := speedLimit(feature.Properties["maxspeed"])
+		limit, ok := SpeedLimit(feature.Properties["maxspeed"])
 		if !ok {
 			speeds.note(feature.Problemf(`expected km/h as in 50, or "30 mph"`, "maxspeed is %s, so the road has no speed limit", flaw.Quote(feature.Properties["maxspeed"])))
 		}
@@ -66,15 +66,15 @@ type roadBuilder struct {
 
 // addLine reports whether the graph has room for the line.
 func (b *roadBuilder) addLine(line []sim.Vec, way int, limit float64) bool {
-	if way == backward {
+	if way == Backward {
 		line = slices.Clone(line)
 		slices.Reverse(line)
 	}
 	for i := 1; i < len(line); i++ {
-		if b.key(line[i-1]) == b.key(line[i]) {
+		if VertexKey(line[i-1], b.earth) == VertexKey(line[i], b.earth) {
 			continue
 		}
-		b.Spec.Edges = append(b.Spec.Edges, sim.Edge{From: b.node(line[i-1]), To: b.node(line[i]), OneWay: way != bothWays})
+		b.Spec.Edges = append(b.Spec.Edges, sim.Edge{From: b.node(line[i-1]), To: b.node(line[i]), OneWay: way != BothWays})
 		b.Limits = append(b.Limits, limit)
 		if len(b.nodes) > MaxRoadNodes {
 			return false
@@ -83,8 +83,9 @@ func (b *roadBuilder) addLine(line []sim.Vec, way int, limit float64) bool {
 	return true
 }
 
-func (b *roadBuilder) key(p sim.Vec) [2]int64 {
-	if b.earth {
+// VertexKey is equal for positions at which lines are joined.
+func VertexKey(p sim.Vec, earth bool) [2]int64 {
+	if earth {
 		const turn = 360e7
 		return [2]int64{(int64(math.Round(p.X*1e7)) + turn) % turn, int64(math.Round(p.Y * 1e7))}
 	}
@@ -93,7 +94,7 @@ func (b *roadBuilder) key(p sim.Vec) [2]int64 {
 
 // node returns the name of the node at p, which it adds if there is none.
 func (b *roadBuilder) node(p sim.Vec) string {
-	key := b.key(p)
+	key := VertexKey(p, b.earth)
 	n, ok := b.nodes[key]
 	if !ok {
 		if n = len(b.nodes); b.earth {
@@ -105,35 +106,39 @@ func (b *roadBuilder) node(p sim.Vec) string {
 	return b.Spec.Nodes[n]
 }
 
+// Tag returns a property, or "".
+func (f *Feature) Tag(key string) string { return f.Properties[key] }
+
 // The directions in which a line may be driven.
 const (
-	bothWays = iota
-	forward
-	backward
+	BothWays = iota
+	Forward
+	Backward
 )
 
-// direction also knows F, T and B, from the shapefiles of Geofabrik.
-func direction(properties map[string]string) (way int, ok bool) {
-	switch strings.ToLower(strings.TrimSpace(properties["oneway"])) {
+// Direction reads the tags that make a road one-way. It also knows F, T and B, from the shapefiles
+// of Geofabrik.
+func Direction(tag func(key string) string) (way int, ok bool) {
+	switch strings.ToLower(strings.TrimSpace(tag("oneway"))) {
 	case "yes", "true", "1", "f":
-		return forward, true
+		return Forward, true
 	case "-1", "reverse", "t":
-		return backward, true
+		return Backward, true
 	case "no", "false", "0", "b":
-		return bothWays, true
+		return BothWays, true
 	case "":
-		if j := properties["junction"]; j == "roundabout" || j == "circular" || properties["highway"] == "motorway" {
-			return forward, true
+		if j := tag("junction"); j == "roundabout" || j == "circular" || tag("highway") == "motorway" {
+			return Forward, true
 		}
-		return bothWays, true
+		return BothWays, true
 	}
-	return bothWays, false
+	return BothWays, false
 }
 
 var speedPattern = regexp.MustCompile(`^(\d{1,4}(?:\.\d+)?) ?(|km/h|kmh|kph|mph|knots|kt|m/s)$`)
 
-// speedLimit returns m/s, or 0 for no limit.
-func speedLimit(text string) (limit float64, ok bool) {
+// SpeedLimit returns m/s, or 0 for no limit.
+func SpeedLimit(text string) (limit float64, ok bool) {
 	text = strings.ToLower(strings.TrimSpace(text))
 	m := speedPattern.FindStringSubmatch(text)
 	if m == nil {

@@ -53,7 +53,7 @@ func TestRoadsJoinAcrossTheAntimeridian(t *testing.T) {
 
 func TestSpeedLimitsAreReadInTheirUnits(t *testing.T) {
 	for text, want := range map[string]float64{"90": 25, "90.0 km/h": 25, "30 mph": 13.4112, "18 knots": 9.26, "none": 0, "0": 0} {
-		if got, ok := speedLimit(text); !ok || math.Abs(got-want) > 1e-12 {
+		if got, ok := SpeedLimit(text); !ok || math.Abs(got-want) > 1e-12 {
 			t.Errorf("%q: got %v, %v", text, got, ok)
 		}
 	}

@@ -118,3 +118,6 @@ func arrange(g graph) []Point {
 	}
 	return points
 }
+
+// Arrange returns places for the nodes of a graph without positions. Edges are about 1 long.
+func Arrange(nodes int, edges []sim.Arc) []Point { return arrange(graphOf(nodes, edges)) }

@@ -1,0 +1,24 @@
+package geo
+
+import (
+	"github.com/simnode/simnode/internal/geo/streets"
+	"github.com/simnode/simnode/sim"
+)
+
+type (
+	// Streets is a road network: Junctions, the directed Links between them, a Backdrop and a Credit
+	// for Builder.DrawBase, and Notes and Warnings about the file. It must not be changed.
+	Streets = streets.Network
+	// Junction is a place where links meet or end. It has a unique Name, and a position At.
+	Junction = streets.Junction
+	// Link is a road in one direction, From one junction To the next. It has a Name, a Shape, a
+	// Length in metres, a FreeTime in seconds, Lanes, a Capacity in vehicles a second, and maybe a
+	// Signal. Next lists the links into which a vehicle may turn.
+	Link = streets.Link
+)
+
+// ReadStreets reads the roads for the profile "cars", "bicycles" or "walking" from OpenStreetMap,
+// lines as in GeoJSON, the edges of osmnx, or TNTP. Positions are in the kind of space that is given.
+func ReadStreets(file sim.File, space sim.SpaceKind, profile string) (*Streets, error) {
+	return streets.Options{Profile: profile, Earth: space == sim.Earth}.Read(file.Data, nil)
+}

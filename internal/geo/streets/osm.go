@@ -1,0 +1,201 @@
+package streets
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/geo/geodata"
+	"github.com/simnode/simnode/internal/geo/osm"
+	"github.com/simnode/simnode/sim"
+)
+
+// MaxLayer bounds the vertices in each layer of a backdrop.
+const MaxLayer = 100_000
+
+// readOSM reads the roads of an OpenStreetMap file, and their surroundings.
+func (o Options) readOSM(data []byte) (*Network, error) {
+	d, problem := geodata.ReadOSM(data, o.Earth)
+	if problem != nil {
+		return nil, problem
+	}
+	return o.build(func(b *builder) error {
+		m, vertexOf := b.meshOf(d)
+		bans := b.restrictions(d, m, vertexOf)
+		if err := b.addMesh(m); err != nil {
+			return err
+		}
+		b.Credit, b.bans = osm.Credit, map[int32][]ban{}
+		for _, ban := range bans {
+			via := m.vertices[ban.via].junction - 1
+			b.bans[via] = append(b.bans[via], ban)
+		}
+		if err := b.finish(true); err != nil {
+			return err
+		}
+		b.addBackdrop(d)
+		return nil
+	})
+}
+
+// meshOf returns the roads, and for each node its vertex plus 1.
+func (b *builder) meshOf(d *osm.Data) (m *mesh, vertexOf []int32) {
+	m, vertexOf = &mesh{}, make([]int32, len(d.Nodes))
+	vertexAt := func(node int64) int32 {
+		if n := &d.Nodes[node]; vertexOf[node] == 0 {
+			m.vertices = append(m.vertices, vertex{at: d.At(node), id: n.ID, signal: signalOf(n.Tag)})
+			vertexOf[node] = int32(len(m.vertices))
+		}
+		return vertexOf[node] - 1
+	}
+	passable := func(node int64) bool {
+		barrier := d.Nodes[node].Tag("barrier")
+		return barrier == "" || allowed(d.Nodes[node].Tag, b.Profile, "", b.Profile != Cars || barrier != "bollard" && barrier != "block")
+	}
+	closed, cut := 0, 0
+	for _, w := range d.Ways {
+		if w.Tag("highway") == "" {
+			continue
+		}
+		lanes := b.lanesOf(func(key string) string {
+			if key == "capacity" { // Mappers count parking spaces with it.
+				return ""
+			}
+			return w.Tag(key)
+		})
+		if lanes == [2]lane{} {
+			closed++
+			continue
+		} else if slices.Contains(w.Nodes, -1) {
+			cut++
+		}
+		m.roads = append(m.roads, road{w.ID, lanes})
+		for i := 1; i < len(w.Nodes) && len(m.steps) <= 2*MaxVertices; i++ {
+			if from, to := w.Nodes[i-1], w.Nodes[i]; from >= 0 && to >= 0 && passable(from) && passable(to) {
+				m.addStep(vertexAt(from), vertexAt(to))
+			}
+		}
+	}
+	b.notef("%d of %d highways are open to %s; %d of those are cut off where the file lacks nodes", len(m.roads), len(m.roads)+closed, b.Profile, cut)
+	return m, vertexOf
+}
+
+// restrictions returns the turn restrictions that bind the profile, and pins their vertices.
+func (b *builder) restrictions(d *osm.Data, m *mesh, vertexOf []int32) (bans []ban) {
+	const mostMembers = 16
+	modes := accessKeys(b.Profile)
+	var viaWay, timed, elsewhere int
+	for _, r := range d.Relations {
+		kind := first(r.Tag, "restriction:"+modes[0], "restriction:"+modes[1], "restriction")
+		exempt := slices.ContainsFunc(strings.Split(r.Tag("except"), ";"), func(mode string) bool { return slices.Contains(modes, strings.TrimSpace(mode)) })
+		if b.Profile == Walking || !strings.HasPrefix(r.Tag("type"), "restriction") || exempt || kind == "" && r.Tag("restriction:conditional") == "" {
+			continue
+		}
+		ban, alongWay := ban{via: -1, only: strings.HasPrefix(kind, "only_")}, false
+		for _, member := range r.Members[:min(len(r.Members), mostMembers)] {
+			switch member.Role + ":" + string(member.Type) {
+			case "from:w":
+				ban.from = append(ban.from, member.ID)
+			case "to:w":
+				ban.to = append(ban.to, member.ID)
+			case "via:w":
+				alongWay = true
+			case "via:n":
+				if node := osm.Find(d.Nodes, member.ID); node >= 0 {
+					ban.via = vertexOf[node] - 1
+				}
+			}
+		}
+		meets := func(ways []int64) bool {
+			exits := m.vertices[ban.via].exits
+			return len(exits) <= mostMembers && slices.ContainsFunc(exits, func(s int32) bool { return slices.Contains(ways, m.roads[m.steps[s].road].id) })
+		}
+		switch {
+		case !ban.only && !strings.HasPrefix(kind, "no_") || strings.HasSuffix(kind, "_on_red"):
+			timed++
+		case alongWay:
+			viaWay++
+		case ban.via < 0 || !meets(ban.from) || !meets(ban.to):
+			elsewhere++
+		default:
+			m.vertices[ban.via].pinned, bans = true, append(bans, ban)
+		}
+	}
+	if all := len(bans) + viaWay + timed + elsewhere; all > 0 {
+		b.notef("%d of %d turn restrictions are used; not used are %d via a way, %d with a condition, and %d whose roads are closed or missing", len(bans), all, viaWay, timed, elsewhere)
+	}
+	return bans
+}
+
+// layerOf returns the layer of the backdrop that shows an area or else a line, or "".
+func layerOf(tag tags, area bool) string {
+	is := func(key string, values ...string) bool { return slices.Contains(values, tag(key)) }
+	switch {
+	case is("tunnel", "yes", "culvert") || is("location", "underground"):
+	case is("railway", "rail", "light_rail", "narrow_gauge", "subway", "tram") && !area:
+		return "railways"
+	case is("waterway", "river", "canal") && !area:
+		return "water"
+	case !area:
+	case is("natural", "water") || is("waterway", "riverbank", "dock") || is("landuse", "reservoir", "basin"):
+		return "water"
+	case is("leisure", "park", "garden") || is("natural", "wood") || is("landuse", "forest", "grass", "meadow", "cemetery", "recreation_ground"):
+		return "parks"
+	case !is("building", "", "no"):
+		return "buildings"
+	}
+	return ""
+}
+
+func (b *builder) addBackdrop(d *osm.Data) {
+	layers := map[string][]sim.Figure{}
+	add := func(tag tags, geometry func() osm.Geometry) {
+		lines, areas := layerOf(tag, false), layerOf(tag, true)
+		if lines == "" && areas == "" {
+			return
+		}
+		g := geometry()
+		for _, line := range g.Lines {
+			layers[lines] = append(layers[lines], sim.Figure{Shape: sim.LineFigure, Layer: lines, Points: line})
+		}
+		for _, p := range g.Polygons {
+			layers[areas] = append(layers[areas], sim.Figure{Shape: sim.AreaFigure, Layer: areas, Points: p[0], Holes: p[1:]})
+		}
+	}
+	add(osm.Object{Tags: []string{"natural", "water"}}.Tag, func() osm.Geometry { return osm.Geometry{Polygons: d.Sea()} })
+	for _, w := range d.Ways {
+		add(w.Tag, func() osm.Geometry { return d.WayGeometry(&w) })
+	}
+	for _, r := range d.Relations {
+		if r.IsArea() {
+			add(r.Tag, func() osm.Geometry { return d.RelationGeometry(&r) })
+		}
+	}
+	for _, name := range []string{"parks", "water", "buildings", "railways"} {
+		kept := largest(layers[name])
+		if b.Backdrop = append(b.Backdrop, kept...); len(kept) < len(layers[name]) {
+			b.notef("the map shows the largest %d of %d figures in the layer %s", len(kept), len(layers[name]), name)
+		}
+	}
+}
+
+// largest returns as many of the largest figures as fit into a layer.
+func largest(figures []sim.Figure) (kept []sim.Figure) {
+	order, sizes, room := make([]int, len(figures)), make([]float64, len(figures)), MaxLayer
+	for i, f := range figures {
+		box := osm.BoxOf(f.Points)
+		order[i], sizes[i] = i, fp.Norm(box.Max.X-box.Min.X, box.Max.Y-box.Min.Y)
+	}
+	slices.SortFunc(order, func(a, b int) int { return cmp.Or(cmp.Compare(sizes[b], sizes[a]), a-b) })
+	for _, i := range order {
+		f := figures[i]
+		for most := MaxLayer / 2; f.Weight() > MaxLayer/2 && most > 3; most /= 2 {
+			f = f.Thinned(most)
+		}
+		if f.Weight() <= room {
+			kept, room = append(kept, f), room-f.Weight()
+		}
+	}
+	return kept
+}

@@ -1,0 +1,92 @@
+package streets
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/geo/geodata"
+	"github.com/simnode/simnode/internal/reading/flaw"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/spatial"
+	"github.com/simnode/simnode/textfile"
+)
+
+const (
+	// MaxText is the size in bytes of the largest table or TNTP file, also when unpacked.
+	MaxText = 256 << 20
+	// MaxVertices bounds the vertices of all roads together.
+	MaxVertices = 10_000_000
+	// MaxTurns bounds the pairs of links that meet at a junction.
+	MaxTurns = 50_000_000
+
+	cutHelp = "cut the file to the area of the scenario"
+)
+
+// Options say for whom roads are read. All errors of this package are of type *geodata.Problem.
+type Options struct {
+	// Profile is Cars, Bicycles or Walking.
+	Profile string
+	// Earth is set for a run on the earth, rather than on a plane.
+	Earth bool
+}
+
+// builder holds a network while it is made.
+type builder struct {
+	Options
+	Network
+	space *spatial.Space
+	// doubted lists the keys of which a value has got a warning.
+	doubted []string
+	// bans holds the restrictions by their junction, and ways the first and last way of each link.
+	bans map[int32][]ban
+	ways [][2]int64
+}
+
+// build returns the network that read makes.
+func (o Options) build(read func(b *builder) error) (*Network, error) {
+	if !slices.Contains([]string{Cars, Bicycles, Walking}, o.Profile) {
+		return nil, problemf(0, "expected cars, bicycles or walking", "there is no profile %s", flaw.Quote(o.Profile))
+	}
+	spec := sim.Space{Kind: sim.Plane, Dims: 2, Bounds: sim.Box{Max: sim.Vec{X: 1, Y: 1}}}
+	if o.Earth {
+		spec.Kind, spec.Dims = sim.Earth, 3
+	}
+	space, err := spatial.New(spec)
+	if err != nil {
+		return nil, problemf(0, "", "%v", err)
+	}
+	b := &builder{Options: o, space: space}
+	if err := read(b); err != nil {
+		return nil, err
+	}
+	return new(b.Network), nil
+}
+
+func problemf(line int, help, format string, args ...any) *geodata.Problem {
+	return &geodata.Problem{Line: line, Text: fmt.Sprintf(format, args...), Help: help}
+}
+
+func (b *builder) notef(format string, args ...any) {
+	b.Notes = append(b.Notes, fmt.Sprintf(format, args...))
+}
+
+// length returns the metres along a line, without regard to altitude.
+func (b *builder) length(line ...sim.Vec) (metres float64) {
+	for i := 1; i < len(line); i++ {
+		metres += fp.Unfused(b.space.Distance(sim.Vec{X: line[i-1].X, Y: line[i-1].Y}, sim.Vec{X: line[i].X, Y: line[i].Y}))
+	}
+	return metres
+}
+
+// decode unpacks a file and converts it to UTF-8.
+func decode(data []byte) (string, error) {
+	data, err := textfile.Gunzip(data, MaxText)
+	if err == nil {
+		data, err = textfile.Decode(data)
+	}
+	if err != nil {
+		return "", problemf(0, "", "%v", err)
+	}
+	return string(data), nil
+}
