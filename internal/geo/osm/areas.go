@@ -30,13 +30,13 @@ func (r *Relation) IsArea() bool {
 
 // WayGeometry returns a closed way as an area, unless its tags make it a line, as on a roundabout.
 func (d *Data) WayGeometry(w *Way) Geometry {
-	g := Geometry{Cut: slices.Contains(w.Nodes, -1)}
+	g := Geometry{Cut: w.Cut()}
 	linear := w.Tag("highway") != "" || w.Tag("natural") == "coastline" || w.Tag("railway") != "" && w.Tag("gauge") != ""
 	if area := w.Tag("area"); closed(w.Nodes) && area != "no" && (area == "yes" || !linear) {
 		g.Polygons = nest(d.rings([][]int64{w.Nodes}), nil)
 		return g
 	}
-	for _, run := range Runs(w.Nodes) {
+	for _, run := range runs(w.Nodes) {
 		g.Lines = append(g.Lines, d.line(run))
 	}
 	return g
@@ -50,7 +50,7 @@ func (d *Data) RelationGeometry(r *Relation) (g Geometry) {
 			g.Cut = true
 		} else if m.Type == 'w' {
 			nodes := d.Ways[w].Nodes
-			if g.Cut = g.Cut || slices.Contains(nodes, -1); m.Role == "inner" {
+			if g.Cut = g.Cut || d.Ways[w].Cut(); m.Role == "inner" {
 				inner = append(inner, nodes)
 			} else {
 				outer = append(outer, nodes)
@@ -61,19 +61,19 @@ func (d *Data) RelationGeometry(r *Relation) (g Geometry) {
 	return g
 }
 
-// Runs returns the parts of a way between its missing nodes that are long enough to be lines.
-func Runs(nodes []int64) (runs [][]int64) {
+// runs returns the parts of a way between its missing nodes that are long enough to be lines.
+func runs(nodes []int64) (parts [][]int64) {
 	for len(nodes) > 0 {
-		end := slices.Index(nodes, -1)
+		end := slices.IndexFunc(nodes, missing)
 		if end < 0 {
 			end = len(nodes)
 		}
 		if end > 1 {
-			runs = append(runs, nodes[:end])
+			parts = append(parts, nodes[:end])
 		}
 		nodes = nodes[min(end+1, len(nodes)):]
 	}
-	return runs
+	return parts
 }
 
 func closed(nodes []int64) bool { return len(nodes) > 3 && nodes[0] == nodes[len(nodes)-1] }

@@ -75,10 +75,15 @@ type Node struct {
 // Way is a line.
 type Way struct {
 	Object
-	// Nodes holds indexes in Data.Nodes, or -1 for a node that the file lacks. It holds IDs until
-	// the whole file has been read.
+	// Nodes holds indexes in Data.Nodes, or a negative number of its own for each node that the file
+	// lacks. It holds IDs until the whole file has been read.
 	Nodes []int64
 }
+
+// Cut reports whether the file lacks a node of the way.
+func (w *Way) Cut() bool { return slices.ContainsFunc(w.Nodes, missing) }
+
+func missing(node int64) bool { return node < 0 }
 
 // Relation is a list of other objects.
 type Relation struct {
@@ -185,9 +190,13 @@ func (r *reader) addNode(n Node) {
 // link sorts the objects, and finds the nodes of the ways.
 func (r *reader) link() {
 	r.Nodes, r.Ways, r.Relations = current(r.Nodes), current(r.Ways), current(r.Relations)
+	lacking := map[int64]int64{}
 	for _, w := range r.Ways {
 		for i, id := range w.Nodes {
-			w.Nodes[i] = Find(r.Nodes, id)
+			if w.Nodes[i] = Find(r.Nodes, id); w.Nodes[i] < 0 {
+				w.Nodes[i] = cmp.Or(lacking[id], -1-int64(len(lacking)))
+				lacking[id] = w.Nodes[i]
+			}
 		}
 	}
 	if b := r.Bounds; !(-180 <= b.Min.X && b.Min.X < b.Max.X && b.Max.X <= 180 && -90 <= b.Min.Y && b.Min.Y < b.Max.Y && b.Max.Y <= 90) {

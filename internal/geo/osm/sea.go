@@ -14,7 +14,7 @@ func (d *Data) Sea() []Polygon {
 	var ways [][]int64
 	for _, w := range d.Ways {
 		if w.Tag("natural") == "coastline" {
-			ways = append(ways, Runs(w.Nodes)...)
+			ways = append(ways, runs(w.Nodes)...)
 		}
 	}
 	var shores, islands [][]sim.Vec

@@ -67,7 +67,7 @@ func (b *builder) meshOf(d *osm.Data) (m *mesh, vertexOf []int32) {
 		if lanes == [2]lane{} {
 			closed++
 			continue
-		} else if slices.Contains(w.Nodes, -1) {
+		} else if w.Cut() {
 			cut++
 		}
 		m.roads = append(m.roads, road{w.ID, lanes})
