@@ -21,7 +21,7 @@ internal/base/tier internal/base/atomicfile internal/base/bytesize internal/base
 internal/base/units internal/reading/flaw internal/base/cutoff internal/base/annex
 usage limits watchdog hugepages prefetch textfile fp stored web internal/base/version internal/base/stopwatch internal/base/cputime
 internal/reading/asciigrid internal/reading/csvtext stats picture k8s/image internal/outdir/asrun
-internal/outdir/inputs internal/geo/crs internal/base/undo
+internal/outdir/inputs internal/geo/crs internal/geo/sidefiles internal/base/undo
 sim/internal/codec
 sim
 internal/reading/quantity spatial design internal/geo/osm internal/geo/netdraw internal/rules/script internal/rules/manual internal/sizing/footprint
@@ -100,7 +100,7 @@ func TestArrowsPointUpwards(t *testing.T) {
 // forUsers lists the packages that users are meant to import, as CONTRIBUTING.md does. An entry
 // that ends in /... includes the packages below it.
 const forUsers = `
-sim spatial fp picture textfile simtest
+sim spatial geo fp picture textfile simtest
 platform
 cli cli/light models/... scenarios
 scenario session sweep design replicate stats summary record usage

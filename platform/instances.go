@@ -124,6 +124,10 @@ func (w *World) place(b *batch) {
 	if node := b.node.Get("name"); node.Written() {
 		b.public.Name = uint32(w.handle(node, script.Text))
 	}
+	if w.namesFeatures(b.node.Get("at")) {
+		w.placeFromPoints(b, n)
+		return
+	}
 	b.positions = make([]sim.Vec, n)
 	w.locate(b)
 }

@@ -80,8 +80,8 @@ func rowType(columns []column) reflect.Type {
 // readTable makes a platform of each row of a table.
 func (w *World) readTable(b *batch) {
 	b.exclude("table", "name", "count")
-	if node := b.node.Get("table"); w.namesFeatures(node) {
-		node.Errorf("export the layer as CSV with its coordinates, as with ogr2ogr -f CSV -lco GEOMETRY=AS_XY, and name the columns "+
+	if node := b.node.Get("table"); w.namesFeatures(node) && !w.hasExtension(node, ".zip") {
+		node.Errorf("for a platform at each point, write at in place of table; or export the layer as CSV with its coordinates, as with ogr2ogr -f CSV -lco GEOMETRY=AS_XY, and name the columns "+
 			w.axisNames()[0]+" and "+w.axisNames()[1], "a table of platforms is a CSV or Parquet file")
 		return
 	}

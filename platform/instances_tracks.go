@@ -45,7 +45,7 @@ func (w *World) readTracks(b *batch) {
 		MaxSpeed: w.trackLimit(b.node.Get("max_speed"), defaultMaxSpeed, "m/s"),
 		MaxGap:   sim.FromSeconds(w.trackLimit(b.node.Get("max_gap"), defaultMaxGap, "s"))}}
 	var file trackFile
-	if w.namesFeatures(node) {
+	if w.namesFeatures(node) && !w.hasExtension(node, ".zip") {
 		file = w.tracksOfGPX(b)
 	} else {
 		file = w.tracksOfTable(b, shared)

@@ -15,7 +15,7 @@ func keyNames(keys []key) []string {
 
 // libraryKeys are the sections that an included file may have.
 func libraryKeys() []key {
-	const fromFile = "a GeoJSON or GPX file, alone or as {file: ..., feature: ...}"
+	const fromFile = "a GeoJSON, GPX, Shapefile or OpenStreetMap file, alone or as {file: ..., feature: NAME, where: {PROPERTY: VALUE}}"
 	return []key{
 		{"include", "YAML files, relative to this one, with any of the sections from include to templates", oneOrMore()},
 		{"sides", "the names of the sides, or for each the sides that it regards as friendly, neutral, hostile or unknown; " +
@@ -24,7 +24,7 @@ func libraryKeys() []key {
 		{"messages", "the types of messages, each with the types of its fields: number, bool, position, time, platform, text, side, " +
 			"relation, group, template, area, route, a dimension such as length, or a unit", mappingOf(mappingOf(single()))},
 		{"places", "positions by name: {x: ..., y: ..., z: ...}, [x, y], or on the earth {lat: ..., lon: ..., alt: ...}; or " + fromFile,
-			mappingOf(positionShape("file", "feature"))},
+			mappingOf(pointsShape())},
 		{"areas", "areas by name: {centre: ..., radius: ...}, {west: ..., east: ..., south: ..., north: ...}, a list of corners, or " + fromFile, mappingOf(anyShape())},
 		{"routes", "routes by name: a list of positions, or " + fromFile, mappingOf(anyShape())},
 		{"services", "services by name: each says what it is with \"is\", and has its settings", nil},
@@ -87,7 +87,8 @@ func entryKeys() []key {
 		{"template", "what the platforms are made of; required", single()},
 		{"name", "the name of a single platform, by which scripts refer to it", single()},
 		{"count", "how many there are; 1 by default", single()},
-		{"at", "where they start: a position, a place, or an expression that is computed for each", positionShape()},
+		{"at", "where they start: a position, a place, or an expression that is computed for each; or a file as under places, " +
+			"at each of whose points count of them start", pointsShape()},
 		{"in", "an area, or its name, in which each starts at a random position", anyShape()},
 		{"table", "a CSV or Parquet file with a row for each platform; its columns are coordinates, name, side, group, status, " +
 			"strength, signature and variables", single()},

@@ -14,8 +14,9 @@ import (
 
 // places holds the areas and routes of a scenario.
 type places struct {
-	areas  []*area
-	routes []*route
+	placedFiles []placedFile
+	areas       []*area
+	routes      []*route
 	// extent holds every position that the scenario has, if known is set.
 	extent sim.Box
 	known  bool

@@ -44,6 +44,13 @@ func positionShape(otherKeys ...string) object {
 		"additionalProperties": false, "properties": sameFor(single(), append(otherKeys, "x", "y", "z", "lat", "lon", "alt")...)}
 }
 
+// pointsShape is a position, or the points of a file.
+func pointsShape() object {
+	shape := positionShape("file", "feature")
+	shape["properties"].(object)["where"] = mappingOf(oneOrMore())
+	return shape
+}
+
 func sidesShape() object {
 	return object{"type": []string{"string", "array", "object", "null"}, "items": single(),
 		"additionalProperties": only(sameFor(oneOrMore(), relationNames()...))}

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/geo/sidefiles"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/textfile"
 )
@@ -17,7 +18,26 @@ import (
 // parsed once for each type T, so the result must not be changed. Its name is relative to the YAML
 // file that holds v.
 func ReadFile[T any](v Node, parse func(data []byte) (T, error)) (result T, ok bool) {
+	return readAs(v, false, parse)
+}
+
+// ReadGeographic is ReadFile, except that a Shapefile comes as a zip archive with its side files.
+func ReadGeographic[T any](v Node, parse func(data []byte) (T, error)) (result T, ok bool) {
+	return readAs(v, v.IsText() && sidefiles.Kind(v.Text()) == sidefiles.Shapefile, parse)
+}
+
+func readAs[T any](v Node, withSideFiles bool, parse func(data []byte) (T, error)) (result T, ok bool) {
 	f := v.read(reflect.TypeFor[T](), maxTable, func(name string, data []byte, f *parsedFile) bool {
+		if withSideFiles {
+			var failed *fault
+			v.doc.files.mu.Lock()
+			data, failed = packSideFiles(v.doc.files.source, name, data)
+			v.doc.files.mu.Unlock()
+			if f.sum = sha256.Sum256(data); failed != nil {
+				v.Errorf(failed.Help, "%s", failed.Text)
+				return false
+			}
+		}
 		value, err := parse(data)
 		if f.value = value; err != nil {
 			v.Errorf("", "%s: %s", v.doc.files.shown(name), shorten(err.Error()))

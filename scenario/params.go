@@ -176,7 +176,9 @@ func (l *loader) bindFile(f *field, path string, n *node, to reflect.Value) {
 	if n.Text == "" && f.hasDefault && f.defaultText == "" {
 		return // The empty default means that there is no file.
 	}
-	if data, ok := l.readNamed(path, n, maxFile, tooLargeFile(maxFile)); ok {
+	if f.tag.Get("geo") == "yes" {
+		l.bindGeographic(path, n, to)
+	} else if data, ok := l.readNamed(path, n, maxFile, tooLargeFile(maxFile)); ok {
 		to.Set(reflect.ValueOf(sim.File{Name: n.Text, Data: data}))
 	}
 }

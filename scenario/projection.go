@@ -1,28 +1,72 @@
 package scenario
 
 import (
+	"cmp"
+	"reflect"
+
+	"github.com/simnode/simnode/internal/base/bytesize"
 	"github.com/simnode/simnode/internal/geo/crs"
+	"github.com/simnode/simnode/internal/geo/sidefiles"
 	"github.com/simnode/simnode/internal/reading/asciigrid"
 	"github.com/simnode/simnode/internal/reading/flaw"
 	"github.com/simnode/simnode/sim"
 )
 
 // Projection returns the content of the .prj file beside the file that v names, or nil. The content
-// is no part of Scenario.Hash, so it may decide warnings but no result.
+// is no part of Scenario.Hash, so a caller whose results it decides must pass it to DependsOn.
 func (v Node) Projection() []byte {
 	if !v.IsText() {
 		return nil
 	}
-	name := v.fileName()
-	v.doc.files.mu.Lock()
-	defer v.doc.files.mu.Unlock()
-	return readProjection(v.doc.files.source, name)
+	type projection struct{}
+	key, files := parsedKey{v.fileName(), reflect.TypeFor[projection]()}, v.doc.files
+	files.mu.Lock()
+	defer files.mu.Unlock()
+	if files.parsed[key] == nil { // A later setup must see the same content.
+		files.parsed[key] = &parsedFile{value: readProjection(files.source, key.name)}
+	}
+	return files.parsed[key].value.([]byte)
+}
+
+// packSideFiles returns a file together with its side files, if it has any.
+func packSideFiles(files source, name string, data []byte) (packed []byte, failed *fault) {
+	packed = sidefiles.Pack(name, data, func(side string) []byte {
+		file, missing := withoutKeeping(files).open(side)
+		if missing != nil {
+			return nil
+		}
+		defer file.Close()
+		if sizeOf(file) > sidefiles.MaxFile {
+			failed = tooLargeGeographic(side)
+			return nil
+		}
+		content, f := readFile(files, side, sidefiles.MaxFile)
+		failed = cmp.Or(failed, f)
+		return content
+	})
+	return packed, failed
+}
+
+func tooLargeGeographic(name string) *fault {
+	return faultf("cut it to the area of the scenario", "%s is larger than %s", quote(name), bytesize.MiB(sidefiles.MaxFile))
+}
+
+// bindGeographic reads a file parameter that has the tag geo.
+func (l *loader) bindGeographic(path string, n *node, to reflect.Value) {
+	data, ok := l.readNamed(path, n, sidefiles.MaxFile, tooLargeGeographic(n.Text))
+	if !ok {
+		return
+	}
+	data, failed := packSideFiles(l.files, n.Text, data)
+	if failed != nil {
+		l.add(n.At, path, failed)
+	}
+	to.Set(reflect.ValueOf(sim.File{Name: n.Text, Data: data}))
 }
 
 func readProjection(files source, grid string) []byte {
-	const maxProjection = 1 << 16
 	for _, name := range crs.Beside(grid) {
-		if data, f := readFile(files, name, maxProjection); f == nil {
+		if data, f := readFile(files, name, crs.MaxDescription); f == nil {
 			return data
 		}
 	}
@@ -33,7 +77,7 @@ func readProjection(files source, grid string) []byte {
 // sim.ReadRaster takes them for. A model with sections knows its space, and checks its own grids.
 func (l *loader) rasterWarnings() (warnings []Problem) {
 	for _, f := range l.fields {
-		if f.kind != fileField || l.hasSections {
+		if f.kind != fileField || l.hasSections || f.tag.Get("geo") == "yes" {
 			continue
 		}
 		file, path := l.valueOf(f).Interface().(sim.File), join("params", f.name)

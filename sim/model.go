@@ -50,6 +50,7 @@ type Model struct {
 //	unless:"a"         conditions under which, if all hold, this one is not used
 //	time:"point"       the Duration is a point in time; "of-day" if it counts from midnight
 //	step:"1 h"         the rows of the table are consecutive time steps of this length
+//	geo:"yes"          the File is read by package geo, and comes with its side files, such as .prj
 //	doc:"..."          what it means
 //
 // Field types: bool, string, integers, float64, Duration (always with a unit), File, Table fields

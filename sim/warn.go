@@ -27,3 +27,9 @@ func (e *NameError) Unwrap() error { return &e.ParamError }
 func UnknownName(path string, row int, name string, known []string, format string, args ...any) error {
 	return &NameError{ParamError{path, row, fmt.Sprintf(format, args...)}, name, known}
 }
+
+// Warnf tells the user of something that setup has found in its input, such as a flaw in a file.
+func (b *Builder) Warnf(format string, args ...any) {
+	b.mustBeInSetup("Warnf")
+	b.warn(format, args...)
+}

@@ -18,6 +18,8 @@ const MaxStretch = 0.01
 type Conversion struct {
 	// Warning is what the user must be told of the conversion, or nil.
 	Warning *flaw.Flaw
+	// Note describes a conversion that needs no warning, or is "".
+	Note string
 	// Plane names the system of the resulting metres. It is "" on the earth, and if not known.
 	Plane string
 	steps chain
@@ -90,7 +92,7 @@ func (s System) IntoAs(format Format, earth bool, x, y float64) (*Conversion, *f
 	case s.geodesy == nil:
 		return &Conversion{Warning: s.AsMetres(x, y, format)}, nil
 	}
-	toEarth, doubt := s.toEarth(x, y)
+	toEarth, accuracy := s.toEarth(x, y)
 	lon, lat := toEarth.forward(x, y)
 	if !earth && s.Kind != Degrees && !s.webMercator {
 		c := &Conversion{Plane: name, toEarth: toEarth, x: x, y: y}
@@ -107,11 +109,7 @@ func (s System) IntoAs(format Format, earth bool, x, y float64) (*Conversion, *f
 		return nil, flaw.New("is that the system of the file?", "the position %.10g, %.10g is beyond the range of the system %s", x, y, name)
 	}
 	if earth {
-		c := &Conversion{steps: toEarth}
-		if doubt != "" {
-			c.Warning = flaw.New("for better, "+help+", with PROJ's grids or a shift of your own", "the datum of the system %s %s", name, doubt)
-		}
-		return c, nil
+		return s.onEarth(toEarth, accuracy, help), nil
 	}
 	code, zone := utmZone(lon, lat)
 	utm := Coded(code).geodesy.fromDegrees
@@ -123,24 +121,39 @@ func (s System) IntoAs(format Format, earth bool, x, y float64) (*Conversion, *f
 	} else if s.Kind != Degrees {
 		from = "a map that stretches lengths here"
 	}
-	c.Warning = flaw.New("give other positions in those metres", "the coordinates are converted from %s (%s) to metres of %s, in which the middle of the file is %.0f, %.0f", from, name, c.Plane, c.x, c.y)
+	c.Warning = flaw.New("give other positions in those metres, or set space: {kind: earth}",
+		"the coordinates are converted from %s (%s) to metres of %s, in which the middle of the file is %.0f, %.0f", from, name, c.Plane, c.x, c.y)
 	return c, nil
+}
+
+func (s System) onEarth(steps chain, accuracy float64, help string) *Conversion {
+	const tolerated, unknown = 10, 999
+	c, name := &Conversion{steps: steps}, flaw.Quote(s.Name)
+	c.Note = fmt.Sprintf("converted from %s to WGS 84", name)
+	switch help = "for better, " + help + ", with PROJ's grids or a shift of your own"; {
+	case accuracy >= unknown:
+		c.Warning = flaw.New(help, "no accurate shift is known for the datum of the system %s, so positions may be off by hundreds of metres", name)
+	case accuracy > tolerated:
+		c.Warning = flaw.New(help, "the datum of the system %s is shifted to WGS 84 with an accuracy of %g m", name, accuracy)
+	case accuracy > 0:
+		c.Note += fmt.Sprintf(", with an accuracy of %g m for the datum", accuracy)
+	}
+	return c
 }
 
 func (s System) scaled() *flaw.Flaw {
 	return flaw.New("give other positions in metres", "the coordinates are in feet or a like unit (%s), and are multiplied by %.9g to give metres", flaw.Quote(s.Name), s.unit)
 }
 
-// toEarth returns the way to WGS 84 by the best shift for a position, and any doubt about it.
-func (s System) toEarth(x, y float64) (c chain, doubt string) {
-	const tolerated = 10 // metres
+// toEarth returns the way to WGS 84 by the best shift for a position, and its accuracy in metres.
+func (s System) toEarth(x, y float64) (c chain, accuracy float64) {
 	g := s.geodesy
 	c = chain{g.fromDegrees.reversed()}
 	if s.WGS84 || len(g.shifts) == 0 && g.isModern() {
-		return c, ""
+		return c, 0
 	}
 	if len(g.shifts) == 0 {
-		return c, "is not known and is taken for WGS 84, so positions may be off by hundreds of metres"
+		return c, math.Inf(1)
 	}
 	lon, lat := c.forward(x, y)
 	best, least := g.shifts[0], math.Inf(1)
@@ -150,13 +163,10 @@ func (s System) toEarth(x, y float64) (c chain, doubt string) {
 			best, least = h, outside
 		}
 	}
-	if best.accuracy > tolerated {
-		doubt = fmt.Sprintf("is shifted to WGS 84 with an accuracy of %g m", best.accuracy)
-	}
 	if best.helmert != (helmert{}) {
 		c = append(c, best.between(g.ellipsoid, wgs84()))
 	}
-	return c, doubt
+	return c, best.accuracy
 }
 
 // utmZone returns the EPSG code and the name of the regular zone of a position.

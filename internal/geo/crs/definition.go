@@ -15,7 +15,7 @@ import (
 
 // Definition describes a system by its parts.
 type Definition struct {
-	// Datum is a name, or the EPSG code of a datum or of a system of degrees on the datum.
+	// Datum is a name, the EPSG code of a system of degrees, or a code such as "datum 6326".
 	Datum string
 	// SemiMajor is in metres. If it is 0, the ellipsoid and the meridian are those of Datum.
 	SemiMajor float64

@@ -1,21 +1,24 @@
-// Package geodata reads geographic files as people save them: features from GeoJSON and GPX, the
-// road graph of their lines, and terrain from an ESRI ASCII grid.
+// Package geodata reads geographic files as people save them: features from GeoJSON, GPX and
+// Shapefiles, the road graph of their lines, and terrain.
 //
 // A position is a sim.Vec in the space of the run: longitude, latitude and altitude on the earth,
-// and metres otherwise. Nothing is projected. What the functions return does not change afterwards,
-// so handlers can share it.
+// and metres otherwise. Package crs converts what a file has. What the functions return does not
+// change afterwards, so handlers can share it.
 package geodata
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/simnode/simnode/internal/base/bytesize"
 	"github.com/simnode/simnode/internal/geo/crs"
+	"github.com/simnode/simnode/internal/geo/sidefiles"
 	"github.com/simnode/simnode/internal/reading/flaw"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/textfile"
@@ -59,22 +62,24 @@ func appendFlaw(list []*Problem, f *flaw.Flaw) []*Problem {
 	return append(list, &Problem{0, f.Text, f.Help})
 }
 
-// File is the content of a GeoJSON or GPX file.
+// File is the content of a file of features.
 type File struct {
 	// Features are in the order of the file. Each has a point, a line or a polygon.
 	Features []Feature
 	Warnings []*Problem
-	earth    bool
-	// system is the one that a GeoJSON file names.
+	// Conversion has brought the positions into the space of the run.
+	Conversion *crs.Conversion
+	earth      bool
+	// system is the one that the file names.
 	system                   crs.System
 	empty, slivers, longLegs tally
 }
 
-// Feature is a GeoJSON feature, or a waypoint, route or track of GPX.
+// Feature is a GeoJSON feature, a shape, or a waypoint, route or track of GPX.
 type Feature struct {
 	// Number counts the features of the file from 1.
 	Number int
-	// Line is where the feature begins in the file.
+	// Line is where the feature begins in the file, or 0 if the file is no text.
 	Line int
 	Name string
 	// Properties has its keys in lower case. Values that are not text are in JSON.
@@ -108,13 +113,24 @@ func (f *Feature) Problemf(help, format string, args ...any) *Problem {
 	return problemf(f.Line, help, "%v: %s", f, fmt.Sprintf(format, args...))
 }
 
-// positions iterates over all positions of the feature.
-func (f *Feature) positions(yield func(sim.Vec) bool) {
+// Has reports whether a property has one of some values or, if none are given, any value.
+func (f *Feature) Has(key string, values ...string) bool {
+	value := f.Properties[strings.ToLower(key)]
+	return value != "" && (len(values) == 0 || slices.Contains(values, value))
+}
+
+// lists returns the points, lines and rings of the feature.
+func (f *Feature) lists() [][]sim.Vec {
 	lists := append([][]sim.Vec{f.Points}, f.Lines...)
 	for _, p := range f.Polygons {
 		lists = append(lists, p...)
 	}
-	for _, list := range lists {
+	return lists
+}
+
+// positions iterates over all positions of the feature.
+func (f *Feature) positions(yield func(sim.Vec) bool) {
+	for _, list := range f.lists() {
 		for _, p := range list {
 			if !yield(p) {
 				return
@@ -135,24 +151,11 @@ func (f *Feature) roundToPoles() {
 	}
 }
 
-// Read reads GeoJSON or GPX, whichever data holds, for a run on the earth or else on a plane or
-// torus. The error is a *Problem.
+// Read reads the format that data holds, for a run on the earth or else on a plane or torus. A
+// Shapefile's side files come with it in a zip archive. The error is a *Problem.
 func Read(data []byte, earth bool) (*File, error) {
-	text, problem := decode(data)
-	if problem != nil {
-		return nil, problem
-	}
 	f := &File{earth: earth}
-	switch start := bytes.TrimLeft(text, " \t\n"+recordSeparator); {
-	case len(start) == 0:
-		problem = problemf(0, "export it again", "the file is empty")
-	case start[0] == '<':
-		problem = f.readGPX(text)
-	case start[0] == '{':
-		problem = f.readGeoJSON(text)
-	default:
-		problem = problemf(0, convertHelp, "the file is neither GeoJSON nor GPX: it begins with %s", flaw.Quote(string(start[:min(len(start), 20)])))
-	}
+	problem := f.read(data)
 	if problem == nil {
 		problem = f.check()
 	}
@@ -160,6 +163,26 @@ func Read(data []byte, earth bool) (*File, error) {
 		return nil, problem
 	}
 	return f, nil
+}
+
+func (f *File) read(data []byte) *Problem {
+	if sidefiles.IsArchive(data) || bytes.HasPrefix(data, []byte(shapeMagic)) {
+		return f.readShapefile(data)
+	}
+	text, problem := decode(data)
+	if problem != nil {
+		return problem
+	}
+	switch start := bytes.TrimLeft(text, " \t\n"+recordSeparator); {
+	case len(start) == 0:
+		return problemf(0, "export it again", "the file is empty")
+	case start[0] == '<':
+		return f.readGPX(text)
+	case start[0] == '{':
+		return f.readGeoJSON(text)
+	default:
+		return problemf(0, convertHelp, "the file is neither GeoJSON nor GPX nor a Shapefile: it begins with %s", flaw.Quote(string(start[:min(len(start), 20)])))
+	}
 }
 
 const convertHelp = "convert it, as with: ogr2ogr -t_srs EPSG:4326 out.geojson FILE"
@@ -189,18 +212,30 @@ func decode(data []byte) ([]byte, *Problem) {
 	return data, nil
 }
 
-// check drops the features that have no position, and checks the positions of the others.
+// check drops the features that have no position, and converts and checks the others.
 func (f *File) check() *Problem {
-	var kept []Feature
-	degrees, swapped := true, true
+	f.Features = slices.DeleteFunc(f.Features, func(feature Feature) bool {
+		for _, p := range feature.slivers {
+			f.slivers.note(new(*p))
+		}
+		empty := len(feature.Points)+len(feature.Lines)+len(feature.Polygons) == 0
+		if empty {
+			f.empty.note(feature.Problemf("remove it", "it has no positions and is not used"))
+		}
+		return empty
+	})
+	if len(f.Features) == 0 {
+		return cmp.Or(f.slivers.first, problemf(0, "export it again; was a filter on?", "the file has no points, lines or polygons"))
+	}
+	if problem := f.convert(); problem != nil {
+		return problem
+	}
+	degrees, swapped := true, f.Conversion.IsIdentity()
 	for i := range f.Features {
 		feature := &f.Features[i]
-		if len(feature.Points)+len(feature.Lines)+len(feature.Polygons) == 0 {
-			f.empty.note(feature.Problemf("remove it", "it has no positions and is not used"))
-			continue
-		}
 		if f.earth {
 			feature.roundToPoles()
+			feature.noteLongLegs(&f.longLegs)
 		}
 		for p := range feature.positions {
 			if text, help := Misplaced(p, f.earth); text != "" {
@@ -209,24 +244,15 @@ func (f *File) check() *Problem {
 			degrees = degrees && math.Abs(p.X) <= 180 && math.Abs(p.Y) <= 90
 			swapped = swapped && p.Y < antarctic && math.Abs(p.X) <= 90
 		}
-		kept = append(kept, *feature)
 	}
-	f.Features, f.Warnings = kept, f.longLegs.appendTo(f.slivers.appendTo(f.empty.appendTo(f.Warnings)))
+	f.Warnings = f.longLegs.appendTo(f.slivers.appendTo(f.empty.appendTo(f.Warnings)))
 	switch {
-	case len(kept) == 0 && f.slivers.count > 0:
-		return f.slivers.first
-	case len(kept) == 0:
-		return problemf(0, "export it again; was a filter on?", "the file has no points, lines or polygons")
 	case f.earth && swapped:
 		f.Warnings = append(f.Warnings, problemf(0, "if that is not meant, put the longitude before the latitude", "all positions are in the Antarctic"))
-	case !f.earth && f.system.Kind != crs.Unnamed && (f.system.Kind != crs.Unknown || !degrees):
-		for p := range kept[0].positions {
-			f.Warnings = appendFlaw(f.Warnings, f.system.AsMetres(p.X, p.Y, crs.Features))
-			break
-		}
-	case !f.earth && degrees && f.hasFineFractions():
+	case !f.earth && (f.system.Kind == crs.Unnamed || f.system.Kind == crs.Unknown) && degrees && f.hasFineFractions():
 		f.Warnings = append(f.Warnings, problemf(0, earthHelp, "the coordinates look like degrees, but are read as metres"))
 	}
+	f.checkStretch()
 	return nil
 }
 
@@ -249,11 +275,9 @@ const earthHelp = "for longitudes and latitudes, set space: {kind: earth}"
 
 // hasFineFractions reports whether a coordinate has more than the two decimals that metres need.
 func (f *File) hasFineFractions() bool {
-	for i := range f.Features {
-		for p := range f.Features[i].positions {
-			if math.Round(p.X*100)/100 != p.X || math.Round(p.Y*100)/100 != p.Y {
-				return true
-			}
+	for p := range f.positions {
+		if math.Round(p.X*100)/100 != p.X || math.Round(p.Y*100)/100 != p.Y {
+			return true
 		}
 	}
 	return false

@@ -143,7 +143,7 @@ func refusals() map[string]string {
 	return map[string]string{
 		"":                                 "the file is empty",
 		"lat,lon\n1,2":                     "neither GeoJSON nor GPX",
-		"PK\x03\x04":                       "a zip archive; unpack it",
+		"PK\x03\x04":                       "a zip archive, but damaged",
 		collection():                       "no points, lines or polygons",
 		collection(good, good+" "+good):    "line 3: this is not JSON",
 		good + "\n\n\n{\n]":                "line 5: this is not JSON",
@@ -162,7 +162,7 @@ func refusals() map[string]string {
 		`{"type":"Polygon","coordinates":[[[0,0],[1,0],[0,0]]]}`:                                                  "ring 1 of polygon 1 has 2 different positions",
 		`{"type":"LineString","coordinates":[[0,0]]}`:                                                             "only one position",
 		`{"type":"LineString","coordinates":[[0,0],[1,1,1]]}`:                                                     "too few or too many",
-		strings.Replace(harbour, "OGC:1.3:CRS84", "EPSG::3857", 1):                                                `"urn:ogc:def:crs:EPSG::3857", not in WGS 84; convert it`,
+		strings.Replace(harbour, "OGC:1.3:CRS84", "EPSG::999999", 1):                                              `999999" is not known; convert it, as with: ogr2ogr`,
 		strings.Repeat(`{"type":"GeometryCollection","geometries":[`, 9) + point("1,2") + strings.Repeat("]}", 9): "more than 8 deep",
 
 		`<?xml version="1.0"?><kml/>`:                     `of the kind "kml", not GPX`,
@@ -187,8 +187,8 @@ func TestBadFilesAreRefusedWithTheirPlace(t *testing.T) {
 
 func TestCoordinatesMustFitTheSpace(t *testing.T) {
 	for _, text := range []string{harbour, walk} {
-		if _, err := Read([]byte(text), false); err == nil || !strings.Contains(err.Error(), earthHelp) {
-			t.Errorf("degrees on a plane: %v", err)
+		if got := fmt.Sprint(mustRead(t, text, false).Warnings); !strings.Contains(got, "to metres of UTM zone") {
+			t.Errorf("degrees on a plane: %v", got)
 		}
 	}
 	for _, c := range []struct {

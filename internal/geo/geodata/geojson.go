@@ -94,7 +94,7 @@ func syntaxProblem(err error, start int, lines *lineCounter) *Problem {
 	return problemf(lines.at(start), "look for a missing or extra comma, quote or bracket", "this is not JSON: %v", err)
 }
 
-// checkCRS refuses a system that cannot be meant for the space, and notes any other for check.
+// checkCRS notes the system of the file, and refuses a second one that needs another conversion.
 func (f *File) checkCRS(member *geojson.CRS) *Problem {
 	if member == nil {
 		return nil
@@ -108,21 +108,19 @@ func (f *File) checkCRS(member *geojson.CRS) *Problem {
 	if name == "" || name == f.system.Name {
 		return nil
 	}
-	switch f.system = crs.Parse([]byte(name)); {
-	case f.earth && !f.system.WGS84:
-		return problemf(0, convertHelp, "the coordinates are in the system %s, not in WGS 84", flaw.Quote(f.system.Name))
-	case !f.earth && f.system.WGS84:
-		return problemf(0, earthHelp, "the coordinates are in degrees (%s), but the space is in metres", flaw.Quote(f.system.Name))
+	before := f.system
+	f.system = crs.Parse([]byte(name))
+	if before.Kind == crs.Unnamed || before.WGS84 && f.system.WGS84 || !f.earth && before.Kind == crs.Metres && f.system.Kind == crs.Metres {
+		return nil
 	}
-	return nil
+	return problemf(0, "put each into a file of its own", "the file has features in two systems, %s and %s", flaw.Quote(before.Name), flaw.Quote(f.system.Name))
 }
 
 // addFeature adds a feature, or a bare geometry as a feature without properties.
 func (f *File) addFeature(o *object, line int) *Problem {
-	feature := Feature{Number: len(f.Features) + 1, Line: line, Properties: map[string]string{}}
-	addProperties(feature.Properties, o.Properties)
-	p := feature.Properties
-	feature.Name = strings.TrimSpace(cmp.Or(p["name"], p["title"], p["id"], plain(o.ID)))
+	feature := Feature{Number: len(f.Features) + 1, Line: line}
+	feature.setProperties(properties(o.Properties))
+	feature.Name = cmp.Or(feature.Name, strings.TrimSpace(plain(o.ID)))
 	g := o.Geometry
 	if o.Type != "Feature" {
 		g = &geojson.Geometry{Type: o.Type, Coordinates: o.Coordinates, Geometries: o.Geometries}
@@ -132,12 +130,6 @@ func (f *File) addFeature(o *object, line int) *Problem {
 			return problem
 		}
 	}
-	for _, p := range feature.slivers {
-		f.slivers.note(new(*p))
-	}
-	if f.earth {
-		feature.noteLongLegs(&f.longLegs)
-	}
 	f.Features = append(f.Features, feature)
 	return nil
 }
@@ -145,27 +137,36 @@ func (f *File) addFeature(o *object, line int) *Problem {
 // osmTag matches a pair in the property other_tags, where GDAL puts most tags of OpenStreetMap.
 var osmTag = regexp.MustCompile(`"([^"]+)"=>"([^"]*)"`)
 
-// addProperties adds the members of a JSON object, and the tags of OpenStreetMap within them.
-func addProperties(to map[string]string, raw json.RawMessage) {
-	add := func(key, value string) {
-		if key = strings.ToLower(key); to[key] == "" && value != "" {
-			to[key] = value
-		}
+// setProperties takes the properties, with the tags that GDAL has put into one, and the name.
+func (f *Feature) setProperties(p map[string]string) {
+	for _, pair := range osmTag.FindAllStringSubmatch(p["other_tags"], -1) {
+		addProperty(p, pair[1], pair[2])
 	}
+	f.Properties, f.Name = p, strings.TrimSpace(cmp.Or(p["name"], p["title"], p["id"]))
+}
+
+// addProperty keeps the first value of a key.
+func addProperty(to map[string]string, key, value string) {
+	if key = strings.ToLower(key); value != "" && to[key] == "" {
+		to[key] = value
+	}
+}
+
+// properties returns the members of a JSON object, and the tags of OpenStreetMap within them.
+func properties(raw json.RawMessage) map[string]string {
+	to := map[string]string{}
 	addMembers := func(raw []byte) {
 		var members map[string]json.RawMessage
 		if json.Unmarshal(raw, &members) != nil {
 			return // PHP writes an object without members as [].
 		}
 		for _, key := range slices.Sorted(maps.Keys(members)) {
-			add(key, plain(members[key]))
+			addProperty(to, key, plain(members[key]))
 		}
 	}
 	addMembers(raw)
 	addMembers([]byte(to["tags"]))
-	for _, pair := range osmTag.FindAllStringSubmatch(to["other_tags"], -1) {
-		add(pair[1], pair[2])
-	}
+	return to
 }
 
 // plain returns a JSON string without its quotes, null as "", and any other value as it is.
@@ -197,14 +198,15 @@ func (f *Feature) addGeometry(g *geojson.Geometry, depth int) *Problem {
 	case *geom.Point, *geom.MultiPoint:
 		f.Points = append(f.Points, vecs(t)...)
 	case *geom.LineString:
-		f.addLines([]geom.T{t})
+		f.addLines(vecs(t))
 	case *geom.MultiLineString:
-		f.addLines(parts(t.NumLineStrings(), t.LineString))
+		f.addLines(parts(t.NumLineStrings(), t.LineString)...)
 	case *geom.Polygon:
-		f.addPolygon(t)
+		f.addPolygons(parts(t.NumLinearRings(), t.LinearRing))
 	case *geom.MultiPolygon:
 		for i := range t.NumPolygons() {
-			f.addPolygon(t.Polygon(i))
+			p := t.Polygon(i)
+			f.addPolygons(parts(p.NumLinearRings(), p.LinearRing))
 		}
 	}
 	return nil
@@ -241,9 +243,9 @@ func (f *Feature) geometryProblem(kind string, err error) *Problem {
 		"the coordinates are not those of a %s", kind)
 }
 
-func (f *Feature) addLines(lines []geom.T) {
-	for _, l := range lines {
-		switch line := vecs(l); len(line) {
+func (f *Feature) addLines(lines ...[]sim.Vec) {
+	for _, line := range lines {
+		switch len(line) {
 		case 0:
 		case 1:
 			f.slivers = append(f.slivers, f.Problemf("add another, or make it a Point", "a line has only one position, and is not used"))
@@ -253,12 +255,18 @@ func (f *Feature) addLines(lines []geom.T) {
 	}
 }
 
+func (f *Feature) addPolygons(polygons ...Polygon) {
+	for _, p := range polygons {
+		f.addPolygon(p)
+	}
+}
+
 // addPolygon leaves out a ring that rounding has flattened, and the holes of such an outline.
-func (f *Feature) addPolygon(p *geom.Polygon) {
+func (f *Feature) addPolygon(p Polygon) {
 	var rings Polygon
-	for i, r := range parts(p.NumLinearRings(), p.LinearRing) {
+	for i, r := range p {
 		same := func(a, b sim.Vec) bool { return a.X == b.X && a.Y == b.Y }
-		ring := slices.CompactFunc(vecs(r), same)
+		ring := slices.CompactFunc(r, same)
 		if n := len(ring); n > 1 && same(ring[0], ring[n-1]) {
 			ring = ring[:n-1]
 		}
@@ -277,10 +285,10 @@ func (f *Feature) addPolygon(p *geom.Polygon) {
 	}
 }
 
-func parts[T geom.T](n int, part func(int) T) []geom.T {
-	list := make([]geom.T, n)
+func parts[T geom.T](n int, part func(int) T) [][]sim.Vec {
+	list := make([][]sim.Vec, n)
 	for i := range list {
-		list[i] = part(i)
+		list[i] = vecs(part(i))
 	}
 	return list
 }

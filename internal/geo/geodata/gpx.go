@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/simnode/simnode/internal/geo/crs"
 	"github.com/simnode/simnode/internal/reading/flaw"
 	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/sim"
@@ -34,16 +35,14 @@ type gpxReader struct {
 }
 
 func (f *File) readGPX(text []byte) *Problem {
+	f.system = crs.Coded(4326)
 	r := gpxReader{xml.NewDecoder(bytes.NewReader(text)), f, &tally{}}
 	// The text is UTF-8 by now, whatever its declaration says.
 	r.CharsetReader = func(_ string, input io.Reader) (io.Reader, error) { return input, nil }
 	r.Entity = xml.HTMLEntity
 	err := r.children(func(root xml.StartElement) error {
-		switch {
-		case root.Name.Local != "gpx":
+		if root.Name.Local != "gpx" {
 			return problemf(r.line(), convertHelp, "the file is XML of the kind %s, not GPX", flaw.Quote(root.Name.Local))
-		case !f.earth:
-			return problemf(0, earthHelp, "GPX is in degrees, but the space is in metres")
 		}
 		return r.children(r.feature)
 	})

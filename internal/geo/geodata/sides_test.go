@@ -138,8 +138,8 @@ func TestWhatIsNotUsedOrMayBeMisreadGetsAWarning(t *testing.T) {
 		{collection(feature("", point("1,2")), feature("", polygon("[[9,4],[8,4],[9,4],[9,4]]"))), true, "line 3: feature 2: ring 1 of polygon 1 has 2 different positions, and is not used"},
 		{`{"type":"LineString","coordinates":[[-120,49],[-119.9,49],[-95,49]]}`, true, "the great circle from vertex 2"},
 		{`{"type":"LineString","coordinates":[[179.9,49],[-179.9,49]]}`, true, "[]"},
-		{in(`{"type":"name","properties":{"name":"urn:ogc:def:crs:EPSG::3857"}}`), false, "whose unit is 0.500 m"},
-		{in(`{"type":"EPSG","properties":{"code":2263}}`), false, "in feet"},
+		{in(`{"type":"name","properties":{"name":"urn:ogc:def:crs:EPSG::3857"}}`), false, "to metres of UTM zone 32N"},
+		{in(`{"type":"EPSG","properties":{"code":2263}}`), false, "from a map that stretches lengths here"},
 		{in(`{"type":"name","properties":{"name":"EPSG:25832"}}`), false, "[]"},
 		{in("null"), false, "[]"},
 	} {

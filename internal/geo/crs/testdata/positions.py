@@ -3,6 +3,7 @@
 positions.py FIRST END takes the systems of that range from a shuffled list of all.
 """
 
+import functools
 import json
 import math
 import random
@@ -10,6 +11,11 @@ import sys
 
 import pyproj
 from pyproj.enums import PJType
+
+
+@functools.cache
+def shift(datum):
+    return pyproj.Transformer.from_crs(datum, 4326, always_xy=True)
 
 
 def case(info, draw):
@@ -20,15 +26,14 @@ def case(info, draw):
     if datum.name.startswith("Unknown") or not 6.3e6 < crs.ellipsoid.semi_major_metre < 6.4e6:
         return None
     project = pyproj.Transformer.from_crs(datum, crs, always_xy=True)
-    shift = pyproj.Transformer.from_crs(crs, 4326, always_xy=True)
     unit = math.degrees(datum.axis_info[0].unit_conversion_factor)
     meridian = crs.prime_meridian
     meridian = math.degrees(meridian.longitude * meridian.unit_conversion_factor)
     positions = []
     for _ in range(4):
         lon, lat = draw.uniform(west, east), draw.uniform(max(south, -89), min(north, 89))
-        x, y = project.transform((lon - meridian) / unit, lat / unit)
-        position = [x, y, lon, lat, *shift.transform(x, y)]
+        own = ((lon - meridian + 180) % 360 - 180) / unit, lat / unit
+        position = [*project.transform(*own), lon, lat, *shift(datum.to_wkt()).transform(*own)]
         if all(map(math.isfinite, position)):
             positions.append(position)
     described = {}

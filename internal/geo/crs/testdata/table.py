@@ -42,9 +42,9 @@ def text(*numbers: float) -> str:
 
 def systems() -> list[str]:
     short, lines = short_names(), []
-    for authority, code in DB.execute(
-        """select auth_name, code from crs_view where auth_name in ('EPSG', 'ESRI')
-        and type in ('projected', 'geographic 2D', 'geographic 3D', 'compound') order by code"""
+    for authority, code in DB.execute(  # Where both have a code, EPSG comes first.
+        """select min(auth_name), code from crs_view where auth_name in ('EPSG', 'ESRI')
+        and type in ('projected', 'geographic 2D', 'geographic 3D', 'compound') group by code"""
     ).fetchall():
         crs = pyproj.CRS.from_authority(authority, code)
         crs = crs.sub_crs_list[0] if crs.is_compound else crs
@@ -110,11 +110,16 @@ def shifts() -> dict[str, list[str]]:
             area = (box[2] - box[0]) * (box[3] - box[1])
             rank = (error, area, any(seven(h)), -h["code"])
             found[h["source"]].append((rank, text(error, *box, *(round(x, 7) for x in seven(h)))))
+    for h in rows:  # A datum may equal another whose shift is known.
+        if not any(seven(h)) and h["accuracy"] is not None and h["accuracy"] <= 1:
+            for new, old in ((h["source"], h["target"]), (h["target"], h["source"])):
+                if new not in found and old in found:
+                    found[new] = found[old]
     return {datum: [line for _, line in sorted(ranked)] for datum, ranked in found.items()}
 
 
 def datums() -> list[str]:
-    known, lines = shifts(), []
+    known, lines, taken = shifts(), [], set()
     rows = DB.execute(
         """select * from geodetic_datum where auth_name in ('EPSG', 'ESRI')
         order by auth_name, deprecated, code"""
@@ -124,12 +129,15 @@ def datums() -> list[str]:
         key = (d["auth_name"], d["code"])
         aliases = DB.execute(
             """select alt_name from alias_name where table_name = 'geodetic_datum'
-            and (auth_name, code) = (?1, ?2) union select code from geodetic_crs
-            where (datum_auth_name, datum_code) = (?1, ?2)""",
+            and (auth_name, code) = (?1, ?2) and alt_name not in (select name from geodetic_datum)
+            union select code from geodetic_crs where (datum_auth_name, datum_code) = (?1, ?2)
+            and (auth_name = 'EPSG' or code > 32767 and auth_name = 'ESRI')""",
             key,
         )
-        names = [d["name"], d["name"].removesuffix(" ensemble"), d["code"]]
+        names = [d["name"], d["name"].removesuffix(" ensemble"), f"datum {d['code']}"]
         names = sorted({squeeze(str(n)) for n in names + [a[0] for a in aliases]} - {""})
+        names = [name for name in names if name not in taken]
+        taken.update(names)
         shape = pyproj.crs.Ellipsoid.from_authority(d["ellipsoid_auth_name"], d["ellipsoid_code"])
         meridian = pyproj.crs.PrimeMeridian.from_authority(
             d["prime_meridian_auth_name"], d["prime_meridian_code"]

@@ -1,0 +1,100 @@
+package geo
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/simnode/simnode/internal/geo/geodata"
+	"github.com/simnode/simnode/internal/geo/sidefiles"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/spatial"
+)
+
+// Feature is a thing on a map. It has at least one point, line or polygon.
+type Feature struct {
+	// Name is the property name, or else title or id.
+	Name string
+	// Properties holds attributes or tags, with keys in lower case. It has no empty values.
+	Properties map[string]string
+	Points     []sim.Vec
+	Lines      [][]sim.Vec
+	// Polygons each have an outline and then its holes. A ring does not repeat its first vertex.
+	Polygons [][][]sim.Vec
+}
+
+// Where chooses the features whose property Key has one of Values or, without Values, any value.
+type Where struct {
+	Key    string
+	Values []string
+}
+
+// ReadFeatures returns the features of a GeoJSON, GPX, Shapefile or OpenStreetMap file that meet
+// all conditions, in the order of the file. It is an error if there are none.
+func ReadFeatures(b *sim.Builder, file sim.File, conditions ...Where) ([]Feature, error) {
+	chosen, err := choose(b, file, conditions)
+	var features []Feature
+	for _, f := range chosen {
+		feature := Feature{Name: f.Name, Properties: f.Properties, Points: f.Points, Lines: f.Lines}
+		for _, p := range f.Polygons {
+			feature.Polygons = append(feature.Polygons, p)
+		}
+		features = append(features, feature)
+	}
+	return features, err
+}
+
+func choose(b *sim.Builder, file sim.File, conditions []Where) (chosen []*geodata.Feature, err error) {
+	content, err := geodata.Read(file.Data, b.Space().Kind == sim.Earth)
+	if sidefiles.Kind(file.Name) == sidefiles.Shapefile && !sidefiles.IsArchive(file.Data) {
+		b.Warnf(`%s: it comes without side files; if they are there, the model's parameter lacks the tag geo:"yes"`, file.Name)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", file.Name, err)
+	}
+	for i := range content.Features {
+		f := &content.Features[i]
+		if !slices.ContainsFunc(conditions, func(w Where) bool { return !f.Has(w.Key, w.Values...) }) {
+			chosen = append(chosen, f)
+		}
+	}
+	if len(chosen) == 0 {
+		return nil, fmt.Errorf("%s: no feature has the properties %q", file.Name, conditions)
+	}
+	if len(conditions) > 0 {
+		content.Warnings = content.WarningsOf(chosen)
+	}
+	warnOf(b, file, content.Warnings)
+	return chosen, nil
+}
+
+func warnOf(b *sim.Builder, file sim.File, warnings []*geodata.Problem) {
+	for _, p := range warnings {
+		b.Warnf("%s: %v", file.Name, p)
+	}
+}
+
+// Area is a union of polygons, without their holes. Handlers may share it.
+type Area struct{ area geodata.Area }
+
+// ReadArea unites the polygons of the features that ReadFeatures returns. The space must be set.
+func ReadArea(b *sim.Builder, file sim.File, conditions ...Where) (Area, error) {
+	chosen, err := choose(b, file, conditions)
+	if err != nil {
+		return Area{}, err
+	}
+	space, err := spatial.New(b.Space())
+	if err != nil {
+		return Area{}, fmt.Errorf("%s: an area needs a space: %w", file.Name, err)
+	}
+	union, err := geodata.Unite(space, chosen)
+	if err != nil {
+		return Area{}, fmt.Errorf("%s: %w", file.Name, err)
+	} else if len(union.Area) == 0 {
+		return Area{}, fmt.Errorf("%s: none of the chosen features is a polygon", file.Name)
+	}
+	warnOf(b, file, union.Warnings)
+	return Area{union.Area}, nil
+}
+
+// Contains reports whether a position is in the area, at any altitude.
+func (a Area) Contains(at sim.Vec) bool { return a.area.Contains(at) }

@@ -1,0 +1,117 @@
+package geodata
+
+import (
+	"iter"
+	"math"
+
+	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/geo/crs"
+	"github.com/simnode/simnode/sim"
+)
+
+type box struct{ west, south, east, north float64 }
+
+func boxOf(positions iter.Seq[sim.Vec]) box {
+	b := box{math.Inf(1), math.Inf(1), math.Inf(-1), math.Inf(-1)}
+	for p := range positions {
+		b = box{min(b.west, p.X), min(b.south, p.Y), max(b.east, p.X), max(b.north, p.Y)}
+	}
+	return b
+}
+
+func (f *File) positions(yield func(sim.Vec) bool) {
+	for i := range f.Features {
+		for p := range f.Features[i].positions {
+			if !yield(p) {
+				return
+			}
+		}
+	}
+}
+
+// middle returns the middle of the box around all positions, which may span the 180th meridian.
+func (f *File) middle() (x, y float64) {
+	b := boxOf(f.positions)
+	if f.system.Kind == crs.Degrees && b.east-b.west > 180 {
+		pacific := boxOf(func(yield func(sim.Vec) bool) {
+			f.positions(func(p sim.Vec) bool { return yield(beside(sim.Vec{X: 180}, p)) })
+		})
+		if pacific.east-pacific.west < 180 {
+			b = pacific
+		}
+	}
+	return (b.west + b.east) / 2, (b.south + b.north) / 2
+}
+
+// convert brings the positions from the file's system into the space of the run.
+func (f *File) convert() *Problem {
+	for i := range f.Features {
+		for p := range f.Features[i].positions {
+			if text, help := Misplaced(p, false); text != "" {
+				return f.Features[i].Problemf(help, "%s", text)
+			}
+		}
+	}
+	x, y := f.middle()
+	c, flawed := f.system.Into(f.earth, x, y)
+	if flawed != nil {
+		return &Problem{0, flawed.Text, flawed.Help}
+	}
+	f.Conversion, f.Warnings = c, appendFlaw(f.Warnings, c.Warning)
+	if c.IsIdentity() && !f.system.HeightsInFeet {
+		return nil
+	}
+	var unsure tally
+	for i := range f.Features {
+		feature := &f.Features[i]
+		if feature.HasAltitude && f.system.Kind == crs.Feet && !f.system.HeightsInFeet {
+			unsure.notef(feature.Line, "if they are feet, name a vertical system in the .prj file", "%v: its altitudes are read as metres", feature)
+		}
+		for _, list := range feature.lists() {
+			for k, p := range list {
+				if list[k].X, list[k].Y = c.Forward(p.X, p.Y); math.IsNaN(list[k].X+list[k].Y) || f.system.Kind == crs.Degrees && math.Abs(p.Y) > 100 {
+					return feature.Problemf("is the file's system right? For a large part of the world, set space: {kind: earth}",
+						"the position %s, %s is beyond the range of the conversion", number(p.X), number(p.Y))
+				}
+				if f.system.HeightsInFeet {
+					list[k].Z *= 0.3048
+				}
+			}
+		}
+	}
+	f.Warnings = unsure.appendTo(f.Warnings)
+	return nil
+}
+
+// checkStretch warns if a file is too wide for the plane on which it has ended.
+func (f *File) checkStretch() {
+	if f.earth || f.system.Kind == crs.Metres {
+		return
+	}
+	b, c := boxOf(f.positions), f.Conversion
+	if share := max(c.Stretch(b.west, b.south), c.Stretch(b.west, b.north), c.Stretch(b.east, b.south), c.Stretch(b.east, b.north)); share > crs.MaxStretch {
+		f.Warnings = append(f.Warnings, problemf(0, "cut it to the area of the scenario, or set space: {kind: earth}",
+			"in %s, lengths at the edge of the file are off by %.1f %%", c.Plane, 100*share))
+	}
+}
+
+// Spots returns the points of a feature or, if it has none, the centre of gravity of its largest
+// outline, since a map may have a hospital as either.
+func (f *Feature) Spots() []sim.Vec {
+	var largest []sim.Vec
+	size := 0.0
+	for _, p := range f.Polygons {
+		if area := twiceArea(p[0]); math.Abs(area) > math.Abs(size) {
+			largest, size = p[0], area
+		}
+	}
+	if len(f.Points) > 0 || largest == nil {
+		return f.Points
+	}
+	o, x, y := largest[0], 0.0, 0.0
+	for a, b := range sides(largest) {
+		weight := twiceArea([]sim.Vec{o, a, b})
+		x, y = x+fp.Unfused(weight*(a.X-o.X+b.X-o.X)), y+fp.Unfused(weight*(a.Y-o.Y+b.Y-o.Y))
+	}
+	return []sim.Vec{{X: o.X + x/(3*size), Y: o.Y + y/(3*size), Z: o.Z}}
+}

@@ -1,0 +1,137 @@
+package geodata
+
+import (
+	"bytes"
+	"encoding/binary"
+	"fmt"
+	"regexp"
+	"strings"
+	"unicode/utf8"
+
+	"golang.org/x/text/encoding"
+	"golang.org/x/text/encoding/charmap"
+
+	"github.com/simnode/simnode/internal/reading/flaw"
+)
+
+// maxValues bounds the cells of a .dbf file that are not empty.
+const maxValues = 20_000_000
+
+type dbaseColumn struct {
+	name string
+	kind byte
+	// from and to are offsets in a row.
+	from, to int
+}
+
+// readDBase returns the properties in each row of a dBASE table, or nil for a deleted row. cpg names
+// the code page, or is empty.
+func (f *File) readDBase(data []byte, cpg string, shapes int) ([]map[string]string, *Problem) {
+	const entry = 32 // the size of the header, and of the description of a column
+	damaged := problemf(0, exportHelp, "the .dbf file is cut short or damaged")
+	if len(data) < entry {
+		return nil, damaged
+	}
+	count, start, width := binary.LittleEndian.Uint32(data[4:]), int(binary.LittleEndian.Uint16(data[8:])), int(binary.LittleEndian.Uint16(data[10:]))
+	if width == 0 || start > len(data) || uint64((len(data)-start)/width) < uint64(count) {
+		return nil, damaged
+	}
+	if int(count) != shapes {
+		return nil, problemf(0, "export both again; was the table edited alone?", "the .dbf file has %d rows, but the .shp file has %d features", count, shapes)
+	}
+	page := newCodePage(cpg, data[29])
+	var columns []dbaseColumn
+	var binaries tally
+	for at, end := entry, 1; at+entry <= start && data[at] != '\r'; at += entry {
+		name, _, _ := bytes.Cut(data[at:at+11], []byte{0})
+		c := dbaseColumn{strings.ToLower(strings.TrimSpace(page.decode(name))), data[at+11], end, end + int(data[at+16])}
+		if end = c.to; end > width || c.from == c.to {
+			return nil, damaged
+		}
+		if strings.IndexByte("CNFLD", c.kind) < 0 {
+			binaries.notef(0, convertHelp, "the column %s is of the type %q, and is not read", flaw.Quote(c.name), c.kind)
+			continue
+		}
+		columns = append(columns, c)
+	}
+	rows, values := make([]map[string]string, shapes), 0
+	for i := range rows {
+		row := data[start+i*width:]
+		if row[0] == '*' {
+			continue
+		}
+		rows[i] = map[string]string{}
+		for _, c := range columns {
+			addProperty(rows[i], c.name, c.value(page.decode(bytes.Trim(row[c.from:c.to], " \x00"))))
+		}
+		if values += len(rows[i]); values > maxValues {
+			return nil, problemf(0, "keep the columns that are needed, as with: ogr2ogr -select name out.shp FILE", "the .dbf file has more than %d values", maxValues)
+		}
+	}
+	if f.Warnings = binaries.appendTo(f.Warnings); page.guessed {
+		f.Warnings = append(f.Warnings, problemf(0, "if names look wrong, convert it, as with: ogr2ogr -oo ENCODING=CP932 -lco ENCODING=UTF-8 out.shp FILE, with the file's code page",
+			"the code page of the .dbf file is not named or not known, and its text is read as Windows-1252"))
+	}
+	return rows, nil
+}
+
+// value returns a cell as GeoJSON would have it, or "" if it has no value.
+func (c dbaseColumn) value(cell string) string {
+	switch {
+	case c.kind == 'C' || cell == "":
+		return cell
+	case strings.Trim(cell, "*?") == "", c.kind == 'D' && cell == "00000000":
+		return ""
+	case c.kind == 'L':
+		return fmt.Sprint(strings.ContainsAny(cell, "TtYy"))
+	case c.kind == 'D' && len(cell) == len("20060102"):
+		return cell[:4] + "-" + cell[4:6] + "-" + cell[6:]
+	case strings.Contains(cell, ".") && !strings.ContainsAny(cell, "eE"):
+		return strings.TrimSuffix(strings.TrimRight(cell, "0"), ".")
+	}
+	return cell
+}
+
+// codePage decodes the text of a table.
+type codePage struct {
+	// table is nil for UTF-8, and if the code page is not known.
+	table *encoding.Decoder
+	// named is set if the .cpg file decides. The byte in the table's header is often a leftover.
+	named   bool
+	guessed bool
+}
+
+// codePageName matches what tells apart the names of code pages, such as ANSI 1251 and ISO-8859-2.
+var codePageName = regexp.MustCompile(`(?i)koi8.?[ru]|utf.?8|8859\D?\d+|\d{3,}`)
+
+func newCodePage(cpg string, driver byte) *codePage {
+	key := func(name string) string {
+		return strings.NewReplacer("-", "", "_", "", " ", "").Replace(strings.ToLower(codePageName.FindString(name)))
+	}
+	name := key(cpg)
+	page := &codePage{named: name == "utf8" || name == "65001"}
+	if name == "" {
+		name = map[byte]string{0x01: "437", 0x02: "850", 0x03: "1252", 0x26: "866", 0x57: "1252", 0x58: "1252", 0x59: "1252", 0x64: "852", 0x65: "866",
+			0x66: "865", 0x7c: "874", 0x7d: "1255", 0x7e: "1256", 0xc8: "1250", 0xc9: "1251", 0xca: "1254", 0xcb: "1253", 0xcc: "1257"}[driver]
+	}
+	for _, e := range charmap.All {
+		if name != "" && key(fmt.Sprint(e)) == name {
+			return &codePage{table: e.NewDecoder(), named: key(cpg) != ""}
+		}
+	}
+	return page
+}
+
+func (p *codePage) decode(text []byte) string {
+	table := p.table
+	switch {
+	case !bytes.ContainsFunc(text, func(r rune) bool { return r >= utf8.RuneSelf }), !p.named && utf8.Valid(text):
+		return string(text)
+	case table == nil && p.named: // The width of a column may cut a character.
+		return strings.ToValidUTF8(string(text), "")
+	case table == nil:
+		table, p.guessed = charmap.Windows1252.NewDecoder(), true
+	}
+	text, _ = table.Bytes(text) // Each byte has a character.
+	return string(text)
+}

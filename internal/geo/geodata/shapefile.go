@@ -1,0 +1,264 @@
+package geodata
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/binary"
+	"math"
+	"slices"
+
+	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/geo/crs"
+	"github.com/simnode/simnode/internal/geo/sidefiles"
+	"github.com/simnode/simnode/sim"
+)
+
+// This file follows the ESRI Shapefile Technical Description of 1998.
+
+const (
+	shapeMagic  = "\x00\x00\x27\x0a"
+	shapeHeader = 100
+	maxShapes   = 2_000_000
+	// maxRingSteps bounds the work of finding the outlines of all holes, to a few seconds.
+	maxRingSteps = 1_000_000_000
+
+	exportHelp = "copy or export it again"
+)
+
+// The types of shapes. With altitudes they are 10 more, and with measures alone 20 more.
+const (
+	pointShape, lineShape, polygonShape, multiPointShape, multiPatchShape = 1, 3, 5, 8, 31
+)
+
+// readShapefile reads a .shp file, alone or in a zip archive with its side files.
+func (f *File) readShapefile(data []byte) *Problem {
+	files, err := sidefiles.Unpack(data, sidefiles.Shapefile)
+	if err != nil {
+		return problemf(0, "", "%v", err)
+	}
+	records, problem := shapeRecords(files[".shp"], files[".shx"])
+	if problem != nil {
+		return problem
+	}
+	var rows []map[string]string
+	if files[".dbf"] == nil {
+		f.Warnings = append(f.Warnings, problemf(0, "put it beside the .shp file", "there is no .dbf file, so the features have no names or properties"))
+	} else if rows, problem = f.readDBase(files[".dbf"], string(files[".cpg"]), len(records)); problem != nil {
+		return problem
+	}
+	if f.system = crs.Parse(files[".prj"]); f.system.Kind == crs.Unnamed && f.earth {
+		f.Warnings = append(f.Warnings, problemf(0, "put it beside the .shp file", "there is no .prj file, so the coordinates are read as WGS 84"))
+	}
+	steps := 0
+	for i, record := range records {
+		feature := Feature{Number: i + 1}
+		if rows != nil && rows[i] == nil {
+			continue // The row is marked as deleted.
+		} else if rows != nil {
+			feature.setProperties(rows[i])
+		}
+		if !feature.addShape(record, &steps) {
+			return feature.Problemf(exportHelp, "its shape is damaged, or of an unknown type")
+		}
+		if steps > maxRingSteps {
+			return feature.Problemf("split it, as with: ogr2ogr -explodecollections out.shp FILE", "it has too many rings and holes")
+		}
+		f.Features = append(f.Features, feature)
+	}
+	return nil
+}
+
+// shapeRecords returns the content of each record. It follows the index if there is one, since
+// editors leave old records in the file.
+func shapeRecords(shp, index []byte) (records [][]byte, problem *Problem) {
+	words := func(b []byte) int { return 2 * int(min(binary.BigEndian.Uint32(b), 1<<29)) }
+	if len(shp) < shapeHeader || !bytes.HasPrefix(shp, []byte(shapeMagic)) {
+		return nil, problemf(0, exportHelp, "the .shp file does not begin as a Shapefile does")
+	}
+	indexed, end := len(index) >= shapeHeader && words(index[24:]) == len(index), words(shp[24:])
+	for at, total := shapeHeader, 0; ; at += 8 + len(records[len(records)-1]) {
+		entry := shapeHeader + 8*len(records)
+		if indexed && entry+8 > len(index) || !indexed && at >= end {
+			return records, nil
+		} else if indexed {
+			at = words(index[entry:])
+		}
+		if at+8 > len(shp) || words(shp[at+4:]) > len(shp)-max(at+8, total) {
+			return nil, problemf(0, exportHelp+", with its .shx file", "the .shp file is cut short or damaged at feature %d", len(records)+1)
+		}
+		if len(records) == maxShapes {
+			return nil, problemf(0, "cut it to the area of the scenario", "the file has more than %d features", maxShapes)
+		}
+		size := words(shp[at+4:])
+		records, total = append(records, shp[at+8:][:size]), total+size
+	}
+}
+
+// shapeReader reads the numbers of a record. Beyond the end it reads none, and sets short.
+type shapeReader struct {
+	rest  []byte
+	short bool
+}
+
+func (r *shapeReader) take(count, size int) []byte {
+	if count < 0 || count > len(r.rest)/size {
+		r.short = true
+		return nil
+	}
+	taken := r.rest[:count*size]
+	r.rest = r.rest[len(taken):]
+	return taken
+}
+
+func (r *shapeReader) integers(count int) (list []int) {
+	for b := range slices.Chunk(r.take(count, 4), 4) {
+		list = append(list, int(int32(binary.LittleEndian.Uint32(b))))
+	}
+	return list
+}
+
+func (r *shapeReader) integer() int { return append(r.integers(1), 0)[0] }
+
+// positions reads pairs of coordinates and, if wanted, skips a range of some numbers and reads the
+// altitudes.
+func (r *shapeReader) positions(count int, altitudes bool, skipped int) []sim.Vec {
+	float := func(b []byte) float64 { return math.Float64frombits(binary.LittleEndian.Uint64(b)) }
+	xy, z := r.take(count, 16), []byte(nil)
+	if altitudes {
+		r.take(skipped, 8)
+		z = r.take(count, 8)
+	}
+	list := make([]sim.Vec, len(xy)/16)
+	for i := range list {
+		list[i] = sim.Vec{X: float(xy[16*i:]), Y: float(xy[16*i+8:])}
+		if z != nil && float(z[8*i:]) > -1e38 { // Less, or NaN, stands for no value.
+			list[i].Z = float(z[8*i:])
+		}
+	}
+	return list
+}
+
+// addShape reports whether the record is sound. It adds to steps as nestRings does.
+func (f *Feature) addShape(record []byte, steps *int) bool {
+	r := &shapeReader{rest: record}
+	code := r.integer()
+	kind := code % 10
+	f.HasAltitude = code/10 == 1 || code == multiPatchShape
+	switch {
+	case code == 0:
+		return !r.short
+	case code == multiPatchShape:
+		kind = code
+	case code > 28 || !slices.Contains([]int{pointShape, lineShape, polygonShape, multiPointShape}, kind):
+		return false
+	case kind == pointShape:
+		f.Points = r.positions(1, f.HasAltitude, 0)
+		return !r.short
+	}
+	if r.take(4, 8); kind == multiPointShape { // The bounding box is not needed.
+		f.Points = r.positions(r.integer(), f.HasAltitude, 2)
+		return !r.short
+	}
+	count, points := r.integer(), r.integer()
+	starts, patches := append(r.integers(count), points), []int(nil)
+	if kind == multiPatchShape {
+		patches = r.integers(count)
+	}
+	all := r.positions(points, f.HasAltitude, 2)
+	if r.short || starts[0] < 0 || !slices.IsSorted(starts) {
+		return false
+	}
+	parts := make([][]sim.Vec, count)
+	for i := range parts {
+		parts[i] = slices.Clip(all[starts[i]:starts[i+1]])
+	}
+	switch kind {
+	case lineShape:
+		f.addLines(parts...)
+	case polygonShape:
+		f.addPolygons(nestRings(parts, steps)...)
+	default:
+		f.addPolygons(patchPolygons(parts, patches)...)
+	}
+	return true
+}
+
+// twiceArea is positive for a ring that runs counter-clockwise.
+func twiceArea(ring []sim.Vec) (sum float64) {
+	for a, b := range sides(ring) {
+		sum += fp.Unfused((a.X-ring[0].X)*(b.Y-ring[0].Y)) - fp.Unfused((a.Y-ring[0].Y)*(b.X-ring[0].X))
+	}
+	return sum
+}
+
+// nestRings makes a ring a hole of the smallest outline around it that runs the other way, and
+// otherwise an outline. So it also reads the files whose outlines do not run clockwise. It counts
+// its work in steps, and gives up beyond maxRingSteps.
+func nestRings(rings [][]sim.Vec, steps *int) (polygons []Polygon) {
+	type ring struct {
+		index int
+		area  float64
+		box
+	}
+	sorted := make([]ring, len(rings))
+	for i, r := range rings {
+		sorted[i] = ring{i, twiceArea(r), boxOf(slices.Values(r))}
+	}
+	slices.SortStableFunc(sorted, func(a, b ring) int { return cmp.Compare(math.Abs(b.area), math.Abs(a.area)) })
+	polygons, outlines := make([]Polygon, len(rings)), map[bool][]ring{}
+	for _, r := range sorted {
+		owner := r.index
+		for _, o := range slices.Backward(outlines[r.area < 0]) {
+			if *steps++; *steps > maxRingSteps {
+				return nil
+			}
+			if o.west <= r.west && r.east <= o.east && o.south <= r.south && r.north <= o.north {
+				if *steps += len(rings[o.index]); surrounds(rings[o.index], rings[r.index]) {
+					owner = o.index
+					break
+				}
+			}
+		}
+		if polygons[owner] = append(polygons[owner], rings[r.index]); owner == r.index {
+			outlines[r.area >= 0] = append(outlines[r.area >= 0], r)
+		}
+	}
+	return polygons
+}
+
+// surrounds tests a point within a side of the ring, since a vertex may touch the outline.
+func surrounds(outline, ring []sim.Vec) (inside bool) {
+	const share = 0.382
+	other := slices.IndexFunc(ring, func(p sim.Vec) bool { return p.X != ring[0].X || p.Y != ring[0].Y })
+	if other < 0 {
+		return false
+	}
+	x, y := ring[0].X+fp.Unfused(share*(ring[other].X-ring[0].X)), ring[0].Y+fp.Unfused(share*(ring[other].Y-ring[0].Y))
+	for a, b := range sides(outline) {
+		if (a.Y > y) != (b.Y > y) && x < a.X+(b.X-a.X)*(y-a.Y)/(b.Y-a.Y) {
+			inside = !inside
+		}
+	}
+	return inside
+}
+
+// patchPolygons returns the faces of a body as they are seen from above, so without its walls.
+func patchPolygons(parts [][]sim.Vec, kinds []int) (polygons []Polygon) {
+	const strip, fan, outerRing, innerRing, firstRing, laterRing = 0, 1, 2, 3, 4, 5
+	last := -1 // the kind of the last part that was no hole
+	for i, part := range parts {
+		switch kind := kinds[i]; {
+		case kind == innerRing && last == outerRing, kind == laterRing && last == firstRing:
+			polygons[len(polygons)-1] = append(polygons[len(polygons)-1], part)
+			continue
+		case kind == strip || kind == fan:
+			for k := 2; k < len(part); k++ {
+				polygons = append(polygons, Polygon{{part[(k-2)*(fan-kind)], part[k-1], part[k]}})
+			}
+		default:
+			polygons = append(polygons, Polygon{part})
+		}
+		last = kinds[i]
+	}
+	return slices.DeleteFunc(polygons, func(p Polygon) bool { return twiceArea(p[0]) == 0 })
+}

@@ -1,0 +1,131 @@
+// Package sidefiles keeps a geographic file together with the files beside it that belong to it,
+// such as a Shapefile's .dbf and .prj. They travel as one zip archive, which users may also supply.
+package sidefiles
+
+import (
+	"archive/zip"
+	"bytes"
+	"cmp"
+	"fmt"
+	"io"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/simnode/simnode/internal/base/bytesize"
+	"github.com/simnode/simnode/textfile"
+)
+
+// MaxFile is the size in bytes of the largest file in an archive, when unpacked.
+const MaxFile = 256 << 20
+
+// Extensions of the files that have side files.
+const (
+	Shapefile = ".shp"
+	// Grid stands for any extension of an ASCII grid.
+	Grid = ".asc"
+)
+
+// split returns a name without its extension, and the extension in lower case. It ignores .gz.
+func split(name string) (stem, extension string) {
+	if strings.EqualFold(path.Ext(name), ".gz") {
+		name = name[:len(name)-len(".gz")]
+	}
+	return strings.TrimSuffix(name, path.Ext(name)), strings.ToLower(path.Ext(name))
+}
+
+// Kind returns Shapefile or Grid for a file that may have side files, and otherwise "".
+func Kind(name string) string {
+	switch _, extension := split(name); extension {
+	case Shapefile:
+		return Shapefile
+	case Grid, ".txt", ".grd", ".agr":
+		return Grid
+	}
+	return ""
+}
+
+func besides(kind string) []string {
+	return map[string][]string{Shapefile: {".shx", ".dbf", ".prj", ".cpg"}, Grid: {".prj"}}[kind]
+}
+
+// Pack returns an archive of a file and its side files, or data if there are none. read returns
+// nil for a file that is missing. The archive counts in a scenario's hash, so its form must stay.
+func Pack(name string, data []byte, read func(name string) []byte) []byte {
+	stem, _ := split(name)
+	extensions, contents := []string{Kind(name)}, [][]byte{data}
+	for _, extension := range besides(Kind(name)) {
+		for _, spelling := range []string{extension, strings.ToUpper(extension), extension + ".gz"} {
+			if side := read(stem + spelling); side != nil {
+				extensions, contents = append(extensions, extension), append(contents, side)
+				break
+			}
+		}
+	}
+	if len(contents) == 1 {
+		return data
+	}
+	var out bytes.Buffer
+	z := zip.NewWriter(&out)
+	for i, content := range contents { // Writing to memory cannot fail.
+		w, _ := z.CreateHeader(&zip.FileHeader{Name: "file" + extensions[i]})
+		_, _ = w.Write(content)
+	}
+	_ = z.Close()
+	return out.Bytes()
+}
+
+// IsArchive reports whether data begins as a zip archive does.
+func IsArchive(data []byte) bool { return bytes.HasPrefix(data, []byte("PK\x03\x04")) }
+
+// Unpack returns the one file of a kind in an archive, and its side files, by their extensions. If
+// data is no archive, it is that file.
+func Unpack(data []byte, kind string) (map[string][]byte, error) {
+	if !IsArchive(data) {
+		return map[string][]byte{kind: data}, nil
+	}
+	z, err := zip.NewReader(bytes.NewReader(data), int64(len(data)))
+	if z == nil {
+		return nil, fmt.Errorf("the file is a zip archive, but damaged (%w); copy or download it again", err)
+	}
+	var names []string
+	for _, f := range z.File {
+		// macOS adds a file that begins with ._ for each.
+		if Kind(f.Name) == kind && !strings.HasPrefix(path.Base(f.Name), "._") {
+			names = append(names, f.Name)
+		}
+	}
+	if len(names) == 0 {
+		return nil, fmt.Errorf("the file is a zip archive without a %s file; unpack it", kind)
+	} else if len(names) > 1 {
+		return nil, fmt.Errorf("the zip archive holds %d %s files, such as %.60q and %.60q; unpack it, and name one", len(names), kind, names[0], names[1])
+	}
+	stem, _ := split(names[0])
+	files := map[string][]byte{}
+	for _, f := range z.File {
+		s, extension := split(f.Name)
+		extension = cmp.Or(Kind(f.Name), extension)
+		if files[extension] == nil && strings.EqualFold(s, stem) && (extension == kind || slices.Contains(besides(kind), extension)) {
+			if files[extension], err = content(f); err != nil {
+				return nil, fmt.Errorf("the %s file cannot be unpacked: %w", extension, err)
+			}
+		}
+	}
+	return files, nil
+}
+
+func content(f *zip.File) ([]byte, error) {
+	if f.UncompressedSize64 > MaxFile { // Package zip refuses more data than this size.
+		return nil, fmt.Errorf("it is larger than %s; cut it to the area of the scenario", bytesize.MiB(MaxFile))
+	}
+	r, err := f.Open()
+	if err != nil {
+		return nil, err
+	}
+	defer r.Close()
+	data, err := io.ReadAll(r)
+	if err != nil {
+		return nil, err
+	}
+	return textfile.Gunzip(data, MaxFile)
+}
