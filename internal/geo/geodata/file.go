@@ -1,5 +1,5 @@
-// Package geodata reads geographic files as people save them: features from GeoJSON, GPX and
-// Shapefiles, the road graph of their lines, and terrain.
+// Package geodata reads geographic files as people save them: features from GeoJSON, GPX,
+// Shapefiles and OpenStreetMap, the road graph of their lines, and terrain.
 //
 // A position is a sim.Vec in the space of the run: longitude, latitude and altitude on the earth,
 // and metres otherwise. Package crs converts what a file has. What the functions return does not
@@ -18,6 +18,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/bytesize"
 	"github.com/simnode/simnode/internal/geo/crs"
+	"github.com/simnode/simnode/internal/geo/osm"
 	"github.com/simnode/simnode/internal/geo/sidefiles"
 	"github.com/simnode/simnode/internal/reading/flaw"
 	"github.com/simnode/simnode/sim"
@@ -169,6 +170,9 @@ func (f *File) read(data []byte) *Problem {
 	if sidefiles.IsArchive(data) || bytes.HasPrefix(data, []byte(shapeMagic)) {
 		return f.readShapefile(data)
 	}
+	if osm.Is(data) {
+		return f.readOSM(data)
+	}
 	text, problem := decode(data)
 	if problem != nil {
 		return problem
@@ -181,7 +185,7 @@ func (f *File) read(data []byte) *Problem {
 	case start[0] == '{':
 		return f.readGeoJSON(text)
 	default:
-		return problemf(0, convertHelp, "the file is neither GeoJSON nor GPX nor a Shapefile: it begins with %s", flaw.Quote(string(start[:min(len(start), 20)])))
+		return problemf(0, convertHelp, "the file is neither GeoJSON nor GPX, OpenStreetMap or a Shapefile: it begins with %s", flaw.Quote(string(start[:min(len(start), 20)])))
 	}
 }
 

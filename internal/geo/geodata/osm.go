@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/simnode/simnode/internal/geo/crs"
 	"github.com/simnode/simnode/internal/geo/osm"
 	"github.com/simnode/simnode/sim"
 )
@@ -19,7 +20,8 @@ func ReadOSM(data []byte, earth bool) (*osm.Data, *Problem) {
 
 // readOSM adds the objects that have tags. The property @id names each, as in way/123.
 func (f *File) readOSM(data []byte) *Problem {
-	d, problem := ReadOSM(data, f.earth)
+	f.system = crs.Coded(4326)
+	d, problem := ReadOSM(data, true)
 	if problem != nil {
 		return problem
 	}
@@ -37,7 +39,6 @@ func (f *File) readOSM(data []byte) *Problem {
 		}
 		if g.Cut {
 			feature.slivers = []*Problem{feature.Problemf("keep areas whole, as with: osmium extract --strategy smart", "the file lacks a part of it")}
-			f.slivers.note(new(*feature.slivers[0]))
 		}
 		f.Features = append(f.Features, feature)
 	}
