@@ -225,6 +225,9 @@ func (w *World) defineKinds() {
 }
 
 func (w *World) defineHandlers() {
+	if len(w.templates) == 0 {
+		return // only services have entities
+	}
 	w.public = sim.DefinePublic[public](w.builder)
 	w.wake = defineEvent(w, "condition", sim.State, func(p *Platform, _ sim.None) { p.template.ruling.Of(p).Wake = sim.Ref{} })
 	w.defineRelations()

@@ -27,6 +27,8 @@ func All() []Example {
 			[]string{"data/us-air/airports.csv", "data/us-air/flights-airport.csv", "data/us-air/README.md"}},
 		{"boids", "boids", "400 birds that form flocks, step by step", nil},
 		{"cartpole", "cartpole", "a pole on a cart, for a controller from outside to keep upright", nil},
+		{"city", "platforms", "a morning's jams in the centre of Helsinki, from a map of OpenStreetMap, without Go",
+			[]string{"data/city/helsinki.osm.pbf", "data/city/zones.csv", "data/city/trips.csv", "data/city/README.md"}},
 		{"crowd", "crowd", "groups of people who drift across a square: uneven load that moves", nil},
 		{"epidemic-town", "epidemic", "one case in a town of 50, who infects nobody in a third of the runs", nil},
 		{"epidemic-world", "epidemic", "an epidemic that travels between the world's 500 largest cities",

@@ -1,6 +1,7 @@
 package roads
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/simnode/simnode/sim"
@@ -28,6 +29,8 @@ type queue struct {
 	Waiting []waiter
 	// Open is the time from which the capacity lets the next vehicle leave.
 	Open sim.Time
+	// Probed is when it has last looked for a gridlock.
+	Probed sim.Time
 	// Tallies has one for each interval of the iteration, up to the last in which anything happened.
 	Tallies []tally
 }
@@ -44,7 +47,7 @@ type waiter struct {
 
 // exit is a link as the junction at its start knows it.
 type exit struct {
-	// Room is the number of vehicles that may still enter. It is negative after a gridlock.
+	// Room is the number of vehicles that may still enter. Guests and gridlocks can make it negative.
 	Room int32
 	// Clock and Shares decide which queue gets the last room, by start-time fair queueing (Goyal, Vin
 	// and Cheng, 1996): each vehicle advances its queue's share by its link's headway.
@@ -90,7 +93,7 @@ func (t *Traffic) join(c *sim.Context, s *junction, k int32, from *link, w *wait
 	t.noteQueue(c, s, q)
 	if len(q.Waiting) == 1 {
 		s.Busy = append(s.Busy, k)
-		t.wakeAt(c, s, t.due(s, q, from, now))
+		t.wakeAt(c, s, t.due(c, s, q, from))
 	}
 	return true
 }
@@ -107,31 +110,30 @@ func (t *Traffic) linkOf(s *junction, k int32) *link {
 	return &t.links[s.Queues[k].Waiting[0].Journey.Vehicle.Link]
 }
 
-// due returns the first time from now on at which the first vehicle of a queue may leave, unless
-// the room on its next link changes.
-func (t *Traffic) due(s *junction, q *queue, from *link, now sim.Time) sim.Time {
-	w := &q.Waiting[0]
-	switch hasRoom := t.hasRoom(s, w.Next); {
+// due returns the first time from now on at which the first vehicle of a queue may leave. While that
+// vehicle lacks room, due looks for a gridlock, and returns when to look again.
+func (t *Traffic) due(c *sim.Context, s *junction, q *queue, from *link) sim.Time {
+	switch hasRoom := t.hasRoom(s, q.Waiting[0].Next); {
 	case from == nil && hasRoom:
-		return now
+		return c.Now()
 	case from == nil:
 		return sim.Never
 	case hasRoom:
-		return from.signal.greenFrom(max(q.Open, now))
+		return from.signal.greenFrom(max(q.Open, c.Now()))
 	}
-	return from.signal.greenFrom(max(from.signal.greenFrom(max(q.Open, w.Arrived)).Add(t.Patience), now))
+	return t.probeIfDue(c, q)
 }
 
 // serve lets all vehicles go that may, and sets the time at which to look again.
 func (t *Traffic) serve(c *sim.Context, s *junction) {
 	for now := c.Now(); ; {
-		chosen, least, wake := -1, sim.Duration(0), sim.Never
-		for i, k := range s.Busy {
+		chosen, least, wake := int32(-1), sim.Duration(0), sim.Never
+		for _, k := range s.Busy {
 			q := &s.Queues[k]
-			if due := t.due(s, q, t.linkOf(s, k), now); due > now {
+			if due := t.due(c, s, q, t.linkOf(s, k)); due > now {
 				wake = min(wake, due)
 			} else if share := t.shareOf(s, k); chosen < 0 || share < least {
-				chosen, least = i, share
+				chosen, least = k, share
 			}
 		}
 		if chosen < 0 {
@@ -155,26 +157,26 @@ func (t *Traffic) shareOf(s *junction, k int32) sim.Duration {
 	return max(x.Clock, x.Shares[k])
 }
 
-// release lets the first vehicle of the queue s.Busy[i] go.
-func (t *Traffic) release(c *sim.Context, s *junction, i int, share sim.Duration) {
-	k := s.Busy[i]
-	q, from := &s.Queues[k], t.linkOf(s, k)
-	w := q.Waiting[0]
+// release lets the first vehicle of a queue go.
+func (t *Traffic) release(c *sim.Context, s *junction, k int32, share sim.Duration) {
+	from := t.linkOf(s, k)
+	w := s.take(k)
 	if w.Next != noLink {
 		next := &t.links[w.Next]
-		x := &s.Exits[next.exit]
-		if x.Room <= 0 {
-			t.noteGridlock(c, s, &w)
-		}
-		if x.Room <= 1 {
+		if x := &s.Exits[next.exit]; x.Room == 1 {
 			if len(x.Shares) == 0 {
 				x.Shares = make([]sim.Duration, len(s.Queues))
 			}
-			if x.Clock, x.Shares[k] = share, share+next.headway; from != nil {
-				x.Shares[k] = share + from.headway
-			}
+			x.Clock, x.Shares[k] = share, share+cmp.Or(from, next).headway
 		}
 	}
+	t.pass(c, s, &s.Queues[k], from, &w, true)
+}
+
+// take removes the first vehicle from a queue.
+func (s *junction) take(k int32) waiter {
+	q := &s.Queues[k]
+	w := q.Waiting[0]
 	// A short queue keeps its memory, and a long one is not copied for each vehicle.
 	if len(q.Waiting) <= 8 {
 		q.Waiting = slices.Delete(q.Waiting, 0, 1)
@@ -182,9 +184,10 @@ func (t *Traffic) release(c *sim.Context, s *junction, i int, share sim.Duration
 		q.Waiting = q.Waiting[1:]
 	}
 	if len(q.Waiting) == 0 {
+		i := slices.Index(s.Busy, k)
 		s.Busy = slices.Delete(s.Busy, i, i+1)
 	}
-	t.pass(c, s, q, from, &w, true)
+	return w
 }
 
 // pass takes a vehicle across the junction.
@@ -195,6 +198,14 @@ func (t *Traffic) pass(c *sim.Context, s *junction, q *queue, from *link, w *wai
 			t.vacate(c, from, 1)
 		}
 	}
+	if w.Guest == 0 && w.Next != noLink && t.assigned == nil {
+		s.Exits[t.links[w.Next].exit].Room--
+	}
+	t.sendOn(c, w)
+}
+
+// sendOn puts a vehicle on its next link, or ends its trip.
+func (t *Traffic) sendOn(c *sim.Context, w *waiter) {
 	switch v := &w.Journey.Vehicle; {
 	case w.Guest != 0:
 		t.permits[v.Turns[0]].Send(c, w.Guest, t.lookahead, Ticket(v.Trip))
@@ -202,9 +213,7 @@ func (t *Traffic) pass(c *sim.Context, s *junction, q *queue, from *link, w *wai
 		t.finish(c, v)
 	default:
 		next := &t.links[w.Next]
-		if v.Link = w.Next; t.assigned == nil {
-			s.Exits[next.exit].Room--
-		}
+		v.Link = w.Next
 		t.arrival.send(c, t.entityOf(next.to), next.time, &w.Journey)
 	}
 }

@@ -14,7 +14,7 @@ type recording struct {
 	unrouted sim.Counter
 	// These series have a label for each iteration.
 	iterationTime, saving sim.LabeledSample
-	squeezed              sim.LabeledCounter
+	gridlocks             sim.LabeledCounter
 
 	tripRows     sim.Table[tripRow]
 	linkRows     sim.Table[linkRow]
@@ -49,7 +49,7 @@ type gridlockRow struct {
 	Iteration int32   `col:"iteration"`
 	Junction  name    `col:"junction"`
 	Link      int32   `col:"link"`
-	Next      int32   `col:"next_link"`
+	Links     int32   `col:"links"`
 	Waited    float64 `col:"waited" unit:"s"`
 }
 
@@ -73,7 +73,7 @@ func (t *Traffic) defineRecording() {
 	t.driving = sim.DefineGauge(b, prefix+"driving", "", "vehicles that are under way or wait to start", 0)
 	t.tripTime = sim.DefineSample(b, prefix+"trip_time", "s", "time from the planned departure to the arrival, in the last iteration")
 	t.unrouted = sim.DefineCounter(b, prefix+"without_route", "", "trips to a junction that no route leads to")
-	t.squeezed = sim.DefineLabeledCounter(b, prefix+"gridlocks", "", "vehicles that have squeezed into a full link, by iteration", iterations)
+	t.gridlocks = sim.DefineLabeledCounter(b, prefix+"gridlocks", "", "rings of full links that have had to turn, by iteration", iterations)
 	if t.Iterations > 1 {
 		t.iterationTime = sim.DefineLabeledSample(b, prefix+"time_by_iteration", "s", "time of a trip", iterations)
 		t.saving = sim.DefineLabeledSample(b, prefix+"saving", "s",
@@ -81,7 +81,7 @@ func (t *Traffic) defineRecording() {
 	}
 	t.tripRows = sim.DefineTable[tripRow](b, t.Name+"_trips", "the trips that have arrived in the last iteration")
 	t.linkRows = sim.DefineTable[linkRow](b, t.Name+"_links", "the traffic of the last iteration, by link and interval")
-	t.gridlockRows = sim.DefineTable[gridlockRow](b, t.Name+"_gridlocks", "the vehicles that have squeezed into a full link")
+	t.gridlockRows = sim.DefineTable[gridlockRow](b, t.Name+"_gridlocks", "the rings of full links that have had to turn")
 	t.report = defineEvent(t, t.junctions, "report", sim.Statistics, t.writeLinks)
 	t.names = make([]name, len(t.Network.Junctions))
 	for j, at := range t.Network.Junctions {
@@ -176,11 +176,11 @@ func (t *Traffic) meanTime(l *link, sum tally) float64 {
 	return l.time.Seconds()
 }
 
-func (t *Traffic) noteGridlock(c *sim.Context, s *junction, w *waiter) {
-	t.squeezed.Add(c, int(s.Iteration), 1)
+func (t *Traffic) noteGridlock(c *sim.Context, s *junction, w *waiter, links int32) {
+	t.gridlocks.Add(c, int(s.Iteration), 1)
 	t.gridlockRows.Write(c, gridlockRow{
 		Iteration: s.Iteration + 1, Junction: t.names[t.junctionOf(c.Self())],
-		Link: w.Journey.Vehicle.Link + 1, Next: w.Next + 1, Waited: c.Now().Sub(w.Arrived).Seconds(),
+		Link: w.Journey.Vehicle.Link + 1, Links: links, Waited: c.Now().Sub(w.Arrived).Seconds(),
 	})
 }
 

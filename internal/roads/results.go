@@ -26,7 +26,7 @@ func (t *Traffic) Results() []Result {
 		{"without_route", "", func(f *sim.Final) float64 { return t.unrouted.Of(f).Sum }},
 		{"trip_time", "s", func(f *sim.Final) float64 { return mean(t.tripTime.Of(f)) }},
 		{"distance", "m", t.distance},
-		{"gridlocks", "", func(f *sim.Final) float64 { return t.squeezed.Of(f).ByLabel[t.Iterations-1].Sum }},
+		{"gridlocks", "", func(f *sim.Final) float64 { return t.gridlocks.Of(f).ByLabel[t.Iterations-1].Sum }},
 	}
 	if t.assigned != nil {
 		return append(list, Result{"gap", "", func(*sim.Final) float64 { return t.assigned.Gap }})

@@ -49,6 +49,10 @@ func (s *Signal) meanWait() float64 {
 // clearance is the time between the phases of a usual plan in which all lights are red.
 const clearance = 3 * sim.Second
 
+// widestCrossing is the length in metres up to which a link between two sets of lights lies within one
+// crossing. Such a link has no lights, or it would let only as many turn as it can hold.
+const widestCrossing = 40
+
 // UsualSignals returns a plan for each link, which is zero unless the link ends at lights. Roads
 // from north and south have the first half of the cycle, and the others the second. So the several
 // junctions of one wide crossing agree.
@@ -62,7 +66,7 @@ func UsualSignals(net *streets.Network, earth bool, cycle sim.Duration) []Signal
 	}
 	plans := make([]Signal, len(net.Links))
 	for i := range net.Links {
-		if l := &net.Links[i]; l.Signal {
+		if l := &net.Links[i]; l.Signal && (widest[l.From] == nil || l.Length > widestCrossing) {
 			skew := math.Remainder(quarterTurns(widest[l.To], earth), 1)
 			phase := sim.Duration(math.Round(quarterTurns(l, earth)-skew)) & 1
 			plans[i] = Signal{Cycle: cycle, Start: phase * cycle / 2, Green: cycle/2 - clearance}

@@ -37,7 +37,7 @@ type Options struct {
 	Signals []Signal
 	// Spacing is the length of a lane that a vehicle takes in a jam, in metres.
 	Spacing float64
-	// Patience is how long the first vehicle of a link waits for room before it squeezes in.
+	// Patience is how long the first vehicle of a link waits for room before it looks for a gridlock.
 	Patience sim.Duration
 	// Interval is the length of those in which vehicles are counted and times are learned.
 	Interval sim.Duration
@@ -68,6 +68,7 @@ type Traffic struct {
 	arrival, departure journeyEvent
 	vacated            sim.Event[vacancy]
 	asked              sim.Event[request]
+	probed, turned     sim.Event[probe]
 	wake               sim.Event[sim.None]
 	permits            []sim.Event[Ticket]
 	learning
@@ -163,6 +164,8 @@ func (t *Traffic) Add(b *sim.Builder, lookahead sim.Duration) {
 	t.arrival, t.departure = defineJourneyEvent(t, "arrive", t.arrive), defineJourneyEvent(t, "depart", t.depart)
 	t.vacated = defineEvent(t, t.junctions, "room", sim.Interaction, t.takeVacancy)
 	t.wake = defineEvent(t, t.junctions, "serve", sim.State, t.takeWake)
+	t.probed = defineEvent(t, t.junctions, "probe", sim.Planned, t.takeProbe)
+	t.turned = defineEvent(t, t.junctions, "turn", sim.Planned, t.turnRing)
 	t.asked = defineEvent(t, t.junctions, "ask", sim.Planned, t.takeRequest)
 	firstDeparture := defineEvent(t, t.junctions, "set_out", sim.Planned, t.setOut)
 	sim.OnStart(t.junctions, func(c *sim.Context, _ *junction) {

@@ -9,8 +9,9 @@ import (
 )
 
 type driverSettings struct {
-	Roads   scenario.Node   `doc:"a GeoJSON file of lines or, with nodes, a table with from, to, length, one_way and speed_limit"`
+	Roads   scenario.Node   `doc:"the name of a service roads; a file of OpenStreetMap, or of lines; or, with nodes, a table with from, to, length, one_way and speed_limit"`
 	Nodes   scenario.Node   `optional:"yes" doc:"a table of the roads' nodes, with name, and x and y or lat and lon"`
+	For     string          `default:"cars" enum:"cars,bicycles,walking" doc:"which of a map's ways it may use, and by which rules"`
 	Speed   platform.Number `unit:"m/s" above:"0 m/s" doc:"its speed where the road allows it; drawn once for each platform"`
 	Path    string          `default:"fastest" enum:"fastest,shortest" doc:"which way it takes; the fastest is that at its highest speed"`
 	Terrain string          `optional:"yes" doc:"the terrain on which the roads lie, if there are several"`
@@ -40,11 +41,13 @@ type driverState struct {
 
 // driver is a platform.Mover.
 type driver struct {
-	slot           *platform.Slot
-	speed          platform.Number
-	terrain        platform.Terrain
-	ways           roadWays
-	supply         *moverSupply
+	slot    *platform.Slot
+	speed   platform.Number
+	terrain platform.Terrain
+	ways    roadWays
+	supply  *moverSupply
+	// queueing is nil unless the roads have traffic.
+	queueing       *queueing
 	state          platform.State[driverState]
 	reached        sim.Event[sim.None]
 	arrived, noWay platform.Signal[tripEnd]
@@ -61,7 +64,8 @@ func driverPart() platform.Part {
 		Name: "driver", Role: platform.MoverRole, Author: author, Version: 1,
 		Summary: "moves along a network of roads",
 		Doc: "It goes straight to the nearest point of a road, along the roads to the point nearest to its destination, and straight on " +
-			"to that. It keeps to one-way roads and speed limits, and is not slowed by others. It stands while it is not working, " +
+			"to that. It keeps to one-way roads and speed limits. On the roads of a service it queues with the traffic, " +
+			"and elsewhere it is not slowed by others. It stands while it is not working, " +
 			"or while the store that its consumption or drain draws on is empty. " +
 			"With a terrain, the ends of each edge are on the ground.",
 		Example: "{is: driver, roads: town.geojson, speed: 50 km/h}",
@@ -75,7 +79,11 @@ func installDriver(slot *platform.Slot, set *driverSettings) {
 	d.reached = platform.DefineEvent(slot, "reached", sim.Interaction, func(p *platform.Platform, _ sim.None) {
 		state := d.state.Of(p)
 		state.Reached = sim.Ref{}
-		d.endLeg(p, state)
+		if d.queueing.allows(p, state, 0) {
+			d.endLeg(p, state)
+		} else {
+			d.move(p, sim.At(d.end(state, state.Legs[len(state.Legs)-1])))
+		}
 		d.drive(p)
 	})
 	d.terrain, _ = platform.Find[platform.Terrain](slot, platform.TerrainRole, "terrain")
@@ -89,11 +97,12 @@ func installDriver(slot *platform.Slot, set *driverSettings) {
 		return
 	}
 	slot.Moves(highest * roads.shortcut)
+	d.queueing = newQueueing(d, roads.streets)
 	d.ways = roads.ways(func(edge int) float64 {
 		if set.Path == "shortest" {
 			return roads.net.Edges()[edge].Length
 		}
-		return roads.net.Edges()[edge].Length / min(highest, roads.limits[edge])
+		return roads.net.Edges()[edge].Length/min(highest, roads.limits[edge]) + roads.streets.meanWait(edge)
 	})
 	slot.Draw(d.figures)
 }
@@ -128,6 +137,7 @@ func (d *driver) move(p *platform.Platform, m sim.Motion) {
 func (d *driver) Stop(p *platform.Platform) {
 	state := d.state.Of(p)
 	state.Legs = nil
+	d.queueing.forget(p)
 	d.move(p, sim.At(p.Position()))
 	platform.Reschedule(p, d.reached, &state.Reached, sim.Never)
 }
@@ -179,6 +189,7 @@ func (d *driver) end(state *driverState, leg roadLeg) sim.Vec {
 // rounding.
 func (d *driver) endLeg(p *platform.Platform, state *driverState) {
 	last := len(state.Legs) - 1
+	d.queueing.forget(p)
 	d.move(p, sim.At(d.end(state, state.Legs[last])))
 	if state.Legs = state.Legs[:last]; last == 0 {
 		d.arrived.Raise(p, tripEnd{Position: state.Target})
@@ -192,6 +203,10 @@ func (d *driver) drive(p *platform.Platform) {
 		leg := state.Legs[len(state.Legs)-1]
 		from, to, speed := p.Position(), d.end(state, leg), d.ownSpeed(p)
 		distance := space.Distance(from, to)
+		if distance == 0 && !d.queueing.allows(p, state, 0) {
+			d.stand(p, state)
+			return
+		}
 		if distance == 0 {
 			d.endLeg(p, state)
 			continue
@@ -205,8 +220,14 @@ func (d *driver) drive(p *platform.Platform) {
 		m := space.Toward(from, to, speed, p.Now())
 		d.move(p, m)
 		platform.Reschedule(p, d.reached, &state.Reached, m.Stop)
+		d.queueing.allows(p, state, m.Stop.Sub(p.Now()))
 		return
 	}
+	d.queueing.forget(p)
+	d.stand(p, state)
+}
+
+func (d *driver) stand(p *platform.Platform, state *driverState) {
 	d.move(p, sim.At(p.Position()))
 	platform.Reschedule(p, d.reached, &state.Reached, sim.Never)
 }

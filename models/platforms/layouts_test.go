@@ -42,7 +42,7 @@ func randomSpaces() []randomSpace {
 // at returns the coordinate of a fraction of the side.
 func (s randomSpace) at(fraction float64) float64 { return s.corner + s.side*fraction }
 
-// files returns random recorded tracks, roads and hills.
+// files returns random recorded tracks, roads, trips and hills.
 func (s randomSpace) files(r *rand.Rand) []string {
 	tracks := "id,time," + s.columns + "\n"
 	for id := range 6 {
@@ -63,8 +63,13 @@ func (s randomSpace) files(r *rand.Rand) []string {
 	for range 64 {
 		hills += fmt.Sprintln(r.IntN(60))
 	}
-	return []string{"tracks.csv", tracks, "hills.asc", hills,
-		"roads.geojson", `{"type": "FeatureCollection", "features": [` + strings.Join(roads, ",") + "]}"}
+	trips := "depart,from,to\n"
+	for range 150 {
+		trips += fmt.Sprintf("%d s,%d,%d\n", r.IntN(50), 1+r.IntN(4), 1+r.IntN(4))
+	}
+	lines := `{"type": "FeatureCollection", "features": [` + strings.Join(roads, ",") + "]}"
+	narrow := strings.ReplaceAll(lines, `"geometry"`, `"properties": {"maxspeed": "900", "capacity": 900}, "geometry"`)
+	return []string{"tracks.csv", tracks, "hills.asc", hills, "roads.geojson", lines, "streets.geojson", narrow, "trips.csv", trips}
 }
 
 // randomScenario draws a scenario from the pattern in testdata/layouts.txt.

@@ -20,7 +20,7 @@ func Parts() []platform.Part {
 		radioPart(), heartbeatPart(), monitorPart(),
 		machinePart(), storePart(), effectorPart(), failurePart(), aggregatePart(),
 		trafficPart(), agentPart(),
-		gridService(), steadyService(), outcomePart(),
+		gridService(), roadsService(), steadyService(), outcomePart(),
 	}
 }
 

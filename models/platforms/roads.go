@@ -10,6 +10,8 @@ import (
 	"github.com/tidwall/rtree"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/geo"
+	"github.com/simnode/simnode/internal/roads"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -27,13 +29,20 @@ type roadMap struct {
 	index rtree.RTreeG[int]
 	// shortcut is the greatest ratio of the distance between an edge's nodes to its length.
 	shortcut float64
+	// streets is nil unless the edges are pieces of links.
+	streets *streetMap
 }
 
 // roadMaps holds the maps of a scenario by what they are made from.
-type roadMaps struct{ made map[roadSource]*roadMap }
+type roadMaps struct {
+	made map[roadSource]*roadMap
+	// services holds those of the services roads, by name. One is nil after a problem.
+	services map[string]*roadMap
+}
 
 type roadSource struct {
 	file         *platform.Roads
+	streets      *geo.Streets
 	edges, nodes uintptr
 	terrain      string
 }
@@ -51,10 +60,16 @@ func readRoads(slot *platform.Slot, set *driverSettings, terrain platform.Terrai
 	w, maps := slot.World(), platform.Shared[roadMaps](slot)
 	source, roads := roadSource{terrain: set.Terrain}, &platform.Roads{}
 	var ok bool
+	shared, isShared := maps.services[set.Roads.Text()]
 	switch {
 	case w.Space().Spec().Kind == sim.Torus:
 		slot.Errorf("use a plane or the earth", "roads do not wrap around a torus")
 	case !set.Roads.Exists():
+	case isShared:
+		warnOfUnused(slot, "the roads are those of the service "+set.Roads.Text(), "nodes", "for")
+		return shared.forDrivers(set.Roads)
+	case holdsStreets(set.Roads) || slot.Setting("for").Exists():
+		source.streets, ok = w.ReadStreets(set.Roads, set.Nodes, set.For)
 	case set.Nodes.Exists():
 		ok = readRoadTables(w, set, roads, &source)
 	default:
@@ -67,10 +82,22 @@ func readRoads(slot *platform.Slot, set *driverSettings, terrain platform.Terrai
 	if maps.made == nil {
 		maps.made = map[roadSource]*roadMap{}
 	}
-	if maps.made[source] == nil {
-		maps.made[source] = newRoadMap(slot, set.Roads, roads, terrain)
+	if maps.made[source] == nil && source.streets != nil {
+		freeTime := func(link int) float64 { return source.streets.Links[link].FreeTime }
+		maps.made[source] = newStreetMap(slot, set.Roads, source.streets, freeTime, terrain).forDrivers(set.Roads)
+	} else if maps.made[source] == nil {
+		maps.made[source] = newRoadMap(slot, set.Roads, roads, terrain).forDrivers(set.Roads)
 	}
 	return maps.made[source]
+}
+
+// warnOfUnused warns of those of some settings that the scenario gives.
+func warnOfUnused(slot *platform.Slot, because string, settings ...string) {
+	for _, name := range settings {
+		if slot.Setting(name).Exists() {
+			slot.Setting(name).Warnf("remove it", "not used, because %s", because)
+		}
+	}
 }
 
 func readRoadTables(w *platform.World, set *driverSettings, to *platform.Roads, source *roadSource) bool {
@@ -121,18 +148,36 @@ func newRoadMap(slot *platform.Slot, node scenario.Node, roads *platform.Roads, 
 		node.Errorf("", "%v", err)
 		return nil
 	}
-	for _, at := range spec.Positions {
-		m.flat = append(m.flat, m.flatten(at))
-	}
 	for i, e := range m.net.Edges() {
 		limit := cmp.Or(roads.Limits[i], math.Inf(1))
 		m.limits, m.oneWay = append(m.limits, limit), append(m.oneWay, spec.Edges[i].OneWay)
 		if e.Length > 0 {
 			m.shortcut = max(m.shortcut, space.Distance(spec.Positions[e.From], spec.Positions[e.To])/e.Length)
 		}
+	}
+	return m
+}
+
+// buildIndex prepares the map for nearest.
+func (m *roadMap) buildIndex() {
+	if m.flat != nil {
+		return
+	}
+	for node := range m.net.Nodes() {
+		m.flat = append(m.flat, m.flatten(m.net.Position(node)))
+	}
+	for i, e := range m.net.Edges() {
 		a, b := m.flat[e.From], m.flat[e.To]
 		m.index.Insert([2]float64{min(a.X, b.X), min(a.Y, b.Y)}, [2]float64{max(a.X, b.X), max(a.Y, b.Y)}, i)
 	}
+}
+
+// forDrivers prepares a map, which may be nil, and warns of what would mislead drivers.
+func (m *roadMap) forDrivers(node scenario.Node) *roadMap {
+	if m == nil {
+		return nil
+	}
+	m.buildIndex()
 	if m.warnOfIslands(node); m.shortcut > 100 {
 		node.Warnf("are the lengths in degrees or kilometres? convert them, or leave them out",
 			"the ends of a road are %.0f times as far apart as its length in metres", m.shortcut)
@@ -217,8 +262,8 @@ func (m *roadMap) nearest(position sim.Vec) []roadSpot {
 		return toBox <= least+atNode
 	})
 	near = slices.DeleteFunc(near, func(s roadSpot) bool {
-		// All the edges of a node are open to a spot at that node anyway.
-		return s == best || s.isEnd() && best.isEnd() || m.flatAt(s).Plus(m.flatAt(best).Times(-1)).Length() > atNode
+		// Without links, all the edges of a node are open to a spot at that node anyway.
+		return s == best || s.isEnd() && best.isEnd() && m.streets == nil || m.flatAt(s).Plus(m.flatAt(best).Times(-1)).Length() > atNode
 	})
 	slices.SortFunc(near, func(a, b roadSpot) int { return cmp.Compare(a.edge, b.edge) })
 	return slices.Insert(near, 0, best)
@@ -252,13 +297,18 @@ type roadLeg struct{ Edge, Node int32 }
 // roadWays finds the ways of least cost through a map.
 type roadWays struct {
 	*roadMap
+	// routes is nil on a map of links, which has a router instead.
 	routes *sim.Routes
+	router *roads.Router
 	// cost is that of a whole edge.
 	cost func(edge int) float64
 }
 
 func (m *roadMap) ways(cost func(edge int) float64) roadWays {
-	return roadWays{m, m.net.Routes(func(a sim.Arc) float64 { return cost(a.Edge) }), cost}
+	if m.streets != nil {
+		return roadWays{roadMap: m, router: m.streets.router(cost), cost: cost}
+	}
+	return roadWays{roadMap: m, routes: m.net.Routes(func(a sim.Arc) float64 { return cost(a.Edge) }), cost: cost}
 }
 
 // roadLink is a node that is joined to a spot by a part of the spot's edge.
@@ -282,6 +332,9 @@ func (w roadWays) links(s roadSpot, leaving bool) (links []roadLink) {
 // between chooses the cheapest way from one of some spots to one of others. It returns its end,
 // and the legs to the last node before that. There are no legs if the way stays on one edge.
 func (w roadWays) between(starts, ends []roadSpot) (to roadSpot, legs []roadLeg, ok bool) {
+	if w.streets != nil {
+		return w.alongLinks(starts, ends)
+	}
 	least, first, last, from := math.Inf(1), -1, -1, starts[0]
 	for _, start := range starts {
 		for _, end := range ends {

@@ -1,0 +1,76 @@
+package roads
+
+import "github.com/simnode/simnode/sim"
+
+// A gridlock is a ring of full links, in each of which the first vehicle waits for the next link. A
+// probe that follows those vehicles finds it (Chandy, Misra and Haas, 1983), so that an ordinary jam is
+// never taken for one. The ring then turns: in one link after the other, the first vehicle moves on.
+// Each link gains a vehicle and loses one, so the room of none changes, and nobody else gets in.
+
+// probe is on its way around what may be a ring.
+type probe struct {
+	// Origin is the link that has sent it, and Link the one that it has reached.
+	Origin, Link int32
+	Links        int32
+}
+
+// longestRing ends a probe that has run into a ring to which its origin does not belong.
+const longestRing = 2000
+
+// probeIfDue sends a probe if the first vehicle of a link has lacked room for long enough. It returns
+// the time of the next.
+func (t *Traffic) probeIfDue(c *sim.Context, q *queue) sim.Time {
+	w := &q.Waiting[0]
+	if at := max(q.Open, w.Arrived, q.Probed).Add(t.Patience); at > c.Now() {
+		return at
+	}
+	q.Probed = c.Now()
+	t.forward(c, probe{Origin: w.Journey.Vehicle.Link}, w.Next)
+	return c.Now().Add(t.Patience)
+}
+
+// forward sends a probe to the end of a link. Only that of a ring's first link gets around.
+func (t *Traffic) forward(c *sim.Context, p probe, link int32) {
+	if link >= p.Origin && p.Links < longestRing {
+		t.probed.Send(c, t.entityOf(t.links[link].to), Reaction, probe{p.Origin, link, p.Links + 1})
+	}
+}
+
+// blocked returns the first vehicle of a link if its next link is full, and otherwise nil.
+func (t *Traffic) blocked(s *junction, link int32) *waiter {
+	q := &s.Queues[t.links[link].queue]
+	if len(q.Waiting) == 0 || t.hasRoom(s, q.Waiting[0].Next) {
+		return nil
+	}
+	return &q.Waiting[0]
+}
+
+func (t *Traffic) takeProbe(c *sim.Context, s *junction, p probe) {
+	switch w := t.blocked(s, p.Link); {
+	case w == nil:
+	case p.Link != p.Origin:
+		t.forward(c, p, w.Next)
+	default:
+		t.noteGridlock(c, s, w, p.Links)
+		t.turnRing(c, s, p)
+	}
+}
+
+// turnRing moves the first vehicle of a link on, whatever the room, lights and capacity. Until then
+// the origin has lost a vehicle and the link has gained one, of which their room knows nothing.
+func (t *Traffic) turnRing(c *sim.Context, s *junction, p probe) {
+	l, first := &t.links[p.Link], t.blocked(s, p.Link)
+	if first != nil {
+		q, w := &s.Queues[l.queue], s.take(l.queue)
+		t.notePassage(c, s, q, l, &w)
+		if t.sendOn(c, &w); w.Guest == 0 {
+			t.turned.Send(c, t.entityOf(t.links[w.Next].to), Reaction, probe{Origin: p.Origin, Link: w.Next})
+		} else {
+			t.vacate(c, &t.links[p.Origin], 1) // a guest takes no room on its next link
+		}
+		t.serve(c, s)
+	} else if p.Link != p.Origin {
+		t.vacate(c, l, -1)
+		t.vacate(c, &t.links[p.Origin], 1)
+	}
+}

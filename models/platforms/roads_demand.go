@@ -1,0 +1,292 @@
+package platforms
+
+import (
+	"cmp"
+	"path"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/simnode/simnode/internal/geo/streets"
+	"github.com/simnode/simnode/internal/roads"
+	"github.com/simnode/simnode/platform"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+)
+
+type demandSettings struct {
+	Trips   scenario.Node `optional:"yes" doc:"a number of trips between random junctions; or a table with depart, and from and to or their coordinates"`
+	Matrix  scenario.Node `optional:"yes" doc:"the trips between zones or junctions: a table with from, to and trips, a square table, or TNTP"`
+	Zones   scenario.Node `optional:"yes" doc:"a file of named polygons, or a table with name, position and radius"`
+	Profile scenario.Node `optional:"yes" doc:"the weight of each hour from the start, for trips without a time; by default all start in the first"`
+	Scale   float64       `default:"1" min:"0" doc:"a factor for all numbers of trips"`
+}
+
+// demandReader reads the trips of a service.
+type demandReader struct {
+	*demandSettings
+	slot   *platform.Slot
+	roads  *roadMap
+	demand roads.Demand
+	// ends holds the junctions that a name stands for. A zone hides a junction of its name.
+	ends map[string][]int32
+	// all holds the numbers of all junctions.
+	all    []int32
+	failed bool
+}
+
+// farFromRoads is the distance from the nearest road at which a position gets a warning, in metres.
+const farFromRoads = 1000
+
+func newDemandReader(slot *platform.Slot, m *roadMap, set *demandSettings) *demandReader {
+	junctions := m.streets.Junctions
+	r := &demandReader{demandSettings: set, slot: slot, roads: m, ends: make(map[string][]int32, len(junctions)), all: make([]int32, len(junctions))}
+	for j, junction := range junctions {
+		r.all[j], r.ends[junction.Name] = int32(j), r.all[j:j+1:j+1]
+	}
+	r.demand = roads.Demand{Profile: []float64{1}, Scale: set.Scale, Rand: slot.Builder().Stream("trips of " + slot.Name())}
+	return r
+}
+
+func readTable[R any](node scenario.Node) (scenario.Table, []R) {
+	table, ok := node.Table(reflect.TypeFor[R]())
+	if !ok {
+		return table, nil
+	}
+	return table, table.Rows.Interface().([]R)
+}
+
+func (r *demandReader) fail(at scenario.Node, help, format string, args ...any) {
+	at.Errorf(help, format, args...)
+	r.failed = true
+}
+
+func (r *demandReader) junctionHelp() string {
+	return "junctions have the names in " + r.slot.Setting("file").Text() + ", such as " + r.roads.streets.Junctions[0].Name
+}
+
+func (r *demandReader) onEarth() bool { return r.slot.World().Space().Spec().Kind == sim.Earth }
+
+// read returns the demand, or nil after a problem.
+func (r *demandReader) read() *roads.Demand {
+	r.readProfile()
+	r.readZones()
+	isTable := r.Trips.Exists() && namesTable(r.Trips)
+	switch {
+	case isTable:
+		r.readTrips()
+	case r.Trips.Exists():
+		count, fixed := r.slot.Number(r.Trips, "").Fixed()
+		if !fixed || count < 0 {
+			r.fail(r.Trips, "give a number, or name a table", "the number of trips must be known before the run, and not below 0")
+		}
+		r.add(r.Trips, r.all, r.all, count, roads.ByProfile)
+	}
+	switch {
+	case r.Matrix.Exists():
+		r.readMatrix()
+	case isTable:
+		warnOfUnused(r.slot, "each trip has its time", "profile")
+	case r.Trips.Exists():
+		warnOfUnused(r.slot, "the trips are random", "zones")
+	default:
+		warnOfUnused(r.slot, "there are no trips", "zones", "profile", "scale")
+	}
+	if r.failed {
+		return nil
+	}
+	if r.slot.Note("%d trips", len(r.demand.Trips)); r.demand.Circular > 0 {
+		r.slot.Note("%.6g more end at the junction where they start, and are left out", r.demand.Circular)
+	}
+	return &r.demand
+}
+
+// namesTable tells the name of a file from a number or an expression.
+func namesTable(node scenario.Node) bool {
+	extension := strings.TrimPrefix(path.Ext(node.Text()), ".")
+	return extension != "" && !strings.Contains(node.Text(), "params.") && !strings.ContainsAny(extension, "0123456789 )")
+}
+
+func (r *demandReader) add(at scenario.Node, from, to []int32, trips float64, depart sim.Time) {
+	if !r.failed && !r.demand.Add(from, to, trips, depart) {
+		r.fail(at, "lower the scale", "there are more than %d trips", roads.MaxTrips)
+	}
+}
+
+func (r *demandReader) readProfile() {
+	if !r.Profile.Exists() {
+		return
+	}
+	var weights []float64
+	for _, item := range r.Profile.Items() {
+		weight, fixed := r.slot.Number(item, "").Fixed()
+		if weights = append(weights, weight); !fixed || weight < 0 {
+			r.fail(item, "give a number from 0 on", "the weight of an hour must be known before the run, and not below 0")
+		}
+	}
+	if r.demand.Profile = weights; !slices.ContainsFunc(weights, func(w float64) bool { return w > 0 }) {
+		r.fail(r.Profile, "write a list such as [1, 3, 2]", "no hour has a weight")
+	}
+}
+
+type planeZone struct {
+	Name   string  `col:"name" also:"zone,id" key:"yes"`
+	X      float64 `col:"x" unit:"m"`
+	Y      float64 `col:"y" unit:"m"`
+	Radius float64 `col:"radius" unit:"m" default:"0 m" min:"0 m"`
+}
+
+type earthZone struct {
+	Name   string  `col:"name" also:"zone,id" key:"yes"`
+	X      float64 `col:"lon" also:"longitude,lng,x" unit:"deg" min:"-180 deg" max:"180 deg"`
+	Y      float64 `col:"lat" also:"latitude,y" unit:"deg" min:"-90 deg" max:"90 deg"`
+	Radius float64 `col:"radius" unit:"m" default:"0 m" min:"0 m"`
+}
+
+// readZones gives each zone the junctions in it, or else the one that is nearest to its middle.
+func (r *demandReader) readZones() {
+	if !r.Zones.Exists() {
+		return
+	}
+	w, zones := r.slot.World(), map[string][]int32{}
+	add := func(at scenario.Node, name string, middle sim.Vec, contains func(sim.Vec) bool) {
+		for j, junction := range r.roads.streets.Junctions {
+			if contains(junction.At) && !slices.Contains(zones[name], int32(j)) {
+				zones[name] = append(zones[name], int32(j))
+			}
+		}
+		if zones[name] == nil {
+			j, distance := r.roads.nearestJunction(middle)
+			if zones[name] = []int32{j}; distance > farFromRoads {
+				at.Warnf("are both in the same coordinates?", "zone %q is %.1f km from the nearest road, where its trips start and end", name, distance/1000)
+			}
+		}
+		r.ends[name] = zones[name]
+	}
+	districts, isFeatures := w.ReadDistricts(r.Zones)
+	for _, d := range districts {
+		add(r.Zones, d.Name, d.Bounds.Min.Plus(d.Bounds.Max).Times(0.5), d.Contains)
+	}
+	if !isFeatures {
+		table, rows := readEither(r, r.Zones, func(z earthZone) planeZone { return planeZone(z) })
+		for i, z := range rows {
+			middle := sim.Vec{X: z.X, Y: z.Y}
+			add(table.Cell(i, "name", z.Name), z.Name, middle, func(at sim.Vec) bool {
+				return z.Radius > 0 && w.Space().Distance(middle, sim.Vec{X: at.X, Y: at.Y}) <= z.Radius
+			})
+		}
+	}
+	if len(zones) == 0 {
+		r.fail(r.Zones, "", "there are no zones")
+	}
+}
+
+// readEither reads a table whose rows have one type on a plane, and another on the earth.
+func readEither[P, E any](r *demandReader, node scenario.Node, convert func(E) P) (scenario.Table, []P) {
+	if !r.onEarth() {
+		return readTable[P](node)
+	}
+	table, given := readTable[E](node)
+	rows := make([]P, len(given))
+	for i, row := range given {
+		rows[i] = convert(row)
+	}
+	return table, rows
+}
+
+// named returns the junctions of a zone or junction. It reports the first name that is unknown.
+func (r *demandReader) named(name string, at func() scenario.Node) []int32 {
+	ends := r.ends[name]
+	if ends == nil && !r.failed {
+		help := r.junctionHelp() + "; one may have been dropped, or lie within a link"
+		if r.Zones.Exists() {
+			help = "zones have the names in " + cmp.Or(r.Zones.Get("file"), r.Zones).Text() + ", and " + help
+		}
+		r.fail(at(), help, "there is no zone or junction called %q", name)
+	}
+	return ends
+}
+
+type planeTrip struct {
+	Depart sim.Duration `col:"depart" also:"departure,departure_time,start,time" time:"point" min:"0 s" max:"100 d"`
+	From   string       `col:"from" also:"origin" default:""`
+	To     string       `col:"to" also:"destination" default:""`
+	FromX  float64      `col:"from_x" also:"origin_x" unit:"m" default:"0 m"`
+	FromY  float64      `col:"from_y" also:"origin_y" unit:"m" default:"0 m"`
+	ToX    float64      `col:"to_x" also:"destination_x" unit:"m" default:"0 m"`
+	ToY    float64      `col:"to_y" also:"destination_y" unit:"m" default:"0 m"`
+}
+
+type earthTrip struct {
+	Depart sim.Duration `col:"depart" also:"departure,departure_time,start,time" time:"point" min:"0 s" max:"100 d"`
+	From   string       `col:"from" also:"origin" default:""`
+	To     string       `col:"to" also:"destination" default:""`
+	FromX  float64      `col:"from_lon" also:"origin_lon,from_x" unit:"deg" default:"0 deg" min:"-180 deg" max:"180 deg"`
+	FromY  float64      `col:"from_lat" also:"origin_lat,from_y" unit:"deg" default:"0 deg" min:"-90 deg" max:"90 deg"`
+	ToX    float64      `col:"to_lon" also:"destination_lon,to_x" unit:"deg" default:"0 deg" min:"-180 deg" max:"180 deg"`
+	ToY    float64      `col:"to_lat" also:"destination_lat,to_y" unit:"deg" default:"0 deg" min:"-90 deg" max:"90 deg"`
+}
+
+func (r *demandReader) readTrips() {
+	table, rows := readEither(r, r.Trips, func(t earthTrip) planeTrip { return planeTrip(t) })
+	x, y := "x", "y"
+	if r.onEarth() {
+		x, y = "lon", "lat"
+	}
+	snapped, far := map[sim.Vec]int32{}, 0
+	end := func(i int, column, name string, at sim.Vec) []int32 {
+		cell := func() scenario.Node { return table.Cell(i, column, name) }
+		if name != "" {
+			return r.named(name, cell)
+		}
+		if !table.Has(column+"_"+x) || !table.Has(column+"_"+y) || r.onEarth() && at == (sim.Vec{}) {
+			r.fail(cell(), "name a zone or junction under "+column+", or give "+column+"_"+x+" and "+column+"_"+y, "the trip lacks an end")
+			return nil
+		}
+		j, known := snapped[at]
+		if !known {
+			var distance float64
+			if j, distance = r.roads.nearestJunction(at); distance > farFromRoads {
+				if far++; far == 1 {
+					cell().Warnf("are both in the same coordinates?", "this end of a trip, and perhaps others, is %.1f km from the nearest road", distance/1000)
+				}
+			}
+			snapped[at] = j
+		}
+		return r.all[j : j+1]
+	}
+	for i := 0; i < len(rows) && !r.failed; i++ {
+		t := &rows[i]
+		from, to := end(i, "from", t.From, sim.Vec{X: t.FromX, Y: t.FromY}), end(i, "to", t.To, sim.Vec{X: t.ToX, Y: t.ToY})
+		r.add(r.Trips, from, to, 1, sim.Time(t.Depart))
+	}
+}
+
+type matrixRow struct {
+	From  string  `col:"from" also:"origin,o"`
+	To    string  `col:"to" also:"destination,d"`
+	Trips float64 `col:"trips" also:"demand,flow,count,volume" min:"0"`
+}
+
+func (r *demandReader) readMatrix() {
+	read := streets.ReadSquareDemand
+	if holdsStreets(r.Matrix) {
+		read = streets.ReadTNTPDemand
+	}
+	flows, ok := scenario.ReadFile(r.Matrix, read)
+	if r.failed = r.failed || !ok; flows != nil || !ok || holdsStreets(r.Matrix) {
+		at := func() scenario.Node { return r.Matrix }
+		for _, f := range flows {
+			if f.Trips > 0 {
+				r.add(r.Matrix, r.named(f.From, at), r.named(f.To, at), f.Trips, roads.ByProfile)
+			}
+		}
+		return
+	}
+	table, rows := readTable[matrixRow](r.Matrix)
+	for i, row := range rows {
+		from := r.named(row.From, func() scenario.Node { return table.Cell(i, "from", row.From) })
+		to := r.named(row.To, func() scenario.Node { return table.Cell(i, "to", row.To) })
+		r.add(r.Matrix, from, to, row.Trips, roads.ByProfile)
+	}
+}

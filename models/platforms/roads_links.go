@@ -1,0 +1,204 @@
+package platforms
+
+import (
+	"math"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/geo"
+	"github.com/simnode/simnode/internal/roads"
+	"github.com/simnode/simnode/platform"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+)
+
+// streetMap ties the edges of a roadMap to links. Each edge is one straight piece of a link.
+type streetMap struct {
+	*geo.Streets
+	// linkOf holds the link of each edge. The edges of link i start at firstEdge[i].
+	linkOf, firstEdge []int32
+	// traffic is nil unless the map is that of a service.
+	traffic *roads.Traffic
+}
+
+// holdsStreets reports whether a file has a format that is only read as links.
+func holdsStreets(file scenario.Node) bool {
+	name := strings.TrimSuffix(strings.TrimSuffix(strings.ToLower(file.Text()), ".gz"), ".bz2")
+	return slices.Contains([]string{".osm", ".pbf", ".tntp"}, path.Ext(name))
+}
+
+// newStreetMap returns the map of some links, each of which takes so many seconds, or nil after a
+// problem. The first nodes of its network are the junctions.
+func newStreetMap(slot *platform.Slot, node scenario.Node, streets *geo.Streets, seconds func(link int) float64, terrain platform.Terrain) *roadMap {
+	pieces, s, space := &platform.Roads{}, &streetMap{Streets: streets}, slot.World().Space()
+	spec := &pieces.Spec
+	for _, j := range streets.Junctions {
+		spec.Nodes, spec.Positions = append(spec.Nodes, j.Name), append(spec.Positions, j.At)
+	}
+	for i := range streets.Links {
+		l, first, drawn := &streets.Links[i], len(spec.Edges), 0.0
+		from := spec.Nodes[l.From]
+		for k, at := range l.Shape[1:] {
+			to := spec.Nodes[l.To]
+			if k < len(l.Shape)-2 {
+				to = "bend " + strconv.Itoa(k+1) + " of link " + strconv.Itoa(i+1)
+				spec.Nodes, spec.Positions = append(spec.Nodes, to), append(spec.Positions, at)
+			}
+			length := max(space.Distance(l.Shape[k], at), atNode)
+			spec.Edges, from, drawn = append(spec.Edges, sim.Edge{From: from, To: to, Length: length, OneWay: true}), to, drawn+length
+		}
+		length := max(l.Length, atNode)
+		for e := first; e < len(spec.Edges); e++ {
+			spec.Edges[e].Length *= length / drawn
+			pieces.Limits, s.linkOf = append(pieces.Limits, length/seconds(i)), append(s.linkOf, int32(i))
+		}
+		s.firstEdge = append(s.firstEdge, int32(first))
+	}
+	s.firstEdge = append(s.firstEdge, int32(len(spec.Edges)))
+	m := newRoadMap(slot, node, pieces, terrain)
+	if m != nil {
+		m.streets = s
+		slot.Builder().DrawBase(streets.Credit, streets.Backdrop...)
+	}
+	return m
+}
+
+// router returns the router for a cost of each edge.
+func (s *streetMap) router(cost func(edge int) float64) *roads.Router {
+	return roads.NewRouter(s.Streets, func(link int) (sum float64) {
+		for e := s.firstEdge[link]; e < s.firstEdge[link+1]; e++ {
+			sum += cost(int(e))
+		}
+		return sum
+	})
+}
+
+func (s *streetMap) endsLink(edge int32) bool { return edge+1 == s.firstEdge[s.linkOf[edge]+1] }
+
+// meanWait returns the mean seconds at the lights at the end of an edge. s may be nil.
+func (s *streetMap) meanWait(edge int) float64 {
+	if s == nil || s.traffic == nil || !s.endsLink(int32(edge)) {
+		return 0
+	}
+	return s.traffic.MeanWait(int(s.linkOf[edge]))
+}
+
+// nearestJunction returns the nearer end of the link that is nearest to a position, and the distance
+// to that link.
+func (m *roadMap) nearestJunction(at sim.Vec) (junction int32, distance float64) {
+	m.buildIndex()
+	spot, flat := m.nearest(at)[0], m.flatten(at)
+	from := func(p sim.Vec) float64 { return flat.Plus(p.Times(-1)).Length() }
+	l := &m.streets.Links[m.streets.linkOf[spot.edge]]
+	if junction = l.From; from(m.flat[l.To]) < from(m.flat[l.From]) {
+		junction = l.To
+	}
+	return junction, from(m.flatAt(spot))
+}
+
+// alongLinks is roadWays.between on a map of links, where only the allowed turns are taken.
+func (w roadWays) alongLinks(starts, ends []roadSpot) (to roadSpot, legs []roadLeg, ok bool) {
+	least := math.Inf(1)
+	for _, start := range starts {
+		for _, end := range ends {
+			edges, found := w.edgesBetween(start, end)
+			cost := w.partOf(end) - w.partOf(start)
+			for _, e := range edges {
+				cost += w.cost(int(e))
+			}
+			// Rounding must not decide between ways of the same cost, but fewer junctions do.
+			if !found || cost > least*(1+1e-9) || cost >= least*(1-1e-9) && len(edges) >= len(legs) {
+				continue
+			}
+			least, to, legs, ok = max(cost, 0), end, legs[:0], true
+			for _, e := range edges {
+				legs = append(legs, roadLeg{e, int32(w.net.Edges()[e].To)})
+			}
+		}
+	}
+	return to, legs, ok
+}
+
+// partOf returns the cost from the start of an edge to a spot on it.
+func (w roadWays) partOf(s roadSpot) float64 { return fp.Unfused(s.share * w.cost(s.edge)) }
+
+// edgesBetween returns the edges of the cheapest way between two spots, without that of the second.
+func (w roadWays) edgesBetween(from, to roadSpot) (edges []int32, ok bool) {
+	s := w.streets
+	add := func(first, end int32) {
+		for e := first; e < end; e++ {
+			edges = append(edges, e)
+		}
+	}
+	first, last := s.linkOf[from.edge], s.linkOf[to.edge]
+	behind := (from.share - to.share) * w.course(from.edge).Length()
+	if first == last && (from.edge < to.edge || from.edge == to.edge && behind <= atNode) {
+		add(int32(from.edge), int32(to.edge))
+		return edges, true
+	}
+	route, ok := w.router.Between(first, last)
+	add(int32(from.edge), s.firstEdge[first+1])
+	for _, link := range route {
+		add(s.firstEdge[link], s.firstEdge[link+1])
+	}
+	add(s.firstEdge[last], int32(to.edge))
+	return edges, ok
+}
+
+// queueing makes a driver wait its turn at the end of each link. Its methods accept nil.
+type queueing struct {
+	streets *streetMap
+	gate    roads.Gate
+	state   platform.State[queueingState]
+}
+
+type queueingState struct {
+	// Ticket is that of the last request. Asked is set if that is for the current leg, and Permitted
+	// once it has been answered.
+	Ticket           roads.Ticket
+	Asked, Permitted bool
+}
+
+func newQueueing(d *driver, streets *streetMap) *queueing {
+	if streets == nil || streets.traffic == nil || !streets.traffic.HasQueues() {
+		return nil
+	}
+	q := &queueing{streets: streets, state: platform.DefineState[queueingState](d.slot)}
+	q.gate = streets.traffic.NewGate(platform.DefineEvent(d.slot, "permit", sim.System, func(p *platform.Platform, ticket roads.Ticket) {
+		if s := q.state.Of(p); s.Asked && ticket == s.Ticket {
+			if s.Permitted = true; d.state.Of(p).Reached == (sim.Ref{}) {
+				d.drive(p)
+			}
+		}
+	}))
+	return q
+}
+
+// allows reports whether the driver may go on after its current leg, which will end after d. If
+// that takes a permit, it asks for one.
+func (q *queueing) allows(p *platform.Platform, driver *driverState, d sim.Duration) bool {
+	if q == nil {
+		return true
+	}
+	s, last := q.state.Of(p), len(driver.Legs)-1
+	leg := driver.Legs[last]
+	if leg.Node < 0 || !q.streets.endsLink(leg.Edge) {
+		return true
+	}
+	if !s.Asked {
+		s.Asked, s.Ticket = true, s.Ticket+1
+		q.gate.Ask(p.Context(), q.streets.linkOf[leg.Edge], q.streets.linkOf[driver.Legs[last-1].Edge], d, s.Ticket)
+	}
+	return s.Permitted
+}
+
+// forget gives up the driver's place in a queue, or its permit.
+func (q *queueing) forget(p *platform.Platform) {
+	if q != nil {
+		s := q.state.Of(p)
+		s.Asked, s.Permitted = false, false
+	}
+}

@@ -1,0 +1,209 @@
+package platforms
+
+import (
+	"slices"
+
+	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/geo"
+	"github.com/simnode/simnode/internal/geo/streets"
+	"github.com/simnode/simnode/internal/roads"
+	"github.com/simnode/simnode/platform"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+)
+
+type roadsSettings struct {
+	File  scenario.Node `doc:"the roads: OpenStreetMap, a Shapefile or GeoJSON of lines, TNTP, or a table of links"`
+	Nodes scenario.Node `optional:"yes" doc:"the junctions of a table of links, or of TNTP"`
+	For   string        `default:"cars" enum:"cars,bicycles,walking" doc:"which of a map's ways are used, and by which rules"`
+	demandSettings
+	Signals    scenario.Node `optional:"yes" doc:"a table of plans with junction, from, cycle, green and start; or none, to ignore the map's lights"`
+	Cycle      sim.Duration  `default:"1 min" min:"10 s" max:"1 h" doc:"the cycle of the lights that have no plan in that table"`
+	Spacing    float64       `default:"7.5 m" unit:"m" min:"0.1 m" doc:"the length of a lane that a vehicle takes in a jam"`
+	Patience   sim.Duration  `default:"10 s" min:"1 s" doc:"how long the first vehicle of a link waits for room, before the run looks for a gridlock there"`
+	Iterations int           `default:"1" min:"1" max:"200" doc:"how often the demand is repeated, with routes by the times of the iteration before"`
+	Period     sim.Duration  `optional:"yes" min:"1 min" max:"100 d" doc:"the length of an iteration; by default the whole hours of the demand, and one more"`
+	Interval   sim.Duration  `default:"15 min" min:"1 s" max:"100 d" doc:"the time for which the traffic of a link is counted"`
+	Delays     string        `default:"queues" enum:"queues,functions" doc:"where delays come from: queues, or the links' travel-time functions at their equilibrium"`
+	Gap        float64       `default:"1e-8" min:"0" max:"1" doc:"with functions, the relative gap at which the equilibrium is close enough"`
+	TollCost   sim.Duration  `param:"toll_cost" default:"0 s" min:"0 s" doc:"with functions, the time that a unit of toll is worth"`
+	LengthCost float64       `param:"length_cost" default:"0 s/m" unit:"s/m" min:"0 s/m" doc:"with functions, what a length is worth besides its time"`
+	Terrain    string        `optional:"yes" doc:"the terrain on which the roads lie, if there are several"`
+}
+
+func roadsService() platform.Part {
+	return platform.DefineService(platform.About{
+		Name: "roads", Author: author, Version: 1,
+		Summary: "roads with traffic that queues",
+		Doc: "A link takes its free time, lets vehicles leave at its capacity, and holds as many as its lanes have room for. Jams spill back, " +
+			"and links that compete for room share it by their capacities. A driver whose roads are this service queues with the traffic. " +
+			"The results are the service's trips, arrived, under_way, without_route, trip_time, distance and gridlocks, and with iterations " +
+			"also first_trip_time and gap.",
+		Example: "{is: roads, file: town.osm.pbf, trips: 20000}",
+	}, installRoads)
+}
+
+func installRoads(slot *platform.Slot, set *roadsSettings) {
+	w, maps := slot.World(), platform.Shared[roadMaps](slot)
+	if maps.services == nil {
+		maps.services = map[string]*roadMap{}
+	}
+	// Even after a problem, drivers know the name, and the scenario needs no platforms.
+	maps.services[slot.Name()] = nil
+	var add func()
+	slot.Populate(func() { add() })
+	if w.Space().Spec().Kind == sim.Torus {
+		slot.Errorf("use a plane or the earth", "roads do not wrap around a torus")
+		return
+	}
+	if !set.File.Exists() || set.Interval == 0 || set.Iterations == 0 {
+		return
+	}
+	net, ok := w.ReadStreets(set.File, set.Nodes, set.For)
+	if !ok {
+		return
+	}
+	terrain, _ := platform.Find[platform.Terrain](slot, platform.TerrainRole, "terrain")
+	m := newStreetMap(slot, set.File, net, func(link int) float64 { return net.Links[link].FreeTime }, terrain)
+	if m == nil {
+		return
+	}
+	reader := newDemandReader(slot, m, &set.demandSettings)
+	traffic := newTraffic(slot, set, reader)
+	if traffic == nil {
+		return
+	}
+	for e, link := range m.streets.linkOf {
+		m.limits[e] = max(net.Links[link].Length, atNode) / traffic.DrivingTime(int(link))
+	}
+	m.streets.traffic, maps.services[slot.Name()] = traffic, m
+	slot.Delays(roads.Reaction)
+	for _, r := range traffic.Results() {
+		slot.Result(r.Name, r.Unit, r.Of)
+	}
+	add = func() {
+		traffic.Add(slot.Builder(), w.Lookahead())
+		traffic.Draw(m.net, m.streets.linkOf)
+	}
+}
+
+// newTraffic returns the traffic of a service, or nil after a problem.
+func newTraffic(slot *platform.Slot, set *roadsSettings, reader *demandReader) *roads.Traffic {
+	net := reader.roads.streets.Streets
+	o := roads.Options{Name: slot.Name(), Network: net, Spacing: set.Spacing, Patience: set.Patience, Interval: set.Interval, Iterations: set.Iterations}
+	demand := reader.read()
+	if demand == nil {
+		return nil
+	}
+	var assigned *roads.Assignment
+	lastTrip := sim.Hour
+	if set.Delays == "functions" {
+		if assigned = assign(slot, set, net, demand); assigned == nil {
+			return nil
+		}
+		o.Iterations, lastTrip = 1, sim.Hour.Mul(int64(min(assigned.Longest/3600, 2400))+1)
+	} else {
+		warnOfUnused(slot, "delays come from queues", "gap", "toll_cost", "length_cost")
+		o.Signals = readSignals(slot, set, reader)
+	}
+	if o.Period = set.Period; o.Period == 0 {
+		o.Period = sim.Hour.Mul(int64(demand.Hours())).Add(lastTrip)
+	}
+	if !fitToRun(slot, &o, demand) {
+		return nil
+	}
+	traffic := roads.New(o, demand.Trips, assigned)
+	if trip, found := traffic.WithoutRoute(); found {
+		set.File.Warnf("connect them, or look at the directions of the links", "no route leads from junction %s to %s, so such trips do not start",
+			net.Junctions[trip.From].Name, net.Junctions[trip.To].Name)
+	}
+	return traffic
+}
+
+func assign(slot *platform.Slot, set *roadsSettings, net *geo.Streets, demand *roads.Demand) *roads.Assignment {
+	warnOfUnused(slot, "delays come from functions", "signals", "cycle", "spacing", "patience", "iterations")
+	assigned, err := roads.Assign(net, demand, func(l *streets.Link) float64 {
+		return fp.Unfused(l.Toll*set.TollCost.Seconds()) + fp.Unfused(l.Length*set.LengthCost)
+	}, set.Gap)
+	if err != nil {
+		slot.Setting("delays").Errorf("start the trips at fewer junctions, or use queues", "the equilibrium would take too long: %v", err)
+		return nil
+	}
+	slot.Note("the equilibrium has a gap of %.2g after %d rounds", assigned.Gap, assigned.Rounds)
+	if assigned.Gap > set.Gap {
+		slot.Setting("delays").Warnf("accept a larger gap", "the equilibrium still has a gap of %.2g after %d rounds", assigned.Gap, assigned.Rounds)
+	}
+	return assigned
+}
+
+// fitToRun gives a scenario without an end that of the last iteration, and checks that the times
+// fit each other.
+func fitToRun(slot *platform.Slot, o *roads.Options, demand *roads.Demand) bool {
+	b, all := slot.Builder(), sim.Time(o.Period.Mul(int64(o.Iterations)))
+	if b.End() == sim.Never {
+		b.SetEnd(all)
+	}
+	if started := int(max(b.End()-1, 0)/sim.Time(o.Period)) + 1; started < o.Iterations {
+		slot.Setting("iterations").Warnf("remove the scenario's end, or make it "+all.String(),
+			"the run ends in iteration %d of %d, since each takes %v", started, o.Iterations, o.Period)
+		o.Iterations = started
+	}
+	if i := slices.IndexFunc(demand.Trips, func(t roads.Trip) bool { return t.Depart >= sim.Time(o.Period-roads.ClosingTime) }); i >= 0 && o.Iterations > 1 {
+		slot.Setting("period").Errorf("make it longer, with time for the last trips to arrive", "trip %d starts at %v, when its iteration is over", i+1, demand.Trips[i].Depart)
+		return false
+	}
+	lastStart := sim.Time(o.Period.Mul(int64(o.Iterations - 1)))
+	if last := max(b.End().Sub(lastStart), min(o.Period, sim.Duration(b.End()))); last > o.Interval.Mul(roads.MaxIntervals) {
+		slot.Setting("interval").Errorf("make it longer, or the run shorter", "an iteration of %v has more than %d intervals of %v", last, roads.MaxIntervals, o.Interval)
+		return false
+	}
+	if o.Iterations > 1 {
+		slot.Note("%d iterations of %v each", o.Iterations, o.Period)
+	}
+	return true
+}
+
+type signalRow struct {
+	Junction string       `col:"junction" also:"node,to"`
+	From     string       `col:"from" default:""`
+	Cycle    sim.Duration `col:"cycle" min:"1 s" max:"1 d"`
+	Green    sim.Duration `col:"green" min:"1 s"`
+	Start    sim.Duration `col:"start" also:"offset" default:"0 s" min:"0 s"`
+}
+
+// readSignals returns the plan of each link.
+func readSignals(slot *platform.Slot, set *roadsSettings, reader *demandReader) []roads.Signal {
+	net := reader.roads.streets.Streets
+	if set.Signals.Exists() && set.Signals.Text() == "none" {
+		warnOfUnused(slot, "there are no signals", "cycle")
+		return nil
+	}
+	plans := roads.UsualSignals(net, slot.World().Space().Spec().Kind == sim.Earth, set.Cycle)
+	if !set.Signals.Exists() {
+		return plans
+	}
+	table, rows := readTable[signalRow](set.Signals)
+	entries, planned := map[string][]int{}, map[int]bool{}
+	for i, l := range net.Links {
+		entries[net.Junctions[l.To].Name] = append(entries[net.Junctions[l.To].Name], i)
+	}
+	for i, row := range rows {
+		links := slices.DeleteFunc(slices.Clone(entries[row.Junction]), func(link int) bool {
+			return row.From != "" && net.Junctions[net.Links[link].From].Name != row.From
+		})
+		switch {
+		case entries[row.Junction] == nil:
+			table.Cell(i, "junction", row.Junction).Errorf(reader.junctionHelp(), "no link ends at a junction called %q", row.Junction)
+		case len(links) == 0:
+			table.Cell(i, "from", row.From).Errorf("name the junction at which the link starts", "no link leads from %q to %q", row.From, row.Junction)
+		case row.Green > row.Cycle:
+			table.Cell(i, "green", "").Errorf("give the length of the green time", "%v of green are more than the cycle of %v", row.Green, row.Cycle)
+		case slices.ContainsFunc(links, func(link int) bool { return planned[link] }):
+			table.Cell(i, "junction", row.Junction).Errorf("give each link one row", "a link to %q has a plan already", row.Junction)
+		}
+		for _, link := range links {
+			plans[link], planned[link] = roads.Signal{Cycle: row.Cycle, Start: row.Start, Green: row.Green}, true
+		}
+	}
+	return plans
+}
