@@ -4,6 +4,8 @@ package hosttest
 
 import (
 	"fmt"
+	"math/rand/v2"
+	"os"
 	"path/filepath"
 	"runtime"
 	"slices"
@@ -80,6 +82,38 @@ func TestSpeedWithTinyLookaheads(t *testing.T) {
 		{"ising", program(), "ising", strings.Fields("--set params.side=512")},
 		{"radio", program(), radio, nil},
 	})
+}
+
+// TestSpeedOfRoadTraffic does the same for a grid of 100,488 links of 200 m. A million trips start
+// within an hour, and go up to 30 links along each axis.
+func TestSpeedOfRoadTraffic(t *testing.T) {
+	long(t, "three minutes")
+	const side, trips, reach = 159, 1_000_000, 30
+	inside := func(x, y int) bool { return min(x, y) >= 0 && max(x, y) < side }
+	nodes, links, table := []byte("name,x (m),y (m)\n"), []byte("from,to,speed_limit (km/h),capacity\n"), []byte("depart (s),from,to\n")
+	for j := range side * side {
+		x, y := j%side, j/side
+		nodes = fmt.Appendf(nodes, "%d,%d,%d\n", j, 200*x, 200*y)
+		for _, step := range [][2]int{{1, 0}, {0, 1}} {
+			if inside(x+step[0], y+step[1]) {
+				links = fmt.Appendf(links, "%d,%d,50,1800\n", j, j+step[0]+side*step[1])
+			}
+		}
+	}
+	r := rand.New(rand.NewPCG(1, 2))
+	for i := 0; i < trips; {
+		from, east, north := r.IntN(side*side), r.IntN(2*reach+1)-reach, r.IntN(2*reach+1)-reach
+		if to := from + east + side*north; inside(from%side+east, from/side+north) && to != from {
+			table, i = fmt.Appendf(table, "%.4f,%d,%d\n", float64(i)*3600/trips, from, to), i+1
+		}
+	}
+	dir, scenario := t.TempDir(), "model: platforms\nservices: {city: {is: roads, file: links.csv, nodes: nodes.csv, trips: trips.csv}}\n"
+	for name, data := range map[string][]byte{"nodes.csv": nodes, "links.csv": links, "trips.csv": table, "grid.yaml": []byte(scenario)} {
+		if err := os.WriteFile(filepath.Join(dir, name), data, 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	onTwoCores(t, []speedCase{{"grid", program(), filepath.Join(dir, "grid.yaml"), nil}})
 }
 
 func onTwoCores(t *testing.T, cases []speedCase) {

@@ -1,5 +1,5 @@
 // Package platforms is the model whose scenarios assemble platforms from parts, and holds the
-// built-in parts and services. They use only the exported API of package platform.
+// built-in parts and services. They use package platform as any other part would.
 package platforms
 
 import (
