@@ -1,6 +1,7 @@
 package platform_test
 
 import (
+	"os"
 	"strings"
 	"testing"
 
@@ -76,14 +77,17 @@ platforms: [{template: walker, at: hut}]
 
 func TestMistakesWithFilesOfFeaturesHaveARemedy(t *testing.T) {
 	for section, want := range map[string]string{
-		"areas: {a: {file: w.geojson, feature: laek}}": `w.geojson has no polygon called "laek"`,
-		"areas: {a: {file: w.geojson, feature: sea}}":  `the names are ["lake" "ponds"]`,
-		"areas: {a: {feature: lake}}":                  "name a GeoJSON or GPX file",
-		"areas: {a: x.geojson}":                        `did you mean "w.geojson"`,
-		"areas: {a: w.gpx}":                            "w.gpx has no polygon",
-		"areas: {a: bow.json}":                         "bow.json:1: feature 1: ring 1 of polygon 1",
-		"areas: {a: k.kml}":                            "ogr2ogr",
-		"routes: {r: w.gpx}":                           "choose one with {file: ..., feature: NAME}",
+		"areas: {a: {file: w.geojson, feature: laek}}":       `w.geojson has no polygon called "laek"`,
+		"areas: {a: {file: w.geojson, feature: sea}}":        `the names are ["lake" "ponds"]`,
+		"areas: {a: {feature: lake}}":                        "name a file of features",
+		"areas: {a: {file: w.geojson, where: {name: laek}}}": `did you mean "lake"`,
+		"areas: {a: {file: w.geojson, where: {naem: any}}}":  `did you mean "name"`,
+		"areas: {a: {file: w.geojson, where: water}}":        "expected properties with their values",
+		"areas: {a: x.geojson}":                              `did you mean "w.geojson"`,
+		"areas: {a: w.gpx}":                                  "w.gpx has no polygon",
+		"areas: {a: bow.json}":                               "bow.json:1: feature 1: ring 1 of polygon 1",
+		"areas: {a: k.kml}":                                  "ogr2ogr",
+		"routes: {r: w.gpx}":                                 "choose one with {file: ..., feature: NAME}",
 	} {
 		platformtest.New(t, dataModel(), "end: 1 s\nspace: {kind: earth}\ntemplates: {t: {}}\nplatforms: [{template: t}]\n"+section,
 			"w.geojson", strings.ReplaceAll(waters, "9000", "2"), "w.gpx", twoWalks, "k.kml", "<kml/>",
@@ -100,4 +104,46 @@ platforms: [{template: post, count: 2000, in: a.geojson}]
 `, "a.geojson", `{"type":"Polygon","coordinates":[[[90,-90],[360,-90],[360,-70],[90,-70]]]}`).Run()
 	r.Expect("lat.max", -70.05, 0.05)
 	r.Expect("west.mean", 2.0/3, 0.04)
+}
+
+func TestPropertiesChooseAreasPlacesAndWherePlatformsStart(t *testing.T) {
+	c := platformtest.New(t, dataModel(), `
+end: 1 s
+places: {pier: {file: w.geojson, where: {name: any}, feature: pier}}
+areas: {ponds: {file: w.geojson, where: {NAME: [ponds, pools]}}}
+templates: {duck: {rules: [{on: start, do: "observe(far, distance(position, pier)); observe(wet, 1 if inside(ponds) else 0)"}]}}
+platforms: [{template: duck, count: 2, at: {file: w.geojson, where: {name: [pier, lake]}}}]
+`, "w.geojson", waters)
+	expectWarnings(t, c, "w.geojson has no polygon with NAME: pools")
+	r := c.Run()
+	for path, want := range map[string]float64{"far.count": 4, "far.min": 0, "far.max": 2.236068, "wet.max": 0} {
+		r.Expect(path, want, 1e-6)
+	}
+}
+
+func TestAShapefileComesWithItsSideFilesAndItsSystemIsNamed(t *testing.T) {
+	load := func(space, cpg string) *platformtest.Case {
+		files := []string{"land.cpg", cpg, "hut.gpx", `<gpx><wpt lat="52.365" lon="4.815"/></gpx>`}
+		for _, name := range []string{"land.shp", "land.dbf", "land.prj"} {
+			data, err := os.ReadFile("../geo/testdata/" + name)
+			if err != nil {
+				t.Fatal(err)
+			}
+			files = append(files, name, string(data))
+		}
+		return platformtest.New(t, dataModel(), space+`
+end: 1 s
+params: {land: land.shp}
+areas: {lake: {file: params.land, where: {natural: water}}}
+templates: {duck: {rules: [{on: start, do: "observe(wet, 1 if inside(lake) else 0)"}]}}
+platforms: [{template: duck, at: hut.gpx}]`, files...)
+	}
+	const earth = "space: {kind: earth}"
+	c := load(earth, "1252")
+	expectWarnings(t, c)
+	c.Run().Expect("wet.min", 1, 0)
+	if s := c.Load(); !strings.Contains(strings.Join(s.Notes, ""), `land.shp: converted from "RD_New" to WGS 84`) || s.Hash == load(earth, "1251").Load().Hash {
+		t.Errorf("a side file does not count in the hash, or a note is missing: %q", s.Notes)
+	}
+	expectWarnings(t, load("", "1252"), "converted from degrees", `hut.gpx is in metres of UTM zone 31N (EPSG:32631), but land.shp in those of "RD_New"`)
 }
