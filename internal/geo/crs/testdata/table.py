@@ -11,6 +11,7 @@ A SHIFT is ACCURACY WEST SOUTH EAST NORTH and the seven numbers of TOWGS84.
 
 import collections
 import gzip
+import itertools
 import math
 import re
 import sqlite3
@@ -24,6 +25,7 @@ DB.row_factory = sqlite3.Row
 UNITS = dict(DB.execute("select code, conv_factor from unit_of_measure where auth_name = 'EPSG'"))
 SECOND = math.radians(1 / 3600)
 UNKNOWN_ACCURACY = 999
+DIRECTIONS = [("source", "target", 1), ("target", "source", -1)]
 
 
 def squeeze(name: str) -> str:
@@ -98,22 +100,24 @@ def shifts() -> dict[str, list[str]]:
         and x.replacement_table_name = 'helmert_transformation'
         and (x.superseded_auth_name, x.superseded_code) = (h.auth_name, h.code))"""
     ).fetchall()
-    direct = {h["source"] for h in rows if h["target"] == 6326}
     equal = {h["source"]: h["accuracy"] for h in rows if h["target"] == 6326 and not any(seven(h))}
     equal = {datum: error for datum, error in equal.items() if error is not None and error <= 4}
-    found = collections.defaultdict(list)
-    for h in rows:
-        if h["target"] == 6326 or (h["target"] in equal and h["source"] not in direct):
-            error = UNKNOWN_ACCURACY if h["accuracy"] is None else h["accuracy"]
-            error += equal.get(h["target"], 0)
+    equal[6326] = 0
+    ways = collections.defaultdict(list)
+    for h, (start, end, sign) in itertools.product(rows, DIRECTIONS):
+        if h[end] in equal:
+            error = (UNKNOWN_ACCURACY if h["accuracy"] is None else h["accuracy"]) + equal[h[end]]
             box = [h["west_lon"], h["south_lat"], h["east_lon"], h["north_lat"]]
-            area = (box[2] - box[0]) * (box[3] - box[1])
-            rank = (error, area, any(seven(h)), -h["code"])
-            found[h["source"]].append((rank, text(error, *box, *(round(x, 7) for x in seven(h)))))
+            newest = [-ord(letter) for letter in h["name"]]  # A name ends in a version, as (4).
+            rank = (error, (box[2] - box[0]) * (box[3] - box[1]), any(seven(h)), newest)
+            line = text(error, *box, *(round(sign * x, 7) for x in seven(h)))
+            ways[h[start]].append(((h["auth_name"], h[end] != 6326), rank, line))
+    # Like PROJ, take EPSG's shifts rather than ESRI's, and direct ones rather than others.
+    found = {datum: [w[1:] for w in some if w[0] == min(some)[0]] for datum, some in ways.items()}
     for h in rows:  # A datum may equal another whose shift is known.
         if not any(seven(h)) and h["accuracy"] is not None and h["accuracy"] <= 1:
             for new, old in ((h["source"], h["target"]), (h["target"], h["source"])):
-                if new not in found and old in found:
+                if new not in found and old in found and old != 6326:
                     found[new] = found[old]
     return {datum: [line for _, line in sorted(ranked)] for datum, ranked in found.items()}
 
@@ -130,6 +134,7 @@ def datums() -> list[str]:
         aliases = DB.execute(
             """select alt_name from alias_name where table_name = 'geodetic_datum'
             and (auth_name, code) = (?1, ?2) and alt_name not in (select name from geodetic_datum)
+            and alt_name glob '*[A-Za-z]*'
             union select code from geodetic_crs where (datum_auth_name, datum_code) = (?1, ?2)
             and (auth_name = 'EPSG' or code > 32767 and auth_name = 'ESRI')""",
             key,
