@@ -163,6 +163,9 @@ func (s System) toEarth(x, y float64) (c chain, accuracy float64) {
 			best, least = h, outside
 		}
 	}
+	if least > 1 && !g.isModern() { // The shift is the nearest, but meant for another place.
+		best.accuracy = math.Inf(1)
+	}
 	if best.helmert != (helmert{}) {
 		c = append(c, best.between(g.ellipsoid, wgs84()))
 	}

@@ -151,7 +151,7 @@ func (d *Definition) datum() *geodesy {
 		}
 	}
 	if len(d.ToWGS84) > 0 {
-		g.shifts = make([]shift, 1)
+		g.shifts = []shift{{west: -180, south: -90, east: 180, north: 90}}
 		copy(g.shifts[0].helmert[:], d.ToWGS84)
 	}
 	return g

@@ -196,6 +196,9 @@ func (e ellipsoid) cassini() chain {
 		return n * a * (1 - mul(a*a*t, 1./6+(8-t+mul(8, c))*a*a/120)), arc + mul(n*sin/cos*a*a, 0.5+(5-t+mul(6, c))*a*a/24)
 	}
 	return chain{{forward, func(x, y float64) (float64, float64) {
+		if math.Abs(x) > e.a/4 { // The series diverges.
+			return math.NaN(), math.NaN()
+		}
 		u, v := x, y // The transverse Mercator is nearly the same map.
 		for range 8 {
 			gotX, gotY := forward(meridian.inverse(u, v))

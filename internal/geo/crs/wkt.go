@@ -131,6 +131,14 @@ func readWKT(text string) (d Definition, ok bool) {
 	for _, axis := range system.all("AXIS") {
 		d.axes += strings.ToLower(axis.word(1))
 	}
+	// WKT 1 may leave out odd axes, and takes the variant of a method for the method.
+	if authority := system.all("AUTHORITY"); len(authority) > 0 {
+		if own, ok := definitionOf(int(authority[0].number(1))); ok && own.Method == "?" {
+			d.Method = own.Method
+		} else if ok {
+			d.axes = cmp.Or(d.axes, own.axes)
+		}
+	}
 	return d, true
 }
 

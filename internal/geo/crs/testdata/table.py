@@ -94,6 +94,8 @@ def shifts() -> dict[str, list[str]]:
         and u.object_table_name = 'helmert_transformation'
         join extent e on (e.auth_name, e.code) = (u.extent_auth_name, u.extent_code)
         where h.auth_name in ('EPSG', 'ESRI') and (not h.deprecated or s.deprecated)
+        and not (h.auth_name = 'ESRI' and s.auth_name = 'EPSG' and t.auth_name = 'EPSG'
+        and abs(h.tx) + abs(h.ty) + abs(h.tz) < 10)
         and h.rate_tx is null and h.method_name not like '%full matrix%'
         and not exists (select 1 from supersession x where x.same_source_target_crs
         and x.superseded_table_name = 'helmert_transformation'
