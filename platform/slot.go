@@ -161,9 +161,11 @@ func (s *Slot) mayHave(role string) bool {
 
 // FindAll is like Find for all parts that the setting names or, without it, that have the role.
 func FindAll[T any](s *Slot, role, setting string) (all []T) {
-	others := slices.DeleteFunc(slices.Concat(s.template.slots, s.world.services.slots), func(o *Slot) bool {
-		return o == s || o.part.Role != role
-	})
+	others := slices.Clone(s.world.services.slots)
+	if !s.part.service {
+		others = slices.Concat(s.template.slots, others)
+	}
+	others = slices.DeleteFunc(others, func(o *Slot) bool { return o == s || o.part.Role != role })
 	if s.Setting(setting).Exists() {
 		others = s.named(s.Setting(setting), role+"s", others)
 	}

@@ -425,6 +425,12 @@ func (f *field) intBounds() (low, high *big.Int) {
 }
 
 func (f *field) parseDuration(text string, bare bool) (v reflect.Value, _ *fault) {
+	// The typical cell of a large table needs no fractions: a float holds its 15 digits and its ticks.
+	if decimals, ok := quantity.PlainDecimals(text); ok && bare && f.measure.Name == "s" && decimals <= 9 {
+		if x, _ := strconv.ParseFloat(text, 64); x < 1e6 && f.inRange(x, text) == nil && len(text) <= quantity.MaxNumberText {
+			return reflect.ValueOf(sim.Duration(math.Round(x * 1e9))), nil
+		}
+	}
 	r, fault := f.measure.Parse(text, bare)
 	if fault != nil {
 		return v, fault

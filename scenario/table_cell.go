@@ -55,6 +55,8 @@ type column struct {
 	total float64
 	// subtotal is the sum since the last totals row.
 	subtotal float64
+	// parsedDefault is the value of an empty cell, once there has been one.
+	parsedDefault reflect.Value
 	// applies, unless nil, selects the rows that have the column.
 	applies func(row []cell) bool
 }
@@ -118,8 +120,14 @@ func (t *tableReader) value(c *column, text string) (v reflect.Value, _ *fault) 
 		return t.number(c, t.calendar.elapsed(c.field, text))
 	case given:
 		return c.parse(t.spellings.first(text), true)
+	case c.parsedDefault.IsValid():
+		return c.parsedDefault, nil
 	case c.hasDefault && c.defaultText != "":
-		return c.parse(c.defaultText, true)
+		v, fault := c.parse(c.defaultText, true)
+		if fault == nil {
+			c.parsedDefault = v
+		}
+		return v, fault
 	case c.optional || c.kind == textField && !c.key && len(c.enum) == 0:
 		return v, nil
 	}

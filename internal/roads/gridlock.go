@@ -19,9 +19,9 @@ const longestRing = 2000
 
 // probeIfDue sends a probe if the first vehicle of a link has lacked room for long enough. It returns
 // the time of the next.
-func (t *Traffic) probeIfDue(c *sim.Context, q *queue) sim.Time {
+func (t *Traffic) probeIfDue(c *sim.Context, q *queue, open sim.Time) sim.Time {
 	w := &q.Waiting[0]
-	if at := max(q.Open, w.Arrived, q.Probed).Add(t.Patience); at > c.Now() {
+	if at := max(open, w.Arrived, q.Probed).Add(t.Patience); at > c.Now() {
 		return at
 	}
 	q.Probed = c.Now()
@@ -61,8 +61,8 @@ func (t *Traffic) takeProbe(c *sim.Context, s *junction, p probe) {
 func (t *Traffic) turnRing(c *sim.Context, s *junction, p probe) {
 	l, first := &t.links[p.Link], t.blocked(s, p.Link)
 	if first != nil {
-		q, w := &s.Queues[l.queue], s.take(l.queue)
-		t.notePassage(c, s, q, l, &w)
+		w := s.take(l.queue)
+		t.notePassage(c, s, l.queue, &w)
 		if t.sendOn(c, &w); w.Guest == 0 {
 			t.turned.Send(c, t.entityOf(t.links[w.Next].to), Reaction, probe{Origin: p.Origin, Link: w.Next})
 		} else {

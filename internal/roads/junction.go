@@ -2,6 +2,7 @@ package roads
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
 	"github.com/simnode/simnode/sim"
@@ -10,25 +11,50 @@ import (
 // junction is the state of an entity that holds the queues of the links that end there, and counts
 // the room on those that start there.
 type junction struct {
-	// Queues has one for each link that ends here, and then one for each exit, in which trips wait to
-	// start. The latter are called driveways.
+	// Ports is all that a vehicle touches if it need not wait. It fills the one cache line that the
+	// engine prefetches. MorePorts continues it.
+	Ports     [4]port
+	MorePorts []port
+	// Queues has one for each of the Entries, the links that end here, and then one for each exit, in
+	// which trips wait to start. The latter are called driveways.
 	Queues []queue
-	Exits  []exit
+	// Contests is empty until queues have competed for room, and then has one for each exit.
+	Contests []contest
 	// Busy lists the queues in which vehicles wait.
 	Busy []int32
 	// Wake is when serve will be called next, or 0.
-	Wake sim.Time
+	Wake    sim.Time
+	Entries int32
 	// Departed counts the trips of the first iteration that have started here.
 	Departed  int32
 	Iteration int32
-	// Reporting is set while an event is due that writes the rows of the current interval.
+	// Reporting is set while an event is due that ends the current interval.
 	Reporting bool
+	_         [8]byte // makes it three cache lines
+}
+
+// port is an entry and an exit of a junction, which share nothing but their index.
+type port struct {
+	// Open is the time from which the entry's capacity lets the next vehicle leave.
+	Open sim.Time
+	// Room is the number of vehicles that may still take the exit. Guests and gridlocks can make it
+	// negative.
+	Room int32
+	// Passed counts the vehicles that have left the entry without a wait, and are in no tally yet.
+	Passed uint16
+	// Queued is set while vehicles wait at the entry.
+	Queued bool
+}
+
+func (s *junction) port(k int32) *port {
+	if int(k) < len(s.Ports) {
+		return &s.Ports[k]
+	}
+	return &s.MorePorts[int(k)-len(s.Ports)]
 }
 
 type queue struct {
 	Waiting []waiter
-	// Open is the time from which the capacity lets the next vehicle leave.
-	Open sim.Time
 	// Probed is when it has last looked for a gridlock.
 	Probed sim.Time
 	// Tallies has one for each interval of the iteration, up to the last in which anything happened.
@@ -45,12 +71,9 @@ type waiter struct {
 	Guest sim.EntityID
 }
 
-// exit is a link as the junction at its start knows it.
-type exit struct {
-	// Room is the number of vehicles that may still enter. Guests and gridlocks can make it negative.
-	Room int32
-	// Clock and Shares decide which queue gets the last room, by start-time fair queueing (Goyal, Vin
-	// and Cheng, 1996): each vehicle advances its queue's share by its link's headway.
+// contest decides which queue gets the last room on an exit, by start-time fair queueing (Goyal, Vin
+// and Cheng, 1996): each vehicle advances its queue's share by the headway of its link.
+type contest struct {
 	Clock  sim.Duration
 	Shares []sim.Duration
 }
@@ -61,50 +84,66 @@ type vacancy struct{ Exit, Room int32 }
 // arrive handles a vehicle that has driven to the end of its link.
 func (t *Traffic) arrive(c *sim.Context, s *junction, j journey) {
 	l := &t.links[j.Vehicle.Link]
-	if j.Vehicle.iteration() != s.Iteration {
+	if i := j.Vehicle.iteration(); !t.isLast(i) && c.Now() >= t.closingOf(i) {
 		t.abandon(c, &j.Vehicle)
 		t.vacate(c, l, 1)
 		return
 	}
 	w := waiter{Journey: j, Arrived: c.Now()}
-	w.Next = t.router.turn(&w.Journey)
-	t.join(c, s, l.queue, l, &w)
+	if w.Next = t.router.turn(&w.Journey); t.passesAtOnce(c, s, l, &w) {
+		t.vacate(c, l, 1)
+	}
+}
+
+// passesAtOnce lets a vehicle leave its link if nothing holds it up, and otherwise queues it.
+func (t *Traffic) passesAtOnce(c *sim.Context, s *junction, from *link, w *waiter) bool {
+	p, now := s.port(from.queue), c.Now()
+	if p.Queued || p.Open > now || !t.hasRoom(s, w.Next) || from.signal.greenFrom(now) != now {
+		p.Queued = true
+		t.join(c, s, from.queue, w)
+		return false
+	}
+	// The first of an interval sees that the interval will be ended, and the last makes room to count.
+	if p.Passed++; p.Passed == 1 || p.Passed == math.MaxUint16 {
+		t.current(c, s, &s.Queues[from.queue]).addPassed(p, p.Passed-1)
+	}
+	p.Open = from.signal.afterGreen(now, from.headway)
+	t.enter(c, s, w)
+	return true
 }
 
 // depart starts a trip.
 func (t *Traffic) depart(c *sim.Context, s *junction, j journey) {
 	t.driving.Add(c, 1)
-	first := j.Vehicle.Link
-	t.join(c, s, s.driveway(t.links[first].exit), nil, &waiter{Journey: j, Arrived: c.Now(), Next: first})
+	w := waiter{Journey: j, Arrived: c.Now(), Next: j.Vehicle.Link}
+	k := s.Entries + t.links[w.Next].exit
+	if slices.Contains(s.Busy, k) || !t.hasRoom(s, w.Next) {
+		t.join(c, s, k, &w)
+		return
+	}
+	t.notePassage(c, s, k, &w)
+	t.enter(c, s, &w)
 }
 
-func (s *junction) driveway(exit int32) int32 { return int32(len(s.Queues)-len(s.Exits)) + exit }
-
-// join lets a vehicle pass if nothing holds it up, and otherwise queues it. from is its link, or nil
-// in a driveway. It reports whether the vehicle was queued.
-func (t *Traffic) join(c *sim.Context, s *junction, k int32, from *link, w *waiter) bool {
-	q, now := &s.Queues[k], c.Now()
-	if len(q.Waiting) == 0 && q.Open <= now && t.hasRoom(s, w.Next) && (from == nil || from.signal.greenFrom(now) == now) {
-		t.pass(c, s, q, from, w, false)
-		return false
-	}
+// join queues a vehicle that cannot go on now.
+func (t *Traffic) join(c *sim.Context, s *junction, k int32, w *waiter) {
+	q := &s.Queues[k]
 	w.Journey.Rest = slices.Clone(w.Journey.Rest)
 	q.Waiting = append(q.Waiting, *w)
 	t.noteQueue(c, s, q)
 	if len(q.Waiting) == 1 {
 		s.Busy = append(s.Busy, k)
-		t.wakeAt(c, s, t.due(c, s, q, from))
+		t.wakeAt(c, s, t.due(c, s, k))
 	}
-	return true
 }
 
 func (t *Traffic) hasRoom(s *junction, link int32) bool {
-	return link == noLink || s.Exits[t.links[link].exit].Room > 0
+	return link == noLink || s.port(t.links[link].exit).Room > 0
 }
 
 // linkOf returns the link at whose end a queue with vehicles is, or nil for a driveway.
 func (t *Traffic) linkOf(s *junction, k int32) *link {
-	if k >= s.driveway(0) {
+	if k >= s.Entries {
 		return nil
 	}
 	return &t.links[s.Queues[k].Waiting[0].Journey.Vehicle.Link]
@@ -112,16 +151,17 @@ func (t *Traffic) linkOf(s *junction, k int32) *link {
 
 // due returns the first time from now on at which the first vehicle of a queue may leave. While that
 // vehicle lacks room, due looks for a gridlock, and returns when to look again.
-func (t *Traffic) due(c *sim.Context, s *junction, q *queue, from *link) sim.Time {
+func (t *Traffic) due(c *sim.Context, s *junction, k int32) sim.Time {
+	q, from := &s.Queues[k], t.linkOf(s, k)
 	switch hasRoom := t.hasRoom(s, q.Waiting[0].Next); {
 	case from == nil && hasRoom:
 		return c.Now()
 	case from == nil:
 		return sim.Never
 	case hasRoom:
-		return from.signal.greenFrom(max(q.Open, c.Now()))
+		return from.signal.greenFrom(max(s.port(k).Open, c.Now()))
 	}
-	return t.probeIfDue(c, q)
+	return t.probeIfDue(c, q, s.port(k).Open)
 }
 
 // serve lets all vehicles go that may, and sets the time at which to look again.
@@ -129,8 +169,7 @@ func (t *Traffic) serve(c *sim.Context, s *junction) {
 	for now := c.Now(); ; {
 		chosen, least, wake := int32(-1), sim.Duration(0), sim.Never
 		for _, k := range s.Busy {
-			q := &s.Queues[k]
-			if due := t.due(c, s, q, t.linkOf(s, k)); due > now {
+			if due := t.due(c, s, k); due > now {
 				wake = min(wake, due)
 			} else if share := t.shareOf(s, k); chosen < 0 || share < least {
 				chosen, least = k, share
@@ -147,10 +186,10 @@ func (t *Traffic) serve(c *sim.Context, s *junction) {
 // shareOf returns the rank of a queue among those that want the same exit. The lowest goes first.
 func (t *Traffic) shareOf(s *junction, k int32) sim.Duration {
 	next := s.Queues[k].Waiting[0].Next
-	if next == noLink {
+	if next == noLink || len(s.Contests) == 0 {
 		return 0
 	}
-	x := &s.Exits[t.links[next].exit]
+	x := &s.Contests[t.links[next].exit]
 	if len(x.Shares) == 0 {
 		return x.Clock
 	}
@@ -161,16 +200,27 @@ func (t *Traffic) shareOf(s *junction, k int32) sim.Duration {
 func (t *Traffic) release(c *sim.Context, s *junction, k int32, share sim.Duration) {
 	from := t.linkOf(s, k)
 	w := s.take(k)
-	if w.Next != noLink {
+	if w.Next != noLink && s.port(t.links[w.Next].exit).Room == 1 {
 		next := &t.links[w.Next]
-		if x := &s.Exits[next.exit]; x.Room == 1 {
-			if len(x.Shares) == 0 {
-				x.Shares = make([]sim.Duration, len(s.Queues))
-			}
-			x.Clock, x.Shares[k] = share, share+cmp.Or(from, next).headway
-		}
+		x := s.contest(next.exit)
+		x.Clock, x.Shares[k] = share, share+cmp.Or(from, next).headway
 	}
-	t.pass(c, s, &s.Queues[k], from, &w, true)
+	if t.notePassage(c, s, k, &w); from != nil {
+		s.port(k).Open = from.signal.afterGreen(c.Now(), from.headway)
+		t.vacate(c, from, 1)
+	}
+	t.enter(c, s, &w)
+}
+
+func (s *junction) contest(exit int32) *contest {
+	if len(s.Contests) == 0 {
+		s.Contests = make([]contest, len(s.Queues)-int(s.Entries))
+	}
+	x := &s.Contests[exit]
+	if len(x.Shares) == 0 {
+		x.Shares = make([]sim.Duration, len(s.Queues))
+	}
+	return x
 }
 
 // take removes the first vehicle from a queue.
@@ -187,19 +237,16 @@ func (s *junction) take(k int32) waiter {
 		i := slices.Index(s.Busy, k)
 		s.Busy = slices.Delete(s.Busy, i, i+1)
 	}
+	if k < s.Entries {
+		s.port(k).Queued = len(q.Waiting) > 0
+	}
 	return w
 }
 
-// pass takes a vehicle across the junction.
-func (t *Traffic) pass(c *sim.Context, s *junction, q *queue, from *link, w *waiter, queued bool) {
-	t.notePassage(c, s, q, from, w)
-	if from != nil {
-		if q.Open = from.signal.afterGreen(c.Now(), from.headway); w.Guest == 0 || queued {
-			t.vacate(c, from, 1)
-		}
-	}
+// enter takes room for a vehicle, and sends it on.
+func (t *Traffic) enter(c *sim.Context, s *junction, w *waiter) {
 	if w.Guest == 0 && w.Next != noLink && t.assigned == nil {
-		s.Exits[t.links[w.Next].exit].Room--
+		s.port(t.links[w.Next].exit).Room--
 	}
 	t.sendOn(c, w)
 }
@@ -226,8 +273,8 @@ func (t *Traffic) vacate(c *sim.Context, l *link, room int32) {
 }
 
 func (t *Traffic) takeVacancy(c *sim.Context, s *junction, v vacancy) {
-	x := &s.Exits[v.Exit]
-	if x.Room += v.Room; len(s.Busy) > 0 && x.Room <= v.Room {
+	p := s.port(v.Exit)
+	if p.Room += v.Room; p.Room <= v.Room && len(s.Busy) > 0 {
 		t.serve(c, s)
 	}
 }
@@ -280,7 +327,7 @@ func (g Gate) Ask(c *sim.Context, link, next int32, d sim.Duration, ticket Ticke
 
 func (t *Traffic) takeRequest(c *sim.Context, s *junction, r request) {
 	l, v := &t.links[r.Link], vehicle{Trip: uint32(r.Ticket), Link: r.Link, Turns: turnList{uint64(r.Permit)}}
-	if t.join(c, s, l.queue, l, &waiter{Journey: journey{Vehicle: v}, Arrived: c.Now(), Next: r.Next, Guest: c.Source()}) {
+	if !t.passesAtOnce(c, s, l, &waiter{Journey: journey{Vehicle: v}, Arrived: c.Now(), Next: r.Next, Guest: c.Source()}) {
 		t.vacate(c, l, -1)
 	}
 }

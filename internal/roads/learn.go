@@ -30,7 +30,7 @@ type learning struct {
 }
 
 // news holds the delays of some queues. Each has its number, as in delays.Rows, and then the mean
-// delay in milliseconds of the vehicles that entered in each interval.
+// delay in milliseconds of the vehicles that reached it in each interval.
 type news struct{ Rows []int32 }
 
 type planner struct {
@@ -53,20 +53,21 @@ type delays struct {
 	Interval, Intervals int64
 }
 
-// onLink returns the delay on a link, and in its driveway if the link is a trip's first.
-func (d *delays) onLink(link int32, isFirst bool, enter int64) (delay int64) {
+// onLink returns the delay on a link, and in its driveway if the link is a trip's first. alone is
+// the time that the link takes without the delay.
+func (d *delays) onLink(link int32, isFirst bool, enter, alone int64) (delay int64) {
 	if isFirst {
 		delay = d.at(2*link+1, enter)
 	}
-	return delay + d.at(2*link, enter+delay)
+	return delay + d.at(2*link, enter+delay+alone)
 }
 
 // at interpolates between the middles of the intervals.
-func (d *delays) at(queue int32, enter int64) int64 {
+func (d *delays) at(queue int32, reached int64) int64 {
 	if d.Rows[queue] == 0 {
 		return 0
 	}
-	row, since := d.Values[d.Rows[queue]:], max(enter-d.Interval/2, 0)
+	row, since := d.Values[d.Rows[queue]:], max(reached-d.Interval/2, 0)
 	i := since / d.Interval
 	if i >= d.Intervals-1 {
 		return int64(row[d.Intervals-1])
@@ -116,12 +117,15 @@ func (t *Traffic) addPlanners() {
 func (t *Traffic) closeIteration(c *sim.Context, s *junction, _ sim.None) {
 	here := t.junctionOf(c.Self())
 	var rows []int32
+	t.tallyPassed(s, c.Now())
 	for k, i := range slices.Concat(t.router.entries[here], t.router.exits[here]) {
 		q, from, number := &s.Queues[k], &t.links[i], 2*i
-		if int32(k) >= s.driveway(0) {
+		if cleared := t.clear(c, s, q); int32(k) >= s.Entries {
 			from, number = nil, number+1
+		} else if cleared > 0 {
+			s.port(int32(k)).Queued = len(q.Waiting) > 0
+			t.vacate(c, from, cleared)
 		}
-		t.clear(c, s, q, from)
 		rows, q.Tallies = t.appendDelays(rows, number, q.Tallies, from), nil
 	}
 	t.sendNews(c, t.gather, t.firstPlanner+sim.EntityID(int(here)%len(t.planned)), rows)
@@ -132,19 +136,17 @@ func (t *Traffic) closeIteration(c *sim.Context, s *junction, _ sim.None) {
 	t.serve(c, s)
 }
 
-// clear takes all vehicles but the guests out of a queue.
-func (t *Traffic) clear(c *sim.Context, s *junction, q *queue, from *link) {
+// clear takes all vehicles but the guests out of a queue, and returns their number.
+func (t *Traffic) clear(c *sim.Context, s *junction, q *queue) int32 {
 	before := len(q.Waiting)
 	q.Waiting = slices.DeleteFunc(q.Waiting, func(w waiter) bool {
 		if w.Guest == 0 {
-			t.noteWait(s, q, from, &w, c.Now())
+			t.noteWait(s, q, &w, c.Now())
 			t.abandon(c, &w.Journey.Vehicle)
 		}
 		return w.Guest == 0
 	})
-	if cleared := before - len(q.Waiting); cleared > 0 && from != nil {
-		t.vacate(c, from, int32(cleared))
-	}
+	return int32(before - len(q.Waiting))
 }
 
 // appendDelays appends the row of a queue to news, unless it has had no delays.
@@ -155,9 +157,9 @@ func (t *Traffic) appendDelays(rows []int32, number int32, tallies []tally, from
 	}
 	rows = append(rows, number)
 	for i := range t.intervalsOfPeriod() {
-		// If nobody entered, perhaps for lack of room, a vehicle would have left after those before.
-		if delay = max(delay-t.Interval, 0); i < len(tallies) && tallies[i].Entered > 0 {
-			delay = max(tallies[i].EnteredWait/sim.Duration(tallies[i].Entered)-usual, 0)
+		// If nobody came, perhaps for lack of room, a vehicle would have left after those before.
+		if delay = max(delay-t.Interval, 0); i < len(tallies) && tallies[i].Came > 0 {
+			delay = max(tallies[i].CameWait/sim.Duration(tallies[i].Came)-usual, 0)
 		}
 		rows, longest = append(rows, int32(min(delay/sim.Millisecond, unreachable))), max(longest, delay)
 	}

@@ -57,11 +57,16 @@ type gridlockRow struct {
 type tally struct {
 	// Left counts the vehicles that have left, and LeftWait sums their waits.
 	Left int32
-	// Entered counts those that entered the link in the interval, once they have left.
-	Entered               int32
-	LeftWait, EnteredWait sim.Duration
+	// Came counts those that reached the queue in the interval, once they have left.
+	Came               int32
+	LeftWait, CameWait sim.Duration
 	// Longest is the most vehicles that have waited at once.
 	Longest int32
+}
+
+// addPassed moves so many of the vehicles that have passed a port to the tally.
+func (y *tally) addPassed(p *port, n uint16) {
+	y.Left, y.Came, p.Passed = y.Left+int32(n), y.Came+int32(n), p.Passed-n
 }
 
 func (t *Traffic) defineRecording() {
@@ -82,7 +87,7 @@ func (t *Traffic) defineRecording() {
 	t.tripRows = sim.DefineTable[tripRow](b, t.Name+"_trips", "the trips that have arrived in the last iteration")
 	t.linkRows = sim.DefineTable[linkRow](b, t.Name+"_links", "the traffic of the last iteration, by link and interval")
 	t.gridlockRows = sim.DefineTable[gridlockRow](b, t.Name+"_gridlocks", "the rings of full links that have had to turn")
-	t.report = defineEvent(t, t.junctions, "report", sim.Statistics, t.writeLinks)
+	t.report = defineEvent(t, t.junctions, "report", sim.Statistics, t.endInterval)
 	t.names = make([]name, len(t.Network.Junctions))
 	for j, at := range t.Network.Junctions {
 		copy(t.names[j][:], strings.ToValidUTF8(at.Name[:min(len(at.Name), len(name{}))], ""))
@@ -101,18 +106,22 @@ func (q *queue) tally(interval int) *tally {
 	return &q.Tallies[interval]
 }
 
-// current returns a queue's tally of the present interval, and sees that its row will be written.
+// current returns a queue's tally of the present interval, and sees that the interval will be ended.
 func (t *Traffic) current(c *sim.Context, s *junction, q *queue) *tally {
 	interval := t.intervalAt(s, c.Now())
-	if !s.Reporting && t.isLast(s.Iteration) {
+	if !s.Reporting {
 		t.reportAfter(c, s, interval)
 	}
 	return q.tally(interval)
 }
 
-// reportAfter has the rows of an interval written in its last instant.
+// reportAfter has an interval ended in its last instant, unless that has passed.
 func (t *Traffic) reportAfter(c *sim.Context, s *junction, interval int) {
-	if at := min(t.startOf(s.Iteration).Add(t.Interval.Mul(int64(interval)+1)), t.end) - 1; at >= c.Now() {
+	end := t.end
+	if !t.isLast(s.Iteration) {
+		end = t.startOf(s.Iteration + 1)
+	}
+	if at := min(t.startOf(s.Iteration).Add(t.Interval.Mul(int64(interval)+1)), end) - 1; at >= c.Now() {
 		s.Reporting = true
 		t.report.ScheduleAt(c, at, sim.None{})
 	}
@@ -123,28 +132,44 @@ func (t *Traffic) noteQueue(c *sim.Context, s *junction, q *queue) {
 	now.Longest = max(now.Longest, int32(len(q.Waiting)))
 }
 
-func (t *Traffic) notePassage(c *sim.Context, s *junction, q *queue, from *link, w *waiter) {
-	if !t.isLast(s.Iteration) {
-		t.noteWait(s, q, from, w, c.Now())
-	} else if from != nil {
+// notePassage counts a vehicle that leaves a queue.
+func (t *Traffic) notePassage(c *sim.Context, s *junction, k int32, w *waiter) {
+	if q := &s.Queues[k]; !t.isLast(s.Iteration) {
+		t.noteWait(s, q, w, c.Now())
+	} else if k < s.Entries {
 		now := t.current(c, s, q)
 		now.Left, now.LeftWait = now.Left+1, now.LeftWait.Add(c.Now().Sub(w.Arrived))
 	}
 }
 
 // noteWait counts a vehicle's wait for the routes of the next iteration.
-func (t *Traffic) noteWait(s *junction, q *queue, from *link, w *waiter, now sim.Time) {
-	entered := w.Arrived
-	if from != nil {
-		entered -= sim.Time(from.time)
-	}
-	then := q.tally(t.intervalAt(s, entered))
-	then.Entered, then.EnteredWait = then.Entered+1, then.EnteredWait.Add(now.Sub(w.Arrived))
+func (t *Traffic) noteWait(s *junction, q *queue, w *waiter, now sim.Time) {
+	then := q.tally(t.intervalAt(s, w.Arrived))
+	then.Came, then.CameWait = then.Came+1, then.CameWait.Add(now.Sub(w.Arrived))
 }
 
-// writeLinks writes a row for each link to the junction that has had traffic in the interval.
-func (t *Traffic) writeLinks(c *sim.Context, s *junction, _ sim.None) {
+// tallyPassed completes the tallies of the interval that holds a time.
+func (t *Traffic) tallyPassed(s *junction, at sim.Time) {
+	for k := range s.Entries {
+		if p := s.port(k); p.Passed > 0 {
+			s.Queues[k].tally(t.intervalAt(s, at)).addPassed(p, p.Passed)
+		}
+	}
+}
+
+// endInterval completes the tallies of an interval. In the last iteration, it writes a row for each
+// link to the junction that has had traffic.
+func (t *Traffic) endInterval(c *sim.Context, s *junction, _ sim.None) {
 	here, interval := t.junctionOf(c.Self()), t.intervalAt(s, c.Now())
+	if s.Reporting = false; c.Now() < t.startOf(s.Iteration) { // the interval's iteration was closed
+		if c.Now() < t.end-1 {
+			t.reportAfter(c, s, 0)
+		}
+		return
+	}
+	if t.tallyPassed(s, c.Now()); !t.isLast(s.Iteration) {
+		return
+	}
 	continues := c.Now() < t.end-1 && len(s.Busy) > 0
 	for k, i := range t.router.entries[here] {
 		q, l := &s.Queues[k], &t.links[i]
@@ -159,7 +184,7 @@ func (t *Traffic) writeLinks(c *sim.Context, s *junction, _ sim.None) {
 			q.tally(interval + 1).Longest = int32(len(q.Waiting))
 		}
 	}
-	if s.Reporting = false; continues {
+	if continues {
 		t.reportAfter(c, s, interval+1)
 	}
 }

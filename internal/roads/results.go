@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"io"
 	"math"
+	"slices"
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/sim"
@@ -45,10 +46,15 @@ func (t *Traffic) Results() []Result {
 func (t *Traffic) tallies(f *sim.Final) (byLink [][]tally, intervals int) {
 	byLink = make([][]tally, len(t.links))
 	sim.Each(f, t.junctions, func(id sim.EntityID, s *junction) {
+		if !t.isLast(s.Iteration) {
+			return
+		}
 		for k, link := range t.router.entries[t.junctionOf(id)] {
-			if t.isLast(s.Iteration) {
-				byLink[link], intervals = s.Queues[k].Tallies, max(intervals, len(s.Queues[k].Tallies))
+			q := queue{Tallies: slices.Clone(s.Queues[k].Tallies)}
+			if p := *s.port(int32(k)); p.Passed > 0 { // the run has ended within an interval
+				q.tally(t.intervalAt(s, f.End-1)).addPassed(&p, p.Passed)
 			}
+			byLink[link], intervals = q.Tallies, max(intervals, len(q.Tallies))
 		}
 	})
 	return byLink, intervals

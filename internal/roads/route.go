@@ -5,7 +5,9 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/simnode/simnode/hugepages"
 	"github.com/simnode/simnode/internal/geo/streets"
+	"github.com/simnode/simnode/prefetch"
 )
 
 // Router finds the cheapest routes along the allowed turns of a network. It is A* with landmarks
@@ -14,8 +16,6 @@ import (
 type Router struct {
 	net   *streets.Network
 	steps []step
-	// turns holds streets.Link.Next of all links.
-	turns []int32
 	// exits and entries list, by junction, the links that leave and that reach it.
 	exits, entries [][]int32
 	bearings       []bearing
@@ -26,8 +26,9 @@ type Router struct {
 // step repeats what a search needs of a link, so that the search reads little memory.
 type step struct {
 	to, cost int32
-	// firstTurn and endTurn are the link's range in Router.turns.
-	firstTurn, endTurn int32
+	// turns is the length of streets.Link.Next, and next a copy of that if it fits.
+	turns int32
+	next  [5]int32
 }
 
 const (
@@ -42,11 +43,11 @@ type bearing [2 * landmarks]int32
 // NewRouter returns a router for the given cost of each link, which counts to a thousandth.
 func NewRouter(net *streets.Network, cost func(link int) float64) *Router {
 	n := len(net.Junctions)
-	r := &Router{net: net, steps: make([]step, len(net.Links)), exits: make([][]int32, n), entries: make([][]int32, n)}
+	r := &Router{net: net, steps: hugepages.Resize[step](nil, len(net.Links)), exits: make([][]int32, n), entries: make([][]int32, n)}
 	for i := range net.Links {
-		l, first := &net.Links[i], int32(len(r.turns))
-		r.turns = append(r.turns, l.Next...)
-		r.steps[i] = step{l.To, int32(min(math.Round(cost(i)*1000), unreachable)), first, int32(len(r.turns))}
+		l := &net.Links[i]
+		r.steps[i] = step{to: l.To, cost: int32(min(math.Round(cost(i)*1000), unreachable)), turns: int32(len(l.Next))}
+		copy(r.steps[i].next[:], l.Next)
 		r.exits[l.From], r.entries[l.To] = append(r.exits[l.From], int32(i)), append(r.entries[l.To], int32(i))
 	}
 	r.placeLandmarks()
@@ -55,14 +56,16 @@ func NewRouter(net *streets.Network, cost func(link int) float64) *Router {
 }
 
 func (r *Router) next(link int32) []int32 {
-	s := &r.steps[link]
-	return r.turns[s.firstTurn:s.endTurn]
+	if s := &r.steps[link]; int(s.turns) <= len(s.next) {
+		return s.next[:s.turns]
+	}
+	return r.net.Links[link].Next
 }
 
 // placeLandmarks puts each landmark as far as it can be from those before it.
 func (r *Router) placeLandmarks() {
 	net := r.net
-	r.bearings = make([]bearing, len(net.Junctions))
+	r.bearings = hugepages.Resize[bearing](nil, len(net.Junctions))
 	forth := func(link int32) int32 { return net.Links[link].To }
 	back := func(link int32) int32 { return net.Links[link].From }
 	nearest := r.spread(net.Links[0].From, r.exits, forth)
@@ -167,6 +170,10 @@ func (r *Router) explore(s *search, q *query) int32 {
 	goal, order, salt := &r.bearings[q.to], uint64(0), q.salt
 	s.frontier = s.frontier[:0]
 	for from, links, reached := int32(noLink), q.first, int64(0); ; {
+		for _, link := range links { // lets the cache misses of all turns overlap
+			prefetch.Value(&s.labels[link])
+			prefetch.Value(&r.bearings[r.steps[link].to])
+		}
 		salt = salt*747796405 + 2891336453
 		k := int(uint64(salt>>8) * uint64(len(links)) >> 24)
 		for range links {
@@ -198,7 +205,7 @@ func (r *Router) explore(s *search, q *query) int32 {
 func (r *Router) cost(q *query, link int32, isFirst bool, after int64) int64 {
 	cost := int64(r.steps[link].cost)
 	if q.delays != nil {
-		cost += q.delays.onLink(link, isFirst, q.depart+after)
+		cost += q.delays.onLink(link, isFirst, q.depart+after, cost)
 	}
 	return cost
 }

@@ -12,6 +12,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/hugepages"
 	"github.com/simnode/simnode/internal/geo/streets"
 	"github.com/simnode/simnode/sim"
 )
@@ -93,7 +94,7 @@ func bounded(seconds float64) sim.Duration { return sim.FromSeconds(min(seconds,
 // the times that it gives them, and have no queues.
 func New(o Options, trips []Trip, assigned *Assignment) *Traffic {
 	net := o.Network
-	t := &Traffic{Options: o, links: make([]link, len(net.Links)), trips: trips, assigned: assigned}
+	t := &Traffic{Options: o, links: hugepages.Resize[link](nil, len(net.Links)), trips: trips, assigned: assigned}
 	exits, queues := make([]int32, len(net.Junctions)), make([]int32, len(net.Junctions))
 	for i := range net.Links {
 		given, l := &net.Links[i], &t.links[i]
@@ -155,6 +156,11 @@ func (t *Traffic) junctionOf(id sim.EntityID) int32     { return int32(id - t.fi
 // startOf returns the time at which an iteration starts. The first has the number 0.
 func (t *Traffic) startOf(iteration int32) sim.Time { return sim.Time(t.Period.Mul(int64(iteration))) }
 
+// closingOf returns the time at which the roads are cleared after an iteration.
+func (t *Traffic) closingOf(iteration int32) sim.Time {
+	return t.startOf(iteration+1) - sim.Time(ClosingTime)
+}
+
 func (t *Traffic) isLast(iteration int32) bool { return int(iteration) == t.Iterations-1 }
 
 // Add declares the kinds, events and series, and adds the entities. The run must have its end.
@@ -173,15 +179,16 @@ func (t *Traffic) Add(b *sim.Builder, lookahead sim.Duration) {
 			firstDeparture.ScheduleAt(c, trips[0].Depart, sim.None{})
 		}
 		if t.Iterations > 1 {
-			t.closing.ScheduleAt(c, t.startOf(1)-sim.Time(ClosingTime), sim.None{})
+			t.closing.ScheduleAt(c, t.closingOf(0), sim.None{})
 		}
 	})
 	t.defineRecording()
 	for j, at := range t.Network.Junctions {
-		exits := t.router.exits[j]
-		s := junction{Queues: make([]queue, len(t.router.entries[j])+len(exits)), Exits: make([]exit, len(exits))}
+		entries, exits := len(t.router.entries[j]), t.router.exits[j]
+		s := junction{Entries: int32(entries), Queues: make([]queue, entries+len(exits))}
+		s.MorePorts = make([]port, max(entries, len(exits), len(s.Ports))-len(s.Ports))
 		for k, link := range exits {
-			s.Exits[k].Room = t.links[link].room
+			s.port(int32(k)).Room = t.links[link].room
 		}
 		if id := sim.Add(t.junctions, at.At, s); j == 0 {
 			t.first = id

@@ -120,7 +120,7 @@ func TestBottleneckHasTheQueueOfItsFormula(t *testing.T) {
 // The second link has room for 100. It is full t seconds after the first has entered, where
 // t/2 - (t - 76)/6 is 100.
 func TestJamSpillsBack(t *testing.T) {
-	c := town(t, "s,a,7500,25,3600 a,t,750,10,600", "trips: trips.csv, interval: 1 s", "end: 45 min", "trips.csv", tripsHeader+steadyTrips("s", 400, 2))
+	c := town(t, "s,a,7500,25,3600 a,t,750,10,600", "trips: trips.csv, interval: 1 s", "end: 48 min", "trips.csv", tripsHeader+steadyTrips("s", 400, 2))
 	var jammed float64
 	for _, row := range tablesOf(t, c)("city_links") {
 		if queue, _ := strconv.Atoi(row["queue"]); row["to"] == "t" && queue > 100 {
