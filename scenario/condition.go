@@ -14,12 +14,15 @@ import (
 //	NAME>N             its value, or its number of rows or elements, is above N
 //	NAME=WORD          its text is WORD
 //	TABLE.COLUMN=WORD  a row has WORD in that column
+//	A|B                either holds
 type condition struct {
 	param, column *field
 	// operator is "", ">" or "=".
 	operator string
 	word     string
 	above    float64
+	// or is the alternative, if any.
+	or *condition
 }
 
 // setConditions reads the tags needs and unless of f, which refer to the model's parameters.
@@ -50,6 +53,14 @@ func parseConditions(tag string, params []*field) (list []condition, err error) 
 }
 
 func parseCondition(text string, params []*field) (c condition, err error) {
+	if first, rest, ok := strings.Cut(text, "|"); ok {
+		or, err := parseCondition(rest, params)
+		if err == nil {
+			c, err = parseCondition(first, params)
+		}
+		c.or = &or
+		return c, err
+	}
 	path := text
 	if i := strings.IndexAny(text, "=>"); i >= 0 {
 		path, c.operator, c.word = text[:i], text[i:i+1], strings.TrimSpace(text[i+1:])
@@ -141,6 +152,9 @@ func (c condition) describe(holds bool) string {
 	case c.param.numeric():
 		yes, no = "is not 0", "is 0"
 	}
+	if c.or != nil {
+		yes, no = yes+" or "+c.or.describe(true), no+" and "+c.or.describe(false)
+	}
 	if holds {
 		return join("params", c.param.name) + " " + yes
 	}
@@ -157,7 +171,8 @@ func describeAll(list []condition) string {
 
 // whyUnused says why the model ignores a parameter or column, or returns "" if it does not.
 func (l *loader) whyUnused(f *field) string {
-	fails := func(c condition) bool { return !c.holds(l.valueOf(c.param)) }
+	var fails func(c condition) bool
+	fails = func(c condition) bool { return !c.holds(l.valueOf(c.param)) && (c.or == nil || fails(*c.or)) }
 	if i := slices.IndexFunc(f.needs, fails); i >= 0 {
 		return f.needs[i].describe(false)
 	}

@@ -38,6 +38,30 @@ func TestAnExportedMapGivesTheResultOfACleanOne(t *testing.T) {
 	}
 }
 
+func TestAMapGivesTheResultOfItsTable(t *testing.T) {
+	const lines = `{"type": "MultiLineString", "coordinates": [[[0,0],[90,0],[90,120]], [[90,120],[500,120]], [[90,120],[90,270]]]}`
+	fromMap := modeltest.Table(t, "map", `{"type": "Feature", "properties": {"maxspeed": 54}, "geometry": `+lines+`}`)
+	want, _ := run(t, 100, modeltest.Table(t, "roads", "from,to,length (m),limit (km/h)\n1,2,210,54\n2,3,410,54\n2,4,150,54"))
+	if got, _ := run(t, 100, fromMap); !maps.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+	const helsinki = "params.map=../../scenarios/data/city/helsinki.osm.pbf"
+	if got, _ := run(t, 100, helsinki, "params.density=0.1"); got["trips"].(int64) == 0 || got["unreachable"] != int64(0) {
+		t.Errorf("got %v", got)
+	}
+	for want, set := range map[string][]string{
+		"kept 6 links":        {fromMap, "params.patience=5s"},
+		"params.map is set":   {fromMap, "params.cells=77"},
+		"keep one":            {fromMap, modeltest.Table(t, "roads", triangle)},
+		"no known format":     {modeltest.Table(t, "map", triangle)},
+		"params.map is not s": {"params.patience=5s"},
+	} {
+		if got := messages(set...); !strings.Contains(got, want) || want == "kept 6 links" && strings.Contains(got, "patience") {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+}
+
 func TestParallelRoadsAreKept(t *testing.T) {
 	for _, row := range []string{"a,b,False,150", "b,a,False,300", "b,a,True,150"} {
 		if got, _ := run(t, 1, modeltest.Table(t, "roads", triangle+row)); got["cells"].(int64) <= 120 {

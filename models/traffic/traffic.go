@@ -12,14 +12,15 @@ type Params struct {
 	Roads          []Road          `table:"yes" default:"" doc:"the roads; a ring without them"`
 	Junctions      []sim.Node      `table:"yes" default:"" needs:"roads" doc:"positions of the junctions, for the map and for missing lengths"`
 	EarthJunctions []sim.EarthNode `param:"earth_junctions" table:"yes" default:"" needs:"roads" added:"yes" doc:"instead of junctions: their latitudes and longitudes"`
-	Cells          int64           `default:"10000" min:"1" max:"100000000" unless:"roads" doc:"cells of the ring"`
-	Stretches      int64           `default:"32" min:"1" max:"1000000" unless:"roads" doc:"most roads that the ring is cut into"`
+	Cells          int64           `default:"10000" min:"1" max:"100000000" unless:"roads|map" doc:"cells of the ring"`
+	Stretches      int64           `default:"32" min:"1" max:"1000000" unless:"roads|map" doc:"most roads that the ring is cut into"`
 	Density        float64         `default:"0.1" min:"0" max:"1" doc:"share of the cells that hold a vehicle"`
 	TopSpeed       int32           `param:"top_speed" default:"5" min:"1" max:"100" doc:"highest speed in cells per step, of 27 km/h each"`
 	Slowdown       float64         `default:"0.25" min:"0" max:"1" doc:"probability that a vehicle slows down in a step"`
-	Destinations   int             `default:"200" min:"2" max:"1000000" needs:"roads" doc:"most junctions that are destinations, drawn at random"`
-	Patience       sim.Duration    `default:"30 s" min:"1 s" needs:"roads" doc:"wait at a junction after which a driver takes any road"`
+	Destinations   int             `default:"200" min:"2" max:"1000000" needs:"roads|map" doc:"most junctions that are destinations, drawn at random"`
+	Patience       sim.Duration    `default:"30 s" min:"1 s" needs:"roads|map" doc:"wait at a junction after which a driver takes any road"`
 	Warmup         sim.Duration    `default:"0 s" min:"0 s" time:"point" doc:"start of the time that the results cover"`
+	Map            sim.File        `default:"" added:"yes" doc:"instead of roads: OpenStreetMap, lines in GeoJSON, the edges of osmnx, or TNTP"`
 }
 
 // lookahead is the delay of every event between junctions. They arrive before the next step.
@@ -89,6 +90,14 @@ type traffic struct {
 func setup(b *sim.Builder, p *Params) error {
 	if b.Space().Kind != sim.NoSpace {
 		return sim.BadParam("space", "the model has no space: remove it, and give positions in params.junctions")
+	}
+	if p.Map.Name != "" {
+		tables, streets, err := p.fromMap()
+		if err != nil {
+			return err
+		}
+		p = tables
+		b.DrawBase(streets.Credit, streets.Backdrop...)
 	}
 	r, err := newRoads(b, p)
 	if err != nil {

@@ -1,0 +1,56 @@
+package traffic
+
+import (
+	"strings"
+
+	"github.com/simnode/simnode/geo"
+	"github.com/simnode/simnode/sim"
+)
+
+// fromMap returns a copy of the parameters with the tables that the map stands for. A file whose
+// coordinates cannot be degrees is read as metres.
+func (p Params) fromMap() (*Params, *geo.Streets, error) {
+	if len(p.Roads) > 0 {
+		return nil, nil, sim.BadParam("params.map", "params.roads gives the roads too: keep one")
+	}
+	p.Junctions, p.EarthJunctions = nil, nil
+	streets, err := geo.ReadStreets(p.Map, sim.Earth, "cars")
+	if err != nil {
+		if streets, _ = geo.ReadStreets(p.Map, sim.Plane, "cars"); streets == nil {
+			return nil, nil, sim.BadParam("params.map", "%s: %v", p.Map.Name, err)
+		}
+	}
+	for _, j := range streets.Junctions {
+		if err == nil {
+			p.EarthJunctions = append(p.EarthJunctions, sim.EarthNode{Name: j.Name, Lat: j.At.Y, Lon: j.At.X})
+		} else {
+			p.Junctions = append(p.Junctions, sim.Node{Name: j.Name, X: j.At.X, Y: j.At.Y})
+		}
+	}
+	// The review joins the two directions of a street, which it knows by their ends and length.
+	listed := map[[3]int32]bool{}
+	for _, l := range streets.Links {
+		listed[[3]int32{l.From, l.To, inCells(l.Length, maxCells)}] = true
+	}
+	for _, l := range streets.Links {
+		road := Road{From: streets.Junctions[l.From].Name, To: streets.Junctions[l.To].Name, Length: max(l.Length, 1)}
+		if road.OneWay = !listed[[3]int32{l.To, l.From, inCells(l.Length, maxCells)}]; l.FreeTime > 0 {
+			road.Limit = l.Length / l.FreeTime
+		}
+		p.Roads = append(p.Roads, road)
+	}
+	return &p, streets, nil
+}
+
+// mapWarnings says what was kept of the map. Setup reports its errors.
+func (p *Params) mapWarnings() (warnings []sim.ParamError) {
+	_, streets, err := p.fromMap()
+	if err != nil {
+		return nil
+	}
+	for _, w := range streets.Warnings {
+		warnings = append(warnings, sim.ParamError{Path: "params.map", Reason: w.Error()})
+	}
+	reason := strings.Join(streets.Notes, "; ") + "; this model uses no lanes, traffic lights or turn restrictions"
+	return append(warnings, sim.ParamError{Path: "params.map", Reason: reason})
+}
