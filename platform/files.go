@@ -10,6 +10,7 @@ import (
 	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/geo/crs"
 	"github.com/simnode/simnode/internal/geo/geodata"
+	"github.com/simnode/simnode/internal/geo/osm"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -338,6 +339,9 @@ type Roads struct {
 // same file gives the same pointer.
 func (w *World) ReadRoads(node scenario.Node) (*Roads, bool) {
 	roads, ok := readGeographic(w, node, func(data []byte, earth bool) (*Roads, error) {
+		if osm.Is(data) {
+			return roadsOf(data, earth)
+		}
 		file, err := geodata.Read(data, earth)
 		if err != nil {
 			return nil, err

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"reflect"
 	"slices"
+	"strconv"
 	"sync"
 
 	"github.com/simnode/simnode/geo"
@@ -28,7 +29,7 @@ type streetKey struct {
 }
 
 func (w *World) streetFile(node scenario.Node) (*streetFile, bool) {
-	return scenario.ReadFile(w.resolved(node), func(data []byte) (*streetFile, error) {
+	return scenario.ReadGeographic(w.resolved(node), func(data []byte) (*streetFile, error) {
 		return &streetFile{data: data, format: streets.FormatOf(data)}, nil
 	})
 }
@@ -62,6 +63,7 @@ func (w *World) ReadStreets(file, nodes scenario.Node, profile string) (*geo.Str
 	}
 	if !slices.Contains(w.streets, network) {
 		w.streets = append(w.streets, network)
+		w.noteSystem(file, streets.ConversionOf(network))
 		w.warnOfFile(file, network.Warnings...)
 		for _, note := range network.Notes {
 			w.doc.Note("%s: %s", w.resolved(file).Text(), note)
@@ -73,6 +75,31 @@ func (w *World) ReadStreets(file, nodes scenario.Node, profile string) (*geo.Str
 		}
 	}
 	return network, true
+}
+
+// roadsOf returns the roads for cars in OpenStreetMap as a graph of one-way edges.
+func roadsOf(data []byte, earth bool) (*Roads, error) {
+	network, err := streets.Options{Profile: streets.Cars, Earth: earth}.Read(data, nil)
+	if err != nil {
+		return nil, err
+	}
+	roads, names := &Roads{warnings: network.Warnings}, map[sim.Vec]string{}
+	node := func(at sim.Vec) string {
+		if names[at] == "" {
+			names[at] = strconv.Itoa(len(names) + 1)
+			roads.Spec.Nodes, roads.Spec.Positions = append(roads.Spec.Nodes, names[at]), append(roads.Spec.Positions, at)
+		}
+		return names[at]
+	}
+	for _, l := range network.Links {
+		for i, at := range l.Shape[1:] {
+			if at != l.Shape[i] {
+				roads.Spec.Edges = append(roads.Spec.Edges, sim.Edge{From: node(l.Shape[i]), To: node(at), OneWay: true})
+				roads.Limits = append(roads.Limits, l.Length/l.FreeTime)
+			}
+		}
+	}
+	return roads, nil
 }
 
 // streetReader reads what only a scenario can read, and returns the function that does the rest.

@@ -9,15 +9,15 @@ import (
 
 // fromMap returns a copy of the parameters with the tables that the map stands for. A file whose
 // coordinates cannot be degrees is read as metres.
-func (p Params) fromMap() (*Params, *geo.Streets, error) {
+func (p Params) fromMap(b *sim.Builder) (*Params, error) {
 	if len(p.Roads) > 0 {
-		return nil, nil, sim.BadParam("params.map", "params.roads gives the roads too: keep one")
+		return nil, sim.BadParam("params.map", "params.roads gives the roads too: keep one")
 	}
 	p.Junctions, p.EarthJunctions = nil, nil
 	streets, err := geo.ReadStreets(p.Map, sim.Earth, "cars")
 	if err != nil {
 		if streets, _ = geo.ReadStreets(p.Map, sim.Plane, "cars"); streets == nil {
-			return nil, nil, sim.BadParam("params.map", "%s: %v", p.Map.Name, err)
+			return nil, sim.BadParam("params.map", "%s: %v", p.Map.Name, err)
 		}
 	}
 	for _, j := range streets.Junctions {
@@ -39,18 +39,10 @@ func (p Params) fromMap() (*Params, *geo.Streets, error) {
 		}
 		p.Roads = append(p.Roads, road)
 	}
-	return &p, streets, nil
-}
-
-// mapWarnings says what was kept of the map. Setup reports its errors.
-func (p *Params) mapWarnings() (warnings []sim.ParamError) {
-	_, streets, err := p.fromMap()
-	if err != nil {
-		return nil
-	}
 	for _, w := range streets.Warnings {
-		warnings = append(warnings, sim.ParamError{Path: "params.map", Reason: w.Error()})
+		b.Warnf("%s: %v", p.Map.Name, w)
 	}
-	reason := strings.Join(streets.Notes, "; ") + "; this model uses no lanes, traffic lights or turn restrictions"
-	return append(warnings, sim.ParamError{Path: "params.map", Reason: reason})
+	b.Warnf("%s: %s; this model uses no lanes, traffic lights or turn restrictions", p.Map.Name, strings.Join(streets.Notes, "; "))
+	b.DrawBase(streets.Credit, streets.Backdrop...)
+	return &p, nil
 }

@@ -88,9 +88,6 @@ func (r *review) traps(table []Road) (rows, cutOff []int, hub string) {
 // Warnings names the roads that are not used, that trap vehicles, or that are too short for the
 // automaton to be exact.
 func (p *Params) Warnings() (warnings []sim.ParamError) {
-	if p.Map.Name != "" {
-		return p.mapWarnings()
-	}
 	r := reviewRoads(p.Roads)
 	warn := func(rows []int, text, help string) {
 		if len(rows) > 0 {

@@ -19,7 +19,7 @@ func messages(set ...string) string {
 	if err != nil {
 		return err.Error()
 	}
-	return strings.Join(s.Warnings, "\n")
+	return strings.Join(append(s.Warnings, s.Program.Warnings...), "\n")
 }
 
 func TestAnExportedMapGivesTheResultOfACleanOne(t *testing.T) {
@@ -46,7 +46,7 @@ func TestAMapGivesTheResultOfItsTable(t *testing.T) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 	const helsinki = "params.map=../../scenarios/data/city/helsinki.osm.pbf"
-	if got, _ := run(t, 100, helsinki, "params.density=0.1"); got["trips"].(int64) == 0 || got["unreachable"] != int64(0) {
+	if got, _ := run(t, 100, helsinki, "params.density=0.1"); got["trips"].(int64) == 0 || fmt.Sprint(got["unreachable"]) != "0" {
 		t.Errorf("got %v", got)
 	}
 	for want, set := range map[string][]string{

@@ -20,7 +20,7 @@ type Params struct {
 	Destinations   int             `default:"200" min:"2" max:"1000000" needs:"roads|map" doc:"most junctions that are destinations, drawn at random"`
 	Patience       sim.Duration    `default:"30 s" min:"1 s" needs:"roads|map" doc:"wait at a junction after which a driver takes any road"`
 	Warmup         sim.Duration    `default:"0 s" min:"0 s" time:"point" doc:"start of the time that the results cover"`
-	Map            sim.File        `default:"" added:"yes" doc:"instead of roads: OpenStreetMap, lines in GeoJSON, the edges of osmnx, or TNTP"`
+	Map            sim.File        `default:"" added:"yes" geo:"yes" doc:"instead of roads: OpenStreetMap, lines in GeoJSON, the edges of osmnx, or TNTP"`
 }
 
 // lookahead is the delay of every event between junctions. They arrive before the next step.
@@ -92,12 +92,11 @@ func setup(b *sim.Builder, p *Params) error {
 		return sim.BadParam("space", "the model has no space: remove it, and give positions in params.junctions")
 	}
 	if p.Map.Name != "" {
-		tables, streets, err := p.fromMap()
+		tables, err := p.fromMap(b)
 		if err != nil {
 			return err
 		}
 		p = tables
-		b.DrawBase(streets.Credit, streets.Backdrop...)
 	}
 	r, err := newRoads(b, p)
 	if err != nil {

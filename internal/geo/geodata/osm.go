@@ -9,30 +9,26 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// ReadOSM reads a file for which osm.Is holds.
-func ReadOSM(data []byte, earth bool) (*osm.Data, *Problem) {
-	if !earth {
-		return nil, problemf(0, earthHelp, "OpenStreetMap is in degrees, but the space is in metres")
-	}
-	d, err := osm.Read(data)
-	return d, (*Problem)(err)
-}
+// maxTagged bounds the features from OpenStreetMap, each of which takes about a kilobyte.
+const maxTagged = 2_000_000
 
 // readOSM adds the objects that have tags. The property @id names each, as in way/123.
 func (f *File) readOSM(data []byte) *Problem {
 	f.system = crs.Coded(4326)
-	d, problem := ReadOSM(data, true)
+	d, problem := osm.Read(data)
 	if problem != nil {
-		return problem
+		return (*Problem)(problem)
 	}
 	add := func(kind string, o osm.Object, points []sim.Vec, g osm.Geometry) {
-		if len(points)+len(g.Lines)+len(g.Polygons) == 0 {
+		if len(points)+len(g.Lines)+len(g.Polygons) == 0 || len(f.Features) > maxTagged {
 			return
 		}
 		feature := Feature{Number: len(f.Features) + 1, Name: o.Tag("name"), Points: points, Lines: g.Lines}
 		feature.Properties = map[string]string{"@id": fmt.Sprint(kind, "/", o.ID)}
 		for i := 0; i < len(o.Tags); i += 2 {
-			feature.Properties[strings.ToLower(o.Tags[i])] = o.Tags[i+1]
+			if o.Tags[i+1] != "" {
+				feature.Properties[strings.ToLower(o.Tags[i])] = o.Tags[i+1]
+			}
 		}
 		for _, p := range g.Polygons {
 			feature.Polygons = append(feature.Polygons, p)
@@ -56,6 +52,9 @@ func (f *File) readOSM(data []byte) *Problem {
 		if r.IsArea() {
 			add("relation", r.Object, nil, d.RelationGeometry(&r))
 		}
+	}
+	if len(f.Features) > maxTagged {
+		return problemf(0, "keep what is needed, with osmium tags-filter or osmium extract", "the file has more than %d objects with tags", maxTagged)
 	}
 	return nil
 }

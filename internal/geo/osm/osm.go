@@ -196,6 +196,8 @@ func (r *reader) link() {
 			if w.Nodes[i] = Find(r.Nodes, id); w.Nodes[i] < 0 {
 				w.Nodes[i] = cmp.Or(lacking[id], -1-int64(len(lacking)))
 				lacking[id] = w.Nodes[i]
+			} else {
+				r.count(len(r.Nodes[w.Nodes[i]].Tags) / 32) // Readers of a way search its nodes' tags.
 			}
 		}
 	}

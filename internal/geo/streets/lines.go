@@ -150,6 +150,7 @@ func (b *builder) addChain(m *mesh, start int32, done []bool) {
 func (o Options) FromLines(f *geodata.File) (*Network, error) {
 	return o.build(func(b *builder) error {
 		var m mesh
+		b.conversion = f.Conversion
 		index, extract, unused := map[[2]int64]int32{}, false, 0
 		vertexAt := func(at sim.Vec) int32 {
 			key := geodata.VertexKey(at, o.Earth)

@@ -3,6 +3,7 @@
 package streets
 
 import (
+	"github.com/simnode/simnode/internal/geo/crs"
 	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/sim"
 )
@@ -18,7 +19,12 @@ type Network struct {
 	// Notes say what was kept and what was dropped.
 	Notes    []string
 	Warnings []*geodata.Problem
+
+	conversion *crs.Conversion
 }
+
+// ConversionOf returns what has brought a network's positions into the space, or nil.
+func ConversionOf(n *Network) *crs.Conversion { return n.conversion }
 
 // Junction is a place where links meet or end.
 type Junction struct {

@@ -2,10 +2,12 @@ package streets
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"strings"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/geo/crs"
 	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/internal/geo/osm"
 	"github.com/simnode/simnode/sim"
@@ -16,11 +18,15 @@ const MaxLayer = 100_000
 
 // readOSM reads the roads of an OpenStreetMap file, and their surroundings.
 func (o Options) readOSM(data []byte) (*Network, error) {
-	d, problem := geodata.ReadOSM(data, o.Earth)
+	d, problem := osm.Read(data)
 	if problem != nil {
-		return nil, problem
+		return nil, (*geodata.Problem)(problem)
 	}
 	return o.build(func(b *builder) error {
+		sea := d.Sea()
+		if err := b.project(d, sea); err != nil {
+			return err
+		}
 		m, vertexOf := b.meshOf(d)
 		bans := b.restrictions(d, m, vertexOf)
 		if err := b.addMesh(m); err != nil {
@@ -34,9 +40,39 @@ func (o Options) readOSM(data []byte) (*Network, error) {
 		if err := b.finish(true); err != nil {
 			return err
 		}
-		b.addBackdrop(d)
+		b.addBackdrop(d, sea)
 		return nil
 	})
+}
+
+// project brings the nodes and the sea onto a plane, unless the run is on the earth.
+func (b *builder) project(d *osm.Data, sea []osm.Polygon) error {
+	if b.Earth || len(d.Nodes) == 0 {
+		return nil
+	}
+	low, high := d.Bounds.Min, d.Bounds.Max
+	c, flawed := crs.Coded(4326).Into(false, (low.X+high.X)/2, (low.Y+high.Y)/2)
+	fits := flawed == nil
+	move := func(x, y *float64) {
+		if fits {
+			*x, *y = c.Forward(*x, *y)
+			fits = !math.IsNaN(*x + *y)
+		}
+	}
+	for i := range d.Nodes {
+		move(&d.Nodes[i].Lon, &d.Nodes[i].Lat)
+	}
+	for _, ring := range slices.Concat(sea...) {
+		for i := range ring {
+			move(&ring[i].X, &ring[i].Y)
+		}
+	}
+	move(&low.X, &low.Y)
+	if move(&high.X, &high.Y); !fits || max(c.Stretch(low.X, low.Y), c.Stretch(high.X, high.Y)) > crs.MaxStretch {
+		return problemf(0, "set space: {kind: earth}", "the file covers too much of the earth for a plane")
+	}
+	b.conversion = c
+	return nil
 }
 
 // meshOf returns the roads, and for each node its vertex plus 1.
@@ -148,7 +184,7 @@ func layerOf(tag tags, area bool) string {
 	return ""
 }
 
-func (b *builder) addBackdrop(d *osm.Data) {
+func (b *builder) addBackdrop(d *osm.Data, sea []osm.Polygon) {
 	layers := map[string][]sim.Figure{}
 	add := func(tag tags, geometry func() osm.Geometry) {
 		lines, areas := layerOf(tag, false), layerOf(tag, true)
@@ -163,7 +199,7 @@ func (b *builder) addBackdrop(d *osm.Data) {
 			layers[areas] = append(layers[areas], sim.Figure{Shape: sim.AreaFigure, Layer: areas, Points: p[0], Holes: p[1:]})
 		}
 	}
-	add(osm.Object{Tags: []string{"natural", "water"}}.Tag, func() osm.Geometry { return osm.Geometry{Polygons: d.Sea()} })
+	add(osm.Object{Tags: []string{"natural", "water"}}.Tag, func() osm.Geometry { return osm.Geometry{Polygons: sea} })
 	for _, w := range d.Ways {
 		add(w.Tag, func() osm.Geometry { return d.WayGeometry(&w) })
 	}

@@ -13,6 +13,8 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
+const noTime = 1e9
+
 // Row is a row of a table of links. Its tags are those that sim.Define describes.
 type Row struct {
 	From     string  `col:"from" also:"u,source"`
@@ -22,8 +24,8 @@ type Row struct {
 	Limit    float64 `col:"speed_limit" also:"maxspeed,speed" unit:"m/s" default:"0 m/s" min:"0 m/s"`
 	Lanes    float64 `col:"lanes" default:"0" min:"0" max:"1e6"`
 	Capacity float64 `col:"capacity" unit:"1/h" default:"0 1/h" min:"0 1/h"`
-	// FreeTime is -1 if it is not given, since 0 is a time.
-	FreeTime float64 `col:"free_time" also:"free_flow_time" unit:"s" default:"-1 s" min:"-1 s" max:"1e9 s"`
+	// FreeTime is noTime if it is not given, since 0 is a time.
+	FreeTime float64 `col:"free_time" also:"free_flow_time" unit:"s" default:"1e9 s" min:"0 s" max:"1e9 s"`
 	Signal   bool    `col:"signal" default:"false"`
 	Name     string  `col:"name" default:""`
 	B        float64 `col:"b" default:"0.15" min:"0"`
@@ -114,12 +116,14 @@ func (b *builder) rescale() {
 	}
 }
 
-// straighten gives the links that have no shape a straight one.
+// straighten gives the links that have no shape a straight one, and ends all at their junctions.
 func (b *builder) straighten() {
 	for i := range b.Links {
-		if l := &b.Links[i]; l.Shape == nil {
-			l.Shape = []sim.Vec{b.Junctions[l.From].At, b.Junctions[l.To].At}
+		l := &b.Links[i]
+		if l.Shape == nil {
+			l.Shape = make([]sim.Vec, 2)
 		}
+		l.Shape[0], l.Shape[len(l.Shape)-1] = b.Junctions[l.From].At, b.Junctions[l.To].At
 	}
 }
 
@@ -164,11 +168,13 @@ func (o Options) FromRows(rows []Row, places *Places) (*Network, error) {
 		for i := range b.Links {
 			l, r := &b.Links[i], rows[rowOf[i]]
 			speed := cmp.Or(r.Limit, usualSpeed)
-			switch l.Length = cmp.Or(l.Length, b.length(l.Shape...), max(l.FreeTime, 0)*speed); {
-			case l.FreeTime == -1 && (l.Length > 0 || places != nil):
+			switch l.Length = cmp.Or(l.Length, b.length(l.Shape...)); {
+			case l.FreeTime != noTime:
+				l.Length = cmp.Or(l.Length, l.FreeTime*min(speed, noTime))
+			case l.Length > 0 || places != nil:
 				l.FreeTime = l.Length / max(speed, 1e-3)
-			case l.FreeTime < 0:
-				return problemf(rowOf[i]+1, "give it a length or a free_time of at least 0, or name a table of nodes", "the road from %s to %s has no length and no time", flaw.Quote(r.From), flaw.Quote(r.To))
+			default:
+				return problemf(rowOf[i]+1, "give it a length or a free_time, or name a table of nodes", "the road from %s to %s has no length and no time", flaw.Quote(r.From), flaw.Quote(r.To))
 			}
 		}
 		if places == nil && len(rows) > 0 {
