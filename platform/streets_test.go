@@ -67,9 +67,9 @@ e,d,2,no,72,,,,,,
 
 func TestMistakesInTablesOfLinksAreFoundAtTheirRows(t *testing.T) {
 	c, _ := streetsCase(t, "file: r.csv, nodes: n.csv", "r.csv", "from,to\na,b\n\nb,c", "n.csv", "name,x (m),y (m)\na,0,0\nb,3,4")
-	c.Refused("r.csv:4", `no junction "c"`)
+	c.Refused(`r.csv:4:1: templates.t.parts.a.file.from: the file of nodes has no junction "c"`)
 	c, _ = streetsCase(t, "file: r.csv", "r.csv", "from,to,length (m)\na,b,5\nb,c,")
-	c.Refused("r.csv:3", "no length and no time")
+	c.Refused(`r.csv:3:1: templates.t.parts.a.file.from: the road from "b" to "c" has no length and no time`)
 }
 
 func TestOpenStreetMapGivesRoadsAreasAndPlaces(t *testing.T) {
