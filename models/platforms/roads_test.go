@@ -179,7 +179,7 @@ func TestGridlockIsReportedAndResolved(t *testing.T) {
 func TestIterationsFindBraesssParadox(t *testing.T) {
 	const without = "s,a,3000,50,1800 a,t,4800,20,9000 s,b,4800,20,9000 b,t,3000,50,1800"
 	for links, want := range map[string]float64{without: 300, without + " a,b,200,20,9000": 470} {
-		c := town(t, links, "matrix: m.csv, iterations: 30, interval: 2 min, period: 90 min", "", "m.csv", "from,to,trips\ns,t,3000\n")
+		c := town(t, links, "matrix: m.csv, iterations: 100, interval: 2 min, period: 90 min", "", "m.csv", "from,to,trips\ns,t,3000\n")
 		var late []float64
 		for _, row := range tablesOf(t, c)("city_trips") {
 			if depart := columnWhere([]map[string]string{row}, "depart_s")[0]; depart > 1800 {
