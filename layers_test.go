@@ -20,9 +20,9 @@ const layers = `
 internal/base/tier internal/base/atomicfile internal/base/bytesize internal/base/numeral internal/base/wire internal/base/exactsum internal/base/idmap internal/base/lots internal/base/spelling internal/base/label internal/base/latest internal/base/disksort internal/base/wait
 internal/base/units internal/reading/flaw internal/base/cutoff internal/base/annex
 usage limits watchdog hugepages prefetch textfile fp stored web internal/base/version internal/base/stopwatch internal/base/cputime
-internal/reading/asciigrid internal/reading/csvtext stats picture k8s/image internal/outdir/asrun
+internal/reading/asciigrid internal/reading/geotiff internal/reading/csvtext stats picture k8s/image internal/outdir/asrun
 internal/outdir/inputs internal/geo/crs internal/geo/sidefiles internal/base/undo
-sim/internal/codec
+sim/internal/codec internal/geo/raster
 sim
 internal/reading/quantity spatial design internal/geo/osm internal/geo/netdraw internal/rules/script internal/rules/manual internal/sizing/footprint
 partition internal/geo/tracks internal/geo/geodata

@@ -176,8 +176,8 @@ func (l *loader) bindFile(f *field, path string, n *node, to reflect.Value) {
 	if n.Text == "" && f.hasDefault && f.defaultText == "" {
 		return // The empty default means that there is no file.
 	}
-	if f.tag.Get("geo") == "yes" {
-		l.bindGeographic(path, n, to)
+	if geo := f.tag.Get("geo"); geo == "yes" || geo == "field" {
+		l.bindGeographic(path, n, to, geo == "field")
 	} else if data, ok := l.readNamed(path, n, maxFile, tooLargeFile(maxFile)); ok {
 		to.Set(reflect.ValueOf(sim.File{Name: n.Text, Data: data}))
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/bytesize"
 	"github.com/simnode/simnode/internal/geo/crs"
+	"github.com/simnode/simnode/internal/geo/raster"
 	"github.com/simnode/simnode/internal/geo/sidefiles"
 	"github.com/simnode/simnode/internal/reading/asciigrid"
 	"github.com/simnode/simnode/internal/reading/flaw"
@@ -51,11 +52,18 @@ func tooLargeGeographic(name string) *fault {
 	return faultf("cut it to the area of the scenario", "%s is larger than %s", quote(name), bytesize.MiB(sidefiles.MaxFile))
 }
 
-// bindGeographic reads a file parameter that has the tag geo.
-func (l *loader) bindGeographic(path string, n *node, to reflect.Value) {
+// bindGeographic reads a file parameter that has the tag geo. A field comes with its .prj file only
+// if that changes the field, so that other scenarios keep their hashes.
+func (l *loader) bindGeographic(path string, n *node, to reflect.Value, isField bool) {
 	data, ok := l.readNamed(path, n, sidefiles.MaxFile, tooLargeGeographic(n.Text))
 	if !ok {
 		return
+	}
+	if isField {
+		if r := openField(n.Text, data, readProjection(l.files, n.Text)); r != nil && !r.UsesPrj {
+			to.Set(reflect.ValueOf(sim.File{Name: n.Text, Data: data}))
+			return
+		}
 	}
 	data, failed := packSideFiles(l.files, n.Text, data)
 	if failed != nil {
@@ -73,20 +81,32 @@ func readProjection(files source, grid string) []byte {
 	return nil
 }
 
-// rasterWarnings names the file parameters that are grids whose cells are not in metres, which
-// sim.ReadRaster takes them for. A model with sections knows its space, and checks its own grids.
+// openField reads the header of a grid as sim.ReadRaster does, or returns nil.
+func openField(name string, data, prj []byte) *raster.Reader {
+	r := &raster.Reader{Reader: asciigrid.Reader{MaxBytes: 1 << 30, MaxCells: sim.MaxCells}}
+	if r.ReadHeader(name, data, prj) != nil || r.MakeSquare() != nil {
+		return nil
+	}
+	return r
+}
+
+// rasterWarnings says what sim.ReadRaster makes of the file parameters that are grids, unless it
+// takes them as they are. A model with sections knows its space, and checks its own grids.
 func (l *loader) rasterWarnings() (warnings []Problem) {
 	for _, f := range l.fields {
 		if f.kind != fileField || l.hasSections || f.tag.Get("geo") == "yes" {
 			continue
 		}
 		file, path := l.valueOf(f).Interface().(sim.File), join("params", f.name)
-		r := asciigrid.Reader{MaxBytes: 1 << 30, MaxCells: sim.MaxCells}
-		if r.ReadHeader(file.Data) != nil {
+		r := openField(file.Name, file.Data, nil)
+		if r == nil {
 			continue
 		}
-		system := crs.Parse(readProjection(l.files, file.Name))
-		for _, w := range []*flaw.Flaw{system.GridAsMetres(r.X, r.Y, crs.Raster), system.AsHeights()} {
+		if r.IsText() && !sidefiles.IsArchive(file.Data) { // The model does not get the .prj file.
+			system := crs.Parse(readProjection(l.files, file.Name))
+			r.Warnings = []*flaw.Flaw{system.GridAsMetres(r.X, r.Y, crs.Raster), system.AsHeights()}
+		}
+		for _, w := range r.Warnings {
 			if w != nil {
 				warnings = append(warnings, newWarning(l.place(path), path, faultf(w.Help, "%s: %s", file.Name, w.Text)))
 			}

@@ -3,6 +3,7 @@ package sim
 import (
 	"fmt"
 
+	"github.com/simnode/simnode/internal/geo/raster"
 	"github.com/simnode/simnode/internal/reading/asciigrid"
 	"github.com/simnode/simnode/internal/reading/flaw"
 )
@@ -27,22 +28,29 @@ func (r *Raster) AtPosition(p Vec) float64 { return r.At(r.CellAt(p)) }
 // maxRasterText is the size in bytes of the largest raster file, after unpacking.
 const maxRasterText = 1 << 30
 
-// ReadRaster reads an ESRI ASCII grid, which may be packed with gzip. The last row of the file
-// becomes row 0. A cell without data is an error.
+// ReadRaster reads a GeoTIFF file, a tile of SRTM or an ESRI ASCII grid, which may be packed. Row 0
+// is in the south. A cell without data is an error.
+//
+// If the file names its system, the cells are squares in metres: feet are scaled, and degrees and
+// Web Mercator are resampled in their UTM zone. With the tag geo:"field", the parameter brings the
+// .prj file of an ASCII grid along.
 func ReadRaster(f File) (*Raster, error) { return readRaster(f, nil) }
 
 // ReadRasterWithHoles is ReadRaster that gives a cell without data the value fill.
 func ReadRasterWithHoles(f File, fill float64) (*Raster, error) { return readRaster(f, &fill) }
 
 func readRaster(f File, fill *float64) (*Raster, error) {
-	r := &asciigrid.Reader{MaxBytes: maxRasterText, MaxCells: MaxCells, MaxValue: 1e30}
+	r := &raster.Reader{Reader: asciigrid.Reader{MaxBytes: maxRasterText, MaxCells: MaxCells, MaxValue: 1e30}}
 	refuse := func(problem *flaw.Flaw) (*Raster, error) {
 		if r.Line == 0 {
 			return nil, fmt.Errorf("%s: %v", f.Name, problem)
 		}
 		return nil, fmt.Errorf("%s:%d: %v", f.Name, r.Line, problem)
 	}
-	if problem := r.ReadHeader(f.Data); problem != nil {
+	if problem := r.ReadHeader(f.Name, f.Data, nil); problem != nil {
+		return refuse(problem)
+	}
+	if problem := r.MakeSquare(); problem != nil {
 		return refuse(problem)
 	}
 	if r.X.Side != r.Y.Side {
@@ -60,6 +68,10 @@ func readRaster(f File, fill *float64) (*Raster, error) {
 			return *fill, nil
 		}
 		at := l.Centre(Cell{c.Column, l.Height - 1 - c.Row})
+		if !r.IsText() {
+			return 0, flaw.New("crop the raster, or fill its holes, as with (GDAL 3.11): gdal raster fill-nodata FILE filled.tif",
+				"there is no data at position %.10g, %.10g", at.X, at.Y)
+		}
 		return 0, flaw.New("fill the hole, or crop the raster; to fill the corners that gdalwarp leaves, run (GDAL 3.11): gdal raster fill-nodata FILE filled.asc",
 			"row %d from the top, column %d has no data (%s), at position %g, %g", c.Row+1, c.Column+1, c.Word, at.X, at.Y)
 	})

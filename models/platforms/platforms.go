@@ -39,7 +39,7 @@ func Model(own ...platform.Part) sim.Model {
 		Version: 1,
 		Corrections: []string{
 			"the sides of areas from files", "drivers' detours", "missing values in tracks", "effectors that compete",
-			"agents' last rewards", "log10", "the minimum and maximum of gauges",
+			"agents' last rewards", "log10", "the minimum and maximum of gauges", "terrain whose .prj file names another system",
 		},
 	}, slices.Concat(Parts(), own)...)
 }

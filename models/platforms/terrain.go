@@ -7,7 +7,7 @@ import (
 )
 
 type gridSettings struct {
-	File       scenario.Node `doc:"an ESRI ASCII grid of heights in metres"`
+	File       scenario.Node `doc:"a GeoTIFF, a tile of SRTM or an ESRI ASCII grid of heights"`
 	Refraction float64       `default:"4/3" above:"0" max:"1000" doc:"on the earth, by what factor its radius seems larger: 4/3 for radio, 7/6 for light"`
 }
 

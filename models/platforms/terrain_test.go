@@ -53,3 +53,13 @@ func TestTheSystemOfAGridIsReadFromBesideIt(t *testing.T) {
 		}
 	}
 }
+
+func TestTheSystemOfAGridCountsInTheHashOnlyWhereItMovesTheGrid(t *testing.T) {
+	hash := func(prj string) [32]byte {
+		return platformtest.New(t, platforms.Model(), "end: 1 s\nservices: {ground: {is: grid, file: ridge.asc}}\ntemplates: {post: {}}\nplatforms: [{template: post}]",
+			"ridge.asc", ridge, "ridge.prj", prj).Load().Hash
+	}
+	if plain := hash(""); plain != hash("EPSG:32632") || plain == hash("EPSG:2222") {
+		t.Error("the hash does not tell feet from metres, or tells metres from metres")
+	}
+}

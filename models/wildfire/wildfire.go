@@ -11,7 +11,7 @@ import (
 
 // Params are the parameters of the model.
 type Params struct {
-	Terrain    sim.File `default:"" doc:"ESRI ASCII grid of elevations, with positions and heights in metres; flat without it"`
+	Terrain    sim.File `default:"" geo:"field" doc:"a GeoTIFF, a tile of SRTM or an ESRI ASCII grid of elevations; flat without it"`
 	Side       int      `default:"300" min:"2" max:"16384" unless:"terrain" doc:"cells along each side of flat ground"`
 	Density    float64  `default:"0.62" min:"0" max:"1" doc:"probability that a cell has a tree"`
 	Neighbours int      `default:"4" min:"4" max:"8" doc:"cells that a fire reaches: 4 or 8"`
@@ -44,6 +44,8 @@ func Model() sim.Model {
 			"Applied Mathematics and Computation 204, 2008.",
 		Check:   "On flat ground without wind, the fire crosses half of all large squares at the threshold of site percolation, a density of 0.5927.",
 		Version: 1,
+
+		Corrections: []string{"terrain whose .prj file names another system"},
 	}, setup)
 }
 

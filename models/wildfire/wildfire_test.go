@@ -107,3 +107,30 @@ func TestATerrainThatIsNotInMetresGetsAWarning(t *testing.T) {
 		}
 	}
 }
+
+func TestTheProjectionFileCountsOnlyWhereItChangesTheTerrain(t *testing.T) {
+	load := func(prj string) *scenario.Scenario {
+		dir := t.TempDir()
+		for name, text := range map[string]string{
+			"s.yaml":    "model: wildfire\nparams: {terrain: hills.asc}",
+			"hills.asc": "ncols 2 nrows 2 xllcorner 7e5 yllcorner 1e6 cellsize 100\n1 2\n3 4",
+			"hills.prj": prj,
+		} {
+			if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
+				t.Fatal(err)
+			}
+		}
+		bundle, err := scenario.Pack(filepath.Join(dir, "s.yaml"), scenario.Options{Models: []sim.Model{Model()}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return bundle.Scenario
+	}
+	plain, metres, feet := load(""), load("EPSG:32632"), load("EPSG:2222")
+	if plain.Hash != metres.Hash || plain.Hash == feet.Hash {
+		t.Errorf("the hashes are %x, %x and %x", plain.Hash, metres.Hash, feet.Hash)
+	}
+	if box := feet.Program.Space.Bounds; math.Abs(box.Max.X-box.Min.X-60.96) > 1e-6 {
+		t.Errorf("200 feet give the space %v", box)
+	}
+}

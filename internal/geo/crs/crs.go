@@ -180,7 +180,7 @@ func (f Format) Convert(options string) string {
 	if f == Features {
 		return "convert it, as with: ogr2ogr " + options + " out.geojson FILE"
 	}
-	return "convert it, as with: gdalwarp " + options + " -r bilinear -dstnodata -9999 -of AAIGrid FILE out.asc"
+	return "convert it, as with: gdalwarp " + options + " -r bilinear -dstnodata -9999 FILE out.tif"
 }
 
 // AsMetres says why coordinates near x, y are not metres on the ground, or returns nil.

@@ -119,7 +119,7 @@ func TestFilesAsPeopleSaveThemReadTheSame(t *testing.T) {
 	}
 	want := mustGrid(t, hill, false)
 	for name, data := range saved(hill) {
-		if got, err := ReadGrid(data, nil, false); err != nil || !reflect.DeepEqual(got, want) {
+		if got, err := ReadGrid("", data, nil, false); err != nil || !reflect.DeepEqual(got, want) {
 			t.Errorf("grid, %s: got %+v, %v", name, got, err)
 		}
 	}

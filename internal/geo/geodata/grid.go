@@ -2,15 +2,17 @@ package geodata
 
 import (
 	"math"
+	"strings"
 
 	"github.com/simnode/simnode/internal/geo/crs"
+	"github.com/simnode/simnode/internal/geo/raster"
 	"github.com/simnode/simnode/internal/reading/asciigrid"
 	"github.com/simnode/simnode/internal/reading/flaw"
 )
 
-// Limits on an ASCII grid.
+// Limits on a grid.
 const (
-	// MaxGrid is the size of the largest gzip file in bytes, when unpacked.
+	// MaxGrid is the size of the largest packed file in bytes, when unpacked.
 	MaxGrid  = 256 << 20
 	MaxCells = 40_000_000
 	// maxHeight is the largest height or depth in metres. A value beyond it marks missing data.
@@ -25,8 +27,14 @@ const (
 // outer half of the cells at its edge, the ground continues level.
 type Grid struct {
 	Warnings []*Problem
+	// Conversion leads from the file's coordinates, in which the cells stay, to those of the run.
+	Conversion *crs.Conversion
+	// UsesPrj is set if the .prj file changes positions or heights.
+	UsesPrj bool
 
-	earth         bool
+	earth bool
+	// wraps is set if x is a longitude in the file.
+	wraps         bool
 	columns, rows int
 	// west and south are the coordinates of the centre of the first cell.
 	west, south float64
@@ -39,18 +47,18 @@ type Grid struct {
 	bottom, top float64
 }
 
-// ReadGrid reads an ESRI ASCII grid of heights in metres. Its coordinates are degrees for a run on
-// the earth, and metres otherwise. prj is the content of its .prj file, if it has one. The error is
-// a *Problem.
-func ReadGrid(data, prj []byte, earth bool) (*Grid, error) {
-	r := &asciigrid.Reader{MaxBytes: MaxGrid, MaxCells: MaxCells, MaxValue: maxHeight}
-	f := r.ReadHeader(data)
+// ReadGrid reads a grid of heights in a format of package raster. prj is the content of its .prj
+// file, if it has one. Coordinates in no named system are degrees for a run on the earth, and
+// metres otherwise. The error is a *Problem.
+func ReadGrid(name string, data, prj []byte, earth bool) (*Grid, error) {
+	r := &raster.Reader{Reader: asciigrid.Reader{MaxBytes: MaxGrid, MaxCells: MaxCells, MaxValue: maxHeight}}
+	f := r.ReadHeader(name, data, prj)
 	if f != nil {
 		return nil, &Problem{r.Line, f.Text, f.Help}
 	}
 	g := &Grid{earth: earth, columns: r.X.Cells, rows: r.Y.Cells, west: r.X.Centre, south: r.Y.Centre, dx: r.X.Side, dy: r.Y.Side}
-	if p := g.checkPlace(r.X, r.Y, crs.Parse(prj)); p != nil {
-		return nil, p
+	if f = g.place(r); f != nil {
+		return nil, &Problem{0, f.Text, f.Help}
 	}
 	var missing tally
 	g.heights, f = r.ReadValues(func(c asciigrid.Cell) (float64, *flaw.Flaw) {
@@ -58,10 +66,12 @@ func ReadGrid(data, prj []byte, earth bool) (*Grid, error) {
 		case c.Hole:
 			missing.notef(r.Line, "", "a cell has no data, and is taken to be at sea level")
 			return seaLevel, nil
-		case math.Abs(c.Value) > maxHeight:
+		case math.Abs(c.Value) <= maxHeight:
+			return c.Value, nil
+		case r.IsText():
 			return 0, flaw.New("expected metres; if it marks missing data, give it as NODATA_value", "%s is not a height", flaw.Quote(string(c.Word)))
 		}
-		return c.Value, nil
+		return 0, flaw.New("expected metres; "+raster.NoDataHelp, "%v in row %d from the top, column %d is not a height", c.Value, c.Row+1, c.Column+1)
 	})
 	if f != nil {
 		return nil, &Problem{r.Line, f.Text, f.Help}
@@ -71,27 +81,25 @@ func ReadGrid(data, prj []byte, earth bool) (*Grid, error) {
 	return g, nil
 }
 
-// checkPlace checks the position of the grid, the size of its cells and its system.
-func (g *Grid) checkPlace(x, y asciigrid.Axis, system crs.System) *Problem {
-	convert := crs.Terrain.Convert("-t_srs EPSG:4326")
-	if system.Kind == crs.Unnamed {
-		convert = crs.Terrain.Convert(unnamedToDegrees) + unnamedHelp
-	}
-	switch {
+// place checks the position of the grid and the size of its cells, and finds its conversion.
+func (g *Grid) place(r *raster.Reader) (f *flaw.Flaw) {
+	inDegrees, fits := r.System.Kind == crs.Degrees, crs.FitsDegrees(r.X, r.Y)
+	switch g.wraps = inDegrees || g.earth && r.System.Kind == crs.Unnamed; {
 	case min(g.dx, g.dy) < minCell || max(g.dx, g.dy, math.Abs(g.west), math.Abs(g.south)) > maxMetres:
-		return problemf(0, "correct the header", "the grid begins at %g, %g and has cells of %g by %g, which is out of range", g.west, g.south, g.dx, g.dy)
-	case g.earth && !crs.FitsDegrees(x, y):
-		return problemf(0, convert,
+		return flaw.New("correct the header", "the grid begins at %g, %g and has cells of %g by %g, which is out of range", g.west, g.south, g.dx, g.dy)
+	case g.earth && g.wraps && !fits:
+		return flaw.New("name its system, as with: gdal_translate -a_srs EPSG:CODE FILE out.tif",
 			"the grid begins at %s, %s and has cells of %s, which are not degrees: it looks projected", number(g.west), number(g.south), number(g.dx))
-	case g.earth && system.Kind != crs.Unnamed && !system.WGS84:
-		g.Warnings = append(g.Warnings, problemf(0, convert, "the coordinates are in the system %s, but are read as WGS 84", flaw.Quote(system.Name)))
-	case !g.earth:
-		f := system.GridAsMetres(x, y, crs.Terrain)
-		if f != nil && crs.FitsDegrees(x, y) {
-			f.Help = earthHelp + ", or " + f.Help
-		}
-		g.Warnings = appendFlaw(g.Warnings, f)
 	}
-	g.Warnings = appendFlaw(g.Warnings, system.AsHeights())
+	if g.Conversion, f = r.Into(g.earth, crs.Terrain); f != nil {
+		return f
+	}
+	g.wraps, g.UsesPrj = g.wraps && (g.earth || !g.Conversion.IsIdentity()), r.UsesPrj
+	for _, w := range r.Warnings {
+		if !g.earth && fits && strings.Contains(w.Text, "degrees") && g.Conversion.IsIdentity() {
+			w.Help = earthHelp + ", or " + w.Help
+		}
+		g.Warnings = appendFlaw(g.Warnings, w)
+	}
 	return nil
 }

@@ -19,6 +19,11 @@ const (
 	maxPiece, maxTurn = 2000, 0.05
 	// minPiece ends the halving at a pole and where longitudes wrap, in metres.
 	minPiece = 1
+	// maxStray is the distance in cells by which a line may bend in the coordinates of a converted
+	// grid, and still count as straight.
+	maxStray = 1e-3
+	// farAway is the coordinate, in cells, of all that is beyond the range of the grid's system.
+	farAway = 1 << 50
 	// blockShift gives the side of the smallest blocks of the pyramid, as a power of two cells.
 	blockShift = 3
 
@@ -29,8 +34,13 @@ const (
 type spot struct{ u, v float64 }
 
 func (g *Grid) spotOf(x, y float64) spot {
+	if !g.Conversion.IsIdentity() {
+		if x, y = g.Conversion.Inverse(x, y); !(math.Abs(x)+math.Abs(y) < farAway) {
+			return spot{-farAway, -farAway}
+		}
+	}
 	x -= g.west
-	if g.earth {
+	if g.wraps {
 		// Longitudes wrap opposite the middle of the grid.
 		middle := fp.Unfused(float64(g.columns-1) * g.dx / 2)
 		x -= fp.Unfused(360 * math.Round((x-middle)/360))
@@ -44,6 +54,16 @@ func (g *Grid) covers(s spot) bool {
 
 // Meets reports whether a box may overlap the grid.
 func (g *Grid) Meets(b sim.Box) bool {
+	if !g.Conversion.IsIdentity() {
+		// The box's point nearest to the grid's middle must lie within twice the grid's radius.
+		u, v := fp.Unfused(float64(g.columns)*g.dx/2), fp.Unfused(float64(g.rows)*g.dy/2)
+		x, y := g.Conversion.Forward(g.west+u, g.south+v)
+		if g.earth {
+			x -= fp.Unfused(360 * math.Round((x-fp.Unfused((b.Min.X+b.Max.X)/2))/360))
+		}
+		s := g.spotOf(min(max(x, b.Min.X), b.Max.X), min(max(y, b.Min.Y), b.Max.Y))
+		return fp.Norm(fp.Unfused(s.u*g.dx)-u, fp.Unfused(s.v*g.dy)-v) <= 2*fp.Norm(u+g.dx, v+g.dy)
+	}
 	low, high := g.spotOf(b.Min.X, b.Min.Y), g.spotOf(b.Max.X, b.Max.Y)
 	wraps := g.earth && (low.u > high.u || b.Max.X-b.Min.X > 180)
 	return high.v >= -0.5 && low.v <= float64(g.rows)-0.5 && (wraps || high.u >= -0.5 && low.u <= float64(g.columns)-0.5)
@@ -132,8 +152,12 @@ func (g *Grid) Visible(a, b sim.Vec, refraction float64) bool {
 	}
 	r := ray{grid: g, from: a.Z, rise: b.Z - a.Z}
 	from, to := mark{g.spotOf(a.X, a.Y), 0}, mark{g.spotOf(b.X, b.Y), 1}
-	if !g.earth {
+	switch {
+	case !g.earth && g.Conversion.IsIdentity():
 		return r.clearsLine(from, to)
+	case !g.earth:
+		r.length = fp.Norm(b.X-a.X, b.Y-a.Y)
+		return r.clearsArc(from, to, a, b)
 	}
 	upA, upB := upAt(a), upAt(b)
 	r.length = 2 * spatial.EarthRadius * fp.Atan2(upA.Plus(upB.Times(-1)).Length(), upA.Plus(upB).Length())
@@ -152,7 +176,7 @@ func upAt(p sim.Vec) sim.Vec {
 type ray struct {
 	grid            *Grid
 	from, rise, sag float64
-	// length is the distance over the ground in metres, on the earth.
+	// length is the distance over the ground in metres, or 0 on a plane without a conversion.
 	length float64
 }
 
@@ -191,22 +215,41 @@ func staysUp(first, last, bend float64) bool {
 	return first-slope*slope/(4*bend) >= -graze
 }
 
-// clearsArc halves a piece of a great circle until it is straight on the grid.
-func (r *ray) clearsArc(a, b mark, upA, upB sim.Vec) bool {
-	g, length := r.grid, r.length*(b.t-a.t)
+// clearsArc halves a piece of the way until it is straight on the grid. Its ends are also given as
+// the results of upAt on the earth, and as positions on a plane.
+func (r *ray) clearsArc(a, b mark, from, to sim.Vec) bool {
+	// On a converted grid, these shares of the way bound the work for a very long line.
+	const longest, shortest = 1.0 / (1 << 6), 1.0 / (1 << 16)
+	g, length, converted := r.grid, r.length*(b.t-a.t), !r.grid.Conversion.IsIdentity()
 	switch {
 	case r.above(a, b, g.top):
 		return true
 	case !r.above(a, b, g.bottom):
 		return false
-	case length <= maxPiece && math.Abs(b.u-a.u)*g.dx <= maxTurn:
+	case !converted && length <= maxPiece && math.Abs(b.u-a.u)*g.dx <= maxTurn:
 		return r.clearsLine(a, b)
-	case length <= minPiece:
+	case !converted && length <= minPiece:
 		return r.clearsLine(a, a) && r.clearsLine(b, b)
 	}
-	up := upA.Plus(upB).Unit()
-	middle := mark{g.spotOf(fp.Atan2(up.Y, up.X)/degree, fp.Atan2(up.Z, fp.Norm(up.X, up.Y))/degree), fp.Unfused((a.t + b.t) / 2)}
-	return r.clearsArc(a, middle, upA, up) && r.clearsArc(middle, b, up, upB)
+	half, at := g.halfway(from, to)
+	middle, straight := mark{at, fp.Unfused((a.t + b.t) / 2)}, between(a, b, 0.5)
+	switch {
+	case converted && (length <= maxPiece || b.t-a.t <= longest) && fp.Norm(at.u-straight.u, at.v-straight.v) <= maxStray:
+		return r.clearsLine(a, middle) && r.clearsLine(middle, b)
+	case converted && b.t-a.t <= shortest:
+		return r.clearsLine(a, a) && r.clearsLine(b, b)
+	}
+	return r.clearsArc(a, middle, from, half) && r.clearsArc(middle, b, half, to)
+}
+
+// halfway returns the middle between two ends of clearsArc, as such an end and as a spot.
+func (g *Grid) halfway(from, to sim.Vec) (sim.Vec, spot) {
+	if !g.earth {
+		half := from.Plus(to).Times(0.5)
+		return half, g.spotOf(half.X, half.Y)
+	}
+	up := from.Plus(to).Unit()
+	return up, g.spotOf(fp.Atan2(up.Y, up.X)/degree, fp.Atan2(up.Z, fp.Norm(up.X, up.Y))/degree)
 }
 
 // clearsLine tests a straight piece, of which any part may be outside the grid.

@@ -21,7 +21,7 @@ const (
 	noDataKey = "nodata_value"
 	// defaultNoData is the format's mark of missing data, unless the header gives another.
 	defaultNoData = -9999
-	convertHelp   = "convert it, as with: gdal_translate -of AAIGrid FILE out.asc"
+	convertHelp   = "convert it, as with: gdal_translate FILE out.tif"
 )
 
 // Reader reads one grid: first the header, then the values.
@@ -89,9 +89,6 @@ func number(word []byte) (float64, bool) {
 
 // ReadHeader reads the header of a file, which may be packed with gzip.
 func (r *Reader) ReadHeader(data []byte) (f *flaw.Flaw) {
-	if bytes.HasPrefix(data, []byte("II*\x00")) || bytes.HasPrefix(data, []byte("MM\x00*")) {
-		return flaw.New(convertHelp, "the file is a TIFF image, not an ASCII grid")
-	}
 	text, err := textfile.Gunzip(data, r.MaxBytes)
 	if err == nil {
 		text, err = textfile.Decode(text)
@@ -121,7 +118,7 @@ func (r *Reader) readKeys() *flaw.Flaw {
 		_, repeated := r.header[key]
 		switch known := slices.Contains(keys, key); {
 		case !known && len(r.header) == 0:
-			return flaw.New(convertHelp, "the file is not an ASCII grid: it begins with %s, not with ncols", flaw.Quote(string(word)))
+			return flaw.New(convertHelp, "the file is not an ASCII grid, a GeoTIFF or a tile of SRTM: it begins with %s, not with ncols", flaw.Quote(string(word)))
 		case len(word) == 0:
 			return flaw.New("add a number for each cell below the header", "there are no values")
 		case numeric:

@@ -82,7 +82,6 @@ func badGrids() map[string]string {
 	return map[string]string{
 		"":                                 "1: the file is not an ASCII grid",
 		"1 2 3":                            "1: the file is not an ASCII grid",
-		"II*\x00":                          "0: the file is a TIFF image",
 		"\x1f\x8b":                         "0: the gzip file is damaged",
 		head:                               "6: there are no values",
 		with("nrows 2\n", ""):              "0: nrows is missing",

@@ -1,0 +1,32 @@
+package geo
+
+import (
+	"fmt"
+
+	"github.com/simnode/simnode/internal/geo/geodata"
+	"github.com/simnode/simnode/sim"
+)
+
+// Heights is terrain, which is bilinear between the centres of its cells, and at sea level outside
+// them and where they have no data. Handlers may share it.
+type Heights struct{ grid *geodata.Grid }
+
+// ReadHeights reads a GeoTIFF file, a tile of SRTM or an ESRI ASCII grid.
+func ReadHeights(b *sim.Builder, file sim.File) (Heights, error) {
+	grid, err := geodata.ReadGrid(file.Name, file.Data, nil, b.Space().Kind == sim.Earth)
+	if err != nil {
+		return Heights{}, fmt.Errorf("%s: %w", file.Name, err)
+	}
+	warnOf(b, file, grid.Warnings)
+	return Heights{grid}, nil
+}
+
+// At returns the altitude of the ground at a position, in metres.
+func (h Heights) At(at sim.Vec) float64 { return h.grid.Height(at) }
+
+// Visible reports whether the line between two positions stays on or above the ground. On the
+// earth, the ground bulges as on a sphere whose radius is refraction times the earth's: 1 for
+// geometry alone, and 4/3 for radio.
+func (h Heights) Visible(from, to sim.Vec, refraction float64) bool {
+	return h.grid.Visible(from, to, refraction)
+}

@@ -1,0 +1,215 @@
+// Package raster reads a grid of values in any of the formats that people have: an ESRI ASCII grid,
+// a GeoTIFF file or a tile of SRTM. Terrain and fields both come through it.
+package raster
+
+import (
+	"archive/zip"
+	"bytes"
+	"encoding/binary"
+	"io"
+	"math"
+	"path"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/base/bytesize"
+	"github.com/simnode/simnode/internal/geo/crs"
+	"github.com/simnode/simnode/internal/geo/sidefiles"
+	"github.com/simnode/simnode/internal/reading/asciigrid"
+	"github.com/simnode/simnode/internal/reading/flaw"
+	"github.com/simnode/simnode/internal/reading/geotiff"
+	"github.com/simnode/simnode/textfile"
+)
+
+// maxPackedCells limits a GeoTIFF file, of which a few bytes can claim any number of cells.
+const maxPackedCells = 1 << 26
+
+// Reader reads one grid: first the header, then the values. Its limits, axes and line are those of
+// the embedded reader, whatever the format.
+type Reader struct {
+	asciigrid.Reader
+	System   crs.System
+	Warnings []*flaw.Flaw
+	// UsesPrj is set by Into if a .prj file changes the numbers, and so belongs in a hash.
+	UsesPrj bool
+
+	// cells returns the values by rows from the south, with NaN for holes. It is nil for text.
+	cells func() ([]float64, *flaw.Flaw)
+	// metres is the length of the values' unit, or 0 if the file names no such unit.
+	metres float64
+	// classes is set for samples of a byte or less, which usually stand for kinds of ground.
+	classes bool
+}
+
+// IsText reports whether the cells are those of an ASCII grid.
+func (r *Reader) IsText() bool { return r.cells == nil }
+
+// ReadHeader tells the format from the content, which may be packed with gzip or zip. Only a tile
+// of SRTM needs its name, and only an ASCII grid its .prj file, which an archive may hold too.
+func (r *Reader) ReadHeader(name string, data, prj []byte) *flaw.Flaw {
+	data, err := textfile.Gunzip(data, r.MaxBytes)
+	if err != nil {
+		return flaw.New("", "%v", err)
+	}
+	name, data, f := r.unzip(name, data, &prj)
+	if f != nil {
+		return f
+	}
+	if geotiff.Is(data) {
+		return r.openTIFF(data)
+	}
+	if f = r.Reader.ReadHeader(data); f != nil && (tileColumns(data) > 0 || strings.Contains(strings.ToLower(path.Base(name)), ".hgt")) {
+		r.Line = 0
+		return r.openTile(name, data)
+	}
+	if r.System = crs.Parse(prj); r.System.HeightsInFeet {
+		r.metres = describedHeights(prj)
+	}
+	return f
+}
+
+// unzip returns the one grid in a zip archive, or else its arguments. An ASCII grid sets prj.
+func (r *Reader) unzip(name string, data []byte, prj *[]byte) (string, []byte, *flaw.Flaw) {
+	if !sidefiles.IsArchive(data) {
+		return name, data, nil
+	}
+	archive, err := zip.NewReader(bytes.NewReader(data), int64(len(data)))
+	if err == nil {
+		found := slices.DeleteFunc(archive.File, func(f *zip.File) bool {
+			return strings.HasPrefix(path.Base(f.Name), ".") || !slices.Contains([]string{".hgt", ".tif", ".tiff"}, strings.ToLower(path.Ext(f.Name)))
+		})
+		if len(found) == 0 {
+			files, err := sidefiles.Unpack(data, sidefiles.Grid)
+			if *prj = files[".prj"]; err != nil {
+				return "", nil, flaw.New("", "%v", err)
+			}
+			return name, files[sidefiles.Grid], nil
+		} else if len(found) > 1 {
+			return "", nil, flaw.New("unpack it first", "the file is a zip archive with %d .hgt or .tif files, not one", len(found))
+		}
+		// Package zip reads no more than this size.
+		if found[0].UncompressedSize64 > uint64(r.MaxBytes) {
+			return "", nil, flaw.New("", "the file is larger than %s when unpacked", bytesize.MiB(r.MaxBytes))
+		}
+		var member io.Reader
+		if member, err = found[0].Open(); err == nil {
+			name = found[0].Name
+			data, err = io.ReadAll(member)
+		}
+	}
+	if err != nil {
+		return "", nil, flaw.New("copy or download it again", "the zip archive is damaged (%v)", err)
+	}
+	return name, data, nil
+}
+
+// axis returns the axis whose first cell begins at a coordinate. The step may be negative.
+func axis(cells int, start, step float64) asciigrid.Axis {
+	edge, side := min(start, start+fp.Unfused(float64(cells)*step)), math.Abs(step)
+	return asciigrid.Axis{Cells: cells, Side: side, Edge: edge, Centre: edge + fp.Unfused(side/2)}
+}
+
+// along returns the coordinate at a share of an axis.
+func along(a asciigrid.Axis, share float64) float64 {
+	return a.Edge + fp.Unfused(float64(a.Cells)*a.Side*share)
+}
+
+func (r *Reader) openTIFF(data []byte) *flaw.Flaw {
+	m, f := geotiff.Open(data, min(r.MaxCells, maxPackedCells))
+	if f != nil {
+		return f
+	}
+	r.X, r.Y = axis(m.Columns, m.X, m.DX), axis(m.Rows, m.Y, m.DY)
+	if !(min(r.X.Side, r.Y.Side) > 0 && math.Abs(r.X.Centre)+math.Abs(r.Y.Centre) < math.MaxFloat32) {
+		return flaw.New("correct its georeferencing", "the grid begins at %g, %g and has cells of %g by %g, which is out of range", m.X, m.Y, m.DX, m.DY)
+	}
+	r.System, r.metres, r.classes, r.Warnings = systemOf(m), heightsOf(m), m.Bits <= 8, m.Warnings
+	if r.metres == 0 && r.System.Kind == crs.Feet && m.Unit == "" {
+		r.Warnings = append(r.Warnings, flaw.New("if they are heights, say in which unit, as with: gdal_edit -units ft FILE, or -units m",
+			"the coordinates are in feet, but the values have no unit, and are used as they are"))
+	}
+	r.cells = func() ([]float64, *flaw.Flaw) {
+		cells, f := m.Values()
+		if m.DY < 0 {
+			slices.Reverse(cells)
+		}
+		if m.DY < 0 != (m.DX < 0) {
+			for row := range slices.Chunk(cells, m.Columns) {
+				slices.Reverse(row)
+			}
+		}
+		return cells, f
+	}
+	return nil
+}
+
+var tileName = regexp.MustCompile(`(?i)([NS])([0-8]\d|90)_?([EW])(0\d\d|1[0-7]\d|180)`)
+
+// tileColumns returns 0 unless data has the size of a tile: of 3", of 1", or of 2" by 1".
+func tileColumns(data []byte) int {
+	return map[int]int{2 * 1201 * 1201: 1201, 2 * 3601 * 3601: 3601, 2 * 1801 * 3601: 1801}[len(data)]
+}
+
+// openTile reads a tile of one degree, whose outer cells have their centres on its edges.
+func (r *Reader) openTile(name string, data []byte) *flaw.Flaw {
+	columns, corner := tileColumns(data), tileName.FindStringSubmatch(path.Base(name))
+	if columns == 0 {
+		return flaw.New("copy or download it again", "the file has %d bytes, but a tile of SRTM has 2884802 or 25934402", len(data))
+	}
+	if corner == nil {
+		return flaw.New("name it after its south-western corner, as in N47E008.hgt", "a tile of SRTM has its position only in its name")
+	}
+	degree := func(cells int, side, digits string) asciigrid.Axis {
+		n, _ := strconv.Atoi(digits)
+		if strings.ContainsAny(side, "SsWw") {
+			n = -n
+		}
+		step := 1 / float64(cells-1)
+		return asciigrid.Axis{Cells: cells, Side: step, Edge: float64(n) - fp.Unfused(step/2), Centre: float64(n)}
+	}
+	rows := len(data) / 2 / columns
+	r.X, r.Y, r.System = degree(columns, corner[3], corner[4]), degree(rows, corner[1], corner[2]), crs.Coded(4326)
+	r.cells = func() ([]float64, *flaw.Flaw) {
+		cells := make([]float64, columns*rows)
+		for i := range cells {
+			if cells[i] = float64(int16(binary.BigEndian.Uint16(data[2*((rows-1-i/columns)*columns+i%columns):]))); cells[i] == math.MinInt16 {
+				cells[i] = math.NaN()
+			}
+		}
+		return cells, nil
+	}
+	return nil
+}
+
+// ReadValues returns what take makes of each cell, by rows from the south. Values in a unit of
+// length arrive in metres. Only the cells of an ASCII grid have a Word.
+func (r *Reader) ReadValues(take func(asciigrid.Cell) (float64, *flaw.Flaw)) ([]float64, *flaw.Flaw) {
+	inMetres := func(c asciigrid.Cell) (float64, *flaw.Flaw) {
+		if r.metres != 0 {
+			c.Value *= r.metres
+		}
+		return take(c)
+	}
+	if r.IsText() {
+		return r.Reader.ReadValues(inMetres)
+	}
+	cells, f := r.cells()
+	for row := 0; row < r.Y.Cells && f == nil; row++ {
+		values := cells[(r.Y.Cells-1-row)*r.X.Cells:][:r.X.Cells]
+		for column, x := range values {
+			if math.IsInf(x, 0) {
+				return nil, flaw.New(NoDataHelp, "%v in row %d from the top, column %d is not a finite number", x, row+1, column+1)
+			}
+			if values[column], f = inMetres(asciigrid.Cell{Column: column, Row: row, Value: x, Hole: math.IsNaN(x)}); f != nil {
+				break
+			}
+		}
+	}
+	return cells, f
+}
+
+// NoDataHelp is the advice for a value in a GeoTIFF file that cannot be meant.
+const NoDataHelp = "if it marks missing data, say so, as with: gdal_translate -a_nodata VALUE FILE out.tif"
