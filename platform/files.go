@@ -330,8 +330,9 @@ type Roads struct {
 	// Spec has the nodes, their positions and the edges, for sim.DefineNetwork.
 	Spec sim.NetworkSpec
 	// Limits holds the speed limit of each edge in m/s, or 0 if it has none.
-	Limits   []float64
-	warnings []*geodata.Problem
+	Limits     []float64
+	warnings   []*geodata.Problem
+	conversion *crs.Conversion
 }
 
 // ReadRoads reads the GeoJSON or GPX file that a setting names, and reports its problems. Lines are
@@ -350,9 +351,10 @@ func (w *World) ReadRoads(node scenario.Node) (*Roads, bool) {
 		if err != nil {
 			return nil, err
 		}
-		return &Roads{graph.Spec, graph.Limits, slices.Concat(file.Warnings, graph.Warnings)}, nil
+		return &Roads{graph.Spec, graph.Limits, slices.Concat(file.Warnings, graph.Warnings), file.Conversion}, nil
 	})
 	if ok {
+		w.noteSystem(node, roads.conversion)
 		w.warnOfFile(node, roads.warnings...)
 	}
 	return roads, ok

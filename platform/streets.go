@@ -83,7 +83,7 @@ func roadsOf(data []byte, earth bool) (*Roads, error) {
 	if err != nil {
 		return nil, err
 	}
-	roads, names := &Roads{warnings: network.Warnings}, map[sim.Vec]string{}
+	roads, names := &Roads{warnings: network.Warnings, conversion: streets.ConversionOf(network)}, map[sim.Vec]string{}
 	node := func(at sim.Vec) string {
 		if names[at] == "" {
 			names[at] = strconv.Itoa(len(names) + 1)

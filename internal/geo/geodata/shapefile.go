@@ -21,6 +21,8 @@ const (
 	maxShapes   = 2_000_000
 	// maxRingSteps bounds the work of finding the outlines of all holes, to a few seconds.
 	maxRingSteps = 1_000_000_000
+	// partSteps is what a line, ring or triangle counts, so that the same limit bounds memory.
+	partSteps = 200
 
 	exportHelp = "copy or export it again"
 )
@@ -57,11 +59,11 @@ func (f *File) readShapefile(data []byte) *Problem {
 		} else if rows != nil {
 			feature.setProperties(rows[i])
 		}
-		if !feature.addShape(record, &steps) {
-			return feature.Problemf(exportHelp, "its shape is damaged, or of an unknown type")
-		}
+		sound := feature.addShape(record, &steps)
 		if steps > maxRingSteps {
-			return feature.Problemf("split it, as with: ogr2ogr -explodecollections out.shp FILE", "it has too many rings and holes")
+			return feature.Problemf("cut the file to the area of the scenario", "the file has too many lines, rings and holes")
+		} else if !sound {
+			return feature.Problemf(exportHelp, "its shape is damaged, or of an unknown type")
 		}
 		f.Features = append(f.Features, feature)
 	}
@@ -160,6 +162,15 @@ func (f *Feature) addShape(record []byte, steps *int) bool {
 		return !r.short
 	}
 	count, points := r.integer(), r.integer()
+	if count < 0 || points < 0 || count > len(record) || points > len(record) {
+		return false
+	}
+	if *steps += partSteps * count; kind == multiPatchShape {
+		*steps += partSteps * points
+	}
+	if *steps > maxRingSteps {
+		return false
+	}
 	starts, patches := append(r.integers(count), points), []int(nil)
 	if kind == multiPatchShape {
 		patches = r.integers(count)

@@ -201,6 +201,14 @@ func TestBadShapefilesAreRefusedWithTheCause(t *testing.T) {
 	}
 }
 
+func TestMillionsOfEmptyRingsAreRefusedAtOnce(t *testing.T) {
+	const rings = maxRingSteps/partSteps + 1
+	data := shp(append(record(5, [4]float64{}, rings, 0), make([]byte, 4*rings)...))
+	if _, err := Read([]byte(data), false); err == nil || !strings.Contains(err.Error(), "too many lines, rings and holes") {
+		t.Error(err)
+	}
+}
+
 func TestFilesEndInMetresOnAPlane(t *testing.T) {
 	const feet = `PROJCS["site",GEOGCS["g",DATUM["d",SPHEROID["s",6378137,298.257]]],PROJECTION["Polyconic"],UNIT["Foot",0.3048]]`
 	for _, c := range []struct {

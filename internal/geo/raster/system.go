@@ -70,7 +70,7 @@ func systemOf(m *geotiff.Image) crs.System {
 func datumOf(k map[int]float64) crs.Definition {
 	d := crs.Definition{Datum: fmt.Sprint(k[keyGeographic])}
 	if cmp.Or(k[keyGeographic], userDefined) == userDefined {
-		d = crs.Definition{Datum: fmt.Sprint(k[keyDatum]), SemiMajor: k[keySemiMajor], InverseFlattening: k[keyInverseFlattening], Meridian: k[keyMeridian]}
+		d = crs.Definition{Datum: fmt.Sprint("datum ", k[keyDatum]), SemiMajor: k[keySemiMajor], InverseFlattening: k[keyInverseFlattening], Meridian: k[keyMeridian]}
 	}
 	if minor := k[keySemiMinor]; minor != 0 && minor < d.SemiMajor {
 		d.InverseFlattening = d.SemiMajor / (d.SemiMajor - minor)
