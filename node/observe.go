@@ -5,6 +5,7 @@ import (
 	"sort"
 	"sync"
 
+	"github.com/simnode/simnode/internal/geo/places"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -15,6 +16,10 @@ type obsBatch struct {
 	rows []byte
 	// spare holds recycled slices for obs, whose memory is likely to be in the cache.
 	spare sync.Pool
+	// sieves is by series, and nil without Options.Places.
+	sieves []places.Sieve
+	// placed holds the ascending indexes of the places in obs, and of some that have been undone.
+	placed []int
 }
 
 // take returns the batch's observations and starts a new batch.
@@ -23,6 +28,13 @@ func (b *obsBatch) take() []sim.Observation {
 		return nil
 	}
 	obs := b.obs
+	// Places are counted only now, because speculation could have undone them.
+	for _, i := range b.placed {
+		if i < len(obs) && obs[i].Op == places.Op {
+			b.sieves[obs[i].Series].Count(places.Rank(&obs[i]))
+		}
+	}
+	b.placed = b.placed[:0]
 	if spare, ok := b.spare.Get().(*[]sim.Observation); ok {
 		b.obs = *spare
 	} else {
@@ -71,9 +83,24 @@ func (r *region) observe(series uint16, op sim.Op, v float64, row []byte) {
 	o.Time, o.Key, o.Seq, o.Entity, o.Value, o.Row = m.Time, m.Key, m.Seq, r.self.id, v, row
 	o.Index, o.Series, o.Kind, o.Op = r.observed, series, r.self.kind, op
 	r.observed++
+	if sieves := r.obs.sieves; int(series) < len(sieves) && places.Rank(o) >= sieves[series].Least {
+		r.observePlace(o)
+	}
 	if len(r.obs.obs) >= fullObservations {
 		r.sliceEnd.Store(0)
 	}
+}
+
+// observePlace tells where the current entity has made an observation. A tile has no one place.
+func (r *region) observePlace(o *sim.Observation) {
+	if r.world.tileKinds&(1<<o.Kind) != 0 {
+		return
+	}
+	b, at := r.obs, r.world.space.Wrap(r.view.position(r.slot, o.Time))
+	for n := len(b.placed); n > 0 && b.placed[n-1] >= len(b.obs); n-- {
+		b.placed = b.placed[:n-1]
+	}
+	b.placed, b.obs = append(b.placed, len(b.obs)), append(withRoom(b.obs, 1), places.Of(o, at))
 }
 
 // withRoom makes room for n more observations by doubling. Append alone grows a long list by a

@@ -6,6 +6,7 @@ import (
 	"math/bits"
 	"slices"
 
+	"github.com/simnode/simnode/internal/geo/places"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -81,7 +82,7 @@ func (d *reader) observations(p *sim.Program, list []sim.Observation, done sim.T
 		if o.Row = nil; flags&obsRow != 0 {
 			o.Row = d.blob()
 		}
-		valid := int(o.Series) < len(p.Series) && o.Op <= sim.OpRow || o.Series == sim.TraceSeries && o.Op <= sim.OpMove
+		valid := int(o.Series) < len(p.Series) && (o.Op <= sim.OpRow || o.Op == places.Op) || o.Series == sim.TraceSeries && o.Op <= sim.OpMove
 		switch {
 		case d.Err() != nil:
 			return

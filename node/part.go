@@ -37,6 +37,8 @@ type PartOptions struct {
 	// Observe enables the collection of observations, with those for Program.Tracks. Trace adds one
 	// for every event handled.
 	Observe, Trace bool
+	// Places has the same meaning as Options.Places.
+	Places bool
 	// Bins and ChainLimit have the same meaning as Options.Bins and Options.ChainLimit.
 	Bins       int
 	ChainLimit uint32
@@ -147,7 +149,7 @@ func NewPart(ctx context.Context, p *sim.Program, o PartOptions) (*Part, error) 
 		}
 	}
 	if o.Observe || o.Trace {
-		options.Sink, options.Tracks = placeholderSink{}, p.Tracks
+		options.Sink, options.Tracks, options.Places = placeholderSink{}, p.Tracks, o.Places
 	}
 	if err := Check(p, options); err != nil {
 		return nil, err

@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 
 	"github.com/simnode/simnode/internal/base/undo"
+	"github.com/simnode/simnode/internal/geo/places"
 	"github.com/simnode/simnode/node/internal/eventqueue"
 	"github.com/simnode/simnode/sim"
 )
@@ -193,6 +194,9 @@ func newRegion(w *world, id int, spare *region) *region {
 		r.queue, r.obs = eventqueue.New(w.maxDayWidth()), new(obsBatch)
 	} else {
 		r.reuse(spare)
+	}
+	if w.places {
+		r.obs.sieves = make([]places.Sieve, len(w.prog.Series))
 	}
 	r.ctx = sim.NewContext(r)
 	switch starts := w.dir.starts; {

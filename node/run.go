@@ -35,6 +35,8 @@ type Options struct {
 	// Tracks, if not nil, adds an observation with sim.OpMove for every publication, hiding and
 	// removal of its kinds.
 	Tracks *sim.Tracks
+	// Places adds copies of some observations that tell their positions, for a record.Recorder.
+	Places bool
 	// Bins is the number of equal intervals of simulated time in which each region's events are
 	// counted; 0 disables the counts.
 	Bins int

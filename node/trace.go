@@ -19,6 +19,10 @@ func (r *region) Logging() bool { return r.world.trace && r.world.prog.TraceDeta
 // Log implements sim.Logger. It appends to the event's trace, which is the first of the event's
 // observations. These stay in the batch until the handler returns.
 func (r *region) Log(line string) {
-	o := &r.obs.obs[len(r.obs.obs)-int(r.observed)]
+	first := len(r.obs.obs) - int(r.observed)
+	for r.obs.obs[first].Index > 0 { // places are not counted in r.observed
+		first--
+	}
+	o := &r.obs.obs[first]
 	o.Row = sim.AppendLog(o.Row, line)
 }

@@ -43,6 +43,8 @@ type world struct {
 	bins       int
 	// tracks is Options.Tracks, or nil without a sink.
 	tracks *sim.Tracks
+	// places is Options.Places, or false without a sink or a space.
+	places bool
 	// large is set if some event type has a payload that is too large for a message.
 	large bool
 	// tagged is true if the model has several types of attributes, which publications must tell
@@ -151,7 +153,7 @@ func partitioned(ctx context.Context, p *sim.Program, o Options, m *members) (*w
 	}
 	w.visibility = max(p.Limits.Visibility, w.lookahead)
 	if o.Sink != nil {
-		w.tracks = o.Tracks
+		w.tracks, w.places = o.Tracks, o.Places && p.Space.Kind != sim.NoSpace
 	}
 	w.hop, w.large = max(w.declaredHop(), o.hop), slices.ContainsFunc(p.Events, (*sim.EventInfo).Large)
 	for i, k := range p.Kinds {

@@ -62,6 +62,9 @@ type Options struct {
 	// original values give the exact result. Rebin requires Resumable, and has no effect at level
 	// off, which has no spool.
 	Rebin bool
+	// Places keeps a sample of where the observations happened, if the engine tells that; see
+	// Recorder.Places.
+	Places bool
 }
 
 const (

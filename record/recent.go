@@ -71,8 +71,11 @@ func Inputs(state []byte) ([]sim.Input, error) {
 	if err == nil {
 		_, err = readFiles(r)
 	}
-	if err != nil || state[len(stateMagic)] != liveVersion {
+	if err != nil {
 		return nil, err
+	}
+	if version, _ := versionOf(state); version != liveVersion {
+		return nil, nil
 	}
 	inputs := readInputs(r)
 	if r.Err() != nil {

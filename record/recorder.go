@@ -9,6 +9,7 @@ import (
 	"sync"
 	"unicode/utf8"
 
+	"github.com/simnode/simnode/internal/geo/places"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/stored"
 )
@@ -48,6 +49,9 @@ type Recorder struct {
 	delta bool
 	// live is set if the run has participants.
 	live bool
+	// places is by series, and nil without Options.Places. It lacks what came before placedSince.
+	places      []places.Sample
+	placedSince sim.Time
 }
 
 var (
@@ -129,6 +133,9 @@ func prepare(p *sim.Program, o Options) (*Recorder, error) {
 			s.size = sim.LabeledSize
 		}
 		r.series = append(r.series, s)
+	}
+	if o.Places {
+		r.places = make([]places.Sample, len(r.series))
 	}
 	return r, nil
 }
@@ -266,7 +273,10 @@ func (r *Recorder) take(obs []sim.Observation) error {
 		if o.Time < r.now {
 			return r.reject(o, fmt.Sprintf("it comes after one at %v: the engine must deliver observations in order", r.now))
 		}
-		r.now = o.Time
+		if r.now = o.Time; o.Op == places.Op {
+			r.place(o)
+			continue
+		}
 		if o.Series == sim.TraceSeries {
 			if err := r.trace(o); err != nil {
 				return err

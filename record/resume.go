@@ -261,7 +261,9 @@ func (r *Recorder) restore(s *saved) error {
 		to.kept, to.recent = s.series[i].rows, s.series[i].recent
 		missing += s.series[i].kept - len(to.kept.times)
 	}
-	r.now = s.now
+	if r.now, r.placedSince = s.now, s.now; r.places != nil && s.places != nil {
+		r.places, r.placedSince = s.places, s.placedSince
+	}
 	if r.spool == nil || missing == 0 && !recompute {
 		return nil
 	}

@@ -755,9 +755,9 @@ func TestSaveRefusals(t *testing.T) {
 func TestResumeOtherVersion(t *testing.T) {
 	r, state := resumable(t, Options{})
 	state = bytes.Clone(state[:len(state)-stateSum])
-	state[len(stateMagic)] = liveVersion + 1
+	state[len(stateMagic)] = lastVersion + 1
 	_, err := Resume(r.prog, r.options, sealState(state))
-	if err == nil || !strings.Contains(err.Error(), "format version 4: this version of simnode reads up to version 3") {
+	if err == nil || !strings.Contains(err.Error(), "format version 7: this version of simnode reads up to version 6") {
 		t.Errorf("error %v", err)
 	}
 }

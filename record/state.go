@@ -10,6 +10,7 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 
+	"github.com/simnode/simnode/internal/geo/places"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -23,6 +24,8 @@ import (
 //	        table also the number of kept rows, and the rows if the spool lacks them;
 //	        in version 3, its recent rows come first
 //	tracks  the names of the tracked kinds; only with formatTracks
+//	places  since when, then each series' least rank, and its number of places, ranks and
+//	        positions (8 bytes); only in versions 4 to 6, which are otherwise 1 to 3
 //
 // The XXH64 of all this follows (8 bytes, little endian). Version 2 has the same layout. It is used
 // for recordings with Parquet files, and means that these have no delta encoding. So does
@@ -32,8 +35,11 @@ const (
 	stateVersion = 1
 	plainVersion = 2
 	liveVersion  = 3
-	stateHead    = len(stateMagic) + 1
-	stateSum     = 8
+	// placesStep is what the section of places adds to the version.
+	placesStep  = 3
+	lastVersion = liveVersion + placesStep
+	stateHead   = len(stateMagic) + 1
+	stateSum    = 8
 )
 
 // FileState describes an unfinished file of a saved recording.
@@ -61,14 +67,22 @@ func openState(state []byte) (*reader, error) {
 	if len(state) < stateHead+stateSum || string(state[:len(stateMagic)]) != stateMagic {
 		return nil, &DamageError{"", reason(nil, "%d bytes without a valid recording header", len(state))}
 	}
-	if v := state[len(stateMagic)]; v < stateVersion || v > liveVersion {
-		return nil, fmt.Errorf("saved recording of format version %d: this version of simnode reads up to version %d: resume with the version that saved it", v, liveVersion)
+	if v := state[len(stateMagic)]; v < stateVersion || v > lastVersion {
+		return nil, fmt.Errorf("saved recording of format version %d: this version of simnode reads up to version %d: resume with the version that saved it", v, lastVersion)
 	}
 	body := state[:len(state)-stateSum]
 	if xxhash.Sum64(body) != binary.LittleEndian.Uint64(state[len(body):]) {
 		return nil, &DamageError{"", reason(nil, "its checksum does not match")}
 	}
 	return newReader(body[stateHead:]), nil
+}
+
+// versionOf returns the version of an opened state without placesStep, and whether it has places.
+func versionOf(state []byte) (version byte, placed bool) {
+	if version = state[len(stateMagic)]; version > liveVersion {
+		return version - placesStep, true
+	}
+	return version, false
 }
 
 func sealState(b []byte) []byte { return binary.LittleEndian.AppendUint64(b, xxhash.Sum64(b)) }
@@ -165,6 +179,9 @@ type saved struct {
 	series  []savedSeries
 	// tracked is Recorder.trackedKinds.
 	tracked string
+	// places is nil if the state has none.
+	places      []places.Sample
+	placedSince sim.Time
 }
 
 type savedSeries struct {
@@ -210,6 +227,10 @@ func (r *Recorder) encode(files []FileState) []byte {
 	if r.tracks != nil {
 		b = appendString(b, r.trackedKinds())
 	}
+	if r.places != nil {
+		b[len(stateMagic)] += placesStep
+		b = r.appendPlaces(b)
+	}
 	return sealState(b)
 }
 
@@ -239,11 +260,12 @@ func decodeState(state []byte, series []*series) (*saved, error) {
 	if s.files, err = readFiles(r); err != nil {
 		return nil, err
 	}
-	if s.live = state[len(stateMagic)] == liveVersion; s.live {
+	version, placed := versionOf(state)
+	if s.live = version == liveVersion; s.live {
 		readInputs(r)
 	}
 	s.level, s.formats = Level(r.Uint8()), r.Uint8()
-	s.delta = state[len(stateMagic)] == stateVersion && s.formats&formatParquet != 0
+	s.delta = version == stateVersion && s.formats&formatParquet != 0
 	s.grid.n = int(r.integer(maxBins))
 	s.grid.end = sim.Time(r.integer(math.MaxInt64))
 	s.now = sim.Time(r.integer(math.MaxInt64))
@@ -263,6 +285,9 @@ func decodeState(state []byte, series []*series) (*saved, error) {
 	}
 	if s.formats&formatTracks != 0 {
 		s.tracked = r.string()
+	}
+	if placed {
+		s.readPlaces(r)
 	}
 	if r.Err() != nil || r.Len() > 0 {
 		return nil, &DamageError{"", reason(nil, "%d bytes follow its end", r.Len())}

@@ -210,7 +210,7 @@ func (e *executor) prepare(s *task, data []byte) error {
 	}
 	program, run := s.plan.Program, s.plan.Saved(saved.PolicyOf(spec.Checkpoints))
 	s.run, run.Sample = &run, sample
-	o.Observe = len(program.Series) > 0 || program.Tracks != nil
+	o.Observe, o.Places = len(program.Series) > 0 || program.Tracks != nil, s.plan.Places()
 	if program.Tracks != nil && !s.records() {
 		program.Tracks.Added = nil
 	}

@@ -95,7 +95,7 @@ func (e *engine) execute(ctx context.Context) (*summary.Summary, error) {
 // prepare opens the recording and returns the engine's options.
 func (e *engine) prepare(ctx context.Context) (o node.Options, err error) {
 	w, p := e.w, e.w.plan
-	o = node.Options{Trace: p.Traces(), Tracks: p.Program.Tracks, Bins: p.Bins(), Pace: p.Pace, Steer: e.steer, Progress: e.report, StopWait: stopWait}
+	o = node.Options{Trace: p.Traces(), Tracks: p.Program.Tracks, Places: p.Places(), Bins: p.Bins(), Pace: p.Pace, Steer: e.steer, Progress: e.report, StopWait: stopWait}
 	if w.View != nil || w.gate != nil {
 		o.Lens, o.Paused = &e.lens, w.Paused
 	}

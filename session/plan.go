@@ -251,10 +251,13 @@ func (p *Plan) Bins() int {
 	return 0
 }
 
+// Places reports whether the report needs to know where observations happen.
+func (p *Plan) Places() bool { return p.Bins() > 0 && p.Program.Space.Kind != sim.NoSpace }
+
 // RecordOptions returns the options for recording into dir, for a run with or without checkpoints.
 func (p *Plan) RecordOptions(dir string, checkpoints bool) record.Options {
 	return record.Options{
-		Level: p.Level, Dir: dir, Resumable: checkpoints, Rebin: checkpoints,
+		Level: p.Level, Dir: dir, Resumable: checkpoints, Rebin: checkpoints, Places: p.Places(),
 		CSV: slices.Contains(p.Record.Formats, "csv"), Parquet: slices.Contains(p.Record.Formats, "parquet"),
 	}
 }
