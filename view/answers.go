@@ -36,6 +36,12 @@ type About struct {
 	Networks []Network `json:"networks"`
 	// Figures counts those that never change, which are the answer to "figures".
 	Figures int `json:"figures"`
+	// Base counts the figures of the base map, which are the answer to "base".
+	Base int `json:"base"`
+	// Credit names the sources of the base map.
+	Credit string `json:"credit"`
+	// Roads is the box of the networks that show a load, if there are any.
+	Roads *Box `json:"roads,omitempty"`
 	// Named are the attributes whose values are categories.
 	Named []sim.NamedAttribute `json:"named"`
 }
@@ -48,6 +54,8 @@ type Network struct {
 	// Value and Unit describe the quantity that colours its edges. They are empty without one.
 	Value string `json:"value"`
 	Unit  string `json:"unit"`
+	// Max is the top of the scale of a load, and otherwise 0.
+	Max float64 `json:"max"`
 }
 
 // Space describes the space in which entities are drawn.
@@ -434,6 +442,7 @@ type FrameHeader struct {
 // EdgeCount is the number of a network's edges in a frame.
 type EdgeCount struct {
 	Count int `json:"count"`
-	// TooMany is set if the frame has none, because they would bring it above 50,000.
+	// TooMany is set if the frame has none, because they would bring it above 50,000, or
+	// 150,000 for a network that shows a load.
 	TooMany bool `json:"too_many"`
 }

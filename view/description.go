@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/internal/geo/netdraw"
 	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/node"
@@ -49,9 +50,10 @@ func describe(source *Source) (*description, error) {
 		Lookahead: moment(sim.Time(p.Limits.Lookahead)), Range: p.Limits.Range, Pictures: p.HasPictures(),
 		Events: []string{}, Series: []SeriesInfo{}, Plots: list(p.Plots), Networks: []Network{},
 		Figures: len(p.DrawnFigures()), Named: list(p.NamedAttributes()),
+		Base: len(annex.Of(p).Base), Credit: strings.Join(annex.Of(p).Credits, " · "),
 	}
 	for _, n := range p.DrawnNetworks() {
-		network := Network{Name: n.Title, Nodes: n.Nodes(), Edges: len(n.Edges())}
+		network := Network{Name: n.Title, Nodes: n.Nodes(), Edges: len(n.Edges()), Max: annex.Of(p).Max[n.Network]}
 		if n.Style != nil {
 			network.Value, network.Unit = n.Style.Name, n.Style.Unit
 		}
@@ -83,6 +85,7 @@ func (d *description) aboutRun() About {
 		Kind:   map[sim.SpaceKind]string{sim.NoSpace: "none", sim.Plane: "plane", sim.Torus: "torus", sim.Earth: "earth"}[space.Kind],
 		Bounds: boxOf(node.Bounds(space, d.entities)), Periodic: [2]bool(space.Periodic[:2]), OnNetwork: d.drawing().Place != nil,
 	}
+	about.Roads = d.roadsBox()
 	return about
 }
 

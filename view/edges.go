@@ -10,7 +10,8 @@ import (
 )
 
 // maxEdges is the maximum number of edges in a frame. More would take a browser too long to draw.
-const maxEdges = 50_000
+// Those that show a load are plainer, and up to maxJoined of them may be drawn as one.
+const maxEdges, maxLoadedEdges, maxJoined = 50_000, 150_000, 256
 
 // The bits of an edge's flags; see FrameHeader.
 const (
@@ -23,31 +24,66 @@ const (
 type edges struct {
 	networks []netdraw.Network
 	counts   []EdgeCount
-	// chosen holds the edges of each network that the frame has.
-	chosen [][]uint32
+	// chosen holds the edges of each network that the frame has, and ends the nodes at which they
+	// are drawn to end.
+	chosen, ends [][]uint32
 }
 
 // edgesIn chooses the edges that may be seen in a box, which is nil for the whole map. A network
-// whose edges do not fit into the frame has none.
-func edgesIn(networks []netdraw.Network, box *sim.Box) *edges {
-	e, room := &edges{networks: networks}, maxEdges
-	for _, n := range networks {
-		var chosen []uint32
-		count := EdgeCount{}
-		for i, a := range n.Edges() {
-			if !mayCross(box, n.Points[a.From], n.Points[a.To]) {
-				continue
-			}
-			if len(chosen) == room {
-				chosen, count.TooMany = nil, true
-				break
-			}
-			chosen = append(chosen, uint32(i))
+// whose edges do not fit into the frame has none. One that shows a load has fewer and longer ones.
+func (d *description) edgesIn(box *sim.Box) *edges {
+	e, used := &edges{networks: d.drawing().Networks}, 0
+	for i, n := range e.networks {
+		room, longest := maxEdges-used, 1
+		if d.about.Networks[i].Max > 0 {
+			room, longest = maxLoadedEdges-used, maxJoined
 		}
-		count.Count, room = len(chosen), room-len(chosen)
-		e.counts, e.chosen = append(e.counts, count), append(e.chosen, chosen)
+		chosen, ends, fit := joinEdges(n, box, 1, room)
+		for joined := 4; !fit && joined <= longest; joined *= 4 {
+			chosen, ends, fit = joinEdges(n, box, joined, room)
+		}
+		used += len(chosen)
+		e.counts, e.chosen, e.ends = append(e.counts, EdgeCount{len(chosen), !fit}), append(e.chosen, chosen), append(e.ends, ends)
 	}
 	return e
+}
+
+// joinEdges returns the edges in a box, unless they exceed room. An edge stands for up to joined
+// edges that continue one another and have their state in one entity, as the pieces of a road do.
+func joinEdges(n netdraw.Network, box *sim.Box, joined, room int) (chosen, ends []uint32, fit bool) {
+	all := n.Edges()
+	for i, a := range all {
+		if !mayCross(box, n.Points[a.From], n.Points[a.To]) {
+			continue
+		}
+		if last := len(chosen) - 1; last >= 0 && i-int(chosen[last]) < joined && int(ends[last]) == a.From {
+			if first := all[chosen[last]]; a.To != first.From && n.TwoWay[i] == n.TwoWay[first.Edge] && n.Holder(a) == n.Holder(first) {
+				ends[last] = uint32(a.To)
+				continue
+			}
+		}
+		if len(chosen) >= room {
+			return nil, nil, false
+		}
+		chosen, ends = append(chosen, uint32(i)), append(ends, uint32(a.To))
+	}
+	return chosen, ends, true
+}
+
+// roadsBox returns About.Roads. It is nil also for roads that may cross the antimeridian.
+func (d *description) roadsBox() *Box {
+	b := Box{math.Inf(1), math.Inf(1), math.Inf(-1), math.Inf(-1)}
+	for i, n := range d.drawing().Networks {
+		for _, p := range n.Points {
+			if d.about.Networks[i].Max > 0 && !math.IsNaN(p.X+p.Y) {
+				b = Box{min(b[0], p.X), min(b[1], p.Y), max(b[2], p.X), max(b[3], p.Y)}
+			}
+		}
+	}
+	if b[0] > b[2] || d.drawing().Space.Kind == sim.Earth && b[2]-b[0] > 180 {
+		return nil
+	}
+	return &b
 }
 
 // mayCross reports whether both ends of a line have a place, and its bounds overlap the box.
@@ -98,7 +134,7 @@ func (e *edges) append(data []byte, answered node.ArcStates) []byte {
 	const columns = 7
 	numbers, flags := make([]byte, 4*columns*total), make([]byte, 0, total)
 	for i, n := range e.networks {
-		for _, edge := range e.chosen[i] {
+		for j, edge := range e.chosen[i] {
 			forwards, backwards, flag := none, none, uint32(0)
 			if n.Style != nil {
 				forwards, states = states[0], states[1:]
@@ -108,7 +144,7 @@ func (e *edges) append(data []byte, answered node.ArcStates) []byte {
 			} else if n.Style != nil {
 				backwards, states = states[0], states[1:]
 			}
-			from, to := n.Points[n.Edges()[edge].From], n.Points[n.Edges()[edge].To]
+			from, to := n.Points[n.Edges()[edge].From], n.Points[e.ends[i][j]]
 			row := [columns]float32{float32(from.X), float32(from.Y), float32(to.X), float32(to.Y), n.Bends[edge], forwards.Value, backwards.Value}
 			for column, x := range row {
 				binary.LittleEndian.PutUint32(numbers[4*(column*total+len(flags)):], math.Float32bits(x))

@@ -14,8 +14,9 @@ import (
 const (
 	// maxSelected is the number of entities whose figures a frame has in any case.
 	maxSelected = 20
-	// maxFixedPoints is about the most points that the answer to "figures" has.
-	maxFixedPoints = 200_000
+	// maxFixedPoints and maxBasePoints are about the most points of the answers to "figures" and
+	// "base".
+	maxFixedPoints, maxBasePoints = 200_000, 600_000
 )
 
 // Figure is a sim.Figure as the page draws it. Its bearing is not relative, and a link has the
@@ -58,11 +59,11 @@ func figureOf(f sim.Figure) Figure {
 	return shown
 }
 
-// fixedFigures returns the answer to "figures". If they have too many points, the longest lines and
-// rings are thinned.
-func (d *description) fixedFigures() []Figure {
+// fixedFigures returns the answer to "figures" or "base". If the figures have more points than
+// limit, the longest lines and rings are thinned.
+func fixedFigures(figures []sim.Figure, limit int) []Figure {
 	const fewest = 4
-	figures, most := d.prog.DrawnFigures(), maxFixedPoints
+	most := limit
 	points := func() (n int) {
 		for _, f := range figures {
 			n += min(len(f.Points), most)
@@ -72,7 +73,7 @@ func (d *description) fixedFigures() []Figure {
 		}
 		return n
 	}
-	for most > fewest && points() > maxFixedPoints {
+	for most > fewest && points() > limit {
 		most = max(most*3/4, fewest)
 	}
 	list := []Figure{}

@@ -25,7 +25,7 @@ func (v *Viewer) frame(ctx context.Context, d *description, q url.Values) (data 
 	}
 	var shown *edges
 	if q.Get("edges") == "1" {
-		shown = edgesIn(d.drawing().Networks, question.Box)
+		shown = d.edgesIn(question.Box)
 		question.Arcs = shown.arcs()
 	}
 	err = v.spaced(ctx, func() error {

@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"strconv"
 
+	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/node"
 )
@@ -66,7 +67,9 @@ func (v *Viewer) answer(ctx context.Context, c Call) (any, error) {
 	case FrameCall:
 		return v.frame(ctx, d, q)
 	case "figures":
-		return d.fixedFigures(), nil
+		return fixedFigures(d.prog.DrawnFigures(), maxFixedPoints), nil
+	case "base":
+		return fixedFigures(annex.Of(d.prog).Base, maxBasePoints), nil
 	case "entity":
 		return v.entity(ctx, d, q)
 	case "trace":
@@ -92,7 +95,7 @@ func (v *Viewer) answer(ctx context.Context, c Call) (any, error) {
 	case "pictures":
 		return v.pictures(ctx, d)
 	}
-	return nil, errorf(NotFound, "the view has no call %q; it has about, state, control, frame, figures, entity, trace, events, causes, lanes, tracks, search, closest, series, marks, load and pictures", clip(c.Name))
+	return nil, errorf(NotFound, "the view has no call %q; it has about, state, control, frame, figures, base, entity, trace, events, causes, lanes, tracks, search, closest, series, marks, load and pictures", clip(c.Name))
 }
 
 // limitOf parses the query parameter limit.

@@ -94,6 +94,7 @@ func (t *Traffic) Draw(net *sim.Network, linkOf []int32) {
 	})
 	sim.DrawEdges(net, t.junctions, sim.EdgeStyle[junction]{
 		Name:   "load",
+		Max:    1,
 		Entity: func(a sim.Arc) sim.EntityID { return t.entityOf(t.links[linkOf[a.Edge]].to) },
 		Value: func(a sim.Arc, s *junction) float64 {
 			link := linkOf[a.Edge]

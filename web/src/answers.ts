@@ -20,11 +20,14 @@ export interface About {
   pictures: boolean;
   networks: Network[];
   figures: number;
+  base: number;
+  credit: string;
+  roads?: Box;
   named: Named[];
 }
 
 export interface Space { kind: "plane" | "torus" | "earth" | "none"; bounds: Box; periodic: [boolean, boolean]; on_network: boolean }
-export interface Network { name: string; nodes: number; edges: number; value: string; unit: string }
+export interface Network { name: string; nodes: number; edges: number; value: string; unit: string; max: number }
 export interface SeriesInfo { name: string; kind: "counter" | "gauge" | "sample" | "table"; unit: string; doc: string }
 export interface Plot { title: string; series: string[] }
 

@@ -7,9 +7,11 @@ import { useFeed } from "../feed";
 import { formatNumber, formatShort } from "../format";
 import { Check } from "../parts/controls";
 import type { Run } from "../run";
+import { baseFlipName, baseInk } from "./base";
 import { flipName } from "./edges";
 import { FigureKeys } from "./FigureKeys";
 import { Filter } from "./Filter";
+import { loadInks } from "./loads";
 import type { Scene } from "./scene";
 import { circle, shapeOf, square } from "./shapes";
 import { palette, plain, type Scale, shades } from "./styling";
@@ -41,6 +43,12 @@ export function Legend({ scene }: { scene: Scene }) {
       ))}
       {about.networks.map((network, n) => network.edges > 0 && <NetworkKey scene={scene} n={n} />)}
       <FigureKeys scene={scene} />
+      {[...scene.base.layers.keys()].map((layer) => (
+        <Check key={layer} checked={scene.base.shown.includes(layer)} onChange={() => page.set({ flipped: toggled(page.address.flipped, baseFlipName(layer)) })}>
+          <Swatch shape={square} colour={baseInk(layer, page.dark)} size={1.6} />
+          <span class="grow">{layer}</span>
+        </Check>
+      ))}
       {dense && <Ramp title="Entities in a cell (log scale)" least={1} most={scene.density?.most ?? 1} dark={page.dark} />}
       {dense && <p class="muted">Zoom in to see single entities.</p>}
       {!dense && used(styling.colourScales).map((scale) => (
@@ -77,7 +85,8 @@ function NetworkKey({ scene, n }: { scene: Scene; n: number }) {
       </Check>
       {shown && scene.frame?.header.edges?.[n].too_many && <p class="muted">Zoom in to see the edges.</p>}
       {shown && scene.edges.anyBroken[n] && <div class="key"><Stroke colour={alarm} dashes="6 4" /> broken</div>}
-      {shown && !scale.empty && <Ramp title={scale.attribute} least={scale.least} most={scale.most} dark={page.dark} />}
+      {shown && network.max > 0 && <Ramp title={scale.attribute} least={0} most={network.max} dark={page.dark} inks={loadInks(page.dark)} />}
+      {shown && !network.max && !scale.empty && <Ramp title={scale.attribute} least={scale.least} most={scale.most} dark={page.dark} />}
     </>
   );
 }
@@ -132,9 +141,9 @@ function Category({ run, scale, shape, value }: { run: Run; scale: Scale; shape:
   return <span><Swatch shape={shape} colour={categories[value]} size={1.1} />{name.current ?? value}</span>;
 }
 
-/** Ramp shows the shades of the palette from first on. */
-function Ramp({ title, least, most, dark, first = 0 }: { title: string; least: number; most: number; dark: boolean; first?: number }) {
-  const stops = palette(dark).slice(first, first + shades).filter((_, i) => i % 7 === 0);
+/** Ramp shows the shades of the palette from first on, or else inks. */
+function Ramp({ title, least, most, dark, first = 0, inks }: { title: string; least: number; most: number; dark: boolean; first?: number; inks?: string[] }) {
+  const stops = inks?.flatMap((ink) => Array<string>(8).fill(ink)) ?? palette(dark).slice(first, first + shades).filter((_, i) => i % 7 === 0);
   return (
     <div class="key">
       {title}

@@ -42,6 +42,7 @@ export function MapView({ scene }: { scene: Scene }) {
         <IconButton icon="save" label="Save the map as a picture" onClick={() => save(scene)} />
       </div>
       <ScaleBar scene={scene} />
+      {scene.run.about.credit && <div class="credit muted">{scene.run.about.credit}</div>}
       <Emptiness scene={scene} />
     </section>
   );
@@ -49,7 +50,8 @@ export function MapView({ scene }: { scene: Scene }) {
 
 function save({ canvases, frame, run }: Scene): void {
   const legend = paintedLegend(document.querySelector(".legend")!, canvases[0]);
-  savePicture(canvases, [{ text: `${run.title}, at ${run.time((frame?.header.time ?? run.state.now).s)}` }], run.page.dark, legend);
+  const lines = [`${run.title}, at ${run.time((frame?.header.time ?? run.state.now).s)}`, run.about.credit];
+  savePicture(canvases, lines.filter(Boolean).map((text) => ({ text })), run.page.dark, legend);
 }
 
 /** Naming learns the label of a selected entity for the map, whichever tab is open. */
@@ -108,7 +110,8 @@ function Emptiness({ scene }: { scene: Scene }) {
   const { frame, feed, run } = scene;
   let text = "";
   if (feed.error && !run.lost) text = feed.error.message;
-  else if (!run.about.kinds.some((_, k) => scene.shown(k))) text = "Every kind is switched off.";
+  else if (frame && scene.roadsShown) return null;
+  else if (!scene.roadsShown && !run.about.kinds.some((_, k) => scene.shown(k))) text = "Every kind is switched off.";
   else if (!frame) text = "Loading…";
   else if (frame.header.filtered?.passed === 0) text = "No entity passes the filter.";
   else if (run.still && !frame.header.kinds.some((count, k) => count && scene.shown(k))) text = "There is nothing to show at this time.";

@@ -1,7 +1,9 @@
 // Draws the edges of networks, on a canvas of their own below the entities.
 import type { Network } from "../answers";
 import { alarm, grey, type Theme } from "../colours";
+import { Backdrop } from "./backdrop";
 import type { Edges, Frame } from "./frame";
+import { drawLoads } from "./loads";
 import { nearest, type Projection } from "./projection";
 import { palette, Scale, shades } from "./styling";
 
@@ -24,13 +26,12 @@ interface Curve {
 }
 
 export class EdgeLayer {
-  readonly canvas = document.createElement("canvas");
+  /** backdrop stays while entities glide over it. */
+  readonly backdrop = new Backdrop();
   /** scales and anyBroken are by network. */
   scales: Scale[] = [];
   anyBroken: boolean[] = [];
   private frame?: Frame;
-  /** drawn describes what is on the canvas, which stays while entities glide over it. */
-  private drawn = "";
 
   constructor(private readonly networks: Network[]) {
     this.resetScales();
@@ -47,21 +48,18 @@ export class EdgeLayer {
       for (const value of forwards) this.scales[n].add(value);
       for (const value of backwards) this.scales[n].add(value);
     });
-    this.invalidate();
-  }
-
-  invalidate(): void {
-    this.drawn = "";
+    this.backdrop.invalidate();
   }
 
   draw(p: Projection, theme: Theme, shown: boolean[]): void {
-    const wanted = JSON.stringify([p.look, theme.dark, shown]);
-    const g = this.networks.length > 0 && wanted !== this.drawn && this.canvas.getContext("2d");
-    if (!g) return;
-    this.drawn = wanted;
-    g.clearRect(0, 0, p.width + 1, p.height + 1);
-    this.frame?.edges.forEach((edges, n) => {
-      if (shown[n]) drawNetwork(g, edges, this.scales[n], p, theme);
+    if (!this.networks.length) return;
+    this.backdrop.draw(p, [theme.dark, shown], (g) => {
+      g.clearRect(0, 0, p.width + 1, p.height + 1);
+      this.frame?.edges.forEach((edges, n) => {
+        const { max } = this.networks[n];
+        if (shown[n] && max) drawLoads(g, edges, max, p, theme.dark, alarm);
+        else if (shown[n]) drawNetwork(g, edges, this.scales[n], p, theme);
+      });
     });
   }
 }

@@ -178,7 +178,7 @@ function fill(g: CanvasRenderingContext2D, pen: Pen, path: Path2D, rule: CanvasF
   g.fill(path, rule);
 }
 
-function traced(path: Path2D, lines: Point[][]): Path2D {
+export function traced(path: Path2D, lines: Point[][]): Path2D {
   for (const line of lines) {
     for (const [i, [left, top]] of line.entries()) {
       if (i) path.lineTo(left, top);

@@ -4,12 +4,15 @@ import { roundDown } from "../format";
 import type { Earth } from "./earth";
 import type { Projection } from "./projection";
 
-export function drawGround(g: CanvasRenderingContext2D, p: Projection, theme: Theme, earth: Earth | undefined): void {
-  g.fillStyle = p.space.kind === "none" ? theme.inside : theme.outside;
+/** drawGround shows a local part of the earth as plain land. */
+export function drawGround(g: CanvasRenderingContext2D, p: Projection, theme: Theme, earth: Earth | undefined, local: boolean): void {
+  const plain = p.space.kind === "none" || (p.earth && local);
+  g.fillStyle = plain ? theme.inside : theme.outside;
   g.fillRect(0, 0, p.width, p.height);
   g.lineWidth = 1;
+  if (plain) return;
   if (p.earth) earth?.draw(g, p, theme);
-  else if (p.space.kind !== "none") drawPlane(g, p, theme);
+  else drawPlane(g, p, theme);
 }
 
 /** crisp is the middle of a pixel, where a line of one pixel is sharp. */

@@ -5,6 +5,8 @@ import { Feed } from "../feed";
 import { clamp, formatNumber, nameOf } from "../format";
 import { sum } from "../meter";
 import type { Run } from "../run";
+import { Backdrop } from "./backdrop";
+import { Base } from "./base";
 import { fitBeside, uncovered } from "./beside";
 import { Clock } from "./clock";
 import { Density, Dots } from "./dots";
@@ -29,9 +31,10 @@ const wall = () => performance.now() / 1000;
 
 /** Scene asks for frames and draws the map, on canvases for the ground, for edges and for all that moves. */
 export class Scene {
-  readonly ground = document.createElement("canvas");
+  readonly ground = new Backdrop();
   readonly canvas = document.createElement("canvas");
   readonly feed: Feed<Frame>;
+  readonly base: Base;
   readonly dots: Dots;
   readonly edges: EdgeLayer;
   readonly figures: Figures;
@@ -56,7 +59,6 @@ export class Scene {
   private readonly clock = new Clock();
   private readonly trails = new Trails();
   private readonly labels: Labels;
-  private groundDrawn = "";
   private drawing = 0;
   /** box is the part of the space that is asked for. It follows the look once that has been steady for a moment. */
   private box = "";
@@ -67,6 +69,7 @@ export class Scene {
 
   constructor(readonly run: Run) {
     const { about, page } = run;
+    this.base = new Base(run);
     this.dots = new Dots(about.kinds);
     this.edges = new EdgeLayer(about.networks);
     this.figures = new Figures(run, () => (this.widen(), page.changed()));
@@ -82,7 +85,7 @@ export class Scene {
 
   /** canvases are in the order in which they are stacked. */
   get canvases(): HTMLCanvasElement[] {
-    return this.run.about.networks.length ? [this.ground, this.edges.canvas, this.canvas] : [this.ground, this.canvas];
+    return this.run.about.networks.length ? [this.ground.canvas, this.edges.backdrop.canvas, this.canvas] : [this.ground.canvas, this.canvas];
   }
 
   close(): void {
@@ -90,7 +93,7 @@ export class Scene {
     this.feed.stop();
     this.tracks.feed.stop();
     this.labels.close();
-    this.figures.close();
+    for (const part of [this.figures, this.base, this.ground, this.edges.backdrop]) part.close();
     cancelAnimationFrame(this.drawing);
     clearTimeout(this.boxTimer);
   }
@@ -104,8 +107,8 @@ export class Scene {
       canvas.height = Math.round(this.height * ratio);
       canvas.getContext("2d")!.scale(ratio, ratio);
     }
-    this.groundDrawn = "";
-    this.edges.invalidate();
+    this.ground.invalidate();
+    this.edges.backdrop.invalidate();
     this.draw();
     this.run.page.changed();
   }
@@ -124,8 +127,8 @@ export class Scene {
 
   /** fitted keeps clear of the legend. */
   private fitted(): Look {
-    const { space } = this.run.about;
-    return fitBeside(space, this.extent ?? space.bounds, this.width, this.height, this.covered);
+    const { space, roads } = this.run.about;
+    return fitBeside(space, roads ?? this.extent ?? space.bounds, this.width, this.height, this.covered);
   }
 
   private get covered(): number {
@@ -146,6 +149,11 @@ export class Scene {
   /** networksShown is by network. */
   get networksShown(): boolean[] {
     return this.run.about.networks.map((network) => !this.run.page.address.flipped.includes(flipName(network)));
+  }
+
+  /** roadsShown says whether a network with a load is switched on, which is worth a map without any entity. */
+  get roadsShown(): boolean {
+    return this.networksShown.some((shown, n) => shown && this.run.about.networks[n].max > 0);
   }
 
   /** pan ends following, and zoom does not. */
@@ -241,7 +249,7 @@ export class Scene {
       ...this.figures.question,
     });
     // While the run goes on, every frame that arrives makes the next one wanted.
-    this.feed.want(kinds.length ? filtered(call, where) : undefined, run.version + (run.still ? "" : wall()));
+    this.feed.want(kinds.length ? filtered(call, where) : this.roadsShown ? `${call}&kinds=` : undefined, run.version + (run.still ? "" : wall()));
     this.drawing ||= requestAnimationFrame(() => this.animate());
   }
 
@@ -341,10 +349,13 @@ export class Scene {
   }
 
   private drawGround(p: Projection, colours: Theme): void {
-    const wanted = JSON.stringify([p.look, p.anchorX, colours.dark, !this.earth]);
-    if (wanted === this.groundDrawn) return;
-    this.groundDrawn = wanted;
-    drawGround(this.ground.getContext("2d")!, p, colours, this.earth);
+    const { base, roads } = this.run.about;
+    // The built-in coasts are right only to some kilometres, and would run across a city's own map.
+    const local = (base > 0 || !!roads) && p.look.span < 1;
+    this.ground.draw(p, [colours.dark, !this.earth, local, this.base.shown], (g) => {
+      drawGround(g, p, colours, this.earth, local);
+      this.base.draw(g, p, colours.dark);
+    });
   }
 
   private drawLayers(g: CanvasRenderingContext2D, frame: Frame, p: Projection, colours: Theme): void {
