@@ -18,12 +18,12 @@ import (
 )
 
 // page renders the HTML report.
-func (r Run) page(s *Summary, pictures []sim.Picture) ([]byte, error) {
+func (r Run) page(s *Summary, drawn *drawings) ([]byte, error) {
 	program := r.Scenario.Program
 	title := cmp.Or(r.Scenario.Title, program.Model.Name+": "+program.Model.Summary)
 	doc := report.Report{
 		Title: title, Model: s.Model, Scenario: s.Scenario, Facts: s.facts(), Overrides: setupOverrides(r.Scenario.Set),
-		Results: json.RawMessage(s.Results), End: program.End, Pictures: pictures, ModelPlots: program.Plots,
+		Results: json.RawMessage(s.Results), End: program.End, Pictures: drawn.pictures, Maps: drawn.maps, ModelPlots: program.Plots,
 		Warnings: s.Warnings, Files: r.Recorder.Outputs(),
 	}
 	if s.Interrupted {

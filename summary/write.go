@@ -68,15 +68,15 @@ func (r Run) Write() (*Summary, error) {
 	if err != nil {
 		return nil, err
 	}
-	pictures, err := modelPictures(final)
+	drawn, err := r.draw(final)
 	if err != nil {
 		return nil, err
 	}
-	s := r.summary(results, warnings, pictures)
+	s := r.summary(results, warnings, drawn.files())
 	if r.Level < record.Summary {
 		return s, nil
 	}
-	return s, r.writeFiles(s, final, pictures)
+	return s, r.writeFiles(s, final, drawn)
 }
 
 func (r Run) summary(results json.RawMessage, warnings []string, pictures []sim.Picture) *Summary {
@@ -156,7 +156,7 @@ func (r Run) modelFiles() []annex.File[sim.Final] {
 
 // writeFiles writes the model's files, the pictures, the report and finally the summary. A file
 // that cannot be written is omitted from the summary, which may still fit on a full disk.
-func (r Run) writeFiles(s *Summary, final *sim.Final, pictures []sim.Picture) error {
+func (r Run) writeFiles(s *Summary, final *sim.Final, drawn *drawings) error {
 	var first error
 	dir := cmp.Or(r.Path, r.Dir)
 	written := func(name string, err error) {
@@ -173,10 +173,10 @@ func (r Run) writeFiles(s *Summary, final *sim.Final, pictures []sim.Picture) er
 		}))
 	}
 	if r.Scenario.Record.Report {
-		for _, p := range pictures {
+		for _, p := range drawn.files() {
 			write(p.Name+".svg", p.SVG)
 		}
-		data, err := r.page(s, pictures)
+		data, err := r.page(s, drawn)
 		if err != nil {
 			return err
 		}

@@ -5,7 +5,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/simnode/simnode/models/internal/worldmap"
+	"github.com/simnode/simnode/internal/geo/worldmap"
 	"github.com/simnode/simnode/sim"
 )
 

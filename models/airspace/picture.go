@@ -10,7 +10,7 @@ import (
 	svg "github.com/ajstarks/svgo"
 
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/models/internal/worldmap"
+	"github.com/simnode/simnode/internal/geo/worldmap"
 	"github.com/simnode/simnode/picture"
 	"github.com/simnode/simnode/sim"
 )

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"math"
 
-	"github.com/simnode/simnode/models/internal/worldmap"
+	"github.com/simnode/simnode/internal/geo/worldmap"
 	"github.com/simnode/simnode/picture"
 	"github.com/simnode/simnode/sim"
 )

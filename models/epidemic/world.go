@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/simnode/simnode/models/internal/worldmap"
+	"github.com/simnode/simnode/internal/geo/worldmap"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
 )

@@ -52,6 +52,8 @@ type Report struct {
 	Partitions []Partition
 	// Pictures are the pictures that the model drew.
 	Pictures []sim.Picture
+	// Maps are shown after the pictures.
+	Maps []Map
 }
 
 // Fact is one line of the summary.
@@ -121,17 +123,18 @@ func breaks(text string) template.HTML {
 // view is the page's content, ready for the template.
 type view struct {
 	Report
-	Tree     *tree
-	NoTree   string
-	Drawings []Figure
-	OwnPlots []Figure
-	Plots    []Figure
-	Loads    []Figure
-	Regions  []regionRow
-	Stats    []seriesRow
-	LongRun  []longRunRow
+	Tree       *tree
+	NoTree     string
+	Drawings   []Figure
+	MapFigures []mapFigure
+	OwnPlots   []Figure
+	Plots      []Figure
+	Loads      []Figure
+	Regions    []regionRow
+	Stats      []seriesRow
+	LongRun    []longRunRow
 	// Omitted holds each section's note about what it leaves out.
-	Omitted struct{ Pictures, Warnings, OwnPlots, Plots, Series, Regions string }
+	Omitted struct{ Pictures, Maps, Warnings, OwnPlots, Plots, Series, Regions string }
 }
 
 // Figure is a drawing with its title and caption. Note replaces a drawing that cannot be shown.
@@ -215,6 +218,7 @@ func (v *view) addDrawings() {
 		}
 	}
 	v.Omitted.Pictures = omitted(len(v.Drawings), len(v.Pictures), "pictures", "Each picture is an SVG file next to this page.")
+	v.addMaps(remaining)
 }
 
 func drawing(p sim.Picture, remaining budget) Figure {

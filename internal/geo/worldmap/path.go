@@ -21,7 +21,7 @@ const (
 // place to the next it takes the shorter way in longitude.
 func (m *Map) Line(places []sim.Vec) string {
 	var b strings.Builder
-	for _, line := range m.copies(unwrap(places)) {
+	for _, line := range m.copies(m.unwrap(places)) {
 		beyond := func(i int) bool { return m.global && math.Abs(line[i].X-m.centre.X) > 180 }
 		start := 0
 		for i := 1; i <= len(line); i++ {
@@ -37,7 +37,10 @@ func (m *Map) Line(places []sim.Vec) string {
 // Area is like Line for the area within a ring of places, to be filled by the rule evenodd. A ring
 // that goes round the earth encloses the nearer pole.
 func (m *Map) Area(places []sim.Vec) string {
-	ring := unwrap(slices.Concat(places, places[:1]))
+	ring := m.unwrap(slices.Concat(places, places[:1]))
+	if m.flat {
+		return m.path(ring, "z")
+	}
 	flat := closeAtPole(ring)
 	if m.global {
 		var b strings.Builder
@@ -55,9 +58,9 @@ func (m *Map) Area(places []sim.Vec) string {
 }
 
 // unwrap lets longitudes go beyond 180 rather than jump.
-func unwrap(places []sim.Vec) []sim.Vec {
+func (m *Map) unwrap(places []sim.Vec) []sim.Vec {
 	places = slices.Clone(places)
-	for i := 1; i < len(places); i++ {
+	for i := 1; i < len(places) && !m.flat; i++ {
 		places[i].X -= fp.Unfused(360 * math.Round((places[i].X-places[i-1].X)/360))
 	}
 	return places

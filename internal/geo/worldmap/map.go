@@ -1,4 +1,5 @@
-// Package worldmap fits an equal-area map to places anywhere on earth, and draws on it in SVG.
+// Package worldmap fits an equal-area map to places anywhere on earth, or a plain one to places on
+// a plane, and draws on it in SVG.
 //
 // A place has its longitude in X and its latitude in Y. The picture is measured in tenths of a
 // pixel, so that whole numbers are precise enough, and its y points down.
@@ -29,6 +30,8 @@ type Map struct {
 
 	// global selects Equal Earth instead of the azimuthal projection.
 	global bool
+	// flat is set for a plane, whose unit takes the place of the earth's radius.
+	flat   bool
 	centre sim.Vec
 	// sin and cos are those of the centre's latitude.
 	sin, cos float64
@@ -40,6 +43,17 @@ type Map struct {
 
 // Fit returns a map that shows the places, of which there must be some, with a margin.
 func Fit(places []sim.Vec) *Map {
+	const leastMargin = 0.01 // about 60 km
+	return FitClosely(places, leastMargin)
+}
+
+// FitPlane is like FitClosely for places on a plane. The margin is in their unit.
+func FitPlane(places []sim.Vec, leastMargin float64) *Map {
+	return (&Map{flat: true}).frame(places, leastMargin)
+}
+
+// FitClosely is like Fit with a margin of at least so many earth radii.
+func FitClosely(places []sim.Vec, leastMargin float64) *Map {
 	// The azimuthal projection ends at 2, and flattens shapes badly before that.
 	const maxReach = 1.7
 	lon, span := Longitudes(places)
@@ -50,9 +64,9 @@ func Fit(places []sim.Vec) *Map {
 	if span > roundTheWorld {
 		lon = 0
 	}
-	m := around(sim.Vec{X: lon, Y: (south + north) / 2}, places)
+	m := around(sim.Vec{X: lon, Y: (south + north) / 2}, places, leastMargin)
 	if span > 180 {
-		if polar := around(sim.Vec{X: lon, Y: math.Copysign(90, south+north)}, places); polar.reach < m.reach {
+		if polar := around(sim.Vec{X: lon, Y: math.Copysign(90, south+north)}, places, leastMargin); polar.reach < m.reach {
 			m = polar
 		}
 	}
@@ -94,10 +108,16 @@ func Bounds(places []sim.Vec, margin float64) sim.Box {
 }
 
 // around returns an azimuthal map with the given centre that shows the places.
-func around(centre sim.Vec, places []sim.Vec) *Map {
-	const margin, leastMargin = 0.07, 0.01 // of the extent; in earth radii, about 60 km
-	m := &Map{centre: centre, Radius: 1}
+func around(centre sim.Vec, places []sim.Vec, leastMargin float64) *Map {
+	m := &Map{centre: centre}
 	m.sin, m.cos = fp.Sincos(centre.Y * degree)
+	return m.frame(places, leastMargin)
+}
+
+// frame selects the part of a new map that has the places.
+func (m *Map) frame(places []sim.Vec, leastMargin float64) *Map {
+	const margin = 0.07 // of the extent
+	m.Radius = 1
 	left, top := m.Project(places[0])
 	right, bottom := left, top
 	for _, p := range places {
@@ -119,7 +139,7 @@ func (m *Map) show(x, y, across, down float64) {
 }
 
 // HasScale reports whether lengths are within a tenth of true everywhere on the map.
-func (m *Map) HasScale() bool { return m.reach < 0.8 }
+func (m *Map) HasScale() bool { return m.flat || m.reach < 0.8 }
 
 // Shows reports whether a place is on the map.
 func (m *Map) Shows(p sim.Vec) bool {
@@ -129,17 +149,19 @@ func (m *Map) Shows(p sim.Vec) bool {
 
 // Project returns where a place is in the picture.
 func (m *Map) Project(p sim.Vec) (x, y float64) {
-	p.X = m.centre.X + math.Remainder(p.X-m.centre.X, 360)
+	if !m.flat {
+		p.X = m.centre.X + math.Remainder(p.X-m.centre.X, 360)
+	}
 	at := m.project(p)
 	return at.X, at.Y
 }
 
 // project is like Project, but puts a longitude beyond the edge of a global map on that edge.
 func (m *Map) project(p sim.Vec) sim.Vec {
-	var x, y float64
+	x, y := p.X, p.Y
 	if east := p.X - m.centre.X; m.global {
 		x, y = equalEarth(max(-180, min(east, 180))*degree, p.Y*degree)
-	} else {
+	} else if !m.flat {
 		x, y = m.azimuthal(east*degree, p.Y*degree)
 	}
 	return sim.Vec{X: fp.Unfused(x*m.Radius) - m.left, Y: fp.Unfused(-y*m.Radius) - m.top}

@@ -1,0 +1,154 @@
+package mapdraw
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/base/annex"
+	"github.com/simnode/simnode/picture"
+	"github.com/simnode/simnode/record/report"
+	"github.com/simnode/simnode/sim"
+)
+
+// baseBudget and frameBudget are the most bytes of the base map's areas, and of all frames.
+const baseBudget, frameBudget, maxFrames = 500_000, 1_000_000, 36
+
+// loadInks are the colours of the fifths of a scale. The first is that of a plain road, and is not
+// drawn over it. The live view repeats them.
+func loadInks() []picture.Colour {
+	return []picture.Colour{picture.None, 0xf2c14e, 0xf08a24, 0xd7301f, 0x7f0000}
+}
+
+// Network draws a network that has positions. If the history has intervals, the map has frames, and
+// peak is a picture of the interval with the highest values. id must be unique on the page.
+func Network(p *sim.Program, n sim.DrawnNetwork, h sim.EdgeHistory, id string) (m report.Map, peak sim.Picture, err error) {
+	places := make([]sim.Vec, n.Nodes())
+	for node := range places {
+		places[node] = n.Position(node)
+	}
+	s := newSheet(p, n.Space, places)
+	ground, err := s.ground(id, baseBudget)
+	if m.Title = "Network " + n.Title; err != nil || len(h.Values) == 0 {
+		m.Caption = fmt.Sprintf("%s nodes and %s edges.", report.Number(float64(n.Nodes())), report.Number(float64(len(n.Edges())))) + s.notes()
+		m.SVG = s.document(ground, s.Height, 1, "")
+		return m, peak, err
+	}
+	f := newFilm(s, n.Network, h)
+	m.Title = fmt.Sprintf("%s: %s over time", n.Title, h.Name)
+	m.Caption = "Choose a bar, or step with the arrow keys; its height is the mean over the length of all edges. Each direction lies on its right side." + s.notes()
+	m.SVG, m.Frames = s.document(ground, s.Height, 1, f.legend()), f.frames()
+	for i, frame := range m.Frames {
+		if frame.Level > m.Frames[m.Shown].Level {
+			m.Shown = i
+		}
+	}
+	worst := slices.Index(f.levels, slices.Max(f.levels))
+	body := ground + `</g>` + f.draw(worst, worst+1, len(f.strokes) > 200_000) + `<g>`
+	return m, sim.Picture{SVG: s.document(body, s.Height, 1, f.legend())}, nil
+}
+
+// film is the history of a network on a sheet.
+type film struct {
+	*sheet
+	sim.EdgeHistory
+	// strokes lie on the right side of their edges.
+	strokes []stroke
+	width   float64
+	// levels holds each interval's sum of value times length.
+	levels []float64
+}
+
+func newFilm(s *sheet, n *sim.Network, h sim.EdgeHistory) *film {
+	f := &film{sheet: s, EdgeHistory: h, strokes: s.edges(n), levels: make([]float64, len(h.Values))}
+	f.width = s.widthFor(f.strokes)
+	for i, k := range f.strokes {
+		aside := f.width / 2 / max(k.length(), 1e-9)
+		x, y := fp.Unfused((k.y0-k.y1)*aside), fp.Unfused((k.x1-k.x0)*aside)
+		f.strokes[i] = stroke{k.x0 + x, k.y0 + y, k.x1 + x, k.y1 + y, k.edge}
+	}
+	most := 0.0
+	for i, values := range h.Values {
+		for edge, v := range values {
+			if v := float64(v); v > 0 && !math.IsInf(v, 0) {
+				most, f.levels[i] = max(most, v), f.levels[i]+fp.Unfused(v*n.Edges()[edge].Length)
+			}
+		}
+	}
+	f.Max = cmp.Or(h.Max, annex.Of(s.prog).Max[n], most, 1)
+	return f
+}
+
+// frames joins neighbouring intervals until all fit the budget, as paths or else as pixels.
+func (f *film) frames() []report.Frame {
+	n := len(f.Values)
+	for attempt := 0; ; attempt++ {
+		var frames []report.Frame
+		step, size := (n+maxFrames-1)/maxFrames<<(attempt/2), 0
+		for from := 0; from < n && size <= frameBudget; from += step {
+			to, level := min(from+step, n), 0.0
+			for _, l := range f.levels[from:to] {
+				level += l / float64(to-from)
+			}
+			svg := fmt.Sprintf(`<svg class="picture" viewBox="0 0 %d %d">%s</svg>`, picture.Width, f.Height/10+footer, f.draw(from, to, attempt%2 == 1))
+			frames, size = append(frames, report.Frame{Label: f.label(from, to), Level: level, SVG: []byte(svg)}), size+len(svg)
+		}
+		if size <= frameBudget {
+			return frames
+		}
+	}
+}
+
+// draw colours the edges by their means over some intervals, and names their time.
+func (f *film) draw(from, to int, asPixels bool) string {
+	inks := loadInks()
+	lists := make([][]stroke, len(inks))
+	for _, k := range f.strokes {
+		sum, count := 0.0, 0.0
+		for _, values := range f.Values[from:to] {
+			if v := float64(values[k.edge]); !math.IsNaN(v) {
+				sum, count = sum+v, count+1
+			}
+		}
+		if fifths := float64(len(inks)) * sum / count / f.Max; fifths >= 1 {
+			ink := int(min(fifths, float64(len(inks)-1)))
+			lists[ink] = append(lists[ink], k)
+		}
+	}
+	draw := paths
+	if asPixels {
+		draw = f.pixels
+	}
+	return `<g transform="scale(0.1)">` + draw(lists, inks, f.width) + "</g>" +
+		text(12, 26, `font-size="17" font-weight="600" stroke="#fff" stroke-width="4" paint-order="stroke" `+picture.Ink.Fill(), f.label(from, to))
+}
+
+// label names the time of some intervals, by the clock if they are whole minutes.
+func (f *film) label(from, to int) string {
+	name := func(i int) string {
+		const minute = sim.Time(sim.Minute)
+		t := f.Start.Add(f.Every.Mul(int64(i)))
+		if f.Start%minute != 0 || f.Every%sim.Minute != 0 {
+			return t.String()
+		}
+		t /= minute
+		return strings.TrimPrefix(fmt.Sprintf("%dd %02d:%02d", t/60/24, t/60%24, t%60), "0d ")
+	}
+	return name(from) + " to " + name(to)
+}
+
+func (f *film) legend() string {
+	const left, side = picture.Width - 250, 36
+	name := f.Name
+	if f.Unit != "" {
+		name += " (" + f.Unit + ")"
+	}
+	svg := text(left-24, 0, `text-anchor="end"`, name) + text(left-6, 0, `text-anchor="end"`, "0") + text(left+5*side+6, 0, "", report.Number(f.Max))
+	for i, ink := range loadInks() {
+		svg += fmt.Sprintf(`<rect x="%d" y="-9" width="%d" height="8" %s/>`, left+i*side, side, ink.Fill())
+	}
+	return svg
+}

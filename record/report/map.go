@@ -1,0 +1,62 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"html/template"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// Map is a picture over which the reader can lay one of its frames, if it has any.
+type Map struct {
+	Title, Caption string
+	SVG            []byte
+	Frames         []Frame
+	// Shown is the index of the frame that is shown at first.
+	Shown int
+}
+
+// Frame is a transparent picture of the same proportions as its Map.
+type Frame struct {
+	Label string
+	// Level, which is not negative, sets the height of the bar that selects the frame.
+	Level float64
+	SVG   []byte
+}
+
+// mapFigure is a Map, ready for the template.
+type mapFigure struct {
+	Figure
+	Frames []frameFigure
+}
+
+type frameFigure struct {
+	Label  string
+	Height template.CSS
+	Shown  bool
+	SVG    template.HTML
+}
+
+// addMaps adds the maps for which the model's pictures have left room.
+func (v *view) addMaps(remaining budget) {
+	for _, m := range v.Maps {
+		left, most := remaining, 0.0
+		f := mapFigure{Figure: drawing(sim.Picture{Title: m.Title, Caption: m.Caption, SVG: m.SVG}, budget(len(m.SVG)+1<<20))}
+		for _, frame := range m.Frames {
+			most = max(most, frame.Level)
+		}
+		for i, frame := range m.Frames {
+			svg, _ := inline(frame.SVG) // one that is not a drawing stays empty
+			height := template.CSS(fmt.Sprintf("%.0f%%", 8+92*frame.Level/cmp.Or(most, 1)))
+			f.Frames = append(f.Frames, frameFigure{clip(frame.Label), height, i == m.Shown, template.HTML(svg)})
+			left.spend(150+len(svg), frame.Label, frame.Label)
+		}
+		if left.spend(len(f.SVG), f.Title, f.Caption) {
+			v.MapFigures, remaining = append(v.MapFigures, f), left
+		}
+	}
+	if n := len(v.Maps) - len(v.MapFigures); n > 0 {
+		v.Omitted.Maps = fmt.Sprintf("%d of %d maps are left out to keep the page small.", n, len(v.Maps))
+	}
+}

@@ -1,0 +1,110 @@
+package summary
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/simnode/simnode/internal/base/annex"
+	"github.com/simnode/simnode/internal/geo/mapdraw"
+	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/record/report"
+	"github.com/simnode/simnode/sim"
+)
+
+// maxObserved is the number of series whose places the report shows.
+const maxObserved = 12
+
+// drawings are what a report shows besides its plots.
+type drawings struct {
+	// pictures are the model's own. peaks are those of networks, which the page has as maps.
+	pictures, peaks []sim.Picture
+	maps            []report.Map
+}
+
+// files returns the drawings that are saved.
+func (d *drawings) files() []sim.Picture { return slices.Concat(d.pictures, d.peaks) }
+
+// draw asks the model for its pictures and, if there will be a report, draws its maps.
+func (r Run) draw(f *sim.Final) (d *drawings, err error) {
+	d = &drawings{}
+	if r.Level < record.Summary || !r.Scenario.Record.Report {
+		d.pictures, err = modelPictures(f)
+		return d, err
+	}
+	// The map of observations needs none of the model's code, so it need not lengthen the run.
+	var observed drawings
+	done := make(chan error)
+	go func() { done <- r.addObservations(&observed) }()
+	d.pictures, err = modelPictures(f)
+	for i, n := range f.Program.DrawnNetworks() {
+		if err == nil {
+			err = d.addNetwork(f, n, fmt.Sprint("network-", i))
+		}
+	}
+	err = cmp.Or(err, <-done)
+	d.maps = append(d.maps, observed.maps...)
+	return d, err
+}
+
+var notInName = regexp.MustCompile(`[^a-z0-9]+`)
+
+func (d *drawings) addNetwork(f *sim.Final, n sim.DrawnNetwork, id string) error {
+	if !n.HasPositions() {
+		return nil
+	}
+	var h sim.EdgeHistory
+	if read := annex.Of(f.Program).Histories[n.Network]; read != nil {
+		err := askModel(f, "history of network "+n.Title, func() error {
+			h = read(f)
+			ragged := slices.ContainsFunc(h.Values, func(values []float32) bool { return len(values) != len(n.Edges()) })
+			if ragged || len(h.Values) > 0 && (h.Every <= 0 || h.Start < 0 || !(h.Max >= 0) || math.IsInf(h.Max, 0)) {
+				return fmt.Errorf("it needs an Every above 0, a finite Start and Max of 0 or more, and %d values for each interval", len(n.Edges()))
+			}
+			return nil
+		})
+		if err != nil {
+			return err
+		}
+	}
+	m, peak, err := mapdraw.Network(f.Program, n, h, id)
+	if peak.SVG != nil {
+		peak.Name = cmp.Or(strings.Trim(notInName.ReplaceAllString(strings.ToLower(fmt.Sprintf("%.100s", n.Title)), "-"), "-"), "network")
+		for slices.ContainsFunc(d.files(), func(p sim.Picture) bool { return p.Name == peak.Name }) {
+			peak.Name += "-map"
+		}
+		m.Caption += " The worst interval is in " + peak.Name + ".svg."
+		d.peaks = append(d.peaks, peak)
+	}
+	d.maps = append(d.maps, m)
+	return err
+}
+
+// addObservations maps the series with the most observations.
+func (r Run) addObservations(d *drawings) error {
+	var series []mapdraw.Observed
+	var since sim.Time
+	for i, info := range r.Scenario.Program.Series {
+		o := mapdraw.Observed{Name: info.Name, Count: r.Recorder.Stats(i).Count}
+		o.Places, since = r.Recorder.Places(i)
+		if o.Places = slices.DeleteFunc(o.Places, func(p sim.Vec) bool { return math.IsInf(p.X, 0) || math.IsInf(p.Y, 0) }); len(o.Places) > 0 {
+			series = append(series, o)
+		}
+	}
+	if len(series) == 0 {
+		return nil
+	}
+	slices.SortStableFunc(series, func(a, b mapdraw.Observed) int { return cmp.Compare(b.Count, a.Count) })
+	m, err := mapdraw.Observations(r.Scenario.Program, series[:min(len(series), maxObserved)])
+	if len(series) > maxObserved {
+		m.Caption += fmt.Sprintf(" These are the %d of %d series with the most observations.", maxObserved, len(series))
+	}
+	if since > 0 {
+		m.Caption += fmt.Sprintf(" The places before %v are missing, since the checkpoint from which the run resumed has none.", since)
+	}
+	d.maps = append(d.maps, m)
+	return err
+}

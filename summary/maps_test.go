@@ -1,0 +1,232 @@
+package summary
+
+import (
+	"bytes"
+	"encoding/xml"
+	"errors"
+	"fmt"
+	"io"
+	"math"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/simnode/simnode/internal/base/tier"
+	"github.com/simnode/simnode/lbts"
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+)
+
+const townCredit = "© <b>surveyors</b> & co"
+
+// town is a grid of streets with a lake, through which a rumour wanders from each junction.
+type town struct {
+	side  int
+	space sim.Space
+	// load is the value of an edge in one of 48 intervals, and more declares something else.
+	load func(interval, edge int) float32
+	more func(b *sim.Builder, n *sim.Network)
+}
+
+func smallTown() town {
+	space := sim.Space{Kind: sim.Plane, Dims: 2, Bounds: sim.Box{Max: sim.Vec{X: 1, Y: 1}}}
+	return town{side: 6, space: space, load: func(interval, edge int) float32 {
+		return map[[2]int]float32{{3, 0}: 0.5, {7, 1}: 0.9, {7, 2}: 0.3, {7, 3}: 0.1, {8, 0}: float32(math.NaN())}[[2]int{interval, edge}]
+	}}
+}
+
+func (w town) setup(b *sim.Builder, _ *struct{}) error {
+	b.SetSpace(w.space)
+	b.SetLimits(sim.Limits{Lookahead: sim.Millisecond})
+	junctions, rumour := sim.DefineKind[int](b, "junction", ""), sim.DefineEvent[sim.None](b, "rumour", sim.Statistics)
+	heard, cornered := sim.DefineCounter(b, "heard <all>", "", ""), sim.DefineCounter(b, "cornered", "", "")
+	sim.Handle(junctions, rumour, func(c *sim.Context, _ *int, _ sim.None) {
+		if heard.Add(c, 1); c.Self() == 2 {
+			cornered.Add(c, 1)
+		}
+		c.Logf("passed on")
+		rumour.Send(c, sim.EntityID(1+c.Rand().IntN(36)), sim.Millisecond+sim.Duration(c.Rand().IntN(1e9)), sim.None{})
+	})
+	spec, step := sim.NetworkSpec{Name: "Main Roads"}, 0.125/float64(w.side)
+	for i := range w.side * w.side {
+		at := sim.Vec{X: float64(i%w.side) * step, Y: float64(i/w.side) * step}
+		spec.Nodes, spec.Positions = append(spec.Nodes, fmt.Sprint(i)), append(spec.Positions, at)
+		if id := sim.Add(junctions, at, 0); i < 36 {
+			rumour.Init(b, id, 0, sim.None{})
+		}
+		for _, j := range []int{i - w.side, i - min(i%w.side, 1)} {
+			if j >= 0 && j != i {
+				spec.Edges = append(spec.Edges, sim.Edge{From: fmt.Sprint(i), To: fmt.Sprint(j), OneWay: true}, sim.Edge{From: fmt.Sprint(j), To: fmt.Sprint(i), OneWay: true})
+			}
+		}
+	}
+	n, err := sim.DefineNetwork(b, spec)
+	if err != nil {
+		return err
+	}
+	b.DrawBase(townCredit, sim.Figure{Shape: sim.AreaFigure, Layer: "water", Points: []sim.Vec{{}, {X: 0.05}, {Y: 0.05}}, Holes: [][]sim.Vec{nil}})
+	b.Draw(sim.Figure{Shape: sim.SectorFigure, Layer: "areas", Points: []sim.Vec{{X: 0.05, Y: 0.05}}, Radius: 0.5})
+	n.MapHistory(func(*sim.Final) sim.EdgeHistory {
+		h := sim.EdgeHistory{Name: "load", Max: 1, Start: sim.Time(7 * sim.Hour), Every: 5 * sim.Minute, Values: make([][]float32, 48)}
+		for i := range h.Values {
+			for edge := range n.Edges() {
+				h.Values[i] = append(h.Values[i], w.load(i, edge))
+			}
+		}
+		return h
+	})
+	if w.more != nil {
+		w.more(b, n)
+	}
+	return nil
+}
+
+func (w town) program() (*sim.Program, error) {
+	return sim.NewProgram(sim.Define(sim.Model{Name: "town"}, w.setup), &struct{}{}, sim.Space{}, 1, sim.Time(100*sim.Second))
+}
+
+// run returns the files of a run by name, and its recorder.
+func (w town) run(t *testing.T, o node.Options, level record.Level) (map[string]string, *record.Recorder, error) {
+	t.Helper()
+	p, err := w.program()
+	if err != nil {
+		return nil, nil, err
+	}
+	p.TraceDetails = true
+	r := Run{Scenario: &scenario.Scenario{Program: p, Record: scenario.Record{Report: true}}, Dir: t.TempDir(), Level: level}
+	if r.Recorder, err = record.New(p, record.Options{Level: level, Dir: r.Dir, Places: o.Places}); err != nil {
+		return nil, nil, err
+	}
+	o.Sink, o.Bins, o.Trace = r.Recorder, PageBins, level == record.Raw
+	if r.Outcome, err = node.Run(t.Context(), p, o); err != nil {
+		t.Fatal(err)
+	}
+	if err := r.Recorder.Finish(r.Outcome.End); err != nil {
+		t.Fatal(err)
+	}
+	s, err := r.Write()
+	files := map[string]string{}
+	entries, _ := os.ReadDir(r.Dir)
+	for _, e := range entries {
+		data, _ := os.ReadFile(filepath.Join(r.Dir, e.Name()))
+		if files[e.Name()] = string(data); s != nil && !slices.Contains(s.Outputs, filepath.Join(r.Dir, e.Name())) {
+			t.Errorf("%s is not among the outputs %v", e.Name(), s.Outputs)
+		}
+	}
+	return files, r.Recorder, err
+}
+
+func (w town) mustRun(t *testing.T, o node.Options, level record.Level) (map[string]string, *record.Recorder) {
+	t.Helper()
+	files, recorder, err := w.run(t, o, level)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return files, recorder
+}
+
+func mapsIn(files map[string]string) string {
+	return regexp.MustCompile(`(?s)<h2>Maps</h2>.*?</section>`).FindString(files[Page])
+}
+
+func TestMapsAreTheSameInAnyLayoutAndChangeNoOtherFile(t *testing.T) {
+	want, recorder := smallTown().mustRun(t, node.Options{Regions: 1, Places: true}, record.Raw)
+	all, _ := recorder.Places(0)
+	corner, _ := recorder.Places(1)
+	if n := recorder.Stats(0).Count; n < 5000 || len(all) < 800 || len(all) > 2048 || int64(len(corner)) != recorder.Stats(1).Count {
+		t.Errorf("%d places of %d observations, and %d of %d", len(all), n, len(corner), recorder.Stats(1).Count)
+	}
+	if at := slices.Compact(corner); len(at) != 1 || at[0] != (sim.Vec{X: float64(float32(0.125 / 6))}) {
+		t.Errorf("junction 2 has observed at %v", at)
+	}
+	for _, o := range []node.Options{{Regions: 4, Places: true}, {Regions: 3, Places: true, Sync: lbts.Speculative}, {Regions: 1}} {
+		got, _ := smallTown().mustRun(t, o, record.Raw)
+		if same := mapsIn(got) == mapsIn(want); same != o.Places {
+			t.Errorf("%d regions, places %v: the maps are the same: %v", o.Regions, o.Places, same)
+		}
+		for name := range want {
+			if name != Page && name != File && got[name] != want[name] {
+				t.Errorf("%d regions: %s differs", o.Regions, name)
+			}
+		}
+	}
+}
+
+func TestTheWorstIntervalIsSavedWithItsScaleAndCredit(t *testing.T) {
+	files, _ := smallTown().mustRun(t, node.Options{Regions: 1, Places: true}, record.Summary)
+	svg, maps := files["main-roads.svg"], mapsIn(files)
+	if err := xml.Unmarshal([]byte(svg), new(struct{})); err != nil {
+		t.Error(err)
+	}
+	for text, want := range map[string]int{">07:35 to 07:40<": 1, `stroke="#7f0000"`: 1, `stroke="#f2c14e"`: 1, `stroke="#f08a24"`: 0, " m<": 1, "&lt;b&gt;surveyors": 1} {
+		if got := strings.Count(svg, text); got != want {
+			t.Errorf("the picture has %q %d times, want %d", text, got, want)
+		}
+	}
+	for text, want := range map[string]int{"<input": 24, " checked": 1, `"07:30 to 07:40" style="--level:100%" checked`: 1, "&lt;b&gt;surveyors": 2, "heard &lt;all&gt;": 1, "omitted": 0} {
+		if got := strings.Count(maps, text); got != want {
+			t.Errorf("the report has %q %d times, want %d", text, got, want)
+		}
+	}
+}
+
+func TestTheReportOfAHugeNetworkHasItsMaps(t *testing.T) {
+	w := town{side: 60, space: sim.Space{Kind: sim.Earth}, load: func(i, edge int) float32 { return float32(sim.Finish(uint64(i), sim.EntityID(edge))%100) / 100 }}
+	if tier.IsSlow() {
+		w.side = 330
+	}
+	files, _ := w.mustRun(t, node.Options{Regions: 1, Places: true}, record.Summary)
+	maps := mapsIn(files)
+	if frames := strings.Count(maps, "<input"); len(maps) > 2_400_000 || frames < 3 || strings.Count(maps, "<figure>") != 2 || strings.Contains(maps, "Natural Earth") {
+		t.Errorf("the maps have %d bytes, %d figures and %d frames", len(maps), strings.Count(maps, "<figure>"), frames)
+	}
+}
+
+func TestAHistoryWithoutAValueForEachEdgeIsAnError(t *testing.T) {
+	w := smallTown()
+	w.more = func(_ *sim.Builder, n *sim.Network) {
+		n.MapHistory(func(*sim.Final) sim.EdgeHistory { return sim.EdgeHistory{Every: 1, Values: [][]float32{{1}}} })
+	}
+	if _, _, err := w.run(t, node.Options{Regions: 1}, record.Summary); err == nil || !strings.Contains(err.Error(), "120 values") {
+		t.Errorf("got %v", err)
+	}
+}
+
+func TestAModelsFileIsWrittenWholeOrNotAtAll(t *testing.T) {
+	long := bytes.Repeat([]byte("x"), 100_000)
+	with := func(name string, end func() error) town {
+		w := smallTown()
+		w.more = func(b *sim.Builder, _ *sim.Network) {
+			sim.DefineTable[struct {
+				N int `col:"n"`
+			}](b, "trips", "")
+			b.File(name, func(_ *sim.Final, out io.Writer) error {
+				_, err := out.Write(long)
+				return errors.Join(err, end())
+			})
+		}
+		return w
+	}
+	one, fine := node.Options{Regions: 1}, func() error { return nil }
+	for level, want := range map[record.Level]string{record.Summary: "", record.Statistical: string(long)} {
+		if files, _ := with("links.geojson", fine).mustRun(t, one, level); files["links.geojson"] != want {
+			t.Errorf("level %v: %d bytes", level, len(files["links.geojson"]))
+		}
+	}
+	for _, end := range []func() error{func() error { return errors.New("no luck") }, func() error { panic("no luck") }} {
+		files, _, err := with("links.geojson", end).run(t, one, record.Statistical)
+		if err == nil || !strings.Contains(err.Error(), "no luck") || files["links.geojson"]+files["links.geojson.partial"] != "" {
+			t.Errorf("%v, with %d files", err, len(files))
+		}
+	}
+	for _, name := range []string{"", "../a.csv", "a/b.csv", "a.html", "A.csv", "a.csv.partial", "summary.json", "tracks.geojson", "trips.csv", "trips.parquet"} {
+		if _, _, err := with(name, fine).run(t, one, record.Statistical); err == nil || !strings.Contains(err.Error(), fmt.Sprintf("file %q", name)) {
+			t.Errorf("%q: %v", name, err)
+		}
+	}
+}
