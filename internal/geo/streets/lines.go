@@ -151,7 +151,8 @@ func (o Options) FromLines(f *geodata.File) (*Network, error) {
 	return o.build(func(b *builder) error {
 		var m mesh
 		b.conversion = f.Conversion
-		index, extract, unused := map[[2]int64]int32{}, false, 0
+		index, unused := map[[2]int64]int32{}, 0
+		extract := slices.ContainsFunc(f.Features, func(f geodata.Feature) bool { return featureTags(&f)("highway") != "" })
 		vertexAt := func(at sim.Vec) int32 {
 			key := geodata.VertexKey(at, o.Earth)
 			if _, known := index[key]; !known {
@@ -165,14 +166,14 @@ func (o Options) FromLines(f *geodata.File) (*Network, error) {
 		for i := range f.Features {
 			feature := &f.Features[i]
 			tag := featureTags(feature)
-			if extract = extract || tag("highway") != ""; first(tag, "osm_id", "osmid", "@id", "fclass") != "" {
+			if first(tag, "osm_id", "osmid", "@id", "fclass") != "" {
 				b.Credit = osm.Credit
 			}
 			lanes := b.rowLanes(tag)
 			if signal := signalOf(tag); signal != [2]bool{} && len(feature.Points) > 0 {
 				v := vertexAt(feature.Points[0])
 				m.vertices[v].signal = signal
-			} else if len(feature.Lines) == 0 || lanes == [2]lane{} || tag("highway") == "" && first(tag, "waterway", "railway", "barrier", "aerialway", "man_made", "natural", "power", "boundary") != "" {
+			} else if len(feature.Lines) == 0 || lanes == [2]lane{} || extract && tag("highway") == "" && !isPlain(feature) {
 				unused++
 			} else {
 				m.roads = append(m.roads, road{lanes: lanes})
@@ -191,6 +192,16 @@ func (o Options) FromLines(f *geodata.File) (*Network, error) {
 		}
 		return b.finish(extract)
 	})
+}
+
+// isPlain reports whether a feature has only the properties of a road that is drawn by hand.
+func isPlain(f *geodata.Feature) bool {
+	for key := range f.Properties {
+		if !slices.Contains([]string{"id", "fid", "name", "oneway", "junction", "maxspeed", "lanes", "capacity"}, key) {
+			return false
+		}
+	}
+	return true
 }
 
 // featureTags returns the properties of a feature under the keys of OpenStreetMap.

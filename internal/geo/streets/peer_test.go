@@ -13,7 +13,7 @@ import (
 	"github.com/simnode/simnode/internal/base/tier"
 )
 
-// shortest returns the metres from the first junction with a name to all others.
+// shortest returns the metres from a junction to all others.
 func shortest(n *Network, from string) map[string]float64 {
 	metres := map[string]float64{from: 0}
 	for changed := true; changed; {
@@ -99,8 +99,8 @@ func town(blocks int) []byte {
 
 // The cases of PBF need osmium on the PATH.
 func BenchmarkReadExtract(b *testing.B) {
-	for _, format := range []string{"pbf", "xml"} {
-		for _, blocks := range []int{2_500, 25_000, 250_000} {
+	for i, format := range []string{"xml", "pbf"} {
+		for _, blocks := range []int{2_500, 25_000, 250_000}[:2+i] {
 			b.Run(fmt.Sprint(format, "/", 4*blocks, "-links"), func(b *testing.B) {
 				data := town(blocks)
 				if format == "pbf" {

@@ -32,6 +32,7 @@ const (
 	lines = `{"type": "FeatureCollection", "features": [
 {"type": "Feature", "properties": {"fclass": "primary", "oneway": "T", "maxspeed": 0, "capacity": 900}, "geometry": {"type": "LineString", "coordinates": [[0,0],[0.001,0]]}},
 {"type": "Feature", "properties": {"fclass": "tertiary", "oneway": "F", "maxspeed": 36}, "geometry": {"type": "LineString", "coordinates": [[0,0],[0,0.001],[0.001,0]]}},
+{"type": "Feature", "properties": {"building": "yes"}, "geometry": {"type": "LineString", "coordinates": [[0,0],[0,1]]}},
 {"type": "Feature", "properties": {"fclass": "track_grade2", "oneway": "B"}, "geometry": {"type": "LineString", "coordinates": [[0,0],[1,1]]}}]}`
 )
 
@@ -68,7 +69,7 @@ func TestFilesAreReadAsTheyCome(t *testing.T) {
 		{strings.Replace(tntp, "(ft)", "", 1), "", "3>2 1000m", "taken for metres"},
 		{edges, "", fromOSMnx, "dropped 1 links (0.1 km)"},
 		{"\ufeff" + edges, nodes, fromOSMnx, "1 of them with traffic lights"},
-		{lines, "", "2>1 111m 8s 1x 900/h [1]; 1>2 268m 27s 1x 1500/h [0]", "left out 1 of 3 features"},
+		{lines, "", "2>1 111m 8s 1x 900/h [1]; 1>2 268m 27s 1x 1500/h [0]", "left out 2 of 4 features"},
 	} {
 		n, err := readWith(t, true, c.links, c.nodes)
 		if err != nil {
