@@ -29,7 +29,7 @@ const (
 )
 
 var (
-	tntpStart    = regexp.MustCompile(`(?m)^\s*<(number of|first thru|end of meta)|\A\s*node\w*\s+x\w*\s+y\w*\s*;|\A\s*\d+\s+[-\d.]+\s+[-\d.]+[\s;]*$`)
+	tntpStart    = regexp.MustCompile(`(?m)^\s*<(number of|first thru|end of meta)|\A\s*node(id)?\s+x\w*\s+y\w*[\s;]*$|\A\s*\d+\s+[-\d.]+\s+[-\d.]+[\s;]*$`)
 	featureStart = regexp.MustCompile(`^[\s\x1e]*[{<]`)
 )
 

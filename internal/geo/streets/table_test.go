@@ -67,6 +67,7 @@ func TestFilesAreReadAsTheyCome(t *testing.T) {
 		{strings.ReplaceAll(tntp, "\n", "\r\n"), tntpNodes, fromTNTP, "serve only for drawing"},
 		{strings.Replace(tntp, "(min)", "(h)", 1), "", "1>3 1524m 5400s", "read as hours"},
 		{strings.Replace(tntp, "(ft)", "", 1), "", "3>2 1000m", "taken for metres"},
+		{tntp, "NodeID  Xcoord  Ycoord\n1 0 0\n2 0 0.01\n3 0.005 0.005", fromTNTP, "kept 4 links"},
 		{edges, "", fromOSMnx, "dropped 1 links (0.1 km)"},
 		{"\ufeff" + edges, nodes, fromOSMnx, "1 of them with traffic lights"},
 		{lines, "", "2>1 111m 8s 1x 900/h [1]; 1>2 268m 27s 1x 1500/h [0]", "left out 2 of 4 features"},
