@@ -18,7 +18,7 @@ type (
 )
 
 // ReadStreets reads the roads for the profile "cars", "bicycles" or "walking" from OpenStreetMap,
-// lines as in GeoJSON, the edges of osmnx, or TNTP. Positions are in the kind of space that is given.
+// lines as in GeoJSON, the edges of osmnx, or TNTP. Positions are in the given kind of space.
 // A parameter that may name a Shapefile needs the tag geo:"yes".
 func ReadStreets(file sim.File, space sim.SpaceKind, profile string) (*Streets, error) {
 	return streets.Options{Profile: profile, Earth: space == sim.Earth}.Read(file.Data, nil)

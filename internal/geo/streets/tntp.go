@@ -116,7 +116,7 @@ func (b *builder) convertLengths(head string) (how string) {
 	return cmp.Or(how, "lengths fit no unit, and are replaced by the free-flow times at 50 km/h")
 }
 
-// fits reports whether the junctions are in the space, and about as far apart as the links are long.
+// fits reports whether the junctions are in the space, and as far apart as the links suggest.
 func (b *builder) fits() bool {
 	if b.misplaced(b.positions()...) != nil {
 		return false

@@ -1,4 +1,4 @@
-"""Usage: peer.py DIR FIRST END. Writes a random extract for each seed, and what osmnx makes of it."""
+"""Usage: peer.py DIR FIRST END. Writes random extracts, and what osmnx makes of them."""
 
 import json
 import random
@@ -21,7 +21,8 @@ def extract(r: random.Random) -> str:
         x, y = lon + (i % SIDE + r.random() / 2) / 1000, lat + (i // SIDE + r.random() / 2) / 1000
         text += f'<node id="{i + 1}" lon="{x:.7f}" lat="{y:.7f}"/>'
     rows = [[SIDE * y + x + 1 for x in range(SIDE)] for y in range(SIDE)]
-    pieces = [line[k : k + 3] for line in [*rows, *zip(*rows, strict=True)] for k in range(0, SIDE - 1, 2)]
+    lines = [*rows, *zip(*rows, strict=True)]
+    pieces = [line[k : k + 3] for line in lines for k in range(0, SIDE - 1, 2)]
     for way, nodes in enumerate(r.sample(pieces, 34)):
         tags = {
             "highway": r.choice(["primary", "residential"]),
@@ -48,7 +49,8 @@ def write(prefix: str, r: random.Random) -> None:
         edge["length"] = SPHERE.inv(a["x"], a["y"], b["x"], b["y"])[2]
     junctions = [n for n in graph if len(set(nx.all_neighbors(graph, n))) > 2]
     metres = nx.single_source_dijkstra_path_length(graph, junctions[0], weight="length")
-    answer = {"from": str(junctions[0]), "total": graph.size("length"), "metres": {n: metres[n] for n in junctions}}
+    metres = {n: metres[n] for n in junctions}
+    answer = {"from": str(junctions[0]), "total": graph.size("length"), "metres": metres}
     Path(prefix + ".json").write_text(json.dumps(answer))
 
 
