@@ -77,6 +77,7 @@ func warnOf(b *sim.Builder, file sim.File, warnings []*geodata.Problem) {
 type Area struct{ area geodata.Area }
 
 // ReadArea unites the polygons of the features that ReadFeatures returns. The space must be set.
+// With conditions, a polygon that crosses itself is left out with a warning.
 func ReadArea(b *sim.Builder, file sim.File, conditions ...Where) (Area, error) {
 	chosen, err := choose(b, file, conditions)
 	if err != nil {
@@ -86,7 +87,11 @@ func ReadArea(b *sim.Builder, file sim.File, conditions ...Where) (Area, error) 
 	if err != nil {
 		return Area{}, fmt.Errorf("%s: an area needs a space: %w", file.Name, err)
 	}
-	union, err := geodata.Unite(space, chosen)
+	unite := geodata.Unite
+	if len(conditions) > 0 {
+		unite = geodata.UniteValid
+	}
+	union, err := unite(space, chosen)
 	if err != nil {
 		return Area{}, fmt.Errorf("%s: %w", file.Name, err)
 	} else if len(union.Area) == 0 {

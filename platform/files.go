@@ -299,7 +299,11 @@ func (w *World) routeFromFile(node scenario.Node) (points []sim.Vec) {
 // areaFromFile unites all the polygons that a node chooses.
 func (w *World) areaFromFile(node scenario.Node) *area {
 	file, found := w.features(node, sortOfFeature{"polygon", func(f *geodata.Feature) bool { return len(f.Polygons) > 0 }})
-	union, err := geodata.Unite(w.space, found)
+	unite := geodata.Unite
+	if node.Get("where").Written() {
+		unite = geodata.UniteValid
+	}
+	union, err := unite(w.space, found)
 	if !w.fileAccepted(file, err) || len(found) == 0 {
 		return &area{}
 	}

@@ -147,3 +147,16 @@ platforms: [{template: duck, at: hut.gpx}]`, files...)
 	}
 	expectWarnings(t, load("", "1252"), "converted from degrees", `hut.gpx is in metres of UTM zone 31N (EPSG:32631), but land.shp in those of "RD_New"`)
 }
+
+func TestABrokenPolygonAmongThoseOfAPropertyIsLeftOut(t *testing.T) {
+	broken := strings.Replace(waters, "[[8,2],[12,2],[12,4],[8,4]]", "[[8,2],[12,4],[12,2],[8,4]]", 1)
+	for _, space := range []string{"", "space: {kind: earth}"} {
+		c := platformtest.New(t, dataModel(), space+`
+end: 1 s
+templates: {duck: {rules: [{on: start, do: "observe(far, 1)"}]}}
+platforms: [{template: duck, count: 100, in: {file: w.geojson, where: {name: any}}}]
+`, "w.geojson", strings.ReplaceAll(broken, "9000", "2"))
+		expectWarnings(t, c, `("ponds"): ring 1 of polygon 1 crosses itself or has no area, so the polygon is not used`)
+		c.Run().Expect("far.count", 100, 0)
+	}
+}

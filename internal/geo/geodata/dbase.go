@@ -24,8 +24,8 @@ type dbaseColumn struct {
 	from, to int
 }
 
-// readDBase returns the properties in each row of a dBASE table, or nil for a deleted row. cpg names
-// the code page, or is empty.
+// readDBase returns the properties in each row of a dBASE table, or nil for a deleted row.
+// cpg names the code page, or is empty.
 func (f *File) readDBase(data []byte, cpg string, shapes int) ([]map[string]string, *Problem) {
 	const entry = 32 // the size of the header, and of the description of a column
 	damaged := problemf(0, exportHelp, "the .dbf file is cut short or damaged")

@@ -11,6 +11,7 @@ import (
 	"cmp"
 	"fmt"
 	"math"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -103,11 +104,17 @@ type Polygon [][]sim.Vec
 
 // String names the feature in messages.
 func (f *Feature) String() string {
-	if f.Name == "" {
-		return fmt.Sprintf("feature %d", f.Number)
+	label := fmt.Sprintf("feature %d", f.Number)
+	if id := f.Properties["@id"]; f.Line == 0 && osmID.MatchString(id) {
+		label = id // No program shows the number of an object in a file of OpenStreetMap.
 	}
-	return fmt.Sprintf("feature %d (%s)", f.Number, flaw.Quote(f.Name))
+	if f.Name == "" {
+		return label
+	}
+	return fmt.Sprintf("%s (%s)", label, flaw.Quote(f.Name))
 }
+
+var osmID = regexp.MustCompile(`^(node|way|relation)/-?\d+$`)
 
 // Problemf returns a problem that names the feature and its line.
 func (f *Feature) Problemf(help, format string, args ...any) *Problem {

@@ -72,10 +72,21 @@ type Union struct {
 
 // Unite returns the union of the features' polygons. The error is a *Problem.
 func Unite(space *spatial.Space, features []*Feature) (*Union, error) {
+	return unitePolygons(space, features, false)
+}
+
+// UniteValid is Unite for features that properties have chosen from a map, of which some are always
+// broken or cut off. It leaves those polygons out with a warning, unless no others remain.
+func UniteValid(space *spatial.Space, features []*Feature) (*Union, error) {
+	return unitePolygons(space, features, true)
+}
+
+func unitePolygons(space *spatial.Space, features []*Feature, tolerant bool) (*Union, error) {
 	var r Union
-	var wide, stitched, looped tally
+	var wide, stitched, looped, broken tally
 	earth := space.Spec().Kind == sim.Earth
 	for _, f := range features {
+	polygons:
 		for i, polygon := range f.Polygons {
 			shapes, outline := make([]*spatial.Shape, len(polygon)), slices.Clone(polygon)
 			for j, ring := range polygon {
@@ -96,7 +107,11 @@ func Unite(space *spatial.Space, features []*Feature) (*Union, error) {
 						looped.notef(f.Line, "", "%v: ring %d of polygon %d crosses itself slightly, and the small loops are left out", f, j+1, i+1)
 					}
 				}
-				if shapes[j] = shape; err != nil {
+				if shapes[j] = shape; err != nil && tolerant {
+					broken.notef(f.Line, "for an extract, keep areas whole with osmium extract --strategy smart; or repair it with ogr2ogr -makevalid",
+						"%v: ring %d of polygon %d crosses itself or has no area, so the polygon is not used", f, j+1, i+1)
+					continue polygons
+				} else if err != nil {
 					return nil, f.Problemf("redraw it or, if no ring in the file jumps the 180th meridian, repair it with: ogr2ogr -makevalid out.geojson FILE",
 						"ring %d of polygon %d: %v", j+1, i+1, err)
 				}
@@ -104,8 +119,11 @@ func Unite(space *spatial.Space, features []*Feature) (*Union, error) {
 			r.Area, r.Outlines = append(r.Area, Piece{shapes[0], shapes[1:]}), append(r.Outlines, outline)
 		}
 	}
-	r.Warnings = looped.appendTo(stitched.appendTo(wide.appendTo(nil)))
-	if earth && !r.useGreatCircles(space, features) {
+	if len(r.Area) == 0 && broken.count > 0 {
+		return nil, broken.first
+	}
+	r.Warnings = broken.appendTo(looped.appendTo(stitched.appendTo(wide.appendTo(nil))))
+	if earth && (broken.count > 0 || !r.useGreatCircles(space, features)) {
 		for _, polygon := range r.Outlines {
 			for j, ring := range polygon {
 				polygon[j] = divided(ring)
