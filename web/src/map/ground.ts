@@ -4,9 +4,9 @@ import { roundDown } from "../format";
 import type { Earth } from "./earth";
 import type { Projection } from "./projection";
 
-/** drawGround shows a local part of the earth as plain land. */
+/** drawGround shows plain land if the scenario has a local map of its own. */
 export function drawGround(g: CanvasRenderingContext2D, p: Projection, theme: Theme, earth: Earth | undefined, local: boolean): void {
-  const plain = p.space.kind === "none" || (p.earth && local);
+  const plain = p.space.kind === "none" || local;
   g.fillStyle = plain ? theme.inside : theme.outside;
   g.fillRect(0, 0, p.width, p.height);
   g.lineWidth = 1;

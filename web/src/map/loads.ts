@@ -27,10 +27,10 @@ export function drawLoads(g: CanvasRenderingContext2D, edges: Edges, max: number
     if (!(flags & 1)) lines[inkOf(edges.backwards[i], flags & 4)].push(left + right, top + down, -right, -down);
   }
   // Where roads are dense they are thin, and leave most of the map free.
-  const width = clamp((0.12 * p.width * p.height) / length, 1, 5);
+  const width = clamp((0.12 * p.width * p.height) / length, 0.7, 5);
   for (const [ink, list] of lines.entries()) {
     g.strokeStyle = inks[ink];
-    g.lineWidth = ink ? width : Math.max(0.5 * width, 0.7);
+    g.lineWidth = ink ? Math.max(width, 1) : 0.5 * width;
     g.lineCap = g.lineWidth > 1 ? "round" : "butt";
     g.setLineDash(ink === inks.length - 1 ? [7, 7] : []);
     for (let from = 0; from < list.length; from += 4 * batch) {

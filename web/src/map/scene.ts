@@ -351,7 +351,7 @@ export class Scene {
   private drawGround(p: Projection, colours: Theme): void {
     const { base, roads } = this.run.about;
     // The built-in coasts are right only to some kilometres, and would run across a city's own map.
-    const local = (base > 0 || !!roads) && p.look.span < 1;
+    const local = p.earth ? (base > 0 || !!roads) && p.look.span < 1 : !!roads && p.space.kind === "plane";
     this.ground.draw(p, [colours.dark, !this.earth, local, this.base.shown], (g) => {
       drawGround(g, p, colours, this.earth, local);
       this.base.draw(g, p, colours.dark);
