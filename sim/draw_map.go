@@ -7,7 +7,7 @@ import (
 )
 
 // DrawBase adds areas and lines to the base map, which lies under everything else in the live view
-// and on the maps of the report. The layers "water", "parks", "railways" and "buildings" have styles
+// and on the report's maps. The layers "water", "parks", "railways" and "buildings" have styles
 // of their own, and other layers a neutral one. Only a figure's Shape, Layer, Points and Holes
 // count; the points must not be changed afterwards. The credit, if not empty, stands on every map.
 func (b *Builder) DrawBase(credit string, figures ...Figure) {

@@ -1,5 +1,5 @@
 // Package annex takes a model's base map, the scales and histories of its networks, and its further
-// files to the packages that draw and write them, so that package sim needs no exported name for the
+// files to the packages that draw and write them, so that sim needs no exported name for the
 // engine. The type parameters stand for the types of the same names in sim, which imports this
 // package.
 package annex
