@@ -1,4 +1,4 @@
-# A morning in the centre of Helsinki, from 6:00 on. The roads and lights are real (© OpenStreetMap contributors), and the trips invented.
+# Three hours of a morning in the centre of Helsinki. The roads and lights are real (© OpenStreetMap contributors), and the trips invented.
 # The morning is repeated, and drivers change their routes by the jams of the last. Two ambulances drive to calls in the same traffic.
 model: platforms
 title: A morning in Helsinki

@@ -52,7 +52,10 @@ func (t *Traffic) takeProbe(c *sim.Context, s *junction, p probe) {
 		t.forward(c, p, w.Next)
 	default:
 		t.noteGridlock(c, s, w, p.Links)
-		t.turnRing(c, s, p)
+		// A turn takes a second for each link. Further ones follow it meanwhile, as vehicles would.
+		for d := sim.Duration(0); d < Reaction.Mul(int64(p.Links)); d += max(t.links[p.Link].headway, Reaction) {
+			t.turned.Schedule(c, d, p)
+		}
 	}
 }
 

@@ -103,7 +103,7 @@ func (t *Traffic) Draw(net *sim.Network, linkOf []int32) {
 	})
 	net.MapHistory(func(f *sim.Final) sim.EdgeHistory {
 		byLink, intervals := t.tallies(f)
-		history := sim.EdgeHistory{Name: "load", Start: t.startOf(int32(t.Iterations - 1)), Every: t.Interval}
+		history := sim.EdgeHistory{Name: "load", Every: t.Interval}
 		for i := range intervals {
 			values := make([]float32, len(linkOf))
 			for e, link := range linkOf {
