@@ -12,7 +12,7 @@
 //   - Declare a model: [Define], [DefineWith], [Model], [Builder], [Builder.SetLimits], [Limits],
 //     [Builder.SetEnd], [Builder.End], [Builder.SetReusable].
 //   - Read and refuse parameters: [File], [Rows], [RowsOf], [BadParam], [ParamError], [UnknownName],
-//     [NameError], [DuplicateError], [Warner].
+//     [NameError], [DuplicateError], [Warner], [Builder.Warnf].
 //   - Make entities: [DefineKind], [Kind], [EntityID], [Add], [Builder.SetWeight], [OnStart], [Spawn],
 //     [Context.Remove], [StateCodec].
 //   - Handle events: [DefineEvent], [Event], [None], [Priority], [MaxPayload], [Handle], [Context],

@@ -6,6 +6,7 @@ import (
 	"io"
 	"math"
 	"slices"
+	"strings"
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/sim"
@@ -115,7 +116,7 @@ func (t *Traffic) Draw(net *sim.Network, linkOf []int32) {
 		}
 		return history
 	})
-	t.builder.File(t.Name+"_links.geojson", t.writeGeoJSON)
+	t.builder.File(strings.ToLower(t.Name)+"_links.geojson", t.writeGeoJSON)
 }
 
 // meanQueue estimates the mean length of a queue in an interval by Little's law.
