@@ -1,9 +1,11 @@
 package platform
 
 import (
+	"maps"
 	"slices"
-	"strconv"
+	"strings"
 
+	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -11,7 +13,6 @@ import (
 
 // District is a polygon of a file, with its name.
 type District struct {
-	// Name is the feature's, or else its number in the file.
 	Name string
 	// Bounds holds all its corners.
 	Bounds sim.Box
@@ -24,9 +25,10 @@ func (d *District) Contains(at sim.Vec) bool {
 	return at.Y >= low.Y && at.Y <= high.Y && (at.X >= low.X && at.X <= high.X || high.X > 180) && d.area.Contains(level(at))
 }
 
-// ReadDistricts returns each polygon of the file that a setting names, and reports its problems. It
-// reports false if the setting names no file of features, as for a table.
-func (w *World) ReadDistricts(node scenario.Node) (districts []District, isFeatures bool) {
+// ReadDistricts returns each polygon of the file that a setting names, and reports its problems.
+// property holds their names; it may be empty for the usual ones. isFeatures is false if the setting
+// names no file of features, as for a table.
+func (w *World) ReadDistricts(node scenario.Node, property string) (districts []District, isFeatures bool) {
 	if !w.namesFeatures(node) {
 		return nil, false
 	}
@@ -42,8 +44,16 @@ func (w *World) ReadDistricts(node scenario.Node) (districts []District, isFeatu
 			corners.extend(at)
 		}
 		d := District{f.Name, corners.extent, union.Area}
+		if property != "" {
+			d.Name = f.Properties[strings.ToLower(property)]
+		}
 		if d.Name == "" {
-			d.Name = strconv.Itoa(f.Number)
+			help := "say which property holds the names; it has " + spelling.List(slices.Sorted(maps.Keys(f.Properties)))
+			if len(f.Properties) == 0 {
+				help = "give it a property called name; a Shapefile needs its .dbf file"
+			}
+			w.fileAccepted(file, f.Problemf(help, "it has no name"))
+			return nil, true
 		}
 		districts = append(districts, d)
 	}

@@ -65,6 +65,7 @@ func (w *World) ReadStreets(file, nodes scenario.Node, profile string) (*geo.Str
 		w.streets = append(w.streets, network)
 		w.noteSystem(file, streets.ConversionOf(network))
 		w.warnOfFile(file, network.Warnings...)
+		w.noteSystem(file, streets.ConversionOf(network))
 		for _, note := range network.Notes {
 			w.doc.Note("%s: %s", w.resolved(file).Text(), note)
 		}

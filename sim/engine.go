@@ -285,9 +285,11 @@ type Program struct {
 	audit    func(*Program)
 	results  func(*Final) (map[string]any, error)
 	pictures func(*Final) ([]Picture, error)
+	//lint:ignore U1000 annex.Of reaches it through a promoted method.
 	annexHolder
 }
 
+//lint:ignore U1000 Program embeds it.
 type annexHolder = annex.Holder[annex.Annex[Figure, Network, Final, EdgeHistory]]
 
 // Range returns how far the entities of a kind can look, in metres.

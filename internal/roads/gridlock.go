@@ -5,13 +5,15 @@ import "github.com/simnode/simnode/sim"
 // A gridlock is a ring of full links, in each of which the first vehicle waits for the next link. A
 // probe that follows those vehicles finds it (Chandy, Misra and Haas, 1983), so that an ordinary jam is
 // never taken for one. The ring then turns: in one link after the other, the first vehicle moves on.
-// Each link gains a vehicle and loses one, so the room of none changes, and nobody else gets in.
+// Each link gains a vehicle and loses one, so nobody else gets in.
 
 // probe is on its way around what may be a ring.
 type probe struct {
 	// Origin is the link that has sent it, and Link the one that it has reached.
 	Origin, Link int32
-	Links        int32
+	// Links counts those that a probe has passed. In a turn, it is the number of further links that
+	// are known to belong to the ring.
+	Links int32
 }
 
 // longestRing ends a probe that has run into a ring to which its origin does not belong.
@@ -53,9 +55,11 @@ func (t *Traffic) takeProbe(c *sim.Context, s *junction, p probe) {
 	default:
 		t.noteGridlock(c, s, w, p.Links)
 		// A turn takes a second for each link. Further ones follow it meanwhile, as vehicles would.
-		for d := sim.Duration(0); d < Reaction.Mul(int64(p.Links)); d += max(t.links[p.Link].headway, Reaction) {
-			t.turned.Schedule(c, d, p)
+		every := max(t.links[p.Link].headway, Reaction)
+		for d := every; d < Reaction.Mul(int64(p.Links)); d += every {
+			t.turned.Schedule(c, d, probe{Origin: p.Origin, Link: p.Link})
 		}
+		t.turnRing(c, s, p)
 	}
 }
 
@@ -63,11 +67,12 @@ func (t *Traffic) takeProbe(c *sim.Context, s *junction, p probe) {
 // the origin has lost a vehicle and the link has gained one, of which their room knows nothing.
 func (t *Traffic) turnRing(c *sim.Context, s *junction, p probe) {
 	l, first := &t.links[p.Link], t.blocked(s, p.Link)
-	if first != nil {
-		w := s.take(l.queue)
+	// A turn that leaves the ring ends with a vehicle too many on some link. That must not pile up.
+	if first != nil && (p.Links > 0 || s.port(t.links[first.Next].exit).Room == 0) {
+		w := s.take(l.queue, 0)
 		t.notePassage(c, s, l.queue, &w)
 		if t.sendOn(c, &w); w.Guest == 0 {
-			t.turned.Send(c, t.entityOf(t.links[w.Next].to), Reaction, probe{Origin: p.Origin, Link: w.Next})
+			t.turned.Send(c, t.entityOf(t.links[w.Next].to), Reaction, probe{p.Origin, w.Next, max(p.Links-1, 0)})
 		} else {
 			t.vacate(c, &t.links[p.Origin], 1) // a guest takes no room on its next link
 		}

@@ -57,6 +57,8 @@ type queue struct {
 	Waiting []waiter
 	// Probed is when it has last looked for a gridlock.
 	Probed sim.Time
+	// Parking is set if a guest may be waiting whose way ends within the queue.
+	Parking bool
 	// Tallies has one for each interval of the iteration, up to the last in which anything happened.
 	Tallies []tally
 }
@@ -67,7 +69,8 @@ type waiter struct {
 	Arrived sim.Time
 	// Next is the link that it will enter, or noLink.
 	Next int32
-	// Guest is 0 unless the vehicle stands for another entity; see Gate.
+	// Guest is 0 unless the vehicle stands for another entity; see Gate. Its trip is then its
+	// ticket, and its turns are request.Permit and request.Beyond.
 	Guest sim.EntityID
 }
 
@@ -167,6 +170,7 @@ func (t *Traffic) due(c *sim.Context, s *junction, k int32) sim.Time {
 // serve lets all vehicles go that may, and sets the time at which to look again.
 func (t *Traffic) serve(c *sim.Context, s *junction) {
 	for now := c.Now(); ; {
+		t.park(c, s)
 		chosen, least, wake := int32(-1), sim.Duration(0), sim.Never
 		for _, k := range s.Busy {
 			if due := t.due(c, s, k); due > now {
@@ -199,7 +203,7 @@ func (t *Traffic) shareOf(s *junction, k int32) sim.Duration {
 // release lets the first vehicle of a queue go.
 func (t *Traffic) release(c *sim.Context, s *junction, k int32, share sim.Duration) {
 	from := t.linkOf(s, k)
-	w := s.take(k)
+	w := s.take(k, 0)
 	if w.Next != noLink && s.port(t.links[w.Next].exit).Room == 1 {
 		next := &t.links[w.Next]
 		x := s.contest(next.exit)
@@ -223,19 +227,18 @@ func (s *junction) contest(exit int32) *contest {
 	return x
 }
 
-// take removes the first vehicle from a queue.
-func (s *junction) take(k int32) waiter {
+// take removes vehicle i from queue k.
+func (s *junction) take(k int32, i int) waiter {
 	q := &s.Queues[k]
-	w := q.Waiting[0]
+	w := q.Waiting[i]
 	// A short queue keeps its memory, and a long one is not copied for each vehicle.
-	if len(q.Waiting) <= 8 {
-		q.Waiting = slices.Delete(q.Waiting, 0, 1)
+	if len(q.Waiting) <= 8 || i > 0 {
+		q.Waiting = slices.Delete(q.Waiting, i, i+1)
 	} else {
 		q.Waiting = q.Waiting[1:]
 	}
 	if len(q.Waiting) == 0 {
-		i := slices.Index(s.Busy, k)
-		s.Busy = slices.Delete(s.Busy, i, i+1)
+		s.Busy = slices.DeleteFunc(s.Busy, func(busy int32) bool { return busy == k })
 	}
 	if k < s.Entries {
 		s.port(k).Queued = len(q.Waiting) > 0
@@ -291,43 +294,5 @@ func (t *Traffic) takeWake(c *sim.Context, s *junction, _ sim.None) {
 	if s.Wake == c.Now() {
 		s.Wake = 0
 		t.serve(c, s)
-	}
-}
-
-// Ticket tells the requests of a guest apart.
-type Ticket uint32
-
-// request is a guest that has reached the end of a link.
-type request struct {
-	Link, Next int32
-	Ticket     Ticket
-	// Permit is the index of the answer in Traffic.permits.
-	Permit uint32
-}
-
-// Gate lets entities that drive by themselves, the guests, queue with the other vehicles. A guest
-// uses the capacity of each link, and takes room while it waits.
-type Gate struct {
-	traffic *Traffic
-	permit  uint32
-}
-
-// NewGate returns a gate whose guests get the event permit when they may go on.
-func (t *Traffic) NewGate(permit sim.Event[Ticket]) Gate {
-	t.permits = append(t.permits, permit)
-	return Gate{t, uint32(len(t.permits) - 1)}
-}
-
-// Ask queues a guest that will reach the end of a link after d, and wants to enter the next. If
-// nothing holds the guest up, the permit comes after d, or after two lookaheads if that is later.
-func (g Gate) Ask(c *sim.Context, link, next int32, d sim.Duration, ticket Ticket) {
-	t := g.traffic
-	t.asked.Send(c, t.entityOf(t.links[link].to), max(d-t.lookahead, t.lookahead), request{link, next, ticket, g.permit})
-}
-
-func (t *Traffic) takeRequest(c *sim.Context, s *junction, r request) {
-	l, v := &t.links[r.Link], vehicle{Trip: uint32(r.Ticket), Link: r.Link, Turns: turnList{uint64(r.Permit)}}
-	if !t.passesAtOnce(c, s, l, &waiter{Journey: journey{Vehicle: v}, Arrived: c.Now(), Next: r.Next, Guest: c.Source()}) {
-		t.vacate(c, l, -1)
 	}
 }

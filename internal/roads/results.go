@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/geo/streets"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -116,7 +117,15 @@ func (t *Traffic) Draw(net *sim.Network, linkOf []int32) {
 		}
 		return history
 	})
-	t.builder.File(strings.ToLower(t.Name)+"_links.geojson", t.writeGeoJSON)
+	t.builder.File(strings.Map(inFileName, strings.ToLower(t.Name))+"_links.geojson", t.writeGeoJSON)
+}
+
+// inFileName replaces the letters that sim.Builder.File refuses.
+func inFileName(r rune) rune {
+	if r > 'z' {
+		return '_'
+	}
+	return r
 }
 
 // meanQueue estimates the mean length of a queue in an interval by Little's law.
@@ -197,7 +206,8 @@ func (t *Traffic) writeGeoJSON(f *sim.Final, to io.Writer) error {
 		}
 		feature.Properties, feature.Geometry.Coordinates = t.properties(i, tallies, intervals), feature.Geometry.Coordinates[:0]
 		for _, at := range t.Network.Links[i].Shape {
-			feature.Geometry.Coordinates = append(feature.Geometry.Coordinates, [2]float64{at.X, at.Y})
+			x, y, _ := streets.ConversionOf(t.Network).OnEarth(at.X, at.Y)
+			feature.Geometry.Coordinates = append(feature.Geometry.Coordinates, [2]float64{x, y})
 		}
 		if err := encoder.Encode(&feature); err != nil {
 			return err

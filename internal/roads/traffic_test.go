@@ -71,6 +71,12 @@ func TestEveryTripEndsAndLeavesItsRoomFree(t *testing.T) {
 				}
 			}
 		})
+		byLink, _ := traffic.tallies(f)
+		for link, tallies := range byLink {
+			if longest, room := sum(tallies).Longest, traffic.links[link].room; longest > room+5 {
+				t.Errorf("seed %d: %d vehicles have waited on link %d, which has room for %d", seed, longest, link, room)
+			}
+		}
 		if gridlocks += traffic.gridlocks.Of(f).Sum; seed%8 == 0 {
 			if _, _, other := crowdedRun(t, seed, 3); other != digest {
 				t.Errorf("seed %d: the digest is %x in three regions, and %x in one", seed, other, digest)

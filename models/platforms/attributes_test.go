@@ -67,7 +67,7 @@ func recordAttributes(t *testing.T, r *rand.Rand, c *platformtest.Case) map[stri
 		"longitude": "position.lon", "latitude": "position.lat", "altitude": "position.alt"}
 	tables := map[string][]string{}
 	for _, k := range participant.Describe(c.Load().Program).Kinds {
-		if k.Attributes == nil { // tiles
+		if k.Attributes == nil || strings.Contains(k.Name, ".") { // tiles, and the entities of services
 			continue
 		}
 		template := entry(entry(file, "templates").Value.(yaml.MapSlice), k.Name)

@@ -97,7 +97,7 @@ func installDriver(slot *platform.Slot, set *driverSettings) {
 		return
 	}
 	slot.Moves(highest * roads.shortcut)
-	d.queueing = newQueueing(d, roads.streets)
+	d.queueing = newQueueing(d, roads)
 	d.ways = roads.ways(func(edge int) float64 {
 		if set.Path == "shortest" {
 			return roads.net.Edges()[edge].Length

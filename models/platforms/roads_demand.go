@@ -1,12 +1,13 @@
 package platforms
 
 import (
-	"cmp"
+	"maps"
 	"path"
 	"reflect"
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/geo/streets"
 	"github.com/simnode/simnode/internal/roads"
 	"github.com/simnode/simnode/platform"
@@ -15,11 +16,12 @@ import (
 )
 
 type demandSettings struct {
-	Trips   scenario.Node `optional:"yes" doc:"a number of trips between random junctions; or a table with depart, and from and to or their coordinates"`
-	Matrix  scenario.Node `optional:"yes" doc:"the trips between zones or junctions: a table with from, to and trips, a square table, or TNTP"`
-	Zones   scenario.Node `optional:"yes" doc:"a file of named polygons, or a table with name, position and radius"`
-	Profile scenario.Node `optional:"yes" doc:"the weight of each hour from the start, for trips without a time; by default all start in the first"`
-	Scale   float64       `default:"1" min:"0" doc:"a factor for all numbers of trips"`
+	Trips    scenario.Node `optional:"yes" doc:"a number of trips between random junctions; or a table with depart, and from and to or their coordinates"`
+	Matrix   scenario.Node `optional:"yes" doc:"the trips between zones or junctions: a table with from, to and trips, a square table, or TNTP"`
+	Zones    scenario.Node `optional:"yes" doc:"a file of named polygons, or a table with name, position and radius"`
+	ZoneName string        `param:"zone_name" optional:"yes" doc:"the property that names those polygons, if that is not name, title or id"`
+	Profile  scenario.Node `optional:"yes" doc:"the weight of each hour from the start, for trips without a time; by default all start in the first"`
+	Scale    float64       `default:"1" min:"0" doc:"a factor for all numbers of trips"`
 }
 
 // demandReader reads the trips of a service.
@@ -28,7 +30,7 @@ type demandReader struct {
 	slot   *platform.Slot
 	roads  *roadMap
 	demand roads.Demand
-	// ends holds the junctions that a name stands for. A zone hides a junction of its name.
+	// ends holds the junctions that a name stands for. The names are those of the zones, if there are any.
 	ends map[string][]int32
 	// all holds the numbers of all junctions.
 	all    []int32
@@ -96,7 +98,11 @@ func (r *demandReader) read() *roads.Demand {
 		return nil
 	}
 	if r.slot.Note("%d trips", len(r.demand.Trips)); r.demand.Circular > 0 {
-		r.slot.Note("%.6g more end at the junction where they start, and are left out", r.demand.Circular)
+		at := r.Trips
+		if r.Matrix.Exists() {
+			at = r.Matrix
+		}
+		at.Warnf("remove them, or give their zones several junctions", "%.6g trips end at the junction where they start, and are left out", r.demand.Circular)
 	}
 	return &r.demand
 }
@@ -146,6 +152,7 @@ type earthZone struct {
 // readZones gives each zone the junctions in it, or else the one that is nearest to its middle.
 func (r *demandReader) readZones() {
 	if !r.Zones.Exists() {
+		warnOfUnused(r.slot, "there are no zones", "zone_name")
 		return
 	}
 	w, zones := r.slot.World(), map[string][]int32{}
@@ -161,14 +168,15 @@ func (r *demandReader) readZones() {
 				at.Warnf("are both in the same coordinates?", "zone %q is %.1f km from the nearest road, where its trips start and end", name, distance/1000)
 			}
 		}
-		r.ends[name] = zones[name]
 	}
-	districts, isFeatures := w.ReadDistricts(r.Zones)
+	districts, isFeatures := w.ReadDistricts(r.Zones, r.ZoneName)
 	for _, d := range districts {
 		add(r.Zones, d.Name, d.Bounds.Min.Plus(d.Bounds.Max).Times(0.5), d.Contains)
 	}
 	if !isFeatures {
+		warnOfUnused(r.slot, "the zones are a table", "zone_name")
 		table, rows := readEither(r, r.Zones, func(z earthZone) planeZone { return planeZone(z) })
+		r.failed = r.failed || !table.Rows.IsValid()
 		for i, z := range rows {
 			middle := sim.Vec{X: z.X, Y: z.Y}
 			add(table.Cell(i, "name", z.Name), z.Name, middle, func(at sim.Vec) bool {
@@ -176,8 +184,8 @@ func (r *demandReader) readZones() {
 			})
 		}
 	}
-	if len(zones) == 0 {
-		r.fail(r.Zones, "", "there are no zones")
+	if r.ends = zones; isFeatures && len(zones) == 0 {
+		r.failed = true // ReadDistricts has said why
 	}
 }
 
@@ -197,12 +205,12 @@ func readEither[P, E any](r *demandReader, node scenario.Node, convert func(E) P
 // named returns the junctions of a zone or junction. It reports the first name that is unknown.
 func (r *demandReader) named(name string, at func() scenario.Node) []int32 {
 	ends := r.ends[name]
-	if ends == nil && !r.failed {
-		help := r.junctionHelp() + "; one may have been dropped, or lie within a link"
-		if r.Zones.Exists() {
-			help = "zones have the names in " + cmp.Or(r.Zones.Get("file"), r.Zones).Text() + ", and " + help
-		}
-		r.fail(at(), help, "there is no zone or junction called %q", name)
+	switch {
+	case ends != nil || r.failed:
+	case r.Zones.Exists():
+		r.fail(at(), spelling.Help(name, "zones", slices.Sorted(maps.Keys(r.ends))), "there is no zone called %q", name)
+	default:
+		r.fail(at(), r.junctionHelp()+"; one may have been dropped, or lie within a link; for zones, add the setting zones", "there is no junction called %q", name)
 	}
 	return ends
 }

@@ -86,6 +86,17 @@ func (s *streetMap) meanWait(edge int) float64 {
 	return s.traffic.MeanWait(int(s.linkOf[edge]))
 }
 
+// shareOfLink returns how much of its link lies before a position on an edge.
+func (m *roadMap) shareOfLink(edge int32, at sim.Vec) float64 {
+	spot, _ := m.project(int(edge), m.flatten(at))
+	link, edges := m.streets.linkOf[edge], m.net.Edges()
+	before := fp.Unfused(spot.share * edges[edge].Length)
+	for _, e := range edges[m.streets.firstEdge[link]:edge] {
+		before += e.Length
+	}
+	return before / max(m.streets.Links[link].Length, atNode)
+}
+
 // nearestJunction returns the nearer end of the link that is nearest to a position, and the distance
 // to that link.
 func (m *roadMap) nearestJunction(at sim.Vec) (junction int32, distance float64) {
@@ -146,59 +157,4 @@ func (w roadWays) edgesBetween(from, to roadSpot) (edges []int32, ok bool) {
 	}
 	add(s.firstEdge[last], int32(to.edge))
 	return edges, ok
-}
-
-// queueing makes a driver wait its turn at the end of each link. Its methods accept nil.
-type queueing struct {
-	streets *streetMap
-	gate    roads.Gate
-	state   platform.State[queueingState]
-}
-
-type queueingState struct {
-	// Ticket is that of the last request. Asked is set if that is for the current leg, and Permitted
-	// once it has been answered.
-	Ticket           roads.Ticket
-	Asked, Permitted bool
-}
-
-func newQueueing(d *driver, streets *streetMap) *queueing {
-	if streets == nil || streets.traffic == nil || !streets.traffic.HasQueues() {
-		return nil
-	}
-	q := &queueing{streets: streets, state: platform.DefineState[queueingState](d.slot)}
-	q.gate = streets.traffic.NewGate(platform.DefineEvent(d.slot, "permit", sim.System, func(p *platform.Platform, ticket roads.Ticket) {
-		if s := q.state.Of(p); s.Asked && ticket == s.Ticket {
-			if s.Permitted = true; d.state.Of(p).Reached == (sim.Ref{}) {
-				d.drive(p)
-			}
-		}
-	}))
-	return q
-}
-
-// allows reports whether the driver may go on after its current leg, which will end after d. If
-// that takes a permit, it asks for one.
-func (q *queueing) allows(p *platform.Platform, driver *driverState, d sim.Duration) bool {
-	if q == nil {
-		return true
-	}
-	s, last := q.state.Of(p), len(driver.Legs)-1
-	leg := driver.Legs[last]
-	if leg.Node < 0 || !q.streets.endsLink(leg.Edge) {
-		return true
-	}
-	if !s.Asked {
-		s.Asked, s.Ticket = true, s.Ticket+1
-		q.gate.Ask(p.Context(), q.streets.linkOf[leg.Edge], q.streets.linkOf[driver.Legs[last-1].Edge], d, s.Ticket)
-	}
-	return s.Permitted
-}
-
-// forget gives up the driver's place in a queue, or its permit.
-func (q *queueing) forget(p *platform.Platform) {
-	if q != nil {
-		s := q.state.Of(p)
-		s.Asked, s.Permitted = false, false
-	}
 }

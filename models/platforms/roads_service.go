@@ -157,6 +157,9 @@ func fitToRun(slot *platform.Slot, o *roads.Options, demand *roads.Demand) bool 
 		slot.Setting("interval").Errorf("make it longer, or the run shorter", "an iteration of %v has more than %d intervals of %v", last, roads.MaxIntervals, o.Interval)
 		return false
 	}
+	if i := slices.IndexFunc(demand.Trips, func(t roads.Trip) bool { return t.Depart >= b.End() }); i >= 0 {
+		slot.Setting("file").Key().Warnf("remove the scenario's end, or correct its start", "trip %d, and perhaps others, would start at %v, after the end", i+1, demand.Trips[i].Depart)
+	}
 	if o.Iterations > 1 {
 		slot.Note("%d iterations of %v each", o.Iterations, o.Period)
 	}

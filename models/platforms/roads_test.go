@@ -238,6 +238,20 @@ platforms: [{template: van}]
 	town(t, links, "trips: 0", van).Run(2).Expect("took.mean", 400, 1e-6)
 	// 601 vehicles are ahead of it, which leave every 3 s.
 	town(t, links, "trips: trips.csv", van, "trips.csv", tripsHeader+steadyTrips("s", 1200, 2)).Run(2, 3).Expect("took.mean", 400+601*3-1201, 0.2)
+
+	// Sent to the same place again and again, it keeps its place in the queue, and counts once.
+	again := strings.Replace(van, "    rules:\n", "    rules:\n      - {every: 7.03 s, if: not move.idle, do: \"move.go(point(120 m, 0 m))\"}\n", 1)
+	r := town(t, links, "trips: trips.csv", again, "trips.csv", tripsHeader+steadyTrips("s", 1200, 2)).Run(2)
+	r.Expect("took.mean", 400+601*3-1201, 0.2)
+	r.Expect("city.distance", 1200*7000+6000, 1e-6)
+
+	// Its destination lies in the jam, with room for 80 beyond it. 586 vehicles have come before it.
+	within := strings.Replace(van, "120 m, 0 m", "54 m, 0 m", 1)
+	town(t, links, "trips: trips.csv", within, "trips.csv", tripsHeader+steadyTrips("s", 1200, 2)).Run(2).Expect("took.mean", 300+(586-81)*3-1201, 0.2)
+
+	// Stopped in the queue, it leaves that.
+	stopped := strings.Replace(van, "    rules:\n", "    rules:\n      - {at: 1600 s, do: move.stop()}\n", 1)
+	town(t, links, "trips: trips.csv", stopped, "trips.csv", tripsHeader+steadyTrips("s", 1200, 2)).Run(2).Expect("city.trip_time", 400+1199.0/2, 1e-6)
 }
 
 func TestDemandHasOneMeaningInAllItsForms(t *testing.T) {
@@ -253,6 +267,7 @@ func TestDemandHasOneMeaningInAllItsForms(t *testing.T) {
 		{", scale: 2", "origin;destination;demand\r\ns;t;150\r\ns;b;50,25\r\n"},
 		{", zones: zones.csv", "from,to,trips\nwest,east,300\nwest,north,100.5\n"},
 		{", zones: zones.geojson", "\ufeff;west;east;north\r\nwest;7;300;100,5\r\neast;;;\r\n"},
+		{", zones: zones.geojson, zone_name: NAME, scale: 0.25", "Trips by car;;;;\n\nfrom;west;east;north;Total\nwest;0,5;1.200;402;1.602\nTotal;0,5;1.200;402;1.602\n"},
 	} {
 		trips := tablesOf(t, town(t, links, "matrix: m.csv, profile: [1, 0, 3]"+form[0], "", "m.csv", form[1], "zones.csv", zones, "zones.geojson", polygons))("city_trips")
 		if first == "" {
@@ -273,19 +288,26 @@ func TestDemandHasOneMeaningInAllItsForms(t *testing.T) {
 func TestRoadsRefuseWhatMakesNoSense(t *testing.T) {
 	const links = "s,a,600,10,1800 a,t,600,10,1800"
 	for _, c := range []struct{ settings, file, want string }{
-		{"trips: f.csv", tripsHeader + "1 s,s,nowhere\n", `f.csv:2:1: services.city.trips.to: there is no zone or junction called "nowhere"`},
+		{"trips: f.csv", tripsHeader + "1 s,s,nowhere\n", `f.csv:2:1: services.city.trips.to: there is no junction called "nowhere"`},
 		{"trips: f.csv", tripsHeader + "1 s,s,\n", "the trip lacks an end"},
 		{"trips: f.csv, iterations: 2, period: 1 h", tripsHeader + "1 h,s,t\n", "when its iteration is over"},
 		{"trips: 1e9", "", "more than 16777216 trips"},
 		{"trips: 5, profile: [0, 0]", "", "no hour has a weight"},
 		{"trips: 5, interval: 1 s", "", "more than 3000 intervals"},
 		{"matrix: f.csv", ",s,t\ns,0,many\n", `"many" is not a number of trips`},
+		{"matrix: m.csv, zones: f.csv", "name,x (m),y (m)\nS,0,0\n", `there is no zone called "s"; did you mean "S"?`},
+		{"matrix: m.csv, zones: z.geojson", "", "it has no name; say which property holds the names; it has taz"},
+		{"matrix: f.tntp", "", "the trips add up to 6, but the header says 60"},
 		{"matrix: f.csv", ";s;t\ns;0;1.234\n", "ambiguous"},
 		{"signals: f.csv", "junction,cycle,green\nt,60 s,70 s\n", "more than the cycle"},
 		{"signals: f.csv", "junction,from,cycle,green\nt,s,60 s,30 s\n", `no link leads from "s" to "t"`},
 	} {
-		town(t, links, c.settings, "", "f.csv", c.file).Refused(c.want)
+		town(t, links, c.settings, "", "f.csv", c.file, "m.csv", "from,to,trips\ns,t,1\n",
+			"f.tntp", "<TOTAL OD FLOW> 60.0\n<END OF METADATA>\nOrigin 1\n2 : 6.0;\n", "z.geojson",
+			`{"type": "Feature", "properties": {"TAZ": 7}, "geometry": {"type": "Polygon", "coordinates": [[[0,0],[9,0],[9,9],[0,0]]]}}`).Refused(c.want)
 	}
+	town(t, links, "matrix: f.csv", "", "f.csv", "1,2,3\n2,3,1\n3,1,2\n").Refused(`no column "from"`, `no column "to"`, `no column "trips"`)
+	town(t, "s,t,600,10,0", "trips: 1", "").Refused("out of range")
 	c := town(t, links, "trips: f.csv", "", "f.csv", tripsHeader+"1 s,t,s\n")
 	if warnings := fmt.Sprint(c.Load().Warnings); !strings.Contains(warnings, "no route leads from junction t to s") {
 		t.Errorf("the warnings are %s", warnings)

@@ -36,6 +36,16 @@ func (c *Conversion) Forward(x, y float64) (float64, float64) { return c.steps.f
 // Inverse undoes Forward: to a few millimetres with a datum shift, and better without.
 func (c *Conversion) Inverse(x, y float64) (float64, float64) { return c.steps.inverse(x, y) }
 
+// OnEarth returns the longitude and latitude of a converted position on a plane, if the plane's system
+// is known. c may be nil.
+func (c *Conversion) OnEarth(x, y float64) (lon, lat float64, known bool) {
+	if c == nil || c.toEarth == nil {
+		return x, y, false
+	}
+	lon, lat = c.toEarth.forward(x, y)
+	return lon, lat, true
+}
+
 // IsIdentity reports whether the coordinates are used as they are.
 func (c *Conversion) IsIdentity() bool { return len(c.steps) == 0 }
 

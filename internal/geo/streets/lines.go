@@ -2,12 +2,15 @@ package streets
 
 import (
 	"cmp"
+	"maps"
 	"math"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/internal/geo/osm"
+	"github.com/simnode/simnode/internal/reading/flaw"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -187,11 +190,31 @@ func (o Options) FromLines(f *geodata.File) (*Network, error) {
 		if b.Warnings = slices.Concat(f.Warnings, b.Warnings); unused > 0 {
 			b.notef("left out %d of %d features, which are no roads for %s", unused, len(f.Features), o.Profile)
 		}
+		if !extract {
+			b.warnOfLookalikes(f)
+		}
 		if err := b.addMesh(&m); err != nil {
 			return err
 		}
 		return b.finish(extract)
 	})
+}
+
+// warnOfLookalikes names the properties that seem to describe a road, but have a name that is not read.
+func (b *builder) warnOfLookalikes(f *geodata.File) {
+	keys := map[string]bool{}
+	for i := range f.Features {
+		for key := range f.Features[i].Properties {
+			keys[key] = true
+		}
+	}
+	for _, read := range [][2]string{{"speed", "maxspeed"}, {"lane", "lanes"}, {"cap", "capacity"}, {"way", "oneway"}} {
+		for _, key := range slices.Sorted(maps.Keys(keys)) {
+			if strings.Contains(key, read[0]) && !keys[read[1]] && !strings.HasPrefix(key, read[1]+":") && key != "highway" {
+				b.Warnings = append(b.Warnings, problemf(0, "rename it to "+read[1]+" if it is that", "the property %s is not used", flaw.Quote(key)))
+			}
+		}
+	}
 }
 
 // isPlain reports whether a feature has only the properties of a road that is drawn by hand.

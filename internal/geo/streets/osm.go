@@ -71,7 +71,7 @@ func (b *builder) project(d *osm.Data, sea []osm.Polygon) error {
 	if move(&high.X, &high.Y); !fits || max(c.Stretch(low.X, low.Y), c.Stretch(high.X, high.Y)) > crs.MaxStretch {
 		return problemf(0, "set space: {kind: earth}", "the file covers too much of the earth for a plane")
 	}
-	b.conversion = c
+	b.conversion, b.Warnings = c, append(b.Warnings, problemf(0, c.Warning.Help, "%s", c.Warning.Text))
 	return nil
 }
 

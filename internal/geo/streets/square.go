@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -24,19 +25,51 @@ func ReadSquareDemand(data []byte) ([]Flow, error) {
 	text := string(data)
 	for _, separator := range []byte(csvtext.Separators) {
 		s := csvtext.NewScanner(text, separator, csvtext.Spreadsheet)
-		header, _ := s.Next(nil)
-		ahead := *s
-		first, _ := ahead.Next(nil)
-		for i := 1; i < len(header) && len(first) > 0; i++ {
-			if header[i].Text == first[0].Text && !strings.EqualFold(header[0].Text, first[0].Text) {
+		for range titleRows {
+			header, _ := s.Next(nil)
+			ahead := *s
+			first, _ := ahead.Next(nil)
+			if len(first) == 0 {
+				break
+			}
+			names := func(c csvtext.Cell) bool { return c.Text != "" && c.Text == first[0].Text }
+			if len(header) > 1 && isCorner(header[0].Text, first[0].Text) && slices.ContainsFunc(header[1:], names) {
 				return readSquare(s, header)
+			}
+			if csvtext.Filled(header) > 1 { // it is no title
+				break
 			}
 		}
 	}
 	return nil, nil
 }
 
+// titleRows is the most rows above a square table.
+const titleRows = 20
+
+// isCorner reports whether a text can stand above the first origin: a list without a header has a
+// number or another origin there.
+func isCorner(text, origin string) bool {
+	return text == "" || text != origin && quantity.Digits(text) < len(text)
+}
+
+func isTotal(name string) bool {
+	return slices.Contains([]string{"total", "totals", "sum", "grand total"}, strings.ToLower(name))
+}
+
 func readSquare(s *csvtext.Scanner, header []csvtext.Cell) ([]Flow, error) {
+	var marks quantity.Marks
+	for ahead := *s; ; {
+		row, _ := ahead.Next(nil)
+		if row == nil {
+			break
+		}
+		for _, cell := range row[1:] {
+			if m := quantity.NewNumeral(cell.Text).ValidMarks(); m != quantity.EitherMark {
+				marks |= m
+			}
+		}
+	}
 	flows := []Flow{}
 	for {
 		row, broken := s.Next(nil)
@@ -52,7 +85,10 @@ func readSquare(s *csvtext.Scanner, header []csvtext.Cell) ([]Flow, error) {
 			}
 		}
 		for i, cell := range row[1:] {
-			trips, problem := tripsIn(cell.Text, s.Separator)
+			if isTotal(row[0].Text) || isTotal(header[i+1].Text) {
+				continue
+			}
+			trips, problem := tripsIn(cell.Text, s.Separator, marks)
 			if problem != nil {
 				return nil, &geodata.Problem{Line: cell.Line, Text: problem.Text, Help: problem.Help}
 			}
@@ -63,13 +99,14 @@ func readSquare(s *csvtext.Scanner, header []csvtext.Cell) ([]Flow, error) {
 	}
 }
 
-func tripsIn(cell string, separator byte) (float64, *flaw.Flaw) {
+// tripsIn reads a cell. mark holds the decimal marks that the table's cells prove.
+func tripsIn(cell string, separator byte, mark quantity.Marks) (float64, *flaw.Flaw) {
 	if cmp.Or(cell, "-") == "-" {
 		return 0, nil
 	}
 	// Only between commas is the point of 1.234 sure to be a decimal point.
-	n, mark := quantity.NewNumeral(cell), quantity.Marks(0)
-	if separator == ',' {
+	n := quantity.NewNumeral(cell)
+	if mark == 0 && separator == ',' {
 		mark = n.AsDecimal() & quantity.DecimalPoint
 	}
 	plain, problem := n.Plain(mark)

@@ -22,8 +22,8 @@ type Row struct {
 	Length   float64 `col:"length" unit:"m" default:"0 m" min:"0 m" max:"1e9 m"`
 	OneWay   bool    `col:"one_way" default:"false"`
 	Limit    float64 `col:"speed_limit" also:"maxspeed,speed" unit:"m/s" default:"0 m/s" min:"0 m/s"`
-	Lanes    float64 `col:"lanes" default:"0" min:"0" max:"1e6"`
-	Capacity float64 `col:"capacity" unit:"1/h" default:"0 1/h" min:"0 1/h"`
+	Lanes    float64 `col:"lanes" default:"" above:"0" max:"1e6"`
+	Capacity float64 `col:"capacity" unit:"1/h" default:"" above:"0 1/h"`
 	// FreeTime is noTime if it is not given, since 0 is a time.
 	FreeTime float64 `col:"free_time" also:"free_flow_time" unit:"s" default:"1e9 s" min:"0 s" max:"1e9 s"`
 	Signal   bool    `col:"signal" default:"false"`

@@ -140,7 +140,7 @@ func ReadTNTPDemand(data []byte) (flows []Flow, _ error) {
 	if err != nil {
 		return nil, err
 	}
-	origin := ""
+	origin, sum := "", 0.0
 	for line, words := range tntpRows(text) {
 		if len(words) > 1 && strings.EqualFold(words[0], "origin") {
 			origin, words = words[1], words[2:]
@@ -150,12 +150,16 @@ func ReadTNTPDemand(data []byte) (flows []Flow, _ error) {
 			if !ok || origin == "" || len(pair) < 3 || pair[1] != ":" || trips[0] < 0 {
 				return nil, problemf(line, `expected a line such as "Origin 1", and below it pairs such as "2 : 100.0;"`, "%s is not a destination with its trips", flaw.Quote(strings.Join(pair, " ")))
 			} else if trips[0] > 0 {
-				flows = append(flows, Flow{origin, pair[0], trips[0]})
+				flows, sum = append(flows, Flow{origin, pair[0], trips[0]}), sum+trips[0]
 			}
 		}
 	}
 	if len(flows) == 0 {
 		return nil, problemf(0, "name a *_trips.tntp file", "the file has no trips")
+	}
+	_, rest, _ := strings.Cut(text[:min(len(text), 4096)], "<TOTAL OD FLOW>")
+	if total, _ := strconv.ParseFloat(append(strings.Fields(rest), "")[0], 64); sum < 0.99*total {
+		return nil, problemf(0, "copy the file again if it is cut short, or correct TOTAL OD FLOW", "the trips add up to %.6g, but the header says %.6g", sum, total)
 	}
 	return flows, nil
 }

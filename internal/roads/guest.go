@@ -1,0 +1,105 @@
+package roads
+
+import (
+	"math"
+	"slices"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// Ticket tells the requests of a guest apart.
+type Ticket uint32
+
+// request is a guest at the end of a link. It replaces the guest's earlier one there.
+type request struct {
+	// Next is noLink if the guest has left the queue, and parks if its way ends on the link.
+	Link, Next int32
+	// Beyond is the number of waiting vehicles that fit between the end of that way and of the link.
+	Beyond int32
+	Ticket Ticket
+	// Permit is the index of the answer in Traffic.permits.
+	Permit uint32
+}
+
+const parks = -2
+
+// Gate lets entities that drive by themselves, the guests, queue with the other vehicles. A guest
+// uses the capacity of each link, and takes room while it waits.
+type Gate struct {
+	traffic *Traffic
+	permit  uint32
+}
+
+// NewGate returns a gate whose guests get the event permit when they may go on.
+func (t *Traffic) NewGate(permit sim.Event[Ticket]) Gate {
+	t.permits = append(t.permits, permit)
+	return Gate{t, uint32(len(t.permits) - 1)}
+}
+
+// Ask queues a guest at the end of a link, from where it wants to enter the next. A guest that waits
+// there already keeps its place. If nothing holds the guest up, the permit comes after two lookaheads.
+func (g Gate) Ask(c *sim.Context, link, next int32, ticket Ticket) {
+	g.send(c, request{Link: link, Next: next, Ticket: ticket})
+}
+
+// AskToPark is Ask for a guest whose way ends at a share of a link's length. Its permit comes when the
+// queue ahead of it no longer reaches back that far.
+func (g Gate) AskToPark(c *sim.Context, link int32, share float64, ticket Ticket) {
+	beyond := math.Round(max(1-share, 0) * float64(g.traffic.links[link].room))
+	g.send(c, request{Link: link, Next: parks, Beyond: int32(beyond), Ticket: ticket})
+}
+
+func (g Gate) send(c *sim.Context, r request) {
+	t := g.traffic
+	r.Permit = g.permit
+	t.asked.Send(c, t.entityOf(t.links[r.Link].to), t.lookahead, r)
+}
+
+// Withdraw takes a guest out of the queue of a link, if it is still there.
+func (g Gate) Withdraw(c *sim.Context, link int32) { g.Ask(c, link, noLink, 0) }
+
+func (t *Traffic) takeRequest(c *sim.Context, s *junction, r request) {
+	l := &t.links[r.Link]
+	q, v := &s.Queues[l.queue], vehicle{Trip: uint32(r.Ticket), Link: r.Link, Turns: turnList{uint64(r.Permit), uint64(r.Beyond)}}
+	w := waiter{Journey: journey{Vehicle: v}, Arrived: c.Now(), Next: r.Next, Guest: c.Source()}
+	switch i := slices.IndexFunc(q.Waiting, func(other waiter) bool { return other.Guest == w.Guest }); {
+	case i >= 0 && r.Next == noLink:
+		s.take(l.queue, i)
+		t.vacate(c, l, 1)
+		t.serve(c, s)
+	case i >= 0:
+		q.Waiting[i].Journey, q.Waiting[i].Next, q.Parking = w.Journey, r.Next, q.Parking || r.Next == parks
+		t.serve(c, s)
+	case r.Next == noLink:
+	case r.Next == parks && len(q.Waiting) <= int(r.Beyond):
+		t.sendOn(c, &w)
+	case r.Next == parks:
+		q.Parking = true
+		t.join(c, s, l.queue, &w)
+		t.vacate(c, l, -1)
+	case !t.passesAtOnce(c, s, l, &w):
+		t.vacate(c, l, -1)
+	}
+}
+
+// park lets go the guests that have come far enough in their queues.
+func (t *Traffic) park(c *sim.Context, s *junction) {
+	for b := len(s.Busy) - 1; b >= 0; b-- {
+		k := s.Busy[b]
+		q := &s.Queues[k]
+		if !q.Parking {
+			continue
+		}
+		q.Parking = false
+		for i := 0; i < len(q.Waiting); i++ {
+			if w := q.Waiting[i]; w.Next == parks && i <= int(w.Journey.Vehicle.Turns[1]) {
+				s.take(k, i)
+				t.vacate(c, &t.links[w.Journey.Vehicle.Link], 1)
+				t.sendOn(c, &w)
+				i--
+			} else if w.Next == parks {
+				q.Parking = true
+			}
+		}
+	}
+}
