@@ -11,8 +11,7 @@ import "github.com/simnode/simnode/sim"
 type probe struct {
 	// Origin is the link that has sent it, and Link the one that it has reached.
 	Origin, Link int32
-	// Links counts those that a probe has passed. In a turn, it is the number of further links that
-	// are known to belong to the ring.
+	// Links counts those that it has passed.
 	Links int32
 }
 
@@ -55,30 +54,31 @@ func (t *Traffic) takeProbe(c *sim.Context, s *junction, p probe) {
 	default:
 		t.noteGridlock(c, s, w, p.Links)
 		// A turn takes a second for each link. Further ones follow it meanwhile, as vehicles would.
-		every := max(t.links[p.Link].headway, Reaction)
-		for d := every; d < Reaction.Mul(int64(p.Links)); d += every {
-			t.turned.Schedule(c, d, probe{Origin: p.Origin, Link: p.Link})
+		for d := sim.Duration(0); d < Reaction.Mul(int64(p.Links)); d += max(t.links[p.Link].headway, Reaction) {
+			t.turned.Schedule(c, d, p)
 		}
-		t.turnRing(c, s, p)
 	}
 }
 
 // turnRing moves the first vehicle of a link on, whatever the room, lights and capacity. Until then
 // the origin has lost a vehicle and the link has gained one, of which their room knows nothing.
 func (t *Traffic) turnRing(c *sim.Context, s *junction, p probe) {
-	l, first := &t.links[p.Link], t.blocked(s, p.Link)
-	// A turn that leaves the ring ends with a vehicle too many on some link. That must not pile up.
-	if first != nil && (p.Links > 0 || s.port(t.links[first.Next].exit).Room == 0) {
-		w := s.take(l.queue, 0)
-		t.notePassage(c, s, l.queue, &w)
-		if t.sendOn(c, &w); w.Guest == 0 {
-			t.turned.Send(c, t.entityOf(t.links[w.Next].to), Reaction, probe{p.Origin, w.Next, max(p.Links-1, 0)})
-		} else {
-			t.vacate(c, &t.links[p.Origin], 1) // a guest takes no room on its next link
-		}
-		t.serve(c, s)
-	} else if p.Link != p.Origin {
-		t.vacate(c, l, -1)
-		t.vacate(c, &t.links[p.Origin], 1)
+	l, origin, blocked := &t.links[p.Link], &t.links[p.Origin], t.blocked(s, p.Link) != nil
+	if !blocked && l == origin {
+		return
 	}
+	if len(s.Queues[l.queue].Waiting) == 0 { // all that fill the link are still driving
+		t.vacate(c, l, -1)
+		t.vacate(c, origin, 1)
+		return
+	}
+	w := s.take(l.queue, 0)
+	if t.notePassage(c, s, l.queue, &w); blocked && w.Guest == 0 {
+		t.sendOn(c, &w)
+		t.turned.Send(c, t.entityOf(t.links[w.Next].to), Reaction, probe{Origin: p.Origin, Link: w.Next})
+	} else {
+		t.enter(c, s, &w)
+		t.vacate(c, origin, 1)
+	}
+	t.serve(c, s)
 }

@@ -1,0 +1,19 @@
+package streets
+
+import (
+	"math"
+	"testing"
+)
+
+func FuzzSquareDemand(f *testing.F) {
+	f.Add(",a,b\na,1,2.5\nb,-,\n")
+	f.Add("sep=;\nTrips\nfrom;a;b;Total\na;1.200;2,5;\"3\"\n")
+	f.Fuzz(func(t *testing.T, text string) {
+		flows, err := ReadSquareDemand([]byte(text))
+		for _, flow := range flows {
+			if err != nil || !(flow.Trips > 0) || math.IsInf(flow.Trips, 0) {
+				t.Fatal(flow, err)
+			}
+		}
+	})
+}
