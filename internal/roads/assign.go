@@ -231,8 +231,8 @@ func (a *assigner) shift(p *pair) {
 	p.routes = p.routes[:1+len(slices.DeleteFunc(p.routes[1:], func(r routeFlow) bool { return r.trips == 0 }))]
 }
 
-// eachDifference calls f for the links that only one of two routes has, with 1 for those of the first
-// and -1 for the others.
+// eachDifference calls f for the links that only one of two routes has, with 1 for those of the
+// first and -1 for the others.
 func (a *assigner) eachDifference(first, second *routeFlow, f func(link int32, sign float64)) {
 	for _, link := range first.links {
 		a.marks[link]++

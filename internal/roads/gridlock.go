@@ -3,9 +3,9 @@ package roads
 import "github.com/simnode/simnode/sim"
 
 // A gridlock is a ring of full links, in each of which the first vehicle waits for the next link. A
-// probe that follows those vehicles finds it (Chandy, Misra and Haas, 1983), so that an ordinary jam is
-// never taken for one. The ring then turns: in one link after the other, the first vehicle moves on.
-// Each link gains a vehicle and loses one, so nobody else gets in.
+// probe that follows those vehicles finds it (Chandy, Misra and Haas, 1983), so that an ordinary
+// jam is never taken for one. The ring then turns: in one link after the other, the first vehicle
+// moves on. Each link gains a vehicle and loses one, so nobody else gets in.
 
 // probe is on its way around what may be a ring.
 type probe struct {
@@ -18,8 +18,8 @@ type probe struct {
 // longestRing ends a probe that has run into a ring to which its origin does not belong.
 const longestRing = 2000
 
-// probeIfDue sends a probe if the first vehicle of a link has lacked room for long enough. It returns
-// the time of the next.
+// probeIfDue sends a probe if the first vehicle of a link has lacked room for long enough. It
+// returns the time of the next.
 func (t *Traffic) probeIfDue(c *sim.Context, q *queue, open sim.Time) sim.Time {
 	w := &q.Waiting[0]
 	if at := max(open, w.Arrived, q.Probed).Add(t.Patience); at > c.Now() {

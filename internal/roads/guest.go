@@ -30,20 +30,21 @@ type Gate struct {
 	permit  uint32
 }
 
-// NewGate returns a gate whose guests get the event permit when they may go on.
+// NewGate returns a gate whose guests get the event permit when they may continue.
 func (t *Traffic) NewGate(permit sim.Event[Ticket]) Gate {
 	t.permits = append(t.permits, permit)
 	return Gate{t, uint32(len(t.permits) - 1)}
 }
 
-// Ask queues a guest at the end of a link, from where it wants to enter the next. A guest that waits
-// there already keeps its place. If nothing holds the guest up, the permit comes after two lookaheads.
+// Ask queues a guest at the end of a link, from where it wants to enter the next. A guest that
+// waits there already keeps its place. If nothing holds the guest up, the permit comes after two
+// lookaheads.
 func (g Gate) Ask(c *sim.Context, link, next int32, ticket Ticket) {
 	g.send(c, request{Link: link, Next: next, Ticket: ticket})
 }
 
-// AskToPark is Ask for a guest whose way ends at a share of a link's length. Its permit comes when the
-// queue ahead of it no longer reaches back that far.
+// AskToPark is Ask for a guest whose way ends at a share of a link's length. Its permit comes when
+// the queue ahead of it no longer reaches back that far.
 func (g Gate) AskToPark(c *sim.Context, link int32, share float64, ticket Ticket) {
 	beyond := math.Round(max(1-share, 0) * float64(g.traffic.links[link].room))
 	g.send(c, request{Link: link, Next: parks, Beyond: int32(beyond), Ticket: ticket})

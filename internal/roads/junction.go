@@ -128,7 +128,7 @@ func (t *Traffic) depart(c *sim.Context, s *junction, j journey) {
 	t.enter(c, s, &w)
 }
 
-// join queues a vehicle that cannot go on now.
+// join queues a vehicle that cannot continue now.
 func (t *Traffic) join(c *sim.Context, s *junction, k int32, w *waiter) {
 	q := &s.Queues[k]
 	w.Journey.Rest = slices.Clone(w.Journey.Rest)

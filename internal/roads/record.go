@@ -189,8 +189,8 @@ func (t *Traffic) endInterval(c *sim.Context, s *junction, _ sim.None) {
 	}
 }
 
-// meanTime returns the seconds that the vehicles which have left a link took for it. If all are still
-// waiting, it counts the interval as their wait.
+// meanTime returns the seconds that the vehicles which have left a link took for it. If all are
+// still waiting, it counts the interval as their wait.
 func (t *Traffic) meanTime(l *link, sum tally) float64 {
 	switch {
 	case sum.Left > 0:

@@ -49,8 +49,8 @@ func (s *Signal) meanWait() float64 {
 // clearance is the time between the phases of a usual plan in which all lights are red.
 const clearance = 3 * sim.Second
 
-// widestCrossing is the length in metres up to which a link between two sets of lights lies within one
-// crossing. Such a link has no lights, or it would let only as many turn as it can hold.
+// widestCrossing is the length in metres up to which a link between two sets of lights lies within
+// one crossing. Such a link has no lights, or it would let only as many turn as it can hold.
 const widestCrossing = 40
 
 // UsualSignals returns a plan for each link, which is zero unless the link ends at lights. Roads

@@ -48,7 +48,7 @@ func newQueueing(d *driver, m *roadMap) *queueing {
 	return q
 }
 
-// allows reports whether the driver may go on after its current leg, which will end after d. If
+// allows reports whether the driver may continue after its current leg, which will end after d. If
 // that takes a permit, allows asks for one in time.
 func (q *queueing) allows(p *platform.Platform, driver *driverState, d sim.Duration) bool {
 	if q == nil {

@@ -36,8 +36,8 @@ func (c *Conversion) Forward(x, y float64) (float64, float64) { return c.steps.f
 // Inverse undoes Forward: to a few millimetres with a datum shift, and better without.
 func (c *Conversion) Inverse(x, y float64) (float64, float64) { return c.steps.inverse(x, y) }
 
-// OnEarth returns the longitude and latitude of a converted position on a plane, if the plane's system
-// is known. c may be nil.
+// OnEarth returns the longitude and latitude of a converted position on a plane, if the plane's
+// system is known. c may be nil.
 func (c *Conversion) OnEarth(x, y float64) (lon, lat float64, known bool) {
 	if c == nil || c.toEarth == nil {
 		return x, y, false

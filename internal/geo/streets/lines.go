@@ -200,7 +200,8 @@ func (o Options) FromLines(f *geodata.File) (*Network, error) {
 	})
 }
 
-// warnOfLookalikes names the properties that seem to describe a road, but have a name that is not read.
+// warnOfLookalikes names the properties that seem to describe a road, but have a name that is not
+// read.
 func (b *builder) warnOfLookalikes(f *geodata.File) {
 	keys := map[string]bool{}
 	for i := range f.Features {
