@@ -33,6 +33,8 @@ func describeSetting(f reflect.StructField) manual.Entry {
 		e.Type = "one or more texts"
 	case *sim.Vec:
 		e.Type = "position"
+	case **MessageType:
+		e.Type = "type of message"
 	case *Selection:
 		e.Type = "templates, sides, groups or relations"
 	}

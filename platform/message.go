@@ -90,6 +90,20 @@ func MessageField[T any](s *Slot, t *MessageType, name, unit string) (func(m *Me
 	return func(m *Message) *T { return (*T)(unsafe.Add(unsafe.Pointer(m), f.Offset)) }, true
 }
 
+// chooseMessage reads a setting that names a type of message, which counts as received. It returns
+// nil after a problem.
+func (s *Slot) chooseMessage(node scenario.Node) *MessageType {
+	name := s.world.resolved(node).Text()
+	declared := slices.DeleteFunc(slices.Clone(s.world.messages), func(t *MessageType) bool { return t.ofParts })
+	if s.message = firstWith(declared, func(t *MessageType) bool { return t.Name == name }); s.message == nil {
+		names := namesOf(declared, func(t *MessageType) string { return t.Name })
+		node.Errorf("declare it, as in \"messages: {call: {at: position}}\"; "+spelling.Help(name, "messages", names), "%q is no type of message", name)
+		return nil
+	}
+	s.message.heard = true
+	return s.message
+}
+
 func (w *World) readMessages() {
 	for _, e := range w.entries("messages") {
 		ValidName(e.Key, e.Value.Key())

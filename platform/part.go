@@ -38,6 +38,8 @@ type Part struct {
 //   - bool, int, float64, sim.Duration, string and []string, which are fixed before the run;
 //   - Number and Formula, which may draw random numbers and use the platform's variables;
 //   - sim.Vec, sim.EntityID, Side, Group, Template, Area, Route and Selection, written as names;
+//   - *MessageType, which gives scripts the fields of that type in each Message of the part; in a
+//     record, tag such a message unit:"own";
 //   - scenario.Node, for anything else, such as a file.
 //
 // The first Number with the unit "own" gives the part a unit that the user chooses.

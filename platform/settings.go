@@ -174,6 +174,8 @@ func (s *Slot) readSetting(f reflect.StructField, node scenario.Node, to any) {
 	case *Template:
 		*to = Template(w.handle(node, templateName))
 		w.spawns(*to)
+	case **MessageType:
+		*to = s.chooseMessage(node)
 	case *Route:
 		*to = w.routeOf(node)
 	case *Area:

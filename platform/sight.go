@@ -35,6 +35,13 @@ func (p *Platform) Contact(s *sim.Seen) (c Contact) {
 	return c
 }
 
+// Self returns the platform's own record.
+func (p *Platform) Self() Contact {
+	s := sim.Seen{ID: p.ID(), Position: p.Position(), Motion: &p.core.Motion, Kind: p.template.kind.Number()}
+	*(*public)(unsafe.Pointer(&s.Public)) = p.core.Public
+	return p.Contact(&s)
+}
+
 // RaiseContact raises a signal with the Contact of a platform. It saves copying that, which matters
 // in a scan of a crowd.
 func (p *Platform) RaiseContact(signal Signal[Contact], s *sim.Seen) {

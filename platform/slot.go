@@ -28,7 +28,9 @@ type Slot struct {
 	// own is the dimension of the unit "own", and hasOwn is set once a setting has chosen it.
 	own    units.Dim
 	hasOwn bool
-	stage  stage
+	// message is the type of the part's messages, if a setting has chosen one.
+	message *MessageType
+	stage   stage
 	// broken is set if the part's names are unknown, so that their uses cannot be checked.
 	broken bool
 

@@ -112,9 +112,12 @@ func (s *Slot) fieldOf(t reflect.Type, unit string) script.Field {
 
 // layoutOf describes a record for scripts.
 func (s *Slot) layoutOf(t reflect.Type) *script.Layout {
+	if t == reflect.TypeFor[Message]() && s.message != nil {
+		return s.message.layout
+	}
 	key := layoutKey{t: t}
 	if usesOwn(t) {
-		key.own = s.own
+		key.own, key.message = s.own, s.message
 	}
 	if l := s.world.layouts[key]; l != nil {
 		return l
@@ -141,12 +144,13 @@ func (s *Slot) layoutOf(t reflect.Type) *script.Layout {
 }
 
 type layoutKey struct {
-	t   reflect.Type
-	own units.Dim
+	t       reflect.Type
+	own     units.Dim
+	message *MessageType
 }
 
-// usesOwn reports whether a record has a number in the part's own unit. One that has none is the
-// same type in all parts.
+// usesOwn reports whether a record has a number in the part's own unit, or a message of its own
+// type. One that has neither is the same type in all parts.
 func usesOwn(t reflect.Type) bool {
 	if t.Kind() == reflect.Struct {
 		for f := range t.Fields() {
