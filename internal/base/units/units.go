@@ -12,29 +12,67 @@ import (
 	"github.com/simnode/simnode/internal/base/spelling"
 )
 
-// Dim is a dimension: the powers of metre, second, kilogram and degree. The zero Dim is that of a
-// plain number.
-type Dim struct{ M, S, Kg, Deg int8 }
+// Dim is a dimension: the powers of metre, second, kilogram, degree, kelvin and decibel. The zero
+// Dim is that of a plain number.
+type Dim struct {
+	M, S, Kg, Deg, K, DB int8
+	// Level is set, and all else is zero, for decibels above a reference.
+	Level Level
+}
+
+// Level is a unit of decibels above a reference. Values are held as they are written, so each Level
+// is a dimension of its own.
+type Level uint8
+
+// The levels.
+const (
+	DBW Level = iota + 1
+	DBm
+	DBsm
+)
+
+// Reference returns the dimension that a level measures, and the level of its base unit. For any
+// other dimension, it returns that dimension and 0.
+func (d Dim) Reference() (linear Dim, level float64) {
+	switch d.Level {
+	case DBW:
+		return Dim{M: 2, S: -3, Kg: 1}, 0
+	case DBm:
+		return Dim{M: 2, S: -3, Kg: 1}, 30
+	case DBsm:
+		return Dim{M: 2}, 0
+	}
+	return d, 0
+}
 
 // maxPower bounds the powers of a dimension, so that they cannot overflow.
 const maxPower = 20
 
 // Times returns the dimension of a product with the nth power of e. It reports false if a power
-// would be absurdly high.
+// would be absurdly high, or a level would be combined with a unit.
 func (d Dim) Times(e Dim, n int) (Dim, bool) {
-	ok := n >= -maxPower && n <= maxPower || e == Dim{}
+	switch {
+	case d == Dim{} && n == 1:
+		return e, true
+	case e == Dim{}:
+		return d, true
+	case d.Level != 0 || e.Level != 0:
+		return Dim{}, d == e && n == -1
+	}
+	ok := n >= -maxPower && n <= maxPower
 	sum := func(a, b int8) int8 {
 		p := int(a) + n*int(b)
 		ok = ok && p >= -maxPower && p <= maxPower
 		return int8(p)
 	}
-	product := Dim{sum(d.M, e.M), sum(d.S, e.S), sum(d.Kg, e.Kg), sum(d.Deg, e.Deg)}
+	product := Dim{M: sum(d.M, e.M), S: sum(d.S, e.S), Kg: sum(d.Kg, e.Kg), Deg: sum(d.Deg, e.Deg), K: sum(d.K, e.K), DB: sum(d.DB, e.DB)}
 	return product, ok
 }
 
 // Root returns the dimension of a square root, if there is one.
 func (d Dim) Root() (Dim, bool) {
-	return Dim{d.M / 2, d.S / 2, d.Kg / 2, d.Deg / 2}, (d.M|d.S|d.Kg|d.Deg)&1 == 0
+	root := Dim{M: d.M / 2, S: d.S / 2, Kg: d.Kg / 2, Deg: d.Deg / 2, K: d.K / 2, DB: d.DB / 2}
+	return root, (d.M|d.S|d.Kg|d.Deg|d.K|d.DB)&1 == 0 && d.Level == 0
 }
 
 // Quantity is a dimension that has a name and units of its own.
@@ -81,6 +119,21 @@ func Quantities() []Quantity {
 	}
 }
 
+// ofScripts lists the quantities that only scripts compute with. To params, tables and models, each
+// of these units is one of its own, which is never converted.
+func ofScripts() []Quantity {
+	return []Quantity{
+		{"ratio in decibels", Dim{DB: 1}, "dB", "3 dB", []Unit{{"dB", "1"}, {"dBi", "1"}}},
+		{"level in dBW", Dim{Level: DBW}, "dBW", "60 dBW", []Unit{{"dBW", "1"}}},
+		{"level in dBm", Dim{Level: DBm}, "dBm", "-110 dBm", []Unit{{"dBm", "1"}}},
+		{"level in dBsm", Dim{Level: DBsm}, "dBsm", "10 dBsm", []Unit{{"dBsm", "1"}}},
+		{"temperature", Dim{K: 1}, "K", "290 K", []Unit{{"K", "1"}}},
+		{"power", Dim{M: 2, S: -3, Kg: 1}, "W", "20 MW", []Unit{{"mW", "0.001"}}},
+	}
+}
+
+func all() []Quantity { return append(Quantities(), ofScripts()...) }
+
 // Spelled returns the symbol of a unit that is written out or misspelt in a usual way, or "".
 func Spelled(s string) string {
 	// Symbols whose meaning depends on their case (mW, Mm, nm) are not listed.
@@ -109,19 +162,28 @@ func Meant(text string) string {
 		return strings.Join(terms, "/")
 	}
 	var names []string
-	for _, q := range Quantities() {
+	for _, q := range all() {
 		for _, u := range q.Units {
+			if q.Dim.InDecibels() && strings.EqualFold(u.Name, text) {
+				return u.Name
+			}
 			// Any short word is near to a symbol of one letter.
 			if len(u.Name) > 1 || strings.EqualFold(u.Name, text) {
 				names = append(names, u.Name)
 			}
 		}
 	}
+	if strings.HasPrefix(strings.ToLower(text), "db") {
+		return "" // dBd or dBu is none of the others
+	}
 	return spelling.Nearest(text, names)
 }
 
+// InDecibels reports whether d is that of a ratio in decibels or of a level.
+func (d Dim) InDecibels() bool { return d == Dim{DB: 1} || d.Level != 0 }
+
 func find(name string) (*big.Rat, Dim, bool) {
-	for _, q := range Quantities() {
+	for _, q := range all() {
 		for _, u := range q.Units {
 			if u.Name == name {
 				factor, _ := new(big.Rat).SetString(u.Factor)
@@ -175,7 +237,7 @@ func Parse(text string) (factor *big.Rat, dim Dim, ok bool) {
 }
 
 func (d Dim) quantity() (Quantity, bool) {
-	for _, q := range Quantities() {
+	for _, q := range all() {
 		if q.Dim == d {
 			return q, true
 		}
@@ -190,8 +252,8 @@ func (d Dim) Unit() string {
 	}
 	var above []string
 	below := ""
-	for i, power := range []int8{d.Kg, d.M, d.Deg, d.S} {
-		name := [...]string{"kg", "m", "deg", "s"}[i]
+	for i, power := range []int8{d.DB, d.Kg, d.M, d.Deg, d.S, d.K} {
+		name := [...]string{"dB", "kg", "m", "deg", "s", "K"}[i]
 		if n := max(power, -power); n > 1 {
 			name += strconv.Itoa(int(n))
 		}

@@ -244,10 +244,14 @@ func (m Measure) unit(text, name string) (Unit, *flaw.Flaw) {
 		return u, flaw.New(m.Expected(), "%s is %s, not %s", flaw.Quote(text), u.Dimension.article(), m.Dimension.article())
 	case known:
 		return u, nil
-	case m.Own():
-		return u, flaw.New(m.Expected(), "unknown unit %s", flaw.Quote(name))
 	}
 	help := m.Expected()
+	if _, dim, ok := units.Parse(name); ok && (dim.InDecibels() || name == "mW") {
+		return u, flaw.New(help, "%s is not converted to %s here", flaw.Quote(text), m.Name)
+	}
+	if m.Own() {
+		return u, flaw.New(help, "unknown unit %s", flaw.Quote(name))
+	}
 	if near := nearUnit(name, m.Dimension); near != "" {
 		help = fmt.Sprintf("did you mean %q? %s", near, help)
 	}

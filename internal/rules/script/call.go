@@ -187,6 +187,9 @@ func (c *Call) alike(params ...string) []*Expr {
 		}
 	}
 	for i, p := range params {
+		if p == "sd" && t.Dim.Level != 0 {
+			t = ratioType() // levels differ by decibels
+		}
 		args[i] = c.As(p, args[i], t)
 	}
 	if slices.ContainsFunc(args, func(e *Expr) bool { return !e.OK() }) {

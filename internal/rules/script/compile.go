@@ -223,6 +223,8 @@ func (u *unit) fit(e *Expr, want Want, at Place) *Expr {
 		return e
 	case to.Kind == Number && FitsAnyUnit(e):
 		return Constant(to, e.Number(nil))
+	case measureAlike(got, to):
+		return inUnit(e, to, at)
 	}
 	if converted := u.scope.Convert(e, to, at); converted != nil {
 		return converted

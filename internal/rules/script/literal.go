@@ -132,6 +132,8 @@ func quantity(number, name string) (e *Expr, help, problem string) {
 		help = "to multiply, write *; to divide by a variable, put spaces around /"
 		if near := units.Meant(name); near != "" {
 			help = fmt.Sprintf("did you mean %q?", near)
+		} else if strings.HasPrefix(strings.ToLower(name), "db") {
+			help = "decibels are written dB, dBi, dBW, dBm or dBsm"
 		}
 		return Failed(), help, fmt.Sprintf("unknown unit %q", name)
 	}

@@ -56,13 +56,15 @@ func (u *unit) binary(n *syntax.BinaryExpr) *Expr {
 		return compare(at, n.Op, a, b)
 	case syntax.IN, syntax.NOT_IN:
 		return u.among(n)
-	case syntax.PLUS, syntax.MINUS, syntax.PERCENT, syntax.SLASHSLASH:
+	case syntax.PLUS, syntax.MINUS:
+		return u.sum(n)
+	case syntax.PERCENT, syntax.SLASHSLASH:
 		a, b := u.pair(n.X, n.Y, Want{Type: Type{Kind: Number}})
 		return arithmetic(at, n.Op, a, b)
 	case syntax.STAR:
-		return arithmetic(at, n.Op, u.number(n.X), u.number(n.Y))
+		return product(at, n.Op, u.number(n.X), u.number(n.Y))
 	case syntax.SLASH:
-		return arithmetic(at, n.Op, u.number(n.X), u.divisor(n.Y))
+		return product(at, n.Op, u.number(n.X), u.divisor(n.Y))
 	}
 	return at.Report("there are and, or, not and pow(x, y)", "scripts have no operator %v", n.Op)
 }
