@@ -77,28 +77,32 @@ func (r *region) runWithInputs(bound sim.Time, budget uint64) {
 // can tell whether another has a receiver. So region 0 counts every input as dropped, and the one
 // that queues it takes that back: the sum of the counts is right.
 func (r *region) queueInputs() {
-	c, w := &r.inputs, r.world
+	c := &r.inputs
 	if len(r.steps.unfiled) > 0 {
 		r.file()
 	}
-	for rank := 0; c.taken < len(c.final) && c.final[c.taken].Time == c.at; rank++ {
-		in := &c.final[c.taken]
-		if c.taken++; r.id == 0 {
-			r.dropped++
-		}
-		at := w.dir.find(in.Entity)
-		if at.region() != r.id || !w.isHere(at, in.Entity) {
-			continue
-		}
-		if e := r.ents.at(at.slot()); w.prog.InputEvent(&c.msg, r, e.kind, in, rank) {
-			c.msg.Dst = uint64(at)
-			r.queue.Push(&c.msg)
-			r.dropped--
+	for rank := 0; c.taken < len(c.final) && c.final[c.taken].Time == c.at; c.taken++ {
+		for row := range c.final[c.taken].Rows {
+			r.queueInput(row, rank)
+			rank++
 		}
 	}
 	// A cut must come later, even if nothing was queued: a receiver might migrate here.
 	r.now, c.from = c.at, c.at+1
 	c.settle()
+}
+
+func (r *region) queueInput(in *sim.Input, rank int) {
+	w, m := r.world, &r.inputs.msg
+	if r.id == 0 {
+		r.dropped++
+	}
+	at := w.dir.find(in.Entity)
+	if at.region() == r.id && w.isHere(at, in.Entity) && w.prog.InputEvent(m, r, r.ents.at(at.slot()).kind, in, rank) {
+		m.Dst = uint64(at)
+		r.queue.Push(m)
+		r.dropped--
+	}
 }
 
 // fence returns the time at and after which no event may run yet.

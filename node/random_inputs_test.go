@@ -88,9 +88,27 @@ func drawInputRecipe(t testing.TB, seed uint64) *recipe {
 		default:
 			in.Values = []sim.InputValue{{Number: float64(i)}}
 		}
+		if first := in; r.Bernoulli(0.25) {
+			in.SetRows(len(first.Values), func(yield func(sim.EntityID, []sim.InputValue) bool) {
+				for id := first.Entity; r.Bernoulli(0.8) && yield(id, first.Values); {
+					id = oneOf(r, trial.births...).id
+				}
+			})
+		}
 		p.Inputs = append(p.Inputs, in)
 	}
 	return p
+}
+
+// rowsOf replaces each block by the inputs that it stands for.
+func rowsOf(inputs []sim.Input) (rows []sim.Input) {
+	for _, in := range inputs {
+		for row := range in.Rows {
+			rows = append(rows, *row)
+			rows[len(rows)-1].Values = slices.Clone(row.Values)
+		}
+	}
+	return rows
 }
 
 // queueInputs queues all inputs at the start. Whether one has a receiver is decided at its time.
@@ -100,6 +118,7 @@ func (r *reference) queueInputs() {
 	slices.SortFunc(inputs, func(a, b sim.Input) int {
 		return cmp.Or(cmp.Compare(a.Time, b.Time), cmp.Compare(a.Participant, b.Participant), cmp.Compare(a.Sequence, b.Sequence))
 	})
+	inputs = rowsOf(inputs)
 	for i := range inputs {
 		in := &inputs[i]
 		ev := refEvent{to: in.Entity}

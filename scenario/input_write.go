@@ -55,12 +55,15 @@ func NewInputWriter(w io.Writer, p *sim.Program) (*InputWriter, error) {
 	return t, t.flush()
 }
 
-// Write adds a row for each input. It keeps nothing back, and hands over only whole rows.
+// Write adds a row for each input, and all rows of a block. It keeps nothing back, and hands over
+// only whole inputs and blocks.
 func (t *InputWriter) Write(inputs []sim.Input) error {
 	const chunk = 1 << 20
 	for i := range inputs {
-		if err := t.row(&inputs[i]); err != nil {
-			return err
+		for row := range inputs[i].Rows {
+			if err := t.row(row); err != nil {
+				return err
+			}
 		}
 		if len(t.buffer) >= chunk || i == len(inputs)-1 {
 			if err := t.flush(); err != nil {

@@ -24,6 +24,9 @@ type Input struct {
 	// Name is that of an InputInfo, and Values has a value for each of its fields.
 	Name   string       `json:"name"`
 	Values []InputValue `json:"values,omitempty"`
+	// Block, unless nil, replaces Entity and Values: it holds those of many inputs, which share the
+	// other fields and take effect in their order. See SetRows and Rows.
+	Block []byte `json:"block,omitempty"`
 
 	// listed is set if the input comes from the scenario's table.
 	listed bool
@@ -174,8 +177,8 @@ func (f *InputField) quantity(x float64) string {
 }
 
 // InputEvent returns the event that an input causes in an entity of a kind, without its receiver.
-// rank is its place among the inputs of its time. InputEvent reports false if the kind does not
-// take the input.
+// rank is its place among the inputs of its time, where each row of a block is one. InputEvent
+// reports false if the kind does not take the input.
 func (p *Program) InputEvent(m *Message, e Engine, kind uint16, in *Input, rank int) bool {
 	info := p.findInput(in.Name)
 	if info == nil || !p.Takes(kind, info) || len(in.Values) != len(info.Fields) {
@@ -183,6 +186,8 @@ func (p *Program) InputEvent(m *Message, e Engine, kind uint16, in *Input, rank 
 	}
 	*m = Message{Time: in.Time, Key: MakeKey(Interaction, 0), Seq: uint64(rank+1)<<16 | uint64(info.event)}
 	switch event := p.Events[info.event]; {
+	case info.listed:
+		putListed(e, &m.Body, in.Values)
 	case event.Variable:
 		payload := reflect.New(event.codec.Type).UnsafePointer()
 		info.fill(payload, in.Values)

@@ -70,7 +70,8 @@ func compareInputs(a, b Input) int {
 }
 
 func sameInput(a, b Input) bool {
-	return compareInputs(a, b) == 0 && a.Entity == b.Entity && a.Name == b.Name && slices.Equal(a.Values, b.Values)
+	return compareInputs(a, b) == 0 && a.Entity == b.Entity && a.Name == b.Name && slices.Equal(a.Values, b.Values) &&
+		slices.Equal(a.Block, b.Block)
 }
 
 func countBefore(list []Input, t Time) int {
@@ -114,7 +115,7 @@ func (j *Journal) insert(inputs []Input) {
 			panic("sim: an input before the fence of its journal")
 		}
 		i, _ := slices.BinarySearchFunc(j.waiting[:old], in, compareInputs)
-		if in.listed = false; i == old || !sameInput(j.waiting[i], in) {
+		if in.listed = false; i == old || !startsWith(j.waiting[i:old], in) {
 			j.waiting = append(j.waiting, in)
 		}
 	}

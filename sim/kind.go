@@ -167,6 +167,12 @@ func Handle[S, P any](k Kind[S], e Event[P], h func(c *Context, s *S, p P)) {
 		})
 		return
 	}
+	if listed, ok := any(h).(func(*Context, *S, []InputValue)); ok {
+		k.b.setHandler(k.id, e.id, func(c *Context, state unsafe.Pointer, m *Message) {
+			listed(c, (*S)(state), readListed(c.eng.Payload(m)))
+		})
+		return
+	}
 	info := k.b.prog.Events[e.id]
 	k.b.setHandler(k.id, e.id, func(c *Context, state unsafe.Pointer, m *Message) {
 		payload, err := info.Decode(c.eng.Payload(m))
