@@ -6,6 +6,7 @@ import (
 	"runtime"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -31,6 +32,8 @@ type Failure struct {
 	// hop, if not 0, marks a jump or a use of a tile beyond the margins, which is no fault of the
 	// model. The run must roll back and allow for jumps of this length, in metres.
 	hop float64
+	// name is the entity's name in brackets, after a space, if the model has names.
+	name string
 }
 
 func (f *Failure) Error() string {
@@ -45,8 +48,8 @@ func (f *Failure) Error() string {
 	if f.Source != 0 {
 		from = fmt.Sprintf(" from entity %d", f.Source)
 	}
-	return fmt.Sprintf("%s (in entity %d of kind %s, handling event %s%s at simulated time %v%s)",
-		f.Reason, f.Entity, f.Kind, f.Event, from, f.Time, at)
+	return fmt.Sprintf("%s (in entity %d%s of kind %s, handling event %s%s at simulated time %v%s)",
+		f.Reason, f.Entity, f.name, f.Kind, f.Event, from, f.Time, at)
 }
 
 // before orders failures by the events that caused them, so that the same one is reported for any
@@ -92,10 +95,14 @@ func (r *region) fail(f *Failure) {
 
 // currentFailure returns a Failure without a reason for the event being handled.
 func (r *region) currentFailure() *Failure {
+	name := ""
+	if nameOf := annex.Of(r.world.prog).Name; nameOf != nil && nameOf(uint64(r.self.id)) != fmt.Sprint(r.self.id) {
+		name = " (" + nameOf(uint64(r.self.id)) + ")"
+	}
 	return &Failure{
 		Entity: r.self.id, Kind: r.world.prog.Kinds[r.self.kind].Name,
 		Event: r.world.prog.EventName(r.msg.Event()), Source: r.msg.Source(), Time: r.msg.Time,
-		key: r.msg.Key, seq: r.msg.Seq, Where: modelLine(),
+		key: r.msg.Key, seq: r.msg.Seq, Where: modelLine(), name: name,
 	}
 }
 

@@ -129,6 +129,7 @@ type randomModel struct {
 	gauge     sim.Gauge
 	sample    sim.Sample
 	labeled   sim.LabeledGauge
+	keyed     sim.KeyedSeries
 	sightings sim.Table[sighting]
 }
 
@@ -228,6 +229,7 @@ func (m *randomModel) declare(b *sim.Builder) {
 	m.gauge = sim.DefineGauge(b, "gauge", "1", "", 0)
 	m.sample = sim.DefineSample(b, "sample", "m", "")
 	m.labeled = sim.DefineLabeledGauge(b, "labeled", "1", "", []string{"a", "b", "c"})
+	m.keyed = sim.DefineKeyedSeries(b, sim.SampleSeries, "keyed", "1", "", func(key uint64) string { return fmt.Sprint(key) })
 	m.sightings = sim.DefineTable[sighting](b, "sightings", "")
 }
 
@@ -433,6 +435,7 @@ func (a agent) do(what action) {
 		a.counter.Add(c, r.IntN(5))
 		a.gauge.Set(c, r.Normal(0, 1))
 		a.labeled.Add(c, int(r.IntN(3)), r.Float64())
+		a.keyed.Set(c, uint64(c.Self())%7<<60, c.Now().Seconds())
 	case scribble, request:
 		if a.rich != nil {
 			a.doRich(what)

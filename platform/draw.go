@@ -34,12 +34,13 @@ func (s *Slot) Draw(figures func(p *Platform) []Figure) { s.figures = append(s.f
 
 // draw tells the live view how to show the scenario.
 func (w *World) draw() {
-	style := sim.Style[core]{Label: func(_ sim.EntityID, state *core) string { return w.String(Text(state.Public.Name)) }}
+	var style sim.Style[core]
 	if len(w.sides.names) > 0 {
 		style.Colour = sideName
 		w.builder.DrawCategories(sideName, sideColours(w.sides.names)...)
 	}
 	for _, t := range w.templates {
+		style.Label = t.label
 		sim.Draw(t.kind, style)
 		sim.DefineAttributes(t.kind, t.attributes()...)
 		sim.DrawDetails(t.kind, t.details())
@@ -48,6 +49,14 @@ func (w *World) draw() {
 		}
 	}
 	w.drawPlaces()
+}
+
+// label names a platform in the view and in tracks.
+func (t *template) label(id sim.EntityID, state *core) string {
+	if id >= firstSpawnedID && state.Public.Name == 0 {
+		return t.name + " " + spawnedName(uint64(id))
+	}
+	return t.world.String(Text(state.Public.Name))
 }
 
 // sideColours gives a side that is called "red" or "blue" that colour, and the others in turn those

@@ -33,9 +33,9 @@ func functions() []function {
 		{"launch", "template[, variable=value, ...]", "spawns one that it carries, if any is aboard", false, (*scope).launch},
 		{"aboard", "template", "how many it has aboard", false, (*scope).aboard},
 		{"remove", "", "takes the platform out of the run when the event ends", false, (*scope).remove},
-		{"count", "name[, n]", "adds 1, or a whole number, to a counter", false, (*scope).count},
-		{"observe", "name, value", "adds a value to a sample", false, (*scope).observe},
-		{"gauge", "name, value", "sets a gauge; with by=change instead of the value, changes it", false, (*scope).gauge},
+		{"count", "name[, n][, label=value]", "adds 1, or a whole number, to a counter", false, (*scope).count},
+		{"observe", "name, value[, label=value]", "adds a value to a sample", false, (*scope).observe},
+		{"gauge", "name, value[, label=value]", "sets a gauge; with by=change instead of the value, changes it", false, (*scope).gauge},
 		{"print", "a, b, ...", "writes a line to the trace of the event", false, (*scope).print},
 		{"stop", "", "ends the run, at the next thousandth of its length", false, (*scope).stop},
 	}

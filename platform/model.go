@@ -168,7 +168,7 @@ func setup(b *sim.Builder, p *params) error {
 	w.findSteadyVariables()
 	w.setSpace()
 	w.assemble()
-	results := w.readResults()
+	results, described := w.readResults()
 	if w.defineKinds(); w.doc.Failed() {
 		return errReported
 	}
@@ -180,6 +180,7 @@ func setup(b *sim.Builder, p *params) error {
 	}
 	w.draw()
 	b.Results(results)
+	w.describeOutput(described)
 	b.SetReusable()
 	w.warnOfUnused()
 	return nil

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/sim"
 )
@@ -68,7 +69,35 @@ func (w *World) handleText(typeName string, h uint64) string {
 	if h == 0 {
 		return "nobody"
 	}
+	if h >= firstSpawnedID {
+		return spawnedName(h)
+	}
 	return fmt.Sprint(h)
+}
+
+// spawnedName returns the name of a spawned platform. It comes from the ID alone, which is all that
+// others have of a platform that is gone, and keeps 48 of its random bits. No spreadsheet takes it
+// for a number, a date or an amount, since it has no vowels, and a letter at each end.
+func spawnedName(id uint64) string {
+	const letters, length = "bcdfghjklmnpqrstvwxz", 10
+	var name [length]byte
+	for i := range name {
+		symbols := letters + "0123456789"
+		if i == 0 || i == length-1 {
+			symbols = letters
+		}
+		name[i], id = symbols[id%uint64(len(symbols))], id/uint64(len(symbols))
+	}
+	return string(name[:])
+}
+
+// describeOutput gives summaries and sweeps the description of the results, and tables and errors
+// the names of platforms if some are spawned.
+func (w *World) describeOutput(results *annex.Results) {
+	a := annex.Of(w.builder)
+	if a.Results = results; slices.ContainsFunc(w.templates, func(t *template) bool { return t.spawned }) {
+		a.Name = func(id uint64) string { return w.handleText(platformName, id) }
+	}
 }
 
 // valueText computes a value and formats it for people.

@@ -1,11 +1,19 @@
 package platform
 
 import (
+	"cmp"
+	"fmt"
 	"math"
+	"math/big"
+	"regexp"
+	"strings"
 	"unsafe"
 
+	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/internal/base/spelling"
+	"github.com/simnode/simnode/internal/base/units"
 	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -14,38 +22,6 @@ type figure struct {
 	name string
 	typ  script.Type
 	of   func(f *sim.Final) float64
-}
-
-// ofSample returns a statistic of a sample, which is NaN if that is empty.
-func (o *series) ofSample(pick func(sim.Stats) float64) func(*sim.Final) float64 {
-	return func(f *sim.Final) float64 {
-		if s := o.sample.Of(f); s.Count > 0 {
-			return pick(s)
-		}
-		return math.NaN()
-	}
-}
-
-// figures lists the results of a series.
-func (o *series) figures() []figure {
-	switch o.function {
-	case "count":
-		return []figure{{"", o.typ, func(f *sim.Final) float64 { return o.counter.Of(f).Sum }}}
-	case "observe":
-		return []figure{
-			{"count", plainType(), func(f *sim.Final) float64 { return float64(o.sample.Of(f).Count) }},
-			{"mean", o.typ, o.ofSample(func(s sim.Stats) float64 { return s.Mean })},
-			{"min", o.typ, o.ofSample(func(s sim.Stats) float64 { return s.Min })},
-			{"max", o.typ, o.ofSample(func(s sim.Stats) float64 { return s.Max })},
-			{"sum", o.typ, func(f *sim.Final) float64 { return o.sample.Of(f).Sum }},
-		}
-	}
-	return []figure{
-		{"mean", o.typ, func(f *sim.Final) float64 { return o.gauge.Of(f).Mean }},
-		{"min", o.typ, func(f *sim.Final) float64 { return o.gauge.Of(f).Min }},
-		{"max", o.typ, func(f *sim.Final) float64 { return o.gauge.Of(f).Max }},
-		{"last", o.typ, func(f *sim.Final) float64 { return o.gauge.Of(f).Last }},
-	}
 }
 
 // Result adds a number in a base unit to the results, as SERVICE.NAME. It is null where of returns
@@ -60,14 +36,6 @@ func (s *Slot) Result(name, unit string, of func(f *sim.Final) float64) {
 // resultScope is the scope of the section results. Its Frame.Self is a *sim.Final.
 type resultScope struct{ *scope }
 
-// quantiles lists further figures of a sample, which only the section results has.
-func (o *series) quantiles() (list []figure) {
-	for i, name := range []string{"p05", "p25", "p50", "p75", "p95", "p99"} {
-		list = append(list, figure{name, o.typ, o.ofSample(func(s sim.Stats) float64 { return s.Quantiles[i] })})
-	}
-	return list
-}
-
 func (g figure) expr() *script.Expr {
 	return &script.Expr{Type: g.typ, Number: func(f *script.Frame) float64 { return g.of((*sim.Final)(f.Self)) }}
 }
@@ -76,61 +44,59 @@ func objectOf(members []script.Member) *script.Expr {
 	return &script.Expr{Type: script.Type{Kind: script.Object, Name: "group of results"}, Members: members}
 }
 
-func (o *series) expr() *script.Expr {
-	figures := o.figures()
-	switch o.function {
-	case "count":
-		return figures[0].expr()
-	case "observe":
-		figures = append(figures, o.quantiles()...)
+// resultName is a name of the section results, with dots.
+type resultName struct {
+	path string
+	get  func() *script.Expr
+}
+
+// nested makes a member of the first word of each path. Of several with one name, the first counts.
+func nested(names []resultName) (members []script.Member) {
+	groups := map[string][]resultName{}
+	for _, n := range names {
+		first, rest, isGroup := strings.Cut(n.path, ".")
+		if !isGroup {
+			members = append(members, script.Member{Name: first, Get: n.get})
+			continue
+		}
+		if groups[first] = append(groups[first], resultName{rest, n.get}); len(groups[first]) == 1 {
+			members = append(members, script.Member{Name: first, Get: func() *script.Expr { return objectOf(nested(groups[first])) }})
+		}
 	}
-	var members []script.Member
-	for _, g := range figures {
-		members = append(members, script.Member{Name: g.name, Get: g.expr})
-	}
-	return objectOf(members)
+	return members
 }
 
 // names lists what the section results can use besides params.
-func (s resultScope) names() (names []script.Member) {
+func (s resultScope) names() []script.Member {
 	w := s.world
-	add := func(to *[]script.Member, name string, members []script.Member) {
-		if members != nil {
-			*to = append(*to, script.Member{Name: name, Get: func() *script.Expr { return objectOf(members) }})
+	var names []resultName
+	add := func(path string, t script.Type, of func(*sim.Final) float64) {
+		names = append(names, resultName{path, figure{typ: t, of: of}.expr})
+	}
+	addSeries := func(list []*series) {
+		for _, o := range list {
+			names = append(names, resultName{o.name, func() *script.Expr { return selected{series: o}.expr(w) }})
 		}
 	}
-	for _, o := range w.series {
-		names = append(names, script.Member{Name: o.name, Get: o.expr})
-	}
-	names = append(names, script.Member{Name: "end", Get: figure{typ: secondsType(), of: func(f *sim.Final) float64 { return f.End.Seconds() }}.expr})
-	var counts, strengths []script.Member
+	addSeries(w.series)
+	add("end", secondsType(), func(f *sim.Final) float64 { return f.End.Seconds() })
 	for _, t := range w.templates {
-		count := func(f *sim.Final) float64 { return float64(w.takeCensus(f).counts[t.number]) }
-		counts = append(counts, script.Member{Name: t.name, Get: figure{typ: plainType(), of: count}.expr})
-		var parts []script.Member
 		for _, slot := range t.slots {
-			var gauges []script.Member
-			for _, o := range slot.gauges {
-				gauges = append(gauges, script.Member{Name: o.name, Get: o.expr})
-			}
-			add(&parts, slot.name, gauges)
+			addSeries(slot.gauges)
 		}
-		add(&names, t.name, parts)
 	}
 	for _, service := range w.services.slots {
-		var results []script.Member
 		for _, g := range service.results {
-			results = append(results, script.Member{Name: g.name, Get: g.expr})
+			add(service.name+"."+g.name, g.typ, g.of)
 		}
-		add(&names, service.name, results)
+	}
+	for _, t := range w.templates {
+		add("platforms."+t.name, plainType(), func(f *sim.Final) float64 { return float64(w.takeCensus(f).counts[t.number]) })
 	}
 	for i, name := range w.sides.names {
-		strength := func(f *sim.Final) float64 { return w.takeCensus(f).strengths[i+1] }
-		strengths = append(strengths, script.Member{Name: name, Get: figure{typ: plainType(), of: strength}.expr})
+		add("strength."+name, plainType(), func(f *sim.Final) float64 { return w.takeCensus(f).strengths[i+1] })
 	}
-	add(&names, "platforms", counts)
-	add(&names, "strength", strengths)
-	return names
+	return nested(names)
 }
 
 func (s resultScope) Names() []string {
@@ -157,46 +123,97 @@ func (s resultScope) Help(name string) string {
 	return spelling.Help(name, "names", s.Names())
 }
 
-// readResults compiles the section results, and returns the function that makes all results.
-func (w *World) readResults() func(*sim.Final) (map[string]any, error) {
-	own := map[string]*script.Expr{}
+// inUnitPattern matches a result that ends with the unit in which it is wanted.
+var inUnitPattern = regexp.MustCompile(`(?s)^(.*\S)\s+in\s+([^\s().]+)\s*$`)
+
+// readResult compiles an entry of the section results, and returns it with its unit.
+func (w *World) readResult(node scenario.Node) (value *script.Expr, unit string) {
+	if value = w.literal(node, boolType()); value != nil {
+		return value, ""
+	}
+	text, want, size := source(node), script.Want{}, big.NewRat(1, 1)
+	if match := inUnitPattern.FindStringSubmatch(text.Text); match != nil {
+		var known bool
+		text.Text, unit, want.Type = match[1], match[2], plainType()
+		if size, want.Type.Dim, known = units.Parse(unit); unit == "%" {
+			size = big.NewRat(1, 100)
+		} else if !known {
+			node.Errorf(fmt.Sprintf("write, for example, %q", "in "+cmp.Or(units.Meant(unit), "min")), "unknown unit %q", unit)
+			return script.Failed(), ""
+		}
+	}
+	// A result that fails is null, and refuses no run.
+	w.compiler.Under(script.Undecided, func() { value = w.compiler.Steady(text, resultScope{&scope{world: w, at: node}}, want) })
+	if unit == "" || !value.OK() {
+		return value, value.Type.Dim.Unit()
+	}
+	above, _ := size.Num().Float64()
+	below, _ := size.Denom().Float64()
+	base := value.Number
+	return &script.Expr{Type: value.Type, Number: func(f *script.Frame) float64 { return base(f) * below / above }}, unit
+}
+
+// readResults compiles the section results. It returns the function that makes all results, and
+// their description.
+func (w *World) readResults() (func(*sim.Final) (map[string]any, error), *annex.Results) {
+	own, names, unitOf := map[string]*script.Expr{}, []string{}, map[string]string{}
 	for _, e := range w.doc.Section("results").Entries() {
 		if ValidName(e.Key, e.Value.Key()) && w.isResult(e.Key) {
 			e.Value.Key().Errorf("choose another name", "there is already a result called %s", e.Key)
 		}
-		value := w.literal(e.Value, boolType())
-		if value == nil {
-			// A result that fails is null, and refuses no run.
-			w.compiler.Under(script.Undecided, func() {
-				value = w.compiler.Steady(source(e.Value), resultScope{&scope{world: w, at: e.Value}}, script.Want{})
-			})
-		}
-		if own[e.Key] = value; value.OK() && value.Type.Kind != script.Number && value.Type.Kind != script.Bool {
+		value, unit := w.readResult(e.Value)
+		if value.OK() && value.Type.Kind != script.Number && value.Type.Kind != script.Bool {
 			e.Value.Errorf("", "expected a number or true or false, not %v", value.Type)
 		}
+		own[e.Key], unitOf[e.Key], names = value, unit, append(names, e.Key)
 	}
 	return func(f *sim.Final) (map[string]any, error) {
 		results := w.standardResults(f)
 		for _, o := range w.series {
-			figures := map[string]any{}
-			results[o.name] = figures
-			for _, g := range o.figures() {
-				if figures[g.name] = orNull(g.of(f)); g.name == "" {
-					results[o.name] = figures[""]
-				}
-			}
+			putResult(results, o.name, w.results(o, f))
 		}
 		for _, service := range w.services.slots {
-			figures := map[string]any{}
 			for _, g := range service.results {
-				results[service.name], figures[g.name] = figures, orNull(g.of(f))
+				putResult(results, service.name+"."+g.name, orNull(g.of(f)))
 			}
 		}
 		for name, e := range own {
 			results[name] = w.result(e, f)
 		}
 		return results, nil
+	}, w.describeResults(names, unitOf)
+}
+
+func putResult(results map[string]any, path string, value any) {
+	first, rest, isGroup := strings.Cut(path, ".")
+	if !isGroup {
+		results[first] = value
+		return
 	}
+	if _, exists := results[first].(map[string]any); !exists {
+		results[first] = map[string]any{}
+	}
+	putResult(results[first].(map[string]any), rest, value)
+}
+
+// describeResults tells summaries and sweeps about the results. unitOf has the units of the user's.
+func (w *World) describeResults(own []string, unitOf map[string]string) *annex.Results {
+	for _, service := range w.services.slots {
+		for _, g := range service.results {
+			unitOf[service.name+"."+g.name] = g.typ.Dim.Unit()
+		}
+	}
+	absent := map[string]any{}
+	for _, o := range w.series {
+		for _, s := range o.statistics() {
+			suffix := strings.TrimSuffix("."+s.name, ".")
+			if unitOf[o.name+suffix] = s.typ.Dim.Unit(); o.labeled() {
+				path := o.name + "." + annex.ByLabel + "." + annex.AnyLabel + suffix
+				unitOf[path], absent[path] = s.typ.Dim.Unit(), orNull(s.of(sim.Stats{}))
+			}
+		}
+	}
+	return &annex.Results{Own: own, Units: unitOf, Absent: absent}
 }
 
 func orNull(x float64) any {

@@ -1,65 +1,160 @@
 package platform
 
 import (
+	"cmp"
 	"fmt"
 	"math"
+	"reflect"
 	"slices"
+	"strings"
+	"unsafe"
 
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/sim"
 )
 
-// series is a counter, sample or gauge that a script has declared by using it.
+// series is a counter, sample or gauge that a part has declared, or a script by using it.
 type series struct {
+	// name is its path among the results.
 	name string
 	// function is the one that writes it.
 	function string
 	typ      script.Type
-	first    script.Place
-	counter  sim.Counter
-	sample   sim.Sample
-	gauge    sim.Gauge
+	// label is the type of its labels, or the zero Type. With labels, it is written through keyed.
+	label   script.Type
+	first   script.Place
+	counter sim.Counter
+	sample  sim.Sample
+	gauge   sim.Gauge
+	keyed   sim.KeyedSeries
 }
 
 const maxSeries = 500
 
-// seriesOf returns the series that a call names. It is nil after a problem.
-func (s *scope) seriesOf(c *script.Call, value *script.Expr) *series {
-	w, name := s.world, c.Word("name")
-	if name == "" || !value.OK() {
-		return nil
-	}
-	if e := s.own(name); e != nil && e.Type.Kind == script.Handle {
-		c.Warn("choose another name; for results by "+name+", write a table with record", "this is one series called %s, whatever the value of %[1]s", name)
-	}
-	if o := firstWith(w.series, func(o *series) bool { return o.name == name }); o != nil {
-		if o.function != c.Name || o.typ != value.Type && !script.FitsAnyUnit(value) {
-			c.Report("choose another name, or check the units", "%s is given %v by %s at %v", name, o.typ, o.function, o.first)
-		}
-		return o
-	}
-	if !isScriptName(name) || w.isResult(name) || len(w.series) == maxSeries {
-		c.Report(fmt.Sprintf("use letters, digits and _, and at most %d names; platforms, strength and those of tables are taken", maxSeries),
-			"%q cannot name a series", name)
-		return nil
-	}
-	o, unit := &series{name: name, function: c.Name, typ: value.Type, first: c.Place}, value.Type.Dim.Unit()
-	switch w.series = append(w.series, o); c.Name {
-	case "count":
-		o.counter = sim.DefineCounter(w.builder, name, "", "")
-	case "observe":
-		o.sample = sim.DefineSample(w.builder, name, unit, "")
+// seriesFunctions names the function that writes each sim.SeriesKind.
+func seriesFunctions() []string { return []string{"count", "gauge", "observe"} }
+
+func (o *series) labeled() bool { return o.label.Kind != script.Invalid }
+
+// define declares a series to the engine.
+func (w *World) define(o *series, doc string) *series {
+	kind, unit := sim.SeriesKind(slices.Index(seriesFunctions(), o.function)), o.typ.Dim.Unit()
+	switch {
+	case o.labeled():
+		o.keyed = sim.DefineKeyedSeries(w.builder, kind, o.name, unit, doc, func(key uint64) string { return w.labelText(o.label, key) })
+	case kind == sim.CounterSeries:
+		o.counter = sim.DefineCounter(w.builder, o.name, unit, doc)
+	case kind == sim.SampleSeries:
+		o.sample = sim.DefineSample(w.builder, o.name, unit, doc)
 	default:
-		o.gauge = sim.DefineGauge(w.builder, name, unit, "", 0)
+		o.gauge = sim.DefineGauge(w.builder, o.name, unit, doc, 0)
 	}
 	return o
+}
+
+func (o *series) add(c *sim.Context, key uint64, x float64) {
+	switch {
+	case o.labeled():
+		o.keyed.Add(c, key, x)
+	case o.function == "count":
+		o.counter.Add(c, int64(x))
+	default:
+		o.gauge.Add(c, x)
+	}
+}
+
+func (o *series) set(c *sim.Context, key uint64, x float64) {
+	switch {
+	case o.labeled():
+		o.keyed.Set(c, key, x)
+	case o.function == "gauge":
+		o.gauge.Set(c, x)
+	default:
+		o.sample.Observe(c, x)
+	}
+}
+
+// labelText returns the name that a label has in the results.
+func (w *World) labelText(t script.Type, key uint64) string {
+	switch t.Kind {
+	case script.Bool:
+		return fmt.Sprint(key != 0)
+	case script.Number:
+		return fmt.Sprint(int64(key))
+	}
+	return cmp.Or(w.handleText(t.Name, key), "(none)")
+}
+
+// labelKey compiles the key of a label. It returns nil after a problem.
+func labelKey(c *script.Call, label *script.Expr) func(*script.Frame) uint64 {
+	switch {
+	case label.Type.Kind == script.Handle:
+		return label.Handle
+	case label.Type.Kind == script.Bool:
+		return func(f *script.Frame) uint64 {
+			if label.Bool(f) {
+				return 1
+			}
+			return 0
+		}
+	case label.Type == plainType():
+		return func(f *script.Frame) uint64 {
+			x := label.Number(f)
+			if x != math.Trunc(x) || math.Abs(x) > 1<<53 {
+				c.Fail(f, "the label is %g, which is not a whole number: use floor(...) or round(...)", x)
+			}
+			return uint64(int64(x))
+		}
+	case label.OK():
+		c.Report("use a text, a name such as a side, a platform, true or false, or a whole number such as floor(now / (1 h))",
+			"%v cannot be a label", label.Type)
+	}
+	return nil
+}
+
+// seriesOf returns the series that a call names, and the key of its label. They must not be used
+// after a problem.
+func (s *scope) seriesOf(c *script.Call, value *script.Expr) (*series, func(*script.Frame) uint64) {
+	w, name := s.world, c.Word("name")
+	label, key := script.Type{}, func(*script.Frame) uint64 { return 0 }
+	if c.Has("label") {
+		e := c.Arg("label", script.Type{})
+		if label, key = e.Type, labelKey(c, e); key != nil && e.Const {
+			key(nil) // reports a fraction
+		}
+	}
+	if name == "" || !value.OK() || key == nil {
+		return nil, nil
+	}
+	if e := s.own(name); e != nil && e.Type.Kind == script.Handle && !c.Has("label") {
+		c.Warn("choose another name; for results by "+name+", add label="+name, "this is one series called %s, whatever the value of %[1]s", name)
+	}
+	if o := firstWith(w.series, func(o *series) bool { return o.name == name }); o != nil {
+		switch {
+		case o.function != c.Name || o.typ != value.Type && !script.FitsAnyUnit(value):
+			c.Report("choose another name, or check the units", "%s is given %v by %s at %v", name, o.typ, o.function, o.first)
+		case o.label != label && o.labeled():
+			c.Report("give it such a label here too", "%s has %v as its label at %v", name, o.label, o.first)
+		case o.label != label:
+			c.Report("give it a label everywhere or nowhere", "%s has no label at %v", name, o.first)
+		}
+		return o, key
+	}
+	if !isScriptName(name) || w.isResult(name) || len(w.series) == maxSeries {
+		c.Report(fmt.Sprintf("use letters, digits and _, and at most %d names; platforms, strength and those of other results are taken", maxSeries),
+			"%q cannot name a series", name)
+		return nil, nil
+	}
+	o := w.define(&series{name: name, function: c.Name, typ: value.Type, label: label, first: c.Place}, "")
+	w.series = append(w.series, o)
+	return o, key
 }
 
 // isResult reports whether a name is taken among the results and tables.
 func (w *World) isResult(name string) bool {
 	return name == "platforms" || name == "strength" || w.table(name) != nil ||
 		slices.ContainsFunc(w.services.slots, func(s *Slot) bool { return s.name == name && s.results != nil }) ||
-		slices.ContainsFunc(w.series, func(o *series) bool { return o.name == name })
+		slices.ContainsFunc(w.series, func(o *series) bool { return o.name == name || strings.HasPrefix(o.name, name+".") })
 }
 
 // finite compiles a number that must be finite.
@@ -75,42 +170,49 @@ func finite(c *script.Call, value *script.Expr) func(*script.Frame) float64 {
 }
 
 func (s *scope) count(c *script.Call) *script.Expr {
-	c.Takes("name", "n")
-	if !c.Has("n") {
-		o := s.seriesOf(c, script.Constant(plainType(), 1))
+	c.Takes("name", "n", "label")
+	n := script.Constant(plainType(), 1)
+	if c.Has("n") {
+		n = c.Arg("n", plainType())
+	}
+	o, key := s.seriesOf(c, n)
+	if !c.Has("n") && !c.Has("label") {
 		return script.NewAction(func(f *script.Frame) { o.counter.Add(platformOf(f).context, 1) })
 	}
-	n := c.Arg("n", plainType())
-	o := s.seriesOf(c, n)
 	return script.NewAction(func(f *script.Frame) {
 		x := n.Number(f)
 		if x != math.Trunc(x) || math.Abs(x) > 1<<53 {
 			c.Fail(f, "count is given %g, which is not a whole number: use observe, and take the sum", x)
 		}
-		o.counter.Add(platformOf(f).context, int64(x))
+		o.add(platformOf(f).context, key(f), x)
 	})
 }
 
 func (s *scope) observe(c *script.Call) *script.Expr {
-	c.Takes("name", "value")
-	value := c.Number("value")
-	o, x := s.seriesOf(c, value), finite(c, value)
-	return script.NewAction(func(f *script.Frame) { o.sample.Observe(platformOf(f).context, x(f)) })
+	c.Takes("name", "value", "label")
+	return s.write(c, "value", (*series).set)
 }
 
 func (s *scope) gauge(c *script.Call) *script.Expr {
-	c.Takes("name", "value", "by")
-	if !c.Has("by") {
-		value := c.Number("value")
-		o, x := s.seriesOf(c, value), finite(c, value)
-		return script.NewAction(func(f *script.Frame) { o.gauge.Set(platformOf(f).context, x(f)) })
+	c.Takes("name", "value", "by", "label")
+	switch {
+	case !c.Has("by"):
+		return s.write(c, "value", (*series).set)
+	case c.Has("value"):
+		return c.Report("keep one; a label is written label=...", "gauge has both a value and by")
 	}
-	if c.Has("value") {
-		return c.Report("keep one", "gauge has both a value and by")
-	}
-	change := c.Number("by")
-	o, x := s.seriesOf(c, change), finite(c, change)
-	return script.NewAction(func(f *script.Frame) { o.gauge.Add(platformOf(f).context, x(f)) })
+	return s.write(c, "by", (*series).add)
+}
+
+// write compiles a call that gives the number in one of its arguments to a series.
+func (s *scope) write(c *script.Call, param string, to func(*series, *sim.Context, uint64, float64)) *script.Expr {
+	value := c.Number(param)
+	o, key := s.seriesOf(c, value)
+	number := finite(c, value)
+	return script.NewAction(func(f *script.Frame) {
+		x := number(f)
+		to(o, platformOf(f).context, key(f), x)
+	})
 }
 
 // Gauges declares gauges called TEMPLATE.PART.NAME, which are plotted together. The section results
@@ -118,9 +220,41 @@ func (s *scope) gauge(c *script.Call) *script.Expr {
 func (s *Slot) Gauges(doc string, names ...string) (gauges []sim.Gauge) {
 	var plotted []string
 	for _, name := range names {
-		o := &series{name: name, function: "gauge", typ: plainType(), gauge: sim.DefineGauge(s.world.builder, s.String()+"."+name, "", doc, 0)}
-		s.gauges, gauges, plotted = append(s.gauges, o), append(gauges, o.gauge), append(plotted, s.String()+"."+name)
+		o := s.world.define(&series{name: s.String() + "." + name, function: "gauge", typ: plainType()}, doc)
+		s.gauges, gauges, plotted = append(s.gauges, o), append(gauges, o.gauge), append(plotted, o.name)
 	}
 	s.world.builder.Plot(s.String(), plotted...)
 	return gauges
+}
+
+// Series is a counter, gauge or sample of a part or service, with labels of type L.
+type Series[L sim.None | int | ~uint64] struct{ of *series }
+
+// DefineSeries declares a series that is among the results like those of scripts, as
+// TEMPLATE.PART.NAME or SERVICE.NAME. The unit is a base unit, or "own". L is sim.None for a series
+// without labels, int, sim.EntityID, or a handle such as Text or Side.
+func DefineSeries[L sim.None | int | ~uint64](s *Slot, kind sim.SeriesKind, name, unit, doc string) Series[L] {
+	o := &series{name: s.String() + "." + name, function: seriesFunctions()[kind], typ: s.numberType(unit)}
+	if t := reflect.TypeFor[L](); t != reflect.TypeFor[sim.None]() {
+		o.label = s.fieldOf(t, "").Type
+	}
+	s.world.series = append(s.world.series, s.world.define(o, doc))
+	return Series[L]{o}
+}
+
+// Add adds a whole number to a counter, or changes the level of a gauge.
+func (s Series[L]) Add(c *sim.Context, label L, x float64) { s.of.add(c, s.key(label), x) }
+
+// Set gives a sample a value, or sets the level of a gauge. The total of a gauge is the sum of the
+// levels of its labels.
+func (s Series[L]) Set(c *sim.Context, label L, x float64) { s.of.set(c, s.key(label), x) }
+
+// Of returns the statistics of all labels together.
+func (s Series[L]) Of(f *sim.Final) sim.Stats { return f.Measured.Stats(s.of.index(f)) }
+
+func (s Series[L]) key(label L) uint64 {
+	if !s.of.labeled() {
+		return 0
+	}
+	return *(*uint64)(unsafe.Pointer(&label)) // fieldOf has checked the size
 }

@@ -113,6 +113,23 @@ func tableColumns(info *sim.SeriesInfo) []column {
 	return distinct(columns)
 }
 
+// columns is tableColumns followed by the columns of names, if the table has those.
+func (s *series) columns() []column {
+	columns := tableColumns(s.info)
+	if s.name == nil {
+		return columns
+	}
+	columns = append(columns, column{name: "entity_name", typ: text})
+	for _, c := range s.info.Columns {
+		if holdsEntities(c) {
+			columns = append(columns, column{name: header(c.Name, "name"), typ: text})
+		}
+	}
+	return distinct(columns)
+}
+
+func holdsEntities(c sim.Column) bool { return c.Type == reflect.TypeFor[sim.EntityID]() }
+
 // rowSize returns the size of an encoded row, in bytes.
 func rowSize(fields []field) int {
 	if len(fields) == 0 {

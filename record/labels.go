@@ -1,6 +1,7 @@
 package record
 
 import (
+	"encoding/binary"
 	"fmt"
 	"math"
 	"slices"
@@ -12,11 +13,18 @@ import (
 // can have the same name.
 const labelsName = "series.labels"
 
+// maxKeys bounds the labels of a sim.KeyedSeries. The quantiles of each take up to about 100 kB.
+const maxKeys = 1000
+
 // labeled is the meter of a series with labels. It measures the total like any other series, and
-// each label without bins and quantiles, in about 200 bytes.
+// each declared label without bins and quantiles, in about 200 bytes.
 type labeled struct {
 	total meter
 	each  []meter
+	// keys holds the key of each label, and byKey the reverse. byKey is nil for declared labels.
+	keys  []uint64
+	byKey map[uint64]int
+	kind  sim.SeriesKind
 	// levels is the sum of a gauge's levels over all labels, compensated against rounding drift.
 	levels sum
 	// decoded is the current observation; a local variable would escape to the heap.
@@ -25,7 +33,10 @@ type labeled struct {
 
 func newLabeled(info *sim.SeriesInfo, g grid) *labeled {
 	plain := &sim.SeriesInfo{Kind: info.Kind}
-	l := &labeled{total: newMeter(plain, g), each: make([]meter, len(info.Labels))}
+	l := &labeled{total: newMeter(plain, g), each: make([]meter, len(info.Labels)), kind: info.Kind}
+	if info.KeyName != nil {
+		l.byKey = map[uint64]int{}
+	}
 	for i := range l.each {
 		if info.Kind == sim.SampleSeries {
 			l.each[i] = &smallSample{}
@@ -36,8 +47,24 @@ func newLabeled(info *sim.SeriesInfo, g grid) *labeled {
 	return l
 }
 
+func keyOf(o *sim.Observation) uint64 { return binary.LittleEndian.Uint64(o.Row[sim.LabeledSize:]) }
+
+// labelFor returns the index of a key's label, which it adds if the key is new.
+func (l *labeled) labelFor(key uint64) int {
+	label, known := l.byKey[key]
+	if !known {
+		label = len(l.keys)
+		l.byKey[key], l.keys = label, append(l.keys, key)
+		l.each = append(l.each, newMeter(&sim.SeriesInfo{Kind: l.kind}, newGrid(1, sim.Never)))
+	}
+	return label
+}
+
 func (l *labeled) observe(o *sim.Observation, bin int) {
 	label, op, v := o.Labeled()
+	if l.byKey != nil {
+		label = l.labelFor(keyOf(o))
+	}
 	d := &l.decoded
 	d.Time, d.Op, d.Value = o.Time, op, v
 	if g, ok := l.each[label].(*gauge); ok {
@@ -56,13 +83,22 @@ func (l *labeled) stats(end sim.Time) sim.Stats {
 	st.ByLabel = make([]sim.Stats, len(l.each))
 	for i, m := range l.each {
 		st.ByLabel[i] = m.stats(end)
-		st.ByLabel[i].Bins = nil
+		st.ByLabel[i].Bins, st.ByLabel[i].BinCounts = nil, nil
+	}
+	for i, key := range l.keys {
+		st.ByLabel[i].Key = key
 	}
 	return st
 }
 
 func (l *labeled) save(b []byte) []byte {
 	b = l.levels.save(l.total.save(b))
+	if l.byKey != nil {
+		b = binary.AppendUvarint(b, uint64(len(l.keys)))
+		for _, key := range l.keys {
+			b = binary.AppendUvarint(b, key)
+		}
+	}
 	for _, m := range l.each {
 		b = m.save(b)
 	}
@@ -71,7 +107,11 @@ func (l *labeled) save(b []byte) []byte {
 
 func (l *labeled) load(r *reader, now sim.Time) {
 	l.total.load(r, now)
-	l.levels.load(r)
+	if l.levels.load(r); l.byKey != nil {
+		for range r.integer(maxKeys) {
+			l.labelFor(r.Uvarint())
+		}
+	}
 	for _, m := range l.each {
 		m.load(r, now)
 	}
@@ -111,15 +151,32 @@ func (s *smallSample) load(r *reader, _ sim.Time) {
 	s.min, s.max, s.last = r.float(), r.float(), r.float()
 }
 
-func (s *series) hasLabels() bool { return len(s.info.Labels) > 0 }
+func (s *series) hasLabels() bool { return len(s.info.Labels) > 0 || s.info.KeyName != nil }
+
+// labelName returns the name of a label, by its index if it is declared and by its key if not.
+func (s *series) labelName(label int, key uint64) string {
+	if s.info.KeyName != nil {
+		return s.info.KeyName(key)
+	}
+	return s.info.Labels[label]
+}
 
 // checkLabeled describes what is wrong with a labeled observation's label or value, or returns "".
 func (s *series) checkLabeled(o *sim.Observation) string {
-	switch label, _, v := o.Labeled(); {
-	case label >= len(s.info.Labels):
+	label, _, v := o.Labeled()
+	var key uint64
+	if s.info.KeyName != nil {
+		key = keyOf(o)
+	} else if label >= len(s.info.Labels) {
 		return fmt.Sprintf("it has label %d, but the series has only %d", label, len(s.info.Labels))
-	case math.IsNaN(v) || math.IsInf(v, 0):
-		return fmt.Sprintf("the value for label %q is %g: observe finite numbers", s.info.Labels[label], v)
+	}
+	if l, ok := s.meter.(*labeled); ok && len(l.keys) == maxKeys {
+		if _, known := l.byKey[key]; !known {
+			return fmt.Sprintf("label %q is one more than the %d that a series can have: use fewer, or write a table", s.labelName(label, key), maxKeys)
+		}
+	}
+	if math.IsNaN(v) || math.IsInf(v, 0) {
+		return fmt.Sprintf("the value for label %q is %g: observe finite numbers", s.labelName(label, key), v)
 	}
 	return ""
 }
@@ -131,15 +188,15 @@ func (r *Recorder) writeLabels() error {
 		return nil
 	}
 	columns := seriesColumns()
-	// labels have no quantiles
+	// declared labels have no quantiles
 	shared := slices.IndexFunc(columns, func(c column) bool { return c.name == "p05" })
 	t, err := r.create(labelsName, slices.Insert(columns[:shared], 1, column{name: "label", typ: text}))
 	if err != nil {
 		return err
 	}
 	for _, s := range r.series {
-		for i, label := range s.info.Labels {
-			row := s.describe(&s.stats.ByLabel[i])[:shared]
+		for i, st := range s.stats.ByLabel {
+			row, label := s.describe(&st)[:shared], s.labelName(i, st.Key)
 			if err := t.write(slices.Insert(row, 1, textCell([]byte(label)))); err != nil {
 				return err
 			}

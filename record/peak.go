@@ -1,8 +1,8 @@
 package record
 
 import (
+	"maps"
 	"math"
-	"slices"
 
 	"github.com/simnode/simnode/sim"
 )
@@ -18,8 +18,8 @@ type Peak struct {
 	series *series
 	kinds  []string
 	value  sum
-	// levels holds a gauge's level for each label.
-	levels []float64
+	// levels holds a gauge's level for each label or key, and is nil for other series.
+	levels map[uint64]float64
 }
 
 // Peak returns a Peak for a series, starting from its current value. It does not change the
@@ -30,11 +30,14 @@ func (r *Recorder) Peak(index int) *Peak {
 	for _, k := range r.prog.Kinds {
 		p.kinds = append(p.kinds, k.Name)
 	}
-	if l, ok := s.meter.(*labeled); ok {
-		for _, each := range l.each {
-			if g, ok := each.(*gauge); ok {
-				p.levels = append(p.levels, g.level)
+	if l, ok := s.meter.(*labeled); ok && l.kind == sim.GaugeSeries {
+		p.levels = map[uint64]float64{}
+		for i, each := range l.each {
+			key := uint64(i)
+			if l.byKey != nil {
+				key = l.keys[i]
 			}
+			p.levels[key] = each.(*gauge).level
 		}
 	}
 	if p.Max = r.Level(index); s.info.Kind == sim.SampleSeries {
@@ -47,7 +50,7 @@ func (r *Recorder) Peak(index int) *Peak {
 // Clone returns an independent copy.
 func (p *Peak) Clone() *Peak {
 	c := *p
-	c.levels = slices.Clone(p.levels)
+	c.levels = maps.Clone(p.levels)
 	return &c
 }
 
@@ -71,14 +74,17 @@ func (p *Peak) observe(o *sim.Observation) {
 	if p.series.hasLabels() {
 		label, op, v = o.Labeled()
 	}
-	switch {
+	switch key := uint64(label); {
 	case p.levels != nil:
-		if op == sim.OpAdd {
-			v += p.levels[label]
+		if p.series.info.KeyName != nil {
+			key = keyOf(o)
 		}
-		p.value.add(-p.levels[label])
+		if op == sim.OpAdd {
+			v += p.levels[key]
+		}
+		p.value.add(-p.levels[key])
 		p.value.add(v)
-		p.levels[label] = v
+		p.levels[key] = v
 	case op == sim.OpRow:
 		p.value.total++
 	case op == sim.OpAdd:

@@ -95,13 +95,32 @@ func (q *quantiles) values() (out [6]float64) {
 	sorted := slices.Clone(q.exact)
 	slices.Sort(sorted)
 	for i, p := range ranks() {
-		place := p * float64(q.n-1)
-		k := int64(place)
-		part := place - float64(k)
-		x, y := q.order(sorted, k), q.order(sorted, min(k+1, q.n-1))
-		out[i] = float64(x*(1-part)) + float64(y*part)
+		out[i] = q.at(sorted, p)
 	}
 	return out
+}
+
+// at returns the quantile of probability p, by linear interpolation between two values.
+func (q *quantiles) at(sorted []float64, p float64) float64 {
+	place := float64(p * float64(q.n-1))
+	k := int64(place)
+	part := place - float64(k)
+	x, y := q.order(sorted, k), q.order(sorted, min(k+1, q.n-1))
+	return float64(x*(1-part)) + float64(y*part)
+}
+
+// Quantile returns the quantile of probability p of a sample. For a sim.KeyedSeries, a label other
+// than -1 is an index into its Stats.ByLabel. The result is NaN if there is no such quantile.
+func (r *Recorder) Quantile(series, label int, p float64) float64 {
+	m := total(r.series[series].meter)
+	if l, ok := r.series[series].meter.(*labeled); ok && label >= 0 {
+		m = l.each[label]
+	}
+	s, ok := m.(*sample)
+	if !ok || s.quantiles.n == 0 || !(p >= 0 && p <= 1) {
+		return math.NaN()
+	}
+	return s.quantiles.at(slices.Sorted(slices.Values(s.quantiles.exact)), p)
 }
 
 // order returns the k-th smallest value, counting from 0.

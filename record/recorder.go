@@ -9,6 +9,7 @@ import (
 	"sync"
 	"unicode/utf8"
 
+	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/internal/geo/places"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/stored"
@@ -67,6 +68,8 @@ type series struct {
 	fields []field
 	size   int
 	kept   rows
+	// name is nil unless the table's files have a column of names for each column of entities.
+	name func(id uint64) string
 	// recent is empty unless the run has participants.
 	recent Rows
 	table  table
@@ -132,6 +135,12 @@ func prepare(p *sim.Program, o Options) (*Recorder, error) {
 		if s.hasLabels() {
 			s.size = sim.LabeledSize
 		}
+		if info.KeyName != nil {
+			s.size += 8
+		}
+		if info.Kind == sim.TableSeries {
+			s.name = annex.Of(p).Name
+		}
 		r.series = append(r.series, s)
 	}
 	if o.Places {
@@ -157,7 +166,7 @@ func (r *Recorder) plan() {
 		}
 	}
 	for i, name := range fileNames(names) {
-		tables[i].table, tables[i].late = r.planTable(name, tableColumns(tables[i].info))
+		tables[i].table, tables[i].late = r.planTable(name, tables[i].columns())
 	}
 	if r.traced = r.traced || r.options.Level == Raw; r.traced {
 		r.events, r.lateEvents = r.planTable("events", r.eventColumns())
@@ -328,6 +337,15 @@ func (r *Recorder) tableRow(s *series, o *sim.Observation) []cell {
 	r.row = append(r.row[:0], floatCell(o.Time.Seconds()), intCell(int64(o.Time)), uintCell(uint64(o.Entity)))
 	for _, f := range s.fields {
 		r.row = append(r.row, f.cell(o.Row))
+	}
+	if s.name == nil {
+		return r.row
+	}
+	r.row = append(r.row, textCell([]byte(s.name(uint64(o.Entity)))))
+	for i, f := range s.fields {
+		if holdsEntities(s.info.Columns[i]) {
+			r.row = append(r.row, textCell([]byte(s.name(f.cell(o.Row).bits))))
+		}
 	}
 	return r.row
 }

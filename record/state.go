@@ -234,6 +234,9 @@ func (r *Recorder) encode(files []FileState) []byte {
 	return sealState(b)
 }
 
+// withNames ends the declaration of a table whose files have columns of names.
+const withNames = ", with names"
+
 // declaration describes the properties of a series that must not change in a resume.
 func (s *series) declaration() string {
 	var b strings.Builder
@@ -241,11 +244,16 @@ func (s *series) declaration() string {
 	if s.info.Kind == sim.GaugeSeries {
 		fmt.Fprintf(&b, " from %g", s.info.Start)
 	}
-	if s.hasLabels() {
+	if s.info.KeyName != nil {
+		b.WriteString(" by key")
+	} else if s.hasLabels() {
 		fmt.Fprintf(&b, " by %d labels with hash %016x", len(s.info.Labels), xxhash.Sum64(fmt.Appendf(nil, "%q", s.info.Labels)))
 	}
 	for _, c := range s.info.Columns {
 		fmt.Fprintf(&b, ", column %q of unit %q and type %s", c.Name, c.Unit, c.Type)
+	}
+	if s.name != nil {
+		b.WriteString(withNames)
 	}
 	return b.String()
 }
@@ -297,6 +305,9 @@ func decodeState(state []byte, series []*series) (*saved, error) {
 
 func (s *saved) readSeries(r *reader, declared *series) (out savedSeries, err error) {
 	was := r.string()
+	if !strings.HasSuffix(was, withNames) {
+		declared.name = nil // Files that were begun without names go on without them.
+	}
 	if now := declared.declaration(); r.Err() == nil && was != now {
 		return out, &ChangeError{What: "series", Saved: was, Asked: now}
 	}

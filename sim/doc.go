@@ -39,7 +39,8 @@
 //     [OnCutOff].
 //   - Observe: [DefineCounter], [Counter], [DefineGauge], [Gauge], [DefineSample], [Sample],
 //     [DefineLabeledCounter], [LabeledCounter], [DefineLabeledGauge], [LabeledGauge],
-//     [DefineLabeledSample], [LabeledSample], [DefineTable], [Table], [Context.Logf].
+//     [DefineLabeledSample], [LabeledSample], [DefineKeyedSeries], [KeyedSeries], [SeriesKind],
+//     [DefineTable], [Table], [Context.Logf].
 //   - Report: [Builder.Results], [Final], [Each], [Stats], [Row], [Series], [Interval], [AutoWarmup],
 //     [Builder.Plot], [Builder.Pictures], [Picture], [EdgeHistory], [Builder.File].
 //   - Style the live view: [Draw], [Style], [Builder.DrawIn], [Builder.DrawCategories],

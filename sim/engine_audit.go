@@ -367,18 +367,18 @@ func (p *Program) publicText(publicType uint16, public Body) string {
 }
 
 func (p *Program) rowText(s *SeriesInfo, row []byte) string {
-	if len(s.Labels) == 0 {
+	if s.Kind == TableSeries {
 		var columns []string
 		for _, f := range decodedFields(s.codec, row) {
 			columns = append(columns, f.Name+":"+f.Value)
 		}
 		return fmt.Sprintf("writes {%s} to %s", strings.Join(columns, " "), s.Name)
 	}
-	label, op, v := (&Observation{Row: row}).Labeled()
+	label, op, v := s.labelOf(row)
 	if op == OpAdd {
-		return fmt.Sprintf("adds %v to %s for %s", v, s.Name, s.Labels[label])
+		return fmt.Sprintf("adds %v to %s for %s", v, s.Name, label)
 	}
-	return fmt.Sprintf("records %v in %s for %s", v, s.Name, s.Labels[label])
+	return fmt.Sprintf("records %v in %s for %s", v, s.Name, label)
 }
 
 // decodedText formats an encoded value for display.

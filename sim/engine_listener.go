@@ -92,11 +92,11 @@ func (p *Program) effect(tag byte, which uint16, data []byte) Effect {
 		return observed(p.Series[which].Name, Op(at(0)), math.Float64frombits(at(1)))
 	case entryRow:
 		s := p.Series[which]
-		if len(s.Labels) == 0 {
+		if s.Kind == TableSeries {
 			return Effect{Text: "writes to " + s.Name, Fields: s.RowFields(data)}
 		}
-		label, op, v := (&Observation{Row: data}).Labeled()
-		return observed(clipped(s.Name+" for "+s.Labels[label]), op, v)
+		label, op, v := s.labelOf(data)
+		return observed(clipped(s.Name+" for "+label), op, v)
 	case entryState:
 		return Effect{Text: "gives a child the state", Fields: decodedFields(p.Kinds[which].codec, data[8:])}
 	case entrySpawn:

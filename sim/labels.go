@@ -91,3 +91,45 @@ func (s labeled) observe(c *Context, label int, op Op, v float64) {
 func (o *Observation) Labeled() (label int, op Op, v float64) {
 	return int(binary.LittleEndian.Uint32(o.Row)), Op(o.Row[4]), math.Float64frombits(binary.LittleEndian.Uint64(o.Row[5:]))
 }
+
+// KeyedSeries is a counter, gauge or sample whose labels are not known before the run. Handlers
+// give a label by its key. A run fails if a series gets more than 1,000 different keys.
+type KeyedSeries struct{ id uint16 }
+
+// DefineKeyedSeries declares a series by key. The function label names a key, from any goroutine.
+// The levels of a gauge start at 0, and its total is their sum.
+func DefineKeyedSeries(b *Builder, kind SeriesKind, name, unit, doc string, label func(key uint64) string) KeyedSeries {
+	if kind >= TableSeries || label == nil {
+		b.faultf("series %s by key: it must be a counter, gauge or sample, and have a function that names its keys", name)
+	}
+	return KeyedSeries{b.series(SeriesInfo{Name: name, Unit: unit, Doc: doc, Kind: kind, KeyName: label})}
+}
+
+// Add adds to the count or level of a key.
+func (s KeyedSeries) Add(c *Context, key uint64, d float64) { s.observe(c, key, OpAdd, d) }
+
+// Set sets the level of a key, or adds a value to its sample.
+func (s KeyedSeries) Set(c *Context, key uint64, v float64) { s.observe(c, key, OpSet, v) }
+
+// Of returns the statistics of all keys together; Stats.ByLabel has those of each.
+func (s KeyedSeries) Of(f *Final) Stats { return f.Measured.Stats(int(s.id)) }
+
+func (s KeyedSeries) index() int { return int(s.id) }
+
+// observe writes the row of a series by label, in which the label is 0, and then the key.
+func (s KeyedSeries) observe(c *Context, key uint64, op Op, v float64) {
+	row := c.eng.ObserveRow(s.id, LabeledSize+8)
+	binary.LittleEndian.PutUint32(row, 0)
+	row[4] = byte(op)
+	binary.LittleEndian.PutUint64(row[5:], math.Float64bits(v))
+	binary.LittleEndian.PutUint64(row[LabeledSize:], key)
+}
+
+// labelOf decodes a row of a series by label or by key.
+func (s *SeriesInfo) labelOf(row []byte) (label string, op Op, v float64) {
+	i, op, v := (&Observation{Row: row}).Labeled()
+	if s.KeyName != nil {
+		return s.KeyName(binary.LittleEndian.Uint64(row[LabeledSize:])), op, v
+	}
+	return s.Labels[i], op, v
+}

@@ -146,6 +146,8 @@ type Builder struct {
 	refill KindSet
 	slices sliceLog
 	omitter
+	// annexHolder is that of prog.
+	*annexHolder
 }
 
 // Seed returns the seed of the run. To draw initial conditions, use Stream.
@@ -304,7 +306,7 @@ func NewAntitheticProgram(m Model, params any, space Space, seed uint64, end Tim
 }
 
 func build(p *Program, params any, o omitter) (*Program, error) {
-	b := &Builder{prog: p, omitter: o}
+	b := &Builder{prog: p, omitter: o, annexHolder: &p.annexHolder}
 	if p.Model.setup == nil {
 		return b.prog, fmt.Errorf("model %q has no setup: create it with sim.Define", p.Model.Name)
 	}

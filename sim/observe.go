@@ -47,6 +47,8 @@ type SeriesInfo struct {
 	// Labels holds the labels of a labeled series, whose observations are rows: see
 	// Observation.Labeled.
 	Labels []string
+	// KeyName names the labels of a KeyedSeries, and is nil for any other.
+	KeyName func(key uint64) string
 
 	codec *codec.Codec
 }
@@ -168,7 +170,10 @@ type Stats struct {
 	// BinCounts are the numbers of values behind the Bins of a sample.
 	BinCounts []int64 `json:"-"`
 	// ByLabel has the statistics of each label in the order declared, without Quantiles and Bins.
+	// A KeyedSeries has those of the keys that have occurred, in the order in which they first did.
 	ByLabel []Stats `json:",omitempty"`
+	// Key is that of a label of a KeyedSeries.
+	Key uint64 `json:",omitempty"`
 }
 
 // Row is one row of a table with the time and entity that wrote it.

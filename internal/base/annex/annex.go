@@ -1,10 +1,13 @@
-// Package annex takes a model's base map, the scales and histories of its networks, and its further
-// files to the packages that draw and write them, so that sim needs no exported name for the
-// engine. The type parameters stand for the types of the same names in sim, which imports this
-// package.
+// Package annex takes a model's base map, the scales and histories of its networks, its further
+// files, and the names and units in its output to the packages that draw and write them, so that
+// sim needs no exported name for the engine. The type parameters stand for the types of the same
+// names in sim, which imports this package.
 package annex
 
-import "io"
+import (
+	"io"
+	"strings"
+)
 
 // Annex is what a model has declared. Only setup may change it.
 type Annex[Figure, Network, Final, EdgeHistory any] struct {
@@ -17,6 +20,43 @@ type Annex[Figure, Network, Final, EdgeHistory any] struct {
 	// Histories holds the functions that Network.MapHistory was given.
 	Histories map[*Network]func(*Final) EdgeHistory
 	Files     []File[Final]
+	// Name, unless nil, returns the name that tables and errors show beside the ID of an entity.
+	Name func(id uint64) string
+	// Results is nil unless the scenario decides which results there are.
+	Results *Results
+}
+
+// Results describes the results of a scenario. A path joins the keys of a result with dots.
+type Results struct {
+	// Own names the results that the user has defined, in the order written.
+	Own []string
+	// Units holds the units by path, in which AnyLabel stands for every label.
+	Units map[string]string
+	// Absent holds the results of a label that has not occurred, by such paths.
+	Absent map[string]any
+}
+
+// ByLabel is the key under which the results of a series hold those of each label, as in
+// wait.of.red.mean. AnyLabel takes the place of the label in a path that is about any.
+const (
+	ByLabel  = "of"
+	AnyLabel = "(any)"
+)
+
+// Find returns the key under which a map like Results.Units has a result, and whether it has.
+func Find[T any](in map[string]T, path string) (key string, found bool) {
+	const step = "." + ByLabel + "."
+	if _, found = in[path]; found || !strings.Contains(path, step) {
+		return path, found
+	}
+	// A label may contain dots, so only the last word can be the name of a statistic.
+	series, _, _ := strings.Cut(path, step)
+	if _, found = in[series+step+AnyLabel]; found {
+		return series + step + AnyLabel, true
+	}
+	key = series + step + AnyLabel + path[strings.LastIndex(path, "."):]
+	_, found = in[key]
+	return key, found
 }
 
 // File is a further output file of a model.
@@ -30,5 +70,5 @@ type Holder[A any] struct{ held A }
 
 func (h *Holder[A]) annex() *A { return &h.held }
 
-// Of returns the Annex of a *sim.Program.
+// Of returns the Annex of a *sim.Program, or of the *sim.Builder that makes it.
 func Of[A any](program interface{ annex() *A }) *A { return program.annex() }

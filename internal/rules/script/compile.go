@@ -364,6 +364,11 @@ func (u *unit) dot(n *syntax.DotExpr) *Expr {
 			return m.Get()
 		}
 	}
+	if of.Unlisted != nil {
+		if e := of.Unlisted(n.Name.Name); e != nil {
+			return e
+		}
+	}
 	owner := of.Type.String()
 	help := spelling.Help(n.Name.Name, "names after its dot", memberNames(list))
 	if id, ok := n.X.(*syntax.Ident); ok {

@@ -103,6 +103,8 @@ type Expr struct {
 	Call   func(*Call) *Expr
 	// Members are what may follow a dot.
 	Members []Member
+	// Unlisted, unless nil, returns a member that is not among Members, or nil.
+	Unlisted func(name string) *Expr
 
 	// Const is set if the value is known before the run. Its function then accepts a nil Frame.
 	Const bool

@@ -1,0 +1,192 @@
+package platform
+
+import (
+	"math"
+	"regexp"
+	"slices"
+	"strconv"
+
+	"github.com/simnode/simnode/internal/base/annex"
+	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/sim"
+)
+
+// This file computes the results of a series, for all its labels together or for one.
+
+// statistic is a number that a series has. That of a counter has no name.
+type statistic struct {
+	name string
+	typ  script.Type
+	of   func(sim.Stats) float64
+}
+
+// statistics lists what the results have of a series, and of each of its labels.
+func (o *series) statistics() []statistic {
+	sum := func(s sim.Stats) float64 { return s.Sum }
+	if o.function == "count" {
+		return []statistic{{"", o.typ, sum}}
+	}
+	list := []statistic{
+		o.needing(1, "mean", func(s sim.Stats) float64 { return s.Mean }),
+		o.needing(1, "min", func(s sim.Stats) float64 { return s.Min }),
+		o.needing(1, "max", func(s sim.Stats) float64 { return s.Max }),
+	}
+	if o.function == "gauge" {
+		return append(list, statistic{"last", o.typ, func(s sim.Stats) float64 { return s.Last }})
+	}
+	return append(list, statistic{"count", plainType(), func(s sim.Stats) float64 { return float64(s.Count) }}, statistic{"sum", o.typ, sum})
+}
+
+// needing returns a statistic that is NaN for a sample of fewer than n values.
+func (o *series) needing(n int64, name string, of func(sim.Stats) float64) statistic {
+	return statistic{name, o.typ, func(s sim.Stats) float64 {
+		if o.function == "observe" && s.Count < n {
+			return math.NaN()
+		}
+		return of(s)
+	}}
+}
+
+func (o *series) index(f *sim.Final) int {
+	return slices.IndexFunc(f.Program.Series, func(s *sim.SeriesInfo) bool { return s.Name == o.name })
+}
+
+// values returns the results for the statistics of the series or of one label.
+func (o *series) values(st sim.Stats) any {
+	values := map[string]any{}
+	for _, s := range o.statistics() {
+		if s.name == "" {
+			return orNull(s.of(st))
+		}
+		values[s.name] = orNull(s.of(st))
+	}
+	return values
+}
+
+// results returns all results of the series.
+func (w *World) results(o *series, f *sim.Final) any {
+	st := f.Measured.Stats(o.index(f))
+	if !o.labeled() {
+		return o.values(st)
+	}
+	all, labels := map[string]any{"total": orNull(st.Sum)}, map[string]any{}
+	if o.function != "count" {
+		all = o.values(st).(map[string]any)
+	}
+	for _, each := range st.ByLabel {
+		labels[w.labelText(o.label, each.Key)] = o.values(each)
+	}
+	all[annex.ByLabel] = labels
+	return all
+}
+
+// selected is a series with all its labels or, if it has a key, with one.
+type selected struct {
+	*series
+	key *uint64
+}
+
+// find returns the statistics, and the index of the label, or -1 for all labels. The statistics of
+// a label that has not occurred are zero.
+func (s selected) find(f *sim.Final) (st sim.Stats, label int) {
+	if st = f.Measured.Stats(s.index(f)); s.key == nil {
+		return st, -1
+	}
+	if label = slices.IndexFunc(st.ByLabel, func(each sim.Stats) bool { return each.Key == *s.key }); label < 0 {
+		return sim.Stats{}, label
+	}
+	return st.ByLabel[label], label
+}
+
+func (s selected) figure(of statistic) figure {
+	return figure{of.name, of.typ, func(f *sim.Final) float64 {
+		st, _ := s.find(f)
+		return of.of(st)
+	}}
+}
+
+func (s selected) quantile(p float64) *script.Expr {
+	return figure{typ: s.typ, of: func(f *sim.Final) float64 {
+		st, label := s.find(f)
+		recorder, ok := f.Measured.(interface {
+			Quantile(int, int, float64) float64
+		})
+		if !ok || st.Count == 0 {
+			return math.NaN()
+		}
+		return recorder.Quantile(s.index(f), label, p)
+	}}.expr()
+}
+
+// percentilePattern matches p05, p90 and p999, but not p5 and p100, which would be misread.
+var percentilePattern = regexp.MustCompile(`^p(\d\d|\d\d+[1-9])$`)
+
+// percentile compiles a member such as p90, whose digits are the decimals of a probability.
+func (s selected) percentile(name string) *script.Expr {
+	if !percentilePattern.MatchString(name) {
+		return nil
+	}
+	p, _ := strconv.ParseFloat("0."+name[1:], 64)
+	return s.quantile(p)
+}
+
+// anyQuantile compiles a call such as wait.quantile(0.9).
+func (s selected) anyQuantile(c *script.Call) *script.Expr {
+	c.Takes("p")
+	switch p := c.Arg("p", plainType()); {
+	case !p.OK():
+		return p
+	case p.Const && p.Number(nil) >= 0 && p.Number(nil) <= 1:
+		return s.quantile(p.Number(nil))
+	}
+	return c.Report("write, for example, quantile(0.975)", "expected a probability from 0 to 1 that is known before the run")
+}
+
+func resultFunction(name string, compile func(*script.Call) *script.Expr) script.Member {
+	return script.Member{Name: name, Get: func() *script.Expr { return script.NewFunction(compile) }}
+}
+
+// expr compiles the name of a series in the section results.
+func (s selected) expr(w *World) *script.Expr {
+	list, e := s.statistics(), objectOf(nil)
+	if s.function == "count" {
+		e, list[0].name = s.figure(list[0]).expr(), "total"
+	} else {
+		sd := s.needing(2, "sd", func(s sim.Stats) float64 { return math.Sqrt(s.Variance) })
+		if s.typ.Dim.Level != 0 {
+			sd.typ = script.NumberOf("dB")
+		}
+		list = append(list, sd)
+	}
+	for _, of := range list {
+		e.Members = append(e.Members, script.Member{Name: of.name, Get: s.figure(of).expr})
+	}
+	if s.labeled() && s.key == nil {
+		e.Members = append(e.Members, resultFunction(annex.ByLabel, func(c *script.Call) *script.Expr { return s.ofLabel(w, c) }))
+	}
+	if s.function == "observe" {
+		for _, name := range []string{"p05", "p50", "p90", "p99"} { // as examples for messages
+			e.Members = append(e.Members, script.Member{Name: name, Get: func() *script.Expr { return s.percentile(name) }})
+		}
+		e.Members, e.Unlisted = append(e.Members, resultFunction("quantile", s.anyQuantile)), s.percentile
+	}
+	return e
+}
+
+// ofLabel compiles a call such as wait.of(red).
+func (o *series) ofLabel(w *World, c *script.Call) *script.Expr {
+	c.Takes("label")
+	texts := len(w.given)
+	label := c.Arg("label", o.label)
+	switch {
+	case !label.OK():
+		return label
+	case !label.Const:
+		return c.Report("write a value, or an expression of params", "the label must be known before the run")
+	}
+	key := labelKey(c, label)(nil)
+	if o.label == textType() && len(w.given) > texts && w.globals[w.String(Text(key))] == nil {
+		c.Warn("check its spelling", "nothing in the scenario has or sets the text %q", w.String(Text(key)))
+	}
+	return selected{o, &key}.expr(w)
+}
