@@ -27,6 +27,7 @@ func libraryKeys() []key {
 			mappingOf(pointsShape())},
 		{"areas", "areas by name: {centre: ..., radius: ...}, {west: ..., east: ..., south: ..., north: ...}, a list of corners, or " + fromFile, mappingOf(anyShape())},
 		{"routes", "routes by name: a list of positions, or " + fromFile, mappingOf(anyShape())},
+		{"tables", "tables by name, which scripts call to look up or interpolate a number", mappingOf(only(shapesOf(lookupKeys(), nil)))},
 		{"services", "services by name: each says what it is with \"is\", and has its settings", nil},
 		{"templates", "templates by name: what platforms are made of", nil},
 	}
@@ -70,6 +71,7 @@ func ruleKeys() []key {
 		{"on", "one or more events that trigger it, such as start, PART.EVENT or outside.MESSAGE; the event's record is \"it\"", oneOrMore()},
 		{"at", "the time since the start of the run, the time of day with am or pm, or the date that triggers it; with every, the first time", single()},
 		{"every", "the time between triggers, computed anew each time", single()},
+		{"rate", "how often it is triggered at random, such as 4/h or demand(now); exact also while the rate changes", single()},
 		{"when", "a condition that triggers it each time it becomes true", single()},
 		{"if", "a condition that must hold when it is triggered", single()},
 		{"once", "if true, it runs at most once in each platform", single()},
@@ -79,6 +81,17 @@ func ruleKeys() []key {
 		{"columns", "the columns of that row by name, each an expression", mappingOf(anyShape())},
 		{"tolerance", "for columns of numbers or positions, the change above which a row is written; " +
 			"any change of a text, name or bool also writes one", mappingOf(single())},
+	}
+}
+
+func lookupKeys() []key {
+	return []key{
+		{"rows", "the values by key: a number, a time of day or a name; for a further key, each value is again such rows", mappingOf(anyShape())},
+		{"file", "instead of rows, a CSV or Parquet file", single()},
+		{"columns", "with file: the headings of the keys and then of the value, each with its unit, its dimension, number or text", mappingOf(single())},
+		{"between", "step, the default, keeps each value until the next key; linear interpolates", choiceOf([]string{"step", "linear"})},
+		{"repeat", "the period of the first key that is a number, such as 360 deg; with whole days, its keys count from midnight", single()},
+		{"otherwise", "the value beyond the ends and for other names, or fail; by default the ends hold, and other names fail", single()},
 	}
 }
 

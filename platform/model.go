@@ -32,6 +32,8 @@ type params struct {
 
 func (*params) Sections() []string { return keyNames(sectionKeys()) }
 
+func (*params) AddedSections() []string { return []string{"tables", "functions"} }
+
 func (p *params) Read(doc *scenario.Document) { p.doc = doc }
 
 // World is a scenario that has been set up for one run. It does not change during the run.
@@ -111,6 +113,8 @@ type compilation struct {
 	inboxes                []*Inbox
 	inputs                 []*input
 	sentByParts            map[*MessageType]bool
+	// uncalled holds the scenario's tables and functions that no script has called.
+	uncalled map[string]scenario.Node
 	// ownPositions holds the expressions that stand for the platform's position.
 	ownPositions map[*script.Expr]bool
 	// later runs when all rules are compiled, and last after that.
@@ -132,6 +136,7 @@ func newWorld(b *sim.Builder, p *params) *World {
 		layouts: map[layoutKey]*script.Layout{}, globals: map[string][]*script.Expr{}, usedParams: map[string]bool{},
 		openParams: map[string]bool{}, shared: map[reflect.Type]any{}, sentByParts: map[*MessageType]bool{},
 		ownPositions: map[*script.Expr]bool{}, given: map[Text]bool{}, padding: map[*script.Layout][]uintptr{},
+		uncalled: map[string]scenario.Node{},
 	}
 	w.services, w.keepsApart = &template{world: w}, p.doc.Section("apart").Exists()
 	w.common = &Slot{world: w, template: w.services, at: w.doc.Section("model")}
@@ -159,6 +164,7 @@ func setup(b *sim.Builder, p *params) error {
 		return err
 	}
 	w.readLibraries(w.doc.Section("include"), nil)
+	w.readLookups()
 	w.readSides()
 	w.readGroups()
 	w.readMessages()
@@ -242,6 +248,11 @@ func (w *World) defineHandlers() {
 }
 
 func (w *World) warnOfUnused() {
+	for _, name := range w.globalNames {
+		if at, ok := w.uncalled[name]; ok {
+			at.Warnf("call it as "+name+"(...), or remove it", "not used")
+		}
+	}
 	if section := w.doc.Section("params"); section.IsMapping() {
 		for _, e := range section.Entries() {
 			if !w.usedParams[e.Key] {

@@ -23,11 +23,13 @@ type rule struct {
 	at, every *script.Expr
 	timer     sim.Event[sim.None]
 	when      *script.Expr
+	// await, unless nil, keeps the timer of a rate up to date when an event ends.
+	await func(*Platform)
 	// fire runs the rule once it is triggered.
 	fire func(*Platform)
 }
 
-// ruling is the state of the rules. Only a template with a when or a once has it.
+// ruling is the state of the rules. Only a template with a when, a rate or a once has it.
 type ruling struct {
 	// Holding has a bit for each rule whose condition is true, and Spent for each that was to fire
 	// once and has.
@@ -66,13 +68,13 @@ func (t *template) compileRules() {
 // compile compiles the rule. If it has unknown keys, those that are missing go unreported.
 func (r *rule) compile(t *template, misspelt bool) {
 	w, has := t.world, func(key string) bool { return r.node.Get(key).Written() }
-	triggers := slices.DeleteFunc([]string{"on", "when", "at", "every"}, func(key string) bool { return !has(key) })
+	triggers := slices.DeleteFunc([]string{"on", "when", "rate", "at", "every"}, func(key string) bool { return !has(key) })
 	if !has("do") && !has("record") && !misspelt {
 		r.node.Errorf("add do, or record", "the rule does nothing")
 	}
 	switch {
 	case len(triggers) == 0 && !misspelt:
-		r.node.Errorf("add on, at, every or when", "nothing triggers the rule")
+		r.node.Errorf("add on, at, every, rate or when", "nothing triggers the rule")
 	case len(triggers) > 1 && triggers[0] != "at":
 		r.node.Get(triggers[1]).Key().Errorf("for a further condition, write if", "the rule has both %s and %s", triggers[0], triggers[1])
 	}
@@ -81,6 +83,8 @@ func (r *rule) compile(t *template, misspelt bool) {
 		r.compileOn(t)
 	case has("when"):
 		r.compileWhen(t)
+	case has("rate"):
+		r.compileRate(t)
 	default:
 		in := t.scope()
 		in.unknownIt = len(triggers) == 0
@@ -344,6 +348,9 @@ func (p *Platform) testConditions() bool {
 func (p *Platform) awaitConditions() {
 	state, next := p.template.ruling.Of(p), sim.Never
 	for _, r := range p.template.conditions {
+		if r.await != nil {
+			r.await(p)
+		}
 		if r.when.Drifts && state.Spent&r.bit == 0 {
 			next = min(next, r.when.Next(&p.frame))
 		}

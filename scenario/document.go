@@ -13,6 +13,9 @@ import (
 
 // Reader is implemented by the parameters of a model whose scenarios have nested sections of their
 // own. Such a scenario declares its params itself, by giving them values.
+//
+// If a released model gains sections, its Reader should list them with a further method,
+// AddedSections() []string. A scenario without them then keeps its hash.
 type Reader interface {
 	// Sections lists the model's top-level keys.
 	Sections() []string
@@ -219,7 +222,11 @@ func (l *loader) closeDocument(d *Document) {
 
 // hashDocument hashes the model's sections and the files that they name.
 func (l *loader) hashDocument(h *hasher) {
+	later, _ := l.reader().(interface{ AddedSections() []string })
 	for _, key := range append(l.reader().Sections(), "start") {
+		if later != nil && l.root.Present(key) == nil && slices.Contains(later.AddedSections(), key) {
+			continue
+		}
 		h.text(key)
 		h.node(l.root.Present(key))
 	}

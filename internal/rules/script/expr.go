@@ -128,6 +128,8 @@ type Expr struct {
 
 	// adopt is set for a local that has only held a plain 0 or inf. It gives that local a unit.
 	adopt func(Type) *Expr
+	// peak is peakOf for a product or a quotient that has one.
+	peak func(*Frame) float64
 	// fails is set for what would be a constant if it could be computed.
 	fails bool
 	// outcome, unless nil, is the only value that a condition can have, although it is no constant.

@@ -204,7 +204,7 @@ func arithmetic(at Place, op syntax.Token, a, b *Expr) *Expr {
 	x, y := a.Number, b.Number
 	aLow, aHigh := a.Range()
 	bLow, bHigh := b.Range()
-	e, possible := &Expr{Type: a.Type, Rate: rate(op, a, b)}, true
+	e, possible := &Expr{Type: a.Type, Rate: rate(op, a, b), peak: peak(op, a, b)}, true
 	switch op {
 	case syntax.PLUS:
 		e.Number = func(f *Frame) float64 { return x(f) + y(f) }

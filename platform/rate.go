@@ -1,0 +1,61 @@
+package platform
+
+import (
+	"math"
+	"reflect"
+
+	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/sim"
+)
+
+// A rule with a rate is a Poisson process, drawn by thinning: candidates come at a ceiling of the
+// rate, and each is taken with the probability rate / ceiling. The wait for a candidate has no
+// memory, so it is drawn anew when an event changes the ceiling.
+
+// arrivals is the state of such a rule.
+type arrivals struct {
+	// Ceiling is the rate at which Next was drawn, per second.
+	Ceiling float64
+	Next    sim.Ref
+}
+
+func (r *rule) compileRate(t *template) {
+	w, in, node := t.world, t.scope(), r.node.Get("rate")
+	want, test := script.Want{Type: script.NumberOf("1/s")}, r.compileIf(t.scope())
+	rate := w.literal(node, want.Type)
+	if in.at = node; rate == nil && w.compileTrigger(test, func() { rate = w.compiler.Steady(source(node), in, want) }) {
+		rate = script.Constant(want.Type, 0)
+	}
+	r.fire = r.compileBody(t, t.scope(), test, r.name)
+	if !rate.OK() {
+		return
+	}
+	ceiling := rate.Ceiling()
+	if ceiling == nil {
+		node.Errorf("bound it, as in min(..., 20/h), or take it from a table", "the rate changes between events, so its greatest value must be known")
+	}
+	rate = w.common.limited(`min:"0/s" max:"1e9/s"`, node, rate)
+	state := State[arrivals]{t, t.addField("arrivals", reflect.TypeFor[arrivals]())}
+	candidate := defineEvent(w, r.name, sim.Planned, func(p *Platform, _ sim.None) {
+		s := state.Of(p)
+		if s.Next = (sim.Ref{}); p.Rand().Bernoulli(rate.Number(&p.frame) / s.Ceiling) {
+			r.fire(p)
+		}
+	})
+	r.when, r.await = script.ConstantBool(false), func(p *Platform) {
+		s, next := state.Of(p), sim.Never
+		most := max(rate.Number(&p.frame), ceiling(&p.frame))
+		if r.spent(p) {
+			most = 0
+		}
+		if most == s.Ceiling && s.Next != (sim.Ref{}) {
+			return
+		}
+		if s.Ceiling = most; !math.IsInf(1/most, 0) {
+			next = p.Now().Add(max(sim.FromSeconds(p.Rand().Exp(1/most)), 1))
+		}
+		Reschedule(p, candidate, &s.Next, next)
+	}
+	t.needRuling()
+	t.conditions = append(t.conditions, r)
+}
