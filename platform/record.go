@@ -62,6 +62,7 @@ func (t *template) compileRecord(rule scenario.Node, in *scope) func(*script.Fra
 		}
 		p, words := platformOf(f), unsafe.Slice((*uint64)(memory(f)), row.Size/8)
 		if changed == nil || changed(p, words) {
+			blankUnknown(f, row, values, words)
 			to.write(p, words)
 		}
 	}
@@ -233,12 +234,13 @@ func (w *World) differs(f script.Field, tolerance float64) func(old, now []uint6
 	switch f.Type.Kind {
 	case script.Number:
 		return func(old, now []uint64) bool {
-			return math.Abs(math.Float64frombits(now[i])-math.Float64frombits(old[i])) > tolerance
+			a, b := math.Float64frombits(old[i]), math.Float64frombits(now[i])
+			return math.Abs(a-b) > tolerance || math.IsNaN(a) != math.IsNaN(b)
 		}
 	case script.Position:
 		return func(old, now []uint64) bool {
 			a, b := *(*sim.Vec)(unsafe.Pointer(&old[i])), *(*sim.Vec)(unsafe.Pointer(&now[i]))
-			return w.space.Distance(a, b) > tolerance || math.Abs(a.Z-b.Z) > tolerance
+			return w.space.Distance(a, b) > tolerance || math.Abs(a.Z-b.Z) > tolerance || math.IsNaN(a.X) != math.IsNaN(b.X)
 		}
 	}
 	return func(old, now []uint64) bool { return old[i] != now[i] }

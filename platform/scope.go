@@ -74,6 +74,9 @@ func (s *scope) Lookup(name string, want script.Type) *script.Expr {
 		if e := s.function(name); e != nil {
 			return e
 		}
+		if name == "known" { // only as a call, and last, so that scenarios may use the word
+			return script.NewFunction(known)
+		}
 	}
 	global := s.world.global(name, want)
 	if own := s.own(name); own != nil && (global == nil || global.Type != want || own.Type == want || !own.OK()) {
@@ -188,8 +191,10 @@ func (s *scope) Convert(e *script.Expr, to script.Type, at script.Place) *script
 // ofSomebody compiles a field that a record stands for. A missing contact has no position.
 func ofSomebody(record *script.Expr, field script.Field, at script.Place) *script.Expr {
 	id, ok := record.Type.Layout.Field("id")
-	if !ok || id.Type != platformType() || field.Type != positionType() {
+	if field.Type != positionType() {
 		return field.Load(record.Record)
+	} else if !ok || id.Type != platformType() {
+		return knownPosition(field.Load(record.Record), at)
 	}
 	return field.Load(func(f *script.Frame) unsafe.Pointer {
 		memory := record.Record(f)

@@ -116,6 +116,9 @@ func tableColumns(info *sim.SeriesInfo) []column {
 // columns is tableColumns followed by the columns of names, if the table has those.
 func (s *series) columns() []column {
 	columns := tableColumns(s.info)
+	for i := len(columns) - len(s.fields); i < len(columns); i++ {
+		columns[i].optional = s.unknowns && columns[i].typ == float64s
+	}
 	if s.name == nil {
 		return columns
 	}

@@ -70,6 +70,8 @@ type series struct {
 	kept   rows
 	// name is nil unless the table's files have a column of names for each column of entities.
 	name func(id uint64) string
+	// unknowns is set for a table that a scenario declares, in which NaN is a missing value.
+	unknowns bool
 	// recent is empty unless the run has participants.
 	recent Rows
 	table  table
@@ -139,7 +141,7 @@ func prepare(p *sim.Program, o Options) (*Recorder, error) {
 			s.size += 8
 		}
 		if info.Kind == sim.TableSeries {
-			s.name = annex.Of(p).Name
+			s.name, s.unknowns = annex.Of(p).Name, annex.Of(p).Results != nil
 		}
 		r.series = append(r.series, s)
 	}
@@ -336,7 +338,11 @@ func (r *Recorder) spools(s *series) bool {
 func (r *Recorder) tableRow(s *series, o *sim.Observation) []cell {
 	r.row = append(r.row[:0], floatCell(o.Time.Seconds()), intCell(int64(o.Time)), uintCell(uint64(o.Entity)))
 	for _, f := range s.fields {
-		r.row = append(r.row, f.cell(o.Row))
+		c := f.cell(o.Row)
+		if s.unknowns && f.cellType() == float64s {
+			c = floatOrNull(math.Float64frombits(c.bits))
+		}
+		r.row = append(r.row, c)
 	}
 	if s.name == nil {
 		return r.row

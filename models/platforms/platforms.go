@@ -16,7 +16,7 @@ const author = "simnode"
 func Parts() []platform.Part {
 	return []platform.Part{
 		moverPart(), driverPart(), drifterPart(), reckonerPart(),
-		sensorPart(), trackerPart(),
+		sensorPart(), trackerPart(), kalmanPart(),
 		radioPart(), heartbeatPart(), monitorPart(),
 		machinePart(), storePart(), effectorPart(), failurePart(), aggregatePart(),
 		trafficPart(), agentPart(),
@@ -40,7 +40,7 @@ func Model(own ...platform.Part) sim.Model {
 		Corrections: []string{
 			"the sides of areas from files", "drivers' detours", "missing values in tracks", "effectors that compete",
 			"agents' last rewards", "log10", "the minimum and maximum of gauges", "terrain whose .prj file names another system",
-			"features in feet, degrees or Web Mercator on a plane",
+			"features in feet, degrees or Web Mercator on a plane", "unknown numbers of tracks in tables",
 		},
 	}, slices.Concat(Parts(), own)...)
 }

@@ -29,6 +29,7 @@ type sensorSettings struct {
 
 	RangeError   float64 `param:"range_error" unit:"m" min:"0 m" default:"0 m" doc:"the standard deviation of a measured distance"`
 	BearingError float64 `param:"bearing_error" unit:"deg" min:"0 deg" default:"0 deg" doc:"the standard deviation of a measured bearing"`
+	plotSettings
 
 	Horizon      bool    `default:"false" doc:"whether the radar horizon of an earth with 4/3 of the radius limits it"`
 	Height       float64 `unit:"m" min:"0 m" default:"0 m" doc:"the height of the antenna above its platform, for horizon and terrain"`
@@ -60,6 +61,7 @@ type sensor struct {
 	detected, found, lost platform.Signal[platform.Contact]
 	contacts, nearest     *platform.Member
 	sight                 lineOfSight
+	plotSignals
 	// weather is nil unless the visibility counts, and watch is nil if the sensor scans.
 	weather platform.Weather
 	watch   *platform.Watch
@@ -92,6 +94,7 @@ func installSensor(slot *platform.Slot, set *sensorSettings) {
 		lost:     platform.DefineSignal[platform.Contact](slot, "lost", "it no longer holds a platform; comes with the last detection")}
 	slot.Provide(s)
 	s.declareNames()
+	s.declarePlots()
 	s.findServices()
 	s.check()
 	reach := s.lawRange()

@@ -80,6 +80,7 @@ func (s *sensor) scanned(p *platform.Platform, _ sim.None) {
 	default:
 		s.lose(p, state, 1)
 	}
+	s.endScan(p, state, reach)
 }
 
 // covers reports whether a platform within the range is in the sector and in sight.

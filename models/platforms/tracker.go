@@ -25,11 +25,24 @@ type trackerSettings struct {
 	Memory  sim.Duration `default:"30 s" above:"0 s" doc:"the age at which a hit weighs 1/e in the fit; longer smooths errors, shorter follows turns"`
 }
 
-// track is a track as rules know it.
+// track is what the state holds of a shownTrack.
 type track struct {
 	platform.Contact
 	Hits  int      `param:"hits" doc:"how many detections and reports it has had"`
 	Began sim.Time `param:"began" doc:"the time of the first"`
+}
+
+// shownTrack is a track as rules know it.
+type shownTrack struct {
+	track
+	NoVelocity  bool `unknown:"speed,course"`
+	NoStrength  bool `unknown:"strength"`
+	NoSignature bool `unknown:"signature"`
+}
+
+// noTrack stands for a track that does not exist.
+func noTrack() shownTrack {
+	return shownTrack{track{Contact: platform.Contact{Distance: math.Inf(1)}}, true, true, true}
 }
 
 type keptTrack struct {
@@ -52,8 +65,10 @@ type tracker struct {
 	*trackerSettings
 	slot                        *platform.Slot
 	state                       platform.State[trackerState]
-	confirmed, updated, dropped platform.Signal[track]
+	confirmed, updated, dropped platform.Signal[shownTrack]
 	expiry                      sim.Event[sim.None]
+	// lacksStrength is set if a type of report has no strength.
+	lacksStrength bool
 }
 
 func trackerPart() platform.Part {
@@ -68,16 +83,18 @@ func trackerPart() platform.Part {
 			"A report is a received message with a field of the type position. It tells of the platform in its field of the " +
 			"type platform or, without one, of its sender. Of several such fields, those called position or at, and target or id, " +
 			"count. Fields called time, side, template and strength are used if there are any; the time is otherwise that of sending, " +
-			"and the relation of a track that only reports have told of is unknown.",
+			"and the relation of a track that only reports have told of is unknown.\n\n" +
+			"A track does not know its speed and course until it has hits of two times, nor a strength or signature that no hit has told. " +
+			"Then known(it.speed) is false, a table has an empty cell, and arithmetic takes 0.",
 		Example: "{is: tracker, confirm: 3, timeout: 30 s, reports: [sighting]}",
 	}, installTracker)
 }
 
 func installTracker(slot *platform.Slot, set *trackerSettings) {
 	t := &tracker{trackerSettings: set, slot: slot, state: platform.DefineState[trackerState](slot),
-		confirmed: platform.DefineSignal[track](slot, "confirmed", "a track has had enough hits"),
-		updated:   platform.DefineSignal[track](slot, "updated", "a confirmed track has had another hit"),
-		dropped:   platform.DefineSignal[track](slot, "dropped", "a confirmed track has ended")}
+		confirmed: platform.DefineSignal[shownTrack](slot, "confirmed", "a track has had enough hits"),
+		updated:   platform.DefineSignal[shownTrack](slot, "updated", "a confirmed track has had another hit"),
+		dropped:   platform.DefineSignal[shownTrack](slot, "dropped", "a confirmed track has ended")}
 	// Its class lets a hit at the instant of the timeout come first.
 	t.expiry = platform.DefineEvent(slot, "expiry", sim.State, func(p *platform.Platform, _ sim.None) {
 		t.state.Of(p).Expiry = sim.Ref{}
@@ -136,16 +153,16 @@ func (t *tracker) declareNames() {
 		}
 		return n
 	})
-	platform.Attribute(t.slot, "tracks", "", "its tracks", func(p *platform.Platform) (list []track) {
+	platform.Attribute(t.slot, "tracks", "", "its tracks", func(p *platform.Platform) (list []shownTrack) {
 		for k := range t.state.Of(p).confirmed {
-			list = append(list, k.predicted(p))
+			list = append(list, t.predicted(p, k))
 		}
 		return list
 	}).Drifts()
-	platform.Attribute(t.slot, "nearest", "", "the nearest track; if there is none, its id is nobody and its distance inf", func(p *platform.Platform) (best track) {
-		best.Distance = math.Inf(1)
+	platform.Attribute(t.slot, "nearest", "", "the nearest track; if there is none, its id is nobody and its distance inf", func(p *platform.Platform) shownTrack {
+		best := noTrack()
 		for k := range t.state.Of(p).confirmed {
-			if now := k.predicted(p); best.ID == 0 || now.Distance < best.Distance {
+			if now := t.predicted(p, k); best.ID == 0 || now.Distance < best.Distance {
 				best = now
 			}
 		}
@@ -154,11 +171,11 @@ func (t *tracker) declareNames() {
 	platform.Function(t.slot, "holds", "", "whether it has a track of a platform", func(p *platform.Platform, a whom) bool {
 		return confirmed(p, a.ID) != nil
 	})
-	platform.Function(t.slot, "track", "", "the track of a platform; if there is none, its id is nobody and its distance inf", func(p *platform.Platform, a whom) track {
+	platform.Function(t.slot, "track", "", "the track of a platform; if there is none, its id is nobody and its distance inf", func(p *platform.Platform, a whom) shownTrack {
 		if k := confirmed(p, a.ID); k != nil {
-			return k.predicted(p)
+			return t.predicted(p, k)
 		}
-		return track{Contact: platform.Contact{Distance: math.Inf(1)}}
+		return noTrack()
 	}).Drifts()
 	platform.Command(t.slot, "drop", "ends the track of a platform, if it has one", func(p *platform.Platform, a whom) {
 		state := t.state.Of(p)
@@ -171,7 +188,7 @@ func (t *tracker) declareNames() {
 	})
 	t.slot.Draw(func(p *platform.Platform) (lines []platform.Figure) {
 		for k := range t.state.Of(p).confirmed {
-			lines = append(lines, platform.Figure{Layer: "tracks", Points: []sim.Vec{k.predicted(p).Position}})
+			lines = append(lines, platform.Figure{Layer: "tracks", Points: []sim.Vec{t.predicted(p, k).Position}})
 		}
 		return lines
 	})
@@ -189,8 +206,12 @@ func (state *trackerState) find(id sim.EntityID) (at int, known bool) {
 	return slices.BinarySearchFunc(state.Tracks, id, func(k keptTrack, id sim.EntityID) int { return cmp.Compare(k.Track.ID, id) })
 }
 
-func (k *keptTrack) predicted(p *platform.Platform) track {
-	now, space := k.Track, p.World().Space()
+func (t *tracker) predicted(p *platform.Platform, k *keptTrack) shownTrack {
+	now, space := shownTrack{track: k.Track}, p.World().Space()
+	now.NoVelocity = k.Followers == 0 && k.Fit.Weight > 0 && now.Began == now.Time
+	// Only sensors tell of signatures and names.
+	now.NoSignature = len(t.Reports) > 0 && now.Signature == 0 && now.Name == 0
+	now.NoStrength = now.NoSignature && t.lacksStrength && now.Strength == 0
 	now.Position = space.Position(now.Motion, p.Now())
 	if now.Distance = space.Distance(p.Position(), now.Position); k.Followers != 0 {
 		now.Time = p.Now()
@@ -231,9 +252,9 @@ func (t *tracker) hit(p *platform.Platform, c *platform.Contact, follower uint32
 	}
 }
 
-func (t *tracker) raise(p *platform.Platform, s platform.Signal[track], k *keptTrack) {
+func (t *tracker) raise(p *platform.Platform, s platform.Signal[shownTrack], k *keptTrack) {
 	if s.Heard(p.Template()) {
-		s.Raise(p, k.predicted(p))
+		s.Raise(p, t.predicted(p, k))
 	}
 }
 

@@ -361,7 +361,7 @@ func (u *unit) dot(n *syntax.DotExpr) *Expr {
 	list := u.members(of, u.start(n.Name))
 	for _, m := range list {
 		if m.Name == n.Name.Name {
-			return m.Get()
+			return marked(m.Get(), of, m.Name)
 		}
 	}
 	if of.Unlisted != nil {

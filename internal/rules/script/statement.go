@@ -246,7 +246,7 @@ func Checked(e *Expr, at Place) *Expr {
 	checked.Number = func(f *Frame) float64 {
 		x := value(f)
 		if math.IsNaN(x) {
-			at.Fail(f, "the value is not a number, as after inf - inf: test for inf first")
+			at.Fail(f, "the value is not a number, as after inf - inf, or it is unknown: test for inf, or with known(...), first")
 		}
 		return x
 	}

@@ -1,0 +1,203 @@
+package platforms
+
+import (
+	"math"
+
+	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/sim"
+)
+
+// matrix acts on level vectors: its rows and columns are east and north.
+type matrix [2][2]float64
+
+func diagonal(east, north float64) matrix { return matrix{{east, 0}, {0, north}} }
+
+// rotation turns a vector clockwise by an angle in degrees.
+func rotation(angle float64) matrix {
+	sin, cos := fp.Sincos(angle * radiansPerDegree)
+	return matrix{{cos, sin}, {-sin, cos}}
+}
+
+// plus returns a + factor b.
+func (a matrix) plus(factor float64, b matrix) matrix {
+	for i := range 4 {
+		a[i/2][i%2] += fp.Unfused(factor * b[i/2][i%2])
+	}
+	return a
+}
+
+func (a matrix) times(b matrix) (c matrix) {
+	for i := range 4 {
+		c[i/2][i%2] = fp.Unfused(a[i/2][0]*b[0][i%2]) + fp.Unfused(a[i/2][1]*b[1][i%2])
+	}
+	return c
+}
+
+func (a matrix) of(v sim.Vec) sim.Vec {
+	return sim.Vec{X: a[0][0], Y: a[1][0]}.Times(v.X).Plus(sim.Vec{X: a[0][1], Y: a[1][1]}.Times(v.Y))
+}
+
+func (a matrix) transposed() matrix { return matrix{{a[0][0], a[1][0]}, {a[0][1], a[1][1]}} }
+func (a matrix) trace() float64     { return a[0][0] + a[1][1] }
+
+func (a matrix) inverse() matrix {
+	determinant := fp.Unfused(a[0][0]*a[1][1]) - fp.Unfused(a[0][1]*a[1][0])
+	return matrix{}.plus(1/determinant, matrix{{a[1][1], -a[0][1]}, {-a[1][0], a[0][0]}})
+}
+
+// through returns the covariance of a vector with the covariance a, after m has acted on it.
+func (a matrix) through(m matrix) matrix { return m.times(a).times(m.transposed()) }
+
+// normalised returns the square of an error in units of the covariance a.
+func (a matrix) normalised(e sim.Vec) float64 { return scalarProduct(e, a.inverse().of(e)) }
+
+// estimate is a Kalman filter of a level motion with a constant velocity. Its vectors and matrices
+// are in the directions east and north at its own position, so that it works anywhere on the earth.
+type estimate struct {
+	Time               sim.Time
+	Position, Velocity sim.Vec
+	// PP, PV and VV are the blocks of the covariance of position and velocity.
+	PP, PV, VV matrix
+}
+
+// level returns the way from one position to another without its rise.
+func (g *geometry) level(from, to sim.Vec) sim.Vec {
+	to.Z = from.Z
+	return g.offset(from, to)
+}
+
+// shift moves the position. On the earth, north is another direction at the end of the way.
+func (e *estimate) shift(g *geometry, way sim.Vec) {
+	motion, end := g.withVelocity(e.Position, way, 0), sim.Time(sim.Second)
+	if e.Position = g.space.Position(motion, end); g.earth && motion.Moving() {
+		turn := rotation(g.world.Course(motion, end) - motion.Vel.X)
+		e.Velocity, e.PP, e.PV, e.VV = turn.of(e.Velocity), e.PP.through(turn), e.PV.through(turn), e.VV.through(turn)
+	}
+}
+
+// predict goes on to a time. The acceleration is white noise with a density in m²/s³.
+func (e *estimate) predict(g *geometry, to sim.Time, density float64) {
+	dt, noise := to.Sub(e.Time).Seconds(), diagonal(density, density)
+	e.PP = e.PP.plus(dt, e.PV).plus(dt, e.PV.transposed()).plus(dt*dt, e.VV).plus(dt*dt*dt/3, noise)
+	e.PV = e.PV.plus(dt, e.VV).plus(dt*dt/2, noise)
+	e.VV, e.Time = e.VV.plus(dt, noise), to
+	e.shift(g, e.Velocity.Times(dt))
+}
+
+// update takes in a position that is measured at an offset, with the covariance noise.
+func (e *estimate) update(g *geometry, offset sim.Vec, noise matrix) {
+	weight := e.PP.plus(1, noise).inverse()
+	gain, velocityGain := e.PP.times(weight), e.PV.transposed().times(weight)
+	// This is 1 - gain, without the loss of digits that a precise plot would cause.
+	rest := noise.times(weight)
+	e.VV = e.VV.plus(-1, velocityGain.times(e.PV))
+	e.VV[1][0] = e.VV[0][1]
+	e.PP, e.PV = e.PP.through(rest).plus(1, noise.through(gain)), rest.times(e.PV)
+	e.Velocity = e.Velocity.Plus(velocityGain.of(offset))
+	e.shift(g, gain.of(offset))
+}
+
+// nees returns the normalised estimation error squared of errors in position and velocity.
+func (e *estimate) nees(position, velocity sim.Vec) float64 {
+	follows := e.PV.transposed().times(e.PP.inverse())
+	left := e.VV.plus(-1, follows.times(e.PV))
+	return e.PP.normalised(position) + left.normalised(velocity.Plus(follows.of(position).Times(-1)))
+}
+
+// plotErrors are the variances of a sensor's distance in m², and of its bearing in rad².
+type plotErrors struct{ distance, bearing float64 }
+
+// leastVariance, in m², keeps the covariance of a sensor without errors invertible.
+const leastVariance = 1e-4
+
+func errorsOf(s *sensor) plotErrors {
+	bearing := min(s.BearingError*radiansPerDegree, 1)
+	return plotErrors{fp.Unfused(s.RangeError * s.RangeError), fp.Unfused(bearing * bearing)}
+}
+
+// unbiased returns where to take a plot to be. Errors of bearing spread plots over an arc, whose
+// mean is nearer to the sensor than the target is.
+func (r plotErrors) unbiased(g *geometry, sensor, plot sim.Vec) sim.Vec {
+	return g.space.Position(g.withVelocity(plot, g.level(plot, sensor).Times(-r.bearing/2), 0), sim.Time(sim.Second))
+}
+
+// covariance returns that of a plot from which the sensor lies at an offset. The direction of the
+// offset has the variance doubt, in rad².
+func (r plotErrors) covariance(sensor sim.Vec, doubt float64) matrix {
+	across := fp.Unfused((scalarProduct(sensor, sensor) + r.distance) * r.bearing)
+	along := r.distance + fp.Unfused(across*(fp.Unfused(r.bearing/2)+doubt))
+	return diagonal(across+leastVariance, along+leastVariance).through(rotation(vectorCourse(sensor)))
+}
+
+// expected returns the covariance of a plot at a prediction, and whether the prediction has a
+// better bearing than a plot. If so, this covariance is the one to use: that at the plot depends on
+// the plot's own error, which would bias the filter.
+func (r plotErrors) expected(g *geometry, sensor sim.Vec, e *estimate) (noise matrix, better bool) {
+	way := g.level(e.Position, sensor)
+	side := sim.Vec{X: way.Y, Y: -way.X}.Unit()
+	doubt := scalarProduct(side, e.PP.of(side)) / scalarProduct(way, way)
+	return r.covariance(way, doubt), doubt < r.bearing
+}
+
+// pairing is a plot within the gate of a track.
+type pairing struct {
+	plot int
+	cost float64
+}
+
+// assignPlots gives each track at most one of its plots, and each plot at most one track, so that
+// the sum of the costs is least. A track without a plot costs miss. It returns each plot's track,
+// or -1. This is the Hungarian method by shortest paths, which visits only the listed pairs.
+func assignPlots(tracks [][]pairing, plots int, miss float64) []int {
+	// The column plots+i stands for the miss of track i.
+	type column struct {
+		price, distance float64
+		// The path to the column comes from that of before, or starts here if before is -1.
+		owner, before int
+		settled       bool
+	}
+	columns, prices := make([]column, plots+len(tracks)), make([]float64, len(tracks))
+	for j := range columns {
+		columns[j] = column{distance: math.Inf(1), owner: -1}
+	}
+	for first := range tracks {
+		var reached []int
+		last, length := -1, 0.0
+		for i := first; i >= 0; i = columns[last].owner {
+			for _, pair := range append(tracks[i], pairing{plots + i, miss}) {
+				c := &columns[pair.plot]
+				if d := length + pair.cost - prices[i] - c.price; !c.settled && d < c.distance {
+					if math.IsInf(c.distance, 1) {
+						reached = append(reached, pair.plot)
+					}
+					c.distance, c.before = d, last
+				}
+			}
+			length = math.Inf(1)
+			for _, j := range reached {
+				if c := &columns[j]; !c.settled && c.distance < length {
+					last, length = j, c.distance
+				}
+			}
+			columns[last].settled = true
+		}
+		prices[first] = length
+		for _, j := range reached {
+			c := &columns[j]
+			if c.settled && c.owner >= 0 {
+				prices[c.owner] += length - c.distance
+				c.price -= length - c.distance
+			}
+			c.distance, c.settled = math.Inf(1), false
+		}
+		for ; columns[last].before >= 0; last = columns[last].before {
+			columns[last].owner = columns[columns[last].before].owner
+		}
+		columns[last].owner = first
+	}
+	owners := make([]int, plots)
+	for j := range owners {
+		owners[j] = columns[j].owner
+	}
+	return owners
+}

@@ -1,0 +1,53 @@
+package platforms
+
+import (
+	"math"
+
+	"github.com/simnode/simnode/platform"
+	"github.com/simnode/simnode/sim"
+)
+
+type plotSettings struct {
+	FalseAlarms platform.Number `param:"false_alarms" min:"0" max:"1000" optional:"yes" doc:"the mean of the Poisson number of false alarms in a scan, which are uniform over the area of its range and sector"`
+}
+
+type falseAlarm struct {
+	Position sim.Vec `param:"position" doc:"where it seems to be, at the altitude of the sensor's platform"`
+	Distance float64 `param:"distance" unit:"m" doc:"how far away that is"`
+}
+
+// plotSignals are what a tracker of plots needs of a sensor besides its detections.
+type plotSignals struct {
+	falseAlarm platform.Signal[falseAlarm]
+	scanEnded  platform.Signal[sim.None]
+}
+
+func (s *sensor) declarePlots() {
+	s.falseAlarm = platform.DefineSignal[falseAlarm](s.slot, "false_alarm", "a scan has shown something where nothing is")
+	s.scanEnded = platform.DefineSignal[sim.None](s.slot, "scanned", "a scan has ended, after its detections and false alarms")
+	if s.Follows() && s.written("false_alarms") {
+		s.slot.Setting("false_alarms").Errorf("add a period, as in every: 5 s", "only a scan has false alarms")
+	}
+}
+
+// endScan raises the false alarms of a scan that has reached so far, and then the scan's end.
+func (s *sensor) endScan(p *platform.Platform, state *sensorState, reach float64) {
+	if s.FalseAlarms.Given() {
+		middle, r := state.Direction, p.Rand()
+		if s.Sector < 360 && s.Relative {
+			middle += s.course(p, p.Now())
+		}
+		for range r.Poisson(s.FalseAlarms.Of(p)) {
+			bearing, distance := middle+r.Uniform(-s.Sector/2, s.Sector/2), reach*math.Sqrt(r.Float64())
+			s.falseAlarm.Raise(p, falseAlarm{p.World().Ahead(p.Position(), bearing, distance), distance})
+		}
+	}
+	s.scanEnded.Raise(p, sim.None{})
+}
+
+// couldSee reports whether a scan covers a position.
+func (s *sensor) couldSee(p *platform.Platform, at sim.Vec) bool {
+	state, rest := s.state.Of(p), sim.At(at)
+	there := sim.Seen{Position: at, Motion: &rest, Distance: p.World().Space().Distance(p.Position(), at)}
+	return there.Distance <= s.rangeOf(state) && s.covers(p, state, &there)
+}
