@@ -19,6 +19,7 @@ func Parts() []platform.Part {
 		sensorPart(), trackerPart(), kalmanPart(),
 		radioPart(), heartbeatPart(), monitorPart(),
 		machinePart(), storePart(), effectorPart(), failurePart(), aggregatePart(),
+		resourcePart(), ticketPart(), dispatcherPart(), responderPart(),
 		trafficPart(), agentPart(),
 		gridService(), roadsService(), steadyService(), outcomePart(),
 	}

@@ -1,0 +1,184 @@
+package platforms
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"github.com/simnode/simnode/platform"
+	"github.com/simnode/simnode/sim"
+)
+
+type dispatcherSettings struct {
+	Task *platform.MessageType       `doc:"the type of message that describes a task; its first position is where the task is"`
+	Cost platform.Formula[candidate] `default:"it.distance / (1 m)" doc:"a number for each free responder: the least gets the task, and one with inf cannot take it"`
+	lineSettings
+}
+
+// candidate is what the setting cost knows. Its distance is that to the task.
+type candidate struct {
+	platform.Contact
+	Rating float64          `param:"rating" doc:"the responder's rating"`
+	Idle   sim.Duration     `param:"idle" doc:"how long it has been free"`
+	Task   platform.Message `param:"task" unit:"own" doc:"the task"`
+}
+
+// taskNews is the record of the events of a dispatcher.
+type taskNews struct {
+	Task      platform.Message `param:"task" unit:"own" doc:"the task"`
+	Priority  float64          `param:"priority" doc:"its priority"`
+	Responder sim.EntityID     `param:"responder" doc:"the platform that has it, or nobody if refused"`
+	Elapsed   sim.Duration     `param:"elapsed" doc:"the time since the task was added"`
+	Reason    platform.Text    `param:"reason" enum:"full,patience,gone" doc:"why it was refused: the queue was full, its patience ran out, or the dispatcher is gone"`
+}
+
+// member is what a dispatcher knows of a responder.
+type member struct {
+	Last responderReport
+	// Since is when it became free.
+	Since sim.Time
+	// Job is its task if Busy is set, and Order the number of that assignment.
+	Job   job[platform.Message]
+	Order int64
+	Busy  bool
+}
+
+type dispatcherState struct {
+	// Members holds the responders that are free or busy, ordered by ID.
+	Members []member
+	Busy    int
+	Orders  int64
+}
+
+type dispatcher struct {
+	*dispatcherSettings
+	slot        *platform.Slot
+	state       platform.State[dispatcherState]
+	line        *line[platform.Message]
+	dispatching *dispatching
+	roll        *platform.Roll
+	// place is nil if a task has no position.
+	place func(*platform.Message) *sim.Vec
+
+	assigned, finished, returned, refused platform.Signal[taskNews]
+}
+
+func dispatcherPart() platform.Part {
+	return platform.DefinePart(platform.About{
+		Name: "dispatcher", Author: author, Version: 1,
+		Summary: "queues tasks, and gives each to one responder: the nearest that is free, or the best by a formula",
+		Doc: "Tasks are taken by priority and then in order of arrival; one that no free responder can take is passed over. Of equal " +
+			"responders, the one that has been free longest is chosen. A task goes back to its place in the queue if its responder gives it back " +
+			"or is removed. The capacity is the number of responders that are free or busy. A dispatcher that is not working assigns nothing. " +
+			"It needs no radio and no range.",
+		Example: "{is: dispatcher, task: call}",
+	}, installDispatcher)
+}
+
+func installDispatcher(slot *platform.Slot, set *dispatcherSettings) {
+	d := &dispatcher{dispatcherSettings: set, slot: slot, state: platform.DefineState[dispatcherState](slot),
+		dispatching: dispatchingOf(slot), roll: slot.Roll(),
+		assigned: platform.DefineSignal[taskNews](slot, "assigned", "it has given a task to a responder"),
+		finished: platform.DefineSignal[taskNews](slot, "finished", "a responder has finished a task"),
+		returned: platform.DefineSignal[taskNews](slot, "returned", "a task has come back unfinished, and waits again"),
+		refused:  platform.DefineSignal[taskNews](slot, "refused", "a task has left the queue without a responder")}
+	d.line = newLine[platform.Message](slot, set.lineSettings, d)
+	type addition struct {
+		Task platform.Message `param:"task" unit:"own" doc:"the task, made by calling the name of its type"`
+		terms
+	}
+	platform.Command(slot, "add", "adds a task", func(p *platform.Platform, a addition) {
+		if !p.Removed() {
+			d.line.add(p, a.Task, a.terms)
+		}
+	}).OnUse(func(u platform.Use) {
+		if u.Message != nil && set.Task != nil && u.Message != set.Task {
+			u.Errorf("add a second dispatcher for it", "the tasks of %s have the type %s, not %s", slot, set.Task.Name, u.Message.Name)
+		}
+	})
+	if set.Task == nil {
+		return
+	}
+	for _, name := range slices.Backward(set.Task.Fields()) {
+		if place, ok := platform.MessageField[sim.Vec](slot, set.Task, name, ""); ok {
+			d.place = place
+		}
+	}
+	d.dispatching.addDispatcher(d)
+}
+
+func (d *dispatcher) load(p *platform.Platform) (busy, capacity int) {
+	state := d.state.Of(p)
+	return state.Busy, len(state.Members)
+}
+
+func (d *dispatcher) serve(p *platform.Platform) {
+	state := d.state.Of(p)
+	for at := 0; at < len(d.line.jobs(p)) && state.Busy < len(state.Members); {
+		m := d.best(p, &d.line.jobs(p)[at].What)
+		if m == nil {
+			at++
+			continue
+		}
+		state.Busy++
+		state.Orders++
+		m.Job, _ = d.line.take(p, at)
+		m.Busy, m.Order = true, state.Orders
+		d.assigned.Raise(p, newsOf(p, &m.Job, m.Last.Self.ID))
+		d.dispatching.order.Send(p.Context(), m.Last.Self.ID, p.World().Lookahead(), order{m.Job.What, m.Order})
+	}
+}
+
+// best returns the free responder that has the least cost for a task, or nil.
+func (d *dispatcher) best(p *platform.Platform, task *platform.Message) (best *member) {
+	space, members, least := p.World().Space(), d.state.Of(p).Members, math.Inf(1)
+	for i := range members {
+		m := &members[i]
+		if m.Busy {
+			continue
+		}
+		c := candidate{Contact: m.Last.Self, Rating: m.Last.Rating, Idle: p.Now().Sub(m.Since), Task: *task}
+		if c.Time, c.Position = p.Now(), space.Position(c.Motion, p.Now()); d.place != nil {
+			c.Distance = space.Distance(c.Position, *d.place(task))
+		}
+		if cost := d.Cost.Of(p, c); cost < least || cost == least && best != nil && m.Since < best.Since {
+			best, least = m, cost
+		}
+	}
+	return best
+}
+
+func (d *dispatcher) refuse(p *platform.Platform, j *job[platform.Message], reason platform.Text) {
+	news := newsOf(p, j, 0)
+	news.Reason = reason
+	d.refused.Raise(p, news)
+}
+
+func newsOf(p *platform.Platform, j *job[platform.Message], responder sim.EntityID) taskNews {
+	return taskNews{Task: j.What, Priority: j.Priority, Responder: responder, Elapsed: p.Now().Sub(j.Since)}
+}
+
+// receive handles the report of a responder.
+func (d *dispatcher) receive(p *platform.Platform, r responderReport) {
+	state := d.state.Of(p)
+	at, known := slices.BinarySearchFunc(state.Members, r.Self.ID, func(m member, id sim.EntityID) int { return cmp.Compare(m.Last.Self.ID, id) })
+	if !known {
+		state.Members = slices.Insert(state.Members, at, member{Since: p.Now()})
+	}
+	m := &state.Members[at]
+	// A report that has crossed an order says nothing of that task, unless it is the last report.
+	if m.Last = r; m.Busy && (r.Ended == m.Order || r.Gone) {
+		if r.Ended == m.Order && r.Finished {
+			d.finished.Raise(p, newsOf(p, &m.Job, r.Self.ID))
+		} else {
+			d.returned.Raise(p, newsOf(p, &m.Job, r.Self.ID))
+			d.line.insert(p, m.Job)
+		}
+		state.Busy--
+		*m = member{Last: r, Since: p.Now()}
+	}
+	if !m.Busy && !r.Free {
+		state.Members = slices.Delete(state.Members, at, at+1)
+	}
+	d.line.changed(p)
+}

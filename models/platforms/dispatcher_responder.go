@@ -1,0 +1,224 @@
+package platforms
+
+import (
+	"slices"
+
+	"github.com/simnode/simnode/platform"
+	"github.com/simnode/simnode/sim"
+)
+
+type responderSettings struct {
+	Task   *platform.MessageType `doc:"the type of the tasks that it takes, which also says who its dispatcher is"`
+	Rating platform.Number       `default:"0" doc:"a number for the dispatcher's cost, computed when it becomes free and whenever it turns"`
+}
+
+type responderState struct {
+	// Desk is the platform of its dispatcher, or 0.
+	Desk sim.EntityID
+	// Former holds those that it has left, whose orders may still be on their way.
+	Former []sim.EntityID
+	// Order is the last that it has taken, from the platform Client.
+	Order  order
+	Client sim.EntityID
+	Busy   bool
+}
+
+// order gives a task to a responder.
+type order struct {
+	Task platform.Message
+	// Number counts the orders of the dispatcher.
+	Number int64
+}
+
+// responderReport tells a dispatcher of a responder.
+type responderReport struct {
+	Self   platform.Contact
+	Rating float64
+	// Task is the type of its tasks, and Ended the number of an order that it no longer has, or 0.
+	Task  uint64
+	Ended int64
+	// Finished is set if the task of that order is done.
+	Finished   bool
+	Free, Gone bool
+}
+
+// dispatching is what the dispatchers and responders of a scenario share.
+type dispatching struct {
+	dispatchers map[duty]*dispatcher
+	responders  map[duty]*responder
+	// desks lists the dispatchers in the order of the scenario.
+	desks  []*dispatcher
+	order  sim.Event[order]
+	report sim.Event[responderReport]
+}
+
+// duty is a type of task in a template.
+type duty struct {
+	template platform.Template
+	task     *platform.MessageType
+}
+
+func dispatchingOf(slot *platform.Slot) *dispatching {
+	all := platform.Shared[dispatching](slot)
+	if all.dispatchers != nil {
+		return all
+	}
+	all.dispatchers, all.responders = map[duty]*dispatcher{}, map[duty]*responder{}
+	all.order = platform.DefineEvent(slot, "order", sim.Interaction, func(p *platform.Platform, o order) {
+		all.responders[duty{p.Template(), p.World().Messages()[o.Task.Type]}].receive(p, o)
+	})
+	all.report = platform.DefineEvent(slot, "report", sim.Interaction, func(p *platform.Platform, r responderReport) {
+		task := p.World().Messages()[r.Task]
+		d := all.dispatchers[duty{p.Template(), task}]
+		if d == nil {
+			p.Fail("a responder of %s has joined this platform, which has no dispatcher of the task %s: give join a platform that has one",
+				p.World().TemplateName(r.Self.Template), task.Name)
+		}
+		d.receive(p, r)
+	})
+	return all
+}
+
+func (all *dispatching) addDispatcher(d *dispatcher) {
+	key := duty{d.slot.Template(), d.Task}
+	if other := all.dispatchers[key]; other != nil {
+		d.slot.Errorf("remove one, or give it another type of task", "%s already dispatches the task %s", other.slot, d.Task.Name)
+	}
+	all.dispatchers[key], all.desks = d, append(all.desks, d)
+	d.slot.Later(func() {
+		for key := range all.responders {
+			if key.task == d.Task {
+				return
+			}
+		}
+		d.slot.Errorf("give a platform a part such as {is: responder, task: "+d.Task.Name+"}", "nobody takes the tasks of %s", d.slot)
+	})
+}
+
+type responder struct {
+	*responderSettings
+	slot        *platform.Slot
+	state       platform.State[responderState]
+	dispatching *dispatching
+	assigned    platform.Signal[platform.Message]
+	// only is the dispatcher, if no more than one platform can have one for the task.
+	only *dispatcher
+}
+
+func responderPart() platform.Part {
+	return platform.DefinePart(platform.About{
+		Name: "responder", Author: author, Version: 1,
+		Summary: "takes tasks from a dispatcher, one at a time",
+		Doc: "It is free while it works and has no task. Switched off, it keeps a task that it has, and gets no further one. It serves the only " +
+			"dispatcher of its type of task; if there can be several, none until it joins one. An order and a report each take a lookahead.",
+		Example: "{is: responder, task: call}",
+	}, installResponder)
+}
+
+func installResponder(slot *platform.Slot, set *responderSettings) {
+	r := &responder{responderSettings: set, slot: slot, state: platform.DefineState[responderState](slot), dispatching: dispatchingOf(slot),
+		assigned: platform.DefineSignal[platform.Message](slot, "assigned", "it has been given a task, which is the record")}
+	platform.Attribute(slot, "busy", "", "whether it has a task", func(p *platform.Platform) bool { return r.state.Of(p).Busy })
+	platform.Attribute(slot, "task", "", "its task, or the last one", func(p *platform.Platform) platform.Message { return r.state.Of(p).Order.Task })
+	platform.Command(slot, "finish", "ends its task, if it has one", func(p *platform.Platform, _ sim.None) { r.end(p, true) })
+	platform.Command(slot, "give_back", "returns its task to the queue; switch it off first if it is not to get the task again",
+		func(p *platform.Platform, _ sim.None) { r.end(p, false) })
+	join := platform.Command(slot, "join", "takes its tasks from the dispatcher of a platform, or of nobody", func(p *platform.Platform, a whom) {
+		state := r.state.Of(p)
+		old := state.Desk
+		if old != 0 && !slices.Contains(state.Former, old) {
+			state.Former = append(state.Former, old)
+		}
+		if state.Desk = a.ID; old != a.ID && !state.Busy {
+			r.report(p, old, responderReport{})
+			r.report(p, a.ID, responderReport{})
+		}
+	})
+	if set.Task == nil {
+		return
+	}
+	key := duty{slot.Template(), set.Task}
+	if other := r.dispatching.responders[key]; other != nil {
+		slot.Errorf("remove one, or give it another type of task", "%s already takes the task %s", other.slot, set.Task.Name)
+	}
+	r.dispatching.responders[key] = r
+	joins := false
+	join.OnUse(func(platform.Use) { joins = true })
+	slot.Later(func() { r.findDispatcher(joins) })
+	slot.OnStart(func(p *platform.Platform) {
+		if r.only != nil && len(r.only.roll.All(p)) > 0 {
+			r.state.Of(p).Desk = r.only.roll.All(p)[0]
+			r.update(p)
+		}
+	})
+	slot.OnSwitch(func(p *platform.Platform, _ bool) { r.update(p) })
+	slot.OnChange(func(p *platform.Platform) {
+		if slot.Working(p) {
+			r.update(p)
+		}
+	})
+	removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) {
+		r.end(p, false)
+		r.update(p)
+		for _, desk := range r.state.Of(p).Former {
+			r.report(p, desk, responderReport{})
+		}
+	})
+}
+
+func (r *responder) findDispatcher(joins bool) {
+	desks := slices.DeleteFunc(slices.Clone(r.dispatching.desks), func(d *dispatcher) bool { return d.Task != r.Task })
+	switch {
+	case len(desks) == 0:
+		r.slot.Errorf("give a platform a part such as {is: dispatcher, task: "+r.Task.Name+"}", "nobody dispatches the task %s", r.Task.Name)
+	case len(desks) == 1 && desks[0].slot.Single():
+		r.only = desks[0]
+	case !joins:
+		r.slot.Errorf("choose one in a rule, as in {on: start, do: "+r.slot.Name()+".join(north)}", "more than one platform can dispatch the task %s", r.Task.Name)
+	}
+}
+
+// update tells the dispatcher of a change, unless the responder is busy.
+func (r *responder) update(p *platform.Platform) {
+	if state := r.state.Of(p); !state.Busy {
+		r.report(p, state.Desk, responderReport{})
+	}
+}
+
+// report completes a report, and sends it to the dispatcher of a platform.
+func (r *responder) report(p *platform.Platform, to sim.EntityID, m responderReport) {
+	if to == 0 {
+		return
+	}
+	m.Self, m.Task, m.Gone = p.Self(), r.Task.New(p).Type, p.Removed()
+	if m.Free = r.isFree(p, to); m.Free {
+		m.Rating = r.Rating.Of(p)
+	}
+	r.dispatching.report.Send(p.Context(), to, p.World().Lookahead(), m)
+}
+
+func (r *responder) isFree(p *platform.Platform, desk sim.EntityID) bool {
+	state := r.state.Of(p)
+	return desk == state.Desk && !state.Busy && r.slot.Working(p) && !p.Removed()
+}
+
+func (r *responder) receive(p *platform.Platform, o order) {
+	state, from := r.state.Of(p), p.Context().Source()
+	if !r.isFree(p, from) {
+		r.report(p, from, responderReport{Ended: o.Number})
+		return
+	}
+	state.Order, state.Client, state.Busy = o, from, true
+	r.assigned.Raise(p, o.Task)
+}
+
+func (r *responder) end(p *platform.Platform, finished bool) {
+	state := r.state.Of(p)
+	if !state.Busy {
+		return
+	}
+	state.Busy = false
+	if r.report(p, state.Client, responderReport{Ended: state.Order.Number, Finished: finished}); state.Client != state.Desk {
+		r.update(p)
+	}
+}

@@ -1,0 +1,232 @@
+package platforms
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/simnode/simnode/platform"
+	"github.com/simnode/simnode/sim"
+)
+
+// lineSettings are those that a resource and a dispatcher share.
+type lineSettings struct {
+	Queue platform.Number `min:"0" enum:"unlimited" default:"unlimited" doc:"how many may wait; the latest to come is refused"`
+}
+
+// terms are the arguments with which a job joins a line.
+type terms struct {
+	Priority float64      `param:"priority" default:"0" doc:"the lowest number is served first, and of equals the first to come"`
+	Patience sim.Duration `param:"patience" min:"0 s" default:"inf" doc:"how long it waits at most"`
+}
+
+// job is a request or a task.
+type job[T any] struct {
+	What T
+	// Arrival counts the jobs that have joined the line.
+	Arrival         int64
+	Priority        float64
+	Since, Deadline sim.Time
+	Expiry          sim.Ref
+	// Served is set once its wait has been counted.
+	Served bool
+}
+
+func (j job[T]) compare(o job[T]) int {
+	return cmp.Or(cmp.Compare(j.Priority, o.Priority), cmp.Compare(j.Arrival, o.Arrival))
+}
+
+type lineState[T any] struct {
+	// Jobs wait, in the order of compare.
+	Jobs     []job[T]
+	Arrivals int64
+	// Gauged is what the platform has added to the gauges.
+	Gauged lineLevels
+	// Due is set while a review is scheduled.
+	Due bool
+}
+
+type lineLevels struct{ Waiting, Busy, Capacity int }
+
+// server is the part that has a line.
+type server[T any] interface {
+	// serve takes the jobs that can start now.
+	serve(p *platform.Platform)
+	// refuse tells of a job that has left the line unserved.
+	refuse(p *platform.Platform, j *job[T], reason platform.Text)
+	load(p *platform.Platform) (busy, capacity int)
+}
+
+// line holds the jobs that wait for a resource or a dispatcher, and keeps the statistics.
+type line[T any] struct {
+	lineSettings
+	slot   *platform.Slot
+	server server[T]
+	state  platform.State[lineState[T]]
+	// review follows all that arrives at one instant, so that the order of those does not matter.
+	review sim.Event[sim.None]
+	// expire follows review, so that a job is still served at its deadline.
+	expire sim.Event[int64]
+	// full is a reason for which a job is refused.
+	full platform.Text
+	// These write the series.
+	wait, delayed, refused, waiting, busy, capacity func(p *platform.Platform, x float64)
+}
+
+func newLine[T any](slot *platform.Slot, set lineSettings, s server[T]) *line[T] {
+	l := &line[T]{lineSettings: set, slot: slot, server: s, state: platform.DefineState[lineState[T]](slot)}
+	slot.Later(l.defineSeries)
+	w := slot.World()
+	tooLate, ownerGone := w.Text("patience"), w.Text("gone")
+	l.full = w.Text("full")
+	l.review = platform.DefineEvent(slot, "review", sim.Planned, func(p *platform.Platform, _ sim.None) { l.serve(p) })
+	l.expire = platform.DefineEvent(slot, "expire", sim.Statistics, func(p *platform.Platform, arrival int64) {
+		l.refuse(p, slices.IndexFunc(l.jobs(p), func(j job[T]) bool { return j.Arrival == arrival }), tooLate)
+		l.changed(p)
+	})
+	platform.Attribute(slot, "waiting", "", "how many wait", func(p *platform.Platform) int { return len(l.jobs(p)) })
+	platform.Attribute(slot, "busy", "", "how much of the capacity is in use", func(p *platform.Platform) int {
+		busy, _ := s.load(p)
+		return busy
+	})
+	platform.Attribute(slot, "capacity", "", "how much there is, in use or free", func(p *platform.Platform) int {
+		_, capacity := s.load(p)
+		return capacity
+	})
+	platform.Attribute(slot, "free", "", "how much is not in use", func(p *platform.Platform) int {
+		busy, capacity := s.load(p)
+		return max(capacity-busy, 0)
+	})
+	slot.OnSwitch(func(p *platform.Platform, _ bool) { l.changed(p) })
+	removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) {
+		for len(l.jobs(p)) > 0 {
+			l.refuse(p, 0, ownerGone)
+		}
+		l.gauge(p, lineLevels{})
+	})
+	return l
+}
+
+func (l *line[T]) defineSeries() {
+	define := func(kind sim.SeriesKind, name, unit, doc string) func(*platform.Platform, float64) {
+		if l.slot.Single() {
+			return seriesWriter(l.slot, kind, name, unit, doc, func(*platform.Platform) sim.None { return sim.None{} })
+		}
+		return seriesWriter(l.slot, kind, name, unit, doc, (*platform.Platform).ID)
+	}
+	l.wait = define(sim.SampleSeries, "wait", "s", "the time in the queue of those that were served")
+	l.delayed = define(sim.SampleSeries, "delayed", "", "1 for each that was served after a wait, and 0 if at once")
+	l.refused = define(sim.CounterSeries, "refused", "", "those that were not served")
+	l.waiting = define(sim.GaugeSeries, "waiting", "", "the length of the queue")
+	l.busy = define(sim.GaugeSeries, "busy", "", "the capacity in use")
+	l.capacity = define(sim.GaugeSeries, "capacity", "", "the capacity, in use or free")
+}
+
+// seriesWriter declares a series, and returns the function that observes a value or adds a change.
+func seriesWriter[L sim.None | sim.EntityID](slot *platform.Slot, kind sim.SeriesKind, name, unit, doc string,
+	label func(*platform.Platform) L) func(*platform.Platform, float64) {
+	s := platform.DefineSeries[L](slot, kind, name, unit, doc)
+	return func(p *platform.Platform, x float64) {
+		if kind == sim.SampleSeries {
+			s.Set(p.Context(), label(p), x)
+		} else if x != 0 {
+			s.Add(p.Context(), label(p), x)
+		}
+	}
+}
+
+func (l *line[T]) jobs(p *platform.Platform) []job[T] { return l.state.Of(p).Jobs }
+
+// add lets a new job join.
+func (l *line[T]) add(p *platform.Platform, what T, t terms) {
+	state := l.state.Of(p)
+	state.Arrivals++
+	l.insert(p, job[T]{What: what, Arrival: state.Arrivals, Priority: t.Priority, Since: p.Now(), Deadline: p.Now().Add(t.Patience)})
+}
+
+// insert gives a job its place, which is the old one if it has been taken before.
+func (l *line[T]) insert(p *platform.Platform, j job[T]) {
+	if j.Deadline != sim.Never {
+		j.Expiry = l.expire.ScheduleAt(p.Context(), max(j.Deadline, p.Now()), j.Arrival)
+	}
+	state := l.state.Of(p)
+	at, _ := slices.BinarySearchFunc(state.Jobs, j, job[T].compare)
+	state.Jobs = slices.Insert(state.Jobs, at, j)
+	l.changed(p)
+}
+
+// remove takes a job out of the line.
+func (l *line[T]) remove(p *platform.Platform, at int) job[T] {
+	state := l.state.Of(p)
+	j := state.Jobs[at]
+	if j.Expiry != (sim.Ref{}) {
+		p.Context().Cancel(j.Expiry)
+		j.Expiry = sim.Ref{}
+	}
+	if at == 0 {
+		state.Jobs = state.Jobs[1:] // a long line is not moved for each job
+	} else {
+		state.Jobs = slices.Delete(state.Jobs, at, at+1)
+	}
+	return j
+}
+
+// take removes a job that is served, and returns how long it has waited.
+func (l *line[T]) take(p *platform.Platform, at int) (job[T], sim.Duration) {
+	j := l.remove(p, at)
+	waited := p.Now().Sub(j.Since)
+	if !j.Served {
+		j.Served = true
+		l.wait(p, waited.Seconds())
+		l.delayed(p, float64(min(waited, 1)))
+	}
+	return j, waited
+}
+
+func (l *line[T]) refuse(p *platform.Platform, at int, reason platform.Text) {
+	j := l.remove(p, at)
+	l.refused(p, 1)
+	l.server.refuse(p, &j, reason)
+}
+
+// changed is called after each change of the jobs or of the load.
+func (l *line[T]) changed(p *platform.Platform) {
+	switch state := l.state.Of(p); {
+	case state.Due || p.Removed():
+	case len(state.Jobs) > 0:
+		state.Due = true
+		l.review.Schedule(p.Context(), 0, sim.None{})
+	default:
+		l.gauge(p, l.levels(p))
+	}
+}
+
+func (l *line[T]) serve(p *platform.Platform) {
+	if l.slot.Working(p) {
+		l.server.serve(p)
+	}
+	for l.Queue.Word() == "" && float64(len(l.jobs(p))) > l.Queue.Of(p) {
+		jobs, latest := l.jobs(p), 0
+		for i := range jobs {
+			if jobs[i].Arrival > jobs[latest].Arrival {
+				latest = i
+			}
+		}
+		l.refuse(p, latest, l.full)
+	}
+	l.state.Of(p).Due = false
+	l.gauge(p, l.levels(p))
+}
+
+func (l *line[T]) levels(p *platform.Platform) lineLevels {
+	busy, capacity := l.server.load(p)
+	return lineLevels{len(l.jobs(p)), busy, capacity}
+}
+
+// gauge brings the gauges up to date.
+func (l *line[T]) gauge(p *platform.Platform, now lineLevels) {
+	old := &l.state.Of(p).Gauged
+	l.waiting(p, float64(now.Waiting-old.Waiting))
+	l.busy(p, float64(now.Busy-old.Busy))
+	l.capacity(p, float64(now.Capacity-old.Capacity))
+	*old = now
+}

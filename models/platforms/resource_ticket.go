@@ -1,0 +1,214 @@
+package platforms
+
+import (
+	"slices"
+
+	"github.com/simnode/simnode/internal/base/spelling"
+	"github.com/simnode/simnode/platform"
+	"github.com/simnode/simnode/sim"
+)
+
+type ticketSettings struct {
+	For string `doc:"the name of the part that is the resource, in this or another template"`
+}
+
+type ticketState struct {
+	// Loan is the last request, and Owner is 0 once that has ended.
+	Loan  loan
+	Owner sim.EntityID
+	// Number is 0 until the request is granted, and Since is the time of the one or the other.
+	Number int
+	Since  sim.Time
+	Check  sim.Ref
+}
+
+// ticketMessage makes a request, or ends it.
+type ticketMessage struct {
+	Loan  loan
+	Terms terms
+	Ends  bool
+}
+
+// resourceAnswer tells a ticket what has become of a request.
+type resourceAnswer struct {
+	What int
+	Loan loan
+	News resourceNews
+}
+
+// lending is what the resources and tickets of a scenario share.
+type lending struct {
+	resources []*resource
+	tickets   []*ticket
+	ask       sim.Event[ticketMessage]
+	answer    sim.Event[resourceAnswer]
+}
+
+// lendingOf is called by each resource and ticket before it adds itself.
+func lendingOf(slot *platform.Slot) *lending {
+	all := platform.Shared[lending](slot)
+	if all.resources == nil && all.tickets == nil {
+		all.ask = platform.DefineEvent(slot, "ask", sim.Interaction, func(p *platform.Platform, m ticketMessage) {
+			for _, r := range all.tickets[m.Loan.Ticket].resources {
+				if r.slot.Template() == p.Template() {
+					r.receive(p, m)
+				}
+			}
+		})
+		all.answer = platform.DefineEvent(slot, "answer", sim.Interaction, func(p *platform.Platform, a resourceAnswer) {
+			all.tickets[a.Loan.Ticket].receive(p, a)
+		})
+	}
+	return all
+}
+
+type ticket struct {
+	*ticketSettings
+	slot    *platform.Slot
+	state   platform.State[ticketState]
+	signals resourceSignals
+	lending *lending
+	number  int64
+	// resources are the parts that For names.
+	resources []*resource
+	// check finds out whether a request has reached its resource.
+	check sim.Event[sim.None]
+	gone  platform.Text
+}
+
+func ticketPart() platform.Part {
+	return platform.DefinePart(platform.About{
+		Name: "ticket", Author: author, Version: 1,
+		Summary: "requests a resource, waits for it, holds it and releases it",
+		Doc: "It has one request at a time; use a second ticket to hold two things. A request, its answer and a release each take a " +
+			"lookahead. The end of a hold is timed by the resource, and is exact. A platform that is removed releases what it holds.",
+		Example: "{is: ticket, for: berths}",
+	}, installTicket)
+}
+
+type resourceRequest struct {
+	At    sim.EntityID `param:"at" optional:"yes" doc:"the platform that has the resource; by default the own, or else the only one"`
+	HasAt bool         `given:"at"`
+	terms
+	Amount float64      `param:"amount" min:"1" max:"1e9" default:"1" doc:"how much of the capacity it needs"`
+	Hold   sim.Duration `param:"hold" min:"0 s" default:"inf" doc:"the time from the grant until it is released by itself"`
+}
+
+func installTicket(slot *platform.Slot, set *ticketSettings) {
+	t := &ticket{ticketSettings: set, slot: slot, state: platform.DefineState[ticketState](slot), signals: defineResourceSignals(slot),
+		lending: lendingOf(slot), gone: slot.World().Text("gone")}
+	t.number, t.lending.tickets = int64(len(t.lending.tickets)), append(t.lending.tickets, t)
+	t.check = platform.DefineEvent(slot, "check", sim.Statistics, func(p *platform.Platform, _ sim.None) {
+		if state := t.state.Of(p); !slices.ContainsFunc(t.resources, func(r *resource) bool { return r.roll.Has(p, state.Owner) }) {
+			t.miss(p)
+		}
+	})
+	slot.Later(t.findResources)
+	platform.Command(slot, "request", "asks for the resource", t.request).OnUse(func(u platform.Use) {
+		if !u.Has("at") {
+			slot.Later(func() {
+				if len(t.resources) > 0 && !t.isOwner() && (len(t.resources) > 1 || !t.resources[0].slot.Single()) {
+					u.Errorf("name one, as in request(at=north)", "more than one platform can have the resource %s", t.For)
+				}
+			})
+		}
+	})
+	platform.Command(slot, "release", "releases what it holds, or stops waiting", func(p *platform.Platform, _ sim.None) { t.release(p) })
+	platform.Attribute(slot, "waits", "", "whether it waits", func(p *platform.Platform) bool {
+		return t.state.Of(p).Owner != 0 && t.state.Of(p).Number == 0
+	})
+	platform.Attribute(slot, "holds", "", "whether it holds the resource", func(p *platform.Platform) bool { return t.state.Of(p).Number > 0 })
+	platform.Attribute(slot, "number", "", "the number of what it holds, or 0", func(p *platform.Platform) int { return t.state.Of(p).Number })
+	platform.Attribute(slot, "owner", "", "the platform where it waits or holds, or nobody", func(p *platform.Platform) sim.EntityID { return t.state.Of(p).Owner })
+	removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) { t.release(p) })
+}
+
+func (t *ticket) findResources() {
+	var names []string
+	for _, r := range t.lending.resources {
+		if names = append(names, r.slot.Name()); r.slot.Name() == t.For {
+			t.resources = append(t.resources, r)
+		}
+	}
+	if node := t.slot.Setting("for"); t.resources == nil && node.Exists() {
+		help := "give a platform a part such as \"" + t.For + ": {is: resource, capacity: 3}\""
+		if names != nil {
+			help = spelling.Help(t.For, "resources", slices.Compact(slices.Sorted(slices.Values(names))))
+		}
+		node.Errorf(help, "no platform has a resource called %q", t.For)
+	}
+}
+
+// isOwner reports whether the ticket's template has the resource too.
+func (t *ticket) isOwner() bool {
+	return slices.ContainsFunc(t.resources, func(r *resource) bool { return r.slot.Template() == t.slot.Template() })
+}
+
+func (t *ticket) request(p *platform.Platform, a resourceRequest) {
+	state := t.state.Of(p)
+	switch {
+	case p.Removed():
+		return
+	case state.Owner != 0:
+		p.Decline("%s already waits for %s or holds it: release it first, or use a second ticket", t.slot, t.For)
+		return
+	case a.Amount != float64(int(a.Amount)):
+		p.Decline("%s asks for %g, which is not a whole number: use ceil(...)", t.slot, a.Amount)
+		return
+	case a.HasAt:
+	case t.isOwner():
+		a.At = p.ID()
+	case len(t.resources[0].roll.All(p)) > 0:
+		a.At = t.resources[0].roll.All(p)[0]
+	}
+	*state = ticketState{Owner: a.At, Since: p.Now(),
+		Loan: loan{User: p.ID(), Ticket: t.number, Request: state.Loan.Request + 1, Amount: int(a.Amount), Hold: a.Hold}}
+	if a.At == 0 {
+		t.miss(p)
+		return
+	}
+	// An owner that is removed before the request arrives has left the roll a lookahead after that.
+	lookahead := p.World().Lookahead()
+	t.lending.ask.Send(p.Context(), a.At, lookahead, ticketMessage{Loan: state.Loan, Terms: a.terms})
+	state.Check = t.check.Schedule(p.Context(), lookahead.Mul(2), sim.None{})
+}
+
+// miss refuses a request that has found no resource.
+func (t *ticket) miss(p *platform.Platform) {
+	state := t.state.Of(p)
+	t.receive(p, resourceAnswer{refused, state.Loan, resourceNews{User: p.ID(), Owner: state.Owner, Amount: state.Loan.Amount, Reason: t.gone}})
+}
+
+func (t *ticket) receive(p *platform.Platform, a resourceAnswer) {
+	state := t.state.Of(p)
+	if state.Owner == 0 && a.News.Owner != 0 || a.Loan != state.Loan {
+		return // the request was released while the answer was on its way
+	}
+	if t.cancelCheck(p); a.What == granted {
+		state.Number, state.Since = a.News.Number, p.Now()
+	} else {
+		state.Owner, state.Number = 0, 0
+	}
+	t.signals[a.What].Raise(p, a.News)
+}
+
+func (t *ticket) release(p *platform.Platform) {
+	state := t.state.Of(p)
+	if state.Owner == 0 {
+		return
+	}
+	t.cancelCheck(p)
+	t.lending.ask.Send(p.Context(), state.Owner, p.World().Lookahead(), ticketMessage{Loan: state.Loan, Ends: true})
+	if state.Number > 0 {
+		t.signals[released].Raise(p, resourceNews{User: p.ID(), Owner: state.Owner, Amount: state.Loan.Amount,
+			Number: state.Number, Held: p.Now().Sub(state.Since)})
+	}
+	state.Owner, state.Number = 0, 0
+}
+
+func (t *ticket) cancelCheck(p *platform.Platform) {
+	if state := t.state.Of(p); state.Check != (sim.Ref{}) {
+		p.Context().Cancel(state.Check)
+		state.Check = sim.Ref{}
+	}
+}
