@@ -27,6 +27,7 @@ func TestShippedScenariosAgree(t *testing.T) {
 		"wildfire":         {"--end", "20 min"},
 		"wolf-sheep":       {"--end", "5 s", "--set", "params.activation=all-at-once"},
 		"crowd":            {"--end", "20 s", "--set", "params.people=1000", "--balance", "every=3s"},
+		"dispatch":         {"--end", "1 d"},
 		"epidemic-town":    {"--end", "3 d"},
 		"epidemic-world":   {"--end", "5 d", "--set", "params.infected=200", "--set", "params.travel=0.2"},
 		"exercise":         {"--end", "2 min"},
@@ -51,7 +52,7 @@ func TestShippedScenariosAgree(t *testing.T) {
 	counts := []int{1, 2, 3, 4, 8}
 	// To save time.
 	threeOnly := []string{"boids", "epidemic-town", "epidemic-world", "exercise", "grid-chain", "grid-fault", "grid-rts79", "harbour", "harbour-live", "pursuit", "rescue", "survey",
-		"cartpole", "ising", "lanchester", "schelling", "traffic", "traffic-town", "wildfire", "wolf-sheep"}
+		"cartpole", "dispatch", "ising", "lanchester", "schelling", "traffic", "traffic-town", "wildfire", "wolf-sheep"}
 	if tier.IsLong() {
 		threeOnly = nil
 		for name := range short {

@@ -30,6 +30,7 @@ func shipped() map[string]scenario.Options {
 		"traffic-town":   {End: "40 s", Set: []string{"params.warmup=0 s"}},
 		"wildfire":       {End: "20 min", Set: []string{"params.side=70", "params.wind=5 m/s", "params.spread=0.9"}},
 		"crowd":          {End: "15 s", Set: []string{"params.people=200", "params.group_radius=5 m"}},
+		"dispatch":       {End: "1 d"},
 		"epidemic-world": {End: "8 d", Set: []string{"params.infected=200", "params.travel=0.2", "params.decay=1"}},
 		"exercise":       {End: "2 min"},
 		"grid-chain":     {},

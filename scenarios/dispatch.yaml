@@ -1,0 +1,72 @@
+# An ambulance service in an invented town. Calls follow the hour of the day, and the nearest free crew takes the most urgent.
+# Only advanced crews take the calls of grade 1. A crew is free again once the hospital has taken its patient over.
+model: platforms
+title: Ambulances in a town
+start: 2025-03-03 00:00Z
+end: 28 d
+
+params: {basic: 4, advanced: 3, bays: 2, demand: 1, target: 10 min}
+
+places: {west: [-4 km, 1 km], east: [4 km, -1 km]}
+areas: {town: {centre: [0 km, 0 km], radius: 8 km}}
+messages: {call: {at: position, grade: number}}
+tables:
+  demand: {repeat: 1 d, rows: {"0:00": 2/h, "6:00": 3/h, "9:00": 5/h, "18:00": 4/h, "22:00": 3/h}}
+  on_scene: {rows: {1: 25 min, 2: 18 min, 3: 12 min}}
+
+templates:
+  control:
+    parts:
+      desk:
+        is: dispatcher
+        task: call
+        cost: inf if it.task.grade == 1 and it.template == ambulance else it.distance / (1 km)
+    rules:
+      - rate: params.demand * demand(now)
+        do: |
+          grade = 1 if chance(0.15) else choice(2, 3)
+          desk.add(call(anywhere(town), grade), priority=grade)
+  hospital:
+    parts: {bays: {is: resource, capacity: params.bays}}
+  ambulance:
+    vars: {home: west, stage: resting}
+    parts:
+      move: {is: mover, speed: 45 km/h}
+      crew: {is: responder, task: call}
+      bay: {is: ticket, for: bays}
+    rules:
+      - {on: crew.assigned, do: 'stage = "called"; move.go(it.at)'}
+      - on: move.arrived
+        if: stage == "called"
+        do: |
+          observe(response, now - crew.task.sent, label=crew.task.grade)
+          observe(in_time, 1 if now - crew.task.sent <= params.target else 0, label=crew.task.grade)
+      - on: move.arrived
+        if: stage == "called"
+        after: exponential(on_scene(crew.task.grade))
+        do: |
+          if crew.task.grade == 1 or chance(0.5):
+            stage = "carrying"
+            move.go(general)
+          else:
+            crew.finish()
+      - {on: move.arrived, if: stage == "carrying", do: "bay.request(priority=crew.task.grade, hold=uniform(10 min, 25 min))"}
+      - {on: bay.released, do: crew.finish()}
+      - {when: not crew.busy, do: 'stage = "resting"; move.go(home)'}
+  advanced_ambulance: {extends: ambulance}
+
+platforms:
+  - {template: control}
+  - {template: hospital, name: general, at: [1 km, 2 km]}
+  - {template: ambulance, count: ceil(params.basic / 2), at: west}
+  - {template: ambulance, count: floor(params.basic / 2), at: east, vars: {home: east}}
+  - {template: advanced_ambulance, count: floor(params.advanced / 2), at: west}
+  - {template: advanced_ambulance, count: ceil(params.advanced / 2), at: east, vars: {home: east}}
+
+results:
+  urgent_p90: response.of(1).p90 in min
+  urgent_in_time: in_time.of(1).mean in %
+  response_p90: response.p90 in min
+  queued: control.desk.delayed.mean in %
+  utilisation: control.desk.busy.mean / control.desk.capacity.mean in %
+  wait_at_hospital: hospital.bays.wait.mean in min
