@@ -20,7 +20,7 @@ templates:
       desk:
         is: dispatcher
         task: call
-        cost: inf if it.task.grade == 1 and it.template == ambulance else it.distance / (1 km)
+        cost: inf if it.task.grade == 1 and it.template == ambulance else it.distance
     rules:
       - rate: params.demand * demand(now)
         do: |

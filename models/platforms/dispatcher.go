@@ -11,7 +11,7 @@ import (
 
 type dispatcherSettings struct {
 	Task *platform.MessageType       `doc:"the type of message that describes a task; its first position is where the task is"`
-	Cost platform.Formula[candidate] `default:"it.distance / (1 m)" doc:"a number for each free responder: the least gets the task, and one with inf cannot take it"`
+	Cost platform.Formula[candidate] `unit:"own" default:"it.distance" doc:"a number for each free responder: the least gets the task, and one with inf cannot take it"`
 	lineSettings
 }
 

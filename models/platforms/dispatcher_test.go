@@ -34,9 +34,9 @@ platforms: [{template: centre}, {template: ambulance, count: 3}]
 
 func TestATaskGoesToTheBestFreeResponder(t *testing.T) {
 	for cost, want := range map[string]numbers{
-		"it.distance / (1 km)": {"first.max": 3, "second.max": 2}, // 3 has come near by then
-		"-it.rating":           {"first.max": 3, "second.max": 2},
-		"it.rating":            {"first.max": 1, "second.max": 2},
+		"it.distance": {"first.max": 3, "second.max": 2}, // 3 has come near by then
+		"-it.rating":  {"first.max": 3, "second.max": 2},
+		"it.rating":   {"first.max": 1, "second.max": 2},
 		"0 if it.rating == it.task.needs else inf":   {"first.count": 0, "second.max": 1, "centre.desk.waiting.last": 1},
 		"0 if it.speed > 0 and it.idle > 0 else inf": {"first.max": 3, "second.count": 0},
 	} {
