@@ -126,3 +126,16 @@ platforms: [{template: centre, count: %d}, {template: car}]
 `, c.desk, c.call, c.crew, c.centres)).Refused(c.want...)
 	}
 }
+
+func TestTheScenariosWithQueuesOfTheManualRun(t *testing.T) {
+	for _, block := range yamlBlocks(t, "resources.md") {
+		runWithoutWarnings(t, block)
+	}
+}
+
+func TestMoreAmbulancesAnswerSooner(t *testing.T) {
+	few, many := example(t, "dispatch", "end=7 d").Run(4), example(t, "dispatch", "end=7 d", "params.basic=8").Run()
+	if many.Number("response_p90") >= few.Number("response_p90") || many.Number("queued") >= few.Number("queued") {
+		t.Error(few.Results, many.Results)
+	}
+}

@@ -54,6 +54,7 @@ const pictures = [
   ["pursuit", "pursuit", "21 s", "select=1"],
   ["survey", "survey", "840 s", "select=2"],
   ["lanchester", "lanchester --set params.split=true", "230 s", "tab=plots"],
+  ["dispatch", "dispatch", "11 h", "tab=plots"],
   ["grid-chain", "grid-chain", "5.3 s", "select=3"],
 ];
 
