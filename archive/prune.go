@@ -127,7 +127,7 @@ func finishedKey(key string) string {
 // Clear removes a run with all its checkpoints. If it is interrupted, no checkpoint is left that
 // lacks its data.
 func (a *Archive) Clear(ctx context.Context) error {
-	for _, subdir := range []string{"checkpoints", "parts", "files", tablesDir} {
+	for _, subdir := range []string{"checkpoints", "parts", "files", "segments", tablesDir} {
 		if err := a.removeIf(ctx, subdir, func(string) bool { return true }); err != nil {
 			return err
 		}

@@ -95,6 +95,8 @@ func (c *Cluster) tune(rep *replica) {
 	vote := syncsPerVote * c.syncs.high()
 	rep.streams.diskDelay.Store(int64(timeoutFactor * vote))
 
+	rep.reload.Lock()
+	defer rep.reload.Unlock()
 	rc := rep.ReloadableConfig()
 	rc.HeartbeatTimeout = stretched(c.c.Timing.Heartbeat, rep.trans.inbox.gaps.high())
 	if c.isFull() {

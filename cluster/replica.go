@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -33,6 +34,9 @@ type replica struct {
 	bootstrapped bool
 
 	commands commands
+	growth   growth
+	// reload is held while the configuration is read, changed and reloaded.
+	reload sync.Mutex
 }
 
 // raftConfig returns Raft's configuration. DESIGN.md lists the departures from the defaults.
@@ -65,6 +69,7 @@ func (c *Cluster) newReplica(formation uint64, bootstrap bool) (*replica, error)
 		return nil, errors.Join(err, store.close())
 	}
 	rep := &replica{streams: streams, store: store, formation: formation, done: make(chan struct{})}
+	rep.growth.due = make(chan uint64, 1)
 	rc := raftConfig(&c.c, c.expected)
 	rep.trans = newRaftTransport(streams, rc, c.c.Timing)
 	fail := func(err error) (*replica, error) {
@@ -196,6 +201,7 @@ func (c *Cluster) join(formation uint64, bootstrap bool) error {
 	c.mu.Unlock()
 	c.wait.Go(func() { rep.trans.inbox.run(rep) })
 	c.wait.Go(func() { c.watchLeadership(rep) })
+	c.wait.Go(func() { c.shortenLog(rep) })
 	return nil
 }
 

@@ -3,6 +3,7 @@ package control
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/simnode/simnode/internal/live/gate"
@@ -33,6 +34,13 @@ func (s *State) take(c *Take) error {
 	}
 	if j.Gate, err = j.Gate.Apply(c.Change); err != nil {
 		return err
+	}
+	if t := c.Change.Forget; t != 0 {
+		if j.Unsaved() || j.Newest() == nil || j.Newest().At < t {
+			return fmt.Errorf("the journal of %s cannot roll over at %v, which no checkpoint has reached", j.ID, t)
+		}
+		// A recovery must not fall back to a checkpoint that lacks its inputs.
+		j.Checkpoints = slices.DeleteFunc(slices.Clone(j.Checkpoints), func(c Checkpoint) bool { return c.At < t })
 	}
 	if len(c.Change.Inputs) > 0 {
 		if err := s.roomFor(j); err != nil {

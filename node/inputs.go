@@ -28,6 +28,7 @@ type inputCursor struct {
 // seek moves to the first input at or after t.
 func (c *inputCursor) seek(j *sim.Journal, t sim.Time) {
 	if *c = (inputCursor{at: sim.Never, from: t}); j != nil {
+		c.at = t
 		c.read(j)
 	}
 }
@@ -39,11 +40,15 @@ func (c *inputCursor) refresh(j *sim.Journal) {
 	}
 }
 
+// read finds the cursor's place by time, since the journal may have rolled over. A cursor that the
+// journal has left behind stays where it is, and so holds its region rather than skip inputs.
 func (c *inputCursor) read(j *sim.Journal) {
-	c.final, c.fence = j.Final()
-	if rest := c.final[c.taken:]; len(rest) > 0 && rest[0].Time < c.from {
-		c.taken += sort.Search(len(rest), func(i int) bool { return rest[i].Time >= c.from })
+	final, fence := j.Final()
+	if c.at < j.Forgotten().Before {
+		return
 	}
+	c.final, c.fence = final, fence
+	c.taken = sort.Search(len(final), func(i int) bool { return final[i].Time >= c.from })
 	c.settle()
 }
 

@@ -224,6 +224,9 @@ func prepare(ctx context.Context, p *sim.Program, o Options) (*localRun, error) 
 			w.computeMargins()
 		}
 	}
+	if err := p.Journal.CheckFrom(at); err != nil {
+		return nil, err
+	}
 	c, err := newLocalRun(ctx, w, o, at)
 	if err == nil {
 		c.chooseWith(ch, at)

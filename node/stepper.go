@@ -234,6 +234,9 @@ func (s *Stepper) KindOf(id sim.EntityID) (uint16, bool) {
 func (s *Stepper) run(until sim.Time, last uint64) error {
 	r := s.r
 	if until = min(until, r.world.fence()); r.inputs.at < until {
+		if err := r.world.prog.Journal.CheckFrom(r.inputs.at); err != nil {
+			return err
+		}
 		r.inputs.refresh(r.world.prog.Journal)
 	}
 	if r.next() < min(until, s.End()) {

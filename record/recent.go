@@ -2,6 +2,7 @@ package record
 
 import (
 	"encoding/binary"
+	"maps"
 	"math"
 	"slices"
 
@@ -65,23 +66,55 @@ func (t *Rows) load(r *reader, size int) {
 	t.Times, t.Entities, t.Data = k.times, k.entities, k.data
 }
 
-// Inputs returns the inputs that participants had sent when a state was saved.
+// Inputs returns the inputs that participants had sent when a state was saved, without those that
+// had left the journal.
 func Inputs(state []byte) ([]sim.Input, error) {
+	inputs, _, err := Journal(state)
+	return inputs, err
+}
+
+// Journal is Inputs, and also describes the inputs that had left the journal, but for their count.
+func Journal(state []byte) (inputs []sim.Input, gone sim.Forgotten, err error) {
 	r, err := openState(state)
 	if err == nil {
 		_, err = readFiles(r)
 	}
 	if err != nil {
-		return nil, err
+		return nil, gone, err
 	}
 	if version, _ := versionOf(state); version != liveVersion {
-		return nil, nil
+		return nil, gone, nil
 	}
-	inputs := readInputs(r)
-	if r.Err() != nil {
-		return nil, &DamageError{"", reason(nil, "its inputs are truncated or invalid")}
+	if inputs, gone = readJournal(r, state); r.Err() != nil {
+		return nil, gone, &DamageError{"", reason(nil, "its inputs are truncated or invalid")}
 	}
-	return inputs, nil
+	return inputs, gone, nil
+}
+
+// appendJournal appends to a state, and raises its version if the journal has rolled over.
+func appendJournal(b []byte, j *sim.Journal) []byte {
+	sent := j.Sent()
+	gone := j.Forgotten() // second, since the journal may roll over in between
+	if gone.Before > 0 {
+		b[len(stateMagic)] += rolledStep
+		b = appendString(binary.AppendUvarint(b, uint64(gone.Before)), gone.Segment)
+		b = binary.AppendUvarint(b, uint64(len(gone.Next)))
+		for _, name := range slices.Sorted(maps.Keys(gone.Next)) {
+			b = binary.AppendUvarint(appendString(b, name), gone.Next[name])
+		}
+	}
+	return appendInputs(b, slices.DeleteFunc(sent, func(in sim.Input) bool { return in.Time < gone.Before }))
+}
+
+func readJournal(r *reader, state []byte) (_ []sim.Input, gone sim.Forgotten) {
+	if state[len(stateMagic)] > rolledStep {
+		gone = sim.Forgotten{Before: sim.Time(r.integer(math.MaxInt64 - 1)), Segment: r.string(), Next: map[string]uint64{}}
+		for n := r.count(); n > 0 && r.Err() == nil; n-- {
+			name := r.string()
+			gone.Next[name] = r.Uvarint()
+		}
+	}
+	return readInputs(r), gone
 }
 
 func appendInputs(b []byte, inputs []sim.Input) []byte {

@@ -50,6 +50,9 @@ type Recorder struct {
 	delta bool
 	// live is set if the run has participants.
 	live bool
+	// rolled is set once the journal has rolled over. The spool then takes only what files need, so
+	// that it does not grow with every value, and late is set too.
+	rolled bool
 	// places is by series, and nil without Options.Places. It lacks what came before placedSince.
 	places      []places.Sample
 	placedSince sim.Time
@@ -273,6 +276,9 @@ func (r *Recorder) Observe(obs []sim.Observation) error {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if r.live && r.prog.Journal.Forgotten().Before > 0 {
+		r.rolled, r.late = true, true
+	}
 	err := r.take(obs)
 	r.failed = cmp.Or(r.failed, err)
 	return err
@@ -330,7 +336,7 @@ func (r *Recorder) observe(o *sim.Observation) error {
 // spools reports whether the next observation of s goes into the spool.
 func (r *Recorder) spools(s *series) bool {
 	if !r.options.Resumable || r.options.Rebin {
-		return r.options.Rebin
+		return r.options.Rebin && (!r.rolled || s.info.Kind == sim.TableSeries)
 	}
 	return s.info.Kind == sim.TableSeries && (s.late != nil || len(s.kept.times) < keptRows)
 }

@@ -124,7 +124,8 @@ func (r *Recorder) compare(s *saved) error {
 	}
 	if !o.Rebin || s.level == Off || r.late {
 		return &ChangeError{What: "end of the run or its bins", Saved: s.grid.String(), Asked: r.cursor.grid.String(),
-			Remedy: "bins cannot be changed because their values were not kept: resume with the saved end and bins"}
+			Remedy: "bins cannot be changed because their values were not kept (at level off, or since the journal " +
+				"has rolled over): resume with the saved end and bins"}
 	}
 	if s.now > r.prog.End {
 		return &ChangeError{What: "end of the run", Saved: s.grid.end.String(), Asked: r.prog.End.String(),

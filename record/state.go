@@ -18,6 +18,8 @@ import (
 // wire.go:
 //
 //	files   their number, then each file's name, length and hash (8 bytes)
+//	rolled  what the journal has forgotten: the time, the segment, and the number of participants,
+//	        each with its name and next number; only in versions 9 and 12, otherwise 3 and 6
 //	inputs  those of participants; only in version 3
 //	run     level and formats (1 byte each), number of bins, end, time reached
 //	series  their number, then each series' declaration, sample times and meter; for a
@@ -36,8 +38,10 @@ const (
 	plainVersion = 2
 	liveVersion  = 3
 	// placesStep is what the section of places adds to the version.
-	placesStep  = 3
-	lastVersion = liveVersion + placesStep
+	placesStep = 3
+	// rolledStep is what the section of a journal that has rolled over adds.
+	rolledStep  = 2 * placesStep
+	lastVersion = liveVersion + placesStep + rolledStep
 	stateHead   = len(stateMagic) + 1
 	stateSum    = 8
 )
@@ -77,9 +81,12 @@ func openState(state []byte) (*reader, error) {
 	return newReader(body[stateHead:]), nil
 }
 
-// versionOf returns the version of an opened state without placesStep, and whether it has places.
+// versionOf returns the version of an opened state without the steps, and whether it has places.
 func versionOf(state []byte) (version byte, placed bool) {
-	if version = state[len(stateMagic)]; version > liveVersion {
+	if version = state[len(stateMagic)]; version > rolledStep {
+		version -= rolledStep
+	}
+	if version > liveVersion {
 		return version - placesStep, true
 	}
 	return version, false
@@ -202,7 +209,7 @@ func (r *Recorder) encode(files []FileState) []byte {
 	}
 	if b = appendFiles(b, files); r.live {
 		b[len(stateMagic)] = liveVersion
-		b = appendInputs(b, r.prog.Journal.Sent())
+		b = appendJournal(b, r.prog.Journal)
 	}
 	b = append(b, byte(r.options.Level), r.formatBits())
 	b = binary.AppendUvarint(b, uint64(r.cursor.grid.n))
@@ -270,7 +277,7 @@ func decodeState(state []byte, series []*series) (*saved, error) {
 	}
 	version, placed := versionOf(state)
 	if s.live = version == liveVersion; s.live {
-		readInputs(r)
+		readJournal(r, state)
 	}
 	s.level, s.formats = Level(r.Uint8()), r.Uint8()
 	s.delta = version == stateVersion && s.formats&formatParquet != 0

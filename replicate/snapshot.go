@@ -26,6 +26,8 @@ type Snapshot struct {
 	seed uint64
 	// sent holds the inputs that its participants had sent, in order.
 	sent []sim.Input
+	// gone describes the earlier ones, if the run's journal had rolled over.
+	gone sim.Forgotten
 
 	// A checkpoint does not describe its program, so the original program is set up once, when the
 	// model is known.
@@ -55,7 +57,7 @@ func Unpack(data []byte) (*Snapshot, error) {
 		s.seed, err = strconv.ParseUint(s.image.Seed, 10, 64)
 	}
 	if err == nil {
-		s.sent, err = record.Inputs(s.image.Recording)
+		s.sent, s.gone, err = record.Journal(s.image.Recording)
 	}
 	if err != nil {
 		return nil, usage.Errorf("the sweep's copy of its checkpoint is damaged: %w: start the sweep again", err)

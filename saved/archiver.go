@@ -183,6 +183,9 @@ func (a *archiver) copy(ctx context.Context, m *checkpoint.Manifest) (err error)
 	if err := a.begin(ctx); err != nil {
 		return err
 	}
+	if err := a.w.dir.archiveSegments(ctx, a.to); err != nil {
+		return err
+	}
 	for _, p := range m.Parts {
 		if _, err := a.copier.Part(ctx, a.store, m.Number, p.Part); err != nil {
 			return err

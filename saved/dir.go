@@ -27,6 +27,8 @@ const (
 	scenarioFile    = "scenario"
 	endFile         = "end"
 	journalFile     = "journal"
+	segmentsName    = "segments"
+	fetchedName     = "fetched"
 	checkpointsName = "checkpoints"
 	feedsName       = "feeds"
 	tablesName      = "tables"
@@ -35,7 +37,7 @@ const (
 )
 
 func runEntries() []string {
-	return []string{settingsFile, endFile, journalFile, scenarioFile, checkpointsName, feedsName, tablesName}
+	return []string{settingsFile, endFile, journalFile, segmentsName, fetchedName, scenarioFile, checkpointsName, feedsName, tablesName}
 }
 
 // FeedFile returns the file in a run directory in which a feed notes how far it has come.

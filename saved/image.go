@@ -49,7 +49,7 @@ func readImage(ctx context.Context, where string, number uint64) (_ *Image, err 
 			return nil, err
 		}
 		defer os.RemoveAll(path)
-		if _, err := Restore(ctx, where, number, path, func(*Dir) error { return nil }); err != nil {
+		if _, err := restore(ctx, where, number, path, func(*Dir) error { return nil }, false); err != nil {
 			return nil, err
 		}
 	}

@@ -11,15 +11,23 @@ import (
 
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/stored"
 )
 
 // The journal file of a run with participants starts with journalHeader. Its next line is a
 // gate.State, and each further one a gate.Change. A line is JSON, after its CRC-32 and a space.
-const journalHeader = "simnode run, journal 1\n"
+// One that has rolled over has rolledHeader, so that a program which would take it for whole
+// refuses it.
+const (
+	journalHeader = "simnode run, journal 1\n"
+	rolledHeader  = "simnode run, journal 2\n"
+)
 
 // Journal is the open journal file of a run directory.
 type Journal struct {
+	path string
+	// file is nil after a failed replace, which may have left either file at path.
 	file *os.File
 	// size is the length of the lines that were written whole.
 	size int64
@@ -37,8 +45,7 @@ func (d *Dir) Gate(p Point) (*gate.State, error) {
 		if p.Recording.State == nil {
 			return gate.New(d.Settings.Participants, 0, nil), nil
 		}
-		sent, err := record.Inputs(p.Recording.State)
-		return gate.New(d.Settings.Participants, p.At, sent), err
+		return p.Recording.gate(d.Settings.Participants, p.At)
 	}
 	if err != nil {
 		return nil, d.Errorf("the journal cannot be read: %v", err)
@@ -55,12 +62,27 @@ func (d *Dir) Gate(p Point) (*gate.State, error) {
 			p.Terms = terms
 		}
 	}
+	if p.Manifest == nil {
+		return state, nil
+	}
+	if state, err = d.Recall(state, p.At); err != nil {
+		return nil, d.Errorf("%v", cannotRecall(p.Manifest, err))
+	}
 	return state, nil
+}
+
+// gate returns the state of the participants that a checkpoint at a time holds.
+func (r Recording) gate(terms []gate.Terms, at sim.Time) (*gate.State, error) {
+	sent, gone, err := record.Journal(r.State)
+	return gate.Restored(terms, at, sent, gone), err
 }
 
 // readJournal ignores a last line that a crash has left incomplete: it was never acknowledged.
 func readJournal(data []byte) (state *gate.State, err error) {
 	data, ok := bytes.CutPrefix(data, []byte(journalHeader))
+	if !ok {
+		data, ok = bytes.CutPrefix(data, []byte(rolledHeader))
+	}
 	if !ok {
 		return nil, errors.New("it does not start as a journal of this version does")
 	}
@@ -99,18 +121,37 @@ func appendLine(dst []byte, v any) ([]byte, error) {
 
 // OpenJournal replaces the journal file by one that starts with a state.
 func (d *Dir) OpenJournal(state *gate.State) (*Journal, error) {
-	data, err := appendLine([]byte(journalHeader), state)
+	j := &Journal{path: d.file(journalFile)}
+	if err := j.replace(state); err != nil {
+		return nil, err
+	}
+	return j, nil
+}
+
+func (j *Journal) replace(state *gate.State) error {
+	_ = j.Close() // every write has been synced
+	j.file = nil
+	header := journalHeader
+	if state.Forgotten.Before > 0 {
+		header = rolledHeader
+	}
+	data, err := appendLine([]byte(header), state)
 	if err == nil {
-		err = stored.WriteFile(d.file(journalFile), data)
+		err = stored.WriteFile(j.path, data)
 	}
-	if err != nil {
-		return nil, err
+	if err == nil {
+		j.file, err = os.OpenFile(j.path, os.O_WRONLY, 0)
 	}
-	file, err := os.OpenFile(d.file(journalFile), os.O_WRONLY, 0)
-	if err != nil {
-		return nil, err
+	j.size = int64(len(data))
+	return err
+}
+
+// Commit is Append for any change, also a roll-over. next is the state after the change.
+func (j *Journal) Commit(c gate.Change, next *gate.State) error {
+	if c.Forget != 0 || j.file == nil {
+		return j.replace(next)
 	}
-	return &Journal{file, int64(len(data))}, nil
+	return j.Append(c)
 }
 
 // Append makes a change durable. After an error, such as a full disk, it may be called again.
@@ -130,4 +171,9 @@ func (j *Journal) Append(c gate.Change) error {
 }
 
 // Close closes the file.
-func (j *Journal) Close() error { return j.file.Close() }
+func (j *Journal) Close() error {
+	if j.file == nil {
+		return nil
+	}
+	return j.file.Close()
+}

@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"bufio"
 	"maps"
 	"math"
 	"reflect"
@@ -79,9 +80,12 @@ func (l *loader) readInputs(p *sim.Program) {
 		return
 	}
 	defer file.Close()
-	r := newTableReader(nil, inputsKey, l.files.shown(name), file, &l.problemList)
+	table := bufio.NewReader(file)
+	gone := sim.Forgotten{Before: rolledBefore(table)}
+	r := newTableReader(nil, inputsKey, l.files.shown(name), table, &l.problemList)
 	r.calendar = &l.calendar
 	p.Journal = sim.NewJournal(readInputTable(r, p))
+	p.Journal.Forget(gone)
 	if l.lastTable != nil && r.problemCount == 0 {
 		l.lastTable.Store(&readTable{p.Inputs, p.Names, slices.Clone(p.EntityKind), p.Journal})
 	}

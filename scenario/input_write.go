@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"bufio"
 	"bytes"
 	"fmt"
 	"io"
@@ -24,6 +25,18 @@ func WriteInputs(w io.Writer, p *sim.Program, inputs []sim.Input) error {
 	return table.Write(inputs)
 }
 
+// rolledLine comes before the header if the journal has rolled over, so that no run takes the table
+// for a whole one.
+const rolledLine = "# Inputs before %d ns have left the journal"
+
+// rolledBefore returns the time in the rolledLine of a table, or 0. It consumes nothing.
+func rolledBefore(table *bufio.Reader) sim.Time {
+	var before int64
+	head, _ := table.Peek(2 * len(rolledLine))
+	_, _ = fmt.Sscanf(strings.TrimLeft(string(head), "\ufeff\""), rolledLine, &before) // most tables have none
+	return sim.Time(before)
+}
+
 // InputWriter writes a table of inputs in parts; see WriteInputs. The rows may be in any order.
 type InputWriter struct {
 	out     io.Writer
@@ -37,6 +50,9 @@ type InputWriter struct {
 // NewInputWriter writes the header of a table of inputs.
 func NewInputWriter(w io.Writer, p *sim.Program) (*InputWriter, error) {
 	t := &InputWriter{out: w, program: p, names: map[sim.EntityID]string{}}
+	if before := p.Journal.Forgotten().Before; before > 0 {
+		t.buffer = fmt.Appendf(t.buffer, rolledLine+"\n", int64(before))
+	}
 	t.buffer = append(t.buffer, strings.Join(sim.InputColumns(), ",")...)
 	for _, info := range p.Inputs {
 		for _, f := range info.Fields {

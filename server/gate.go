@@ -22,6 +22,9 @@ import (
 // well below maxServed, above which members drop requests.
 const maxGateQueries = 8
 
+// savedPoll is the wall time between two looks for a checkpoint that a roll-over waits for.
+const savedPoll = 20 * time.Millisecond
+
 // gates holds the gate of the active job, if that has participants and this node is the leader.
 type gates struct {
 	node  *Node
@@ -140,7 +143,39 @@ func (g *jobGate) Gate() *gate.State {
 
 // Commit implements gatekeeper.Run. It outlasts its caller, so that the participant's next request
 // is checked against a state that has the outcome.
-func (g *jobGate) Commit(_ context.Context, c gate.Change) error { return g.node.take(g.id, c) }
+func (g *jobGate) Commit(ctx context.Context, c gate.Change) (err error) {
+	if c.Forget != 0 && g.node.exec.archive != nil {
+		if c.Segment, err = g.archiveSegment(ctx, c.Forget); err != nil {
+			return err
+		}
+	}
+	return g.node.take(g.id, c)
+}
+
+// Kept implements gatekeeper.Saver.
+func (g *jobGate) Kept() (times []sim.Time, saves bool) {
+	job := g.node.machine.state.Load().Job(g.id)
+	if job == nil || job.Unsaved() {
+		return nil, false
+	}
+	for i := range job.Checkpoints {
+		times = append(times, job.Checkpoints[i].At)
+	}
+	return times, true
+}
+
+// Save implements gatekeeper.Saver.
+func (g *jobGate) Save(ctx context.Context) error {
+	if err := (backend{g.node}).Save(ctx, g.id); err != nil {
+		return err
+	}
+	for range wait.Poll(ctx, savedPoll) {
+		if job := g.node.machine.state.Load().Job(g.id); job == nil || !job.Asked {
+			break
+		}
+	}
+	return ctx.Err()
+}
 
 // take commits a change on the leader. No member runs on before it has heard of the commit.
 func (n *Node) take(job string, c gate.Change) error {

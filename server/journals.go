@@ -7,11 +7,9 @@ import (
 	"path/filepath"
 	"sync"
 
-	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/live/gate"
-	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/sim"
 )
@@ -63,22 +61,6 @@ func (s *journals) update(state *control.State) {
 // archivedGate returns the packed gate of a job that resumes from a checkpoint of an archived run,
 // whose recording holds the inputs so far.
 func (b backend) archivedGate(ctx context.Context, from *control.Origin, terms []gate.Terms) (packed []byte, err error) {
-	c := &from.Checkpoint
-	var sent []sim.Input
-	_, err = callWithTimeout(ctx, b.exec.archive.times.Copy, func(ctx context.Context) error {
-		a, err := b.exec.archive.run(ctx, from.Run)
-		if err == nil {
-			sent, err = b.archivedInputs(ctx, a, c)
-		}
-		return err
-	})
-	if err != nil {
-		return nil, fmt.Errorf("the inputs in checkpoint %d of archived run %s cannot be read: %w", c.Number, from.Run, err)
-	}
-	return gate.New(terms, c.At, sent).Pack()
-}
-
-func (b backend) archivedInputs(ctx context.Context, a *archive.Archive, c *control.Checkpoint) ([]sim.Input, error) {
 	parent := filepath.Join(b.config.Dir, fetchedDir)
 	if err := os.MkdirAll(parent, 0o700); err != nil {
 		return nil, err
@@ -88,14 +70,34 @@ func (b backend) archivedInputs(ctx context.Context, a *archive.Archive, c *cont
 		return nil, err
 	}
 	defer os.RemoveAll(dir)
-	store, err := a.Fetch(ctx, c.Number, []int{c.Recorder}, checkpoint.Options{Dir: filepath.Join(dir, "part"), Log: b.log})
+	var state *gate.State
+	number := from.Checkpoint.Number
+	_, err = callWithTimeout(ctx, b.exec.archive.times.Copy, func(ctx context.Context) error {
+		a, err := b.exec.archive.run(ctx, from.Run)
+		if err == nil {
+			state, err = saved.ArchivedGate(ctx, a, number, terms, checkpoint.Options{Dir: filepath.Join(dir, "part"), Log: b.log})
+		}
+		return err
+	})
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("the inputs in checkpoint %d of archived run %s cannot be read: %w", number, from.Run, err)
 	}
-	defer store.Close()
-	r, err := saved.ReadRecording(store, c.Number, c.Recorder)
+	return state.Pack()
+}
+
+// archiveSegment copies the job's inputs before a time to its archive, and returns their name.
+func (g *jobGate) archiveSegment(ctx context.Context, before sim.Time) (string, error) {
+	var name string
+	e := g.node.exec
+	_, err := callWithTimeout(ctx, e.archive.times.Copy, func(ctx context.Context) error {
+		a, err := e.archive.run(ctx, e.runName(g.id))
+		if err == nil {
+			name, err = saved.ArchiveSegment(ctx, a, g.Gate(), before)
+		}
+		return err
+	})
 	if err != nil {
-		return nil, err
+		return "", fmt.Errorf("its inputs cannot be copied to the archive: %w", err)
 	}
-	return record.Inputs(r.State)
+	return name, nil
 }

@@ -30,7 +30,7 @@ import (
 )
 
 // Protocol is the version of the protocol between nodes. Nodes with another version are refused.
-const Protocol = 13
+const Protocol = 14
 
 // Node is a node of a cluster. Its methods may be called from any goroutine.
 type Node struct {

@@ -30,7 +30,7 @@ type gated interface {
 	rows(ctx context.Context, series int, from int64, t sim.Time) (*record.Rows, error)
 }
 
-// localGate is the gate of a run on this machine. It implements gatekeeper.Run.
+// localGate is the gate of a run on this machine. It implements gatekeeper.Run and Saver.
 type localGate struct {
 	run    *local
 	keeper *gatekeeper.Keeper
@@ -53,9 +53,7 @@ func (r *local) openGate(w *workspace) (err error) {
 		return nil
 	}
 	if w.dir != nil {
-		if state, err = w.dir.Gate(w.start); err != nil {
-			return err
-		}
+		state, w.resumedGate = cmp.Or(w.resumedGate, state), nil
 		if g.file, err = w.dir.OpenJournal(state); err != nil {
 			return fmt.Errorf("the journal cannot be written: %w", err)
 		}
@@ -63,12 +61,26 @@ func (r *local) openGate(w *workspace) (err error) {
 	p := w.plan.Program
 	g.state.Store(state)
 	g.journal, g.keeper = state.Journal(p.Journal), gatekeeper.New(g, p)
+	g.keeper.Limit = cmp.Or(w.journalLimit, g.keeper.Limit)
 	p.Journal, w.gate = g.journal, g
 	g.table, err = w.openLiveTable()
 	return err
 }
 
-// watch deals with silent participants once the run is running, until stop is called.
+// readGate reads the journal of a run that resumes, before anything is changed.
+func (w *workspace) readGate() (err error) {
+	if w.resumedGate, err = w.dir.Gate(w.start); err != nil || w.resumedGate == nil {
+		return err
+	}
+	if size := w.resumedGate.Size; size > gate.MaxJournal && w.plan.Spec.Nodes > 0 {
+		return w.dir.Errorf("%d MiB of inputs follow the checkpoint at %v, and nodes start with at most %d: "+
+			"resume with --nodes 0 until the run has caught up", size>>20, w.start.At, gate.MaxJournal>>20)
+	}
+	return nil
+}
+
+// watch deals with silent participants and a full journal once the run is running, until stop is
+// called.
 func (g *localGate) watch() (stop func()) {
 	if g == nil {
 		return func() {}
@@ -103,9 +115,17 @@ func (g *localGate) waiting(at node.Arrival) string {
 
 func (g *localGate) Gate() *gate.State { return g.state.Load() }
 
-func (g *localGate) Commit(ctx context.Context, c gate.Change) error {
+func (g *localGate) Commit(ctx context.Context, c gate.Change) (err error) {
+	if c.Forget != 0 { // no input can come for earlier times, so this needs no lock
+		if c.Segment, err = g.run.workspace.writer.KeepSegment(g.Gate(), c.Forget); err != nil {
+			return err
+		}
+	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
+	if c.Forget != 0 && g.Gate().Fence() == sim.Never {
+		return nil // the run may be writing its table of inputs for the last time
+	}
 	next, err := g.Gate().Apply(c)
 	switch {
 	case err != nil:
@@ -113,14 +133,28 @@ func (g *localGate) Commit(ctx context.Context, c gate.Change) error {
 	case g.closed:
 		return ErrEnded
 	case g.file != nil:
-		if err := g.file.Append(c); err != nil {
+		if err := g.file.Commit(c, next); err != nil {
 			return &participant.Error{Text: fmt.Sprintf("the journal cannot be written: %v", err), Temporary: true}
 		}
 	}
 	g.table.add(next.Since(g.journal.Extended()))
 	g.state.Store(next)
 	next.Update(g.journal)
+	if c.Forget != 0 {
+		g.table.restart()
+	}
 	return g.run.backend.admit(ctx, c)
+}
+
+func (g *localGate) Kept() (times []sim.Time, saves bool) {
+	if w := g.run.workspace; w.dir != nil {
+		return w.writer.Times(), true
+	}
+	return nil, false
+}
+
+func (g *localGate) Save(ctx context.Context) error {
+	return g.run.workspace.writer.Await(ctx, g.run.backend.requestSave)
 }
 
 func (g *localGate) Await(ctx context.Context, t sim.Time, patience time.Duration) (node.Arrival, error) {

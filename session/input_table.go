@@ -56,8 +56,11 @@ func (p *Plan) checkTable(dir string) error {
 		return nil // there is none, or writing it reports the error
 	}
 	defer f.Close()
-	header := strings.Join(sim.InputColumns(), ",")
-	if start, _ := io.ReadAll(io.LimitReader(f, int64(len(header)))); string(start) != header {
+	start, _ := io.ReadAll(io.LimitReader(f, 256))
+	if bytes.HasPrefix(start, []byte("#")) { // the journal had rolled over
+		_, start, _ = bytes.Cut(start, []byte("\n"))
+	}
+	if !bytes.HasPrefix(start, []byte(strings.Join(sim.InputColumns(), ","))) {
 		return usage.Errorf("%s is not from a run, and would be replaced: rename it, or choose another directory with --out", path)
 	}
 	return nil
@@ -76,11 +79,10 @@ func (p *Plan) removeResults(dir string, scenario *scenario.AsRun) error {
 	return nil
 }
 
-// replaceTable writes all inputs so far to the table in dir, and returns its content.
-func (p *Plan) replaceTable(dir string) ([]byte, error) {
+// replaceTable writes all inputs in a program's journal to a table, and returns its content.
+func replaceTable(path string, p *sim.Program) ([]byte, error) {
 	var table bytes.Buffer
-	path := filepath.Join(dir, p.tableName())
-	err := scenario.WriteInputs(&table, p.Program, p.Program.Journal.All())
+	err := scenario.WriteInputs(&table, p, p.Journal.All())
 	if err == nil {
 		err = atomicfile.WriteBytes(path, atomicfile.Options{Suffix: ".partial", Mode: 0o666, Sync: (*os.File).Sync}, table.Bytes())
 	}
@@ -92,7 +94,7 @@ func (p *Plan) replaceTable(dir string) ([]byte, error) {
 
 // finishTable writes the table of a run that has ended, and gives as-run.yaml its own copy.
 func (p *Plan) finishTable(dir string) error {
-	table, err := p.replaceTable(dir)
+	table, err := replaceTable(filepath.Join(dir, p.tableName()), p.Program)
 	if err != nil {
 		return err
 	}
@@ -115,7 +117,9 @@ func (p *Plan) KeepInputs(dir string) error {
 // liveTable is the table of inputs while a run on this machine takes them, so that a run that dies
 // can be replayed. A nil liveTable writes nothing.
 type liveTable struct {
-	file *os.File
+	path    string
+	program *sim.Program
+	file    *os.File
 	// size is that of the whole rows in file.
 	size    int64
 	rows    *scenario.InputWriter
@@ -133,18 +137,32 @@ func (w *workspace) openLiveTable() (*liveTable, error) {
 	if err := saved.RemoveResults(w.out); err != nil {
 		return nil, err
 	}
-	table, err := p.replaceTable(w.out)
+	t := &liveTable{path: filepath.Join(w.out, p.tableName()), program: p.Program, notify: w.Notify}
+	return t, t.open()
+}
+
+func (t *liveTable) open() error {
+	table, err := replaceTable(t.path, t.program)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	t := &liveTable{size: int64(len(table)), notify: w.Notify}
-	if t.rows, err = scenario.NewInputWriter(&t.pending, p.Program); err != nil {
-		return nil, err
+	t.size = int64(len(table))
+	if t.rows, err = scenario.NewInputWriter(&t.pending, t.program); err != nil {
+		return err
 	}
-	if t.file, err = os.OpenFile(filepath.Join(w.out, p.tableName()), os.O_WRONLY|os.O_APPEND, 0); err != nil {
-		return nil, err
+	t.file, err = os.OpenFile(t.path, os.O_WRONLY|os.O_APPEND, 0)
+	return err
+}
+
+// restart makes the table lose the inputs that the journal has lost.
+func (t *liveTable) restart() {
+	if t == nil {
+		return
 	}
-	return t, nil
+	t.close()
+	if err := t.open(); err != nil {
+		t.notify(fmt.Sprintf("%s lacks the latest inputs until the run ends: %v", t.path, err))
+	}
 }
 
 // add appends inputs. After a failure the run goes on, since it writes the whole table at its end.

@@ -72,7 +72,7 @@ func (n *nodes) admit(_ context.Context, c gate.Change) error {
 		return nil
 	}
 	if s, _ := n.Status(alive); !s.Phase.Ended() {
-		n.relay.giveUp(fmt.Errorf("the nodes cannot be given the inputs of participant %s: %w", c.Participant, err))
+		n.relay.giveUp(fmt.Errorf("the nodes cannot be given a change of the journal: %w", err))
 	}
 	return ErrEnded
 }

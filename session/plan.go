@@ -194,7 +194,7 @@ func (p *Plan) Check() error {
 	if _, err := lbts.ParseSync(p.Spec.Sync); err != nil {
 		return usage.Errorf("the run's sync setting: %w; override it with --sync", err)
 	}
-	return usage.Wrap(cmp.Or(p.CheckRun(max(p.Spec.Regions, 1), max(p.Spec.Workers, 1)),
+	return usage.Wrap(cmp.Or(p.CheckRun(max(p.Spec.Regions, 1), max(p.Spec.Workers, 1)), p.Program.Journal.CheckFrom(0),
 		node.Check(p.Program, node.Options{Regions: p.Spec.Regions, Workers: p.Spec.Workers, Pace: p.Pace})))
 }
 

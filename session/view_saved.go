@@ -124,7 +124,13 @@ func (s *Stored) openRun(ctx context.Context, dir string) (*viewJob, error) {
 		return nil, err
 	}
 	if participants != nil {
+		if len(origins) > 0 {
+			if participants, err = d.Recall(participants, origins[0].At); err != nil {
+				s.Notify(fmt.Sprintf("%s is shown from %v on: %v", dir, participants.Forgotten.Before, err))
+			}
+		}
 		p.Program.Journal = p.Program.Journal.With(participants.Since(0))
+		p.Program.Journal.Forget(participants.Forgotten)
 	}
 	j, source := &viewJob{spec: p.Spec, out: d.Out(), recipe: recipeOf(p)}, sourceOf(p, s.Models)
 	source.Checkpoints = func(context.Context) ([]view.Checkpoint, error) { return origins, nil }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/session/supervisor"
@@ -34,6 +35,10 @@ type workspace struct {
 	start  saved.Point
 	// gate is nil without participants.
 	gate *localGate
+	// resumedGate is the state with which that gate opens, or nil for a new run.
+	resumedGate *gate.State
+	// journalLimit replaces gate.MaxJournal in tests.
+	journalLimit int
 	// abandoned is set if the engine did not stop in time and still uses the workspace.
 	abandoned bool
 	// origin is the job of a view that is run again. Such a run comes with its plan, and has no
@@ -192,6 +197,9 @@ func (w *workspace) resume(ctx context.Context) (err error) {
 		if err := record.CheckResume(w.plan.Program, w.plan.RecordOptions(w.out, true), state); err != nil {
 			return usage.Wrap(err)
 		}
+	}
+	if err := w.readGate(); err != nil {
+		return err
 	}
 	if err := w.lockOutput(); err != nil {
 		return err

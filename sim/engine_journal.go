@@ -14,9 +14,11 @@ import (
 type Journal struct {
 	fence atomic.Int64
 	live  bool
+	// forgotten is nil until the journal has rolled over.
+	forgotten atomic.Pointer[Forgotten]
 
 	mu sync.Mutex
-	// final holds the inputs before the fence, in order. It only grows at its end.
+	// final holds the inputs before the fence, in order. Its elements never change.
 	final []Input
 	// waiting holds the later inputs, in order.
 	waiting []Input
@@ -45,6 +47,7 @@ func (j *Journal) Open(t Time) *Journal {
 	}
 	j.mu.Lock()
 	defer j.mu.Unlock()
+	open.forgotten.Store(j.forgotten.Load())
 	all := j.final
 	if t > j.Fence() {
 		all = j.all()

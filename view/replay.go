@@ -62,7 +62,8 @@ type image struct {
 }
 
 // origins lists the origins at or before t, latest first. The last is the start of the run, which
-// has no Read function unless the run is a fork.
+// has no Read function unless the run is a fork. Those for which the journal lacks the inputs are
+// left out, unless there is no other.
 func (l *library) origins(ctx context.Context, t sim.Time) []Checkpoint {
 	l.mu.Lock()
 	var list []Checkpoint
@@ -76,7 +77,23 @@ func (l *library) origins(ctx context.Context, t sim.Time) []Checkpoint {
 	}
 	list = slices.DeleteFunc(list, func(c Checkpoint) bool { return c.At > t || c.At <= l.source.Start.At })
 	slices.SortStableFunc(list, func(a, b Checkpoint) int { return cmp.Compare(b.At, a.At) })
-	return append(slices.CompactFunc(list, func(a, b Checkpoint) bool { return a.At == b.At }), l.source.Start)
+	list = append(slices.CompactFunc(list, func(a, b Checkpoint) bool { return a.At == b.At }), l.source.Start)
+	if i := slices.IndexFunc(list, func(c Checkpoint) bool { return l.checkInputs(c.At) != nil }); i >= 0 {
+		return list[:max(i, 1)]
+	}
+	return list
+}
+
+// checkInputs refuses a replay from t on if the journal has rolled over since.
+func (l *library) checkInputs(t sim.Time) error {
+	d, err := l.program()
+	if err != nil {
+		return nil // open reports it
+	}
+	if before := d.prog.Journal.Forgotten().Before; t < before {
+		return errorf(Refused, "the run's journal has rolled over, so the view cannot repeat what came before %v: go to a later time", before)
+	}
+	return nil
 }
 
 // open starts a replay at the first origin that can be read. prepare, if not nil, may modify the
@@ -94,6 +111,9 @@ func (l *library) open(ctx context.Context, origins []Checkpoint, prepare func(*
 		return nil, errorf(Refused, "this takes a replay, but %v: view the run's directory or output on a machine with more memory", err)
 	}
 	for _, from := range origins {
+		if err := l.checkInputs(from.At); err != nil {
+			return nil, err
+		}
 		r = &replay{from: from.At, imaged: from.At}
 		if r.prog, err = l.source.Setup(); err != nil {
 			return nil, err
@@ -137,6 +157,9 @@ func (l *library) advance(r *replay, until sim.Time, w node.Watcher) (stopped bo
 	defer r.mu.Unlock()
 	started := time.Now()
 	now, done := r.Now()
+	if err := l.checkInputs(now); err != nil {
+		return false, err
+	}
 	if r.worked > max(imageEvery, imageShare*r.imaging) && now < r.End() {
 		if done == 0 {
 			l.keep(r)

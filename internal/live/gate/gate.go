@@ -16,7 +16,7 @@ import (
 const (
 	MaxParticipants = 256
 	MaxName         = 64
-	// MaxChange bounds the inputs of one change, and MaxJournal those of a run.
+	// MaxChange bounds the inputs of one change, and MaxJournal those that a state takes.
 	MaxChange  = 512 << 10
 	MaxJournal = 128 << 20
 )
@@ -83,6 +83,8 @@ type State struct {
 	// a change copies little.
 	Pages [][]sim.Input `json:"pages,omitempty"`
 	Size  int           `json:"size,omitempty"`
+	// Forgotten describes the inputs that Pages has lost; see roll.go.
+	Forgotten sim.Forgotten `json:"forgotten,omitzero"`
 }
 
 const pageSize = 128
@@ -107,7 +109,7 @@ func New(terms []Terms, at sim.Time, sent []sim.Input) *State {
 	return s
 }
 
-// Change is what one call of a participant changes.
+// Change is what one call of a participant changes, or a roll-over.
 type Change struct {
 	Participant string `json:"participant"`
 	// Inputs have been checked, and are in the order of their sequence numbers. Those below the
@@ -118,6 +120,10 @@ type Change struct {
 	Bound sim.Time `json:"bound,omitempty"`
 	// Gone, unless empty, ends its part.
 	Gone string `json:"gone,omitempty"`
+	// Forget, unless 0, drops the inputs before that time, and the fields above are not used.
+	Forget sim.Time `json:"forget,omitempty"`
+	// Segment names the stored copy of those inputs, if there is one.
+	Segment string `json:"segment,omitempty"`
 }
 
 // SizeOf returns about how many bytes an input takes when it is stored.
@@ -139,7 +145,7 @@ func (c *Change) Check() error {
 		}
 		size, last = size+SizeOf(in), in.Sequence
 	}
-	if size > MaxChange || len(c.Participant) > MaxName || len(c.Gone) > 1024 || c.Bound == sim.Never {
+	if size > MaxChange || len(c.Participant) > MaxName || len(c.Gone)+len(c.Segment) > 1024 || max(c.Bound, c.Forget) == sim.Never {
 		return fmt.Errorf("a change of participant %.70q is too large", c.Participant)
 	}
 	return nil
@@ -159,6 +165,9 @@ func (s *State) Find(name string) *Participant {
 func (s *State) Apply(c Change) (*State, error) {
 	if err := c.Check(); err != nil {
 		return s, err
+	}
+	if c.Forget != 0 {
+		return s.forget(c)
 	}
 	was := s.Find(c.Participant)
 	if was == nil {
@@ -221,6 +230,9 @@ func (s *State) Check() error {
 			return errors.New("the inputs of the participants are damaged")
 		}
 	}
+	if f := s.Forgotten; f.Before < 0 || f.Before > s.Fence() || f.Count < 0 {
+		return fmt.Errorf("the journal has rolled over at %v, but the participants are at %v", f.Before, s.Fence())
+	}
 	return CheckTerms(terms)
 }
 
@@ -278,9 +290,14 @@ func (s *State) Waiting(now sim.Time, ending bool) string {
 	return text
 }
 
-// Since returns the inputs that were accepted after the first n.
+// Since returns the inputs that were accepted after the first n, which is 0 or includes
+// the forgotten ones.
 func (s *State) Since(n int) (inputs []sim.Input) {
-	for page := n / pageSize; s != nil && page < len(s.Pages); page++ {
+	if s == nil {
+		return nil
+	}
+	n = max(n-s.Forgotten.Count, 0)
+	for page := n / pageSize; page < len(s.Pages); page++ {
 		inputs = append(inputs, s.Pages[page][min(max(n-page*pageSize, 0), len(s.Pages[page])):]...)
 	}
 	return inputs
@@ -304,14 +321,17 @@ func (s *State) Journal(table *sim.Journal) *sim.Journal {
 		return table
 	}
 	j := table.Open(0)
+	j.Forget(s.Forgotten)
 	s.Update(j)
 	return j
 }
 
 // Update brings a journal that an earlier state has made up to this one. Calls for one journal must
-// not be concurrent.
+// not be concurrent. A journal that has missed inputs which are forgotten stays as it is.
 func (s *State) Update(j *sim.Journal) {
-	if s != nil {
-		j.Extend(s.Since(j.Extended()), s.Fence())
+	if s == nil || s.Forgotten.Before > max(j.Fence(), j.Forgotten().Before) {
+		return
 	}
+	j.Forget(s.Forgotten)
+	j.Extend(s.Since(j.Extended()), s.Fence())
 }

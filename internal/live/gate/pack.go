@@ -12,17 +12,22 @@ import (
 // Pack returns the state in a compact form, for a job that resumes a run.
 func (s *State) Pack() ([]byte, error) {
 	var b bytes.Buffer
-	w := gzip.NewWriter(&b)
+	w, _ := gzip.NewWriterLevel(&b, gzip.BestSpeed) // the level is valid
 	err := errors.Join(json.NewEncoder(w).Encode(s), w.Close())
 	return b.Bytes(), err
 }
 
 // Unpack is the reverse of Pack.
-func Unpack(data []byte) (*State, error) {
+func Unpack(data []byte) (*State, error) { return unpack(data, 2*MaxJournal) }
+
+// UnpackSegment is Unpack for a segment, which is larger if it comes from a state of Recall.
+func UnpackSegment(data []byte) (*State, error) { return unpack(data, 32*MaxJournal) }
+
+func unpack(data []byte, most int64) (*State, error) {
 	s := new(State)
 	r, err := gzip.NewReader(bytes.NewReader(data))
 	if err == nil {
-		err = json.NewDecoder(io.LimitReader(r, 2*MaxJournal)).Decode(s)
+		err = json.NewDecoder(io.LimitReader(r, most)).Decode(s)
 	}
 	if err = errors.Join(err, s.Check()); err != nil {
 		return nil, fmt.Errorf("the state of the participants cannot be read: %w", err)

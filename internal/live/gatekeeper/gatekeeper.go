@@ -44,10 +44,15 @@ type Run interface {
 
 // Keeper implements participant.Run. It is safe for concurrent use.
 type Keeper struct {
+	// Limit is the size at which the journal is full. It may be lowered before the first call.
+	Limit int
+
 	run Run
 	// prog only describes the model, and need not be the program that runs.
 	prog     *sim.Program
 	describe func() *participant.Description
+	// full is set while inputs wait for a roll-over.
+	full atomic.Bool
 
 	mu      sync.Mutex
 	callers map[string]*caller
@@ -68,7 +73,7 @@ type caller struct {
 // New returns the keeper of a run of p.
 func New(run Run, p *sim.Program) *Keeper {
 	describe := sync.OnceValue(func() *participant.Description { return participant.Describe(p) })
-	return &Keeper{run: run, prog: p, describe: describe, callers: map[string]*caller{}}
+	return &Keeper{Limit: gate.MaxJournal, run: run, prog: p, describe: describe, callers: map[string]*caller{}}
 }
 
 func invalid(format string, args ...any) error {
@@ -173,6 +178,7 @@ func (k *Keeper) accept(ctx context.Context, c *caller, q *participant.Request, 
 		in, err := q.Inputs[i].Resolve(k.prog, earliest)
 		switch in.Participant, in.Sequence, change.Next = p.Name, sequence, max(change.Next, sequence+1); {
 		case sequence < p.Next && state.Has(p.Name, sequence):
+		case sequence < state.Forgotten.Next[p.Name] && err == nil: // the journal cannot tell any more
 		case sequence < p.Next:
 			refuse(sequence, cmp.Or(err, fmt.Errorf("input %s was refused when it first came, for its time or its entity", in.Name)))
 		case err != nil:
@@ -188,12 +194,16 @@ func (k *Keeper) accept(ctx context.Context, c *caller, q *participant.Request, 
 	if err != nil {
 		return err
 	}
-	room := gate.MaxJournal - state.Size
+	full, err := k.checkRoom(state, change.Inputs)
+	if err != nil {
+		return err
+	}
+	room := k.Limit - state.Size
 	change.Inputs = slices.DeleteFunc(change.Inputs, func(in sim.Input) bool {
 		kind, exists := kinds[in.Entity]
 		err := q.Inputs[in.Sequence-q.Sequence].CheckReceiver(k.prog, kind, exists)
 		if room -= gate.SizeOf(&in); room < 0 && err == nil {
-			err = fmt.Errorf("input %s: the journal is full: it holds %d MiB", in.Name, gate.MaxJournal>>20)
+			err = fmt.Errorf("input %s: %s", in.Name, full)
 		}
 		if err != nil {
 			refuse(in.Sequence, err)

@@ -14,8 +14,9 @@ const watchEvery = 50 * time.Millisecond
 
 // Watch applies their terms to the participants that are silent for too long, until ctx is done.
 // Only the time counts in which the run waits for a participant and has no call from it. notify is
-// told of each that is released.
+// told of each that is released. Watch also rolls the journal over.
 func (k *Keeper) Watch(ctx context.Context, notify func(message string)) {
+	defer wait.Beside(ctx, func(ctx context.Context) { k.tend(ctx, notify) })()
 	for tick := time.Tick(watchEvery); wait.For(ctx, tick); {
 		var holding []gate.Participant
 		at, err := k.run.Await(ctx, 0, 0)

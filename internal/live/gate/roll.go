@@ -1,0 +1,110 @@
+package gate
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// A journal rolls over when a change makes the state forget the inputs before a checkpoint. Those
+// are a segment, which is a State without participants. Each state and segment names the segment
+// before it, so the earlier inputs can be followed back as far as they were stored.
+
+// SizeBefore returns the size of the inputs for times before t.
+func (s *State) SizeBefore(t sim.Time) (size int) {
+	for _, page := range s.Pages {
+		for i := range page {
+			if page[i].Time < t {
+				size += SizeOf(&page[i])
+			}
+		}
+	}
+	return size
+}
+
+// split returns the inputs before t and the others, both in the order of their acceptance.
+func (s *State) split(t sim.Time) (before, rest []sim.Input) {
+	for _, page := range s.Pages {
+		for _, in := range page {
+			if in.Time < t {
+				before = append(before, in)
+			} else {
+				rest = append(rest, in)
+			}
+		}
+	}
+	return before, rest
+}
+
+// Segment returns what the state loses if it forgets the inputs before t.
+func (s *State) Segment(t sim.Time) *State {
+	before, _ := s.split(t)
+	segment := &State{Forgotten: s.Forgotten}
+	segment.add(before)
+	return segment
+}
+
+// forget is Apply for a change with Forget.
+func (s *State) forget(c Change) (*State, error) {
+	switch {
+	case s == nil || c.Forget > s.Fence():
+		return s, fmt.Errorf("the journal cannot roll over at %v, which the participants have not let pass", c.Forget)
+	case c.Forget <= s.Forgotten.Before:
+		return s, nil
+	}
+	before, rest := s.split(c.Forget)
+	gone := sim.Forgotten{Before: c.Forget, Count: s.Forgotten.Count + len(before), Next: map[string]uint64{}, Segment: c.Segment}
+	maps.Copy(gone.Next, s.Forgotten.Next)
+	for i := range before {
+		in := &before[i]
+		gone.Next[in.Participant] = max(gone.Next[in.Participant], in.Sequence+1)
+	}
+	next := &State{Participants: s.Participants, Forgotten: gone}
+	next.add(rest)
+	return next, nil
+}
+
+// Restored is New for a checkpoint of a run whose journal may have rolled over.
+func Restored(terms []Terms, at sim.Time, sent []sim.Input, gone sim.Forgotten) *State {
+	s := New(terms, at, sent)
+	if s == nil {
+		return nil
+	}
+	s.Forgotten = gone
+	for i := range s.Participants {
+		p := &s.Participants[i]
+		p.Next = max(p.Next, gone.Next[p.Name])
+	}
+	return s
+}
+
+// Recall returns a state that also has the inputs from t on which s has forgotten. read returns the
+// segment of a name. No journal may follow s, since the inputs get other places.
+func (s *State) Recall(t sim.Time, read func(name string) (*State, error)) (*State, error) {
+	gone := s.Forgotten
+	if gone.Before <= t {
+		return s, nil
+	}
+	inputs := s.Since(0)
+	for gone.Before > t {
+		if gone.Segment == "" {
+			return s, fmt.Errorf("the inputs before %v were not kept", gone.Before)
+		}
+		segment, err := read(gone.Segment)
+		if err != nil {
+			return s, fmt.Errorf("the inputs before %v cannot be read: %w", gone.Before, err)
+		}
+		if segment.Forgotten.Before >= gone.Before {
+			return s, fmt.Errorf("the inputs before %v are damaged", gone.Before)
+		}
+		inputs, gone = append(inputs, segment.Since(0)...), segment.Forgotten
+	}
+	// Those of one participant must be in the order in which it has sent them.
+	slices.SortStableFunc(inputs, func(a, b sim.Input) int { return cmp.Compare(a.Sequence, b.Sequence) })
+	whole := &State{Participants: s.Participants, Forgotten: gone}
+	whole.add(inputs)
+	return whole, nil
+}

@@ -1,0 +1,128 @@
+package gatekeeper
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/live/gate"
+	"github.com/simnode/simnode/participant"
+	"github.com/simnode/simnode/sim"
+)
+
+// A journal first rolls over when it is full, so that a small run keeps all its inputs. From then
+// on it rolls over whenever the run has passed a quarter of the limit, which keeps each one short.
+
+// retryRoll is the wait after a roll-over has failed.
+const retryRoll = time.Second
+
+const noCheckpoints = "it rolls over only at checkpoints: use run --data DIR, or submit --checkpoint-every"
+
+// Saver is a Run that may take checkpoints. Its Commit takes changes with Forget, and first stores
+// the inputs that they drop if those are still wanted.
+type Saver interface {
+	// Kept returns the times of the checkpoints that are kept, oldest first, and whether the run
+	// takes any.
+	Kept() (times []sim.Time, saves bool)
+	// Save takes a checkpoint, and waits until it is kept.
+	Save(ctx context.Context) error
+}
+
+func (k *Keeper) kept() (times []sim.Time, saves bool) {
+	if s, ok := k.run.(Saver); ok {
+		return s.Kept()
+	}
+	return nil, false
+}
+
+// checkRoom returns the reason for refusing those inputs that do not fit into the journal. If a
+// roll-over can make room for them, it asks for one, and returns a temporary error instead.
+func (k *Keeper) checkRoom(s *gate.State, inputs []sim.Input) (reason string, err error) {
+	size := s.Size
+	for i := range inputs {
+		size += gate.SizeOf(&inputs[i])
+	}
+	if size <= k.Limit || len(inputs) == 0 {
+		return "", nil
+	}
+	full := fmt.Sprintf("the journal is full: it holds %d MiB", k.Limit>>20)
+	if _, saves := k.kept(); !saves {
+		return full + ", and " + noCheckpoints, nil
+	}
+	if size-s.SizeBefore(s.Fence()) > k.Limit {
+		return full + " for times that the run has not reached: let time pass before sending more", nil
+	}
+	k.full.Store(true)
+	return "", &participant.Error{Text: full + ", and waits for a checkpoint to roll over", Temporary: true}
+}
+
+// tend rolls the journal over whenever that is due, until ctx is done.
+func (k *Keeper) tend(ctx context.Context, notify func(message string)) {
+	told := ""
+	tell := func(message string) {
+		if message != told && ctx.Err() == nil {
+			notify(message)
+		}
+		told = message
+	}
+	for tick := time.Tick(watchEvery); wait.For(ctx, tick); {
+		s := k.run.Gate()
+		if s.Size < k.Limit/4 && !k.full.Load() {
+			continue
+		}
+		if _, saves := k.kept(); !saves {
+			if s.Size > k.Limit/4*3 {
+				tell(fmt.Sprintf("the journal will refuse inputs once it holds %d MiB, and is nearly full; %s", k.Limit>>20, noCheckpoints))
+			}
+			continue
+		}
+		switch at, err := k.rollIfDue(ctx, s); {
+		case err != nil:
+			tell(fmt.Sprintf("the journal cannot roll over: %v; inputs wait while it is full", err))
+			_ = wait.Sleep(ctx, retryRoll) // the loop sees the end of ctx
+		case at > 0 && s.Forgotten.Before == 0:
+			tell(fmt.Sprintf("the journal was full and has rolled over at %v: from now on, "+
+				"the run can be repeated from its checkpoints, but not from its start", at))
+		}
+	}
+}
+
+// rollIfDue returns the time at which it has rolled the journal over, or 0.
+func (k *Keeper) rollIfDue(ctx context.Context, s *gate.State) (sim.Time, error) {
+	full := k.full.Load()
+	if !full && s.Forgotten.Before == 0 || s.Fence() == sim.Never {
+		return 0, nil
+	}
+	at, err := k.run.Await(ctx, 0, 0)
+	if err != nil || at.Ending {
+		return 0, nil // a run that is recovering or over takes no checkpoint
+	}
+	passed := s.SizeBefore(at.Now)
+	if stuck := full && passed > 0 && at.Now >= s.Fence(); passed < k.Limit/4 && !stuck {
+		return 0, nil
+	}
+	t := k.oldestThatFrees(s, (passed+1)/2)
+	if t == 0 {
+		if err := k.run.(Saver).Save(ctx); err != nil {
+			return 0, err
+		}
+		if t = k.oldestThatFrees(s, (passed+1)/2); t == 0 {
+			return 0, nil // the checkpoint had been begun earlier
+		}
+	}
+	defer k.full.Store(false)
+	return t, k.run.Commit(ctx, gate.Change{Forget: t})
+}
+
+// oldestThatFrees returns the time of the oldest checkpoint before which the journal has inputs of
+// a size, or 0.
+func (k *Keeper) oldestThatFrees(s *gate.State, size int) sim.Time {
+	times, _ := k.kept()
+	for _, t := range times {
+		if t > s.Forgotten.Before && s.SizeBefore(t) >= size {
+			return t
+		}
+	}
+	return 0
+}

@@ -1,0 +1,206 @@
+package saved
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/internal/live/gate"
+	"github.com/simnode/simnode/internal/sizing/footprint"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/stored"
+)
+
+// The inputs that leave a journal are a segment; see package gate. A run directory has it for as
+// long as a checkpoint there needs it or the archive lacks it. The order of a roll-over makes a crash
+// harmless: the segment is written, then the journal is replaced, and only then can a checkpoint
+// lack the inputs. Such a checkpoint enters the archive after the segment.
+//
+// A segment is named by its end and its hash, so none ever replaces one of other content.
+
+// unarchived ends the name of a segment's file until the archive has the segment.
+const unarchived = ".new"
+
+func packSegment(s *gate.State, before sim.Time) (name string, data []byte, err error) {
+	data, err = s.Segment(before).Pack()
+	return fmt.Sprintf("%019d-%s.json.gz", int64(before), stored.Hash(data)), data, err
+}
+
+// KeepSegment stores the inputs of s before a time, if the archive or an earlier checkpoint needs
+// them, and returns the name for gate.Change. It first removes the segments that nothing needs.
+func (w *Writer) KeepSegment(s *gate.State, before sim.Time) (name string, err error) {
+	dir, archives := w.dir.file(segmentsName), w.run.Settings.Policy.Archive != ""
+	oldest := slices.Min(append(w.Times(), before))
+	entries, _ := os.ReadDir(dir) // there is none at first
+	for _, e := range entries {
+		digits, _, _ := strings.Cut(e.Name(), "-")
+		end, _ := strconv.ParseInt(digits, 10, 64)
+		if sim.Time(end) <= oldest && !(archives && strings.HasSuffix(e.Name(), unarchived)) {
+			_ = os.Remove(filepath.Join(dir, e.Name())) // the next roll-over tries again
+		}
+	}
+	if oldest == before && !archives {
+		return "", nil
+	}
+	name, data, err := packSegment(s, before)
+	if err = errors.Join(err, os.MkdirAll(dir, 0o700), stored.SyncDir(w.dir.Path)); err != nil {
+		return "", err
+	}
+	return name, stored.WriteFile(filepath.Join(dir, name+unarchived), data)
+}
+
+// Times returns the times of the checkpoints that the run can resume from, oldest first.
+func (w *Writer) Times() (times []sim.Time) {
+	if s := w.opened.Load(); s != nil {
+		for _, c := range w.dir.origins(s) {
+			times = append(times, c.At)
+		}
+	}
+	return times
+}
+
+// ArchiveSegment is KeepSegment for a run that has no directory.
+func ArchiveSegment(ctx context.Context, to *archive.Archive, s *gate.State, before sim.Time) (name string, err error) {
+	name, data, err := packSegment(s, before)
+	if err != nil {
+		return "", err
+	}
+	return name, putSegment(ctx, to, name, data)
+}
+
+func putSegment(ctx context.Context, to *archive.Archive, name string, data []byte) error {
+	return to.Put(ctx, segmentsName+"/"+name, bytes.NewReader(data), int64(len(data)))
+}
+
+// archiveSegments copies the segments that the archive lacks.
+func (d *Dir) archiveSegments(ctx context.Context, to *archive.Archive) error {
+	entries, err := os.ReadDir(d.file(segmentsName))
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	for _, e := range entries {
+		name, lacks := strings.CutSuffix(e.Name(), unarchived)
+		if !lacks {
+			continue
+		}
+		path := filepath.Join(d.file(segmentsName), name)
+		data, err := os.ReadFile(path + unarchived)
+		if err == nil {
+			err = putSegment(ctx, to, name, data)
+		}
+		if err == nil {
+			err = os.Rename(path+unarchived, path)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return err
+}
+
+// recall adds the inputs from t on to a state, if they fit into memory. get reads a segment.
+func recall(s *gate.State, t sim.Time, get func(name string) ([]byte, error)) (*gate.State, error) {
+	const copies = 4 // of each input, while the journal is put together and written
+	size := s.Size
+	return s.Recall(t, func(name string) (*gate.State, error) {
+		data, err := get(filepath.Base(name))
+		if err != nil {
+			return nil, err
+		}
+		if !strings.HasSuffix(name, "-"+stored.Hash(data)+".json.gz") {
+			return nil, fmt.Errorf("%s/%s is damaged", segmentsName, name)
+		}
+		segment, err := gate.UnpackSegment(data)
+		if err != nil {
+			return nil, err
+		}
+		if size += segment.Size; footprint.Check(copies*uint64(size)) != nil {
+			return nil, errors.New("they do not fit into this machine's memory")
+		}
+		return segment, nil
+	})
+}
+
+// Recall adds the inputs from t on to the state of the run's participants.
+func (d *Dir) Recall(s *gate.State, t sim.Time) (*gate.State, error) {
+	return recall(s, t, func(name string) ([]byte, error) {
+		path := filepath.Join(d.file(segmentsName), name)
+		if !isFile(path) {
+			path += unarchived
+		}
+		return os.ReadFile(path)
+	})
+}
+
+func cannotRecall(m *checkpoint.Manifest, why error) error {
+	return fmt.Errorf("the journal has rolled over since checkpoint %d at %v, and %w: "+
+		"choose a later checkpoint, or fork from this one with sweep --from", m.Number, m.At, why)
+}
+
+// fetchJournal gives a directory that is restored from checkpoint m the later inputs, if the
+// archived run's journal has rolled over. The newest intact checkpoint holds the last of them.
+func (d *Dir) fetchJournal(ctx context.Context, a *archive.Archive, m *checkpoint.Manifest) error {
+	numbers, err := a.Numbers(ctx)
+	if err != nil || len(d.Settings.Participants) == 0 {
+		return err
+	}
+	for _, n := range slices.Backward(numbers) {
+		if n <= m.Number {
+			break
+		}
+		s, err := ArchivedGate(ctx, a, n, d.Settings.Participants, checkpoint.Options{Dir: d.file(fetchedName)})
+		switch {
+		case IsDamage(err):
+			continue
+		case err != nil || s.Forgotten.Before == 0 || s.Fence() < m.At:
+			return err
+		}
+		s, err = recall(s, m.At, func(name string) ([]byte, error) {
+			var data bytes.Buffer
+			err := a.Get(ctx, segmentsName+"/"+name, &data)
+			return data.Bytes(), err
+		})
+		if err != nil {
+			return cannotRecall(m, err)
+		}
+		j, err := d.OpenJournal(s)
+		if err != nil {
+			return err
+		}
+		return j.Close()
+	}
+	return nil
+}
+
+// ArchivedGate returns the state of the participants that an archived checkpoint holds. It fetches
+// a part of the checkpoint into a temporary store, whose directory it then removes.
+func ArchivedGate(ctx context.Context, a *archive.Archive, number uint64, terms []gate.Terms, temporary checkpoint.Options) (*gate.State, error) {
+	c, err := a.Checkpoint(ctx, number)
+	if err != nil {
+		return nil, err
+	}
+	about, err := metaOf(c.Manifest)
+	if err != nil {
+		return nil, err
+	}
+	defer os.RemoveAll(temporary.Dir)
+	store, err := a.Fetch(ctx, number, []int{about.Recorder}, temporary)
+	if err != nil {
+		return nil, err
+	}
+	defer store.Close()
+	r, err := ReadRecording(store, number, about.Recorder)
+	if err != nil {
+		return nil, err
+	}
+	return r.gate(terms, c.Manifest.At)
+}
