@@ -146,6 +146,10 @@ func (s *scope) spawning(c *script.Call) (*template, func(*script.Frame)) {
 			c.Report(spelling.Help(name, "variables", t.variableNames()), "%s has no variable %q", t.name, name)
 			continue
 		}
+		if v.list != nil {
+			c.Report("send its elements in messages", "%s is a list, which cannot be passed on", name)
+			continue
+		}
 		memory, size := c.Reserve(v.Type.Words()), goType(v.Type).Size()
 		compute := script.Field{Type: v.Type}.Store(memory, c.Arg(name, v.Type))
 		stores = append(stores, func(f *script.Frame, child *core) {

@@ -168,6 +168,7 @@ func otherTopics(standard *Slot) []manual.Topic {
 		keys("sections", "the top-level keys of a scenario, besides those of every model", sectionKeys()),
 		keys("templates", "the keys of a template", templateKeys()),
 		keys("rules", "the keys of a rule", ruleKeys()),
+		keys("lists", "the keys of a variable that is a list; its methods are append, pop, remove, index and clear", listKeys()),
 		keys("tables", "the keys of a table", lookupKeys()),
 		keys("platforms", "the keys of an entry of the section platforms", entryKeys()),
 		part, platform,

@@ -136,11 +136,16 @@ func (w *World) appendFields(fields []sim.Field, d detail, f *script.Frame) []si
 // platforms and one line with the rest.
 func (w *World) appendList(fields []sim.Field, d detail, f *script.Frame) []sim.Field {
 	first, n := d.expr.List(f)
-	layout := d.expr.Type.Layout
+	element, size := d.expr.Type.Element()
+	layout := element.Layout
 	fields = append(fields, sim.NumberField("len("+d.name+")", float64(n), ""))
 	for i := range min(n, maxListed) {
 		name := fmt.Sprintf("%s[%d]", d.name, i)
-		record := func(*script.Frame) unsafe.Pointer { return unsafe.Add(first, uintptr(i)*layout.Size) }
+		record := func(*script.Frame) unsafe.Pointer { return unsafe.Add(first, uintptr(i)*size) }
+		if layout == nil {
+			fields = w.appendFields(fields, detail{name, script.Field{Type: element}.Load(record)}, f)
+			continue
+		}
 		var rest []string
 		for _, field := range layout.Fields {
 			switch e := field.Load(record); {

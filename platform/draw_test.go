@@ -48,16 +48,17 @@ sides: [ours, blue, red]
 places: {home: [1 m, 2 m]}
 areas: {yard: {west: 0 m, east: 9 m, south: 0 m, north: 9 m}}
 routes: {lane: [home, [5 m, 5 m]]}
+messages: {job: {n: number}}
 templates:
   moth: {}
   van:
     side: ours
     group: fleet
-    vars: {load: 3 kg, mood: calm, mate: nobody}
+    vars: {load: 3 kg, mood: calm, mate: nobody, crates: {list: kg, max: 9, values: [2 kg, 5 kg]}, jobs: {list: job, max: 9}}
     carries: {moth: 2}
     parts: {light: lamp, tank: {is: store, capacity: 100 kg, drain: 1 kg/s}}
     rules:
-      - {at: 10 s, do: "light.switch_off(); mate = self; launch(moth)"}
+      - {at: 10 s, do: "light.switch_off(); mate = self; launch(moth); jobs.append(job(7))"}
       - {at: 20 s, do: "light.fail(); side = red"}
 platforms: [{template: van, at: home}, {template: moth, in: {centre: home, radius: 1 m}}]
 `).Load().Program
@@ -95,7 +96,8 @@ func TestTheViewShowsEachPartAsItIsAtTheTime(t *testing.T) {
 		{0, 1, "", "side=ours|group=fleet|aboard(moth)=2|light.is=lamp|light.working=false (not started)"},
 		{5, 1, "line routes  |link light 2 |sector coverage 5 95 ", "speed=1m/s|load=3kg|mood=calm|mate=nobody|light.working=true|tank.level=95kg|" +
 			"light.next={x: 7 m, y: 0 m, z: 0 m}|light.len(moths)=1|light.moths[0].id=1|light.moths[0]=size: 0.5 m"},
-		{15, 1, "line routes  off|link light 2 off|sector coverage 15 95 off", "mate=1|aboard(moth)=1|light.working=false (switched off)|tank.share=0.85"},
+		{15, 1, "line routes  off|link light 2 off|sector coverage 15 95 off", "len(crates)=2|crates[1]=5kg|jobs[0].sender=1|jobs[0]=sent: 10 s, n: 7|" +
+			"mate=1|aboard(moth)=1|light.working=false (switched off)|tank.share=0.85"},
 		{25, 3, "line routes  failed|link light 2 failed|sector coverage 25 95 failed", "side=red|light.nearest.id=nobody|light.largest.id=1|light.largest.size=2m|light.working=false (failed)"},
 	} {
 		until := sim.Time(c.at * sim.Second)

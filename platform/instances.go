@@ -144,7 +144,7 @@ func (w *World) locate(b *batch) {
 	if draw != nil {
 		w.duringSetup(b, func(f *script.Frame) {
 			for i := range b.positions {
-				b.positions[i] = draw(f)
+				b.positions[i], f.Steps = draw(f), 0
 			}
 		})
 	}
@@ -251,7 +251,7 @@ func (w *World) addPlatforms() {
 			for i, at := range b.positions {
 				id := sim.AddWith(b.template.kind, at, func(state *core) {
 					*state = b.template.newCore(at)
-					state.Public, f.Self = b.publicOf(i), unsafe.Pointer(state)
+					state.Public, f.Self, f.Steps = b.publicOf(i), unsafe.Pointer(state), 0
 					for _, set := range b.values {
 						set(i, f)
 					}

@@ -50,7 +50,7 @@ func (t *template) withVariableColumns(columns []column) []column {
 	for _, v := range t.vars {
 		c := column{v.Name, v.Type, optionalTag, v}
 		switch {
-		case v.Type.Kind == script.Invalid || slices.ContainsFunc(columns, func(o column) bool { return o.name == v.Name }):
+		case v.Type.Words() == 0 || v.Type.Kind == script.Record || slices.ContainsFunc(columns, func(o column) bool { return o.name == v.Name }):
 			continue
 		case v.initial.Const && v.Type.Kind == script.Number && !math.IsInf(v.initial.Number(nil), 0):
 			c.tag = byDefault(v.initial.Number(nil))

@@ -28,6 +28,7 @@ func libraryKeys() []key {
 		{"areas", "areas by name: {centre: ..., radius: ...}, {west: ..., east: ..., south: ..., north: ...}, a list of corners, or " + fromFile, mappingOf(anyShape())},
 		{"routes", "routes by name: a list of positions, or " + fromFile, mappingOf(anyShape())},
 		{"tables", "tables by name, which scripts call to look up or interpolate a number", mappingOf(only(shapesOf(lookupKeys(), nil)))},
+		{"functions", "functions of your own: each key is a name with its parameters, such as eta(to, pace), and its value an expression or a script", mappingOf(single())},
 		{"services", "services by name: each says what it is with \"is\", and has its settings", nil},
 		{"templates", "templates by name: what platforms are made of", nil},
 	}
@@ -56,7 +57,7 @@ func templateKeys() []key {
 		{"extends", "one or more templates from which it inherits everything; a later one wins", oneOrMore()},
 		{"doc", "a description, for the view", single()},
 	}, publicKeys(), []key{
-		{"vars", "variables by name, with initial values that give them their types and units", mappingOf(anyShape())},
+		{"vars", "variables by name, with initial values that give them their types and units; or lists, or {message: NAME}", mappingOf(anyShape())},
 		{"parts", "parts by name; one with an inherited name changes that one's settings, replaces it if it is " +
 			"of another kind, and removes it if it is none", nil},
 		{"carries", "how many platforms of each template it has aboard, for launch", mappingOf(single())},
@@ -86,12 +87,21 @@ func ruleKeys() []key {
 
 func lookupKeys() []key {
 	return []key{
-		{"rows", "the values by key: a number, a time of day or a name; for a further key, each value is again such rows", mappingOf(anyShape())},
+		{"rows", "the values by key: a number, a time of day, a date or a name", mappingOf(single())},
 		{"file", "instead of rows, a CSV or Parquet file", single()},
-		{"columns", "with file: the headings of the keys and then of the value, each with its unit, its dimension, number or text", mappingOf(single())},
+		{"columns", "with file: the headings of the key and of the value, each with its unit, its dimension, number or text", mappingOf(single())},
 		{"between", "step, the default, keeps each value until the next key; linear interpolates", choiceOf([]string{"step", "linear"})},
-		{"repeat", "the period of the first key that is a number, such as 360 deg; with whole days, its keys count from midnight", single()},
+		{"repeat", "the period of the keys, such as 360 deg; with whole days, they count from midnight", single()},
 		{"otherwise", "the value beyond the ends and for other names, or fail; by default the ends hold, and other names fail", single()},
+	}
+}
+
+func listKeys() []key {
+	return []key{
+		{"list", "the type of its elements: the name of a message, or a type that a message's field can have", single()},
+		{"max", "the most elements that it may have, up to 100,000; required", single()},
+		{"by", "one or more numbers, computed from the element \"it\", by which it is kept sorted: the least first, and then the earliest", oneOrMore()},
+		{"values", "the elements that it starts with", anyShape()},
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -14,9 +15,6 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// maxLookupRows limits the rows of a table.
-const maxLookupRows = 1_000_000
-
 // lookup reads an entry of the section tables.
 type lookup struct {
 	script.Table
@@ -24,21 +22,57 @@ type lookup struct {
 	node  scenario.Node
 	// daily is set if the table repeats after whole days, so that its times are times of day.
 	daily bool
-	rows  []script.Row
 	// placeOf returns the place of a row.
 	placeOf func(line int) scenario.Node
 }
 
 func (w *World) readLookups() {
 	for _, e := range w.entries("tables") {
-		l, before := &lookup{world: w, node: e.Value}, w.doc.Problems()
+		l, before := &lookup{Table: script.Table{NameOf: w.handleText}, world: w, node: e.Value}, w.doc.Problems()
 		l.read()
 		compile := l.Compile
-		if w.doc.Problems() > before || l.rows == nil {
+		if w.doc.Problems() > before || l.Rows == nil {
 			compile = func(*script.Call) *script.Expr { return script.Failed() }
 		}
 		w.declareCallable(e.Key, e.Value.Key(), compile)
 	}
+}
+
+var signaturePattern = regexp.MustCompile(`^([^()]*)(?:\(([^()]*)\))?$`)
+
+// readFunctions reads the section functions, whose keys are written like calls.
+func (w *World) readFunctions() {
+	for _, e := range w.entries("functions") {
+		g := signaturePattern.FindStringSubmatch(e.Key)
+		if g == nil || !e.Value.IsText() {
+			e.Value.Key().Errorf("write \"eta(to, pace): distance(to) / pace\" on a line of its own, or a script below \"eta(to, pace): |\"",
+				"expected a name with its parameters, and an expression or a script")
+			continue
+		}
+		d := &script.Definition{Params: words(g[2]), Body: source(e.Value)}
+		for i, name := range d.Params {
+			if ValidName(name, e.Value.Key()) && slices.Contains(d.Params[:i], name) {
+				e.Value.Key().Errorf("rename one", "two parameters are called %s", name)
+			}
+		}
+		w.bodies[strings.TrimSpace(g[1])] = d.Body.Text
+		w.declareCallable(strings.TrimSpace(g[1]), e.Value.Key(), d.Compile)
+	}
+}
+
+var callPattern = regexp.MustCompile(`([\pL_][\pL\d_]*)\s*\(`)
+
+// scriptsOf returns the text of the rules of a definition, and of the functions that they may call.
+func (w *World) scriptsOf(d *definition) string {
+	texts, added := d.node.Get("rules").Words(), map[string]bool{}
+	for i := 0; i < len(texts) && len(w.bodies) > 0; i++ {
+		for _, g := range callPattern.FindAllStringSubmatch(texts[i], -1) {
+			if !added[g[1]] {
+				texts, added[g[1]] = append(texts, w.bodies[g[1]]), true
+			}
+		}
+	}
+	return strings.Join(texts, "\n")
 }
 
 // declareCallable declares a table or a function, and warns later if no script calls it.
@@ -57,51 +91,43 @@ func (w *World) declareCallable(name string, at scenario.Node, compile func(*scr
 
 func (l *lookup) read() {
 	w, get, before := l.world, l.node.Get, l.world.doc.Problems()
-	if l.node.Known(keyNames(lookupKeys())...); w.doc.Problems() > before {
-		return
-	}
-	if repeat := get("repeat"); repeat.Written() {
-		period := w.fixed(repeat, script.Want{})
+	if l.node.Known(keyNames(lookupKeys())...); get("repeat").Written() {
+		period := w.fixed(get("repeat"), script.Want{})
 		l.daily = period.Type == secondsType() && math.Mod(period.Number(nil), sim.Day.Seconds()) == 0
 	}
 	switch {
-	case get("file").Exists() && get("columns").IsMapping() && !get("rows").Written():
-		l.readFile()
-	case get("rows").IsMapping() && !get("file").Written() && !get("columns").Written():
-		l.readRows()
+	case w.doc.Problems() > before:
+	case get("file").Exists() && len(get("columns").Entries()) == 2 && !get("rows").Written():
+		l.readFile(get("columns").Entries())
+	case len(get("rows").Entries()) > 0 && !get("file").Written() && !get("columns").Written():
+		l.readRows(get("rows").Entries())
 	default:
 		l.node.Errorf("write \"rows: {0 km: 1, 5 km: 0.5}\", or \"file: NAME.csv\" with \"columns: {range: km, share: number}\"",
-			"a table has either rows, or a file and its columns")
+			"a table has either rows, or a file and two columns")
 	}
-	if w.doc.Problems() == before && (len(l.rows) == 0 || len(l.rows) > maxLookupRows) {
-		l.node.Errorf("", "a table has 1 to %d rows", maxLookupRows)
-	}
-	if w.doc.Problems() > before || l.Value.Kind == script.Invalid {
-		l.rows = nil
+	if w.doc.Problems() > before || l.Key.Kind == script.Invalid || l.Value.Kind == script.Invalid {
+		l.Rows = nil
 		return
 	}
 	l.readManner()
-	if line, help, problem := l.Fill(l.rows); problem != "" {
+	if line, help, problem := l.Complete(); problem != "" {
 		l.placeOf(line).Errorf(help, "%s", problem)
 	}
 }
 
 // readManner reads what the table gives between and beyond its keys.
 func (l *lookup) readManner() {
-	w, get, axis := l.world, l.node.Get, l.Axis()
-	l.NameOf = w.handleText
+	w, get := l.world, l.node.Get
 	if node := get("otherwise"); node.IsText() && w.resolved(node).Text() == "fail" {
 		l.Otherwise = new(math.NaN())
 	} else if node.Written() {
 		l.Otherwise = new(w.common.fixedNumber("", node, l.Value))
 	}
-	if node := get("between"); node.Written() {
-		l.Linear = w.choice(node, []string{"step", "linear"}) == "linear"
-	}
-	if axis < 0 && (l.Linear || get("repeat").Written()) {
+	l.Linear = get("between").Written() && w.choice(get("between"), []string{"step", "linear"}) == "linear"
+	if l.Key.Kind != script.Number && (l.Linear || get("repeat").Written()) {
 		l.node.Errorf("remove between and repeat, or correct the keys", "the keys are names, and have nothing between them")
 	} else if get("repeat").Written() {
-		l.Period = w.common.fixedNumber(`above:"0" max:"1e15 `+reflect.StructTag(l.Keys[axis].Dim.Unit())+`"`, get("repeat"), l.Keys[axis])
+		l.Period = w.common.fixedNumber(`above:"0" max:"1e15 `+reflect.StructTag(l.Key.Dim.Unit())+`"`, get("repeat"), l.Key)
 	}
 	if l.daily {
 		// The last second of the day is never before the start, which would bring a warning.
@@ -110,138 +136,94 @@ func (l *lookup) readManner() {
 	}
 }
 
-// readRows reads {KEY: VALUE}, in which a value may hold the next key.
-func (l *lookup) readRows() {
-	values := []scenario.Node{l.node.Get("rows")}
-	l.rows = []script.Row{{}}
-	for depth := 0; len(values) > 0 && values[0].IsMapping() && depth < script.MaxKeys; depth++ {
-		var keys, inner []scenario.Node
-		var rows []script.Row
-		for i, value := range values {
-			for _, e := range value.Entries() {
-				keys, inner = append(keys, e.Value.Key().With(e.Key)), append(inner, e.Value)
-				rows = append(rows, script.Row{Keys: l.rows[i].Keys, Line: len(rows)})
-			}
-		}
-		t, numbers := l.readKeys(keys)
-		for i, x := range numbers {
-			rows[i].Keys[depth] = x
-		}
-		l.Keys, l.rows, values = append(l.Keys, t), rows, inner
-	}
-	var numbers []float64
-	l.Value, numbers = l.world.alikeNumbers(values, func(scenario.Node) *script.Expr { return nil })
-	for i, x := range numbers {
-		l.rows[i].Value = x
-	}
-	l.placeOf = func(line int) scenario.Node { return values[line].Key() }
-}
-
-// readKeys reads keys as numbers, unless one is a name.
-func (l *lookup) readKeys(keys []scenario.Node) (t script.Type, numbers []float64) {
-	if slices.ContainsFunc(keys, func(n scenario.Node) bool {
-		return !startsNumber.MatchString(n.Text()) && !strings.Contains(n.Text(), "params.")
-	}) {
-		for _, key := range keys {
-			numbers = append(numbers, l.Name(key.Text()))
-		}
-		return textType(), numbers
-	}
-	return l.world.alikeNumbers(keys, func(key scenario.Node) *script.Expr {
-		text := l.world.resolved(key).Text()
-		if d, _, isClock := quantity.ReadClock(text); isClock && l.daily {
-			return script.Constant(secondsType(), d.Seconds())
-		} else if !strings.Contains(text, ":") && !quantity.LooksLikeDate(text) {
-			return nil
-		}
-		at, ok := l.world.resolved(key).Time()
-		if !ok || l.daily && quantity.LooksLikeDate(text) {
-			key.Errorf("write a time of day such as 7:30, or a duration; a date needs a table that does not repeat daily", "%q is no time here", text)
-		}
-		return script.Constant(secondsType(), at.Seconds())
+// readRows reads {KEY: VALUE}. The keys are numbers, unless one is a name.
+func (l *lookup) readRows(entries []scenario.Entry) {
+	l.placeOf = func(line int) scenario.Node { return entries[line].Value.Key().With(entries[line].Key) }
+	named := slices.ContainsFunc(entries, func(e scenario.Entry) bool {
+		return !startsNumber.MatchString(e.Key) && !strings.Contains(e.Key, "params.")
 	})
-}
-
-// alikeNumbers computes finite numbers of one unit. special returns the value of a node, or nil.
-func (w *World) alikeNumbers(nodes []scenario.Node, special func(scenario.Node) *script.Expr) (t script.Type, numbers []float64) {
-	t, numbers = plainType(), make([]float64, len(nodes))
-	known := false
-	for i, node := range nodes {
-		e := special(node)
-		if e == nil && known {
-			e = w.fixed(node, script.Want{Type: t})
-		} else if e == nil {
-			e = w.fixed(node, script.Want{})
+	var key, value script.Want
+	for i, e := range entries {
+		row := script.Row{Line: i, Value: alike(e.Value, l.world.fixed(e.Value, value), &value, &l.Value)}
+		if named {
+			row.Name, l.Key = e.Key, textType()
+		} else {
+			row.Key = alike(l.placeOf(i), l.readKey(l.placeOf(i), key), &key, &l.Key)
 		}
-		switch {
-		case !e.OK():
-			return e.Type, nil
-		case e.Type.Kind != script.Number || known && e.Type != t || math.IsInf(e.Number(nil), 0):
-			node.Errorf("give all one unit; a function can return other values", "expected a finite number like the others, not %v", e.Type)
-			return script.Type{}, nil
-		}
-		t, known, numbers[i] = e.Type, known || !script.FitsAnyUnit(e), e.Number(nil)
+		l.Rows = append(l.Rows, row)
 	}
-	return t, numbers
 }
 
-// readFile reads the rows of a file. The last of the columns holds the values.
-func (l *lookup) readFile() {
-	w, columns := l.world, l.node.Get("columns").Entries()
-	if len(columns) < 2 || len(columns) > script.MaxKeys+1 {
-		l.node.Get("columns").Errorf("write, for example, {hour: h, calls: 1/h}", "expected 1 to %d keys, and then the value", script.MaxKeys)
+// readKey reads a number, a time of day or a date.
+func (l *lookup) readKey(key scenario.Node, want script.Want) *script.Expr {
+	text := l.world.resolved(key).Text()
+	if d, _, isClock := quantity.ReadClock(text); isClock && l.daily {
+		return script.Constant(secondsType(), d.Seconds())
+	} else if !strings.Contains(text, ":") && !quantity.LooksLikeDate(text) {
+		return l.world.fixed(key, want)
+	}
+	at, ok := l.world.resolved(key).Time()
+	if !ok || l.daily && quantity.LooksLikeDate(text) {
+		key.Errorf("write a time of day such as 7:30, or a duration; a date needs a table that does not repeat daily", "%q is no time here", text)
+	}
+	return script.Constant(secondsType(), at.Seconds())
+}
+
+// alike returns a number of a column, whose type it sets. The first unit is wanted from then on.
+func alike(node scenario.Node, e *script.Expr, want *script.Want, t *script.Type) float64 {
+	if *t = e.Type; !e.OK() {
+		return 0
+	} else if t.Kind != script.Number || want.Type.Kind != script.Invalid && want.Type != *t || math.IsInf(e.Number(nil), 0) {
+		node.Errorf("give all one unit; a function can return other values", "expected a finite number like the others, not %v", *t)
+		return 0
+	}
+	if !script.FitsAnyUnit(e) {
+		want.Type = *t
+	}
+	return e.Number(nil)
+}
+
+// readFile reads the rows of a file, given the columns of the key and the value.
+func (l *lookup) readFile(columns []scenario.Entry) {
+	l.Key, l.Value = fieldType(columns[0].Value), fieldType(columns[1].Value)
+	if l.Key.Kind != script.Number && l.Key.Kind != script.Handle || l.Value.Kind != script.Number {
+		l.node.Get("columns").Errorf("give each a unit, a dimension, number or, for the key, text", "a table cannot have these columns")
 		return
 	}
-	fields, factors := make([]reflect.StructField, len(columns)), make([]float64, len(columns))
-	for i, e := range columns {
-		t, isKey := fieldType(e.Value), i < len(columns)-1
-		if t.Kind != script.Number && (t.Kind != script.Handle || !isKey) {
-			e.Value.Errorf("write a unit, a dimension, number or, for a key, text", "a table cannot have this column")
-			return
-		}
-		if l.Value = t; isKey {
-			l.Keys = append(l.Keys, t)
-		}
-		fields[i], factors[i] = l.field(i, e, isKey)
+	key, keyFactor := lookupField("Key", columns[0], l.Key)
+	value, factor := lookupField("Value", columns[1], l.Value)
+	if l.Key.Kind == script.Handle {
+		key.Type = reflect.TypeFor[string]()
+	} else if l.Key == secondsType() {
+		key.Type = reflect.TypeFor[sim.Duration]()
+		key.Tag += map[bool]reflect.StructTag{false: ` time:"stamp"`, true: ` time:"of-day"`}[l.daily]
 	}
-	table, ok := w.resolved(l.node.Get("file")).Table(reflect.StructOf(fields))
-	for line := 0; ok && line < table.Rows.Len(); line++ {
-		var cells [script.MaxKeys + 1]float64
-		for i := range columns {
-			switch cell := table.Rows.Index(line).Field(i); cell.Kind() {
-			case reflect.String:
-				cells[i] = l.Name(cell.String())
-			case reflect.Int64:
-				cells[i] = sim.Duration(cell.Int()).Seconds()
-			default:
-				cells[i] = cell.Float() * factors[i]
-			}
+	table, ok := l.world.resolved(l.node.Get("file")).Table(reflect.StructOf([]reflect.StructField{key, value}))
+	if ok && table.Rows.Len() == 0 {
+		l.node.Get("file").Errorf("add some", "the table has no rows")
+	}
+	for i := 0; ok && i < table.Rows.Len(); i++ {
+		row := script.Row{Line: i, Value: table.Rows.Index(i).Field(1).Float() * factor}
+		switch cell := table.Rows.Index(i).Field(0).Interface().(type) {
+		case string:
+			row.Name = cell
+		case sim.Duration:
+			row.Key = cell.Seconds()
+		case float64:
+			row.Key = cell * keyFactor
 		}
-		row := script.Row{Value: cells[len(l.Keys)], Line: line}
-		copy(row.Keys[:], cells[:len(l.Keys)])
-		l.rows = append(l.rows, row)
+		l.Rows = append(l.Rows, row)
 	}
 	l.placeOf = func(line int) scenario.Node { return table.Cell(line, columns[0].Key, "") }
 }
 
-// field returns the field of a column of the type l.Value, and the factor to its base unit.
-func (l *lookup) field(i int, column scenario.Entry, isKey bool) (reflect.StructField, float64) {
-	field, unit, factor, times := reflect.StructField{Name: fmt.Sprint("Column", i)}, l.Value.Dim.Unit(), 1.0, "stamp"
+// lookupField returns the field for a column of numbers, and the factor to its base unit.
+func lookupField(name string, column scenario.Entry, t script.Type) (reflect.StructField, float64) {
+	unit, factor := t.Dim.Unit(), 1.0
 	if ratio, _, isUnit := units.Parse(column.Value.Text()); isUnit {
 		unit = column.Value.Text()
 		factor, _ = ratio.Float64()
 	}
-	switch {
-	case l.Value.Kind == script.Handle:
-		field.Type = reflect.TypeFor[string]()
-	case l.Value == secondsType() && isKey:
-		field.Type = reflect.TypeFor[sim.Duration]()
-	default:
-		field.Type = reflect.TypeFor[float64]()
-	}
-	if l.daily {
-		times = "of-day"
-	}
-	field.Tag = reflect.StructTag(fmt.Sprintf("col:%q unit:%q time:%q", column.Key, unit, times))
-	return field, factor
+	tag := reflect.StructTag(fmt.Sprintf("col:%q unit:%q", column.Key, unit))
+	return reflect.StructField{Name: name, Type: reflect.TypeFor[float64](), Tag: tag}, factor
 }

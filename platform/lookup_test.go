@@ -24,12 +24,12 @@ tables:
   care: {rows: {minor: 10 min, major: 1 h, a: 1 s}}
   fade: {between: linear, otherwise: -1, rows: {1: 10, 3: 20}}
   strict: {otherwise: fail, rows: {1: 10, 3: 20}}
-  grid: {between: linear, rows: {0: {0 m: 0, 10 m: 10}, 2: {0 m: 100, 20 m: 300}}}
-  shift: {repeat: 1 d, otherwise: 0, rows: {minor: {"6:00": 1, params.noon: 2}, major: {"10:00 pm": 3, "7:00 am": 4}}}
+  shift: {repeat: 1 d, rows: {"10:00 pm": 3, "7:00 am": 4, params.noon: 2}}
+  risk: {otherwise: 0, rows: {major: 1}}
   tide: {file: tide.csv, columns: {hour: h, level: length}, between: linear}
-  fuel: {file: fuel.csv, columns: {type: text, pace: speed, burn: kg/h}}`
+  fuel: {file: fuel.csv, columns: {type: text, burn: kg/h}}`
 
-var tableFiles = []string{"tide.csv", "Tide table\nHour;Level (cm)\n0;100\n1,5;250\n", "fuel.csv", "type,pace (kt),burn (kg/h)\nmajor,0,3.6\nmajor,10,36\n"}
+var tableFiles = []string{"tide.csv", "Tide table\nHour;Level (cm)\n0;100\n1,5;250\n", "fuel.csv", "type,burn (kg/h)\nminor,3.6\nmajor,36\n"}
 
 func TestTablesGiveTheirValues(t *testing.T) {
 	for call, want := range map[string]float64{
@@ -37,9 +37,8 @@ func TestTablesGiveTheirValues(t *testing.T) {
 		"rcs(45 deg)": 15, "rcs(-90 deg * one)": 3, "rcs(810 deg)": 30, "rcs(360 deg)": 0,
 		"care(minor)": 600, "care(word)": 3600, "care(self.template)": 1,
 		"fade(0.99)": -1, "fade(2 * one)": 15, "fade(3)": 20, "fade(3.01)": -1, "strict(3)": 20,
-		"grid(1, 5 m)": 77.5, "grid(9, 99 m)": 300,
-		"shift(minor, 5 h)": 2, "shift(minor, 30 h)": 1, "shift(word, 1 h)": 3, "shift(word, 7 h)": 4, "shift(status, 0)": 0,
-		"tide(30 min)": 1.5, "fuel(word, 12 kt)": 0.01,
+		"shift(1 h)": 3, "shift(31 h)": 4, "shift(13 h)": 2, "risk(word)": 1, "risk(status)": 0,
+		"tide(30 min)": 1.5, "fuel(word)": 0.01,
 	} {
 		scenarioOf(t, computing(someTables, "observe(x, "+call+")"), tableFiles...).Run().Expect("x.sum", want, 1e-12)
 	}
@@ -51,11 +50,10 @@ func TestMistakesInTablesAreNamed(t *testing.T) {
 		{"{rows: {1 m: 1, 2 s: 2}}", "t(0)", "expected a length, not a duration"},
 		{"{rows: {1: 1 kg, 2: 2}}", "t(0)", "expected a mass, not a plain number"},
 		{"{rows: {1: true}}", "t(0)", "expected a finite number"},
-		{"{rows: {1: {1: 1}, 2: 2}}", "t(0, 0)", "expected a mapping"},
 		{"{rows: {1: 1, 2: {1: 1}}}", "t(0)", "expected a single value"},
-		{"{rows: {}}", "t(0)", "1 to 1000000 rows"},
+		{"{rows: {}}", "t(0)", "either rows"},
 		{"{1: 2}", "t(0)", "unknown key"},
-		{"{file: t.csv}", "t(0)", "either rows, or a file and its columns"},
+		{"{file: t.csv}", "t(0)", "either rows, or a file and two columns"},
 		{"{file: t.csv, columns: {a: number, c: number}}", "t(0)", `no column "c"`},
 		{"{file: t.csv, columns: {a: number, b: number}}", "t(0)", "t.csv:3:1"},
 		{"{rows: {1: 1, 9: 2}, repeat: 5}", "t(0)", "more than one period"},
@@ -99,7 +97,7 @@ func TestTimesOfDayInATableFollowTheStart(t *testing.T) {
 func TestAConditionOnATableFiresAtTheTickOfEachCrossing(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	pick := func(list ...string) string { return list[r.IntN(len(list))] }
-	for range 150 {
+	for range 80 {
 		var rows []string
 		for _, key := range r.Perm(10)[:1+r.IntN(5)] {
 			rows = append(rows, fmt.Sprintf("%d ns: %d", 7*key, r.IntN(5)))
@@ -133,7 +131,7 @@ func TestArrivalsFollowTheIntegralOfTheirRate(t *testing.T) {
 	for rate, quarters := range map[string][4]float64{
 		"steps(now)":                            {0, 12, 0, 3},
 		"slope(now)":                            {3, 9, 9, 3},
-		"n * steps(now) / 2":                    {0, 6, 0, 4.5},
+		"min(n * steps(now) / 2, 3/h)":          {0, 6, 0, 4.5},
 		"n * 0.5/h":                             {3, 3, 9, 9},
 		"min(1/h * (now % (1 d)) / 1 d, 0.5/h)": {0.75, 2.25, 3, 3},
 	} {

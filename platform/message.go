@@ -128,8 +128,8 @@ func (w *World) readMessages() {
 	}
 }
 
-// fieldType reads the type of a field of a message.
-func fieldType(node scenario.Node) script.Type {
+// fieldType reads the type of a field of a message. Further names are only for suggestions.
+func fieldType(node scenario.Node, further ...string) script.Type {
 	handles := []string{platformName, script.Text, sideName, relationName, groupName, templateName, areaName, routeName}
 	names, word := append([]string{"number", "bool", "position", "time"}, handles...), node.Text()
 	for _, q := range units.Quantities() {
@@ -150,7 +150,7 @@ func fieldType(node scenario.Node) script.Type {
 	case slices.Contains(handles, word):
 		return script.HandleOf(word)
 	case word != "number" && (!isUnit || word == ""):
-		node.Errorf(spelling.Help(word, "", names)+", or a unit", "unknown type %q", word)
+		node.Errorf(spelling.Help(word, "", append(further, names...))+", or a unit", "unknown type %q", word)
 		return script.Type{}
 	}
 	return script.Type{Kind: script.Number, Dim: dim}

@@ -115,6 +115,8 @@ type compilation struct {
 	sentByParts            map[*MessageType]bool
 	// uncalled holds the scenario's tables and functions that no script has called.
 	uncalled map[string]scenario.Node
+	// bodies holds the text of each function.
+	bodies map[string]string
 	// ownPositions holds the expressions that stand for the platform's position.
 	ownPositions map[*script.Expr]bool
 	// later runs when all rules are compiled, and last after that.
@@ -136,7 +138,7 @@ func newWorld(b *sim.Builder, p *params) *World {
 		layouts: map[layoutKey]*script.Layout{}, globals: map[string][]*script.Expr{}, usedParams: map[string]bool{},
 		openParams: map[string]bool{}, shared: map[reflect.Type]any{}, sentByParts: map[*MessageType]bool{},
 		ownPositions: map[*script.Expr]bool{}, given: map[Text]bool{}, padding: map[*script.Layout][]uintptr{},
-		uncalled: map[string]scenario.Node{},
+		uncalled: map[string]scenario.Node{}, bodies: map[string]string{},
 	}
 	w.services, w.keepsApart = &template{world: w}, p.doc.Section("apart").Exists()
 	w.common = &Slot{world: w, template: w.services, at: w.doc.Section("model")}
@@ -164,6 +166,7 @@ func setup(b *sim.Builder, p *params) error {
 		return err
 	}
 	w.readLibraries(w.doc.Section("include"), nil)
+	w.readFunctions()
 	w.readLookups()
 	w.readSides()
 	w.readGroups()

@@ -5,6 +5,7 @@ import (
 	"hash/fnv"
 	"slices"
 	"strings"
+	"unsafe"
 
 	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/internal/rules/script"
@@ -120,8 +121,9 @@ func (w *World) valueText(e *script.Expr, f *script.Frame) string {
 		return fmt.Sprintf("a list of %d", n)
 	}
 	var fields []string
+	record := e.Record(f) // only once, since it may be a pop
 	for _, field := range e.Type.Layout.Fields {
-		fields = append(fields, field.Name+": "+w.valueText(field.Load(e.Record), f))
+		fields = append(fields, field.Name+": "+w.valueText(field.Load(func(*script.Frame) unsafe.Pointer { return record }), f))
 	}
 	return "{" + strings.Join(fields, ", ") + "}"
 }

@@ -153,6 +153,10 @@ func FuzzScenario(f *testing.F) {
 	for _, m := range mistakes() {
 		f.Add(strings.Replace(validScenario, m[0], m[1], 1))
 	}
+	f.Add(computing(strings.Split(someTables, "\n  tide")[0], "observe(x, rcs(one * 1 deg) * care(word) * shift(now))"))
+	f.Add(computing(strings.Replace(someFunctions, "include: lib.yaml", "", 1), "bumps(); note(fees(2) + share(sign(one)))"))
+	f.Add(withList("{list: call, max: 2, by: it.n}", `do: "q.append(call(1)); one = q[0].n + q.index(q[-1]) + q.pop(0).n"`))
+	f.Add(strings.Replace(withList("{list: length, max: 2, values: [1 m]}", `if: 1 m in q, do: "q[0] += 1 m"`), "on: start", "rate: one * 1/s", 1))
 	path := scenarioOf(f, "").Path
 	f.Fuzz(func(t *testing.T, text string) {
 		if len(text) > 4000 || manyPlatforms.MatchString(text) || strings.Contains(text, "include") && strings.Contains(text, "..") {

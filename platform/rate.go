@@ -30,8 +30,10 @@ func (r *rule) compileRate(t *template) {
 	if !rate.OK() {
 		return
 	}
-	ceiling := rate.Ceiling()
-	if ceiling == nil {
+	_, highest := rate.Range()
+	if !rate.Drifts {
+		highest = 0 // it is its own ceiling
+	} else if math.IsInf(highest, 1) {
 		node.Errorf("bound it, as in min(..., 20/h), or take it from a table", "the rate changes between events, so its greatest value must be known")
 	}
 	rate = w.common.limited(`min:"0/s" max:"1e9/s"`, node, rate)
@@ -44,7 +46,7 @@ func (r *rule) compileRate(t *template) {
 	})
 	r.when, r.await = script.ConstantBool(false), func(p *Platform) {
 		s, next := state.Of(p), sim.Never
-		most := max(rate.Number(&p.frame), ceiling(&p.frame))
+		most := max(rate.Number(&p.frame), highest)
 		if r.spent(p) {
 			most = 0
 		}

@@ -22,6 +22,8 @@ type scope struct {
 	// it is the record of the rule, if any. With unknownIt, a problem has hidden what it is.
 	it        *script.Layout
 	unknownIt bool
+	// element is the type of "it" in the order of a list.
+	element script.Type
 	// withoutParts is set for what is computed before the parts start.
 	withoutParts bool
 }
@@ -102,6 +104,8 @@ func (s *scope) own(name string) *script.Expr {
 		return script.Failed()
 	case name == "it" && s.it != nil:
 		return &script.Expr{Type: script.Type{Kind: script.Record, Layout: s.it}, Record: func(f *script.Frame) unsafe.Pointer { return f.It }}
+	case name == "it" && s.element.Kind != script.Invalid:
+		return script.Field{Type: s.element}.Load(func(f *script.Frame) unsafe.Pointer { return f.It })
 	case s.template == nil:
 		return nil
 	}
@@ -170,7 +174,9 @@ func (s *scope) Names() []string {
 // Convert lets a record stand for its platform or its position, a platform for its position, and a
 // fixed text for what it names.
 func (s *scope) Convert(e *script.Expr, to script.Type, at script.Place) *script.Expr {
-	switch {
+	switch m := s.world.messageOf(e.Type); {
+	case m != nil && to.Kind == script.Record && to.Layout == m.layout: // from outside, with bounds
+		return &script.Expr{Type: to, Record: e.Record}
 	case e.Type.Kind == script.Record && (to == platformType() || to == positionType()):
 		fields := slices.DeleteFunc(slices.Clone(e.Type.Layout.Fields), func(f script.Field) bool { return f.Type != to })
 		for _, f := range fields {

@@ -6,7 +6,6 @@ import (
 	"reflect"
 	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/rules/script"
@@ -185,7 +184,7 @@ func (t *template) useOffspring() {
 		w.use(w.definition(e.Key))
 	}
 	for _, d := range t.line {
-		for _, g := range spawnPattern.FindAllStringSubmatch(strings.Join(d.node.Get("rules").Words(), "\n"), -1) {
+		for _, g := range spawnPattern.FindAllStringSubmatch(w.scriptsOf(d), -1) {
 			w.use(w.definition(g[1]))
 		}
 	}

@@ -102,6 +102,9 @@ func (w *World) fixed(node scenario.Node, want script.Want) *script.Expr {
 // textOrExpression is like expression for a value of any type. A bare word that names nothing is a
 // text, since YAML has removed its quotes.
 func (w *World) textOrExpression(node scenario.Node, in *scope, want script.Type) *script.Expr {
+	if want.Kind == script.List {
+		return w.listValue(node, in, want)
+	}
 	if node.IsText() && (want == textType() || want.Kind == script.Invalid) {
 		text := w.resolved(node).Text()
 		isWords := !strings.ContainsAny(text, `()."'+*/<>=`) && (text == "" || isScriptName(strings.Fields(text + " x")[0]))

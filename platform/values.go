@@ -221,6 +221,10 @@ func goType(t script.Type) reflect.Type {
 		return reflect.TypeFor[float64]()
 	case t.Kind == script.Position:
 		return reflect.TypeFor[sim.Vec]()
+	case t.Kind == script.Record:
+		return reflect.TypeFor[Message]()
+	case t.Kind == script.List:
+		return reflect.TypeFor[[]uint64]()
 	}
 	return reflect.TypeFor[uint64]()
 }

@@ -3,14 +3,16 @@ package platform
 import (
 	"math"
 	"regexp"
-	"strings"
 
 	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/scenario"
 )
 
 // variable is one of a template's vars.
 type variable struct {
 	script.Field
+	// list is nil unless it is one.
+	list    *script.ListVariable
 	bit     uint64
 	initial *script.Expr
 	set     func(*script.Frame)
@@ -41,14 +43,12 @@ func (t *template) readVariables() {
 		}
 		in := t.scope()
 		in.withoutParts = true
-		value := t.world.textOrExpression(e.Value, in, script.Type{})
-		if value.OK() && (value.Type.Words() == 0 || value.Type.Kind == script.Record) {
-			e.Value.Errorf("keep its fields in several variables", "a variable cannot hold %v", value.Type)
-			value = script.Failed()
-		}
-		v := &variable{Field: script.Field{Name: e.Key, Type: value.Type}, bit: 1 << len(t.vars), initial: value}
+		list, value := t.firstValue(e, in)
+		v := &variable{Field: script.Field{Name: e.Key, Type: value.Type}, list: list, bit: 1 << len(t.vars), initial: value}
 		if value.OK() {
-			v.Offset = t.addField(e.Key, goType(v.Type))
+			if v.Offset = t.addField(e.Key, goType(v.Type)); list != nil {
+				list.Field = v.Field
+			}
 			v.set = v.Variable().Assign(value)
 			v.low, v.high = math.Inf(1), math.Inf(-1)
 			v.mayStartWith(value)
@@ -56,6 +56,33 @@ func (t *template) readVariables() {
 		t.vars = append(t.vars, v)
 	}
 	t.readCargo()
+}
+
+// firstValue compiles the initial value of a variable, and describes it if it is a list.
+func (t *template) firstValue(e scenario.Entry, in *scope) (*script.ListVariable, *script.Expr) {
+	switch w := t.world; {
+	case e.Value.Get("list").Written():
+		return w.readList(e.Value, in)
+	case e.Value.Get("message").Written():
+		return nil, w.blankMessage(e.Value)
+	case e.Value.IsList():
+		e.Value.Errorf("write a list as {list: number, max: 10, values: [1, 2]}, and a position as {x: ..., y: ...}", "the type is not known")
+		return nil, script.Failed()
+	}
+	value := t.world.textOrExpression(e.Value, in, script.Type{})
+	if value.OK() && (value.Type.Words() == 0 || value.Type.Kind == script.Record) {
+		e.Value.Errorf("write {list: TYPE, max: 10}, or {message: NAME}", "a variable cannot start as %v", value.Type)
+		value = script.Failed()
+	}
+	return nil, value
+}
+
+// Variable compiles the variable, which scripts can read and assign.
+func (v *variable) Variable() *script.Expr {
+	if v.list != nil && v.initial.OK() {
+		return v.list.Expr()
+	}
+	return v.Field.Variable()
 }
 
 func (v *variable) mayStartWith(value *script.Expr) {
@@ -74,7 +101,7 @@ var assignmentPattern = regexp.MustCompile(`([\pL_][\pL\d_]*)[\s)\\]*[-+*/%]*=(?
 func (w *World) findSteadyVariables() {
 	assigned := map[string]bool{}
 	for _, d := range w.definitions {
-		for _, g := range assignmentPattern.FindAllStringSubmatch(strings.Join(d.node.Get("rules").Words(), "\n"), -1) {
+		for _, g := range assignmentPattern.FindAllStringSubmatch(w.scriptsOf(d), -1) {
 			assigned[g[1]] = true
 		}
 	}

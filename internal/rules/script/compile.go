@@ -68,6 +68,8 @@ type Compiler struct {
 	Guard Guard
 	// excused counts the constants that have failed under guards.
 	excused int
+	// work counts towards maxWork.
+	work int
 }
 
 // unit is the compilation of one text.
@@ -89,6 +91,12 @@ type unit struct {
 	faults       int
 	// exits counts the statements that may run and leave their block, by how they leave it.
 	exits [returned + 1]int
+
+	// The rest is for a function. body is constant and drifts as its expressions together do.
+	params            map[string]*Expr
+	body              *Expr
+	results           []*exit
+	acted, bareReturn bool
 }
 
 // Place is a place in a text.
@@ -118,7 +126,7 @@ type failure struct {
 
 // Fail ends the run. Without a frame it ends the computing of a constant, which is then reported.
 func (p Place) Fail(f *Frame, format string, args ...any) {
-	if f == nil {
+	if f == nil || f.beforeRun {
 		panic(failure{p, fmt.Sprintf(format, args...)})
 	}
 	panic(&sim.Breach{Reason: p.String() + ": " + fmt.Sprintf(format, args...)})
@@ -261,6 +269,7 @@ func (u *unit) expr(n syntax.Expr, want Want) (e *Expr) {
 			}
 			e = f.at.Report("", "%s", f.reason)
 		}
+		u.note(e)
 	}()
 	if u.depth++; u.depth > MaxDepth {
 		return u.start(n).Report("keep parts of it in variables", "the expression is nested more than %d deep", MaxDepth)
@@ -282,10 +291,13 @@ func (u *unit) expr(n syntax.Expr, want Want) (e *Expr) {
 		return u.binary(n)
 	case *syntax.CondExpr:
 		return u.conditional(n, want)
+	case *syntax.IndexExpr:
+		return u.element(n)
 	case *syntax.TupleExpr:
 		return u.start(n).Report("write decimals with a point, and a position as point(x, y)", "a comma is not expected here")
 	}
-	return u.start(n).Report("loop over a part's list with for", "scripts have no lists, dictionaries, indexes or lambdas of their own")
+	return u.start(n).Report("declare a list under vars, and empty it with clear(); there are also tables and functions",
+		"scripts have no lists in brackets, dictionaries, slices or lambdas")
 }
 
 func (u *unit) literal(n *syntax.Literal, want Want) *Expr {
@@ -318,6 +330,9 @@ func (u *unit) lookup(n *syntax.Ident, want Want) *Expr {
 	calling := want.Type.Kind == Function
 	if l := u.local(n.Name); l != nil && !calling {
 		return u.read(l, u.start(n))
+	}
+	if e := u.params[n.Name]; e != nil && !calling {
+		return e
 	}
 	if slices.Contains(want.Choices, n.Name) {
 		return ConstantHandle(HandleOf(Text), u.scope.Text(n.Name))

@@ -103,36 +103,3 @@ func firstChange(f *Frame, holds func(*Frame) bool, is bool, guess sim.Time) sim
 	}
 	return high
 }
-
-// peakOf compiles the value that a number has while each of its drifting factors is at its
-// greatest. It returns nil if one of those has no bound, or may be negative.
-func peakOf(e *Expr) func(*Frame) float64 {
-	switch low, high := e.Range(); {
-	case !e.Drifts:
-		return e.Number
-	case e.peak == nil && low >= 0 && !math.IsInf(high, 1):
-		return func(*Frame) float64 { return high }
-	}
-	return e.peak
-}
-
-// peak is peakOf for the result of an operation.
-func peak(op syntax.Token, a, b *Expr) func(*Frame) float64 {
-	switch x, y := peakOf(a), peakOf(b); {
-	case x == nil || y == nil:
-	case op == syntax.STAR:
-		return func(f *Frame) float64 { return fp.Unfused(x(f) * y(f)) }
-	case op == syntax.SLASH && !b.Drifts:
-		return func(f *Frame) float64 { return x(f) / y(f) }
-	}
-	return nil
-}
-
-// Ceiling compiles a value that a number does not exceed before the next event, unless the number
-// is negative. It returns nil if none is known.
-func (e *Expr) Ceiling() func(*Frame) float64 {
-	if _, high := e.Range(); peakOf(e) == nil && !math.IsInf(high, 1) {
-		return func(*Frame) float64 { return high }
-	}
-	return peakOf(e)
-}

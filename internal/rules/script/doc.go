@@ -2,6 +2,6 @@
 // numbers have units. docs/yaml/scripts.md describes it for users.
 //
 // Names, types and dimensions are checked when a text is compiled. Every value is plain data, so
-// it can be kept in a state or sent in an event, and running a script allocates nothing. The
+// it can be kept in a state or sent in an event, and only a list that grows allocates. The
 // package knows mathematics and distributions; all other names come from a Scope.
 package script

@@ -21,6 +21,8 @@ type Frame struct {
 	Steps int
 	// lists holds copies of the lists that loops are going through.
 	lists []byte
+	// beforeRun is set while a function of constants is computed during compilation.
+	beforeRun bool
 }
 
 // MaxSteps is how many turns all loops may take in one event.
@@ -40,7 +42,7 @@ const (
 	Handle
 	Position
 	Record
-	// List is a sequence of records.
+	// List is a sequence of values of one type.
 	List
 	// Function and Object exist only during compilation: they have Expr.Call and Expr.Members.
 	Function
@@ -56,6 +58,8 @@ type Type struct {
 	Name string
 	// Layout is that of a record, or of the elements of a list.
 	Layout *Layout
+	// Of is the kind of the elements of a list, unless they are records. Dim and Name are theirs.
+	Of Kind
 }
 
 // NumberOf returns the type of numbers in a unit, which must exist.
@@ -85,9 +89,12 @@ func (t Type) String() string {
 		return "a " + t.Name
 	case Record:
 		return "a record"
+	case List:
+		element, _ := t.Element()
+		return "a list, each " + element.String()
 	}
 	return [...]string{Invalid: "any value", Action: "an action", Bool: "true or false",
-		Position: "a position", List: "a list", Function: "a function"}[t.Kind]
+		Position: "a position", Function: "a function"}[t.Kind]
 }
 
 // Expr is a compiled expression. Its kind says which one of the functions computes it.
@@ -130,8 +137,12 @@ type Expr struct {
 
 	// adopt is set for a local that has only held a plain 0 or inf. It gives that local a unit.
 	adopt func(Type) *Expr
-	// peak is peakOf for a product or a quotient that has one.
-	peak func(*Frame) float64
+	// variable is set for the name of a list that is one.
+	variable *ListVariable
+	// closed is set if the value depends only on constants and locals.
+	closed bool
+	// work is that of compiling an argument, which each use of its parameter repeats in the run.
+	work int
 	// fails is set for what would be a constant if it could be computed.
 	fails bool
 	// outcome, unless nil, is the only value that a condition can have, although it is no constant.
@@ -199,11 +210,13 @@ func NewFunction(call func(*Call) *Expr) *Expr { return &Expr{Type: Type{Kind: F
 // has failed, drifts if one drifts, and is computed at once if all are constant.
 func (e *Expr) From(operands ...*Expr) *Expr {
 	constant := true
+	e.closed = true
 	for _, o := range operands {
 		if !o.OK() {
 			return Failed()
 		}
 		constant, e.Drifts = constant && !o.varies(), e.Drifts || o.Drifts
+		e.closed = e.closed && (o.closed || !o.varies())
 	}
 	if !constant {
 		return e

@@ -71,7 +71,7 @@ func (u *unit) binary(n *syntax.BinaryExpr) *Expr {
 
 // divisor compiles what follows a /, which may be the name of a unit, as in 0.01/s.
 func (u *unit) divisor(n syntax.Expr) *Expr {
-	if id, ok := n.(*syntax.Ident); ok && u.local(id.Name) == nil && u.scope.Lookup(id.Name, Type{Kind: Number}) == nil {
+	if id, ok := n.(*syntax.Ident); ok && u.local(id.Name) == nil && u.params[id.Name] == nil && u.scope.Lookup(id.Name, Type{Kind: Number}) == nil {
 		if _, _, isUnit := units.Parse(id.Name); isUnit {
 			e, _, _ := quantity("1", id.Name)
 			return e
@@ -83,7 +83,10 @@ func (u *unit) divisor(n syntax.Expr) *Expr {
 // among compiles "x in [a, b]".
 func (u *unit) among(n *syntax.BinaryExpr) *Expr {
 	list, ok := n.Y.(*syntax.ListExpr)
-	if !ok || len(list.List) == 0 || len(list.List) > MaxDepth {
+	if !ok {
+		return u.inList(n)
+	}
+	if len(list.List) == 0 || len(list.List) > MaxDepth {
 		return u.start(n.Y).Report("for an area, write inside(area)", "expected 1 to %d values in brackets, such as [a, b]", MaxDepth)
 	}
 	x := u.value(n.X, Want{})
@@ -204,7 +207,7 @@ func arithmetic(at Place, op syntax.Token, a, b *Expr) *Expr {
 	x, y := a.Number, b.Number
 	aLow, aHigh := a.Range()
 	bLow, bHigh := b.Range()
-	e, possible := &Expr{Type: a.Type, Rate: rate(op, a, b), peak: peak(op, a, b)}, true
+	e, possible := &Expr{Type: a.Type, Rate: rate(op, a, b)}, true
 	switch op {
 	case syntax.PLUS:
 		e.Number = func(f *Frame) float64 { return x(f) + y(f) }

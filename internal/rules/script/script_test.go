@@ -14,13 +14,32 @@ import (
 )
 
 // variables is the scope of the tests: the numbers a, b and out, the length far, and the time now.
-type variables struct{ A, B, Out, Far float64 }
+// It also has a list q, a table t and a function f.
+type variables struct {
+	A, B, Out, Far float64
+	Q              []uint64
+}
 
 func (variables) Lookup(name string, _ Type) *Expr {
 	for i, known := range []string{"a", "b", "out", "far"} {
 		if name == known {
 			return Field{Type: NumberOf([]string{3: "m"}[i]), Offset: uintptr(8 * i)}.Variable()
 		}
+	}
+	switch plain := (Type{Kind: Number}); name {
+	case "q":
+		field := Field{Name: name, Type: ListOf(plain), Offset: unsafe.Offsetof(variables{}.Q)}
+		return (&ListVariable{Field: field, Max: 3, At: new(Compiler).Start(sourceOf("", nil))}).Expr()
+	case "t":
+		table := &Table{Key: plain, Value: plain, Linear: true, Period: 4, Rows: []Row{{Key: 1, Value: 2}, {Key: 3, Value: 6}}}
+		table.Complete()
+		return NewFunction(table.Compile)
+	case "f":
+		return NewFunction(func(c *Call) *Expr {
+			body := c.unit.source
+			body.Text = "y = x\nif y > x - x: return y + x\nreturn 0"
+			return (&Definition{Params: []string{"x"}, Body: body}).Compile(c)
+		})
 	}
 	if name == "now" {
 		return &Expr{Type: NumberOf("s"), Drifts: true, Number: func(f *Frame) float64 { return f.Now.Seconds() },
@@ -66,6 +85,9 @@ func run(text string, v *variables) (problems []string) {
 
 func scripts() map[string]float64 {
 	return map[string]float64{
+		"q.append(a); q.append(f(b)); q[0] += 1; out = q.pop(0) * q[-1] + len(q)":                       19,
+		"q.append(t(a)); q = q\nfor x in q:\n  if x in q: out = x + q.index(4); q.remove(x); q.clear()": 4,
+		"out = f(f(2 m)) / 1 m + t(-4)":                                                            12,
 		"out = 5 km / 1 m":                                                                         5000,
 		"out = 1h30m / (1 min)":                                                                    90,
 		"out = 36 km/h * 2 s / (1 m)":                                                              20,
@@ -102,6 +124,9 @@ func TestScriptsCompute(t *testing.T) {
 func mistakes() map[string]string {
 	return map[string]string{
 		"far = 5":                              `6: expected a length, not a plain number; give it a unit, as in "250 km"`,
+		"q.pop()":                              "the list q has 0 elements",
+		"out = t[1]":                           "call a table with round brackets",
+		"out = f(true)":                        "in the call at 6",
 		"far = 5 km + 3 s":                     "13: expected a length, not a duration",
 		"far = 5 kmm":                          `6: unknown unit "kmm"; did you mean "km"?`,
 		"if a > 9:\n  out = farr":              `18: unknown name "farr"; did you mean "far"?`,
@@ -128,7 +153,7 @@ func mistakes() map[string]string {
 		"if 1 < a < 2: pass":               "write a < b and b < c",
 		"out = 1,5":                        "write decimals with a point",
 		"while true: pass":                 "scripts have no while",
-		"out = [1][0]":                     "scripts have no lists",
+		"out = [1][0]":                     "scripts have no lists in brackets",
 		"break":                            "outside a loop",
 		"out = 1 / 0":                      "8: division by zero",
 		"out = 1 / (a - 2)":                "8: division by zero",

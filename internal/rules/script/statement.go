@@ -2,6 +2,7 @@ package script
 
 import (
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 	"unsafe"
@@ -37,21 +38,26 @@ type local struct {
 func (c *Compiler) Script(s Source, scope Scope) func(*Frame) {
 	u := &unit{Compiler: c, source: s, scope: scope, acts: true}
 	stmts, _ := u.parse()
-	var run statement
+	run := u.statements(stmts)
+	if u.faults > 0 {
+		return nil
+	}
+	return func(f *Frame) { run(f) }
+}
+
+// statements compiles a whole text.
+func (u *unit) statements(stmts []syntax.Stmt) (run statement) {
 	u.Under(u.Guard, func() { run = u.block(stmts) }) // a return guards only the rest of this text
 	for _, l := range u.locals {
 		if !l.read && u.faults == 0 {
 			help := "to keep it for other rules, declare it under vars"
-			if near := spelling.Nearest(l.field.Name, scope.Names()); near != "" {
+			if near := spelling.Nearest(l.field.Name, u.scope.Names()); near != "" {
 				help = fmt.Sprintf("did you mean %q? %s", near, help)
 			}
 			l.at.Report(help, "%s is set, but is forgotten when the script ends", l.field.Name)
 		}
 	}
-	if u.faults > 0 {
-		return nil
-	}
-	return func(f *Frame) { run(f) }
+	return run
 }
 
 func (u *unit) block(stmts []syntax.Stmt) statement {
@@ -103,12 +109,9 @@ func (u *unit) statement(s syntax.Stmt) statement {
 		}
 		return u.ending(map[syntax.Token]flow{syntax.BREAK: broken, syntax.CONTINUE: continued}[s.Token])
 	case *syntax.ReturnStmt:
-		if s.Result != nil {
-			u.start(s.Result).Report("write return alone", "a script returns no value")
-		}
-		return u.ending(returned)
+		return u.leave(s)
 	}
-	u.start(s).Report("loop with for, and share rules through extends", "scripts have no while, def or load")
+	u.start(s).Report("loop with for, and put what is shared under functions", "scripts have no while, def or load")
 	return nil
 }
 
@@ -137,7 +140,7 @@ func (u *unit) localNames() (names []string) {
 	for _, l := range u.locals {
 		names = append(names, l.field.Name)
 	}
-	return names
+	return append(names, slices.Sorted(maps.Keys(u.params))...)
 }
 
 // read compiles the use of a local. Its memory holds what another event left there until it is
@@ -151,12 +154,14 @@ func (u *unit) read(l *local, at Place) *Expr {
 		return at.Report("set it before the if or for", "%s may have no value here", l.field.Name)
 	}
 	e := l.field.Load(l.memory)
-	if l.open {
+	if e.closed = true; l.open {
 		e.adopt = func(t Type) *Expr {
 			if l.open {
 				l.field.Type, l.open = t, false
 			}
-			return u.fit(l.field.Load(l.memory), Want{Type: t}, at)
+			adopted := l.field.Load(l.memory)
+			adopted.closed = true
+			return u.fit(adopted, Want{Type: t}, at)
 		}
 	}
 	return e
@@ -174,15 +179,27 @@ func (u *unit) declare(id *syntax.Ident, t Type) *local {
 }
 
 func (u *unit) assign(s *syntax.AssignStmt) func(*Frame) {
-	if id, ok := s.LHS.(*syntax.Ident); ok {
+	if id, ok := s.LHS.(*syntax.Ident); ok && u.params[id.Name] == nil {
 		if e := u.scope.Lookup(id.Name, Type{}); u.local(id.Name) != nil || e == nil || e.Call != nil {
 			return u.assignLocal(id, s)
+		}
+	}
+	if n, ok := s.LHS.(*syntax.IndexExpr); ok && s.Op != syntax.EQ {
+		if _, isName := n.Y.(*syntax.Ident); !isName {
+			// The index is computed once, since it may be random.
+			index, value := &syntax.Ident{NamePos: syntax.Start(n.Y), Name: fmt.Sprint("#", u.Slots)}, n.Y
+			n.Y = index
+			first, then := u.assign(&syntax.AssignStmt{Op: syntax.EQ, LHS: index, RHS: value}), u.assign(s)
+			return func(f *Frame) { first(f); then(f) }
 		}
 	}
 	target := u.expr(s.LHS, Want{})
 	if target.OK() && target.Assign == nil {
 		u.start(s.LHS).Report(u.assignHelp(s.LHS), "this is %v that cannot be assigned", target.Type)
 		return nil
+	}
+	if u.acted = true; target.OK() && !u.acts {
+		u.start(s.LHS).Report("call the function under do", "this has an effect, and only a value is expected here")
 	}
 	if value := u.assignedValue(s, Want{Type: target.Type, Choices: target.Choices}); target.OK() && value.OK() {
 		return target.Assign(value)
@@ -191,6 +208,9 @@ func (u *unit) assign(s *syntax.AssignStmt) func(*Frame) {
 }
 
 func (u *unit) assignHelp(target syntax.Expr) string {
+	if _, ok := target.(*syntax.IndexExpr); ok {
+		return "the list is sorted, or a part's; pop the element, and append another"
+	}
 	dot, ok := target.(*syntax.DotExpr)
 	if !ok {
 		return "choose another name"
@@ -198,7 +218,7 @@ func (u *unit) assignHelp(target syntax.Expr) string {
 	if of := u.expr(dot.X, Want{Type: Type{Kind: Object}}); slices.Contains(memberNames(of.Members), "set_"+dot.Name.Name) {
 		return "call set_" + dot.Name.Name + "(...) instead"
 	}
-	return "use a command of the part, or send the other platform a message"
+	return "use a command of the part, or send the other platform a message; to change a message, make another"
 }
 
 func (u *unit) assignLocal(id *syntax.Ident, s *syntax.AssignStmt) func(*Frame) {
@@ -309,7 +329,7 @@ func (u *unit) loop(s *syntax.ForStmt) statement {
 		u.start(s.Vars).Report("write for x in ...", "expected one name")
 		return nil
 	}
-	turns, list, element := u.loopOver(s.X)
+	turns, list, element, size := u.loopOver(s.X)
 	if l := u.local(id.Name); l != nil && l.field.Type != element && element.Kind != Invalid {
 		u.start(id).Report("choose another name", "%s is %v already", id.Name, l.field.Type)
 	}
@@ -325,7 +345,7 @@ func (u *unit) loop(s *syntax.ForStmt) statement {
 			// The body may change the list, and whether in place depends on the layout of the run.
 			first, n = list(f)
 			below := len(f.lists)
-			f.lists = append(f.lists, unsafe.Slice((*byte)(first), uintptr(n)*element.Layout.Size)...)
+			f.lists = append(f.lists, unsafe.Slice((*byte)(first), uintptr(n)*size)...)
 			first = unsafe.Pointer(unsafe.SliceData(f.lists[below:]))
 			defer func() { f.lists = f.lists[:below] }()
 		} else {
@@ -336,7 +356,7 @@ func (u *unit) loop(s *syntax.ForStmt) statement {
 				at.Fail(f, "the loops of one event take more than %d turns: make them shorter", MaxSteps)
 			}
 			if list != nil {
-				Copy(l.memory(f), unsafe.Add(first, uintptr(i)*element.Layout.Size), element.Layout.Size)
+				Copy(l.memory(f), unsafe.Add(first, uintptr(i)*size), size)
 			} else {
 				*(*float64)(l.memory(f)) = float64(i)
 			}
@@ -366,21 +386,18 @@ func (u *unit) loopBody(stmts []syntax.Stmt, turns *Expr) statement {
 	return body
 }
 
-// loopOver compiles range(count) or a list, and returns the type of its elements.
-func (u *unit) loopOver(n syntax.Expr) (count *Expr, list func(*Frame) (unsafe.Pointer, int), element Type) {
+// loopOver compiles range(count) or a list, and returns the type and size of its elements.
+func (u *unit) loopOver(n syntax.Expr) (count *Expr, list func(*Frame) (unsafe.Pointer, int), element Type, size uintptr) {
 	if call, ok := n.(*syntax.CallExpr); ok {
 		if id, ok := call.Fn.(*syntax.Ident); ok && id.Name == "range" {
 			c := u.arguments("range", call)
 			c.Takes("count")
-			return c.Arg("count", Type{Kind: Number}), nil, Type{Kind: Number}
+			return c.Arg("count", Type{Kind: Number}), nil, Type{Kind: Number}, 0
 		}
 	}
-	e := u.expr(n, Want{})
-	if e.Type.Kind == List {
-		return Failed(), e.List, Type{Kind: Record, Layout: e.Type.Layout}
-	}
+	e := u.list(n, "write range(n), or the name of a list")
 	if e.OK() {
-		u.start(n).Report("write range(n), or a list of a part", "expected something to loop over, not %v", e.Type)
+		element, size = e.Type.Element()
 	}
-	return Failed(), nil, Type{}
+	return Failed(), e.List, element, size
 }

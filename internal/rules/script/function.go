@@ -1,0 +1,187 @@
+package script
+
+import (
+	"math"
+	"slices"
+	"unsafe"
+
+	"go.starlark.net/syntax"
+)
+
+// maxWork limits the work of all calls before the run: the bytes of the bodies that are compiled,
+// callWork for each, and the turns of their loops.
+const maxWork, callWork = 8 << 20, 250
+
+// Definition is a function of the user's own. Each call compiles the body anew, in the scope of the
+// caller and with the types of its arguments, and has memory of its own.
+type Definition struct {
+	Params []string
+	Body   Source
+	// open is set while the body is being compiled, and faulty once it has had a fault.
+	open, faulty bool
+}
+
+// exit is a return with a value. store is compiled once the type of all those values is known.
+type exit struct {
+	value *Expr
+	at    Place
+	store func(*Frame)
+}
+
+// Compile compiles a call of the function.
+func (d *Definition) Compile(c *Call) *Expr {
+	caller, source := c.unit, d.Body
+	source.Report = func(offset int, help, problem string) {
+		d.Body.Report(offset, help, problem+", in the call at "+c.String())
+	}
+	u := &unit{Compiler: caller.Compiler, source: source, scope: caller.scope, steady: caller.steady, acts: caller.acts,
+		depth: caller.depth, params: map[string]*Expr{}, body: ConstantBool(true)}
+	args, stores := u.bind(c, d.Params)
+	switch u.work += len(source.Text) + callWork; {
+	case d.faulty || slices.ContainsFunc(args, func(e *Expr) bool { return !e.OK() }):
+		return Failed()
+	case d.open:
+		return c.Report("write a loop instead", "%s calls itself, and functions have no recursion", c.Name)
+	}
+	d.open = true
+	e := u.function(args, stores)
+	if u.work > maxWork && e.OK() {
+		e = c.Report("call fewer, and keep their results in variables", "the calls of functions are too much to compile")
+	}
+	if d.open, d.faulty = false, !e.OK(); d.faulty {
+		caller.faults++
+		return Failed()
+	}
+	return e
+}
+
+// bind gives the parameters their meaning. An argument is computed once, by a store. Where nothing
+// can draw or change, the parameter is the argument itself, so that a condition can wait for it.
+func (u *unit) bind(c *Call, params []string) (args []*Expr, stores []func(*Frame)) {
+	c.Takes(params...)
+	for _, name := range params {
+		before := u.work
+		arg := c.Arg(name, Type{})
+		param := readOnly(arg)
+		if u.steady && !arg.Const {
+			param.work = u.work - before
+		} else if !arg.Const && arg.adopt == nil && arg.Type.Words() > 0 {
+			field, memory := Field{Type: arg.Type, Bounds: arg.Bounds}, u.Reserve(arg.Type.Words())
+			param, stores = field.Load(memory), append(stores, field.Store(memory, arg))
+			param.closed = arg.closed
+		}
+		u.params[name], args = param, append(args, arg)
+	}
+	return args, stores
+}
+
+func readOnly(e *Expr) *Expr {
+	if e.Assign == nil {
+		return e
+	}
+	value := *e
+	value.Assign = nil
+	return &value
+}
+
+// note tells the function that is being compiled, if any, what its body depends on and does.
+func (u *unit) note(e *Expr) {
+	if u.work += 1 + e.work; u.body != nil && e.Type.Kind != Function && e.Type.Kind != Object {
+		u.body.Const = u.body.Const && (!e.varies() || e.closed)
+		u.body.Drifts, u.acted = u.body.Drifts || e.Drifts, u.acted || e.Do != nil
+	}
+}
+
+// function compiles a body: an expression, or statements.
+func (u *unit) function(args []*Expr, stores []func(*Frame)) *Expr {
+	stmts, _ := u.parse()
+	if len(stmts) == 1 {
+		if s, ok := stmts[0].(*syntax.ExprStmt); ok {
+			stmts[0] = &syntax.ReturnStmt{Return: syntax.Start(s), Result: s.X}
+		}
+	}
+	body := u.statements(stmts)
+	run := func(f *Frame) {
+		for _, store := range stores {
+			store(f)
+		}
+		body(f)
+	}
+	switch {
+	case u.faults > 0:
+		return Failed()
+	case u.results == nil:
+		return NewAction(run)
+	case u.bareReturn || !returns(stmts):
+		return u.report(0, "end every way with return and a value", "the function returns a value on some ways only")
+	case stores == nil && len(stmts) == 1 && leaves(stmts) && (!u.acted || u.results[0].value.Do != nil):
+		return readOnly(u.results[0].value)
+	}
+	return u.result(run).From(append(args, u.body)...)
+}
+
+// result compiles the value that run returns.
+func (u *unit) result(run func(*Frame)) *Expr {
+	// 0 and inf take the unit of another value, and a record may stand for a platform or position.
+	field := Field{Type: u.results[0].value.Type}
+	for _, r := range slices.Backward(u.results) {
+		if !FitsAnyUnit(r.value) && r.value.adopt == nil && r.value.Type.Kind != Record {
+			field.Type = r.value.Type
+		}
+	}
+	memory, low, high := u.Reserve(field.Type.Words()), math.Inf(1), math.Inf(-1)
+	for _, r := range u.results {
+		value := Checked(u.fit(r.value, Want{Type: field.Type}, r.at), r.at)
+		if value.OK() && field.Type.Words() == 0 {
+			value = r.at.Report("return one of its elements", "a function cannot return %v", field.Type)
+		}
+		if !value.OK() {
+			return value
+		}
+		if r.store = field.Store(memory, value); field.Type.Kind == Number {
+			least, most := value.Range()
+			low, high = min(low, least), max(high, most)
+		}
+	}
+	e := field.Load(func(f *Frame) unsafe.Pointer {
+		if f == nil {
+			f = &Frame{Slots: make([]uint64, u.Slots), beforeRun: true}
+			defer func() { u.work += f.Steps }()
+		}
+		run(f)
+		return memory(f)
+	})
+	if u.acted {
+		e.Do = run
+	}
+	return e.Within(low, high)
+}
+
+// leave compiles a return statement.
+func (u *unit) leave(s *syntax.ReturnStmt) statement {
+	r := &exit{store: func(*Frame) {}}
+	switch {
+	case s.Result == nil:
+		u.bareReturn = true
+	case u.body == nil:
+		u.start(s.Result).Report("write return alone", "a script returns no value")
+	default:
+		r.value, r.at = u.expr(s.Result, Want{}), u.start(s.Result)
+		if r.value.Type.Kind == Action {
+			r.store, u.bareReturn = r.value.Do, true
+		} else {
+			r.value, u.results = u.fit(r.value, Want{}, r.at), append(u.results, r)
+		}
+	}
+	u.ending(returned)
+	return func(f *Frame) flow { r.store(f); return returned }
+}
+
+// returns reports whether every way through a block ends with a return.
+func returns(block []syntax.Stmt) bool {
+	return slices.ContainsFunc(block, func(s syntax.Stmt) bool {
+		branch, isIf := s.(*syntax.IfStmt)
+		_, isReturn := s.(*syntax.ReturnStmt)
+		return isReturn || isIf && returns(branch.True) && returns(branch.False)
+	})
+}

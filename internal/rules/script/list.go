@@ -1,0 +1,233 @@
+package script
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"sort"
+	"unsafe"
+
+	"go.starlark.net/syntax"
+)
+
+// ListOf returns the type of the lists of a type.
+func ListOf(element Type) Type {
+	if element.Kind != Record {
+		element.Of = element.Kind
+	}
+	element.Kind = List
+	return element
+}
+
+// Element returns the type of the elements of a list, and their size in bytes.
+func (t Type) Element() (Type, uintptr) {
+	if t.Kind, t.Of = cmp.Or(t.Of, Record), Invalid; t.Kind == Record {
+		return t, t.Layout.Size
+	}
+	return t, 8 * uintptr(t.Words())
+}
+
+// ListVariable is a list in Frame.Self. Its field is a []uint64 that holds only the elements there
+// are, so that the bound costs nothing.
+type ListVariable struct {
+	Field
+	Max int
+	// Order holds numbers that are computed from the element in Frame.It. The list is sorted by
+	// them, and then by arrival.
+	Order []*Expr
+	// At is where it is declared.
+	At Place
+}
+
+func (l *ListVariable) words(f *Frame) *[]uint64 { return (*[]uint64)(unsafe.Add(f.Self, l.Offset)) }
+
+// Expr compiles the name of the list.
+func (l *ListVariable) Expr() *Expr {
+	_, size := l.Type.Element()
+	e := &Expr{Type: l.Type, variable: l, List: func(f *Frame) (unsafe.Pointer, int) {
+		return unsafe.Pointer(unsafe.SliceData(*l.words(f))), len(*l.words(f)) * 8 / int(size)
+	}}
+	e.Assign = func(value *Expr) func(*Frame) {
+		return func(f *Frame) {
+			first, n := value.List(f)
+			*l.words(f) = nil // the value may be this list
+			for i := range uintptr(n) {
+				l.add(f, l.At, unsafe.Add(first, i*size), int(size/8))
+			}
+		}
+	}
+	for _, name := range []string{"append", "pop", "remove", "index", "clear"} {
+		method := NewFunction(func(c *Call) *Expr { return l.method(c, e) })
+		e.Members = append(e.Members, Member{name, func() *Expr { return method }})
+	}
+	return e
+}
+
+// add adds an element of so many words.
+func (l *ListVariable) add(f *Frame, at Place, element unsafe.Pointer, width int) {
+	words, it := l.words(f), f.It
+	n := len(*words) / width
+	if n == l.Max {
+		at.Fail(f, "the list %s is full, with %d elements: raise its max, or test len(%[1]s) first", l.Name, n)
+	}
+	key := func(e *Expr, of unsafe.Pointer) float64 { f.It = of; return e.Number(f) }
+	i := sort.Search(n, func(i int) bool {
+		for _, e := range l.Order {
+			if a, b := key(e, element), key(e, unsafe.Pointer(&(*words)[i*width])); a != b {
+				return a < b
+			}
+		}
+		return false
+	})
+	*words, f.It = slices.Insert(*words, i*width, unsafe.Slice((*uint64)(element), width)...), it
+}
+
+// method compiles the call of a method of the list.
+func (l *ListVariable) method(c *Call, list *Expr) *Expr {
+	element, size := l.Type.Element()
+	width, field, memory := int(size/8), Field{Type: element}, c.Reserve(element.Words())
+	var index func(*Frame) int
+	switch c.Name {
+	case "clear":
+		c.Takes()
+		return NewAction(func(f *Frame) { *l.words(f) = nil })
+	case "append":
+		c.Takes("value")
+		keep := field.Store(memory, c.Arg("value", element))
+		return NewAction(func(f *Frame) { keep(f); l.add(f, c.Place, memory(f), width) })
+	case "pop":
+		i := Constant(Type{Kind: Number}, -1)
+		if c.Takes("index"); c.Has("index") {
+			i = c.Arg("index", i.Type)
+		}
+		index = indexIn(list, i, c.Place)
+	default:
+		c.Takes("value")
+		value := c.Arg("value", element)
+		find := finder(list, value, c.Place)
+		index = func(f *Frame) int {
+			i := find(f)
+			if i < 0 {
+				c.Fail(f, "the value is not in the list %s: test it with \"in %[1]s\" first", l.Name)
+			}
+			return i
+		}
+		if c.Name == "index" {
+			return (&Expr{Type: Type{Kind: Number}, Number: func(f *Frame) float64 { return float64(index(f)) }}).From(list, value)
+		}
+	}
+	take := func(f *Frame) unsafe.Pointer {
+		i, words := index(f)*width, l.words(f)
+		if Copy(memory(f), unsafe.Pointer(&(*words)[i]), size); i == 0 {
+			*words = (*words)[width:] // a queue moves nothing
+		} else {
+			*words = slices.Delete(*words, i, i+width)
+		}
+		return memory(f)
+	}
+	e := NewAction(nil)
+	if c.Name == "pop" {
+		e = field.Load(take)
+	}
+	e.Do = func(f *Frame) { take(f) }
+	return e
+}
+
+// indexIn compiles an index, which counts from the end if it is negative.
+func indexIn(list, index *Expr, at Place) func(*Frame) int {
+	name := cmp.Or(list.variable, &ListVariable{Field: Field{Name: "of the part"}}).Name
+	return func(f *Frame) int {
+		i := index.Number(f)
+		_, n := list.List(f)
+		if i != math.Trunc(i) || i < float64(-n) || i >= float64(n) {
+			at.Fail(f, "the list %s has %d elements, and none at the index %g: test its len first", name, n, i)
+		}
+		return (int(i) + n) % n
+	}
+}
+
+// finder compiles the index of the first element that equals a value in all fields, or -1.
+func finder(list, value *Expr, at Place) func(*Frame) int {
+	element, size := list.Type.Element()
+	wanted, other := at.unit.Reserve(element.Words()), at.unit.Reserve(element.Words())
+	fields, same := []Field{{Type: element}}, ConstantBool(true)
+	keep := fields[0].Store(wanted, value)
+	if element.Kind == Record {
+		fields = element.Layout.Fields
+	}
+	for _, field := range fields {
+		same = logic(syntax.AND, same, compare(at, syntax.EQL, field.Load(wanted), field.Load(other)))
+	}
+	return func(f *Frame) int {
+		keep(f)
+		first, n := list.List(f)
+		for i := range n {
+			if Copy(other(f), unsafe.Add(first, uintptr(i)*size), size); same.Bool(f) {
+				return i
+			}
+		}
+		return -1
+	}
+}
+
+// list compiles an expression that must be a list.
+func (u *unit) list(n syntax.Expr, help string) *Expr {
+	e := u.expr(n, Want{})
+	if e.OK() && e.Type.Kind != List {
+		return u.start(n).Report(help, "expected a list, not %v", e.Type)
+	}
+	return e
+}
+
+// inList compiles "x in list".
+func (u *unit) inList(n *syntax.BinaryExpr) *Expr {
+	list := u.list(n.Y, "write values in brackets, such as [a, b]; for an area, write inside(area)")
+	if !list.OK() {
+		return list
+	}
+	element, _ := list.Type.Element()
+	x := u.value(n.X, Want{Type: element, compared: true})
+	find, wanted := finder(list, x, u.at(n.OpPos)), n.Op == syntax.IN
+	return (&Expr{Type: Type{Kind: Bool}, Bool: func(f *Frame) bool { return find(f) >= 0 == wanted }}).From(x, list)
+}
+
+// element compiles "list[index]".
+func (u *unit) element(n *syntax.IndexExpr) *Expr {
+	list, i := u.list(n.X, "call a table with round brackets"), u.value(n.Y, Want{Type: Type{Kind: Number}})
+	if !list.OK() {
+		return list
+	}
+	element, size := list.Type.Element()
+	field, index := Field{Type: element}, indexIn(list, i, u.at(n.Lbrack))
+	memory := func(f *Frame) unsafe.Pointer {
+		k := index(f)
+		first, _ := list.List(f)
+		return unsafe.Add(first, uintptr(k)*size)
+	}
+	e := field.Load(memory)
+	if list.variable != nil && list.variable.Order == nil {
+		e.Assign = func(value *Expr) func(*Frame) {
+			kept := u.Reserve(element.Words()) // computing the value may change the list
+			keep := field.Store(kept, value)
+			return func(f *Frame) { keep(f); Copy(memory(f), kept(f), size) }
+		}
+	}
+	return e.From(list, i)
+}
+
+// NewList compiles a list of values that have the type of its elements.
+func (c *Compiler) NewList(t Type, values []*Expr) *Expr {
+	element, size := t.Element()
+	memory := c.Reserve(len(values) * element.Words())
+	var stores []func(*Frame)
+	for i, value := range values {
+		stores = append(stores, Field{Type: element, Offset: uintptr(i) * size}.Store(memory, value))
+	}
+	e := &Expr{Type: t, List: func(f *Frame) (unsafe.Pointer, int) {
+		for _, store := range stores {
+			store(f)
+		}
+		return memory(f), len(stores)
+	}}
+	return e.From(values...)
+}
