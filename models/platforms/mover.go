@@ -19,6 +19,7 @@ type moverSettings struct {
 	Sight    float64         `unit:"m" above:"0 m" optional:"yes" doc:"how far it sees a target; by default everywhere, or half way round a torus, for which each region holds a copy of every platform"`
 	Review   sim.Duration    `default:"10 s" min:"20 ms" doc:"the longest time between two looks at a target"`
 
+	limitSettings
 	supplySettings
 }
 
@@ -106,6 +107,8 @@ type mover struct {
 	lost     platform.Signal[moverLoss]
 	// supply is nil unless it draws on a store.
 	supply *moverSupply
+	// helm is nil unless it has limits of turn or acceleration.
+	helm *platform.State[helm]
 	// fastest and climbs are what the settings and the scripts may ask of it.
 	fastest float64
 	climbs  bool
@@ -115,7 +118,7 @@ func moverPart() platform.Part {
 	return platform.DefinePart(platform.About{
 		Name: "mover", Role: platform.MoverRole, Author: author, Version: 1,
 		Summary: "goes to places, follows routes, searches, orbits and chases",
-		Doc: "Each command replaces the one before. It turns and changes speed at once. Legs are straight: the short way " +
+		Doc: "Each command replaces the one before. Without limits, it turns and changes speed at once. Legs are straight: the short way " +
 			"on a torus, and great circles on the earth.\n\n" +
 			"With an altitude, speeds and distances are over the ground; 0 m keeps a boat on the water. Without one, it " +
 			"takes the altitude of its destination or target, and keeps its own in a pattern.\n\n" +
@@ -143,6 +146,7 @@ func installMover(slot *platform.Slot, set *moverSettings) {
 	m.declareCommands()
 	m.declareAttributes()
 	m.checkSettings()
+	m.installLimits()
 	if set.Altitude.Given() {
 		slot.Climbs(set.Altitude.Range())
 	} else {
@@ -224,13 +228,18 @@ func (m *mover) steer(p *platform.Platform) {
 	s, from := m.state.Of(p), p.Position()
 	able := m.slot.Working(p) && m.supply.allows(p)
 	motion, until := sim.At(from), sim.Never
+	if m.helm != nil {
+		m.endLeg(p)
+	}
 	switch mode := s.Task.Mode; {
 	case mode >= modePursue:
 		if able {
 			motion, until = m.chase(p, s, from)
 		}
 	case mode == modeHead:
-		if able && s.Speed > 0 {
+		if able && s.Speed > 0 && m.helm != nil {
+			motion, until, _ = m.along(p, s.Task.Course, math.Inf(1), s.Speed, math.Inf(1))
+		} else if able && s.Speed > 0 {
 			motion, until = m.keepCourse(from, s.Task.Course, s.Speed, p.Now())
 		}
 	case mode != modeIdle:
@@ -238,8 +247,11 @@ func (m *mover) steer(p *platform.Platform) {
 			break
 		}
 		if until = s.Task.Wait; until <= p.Now() {
-			motion, until = m.leg(s, from, p.Now())
+			motion, until = m.limitedLeg(p, s, from)
 		}
+	}
+	if m.helm != nil {
+		motion, until = m.brake(p, motion, until)
 	}
 	if able && s.holds() {
 		until = min(until, m.climb(s, &motion, p.Now()))
@@ -256,6 +268,9 @@ const maxInstantLegs = 1_000_000
 func (m *mover) passWaypoints(p *platform.Platform, s *moverState, from sim.Vec) {
 	t := &s.Task
 	for n := 0; t.Mode != modeIdle && t.Wait <= p.Now() && m.isAt(s, from, t.To, 1); n++ {
+		if _, tooFast := m.room(p, s, 0); tooFast {
+			return
+		}
 		if n == maxInstantLegs {
 			p.Fail("%s passes more than %d waypoints at one instant: give it a larger area or pattern", m.slot, n)
 		}

@@ -41,10 +41,15 @@ func (m *mover) chase(p *platform.Platform, s *moverState, from sim.Vec) (sim.Mo
 		m.meet(p, t, from, &seen)
 		return sim.At(from), sim.Never
 	}
-	aim, step := chaseAim(gap, velocity, s.Speed, t.Mode == modePursue, m.set.Review.Seconds())
-	own := aim.Unit().Times(s.Speed)
+	speed := s.Speed
+	if m.helm != nil && speed > 0 {
+		m.pace(m.helm.Of(p), speed, math.Inf(1))
+		speed = m.helm.Of(p).mean()
+	}
+	aim, step := chaseAim(gap, velocity, speed, t.Mode == modePursue, m.set.Review.Seconds())
+	own := aim.Unit().Times(speed)
 	if m.earth {
-		own.Z = (at.Z - from.Z) / (aim.Length() / s.Speed)
+		own.Z = (at.Z - from.Z) / (aim.Length() / speed)
 	}
 	own.Z = max(-m.climbRate(s), min(own.Z, m.climbRate(s)))
 	until := now.Add(ticksFor(step))
@@ -54,6 +59,12 @@ func (m *mover) chase(p *platform.Platform, s *moverState, from sim.Vec) (sim.Mo
 	motion := sim.At(from)
 	if s.Speed > 0 {
 		motion, _ = renewedAt(m.withVelocity(from, own, now), until, m.world.Lookahead())
+	}
+	if m.helm != nil && speed > 0 {
+		leg, end, straight := m.along(p, vectorCourse(aim), fp.Norm(aim.X, aim.Y), s.Speed, math.Inf(1))
+		if until = min(until, end); !straight {
+			motion, until = leg, min(end, now.Add(m.set.Review))
+		}
 	}
 	if t.Size > 0 {
 		until = min(until, max(m.space.NextWithin(motion, target, t.Size, now), now+1))
@@ -110,7 +121,7 @@ func (m *mover) seek(p *platform.Platform, s *moverState, from sim.Vec) (sim.Mot
 	motion, until := sim.At(from), sim.Never
 	switch {
 	case t.Known && !m.isAt(s, from, t.To, 1):
-		motion, until = m.leg(s, from, now)
+		motion, until = m.limitedLeg(p, s, from)
 		if until = min(until, now.Add(m.set.Review)); m.set.Sight > 0 {
 			until = min(until, now.Add(ticksFor(max(m.set.Sight/s.Speed/4, leastChaseStep))))
 		}

@@ -1,6 +1,7 @@
 package platforms
 
 import (
+	"cmp"
 	"math"
 
 	"github.com/simnode/simnode/fp"
@@ -13,6 +14,9 @@ type reckonerSettings struct {
 	Every       sim.Duration    `default:"1 min" min:"1 ms" doc:"the time after a report, and from then on, at which it draws errors"`
 	SpeedError  platform.Number `param:"speed_error" min:"-1e9" max:"1e9" optional:"yes" doc:"the share by which its speed changes each time, such as normal(0, 0.1)"`
 	CourseError platform.Number `param:"course_error" unit:"deg" min:"-1e9 deg" max:"1e9 deg" optional:"yes" doc:"the angle by which its course changes each time"`
+	ReportError float64         `param:"report_error" unit:"m" min:"1 mm" max:"1e9 m" default:"10 m" doc:"for deviated: the standard deviation of a reported position on each axis, unless the report states one"`
+	Drift       float64         `unit:"m/s" min:"0 m/s" max:"1e8 m/s" default:"0 m/s" doc:"for deviated: the same for the mean velocity until the next report"`
+	Sigmas      float64         `above:"0" default:"3" doc:"the deviation above which a report raises deviated"`
 }
 
 // fix is a report of a position.
@@ -55,8 +59,19 @@ type reckoner struct {
 	// keepers holds the events that tell each traffic part of a platform that is gone.
 	keepers []sim.Event[trafficKey]
 	// full is nil until takeUpdates. Its state is zero unless the last report was an update.
-	full    *platform.State[fullFix]
-	updated sim.Event[fullFix]
+	full     *platform.State[fullFix]
+	updated  sim.Event[fullFix]
+	deviated platform.Signal[deviation]
+	// stated is nil until takeErrors. It holds the errors that the last two reports state, or 0.
+	stated *platform.State[[2]float64]
+	states sim.Event[float64]
+}
+
+type deviation struct {
+	Position  sim.Vec `param:"position" doc:"the reported position"`
+	Predicted sim.Vec `param:"predicted" doc:"where the report before leads, without random errors"`
+	Error     float64 `param:"error" unit:"m" doc:"the distance between the two"`
+	Deviation float64 `param:"deviation" doc:"that distance in standard deviations, from the errors of both reports and the drift"`
 }
 
 type reckoning struct {
@@ -81,10 +96,11 @@ func reckonerPart() platform.Part {
 
 func installReckoner(slot *platform.Slot, set *reckonerSettings) {
 	r := &reckoner{slot: slot, set: set, geometry: geometryOf(slot.World()), state: platform.DefineState[reckonerState](slot),
-		reported: platform.DefineSignal[reckoning](slot, "reported", "a report has come, the first included")}
+		reported: platform.DefineSignal[reckoning](slot, "reported", "a report has come, the first included"),
+		deviated: platform.DefineSignal[deviation](slot, "deviated", "a report is further from its prediction than their errors allow")}
 	platform.Shared[reckoners](slot)[slot.Template()] = r
 	r.fixed = platform.DefineEvent(slot, "report", sim.Interaction, func(p *platform.Platform, f fix) {
-		if r.full != nil {
+		if r.compare(p, f); r.full != nil {
 			*r.full.Of(p) = fullFix{}
 		}
 		r.follow(p, f)
@@ -126,7 +142,38 @@ func installReckoner(slot *platform.Slot, set *reckonerSettings) {
 func (r *reckoner) takeUpdates() {
 	if r.full == nil {
 		r.full = new(platform.DefineState[fullFix](r.slot))
-		r.updated = platform.DefineEvent(r.slot, "update", sim.Interaction, r.update)
+		r.updated = platform.DefineEvent(r.slot, "update", sim.Interaction, func(p *platform.Platform, u fullFix) {
+			r.compare(p, u.Fix)
+			r.update(p, u)
+		})
+	}
+}
+
+// takeErrors declares what the command measure needs. An error comes just before its report.
+func (r *reckoner) takeErrors() {
+	if r.stated == nil {
+		r.stated = new(platform.DefineState[[2]float64](r.slot))
+		r.states = platform.DefineEvent(r.slot, "error", sim.Interaction, func(p *platform.Platform, next float64) {
+			*r.stated.Of(p) = [2]float64{r.stated.Of(p)[1], next}
+		})
+	}
+}
+
+// compare raises deviated if a report is too far from where the one before leads.
+func (r *reckoner) compare(p *platform.Platform, f fix) {
+	if !r.deviated.Heard(p.Template()) {
+		return
+	}
+	last, stated := r.state.Of(p).Last, [2]float64{}
+	if r.stated != nil {
+		stated = *r.stated.Of(p)
+	}
+	forecast := r.world.Heading(last.At, last.Course, min(last.Speed, r.set.MaxSpeed), last.Time)
+	forecast.Vel.Z = r.lastUpdate(p).Climb
+	predicted, spread := r.space.Position(forecast, f.Time), fp.Norm(cmp.Or(stated[0], r.set.ReportError), cmp.Or(stated[1], r.set.ReportError))
+	off, spread := r.space.Distance(predicted, f.At), fp.Norm(spread, r.set.Drift*f.Time.Sub(last.Time).Seconds())
+	if off/spread > r.set.Sigmas {
+		r.deviated.Raise(p, deviation{f.At, predicted, off, off / spread})
 	}
 }
 

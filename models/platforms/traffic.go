@@ -50,6 +50,11 @@ type trafficUpdate struct {
 	Gone  bool          `param:"gone" optional:"yes" doc:"whether to drop it instead"`
 }
 
+type trafficMeasurement struct {
+	trafficReport
+	Error float64 `param:"error" unit:"m" min:"1 mm" optional:"yes" doc:"the standard deviation of at on each axis; the reckoner's report_error by default"`
+}
+
 // trafficFixes holds the last report of each of trafficState.Entries.
 type trafficFixes struct{ Last []fix }
 
@@ -102,7 +107,10 @@ func installTraffic(slot *platform.Slot, set *trafficSettings) {
 		}
 	})
 	platform.Command(slot, "report", "tells where the thing with a key is", func(p *platform.Platform, a trafficReport) {
-		t.report(p, trafficUpdate{trafficReport: a}, false)
+		t.report(p, trafficUpdate{trafficReport: a}, false, 0)
+	})
+	measure := platform.Command(slot, "measure", "is report with the error of the position", func(p *platform.Platform, a trafficMeasurement) {
+		t.report(p, trafficUpdate{trafficReport: a.trafficReport}, false, a.Error)
 	})
 	update := platform.Command(slot, "update", "is report for an entity of another simulator, which may climb, have a side and jump",
 		t.update).Makes(set.Of)
@@ -128,6 +136,9 @@ func installTraffic(slot *platform.Slot, set *trafficSettings) {
 		} else if t.kept != nil {
 			t.keeper = len(t.kept.keepers)
 			t.kept.keepers = append(t.kept.keepers, gone)
+			if measure.Used() {
+				t.kept.takeErrors()
+			}
 			if update.Used() {
 				t.fixes = new(platform.DefineState[trafficFixes](slot))
 				t.kept.takeUpdates()
@@ -147,10 +158,10 @@ func (t *traffic) update(p *platform.Platform, a trafficUpdate) {
 			t.drop(p, a.Key)
 		}
 	}
-	t.report(p, a, true)
+	t.report(p, a, true, 0)
 }
 
-func (t *traffic) report(p *platform.Platform, a trafficUpdate, isUpdate bool) {
+func (t *traffic) report(p *platform.Platform, a trafficUpdate, isUpdate bool, stated float64) {
 	s, w := t.state.Of(p), p.World()
 	i, known := s.find(a.Key)
 	if !t.slot.Working(p) || p.Removed() || !known && len(s.Entries) >= t.set.Limit {
@@ -160,6 +171,9 @@ func (t *traffic) report(p *platform.Platform, a trafficUpdate, isUpdate bool) {
 	last := fix{At: w.Space().Wrap(a.At), Speed: a.Speed, Course: a.Course, Time: p.Now()}
 	full := fullFix{Fix: last, Climb: a.Climb, Side: a.Side, Key: a.Key, Keeper: int64(t.keeper + 1)}
 	var id sim.EntityID
+	if known && t.kept.stated != nil {
+		t.kept.states.Send(p.Context(), s.Entries[i].ID, w.Lookahead(), stated)
+	}
 	switch {
 	case known && isUpdate:
 		t.kept.updated.Send(p.Context(), s.Entries[i].ID, w.Lookahead(), full)
@@ -176,6 +190,9 @@ func (t *traffic) report(p *platform.Platform, a trafficUpdate, isUpdate bool) {
 		t.fixes.Of(p).Last = slices.Insert(t.fixes.Of(p).Last, i, last)
 	}
 	if !known {
+		if t.kept.stated != nil {
+			t.kept.states.Send(p.Context(), id, w.Lookahead(), stated)
+		}
 		s.Entries = slices.Insert(s.Entries, i, trafficEntry{Key: a.Key, ID: id})
 		t.added.Raise(p, trafficChange{a.trafficKey, id})
 	}
