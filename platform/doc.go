@@ -28,7 +28,6 @@
 //	unit:"m/s"       the base unit of a number; "own" stands for that of the part, as in "own/s"
 //	doc:"..."        what it means
 //	enum:"a,b"       the values of a Text; scripts may write them without quotes, and no other
-//	unknown:"a,b"    on a hidden bool: while it is set, those numbers are unknown, as NaN always is
 //
 // An embedded struct lends its fields. The arguments of a command are a record too, with the tags
 //

@@ -62,7 +62,6 @@ func (t *template) compileRecord(rule scenario.Node, in *scope) func(*script.Fra
 		}
 		p, words := platformOf(f), unsafe.Slice((*uint64)(memory(f)), row.Size/8)
 		if changed == nil || changed(p, words) {
-			blankUnknown(f, row, values, words)
 			to.write(p, words)
 		}
 	}

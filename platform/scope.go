@@ -199,12 +199,14 @@ func ofSomebody(record *script.Expr, field script.Field, at script.Place) *scrip
 	id, ok := record.Type.Layout.Field("id")
 	if field.Type != positionType() {
 		return field.Load(record.Record)
-	} else if !ok || id.Type != platformType() {
-		return knownPosition(field.Load(record.Record), at)
 	}
+	hasID := ok && id.Type == platformType()
 	return field.Load(func(f *script.Frame) unsafe.Pointer {
 		memory := record.Record(f)
-		if *(*sim.EntityID)(unsafe.Add(memory, id.Offset)) == 0 {
+		if math.IsNaN(*(*float64)(unsafe.Add(memory, field.Offset))) {
+			at.Fail(f, "the position is unknown: test it with known(...) first")
+		}
+		if hasID && *(*sim.EntityID)(unsafe.Add(memory, id.Offset)) == 0 {
 			at.Fail(f, "there is no such contact, so it has no position: test its id against nobody first; "+
 				"no sensor has one at the start")
 		}

@@ -130,7 +130,6 @@ func (s *Slot) layoutOf(t reflect.Type) *script.Layout {
 		if sf.Type == reflect.TypeFor[Contact]() && sf.Anonymous {
 			s.world.addContactMembers(l, sf.Offset)
 		}
-		markUnknown(l, sf)
 		if name := sf.Tag.Get("param"); name != "" {
 			f := s.fieldOf(sf.Type, sf.Tag.Get("unit"))
 			f.Name, f.Doc, f.Offset, f.Choices = name, sf.Tag.Get("doc"), sf.Offset, strings.Join(words(sf.Tag.Get("enum")), ",")

@@ -147,9 +147,6 @@ func compareWithRules(t *testing.T, r *rand.Rand, c *platformtest.Case) (compare
 		x := readAttributes(t, read, row.at, &node.ReadQuestion{Kinds: 1 << row.kind, Attributes: row.attributes})
 		for i, name := range row.attributes {
 			got, want := x.Values[i][slices.Index(x.IDs, row.id)], recordedNumber(row.fields[i])
-			if strings.HasPrefix(name, "plot.nearest.") && math.IsNaN(want) {
-				want = 0 // only a table leaves out what a tracker does not know
-			}
 			if compared++; got != want && !(math.IsNaN(got) && math.IsNaN(want)) {
 				t.Fatalf("at %v, %s of %s %d reads %v, but a rule sees %v", row.at, name, views.p.Kinds[row.kind].Name, row.id, got, want)
 			}

@@ -25,6 +25,7 @@ type kalmanSettings struct {
 // plot is a measured position. Only scoring may read Truth, which is 0 for a false alarm.
 type plot struct {
 	Position sim.Vec
+	Noise    matrix
 	Truth    sim.EntityID
 }
 
@@ -61,7 +62,7 @@ func kalmanPart() platform.Part {
 		Name: "kalman", Author: author, Version: 1,
 		Summary: "keeps tracks from noisy plots and false alarms, and can mistake one target for another",
 		Doc: "It sees only the positions that scanning sensors measure. Each track is a Kalman filter of a level motion with a constant velocity. " +
-			"A scan's plots go to the tracks in whose gates they are, by global nearest neighbour, confirmed tracks first. Each other plot starts a tentative track. " +
+			"A scan's plots go to the tracks in whose gates they are, the nearest pairs first, and confirmed tracks before others. Each other plot starts a tentative track. " +
 			"A scan counts as a miss only if its sensor covers the track. Rules see only confirmed tracks. A tracker that stops working drops all tracks.\n\n" +
 			"What a track does not know is unknown: known(it.speed) is false, and a table has an empty cell. " +
 			"Where a platform is expected, a track stands for its truth.",
@@ -85,10 +86,6 @@ func installKalman(slot *platform.Slot, set *kalmanSettings) {
 	})
 	slot.OnSwitch(func(p *platform.Platform, working bool) { k.drop(p, func(*filteredTrack) bool { return !working }) })
 	k.declareNames()
-	k.findSensors()
-}
-
-func (k *kalman) findSensors() {
 	all, named := platform.FindAll[platform.Sensor](k.slot, platform.SensorRole, "sensors"), k.slot.Setting("sensors")
 	var used []*sensor
 	for _, provided := range all {
@@ -97,14 +94,10 @@ func (k *kalman) findSensors() {
 			k.listenTo(s)
 		}
 	}
-	const help = "it needs a part such as {is: sensor, range: 50 km, every: 5 s}"
-	switch {
-	case len(all) == 0 && !named.Exists():
+	if len(all) == 0 && !named.Exists() {
 		k.slot.Lacks(platform.SensorRole)
-	case len(all) > len(used) && named.Exists():
-		named.Errorf(help, "one of these does not scan, or is listed twice")
-	case len(used) == 0 && len(all) >= len(k.Sensors):
-		k.slot.Errorf(help, "%s has no sensor that scans", k.slot)
+	} else if len(used) == 0 && len(all) >= len(k.Sensors) || len(used) < len(all) && named.Exists() {
+		named.Errorf("give each a period, as in every: 5 s, and name each once", "%s needs sensors that scan", k.slot)
 	}
 }
 
@@ -114,7 +107,7 @@ func (k *kalman) listenTo(s *sensor) {
 	}
 	add := func(p *platform.Platform, at sim.Vec, truth sim.EntityID) {
 		state := k.state.Of(p)
-		state.Plots = append(state.Plots, plot{errorsOf(s).unbiased(&k.geometry, p.Position(), at), truth})
+		state.Plots = append(state.Plots, plot{Position: errorsOf(s).unbiased(&k.geometry, p.Position(), at), Truth: truth})
 	}
 	s.Detected().Listen(k.slot, func(p *platform.Platform, c *platform.Contact) { add(p, c.Position, c.ID) })
 	s.falseAlarm.Listen(k.slot, func(p *platform.Platform, a *falseAlarm) { add(p, a.Position, 0) })
@@ -132,21 +125,30 @@ func (k *kalman) scan(p *platform.Platform, s *sensor, plots []plot) {
 	slices.SortStableFunc(plots, func(a, b plot) int {
 		return cmp.Or(cmp.Compare(a.Position.X, b.Position.X), cmp.Compare(a.Position.Y, b.Position.Y))
 	})
-	state := k.state.Of(p)
-	var confirmed, tentative []*filteredTrack
-	for i := range state.Tracks {
-		if t := &state.Tracks[i]; t.Facts.Number > 0 {
-			confirmed = append(confirmed, t)
-		} else {
-			tentative = append(tentative, t)
+	state, r, spread := k.state.Of(p), errorsOf(s), k.MaxSpeed*k.MaxSpeed/4
+	for j := range plots {
+		plots[j].Noise = r.covariance(k.level(plots[j].Position, p.Position()), r.bearing)
+	}
+	predictions, pairs := k.gate(p, r, plots)
+	won, used := make([]bool, len(predictions)), make([]bool, len(plots))
+	for _, pair := range pairs {
+		if t := &state.Tracks[pair.track]; !won[pair.track] && !used[pair.plot] {
+			won[pair.track], used[pair.plot], t.Estimate = true, true, predictions[pair.track]
+			t.Estimate.update(&k.geometry, plots[pair.plot].Position, pair.noise)
+			k.hit(p, t, plots[pair.plot].Truth)
 		}
 	}
-	r, spread := errorsOf(s), k.MaxSpeed*k.MaxSpeed/4
-	for _, left := range k.associate(p, s, tentative, k.associate(p, s, confirmed, plots)) {
-		t := filteredTrack{Facts: trackFacts{Began: p.Now()}, Estimate: estimate{Time: p.Now(), Position: left.Position,
-			PP: r.covariance(k.level(left.Position, p.Position()), r.bearing), VV: diagonal(spread, spread)}}
-		k.hit(p, &t, left.Truth)
-		state.Tracks = append(state.Tracks, t)
+	for i := range predictions {
+		if !won[i] && s.couldSee(p, predictions[i].Position) {
+			state.Tracks[i].Misses = state.Tracks[i].Misses<<1 | 1
+		}
+	}
+	for j, plot := range plots {
+		if !used[j] {
+			first := estimate{Time: p.Now(), Position: plot.Position, PP: plot.Noise, VV: diagonal(spread, spread)}
+			state.Tracks = append(state.Tracks, filteredTrack{Estimate: first, Facts: trackFacts{Began: p.Now()}})
+			k.hit(p, &state.Tracks[len(state.Tracks)-1], plot.Truth)
+		}
 	}
 	k.drop(p, func(t *filteredTrack) bool {
 		if t.Facts.Number == 0 {
@@ -156,62 +158,38 @@ func (k *kalman) scan(p *platform.Platform, s *sensor, plots []plot) {
 	})
 }
 
-// prediction is a track at the time of a scan.
-type prediction struct {
-	estimate
-	// noise is the covariance of any of its plots, if fixed is set.
-	noise matrix
-	fixed bool
+// pairing is a plot within the gate of a track. Pairings of less cost are made first.
+type pairing struct {
+	track, plot int
+	cost        float64
+	noise       matrix
 }
 
-// associate updates tracks with the plots that they win, and returns the other plots.
-func (k *kalman) associate(p *platform.Platform, s *sensor, tracks []*filteredTrack, plots []plot) (left []plot) {
-	g, r, own := &k.geometry, errorsOf(s), p.Position()
-	noises := make([]matrix, len(plots))
-	for j, plot := range plots {
-		noises[j] = r.covariance(g.level(plot.Position, own), r.bearing)
-	}
-	noise := func(e *prediction, plot int) matrix {
-		if e.fixed {
-			return e.noise
+// gate returns the tracks as predicted to now, and their pairings in the order of cost.
+func (k *kalman) gate(p *platform.Platform, r plotErrors, plots []plot) (predictions []estimate, pairs []pairing) {
+	for i, t := range k.state.Of(p).Tracks {
+		e, handicap := t.Estimate, 0.0
+		e.predict(&k.geometry, p.Now(), k.ProcessNoise)
+		if predictions = append(predictions, e); t.Facts.Number == 0 {
+			handicap = 2 * k.gateSize // confirmed tracks choose first
 		}
-		return noises[plot]
-	}
-	predictions, pairs := make([]prediction, len(tracks)), make([][]pairing, len(tracks))
-	for i, t := range tracks {
-		e := &predictions[i]
-		e.estimate = t.Estimate
-		e.predict(g, p.Now(), k.ProcessNoise)
-		e.noise, e.fixed = r.expected(g, own, &e.estimate)
+		expected, better := r.expected(k.level(e.Position, p.Position()), e.PP)
 		for j, plot := range plots {
+			if plot.Position.Z = e.Position.Z; better {
+				plot.Noise = expected
+			}
 			// The trace bounds the gate, and spares most pairs the trigonometry of the earth.
-			plot.Position.Z = e.Position.Z
-			if d := g.space.Distance(e.Position, plot.Position); d*d > k.gateSize*(e.PP.trace()+noise(e, j).trace()) {
+			joint := e.PP.plus(1, plot.Noise)
+			if d := k.space.Distance(e.Position, plot.Position); d*d > k.gateSize*joint.trace() {
 				continue
 			}
-			if cost := e.PP.plus(1, noise(e, j)).normalised(g.level(e.Position, plot.Position)); cost <= k.gateSize {
-				pairs[i] = append(pairs[i], pairing{j, cost})
+			if cost := joint.normalised(k.offset(e.Position, plot.Position)); cost <= k.gateSize {
+				pairs = append(pairs, pairing{i, j, cost + fp.Unfused(handicap), plot.Noise})
 			}
 		}
 	}
-	won := make([]bool, len(tracks))
-	for j, i := range assignPlots(pairs, len(plots), k.gateSize) {
-		if i < 0 {
-			left = append(left, plots[j])
-			continue
-		}
-		e := &predictions[i]
-		e.update(g, g.level(e.Position, plots[j].Position), noise(e, j))
-		e.Position.Z = plots[j].Position.Z
-		tracks[i].Estimate, won[i] = e.estimate, true
-		k.hit(p, tracks[i], plots[j].Truth)
-	}
-	for i, t := range tracks {
-		if !won[i] && s.couldSee(p, predictions[i].Position) {
-			t.Misses = t.Misses<<1 | 1
-		}
-	}
-	return left
+	slices.SortStableFunc(pairs, func(a, b pairing) int { return cmp.Compare(a.cost, b.cost) })
+	return predictions, pairs
 }
 
 // hit counts a plot that the estimate has taken in.
@@ -220,11 +198,11 @@ func (k *kalman) hit(p *platform.Platform, t *filteredTrack, truth sim.EntityID)
 	k.score(p, t, truth)
 	switch state := k.state.Of(p); {
 	case t.Facts.Number > 0:
-		k.raise(p, k.updated, t)
+		k.updated.Raise(p, k.shown(p, t))
 	case t.Facts.Hits >= k.Confirm:
 		state.Numbered++
 		t.Facts.Number = state.Numbered
-		k.raise(p, k.confirmed, t)
+		k.confirmed.Raise(p, k.shown(p, t))
 	}
 }
 
@@ -248,10 +226,117 @@ func (k *kalman) drop(p *platform.Platform, ends func(*filteredTrack) bool) {
 			state.Tracks[kept], next = *t, min(next, t.Facts.Time.Add(k.Timeout))
 			kept++
 		} else if t.Facts.Number > 0 {
-			k.raise(p, k.dropped, t)
+			k.dropped.Raise(p, k.shown(p, t))
 		}
 	}
 	if state.Tracks = state.Tracks[:kept]; state.Expiry == (sim.Ref{}) {
 		platform.Reschedule(p, k.expiry, &state.Expiry, max(next, p.Now()))
 	}
+}
+
+// trackFacts is what a track of plots has besides its estimate.
+type trackFacts struct {
+	Number    int               `param:"number" doc:"counts from 1, in the order in which the tracker confirms tracks"`
+	Hits      int               `param:"hits" doc:"how many plots it has had"`
+	Began     sim.Time          `param:"began" doc:"the time of the first"`
+	Time      sim.Time          `param:"time" doc:"the time of the last"`
+	Side      platform.Side     `param:"side" doc:"unknown until a rule calls identify"`
+	Template  platform.Template `param:"template" doc:"unknown until a rule calls identify"`
+	Truth     sim.EntityID      `param:"truth" doc:"for scoring: the platform behind its last plot, or nobody if that was a false alarm"`
+	TrueError float64           `param:"true_error" unit:"m" doc:"for scoring: how far it was from the truth after that plot, without altitude"`
+	TrueNEES  float64           `param:"true_nees" doc:"for scoring: its squared error of position and velocity then, in units of its covariance; the mean is 4 if the filter fits"`
+}
+
+// plotTrack is a track of plots as rules know it. What is unknown is NaN.
+type plotTrack struct {
+	trackFacts
+	Position      sim.Vec           `param:"position" doc:"predicted to now, at the altitude of the last plot"`
+	Distance      float64           `param:"distance" unit:"m" doc:"how far away that is"`
+	Bearing       float64           `param:"bearing" unit:"deg" doc:"the direction to it"`
+	Speed         float64           `param:"speed" unit:"m/s" doc:"over the ground; unknown until it has plots of two times"`
+	Course        float64           `param:"course" unit:"deg" doc:"unknown until then too"`
+	PositionError float64           `param:"position_error" unit:"m" doc:"the root mean square of the position's error, by its own covariance"`
+	VelocityError float64           `param:"velocity_error" unit:"m/s" doc:"the same for its velocity, if that is known"`
+	Relation      platform.Relation `param:"relation" doc:"how the own side regards its side"`
+}
+
+type trackNumber struct {
+	Number int `param:"number"`
+}
+
+// shown returns a track as it is now. For nil, it returns the record that stands for no track.
+func (k *kalman) shown(p *platform.Platform, t *filteredTrack) plotTrack {
+	unknown := math.NaN()
+	it := plotTrack{trackFacts: trackFacts{TrueError: unknown, TrueNEES: unknown}, Position: sim.Vec{X: unknown, Y: unknown, Z: unknown},
+		Distance: math.Inf(1), Bearing: unknown, Speed: unknown, Course: unknown, PositionError: unknown, VelocityError: unknown}
+	if t == nil {
+		return it
+	}
+	e, own := t.Estimate, p.Position()
+	e.predict(&k.geometry, p.Now(), k.ProcessNoise)
+	it.trackFacts, it.Position, it.PositionError = t.Facts, e.Position, math.Sqrt(e.PP.trace())
+	it.Distance, it.Bearing = k.space.Distance(own, e.Position), k.world.Bearing(own, e.Position)
+	if it.Time > it.Began {
+		it.Speed, it.Course, it.VelocityError = e.Velocity.Length(), math.Mod(vectorCourse(e.Velocity)+360, 360), math.Sqrt(e.VV.trace())
+	}
+	if it.Side != 0 {
+		it.Relation = p.Relation(it.Side)
+	}
+	return it
+}
+
+// find returns the confirmed track with a number, or nil.
+func (state *kalmanState) find(number int) *filteredTrack {
+	for i := range state.Tracks {
+		if t := &state.Tracks[i]; number > 0 && t.Facts.Number == number {
+			return t
+		}
+	}
+	return nil
+}
+
+func (k *kalman) list(p *platform.Platform) (list []plotTrack) {
+	for _, t := range k.state.Of(p).Tracks {
+		if t.Facts.Number > 0 {
+			list = append(list, k.shown(p, &t))
+		}
+	}
+	return list
+}
+
+func (k *kalman) declareNames() {
+	type identity struct {
+		trackNumber
+		Side     platform.Side     `param:"side" optional:"yes"`
+		Template platform.Template `param:"template" optional:"yes"`
+	}
+	const ifNone = "; if there is none, its number is 0 and its distance inf"
+	platform.Attribute(k.slot, "count", "", "how many confirmed tracks it has", func(p *platform.Platform) int { return len(k.list(p)) })
+	platform.Attribute(k.slot, "tracks", "", "its confirmed tracks, the oldest first", k.list).Drifts()
+	platform.Attribute(k.slot, "nearest", "", "the nearest of those"+ifNone, func(p *platform.Platform) plotTrack {
+		best := k.shown(p, nil)
+		for _, t := range k.list(p) {
+			if t.Distance < best.Distance {
+				best = t
+			}
+		}
+		return best
+	}).Drifts()
+	platform.Function(k.slot, "track", "", "the track with a number"+ifNone, func(p *platform.Platform, a trackNumber) plotTrack {
+		return k.shown(p, k.state.Of(p).find(a.Number))
+	}).Drifts()
+	platform.Command(k.slot, "drop", "ends the track with a number, if it has one", func(p *platform.Platform, a trackNumber) {
+		k.drop(p, func(t *filteredTrack) bool { return a.Number > 0 && t.Facts.Number == a.Number })
+	})
+	platform.Command(k.slot, "identify", "says what a track is taken for; what is left out becomes unknown", func(p *platform.Platform, a identity) {
+		if t := k.state.Of(p).find(a.Number); t != nil {
+			t.Facts.Side, t.Facts.Template = a.Side, a.Template
+		}
+	})
+	k.slot.Draw(func(p *platform.Platform) (lines []platform.Figure) {
+		for _, t := range k.list(p) {
+			lines = append(lines, platform.Figure{Layer: "tracks", Points: []sim.Vec{t.Position}})
+		}
+		return lines
+	})
 }

@@ -1,8 +1,6 @@
 package platforms
 
 import (
-	"math"
-
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/sim"
 )
@@ -84,9 +82,10 @@ func (e *estimate) predict(g *geometry, to sim.Time, density float64) {
 	e.shift(g, e.Velocity.Times(dt))
 }
 
-// update takes in a position that is measured at an offset, with the covariance noise.
-func (e *estimate) update(g *geometry, offset sim.Vec, noise matrix) {
-	weight := e.PP.plus(1, noise).inverse()
+// update takes in a position that is measured with the covariance noise.
+func (e *estimate) update(g *geometry, measured sim.Vec, noise matrix) {
+	e.Position.Z = measured.Z
+	offset, weight := g.offset(e.Position, measured), e.PP.plus(1, noise).inverse()
 	gain, velocityGain := e.PP.times(weight), e.PV.transposed().times(weight)
 	// This is 1 - gain, without the loss of digits that a precise plot would cause.
 	rest := noise.times(weight)
@@ -132,72 +131,8 @@ func (r plotErrors) covariance(sensor sim.Vec, doubt float64) matrix {
 // expected returns the covariance of a plot at a prediction, and whether the prediction has a
 // better bearing than a plot. If so, this covariance is the one to use: that at the plot depends on
 // the plot's own error, which would bias the filter.
-func (r plotErrors) expected(g *geometry, sensor sim.Vec, e *estimate) (noise matrix, better bool) {
-	way := g.level(e.Position, sensor)
-	side := sim.Vec{X: way.Y, Y: -way.X}.Unit()
-	doubt := scalarProduct(side, e.PP.of(side)) / scalarProduct(way, way)
-	return r.covariance(way, doubt), doubt < r.bearing
-}
-
-// pairing is a plot within the gate of a track.
-type pairing struct {
-	plot int
-	cost float64
-}
-
-// assignPlots gives each track at most one of its plots, and each plot at most one track, so that
-// the sum of the costs is least. A track without a plot costs miss. It returns each plot's track,
-// or -1. This is the Hungarian method by shortest paths, which visits only the listed pairs.
-func assignPlots(tracks [][]pairing, plots int, miss float64) []int {
-	// The column plots+i stands for the miss of track i.
-	type column struct {
-		price, distance float64
-		// The path to the column comes from that of before, or starts here if before is -1.
-		owner, before int
-		settled       bool
-	}
-	columns, prices := make([]column, plots+len(tracks)), make([]float64, len(tracks))
-	for j := range columns {
-		columns[j] = column{distance: math.Inf(1), owner: -1}
-	}
-	for first := range tracks {
-		var reached []int
-		last, length := -1, 0.0
-		for i := first; i >= 0; i = columns[last].owner {
-			for _, pair := range append(tracks[i], pairing{plots + i, miss}) {
-				c := &columns[pair.plot]
-				if d := length + pair.cost - prices[i] - c.price; !c.settled && d < c.distance {
-					if math.IsInf(c.distance, 1) {
-						reached = append(reached, pair.plot)
-					}
-					c.distance, c.before = d, last
-				}
-			}
-			length = math.Inf(1)
-			for _, j := range reached {
-				if c := &columns[j]; !c.settled && c.distance < length {
-					last, length = j, c.distance
-				}
-			}
-			columns[last].settled = true
-		}
-		prices[first] = length
-		for _, j := range reached {
-			c := &columns[j]
-			if c.settled && c.owner >= 0 {
-				prices[c.owner] += length - c.distance
-				c.price -= length - c.distance
-			}
-			c.distance, c.settled = math.Inf(1), false
-		}
-		for ; columns[last].before >= 0; last = columns[last].before {
-			columns[last].owner = columns[columns[last].before].owner
-		}
-		columns[last].owner = first
-	}
-	owners := make([]int, plots)
-	for j := range owners {
-		owners[j] = columns[j].owner
-	}
-	return owners
+func (r plotErrors) expected(sensor sim.Vec, prediction matrix) (noise matrix, better bool) {
+	side := sim.Vec{X: sensor.Y, Y: -sensor.X}.Unit()
+	doubt := scalarProduct(side, prediction.of(side)) / scalarProduct(sensor, sensor)
+	return r.covariance(sensor, doubt), doubt < r.bearing
 }

@@ -69,13 +69,13 @@ templates:
     rules:
       - {on: start, do: "middle = ahead(position, 0 deg, 15 km); spawn(plane, at=ahead(middle, 268 deg, 10 km), way=88 deg); spawn(plane, at=ahead(middle, 272 deg, 10 km), way=92 deg)"}
       - {at: 31 s, do: first = log.track(1).truth}
-      - {at: 199 s, if: log.holds(1), do: "observe(swapped, 0 if log.track(1).truth == first else 1)"}
+      - {at: 199 s, if: log.track(1).number == 1, do: "observe(swapped, 0 if log.track(1).truth == first else 1)"}
   plane: {vars: {way: 0 deg}, parts: {move: {is: mover, speed: 100 m/s}}, rules: [{on: start, do: move.head(way)}]}
 platforms: [{template: site, count: 60, in: sites}]
 `
 	r := sensing(t, fmt.Sprintf(crossing, "100 m", "0.3 deg")).Run(4)
 	t.Logf("%.2f of %g tracks end on the other target", r.Number("swapped.mean"), r.Number("swapped.count"))
-	r.Expect("swapped.mean", 0.35, 0.3)
+	r.Expect("swapped.mean", 0.45, 0.3)
 	sensing(t, fmt.Sprintf(crossing, "1 m", "0.003 deg")).Run().Expect("swapped.mean", 0, 0)
 }
 
@@ -166,7 +166,7 @@ func TestWhatATrackDoesNotKnowIsUnknown(t *testing.T) {
 	const filter = "kalman, max_speed: 1e5 m/s"
 	for _, c := range [][4]string{
 		{filter, "log.identify(it.number, red)", ",1,,\"\",unknown\n", ",red,hostile\n"},
-		{"tracker", "observe(as_before, it.speed)", ",1,,red,hostile\n", ",1,10,red,hostile\n"},
+		{"tracker, unknowns: true", "observe(known_strength, it.strength)", ",1,,red,hostile\n", ",1,10,red,hostile\n"},
 	} {
 		scenario := sensing(t, fmt.Sprintf(unknownCar, c[0], c[1]))
 		scenario.Run().Expect("knows.mean", 0.5, 0)
@@ -181,6 +181,43 @@ func TestWhatATrackDoesNotKnowIsUnknown(t *testing.T) {
 	}
 }
 
+func TestATrackerSaysWhatReportsHaveNotToldOnlyIfAsked(t *testing.T) {
+	for unknowns, want := range map[bool]float64{false: 1, true: 0} {
+		r := sensing(t, fmt.Sprintf(`
+end: 5 s
+space: {kind: earth}
+messages: {here: {at: position}}
+templates:
+  station:
+    parts: {line: wire, log: {is: tracker, reports: [here], unknowns: %v}}
+    rules:
+      - {on: start, do: "line.say(here(position), post)"}
+      - on: log.confirmed
+        do: |
+          none = log.track(self)
+          observe(told, 1 if known(it.speed) or known(it.course) or known(it.strength) or known(it.signature) or known(none.course) else 0)
+          observe(far, it.distance)
+platforms: [{template: station, name: post}, {template: station}]
+`, unknowns), wirePart()).Run()
+		r.Expect("told.sum", want, 0)
+		r.Expect("far.sum", 0, 0)
+	}
+}
+
+func TestAnUnknownPositionEndsTheRunWithAnError(t *testing.T) {
+	_, err := sensing(t, `
+end: 5 s
+templates:
+  car:
+    parts: {move: {is: mover, speed: 1 m/s}, eye: {is: sensor, range: 1 km, every: 1 s}, log: {is: kalman, max_speed: 1 m/s}}
+    rules: [{at: 1 s, do: move.go(log.nearest.position)}]
+platforms: [{template: car}]
+`).Try(node.Options{})
+	if t.Log(err); err == nil {
+		t.Error("the car goes to an unknown position")
+	}
+}
+
 func TestTheScenarioOfTheManualTracksPlanesAmongFalseAlarms(t *testing.T) {
 	r := runWithoutWarnings(t, yamlBlocks(t, "tracking.md")[0])
 	if t.Log(r.Results); r.Number("real.sum") < 8 || r.Number("off_by.mean") > 2*r.Number("claimed.mean") {
@@ -192,9 +229,9 @@ func TestAKalmanTrackerNamesWhatItLacks(t *testing.T) {
 	const log, eye, radar = "log: {is: kalman, max_speed: 9 m/s", "eye: {is: sensor, range: 1 km", "radar: {is: sensor, range: 1 km, every: 1 s}, "
 	for parts, problem := range map[string]string{
 		log:                   "post.log needs a sensor",
-		eye + "}, " + log:     "has no sensor that scans",
-		log + ", sensors: []": "has no sensor that scans",
-		radar + eye + "}, " + log + ", sensors: [eye, radar]": "does not scan",
+		eye + "}, " + log:     "needs sensors that scan",
+		log + ", sensors: []": "needs sensors that scan",
+		radar + eye + "}, " + log + ", sensors: [eye, radar]": "needs sensors that scan",
 		radar + log + ", sensors: [rader]":                    "not among the sensors",
 		radar + log + ", out_of: 2":                           "2 scans cannot bring 3 plots",
 		radar + log + ", gate: 1":                             "out of range",

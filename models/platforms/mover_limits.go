@@ -44,11 +44,10 @@ const (
 func (m *mover) installLimits() {
 	set := &m.set.limitSettings
 	set.Acceleration, set.Deceleration = cmp.Or(set.Acceleration, set.Deceleration), cmp.Or(set.Deceleration, set.Acceleration)
-	limited := set.Acceleration > 0 || m.radius(1) > 0
 	if set.StartSpeed.Given() && set.Acceleration == 0 {
 		m.slot.Setting("start_speed").Warnf("add an acceleration, or remove it", "it has no effect")
 	}
-	if limited {
+	if set.Acceleration > 0 || m.radius(1) > 0 {
 		m.helm, m.fastest = new(platform.DefineState[helm](m.slot)), max(m.fastest, set.StartSpeed.Highest())
 		m.slot.OnStart(func(p *platform.Platform) {
 			h := m.helm.Of(p)

@@ -17,32 +17,20 @@ type Follower interface {
 }
 
 type trackerSettings struct {
-	Sensors []string     `optional:"yes" doc:"the sensors that it uses; all of its platform by default"`
-	Reports []string     `optional:"yes" doc:"the types of messages that it takes as reports"`
-	Radios  []string     `optional:"yes" doc:"the radios that bring them; all of its platform by default"`
-	Confirm int          `default:"1" min:"1" doc:"the hits, which are detections and reports, that confirm a track"`
-	Timeout sim.Duration `default:"1 min" above:"0 s" doc:"the time after its last hit at which a track is dropped"`
-	Memory  sim.Duration `default:"30 s" above:"0 s" doc:"the age at which a hit weighs 1/e in the fit; longer smooths errors, shorter follows turns"`
+	Sensors  []string     `optional:"yes" doc:"the sensors that it uses; all of its platform by default"`
+	Reports  []string     `optional:"yes" doc:"the types of messages that it takes as reports"`
+	Radios   []string     `optional:"yes" doc:"the radios that bring them; all of its platform by default"`
+	Confirm  int          `default:"1" min:"1" doc:"the hits, which are detections and reports, that confirm a track"`
+	Timeout  sim.Duration `default:"1 min" above:"0 s" doc:"the time after its last hit at which a track is dropped"`
+	Memory   sim.Duration `default:"30 s" above:"0 s" doc:"the age at which a hit weighs 1/e in the fit; longer smooths errors, shorter follows turns"`
+	Unknowns bool         `default:"false" doc:"whether what no hit has told is unknown instead of 0: the strength, the signature, and the speed and course until there are hits of two times"`
 }
 
-// track is what the state holds of a shownTrack.
+// track is a track as rules know it.
 type track struct {
 	platform.Contact
 	Hits  int      `param:"hits" doc:"how many detections and reports it has had"`
 	Began sim.Time `param:"began" doc:"the time of the first"`
-}
-
-// shownTrack is a track as rules know it.
-type shownTrack struct {
-	track
-	NoVelocity  bool `unknown:"speed,course"`
-	NoStrength  bool `unknown:"strength"`
-	NoSignature bool `unknown:"signature"`
-}
-
-// noTrack stands for a track that does not exist.
-func noTrack() shownTrack {
-	return shownTrack{track{Contact: platform.Contact{Distance: math.Inf(1)}}, true, true, true}
 }
 
 type keptTrack struct {
@@ -65,10 +53,8 @@ type tracker struct {
 	*trackerSettings
 	slot                        *platform.Slot
 	state                       platform.State[trackerState]
-	confirmed, updated, dropped platform.Signal[shownTrack]
+	confirmed, updated, dropped platform.Signal[track]
 	expiry                      sim.Event[sim.None]
-	// lacksStrength is set if a type of report has no strength.
-	lacksStrength bool
 }
 
 func trackerPart() platform.Part {
@@ -83,18 +69,16 @@ func trackerPart() platform.Part {
 			"A report is a received message with a field of the type position. It tells of the platform in its field of the " +
 			"type platform or, without one, of its sender. Of several such fields, those called position or at, and target or id, " +
 			"count. Fields called time, side, template and strength are used if there are any; the time is otherwise that of sending, " +
-			"and the relation of a track that only reports have told of is unknown.\n\n" +
-			"A track does not know its speed and course until it has hits of two times, nor a strength or signature that no hit has told. " +
-			"Then known(it.speed) is false, a table has an empty cell, and arithmetic takes 0.",
+			"and the relation of a track that only reports have told of is unknown.",
 		Example: "{is: tracker, confirm: 3, timeout: 30 s, reports: [sighting]}",
 	}, installTracker)
 }
 
 func installTracker(slot *platform.Slot, set *trackerSettings) {
 	t := &tracker{trackerSettings: set, slot: slot, state: platform.DefineState[trackerState](slot),
-		confirmed: platform.DefineSignal[shownTrack](slot, "confirmed", "a track has had enough hits"),
-		updated:   platform.DefineSignal[shownTrack](slot, "updated", "a confirmed track has had another hit"),
-		dropped:   platform.DefineSignal[shownTrack](slot, "dropped", "a confirmed track has ended")}
+		confirmed: platform.DefineSignal[track](slot, "confirmed", "a track has had enough hits"),
+		updated:   platform.DefineSignal[track](slot, "updated", "a confirmed track has had another hit"),
+		dropped:   platform.DefineSignal[track](slot, "dropped", "a confirmed track has ended")}
 	// Its class lets a hit at the instant of the timeout come first.
 	t.expiry = platform.DefineEvent(slot, "expiry", sim.State, func(p *platform.Platform, _ sim.None) {
 		t.state.Of(p).Expiry = sim.Ref{}
@@ -153,14 +137,14 @@ func (t *tracker) declareNames() {
 		}
 		return n
 	})
-	platform.Attribute(t.slot, "tracks", "", "its tracks", func(p *platform.Platform) (list []shownTrack) {
+	platform.Attribute(t.slot, "tracks", "", "its tracks", func(p *platform.Platform) (list []track) {
 		for k := range t.state.Of(p).confirmed {
 			list = append(list, t.predicted(p, k))
 		}
 		return list
 	}).Drifts()
-	platform.Attribute(t.slot, "nearest", "", "the nearest track; if there is none, its id is nobody and its distance inf", func(p *platform.Platform) shownTrack {
-		best := noTrack()
+	platform.Attribute(t.slot, "nearest", "", "the nearest track; if there is none, its id is nobody and its distance inf", func(p *platform.Platform) (best track) {
+		best = t.untold(track{Contact: platform.Contact{Distance: math.Inf(1)}})
 		for k := range t.state.Of(p).confirmed {
 			if now := t.predicted(p, k); best.ID == 0 || now.Distance < best.Distance {
 				best = now
@@ -171,11 +155,11 @@ func (t *tracker) declareNames() {
 	platform.Function(t.slot, "holds", "", "whether it has a track of a platform", func(p *platform.Platform, a whom) bool {
 		return confirmed(p, a.ID) != nil
 	})
-	platform.Function(t.slot, "track", "", "the track of a platform; if there is none, its id is nobody and its distance inf", func(p *platform.Platform, a whom) shownTrack {
+	platform.Function(t.slot, "track", "", "the track of a platform; if there is none, its id is nobody and its distance inf", func(p *platform.Platform, a whom) track {
 		if k := confirmed(p, a.ID); k != nil {
 			return t.predicted(p, k)
 		}
-		return noTrack()
+		return t.untold(track{Contact: platform.Contact{Distance: math.Inf(1)}})
 	}).Drifts()
 	platform.Command(t.slot, "drop", "ends the track of a platform, if it has one", func(p *platform.Platform, a whom) {
 		state := t.state.Of(p)
@@ -206,15 +190,21 @@ func (state *trackerState) find(id sim.EntityID) (at int, known bool) {
 	return slices.BinarySearchFunc(state.Tracks, id, func(k keptTrack, id sim.EntityID) int { return cmp.Compare(k.Track.ID, id) })
 }
 
-func (t *tracker) predicted(p *platform.Platform, k *keptTrack) shownTrack {
-	now, space := shownTrack{track: k.Track}, p.World().Space()
-	now.NoVelocity = k.Followers == 0 && k.Fit.Weight > 0 && now.Began == now.Time
-	// Only sensors tell of signatures and names.
-	now.NoSignature = len(t.Reports) > 0 && now.Signature == 0 && now.Name == 0
-	now.NoStrength = now.NoSignature && t.lacksStrength && now.Strength == 0
+// untold returns a track of which nothing has been told yet.
+func (t *tracker) untold(k track) track {
+	if unknown := math.NaN(); t.Unknowns {
+		k.Strength, k.Signature, k.Motion = unknown, unknown, sim.Motion{Stop: sim.Never, Vel: sim.Vec{X: unknown, Y: unknown}}
+	}
+	return k
+}
+
+func (t *tracker) predicted(p *platform.Platform, k *keptTrack) track {
+	now, space := k.Track, p.World().Space()
 	now.Position = space.Position(now.Motion, p.Now())
 	if now.Distance = space.Distance(p.Position(), now.Position); k.Followers != 0 {
 		now.Time = p.Now()
+	} else if t.Unknowns && k.Fit.Weight > 0 && now.Began == now.Time {
+		now.Motion = t.untold(now).Motion
 	}
 	return now
 }
@@ -229,7 +219,8 @@ func (t *tracker) hit(p *platform.Platform, c *platform.Contact, follower uint32
 	at, known := state.find(c.ID)
 	if !known {
 		first := track{Contact: platform.Contact{ID: c.ID, Time: c.Time, Motion: sim.At(c.Position)}, Began: c.Time}
-		state.Tracks = slices.Insert(state.Tracks, at, keptTrack{Track: first})
+		state.Tracks = slices.Insert(state.Tracks, at, keptTrack{Track: t.untold(first)})
+		state.Tracks[at].Track.Motion = first.Motion
 	}
 	k := &state.Tracks[at]
 	if c.Time >= k.Track.Time {
@@ -252,7 +243,7 @@ func (t *tracker) hit(p *platform.Platform, c *platform.Contact, follower uint32
 	}
 }
 
-func (t *tracker) raise(p *platform.Platform, s platform.Signal[shownTrack], k *keptTrack) {
+func (t *tracker) raise(p *platform.Platform, s platform.Signal[track], k *keptTrack) {
 	if s.Heard(p.Template()) {
 		s.Raise(p, t.predicted(p, k))
 	}

@@ -47,7 +47,6 @@ func (t *tracker) listenToReports() {
 		default:
 			r := reportOf(slot, types[index], at)
 			describe := r.describe
-			t.lacksStrength = t.lacksStrength || r.strength == nil
 			for _, radio := range radios {
 				radio.Inbox().Signal(types[index]).Listen(slot, func(p *platform.Platform, m *platform.Message) {
 					if c := r.contact(p, m); c.ID != 0 && c.ID != p.ID() {

@@ -376,7 +376,7 @@ func (u *unit) dot(n *syntax.DotExpr) *Expr {
 	list := u.members(of, u.start(n.Name))
 	for _, m := range list {
 		if m.Name == n.Name.Name {
-			return marked(m.Get(), of, m.Name)
+			return m.Get()
 		}
 	}
 	if of.Unlisted != nil {

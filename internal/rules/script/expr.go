@@ -119,8 +119,6 @@ type Expr struct {
 	Bounds *[2]float64
 	// Choices lists the values that a text can have, if they are known.
 	Choices []string
-	// Unknown, unless nil, reports whether a number only stands in for one that is not known.
-	Unknown func(*Frame) bool
 	// Assign, if the expression is a variable, compiles the storing of a value of its type.
 	Assign func(value *Expr) func(*Frame)
 

@@ -15,8 +15,6 @@ type Layout struct {
 	Size uintptr
 	// Derived lists what else may follow a dot.
 	Derived []Derived
-	// Unknown holds, for some members, the offset of the bool that gives their Expr.Unknown.
-	Unknown map[string]uintptr
 }
 
 // Derived is a value that is computed from a record.
@@ -62,16 +60,6 @@ func (l *Layout) Field(name string) (Field, bool) {
 		}
 	}
 	return Field{}, false
-}
-
-// marked adds Expr.Unknown to a member of a record, if the layout has it.
-func marked(member, record *Expr, name string) *Expr {
-	if l := record.Type.Layout; l != nil {
-		if at, ok := l.Unknown[name]; ok {
-			member.Unknown = Field{Type: Type{Kind: Bool}, Offset: at}.Load(record.Record).Bool
-		}
-	}
-	return member
 }
 
 // Words returns how many words a value of the type takes, or 0 if it cannot be kept.
