@@ -6,6 +6,7 @@ import (
 	"slices"
 	"unsafe"
 
+	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/sim"
 )
@@ -40,7 +41,15 @@ func (w *World) draw() {
 		w.builder.DrawCategories(sideName, sideColours(w.sides.names)...)
 	}
 	for _, t := range w.templates {
-		style.Label = t.label
+		style.Label = func(id sim.EntityID, state *core) string {
+			if id >= firstSpawnedID && state.Public.Name == 0 {
+				return t.name + " " + spawnedName(uint64(id))
+			}
+			return w.String(Text(state.Public.Name))
+		}
+		if t.spawned { // tables and errors then need names too
+			annex.Of(w.builder).Name = func(id uint64) string { return w.handleText(platformName, id) }
+		}
 		sim.Draw(t.kind, style)
 		sim.DefineAttributes(t.kind, t.attributes()...)
 		sim.DrawDetails(t.kind, t.details())
@@ -49,14 +58,6 @@ func (w *World) draw() {
 		}
 	}
 	w.drawPlaces()
-}
-
-// label names a platform in the view and in tracks.
-func (t *template) label(id sim.EntityID, state *core) string {
-	if id >= firstSpawnedID && state.Public.Name == 0 {
-		return t.name + " " + spawnedName(uint64(id))
-	}
-	return t.world.String(Text(state.Public.Name))
 }
 
 // sideColours gives a side that is called "red" or "blue" that colour, and the others in turn those

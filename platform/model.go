@@ -87,7 +87,9 @@ type World struct {
 	// replay is nil unless there are recorded tracks.
 	replay *replay
 	series []*series
-	tables []*table
+	// figures are the results of services.
+	figures []figure
+	tables  []*table
 	// declined is nil unless a template accepts a command.
 	declined *series
 	// spare holds values of *Platform.
@@ -177,7 +179,7 @@ func setup(b *sim.Builder, p *params) error {
 	w.findSteadyVariables()
 	w.setSpace()
 	w.assemble()
-	results, described := w.readResults()
+	results := w.readResults()
 	if w.defineKinds(); w.doc.Failed() {
 		return errReported
 	}
@@ -189,7 +191,6 @@ func setup(b *sim.Builder, p *params) error {
 	}
 	w.draw()
 	b.Results(results)
-	w.describeOutput(described)
 	b.SetReusable()
 	w.warnOfUnused()
 	return nil

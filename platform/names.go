@@ -7,7 +7,6 @@ import (
 	"strings"
 	"unsafe"
 
-	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/sim"
 )
@@ -90,15 +89,6 @@ func spawnedName(id uint64) string {
 		name[i], id = symbols[id%uint64(len(symbols))], id/uint64(len(symbols))
 	}
 	return string(name[:])
-}
-
-// describeOutput gives summaries and sweeps the description of the results, and tables and errors
-// the names of platforms if some are spawned.
-func (w *World) describeOutput(results *annex.Results) {
-	a := annex.Of(w.builder)
-	if a.Results = results; slices.ContainsFunc(w.templates, func(t *template) bool { return t.spawned }) {
-		a.Name = func(id uint64) string { return w.handleText(platformName, id) }
-	}
 }
 
 // valueText computes a value and formats it for people.

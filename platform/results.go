@@ -3,6 +3,7 @@ package platform
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"math"
 	"math/big"
 	"regexp"
@@ -30,7 +31,7 @@ func (s *Slot) Result(name, unit string, of func(f *sim.Final) float64) {
 	if !s.part.service {
 		panic("only a service can call Result")
 	}
-	s.results = append(s.results, figure{name, s.numberType(unit), of})
+	s.world.figures = append(s.world.figures, figure{s.name + "." + name, s.numberType(unit), of})
 }
 
 // resultScope is the scope of the section results. Its Frame.Self is a *sim.Final.
@@ -44,22 +45,16 @@ func objectOf(members []script.Member) *script.Expr {
 	return &script.Expr{Type: script.Type{Kind: script.Object, Name: "group of results"}, Members: members}
 }
 
-// resultName is a name of the section results, with dots.
-type resultName struct {
-	path string
-	get  func() *script.Expr
-}
-
-// nested makes a member of the first word of each path. Of several with one name, the first counts.
-func nested(names []resultName) (members []script.Member) {
-	groups := map[string][]resultName{}
+// nested groups members whose names have dots by their first word.
+func nested(names []script.Member) (members []script.Member) {
+	groups := map[string][]script.Member{}
 	for _, n := range names {
-		first, rest, isGroup := strings.Cut(n.path, ".")
+		first, rest, isGroup := strings.Cut(n.Name, ".")
 		if !isGroup {
-			members = append(members, script.Member{Name: first, Get: n.get})
+			members = append(members, n)
 			continue
 		}
-		if groups[first] = append(groups[first], resultName{rest, n.get}); len(groups[first]) == 1 {
+		if groups[first] = append(groups[first], script.Member{Name: rest, Get: n.Get}); len(groups[first]) == 1 {
 			members = append(members, script.Member{Name: first, Get: func() *script.Expr { return objectOf(nested(groups[first])) }})
 		}
 	}
@@ -69,13 +64,13 @@ func nested(names []resultName) (members []script.Member) {
 // names lists what the section results can use besides params.
 func (s resultScope) names() []script.Member {
 	w := s.world
-	var names []resultName
+	var names []script.Member
 	add := func(path string, t script.Type, of func(*sim.Final) float64) {
-		names = append(names, resultName{path, figure{typ: t, of: of}.expr})
+		names = append(names, script.Member{Name: path, Get: figure{typ: t, of: of}.expr})
 	}
 	addSeries := func(list []*series) {
 		for _, o := range list {
-			names = append(names, resultName{o.name, func() *script.Expr { return selected{series: o}.expr(w) }})
+			names = append(names, script.Member{Name: o.name, Get: func() *script.Expr { return selected{series: o}.expr(w) }})
 		}
 	}
 	addSeries(w.series)
@@ -85,10 +80,8 @@ func (s resultScope) names() []script.Member {
 			addSeries(slot.gauges)
 		}
 	}
-	for _, service := range w.services.slots {
-		for _, g := range service.results {
-			add(service.name+"."+g.name, g.typ, g.of)
-		}
+	for _, g := range w.figures {
+		add(g.name, g.typ, g.of)
 	}
 	for _, t := range w.templates {
 		add("platforms."+t.name, plainType(), func(f *sim.Final) float64 { return float64(w.takeCensus(f).counts[t.number]) })
@@ -100,11 +93,7 @@ func (s resultScope) names() []script.Member {
 }
 
 func (s resultScope) Names() []string {
-	names := []string{"params"}
-	for _, m := range s.names() {
-		names = append(names, m.Name)
-	}
-	return names
+	return append([]string{"params"}, namesOf(s.names(), func(m script.Member) string { return m.Name })...)
 }
 
 func (s resultScope) Lookup(name string, want script.Type) *script.Expr {
@@ -147,15 +136,13 @@ func (w *World) readResult(node scenario.Node) (value *script.Expr, unit string)
 	if unit == "" || !value.OK() {
 		return value, value.Type.Dim.Unit()
 	}
-	above, _ := size.Num().Float64()
-	below, _ := size.Denom().Float64()
 	base := value.Number
-	return &script.Expr{Type: value.Type, Number: func(f *script.Frame) float64 { return base(f) * below / above }}, unit
+	divisor, _ := size.Float64()
+	return &script.Expr{Type: value.Type, Number: func(f *script.Frame) float64 { return base(f) / divisor }}, unit
 }
 
-// readResults compiles the section results. It returns the function that makes all results, and
-// their description.
-func (w *World) readResults() (func(*sim.Final) (map[string]any, error), *annex.Results) {
+// readResults compiles the section results, and returns the function that makes all results.
+func (w *World) readResults() func(*sim.Final) (map[string]any, error) {
 	own, names, unitOf := map[string]*script.Expr{}, []string{}, map[string]string{}
 	for _, e := range w.doc.Section("results").Entries() {
 		if ValidName(e.Key, e.Value.Key()) && w.isResult(e.Key) {
@@ -167,21 +154,20 @@ func (w *World) readResults() (func(*sim.Final) (map[string]any, error), *annex.
 		}
 		own[e.Key], unitOf[e.Key], names = value, unit, append(names, e.Key)
 	}
+	annex.Of(w.builder).Results = w.describeResults(names, unitOf)
 	return func(f *sim.Final) (map[string]any, error) {
 		results := w.standardResults(f)
 		for _, o := range w.series {
 			putResult(results, o.name, w.results(o, f))
 		}
-		for _, service := range w.services.slots {
-			for _, g := range service.results {
-				putResult(results, service.name+"."+g.name, orNull(g.of(f)))
-			}
+		for _, g := range w.figures {
+			putResult(results, g.name, orNull(g.of(f)))
 		}
 		for name, e := range own {
 			results[name] = w.result(e, f)
 		}
 		return results, nil
-	}, w.describeResults(names, unitOf)
+	}
 }
 
 func putResult(results map[string]any, path string, value any) {
@@ -198,10 +184,8 @@ func putResult(results map[string]any, path string, value any) {
 
 // describeResults tells summaries and sweeps about the results. unitOf has the units of the user's.
 func (w *World) describeResults(own []string, unitOf map[string]string) *annex.Results {
-	for _, service := range w.services.slots {
-		for _, g := range service.results {
-			unitOf[service.name+"."+g.name] = g.typ.Dim.Unit()
-		}
+	for _, g := range w.figures {
+		unitOf[g.name] = g.typ.Dim.Unit()
 	}
 	absent := map[string]any{}
 	for _, o := range w.series {
@@ -213,6 +197,7 @@ func (w *World) describeResults(own []string, unitOf map[string]string) *annex.R
 			}
 		}
 	}
+	maps.DeleteFunc(unitOf, func(_, unit string) bool { return unit == "" })
 	return &annex.Results{Own: own, Units: unitOf, Absent: absent}
 }
 
@@ -260,16 +245,12 @@ func (w *World) takeCensus(f *sim.Final) (c census) {
 }
 
 func (w *World) standardResults(f *sim.Final) map[string]any {
-	c := w.takeCensus(f)
-	platforms, strength := map[string]any{}, map[string]any{}
+	c, results := w.takeCensus(f), map[string]any{"platforms": map[string]any{}}
 	for _, t := range w.templates {
-		platforms[t.name] = c.counts[t.number]
+		putResult(results, "platforms."+t.name, c.counts[t.number])
 	}
 	for i, name := range w.sides.names {
-		strength[name] = orNull(c.strengths[i+1])
+		putResult(results, "strength."+name, orNull(c.strengths[i+1]))
 	}
-	if len(strength) == 0 {
-		return map[string]any{"platforms": platforms}
-	}
-	return map[string]any{"platforms": platforms, "strength": strength}
+	return results
 }

@@ -52,25 +52,21 @@ func (w *World) define(o *series, doc string) *series {
 	return o
 }
 
-func (o *series) add(c *sim.Context, key uint64, x float64) {
+// write adds to the series, or sets it. The key is that of a label, if the series has labels.
+func (o *series) write(c *sim.Context, op sim.Op, key uint64, x float64) {
 	switch {
-	case o.labeled():
+	case o.labeled() && op == sim.OpAdd:
 		o.keyed.Add(c, key, x)
-	case o.function == "count":
-		o.counter.Add(c, int64(x))
-	default:
-		o.gauge.Add(c, x)
-	}
-}
-
-func (o *series) set(c *sim.Context, key uint64, x float64) {
-	switch {
 	case o.labeled():
 		o.keyed.Set(c, key, x)
-	case o.function == "gauge":
-		o.gauge.Set(c, x)
-	default:
+	case o.function == "count":
+		o.counter.Add(c, int64(x))
+	case o.function == "observe":
 		o.sample.Observe(c, x)
+	case op == sim.OpAdd:
+		o.gauge.Add(c, x)
+	default:
+		o.gauge.Set(c, x)
 	}
 }
 
@@ -133,10 +129,8 @@ func (s *scope) seriesOf(c *script.Call, value *script.Expr) (*series, func(*scr
 		switch {
 		case o.function != c.Name || o.typ != value.Type && !script.FitsAnyUnit(value):
 			c.Report("choose another name, or check the units", "%s is given %v by %s at %v", name, o.typ, o.function, o.first)
-		case o.label != label && o.labeled():
-			c.Report("give it such a label here too", "%s has %v as its label at %v", name, o.label, o.first)
 		case o.label != label:
-			c.Report("give it a label everywhere or nowhere", "%s has no label at %v", name, o.first)
+			c.Report("give it a label of one type everywhere, or none", "%s is labelled differently at %v", name, o.first)
 		}
 		return o, key
 	}
@@ -153,20 +147,8 @@ func (s *scope) seriesOf(c *script.Call, value *script.Expr) (*series, func(*scr
 // isResult reports whether a name is taken among the results and tables.
 func (w *World) isResult(name string) bool {
 	return name == "platforms" || name == "strength" || w.table(name) != nil ||
-		slices.ContainsFunc(w.services.slots, func(s *Slot) bool { return s.name == name && s.results != nil }) ||
+		slices.ContainsFunc(w.figures, func(g figure) bool { return strings.HasPrefix(g.name, name+".") }) ||
 		slices.ContainsFunc(w.series, func(o *series) bool { return o.name == name || strings.HasPrefix(o.name, name+".") })
-}
-
-// finite compiles a number that must be finite.
-func finite(c *script.Call, value *script.Expr) func(*script.Frame) float64 {
-	number := value.Number
-	return func(f *script.Frame) float64 {
-		x := number(f)
-		if math.IsInf(x, 0) {
-			c.Fail(f, "%s is given %g, which is not finite: test the value first", c.Name, x)
-		}
-		return x
-	}
 }
 
 func (s *scope) count(c *script.Call) *script.Expr {
@@ -176,42 +158,41 @@ func (s *scope) count(c *script.Call) *script.Expr {
 		n = c.Arg("n", plainType())
 	}
 	o, key := s.seriesOf(c, n)
-	if !c.Has("n") && !c.Has("label") {
-		return script.NewAction(func(f *script.Frame) { o.counter.Add(platformOf(f).context, 1) })
-	}
 	return script.NewAction(func(f *script.Frame) {
 		x := n.Number(f)
 		if x != math.Trunc(x) || math.Abs(x) > 1<<53 {
 			c.Fail(f, "count is given %g, which is not a whole number: use observe, and take the sum", x)
 		}
-		o.add(platformOf(f).context, key(f), x)
+		o.write(platformOf(f).context, sim.OpAdd, key(f), x)
 	})
 }
 
 func (s *scope) observe(c *script.Call) *script.Expr {
 	c.Takes("name", "value", "label")
-	return s.write(c, "value", (*series).set)
+	return s.write(c, "value", sim.OpSet)
 }
 
 func (s *scope) gauge(c *script.Call) *script.Expr {
 	c.Takes("name", "value", "by", "label")
 	switch {
 	case !c.Has("by"):
-		return s.write(c, "value", (*series).set)
+		return s.write(c, "value", sim.OpSet)
 	case c.Has("value"):
 		return c.Report("keep one; a label is written label=...", "gauge has both a value and by")
 	}
-	return s.write(c, "by", (*series).add)
+	return s.write(c, "by", sim.OpAdd)
 }
 
 // write compiles a call that gives the number in one of its arguments to a series.
-func (s *scope) write(c *script.Call, param string, to func(*series, *sim.Context, uint64, float64)) *script.Expr {
+func (s *scope) write(c *script.Call, param string, op sim.Op) *script.Expr {
 	value := c.Number(param)
 	o, key := s.seriesOf(c, value)
-	number := finite(c, value)
 	return script.NewAction(func(f *script.Frame) {
-		x := number(f)
-		to(o, platformOf(f).context, key(f), x)
+		x := value.Number(f)
+		if math.IsInf(x, 0) {
+			c.Fail(f, "%s is given %g, which is not finite: test the value first", c.Name, x)
+		}
+		o.write(platformOf(f).context, op, key(f), x)
 	})
 }
 
@@ -243,11 +224,11 @@ func DefineSeries[L sim.None | int | ~uint64](s *Slot, kind sim.SeriesKind, name
 }
 
 // Add adds a whole number to a counter, or changes the level of a gauge.
-func (s Series[L]) Add(c *sim.Context, label L, x float64) { s.of.add(c, s.key(label), x) }
+func (s Series[L]) Add(c *sim.Context, label L, x float64) { s.of.write(c, sim.OpAdd, s.key(label), x) }
 
 // Set gives a sample a value, or sets the level of a gauge. The total of a gauge is the sum of the
 // levels of its labels.
-func (s Series[L]) Set(c *sim.Context, label L, x float64) { s.of.set(c, s.key(label), x) }
+func (s Series[L]) Set(c *sim.Context, label L, x float64) { s.of.write(c, sim.OpSet, s.key(label), x) }
 
 // Of returns the statistics of all labels together.
 func (s Series[L]) Of(f *sim.Final) sim.Stats { return f.Measured.Stats(s.of.index(f)) }

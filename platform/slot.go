@@ -38,7 +38,6 @@ type Slot struct {
 	signals  []*signal
 	provided any
 	gauges   []*series
-	results  []figure
 	// found is set once another part has looked up what it provides.
 	found    bool
 	start    []func(*Platform)

@@ -86,35 +86,29 @@ type selected struct {
 	key *uint64
 }
 
-// find returns the statistics, and the index of the label, or -1 for all labels. The statistics of
-// a label that has not occurred are zero.
-func (s selected) find(f *sim.Final) (st sim.Stats, label int) {
-	if st = f.Measured.Stats(s.index(f)); s.key == nil {
-		return st, -1
-	}
-	if label = slices.IndexFunc(st.ByLabel, func(each sim.Stats) bool { return each.Key == *s.key }); label < 0 {
-		return sim.Stats{}, label
-	}
-	return st.ByLabel[label], label
+// place returns the index of the key among the labels that have occurred, or -1.
+func (s selected) place(all sim.Stats) int {
+	return slices.IndexFunc(all.ByLabel, func(each sim.Stats) bool { return s.key != nil && each.Key == *s.key })
 }
 
-func (s selected) figure(of statistic) figure {
-	return figure{of.name, of.typ, func(f *sim.Final) float64 {
-		st, _ := s.find(f)
-		return of.of(st)
-	}}
+// find returns the statistics, which are zero for a label that has not occurred.
+func (s selected) find(f *sim.Final) sim.Stats {
+	switch all := f.Measured.Stats(s.index(f)); {
+	case s.key == nil:
+		return all
+	case s.place(all) >= 0:
+		return all.ByLabel[s.place(all)]
+	}
+	return sim.Stats{}
 }
 
 func (s selected) quantile(p float64) *script.Expr {
 	return figure{typ: s.typ, of: func(f *sim.Final) float64 {
-		st, label := s.find(f)
-		recorder, ok := f.Measured.(interface {
-			Quantile(int, int, float64) float64
-		})
-		if !ok || st.Count == 0 {
+		recorder, ok := f.Measured.(interface{ Quantile(int, int, float64) float64 })
+		if !ok || s.find(f).Count == 0 {
 			return math.NaN()
 		}
-		return recorder.Quantile(s.index(f), label, p)
+		return recorder.Quantile(s.index(f), s.place(f.Measured.Stats(s.index(f))), p)
 	}}.expr()
 }
 
@@ -142,15 +136,14 @@ func (s selected) anyQuantile(c *script.Call) *script.Expr {
 	return c.Report("write, for example, quantile(0.975)", "expected a probability from 0 to 1 that is known before the run")
 }
 
-func resultFunction(name string, compile func(*script.Call) *script.Expr) script.Member {
-	return script.Member{Name: name, Get: func() *script.Expr { return script.NewFunction(compile) }}
-}
-
 // expr compiles the name of a series in the section results.
 func (s selected) expr(w *World) *script.Expr {
+	compile := func(of statistic) func() *script.Expr {
+		return figure{typ: of.typ, of: func(f *sim.Final) float64 { return of.of(s.find(f)) }}.expr
+	}
 	list, e := s.statistics(), objectOf(nil)
 	if s.function == "count" {
-		e, list[0].name = s.figure(list[0]).expr(), "total"
+		e, list[0].name = compile(list[0])(), "total"
 	} else {
 		sd := s.needing(2, "sd", func(s sim.Stats) float64 { return math.Sqrt(s.Variance) })
 		if s.typ.Dim.Level != 0 {
@@ -159,16 +152,15 @@ func (s selected) expr(w *World) *script.Expr {
 		list = append(list, sd)
 	}
 	for _, of := range list {
-		e.Members = append(e.Members, script.Member{Name: of.name, Get: s.figure(of).expr})
+		e.Members = append(e.Members, script.Member{Name: of.name, Get: compile(of)})
 	}
 	if s.labeled() && s.key == nil {
-		e.Members = append(e.Members, resultFunction(annex.ByLabel, func(c *script.Call) *script.Expr { return s.ofLabel(w, c) }))
+		of := script.NewFunction(func(c *script.Call) *script.Expr { return s.ofLabel(w, c) })
+		e.Members = append(e.Members, script.Member{Name: annex.ByLabel, Get: func() *script.Expr { return of }})
 	}
 	if s.function == "observe" {
-		for _, name := range []string{"p05", "p50", "p90", "p99"} { // as examples for messages
-			e.Members = append(e.Members, script.Member{Name: name, Get: func() *script.Expr { return s.percentile(name) }})
-		}
-		e.Members, e.Unlisted = append(e.Members, resultFunction("quantile", s.anyQuantile)), s.percentile
+		e.Members = append(e.Members, script.Member{Name: "quantile", Get: func() *script.Expr { return script.NewFunction(s.anyQuantile) }})
+		e.Unlisted = s.percentile
 	}
 	return e
 }

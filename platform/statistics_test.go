@@ -66,8 +66,8 @@ func TestMistakesInLabelsQuantilesAndUnitsAreNamed(t *testing.T) {
 	for _, c := range [][3]string{
 		{"count(x, label=now)", "", "a duration cannot be a label"},
 		{"count(x, label=1.5)", "", "not a whole number"},
-		{"count(x, label=1); count(x)", "", "x has a plain number as its label"},
-		{"count(x); count(x, label=side)", "", "x has no label"},
+		{"count(x, label=1); count(x)", "", "x is labelled differently"},
+		{"count(x); count(x, label=side)", "", "x is labelled differently"},
 		{"observe(x, 1, label=side)", "q: x.of(3).mean", "expected a side"},
 		{"observe(x, 1, label=1)", "q: x.of(x.count).mean", "known before the run"},
 		{"observe(x, 1)", "q: x.of(1).mean", `x has no "of"`},

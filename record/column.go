@@ -100,27 +100,18 @@ func tableFields(info *sim.SeriesInfo) []field {
 	return fields
 }
 
-// tableColumns returns the columns of a table's file.
-func tableColumns(info *sim.SeriesInfo) []column {
+// columns returns the columns of a table's file. Those of names come last.
+func (s *series) columns() []column {
 	columns := []column{{name: "time_s", typ: float64s}, {name: "time_ns", typ: integer}, {name: "entity", typ: unsigned}}
-	for i, f := range tableFields(info) {
-		unit := info.Columns[i].Unit
-		if t := info.Columns[i].Type; t == reflect.TypeFor[sim.Time]() || t == reflect.TypeFor[sim.Duration]() {
+	for i, f := range s.fields {
+		unit := s.info.Columns[i].Unit
+		if t := s.info.Columns[i].Type; t == reflect.TypeFor[sim.Time]() || t == reflect.TypeFor[sim.Duration]() {
 			unit = "ns"
 		}
-		columns = append(columns, column{name: header(f.name, unit), typ: f.cellType()})
-	}
-	return distinct(columns)
-}
-
-// columns is tableColumns followed by the columns of names, if the table has those.
-func (s *series) columns() []column {
-	columns := tableColumns(s.info)
-	for i := len(columns) - len(s.fields); i < len(columns); i++ {
-		columns[i].optional = s.unknowns && columns[i].typ == float64s
+		columns = append(columns, column{name: header(f.name, unit), typ: f.cellType(), optional: s.unknowns && f.cellType() == float64s})
 	}
 	if s.name == nil {
-		return columns
+		return distinct(columns)
 	}
 	columns = append(columns, column{name: "entity_name", typ: text})
 	for _, c := range s.info.Columns {

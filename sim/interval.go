@@ -24,6 +24,7 @@ func (s SeriesIndex) index() int { return int(s) }
 func (s Counter) index() int     { return int(s.id) }
 func (s Gauge) index() int       { return int(s.id) }
 func (s Sample) index() int      { return int(s.id) }
+func (s KeyedSeries) index() int { return int(s.id) }
 func (s labeled) index() int     { return int(s.id) }
 
 // Interval is an estimate of the long-run mean of a series. It can be used as a result as it is.

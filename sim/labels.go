@@ -114,8 +114,6 @@ func (s KeyedSeries) Set(c *Context, key uint64, v float64) { s.observe(c, key, 
 // Of returns the statistics of all keys together; Stats.ByLabel has those of each.
 func (s KeyedSeries) Of(f *Final) Stats { return f.Measured.Stats(int(s.id)) }
 
-func (s KeyedSeries) index() int { return int(s.id) }
-
 // observe writes the row of a series by label, in which the label is 0, and then the key.
 func (s KeyedSeries) observe(c *Context, key uint64, op Op, v float64) {
 	row := c.eng.ObserveRow(s.id, LabeledSize+8)

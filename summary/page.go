@@ -3,7 +3,6 @@ package summary
 import (
 	"bytes"
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"math"
 	"os"
@@ -11,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/internal/geo/netdraw"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record/report"
@@ -20,10 +20,17 @@ import (
 // page renders the HTML report.
 func (r Run) page(s *Summary, drawn *drawings) ([]byte, error) {
 	program := r.Scenario.Program
-	title := cmp.Or(r.Scenario.Title, program.Model.Name+": "+program.Model.Summary)
+	own, others, err := s.shown()
+	if err != nil {
+		return nil, err
+	}
+	title := program.Model.Name + ": " + program.Model.Summary
+	if annex.Of(program).Results != nil { // The model says little about what is simulated.
+		title = strings.TrimSuffix(filepath.Base(s.Scenario), filepath.Ext(s.Scenario))
+	}
 	doc := report.Report{
-		Title: title, Model: s.Model, Scenario: s.Scenario, Facts: s.facts(), Overrides: setupOverrides(r.Scenario.Set),
-		Results: json.RawMessage(s.Results), End: program.End, Pictures: drawn.pictures, Maps: drawn.maps, ModelPlots: program.Plots,
+		Title: cmp.Or(r.Scenario.Title, title), Model: s.Model, Scenario: s.Scenario, Facts: s.facts(), Overrides: setupOverrides(r.Scenario.Set),
+		Own: own, Results: others, End: program.End, Pictures: drawn.pictures, Maps: drawn.maps, ModelPlots: program.Plots,
 		Warnings: s.Warnings, Files: r.Recorder.Outputs(),
 	}
 	if s.Interrupted {
@@ -53,7 +60,7 @@ func (r Run) page(s *Summary, drawn *drawings) ([]byte, error) {
 		}
 	}
 	var b bytes.Buffer
-	err := report.Write(&b, doc)
+	err = report.Write(&b, doc)
 	return b.Bytes(), err
 }
 

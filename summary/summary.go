@@ -48,6 +48,10 @@ type Summary struct {
 	Dropped uint64 `json:"dropped_events,omitempty"`
 	// Limit is nil if the program that ran did not measure it.
 	Limit *Limit `json:"limit,omitempty"`
+	// OwnResults names the results that the scenario defines, in the order written.
+	OwnResults []string `json:"own_results,omitempty"`
+	// Units holds the units of a scenario's results, by paths such as wait.mean.
+	Units map[string]string `json:"units,omitempty"`
 
 	// End is EndTime in ticks.
 	End sim.Time `json:"-"`
@@ -158,18 +162,21 @@ func (s *Summary) Print(w io.Writer, format string) error {
 // Text returns the summary as human-readable text.
 func (s *Summary) Text() ([]byte, error) {
 	var b bytes.Buffer
+	own, others, err := s.shown()
+	if err != nil {
+		return nil, err
+	}
+	heading, lines := "results", []string{}
+	for _, f := range own {
+		heading, lines = "more results", append(lines, fmt.Sprintf("%-20s %s", f.Name, f.Value))
+	}
+	printList(&b, "results", lines)
 	for _, f := range s.facts() {
 		fmt.Fprintf(&b, "%-10s %s\n", f.Name, oneLine(f.Value))
 	}
-	var results any
-	dec := json.NewDecoder(bytes.NewReader(s.Results))
-	dec.UseNumber()
-	if err := dec.Decode(&results); err != nil {
-		return nil, err
-	}
-	if m, ok := results.(map[string]any); ok && len(m) > 0 {
-		fmt.Fprintln(&b, "results")
-		printTree(&b, "  ", m)
+	if len(others) > 0 {
+		fmt.Fprintln(&b, heading)
+		printTree(&b, "  ", others, false)
 	}
 	warnings := s.Warnings
 	if len(warnings) > shownEntries {

@@ -7,18 +7,19 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/internal/base/numeral"
 )
 
 // shownEntries is the number of entries of a list or map that the text shows. The JSON has all.
 const shownEntries = 12
 
-// printTree prints decoded JSON, with map keys sorted.
-func printTree(b *bytes.Buffer, indent string, m map[string]any) {
+// printTree prints decoded JSON, with map keys sorted. Labels get one line each.
+func printTree(b *bytes.Buffer, indent string, m map[string]any, labels bool) {
 	keys := numeral.SortedKeys(m)
 	width := 0
 	for _, k := range keys[:min(len(keys), shownEntries)] {
-		if _, section := m[k].(map[string]any); !section {
+		if _, section := m[k].(map[string]any); !section || labels {
 			width = max(width, len(oneLine(k)))
 		}
 	}
@@ -27,9 +28,9 @@ func printTree(b *bytes.Buffer, indent string, m map[string]any) {
 			fmt.Fprintf(b, "%s... %d more\n", indent, len(keys)-i)
 			return
 		}
-		if sub, ok := m[k].(map[string]any); ok && len(sub) > 0 {
+		if sub, ok := m[k].(map[string]any); ok && len(sub) > 0 && !labels {
 			fmt.Fprintf(b, "%s%s\n", indent, oneLine(k))
-			printTree(b, indent+"  ", sub)
+			printTree(b, indent+"  ", sub, k == annex.ByLabel)
 			continue
 		}
 		fmt.Fprintf(b, "%s%-*s  %s\n", indent, width, oneLine(k), oneLine(inline(m[k])))

@@ -89,6 +89,9 @@ func (r Run) summary(results json.RawMessage, warnings []string, pictures []sim.
 		Dropped: out.Dropped, Warnings: slices.Concat(r.Scenario.Warnings, out.Warnings, r.Recorder.Warnings(), warnings),
 	}
 	s.Warnings = append(s.Warnings, r.programWarnings(s.Digest)...)
+	if described := annex.Of(program).Results; described != nil {
+		s.describe(described)
+	}
 	if out.Choice != nil {
 		s.Layout = describeChoice(out.Choice, r.Regions)
 	}

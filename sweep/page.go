@@ -51,7 +51,7 @@ type page struct {
 // overview has the points at which the mean of an output is lowest and highest; both are 0 if it
 // has no values.
 type overview struct {
-	Name            string
+	Name, WithUnit  string
 	Lowest, Highest pointRow
 }
 
@@ -136,7 +136,7 @@ func newPage(s *Summary) *page {
 	p.Facts, p.Varied, p.sample = p.facts(), s.varied(), s.sample()
 	for _, name := range s.Outputs[:min(len(s.Outputs), pageListed)] {
 		lowest, highest := p.extremes(name)
-		p.Overview = append(p.Overview, overview{name, p.row(name, lowest), p.row(name, highest)})
+		p.Overview = append(p.Overview, overview{name, s.withUnit(name), p.row(name, lowest), p.row(name, highest)})
 	}
 	return p
 }
@@ -185,7 +185,7 @@ func (p *page) Columns() (names []string) {
 func (*page) Count(n int) string { return report.Number(float64(n)) }
 
 // Short is the name, shortened to fit a table or a menu.
-func (o overview) Short() string { return report.Label(o.Name) }
+func (o overview) Short() string { return report.Label(o.WithUnit) }
 
 func (p *page) extremes(name string) (lowest, highest int) {
 	low := p.mean(name, 0)

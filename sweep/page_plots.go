@@ -17,7 +17,7 @@ const (
 
 // plot adds the figures of an output, whose axes may be logarithmic.
 func (s *section) plot(log bool) {
-	y := report.Axis{Label: s.Name, Log: log}
+	y := report.Axis{Label: s.withUnit(s.Name), Log: log}
 	var plotted []factor
 	for _, f := range s.Varied[:min(len(s.Varied), pageFactors)] {
 		if slices.Min(f.at) < slices.Max(f.at) {
@@ -110,7 +110,7 @@ func (p *page) detail(title string, point int, marks []report.Mark) report.Chart
 }
 
 func (s *section) histogram(point int) report.Chart {
-	o, x := s.at(point), report.Axis{Label: s.Name}
+	o, x := s.at(point), report.Axis{Label: s.withUnit(s.Name)}
 	first, width := o.Histogram.First, o.Histogram.Width
 	if o.Proportion {
 		x.Names, width = []string{"false", "true"}, 1

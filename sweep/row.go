@@ -12,8 +12,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/replicate"
 	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
 )
 
 const (
@@ -45,6 +47,8 @@ type Row struct {
 	Infinite map[string]int `json:"infinite,omitempty"`
 	// NullBooleans names the outputs that are nil, but are booleans when they have a value.
 	NullBooleans []string `json:"null_booleans,omitempty"`
+	// Units is annex.Results.Units, in the first replication of a point.
+	Units map[string]string `json:"units,omitempty"`
 	// Curves has the series that the sweep follows over time.
 	Curves map[string]Curve `json:"curves,omitempty"`
 	// Declared names series of the model, if one that the sweep follows is not among them.
@@ -61,7 +65,17 @@ func (r Row) output(name string) any {
 	if sign := r.Infinite[name]; sign != 0 {
 		return math.Inf(sign)
 	}
-	return r.Outputs[name]
+	key, _ := annex.Find(r.Outputs, name)
+	return r.Outputs[key]
+}
+
+// complete adds the named outputs that are about a label which has not occurred in the run.
+func (r Row) complete(names []string) {
+	for _, name := range names {
+		if key, found := annex.Find(r.Outputs, name); found && key != name {
+			r.Outputs[name] = r.Outputs[key]
+		}
+	}
 }
 
 func (r *Row) setInfinite(name string, sign int) {
@@ -152,13 +166,25 @@ func (r *replicator) run(ctx context.Context, row Row) Row {
 	}
 	o := r.runOptions(row.Point, row.Replication)
 	o.Regions = r.regions
-	result, err := replicate.Run(ctx, r.variant.Program, o)
+	var described *annex.Results
+	result, err := replicate.Run(ctx, func(seed uint64, antithetic bool) (*sim.Program, error) {
+		p, err := r.variant.Program(seed, antithetic)
+		if err == nil && o.Split == nil {
+			described = annex.Of(p).Results
+		}
+		return p, err
+	}, o)
 	if err != nil {
 		return row.failedWith(err.Error())
 	}
 	row.Events, row.Digest = result.Events, fmt.Sprintf("%016x", result.Digest)
 	row.Corrections = len(r.Template.Model.Corrections)
-	r.setOutputs(&row, result)
+	if r.setOutputs(&row, result); described != nil {
+		maps.Copy(row.Outputs, described.Absent)
+		if row.complete(r.wanted); row.Replication == 0 {
+			row.Units = described.Units
+		}
+	}
 	r.setCurves(&row, result)
 	for _, warning := range result.Warnings[:min(len(result.Warnings), maxRowWarnings)] {
 		row.Warnings = append(row.Warnings, clip(warning))
@@ -225,7 +251,8 @@ func flatten(to map[string]any, name string, value any) {
 
 // shows reports whether an output belongs in the tables.
 func (s *Sweep) shows(name string) bool {
-	return len(s.Outputs) == 0 && !strings.HasPrefix(name, seriesPrefix) || slices.Contains(s.wanted, name)
+	hidden := strings.HasPrefix(name, seriesPrefix) || strings.Contains(name, annex.ByLabel+"."+annex.AnyLabel)
+	return len(s.Outputs) == 0 && !hidden || slices.Contains(s.wanted, name)
 }
 
 // reusable reports whether a stored row is still valid. It may not be if on_error, outputs or

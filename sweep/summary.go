@@ -11,6 +11,7 @@ import (
 	"strings"
 	"text/tabwriter"
 
+	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/stats"
 	"github.com/simnode/simnode/summary"
@@ -51,6 +52,15 @@ type Summary struct {
 	// bands are those that the report draws.
 	bands  []band
 	opener *opener
+	units  map[string]string
+}
+
+// withUnit returns the name of an output and, if it is known, its unit.
+func (s *Summary) withUnit(name string) string {
+	if key, found := annex.Find(s.units, name); found {
+		return name + " (" + s.units[key] + ")"
+	}
+	return name
 }
 
 // Point is the result at one combination of parameters.
@@ -170,7 +180,7 @@ func (s *Summary) Print(w io.Writer, format string) error {
 	for _, name := range outputs {
 		for _, p := range points {
 			if o := p.Outputs[name]; o != nil {
-				fmt.Fprintf(t, "%s\t%s\t%d\t%v\n", summary.OneLine(name), summary.OneLine(p.Label()), o.N, o.Estimate)
+				fmt.Fprintf(t, "%s\t%s\t%d\t%v\n", summary.OneLine(s.withUnit(name)), summary.OneLine(p.Label()), o.N, o.Estimate)
 			}
 		}
 	}

@@ -217,6 +217,9 @@ func (w *writer) writePoint(ctx context.Context, index int) error {
 	}
 	count, key := int(w.counts[p.Point]), w.key(p)
 	err := w.eachRow(ctx, p.Point, count, func(r Row) error {
+		if r.complete(w.summary.Outputs); r.Units != nil {
+			w.summary.units = r.Units
+		}
 		d.add(r, r.Replication == count-1)
 		w.warned.addRow(r)
 		for _, a := range w.analyses {

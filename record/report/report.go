@@ -26,6 +26,8 @@ type Report struct {
 	Overrides []string
 	// Facts are the lines of the summary, in display order.
 	Facts []Fact
+	// Own are the results that the user has defined, which come before the others.
+	Own []Fact
 	// Results are the model's results, of any type that encoding/json can encode.
 	Results any
 	// Warnings are shown at the top.

@@ -8,6 +8,7 @@ import (
 	"maps"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/internal/base/numeral"
 )
 
@@ -75,6 +76,9 @@ func (b *budget) buildTree(v any) *tree {
 				break
 			}
 			b.spend(0, clip(name))
+			if labels, ok := v[name].(map[string]any); ok && name == annex.ByLabel {
+				v[name] = labelRows(labels)
+			}
 			t.Parts = append(t.Parts, part{clip(name), b.buildTree(v[name])})
 		}
 		t.More = more(len(v) - len(t.Parts))
@@ -87,6 +91,18 @@ func (b *budget) buildTree(v any) *tree {
 		return b.buildList(v)
 	}
 	return b.text(flat(v))
+}
+
+// labelRows turns the results by label into the rows of a table, whose first column has the label.
+func labelRows(labels map[string]any) (rows []any) {
+	for _, label := range numeral.SortedKeys(labels) {
+		row, ok := labels[label].(map[string]any)
+		if !ok {
+			row = map[string]any{"total": labels[label]}
+		}
+		row[""], rows = label, append(rows, row)
+	}
+	return rows
 }
 
 // text returns a leaf, whose text is clipped or dropped to fit the budget.

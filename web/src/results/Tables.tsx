@@ -1,6 +1,6 @@
 import type { JSX } from "preact";
 import { useMemo, useState } from "preact/hooks";
-import { formatNumber } from "../format";
+import { formatDuration, formatNumber, minute } from "../format";
 import { flatten, type Outcome, shortName } from "./outcome";
 
 /** mostRows keeps the page quick for a model with a result for each entity. */
@@ -9,8 +9,10 @@ const mostRows = 200;
 /** The id of second is empty if no run stands beside the first. */
 interface Pair { first: Outcome; second: Outcome }
 
-function text(value: unknown): string {
-  return typeof value === "number" ? formatNumber(value, 6) : String(value ?? "–").replaceAll(" %", "\u00a0%");
+function text(value: unknown, unit = ""): string {
+  if (typeof value !== "number") return String(value ?? "–").replaceAll(" %", "\u00a0%");
+  if (unit === "s" && Math.abs(value) >= 2 * minute) return `${formatNumber(value, 6)}\u00a0s (${formatDuration(value)})`;
+  return `${formatNumber(value, 6)}\u00a0${unit}`.trim();
 }
 
 function difference(a: unknown, b: unknown): string {
@@ -22,13 +24,15 @@ function difference(a: unknown, b: unknown): string {
 export function ResultTable({ first, second }: Pair): JSX.Element {
   const [filter, setFilter] = useState("");
   const [a, b] = useMemo(() => [first.summary, second.summary].map((s) => new Map(flatten(s?.results))), [first.summary, second.summary]);
-  const names = useMemo(() => [...new Set([...a.keys(), ...b.keys()])], [a, b]);
+  const own = (first.summary ?? second.summary)?.own_results;
+  const names = useMemo(() => [...new Set([...(own ?? []), ...a.keys(), ...b.keys()])], [own, a, b]);
+  const units = useMemo(() => [first.summary, second.summary].map((s) => new Map(Object.entries(s?.units ?? {}))), [first.summary, second.summary]);
   const found = names.filter((name) => name.toLowerCase().includes(filter.toLowerCase()));
   const row = (name: string, x: unknown, y: unknown): JSX.Element => (
     <tr key={name}>
       <th scope="row">{name.split(/(?=\.)/).flatMap((part, i) => (i ? [<wbr key={part} />, part] : part))}</th>
       {(second.id ? [x, y] : [x]).map((value, i) => (
-        <td key={i ? "second" : "first"} class={typeof value} title={String(value ?? "")}>{text(value)}</td>
+        <td key={i ? "second" : "first"} class={typeof value} title={String(value ?? "")}>{text(value, units[i].get(name))}</td>
       ))}
       {second.id && <td class={x === y ? "number muted" : "number changed"}>{first.summary && second.summary && difference(x, y)}</td>}
     </tr>

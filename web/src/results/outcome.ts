@@ -13,7 +13,10 @@ export interface Parameter { path: string; value: string; type: string; default?
 export interface Recipe { parameters: Parameter[]; fixed?: string; command?: string; origin?: string }
 
 /** Summary is the part of summary.json that the page shows. */
-export interface Summary { results: unknown; warnings?: string[]; interrupted?: boolean; end_time_s: number; events: number; digest: string }
+export interface Summary {
+  results: unknown; own_results?: string[]; units?: Record<string, string>;
+  warnings?: string[]; interrupted?: boolean; end_time_s: number; events: number; digest: string;
+}
 
 export interface Outcome { id: string; recipe?: Recipe; state?: State; summary?: Summary; problem?: string }
 

@@ -1,0 +1,31 @@
+package summary
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+
+	"github.com/simnode/simnode/internal/base/annex"
+)
+
+func TestASummaryBeginsWithTheOwnResultsAndHasUnits(t *testing.T) {
+	const results = `{"a":null,"wait":{"count":2,"mean":754,"of":{"x.y":{"count":1,"mean":9000}}},"z":12.5}`
+	s := &Summary{Results: json.RawMessage(results)}
+	s.describe(&annex.Results{Own: []string{"z", "a"}, Units: map[string]string{"z": "%", "a": "m", "wait.mean": "s", "wait.of.(any).mean": "s"}})
+	data, err := s.JSON()
+	if err == nil {
+		s, err = Parse(data) // as it comes from a cluster
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(s.Units) != 4 || s.Units["wait.of.x.y.mean"] != "s" {
+		t.Errorf("the units are %v", s.Units)
+	}
+	text, err := s.Text()
+	got := strings.Join(strings.Fields(string(text)), " ")
+	if err != nil || !strings.HasPrefix(got, "results z 12.5 % a - scenario") ||
+		!strings.HasSuffix(got, "more results wait count 2 mean 754 s (12.57 min) of x.y {count 1, mean 9,000 s (2.5 h)}") {
+		t.Errorf("%v: the text is\n%s", err, text)
+	}
+}

@@ -1,0 +1,52 @@
+package sweep
+
+import (
+	"math"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+)
+
+func TestALabelThatARunLacksIsStillAnOutput(t *testing.T) {
+	sweep := func(more string) *Summary {
+		file := filepath.Join(t.TempDir(), "s.yaml")
+		check(t, os.WriteFile(file, []byte(`
+model: platforms
+end: 1 s
+params: {heads: 0.5}
+templates:
+  coin:
+    vars: {face: tail}
+    rules:
+      - on: start
+        do: |
+          face = "a.head" if chance(params.heads) else face
+          count(throws, label=face)
+          observe(height, 2 m, label=face)
+platforms: [{template: coin}]
+sweep: {replications: 12, vary: {params.heads: [0, 0.5]}`+more+"}\n"), 0o600))
+		s, err := Load(t.Context(), Spec{Name: file}, testModels())
+		check(t, err)
+		result, _ := ran(t, s, Options{Workers: 1})
+		return result
+	}
+	all := sweep("")
+	if slices.ContainsFunc(all.Outputs, func(name string) bool { return strings.Contains(name, "any") }) {
+		t.Errorf("the outputs are %q", all.Outputs)
+	}
+	for i, p := range all.Points {
+		heads, tails, height := p.Outputs["throws.of.a.head"], p.Outputs["height.of.tail.count"], p.Outputs["height.of.a.head.mean"]
+		if heads.N != 12 || tails.N != 12 || math.Abs(float64(heads.Mean+tails.Mean)-1) > 1e-12 || (heads.Mean > 0) != (i == 1) ||
+			height.N != int(math.Round(12*float64(heads.Mean))) {
+			t.Errorf("point %d has heads %v, tails %v and heights %v", i, heads.Estimate, tails.Estimate, height.Estimate)
+		}
+	}
+	if got := all.withUnit("height.of.a.head.mean") + all.withUnit("height.of.tail.count"); got != "height.of.a.head.mean (m)height.of.tail.count" {
+		t.Errorf("the names with units are %q", got)
+	}
+	if edge := sweep(", outputs: [throws.of.edge]").Points[1].Outputs["throws.of.edge"]; edge.N != 12 || edge.Mean != 0 {
+		t.Errorf("a label that never occurs has %v", edge.Estimate)
+	}
+}
