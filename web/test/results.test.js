@@ -1,7 +1,10 @@
 // The tab Results, in Chromium.
 import assert from "node:assert/strict";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { test } from "node:test";
-import { launch, photograph, servePaused, View } from "./harness.js";
+import { launch, photograph, serve, servePaused, View } from "./harness.js";
 
 test("a finished run shows its results, and is run again beside itself", async (t) => {
   const browser = await launch();
@@ -51,5 +54,29 @@ test("a finished run shows its results, and is run again beside itself", async (
     Object.defineProperty(document, "hidden", { value: true });
     document.dispatchEvent(new Event("visibilitychange"));
   })]);
+  assert.deepEqual(view.errors, []);
+});
+
+test("the results of platforms begin with the user's own, and have units", async (t) => {
+  const dir = mkdtempSync(join(tmpdir(), "simnode-units-"));
+  t.after(() => rmSync(dir, { recursive: true }));
+  writeFileSync(join(dir, "s.yaml"), `model: platforms
+end: 1 h
+templates: {clock: {rules: [{at: 30 min, do: "observe(age, now, label=7)"}]}}
+platforms: [{template: clock}]
+results: {share: age.max / end in %, median: age.p50 in h}
+`);
+  const browser = await launch();
+  t.after(() => browser.close());
+  const server = await serve("run", join(dir, "s.yaml"), "--paused", "--record", "off");
+  t.after(server.stop);
+  const view = await View.open(browser, server.url);
+  await view.click("Play");
+  const table = view.page.getByRole("table", { name: "Results" });
+  await table.waitFor();
+  const rows = (await table.locator("tbody tr").allTextContents()).map((row) => row.replaceAll("\u00a0", " "));
+  assert.deepEqual(rows.slice(0, 3), ["share50 %", "median0.5 h", "age.count1"]);
+  assert.ok(rows.includes("age.of.7.mean1,800 s (30 min)"), rows.join("\n"));
+  await photograph(view.page, "results-units");
   assert.deepEqual(view.errors, []);
 });
