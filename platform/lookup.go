@@ -144,6 +144,10 @@ func (l *lookup) readRows(entries []scenario.Entry) {
 	})
 	var key, value script.Want
 	for i, e := range entries {
+		if e.Value.IsText() && strings.Contains(e.Value.Text(), ": ") {
+			l.placeOf(i).Errorf("put the key in quotes, as in {\"7:00\": 4/h}", "inside { }, YAML ends a key at its first colon")
+			return
+		}
 		row := script.Row{Line: i, Value: alike(e.Value, l.world.fixed(e.Value, value), &value, &l.Value)}
 		if named {
 			row.Name, l.Key = e.Key, textType()

@@ -61,6 +61,7 @@ func TestMistakesInTablesAreNamed(t *testing.T) {
 		{"{rows: {1: 1}, repeat: 0}", "t(0)", "out of range"},
 		{"{rows: {x: 1}, between: linear}", "t(x)", "the keys are names"},
 		{"{rows: {1: 1}, between: liner}", "t(0)", `did you mean "linear"?`},
+		{"{rows: {7:00: 1, 9:00: 2}}", "t(0)", "put the key in quotes"},
 		{`{rows: {"7:99": 1}}`, "t(0)", "is no time"},
 		{"{rows: {minor: 1}}", "t(minr)", `did you mean "minor"?`},
 		{"{rows: {minor: 1}}", "t(3)", "the keys of t are names"},
