@@ -35,6 +35,9 @@ type filteredTrack struct {
 	Facts    trackFacts
 	// Misses has a bit for each of the last scans that covered the track, the latest lowest.
 	Misses uint64
+	// Sensor is the index of the sensor of its last plot, whose scans count even where that sensor
+	// is blind. Otherwise a false track beyond the horizon would never miss.
+	Sensor int
 }
 
 type kalmanState struct {
@@ -63,7 +66,7 @@ func kalmanPart() platform.Part {
 		Summary: "keeps tracks from noisy plots and false alarms, and can mistake one target for another",
 		Doc: "It sees only the positions that scanning sensors measure. Each track is a Kalman filter of a level motion with a constant velocity. " +
 			"A scan's plots go to the tracks in whose gates they are, the nearest pairs first, and confirmed tracks before others. Each other plot starts a tentative track. " +
-			"A scan counts as a miss only if its sensor covers the track. Rules see only confirmed tracks. A tracker that stops working drops all tracks.\n\n" +
+			"A scan counts as a miss only if its sensor covers the track, or faces it and gave its last plot. Rules see only confirmed tracks. A tracker that stops working drops all tracks.\n\n" +
 			"What a track does not know is unknown: known(it.speed) is false, and a table has an empty cell. " +
 			"Where a platform is expected, a track stands for its truth.",
 		Example: "{is: kalman, max_speed: 300 m/s, process_noise: 10 m2/s3, confirm: 3, out_of: 4}",
@@ -90,8 +93,8 @@ func installKalman(slot *platform.Slot, set *kalmanSettings) {
 	var used []*sensor
 	for _, provided := range all {
 		if s, ok := provided.(*sensor); ok && !s.Follows() && !slices.Contains(used, s) {
+			k.listenTo(s, len(used))
 			used = append(used, s)
-			k.listenTo(s)
 		}
 	}
 	if len(all) == 0 && !named.Exists() {
@@ -101,7 +104,7 @@ func installKalman(slot *platform.Slot, set *kalmanSettings) {
 	}
 }
 
-func (k *kalman) listenTo(s *sensor) {
+func (k *kalman) listenTo(s *sensor, index int) {
 	if period, _ := s.Every.Range(); k.Timeout > 0 && period > k.Timeout.Seconds() {
 		k.slot.Setting("timeout").Warnf("give "+k.slot.String()+" a longer timeout", "tracks are dropped between two scans of %s", s.slot)
 	}
@@ -114,13 +117,13 @@ func (k *kalman) listenTo(s *sensor) {
 	s.scanEnded.Listen(k.slot, func(p *platform.Platform, _ *sim.None) {
 		plots := k.state.Of(p).Plots
 		if k.state.Of(p).Plots = nil; k.slot.Working(p) {
-			k.scan(p, s, plots)
+			k.scan(p, s, index, plots)
 		}
 	})
 }
 
 // scan takes in the plots of one scan.
-func (k *kalman) scan(p *platform.Platform, s *sensor, plots []plot) {
+func (k *kalman) scan(p *platform.Platform, s *sensor, index int, plots []plot) {
 	// The sensor's order would tell the true distances, and which plots are false.
 	slices.SortStableFunc(plots, func(a, b plot) int {
 		return cmp.Or(cmp.Compare(a.Position.X, b.Position.X), cmp.Compare(a.Position.Y, b.Position.Y))
@@ -133,20 +136,20 @@ func (k *kalman) scan(p *platform.Platform, s *sensor, plots []plot) {
 	won, used := make([]bool, len(predictions)), make([]bool, len(plots))
 	for _, pair := range pairs {
 		if t := &state.Tracks[pair.track]; !won[pair.track] && !used[pair.plot] {
-			won[pair.track], used[pair.plot], t.Estimate = true, true, predictions[pair.track]
+			won[pair.track], used[pair.plot], t.Estimate, t.Sensor = true, true, predictions[pair.track], index
 			t.Estimate.update(&k.geometry, plots[pair.plot].Position, pair.noise)
 			k.hit(p, t, plots[pair.plot].Truth)
 		}
 	}
-	for i := range predictions {
-		if !won[i] && s.couldSee(p, predictions[i].Position) {
-			state.Tracks[i].Misses = state.Tracks[i].Misses<<1 | 1
+	for i, e := range predictions {
+		if t := &state.Tracks[i]; !won[i] && (t.Sensor == index && s.faces(p, e.Position) || s.couldSee(p, e.Position)) {
+			t.Misses = t.Misses<<1 | 1
 		}
 	}
 	for j, plot := range plots {
 		if !used[j] {
 			first := estimate{Time: p.Now(), Position: plot.Position, PP: plot.Noise, VV: diagonal(spread, spread)}
-			state.Tracks = append(state.Tracks, filteredTrack{Estimate: first, Facts: trackFacts{Began: p.Now()}})
+			state.Tracks = append(state.Tracks, filteredTrack{Estimate: first, Sensor: index, Facts: trackFacts{Began: p.Now()}})
 			k.hit(p, &state.Tracks[len(state.Tracks)-1], plot.Truth)
 		}
 	}

@@ -87,7 +87,7 @@ templates:
   site:
     vars: {n: 0}
     parts:
-      radar: {is: sensor, range: 50 km, every: 1 s, sector: 60 deg, direction: 90 deg, false_alarms: 3}
+      radar: {is: sensor, range: 50 km, every: 1 s, sector: 60 deg, direction: 90 deg, false_alarms: 3, horizon: true, height: 5 m}
       log: {is: kalman, max_speed: 300 m/s, confirm: 2, out_of: 2}
       old: tracker
     rules:

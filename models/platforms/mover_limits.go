@@ -143,7 +143,7 @@ func (m *mover) turn(h *helm, distance, seconds float64) float64 {
 	}
 	var whole float64
 	for range 2 { // the radius depends on the mean speed, and that on the seconds
-		whole = chordShare * turnStep * radiansPerDegree * min(m.radius(h.mean()), max(fit, needed)) / h.mean()
+		whole = max(chordShare*turnStep*radiansPerDegree*min(m.radius(h.mean()), max(fit, needed))/max(h.mean(), 1e-9), 1e-12)
 		if whole < seconds {
 			h.Final, seconds = h.Speed+fp.Unfused((h.Final-h.Speed)*(whole/seconds)), whole
 		}

@@ -154,6 +154,26 @@ platforms: [{template: plane, count: 4, in: sky}]
 	}
 }
 
+func TestExtremeLimitsAndInputsFailNoRun(t *testing.T) {
+	for i, limits := range []string{"turn_rate: 1e6 deg/s", "turn_radius: 1e6 m, acceleration: 1e6 m/s2", "bank: 0.001 deg, climb: 1 m/s",
+		"bank: 89.9 deg, deceleration: 1e-6 m/s2, start_speed: 9 m/s", "turn_radius: 20 m, turn_rate: 9 deg/s, acceleration: 2 m/s2, climb: 3 m/s"} {
+		for _, space := range []string{"{kind: earth}", "{kind: plane, max: [2 km, 2 km, 2 km]}"} {
+			c := sensing(t, fmt.Sprintf(`
+end: 5 min
+space: %s
+templates:
+  car:
+    accepts: {move.go: {}, move.head: {}, move.stop: {}, move.orbit: {}, move.square: {}, move.intercept: {}, move.set_altitude: {}, move.set_speed: {speed: {max: 30 m/s}}}
+    parts: {move: {is: mover, speed: 20 m/s, %s}}
+platforms: [{template: car, count: 8}]
+`, space, limits))
+			p := c.Load().Program
+			c.Inputs = platformtest.RandomInputs(p, rand.New(rand.NewPCG(uint64(i), 0)), 300, p.End)
+			c.Run(2)
+		}
+	}
+}
+
 func TestAMoverThatFailsRollsOutAlongItsStartCourse(t *testing.T) {
 	r := sensing(t, `
 end: 1 min

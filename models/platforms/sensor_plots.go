@@ -45,6 +45,11 @@ func (s *sensor) endScan(p *platform.Platform, state *sensorState, reach float64
 	s.scanEnded.Raise(p, sim.None{})
 }
 
+// faces reports whether a position is in the sector.
+func (s *sensor) faces(p *platform.Platform, at sim.Vec) bool {
+	return s.Sector == 360 || s.inSector(s.edges(p, s.state.Of(p), new(sim.At(at)), p.Now()))
+}
+
 // couldSee reports whether a scan covers a position.
 func (s *sensor) couldSee(p *platform.Platform, at sim.Vec) bool {
 	state, rest := s.state.Of(p), sim.At(at)
