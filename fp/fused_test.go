@@ -21,7 +21,7 @@ func TestNothingIsFused(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	cmd := exec.Command("go", "build", "-tags=nocloud", "-gcflags=-S", "./fp", "./stats", "./design", "./replicate", "./sim", "./spatial", "./partition", "./node", "./record", "./scenario/...", "./internal/reading/...", "./internal/geo/crs", "./internal/geo/worldmap", "./internal/geo/mapdraw", "./internal/geo/raster", "./internal/geo/geodata", "./internal/geo/streets", "./internal/roads", "./geo", "./internal/rules/script", "./platform", "./models/...")
+	cmd := exec.Command("go", "build", "-tags=nocloud", "-gcflags=-S", "./fp", "./stats", "./design", "./replicate", "./sim", "./spatial", "./partition", "./node", "./record", "./scenario/...", "./internal/reading/...", "./internal/geo/crs", "./internal/geo/worldmap", "./internal/geo/mapdraw", "./internal/geo/raster", "./internal/geo/geodata", "./internal/geo/streets", "./internal/roads", "./internal/orbit", "./geo", "./internal/rules/script", "./platform", "./models/...")
 	cmd.Dir, cmd.Env = root, append(os.Environ(), "GOAMD64=v3")
 	listing, err := cmd.CombinedOutput()
 	if err != nil {

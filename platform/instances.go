@@ -6,6 +6,7 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/base/spelling"
+	"github.com/simnode/simnode/internal/orbit"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -47,12 +48,15 @@ func (w *World) readPlatforms() {
 	section := w.doc.Section("platforms")
 	entries := section.Items()
 	w.listsPlatforms = len(entries) > 0 || section.IsMapping()
-	var fromFiles []*batch
+	*Shared[orbit.Fleet](w.common) = orbit.Fleet{}
+	var fromFiles, walkers []*batch
 	for i, node := range entries {
 		b := w.newBatch(i, node)
 		switch {
 		case b == nil:
-		case node.Get("table").Written() || node.Get("tracks").Written():
+		case node.Get("walker").Written(): // any start will do for these, so the dates of files choose it
+			walkers = append(walkers, b)
+		case node.Get("table").Written() || node.Get("tracks").Written() || node.Get("elements").Written():
 			fromFiles = append(fromFiles, b)
 		default:
 			w.place(b)
@@ -62,10 +66,15 @@ func (w *World) readPlatforms() {
 	for _, t := range w.templates {
 		t.readVariables()
 	}
-	for _, b := range fromFiles {
-		if b.node.Get("tracks").Written() {
+	for _, b := range append(fromFiles, walkers...) {
+		switch {
+		case b.node.Get("elements").Written():
+			w.readElements(b)
+		case b.node.Get("walker").Written():
+			w.readWalker(b)
+		case b.node.Get("tracks").Written():
 			w.readTracks(b)
-		} else {
+		default:
 			w.readTable(b)
 		}
 		w.addBatch(b)
@@ -100,6 +109,11 @@ func (w *World) newBatch(index int, node scenario.Node) *batch {
 		}
 	}
 	b := &batch{node: node, template: t, public: t.public, random: w.builder.Stream(fmt.Sprint("platforms ", index))}
+	if given := node.Get("elements").Written() || node.Get("walker").Written(); given && !t.orbits() && !t.incomplete() {
+		node.Errorf("give it \"parts: {orbit: {is: orbiter}}\"", "%s has no part that moves a satellite", t.name)
+	} else if t.orbits() && !given {
+		node.Errorf("add elements or walker", "%s has an orbiter, but the entry gives no orbits", t.name)
+	}
 	w.readPublic(node, &b.public)
 	return b
 }
@@ -212,7 +226,7 @@ func (w *World) addBatch(b *batch) {
 // warnIfSwapped warns of a position that is within the bounds of the space only if its latitude is
 // taken for its longitude.
 func (w *World) warnIfSwapped(b *batch) {
-	for i := 0; w.earth && i < len(b.positions); i++ {
+	for i := 0; w.earth && !b.template.orbits() && i < len(b.positions); i++ {
 		at := b.positions[i]
 		if everywhere := Area(1); !w.Contains(everywhere, at) && w.Contains(everywhere, sim.Vec{X: at.Y, Y: at.X}) {
 			b.node.Warnf("are its latitude and longitude swapped?", "a platform starts at lat %g, lon %g, outside the space", at.Y, at.X)

@@ -116,6 +116,8 @@ func entryKeys() []key {
 		{"table", "a CSV or Parquet file with a row for each platform; its columns are coordinates, name, side, group, status, " +
 			"strength, signature and variables", single()},
 		{"tracks", "a CSV, Parquet or GPX file of recorded tracks, each of which a platform follows", anyShape()},
+		{"elements", "two-line elements, as a file or as the lines themselves; each satellite is a platform with an orbiter", oneOrMore()},
+		{"walker", "a constellation of such platforms: altitude, inclination, satellites (in all), planes, phasing and spread", mappingOf(single())},
 	}, trackKeys(), publicKeys(), []key{
 		{"vars", "initial values of the template's variables, computed for each platform", mappingOf(anyShape())},
 	})

@@ -130,7 +130,7 @@ func declaredParam(index int, name, text string) reflect.StructField {
 		return reflect.StructField{Name: fmt.Sprint("P", index), Type: t, Tag: reflect.StructTag(tag)}
 	}
 	lower := strings.TrimSuffix(strings.ToLower(text), ".gz")
-	for _, ending := range []string{".csv", ".tsv", ".parquet", ".geojson", ".json", ".gpx", ".asc", ".tif", ".tiff", ".hgt", ".shp", ".zip", ".osm", ".pbf", ".tntp"} {
+	for _, ending := range []string{".csv", ".tsv", ".parquet", ".geojson", ".json", ".gpx", ".asc", ".tif", ".tiff", ".hgt", ".shp", ".zip", ".osm", ".pbf", ".tntp", ".tle"} {
 		if strings.HasSuffix(lower, ending) || isYAML(text) {
 			return as(reflect.TypeFor[sim.File](), "")
 		}

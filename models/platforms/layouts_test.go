@@ -75,13 +75,16 @@ func (s randomSpace) files(r *rand.Rand) []string {
 // randomScenario draws a scenario from the pattern in testdata/layouts.txt.
 func randomScenario(t *testing.T, r *rand.Rand, s randomSpace) *platformtest.Case {
 	text, kept := fmt.Sprintf("seed: %d\nspace: %s\n", r.Uint32(), s.yaml), false
+	orbits := strings.Contains(s.yaml, "earth") && r.IntN(2) == 0 // their speed widens every margin
 	for line := range strings.Lines(string(readFile(t, "testdata/layouts.txt"))) {
 		if line[0] == '?' {
 			kept = r.IntN(3) > 0
 		} else if line[0] == '~' {
 			kept = !strings.Contains(s.yaml, "torus")
+		} else if line[0] == '@' {
+			kept = orbits
 		}
-		if rest := strings.TrimLeft(line, "?+~"); line[0] != '#' && (kept || rest == line) {
+		if rest := strings.TrimLeft(line, "?+~@"); line[0] != '#' && (kept || rest == line) {
 			text += rest
 		}
 	}

@@ -16,6 +16,7 @@ const author = "simnode"
 func Parts() []platform.Part {
 	return []platform.Part{
 		moverPart(), driverPart(), drifterPart(), reckonerPart(),
+		orbiterPart(), passesPart(),
 		sensorPart(), trackerPart(), kalmanPart(),
 		radioPart(), heartbeatPart(), monitorPart(),
 		machinePart(), storePart(), effectorPart(), failurePart(), aggregatePart(),

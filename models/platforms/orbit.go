@@ -1,0 +1,278 @@
+package platforms
+
+import (
+	"maps"
+	"math"
+	"slices"
+
+	"github.com/simnode/simnode/internal/orbit"
+	"github.com/simnode/simnode/platform"
+	"github.com/simnode/simnode/sim"
+)
+
+type orbiterSettings struct {
+	Tolerance float64 `unit:"m" default:"100 m" min:"1 m" max:"100 km" doc:"how far its legs may stray from the orbit"`
+}
+
+// The bounds of a leg's duration. The shortest bridges the small jumps that SGP4 has.
+const shortestLeg, longestLeg = sim.Time(sim.Second), sim.Time(10 * sim.Minute)
+
+type orbiter struct {
+	set   *orbiterSettings
+	fleet orbit.Fleet
+	// renew begins a leg, which tries the duration that it is given.
+	renew   sim.Event[sim.Time]
+	decayed platform.Signal[sim.None]
+}
+
+type moment struct {
+	Time float64 `param:"time" unit:"s" min:"-1e9 s" max:"1e9 s" doc:"since the start of the run, such as now"`
+}
+
+type inertial struct {
+	X float64 `param:"x" unit:"m" doc:"towards the mean equinox"`
+	Y float64 `param:"y" unit:"m" doc:"a quarter of a turn east of that"`
+	Z float64 `param:"z" unit:"m" doc:"towards the north pole"`
+}
+
+func orbiterPart() platform.Part {
+	return platform.DefinePart(platform.About{
+		Name: "orbiter", Role: platform.MoverRole, Author: author, Version: 1,
+		Summary: "moves a satellite by SGP4",
+		Doc: "The orbit comes from the key elements or walker of the platform's entry. The platform follows it in straight " +
+			"legs. It cannot be steered, and goes on while it is not working.",
+		Example: "{is: orbiter, tolerance: 1 km}",
+	}, installOrbiter)
+}
+
+func installOrbiter(slot *platform.Slot, set *orbiterSettings) {
+	o := &orbiter{set: set, fleet: *platform.Shared[orbit.Fleet](slot),
+		decayed: platform.DefineSignal[sim.None](slot, "decayed", "SGP4 has no further position for it, and it is removed")}
+	o.renew = platform.DefineEvent(slot, "leg", sim.System, o.fly)
+	if !geometryOf(slot.World()).earth {
+		slot.Errorf(`add "space: {kind: earth}"`, "a satellite needs the earth")
+	}
+	slot.Provide(o)
+	slot.Moves(orbit.Fastest)
+	slot.OnStart(func(p *platform.Platform) { o.fly(p, longestLeg) })
+	platform.Attribute(slot, "position", "", "its exact position", func(p *platform.Platform) sim.Vec {
+		at, _ := o.of(p).Position(p.Now()) // the platform is removed before that fails
+		return at
+	}).Drifts()
+	platform.Attribute(slot, "epoch", "s", "that of its elements, since the start", func(p *platform.Platform) float64 { return o.of(p).Epoch })
+	platform.Function(slot, "teme", "", "its position at any time, in the inertial axes of SGP4", func(p *platform.Platform, m moment) inertial {
+		at, err := o.of(p).TEME(m.Time)
+		if err != nil {
+			p.Fail("%s has no position at %g s: %v", slot, m.Time, err)
+		}
+		return inertial(at)
+	})
+}
+
+func (o *orbiter) of(p *platform.Platform) orbit.Member { return satellite(p, o.fleet, p.ID()) }
+
+const otherOrbit = "platform %d is not on an orbit of the scenario: a satellite cannot be spawned, nor its orbit changed in a fork"
+
+func satellite(p *platform.Platform, fleet orbit.Fleet, id sim.EntityID) orbit.Member {
+	if fleet[id].Satellite == nil {
+		p.Fail(otherOrbit, id)
+	}
+	return fleet[id]
+}
+
+// Go and Stop do nothing, since a satellite cannot be steered.
+func (o *orbiter) Go(*platform.Platform, sim.Vec) {}
+func (o *orbiter) Stop(*platform.Platform)        {}
+
+// fly begins a leg that keeps the tolerance. A leg's error grows with the square of its duration.
+func (o *orbiter) fly(p *platform.Platform, span sim.Time) {
+	for ; ; span /= 2 {
+		span = min(max(span/orbit.Tick*orbit.Tick, shortestLeg), longestLeg)
+		motion, stray := o.leg(p, span)
+		switch {
+		case stray <= 0.95*o.set.Tolerance || span == shortestLeg && !math.IsInf(stray, 1):
+			p.Move(motion)
+			growth := min(0.95*math.Sqrt(o.set.Tolerance/stray), 2)
+			o.renew.ScheduleAt(p.Context(), p.Now()+span, sim.Time(float64(span)*growth))
+			return
+		case span == shortestLeg:
+			if at, err := o.of(p).Position(p.Now()); err == nil && p.World().Space().Distance(at, p.Position()) > 100 {
+				p.Fail(otherOrbit, p.ID())
+			}
+			o.decayed.Raise(p, sim.None{})
+			p.Remove()
+			return
+		}
+	}
+}
+
+// leg returns a motion to where the satellite is after a time, and how far that strays from the
+// orbit, which is infinite if SGP4 fails. The motion never stops, as others see the next one late.
+func (o *orbiter) leg(p *platform.Platform, span sim.Time) (motion sim.Motion, stray float64) {
+	w, from := p.World(), p.Position()
+	to, err := o.of(p).Position(p.Now() + span)
+	motion = w.Heading(from, w.Bearing(from, to), w.Space().Distance(from, to)/span.Seconds(), p.Now())
+	motion.Vel.Z = (to.Z - from.Z) / span.Seconds()
+	for t := p.Now() + span/4; t < p.Now()+span && err == nil; t += span / 4 {
+		var exact sim.Vec
+		exact, err = o.of(p).Fixed(t)
+		flown, _ := orbit.Cartesian(w.Space().Position(motion, t))
+		stray = max(stray, flown.Plus(exact.Times(-1)).Length())
+	}
+	if err != nil || motion.Vel.Y > orbit.Fastest {
+		return motion, math.Inf(1)
+	}
+	return motion, stray
+}
+
+type passesSettings struct {
+	Elevation float64            `unit:"deg" default:"0 deg" min:"-90 deg" max:"90 deg" doc:"the least elevation above the horizon"`
+	OffNadir  float64            `param:"off_nadir" unit:"deg" default:"180 deg" above:"0 deg" max:"180 deg" doc:"the greatest angle at the satellite between the platform and the earth's centre"`
+	Sees      platform.Selection `optional:"yes" doc:"which satellites count; all by default"`
+}
+
+type passesState struct {
+	Sky []followed
+	// Motion is that of the platform when the stretches were found.
+	Motion sim.Motion
+	Count  int
+	// Set is when the last pass ended, or 0.
+	Set  sim.Time
+	Wake sim.Ref
+}
+
+// followed is one satellite. It is in a pass while it is in view, exists and is chosen by sees.
+type followed struct {
+	ID      sim.EntityID
+	Stretch orbit.Stretch
+	Rose    sim.Time
+	// Highest is the greatest elevation of the pass before the stretch.
+	Highest float64
+	Passing bool
+}
+
+type pass struct {
+	ID       sim.EntityID  `param:"id" doc:"the satellite"`
+	Name     platform.Text `param:"name" doc:"its name"`
+	Highest  float64       `param:"highest" unit:"deg" doc:"the greatest elevation of the pass"`
+	Duration sim.Duration  `param:"duration" doc:"the length of the pass"`
+	InView   int           `param:"in_view" doc:"how many are in view from now on"`
+}
+
+type revisit struct {
+	Gap sim.Duration `param:"gap" doc:"how long none was in view"`
+}
+
+type passes struct {
+	slot       *platform.Slot
+	set        *passesSettings
+	fleet      orbit.Fleet
+	state      platform.State[passesState]
+	wake       sim.Event[sim.None]
+	rose, sunk platform.Signal[pass]
+	revisited  platform.Signal[revisit]
+}
+
+func passesPart() platform.Part {
+	return platform.DefinePart(platform.About{
+		Name: "passes", Author: author, Version: 1,
+		Summary: "tells exactly when satellites rise and set",
+		Doc: "The times come from SGP4 itself and the ellipsoid of WGS 84, to the millisecond, without refraction or terrain. " +
+			"At a rise, highest and duration are a forecast for up to a day. A satellite in view that is removed, " +
+			"or no longer matches sees, sets within a minute.",
+		Example: "{is: passes, elevation: 10 deg}",
+	}, installPasses)
+}
+
+func installPasses(slot *platform.Slot, set *passesSettings) {
+	w := &passes{slot: slot, set: set, fleet: *platform.Shared[orbit.Fleet](slot), state: platform.DefineState[passesState](slot),
+		rose:      platform.DefineSignal[pass](slot, "rose", "a satellite has come into view, or is in view at the start"),
+		sunk:      platform.DefineSignal[pass](slot, "set", "a satellite has gone out of view"),
+		revisited: platform.DefineSignal[revisit](slot, "revisited", "a gap between two passes, with no satellite in view, has ended")}
+	w.wake = platform.DefineEvent(slot, "look", sim.Interaction, func(p *platform.Platform, _ sim.None) {
+		w.state.Of(p).Wake = sim.Ref{}
+		w.update(p)
+	})
+	var sky []followed
+	for _, id := range slices.Sorted(maps.Keys(w.fleet)) {
+		if t := platform.Template(w.fleet[id].Template); t == slot.Template() {
+			slot.Errorf("give it to a platform on the ground, at sea or in the air", "a satellite cannot watch passes")
+		} else if slot.World().Includes(set.Sees, t) {
+			sky = append(sky, followed{ID: id})
+		}
+	}
+	if sky == nil {
+		slot.Setting("sees").Warnf("list some under platforms, with elements or walker", "%s has no satellite to watch", slot)
+	}
+	slot.Looks(math.Inf(1))
+	slot.OnStart(func(p *platform.Platform) { w.state.Of(p).Sky = slices.Clone(sky) })
+	slot.OnChange(w.update) // a start is a change too
+	slot.OnSwitch(func(p *platform.Platform, _ bool) { w.update(p) })
+	platform.Attribute(slot, "count", "", "how many are in view", func(p *platform.Platform) int { return w.state.Of(p).Count })
+	empty := func(p *platform.Platform) float64 { return float64(1 - min(w.state.Of(p).Count, 1)) }
+	platform.Attribute(slot, "gap", "s", "how long none has been in view", func(p *platform.Platform) float64 {
+		return empty(p) * p.Now().Sub(max(w.state.Of(p).Set, p.Since())).Seconds()
+	}).Linear(empty)
+}
+
+// update raises the events that are due, and waits for the next.
+func (w *passes) update(p *platform.Platform) {
+	s, next := w.state.Of(p), sim.Never
+	for i := range s.Sky {
+		f := &s.Sky[i]
+		if f.Stretch.Until <= p.Now() || s.Motion != p.Motion() {
+			w.follow(p, f, s.Motion)
+		}
+		passing := false
+		if next = min(next, f.Stretch.Until); f.Stretch.InView && w.slot.Working(p) {
+			seen, exists := p.See(f.ID)
+			passing, next = exists && p.Matches(w.set.Sees, &seen), min(next, nextMultiple(p.Now(), sim.Minute))
+		}
+		if passing != f.Passing {
+			w.toggle(p, s, f)
+		}
+	}
+	s.Motion = p.Motion()
+	platform.Reschedule(p, w.wake, &s.Wake, next)
+}
+
+// nextMultiple lets the looks at many satellites fall into one event.
+func nextMultiple(t sim.Time, of sim.Duration) sim.Time { return (t - t%sim.Time(of)).Add(of) }
+
+// follow ends a satellite's stretch, in which the platform had a motion, and finds the next.
+func (w *passes) follow(p *platform.Platform, f *followed, before sim.Motion) {
+	find := func(m sim.Motion, from, limit sim.Time) orbit.Stretch {
+		fixed, up := orbit.Cartesian(m.From)
+		path := func(sim.Time) (sim.Vec, sim.Vec) { return fixed, up }
+		if m.Moving() {
+			path = func(t sim.Time) (sim.Vec, sim.Vec) { return orbit.Cartesian(p.World().Space().Position(m, t)) }
+		}
+		return orbit.NewSight(satellite(p, w.fleet, f.ID).Satellite, path, w.set.Elevation, w.set.OffNadir).Follow(from, limit)
+	}
+	if f.Passing && p.Now() < f.Stretch.Until {
+		f.Stretch = find(before, f.Stretch.From, p.Now())
+	}
+	f.Highest = max(f.Highest, f.Stretch.Highest)
+	limit := nextMultiple(p.Now(), sim.Hour)
+	if f.Stretch = find(p.Motion(), p.Now(), limit); f.Stretch.InView && f.Stretch.Until == limit {
+		f.Stretch = find(p.Motion(), p.Now(), p.Now().Add(24*sim.Hour))
+	}
+}
+
+// toggle begins or ends a pass.
+func (w *passes) toggle(p *platform.Platform, s *passesState, f *followed) {
+	if f.Stretch.From != p.Now() {
+		w.follow(p, f, p.Motion())
+	}
+	name := platform.Text(w.fleet[f.ID].Name)
+	if f.Passing = !f.Passing; !f.Passing {
+		s.Count, s.Set = s.Count-1, p.Now()
+		w.sunk.Raise(p, pass{f.ID, name, f.Highest, p.Now().Sub(f.Rose), s.Count})
+		return
+	}
+	s.Count, f.Rose, f.Highest = s.Count+1, p.Now(), -90
+	w.rose.Raise(p, pass{f.ID, name, f.Stretch.Highest, f.Stretch.Until.Sub(p.Now()), s.Count})
+	if s.Count == 1 && s.Set > 0 && s.Set < p.Now() {
+		w.revisited.Raise(p, revisit{p.Now().Sub(s.Set)})
+	}
+}
