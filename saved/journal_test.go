@@ -1,12 +1,15 @@
 package saved
 
 import (
+	"errors"
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/stored"
 )
 
 // writeJournal returns a directory whose journal has three changes, the file's content, and its
@@ -62,4 +65,33 @@ func FuzzJournal(f *testing.F) {
 			t.Errorf("the journal of %+v has another fence", s)
 		}
 	})
+}
+
+// A program that knows only version 1 would repeat the run without the inputs that are gone.
+func TestOnlyARolledJournalHasVersion2AndAFailedRollOverLosesNothing(t *testing.T) {
+	d, data, _ := writeJournal(t)
+	state, _ := readJournal(data)
+	j, err := d.OpenJournal(state)
+	if err != nil || !strings.HasPrefix(string(data), "simnode run, journal 1\n") {
+		t.Fatalf("%s, %v", data, err)
+	}
+	defer j.Close()
+	commit := func(c gate.Change) error {
+		next, _ := state.Apply(c)
+		err := j.Commit(c, next)
+		if err == nil {
+			state = next
+		}
+		return err
+	}
+	obstacle := filepath.Join(d.file(journalFile)+stored.TempSuffix, "x")
+	if err := os.MkdirAll(obstacle, 0o700); err != nil || commit(gate.Change{Forget: 2}) == nil {
+		t.Fatalf("the roll-over has not failed: %v", err)
+	}
+	err = errors.Join(os.RemoveAll(filepath.Dir(obstacle)), commit(gate.Change{Participant: "a", Bound: 4}),
+		commit(gate.Change{Forget: 2}), commit(gate.Change{Participant: "a", Bound: 5}))
+	data, _ = os.ReadFile(d.file(journalFile))
+	if got, _ := readJournal(data); err != nil || !strings.HasPrefix(string(data), "simnode run, journal 2\n") || got.Fence() != 5 || len(got.Since(0)) != 2 {
+		t.Errorf("%s, %v", data, err)
+	}
 }

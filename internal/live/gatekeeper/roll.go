@@ -17,7 +17,7 @@ import (
 // retryRoll is the wait after a roll-over has failed.
 const retryRoll = time.Second
 
-const noCheckpoints = "it rolls over only at checkpoints: use run --data DIR, or submit --checkpoint-every"
+const noCheckpoints = "it rolls over only at checkpoints: use run --data DIR, or submit without --checkpoint-every none"
 
 // Saver is a Run that may take checkpoints. Its Commit takes changes with Forget, and first stores
 // the inputs that they drop if those are still wanted.
