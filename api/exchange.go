@@ -19,7 +19,7 @@ import (
 const (
 	exchangeCall = "/exchange"
 	// maxExchangeBody leaves room for the inputs that one request can put into the journal.
-	maxExchangeBody = 1 << 20
+	maxExchangeBody = 7 << 20
 )
 
 // Exchanger is implemented by a Backend whose jobs can have participants.

@@ -5,11 +5,13 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+
+	"github.com/simnode/simnode/internal/live/gate"
 )
 
-// maxCommand is the maximum size of an encoded command in bytes. It allows for base64, which
-// expands data by a third.
-const maxCommand = 2*MaxResult + 8*maxText
+// maxCommand is the maximum size of an encoded command in bytes. The largest has a block of
+// inputs; a result takes less, even in base64.
+const maxCommand = gate.MaxBlock + 8*maxText
 
 // MarshalState encodes a state as JSON, for a snapshot of the log. Equal states give equal bytes.
 func MarshalState(s *State) ([]byte, error) {

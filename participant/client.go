@@ -224,6 +224,9 @@ func (c *Client) batch() (n int) {
 		own := c.sizeOf(&c.unsent[n])
 		for n == 0 && own > gate.MaxChange {
 			reason := fmt.Sprintf("input %.70s for %.70q is too large: a text has at most %d bytes", c.unsent[0].Name, c.unsent[0].Receiver(), sim.MaxInputText)
+			if in := &c.unsent[0]; in.isBlock() {
+				reason = in.refusal(gate.ErrLargeBlock).Error()
+			}
 			c.refused, c.unsent = append(c.refused, Refused{c.unsent[0], reason}), c.unsent[1:]
 			if len(c.unsent) == 0 {
 				return 0
@@ -237,7 +240,8 @@ func (c *Client) batch() (n int) {
 	return n
 }
 
-// sizeOf returns a bound of the size of an input, both in a request and in the journal.
+// sizeOf returns a bound of the size of an input, both in a request and in the journal. A block
+// that is not too large fills a request.
 func (c *Client) sizeOf(in *Input) int {
 	bound := sim.Input{Participant: c.name, Name: in.Name, Values: []sim.InputValue{{Text: in.Receiver()}}}
 	for name, v := range in.Values {
@@ -251,7 +255,11 @@ func (c *Client) sizeOf(in *Input) int {
 			}
 		}
 	}
-	return gate.SizeOf(&bound)
+	size := gate.SizeOf(&bound) + in.rowsSize()
+	if in.isBlock() && size <= gate.MaxBlock {
+		return gate.MaxChange
+	}
+	return size
 }
 
 func (c *Client) exchange(ctx context.Context, q Request) (*Reply, error) {

@@ -41,6 +41,12 @@ type Input struct {
 	// Values holds numbers in the units of their fields, booleans, and texts. A text for a field of
 	// another type is read as in a scenario, such as "12 kt". A number for an entity is its ID.
 	Values map[string]any `json:"values,omitempty"`
+	// IDs, in place of Entity and ID, make the input a block: each of these entities gets it, or
+	// none does. A block has one sequence number, and takes a few bytes for each entity.
+	IDs node.Packed[sim.EntityID] `json:"ids,omitzero"`
+	// Columns holds fields of a block, with a number for each of IDs. In the Values of a block, a
+	// []any has a value for each of IDs, and any other value is for all.
+	Columns map[string]node.Packed[float64] `json:"columns,omitzero"`
 }
 
 // Request is one call of a participant. Its parts take effect in the order of the fields.

@@ -3,6 +3,7 @@ package participant
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
 	"math"
@@ -18,7 +19,7 @@ import (
 
 // Resolve checks an input against a program, and returns it as the journal holds it, without its
 // participant and sequence. bound is the earliest time allowed. The caller must also call
-// CheckReceiver.
+// CheckReceivers.
 func (in *Input) Resolve(p *sim.Program, bound sim.Time) (sim.Input, error) {
 	info, err := p.Input(in.Name)
 	if err != nil {
@@ -28,7 +29,7 @@ func (in *Input) Resolve(p *sim.Program, bound sim.Time) (sim.Input, error) {
 	if in.Time != nil {
 		out.Time = *in.Time
 	}
-	if out.Entity = in.ID; in.ID == 0 || in.Entity != "" {
+	if out.Entity = in.ID; !in.isBlock() && (in.ID == 0 || in.Entity != "") {
 		out.Entity, err = p.EntityNamed(in.Entity)
 	}
 	switch {
@@ -40,10 +41,23 @@ func (in *Input) Resolve(p *sim.Program, bound sim.Time) (sim.Input, error) {
 	default:
 		out.Values, err = in.values(p, info)
 	}
+	if err == nil && in.isBlock() {
+		err = in.pack(p, info, &out)
+	} else if err == nil {
+		err = info.Check(out.Values)
+	}
 	if err != nil {
-		return sim.Input{}, fmt.Errorf("input %s for %.70q: %w", info.Name, in.Receiver(), err)
+		return sim.Input{}, in.refusal(err)
 	}
 	return out, nil
+}
+
+// refusal names the input before the reason why it is refused.
+func (in *Input) refusal(reason error) error {
+	if in.isBlock() {
+		return fmt.Errorf("input %.70s: %w", in.Name, reason)
+	}
+	return fmt.Errorf("input %s for %.70q: %w", in.Name, in.Receiver(), reason)
 }
 
 // Receiver returns Entity, or else ID as a text.
@@ -70,41 +84,62 @@ func (in *Input) SetReceiver(v any) {
 // that takes it.
 func (in *Input) CheckReceiver(p *sim.Program, kind uint16, exists bool) error {
 	info, err := p.Input(in.Name)
-	switch {
-	case err != nil:
+	if err != nil {
 		return err
-	case !exists:
-		return fmt.Errorf("input %s for %.70q: unknown entity: it has been removed, or has never existed", in.Name, in.Receiver())
-	case !p.Takes(kind, info):
-		return fmt.Errorf("input %s for %.70q: entities of kind %s do not take it", in.Name, in.Receiver(), p.Kinds[kind].Name)
+	}
+	if err := checkKind(p, info, kind, exists); err != nil {
+		return in.refusal(err)
 	}
 	return nil
 }
 
+func checkKind(p *sim.Program, info *sim.InputInfo, kind uint16, exists bool) error {
+	switch {
+	case !exists:
+		return errors.New("unknown entity: it has been removed, or has never existed")
+	case !p.Takes(kind, info):
+		return fmt.Errorf("entities of kind %s do not take it", p.Kinds[kind].Name)
+	}
+	return nil
+}
+
+// values returns a value for each field, except for those in which the rows of a block differ.
 func (in *Input) values(p *sim.Program, info *sim.InputInfo) (list []sim.InputValue, err error) {
 	var names []string
 	for _, f := range info.Fields {
 		names = append(names, f.Name)
 	}
-	for _, name := range slices.Sorted(maps.Keys(in.Values)) {
+	for _, name := range slices.Concat(slices.Sorted(maps.Keys(in.Values)), slices.Sorted(maps.Keys(in.Columns))) {
 		if !slices.Contains(names, name) {
 			return nil, fmt.Errorf("unknown field %.70q: %s", name, spelling.Help(name, "fields", names))
 		}
 	}
 	list = make([]sim.InputValue, len(names))
 	for i := range info.Fields {
-		switch f := &info.Fields[i]; {
-		case in.Values[f.Name] != nil:
-			if list[i], err = valueOf(p, f, in.Values[f.Name]); err != nil {
-				return nil, fmt.Errorf("%s: %w", f.Name, err)
-			}
-		case f.Default == nil:
-			return nil, fmt.Errorf("%s is missing: expected %s", f.Name, f.Type)
-		default:
-			list[i] = *f.Default
+		f := &info.Fields[i]
+		_, packed := in.Columns[f.Name]
+		if _, listed := in.listOf(f.Name); packed || listed {
+			continue
+		}
+		if list[i], err = valueOrDefault(p, f, in.Values[f.Name]); err != nil {
+			return nil, err
 		}
 	}
-	return list, info.Check(list)
+	return list, nil
+}
+
+// valueOrDefault is valueOf for a value that may be nil. Its error names the field.
+func valueOrDefault(p *sim.Program, f *sim.InputField, given any) (v sim.InputValue, err error) {
+	switch {
+	case given == nil && f.Default == nil:
+		return v, fmt.Errorf("%s is missing: expected %s", f.Name, f.Type)
+	case given == nil:
+		return *f.Default, nil
+	}
+	if v, err = valueOf(p, f, given); err != nil {
+		return v, fmt.Errorf("%s: %w", f.Name, err)
+	}
+	return v, nil
 }
 
 // valueOf converts a Go value, or one that was decoded from JSON. Numbers go by way of their text,
@@ -165,14 +200,29 @@ func decodeExactly(text []byte, v any) error {
 func (in Input) portable() Input {
 	in.Values = maps.Clone(in.Values)
 	for name, v := range in.Values {
-		switch x := v.(type) {
-		case sim.Duration, sim.Time, time.Duration:
-			in.Values[name] = fmt.Sprintf("%d ns", x)
-		case float64:
-			if math.IsNaN(x) || math.IsInf(x, 0) {
-				in.Values[name] = fmt.Sprint(x)
-			}
-		}
+		in.Values[name] = portableValue(v)
+	}
+	in.IDs, in.Columns = slices.Clone(in.IDs), maps.Clone(in.Columns)
+	for name, numbers := range in.Columns {
+		in.Columns[name] = slices.Clone(numbers)
 	}
 	return in
+}
+
+func portableValue(v any) any {
+	switch x := v.(type) {
+	case sim.Duration, sim.Time, time.Duration:
+		return fmt.Sprintf("%d ns", x)
+	case float64:
+		if math.IsNaN(x) || math.IsInf(x, 0) {
+			return fmt.Sprint(x)
+		}
+	case []any:
+		list := make([]any, len(x))
+		for i := range x {
+			list[i] = portableValue(x[i])
+		}
+		return list
+	}
+	return v
 }

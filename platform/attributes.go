@@ -3,6 +3,7 @@ package platform
 import (
 	"math"
 	"slices"
+	"unsafe"
 
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/sim"
@@ -29,7 +30,7 @@ func (t *template) attributes() []sim.Computed[core] {
 		}
 	}
 	for _, v := range t.vars {
-		l.add(v.Name, v.Variable(), func(state *core) bool { return state.Started || state.Given&v.bit != 0 })
+		l.addVariable(v)
 	}
 	if t.world.replay != nil { // by this, the HLA gateway knows at time 0 which tracks begin later
 		absent := func(f *script.Frame) bool { return platformOf(f).core.Absent }
@@ -61,6 +62,21 @@ func (t *template) attributes() []sim.Computed[core] {
 		}
 	}
 	return l.list
+}
+
+// addVariable reads a number without a Platform, since a participant may read it of thousands of
+// platforms at every step.
+func (l *attributeList) addVariable(v *variable) {
+	has := func(state *core) bool { return state.Started || state.Given&v.bit != 0 }
+	if l.add(v.Name, v.Variable(), has); v.Type.Kind != script.Number {
+		return
+	}
+	l.list[len(l.list)-1].Read = func(_ sim.EntityID, state *core, _ sim.Time) float64 {
+		if !has(state) {
+			return math.NaN()
+		}
+		return *(*float64)(unsafe.Add(unsafe.Pointer(state), v.Offset))
+	}
 }
 
 // hasAttributes reports whether there are names, and each is that of an attribute of the part.

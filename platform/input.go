@@ -267,7 +267,9 @@ func (t *template) defineInput(a *acceptance, doc string, f *form, handle func(*
 	i := slices.IndexFunc(w.inputs, func(o *input) bool { return o.name == name })
 	if i < 0 {
 		in := &input{name: name, by: t, form: f, event: sim.DefineInputOf(w.builder, name, doc, f.fields)}
-		sim.CheckInput(w.builder, in.event, f.check)
+		if f.checks != nil { // a check copies the values of each input
+			sim.CheckInput(w.builder, in.event, f.check)
+		}
 		i, w.inputs = len(w.inputs), append(w.inputs, in)
 	}
 	in := w.inputs[i]

@@ -91,11 +91,12 @@ func Journal(state []byte) (inputs []sim.Input, gone sim.Forgotten, err error) {
 	return inputs, gone, nil
 }
 
-// appendJournal appends to a state, and raises its version if the journal has rolled over.
+// appendJournal appends to a state, and raises its version if the journal has rolled over or has
+// a block, which earlier versions would misread.
 func appendJournal(b []byte, j *sim.Journal) []byte {
 	sent := j.Sent()
 	gone := j.Forgotten() // second, since the journal may roll over in between
-	if gone.Before > 0 {
+	if gone.Before > 0 || slices.ContainsFunc(sent, func(in sim.Input) bool { return in.Block != nil }) {
 		b[len(stateMagic)] += rolledStep
 		b = appendString(binary.AppendUvarint(b, uint64(gone.Before)), gone.Segment)
 		b = binary.AppendUvarint(b, uint64(len(gone.Next)))
@@ -123,7 +124,9 @@ func appendInputs(b []byte, inputs []sim.Input) []byte {
 		in := &inputs[i]
 		b = appendString(binary.AppendUvarint(b, uint64(in.Time)), in.Participant)
 		b = appendString(binary.AppendUvarint(binary.AppendUvarint(b, in.Sequence), uint64(in.Entity)), in.Name)
-		b = binary.AppendUvarint(b, uint64(len(in.Values)))
+		if b = binary.AppendUvarint(b, uint64(len(in.Values))); in.Entity == 0 {
+			b = appendString(b, string(in.Block))
+		}
 		for _, v := range in.Values {
 			b = appendString(binary.AppendVarint(appendFloat(b, v.Number), v.Whole), v.Text)
 		}
@@ -135,7 +138,11 @@ func readInputs(r *reader) (inputs []sim.Input) {
 	for n := r.count(); n > 0 && r.Err() == nil; n-- {
 		in := sim.Input{Time: sim.Time(r.integer(math.MaxInt64 - 1)), Participant: r.string(), Sequence: r.Uvarint(),
 			Entity: sim.EntityID(r.Uvarint()), Name: r.string()}
-		for n := r.count(); n > 0 && r.Err() == nil; n-- {
+		values := r.count()
+		if in.Entity == 0 { // only a block has no receiver
+			in.Block = append(in.Block, r.string()...)
+		}
+		for ; values > 0 && r.Err() == nil; values-- {
 			in.Values = append(in.Values, sim.InputValue{Number: r.finite(), Whole: r.Varint(), Text: r.string()})
 		}
 		inputs = append(inputs, in)

@@ -19,7 +19,8 @@ import (
 //
 //	files   their number, then each file's name, length and hash (8 bytes)
 //	rolled  what the journal has forgotten: the time, the segment, and the number of participants,
-//	        each with its name and next number; only in versions 9 and 12, otherwise 3 and 6
+//	        each with its name and next number; only in versions 9 and 12, otherwise 3 and 6;
+//	        a journal with a block has this section too
 //	inputs  those of participants; only in version 3
 //	run     level and formats (1 byte each), number of bins, end, time reached
 //	series  their number, then each series' declaration, sample times and meter; for a

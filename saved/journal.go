@@ -8,6 +8,7 @@ import (
 	"hash/crc32"
 	"io/fs"
 	"os"
+	"slices"
 
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/record"
@@ -17,8 +18,8 @@ import (
 
 // The journal file of a run with participants starts with journalHeader. Its next line is a
 // gate.State, and each further one a gate.Change. A line is JSON, after its CRC-32 and a space.
-// One that has rolled over has rolledHeader, so that a program which would take it for whole
-// refuses it.
+// One that has rolled over or has a block has rolledHeader, so that a program which would misread
+// it refuses it.
 const (
 	journalHeader = "simnode run, journal 1\n"
 	rolledHeader  = "simnode run, journal 2\n"
@@ -31,6 +32,8 @@ type Journal struct {
 	file *os.File
 	// size is the length of the lines that were written whole.
 	size int64
+	// blocks is set once the file has a block.
+	blocks bool
 }
 
 // Gate returns the state of the run's participants for a start at p, or nil if it has none. A
@@ -132,7 +135,7 @@ func (j *Journal) replace(state *gate.State) error {
 	_ = j.Close() // every write has been synced
 	j.file = nil
 	header := journalHeader
-	if state.Forgotten.Before > 0 {
+	if j.blocks = hasBlock(state.Since(0)); j.blocks || state.Forgotten.Before > 0 {
 		header = rolledHeader
 	}
 	data, err := appendLine([]byte(header), state)
@@ -146,9 +149,13 @@ func (j *Journal) replace(state *gate.State) error {
 	return err
 }
 
+func hasBlock(inputs []sim.Input) bool {
+	return slices.ContainsFunc(inputs, func(in sim.Input) bool { return in.Block != nil })
+}
+
 // Commit is Append for any change, also a roll-over. next is the state after the change.
 func (j *Journal) Commit(c gate.Change, next *gate.State) error {
-	if c.Forget != 0 || j.file == nil {
+	if c.Forget != 0 || j.file == nil || !j.blocks && hasBlock(c.Inputs) {
 		return j.replace(next)
 	}
 	return j.Append(c)

@@ -27,7 +27,7 @@ import (
 
 // Limits of requests between nodes. Sizes are in bytes.
 const (
-	maxRequestBytes  = 2 << 20
+	maxRequestBytes  = gate.MaxBlock + 1<<20
 	maxResponseBytes = 48 << 20
 	// maxServed is the number of requests, other than view calls, that a node serves at once.
 	// Further ones are dropped.

@@ -311,7 +311,7 @@ def test_another_program_is_named(text, message):
         Simulation("cartpole", program=script("odd", text))
 
 
-@pytest.mark.parametrize("page", ["lockstep.md", "gymnasium.md"])
+@pytest.mark.parametrize("page", ["lockstep.md", "columns.md", "gymnasium.md"])
 def test_the_examples_of_the_pages_run(page):
     path = Path(__file__).resolve().parents[2] / "docs" / "python" / page
     if not path.exists():

@@ -21,6 +21,12 @@ const (
 	MaxJournal = 128 << 20
 )
 
+// MaxBlock replaces MaxChange for a change whose only input is a block.
+const MaxBlock = 6 << 20
+
+// ErrLargeBlock refuses a block beyond MaxBlock.
+var ErrLargeBlock = errors.New("the block is larger than 6 MiB, which hold about 500,000 IDs and numbers: split the entities among several")
+
 // Terms are the conditions on which a participant takes part.
 type Terms struct {
 	Name string `json:"name"`
@@ -128,7 +134,7 @@ type Change struct {
 
 // SizeOf returns about how many bytes an input takes when it is stored.
 func SizeOf(in *sim.Input) int {
-	size := 96 + len(in.Participant) + len(in.Name)
+	size := 96 + len(in.Participant) + len(in.Name) + len(in.Block)*4/3 // in base64
 	for i := range in.Values {
 		size += 32 + 6*len(in.Values[i].Text) // JSON may escape every byte
 	}
@@ -145,7 +151,11 @@ func (c *Change) Check() error {
 		}
 		size, last = size+SizeOf(in), in.Sequence
 	}
-	if size > MaxChange || len(c.Participant) > MaxName || len(c.Gone)+len(c.Segment) > 1024 || max(c.Bound, c.Forget) == sim.Never {
+	most := MaxChange
+	if len(c.Inputs) == 1 && c.Inputs[0].Block != nil {
+		most = MaxBlock
+	}
+	if size > most || len(c.Participant) > MaxName || len(c.Gone)+len(c.Segment) > 1024 || max(c.Bound, c.Forget) == sim.Never {
 		return fmt.Errorf("a change of participant %.70q is too large", c.Participant)
 	}
 	return nil

@@ -18,17 +18,17 @@ func (k *Keeper) compare(ctx context.Context, q *participant.Request, r *partici
 	for ; r.Compared < len(q.Inputs) && len(held) > 0; r.Compared++ {
 		given := &q.Inputs[r.Compared]
 		in, bad := given.Resolve(k.prog, p.Bound)
-		if h := held[0]; bad == nil && in.Time == h.Time && in.Entity == h.Entity && in.Name == h.Name && slices.Equal(in.Values, h.Values) {
+		if h := held[0]; bad == nil && in.Time == h.Time && in.Entity == h.Entity && in.Name == h.Name &&
+			slices.Equal(in.Values, h.Values) && slices.Equal(in.Block, h.Block) {
 			held = held[1:]
 			continue
 		}
 		if bad == nil {
-			kinds, err := k.kindsOf(ctx, []sim.Input{in})
+			kindOf, err := k.kindsOf(ctx, []sim.Input{in})
 			if err != nil {
 				return err
 			}
-			kind, exists := kinds[in.Entity]
-			if bad = given.CheckReceiver(k.prog, kind, exists); bad == nil {
+			if bad = given.CheckReceivers(k.prog, &in, kindOf); bad == nil {
 				break
 			}
 		}

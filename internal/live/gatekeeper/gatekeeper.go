@@ -183,6 +183,8 @@ func (k *Keeper) accept(ctx context.Context, c *caller, q *participant.Request, 
 			refuse(sequence, cmp.Or(err, fmt.Errorf("input %s was refused when it first came, for its time or its entity", in.Name)))
 		case err != nil:
 			refuse(sequence, err)
+		case gate.SizeOf(&in) > gate.MaxBlock:
+			refuse(sequence, fmt.Errorf("input %s: %w", in.Name, gate.ErrLargeBlock))
 		default:
 			change.Inputs = append(change.Inputs, in)
 		}
@@ -190,7 +192,7 @@ func (k *Keeper) accept(ctx context.Context, c *caller, q *participant.Request, 
 	if change.Check() != nil {
 		return invalid("the inputs of a request are too large: send at most %d KiB at once", gate.MaxChange>>10)
 	}
-	kinds, err := k.kindsOf(ctx, change.Inputs)
+	kindOf, err := k.kindsOf(ctx, change.Inputs)
 	if err != nil {
 		return err
 	}
@@ -200,8 +202,7 @@ func (k *Keeper) accept(ctx context.Context, c *caller, q *participant.Request, 
 	}
 	room := k.Limit - state.Size
 	change.Inputs = slices.DeleteFunc(change.Inputs, func(in sim.Input) bool {
-		kind, exists := kinds[in.Entity]
-		err := q.Inputs[in.Sequence-q.Sequence].CheckReceiver(k.prog, kind, exists)
+		err := q.Inputs[in.Sequence-q.Sequence].CheckReceivers(k.prog, &in, kindOf)
 		if room -= gate.SizeOf(&in); room < 0 && err == nil {
 			err = fmt.Errorf("input %s: %s", in.Name, full)
 		}
@@ -217,12 +218,14 @@ func (k *Keeper) accept(ctx context.Context, c *caller, q *participant.Request, 
 	return k.run.Commit(ctx, change)
 }
 
-// kindsOf returns the kinds of those receivers that exist. Before it takes one for missing, it lets
+// kindsOf tells the kinds of those receivers that exist. Before it takes one for missing, it lets
 // the run catch up with what participants have seen, which a resume or recovery undoes.
-func (k *Keeper) kindsOf(ctx context.Context, inputs []sim.Input) (map[sim.EntityID]uint16, error) {
+func (k *Keeper) kindsOf(ctx context.Context, inputs []sim.Input) (func(sim.EntityID) (uint16, bool), error) {
 	var ids []sim.EntityID
 	for _, in := range inputs {
-		ids = append(ids, in.Entity)
+		for row := range in.Rows {
+			ids = append(ids, row.Entity)
+		}
 	}
 	slices.Sort(ids)
 	ids = slices.Compact(ids)
@@ -245,7 +248,10 @@ func (k *Keeper) kindsOf(ctx context.Context, inputs []sim.Input) (map[sim.Entit
 			return nil, &participant.Error{Text: fmt.Sprintf("the run is at %v, and has to reach %v before it knows an entity", at.Now, fence), Temporary: true}
 		}
 	}
-	return kinds, nil
+	return func(id sim.EntityID) (uint16, bool) {
+		kind, exists := kinds[id]
+		return kind, exists
+	}, nil
 }
 
 // await completes a reply with how far the run has come, and what the request reads there.

@@ -45,6 +45,11 @@ type call struct {
 	Entities []any            `json:"entities"`
 	Values   map[string][]any `json:"values"`
 
+	// write, with Input and To; Fields is as participant.Input.Values. arrays follows the JSON.
+	Columns []string       `json:"columns"`
+	Fields  map[string]any `json:"fields"`
+	arrays  []byte
+
 	// read; also for advance if Read is set, which saves a round trip.
 	Read       bool     `json:"read"`
 	Kinds      []string `json:"kinds"`
@@ -105,6 +110,7 @@ func (s *server) call(body, reply []byte) ([]byte, error) {
 	if err := d.Decode(&c); err != nil {
 		return nil, usage.Wrap(err)
 	}
+	c.arrays = body[d.InputOffset():]
 	for _, id := range c.Release {
 		_ = s.release(id, true) // nobody is left to hear of an error
 	}
@@ -223,6 +229,8 @@ func (s *server) callRun(r run, c *call, a *answer) (err error) {
 		}
 	case "send":
 		return send(r, c, a)
+	case "write":
+		return write(r, c, a)
 	case "read":
 		return read(r, c, a)
 	case "subscribe":
@@ -297,13 +305,9 @@ func advance(r run, c *call) error {
 }
 
 func send(r run, c *call, a *answer) error {
-	at, err := c.To.in(r)
-	if err != nil {
-		return refusal{fmt.Sprintf("input %.70s: at: %v", c.Input, err)}
-	}
 	inputs := make([]participant.Input, len(c.Entities))
 	for i, entity := range c.Entities {
-		inputs[i] = participant.Input{Time: at, Name: c.Input, Values: make(map[string]any, len(c.Values))}
+		inputs[i] = participant.Input{Name: c.Input, Values: make(map[string]any, len(c.Values))}
 		inputs[i].SetReceiver(entity)
 		for name, values := range c.Values {
 			if len(values) != 1 && len(values) != len(inputs) {
@@ -312,6 +316,18 @@ func send(r run, c *call, a *answer) error {
 			}
 			inputs[i].Values[name] = values[i%len(values)]
 		}
+	}
+	return sendAll(r, c, a, inputs)
+}
+
+// sendAll sends inputs for the time of a call.
+func sendAll(r run, c *call, a *answer, inputs []participant.Input) error {
+	at, err := c.To.in(r)
+	if err != nil {
+		return refusal{fmt.Sprintf("input %.70s: at: %v", c.Input, err)}
+	}
+	for i := range inputs {
+		inputs[i].Time = at
 	}
 	err = r.send(inputs)
 	if j, ok := r.(*joined); ok {

@@ -6,7 +6,7 @@
 // All numbers are little-endian.
 //
 //	request     body                                 body of the reply
-//	callFrame   a call, as JSON                      the length of an answer (8 bytes), its JSON
+//	callFrame   a call, as JSON; see also write      the length of an answer (8 bytes), its JSON
 //	                                                 padded to a multiple of 8 bytes, and arrays
 //	stepFrame   see group.step                       see group.appendState
 //	resetFrame  see group.reset                      see group.appendState
@@ -80,6 +80,13 @@ func readFrame(in *bufio.Reader, buffer []byte) frame {
 // appendWords appends numbers of 8 bytes. Like checkpoints, it relies on a little-endian processor.
 func appendWords[T ~int64 | ~uint64 | ~float64](b []byte, list []T) []byte {
 	return append(b, unsafe.Slice((*byte)(unsafe.Pointer(unsafe.SliceData(list))), 8*len(list))...)
+}
+
+// wordsOf is the reverse of appendWords.
+func wordsOf[T ~uint64 | ~float64](b []byte) []T {
+	list := make([]T, len(b)/8)
+	copy(unsafe.Slice((*byte)(unsafe.Pointer(unsafe.SliceData(list))), 8*len(list)), b)
+	return list
 }
 
 func floatAt(b []byte, i int) float64 {

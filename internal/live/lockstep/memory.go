@@ -156,11 +156,12 @@ func (m *memory) send(inputs []participant.Input) error {
 	var refused refusal
 	for i := range inputs {
 		in, err := inputs[i].Resolve(m.prog, now)
-		if err == nil && over {
+		if err == nil && over && in.Block != nil {
+			err = endedAt(now)
+		} else if err == nil && over {
 			err = fmt.Errorf("input %s for %.70q: the run has ended at %v", in.Name, inputs[i].Receiver(), now)
 		} else if err == nil {
-			kind, exists := m.stepper.KindOf(in.Entity)
-			err = inputs[i].CheckReceiver(m.prog, kind, exists)
+			err = inputs[i].CheckReceivers(m.prog, &in, m.stepper.KindOf)
 		}
 		if err != nil {
 			refused = append(refused, err.Error())

@@ -44,13 +44,14 @@ def frame(kind: int, body: bytes) -> bytes:
     return HEADER.pack(len(body), kind) + body
 
 
-def _widen(pipe: io.FileIO) -> None:
-    """Let a pipe take most replies at once, where the system allows that."""
+def _widen(pipe: io.FileIO) -> int:
+    """Let a pipe take most frames at once, where the system allows that. Return its capacity."""
     if sys.platform == "linux":
         import fcntl
 
         with contextlib.suppress(OSError):
-            fcntl.fcntl(pipe, fcntl.F_SETPIPE_SZ, 1 << 18)
+            return fcntl.fcntl(pipe, fcntl.F_SETPIPE_SZ, 1 << 18)
+    return _WHOLE_WRITE
 
 
 class Connection:
@@ -79,6 +80,7 @@ class Connection:
         self._in = cast(io.FileIO, self._child.process.stdout)
         self._out = cast(io.FileIO, self._child.process.stdin)
         _widen(self._in)
+        self._whole_write = _widen(self._out)
         _connections.add(self)
         watch = (weakref.ref(self), self._listener, timeout)
         threading.Thread(target=_watch, args=watch, name="simnode watch", daemon=True).start()
@@ -103,13 +105,15 @@ class Connection:
                 f"protocol, and this package version {PROTOCOL}: install both from one release"
             )
 
-    def call(self, name: str, /, **arguments: object) -> tuple[dict[str, Any], memoryview]:
-        """Make a call, and return its answer and the bytes of its arrays."""
+    def call(
+        self, name: str, arrays: bytes = b"", /, **arguments: object
+    ) -> tuple[dict[str, Any], memoryview]:
+        """Make a call, which arrays may follow. Return its answer and the bytes of its arrays."""
         arguments["call"] = name
         if self.dropped:
             with self._lock:
                 arguments["release"] = [self.dropped.popleft() for _ in range(len(self.dropped))]
-        reply = self.exchange(frame(CALL, _encode(arguments).encode()))
+        reply = self.exchange(frame(CALL, _encode(arguments).encode() + arrays))
         end = 16 + int.from_bytes(reply[8:16], "little")
         return json.loads(reply[16:end].decode()), memoryview(reply)[end:]
 
@@ -121,7 +125,7 @@ class Connection:
                     self._resynchronize()
                 self.requests += 1
                 self._pending = True
-                if len(request) <= _WHOLE_WRITE:
+                if len(request) <= self._whole_write:
                     self._out.write(request)
                 else:
                     self._write_apart(bytes(request))

@@ -161,11 +161,13 @@ class Simulation:
             raise UsageError("the simulation is closed")
         return self._handle
 
-    def _call(self, call: str, /, **arguments: object) -> tuple[dict[str, Any], memoryview]:
+    def _call(
+        self, call: str, arrays: bytes = b"", /, **arguments: object
+    ) -> tuple[dict[str, Any], memoryview]:
         handle = self._live()
         # If another thread gets in between, the state merely counts as outdated.
         after = handle.connection.requests + 1
-        answer, data = handle.connection.call(call, id=handle.number, **arguments)
+        answer, data = handle.connection.call(call, arrays, id=handle.number, **arguments)
         self._state, self._state_after = (answer["now"], answer["over"]), after
         return answer, data
 
@@ -256,6 +258,31 @@ class Simulation:
         Raises:
             InputError: with the reason for each input that is refused. The others take effect.
         """
+        self._send(entity, input, values, at, fields, block=False)
+
+    def write(
+        self,
+        entities: str | Entities | Iterable[int],
+        input: str,
+        values: Mapping[str, object] | Table | None = None,
+        /,
+        *,
+        at: Duration | datetime.datetime | Mapping[str, object] | None = None,
+        **fields: object,
+    ) -> None:
+        """Like `send`, but as one block, which is fast, and takes effect whole or not at all.
+
+        `entities` is a kind or template, a result of `Simulation.entities`, or IDs.
+        """
+        if isinstance(entities, str):
+            answer, data = self._call("read", kinds=[entities])
+            entities = Entities(data, answer.get("count", 0), [], [])
+        ids = entities.ids if isinstance(entities, Entities) else entities
+        self._send(ids, input, values, at, fields, block=True)
+
+    def _send(
+        self, to: object, input: str, values: Any, at: Any, fields: dict[str, object], block: bool
+    ) -> None:
         if values is not None and is_frame(values):
             values = dict(values.items())
         if values is not None and not isinstance(values, Mapping):
@@ -264,12 +291,16 @@ class Simulation:
             fields["at"], at = at, None
         given, at = _flat({**(values or {}), **fields}), self._unrounded(at)
         try:
-            answer, _ = self._call("send", input=input, **_send_arguments(input, entity, given, at))
+            if block:
+                arrays, arguments = _write_arguments(input, to, given, at)
+                answer, _ = self._call("write", arrays, input=input, **arguments)
+            else:
+                answer, _ = self._call("send", input=input, **_send_arguments(input, to, given, at))
         except InputError:
             self._refuse_groups(input, given)
             raise
         for text in answer.get("warnings", ()):
-            warnings.warn(text, SimnodeWarning, stacklevel=2)
+            warnings.warn(text, SimnodeWarning, stacklevel=3)
 
     def _refuse_groups(self, input: str, given: Iterable[str]) -> None:
         """Explain a value for a group of fields, such as a position."""
@@ -466,7 +497,7 @@ def _send_arguments(
     entity: object,
     fields: Mapping[str, object],
     at: Duration | datetime.datetime | None,
-) -> dict[str, object]:
+) -> dict[str, Any]:
     name, columns = "entity", {}
     try:
         entities = _column(entity)
@@ -476,6 +507,31 @@ def _send_arguments(
         return {"entities": entities, "values": columns, "to": None if at is None else _time(at)}
     except UsageError as error:
         raise InputError(f"input {input}: {name}: wrong type: {error}") from None
+
+
+def _write_arguments(
+    input: str, entities: object, fields: Mapping[str, Any], at: Duration | datetime.datetime | None
+) -> tuple[bytes, dict[str, object]]:
+    """Return the arrays and the other arguments of a block, as lockstep/write.go reads them."""
+    ids = np.asarray(entities)
+    if ids.ndim != 1 or (ids.size and ids.dtype.kind not in "iu"):
+        raise InputError(f"input {input}: give a kind, or IDs as a list or array of integers")
+    columns = {k: floats for k, v in fields.items() if (floats := _floats(v)) is not None}
+    rest = _send_arguments(input, [], {k: v for k, v in fields.items() if k not in columns}, at)
+    lists = {k for k, v in fields.items() if np.iterable(v) and not isinstance(v, str)}
+    others = {k: v if k in lists else v[0] for k, v in rest["values"].items()}
+    arrays = [np.ascontiguousarray(ids, "<i8"), *columns.values()]
+    data = b"".join(part for a in arrays for part in (a.nbytes.to_bytes(8, "little"), a.data))
+    return data, {"columns": list(columns), "fields": others, "to": rest["to"]}
+
+
+def _floats(given: object) -> np.ndarray[Any, Any] | None:
+    """Return a column of numbers or bools as floats, or None if floats cannot stand for it."""
+    array = np.asanyarray(given)  # A masked array stays one.
+    if type(array) is not np.ndarray or array.ndim != 1 or array.dtype.kind not in "biuf":
+        return None
+    floats = np.ascontiguousarray(array, "<f8")
+    return floats if array.dtype.kind == "f" or (abs(floats) < 2**53).all() else None
 
 
 def _flat(values: Mapping[str, object], prefix: str = "") -> dict[str, object]:

@@ -1,0 +1,24 @@
+package lockstep
+
+import (
+	"github.com/simnode/simnode/internal/base/wire"
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/participant"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/usage"
+)
+
+// write sends a block. The IDs follow the JSON of the call, and then the floats of each of its
+// Columns. Each of these arrays begins with its size in bytes (8 bytes).
+func write(r run, c *call, a *answer) error {
+	arrays := wire.NewReader(c.arrays)
+	next := func() []byte { return arrays.Bytes(int(arrays.Uint64())) }
+	in := participant.Input{Name: c.Input, Values: c.Fields, IDs: wordsOf[sim.EntityID](next()), Columns: map[string]node.Packed[float64]{}}
+	for _, name := range c.Columns {
+		in.Columns[name] = wordsOf[float64](next())
+	}
+	if err := arrays.Done(); err != nil {
+		return usage.Errorf("the arrays of the request: %v", err)
+	}
+	return sendAll(r, c, a, []participant.Input{in})
+}

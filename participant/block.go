@@ -1,0 +1,142 @@
+package participant
+
+import (
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+
+	"github.com/simnode/simnode/internal/live/gate"
+	"github.com/simnode/simnode/sim"
+)
+
+// This file checks blocks: inputs that have a row for each of many entities.
+
+func (in *Input) isBlock() bool { return in.IDs != nil || in.Columns != nil }
+
+// listOf returns the values of a field that a block has in Values, if each row has its own.
+func (in *Input) listOf(field string) ([]any, bool) {
+	list, ok := in.Values[field].([]any)
+	return list, ok && in.isBlock()
+}
+
+// column is a field of a block whose rows have values of their own: in numbers, or else in list.
+type column struct {
+	index   int
+	numbers []float64
+	list    []any
+}
+
+func (in *Input) columns(info *sim.InputInfo) (columns []column, err error) {
+	for i, f := range info.Fields {
+		numbers, packed := in.Columns[f.Name]
+		list, listed := in.listOf(f.Name)
+		switch n := len(numbers) + len(list); {
+		case !packed && !listed:
+		case packed && in.Values[f.Name] != nil:
+			return nil, fmt.Errorf("%s is given twice: as a column, and among the values", f.Name)
+		case n != len(in.IDs):
+			return nil, fmt.Errorf("%s has %d values for %d entities: give one for each, or a single value for all", f.Name, n, len(in.IDs))
+		default:
+			columns = append(columns, column{i, numbers, list})
+		}
+	}
+	return columns, nil
+}
+
+func (c *column) value(p *sim.Program, f *sim.InputField, row int) (sim.InputValue, error) {
+	if c.list != nil {
+		return valueOrDefault(p, f, c.list[row])
+	}
+	switch x := c.numbers[row]; {
+	case f.Type == sim.NumberInput:
+		return sim.InputValue{Number: x}, nil
+	case f.Type == sim.DurationInput || f.Type == sim.TextInput || x != math.Trunc(x):
+		return valueOrDefault(p, f, x)
+	case math.Abs(x) > 1<<53:
+		return sim.InputValue{}, fmt.Errorf("%s: %g is too large to be exact as a float: give whole numbers", f.Name, x)
+	default:
+		return sim.InputValue{Whole: int64(x)}, nil
+	}
+}
+
+// pack checks the rows of a block, and gives them to out, whose Values are those that all share.
+func (in *Input) pack(p *sim.Program, info *sim.InputInfo, out *sim.Input) error {
+	columns, err := in.columns(info)
+	if err != nil {
+		return err
+	} else if in.Entity != "" || in.ID != 0 {
+		return errors.New("it has both a receiver and a list of them: give one of these")
+	}
+	values := out.Values
+	out.SetRows(len(values), func(yield func(sim.EntityID, []sim.InputValue) bool) {
+		for row, id := range in.IDs {
+			for i := 0; i < len(columns) && err == nil; i++ {
+				c := &columns[i]
+				values[c.index], err = c.value(p, &info.Fields[c.index], row)
+			}
+			if err == nil {
+				err = info.Check(values)
+			}
+			if err != nil {
+				err = in.inRow(row, err)
+				return
+			}
+			yield(id, values) // SetRows takes all
+		}
+	})
+	if err != nil {
+		return err
+	}
+	return in.checkDistinct()
+}
+
+func (in *Input) inRow(row int, err error) error {
+	return fmt.Errorf("row %d, entity %d: %w", row, int64(in.IDs[row]), err)
+}
+
+// checkDistinct refuses an entity with two rows, of which a column could hold only one.
+func (in *Input) checkDistinct() error {
+	ids := slices.Clone(in.IDs)
+	slices.Sort(ids)
+	for i := 1; i < len(ids); i++ {
+		if ids[i] == ids[i-1] {
+			return in.inRow(slices.Index(in.IDs, ids[i]), errors.New("a later row has that entity too: give each once"))
+		}
+	}
+	return nil
+}
+
+// CheckReceivers is CheckReceiver for all receivers of an input or a block. resolved is from
+// Resolve, and kindOf reports false for an entity that does not exist.
+func (in *Input) CheckReceivers(p *sim.Program, resolved *sim.Input, kindOf func(sim.EntityID) (uint16, bool)) error {
+	if !in.isBlock() {
+		kind, exists := kindOf(resolved.Entity)
+		return in.CheckReceiver(p, kind, exists)
+	}
+	info, err := p.Input(in.Name)
+	for row := 0; err == nil && row < len(in.IDs); row++ {
+		kind, exists := kindOf(in.IDs[row])
+		if err = checkKind(p, info, kind, exists); err != nil {
+			err = in.refusal(in.inRow(row, err))
+		}
+	}
+	return err
+}
+
+// rowsSize returns a bound of the size that the rows of a block have in a request.
+func (in *Input) rowsSize() int {
+	const word = 11 // 8 bytes in base64
+	size := word * len(in.IDs)
+	for name, numbers := range in.Columns {
+		size += gate.SizeOf(&sim.Input{Values: []sim.InputValue{{Text: name}}}) + word*len(numbers)
+	}
+	for name := range in.Values {
+		list, _ := in.listOf(name)
+		for _, v := range list {
+			text, _ := v.(string)
+			size += 32 + 6*len(text)
+		}
+	}
+	return size
+}
