@@ -39,6 +39,7 @@ func TestShippedScenariosAgree(t *testing.T) {
 		"harbour":          {"--end", "10 min"},
 		"harbour-live":     nil,
 		"pursuit":          nil,
+		"radar":            {"--end", "15 min"},
 		"rescue":           {"--end", "1 h"},
 		"survey":           {"--end", "15 min"},
 		"life-r-pentomino": {"--set", "params.generations=15", "--set", "params.report=[0,15]"},
@@ -52,7 +53,7 @@ func TestShippedScenariosAgree(t *testing.T) {
 	counts := []int{1, 2, 3, 4, 8}
 	// To save time.
 	threeOnly := []string{"boids", "epidemic-town", "epidemic-world", "exercise", "grid-chain", "grid-fault", "grid-rts79", "harbour", "harbour-live", "pursuit", "rescue", "survey",
-		"cartpole", "dispatch", "ising", "lanchester", "schelling", "traffic", "traffic-town", "wildfire", "wolf-sheep"}
+		"cartpole", "dispatch", "ising", "lanchester", "radar", "schelling", "traffic", "traffic-town", "wildfire", "wolf-sheep"}
 	if tier.IsLong() {
 		threeOnly = nil
 		for name := range short {

@@ -41,6 +41,7 @@ func shipped() map[string]scenario.Options {
 		"harbour":        {End: "4 min"},
 		"harbour-live":   {End: "4 min"},
 		"pursuit":        {End: "35 s"},
+		"radar":          {End: "15 min", Set: []string{"params.raiders=3"}},
 		"rescue":         {End: "40 min"},
 		"survey":         {End: "10 min"},
 		"phold":          {End: "4 s", Set: []string{"params.entities=600", "params.destinations=spatial"}},

@@ -11,15 +11,17 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Figure is something that the live view draws for a part. It is a line if it has Points, a link if
-// it has To, and otherwise a circle or sector around the platform. It has the colour of the
-// platform, and is dashed while the part is not working.
+// Figure is something that the live view draws for a part. It is a line if it has Points, an area if
+// it has an Outline, a link if it has To, and otherwise a circle or sector around the platform. It
+// has the colour of the platform, and is dashed while the part is not working.
 type Figure struct {
 	// Layer is what the user switches it by, such as "routes", "coverage" or "links". The default
 	// is the name of the part.
 	Layer string
 	// Points are joined by a line that starts at the platform.
 	Points []sim.Vec
+	// Outline holds the corners of an area.
+	Outline []sim.Vec
 	// To is the platform at the other end of a link. Links are dotted in all layers but "links".
 	To sim.EntityID
 	// Radius is in metres. Width is the angle of a sector in degrees, or 0 for a circle.
@@ -143,6 +145,8 @@ func (s *Slot) figure(p *Platform, f Figure) sim.Figure {
 	switch {
 	case len(f.Points) > 0:
 		shown.Shape, shown.Points, shown.FromEntity = sim.LineFigure, f.Points, true
+	case len(f.Outline) > 0:
+		shown.Shape, shown.Name, shown.Points = sim.AreaFigure, s.name, f.Outline
 	case f.To != 0:
 		shown.Shape, shown.To, shown.Dotted = sim.LinkFigure, f.To, f.Layer != "links"
 	case f.Radius > 0:

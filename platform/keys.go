@@ -38,6 +38,7 @@ func sectionKeys() []key {
 	return append(libraryKeys(),
 		key{"platforms", "the platforms at the start: a list of entries", nil},
 		key{"results", "further results by name: expressions of params, end, and the series that rules write", mappingOf(single())},
+		key{"ranges", "on the earth, how sensors and radios measure: over the ground, which is the default, or slant, along straight lines", single()},
 		key{"lookahead", "how late platforms see and affect each other; by default 100 ms, or less if a part needs that. If it is given, radios may be faster", single()})
 }
 
@@ -57,6 +58,8 @@ func templateKeys() []key {
 		{"extends", "one or more templates from which it inherits everything; a later one wins", oneOrMore()},
 		{"doc", "a description, for the view", single()},
 	}, publicKeys(), []key{
+		{"cross_section", "its radar cross-section, as in 5 m2, 7 dBsm or a formula of the radar's contact it, such as of it.aspect; " +
+			"by default its signature in m2", single()},
 		{"vars", "variables by name, with initial values that give them their types and units; or lists, or {message: NAME}", mappingOf(anyShape())},
 		{"parts", "parts by name; one with an inherited name changes that one's settings, replaces it if it is " +
 			"of another kind, and removes it if it is none", nil},

@@ -47,6 +47,8 @@ type World struct {
 	space *spatial.Space
 	// unbounded is set if the scenario gives no space.
 	earth, unbounded bool
+	// slant is set if sensors and radios on the earth measure along straight lines.
+	slant bool
 	// everywhere is the longest range that a platform can have, in metres.
 	everywhere float64
 	places
@@ -169,6 +171,7 @@ func setup(b *sim.Builder, p *params) error {
 	}
 	w.readLibraries(w.doc.Section("include"), nil)
 	w.readFunctions()
+	w.readRanges()
 	w.readLookups()
 	w.readSides()
 	w.readGroups()
@@ -221,6 +224,7 @@ func (w *World) assemble() {
 		f()
 	}
 	w.checkMessages()
+	w.checkCrossSections()
 	w.checkPopulated()
 }
 

@@ -180,7 +180,7 @@ func (p *Platform) publish() {
 	// The engine takes even a hidden platform's position from the motion that it has published.
 	if p.core.Hidden && !p.moved {
 		p.context.Hide()
-	} else if p.world.public.Publish(p.context, p.core.Motion, p.core.Public); p.core.Hidden {
+	} else if p.world.public.Publish(p.context, p.core.Motion, p.published()); p.core.Hidden {
 		p.context.Hide()
 	}
 	p.tellWatchers()

@@ -66,6 +66,14 @@ func (s *Slot) Meets(whom Selection, f func(other Template, least, most float64)
 	})
 }
 
+// Ceiling returns the greatest altitude of a template that is known. It is for Slot.Meets.
+func (w *World) Ceiling(t Template) (altitude float64, known bool) {
+	if a := w.templates[t-1].prospect.altitudes; a != nil {
+		return a[1], true
+	}
+	return 0, false
+}
+
 // mayChoose is Platform.Matches for the sides and groups of two templates.
 func (w *World) mayChoose(s Selection, own, other *prospect) bool {
 	for from, row := range w.sides.initial {

@@ -13,7 +13,8 @@ import (
 )
 
 // Contact is another platform as it was seen. In scripts, a record that is or embeds one also has
-// its speed, course, bearing and relation, and can stand for its ID or its position.
+// its speed, course, bearing, elevation, range_rate, aspect and relation, and can stand for its ID
+// or its position.
 type Contact struct {
 	ID        sim.EntityID `param:"id" doc:"the platform"`
 	Name      Text         `param:"name" doc:"its name"`
@@ -52,10 +53,13 @@ func (p *Platform) RaiseContact(signal Signal[Contact], s *sim.Seen) {
 
 func (p *Platform) describe(s *sim.Seen, c *Contact) {
 	a := (*public)(unsafe.Pointer(&s.Public)) // the model has no other attributes
-	c.ID, c.Name, c.Template, c.Side, c.Status = s.ID, Text(a.Name), p.world.TemplateOf(s), Side(a.Side), Text(a.Status)
+	c.ID, c.Name, c.Template, c.Side, c.Status = s.ID, Text(a.Name), p.world.TemplateOf(s), Side(a.side()), Text(a.Status)
 	c.Strength, c.Signature, c.Distance, c.Time = a.Strength, a.Signature, s.Distance, p.frame.Now
 	c.Position = s.Position
 	c.Motion = *s.Motion
+	if p.world.slant {
+		c.Distance = p.world.Range(p.Position(), s.Position)
+	}
 }
 
 // TemplateOf returns the template of a platform that Near or See has found.
@@ -75,6 +79,12 @@ func (w *World) addContactMembers(l *script.Layout, offset uintptr) {
 	number("speed", "m/s", "its speed", func(_ *Platform, c *Contact) float64 { return w.Speed(c.Motion, c.Time) })
 	number("course", "deg", "its course", func(_ *Platform, c *Contact) float64 { return w.Course(c.Motion, c.Time) })
 	number("bearing", "deg", "the direction to that position", func(p *Platform, c *Contact) float64 { return w.Bearing(p.Position(), c.Position) })
+	number("elevation", "deg", "the angle of that position above the level", func(p *Platform, c *Contact) float64 {
+		_, elevation := w.Sight(p.Position(), c.Position)
+		return elevation
+	})
+	number("range_rate", "m/s", "how fast the straight line to it grows", (*Platform).rangeRate)
+	number("aspect", "deg", "from where it is seen: 0 deg is from ahead, 180 deg from behind", (*Platform).aspect)
 	add("relation", "how the own side regards its side", func(contact func(*script.Frame) *Contact) *script.Expr {
 		return &script.Expr{Type: script.HandleOf(relationName), Handle: func(f *script.Frame) uint64 {
 			return uint64(platformOf(f).Relation(contact(f).Side))
@@ -148,8 +158,8 @@ func (p *Platform) Matches(s Selection, other *sim.Seen) bool {
 		return true
 	}
 	a := p.world.public.Of(other)
-	return s.kinds>>other.Kind&1 != 0 && s.admits(a.Side, a.Groups) &&
-		(s.relations == 0 || s.relations>>p.Relation(Side(a.Side))&1 != 0)
+	return s.kinds>>other.Kind&1 != 0 && s.admits(a.side(), a.Groups) &&
+		(s.relations == 0 || s.relations>>p.Relation(Side(a.side()))&1 != 0)
 }
 
 func (s *selection) admits(side, groups uint32) bool {

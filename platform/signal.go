@@ -43,6 +43,9 @@ func DefineSignal[T any](s *Slot, name, doc string) Signal[T] {
 	return Signal[T]{s.addSignal(name, doc, s.layoutOf(reflect.TypeFor[T]()))}
 }
 
+// NewSignal returns a signal that rules do not know, for other parts to listen to.
+func NewSignal[T any]() Signal[T] { return Signal[T]{&signal{}} }
+
 func (s *Slot) addSignal(name, doc string, layout *script.Layout) *signal {
 	if slices.ContainsFunc(s.signals, func(o *signal) bool { return o.name == name }) {
 		s.Errorf("choose another name", "%s has two events called %q", s, name)

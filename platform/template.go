@@ -50,6 +50,9 @@ type template struct {
 	slots  []*Slot
 	// guests holds the slots from Slot.Guests that must be told of starts and switches.
 	guests []*Slot
+	// announced holds the slots of which others see whether they work.
+	announced    []*Slot
+	crossSection Formula[Contact]
 	// off has a bit for each part that starts switched off.
 	off     uint32
 	carries []cargo

@@ -4,6 +4,7 @@ model: platforms
 title: An exercise with other simulators
 end: 1 h
 space: {kind: earth}
+ranges: slant
 
 sides: {blue: {hostile: [red]}, red: {}}
 places: {bay: {lat: 36.7 deg, lon: -122.2 deg}}

@@ -51,6 +51,7 @@ func All() []Example {
 		{"queue-mm1", "queue", "one server at load 0.8, with 4 customers in the system on average", nil},
 		{"queue-network", "queue", "a repair shop as a network of four queueing stations",
 			[]string{"data/queue-network/stations.csv", "data/queue-network/routes.csv"}},
+		{"radar", "platforms", "a radar, a tracker and a passive receiver against a raid with a jammer, without Go", nil},
 		{"rescue", "platforms", "a lifeboat and its drones that search the sea for rafts, without Go", nil},
 		{"schelling", "schelling", "a town whose two groups of people move apart", nil},
 		{"survey", "platforms", "drones that survey a valley and relay their reports over a ridge, without Go",

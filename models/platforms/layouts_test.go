@@ -98,6 +98,9 @@ func randomScenario(t *testing.T, r *rand.Rand, s randomSpace) *platformtest.Cas
 	if strings.HasSuffix(s.yaml, "12 km]}") { // it has no third axis
 		text = strings.NewReplacer(", altitude: 300 m", "", "move.set_altitude(500 m); ", "").Replace(text)
 	}
+	if s.corner > 0 && strings.Contains(text, "is: jammer") { // waves on the earth need it
+		text += "ranges: slant\n"
+	}
 	if s.corner > 80 {
 		text = strings.ReplaceAll(text, "everywhere", "bay")
 	}

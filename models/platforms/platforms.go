@@ -18,7 +18,7 @@ func Parts() []platform.Part {
 		moverPart(), driverPart(), drifterPart(), reckonerPart(),
 		orbiterPart(), passesPart(),
 		sensorPart(), trackerPart(), kalmanPart(),
-		radioPart(), heartbeatPart(), monitorPart(),
+		radioPart(), jammerPart(), heartbeatPart(), monitorPart(),
 		machinePart(), storePart(), effectorPart(), failurePart(), aggregatePart(),
 		resourcePart(), ticketPart(), dispatcherPart(), responderPart(),
 		trafficPart(), agentPart(),

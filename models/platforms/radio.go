@@ -1,7 +1,6 @@
 package platforms
 
 import (
-	"math"
 	"slices"
 
 	"github.com/simnode/simnode/platform"
@@ -9,7 +8,7 @@ import (
 )
 
 type radioSettings struct {
-	Range   platform.Number               `unit:"m" min:"0 m" enum:"horizon,unlimited" default:"unlimited" doc:"how far it sends: a length, horizon, or unlimited like a wire"`
+	Range   platform.Number               `unit:"m" min:"0 m" enum:"horizon,unlimited" default:"unlimited" doc:"how far it sends: a length, horizon, or unlimited, which without a power is like a wire"`
 	Horizon bool                          `default:"false" doc:"whether the horizon also limits a range that is a length; faster than range: horizon in a large space"`
 	Antenna float64                       `unit:"m" min:"0 m" default:"2 m" doc:"the height of its antenna above the platform, or above the terrain if that is higher"`
 	Terrain string                        `optional:"yes" doc:"the terrain that blocks what it sends, or none; by default the scenario's"`
@@ -18,6 +17,9 @@ type radioSettings struct {
 	Network string                        `default:"common" doc:"the network on which it sends and receives, or a variable that holds its name"`
 	Relay   bool                          `default:"false" doc:"whether it passes on what it receives"`
 	Hops    int                           `min:"1" max:"1000" default:"8" doc:"the most links that a message of its own crosses, by way of relays"`
+
+	antennaSettings
+	receiverSettings
 }
 
 // radioSignal is what the setting loss knows of a link.
@@ -70,6 +72,8 @@ type radio struct {
 	arrive sim.Event[packet]
 	// retry ends the wait for the first lookahead.
 	retry sim.Event[waitingPacket]
+	// budget is nil unless the radio has a power.
+	budget *budget
 	radioReach
 }
 
@@ -79,11 +83,13 @@ func radioPart() platform.Part {
 		Summary: "sends messages to the radios of other platforms on its network, by air or by wire",
 		Doc: "Each type of message is an event of the receiver, as in \"on: vhf.sighting\". The sender's range, terrain, delay and " +
 			"loss apply, with the positions at the time of sending. The horizon is that of both antennas on an earth of 4/3 its radius. " +
-			"An unlimited range ignores terrain. A radio that is not working neither sends nor receives. " +
+			"An unlimited range without a power ignores terrain. A radio that is not working neither sends nor receives. " +
 			"Each radio takes a message once, however many relays pass it on. " +
 			"A platform can be reached from a lookahead after it is spawned. At the start of the run, a radio with a range " +
 			"waits a lookahead for the others to be visible, so its messages arrive no sooner than after two, or after one and its least delay if that is shorter; " +
-			"they are dropped if its platform is removed meanwhile. Where there are relays, delays also need a greatest value.",
+			"they are dropped if its platform is removed meanwhile. Where there are relays, delays also need a greatest value.\n\n" +
+			"With a power, a message arrives only if its signal-to-noise ratio, jamming included, is enough for the receiver, " +
+			"whose attribute snr then has that ratio.",
 		Example: "{is: radio, range: horizon, delay: 2 s, loss: 0.05}",
 	}, installRadio)
 }
@@ -94,13 +100,16 @@ func installRadio(slot *platform.Slot, set *radioSettings) {
 	r.arrive = platform.DefineEvent(slot, "arrive", sim.Interaction, r.receive)
 	slot.Provide(r)
 	if !r.wired() {
-		r.sight.horizon = set.Horizon || set.Range.Word() == "horizon"
+		r.sight.horizon, r.sight.slant = set.Horizon || set.Range.Word() == "horizon", slot.World().Slant()
 		r.retry = platform.DefineEvent(slot, "send", sim.Interaction, func(p *platform.Platform, k waitingPacket) {
 			r.spread(p, k.Packet, k.Since)
 		})
 		if set.Terrain != "none" {
 			r.sight.terrain, _ = platform.Find[platform.Terrain](slot, platform.TerrainRole, "terrain")
 		}
+	}
+	if warnUnless(slot, r.hasPower(), "add a power", waveSettings()...); r.hasPower() {
+		r.installBudget()
 	}
 	r.declareLimits()
 	r.declareNames()
@@ -141,7 +150,8 @@ func (r *radio) declareNames() {
 	platform.Attribute(r.slot, "relayed", "", "how many it has passed on", func(p *platform.Platform) int { return r.state.Of(p).Relayed })
 }
 
-func (r *radio) wired() bool { return r.set.Range.Word() == "unlimited" }
+func (r *radio) wired() bool    { return r.set.Range.Word() == "unlimited" && !r.hasPower() }
+func (r *radio) hasPower() bool { return r.set.Power > 0 }
 
 func (r *radio) networkOf(p *platform.Platform) platform.Text {
 	if r.variable != nil {
@@ -185,7 +195,11 @@ func (r *radio) spread(p *platform.Platform, k packet, since sim.Time) {
 	k.Hops--
 	// All are found first, since the formula of the loss may itself look at platforms.
 	for _, to := range r.appendReceivers(make([]receiver, 0, 16), p, &k) {
-		if loss := r.set.Loss.Of(p, radioSignal{to.distance}); loss == 0 || !p.Rand().Bernoulli(loss) {
+		switch loss := r.set.Loss.Of(p, radioSignal{to.distance}); {
+		case loss != 0 && p.Rand().Bernoulli(loss):
+		case r.budget != nil:
+			r.budget.send(p, to, delay, &k)
+		default:
 			to.radio.arrive.Send(p.Context(), to.id, delay, k)
 		}
 	}
@@ -211,13 +225,19 @@ func (r *radio) appendReceivers(list []receiver, p *platform.Platform, k *packet
 		}
 		return list
 	}
-	from, near := r.sight.raised(p.Position(), r.set.Antenna), r.inRange(p, k, audience)
+	from, reach := r.sight.raised(p.Position(), r.set.Antenna), r.reachOf(p)
+	near := r.inRange(p, k, audience, r.sight.groundReach(reach))
 	for i := range near {
-		other := &near[i]
+		other, distance := &near[i], near[i].Distance
+		if r.sight.slant {
+			if distance = p.World().Range(p.Position(), other.Position); distance > reach {
+				continue
+			}
+		}
 		for _, to := range audience.radios {
 			if to.slot.Template() == p.World().TemplateOf(other) && to.wants(other.ID, k) &&
 				r.sight.clear(from, r.sight.raised(other.Position, to.set.Antenna), other.Distance) {
-				list = append(list, receiver{to, other.ID, other.Distance})
+				list = append(list, receiver{to, other.ID, distance})
 			}
 		}
 	}
@@ -244,12 +264,8 @@ func (r *radio) onWire(p *platform.Platform, k *packet) []sim.EntityID {
 	return nil
 }
 
-// inRange returns the platforms within the range that a packet may be for.
-func (r *radio) inRange(p *platform.Platform, k *packet, a *radioAudience) []sim.Seen {
-	reach := math.Inf(1)
-	if r.set.Range.Word() == "" {
-		reach = bounded(r.set.Range.Of(p), r.set.Range)
-	}
+// inRange returns the platforms within a distance of the space that a packet may be for.
+func (r *radio) inRange(p *platform.Platform, k *packet, a *radioAudience, reach float64) []sim.Seen {
 	if k.To == 0 || k.Hops > 0 {
 		return p.Near(reach, a.platforms)
 	}

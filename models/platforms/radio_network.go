@@ -49,10 +49,11 @@ func (r *radio) declareLimits() {
 		}
 		delay.Errorf(help, "the least delay must be above 0, and known before the run")
 	}
-	switch set.Range.Word() {
-	case "":
-		slot.Looks(set.Range.Highest())
-	case "horizon":
+	switch word := set.Range.Word(); {
+	case word == "":
+		slot.Looks(r.sight.groundReach(set.Range.Highest()))
+	case r.budget != nil: // it needs the peers
+	case word == "horizon":
 		slot.Looks(math.Inf(1))
 	default:
 		const help = "give the radio a range, or remove this"
@@ -77,6 +78,7 @@ func (r *radio) joinOthers() {
 		r.peers = slices.DeleteFunc(slices.Clone(*all), func(o *radio) bool {
 			return r.variable == nil && o.variable == nil && o.network != r.network
 		})
+		r.matchBudgets()
 		for _, t := range w.Messages() {
 			r.hears, r.audiences = append(r.hears, r.inbox.Heard(t)), append(r.audiences, r.audienceOf(t))
 		}

@@ -11,21 +11,24 @@ import (
 )
 
 type sensorSettings struct {
-	Range platform.Number    `unit:"m" min:"0 m" optional:"yes" doc:"how far it sees, computed at the start; needed unless a law gives it"`
+	Range platform.Number    `unit:"m" min:"0 m" optional:"yes" doc:"how far it sees, computed at the start; needed unless a law, a power or passive gives it"`
 	Sees  platform.Selection `optional:"yes" doc:"the templates, sides, groups and relations that it sees; all by default"`
 
 	Sector    float64         `unit:"deg" default:"360 deg" above:"0 deg" max:"360 deg" doc:"the width of the sector that it sees"`
 	Direction platform.Number `unit:"deg" default:"0 deg" doc:"the middle of the sector at the start, clockwise"`
 	Relative  bool            `default:"true" doc:"whether the direction counts from the platform's course, which at rest is its last one, or else from north"`
 
+	MinElevation float64 `param:"min_elevation" unit:"deg" min:"-90 deg" max:"90 deg" default:"-90 deg" doc:"the least angle above the level at which it sees"`
+	MaxElevation float64 `param:"max_elevation" unit:"deg" min:"-90 deg" max:"90 deg" default:"90 deg" doc:"the greatest such angle"`
+
 	Every     platform.Number `unit:"s" above:"0 s" optional:"yes" doc:"the time between scans; without it, entries and exits have their exact times"`
 	First     platform.Number `unit:"s" min:"0 s" optional:"yes" doc:"the time from starting to work to the first scan; one period by default"`
 	LoseAfter platform.Number `param:"lose_after" min:"1" enum:"never" optional:"yes" doc:"the scans in a row that must miss a contact to lose it; 1 by default, 3 with a probability or law"`
 
-	Probability platform.Formula[platform.Contact] `min:"0" max:"1" optional:"yes" doc:"the chance that a scan detects the contact it, as in exp(-it.distance / 2 km); multiplies that of a law"`
-	Law         string                             `enum:"definite-range,inverse-cube" optional:"yes" doc:"a law of search that gives the range and the probability from sweep_width"`
-	SweepWidth  float64                            `param:"sweep_width" unit:"m" above:"0 m" optional:"yes" doc:"the width of the strip that a pass sweeps, in effect"`
-	SweepSpeed  float64                            `param:"sweep_speed" unit:"m/s" above:"0 m/s" optional:"yes" doc:"the speed for which inverse-cube has that width; by default the speed relative to the target, so that it misses one that keeps its place"`
+	Probability platform.Formula[detection] `min:"0" max:"1" optional:"yes" doc:"the chance that a scan detects the contact it, as in exp(-it.distance / 2 km); multiplies that of a law or a radar"`
+	Law         string                      `enum:"definite-range,inverse-cube" optional:"yes" doc:"a law of search that gives the range and the probability from sweep_width"`
+	SweepWidth  float64                     `param:"sweep_width" unit:"m" above:"0 m" optional:"yes" doc:"the width of the strip that a pass sweeps, in effect"`
+	SweepSpeed  float64                     `param:"sweep_speed" unit:"m/s" above:"0 m/s" optional:"yes" doc:"the speed for which inverse-cube has that width; by default the speed relative to the target, so that it misses one that keeps its place"`
 
 	RangeError   float64 `param:"range_error" unit:"m" min:"0 m" default:"0 m" doc:"the standard deviation of a measured distance"`
 	BearingError float64 `param:"bearing_error" unit:"deg" min:"0 deg" default:"0 deg" doc:"the standard deviation of a measured bearing"`
@@ -36,6 +39,8 @@ type sensorSettings struct {
 	TargetHeight float64 `param:"target_height" unit:"m" min:"0 m" default:"0 m" doc:"the height of targets above their positions, for horizon and terrain"`
 	Terrain      bool    `default:"true" doc:"whether the scenario's terrain, if it has one, hides targets"`
 	Visibility   bool    `default:"false" doc:"whether the weather's visibility at the sensor limits the range"`
+
+	radarSettings
 }
 
 type sensorState struct {
@@ -58,7 +63,7 @@ type sensor struct {
 	*sensorSettings
 	slot                  *platform.Slot
 	state                 platform.State[sensorState]
-	detected, found, lost platform.Signal[platform.Contact]
+	detected, found, lost contactSignal
 	contacts, nearest     *platform.Member
 	sight                 lineOfSight
 	plotSignals
@@ -68,6 +73,9 @@ type sensor struct {
 	scan    sim.Event[sim.None]
 	// facing is the platform's last motion over the ground, if the sector turns with it.
 	facing platform.State[sim.Motion]
+	// equation is nil unless the sensor is a radar or passive.
+	equation *equation
+	drawn    []drawnTarget
 }
 
 func sensorPart() platform.Part {
@@ -77,31 +85,38 @@ func sensorPart() platform.Part {
 		Doc: "With every, it scans, and misses what passes between two scans. Without, it finds and loses a platform at " +
 			"the exact tick, also at the horizon and (to a micrometre) at the edge of a sector, and detects it again whenever that changes its " +
 			"motion, status or the like; probability, inverse-cube, terrain and visibility need scans. " +
-			"On the earth, distances are over the ground; for a ceiling, write probability: 1 if it.position.alt < 5 km else 0. " +
+			"On the earth, distances are over the ground unless the scenario has ranges: slant. " +
 			"Others are seen one lookahead late, and what they do within a lookahead of the sensor's own appearing up to two. A sensor that stops working loses all contacts.\n\n" +
 			"With a sweep width W, definite-range sees all within W/2. Under inverse-cube, a scan detects a target at the " +
 			"distance r with the probability 1 - exp(-W² v T / (8π r³)), where T is the period and v is sweep_speed. " +
 			"Its range is 25 W by default, which cuts off 1 % of W.\n\n" +
+			"With a power it is a radar, and with passive it hears emitters. Both need scans, derive their range, and give each contact " +
+			"its signal-to-noise ratio as snr. A radar also has range_for(cross_section, probability).\n\n" +
 			"Errors are normal and independent, and change a contact's position and distance, not its speed and course.",
 		Example: "{is: sensor, range: 12 NM, sector: 120 deg, every: 5 s, sees: [hostile]}",
 	}, installSensor)
 }
 
 func installSensor(slot *platform.Slot, set *sensorSettings) {
-	s := &sensor{sensorSettings: set, slot: slot, state: platform.DefineState[sensorState](slot),
-		detected: platform.DefineSignal[platform.Contact](slot, "detected", "it has detected a platform, whether it held it or not"),
-		found:    platform.DefineSignal[platform.Contact](slot, "found", "it has detected a platform that it did not hold"),
-		lost:     platform.DefineSignal[platform.Contact](slot, "lost", "it no longer holds a platform; comes with the last detection")}
+	s := &sensor{sensorSettings: set, slot: slot, state: platform.DefineState[sensorState](slot)}
+	s.detected = s.defineSignal("detected", "it has detected a platform, whether it held it or not")
+	s.found = s.defineSignal("found", "it has detected a platform that it did not hold")
+	s.lost = s.defineSignal("lost", "it no longer holds a platform; comes with the last detection")
 	slot.Provide(s)
 	s.declareNames()
 	s.declarePlots()
 	s.findServices()
 	s.check()
+	s.checkEquation()
 	reach := s.lawRange()
 	if set.Range.Given() {
 		reach = set.Range.Highest()
 	}
-	if slot.Looks(reach); !strings.Contains(strings.Join(slot.Setting("probability").Words(), ""), ".alt") {
+	if s.hasEquation() {
+		s.installEquation()
+	}
+	s.warnOfEarth(reach)
+	if slot.Looks(s.sight.groundReach(reach)); !s.hasEquation() && !strings.Contains(strings.Join(slot.Setting("probability").Words(), ""), ".alt") {
 		warnOfHeights(slot, set.Sees, reach, "narrow sees, or scan, as with every: 5 s, and write probability: 1 if abs(it.position.alt - position.alt) < ... else 0")
 	}
 	slot.OnStart(func(p *platform.Platform) {
@@ -113,8 +128,8 @@ func installSensor(slot *platform.Slot, set *sensorSettings) {
 	if s.Sector < 360 && s.Relative {
 		s.keepFacing()
 	}
-	if slot.Draw(s.figures); s.Follows() {
-		s.installWatch(reach)
+	if s.declareFigures(); s.Follows() {
+		s.installWatch(s.sight.groundReach(reach))
 	} else {
 		s.installScans()
 	}
@@ -137,7 +152,7 @@ func bounded(x float64, setting platform.Number) float64 {
 }
 
 func (s *sensor) findServices() {
-	s.sight.horizon = s.Horizon
+	s.sight.horizon, s.sight.slant = s.Horizon, s.slot.World().Slant()
 	switch {
 	case s.Terrain && s.written("terrain"):
 		s.sight.terrain, _ = platform.Need[platform.Terrain](s.slot, platform.TerrainRole, "")
@@ -160,10 +175,12 @@ func (s *sensor) check() {
 		s.slot.Setting("law").Errorf("add one, as in sweep_width: 1 NM", "a law needs a sweep_width")
 	case !s.written("law") && s.written("sweep_width"):
 		s.slot.Setting("sweep_width").Errorf("add law: inverse-cube or law: definite-range", "a sweep_width needs a law")
-	case !s.written("law") && !s.written("range"):
+	case !s.written("law") && !s.written("range") && !s.hasEquation():
 		s.slot.Errorf("add one, as in range: 5 km, or a law with a sweep_width", "%s needs a range", s.slot)
 	case s.Law == definiteRange && s.written("range"):
 		s.slot.Setting("range").Errorf("remove one of the two", "the law definite-range gives the range")
+	case s.MinElevation > s.MaxElevation:
+		s.slot.Setting("min_elevation").Errorf("swap the two", "it is above max_elevation")
 	}
 	const addScans = "add a period, as in every: 5 s"
 	if s.Follows() {
@@ -179,21 +196,21 @@ func (s *sensor) check() {
 			s.slot.Errorf(addScans+", or terrain: false", "with terrain, the times of entry and exit cannot be exact")
 		}
 	}
-	idle := func(unless bool, help string, settings ...string) {
-		for _, name := range settings {
-			if !unless && s.written(name) {
-				s.slot.Setting(name).Warnf(help+", or remove it", "it has no effect")
-			}
-		}
-	}
 	if s.Horizon && s.TargetHeight == 0 && !s.written("height") && !slices.ContainsFunc(s.slot.Parts(""), isMover) {
 		s.slot.Setting("horizon").Warnf("give the height of its antenna above its platform, as in height: 20 m",
 			"an antenna at the altitude 0 sees nothing on the ground")
 	}
-	idle(!s.Follows(), addScans, "first", "lose_after")
-	idle(s.Sector < 360, "add a sector, as in sector: 90 deg", "direction", "relative")
-	idle(s.Law == inverseCube, "add law: inverse-cube", "sweep_speed")
-	idle(s.Horizon || s.sight.terrain != nil, "add horizon: true", "height", "target_height")
+	warnUnless(s.slot, !s.Follows(), addScans, "first", "lose_after")
+	warnUnless(s.slot, s.Sector < 360, "add a sector, as in sector: 90 deg", "direction", "relative")
+	warnUnless(s.slot, s.Law == inverseCube, "add law: inverse-cube", "sweep_speed")
+	warnUnless(s.slot, s.Horizon || s.sight.terrain != nil, "add horizon: true", "height", "target_height")
+}
+
+// warnOfEarth warns if nothing keeps a long slant range from passing through the earth.
+func (s *sensor) warnOfEarth(reach float64) {
+	if s.sight.slant && reach > 1e6 && !s.written("horizon") && !s.limitsElevation() {
+		s.slot.Setting("horizon").Warnf("add horizon: true, or a min_elevation", "%s sees through the earth", s.slot)
+	}
 }
 
 func (s *sensor) declareNames() {
@@ -203,8 +220,15 @@ func (s *sensor) declareNames() {
 	platform.Attribute(s.slot, "range", "m", "how far it sees at most", func(p *platform.Platform) float64 { return s.rangeOf(s.state.Of(p)) })
 	platform.Attribute(s.slot, "direction", "deg", "the middle of the sector", func(p *platform.Platform) float64 { return s.state.Of(p).Direction })
 	platform.Attribute(s.slot, "count", "", "how many platforms it holds", func(p *platform.Platform) int { return len(s.state.Of(p).Held) })
-	s.contacts = platform.Attribute(s.slot, "contacts", "", "the platforms that it holds, as last detected or, without scans, as they are", s.list).OnDemand()
-	s.nearest = platform.Attribute(s.slot, "nearest", "", "the contact with the least distance; if there is none, its id is nobody and its distance inf", s.closest).OnDemand()
+	const contactsDoc = "the platforms that it holds, as last detected or, without scans, as they are"
+	const nearestDoc = "the contact with the least distance; if there is none, its id is nobody and its distance inf"
+	if s.hasEquation() {
+		s.contacts = platform.Attribute(s.slot, "contacts", "", contactsDoc, s.detections).OnDemand()
+		s.nearest = platform.Attribute(s.slot, "nearest", "", nearestDoc, func(p *platform.Platform) detection { return s.withSNR(p, s.closest(p)) }).OnDemand()
+	} else {
+		s.contacts = platform.Attribute(s.slot, "contacts", "", contactsDoc, s.list).OnDemand()
+		s.nearest = platform.Attribute(s.slot, "nearest", "", nearestDoc, s.closest).OnDemand()
+	}
 	if s.Follows() {
 		s.contacts.Drifts()
 		s.nearest.Drifts()
@@ -224,8 +248,8 @@ func (s *sensor) declareNames() {
 	})
 }
 
-func (s *sensor) Detected() platform.Signal[platform.Contact] { return s.detected }
-func (s *sensor) Lost() platform.Signal[platform.Contact]     { return s.lost }
+func (s *sensor) Detected() platform.Signal[platform.Contact] { return s.detected.Signal }
+func (s *sensor) Lost() platform.Signal[platform.Contact]     { return s.lost.Signal }
 func (s *sensor) Follows() bool                               { return !s.written("every") }
 
 // find is a binary search without a function to compare with, since each detection needs one.
@@ -252,23 +276,23 @@ func (state *sensorState) findLast(id sim.EntityID) (at int, kept bool) {
 // detect notes a detection, and raises its signals.
 func (s *sensor) detect(p *platform.Platform, state *sensorState, other *sim.Seen) {
 	at, held := state.find(other.ID)
-	keeps := s.contacts.Used() || s.nearest.Used() || s.lost.Heard(p.Template())
+	keeps := s.contacts.Used() || s.nearest.Used() || s.lost.Heard(p.Template()) || s.equation != nil
 	if blurs := s.RangeError > 0 || s.BearingError > 0; keeps || blurs {
 		c := p.Contact(other)
 		if blurs {
 			s.blur(p, &c)
 		}
 		if !held {
-			s.found.Raise(p, c)
+			s.found.raise(p, c, at)
 		}
-		if s.detected.Raise(p, c); keeps {
+		if s.detected.raise(p, c, at); keeps {
 			state.keep(c)
 		}
 	} else {
 		if !held {
-			p.RaiseContact(s.found, other)
+			p.RaiseContact(s.found.Signal, other)
 		}
-		p.RaiseContact(s.detected, other)
+		p.RaiseContact(s.detected.Signal, other)
 	}
 	if held {
 		state.Held[at].Missed = 0
@@ -301,7 +325,7 @@ func (s *sensor) blur(p *platform.Platform, c *platform.Contact) {
 	bearing := p.Rand().Normal(w.Bearing(own, c.Position), s.BearingError)
 	distance := max(p.Rand().Normal(w.Space().Distance(own, c.Position), s.RangeError), 0)
 	c.Position = w.Ahead(own, bearing, distance)
-	c.Distance = w.Space().Distance(p.Position(), c.Position)
+	c.Distance = w.Range(p.Position(), c.Position)
 	if m := &c.Motion; m.Start < c.Time {
 		// One that has stopped keeps no velocity, or it would seem to have moved on.
 		m.Vel, m.Start, m.Stop = w.Space().Velocity(*m, c.Time), c.Time, max(m.Stop, c.Time)
@@ -312,31 +336,35 @@ func (s *sensor) blur(p *platform.Platform, c *platform.Contact) {
 // lose forgets the contacts that have been missed at least so many times.
 func (s *sensor) lose(p *platform.Platform, state *sensorState, missed int) {
 	held, last, next := 0, 0, 0
-	for _, h := range state.Held {
+	for i, h := range state.Held {
 		kept := next < len(state.Last) && state.Last[next].ID == h.ID
 		switch {
 		case h.Missed < missed:
-			state.Held[held] = h
+			if state.Held[held] = h; s.equation != nil {
+				(*s.equation.snr.Of(p))[held] = (*s.equation.snr.Of(p))[i]
+			}
 			if held++; kept {
 				state.Last[last] = state.Last[next]
 				last++
 			}
 		case kept:
-			s.lost.Raise(p, s.current(p, state.Last[next]))
+			s.lost.raise(p, s.current(p, state.Last[next]), i)
 		}
 		if kept {
 			next++
 		}
 	}
 	state.Held, state.Last = state.Held[:held], state.Last[:last]
+	if s.equation != nil {
+		*s.equation.snr.Of(p) = (*s.equation.snr.Of(p))[:held]
+	}
 }
 
 // current returns what the sensor knows of a contact: without scans, it follows it.
 func (s *sensor) current(p *platform.Platform, c platform.Contact) platform.Contact {
 	if s.watch != nil {
-		space := p.World().Space()
-		c.Time, c.Position = p.Now(), space.Position(c.Motion, p.Now())
-		c.Distance = space.Distance(p.Position(), c.Position)
+		c.Time, c.Position = p.Now(), p.World().Space().Position(c.Motion, p.Now())
+		c.Distance = p.World().Range(p.Position(), c.Position)
 	}
 	return c
 }
@@ -360,26 +388,4 @@ func (s *sensor) closest(p *platform.Platform) (best platform.Contact) {
 		}
 	}
 	return best
-}
-
-func (s *sensor) figures(p *platform.Platform) []platform.Figure {
-	state := s.state.Of(p)
-	cover := platform.Figure{Layer: "coverage", Radius: s.rangeOf(state)}
-	if s.Horizon {
-		cover.Radius = min(cover.Radius, horizonBetween(s.sight.raised(p.Position(), s.Height).Z, s.TargetHeight))
-	}
-	if s.weather != nil {
-		cover.Radius = min(cover.Radius, s.weather.At(p.Position(), p.Now()).Visibility)
-	}
-	if s.Sector < 360 {
-		cover.Width, cover.Bearing = s.Sector, state.Direction
-		if cover.Relative = s.Relative && hasCourse(p); s.Relative && !cover.Relative {
-			cover.Bearing += s.course(p, p.Now())
-		}
-	}
-	figures := []platform.Figure{cover}
-	for _, h := range state.Held {
-		figures = append(figures, platform.Figure{Layer: "contacts", To: h.ID})
-	}
-	return figures
 }

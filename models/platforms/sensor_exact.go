@@ -18,6 +18,7 @@ const (
 	shallowest = 1e-7
 	// longestSearch is short enough for a margin to bend only one way on the earth.
 	longestSearch = 10 * sim.Minute
+	shortSearch   = 15 * sim.Second
 )
 
 func (s *sensor) installWatch(reach float64) {
@@ -38,15 +39,20 @@ func (s *sensor) installWatch(reach float64) {
 // inCover is the Test of the sensor's zone.
 func (s *sensor) inCover(p *platform.Platform, other *sim.Seen) (inside bool, until sim.Time) {
 	state, own, now := s.state.Of(p), p.Motion(), p.Now()
-	if inside, until = p.Within(other, s.rangeOf(state)); !inside || s.Sector == 360 && !s.Horizon {
+	if inside, until = p.Within(other, s.sight.groundReach(s.rangeOf(state))); !inside || s.Sector == 360 && !s.hasLimits() {
 		return inside, until
 	}
 	until = min(until, steadyUntil(&own, s.Height, now), steadyUntil(other.Motion, s.TargetHeight, now))
+	if s.sight.slant || s.limitsElevation() {
+		if inside, until = s.inSlant(p, other, until); !inside {
+			return false, until
+		}
+	}
 	if s.Horizon {
 		space := p.World().Space()
 		margin := func(t sim.Time) float64 {
 			a, b := space.Position(own, t), space.Position(*other.Motion, t)
-			return horizonBetween(a.Z+s.Height, b.Z+s.TargetHeight) - space.Distance(a, b)
+			return s.sight.horizonOf(a.Z+s.Height, b.Z+s.TargetHeight) - space.Distance(a, b)
 		}
 		if until = nextSignChange(margin, now, until); margin(now) < 0 {
 			return false, until
@@ -59,6 +65,26 @@ func (s *sensor) inCover(p *platform.Platform, other *sim.Seen) (inside bool, un
 		inside = s.inSector(s.edges(p, state, other.Motion, now))
 	}
 	return inside, until
+}
+
+// inSlant is inCover for the slant range and the limits of elevation, up to a time. The curve of
+// the earth can bend their margins both ways, so each search covers only a few seconds.
+func (s *sensor) inSlant(p *platform.Platform, other *sim.Seen, until sim.Time) (bool, sim.Time) {
+	w, own, now, reach := p.World(), p.Motion(), p.Now(), s.rangeOf(s.state.Of(p))
+	margins := func(t sim.Time) [3]float64 {
+		return s.margins(w, w.Space().Position(own, t), w.Space().Position(*other.Motion, t), reach)
+	}
+	for from := now; from < until && until != sim.Never; from = from.Add(shortSearch) {
+		until = min(until, now.Add(longestSearch))
+		for border := range 3 {
+			// The tick after the piece shows whether a change at its end is one.
+			end := min(from.Add(shortSearch+1), until)
+			if t := nextSignChange(func(t sim.Time) float64 { return margins(t)[border] }, from, end); t < end {
+				until = t
+			}
+		}
+	}
+	return isWithin(margins(now)), until
 }
 
 // steadyUntil returns when a search along a motion must end: where it starts or stops, or takes an

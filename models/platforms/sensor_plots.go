@@ -54,5 +54,5 @@ func (s *sensor) faces(p *platform.Platform, at sim.Vec) bool {
 func (s *sensor) couldSee(p *platform.Platform, at sim.Vec) bool {
 	state, rest := s.state.Of(p), sim.At(at)
 	there := sim.Seen{Position: at, Motion: &rest, Distance: p.World().Space().Distance(p.Position(), at)}
-	return there.Distance <= s.rangeOf(state) && s.covers(p, state, &there)
+	return there.Distance <= s.rangeOf(state) && s.covers(p, state, &there, s.rangeOf(state))
 }

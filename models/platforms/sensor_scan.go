@@ -15,9 +15,12 @@ const (
 	inverseCube   = "inverse-cube"
 )
 
-// lawRange returns the range that follows from the law. A range R takes W²/4R from the sweep width
-// W of the inverse cube law.
+// lawRange returns the range that follows from the law or the equation. A range R takes W²/4R from
+// the sweep width W of the inverse cube law.
 func (s *sensor) lawRange() float64 {
+	if s.equation != nil {
+		return s.equation.reach
+	}
 	if s.Law == inverseCube {
 		return 25 * s.SweepWidth
 	}
@@ -56,18 +59,21 @@ func (s *sensor) scanned(p *platform.Platform, _ sim.None) {
 	period := max(s.Every.Duration(p), 1)
 	s.scan.Schedule(p.Context(), period, sim.None{})
 	prefetch.Slice(state.Held)
-	reach := s.rangeOf(state)
-	if s.weather != nil {
-		reach = min(reach, s.weather.At(p.Position(), p.Now()).Visibility)
+	reach := s.reachNow(p, state)
+	chancy := s.Law == inverseCube || s.Probability.Given() || s.equation != nil && s.equation.detector.below != nil
+	plain := !chancy && s.Sector == 360 && !s.hasLimits()
+	var jams []jam
+	if s.equation != nil {
+		jams = s.equation.jams(p, s.Frequency)
 	}
-	chancy := s.Law == inverseCube || s.Probability.Given()
-	plain := !chancy && s.Sector == 360 && !s.sight.horizon && s.sight.terrain == nil
-	near := p.Near(reach, s.Sees)
+	near := p.Near(s.sight.groundReach(reach), s.Sees)
 	for i := range state.Held {
 		state.Held[i].Missed++
 	}
 	for i := range near {
-		if other := &near[i]; plain || s.covers(p, state, other) && (!chancy || p.Rand().Bernoulli(s.chance(p, other, period))) {
+		if other := &near[i]; s.equation != nil {
+			s.measure(p, other, reach, jams)
+		} else if plain || s.covers(p, state, other, reach) && (!chancy || p.Rand().Bernoulli(s.chance(p, other, period))) {
 			s.detect(p, state, other)
 		}
 	}
@@ -83,12 +89,40 @@ func (s *sensor) scanned(p *platform.Platform, _ sim.None) {
 	s.endScan(p, state, reach)
 }
 
-// covers reports whether a platform within the range is in the sector and in sight.
-func (s *sensor) covers(p *platform.Platform, state *sensorState, other *sim.Seen) bool {
+// reachNow returns the range that the weather leaves.
+func (s *sensor) reachNow(p *platform.Platform, state *sensorState) float64 {
+	if s.weather != nil {
+		return min(s.rangeOf(state), s.weather.At(p.Position(), p.Now()).Visibility)
+	}
+	return s.rangeOf(state)
+}
+
+// hasLimits reports whether the altitude of a platform can keep the sensor from seeing it.
+func (s *sensor) hasLimits() bool {
+	return s.sight.horizon || s.sight.slant || s.sight.terrain != nil || s.limitsElevation()
+}
+
+func (s *sensor) limitsElevation() bool { return s.MinElevation > -90 || s.MaxElevation < 90 }
+
+// margins returns how far a position is within a range and the two limits of elevation, in metres.
+func (s *sensor) margins(w *platform.World, from, to sim.Vec, reach float64) [3]float64 {
+	slant, elevation := w.Sight(from, to)
+	arc := func(angle float64) float64 { return fp.Unfused(slant*angle*radiansPerDegree) + edgeWidth }
+	return [3]float64{reach - w.Range(from, to), arc(elevation - s.MinElevation), arc(s.MaxElevation - elevation)}
+}
+
+func isWithin(margins [3]float64) bool { return min(margins[0], margins[1], margins[2]) >= 0 }
+
+// covers reports whether a platform that Near has found is in range, in the sector and in sight.
+func (s *sensor) covers(p *platform.Platform, state *sensorState, other *sim.Seen, reach float64) bool {
+	if (s.sight.slant || s.limitsElevation()) && !isWithin(s.margins(p.World(), p.Position(), other.Position, reach)) {
+		return false
+	}
 	if s.Sector < 360 && !s.inSector(s.edges(p, state, other.Motion, p.Now())) {
 		return false
 	}
-	return !s.sight.horizon && s.sight.terrain == nil ||
+	// What a passive sensor has in sight depends on the height of each emitter.
+	return !s.sight.horizon && s.sight.terrain == nil || s.Passive ||
 		s.sight.clear(s.sight.raised(p.Position(), s.Height), s.sight.raised(other.Position, s.TargetHeight), other.Distance)
 }
 
@@ -103,7 +137,7 @@ func (s *sensor) chance(p *platform.Platform, other *sim.Seen, period sim.Durati
 		chance = 1 - fp.Exp(-s.SweepWidth*s.SweepWidth*speed*period.Seconds()/(8*math.Pi*r*r*r))
 	}
 	if s.Probability.Given() {
-		chance *= s.Probability.Of(p, p.Contact(other))
+		chance *= s.Probability.Of(p, detection{p.Contact(other), math.Inf(1)})
 	}
 	return chance
 }

@@ -201,7 +201,7 @@ func (t *tracker) untold(k track) track {
 func (t *tracker) predicted(p *platform.Platform, k *keptTrack) track {
 	now, space := k.Track, p.World().Space()
 	now.Position = space.Position(now.Motion, p.Now())
-	if now.Distance = space.Distance(p.Position(), now.Position); k.Followers != 0 {
+	if now.Distance = p.World().Range(p.Position(), now.Position); k.Followers != 0 {
 		now.Time = p.Now()
 	} else if t.Unknowns && k.Fit.Weight > 0 && now.Began == now.Time {
 		now.Motion = t.untold(now).Motion

@@ -1,0 +1,94 @@
+package platforms
+
+import (
+	"math"
+	"slices"
+
+	"github.com/simnode/simnode/platform"
+	"github.com/simnode/simnode/sim"
+)
+
+// budget is what a radio with a power has. The sender computes the power that reaches a receiver,
+// and the receiver its own noise.
+type budget struct {
+	*antenna
+	sends *emitter
+	// reach is the farthest that any peer can hear the radio.
+	reach  float64
+	arrive sim.Event[wave]
+	// snr is that of the last message, in dB.
+	snr platform.State[float64]
+}
+
+// wave is a packet with what reaches the receiver.
+type wave struct {
+	Packet           packet
+	From             sim.Vec
+	Power, Frequency float64
+}
+
+func (r *radio) installBudget() {
+	slot, set := r.slot, r.set
+	b := &budget{antenna: newAntenna(slot, set.antennaSettings, set.receiverSettings),
+		sends: newEmitter(slot, set.antennaSettings, set.Antenna), snr: platform.DefineState[float64](slot)}
+	b.needThreshold()
+	r.budget, b.sight, b.height = b, r.sight, set.Antenna
+	if b.sends.power /= b.losses; set.Beamwidth == 0 {
+		b.beamwidth = 360
+		warnUnless(slot, false, "add a beamwidth", "sidelobes")
+	}
+	b.arrive = platform.DefineEvent(slot, "wave", sim.Interaction, func(p *platform.Platform, w wave) {
+		if !slot.Working(p) || r.networkOf(p) != w.Packet.Network {
+			return
+		}
+		if snr := w.Power / b.noiseToward(p, w.From, b.jams(p, w.Frequency)); snr >= b.least {
+			*b.snr.Of(p) = toDecibels(snr)
+			r.receive(p, w.Packet)
+		}
+	})
+	platform.Attribute(slot, "snr", "dB", "the signal-to-noise ratio of the last message that it has heard",
+		func(p *platform.Platform) float64 { return *b.snr.Of(p) })
+}
+
+// matchBudgets keeps the peers that have a power if the radio has one, and derives its range.
+func (r *radio) matchBudgets() {
+	r.peers = slices.DeleteFunc(r.peers, func(o *radio) bool {
+		if r.budget == nil && o.budget != nil && r.variable == nil && o.variable == nil {
+			r.slot.Errorf("give it one too, or put it on another network", "%s has no power, unlike %s on its network", r.slot, o.slot)
+		}
+		return (r.budget == nil) != (o.budget == nil)
+	})
+	b := r.budget
+	if b == nil {
+		return
+	}
+	var frequencies []float64
+	for _, o := range r.peers {
+		b.reach = max(b.reach, b.sends.reach(o.budget.least*o.budget.noise*o.budget.losses/o.budget.gain))
+		frequencies = append(frequencies, o.budget.sends.frequency)
+	}
+	b.findJammers(frequencies...)
+	if r.set.Range.Word() != "" {
+		r.slot.Looks(r.sight.groundReach(b.reach))
+	}
+}
+
+// reachOf returns how far the radio sends.
+func (r *radio) reachOf(p *platform.Platform) float64 {
+	reach := math.Inf(1)
+	if r.set.Range.Word() == "" {
+		reach = bounded(r.set.Range.Of(p), r.set.Range)
+	}
+	if r.budget != nil {
+		reach = min(reach, r.budget.reach)
+	}
+	return reach
+}
+
+// send sends a packet to a receiver that could hear it without jamming.
+func (b *budget) send(p *platform.Platform, to receiver, delay sim.Duration, k *packet) {
+	theirs := to.radio.budget
+	if power := b.sends.at(to.distance) * theirs.gain / theirs.losses; power/theirs.noise >= theirs.least {
+		theirs.arrive.Send(p.Context(), to.id, delay, wave{*k, p.Position(), power, b.sends.frequency})
+	}
+}
