@@ -145,6 +145,7 @@ func TestMistakesInAcceptsHavePlacesAndHints(t *testing.T) {
 // commands of the parts that follow.
 const everyCommand = `
 end: 40 s
+ranges: slant
 sides: {blue: {hostile: [red]}, red: {}}
 messages: {poke: {}}
 areas: {bay: {centre: SPOT, radius: 2 km}}
@@ -170,12 +171,14 @@ templates:
   raft: {accepts: {DRIFTER}, parts: {drifter: {is: drifter, spread: 1 m/s}}}
   ghost: {accepts: {RECKONER}, parts: {reckoner: {is: reckoner, max_speed: 100 m/s, every: 3 s, course_error: "normal(0 deg, 9 deg)"}}}
   squad: {strength: 3, side: red, accepts: {AGGREGATE}, parts: {aggregate: {is: aggregate, members: raft, split_within: 100 m}}}
+  noisy: {accepts: {JAMMER}, parts: {jammer: {is: jammer, power: 1 W, frequency: 1 GHz, bandwidth: 1 MHz}}}
   van: {accepts: {DRIVER}, parts: {driver: {is: driver, roads: roads.geojson, speed: 30 m/s}}}
 platforms:
   - {template: boat, count: 4, in: bay}
   - {template: raft, in: bay}
   - {template: ghost, in: bay}
   - {template: squad, in: bay}
+  - {template: noisy, in: bay}
   - {template: van, in: bay}`
 
 // commandsOfParts returns, for each built-in part, the entries of accepts for all its commands.
