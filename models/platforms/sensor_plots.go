@@ -3,6 +3,7 @@ package platforms
 import (
 	"math"
 
+	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -33,12 +34,12 @@ func (s *sensor) declarePlots() {
 // endScan raises the false alarms of a scan that has reached so far, and then the scan's end.
 func (s *sensor) endScan(p *platform.Platform, state *sensorState, reach float64) {
 	if s.FalseAlarms.Given() {
-		middle, r := state.Direction, p.Rand()
+		middle, half, r := state.Direction, fp.Unfused(s.Sector/2), p.Rand()
 		if s.Sector < 360 && s.Relative {
 			middle += s.course(p, p.Now())
 		}
 		for range r.Poisson(s.FalseAlarms.Of(p)) {
-			bearing, distance := middle+r.Uniform(-s.Sector/2, s.Sector/2), reach*math.Sqrt(r.Float64())
+			bearing, distance := middle+r.Uniform(-half, half), reach*math.Sqrt(r.Float64())
 			s.falseAlarm.Raise(p, falseAlarm{p.World().Ahead(p.Position(), bearing, distance), distance})
 		}
 	}
