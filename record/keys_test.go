@@ -39,7 +39,7 @@ func resumed(t *testing.T, before, after *sim.Program, obs []sim.Observation, cu
 func keyedProgram(end sim.Duration) *sim.Program {
 	p := labeledProgram(end)
 	for _, s := range p.Series {
-		s.KeyName = func(key uint64) string { return fmt.Sprint("k", key>>60) }
+		*annex.Of(s) = func(key uint64) string { return fmt.Sprint("k", key>>60) }
 	}
 	return p
 }

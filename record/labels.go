@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -34,7 +35,7 @@ type labeled struct {
 func newLabeled(info *sim.SeriesInfo, g grid) *labeled {
 	plain := &sim.SeriesInfo{Kind: info.Kind}
 	l := &labeled{total: newMeter(plain, g), each: make([]meter, len(info.Labels)), kind: info.Kind}
-	if info.KeyName != nil {
+	if isKeyed(info) {
 		l.byKey = map[uint64]int{}
 	}
 	for i := range l.each {
@@ -46,6 +47,8 @@ func newLabeled(info *sim.SeriesInfo, g grid) *labeled {
 	}
 	return l
 }
+
+func isKeyed(info *sim.SeriesInfo) bool { return *annex.Of(info) != nil }
 
 func keyOf(o *sim.Observation) uint64 { return binary.LittleEndian.Uint64(o.Row[sim.LabeledSize:]) }
 
@@ -151,12 +154,12 @@ func (s *smallSample) load(r *reader, _ sim.Time) {
 	s.min, s.max, s.last = r.float(), r.float(), r.float()
 }
 
-func (s *series) hasLabels() bool { return len(s.info.Labels) > 0 || s.info.KeyName != nil }
+func (s *series) hasLabels() bool { return len(s.info.Labels) > 0 || isKeyed(s.info) }
 
 // labelName returns the name of a label, by its index if it is declared and by its key if not.
 func (s *series) labelName(label int, key uint64) string {
-	if s.info.KeyName != nil {
-		return s.info.KeyName(key)
+	if isKeyed(s.info) {
+		return (*annex.Of(s.info))(key)
 	}
 	return s.info.Labels[label]
 }
@@ -165,7 +168,7 @@ func (s *series) labelName(label int, key uint64) string {
 func (s *series) checkLabeled(o *sim.Observation) string {
 	label, _, v := o.Labeled()
 	var key uint64
-	if s.info.KeyName != nil {
+	if isKeyed(s.info) {
 		key = keyOf(o)
 	} else if label >= len(s.info.Labels) {
 		return fmt.Sprintf("it has label %d, but the series has only %d", label, len(s.info.Labels))

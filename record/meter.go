@@ -19,7 +19,7 @@ type meter interface {
 }
 
 func newMeter(info *sim.SeriesInfo, g grid) meter {
-	if len(info.Labels) > 0 || info.KeyName != nil {
+	if len(info.Labels) > 0 || isKeyed(info) {
 		return newLabeled(info, g)
 	}
 	switch info.Kind {

@@ -76,7 +76,7 @@ func (p *Peak) observe(o *sim.Observation) {
 	}
 	switch key := uint64(label); {
 	case p.levels != nil:
-		if p.series.info.KeyName != nil {
+		if isKeyed(p.series.info) {
 			key = keyOf(o)
 		}
 		if op == sim.OpAdd {

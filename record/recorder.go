@@ -140,7 +140,7 @@ func prepare(p *sim.Program, o Options) (*Recorder, error) {
 		if s.hasLabels() {
 			s.size = sim.LabeledSize
 		}
-		if info.KeyName != nil {
+		if isKeyed(info) {
 			s.size += 8
 		}
 		if info.Kind == sim.TableSeries {

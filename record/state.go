@@ -252,7 +252,7 @@ func (s *series) declaration() string {
 	if s.info.Kind == sim.GaugeSeries {
 		fmt.Fprintf(&b, " from %g", s.info.Start)
 	}
-	if s.info.KeyName != nil {
+	if isKeyed(s.info) {
 		b.WriteString(" by key")
 	} else if s.hasLabels() {
 		fmt.Fprintf(&b, " by %d labels with hash %016x", len(s.info.Labels), xxhash.Sum64(fmt.Appendf(nil, "%q", s.info.Labels)))

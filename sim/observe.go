@@ -5,6 +5,7 @@ import (
 	"reflect"
 	"unsafe"
 
+	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/sim/internal/codec"
 )
 
@@ -47,11 +48,15 @@ type SeriesInfo struct {
 	// Labels holds the labels of a labeled series, whose observations are rows: see
 	// Observation.Labeled.
 	Labels []string
-	// KeyName names the labels of a KeyedSeries, and is nil for any other.
-	KeyName func(key uint64) string
 
+	// keyNames holds the function that names the labels of a KeyedSeries, and nil for any other.
+	//lint:ignore U1000 annex.Of reaches it through a promoted method.
+	keyNames
 	codec *codec.Codec
 }
+
+//lint:ignore U1000 SeriesInfo embeds it.
+type keyNames = annex.Holder[func(key uint64) string]
 
 // Column is a column of a table.
 type Column struct {

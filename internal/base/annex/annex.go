@@ -71,4 +71,5 @@ type Holder[A any] struct{ held A }
 func (h *Holder[A]) annex() *A { return &h.held }
 
 // Of returns the Annex of a *sim.Program, or of the *sim.Builder that makes it.
+// Of a *sim.SeriesInfo, it returns the function that names the keys.
 func Of[A any](program interface{ annex() *A }) *A { return program.annex() }
