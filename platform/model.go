@@ -32,7 +32,7 @@ type params struct {
 
 func (*params) Sections() []string { return keyNames(sectionKeys()) }
 
-func (*params) AddedSections() []string { return []string{"tables", "functions"} }
+func (*params) AddedSections() []string { return []string{"tables", "functions", "ranges"} }
 
 func (p *params) Read(doc *scenario.Document) { p.doc = doc }
 

@@ -25,7 +25,7 @@ func newDetector(swerling, pulses int, falseAlarm float64) detector {
 	poisson := func(j int, mean float64) float64 {
 		return fp.Exp(fp.Unfused(float64(j)*math.Log(mean)) - mean - fp.LogFactorial(float64(j)))
 	}
-	threshold := boundary(0, 2*n+100, 60, func(t float64) bool {
+	threshold := boundary(0, n+n+100, 60, func(t float64) bool {
 		above := 0.0
 		for j := range pulses {
 			above += poisson(j, t)
