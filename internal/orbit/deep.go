@@ -139,7 +139,7 @@ type resonance struct {
 	initial, mark resonant
 }
 
-// harmonic adds amplitude × sin(perigees × ω + longitudes × λ − phase) to the mean motion's rate.
+// harmonic adds amplitude × sin(perigees ω + longitudes λ − phase) to dn/dt.
 type harmonic struct{ amplitude, perigees, longitudes, phase float64 }
 
 // resonant is the state of a resonance.

@@ -4,7 +4,7 @@
 // with the corrections of Vallado, Crawford, Hujsak and Kelso, "Revisiting Spacetrack Report #3"
 // (2006), in their improved mode. SGP4 counts in earth radii, minutes and radians.
 //
-// Products are added only by sum and poly, which keep the compiler from fusing the two operations.
+// Products are added only by sum and poly, which keep the compiler from fusing. Doubling adds too.
 package orbit
 
 import (
@@ -118,7 +118,7 @@ func newDrag(sat *Satellite, bStar, nodeRate float64) drag {
 	s := 1 + min(max(perigee-78*kilometre, 20*kilometre), 78*kilometre)
 	xi := 1 / sum(a, -s)
 	eta := a * e * xi
-	eta2, eEta, psi2 := eta*eta, e*eta, math.Abs(sum(1, -eta*eta))
+	eta2, eEta, psi2 := fp.Unfused(eta*eta), e*eta, math.Abs(sum(1, -eta*eta))
 	density := bStar * fp.Pow((1+120*kilometre-s)*xi, 4)
 	scaled := density / fp.Pow(psi2, 3.5)
 
@@ -140,8 +140,8 @@ func newDrag(sat *Satellite, bStar, nodeRate float64) drag {
 	d3 := d2 * xi * c1 / 3 * sum(17*a, s)
 	d4 := d2 * xi * xi * c1 * c1 / 6 * a * sum(221*a, 31*s)
 	d.axis = [6]float64{1, -c1, -d2, -d3, -d4}
-	d.anomaly[3], d.anomaly[4] = sum(d2, 2*c1*c1), sum(3*d3, 12*c1*d2, 10*cube(c1))/4
-	d.anomaly[5] = sum(3*d4, 12*c1*d3, 6*d2*d2, 15*c1*c1*sum(2*d2, c1*c1)) / 5
+	d.anomaly[3], d.anomaly[4] = poly(c1, d2, 0, 2), sum(3*d3, 12*c1*d2, 10*cube(c1))/4
+	d.anomaly[5] = poly(c1, sum(3*d4, 6*d2*d2), 12*d3, 30*d2, 0, 15) / 5
 	return d
 }
 
@@ -191,7 +191,7 @@ func (s shape) position(a float64) (sim.Vec, error) {
 	lag := sum(ax*sinE, -ay*cosE) / (1 + beta)
 	sinU, cosU := a/r*sum(sinE, -ay, -ax*lag), a/r*sum(cosE, -ax, ay*lag)
 
-	sin2U, cos2U, short := 2*sinU*cosU, sum(1, -2*sinU*sinU), j2/(2*p*p)
+	sin2U, cos2U, short := 2*fp.Unfused(sinU*cosU), sum(1, -2*sinU*sinU), j2/2/(p*p)
 	if r = sum(r, -1.5*short*r*beta*poly(theta*theta, -1, 3), short/2*p*sinI*sinI*cos2U); !(r >= 1) {
 		return sim.Vec{}, errDecayed
 	}
