@@ -24,7 +24,7 @@ func (t *template) attributes() []sim.Computed[core] {
 	l := attributeList{template: t}
 	always := func(*core) bool { return true }
 	started := func(state *core) bool { return state.Started }
-	for _, a := range ownAttributes() {
+	for _, a := range t.ownAttributes() {
 		if a.name != "now" && t.variable(a.name) == nil {
 			l.add(a.name, a.compile(t.world), always)
 		}

@@ -7,17 +7,21 @@ import (
 
 	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
 
-// A carried platform is only a number in its carrier's state. Launching spawns one, and coming
-// aboard removes it.
+// Under the key carries, a platform is only a number in its carrier's state: launching spawns one,
+// and coming aboard removes it. Under aboard and room it lives on; see aboard.go.
 
 // cargo is what a template carries of another.
 type cargo struct {
 	of      Template
 	initial int64
 	offset  uintptr
+	// lives is set unless it is only a number, and room is then the most that fit.
+	lives bool
+	room  int64
 }
 
 func (c cargo) aboard(p *Platform) *int64 {
@@ -39,9 +43,39 @@ func (t *template) readCargo() {
 	for _, e := range t.merged("carries") {
 		of := Template(w.handle(e.Value.Key().With(e.Key), templateName))
 		n := whole(e.Value, w.common.fixedNumber(`min:"0" max:"1000000"`, e.Value, plainType()))
-		t.carries = append(t.carries, cargo{of, int64(n), t.addField(e.Key+"_aboard", reflect.TypeFor[int64]())})
+		t.carries = append(t.carries, cargo{of: of, initial: int64(n), offset: t.addField(e.Key+"_aboard", reflect.TypeFor[int64]())})
 		w.spawns(of)
 	}
+}
+
+// readLivingCargo reads an entry of room or, if that has none for the template, of aboard.
+func (t *template) readLivingCargo(e scenario.Entry) {
+	w := t.world
+	number := func(n scenario.Node) int64 {
+		return int64(whole(n, w.common.fixedNumber(`min:"0" max:"10000"`, n, plainType())))
+	}
+	c := cargo{of: Template(w.handle(e.Value.Key().With(e.Key), templateName)), lives: true, room: number(e.Value)}
+	for _, start := range t.merged("aboard") {
+		if start.Key == e.Key {
+			c.initial = number(start.Value)
+		}
+	}
+	switch {
+	case c.of == 0:
+		return
+	case slices.ContainsFunc(t.merged("carries"), func(o scenario.Entry) bool { return o.Key == e.Key }):
+		e.Value.Key().Errorf("remove it from carries", "%s has %s under carries too", t.name, e.Key)
+	case c.initial > c.room:
+		e.Value.Errorf("raise it", "%s starts with %d aboard, which is more than this room", t.name, c.initial)
+	case c.initial > 0:
+		w.spawns(c.of)
+		w.templates[c.of-1].spawnedBy(t, w.ownPosition())
+	}
+	if w.common.Carries(c.of); t.deck.template == nil {
+		t.deck = State[deck]{t, t.addField("deck", reflect.TypeFor[deck]())}
+	}
+	c.offset = t.addField(e.Key+"_aboard", reflect.TypeFor[int64]())
+	t.carries = append(t.carries, c)
 }
 
 func (t *template) cargo(of Template) (cargo, bool) {
@@ -68,11 +102,13 @@ func (w *World) Carried(of Template) bool {
 	})
 }
 
-// Board removes the platform, and puts it aboard a carrier one lookahead later. It does nothing and
-// reports false if the other does not carry its template.
+// Board asks a carrier to take the platform aboard. If that only counts what it carries, Board
+// removes the platform. It reports false if the other does not carry its template.
 func (p *Platform) Board(carrier *sim.Seen) bool {
-	_, ok := p.world.byKind[carrier.Kind].cargo(p.Template())
-	if ok && !p.removed {
+	c, ok := p.world.byKind[carrier.Kind].cargo(p.Template())
+	if c.lives {
+		p.ask(carrier.ID)
+	} else if ok && !p.removed {
 		p.world.boarded.Send(p.context, carrier.ID, p.world.lookahead, recovery{p.ID(), p.Template()})
 		p.Remove()
 	}
@@ -97,7 +133,7 @@ func (s *scope) carried(c *script.Call, t *template) (cargo cargo, ok bool) {
 		return cargo, false
 	}
 	if cargo, ok = s.template.cargo(t.handle); !ok {
-		c.Report("add \"carries: {"+t.name+": 1}\" to it", "%s carries no %s", s.template.name, t.name)
+		c.Report("add \"aboard: {"+t.name+": 1}\" to it", "%s carries no %s", s.template.name, t.name)
 	}
 	return cargo, ok
 }
@@ -109,28 +145,77 @@ func (s *scope) aboard(c *script.Call) *script.Expr {
 }
 
 func (s *scope) launch(c *script.Call) *script.Expr {
-	t, spawn := s.spawning(c)
+	t, spawn, set := s.spawning(c)
 	cargo, _ := s.carried(c, t)
+	var which *script.Expr
+	if cargo.lives && c.Has("which") && t.variable("which") == nil {
+		which = c.Arg("which", platformType())
+	}
 	return script.NewAction(func(f *script.Frame) {
-		if n := cargo.aboard(platformOf(f)); *n > 0 {
+		p := platformOf(f)
+		chosen := func(b berth) bool { return b.Template == cargo.of && (which == nil || which.Handle(f) == uint64(b.ID)) }
+		if n := cargo.aboard(p); *n > 0 && !cargo.lives {
 			*n--
 			spawn(f)
+		} else if i := slices.IndexFunc(p.berths(), chosen); i >= 0 {
+			p.release(i, func(state *core) { set(f, state) })
 		}
 	})
 }
 
+func (s *scope) board(c *script.Call) *script.Expr {
+	c.Takes("carrier")
+	id := c.Arg("carrier", platformType()).Handle
+	return script.NewAction(func(f *script.Frame) { platformOf(f).ask(sim.EntityID(id(f))) })
+}
+
+func (s *scope) disembark(c *script.Call) *script.Expr {
+	c.Takes()
+	return script.NewAction(func(f *script.Frame) { tellCarrier(platformOf(f), s.world.boarding.quit, sim.None{}) })
+}
+
+func boardingAttributes() []attribute {
+	return []attribute{
+		{"aboard", "whether it is aboard another; only in a scenario with room for any", attributeOf((*Platform).aboard)},
+		{"carrier", "the platform that it is aboard or is boarding, or nobody", attributeOf(func(p *Platform) sim.EntityID { return p.ride().Carrier })},
+		{"passengers", "those aboard it, if it has room for any; the longest aboard first", attributeOf((*Platform).passengers)},
+	}
+}
+
+func attributeOf[T any](get func(*Platform) T) func(*World) *script.Expr {
+	return func(w *World) *script.Expr {
+		return computed(w.common, "", func(f *script.Frame) T { return get(platformOf(f)) })
+	}
+}
+
+// lacks reports whether a name is one for boarding, and either does not apply to the template or
+// has another meaning in the scenario. A template may be called carrier.
+func (t *template) lacks(name string) bool {
+	applies := t.ride.template != nil || name == "aboard" && t.world.boarding != nil
+	if name == "passengers" {
+		applies = t.deck.template != nil
+	} else if !slices.Contains([]string{"aboard", "carrier", "board", "disembark"}, name) {
+		return false
+	}
+	global := t.world.global(name, script.Type{})
+	return !applies || t.variable(name) != nil || t.slot(name) != nil || global != nil && global.Type != script.HandleOf(templateName)
+}
+
+func (t *template) ownAttributes() []attribute {
+	return append(ownAttributes(), slices.DeleteFunc(boardingAttributes(), func(a attribute) bool { return t.lacks(a.name) })...)
+}
+
 func (s *scope) spawn(c *script.Call) *script.Expr {
-	_, spawn := s.spawning(c)
+	_, spawn, _ := s.spawning(c)
 	return script.NewAction(spawn)
 }
 
-// spawning compiles a call that names a template, and values for its variables.
-func (s *scope) spawning(c *script.Call) (*template, func(*script.Frame)) {
+// spawning compiles a call that names a template, and values for its variables, which set stores.
+func (s *scope) spawning(c *script.Call) (t *template, spawn func(*script.Frame), set func(*script.Frame, *core)) {
 	names := slices.DeleteFunc(c.Keywords(), func(name string) bool { return name == "template" })
 	c.Takes(append([]string{"template"}, names...)...)
-	t := s.templateArgument(c)
-	if t == nil {
-		return nil, nil
+	if t = s.templateArgument(c); t == nil {
+		return nil, nil, nil
 	}
 	t.spawned = true
 	var stores []func(f *script.Frame, child *core)
@@ -140,6 +225,9 @@ func (s *scope) spawning(c *script.Call) (*template, func(*script.Frame)) {
 		if v == nil && name == "at" && c.Name == "spawn" {
 			where = c.Arg(name, positionType())
 			s.world.spawnRadius.raise(anyDistance, s.at.Path())
+			continue
+		}
+		if cargo, _ := s.template.cargo(t.handle); v == nil && cargo.lives && c.Name == "launch" && name == "which" {
 			continue
 		}
 		if v == nil {
@@ -159,12 +247,10 @@ func (s *scope) spawning(c *script.Call) (*template, func(*script.Frame)) {
 		})
 	}
 	t.spawnedBy(s.template, where)
-	return t, func(f *script.Frame) {
-		p := platformOf(f)
-		p.spawn(t, where.Vec(f), func(child *core) {
-			for _, store := range stores {
-				store(f, child)
-			}
-		})
+	set = func(f *script.Frame, child *core) {
+		for _, store := range stores {
+			store(f, child)
+		}
 	}
+	return t, func(f *script.Frame) { platformOf(f).spawn(t, where.Vec(f), func(child *core) { set(f, child) }) }, set
 }

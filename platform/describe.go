@@ -178,7 +178,7 @@ func otherTopics(standard *Slot) []manual.Topic {
 }
 
 func (w *World) describePlatform(t *manual.Topic) {
-	for _, a := range ownAttributes() {
+	for _, a := range append(ownAttributes(), boardingAttributes()...) {
 		t.Attributes = append(t.Attributes, describeValue(a.name, a.doc, a.compile(w).Type))
 	}
 	t.Attributes = append(t.Attributes, manual.Entry{Name: "PLATFORM", Type: platformName,
@@ -186,6 +186,7 @@ func (w *World) describePlatform(t *manual.Topic) {
 	for _, f := range functions() {
 		t.Functions = append(t.Functions, manual.Entry{Name: f.name, Call: f.name + "(" + f.args + ")", Doc: f.doc})
 	}
+	w.needBoarding()
 	w.reportSignal() // only a scenario with recorded tracks has declared it
 	t.Events = describeSignals(w.common.signals, false)
 }

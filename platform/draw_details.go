@@ -25,7 +25,7 @@ type detail struct {
 // each part.
 func (t *template) details() func(sim.EntityID, *core, sim.Time) []sim.DetailGroup {
 	var own []detail
-	for _, a := range ownAttributes() {
+	for _, a := range t.ownAttributes() {
 		if !slices.Contains([]string{"now", "self", "name"}, a.name) {
 			own = append(own, detail{a.name, a.compile(t.world)})
 		}

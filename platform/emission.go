@@ -17,7 +17,7 @@ const (
 	maxAnnounced = 32 - sideBits
 )
 
-func (a *public) side() uint32 { return a.Side & (1<<sideBits - 1) }
+func (a *public) side() uint32 { return a.Side & (aboardBit - 1) }
 
 // Announce lets others see whether the part is working, a lookahead late like all else. The result
 // tells that of a platform of any template that Near or See has found.

@@ -26,9 +26,7 @@ func (p *Platform) seeAny(id sim.EntityID) (sim.Seen, bool) {
 	if id != p.ID() {
 		return p.See(id)
 	}
-	s := sim.Seen{ID: id, Position: p.Position(), Motion: &p.core.Motion, Kind: p.template.kind.Number()}
-	*(*public)(unsafe.Pointer(&s.Public)) = p.core.Public
-	return s, true
+	return p.seeHere(berth{id, p.Template(), p.core.Public}), true
 }
 
 // contact compiles the Contact of a platform that must exist.

@@ -63,7 +63,9 @@ func templateKeys() []key {
 		{"vars", "variables by name, with initial values that give them their types and units; or lists, or {message: NAME}", mappingOf(anyShape())},
 		{"parts", "parts by name; one with an inherited name changes that one's settings, replaces it if it is " +
 			"of another kind, and removes it if it is none", nil},
-		{"carries", "how many platforms of each template it has aboard, for launch", mappingOf(single())},
+		{"aboard", "how many platforms of each template it starts with aboard, where they live", mappingOf(single())},
+		{"room", "how many of each template fit aboard; by default as many as it starts with", mappingOf(single())},
+		{"carries", "how many platforms of each template it has for launch, as a mere number", mappingOf(single())},
 		{"accepts", "the messages and the commands (PART.COMMAND) that may come from outside as inputs: a list, or for each " +
 			"the min, max, values and default of its fields, and with \"as\" another name; none removes an inherited one", acceptsShape()},
 		{"rules", "a list of rules, which follow the inherited ones", nil},

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 
+	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
@@ -47,7 +48,7 @@ func (l leastDelay) isBelow(d sim.Duration) bool { return l.value > 0 && l.value
 
 // Moves declares the highest speed at which the part moves its platform, in m/s.
 func (s *Slot) Moves(speed float64) {
-	s.template.moves = true
+	s.moves, s.template.moves = true, true
 	s.world.speed.raise(speed, s.at.Path())
 }
 
@@ -132,7 +133,11 @@ func (w *World) setLimits() {
 	w.joinWatchers(w.speed.value)
 	// The margin allows for rounding. A speed of 0 would tell the engine that positions may jump.
 	const margin, leastSpeed = 1 + 1e-6, 1e-6
-	limits := sim.Limits{Lookahead: w.lookahead, Speed: max(w.speed.value*margin, leastSpeed), SpawnRadius: w.spawnRadius.value * margin}
+	limits := sim.Limits{Lookahead: w.lookahead, Speed: max(w.speed.value*margin, leastSpeed), SpawnRadius: fp.Unfused(w.spawnRadius.value * margin)}
+	if w.boarding != nil { // a passenger catches up, and may spawn before it has published a jump
+		limits.Speed += fp.Unfused(w.closingSpeed() * margin)
+		limits.SpawnRadius += fp.Unfused(limits.Speed * w.lookahead.Seconds())
+	}
 	if w.fastest.isBelow(w.lookahead) {
 		limits.Lookahead, limits.Visibility = w.fastest.value, w.lookahead
 		for _, claim := range w.claims {

@@ -86,6 +86,8 @@ type World struct {
 	started, removed Signal[sim.None]
 	told, wake       sim.Event[sim.None]
 	carrying
+	// boarding is nil unless platforms can live aboard others.
+	boarding *boarding
 	// replay is nil unless there are recorded tracks.
 	replay *replay
 	series []*series

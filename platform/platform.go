@@ -97,6 +97,10 @@ func (p *Platform) end() {
 		p.removed = false
 		p.context.Remove()
 		p.tellWatchers()
+		if b := p.world.boarding; b != nil {
+			tellCarrier(p, b.vanish, sim.None{})
+			tellPassengers(p, b.lose, sim.None{})
+		}
 	}
 	p.world.spare.Put(p)
 }
@@ -177,10 +181,11 @@ func (p *Platform) reserve(size uintptr) unsafe.Pointer {
 }
 
 func (p *Platform) publish() {
+	shown := p.publishRide()
 	// The engine takes even a hidden platform's position from the motion that it has published.
 	if p.core.Hidden && !p.moved {
 		p.context.Hide()
-	} else if p.world.public.Publish(p.context, p.core.Motion, p.published()); p.core.Hidden {
+	} else if p.world.public.Publish(p.context, p.core.Motion, shown); p.core.Hidden {
 		p.context.Hide()
 	}
 	p.tellWatchers()
@@ -253,8 +258,17 @@ func (p *Platform) Motion() sim.Motion { return p.core.Motion }
 func (p *Platform) Position() sim.Vec { return p.world.space.Position(p.core.Motion, p.frame.Now) }
 
 // Move sets the motion. It must go on from where the platform is, no faster than Slot.Moves has
-// declared. If it stops, the part must have an event at that time.
+// declared. If it stops, the part must have an event at that time. Aboard, it sets only OwnMotion.
 func (p *Platform) Move(m sim.Motion) {
+	if r := p.ride(); r != nil {
+		if r.Own = m; p.aboard() {
+			return
+		}
+	}
+	p.setMotion(m)
+}
+
+func (p *Platform) setMotion(m sim.Motion) {
 	p.moved = p.moved || m != p.core.Motion
 	setPublic(p, &p.core.Motion, m)
 }

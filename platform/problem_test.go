@@ -57,7 +57,7 @@ func mistakes() [][3]string {
 		{"seen > 3", "now * now > 3 s2", "the exact time at which this becomes true cannot be found"},
 		{"seen > 3", "it.id == self", `unknown name "it"`},
 		{"count(busy)", `"count(busy); observe(busy, 1 m)"`, "busy is given a plain number by count at s.yaml:21:"},
-		{"count(busy)", "launch(scout)", `scout carries no scout; add "carries: {scout: 1}"`},
+		{"count(busy)", "launch(scout)", `scout carries no scout; add "aboard: {scout: 1}"`},
 		{"is: eye", "is: eyes", `unknown part "eyes"; did you mean "eye"?`},
 		{"range: 100 m", "range: 100", `expected a length, not a plain number; give it a unit`},
 		{"range: 100 m", "range: -1 m", "-1 m is out of range: expected more than 0 m"},

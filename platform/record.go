@@ -10,6 +10,7 @@ import (
 	"strings"
 	"unsafe"
 
+	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/scenario"
@@ -104,6 +105,15 @@ func (w *World) tableFor(node scenario.Node, row script.Layout) *table {
 		w.tables = append(w.tables, t)
 	}
 	return t
+}
+
+// DefineTable declares a table, and returns the function that writes a row. R is a record of
+// float64, sim.Vec and handles only. All tables then have the names of their platforms.
+func DefineTable[R any](s *Slot, name string) func(p *Platform, row R) {
+	w := s.world
+	t := w.tableFor(s.at.Key().With(name), *s.layoutOf(reflect.TypeFor[R]()))
+	annex.Of(w.builder).Name = func(id uint64) string { return w.handleText(platformName, id) }
+	return func(p *Platform, row R) { t.write(p, unsafe.Slice((*uint64)(unsafe.Pointer(&row)), t.row.Size/8)) }
 }
 
 // maxCell is the most bytes of a text that a table keeps.

@@ -234,7 +234,7 @@ type census struct {
 
 func (w *World) takeCensus(f *sim.Final) (c census) {
 	f.States(func(_ sim.EntityID, kind uint16, state unsafe.Pointer) bool {
-		if t := w.byKind[kind]; t != nil {
+		if t := w.byKind[kind]; t != nil && (t.ride.template == nil || t.rideIn((*core)(state)).Stage != rideStowed) {
 			public := (*core)(state).Public
 			c.strengths[public.Side] += public.Strength
 			c.counts[t.number]++

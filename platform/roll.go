@@ -38,8 +38,9 @@ func (r *Roll) Has(p *Platform, id sim.EntityID) bool { return r.group.Has(p.con
 func (s *Slot) Single() bool { return s.template.count == 1 && !s.template.spawned }
 
 // Select returns the Selection of some templates, and of those that extend them. It is for setup.
+// Unlike one from a setting, it also chooses platforms that are aboard others.
 func (w *World) Select(templates ...Template) Selection {
-	s := &selection{templates: []string{}}
+	s := &selection{templates: []string{}, aboard: true}
 	for _, t := range templates {
 		s.templates = append(s.templates, w.TemplateName(t))
 	}

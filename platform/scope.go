@@ -67,6 +67,8 @@ func (s *scope) Help(name string) string {
 		return "only a rule with on has it, and the settings whose description says so"
 	case s.template == nil && isOwnName(name):
 		return "this value belongs to no platform"
+	case s.template != nil && s.template.lacks(name):
+		return "it needs the key aboard or room in the carrier's template"
 	}
 	return ""
 }
@@ -117,7 +119,7 @@ func (s *scope) own(name string) *script.Expr {
 			return slot.object(s.at)
 		}
 	}
-	for _, a := range ownAttributes() {
+	for _, a := range s.template.ownAttributes() {
 		if a.name == name {
 			return a.compile(s.world)
 		}
@@ -142,7 +144,7 @@ func (s *Slot) object(user scenario.Node) *script.Expr {
 
 func (s *scope) function(name string) *script.Expr {
 	for _, f := range functions() {
-		if f.name == name && (s.template != nil || f.anywhere) {
+		if f.name == name && (f.anywhere || s.template != nil && (name == "aboard" || !s.template.lacks(name))) {
 			return script.NewFunction(func(c *script.Call) *script.Expr { return f.compile(s, c) })
 		}
 	}
@@ -159,7 +161,7 @@ func (s *scope) Names() []string {
 		for _, slot := range slices.Concat(t.slots, s.world.services.slots) {
 			names = append(names, slot.name)
 		}
-		for _, a := range ownAttributes() {
+		for _, a := range t.ownAttributes() {
 			names = append(names, a.name)
 		}
 	}

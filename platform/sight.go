@@ -38,8 +38,7 @@ func (p *Platform) Contact(s *sim.Seen) (c Contact) {
 
 // Self returns the platform's own record.
 func (p *Platform) Self() Contact {
-	s := sim.Seen{ID: p.ID(), Position: p.Position(), Motion: &p.core.Motion, Kind: p.template.kind.Number()}
-	*(*public)(unsafe.Pointer(&s.Public)) = p.core.Public
+	s := p.seeHere(berth{p.ID(), p.Template(), p.core.Public})
 	return p.Contact(&s)
 }
 
@@ -102,6 +101,7 @@ type selection struct {
 	kinds sim.KindSet
 	// These have a bit for each side, group and relation.
 	sides, groups, relations uint32
+	aboard                   bool
 }
 
 func (w *World) selection(node scenario.Node) Selection {
@@ -155,7 +155,10 @@ func (w *World) Includes(s Selection, t Template) bool {
 // Matches reports whether a selection chooses a platform that See has found.
 func (p *Platform) Matches(s Selection, other *sim.Seen) bool {
 	if s.selection == nil {
-		return true
+		return !seenAboard(other)
+	}
+	if seenAboard(other) {
+		return s.aboard && s.kinds>>other.Kind&1 != 0
 	}
 	a := p.world.public.Of(other)
 	return s.kinds>>other.Kind&1 != 0 && s.admits(a.side(), a.Groups) &&
@@ -175,7 +178,7 @@ func (p *Platform) Near(radius float64, whom Selection) []sim.Seen {
 		return nil
 	}
 	near := p.context.Near(min(radius, p.world.everywhere), kinds)
-	if s := whom.selection; s == nil || s.sides|s.groups|s.relations == 0 {
+	if s := whom.selection; (s == nil || s.sides|s.groups|s.relations == 0) && p.world.boarding == nil {
 		return near
 	}
 	n := 0
@@ -190,8 +193,11 @@ func (p *Platform) Near(radius float64, whom Selection) []sim.Seen {
 
 // See returns a platform as Near would, if it is within the longest radius that the template has
 // declared. During the first lookahead, when nobody has published yet, a platform with a name is
-// seen at rest where it starts.
+// seen at rest where it starts. Unlike Near, See also finds one that is aboard another.
 func (p *Platform) See(id sim.EntityID) (sim.Seen, bool) {
+	if i := p.berthOf(id); i >= 0 {
+		return p.seeHere(p.berths()[i]), true
+	}
 	if p.context.Now() >= sim.Time(p.world.lookahead) {
 		return p.context.See(id)
 	}

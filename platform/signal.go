@@ -23,7 +23,7 @@ type listener struct {
 	run  func(*Platform)
 }
 
-const ruleRank = 1 << 32
+const ruleRank, overhearRank = 1 << 32, 1 << 33
 
 func (s *signal) listen(t *template, l listener) {
 	list := s.listeners[t.number]
@@ -80,10 +80,15 @@ func (s Signal[T]) Raise(p *Platform, it T) {
 
 // Heard reports whether a part or rule of a template listens. It is for handlers and Slot.Later.
 func (s Signal[T]) Heard(t Template) bool {
-	return t > 0 && t <= maxTemplates && len(s.s.listeners[t-1]) > 0
+	return t > 0 && t <= maxTemplates && len(s.s.listeners[t-1]) > 0 && s.s.listeners[t-1][0].rank < overhearRank
 }
 
 // Listen makes a part listen to a signal of its platform. The record is valid during the call.
 func (s Signal[T]) Listen(part *Slot, h func(p *Platform, it *T)) {
 	s.s.listen(part.template, listener{uint64(part.bit), func(p *Platform) { h(p, (*T)(p.frame.It)) }})
+}
+
+// Overhear is Listen for a handler that changes nothing. It comes last, and Heard ignores it.
+func (s Signal[T]) Overhear(part *Slot, h func(p *Platform, it *T)) {
+	s.s.listen(part.template, listener{overhearRank, func(p *Platform) { h(p, (*T)(p.frame.It)) }})
 }

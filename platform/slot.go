@@ -33,6 +33,8 @@ type Slot struct {
 	stage   stage
 	// broken is set if the part's names are unknown, so that their uses cannot be checked.
 	broken bool
+	// moves is set if the part moves its platform, and so rests aboard another.
+	moves bool
 
 	members  []*Member
 	signals  []*signal

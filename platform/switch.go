@@ -5,9 +5,10 @@ import "github.com/simnode/simnode/sim"
 // Any part can be switched off and can fail. What that means is up to the part, which asks Working
 // and is told of changes by OnSwitch.
 
-// Working reports whether the part is on and has not failed, and its platform is not hidden.
+// Working reports whether the part is on and has not failed, and its platform is not hidden. A part
+// that moves its platform also rests while that is aboard another.
 func (s *Slot) Working(p *Platform) bool {
-	return (p.core.Off|p.core.Failed)&s.bit == 0 && !p.core.Hidden
+	return (p.core.Off|p.core.Failed)&s.bit == 0 && !p.core.Hidden && !(s.moves && p.aboard())
 }
 
 // Failed reports whether the part has failed and is not repaired yet.
@@ -82,7 +83,7 @@ func (p *Platform) setHidden(hidden bool) {
 	}
 	p.core.Hidden, p.core.Shown, p.changed = hidden, p.Now(), true
 	for _, s := range p.template.slots {
-		if (p.core.Off|p.core.Failed)&s.bit == 0 {
+		if (p.core.Off|p.core.Failed)&s.bit == 0 && !(s.moves && p.aboard()) {
 			s.tellSwitch(p, !hidden)
 		}
 	}

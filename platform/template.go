@@ -56,6 +56,8 @@ type template struct {
 	// off has a bit for each part that starts switched off.
 	off     uint32
 	carries []cargo
+	deck    State[deck]
+	ride    State[ride]
 	// fields and size are those of the state after the core.
 	fields []reflect.StructField
 	size   uintptr
@@ -123,7 +125,11 @@ func (w *World) readTemplates() {
 		}
 	}
 	for i := 0; i < len(w.templates); i++ {
-		w.templates[i].useOffspring()
+		t := w.templates[i]
+		t.useOffspring()
+		for _, e := range override(t.merged("aboard"), t.merged("room")) {
+			t.readLivingCargo(e)
+		}
 	}
 }
 
@@ -183,7 +189,7 @@ var spawnPattern = regexp.MustCompile(`\bspawn\s*\(\s*(?:template\s*=\s*)?([\pL_
 // installed, so its scripts are only searched.
 func (t *template) useOffspring() {
 	w := t.world
-	for _, e := range t.merged("carries") {
+	for _, e := range slices.Concat(t.merged("carries"), t.merged("aboard"), t.merged("room")) {
 		w.use(w.definition(e.Key))
 	}
 	for _, d := range t.line {
@@ -371,7 +377,9 @@ func (t *template) start(c *sim.Context, state *core) {
 		}
 	}
 	for _, cargo := range t.carries {
-		*cargo.aboard(p) = cargo.initial
+		if *cargo.aboard(p) = cargo.initial; cargo.lives {
+			p.stock(cargo)
+		}
 	}
 	for _, slots := range [...][]*Slot{t.slots, t.guests} {
 		for _, s := range slots {

@@ -24,17 +24,18 @@ templates:
     extends: unit
     vars: {sector: box}
     parts:
-      move: {is: mover, speed: 40 kt, altitude: 120 m, sight: 30 km}
+      move: {is: mover, speed: 40 kt, altitude: 120 m, sight: 30 km, drain: 0.8 kW}
       eye: {is: sensor, law: inverse-cube, sweep_width: 0.6 NM, range: 2 NM, every: 5 s, sees: [raft]}
-      battery: {is: store, capacity: 1 kWh, drain: 0.8 kW}
+      battery: {is: store, capacity: 1 kWh}
     rules:
-      - {on: [start, move.arrived], do: "move.sweep(sector, params.spacing)"}
+      - {on: [launched, move.arrived], do: "move.sweep(sector, params.spacing)"}
       - {on: eye.found, do: "vhf.send(sighting(it.id, it.position))"}
       - {when: battery.share < 0.25, do: move.dock(parent)}
+      - {on: boarded, after: 30 min, do: "battery.fill(); disembark()"}
 
   lifeboat:
     extends: unit
-    carries: {drone: 2}
+    aboard: {drone: 2}
     parts:
       move: {is: mover, speed: 25 kt, sight: 1 NM}
       chart: {is: tracker, reports: [sighting], timeout: 3 h}
@@ -42,7 +43,6 @@ templates:
     rules:
       - {on: start, do: "move.go(point(40.42 deg, -73.9 deg))"}
       - {at: 10 min, do: "launch(drone, sector=north_half); launch(drone, sector=south_half)"}
-      - {on: recovered, after: 30 min, do: launch(drone)}
       - {on: chart.confirmed, do: "observe(found_after, now)"}
       - {every: 10 s, if: move.idle and not winch.busy and chart.count > 0, do: "move.intercept(chart.nearest, chart.nearest)"}
       - {on: move.arrived, if: it.target != nobody, do: winch.use(it.target)}

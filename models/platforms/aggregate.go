@@ -18,6 +18,7 @@ type aggregateSettings struct {
 	SplitWithin float64            `param:"split_within" unit:"m" above:"0 m" optional:"yes" doc:"it splits by itself when a chosen platform is this near"`
 	SplitFor    platform.Selection `param:"split_for" default:"hostile" doc:"the templates, sides, groups and relations that are chosen"`
 	MergeAfter  sim.Duration       `param:"merge_after" above:"0 s" optional:"yes" doc:"it merges by itself when for so long no member has had one that near, or been split itself"`
+	Keep        bool               `default:"false" doc:"whether members live on, dormant, while it is whole, and are the same at the next split"`
 }
 
 // maxMembers limits one split.
@@ -68,6 +69,13 @@ type aggregate struct {
 	hasSplit, hasMerged platform.Signal[sim.None]
 	// each is the strength of a full member.
 	each float64
+
+	// These are for Keep.
+	kept        platform.State[[]keptMember]
+	stay, rouse sim.Event[keptMember]
+	carry       sim.Event[sim.Motion]
+	drop        sim.Event[sim.None]
+	spend       sim.Event[float64]
 }
 
 // aggregates is shared by all parts of a scenario.
@@ -84,7 +92,7 @@ func aggregatePart() platform.Part {
 			"Members with a mover go on side by side to the end of the aggregate's present leg, unless their rules give other commands. " +
 			"The aggregate follows their centre, no faster than the fastest of them has moved.\n\n" +
 			"A merge takes five lookaheads for each level. It removes the members, and the aggregate wakes where it is, " +
-			"with the strength that they had left, and goes on with its own movement. Their variables and stores are not kept. " +
+			"with the strength that they had left, and goes on with its own movement. Their variables and stores are lost, unless keep is set. " +
 			"If no strength is left, it is removed.\n\n" +
 			"A use of an effector on a platform that splits or merges meanwhile misses, " +
 			"except in its last two lookaheads.",
@@ -151,6 +159,9 @@ func (a *aggregate) register() {
 			return
 		}
 	}
+	if a.Keep {
+		a.installKeeper()
+	}
 	slot.Guests(w.TemplateName(slot.Template())+"_member", func(guest *platform.Slot) {
 		if guest.Template() == a.Members {
 			a.member = installMember(guest, a, (*all)[a.Members])
@@ -195,29 +206,41 @@ func (a *aggregate) split(p *platform.Platform) {
 // goldenAngle turns the points of a spiral so that any number of them fill a circle evenly.
 const goldenAngle = 137.50776405003785
 
+// place returns the position of one of n members.
+func (a *aggregate) place(w *platform.World, centre sim.Vec, i int, n float64) sim.Vec {
+	if n == 1 {
+		return centre
+	}
+	return w.Ahead(centre, fp.Unfused(float64(i)*goldenAngle), a.Spread*math.Sqrt((float64(i)+0.5)/n))
+}
+
 func (a *aggregate) spawnMembers(p *platform.Platform) {
 	s, w, strength := a.state.Of(p), p.World(), p.Strength()
 	if strength == 0 {
 		p.Remove()
 		return
 	}
-	n := max(math.Ceil(strength/a.each*(1-1e-12)), 1) // an error of rounding makes no member
+	roused := 0.0
+	if a.Keep { // their strength passes to them with their call, a lookahead later
+		s.Members, strength = a.rouseKept(p, strength)
+		roused = p.Strength() - strength
+		a.spend.Schedule(p.Context(), w.Lookahead(), roused)
+	}
+	first := len(s.Members)
+	n := float64(first) + math.Ceil(strength/a.each*(1-1e-12)) // an error of rounding makes no member
 	if n > maxMembers {
 		p.Fail("%s would split into %g members, and at most %d are allowed: give their template more strength, "+
 			"and make it an aggregate too", a.slot, n, maxMembers)
 	}
-	s.Stage, s.Members, s.Left = aggregateSplit, make([]memberEntry, int(n)), int32(n)
-	for i := range s.Members {
-		at, share := p.Position(), a.each
-		if n > 1 {
-			at = w.Ahead(at, fp.Unfused(float64(i)*goldenAngle), a.Spread*math.Sqrt((float64(i)+0.5)/n))
-		}
+	s.Stage, s.Members, s.Left = aggregateSplit, append(s.Members, make([]memberEntry, int(n)-first)...), int32(n)
+	for i := first; i < len(s.Members); i++ {
+		at, share := a.place(w, p.Position(), i, n), a.each
 		if i == len(s.Members)-1 {
-			share = strength - fp.Unfused(float64(i)*a.each)
+			share = strength - fp.Unfused(float64(i-first)*a.each)
 		}
 		s.Members[i] = memberEntry{ID: a.member.state.Spawn(p, at, share, memberState{Place: int32(i + 1), Leg: s.Leg}), Motion: sim.At(at)}
 	}
-	if p.SetStrength(0); a.MergeAfter > 0 {
+	if p.SetStrength(roused); a.MergeAfter > 0 {
 		platform.Reschedule(p, a.due, &s.Due, p.Now().Add(max(a.MergeAfter, w.Lookahead())))
 	}
 }
@@ -262,6 +285,10 @@ func (a *aggregate) reported(p *platform.Platform, r memberReport) {
 
 func (a *aggregate) memberLeft(p *platform.Platform, m memberStrength) {
 	s := a.state.Of(p)
+	if m.Place < 0 {
+		a.keptLeft(p, p.Context().Source())
+		return
+	}
 	p.SetStrength(p.Strength() + m.Strength)
 	a.setEngaged(p, &s.Members[m.Place-1], false)
 	s.Members[m.Place-1] = memberEntry{}

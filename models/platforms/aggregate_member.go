@@ -1,6 +1,8 @@
 package platforms
 
 import (
+	"slices"
+
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -12,6 +14,7 @@ type aggregateMember struct {
 	own   *aggregate
 	watch *platform.Watch
 	state platform.State[memberState]
+	mover platform.Mover
 
 	recall, offer, leave sim.Event[sim.None]
 }
@@ -20,7 +23,7 @@ type memberState struct {
 	Leg memberLeg
 	// Handed is the strength that it has sent to the aggregate.
 	Handed float64
-	// Place counts from 1. It is 0 in a platform of the template that is no member.
+	// Place counts from 1. It is 0 in a platform of the template that is no member, and -1 while kept.
 	Place   int32
 	Stage   memberStage
 	Engaged bool
@@ -79,10 +82,7 @@ func installMember(guest *platform.Slot, of, own *aggregate) *aggregateMember {
 		of.handover.Send(p.Context(), p.Parent(), lookahead, memberStrength{s.Handed, s.Place})
 		m.leave.Schedule(p.Context(), lookahead, sim.None{})
 	})
-	m.leave = platform.DefineEvent(guest, "leave", sim.System, func(p *platform.Platform, _ sim.None) {
-		m.state.Of(p).Stage = memberMerged
-		p.Remove()
-	})
+	m.leave = platform.DefineEvent(guest, "leave", sim.System, m.merged)
 	removal(guest).Listen(guest, m.removed)
 	if own != nil {
 		own.hasMerged.Listen(guest, func(p *platform.Platform, _ *sim.None) {
@@ -91,18 +91,33 @@ func installMember(guest *platform.Slot, of, own *aggregate) *aggregateMember {
 			}
 		})
 	}
-	if mover, ok := platform.Find[platform.Mover](guest, platform.MoverRole, "mover"); ok {
-		guest.OnStart(func(p *platform.Platform) {
-			if leg := m.state.Of(p).Leg; leg.Distance > 0 {
-				mover.Go(p, p.World().Ahead(p.Position(), leg.Course, leg.Distance))
-			}
-		})
-	}
+	m.mover, _ = platform.Find[platform.Mover](guest, platform.MoverRole, "mover")
+	guest.OnStart(m.march)
 	if of.MergeAfter > 0 {
 		m.installWatch(guest)
 	}
 	guest.OnChange(m.report)
 	return m
+}
+
+func (m *aggregateMember) march(p *platform.Platform) {
+	if leg := m.state.Of(p).Leg; leg.Distance > 0 && m.mover != nil {
+		m.mover.Go(p, p.World().Ahead(p.Position(), leg.Course, leg.Distance))
+	}
+}
+
+func (m *aggregateMember) merged(p *platform.Platform, _ sim.None) {
+	s := m.state.Of(p)
+	if s.Stage = memberMerged; !m.of.Keep || p.Strength() == 0 {
+		p.Remove()
+		return
+	}
+	if _, drifts := m.mover.(*drifter); m.mover != nil && !drifts {
+		m.mover.Stop(p)
+	}
+	m.of.stay.Send(p.Context(), p.Parent(), p.World().Lookahead(), keptMember{ID: p.ID(), Strength: p.Strength(), Change: p.Strength() - s.Handed, Place: s.Place})
+	s.Place = -1
+	p.Stow(p.Parent(), sim.At(p.Position()))
 }
 
 func (m *aggregateMember) installWatch(guest *platform.Slot) {
@@ -167,4 +182,85 @@ func (m *aggregateMember) removed(p *platform.Platform, _ *sim.None) {
 		change += p.Strength()
 	}
 	m.of.farewell.Send(p.Context(), p.Parent(), p.World().Lookahead(), memberStrength{change, s.Place})
+}
+
+// keptMember is a member on its way into or out of the aggregate, or kept there.
+type keptMember struct {
+	ID sim.EntityID
+	// Strength is what it brought, and Change what the receiver adds to its own.
+	Strength, Change float64
+	Place            int32
+	Leg              memberLeg
+	// Told is the last motion that it was sent.
+	Told sim.Motion
+}
+
+func (a *aggregate) installKeeper() {
+	slot := a.slot
+	slot.Carries(a.Members)
+	a.kept = platform.DefineState[[]keptMember](slot)
+	a.stay = platform.DefineEvent(slot, "stay", sim.Interaction, func(p *platform.Platform, m keptMember) {
+		*a.kept.Of(p) = append(*a.kept.Of(p), m)
+		a.memberLeft(p, memberStrength{m.Change, m.Place})
+	})
+	a.carry = platform.DefineEvent(slot, "carry", sim.Interaction, func(p *platform.Platform, m sim.Motion) { p.Stow(p.Parent(), m) })
+	a.rouse = platform.DefineEvent(slot, "rouse", sim.Interaction, func(p *platform.Platform, m keptMember) {
+		*a.member.state.Of(p) = memberState{Place: m.Place, Leg: m.Leg}
+		p.SetStrength(p.Strength() + m.Change)
+		p.Alight()
+		p.Show()
+		a.member.march(p)
+	})
+	a.drop = platform.DefineEvent(slot, "drop", sim.Interaction, func(p *platform.Platform, _ sim.None) { p.Remove() })
+	a.spend = platform.DefineEvent(slot, "spend", sim.System, a.weaken)
+	slot.OnChange(func(p *platform.Platform) {
+		for i, kept := 0, *a.kept.Of(p); i < len(kept) && a.state.Of(p).Stage != aggregateMerging; i++ {
+			m := p.Motion()
+			if m.From = a.place(p.World(), m.From, i, float64(len(kept))); m != kept[i].Told {
+				kept[i].Told = m
+				a.carry.Send(p.Context(), kept[i].ID, p.World().Lookahead(), m)
+			}
+		}
+	})
+	removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) {
+		a.rouseKept(p, 0)
+		for _, m := range a.state.Of(p).Members {
+			if m.ID != 0 && a.state.Of(p).Stage == aggregateMerging {
+				a.drop.Send(p.Context(), m.ID, p.World().Lookahead(), sim.None{})
+			}
+		}
+	})
+}
+
+func (a *aggregate) weaken(p *platform.Platform, by float64) {
+	if p.SetStrength(p.Strength() - by); p.Strength() == 0 && a.whole(p) {
+		p.Remove()
+	}
+}
+
+// rouseKept shares out a strength among the kept members, and drops those for whom none is left.
+func (a *aggregate) rouseKept(p *platform.Platform, strength float64) (members []memberEntry, left float64) {
+	left = strength
+	for _, m := range *a.kept.Of(p) {
+		if left == 0 {
+			a.drop.Send(p.Context(), m.ID, p.World().Lookahead(), sim.None{})
+			continue
+		}
+		share := withSliver(m.Strength, left)
+		members, left = append(members, memberEntry{ID: m.ID, Motion: sim.At(p.Position())}), left-share
+		a.rouse.Send(p.Context(), m.ID, p.World().Lookahead(), keptMember{Change: share - m.Strength, Place: int32(len(members)), Leg: a.state.Of(p).Leg})
+	}
+	*a.kept.Of(p) = nil
+	return members, left
+}
+
+// keptLeft handles the farewell of a member that was kept, which may have been roused meanwhile.
+func (a *aggregate) keptLeft(p *platform.Platform, id sim.EntityID) {
+	kept := a.kept.Of(p)
+	if i := slices.IndexFunc(*kept, func(m keptMember) bool { return m.ID == id }); i >= 0 {
+		a.weaken(p, (*kept)[i].Strength)
+		*kept = slices.Delete(*kept, i, i+1)
+	} else if i := slices.IndexFunc(a.state.Of(p).Members, func(m memberEntry) bool { return m.ID == id }); i >= 0 {
+		a.memberLeft(p, memberStrength{0, int32(i + 1)})
+	}
 }

@@ -252,3 +252,65 @@ func TestUnitsFollowLanchestersSquareLawOnAverage(t *testing.T) {
 		t.Errorf("on average %g are left after %g s", left, lasted)
 	}
 }
+
+func TestKeptMembersAreTheSameAtTheNextSplit(t *testing.T) {
+	for _, c := range []struct {
+		change         string
+		starts, second float64
+	}{{"pass", 4, 4}, {"strength -= 1", 4, 3}, {"strength += 2", 6, 4}} {
+		r := aboardCase(t, `
+end: 10 min
+sides: [red]
+templates:
+  squad:
+    parts: {move: {is: mover, speed: 2 m/s}, men: {is: aggregate, members: man, keep: true, spread: 40 m}}
+    rules:
+      - {at: 10 s, do: men.split()}
+      - {at: 20 s, do: men.merge()}
+      - {at: 30 s, do: "observe(whole, strength); move.go(point(500 m, 0 m)); %s"}
+      - {at: 400 s, do: "observe(before, strength); men.split()"}
+  man:
+    vars: {me: nobody}
+    parts: {move: {is: mover, speed: 2 m/s}, water: {is: store, capacity: 1 kg, drain: 1 g/s}}
+    rules:
+      - {on: start, do: "count(starts); me = self"}
+      - {at: 15 s, do: strength = 0.75}
+      - {on: launched, if: me == self, do: "observe(water_left, water.level); observe(fit, strength); observe(apart, distance(point(500 m, 0 m)))"}
+platforms: [{template: squad, side: red, strength: 4}]
+`, c.change).Run(4)
+		r.Expect("whole.sum", 3, 0)
+		r.Expect("starts", c.starts, 0)
+		r.Expect("fit.count", c.second, 0)
+		r.Expect("fit.max", 0.75, 0)
+		r.Expect("water_left.mean", 1-0.0099, 1e-9)
+		r.Expect("apart.max", 35, 5)
+		r.Expect("strength.red", r.Number("before.sum"), 0)
+	}
+}
+
+func TestKeptMembersConserveStrengthWheneverARunEnds(t *testing.T) {
+	c := platformtest.New(t, platforms.Model(), strings.ReplaceAll(skirmish, "is: aggregate,", "is: aggregate, keep: true,"))
+	for i := range 10 {
+		c.Set = []string{fmt.Sprint("seed=", i), fmt.Sprintf("end=%d ms", 3000+i*350+i%2)}
+		r := c.Run()
+		r.Expect("strength.red", 181.5-r.Number("lost.sum"), 0)
+	}
+	c.Run(5)
+}
+
+func TestAKeptMemberThatIsRemovedTakesItsStrengthAlong(t *testing.T) {
+	for _, at := range []int{20_450, 25_000, 30_050, 30_150, 30_250, 30_350} {
+		r := aboardCase(t, `
+end: 1 min
+sides: [red]
+templates:
+  squad:
+    parts: {men: {is: aggregate, members: man, keep: true}}
+    rules: [{at: 10 s, every: 20 s, do: men.split()}, {every: 20 s, do: men.merge()}, {at: 45 s, do: "observe(left, strength); remove()"}]
+  man: {rules: [{at: %d ms, if: strength < 1, do: remove()}, {on: removed, do: count(gone)}]}
+platforms: [{template: squad, side: red, strength: 2.75}]
+`, at).Run()
+		r.Expect("left.sum", 2, 0)
+		r.Expect("gone", 3, 0)
+	}
+}

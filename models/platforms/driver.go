@@ -88,7 +88,12 @@ func installDriver(slot *platform.Slot, set *driverSettings) {
 	})
 	d.terrain, _ = platform.Find[platform.Terrain](slot, platform.TerrainRole, "terrain")
 	slot.Provide(d)
-	slot.OnSwitch(func(p *platform.Platform, _ bool) { d.drive(p) })
+	slot.OnSwitch(func(p *platform.Platform, _ bool) {
+		if p.OwnMotion() != p.Motion() { // a carrier has taken it off its road
+			d.state.Of(p).On = 0
+		}
+		d.drive(p)
+	})
 	slot.OnStart(func(p *platform.Platform) { d.ownSpeed(p) })
 	d.supply = findSupply(slot, set.supplySettings, d.drive)
 	d.declareNames()

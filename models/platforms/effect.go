@@ -143,6 +143,9 @@ func (e *effector) land(p *platform.Platform, s stroke) {
 			p.Remove()
 		}
 	}
+	if e.witness != nil {
+		e.witness(p, r)
+	}
 	e.receipt.Send(p.Context(), by, p.World().Lookahead(), r)
 }
 

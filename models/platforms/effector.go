@@ -63,6 +63,8 @@ type effector struct {
 	missed  platform.Signal[effectMissed]
 	felt    platform.Signal[effectFelt]
 	reasons [missedByChance + 1]platform.Text
+	// witness, unless nil, writes a row of the table interactions.
+	witness func(target *platform.Platform, r receipt)
 }
 
 type effectDone struct {

@@ -91,6 +91,14 @@ func TestTheFirstScenarioOfTheManualRuns(t *testing.T) {
 	}
 }
 
+func TestTheScenariosWithCarriersOfTheManualRun(t *testing.T) {
+	blocks := yamlBlocks(t, "carriers.md")
+	if r := runWithoutWarnings(t, blocks[0]); r.Number("sorties") < 4 {
+		t.Error(r.Results)
+	}
+	runWithoutWarnings(t, blocks[1]).Expect("delivered", 1, 0)
+}
+
 func TestTheScenarioOfTheReadmeRuns(t *testing.T) {
 	if runWithoutWarnings(t, yamlBlocks(t, "../../README.md")[0]).Number("found_after.count") == 0 {
 		t.Error("no sheep is found")

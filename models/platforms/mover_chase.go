@@ -111,7 +111,7 @@ func (m *mover) meet(p *platform.Platform, t *moverTask, at sim.Vec, target *sim
 	t.Mode = modeIdle
 	m.arrived.Raise(p, moverArrival{target.ID, at})
 	if docks && !p.Board(target) && !t.Reverse {
-		p.Fail("%s cannot dock with platform %d, whose template does not carry it: add it under carries", m.slot, target.ID)
+		p.Fail("%s cannot dock with platform %d, whose template does not carry it: add it under room", m.slot, target.ID)
 	}
 }
 

@@ -192,11 +192,11 @@ func (m *mover) declareChases() {
 		func(p *platform.Platform, a chase) { begin(p, modePursue, a) }).OnUse(looks)
 	platform.Command(m.slot, "intercept", "takes a collision course with a platform, or pursues it while there is none",
 		func(p *platform.Platform, a chase) { begin(p, modeIntercept, a) }).OnUse(looks)
-	platform.Command(m.slot, "dock", "intercepts a carrier and goes aboard, which removes the platform", func(p *platform.Platform, a dock) {
+	platform.Command(m.slot, "dock", "intercepts a carrier and goes aboard", func(p *platform.Platform, a dock) {
 		begin(p, modeDock, chase{Target: a.Carrier, At: a.At, Known: a.Known})
 	}).OnUse(looks).OnUse(func(u platform.Use) {
 		if !m.world.Carried(m.slot.Template()) {
-			u.Errorf("list its template under carries in that of a carrier", "%s has nowhere to dock: no template carries it", m.slot)
+			u.Errorf("list its template under aboard or room in that of a carrier", "%s has nowhere to dock: no template carries it", m.slot)
 		}
 	})
 }

@@ -159,7 +159,7 @@ func (c *patternChart) distance(x float64) float64 {
 type odometer float64
 
 func (o *odometer) read(p *platform.Platform) float64 {
-	m := p.Motion()
+	m := p.OwnMotion()
 	if !m.Moving() {
 		return float64(*o)
 	}
@@ -168,7 +168,7 @@ func (o *odometer) read(p *platform.Platform) float64 {
 
 // move sets the platform's motion. One that comes to stand keeps its course.
 func (o *odometer) move(p *platform.Platform, next sim.Motion) {
-	switch m := p.Motion(); {
+	switch m := p.OwnMotion(); {
 	case next.Moving():
 		*o = odometer(o.read(p))
 		p.Move(next)
@@ -183,5 +183,5 @@ func (o *odometer) move(p *platform.Platform, next sim.Motion) {
 
 func declareTravelled(slot *platform.Slot, of func(*platform.Platform) *odometer) {
 	platform.Attribute(slot, "travelled", "m", "the length of its path so far", func(p *platform.Platform) float64 { return of(p).read(p) }).
-		Linear(func(p *platform.Platform) float64 { return p.World().Speed(p.Motion(), p.Now()) })
+		Linear(func(p *platform.Platform) float64 { return p.World().Speed(p.OwnMotion(), p.Now()) })
 }

@@ -22,7 +22,7 @@ func Parts() []platform.Part {
 		machinePart(), storePart(), effectorPart(), failurePart(), aggregatePart(),
 		resourcePart(), ticketPart(), dispatcherPart(), responderPart(),
 		trafficPart(), agentPart(),
-		gridService(), roadsService(), steadyService(), outcomePart(),
+		gridService(), roadsService(), steadyService(), outcomePart(), interactionsService(),
 	}
 }
 

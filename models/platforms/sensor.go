@@ -349,6 +349,8 @@ func (s *sensor) lose(p *platform.Platform, state *sensorState, missed int) {
 			}
 		case kept:
 			s.lost.raise(p, s.current(p, state.Last[next]), i)
+		case !s.lost.Heard(p.Template()): // but perhaps overheard
+			s.lost.Raise(p, platform.Contact{ID: h.ID})
 		}
 		if kept {
 			next++

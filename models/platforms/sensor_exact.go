@@ -29,6 +29,8 @@ func (s *sensor) installWatch(reach float64) {
 			if at, kept := state.findLast(id); kept {
 				s.lost.Raise(p, s.current(p, state.Last[at]))
 				state.Last = slices.Delete(state.Last, at, at+1)
+			} else if !s.lost.Heard(p.Template()) { // but perhaps overheard
+				s.lost.Raise(p, platform.Contact{ID: id})
 			}
 			if at, held := state.find(id); held {
 				state.Held = slices.Delete(state.Held, at, at+1)

@@ -1,0 +1,73 @@
+package platforms
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"github.com/simnode/simnode/platform"
+	"github.com/simnode/simnode/sim"
+)
+
+type interactionSettings struct {
+	Kinds []string `enum:"detected,lost,told,affected" optional:"yes" doc:"the kinds of rows to write; all by default"`
+}
+
+type interaction struct {
+	Kind     platform.Text `param:"kind"`
+	Who      sim.EntityID  `param:"who"`
+	Whom     sim.EntityID  `param:"whom"`
+	Part     platform.Text `param:"part"`
+	What     platform.Text `param:"what"`
+	Distance float64       `param:"distance" unit:"m"`
+	Amount   float64       `param:"amount"`
+}
+
+func interactionsService() platform.Part {
+	return platform.DefineService(platform.About{
+		Name: "interactions", Author: author, Version: 1, Example: "{is: interactions, kinds: [told, affected]}",
+		Summary: "writes the table interactions: who detected, lost, told and affected whom",
+	}, installInteractions)
+}
+
+func installInteractions(slot *platform.Slot, set *interactionSettings) {
+	w, table, none := slot.World(), platform.DefineTable[interaction](slot, "interactions"), math.NaN()
+	detected, lost, told, affected := w.Text("detected"), w.Text("lost"), w.Text("told"), w.Text("affected")
+	write := func(p *platform.Platform, row interaction) {
+		if len(set.Kinds) == 0 || slices.Contains(set.Kinds, w.String(row.Kind)) {
+			table(p, row)
+		}
+	}
+	slot.Guests(slot.Name(), func(guest *platform.Slot) {
+		for _, part := range guest.Parts("") {
+			name := w.Text(part.Name())
+			if s, ok := part.Provided().(platform.Sensor); ok {
+				found := s.Detected()
+				if builtIn, ok := s.(*sensor); ok {
+					found = builtIn.found.Signal
+				}
+				found.Overhear(part, func(p *platform.Platform, c *platform.Contact) {
+					write(p, interaction{detected, p.ID(), c.ID, name, 0, c.Distance, none})
+				})
+				s.Lost().Overhear(part, func(p *platform.Platform, c *platform.Contact) {
+					write(p, interaction{lost, p.ID(), c.ID, name, 0, none, none})
+				})
+			} else if r, ok := part.Provided().(platform.Radio); ok {
+				for _, t := range w.Messages() {
+					what := w.Text(t.Name)
+					r.Inbox().Signal(t).Overhear(part, func(p *platform.Platform, m *platform.Message) {
+						write(p, interaction{told, m.Sender, p.ID(), name, what, none, none})
+					})
+				}
+			}
+		}
+	})
+	slot.Later(func() {
+		for _, e := range platform.Shared[effects](slot).effectors {
+			name, effect := w.Text(e.slot.Name()), w.Text(e.Effect)
+			e.witness = func(p *platform.Platform, r receipt) {
+				write(p, interaction{affected, p.Context().Source(), p.ID(), name, cmp.Or(e.reasons[r.Miss], effect), none, r.Amount})
+			}
+		}
+	})
+}

@@ -1,0 +1,345 @@
+package platform
+
+import (
+	"reflect"
+	"slices"
+	"unsafe"
+
+	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/sim"
+)
+
+// The carrier alone decides who is aboard. All events between it and a passenger take one
+// lookahead, and so keep their order.
+
+type rideStage uint8
+
+const (
+	rideFree rideStage = iota
+	rideAsking
+	rideAboard
+	rideLeaving // launched, but still catching up with the carrier
+	rideStowed
+)
+
+// ride is the state of a platform that can be aboard another.
+type ride struct {
+	// Carrier is the platform that it is aboard or has asked, or 0.
+	Carrier sim.EntityID
+	// Carried is the carrier's last known motion, and Own the last that the platform's parts set.
+	Carried, Own sim.Motion
+	// Anchor, Published and Shown are the place, time and content of the last publication.
+	Anchor    sim.Vec
+	Published sim.Time
+	Shown     public
+	Wake      sim.Ref
+	Stage     rideStage
+}
+
+// aboardBit is set in the published side of a platform that is aboard.
+const aboardBit = 1 << (sideBits - 1)
+
+func seenAboard(s *sim.Seen) bool { return (*public)(unsafe.Pointer(&s.Public)).Side&aboardBit != 0 }
+
+// Carries declares that platforms of a template can be aboard others, as Platform.Stow needs.
+func (s *Slot) Carries(of Template) {
+	s.world.needBoarding()
+	if t := s.world.templates[of-1]; t.ride.template == nil {
+		t.ride, t.moves = State[ride]{t, t.addField("ride", reflect.TypeFor[ride]())}, true
+	}
+}
+
+// rideIn returns nil if the platform can never be aboard.
+func (t *template) rideIn(state *core) *ride {
+	if t.ride.template == nil {
+		return nil
+	}
+	return (*ride)(unsafe.Add(unsafe.Pointer(state), t.ride.offset))
+}
+
+func (p *Platform) ride() *ride  { return p.template.rideIn(p.core) }
+func (p *Platform) aboard() bool { return p.ride() != nil && p.ride().Stage >= rideAboard }
+
+// OwnMotion is the last motion that Move was given, which a carrier's does not replace.
+func (p *Platform) OwnMotion() sim.Motion {
+	if r := p.ride(); r != nil {
+		return r.Own
+	}
+	return p.core.Motion
+}
+
+func (p *Platform) setStage(r *ride, stage rideStage) {
+	was, signal := p.aboard(), p.world.boarding.boarded
+	if r.Stage = stage; p.aboard() == was {
+		return
+	}
+	for _, s := range p.template.slots {
+		if s.moves && (p.core.Off|p.core.Failed)&s.bit == 0 && !p.core.Hidden {
+			s.tellSwitch(p, was)
+		}
+	}
+	if p.changed = true; was {
+		signal = p.world.boarding.launched
+	}
+	signal.Raise(p, carrierNews{r.Carrier})
+}
+
+// ask asks a carrier for a berth. A carrier that is gone answers nothing.
+func (p *Platform) ask(carrier sim.EntityID) {
+	r, w := p.ride(), p.world
+	if r.Stage != rideFree || p.core.Hidden || p.removed {
+		return
+	}
+	if r.Stage, r.Carrier, r.Shown = rideAsking, carrier, p.core.Public; carrier != 0 && carrier != p.ID() {
+		w.boarding.request.Send(p.context, carrier, w.lookahead, berth{p.ID(), p.Template(), r.Shown})
+	}
+	Reschedule(p, w.boarding.wake, &r.Wake, p.Now().Add(2*w.lookahead))
+}
+
+func (p *Platform) turnedAway(r *ride, _ sim.None) {
+	p.world.boarding.refused.Raise(p, carrierNews{r.Carrier})
+	r.Stage, r.Carrier = rideFree, 0
+	Reschedule(p, p.world.boarding.wake, &r.Wake, sim.Never)
+}
+
+func (p *Platform) released(r *ride, order release) {
+	values := unsafe.Pointer(&order.State[0])
+	for _, v := range p.template.vars {
+		if (*core)(values).Given&v.bit != 0 {
+			script.Copy(unsafe.Add(unsafe.Pointer(p.core), v.Offset), unsafe.Add(values, v.Offset), goType(v.Type).Size())
+		}
+	}
+	p.follow(r, rideLeaving, order.Motion)
+}
+
+// closingSpeed is how much faster than any platform a passenger may catch up, in m/s.
+func (w *World) closingSpeed() float64 { return max(w.speed.value, 10) }
+
+// follow puts the platform onto its carrier's motion. The engine allows a short jump, and only to
+// where the speed limit could have led since the last publication. Any other gap is travelled.
+func (p *Platform) follow(r *ride, stage rideStage, m sim.Motion) {
+	const touching, spare = 1e-6, 1.01 // metres, and a factor for rounding
+	p.setStage(r, stage)
+	w, space, now := p.world, p.world.space, p.Now()
+	from, to, limit := p.Position(), space.Position(m, now), w.speed.value+w.closingSpeed()
+	gap, next := space.Distance(from, to), sim.Never
+	reachable := space.Distance(r.Anchor, to) <= limit*now.Sub(r.Published).Seconds()
+	switch r.Carried = m; {
+	case gap > touching && (gap > limit*w.lookahead.Seconds() || !reachable):
+		next = now.Add(sim.FromSeconds(fp.Unfused(spare*gap)/w.closingSpeed()) + 1)
+		to = space.Position(m, next)
+		m = space.Toward(from, to, min(space.Distance(from, to)/next.Sub(now).Seconds(), limit), now)
+	case stage == rideLeaving:
+		p.setMotion(sim.At(to))
+		p.Alight()
+		return
+	case m.Moving() && m.Stop > now:
+		if next = m.Stop; m.Start == 0 { // the engine would take that start for a forgotten one
+			m.From, m.Vel, m.Start = to, space.Velocity(m, now), now
+		}
+	}
+	p.setMotion(m)
+	Reschedule(p, w.boarding.wake, &r.Wake, next)
+}
+
+// Stow makes a hidden platform part of another, with a motion. Call it again with each new motion.
+// Until Alight, the results count neither the platform nor its strength.
+func (p *Platform) Stow(in sim.EntityID, m sim.Motion) {
+	tellCarrier(p, p.world.boarding.vanish, sim.None{})
+	p.ride().Carrier = in
+	p.follow(p.ride(), rideStowed, m)
+}
+
+// Alight ends Stow. The platform stands where it is.
+func (p *Platform) Alight() {
+	r := p.ride()
+	p.setMotion(sim.At(p.Position()))
+	Reschedule(p, p.world.boarding.wake, &r.Wake, sim.Never)
+	p.setStage(r, rideFree)
+	r.Carrier = 0
+}
+
+func tellCarrier[P any](p *Platform, e sim.Event[P], payload P) {
+	if r := p.ride(); r != nil && r.Carrier != 0 && r.Stage <= rideAboard {
+		e.Send(p.context, r.Carrier, p.world.lookahead, payload)
+	}
+}
+
+// publishRide tells carrier and passengers of a change, and returns what all others see.
+func (p *Platform) publishRide() public {
+	if d := p.template.deck; d.template != nil && d.Of(p).Told != p.core.Motion {
+		d.Of(p).Told = p.core.Motion
+		tellPassengers(p, p.world.boarding.carry, p.core.Motion)
+	}
+	shown := p.published()
+	if r := p.ride(); r != nil {
+		if r.Shown != p.core.Public {
+			tellCarrier(p, p.world.boarding.report, p.core.Public)
+		}
+		if r.Anchor, r.Published, r.Shown = p.Position(), p.Now(), p.core.Public; p.aboard() {
+			shown.Side |= aboardBit
+		}
+	}
+	return shown
+}
+
+// deck is the state of a carrier whose passengers live.
+type deck struct {
+	// Berths is in the order of boarding.
+	Berths []berth
+	// Told is the motion that the passengers know.
+	Told sim.Motion
+}
+
+type berth struct {
+	ID       sim.EntityID
+	Template Template
+	Public   public
+}
+
+// boarding holds the events and signals of a scenario in which platforms can be aboard others.
+type boarding struct {
+	request                          sim.Event[berth]
+	carry                            sim.Event[sim.Motion]
+	release                          sim.Event[release]
+	report                           sim.Event[public]
+	refuse, wake, quit, vanish, lose sim.Event[sim.None]
+	boarded, launched, refused       Signal[carrierNews]
+	departed                         Signal[recovery]
+}
+
+type release struct {
+	Motion sim.Motion
+	// State is a state of the passenger's template that holds only the variables to set.
+	State []uint64
+}
+
+type carrierNews struct {
+	Carrier sim.EntityID `param:"carrier" doc:"the carrier"`
+}
+
+func (w *World) needBoarding() {
+	if w.boarding != nil {
+		return
+	}
+	b := &boarding{}
+	w.boarding = b
+	b.boarded = DefineCommonSignal[carrierNews](w.common, "boarded", "it has gone aboard a carrier")
+	b.launched = DefineCommonSignal[carrierNews](w.common, "launched", "it has left its carrier")
+	b.refused = DefineCommonSignal[carrierNews](w.common, "refused", "a carrier that it has tried to board is full, or gone")
+	b.departed = DefineCommonSignal[recovery](w.common, "departed", "a platform aboard it was launched or removed")
+
+	b.request = defineEvent(w, "request-berth", sim.Interaction, (*Platform).admit)
+	b.report = fromPassenger(w, "passenger-changed", func(p *Platform, i int, shown public) { p.berths()[i].Public = shown })
+	b.quit = fromPassenger(w, "disembark", func(p *Platform, i int, _ sim.None) { p.release(i, func(*core) {}) })
+	b.vanish = fromPassenger(w, "passenger-gone", func(p *Platform, i int, _ sim.None) { p.vacate(i) })
+	// The first motion is the carrier's consent.
+	b.carry = fromCarrier(w, "carrier-moved", func(p *Platform, r *ride, m sim.Motion) { p.follow(r, rideAboard, m) })
+	b.refuse = fromCarrier(w, "no-berth", (*Platform).turnedAway)
+	b.release = fromCarrier(w, "launch", (*Platform).released)
+	b.lose = fromCarrier(w, "carrier-lost", func(p *Platform, _ *ride, _ sim.None) { p.Remove() })
+	// Its class lets it follow an answer at the same time.
+	b.wake = defineEvent(w, "ride", sim.State, func(p *Platform, _ sim.None) {
+		r := p.ride()
+		if r.Wake = (sim.Ref{}); r.Stage == rideAsking {
+			p.turnedAway(r, sim.None{})
+			return
+		}
+		p.follow(r, r.Stage, r.Carried)
+	})
+}
+
+// fromPassenger declares an event that counts only while its source has a berth.
+func fromPassenger[P any](w *World, name string, h func(p *Platform, berth int, payload P)) sim.Event[P] {
+	return defineEvent(w, name, sim.Interaction, func(p *Platform, payload P) {
+		if i := p.berthOf(p.context.Source()); i >= 0 {
+			h(p, i, payload)
+		}
+	})
+}
+
+// fromCarrier declares an event that counts only while its source is the carrier.
+func fromCarrier[P any](w *World, name string, h func(p *Platform, r *ride, payload P)) sim.Event[P] {
+	return defineEvent(w, name, sim.Interaction, func(p *Platform, payload P) {
+		if r := p.ride(); r.Carrier == p.context.Source() && r.Stage != rideStowed {
+			h(p, r, payload)
+		}
+	})
+}
+
+func (p *Platform) berths() []berth {
+	if p.template.deck.template == nil {
+		return nil
+	}
+	return p.template.deck.Of(p).Berths
+}
+
+func (p *Platform) berthOf(id sim.EntityID) int {
+	return slices.IndexFunc(p.berths(), func(b berth) bool { return b.ID == id })
+}
+
+// seeHere is See for the platform itself, or for a passenger, which is always where it is.
+func (p *Platform) seeHere(b berth) sim.Seen {
+	s := sim.Seen{ID: b.ID, Position: p.Position(), Motion: &p.core.Motion, Kind: p.world.templates[b.Template-1].kind.Number()}
+	*(*public)(unsafe.Pointer(&s.Public)) = b.Public
+	return s
+}
+
+func (p *Platform) passengers() (list []Contact) {
+	for _, b := range p.berths() {
+		seen := p.seeHere(b)
+		list = append(list, p.Contact(&seen))
+	}
+	return list
+}
+
+// stock spawns the passengers that a carrier starts with.
+func (p *Platform) stock(c cargo) {
+	t, d := p.world.templates[c.of-1], p.template.deck.Of(p)
+	for range c.initial {
+		b := berth{Template: c.of}
+		b.ID = p.spawn(t, p.Position(), func(child *core) {
+			b.Public, *t.rideIn(child) = child.Public, ride{Carrier: p.ID(), Carried: child.Motion, Shown: child.Public, Stage: rideAboard}
+		})
+		d.Berths = append(d.Berths, b)
+	}
+}
+
+func (p *Platform) admit(b berth) {
+	w := p.world
+	c, _ := p.template.cargo(b.Template)
+	if !c.lives || *c.aboard(p) >= c.room {
+		w.boarding.refuse.Send(p.context, b.ID, w.lookahead, sim.None{})
+		return
+	}
+	*c.aboard(p)++
+	p.template.deck.Of(p).Berths = append(p.berths(), b)
+	w.boarding.carry.Send(p.context, b.ID, w.lookahead, p.core.Motion)
+	w.recovered.Raise(p, recovery{b.ID, b.Template})
+}
+
+// release launches a passenger, with the motion that the carrier has at the end of the event.
+func (p *Platform) release(i int, setVariables func(*core)) {
+	b := p.berths()[i]
+	state := make([]uint64, p.world.templates[b.Template-1].size/8+1)
+	setVariables((*core)(unsafe.Pointer(&state[0])))
+	p.vacate(i)
+	p.AtEnd(func() {
+		p.world.boarding.release.Send(p.context, b.ID, p.world.lookahead, release{p.core.Motion, state})
+	})
+}
+
+func (p *Platform) vacate(i int) {
+	b := p.berths()[i]
+	c, _ := p.template.cargo(b.Template)
+	*c.aboard(p)--
+	p.template.deck.Of(p).Berths = slices.Delete(p.berths(), i, i+1)
+	p.world.boarding.departed.Raise(p, recovery{b.ID, b.Template})
+}
+
+func tellPassengers[P any](p *Platform, e sim.Event[P], payload P) {
+	for _, b := range p.berths() {
+		e.Send(p.context, b.ID, p.world.lookahead, payload)
+	}
+}
