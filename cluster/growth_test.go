@@ -3,6 +3,7 @@ package cluster
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/simnode/simnode/internal/base/tier"
 )
@@ -12,13 +13,14 @@ func TestLogOfFewLargeEntriesIsCut(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 1, nil)
 		defer tc.stop()
-		n, large := leader(t, tc.nodes), strings.Repeat("x", MaxCommand/2)
-		for range snapshotBytes / len(large) {
+		n, large := leader(t, tc.nodes), strings.Repeat("x", 1<<20)
+		for range 200 {
 			apply(t, n, large)
 		}
+		time.Sleep(2 * time.Minute) // of the bubble; Raft looks at its log once a minute
 		eventually(t, "a shorter log", func() bool {
 			first, _ := n.replica().store.logs.FirstIndex()
-			return first > uint64(snapshotBytes/len(large)/4)
+			return first > 100
 		})
 	})
 }

@@ -95,8 +95,6 @@ func (c *Cluster) tune(rep *replica) {
 	vote := syncsPerVote * c.syncs.high()
 	rep.streams.diskDelay.Store(int64(timeoutFactor * vote))
 
-	rep.reload.Lock()
-	defer rep.reload.Unlock()
 	rc := rep.ReloadableConfig()
 	rc.HeartbeatTimeout = stretched(c.c.Timing.Heartbeat, rep.trans.inbox.gaps.high())
 	if c.isFull() {
@@ -104,6 +102,10 @@ func (c *Cluster) tune(rep *replica) {
 		rc.HeartbeatTimeout = 20 * c.c.Timing.Heartbeat
 	}
 	rc.ElectionTimeout = max(rc.HeartbeatTimeout, timeoutFactor*max(vote, rep.trans.votes.high()))
+	// Raft bounds its log by entries, and those with inputs would make it gigabytes long.
+	const logBytes = 64 << 20
+	entries := logBytes / max(rep.entrySize.Load(), 1)
+	rc.SnapshotThreshold, rc.TrailingLogs = min(c.c.snapshotAfter, entries), min(c.c.kept, entries)
 	if err := rep.ReloadConfig(rc); err != nil {
 		c.c.Log.Warn("election timeout cannot be changed", "error", err)
 	}

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -27,6 +26,8 @@ type replica struct {
 	done      chan struct{}
 	// configured is the log index of the last configuration applied. Raft does not report it.
 	configured atomic.Uint64
+	// entrySize is a moving mean of the bytes in the entries that were applied.
+	entrySize atomic.Uint64
 
 	// scanned is the last index that scan has read. It is guarded by Cluster.replicaMu.
 	scanned uint64
@@ -34,9 +35,6 @@ type replica struct {
 	bootstrapped bool
 
 	commands commands
-	growth   growth
-	// reload is held while the configuration is read, changed and reloaded.
-	reload sync.Mutex
 }
 
 // raftConfig returns Raft's configuration. DESIGN.md lists the departures from the defaults.
@@ -69,7 +67,6 @@ func (c *Cluster) newReplica(formation uint64, bootstrap bool) (*replica, error)
 		return nil, errors.Join(err, store.close())
 	}
 	rep := &replica{streams: streams, store: store, formation: formation, done: make(chan struct{})}
-	rep.growth.due = make(chan uint64, 1)
 	rc := raftConfig(&c.c, c.expected)
 	rep.trans = newRaftTransport(streams, rc, c.c.Timing)
 	fail := func(err error) (*replica, error) {
@@ -97,6 +94,12 @@ type configTracker struct {
 }
 
 var _ raft.ConfigurationStore = configTracker{}
+
+// Apply also keeps replica.entrySize up to date.
+func (t configTracker) Apply(l *raft.Log) any {
+	t.rep.entrySize.Store((63*t.rep.entrySize.Load() + uint64(len(l.Data))) / 64)
+	return t.stoppable.Apply(l)
+}
 
 // StoreConfiguration also makes Raft count configuration entries as applied. Otherwise, in a
 // cluster where nodes come and go but nothing else happens, Raft would take no snapshot and the log
@@ -201,7 +204,6 @@ func (c *Cluster) join(formation uint64, bootstrap bool) error {
 	c.mu.Unlock()
 	c.wait.Go(func() { rep.trans.inbox.run(rep) })
 	c.wait.Go(func() { c.watchLeadership(rep) })
-	c.wait.Go(func() { c.shortenLog(rep) })
 	return nil
 }
 

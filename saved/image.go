@@ -49,7 +49,8 @@ func readImage(ctx context.Context, where string, number uint64) (_ *Image, err 
 			return nil, err
 		}
 		defer os.RemoveAll(path)
-		if _, err := restore(ctx, where, number, path, func(*Dir) error { return nil }, false); err != nil {
+		alone := func(d *Dir) error { d.Settings.Participants = nil; return nil } // so it fetches no journal
+		if _, err := Restore(ctx, where, number, path, alone); err != nil {
 			return nil, err
 		}
 	}

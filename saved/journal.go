@@ -178,9 +178,4 @@ func (j *Journal) Append(c gate.Change) error {
 }
 
 // Close closes the file.
-func (j *Journal) Close() error {
-	if j.file == nil {
-		return nil
-	}
-	return j.file.Close()
-}
+func (j *Journal) Close() error { return j.file.Close() }

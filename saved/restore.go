@@ -58,10 +58,6 @@ func ArchivedSettings(a *archive.Archive, run *archive.Run) (Settings, error) {
 // fetched, and the directory too if Restore created it. If the run's journal has rolled over, the
 // directory also gets the inputs that the archive has for later times.
 func Restore(ctx context.Context, where string, number uint64, path string, check func(*Dir) error) (m *checkpoint.Manifest, err error) {
-	return restore(ctx, where, number, path, check, true)
-}
-
-func restore(ctx context.Context, where string, number uint64, path string, check func(*Dir) error, withJournal bool) (m *checkpoint.Manifest, err error) {
 	a, run, err := openArchive(ctx, where)
 	if err != nil {
 		return nil, err
@@ -79,7 +75,7 @@ func restore(ctx context.Context, where string, number uint64, path string, chec
 	if err == nil {
 		m, err = d.fetchCheckpoint(ctx, a, number)
 	}
-	if err == nil && withJournal {
+	if err == nil {
 		err = d.fetchJournal(ctx, a, m)
 	}
 	if err = cmp.Or(err, d.closeStore()); err == nil {

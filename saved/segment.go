@@ -20,12 +20,10 @@ import (
 	"github.com/simnode/simnode/stored"
 )
 
-// The inputs that leave a journal are a segment; see package gate. A run directory has it for as
-// long as a checkpoint there needs it or the archive lacks it. The order of a roll-over makes a crash
-// harmless: the segment is written, then the journal is replaced, and only then can a checkpoint
-// lack the inputs. Such a checkpoint enters the archive after the segment.
-//
-// A segment is named by its end and its hash, so none ever replaces one of other content.
+// A run directory has a segment (see package gate) while a checkpoint there needs it or the archive
+// lacks it. The order of a roll-over makes a crash harmless: the segment is written, then the
+// journal is replaced, and only then can a checkpoint lack the inputs. Such a checkpoint enters the
+// archive after the segment. A segment's name has its end and its hash, so none replaces another.
 
 // unarchived ends the name of a segment's file until the archive has the segment.
 const unarchived = ".new"
@@ -71,10 +69,10 @@ func (w *Writer) Times() (times []sim.Time) {
 // ArchiveSegment is KeepSegment for a run that has no directory.
 func ArchiveSegment(ctx context.Context, to *archive.Archive, s *gate.State, before sim.Time) (name string, err error) {
 	name, data, err := packSegment(s, before)
-	if err != nil {
-		return "", err
+	if err == nil {
+		err = putSegment(ctx, to, name, data)
 	}
-	return name, putSegment(ctx, to, name, data)
+	return name, err
 }
 
 func putSegment(ctx context.Context, to *archive.Archive, name string, data []byte) error {
@@ -119,7 +117,7 @@ func recall(s *gate.State, t sim.Time, get func(name string) ([]byte, error)) (*
 		if !strings.HasSuffix(name, "-"+stored.Hash(data)+".json.gz") {
 			return nil, fmt.Errorf("%s/%s is damaged", segmentsName, name)
 		}
-		segment, err := gate.UnpackSegment(data)
+		segment, err := gate.Unpack(data)
 		if err != nil {
 			return nil, err
 		}

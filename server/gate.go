@@ -15,15 +15,13 @@ import (
 	"github.com/simnode/simnode/internal/live/gatekeeper"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/sim"
 )
 
 // maxGateQueries is the number of queries of members that participants may cause at once. It is
 // well below maxServed, above which members drop requests.
 const maxGateQueries = 8
-
-// savedPoll is the wall time between two looks for a checkpoint that a roll-over waits for.
-const savedPoll = 20 * time.Millisecond
 
 // gates holds the gate of the active job, if that has participants and this node is the leader.
 type gates struct {
@@ -143,16 +141,23 @@ func (g *jobGate) Gate() *gate.State {
 
 // Commit implements gatekeeper.Run. It outlasts its caller, so that the participant's next request
 // is checked against a state that has the outcome.
-func (g *jobGate) Commit(ctx context.Context, c gate.Change) (err error) {
-	if c.Forget != 0 && g.node.exec.archive != nil {
-		if c.Segment, err = g.archiveSegment(ctx, c.Forget); err != nil {
+func (g *jobGate) Commit(ctx context.Context, c gate.Change) error {
+	if e := g.node.exec; c.Forget != 0 && e.archive != nil {
+		_, err := callWithTimeout(ctx, e.archive.times.Copy, func(ctx context.Context) error {
+			a, err := e.archive.run(ctx, e.runName(g.id))
+			if err == nil {
+				c.Segment, err = saved.ArchiveSegment(ctx, a, g.Gate(), c.Forget)
+			}
+			return err
+		})
+		if err != nil {
 			return err
 		}
 	}
 	return g.node.take(g.id, c)
 }
 
-// Kept implements gatekeeper.Saver.
+// Kept implements gatekeeper.Run.
 func (g *jobGate) Kept() (times []sim.Time, saves bool) {
 	job := g.node.machine.state.Load().Job(g.id)
 	if job == nil || job.Unsaved() {
@@ -164,12 +169,12 @@ func (g *jobGate) Kept() (times []sim.Time, saves bool) {
 	return times, true
 }
 
-// Save implements gatekeeper.Saver.
+// Save implements gatekeeper.Run.
 func (g *jobGate) Save(ctx context.Context) error {
 	if err := (backend{g.node}).Save(ctx, g.id); err != nil {
 		return err
 	}
-	for range wait.Poll(ctx, savedPoll) {
+	for range wait.Poll(ctx, 20*time.Millisecond) {
 		if job := g.node.machine.state.Load().Job(g.id); job == nil || !job.Asked {
 			break
 		}

@@ -84,20 +84,3 @@ func (b backend) archivedGate(ctx context.Context, from *control.Origin, terms [
 	}
 	return state.Pack()
 }
-
-// archiveSegment copies the job's inputs before a time to its archive, and returns their name.
-func (g *jobGate) archiveSegment(ctx context.Context, before sim.Time) (string, error) {
-	var name string
-	e := g.node.exec
-	_, err := callWithTimeout(ctx, e.archive.times.Copy, func(ctx context.Context) error {
-		a, err := e.archive.run(ctx, e.runName(g.id))
-		if err == nil {
-			name, err = saved.ArchiveSegment(ctx, a, g.Gate(), before)
-		}
-		return err
-	})
-	if err != nil {
-		return "", fmt.Errorf("its inputs cannot be copied to the archive: %w", err)
-	}
-	return name, nil
-}

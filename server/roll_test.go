@@ -58,7 +58,7 @@ func TestJobRollsItsJournalOverAndOutlastsItsLeader(t *testing.T) {
 		Participants: withPilot().Participants}
 	want := finish(session.Start(t.Context(), o))
 
-	nodes := testCluster(t, 3, func(c *Config) { c.Models, c.Archive = o.Models, where })
+	nodes := testCluster(t, 3, func(c *Config) { c.Models, c.Archive, c.JobNodes = o.Models, where, 2 })
 	allVote(t, nodes...)
 	nodes = leaderFirst(t, nodes)
 	c := client(t, nodes[2])

@@ -30,7 +30,7 @@ type gated interface {
 	rows(ctx context.Context, series int, from int64, t sim.Time) (*record.Rows, error)
 }
 
-// localGate is the gate of a run on this machine. It implements gatekeeper.Run and Saver.
+// localGate is the gate of a run on this machine. It implements gatekeeper.Run.
 type localGate struct {
 	run    *local
 	keeper *gatekeeper.Keeper
@@ -74,7 +74,7 @@ func (w *workspace) readGate() (err error) {
 	}
 	if size := w.resumedGate.Size; size > gate.MaxJournal && w.plan.Spec.Nodes > 0 {
 		return w.dir.Errorf("%d MiB of inputs follow the checkpoint at %v, and nodes start with at most %d: "+
-			"resume with --nodes 0 until the run has caught up", size>>20, w.start.At, gate.MaxJournal>>20)
+			"resume with --regions and without --nodes until the run has caught up", size>>20, w.start.At, gate.MaxJournal>>20)
 	}
 	return nil
 }

@@ -56,11 +56,8 @@ func (p *Plan) checkTable(dir string) error {
 		return nil // there is none, or writing it reports the error
 	}
 	defer f.Close()
-	start, _ := io.ReadAll(io.LimitReader(f, 256))
-	if bytes.HasPrefix(start, []byte("#")) { // the journal had rolled over
-		_, start, _ = bytes.Cut(start, []byte("\n"))
-	}
-	if !bytes.HasPrefix(start, []byte(strings.Join(sim.InputColumns(), ","))) {
+	header := "\n" + strings.Join(sim.InputColumns(), ",") // after a roll-over, it is the second line
+	if start, _ := io.ReadAll(io.LimitReader(f, 128)); !strings.Contains("\n"+string(start), header) {
 		return usage.Errorf("%s is not from a run, and would be replaced: rename it, or choose another directory with --out", path)
 	}
 	return nil

@@ -142,7 +142,7 @@ func TestRolledRunStaysSmallAndKeepsItsDigest(t *testing.T) {
 			}
 			t.Parallel()
 			o := twinIn(t, t.TempDir())
-			o.Nodes, o.Regions, o.Checkpoints.Keep = nodes, 4, 1
+			o.Nodes, o.Regions, o.Checkpoints.Keep, o.Sync = nodes, 4, 1, "speculative"
 			stopAt(t, session.StartWithJournal(t.Context(), o, smallJournal), 20)
 			spool := filepath.Join(o.Out, "observations.rows.partial")
 			before, err := os.Stat(spool)

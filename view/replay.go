@@ -86,12 +86,9 @@ func (l *library) origins(ctx context.Context, t sim.Time) []Checkpoint {
 
 // checkInputs refuses a replay from t on if the journal has rolled over since.
 func (l *library) checkInputs(t sim.Time) error {
-	d, err := l.program()
-	if err != nil {
-		return nil // open reports it
-	}
-	if before := d.prog.Journal.Forgotten().Before; t < before {
-		return errorf(Refused, "the run's journal has rolled over, so the view cannot repeat what came before %v: go to a later time", before)
+	if d, err := l.program(); err == nil && t < d.prog.Journal.Forgotten().Before {
+		return errorf(Refused, "the run's journal has rolled over, so the view cannot repeat what came before %v: "+
+			"go to a later time", d.prog.Journal.Forgotten().Before)
 	}
 	return nil
 }

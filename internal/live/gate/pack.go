@@ -18,16 +18,11 @@ func (s *State) Pack() ([]byte, error) {
 }
 
 // Unpack is the reverse of Pack.
-func Unpack(data []byte) (*State, error) { return unpack(data, 2*MaxJournal) }
-
-// UnpackSegment is Unpack for a segment, which is larger if it comes from a state of Recall.
-func UnpackSegment(data []byte) (*State, error) { return unpack(data, 32*MaxJournal) }
-
-func unpack(data []byte, most int64) (*State, error) {
+func Unpack(data []byte) (*State, error) {
 	s := new(State)
 	r, err := gzip.NewReader(bytes.NewReader(data))
 	if err == nil {
-		err = json.NewDecoder(io.LimitReader(r, most)).Decode(s)
+		err = json.NewDecoder(io.LimitReader(r, 32*MaxJournal)).Decode(s) // Recall exceeds MaxJournal
 	}
 	if err = errors.Join(err, s.Check()); err != nil {
 		return nil, fmt.Errorf("the state of the participants cannot be read: %w", err)

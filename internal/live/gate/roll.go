@@ -25,25 +25,10 @@ func (s *State) SizeBefore(t sim.Time) (size int) {
 	return size
 }
 
-// split returns the inputs before t and the others, both in the order of their acceptance.
-func (s *State) split(t sim.Time) (before, rest []sim.Input) {
-	for _, page := range s.Pages {
-		for _, in := range page {
-			if in.Time < t {
-				before = append(before, in)
-			} else {
-				rest = append(rest, in)
-			}
-		}
-	}
-	return before, rest
-}
-
 // Segment returns what the state loses if it forgets the inputs before t.
 func (s *State) Segment(t sim.Time) *State {
-	before, _ := s.split(t)
 	segment := &State{Forgotten: s.Forgotten}
-	segment.add(before)
+	segment.add(slices.DeleteFunc(s.Since(0), func(in sim.Input) bool { return in.Time >= t }))
 	return segment
 }
 
@@ -55,11 +40,15 @@ func (s *State) forget(c Change) (*State, error) {
 	case c.Forget <= s.Forgotten.Before:
 		return s, nil
 	}
-	before, rest := s.split(c.Forget)
-	gone := sim.Forgotten{Before: c.Forget, Count: s.Forgotten.Count + len(before), Next: map[string]uint64{}, Segment: c.Segment}
+	gone := sim.Forgotten{Before: c.Forget, Count: s.Forgotten.Count, Next: map[string]uint64{}, Segment: c.Segment}
 	maps.Copy(gone.Next, s.Forgotten.Next)
-	for i := range before {
-		in := &before[i]
+	var rest []sim.Input
+	for _, in := range s.Since(0) {
+		if in.Time >= c.Forget {
+			rest = append(rest, in)
+			continue
+		}
+		gone.Count++
 		gone.Next[in.Participant] = max(gone.Next[in.Participant], in.Sequence+1)
 	}
 	next := &State{Participants: s.Participants, Forgotten: gone}

@@ -30,8 +30,13 @@ const maxRead = 256
 type Run interface {
 	// Gate returns the current state, with every change that Commit has accepted.
 	Gate() *gate.State
-	// Commit stores a change, and only then lets it take effect.
+	// Commit stores a change, and only then lets it take effect. For a roll-over, it first stores
+	// the inputs that leave if those are still wanted.
 	Commit(ctx context.Context, c gate.Change) error
+	// Kept returns the times of the kept checkpoints, oldest first, and whether the run takes any.
+	Kept() (times []sim.Time, saves bool)
+	// Save takes a checkpoint, and waits until it is kept.
+	Save(ctx context.Context) error
 	// Await waits until the run has reached t or is ending, but no longer than patience, and says
 	// how far it has come. It returns an error if the run has failed or was stopped.
 	Await(ctx context.Context, t sim.Time, patience time.Duration) (node.Arrival, error)

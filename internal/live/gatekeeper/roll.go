@@ -14,27 +14,7 @@ import (
 // A journal first rolls over when it is full, so that a small run keeps all its inputs. From then
 // on it rolls over whenever the run has passed a quarter of the limit, which keeps each one short.
 
-// retryRoll is the wait after a roll-over has failed.
-const retryRoll = time.Second
-
 const noCheckpoints = "it rolls over only at checkpoints: use run --data DIR, or submit without --checkpoint-every none"
-
-// Saver is a Run that may take checkpoints. Its Commit takes changes with Forget, and first stores
-// the inputs that they drop if those are still wanted.
-type Saver interface {
-	// Kept returns the times of the checkpoints that are kept, oldest first, and whether the run
-	// takes any.
-	Kept() (times []sim.Time, saves bool)
-	// Save takes a checkpoint, and waits until it is kept.
-	Save(ctx context.Context) error
-}
-
-func (k *Keeper) kept() (times []sim.Time, saves bool) {
-	if s, ok := k.run.(Saver); ok {
-		return s.Kept()
-	}
-	return nil, false
-}
 
 // checkRoom returns the reason for refusing those inputs that do not fit into the journal. If a
 // roll-over can make room for them, it asks for one, and returns a temporary error instead.
@@ -47,7 +27,7 @@ func (k *Keeper) checkRoom(s *gate.State, inputs []sim.Input) (reason string, er
 		return "", nil
 	}
 	full := fmt.Sprintf("the journal is full: it holds %d MiB", k.Limit>>20)
-	if _, saves := k.kept(); !saves {
+	if _, saves := k.run.Kept(); !saves {
 		return full + ", and " + noCheckpoints, nil
 	}
 	if size-s.SizeBefore(s.Fence()) > k.Limit {
@@ -71,7 +51,7 @@ func (k *Keeper) tend(ctx context.Context, notify func(message string)) {
 		if s.Size < k.Limit/4 && !k.full.Load() {
 			continue
 		}
-		if _, saves := k.kept(); !saves {
+		if _, saves := k.run.Kept(); !saves {
 			if s.Size > k.Limit/4*3 {
 				tell(fmt.Sprintf("the journal will refuse inputs once it holds %d MiB, and is nearly full; %s", k.Limit>>20, noCheckpoints))
 			}
@@ -80,7 +60,7 @@ func (k *Keeper) tend(ctx context.Context, notify func(message string)) {
 		switch at, err := k.rollIfDue(ctx, s); {
 		case err != nil:
 			tell(fmt.Sprintf("the journal cannot roll over: %v; inputs wait while it is full", err))
-			_ = wait.Sleep(ctx, retryRoll) // the loop sees the end of ctx
+			_ = wait.Sleep(ctx, time.Second) // before the next attempt; the loop sees the end of ctx
 		case at > 0 && s.Forgotten.Before == 0:
 			tell(fmt.Sprintf("the journal was full and has rolled over at %v: from now on, "+
 				"the run can be repeated from its checkpoints, but not from its start", at))
@@ -104,7 +84,7 @@ func (k *Keeper) rollIfDue(ctx context.Context, s *gate.State) (sim.Time, error)
 	}
 	t := k.oldestThatFrees(s, (passed+1)/2)
 	if t == 0 {
-		if err := k.run.(Saver).Save(ctx); err != nil {
+		if err := k.run.Save(ctx); err != nil {
 			return 0, err
 		}
 		if t = k.oldestThatFrees(s, (passed+1)/2); t == 0 {
@@ -118,7 +98,7 @@ func (k *Keeper) rollIfDue(ctx context.Context, s *gate.State) (sim.Time, error)
 // oldestThatFrees returns the time of the oldest checkpoint before which the journal has inputs of
 // a size, or 0.
 func (k *Keeper) oldestThatFrees(s *gate.State, size int) sim.Time {
-	times, _ := k.kept()
+	times, _ := k.run.Kept()
 	for _, t := range times {
 		if t > s.Forgotten.Before && s.SizeBefore(t) >= size {
 			return t

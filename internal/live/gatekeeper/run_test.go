@@ -163,3 +163,7 @@ func refused(r *participant.Reply) (numbers []uint64) {
 	}
 	return numbers
 }
+
+func (*fakeRun) Kept() ([]sim.Time, bool) { return nil, false }
+
+func (*fakeRun) Save(context.Context) error { panic("a run without checkpoints is asked for one") }
