@@ -40,13 +40,13 @@ func (s *sensor) figures(p *platform.Platform) (figures []platform.Figure) {
 	}
 	for _, t := range s.drawn {
 		far, open := reach, s.sight
-		if q := s.equation; q != nil && !s.Passive {
-			far = min(reach, q.rangeFor(q.crossSections[t.template], q.least))
+		if s.equation != nil {
+			far = min(reach, s.evenRange(t.template))
 		}
 		open.terrain = nil
 		cover.Radius, cover.Outline = s.edge(p, open, 0, t.altitude, far, 40), nil
 		// The view moves a ring with its platform, but not an outline.
-		if s.sight.terrain != nil && !hasCourse(p) {
+		if s.sight.terrain != nil && !hasCourse(p) && far > 0 {
 			cover.Outline = s.outline(p, cover.Bearing, t.altitude, far)
 		}
 		if !slices.ContainsFunc(figures, func(f platform.Figure) bool {
@@ -59,6 +59,20 @@ func (s *sensor) figures(p *platform.Platform) (figures []platform.Figure) {
 		figures = append(figures, platform.Figure{Layer: "contacts", To: h.ID})
 	}
 	return figures
+}
+
+// evenRange returns the distance at which a template gives the signal for an even chance.
+func (s *sensor) evenRange(of platform.Template) (far float64) {
+	q := s.equation
+	if !s.Passive {
+		return q.rangeFor(q.crossSections[of], q.least)
+	}
+	for _, e := range q.hears {
+		if e.slot.Template() == of {
+			far = max(far, e.reach(q.least*q.noise/s.gainFor(e)))
+		}
+	}
+	return far
 }
 
 // edge returns how far over the ground the sensor sees an altitude along a bearing.
