@@ -58,8 +58,10 @@ func (t *template) rideIn(state *core) *ride {
 	return (*ride)(unsafe.Add(unsafe.Pointer(state), t.ride.offset))
 }
 
-func (p *Platform) ride() *ride  { return p.template.rideIn(p.core) }
-func (p *Platform) aboard() bool { return p.ride() != nil && p.ride().Stage >= rideAboard }
+func (p *Platform) ride() *ride { return p.template.rideIn(p.core) }
+
+// Aboard reports whether the platform is aboard another.
+func (p *Platform) Aboard() bool { return p.ride() != nil && p.ride().Stage >= rideAboard }
 
 // OwnMotion is the last motion that Move was given, which a carrier's does not replace.
 func (p *Platform) OwnMotion() sim.Motion {
@@ -70,8 +72,8 @@ func (p *Platform) OwnMotion() sim.Motion {
 }
 
 func (p *Platform) setStage(r *ride, stage rideStage) {
-	was, signal := p.aboard(), p.world.boarding.boarded
-	if r.Stage = stage; p.aboard() == was {
+	was, signal := p.Aboard(), p.world.boarding.boarded
+	if r.Stage = stage; p.Aboard() == was {
 		return
 	}
 	for _, s := range p.template.slots {
@@ -177,7 +179,7 @@ func (p *Platform) publishRide() public {
 		if r.Shown != p.core.Public {
 			tellCarrier(p, p.world.boarding.report, p.core.Public)
 		}
-		if r.Anchor, r.Published, r.Shown = p.Position(), p.Now(), p.core.Public; p.aboard() {
+		if r.Anchor, r.Published, r.Shown = p.Position(), p.Now(), p.core.Public; p.Aboard() {
 			shown.Side |= aboardBit
 		}
 	}

@@ -176,7 +176,7 @@ func (s *scope) disembark(c *script.Call) *script.Expr {
 
 func boardingAttributes() []attribute {
 	return []attribute{
-		{"aboard", "whether it is aboard another; only in a scenario with room for any", attributeOf((*Platform).aboard)},
+		{"aboard", "whether it is aboard another; only in a scenario with room for any", attributeOf((*Platform).Aboard)},
 		{"carrier", "the platform that it is aboard or is boarding, or nobody", attributeOf(func(p *Platform) sim.EntityID { return p.ride().Carrier })},
 		{"passengers", "those aboard it, if it has room for any; the longest aboard first", attributeOf((*Platform).passengers)},
 	}

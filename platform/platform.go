@@ -261,7 +261,7 @@ func (p *Platform) Position() sim.Vec { return p.world.space.Position(p.core.Mot
 // declared. If it stops, the part must have an event at that time. Aboard, it sets only OwnMotion.
 func (p *Platform) Move(m sim.Motion) {
 	if r := p.ride(); r != nil {
-		if r.Own = m; p.aboard() {
+		if r.Own = m; p.Aboard() {
 			return
 		}
 	}

@@ -8,7 +8,7 @@ import "github.com/simnode/simnode/sim"
 // Working reports whether the part is on and has not failed, and its platform is not hidden. A part
 // that moves its platform also rests while that is aboard another.
 func (s *Slot) Working(p *Platform) bool {
-	return (p.core.Off|p.core.Failed)&s.bit == 0 && !p.core.Hidden && !(s.moves && p.aboard())
+	return (p.core.Off|p.core.Failed)&s.bit == 0 && !p.core.Hidden && !(s.moves && p.Aboard())
 }
 
 // Failed reports whether the part has failed and is not repaired yet.
@@ -83,7 +83,7 @@ func (p *Platform) setHidden(hidden bool) {
 	}
 	p.core.Hidden, p.core.Shown, p.changed = hidden, p.Now(), true
 	for _, s := range p.template.slots {
-		if (p.core.Off|p.core.Failed)&s.bit == 0 && !(s.moves && p.aboard()) {
+		if (p.core.Off|p.core.Failed)&s.bit == 0 && !(s.moves && p.Aboard()) {
 			s.tellSwitch(p, !hidden)
 		}
 	}

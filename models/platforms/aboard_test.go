@@ -279,6 +279,25 @@ func TestMistakesWithPassengersAreNamed(t *testing.T) {
 	}
 }
 
+func TestAMoverWithLimitsDoesNotBrakeAboard(t *testing.T) {
+	r := aboardCase(t, `
+end: 10 min
+templates:
+  ship: {aboard: {jet: 1}, parts: {move: {is: mover, speed: 10 m/s}}, rules: [{on: start, do: "move.head(0 deg); launch(jet)"}]}
+  jet:
+    vars: {flown: 0 m}
+    parts: {move: {is: mover, speed: 100 m/s, acceleration: 2 m/s2, bank: 45 deg}}
+    rules:
+      - {on: launched, do: move.head(90 deg)}
+      - {at: 1 min, do: move.dock(parent)}
+      - {on: boarded, do: flown = move.travelled}
+      - {at: 9 min, if: aboard, do: "observe(rolled, move.travelled - flown); observe(gap, distance(carrier))"}
+platforms: [{template: ship}]
+`).Run()
+	r.Expect("rolled.sum", 0, 0)
+	r.Expect("gap.max", 0, 1e-6)
+}
+
 func TestADriverGoesOnFromWhereAFerryHasTakenIt(t *testing.T) {
 	r := platformtest.New(t, platforms.Model(), `
 end: 1 h

@@ -160,7 +160,7 @@ func (a *aggregate) register() {
 		}
 	}
 	if a.Keep {
-		a.installKeeper()
+		a.installKeeper(slot)
 	}
 	slot.Guests(w.TemplateName(slot.Template())+"_member", func(guest *platform.Slot) {
 		if guest.Template() == a.Members {

@@ -195,8 +195,7 @@ type keptMember struct {
 	Told sim.Motion
 }
 
-func (a *aggregate) installKeeper() {
-	slot := a.slot
+func (a *aggregate) installKeeper(slot *platform.Slot) {
 	slot.Carries(a.Members)
 	a.kept = platform.DefineState[[]keptMember](slot)
 	a.stay = platform.DefineEvent(slot, "stay", sim.Interaction, func(p *platform.Platform, m keptMember) {

@@ -89,7 +89,7 @@ func installDriver(slot *platform.Slot, set *driverSettings) {
 	d.terrain, _ = platform.Find[platform.Terrain](slot, platform.TerrainRole, "terrain")
 	slot.Provide(d)
 	slot.OnSwitch(func(p *platform.Platform, _ bool) {
-		if p.OwnMotion() != p.Motion() { // a carrier has taken it off its road
+		if p.Aboard() { // a carrier takes it off its road
 			d.state.Of(p).On = 0
 		}
 		d.drive(p)

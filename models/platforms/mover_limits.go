@@ -223,7 +223,7 @@ func (m *mover) brake(p *platform.Platform, motion sim.Motion, until sim.Time) (
 	if h.Paced != 0 {
 		return motion, until
 	}
-	if h.Speed == 0 || m.set.Deceleration == 0 || p.Motion().Moving() && !hasCourse(p) {
+	if h.Speed == 0 || m.set.Deceleration == 0 || p.Aboard() || p.Motion().Moving() && !hasCourse(p) {
 		h.Speed, h.Final = 0, 0
 		return motion, until
 	}
