@@ -32,7 +32,9 @@ type Contact struct {
 
 // Contact returns the record of a platform that Near or See has found.
 func (p *Platform) Contact(s *sim.Seen) (c Contact) {
-	p.describe(s, &c)
+	if p.describe(s, &c); p.world.slant {
+		c.Distance = p.world.Range(p.Position(), s.Position)
+	}
 	return c
 }
 
@@ -45,20 +47,20 @@ func (p *Platform) Self() Contact {
 // RaiseContact raises a signal with the Contact of a platform. It saves copying that, which matters
 // in a scan of a crowd.
 func (p *Platform) RaiseContact(signal Signal[Contact], s *sim.Seen) {
-	if list := signal.s.listeners[p.template.number]; len(list) > 0 {
+	if list := signal.s.listeners[p.template.number]; len(list) > 0 && p.world.slant {
+		signal.Raise(p, p.Contact(s))
+	} else if len(list) > 0 {
 		p.describe(s, (*Contact)(p.enqueue(list, unsafe.Sizeof(Contact{}))))
 	}
 }
 
+// describe leaves slant ranges to its callers, so that it is short enough to be inlined.
 func (p *Platform) describe(s *sim.Seen, c *Contact) {
 	a := (*public)(unsafe.Pointer(&s.Public)) // the model has no other attributes
 	c.ID, c.Name, c.Template, c.Side, c.Status = s.ID, Text(a.Name), p.world.TemplateOf(s), Side(a.side()), Text(a.Status)
 	c.Strength, c.Signature, c.Distance, c.Time = a.Strength, a.Signature, s.Distance, p.frame.Now
 	c.Position = s.Position
 	c.Motion = *s.Motion
-	if p.world.slant {
-		c.Distance = p.world.Range(p.Position(), s.Position)
-	}
 }
 
 // TemplateOf returns the template of a platform that Near or See has found.
