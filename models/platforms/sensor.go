@@ -335,18 +335,18 @@ func (s *sensor) blur(p *platform.Platform, c *platform.Contact) {
 
 // lose forgets the contacts that have been missed at least so many times.
 func (s *sensor) lose(p *platform.Platform, state *sensorState, missed int) {
-	var snr []float64
-	if s.equation != nil {
-		snr = *s.equation.snr.Of(p)
+	var snr []float64 // those that stay, found apart so that other sensors pay nothing
+	for i := 0; s.equation != nil && i < len(state.Held); i++ {
+		if state.Held[i].Missed < missed {
+			snr = append(snr, (*s.equation.snr.Of(p))[i])
+		}
 	}
 	held, last, next := 0, 0, 0
 	for i, h := range state.Held {
 		kept := next < len(state.Last) && state.Last[next].ID == h.ID
 		switch {
 		case h.Missed < missed:
-			if state.Held[held] = h; i < len(snr) {
-				snr[held] = snr[i]
-			}
+			state.Held[held] = h
 			if held++; kept {
 				state.Last[last] = state.Last[next]
 				last++
@@ -362,7 +362,7 @@ func (s *sensor) lose(p *platform.Platform, state *sensorState, missed int) {
 	}
 	state.Held, state.Last = state.Held[:held], state.Last[:last]
 	if s.equation != nil {
-		*s.equation.snr.Of(p) = snr[:held]
+		*s.equation.snr.Of(p) = snr
 	}
 }
 
