@@ -18,13 +18,13 @@ const module = "github.com/simnode/simnode/"
 // packages on earlier lines. On its own line, it may import only packages under the same entry.
 const layers = `
 internal/base/tier internal/base/atomicfile internal/base/bytesize internal/base/numeral internal/base/wire internal/base/exactsum internal/base/idmap internal/base/lots internal/base/spelling internal/base/label internal/base/latest internal/base/disksort internal/base/wait
-internal/base/units internal/reading/flaw internal/base/cutoff internal/base/annex
+internal/base/units internal/reading/flaw internal/base/cutoff internal/base/annex internal/base/block
 usage limits watchdog hugepages prefetch textfile fp stored web internal/base/version internal/base/stopwatch internal/base/cputime
 internal/reading/asciigrid internal/reading/geotiff internal/reading/csvtext stats picture k8s/image internal/outdir/asrun
 internal/outdir/inputs internal/geo/crs internal/geo/sidefiles internal/base/undo
 sim/internal/codec internal/geo/raster
 sim
-internal/orbit internal/reading/quantity spatial design internal/geo/osm internal/geo/netdraw internal/geo/places internal/geo/worldmap internal/rules/script internal/rules/manual internal/sizing/footprint
+internal/live/journal internal/orbit internal/reading/quantity spatial design internal/geo/osm internal/geo/netdraw internal/geo/places internal/geo/worldmap internal/rules/script internal/rules/manual internal/sizing/footprint
 partition internal/geo/tracks internal/geo/geodata
 internal/geo/streets
 geo internal/roads

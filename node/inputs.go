@@ -4,6 +4,7 @@ import (
 	"context"
 	"sort"
 
+	"github.com/simnode/simnode/internal/live/journal"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -44,7 +45,7 @@ func (c *inputCursor) refresh(j *sim.Journal) {
 // journal has left behind stays where it is, and so holds its region rather than skip inputs.
 func (c *inputCursor) read(j *sim.Journal) {
 	final, fence := j.Final()
-	if c.at < j.Forgotten().Before {
+	if c.at < journal.Gone(j).Before {
 		return
 	}
 	c.final, c.fence = final, fence
@@ -87,7 +88,7 @@ func (r *region) queueInputs() {
 		r.file()
 	}
 	for rank := 0; c.taken < len(c.final) && c.final[c.taken].Time == c.at; c.taken++ {
-		for row := range c.final[c.taken].Rows {
+		for row := range journal.Rows(&c.final[c.taken]) {
 			r.queueInput(row, rank)
 			rank++
 		}

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/simnode/simnode/internal/live/journal"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -89,7 +90,7 @@ func drawInputRecipe(t testing.TB, seed uint64) *recipe {
 			in.Values = []sim.InputValue{{Number: float64(i)}}
 		}
 		if first := in; r.Bernoulli(0.25) {
-			in.SetRows(len(first.Values), func(yield func(sim.EntityID, []sim.InputValue) bool) {
+			journal.SetRows(&in, len(first.Values), func(yield func(sim.EntityID, []sim.InputValue) bool) {
 				for id := first.Entity; r.Bernoulli(0.8) && yield(id, first.Values); {
 					id = oneOf(r, trial.births...).id
 				}
@@ -103,7 +104,7 @@ func drawInputRecipe(t testing.TB, seed uint64) *recipe {
 // rowsOf replaces each block by the inputs that it stands for.
 func rowsOf(inputs []sim.Input) (rows []sim.Input) {
 	for _, in := range inputs {
-		for row := range in.Rows {
+		for row := range journal.Rows(&in) {
 			rows = append(rows, *row)
 			rows[len(rows)-1].Values = slices.Clone(row.Values)
 		}

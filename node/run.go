@@ -10,6 +10,7 @@ import (
 	"time"
 	"unsafe"
 
+	"github.com/simnode/simnode/internal/live/journal"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/loadbalance"
@@ -224,7 +225,7 @@ func prepare(ctx context.Context, p *sim.Program, o Options) (*localRun, error) 
 			w.computeMargins()
 		}
 	}
-	if err := p.Journal.CheckFrom(at); err != nil {
+	if err := journal.CheckFrom(p.Journal, at); err != nil {
 		return nil, err
 	}
 	c, err := newLocalRun(ctx, w, o, at)

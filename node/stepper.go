@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"unsafe"
 
+	"github.com/simnode/simnode/internal/live/journal"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/sim"
 )
@@ -234,7 +235,7 @@ func (s *Stepper) KindOf(id sim.EntityID) (uint16, bool) {
 func (s *Stepper) run(until sim.Time, last uint64) error {
 	r := s.r
 	if until = min(until, r.world.fence()); r.inputs.at < until {
-		if err := r.world.prog.Journal.CheckFrom(r.inputs.at); err != nil {
+		if err := journal.CheckFrom(r.world.prog.Journal, r.inputs.at); err != nil {
 			return err
 		}
 		r.inputs.refresh(r.world.prog.Journal)

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/live/gate"
+	"github.com/simnode/simnode/internal/live/journal"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -69,7 +70,7 @@ func (in *Input) pack(p *sim.Program, info *sim.InputInfo, out *sim.Input) error
 		return errors.New("it has both a receiver and a list of them: give one of these")
 	}
 	values := out.Values
-	out.SetRows(len(values), func(yield func(sim.EntityID, []sim.InputValue) bool) {
+	journal.SetRows(out, len(values), func(yield func(sim.EntityID, []sim.InputValue) bool) {
 		for row, id := range in.IDs {
 			for i := 0; i < len(columns) && err == nil; i++ {
 				c := &columns[i]

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/internal/live/gate"
+	"github.com/simnode/simnode/internal/live/journal"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )
@@ -25,7 +26,7 @@ func TestBlockMeansItsSingleInputsAlsoAfterJSON(t *testing.T) {
 	}
 	resolved, err := sent.Resolve(p, second)
 	i := 0
-	for row := range resolved.Rows {
+	for row := range journal.Rows(&resolved) {
 		single := Input{Name: "steer", ID: block.IDs[i], Values: values{"count": block.Values["count"].([]any)[i], "note": "for all"}}
 		for name, numbers := range block.Columns {
 			single.Values[name] = numbers[i]

@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/simnode/simnode/internal/live/journal"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -74,7 +75,7 @@ func Inputs(state []byte) ([]sim.Input, error) {
 }
 
 // Journal is Inputs, and also describes the inputs that had left the journal, but for their count.
-func Journal(state []byte) (inputs []sim.Input, gone sim.Forgotten, err error) {
+func Journal(state []byte) (inputs []sim.Input, gone journal.Forgotten, err error) {
 	r, err := openState(state)
 	if err == nil {
 		_, err = readFiles(r)
@@ -95,8 +96,8 @@ func Journal(state []byte) (inputs []sim.Input, gone sim.Forgotten, err error) {
 // a block, which earlier versions would misread.
 func appendJournal(b []byte, j *sim.Journal) []byte {
 	sent := j.Sent()
-	gone := j.Forgotten() // second, since the journal may roll over in between
-	if gone.Before > 0 || slices.ContainsFunc(sent, func(in sim.Input) bool { return in.Block != nil }) {
+	gone := journal.Gone(j) // second, since the journal may roll over in between
+	if gone.Before > 0 || slices.ContainsFunc(sent, func(in sim.Input) bool { return journal.IsBlock(&in) }) {
 		b[len(stateMagic)] += rolledStep
 		b = appendString(binary.AppendUvarint(b, uint64(gone.Before)), gone.Segment)
 		b = binary.AppendUvarint(b, uint64(len(gone.Next)))
@@ -107,9 +108,9 @@ func appendJournal(b []byte, j *sim.Journal) []byte {
 	return appendInputs(b, slices.DeleteFunc(sent, func(in sim.Input) bool { return in.Time < gone.Before }))
 }
 
-func readJournal(r *reader, state []byte) (_ []sim.Input, gone sim.Forgotten) {
+func readJournal(r *reader, state []byte) (_ []sim.Input, gone journal.Forgotten) {
 	if state[len(stateMagic)] > rolledStep {
-		gone = sim.Forgotten{Before: sim.Time(r.integer(math.MaxInt64 - 1)), Segment: r.string(), Next: map[string]uint64{}}
+		gone = journal.Forgotten{Before: sim.Time(r.integer(math.MaxInt64 - 1)), Segment: r.string(), Next: map[string]uint64{}}
 		for n := r.count(); n > 0 && r.Err() == nil; n-- {
 			name := r.string()
 			gone.Next[name] = r.Uvarint()
@@ -124,9 +125,7 @@ func appendInputs(b []byte, inputs []sim.Input) []byte {
 		in := &inputs[i]
 		b = appendString(binary.AppendUvarint(b, uint64(in.Time)), in.Participant)
 		b = appendString(binary.AppendUvarint(binary.AppendUvarint(b, in.Sequence), uint64(in.Entity)), in.Name)
-		if b = binary.AppendUvarint(b, uint64(len(in.Values))); in.Entity == 0 {
-			b = appendString(b, string(in.Block))
-		}
+		b = binary.AppendUvarint(b, uint64(len(in.Values)))
 		for _, v := range in.Values {
 			b = appendString(binary.AppendVarint(appendFloat(b, v.Number), v.Whole), v.Text)
 		}
@@ -138,11 +137,7 @@ func readInputs(r *reader) (inputs []sim.Input) {
 	for n := r.count(); n > 0 && r.Err() == nil; n-- {
 		in := sim.Input{Time: sim.Time(r.integer(math.MaxInt64 - 1)), Participant: r.string(), Sequence: r.Uvarint(),
 			Entity: sim.EntityID(r.Uvarint()), Name: r.string()}
-		values := r.count()
-		if in.Entity == 0 { // only a block has no receiver
-			in.Block = append(in.Block, r.string()...)
-		}
-		for ; values > 0 && r.Err() == nil; values-- {
+		for values := r.count(); values > 0 && r.Err() == nil; values-- {
 			in.Values = append(in.Values, sim.InputValue{Number: r.finite(), Whole: r.Varint(), Text: r.string()})
 		}
 		inputs = append(inputs, in)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/internal/geo/places"
+	"github.com/simnode/simnode/internal/live/journal"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/stored"
 )
@@ -276,7 +277,7 @@ func (r *Recorder) Observe(obs []sim.Observation) error {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.live && r.prog.Journal.Forgotten().Before > 0 {
+	if r.live && journal.Gone(r.prog.Journal).Before > 0 {
 		r.rolled, r.late = true, true
 	}
 	err := r.take(obs)

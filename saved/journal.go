@@ -11,6 +11,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/live/gate"
+	"github.com/simnode/simnode/internal/live/journal"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/stored"
@@ -150,7 +151,7 @@ func (j *Journal) replace(state *gate.State) error {
 }
 
 func hasBlock(inputs []sim.Input) bool {
-	return slices.ContainsFunc(inputs, func(in sim.Input) bool { return in.Block != nil })
+	return slices.ContainsFunc(inputs, func(in sim.Input) bool { return journal.IsBlock(&in) })
 }
 
 // Commit is Append for any change, also a roll-over. next is the state after the change.

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/simnode/simnode/internal/live/journal"
 	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/textfile"
@@ -50,7 +51,7 @@ type InputWriter struct {
 // NewInputWriter writes the header of a table of inputs.
 func NewInputWriter(w io.Writer, p *sim.Program) (*InputWriter, error) {
 	t := &InputWriter{out: w, program: p, names: map[sim.EntityID]string{}}
-	if before := p.Journal.Forgotten().Before; before > 0 {
+	if before := journal.Gone(p.Journal).Before; before > 0 {
 		t.buffer = fmt.Appendf(t.buffer, rolledLine+"\n", int64(before))
 	}
 	t.buffer = append(t.buffer, strings.Join(sim.InputColumns(), ",")...)
@@ -76,7 +77,7 @@ func NewInputWriter(w io.Writer, p *sim.Program) (*InputWriter, error) {
 func (t *InputWriter) Write(inputs []sim.Input) error {
 	const chunk = 1 << 20
 	for i := range inputs {
-		for row := range inputs[i].Rows {
+		for row := range journal.Rows(&inputs[i]) {
 			if err := t.row(row); err != nil {
 				return err
 			}

@@ -13,6 +13,7 @@ import (
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/live/journal"
 	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/internal/recovery/spotcheck"
 	"github.com/simnode/simnode/lbts"
@@ -194,7 +195,7 @@ func (p *Plan) Check() error {
 	if _, err := lbts.ParseSync(p.Spec.Sync); err != nil {
 		return usage.Errorf("the run's sync setting: %w; override it with --sync", err)
 	}
-	return usage.Wrap(cmp.Or(p.CheckRun(max(p.Spec.Regions, 1), max(p.Spec.Workers, 1)), p.Program.Journal.CheckFrom(0),
+	return usage.Wrap(cmp.Or(p.CheckRun(max(p.Spec.Regions, 1), max(p.Spec.Workers, 1)), journal.CheckFrom(p.Program.Journal, 0),
 		node.Check(p.Program, node.Options{Regions: p.Spec.Regions, Workers: p.Spec.Workers, Pace: p.Pace})))
 }
 

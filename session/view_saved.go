@@ -16,6 +16,7 @@ import (
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/live/journal"
 	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
@@ -130,7 +131,7 @@ func (s *Stored) openRun(ctx context.Context, dir string) (*viewJob, error) {
 			}
 		}
 		p.Program.Journal = p.Program.Journal.With(participants.Since(0))
-		p.Program.Journal.Forget(participants.Forgotten)
+		journal.Forget(p.Program.Journal, participants.Forgotten)
 	}
 	j, source := &viewJob{spec: p.Spec, out: d.Out(), recipe: recipeOf(p)}, sourceOf(p, s.Models)
 	source.Checkpoints = func(context.Context) ([]view.Checkpoint, error) { return origins, nil }

@@ -54,8 +54,7 @@
 // # Names that a model can ignore
 //
 // Whatever the index omits of the package and of [Context] is the engine's side of this API, such as
-// [Program], [KindInfo], [Engine], [Message], [Store], [Journal], [Forgotten] and [Observation]. So is
-// every method or field that takes or gives one of the engine's types. The members and constants of
-// an indexed type are otherwise for models. The engine's names stay compatible, and no new ones are
-// added.
+// [Program], [KindInfo], [Engine], [Message], [Store], [Journal] and [Observation]. So is every method
+// or field that takes or gives one of the engine's types. The members and constants of an indexed
+// type are otherwise for models. The engine's names stay compatible, and no new ones are added.
 package sim

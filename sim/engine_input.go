@@ -24,9 +24,6 @@ type Input struct {
 	// Name is that of an InputInfo, and Values has a value for each of its fields.
 	Name   string       `json:"name"`
 	Values []InputValue `json:"values,omitempty"`
-	// Block, unless nil, replaces Entity and Values: it holds those of many inputs, which share the
-	// other fields and take effect in their order. See SetRows and Rows.
-	Block []byte `json:"block,omitempty"`
 
 	// listed is set if the input comes from the scenario's table.
 	listed bool

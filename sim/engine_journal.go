@@ -6,6 +6,9 @@ import (
 	"sort"
 	"sync"
 	"sync/atomic"
+
+	"github.com/simnode/simnode/internal/base/annex"
+	"github.com/simnode/simnode/internal/base/block"
 )
 
 // Journal holds the inputs of a run. Those before its fence are final, and the engine runs no event
@@ -14,8 +17,8 @@ import (
 type Journal struct {
 	fence atomic.Int64
 	live  bool
-	// forgotten is nil until the journal has rolled over.
-	forgotten atomic.Pointer[Forgotten]
+	//lint:ignore U1000 annex.Of reaches it through a promoted method.
+	rollHolder
 
 	mu sync.Mutex
 	// final holds the inputs before the fence, in order. Its elements never change.
@@ -27,6 +30,9 @@ type Journal struct {
 	watchers []*func()
 }
 
+//lint:ignore U1000 Journal embeds it.
+type rollHolder = annex.Holder[annex.Roll[Time]]
+
 // NewJournal returns the journal of a run whose inputs are all in a table. It takes over the slice.
 func NewJournal(table []Input) *Journal {
 	for i := range table {
@@ -34,6 +40,7 @@ func NewJournal(table []Input) *Journal {
 	}
 	slices.SortStableFunc(table, compareInputs)
 	j := &Journal{final: table}
+	annex.Of(j).Forget = j.forget
 	j.fence.Store(int64(Never))
 	return j
 }
@@ -41,13 +48,14 @@ func NewJournal(table []Input) *Journal {
 // Open returns a copy of the journal whose fence is at t, so that inputs can be added from then on.
 func (j *Journal) Open(t Time) *Journal {
 	open := &Journal{live: true}
+	annex.Of(open).Forget = open.forget
 	open.fence.Store(int64(t))
 	if j == nil {
 		return open
 	}
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	open.forgotten.Store(j.forgotten.Load())
+	annex.Of(open).Forgotten.Store(annex.Of(j).Forgotten.Load())
 	all := j.final
 	if t > j.Fence() {
 		all = j.all()
@@ -73,8 +81,27 @@ func compareInputs(a, b Input) int {
 }
 
 func sameInput(a, b Input) bool {
-	return compareInputs(a, b) == 0 && a.Entity == b.Entity && a.Name == b.Name && slices.Equal(a.Values, b.Values) &&
-		slices.Equal(a.Block, b.Block)
+	return compareInputs(a, b) == 0 && a.Entity == b.Entity && a.Name == b.Name && slices.Equal(a.Values, b.Values)
+}
+
+// startsWith reports whether a list begins with an input or, if that is a block, with its rows, as
+// a table has them.
+func startsWith(list []Input, in Input) bool {
+	found := len(list) > 0 && sameInput(list[0], in)
+	if found || in.Entity != 0 || len(in.Values) != 1 {
+		return found
+	}
+	block.Rows(in.Values[0].Text, func(id uint64, values []block.Value) bool {
+		in.Entity, in.Values = EntityID(id), nil
+		for _, v := range values {
+			in.Values = append(in.Values, InputValue(v))
+		}
+		if found = len(list) > 0 && sameInput(list[0], in); found {
+			list = list[1:]
+		}
+		return found
+	})
+	return found
 }
 
 func countBefore(list []Input, t Time) int {
@@ -125,6 +152,23 @@ func (j *Journal) insert(inputs []Input) {
 	if rest := j.waiting[countBefore(j.waiting[:old], first):]; len(rest) > 1 {
 		slices.SortStableFunc(rest, compareInputs)
 	}
+}
+
+// forget drops the inputs of participants before a time.
+func (j *Journal) forget(f annex.Forgotten[Time]) {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	annex.Of(j).Forgotten.Store(&f)
+	j.sent = max(j.sent, f.Count)
+	// Readers still have the old list, so it is not changed.
+	n := countBefore(j.final, f.Before)
+	var listed []Input
+	for _, in := range j.final[:n] {
+		if in.listed {
+			listed = append(listed, in)
+		}
+	}
+	j.final = slices.Concat(listed, j.final[n:])
 }
 
 // Fence returns the time before which no input can be added.

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/simnode/simnode/internal/live/journal"
 	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
@@ -86,9 +87,9 @@ func (l *library) origins(ctx context.Context, t sim.Time) []Checkpoint {
 
 // checkInputs refuses a replay from t on if the journal has rolled over since.
 func (l *library) checkInputs(t sim.Time) error {
-	if d, err := l.program(); err == nil && t < d.prog.Journal.Forgotten().Before {
+	if d, err := l.program(); err == nil && t < journal.Gone(d.prog.Journal).Before {
 		return errorf(Refused, "the run's journal has rolled over, so the view cannot repeat what came before %v: "+
-			"go to a later time", d.prog.Journal.Forgotten().Before)
+			"go to a later time", journal.Gone(d.prog.Journal).Before)
 	}
 	return nil
 }

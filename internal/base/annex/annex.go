@@ -70,6 +70,7 @@ type Holder[A any] struct{ held A }
 
 func (h *Holder[A]) annex() *A { return &h.held }
 
-// Of returns the Annex of a *sim.Program, or of the *sim.Builder that makes it.
+// Of returns the Annex of a *sim.Program, or of the *sim.Builder that makes it, and the Roll of a
+// *sim.Journal.
 // Of a *sim.SeriesInfo, it returns the function that names the keys.
 func Of[A any](program interface{ annex() *A }) *A { return program.annex() }

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/simnode/simnode/internal/live/journal"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -90,7 +91,7 @@ type State struct {
 	Pages [][]sim.Input `json:"pages,omitempty"`
 	Size  int           `json:"size,omitempty"`
 	// Forgotten describes the inputs that Pages has lost; see roll.go.
-	Forgotten sim.Forgotten `json:"forgotten,omitzero"`
+	Forgotten journal.Forgotten `json:"forgotten,omitzero"`
 }
 
 const pageSize = 128
@@ -134,7 +135,10 @@ type Change struct {
 
 // SizeOf returns about how many bytes an input takes when it is stored.
 func SizeOf(in *sim.Input) int {
-	size := 96 + len(in.Participant) + len(in.Name) + len(in.Block)*4/3 // in base64
+	size := 96 + len(in.Participant) + len(in.Name)
+	if journal.IsBlock(in) {
+		return size + len(in.Values[0].Text) // JSON escapes nothing in base64
+	}
 	for i := range in.Values {
 		size += 32 + 6*len(in.Values[i].Text) // JSON may escape every byte
 	}
@@ -152,7 +156,7 @@ func (c *Change) Check() error {
 		size, last = size+SizeOf(in), in.Sequence
 	}
 	most := MaxChange
-	if len(c.Inputs) == 1 && c.Inputs[0].Block != nil {
+	if len(c.Inputs) == 1 && journal.IsBlock(&c.Inputs[0]) {
 		most = MaxBlock
 	}
 	if size > most || len(c.Participant) > MaxName || len(c.Gone)+len(c.Segment) > 1024 || max(c.Bound, c.Forget) == sim.Never {
@@ -331,7 +335,7 @@ func (s *State) Journal(table *sim.Journal) *sim.Journal {
 		return table
 	}
 	j := table.Open(0)
-	j.Forget(s.Forgotten)
+	journal.Forget(j, s.Forgotten)
 	s.Update(j)
 	return j
 }
@@ -339,9 +343,9 @@ func (s *State) Journal(table *sim.Journal) *sim.Journal {
 // Update brings a journal that an earlier state has made up to this one. Calls for one journal must
 // not be concurrent. A journal that has missed inputs which are forgotten stays as it is.
 func (s *State) Update(j *sim.Journal) {
-	if s == nil || s.Forgotten.Before > max(j.Fence(), j.Forgotten().Before) {
+	if s == nil || s.Forgotten.Before > max(j.Fence(), journal.Gone(j).Before) {
 		return
 	}
-	j.Forget(s.Forgotten)
+	journal.Forget(j, s.Forgotten)
 	j.Extend(s.Since(j.Extended()), s.Fence())
 }

@@ -18,8 +18,7 @@ func (k *Keeper) compare(ctx context.Context, q *participant.Request, r *partici
 	for ; r.Compared < len(q.Inputs) && len(held) > 0; r.Compared++ {
 		given := &q.Inputs[r.Compared]
 		in, bad := given.Resolve(k.prog, p.Bound)
-		if h := held[0]; bad == nil && in.Time == h.Time && in.Entity == h.Entity && in.Name == h.Name &&
-			slices.Equal(in.Values, h.Values) && slices.Equal(in.Block, h.Block) {
+		if h := held[0]; bad == nil && in.Time == h.Time && in.Entity == h.Entity && in.Name == h.Name && slices.Equal(in.Values, h.Values) {
 			held = held[1:]
 			continue
 		}

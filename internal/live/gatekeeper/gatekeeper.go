@@ -13,6 +13,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/live/gate"
+	"github.com/simnode/simnode/internal/live/journal"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/record"
@@ -228,7 +229,7 @@ func (k *Keeper) accept(ctx context.Context, c *caller, q *participant.Request, 
 func (k *Keeper) kindsOf(ctx context.Context, inputs []sim.Input) (func(sim.EntityID) (uint16, bool), error) {
 	var ids []sim.EntityID
 	for _, in := range inputs {
-		for row := range in.Rows {
+		for row := range journal.Rows(&in) {
 			ids = append(ids, row.Entity)
 		}
 	}

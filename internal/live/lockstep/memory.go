@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/simnode/simnode/internal/live/journal"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/participant"
 	"github.com/simnode/simnode/record"
@@ -156,7 +157,7 @@ func (m *memory) send(inputs []participant.Input) error {
 	var refused refusal
 	for i := range inputs {
 		in, err := inputs[i].Resolve(m.prog, now)
-		if err == nil && over && in.Block != nil {
+		if err == nil && over && journal.IsBlock(&in) {
 			err = endedAt(now)
 		} else if err == nil && over {
 			err = fmt.Errorf("input %s for %.70q: the run has ended at %v", in.Name, inputs[i].Receiver(), now)

@@ -1,0 +1,95 @@
+// Package block packs the rows of many inputs into one text, at a few bytes for each value. A block
+// is an input without an entity whose only value is such a text; see internal/live/journal.
+//
+// The text is in base64, so that it survives JSON. It holds the number of fields, and then the rows.
+// A row has the difference of its entity's ID from that of the row before, and its values. All of
+// these begin with a signed varint. That of a value is one of the marks below, or else a Number
+// without a fraction, to which firstNumber was added unless it is negative.
+package block
+
+import (
+	"encoding/base64"
+	"encoding/binary"
+	"math"
+
+	"github.com/simnode/simnode/internal/base/wire"
+)
+
+const (
+	numberMark = iota // 8 bytes follow
+	wholeMark         // a signed varint follows
+	textMark          // the length and the bytes follow
+	firstNumber
+)
+
+// Value has the fields of sim.InputValue, so that each converts to the other.
+type Value struct {
+	Number float64
+	Whole  int64
+	Text   string
+}
+
+// Writer packs rows.
+type Writer struct {
+	data []byte
+	last uint64
+}
+
+// NewWriter returns a Writer of rows with so many values.
+func NewWriter(fields int) *Writer { return &Writer{data: binary.AppendVarint(nil, int64(fields))} }
+
+// Row begins the row of an entity, whose values must follow.
+func (w *Writer) Row(id uint64) { w.data, w.last = binary.AppendVarint(w.data, int64(id-w.last)), id }
+
+// Value adds a value to the row.
+func (w *Writer) Value(v Value) {
+	switch b, x := w.data, v.Number; {
+	case v.Text != "":
+		w.data = append(binary.AppendUvarint(binary.AppendVarint(b, textMark), uint64(len(v.Text))), v.Text...)
+	case v.Whole != 0:
+		w.data = binary.AppendVarint(binary.AppendVarint(b, wholeMark), v.Whole)
+	case math.Abs(x) > 1<<53 || x != math.Trunc(x):
+		w.data = binary.LittleEndian.AppendUint64(binary.AppendVarint(b, numberMark), math.Float64bits(x))
+	case x < 0:
+		w.data = binary.AppendVarint(b, int64(x))
+	default:
+		w.data = binary.AppendVarint(b, int64(x)+firstNumber)
+	}
+}
+
+// Text returns the rows so far.
+func (w *Writer) Text() string { return base64.StdEncoding.EncodeToString(w.data) }
+
+// Rows yields the rows of a text. The values last until the next row. A damaged text ends early.
+func Rows(text string, yield func(id uint64, values []Value) bool) {
+	data, _ := base64.StdEncoding.DecodeString(text) // it returns what precedes the damage
+	r := wire.NewReader(data)
+	fields := r.Varint()
+	if fields < 0 || fields > int64(r.Len()) {
+		return
+	}
+	for id, values := uint64(0), make([]Value, fields); r.Len() > 0; {
+		id += uint64(r.Varint())
+		for i := range values {
+			values[i] = readValue(&r)
+		}
+		if r.Err() != nil || !yield(id, values) {
+			return
+		}
+	}
+}
+
+func readValue(r *wire.Reader) Value {
+	switch n := r.Varint(); {
+	case n >= firstNumber:
+		return Value{Number: float64(n - firstNumber)}
+	case n == numberMark:
+		return Value{Number: math.Float64frombits(r.Uint64())}
+	case n == wholeMark:
+		return Value{Whole: r.Varint()}
+	case n == textMark:
+		return Value{Text: string(r.Bytes(int(r.Uvarint())))}
+	default:
+		return Value{Number: float64(n)}
+	}
+}

@@ -1,0 +1,78 @@
+// Package journal holds what the engine does with a sim.Journal besides its exported methods: it
+// reads and makes blocks of inputs, and rolls the journal over.
+package journal
+
+import (
+	"fmt"
+	"iter"
+
+	"github.com/simnode/simnode/internal/base/annex"
+	"github.com/simnode/simnode/internal/base/block"
+	"github.com/simnode/simnode/sim"
+)
+
+// IsBlock reports whether an input stands for those of many entities, which share its time,
+// participant, sequence and name, and take effect in their order.
+func IsBlock(in *sim.Input) bool { return in.Entity == 0 && len(in.Values) == 1 }
+
+// SetRows makes an input a block. Each row has an entity, and a value for each of so many fields.
+func SetRows(in *sim.Input, fields int, rows iter.Seq2[sim.EntityID, []sim.InputValue]) {
+	w := block.NewWriter(fields)
+	for id, values := range rows {
+		w.Row(uint64(id))
+		for i := range fields {
+			w.Value(block.Value(values[i]))
+		}
+	}
+	in.Entity, in.Values = 0, []sim.InputValue{{Text: w.Text()}}
+}
+
+// Rows yields the inputs that a block stands for, or else the input itself. A row must not be
+// changed, and lasts until the next.
+func Rows(in *sim.Input) iter.Seq[*sim.Input] {
+	return func(yield func(*sim.Input) bool) {
+		if !IsBlock(in) {
+			yield(in)
+			return
+		}
+		row := *in
+		row.Values = nil
+		block.Rows(in.Values[0].Text, func(id uint64, values []block.Value) bool {
+			row.Entity, row.Values = sim.EntityID(id), row.Values[:0]
+			for _, v := range values {
+				row.Values = append(row.Values, sim.InputValue(v))
+			}
+			return yield(&row)
+		})
+	}
+}
+
+// Forgotten describes the inputs of participants that have left a journal when it rolled over.
+type Forgotten = annex.Forgotten[sim.Time]
+
+// Forget drops the inputs that f describes, unless later ones are gone already. The fence must not
+// be before f.Before while the journal has or will get inputs of participants for earlier times.
+func Forget(j *sim.Journal, f Forgotten) {
+	if f.Before > Gone(j).Before {
+		annex.Of(j).Forget(f)
+	}
+}
+
+// Gone returns what Forget was given last. The caller must not change its map.
+func Gone(j *sim.Journal) Forgotten {
+	if j != nil {
+		if f := annex.Of(j).Forgotten.Load(); f != nil {
+			return *f
+		}
+	}
+	return Forgotten{}
+}
+
+// CheckFrom returns an error if a journal lacks inputs that a run from t on needs.
+func CheckFrom(j *sim.Journal, t sim.Time) error {
+	if before := Gone(j).Before; t < before {
+		return fmt.Errorf("the run's journal has rolled over and lacks the inputs before %v, so the run cannot be "+
+			"repeated from %v: start from a checkpoint, with resume --at or sweep --from", before, t)
+	}
+	return nil
+}
