@@ -104,7 +104,9 @@ func (s selected) find(f *sim.Final) sim.Stats {
 
 func (s selected) quantile(p float64) *script.Expr {
 	return figure{typ: s.typ, of: func(f *sim.Final) float64 {
-		recorder, ok := f.Measured.(interface{ Quantile(int, int, float64) float64 })
+		recorder, ok := f.Measured.(interface {
+			Quantile(int, int, float64) float64
+		})
 		if !ok || s.find(f).Count == 0 {
 			return math.NaN()
 		}
