@@ -179,14 +179,14 @@ func TestAttributesBetweenEventsAreWhatRulesSee(t *testing.T) {
 
 func TestEveryAttributeOfTheReferenceIsOfferedOrExplained(t *testing.T) {
 	// All optional lines of the pattern, with its first alternatives, have every part.
-	space := randomSpaces()[0]
+	space := randomSpaces()[2] // the earth
 	r := rand.New(rand.NewPCG(1, 1))
-	text := regexp.MustCompile(`(?m)^(#.*\n|[?+~])`).ReplaceAllString(string(readFile(t, "testdata/layouts.txt")), "")
+	text := regexp.MustCompile(`(?m)^(#.*\n|[?+~@])`).ReplaceAllString(string(readFile(t, "testdata/layouts.txt")), "")
 	text = regexp.MustCompile(`<<(.*?)\|.*?>>`).ReplaceAllString(text, "$1")
 	text = regexp.MustCompile(`SPOT`).ReplaceAllStringFunc(text, func(string) string {
 		return fmt.Sprintf(space.spot, space.at(r.Float64()), space.at(r.Float64()))
 	})
-	c := platformtest.New(t, platforms.Model(), "space: "+space.yaml+"\n"+text, space.files(r)...)
+	c := platformtest.New(t, platforms.Model(), "ranges: slant\nspace: "+space.yaml+"\n"+text, space.files(r)...)
 	d := participant.Describe(c.Load().Program)
 	page, checked := string(readFile(t, "../../docs/yaml/parts.md")), 0
 	for _, section := range strings.Split(page, "\n## ") {

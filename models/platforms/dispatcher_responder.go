@@ -101,8 +101,9 @@ type responder struct {
 	state       platform.State[responderState]
 	dispatching *dispatching
 	assigned    platform.Signal[platform.Message]
-	// only is the dispatcher, if no more than one platform can have one for the task.
-	only *dispatcher
+	// desks are the dispatchers of the task, and only is set if no more than one platform can have one.
+	desks []*dispatcher
+	only  *dispatcher
 }
 
 func responderPart() platform.Part {
@@ -123,17 +124,7 @@ func installResponder(slot *platform.Slot, set *responderSettings) {
 	platform.Command(slot, "finish", "ends its task, if it has one", func(p *platform.Platform, _ sim.None) { r.end(p, true) })
 	platform.Command(slot, "give_back", "returns its task to the queue; switch it off first if it is not to get the task again",
 		func(p *platform.Platform, _ sim.None) { r.end(p, false) })
-	join := platform.Command(slot, "join", "takes its tasks from the dispatcher of a platform, or of nobody", func(p *platform.Platform, a whom) {
-		state := r.state.Of(p)
-		old := state.Desk
-		if old != 0 && !slices.Contains(state.Former, old) {
-			state.Former = append(state.Former, old)
-		}
-		if state.Desk = a.ID; old != a.ID && !state.Busy {
-			r.report(p, old, responderReport{})
-			r.report(p, a.ID, responderReport{})
-		}
-	})
+	join := platform.Command(slot, "join", "takes its tasks from the dispatcher of a platform, or of nobody", r.join)
 	if set.Task == nil {
 		return
 	}
@@ -168,13 +159,30 @@ func installResponder(slot *platform.Slot, set *responderSettings) {
 
 func (r *responder) findDispatcher(joins bool) {
 	desks := slices.DeleteFunc(slices.Clone(r.dispatching.desks), func(d *dispatcher) bool { return d.Task != r.Task })
-	switch {
+	switch r.desks = desks; {
 	case len(desks) == 0:
 		r.slot.Errorf("give a platform a part such as {is: dispatcher, task: "+r.Task.Name+"}", "nobody dispatches the task %s", r.Task.Name)
 	case len(desks) == 1 && desks[0].slot.Single():
 		r.only = desks[0]
 	case !joins:
 		r.slot.Errorf("choose one in a rule, as in {on: start, do: "+r.slot.Name()+".join(north)}", "more than one platform can dispatch the task %s", r.Task.Name)
+	}
+}
+
+func (r *responder) join(p *platform.Platform, a whom) {
+	// A rule may name a dispatcher that is new or gone, so only an input is tested here.
+	if p.FromOutside() && a.ID != 0 && !slices.ContainsFunc(r.desks, func(d *dispatcher) bool { return d.roll.Has(p, a.ID) }) {
+		p.Decline("platform %d has no dispatcher of the task %s", a.ID, r.Task.Name)
+		return
+	}
+	state := r.state.Of(p)
+	old := state.Desk
+	if old != 0 && !slices.Contains(state.Former, old) {
+		state.Former = append(state.Former, old)
+	}
+	if state.Desk = a.ID; old != a.ID && !state.Busy {
+		r.report(p, old, responderReport{})
+		r.report(p, a.ID, responderReport{})
 	}
 }
 

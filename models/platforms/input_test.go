@@ -172,6 +172,12 @@ templates:
   ghost: {accepts: {RECKONER}, parts: {reckoner: {is: reckoner, max_speed: 100 m/s, every: 3 s, course_error: "normal(0 deg, 9 deg)"}}}
   squad: {strength: 3, side: red, accepts: {AGGREGATE}, parts: {aggregate: {is: aggregate, members: raft, split_within: 100 m}}}
   noisy: {accepts: {JAMMER}, parts: {jammer: {is: jammer, power: 1 W, frequency: 1 GHz, bandwidth: 1 MHz}}}
+  depot:
+    accepts: {RESOURCE, DISPATCHER}
+    parts: {resource: resource, dispatcher: {is: dispatcher, task: poke}}
+    rules: [{every: 1 s, do: dispatcher.add(poke())}]
+  tender: {accepts: {TICKET, RESPONDER}, parts: {ticket: {is: ticket, for: resource}, responder: {is: responder, task: poke}}}
+  post: {accepts: {KALMAN}, parts: {eye: {is: sensor, range: 3 km, every: 2 s, false_alarms: 1}, kalman: {is: kalman, max_speed: 50 m/s}}}
   van: {accepts: {DRIVER}, parts: {driver: {is: driver, roads: roads.geojson, speed: 30 m/s}}}
 platforms:
   - {template: boat, count: 4, in: bay}
@@ -179,13 +185,17 @@ platforms:
   - {template: ghost, in: bay}
   - {template: squad, in: bay}
   - {template: noisy, in: bay}
+  - {template: depot, in: bay}
+  - {template: tender, count: 2, in: bay}
+  - {template: post, in: bay}
   - {template: van, in: bay}`
 
 // commandsOfParts returns, for each built-in part, the entries of accepts for all its commands.
 func commandsOfParts(flat bool) map[string][]string {
 	all := map[string][]string{}
 	for _, topic := range manual.Of(platforms.Model()) {
-		if topic.Kind != manual.Part {
+		// Satellites need the earth, and their parts have only the commands of every part.
+		if topic.Kind != manual.Part || (topic.Name == "orbiter" || topic.Name == "passes") && topic.Commands == nil {
 			continue
 		}
 		names := []string{"switch_on", "switch_off", "fail", "repair"}
@@ -194,7 +204,7 @@ func commandsOfParts(flat bool) map[string][]string {
 		}
 		for _, name := range names {
 			switch entry := topic.Name + "." + name; {
-			case entry == "radio.send", entry == "mover.set_altitude" && flat:
+			case entry == "radio.send", entry == "dispatcher.add", entry == "mover.set_altitude" && flat:
 			case entry == "mover.set_speed":
 				all[topic.Name] = append(all[topic.Name], entry+": {speed: {max: 300 m/s}}")
 			default:

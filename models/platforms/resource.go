@@ -92,9 +92,11 @@ func installResource(slot *platform.Slot, set *resourceSettings) {
 		r.release(p, slices.IndexFunc(r.state.Of(p).Holdings, func(h holding) bool { return h.Number == number }))
 	})
 	resize := func(p *platform.Platform, capacity float64) {
-		if r.state.Of(p).Capacity = int(capacity); float64(int(capacity)) != capacity {
-			p.Fail("%s is given a capacity of %g, which is not a whole number: use round(...)", slot, capacity)
+		if float64(int(capacity)) != capacity {
+			p.Decline("%s is given a capacity of %g, which is not a whole number: use round(...)", slot, capacity)
+			return
 		}
+		r.state.Of(p).Capacity = int(capacity)
 		r.line.changed(p)
 	}
 	slot.OnStart(func(p *platform.Platform) { resize(p, set.Capacity.Of(p)) })

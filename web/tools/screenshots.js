@@ -55,6 +55,7 @@ const pictures = [
   ["survey", "survey", "840 s", "select=2"],
   ["lanchester", "lanchester --set params.split=true", "230 s", "tab=plots"],
   ["dispatch", "dispatch", "11 h", "tab=plots"],
+  ["radar", "radar", "780 s", "select=1"],
   ["grid-chain", "grid-chain", "5.3 s", "select=3"],
 ];
 
