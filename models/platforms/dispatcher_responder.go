@@ -165,7 +165,8 @@ func (r *responder) findDispatcher(joins bool) {
 	case len(desks) == 1 && desks[0].slot.Single():
 		r.only = desks[0]
 	case !joins:
-		r.slot.Errorf("choose one in a rule, as in {on: start, do: "+r.slot.Name()+".join(north)}", "more than one platform can dispatch the task %s", r.Task.Name)
+		r.slot.Errorf("list one under platforms, or choose one of several, as in {on: start, do: "+r.slot.Name()+".join(north)}",
+			"not exactly one platform dispatches the task %s", r.Task.Name)
 	}
 }
 

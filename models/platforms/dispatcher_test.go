@@ -111,7 +111,7 @@ func TestFaultsOfDispatchersAreNamed(t *testing.T) {
 		centres          int
 		want             []string
 	}{
-		{"call", "call", "call()", 2, []string{"more than one platform can dispatch the task call"}},
+		{"call", "call", "call()", 2, []string{"not exactly one platform dispatches the task call"}},
 		{"call", "other", "call()", 1, []string{"nobody takes the tasks of centre.desk", "nobody dispatches the task other"}},
 		{"call", "call", "other()", 1, []string{"have the type call, not other", "nobody receives"}},
 		{"call", "cal", "call()", 1, []string{"nobody takes", `did you mean "call"`}},

@@ -99,6 +99,9 @@ func installResource(slot *platform.Slot, set *resourceSettings) {
 		r.state.Of(p).Capacity = int(capacity)
 		r.line.changed(p)
 	}
+	if n, fixed := set.Capacity.Fixed(); fixed && float64(int(n)) != n {
+		slot.Setting("capacity").Errorf("use round(...)", "%g is not a whole number", n)
+	}
 	slot.OnStart(func(p *platform.Platform) { resize(p, set.Capacity.Of(p)) })
 	type size struct {
 		Capacity float64 `param:"capacity" min:"0" max:"1e9"`

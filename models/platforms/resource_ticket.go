@@ -108,7 +108,7 @@ func installTicket(slot *platform.Slot, set *ticketSettings) {
 		if !u.Has("at") {
 			slot.Later(func() {
 				if len(t.resources) > 0 && !t.isOwner() && (len(t.resources) > 1 || !t.resources[0].slot.Single()) {
-					u.Errorf("name one, as in request(at=north)", "more than one platform can have the resource %s", t.For)
+					u.Errorf("list one under platforms, or name one of several, as in request(at=north)", "not exactly one platform has the resource %s", t.For)
 				}
 			})
 		}
@@ -150,7 +150,7 @@ func (t *ticket) request(p *platform.Platform, a resourceRequest) {
 	case p.Removed():
 		return
 	case state.Owner != 0:
-		p.Decline("%s already waits for %s or holds it: release it first, or use a second ticket", t.slot, t.For)
+		p.Decline("%s: %s already waits for %s or holds it: release it first, or use a second ticket", t.slot.Setting("for").Where(), t.slot, t.For)
 		return
 	case a.Amount != float64(int(a.Amount)):
 		p.Decline("%s asks for %g, which is not a whole number: use ceil(...)", t.slot, a.Amount)

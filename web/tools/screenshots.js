@@ -54,7 +54,7 @@ const pictures = [
   ["pursuit", "pursuit", "21 s", "select=1"],
   ["survey", "survey", "840 s", "select=2"],
   ["lanchester", "lanchester --set params.split=true", "230 s", "tab=plots"],
-  ["dispatch", "dispatch", "11 h", "tab=plots"],
+  ["dispatch", "dispatch", "2d 11:00:00", "tab=plots"],
   ["radar", "radar", "780 s", "select=1"],
   ["grid-chain", "grid-chain", "5.3 s", "select=3"],
 ];
