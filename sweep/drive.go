@@ -59,6 +59,8 @@ type Drive struct {
 	// columns has the type of each output.
 	columns map[string]outputType
 	active  map[int]*tally
+	// own is Row.Own.
+	own []string
 	// unfinished marks the points that a stopped Run left incomplete and whose stored rows Write
 	// has counted.
 	unfinished map[int]bool
@@ -154,6 +156,9 @@ func (d *Drive) recordPoint(point, n int, t *tally) error {
 	d.counts[point], d.runs, d.failed = int32(n), d.runs+t.n+t.failed, d.failed+t.failed
 	for name, m := range t.outputs {
 		d.columns[name] = max(d.columns[name], m.outputType())
+	}
+	if t.own != nil {
+		d.own = t.own
 	}
 	return checkCount(len(d.columns))
 }
@@ -299,7 +304,7 @@ func (s *Sweep) Status(p Progress, timeLeft string) string {
 	if t := p.Timing; t.Slow() {
 		return line + "  " + t.String()
 	}
-	names := s.order(maps.Keys(p.Estimates))
+	names := s.order(maps.Keys(p.Estimates), nil)
 	if s.Template.Points > 1 && len(names) > 0 {
 		line += fmt.Sprintf("  point %d:", p.Point)
 	}

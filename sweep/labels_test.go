@@ -50,3 +50,22 @@ sweep: {replications: 12, vary: {params.heads: [0, 0.5]}`+more+"}\n"), 0o600))
 		t.Errorf("a label that never occurs has %v", edge.Estimate)
 	}
 }
+
+func TestOwnResultsComeFirstAndAreMissed(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "s.yaml")
+	check(t, os.WriteFile(file, []byte(`
+model: platforms
+end: 1 s
+params: {n: 1}
+templates: {coin: {rules: [{on: start, if: params.n > 0, do: "observe(height, 2 m)"}]}}
+platforms: [{template: coin}]
+results: {top: height.max, number: height.count}
+sweep: {replications: 2, vary: {params.n: [0, 1]}}`), 0o600))
+	s, err := Load(t.Context(), Spec{Name: file}, testModels())
+	check(t, err)
+	result, _ := ran(t, s, Options{Workers: 1})
+	if !slices.Equal(result.Outputs[:3], []string{"top", "number", "height.count"}) ||
+		len(result.Warnings) != 1 || !strings.HasPrefix(result.Warnings[0], "top is NaN or missing in 2 of 4") {
+		t.Errorf("the outputs are %q, and the warnings %q", result.Outputs, result.Warnings)
+	}
+}

@@ -49,6 +49,8 @@ type Row struct {
 	NullBooleans []string `json:"null_booleans,omitempty"`
 	// Units is annex.Results.Units, in the first replication of a point.
 	Units map[string]string `json:"units,omitempty"`
+	// Own is annex.Results.Own, likewise.
+	Own []string `json:"own,omitempty"`
 	// Curves has the series that the sweep follows over time.
 	Curves map[string]Curve `json:"curves,omitempty"`
 	// Declared names series of the model, if one that the sweep follows is not among them.
@@ -182,7 +184,7 @@ func (r *replicator) run(ctx context.Context, row Row) Row {
 	if r.setOutputs(&row, result); described != nil {
 		maps.Copy(row.Outputs, described.Absent)
 		if row.complete(r.wanted); row.Replication == 0 {
-			row.Units = described.Units
+			row.Units, row.Own = described.Units, described.Own
 		}
 	}
 	r.setCurves(&row, result)

@@ -36,7 +36,8 @@ type Summary struct {
 	// ExtraFiles names the results beyond those that every sweep has. It precedes Outputs, where
 	// whoever removes results stops reading.
 	ExtraFiles []string `json:"extra_files,omitempty"`
-	// Outputs are the names of all outputs: those that the sweep names, and then the others.
+	// Outputs are the names of all outputs: those that the sweep names, the scenario's own
+	// results, and then the others.
 	Outputs []string `json:"output_names"`
 	Points  []Point  `json:"points"`
 	// Failures holds the first maxFailures failures. The table lists all of them.

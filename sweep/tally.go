@@ -15,6 +15,8 @@ type tally struct {
 	n       int
 	failed  int
 	outputs map[string]*outputStats
+	// own is Row.Own.
+	own []string
 }
 
 func (s *Sweep) newTally() *tally { return &tally{sweep: s, outputs: map[string]*outputStats{}} }
@@ -24,7 +26,9 @@ func (t *tally) add(r Row) {
 		t.failed++
 		return
 	}
-	t.n++
+	if t.n++; r.Own != nil {
+		t.own = r.Own
+	}
 	for name := range r.Outputs {
 		if !t.sweep.shows(name) {
 			continue

@@ -80,7 +80,7 @@ func (d *summaryWarnings) addPrecision(t *tally) {
 }
 
 // addOutput records any warnings about an output at a point. An output without a value at the point
-// has no statistics that could mislead, so it counts only if the sweep names it.
+// has no statistics that could mislead, so it counts only if the user has named it.
 func (d *summaryWarnings) addOutput(name string, o *Output, wanted bool) {
 	if o.N+o.Infinite > 0 || wanted {
 		was := d.leftOut[name]

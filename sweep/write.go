@@ -101,7 +101,7 @@ func (d *Drive) newWriter() *writer {
 	w := &writer{Drive: d, warned: newSummaryWarnings(), summary: &Summary{
 		Scenario: s.Spec.Name, Title: t.Title, Model: t.Model.Name, Seed: t.Seed, Design: s.Design,
 		Confidence: s.Confidence, Runs: d.runs, Failed: d.failed, Partial: d.finished < d.planned,
-		Outputs: s.order(maps.Keys(d.columns)), Failures: []*Failure{}, Factors: t.Factors,
+		Outputs: s.order(maps.Keys(d.columns), d.own), Failures: []*Failure{}, Factors: t.Factors,
 		Points: make([]Point, 0, d.finished+len(d.unfinished)), ExtraFiles: s.extraFiles(),
 	}}
 	for point, count := range d.counts {
@@ -115,9 +115,10 @@ func (d *Drive) newWriter() *writer {
 	return w
 }
 
-// order sorts names of outputs: those that the sweep names come first.
-func (s *Sweep) order(names iter.Seq[string]) []string {
-	rank := func(name string) uint { return uint(slices.Index(s.wanted, name)) }
+// order sorts names of outputs: those that the sweep names come first, and then the user's own.
+func (s *Sweep) order(names iter.Seq[string], own []string) []string {
+	first := slices.Concat(s.wanted, own)
+	rank := func(name string) uint { return uint(slices.Index(first, name)) }
 	return append([]string{}, slices.SortedFunc(names, func(a, b string) int { return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(a, b)) })...)
 }
 
@@ -244,7 +245,7 @@ func (w *writer) writePoint(ctx context.Context, index int) error {
 	for _, name := range w.summary.Outputs {
 		o := d.output(name)
 		p.Outputs[name] = o
-		w.warned.addOutput(name, o, slices.Contains(s.wanted, name))
+		w.warned.addOutput(name, o, slices.Contains(s.wanted, name) || slices.Contains(w.own, name))
 		cells := slices.Concat(key, []any{name, o.N, p.Failed}, o.cells())
 		if err := w.points.Write(append(cells, o.Missing, o.Infinite)); err != nil {
 			return err
