@@ -1,12 +1,14 @@
 package platform
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"reflect"
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/simnode/simnode/internal/base/units"
 	"github.com/simnode/simnode/internal/reading/quantity"
@@ -15,13 +17,16 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
+const week = 7 * sim.Day
+
 // lookup reads an entry of the section tables.
 type lookup struct {
 	script.Table
 	world *World
 	node  scenario.Node
 	// daily is set if the table repeats after whole days, so that its times are times of day.
-	daily bool
+	// weekly is set if it repeats after seven.
+	daily, weekly bool
 	// placeOf returns the place of a row.
 	placeOf func(line int) scenario.Node
 }
@@ -94,6 +99,7 @@ func (l *lookup) read() {
 	if l.node.Known(keyNames(lookupKeys())...); get("repeat").Written() {
 		period := w.fixed(get("repeat"), script.Want{})
 		l.daily = period.Type == secondsType() && math.Mod(period.Number(nil), sim.Day.Seconds()) == 0
+		l.weekly = l.daily && period.Number(nil) == week.Seconds()
 	}
 	switch {
 	case w.doc.Problems() > before:
@@ -109,9 +115,62 @@ func (l *lookup) read() {
 		l.Rows = nil
 		return
 	}
+	if l.daily {
+		// The last second of the day is never before the start, which would bring a warning.
+		untilLast, _ := l.node.With("11:59:59 pm").Time()
+		l.Shift = (sim.Day - sim.Second - sim.Duration(untilLast)).Seconds()
+	}
+	if l.weekly && l.Key == textType() && !l.readWeekdays() {
+		return
+	}
 	l.readManner()
+	l.checkTimes()
 	if line, help, problem := l.Complete(); problem != "" {
 		l.placeOf(line).Errorf(help, "%s", problem)
+	}
+}
+
+// readWeekdays turns keys such as "Fri 18:00" into times, and reports whether all are such.
+func (l *lookup) readWeekdays() bool {
+	if !l.world.doc.Section("start").Exists() {
+		l.placeOf(0).Errorf(`give the scenario a date, as in "start: 2025-01-06"`, "days of the week need a start")
+		return false
+	}
+	// Only a date that is read as text has the start's time zone. This one is after the start in any.
+	since, _ := l.world.doc.Since(time.Unix(0, 0))
+	date := time.Unix(0, 0).UTC().Add(-since).AddDate(0, 0, 2)
+	midnight, _ := l.node.With(date.Format(time.DateOnly)).Time()
+	for i, row := range l.Rows {
+		name, clock, _ := strings.Cut(strings.ToLower(row.Name), " ")
+		day := slices.IndexFunc(strings.Fields("sunday monday tuesday wednesday thursday friday saturday"),
+			func(full string) bool { return len(name) >= 3 && strings.HasPrefix(full, name) })
+		at, _, isClock := quantity.ReadClock(cmp.Or(strings.TrimSpace(clock), "0:00"))
+		if day < 0 || !isClock {
+			l.placeOf(i).Errorf(`write all keys like Mon or "Fri 18:00", or all as durations`, "%q is no time of the week", row.Name)
+			return false
+		}
+		at += sim.Duration(midnight) + sim.FromSeconds(l.Shift) + sim.Duration(7+day-int(date.Weekday()))*sim.Day
+		l.Rows[i].Name, l.Rows[i].Key = "", (at % week).Seconds()
+	}
+	l.Key = secondsType()
+	return true
+}
+
+// checkTimes reports keys that were meant as hours, or for every day.
+func (l *lookup) checkTimes() {
+	columns := l.node.Get("columns").Entries()
+	last, clocks := 0.0, l.Key == secondsType() && l.Period == 0 && l.Otherwise == nil
+	for i, row := range l.Rows {
+		_, _, isClock := quantity.ReadClock(l.placeOf(i).Text())
+		if len(columns) > 0 { // the text of a cell is not kept
+			isClock = columns[0].Value.Text() == "time" && row.Key >= 0 && row.Key <= sim.Day.Seconds()
+		}
+		last, clocks = max(last, row.Key), clocks && isClock
+	}
+	if len(columns) > 0 && l.daily && last > 0 && last*3600 <= l.Period {
+		columns[0].Value.Errorf(`if they are hours, write "`+columns[0].Key+`: h"`, "the keys are read as seconds, and end at %g s after midnight", last)
+	} else if clocks && last >= sim.Hour.Seconds() && l.world.builder.End() > sim.Time(sim.Day) {
+		l.node.Key().Warnf(`add "repeat: 1 d", or give the keys a unit such as h`, "the keys look like times of day, but the last value holds from the first day on")
 	}
 }
 
@@ -125,14 +184,9 @@ func (l *lookup) readManner() {
 	}
 	l.Linear = get("between").Written() && w.choice(get("between"), []string{"step", "linear"}) == "linear"
 	if l.Key.Kind != script.Number && (l.Linear || get("repeat").Written()) {
-		l.node.Errorf("remove between and repeat, or correct the keys", "the keys are names, and have nothing between them")
+		l.node.Errorf(`remove between and repeat, or correct the keys; days of the week need "repeat: 1 week"`, "the keys are names, and have nothing between them")
 	} else if get("repeat").Written() {
 		l.Period = w.common.fixedNumber(`above:"0" max:"1e15 `+reflect.StructTag(l.Key.Dim.Unit())+`"`, get("repeat"), l.Key)
-	}
-	if l.daily {
-		// The last second of the day is never before the start, which would bring a warning.
-		untilLast, _ := l.node.With("11:59:59 pm").Time()
-		l.Shift = (sim.Day - sim.Second - sim.Duration(untilLast)).Seconds()
 	}
 }
 
@@ -167,8 +221,10 @@ func (l *lookup) readKey(key scenario.Node, want script.Want) *script.Expr {
 		return l.world.fixed(key, want)
 	}
 	at, ok := l.world.resolved(key).Time()
-	if !ok || l.daily && quantity.LooksLikeDate(text) {
-		key.Errorf("write a time of day such as 7:30, or a duration; a date needs a table that does not repeat daily", "%q is no time here", text)
+	if l.daily && quantity.LooksLikeDate(text) {
+		key.Errorf(`write a time of day such as 7:30 or, with "repeat: 1 week", a day such as Mon`, "a table that repeats after whole days has no dates")
+	} else if !ok {
+		key.Errorf("write a time of day such as 7:30, a date or a duration", "%q is no time", text)
 	}
 	return script.Constant(secondsType(), at.Seconds())
 }

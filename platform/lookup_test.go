@@ -178,3 +178,38 @@ func TestAScenarioWithoutTheAddedSectionsKeepsItsHash(t *testing.T) {
 		t.Errorf("the hash is %s", got)
 	}
 }
+
+func TestDaysOfTheWeekFollowTheCalendarOfTheStart(t *testing.T) {
+	// Each start is on a Wednesday, and is given with the hours until Friday 18:00.
+	for start, hours := range map[string]float64{"2025-01-01": 66, "2025-01-01T23:30-11:00": 42.5, "1969-07-16T00:30+13:00": 65.5} {
+		for _, source := range []string{`rows: {Mon: 1, "Fri 18:00": 2, sunday: 3}`, "file: d.csv, columns: {day: text, n: number}"} {
+			c := scenarioOf(t, computing("start: "+start+"\ntables: {d: {repeat: 1 week, "+source+"}}",
+				fmt.Sprintf("f = %g h\nobserve(x, d(f - 1 s) + 10 * d(f) + 100 * d(f + 1 week + 30 h) + 1000 * d(f + 54 h))", hours)),
+				"d.csv", "day,n\nMonday,1\nFri 6:00 pm,2\nSun,3\n")
+			if c.Run().Expect("x.sum", 1321, 0); c.Load().Warnings != nil {
+				t.Errorf("the warnings are %q", c.Load().Warnings)
+			}
+		}
+	}
+}
+
+func TestTimesThatATableWouldMisreadAreNamed(t *testing.T) {
+	for sections, want := range map[string]string{
+		"tables: {t: {repeat: 1 week, rows: {Mon: 1}}}":                            "need a start",
+		"start: 2025-01-01\ntables: {t: {repeat: 1 week, rows: {Mon: 1, 5 d: 2}}}": `"5 d" is no time of the week`,
+		"start: 2025-01-01\ntables: {t: {repeat: 1 week, rows: {2025-01-06: 1}}}":  "a day such as Mon",
+		"tables: {t: {rows: {Mon: 1}}}":                                            "repeat: 1 week",
+		"tables: {t: {repeat: 1 d, file: t.csv, columns: {a: time, b: number}}}":   `write "a: h"`,
+	} {
+		scenarioOf(t, computing(sections, "observe(x, t(now))"), "t.csv", "a,b\n0,2\n18,3\n").Refused(want)
+	}
+	for source, warns := range map[string]bool{
+		`rows: {"0:00": 1, "6:00": 2}`: true, "file: t.csv, columns: {a: time, b: number}": true,
+		"rows: {0 h: 1, 6 h: 2}": false, `repeat: 1 d, rows: {"6:00": 2}`: false,
+	} {
+		text := strings.Replace(computing("tables: {t: {"+source+"}}", "observe(x, t(now))"), "1 s", "2 d", 1)
+		if got := scenarioOf(t, text, "t.csv", "a,b\n0:00,2\n18:00,3\n").Load().Warnings; strings.Contains(fmt.Sprint(got), "repeat: 1 d") != warns {
+			t.Errorf("%s has the warnings %q", source, got)
+		}
+	}
+}

@@ -91,7 +91,7 @@ type World struct {
 	// replay is nil unless there are recorded tracks.
 	replay *replay
 	series []*series
-	// figures are the results of services.
+	// figures are the results of services, and the outcomes of parts.
 	figures []figure
 	tables  []*table
 	// declined is nil unless a template accepts a command.
@@ -121,6 +121,10 @@ type compilation struct {
 	sentByParts            map[*MessageType]bool
 	// uncalled holds the scenario's tables and functions that no script has called.
 	uncalled map[string]scenario.Node
+	// outcomes holds the functions that give an outcome of one platform.
+	outcomes []script.Member
+	// brokenSeries names the series that a problem has kept from being declared.
+	brokenSeries []string
 	// bodies holds the text of each function.
 	bodies map[string]string
 	// ownPositions holds the expressions that stand for the platform's position.

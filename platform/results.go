@@ -7,6 +7,7 @@ import (
 	"math"
 	"math/big"
 	"regexp"
+	"slices"
 	"strings"
 	"unsafe"
 
@@ -16,6 +17,7 @@ import (
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/stats"
 )
 
 // figure is a number among the results.
@@ -32,6 +34,43 @@ func (s *Slot) Result(name, unit string, of func(f *sim.Final) float64) {
 		panic("only a service can call Result")
 	}
 	s.world.figures = append(s.world.figures, figure{s.name + "." + name, s.numberType(unit), of})
+}
+
+// Outcome adds the mean, min and max of a number over the template's platforms that exist at the
+// end to the results, as TEMPLATE.PART.NAME. The section results has that of one platform too. No
+// event is being handled, so the function of can only read states.
+func (s *Slot) Outcome(name, unit string, of func(p *Platform, end sim.Time) float64) {
+	s.mustBePart("Outcome")
+	w, path, typ := s.world, s.String()+"."+name, s.numberType(unit)
+	over := func(only sim.EntityID, pick func(stats.Moments) float64) func(*sim.Final) float64 {
+		return func(f *sim.Final) float64 {
+			var all stats.Moments
+			sim.Each(f, s.template.kind, func(id sim.EntityID, state *core) {
+				if state.Started && (only == 0 || id == only) {
+					all.Add(of(&Platform{world: w, template: s.template, core: state}, f.End))
+				}
+			})
+			if all.N == 0 {
+				return math.NaN()
+			}
+			return pick(all)
+		}
+	}
+	mean := func(m stats.Moments) float64 { return m.Mean }
+	w.figures = append(w.figures, figure{path + ".mean", typ, over(0, mean)},
+		figure{path + ".min", typ, over(0, func(m stats.Moments) float64 { return m.Min })},
+		figure{path + ".max", typ, over(0, func(m stats.Moments) float64 { return m.Max })})
+	ofOne := script.NewFunction(func(c *script.Call) *script.Expr {
+		c.Takes("platform")
+		switch one := c.Arg("platform", platformType()); {
+		case !one.OK():
+			return one
+		case one.Const && one.Handle(nil) != 0:
+			return figure{typ: typ, of: over(sim.EntityID(one.Handle(nil)), mean)}.expr()
+		}
+		return c.Report("write its name", "the platform must be known before the run")
+	})
+	w.outcomes = append(w.outcomes, script.Member{Name: path + "." + annex.ByLabel, Get: func() *script.Expr { return ofOne }})
 }
 
 // resultScope is the scope of the section results. Its Frame.Self is a *sim.Final.
@@ -89,7 +128,7 @@ func (s resultScope) names() []script.Member {
 	for i, name := range w.sides.names {
 		add("strength."+name, plainType(), func(f *sim.Final) float64 { return w.takeCensus(f).strengths[i+1] })
 	}
-	return nested(names)
+	return nested(append(names, w.outcomes...))
 }
 
 func (s resultScope) Names() []string {
@@ -101,6 +140,9 @@ func (s resultScope) Lookup(name string, want script.Type) *script.Expr {
 		if m.Name == name {
 			return m.Get()
 		}
+	}
+	if slices.Contains(s.world.brokenSeries, name) {
+		return script.Failed()
 	}
 	return s.scope.Lookup(name, want)
 }

@@ -1,6 +1,7 @@
 package platform
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -60,7 +61,10 @@ func (s *scope) Compared(text string, at script.Place) uint64 {
 }
 
 func (s *scope) Help(name string) string {
-	switch {
+	switch it := cmp.Or(s.it, s.element.Layout); {
+	case it != nil && (slices.ContainsFunc(it.Fields, func(f script.Field) bool { return f.Name == name }) ||
+		slices.ContainsFunc(it.Derived, func(d script.Derived) bool { return d.Name == name })):
+		return "write it." + name
 	case s.world.doc.Section("params").Get(name).Written():
 		return "write params." + name
 	case name == "it" && s.template != nil:

@@ -120,6 +120,7 @@ func (s *scope) seriesOf(c *script.Call, value *script.Expr) (*series, func(*scr
 		}
 	}
 	if name == "" || !value.OK() || key == nil {
+		w.brokenSeries = append(w.brokenSeries, name)
 		return nil, nil
 	}
 	if e := s.own(name); e != nil && e.Type.Kind == script.Handle && !c.Has("label") {

@@ -162,6 +162,7 @@ func (s selected) expr(w *World) *script.Expr {
 	}
 	if s.function == "observe" {
 		e.Members = append(e.Members, script.Member{Name: "quantile", Get: func() *script.Expr { return script.NewFunction(s.anyQuantile) }})
+		e.Members = append(e.Members, script.Member{Name: "median", Get: func() *script.Expr { return s.quantile(0.5) }})
 		e.Unlisted = s.percentile
 	}
 	return e
@@ -171,7 +172,12 @@ func (s selected) expr(w *World) *script.Expr {
 func (o *series) ofLabel(w *World, c *script.Call) *script.Expr {
 	c.Takes("label")
 	texts := len(w.given)
-	label := c.Arg("label", o.label)
+	var label *script.Expr
+	if o.label == textType() {
+		label = c.Text("label")
+	} else {
+		label = c.Arg("label", o.label)
+	}
 	switch {
 	case !label.OK():
 		return label

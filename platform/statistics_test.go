@@ -135,3 +135,21 @@ platforms: [{template: town}]
 		t.Errorf("the error does not name the platform: %v", err)
 	}
 }
+
+func TestALabelNeedsNoQuotesAndASampleHasAMedian(t *testing.T) {
+	scenarioOf(t, computing("results: {m: x.of(major).median}", "for i in range(3): observe(x, i * i, label=word)")).Run().Expect("m", 1, 0)
+}
+
+func TestHabitsGetTheirRemedy(t *testing.T) {
+	for _, m := range [][3]string{
+		{"results: {m: x.p5}", "observe(x, 1)", "write p05"},
+		{"results: {m: x.mean}", "observe(x, onee)", `did you mean "one"?`},
+		{"", "observe(x, 1 m/s^2)", "m/s2"},
+		{"", "observe(x, 1 m²)", "m2"},
+		{"", "observe(x, 5 mrad)", "5e-3 rad"},
+	} {
+		scenarioOf(t, computing(m[0], m[1])).Refused(m[2])
+	}
+	scenarioOf(t, "end: 1 s\nmessages: {job: {grade: number}}\nplatforms: [{template: a}]\n"+
+		"templates: {a: {vars: {q: {list: job, max: 9, by: grade}}}}").Refused("write it.grade")
+}

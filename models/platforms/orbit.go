@@ -137,8 +137,19 @@ type passesState struct {
 	Motion sim.Motion
 	Count  int
 	// Set is when the last pass ended, or 0.
-	Set  sim.Time
-	Wake sim.Ref
+	Set sim.Time
+	// Longest and Uncovered are the maximum and the sum of the gaps that have ended since Began.
+	Began              sim.Time
+	Longest, Uncovered sim.Duration
+	Wake               sim.Ref
+}
+
+// openGap returns how long no satellite has been in view.
+func (s *passesState) openGap(now sim.Time) sim.Duration {
+	if s.Count > 0 {
+		return 0
+	}
+	return now.Sub(max(s.Set, s.Began))
 }
 
 // followed is one satellite. It is in a pass while it is in view, exists and is chosen by sees.
@@ -179,7 +190,8 @@ func passesPart() platform.Part {
 		Summary: "tells exactly when satellites rise and set",
 		Doc: "The times come from SGP4 itself and the ellipsoid of WGS 84, to the millisecond, without refraction or terrain. " +
 			"At a rise, highest and duration are a forecast for up to a day. A satellite in view that is removed, " +
-			"or no longer matches sees, sets within a minute.",
+			"or no longer matches sees, sets within a minute. The results have longest_gap and coverage, which include the " +
+			"gaps at the start and the end of the run.",
 		Example: "{is: passes, elevation: 10 deg}",
 	}, installPasses)
 }
@@ -205,7 +217,7 @@ func installPasses(slot *platform.Slot, set *passesSettings) {
 		slot.Setting("sees").Warnf("list some under platforms, with elements or walker", "%s has no satellite to watch", slot)
 	}
 	slot.Looks(math.Inf(1))
-	slot.OnStart(func(p *platform.Platform) { w.state.Of(p).Sky = slices.Clone(sky) })
+	slot.OnStart(func(p *platform.Platform) { *w.state.Of(p) = passesState{Sky: slices.Clone(sky), Began: p.Now()} })
 	slot.OnChange(w.update) // a start is a change too
 	slot.OnSwitch(func(p *platform.Platform, _ bool) { w.update(p) })
 	platform.Attribute(slot, "count", "", "how many are in view", func(p *platform.Platform) int { return w.state.Of(p).Count })
@@ -213,6 +225,13 @@ func installPasses(slot *platform.Slot, set *passesSettings) {
 	platform.Attribute(slot, "gap", "s", "how long none has been in view", func(p *platform.Platform) float64 {
 		return empty(p) * p.Now().Sub(max(w.state.Of(p).Set, p.Since())).Seconds()
 	}).Linear(empty)
+	slot.Outcome("longest_gap", "s", func(p *platform.Platform, end sim.Time) float64 {
+		return max(w.state.Of(p).Longest, w.state.Of(p).openGap(end)).Seconds()
+	})
+	slot.Outcome("coverage", "", func(p *platform.Platform, end sim.Time) float64 {
+		s := w.state.Of(p)
+		return 1 - float64(s.Uncovered+s.openGap(end))/float64(max(end.Sub(s.Began), 1))
+	})
 }
 
 // update raises the events that are due, and waits for the next.
@@ -270,6 +289,7 @@ func (w *passes) toggle(p *platform.Platform, s *passesState, f *followed) {
 		w.sunk.Raise(p, pass{f.ID, name, f.Highest, p.Now().Sub(f.Rose), s.Count})
 		return
 	}
+	s.Longest, s.Uncovered = max(s.Longest, s.openGap(p.Now())), s.Uncovered+s.openGap(p.Now())
 	s.Count, f.Rose, f.Highest = s.Count+1, p.Now(), -90
 	w.rose.Raise(p, pass{f.ID, name, f.Stretch.Highest, f.Stretch.Until.Sub(p.Now()), s.Count})
 	if s.Count == 1 && s.Set > 0 && s.Set < p.Now() {

@@ -277,3 +277,29 @@ platforms:
 		b.ReportMetric(c.Run().Number("passes"), "passes")
 	}
 }
+
+func TestTheLongestGapIncludesThoseThatTheRunCutsShort(t *testing.T) {
+	for _, end := range []string{"5 min", "3 h", "1 d"} {
+		r := inOrbit(t, `
+end: `+end+`
+templates:
+  satellite: {parts: {orbit: {is: orbiter, tolerance: 50 km}}}
+  site:
+    parts: {sky: {is: passes, elevation: 10 deg}}
+    rules: [{every: 10 s, do: "observe(gap, sky.gap, label=name); observe(seen, min(sky.count, 1), label=name)"}]
+platforms:
+  - {template: satellite, walker: {altitude: 600 km, inclination: 60 deg, satellites: 4}}
+  - {template: site, name: Oslo, at: {lat: 59.91 deg, lon: 10.75 deg}}
+  - {template: site, name: South Pole, at: {lat: -90 deg, lon: 0 deg}}
+results:
+  gap_error: site.sky.longest_gap.of(Oslo) - gap.of(Oslo).max
+  share_error: site.sky.coverage.of(Oslo) - seen.of(Oslo).mean
+  pole: site.sky.longest_gap.of("South Pole") / end
+  worst: site.sky.longest_gap.max / end`).Run(1, 2)
+		r.Expect("gap_error", 5, 5)
+		r.Expect("share_error", 0, 0.005)
+		r.Expect("pole", 1, 0)
+		r.Expect("worst", 1, 0)
+		r.Expect("site.sky.coverage.min", 0, 0)
+	}
+}

@@ -126,6 +126,14 @@ func (c *Call) Arg(param string, t Type, choices ...string) *Expr {
 	return Checked(c.unit.value(n, Want{Type: t, Choices: choices}), c.unit.start(n))
 }
 
+// Text compiles an argument that is a text. A bare word needs no quotes.
+func (c *Call) Text(param string) *Expr {
+	if word, ok := c.find(param).(*syntax.Ident); ok {
+		return c.Arg(param, HandleOf(Text), word.Name)
+	}
+	return c.Arg(param, HandleOf(Text))
+}
+
 // Any compiles an argument of any type. Of the meanings of a name, it prefers one of type t.
 func (c *Call) Any(param string, t Type) *Expr {
 	n := c.find(param)

@@ -386,6 +386,9 @@ func (u *unit) dot(n *syntax.DotExpr) *Expr {
 	}
 	owner := of.Type.String()
 	help := spelling.Help(n.Name.Name, "names after its dot", memberNames(list))
+	if padded := strings.Replace(n.Name.Name, "p", "p0", 1); of.Unlisted != nil && len(padded) == 3 && of.Unlisted(padded) != nil {
+		help = fmt.Sprintf("a percentile has two digits: write %s, or %s0", padded, n.Name.Name)
+	}
 	if id, ok := n.X.(*syntax.Ident); ok {
 		if owner = id.Name; owner == "self" && u.scope.Lookup(n.Name.Name, Type{}) != nil {
 			help = "write " + n.Name.Name + " alone"

@@ -16,14 +16,16 @@ var (
 	wordThenNumber = regexp.MustCompile(`^\s*\pL+ +\d`)
 )
 
+const powerHelp = "write pow(x, 2), or a unit such as m2 or m/s2"
+
 func syntaxHelp(text, message string) string {
 	switch {
 	case strings.Contains(text, "&&") || strings.Contains(text, "||") || strings.Contains(message, "'!'"):
 		return "write and, or and not"
 	case strings.Contains(message, "nesting"):
 		return fmt.Sprintf("a script is nested at most %d deep", MaxDepth)
-	case strings.Contains(message, "**"):
-		return "write pow(x, 2)"
+	case strings.Contains(message, "**") || strings.ContainsAny(message, "²³"):
+		return powerHelp
 	case wordIs.MatchString(message):
 		return "write == or !=, as in target == nobody"
 	case strings.Contains(message, "import"):

@@ -66,7 +66,7 @@ func (u *unit) binary(n *syntax.BinaryExpr) *Expr {
 	case syntax.SLASH:
 		return product(at, n.Op, u.number(n.X), u.divisor(n.Y))
 	}
-	return at.Report("there are and, or, not and pow(x, y)", "scripts have no operator %v", n.Op)
+	return at.Report("there are and, or and not; for a power, "+powerHelp, "scripts have no operator %v", n.Op)
 }
 
 // divisor compiles what follows a /, which may be the name of a unit, as in 0.01/s.

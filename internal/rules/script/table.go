@@ -111,7 +111,7 @@ func (t *Table) Compile(c *Call) *Expr {
 	}
 	key := c.Arg("key", Type{}, t.names...)
 	if key.OK() && key.Type.Kind != Handle {
-		return c.Report("", "the keys of %s are names, such as %q, and this is %v", c.Name, t.names[0], key.Type)
+		return c.Report(`look it up by a name; days of the week need "repeat: 1 week"`, "the keys of %s are names, such as %q, and this is %v", c.Name, t.names[0], key.Type)
 	}
 	e.Number = func(f *Frame) float64 {
 		name := t.NameOf(key.Type.Name, key.Handle(f))
