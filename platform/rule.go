@@ -179,7 +179,7 @@ func (t *template) signal(node scenario.Node) *signal {
 		help = fmt.Sprintf("did you mean %q?", meant[0])
 	}
 	if name == "end" {
-		help = "no rule runs at the end, since a run can be continued; the section results has a gauge's last value, and a site's longest_gap"
+		help = "no rule runs at the end; the section results has a gauge's last value, and a site's longest_gap"
 	}
 	if m := t.world.message(strings.TrimPrefix(name, outsideName+".")); m != nil && part == outsideName {
 		help = fmt.Sprintf("add \"accepts: [%s]\" to it", m.Name)
