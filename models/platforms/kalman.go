@@ -130,7 +130,8 @@ func (k *kalman) scan(p *platform.Platform, s *sensor, index int, plots []plot) 
 	})
 	state, r, spread := k.state.Of(p), errorsOf(s), k.MaxSpeed*k.MaxSpeed/4
 	for j := range plots {
-		plots[j].Noise = r.covariance(k.level(plots[j].Position, p.Position()), r.bearing)
+		at := plots[j].Position
+		plots[j].Noise = r.levelled(&k.geometry, p.Position(), at).covariance(k.level(at, p.Position()), r.bearing)
 	}
 	predictions, pairs := k.gate(p, r, plots)
 	won, used := make([]bool, len(predictions)), make([]bool, len(plots))
@@ -176,7 +177,7 @@ func (k *kalman) gate(p *platform.Platform, r plotErrors, plots []plot) (predict
 		if predictions = append(predictions, e); t.Facts.Number == 0 {
 			handicap = 2 * k.gateSize // confirmed tracks choose first
 		}
-		expected, better := r.expected(k.level(e.Position, p.Position()), e.PP)
+		expected, better := r.levelled(&k.geometry, p.Position(), e.Position).expected(k.level(e.Position, p.Position()), e.PP)
 		for j, plot := range plots {
 			if plot.Position.Z = e.Position.Z; better {
 				plot.Noise = expected

@@ -3,6 +3,7 @@ package platforms
 import (
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/spatial"
 )
 
 // matrix acts on level vectors: its rows and columns are east and north.
@@ -104,14 +105,30 @@ func (e *estimate) nees(position, velocity sim.Vec) float64 {
 }
 
 // plotErrors are the variances of a sensor's distance in m², and of its bearing in rad².
-type plotErrors struct{ distance, bearing float64 }
+type plotErrors struct {
+	distance, bearing float64
+	alongSight        bool
+}
 
 // leastVariance, in m², keeps the covariance of a sensor without errors invertible.
 const leastVariance = 1e-4
 
 func errorsOf(s *sensor) plotErrors {
 	bearing := min(s.BearingError*radiansPerDegree, 1)
-	return plotErrors{fp.Unfused(s.RangeError * s.RangeError), fp.Unfused(bearing * bearing)}
+	return plotErrors{fp.Unfused(s.RangeError * s.RangeError), fp.Unfused(bearing * bearing), s.errsAlongSight()}
+}
+
+// levelled returns the errors over the ground, which is where the filter works.
+func (r plotErrors) levelled(g *geometry, sensor, target sim.Vec) plotErrors {
+	if r.alongSight {
+		_, elevation := g.world.Sight(target, sensor)
+		share := fp.Cos(elevation * radiansPerDegree)
+		if g.earth {
+			share /= 1 + target.Z/spatial.EarthRadius
+		}
+		r.distance = fp.Unfused(r.distance * share * share)
+	}
+	return r
 }
 
 // unbiased returns where to take a plot to be. Errors of bearing spread plots over an arc, whose

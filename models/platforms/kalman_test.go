@@ -15,9 +15,13 @@ func TestTheErrorsOfAFilterMatchItsCovariance(t *testing.T) {
 	text := strings.Replace(string(readFile(t, "testdata/answers/kalman-consistency.yaml")), "model: platforms\n", "", 1)
 	const sites = "{west: -179 deg, east: 179 deg, south: -80 deg, north: 89.9 deg}"
 	const second = "      ir: {is: sensor, range: 60 km, every: 7 s, sees: [plane], range_error: 500 m, bearing_error: 0.05 deg}\n      log:"
+	const radar = "every: 5 s, power: 1 MW, gain: 40 dBi, frequency: 3 GHz, pulse_width: 1 us, threshold: 0 dB"
+	high := []string{"mover, speed: 150 m/s", "mover, speed: 150 m/s, altitude: 45 km, climb: 1e5 m/s", "2 * params.away", "80 km", "range_error: 30 m", "range_error: 200 m"}
 	for name, changes := range map[string][]string{
 		"earth":         nil,
 		"plane":         {"space: {kind: earth}", "", sites, "{centre: [0 m, 0 m], radius: 20000 km}"},
+		"high":          append(high, "space: {kind: earth}", "space: {kind: earth}\nranges: slant"),
+		"high, a plane": append(high, "space: {kind: earth}", "", sites, "{centre: [0 m, 0 m], radius: 20000 km}", "every: 5 s", radar),
 		"two sensors":   {"      log:", second},
 		"a curved plot": {"away: 30 km", "away: 100 km", "range_error: 30 m", "range_error: 20 m", "bearing_error: 0.3", "bearing_error: 1"},
 	} {

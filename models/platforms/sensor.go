@@ -321,11 +321,14 @@ func (state *sensorState) keep(c platform.Contact) {
 // blur adds the errors of measurement to a contact.
 func (s *sensor) blur(p *platform.Platform, c *platform.Contact) {
 	w, own := p.World(), p.Position()
-	own.Z = c.Position.Z
-	bearing := p.Rand().Normal(w.Bearing(own, c.Position), s.BearingError)
-	distance := max(p.Rand().Normal(w.Space().Distance(own, c.Position), s.RangeError), 0)
-	c.Position = w.Ahead(own, bearing, distance)
-	c.Distance = w.Range(p.Position(), c.Position)
+	level := sim.Vec{X: own.X, Y: own.Y, Z: c.Position.Z}
+	if bearing := p.Rand().Normal(w.Bearing(level, c.Position), s.BearingError); s.errsAlongSight() {
+		slant, elevation := w.Sight(own, c.Position)
+		c.Position = alongSight(w, own, bearing, elevation, max(p.Rand().Normal(slant, s.RangeError), 0))
+	} else {
+		c.Position = w.Ahead(level, bearing, max(p.Rand().Normal(w.Space().Distance(level, c.Position), s.RangeError), 0))
+	}
+	c.Distance = w.Range(own, c.Position)
 	if m := &c.Motion; m.Start < c.Time {
 		// One that has stopped keeps no velocity, or it would seem to have moved on.
 		m.Vel, m.Start, m.Stop = w.Space().Velocity(*m, c.Time), c.Time, max(m.Stop, c.Time)

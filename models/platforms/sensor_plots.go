@@ -6,6 +6,7 @@ import (
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/spatial"
 )
 
 type plotSettings struct {
@@ -44,6 +45,20 @@ func (s *sensor) endScan(p *platform.Platform, state *sensorState, reach float64
 		}
 	}
 	s.scanEnded.Raise(p, sim.None{})
+}
+
+// errsAlongSight reports whether the error of a range lies along the line of sight, or is level.
+func (s *sensor) errsAlongSight() bool { return s.sight.slant || s.equation != nil }
+
+// alongSight returns the end of a straight line. It is the inverse of World.Sight.
+func alongSight(w *platform.World, from sim.Vec, bearing, elevation, slant float64) sim.Vec {
+	v := courseVector(elevation, slant) // X is up, and Y level
+	if !w.Slant() {
+		return w.Ahead(from.Plus(sim.Vec{Z: v.X}), bearing, v.Y)
+	}
+	v.X += spatial.EarthRadius + from.Z
+	from.Z = v.Length() - spatial.EarthRadius
+	return w.Ahead(from, bearing, spatial.EarthRadius*fp.Atan2(v.Y, v.X))
 }
 
 // faces reports whether a position is in the sector.

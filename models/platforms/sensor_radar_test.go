@@ -302,3 +302,26 @@ func TestJammingShortensTheRangesOfTheExampleButNotTheHorizon(t *testing.T) {
 		t.Error(jammed.Results, free.Results)
 	}
 }
+
+func TestTheErrorOfASlantRangeLiesAlongTheLineOfSight(t *testing.T) {
+	for _, c := range [][3]string{
+		{"space: {kind: earth}\nranges: slant", "is: sensor, every: 1 s", "{lat: 0.052 deg, lon: 0 deg, alt: 10 km}"},
+		{"", aRadar + ", power: 1 MW", "[5.8 km, 0 m, 10 km]"},
+	} {
+		r := waves(t, `
+end: 1000 s
+%s
+templates:
+  site:
+    parts: {radar: {%s, range: 80 km, range_error: 100 m, bearing_error: 1 deg}}
+    rules: [{on: radar.detected, do: "observe(r, it.distance); observe(up, it.elevation)"}]
+  jet: {}
+platforms: [{template: site}, {template: jet, at: %s}]
+results: {r_mean: r.mean, r_sd: r.sd, up_mean: up.mean, up_sd: up.sd}
+`, c[0], c[1], c[2]).Run()
+		r.Expect("r_mean", 11558, 15)
+		r.Expect("r_sd", 100, 7)
+		r.Expect("up_mean", 59.9, 0.1)
+		r.Expect("up_sd", 0, 1e-6)
+	}
+}
