@@ -1,6 +1,8 @@
 package platform
 
 import (
+	"cmp"
+	"math"
 	"reflect"
 	"slices"
 	"unsafe"
@@ -126,12 +128,16 @@ func (p *Platform) follow(r *ride, stage rideStage, m sim.Motion) {
 	w, space, now := p.world, p.world.space, p.Now()
 	from, to, limit := p.Position(), space.Position(m, now), w.speed.value+w.closingSpeed()
 	gap, next := space.Distance(from, to), sim.Never
+	if w.earth { // where distances and speeds are over the ground, unless the way is vertical
+		gap = fp.Norm(gap, to.Z-from.Z)
+	}
 	reachable := space.Distance(r.Anchor, to) <= limit*now.Sub(r.Published).Seconds()
 	switch r.Carried = m; {
 	case gap > touching && (gap > limit*w.lookahead.Seconds() || !reachable):
 		next = now.Add(sim.FromSeconds(fp.Unfused(spare*gap)/w.closingSpeed()) + 1)
 		to = space.Position(m, next)
-		m = space.Toward(from, to, min(space.Distance(from, to)/next.Sub(now).Seconds(), limit), now)
+		way := cmp.Or(space.Distance(from, to), math.Abs(to.Z-from.Z))
+		m = space.Toward(from, to, min(way/next.Sub(now).Seconds(), limit), now)
 	case stage == rideLeaving:
 		p.setMotion(sim.At(to))
 		p.Alight()

@@ -318,3 +318,31 @@ platforms: [{template: ferry, name: Swan, at: [100 m, 0 m]}, {template: van}]
 	r.Expect("driven.sum", 1100, 1e-3)
 	r.Expect("off.sum", 0, 1e-3)
 }
+
+func TestTheHeightAboveADeckClosesAtABoundedSpeed(t *testing.T) {
+	for _, c := range [][3]string{{"", "z", "[600 m, 0 m, 3 km]"}, {"space: {kind: earth}", "alt", "{lat: 0.005 deg, lon: 0 deg, alt: 3 km}"},
+		{"space: {kind: earth}", "alt", "{lat: 0 deg, lon: 0 deg, alt: 3 km}"}} {
+		for _, speed := range []string{"0 m/s", "8 m/s"} {
+			r := aboardCase(t, `%s
+end: 90 s
+templates:
+  ship:
+    room: {helo: 1}
+    parts: {move: {is: mover, speed: %s}}
+    rules: [{on: start, do: move.head(90 deg)}, {on: recovered, after: 1 s, do: launch(helo)}]
+  helo:
+    vars: {since: 0 s}
+    parts: {move: {is: mover, speed: 60 m/s, altitude: 3 km, climb: 5 m/s}}
+    rules:
+      - {on: start, do: move.dock(Ship)}
+      - {on: boarded, do: since = now}
+      - {on: boarded, after: 25 s, do: "observe(midway, position.%s)"}
+      - {on: launched, do: "observe(took, now - since); observe(leaves, position.%[3]s + distance(Ship))"}
+platforms: [{template: ship, name: Ship}, {template: helo, at: %s}]
+`, c[0], speed, c[1], c[2]).Run(2)
+			r.Expect("midway.sum", 1510, 15)
+			r.Expect("took.sum", 50.5, 0.6)
+			r.Expect("leaves.sum", 0, 1e-3)
+		}
+	}
+}
