@@ -65,6 +65,9 @@ func (p *Platform) ride() *ride { return p.template.rideIn(p.core) }
 // Aboard reports whether the platform is aboard another.
 func (p *Platform) Aboard() bool { return p.ride() != nil && p.ride().Stage >= rideAboard }
 
+// Rides reports whether the platform is aboard a given carrier.
+func (p *Platform) Rides(carrier sim.EntityID) bool { return p.Aboard() && p.ride().Carrier == carrier }
+
 // OwnMotion is the last motion that Move was given, which a carrier's does not replace.
 func (p *Platform) OwnMotion() sim.Motion {
 	if r := p.ride(); r != nil {

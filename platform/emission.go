@@ -20,7 +20,7 @@ const (
 func (a *public) side() uint32 { return a.Side & (aboardBit - 1) }
 
 // Announce lets others see whether the part is working, a lookahead late like all else. The result
-// tells that of a platform of any template that Near or See has found.
+// tells that of a platform of any template that Near or See has found, and is false for one aboard.
 func (s *Slot) Announce() (working func(other *sim.Seen) bool) {
 	t := s.template
 	if !slices.Contains(t.announced, s) {
@@ -37,7 +37,7 @@ func (s *Slot) Announce() (working func(other *sim.Seen) bool) {
 func (p *Platform) published() public {
 	a := p.core.Public
 	for i, s := range p.template.announced {
-		if s.Working(p) {
+		if s.Working(p) && !p.Aboard() {
 			a.Side |= 1 << (sideBits + i)
 		}
 	}

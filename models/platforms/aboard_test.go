@@ -346,3 +346,30 @@ platforms: [{template: ship, name: Ship}, {template: helo, at: %s}]
 		}
 	}
 }
+
+func TestAPassengerAndItsCarrierNeitherJamNorDetectEachOther(t *testing.T) {
+	r := aboardCase(t, `
+end: 30 s
+templates:
+  warrior:
+    parts:
+      radar: {is: sensor, power: 1 MW, gain: 35 dBi, frequency: 3 GHz, pulse_width: 1 us, threshold: 13 dB, every: 1 s}
+      jam: {is: jammer, power: 10 W, frequency: 3 GHz, bandwidth: 200 MHz}
+    rules: [{on: radar.detected, if: it.template == jet, do: count(plots)}]
+  ship: {extends: warrior, aboard: {helo: 1}, rules: [{at: 10.5 s, do: launch(helo)}]}
+  helo:
+    extends: warrior
+    parts: {eye: {is: sensor, range: 1 km}}
+    rules:
+      - {at: 20.5 s, do: board(parent)}
+      - {on: radar.detected, if: aboard and it.template == ship, do: count(own)}
+      - {on: eye.found, do: "observe(found, now)"}
+      - {on: eye.lost, do: "observe(lost, now)"}
+  jet: {}
+platforms: [{template: ship}, {template: jet, at: [5 km, 0 km]}]
+`).Run(2)
+	r.Expect("plots", 2*(10+9), 0)
+	r.Expect("own", 0, 0)
+	r.Expect("found.sum", 10.6, 1e-9)
+	r.Expect("lost.sum", 20.7, 1e-9)
+}

@@ -181,7 +181,7 @@ func (a *antenna) jams(p *platform.Platform, frequency float64) (list []jam) {
 	own, near := p.Position(), p.Near(math.Inf(1), a.jamming)
 	for i := range near {
 		for _, e := range a.jammers {
-			if other := &near[i]; e.working(other) && a.sees(own, other, e) {
+			if other := &near[i]; e.working(other) && !p.Rides(other.ID) && a.sees(own, other, e) {
 				power := e.at(p.World().Range(own, other.Position)) * e.share(frequency, a.bandwidth)
 				list = append(list, jam{other.Position, power * a.gain})
 			}

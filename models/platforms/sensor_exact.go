@@ -40,6 +40,9 @@ func (s *sensor) installWatch(reach float64) {
 
 // inCover is the Test of the sensor's zone.
 func (s *sensor) inCover(p *platform.Platform, other *sim.Seen) (inside bool, until sim.Time) {
+	if p.Rides(other.ID) {
+		return false, sim.Never
+	}
 	state, own, now := s.state.Of(p), p.Motion(), p.Now()
 	if inside, until = p.Within(other, s.sight.groundReach(s.rangeOf(state))); !inside || s.Sector == 360 && !s.hasLimits() {
 		return inside, until

@@ -61,7 +61,7 @@ func (s *sensor) scanned(p *platform.Platform, _ sim.None) {
 	prefetch.Slice(state.Held)
 	reach := s.reachNow(p, state)
 	chancy := s.Law == inverseCube || s.Probability.Given() || s.equation != nil && s.equation.detector.below != nil
-	plain := !chancy && s.Sector == 360 && !s.hasLimits()
+	plain := !chancy && s.Sector == 360 && !s.hasLimits() && !p.Aboard()
 	var jams []jam
 	if s.equation != nil {
 		jams = s.equation.jams(p, s.Frequency)
@@ -113,12 +113,13 @@ func (s *sensor) margins(w *platform.World, from, to sim.Vec, reach float64) [3]
 
 func isWithin(margins [3]float64) bool { return min(margins[0], margins[1], margins[2]) >= 0 }
 
-// covers reports whether a platform that Near has found is in range, in the sector and in sight.
+// covers reports whether a platform that Near has found is in range, in the sector and in sight,
+// and is not the carrier.
 func (s *sensor) covers(p *platform.Platform, state *sensorState, other *sim.Seen, reach float64) bool {
 	if (s.sight.slant || s.limitsElevation()) && !isWithin(s.margins(p.World(), p.Position(), other.Position, reach)) {
 		return false
 	}
-	if s.Sector < 360 && !s.inSector(s.edges(p, state, other.Motion, p.Now())) {
+	if p.Rides(other.ID) || s.Sector < 360 && !s.inSector(s.edges(p, state, other.Motion, p.Now())) {
 		return false
 	}
 	// What a passive sensor has in sight depends on the height of each emitter.
