@@ -67,6 +67,13 @@ func (r *radio) matchBudgets() {
 		b.reach = max(b.reach, b.sends.reach(o.budget.least*o.budget.noise*o.budget.losses/o.budget.gain))
 		frequencies = append(frequencies, o.budget.sends.frequency)
 	}
+	apart := func(o *radio) bool {
+		return o.variable == nil && o.budget.sends.share(r.set.Frequency, r.set.Bandwidth) == 0
+	}
+	if i := slices.IndexFunc(r.peers, apart); i >= 0 && r.variable == nil && r.peers[i].number < r.number {
+		r.slot.Setting("frequency").Warnf("unless these are the two ways of one link, put the radios on different networks",
+			"%s shares no band with %s, but the two hear each other, since they are on one network", r.slot, r.peers[i].slot)
+	}
 	b.findJammers(frequencies...)
 	if r.set.Range.Word() != "" {
 		r.slot.Looks(r.sight.groundReach(b.reach))

@@ -29,6 +29,8 @@ func (s *sensor) declarePlots() {
 	s.scanEnded = platform.DefineSignal[sim.None](s.slot, "scanned", "a scan has ended, after its detections and false alarms")
 	if s.Follows() && s.written("false_alarms") {
 		s.slot.Setting("false_alarms").Errorf("add a period, as in every: 5 s", "only a scan has false alarms")
+	} else if s.hasEquation() && s.written("false_alarms") && !s.written("range") {
+		s.slot.Setting("false_alarms").Warnf("add a range", "they are spread over the derived range, which changes with the targets of the scenario")
 	}
 }
 

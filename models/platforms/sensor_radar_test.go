@@ -278,6 +278,8 @@ func TestMistakesWithWavesAreNamed(t *testing.T) {
 	for want, c := range map[string][3]string{
 		"gain: it has no effect":  {"", "r: {is: sensor, range: 1 km, gain: 3 dB}"},
 		"power: it has no effect": {"", "r: {" + radar + "}", "parts: {j: {is: jammer, power: 1 W, frequency: 9 GHz, bandwidth: 1 MHz}}"},
+		"b.r shares no band with": {"", "r: {" + radio + ", sensitivity: -90 dBm}", "parts: {r: {is: radio, power: 1 W, frequency: 2 GHz, sensitivity: -90 dBm}}"},
+		"spread over the derived": {"", "r: {" + radar + ", false_alarms: 1}"},
 		"cross_section: not used": {"", "", "cross_section: 1 m2"},
 		"no emitter that":         {"", "r: {is: sensor, passive: true, sensitivity: -60 dBm, every: 1 s}"},
 		"sees through the earth":  {"space: {kind: earth}\nranges: slant", "r: {is: sensor, range: 3000 km}"},
