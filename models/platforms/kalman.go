@@ -128,12 +128,13 @@ func (k *kalman) scan(p *platform.Platform, s *sensor, index int, plots []plot) 
 	slices.SortStableFunc(plots, func(a, b plot) int {
 		return cmp.Or(cmp.Compare(a.Position.X, b.Position.X), cmp.Compare(a.Position.Y, b.Position.Y))
 	})
-	state, r, spread := k.state.Of(p), errorsOf(s), k.MaxSpeed*k.MaxSpeed/4
+	state, r, spread, widest := k.state.Of(p), errorsOf(s), k.MaxSpeed*k.MaxSpeed/4, 0.0
 	for j := range plots {
 		at := plots[j].Position
 		plots[j].Noise = r.levelled(&k.geometry, p.Position(), at).covariance(k.level(at, p.Position()), r.bearing)
+		widest = max(widest, plots[j].Noise.trace())
 	}
-	predictions, pairs := k.gate(p, r, plots)
+	predictions, pairs := k.gate(p, r, plots, widest)
 	won, used := make([]bool, len(predictions)), make([]bool, len(plots))
 	for _, pair := range pairs {
 		if t := &state.Tracks[pair.track]; !won[pair.track] && !used[pair.plot] {
@@ -169,8 +170,11 @@ type pairing struct {
 	noise       matrix
 }
 
-// gate returns the tracks as predicted to now, and their pairings in the order of cost.
-func (k *kalman) gate(p *platform.Platform, r plotErrors, plots []plot) (predictions []estimate, pairs []pairing) {
+// gate returns the tracks as predicted to now, and their pairings in the order of cost. No plot's
+// noise has a greater trace than widest.
+func (k *kalman) gate(p *platform.Platform, r plotErrors, plots []plot, widest float64) (predictions []estimate, pairs []pairing) {
+	// Off a torus, the difference in Y alone rules out most pairs. The factor allows for rounding.
+	perMetre, wraps := 1.001/k.space.Distance(sim.Vec{}, sim.Vec{Y: 1}), !math.IsInf(k.period, 1)
 	for i, t := range k.state.Of(p).Tracks {
 		e, handicap := t.Estimate, 0.0
 		e.predict(&k.geometry, p.Now(), k.ProcessNoise)
@@ -178,7 +182,12 @@ func (k *kalman) gate(p *platform.Platform, r plotErrors, plots []plot) (predict
 			handicap = 2 * k.gateSize // confirmed tracks choose first
 		}
 		expected, better := r.levelled(&k.geometry, p.Position(), e.Position).expected(k.level(e.Position, p.Position()), e.PP)
-		for j, plot := range plots {
+		band := perMetre * math.Sqrt(k.gateSize*(e.PP.trace()+max(widest, expected.trace())))
+		for j := range plots {
+			if math.Abs(plots[j].Position.Y-e.Position.Y) > band && !wraps {
+				continue
+			}
+			plot := plots[j]
 			if plot.Position.Z = e.Position.Z; better {
 				plot.Noise = expected
 			}

@@ -244,3 +244,24 @@ func TestAKalmanTrackerNamesWhatItLacks(t *testing.T) {
 		sensing(t, "end: 1 min\ntemplates: {post: {parts: {"+parts+"}}}}\nplatforms: [{template: post}]").Refused(problem)
 	}
 }
+
+// On a torus, no pair of a track and a plot is ruled out by its difference in Y.
+func TestSkippingFarPlotsChangesNoTrack(t *testing.T) {
+	var got []string
+	for _, space := range []string{"", "space: {kind: torus, size: [400 km, 400 km]}"} {
+		r := sensing(t, space+`
+end: 40 s
+templates:
+  site:
+    parts:
+      radar: {is: sensor, range: 50 km, every: 4 s, range_error: 30 m, bearing_error: 1 deg, false_alarms: 100}
+      log: {is: kalman, max_speed: 350 m/s}
+    rules: [{on: [log.confirmed, log.updated], do: "observe(hits, it.hits * it.number)"}]
+platforms: [{template: site, at: [200 km, 200 km]}]
+`).Run()
+		got = append(got, fmt.Sprint(r.Number("hits.count"), r.Number("hits.sum")))
+	}
+	if got[0] != got[1] || got[0] == "0 0" {
+		t.Errorf("the counts and sums are %q", got)
+	}
+}
