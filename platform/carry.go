@@ -67,6 +67,9 @@ func (t *template) readLivingCargo(e scenario.Entry) {
 		e.Value.Key().Errorf("remove it from carries", "%s has %s under carries too", t.name, e.Key)
 	case c.initial > c.room:
 		e.Value.Errorf("raise it", "%s starts with %d aboard, which is more than this room", t.name, c.initial)
+	case c.initial > 0 && w.templates[c.of-1].startsWith(t):
+		e.Value.Key().Errorf("give "+t.name+" \"aboard: {"+e.Key+": 0}\", which also overrides a template that it extends",
+			"every %s would start with another %[1]s aboard, without end, because it starts with %s", t.name, e.Key)
 	case c.initial > 0:
 		w.spawns(c.of)
 		w.templates[c.of-1].spawnedBy(t, w.ownPosition())
@@ -76,6 +79,25 @@ func (t *template) readLivingCargo(e scenario.Entry) {
 	}
 	c.offset = t.addField(e.Key+"_aboard", reflect.TypeFor[int64]())
 	t.carries = append(t.carries, c)
+	w.common.Later(func() {
+		of := w.templates[c.of-1]
+		if c.room > 0 && (of.orbits() || slices.ContainsFunc(w.batches, func(b *batch) bool { return b.template == of && b.tracks != nil })) {
+			e.Value.Key().Errorf("carry another template", "%s follows a recorded track or an orbit, so it cannot be carried", of.name)
+		}
+	})
+}
+
+// startsWith reports whether t is another template, or starts with that aboard at any depth.
+func (t *template) startsWith(other *template) bool {
+	found := []*template{t}
+	for i := 0; i < len(found); i++ {
+		for _, c := range found[i].carries {
+			if c.lives && c.initial > 0 && !slices.Contains(found, t.world.templates[c.of-1]) {
+				found = append(found, t.world.templates[c.of-1])
+			}
+		}
+	}
+	return slices.Contains(found, other)
 }
 
 func (t *template) cargo(of Template) (cargo, bool) {

@@ -226,6 +226,13 @@ func passed[A any](s *Slot, m *Member, c *script.Call) (compute func(*script.Fra
 		}
 		use.values[a.Name] = value
 		stores, drifts = append(stores, a.Store(memory, value)), drifts || value.Drifts
+		if a.Type == positionType() {
+			stores = append(stores, func(f *script.Frame) {
+				if math.IsNaN((*sim.Vec)(unsafe.Add(memory(f), a.Offset)).X) {
+					c.Fail(f, "the position is unknown: test it with known(...) first")
+				}
+			})
+		}
 		if a.given != nil && c.Has(a.Name) {
 			stores = append(stores, a.given.Store(memory, script.ConstantBool(true)))
 		}

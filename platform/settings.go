@@ -171,6 +171,7 @@ func (s *Slot) readSetting(f reflect.StructField, node scenario.Node, to any) {
 		*to, _ = w.Position(node)
 	case *Selection:
 		*to = w.selection(node)
+		to.idle = !s.Setting(settingName(f)).Exists()
 	case *Template:
 		*to = Template(w.handle(node, templateName))
 		w.spawns(*to)

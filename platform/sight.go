@@ -104,6 +104,8 @@ type selection struct {
 	// These have a bit for each side, group and relation.
 	sides, groups, relations uint32
 	aboard                   bool
+	// idle is set for the default of a setting, unless a zone uses it.
+	idle bool
 }
 
 func (w *World) selection(node scenario.Node) Selection {
@@ -124,7 +126,11 @@ func (w *World) selection(node scenario.Node) Selection {
 			s.groups |= Group(group).bit()
 		} else if relation, ok := is(relationName); ok {
 			s.relations |= 1 << relation
-			w.later = append(w.later, func() { w.checkRelation(item, Relation(relation)) })
+			w.later = append(w.later, func() {
+				if !s.idle {
+					w.checkRelation(item, Relation(relation))
+				}
+			})
 		} else if item.IsText() {
 			names := slices.Concat(w.definitionNames(), w.sides.names, w.groups, relationNames())
 			item.Errorf(spelling.Help(name, "", names), "%q is no template, side, group or relation", name)

@@ -30,6 +30,9 @@ type watcher struct {
 const minReview = 10 * sim.Second
 
 func (w *World) addWatcher(v *watcher) *watcher {
+	if v.whom.selection != nil {
+		v.whom.idle = false
+	}
 	v.template.watchers = append(v.template.watchers, v)
 	return v
 }

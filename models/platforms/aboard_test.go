@@ -2,6 +2,7 @@ package platforms_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/simnode/simnode/internal/rules/platformtest"
@@ -274,8 +275,31 @@ func TestMistakesWithPassengersAreNamed(t *testing.T) {
 	scenario("aboard: {drone: 1}, carries: {drone: 1}", "").Refused("under carries too")
 	scenario("carries: {drone: 1}", "rules: [{on: start, do: board(parent)}]").Refused("needs the key aboard or room")
 	scenario(`aboard: {drone: 1}, rules: [{on: start, do: "launch(drone, fuel=1)"}]`, "").Refused(`no variable "fuel"`)
-	if _, err := scenario("aboard: {ship: 1}", "").Try(node.Options{}); err == nil {
-		t.Error("a ship aboard every ship is accepted")
+	scenario("aboard: {ship: 1}", "").Refused("every ship would start with another ship aboard")
+	scenario("aboard: {drone: 1}", "extends: ship").Refused("every drone would start with another drone aboard")
+	scenario("aboard: {drone: 1}", "aboard: {ship: 1}").Refused("every drone would start with another drone aboard")
+	scenario("aboard: {drone: 1}", "extends: ship, aboard: {drone: 0}").Run()
+	scenario("aboard: {drone: 1}", "room: {ship: 1}").Run()
+	const steered = "end: 1 s\nspace: {kind: earth}\ntemplates: {ship: {room: {drone: 1}}, drone: {%s}}\nplatforms: [{template: ship}, {template: drone, %s}]"
+	aboardCase(t, steered, "parts: {o: orbiter}", "walker: {satellites: 1, planes: 1, altitude: 500 km, inclination: 50 deg}").Refused("cannot be carried")
+	platformtest.New(t, platforms.Model(), fmt.Sprintf(steered, "", "tracks: t.csv"), "t.csv", "id,time,lat,lon\na,0,1,1\n").Refused("cannot be carried")
+	for want, action := range map[string]string{
+		"with Tanker, whose template tanker does not": "move.dock(Tanker)",
+		"the position is unknown":                     "move.go(log.nearest.position)",
+	} {
+		_, err := aboardCase(t, `
+end: 1 s
+templates:
+  ship: {aboard: {drone: 1}, rules: [{on: start, do: launch(drone)}]}
+  tanker: {}
+  drone:
+    parts: {move: {is: mover, speed: 1 m/s}, eye: {is: sensor, range: 1 km, every: 1 s}, log: {is: kalman, max_speed: 1 m/s}}
+    rules: [{on: launched, do: %s}]
+platforms: [{template: ship}, {template: tanker, name: Tanker}]
+`, action).Try(node.Options{})
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want %q", err, want)
+		}
 	}
 }
 

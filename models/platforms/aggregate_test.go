@@ -314,3 +314,12 @@ platforms: [{template: squad, side: red, strength: 2.75}]
 		r.Expect("gone", 3, 0)
 	}
 }
+
+func TestTheDefaultOfSplitForIsDoubtedOnlyIfItIsUsed(t *testing.T) {
+	for settings, want := range map[string]int{"": 0, ", split_within: 1 km": 1} {
+		c := aboardCase(t, "end: 1 s\ntemplates: {man: {}, group: {parts: {a: {is: aggregate, members: man%s}}}}\nplatforms: [{template: group}]", settings)
+		if got := c.Load().Warnings; len(got) != want {
+			t.Errorf("with %q, the warnings are %q", settings, got)
+		}
+	}
+}

@@ -1,6 +1,7 @@
 package platforms
 
 import (
+	"cmp"
 	"math"
 
 	"github.com/simnode/simnode/fp"
@@ -111,7 +112,9 @@ func (m *mover) meet(p *platform.Platform, t *moverTask, at sim.Vec, target *sim
 	t.Mode = modeIdle
 	m.arrived.Raise(p, moverArrival{target.ID, at})
 	if docks && !p.Board(target) && !t.Reverse {
-		p.Fail("%s cannot dock with platform %d, whose template does not carry it: add it under room", m.slot, target.ID)
+		c := p.Contact(target)
+		p.Fail("%s cannot dock with %s, whose template %s does not carry it: add it under room",
+			m.slot, cmp.Or(m.world.String(c.Name), "a platform"), m.world.TemplateName(c.Template))
 	}
 }
 
