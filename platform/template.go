@@ -198,8 +198,10 @@ func (t *template) useOffspring() {
 		}
 	}
 	for _, s := range t.slots {
-		for i := 0; !s.broken && i < len(settingFields(s.part.settings)); i++ {
-			f := settingFields(s.part.settings)[i]
+		if s.broken {
+			continue
+		}
+		for _, f := range settingFields(s.part.settings) {
 			if node := s.Setting(settingName(f)); f.Type == reflect.TypeFor[Template]() && node.IsText() {
 				w.use(w.definition(w.resolved(node).Text()))
 			}

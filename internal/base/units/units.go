@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 
 	"github.com/simnode/simnode/internal/base/spelling"
 )
@@ -90,8 +91,16 @@ type Quantity struct {
 // Unit is a unit of measure. Factor, an exact fraction, converts it to the base unit.
 type Unit struct{ Name, Factor string }
 
-// Quantities lists every named dimension with its units.
-func Quantities() []Quantity {
+// The lists are made once, since every number with a unit looks through them.
+var (
+	quantities = sync.OnceValue(named)
+	all        = sync.OnceValue(func() []Quantity { return append(named(), ofScripts()...) })
+)
+
+// Quantities lists every named dimension with its units. The caller must not change the list.
+func Quantities() []Quantity { return quantities() }
+
+func named() []Quantity {
 	return []Quantity{
 		{"length", Dim{M: 1}, "m", "250 km", []Unit{
 			{"m", "1"}, {"km", "1000"}, {"NM", "1852"}, {"nmi", "1852"},
@@ -131,8 +140,6 @@ func ofScripts() []Quantity {
 		{"power", Dim{M: 2, S: -3, Kg: 1}, "W", "20 MW", []Unit{{"mW", "0.001"}}},
 	}
 }
-
-func all() []Quantity { return append(Quantities(), ofScripts()...) }
 
 // Spelled returns the symbol of a unit that is written out or misspelt in a usual way, or "".
 func Spelled(s string) string {
