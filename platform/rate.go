@@ -36,7 +36,7 @@ func (r *rule) compileRate(t *template) {
 	} else if math.IsInf(highest, 1) {
 		node.Errorf("bound it, as in min(..., 20/h), or take it from a table", "the rate changes between events, so its greatest value must be known")
 	}
-	rate = w.common.limited(`min:"0/s" max:"1e9/s"`, node, rate)
+	rate = w.common.limited(`min:"0 Hz" max:"1e9 Hz"`, node, rate)
 	state := State[arrivals]{t, t.addField("arrivals", reflect.TypeFor[arrivals]())}
 	candidate := defineEvent(w, r.name, sim.Planned, func(p *Platform, _ sim.None) {
 		s := state.Of(p)

@@ -4,6 +4,7 @@ model: platforms
 title: Search and rescue at sea
 end: 4 h
 space: {kind: earth, west: -74.05 deg, east: -73.7 deg, south: 40.3 deg, north: 40.5 deg}
+ranges: slant
 
 params: {rafts: 5, spacing: 0.6 NM}
 
