@@ -64,7 +64,7 @@ sweep: {replications: 2, vary: {params.n: [0, 1]}}`), 0o600))
 	s, err := Load(t.Context(), Spec{Name: file}, testModels())
 	check(t, err)
 	result, _ := ran(t, s, Options{Workers: 1})
-	if !slices.Equal(result.Outputs[:3], []string{"top", "number", "height.count"}) ||
+	if !slices.Equal(result.Shown[:3], []string{"top", "number", "height.count"}) || !slices.IsSorted(result.Outputs) ||
 		len(result.Warnings) != 1 || !strings.HasPrefix(result.Warnings[0], "top is NaN or missing in 2 of 4") {
 		t.Errorf("the outputs are %q, and the warnings %q", result.Outputs, result.Warnings)
 	}

@@ -46,7 +46,7 @@ func (w *writer) addOpener() {
 		return
 	}
 	o := &opener{extremes: map[string]*[2]notableRun{}}
-	for _, name := range w.summary.Outputs[:min(len(w.summary.Outputs), pageOutputs)] {
+	for _, name := range w.summary.firstShown(pageOutputs) {
 		o.extremes[name] = nil
 	}
 	if from := w.Sweep.Spec.From; from != "" {

@@ -103,7 +103,7 @@ func (s *Summary) Page() ([]byte, error) {
 	}
 	answers := s.findingsAbout("")
 	if s.Comparison != nil {
-		answers = append(answers, s.candidates(s.Outputs[:min(len(s.Outputs), pageOutputs)]))
+		answers = append(answers, s.candidates(s.firstShown(pageOutputs)))
 	}
 	p.Answers, p.OverTime = fitting(answers), fitting(p.overTime())
 	for i := range min(len(p.Overview), pageOutputs) {
@@ -134,7 +134,7 @@ func newPage(s *Summary) *page {
 		return p
 	}
 	p.Facts, p.Varied, p.sample = p.facts(), s.varied(), s.sample()
-	for _, name := range s.Outputs[:min(len(s.Outputs), pageListed)] {
+	for _, name := range s.firstShown(pageListed) {
 		lowest, highest := p.extremes(name)
 		p.Overview = append(p.Overview, overview{name, s.withUnit(name), p.row(name, lowest), p.row(name, highest)})
 	}

@@ -36,10 +36,12 @@ type Summary struct {
 	// ExtraFiles names the results beyond those that every sweep has. It precedes Outputs, where
 	// whoever removes results stops reading.
 	ExtraFiles []string `json:"extra_files,omitempty"`
-	// Outputs are the names of all outputs: those that the sweep names, the scenario's own
-	// results, and then the others.
+	// Outputs are the names of all outputs: those that the sweep names, and then the others.
 	Outputs []string `json:"output_names"`
-	Points  []Point  `json:"points"`
+	// Shown, unless nil, has those names in the order of the printout and the report, in which the
+	// scenario's own results precede the others.
+	Shown  []string `json:"shown_outputs,omitempty"`
+	Points []Point  `json:"points"`
 	// Failures holds the first maxFailures failures. The table lists all of them.
 	Failures []*Failure `json:"failures"`
 	// Warnings name unused input and doubtful actions of the model, and say why a number may be
@@ -172,7 +174,7 @@ func (s *Summary) Print(w io.Writer, format string) error {
 	fmt.Fprintf(t, "%s: model %s, seed %d, %s runs%s\n\n", summary.OneLine(s.Scenario),
 		summary.OneLine(s.Model), s.Seed, summary.Group(uint64(s.Runs)), s.headingSuffix())
 	points := s.Points[:min(len(s.Points), maxLines)]
-	outputs := s.Outputs[:min(len(s.Outputs), maxLines/max(len(points), 1))]
+	outputs := s.firstShown(maxLines / max(len(points), 1))
 	if s.Fit != nil || len(s.Sensitivity) > 0 {
 		points = nil // They are only the way to the findings.
 	} else {
@@ -219,4 +221,13 @@ func (p *Point) Label() string {
 		parts = append(parts, fmt.Sprintf("%s=%v", strings.TrimPrefix(path, "params."), p.Params[path]))
 	}
 	return cmp.Or(strings.Join(parts, ", "), "-")
+}
+
+// firstShown returns the names of up to n outputs, in the order for people.
+func (s *Summary) firstShown(n int) []string {
+	names := s.Outputs
+	if s.Shown != nil {
+		names = s.Shown
+	}
+	return names[:min(len(names), n)]
 }

@@ -101,9 +101,12 @@ func (d *Drive) newWriter() *writer {
 	w := &writer{Drive: d, warned: newSummaryWarnings(), summary: &Summary{
 		Scenario: s.Spec.Name, Title: t.Title, Model: t.Model.Name, Seed: t.Seed, Design: s.Design,
 		Confidence: s.Confidence, Runs: d.runs, Failed: d.failed, Partial: d.finished < d.planned,
-		Outputs: s.order(maps.Keys(d.columns), d.own), Failures: []*Failure{}, Factors: t.Factors,
+		Outputs: s.order(maps.Keys(d.columns), nil), Failures: []*Failure{}, Factors: t.Factors,
 		Points: make([]Point, 0, d.finished+len(d.unfinished)), ExtraFiles: s.extraFiles(),
 	}}
+	if len(d.own) > 0 {
+		w.summary.Shown = s.order(maps.Keys(d.columns), d.own)
+	}
 	for point, count := range d.counts {
 		if count > 0 {
 			w.summary.Points = append(w.summary.Points, Point{Point: point, Values: t.Point(point)})
