@@ -11,7 +11,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// Figure is something that the live view draws for a part. It is a line if it has Points, an area if
+// Figure is what the live view draws for a part. It is a line if it has Points, an area if
 // it has an Outline, a link if it has To, and otherwise a circle or sector around the platform. It
 // has the colour of the platform, and is dashed while the part is not working.
 type Figure struct {

@@ -136,7 +136,7 @@ func (l *lookup) readWeekdays() bool {
 		l.placeOf(0).Errorf(`give the scenario a date, as in "start: 2025-01-06"`, "days of the week need a start")
 		return false
 	}
-	// Only a date that is read as text has the start's time zone. This one is after the start in any.
+	// Only a date that is read as text has the start's zone. This one is after the start in any.
 	since, _ := l.world.doc.Since(time.Unix(0, 0))
 	date := time.Unix(0, 0).UTC().Add(-since).AddDate(0, 0, 2)
 	midnight, _ := l.node.With(date.Format(time.DateOnly)).Time()

@@ -33,7 +33,7 @@ func newDeepSpace(s *Satellite, epoch time.Time) *deepSpace {
 	day := daysSince2000(epoch) + 36525 // since noon of 31 December 1899
 	ecliptic, node := angle{0.39785416, 0.91744867}, angleOf(s.initial.node)
 
-	// The moon's orbit turns around the pole of the ecliptic, and is needed relative to the equator.
+	// The moon's orbit turns around the ecliptic's pole, and is needed relative to the equator.
 	lunarNode, lunarPerigee := reduced(poly(day, 4.5236020, -9.2422029e-4)), poly(day, 5.8351514, 0.0019443680)
 	onEcliptic := angleOf(lunarNode)
 	var tilt, onEquator, between angle

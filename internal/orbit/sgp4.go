@@ -114,7 +114,7 @@ func newDrag(sat *Satellite, bStar, nodeRate float64) drag {
 	sinI, theta := fp.Sincos(sat.initial.inclination)
 	beta2, legendre, perigee := sum(1, -e*e), poly(theta*theta, -1, 3), sum(a*(1-e), -1)
 
-	// The density falls with the fourth power of the height above s, which is lower for a low perigee.
+	// The density falls with the fourth power of the height above s. A low perigee lowers s.
 	s := 1 + min(max(perigee-78*kilometre, 20*kilometre), 78*kilometre)
 	xi := 1 / sum(a, -s)
 	eta := a * e * xi

@@ -23,7 +23,7 @@ type memberState struct {
 	Leg memberLeg
 	// Handed is the strength that it has sent to the aggregate.
 	Handed float64
-	// Place counts from 1. It is 0 in a platform of the template that is no member, and -1 while kept.
+	// Place counts from 1. It is 0 in a platform that is no member, and -1 while kept.
 	Place   int32
 	Stage   memberStage
 	Engaged bool

@@ -101,7 +101,7 @@ type responder struct {
 	state       platform.State[responderState]
 	dispatching *dispatching
 	assigned    platform.Signal[platform.Message]
-	// desks are the dispatchers of the task, and only is set if no more than one platform can have one.
+	// desks are the dispatchers of the task, and only is set if just one platform can have one.
 	desks []*dispatcher
 	only  *dispatcher
 }

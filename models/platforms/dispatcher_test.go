@@ -8,7 +8,7 @@ import (
 	"github.com/simnode/simnode/models/platforms"
 )
 
-// With two classes of equal load, Cobham's waits are C/3 / ((1 - σ₁)(1 - σ₂)) hours, where C is 4/9.
+// With two classes of equal load, Cobham's waits are (4/9)/3 / ((1 - σ₁)(1 - σ₂)) hours.
 func TestThreeCrewsAtALoadOfTwoGiveErlangC(t *testing.T) {
 	r := platformtest.New(t, platforms.Model(), `
 end: 20000 h

@@ -113,7 +113,7 @@ platforms: [{template: site}]
 }
 
 func TestTracksAreConfirmedByMOfNAndDroppedByMissesOrTime(t *testing.T) {
-	// The radar scans every second, and sees the buoy in the listed ones. The other sensor never covers it.
+	// The radar sees the buoy in the listed seconds. The other sensor never covers it.
 	for _, c := range []struct {
 		settings, seen, more string
 		confirmed, dropped   float64

@@ -1,7 +1,7 @@
 // Package block packs the rows of many inputs into one text, at a few bytes for each value. A block
 // is an input without an entity whose only value is such a text; see internal/live/journal.
 //
-// The text is in base64, so that it survives JSON. It holds the number of fields, and then the rows.
+// The text is in base64, so that it survives JSON. It holds the number of fields, then the rows.
 // A row has the difference of its entity's ID from that of the row before, and its values. All of
 // these begin with a signed varint. That of a value is one of the marks below, or else a Number
 // without a fraction, to which firstNumber was added unless it is negative.
