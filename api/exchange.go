@@ -82,7 +82,7 @@ func decodeBody(w http.ResponseWriter, r *http.Request, q any) bool {
 		}
 	}
 	if errors.As(err, new(*http.MaxBytesError)) {
-		plain(w, http.StatusBadRequest, "the request is larger than 1 MiB: send its inputs in several requests")
+		plain(w, http.StatusBadRequest, "the request is larger than 7 MiB: send its inputs in several requests")
 	} else {
 		plain(w, http.StatusBadRequest, "cannot read the request: "+err.Error())
 	}

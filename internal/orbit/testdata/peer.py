@@ -20,7 +20,15 @@ def vec(values):
 
 def elements(r, day):
     """Returns low, resonant and other high orbits, with the perigee above the ground."""
-    motion = r.choice([r.uniform(11, 16), r.uniform(11, 16), r.uniform(0.9, 1.1), r.uniform(1.9, 2.1), r.uniform(0.5, 11)])
+    motion = r.choice(
+        [
+            r.uniform(11, 16),
+            r.uniform(11, 16),
+            r.uniform(0.9, 1.1),
+            r.uniform(1.9, 2.1),
+            r.uniform(0.5, 11),
+        ]
+    )
     axis = (398600.8 / (motion * 2 * math.pi / DAY) ** 2) ** (1 / 3)
     eccentricity = (1 - 6600 / axis) * r.choice([1e-4, r.random(), r.uniform(0.8, 1)])
     inclination = r.choice([r.uniform(0, 180), r.uniform(0, 180), r.uniform(0, 12), 0, 90])
@@ -28,7 +36,9 @@ def elements(r, day):
     drag = f"{r.choice(' -')}{r.randrange(100000):05d}-{r.randint(4, 6)}"
     return (
         fix_checksum(f"1 A0001U 20001A   23{day:012.8f}  .00000000  00000-0 {drag} 0  999"),
-        fix_checksum(f"2 A0001 {inclination:8.4f} {node:8.4f} {int(eccentricity * 1e7):07d} {perigee:8.4f} {anomaly:8.4f} {motion:11.8f}    1"),
+        fix_checksum(
+            f"2 A0001 {inclination:8.4f} {node:8.4f} {int(eccentricity * 1e7):07d} {perigee:8.4f} {anomaly:8.4f} {motion:11.8f}    1"
+        ),
     )
 
 
@@ -56,7 +66,10 @@ def case(seed):
         positions.append({"Time": seconds, "Failed": error != 0})
         if error == 0:
             at = wgs84.geographic_position_of(satellite.at(t))
-            positions[-1] |= {"TEME": vec(np.array(teme) * 1000), "Geodetic": vec([at.longitude.degrees, at.latitude.degrees, at.elevation.m])}
+            positions[-1] |= {
+                "TEME": vec(np.array(teme) * 1000),
+                "Geodetic": vec([at.longitude.degrees, at.latitude.degrees, at.elevation.m]),
+            }
 
     # find_events is exact only to half a second, so the crossings of skyfield's elevation are bisected.
     grid = np.arange(0, DAY + 1, 10.0)
@@ -71,9 +84,22 @@ def case(seed):
     passes = []
     for k in range(0, len(edges) - 1, 2):
         top = grid[edges[k] + np.argmax(elevations[edges[k] : edges[k + 1] + 1])]
-        passes.append({"Rise": high[k], "Set": high[k + 1], "Highest": elevation(top + np.arange(-10, 10, 0.02)).max()})
+        passes.append(
+            {
+                "Rise": high[k],
+                "Set": high[k + 1],
+                "Highest": elevation(top + np.arange(-10, 10, 0.02)).max(),
+            }
+        )
     start = timescale.utc(2023, 1, day).utc_iso()
-    return {"Lines": "\n".join(lines), "Start": start, "Site": vec(site), "Elevation": least, "Positions": positions, "Passes": passes}
+    return {
+        "Lines": "\n".join(lines),
+        "Start": start,
+        "Site": vec(site),
+        "Elevation": least,
+        "Positions": positions,
+        "Passes": passes,
+    }
 
 
 json.dump([case(seed) for seed in range(int(sys.argv[1]), int(sys.argv[2]))], sys.stdout)

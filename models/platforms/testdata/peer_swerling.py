@@ -22,7 +22,9 @@ def detection(swerling: int, pulses: int, pfa: float, snr: float) -> float:
         return steady(pulses * snr)
     shape = [1, pulses, 2, 2 * pulses][swerling - 1]
     fluctuation = stats.gamma(shape, scale=pulses * snr / shape)
-    return float(integrate.quad(lambda u: steady(fluctuation.ppf(u)), 0, 1, epsabs=1e-10, limit=200)[0])
+    return float(
+        integrate.quad(lambda u: steady(fluctuation.ppf(u)), 0, 1, epsabs=1e-10, limit=200)[0]
+    )
 
 
 def scenario(directory: pathlib.Path, seed: int) -> dict[str, object]:
@@ -45,8 +47,18 @@ templates:
     rules: [{{on: start, do: "observe(design, radar.range_for(1 m2, {probability:.15f}))"}}]
 platforms: [{{template: site}}]
 """)
-    return {"Name": str(seed), "Path": str(path), "Results": {"design.mean": [distance, distance * 1e-6]}}
+    return {
+        "Name": str(seed),
+        "Path": str(path),
+        "Results": {"design.mean": [distance, distance * 1e-6]},
+    }
 
 
 if __name__ == "__main__":
-    json.dump([scenario(pathlib.Path(sys.argv[1]), seed) for seed in range(int(sys.argv[2]), int(sys.argv[3]))], sys.stdout)
+    json.dump(
+        [
+            scenario(pathlib.Path(sys.argv[1]), seed)
+            for seed in range(int(sys.argv[2]), int(sys.argv[3]))
+        ],
+        sys.stdout,
+    )
