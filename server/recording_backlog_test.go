@@ -30,6 +30,7 @@ func TestFinalStatesWaitForTheRecorder(t *testing.T) {
 			waits("with a hung disk", maxFinalWait)
 			time.AfterFunc(maxFinalWait/4, func() { _ = r.do(&work{kind: finalWork}) })
 			waits("with a slow disk", maxFinalWait/4)
+			synctest.Wait() // the recorder makes room before it has finished with the piece
 		}
 	})
 }
