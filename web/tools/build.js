@@ -5,8 +5,10 @@ import { earth } from "./earth.js";
 
 const bundled = {
   preact: "",
+  three: "",
   uplot: "",
   "world-atlas": "Its data is Natural Earth, which is in the public domain.\n\n",
+  yaml: "",
 };
 
 function licence([name, note]) {
@@ -19,10 +21,11 @@ await build({
   entryPoints: [{ in: "src/main.tsx", out: "page" }, { in: "src/page.css", out: "page" }],
   outdir: "dist/assets",
   bundle: true,
+  splitting: true, // the editor and the view in three dimensions are loaded when they are asked for
   minify: true,
   format: "esm",
   target: "es2022",
-  banner: { js: "// Contains Preact and uPlot: see licences.txt." },
+  banner: { js: "// The libraries in these files are named in licences.txt." },
 });
 copyFileSync("src/index.html", "dist/index.html");
 copyFileSync("src/icon.svg", "dist/assets/icon.svg");
