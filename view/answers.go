@@ -22,6 +22,8 @@ type About struct {
 	Model string `json:"model"`
 	Seed  uint64 `json:"seed,string"`
 	End   Moment `json:"end"`
+	// Start is the date at time 0 as in RFC 3339, with the scenario's offset from UTC, if it has one.
+	Start string `json:"start,omitempty"`
 	// Lookahead is a duration.
 	Lookahead Moment `json:"lookahead"`
 	// Range is how far entities can see, in metres.

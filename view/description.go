@@ -46,7 +46,7 @@ func describe(source *Source) (*description, error) {
 	d.drawing = sync.OnceValue(func() *netdraw.Drawing { return netdraw.New(p, d.entities, starts) })
 	p.Release()
 	d.about = About{
-		Title: cmp.Or(p.Title, p.Model.Name), Model: p.Model.Name, Seed: p.Seed, End: moment(p.End),
+		Title: cmp.Or(p.Title, p.Model.Name), Model: p.Model.Name, Seed: p.Seed, End: moment(p.End), Start: p.Start,
 		Lookahead: moment(sim.Time(p.Limits.Lookahead)), Range: p.Limits.Range, Pictures: p.HasPictures(),
 		Events: []string{}, Series: []SeriesInfo{}, Plots: list(p.Plots), Networks: []Network{},
 		Figures: len(p.DrawnFigures()), Named: list(p.NamedAttributes()),

@@ -10,6 +10,7 @@ export interface About {
   model: string;
   seed: string;
   end: Moment;
+  start?: string;
   lookahead: Moment;
   range_m: number;
   space: Space;
