@@ -1,4 +1,5 @@
 // The keys of the page, and the help that lists them.
+import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { type Layer, tabs, toggled } from "./address";
 import type { Scene } from "./map/scene";
@@ -68,6 +69,18 @@ const gestures = [
 ];
 
 export function Help({ page }: { page: Page }) {
+  return (
+    <HelpDialog page={page}>
+      <dl class="fields">
+        {shortcuts.map(({ keys, shown, does }) => <><dt><kbd>{shown ?? keys.join(" ").toUpperCase()}</kbd></dt><dd>{does}</dd></>)}
+        {gestures.map(([gesture, does]) => <><dt>{gesture}</dt><dd>{does}</dd></>)}
+      </dl>
+      <p>Pausing, stepping and going back never change the result of a run. Everybody who watches it sees the same time.</p>
+    </HelpDialog>
+  );
+}
+
+export function HelpDialog({ page, children }: { page: Page; children: ComponentChildren }) {
   const dialog = useRef<HTMLDialogElement>(null);
   useLayoutEffect(() => dialog.current!.showModal(), []);
   return (
@@ -76,12 +89,8 @@ export function Help({ page }: { page: Page }) {
         <h2 class="grow">Keys and pointer</h2>
         <IconButton icon="close" label="Close" onClick={() => dialog.current!.close()} />
       </div>
-      <dl class="fields">
-        {shortcuts.map(({ keys, shown, does }) => <><dt><kbd>{shown ?? keys.join(" ").toUpperCase()}</kbd></dt><dd>{does}</dd></>)}
-        {gestures.map(([gesture, does]) => <><dt>{gesture}</dt><dd>{does}</dd></>)}
-      </dl>
-      <p>Pausing, stepping and going back never change the result of a run. Everybody who watches it sees the same time.</p>
-      <p class="muted">Made with Preact, uPlot and Natural Earth: <a href="assets/licences.txt" target="_blank">licences</a>.</p>
+      {children}
+      <p class="muted">Made with Preact, uPlot, three.js, yaml and Natural Earth: <a href="assets/licences.txt" target="_blank">licences</a>.</p>
     </dialog>
   );
 }

@@ -1,7 +1,7 @@
 // Starts simnode and Chromium for the tests and the tools.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdtempSync, readdirSync, rmSync, statSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -27,7 +27,7 @@ export function launch() {
 /** serve starts simnode with a view on a free port, in a directory of its own for what it writes. */
 export async function serve(...args) {
   const cwd = mkdtempSync(join(tmpdir(), "simnode-web-"));
-  const listen = args[0] === "view" ? "--listen=127.0.0.1:0" : "--view=127.0.0.1:0";
+  const listen = ["view", "edit"].includes(args[0]) ? "--listen=127.0.0.1:0" : "--view=127.0.0.1:0";
   const child = spawn(simnode(), [...args, listen], { cwd, env: { ...process.env, TMPDIR: cwd }, stdio: ["ignore", "ignore", "pipe"] });
   const closed = once(child, "close").finally(() => rmSync(cwd, { recursive: true, force: true }));
   let printed = "";
@@ -45,6 +45,17 @@ export function servePaused(scenario, ...args) {
   return serve("run", join(scenarios, scenario), "--paused", ...args);
 }
 
+/** edit starts the editor on a file with a text, or without a text on one that does not exist. files lie beside it, by name. */
+export async function edit(text, files = {}) {
+  const folder = mkdtempSync(join(tmpdir(), "simnode-web-"));
+  const path = join(folder, "scenario.yaml");
+  if (text !== undefined) writeFileSync(path, text);
+  for (const [name, content] of Object.entries(files)) writeFileSync(join(folder, name), content);
+  const server = await serve("edit", path);
+  const stop = () => server.stop().finally(() => rmSync(folder, { recursive: true, force: true }));
+  return { url: new URL("#edit", server.url).href, path, read: () => readFileSync(path, "utf8"), stop };
+}
+
 /** photograph leaves a picture of a part of the page in each theme, if SCREENSHOTS names a directory. */
 export async function photograph(page, name, selector = "aside") {
   for (const colorScheme of process.env.SCREENSHOTS ? ["dark", "light"] : []) {
@@ -54,10 +65,14 @@ export async function photograph(page, name, selector = "aside") {
   }
 }
 
-/** weight is that of all of dist, in bytes. */
-export function weight() {
-  const dist = fileURLToPath(new URL("../dist", import.meta.url));
-  return readdirSync(dist, { recursive: true }).map((name) => statSync(join(dist, name))).reduce((n, file) => n + (file.isFile() ? file.size : 0), 0);
+/** weight is in bytes: that of all of dist, or without the scripts and styles that the map of a run does not load. */
+export function weight(all = false) {
+  const assets = fileURLToPath(new URL("../dist/assets", import.meta.url));
+  const names = new Set(["../index.html", "page.js", "page.css", ...readdirSync(assets).filter((name) => all || !/\.(js|css)$/.test(name))]);
+  for (const name of names) {
+    for (const [, imported] of readFileSync(join(assets, name), "utf8").matchAll(/\b(?:from|import)"\.\/([^"]+)"/g)) names.add(imported);
+  }
+  return [...names].reduce((total, name) => total + statSync(join(assets, name)).size, 0);
 }
 
 /** View is a browser tab with the page, and what a user does in it. */
@@ -124,6 +139,11 @@ export class View {
       copy.drawImage(canvas, 0, 0);
       return copy.getImageData(0, 0, canvas.width, canvas.height).data.some((value) => value);
     }, undefined, { polling: 50 });
+  }
+
+  /** settled waits until the editor has saved its edits, and shows what the server makes of them. */
+  settled() {
+    return this.page.locator('.editor[aria-busy="false"]').waitFor();
   }
 
   /** address waits until the page's address has some text, and returns it. */

@@ -50,7 +50,10 @@ async function summaryOf(directory) {
   }
 }
 
-test("the page weighs less than 1 MB", () => assert.ok(weight() < 1e6, `${weight()} bytes`));
+test("the page weighs less than 1 MB, and less than 3 MB with all that it loads on demand", () => {
+  assert.ok(weight() < 1e6, `${weight()} bytes`);
+  assert.ok(weight() < weight(true) && weight(true) < 3e6, `${weight(true)} bytes in all`);
+});
 
 test("a run that is paused, stepped, taken back and broken ends as an undisturbed one", async (t) => {
   const settings = [...fewFlights, "--regions", "3", "--end", "3h"];

@@ -93,11 +93,11 @@ function CellTip({ scene, at }: { scene: Scene; at: [number, number] }) {
 }
 
 /** beside places a tip next to the pointer, towards the middle of the map. */
-function beside({ projection: { width } }: Scene, [left, top]: [number, number]) {
+export function beside({ projection: { width } }: Pick<Scene, "projection">, [left, top]: [number, number]) {
   return { top: top + 14, ...(left < width / 2 ? { left: left + 14 } : { right: width - left + 14 }) };
 }
 
-function ScaleBar({ scene }: { scene: Scene }) {
+export function ScaleBar({ scene }: { scene: Pick<Scene, "projection"> }) {
   const p = scene.projection;
   if (p.space.kind === "none") return <div class="scale muted">No space: laid out {p.space.on_network ? "along the network" : "by id"}</div>;
   const perMetre = p.pixels(1, p.look.y)[0];

@@ -1,5 +1,5 @@
 // The scenario's own base map: water, parks, buildings and railways.
-import type { Figure } from "../answers";
+import type { About, Figure } from "../answers";
 import { Feed } from "../feed";
 import type { Run } from "../run";
 import { traced } from "./figures";
@@ -20,12 +20,15 @@ export const baseInk = (layer: string, dark: boolean): string => (inks.get(layer
 /** baseFlipName is the name of a layer among the kinds that the user has switched. */
 export const baseFlipName = (layer: string): string => `base:${layer}`;
 
+/** Source is a run, or the editor's stand-in for one. */
+type Source = Pick<Run, "get" | "page"> & { about: Pick<About, "base" | "space"> };
+
 export class Base {
   /** layers are in the order in which they are drawn. */
   layers = new Map<string, { area: boolean; outline: Outline }[]>();
   private readonly feed: Feed<Figure[]>;
 
-  constructor(private readonly run: Run) {
+  constructor(private readonly run: Source) {
     this.feed = new Feed((call, signal) => run.get(call, signal), () => this.take(), () => 0);
     if (run.about.base) this.feed.want("base", "");
   }

@@ -19,7 +19,7 @@ const few = 100;
 /** layerFlipName is the name of a layer among the kinds that the user has switched. */
 export const layerFlipName = (layer: string): string => `layer:${layer}`;
 
-interface Drawn {
+export interface Drawn {
   figure: Figure;
   outline: Outline;
   colour: string;
@@ -145,7 +145,7 @@ export class Figures {
 }
 
 /** paint fills the sectors of one pen together, so that many of them do not hide the map. */
-function paint(g: CanvasRenderingContext2D, list: Drawn[], p: Projection, theme: Theme): void {
+export function paint(g: CanvasRenderingContext2D, list: Drawn[], p: Projection, theme: Theme): void {
   const [left, top, right, bottom] = windowOf(p);
   const sectors = new Map<string, [Pen, Path2D]>();
   g.save();

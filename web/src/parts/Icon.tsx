@@ -1,4 +1,13 @@
 const paths = {
+  undo: "M5.5 3L2.5 6l3 3M2.5 6H10a3.5 3.5 0 0 1 0 7H7",
+  redo: "M10.5 3l3 3-3 3M13.5 6H6a3.5 3.5 0 0 0 0 7h3",
+  select: "M4 2.5v10L6.8 10l1.7 4 1.8-.8-1.6-3.7h3.8z",
+  platform: "M13.5 2.5L9 13.5 7.5 8.5 2.5 7z",
+  place: "M8 3.5L12.5 8 8 12.5 3.5 8z",
+  route: "M2.5 13L6 5l4 6 3.5-8",
+  box: "M2.5 4h11v8h-11z",
+  circle: "M2.5 8a5.5 5.5 0 1 0 11 0 5.5 5.5 0 1 0-11 0",
+  polygon: "M2.5 6.5L8 2.5l5.5 3-2 8h-7z",
   play: "M4.5 2.5v11l9-5.5z",
   pause: "M4.5 3h1.5v10H4.5zM10 3h1.5v10H10z",
   back: "M3.5 3v10M12.5 3.5v9L6 8z",
@@ -18,11 +27,11 @@ export function Icon({ icon }: { icon: keyof typeof paths }) {
   return <svg class="icon" viewBox="0 0 16 16" aria-hidden="true"><path d={paths[icon]} /></svg>;
 }
 
-interface Props { icon: keyof typeof paths; label: string; shortcut?: string; onClick: () => void }
+interface Props { icon: keyof typeof paths; label: string; shortcut?: string; disabled?: boolean; onClick: () => void }
 
-export function IconButton({ icon, label, shortcut, onClick }: Props) {
+export function IconButton({ icon, label, shortcut, disabled, onClick }: Props) {
   return (
-    <button type="button" class="square" aria-label={label} title={shortcut ? `${label} (${shortcut})` : label} onClick={onClick}>
+    <button type="button" class="square" aria-label={label} title={shortcut ? `${label} (${shortcut})` : label} disabled={disabled} onClick={onClick}>
       <Icon icon={icon} />
     </button>
   );
