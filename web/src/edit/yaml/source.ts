@@ -1,0 +1,155 @@
+// Reads YAML into values that know their places in the text.
+import { isAlias, isCollection, isMap, isScalar, type Pair, type ParsedNode, parseDocument, type YAMLSeq } from "yaml";
+import type { Path } from "../answers";
+import { isMapping, type Mapping, membersOf, type Value } from "./value";
+
+/** Node is a value as it is written. Its places are offsets into the text. */
+export interface Node {
+  key: string | number;
+  /** start is at the key or the dash, and lead behind the colon, the dash or the anchor. */
+  start: number;
+  lead: number;
+  /** from and end enclose the value. */
+  from: number;
+  end: number;
+  /** style is "block" or "flow" for a collection, "*" for an alias, and else the quote, "|", ">" or "". */
+  style: string;
+  anchor?: string;
+  value: Value;
+  /** size counts the values, with aliases written out. */
+  size: number;
+  members(): Node[];
+}
+
+type Parsed = ParsedNode | null;
+type Piece = { parsed: Parsed; node?: Node };
+const maxSize = 1_000_000;
+const filler = /(?:[\s,]|#.*)*/y;
+
+export class Source {
+  /** plain has the offsets of the text, but is what simnode makes of the text, and ends with a line break. */
+  readonly plain: string;
+  readonly root: Node = { key: "", start: 0, lead: 0, from: 0, end: 0, style: "", value: null, size: 1, members: () => [] };
+  readonly broken: string = "";
+  /** pieces keeps the entries of "platforms" by their text, so that an edit parses only those that it has changed. */
+  private readonly pieces = new Map<string, Piece>();
+
+  constructor(readonly text: string, earlier?: Source, readonly anchors = new Map<string, Node>()) {
+    this.plain = forgiven(text);
+    const list = /^(platforms:[ \r]*(?:#.*\r?)?\n(?:[ \r]*(?:#.*\r?)?\n)*)(( *)-\s[\s\S]*?\n)(?=[^\s#-]|---|(?![\s\S]))/m.exec(this.plain);
+    const start = list ? list.index + list[1].length : 0;
+    const [first = "", ...entries] = list?.[2].split(new RegExp(`^(?=${list[3]}-\\s)`, "m")) ?? [];
+    const [from, to] = [start + first.length, start + (list?.[2].length ?? 0)];
+    const further = () => this.entries(entries, from, earlier);
+    try {
+      const rest = this.plain.slice(0, from) + (to > from ? "\n".padStart(to - from, "#") : "") + this.plain.slice(to);
+      this.root = this.node(this.parse(rest, 0), 0, "", 0, 0, further);
+    } catch (error) {
+      this.broken = (error as Error).message;
+    }
+  }
+
+  /** along returns the root and the nodes on a path, as far as they are written there. */
+  along(path: Path): Node[] {
+    const nodes = [this.root];
+    for (const key of path) {
+      const members = nodes[nodes.length - 1].members();
+      const node = typeof key === "number" ? members[key] : members.find((member) => member.key === key);
+      if (node?.key !== key) break;
+      nodes.push(node);
+    }
+    return nodes;
+  }
+
+  lineStart = (at: number): number => (at && this.plain.lastIndexOf("\n", at - 1) + 1);
+  nextLine = (at: number): number => this.plain.indexOf("\n", at) + 1 || this.plain.length;
+  column = (at: number): number => at - this.lineStart(at);
+
+  /** match returns what a sticky pattern matches at an offset, or "". */
+  match(pattern: RegExp, at: number): string {
+    pattern.lastIndex = at;
+    return pattern.exec(this.plain)?.[0] ?? "";
+  }
+
+  private fail(at: number, why: string): never {
+    throw new Error(`Line ${this.plain.slice(0, at).split("\n").length}: ${why}.`);
+  }
+
+  private parse(text: string, base: number): Parsed {
+    const { contents, errors } = parseDocument(text, { schema: "failsafe", uniqueKeys: false, prettyErrors: false });
+    if (errors.length) this.fail(base + errors[0].pos[0], errors[0].code === "MULTIPLE_DOCS" ? "a second document starts" : errors[0].message);
+    return contents;
+  }
+
+  private entries(texts: string[], base: number, earlier?: Source): Node[] {
+    return texts.map((text, i) => {
+      const piece = earlier?.pieces.get(text) ?? { parsed: (this.parse(text, base) as YAMLSeq.Parsed).items[0] };
+      this.pieces.set(text, piece);
+      const dash = base + text.indexOf("-");
+      if (!piece.node || /[&*]\S/.test(text)) piece.node = this.node(piece.parsed, base, 0, dash, dash + 1);
+      base += text.length;
+      return { ...moved(piece.node, dash - piece.node.start), key: i + 1 };
+    });
+  }
+
+  private node(parsed: Parsed, base: number, key: string | number, start: number, lead: number, further?: () => Node[]): Node {
+    if (parsed?.anchor) lead = this.plain.indexOf(`&${parsed.anchor}`, lead) + parsed.anchor.length + 1;
+    let [from, end] = parsed && parsed.range[1] > parsed.range[0] ? [base + parsed.range[0], base + parsed.range[1]] : [lead, lead];
+    let [style, value, size, members]: [string, Value, number, Node[]] = ["", null, 1, []];
+    if (isAlias(parsed)) {
+      ({ value, size } = this.anchors.get(parsed.source) ?? this.fail(from, `*${parsed.source} needs the anchor &${parsed.source} above it`));
+      style = "*";
+    } else if (isCollection(parsed)) {
+      style = parsed.flow ? "flow" : "block";
+      let at = parsed.flow ? from + 1 : from;
+      for (const item of parsed.items) {
+        at += this.match(filler, at).length;
+        if (isMap(parsed)) members.push(this.pair(item as Pair<Parsed, Parsed>, base, at, key === "" ? further : undefined));
+        else members.push(this.node(item as Parsed, base, members.length, at, parsed.flow ? at : at + 1));
+        at = members[members.length - 1].end;
+      }
+      if (key === "platforms" && further) members = members.concat(further());
+      if (!parsed.flow) end = members[members.length - 1].end;
+      value = Object.freeze(isMap(parsed) ? this.mapping(members) : members.map((member) => member.value)) as Value;
+      size = members.reduce((sum, member) => sum + member.size, 1);
+    } else if (parsed) {
+      style = parsed.type === "PLAIN" ? "" : this.plain[from];
+      value = !style && /^(|~|null|Null|NULL)$/.test(parsed.source) ? null : parsed.source;
+      while (end > from && /[ \r\n]/.test(this.plain[end - 1])) end--;
+    }
+    if (size > maxSize) this.fail(from, "the aliases stand for more than a million values");
+    const node = { key, start, lead, from, end, style, anchor: parsed?.anchor, value, size, members: () => members };
+    if (node.anchor) this.anchors.set(node.anchor, node);
+    return node;
+  }
+
+  private pair({ key, value }: Pair<Parsed, Parsed>, base: number, at: number, further?: () => Node[]): Node {
+    if (!isScalar(key)) this.fail(at, "a key must be a plain word");
+    const end = base + key.range[1];
+    return this.node(value, base, key.source, base + key.range[0], end + this.match(/\s*:/y, end).length, further);
+  }
+
+  private mapping(members: Node[]): Mapping {
+    const values = new Map<string | number, Value>();
+    const own = new Set<string | number>();
+    for (const { key, value, start } of members) {
+      if (own.has(key)) this.fail(start, `the key "${key}" is there twice`);
+      own.add(key);
+      if (key !== "<<" || this.plain[start] !== "<") values.set(key, value);
+      else for (const [name, below] of [value].flat().filter(isMapping).flatMap(membersOf)) if (!values.has(name)) values.set(name, below);
+    }
+    return Object.fromEntries(values);
+  }
+}
+
+function moved(node: Node, by: number): Node {
+  const members = () => node.members().map((member) => moved(member, by));
+  return { ...node, start: node.start + by, lead: node.lead + by, from: node.from + by, end: node.end + by, members };
+}
+
+/** forgiven mirrors textfile.DecodeYAML: old line ends, a code fence, and no-break spaces outside values. */
+function forgiven(text: string): string {
+  const plain = (/[\r\n]$|^$/.test(text) ? text : `${text}\n`).replace(/\r(?!\n)/g, "\n").replace(/^```/gm, "###");
+  if (!/[^\P{Zs} ]/u.test(plain)) return plain;
+  return plain.replace(/^[\p{Zs}-]*(\w+\p{Zs}*:\p{Zs}*)?|\p{Zs}+(#\p{Zs}|$)/gmu, (layout) => layout.replace(/\p{Zs}/gu, " "));
+}
