@@ -3,6 +3,7 @@ package geo
 import (
 	"fmt"
 
+	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/sim"
 )
@@ -11,13 +12,17 @@ import (
 // them and where they have no data. Handlers may share it.
 type Heights struct{ grid *geodata.Grid }
 
-// ReadHeights reads a GeoTIFF file, a tile of SRTM or an ESRI ASCII grid.
+// ReadHeights reads a GeoTIFF file, a tile of SRTM or an ESRI ASCII grid. The live view shows the
+// first that a model reads as its terrain.
 func ReadHeights(b *sim.Builder, file sim.File) (Heights, error) {
 	grid, err := geodata.ReadGrid(file.Name, file.Data, nil, b.Space().Kind == sim.Earth)
 	if err != nil {
 		return Heights{}, fmt.Errorf("%s: %w", file.Name, err)
 	}
 	warnOf(b, file, grid.Warnings)
+	if a := annex.Of(b); a.Terrain == nil {
+		a.Terrain = grid.Terrain()
+	}
 	return Heights{grid}, nil
 }
 

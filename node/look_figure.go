@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -12,6 +13,9 @@ import (
 // have figures, or a larger total sim.Figure.Weight, it has only those of the selection. Both are
 // sums over processes, so the layout of a run does not change what is shown.
 const maxFigured, maxFigurePoints = 500, 50_000
+
+// maxWithVolumes is the same as maxFigured for the volumes of figures.
+const maxWithVolumes = 100
 
 // Figures are the figures of the entities in a frame.
 type Figures struct {
@@ -27,6 +31,8 @@ type Figured struct {
 	Position sim.Vec
 	Selected bool
 	Figures  []sim.Figure
+	// Volumes is indexed like Figures.
+	Volumes map[int]*annex.Volume `json:",omitempty"`
 }
 
 // TooMany reports whether Entities holds only the selection.
@@ -34,14 +40,14 @@ func (f *Figures) TooMany() bool { return f.Count > maxFigured || f.Weight > max
 
 // figures computes the figures of the selection and, unless they are too many, of the entities in
 // sight. Of those, it needs no more than maxFigured + 1.
-func (w *world) figures(selected, inSight []sim.EntityID, t sim.Time) *Figures {
+func (w *world) figures(selected, inSight []sim.EntityID, t sim.Time, volumes bool) *Figures {
 	f := &Figures{Count: len(inSight)}
 	for i, id := range slices.Concat(selected, inSight) {
 		r, slot := w.locate(id)
 		if r == nil || i >= len(selected) && f.TooMany() {
 			continue
 		}
-		x := r.figured(slot, t)
+		x := r.figured(slot, t, volumes && (i < len(selected) || f.Count <= maxWithVolumes))
 		if x.Selected = i < len(selected); !x.Selected {
 			for _, figure := range x.Figures {
 				f.Weight += figure.Weight()
@@ -55,16 +61,25 @@ func (w *world) figures(selected, inSight []sim.EntityID, t sim.Time) *Figures {
 	return f
 }
 
-func (r *region) figured(slot uint32, t sim.Time) Figured {
+func (r *region) figured(slot uint32, t sim.Time, volumes bool) Figured {
 	e := r.ents.at(slot)
 	// The state is that of the region's own time, and a model need not compute backwards from it.
 	figures := r.world.prog.Kinds[e.kind].Figures(e.id, r.kinds[e.kind].store.At(e.state), max(t, r.now))
+	x := Figured{ID: e.id, Position: r.drawnAt(slot, t), Figures: figures}
 	for i := range figures {
-		if f := &figures[i]; f.Relative {
+		f := &figures[i]
+		if f.Relative {
 			f.Bearing, f.Relative = f.Bearing+r.course(slot, t), false
 		}
+		if volume := *annex.Of(f); volume != nil && volumes {
+			if x.Volumes == nil {
+				x.Volumes = map[int]*annex.Volume{}
+			}
+			x.Volumes[i] = volume()
+		}
+		*annex.Of(f) = nil
 	}
-	return Figured{ID: e.id, Position: r.drawnAt(slot, t), Figures: figures}
+	return x
 }
 
 // course returns the direction of an entity's last motion in degrees clockwise from north, or 0.
@@ -86,6 +101,11 @@ func (r *region) course(slot uint32, t sim.Time) float64 {
 func (f *Figures) trim() {
 	if f.TooMany() {
 		f.Entities = slices.DeleteFunc(f.Entities, func(x Figured) bool { return !x.Selected })
+	}
+	for i, x := range f.Entities {
+		if f.Count > maxWithVolumes && !x.Selected {
+			f.Entities[i].Volumes = nil
+		}
 	}
 }
 

@@ -39,6 +39,8 @@ type FrameQuestion struct {
 	Selected []sim.EntityID
 	// Where omits the entities that do not meet all of its conditions. It leaves fields alone.
 	Where []Condition `json:",omitempty"`
+	// Heights asks for Frame.Climbs, and for the volumes of figures.
+	Heights bool `json:",omitempty"`
 }
 
 // Frame is one picture of the live view: a dot for each entity or, if there are more than Limit, a
@@ -66,6 +68,8 @@ type Frame struct {
 	Passed int
 	// Failed lists the Selected ones that did not.
 	Failed []sim.EntityID
+	// Climbs holds the change of Z per second, for the dots that have one.
+	Climbs map[sim.EntityID]float64 `json:",omitempty"`
 }
 
 // Dot is an entity as the live view draws it.
@@ -164,6 +168,9 @@ func (c *scheduler) frame(q *FrameQuestion, t sim.Time) *Frame {
 				if public {
 					v.drift(&d, slot, t)
 				}
+				if q.Heights && d.Moves > 0 {
+					f.climb(d.ID, v.latest(slot).Vel.Z)
+				}
 			}
 			f.add(d)
 		})
@@ -173,7 +180,7 @@ func (c *scheduler) frame(q *FrameQuestion, t sim.Time) *Frame {
 	}
 	if q.Figures {
 		selected := slices.DeleteFunc(slices.Clone(q.Selected), func(id sim.EntityID) bool { return slices.Contains(f.Failed, id) })
-		f.Figures = w.figures(selected, figured, t)
+		f.Figures = w.figures(selected, figured, t, q.Heights)
 	}
 	return f
 }
@@ -192,6 +199,16 @@ func (v *view) drift(d *Dot, slot uint32, t sim.Time) {
 		next := v.position(slot, t.Add(step))
 		d.DX, d.DY = float32(math.Remainder(next.X-d.X, 360)/step.Seconds()), float32((next.Y-d.Y)/step.Seconds())
 	}
+}
+
+func (f *Frame) climb(id sim.EntityID, rate float64) {
+	if rate == 0 {
+		return
+	}
+	if f.Climbs == nil {
+		f.Climbs = map[sim.EntityID]float64{}
+	}
+	f.Climbs[id] = rate
 }
 
 // links returns the region's share of Frame.Links.
@@ -260,6 +277,7 @@ func (f *Frame) merge(g *Frame) *Frame {
 	}
 	for _, d := range g.Dots {
 		f.add(d)
+		f.climb(d.ID, g.Climbs[d.ID])
 	}
 	return f
 }

@@ -29,7 +29,12 @@ type Figure struct {
 	// Bearing is the direction of a sector's middle: from north, or if Relative from the course.
 	Bearing  float64
 	Relative bool
+
+	//lint:ignore U1000 annex.Of reaches it through a promoted method.
+	volumeHolder
 }
+
+type volumeHolder = annex.VolumeHolder
 
 // Draw adds figures to the live view. The function is called only while somebody watches, from any
 // goroutine, with a platform that has started and has no Context. It must change nothing.
@@ -142,6 +147,7 @@ func (t *template) drawFigures(id sim.EntityID, state *core, now sim.Time, draw 
 // figure returns what the view draws for a figure of the part. It has no shape if that is nothing.
 func (s *Slot) figure(p *Platform, f Figure) sim.Figure {
 	shown := sim.Figure{Layer: cmp.Or(f.Layer, s.name)}
+	*annex.Of(&shown) = *annex.Of(&f)
 	switch {
 	case len(f.Points) > 0:
 		shown.Shape, shown.Points, shown.FromEntity = sim.LineFigure, f.Points, true

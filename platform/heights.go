@@ -1,6 +1,7 @@
 package platform
 
 import (
+	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -25,6 +26,9 @@ func (w *World) ReadHeights(node scenario.Node) (Heights, bool) {
 	w.noteSystem(node, grid.Conversion)
 	if w.warnOfFile(node, grid.Warnings...); w.known && !grid.Meets(w.extent) {
 		w.resolved(node).Warnf("are both in the same coordinates?", "no platform, area or route of the scenario is on this grid")
+	}
+	if a := annex.Of(w.builder); a.Terrain == nil {
+		a.Terrain = grid.Terrain()
 	}
 	return Heights{grid}, true
 }

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"unsafe"
+
+	"github.com/simnode/simnode/internal/base/annex"
 )
 
 // FigureShape is the shape of a Figure.
@@ -41,7 +43,7 @@ const (
 )
 
 // Figure is something that the live view draws on its map besides the entities. It affects no
-// result. Z does not count.
+// result. Z counts only in three dimensions, as the altitude of the points of a line or of a mark.
 type Figure struct {
 	Shape FigureShape `json:"shape"`
 	// Layer names the switch in the legend that shows it, such as "coverage".
@@ -72,8 +74,11 @@ type Figure struct {
 
 	To EntityID `json:"to,omitempty,string"`
 
-	_ struct{}
+	//lint:ignore U1000 annex.Of reaches it through a promoted method.
+	volumeHolder
 }
+
+type volumeHolder = annex.VolumeHolder
 
 const (
 	// maxLinePoints is the most points of one line or ring of an entity that are drawn.
@@ -166,8 +171,9 @@ func (f Figure) Thinned(most int) Figure {
 	thin := func(points []Vec) []Vec {
 		kept := make([]Vec, min(len(points), most))
 		for i := range kept {
-			p := points[i*(len(points)-1)/max(len(kept)-1, 1)]
-			kept[i] = Vec{X: p.X, Y: p.Y}
+			if kept[i] = points[i*(len(points)-1)/max(len(kept)-1, 1)]; !finite(kept[i].Z) {
+				kept[i].Z = 0
+			}
 		}
 		return kept
 	}

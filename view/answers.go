@@ -44,8 +44,22 @@ type About struct {
 	Credit string `json:"credit"`
 	// Roads is the box of the networks that show a load, if there are any.
 	Roads *Box `json:"roads,omitempty"`
+	// Terrain is the box of the answer to "terrain", if the scenario has heights of the ground.
+	Terrain *Box `json:"terrain,omitempty"`
 	// Named are the attributes whose values are categories.
 	Named []sim.NamedAttribute `json:"named"`
+}
+
+// Terrain is the answer to "terrain": the altitudes of the ground in metres, at up to 512 by 512
+// points that are spread evenly over Box, edges included. The ground is bilinear between them, and
+// at 0 outside. A scenario without terrain has no points.
+type Terrain struct {
+	// Box may run on beyond longitude 180.
+	Box     Box `json:"box"`
+	Columns int `json:"columns"`
+	Rows    int `json:"rows"`
+	// Heights holds the rows one after another, from the minimum y.
+	Heights []float32 `json:"heights_m"`
 }
 
 // Network describes a network, with its sim.EdgeStyle.
@@ -386,7 +400,7 @@ type Picture struct {
 // FrameHeader starts the answer to
 //
 //	frame?kinds=A,B&colour=ATTRIBUTE&size=ATTRIBUTE&box=X,Y,X,Y&links=1&edges=1&limit=N
-//	     &figures=1&select=ID,ID&where=CONDITION&where=CONDITION
+//	     &figures=1&select=ID,ID&where=CONDITION&where=CONDITION&heights=1
 //
 // All parameters are optional; without kinds, the frame has all kinds. colour and size apply to the
 // kinds that have the attribute; "style" selects the attribute that each kind's style names. The
@@ -398,6 +412,8 @@ type Picture struct {
 //	float32[Count]       one array for each of: x, y at Time; dx, dy per simulated second;
 //	                     seconds until the entity stops moving; colour; size
 //	float32[4*Links]     x, y of the sender and of the receiver of pending events
+//	float32[Count]       only with heights=1, one array for each of: z in metres; dz per second
+//	float32[2*Links]     only with heights=1: z of the sender and of the receiver
 //	uint32[Width*Height] entities in each cell of Box, by rows from the minimum y
 //	uint8[Count]         kind
 //
@@ -439,6 +455,8 @@ type FrameHeader struct {
 	// Filtered answers where, such as "speed > 5" or "side = blue": the dots and the density have
 	// only the entities that meet all of up to 8 conditions. It is absent if none was tested.
 	Filtered *Filtered `json:"filtered,omitempty"`
+	// Heights answers heights=1.
+	Heights bool `json:"heights,omitempty"`
 }
 
 // EdgeCount is the number of a network's edges in a frame.

@@ -52,6 +52,9 @@ func describe(source *Source) (*description, error) {
 		Figures: len(p.DrawnFigures()), Named: list(p.NamedAttributes()),
 		Base: len(annex.Of(p).Base), Credit: strings.Join(annex.Of(p).Credits, " · "),
 	}
+	if ground := annex.Of(p).Terrain; ground != nil {
+		d.about.Terrain = new(Box(ground.Box))
+	}
 	for _, n := range p.DrawnNetworks() {
 		network := Network{Name: n.Title, Nodes: n.Nodes(), Edges: len(n.Edges()), Max: annex.Of(p).Max[n.Network]}
 		if n.Style != nil {

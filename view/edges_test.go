@@ -20,6 +20,8 @@ type drawnFrame struct {
 	// dots and edges hold the columns of numbers, in the order of FrameHeader.
 	dots, edges [7][]float32
 	flags       []byte
+	// heights holds z and dz of the dots, and the heights of the links.
+	heights []float32
 }
 
 func frameOf(b *bench, query string) (f drawnFrame) {
@@ -39,7 +41,11 @@ func frameOf(b *bench, query string) (f drawnFrame) {
 	}
 	next(8 * f.Count)
 	f.dots = columns(f.Count)
-	next(16*f.Links + 4*f.Width*f.Height + f.Count)
+	if next(16 * f.Links); f.Heights {
+		f.heights = make([]float32, 2*f.Count+2*f.Links)
+		must(binary.Decode(next(4*len(f.heights)), binary.LittleEndian, f.heights))(b.t)
+	}
+	next(4*f.Width*f.Height + f.Count)
 	if f.Edges != nil {
 		next((len(data) - len(all)) & 3)
 		total := 0

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )
@@ -27,6 +28,11 @@ type Figure struct {
 	// Points and each of Holes hold x and y in turn.
 	Points []float64   `json:"points"`
 	Holes  [][]float64 `json:"holes,omitempty"`
+	// Heights answers heights=1 with the z of each of Points, unless all are 0.
+	Heights []float64 `json:"heights,omitempty"`
+	// Volume answers heights=1 for the coverage of a sensor. With more than 100 entities that can
+	// have figures in the box, only the selected ones have volumes.
+	Volume *annex.Volume `json:"volume,omitempty"`
 }
 
 // Figured is an entity with its figures.
@@ -44,7 +50,7 @@ type FrameFigures struct {
 	TooMany bool `json:"too_many"`
 }
 
-func figureOf(f sim.Figure) Figure {
+func figureOf(f sim.Figure, heights bool) Figure {
 	flat := func(points []sim.Vec) []float64 {
 		list := make([]float64, 0, 2*len(points))
 		for _, p := range points {
@@ -56,12 +62,17 @@ func figureOf(f sim.Figure) Figure {
 	for _, hole := range f.Holes {
 		shown.Holes = append(shown.Holes, flat(hole))
 	}
+	if heights && slices.ContainsFunc(f.Points, func(p sim.Vec) bool { return p.Z != 0 }) {
+		for _, p := range f.Points {
+			shown.Heights = append(shown.Heights, p.Z)
+		}
+	}
 	return shown
 }
 
 // fixedFigures returns the answer to "figures" or "base". If the figures have more points than
 // limit, the longest lines and rings are thinned.
-func fixedFigures(figures []sim.Figure, limit int) []Figure {
+func fixedFigures(figures []sim.Figure, limit int, heights bool) []Figure {
 	const fewest = 4
 	most := limit
 	points := func() (n int) {
@@ -78,7 +89,7 @@ func fixedFigures(figures []sim.Figure, limit int) []Figure {
 	}
 	list := []Figure{}
 	for _, f := range figures {
-		list = append(list, figureOf(f.Thinned(most)))
+		list = append(list, figureOf(f.Thinned(most), heights))
 	}
 	return list
 }
@@ -101,7 +112,7 @@ func selection(text string) (ids []sim.EntityID, _ error) {
 }
 
 // frameFigures returns the figures of a frame, or nil if none were asked for.
-func (v *Viewer) frameFigures(ctx context.Context, f *node.Frame) *FrameFigures {
+func (v *Viewer) frameFigures(ctx context.Context, f *node.Frame, heights bool) *FrameFigures {
 	if f.Figures == nil {
 		return nil
 	}
@@ -109,13 +120,14 @@ func (v *Viewer) frameFigures(ctx context.Context, f *node.Frame) *FrameFigures 
 	all := &FrameFigures{Entities: []Figured{}, TooMany: f.Figures.TooMany()}
 	for _, x := range f.Figures.Entities {
 		shown := Figured{x.ID, Point{x.Position.X, x.Position.Y, x.Position.Z}, []Figure{}}
-		for _, figure := range x.Figures {
+		for i, figure := range x.Figures {
 			if figure.Shape == sim.LinkFigure {
 				if figure.Points = ends[figure.To]; figure.Points == nil {
 					continue
 				}
 			}
-			shown.Figures = append(shown.Figures, figureOf(figure))
+			shown.Figures = append(shown.Figures, figureOf(figure, heights))
+			shown.Figures[len(shown.Figures)-1].Volume = x.Volumes[i]
 		}
 		all.Entities = append(all.Entities, shown)
 	}
@@ -136,7 +148,7 @@ func (v *Viewer) linkEnds(ctx context.Context, f *node.Frame) map[sim.EntityID][
 	}
 	for _, d := range f.Dots {
 		if _, wanted := ends[d.ID]; wanted {
-			ends[d.ID] = []sim.Vec{{X: d.X, Y: d.Y}}
+			ends[d.ID] = []sim.Vec{{X: d.X, Y: d.Y, Z: d.Z}}
 		}
 	}
 	var missing []sim.EntityID

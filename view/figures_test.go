@@ -132,7 +132,7 @@ func TestFiguresOfSeveralNodesAreThoseOfOne(t *testing.T) {
 		var all node.Answer
 		all.Merge("a", look(-1, 50.1, 2))
 		all.Merge("b", look(50.1, to))
-		got, want := b.frameFigures(t.Context(), all.Frame), b.frameFigures(t.Context(), look(-1, to, 2).Frame)
+		got, want := b.frameFigures(t.Context(), all.Frame, false), b.frameFigures(t.Context(), look(-1, to, 2).Frame, false)
 		if !reflect.DeepEqual(got, want) || got.TooMany != (to == 100) || len(got.Entities) == 0 {
 			t.Errorf("up to x = %g: figures of %d entities, and of %d in one process", to, len(got.Entities), len(want.Entities))
 		}

@@ -31,7 +31,7 @@ func (v *Viewer) frame(ctx context.Context, d *description, q url.Values) (data 
 	err = v.spaced(ctx, func() error {
 		a, err := v.look(ctx, node.Question{Frame: question})
 		if err == nil {
-			data, err = encodeFrame(a.At, a.Frame, shown, v.frameFigures(ctx, a.Frame))
+			data, err = encodeFrame(a.At, a.Frame, shown, v.frameFigures(ctx, a.Frame, question.Heights), question.Heights)
 		}
 		return err
 	})
@@ -40,6 +40,7 @@ func (v *Viewer) frame(ctx context.Context, d *description, q url.Values) (data 
 
 func (d *description) frameQuestion(q url.Values) (f *node.FrameQuestion, err error) {
 	f = &node.FrameQuestion{Kinds: sim.AnyKind, Links: q.Get("links") == "1", Figures: q.Get("figures") == "1"}
+	f.Heights = q.Get("heights") == "1"
 	if f.Selected, err = selection(q.Get("select")); err != nil {
 		return nil, err
 	}
@@ -104,14 +105,14 @@ func (d *description) box(text string) (*sim.Box, error) {
 
 // encodeFrame encodes a frame in the format that FrameHeader describes. shown and figures may be
 // nil.
-func encodeFrame(at sim.Time, f *node.Frame, shown *edges, figures *FrameFigures) ([]byte, error) {
+func encodeFrame(at sim.Time, f *node.Frame, shown *edges, figures *FrameFigures, heights bool) ([]byte, error) {
 	dots := f.Dots
 	slices.SortFunc(dots, func(a, b node.Dot) int { return cmp.Compare(a.ID, b.ID) })
-	links := linksOf(f)
+	links, linkHeights := linksOf(f)
 	h := FrameHeader{
 		Time: moment(at), Count: len(dots), Links: len(links) / 4, Kinds: f.Kinds, Strides: list(f.Strides), Box: boxOf(f.Box), Figures: figures,
 		Colour: extremes(dots, func(d *node.Dot) float32 { return d.Colour }), Size: extremes(dots, func(d *node.Dot) float32 { return d.Size }),
-		Filtered: filteredOf(f),
+		Filtered: filteredOf(f), Heights: heights,
 	}
 	if f.Density != nil {
 		h.Width, h.Height = node.DensityWidth, node.DensityHeight
@@ -141,6 +142,9 @@ func encodeFrame(at sim.Time, f *node.Frame, shown *edges, figures *FrameFigures
 	for _, x := range links {
 		data = le.AppendUint32(data, math.Float32bits(x))
 	}
+	if heights {
+		data = appendHeights(data, f, linkHeights)
+	}
 	for _, count := range f.Density {
 		data = le.AppendUint32(data, count)
 	}
@@ -153,9 +157,18 @@ func encodeFrame(at sim.Time, f *node.Frame, shown *edges, figures *FrameFigures
 	return data, nil
 }
 
-// linksOf returns the end points of the links between a frame's dots. The dots must be sorted by
-// ID.
-func linksOf(f *node.Frame) (ends []float32) {
+func appendHeights(data []byte, f *node.Frame, ofLinks []float32) []byte {
+	columns := make([]float32, 2*len(f.Dots))
+	for i, d := range f.Dots {
+		columns[i], columns[len(f.Dots)+i] = float32(d.Z), float32(f.Climbs[d.ID])
+	}
+	data, _ = binary.Append(data, binary.LittleEndian, append(columns, ofLinks...)) // floats cannot fail
+	return data
+}
+
+// linksOf returns the end points of the links between a frame's dots, and their heights. The dots
+// must be sorted by ID.
+func linksOf(f *node.Frame) (ends, heights []float32) {
 	find := func(id sim.EntityID) (int, bool) {
 		return slices.BinarySearchFunc(f.Dots, id, func(d node.Dot, id sim.EntityID) int { return cmp.Compare(d.ID, id) })
 	}
@@ -163,9 +176,10 @@ func linksOf(f *node.Frame) (ends []float32) {
 		from, sends := find(link[0])
 		if to, receives := find(link[1]); sends && receives {
 			ends = append(ends, float32(f.Dots[from].X), float32(f.Dots[from].Y), float32(f.Dots[to].X), float32(f.Dots[to].Y))
+			heights = append(heights, float32(f.Dots[from].Z), float32(f.Dots[to].Z))
 		}
 	}
-	return ends
+	return ends, heights
 }
 
 // extremes returns the minimum and maximum of the finite values, or zeros if there are none.

@@ -67,9 +67,11 @@ func (v *Viewer) answer(ctx context.Context, c Call) (any, error) {
 	case FrameCall:
 		return v.frame(ctx, d, q)
 	case "figures":
-		return fixedFigures(d.prog.DrawnFigures(), maxFixedPoints), nil
+		return fixedFigures(d.prog.DrawnFigures(), maxFixedPoints, q.Get("heights") == "1"), nil
 	case "base":
-		return fixedFigures(annex.Of(d.prog).Base, maxBasePoints), nil
+		return fixedFigures(annex.Of(d.prog).Base, maxBasePoints, false), nil
+	case "terrain":
+		return terrainOf(annex.Of(d.prog).Terrain), nil
 	case "entity":
 		return v.entity(ctx, d, q)
 	case "trace":
@@ -95,7 +97,7 @@ func (v *Viewer) answer(ctx context.Context, c Call) (any, error) {
 	case "pictures":
 		return v.pictures(ctx, d)
 	}
-	return nil, errorf(NotFound, "the view has no call %q; it has about, state, control, frame, figures, base, entity, trace, events, causes, lanes, tracks, search, closest, series, marks, load and pictures", clip(c.Name))
+	return nil, errorf(NotFound, "the view has no call %q; it has about, state, control, frame, figures, base, terrain, entity, trace, events, causes, lanes, tracks, search, closest, series, marks, load and pictures", clip(c.Name))
 }
 
 // limitOf parses the query parameter limit.

@@ -76,6 +76,8 @@ type sensor struct {
 	// equation is nil unless the sensor is a radar or passive.
 	equation *equation
 	drawn    []drawnTarget
+	// highest is the greatest known altitude of what it sees, or 0.
+	highest float64
 }
 
 func sensorPart() platform.Part {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
@@ -18,7 +19,8 @@ type drawnTarget struct {
 
 func (s *sensor) declareFigures() {
 	s.slot.Meets(s.Sees, func(other platform.Template, _, _ float64) {
-		if altitude, known := s.slot.World().Ceiling(other); known && (s.hasLimits() || s.equation != nil) {
+		altitude, known := s.slot.World().Ceiling(other)
+		if s.highest = max(s.highest, altitude); known && (s.hasLimits() || s.equation != nil) {
 			s.drawn = append(s.drawn, drawnTarget{other, altitude})
 		}
 	})
@@ -36,8 +38,10 @@ func (s *sensor) figures(p *platform.Platform) (figures []platform.Figure) {
 		}
 	}
 	if cover.Radius = reach; s.drawn == nil {
+		*annex.Of(&cover) = s.volume(p, cover, reach)
 		figures = append(figures, cover)
 	}
+	var reaches []float64 // of the figures that have a volume
 	for _, t := range s.drawn {
 		far, open := reach, s.sight
 		if s.equation != nil {
@@ -52,6 +56,9 @@ func (s *sensor) figures(p *platform.Platform) (figures []platform.Figure) {
 		if !slices.ContainsFunc(figures, func(f platform.Figure) bool {
 			return math.Abs(f.Radius-cover.Radius) <= 0.02*f.Radius && slices.Equal(f.Outline, cover.Outline)
 		}) {
+			if *annex.Of(&cover) = nil; cover.Radius > 0 && !slices.Contains(reaches, far) {
+				*annex.Of(&cover), reaches = s.volume(p, cover, far), append(reaches, far)
+			}
 			figures = append(figures, cover)
 		}
 	}
@@ -83,9 +90,14 @@ func (s *sensor) edge(p *platform.Platform, sight lineOfSight, bearing, altitude
 		to.Z = altitude
 		return isWithin(s.margins(w, own, to, reach)) && sight.clear(s.sight.raised(own, s.Height), sight.raised(to, s.TargetHeight), ground)
 	}
+	return outermost(min(sight.groundReach(reach), math.Pi*spatial.EarthRadius), bisections, sees)
+}
+
+// outermost returns the greatest distance up to most at which a sensor sees anything, or 0.
+func outermost(most float64, bisections int, sees func(ground float64) bool) float64 {
 	// The cover may have a hole in the middle, so the search starts from outside.
 	const steps = 16
-	n, step := float64(steps), min(sight.groundReach(reach), math.Pi*spatial.EarthRadius)/steps
+	n, step := float64(steps), most/steps
 	for n > 0 && !sees(n*step) {
 		n--
 	}

@@ -13,6 +13,10 @@ import (
 
 // coverOf returns the figures of the one sensor of a scenario, after its start.
 func coverOf(t *testing.T, text string, files ...string) []sim.Figure {
+	return figuredOf(t, text, files...).Figures
+}
+
+func figuredOf(t *testing.T, text string, files ...string) node.Figured {
 	p := platformtest.New(t, platforms.Model(), text, files...).Load().Program
 	recorder, err := record.New(p, record.Options{})
 	if err != nil {
@@ -27,11 +31,11 @@ func coverOf(t *testing.T, text string, files ...string) []sim.Figure {
 			t.Fatal(err)
 		}
 	}
-	a, err := s.Look(node.Question{Frame: &node.FrameQuestion{Kinds: sim.AnyKind, Limit: 9, Figures: true}})
+	a, err := s.Look(node.Question{Frame: &node.FrameQuestion{Kinds: sim.AnyKind, Limit: 9, Figures: true, Heights: true}})
 	if err != nil {
 		t.Fatal(err)
 	}
-	return a.Frame.Figures.Entities[0].Figures
+	return a.Frame.Figures.Entities[0]
 }
 
 func TestTheCoverIsDrawnAgainstTheHeightOfEachTarget(t *testing.T) {
@@ -55,5 +59,52 @@ platforms: [{template: site}, {template: drone, at: [0 m, 0 m, 90 m]}]`,
 		"ridge.asc", "ncols 9\nnrows 3\nxllcenter -4000\nyllcenter -1000\ncellsize 1000\n"+row+row+row)
 	if west, east := figures[0].Points[18], figures[0].Points[54]; west.X > -4950 || east.X < 1000 || east.X > 2000 {
 		t.Errorf("it sees from %v to %v", west, east)
+	}
+}
+
+func TestAVolumeEndsAtTheRangeTheElevationsAndTheHighestTarget(t *testing.T) {
+	v := figuredOf(t, `
+end: 2 s
+templates:
+  site: {parts: {eye: {is: sensor, range: 5 km, min_elevation: 10 deg, max_elevation: 60 deg, sector: 90 deg, direction: 30 deg, every: 9 s}}}
+  drone: {}
+platforms: [{template: site}, {template: drone, at: [0 m, 0 m, 4 km]}]`).Volumes[0]
+	if far := float64(v.Distances[len(v.Distances)-1]); math.Abs(far-5000*math.Cos(math.Pi/18)) > 1 || v.Angle != 90 || v.Bearing != 30 {
+		t.Errorf("%+v", v)
+	}
+	for i, ground := range v.Distances {
+		d := float64(ground)
+		floor, ceiling := d*math.Tan(math.Pi/18), min(4000, d*math.Tan(math.Pi/3), math.Sqrt(5000*5000-d*d))
+		if math.Abs(float64(v.Floors[0][i])-floor) > 1 || math.Abs(float64(v.Ceilings[i])-ceiling) > 1 {
+			t.Errorf("at %v m: from %v to %v m, want %v to %v", d, v.Floors[0][i], v.Ceilings[i], floor, ceiling)
+		}
+	}
+}
+
+func TestTheFloorOfAVolumeFollowsTheRadarHorizon(t *testing.T) {
+	v := figuredOf(t, `
+end: 2 s
+space: {kind: earth}
+templates: {site: {parts: {radar: {is: sensor, range: 300 km, horizon: true, every: 9 s}}}, jet: {}}
+platforms: [{template: site}, {template: jet, at: {lat: 9 deg, lon: 0 deg, alt: 9 km}}]`).Volumes[0]
+	for i, d := range v.Distances {
+		if want := float64(d*d) / (2 * 4.0 / 3 * 6371008.8); math.Abs(float64(v.Floors[0][i])-want) > 1 || v.Ceilings[i] < 8999 {
+			t.Errorf("at %v m: from %v to %v m, want %v to 9000", d, v.Floors[0][i], v.Ceilings[i], want)
+		}
+	}
+}
+
+func TestTheFloorOfAVolumeRisesBehindARidge(t *testing.T) {
+	const row = "0 0 0 0 0 0 200 0 0\n"
+	v := figuredOf(t, `
+end: 2 s
+services: {ground: {is: grid, file: ridge.asc}}
+templates: {site: {parts: {eye: {is: sensor, range: 4 km, every: 9 s}}}, drone: {}}
+platforms: [{template: site}, {template: drone, at: [0 m, 0 m, 900 m]}]`,
+		"ridge.asc", "ncols 9\nnrows 3\nxllcenter -4000\nyllcenter -1000\ncellsize 1000\n"+row+row+row).Volumes[0]
+	const ring = 11
+	west, east := v.Floors[len(v.Floors)/4][ring], v.Floors[3*len(v.Floors)/4][ring]
+	if want := v.Distances[ring] / 10; west > 1 || east < want-1 || east > want+10 {
+		t.Errorf("the floor is at %v m in the west and %v m in the east, want 0 and %v", west, east, want)
 	}
 }

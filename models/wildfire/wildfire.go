@@ -6,6 +6,7 @@ import (
 	"math"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -77,6 +78,9 @@ func setup(b *sim.Builder, p *Params) (err error) {
 			return sim.BadParam("params.terrain", "%v", err)
 		}
 		cells = f.terrain.Lattice
+		low, high := cells.Centre(sim.Cell{}), cells.Centre(sim.Cell{X: cells.Width - 1, Y: cells.Height - 1})
+		annex.Of(b).Terrain = &annex.Terrain{Box: [4]float64{low.X, low.Y, high.X, high.Y}, Columns: cells.Width, Rows: cells.Height,
+			Height: func(x, y float64) float64 { return f.terrain.AtPosition(sim.Vec{X: x, Y: y}) }}
 	}
 	b.SetSteps(sim.Minute, sim.AllAtOnce)
 	b.SetStopEvery(10 * sim.Minute)

@@ -24,6 +24,7 @@ export interface About {
   base: number;
   credit: string;
   roads?: Box;
+  terrain?: Box;
   named: Named[];
 }
 
@@ -63,8 +64,12 @@ export interface Figure {
   angle_deg?: number;
   bearing_deg?: number;
   to?: string;
+  heights?: number[];
+  volume?: Volume;
 }
 
+export interface Volume { bearing_deg: number; angle_deg: number; distances_m: number[]; ceilings_m: number[]; floors_m: number[][] }
+export interface Terrain { box: Box; columns: number; rows: number; heights_m: number[] }
 export interface Figured { id: string; position: [number, number, number]; figures: Figure[] }
 
 export interface State {
@@ -149,6 +154,7 @@ export interface FrameHeader {
   filtered?: { tested: number; passed: number; hidden: string[] };
   edges?: { count: number; too_many: boolean }[];
   figures?: { entities: Figured[]; too_many: boolean };
+  heights?: boolean;
 }
 
 /** Job is the part of a job of api/simnode.proto that the page uses. */

@@ -20,6 +20,8 @@ type Annex[Figure, Network, Final, EdgeHistory any] struct {
 	// Histories holds the functions that Network.MapHistory was given.
 	Histories map[*Network]func(*Final) EdgeHistory
 	Files     []File[Final]
+	// Terrain is nil unless the model has read heights.
+	Terrain *Terrain
 	// Name, unless nil, returns the name that tables and errors show beside the ID of an entity.
 	Name func(id uint64) string
 	// Results is nil unless the scenario decides which results there are.
@@ -72,5 +74,6 @@ func (h *Holder[A]) annex() *A { return &h.held }
 
 // Of returns the Annex of a *sim.Program, or of the *sim.Builder that makes it, and the Roll of a
 // *sim.Journal.
-// Of a *sim.SeriesInfo, it returns the function that names the keys.
+// Of a *sim.SeriesInfo, it returns the function that names the keys, and of a figure the function
+// of its Volume.
 func Of[A any](program interface{ annex() *A }) *A { return program.annex() }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
 )
@@ -76,6 +77,20 @@ func (g *Grid) Height(p sim.Vec) float64 {
 		return seaLevel
 	}
 	return g.patchAt(s).height(s)
+}
+
+// Terrain describes the grid for the live view. It is nil if the grid has no area, or a corner
+// cannot be converted.
+func (g *Grid) Terrain() *annex.Terrain {
+	box := [4]float64{math.Inf(1), math.Inf(1), math.Inf(-1), math.Inf(-1)}
+	for _, corner := range [][2]int{{0, 0}, {g.columns - 1, 0}, {0, g.rows - 1}, {g.columns - 1, g.rows - 1}} {
+		x, y := g.Conversion.Forward(g.west+fp.Unfused(float64(corner[0])*g.dx), g.south+fp.Unfused(float64(corner[1])*g.dy))
+		box = [4]float64{min(box[0], x), min(box[1], y), max(box[2], x), max(box[3], y)}
+	}
+	if area := (box[2] - box[0]) * (box[3] - box[1]); !(area > 0) || math.IsInf(area, 0) {
+		return nil
+	}
+	return &annex.Terrain{Box: box, Columns: g.columns, Rows: g.rows, Height: func(x, y float64) float64 { return g.Height(sim.Vec{X: x, Y: y}) }}
 }
 
 // patch is the bilinear ground between four centres.

@@ -25,6 +25,10 @@ export class Frame {
   readonly colour: Float32Array;
   readonly size: Float32Array;
   readonly links: Float32Array;
+  /** z, dz and linkHeights are empty unless heights were asked for. */
+  readonly z: Float32Array;
+  readonly dz: Float32Array;
+  readonly linkHeights: Float32Array;
   readonly density: Uint32Array;
   readonly kind: Uint8Array;
   /** edges are by network, and edgeCount counts those of all. */
@@ -45,6 +49,7 @@ export class Frame {
     this.ids = next(BigUint64Array, count);
     [this.x, this.y, this.dx, this.dy, this.stop, this.colour, this.size] = Array.from({ length: 7 }, () => next(Float32Array, count));
     this.links = next(Float32Array, 4 * links);
+    [this.z, this.dz, this.linkHeights] = [count, count, 2 * links].map((n) => next(Float32Array, this.header.heights ? n : 0));
     this.density = next(Uint32Array, width * height);
     this.kind = next(Uint8Array, count);
 

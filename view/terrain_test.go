@@ -1,0 +1,63 @@
+package view
+
+import (
+	"encoding/json"
+	"math"
+	"slices"
+	"testing"
+
+	"github.com/simnode/simnode/internal/base/annex"
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+)
+
+func TestAFrameHasHeightsOnlyOnRequest(t *testing.T) {
+	space := sim.Space{Kind: sim.Plane, Dims: 3, Bounds: sim.Box{Max: sim.Vec{X: 1000, Y: 1000, Z: 1000}}}
+	route := func(_ sim.EntityID, draw func(sim.Figure)) {
+		draw(sim.Figure{Shape: sim.LineFigure, Layer: "routes", Points: []sim.Vec{{Z: 70}, {X: 5, Z: math.NaN()}}})
+	}
+	b := watch(t, patrols(space, 2, sim.Vec{Z: 3}, route), 2)
+	b.goTo(sim.Time(2 * sim.Second))
+	f := frameOf(b, "figures=1&heights=1")
+	figures := f.Figures.Entities[0].Figures
+	if !slices.Equal(f.heights, []float32{6, 6, 3, 3}) || !slices.Equal(figures[1].Heights, []float64{6}) || !slices.Equal(figures[2].Heights, []float64{70, 0}) {
+		t.Errorf("%v, %+v", f.heights, figures)
+	}
+	if f = frameOf(b, "figures=1"); f.Heights || f.Figures.Entities[0].Figures[2].Heights != nil {
+		t.Errorf("%+v", f.FrameHeader)
+	}
+}
+
+func TestClimbsAndVolumesSurviveTheWayBetweenNodes(t *testing.T) {
+	all := &node.Answer{}
+	for id := range sim.EntityID(2) {
+		figured := node.Figured{ID: id, Selected: id == 0, Volumes: map[int]*annex.Volume{0: {Angle: 90}}}
+		sent := node.Answer{Frame: &node.Frame{Dots: node.Dots{{ID: id}}, Limit: 9, Climbs: map[sim.EntityID]float64{id: 4},
+			Figures: &node.Figures{Entities: []node.Figured{figured}, Count: 60}}}
+		var got node.Answer
+		if err := json.Unmarshal(must(json.Marshal(sent))(t), &got); err != nil {
+			t.Fatal(err)
+		}
+		all.Merge("node", &got)
+	}
+	// Together the nodes have too many entities for volumes outside the selection.
+	if f := all.Frame; f.Climbs[0] != 4 || f.Climbs[1] != 4 || f.Figures.Entities[0].Volumes[0].Angle != 90 || f.Figures.Entities[1].Volumes != nil {
+		t.Errorf("%+v, %+v", f, f.Figures)
+	}
+}
+
+func TestTheTerrainIsSampledUpToALimit(t *testing.T) {
+	slope := &annex.Terrain{Box: [4]float64{10, 20, 521, 22}, Columns: 5000, Rows: 3, Height: func(x, y float64) float64 { return x + 1000*y }}
+	if got := terrainOf(slope); got.Columns != 512 || got.Rows != 3 || got.Heights[1] != 20011 || got.Heights[3*512-1] != 22521 {
+		t.Errorf("%d by %d, %v", got.Columns, got.Rows, got.Heights[:3])
+	}
+	b := watch(t, example("survey", scenario.Options{End: "1 s"}), 1)
+	if got := ask[Terrain](b, "terrain", ""); got.Box != *ask[About](b, "about", "").Terrain || slices.Max(got.Heights) < 500 {
+		t.Errorf("%v, up to %v m", got.Box, slices.Max(got.Heights))
+	}
+	b = watch(t, patrols(patrolPlane, 1, sim.Vec{}, nil), 1)
+	if ask[About](b, "about", "").Terrain != nil || len(ask[Terrain](b, "terrain", "").Heights) > 0 {
+		t.Error("terrain in a scenario without any")
+	}
+}
