@@ -1,3 +1,4 @@
+import type { ComponentType } from "preact";
 import { useEffect, useLayoutEffect, useMemo, useReducer, useState } from "preact/hooks";
 import { Help, onClick, onKey } from "./keys";
 import { MapView } from "./map/MapView";
@@ -17,11 +18,16 @@ export function App({ page }: { page: Page }) {
   const [, render] = useReducer((n: number, _: void) => n + 1, 0);
   useLayoutEffect(() => page.listen(render), [page]);
   const run = page.needsToken ? undefined : page.run;
+  const editing = page.editor === "edit" && !page.needsToken;
+  const [Editing, setEditing] = useState<ComponentType>();
+  useEffect(() => void (editing && !Editing && loadEditor(page).then((loaded) => setEditing(() => loaded))), [editing]);
+  if (editing && Editing) return <Editing />;
   return (
     <div class="app">
       <header>
         <img src="assets/icon.svg" alt="" width={18} height={18} />
         <h1>{run?.title ?? "simnode"}</h1>
+        {page.editor === "editor" && <button onClick={() => page.turnTo()}>Back to the editor</button>}
         <RunChoice page={page} />
         {run && <Search key={run.id} run={run} />}
         <CopyLink page={page} />
@@ -32,6 +38,17 @@ export function App({ page }: { page: Page }) {
       {page.helping && <Help page={page} />}
     </div>
   );
+}
+
+/** loadEditor returns a component that keeps its state while a run is shown instead. */
+async function loadEditor(page: Page): Promise<ComponentType> {
+  const link = document.head.appendChild(Object.assign(document.createElement("link"), { rel: "stylesheet", href: "assets/edit.css" }));
+  try {
+    const [{ editorOf }] = await Promise.all([import("./edit/Editor"), new Promise((loaded) => (link.onload = link.onerror = loaded))]);
+    return editorOf(page);
+  } catch {
+    return () => <p role="alert">The editor could not be loaded. Reload the page once the server answers again.</p>;
+  }
 }
 
 function RunView({ run }: { run: Run }) {

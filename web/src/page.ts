@@ -4,6 +4,7 @@ import { Client, type Refusal, refusal } from "./client";
 import type { Host } from "./host";
 import { Poll } from "./poll";
 import { Run } from "./run";
+import { watchablePace } from "./time/presets";
 
 /** Page is all that the page knows. Components read it, and are rendered again when it has changed. */
 export class Page implements Host {
@@ -14,6 +15,8 @@ export class Page implements Host {
   error?: Refusal;
   needsToken = false;
   helping = false;
+  /** editor is "edit" while the editor is shown, and "editor" in a view that leads back to it. The address has the same word. */
+  editor?: "edit" | "editor";
   readonly client = new Client(() => {
     this.needsToken = true;
     this.changed();
@@ -22,6 +25,8 @@ export class Page implements Host {
   private readonly systemIsDark = matchMedia("(prefers-color-scheme: dark)");
   private readonly poll = new Poll(() => this.refresh());
   private writing?: number;
+  /** starting is a job of the editor, which plays as soon as it is shown. */
+  private starting = "";
 
   constructor() {
     this.readAddress(location.hash);
@@ -40,7 +45,7 @@ export class Page implements Host {
 
   /** link is the address of the page as it is. */
   get link(): string {
-    return new URL(formatAddress({ ...this.address, ...this.run?.place }), location.href).href;
+    return this.linkTo({ ...this.address, ...this.run?.place }, this.editor);
   }
 
   /** listen returns what ends the listening. */
@@ -81,6 +86,14 @@ export class Page implements Host {
     this.open({ ...parseAddress(""), run, theme, tab });
   }
 
+  /** turnTo plays a job of the editor, or without one shows the editor. The browser's Back returns. */
+  turnTo(job = ""): void {
+    this.writeAddress();
+    this.starting = job;
+    history.pushState(null, "", this.linkTo({ ...parseAddress(""), run: job, theme: this.address.theme }, job ? "editor" : "edit"));
+    this.readAddress(location.hash);
+  }
+
   signIn(token: string): void {
     this.client.setToken(token);
     this.needsToken = false;
@@ -89,12 +102,19 @@ export class Page implements Host {
     this.open(this.address);
   }
 
+  private linkTo(address: Address, editor?: string): string {
+    return new URL("#" + [editor, formatAddress(address).slice(1)].filter(Boolean).join("&"), location.href).href;
+  }
+
   private readAddress(hash: string): void {
     const address = parseAddress(hash);
     // "+" is common in tokens, and would be read as a space.
-    const token = new URLSearchParams(hash.slice(1).replaceAll("+", "%2B")).get("token");
+    const parameters = new URLSearchParams(hash.slice(1).replaceAll("+", "%2B"));
+    const token = parameters.get("token");
+    this.editor = (["edit", "editor"] as const).find((word) => parameters.has(word));
+    if (this.editor === "edit") this.closeRun();
     if (token !== null) {
-      history.replaceState(null, "", formatAddress(address));
+      history.replaceState(null, "", this.linkTo(address, this.editor));
       this.signIn(token);
     }
     this.open(address);
@@ -119,7 +139,7 @@ export class Page implements Host {
   }
 
   private async refresh(): Promise<number> {
-    if (this.needsToken) return Infinity;
+    if (this.needsToken || this.editor === "edit") return Infinity;
     try {
       const listed = this.client.jobs().then((jobs) => (this.jobs = jobs));
       // Both end before the next try, or a run could be opened twice.
@@ -146,6 +166,10 @@ export class Page implements Host {
     this.run = run;
     document.title = `${run.title} – simnode`;
     this.visit(run);
+    if (id !== this.starting) return;
+    this.starting = "";
+    if (!run.state.pace) void run.control({ action: "pace", pace: watchablePace(run.length) });
+    void run.control({ action: "continue" });
   }
 
   /** visit hands the time of the address over to the run, so that it is gone to only once. */

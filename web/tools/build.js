@@ -18,7 +18,7 @@ function licence([name, note]) {
 
 rmSync("dist", { recursive: true, force: true });
 await build({
-  entryPoints: [{ in: "src/main.tsx", out: "page" }, { in: "src/page.css", out: "page" }],
+  entryPoints: [{ in: "src/main.tsx", out: "page" }, { in: "src/page.css", out: "page" }, { in: "src/edit/edit.css", out: "edit" }],
   outdir: "dist/assets",
   bundle: true,
   splitting: true, // the editor and the view in three dimensions are loaded when they are asked for
