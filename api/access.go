@@ -74,6 +74,8 @@ func requiredRole(rules map[string]Role, path string) (Role, bool) {
 		path = pathJobs
 	case strings.HasPrefix(path, pathAssets):
 		path = pathAssets
+	case strings.HasPrefix(path, pathEdit):
+		path = pathEdit
 	}
 	role, is := rules[path]
 	return role, is

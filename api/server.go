@@ -70,6 +70,7 @@ func (l Limits) withDefaults() Limits {
 // for every three.
 const (
 	maxBody       = 64 << 10
+	maxSaveBody   = 8 << 20
 	maxSubmitBody = MaxBundle/3*4 + 1<<20
 )
 
@@ -162,6 +163,8 @@ func bodyLimit(path string) int64 {
 		return maxSubmitBody
 	case isJobCall(path, exchangeCall), isJobCall(path, relayCall):
 		return maxExchangeBody
+	case path == pathEdit+"save":
+		return maxSaveBody
 	case isTable(path):
 		return scenario.MaxLargeTable
 	}

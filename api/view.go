@@ -21,6 +21,8 @@ import (
 const (
 	pathPage   = "/"
 	pathAssets = "/assets/"
+	// pathEdit is served only if the backend has a method Edits. Its calls need role Operate.
+	pathEdit = "/edit/"
 	// viewPattern is below pathJobs, so its calls need role Read, except for the control call,
 	// which needs Operate.
 	viewPattern = pathJobs + "{job}/view/{call}"
@@ -52,10 +54,14 @@ func (s *Server) viewRoutes(mux *http.ServeMux) {
 	mux.HandleFunc("GET "+pathPage+"{$}", page)
 	mux.HandleFunc("GET "+pathAssets+"{name}", page)
 	mux.HandleFunc(viewPattern, s.view)
+	if _, edits := s.config.Backend.(interface{ Edits() }); edits {
+		s.rules[pathEdit] = Operate
+		mux.HandleFunc(pathEdit+"{call}", s.view)
+	}
 }
 
 func viewMethod(call string) string {
-	if call == view.ControlCall {
+	if call == view.ControlCall || call == "save" || call == "run" {
 		return http.MethodPost
 	}
 	return http.MethodGet

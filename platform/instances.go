@@ -3,6 +3,7 @@ package platform
 import (
 	"fmt"
 	"reflect"
+	"slices"
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/base/spelling"
@@ -19,6 +20,10 @@ const maxPlatforms = 10_000_000
 type batch struct {
 	node     scenario.Node
 	template *template
+	// index is that of the entry.
+	index int
+	// unplaced is set if a problem has left the positions at the origin.
+	unplaced bool
 	// first is the ID of the first.
 	first     sim.EntityID
 	positions []sim.Vec
@@ -108,7 +113,7 @@ func (w *World) newBatch(index int, node scenario.Node) *batch {
 			node.Get(key).Key().Errorf("remove it", "only an entry with tracks has %s", key)
 		}
 	}
-	b := &batch{node: node, template: t, public: t.public, random: w.builder.Stream(fmt.Sprint("platforms ", index))}
+	b := &batch{node: node, index: index, template: t, public: t.public, random: w.builder.Stream(fmt.Sprint("platforms ", index))}
 	if given := node.Get("elements").Written() || node.Get("walker").Written(); given && !t.orbits() && !t.incomplete() {
 		node.Errorf("give it \"parts: {orbit: {is: orbiter}}\"", "%s has no part that moves a satellite", t.name)
 	} else if t.orbits() && !given {
@@ -142,7 +147,7 @@ func (w *World) place(b *batch) {
 		w.placeFromPoints(b, n)
 		return
 	}
-	b.positions = make([]sim.Vec, n)
+	b.positions = make([]sim.Vec, w.sampled(n))
 	w.locate(b)
 }
 
@@ -155,7 +160,7 @@ func (w *World) locate(b *batch) {
 	} else if node := b.node.Get("in"); node.Written() {
 		draw = w.drawIn(node)
 	}
-	if draw != nil {
+	if b.unplaced = draw == nil; draw != nil {
 		w.duringSetup(b, func(f *script.Frame) {
 			for i := range b.positions {
 				b.positions[i], f.Steps = draw(f), 0
@@ -271,6 +276,9 @@ func (w *World) addPlatforms() {
 					}
 					if b.tracks != nil {
 						b.tracks[i].prepare(state, f)
+					}
+					if w.sketch != nil && w.sketch.Start != nil && !slices.Contains(w.sketch.Start, b.first+sim.EntityID(i)) {
+						state.Absent = true
 					}
 				})
 				w.nameFor(id, b.template, Text(b.publicOf(i).Name))

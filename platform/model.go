@@ -7,6 +7,8 @@ import (
 	"sync"
 
 	"github.com/simnode/simnode/geo"
+	"github.com/simnode/simnode/internal/base/annex"
+	"github.com/simnode/simnode/internal/edit/sketch"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -104,6 +106,8 @@ type World struct {
 
 // compilation is what only setup needs.
 type compilation struct {
+	// sketch is nil unless the editor asks for the setup.
+	sketch      *sketch.Sketch
 	compiler    script.Compiler
 	layouts     map[layoutKey]*script.Layout
 	padding     map[*script.Layout][]uintptr
@@ -148,7 +152,7 @@ func newWorld(b *sim.Builder, p *params) *World {
 		layouts: map[layoutKey]*script.Layout{}, globals: map[string][]*script.Expr{}, usedParams: map[string]bool{},
 		openParams: map[string]bool{}, shared: map[reflect.Type]any{}, sentByParts: map[*MessageType]bool{},
 		ownPositions: map[*script.Expr]bool{}, given: map[Text]bool{}, padding: map[*script.Layout][]uintptr{},
-		uncalled: map[string]scenario.Node{}, bodies: map[string]string{},
+		uncalled: map[string]scenario.Node{}, bodies: map[string]string{}, sketch: *annex.Of(p.doc),
 	}
 	w.services, w.keepsApart = &template{world: w}, p.doc.Section("apart").Exists()
 	w.common = &Slot{world: w, template: w.services, at: w.doc.Section("model")}
@@ -186,10 +190,12 @@ func setup(b *sim.Builder, p *params) error {
 	w.readTemplates()
 	w.readPlatforms()
 	w.findSteadyVariables()
-	w.setSpace()
+	if w.setSpace(); w.sketch != nil {
+		w.layOut()
+	}
 	w.assemble()
 	results := w.readResults()
-	if w.defineKinds(); w.doc.Failed() {
+	if w.defineKinds(); w.doc.Failed() && (w.sketch == nil || w.sketch.Start == nil) {
 		return errReported
 	}
 	w.defineHandlers()
@@ -221,7 +227,9 @@ func (w *World) assemble() {
 		t.acceptCommands()
 	}
 	for _, t := range w.templates {
-		t.compileRules()
+		if w.sketch == nil || !w.sketch.Bare {
+			t.compileRules()
+		}
 	}
 	for i := 0; i < len(w.later); i++ {
 		w.later[i]()

@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/annex"
+	"github.com/simnode/simnode/internal/edit/sketch"
 	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/scenarios"
 )
@@ -53,7 +55,7 @@ func find(path string, o Options) (*scenarioFile, error) {
 	if o.Packed != nil {
 		return openPacked(path, o.Packed, o.Tables)
 	}
-	files := builtinSource{diskSource{path}, map[string]bool{}}
+	files := builtinSource{diskSource{path}, map[string]bool{}, *annex.Of(&o)}
 	example, ok := scenarios.Find(path)
 	if !ok || isFile(path) {
 		data, err := readScenario(path)
@@ -78,11 +80,15 @@ func find(path string, o Options) (*scenarioFile, error) {
 type builtinSource struct {
 	diskSource
 	allowed map[string]bool
+	sketch  *sketch.Sketch
 }
 
 func (w builtinSource) allowBuiltin(name string) { w.allowed[name] = true }
 
 func (w builtinSource) open(name string) (io.ReadCloser, *fault) {
+	if w.sketch != nil && w.sketch.Opening != nil {
+		w.sketch.Opening(w.shown(name))
+	}
 	if w.allowed[name] && !isFile(w.shown(name)) {
 		if file, err := scenarios.Files().Open(name); err == nil {
 			return file, nil

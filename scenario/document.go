@@ -8,6 +8,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/annex"
+	"github.com/simnode/simnode/internal/edit/sketch"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 )
 
@@ -34,6 +36,7 @@ type Document struct {
 	file    string
 	files   *documentFiles
 	asTexts []string
+	sketchHolder
 
 	// mu guards the rest.
 	mu       sync.Mutex
@@ -205,6 +208,9 @@ func (l *loader) setUpVariedLibraries() {
 func (l *loader) newDocument() (*Document, Reader) {
 	d := &Document{root: l.root, file: l.file, files: l.documentFiles, calendar: l.calendar, asTexts: l.asTexts,
 		reported: map[Problem]bool{}, inputs: map[string][32]byte{}}
+	if s := *annex.Of(&l.options); s != nil {
+		*annex.Of(d) = &sketch.Sketch{Start: s.Start, Bare: s.Bare, Layout: sketch.Empty()}
+	}
 	r := l.reader()
 	r.Read(d)
 	return d, r

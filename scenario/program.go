@@ -28,6 +28,9 @@ func (l *loader) setUp() {
 // checkedReading runs the setup once and reports what is wrong with it.
 func (l *loader) checkedReading(seed uint64, antithetic bool) *sim.Program {
 	program, err := l.newProgram(seed, antithetic)
+	if l.hasSections {
+		l.unfinished = program
+	}
 	if l.hasSections && l.count > 0 {
 		return nil // Whatever else the setup has met follows from those problems.
 	}

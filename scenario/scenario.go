@@ -35,6 +35,8 @@ type Options struct {
 	Entities int
 	// Tables supplies the large tables that a bundle names. If it is nil, such a bundle is refused.
 	Tables TableStore
+
+	sketchHolder
 }
 
 // Scenario is a scenario that has been checked and set up.
@@ -103,6 +105,7 @@ func (l *loader) load(data []byte) error {
 	l.data = data
 	if l.root = parseYAML(l.file, data, &l.problemList); l.root != nil {
 		l.run()
+		l.fillSketch()
 	}
 	return l.err()
 }
@@ -149,6 +152,8 @@ type loader struct {
 	documentFiles *documentFiles
 	// document is what the last setup has read.
 	document *Document
+	// unfinished is the program of that setup, even if the setup has failed.
+	unfinished *sim.Program
 }
 
 // sections returns the top-level keys of a scenario file.

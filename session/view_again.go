@@ -59,6 +59,8 @@ func (v *View) changeRuns(ctx context.Context, j *viewJob, body []byte) ([]byte,
 		j, err = v.again(ctx, j, command.Set)
 	case command.Set != nil:
 		err = api.Errorf(api.Invalid, `the action discard takes no "set"`)
+	case j.recipe.origin == "":
+		err = api.Errorf(api.Conflict, "%s was not started from the view, so it cannot be discarded", j.id)
 	default:
 		err = v.discard(ctx, j)
 	}
@@ -90,7 +92,12 @@ func (v *View) again(ctx context.Context, j *viewJob, set []string) (*viewJob, e
 		return nil, ctx.Err()
 	}
 	o := Options{Models: []sim.Model{p.Model}, View: v}
-	r := startIn(v.life, &workspace{Options: o, plan: p, origin: j.id})
+	return v.startInMemory(&workspace{Options: o, plan: p, origin: j.id})
+}
+
+// startInMemory starts a run that has its plan, and returns its job once it can be steered.
+func (v *View) startInMemory(w *workspace) (*viewJob, error) {
+	r := startIn(v.life, w)
 	select {
 	case <-r.running:
 	case <-r.ended.Done():
@@ -108,9 +115,6 @@ func (v *View) runAgain() []*viewJob {
 
 // discard stops a job that a client has added, and forgets it.
 func (v *View) discard(ctx context.Context, j *viewJob) error {
-	if j.recipe.origin == "" {
-		return api.Errorf(api.Conflict, "%s was not started from the view, so it cannot be discarded", j.id)
-	}
 	j.run.stop(nil)
 	if !wait.For(ctx, j.run.ended.Done()) {
 		return ctx.Err()

@@ -2,14 +2,12 @@ package session
 
 import (
 	"cmp"
-	"context"
 	"encoding/json"
 	"slices"
 	"strings"
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/usage"
@@ -77,16 +75,11 @@ func (r recipe) plan(set []string) (*Plan, error) {
 	r.spec.Nodes, r.spec.Pace = 0, scenario.NoPace
 	p, err := Unpacker{r.tables}.UnpackOutline(r.file, r.bundle, []sim.Model{r.model}, r.spec)
 	if err == nil {
-		err = cmp.Or(p.Check(), p.checkRoom())
-	}
-	if err == nil {
-		// A setup that was abandoned would go on, and hold memory beyond the view's limit.
-		err = p.setUpWhole(context.Background(), p.Program.End)
+		err = p.prepareInMemory()
 	}
 	if err != nil {
 		return nil, api.Errorf(api.Invalid, "%v", err)
 	}
-	p.Level, p.Program.Tracks = record.Off, nil
 	return p, nil
 }
 

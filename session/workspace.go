@@ -41,8 +41,8 @@ type workspace struct {
 	journalLimit int
 	// abandoned is set if the engine did not stop in time and still uses the workspace.
 	abandoned bool
-	// origin is the job of a view that is run again. Such a run comes with its plan, and has no
-	// directories.
+	// origin is the job of a view that is run again. Such a run, like one from the editor, comes with
+	// its plan, and has no directories.
 	origin string
 	// uncorrected is the warning for a run that had finished before its model was corrected.
 	uncorrected string
@@ -50,7 +50,7 @@ type workspace struct {
 
 // open prepares a new or resumed run, up to its first event. A refusal changes nothing.
 func (w *workspace) open(ctx context.Context) (err error) {
-	if w.origin != "" {
+	if w.plan != nil {
 		return nil
 	}
 	switch err := w.check(); {

@@ -14,6 +14,8 @@ export interface SavedFile {
   /** text has the line ends of the file. The server keeps its encoding. */
   text: string;
   revision: string;
+  /** inputs changes, and ends the wait, when an included file or a table changes: then ask for a new survey. */
+  inputs: string;
   /** unreadable says why there is no text. */
   unreadable?: string;
 }
@@ -49,7 +51,8 @@ export interface Survey {
   terrain?: Box;
 }
 
-export interface Template { name: string; doc: string; side: string; included: boolean }
+/** Template has, if it is included, its place as "file:line:column" and its YAML with every scalar as a text. */
+export interface Template { name: string; doc: string; side: string; included: boolean; file?: string; value?: unknown }
 
 /** Shape is a place, area or route. */
 export interface Shape {
@@ -65,6 +68,7 @@ export interface Shape {
 export interface Platforms {
   /** total may exceed the length of the columns, which then hold a sample. */
   total: number;
+  /** id is "0", and template -1, for an entry whose template is unknown. */
   id: string[];
   /** entry is an index into the list "platforms", template one into templates, and side one into sides, or -1. */
   entry: number[];
