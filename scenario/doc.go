@@ -17,7 +17,7 @@
 //     scenario, hash and problems on any machine, and opens no file.
 //   - There is no package-level state; any number of scenarios may be loaded at once.
 //
-// A scenario file is one YAML document without anchors, aliases, tags or merge keys:
+// A scenario file is one YAML document without tags:
 //
 //	model: airspace
 //	title: A day over the United States

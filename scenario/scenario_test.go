@@ -186,7 +186,10 @@ func TestUnknownModel(t *testing.T) {
 // TestBadInput covers the kinds of broken files that users write.
 func TestBadInput(t *testing.T) {
 	deep := strings.Repeat("[", 5000)
-	bomb := "a: &a [x, x]\nb: &b [*a, *a]\nc: [*b, *b]\n"
+	bomb := "a0: &a0 [x, x]\n"
+	for i := range 60 {
+		bomb += fmt.Sprintf("a%d: &a%[1]d [*a%d, *a%[2]d]\n", i+1, i)
+	}
 	var wide strings.Builder
 	for i := range 30000 {
 		fmt.Fprintf(&wide, "k%d: 1\n", i)
@@ -205,9 +208,11 @@ func TestBadInput(t *testing.T) {
 		{"end too far", plainParam + "end: 300000 d\n", "s.yaml:3:6: end: ...292 years"},
 		{"end in metres", plainParam + "end: 5 km\n", `s.yaml:3:6: end: "5 km" is a length, not a duration`},
 		{"two documents", plainParam + "---\nmodel: tower\n", "s.yaml:3:1: a scenario must be a single YAML document"},
-		{"anchor", "model: &m tower\n", "s.yaml:1:8: anchors"},
-		{"alias bomb", bomb, "s.yaml:1:4: anchors"},
-		{"merge key", "model: tower\nparams:\n  <<: {plain: 1}\n", "s.yaml:3:3: anchors, aliases and merge"},
+		{"alias without anchor", "model: *m\n", `s.yaml:1:8: model: the alias "*m" has no anchor; ...quote text`},
+		{"alias of itself", "a: &a 1\nb: &a [*a]\n", `s.yaml:2:8: b[0]: the alias "*a" has no anchor; ...does not contain the alias`},
+		{"alias bomb", bomb, "s.yaml:17:18: a16[1]: with its aliases written out, the file is larger than 1 MiB"},
+		{"merged text", "model: &m tower\nparams:\n  <<: *m\n  plain: 1\n", "s.yaml:3:7: params: only mappings can be merged, not a single value"},
+		{"wrong at the alias", "model: &m tower\nparams: {plain: *m}\n", `s.yaml:2:17: params.plain: "tower" is not`},
 		{"tag", "model: !!str tower\n", "s.yaml:1:8: YAML tags"},
 		{"complex key", "? model\n: tower\n", "s.yaml:1:1: complex keys"},
 		{"directive", "%YAML 1.2\n---\nmodel: tower\n", "s.yaml:1:1: YAML directives"},

@@ -45,7 +45,7 @@ func TestSetProblems(t *testing.T) {
 		"params..radars=5":         `--set params..radars: "params..radars" is not a path`,
 		"params.radars=":           `--set params.radars: has no value`,
 		"params.radars=[1":         `--set params.radars: not valid YAML`,
-		"params.radars=*x":         `--set params.radars: anchors`,
+		"params.radars=*x":         `--set params.radars: the alias "*x" has no anchor`,
 		"params.report[5]=1":       `--set params.report[5]: the list has 2 elements and none at "5"`,
 		"params.report.x=1":        `--set params.report.x: the list has 2 elements and none at "x"`,
 		"params.plain.x=1":         `--set params.plain.x: found a single value above "x"`,

@@ -3,6 +3,7 @@ package yamltree
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -16,12 +17,14 @@ import (
 	"github.com/simnode/simnode/textfile"
 )
 
-// Limits on a scenario file. The parser is recursive and takes quadratic time on deep nesting, so
-// the tokens are checked before parsing.
+// Limits on a scenario file. The parser is recursive, and takes quadratic time on deep nesting, on
+// many keys of one mapping and on empty values, so the tokens are checked before parsing.
 const (
 	MaxBytes   = 1 << 20
 	MaxTokens  = 20_000
+	maxEntry   = 500 // tokens of an entry of platforms that does not count towards MaxTokens
 	maxNesting = 32
+	maxPieces  = 64 // of a call that commas have split
 	maxIndent  = 200
 )
 
@@ -49,6 +52,15 @@ func Parse(file string, data []byte, report Reporter) (root *Node) {
 	if !checkTokens(file, tokens, report) {
 		return nil
 	}
+	c, counted := converter{file: file, report: report, anchors: map[string]*Node{}, size: len(data)}, len(tokens)
+	if counted > MaxTokens {
+		tokens, c.further, counted = detach(tokens)
+	}
+	if counted > MaxTokens {
+		report(startOf(file), "", flaw.New("put large data into a CSV table",
+			"the file has %d YAML tokens besides short entries of platforms; the limit is %d", counted, MaxTokens))
+		return nil
+	}
 	parsed, err := parser.Parse(tokens, 0, parser.AllowDuplicateMapKey())
 	if err != nil {
 		report(syntaxFault(file, err))
@@ -61,8 +73,10 @@ func Parse(file string, data []byte, report Reporter) (root *Node) {
 		report(secondDocument(file, parsed.Docs[1]), "", flaw.New("keep one", "a scenario must be a single YAML document, but a second one starts here"))
 		return nil
 	}
-	c := converter{file: file, report: report}
-	return c.node(parsed.Docs[0].Body, "")
+	if root = c.node(parsed.Docs[0].Body, ""); c.failed {
+		return nil
+	}
+	return root
 }
 
 func startOf(file string) flaw.Place { return flaw.Place{File: file, Line: 1, Column: 1} }
@@ -105,10 +119,6 @@ func checkText(file string, data []byte, report Reporter) bool {
 // checkTokens rejects YAML features that scenarios do not support, and input that would make the
 // parser slow.
 func checkTokens(file string, tokens token.Tokens, report Reporter) bool {
-	if len(tokens) > MaxTokens {
-		report(startOf(file), "", flaw.New("put large data into a CSV table", "the file has %d YAML tokens; the limit is %d", len(tokens), MaxTokens))
-		return false
-	}
 	depth, line, dashes := 0, 0, 0
 	for _, t := range tokens {
 		if f := refuse(t.Type); f != nil {
@@ -122,11 +132,7 @@ func checkTokens(file string, tokens token.Tokens, report Reporter) bool {
 				return false
 			}
 		}
-		switch t.Type {
-		case token.SequenceStartType, token.MappingStartType:
-			depth++
-		case token.SequenceEndType, token.MappingEndType:
-			depth--
+		switch depth += nesting(t); t.Type {
 		case token.SequenceEntryType, token.MappingValueType:
 			dashes++
 		case token.CollectEntryType:
@@ -140,10 +146,61 @@ func checkTokens(file string, tokens token.Tokens, report Reporter) bool {
 	return true
 }
 
+// detach takes the entries after the first out of the list "platforms", to be parsed one by one.
+// further has them by the list's first token. counted leaves out comments and short entries.
+func detach(tokens token.Tokens) (rest token.Tokens, further map[*token.Token][]token.Tokens, counted int) {
+	tokens = slices.DeleteFunc(tokens, func(t *token.Token) bool { return t.Type == token.CommentType })
+	further = map[*token.Token][]token.Tokens{}
+	for i, end := 0, 0; i < len(tokens); i = end {
+		first, flow := tokens[i], tokens[i].Type == token.SequenceStartType
+		if end = i + 1; i >= 2 && tokens[i-2].Value == "platforms" && (flow || first.Type == token.SequenceEntryType) {
+			end = entryEnd(tokens, i, first)
+		}
+		rest = append(rest, tokens[i:end]...)
+		for end > i+1 && end < len(tokens) && (flow && tokens[end].Type == token.CollectEntryType ||
+			!flow && tokens[end].Type == first.Type && tokens[end].Position.Column == first.Position.Column) {
+			entry := tokens[end:entryEnd(tokens, end, first)]
+			if end += len(entry); len(entry) > maxEntry {
+				counted += len(entry)
+			}
+			if flow {
+				entry = slices.Concat(token.Tokens{first}, entry[1:], token.Tokens{token.SequenceEnd("]", entry[0].Position)})
+			}
+			further[first] = append(further[first], entry)
+		}
+	}
+	return rest, further, counted + len(rest)
+}
+
+// entryEnd returns the index after the entry that starts at the dash, comma or bracket tokens[i].
+func entryEnd(tokens token.Tokens, i int, first *token.Token) int {
+	depth := 0
+	for i++; i < len(tokens); i++ {
+		t, before := tokens[i], tokens[i-1].Type
+		ends := t.Type == token.CollectEntryType || t.Type == token.SequenceEndType
+		if first.Type == token.SequenceEntryType {
+			ends = t.Position.Column <= first.Position.Column && before != token.LiteralType && before != token.FoldedType
+		}
+		if ends && depth == 0 {
+			break
+		}
+		depth += nesting(t)
+	}
+	return i
+}
+
+func nesting(t *token.Token) int {
+	switch t.Type {
+	case token.SequenceStartType, token.MappingStartType:
+		return 1
+	case token.SequenceEndType, token.MappingEndType:
+		return -1
+	}
+	return 0
+}
+
 func refuse(t token.Type) *flaw.Flaw {
 	switch t {
-	case token.AnchorType, token.AliasType, token.MergeKeyType:
-		return flaw.New("write the value out where it is needed", "anchors, aliases and merge keys are not supported in scenarios")
 	case token.TagType:
 		return flaw.New("remove the tag, or quote text that starts with !", "YAML tags are not supported in scenarios")
 	case token.MappingKeyType:
@@ -189,12 +246,33 @@ func FirstLine(s string) string {
 
 // converter converts the YAML parser's syntax tree into nodes.
 type converter struct {
-	file   string
-	report Reporter
+	file    string
+	report  Reporter
+	further map[*token.Token][]token.Tokens // see detach
+	anchors map[string]*Node                // nil while the anchor's value is being read
+	size    int                             // bytes of the file with the aliases so far written out
+	failed  bool
+}
+
+// alias returns a copy, so that an override changes only one use of the anchored value.
+func (c *converter) alias(name string, at flaw.Place, path string) *Node {
+	n := c.anchors[name]
+	if n == nil {
+		c.report(at, path, flaw.New("write &NAME before an earlier value that does not contain the alias, or quote text that starts with *",
+			"the alias %s has no anchor", flaw.Quote("*"+name)))
+	} else if c.size += len(n.Flow()); c.size > MaxBytes {
+		c.report(at, path, flaw.New("use templates or a CSV table", "with its aliases written out, the file is larger than 1 MiB"))
+	} else {
+		n = n.Clone()
+		n.At, n.MadeUp, n.AfterBareComma = at, true, false
+		return n
+	}
+	c.failed = true
+	return &Node{At: at}
 }
 
 func (c *converter) node(a ast.Node, path string) *Node {
-	if a == nil {
+	if a == nil || c.failed {
 		return &Node{At: startOf(c.file)}
 	}
 	n := &Node{At: tokenPlace(c.file, a.GetToken())}
@@ -203,16 +281,28 @@ func (c *converter) node(a ast.Node, path string) *Node {
 	}
 	switch a := a.(type) {
 	case *ast.NullNode:
+	case *ast.AnchorNode:
+		name := a.Name.GetToken().Value
+		c.anchors[name] = nil
+		c.anchors[name] = c.node(a.Value, path)
+		return c.anchors[name]
+	case *ast.AliasNode:
+		return c.alias(a.Value.GetToken().Value, n.At, path)
 	case *ast.MappingNode:
-		n.Kind = Mapping
-		for _, v := range a.Values {
-			c.entry(n, v, path)
+		// The parser gives the place of the first colon; people look for the first key.
+		if c.mapping(n, a.Values, path); len(a.Values) > 0 {
+			n.At = tokenPlace(c.file, a.Values[0].Key.GetToken())
 		}
-	case *ast.MappingValueNode:
-		n.Kind = Mapping
-		c.entry(n, a, path)
 	case *ast.SequenceNode:
 		n.Kind = List
+		for _, entry := range c.further[a.Start] {
+			parsed, err := parser.Parse(entry, 0, parser.AllowDuplicateMapKey())
+			if c.failed = err != nil; c.failed {
+				c.report(syntaxFault(c.file, err))
+				return n
+			}
+			a.Values = append(a.Values, parsed.Docs[0].Body.(*ast.SequenceNode).Values...)
+		}
 		for i, v := range a.Values {
 			n.Items = append(n.Items, c.node(v, fmt.Sprintf("%s[%d]", path, i)))
 		}
@@ -228,30 +318,39 @@ func (c *converter) node(a ast.Node, path string) *Node {
 	default:
 		c.report(n.At, path, flaw.New("", "this kind of YAML value (%s) is not supported in scenarios", a.Type()))
 	}
-	if n.Kind == Mapping && len(n.Entries) > 0 {
-		// The parser gives the place of the first colon; people look for the first key.
-		n.At = n.Entries[0].At
-	}
 	return n
 }
 
-func (c *converter) entry(n *Node, v *ast.MappingValueNode, path string) {
-	at := tokenPlace(c.file, v.Key.GetToken())
-	var key string
-	switch k := v.Key.(type) {
-	case *ast.StringNode:
-		key = k.Value
-	case *ast.NullNode, *ast.IntegerNode, *ast.FloatNode, *ast.BoolNode, *ast.InfinityNode, *ast.NanNode:
-		key = k.GetToken().Value
-	default:
-		c.report(at, path, flaw.New("write \"key: value\"", "a key must be a plain word"))
-		return
+// mapping lets its own keys override merged ones, and an earlier merged mapping a later one.
+func (c *converter) mapping(n *Node, values []*ast.MappingValueNode, path string) {
+	n.Kind = Mapping
+	lines := map[string]int{} // 0 for a merged key
+	for _, v := range values {
+		at, key := tokenPlace(c.file, v.Key.GetToken()), v.Key.GetToken().Value
+		if lines[key] > 0 {
+			c.report(at, Join(path, key), flaw.New("keep one", "duplicate key; first defined on line %d", lines[key]))
+			continue
+		}
+		lines[key] = at.Line
+		switch v.Key.(type) {
+		case *ast.StringNode, *ast.NullNode, *ast.IntegerNode, *ast.FloatNode, *ast.BoolNode, *ast.InfinityNode, *ast.NanNode:
+			n.Put(at, key, c.node(v.Value, Join(path, key)))
+		case *ast.MergeKeyNode:
+			merged := c.node(v.Value, path).Clone()
+			for _, m := range append(merged.Items, merged) {
+				if m.Kind != Mapping && (m != merged || m.Kind != List) && !c.failed {
+					c.report(m.At, path, flaw.New("write <<: *NAME or <<: [*NAME, *OTHER]", "only mappings can be merged, not %v", m.Kind))
+				}
+				for _, e := range m.Entries {
+					if _, seen := lines[e.Key]; !seen {
+						lines[e.Key], n.Entries = 0, append(n.Entries, e)
+					}
+				}
+			}
+		default:
+			c.report(at, path, flaw.New("write \"key: value\"", "a key must be a plain word"))
+		}
 	}
-	if first := n.Get(key); first != nil {
-		c.report(at, Join(path, key), flaw.New("keep one", "duplicate key; first defined on line %d", first.At.Line))
-		return
-	}
-	n.Entries = append(n.Entries, &Entry{Key: key, At: at, Value: c.node(v.Value, Join(path, key))})
 }
 
 // RejoinCalls finds the calls that YAML has split at a comma, as in {do: f(a, b)}. It reports each
@@ -265,7 +364,7 @@ func RejoinCalls(n *Node, path string, report Reporter) {
 		pieces := rejoin(n.Items[i], at, report, len(n.Items)-i-1, func(k int) (string, bool) {
 			return n.Items[i+1+k].Text, n.Items[i+1+k].Kind == Scalar
 		})
-		n.Items = append(n.Items[:i+1], n.Items[i+1+pieces:]...)
+		n.Items = slices.Delete(n.Items, i+1, i+1+pieces)
 		RejoinCalls(n.Items[i], at, report)
 	}
 	for i := 0; i < len(n.Entries); i++ {
@@ -284,7 +383,7 @@ func rejoin(n *Node, path string, report Reporter, most int, piece func(k int) (
 	open := func(text string) bool { return strings.Count(text, "(") > strings.Count(text, ")") }
 	text, k := n.Text, 0
 	for ; open(text); k++ {
-		if k == most {
+		if k == min(most, maxPieces) {
 			return 0
 		}
 		next, ok := piece(k)
