@@ -44,7 +44,7 @@ export function App({ page }: { page: Page }) {
 async function loadEditor(page: Page): Promise<ComponentType> {
   const link = document.head.appendChild(Object.assign(document.createElement("link"), { rel: "stylesheet", href: "assets/edit.css" }));
   try {
-    const [{ editorOf }] = await Promise.all([import("./edit/Editor"), new Promise((loaded) => (link.onload = link.onerror = loaded))]);
+    const [{ editorOf }] = await Promise.all([import("./edit/Shell"), new Promise((loaded) => (link.onload = link.onerror = loaded))]);
     return editorOf(page);
   } catch {
     return () => <p role="alert">The editor could not be loaded. Reload the page once the server answers again.</p>;

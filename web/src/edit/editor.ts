@@ -59,6 +59,7 @@ export class Editor {
   changed(): void {
     this.version++;
     for (const listener of this.listeners) listener();
+    this.page.changed();
   }
 
   select(paths: Path[]): void {
@@ -93,13 +94,13 @@ export class Editor {
 
   /** follow takes only a survey of the text that the page has, since the indexes of another would mislead. */
   private follow(): void {
-    const { file, status, broken } = this.draft;
-    if (file) this.feed.want("survey", file.revision);
+    const { file, status } = this.draft;
+    if (file) this.feed.want("survey", file.revision + file.inputs);
     const survey = this.feed.answer;
     if (survey && survey !== this.taken && survey.revision === file?.revision && status === "saved") {
       this.taken = survey;
       this.problems = survey.problems.map((problem) => ({ ...problem, path: this.pathOf(problem) }));
-      if (!broken && ["plane", "torus", "earth"].includes(survey.space.kind)) this.survey = survey;
+      if (survey.space.kind !== "none") this.survey = survey;
     }
     this.changed();
   }

@@ -8,6 +8,8 @@ const paths = {
   box: "M2.5 4h11v8h-11z",
   circle: "M2.5 8a5.5 5.5 0 1 0 11 0 5.5 5.5 0 1 0-11 0",
   polygon: "M2.5 6.5L8 2.5l5.5 3-2 8h-7z",
+  copy: "M5.5 5.5h8v8h-8zM2.5 10.5v-8h8",
+  bin: "M2.5 4.5h11M6 4.5v-2h4v2M4 4.5l.7 9h6.6l.7-9",
   play: "M4.5 2.5v11l9-5.5z",
   pause: "M4.5 3h1.5v10H4.5zM10 3h1.5v10H10z",
   back: "M3.5 3v10M12.5 3.5v9L6 8z",

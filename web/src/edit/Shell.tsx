@@ -1,43 +1,54 @@
 // The editor's shell: its header, the first choice for an empty file, and the places of the map and the forms.
 import type { ComponentType, JSX } from "preact";
-import { useLayoutEffect, useMemo, useReducer } from "preact/hooks";
+import { useLayoutEffect, useMemo } from "preact/hooks";
 import { Icon, IconButton } from "../parts/Icon";
 import type { Page } from "../page";
 import { Editor } from "./editor";
+import { Board } from "./map/board";
+import { Help, onKey } from "./map/keys";
+import { MapPane } from "./map/MapPane";
+import { Pointer } from "./map/pointer";
 
 export function editorOf(page: Page): ComponentType {
-  const editor = new Editor(page);
-  return () => <Shell editor={editor} />;
+  const pointer = new Pointer(new Board(new Editor(page)));
+  return () => <Shell pointer={pointer} />;
 }
 
-function Shell({ editor }: { editor: Editor }): JSX.Element {
-  const [, render] = useReducer((n: number, _: undefined) => n + 1, 0);
-  useLayoutEffect(() => editor.listen(() => render(undefined)), [editor]);
-  const { file, text } = editor.draft;
+function Shell({ pointer }: { pointer: Pointer }): JSX.Element {
+  const { editor, editor: { page, draft: { file, text } } } = pointer.board;
   useLayoutEffect(() => {
+    const listener = (e: KeyboardEvent) => onKey(e, pointer);
     document.title = `${file?.name ?? "Editor"} – simnode`;
+    addEventListener("keydown", listener);
+    return () => removeEventListener("keydown", listener);
   }, [file?.name]);
   // Panning the map renders the shell, and need not render the forms.
   const side = useMemo(() => <aside aria-label="Forms" />, [editor.version, editor.dark]);
-  let body = <main><div class="stage" />{side}</main>;
+  let body = <main><MapPane pointer={pointer} />{side}</main>;
   if (!file || file.unreadable) body = <main class="waiting"><p role="status">{file?.unreadable || editor.draft.notice || "Loading…"}</p></main>;
   else if (!text.trim()) body = <Start editor={editor} />;
   return (
     <div class="app editor" aria-busy={editor.busy}>
       <Header editor={editor} />
       {body}
+      {page.helping && <Help page={page} />}
     </div>
   );
 }
 
 function Header({ editor }: { editor: Editor }): JSX.Element {
-  const { draft, page } = editor;
+  const { draft, page, problems } = editor;
   const status = { loading: "", saving: "Saving…", saved: draft.file?.exists ? "Saved" : "New file", failed: "Not saved" }[draft.status];
   return (
     <header>
       <img src="assets/icon.svg" alt="" width={18} height={18} />
       <h1>{draft.file?.name ?? "simnode"}</h1>
       <span class={`grow saving ${draft.status}`} role="status" aria-label="Saving">{status}</span>
+      {problems.length > 0 && draft.text.trim() && (
+        <button type="button" class="count" onClick={() => document.getElementById("tab-problems")?.click()}>
+          {problems.length} {problems.length > 1 ? "problems" : "problem"}
+        </button>
+      )}
       <IconButton icon="undo" label="Undo" shortcut="Ctrl+Z" disabled={!draft.canUndo} onClick={() => draft.undo()} />
       <IconButton icon="redo" label="Redo" shortcut="Ctrl+Y" disabled={!draft.canRedo} onClick={() => draft.redo()} />
       <IconButton icon="theme" label={page.dark ? "Light theme" : "Dark theme"} shortcut="D" onClick={() => page.toggleTheme()} />
