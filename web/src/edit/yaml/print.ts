@@ -47,8 +47,8 @@ export function block(source: Source, value: Value, path: Path, column: number, 
   const deeper = column + (item ? Math.max(like ? like.from - like.start : 2, 2) : indentation(source, Array.isArray(value)));
   if (typeof value === "string") {
     const [body, folded] = [value.replace(/\n$/, ""), like?.style === ">" && !isScript(value)];
-    const wanted = isScript(value) || folded || like?.style === "|";
-    if (!wanted || /^\s|^$| \n|\s$/.test(body) || body.replaceAll("\n", "").search(unseen) >= 0) return ` ${scalar(value, false, like?.style)}`;
+    const possible = !/^\s|^$| \n|\s$/.test(body) && body.replaceAll("\n", "").search(unseen) < 0;
+    if (!possible || !(isScript(value) || folded || like?.style === "|")) return ` ${scalar(value, false, like?.style)}`;
     const margin = (like && /[|>]/.test(like.style) && source.match(/ +/y, source.nextLine(like.from))) || " ".repeat(deeper);
     return ` ${folded ? ">" : "|"}${body === value ? "-" : ""}\n${body.replace(/^(?=.)/gm, margin)}`;
   }

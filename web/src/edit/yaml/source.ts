@@ -22,9 +22,8 @@ export interface Node {
 }
 
 type Parsed = ParsedNode | null;
-type Piece = { parsed: Parsed; node?: Node };
-const maxSize = 1_000_000;
-const filler = /(?:[\s,]|#.*)*/y;
+/** platforms matches the head of that section, its block list, and the indentation of the list. */
+const platforms = /^(platforms:(?:[ \r]*(?:#.*\r?)?\n)+)(( *)-\s[\s\S]*?\n)(?=[^\s#-]|---|(?![\s\S]))/m;
 
 export class Source {
   /** plain has the offsets of the text, but is what simnode makes of the text, and ends with a line break. */
@@ -32,18 +31,17 @@ export class Source {
   readonly root: Node = { key: "", start: 0, lead: 0, from: 0, end: 0, style: "", value: null, size: 1, members: () => [] };
   readonly broken: string = "";
   /** pieces keeps the entries of "platforms" by their text, so that an edit parses only those that it has changed. */
-  private readonly pieces = new Map<string, Piece>();
+  private readonly pieces = new Map<string, { parsed: Parsed; node?: Node }>();
 
   constructor(readonly text: string, earlier?: Source, readonly anchors = new Map<string, Node>()) {
     this.plain = forgiven(text);
-    const list = /^(platforms:[ \r]*(?:#.*\r?)?\n(?:[ \r]*(?:#.*\r?)?\n)*)(( *)-\s[\s\S]*?\n)(?=[^\s#-]|---|(?![\s\S]))/m.exec(this.plain);
-    const start = list ? list.index + list[1].length : 0;
-    const [first = "", ...entries] = list?.[2].split(new RegExp(`^(?=${list[3]}-\\s)`, "m")) ?? [];
-    const [from, to] = [start + first.length, start + (list?.[2].length ?? 0)];
-    const further = () => this.entries(entries, from, earlier);
+    const list = platforms.exec(this.plain);
+    const entries = list?.[2].split(new RegExp(`^(?=${list[3]}-\\s)`, "m")).slice(1) ?? [];
+    const to = list ? list.index + list[0].length : 0;
+    const from = to - entries.join("").length;
     try {
       const rest = this.plain.slice(0, from) + (to > from ? "\n".padStart(to - from, "#") : "") + this.plain.slice(to);
-      this.root = this.node(this.parse(rest, 0), 0, "", 0, 0, further);
+      this.root = this.node(this.parse(rest, 0), 0, "", 0, 0, () => this.entries(entries, from, earlier));
     } catch (error) {
       this.broken = (error as Error).message;
     }
@@ -53,9 +51,8 @@ export class Source {
   along(path: Path): Node[] {
     const nodes = [this.root];
     for (const key of path) {
-      const members = nodes[nodes.length - 1].members();
-      const node = typeof key === "number" ? members[key] : members.find((member) => member.key === key);
-      if (node?.key !== key) break;
+      const node = nodes[nodes.length - 1].members().find((member) => member.key === key);
+      if (!node) break;
       nodes.push(node);
     }
     return nodes;
@@ -72,12 +69,12 @@ export class Source {
   }
 
   private fail(at: number, why: string): never {
-    throw new Error(`Line ${this.plain.slice(0, at).split("\n").length}: ${why}.`);
+    throw new Error(`Line ${this.plain.slice(0, -1).slice(0, at).split("\n").length}: ${why}.`);
   }
 
   private parse(text: string, base: number): Parsed {
     const { contents, errors } = parseDocument(text, { schema: "failsafe", uniqueKeys: false, prettyErrors: false });
-    if (errors.length) this.fail(base + errors[0].pos[0], errors[0].code === "MULTIPLE_DOCS" ? "a second document starts" : errors[0].message);
+    if (errors.length) this.fail(base + errors[0].pos[0], errors[0].message.split(";")[0]);
     return contents;
   }
 
@@ -97,13 +94,13 @@ export class Source {
     let [from, end] = parsed && parsed.range[1] > parsed.range[0] ? [base + parsed.range[0], base + parsed.range[1]] : [lead, lead];
     let [style, value, size, members]: [string, Value, number, Node[]] = ["", null, 1, []];
     if (isAlias(parsed)) {
-      ({ value, size } = this.anchors.get(parsed.source) ?? this.fail(from, `*${parsed.source} needs the anchor &${parsed.source} above it`));
+      ({ value, size } = this.anchors.get(parsed.source) ?? this.fail(from, `the alias *${parsed.source} has no anchor above it`));
       style = "*";
     } else if (isCollection(parsed)) {
       style = parsed.flow ? "flow" : "block";
       let at = parsed.flow ? from + 1 : from;
       for (const item of parsed.items) {
-        at += this.match(filler, at).length;
+        at += this.match(/(?:[\s,]|#.*)*/y, at).length;
         if (isMap(parsed)) members.push(this.pair(item as Pair<Parsed, Parsed>, base, at, key === "" ? further : undefined));
         else members.push(this.node(item as Parsed, base, members.length, at, parsed.flow ? at : at + 1));
         at = members[members.length - 1].end;
@@ -117,7 +114,7 @@ export class Source {
       value = !style && /^(|~|null|Null|NULL)$/.test(parsed.source) ? null : parsed.source;
       while (end > from && /[ \r\n]/.test(this.plain[end - 1])) end--;
     }
-    if (size > maxSize) this.fail(from, "the aliases stand for more than a million values");
+    if (size > 1e6) this.fail(from, "the aliases stand for more than a million values");
     const node = { key, start, lead, from, end, style, anchor: parsed?.anchor, value, size, members: () => members };
     if (node.anchor) this.anchors.set(node.anchor, node);
     return node;
@@ -130,8 +127,7 @@ export class Source {
   }
 
   private mapping(members: Node[]): Mapping {
-    const values = new Map<string | number, Value>();
-    const own = new Set<string | number>();
+    const [values, own] = [new Map<Node["key"], Value>(), new Set<Node["key"]>()];
     for (const { key, value, start } of members) {
       if (own.has(key)) this.fail(start, `the key "${key}" is there twice`);
       own.add(key);
@@ -149,7 +145,8 @@ function moved(node: Node, by: number): Node {
 
 /** forgiven mirrors textfile.DecodeYAML: old line ends, a code fence, and no-break spaces outside values. */
 function forgiven(text: string): string {
-  const plain = (/[\r\n]$|^$/.test(text) ? text : `${text}\n`).replace(/\r(?!\n)/g, "\n").replace(/^```/gm, "###");
+  const plain = (/[\r\n]$|^$/.test(text) ? text : text + (/\r*\n|\r/.exec(text)?.[0] ?? "\n"))
+    .replace(/\r\r\n/g, " \r\n").replace(/\r(?!\n)/g, "\n").replace(/^```/gm, "###");
   if (!/[^\P{Zs} ]/u.test(plain)) return plain;
   return plain.replace(/^[\p{Zs}-]*(\w+\p{Zs}*:\p{Zs}*)?|\p{Zs}+(#\p{Zs}|$)/gmu, (layout) => layout.replace(/\p{Zs}/gu, " "));
 }

@@ -7,8 +7,8 @@ import { type Change, changed, membersOf, pathOf, type Value, valueAt } from "./
 export type Splice = [from: number, to: number, text: string];
 
 /** order is where people expect the sections of a scenario, and the keys of a template. */
-const order = `model title doc extends include start end seed space ranges terrain lookahead params places areas routes sides groups side group
-  messages tables functions services templates platforms aboard vars parts rules results record sweep`.split(/\s+/);
+const order = `model title doc extends include start end seed space ranges terrain lookahead params places areas routes sides groups side
+  group messages tables functions services templates platforms aboard vars parts rules results record sweep`.split(/\s+/);
 
 export function splices(source: Source, change: Change): Splice[] {
   const path = pathOf(change);
@@ -54,7 +54,7 @@ function replaced(source: Source, nodes: Node[], path: Path, value: Value): Spli
 }
 
 /** rewritten puts a text behind the colon or dash of a member of a block. A comment on the member's first line stays there. */
-export function rewritten(source: Source, node: Node, text: string): Splice[] {
+function rewritten(source: Source, node: Node, text: string): Splice[] {
   const [head, ...lines] = text.split("\n");
   const below = node.from >= source.nextLine(node.lead);
   if (head && !lines.length && node.end > node.from && !/block|[|>]/.test(node.style)) return [[node.from, node.end, head.trimStart()]];
@@ -93,9 +93,9 @@ function added(source: Source, parent: Node, path: Path, value: Value): Splice[]
   const alike = typeof key === "number" || path.length === 2 || path.at(-2) === "parts";
   const text = member(source, value, path, margin.length, alike ? near : undefined);
   if (!index) return [[near.start, near.start, `${text.trimStart()}\n${margin}`]];
-  const spaced = (other: Node) => other !== members[0] && blankAt(source, source.lineStart(source.lineStart(other.start) - 1));
-  const gap = text.includes("\n") ? members.some(spaced) : alike && spaced(near);
-  return [[behind(source, near), behind(source, near), `${gap ? "\n" : ""}${text}\n`]];
+  const [end, spaced] = [behind(source, near), index > 1 && blankAt(source, source.lineStart(source.lineStart(near.start) - 1))];
+  const gap = text.includes("\n") ? spaced || (path.length === 1 && blankAt(source, end)) : spaced && alike;
+  return [[end, end, `${gap ? "\n" : ""}${text}\n`]];
 }
 
 function removed(source: Source, node: Node, parent: Node): Splice[] {
@@ -103,6 +103,7 @@ function removed(source: Source, node: Node, parent: Node): Splice[] {
   const index = typeof node.key === "number" ? node.key : members.findIndex(({ key }) => key === node.key);
   const [before, after, start] = [members[index - 1], members[index + 1], source.lineStart(node.start)];
   if (parent.style === "flow") {
+    if (members.length === 1 && !/#/.test(source.plain.slice(parent.from, parent.end))) return [[parent.from + 1, parent.end - 1, ""]];
     const own = comma(source, node);
     const last: Splice[] = before && !own ? [[before.end, before.end + comma(source, before).length, ""]] : [];
     if (startsLine(source, node.start) && restOfLine(source, node)) return [...last, [start, source.nextLine(node.end), ""]];
@@ -119,17 +120,17 @@ function removed(source: Source, node: Node, parent: Node): Splice[] {
   return [[blankAt(source, above) && (!after || blankAt(source, end)) ? above : start, end, ""]];
 }
 
-/** spliced applies splices that do not overlap. New lines end like the line before them, and a missing last line break stays missing. */
-export function spliced({ text, plain }: Source, all: Splice[]): string | undefined {
-  const lineEnd = (at: number) => /\r\n|\r|\n/.exec(text.slice(Math.max(at - 2, 0)))?.[0] ?? /\r\n|\r/.exec(text)?.[0] ?? "\n";
-  const whole = plain.length > text.length ? text + lineEnd(text.length) : text;
-  const offset = (at: number) => (at > text.length ? whole.length : at);
-  let [result, done] = ["", 0];
-  for (const [from, to, insert] of all.toSorted((a, b) => a[0] - b[0] || a[1] - b[1])) {
-    if (from < done) return undefined;
-    result += whole.slice(offset(done), offset(from)) + insert.replaceAll("\n", lineEnd(from));
-    done = to;
-  }
-  result += whole.slice(offset(done));
-  return whole === text ? result : result.replace(/(\r\n|\r|\n)$/, "");
+/** joined applies splices, unless they overlap. */
+export function joined(text: string, all: Splice[]): string | undefined {
+  const sorted = all.toSorted((a, b) => a[0] - b[0] || a[1] - b[1]);
+  if (sorted.some(([from], i) => i && from < sorted[i - 1][1])) return undefined;
+  return sorted.map(([from, , insert], i) => text.slice(sorted[i - 1]?.[1], from) + insert).join("") + text.slice(sorted.at(-1)?.[1]);
+}
+
+/** spliced ends new lines like the line before them. A missing last line break stays missing. */
+export function spliced({ text, plain }: Source, all: Splice[]): string {
+  const lineEnd = (at: number) => (/\r*\n|\r/.exec(text.slice(Math.max(at - 3, 0))) ?? /\r*\n|\r/.exec(text))?.[0] ?? "\n";
+  const ended = all.map(([from, to, insert]): Splice => [from, to, insert.replace(/\r?\n/g, lineEnd(from))]);
+  const result = joined(plain.length > text.length ? text + lineEnd(0) : text, ended) ?? text;
+  return plain.length > text.length ? result.replace(/(\r*\n|\r)$/, "") : result;
 }

@@ -13,30 +13,20 @@ export type Change =
   | { insert: Path; value: Value }
   | { rename: Path; to: string };
 
-/** Edit may also replace a value, or with the empty path the file, by YAML as the user typed it. */
-export type Edit = Change | { source: Path; to: string };
-
 export const isMapping = (value?: Value): value is Mapping => typeof value === "object" && value !== null && !Array.isArray(value);
-
 export const membersOf = (value?: Value): [string, Value][] => (value && typeof value === "object" ? Object.entries(value) : []);
+export const pathOf = (c: Change): Path =>
+  "set" in c ? c.set : "remove" in c ? c.remove : "append" in c ? c.append : "insert" in c ? c.insert : c.rename;
 
 export function valueAt(value: Value | undefined, path: Path): Value | undefined {
   for (const key of path) value = value && typeof value === "object" && Object.hasOwn(value, key) ? (value as Mapping)[key] : undefined;
   return value;
 }
 
-export function pathOf(change: Change): Path {
-  if ("set" in change) return change.set;
-  if ("remove" in change) return change.remove;
-  if ("append" in change) return change.append;
-  return "insert" in change ? change.insert : change.rename;
-}
-
 /** same ignores the order of keys. */
 export function same(a?: Value, b?: Value): boolean {
-  if (a === b) return true;
-  if (Array.isArray(a)) return Array.isArray(b) && a.length === b.length && a.every((item, i) => same(item, b[i]));
-  if (!isMapping(a) || !isMapping(b)) return false;
+  if (Array.isArray(a) && Array.isArray(b)) return a.length === b.length && a.every((item, i) => same(item, b[i]));
+  if (a === b || !isMapping(a) || !isMapping(b)) return a === b;
   return Object.keys(a).length === Object.keys(b).length && Object.keys(a).every((key) => same(a[key], valueAt(b, [key])));
 }
 
@@ -71,9 +61,7 @@ export function differences(from: Value | undefined, to: Value, path: Path): Cha
   let [had, has] = [from.length, to.length];
   while (had && has && same(from[had - 1], to[has - 1])) [had, has] = [had - 1, has - 1];
   const paired = Math.min(had, has);
-  return [
-    ...to.slice(0, paired).flatMap((item, i) => differences(from[i], item, [...path, i])),
-    ...to.slice(paired, has).map((_, i) => ({ insert: [...path, paired], value: to[has - 1 - i] })),
-    ...from.slice(paired, had).map((_, i) => ({ remove: [...path, had - 1 - i] })),
-  ];
+  const inserted = to.slice(paired, has).map((value) => ({ insert: [...path, paired], value }));
+  const removed = from.slice(paired, had).map((_, i) => ({ remove: [...path, had - 1 - i] }));
+  return [...to.slice(0, paired).flatMap((item, i) => differences(from[i], item, [...path, i])), ...inserted.reverse(), ...removed];
 }
