@@ -4,6 +4,7 @@ import { useLayoutEffect, useMemo } from "preact/hooks";
 import { Icon, IconButton } from "../parts/Icon";
 import type { Page } from "../page";
 import { Editor } from "./editor";
+import { Forms } from "./forms/Forms";
 import { Board } from "./map/board";
 import { Help, onKey } from "./map/keys";
 import { MapPane } from "./map/MapPane";
@@ -23,7 +24,7 @@ function Shell({ pointer }: { pointer: Pointer }): JSX.Element {
     return () => removeEventListener("keydown", listener);
   }, [file?.name]);
   // Panning the map renders the shell, and need not render the forms.
-  const side = useMemo(() => <aside aria-label="Forms" />, [editor.version, editor.dark]);
+  const side = useMemo(() => <Forms editor={editor} />, [editor.version, editor.dark]);
   let body = <main><MapPane pointer={pointer} />{side}</main>;
   if (!file || file.unreadable) body = <main class="waiting"><p role="status">{file?.unreadable || editor.draft.notice || "Loading…"}</p></main>;
   else if (!text.trim()) body = <Start editor={editor} />;

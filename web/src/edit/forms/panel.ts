@@ -1,0 +1,103 @@
+// The state of the side panel, and the edits that its forms share.
+import type { Path } from "../answers";
+import type { Edit, Value } from "../draft";
+import type { Editor } from "../editor";
+import { membersOf, same, valueAt } from "../yaml/value";
+import { Book, isByTemplate, type Reference } from "./book";
+
+export const tabs = ["templates", "platforms", "places", "scenario", "problems", "text"];
+export const shapeSections = ["places", "areas", "routes"];
+export const tabOf = ([section]: Path): string =>
+  section === "templates" || section === "platforms" ? section : shapeSections.includes(String(section)) ? "places" : "scenario";
+
+/** Objection is why a text was not saved. Each of its choices would be. */
+export interface Objection { text: string; choices?: string[] }
+/** Typed is a text that is not saved yet, with the path, the file and the saved text at which it was begun. */
+export interface Typed { text: string; path: Path; root?: Value; from: string; objection?: Objection }
+
+/** followed finds a path again after a change of the file, which may have removed its owner or shifted the items of lists. */
+export function followed(path: Path, before?: Value, after?: Value): Path | undefined {
+  const found = [...path];
+  for (const [depth, step] of path.entries()) {
+    const [was, is] = [valueAt(before, path.slice(0, depth)), valueAt(after, found.slice(0, depth))];
+    if (depth >= 2 && was !== undefined && is === undefined) return undefined;
+    if (typeof step === "string" || !Array.isArray(was) || !Array.isArray(is)) continue;
+    const name = (item: Value) => valueAt(item, ["name"]);
+    if (is.length === was.length && is.every((item, i) => (i === step ? name(item) === name(was[i]) : same(item, was[i])))) continue;
+    const twins = (list: Value[]) => list.flatMap((item, i) => (same(name(item) ?? item, name(was[step]) ?? was[step]) ? i : []));
+    found[depth] = twins(is)[twins(was).indexOf(step)];
+    if (found[depth] === undefined) return undefined;
+  }
+  return found;
+}
+
+export class Panel {
+  readonly book: Book;
+  /** kept has the YAML that is typed for each path, so that a text that cannot be saved outlives its form. */
+  readonly kept: Record<string, { current?: Typed }> = {};
+  /** guided is set for a scenario that is being begun, whose author is told the next step. */
+  readonly guided: boolean;
+  tab: string;
+  /** typing is the field that is being typed in, which stays even if its key leaves the file. */
+  typing?: Path;
+  /** sought is a field that is shown even if it is empty or folded away. seeking is set until that field has the focus. */
+  sought: Path = [];
+  seeking = false;
+  /** visits counts the selections, of which each gets fresh forms. */
+  visits = 0;
+  private selection = "[]";
+  private root?: Value;
+
+  constructor(readonly editor: Editor, reference: Reference, readonly draft = editor.draft) {
+    this.book = new Book(editor, reference);
+    this.guided = !draft.get(["platforms"]);
+    this.tab = this.guided ? "templates" : "platforms";
+  }
+
+  /** follow turns to what was selected, and keeps an entry selected while others come and go. */
+  follow(): void {
+    const { editor, draft } = this;
+    if (draft.broken) return;
+    if (JSON.stringify(editor.selected) !== this.selection) {
+      this.visits++;
+      if (editor.selected.length && this.tab !== "text") this.tab = tabOf(editor.selected[0]);
+    } else if (editor.selected.length === 1 && this.root !== draft.get([])) {
+      editor.selected = [followed(editor.selected[0], this.root, draft.get([])) ?? editor.selected[0]];
+    }
+    [this.selection, this.root] = [JSON.stringify(editor.selected), draft.get([])];
+  }
+
+  seek(path: Path, tab = tabOf(path)): undefined {
+    [this.tab, this.sought, this.seeking] = [tab, path, path.length > 0];
+    if (tab === "scenario" || path.length < 2) this.editor.changed();
+    else this.editor.select([path.slice(0, 2)]);
+  }
+
+  apply(...edits: Edit[]): Objection | undefined {
+    this.sought = [];
+    return this.draft.apply(...edits) ? undefined : { text: this.draft.notice };
+  }
+
+  /** put sets or removes a value. A part that the file gives by its kind alone gets its long form. */
+  put(path: Path, to?: Value): Objection | undefined {
+    const [above, is] = [path.slice(0, -1), this.draft.get(path.slice(0, -1))];
+    const long = typeof is === "string" && this.book.kind(above) ? [{ set: above, to: { is } }] : [];
+    return this.apply(...long, to === undefined ? { remove: path } : { set: path, to });
+  }
+
+  /** rename carries plain references along. Those in scripts become problems. */
+  rename(path: Path, to: string): Objection | undefined {
+    const [[section, from], edits] = [path.map(String), [] as Edit[]];
+    if (!to || (path.length === 2 && this.book.names(section).includes(to))) return { text: "It needs a name that is not in use." };
+    const visit = (value: Value | undefined, at: Path) => {
+      if (value === from && this.book.refersTo(at).includes(section)) edits.push({ set: at, to });
+      for (const [key, below] of membersOf(value)) visit(below, [...at, Array.isArray(value) ? Number(key) : key]);
+      if (section === "templates" && isByTemplate(at)) edits.push({ rename: [...at, from], to });
+    };
+    if (path.length === 2) visit(this.draft.get([]), []);
+    const objection = this.apply(...edits, { rename: path, to });
+    if (objection || JSON.stringify([path]) !== this.selection) return objection;
+    this.selection = JSON.stringify([[section, to]]); // The forms stay, and with them the focus.
+    this.editor.select([[section, to]]);
+  }
+}

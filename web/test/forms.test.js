@@ -1,0 +1,174 @@
+import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
+import { after, before, test } from "node:test";
+import { parse } from "yaml";
+import { Forms } from "./forms.js";
+import { edit, launch, photograph, View } from "./harness.js";
+
+const scenario = `model: platforms
+end: 1 h
+include: [library.yaml]
+space: {kind: plane, max: [100 km, 100 km]}
+places: {port: [10 km, 10 km]}
+areas: {bay: {centre: port, radius: 5 km}}
+routes: {lane: [port, [50 km, 50 km]]}
+sides: {blue: {hostile: [red]}, red: {}}
+messages: {note: {side: side}}
+templates:
+  boat:
+    extends: hull
+    side: blue
+    aboard: {dinghy: 1}
+    vars: {home: port}
+    parts:
+      eye: {is: sensor, range: 3 km, sees: [dinghy, red]}
+    rules:
+      - {on: start, do: count(starts)} # stays
+  dinghy: {side: red, parts: {move: drifter}}
+platforms:
+  - {template: boat, at: port}
+  - {template: dinghy, count: 2, in: bay}
+`;
+const library = "templates:\n  hull:\n    parts: {move: {is: mover, speed: 9 kt}}\n";
+
+let browser, file, view, forms;
+before(async () => {
+  [browser, file] = await Promise.all([launch(), edit(scenario, { "library.yaml": library })]);
+  view = await View.open(browser, file.url);
+  forms = new Forms(view);
+});
+after(() => Promise.all([browser?.close(), file?.stop()]));
+
+/** fresh gives the page the scenario anew, and opens an item of a tab. */
+async function fresh(tab, item) {
+  await view.page.goto("about:blank");
+  writeFileSync(file.path, scenario);
+  await view.page.goto(file.url);
+  await view.settled();
+  await view.tab(tab);
+  if (item) await forms.click(item);
+}
+
+async function saved() {
+  await view.settled();
+  assert.deepEqual(view.errors, []);
+  return file.read();
+}
+
+const hasFocus = (box) => box.evaluate((element) => element === document.activeElement);
+
+test("a problem stands at its field, marks what holds it, and leads there from the list", async () => {
+  await fresh("Templates", "boat");
+  await (await forms.unfold("eye")).enter("range", "3 kg");
+  assert.match(await forms.problemsAt("range").innerText(), /length/);
+  await forms.within("eye").scope.getByRole("img", { name: "Problems: 1" }).waitFor();
+  await view.page.getByRole("tab", { name: "Templates Problems: 1" }).waitFor();
+  await photograph(view.page, "forms-problem");
+  await view.click("1 problem");
+  await forms.scope.getByRole("button", { name: "templates.boat.parts.eye.range" }).click();
+  assert.ok(await hasFocus(forms.box("range")));
+  await forms.enter("range", "3 km");
+  assert.equal(await saved(), scenario);
+  assert.equal(await forms.problemsAt("range").count(), 0);
+});
+
+test("a bare number keeps its unit or asks for one, an empty field goes, and what is inherited can be changed", async () => {
+  await fresh("Templates", "boat");
+  const eye = await forms.unfold("eye");
+  await eye.enter("range", "4");
+  await eye.enter("every", "5");
+  assert.doesNotMatch(await saved(), /every/);
+  await eye.click("5 min");
+  await eye.enter("sees", "");
+  const move = await forms.unfold("move");
+  assert.equal(await move.box("speed").getAttribute("placeholder"), "9 kt");
+  await move.enter("speed", "12 kt");
+  assert.deepEqual(parse(await saved()).templates.boat.parts, { eye: { is: "sensor", range: "4 km", every: "5 min" }, move: { speed: "12 kt" } });
+  await forms.click("‹ All templates");
+  await forms.click("dinghy");
+  await (await forms.unfold("move")).enter("current", "1 kt");
+  assert.deepEqual(parse(await saved()).templates.dinghy.parts.move, { is: "drifter", current: "1 kt" });
+});
+
+test("a new name reaches its plain references and nothing else", async () => {
+  await fresh("Templates", "dinghy");
+  await forms.enter("Name of dinghy", "hull");
+  await forms.scope.getByRole("alert").waitFor();
+  await forms.enter("Name of dinghy", "skiff");
+  await view.tab("Places");
+  for (const [from, to] of [["port", "quay"], ["bay", "cove"]]) {
+    await forms.click(from);
+    await forms.enter(`Name of ${from}`, to);
+    await forms.click("‹ All places");
+  }
+  await view.tab("Scenario");
+  await (await forms.unfold("sides")).enter("Name of red", "green");
+  const names = { dinghy: "skiff", port: "quay", bay: "cove", red: "green" };
+  assert.equal(await saved(), scenario.replace(/\b(dinghy|port|bay|red)\b/g, (name) => names[name]));
+});
+
+test("hostile text stays text in the page and in the file", async () => {
+  await fresh("Scenario");
+  const hostile = ['<img src=x onerror="alert(1)">', "a: b # c", "{x: [1}", "*alias", "!!binary &a '", "__proto__"];
+  const params = await forms.unfold("params");
+  for (const text of hostile) {
+    await forms.enter("title", text);
+    await params.name("params", { [text]: text });
+    const { title, params: written } = parse(await saved());
+    assert.deepEqual([title, Object.entries(written).at(-1)], [text, [text, text]]);
+    assert.equal(await forms.box("title").inputValue(), text);
+  }
+  await view.tab("Problems");
+  assert.ok((await forms.scope.innerText()).includes(hostile[0]));
+  assert.equal(await view.page.locator("aside img").count(), 0);
+});
+
+test("typing survives changes from outside, and lands on the entry at which it began", async () => {
+  await fresh("Platforms", "No. 2");
+  await forms.box("count").fill("7");
+  writeFileSync(file.path, "platforms: [");
+  await forms.scope.getByText("The forms return when").waitFor();
+  const shifted = scenario.replace("platforms:\n  -", "platforms:\n  - {template: boat, name: new}\n  -");
+  writeFileSync(file.path, shifted);
+  await forms.scope.getByText("The forms return when").waitFor({ state: "detached" });
+  assert.ok(await hasFocus(forms.box("count")));
+  assert.equal(await forms.box("template").inputValue(), "dinghy");
+  await view.page.keyboard.type("0\n");
+  assert.equal(await saved(), shifted.replace("count: 2", "count: 70"));
+
+  await forms.box("count").fill("8");
+  const replaced = shifted.replace("{template: dinghy, count: 2, in: bay}", "{template: boat, name: other}");
+  writeFileSync(file.path, replaced);
+  await view.page.waitForFunction(() => document.querySelector('[aria-label="name"]').value === "other");
+  await view.page.keyboard.press("Enter");
+  await forms.scope.getByRole("alert").waitFor();
+  assert.equal(await saved(), replaced);
+});
+
+test("rules that are no YAML are kept and not saved, and do not overwrite a change from outside", async () => {
+  await fresh("Templates", "boat");
+  await forms.yaml("Rules", "- {on: start, do: [");
+  await view.tab("Scenario");
+  await view.tab("Templates");
+  assert.equal(await forms.box("Rules").inputValue(), "- {on: start, do: [");
+  await forms.scope.getByRole("alert").waitFor();
+  assert.equal(await saved(), scenario);
+
+  const theirs = scenario.replace("count(starts)", "count(theirs)");
+  writeFileSync(file.path, theirs);
+  await forms.scope.getByRole("button", { name: "Save mine over it" }).waitFor();
+  await forms.yaml("Rules", "- {on: start, do: count(mine)} # stays");
+  assert.equal(await saved(), theirs);
+  await forms.click("Save mine over it");
+  assert.equal(await saved(), scenario.replace("count(starts)", "count(mine)"));
+});
+
+test("each example of a rule is valid", async () => {
+  await fresh("Templates", "boat");
+  await forms.scope.getByText("Add an example").click();
+  const examples = await forms.scope.locator("button:has(code)").all();
+  for (const example of examples) await example.click();
+  assert.ok(examples.length >= 7);
+  assert.equal(parse(await saved()).templates.boat.rules.length, 1 + examples.length);
+  assert.deepEqual(await forms.scope.locator(".problem").allInnerTexts(), []);
+});
