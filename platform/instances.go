@@ -277,7 +277,7 @@ func (w *World) addPlatforms() {
 					if b.tracks != nil {
 						b.tracks[i].prepare(state, f)
 					}
-					if w.sketch != nil && w.sketch.Start != nil && !slices.Contains(w.sketch.Start, b.first+sim.EntityID(i)) {
+					if w.sketch != nil && w.sketch.Start != nil && !slices.Contains(w.sketch.Start, fmt.Sprint(int(b.first)+i)) {
 						state.Absent = true
 					}
 				})

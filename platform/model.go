@@ -191,7 +191,8 @@ func setup(b *sim.Builder, p *params) error {
 	w.readPlatforms()
 	w.findSteadyVariables()
 	if w.setSpace(); w.sketch != nil {
-		w.layOut()
+		w.sketchTemplates()
+		w.sketchPlatforms()
 	}
 	w.assemble()
 	results := w.readResults()

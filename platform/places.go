@@ -20,6 +20,8 @@ type places struct {
 	// extent holds every position that the scenario has, if known is set.
 	extent sim.Box
 	known  bool
+	// handles holds the positions that were read since the last call of sketchShape.
+	handles [][2]float64
 }
 
 type area struct {
@@ -106,6 +108,7 @@ func (w *World) Position(node scenario.Node) (sim.Vec, bool) {
 		return sim.Vec{}, false
 	}
 	w.extend(e.Vec(nil))
+	w.handles = append(w.handles, [2]float64{e.Vec(nil).X, e.Vec(nil).Y})
 	return e.Vec(nil), true
 }
 
@@ -158,7 +161,10 @@ func (w *World) readPlaces() {
 		if w.namesFeatures(e.Value) {
 			read = w.placeFromFile
 		}
-		at, _ := read(e.Value)
+		at, ok := read(e.Value)
+		if ok {
+			w.sketchShape("places", e, sim.PointFigure, []sim.Vec{at})
+		}
 		ValidName(e.Key, e.Value.Key())
 		w.declare(e.Key, e.Value.Key(), script.ConstantPosition(at))
 	}
@@ -170,10 +176,12 @@ func (w *World) readPlaces() {
 	for _, e := range w.entries("areas") {
 		ValidName(e.Key, e.Value.Key())
 		w.declareHandle(areaName, e.Key, e.Value.Key(), int(w.addArea(e.Key, e.Value)))
+		w.sketchShape("areas", e, sim.AreaFigure, w.areas[len(w.areas)-1].outline...)
 	}
 	for _, e := range w.entries("routes") {
 		ValidName(e.Key, e.Value.Key())
 		w.declareHandle(routeName, e.Key, e.Value.Key(), int(w.addRoute(e.Key, e.Value)))
+		w.sketchShape("routes", e, sim.LineFigure, w.routes[len(w.routes)-1].points)
 	}
 }
 
@@ -236,7 +244,7 @@ func (w *World) addArea(name string, node scenario.Node) Area {
 		}
 	case node.IsMapping():
 		if box := w.readBox(node); w.doc.Problems() == before {
-			a = w.boxArea(box)
+			a, w.handles = w.boxArea(box), [][2]float64{{box.Min.X, box.Min.Y}, {box.Max.X, box.Max.Y}}
 		}
 	default:
 		node.Errorf("write {centre: ..., radius: ...}, {west: ..., east: ..., south: ..., north: ...}, a list of corners or a GeoJSON file", "this is no area")

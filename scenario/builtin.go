@@ -86,7 +86,7 @@ type builtinSource struct {
 func (w builtinSource) allowBuiltin(name string) { w.allowed[name] = true }
 
 func (w builtinSource) open(name string) (io.ReadCloser, *fault) {
-	if w.sketch != nil && w.sketch.Opening != nil {
+	if w.sketch != nil {
 		w.sketch.Opening(w.shown(name))
 	}
 	if w.allowed[name] && !isFile(w.shown(name)) {

@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"reflect"
@@ -11,6 +12,7 @@ import (
 	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/internal/edit/sketch"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
+	"github.com/simnode/simnode/sim"
 )
 
 // Reader is implemented by the parameters of a model whose scenarios have nested sections of their
@@ -209,11 +211,23 @@ func (l *loader) newDocument() (*Document, Reader) {
 	d := &Document{root: l.root, file: l.file, files: l.documentFiles, calendar: l.calendar, asTexts: l.asTexts,
 		reported: map[Problem]bool{}, inputs: map[string][32]byte{}}
 	if s := *annex.Of(&l.options); s != nil {
-		*annex.Of(d) = &sketch.Sketch{Start: s.Start, Bare: s.Bare, Layout: sketch.Empty()}
+		*annex.Of(d) = &sketch.Sketch{Opening: s.Opening, Start: s.Start, Bare: s.Bare, Lists: map[string][]any{}}
 	}
 	r := l.reader()
 	r.Read(d)
 	return d, r
+}
+
+// sketchHolder holds nil, except in the editor.
+type sketchHolder = annex.Holder[*sketch.Sketch]
+
+// fillSketch gives the editor the result of the setup that counts, since there may be several.
+func (l *loader) fillSketch(s *sketch.Sketch) {
+	if l.document != nil {
+		*s = **annex.Of(l.document)
+	}
+	s.Program = cmp.Or(l.scenario.Program, s.Program, &sim.Program{Space: l.space})
+	s.Bounded = l.space.Kind != sim.NoSpace && len(l.root.Present("space").Entries) > 1
 }
 
 // closeDocument takes over what the setup has reported.

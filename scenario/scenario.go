@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync/atomic"
 
+	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/sim"
@@ -104,8 +105,9 @@ func (l *loader) load(data []byte) error {
 	l.documentFiles = &documentFiles{source: l.files, parsed: map[parsedKey]*parsedFile{}, origins: map[string]origin{}}
 	l.data = data
 	if l.root = parseYAML(l.file, data, &l.problemList); l.root != nil {
-		l.run()
-		l.fillSketch()
+		if l.run(); *annex.Of(&l.options) != nil {
+			l.fillSketch(*annex.Of(&l.options))
+		}
 	}
 	return l.err()
 }
@@ -152,8 +154,6 @@ type loader struct {
 	documentFiles *documentFiles
 	// document is what the last setup has read.
 	document *Document
-	// unfinished is the program of that setup, even if the setup has failed.
-	unfinished *sim.Program
 }
 
 // sections returns the top-level keys of a scenario file.

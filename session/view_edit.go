@@ -4,74 +4,108 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
+	"net/url"
+	"os"
+	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/internal/edit"
-	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/internal/rules/manual"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/scenarios"
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/usage"
 	"github.com/simnode/simnode/view"
 )
 
-// OpenEditor is like OpenView, for a view that also serves the editor of a scenario file. The file
-// need not exist yet. The editor's address has "edit" in its fragment.
+// OpenEditor is like OpenView, for a view whose page also has, at #edit, the editor of a scenario
+// file. The file need not exist yet.
 func OpenEditor(address, file string, models []sim.Model) (*View, error) {
-	editor, err := edit.Open(file, models)
-	if err != nil {
-		return nil, err
+	info, missing := os.Stat(file)
+	_, builtin := scenarios.Find(file)
+	switch folder, err := os.Stat(filepath.Dir(file)); {
+	case builtin && (missing != nil || info.IsDir()):
+		return nil, usage.Errorf("%s is a built-in scenario: get a copy to edit with the command \"examples %[1]s\"", file)
+	case err != nil || !folder.IsDir():
+		return nil, usage.Errorf("there is no directory %s: create it, or check the path", filepath.Dir(file))
+	case missing == nil && info.IsDir():
+		return nil, usage.Errorf("%s is a directory: name a file in it, such as %s", file, filepath.Join(file, "scenario.yaml"))
 	}
 	return openView(address, nil, func(v *View) api.Backend {
-		return editBackend{viewBackend{v: v}, editor, Options{File: file, Models: models, View: v, Paused: true}}
+		return editBackend{viewBackend{v: v}, &edit.File{Path: file, Models: models}}
 	})
 }
 
 type editBackend struct {
 	viewBackend
-	editor  *edit.Editor
-	options Options
+	file *edit.File
 }
 
 // Edits makes the server pass the editor's calls to View, without a job.
 func (editBackend) Edits() {}
 
 func (b editBackend) View(ctx context.Context, job string, c view.Call) ([]byte, error) {
-	switch {
-	case job != "":
+	if job != "" {
 		return b.viewBackend.View(ctx, job, c)
-	case c.Name != "run":
-		return b.editor.Serve(ctx, c)
 	}
-	b.v.settingUp.Lock()
-	defer b.v.settingUp.Unlock()
-	p, err := PackOutline(b.v.life, b.options)
-	if err == nil {
-		err = p.prepareInMemory()
-	}
+	answer, err := b.edit(ctx, c)
 	if err != nil {
-		first, _, _ := strings.Cut(err.Error(), "\n")
-		return nil, api.Errorf(api.Invalid, "%s", first)
+		known, _ := errors.AsType[*api.Error](api.ViewError(err))
+		return nil, cmp.Or(known, api.Errorf(api.Invalid, "%v", err))
 	}
-	for _, old := range b.v.list() {
-		if err := b.v.discard(ctx, old); err != nil {
-			return nil, err
-		}
-	}
-	j, err := b.v.startInMemory(&workspace{Options: b.options, plan: p})
-	if err != nil {
-		return nil, api.Errorf(api.Invalid, "%v", err)
-	}
-	return json.Marshal(map[string]string{"job": j.id})
+	return json.Marshal(answer)
 }
 
-// prepareInMemory completes the setup of an outline, for a run without output.
-func (p *Plan) prepareInMemory() error {
-	if err := cmp.Or(p.Check(), p.checkRoom()); err != nil {
-		return err
+func (b editBackend) edit(ctx context.Context, c view.Call) (any, error) {
+	q, _ := url.ParseQuery(c.Query) // what cannot be parsed counts as missing
+	switch models := b.file.Models; c.Name {
+	case "file":
+		return b.file.Follow(ctx, q.Get("known")), nil
+	case "save":
+		var to struct{ Text, Base *string }
+		if err := json.Unmarshal(c.Body, &to); err != nil || to.Text == nil || to.Base == nil {
+			return nil, errors.New(`save expects JSON such as {"text": "model: platforms", "base": "REVISION"}`)
+		}
+		return b.file.Save(*to.Text, *to.Base)
+	case "forms":
+		schema, err := scenario.Schema(models)
+		topics := []manual.Topic{}
+		if i := slices.IndexFunc(models, manual.Has); i >= 0 {
+			topics = manual.Of(models[i])
+		}
+		return map[string]any{"schema": json.RawMessage(schema), "topics": topics}, err
+	case "survey":
+		return b.file.Survey().Answer, nil
+	case "base", "terrain":
+		data, err := b.file.Survey().Viewer.Serve(ctx, c)
+		return json.RawMessage(data), err
+	case "coverage":
+		return b.file.Coverage(ctx, q.Get("select"), false)
+	case "run":
+		return b.run()
 	}
-	// A setup that was abandoned would go on, and hold memory beyond the view's limit.
-	if err := p.setUpWhole(context.Background(), p.Program.End); err != nil {
-		return err
+	return nil, api.Errorf(api.NotFound, "the editor has no call %.60q; it has file, save, survey, forms, base, terrain, coverage and run", c.Name)
+}
+
+// run starts the saved file, paused, in place of all earlier jobs.
+func (b editBackend) run() (any, error) {
+	b.v.settingUp.Lock()
+	defer b.v.settingUp.Unlock()
+	o := Options{File: b.file.Path, Models: b.file.Models, View: b.v, Paused: true}
+	p, err := inMemory(PackOutline(b.v.life, o))
+	if err != nil {
+		first, _, _ := strings.Cut(err.Error(), "\n")
+		return nil, errors.New(first)
 	}
-	p.Level, p.Program.Tracks = record.Off, nil
-	return nil
+	for _, old := range b.v.list() {
+		_ = b.v.discard(b.v.life, old) // fails only when the view closes
+	}
+	j, err := b.v.startInMemory(&workspace{Options: o, plan: p})
+	if err != nil {
+		return nil, err
+	}
+	return map[string]string{"job": j.id}, nil
 }

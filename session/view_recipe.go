@@ -2,12 +2,14 @@ package session
 
 import (
 	"cmp"
+	"context"
 	"encoding/json"
 	"slices"
 	"strings"
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/usage"
@@ -73,13 +75,22 @@ func (r recipe) plan(set []string) (*Plan, error) {
 		r.override(path, value)
 	}
 	r.spec.Nodes, r.spec.Pace = 0, scenario.NoPace
-	p, err := Unpacker{r.tables}.UnpackOutline(r.file, r.bundle, []sim.Model{r.model}, r.spec)
+	return inMemory(Unpacker{r.tables}.UnpackOutline(r.file, r.bundle, []sim.Model{r.model}, r.spec))
+}
+
+// inMemory completes the setup of an outline, for a run without output.
+func inMemory(p *Plan, err error) (*Plan, error) {
 	if err == nil {
-		err = p.prepareInMemory()
+		err = cmp.Or(p.Check(), p.checkRoom())
+	}
+	if err == nil {
+		// A setup that was abandoned would go on, and hold memory beyond the view's limit.
+		err = p.setUpWhole(context.Background(), p.Program.End)
 	}
 	if err != nil {
 		return nil, api.Errorf(api.Invalid, "%v", err)
 	}
+	p.Level, p.Program.Tracks = record.Off, nil
 	return p, nil
 }
 

@@ -68,6 +68,40 @@ Exit codes: 0 done, 2 bad usage or unusable directory, 130 interrupted before th
 	return cmd
 }
 
+func (e *Env) editCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "edit FILE [flags]",
+		Short: "Draw a scenario on a map in the browser",
+		Long: `Serves the editor of the scenario in FILE until Ctrl-C. Each edit is saved at once, and a change by another
+program shows in the page. FILE need not exist yet. No other file is written, also not by runs from the page.`,
+		Args:              OneFile,
+		ValidArgsFunction: ScenarioFiles,
+	}
+	address := cmd.Flags().String("listen", "", "address `HOST:PORT` of the editor (default "+defaultCluster()+", or a free port if that is taken)")
+	cmd.RunE = e.WrapRun(func(cmd *cobra.Command, args []string) error {
+		if err := NotEmpty(cmd.Flags(), "listen"); err != nil {
+			return err
+		}
+		v, err := session.OpenEditor(*address, e.Locate(args[0]), e.Models)
+		if err != nil {
+			return err
+		}
+		defer v.Close()
+		v.Program = e.Program
+		url := "http://" + v.Address + "/#edit"
+		if v.Token != "" {
+			url += "&token=" + v.Token
+			fmt.Fprintln(e.Stderr, "the connection is not encrypted, and whoever has this address can change the file, and make it read your other files")
+		}
+		if fmt.Fprintf(e.Stderr, "editor: %s\nit stays open until Ctrl-C\n", url); e.onTerminal() {
+			openBrowser(url)
+		}
+		<-cmd.Context().Done()
+		return nil
+	})
+	return cmd
+}
+
 // addView adds the flags for a live view.
 func (f *RunFlags) addView(flags *pflag.FlagSet) {
 	flags.StringVar(&f.view, "view", "", "serve a live view for the browser and for commands such as step; --view=`HOST:PORT` chooses its address")

@@ -33,7 +33,7 @@ export interface Problem {
   warning: boolean;
 }
 
-/** Survey answers "survey": what the saved file means. It holds all that can be placed in spite of problems. */
+/** Survey answers "survey": what the saved file means. It holds all that can be placed in spite of problems, and the keys of About. */
 export interface Survey {
   revision: string;
   problems: Problem[];

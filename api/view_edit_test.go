@@ -1,0 +1,33 @@
+package api
+
+import (
+	"context"
+	"net/http/httptest"
+	"testing"
+
+	"github.com/simnode/simnode/view"
+)
+
+type editingBackend struct{ Backend }
+
+func (editingBackend) Edits() {}
+
+func (editingBackend) View(context.Context, string, view.Call) ([]byte, error) { return nil, nil }
+
+func TestEveryCallOfTheEditorNeedsRoleOperate(t *testing.T) {
+	const reader, operator = "reader-0123456789abcdefghij", "operator-0123456789abcdefghij"
+	tokens, err := ParseTokens([]byte("read " + reader + "\noperate " + operator))
+	if err != nil {
+		t.Fatal(err)
+	}
+	handler := New(Config{Backend: editingBackend{}, Access: Access{Tokens: tokens}}).Handler()
+	for _, call := range []string{"file", "save", "survey", "forms", "base", "terrain", "coverage", "run"} {
+		for token, want := range map[string]int{"": 401, "wrong": 401, reader: 403, operator: 200} {
+			r, w := httptest.NewRequest(viewMethod(call), "http://127.0.0.1/edit/"+call, nil), httptest.NewRecorder()
+			r.Header.Set("Authorization", "Bearer "+token)
+			if handler.ServeHTTP(w, r); w.Code != want {
+				t.Errorf("%s with token %q: status %d", call, token, w.Code)
+			}
+		}
+	}
+}
