@@ -1,4 +1,5 @@
 // The state of the page, as the part of its address after "#".
+import { clamp } from "./format";
 import type { Look } from "./map/projection";
 
 export const tabs = ["inspect", "closest", "plots", "breakpoints", "performance", "events", "results", "federates"] as const;
@@ -14,6 +15,10 @@ const inquiryKeys = ["why", "show", "text", "kind", "event", "logged", "own", "f
 /** Inquiry is empty where nothing is chosen. why is "time,done"; a pending event adds ",stamp,entity,due,name". */
 export type Inquiry = Record<(typeof inquiryKeys)[number], string>;
 
+/** Angle is how the map is seen in three dimensions. The tilt is in degrees from straight down, and an exaggeration of 0 fits the heights. */
+export interface Angle { tilt: number; heading: number; exaggeration: number }
+export const mostTilt = 85;
+
 export interface Address {
   run: string;
   /** time and done say where a paused run stands. */
@@ -21,6 +26,8 @@ export interface Address {
   done: number;
   /** Without a look, the map fits the entities. */
   look?: Look;
+  /** Without an angle, the map is flat. */
+  angle?: Angle;
   selected: string[];
   follow: string;
   /** colour and size are an attribute, "style" or "kind". */
@@ -48,12 +55,14 @@ export function parseAddress(hash: string): Address {
   const text = (key: string) => p.get(key) ?? "";
   const list = (key: string) => [...new Set(p.getAll(key).filter(Boolean))];
   const isID = (id: string) => /^\d{1,19}$/.test(id);
-  const [x, y, span] = text("look").split(",").map(Number);
+  const [x, y, span, z] = text("look").split(",").map(Number);
+  const [tilt, heading = 0, exaggeration = 0] = text("3d").split(",").map((v) => (Math.abs(Number(v)) < 1e6 ? Number(v) : 0));
   return {
     run: text("run"),
     time: text("time"),
     done: /^\d{1,9}$/.test(text("done")) ? Number(text("done")) : 0,
-    look: [x, y, span].every((v) => Math.abs(v) < 1e15) && span > 1e-9 ? { x, y, span } : undefined,
+    look: [x, y, span].every((v) => Math.abs(v) < 1e15) && span > 1e-9 ? { x, y, span, ...(Math.abs(z) < 1e15 && { z }) } : undefined,
+    angle: p.has("3d") ? { tilt: clamp(tilt, 0, mostTilt), heading, exaggeration: exaggeration && clamp(exaggeration, 1, 100) } : undefined,
     selected: [...new Set(text("select").split(",").filter(isID))].slice(0, mostSelected),
     follow: isID(text("follow")) ? text("follow") : "",
     colour: text("colour") || "style",
@@ -79,6 +88,7 @@ export function formatAddress(a: Address): string {
   put("time", a.time);
   put("done", String(a.done), "0");
   put("look", a.look ? formatLook(a.look) : "");
+  put("3d", a.angle ? [a.angle.tilt, a.angle.heading, a.angle.exaggeration].map((v) => Number(v.toFixed(1))).join(",") : "");
   put("select", a.selected.join(","));
   put("follow", a.follow);
   put("colour", a.colour, "style");
@@ -97,9 +107,9 @@ export function formatAddress(a: Address): string {
 }
 
 /** formatLook keeps the digits that make a difference on a screen. */
-function formatLook({ x, y, span }: Look): string {
+function formatLook({ x, y, span, z }: Look): string {
   const decimals = Math.max(0, 4 - Math.floor(Math.log10(span)));
-  return [x, y, span].map((v) => Number(v.toFixed(decimals))).join(",");
+  return [x, y, span, ...(z ? [z] : [])].map((v) => Number(v.toFixed(decimals))).join(",");
 }
 
 /** toggled returns list with item added or taken away. */

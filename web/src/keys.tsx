@@ -29,6 +29,8 @@ const shortcuts: Shortcut[] = [
   { keys: ["m"], does: "Go to the map: arrows pan, Enter selects", act: () => document.querySelector<HTMLElement>(".surface")?.focus() },
   { keys: ["-", "+", "="], shown: "- +", does: "Zoom out, zoom in", act: (scene, which) => scene.zoom(which ? 1.6 : 1 / 1.6) },
   { keys: ["f"], does: "Fit the map", act: (scene) => scene.fit() },
+  { keys: ["v"], does: "Two or three dimensions", act: (scene) => scene.toggleSolid() },
+  { keys: ["n"], does: "In 3D, face north", act: (scene) => scene.faceNorth() },
   { keys: ["l"], does: "Follow the selected entity", act: follow },
   { keys: ["t"], does: "Trails", act: (scene) => toggleLayer(scene, "trails") },
   { keys: ["r"], does: "Regions", act: (scene) => toggleLayer(scene, "regions") },
@@ -64,6 +66,7 @@ const gestures = [
   ["Click", "Select an entity; with Shift, one more"],
   ["Shift + drag", "Select all in a rectangle"],
   ["Drag, wheel, pinch", "Pan and zoom"],
+  ["Right or Ctrl + drag", "In 3D, turn and tilt; also with two fingers, or Shift + arrows on the map"],
   ["On a plot", "Drag to zoom; double-click for the whole run"],
   ["On the timeline", "Click or ← → to go to a time; [ ] for the previous or next mark"],
 ];

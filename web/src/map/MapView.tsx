@@ -11,6 +11,7 @@ import { Legend } from "./Legend";
 import { mostNamed } from "./marks";
 import { paintedLegend } from "./paintedLegend";
 import type { Scene } from "./scene";
+import { Exaggeration, SolidButtons } from "./SolidControls";
 
 export function MapView({ scene }: { scene: Scene }) {
   const [, render] = useReducer((n: number, _: void) => n + 1, 0);
@@ -40,7 +41,9 @@ export function MapView({ scene }: { scene: Scene }) {
         <IconButton icon="minus" label="Zoom out" shortcut="-" onClick={() => scene.zoom(1 / 1.6)} />
         <IconButton icon="fit" label="Fit the map" shortcut="F" onClick={() => scene.fit()} />
         <IconButton icon="save" label="Save the map as a picture" onClick={() => save(scene)} />
+        <SolidButtons scene={scene} />
       </div>
+      <Exaggeration scene={scene} />
       <ScaleBar scene={scene} />
       {scene.run.about.credit && <div class="credit muted">{scene.run.about.credit}</div>}
       <Emptiness scene={scene} />

@@ -19,10 +19,10 @@ export class Dots {
   radius = 4;
   /** cells holds, by kind, the width and height of a field's dot in pixels. */
   private cells: ([number, number] | undefined)[] = [];
-  private indices = new Uint32Array();
+  protected indices = new Uint32Array();
   private image?: ImageData;
 
-  constructor(private readonly kinds: Kind[]) {}
+  constructor(protected readonly kinds: Kind[]) {}
 
   get few(): boolean {
     return this.visible.length <= mostShapes;
@@ -56,7 +56,16 @@ export class Dots {
     // Without a space, entities are about one unit apart.
     if (p.space.kind === "none" && p.space.on_network) this.radius = clamp(0.6 * ky, 0.5, n > 60 ? 4 : 6);
     else if (p.space.kind === "none") this.radius = ky < 8 ? Math.ceil(ky) / 2 : clamp(0.22 * ky, 4, 7);
-    else this.radius = clamp(0.16 * Math.sqrt((width * height) / (n + 1)), 0.75, n > 60 ? 4 : 7);
+    else this.radius = this.radiusAmong(n, p);
+  }
+
+  protected radiusAmong(n: number, { width, height }: Projection): number {
+    return clamp(0.16 * Math.sqrt((width * height) / (n + 1)), 0.75, n > 60 ? 4 : 7);
+  }
+
+  /** heading is the direction in which an entity moves on the screen, in radians clockwise from the right. */
+  protected heading(frame: Frame, i: number, p: Projection): number {
+    return Math.atan2(-frame.dy[i] * p.ky, frame.dx[i] * p.kx);
   }
 
   /** sides returns the width and height in pixels of a kind that is drawn as cells, and zeros for another. */
@@ -99,7 +108,7 @@ export class Dots {
           continue;
         }
         const radius = this.radius * styling.sizes[i];
-        const heading = drawn === 2 ? Math.atan2(-frame.dy[i] * p.ky, frame.dx[i] * p.kx) : 0;
+        const heading = drawn === 2 ? this.heading(frame, i, p) : 0;
         const shape = shapeOf(styling.ranks[frame.kind[i]], drawn === 2);
         g.beginPath();
         outline(g, shape, this.left[i], this.top[i], radius * Math.cos(heading), radius * Math.sin(heading));

@@ -55,11 +55,15 @@ export class EdgeLayer {
     if (!this.networks.length) return;
     this.backdrop.draw(p, [theme.dark, shown], (g) => {
       g.clearRect(0, 0, p.width + 1, p.height + 1);
-      this.frame?.edges.forEach((edges, n) => {
-        const { max } = this.networks[n];
-        if (shown[n] && max) drawLoads(g, edges, max, p, theme.dark, alarm);
-        else if (shown[n]) drawNetwork(g, edges, this.scales[n], p, theme);
-      });
+      this.paint(g, p, theme, shown);
+    });
+  }
+
+  paint(g: CanvasRenderingContext2D, p: Projection, theme: Theme, shown: boolean[]): void {
+    this.frame?.edges.forEach((edges, n) => {
+      const { max } = this.networks[n];
+      if (shown[n] && max) drawLoads(g, edges, max, p, theme.dark, alarm);
+      else if (shown[n]) drawNetwork(g, edges, this.scales[n], p, theme);
     });
   }
 }

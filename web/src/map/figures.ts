@@ -7,7 +7,7 @@ import { turned } from "./extent";
 import type { Frame } from "./frame";
 import { write } from "./marks";
 import { enclosed, type Outline, onScreen, outlineOf, type Point, shifts, windowOf } from "./outlines";
-import type { Projection } from "./projection";
+import type { Place, Projection } from "./projection";
 import { palette, type Styling } from "./styling";
 
 /** mostSelected is maxSelected of view/figures.go. */
@@ -68,7 +68,7 @@ export class Figures {
       loaded();
     };
     this.feed = new Feed((call, signal) => run.get(call, signal), changed, () => 0);
-    if (run.about.figures) this.feed.want("figures", "");
+    if (run.about.figures) this.feed.want("figures?heights=1", "");
   }
 
   close(): void {
@@ -108,21 +108,29 @@ export class Figures {
     this.pictured = "";
   }
 
+  get fixedShown(): Drawn[] {
+    return this.fixed.filter(({ figure }) => this.shown(figure.layer));
+  }
+
+  /** ofFrame returns the entities' figures that are shown, each with the index and the position of its entity. */
+  ofFrame(frame: Frame, styling: Styling, theme: Theme): (Omit<Drawn, "outline"> & { index: number; position: Place })[] {
+    const colours = palette(theme.dark);
+    return (frame.header.figures?.entities ?? []).flatMap(({ id, position, figures }) => {
+      const [index, strong] = [frame.indexOf(id), this.run.page.address.selected.includes(id)];
+      const common = { index, position, colour: colours[styling.colours[index]] ?? grey, strong, named: strong };
+      return figures.filter(({ layer }) => strong || this.shown(layer)).map((figure) => ({ figure, ...common }));
+    });
+  }
+
   /** draw takes the seconds by which entities have moved on since the frame. */
   draw(g: CanvasRenderingContext2D, frame: Frame, ahead: number, styling: Styling, p: Projection, theme: Theme): void {
     this.drawFixed(g, p, theme);
-    const entities = frame.header.figures?.entities ?? [];
-    if (!entities.length) return;
-    const [colours, drawn] = [palette(theme.dark), [] as Drawn[]];
+    if (!frame.header.figures?.entities.length) return;
     const moved = (i: number) => (i < 0 ? undefined : frame.position(i, ahead));
-    for (const { id, position: [x, y], figures } of entities) {
-      const [i, strong] = [frame.indexOf(id), this.run.page.address.selected.includes(id)];
-      for (const figure of figures.filter(({ layer }) => strong || this.shown(layer))) {
-        const end = figure.shape === "link" && figure.to ? moved(frame.indexOf(figure.to)) : undefined;
-        const outline = outlineOf(figure, p.space, moved(i) ?? [x, y], end);
-        drawn.push({ figure, outline, colour: colours[styling.colours[i]] ?? grey, strong, named: strong });
-      }
-    }
+    const drawn = this.ofFrame(frame, styling, theme).map(({ index, position: [x, y], figure, ...rest }) => {
+      const end = figure.shape === "link" && figure.to ? moved(frame.indexOf(figure.to)) : undefined;
+      return { ...rest, figure, outline: outlineOf(figure, p.space, moved(index) ?? [x, y], end) };
+    });
     paint(g, drawn, p, theme);
   }
 
@@ -134,7 +142,7 @@ export class Figures {
       const own = Object.assign(this.picture, { width, height }).getContext("2d");
       if (!own) return;
       own.setTransform(g.getTransform());
-      paint(own, this.fixed.filter(({ figure }) => this.shown(figure.layer)), p, theme);
+      paint(own, this.fixedShown, p, theme);
       this.pictured = wanted;
     }
     g.save();
@@ -170,7 +178,7 @@ export function paint(g: CanvasRenderingContext2D, list: Drawn[], p: Projection,
   }
   for (const [pen, path] of sectors.values()) fill(g, pen, path, "nonzero");
   g.restore();
-  writeNames(g, list, p, theme);
+  writeNames(g, list.flatMap((drawn) => nameOf(drawn, p)), p, theme);
 }
 
 function fill(g: CanvasRenderingContext2D, pen: Pen, path: Path2D, rule: CanvasFillRule): void {
@@ -193,16 +201,23 @@ function diamond([x, y]: Point, [shiftX, shiftY]: Point, p: Projection): Point[]
   return p.shows(left, top, r) ? [[left - r, top], [left, top - r], [left + r, top], [left, top + r], [left - r, top]] : [];
 }
 
-/** writeNames leaves out the name of a figure that is too small for it, and one that would cover another. */
-function writeNames(g: CanvasRenderingContext2D, list: Drawn[], p: Projection, theme: Theme): void {
+/** Named is a name to be written so many pixels above a point of the screen. */
+export interface Named { name: string; at: Point; above: number }
+
+/** nameOf leaves out the name of a figure that is too small for it. */
+function nameOf({ figure: { name, shape }, outline: { lines, box }, named }: Drawn, p: Projection): Named[] {
+  const size = Math.max((box[2] - box[0]) * p.kx, (box[3] - box[1]) * p.ky);
+  if (!name || !named || !lines.length || (shape !== "point" && size < 40)) return [];
+  return [{ name, at: p.point(...placeOfName(lines[0], shape === "area" || shape === "sector")), above: shape === "point" ? 14 : 9 }];
+}
+
+/** writeNames leaves out a name that would cover another. */
+export function writeNames(g: CanvasRenderingContext2D, names: Named[], p: Projection, theme: Theme): void {
   const taken: [left: number, top: number, width: number][] = [];
   g.font = font;
-  for (const { figure: { name, shape }, outline: { lines, box }, named } of list) {
-    if (!name || !named || !lines.length || taken.length === mostNames) continue;
-    const size = Math.max((box[2] - box[0]) * p.kx, (box[3] - box[1]) * p.ky);
-    const [left, onLine] = p.point(...placeOfName(lines[0], shape === "area" || shape === "sector"));
-    if ((shape !== "point" && size < 40) || !p.shows(left, onLine)) continue;
-    const [top, width] = [onLine - (shape === "point" ? 14 : 9), g.measureText(name).width];
+  for (const { name, at: [left, onLine], above } of names) {
+    if (taken.length === mostNames || !p.shows(left, onLine)) continue;
+    const [top, width] = [onLine - above, g.measureText(name).width];
     if (taken.some(([x, y, other]) => Math.abs(y - top) < 15 && Math.abs(x - left) < (other + width) / 2 + 4)) continue;
     taken.push([left, top, width]);
     write(g, name, left, top, theme.muted, theme);
@@ -210,7 +225,7 @@ function writeNames(g: CanvasRenderingContext2D, list: Drawn[], p: Projection, t
 }
 
 /** placeOfName is the middle of the top of a ring, or of the middle piece of a line. */
-function placeOfName(line: Point[], ring: boolean): Point {
+export function placeOfName(line: Point[], ring: boolean): Point {
   let [a, b] = [line[(line.length - 1) >> 1], line[Math.min(line.length - 1, (line.length + 1) >> 1)]];
   for (let i = 1; ring && i < line.length; i++) if (line[i - 1][1] + line[i][1] > a[1] + b[1]) [a, b] = [line[i - 1], line[i]];
   return [(a[0] + b[0]) / 2, (a[1] + b[1]) / 2];

@@ -1,4 +1,5 @@
 import type { FrameHeader } from "../answers";
+import type { Place } from "./projection";
 
 /** Edges are those of one network. */
 export interface Edges {
@@ -92,6 +93,12 @@ export class Frame {
   position(index: number, ahead: number): [number, number] {
     const t = Math.min(ahead, this.stop[index]);
     return [this.x[index] + this.dx[index] * t, this.y[index] + this.dy[index] * t];
+  }
+
+  /** place is position with the altitude, which is 0 without heights. */
+  place(index: number, ahead: number): Place {
+    const t = Math.min(ahead, this.stop[index]);
+    return [this.x[index] + this.dx[index] * t, this.y[index] + this.dy[index] * t, this.z.length ? this.z[index] + this.dz[index] * t : 0];
   }
 }
 

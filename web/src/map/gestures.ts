@@ -15,6 +15,7 @@ export class Gestures {
   private start: Point = [0, 0];
   private dragged = false;
   private banding = false;
+  private turning = false;
 
   constructor(private readonly scene: Scene, private readonly changed: () => void) {
     const { canvas } = scene;
@@ -22,6 +23,7 @@ export class Gestures {
     canvas.onpointermove = (e) => this.move(e);
     canvas.onpointerup = canvas.onpointercancel = (e) => this.up(e);
     canvas.onpointerleave = () => this.hover(undefined);
+    canvas.oncontextmenu = () => !scene.solid;
     canvas.ondblclick = (e) => scene.zoom(2, e.offsetX, e.offsetY);
     canvas.addEventListener("wheel", (e) => this.wheel(e), { passive: false });
   }
@@ -31,7 +33,8 @@ export class Gestures {
     const arrows: Record<string, Point> = { ArrowLeft: [60, 0], ArrowRight: [-60, 0], ArrowUp: [0, 60], ArrowDown: [0, -60] };
     const { width, height } = scene.projection;
     if (e.altKey || e.ctrlKey || e.metaKey) return;
-    if (e.key in arrows) scene.pan(...arrows[e.key]);
+    if (e.key in arrows && e.shiftKey && scene.solid) scene.turn(-arrows[e.key][0] / 12, arrows[e.key][1] / 12);
+    else if (e.key in arrows) scene.pan(...arrows[e.key]);
     else if (e.key === "Enter") this.click(scene.at(width / 2, height / 2, Infinity), e.shiftKey);
     else return;
     e.preventDefault();
@@ -45,7 +48,8 @@ export class Gestures {
   }
 
   private down(e: PointerEvent): void {
-    if (e.button !== 0) return;
+    this.turning = !!this.scene.solid && (e.button !== 0 || e.ctrlKey || e.metaKey);
+    if (e.button !== 0 && !this.turning) return;
     this.scene.canvas.setPointerCapture(e.pointerId);
     this.start = [e.offsetX, e.offsetY];
     this.pointers.set(e.pointerId, this.start);
@@ -61,10 +65,18 @@ export class Gestures {
     this.pointers.set(e.pointerId, at);
     const other = [...this.pointers].find(([id]) => id !== e.pointerId)?.[1];
     const [x, y] = this.start;
-    if (other) this.scene.zoom((distance(at, other) || 1) / (distance(before, other) || 1), ...other);
+    if (other) this.pinch(before, at, other);
+    else if (this.turning) this.scene.turn((at[0] - before[0]) / 3, (before[1] - at[1]) / 3);
     else if (this.banding) this.band = [Math.min(x, at[0]), Math.min(y, at[1]), Math.max(x, at[0]), Math.max(y, at[1])];
     else this.scene.pan(at[0] - before[0], at[1] - before[1]);
     this.hover(undefined);
+  }
+
+  /** pinch takes the move of one finger. In three dimensions, a twist turns the map, and both fingers upwards tilt it. */
+  private pinch(before: Point, at: Point, other: Point): void {
+    const [from, to] = [before, at].map(([x, y]) => (Math.atan2(y - other[1], x - other[0]) * 180) / Math.PI);
+    this.scene.zoom((distance(at, other) || 1) / (distance(before, other) || 1), ...(this.scene.solid ? [] : other));
+    this.scene.turn(from - to, (before[1] - at[1]) / 6);
   }
 
   private up(e: PointerEvent): void {
@@ -74,7 +86,7 @@ export class Gestures {
     this.band = undefined;
     if (e.type === "pointercancel") return this.changed();
     if (band) page.select([...page.address.selected, ...scene.within(band).slice(0, mostSelected).map((i) => scene.frame!.id(i))], "inspect");
-    else if (!this.dragged) this.click(scene.at(e.offsetX, e.offsetY), e.shiftKey);
+    else if (!this.dragged && !this.turning) this.click(scene.at(e.offsetX, e.offsetY), e.shiftKey);
   }
 
   private click(index: number, adding: boolean): void {

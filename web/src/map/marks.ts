@@ -3,22 +3,25 @@ import { alarm, font, grey, type Theme } from "../colours";
 import { clamp, formatShare } from "../format";
 import type { RegionLoad } from "../meter";
 import { cut, line } from "./ground";
+import type { Point } from "./outlines";
 import { nearest, type Projection } from "./projection";
 
 const mostLinks = 400;
 /** A selection of more than mostNamed has no labels. */
 export const mostNamed = 8;
 
-/** drawLinks draws an arrow from each sender to its receiver; of very many, an even choice. */
-export function drawLinks(g: CanvasRenderingContext2D, links: Float32Array, p: Projection, theme: Theme): void {
+/** drawLinks draws an arrow from each sender to its receiver; of very many, an even choice. In three dimensions, end places their ends. */
+export function drawLinks(g: CanvasRenderingContext2D, links: Float32Array, p: Projection, theme: Theme, end?: (n: number) => Point | undefined): void {
   const count = links.length / 4;
   g.strokeStyle = theme.muted;
   g.lineWidth = 1;
   g.globalAlpha = count > 100 ? 0.35 : 0.7;
   for (let i = 0; i < links.length; i += 4 * Math.ceil(count / mostLinks)) {
-    const [left, top] = p.point(links[i], links[i + 1]);
-    const right = nearest(links[i + 2] - links[i], p.periodX) * p.kx;
-    const down = -nearest(links[i + 3] - links[i + 1], p.periodY) * p.ky;
+    const [from, to] = end ? [end(i / 2), end(i / 2 + 1)] : [p.point(links[i], links[i + 1])];
+    if (!from || (end && !to)) continue;
+    const [left, top] = from;
+    const right = to ? to[0] - left : nearest(links[i + 2] - links[i], p.periodX) * p.kx;
+    const down = to ? to[1] - top : -nearest(links[i + 3] - links[i + 1], p.periodY) * p.ky;
     const length = Math.hypot(right, down);
     g.beginPath();
     line(g, left, top, left + right, top + down);

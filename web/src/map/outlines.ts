@@ -11,8 +11,8 @@ export interface Outline {
   box: Box;
 }
 
-const radians = Math.PI / 180;
-const earthRadius = 6371008.8;
+export const radians = Math.PI / 180;
+export const earthRadius = 6371008.8;
 /** arcStep is the most degrees of a great circle that are drawn as one straight line. */
 const arcStep = 1;
 /** rimStep is the same for the rim of a sector. */
@@ -72,7 +72,7 @@ function greatCircle(from: Point, to: Point): Point[] {
 }
 
 /** onEarth returns the place at a bearing from another, an angle of a great circle away. Both are in radians. */
-function onEarth([x, y]: Point, bearing: number, angle: number): Point {
+export function onEarth([x, y]: Point, bearing: number, angle: number): Point {
   const [sin, cos] = [Math.sin(y * radians), Math.cos(y * radians)];
   const north = Math.sin(angle) * Math.cos(bearing);
   const [outwards, east] = [cos * Math.cos(angle) - sin * north, Math.sin(angle) * Math.sin(bearing)];

@@ -1,10 +1,11 @@
 import type { Box, Space } from "../answers";
 import { clamp } from "../format";
 
-/** Look is the middle of the map, and how many units of y would fit across its shorter side. */
-export interface Look { x: number; y: number; span: number }
+/** Look is the middle of the map, and how many units of y would fit across its shorter side. Only three dimensions have a z. */
+export interface Look { x: number; y: number; span: number; z?: number }
+export type Place = [x: number, y: number, z: number];
 
-const metresPerDegree = 111195;
+export const metresPerDegree = 111195;
 const cosine = (degrees: number) => Math.cos((degrees * Math.PI) / 180);
 
 /** nearest returns the equivalent of a difference that is closest to 0. A period of 0 is none. */

@@ -1,3 +1,4 @@
+import { type Address, mostTilt } from "../address";
 import type { Box, Brief } from "../answers";
 import { query } from "../client";
 import { type Theme, theme } from "../colours";
@@ -5,6 +6,9 @@ import { Feed } from "../feed";
 import { clamp, formatNumber, nameOf } from "../format";
 import { sum } from "../meter";
 import type { Run } from "../run";
+import type { Camera } from "../solid/camera";
+import type { Solid } from "../solid/solid";
+import type { Relief } from "../solid/terrain";
 import { Backdrop } from "./backdrop";
 import { Base } from "./base";
 import { fitBeside, uncovered } from "./beside";
@@ -18,7 +22,7 @@ import { filtered, Frame } from "./frame";
 import { drawGround } from "./ground";
 import { Labels } from "./labels";
 import { drawLinks, drawRegions, drawRing, drawSelected, type Marked } from "./marks";
-import { fit, type Look, nearest, Projection } from "./projection";
+import { fit, type Look, nearest, type Place, Projection } from "./projection";
 import { Styling } from "./styling";
 import { Tracks } from "./tracks";
 import { Trails } from "./trails";
@@ -26,6 +30,13 @@ import { Trails } from "./trails";
 /** With more entities, edges and cells than this, only those in sight are asked for. */
 const many = 20000;
 const legendWidth = 230;
+const usualAngle = { tilt: 55, heading: 0, exaggeration: 0 };
+const flatBecause = {
+  unloaded: "The view in three dimensions could not be loaded. Load the page again when the server answers.",
+  refused: "Three dimensions need WebGL 2, which this browser does not offer. Switch on graphics acceleration in its settings. "
+    + "Without a graphics card, use Firefox, or start Chrome with --enable-unsafe-swiftshader.",
+  lost: "The browser has taken WebGL away from this page. Press 3D to try again.",
+};
 
 const wall = () => performance.now() / 1000;
 
@@ -35,10 +46,12 @@ export class Scene {
   readonly canvas = document.createElement("canvas");
   readonly feed: Feed<Frame>;
   readonly base: Base;
-  readonly dots: Dots;
   readonly edges: EdgeLayer;
   readonly figures: Figures;
   readonly tracks: Tracks;
+  readonly trails = new Trails();
+  /** solid is there while the map has three dimensions. */
+  solid?: Solid;
   frame?: Frame;
   density?: Density;
   styling: Styling;
@@ -54,10 +67,11 @@ export class Scene {
   /** uncovering is set from when the user fits the map until a frame has all entities. */
   private uncovering = false;
   /** followed is where following has led, instead of the look of the address. */
-  private followed?: { x: number; y: number; instead?: Look };
+  private followed?: { x: number; y: number; z: number; instead?: Look };
   private ahead = 0;
   private readonly clock = new Clock();
-  private readonly trails = new Trails();
+  private readonly flatDots: Dots;
+  private solidAsked = false;
   private readonly labels: Labels;
   private drawing = 0;
   /** box is the part of the space that is asked for. It follows the look once that has been steady for a moment. */
@@ -70,7 +84,7 @@ export class Scene {
   constructor(readonly run: Run) {
     const { about, page } = run;
     this.base = new Base(run);
-    this.dots = new Dots(about.kinds);
+    this.flatDots = new Dots(about.kinds);
     this.edges = new EdgeLayer(about.networks);
     this.figures = new Figures(run, () => (this.widen(), page.changed()));
     this.tracks = new Tracks(run);
@@ -88,7 +102,12 @@ export class Scene {
     return this.run.about.networks.length ? [this.ground.canvas, this.edges.backdrop.canvas, this.canvas] : [this.ground.canvas, this.canvas];
   }
 
+  get dots(): Dots {
+    return this.solid?.dots ?? this.flatDots;
+  }
+
   close(): void {
+    this.closeSolid();
     this.unlisten();
     this.feed.stop();
     this.tracks.feed.stop();
@@ -118,20 +137,25 @@ export class Scene {
     const look = address.look ?? this.fitted();
     const at = address.follow ? this.locate(address.follow) : undefined;
     if (at) {
-      const [x, y] = space.kind === "earth" ? at : new Projection(space, look, 1, 1).wrap(...at);
-      this.followed = { x, y, instead: address.look };
+      const [x, y] = space.kind === "earth" ? at : new Projection(space, look, 1, 1).wrap(at[0], at[1]);
+      this.followed = { x, y, z: at[2], instead: address.look };
     }
-    const { x, y } = this.followed && this.followed.instead === address.look ? this.followed : look;
-    return new Projection(space, { x, y, span: look.span }, this.width, this.height, this.covered);
+    const { x, y, z } = this.followed && this.followed.instead === address.look ? this.followed : look;
+    return new Projection(space, { x, y, span: look.span, ...(this.solid && { z }) }, this.width, this.height, this.covered);
+  }
+
+  get camera(): Camera | undefined {
+    return this.solid?.camera(this.projection, this.run.page.address.angle ?? usualAngle);
   }
 
   /** fitted keeps clear of the legend. */
   private fitted(): Look {
     const { space, roads } = this.run.about;
-    return fitBeside(space, roads ?? this.extent ?? space.bounds, this.width, this.height, this.covered);
+    const box = roads ?? this.extent ?? space.bounds;
+    return this.solid?.fitted(box, this.width, this.height) ?? fitBeside(space, box, this.width, this.height, this.covered);
   }
 
-  private get covered(): number {
+  get covered(): number {
     return this.legendOpen && this.width > legendWidth + 120 ? legendWidth : 0;
   }
 
@@ -158,11 +182,60 @@ export class Scene {
 
   /** pan ends following, and zoom does not. */
   pan(right: number, down: number): void {
-    this.run.page.set({ look: this.projection.moved(right, down), follow: "" });
+    this.run.page.set({ ...this.moved(right, down), follow: "" });
   }
 
   zoom(factor: number, left?: number, top?: number): void {
-    this.run.page.set({ look: this.projection.moved(0, 0, factor, left, top) });
+    // An entity that is followed stays in the middle, whatever the pointer is on.
+    this.run.page.set(this.solid && this.run.page.address.follow ? this.moved(0, 0, factor) : this.moved(0, 0, factor, left, top));
+  }
+
+  private moved(...by: Parameters<Projection["moved"]>): Partial<Address> {
+    const [look, heading] = this.camera?.moved(...by) ?? [this.projection.moved(...by), 0];
+    const { angle } = this.run.page.address;
+    return { look, angle: angle && this.solid ? { ...angle, heading } : angle };
+  }
+
+  /** turn takes degrees, clockwise and towards the horizon. */
+  turn(right: number, up: number): void {
+    const { page, page: { address: { angle } } } = this.run;
+    if (angle) page.set({ angle: { ...angle, heading: nearest(angle.heading + right, 360), tilt: clamp(angle.tilt + up, 0, mostTilt) } });
+  }
+
+  /** faceNorth also restores the usual tilt, and looks at the ground again. */
+  faceNorth(): void {
+    const { page, page: { address: { angle, look } } } = this.run;
+    if (angle) page.set({ angle: { ...usualAngle, exaggeration: angle.exaggeration }, look: look && { ...look, z: undefined } });
+  }
+
+  toggleSolid(): void {
+    this.run.page.set({ angle: this.run.page.address.angle ? undefined : usualAngle });
+  }
+
+  private stayFlat(because: string): void {
+    this.run.refused = because;
+    this.run.page.set({ angle: undefined });
+  }
+
+  /** openSolid loads three.js, which is larger than all the rest of the page. */
+  private async openSolid(): Promise<void> {
+    this.solidAsked = true;
+    const loaded = await import("../solid/solid").catch(() => undefined);
+    if (!this.solidAsked || this.solid) return;
+    if (!loaded) return this.stayFlat(flatBecause.unloaded);
+    try {
+      this.solid = new loaded.Solid(this, () => this.stayFlat(flatBecause.lost));
+    } catch {
+      return this.stayFlat(flatBecause.refused);
+    }
+    if (this.frame) this.solid.take(this.frame);
+    this.place();
+    this.run.page.changed();
+  }
+
+  private closeSolid(): void {
+    this.solid?.close();
+    [this.solid, this.solidAsked] = [undefined, false];
   }
 
   fit(): void {
@@ -185,7 +258,7 @@ export class Scene {
   /** at returns the index in the frame of the entity at a point, or -1. */
   at(left: number, top: number, reach = 14): number {
     const p = this.projection;
-    const cells = this.run.about.kinds.map((kind) => (kind.field ? 0 : 0.7 * p.pixels(kind.side_m, p.look.y)[1]));
+    const cells = this.run.about.kinds.map((kind) => (kind.field || this.solid ? 0 : 0.7 * p.pixels(kind.side_m, p.look.y)[1]));
     return this.frame ? this.dots.nearest(this.frame, left, top, Math.max(reach, ...cells)) : -1;
   }
 
@@ -207,7 +280,8 @@ export class Scene {
   private reveal(entities: Brief[], zoom: boolean): void {
     const { run, projection: p } = this;
     run.remember(...entities);
-    if (!zoom && entities.every(({ position: [x, y] }) => p.shows(...p.point(x, y), -10))) return run.page.changed();
+    const points = entities.map(({ position }) => this.point(position, p));
+    if (!zoom && points.every((at) => at && p.shows(...at, -10))) return run.page.changed();
     const [x, y] = entities[0].position;
     const xs = entities.map(({ position }) => x + nearest(position[0] - x, p.periodX));
     const ys = entities.map(({ position }) => y + nearest(position[1] - y, p.periodY));
@@ -217,22 +291,35 @@ export class Scene {
     const apart = Math.max(box[2] - box[0], box[3] - box[1]);
     const margin = clamp(1.3 * range, 2 * apart, 6 * apart) || range || p.look.span / 8;
     const look: Look = fit(p.space, grown(box, margin), p.width, p.height);
+    if (this.solid) {
+      const zs = entities.map(({ position }) => position[2]);
+      look.z = (Math.min(...zs) + Math.max(...zs)) / 2;
+      look.span = Math.max(look.span, (2 * p.pixels(Math.max(...zs) - Math.min(...zs), y)[1]) / p.ky);
+    }
     run.page.set({ look: zoom ? look : { ...look, span: p.look.span }, follow: "" });
   }
 
-  private locate(id: string): [number, number] | undefined {
+  /** point returns where a place is on the screen, unless it is hidden. */
+  private point([x, y, z]: Place, p: Projection): [number, number] | undefined {
+    return this.solid ? this.solid.dots.camera.point(...p.wrap(x, y), z) : p.point(x, y);
+  }
+
+  private locate(id: string): Place | undefined {
     const i = this.frame?.indexOf(id) ?? -1;
-    if (i >= 0) return this.frame!.position(i, this.ahead);
+    if (i >= 0) return this.frame!.place(i, this.ahead);
     // If the frame would have had it, it is gone.
     const known = this.run.known.get(id);
     const k = this.run.about.kinds.findIndex((kind) => kind.name === known?.kind);
     const leftOut = k >= 0 && (!this.shown(k) || this.box || this.frame?.density.length || this.run.about.kinds[k].side_m);
-    return known && leftOut && !this.filteredOut(id) ? [known.position[0], known.position[1]] : undefined;
+    return known && leftOut && !this.filteredOut(id) ? known.position : undefined;
   }
 
   private update(): void {
     const { run } = this;
-    const { colour, size, layers, follow, where, selected } = run.page.address;
+    const { colour, size, layers, follow, where, selected, angle } = run.page.address;
+    const deep = angle && run.about.space.kind !== "none";
+    if (!deep) this.closeSolid();
+    else if (!this.solidAsked) void this.openSolid();
     if (this.followed && !(follow && this.locate(follow))) return this.stay();
     const kinds = run.about.kinds.filter((_, k) => this.shown(k)).map((kind) => kind.name);
     this.moveBox();
@@ -245,6 +332,7 @@ export class Scene {
       links: layers.includes("links") ? 1 : "",
       edges: this.networksShown.includes(true) ? 1 : "",
       box: this.box,
+      heights: deep ? 1 : "",
       select: where.length ? selected.slice(0, mostSelected).join(",") : "",
       ...this.figures.question,
     });
@@ -269,7 +357,8 @@ export class Scene {
       // Figures that are too many for the whole map may be few enough in sight.
       this.figuresCrowded ||= !!this.frame?.header.figures?.too_many;
       const crowded = this.run.page.address.look && (sum(counts) + others > many || this.figuresCrowded);
-      return crowded ? this.projection.box().map((v) => v.toPrecision(9)).join(",") : "";
+      const box = crowded ? (this.camera ?? this.projection).box() : undefined;
+      return box?.map((v) => v.toPrecision(9)).join(",") ?? "";
     };
     if (wanted() === this.box) return;
     // Another box aborts the frame under way, so one that glides along waits for it.
@@ -289,13 +378,15 @@ export class Scene {
       const started = this.frame?.header.time.s === 0 && frame.header.time.s > 0;
       if (started || colour !== this.styling.colour || size !== this.styling.size) this.styling = new Styling(run.about.kinds, colour, size, run.about.named);
       if (started) this.edges.resetScales();
+      const jumped = run.state.phase === "moving" || frame.header.heights !== this.frame?.header.heights;
       this.frame = frame;
       this.edges.take(frame);
       this.figures.take(frame);
+      this.solid?.take(frame);
       this.styling.take(frame);
       this.density = frame.density.length ? new Density(frame, run.page.dark) : undefined;
       this.clock.arrived(frame.header.time.s, wall());
-      this.trails.take(frame, wall(), run.state.phase === "moving");
+      this.trails.take(frame, wall(), jumped);
       this.widen();
       for (let i = 0; i < Math.min(frame.count, many); i++) this.moving[frame.kind[i]] ||= frame.moves(i);
       this.place();
@@ -320,21 +411,32 @@ export class Scene {
   private place(): Projection {
     this.ahead = this.clock.ahead(this.run.state, wall());
     const p = this.projection;
+    if (this.solid) this.solid.dots.camera = this.camera!;
     if (this.frame) this.dots.place(this.frame, this.ahead, p);
     return p;
   }
 
   private draw(): void {
-    const { frame, dots, run: { meter, page } } = this;
+    const { frame, dots, solid, run: { page } } = this;
     const [p, colours, g] = [this.place(), theme(page.dark), this.canvas.getContext("2d")!];
-    this.drawGround(p, colours);
-    this.edges.draw(p, colours, this.networksShown);
+    if (frame && this.density && this.density.dark !== page.dark) this.density = new Density(frame, page.dark);
+    const [content, paint] = this.groundOf(p, colours);
+    if (solid) solid.drawGround(colours);
+    else this.ground.draw(p, content, (ground) => paint(ground, p));
+    this.edges.draw(p, colours, solid ? [] : this.networksShown);
     g.clearRect(0, 0, p.width + 1, p.height + 1);
     if (!frame || !this.run.about.kinds.some((_, k) => this.shown(k))) return;
 
-    if (this.density && this.density.dark !== page.dark) this.density = new Density(frame, page.dark);
-    this.density?.draw(g, p);
     if (!dots.few) dots.drawPixels(g, frame, this.styling, p, colours);
+    if (solid) solid.draw(g, frame, this.ahead, p, colours);
+    else this.drawFlat(g, frame, p, colours);
+    this.labels.draw(g, frame, dots, this.styling.sizes, p, colours);
+    this.drawSelection(g, frame, p, colours);
+  }
+
+  private drawFlat(g: CanvasRenderingContext2D, frame: Frame, p: Projection, colours: Theme): void {
+    const { dots, run: { meter, page } } = this;
+    this.density?.draw(g, p);
     // Figures lie below the entities, unless cells would hide them.
     const cells = this.run.about.kinds.some((kind, k) => (kind.field || kind.side_m) && this.shown(k));
     if (!cells) this.figures.draw(g, frame, this.ahead, this.styling, p, colours);
@@ -344,18 +446,18 @@ export class Scene {
     if (cells) this.figures.draw(g, frame, this.ahead, this.styling, p, colours);
     if (cells) this.drawTracks(g, frame, p, colours);
     if (page.address.layers.includes("regions") && meter.regions.length > 1) drawRegions(g, meter.regions, p, colours);
-    this.labels.draw(g, frame, dots, this.styling.sizes, p, colours);
-    this.drawSelection(g, frame, p, colours);
   }
 
-  private drawGround(p: Projection, colours: Theme): void {
+  /** groundOf returns what decides the picture of the ground besides the look, and what paints it. */
+  groundOf({ earth, look, space }: Projection, colours: Theme, relief?: Relief): [unknown, (g: CanvasRenderingContext2D, p: Projection) => void] {
     const { base, roads } = this.run.about;
     // The built-in coasts are right only to some kilometres, and would run across a city's own map.
-    const local = p.earth ? (base > 0 || !!roads) && p.look.span < 1 : !!roads && p.space.kind === "plane";
-    this.ground.draw(p, [colours.dark, !this.earth, local, this.base.shown], (g) => {
+    const local = earth ? (base > 0 || !!roads) && look.span < 1 : !!roads && space.kind === "plane";
+    return [[colours.dark, !this.earth, local, this.base.shown], (g, p) => {
       drawGround(g, p, colours, this.earth, local);
+      relief?.draw(g, p, colours.dark);
       this.base.draw(g, p, colours.dark);
-    });
+    }];
   }
 
   private drawLayers(g: CanvasRenderingContext2D, frame: Frame, p: Projection, colours: Theme): void {
@@ -370,7 +472,7 @@ export class Scene {
   private drawTracks(g: CanvasRenderingContext2D, frame: Frame, p: Projection, colours: Theme): void {
     for (const id of this.run.page.address.selected) {
       const i = frame.indexOf(id);
-      if (!this.filteredOut(id)) this.tracks.draw(g, id, frame.header.time.s + this.ahead, i < 0 ? undefined : frame.position(i, this.ahead), p, colours);
+      if (!this.filteredOut(id)) this.tracks.draw(g, id, frame.header.time.s + this.ahead, i < 0 ? undefined : frame.place(i, this.ahead), p, colours);
     }
   }
 
@@ -380,9 +482,10 @@ export class Scene {
     for (const id of page.address.selected) {
       const [i, at] = [frame.indexOf(id), this.locate(id)];
       const kind = i >= 0 ? about.kinds[frame.kind[i]] : about.kinds.find((k) => k.name === known.get(id)?.kind);
-      if (!at || !kind) continue;
-      const [left, top] = p.point(...at);
-      if (about.space.kind !== "none" && (!kind.figures || page.address.layers.includes("rings"))) drawRing(g, left, top, p.pixels(kind.ring_m, at[1]), true);
+      const point = at && this.point(at, p);
+      if (!at || !kind || !point) continue;
+      const [left, top] = point;
+      if (!this.solid && about.space.kind !== "none" && (!kind.figures || page.address.layers.includes("rings"))) drawRing(g, left, top, p.pixels(kind.ring_m, at[1]), true);
       const radius = Math.max(1.6 * this.dots.radius * (this.styling.sizes[i] ?? 1), 0.7 * p.pixels(kind.side_m, at[1])[1]) + 4;
       marked.push({ left, top, radius, label: nameOf(known.get(id) ?? { id, kind: kind.name }) });
     }

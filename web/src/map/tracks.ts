@@ -4,12 +4,11 @@ import type { Theme } from "../colours";
 import { Feed } from "../feed";
 import type { Run } from "../run";
 import { mostNamed } from "./marks";
-import { nearest, type Projection } from "./projection";
+import { nearest, type Place, type Projection } from "./projection";
 
 /** view/track.go explains these. */
 export interface Track { id: string; points: [seconds: number, x: number, y: number, z: number][]; thinned: boolean; reached?: Moment }
 interface Answer { tracks: Track[]; altitude: boolean; no_replay?: string }
-type Place = [number, number];
 
 /** mostPieces limits the work for a track that goes round a periodic space again and again. */
 const mostPieces = 10000;
@@ -38,17 +37,21 @@ export class Tracks {
     return this.run.page.address.selected.length <= mostNamed ? this.feed.answer?.tracks.find((track) => track.id === id) : undefined;
   }
 
-  /** draw ends a track at a time. While the run plays, it is joined to its entity, which is ahead. */
-  draw(g: CanvasRenderingContext2D, id: string, time: number, at: Place | undefined, p: Projection, theme: Theme): void {
+  /** places ends a track at a time. While the run plays, it is joined to its entity, which is ahead. */
+  places(id: string, time: number, at: Place | undefined, p: Projection): Place[] {
     const track = this.of(id);
-    const places = track?.points.filter(([t]) => t <= time).map(([, x, y]): Place => [x, y]) ?? [];
+    const places = track?.points.filter(([t]) => t <= time).map(([, x, y, z]): Place => [x, y, z]) ?? [];
     const last = places.at(-1);
-    if (!track || !last) return;
+    if (!track || !last) return [];
     if (at && (places.length < track.points.length || (!track.reached && this.run.state.phase === "running"))) {
-      places.push([last[0] + nearest(at[0] - last[0], p.periodX), last[1] + nearest(at[1] - last[1], p.periodY)]);
+      places.push([last[0] + nearest(at[0] - last[0], p.periodX), last[1] + nearest(at[1] - last[1], p.periodY), at[2]]);
     }
+    return places;
+  }
+
+  draw(g: CanvasRenderingContext2D, id: string, time: number, at: Place | undefined, p: Projection, theme: Theme): void {
     const path = new Path2D();
-    for (const [x0, y0, x1, y1] of pieces(places, p)) {
+    for (const [x0, y0, x1, y1] of pieces(this.places(id, time, at, p), p)) {
       path.moveTo(p.left(x0), p.top(y0));
       path.lineTo(p.left(x1), p.top(y1));
     }

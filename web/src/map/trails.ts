@@ -1,7 +1,7 @@
 import { grey } from "../colours";
 import type { Dots } from "./dots";
 import type { Frame } from "./frame";
-import { nearest, type Projection } from "./projection";
+import { nearest, type Place, type Projection } from "./projection";
 
 const keptFrames = 10;
 const secondsApart = 0.4;
@@ -11,8 +11,8 @@ export class Trails {
   private past: Frame[] = [];
   private keptAt = 0;
   private frame?: Frame;
-  /** paths has x and y into the past, by index in the frame. They are looked up when first drawn. */
-  private readonly paths = new Map<number, number[]>();
+  /** paths has places into the past, by index in the frame. They are looked up when first drawn. */
+  private readonly paths = new Map<number, Place[]>();
 
   /** take begins anew if the view has jumped. */
   take(frame: Frame, wall: number, jumped: boolean): void {
@@ -31,14 +31,13 @@ export class Trails {
     g.lineWidth = 1;
     g.globalAlpha = 0.6;
     for (const i of indices) {
-      const path = this.path(i);
       let [left, top] = [dots.left[i], dots.top[i]];
       g.beginPath();
       g.moveTo(left, top);
-      for (let n = 0; n < path.length; n += 2) {
+      for (const [x, y] of this.path(i)) {
         // A trail goes on across a periodic edge, not back across the map.
-        left += nearest(p.left(path[n]) - left, p.periodX * p.kx);
-        top += nearest(p.top(path[n + 1]) - top, p.periodY * p.ky);
+        left += nearest(p.left(x) - left, p.periodX * p.kx);
+        top += nearest(p.top(y) - top, p.periodY * p.ky);
         g.lineTo(left, top);
       }
       g.stroke();
@@ -46,14 +45,14 @@ export class Trails {
     g.globalAlpha = 1;
   }
 
-  private path(index: number): number[] {
+  path(index: number): Place[] {
     let path = this.paths.get(index);
     if (path) return path;
     path = [];
     for (const frame of this.past) {
       const i = frame.indexOf(this.frame!.ids[index]);
       if (i < 0) break;
-      path.push(frame.x[i], frame.y[i]);
+      path.push(frame.place(i, 0));
     }
     this.paths.set(index, path);
     return path;

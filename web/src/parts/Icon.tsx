@@ -17,6 +17,8 @@ const paths = {
   plus: "M8 3v10M3 8h10",
   minus: "M3 8h10",
   fit: "M2.5 6V2.5H6M10 2.5h3.5V6M13.5 10v3.5H10M6 13.5H2.5V10",
+  level: "M5 7.5h6l3.5 5h-13zM6 4.5l2-2 2 2",
+  plan: "M3.5 2h9v8h-9zM6 12.5l2 2 2-2",
   save: "M8 2.5V10M5 7l3 3 3-3M3 13.5h10",
   close: "M4 4l8 8M12 4l-8 8",
   tick: "M3 8.5l3.5 3.5L13 4.5",
