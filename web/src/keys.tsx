@@ -71,19 +71,7 @@ const gestures = [
   ["On the timeline", "Click or ← → to go to a time; [ ] for the previous or next mark"],
 ];
 
-export function Help({ page }: { page: Page }) {
-  return (
-    <HelpDialog page={page}>
-      <dl class="fields">
-        {shortcuts.map(({ keys, shown, does }) => <><dt><kbd>{shown ?? keys.join(" ").toUpperCase()}</kbd></dt><dd>{does}</dd></>)}
-        {gestures.map(([gesture, does]) => <><dt>{gesture}</dt><dd>{does}</dd></>)}
-      </dl>
-      <p>Pausing, stepping and going back never change the result of a run. Everybody who watches it sees the same time.</p>
-    </HelpDialog>
-  );
-}
-
-export function HelpDialog({ page, children }: { page: Page; children: ComponentChildren }) {
+export function Help({ page, children }: { page: Page; children?: ComponentChildren }) {
   const dialog = useRef<HTMLDialogElement>(null);
   useLayoutEffect(() => dialog.current!.showModal(), []);
   return (
@@ -92,7 +80,13 @@ export function HelpDialog({ page, children }: { page: Page; children: Component
         <h2 class="grow">Keys and pointer</h2>
         <IconButton icon="close" label="Close" onClick={() => dialog.current!.close()} />
       </div>
-      {children}
+      {children ?? <>
+        <dl class="fields">
+          {shortcuts.map(({ keys, shown, does }) => <><dt><kbd>{shown ?? keys.join(" ").toUpperCase()}</kbd></dt><dd>{does}</dd></>)}
+          {gestures.map(([gesture, does]) => <><dt>{gesture}</dt><dd>{does}</dd></>)}
+        </dl>
+        <p>Pausing, stepping and going back never change the result of a run. Everybody who watches it sees the same time.</p>
+      </>}
       <p class="muted">Made with Preact, uPlot, three.js, yaml and Natural Earth: <a href="assets/licences.txt" target="_blank">licences</a>.</p>
     </dialog>
   );

@@ -143,7 +143,7 @@ export class View {
 
   /** settled waits until the editor has saved its edits, and shows what the server makes of them. */
   settled() {
-    return this.page.locator('.editor[aria-busy="false"]').waitFor();
+    return this.page.waitForFunction(() => document.querySelector('.editor[aria-busy="false"]'));
   }
 
   /** address waits until the page's address has some text, and returns it. */

@@ -37,9 +37,7 @@ export function MapView({ scene }: { scene: Scene }) {
       {selected.length <= mostNamed && selected.map((id) => <Naming key={id} run={scene.run} id={id} />)}
       <Legend scene={scene} />
       <div class="zoom">
-        <IconButton icon="plus" label="Zoom in" shortcut="+" onClick={() => scene.zoom(1.6)} />
-        <IconButton icon="minus" label="Zoom out" shortcut="-" onClick={() => scene.zoom(1 / 1.6)} />
-        <IconButton icon="fit" label="Fit the map" shortcut="F" onClick={() => scene.fit()} />
+        <ZoomButtons scene={scene} />
         <IconButton icon="save" label="Save the map as a picture" onClick={() => save(scene)} />
         <SolidButtons scene={scene} />
       </div>
@@ -50,6 +48,12 @@ export function MapView({ scene }: { scene: Scene }) {
     </section>
   );
 }
+
+export const ZoomButtons = ({ scene }: { scene: Pick<Scene, "zoom" | "fit"> }) => <>
+  <IconButton icon="plus" label="Zoom in" shortcut="+" onClick={() => scene.zoom(1.6)} />
+  <IconButton icon="minus" label="Zoom out" shortcut="-" onClick={() => scene.zoom(1 / 1.6)} />
+  <IconButton icon="fit" label="Fit the map" shortcut="F" onClick={() => scene.fit()} />
+</>;
 
 function save({ canvases, frame, run }: Scene): void {
   const legend = paintedLegend(document.querySelector(".legend")!, canvases[0]);

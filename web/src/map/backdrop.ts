@@ -3,6 +3,12 @@ import type { Projection } from "./projection";
 /** quick is the most milliseconds that a canvas may take to be drawn at every move of the map. */
 const quick = 25;
 
+/** resize takes CSS pixels. Every pixel is written for each picture, so huge screens get fewer than they could show. */
+export function resize(canvas: HTMLCanvasElement, width: number, height: number): void {
+  const ratio = Math.min(devicePixelRatio, Math.max(1, Math.sqrt(4e6 / (width * height))));
+  Object.assign(canvas, { width: Math.round(width * ratio), height: Math.round(height * ratio) }).getContext("2d")?.scale(ratio, ratio);
+}
+
 /** Backdrop is a canvas that is drawn only when it changes. While the map moves, a slow one is shifted and stretched instead. */
 export class Backdrop {
   readonly canvas = document.createElement("canvas");

@@ -4,10 +4,12 @@ import type { Scene } from "./scene";
 
 type Point = [number, number];
 
-/** Gestures turns the pointer and keys on the map into panning, zooming and selecting. */
-export class Gestures {
-  /** hovered is the entity under the pointer, and band the rectangle that is being dragged with Shift. */
-  hovered?: { id: string; at: Point };
+/** Drag takes the moves of a press that does not pan, and its end. */
+export type Drag = (at: Point, end?: "dropped" | "cancelled") => void;
+
+/** Presses turns the pointer on a map into panning and zooming. The view and the editor say what else it does. */
+export abstract class Presses<S extends Pick<Scene, "canvas" | "pan" | "zoom"> & Partial<Pick<Scene, "solid" | "turn">>> {
+  /** band is the rectangle that is being dragged with Shift. */
   band?: Box;
   /** pointer is where the pointer rests on the map. */
   pointer?: Point;
@@ -16,28 +18,17 @@ export class Gestures {
   private dragged = false;
   private banding = false;
   private turning = false;
+  private drag?: Drag;
 
-  constructor(private readonly scene: Scene, private readonly changed: () => void) {
+  constructor(readonly scene: S, private readonly changed: () => void) {
     const { canvas } = scene;
     canvas.onpointerdown = (e) => this.down(e);
     canvas.onpointermove = (e) => this.move(e);
     canvas.onpointerup = canvas.onpointercancel = (e) => this.up(e);
     canvas.onpointerleave = () => this.hover(undefined);
     canvas.oncontextmenu = () => !scene.solid;
-    canvas.ondblclick = (e) => scene.zoom(2, e.offsetX, e.offsetY);
+    canvas.ondblclick = (e) => this.doubleClick([e.offsetX, e.offsetY]);
     canvas.addEventListener("wheel", (e) => this.wheel(e), { passive: false });
-  }
-
-  key(e: KeyboardEvent): void {
-    const { scene } = this;
-    const arrows: Record<string, Point> = { ArrowLeft: [60, 0], ArrowRight: [-60, 0], ArrowUp: [0, 60], ArrowDown: [0, -60] };
-    const { width, height } = scene.projection;
-    if (e.altKey || e.ctrlKey || e.metaKey) return;
-    if (e.key in arrows && e.shiftKey && scene.solid) scene.turn(-arrows[e.key][0] / 12, arrows[e.key][1] / 12);
-    else if (e.key in arrows) scene.pan(...arrows[e.key]);
-    else if (e.key === "Enter") this.click(scene.at(width / 2, height / 2, Infinity), e.shiftKey);
-    else return;
-    e.preventDefault();
   }
 
   private wheel(e: WheelEvent): void {
@@ -60,49 +51,87 @@ export class Gestures {
   private move(e: PointerEvent): void {
     const [at, before] = [[e.offsetX, e.offsetY] as Point, this.pointers.get(e.pointerId)];
     if (!before) return this.hover(at);
-    this.dragged ||= distance(at, this.start) > 4;
-    if (!this.dragged) return;
+    if (!this.dragged && distance(at, this.start) <= 4) return;
+    if (!this.dragged && !this.banding) this.drag = this.grab?.(this.start);
+    this.dragged = true;
     this.pointers.set(e.pointerId, at);
     const other = [...this.pointers].find(([id]) => id !== e.pointerId)?.[1];
     const [x, y] = this.start;
     if (other) this.pinch(before, at, other);
-    else if (this.turning) this.scene.turn((at[0] - before[0]) / 3, (before[1] - at[1]) / 3);
+    else if (this.drag) this.drag(at);
+    else if (this.turning) this.scene.turn?.((at[0] - before[0]) / 3, (before[1] - at[1]) / 3);
     else if (this.banding) this.band = [Math.min(x, at[0]), Math.min(y, at[1]), Math.max(x, at[0]), Math.max(y, at[1])];
     else this.scene.pan(at[0] - before[0], at[1] - before[1]);
-    this.hover(undefined);
+    this.hover(this.drag && at);
   }
 
   /** pinch takes the move of one finger. In three dimensions, a twist turns the map, and both fingers upwards tilt it. */
   private pinch(before: Point, at: Point, other: Point): void {
     const [from, to] = [before, at].map(([x, y]) => (Math.atan2(y - other[1], x - other[0]) * 180) / Math.PI);
     this.scene.zoom((distance(at, other) || 1) / (distance(before, other) || 1), ...(this.scene.solid ? [] : other));
-    this.scene.turn(from - to, (before[1] - at[1]) / 6);
+    this.scene.turn?.(from - to, (before[1] - at[1]) / 6);
   }
 
   private up(e: PointerEvent): void {
     if (!this.pointers.delete(e.pointerId)) return;
-    const { scene, band } = this;
-    const { page } = scene.run;
-    this.band = undefined;
-    if (e.type === "pointercancel") return this.changed();
-    if (band) page.select([...page.address.selected, ...scene.within(band).slice(0, mostSelected).map((i) => scene.frame!.id(i))], "inspect");
-    else if (!this.dragged && !this.turning) this.click(scene.at(e.offsetX, e.offsetY), e.shiftKey);
+    if (e.type === "pointerup" && this.band) this.enclose(this.band);
+    else if (e.type === "pointerup" && !this.dragged && !this.turning) this.click([e.offsetX, e.offsetY], e.shiftKey);
+    this.release(e.type === "pointerup" ? "dropped" : "cancelled");
   }
 
-  private click(index: number, adding: boolean): void {
-    const { frame, run: { page } } = this.scene;
+  protected release(end: "dropped" | "cancelled"): void {
+    this.drag?.(this.pointer ?? this.start, end);
+    if (end === "cancelled") this.pointers.clear();
+    this.drag = this.band = undefined;
+    this.changed();
+  }
+
+  protected hover(at: Point | undefined): void {
+    this.pointer = at;
+    this.changed();
+  }
+
+  protected doubleClick(at: Point): void { this.scene.zoom(2, ...at); }
+  protected grab?(start: Point): Drag | undefined;
+  protected abstract enclose(band: Box): void;
+  protected abstract click(at: Point, adding: boolean): void;
+}
+
+/** Gestures selects entities on the map of a run, and takes its keys. */
+export class Gestures extends Presses<Scene> {
+  /** hovered is the entity under the pointer. */
+  hovered?: { id: string; at: Point };
+
+  key(e: KeyboardEvent): void {
+    const { scene } = this;
+    const arrows: Record<string, Point> = { ArrowLeft: [60, 0], ArrowRight: [-60, 0], ArrowUp: [0, 60], ArrowDown: [0, -60] };
+    const { width, height } = scene.projection;
+    if (e.altKey || e.ctrlKey || e.metaKey) return;
+    if (e.key in arrows && e.shiftKey && scene.solid) scene.turn(-arrows[e.key][0] / 12, arrows[e.key][1] / 12);
+    else if (e.key in arrows) scene.pan(...arrows[e.key]);
+    else if (e.key === "Enter") this.click([width / 2, height / 2], e.shiftKey, Infinity);
+    else return;
+    e.preventDefault();
+  }
+
+  protected enclose(band: Box): void {
+    const { scene, scene: { run: { page } } } = this;
+    page.select([...page.address.selected, ...scene.within(band).slice(0, mostSelected).map((i) => scene.frame!.id(i))], "inspect");
+  }
+
+  protected click(at: Point, adding: boolean, reach?: number): void {
+    const [{ frame, run: { page } }, index] = [this.scene, this.scene.at(...at, reach)];
     if (index >= 0) page.select(toggled(adding ? page.address.selected : [], frame!.id(index)), "inspect");
     else if (!adding) page.select([]);
   }
 
-  private hover(at: Point | undefined): void {
+  protected hover(at: Point | undefined): void {
     const index = at ? this.scene.at(...at) : -1;
-    this.pointer = at;
     this.hovered = at && index >= 0 ? { id: this.scene.frame!.id(index), at } : undefined;
-    this.changed();
+    super.hover(at);
   }
 }
 
-function distance(a: Point, b: Point): number {
+export function distance(a: Point, b: Point): number {
   return Math.hypot(a[0] - b[0], a[1] - b[1]);
 }

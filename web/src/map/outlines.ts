@@ -32,11 +32,13 @@ export function outlineOf(figure: Figure, space: Space, entity?: Point, end?: Po
   else if (figure.shape === "sector") lines = [sector(figure, space, points[0])];
   else if (figure.shape === "area") lines = rings([points, ...(figure.holes ?? []).map(pairs)], space);
   else lines = [way(points, space)];
-  const box: Box = [Infinity, Infinity, -Infinity, -Infinity];
-  for (const line of lines) {
-    for (const [x, y] of line) [box[0], box[1], box[2], box[3]] = [Math.min(box[0], x), Math.min(box[1], y), Math.max(box[2], x), Math.max(box[3], y)];
-  }
-  return { lines, box };
+  return { lines, box: boxAround(lines.flat()) };
+}
+
+export function boxAround(points: Point[]): Box {
+  let box: Box = [Infinity, Infinity, -Infinity, -Infinity];
+  for (const [x, y] of points) box = [Math.min(box[0], x), Math.min(box[1], y), Math.max(box[2], x), Math.max(box[3], y)];
+  return box;
 }
 
 function rings(lists: Point[][], space: Space): Point[][] {

@@ -9,7 +9,7 @@ import type { Run } from "../run";
 import type { Camera } from "../solid/camera";
 import type { Solid } from "../solid/solid";
 import type { Relief } from "../solid/terrain";
-import { Backdrop } from "./backdrop";
+import { Backdrop, resize } from "./backdrop";
 import { Base } from "./base";
 import { fitBeside, uncovered } from "./beside";
 import { Clock } from "./clock";
@@ -119,13 +119,7 @@ export class Scene {
 
   resize(width: number, height: number): void {
     [this.width, this.height] = [Math.max(1, width), Math.max(1, height)];
-    // Every pixel is written for each picture, so huge screens get fewer than they could show.
-    const ratio = Math.min(devicePixelRatio, Math.max(1, Math.sqrt(4e6 / (this.width * this.height))));
-    for (const canvas of this.canvases) {
-      canvas.width = Math.round(this.width * ratio);
-      canvas.height = Math.round(this.height * ratio);
-      canvas.getContext("2d")!.scale(ratio, ratio);
-    }
+    for (const canvas of this.canvases) resize(canvas, this.width, this.height);
     this.ground.invalidate();
     this.edges.backdrop.invalidate();
     this.draw();

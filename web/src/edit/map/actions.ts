@@ -2,124 +2,87 @@
 import type { Point } from "../../map/outlines";
 import type { Path } from "../answers";
 import type { Edit, Value } from "../draft";
+import { isMapping } from "../yaml/value";
 import type { Board } from "./board";
-import { type Form, type Item, sketched } from "./layout";
-import { isMapping, type Mapping, Writer } from "./writer";
+import { type Item, onePerEntry, sketched } from "./layout";
+import { Writer } from "./writer";
 
-/** Moved has the points that items had before they were moved. */
-export type Moved = Map<Item, Point[]>;
-export interface Copied { item: Item; value: Value }
+/** Original is an item with its points and its value from before it was moved or copied. An included item has no value. */
+export interface Original { item: Item; points: Point[]; value?: Value }
 
-const sections = ["platforms", "places", "areas", "routes"];
-
-export const writerOf = ({ editor, projection, shapes }: Board): Writer =>
-  new Writer(editor.draft, projection, shapes.filter(({ form }) => form === "place"));
+const included = "This comes from an included file. Change it there.";
 
 export const shifted = (points: Point[], [east, north]: Point): Point[] => points.map(([x, y]) => [x + east, y + north]);
 
-/** put moves an item on the map, where it stays until the next survey. */
-export function put(board: Board, item: Item, points: Point[]): void {
-  board.touched = true;
-  if (item.points.length) Object.assign(item, { points, drawn: sketched(item.form, points, board.space, item.name) });
-}
+export const originals = ({ selected, editor }: Board): Original[] =>
+  selected.map((item) => ({ item, points: item.points, value: editor.draft.get(item.path) }));
 
-/** commit writes what has been moved, or with trial only finds out whether it could. If not, it says why and puts the items back. */
-export function commit(board: Board, moved: Moved, trial = false): boolean {
-  const [{ editor }, writer] = [board, writerOf(board)];
+/** move shows items at other points until the next survey, and writes them unless it is a trial. Or it says why it cannot. */
+export function move(board: Board, moved: Original[], to: (points: Point[]) => Point[], trial = false): void {
+  const [{ editor }, writer, edits] = [board, new Writer(board), new Map<string, Edit>()];
+  const put = (to: (points: Point[]) => Point[]) => {
+    for (const { item, points } of moved.filter(({ points }) => points.length)) {
+      item.points = to(points);
+      item.drawn = sketched(item.form, item.points, board.space, item.name);
+    }
+  };
+  board.touched = true;
+  board.show(board.projection.look);
   try {
-    const edits = [...new Map([...moved.keys()].map((item) => [item.key, item])).values()].map((item) => {
-      const old = editor.draft.get(item.path);
-      if (old === undefined) throw new Error(`${item.name || "This"} comes from another file. Change it there.`);
-      if (!item.points.length) throw new Error(`The points of ${item.name} come from a data file or another name. Change them there.`);
-      return { set: item.path, to: writer.value(item, old, moved.get(item)) };
-    });
-    if (trial) return true;
-    if (!editor.draft.apply(...edits)) throw new Error("");
-    editor.tell(writer.left.size ? `The position no longer follows the place ${[...writer.left].join(" or ")}.` : "");
-    return true;
+    put(to);
+    for (const { item: { key, path, form, points }, points: had } of moved) {
+      const value = editor.draft.get(path);
+      if (value === undefined) throw new Error(included);
+      if (!edits.has(key)) edits.set(key, { set: path, to: writer.value(form, points, value, had) });
+    }
+    if (!trial && editor.draft.apply(...edits.values())) editor.changed(writer.note);
   } catch (error) {
-    for (const [item, points] of moved) put(board, item, points);
-    editor.tell((error as Error).message);
-    return false;
+    put((points) => points);
+    editor.changed((error as Error).message);
   }
 }
 
-export function nudge(board: Board, right: number, down: number): void {
-  const p = board.projection;
-  const moved: Moved = new Map(board.selected.map((item) => [item, item.points]));
-  board.show(p.look);
-  for (const [item, points] of moved) put(board, item, shifted(points, [right / p.kx, -down / p.ky]));
-  if (moved.size) commit(board, moved);
-}
-
-/** add gives each value a free name that is made from its own, if it has one, and selects them all. */
-function add(board: Board, added: [section: string, name: string, value: Value][], ...first: Edit[]): void {
-  const { editor, editor: { draft } } = board;
-  let entries = draft.keys(["platforms"]).length;
-  const taken = new Set<Value | undefined>([
-    ...[...board.platforms, ...board.shapes].map(({ name }) => name),
-    ...[...sections.slice(1), "templates"].flatMap((section) => draft.keys([section])),
-    ...Array.from({ length: entries }, (_, i) => draft.get(["platforms", i, "name"])),
+/** add selects the values. It gives those that have a name a free one, with a number at its end. */
+export function add(board: Board, added: [section: string, name: string, value: Value][], ...first: Edit[]): void {
+  const { editor, editor: { draft }, platforms, shapes } = board;
+  const taken = new Set([
+    ...[...platforms, ...shapes].map(({ name }) => name),
+    ...["places", "areas", "routes", "templates"].flatMap((section) => draft.keys([section])),
+    ...Array.from({ length: board.listed }, (_, i) => draft.get(["platforms", i, "name"])),
   ]);
-  const paths: Path[] = [];
+  let [paths, entry]: [Path[], number] = [[], board.listed];
   const edits = added.map(([section, like, value]): Edit => {
-    const stem = like.replace(/\d+$/, "");
-    let number = 1;
-    while (taken.has(stem + number)) number++;
-    taken.add(stem + number);
-    paths.push([section, section === "platforms" ? entries++ : stem + number]);
-    if (section !== "platforms") return { set: [section, stem + number], to: value };
-    return { append: [section], value: like && isMapping(value) ? { ...value, name: stem + number } : value };
+    let name = like.replace(/\D$/, "$&1");
+    while (taken.has(name) && name) name = name.replace(/\d{1,9}$/, (number) => String(Number(number) + 1));
+    taken.add(name);
+    paths.push([section, section === "platforms" ? entry++ : name]);
+    if (section !== "platforms") return { set: [section, name], to: value };
+    return { append: [section], value: isMapping(value) && "name" in value ? { ...value, name } : value };
   });
   board.show(board.projection.look);
-  if (draft.apply(...first, ...edits)) editor.select(paths);
+  if (edits.length && draft.apply(...first, ...edits)) editor.select(paths);
 }
 
-export function addShape(board: Board, form: Form, points: Point[]): void {
-  const name = form === "place" || form === "route" ? form : "area";
-  add(board, [[`${name}s`, name, writerOf(board).value({ form, points })]]);
-}
-
-/** addPlatforms scatters several in the area, if there is one. Without a template it makes a first one. */
-export function addPlatforms(board: Board, template: string | undefined, count: number, at: Point, area?: Item): void {
-  const first: Edit[] = template ? [] : [{ set: ["templates", "unit"], to: {} }];
-  const entry: Mapping = { template: template ?? "unit", ...(count > 1 ? { count: String(count) } : { name: "" }) };
-  const value = count > 1 && area ? { ...entry, in: area.name } : writerOf(board).value({ form: "platform", points: [at] }, entry);
-  add(board, [["platforms", count > 1 ? "" : String(entry.template), value]], ...first);
-}
-
-export function copied({ editor, selected }: Board): Copied[] {
-  const items = [...new Map(selected.map((item) => [item.key, item])).values()];
-  const copies = items.map((item) => ({ item: { ...item }, value: editor.draft.get(item.path) ?? null })).filter(({ value }) => value);
-  if (copies.length < items.length) editor.tell("What comes from an included file cannot be copied here.");
-  return copies;
-}
-
-/** paste puts the first copy at a point, or else all beside their originals. A copy that cannot be moved lies on its original. */
-export function paste(board: Board, copies: Copied[], at?: Point): void {
-  if (!copies.length) return;
-  const [{ kx, ky }, from] = [board.projection, copies[0].item.points[0]];
-  const by: Point = at && from ? [at[0] - from[0], at[1] - from[1]] : [24 / kx, -24 / ky];
-  let note = "";
-  add(board, copies.map(({ item: { path, form, name, points }, value }) => {
+/** paste puts the first copy at a pixel, or else all beside their originals. A copy that cannot be moved lies on its original. */
+export function paste(board: Board, copies = originals(board), at?: Point): void {
+  const [p, from] = [board.projection, copies[0]?.points[0]];
+  const by: Point = at && from ? [(at[0] - p.left(from[0])) / p.kx, (p.top(from[1]) - at[1]) / p.ky] : [24 / p.kx, -24 / p.ky];
+  const first = new Set(onePerEntry(copies.map(({ item }) => item)));
+  let note = copies.some(({ value }) => !value) ? included : "";
+  add(board, copies.filter(({ item, value }) => value && first.has(item)).map(({ item: { path, form, name }, points, value = null }) => {
     try {
-      if (points.length) value = writerOf(board).value({ form, points: shifted(points, by) }, value, points);
+      return [String(path[0]), name, new Writer(board).value(form, shifted(points, by), value, points)];
     } catch (error) {
-      note = `The copy has the position of the original. ${(error as Error).message}`;
+      note = `The copy has the position of its original. ${(error as Error).message}`;
+      return [String(path[0]), name, value];
     }
-    return [String(path[0]), form === "platform" && !(isMapping(value) && value.name) ? "" : name, value];
   }));
-  board.editor.tell(note);
+  board.editor.changed(note);
 }
 
-export function remove({ editor }: Board): void {
-  const paths = editor.selected.filter(([section, name]) => sections.includes(String(section)) && name !== undefined);
-  if (paths.some((path) => editor.draft.get(path) === undefined)) {
-    editor.tell("What comes from an included file can only be deleted there.");
-    return;
-  }
+export function remove({ editor, selected }: Board): void {
   // Later entries go first, so that the indexes of the others stay.
-  const index = ([, step]: Path) => (typeof step === "number" ? step : -1);
-  const edits = paths.toSorted((a, b) => index(b) - index(a)).map((path) => ({ remove: path.slice(0, 2) }));
-  if (edits.length && editor.draft.apply(...edits)) editor.select([]);
+  const paths = onePerEntry(selected).map(({ path }) => path).sort(([, a], [, b]) => (Number(b) || 0) - (Number(a) || 0));
+  if (paths.some((path) => editor.draft.get(path) === undefined)) editor.changed(included);
+  else if (paths.length && editor.draft.apply(...paths.map((path) => ({ remove: path })))) editor.select([]);
 }

@@ -3,9 +3,9 @@ import type { Box, Figure, Space } from "../../answers";
 import { categories, colourNames, grey } from "../../colours";
 import { grown } from "../../map/extent";
 import { middleLongitude, turnTowards } from "../../map/longitudes";
-import { type Outline, outlineOf, type Point } from "../../map/outlines";
+import { boxAround, earthRadius, type Outline, outlineOf, type Point, pairs } from "../../map/outlines";
 import { shapeOf } from "../../map/shapes";
-import type { Path, Shape, Survey } from "../answers";
+import type { Path, Survey } from "../answers";
 import type { Draft } from "../draft";
 
 export type Form = "platform" | "place" | "route" | "box" | "circle" | "polygon";
@@ -16,13 +16,16 @@ export interface Item {
   key: string;
   form: Form;
   name: string;
-  /** points are two opposite corners for a box, and the centre and a point of the rim for a circle. A shape from a data file has none. */
+  /** points are opposite corners of a box, or the centre of a circle and a point of its rim. A shape from a data file has none. */
   points: Point[];
-  drawn: { figure: Figure; outline: Outline }[];
+  drawn?: { figure: Figure; outline: Outline };
   platform?: { id: string; template: string; colour: string; shape: number[] };
 }
 
-export const keyOf = (path: Path): string => path.slice(0, 2).join("/");
+export const onePerEntry = (items: Item[]): Item[] => [...new Map(items.map((item) => [item.key, item])).values()];
+
+/** corners lets the longitudes of a box go on across the antimeridian. */
+export const corners = ([west, south, east, north]: Box): Point[] => [[west, south], [east < west ? east + 360 : east, north]];
 
 export function platformsOf({ platforms: p, templates, sides }: Survey): Item[] {
   const ranks = [...new Set(p.template)];
@@ -30,58 +33,46 @@ export function platformsOf({ platforms: p, templates, sides }: Survey): Item[] 
     const [path, rank] = [["platforms", p.entry[i]], ranks.indexOf(p.template[i])];
     const colour = categories[sides.length ? colourNames.indexOf(sides[p.side[i]]?.colour) : rank % categories.length] ?? grey;
     const platform = { id, template: templates[p.template[i]]?.name ?? "", colour, shape: shapeOf(rank, false) };
-    return { path, key: keyOf(path), form: "platform", name: p.name[i], points: [[p.x[i], p.y[i]]], drawn: [], platform };
+    return { path, key: String(path), form: "platform", name: p.name[i], points: [[p.x[i], p.y[i]]], platform };
   });
 }
 
-export function itemOf({ section, name, figures, handles }: Shape, space: Space, draft: Draft): Item {
-  const path = [section, name];
-  let form: Form = section === "places" ? "place" : section === "routes" ? "route" : "polygon";
-  let points: Point[] = handles;
-  if (draft.get([...path, "radius"]) && handles.length === 1 && figures.length) {
-    [form, points] = ["circle", [handles[0], [figures[0].points[0], figures[0].points[1]]]];
-  } else if (draft.get([...path, "west"]) && handles.length === 2) {
-    const [[west], [east, north]] = handles;
-    [form, points] = ["box", [handles[0], [east < west ? east + 360 : east, north]]];
-  }
-  const drawn = figures.map((figure) => ({ figure: { ...figure, name }, outline: outlineOf(figure, space) }));
-  return { path, key: keyOf(path), form, name, points, drawn };
-}
-
-export function boxOf(points: Point[]): Box {
-  const box: Box = [Infinity, Infinity, -Infinity, -Infinity];
-  for (const [x, y] of points) box.splice(0, 4, Math.min(box[0], x), Math.min(box[1], y), Math.max(box[2], x), Math.max(box[3], y));
-  return box;
+export function shapesOf({ shapes, space }: Survey, draft: Draft): Item[] {
+  return shapes.map(({ section, name, figures: [figure], handles }) => {
+    const [path, [first, second]] = [[section, name], handles];
+    let [form, points]: [Form, Point[]] = [section === "places" ? "place" : section === "routes" ? "route" : "polygon", handles];
+    if (draft.get([...path, "radius"])) [form, points] = ["circle", figure ? [first, pairs(figure.points)[0]] : []];
+    if (draft.get([...path, "west"]) && second) [form, points] = ["box", corners([...first, ...second])];
+    const drawn = figure ? { figure, outline: outlineOf(figure, space) } : sketched(form, points, space, name);
+    return { path, key: String(path), form, name, points, drawn };
+  });
 }
 
 export function metresBetween([x0, y0]: Point, [x1, y1]: Point, space: Space): number {
   if (space.kind !== "earth") return Math.hypot(x1 - x0, y1 - y0);
-  const haversine = (degrees: number) => Math.sin((degrees * Math.PI) / 360) ** 2;
-  return 2 * 6371008.8 * Math.asin(Math.sqrt(haversine(y1 - y0) + (1 - haversine(y1 - y0) - haversine(y1 + y0)) * haversine(x1 - x0)));
+  const hav = (degrees: number) => Math.sin((degrees * Math.PI) / 360) ** 2;
+  return 2 * earthRadius * Math.asin(Math.sqrt(hav(y1 - y0) + (1 - hav(y1 - y0) - hav(y1 + y0)) * hav(x1 - x0)));
 }
 
-/** sketched is how a shape looks before the server has surveyed it. */
+/** sketched is how a shape looks before the server has surveyed it, or if the server finds it faulty. */
 export function sketched(form: Form, points: Point[], space: Space, name = ""): Item["drawn"] {
-  const shape = form === "place" ? "point" : form === "route" ? "line" : "area";
-  let figure: Figure = { shape, layer: "", name, points: points.flat() };
+  if (form === "platform" || !points.length) return undefined;
+  let figure: Figure = { shape: form === "place" ? "point" : form === "route" ? "line" : "area", layer: "", name, points: points.flat() };
   if (form === "circle") figure = { ...figure, shape: "sector", points: points[0], radius_m: metresBetween(points[0], points[1], space) };
   if (form === "box") {
     // The short legs keep to a parallel, which a great circle would leave.
-    const [west, south, east, north] = boxOf(points);
-    const xs = Array.from({ length: 33 }, (_, i) => west + ((east - west) * i) / 32);
-    figure.points = [...xs.flatMap((x) => [x, north]), ...xs.toReversed().flatMap((x) => [x, south])];
+    const xs = Array.from({ length: 33 }, (_, i) => points[0][0] + ((points[1][0] - points[0][0]) * i) / 32);
+    figure.points = [...xs.flatMap((x) => [x, points[0][1]]), ...xs.toReversed().flatMap((x) => [x, points[1][1]])];
   }
-  return form === "platform" ? [] : [{ figure, outline: outlineOf(figure, space) }];
+  return { figure, outline: outlineOf(figure, space) };
 }
 
 /** extentOf is what the map shows until the user pans or zooms. */
 export function extentOf(items: Item[], { space, bounded, terrain }: Survey): Box {
-  const corners = ({ outline: { box } }: Item["drawn"][0]): Point[] => [[box[0], box[1]], [box[2], box[3]]];
-  const points = items.flatMap((item) => (item.platform ? item.points : item.drawn.flatMap(corners)));
-  const earth = space.kind === "earth";
+  const [points, earth] = [items.flatMap(({ points, drawn }) => (drawn ? pairs(drawn.outline.box) : points)), space.kind === "earth"];
   if (!points.length) return terrain ?? (bounded || earth ? space.bounds : [-1e4, -1e4, 1e4, 1e4]);
-  const middle = earth ? middleLongitude(points.map(([x]) => x)) : 0;
-  const box = boxOf(points.map(([x, y]) => [earth ? x + turnTowards(x, middle) : x, y]));
-  const size = Math.max(box[2] - box[0], box[3] - box[1]);
-  return grown(box, earth ? Math.min(0.15 * size, 5) || 0.2 : 0.15 * size || 1e4);
+  const middle = middleLongitude(points.map(([x]) => x));
+  const box = boxAround(points.map(([x, y]) => [earth ? x + turnTowards(x, middle) : x, y]));
+  const margin = 0.15 * Math.max(box[2] - box[0], box[3] - box[1]);
+  return grown(box, earth ? Math.min(margin, 5) || 0.2 : margin || 1e4);
 }

@@ -1,94 +1,79 @@
 // From points of the map to the values of the file, in the form and unit that they had.
 import { clamp } from "../../format";
-import type { Point } from "../../map/outlines";
-import { nearest, type Projection } from "../../map/projection";
-import type { Draft, Value } from "../draft";
-import { boxOf, type Item, metresBetween } from "./layout";
+import { boxAround, type Point, radians } from "../../map/outlines";
+import { nearest } from "../../map/projection";
+import type { Value } from "../draft";
+import { isMapping } from "../yaml/value";
+import type { Board } from "./board";
+import { type Form, metresBetween } from "./layout";
 
-export type Mapping = Record<string, Value>;
-
-/** lengths are in metres and angles in degrees, as in internal/base/units. */
-const lengths = new Map(Object.entries({ m: 1, km: 1000, NM: 1852, nmi: 1852, mi: 1609.344, ft: 0.3048, cm: 0.01, mm: 0.001 }));
-const angles = new Map(Object.entries({ deg: 1, "°": 1, rad: 180 / Math.PI }));
-
-export const isMapping = (value?: Value): value is Mapping => !!value && typeof value === "object" && !Array.isArray(value);
+/** sizes are in metres and degrees, as in internal/base/units. */
+const sizes = new Map(Object.entries({ m: 1, km: 1e3, NM: 1852, nmi: 1852, mi: 1609.344, ft: 0.3048, deg: 1, "°": 1, rad: 1 / radians }));
 
 /** Writer throws an Error that tells the user what cannot be written, and what to do instead. */
 export class Writer {
-  /** left are the places that a position has named, and no longer does. */
-  readonly left = new Set<string>();
+  /** note tells of a position that has named a place, and no longer does. */
+  note = "";
+
   /** step is the least difference that is worth writing, in units of y. */
-  private step: number;
+  constructor(private readonly board: Board, private readonly p = board.projection, private step = 1 / p.ky) {}
 
-  constructor(private readonly draft: Draft, private readonly p: Projection, private readonly places: Item[]) {
-    this.step = 1 / p.ky;
-  }
-
-  /** value returns the item's old value with the item's points, which were from. A new shape has neither. */
-  value({ form, points }: Pick<Item, "form" | "points">, old?: Value, from: Point[] = []): Value {
-    const box = boxOf(points);
+  /** value returns an item's old value with other points than it had. A new shape has had neither. */
+  value(form: Form, points: Point[], old?: Value, had: Point[] = []): Value {
+    const [box, fields, list] = [boxAround(points), isMapping(old) ? old : {}, Array.isArray(old) ? old : []];
     // A shape that is small on the screen keeps its form.
     this.step = Math.min(1 / this.p.ky, Math.max(box[2] - box[0], box[3] - box[1]) / 50 || Infinity);
-    const fields = isMapping(old) ? old : {};
-    if (form === "place") return this.position(points[0], old, from[0], false);
-    if (form === "platform") {
-      if (fields.in) throw new Error("These platforms are scattered in an area. Move the area, or replace “in” by “at” in their form.");
-      const source = ["table", "tracks", "elements", "walker"].find((key) => fields[key]);
-      if (source) throw new Error(`The positions of these platforms come from “${source}”. Change them there.`);
-      return { ...fields, at: this.position(points[0], fields.at, from[0]) };
-    }
+    const source = ["table", "tracks", "elements", "walker", "file"].find((key) => fields[key]);
+    if (source || !points.length) throw new Error("The positions come from data, such as a table or GeoJSON. Change them there.");
+    if (fields.in) throw new Error("These platforms are scattered in an area. Move the area, or replace “in” by “at” in their form.");
+    if (form === "place") return this.position(points[0], old, had[0], false);
+    if (form === "platform") return { ...fields, at: this.position(points[0], fields.at, had[0]) };
     if (form === "circle") {
-      const centre = points[0] === from[0] ? fields.centre : this.position(points[0], fields.centre, from[0]);
-      if (from.length && points[0] !== from[0]) return { ...fields, centre };
-      const step = this.step / this.p.pixels(1, 0)[1] * this.p.ky;
-      return { ...fields, centre, radius: this.quantity(metresBetween(points[0], points[1], this.p.space), fields.radius, lengths, step) };
+      const [metres, step] = [metresBetween(points[0], points[1], this.p.space), (this.step * this.p.ky) / this.p.pixels(1, 0)[1]];
+      const radius = had.length && points[0] !== had[0] ? fields.radius : quantity(metres, fields.radius, step);
+      return { centre: points[0] === had[0] ? fields.centre : this.position(points[0], fields.centre, had[0]), radius };
     }
     if (form === "box") {
-      const was = boxOf(from);
-      const side = (key: string, i: number) => [key, box[i] === was[i] ? fields[key] : this.coordinate(box[i], i % 2, fields[key])];
-      return Object.fromEntries([side("west", 0), side("east", 2), side("south", 1), side("north", 3)]);
+      const side = (key: string, i: number) => this.coordinate(box[i], i % 2, fields[key], boxAround(had)[i]);
+      return { west: side("west", 0), east: side("east", 2), south: side("south", 1), north: side("north", 3) };
     }
-    const list = Array.isArray(old) ? old : [];
     return points.map((point, i) => {
-      if (from.includes(point)) return list[from.indexOf(point)];
-      if (points.length === from.length) return this.position(point, list[i], from[i]);
+      if (had.includes(point)) return list[had.indexOf(point)];
+      if (points.length === had.length) return this.position(point, list[i], had[i]);
       // A new point is written like the one before it, at the same altitude.
-      const like = list[i - 1];
-      return this.position(point, typeof like === "string" ? undefined : like);
+      return this.position(point, typeof list[i - 1] === "string" ? undefined : list[i - 1]);
     });
   }
 
   /** position names the place that lies exactly at the point, unless that would lose an altitude. */
-  private position(at: Point, old?: Value, from?: Point, naming = true): Value {
-    const high = Array.isArray(old) ? old.length > 2 : isMapping(old) && ("alt" in old || "z" in old);
-    const here = this.places.filter(({ points: [point] }) => naming && !high && String(point) === String(at));
-    if (here.some(({ name }) => name === old)) return old as string;
-    if (typeof old === "string" && this.places.some(({ name }) => name === old)) {
-      if (!here.length) this.left.add(old);
-      const place = this.draft.get(["places", old]);
-      return this.position(at, typeof place === "string" || (isMapping(place) && place.file) ? undefined : place, undefined, naming);
+  private position(at: Point, old?: Value, had?: Point, naming = true): Value {
+    const [fields, list] = [isMapping(old) ? old : {}, Array.isArray(old) ? old : []];
+    const places = this.board.shapes.filter(({ form }) => form === "place");
+    const [named, here] = [places.find(({ name }) => name === old), places.filter(({ points }) => naming && String(points) === String(at))];
+    if (!named && old && (typeof old === "string" || fields.file)) throw computed(fields.file ?? old);
+    if (here.length && !(fields.alt ?? fields.z ?? list[2])) return (here.find((place) => place === named) ?? here[0]).name;
+    if (named) {
+      this.note = `The position no longer follows the place ${named.name}.`;
+      const like = this.board.editor.draft.get(named.path);
+      return this.position(at, typeof like === "string" || !named.points.length ? undefined : like, undefined, false);
     }
-    const given = isMapping(old) ? old.file : old;
-    if (typeof given === "string" && given) throw new Error(`The position is given by “${given}”. Change it in the form.`);
-    const axis = (i: number, text?: Value) => (text && at[i] === from?.[i] ? text : this.coordinate(at[i], i, text));
-    const fields = isMapping(old) ? old : {};
-    const list = Array.isArray(old) ? old : [];
-    let value: Value = [axis(0, list[0]), axis(1, list[1]), ...list.slice(2)];
-    if (this.p.earth) value = { ...fields, lat: axis(1, fields.lat), lon: axis(0, fields.lon) };
-    else if (isMapping(old)) value = { ...fields, x: axis(0, fields.x), y: axis(1, fields.y) };
-    return here[0]?.name ?? value;
+    const axis = (i: number, text?: Value) => this.coordinate(at[i], i, text, had?.[i]);
+    if (this.p.earth) return { ...fields, lat: axis(1, fields.lat), lon: axis(0, fields.lon) };
+    return isMapping(old) ? { ...old, x: axis(0, old.x), y: axis(1, old.y) } : [axis(0, list[0]), axis(1, list[1]), ...list.slice(2)];
   }
 
-  coordinate(value: number, axis: number, old?: Value): string {
-    if (!this.p.earth) return this.quantity(value, old, lengths, this.step);
-    return this.quantity(axis ? clamp(value, -90, 90) : Math.abs(value) > 180 ? nearest(value, 360) : value, old, angles, this.step);
+  coordinate(value: number, axis: number, old?: Value, had?: number): Value {
+    if (old && value === had) return old;
+    if (!this.p.earth) return quantity(value, old, this.step);
+    return quantity(axis ? clamp(value, -90, 90) : Math.abs(value) > 180 ? nearest(value, 360) : value, old, this.step, "deg");
   }
+}
 
-  private quantity(value: number, old: Value | undefined, units: Map<string, number>, step: number): string {
-    const [literal, gap, written] = String(old || 0).match(/^[-+]?[\d.]+(?:[eE][-+]?\d+)?( *)(\S*)$/) ?? [];
-    const unit = written || (units === angles ? "deg" : step < 10 ? "m" : "km");
-    const size = units.get(unit);
-    if (!literal || !size) throw new Error(`“${old}” is computed, and pointing would replace it. Change it in the form.`);
-    return Number((value / size).toFixed(clamp(Math.ceil(-Math.log10(step / size)), 0, 9))) + (written ? gap : " ") + unit;
-  }
+const computed = (text: Value | undefined) => new Error(`Pointing would replace “${text}”. Change that in the form.`);
+
+function quantity(value: number, old: Value | undefined, step: number, usual = step < 10 ? "m" : "km"): string {
+  const [literal, gap, unit] = String(old || 0).match(/^[-+]?[\d.]+(?:[eE][-+]?\d+)?( *)(\S*)$/) ?? [];
+  const size = sizes.get(unit || usual);
+  if (!literal || !size) throw computed(old);
+  return Number((value / size).toFixed(clamp(Math.ceil(-Math.log10(step / size)), 0, 9))) + (unit ? gap + unit : ` ${usual}`);
 }
