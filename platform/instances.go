@@ -55,8 +55,9 @@ func (w *World) readPlatforms() {
 	w.listsPlatforms = len(entries) > 0 || section.IsMapping()
 	*Shared[orbit.Fleet](w.common) = orbit.Fleet{}
 	var fromFiles, walkers []*batch
+	keys := keyNames(entryKeys())
 	for i, node := range entries {
-		b := w.newBatch(i, node)
+		b := w.newBatch(i, node, keys)
 		switch {
 		case b == nil:
 		case node.Get("walker").Written(): // any start will do for these, so the dates of files choose it
@@ -96,9 +97,9 @@ func (w *World) checkPopulated() {
 	}
 }
 
-func (w *World) newBatch(index int, node scenario.Node) *batch {
+func (w *World) newBatch(index int, node scenario.Node, keys []string) *batch {
 	before := w.doc.Problems()
-	if node.Known(keyNames(entryKeys())...); !node.Get("template").Exists() && w.doc.Problems() == before {
+	if node.Known(keys...); !node.Get("template").Exists() && w.doc.Problems() == before {
 		node.Errorf("add \"template: NAME\"", "it does not say what the platforms are made of")
 	}
 	t := w.use(w.definitionAt(node.Get("template")))

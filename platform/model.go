@@ -113,6 +113,8 @@ type compilation struct {
 	padding     map[*script.Layout][]uintptr
 	globals     map[string][]*script.Expr
 	globalNames []string
+	// limits holds the result of limitOf by tag and type, which a long list needs for each position.
+	limits map[[2]any]limit
 	// given holds the texts that a value can have.
 	given map[Text]bool
 	// openParams are being compiled, and paramUses counts such compilations.
@@ -152,7 +154,7 @@ func newWorld(b *sim.Builder, p *params) *World {
 		layouts: map[layoutKey]*script.Layout{}, globals: map[string][]*script.Expr{}, usedParams: map[string]bool{},
 		openParams: map[string]bool{}, shared: map[reflect.Type]any{}, sentByParts: map[*MessageType]bool{},
 		ownPositions: map[*script.Expr]bool{}, given: map[Text]bool{}, padding: map[*script.Layout][]uintptr{},
-		uncalled: map[string]scenario.Node{}, bodies: map[string]string{}, sketch: *annex.Of(p.doc),
+		uncalled: map[string]scenario.Node{}, bodies: map[string]string{}, limits: map[[2]any]limit{}, sketch: *annex.Of(p.doc),
 	}
 	w.services, w.keepsApart = &template{world: w}, p.doc.Section("apart").Exists()
 	w.common = &Slot{world: w, template: w.services, at: w.doc.Section("model")}
@@ -228,9 +230,7 @@ func (w *World) assemble() {
 		t.acceptCommands()
 	}
 	for _, t := range w.templates {
-		if w.sketch == nil || !w.sketch.Bare {
-			t.compileRules()
-		}
+		t.compileRules()
 	}
 	for i := 0; i < len(w.later); i++ {
 		w.later[i]()

@@ -294,6 +294,9 @@ func limitTags() [][2]string {
 }
 
 func (s *Slot) limitOf(tag reflect.StructTag, t script.Type) (l limit, bounded bool) {
+	if l, known := s.world.limits[[2]any{tag, t}]; known {
+		return l, true
+	}
 	l = limit{low: math.Inf(-1), high: math.Inf(1)}
 	var said []string
 	for _, key := range limitTags() {
@@ -314,7 +317,9 @@ func (s *Slot) limitOf(tag reflect.StructTag, t script.Type) (l limit, bounded b
 			l.high = e.Number(nil)
 		}
 	}
-	l.text = cmp.Or(strings.Join(said, " and "), "a number")
+	if l.text = cmp.Or(strings.Join(said, " and "), "a number"); said != nil {
+		s.world.limits[[2]any{tag, t}] = l
+	}
 	return l, said != nil
 }
 

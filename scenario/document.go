@@ -211,7 +211,7 @@ func (l *loader) newDocument() (*Document, Reader) {
 	d := &Document{root: l.root, file: l.file, files: l.documentFiles, calendar: l.calendar, asTexts: l.asTexts,
 		reported: map[Problem]bool{}, inputs: map[string][32]byte{}}
 	if s := *annex.Of(&l.options); s != nil {
-		*annex.Of(d) = &sketch.Sketch{Opening: s.Opening, Start: s.Start, Bare: s.Bare, Lists: map[string][]any{}}
+		*annex.Of(d) = &sketch.Sketch{Opening: s.Opening, Start: s.Start, Lists: map[string][]any{}}
 	}
 	r := l.reader()
 	r.Read(d)
@@ -226,7 +226,7 @@ func (l *loader) fillSketch(s *sketch.Sketch) {
 	if l.document != nil {
 		*s = **annex.Of(l.document)
 	}
-	s.Program = cmp.Or(l.scenario.Program, s.Program, &sim.Program{Space: l.space})
+	s.Program, s.IsSweep = cmp.Or(l.scenario.Program, s.Program, &sim.Program{Space: l.space}), l.root.Get("sweep") != nil
 	s.Bounded = l.space.Kind != sim.NoSpace && len(l.root.Present("space").Entries) > 1
 }
 

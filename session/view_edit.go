@@ -83,7 +83,7 @@ func (b editBackend) edit(ctx context.Context, c view.Call) (any, error) {
 		data, err := b.file.Survey().Viewer.Serve(ctx, c)
 		return json.RawMessage(data), err
 	case "coverage":
-		return b.file.Coverage(ctx, q.Get("select"), false)
+		return b.file.Coverage(ctx, q.Get("select"))
 	case "run":
 		return b.run()
 	}

@@ -201,6 +201,21 @@ platforms: [{template: post, at: [0 m, 0 m]}, {template: cart, at: [1 m, 0 m]}]
 	}
 }
 
+func TestCoverageStartsNoOtherPlatform(t *testing.T) {
+	e := editText(t, strings.Replace(flock, "sheep: {}", `sheep: {vars: {l: {list: number, max: 1}}, rules: [{on: start, do: "l.pop()"}]}`, 1))
+	e.mustSave(e.file().Text + "  - {template: drone}\n")
+	if got := ask[[]view.Figured](e, "GET", "coverage?select=6"); len(got) != 1 || got[0].ID != 6 {
+		t.Errorf("behind sheep whose start fails: %+v", got)
+	}
+}
+
+func TestASurveyOfASweepTakesItsFirstPoint(t *testing.T) {
+	s := editText(t, strings.Replace(flock, "end: 10 min", "sweep: {vary: {end: [1 min, 2 min]}}", 1)).survey()
+	if len(s.Problems) > 0 || s.Platforms.Total != 5 {
+		t.Errorf("%+v", s)
+	}
+}
+
 func TestEveryScenarioThatShipsCanBeSurveyed(t *testing.T) {
 	tier.Slow(t)
 	paths, _ := filepath.Glob("../scenarios/*.yaml")

@@ -1,6 +1,7 @@
 package session_test
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -21,6 +22,7 @@ import (
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/session"
 )
@@ -230,6 +232,23 @@ func TestEditorFollowsOtherPrograms(t *testing.T) {
 	began := time.Now()
 	if got := ask[savedFile](e, "GET", "file?known="+next.Revision); got.Text != "" || !got.Exists || time.Since(began) < 400*time.Millisecond {
 		t.Errorf("%+v after %v", got, time.Since(began))
+	}
+}
+
+func TestEditorFollowsAnIncludedFile(t *testing.T) {
+	e := editText(t, "include: lib.yaml\n"+flock)
+	e.survey()
+	before, library := e.file(), filepath.Join(filepath.Dir(e.path), "lib.yaml")
+	// The file keeps changing, since a call notices only a change after its beginning.
+	defer wait.Beside(t.Context(), func(ctx context.Context) {
+		text := "#"
+		for range wait.Poll(ctx, 10*time.Millisecond) {
+			text += "#"
+			_ = os.WriteFile(library, []byte(text), 0o644) // the answer would show a failure
+		}
+	})()
+	if got := ask[savedFile](e, "GET", "file?known="+before.Revision); got.Inputs == before.Inputs || got.Revision != before.Revision {
+		t.Errorf("%+v, then %+v", before, got)
 	}
 }
 

@@ -84,7 +84,7 @@ func (f *File) load(into *sketch.Sketch) []object {
 		o.Keep = func(sim.EntityID, uintptr) bool { return false }
 	}
 	s, err := scenario.Load(f.Path, o)
-	if scenario.IsSweep(f.Path, o) {
+	if into.IsSweep {
 		if w, noSweep := sweep.Load(context.Background(), sweep.Spec{Name: f.Path}, f.Models); noSweep == nil {
 			if warnings, o.Set = w.Template.Warnings, w.Describe(0); err != nil {
 				s, err = scenario.Load(f.Path, o)
@@ -111,27 +111,21 @@ func (f *File) load(into *sketch.Sketch) []object {
 	return list
 }
 
-// Coverage starts the selected platforms and returns their figures. If that fails, which a rule
-// with a problem may cause, it starts them bare of rules.
-func (f *File) Coverage(ctx context.Context, selected string, bare bool) (json.RawMessage, error) {
+// Coverage starts the selected platforms and returns their figures.
+func (f *File) Coverage(ctx context.Context, selected string) (json.RawMessage, error) {
 	v := view.New(view.Source{Reached: 1, Setup: func() (*sim.Program, error) {
 		f.settingUp.Lock()
 		defer f.settingUp.Unlock()
-		made := &sketch.Sketch{Start: strings.Split(selected, ","), Bare: bare, Opening: func(string) {}}
+		made := &sketch.Sketch{Start: strings.Split(selected, ","), Opening: func(string) {}}
 		if f.load(made); made.Total == 0 {
 			return nil, errors.New("it has no platforms")
 		}
 		return made.Program, nil
 	}})
 	defer v.Close()
-	var frame []byte
-	_, err := v.Serve(ctx, view.Call{Name: "search", Query: "text=1"}) // unlike a frame, it waits for the replay
-	if err == nil {
-		frame, err = v.Serve(ctx, view.Call{Name: view.FrameCall, Query: "kinds=&figures=1&select=" + url.QueryEscape(selected)})
-	}
-	if err != nil && !bare {
-		return f.Coverage(ctx, selected, true)
-	} else if err != nil {
+	_, _ = v.Serve(ctx, view.Call{Name: "search", Query: "text=1"}) // unlike a frame, it waits for the replay
+	frame, err := v.Serve(ctx, view.Call{Name: view.FrameCall, Query: "kinds=&figures=1&select=" + url.QueryEscape(selected)})
+	if err != nil {
 		return nil, err
 	}
 	var header struct{ Figures map[string]json.RawMessage }

@@ -8,12 +8,12 @@ type Sketch struct {
 	// Opening is given the path of each file that the scenario names.
 	Opening func(path string)
 	// Start, unless nil, asks for a program that runs despite problems. Only the platforms with
-	// these IDs start in it and, if Bare is set, they have no rules.
+	// these IDs start in it.
 	Start []string
-	Bare  bool
 
 	// Program is what the setup has made of the scenario so far.
 	Program *sim.Program
+	IsSweep bool
 	// Lists, Total and Bounded go into the keys of their names in web/src/edit/answers.ts.
 	Lists   map[string][]any
 	Total   int
