@@ -267,6 +267,9 @@ func (c *localRun) observe(pending []pendingObs, floor sim.Time) error {
 		c.w.rs[p.region].obs.recycle(p.obs)
 	}
 	_, err := c.collect.take(floor, c.w.sink)
+	if c.w.kept.Wants() {
+		c.w.kept.Until.Store(int64(floor))
+	}
 	return err
 }
 

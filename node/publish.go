@@ -1,6 +1,7 @@
 package node
 
 import (
+	"github.com/simnode/simnode/internal/geo/tracks"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -53,6 +54,9 @@ func (r *region) Publish(m sim.Motion, public sim.Body) {
 	if r.tracked() {
 		r.observePublication(m, first)
 	}
+	if r.world.kept.Wants() {
+		r.keepMove(tracks.Publish, r.self.seq, m)
+	}
 }
 
 // announce completes p, a publication of the current entity that is already in view.sent, and sends
@@ -89,6 +93,9 @@ func (r *region) Hide() {
 
 // unpublish announces that the current entity is being removed, if it has ever published.
 func (r *region) unpublish() {
+	if r.world.kept.Wants() {
+		r.keepMove(tracks.Leave, r.self.seq+1, sim.Motion{})
+	}
 	if !r.view.published(r.slot) {
 		return
 	}

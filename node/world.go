@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/hugepages"
+	"github.com/simnode/simnode/internal/geo/tracks"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/partition"
 	"github.com/simnode/simnode/sim"
@@ -43,6 +44,8 @@ type world struct {
 	bins       int
 	// tracks is Options.Tracks, or nil without a sink.
 	tracks *sim.Tracks
+	// kept is the sink, if that keeps moves for a view.
+	kept *tracks.Memory
 	// places is Options.Places, or false without a sink or a space.
 	places bool
 	// large is set if some event type has a payload that is too large for a message.
@@ -152,7 +155,7 @@ func partitioned(ctx context.Context, p *sim.Program, o Options, m *members) (*w
 		tagged: p.PublicTypes() > 1, maxLead: math.Inf(1), sight: make([]float64, o.Regions),
 	}
 	w.visibility = max(p.Limits.Visibility, w.lookahead)
-	if o.Sink != nil {
+	if w.kept, _ = o.Sink.(*tracks.Memory); o.Sink != nil {
 		w.tracks, w.places = o.Tracks, o.Places && p.Space.Kind != sim.NoSpace
 	}
 	w.hop, w.large = max(w.declaredHop(), o.hop), slices.ContainsFunc(p.Events, (*sim.EventInfo).Large)

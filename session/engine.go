@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"runtime/pprof"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -14,6 +15,7 @@ import (
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/stopwatch"
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/geo/tracks"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/loadbalance"
@@ -40,6 +42,8 @@ type engine struct {
 	last  atomic.Pointer[Progress]
 	// lens is used only with a view or participants.
 	lens node.Lens
+	// moves is nil unless the run keeps its moves for a view.
+	moves atomic.Pointer[tracks.Memory]
 
 	// steering is held while a change is sent on steer.
 	steering sync.Mutex
@@ -113,6 +117,12 @@ func (e *engine) prepare(ctx context.Context) (o node.Options, err error) {
 	if o.Trace || o.Tracks != nil || len(p.Program.Series) > 0 {
 		o.Sink = e.recorder
 	}
+	onGrid := slices.ContainsFunc(p.Program.Kinds, func(k *sim.KindInfo) bool { return k.Leave != nil })
+	// On a grid, entities move without publishing. Very many would overfill the memory at time 0.
+	if w.View != nil && w.start.At == 0 && !onGrid && len(p.Program.EntityKind) <= 250_000 {
+		e.moves.Store(&tracks.Memory{Next: e.recorder})
+		o.Sink = e.moves.Load()
+	}
 	if w.dir == nil {
 		return o, nil
 	}
@@ -123,6 +133,9 @@ func (e *engine) prepare(ctx context.Context) (o node.Options, err error) {
 	}
 	return o, nil
 }
+
+// Moves spares the view the replays for tracks. It may return nil.
+func (r engineRun) Moves() *tracks.Memory { return r.engine.moves.Load() }
 
 // regionsAndWorkers returns the numbers of regions and workers at the start, with defaults applied.
 func regionsAndWorkers(spec control.Spec, p *sim.Program) (regions, workers int) {

@@ -9,6 +9,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"github.com/simnode/simnode/internal/geo/tracks"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
@@ -55,6 +56,8 @@ func custom(space sim.Space, end sim.Duration, declare func(b *sim.Builder)) set
 type local struct {
 	lens  node.Lens
 	steer chan node.Speed
+	// moves is nil unless the run keeps them.
+	moves *tracks.Memory
 	// done is closed when out and err are set.
 	done chan struct{}
 	out  *node.Outcome
@@ -63,6 +66,8 @@ type local struct {
 	mu    sync.Mutex
 	speed node.Speed
 }
+
+func (l *local) Moves() *tracks.Memory { return l.moves }
 
 func (l *local) change(edit func(*node.Speed)) error {
 	l.mu.Lock()
@@ -115,19 +120,28 @@ type bench struct {
 
 func watch(t testing.TB, s setup, regions int) *bench {
 	t.Helper()
+	return watchKeeping(t, s, regions, nil)
+}
+
+func watchKeeping(t testing.TB, s setup, regions int, moves *tracks.Memory) *bench {
+	t.Helper()
 	p := must(s())(t)
 	if p.Limits.Lookahead == 0 {
 		regions = 1
 	}
 	recorder := must(record.New(p, record.Options{}))(t)
 	l := &local{steer: make(chan node.Speed), done: make(chan struct{}), speed: node.Speed{Paused: true}}
+	var sink sim.Sink = recorder
+	if l.moves = moves; moves != nil {
+		sink, moves.Next = moves, recorder
+	}
 	ctx, cancel := context.WithCancel(context.Background())
 	ready := make(chan struct{})
 	started := sync.OnceFunc(func() { close(ready) })
 	go func() {
 		defer started()
 		defer close(l.done)
-		l.out, l.err = node.Run(ctx, p, node.Options{Regions: regions, Sink: recorder, Paused: true, Steer: l.steer, Lens: &l.lens, Progress: func(node.Progress) { started() }})
+		l.out, l.err = node.Run(ctx, p, node.Options{Regions: regions, Sink: sink, Paused: true, Steer: l.steer, Lens: &l.lens, Progress: func(node.Progress) { started() }})
 	}()
 	<-ready
 	v := New(Source{Setup: s, Run: l, Records: func(_ context.Context, q record.Query) (*record.Glance, error) { return recorder.Glance(q), nil }})

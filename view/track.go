@@ -9,13 +9,14 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/geo/tracks"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
 )
 
-// Tracks come from a replay that is kept between calls, so that following a run takes each of its
-// events only once.
+// Tracks come from the moves that the run has kept. Beyond those they come from a replay that is
+// kept between calls, so that following a run takes each of its events only once.
 
 const (
 	// maxTracks limits the entities of a call.
@@ -192,12 +193,42 @@ func (v *Viewer) replayTracks(ctx context.Context, wanted []*tracked, to positio
 	if err := t.activate(); err != nil {
 		return err
 	}
+	if run, ok := v.source.Run.(interface{ Moves() *tracks.Memory }); ok && run.Moves() != nil {
+		recall(run.Moves(), wanted, to)
+	}
 	for slices.ContainsFunc(wanted, func(e *tracked) bool { return e.lacks(to) }) {
 		if err := t.advance(&v.library, to); err != nil || ctx.Err() != nil || time.Since(started) > trackWork {
 			return err
 		}
 	}
 	return nil
+}
+
+// recall continues tracks with the moves that the run has kept, which arrive a little late.
+func recall(kept *tracks.Memory, wanted []*tracked, to position) {
+	for began := time.Now(); kept.Wants() && kept.Until.Load() < int64(to.time) && time.Since(began) < trackWork; {
+		time.Sleep(tick)
+	}
+	if until := sim.Time(kept.Until.Load()); until < to.time {
+		to = position{time: until}
+	}
+	for _, e := range wanted {
+		moves := slices.Clone(kept.Of(e.id))
+		// Only a replay knows where a spawned entity is that has never published.
+		if !e.lacks(to) || e.id>>60 == 1 && (len(moves) == 0 || moves[0].Action != tracks.Publish) {
+			continue
+		}
+		moves = slices.DeleteFunc(moves, func(m tracks.Move) bool { return m.Time < e.reached.time || m.Time >= to.time })
+		slices.SortFunc(moves, func(a, b tracks.Move) int { return cmp.Compare(a.Seq, b.Seq) })
+		e.reached = to
+		for _, m := range moves {
+			if m.Action != tracks.Publish {
+				e.reached, e.removed = position{m.Time, 1}, true
+			} else if e.replayed.turn(position{m.Time, 1}, m.Motion); m.Time == 0 {
+				e.replayed.points = e.replayed.points[len(e.replayed.points)-1:] // its first place was provisional
+			}
+		}
+	}
 }
 
 func (t *tracker) now() (p position) {
