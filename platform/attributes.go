@@ -1,10 +1,12 @@
 package platform
 
 import (
+	"maps"
 	"math"
 	"slices"
 	"unsafe"
 
+	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/sim"
 )
@@ -56,6 +58,7 @@ func (t *template) attributes() []sim.Computed[core] {
 				}
 			case s.hasAttributes(m.choices):
 				l.withhold(name, "it is a text: read the attribute of each value, such as "+s.name+"."+m.choices[0]+", which is 1 or 0")
+				l.addText(name, m.expr(), started)
 			default:
 				l.add(name, m.expr(), started)
 			}
@@ -92,6 +95,9 @@ func (s *Slot) hasAttributes(names []string) bool {
 // add adds a value, or the numbers that it consists of. They are NaN unless the state has them.
 func (l *attributeList) add(name string, e *script.Expr, has func(*core) bool) {
 	w := l.template.world
+	if isText(e.Type) && name != sideName {
+		l.addText(name, e, has)
+	}
 	switch {
 	case e.Type.Kind == script.Number:
 		l.offer(name, e.Type.Dim.Unit(), has, e.Number)
@@ -130,6 +136,24 @@ func (l *attributeList) add(name string, e *script.Expr, has func(*core) bool) {
 		// The ID of a spawned platform has more digits than a float64.
 		l.withhold(name, "it is "+e.Type.String()+", and attributes are numbers: let a rule record it in a table, and read that")
 	}
+}
+
+// addText offers a text to the view alone, as its index among all texts.
+func (l *attributeList) addText(name string, e *script.Expr, has func(*core) bool) {
+	w, held := l.template.world, annex.Of(l.template.world.builder)
+	held.Texts[l.template.name] = append(held.Texts[l.template.name], name)
+	l.offer(annex.TextIndex(name), "", has, func(f *script.Frame) float64 {
+		if index, known := slices.BinarySearch(held.AllTexts(), w.valueText(e, f)); known {
+			return float64(index)
+		}
+		return math.NaN()
+	})
+	l.list[len(l.list)-1].Unlisted = true
+}
+
+func (w *World) allTexts() []string {
+	all := slices.AppendSeq(slices.Clone(w.globalNames), maps.Values(w.texts))
+	return slices.Compact(slices.Sorted(slices.Values(all)))
 }
 
 func (l *attributeList) offer(name, unit string, has func(*core) bool, get func(*script.Frame) float64) {

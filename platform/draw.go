@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"sync"
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/base/annex"
@@ -29,6 +30,8 @@ type Figure struct {
 	// Bearing is the direction of a sector's middle: from north, or if Relative from the course.
 	Bearing  float64
 	Relative bool
+	// Side, unless nil, gives it the colour of that side instead, and grey for none.
+	Side *Side
 
 	//lint:ignore U1000 annex.Of reaches it through a promoted method.
 	volumeHolder
@@ -43,6 +46,9 @@ func (s *Slot) Draw(figures func(p *Platform) []Figure) { s.figures = append(s.f
 // draw tells the live view how to show the scenario.
 func (w *World) draw() {
 	var style sim.Style[core]
+	held := annex.Of(w.builder)
+	held.Label = func(id uint64) string { return w.handleText(platformName, id) }
+	held.WithNames, held.Texts, held.AllTexts = w.withNames, map[string][]string{}, sync.OnceValue(w.allTexts)
 	if len(w.sides.names) > 0 {
 		style.Colour = sideName
 		w.builder.DrawCategories(sideName, sideColours(w.sides.names)...)
@@ -55,11 +61,13 @@ func (w *World) draw() {
 			return w.String(Text(state.Public.Name))
 		}
 		if t.spawned { // tables and errors then need names too
-			annex.Of(w.builder).Name = func(id uint64) string { return w.handleText(platformName, id) }
+			held.Name = held.Label
 		}
 		sim.Draw(t.kind, style)
 		sim.DefineAttributes(t.kind, t.attributes()...)
-		sim.DrawDetails(t.kind, t.details())
+		details := t.details()
+		sim.DrawDetails(t.kind, details)
+		held.Show["kind "+t.name] = func(child unsafe.Pointer) []sim.Field { return details(0, (*core)(child), 0)[0].Fields }
 		if slices.ContainsFunc(t.slots, func(s *Slot) bool { return s.figures != nil }) {
 			sim.DrawFigures(t.kind, t.drawFigures)
 		}
@@ -160,6 +168,9 @@ func (s *Slot) figure(p *Platform, f Figure) sim.Figure {
 		if f.Relative {
 			shown.Bearing += s.world.Course(p.Motion(), p.Now())
 		}
+	}
+	if f.Side != nil {
+		shown.Colour = slices.Insert(sideColours(s.world.sides.names), 0, sim.Category{Colour: "grey"})[*f.Side].Colour
 	}
 	if s.Failed(p) {
 		shown.Tone = sim.FailedTone

@@ -1,7 +1,9 @@
 package platform
 
 import (
+	"cmp"
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 	"unsafe"
@@ -56,14 +58,8 @@ func (t *template) ownFields(p *Platform, own []detail) (fields []sim.Field) {
 			fields = w.appendFields(fields, d, &p.frame)
 		}
 	}
-	var groups []string
-	for i, name := range w.groups {
-		if p.In(Group(i + 1)) {
-			groups = append(groups, name)
-		}
-	}
-	if groups != nil {
-		fields = append(fields, sim.Field{Name: "group", Value: strings.Join(groups, ", ")})
+	if groups := p.core.Public.Groups; groups != 0 {
+		fields = append(fields, sim.Field{Name: "group", Value: w.groupNames(groups)})
 	}
 	for _, v := range t.vars {
 		if p.core.Started || p.core.Given&v.bit != 0 {
@@ -78,6 +74,11 @@ func (t *template) ownFields(p *Platform, own []detail) (fields []sim.Field) {
 		fields = append(fields, sim.NumberField("aboard("+w.TemplateName(c.of)+")", float64(n), ""))
 	}
 	return fields
+}
+
+func (w *World) groupNames(bits uint32) string {
+	outside := func(name string) bool { return bits>>slices.Index(w.groups, name)&1 == 0 }
+	return strings.Join(slices.DeleteFunc(slices.Clone(w.groups), outside), ", ")
 }
 
 // fields says why a part is not working. Its attributes have no meaning before it has started.
@@ -116,7 +117,7 @@ func (w *World) appendFields(fields []sim.Field, d detail, f *script.Frame) []si
 	case e.Type.Kind == script.Number:
 		return append(fields, sim.NumberField(d.name, e.Number(f), e.Type.Dim.Unit()))
 	case e.Type == platformType() && e.Handle(f) != 0:
-		return append(fields, sim.EntityField(d.name, sim.EntityID(e.Handle(f))))
+		return append(fields, sim.Field{Name: d.name, Value: fmt.Sprint(e.Handle(f)), Entity: true, Label: w.valueText(e, f)})
 	case e.Type.Kind == script.List:
 		return w.appendList(fields, d, f)
 	case e.Type.Kind == script.Record:
@@ -124,12 +125,47 @@ func (w *World) appendFields(fields []sim.Field, d detail, f *script.Frame) []si
 		if id, ok := e.Type.Layout.Field("id"); ok && id.Type == platformType() && id.Load(e.Record).Handle(f) == 0 {
 			return w.appendFields(fields, detail{d.name + ".id", id.Load(e.Record)}, f)
 		}
-		for _, field := range e.Type.Layout.Fields {
-			fields = w.appendFields(fields, detail{d.name + "." + field.Name, field.Load(e.Record)}, f)
-		}
-		return fields
+		return append(fields, w.recordFields(d.name+".", e.Type.Layout.Fields, e.Record(f))...)
 	}
-	return append(fields, sim.Field{Name: d.name, Value: w.valueText(d.expr, f)})
+	return append(fields, sim.Field{Name: d.name, Value: cmp.Or(w.valueText(d.expr, f), "none")})
+}
+
+func (w *World) recordFields(path string, of []script.Field, record unsafe.Pointer) (fields []sim.Field) {
+	for _, f := range of {
+		fields = w.appendFields(fields, detail{path + f.Name, f.Load(func(*script.Frame) unsafe.Pointer { return record })}, nil)
+	}
+	return fields
+}
+
+// withNames puts names in place of the handles in the fields that show a value. The path to the value
+// is empty, or ends with a dot.
+func (w *World) withNames(fields []sim.Field, path string, t reflect.Type, v unsafe.Pointer) []sim.Field {
+	replace := func(name string, with ...sim.Field) {
+		if i := slices.IndexFunc(fields, func(f sim.Field) bool { return f.Name == name }); i >= 0 {
+			fields = slices.Replace(fields, i, i+1, with...)
+		}
+	}
+	write := func(name, text string) { replace(name, sim.Field{Name: name, Value: cmp.Or(text, "none")}) }
+	if t.Kind() == reflect.Struct {
+		for f := range t.Fields() {
+			fields = w.withNames(fields, path+f.Name+".", f.Type, unsafe.Add(v, f.Offset))
+		}
+	}
+	switch name := cmp.Or(strings.TrimSuffix(path, "."), "value"); {
+	case handleName(t) != "":
+		replace(name, w.recordFields(name, []script.Field{w.common.fieldOf(t, "")}, v)...)
+	case t == reflect.TypeFor[public]():
+		write(path+"Name", w.String(Text((*public)(v).Name)))
+		write(path+"Status", w.String(Text((*public)(v).Status)))
+		write(path+"Groups", w.groupNames((*public)(v).Groups))
+		write(path+"Side", w.handleText(sideName, uint64((*public)(v).side())))
+	case t == reflect.TypeFor[Message]() && len(w.messages) > 0:
+		of := w.messages[(*Message)(v).Type]
+		if write(path+"Type", of.Name); !of.ofParts {
+			replace(path+"Words", w.recordFields(path, of.layout.Fields[standardFields:], v)...)
+		}
+	}
+	return fields
 }
 
 // appendList appends the length of a list and, for each of its first records, links to its

@@ -5,6 +5,7 @@ import (
 	"reflect"
 	"slices"
 	"sync"
+	"unsafe"
 
 	"github.com/simnode/simnode/geo"
 	"github.com/simnode/simnode/internal/base/annex"
@@ -150,6 +151,7 @@ type compilation struct {
 
 func newWorld(b *sim.Builder, p *params) *World {
 	w := &World{doc: p.doc, builder: b, catalogue: p.catalogue, texts: map[Text]string{0: ""}, named: map[sim.EntityID]*named{}}
+	annex.Of(b).Show = map[string]func(unsafe.Pointer) []sim.Field{}
 	w.compilation = compilation{
 		layouts: map[layoutKey]*script.Layout{}, globals: map[string][]*script.Expr{}, usedParams: map[string]bool{},
 		openParams: map[string]bool{}, shared: map[reflect.Type]any{}, sentByParts: map[*MessageType]bool{},

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"unsafe"
 
+	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/scenario"
@@ -306,6 +307,9 @@ func delayed(w *World, name string, delay *script.Expr, it *script.Layout, act f
 	size, padding := uintptr(0), w.padding[it]
 	if it != nil {
 		size = it.Size
+		annex.Of(w.builder).Show[name] = func(v unsafe.Pointer) []sim.Field {
+			return w.recordFields("it.", it.Fields, unsafe.Pointer(unsafe.SliceData((*payload)(v).It)))
+		}
 	}
 	due := defineEvent(w, name, sim.Planned, func(p *Platform, kept payload) {
 		p.frame.It = p.reserve(size)

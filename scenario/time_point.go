@@ -83,7 +83,7 @@ func (l *loader) unusedStart() []Problem {
 	if !l.calendar.given || l.calendar.used {
 		return nil
 	}
-	help := "remove it"
+	help := "remove it, unless it is for the live view's clock"
 	for _, f := range l.fields {
 		if f.time == timeOfDay {
 			help += "; the model takes its time of day from " + join("params", f.name)

@@ -290,7 +290,7 @@ type Program struct {
 }
 
 //lint:ignore U1000 Program embeds it.
-type annexHolder = annex.Holder[annex.Annex[Figure, Network, Final, EdgeHistory]]
+type annexHolder = annex.Holder[annex.Annex[Figure, Network, Final, EdgeHistory, Field]]
 
 // Range returns how far the entities of a kind can look, in metres.
 func (p *Program) Range(kind uint16) float64 {

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"fmt"
 	"math"
@@ -11,6 +12,7 @@ import (
 	"sync"
 	"unsafe"
 
+	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/sim/internal/codec"
 )
 
@@ -289,14 +291,18 @@ func (p *Program) Handling(account []byte) Handling {
 		case tag == entryStream:
 		case tag == entryPayload:
 			if len(data) > 0 {
-				h.Payload = decodedFields(p.Events[which].codec, data)
+				h.Payload = p.decodedFields(p.EventName(which), p.Events[which].codec, data)
 			}
 		case tag == entryLog:
 			h.Log = append(h.Log, clipped(string(data)))
 		case tag == entryState && word(data) == 0:
-			h.State = append(h.State, decodedFields(p.Kinds[which].codec, data[8:])...)
+			h.State = append(h.State, p.decodedFields("", p.Kinds[which].codec, data[8:])...)
 		default:
-			h.Effects = append(h.Effects, clipped(p.entryText(tag, which, data)))
+			text := p.entryText(tag, which, data)
+			if e := p.effect(tag, which, data); annex.Of(p).WithNames != nil && e.Fields != nil {
+				text = strings.Replace(fmt.Sprintf("%s to entity %d %s", e.Text, e.To, fieldsText(e.Fields)), " to entity 0", "", 1)
+			}
+			h.Effects = append(h.Effects, clipped(text))
 		}
 	})
 	return h
@@ -368,17 +374,21 @@ func (p *Program) publicText(publicType uint16, public Body) string {
 
 func (p *Program) rowText(s *SeriesInfo, row []byte) string {
 	if s.Kind == TableSeries {
-		var columns []string
-		for _, f := range decodedFields(s.codec, row) {
-			columns = append(columns, f.Name+":"+f.Value)
-		}
-		return fmt.Sprintf("writes {%s} to %s", strings.Join(columns, " "), s.Name)
+		return fmt.Sprintf("writes %s to %s", fieldsText(p.decodedFields("", s.codec, row)), s.Name)
 	}
 	label, op, v := s.labelOf(row)
 	if op == OpAdd {
 		return fmt.Sprintf("adds %v to %s for %s", v, s.Name, label)
 	}
 	return fmt.Sprintf("records %v in %s for %s", v, s.Name, label)
+}
+
+func fieldsText(fields []Field) string {
+	var words []string
+	for _, f := range fields {
+		words = append(words, f.Name+":"+cmp.Or(f.Label, f.Value))
+	}
+	return "{" + strings.Join(words, " ") + "}"
 }
 
 // decodedText formats an encoded value for display.

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"unsafe"
 
+	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/sim/internal/codec"
 )
 
@@ -22,6 +23,8 @@ type Field struct {
 	Number *float64 `json:"number,omitempty"`
 	// Entity is set if Value is the ID of an entity.
 	Entity bool `json:"entity,omitempty"`
+	// Label is the name of that entity, if the model tells it.
+	Label string `json:"label,omitempty"`
 	// Items is set for a list or a map. An item that has items itself has no Value.
 	Items *Items `json:"items,omitempty"`
 }
@@ -123,13 +126,13 @@ func (p *Program) PayloadFields(event uint16, payload unsafe.Pointer) []Field {
 	if int(event) >= len(p.Events) {
 		return nil
 	}
-	return fieldsOf(p.Events[event].codec.Type, payload)
+	return p.namedFields(p.Events[event].Name, p.Events[event].codec.Type, payload)
 }
 
 // PublicFields shows published attributes, read as each type that the model declares for them.
 func (p *Program) PublicFields(public *Body) (list []Field) {
 	for _, t := range p.public {
-		list = append(list, fieldsOf(t, unsafe.Pointer(public))...)
+		list = append(list, p.namedFields("", t, unsafe.Pointer(public))...)
 	}
 	return list
 }
@@ -139,7 +142,7 @@ func (p *Program) PublicFieldsOf(publicType uint16, public *Body) []Field {
 	if publicType == 0 {
 		return p.PublicFields(public)
 	}
-	return fieldsOf(p.public[publicType-1], unsafe.Pointer(public))
+	return p.namedFields("", p.public[publicType-1], unsafe.Pointer(public))
 }
 
 // PublicReaders returns the functions that read a published attribute, indexed by Seen.PublicType.
@@ -169,12 +172,22 @@ func (s *SeriesInfo) RowFields(row []byte) (list []Field) {
 }
 
 // decodedFields shows an encoded value.
-func decodedFields(c *codec.Codec, data []byte) []Field {
+func (p *Program) decodedFields(of string, c *codec.Codec, data []byte) []Field {
 	v, err := c.Decode(data)
 	if err != nil {
 		return []Field{{Name: "value", Value: clipped(fmt.Sprintf("%x", data))}}
 	}
-	return fieldsOf(c.Type, v)
+	return p.namedFields(of, c.Type, v)
+}
+
+// namedFields is fieldsOf with the names that the model has for its numbers.
+func (p *Program) namedFields(of string, t reflect.Type, v unsafe.Pointer) []Field {
+	if held := annex.Of(p); held.Show[of] != nil {
+		return held.Show[of](v)
+	} else if held.WithNames != nil {
+		return held.WithNames(fieldsOf(t, v), "", t, v)
+	}
+	return fieldsOf(t, v)
 }
 
 func fieldsOf(t reflect.Type, v unsafe.Pointer) (list []Field) {

@@ -103,6 +103,10 @@ type Kind struct {
 	// Tiles is set for the kind that stores a grid, a field or the totals. Only a field is drawn.
 	Tiles bool   `json:"tiles"`
 	Field *Field `json:"field,omitempty"`
+	// Units holds those of the Attributes that are not built in.
+	Units map[string]string `json:"units"`
+	// Texts are further attributes, for colours and conditions.
+	Texts []string `json:"texts,omitempty"`
 	// Figures is set if its entities can have figures.
 	Figures bool `json:"figures"`
 }
@@ -444,6 +448,8 @@ type FrameHeader struct {
 	// Colour and Size are the minimum and maximum of those values in this frame.
 	Colour [2]float64 `json:"colour"`
 	Size   [2]float64 `json:"size"`
+	// Texts names the first 100 colours that stand for texts.
+	Texts map[int]string `json:"texts,omitempty"`
 	// Strides holds, for the kind of each field, the side in cells of the block that one of its
 	// dots stands for. It is 0 for other kinds.
 	Strides []int `json:"strides"`

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/internal/base/units"
 	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/node"
@@ -43,7 +44,7 @@ func (c *condition) holds(x float64) bool {
 	return c.Less && x < c.Number || c.Equal && x == c.Number || c.Greater && x > c.Number
 }
 
-var conditionSyntax = regexp.MustCompile(`^\s*([^<>=!]*[^<>=!\s])\s*(<=|>=|==|!=|<|>|=)\s*([^<>=!]*[^<>=!\s])\s*$`)
+var conditionSyntax = regexp.MustCompile(`^\s*([^<>=!]*[^<>=!\s])\s*(<=|>=|==|!=|<|>|=)\s*("((?s).*)"|'((?s).*)'|([^<>=!]*[^<>=!\s]))\s*$`)
 
 // condition parses a condition on an attribute of some kinds. That of a breakpoint may be on a
 // series instead, but not on the region, since a replay has only one.
@@ -52,7 +53,7 @@ func (d *description) condition(text string, kinds sim.KindSet, ofBreakpoint boo
 	if parts == nil || len(text) > maxText {
 		return nil, errorf(Invalid, "cannot read the condition %q: expected a name, one of < <= > >= == != and a value, such as \"speed > 5\"", clip(text))
 	}
-	name, operator, value := parts[1], strings.Replace(parts[2], "!=", "<>", 1), parts[3]
+	name, operator, value, unquoted := parts[1], strings.Replace(parts[2], "!=", "<>", 1), parts[3], parts[4]+parts[5]+parts[6]
 	c = &condition{Condition: node.Condition{
 		Attribute: name, Less: strings.Contains(operator, "<"), Equal: strings.Contains(operator, "="), Greater: strings.Contains(operator, ">"),
 	}}
@@ -70,23 +71,31 @@ func (d *description) condition(text string, kinds sim.KindSet, ofBreakpoint boo
 		return c, err
 	}
 	var found []sim.Attribute
-	c.attribute = make([]node.Gauge, len(d.prog.Kinds))
+	asText := &condition{Condition: c.Condition, attribute: make([]node.Gauge, len(d.prog.Kinds))}
+	asText.Attribute, c.attribute = annex.TextIndex(name), make([]node.Gauge, len(d.prog.Kinds))
 	for i, k := range d.about.Kinds {
 		if kinds&(1<<i) == 0 {
 			continue
 		}
-		known = append(known, k.Attributes...)
+		known = slices.Concat(known, k.Attributes, k.Texts)
+		asText.attribute[i], _ = asText.Gauge(d.prog, uint16(i))
 		if read, a := c.Gauge(d.prog, uint16(i)); read != nil {
 			c.attribute[i], found = read, append(found, a)
 		}
 	}
-	switch {
+	if found != nil {
+		c.Number, err = d.valueOf(found, value)
+	}
+	switch isText := slices.ContainsFunc(asText.attribute, func(g node.Gauge) bool { return g != nil }); {
+	case isText && (found == nil || err != nil):
+		index, err := find("text", unquoted, annex.Of(d.prog).AllTexts())
+		asText.Number = float64(index)
+		return asText, err
 	case found == nil:
 		return nil, unknown(what, name, slices.DeleteFunc(known, func(n string) bool { return ofBreakpoint && n == "region" }))
 	case ofBreakpoint && slices.ContainsFunc(found, func(a sim.Attribute) bool { return a.Name == "region" && a.Read == nil }):
 		return nil, errorf(Invalid, "a condition cannot use the region, which differs between runs of a scenario: use a coordinate")
 	}
-	c.Number, err = d.valueOf(found, value)
 	return c, err
 }
 

@@ -7,9 +7,11 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/internal/geo/netdraw"
+	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
@@ -67,7 +69,11 @@ func describe(source *Source) (*description, error) {
 		d.about.Kinds = append(d.about.Kinds, Kind{
 			Name: k.Name, Doc: k.Doc, Attributes: node.Attributes(p, uint16(i)), Colour: s.Colour, Size: s.Size,
 			Side: s.Side, Ring: cmp.Or(s.Ring, p.Range(uint16(i))), Hidden: s.Hidden, Tiles: k.Tiles, Figures: k.HasFigures(),
+			Texts: annex.Of(p).Texts[k.Name], Units: map[string]string{},
 		})
+		for _, a := range p.Attributes(uint16(i)) {
+			d.about.Kinds[i].Units[a.Name] = a.Unit
+		}
 	}
 	for _, f := range p.DrawnFields() {
 		d.about.Kinds[f.Kind].Field = &Field{f.Width * f.Height, f.Size, list(f.Categories)}
@@ -135,11 +141,17 @@ func (d *description) timeOf(text string) (sim.Time, error) {
 		return d.prog.End, nil
 	}
 	t, err := parseTime(text)
+	start, noStart := time.Parse(time.RFC3339, d.prog.Start)
+	date, _, dated := quantity.ParseDate(strings.TrimSpace(text), start.Format("-0700"))
 	switch number := strings.TrimSpace(text); {
+	case dated && (noStart != nil || date.Before(start) || sim.Time(date.Sub(start)) > d.prog.End):
+		return 0, errorf(Invalid, "%q is no date of the run, which lasts %v and whose start is %s", clip(text), d.prog.End, cmp.Or(d.prog.Start, "not given"))
+	case dated:
+		return sim.Time(date.Sub(start)), nil
 	case err != nil && bareNumber.MatchString(number):
 		return 0, errorf(Invalid, "cannot read the time %[1]q: it needs a unit, as in %[1]ss, %[1]smin or %[1]sh", clip(number))
 	case err != nil:
-		return 0, errorf(Invalid, "cannot read the time %q: expected one since the start, such as 90s, 1h30m or 14:00, or start or end", clip(text))
+		return 0, errorf(Invalid, "cannot read the time %q: expected one since the start, such as 90s, 1h30m or 14:00, a date, or start or end", clip(text))
 	case t > d.prog.End:
 		return 0, errorf(Invalid, "%v is after the end of the run at %v", t, d.prog.End)
 	}
@@ -179,8 +191,7 @@ func find(what, name string, names []string) (int, error) {
 
 func unknown(what, name string, names []string) error {
 	const most = 40
-	slices.Sort(names)
-	if names = slices.Compact(names); len(names) > most {
+	if names = slices.Compact(slices.Sorted(slices.Values(names))); len(names) > most {
 		names = append(names[:most], "…")
 	}
 	return errorf(Invalid, "the model has no %s %q; it has %s", what, clip(name), cmp.Or(strings.Join(names, ", "), "none"))

@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )
@@ -31,7 +32,7 @@ func (v *Viewer) frame(ctx context.Context, d *description, q url.Values) (data 
 	err = v.spaced(ctx, func() error {
 		a, err := v.look(ctx, node.Question{Frame: question})
 		if err == nil {
-			data, err = encodeFrame(a.At, a.Frame, shown, v.frameFigures(ctx, a.Frame, question.Heights), question.Heights)
+			data, err = d.encodeFrame(a.At, a.Frame, shown, v.frameFigures(ctx, a.Frame, question.Heights), question)
 		}
 		return err
 	})
@@ -75,9 +76,11 @@ func (d *description) attributes(name string, style func(Kind) string) (names []
 	var known []string
 	exists := name == "" || name == "style"
 	for i, k := range d.about.Kinds {
-		exists, known = exists || node.NewGauge(d.prog, uint16(i), name) != nil, append(known, k.Attributes...)
+		exists, known = exists || node.NewGauge(d.prog, uint16(i), name) != nil, slices.Concat(known, k.Attributes, k.Texts)
 		if name == "style" {
 			names = append(names, style(k))
+		} else if slices.Contains(k.Texts, name) {
+			exists, names = true, append(names, annex.TextIndex(name))
 		} else {
 			names = append(names, name)
 		}
@@ -86,6 +89,17 @@ func (d *description) attributes(name string, style func(Kind) string) (names []
 		return nil, unknown("attribute", name, known)
 	}
 	return names, nil
+}
+
+// textsOf returns FrameHeader.Texts. colours holds the attribute of each kind.
+func (d *description) textsOf(dots node.Dots, colours []string) map[int]string {
+	texts, suffix := map[int]string{}, annex.TextIndex("")
+	for _, dot := range dots {
+		if len(texts) < 100 && dot.Colour >= 0 && strings.HasSuffix(colours[dot.Kind], suffix) {
+			texts[int(dot.Colour)] = annex.Of(d.prog).AllTexts()[int(dot.Colour)]
+		}
+	}
+	return texts
 }
 
 func (d *description) box(text string) (*sim.Box, error) {
@@ -105,14 +119,14 @@ func (d *description) box(text string) (*sim.Box, error) {
 
 // encodeFrame encodes a frame in the format that FrameHeader describes. shown and figures may be
 // nil.
-func encodeFrame(at sim.Time, f *node.Frame, shown *edges, figures *FrameFigures, heights bool) ([]byte, error) {
-	dots := f.Dots
+func (d *description) encodeFrame(at sim.Time, f *node.Frame, shown *edges, figures *FrameFigures, q *node.FrameQuestion) ([]byte, error) {
+	dots, heights := f.Dots, q.Heights
 	slices.SortFunc(dots, func(a, b node.Dot) int { return cmp.Compare(a.ID, b.ID) })
 	links, linkHeights := linksOf(f)
 	h := FrameHeader{
 		Time: moment(at), Count: len(dots), Links: len(links) / 4, Kinds: f.Kinds, Strides: list(f.Strides), Box: boxOf(f.Box), Figures: figures,
 		Colour: extremes(dots, func(d *node.Dot) float32 { return d.Colour }), Size: extremes(dots, func(d *node.Dot) float32 { return d.Size }),
-		Filtered: filteredOf(f), Heights: heights,
+		Filtered: filteredOf(f), Heights: heights, Texts: d.textsOf(dots, q.Colour),
 	}
 	if f.Density != nil {
 		h.Width, h.Height = node.DensityWidth, node.DensityHeight

@@ -155,7 +155,7 @@ func (v *Viewer) entity(ctx context.Context, d *description, q url.Values) (*Ent
 	e := &Entity{
 		Brief: d.brief(x.Brief), Time: moment(a.At), Region: &x.Region, Node: x.Node, State: list(x.State), Motion: d.motion(x.Motion, a.At),
 		Public: list(x.Public), Pending: []Event{}, PendingCount: x.PendingCount, SeesCount: x.SeesCount, Sees: []Neighbour{},
-		Details: x.Details, Linked: []Brief{},
+		Details: x.Details,
 	}
 	for i := range x.Pending {
 		e.Pending = append(e.Pending, d.event(&x.Pending[i]))
@@ -168,14 +168,8 @@ func (v *Viewer) entity(ctx context.Context, d *description, q url.Values) (*Ent
 	for _, pending := range e.Pending {
 		links = append(links, slices.DeleteFunc(pending.mentioned(nil), func(other sim.EntityID) bool { return other == id })...)
 	}
-	slices.Sort(links)
-	links = slices.Compact(links)
-	names := v.names(ctx, append(seen, links...))
-	for _, id := range links {
-		if b, ok := names[id]; ok {
-			e.Linked = append(e.Linked, d.brief(b))
-		}
-	}
+	names := v.names(ctx, seen)
+	e.Linked = v.briefs(ctx, d, links)
 	for _, n := range x.Sees {
 		n.Label = names[n.ID].Label
 		e.Sees = append(e.Sees, Neighbour{d.brief(n.Brief), n.Distance})

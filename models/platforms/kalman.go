@@ -348,7 +348,7 @@ func (k *kalman) declareNames() {
 	})
 	k.slot.Draw(func(p *platform.Platform) (lines []platform.Figure) {
 		for _, t := range k.list(p) {
-			lines = append(lines, platform.Figure{Layer: "tracks", Points: []sim.Vec{t.Position}})
+			lines = append(lines, platform.Figure{Layer: "tracks", Points: []sim.Vec{t.Position}, Side: &t.Side})
 		}
 		return lines
 	})

@@ -172,7 +172,7 @@ func (t *tracker) declareNames() {
 	})
 	t.slot.Draw(func(p *platform.Platform) (lines []platform.Figure) {
 		for k := range t.state.Of(p).confirmed {
-			lines = append(lines, platform.Figure{Layer: "tracks", Points: []sim.Vec{t.predicted(p, k).Position}})
+			lines = append(lines, platform.Figure{Layer: "tracks", Points: []sim.Vec{t.predicted(p, k).Position}, Side: &k.Track.Side})
 		}
 		return lines
 	})

@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/url"
@@ -116,7 +117,7 @@ func briefText(b view.Brief) string {
 
 func valueText(f sim.Field) string {
 	if f.Unit == "" || f.Unit == "1" {
-		return f.Value
+		return cmp.Or(f.Label, f.Value)
 	}
 	return f.Value + " " + f.Unit
 }

@@ -6,11 +6,13 @@ package annex
 
 import (
 	"io"
+	"reflect"
 	"strings"
+	"unsafe"
 )
 
 // Annex is what a model has declared. Only setup may change it.
-type Annex[Figure, Network, Final, EdgeHistory any] struct {
+type Annex[Figure, Network, Final, EdgeHistory, Field any] struct {
 	// Base holds the figures of the base map.
 	Base []Figure
 	// Credits name the sources of the base map, each once.
@@ -24,9 +26,22 @@ type Annex[Figure, Network, Final, EdgeHistory any] struct {
 	Terrain *Terrain
 	// Name, unless nil, returns the name that tables and errors show beside the ID of an entity.
 	Name func(id uint64) string
+	// Label is like Name, but only for the view.
+	Label func(id uint64) string
+	// WithNames, unless nil, puts names in place of numbers in the fields that show a value.
+	WithNames func(fields []Field, path string, t reflect.Type, v unsafe.Pointer) []Field
+	// Show shows payloads instead, by the name of their event, and children by "kind NAME".
+	Show map[string]func(unsafe.Pointer) []Field
+	// Texts lists, by kind, the attributes that are texts. See TextIndex.
+	Texts map[string][]string
+	// AllTexts returns the sorted texts that these can be.
+	AllTexts func() []string
 	// Results is nil unless the scenario decides which results there are.
 	Results *Results
 }
+
+// TextIndex names the unlisted attribute that is the index of a text attribute in AllTexts.
+func TextIndex(attribute string) string { return strings.ToLower(attribute) + " (index)" }
 
 // Results describes the results of a scenario. A path joins the keys of a result with dots.
 type Results struct {
