@@ -2,7 +2,7 @@
 
 export interface Moment { text: string; s: number }
 export type Box = [number, number, number, number];
-export interface Field { name: string; value: string; unit?: string; number?: number; entity?: boolean; items?: Items }
+export interface Field { name: string; value: string; unit?: string; number?: number; entity?: boolean; label?: string; items?: Items }
 export interface Items { named?: boolean; fields?: Field[]; more?: number }
 
 export interface About {
@@ -37,6 +37,8 @@ export interface Kind {
   name: string;
   doc: string;
   attributes: string[];
+  units: Record<string, string>;
+  texts?: string[];
   colour: string;
   size: string;
   side_m: number;
@@ -144,6 +146,7 @@ export interface Region {
 
 export interface FrameHeader {
   time: Moment;
+  texts?: Record<string, string>;
   count: number;
   links: number;
   kinds: number[];

@@ -20,6 +20,19 @@ export function formatTick(seconds: number, length: number): string {
   return formatTime(seconds, length).replace(/(\d\d:\d\d):00$/, "$1").replace(/d 00:00$/, "d");
 }
 
+/** secondOfDay reads a time of day, alone or in About's start, whose offset from UTC it ignores. */
+export function secondOfDay(text: string): number {
+  const [hours, minutes, seconds = 0] = text.replace(/.*T/, "").split(":").map(Number.parseFloat);
+  return hours * hour + minutes * minute + seconds;
+}
+
+/** formatDate is formatTime by the calendar of a run that has a start. The browser's time zone does not count. */
+export function formatDate(start: string, seconds: number, length: number, decimals = 3): string {
+  const digits = Math.min(9, decimals + (length < 1 ? 6 : length < hour ? 3 : 0));
+  const [days, clock] = formatTime(secondOfDay(start) + seconds, Infinity, digits).split("d ");
+  return `${new Date(Date.parse(start.slice(0, 10)) + 1000 * day * Number(days)).toISOString().slice(0, 10)} ${clock}`;
+}
+
 const durationUnits: [string, number][] = [["d", day], ["h", hour], ["min", minute], ["s", 1], ["ms", 1e-3], ["µs", 1e-6], ["ns", 1e-9]];
 
 export function formatDuration(seconds: number): string {
@@ -64,7 +77,7 @@ export function formatShare(share: number): string {
 /** formatField shortens long fractions and leaves all else as the model wrote it. */
 export function formatField(field: Field): string {
   const long = field.number !== undefined && /^-?\d+\.\d{4,}(e[-+]\d+)?$|^-?[\d.]+e[-+]\d+$/.test(field.value);
-  const text = long ? formatNumber(field.number!, 6) : field.value;
+  const text = long ? formatNumber(field.number!, 6) : (field.label ?? field.value);
   return field.unit && Number.isFinite(Number(field.value)) ? `${text} ${field.unit}` : text;
 }
 

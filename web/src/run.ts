@@ -1,6 +1,6 @@
 import type { About, Brief, Command, Entity, Load, State } from "./answers";
 import { query, type Refusal, refusal } from "./client";
-import { formatTime } from "./format";
+import { day, formatDate, formatTick, formatTime, secondOfDay } from "./format";
 import type { Host } from "./host";
 import { Meter } from "./meter";
 import { Poll } from "./poll";
@@ -79,9 +79,32 @@ export class Run {
     return this.visiting ?? (this.still ? { time: now.text, done } : { time: "", done: 0 });
   }
 
-  /** time writes seconds as suits the length of the run. */
-  time(seconds: number, decimals?: number): string {
-    return formatTime(seconds, this.length, decimals);
+  /** origin is the time of day at time 0, in seconds. */
+  get origin(): number {
+    return this.about.start ? secondOfDay(this.about.start) : 0;
+  }
+
+  /** time writes seconds as suits the run: by the calendar if it has a start, and then with the date if it passes a midnight. */
+  time(seconds: number, decimals?: number, dated = this.origin + this.length >= day): string {
+    const { start } = this.about;
+    if (!start) return formatTime(seconds, this.length, decimals);
+    return formatDate(start, seconds, this.length, decimals).slice(dated ? 0 : "2025-03-03 ".length);
+  }
+
+  /** tick is time without what an axis can do without: zeros, and in a run of up to a day all dates but that of midnight. */
+  readonly tick = (seconds: number): string => {
+    if (!this.about.start) return formatTick(seconds, this.length);
+    const text = this.time(seconds).replace(/(:\d\d):00$/, "$1").replace(/ 00:00$/, "");
+    return this.length > day ? text : text.replace(/.* /, "");
+  };
+
+  /** withDate makes a typed 14:00 mean what the clock shows: on the day shown, or on the one beside it if only that is in the run. */
+  withDate(text: string): string {
+    if (!this.about.start || !/^([01]?\d|2[0-3]):\d\d(:[\d.]+)?$/.test(text)) return text;
+    const { origin, state, length } = this;
+    const today = Math.floor((origin + state.now.s) / day) * day + secondOfDay(text) - origin;
+    const seconds = [today, today + day, today - day].find((t) => t >= 0 && t <= length) ?? state.now.s;
+    return `${this.time(seconds, 9, true).split(" ")[0]} ${text}`;
   }
 
   send(call: string, signal?: AbortSignal): Promise<Response> {

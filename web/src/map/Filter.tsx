@@ -7,7 +7,8 @@ import { IconButton } from "../parts/Icon";
 import type { Run } from "../run";
 import { filtered } from "./frame";
 import type { Scene } from "./scene";
-import { useValues } from "./values";
+import { attributesOf } from "./styling";
+import { isText, useValues } from "./values";
 
 const operators = { "=": "is", "!=": "is not", ">=": "at least", "<=": "at most", ">": "above", "<": "below", between: "between" };
 
@@ -42,13 +43,17 @@ function Condition({ run, text }: { run: Run; text: string }): JSX.Element {
 }
 
 function ConditionForm({ run }: { run: Run }): JSX.Element {
-  const attributes = [...new Set(run.about.kinds.flatMap((kind) => (kind.tiles ? [] : kind.attributes)))];
+  const attributes = attributesOf(run.about.kinds.filter((kind) => !kind.tiles));
   const [attribute, setAttribute] = useState(attributes[0] ?? "");
-  const [operator, setOperator] = useState("=");
+  const [chosen, setOperator] = useState("=");
   const [problem, setProblem] = useState("");
-  const { unit, names } = useValues(run, attribute);
+  const { unit, names, texts = [] } = useValues(run, attribute);
+  const comparisons = Object.entries(operators).slice(0, isText(run, attribute) ? 2 : undefined);
+  const operator = comparisons.some(([sign]) => sign === chosen) ? chosen : "=";
+  const offered = [...names.values(), ...texts.map((text) => text || '""')];
   const read = (typed: FormDataEntryValue): string => {
-    const text = String(typed).trim();
+    const text = texts.includes(String(typed)) ? String(typed) : String(typed).trim();
+    if (isText(run, attribute)) return /^(["']).*\1$/.test(text) && !texts.includes(text) ? text : `"${text}"`;
     const named = [...names].find(([, name]) => name.toLowerCase() === text.toLowerCase());
     if (named) return String(named[0]);
     const ungrouped = text.replace(/^-?[1-9]\d{0,2}(,\d{3})+(?![\d,])/, (digits) => digits.replaceAll(",", ""));
@@ -76,15 +81,15 @@ function ConditionForm({ run }: { run: Run }): JSX.Element {
         {attributes.map((name) => <option key={name} value={name}>{name}</option>)}
       </select>
       <select aria-label="Comparison" value={operator} onChange={(e) => setOperator(e.currentTarget.value)}>
-        {Object.entries(operators).map(([sign, words]) => <option key={sign} value={sign}>{words}</option>)}
+        {comparisons.map(([sign, words]) => <option key={sign} value={sign}>{words}</option>)}
       </select>
       <div class="row" key={attribute}>
         {(operator === "between" ? ["Least", "Most"] : ["Value"]).map((label) => (
-          <input key={label} class="grow" name="value" aria-label={label} placeholder={[...names.values()].join(", ")} list="value-names" autocomplete="off" required />
+          <input key={label} class="grow" name="value" aria-label={label} placeholder={offered.join(", ")} list="value-names" autocomplete="off" required />
         ))}
         {unit}
       </div>
-      <datalist id="value-names">{[...names.values()].map((name) => <option key={name} value={name} />)}</datalist>
+      <datalist id="value-names">{offered.map((name) => <option key={name} value={name} />)}</datalist>
       <button type="submit">Add condition</button>
       {problem && <p role="alert">{problem}</p>}
     </form>

@@ -14,7 +14,7 @@ import { Filter } from "./Filter";
 import { loadInks } from "./loads";
 import type { Scene } from "./scene";
 import { circle, shapeOf, square } from "./shapes";
-import { palette, plain, type Scale, shades } from "./styling";
+import { attributesOf, palette, plain, type Scale, shades } from "./styling";
 
 const layerNames: Record<Layer, string> = {
   regions: "Regions and their load",
@@ -58,8 +58,8 @@ export function Legend({ scene }: { scene: Scene }) {
       <Filter scene={scene} />
       <details>
         <summary>Colour, size and layers</summary>
-        <AttributeChoice run={run} what="colour" label="Colour" plain="by kind" />
-        <AttributeChoice run={run} what="size" label="Size" plain="all alike" />
+        <AttributeChoice run={run} what="colour" label="Colour" alike="by kind" />
+        <AttributeChoice run={run} what="size" label="Size" alike="all alike" />
         {layers.filter((layer) => layer !== "rings" || about.kinds.some((kind) => kind.ring_m)).map((layer) => (
           <Check checked={page.address.layers.includes(layer)} onChange={() => page.set({ layers: toggled(page.address.layers, layer) })}>
             {layerNames[layer]}
@@ -95,14 +95,16 @@ function Stroke({ colour, dashes }: { colour: string; dashes?: string }) {
   return <svg class="swatch" viewBox="0 0 16 16" aria-hidden="true"><path d="M0 8h16" stroke={colour} stroke-width="3" stroke-dasharray={dashes} /></svg>;
 }
 
-function AttributeChoice({ run, what, label, plain }: { run: Run; what: "colour" | "size"; label: string; plain: string }) {
-  const attributes = [...new Set(run.about.kinds.flatMap((kind) => kind.attributes))];
+function AttributeChoice({ run, what, label, alike }: { run: Run; what: "colour" | "size"; label: string; alike: string }) {
+  const { kinds, named } = run.about;
+  const isAmount = (name: string) => !kinds.some((kind) => kind.texts?.includes(name)) && !named.some((n) => plain(n.attribute) === plain(name));
+  const attributes = attributesOf(kinds).filter((name) => what === "colour" || isAmount(name));
   return (
     <label class="choice">
       <span>{label}</span>
       <select aria-label={label} value={run.page.address[what]} onChange={(e) => run.page.set({ [what]: e.currentTarget.value })}>
         <option value="style">as the model says</option>
-        <option value="kind">{plain}</option>
+        <option value="kind">{alike}</option>
         {attributes.map((name) => <option value={name}>{name}</option>)}
       </select>
     </label>
@@ -117,7 +119,9 @@ function ColourKey({ run, scale, shape }: { run: Run; scale: Scale; shape: numbe
   if (scale.named.length) {
     const colours = palette(run.page.dark);
     const entry = (value: number, name: string) => <span><Swatch shape={shape} colour={colours[scale.paletteIndex(Math.fround(value))]} size={1.1} />{name}</span>;
-    return <div class="key">{scale.attribute}<div class="categories">{scale.named.map(({ value, name }) => entry(value, name))}</div></div>;
+    const greys = scale.ofTexts ? scale.named.filter(({ colour }) => colour === "grey") : [];
+    const listed = greys.length > 1 ? [...scale.named.filter((c) => !greys.includes(c)), { value: NaN, name: "(other)" }] : scale.named;
+    return <div class="key">{scale.attribute}<div class="categories">{listed.map(({ value, name }) => entry(value, name))}</div></div>;
   }
   if (!scale.categorical) {
     const title = scale.attribute + (scale.logarithmic ? " (log scale)" : "");

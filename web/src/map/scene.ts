@@ -411,6 +411,7 @@ export class Scene {
   }
 
   private draw(): void {
+    if (this.frame) this.tracks.colour(this.frame, this.styling);
     const { frame, dots, solid, run: { page } } = this;
     const [p, colours, g] = [this.place(), theme(page.dark), this.canvas.getContext("2d")!];
     if (frame && this.density && this.density.dark !== page.dark) this.density = new Density(frame, page.dark);
@@ -458,7 +459,7 @@ export class Scene {
     const { dots, run: { about, page: { address } } } = this;
     const selected = address.selected.filter((id) => !this.tracks.of(id) || this.tracks.of(id)?.reached).map((id) => frame.indexOf(id)).filter((i) => i >= 0);
     drawLinks(g, frame.links, p, colours);
-    this.trails.draw(g, address.layers.includes("trails") && dots.few ? dots.visible : selected, dots, p);
+    this.trails.draw(g, address.layers.includes("trails") && dots.few ? dots.visible : selected, dots, p, this.styling);
     if (!address.layers.includes("rings") || !dots.few) return;
     for (const i of dots.visible.filter((i) => !about.kinds[frame.kind[i]].field)) drawRing(g, dots.left[i], dots.top[i], p.pixels(about.kinds[frame.kind[i]].ring_m, frame.y[i]), false);
   }

@@ -24,6 +24,8 @@ export class Scale {
   named: Category[] = [];
   /** pale is set for a field that lies behind entities, which must stand out from it. */
   pale = false;
+  /** ofTexts is set if the values stand for texts, which become categories as they appear. */
+  ofTexts = false;
 
   /** A continuous scale has no categories, even if all its values are whole numbers. */
   constructor(readonly attribute: string, continuous = false) {
@@ -65,7 +67,17 @@ export class Scale {
 
   /** nameOf returns what the model calls a value, if it is one of its categories. */
   nameOf(value: number): string | undefined {
-    return this.named.find((c) => Math.fround(c.value) === value)?.name;
+    const unnamed = this.ofTexts ? "(other)" : this.named.length && !value ? "(none)" : undefined;
+    return this.named.find((c) => Math.fround(c.value) === value)?.name ?? unnamed;
+  }
+
+  /** addTexts gives new texts the colours that are left, and then grey. */
+  addTexts(texts: Record<string, string>): void {
+    for (const [key, text] of Object.entries(texts)) {
+      if (this.named.length >= 1000 || this.named.some(({ value }) => value === Number(key))) continue;
+      const colour = (text && colourNames.find((name) => this.named.every((c) => c.colour !== name))) || "grey";
+      this.named = [...this.named, { value: Number(key), name: text || "(none)", colour }];
+    }
   }
 
   paletteIndex(value: number): number {
@@ -104,6 +116,7 @@ export class Styling {
   take(frame: Frame): void {
     const { count, kind, colour, size } = frame;
     const { colourScales, sizeScales } = this;
+    for (const scale of new Set(colourScales)) if (scale?.ofTexts) scale.addTexts(frame.header.texts ?? {});
     for (let i = 0; i < count; i++) {
       colourScales[kind[i]]?.add(colour[i]);
       sizeScales[kind[i]]?.add(size[i]);
@@ -127,6 +140,11 @@ export class Styling {
     }
     [this.colours, this.sizes] = [colours, sizes];
   }
+
+  /** categoryColour is that of an entity of the frame, if it stands for a category that has a name, such as its side. */
+  categoryColour(frame: Frame, index: number): string | undefined {
+    return this.colourScales[frame.kind[index]]?.named.length ? categories[this.colours[index] - shades] : undefined;
+  }
 }
 
 /** fieldScale is that of a field's values, which are shown whatever attribute has been chosen. */
@@ -137,13 +155,19 @@ function fieldScale({ name, field }: Kind): Scale | undefined {
 /** plain is the name of an attribute without what the server ignores. */
 export const plain = (attribute: string): string => attribute.toLowerCase().replace(/^public\./, "");
 
+/** attributesOf lists the numbers and texts of kinds, those of parts last. */
+export function attributesOf(kinds: Kind[]): string[] {
+  const all = new Set(kinds.flatMap((kind) => [...(kind.texts ?? []), ...kind.attributes]));
+  return [...all].sort((a, b) => Number(a.includes(".")) - Number(b.includes(".")));
+}
+
 function scales(kinds: Kind[], choice: string, styled: (kind: Kind) => string, named: Named[] = []): (Scale | undefined)[] {
   const byName = new Map<string, Scale>();
   return kinds.map((kind) => {
-    const name = choice === "style" ? styled(kind) : choice !== "kind" && kind.attributes.find((a) => a === choice);
+    const name = choice === "style" ? styled(kind) : choice !== "kind" && attributesOf([kind]).find((a) => a === choice);
     if (!name || kind.tiles) return undefined;
     const { attribute = name, categories = [] } = named.find((n) => plain(n.attribute) === plain(name)) ?? {};
-    if (!byName.has(attribute)) byName.set(attribute, Object.assign(new Scale(attribute), { named: categories }));
+    if (!byName.has(attribute)) byName.set(attribute, Object.assign(new Scale(attribute), { named: categories, ofTexts: !!kind.texts?.includes(name) }));
     return byName.get(attribute);
   });
 }

@@ -3,8 +3,10 @@ import { query } from "../client";
 import type { Theme } from "../colours";
 import { Feed } from "../feed";
 import type { Run } from "../run";
+import type { Frame } from "./frame";
 import { mostNamed } from "./marks";
 import { nearest, type Place, type Projection } from "./projection";
+import type { Styling } from "./styling";
 
 /** view/track.go explains these. */
 export interface Track { id: string; points: [seconds: number, x: number, y: number, z: number][]; thinned: boolean; reached?: Moment }
@@ -18,6 +20,8 @@ export class Tracks {
   readonly feed: Feed<Answer>;
   /** round counts the answers that were not complete, each of which needs another call. */
   private round = 0;
+  /** colours has those of the selected entities' sides, which outlast their removal. */
+  readonly colours = new Map<string, string | undefined>();
 
   constructor(private readonly run: Run) {
     const take = (): void => {
@@ -31,6 +35,12 @@ export class Tracks {
     const { about, state, version, page: { address: { selected } } } = this.run;
     const asks = about.space.kind !== "none" && state.phase !== "moving" && selected.length > 0 && selected.length <= mostNamed;
     this.feed.want(asks ? query("tracks", { entity: selected.join(",") }) : undefined, version + this.round);
+  }
+
+  colour(frame: Frame, styling: Styling): void {
+    for (const id of this.run.page.address.selected) {
+      if (frame.indexOf(id) >= 0) this.colours.set(id, styling.categoryColour(frame, frame.indexOf(id)));
+    }
   }
 
   of(id: string): Track | undefined {
@@ -57,8 +67,8 @@ export class Tracks {
     }
     g.save();
     g.lineCap = "round";
-    // Every hue may stand for data.
-    for (const [colour, width] of [[theme.inside, 4], [theme.text, 2]] as const) {
+    // Any other hue may stand for data.
+    for (const [colour, width] of [[theme.inside, 4], [this.colours.get(id) ?? theme.text, 2]] as const) {
       g.strokeStyle = colour;
       g.lineWidth = width;
       g.stroke(path);

@@ -2,6 +2,7 @@ import { grey } from "../colours";
 import type { Dots } from "./dots";
 import type { Frame } from "./frame";
 import { nearest, type Place, type Projection } from "./projection";
+import type { Styling } from "./styling";
 
 const keptFrames = 10;
 const secondsApart = 0.4;
@@ -26,11 +27,11 @@ export class Trails {
     this.paths.clear();
   }
 
-  draw(g: CanvasRenderingContext2D, indices: Iterable<number>, dots: Dots, p: Projection): void {
-    g.strokeStyle = grey;
+  draw(g: CanvasRenderingContext2D, indices: Iterable<number>, dots: Dots, p: Projection, styling: Styling): void {
     g.lineWidth = 1;
     g.globalAlpha = 0.6;
     for (const i of indices) {
+      g.strokeStyle = styling.categoryColour(this.frame!, i) ?? grey;
       let [left, top] = [dots.left[i], dots.top[i]];
       g.beginPath();
       g.moveTo(left, top);

@@ -1,4 +1,4 @@
-// What a filter can say about an attribute. Only entities tell its unit and the names of its values.
+// What a filter can say about an attribute. Only entities tell the names of its values.
 import { useEffect, useState } from "preact/hooks";
 import type { Entity } from "../answers";
 import { query } from "../client";
@@ -6,11 +6,13 @@ import type { Run } from "../run";
 import { Frame } from "./frame";
 import { plain } from "./styling";
 
-/** names are those of the values that entities have at present, and of all categories. */
-export interface Values { unit: string; names: Map<number, string> }
+/** names are those of the values that entities have at present, and of all categories. texts are those that entities have. */
+export interface Values { unit: string; names: Map<number, string>; texts?: string[] }
 
 const mostNames = 12;
 const engineUnits = new Map(Object.entries({ x: "m", y: "m", z: "m", altitude: "m", speed: "m/s", longitude: "deg", latitude: "deg" }));
+
+export const isText = (run: Run, attribute: string): boolean => run.about.kinds.some((kind) => kind.texts?.includes(attribute));
 
 /** useValues asks again at each pause. Numbers serve while it has no answer. */
 export function useValues(run: Run, attribute: string): Values {
@@ -27,22 +29,24 @@ export function useValues(run: Run, attribute: string): Values {
 async function learn(run: Run, attribute: string, signal: AbortSignal): Promise<Values> {
   const named = run.about.named.find((n) => plain(n.attribute) === plain(attribute));
   if (named) return { unit: "", names: new Map(named.categories.map(({ value, name }) => [value, name])) };
-  const values: Values = { unit: engineUnits.get(attribute) ?? "", names: new Map() };
-  for (const id of await examples(run, attribute, signal)) {
+  const unit = run.about.kinds.find(({ units }) => Object.hasOwn(units, attribute))?.units[attribute] ?? engineUnits.get(attribute) ?? "";
+  const values: Values = { unit: unit === "1" ? "" : unit, names: new Map() };
+  if (values.unit) return values;
+  const frame = new Frame(await (await run.send(query("frame", { colour: attribute }), signal)).arrayBuffer());
+  if (isText(run, attribute)) return { ...values, texts: Object.values(frame.header.texts ?? {}) };
+  for (const id of examples(run, frame)) {
     const entity = await run.get<Entity>(query("entity", { id }), signal);
     const field = (attribute.startsWith("public.") ? entity.public : entity.state).find(({ name }) => name === attribute.replace(/^public\./, ""));
     if (field?.number === undefined) break;
     if (/^(true|false)\b/.test(field.value)) return { unit: "", names: new Map([[1, "true"], [0, "false"]]) };
-    if (/^(never|-?([\d.]+(d|h|m|[mµun]?s))+)$/.test(field.value)) return { ...values, unit: "s" };
     if (Number.isFinite(Number(field.value))) return { ...values, unit: field.unit ?? "" };
     values.names.set(field.number, field.value);
   }
   return values;
 }
 
-/** examples returns an entity for each of the first values of an attribute. */
-async function examples(run: Run, colour: string, signal: AbortSignal): Promise<string[]> {
-  const frame = new Frame(await (await run.send(query("frame", { colour }), signal)).arrayBuffer());
+/** examples returns an entity for each of the first colours of a frame. */
+function examples(run: Run, frame: Frame): string[] {
   const ids = new Map<number, string>();
   for (let i = 0; i < frame.count && ids.size < mostNames; i++) {
     const value = frame.colour[i];

@@ -1,4 +1,7 @@
 import type { Breakpoint } from "../answers";
+import { parseSeconds } from "../format";
+import { attributesOf } from "../map/styling";
+import { isText } from "../map/values";
 import { Entry } from "../parts/controls";
 import { IconButton } from "../parts/Icon";
 import type { Run } from "../run";
@@ -12,17 +15,17 @@ export function Breakpoints({ run }: { run: Run }) {
     const filled = [...new FormData(form)].map(([name, value]) => [name, String(value).trim()]).filter(([, value]) => value);
     if (await add(Object.fromEntries(filled))) form.reset();
   };
-  const names = [...new Set([...about.series.map((series) => series.name), ...about.kinds.flatMap((kind) => kind.attributes)])];
-  const example = about.series.find((series) => series.kind === "gauge")?.name ?? names[0] ?? "count";
+  const names = [...new Set([...about.series.map((series) => series.name), ...attributesOf(about.kinds)])];
+  const example = about.series.find((series) => series.kind === "gauge")?.name ?? about.series[0]?.name ?? about.kinds[0]?.attributes[0] ?? "count";
   return (
     <>
       <h2>Breakpoints</h2>
       {!breakpoints.length && <p class="muted">There are none. Add one, then play.</p>}
       <ul class="events" aria-label="Breakpoints">
-        {breakpoints.map(({ id = 0, text }) => (
+        {breakpoints.map(({ id = 0, text, time }) => (
           <li class="row">
             <span class="muted">{id}</span>
-            <span class="grow">{text} {id === hit && <b>(hit)</b>}</span>
+            <span class="grow">{time && about.start ? `at ${run.time(parseSeconds(time))}` : text} {id === hit && <b>(hit)</b>}</span>
             <IconButton icon="close" label={`Remove breakpoint ${id}`} onClick={() => run.control({ action: "unbreak", id })} />
           </li>
         ))}
@@ -43,10 +46,10 @@ export function Breakpoints({ run }: { run: Run }) {
         <button>Add breakpoint</button>
       </form>
       <datalist id="selected">{run.page.address.selected.map((id) => <option value={id}>{run.known.get(id)?.label}</option>)}</datalist>
-      <datalist id="quantities">{names.map((name) => <option value={`${name} > `} />)}</datalist>
+      <datalist id="quantities">{names.map((name) => <option value={`${name} ${isText(run, name) ? "=" : ">"} `} />)}</datalist>
 
       <h2>Pause at a time</h2>
-      <Entry label="Time" button="Add" placeholder={`e.g. ${run.time(run.length / 2)}`} onEnter={(time) => add({ time })} />
+      <Entry label="Time" button="Add" placeholder={`e.g. ${run.time(run.length / 2)}`} onEnter={(time) => add({ time: run.withDate(time) })} />
     </>
   );
 }

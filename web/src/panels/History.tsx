@@ -2,7 +2,7 @@ import { useMemo, useState } from "preact/hooks";
 import type { Trace, Traced } from "../answers";
 import { query } from "../client";
 import { useFeed } from "../feed";
-import { formatNumber, formatTick } from "../format";
+import { formatNumber } from "../format";
 import { Chart } from "../parts/Chart";
 import { Pending } from "../parts/controls";
 import { foldRefs } from "../parts/refs";
@@ -51,7 +51,7 @@ function StatePlot({ run, trace }: { run: Run; trace: Trace }) {
         </select>
       </label>
       <Chart title={`History of ${name}`} lines={[{ label: name, x, y: changing.get(name)! }]} dark={run.page.dark} stepped height={120}
-        range={[x[0], Math.max(x.at(-1)!, x[0] + 1e-6)]} formatX={(t) => formatTick(t, run.length)} />
+        range={[x[0], Math.max(x.at(-1)!, x[0] + 1e-6)]} formatX={run.tick} origin={run.origin} />
     </>
   );
 }

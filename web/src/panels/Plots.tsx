@@ -3,7 +3,7 @@ import { toggled } from "../address";
 import type { Job, Picture, Pictures, Plot, Series, SeriesInfo } from "../answers";
 import { refusal } from "../client";
 import { Feed, useFeed } from "../feed";
-import { formatDuration, formatTick } from "../format";
+import { formatDuration } from "../format";
 import { Chart, keyOf, type Line } from "../parts/Chart";
 import { Check, Pending } from "../parts/controls";
 import { Enlarged } from "../parts/Enlarged";
@@ -91,7 +91,7 @@ function PlotView({ run, plot, sources, onRemove }: { run: Run; plot: Plot; sour
   const chart = (height?: number) => (
     <>
       <Chart title={plot.title} lines={lines} dark={run.page.dark} range={zoomed ?? [0, end]} now={run.state.now.s} height={height}
-        formatX={(t) => formatTick(t, run.length)} onZoom={setZoomed} />
+        formatX={run.tick} origin={run.origin} onZoom={setZoomed} />
       {zoomed && (
         <p class="muted">
           {zoomed.map((t) => run.time(t, 0)).join(" to ")} · <button class="link" onClick={() => setZoomed(undefined)}>Show the whole run</button>

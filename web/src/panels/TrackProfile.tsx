@@ -1,6 +1,5 @@
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
-import { formatTick } from "../format";
 import type { Track, Tracks } from "../map/tracks";
 import { Chart } from "../parts/Chart";
 import { Pending } from "../parts/controls";
@@ -20,7 +19,8 @@ export function TrackProfile({ run, tracks, id }: { run: Run; tracks: Tracks; id
       <p class="muted">{extentOf(run, track)}{track.thinned && " The track is simplified."}</p>
       {answer.no_replay && <p class="muted">It has only the places seen while it was selected. As for the rest, {answer.no_replay}.</p>}
       {answer.altitude && moves(track) && to > from && line.y.some(Boolean) && (
-        <Chart title="Altitude over time" lines={[line]} dark={run.page.dark} height={120} range={[from, to]} formatX={(t) => formatTick(t, run.length)} />
+        <Chart title="Altitude over time" lines={[line]} dark={run.page.dark} height={120} range={[from, to]}
+          formatX={run.tick} origin={run.origin} />
       )}
     </div>
   );

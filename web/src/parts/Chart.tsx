@@ -16,6 +16,7 @@ interface Props {
   range: [number, number];
   now?: number;
   formatX: (seconds: number) => string;
+  origin?: number;
   stepped?: boolean;
   height?: number;
   /** onZoom gets the range that the user has dragged across, or none after a double click. */
@@ -74,7 +75,7 @@ function options(props: () => Props, width: number): uPlot.Options {
     cursor: { drag: { x: !!props().onZoom, y: false, setScale: false, dist: 5 }, y: false },
     scales: { x: { time: false, range: () => props().range }, y: { range: (_, least, most) => valueRange(least, most) } },
     axes: [
-      { ...axis, size: 28, gap: 9, splits: (chart, _, least, most) => splits(least, most, chart.bbox.width / uPlot.pxRatio, props().formatX), values: (_, values) => values.map(props().formatX) },
+      { ...axis, size: 28, gap: 9, splits: (chart, _, least, most) => splits(least, most, chart.bbox.width / uPlot.pxRatio, props()), values: (_, values) => values.map(props().formatX) },
       { ...axis, size: (_, labels) => Math.max(58, ...(labels ?? []).map((text) => Math.ceil(text.length * letterWidth) + 6)), space: 28, values: (_, values) => valueLabels(values) },
     ],
     series: [
@@ -102,9 +103,9 @@ function valueRange(least: number | null, most: number | null): uPlot.Range.MinM
 }
 
 /** splits leaves out a last label that the edge would cut. */
-function splits(least: number, most: number, width: number, format: (seconds: number) => string): number[] {
+function splits(least: number, most: number, width: number, { formatX: format, origin }: Props): number[] {
   const fits = (t: number) => (format(t).length * letterWidth) / 2 <= rightPadding + (width * (most - t)) / (most - least);
-  return timeTicks(least, most, width, format).filter(fits);
+  return timeTicks(least, most, width, format, origin).filter(fits);
 }
 
 /** zoom goes no closer than two intervals, between which there is nothing more to see. */

@@ -5,14 +5,14 @@ import { roundDuration } from "../time/presets";
 /** letterWidth is that of a digit in the widest of the usual system fonts, in pixels. */
 export const letterWidth = 8.5;
 
-/** timeTicks returns as many round times as have room for their labels on so many pixels. */
-export function timeTicks(least: number, most: number, pixels: number, format: (seconds: number) => string): number[] {
+/** timeTicks returns as many round times as have room for their labels on so many pixels. origin is Run's. */
+export function timeTicks(least: number, most: number, pixels: number, format: (seconds: number) => string, origin = 0): number[] {
   const length = most - least;
   if (!(length > 0 && pixels > 0)) return [];
   for (let wanted = (70 * length) / pixels; wanted < 3 * length; wanted *= 1.3) {
     const step = roundDuration(wanted);
-    const first = Math.ceil(least / step);
-    const times = Array.from({ length: Math.floor(most / step + 1e-9) - first + 1 }, (_, i) => (first + i) * step);
+    const first = Math.ceil((least + origin) / step);
+    const times = Array.from({ length: Math.floor((most + origin) / step + 1e-9) - first + 1 }, (_, i) => (first + i) * step - origin);
     const room = (pixels * step) / length;
     if (times.every((time) => (format(time).length + 1.5) * letterWidth <= room)) return times;
   }

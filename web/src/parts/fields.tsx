@@ -6,9 +6,9 @@ import type { Run } from "../run";
 import { inquire } from "../why/inquiry";
 import { foldRefs } from "./refs";
 
-export function EntityLink({ run, id, children }: { run: Run; id: string; children?: ComponentChildren }) {
+export function EntityLink({ run, id, label, children }: { run: Run; id: string; label?: string; children?: ComponentChildren }) {
   const known = run.known.get(id);
-  return <button class="link" title={`Inspect entity ${id}`} onClick={() => run.inspect(id, "inspect")}>{children ?? (known ? nameOf(known) : shortID(id))}</button>;
+  return <button class="link" title={`Inspect entity ${id}`} onClick={() => run.inspect(id, "inspect")}>{children ?? (known ? nameOf(known) : (label ?? shortID(id)))}</button>;
 }
 
 export function Why({ run, why }: { run: Run; why: string }) {
@@ -18,7 +18,7 @@ export function Why({ run, why }: { run: Run; why: string }) {
 export function Value({ run, field }: { run: Run; field: Field }) {
   if (field.items) return <ItemList run={run} {...field.items} />;
   if (field.entity && field.value === "0") return <span class="muted">nobody</span>;
-  return field.entity && /^[1-9]\d*$/.test(field.value) ? <EntityLink run={run} id={field.value} /> : <span title={field.value}>{formatField(field)}</span>;
+  return field.entity && /^[1-9]\d*$/.test(field.value) ? <EntityLink run={run} id={field.value} label={field.label} /> : <span title={field.value}>{formatField(field)}</span>;
 }
 
 function ItemList({ run, named, fields = [], more = 0 }: { run: Run } & Items) {

@@ -231,12 +231,16 @@ export class Solid {
     const { dots, dots: { camera }, scene, scene: { tracks, trails, run: { page: { address } } } } = this;
     const untracked = this.selected(frame).filter((i) => !tracks.of(frame.id(i)) || tracks.of(frame.id(i))?.reached);
     const trailed = address.layers.includes("trails") && dots.few ? [...dots.visible] : untracked;
-    stroke(g, trailed.flatMap((i) => linesOf(camera, [dots.placeOf(frame, i), ...trails.path(i)])), { colour: grey, width: 1, alpha: 0.6 });
+    const colourOf = (i: number): string => scene.styling.categoryColour(frame, i) ?? grey;
+    for (const colour of new Set(trailed.map(colourOf))) {
+      const alike = trailed.filter((i) => colourOf(i) === colour);
+      stroke(g, alike.flatMap((i) => linesOf(camera, [dots.placeOf(frame, i), ...trails.path(i)])), { colour, width: 1, alpha: 0.6 });
+    }
     for (const id of address.selected.filter((id) => !scene.filteredOut(id))) {
       const i = frame.indexOf(id);
       const lines = linesOf(camera, tracks.places(id, frame.header.time.s + ahead, i < 0 ? undefined : frame.place(i, ahead), camera.flat));
       stroke(g, lines, { colour: theme.inside, width: 4, alpha: 1 });
-      stroke(g, lines, { colour: theme.text, width: 2, alpha: 1 });
+      stroke(g, lines, { colour: tracks.colours.get(id) ?? theme.text, width: 2, alpha: 1 });
     }
   }
 }

@@ -2,7 +2,7 @@ import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { About, Marks, Moment } from "../answers";
 import { categories } from "../colours";
 import { useFeed } from "../feed";
-import { clamp, exactTime, formatField, formatNumber, formatTick, parseSeconds } from "../format";
+import { clamp, exactTime, formatField, formatNumber, parseSeconds } from "../format";
 import { timeTicks } from "../parts/axes";
 import type { Run } from "../run";
 import { roundDuration } from "./presets";
@@ -28,7 +28,7 @@ export function Timeline({ run }: { run: Run }) {
   const timeAt = (e: MouseEvent) => {
     const { left, width } = (e.currentTarget as HTMLElement).getBoundingClientRect();
     const step = roundDuration((4 * length) / width);
-    return clamp(Math.round((((e.clientX - left) / width) * length) / step) * step, 0, length);
+    return clamp(Math.round((((e.clientX - left) / width) * length + run.origin) / step) * step - run.origin, 0, length);
   };
   return (
     <div class="timeline">
@@ -40,11 +40,11 @@ export function Timeline({ run }: { run: Run }) {
           <div class="reached" style={{ width: at(state.reached.s) }} />
           <div class="passed" style={{ width: at(state.now.s) }} />
         </div>
-        {timeTicks(0, length, trackWidth, (t) => formatTick(t, length)).map((t) => <span class="tick" style={{ left: at(t) }}>{formatTick(t, length)}</span>)}
+        {timeTicks(0, length, trackWidth, run.tick, run.origin).map((t) => <span class="tick" style={{ left: at(t) }}>{run.tick(t)}</span>)}
         {state.breakpoints.map(({ time, text }) => time && <i class="breakpoint" title={text} style={{ left: at(parseSeconds(time)) }} />)}
         {state.target && <i class="now target" style={{ left: at(state.target.s) }} />}
         <i class="now" style={{ left: at(state.now.s) }} />
-        {pointed !== undefined && <span class="tip pointed" style={{ left: at(pointed) }}>{formatTick(pointed, length)}</span>}
+        {pointed !== undefined && <span class="tip pointed" style={{ left: at(pointed) }}>{run.tick(pointed)}</span>}
       </div>
       <div class="lanes">{drawnLanes}</div>
     </div>

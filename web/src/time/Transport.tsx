@@ -7,6 +7,7 @@ import { paces, roundDuration, steps } from "./presets";
 /** Transport has the clock and what moves it. */
 export function Transport({ run }: { run: Run }) {
   const { state } = run;
+  const zone = run.about.start?.match(/Z$|[-+]\d\d:\d\d$/)?.[0];
   const play = !run.still ? "Pause" : state.phase === "ended" ? "Replay" : "Play";
   return (
     <div class="transport">
@@ -16,7 +17,8 @@ export function Transport({ run }: { run: Run }) {
         <IconButton icon="forwards" label="Step forwards" shortcut="." onClick={() => run.step(1)} />
       </div>
       <div class="clock grow">
-        <b role="timer" title={state.now.text}>{run.time(state.now.s, run.still ? 3 : 0)}</b>
+        <b role="timer" title={`${state.now.text} since the start`}>{run.time(state.now.s, run.still ? 3 : 0, true)}</b>
+        {zone && <span class="muted zone">UTC{zone.replace("Z", "")}</span>}
         <span class="muted" role="status" aria-label="Phase">{status(run)}</span>
       </div>
       <StepChoice run={run} />
@@ -39,7 +41,7 @@ function status(run: Run): string {
 export function GoTo({ run, label, id }: { run: Run; label: string; id?: string }) {
   const step = roundDuration(run.length / 10);
   const example = run.time(Math.round((0.58 * run.length) / step) * step).replace(/(:\d\d):00$/, "$1");
-  return <Entry label={label} id={id} button="Go" placeholder={`e.g. ${example}`} onEnter={(text) => run.goTo(text)} />;
+  return <Entry label={label} id={id} button="Go" placeholder={`e.g. ${example}`} onEnter={(text) => run.goTo(run.withDate(text))} />;
 }
 
 function StepChoice({ run }: { run: Run }) {
