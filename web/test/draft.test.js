@@ -10,7 +10,6 @@ import { Draft, hostile, Refusal, rescue, shipped, variants, walk } from "./yaml
 /** Disk is a server whose waiting calls learn of a change only from announce. */
 class Disk {
   waiting = [];
-  saves = 0;
 
   constructor(text) {
     this.text = text;
@@ -26,10 +25,11 @@ class Disk {
     if (this.fault === "gone") throw new TypeError("fetch failed");
     if (body && body.base !== `r${this.text}`) throw new Refusal(409, "changed");
     if (body) {
-      this.saves++;
       this.announce(body.text);
       if (this.fault === "no answer") throw new TypeError("fetch failed");
-    } else if (new URLSearchParams(path.split("?")[1]).get("known") === `r${this.text}`) await new Promise((wake) => this.waiting.push(wake));
+    } else if (new URLSearchParams(path.split("?")[1]).get("known") === `r${this.text}`) {
+      await new Promise((wake) => this.waiting.push(wake));
+    }
     return Response.json({ name: "s.yaml", exists: true, text: this.text, revision: `r${this.text}` });
   }
 }
@@ -209,8 +209,8 @@ test("the variants of the rescue have its digest", async (t) => {
   const { server } = await served(t, "");
   const digests = [rescue, variants.anchors, variants["flow style"]].map((text) => {
     writeFileSync(server.path, text);
-    const printed = execFileSync(simnode(), ["run", server.path, "--end=20min", "-o", "json"], { cwd: dirname(server.path), stdio: "pipe" });
-    return JSON.parse(printed).digest;
+    const options = { cwd: dirname(server.path), stdio: "pipe" };
+    return JSON.parse(execFileSync(simnode(), ["run", server.path, "--end=20min", "-o", "json"], options)).digest;
   });
   assert.ok(digests[0]);
   assert.equal(new Set(digests).size, 1);

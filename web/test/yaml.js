@@ -55,7 +55,8 @@ export function walk(value, path = []) {
 }
 
 /** hostile are texts that YAML would take for something else. */
-export const hostile = ["a: b", "a #b", "#", "*x", "&x y", "!t", "null", "Null", "~", "a, b", "[", "}", "a]", "- a", "-", "--- a", "...", "? a",
-  "|", ">", "%a", "@a", "`a", "<<", "<<: a", "'", '"', "it's \"so\"", "a\\nb", " a", "a ", "a:", "12:30", "2:00 pm", "a\tb", "\ta", "a\nb",
-  "a\nb\n", "a\n\n  b\n# c\n---\n", "a \nb", "\na", " a\nb", "a\n\n", "a\r\nb", "\u0001\u001b\u007f\u0085", "a\u00a0b", "a\u2028b", "\ufeffa",
-  "🚤 é 船", "1e3", "0x1F", "007", "1_000", "true", ".inf", "-.5", "=", "__proto__", "<b>&amp;</b>", "a - b", "a ? b", "a *b &c !d", "$&", "a\\"];
+export const hostile = ["a: b", "a #b", "#", "*x", "&x y", "!t", "null", "Null", "~", "a, b", "[", "}", "a]", "- a", "-", "--- a", "...",
+  "? a", "|", ">", "%a", "@a", "`a", "<<", "<<: a", "'", '"', "it's \"so\"", "a\\nb", " a", "a ", "a:", "12:30", "2:00 pm", "a\tb", "\ta",
+  "a\nb", "a\nb\n", "a\n\n  b\n# c\n---\n", "a \nb", "\na", " a\nb", "a\n\n", "a\r\nb", "\u0001\u001b\u007f\u0085", "a\u00a0b", "a\u2028b",
+  "\ufeffa", "🚤 é 船", "1e3", "0x1F", "007", "1_000", "true", ".inf", "-.5", "=", "__proto__", "<b>&amp;</b>", "a - b", "a ? b",
+  "a *b &c !d", "$&", "a\\"];

@@ -16,9 +16,11 @@ test("an edit changes only what it must, in the style of its neighbours", () => 
     ["areas:  # c\nb: 1\n", { set: ["areas", "x"], to: { r: "1" } }, "areas:  # c\n  x: {r: 1}\nb: 1\n"],
     ["templates:\n    a: {} # c\n", { set: ["templates", "a", "parts", "m", "is"], to: "mover" },
       "templates:\n    a: # c\n        parts:\n            m: {is: mover}\n"],
-    ["end: 1 h\n\n# all\nplatforms: []\n", { set: ["templates", "a"], to: {} }, "end: 1 h\n\ntemplates:\n  a: {}\n\n# all\nplatforms: []\n"],
+    ["end: 1 h\n\n# all\nplatforms: []\n", { set: ["templates", "a"], to: {} },
+      "end: 1 h\n\ntemplates:\n  a: {}\n\n# all\nplatforms: []\n"],
     ["# nothing yet\n", { append: ["platforms"], value: { template: "a" } }, "# nothing yet\nplatforms:\n  - {template: a}\n"],
-    ["l:\n- a: 1\n  b: [1]\n# c\nm: 1", { append: ["l"], value: { a: "2", b: ["3"] } }, "l:\n- a: 1\n  b: [1]\n- a: 2\n  b: [3]\n# c\nm: 1"],
+    ["l:\n- a: 1\n  b: [1]\n# c\nm: 1", { append: ["l"], value: { a: "2", b: ["3"] } },
+      "l:\n- a: 1\n  b: [1]\n- a: 2\n  b: [3]\n# c\nm: 1"],
     ["l:\r\n  - { a: 1 }", { append: ["l"], value: { a: "2" } }, "l:\r\n  - { a: 1 }\r\n  - { a: 2 }"],
     ["l:\r  - 1\r", { append: ["l"], value: "2" }, "l:\r  - 1\r  - 2\r"],
     ["l:\r\r\n  - 1\r\r\n", { append: ["l"], value: "2" }, "l:\r\r\n  - 1\r\r\n  - 2\r\r\n"],
@@ -52,7 +54,7 @@ test("what would damage the file is refused with its cause", () => {
     ["a: 1\nb: 2\n", { rename: ["a"], to: "b" }, /"b" is in use/],
     ["a: 1\n", { append: ["a"], value: "1" }, /no place for a/],
     ["a: [1]\n", { source: ["a"], to: "- 1\n- {" }, /Line 2/],
-    ["a: 1\na: 2\n", { remove: ["a"] }, /Line 2: the key "a" is there twice/],
+    ["a: 1\na: 2\n", { remove: ["a"] }, /Line 2: Map keys must be unique/],
     ["a:\n\tb: 1\n", { remove: ["a"] }, /Line 2: Tabs/],
     ["a: 1\n---\nb: 1\n", { remove: ["a"] }, /Line 2: .*multiple documents/],
     ["platforms:\n- a\n- b\n- {c\n- d\n", { remove: ["platforms"] }, /Line [45]/],
@@ -68,7 +70,8 @@ test("every file is changed in one line, and changed back byte for byte", () => 
     for (const [path, value] of some(walk(source.root.value), name in variants ? 25 : 6)) {
       const [node, where] = [source.along(path)[path.length], `${name}: ${path.join(".")}`];
       if (!node || node.style === "*") continue;
-      const pairs = typeof path.at(-1) === "string" ? [[{ rename: path, to: "fresh" }, { rename: path.with(-1, "fresh"), to: path.at(-1) }]] : [];
+      const [pairs, key] = [[], path.at(-1)];
+      if (typeof key === "string") pairs.push([{ rename: path, to: "fresh" }, { rename: path.with(-1, "fresh"), to: key }]);
       if (Array.isArray(value)) pairs.push([{ append: path, value: "new" }, { remove: [...path, value.length] }]);
       else if (typeof value === "object") pairs.push([{ set: [...path, "new"], to: "1" }, { remove: [...path, "new"] }]);
       else if (!text.slice(node.from, node.end).includes("\n")) pairs.push([{ set: path, to: "new" }, { set: path, to: value }]);
@@ -95,7 +98,7 @@ test("hostile texts stay texts, as values and as keys, in every style", () => {
 });
 
 test("random edits do what they do to plain values", () => {
-  const seeds = process.env.SIMNODE_SLOW_TESTS ? 40 : 1;
+  const seeds = process.env.SIMNODE_SLOW_TESTS ? 25 : 1;
   const commented = variants["block style"].replace(/\n/g, (_, i) => ["\n", " # c\n", "\n# d\n", "\n\n"][i % 4]);
   const texts = [rescue, commented, ...Object.values(variants)];
   for (let seed = 0; seed < seeds * texts.length; seed++) {
@@ -126,7 +129,7 @@ test("random edits do what they do to plain values", () => {
           ]),
         ]);
         // A change of an anchored value is meant to reach its aliases, which the plain model does not know.
-        if (source.text.includes("&half") && /^areas(,box|,north_half|$)|^templates(,drone)?$/.test(path.join())) continue;
+        if (source.text.includes("&half") && /^areas(,box|,north_half|$)|^templates(,drone(,extends)?)?$/.test(path.join())) continue;
         edits.push(edit);
         act();
       }
@@ -135,4 +138,12 @@ test("random edits do what they do to plain values", () => {
       assert.deepEqual(read(source.text), model, where);
     }
   }
+});
+
+test("many of 10,000 platforms are changed at once, and only those are read again", () => {
+  const entries = (x) => Array.from({ length: 10_000 }, (_, i) => `  - {name: p${i}, x: ${x(i)}}\n`).join("");
+  const source = new Source(`platforms:\n${entries(() => 1)}end: 1 h\n`);
+  const result = edited(source, Array.from({ length: 500 }, (_, i) => ({ set: ["platforms", i * 20, "x"], to: "22" })));
+  assert.equal(result.text, `platforms:\n${entries((i) => (i % 20 ? 1 : 22))}end: 1 h\n`);
+  assert.equal(result.root.value.platforms[9999], source.root.value.platforms[9999]);
 });

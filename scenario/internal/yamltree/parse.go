@@ -22,9 +22,9 @@ import (
 const (
 	MaxBytes   = 1 << 20
 	MaxTokens  = 20_000
-	maxEntry   = 500 // tokens of an entry of platforms that does not count towards MaxTokens
+	maxEntry   = 500 // tokens of an entry of platforms that counts as one token
 	maxNesting = 32
-	maxPieces  = 64 // of a call that commas have split
+	maxPieces  = 16 // of a call that commas have split
 	maxIndent  = 200
 )
 
@@ -58,7 +58,7 @@ func Parse(file string, data []byte, report Reporter) (root *Node) {
 	}
 	if counted > MaxTokens {
 		report(startOf(file), "", flaw.New("put large data into a CSV table",
-			"the file has %d YAML tokens besides short entries of platforms; the limit is %d", counted, MaxTokens))
+			"the file has %d YAML tokens, with each short entry of platforms as one; the limit is %d", counted, MaxTokens))
 		return nil
 	}
 	parsed, err := parser.Parse(tokens, 0, parser.AllowDuplicateMapKey())
@@ -147,7 +147,7 @@ func checkTokens(file string, tokens token.Tokens, report Reporter) bool {
 }
 
 // detach takes the entries after the first out of the list "platforms", to be parsed one by one.
-// further has them by the list's first token. counted leaves out comments and short entries.
+// further has them by the list's first token. counted has one token for a short entry.
 func detach(tokens token.Tokens) (rest token.Tokens, further map[*token.Token][]token.Tokens, counted int) {
 	tokens = slices.DeleteFunc(tokens, func(t *token.Token) bool { return t.Type == token.CommentType })
 	further = map[*token.Token][]token.Tokens{}
@@ -160,8 +160,8 @@ func detach(tokens token.Tokens) (rest token.Tokens, further map[*token.Token][]
 		for end > i+1 && end < len(tokens) && (flow && tokens[end].Type == token.CollectEntryType ||
 			!flow && tokens[end].Type == first.Type && tokens[end].Position.Column == first.Position.Column) {
 			entry := tokens[end:entryEnd(tokens, end, first)]
-			if end += len(entry); len(entry) > maxEntry {
-				counted += len(entry)
+			if end, counted = end+len(entry), counted+1; len(entry) > maxEntry {
+				counted += len(entry) - 1
 			}
 			if flow {
 				entry = slices.Concat(token.Tokens{first}, entry[1:], token.Tokens{token.SequenceEnd("]", entry[0].Position)})

@@ -70,11 +70,12 @@ func listed(n int) string {
 	return "platforms:\n" + strings.Repeat("  - {template: raft, at: {lat: 40.1234 deg, lon: -73.1234 deg}}\n", n)
 }
 
-func TestOnlyShortEntriesOfPlatformsAreNotCounted(t *testing.T) {
+func TestOnlyShortEntriesOfPlatformsCountAsOneToken(t *testing.T) {
 	long := "  - [" + strings.Repeat("1, ", maxEntry) + "]\n"
 	for text, want := range map[string]string{
 		listed(1200) + "  - {a: [b}\n":                       "1202:",
 		listed(1200) + "  - {a: 1, a: 2}\n":                  "1202:12: duplicate key",
+		listed(1) + strings.Repeat("  - 1\n", MaxTokens):     "1:1: the file has 20020 YAML tokens",
 		listed(1) + strings.Repeat(long, 20):                 "1:1: the file has 20",
 		strings.Replace(listed(1200), "platforms", "all", 1): "1:1: the file has 21602 YAML tokens",
 	} {

@@ -65,7 +65,8 @@ function typed(source: Source, path: Path, text: string): Source {
   // A placeholder of several lines gets new parents that are blocks, which can hold any YAML.
   if (source.along(path).length <= path.length) source = applied(source, [{ set: path, to: /[\n#]/.test(text) ? "a\nb" : null }]);
   const [parent, node] = source.along(path).slice(-2);
-  if (parent.style === "flow" && /(^|\s)#/.test(text)) throw new Error("This value is inside { } or [ ], where comments do not fit.");
+  const commented = /(^|\s)#/.test(text.replace(/"(\\.|[^"\\])*"|'[^'\n]*'/g, ""));
+  if (parent.style === "flow" && commented) throw new Error("This value is inside { } or [ ], where comments do not fit.");
   if (parent.style === "flow") return edited(source, [{ set: path, to: root.value }]);
   const [next, item, isBlock] = [source.nextLine(node.lead), typeof node.key === "number", root.style === "block"];
   const below = (isBlock || /^\s*#/.test(text)) && (!item || node.from >= next);

@@ -24,8 +24,10 @@ function changes(a: string[], b: string[], at = 0, narrow = true): Splice[] {
 }
 
 /** distance counts the lines that differ. */
-export const distance = (a: string, b: string): number =>
-  changes(lines(a), lines(b), 0, false).reduce((n, [from, to, text]) => n + Math.max(lines(a.slice(from, to)).length, lines(text).length), 0);
+export function distance(a: string, b: string): number {
+  const hunks = changes(lines(a), lines(b), 0, false).map(([from, to, text]) => [a.slice(from, to), text].map(lines));
+  return hunks.reduce((sum, [had, has]) => sum + Math.max(had.length, has.length), 0);
+}
 
 /** meaning leaves out indexes, which change when entries come and go. */
 const meaning = (a: Source, b: Source): string =>

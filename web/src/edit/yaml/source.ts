@@ -3,24 +3,10 @@ import { isAlias, isCollection, isMap, isScalar, type Pair, type ParsedNode, par
 import type { Path } from "../answers";
 import { isMapping, type Mapping, membersOf, type Value } from "./value";
 
-/** Node is a value as it is written. Its places are offsets into the text. */
-export interface Node {
-  key: string | number;
-  /** start is at the key or the dash, and lead behind the colon, the dash or the anchor. */
-  start: number;
-  lead: number;
-  /** from and end enclose the value. */
-  from: number;
-  end: number;
-  /** style is "block" or "flow" for a collection, "*" for an alias, and else the quote, "|", ">" or "". */
-  style: string;
-  anchor?: string;
-  value: Value;
-  /** size counts the values, with aliases written out. */
-  size: number;
-  members(): Node[];
-}
-
+/** Places are offsets: start is at the key or dash, lead behind the colon, dash or anchor, and from and end enclose the value. */
+type Places = { start: number; lead: number; from: number; end: number };
+/** Node is a value as it is written. Its style is "block", "flow", "*", a quote, "|", ">" or "". size counts values, also of aliases. */
+export type Node = Places & { key: string | number; style: string; anchor?: string; value: Value; size: number; members(): Node[] };
 type Parsed = ParsedNode | null;
 /** platforms matches the head of that section, its block list, and the indentation of the list. */
 const platforms = /^(platforms:(?:[ \r]*(?:#.*\r?)?\n)+)(( *)-\s[\s\S]*?\n)(?=[^\s#-]|---|(?![\s\S]))/m;
@@ -37,25 +23,19 @@ export class Source {
     this.plain = forgiven(text);
     const list = platforms.exec(this.plain);
     const entries = list?.[2].split(new RegExp(`^(?=${list[3]}-\\s)`, "m")).slice(1) ?? [];
-    const to = list ? list.index + list[0].length : 0;
-    const from = to - entries.join("").length;
+    const [to, length] = [list ? list.index + list[0].length : 0, entries.join("").length];
     try {
-      const rest = this.plain.slice(0, from) + (to > from ? "\n".padStart(to - from, "#") : "") + this.plain.slice(to);
-      this.root = this.node(this.parse(rest, 0), 0, "", 0, 0, () => this.entries(entries, from, earlier));
+      const rest = this.plain.slice(0, to - length) + (length ? "\n".padStart(length, "#") : "") + this.plain.slice(to);
+      this.root = this.node(this.parse(rest, 0), 0, "", 0, 0, () => this.entries(entries, to - length, earlier));
     } catch (error) {
       this.broken = (error as Error).message;
     }
   }
 
   /** along returns the root and the nodes on a path, as far as they are written there. */
-  along(path: Path): Node[] {
-    const nodes = [this.root];
-    for (const key of path) {
-      const node = nodes[nodes.length - 1].members().find((member) => member.key === key);
-      if (!node) break;
-      nodes.push(node);
-    }
-    return nodes;
+  along(path: Path, node = this.root): Node[] {
+    const inner = path.length && node.members().find(({ key }) => key === path[0]);
+    return inner ? [node, ...this.along(path.slice(1), inner)] : [node];
   }
 
   lineStart = (at: number): number => (at && this.plain.lastIndexOf("\n", at - 1) + 1);
@@ -73,7 +53,7 @@ export class Source {
   }
 
   private parse(text: string, base: number): Parsed {
-    const { contents, errors } = parseDocument(text, { schema: "failsafe", uniqueKeys: false, prettyErrors: false });
+    const { contents, errors } = parseDocument(text, { schema: "failsafe", prettyErrors: false });
     if (errors.length) this.fail(base + errors[0].pos[0], errors[0].message.split(";")[0]);
     return contents;
   }
@@ -107,7 +87,7 @@ export class Source {
       }
       if (key === "platforms" && further) members = members.concat(further());
       if (!parsed.flow) end = members[members.length - 1].end;
-      value = Object.freeze(isMap(parsed) ? this.mapping(members) : members.map((member) => member.value)) as Value;
+      value = Object.freeze(isMap(parsed) ? mapping(members, this.plain) : members.map((member) => member.value)) as Value;
       size = members.reduce((sum, member) => sum + member.size, 1);
     } else if (parsed) {
       style = parsed.type === "PLAIN" ? "" : this.plain[from];
@@ -125,17 +105,16 @@ export class Source {
     const end = base + key.range[1];
     return this.node(value, base, key.source, base + key.range[0], end + this.match(/\s*:/y, end).length, further);
   }
+}
 
-  private mapping(members: Node[]): Mapping {
-    const [values, own] = [new Map<Node["key"], Value>(), new Set<Node["key"]>()];
-    for (const { key, value, start } of members) {
-      if (own.has(key)) this.fail(start, `the key "${key}" is there twice`);
-      own.add(key);
-      if (key !== "<<" || this.plain[start] !== "<") values.set(key, value);
-      else for (const [name, below] of [value].flat().filter(isMapping).flatMap(membersOf)) if (!values.has(name)) values.set(name, below);
-    }
-    return Object.fromEntries(values);
+/** mapping lets its own keys override merged ones, and an earlier merged mapping a later one. */
+function mapping(members: Node[], plain: string): Mapping {
+  const values = new Map<Node["key"], Value>();
+  for (const { key, value, start } of members) {
+    if (key !== "<<" || plain[start] !== "<") values.set(key, value);
+    else for (const [name, below] of [value].flat().filter(isMapping).flatMap(membersOf)) if (!values.has(name)) values.set(name, below);
   }
+  return Object.fromEntries(values);
 }
 
 function moved(node: Node, by: number): Node {
@@ -147,6 +126,5 @@ function moved(node: Node, by: number): Node {
 function forgiven(text: string): string {
   const plain = (/[\r\n]$|^$/.test(text) ? text : text + (/\r*\n|\r/.exec(text)?.[0] ?? "\n"))
     .replace(/\r\r\n/g, " \r\n").replace(/\r(?!\n)/g, "\n").replace(/^```/gm, "###");
-  if (!/[^\P{Zs} ]/u.test(plain)) return plain;
-  return plain.replace(/^[\p{Zs}-]*(\w+\p{Zs}*:\p{Zs}*)?|\p{Zs}+(#\p{Zs}|$)/gmu, (layout) => layout.replace(/\p{Zs}/gu, " "));
+  return plain.replace(/^[\p{Zs}-]*(\w+\p{Zs}*:\p{Zs}*)?|(?<!\p{Zs})\p{Zs}+(#\p{Zs}|$)/gmu, (layout) => layout.replace(/\p{Zs}/gu, " "));
 }

@@ -14,35 +14,30 @@ export function splices(source: Source, change: Change): Splice[] {
   const path = pathOf(change);
   const nodes = source.along("insert" in change ? path.slice(0, -1) : path);
   const depth = nodes.length - 1;
-  const [node, here, members] = [nodes[depth], path.slice(0, depth), nodes[depth].members()];
-  if ("remove" in change || "rename" in change) {
-    const [parent, written] = [nodes[path.length - 1], depth === path.length];
-    const own = !written ? [] : "rename" in change ? [renamed(source, node, parent, change.to)] : removed(source, node, parent);
-    const merge = parent?.members().find(({ key }) => key === "<<");
-    const inherited = merge && [merge.value].flat().some((merged) => valueAt(merged, path.slice(-1)) !== undefined);
-    if (inherited) return [...own, ...unmerged(source, merge, parent, change)];
-    if (written) return own;
+  const [node, parent, here] = [nodes[depth], nodes[path.length - 1], path.slice(0, depth)];
+  if (("remove" in change || "rename" in change) && parent?.members().length) {
+    const own = depth < path.length ? [] : "rename" in change ? renamed(source, node, parent, change.to) : removed(source, node, parent);
+    return [...own, ...unmerged(source, parent, path, change)];
   }
-  const value = changed(node.value, change, depth);
-  if (!members.length || (depth === path.length && "set" in change)) return replaced(source, nodes, here, value);
-  const key = path[depth] ?? members.length;
+  const [value, key] = [changed(node.value, change, depth), path[depth] ?? node.members().length];
+  if (!node.members().length || (depth === path.length && "set" in change)) return replaced(source, nodes, here, value);
   return added(source, node, [...here, key], valueAt(value, [key]) ?? null);
 }
 
-/** unmerged writes out a merge key, of which one inherited key is to go. */
-function unmerged(source: Source, merge: Node, parent: Node, change: Change): Splice[] {
-  const path = pathOf(change).slice(0, -1);
-  const own = parent.members().map(({ key }) => ("rename" in change && key === change.rename.at(-1) ? change.to : key));
-  const kept = membersOf(changed(parent.value, change, path.length)).filter(([key]) => !own.includes(key));
+/** unmerged writes out the merge key of a mapping, if the key that is to go is inherited. */
+function unmerged(source: Source, parent: Node, path: Path, change: Change): Splice[] {
+  const merge = parent.members().find(({ key }) => key === "<<");
+  if (!merge || [merge.value].flat().every((merged) => valueAt(merged, path.slice(-1)) === undefined)) return [];
+  const own = parent.members().map(({ key }) => ("rename" in change && key === path.at(-1) ? change.to : key));
+  const kept = membersOf(changed(parent.value, change, path.length - 1)).filter(([key]) => !own.includes(key));
   if (!kept.length) return removed(source, merge, parent);
-  if (parent.style === "flow") return [[merge.start, merge.end, flow(source, Object.fromEntries(kept)).slice(1, -1).trim()]];
-  const lines = kept.map(([key, value]) => member(source, value, [...path, key], source.column(merge.start)));
-  return [[merge.start, merge.end, lines.join("\n").trimStart()]];
+  const between = parent.style === "flow" ? ", " : `\n${" ".repeat(source.column(merge.start))}`;
+  return [[merge.start, merge.end, kept.map(([key, value]) => `${scalar(key, true)}: ${flow(source, value)}`).join(between)]];
 }
 
-function renamed(source: Source, node: Node, parent: Node, to: string): Splice {
+function renamed(source: Source, node: Node, parent: Node, to: string): Splice[] {
   const key = source.plain.slice(node.start, node.lead).replace(/\s*:(\s*&\S+)?$/, "");
-  return [node.start, node.start + key.length, scalar(to, parent.style === "flow", key[0])];
+  return [[node.start, node.start + key.length, scalar(to, parent.style === "flow", key[0])]];
 }
 
 function replaced(source: Source, nodes: Node[], path: Path, value: Value): Splice[] {
