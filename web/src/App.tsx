@@ -18,7 +18,7 @@ export function App({ page }: { page: Page }) {
   const [, render] = useReducer((n: number, _: void) => n + 1, 0);
   useLayoutEffect(() => page.listen(render), [page]);
   const run = page.needsToken ? undefined : page.run;
-  const editing = page.editor === "edit" && !page.needsToken;
+  const editing = page.address.editor === "edit" && !page.needsToken;
   const [Editing, setEditing] = useState<ComponentType>();
   useEffect(() => void (editing && !Editing && loadEditor(page).then((loaded) => setEditing(() => loaded))), [editing]);
   if (editing && Editing) return <Editing />;
@@ -27,7 +27,7 @@ export function App({ page }: { page: Page }) {
       <header>
         <img src="assets/icon.svg" alt="" width={18} height={18} />
         <h1>{run?.title ?? "simnode"}</h1>
-        {page.editor === "editor" && <button onClick={() => page.turnTo()}>Back to the editor</button>}
+        {page.address.editor === "editor" && <button onClick={() => page.turnTo()}>Back to the editor</button>}
         <RunChoice page={page} />
         {run && <Search key={run.id} run={run} />}
         <CopyLink page={page} />
@@ -43,12 +43,8 @@ export function App({ page }: { page: Page }) {
 /** loadEditor returns a component that keeps its state while a run is shown instead. */
 async function loadEditor(page: Page): Promise<ComponentType> {
   const link = document.head.appendChild(Object.assign(document.createElement("link"), { rel: "stylesheet", href: "assets/edit.css" }));
-  try {
-    const [{ editorOf }] = await Promise.all([import("./edit/Shell"), new Promise((loaded) => (link.onload = link.onerror = loaded))]);
-    return editorOf(page);
-  } catch {
-    return () => <p role="alert">The editor could not be loaded. Reload the page once the server answers again.</p>;
-  }
+  const [shell] = await Promise.all([import("./edit/Shell").catch(() => {}), new Promise((done) => (link.onload = link.onerror = done))]);
+  return shell?.editorOf(page) ?? (() => <p role="alert">The editor could not be loaded. Reload the page when the server answers.</p>);
 }
 
 function RunView({ run }: { run: Run }) {

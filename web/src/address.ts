@@ -48,6 +48,8 @@ export interface Address {
   compare: string[];
   inquiry: Inquiry;
   theme: "" | "light" | "dark";
+  /** editor is "edit" while the editor is shown, and "editor" in a view that leads back to it. */
+  editor?: "edit" | "editor";
 }
 
 export function parseAddress(hash: string): Address {
@@ -77,6 +79,7 @@ export function parseAddress(hash: string): Address {
     compare: list("compare"),
     inquiry: Object.fromEntries(inquiryKeys.map((key) => [key, text(key)])) as Inquiry,
     theme: (["light", "dark"] as const).find((theme) => theme === text("theme")) ?? "",
+    editor: (["edit", "editor"] as const).find((word) => p.has(word)),
   };
 }
 
@@ -103,7 +106,7 @@ export function formatAddress(a: Address): string {
   for (const run of a.compare) put("compare", run);
   for (const [key, value] of Object.entries(a.inquiry)) put(key, value);
   put("theme", a.theme);
-  return "#" + p.toString().replaceAll("%2C", ",");
+  return "#" + [a.editor, p.toString().replaceAll("%2C", ",")].filter(Boolean).join("&");
 }
 
 /** formatLook keeps the digits that make a difference on a screen. */

@@ -15,8 +15,6 @@ export class Page implements Host {
   error?: Refusal;
   needsToken = false;
   helping = false;
-  /** editor is "edit" while the editor is shown, and "editor" in a view that leads back to it. The address has the same word. */
-  editor?: "edit" | "editor";
   readonly client = new Client(() => {
     this.needsToken = true;
     this.changed();
@@ -45,7 +43,7 @@ export class Page implements Host {
 
   /** link is the address of the page as it is. */
   get link(): string {
-    return this.linkTo({ ...this.address, ...this.run?.place }, this.editor);
+    return new URL(formatAddress({ ...this.address, ...this.run?.place }), location.href).href;
   }
 
   /** listen returns what ends the listening. */
@@ -82,15 +80,15 @@ export class Page implements Host {
   }
 
   chooseRun(run: string): void {
-    const { theme, tab } = this.address;
-    this.open({ ...parseAddress(""), run, theme, tab });
+    const { theme, tab, editor } = this.address;
+    this.open({ ...parseAddress(""), run, theme, tab, editor });
   }
 
   /** turnTo plays a job of the editor, or without one shows the editor. The browser's Back returns. */
   turnTo(job = ""): void {
     this.writeAddress();
     this.starting = job;
-    history.pushState(null, "", this.linkTo({ ...parseAddress(""), run: job, theme: this.address.theme }, job ? "editor" : "edit"));
+    history.pushState(null, "", formatAddress({ ...parseAddress(job ? "editor" : "edit"), run: job, theme: this.address.theme }));
     this.readAddress(location.hash);
   }
 
@@ -102,19 +100,13 @@ export class Page implements Host {
     this.open(this.address);
   }
 
-  private linkTo(address: Address, editor?: string): string {
-    return new URL("#" + [editor, formatAddress(address).slice(1)].filter(Boolean).join("&"), location.href).href;
-  }
-
   private readAddress(hash: string): void {
     const address = parseAddress(hash);
     // "+" is common in tokens, and would be read as a space.
-    const parameters = new URLSearchParams(hash.slice(1).replaceAll("+", "%2B"));
-    const token = parameters.get("token");
-    this.editor = (["edit", "editor"] as const).find((word) => parameters.has(word));
-    if (this.editor === "edit") this.closeRun();
+    const token = new URLSearchParams(hash.slice(1).replaceAll("+", "%2B")).get("token");
+    if (address.editor === "edit") this.closeRun();
     if (token !== null) {
-      history.replaceState(null, "", this.linkTo(address, this.editor));
+      history.replaceState(null, "", formatAddress(address));
       this.signIn(token);
     }
     this.open(address);
@@ -139,7 +131,7 @@ export class Page implements Host {
   }
 
   private async refresh(): Promise<number> {
-    if (this.needsToken || this.editor === "edit") return Infinity;
+    if (this.needsToken || this.address.editor === "edit") return Infinity;
     try {
       const listed = this.client.jobs().then((jobs) => (this.jobs = jobs));
       // Both end before the next try, or a run could be opened twice.

@@ -25,6 +25,7 @@ export class Editor {
 
   constructor(readonly page: Page) {
     this.draft = new Draft(page.client, () => this.follow());
+    this.feed.want("survey", ""); // The server surveys a long file while the page reads it.
   }
 
   /** busy says that the last edit is not saved yet, or not surveyed. */
@@ -53,7 +54,8 @@ export class Editor {
     this.starting = true;
     this.changed();
     await this.draft.saved();
-    const answer = await this.get<Started>("run", undefined, {}).catch(refusal);
+    const unsaved = this.draft.status === "failed" && { message: "The scenario cannot run until it is saved." };
+    const answer = unsaved || (await this.get<Started>("run", undefined, {}).catch(refusal));
     this.starting = false;
     if ("job" in answer) this.page.turnTo(answer.job);
     else this.changed(answer.message);
@@ -74,8 +76,7 @@ export class Editor {
   /** pathOf prefers the field, which can also name a missing key, but is ambiguous for keys with dots. */
   private pathOf({ file, line, column, field }: Problem): Path {
     const named = [...field.matchAll(/\[(\d+)\]|[^.[]+/g)].map(([key, index]) => (index ? Number(index) : key));
-    if (file || !line || (named.length && this.draft.get(named) !== undefined)) return named;
-    const pointed = this.draft.pathAt(line, column);
+    const pointed = file || !line || (named.length && this.draft.get(named) !== undefined) ? [] : this.draft.pathAt(line, column);
     return within(named, pointed) ? named : pointed;
   }
 }

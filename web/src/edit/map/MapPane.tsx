@@ -6,9 +6,8 @@ import { Check, Entry } from "../../parts/controls";
 import { Icon, IconButton } from "../../parts/Icon";
 import { paste, remove } from "./actions";
 import type { Board } from "./board";
-import { tools } from "./keys";
 import { draw, problemsOf } from "./paint";
-import type { Pointer } from "./pointer";
+import { type Pointer, tools } from "./pointer";
 import { Writer } from "./writer";
 
 export function MapPane({ pointer }: { pointer: Pointer }): JSX.Element {
@@ -44,7 +43,7 @@ export function MapPane({ pointer }: { pointer: Pointer }): JSX.Element {
         </div>}
         <div class="zoom"><ZoomButtons scene={board} /></div>
         <ScaleBar scene={board} />
-        <div class="credit muted"><div>{pointed?.join(", ")}</div>{editor.survey?.credit}</div>
+        <div class="credit muted"><div>{pointed?.join(", ")}</div><div>{editor.survey?.credit}</div></div>
         <div class="notices">{[...notices].map((text) => <p key={text} class="notice alarm" role="alert">{text}</p>)}</div>
       </div>
       <p class="hint muted" role="status">{hintOf(pointer)}</p>
@@ -68,7 +67,7 @@ function Tools({ pointer, pointer: { scene: board, tool, templates } }: { pointe
         <Entry label="Go to" button="Go" placeholder={earth ? "lat, lon" : "x, y in km"} onEnter={(to) => goTo(board, to)} />
         {board.few && <Check checked={board.allCoverage} onChange={toggle}>Coverage of all</Check>}
         {tool === "platform" && <>
-          <select aria-label="Platform's template" onChange={(e) => (pointer.template = e.currentTarget.value)}>
+          <select aria-label="Platform's template" hidden={!templates.length} onChange={(e) => (pointer.template = e.currentTarget.value)}>
             {templates.map((name) => <option key={name} selected={name === pointer.template}>{name}</option>)}
           </select>
           <label class="row">
@@ -88,7 +87,8 @@ function goTo(board: Board, text: string): void {
   board.editor.changed(understood ? "" : `Write ${earth ? "latitude and longitude in degrees" : "x and y in km"}, as in 40.5, -74.`);
 }
 
-function hintOf({ tool, handles, scene: { platforms, selected, editor: { survey }, projection: p } }: Pointer): string {
+function hintOf({ tool, handles, scene: { platforms, selected, editor: { survey, draft }, projection: p } }: Pointer): string {
+  if (draft.get(["model"]) !== "platforms") return "The map edits scenarios that have “model: platforms” and are valid YAML.";
   if (tool === "platform") return "Click the map or a place. With more than one, click an area to scatter them in it. Esc ends.";
   if (tool === "place") return "Click the map. A place is a position with a name, for platforms, routes and rules.";
   if (tool === "box" || tool === "circle") return `Drag from ${tool === "box" ? "one corner to the other" : "the centre to the rim"}.`;
@@ -98,5 +98,5 @@ function hintOf({ tool, handles, scene: { platforms, selected, editor: { survey 
   if (!platforms.length && p.earth && p.look.span > 90) return "First zoom in with the wheel, or go to a latitude and longitude.";
   if (!platforms.length) return "Choose Platform and click the map. A platform is a ship, a drone, a radar: anything that takes part.";
   if (survey && survey.platforms.total > platforms.length) return `The map shows a sample of the ${survey.platforms.total} platforms.`;
-  return "Click to select, and drag to move. A platform's template gives it parts, such as a mover or a sensor, and rules.";
+  return "Click to select, and drag to move. A selected platform shows what its sensors cover.";
 }

@@ -6,10 +6,11 @@ import { enclosed, onScreen, type Point, shifts } from "../../map/outlines";
 import { nearest } from "../../map/projection";
 import { add, move, type Original, originals, shifted } from "./actions";
 import type { Board } from "./board";
-import { type Form, type Item, onePerEntry } from "./layout";
+import { type Item, onePerEntry } from "./layout";
 import { Writer } from "./writer";
 
-export type Tool = "select" | Form;
+export const tools = ["select", "platform", "place", "route", "box", "circle", "polygon"] as const;
+type Tool = (typeof tools)[number];
 
 /** Handle is a point by which a shape is changed. One that is between two points adds a third. */
 interface Handle { at: Point; between?: boolean; dragged: (to: Point) => Point[] }

@@ -25,7 +25,7 @@ export class Writer {
     this.step = Math.min(1 / this.p.ky, Math.max(box[2] - box[0], box[3] - box[1]) / 50 || Infinity);
     const source = ["table", "tracks", "elements", "walker", "file"].find((key) => fields[key]);
     if (source || !points.length) throw new Error("The positions come from data, such as a table or GeoJSON. Change them there.");
-    if (fields.in) throw new Error("These platforms are scattered in an area. Move the area, or replace “in” by “at” in their form.");
+    if (fields.in) throw new Error("These platforms are scattered in an area. Move the area, or change “in” to “at” in the form.");
     if (form === "place") return this.position(points[0], old, had[0], false);
     if (form === "platform") return { ...fields, at: this.position(points[0], fields.at, had[0]) };
     if (form === "circle") {
