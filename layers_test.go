@@ -36,6 +36,7 @@ cluster/transport nodeloop
 cluster internal/sizing/scaling
 node/internal/eventqueue scenario/internal/yamltree scenario/internal/parquettext
 node scenarios
+internal/geo/playback
 record scenario
 record/report k8s view participant
 internal/geo/mapdraw

@@ -1,10 +1,9 @@
 package node
 
 import (
-	"math"
-	"strconv"
 	"strings"
 
+	"github.com/simnode/simnode/internal/geo/tracks"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -31,22 +30,6 @@ func (c *Condition) Gauge(p *sim.Program, kind uint16) (Gauge, sim.Attribute) {
 	return NewGauge(p, kind, name), a
 }
 
-func (c *Condition) holds(x float64) bool {
-	if x == c.Number || isShownAs(x, c.Number) {
-		return c.Equal
-	}
-	return c.Less && x < c.Number || c.Greater && x > c.Number
-}
-
-// isShownAs reports whether the fraction x reads as the number: as a float32, or to six digits.
-func isShownAs(x, number float64) bool {
-	if x == math.Trunc(x) || !(math.Abs(x-number) < math.Abs(x)/1e5) {
-		return false
-	}
-	rounded, _ := strconv.ParseFloat(strconv.FormatFloat(x, 'g', 6, 64), 64)
-	return x == float64(float32(number)) || rounded == number && math.Abs(x) < 1e6
-}
-
 // filter tests the entities of a frame.
 type filter struct {
 	conditions []Condition
@@ -67,7 +50,7 @@ func newFilter(p *sim.Program, conditions []Condition) filter {
 
 func (f *filter) passes(r *region, slot uint32, t sim.Time) bool {
 	for i, read := range f.gauges[r.ents.at(slot).kind] {
-		if read == nil || !f.conditions[i].holds(read(r, slot, t)) {
+		if c := &f.conditions[i]; read == nil || !tracks.Meets(read(r, slot, t), c.Number, c.Less, c.Equal, c.Greater) {
 			return false
 		}
 	}

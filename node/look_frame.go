@@ -8,6 +8,7 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/geo/tracks"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -166,7 +167,7 @@ func (c *scheduler) frame(q *FrameQuestion, t sim.Time) *Frame {
 			if f.Density == nil {
 				d.Colour, d.Size = float32(colour[e.kind](r, slot, t)), float32(size[e.kind](r, slot, t))
 				if public {
-					v.drift(&d, slot, t)
+					d.DX, d.DY, d.Moves = tracks.Drift(w.space, v.latest(slot), at, t)
 				}
 				if q.Heights && d.Moves > 0 {
 					f.climb(d.ID, v.latest(slot).Vel.Z)
@@ -183,22 +184,6 @@ func (c *scheduler) frame(q *FrameQuestion, t sim.Time) *Frame {
 		f.Figures = w.figures(selected, figured, t, q.Heights)
 	}
 	return f
-}
-
-// drift sets the velocity of a dot and how long it lasts.
-func (v *view) drift(d *Dot, slot uint32, t sim.Time) {
-	m := v.latest(slot)
-	// A motion that stops exactly at t still gives a heading, since a time-stepped model is about
-	// to publish the next one.
-	if !m.Moving() || m.Stop < t || m.Stop == t && v.queries.earth {
-		return
-	}
-	d.Moves = float32(m.Stop.Sub(t).Seconds())
-	if d.DX, d.DY = float32(m.Vel.X), float32(m.Vel.Y); v.queries.earth {
-		step := min(sim.Second, m.Stop.Sub(t))
-		next := v.position(slot, t.Add(step))
-		d.DX, d.DY = float32(math.Remainder(next.X-d.X, 360)/step.Seconds()), float32((next.Y-d.Y)/step.Seconds())
-	}
 }
 
 func (f *Frame) climb(id sim.EntityID, rate float64) {

@@ -14,9 +14,9 @@ func (r *region) tracked() bool {
 }
 
 // observePublication observes the publication that the current entity has just announced.
-func (r *region) observePublication(m sim.Motion, first bool) {
+func (r *region) observePublication(m sim.Motion, publicType uint16, public sim.Body, first bool) {
 	e := r.self
-	move := tracks.Move{Action: tracks.Publish, Seq: e.seq, Motion: m}
+	move := tracks.Move{Action: tracks.Publish, Seq: e.seq, Motion: m, Public: tracks.AppendPublic(make([]byte, 0, 48), publicType, public)}
 	if first {
 		move.Label = r.world.prog.Kinds[e.kind].TrackLabel(e.id, r.kinds[e.kind].store.At(e.state))
 	}
@@ -24,12 +24,12 @@ func (r *region) observePublication(m sim.Motion, first bool) {
 }
 
 // observeLeave observes a hiding or a removal. seq must be above that of all earlier moves.
-func (r *region) observeLeave(seq uint64) {
-	r.observeMove(&tracks.Move{Action: tracks.Leave, Seq: seq})
+func (r *region) observeLeave(action tracks.Action, seq uint64) {
+	r.observeMove(&tracks.Move{Action: action, Seq: seq})
 }
 
 func (r *region) observeMove(m *tracks.Move) {
-	var buf [128]byte
+	var buf [192]byte
 	m.Time = r.msg.Time
 	encoded := m.AppendRow(buf[:0])
 	row := r.obs.newRow(len(encoded))

@@ -52,7 +52,7 @@ func (r *region) Publish(m sim.Motion, public sim.Body) {
 	own.at, own.sent = now, v.sent.tail
 	r.announce(p)
 	if r.tracked() {
-		r.observePublication(m, first)
+		r.observePublication(m, kind.publicType(), public, first)
 	}
 	if r.world.kept.Wants() {
 		r.keepMove(tracks.Publish, r.self.seq, m)
@@ -87,14 +87,14 @@ func (r *region) Hide() {
 	*p = publication{hide: true}
 	r.announce(p)
 	if r.tracked() {
-		r.observeLeave(r.self.seq)
+		r.observeLeave(tracks.Leave, r.self.seq)
 	}
 }
 
 // unpublish announces that the current entity is being removed, if it has ever published.
 func (r *region) unpublish() {
 	if r.world.kept.Wants() {
-		r.keepMove(tracks.Leave, r.self.seq+1, sim.Motion{})
+		r.keepMove(tracks.Remove, r.self.seq+1, sim.Motion{})
 	}
 	if !r.view.published(r.slot) {
 		return

@@ -3,6 +3,7 @@ package node
 import (
 	"unsafe"
 
+	"github.com/simnode/simnode/internal/geo/tracks"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -120,7 +121,7 @@ func (r *region) remove(slot uint32, e *entity) {
 	} else if r.view != nil {
 		r.unpublish()
 		if r.tracked() {
-			r.observeLeave(e.seq + 1)
+			r.observeLeave(tracks.Remove, e.seq+1)
 		}
 	}
 	r.removedDigest += r.entityDigest(e)

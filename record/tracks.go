@@ -1,6 +1,7 @@
 package record
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -8,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/geo/playback"
 	"github.com/simnode/simnode/internal/geo/tracks"
 	"github.com/simnode/simnode/sim"
 )
@@ -100,18 +102,6 @@ func (r *Recorder) writeTracks(end sim.Time) error {
 func (r *Recorder) fillTracks(outputs []*output, end sim.Time) (err error) {
 	set := tracks.NewSet(r.prog, filepath.Join(r.options.Dir, sortedName))
 	defer func() { err = errors.Join(err, set.Close()) }()
-	if err := r.spool.flush(); err != nil {
-		return err
-	}
-	err = r.spool.read(r.series, func(o *sim.Observation) (bool, error) {
-		if o.Op != sim.OpMove {
-			return true, nil
-		}
-		return true, set.Add(o)
-	})
-	if err != nil {
-		return err
-	}
 	var files []io.Writer
 	for _, o := range outputs {
 		if err := o.create(); err != nil {
@@ -119,13 +109,32 @@ func (r *Recorder) fillTracks(outputs []*output, end sim.Time) (err error) {
 		}
 		files = append(files, o.out)
 	}
-	r.warnings, err = set.Write(end, files)
+	err, played := r.spool.flush(), slices.Index(r.tracks.Formats, tracks.Play)
+	if err == nil && (played < 0 || len(files) > 1) {
+		if err = r.eachMove(set.Add); err == nil {
+			r.warnings, err = set.Write(end, files)
+		}
+	}
+	if err == nil && played >= 0 {
+		w, records := playback.NewWriter(files[played], r.prog, end), r.Glance(Query{Now: end})
+		records.Tables = r.Glance(Query{Rows: true, To: end}).Tables
+		err = cmp.Or(r.eachMove(w.Add), w.Close(records))
+	}
 	for _, o := range outputs {
 		if err == nil {
 			err = o.out.flush()
 		}
 	}
 	return err
+}
+
+func (r *Recorder) eachMove(add func(*sim.Observation) error) error {
+	return r.spool.read(r.series, func(o *sim.Observation) (bool, error) {
+		if o.Op != sim.OpMove {
+			return true, nil
+		}
+		return true, add(o)
+	})
 }
 
 // Warnings returns what Finish found missing from the files, one line each.

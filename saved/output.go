@@ -94,7 +94,7 @@ func HasResults(dir string) bool { return isFile(filepath.Join(dir, summary.File
 
 // IsResult reports whether a file name has an extension that results can have.
 func IsResult(name string) bool {
-	return slices.Contains([]string{".csv", ".parquet", ".svg", ".html", ".json", ".geojson", ".czml", ".kml"}, filepath.Ext(name))
+	return slices.Contains([]string{".csv", ".parquet", ".svg", ".html", ".json", ".geojson", ".czml", ".kml", ".play"}, filepath.Ext(name))
 }
 
 // RemoveResults removes the result files that the summary in dir lists, so that the outputs of two

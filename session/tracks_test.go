@@ -16,7 +16,7 @@ import (
 	"github.com/simnode/simnode/summary"
 )
 
-const allTracks = "record.tracks=[geojson, czml, kml]"
+const allTracks = "record.tracks=[geojson, czml, kml, play]"
 
 // tracked waits for a run, and returns its summary and the files of tracks that it lists.
 func tracked(t *testing.T, run session.Run) (*summary.Summary, map[string]string) {
@@ -65,7 +65,7 @@ func TestTracksAreTheSameInEveryBackend(t *testing.T) {
 		}
 		plain, none := tracked(t, start(func(o *session.Options) { o.Regions, o.Set = 1, o.Set[:len(o.Set)-1] }))
 		s, want := tracked(t, start(func(o *session.Options) { o.Regions = 1 }))
-		if len(none) != 0 || len(want) != 3 || s.Digest != plain.Digest || strings.Count(want["tracks.czml"], `"path"`) < 20 {
+		if len(none) != 0 || len(want) != 4 || s.Digest != plain.Digest || strings.Count(want["tracks.czml"], `"path"`) < 20 {
 			t.Fatalf("%s: %d and %d files, digests %s and %s", base.File, len(none), len(want), plain.Digest, s.Digest)
 		}
 		same := func(name string, run session.Run) {

@@ -16,12 +16,16 @@ import (
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/annex"
+	"github.com/simnode/simnode/internal/geo/playback"
+	"github.com/simnode/simnode/internal/geo/tracks"
 	"github.com/simnode/simnode/internal/live/journal"
 	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"
@@ -37,14 +41,16 @@ type Stored struct {
 	// File replaces the scenario that an output directory holds, and Set adds to its overrides.
 	File string
 	Set  []string
+	// Replay computes the run of an output directory again, even if it has a recording to play.
+	Replay bool
 	// Notify is as in Options. It may be nil.
 	Notify func(message string)
 	// Progress receives the progress of the run that verifies an output directory. It may be nil.
 	Progress func(Progress)
 }
 
-// Show adds stored runs to the view. An output directory has no checkpoints, so its scenario is
-// run again first, and must end with the stored digest.
+// Show adds stored runs to the view. An output directory is played from its tracks.play. Without
+// that file, its scenario is run again first, and must end with the stored digest.
 func (v *View) Show(ctx context.Context, s Stored) error {
 	if s.Notify == nil {
 		s.Notify = func(string) {}
@@ -63,6 +69,8 @@ func (v *View) Show(ctx context.Context, s Stored) error {
 
 func (s *Stored) open(ctx context.Context, dir string) (*viewJob, error) {
 	overridden, owner := s.File != "" || len(s.Set) > 0, saved.OutputOwner(dir)
+	_, missing := os.Stat(filepath.Join(dir, tracks.FileName(tracks.Play)))
+	plays := missing == nil && !overridden && !s.Replay
 	switch _, err := os.Stat(dir); {
 	case saved.IsArchive(dir):
 		return nil, usage.Errorf("%s is an archive: create a run directory from it with checkpoint import, and view that", dir)
@@ -72,14 +80,14 @@ func (s *Stored) open(ctx context.Context, dir string) (*viewJob, error) {
 		return nil, usage.Errorf("%s is a run directory, which holds its scenario: --scenario and --set apply only to output directories", dir)
 	case saved.HoldsRun(dir):
 		return s.openRun(ctx, dir)
-	case owner != "" && !overridden:
+	case owner != "" && !overridden && !plays:
 		return s.openRun(ctx, owner)
 	case saved.OutputInUse(dir):
 		return nil, inUse(dir)
 	case !saved.HasResults(dir):
 		return nil, usage.Errorf("%s contains no run: specify the directory passed to run --data, or an output directory with a %s", dir, summary.File)
 	}
-	return s.openOutput(ctx, dir)
+	return s.openOutput(ctx, dir, plays)
 }
 
 func inUse(dir string) error {
@@ -162,8 +170,19 @@ func (s *Stored) openRun(ctx context.Context, dir string) (*viewJob, error) {
 	return j, nil
 }
 
-// openOutput reconstructs and verifies the run that wrote an output directory.
-func (s *Stored) openOutput(ctx context.Context, dir string) (*viewJob, error) {
+// openRecording plays an output directory without its scenario.
+func (s *Stored) openRecording(dir string, stored *summary.Summary) (_ *viewJob, err error) {
+	var source view.Source
+	if *annex.Of(&source), err = playback.Open(filepath.Join(dir, tracks.FileName(tracks.Play))); err != nil {
+		return nil, usage.Wrap(err)
+	}
+	s.Notify(fmt.Sprintf("playing the recording in %s; for events, states and breakpoints, add --replay", dir))
+	viewer, made := view.New(source), recipe{parameters: []scenario.Parameter{}, fixed: "it is a recording; open it with view --replay"}
+	return &viewJob{out: dir, recipe: made, run: endedRun(Progress{End: stored.End}, stored, nil), viewer: func() *view.Viewer { return viewer }}, nil
+}
+
+// openOutput plays the run that wrote an output directory, or reconstructs and verifies it.
+func (s *Stored) openOutput(ctx context.Context, dir string, plays bool) (*viewJob, error) {
 	data, err := os.ReadFile(filepath.Join(dir, summary.File))
 	if err != nil {
 		return nil, usage.Wrap(err)
@@ -171,6 +190,10 @@ func (s *Stored) openOutput(ctx context.Context, dir string) (*viewJob, error) {
 	stored, err := summary.Parse(data)
 	if err != nil || stored.Digest == "" || stored.End <= 0 {
 		return nil, usage.Errorf("%s in %s is not the summary of a single run that has begun", summary.File, dir)
+	}
+	// A recording that the summary does not list is that of another run.
+	if plays && slices.ContainsFunc(stored.Outputs, func(o string) bool { return strings.HasSuffix(o, tracks.FileName(tracks.Play)) }) {
+		return s.openRecording(dir, stored)
 	}
 	// Earlier releases left only the path of the scenario, and its overrides in the report.
 	o := Options{Models: s.Models, File: cmp.Or(s.File, stored.Scenario), Seed: strconv.FormatUint(stored.Seed, 10), Set: slices.Concat(summary.Overrides(dir), s.Set)}

@@ -46,6 +46,8 @@ type About struct {
 	Roads *Box `json:"roads,omitempty"`
 	// Terrain is the box of the answer to "terrain", if the scenario has heights of the ground.
 	Terrain *Box `json:"terrain,omitempty"`
+	// Recording is set if the run is played from its file, without its model.
+	Recording bool `json:"recording,omitempty"`
 	// Named are the attributes whose values are categories.
 	Named []sim.NamedAttribute `json:"named"`
 }

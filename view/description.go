@@ -51,7 +51,7 @@ func describe(source *Source) (*description, error) {
 		Title: cmp.Or(p.Title, p.Model.Name), Model: p.Model.Name, Seed: p.Seed, End: moment(p.End), Start: p.Start,
 		Lookahead: moment(sim.Time(p.Limits.Lookahead)), Range: p.Limits.Range, Pictures: p.HasPictures(),
 		Events: []string{}, Series: []SeriesInfo{}, Plots: list(p.Plots), Networks: []Network{},
-		Figures: len(p.DrawnFigures()), Named: list(p.NamedAttributes()),
+		Figures: len(p.DrawnFigures()), Named: list(p.NamedAttributes()), Recording: *annex.Of(source) != nil,
 		Base: len(annex.Of(p).Base), Credit: strings.Join(annex.Of(p).Credits, " · "),
 	}
 	if ground := annex.Of(p).Terrain; ground != nil {
@@ -210,7 +210,7 @@ func (d *description) entityOf(text string) (sim.EntityID, error) {
 
 // mayExist reports whether id belongs to the scenario, or has the form of a spawned entity's ID.
 func (d *description) mayExist(id sim.EntityID) bool {
-	return id > 0 && id <= sim.EntityID(d.entities) || id>>60 == 1
+	return id > 0 && (id <= sim.EntityID(d.entities) || d.about.Recording) || id>>60 == 1
 }
 
 func (d *description) noEntity(id sim.EntityID) error {

@@ -94,6 +94,12 @@ func fixedFigures(figures []sim.Figure, limit int, heights bool) []Figure {
 	return list
 }
 
+// terrainOf returns the answer to "terrain". ground may be nil.
+func terrainOf(ground *annex.Terrain) Terrain {
+	t := cmp.Or(ground.Sampled(), new(annex.Terrain))
+	return Terrain{t.Box, t.Columns, t.Rows, list(t.Heights)}
+}
+
 // selection parses a comma-separated list of IDs. They need not exist, since an address that is
 // shared may name any.
 func selection(text string) (ids []sim.EntityID, _ error) {

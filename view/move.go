@@ -83,6 +83,10 @@ func (v *Viewer) goTo(ctx context.Context, to sim.Time) error {
 }
 
 func (v *Viewer) moveTo(ctx context.Context, to sim.Time, seek seeker) error {
+	if v.recording != nil {
+		v.played.Store(int64(to))
+		return nil
+	}
 	v.locked(func() { v.target, v.last, v.hit = &to, nil, 0 })
 	st, err := v.source.Run.Status(ctx)
 	if err == nil && !st.Over {
@@ -240,6 +244,9 @@ func (v *Viewer) stepEvents(ctx context.Context, count int) error {
 
 // play advances the view until a breakpoint or the end, or until the run can continue by itself.
 func (v *Viewer) play(ctx context.Context) error {
+	if v.recording != nil {
+		return v.playRecording(ctx)
+	}
 	var breakpoints []*breakpoint
 	v.locked(func() { breakpoints, v.last, v.hit = slices.Clone(v.breakpoints), nil, 0 })
 	if left, err := v.letRunContinue(ctx, breakpoints); left || err != nil {

@@ -101,6 +101,9 @@ func (l *library) open(ctx context.Context, origins []Checkpoint, prepare func(*
 	if err != nil {
 		return nil, err
 	}
+	if d.about.Recording {
+		return nil, needsModel()
+	}
 	if most := l.source.MostEntities; most > 0 && d.entities > most {
 		return nil, errorf(Refused, "this needs a copy of all %d entities in one process, and a node copies at most %d: "+
 			"restore the run from its archive on a machine of its own, and use resume --view or view there", d.entities, most)

@@ -31,6 +31,9 @@ type Source struct {
 	// MostEntities is the largest number of initial entities for which replays are allowed. 0 means
 	// no limit.
 	MostEntities int
+
+	//lint:ignore U1000 annex.Of reaches it through a promoted method.
+	recordingHolder
 }
 
 // Checkpoint is a stored checkpoint.

@@ -167,6 +167,9 @@ func (t *tracker) want(ids []sim.EntityID, space *spatial.Space, start sim.Time)
 
 // replayTracks brings tracks nearer to a position.
 func (v *Viewer) replayTracks(ctx context.Context, wanted []*tracked, to position) error {
+	if v.recording != nil {
+		return v.readTracks(wanted, to)
+	}
 	t, from := &v.tracker, position{time: sim.Never}
 	for _, e := range wanted {
 		if e.lacks(to) && e.reached.before(from) {
@@ -215,18 +218,22 @@ func recall(kept *tracks.Memory, wanted []*tracked, to position) {
 	for _, e := range wanted {
 		moves := slices.Clone(kept.Of(e.id))
 		// Only a replay knows where a spawned entity is that has never published.
-		if !e.lacks(to) || e.id>>60 == 1 && (len(moves) == 0 || moves[0].Action != tracks.Publish) {
-			continue
+		if e.lacks(to) && (e.id>>60 != 1 || len(moves) > 0 && moves[0].Action == tracks.Publish) {
+			e.follow(moves, to)
 		}
-		moves = slices.DeleteFunc(moves, func(m tracks.Move) bool { return m.Time < e.reached.time || m.Time >= to.time })
-		slices.SortFunc(moves, func(a, b tracks.Move) int { return cmp.Compare(a.Seq, b.Seq) })
-		e.reached = to
-		for _, m := range moves {
-			if m.Action != tracks.Publish {
-				e.reached, e.removed = position{m.Time, 1}, true
-			} else if e.replayed.turn(position{m.Time, 1}, m.Motion); m.Time == 0 {
-				e.replayed.points = e.replayed.points[len(e.replayed.points)-1:] // its first place was provisional
-			}
+	}
+}
+
+// follow continues a track up to a position. It overwrites moves.
+func (e *tracked) follow(moves []tracks.Move, to position) {
+	moves = slices.DeleteFunc(moves, func(m tracks.Move) bool { return m.Time < e.reached.time || m.Time >= to.time })
+	slices.SortStableFunc(moves, func(a, b tracks.Move) int { return cmp.Compare(a.Seq, b.Seq) })
+	e.reached = to
+	for _, m := range moves {
+		if m.Action == tracks.Remove {
+			e.reached, e.removed = position{m.Time, 1}, true
+		} else if e.replayed.turn(position{m.Time, 1}, m.Motion); m.Time == 0 {
+			e.replayed.points = e.replayed.points[len(e.replayed.points)-1:] // its first place was provisional
 		}
 	}
 }

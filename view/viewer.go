@@ -5,8 +5,11 @@ import (
 	"errors"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/annex"
+	"github.com/simnode/simnode/internal/geo/playback"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
@@ -25,6 +28,9 @@ type Viewer struct {
 	// program returns the description of the model. That program never runs.
 	program func() (*description, error)
 	made    time.Time
+	// recording is nil unless the viewer plays one, and played is then the time shown.
+	recording *playback.File
+	played    atomic.Int64
 
 	// closed is cancelled by Close, which ends all work.
 	closed context.Context
@@ -80,8 +86,11 @@ func New(source Source) *Viewer {
 	v.library.source, v.library.program = &v.source, v.program
 	v.tracker.gate = make(chan struct{}, 1)
 	v.closed, v.close = context.WithCancel(context.Background())
+	if f := *annex.Of(&source); f != nil {
+		v.openRecording(f)
+	}
 	if source.Run == nil {
-		v.source.Run = endedRun{Status{Now: source.Reached, Digest: source.Digest, Over: true}}
+		v.source.Run = endedRun{Status{Now: v.source.Reached, Digest: source.Digest, Over: true}}
 	}
 	return v
 }
@@ -100,7 +109,9 @@ func (v *Viewer) Close() {
 	v.mu.Lock()
 	v.close()
 	v.mu.Unlock()
-	v.working.Wait()
+	if v.working.Wait(); v.recording != nil {
+		_ = v.recording.Close() // it was only read
+	}
 }
 
 // Steers reports whether the viewer has breakpoints, shows a replay or is executing a command. If
@@ -178,6 +189,8 @@ func (v *Viewer) where(ctx context.Context) (position, Status, error) {
 	if r := v.shownReplay(); r != nil {
 		now, done := r.now()
 		return position{now, done}, st, err
+	} else if v.recording != nil {
+		return position{time: sim.Time(v.played.Load())}, st, err
 	}
 	return position{time: st.Now}, st, err
 }
@@ -244,6 +257,8 @@ func (v *Viewer) idlePhase(now sim.Time, st Status, d *description) Phase {
 		return Paused
 	}
 	switch {
+	case v.recording != nil && now < st.Now:
+		return Paused
 	case st.Over:
 		return Ended
 	case !st.Paused:
@@ -295,6 +310,9 @@ func (v *Viewer) command(c Command, d *description, st Status) error {
 		}
 		return v.enqueue(order{do: do}, false)
 	case "break", "unbreak":
+		if v.recording != nil {
+			return needsModel()
+		}
 		if err := v.changeBreakpoints(c, d); err != nil {
 			return err
 		}

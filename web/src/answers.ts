@@ -24,6 +24,8 @@ export interface About {
   base: number;
   credit: string;
   roads?: Box;
+  /** recording is set if the run is played from its file, without its model. */
+  recording?: boolean;
   terrain?: Box;
   named: Named[];
 }

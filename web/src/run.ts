@@ -1,10 +1,10 @@
 import type { About, Brief, Command, Entity, Load, State } from "./answers";
 import { query, type Refusal, refusal } from "./client";
-import { day, formatDate, formatTick, formatTime, secondOfDay } from "./format";
+import { day, formatDate, formatDuration, formatTick, formatTime, secondOfDay } from "./format";
 import type { Host } from "./host";
 import { Meter } from "./meter";
 import { Poll } from "./poll";
-import { watchablePace } from "./time/presets";
+import { roundDuration, watchablePace } from "./time/presets";
 
 /** Place is a moment between two events. */
 export interface Place { time: string; done: number }
@@ -46,7 +46,9 @@ export class Run {
     return new Run(page, id, about, state);
   }
 
-  private constructor(readonly page: Host, readonly id: string, readonly about: About, public state: State) {}
+  private constructor(readonly page: Host, readonly id: string, readonly about: About, public state: State) {
+    if (about.recording) this.stepBy = formatDuration(roundDuration(this.length / 500));
+  }
 
   close(): void {
     this.statePoll.stop();

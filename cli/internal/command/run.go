@@ -51,6 +51,8 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 74 disk or store 
 	flags.StringVar(&f.Out, "out", "", "output directory `DIR`, created if missing; replaces the files of an earlier run and leaves others alone (default out/NAME for NAME.yaml)")
 	format := FormatFlag(cmd)
 	f.addRecord(cmd, "override the scenario's recording level")
+	flags.Func("tracks", "write tracks in these `FORMATS`, with commas between them: play (for the view command), geojson, czml, kml",
+		func(formats string) error { return flags.Set("set", "record.tracks=["+formats+"]") })
 	flags.StringVar(&f.Profile, "cpuprofile", "", "write a CPU profile of the run to `FILE`, for go tool pprof")
 	flags.StringVar(&f.Data, "data", "", "run directory `DIR` for checkpoints, created if missing; enables resume")
 	flags.BoolVar(&f.Fresh, "fresh", false, "delete the existing run in --data and start over")

@@ -30,8 +30,9 @@ func (e *Env) viewCommand() *cobra.Command {
 		Long: `Serves the live view of finished or stopped runs until Ctrl-C, with a job for each DIR. Commands such as goto and
 inspect work on them too. Nothing in DIR is changed, except that the checkpoints of a killed run are repaired.
 
-DIR is a run directory (run --data) or an output directory (run --out). The latter has no checkpoints, so its
-as-run.yaml is run again first, and must end with the same digest.
+DIR is a run directory (run --data) or an output directory (run --out). If the latter was written by
+run --tracks play, it is played from its tracks.play at once, and needs neither the scenario nor the model. Otherwise,
+or with --replay, its as-run.yaml is run again first, and must end with the same digest.
 
 Exit codes: 0 done, 2 bad usage or unusable directory, 130 interrupted before the view was ready.`,
 		Args: func(cmd *cobra.Command, args []string) error {
@@ -45,6 +46,7 @@ Exit codes: 0 done, 2 bad usage or unusable directory, 130 interrupted before th
 	flags.StringVar(&address, "listen", "", "address `HOST:PORT` of the view (default "+defaultCluster()+", or a free port if that is taken)")
 	flags.StringVar(&s.File, "scenario", "", "scenario `FILE` of an output directory (default: its as-run.yaml, or else the one that its summary names)")
 	flags.StringArrayVar(&s.Set, "set", nil, "override `path=value` that the run of an output directory had, if the directory does not name it (repeatable)")
+	flags.BoolVar(&s.Replay, "replay", false, "compute a recorded run again, for its events, states and breakpoints")
 	flags.BoolVar(&quiet, "no-progress", false, "do not show progress")
 	cmd.RunE = e.WrapRun(func(cmd *cobra.Command, args []string) error {
 		if err := NotEmpty(flags, "listen", "scenario"); err != nil {

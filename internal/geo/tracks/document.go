@@ -26,6 +26,8 @@ type document struct {
 	format format
 	prog   *sim.Program
 	endMs  int64
+	// sided is set if the model has sides.
+	sided bool
 	// parts counts the parts before the current one, and kind is that of the last of them.
 	parts int
 	kind  uint16
@@ -97,7 +99,11 @@ func (d *document) name(p *part) string {
 // properties returns the members of a JSON object that describe p. The ID is a string, as those of
 // spawned entities have more digits than JavaScript keeps.
 func (d *document) properties(p *part) string {
-	return fmt.Sprintf(`"entity":"%d","kind":%s,"label":%s,"part":%d`, p.entity, quoted(d.kindName(p)), quoted(p.label), p.number)
+	text := fmt.Sprintf(`"entity":"%d","kind":%s,"label":%s,"part":%d`, p.entity, quoted(d.kindName(p)), quoted(p.label), p.number)
+	if d.sided {
+		text += `,"side":` + string(quoted(p.side.Name))
+	}
+	return text
 }
 
 func quoted(text string) []byte {
@@ -105,10 +111,15 @@ func quoted(text string) []byte {
 	return b
 }
 
-// colour returns the red, green and blue of a kind, from the palette of Okabe and Ito.
-func colour(kind uint16) (r, g, b uint8) {
+// colour returns the red, green and blue of a kind, from the palette of Okabe and Ito. If the model
+// has sides, it returns those of the side's colour in the live view.
+func (d *document) colour(kind uint16, side string) (r, g, b uint8) {
 	palette := [...]uint32{0xe69f00, 0x56b4e9, 0x009e73, 0xf0e442, 0x0072b2, 0xd55e00, 0xcc79a7}
 	c := palette[int(kind)%len(palette)]
+	if d.sided {
+		named := [...]uint32{0x0072b2, 0xe69f00, 0x009e73, 0xcc79a7, 0x56b4e9, 0xd55e00, 0x8a8f98}
+		c = named[slices.Index(sim.Colours(), side)]
+	}
 	return uint8(c >> 16), uint8(c >> 8), uint8(c)
 }
 

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"html"
 	"strings"
+
+	"github.com/simnode/simnode/sim"
 )
 
 // geoJSON prints a FeatureCollection of LineStrings whose positions have the Unix time as a fourth
@@ -48,7 +50,7 @@ func (d czml) begin() {
 func (d czml) end() { d.printf("\n]\n") }
 
 func (d czml) part(p *part) {
-	r, g, b := colour(p.kind)
+	r, g, b := d.colour(p.kind, p.side.Colour)
 	rgba := fmt.Sprintf(`{"rgba":[%d,%d,%d,255]}`, r, g, b)
 	first, last := p.points[0].ms, p.points[len(p.points)-1].ms
 	d.printf(",\n"+`{"id":"%d/%d","name":%s,"availability":"%s/%s","properties":{%s},"point":{"pixelSize":7,"color":%s}`,
@@ -81,13 +83,24 @@ func (d kml) begin() {
 	d.printf(xml.Header+`<kml xmlns="http://www.opengis.net/kml/2.2" xmlns:gx="http://www.google.com/kml/ext/2.2">`+
 		"\n<Document><name>%s</name>\n", xmlText(d.title()))
 	for kind, tracked := range d.prog.Tracks.Kinds {
-		if r, g, b := colour(uint16(kind)); tracked {
-			// The default balloon would show the name as HTML.
-			d.printf(`<Style id="kind%d"><IconStyle><color>ff%02[4]x%02[3]x%02[2]x</color></IconStyle>`+
-				`<LineStyle><color>ff%02[4]x%02[3]x%02[2]x</color><width>2</width></LineStyle>`+
-				"<BalloonStyle><text>$[description]</text></BalloonStyle></Style>\n", kind, r, g, b)
+		if tracked && !d.sided {
+			d.style(fmt.Sprint("kind", kind), uint16(kind))
 		}
 	}
+	for _, colour := range sim.Colours() {
+		if d.sided {
+			d.style(colour, 0)
+		}
+	}
+}
+
+// style defines that of a kind or, if the model has sides, of the colour that id names.
+func (d kml) style(id string, kind uint16) {
+	r, g, b := d.colour(kind, id)
+	// The default balloon would show the name as HTML.
+	d.printf(`<Style id="%s"><IconStyle><color>ff%02[4]x%02[3]x%02[2]x</color></IconStyle>`+
+		`<LineStyle><color>ff%02[4]x%02[3]x%02[2]x</color><width>2</width></LineStyle>`+
+		"<BalloonStyle><text>$[description]</text></BalloonStyle></Style>\n", id, r, g, b)
 }
 
 func (d kml) end() {
@@ -108,9 +121,13 @@ func (d kml) part(p *part) {
 		d.printf("<Folder><name>%s</name>\n", xmlText(kind))
 	}
 	description := fmt.Sprintf("%s<br/>entity %d of kind %s", htmlText(d.name(p)), p.entity, htmlText(kind))
-	d.printf("<Placemark><name>%s</name><description>%s</description><styleUrl>#kind%d</styleUrl><ExtendedData>",
-		xmlText(d.name(p)), xmlText(description), p.kind)
-	for _, data := range [...][2]string{{"entity", fmt.Sprint(p.entity)}, {"kind", kind}, {"label", p.label}, {"part", fmt.Sprint(p.number)}} {
+	style, properties := fmt.Sprint("kind", p.kind), [][2]string{{"entity", fmt.Sprint(p.entity)}, {"kind", kind}, {"label", p.label}, {"part", fmt.Sprint(p.number)}}
+	if d.sided {
+		style, properties = p.side.Colour, append(properties, [2]string{"side", p.side.Name})
+	}
+	d.printf("<Placemark><name>%s</name><description>%s</description><styleUrl>#%s</styleUrl><ExtendedData>",
+		xmlText(d.name(p)), xmlText(description), style)
+	for _, data := range properties {
 		d.printf(`<Data name="%s"><value>%s</value></Data>`, data[0], xmlText(data[1]))
 	}
 	mode := "absolute"

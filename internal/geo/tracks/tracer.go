@@ -29,6 +29,7 @@ type part struct {
 	entity sim.EntityID
 	kind   uint16
 	label  string
+	side   sim.Category
 	// number counts the entity's parts from 1.
 	number int
 	// points are in ascending order of time. There is at least one.
@@ -61,23 +62,24 @@ type tracer struct {
 	cutShort int
 }
 
-func (t *tracer) move(m *Move) {
+func (t *tracer) move(m *Move, side sim.Category) {
 	if m.Entity != t.part.entity {
 		t.finish()
 		t.part = part{entity: m.Entity, kind: m.Kind, label: m.Label, points: t.part.points[:0]}
 		t.room, t.leftAt = t.limit, sim.Never
 	}
-	if m.Action == Leave {
+	if m.Action >= Leave {
 		if t.visible {
 			t.visible, t.leftAt = false, m.Time
 		}
 		return
 	}
-	if t.visible || t.leftAt == m.Time {
+	if side == t.part.side && (t.visible || t.leftAt == m.Time) {
 		t.follow(ceilMs(t.since), ceilMs(m.Time)-1)
-	} else if t.leftAt != sim.Never {
-		t.followToEnd(t.leftAt)
+	} else if t.visible || t.leftAt != sim.Never {
+		t.followToEnd(min(t.leftAt, m.Time))
 	}
+	t.part.side = side
 	t.motion, t.since, t.visible, t.leftAt = m.Motion, m.Time, true, sim.Never
 }
 

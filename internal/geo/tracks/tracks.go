@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/simnode/simnode/internal/base/disksort"
@@ -14,7 +15,10 @@ import (
 )
 
 // Formats returns the names of the formats, which are also the extensions of their files.
-func Formats() []string { return []string{"geojson", "czml", "kml"} }
+func Formats() []string { return []string{"geojson", "czml", "kml", Play} }
+
+// Play is the format that the live view plays. Package playback writes it, and a Set the others.
+const Play = "play"
 
 // FileName returns the name of the file in a format.
 func FileName(format string) string { return "tracks." + format }
@@ -59,8 +63,8 @@ func (s *Set) Add(o *sim.Observation) error {
 // Close removes the scratch file.
 func (s *Set) Close() error { return s.sorter.Close() }
 
-// Write writes the tracks up to the time end, to one file for each of the program's formats. It
-// returns warnings about the tracks that are missing.
+// Write writes the tracks up to the time end, to one file for each of the program's formats, and
+// leaves that of Play alone. It returns warnings about the tracks that are missing.
 func (s *Set) Write(end sim.Time, files []io.Writer) (warnings []string, err error) {
 	settings := s.prog.Tracks
 	g, err := newGlobe(s.prog.Space, settings.Origin)
@@ -91,7 +95,7 @@ func (s *Set) Write(end sim.Time, files []io.Writer) (warnings []string, err err
 			return nil, err
 		}
 		if m.Action != Add || !s.published[m.Kind] {
-			t.move(&m)
+			t.move(&m, sideOf(s.prog, &m))
 		}
 		if failed != nil {
 			return nil, failed
@@ -110,9 +114,20 @@ func (s *Set) Write(end sim.Time, files []io.Writer) (warnings []string, err err
 	return s.warnings(found, t.cutShort), nil
 }
 
+// sideOf returns the side that a move publishes. Without one, it has no name and is grey.
+func sideOf(p *sim.Program, m *Move) sim.Category {
+	if sides := categories(p, "side"); sides != nil {
+		value := Number(m.PublicFields(p), "side")
+		if i := slices.IndexFunc(sides, func(side sim.Category) bool { return side.Value == value }); i >= 0 {
+			return sides[i]
+		}
+	}
+	return sim.Category{Colour: "grey"}
+}
+
 func (s *Set) begin(end sim.Time, files []io.Writer) (docs []*document, err error) {
 	for i, name := range s.prog.Tracks.Formats {
-		d := &document{Writer: bufio.NewWriterSize(files[i], 1<<16), prog: s.prog, endMs: int64(end / millisecond)}
+		d := &document{Writer: bufio.NewWriterSize(files[i], 1<<16), prog: s.prog, sided: categories(s.prog, "side") != nil, endMs: int64(end / millisecond)}
 		switch name {
 		case "geojson":
 			d.format = geoJSON{d}
@@ -120,6 +135,8 @@ func (s *Set) begin(end sim.Time, files []io.Writer) (docs []*document, err erro
 			d.format = czml{d}
 		case "kml":
 			d.format = kml{d}
+		case Play:
+			continue
 		default:
 			return nil, errors.New("unknown format of tracks " + name + ": use " + strings.Join(Formats(), ", "))
 		}

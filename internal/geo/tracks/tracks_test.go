@@ -42,7 +42,7 @@ func earth() sim.Space {
 
 func program(space sim.Space, tolerance float64) *sim.Program {
 	return &sim.Program{Space: space, Kinds: []*sim.KindInfo{{Name: "boat"}, {Name: "tower"}},
-		Tracks: &sim.Tracks{Formats: Formats(), Kinds: []bool{true, true}, Tolerance: tolerance, Start: time.UnixMilli(startMs)}}
+		Tracks: &sim.Tracks{Formats: Formats()[:3], Kinds: []bool{true, true}, Tolerance: tolerance, Start: time.UnixMilli(startMs)}}
 }
 
 // written is the output of a Set, with the files in the order of Formats.
@@ -439,7 +439,7 @@ func FuzzMoves(f *testing.F) {
 		if err != nil {
 			return
 		}
-		if again, err := Decode(&sim.Observation{Entity: 1, Time: second, Row: m.AppendRow(nil)}); err != nil || again != m {
+		if again, err := Decode(&sim.Observation{Entity: 1, Time: second, Row: m.AppendRow(nil)}); err != nil || !bytes.Equal(again.AppendRow(nil), m.AppendRow(nil)) || again.Motion != m.Motion {
 			t.Fatalf("%+v comes back as %+v, %v", m, again, err)
 		}
 		write(t, program(earth(), 1000), 2*second, []Move{m}, func(s *Set) { s.limit = 100 }).lines(t)
@@ -462,5 +462,14 @@ func BenchmarkManyMoves(b *testing.B) {
 		}
 		_, err := s.Write(second, []io.Writer{io.Discard})
 		check(b, errors.Join(err, s.Close()))
+	}
+}
+
+func TestMovesOfEarlierReleasesAreRead(t *testing.T) {
+	row := append([]byte{byte(Publish), 7, 0, 2, 0x40, 0, 0, 0, 0, 0}, "boat"...)
+	got, err := Decode(&sim.Observation{Entity: 3, Time: 5, Row: row})
+	want := Move{Action: Publish, Entity: 3, Time: 5, Seq: 7, Motion: sim.Motion{Start: 5, Stop: 6, From: sim.Vec{X: 2}}, Label: "boat"}
+	if err != nil || !reflect.DeepEqual(got, want) || got.PublicFields(program(earth(), 1)) != nil {
+		t.Errorf("got %+v, %v", got, err)
 	}
 }

@@ -43,7 +43,7 @@ function Condition({ run, text }: { run: Run; text: string }): JSX.Element {
 }
 
 function ConditionForm({ run }: { run: Run }): JSX.Element {
-  const attributes = attributesOf(run.about.kinds.filter((kind) => !kind.tiles));
+  const attributes = attributesOf(run.about.kinds.filter((kind) => !kind.tiles), run.about.recording);
   const [attribute, setAttribute] = useState(attributes[0] ?? "");
   const [chosen, setOperator] = useState("=");
   const [problem, setProblem] = useState("");

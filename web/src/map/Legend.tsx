@@ -30,11 +30,12 @@ export function Legend({ scene }: { scene: Scene }) {
   const colours = palette(page.dark);
   const used = (scales: (Scale | undefined)[]) => [...new Set(scales.filter((s, k): s is Scale => !!s && !s.empty && scene.shown(k)))];
   const shape = (k: number) => (about.kinds[k].side_m ? square : shapeOf(styling.ranks[k], scene.moving[k]));
+  const offered = (layer: Layer) => (layer === "rings" ? about.kinds.some((kind) => kind.ring_m) : layer === "trails" || !about.recording);
   const dense = !!frame?.density.length;
   return (
     <details class="legend" open={scene.legendOpen} onToggle={(e) => ((scene.legendOpen = e.currentTarget.open), page.changed())}>
       <summary>Legend{page.address.where.length > 0 && " (filtered)"}</summary>
-      {about.kinds.map((kind, k) => (!kind.tiles || kind.field) && (
+      {about.kinds.map((kind, k) => (!kind.tiles || kind.field) && !(about.recording && kind.hidden) && (
         <Check checked={scene.shown(k)} title={kind.doc} onChange={() => page.set({ flipped: toggled(page.address.flipped, kind.name) })}>
           <Swatch shape={shape(k)} colour={(!kind.field && colours[styling.kindColours[k]]) || grey} />
           <span class="grow">{kind.name}</span>
@@ -60,7 +61,7 @@ export function Legend({ scene }: { scene: Scene }) {
         <summary>Colour, size and layers</summary>
         <AttributeChoice run={run} what="colour" label="Colour" alike="by kind" />
         <AttributeChoice run={run} what="size" label="Size" alike="all alike" />
-        {layers.filter((layer) => layer !== "rings" || about.kinds.some((kind) => kind.ring_m)).map((layer) => (
+        {layers.filter(offered).map((layer) => (
           <Check checked={page.address.layers.includes(layer)} onChange={() => page.set({ layers: toggled(page.address.layers, layer) })}>
             {layerNames[layer]}
           </Check>
@@ -98,7 +99,7 @@ function Stroke({ colour, dashes }: { colour: string; dashes?: string }) {
 function AttributeChoice({ run, what, label, alike }: { run: Run; what: "colour" | "size"; label: string; alike: string }) {
   const { kinds, named } = run.about;
   const isAmount = (name: string) => !kinds.some((kind) => kind.texts?.includes(name)) && !named.some((n) => plain(n.attribute) === plain(name));
-  const attributes = attributesOf(kinds).filter((name) => what === "colour" || isAmount(name));
+  const attributes = attributesOf(kinds, run.about.recording).filter((name) => what === "colour" || isAmount(name));
   return (
     <label class="choice">
       <span>{label}</span>

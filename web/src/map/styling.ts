@@ -155,9 +155,10 @@ function fieldScale({ name, field }: Kind): Scale | undefined {
 /** plain is the name of an attribute without what the server ignores. */
 export const plain = (attribute: string): string => attribute.toLowerCase().replace(/^public\./, "");
 
-/** attributesOf lists the numbers and texts of kinds, those of parts last. */
-export function attributesOf(kinds: Kind[]): string[] {
+/** attributesOf lists the numbers and texts of kinds, those of parts last. A recording has no regions. */
+export function attributesOf(kinds: Kind[], recording = false): string[] {
   const all = new Set(kinds.flatMap((kind) => [...(kind.texts ?? []), ...kind.attributes]));
+  if (recording) all.delete("region");
   return [...all].sort((a, b) => Number(a.includes(".")) - Number(b.includes(".")));
 }
 

@@ -28,22 +28,24 @@ export function EntityCard({ run, id, scene, whole = false }: { run: Run; id: st
   const lastName = useRef(`Entity ${id}`);
   if (entity) lastName.current = nameOf(entity);
   const name = lastName.current;
+  const { recording } = run.about;
   const following = page.address.follow === id;
   return (
     <article aria-label={name} aria-busy={run.still && feed.busy}>
       <div class="row">
         <h2 class="grow">{name}</h2>
         {entity && <button aria-pressed={following} onClick={() => page.set({ follow: following ? "" : id })}>Follow</button>}
-        {whole && <button title="Pause after each of its events" onClick={() => breakAt(run, id)}>Break</button>}
+        {whole && !recording && <button title="Pause after each of its events" onClick={() => breakAt(run, id)}>Break</button>}
         {!whole && <button onClick={() => run.inspect(id, "inspect")}>Inspect</button>}
         <IconButton icon="close" label="Deselect" onClick={() => page.select(toggled(page.address.selected, id))} />
       </div>
       {scene?.filteredOut(id) && <p class="muted">The filter hides it on the map.</p>}
-      {whole && <EntitySteps run={run} id={id} />}
+      {whole && !recording && <EntitySteps run={run} id={id} />}
       {entity ? <Next run={run} entity={entity} /> : <Pending feed={feed} />}
       {scene && run.about.space.kind !== "none" && <Section title="Track" open><TrackProfile run={run} tracks={scene.tracks} id={id} /></Section>}
       {whole && entity && <Present run={run} entity={entity} />}
-      {whole && <Section title="History" open><History run={run} id={id} /></Section>}
+      {whole && recording && <p class="muted">A recording has no states or events. For those, open it with <code>view --replay</code>.</p>}
+      {whole && !recording && <Section title="History" open><History run={run} id={id} /></Section>}
     </article>
   );
 }
@@ -58,6 +60,7 @@ function some(shown: number, count: number): string {
 
 function Next({ run, entity }: { run: Run; entity: Entity }) {
   const { pending, region, node } = entity;
+  if (run.about.recording) return <p class="muted">{entity.kind} {entity.id}</p>;
   const why = ({ stamp, time, event }: Entity["pending"][number]) => (run.still ? [run.state.now.text, run.state.done, stamp, entity.id, time.s, event].join() : undefined);
   return (
     <>
@@ -76,8 +79,8 @@ function Present({ run, entity }: { run: Run; entity: Entity }) {
     <>
       {entity.details?.map(({ name, fields }) => <Section key={name} title={name || "State"} open><Fields run={run} fields={fields} /></Section>)}
       {!entity.details && entity.state.length > 0 && <Section title="State" open><Fields run={run} fields={entity.state} /></Section>}
-      {entity.motion.length > 0 && <Section title="Motion"><Fields run={run} fields={entity.motion} /></Section>}
-      {entity.public.length > 0 && <Section title="Published"><Fields run={run} fields={entity.public} /></Section>}
+      {entity.motion.length > 0 && <Section title="Motion" open={run.about.recording}><Fields run={run} fields={entity.motion} /></Section>}
+      {entity.public.length > 0 && <Section title="Published" open={run.about.recording}><Fields run={run} fields={entity.public} /></Section>}
       {entity.sees_count > 0 && (
         <Section title="Sees" note={some(sees.length, entity.sees_count)}>
           {sees.map((other) => (

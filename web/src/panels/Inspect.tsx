@@ -47,17 +47,22 @@ function Overview({ run }: { run: Run }) {
     ["Space", about.space.kind],
     ...(about.range_m ? [["Entities see", formatDistance(about.range_m)]] : []),
   ];
+  const seen = about.recording ? "its track and what it published" : "its state, what it did and what it is about to do";
   return (
     <>
-      <h2>Ask the run</h2>
+      <h2>{about.recording ? "A recorded run" : "Ask the run"}</h2>
       <ul class="hints">
-        <li>Click an entity on the map to see its state, what it did and what it is about to do.</li>
+        <li>Click an entity on the map to see {seen}.</li>
         <li>Click the timeline to go to any time, backwards too. The result stays the same.</li>
         {about.space.kind !== "none" && (
           <li><button class="link" onClick={() => page.set({ tab: "closest" })}>Find which two are closest</button> at a time.</li>
         )}
-        <li><button class="link" onClick={() => page.set({ tab: "events" })}>Find out why something happened</button>.</li>
-        <li><button class="link" onClick={() => page.set({ tab: "breakpoints" })}>Stop when something happens</button>.</li>
+        {about.recording ? <li>For states, events, breakpoints and the coverage of sensors, open it with <code>view --replay</code>.</li> : (
+          <>
+            <li><button class="link" onClick={() => page.set({ tab: "events" })}>Find out why something happened</button>.</li>
+            <li><button class="link" onClick={() => page.set({ tab: "breakpoints" })}>Stop when something happens</button>.</li>
+          </>
+        )}
       </ul>
       <FirstPlot run={run} />
       <h2>This run</h2>

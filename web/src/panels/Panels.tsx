@@ -20,11 +20,14 @@ const names: Record<Tab, string> = {
   federates: "Federates",
 };
 
+const needModel: Tab[] = ["breakpoints", "performance", "events"];
+
 export function Panels({ scene }: { scene: Scene }) {
   const { run } = scene;
-  const { tab } = run.page.address;
+  const offered = allTabs.filter((t) => !(run.about.recording && needModel.includes(t)));
+  const tab = offered.find((t) => t === run.page.address.tab) ?? "inspect";
   const { federates } = run.page;
-  const tabs = allTabs.filter((t) => t !== "federates" || t === tab || federates.length > 0);
+  const tabs = offered.filter((t) => t !== "federates" || t === tab || federates.length > 0);
   const onKey = (e: KeyboardEvent) => {
     const step = { ArrowLeft: tabs.length - 1, ArrowRight: 1 }[e.key];
     if (!step) return;

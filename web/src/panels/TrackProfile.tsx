@@ -32,7 +32,7 @@ function moves({ points }: Track): boolean {
 
 function extentOf(run: Run, track: Track): string {
   const { points, reached } = track;
-  if (reached) return `Finding its track: the replay is at ${run.time(reached.s, 0)}.`;
+  if (reached) return `Finding its track: the ${run.about.recording ? "search" : "replay"} is at ${run.time(reached.s, 0)}.`;
   if (!points.length) return "It has no track yet.";
   return `${moves(track) ? "On the map" : "In one place"} from ${run.time(points[0][0], 0)} to ${run.time(points[points.length - 1][0], 0)}.`;
 }

@@ -49,7 +49,7 @@ export function Results({ run }: { run: Run }): JSX.Element {
       {shown.map(({ id, recipe }) => recipe?.command && (
         <section key={id} aria-label={`Command of ${id}`}><span class="muted">The same run as {id}:</span><code>{recipe.command}</code></section>
       ))}
-      {first.recipe && (
+      {first.recipe && !run.about.recording && (
         <>
           <h2>Parameters of {run.id}</h2>
           <Form recipe={first.recipe} busy={busy} refused={refused.again ?? ""} onRun={(set) => control(run.id, "again", set)}

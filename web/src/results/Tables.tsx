@@ -55,6 +55,7 @@ export function ResultTable({ first, second }: Pair): JSX.Element {
 
 export function Changes({ first, second }: Pair): JSX.Element | null {
   if (!first.recipe || !second.recipe) return null;
+  if (!first.recipe.parameters.length || !second.recipe.parameters.length) return null; // a recording has none
   const [a, b] = [first.recipe, second.recipe].map(({ parameters }) => new Map(parameters.map((p) => [p.path, p.value])));
   const paths = [...new Set([...a.keys(), ...b.keys()])].filter((path) => a.get(path) !== b.get(path));
   if (!paths.length) return <p class="muted">Both have the same parameters, seed and end.</p>;

@@ -69,7 +69,7 @@ function lanesOf(about: About, { checkpoints, tables }: Marks = { checkpoints: [
     })),
   }));
   const saved = checkpoints.map(({ number, time }) => ({ time, text: `number ${number}` }));
-  return [...lanes, { name: "checkpoints", count: saved.length, marks: saved }];
+  return about.recording ? lanes : [...lanes, { name: "checkpoints", count: saved.length, marks: saved }];
 }
 
 function LaneView({ run, lane, colour }: { run: Run; lane: Lane; colour: string }) {

@@ -31,7 +31,8 @@ export function Transport({ run }: { run: Run }) {
 function status(run: Run): string {
   const { phase, target, replay, failure, waiting, behind_s: behind } = run.state;
   const moving = target ? `going to ${run.time(target.s)}…` : "stepping…";
-  const words = [{ running: "running", paused: "paused", ended: failure ? "failed" : "ended", moving }[phase]];
+  const words = [{ running: run.about.recording ? "playing" : "running", paused: "paused", ended: failure ? "failed" : "ended", moving }[phase]];
+  if (run.about.recording) words.push("from a recording");
   if (replay && phase !== "ended") words.push("replay");
   if (phase === "running" && behind >= 0.5) words.push(`behind real time by ${formatNumber(behind, 2)} s`);
   if (waiting && (phase === "running" || phase === "moving")) words.push(waiting);
@@ -54,7 +55,7 @@ function StepChoice({ run }: { run: Run }) {
     run.stepBy = by;
     run.page.changed();
   };
-  return <Presets label="Step" value={run.stepBy} options={options} example="90 s" onChoose={choose} />;
+  return <Presets label="Step" value={run.stepBy} options={options.slice(run.about.recording ? 2 : 0)} example="90 s" onChoose={choose} />;
 }
 
 function PaceChoice({ run }: { run: Run }) {
@@ -67,5 +68,5 @@ function PaceChoice({ run }: { run: Run }) {
     run.refused = `The pace "${text}" is not understood. Give the simulated time that passes in a second, such as 30 or 5 min.`;
     run.page.changed();
   };
-  return <Presets label="Pace" value={String(pace)} options={options} example="5 min" onChoose={choose} />;
+  return <Presets label="Pace" value={String(pace)} options={options.slice(run.about.recording && pace ? 1 : 0)} example="5 min" onChoose={choose} />;
 }

@@ -1,0 +1,160 @@
+// Package playback writes and reads tracks.play, from which the live view plays a run.
+//
+// The file is a ZIP archive, which brings an index, compression and checksums. Its comment holds
+// the version. One member is a header, and the others are chunks of moves in the order of time. A
+// chunk starts with the moves that are still in force, so showing a time takes only one chunk.
+package playback
+
+import (
+	"archive/zip"
+	"cmp"
+	"encoding/binary"
+	"encoding/json"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/simnode/simnode/internal/base/annex"
+	"github.com/simnode/simnode/internal/geo/tracks"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/stored"
+)
+
+const (
+	versionComment, headerName, chunkName = "simnode playback %d", "header.json", "chunk-%d"
+	// A chunk ends once it has chunkBytes, and chunkGrowth times the bytes that it repeats.
+	chunkBytes, chunkGrowth = 1 << 20, 3
+)
+
+func fileFormat() stored.Format[*header] { return stored.Format[*header]{Oldest: 1} }
+
+// header holds what the live view needs of a program, and of its run up to the time End.
+type header struct {
+	Title, Model, Start string
+	Seed                uint64
+	End                 sim.Time
+	Space               sim.Space
+	Limits              sim.Limits
+	Kinds               []kind
+	Named               []sim.NamedAttribute
+	Series              []*sim.SeriesInfo
+	Plots               []sim.Plot
+	Figures, Base       []sim.Figure
+	Credits             []string
+	Terrain             *annex.Terrain
+	// Records holds the values of the series, in the recorder's own form.
+	Records json.RawMessage
+	// Chunks holds the time at which each chunk starts. The first is 0.
+	Chunks []sim.Time
+}
+
+type kind struct {
+	Name, Doc string
+	Style     sim.KindStyle
+	// Units holds, by name in lower case, the units of the numbers that its entities have published.
+	Units map[string]string
+}
+
+// Writer writes a recording. In a chunk, each move has the label, and Public is the JSON of fields.
+type Writer struct {
+	header
+	prog    *sim.Program
+	archive *zip.Writer
+	// instant holds the moves of the latest time, whose order is still open.
+	instant []tracks.Move
+	// latest holds the last move of each entity that exists.
+	latest map[sim.EntityID]tracks.Move
+	// chunk is the one being filled, which may end once it has full bytes.
+	chunk []byte
+	full  int
+	err   error
+}
+
+// NewWriter begins the recording of a run that has reached the time end.
+func NewWriter(out io.Writer, p *sim.Program, end sim.Time) *Writer {
+	w := &Writer{prog: p, archive: zip.NewWriter(out), latest: map[sim.EntityID]tracks.Move{}, full: chunkBytes}
+	w.header = header{
+		Title: p.Title, Model: p.Model.Name, Start: p.Start, Seed: p.Seed, End: end, Space: p.Space, Chunks: []sim.Time{0},
+		Limits: sim.Limits{Lookahead: p.Limits.Lookahead, Range: p.Limits.Range}, Named: p.NamedAttributes(), Plots: p.Plots,
+		Figures: p.DrawnFigures(), Base: annex.Of(p).Base, Credits: annex.Of(p).Credits, Terrain: annex.Of(p).Terrain.Sampled(),
+	}
+	for i, k := range p.Kinds {
+		w.Kinds = append(w.Kinds, kind{k.Name, k.Doc, k.Style, map[string]string{}})
+		w.Kinds[i].Style.Ring, w.Kinds[i].Style.Hidden = cmp.Or(k.Style.Ring, p.Range(uint16(i))), !p.Tracks.Kinds[i]
+	}
+	for _, s := range p.Series {
+		w.Series = append(w.Series, &sim.SeriesInfo{Name: s.Name, Unit: s.Unit, Doc: s.Doc, Kind: s.Kind})
+	}
+	return w
+}
+
+// Add takes the observations with sim.OpMove, in the order of time.
+func (w *Writer) Add(o *sim.Observation) error {
+	if len(w.instant) > 0 && o.Time > w.instant[0].Time {
+		if w.endInstant(); len(w.chunk) >= w.full {
+			w.endChunk()
+			w.Chunks, w.full = append(w.Chunks, o.Time), max(chunkBytes, chunkGrowth*len(w.chunk))
+		}
+	}
+	m, err := tracks.Decode(o)
+	if m.Action == tracks.Publish {
+		fields := m.PublicFields(w.prog)
+		for _, f := range fields {
+			if f.Number != nil {
+				w.Kinds[m.Kind].Units[strings.ToLower(f.Name)] = f.Unit
+			}
+		}
+		m.Public, _ = json.Marshal(fields) // their numbers are finite
+	}
+	w.instant = append(w.instant, m)
+	return cmp.Or(err, w.err)
+}
+
+func (w *Writer) endInstant() {
+	slices.SortFunc(w.instant, func(a, b tracks.Move) int { return cmp.Or(cmp.Compare(a.Entity, b.Entity), cmp.Compare(a.Seq, b.Seq)) })
+	for _, m := range w.instant {
+		m.Label, m.Seq = cmp.Or(m.Label, w.latest[m.Entity].Label), 0
+		if w.latest[m.Entity] = m; m.Action == tracks.Remove {
+			delete(w.latest, m.Entity)
+		}
+		w.append(m)
+	}
+	w.instant = w.instant[:0]
+}
+
+func (w *Writer) append(m tracks.Move) {
+	row := m.AppendRow(nil)
+	for _, n := range [...]uint64{uint64(m.Entity), uint64(m.Kind), uint64(m.Time), uint64(len(row))} {
+		w.chunk = binary.AppendUvarint(w.chunk, n)
+	}
+	w.chunk = append(w.chunk, row...)
+}
+
+// endChunk writes the chunk, and starts the next with the moves in force.
+func (w *Writer) endChunk() {
+	w.put(fmt.Sprintf(chunkName, len(w.Chunks)-1), w.chunk)
+	w.chunk = w.chunk[:0]
+	for _, id := range slices.Sorted(maps.Keys(w.latest)) {
+		w.append(w.latest[id])
+	}
+}
+
+func (w *Writer) put(name string, data []byte) {
+	member, err := w.archive.Create(name)
+	if err == nil {
+		_, err = member.Write(data)
+	}
+	w.err = cmp.Or(w.err, err)
+}
+
+// Close completes the file with the JSON of records.
+func (w *Writer) Close(records any) (err error) {
+	w.endInstant()
+	w.endChunk()
+	w.Records, err = json.Marshal(records)
+	data, failed := json.Marshal(w.header)
+	w.put(headerName, data)
+	return cmp.Or(err, failed, w.err, w.archive.SetComment(fmt.Sprintf(versionComment, fileFormat().Version())), w.archive.Close())
+}
