@@ -14,6 +14,7 @@ export class Forms {
   async unfold(name) {
     const fold = this.within(name);
     await fold.scope.locator("summary").first().click();
+    await fold.scope.locator("summary + *").first().waitFor({ state: "attached" });
     return fold;
   }
 

@@ -55,18 +55,18 @@ async function saved() {
   return file.read();
 }
 
-const hasFocus = (box) => box.evaluate((element) => element === document.activeElement);
+const focused = (label) => forms.box(label).and(view.page.locator(":focus")).waitFor();
 
 test("a problem stands at its field, marks what holds it, and leads there from the list", async () => {
   await fresh("Templates", "boat");
   await (await forms.unfold("eye")).enter("range", "3 kg");
   assert.match(await forms.problemsAt("range").innerText(), /length/);
-  await forms.within("eye").scope.getByRole("img", { name: "Problems: 1" }).waitFor();
-  await view.page.getByRole("tab", { name: "Templates Problems: 1" }).waitFor();
+  await forms.within("eye").scope.getByRole("img", { name: "1 to mend" }).waitFor();
+  await view.page.getByRole("tab", { name: "Templates 1 to mend" }).waitFor();
   await photograph(view.page, "forms-problem");
   await view.click("1 problem");
   await forms.scope.getByRole("button", { name: "templates.boat.parts.eye.range" }).click();
-  assert.ok(await hasFocus(forms.box("range")));
+  await focused("range");
   await forms.enter("range", "3 km");
   assert.equal(await saved(), scenario);
   assert.equal(await forms.problemsAt("range").count(), 0);
@@ -83,7 +83,8 @@ test("a bare number keeps its unit or asks for one, an empty field goes, and wha
   const move = await forms.unfold("move");
   assert.equal(await move.box("speed").getAttribute("placeholder"), "9 kt");
   await move.enter("speed", "12 kt");
-  assert.deepEqual(parse(await saved()).templates.boat.parts, { eye: { is: "sensor", range: "4 km", every: "5 min" }, move: { speed: "12 kt" } });
+  const { parts } = parse(await saved()).templates.boat;
+  assert.deepEqual(parts, { eye: { is: "sensor", range: "4 km", every: "5 min" }, move: { speed: "12 kt" } });
   await forms.click("‹ All templates");
   await forms.click("dinghy");
   await (await forms.unfold("move")).enter("current", "1 kt");
@@ -131,7 +132,7 @@ test("typing survives changes from outside, and lands on the entry at which it b
   const shifted = scenario.replace("platforms:\n  -", "platforms:\n  - {template: boat, name: new}\n  -");
   writeFileSync(file.path, shifted);
   await forms.scope.getByText("The forms return when").waitFor({ state: "detached" });
-  assert.ok(await hasFocus(forms.box("count")));
+  await focused("count");
   assert.equal(await forms.box("template").inputValue(), "dinghy");
   await view.page.keyboard.type("0\n");
   assert.equal(await saved(), shifted.replace("count: 2", "count: 70"));
@@ -166,6 +167,7 @@ test("rules that are no YAML are kept and not saved, and do not overwrite a chan
 test("each example of a rule is valid", async () => {
   await fresh("Templates", "boat");
   await forms.scope.getByText("Add an example").click();
+  await forms.scope.getByText("Roam an area").waitFor();
   const examples = await forms.scope.locator("button:has(code)").all();
   for (const example of examples) await example.click();
   assert.ok(examples.length >= 7);

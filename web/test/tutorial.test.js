@@ -32,6 +32,7 @@ async function describeScenario(view, forms) {
 }
 
 async function drawShapes(view, forms) {
+  await view.settled();
   await view.enter("Go to", "40.47, -74.01");
   await point(view, "Place", [0, 0]);
   await forms.enter("Name of place1", "station");
@@ -119,7 +120,9 @@ test("the tutorial's rescue is built by pointing and with forms, and runs as on 
   await view.settled();
   await view.tab("Problems");
   assert.match(await forms.scope.innerText(), /^No problems/, file.read());
-  t.diagnostic(file.read());
+  for (const line of ["      battery: {is: store, capacity: 1 kWh}", "  - {template: lifeboat, name: Seahorse, at: station}"]) {
+    assert.ok(file.read().split("\n").includes(line), file.read());
+  }
 
   await view.click("Run");
   await view.choose("Pace", "full speed");

@@ -20,6 +20,8 @@ export class Editor {
   /** note says what the last action did beside the obvious, or why it did nothing. */
   note = "";
   starting = false;
+  /** forms is the state of the side panel, which outlives a visit to a run. */
+  forms?: object;
   version = 0;
   private taken?: Survey;
 

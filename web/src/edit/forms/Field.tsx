@@ -12,10 +12,16 @@ import { followed, type Objection, type Panel, type Typed } from "./panel";
 
 export interface At { panel: Panel; path: Path }
 
-/** BoxProps has adds set if a suggestion joins a list rather than replaces the text, and yaml for a text of several lines. */
 interface BoxProps extends At {
-  label: string; placeholder?: string; help?: string; suggestions?: string[]; adds?: boolean; yaml?: boolean;
-  saved?: string; save: (text: string, path: Path) => Objection | undefined;
+  label: string;
+  saved?: string;
+  save: (text: string, path: Path) => Objection | undefined;
+  placeholder?: string;
+  help?: string;
+  suggestions?: string[];
+  /** adds is set if a suggestion joins a list rather than replaces the text, and yaml for a text of several lines. */
+  adds?: boolean;
+  yaml?: boolean;
 }
 
 const [pageSize, maxSuggestions] = [100, 300];
@@ -60,6 +66,7 @@ export function Box({ panel, path, label, saved = "", save, placeholder, help, s
     <div class="box">
       {yaml ? <textarea {...shared} spellcheck={false} rows={text.split("\n").length + 1} /> : <input {...shared} spellcheck={false} />}
       <Picker label={`Choose ${label}`} options={suggestions} pick={(name) => commit(begun(adds ? toggled(saved, name) : name))} />
+      {yaml && held.current && !objection && <button type="button" class="apply" onClick={() => commit()}>Apply</button>}
       {objection && (
         <p class="problem" role="alert">
           Not saved. {objection.text}
@@ -101,12 +108,13 @@ export function Problems({ panel, path, except = [] }: At & { except?: string[] 
 }
 
 export function Problem({ problem: { warning, text, help }, where }: { problem: Located; where: string[] }): JSX.Element {
-  return <p class={warning ? "problem warning" : "problem"}><b>{where.join(", ")}</b> {sentence(text)}{help && `; ${help}`}</p>;
+  const place = where.length > 0 && <b>{where.join(", ")}: </b>;
+  return <p class={warning ? "problem warning" : "problem"}>{place}{text}{help && `; ${help}`}</p>;
 }
 
 export function Mark({ problems }: { problems: Located[] }): JSX.Element | null {
   const look = problems.every(({ warning }) => warning) ? "mark warning" : "mark";
-  return problems.length ? <span class={look} role="img" aria-label={`Problems: ${problems.length}`}>{problems.length}</span> : null;
+  return problems.length ? <span class={look} role="img" aria-label={`${problems.length} to mend`}>{problems.length}</span> : null;
 }
 
 /** Fold renders what it holds only while it is open. It opens for a field that is sought. */
@@ -160,7 +168,7 @@ export function Field({ panel, path, named, bare }: At & { named?: boolean; bare
   const [label, isItem] = [labelOf(path.at(-1)), typeof path.at(-1) === "number"];
   const type = setting?.type === "number" && setting.unit ? `in ${setting.unit.replace("UNIT", "any unit")}` : setting?.type;
   const facts = [type, setting?.required && "required", schema.default && `${schema.default} by default`].filter(Boolean).join(", ");
-  const help = sentence(setting?.doc ?? schema.description) + (facts && ` (${facts})`);
+  const help = sentence(setting?.doc ?? schema.description).replace(/\.$/, "") + (facts && ` (${facts})`);
   const title = named && own !== undefined ? <Name panel={panel} path={path} /> : <span class="label">{!bare && label}</span>;
   const remove = own !== undefined && <IconButton icon="close" label={`Remove ${label}`} onClick={() => panel.put(path)} />;
   const items = Array.isArray(own) && own.some((item) => typeof item !== "string") && own;
@@ -176,6 +184,8 @@ export function Field({ panel, path, named, bare }: At & { named?: boolean; bare
     );
   }
   const example = lineOf(valueAt(exampleAt(panel, path.slice(0, -1)), [label])) || schema.examples?.[0];
+  const side = label === "side" && book.refersTo(path).includes("sides") && /^\w+$/.test(lineOf(own)) && lineOf(own);
+  const declaration = typeof side === "string" && !book.names("sides").includes(side) && !texts(draft.get(["sides"])).length;
   return (
     <div class={bare ? "field bare" : "field"} data-path={JSON.stringify(path)}>
       {title}
@@ -186,6 +196,7 @@ export function Field({ panel, path, named, bare }: At & { named?: boolean; bare
       )}
       {(named || isItem) && remove}
       <Problems panel={panel} path={path} />
+      {declaration && <button type="button" class="link" onClick={() => panel.put(["sides", side], {})}>Declare the side {side}</button>}
       <small>{help}</small>
     </div>
   );
@@ -225,5 +236,6 @@ export function Adder({ panel, path }: At): JSX.Element {
   };
   const names = isByTemplate(path) ? panel.book.names("templates") : [];
   const label = `Add to ${path.at(-1)}`;
-  return <Box panel={panel} path={path} label={label} placeholder={`${label}: type a name`} save={add} suggestions={names} />;
+  const placeholder = `${label}: type a name, and press Enter`;
+  return <Box panel={panel} path={path} label={label} placeholder={placeholder} save={add} suggestions={names} />;
 }

@@ -2,6 +2,7 @@
 import type { JSX } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { refusal } from "../../client";
+import type { Path } from "../answers";
 import type { Editor } from "../editor";
 import { membersOf, valueAt } from "../yaml/value";
 import { type Reference, unique } from "./book";
@@ -12,9 +13,13 @@ import { Panel, shapeSections, tabOf, tabs } from "./panel";
 import { facts, freeName, Slots, Template } from "./Template";
 
 export function Forms({ editor }: { editor: Editor }): JSX.Element {
-  const [panel, setPanel] = useState<Panel | string>("Loading…");
+  const [panel, setPanel] = useState<object | string>(editor.forms ?? "Loading…");
   useLayoutEffect(() => {
-    editor.get<Reference>("forms").then((answer) => setPanel(new Panel(editor, answer)), (error) => setPanel(refusal(error).message));
+    const begin = (answer: Reference) => {
+      editor.forms = new Panel(editor, answer);
+      setPanel(editor.forms);
+    };
+    if (!editor.forms) editor.get<Reference>("forms").then(begin, (error) => setPanel(refusal(error).message));
     // The map selects before the browser moves the focus, which would take a field away with its text unsaved.
     const leave = (e: Event) => (e.target as Element).closest(".stage") && document.querySelector<HTMLElement>(".forms :focus")?.blur();
     addEventListener("pointerdown", leave, true);
@@ -39,6 +44,7 @@ function Tabs({ panel }: { panel: Panel }): JSX.Element {
     panel.seeking = false;
   });
   const [{ tab }, next] = [panel, panel.guided && nextStep(panel)];
+  const problemsOf = (name: string) => editor.problems.filter(({ path }) => name === "problems" || (path.length && tabOf(path) === name));
   const onKey = (e: KeyboardEvent) => {
     const step = { ArrowLeft: tabs.length - 1, ArrowRight: 1 }[e.key];
     if (step) panel.seek([], tabs[(tabs.indexOf(tab) + step) % tabs.length]);
@@ -50,7 +56,7 @@ function Tabs({ panel }: { panel: Panel }): JSX.Element {
         {tabs.map((name) => (
           <button key={name} type="button" role="tab" id={`tab-${name}`} aria-selected={name === tab} tabIndex={name === tab ? 0 : -1}
             onClick={() => panel.seek([], name)}>
-            {sentence(name)} <Mark problems={editor.problems.filter(({ path }) => name === "problems" || tabOf(path) === name)} />
+            {sentence(name)} <Mark problems={problemsOf(name)} />
           </button>
         ))}
       </div>
@@ -63,12 +69,13 @@ function Tabs({ panel }: { panel: Panel }): JSX.Element {
   );
 }
 
-function nextStep({ book, draft }: Panel): string {
+function nextStep({ book, draft, editor }: Panel): string {
   const some = (key: string) => book.names("templates").some((name) => membersOf(book.written(name, key)).length);
   if (!book.names("templates").length) return "add a template, under Templates.";
   if (!some("parts")) return "add parts to a template, such as a mover and a sensor.";
   if (!draft.get(["platforms", 0])) return "choose the tool Platform, and click on the map. Draw an area or a route too.";
   if (!some("rules")) return "add a rule to a template, which says where it goes or what it counts.";
+  if (editor.problems.some(({ warning }) => !warning)) return "mend what is listed under Problems.";
   return draft.get(["results"]) ? "" : "press Run. What rules count is in the results; name your own under Scenario.";
 }
 
@@ -116,15 +123,16 @@ function Listing({ panel }: { panel: Panel }): JSX.Element {
   const { book, draft, editor, tab } = panel;
   const [filter, setFilter] = useState("");
   const sections = tab === "places" ? shapeSections : [tab];
-  const entries = membersOf(draft.get([tab])).map((_, index) => [tab, index]);
+  const entries: Path[] = Object.keys(draft.get([tab]) ?? []).map((_, index) => [tab, index]);
   const paths = tab === "platforms" ? entries : sections.flatMap((section) => book.names(section).map((name) => [section, name]));
   const chosen = editor.selected.filter((path) => tabOf(path) === tab);
-  const rows = (chosen.length > 1 ? chosen : paths).map((path) => {
+  const nameOf = (path: Path) => lineOf(draft.get([...path, "name"])) || labelOf(path[1]);
+  const noteOf = (path: Path) => {
     const value = draft.get(path);
-    const notes = tab === "places" ? [String(path[0]).slice(0, -1)] : [...facts(value, "name"), ...draft.keys([...path, "parts"])];
-    const name = lineOf(valueAt(value, ["name"])) || labelOf(path[1]);
-    return { path, name, note: value === undefined ? "included, read-only" : notes.join(" · ") };
-  }).filter(({ name, note }) => `${name} ${note}`.toLowerCase().includes(filter));
+    const notes = tab === "places" ? [String(path[0]).slice(0, -1)] : facts(value, "name");
+    return value === undefined ? "included, read-only" : [...notes, ...Object.keys(valueAt(value, ["parts"]) ?? {})].join(" · ");
+  };
+  const matches = (path: Path) => !filter || `${nameOf(path)} ${noteOf(path)}`.toLowerCase().includes(filter);
   return (
     <>
       <p class="muted">{chosen.length > 1 ? `${chosen.length} are selected. Choose one to edit it.` : introductions[tab]}</p>
@@ -132,9 +140,9 @@ function Listing({ panel }: { panel: Panel }): JSX.Element {
       {paths.length > 10 && (
         <input type="search" aria-label="Filter" placeholder="Filter" onInput={(e) => setFilter(e.currentTarget.value.toLowerCase())} />
       )}
-      <Paged items={rows} row={({ path, name, note }) => (
-        <button key={String(path)} type="button" class="item" aria-label={name} onClick={() => editor.select([path])}>
-          <b>{name}</b><span class="muted grow">{note}</span><Mark problems={editor.problemsAt(path)} />
+      <Paged items={(chosen.length > 1 ? chosen : paths).filter(matches)} row={(path) => (
+        <button key={String(path)} type="button" class="item" aria-label={nameOf(path)} onClick={() => editor.select([path])}>
+          <b>{nameOf(path)}</b><span class="muted grow">{noteOf(path)}</span><Mark problems={editor.problemsAt(path)} />
         </button>
       )} />
     </>
@@ -172,6 +180,7 @@ function Chosen({ panel, path }: At): JSX.Element {
       {tab !== "platforms" && <div class="field heading"><span class="label">name</span><Name panel={panel} path={path} /></div>}
       {tab === "platforms" && <Mapping panel={panel} path={path} usual={["template", "name", "count", "at", "in", "side"]} />}
       {tab === "places" && <Field panel={panel} path={path} bare />}
+      {tab === "places" && <small>{sentence(book.schemaAt(path.slice(0, 1)).description)}</small>}
       {tab === "templates" && <Template panel={panel} path={path} />}
     </>
   );

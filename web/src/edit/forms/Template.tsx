@@ -94,10 +94,10 @@ function Rules({ panel, path }: At): JSX.Element {
       <Section title={<span class="action">Add an example</span>} open={!panel.draft.get(path)}>
         {examples.map(([title, rule]) => {
           const value = Object.fromEntries(Object.entries(rule).map(([key, text]) => [key, text.replace(/\$(\w+)/g, fill)]));
-          const lacks = /\$(\w+)/.exec(lineOf(value))?.[1];
+          const lacks = /\$(\w+?)s?\b/.exec(lineOf(value))?.[1];
           return (
             <button key={title} type="button" class="item stacked" disabled={!!lacks} onClick={() => panel.apply({ append: path, value })}>
-              {title}{lacks ? `: first add one of the ${lacks.replace(/s?$/, "s")}` : <code class="muted">{lineOf(value)}</code>}
+              {title}{lacks ? ` (no ${lacks} yet)` : <code class="muted">{lineOf(value)}</code>}
             </button>
           );
         })}

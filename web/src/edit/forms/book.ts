@@ -10,9 +10,23 @@ type Sort = "keys" | "settings" | "attributes" | "functions" | "commands" | "eve
 interface Entry { name: string; call?: string; type?: string; unit?: string; doc?: string; required?: boolean; fields?: Entry[] }
 
 export interface Schema {
-  type?: string | string[]; const?: string; enum?: string[]; description?: string; default?: unknown; examples?: string[];
-  properties?: Record<string, Schema | false>; additionalProperties?: Schema | false; required?: string[]; items?: Schema;
-  allOf?: Schema[]; anyOf?: Schema[]; oneOf?: Schema[]; if?: Schema; then?: Schema; $ref?: string; $defs?: Record<string, Schema>;
+  type?: string | string[];
+  const?: string;
+  enum?: string[];
+  description?: string;
+  default?: unknown;
+  examples?: string[];
+  properties?: Record<string, Schema | false>;
+  additionalProperties?: Schema | false;
+  required?: string[];
+  items?: Schema;
+  allOf?: Schema[];
+  anyOf?: Schema[];
+  oneOf?: Schema[];
+  if?: Schema;
+  then?: Schema;
+  $ref?: string;
+  $defs?: Record<string, Schema>;
 }
 
 export const allows = (schema: Schema, type: string): boolean => !schema.type || [schema.type].flat().includes(type);
@@ -118,7 +132,7 @@ export class Book {
     const keys = path.filter((step) => typeof step === "string");
     if (/^(messages|params|results|functions|tables)$/.test(keys[0]) || path[2] === "rules") return [];
     const setting = this.setting(keys);
-    let word = keys.at(-2) === "vars" || (keys.length === 2 && keys[0] !== "platforms") ? keys.at(-2) : keys.at(-1);
+    let word = keys.at(-2) === "vars" || (keys.length === 2 && /^(areas|routes)$/.test(keys[0])) ? keys.at(-2) : keys.at(-1);
     if (setting) word = setting.type === "one or more texts" ? setting.doc : setting.type;
     return referring.flatMap(([section, words]) => (words.test(word ?? "") ? section : []));
   }
