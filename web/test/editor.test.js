@@ -33,10 +33,8 @@ class Editing extends View {
   }
 
   async press(...keys) {
-    for (const key of keys) {
-      await this.page.keyboard.press(key);
-      await this.settled();
-    }
+    for (const key of keys) await this.page.keyboard.press(key);
+    await this.settled();
   }
 
   /** tells waits until the tip at a point has a text. */
@@ -79,6 +77,7 @@ async function open(t, text, { centre = "0,0", pixel = 100, files } = {}) {
   });
   await view.page.goto(`${file.url}&look=${centre},${600 * pixel}`);
   await view.settled();
+  if (text) await view.page.locator('.surface canvas:last-child[width="800"]').waitFor();
   return view;
 }
 
@@ -167,7 +166,8 @@ test("moving, copying and deleting change only their lines, keep units and heigh
   await view.drag([-100, 0], [-100, -100]);
   await view.alerts("no longer follows the place port");
   await view.drag([-100, -100], [50, 50], () => view.page.keyboard.press("Escape"));
-  await view.press("ArrowRight", "Control+d", "Control+c");
+  await view.press("ArrowRight", "Control+d");
+  await view.press("Control+c");
   await view.page.mouse.move(...(await view.at([200, -50])));
   await view.press("Control+v");
   assert.deepEqual(view.lines("Bo"), [
@@ -179,19 +179,21 @@ test("moving, copying and deleting change only their lines, keep units and heigh
   await view.point([150, 150]);
   await view.drag([200, 100], [250, 100]);
   assert.deepEqual(view.lines("field"), ["field: {west: 10 km, east: 25000 m, south: -20 km, north: -10 km}  # the pasture"]);
+  const rest = ["- [-20 km, -15 km, 300 m]", "- [-10 km, -20 km, 300 m]  # last"];
   await view.point([-250, 200]);
   await view.drag([-200, 200], [-200, 150]);
-  assert.deepEqual(view.lines("300 m"), ["- [-30 km, -20 km, 300 m]  # first", "- [-20 km, -15 km, 300 m]", "- [-10 km, -20 km, 300 m]  # last"]);
+  assert.deepEqual(view.lines("300 m"), ["- [-30 km, -20 km, 300 m]  # first", ...rest]);
   await view.page.mouse.dblclick(...(await view.at([-300, 200])));
   await view.settled();
-  assert.deepEqual(view.lines("300 m"), ["- [-20 km, -15 km, 300 m]", "- [-10 km, -20 km, 300 m]  # last"]);
+  assert.deepEqual(view.lines("300 m"), rest);
 
   await view.press("Escape");
   await view.page.keyboard.down("Shift");
   await view.drag([-150, -150], [-50, 30]);
   await view.page.keyboard.up("Shift");
   await view.drag([-100, 0], [-100, 50]);
-  assert.deepEqual([...view.lines("port"), view.lines("Bo")[1]], ["places: {port: [-10 km, -5 km]}", "- {template: boat, name: Bo1, at: [-7.4 km, 2.6 km]}"]);
+  assert.deepEqual(view.lines("port"), ["places: {port: [-10 km, -5 km]}"]);
+  assert.deepEqual(view.lines("Bo1"), ["- {template: boat, name: Bo1, at: [-7.4 km, 2.6 km]}"]);
   await view.press("Delete");
   assert.deepEqual([...view.lines("port"), ...view.lines("Bo")], ["- {template: boat, name: Bo2, at: [20 km, 5 km]}"]);
   const edited = view.file.read();
@@ -201,7 +203,7 @@ test("moving, copying and deleting change only their lines, keep units and heigh
   assert.equal(view.file.read(), edited);
 });
 
-test("shapes cross the antimeridian the short way", async (t) => {
+test("shapes cross the antimeridian the short way, and the page goes to a position and takes a token", async (t) => {
   const view = await open(t, "model: platforms\nspace: {kind: earth}\n", { centre: "180,0", pixel: 0.01 });
   await view.click("Box");
   await view.drag([-100, -100], [100, 100]);
@@ -212,6 +214,15 @@ test("shapes cross the antimeridian the short way", async (t) => {
   await view.address("look=151.2,-33.9,");
   await view.enter("Go to", "Sydney");
   await view.alerts("Write latitude and longitude");
+
+  // The browser stands in for a server that wants a token from now on.
+  const signed = (route) => route.request().headers().authorization === "Bearer a+b";
+  await view.page.route(/\/edit\//, (route) => (signed(route) ? route.continue() : route.fulfill({ status: 401 })));
+  await view.page.reload();
+  await view.page.getByLabel("Token").waitFor();
+  await view.page.evaluate(() => (location.hash = "edit&token=a+b"));
+  await view.settled();
+  assert.doesNotMatch(await view.address("#edit"), /token/);
 });
 
 test("what pointing cannot move says so, and the file stays as it is", async (t) => {
@@ -228,8 +239,8 @@ platforms:
   - {template: boat, table: boats.csv}
 `;
   const view = await open(t, text, { files: { "more.yaml": "places: {port: [-10 km, 0 km]}\n", "boats.csv": "name,x,y\nCy,0,10000\n" } });
-  const reasons = [[[100, 0], "params.far"], [[200, 0], "point(20 km, 0 km)"], [[0, 100], "scattered"], [[0, -100], "table"], [[-100, 0], "included"]];
-  for (const [[right, down], reason] of reasons) {
+  const reasons = [[100, 0, "params.far"], [200, 0, "point(20 km"], [0, 100, "scattered"], [0, -100, "table"], [-100, 0, "included"]];
+  for (const [right, down, reason] of reasons) {
     await view.drag([right, down], [right + 30, down + 30]);
     await view.alerts(reason);
     await view.inked([right + 30, down + 30], false);

@@ -11,9 +11,10 @@ templates: {boat: {parts: {move: {is: mover, speed: 20 kt}}}}
 platforms:
   - {template: boat, name: leader, at: [-5 km, 50 km]}
 `;
+const table = `name,x,y\n${rows((name, x, y) => `${name},${x}000,${y}000`)}\n`;
 const cases = {
   count: [`${head}  - {template: boat, count: ${count}, in: field}\n`],
-  table: [`${head}  - {template: boat, table: boats.csv}\n`, { "boats.csv": `name,x,y\n${rows((name, x, y) => `${name},${x}000,${y}000`)}\n` }],
+  table: [`${head}  - {template: boat, table: boats.csv}\n`, { "boats.csv": table }],
   listed: [`${head}${rows((name, x, y) => `  - {template: boat, name: ${name}, at: [${x} km, ${y} km]}`)}\n`],
 };
 
