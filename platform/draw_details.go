@@ -161,9 +161,8 @@ func (w *World) withNames(fields []sim.Field, path string, t reflect.Type, v uns
 		write(path+"Side", w.handleText(sideName, uint64((*public)(v).side())))
 	case t == reflect.TypeFor[Message]() && len(w.messages) > 0:
 		of := w.messages[(*Message)(v).Type]
-		if write(path+"Type", of.Name); !of.ofParts {
-			replace(path+"Words", w.recordFields(path, of.layout.Fields[standardFields:], v)...)
-		}
+		write(path+"Type", of.Name) // the words of a part's own message have no layout, and are left out
+		replace(path+"Words", w.recordFields(path, of.layout.Fields[min(standardFields, len(of.layout.Fields)):], v)...)
 	}
 	return fields
 }

@@ -194,7 +194,7 @@ func unknown(what, name string, names []string) error {
 	if names = slices.Compact(slices.Sorted(slices.Values(names))); len(names) > most {
 		names = append(names[:most], "…")
 	}
-	return errorf(Invalid, "the model has no %s %q; it has %s", what, clip(name), cmp.Or(strings.Join(names, ", "), "none"))
+	return errorf(Invalid, "the model has no %s %q; it has %s", what, clip(name), cmp.Or(strings.TrimPrefix(strings.Join(names, ", "), ", "), "none"))
 }
 
 func (d *description) entityOf(text string) (sim.EntityID, error) {

@@ -34,6 +34,8 @@ templates:
       vhf: {is: radio, range: 1 km, delay: 1 s}
       eye: {is: sensor, range: 1 km, every: 1 h}
       chart: {is: tracker, reports: [hail2], timeout: 2 h}
+      pulse: {is: heartbeat, every: 1 h}
+      watch: {is: monitor}
       mode: {is: machine, states: [wait, work]}
     rules:
       - at: 1 min
@@ -69,7 +71,7 @@ func TestConditionsTakeTexts(t *testing.T) {
 			t.Errorf("%s: %d dots, want %d", condition, f.Count, want)
 		}
 	}
-	b.refuses(FrameCall, "where=status=sunk", `no text "sunk"`)
+	b.refuses(FrameCall, "where=status=sunk", `no text "sunk"; it has 007, `)
 	b.refuses(FrameCall, "where=fuel>5ft", "is a length, not a mass")
 	if got := slices.Sorted(maps.Values(frameOf(b, "colour=status").Texts)); fmt.Sprint(got) != "[007 O'Hara a <= b]" {
 		t.Errorf("the colours are %q", got)

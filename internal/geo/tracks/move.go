@@ -166,6 +166,7 @@ func (m *Memory) Observe(obs []sim.Observation) error {
 	return m.Next.Observe(slices.DeleteFunc(obs, func(o sim.Observation) bool {
 		if o.Op == OpKept {
 			move, _ := Decode(&o) // the row has never left the process
+			move.Public = nil     // even an empty one would keep the row's buffer
 			m.moves.Store(o.Entity, append(m.Of(o.Entity), move))
 			m.count.Add(1)
 		}

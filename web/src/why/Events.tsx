@@ -28,7 +28,7 @@ export function Events({ run }: { run: Run }): JSX.Element {
         ))}
         <label class="row since">
           <span>From</span>
-          <input key={inquiry.from} defaultValue={inquiry.from} placeholder="recently" onChange={(e) => inquire(run, { from: e.currentTarget.value.trim() })} />
+          <input key={inquiry.from} defaultValue={inquiry.from} placeholder="recently" onChange={(e) => inquire(run, { from: run.withDate(e.currentTarget.value.trim()) })} />
         </label>
       </div>
       {shown ? <OfSelected key={shown} run={run} /> : <Table run={run} />}
