@@ -100,7 +100,7 @@ func playing(t testing.TB, path string) (*bench, error) {
 	return b, nil
 }
 
-// answerTo is the answer to a call, or its error. A frame lacks its counts, which omit hidden entities.
+// answerTo returns an answer or its error. A frame lacks its counts, as hidden entities differ.
 func (b *bench) answerTo(call string) string {
 	name, query, _ := strings.Cut(call, "?")
 	data, err := b.Serve(b.t.Context(), Call{Name: name, Query: query})
