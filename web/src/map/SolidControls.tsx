@@ -2,8 +2,6 @@ import type { JSX } from "preact";
 import { IconButton } from "../parts/Icon";
 import type { Scene } from "./scene";
 
-const exaggerations = [1, 2, 5, 10, 20, 50, 100];
-
 /** SolidButtons switch to three dimensions, and there turn and tilt the map. */
 export function SolidButtons({ scene }: { scene: Scene }): JSX.Element | null {
   const { about, page } = scene.run;
@@ -35,7 +33,7 @@ export function Exaggeration({ scene }: { scene: Scene }): JSX.Element | null {
   const { page } = scene.run;
   const [{ angle }, shown] = [page.address, scene.camera?.angle.exaggeration];
   if (!angle || !shown) return null;
-  const choices = [...new Set([...exaggerations, angle.exaggeration || 1])].sort((a, b) => a - b);
+  const choices = [...new Set([1, 2, 5, 10, 20, 50, 100, angle.exaggeration || 1])].sort((a, b) => a - b);
   return (
     <select class="heights" aria-label="Exaggeration of heights" title="Exaggeration of heights" value={angle.exaggeration}
       onChange={(e) => page.set({ angle: { ...angle, exaggeration: Number(e.currentTarget.value) } })}>

@@ -54,13 +54,13 @@ export class Base {
     this.run.page.changed();
   }
 
-  /** draw leaves out the areas that are smaller than a pixel or two. */
+  /** draw leaves out the areas that are smaller than a pixel or two, and lines that are far smaller. */
   draw(g: CanvasRenderingContext2D, p: Projection, dark: boolean): void {
     for (const layer of this.shown) {
       g.fillStyle = baseInk(layer, dark);
       g.strokeStyle = g.fillStyle;
       for (const { area, outline: { lines, box } } of this.layers.get(layer) ?? []) {
-        if (area && (box[2] - box[0]) * p.kx + (box[3] - box[1]) * p.ky < 4) continue;
+        if ((box[2] - box[0]) * p.kx + (box[3] - box[1]) * p.ky < (area ? 4 : 0.1)) continue;
         for (const shift of shifts(box, p)) {
           const path = traced(new Path2D(), lines.map((line) => onScreen(area ? enclosed(line, p.space) : line, shift, p, area)));
           if (area) g.fill(path, "evenodd");

@@ -42,8 +42,8 @@ const fragmentShader = `
     gl_FragColor = vec4(mix(colour, air, haze), 1.0);
   }`;
 
-/** Painter draws the flat map. Its content is all that decides the picture besides the projection. */
-export interface Painter { content: string; paint(g: CanvasRenderingContext2D, p: Projection): void }
+/** Painter draws the flat map. Besides the projection, ground decides the bare picture, and content the whole one. */
+export interface Painter { ground: string; content: string; paint(g: CanvasRenderingContext2D, p: Projection, bare: boolean): void }
 
 export class Ground {
   readonly mesh: Mesh<BufferGeometry, ShaderMaterial>;
@@ -71,7 +71,7 @@ export class Ground {
     const { uniforms } = this.mesh.material;
     uniforms.air.value.fromArray(channels(air)).divideScalar(255);
     uniforms.centre.value.copy(camera.seen(new Vector3())).z *= -1;
-    uniforms.globe.value = camera.earth ? 0.7 : 0;
+    uniforms.globe.value = camera.earth ? clamp(look.span, 0.25, 0.7) : 0;
 
     let anchor = this.anchor ?? look;
     const away = Math.hypot(nearest(look.x - anchor.x, camera.earth ? periodX : 0), look.y - anchor.y) / look.span;
@@ -95,12 +95,13 @@ export class Ground {
       // A sheet that would be larger than the earth is left to the whole one.
       const unused = earth && !whole && span > 180;
       if (unused) place.set(0, 0, -1, -1);
-      const wanted = painter.content + JSON.stringify(look);
+      const bare = whole && anchor.span < 1; // or one pixel of a road would colour the horizon
+      const wanted = (bare ? painter.ground : painter.content) + JSON.stringify(look);
       if (wanted === this.painted[i]) return;
       this.painted[i] = wanted;
       this.version++;
       const g = Object.assign(map.image, { width: p.width, height: p.height }).getContext("2d");
-      if (g && !unused) painter.paint(g, p);
+      if (g && !unused) painter.paint(g, p, bare);
       if (whole) map.wrapS = RepeatWrapping;
       map.needsUpdate = !unused;
     });

@@ -38,7 +38,7 @@ export class Renderer {
     lens.position.copy(eye);
     lens.quaternion.setFromRotationMatrix(lens.matrix.makeBasis(right, up, forward.clone().negate()));
     const altitude = camera.earth ? eye.length() - earthRadius : eye.z;
-    const [near, far] = [Math.max(distance / 100, altitude / 1000), 100 * distance + (camera.earth ? 2 * eye.length() : Math.abs(altitude))];
+    const [near, far] = [Math.max(distance / 100, altitude / 1000), 100 * distance + (camera.earth ? 2 * eye.length() : altitude)];
     const pixel = near / focal;
     lens.projectionMatrix.makePerspective(-left * pixel, (width - left) * pixel, top * pixel, (top - height) * pixel, near, far);
     return lens;

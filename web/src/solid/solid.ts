@@ -48,7 +48,7 @@ const orbit = 100e3;
 /** globes are the light and dark colours of the earth, whose sea must differ from the sky. */
 const globes = [
   { sky: "#F6F8FB", air: "#A9C8E6", outside: "#D6E5F2", inside: "#FFFFFF", coast: "#A9B6C4" },
-  { sky: "#07090C", air: "#2F5379", outside: "#0F1C2B", inside: "#262D36", coast: "#4B5665" },
+  { sky: "#07090C", air: "#2F5379", outside: "#0B1828", inside: "#20262E", coast: "#4B5665" },
 ];
 
 export class Solid {
@@ -56,7 +56,6 @@ export class Solid {
   private readonly renderer: Renderer;
   private readonly ground: Ground;
   private readonly volumes = new Volumes();
-  private readonly cells: Dots;
   private readonly terrain: Feed<Terrain>;
   private relief?: Relief;
   /** highest is the greatest altitude that an entity has had. */
@@ -72,7 +71,6 @@ export class Solid {
     this.renderer = new Renderer(lost);
     this.ground = new Ground(this.renderer.share < 1 ? 1 : 8);
     this.dots = new SolidDots(run.about.kinds);
-    this.cells = new Dots(run.about.kinds);
     this.terrain = new Feed((call, signal) => run.get(call, signal), () => run.page.changed(), () => 0);
     if (run.about.terrain) this.terrain.want("terrain", "");
   }
@@ -113,7 +111,7 @@ export class Solid {
     if (camera.key !== this.rest.key) this.rest = { key: camera.key, from: performance.now() + 250 };
     const moving = this.rest.from - performance.now();
     clearTimeout(this.timer);
-    if (moving > 0 || repaint > 0) this.timer = setTimeout(() => page.changed(), Math.max(moving, repaint));
+    if (moving > 0 || repaint > 0) this.timer = setTimeout(() => page.changed(), Math.max(moving, repaint) + 5);
     // More pixels than the canvas has smooth the edges.
     const share = moving > 0 ? this.renderer.share : 1.5;
     ground.draw(camera.flat, [camera.key, this.ground.version, share, page.address.flipped, figures.fixedShown.length], (g) => {
@@ -133,20 +131,21 @@ export class Solid {
     const cells = about.kinds.some((kind) => kind.field || kind.side_m);
     const regions = page.address.layers.includes("regions") && meter.regions.length > 1;
     const changing = cells || regions || density || frame?.edgeCount;
-    const paintAll = (g: CanvasRenderingContext2D, p: Projection): void => {
+    const all = JSON.stringify([content, !this.relief, areas.length, page.address.flipped, regions, changing && this.frames]);
+    return { ground: JSON.stringify(content), content: all, paint: (g: CanvasRenderingContext2D, p: Projection, bare: boolean): void => {
       paintGround(g, p);
+      if (bare) return;
       edges.paint(g, p, theme, networksShown);
       density?.draw(g, p);
       if (frame && cells) this.paintCells(g, frame, p, theme);
       paint(g, areas.map((area) => ({ ...area, named: false })), p, theme);
       if (regions) drawRegions(g, meter.regions, p, theme);
-    };
-    const all = JSON.stringify([content, !this.relief, areas.length, page.address.flipped, regions, changing && this.frames]);
-    return { content: all, paint: paintAll };
+    } };
   }
 
   private paintCells(g: CanvasRenderingContext2D, frame: Frame, p: Projection, theme: Theme): void {
-    const { cells, scene: { styling, run: { about: { kinds } } } } = this;
+    const { styling, run: { about: { kinds } } } = this.scene;
+    const cells = new Dots(kinds);
     cells.place(frame, 0, p);
     cells.visible = cells.visible.filter((i) => kinds[frame.kind[i]].field || kinds[frame.kind[i]].side_m);
     const own = Object.assign(document.createElement("canvas"), { width: p.width, height: p.height }).getContext("2d");
@@ -175,19 +174,20 @@ export class Solid {
 
   private drawVolumes(g: CanvasRenderingContext2D, standing: Standing[]): void {
     const { dots: { camera }, shells: kept } = this;
-    const shells = standing.flatMap(({ figure, colour, strong, at }) => {
-      const pen = penOf(figure, colour, strong);
+    const shells = standing.flatMap(({ figure, colour, at }) => {
+      const pen = penOf(figure, colour);
       return figure.volume && at && pen.fill ? [{ volume: figure.volume, at, pen }] : [];
     });
     if (!shells.length) return;
-    const content = JSON.stringify([camera.key, this.frames, shells.map(({ at, pen }) => [at, pen])]);
+    const share = this.scene.run.still && performance.now() >= this.rest.from ? 1.5 : this.renderer.share;
+    const content = JSON.stringify([camera.key, share, this.frames, shells.map(({ at, pen }) => [at, pen])]);
     const own = content !== kept.content && Object.assign(kept.canvas, { width: g.canvas.width, height: g.canvas.height }).getContext("2d");
     if (own) {
       own.setTransform(g.getTransform());
       const meshes = this.volumes.meshesOf(camera, shells);
       // The ground only hides what is behind it.
       this.ground.mesh.material.colorWrite = false;
-      this.renderer.draw(own, camera, [this.ground.mesh, ...meshes], this.renderer.share);
+      this.renderer.draw(own, camera, [this.ground.mesh, ...meshes], share);
       for (const mesh of meshes) mesh.geometry.dispose();
       kept.content = content;
     }
@@ -198,7 +198,7 @@ export class Solid {
   private rings(frame: Frame): Standing[] {
     const { dots, scene: { run: { about, page: { address } } } } = this;
     const [all, selected] = [address.layers.includes("rings"), this.selected(frame)];
-    const ringed = all && dots.few ? [...new Set([...dots.visible, ...selected])] : selected.filter((i) => !about.kinds[frame.kind[i]].figures);
+    const ringed = all && dots.few ? [...dots.visible] : selected.filter((i) => !about.kinds[frame.kind[i]].figures);
     return ringed.map((i) => ({
       figure: { shape: "sector", layer: "", points: [], radius_m: about.kinds[frame.kind[i]].ring_m },
       colour: selected.includes(i) ? alarm : grey, strong: false, named: false, at: dots.placeOf(frame, i),

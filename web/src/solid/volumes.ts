@@ -27,11 +27,11 @@ interface Shell { volume: Volume; at: Place; pen: Pen }
 interface Section { places: Place[]; open: boolean[] }
 
 function sectionsOf({ bearing_deg, angle_deg, distances_m, ceilings_m, floors_m }: Volume, [x, y]: Place, earth: boolean): Section[] {
-  const rays = floors_m.length > 1 ? floors_m.length - 1 : Math.ceil(angle_deg / 7.5);
+  const rays = floors_m.length > 1 ? floors_m.length - 1 : Math.ceil(angle_deg / 6);
   return Array.from({ length: rays + 1 }, (_, ray) => {
     const [bearing, floors] = [(bearing_deg + angle_deg * (ray / rays - 0.5)) * radians, floors_m[ray] ?? floors_m[0]];
-    const ahead = (d: number) => (earth ? onEarth([x, y], bearing, d / earthRadius) : [x + d * Math.sin(bearing), y + d * Math.cos(bearing)]);
-    const ground = distances_m.map(ahead);
+    const [east, north] = [Math.sin(bearing), Math.cos(bearing)];
+    const ground = distances_m.map((d) => (earth ? onEarth([x, y], bearing, d / earthRadius) : [x + d * east, y + d * north]));
     const [floor, ceiling] = [floors, ceilings_m].map((heights) => heights.map((z, i): Place => [ground[i][0], ground[i][1], z]));
     const open = floors.map((z, i) => z < ceilings_m[i]);
     return { places: [...floor, ...ceiling.reverse()], open: [...open, ...open.toReversed()] };
@@ -44,7 +44,8 @@ export function edgesOf(volume: Volume, at: Place, camera: Camera): Place[][] {
   const [rings, rays] = [volume.distances_m.length, sections.length - 1];
   const ends = sections.map(({ open }) => Math.min(open.lastIndexOf(true, rings - 1) + 1, rings - 1));
   const outwards = (ray: number) => sections[ray].places.filter((_, i) => Math.min(i, 2 * rings - 1 - i) <= ends[ray]);
-  const rims = [sections.map(({ places }, ray) => places[ends[ray]]), sections.map(({ places }, ray) => places[2 * rings - 1 - ends[ray]])];
+  const top = (ray: number) => 2 * rings - 1 - Math.min(ends[ray], volume.ceilings_m.lastIndexOf(Math.max(...volume.ceilings_m)));
+  const rims = [sections.map(({ places }, ray) => places[ends[ray]]), sections.map(({ places }, ray) => places[top(ray)])];
   const foot = sections.map(({ places }) => places.slice(0, rings).findLast(([x, y, z]) => z < camera.ground(x, y) + 1) ?? places[0]);
   return [...rims, foot, ...(volume.angle_deg < 360 ? [0, rays] : []).map(outwards)];
 }
