@@ -26,20 +26,15 @@ export class SolidDots extends Dots {
 
   /** placeOf returns where an entity is shown. */
   placeOf(frame: Frame, i: number): Place {
-    const { camera } = this;
-    const place = frame.place(i, this.ahead);
+    const [camera, place] = [this.camera, frame.place(i, this.ahead)];
     if (!camera.earth && (camera.flat.periodX || camera.flat.periodY)) [place[0], place[1]] = camera.flat.wrap(place[0], place[1]);
     place[2] = camera.standing(place[0], place[1], place[2]);
     return place;
   }
 
-  override cellAt(frame: Frame, left: number, top: number): number {
-    return this.cellUnder(frame, left, top, true);
-  }
-
   override nearest(frame: Frame, left: number, top: number, reach: number): number {
     const i = super.nearest(frame, left, top, reach);
-    return i < 0 ? this.cellUnder(frame, left, top, false) : i;
+    return i < 0 ? this.cellAt(frame, left, top, false) : i;
   }
 
   protected override heading(frame: Frame, i: number, p: Projection): number {
@@ -50,7 +45,7 @@ export class SolidDots extends Dots {
     return Math.atan2(top - this.top[i], left - this.left[i]);
   }
 
-  private cellUnder(frame: Frame, left: number, top: number, ofField: boolean): number {
+  override cellAt(frame: Frame, left: number, top: number, ofField = true): number {
     const p = this.camera.flat;
     const at = this.kinds.some((kind) => (ofField ? kind.field : kind.side_m)) && this.camera.groundAt(left, top);
     if (!at) return -1;

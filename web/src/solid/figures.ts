@@ -1,4 +1,3 @@
-// Figures at their altitudes.
 import type { Theme } from "../colours";
 import { type Drawn, type Named, type Pen, penOf, placeOfName, traced, writeNames } from "../map/figures";
 import { outlineOf, type Point, pairs } from "../map/outlines";

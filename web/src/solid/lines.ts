@@ -1,4 +1,3 @@
-// From lines in the space to lines on the screen.
 import type { Vector3 } from "three";
 import { clamp } from "../format";
 import { earthRadius, type Point, radians } from "../map/outlines";
@@ -16,9 +15,8 @@ export function linesOf(camera: Camera, places: Place[], straight = false): Poin
     for (let n = 1; n < points.length; n++) {
       const [from, to] = clipped(camera, points[n - 1], points[n]);
       if (!from) continue;
-      const line = lines.at(-1);
-      const last = line?.at(-1);
-      if (last && Math.abs(last[0] - from[0]) + Math.abs(last[1] - from[1]) < 0.01) line?.push(to);
+      const last = lines.at(-1)?.at(-1);
+      if (last && Math.abs(last[0] - from[0]) + Math.abs(last[1] - from[1]) < 0.01) lines.at(-1)?.push(to);
       else lines.push([from, to]);
     }
   }

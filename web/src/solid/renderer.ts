@@ -25,11 +25,10 @@ export class Renderer {
 
   /** draw adds objects to a canvas, with a share of its pixels in each direction. */
   draw(g: CanvasRenderingContext2D, camera: Camera, objects: Object3D[], share: number): void {
-    const { gl } = this;
     const [width, height] = [g.canvas.width, g.canvas.height].map((side) => Math.ceil(side * share));
-    if (gl.domElement.width !== width || gl.domElement.height !== height) gl.setSize(width, height, false);
-    gl.render(new Scene().add(...objects), this.lensOf(camera));
-    g.drawImage(gl.domElement, 0, 0, camera.flat.width, camera.flat.height);
+    if (this.gl.domElement.width !== width || this.gl.domElement.height !== height) this.gl.setSize(width, height, false);
+    this.gl.render(new Scene().add(...objects), this.lensOf(camera));
+    g.drawImage(this.gl.domElement, 0, 0, camera.flat.width, camera.flat.height);
   }
 
   private lensOf(camera: Camera): PerspectiveCamera {

@@ -1,4 +1,3 @@
-// The space that sensors cover, as translucent shells.
 import { DoubleSide, Mesh, ShaderMaterial, Vector4 } from "three";
 import type { Volume } from "../answers";
 import { channels } from "../colours";
