@@ -177,7 +177,9 @@ func compareEntities(t *testing.T, run, played *bench) {
 				}
 			}
 		}
-		near := func(a, b [4]float64) bool { return math.Abs(a[0]-b[0])+math.Abs(a[1]-b[1])+math.Abs(a[2]-b[2])+math.Abs(a[3]-b[3]) < 1e-6 }
+		near := func(a, b [4]float64) bool {
+			return math.Abs(a[0]-b[0])+math.Abs(a[1]-b[1])+math.Abs(a[2]-b[2])+math.Abs(a[3]-b[3]) < 1e-6
+		}
 		if got, want := track(played), track(run); len(got) == 0 || !slices.EqualFunc(got, want, near) {
 			t.Errorf("the track of %d is\n%v, want\n%v", id, got, want)
 		}
@@ -278,5 +280,7 @@ func FuzzRecording(f *testing.F) {
 	f.Add(parts[0], parts[1])
 	f.Add(parts[0][:50], []byte(`{"Chunks":[0],"Kinds":[{}],"Series":[null]}`))
 	f.Add(parts[0], bytes.Replace(parts[1], []byte(`"End":`), []byte(`"Chunks":[0,0,5],"Records":{"Tables":[{},{}]},"Terrain":{"Rows":9},"End":`), 1))
-	f.Fuzz(func(t *testing.T, chunk, header []byte) { everything(t, repacked(t, "simnode playback 1", chunk, header)) })
+	f.Fuzz(func(t *testing.T, chunk, header []byte) {
+		everything(t, repacked(t, "simnode playback 1", chunk, header))
+	})
 }
