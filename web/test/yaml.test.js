@@ -147,3 +147,26 @@ test("many of 10,000 platforms are changed at once, and only those are read agai
   assert.equal(result.text, `platforms:\n${entries((i) => (i % 20 ? 1 : 22))}end: 1 h\n`);
   assert.equal(result.root.value.platforms[9999], source.root.value.platforms[9999]);
 });
+
+test("an entry of platforms on one line reads as it does in any other list", () => {
+  let state = 1;
+  const pick = (list) => {
+    state = (state * 48271) % 2147483647;
+    return list[state % list.length];
+  };
+  const words = ["a", "b", "c", "1 km", "-2.5", "10", "2", "a  b", "-", "- a", "a -b", "null", "NULL", "...", "---", "__proto__", "a:b", ""];
+  const several = (make) => Array.from({ length: pick([0, 1, 2, 2, 3]) }, make).join(pick([", ", ", ", ",", " , "])) + pick(["", "", "", ","]);
+  const mapping = (depth) => `{${several(() => pick(words) + pick([": ", ": ", ": ", ":", " : "]) + value(depth + 1))}}`;
+  const value = (depth) => (depth > 2 || pick([0, 1, 1]) ? pick(words) : pick([0, 1]) ? mapping(depth) : `[${several(() => value(depth + 1))}]`);
+  const places = ({ start, lead, from, end, style, value, members }) => [start, lead, from, end, style, value, members().map(places)];
+  let valid = 0;
+  for (let i = 0; i < 1000; i++) {
+    const list = `:\n  - {}\n  - ${mapping(0)}${pick(["", " ", "\r", "\n"])}\n`;
+    const [quick, usual] = ["platforms", "something"].map((key) => new Source(key + list));
+    assert.equal(!quick.broken, !usual.broken, list);
+    if (usual.broken) continue;
+    assert.deepEqual(places(quick.root.members()[0]), places(usual.root.members()[0]), list);
+    valid++;
+  }
+  assert.ok(valid > 300);
+});

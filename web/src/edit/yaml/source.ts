@@ -17,7 +17,7 @@ export class Source {
   readonly root: Node = { key: "", start: 0, lead: 0, from: 0, end: 0, style: "", value: null, size: 1, members: () => [] };
   readonly broken: string = "";
   /** pieces keeps the entries of "platforms" by their text, so that an edit parses only those that it has changed. */
-  private readonly pieces = new Map<string, { parsed: Parsed; node?: Node }>();
+  private readonly pieces = new Map<string, Node>();
 
   constructor(readonly text: string, earlier?: Source, readonly anchors = new Map<string, Node>()) {
     this.plain = forgiven(text);
@@ -60,13 +60,24 @@ export class Source {
 
   private entries(texts: string[], base: number, earlier?: Source): Node[] {
     return texts.map((text, i) => {
-      const piece = earlier?.pieces.get(text) ?? { parsed: (this.parse(text, base) as YAMLSeq.Parsed).items[0] };
-      this.pieces.set(text, piece);
-      const dash = base + text.indexOf("-");
-      if (!piece.node || /[&*]\S/.test(text)) piece.node = this.node(piece.parsed, base, 0, dash, dash + 1);
+      const kept = /[&*]\S/.test(text) ? undefined : earlier?.pieces.get(text); // An alias may now stand for another value.
+      const entry = kept ?? this.entry(text, base);
+      this.pieces.set(text, entry);
+      const placed = { ...moved(entry, base + text.indexOf("-") - entry.start), key: i + 1 };
       base += text.length;
-      return { ...moved(piece.node, dash - piece.node.start), key: i + 1 };
+      return placed;
     });
+  }
+
+  /** entry reads an item of a block list. The members of a simple one are parsed only when they are needed. */
+  private entry(text: string, base: number): Node {
+    const start = base + text.indexOf("-");
+    let full: Node | undefined;
+    const parsed = () => (full ??= this.node((this.parse(text, base) as YAMLSeq.Parsed).items[0], base, 0, start, start + 1));
+    const value = simpleEntry(text);
+    if (!value) return parsed();
+    const [from, end] = [base + text.indexOf("{"), base + text.lastIndexOf("}") + 1];
+    return { key: 0, start, lead: start + 1, from, end, style: "flow", value, size: 1, members: () => parsed().members() };
   }
 
   private node(parsed: Parsed, base: number, key: string | number, start: number, lead: number, further?: () => Node[]): Node {
@@ -104,6 +115,19 @@ export class Source {
     if (!isScalar(key)) this.fail(at, "a key must be a plain word");
     const end = base + key.range[1];
     return this.node(value, base, key.source, base + key.range[0], end + this.match(/\s*:/y, end).length, further);
+  }
+}
+
+/** simpleEntry reads one line such as "- {name: a, at: [1 km, 2 km]}" by way of JSON, which is far quicker than the library. */
+function simpleEntry(text: string): Value | undefined {
+  const line = /^ *- +(\{[-\w .,:{}[\]]*\})\s*$/.exec(text)?.[1];
+  if (!line || /:(?! )|-(?![\w.])|null/i.test(line)) return undefined;
+  const json = line.replace(/[-\w.]+(?: [-\w.]+)*| +/g, (word) => word.trim() && `"${word}"`);
+  try {
+    const value = JSON.parse(json);
+    return JSON.stringify(value) === json ? Object.freeze(value) : undefined; // The two differ if a key is there twice.
+  } catch {
+    return undefined;
   }
 }
 
