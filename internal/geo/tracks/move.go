@@ -9,15 +9,10 @@ import (
 	"encoding/binary"
 	"errors"
 	"math"
-	"slices"
-	"strconv"
 	"strings"
-	"sync"
-	"sync/atomic"
 
 	"github.com/simnode/simnode/internal/base/wire"
 	"github.com/simnode/simnode/sim"
-	"github.com/simnode/simnode/spatial"
 )
 
 // Action is what an entity did. The values are stored in recordings.
@@ -143,74 +138,4 @@ func Decode(o *sim.Observation) (Move, error) {
 		return m, errInvalid
 	}
 	return m, nil
-}
-
-// OpKept marks the observation of a move that only a Memory takes.
-const OpKept sim.Op = 0x7f
-
-// Memory is a sink that keeps the moves of a run for its view, and passes the rest on to Next.
-type Memory struct {
-	Next sim.Sink
-	// Until is the time before which no move is missing.
-	Until atomic.Int64
-	count atomic.Int64
-	// moves holds a []Move by entity, ordered by time.
-	moves sync.Map
-}
-
-// Wants reports whether there is a memory, and it has room: for about 100 MB of moves.
-func (m *Memory) Wants() bool { return m != nil && m.count.Load() < 500_000 }
-
-// Observe implements sim.Sink. It overwrites obs.
-func (m *Memory) Observe(obs []sim.Observation) error {
-	return m.Next.Observe(slices.DeleteFunc(obs, func(o sim.Observation) bool {
-		if o.Op == OpKept {
-			move, _ := Decode(&o) // the row has never left the process
-			move.Public = nil     // even an empty one would keep the row's buffer
-			m.moves.Store(o.Entity, append(m.Of(o.Entity), move))
-			m.count.Add(1)
-		}
-		return o.Op == OpKept
-	}))
-}
-
-// Of returns the moves of an entity so far, which must not be changed.
-func (m *Memory) Of(id sim.EntityID) []Move {
-	found, _ := m.moves.Load(id)
-	moves, _ := found.([]Move)
-	return moves
-}
-
-// Drift returns the velocity on the map of an entity that is at a position at time t, and for how
-// many seconds it lasts. The frames of a run and of its recording share it, as they do Meets.
-func Drift(space *spatial.Space, m sim.Motion, at sim.Vec, t sim.Time) (dx, dy, lasts float32) {
-	// A motion that stops exactly at t still gives a heading, since a time-stepped model is about
-	// to publish the next one.
-	earth, left := space.Spec().Kind == sim.Earth, m.Stop.Sub(t)
-	if !m.Moving() || m.Stop < t || m.Stop == t && earth {
-		return 0, 0, 0
-	}
-	if dx, dy = float32(m.Vel.X), float32(m.Vel.Y); earth {
-		step := min(sim.Second, left)
-		next := space.Position(m, t.Add(step))
-		dx, dy = float32(math.Remainder(next.X-at.X, 360)/step.Seconds()), float32((next.Y-at.Y)/step.Seconds())
-	}
-	return dx, dy, float32(left.Seconds())
-}
-
-// Meets reports whether x compares with the number of a filter in one of the allowed ways.
-func Meets(x, number float64, less, equal, greater bool) bool {
-	if x == number || isShownAs(x, number) {
-		return equal
-	}
-	return less && x < number || greater && x > number
-}
-
-// isShownAs reports whether the fraction x reads as the number: as a float32, or to six digits.
-func isShownAs(x, number float64) bool {
-	if x == math.Trunc(x) || !(math.Abs(x-number) < math.Abs(x)/1e5) {
-		return false
-	}
-	rounded, _ := strconv.ParseFloat(strconv.FormatFloat(x, 'g', 6, 64), 64)
-	return x == float64(float32(number)) || rounded == number && math.Abs(x) < 1e6
 }
