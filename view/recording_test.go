@@ -270,6 +270,14 @@ func TestADamagedOrNewerRecordingIsRefused(t *testing.T) {
 			}
 		}
 	}
+	// The server hides the text of any error but an Error.
+	b := must(playing(t, repacked(t, "simnode playback 1", []byte("no moves"), parts[1])))(t)
+	defer b.Close()
+	for _, call := range []Call{{Name: FrameCall}, {Name: "entity", Query: "id=2"}} {
+		if _, err := b.Serve(t.Context(), call); !errors.As(err, new(*Error)) || !strings.Contains(err.Error(), "damaged") {
+			t.Errorf("%s of a damaged chunk: %#v", call.Name, err)
+		}
+	}
 	if _, err := playing(t, repacked(t, "simnode playback 2", parts[0], []byte("other"))); !errors.As(err, new(*stored.FormatError)) {
 		t.Errorf("a newer version: %v", err)
 	}

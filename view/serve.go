@@ -10,6 +10,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/geo/playback"
 	"github.com/simnode/simnode/node"
 )
 
@@ -35,6 +36,8 @@ func (v *Viewer) Serve(ctx context.Context, c Call) ([]byte, error) {
 	answer, err := v.answer(ctx, c)
 	if failure, ok := errors.AsType[*node.Failure](err); ok {
 		err = errorf(Refused, "%v", failure)
+	} else if errors.Is(err, playback.ErrUnreadable) {
+		err = errorf(Refused, "%v", err)
 	}
 	if data, ok := answer.([]byte); ok || err != nil {
 		return data, err

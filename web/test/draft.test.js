@@ -104,8 +104,25 @@ test("an edit that meets another program's change follows its entry, or is dropp
     disk.text = theirs;
     draft.apply(moveB);
     await draft.saved();
-    assert.deepEqual([disk.text, draft.text, /dropped/.test(draft.notice), draft.canUndo], [want ?? theirs, want ?? theirs, !want, !!want]);
+    assert.deepEqual([disk.text, draft.text, /dropped/.test(draft.notice), draft.canUndo], [want ?? theirs, want ?? theirs, !want, true]);
   }
+});
+
+test("a conflict drops only the edit that conflicts, and undo brings that back", async (t) => {
+  const { disk, draft } = await mocked(t, list);
+  draft.apply({ set: ["platforms", 0, "at"], to: "7" });
+  await draft.saved();
+  disk.text = disk.text.replace("at: 2", "at: 3");
+  const theirs = disk.text;
+  draft.apply(moveB);
+  draft.apply({ set: ["end"], to: "2 h" });
+  const mine = draft.text;
+  await draft.saved();
+  assert.equal(disk.text, theirs.replace("1 h", "2 h"));
+  assert.match(draft.notice, /dropped/);
+  draft.undo();
+  await draft.saved();
+  assert.equal(disk.text, mine);
 });
 
 test("undo and redo leave another program's changes alone", async (t) => {

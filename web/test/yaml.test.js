@@ -43,6 +43,8 @@ test("an edit changes only what it must, in the style of its neighbours", () => 
     ["r: # c\n- a\nx: 1\n", { source: ["r"], to: "# d\n- b # e\n# f" }, "r: # c\n# d\n- b # e\n# f\nx: 1\n"],
     ["t:\n  a: {}\n", { source: ["t", "a", "rules"], to: "- do: |\n    a\n" }, "t:\n  a:\n    rules:\n      - do: |\n          a\n"],
     ["a: [\r\n", { source: [], to: "a: []\n" }, "a: []\r\n"],
+    ["a: 1\nb: 1\r\nc: 1\nd: 1\n", { source: [], to: "a: 1\nb: 1\nc: 1\nd: 2\n" }, "a: 1\nb: 1\r\nc: 1\nd: 2\n"],
+    ["a: 1\rb: 1\r", { source: [], to: "a: 2\nb: 1\nc: 1\n" }, "a: 2\rb: 1\rc: 1\r"],
   ];
   assert.deepEqual(cases.map(([text, edit]) => [text, edit, after(text, edit)]), cases);
 });

@@ -21,6 +21,9 @@ import (
 	"github.com/simnode/simnode/spatial"
 )
 
+// ErrUnreadable marks the errors of a damaged file.
+var ErrUnreadable = errors.New("cannot be read")
+
 // File is an open recording. It is safe for concurrent use.
 type File struct {
 	header
@@ -54,7 +57,7 @@ func (f *File) unreadable(why error) error {
 	if why == nil {
 		return nil
 	}
-	return fmt.Errorf("%s cannot be read (%v): if it is damaged or incomplete, copy it again, or use view --replay", f.path, why)
+	return fmt.Errorf("%s %w (%v): if it is damaged or incomplete, copy it again, or use view --replay", f.path, ErrUnreadable, why)
 }
 
 func (f *File) member(name string) ([]byte, error) {

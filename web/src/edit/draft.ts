@@ -163,15 +163,26 @@ export class Draft {
     if (file.revision === known?.revision || (unsaved && this.done.slice(saved).some((step) => step.after === file.text))) return;
     const theirs = new Source(file.text, this.now);
     const kept = unsaved ? merged(base, this.text, theirs) : theirs;
+    const [mine, waiting] = [this.text, kept || saved < 0 ? [] : this.done.splice(saved)];
     // A text editor that did not reload the file has started from the version that is most like its text.
     const distances = this.versions.map((text) => distance(text, file.text));
     const origin = file.text ? (this.versions[distances.lastIndexOf(Math.min(...distances))] ?? base) : "";
     [this.now, this.versions] = [kept ?? theirs, [file.text]];
-    if (!kept && saved >= 0) this.done.length = saved;
+    for (const step of waiting) this.carryOver(step);
     if (origin !== base && known && !file.unreadable) {
       this.done.push({ before: merged(origin, base, this.now)?.text ?? base, after: this.text });
-      this.notice = `Another program has ${file.text ? "saved an older version over your edits" : "emptied the file"}. Undo reverts that.`;
+      const deed = file.text ? "saved an older version over your edits" : `${file.exists ? "emptied" : "deleted"} the file`;
+      this.notice = `Another program has ${deed}. Undo reverts that.`;
     }
-    if (!kept) this.notice = "Your last edit was dropped, because another program changed the same lines at the same time.";
+    if (kept) return;
+    this.done.push({ before: mine, after: this.text });
+    this.notice = "An edit was dropped, because another program changed the same lines at the same time. Undo brings back your version.";
+  }
+
+  /** carryOver repeats an unsaved step on a text that another program has changed, unless the two conflict. */
+  private carryOver(step: Step): void {
+    const result = merged(step.before, step.after, this.now);
+    if (result) this.done.push({ before: this.text, after: result.text });
+    this.now = result ?? this.now;
   }
 }

@@ -57,9 +57,20 @@ export function written(source: Source, path: Path): string {
   return source.plain.slice(from, behind(source, node)).replace(new RegExp(`^ {0,${margin}}|\r`, "gm"), "").trimEnd();
 }
 
+/** withLineEnds undoes what a text box does to line ends. A line gets the end that it had, or else that of the line before it. */
+function withLineEnds(text: string, old: string): string {
+  const line = /([^\r\n]*)(\r*\n|\r)/g;
+  const ends = new Map([...old.matchAll(line)].map(([, content, end]) => [content, end]));
+  let end = /\r*\n|\r/.exec(old)?.[0] ?? "\n";
+  return text.replace(line, (_, content: string) => {
+    end = ends.get(content) ?? end;
+    return content + end;
+  });
+}
+
 function typed(source: Source, path: Path, text: string): Source {
   if (text.replaceAll("\r", "") === written(source, path).replaceAll("\r", "")) return source;
-  if (!path.length) return new Source(source.text.includes("\r\n") ? text.replace(/\r?\n/g, "\r\n") : text, source);
+  if (!path.length) return new Source(withLineEnds(text, source.text), source);
   const { root, broken } = new Source(text, undefined, new Map(source.anchors));
   if (broken) throw new Error(broken);
   // A placeholder of several lines gets new parents that are blocks, which can hold any YAML.
