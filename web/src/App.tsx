@@ -100,6 +100,8 @@ function CopyLink({ page }: { page: Page }) {
 
 /** Waiting stands in for a run that cannot be shown yet. */
 function Waiting({ page }: { page: Page }) {
+  const empty = page.jobs?.length === 0 && !page.address.editor; // Only the editor's server has the call below.
+  useEffect(() => void (empty && fetch("edit/file").then(({ ok }) => ok && location.replace("#edit"), () => {})), [empty]);
   if (page.needsToken) {
     return (
       <main class="waiting">

@@ -212,6 +212,11 @@ test("shapes cross the antimeridian the short way, and the page goes to a positi
   assert.deepEqual(view.lines("area1"), ["area1: {west: 179.5 deg, east: -178 deg, south: -1 deg, north: 1 deg}"]);
   await view.enter("Go to", "33.9 S, 151.2 E");
   await view.address("look=151.2,-33.9,");
+  const positions = { "36:00:00n 14:30:00e": "14.5,36,", "36°15'S 14°30'36\"W": "-14.51,-36.25,", "10° 20°": "20,10,", "5E 6N": "5,6,4" };
+  for (const [text, look] of Object.entries(positions)) {
+    await view.enter("Go to", text);
+    await view.address(`look=${look}`);
+  }
   await view.enter("Go to", "Sydney");
   await view.alerts("Write latitude and longitude");
 
@@ -223,6 +228,28 @@ test("shapes cross the antimeridian the short way, and the page goes to a positi
   await view.page.evaluate(() => (location.hash = "edit&token=a+b"));
   await view.settled();
   assert.doesNotMatch(await view.address("#edit"), /token/);
+});
+
+test("a new aircraft starts at its altitude, a stack shows its number, and the bare address leads to the editor", async (t) => {
+  const jet = "  jet: {parts: {move: {is: mover, speed: 99 kt, altitude: 900 ft}}}";
+  const view = await open(t, plane.replace("templates:", `templates:\n${jet}`));
+  await view.tab("Platforms"); // The forms have loaded.
+  await view.click("Platform");
+  await view.page.getByRole("spinbutton", { name: "How many" }).fill("5");
+  await view.point([-200, -100]);
+  await view.tells([-200, -100], "× 5");
+  await photograph(view.page, "editor-stack", ".editor");
+  await view.enter("z", "800");
+  await view.point([-100, 0]);
+  await view.choose("Platform's template", "boat");
+  await view.point([200, -100]);
+  assert.deepEqual(view.lines("- {template").slice(2), [
+    "- {template: jet, count: 5, at: [-20 km, 10 km, 800 ft]}",
+    "- {template: jet, count: 5, at: port}",
+    "- {template: boat, name: boat1, at: [20 km, 10 km]}",
+  ]);
+  await view.page.goto(new URL("/", view.file.url).href);
+  await view.settled();
 });
 
 test("what pointing cannot move says so, and the file stays as it is", async (t) => {

@@ -40,9 +40,9 @@ before(async () => {
 after(() => Promise.all([browser?.close(), file?.stop()]));
 
 /** fresh gives the page the scenario anew, and opens an item of a tab. */
-async function fresh(tab, item) {
+async function fresh(tab, item, text = scenario) {
   await view.page.goto("about:blank");
-  writeFileSync(file.path, scenario);
+  writeFileSync(file.path, text);
   await view.page.goto(file.url);
   await view.settled();
   await view.tab(tab);
@@ -55,6 +55,7 @@ async function saved() {
   return file.read();
 }
 
+const warnsOfLeaving = () => view.page.evaluate(() => !dispatchEvent(new Event("beforeunload", { cancelable: true })));
 const focused = (label) => forms.box(label).and(view.page.locator(":focus")).waitFor();
 
 test("a problem stands at its field, marks what holds it, and leads there from the list", async () => {
@@ -78,7 +79,19 @@ test("a bare number keeps its unit or asks for one, an empty field goes, and wha
   await eye.enter("range", "4");
   await eye.enter("every", "5");
   assert.doesNotMatch(await saved(), /every/);
+  await forms.click("‹ All templates");
+  assert.match(await view.page.getByRole("status", { name: "Saving" }).innerText(), /^Not saved: every/);
+  assert.ok(await warnsOfLeaving());
+  await view.click("Run");
+  await focused("every");
+  await view.page.locator(".notices").getByText("not saved").waitFor();
+  await photograph(view.page, "forms-unsaved", ".editor");
   await eye.click("5 min");
+  await view.page.locator(".notices p").waitFor({ state: "detached" });
+  await eye.enter("sees", "[raft");
+  await view.click("Discard");
+  await view.settled();
+  assert.ok(!(await warnsOfLeaving()));
   await eye.enter("sees", "");
   const move = await forms.unfold("move");
   assert.equal(await move.box("speed").getAttribute("placeholder"), "9 kt");
@@ -106,6 +119,77 @@ test("a new name reaches its plain references and nothing else", async () => {
   await (await forms.unfold("sides")).enter("Name of red", "green");
   const names = { dinghy: "skiff", port: "quay", bay: "cove", red: "green" };
   assert.equal(await saved(), scenario.replace(/\b(dinghy|port|bay|red)\b/g, (name) => names[name]));
+});
+
+test("a new name reaches scripts, triggers and expressions, in one step of undo", async () => {
+  // Each @ marks a use that gets the new name.
+  const marked = `model: platforms
+title: port (bay)
+params: {@far: 3 km}
+places: {@port: [1 km, 1 km], buoy: "ahead(@port, 90 deg, params.@far)"}
+sides: {@red: {}}
+messages: {@found: {port: position}}
+functions:
+  near(port): distance(port)
+templates:
+  @boat:
+    accepts: {@eye.switch_off: {}}
+    parts:
+      @eye: {is: sensor, range: params.@far * 2}
+      chart: {is: tracker, sensors: [@eye], reports: @found}
+      vhf: {is: radio}
+    rules:
+      - {on: [@eye.found, vhf.@found], if: it.side == @red, do: "vhf.send(@found(port=@port)); count(port)"} # port
+      - on: start
+        do: |
+          print("port", it.port, export, far, @eye.working) # port
+          spawn(@boat, at=@port)
+      - {on: start, do: "port = 1; print(port)"}
+  heir:
+    extends: @boat
+    vars: {port: 1}
+    parts: {@eye: {range: 1 km}}
+    rules: [{on: @eye.lost, do: print(port)}]
+  other:
+    parts: {eye: {is: sensor}}
+    rules: [{on: eye.found, do: count(found)}]
+results: {share: port.of(@red) / platforms.@boat + found}
+sweep: {vary: {params.@far: [1 km]}}
+`;
+  await fresh("Places", "port", marked.replaceAll("@", ""));
+  await forms.enter("Name of port", "port2");
+  await view.tab("Scenario");
+  for (const [section, name] of Object.entries({ params: "far", sides: "red", messages: "found" })) {
+    await (await forms.unfold(section)).enter(`Name of ${name}`, `${name}2`);
+  }
+  await view.tab("Templates");
+  await forms.click("boat");
+  assert.deepEqual(await forms.scope.getByLabel("Choose extends").getByRole("option").allTextContents(), ["other"]);
+  await forms.enter("Name of boat", "boat2");
+  await (await forms.unfold("eye")).enter("Name of eye", "eye2");
+  assert.equal(await saved(), marked.replace(/@(\w+)/g, (_, name) => `${name}2`));
+  await view.click("Undo");
+  assert.equal(await saved(), marked.replace(/@(\w+)/g, (_, name) => (name === "eye" ? name : `${name}2`)));
+});
+
+test("the last member takes its section along unless that has a comment, and a broken file has no next step", async () => {
+  const rest = "model: platforms\nspace: {kind: earth}\nareas: # mine\n";
+  await fresh("Places", "port", `${rest}  bay: {centre: port, radius: 1 km}\nplaces:\n  port: {lat: 1 deg, lon: 2 deg}\n`);
+  await forms.enter("alt", "30 m");
+  assert.match(await saved(), /lon: 2 deg, alt: 30 m/);
+  await photograph(view.page, "forms-altitude");
+  await forms.click("Delete");
+  await forms.click("bay");
+  await forms.click("Delete");
+  assert.equal(await saved(), rest.replace("#", "{} #"));
+  await view.tab("Scenario");
+  assert.equal(await forms.box("end").getAttribute("placeholder"), "such as 6 h");
+  await view.page.getByText("Next:").waitFor();
+  await view.tab("Text");
+  await forms.yaml("The whole file", 'title: "open');
+  await forms.scope.getByText("a quotation mark is not closed").waitFor();
+  assert.equal(await view.page.getByText("Next:").count(), 0);
+  await saved();
 });
 
 test("hostile text stays text in the page and in the file", async () => {
@@ -149,10 +233,12 @@ test("typing survives changes from outside, and lands on the entry at which it b
 test("rules that are no YAML are kept and not saved, and do not overwrite a change from outside", async () => {
   await fresh("Templates", "boat");
   await forms.yaml("Rules", "- {on: start, do: [");
+  await forms.scope.getByRole("alert").getByText("a { or [ is not closed").waitFor();
+  assert.equal(await view.page.locator(".notices p").count(), 0);
   await view.tab("Scenario");
-  await view.tab("Templates");
+  await view.click("Run");
+  await focused("Rules");
   assert.equal(await forms.box("Rules").inputValue(), "- {on: start, do: [");
-  await forms.scope.getByRole("alert").waitFor();
   assert.equal(await saved(), scenario);
 
   const theirs = scenario.replace("count(starts)", "count(theirs)");

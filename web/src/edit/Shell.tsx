@@ -6,6 +6,7 @@ import type { Page } from "../page";
 import { Icon, IconButton } from "../parts/Icon";
 import { Editor } from "./editor";
 import { Forms } from "./forms/Forms";
+import type { Panel } from "./forms/panel";
 import { move, originals, paste, remove, shifted } from "./map/actions";
 import { Board } from "./map/board";
 import { MapPane } from "./map/MapPane";
@@ -28,13 +29,18 @@ function Shell({ pointer }: { pointer: Pointer }): JSX.Element {
   // Each move of the pointer renders the shell, and need not render the forms.
   const forms = useMemo(() => <Forms editor={editor} />, [editor.version]);
   const status = { loading: "Loading…", saving: "Saving…", saved: file?.exists ? "Saved" : "New file", failed: "Not saved" };
+  const unsaved = (editor.forms as Panel | undefined)?.typed ?? new Set();
+  const [[typed], discard] = [unsaved, () => unsaved.delete(typed) && editor.changed()];
   const begun = /\S/.test(draft.text);
   return (
     <div class="app editor" aria-busy={editor.busy}>
       <header>
         <img src="assets/icon.svg" alt="" width={18} height={18} />
         <h1>{file?.name}</h1>
-        <span class={`grow saving ${draft.status}`} role="status" aria-label="Saving">{status[draft.status]}</span>
+        <span class={`grow saving ${typed?.objection ? "failed" : draft.status}`} role="status" aria-label="Saving">
+          {typed ? `Not saved${typed.objection ? "" : " yet"}: ${typed.label}` : status[draft.status]}
+          {typed?.objection && <button type="button" class="link" onClick={discard}>Discard</button>}
+        </span>
         <button type="button" class="count" hidden={!begun || !problems.length}
           onClick={() => document.getElementById("tab-problems")?.click()}>{problems.length} problem{problems.length > 1 && "s"}</button>
         <IconButton icon="undo" label="Undo" shortcut="Ctrl+Z" disabled={!draft.canUndo} onClick={() => draft.undo()} />

@@ -2,7 +2,7 @@ import { refusal } from "../client";
 import { Feed } from "../feed";
 import type { Page } from "../page";
 import type { Path, Problem, Started, Survey } from "./answers";
-import { Draft } from "./draft";
+import { Draft, type Edit } from "./draft";
 
 export type Located = Problem & { path: Path };
 
@@ -21,7 +21,7 @@ export class Editor {
   note = "";
   starting = false;
   /** forms is the state of the side panel, which outlives a visit to a run. */
-  forms?: object;
+  forms?: { showTyped(): boolean };
   version = 0;
   private taken?: Survey;
 
@@ -50,9 +50,19 @@ export class Editor {
 
   problemsAt(path: Path): Located[] { return this.problems.filter((problem) => within(problem.path, path)); }
 
+  /** removals also take out a section of which nothing is left, unless it has a comment. */
+  removals(paths: Path[]): Edit[] {
+    const [{ draft }, going] = [this, new Set(paths.map(String))];
+    const commented = [...draft.text.matchAll(/^#.*\r?\n(\w+):|^(\w+):.*#/gm)].map(([, below, beside]) => below ?? beside);
+    const isEmptied = (key: string) => draft.keys([key]).length && draft.keys([key]).every((member) => going.has(`${key},${member}`));
+    const gone = draft.keys([]).filter((key) => isEmptied(key) && !commented.includes(key) && !draft.source([key]).includes("#"));
+    return [...paths, ...gone.map((key) => [key])].map((remove) => ({ remove }));
+  }
+
   /** run shows the saved file in the live view. */
   async run(): Promise<void> {
     if (this.starting) return;
+    if (this.forms?.showTyped()) return this.changed("Something that you typed is not saved. Mend or discard it, and then run.");
     this.starting = true;
     this.changed();
     await this.draft.saved();

@@ -38,21 +38,24 @@ const toggled = (list: string, name: string): string =>
 /** Box saves on Enter or blur. What is being typed belongs to the box, so no change of the file disturbs it. */
 export function Box({ panel, path, label, saved = "", save, placeholder, help, suggestions = [], adds, yaml }: BoxProps): JSX.Element {
   const [, render] = useReducer((n: number, _: undefined) => n + 1, 0);
-  const [own, id] = [useRef<Typed>(), JSON.stringify(path)];
-  if (yaml) panel.kept[id] ??= {};
-  const held = yaml ? panel.kept[id] : own;
+  const [held, root] = [useRef<Typed>(), panel.draft.get([])];
+  const belongs = (typed: Typed) => typed.label === label && String(followed(typed.path, typed.root, root)) === String(path);
+  held.current = [...panel.typed].find((typed) => typed === held.current || belongs(typed));
   const hold = (typed?: Typed) => {
+    if (held.current) panel.typed.delete(held.current);
+    if (typed) panel.typed.add(typed);
     held.current = typed;
-    panel.typing = typed?.objection ? undefined : typed?.path;
     render(undefined);
+    (typed ? panel.editor.page : panel.editor).changed(); // A keystroke renders the header, but not all forms.
   };
-  const begun = (text: string): Typed => ({ path, root: panel.draft.get([]), from: saved, ...held.current, text, objection: undefined });
+  const begun = (text: string): Typed => ({ label, path, root, from: saved, ...held.current, text, objection: undefined });
   const commit = (typed = held.current, insist = false) => {
     hold();
     if (!typed || typed.text === typed.from) return;
     const at = followed(typed.path, typed.root, panel.draft.get([]));
     const overtaken = !at || (yaml && !insist && typed.from !== saved);
     const objection = overtaken ? { text: "The file has changed here since you began." } : save(yaml ? typed.text : typed.text.trim(), at);
+    if (objection?.text === panel.draft.notice) panel.draft.notice = ""; // The map need not repeat it.
     if (objection) hold({ ...typed, objection });
   };
   const onKeyDown = (e: KeyboardEvent) => {
@@ -72,7 +75,7 @@ export function Box({ panel, path, label, saved = "", save, placeholder, help, s
           Not saved. {objection.text}
           {objection.choices?.map((choice) => <button key={choice} type="button" onClick={() => commit(begun(choice))}>{choice}</button>)}
           {yaml && from !== saved && <button type="button" onClick={() => commit(held.current, true)}>Save mine over it</button>}
-          {yaml && <button type="button" onClick={() => hold()}>Discard mine</button>}
+          <button type="button" onClick={() => hold()}>Discard mine</button>
         </p>
       )}
     </div>
@@ -123,7 +126,7 @@ export function Fold({ panel, path, note, children }: At & { note?: string; chil
   open.current ||= panel.seeking && within(panel.sought, path);
   const onToggle = (e: Event) => {
     open.current = (e.currentTarget as HTMLDetailsElement).open;
-    panel.editor.changed();
+    panel.editor.changed(panel.editor.note);
   };
   return (
     <details class="section" aria-label={labelOf(path.at(-1))} data-path={JSON.stringify(path)} open={open.current} onToggle={onToggle}>
@@ -165,10 +168,12 @@ const exampleAt = ({ book }: Panel, slot: Path): Value => new Source(book.topic(
 export function Field({ panel, path, named, bare }: At & { named?: boolean; bare?: boolean }): JSX.Element {
   const { book, draft } = panel;
   const [schema, own, inherited, setting] = [book.schemaAt(path), draft.get(path), book.inherited(path), book.setting(path)];
-  const [label, isItem] = [labelOf(path.at(-1)), typeof path.at(-1) === "number"];
+  const [isItem, isAltitude] = [typeof path.at(-1) === "number", book.altitudeKey(path.slice(0, -1)) === path.at(-1)];
+  const label = isAltitude && isItem ? "z" : labelOf(path.at(-1));
   const type = setting?.type === "number" && setting.unit ? `in ${setting.unit.replace("UNIT", "any unit")}` : setting?.type;
   const facts = [type, setting?.required && "required", schema.default && `${schema.default} by default`].filter(Boolean).join(", ");
-  const help = sentence(setting?.doc ?? schema.description).replace(/\.$/, "") + (facts && ` (${facts})`);
+  const doc = isAltitude ? "altitude, such as 300 m; 0 by default" : (setting?.doc ?? schema.description);
+  const help = sentence(doc).replace(/\.$/, "") + (facts && ` (${facts})`);
   const title = named && own !== undefined ? <Name panel={panel} path={path} /> : <span class="label">{!bare && label}</span>;
   const remove = own !== undefined && <IconButton icon="close" label={`Remove ${label}`} onClick={() => panel.put(path)} />;
   const items = Array.isArray(own) && own.some((item) => typeof item !== "string") && own;
@@ -183,7 +188,7 @@ export function Field({ panel, path, named, bare }: At & { named?: boolean; bare
       </fieldset>
     );
   }
-  const example = lineOf(valueAt(exampleAt(panel, path.slice(0, -1)), [label])) || schema.examples?.[0];
+  const example = lineOf(valueAt(exampleAt(panel, path.slice(0, -1)), [label])) || (String(path) === "end" ? "6 h" : schema.examples?.[0]);
   const side = label === "side" && book.refersTo(path).includes("sides") && /^\w+$/.test(lineOf(own)) && lineOf(own);
   const declaration = typeof side === "string" && !book.names("sides").includes(side) && !texts(draft.get(["sides"])).length;
   return (
@@ -192,23 +197,25 @@ export function Field({ panel, path, named, bare }: At & { named?: boolean; bare
       {lineOf(own).includes("\n") ? <Yaml panel={panel} path={path} label={label} /> : (
         <Box panel={panel} path={path} label={label} saved={lineOf(own)} save={(text, at) => saveLine(panel, text, at)} help={help}
           placeholder={lineOf(inherited) || `${schema.default ?? (example ? `such as ${example}` : "")}`}
-          suggestions={book.suggestions(path, schema)} adds={!!schema.items && !allows(schema, "object")} />
+          suggestions={isAltitude ? [] : book.suggestions(path, schema)} adds={!!schema.items && !allows(schema, "object")} />
       )}
       {(named || isItem) && remove}
-      <Problems panel={panel} path={path} />
+      <Problems panel={panel} path={path} except={book.altitudeKey(path) === 2 ? ["2"] : []} />
       {declaration && <button type="button" class="link" onClick={() => panel.put(["sides", side], {})}>Declare the side {side}</button>}
       <small>{help}</small>
+      {book.altitudeKey(path) === 2 && <Field panel={panel} path={[...path, 2]} />}
     </div>
   );
 }
 
 /** Mapping shows the keys that are set, required or usual, or all of a few, and offers the others. Those in except are shown elsewhere. */
 export function Mapping({ panel, path, usual = [], except = [] }: At & { usual?: string[]; except?: string[] }): JSX.Element {
-  const { book, draft, editor, sought, typing = [] } = panel;
+  const { book, draft, editor, sought } = panel;
   const { properties = {}, additionalProperties: named, required = [] } = book.schemaAt(path);
   const known = Object.keys(properties).filter((key) => properties[key] && !except.includes(key));
   const present = [...draft.keys(path), ...membersOf(book.inherited(path)).map(([key]) => key)];
-  for (const at of [sought, typing]) if (within(at, path) && at.length > path.length) present.push(String(at[path.length]));
+  const wanted = [sought, ...[...panel.typed].map((typed) => typed.path), [...path, book.altitudeKey(path) ?? []].flat()];
+  for (const at of wanted) if (within(at, path) && at.length > path.length) present.push(String(at[path.length]));
   // A field keeps its place once it is shown, so that no edit moves the one that is being typed in.
   const shown = useRef<string[]>([]);
   shown.current = unique([

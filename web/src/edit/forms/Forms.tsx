@@ -39,11 +39,12 @@ function Tabs({ panel }: { panel: Panel }): JSX.Element {
   useLayoutEffect(() => {
     const fields = panel.sought.map((_, i) => `[data-path="${CSS.escape(JSON.stringify(panel.sought.slice(0, i + 1)))}"]`);
     const field = panel.seeking ? fields.map((selector) => body.current?.querySelector(selector)).findLast(Boolean) : undefined;
-    field?.querySelector<HTMLElement>('input:not([aria-label^="Name of "]), textarea')?.focus();
+    const refused = panel.seeking && (field ?? body.current)?.querySelector<HTMLElement>('.box:has(> [role="alert"]) > :first-child');
+    (refused || field?.querySelector<HTMLElement>('input:not([aria-label^="Name of "]), textarea'))?.focus();
     field?.scrollIntoView({ block: "nearest" });
     panel.seeking = false;
   });
-  const [{ tab }, next] = [panel, panel.guided && nextStep(panel)];
+  const [{ tab }, next] = [panel, panel.guided && !draft.broken && nextStep(panel)];
   const problemsOf = (name: string) => editor.problems.filter(({ path }) => name === "problems" || (path.length && tabOf(path) === name));
   const onKey = (e: KeyboardEvent) => {
     const step = { ArrowLeft: tabs.length - 1, ArrowRight: 1 }[e.key];

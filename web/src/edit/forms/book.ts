@@ -1,7 +1,7 @@
 // What belongs at a path of the scenario, according to the schema, the manual of the parts and the file itself.
 import type { Path } from "../answers";
 import type { Editor } from "../editor";
-import { isMapping, membersOf, type Value, valueAt } from "../yaml/value";
+import { changed, isMapping, membersOf, type Value, valueAt } from "../yaml/value";
 
 /** Reference answers "edit/forms". Topic and Entry mirror internal/rules/manual. */
 export interface Reference { schema: Schema; topics: Topic[] }
@@ -43,7 +43,7 @@ const referring = Object.entries({
   places: /^(position|at|centre|vars|areas|routes)$/,
   areas: /^(area|in|vars)$/,
   routes: /^(route|vars)$/,
-  messages: /\bmessages?\b/,
+  messages: /\bmessages?\b|^list$/,
 });
 const fieldTypes = "number bool text position platform length time speed angle mass side template area route".split(" ");
 
@@ -100,6 +100,21 @@ export class Book {
     return [this.editor.draft.get(path), this.inherited(path)].flatMap((value) => texts(isMapping(value) ? value.is : value))[0] ?? "";
   }
 
+  /** altitudeKey is the key or index of the altitude in the coordinates of a platform, a place or a point of a route. */
+  altitudeKey(path: Path, value = this.editor.draft.get(path)): string | number | undefined {
+    const isPosition = /^(places,[^,]+|routes,[^,]+,\d+|platforms,\d+,at)$/.test(String(path));
+    if (!isPosition || this.editor.draft.get(["space", "max"])?.length === 2) return undefined;
+    return Array.isArray(value) ? 2 : valueAt(value, ["lat"]) ? "alt" : valueAt(value, ["x"]) ? "z" : undefined;
+  }
+
+  /** raised gives the coordinates of a new platform the altitude that the mover of its template holds, if that is constant. */
+  raised(at: Value, template: string): Value {
+    const parts = membersOf(this.lineage(template).map((name) => this.written(name, "parts")).reduce(overlaid, undefined));
+    const [to] = parts.flatMap(([, part]) => (valueAt(part, ["is"]) === "mover" ? texts(valueAt(part, ["altitude"])) : []));
+    const key = this.altitudeKey(["platforms", 0, "at"], at);
+    return key && (unitIn(to) || /^params\.\w+$/.test(to)) ? changed(at, { set: [key], to }) : at;
+  }
+
   topic(name: string): Topic | undefined { return this.reference.topics.find((topic) => topic.name === name); }
 
   setting(path: Path): Entry | undefined {
@@ -143,6 +158,7 @@ export class Book {
     if (path[0] === "messages") return fieldTypes;
     const series = path[0] === "results" ? [...this.editor.draft.text.matchAll(/\b(count|observe|gauge)\((\w+)/g)] : [];
     const names = this.refersTo(path).flatMap((section) => this.names(section));
+    if (path[2] === "extends") return names.filter((name) => !this.lineage(name).includes(String(path[1])));
     if (type?.includes("relations")) names.push("friendly", "neutral", "hostile", "unknown");
     const params = (type && !names.length) || path.at(-1) === "count" ? this.names("params").map((name) => `params.${name}`) : [];
     return unique([...names, ...params, ...series.map(([, by, name]) => (by === "count" ? name : `${name}.mean`))]);
@@ -152,7 +168,7 @@ export class Book {
   units(path: Path, schema: Schema): string[] {
     const key = /^(places|areas|routes|platforms)$/.test(String(path[0])) && !path.includes("vars") ? String(path.at(-1)) : "";
     const angular = this.editor.survey?.space.kind === "earth" && !/alt|radius/.test(key);
-    const coordinate = /^(x|y|z|lat|lon|alt|radius|west|east|south|north)$/.test(key) && (angular ? "deg" : "m");
+    const coordinate = /^(x|y|z|2|lat|lon|alt|radius|west|east|south|north)$/.test(key) && (angular ? "deg" : "m");
     const unit = this.setting(path)?.unit?.replace(/^1\/s$/, "Hz") ?? unitIn(schema.examples) ?? coordinate;
     return !unit || unit.includes("UNIT") ? [] : (customary.find((units) => units.includes(unit)) ?? [unit]);
   }

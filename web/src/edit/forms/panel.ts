@@ -1,9 +1,10 @@
 // The state of the side panel, and the edits that its forms share.
 import type { Path } from "../answers";
 import type { Edit, Value } from "../draft";
-import type { Editor } from "../editor";
-import { membersOf, same, valueAt } from "../yaml/value";
-import { Book, isByTemplate, type Reference } from "./book";
+import { type Editor, within } from "../editor";
+import { same, valueAt } from "../yaml/value";
+import { Book, type Reference } from "./book";
+import { usesRenamed } from "./rename";
 
 export const tabs = ["templates", "platforms", "places", "scenario", "problems", "text"];
 export const shapeSections = ["places", "areas", "routes"];
@@ -12,8 +13,8 @@ export const tabOf = ([section]: Path): string =>
 
 /** Objection is why a text was not saved. Each of its choices would be. */
 export interface Objection { text: string; choices?: string[] }
-/** Typed is a text that is not saved yet, with the path, the file and the saved text at which it was begun. */
-export interface Typed { text: string; path: Path; root?: Value; from: string; objection?: Objection }
+/** Typed is a text that is not saved yet, with the field, the file and the saved text at which it was begun. */
+export interface Typed { text: string; label: string; path: Path; root?: Value; from: string; objection?: Objection }
 
 /** followed finds a path again after a change of the file, which may have removed its owner or shifted the items of lists. */
 export function followed(path: Path, before?: Value, after?: Value): Path | undefined {
@@ -33,13 +34,11 @@ export function followed(path: Path, before?: Value, after?: Value): Path | unde
 
 export class Panel {
   readonly book: Book;
-  /** kept has the YAML that is typed for each path, so that a text that cannot be saved outlives its form. */
-  readonly kept: Record<string, { current?: Typed }> = {};
+  /** typed has the texts that are not saved, which outlive their forms. */
+  readonly typed = new Set<Typed>();
   /** guided is set for a scenario that is being begun, whose author is told the next step. */
   readonly guided: boolean;
   tab: string;
-  /** typing is the field that is being typed in, which stays even if its key leaves the file. */
-  typing?: Path;
   /** sought is a field that is shown even if it is empty or folded away. seeking is set until that field has the focus. */
   sought: Path = [];
   seeking = false;
@@ -52,6 +51,15 @@ export class Panel {
     this.book = new Book(editor, reference);
     this.guided = !draft.get(["platforms"]);
     this.tab = this.guided ? "templates" : "platforms";
+    addEventListener("beforeunload", (event) => this.typed.size && event.preventDefault());
+  }
+
+  /** showTyped leads to the first text that is not saved, and says whether there is one. */
+  showTyped(): boolean {
+    const [first] = this.typed;
+    const path = first && followed(first.path, first.root, this.draft.get([]));
+    if (path) this.seek(path, path.length ? tabOf(path) : "text");
+    return !!first;
   }
 
   /** follow turns to what was selected, and keeps an entry selected while others come and go. */
@@ -82,20 +90,14 @@ export class Panel {
   put(path: Path, to?: Value): Objection | undefined {
     const [above, is] = [path.slice(0, -1), this.draft.get(path.slice(0, -1))];
     const long = typeof is === "string" && this.book.kind(above) ? [{ set: above, to: { is } }] : [];
-    return this.apply(...long, to === undefined ? { remove: path } : { set: path, to });
+    return this.apply(...long, ...(to === undefined ? this.editor.removals([path]) : [{ set: path, to }]));
   }
 
-  /** rename carries plain references along. Those in scripts become problems. */
   rename(path: Path, to: string): Objection | undefined {
-    const [[section, from], edits] = [path.map(String), [] as Edit[]];
+    const section = String(path[0]);
     if (!to || (path.length === 2 && this.book.names(section).includes(to))) return { text: "It needs a name that is not in use." };
-    const visit = (value: Value | undefined, at: Path) => {
-      if (value === from && this.book.refersTo(at).includes(section)) edits.push({ set: at, to });
-      for (const [key, below] of membersOf(value)) visit(below, [...at, Array.isArray(value) ? Number(key) : key]);
-      if (section === "templates" && isByTemplate(at)) edits.push({ rename: [...at, from], to });
-    };
-    if (path.length === 2) visit(this.draft.get([]), []);
-    const objection = this.apply(...edits, { rename: path, to });
+    const objection = this.apply(...usesRenamed(this.book, this.draft, path, to), { rename: path, to });
+    for (const typed of objection ? [] : this.typed) if (within(typed.path, path)) typed.path = typed.path.with(path.length - 1, to);
     if (objection || JSON.stringify([path]) !== this.selection) return objection;
     this.selection = JSON.stringify([[section, to]]); // The forms stay, and with them the focus.
     this.editor.select([[section, to]]);

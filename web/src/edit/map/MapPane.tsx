@@ -39,6 +39,7 @@ export function MapPane({ pointer }: { pointer: Pointer }): JSX.Element {
         {band && <div class="band" style={{ left: band[0], top: band[1], width: band[2] - band[0], height: band[3] - band[1] }} />}
         {at && hovered && <div class="tip" role="tooltip" style={beside(board, at)}>
           <b>{hovered.name}</b> <span class="muted">{hovered.platform?.template ?? hovered.form}</span>
+          {Number(hovered.platform?.stacked) > 1 && ` × ${hovered.platform?.stacked}`}
           {problemsOf(editor, hovered).slice(0, 4).map(({ field, text }) => <div key={field + text}>{field}: {text}</div>)}
         </div>}
         <div class="zoom"><ZoomButtons scene={board} /></div>
@@ -53,6 +54,7 @@ export function MapPane({ pointer }: { pointer: Pointer }): JSX.Element {
 
 function Tools({ pointer, pointer: { scene: board, tool, templates } }: { pointer: Pointer }): JSX.Element {
   const [none, { earth }] = [!board.selected.length, board.projection];
+  const pick = (template: string) => Object.assign(pointer, { template, count: "1" }).scene.editor.changed();
   const toggle = () => Object.assign(board, { allCoverage: !board.allCoverage }).editor.changed();
   return (
     <div class="tools row wrapping">
@@ -67,7 +69,7 @@ function Tools({ pointer, pointer: { scene: board, tool, templates } }: { pointe
         <Entry label="Go to" button="Go" placeholder={earth ? "lat, lon" : "x, y in km"} onEnter={(to) => goTo(board, to)} />
         {board.few && <Check checked={board.allCoverage} onChange={toggle}>Coverage of all</Check>}
         {tool === "platform" && <>
-          <select aria-label="Platform's template" hidden={!templates.length} onChange={(e) => (pointer.template = e.currentTarget.value)}>
+          <select aria-label="Platform's template" hidden={!templates.length} onChange={(e) => pick(e.currentTarget.value)}>
             {templates.map((name) => <option key={name} selected={name === pointer.template}>{name}</option>)}
           </select>
           <label class="row">
@@ -80,10 +82,14 @@ function Tools({ pointer, pointer: { scene: board, tool, templates } }: { pointe
 }
 
 function goTo(board: Board, text: string): void {
-  const found = [...text.replaceAll("−", "-").matchAll(/(-?\d+(?:\.\d+)?)[ °]*([SW]?)/gi)];
-  const [[a, b], { earth, look: { span } }] = [found.map(([, number, side]) => Number(number) * (side ? -1 : 1)), board.projection];
-  const understood = found.length === 2 && (!earth || Math.abs(a) <= 90);
-  if (understood) board.show(earth ? { x: b, y: a, span: Math.min(span, 0.5) } : { x: 1000 * a, y: 1000 * b, span });
+  const coordinate = /(-?)(\d+(?:\.\d+)?)(?:[:°] *([\d.]+)(?![\d.]*°)(?:[:'′’] *([\d.]+)(?![\d.]*°))?)?[ °'′’"″”]*([NSEW]?)/g;
+  const found = [...text.toUpperCase().replaceAll("−", "-").matchAll(coordinate)];
+  if (/[EW]/.test(found[0]?.[5] ?? "")) found.reverse();
+  const [a, b] = found.map(([, minus, whole, minutes = 0, seconds = 0, side]) =>
+    (Number(whole) + Number(minutes) / 60 + Number(seconds) / 3600) * (minus || /[SW]/.test(side) ? -1 : 1));
+  const { earth, look: { span } } = board.projection;
+  const understood = found.length === 2 && Number.isFinite(a + b) && (!earth || Math.abs(a) <= 90);
+  if (understood) board.show(earth ? { x: b, y: a, span: Math.min(span, 4) } : { x: 1000 * a, y: 1000 * b, span });
   board.editor.changed(understood ? "" : `Write ${earth ? "latitude and longitude in degrees" : "x and y in km"}, as in 40.5, -74.`);
 }
 

@@ -84,5 +84,5 @@ export function remove({ editor, selected }: Board): void {
   // Later entries go first, so that the indexes of the others stay.
   const paths = onePerEntry(selected).map(({ path }) => path).sort(([, a], [, b]) => (Number(b) || 0) - (Number(a) || 0));
   if (paths.some((path) => editor.draft.get(path) === undefined)) editor.changed(included);
-  else if (paths.length && editor.draft.apply(...paths.map((path) => ({ remove: path })))) editor.select([]);
+  else if (paths.length && editor.draft.apply(...editor.removals(paths))) editor.select([]);
 }

@@ -19,7 +19,7 @@ export interface Item {
   /** points are opposite corners of a box, or the centre of a circle and a point of its rim. A shape from a data file has none. */
   points: Point[];
   drawn?: { figure: Figure; outline: Outline };
-  platform?: { id: string; template: string; colour: string; shape: number[] };
+  platform?: { id: string; template: string; colour: string; shape: number[]; stacked: number };
 }
 
 export const onePerEntry = (items: Item[]): Item[] => [...new Map(items.map((item) => [item.key, item])).values()];
@@ -28,11 +28,12 @@ export const onePerEntry = (items: Item[]): Item[] => [...new Map(items.map((ite
 export const corners = ([west, south, east, north]: Box): Point[] => [[west, south], [east < west ? east + 360 : east, north]];
 
 export function platformsOf({ platforms: p, templates, sides }: Survey): Item[] {
-  const ranks = [...new Set(p.template)];
+  const [ranks, spots] = [[...new Set(p.template)], p.x.map((x, i) => `${x},${p.y[i]}`)];
+  const stacks = spots.reduce((counts, spot) => counts.set(spot, (counts.get(spot) ?? 0) + 1), new Map());
   return p.id.map((id, i) => {
-    const [path, rank] = [["platforms", p.entry[i]], ranks.indexOf(p.template[i])];
+    const [path, rank, stacked] = [["platforms", p.entry[i]], ranks.indexOf(p.template[i]), stacks.get(spots[i])];
     const colour = categories[sides.length ? colourNames.indexOf(sides[p.side[i]]?.colour) : rank % categories.length] ?? grey;
-    const platform = { id, template: templates[p.template[i]]?.name ?? "", colour, shape: shapeOf(rank, false) };
+    const platform = { id, template: templates[p.template[i]]?.name ?? "", colour, shape: shapeOf(rank, false), stacked };
     return { path, key: String(path), form: "platform", name: p.name[i], points: [[p.x[i], p.y[i]]], platform };
   });
 }

@@ -51,12 +51,13 @@ function drawPlatforms(g: CanvasRenderingContext2D, { platforms, projection: p }
   const visible = platforms.filter(({ points }) => p.shows(...p.point(...points[0]), 10));
   const [radius, named] = [clamp(0.16 * Math.sqrt((p.width * p.height) / visible.length), 1, visible.length > 60 ? 4 : 6), [] as Point[]];
   for (const item of visible) {
-    const { name, points, platform: { shape = circle, colour = grey } = {} } = item;
+    const { name, points, platform: { shape = circle, colour = grey, stacked = 1 } = {} } = item;
     const [[left, top], ringed] = [p.point(...points[0]), chosen.has(item) && chosen.size < 200];
     g.fillStyle = chosen.has(item) && !ringed ? alarm : colour;
     if (visible.length > mostShapes) g.fillRect(Math.round(left - radius), Math.round(top - radius), 2 * radius | 0, 2 * radius | 0);
     else mark(g, shape, [left, top], radius, g.fillStyle, colours.edge, 0.6);
     if (ringed) drawSelected(g, [{ left, top, radius: 1.6 * radius + 3, label: "" }], colours);
+    if (stacked > 1 && visible.length <= mostShapes) write(g, `× ${stacked}`, left, top - radius - 15, colours.text, colours);
     const covers = ([x, y]: Point) => Math.abs(y - top) < 15 && Math.abs(x - left) < 8 * name.length;
     if (!name || visible.length > mostNamed || named.some(covers)) continue;
     named.push([left, top]);

@@ -4,6 +4,7 @@ import { traced } from "../../map/figures";
 import { type Drag, distance, Presses } from "../../map/gestures";
 import { enclosed, onScreen, type Point, shifts } from "../../map/outlines";
 import { nearest } from "../../map/projection";
+import type { Panel } from "../forms/panel";
 import { add, move, type Original, originals, shifted } from "./actions";
 import type { Board } from "./board";
 import { type Item, onePerEntry } from "./layout";
@@ -35,7 +36,7 @@ export class Pointer extends Presses<Board> {
   /** choose also cancels what is being drawn or dragged. */
   choose(tool: Tool): void {
     const [section, name] = this.scene.editor.selected[0] ?? [];
-    if (section === "templates") this.template = String(name);
+    if (section === "templates" && name !== this.template) [this.template, this.count] = [String(name), "1"];
     [this.tool, this.sketch] = [tool, []];
     this.release("cancelled");
   }
@@ -138,7 +139,8 @@ export class Pointer extends Presses<Board> {
     const template = templates.includes(this.template) ? this.template : (templates[0] ?? "unit");
     const [several, area] = [Number(count) > 1, this.hits(at, true).find(({ path }) => path[0] === "areas")];
     const entry = { template, ...(several ? { count } : { name: template }) };
-    const value = several && area ? { ...entry, in: area.name } : new Writer(board).value("platform", [this.pointed(at, tool)], entry);
+    const [position, book] = [new Writer(board).position(this.pointed(at, tool)), (board.editor.forms as Panel | undefined)?.book];
+    const value = several && area ? { ...entry, in: area.name } : { ...entry, at: book?.raised(position, template) ?? position };
     add(board, [["platforms", template, value]], ...(templates.length ? [] : [{ set: ["templates", template], to: {} }]));
   }
 

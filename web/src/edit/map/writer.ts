@@ -46,7 +46,7 @@ export class Writer {
   }
 
   /** position names the place that lies exactly at the point, unless that would lose an altitude. */
-  private position(at: Point, old?: Value, had?: Point, naming = true): Value {
+  position(at: Point, old?: Value, had?: Point, naming = true): Value {
     const [fields, list] = [isMapping(old) ? old : {}, Array.isArray(old) ? old : []];
     const places = this.board.shapes.filter(({ form }) => form === "place");
     const [named, here] = [places.find(({ name }) => name === old), places.filter(({ points }) => naming && String(points) === String(at))];

@@ -11,6 +11,13 @@ type Parsed = ParsedNode | null;
 /** platforms matches the head of that section, its block list, and the indentation of the list. */
 const platforms = /^(platforms:(?:[ \r]*(?:#.*\r?)?\n)+)(( *)-\s[\s\S]*?\n)(?=[^\s#-]|---|(?![\s\S]))/m;
 
+const plainWords: [jargon: RegExp, words: string][] = [
+  [/^Flow .* end with|^Missing , |within flow/, "a { or [ is not closed, or a comma is missing, here or above"],
+  [/^Missing closing/, "a quotation mark is not closed, here or above"],
+  [/^Nested mappings/, "a value with a colon needs quotes, or the next line is indented too far"],
+  [/same column|^Implicit|at node end/, "the line is not indented like its neighbours, or lacks its dash, or its colon and space"],
+];
+
 export class Source {
   /** plain has the offsets of the text, but is what simnode makes of the text, and ends with a line break. */
   readonly plain: string;
@@ -54,7 +61,8 @@ export class Source {
 
   private parse(text: string, base: number): Parsed {
     const { contents, errors } = parseDocument(text, { schema: "failsafe", prettyErrors: false });
-    if (errors.length) this.fail(base + errors[0].pos[0], errors[0].message.split(";")[0]);
+    const plain = plainWords.find(([jargon]) => jargon.test(errors[0]?.message))?.[1];
+    if (errors.length) this.fail(base + errors[0].pos[0], plain ?? errors[0].message.split(";")[0]);
     return contents;
   }
 
