@@ -40,8 +40,6 @@ type calendar struct {
 	given bool
 	// zoned is set if the given start names its time zone.
 	zoned bool
-	// used is set once a value has depended on the start.
-	used bool
 }
 
 // forgetAssumed discards a start that was assumed from a table. It is called before the tables are
@@ -50,7 +48,6 @@ func (c *calendar) forgetAssumed() { c.known = c.given }
 
 // since converts a date, which was written as text, to the time since the start.
 func (c *calendar) since(date time.Time, text string) (sim.Duration, *fault) {
-	c.used = true
 	d := sim.Duration(date.Sub(c.start)) // Sub saturates at sim.Forever.
 	switch {
 	case d < 0:

@@ -118,7 +118,6 @@ func (d *Document) Since(date time.Time) (since time.Duration, assumed bool) {
 	if assumed = !c.known; assumed {
 		c.start, c.known = midnight(date), true
 	}
-	c.used = true
 	return date.Sub(c.start), assumed
 }
 
@@ -180,8 +179,6 @@ func (l *loader) setUpDocument() {
 		yamltree.RejoinCalls(l.root.Present(key), key, l.add)
 	}
 	if l.setUp(); l.count == 0 {
-		// The times of inputs may be dates, which count from the start.
-		l.calendar.used = l.calendar.used || len(l.scenario.Program.Inputs) > 0
 		warnings := slices.Concat(l.runWarnings(), l.setTracks(l.scenario.Program))
 		l.scenario.Notes, l.scenario.Warnings = l.document.notes, warningLines(warnings)
 	}

@@ -160,7 +160,6 @@ func (v Node) table(row reflect.Type, recorded bool) (Table, bool) {
 		if !d.calendar.known {
 			d.calendar = f.calendar
 		}
-		d.calendar.used = d.calendar.used || f.calendar.used
 	})
 	t := f.value.(Table)
 	t.by = v

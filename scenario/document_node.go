@@ -154,7 +154,6 @@ func (v Node) Time() (sim.Time, bool) {
 	l := loader{calendar: v.doc.calendar}
 	d, fault := l.parseEnd(v.node.Text)
 	doubt := l.calendar.assumption(endField(), v.node.Text)
-	v.doc.calendar.used = l.calendar.used || doubt != nil
 	v.doc.mu.Unlock()
 	if fault == nil && doubt != nil {
 		v.doc.report(v.place(), v.path, doubt, true)

@@ -159,7 +159,6 @@ func (t *Template) checkInputs() error {
 				return l.err()
 			}
 			first.warnings = append(first.warnings, l.warnings...)
-			first.calendar.used = first.calendar.used || l.calendar.used
 		}
 	}
 	return nil

@@ -60,7 +60,6 @@ func (l *loader) readTracks(n *node) {
 	case l.sweeping:
 		l.warn(l.place("record.tracks"), "record.tracks", faultf("for the tracks of one run, use the command run", "not used, because a sweep writes no tracks"))
 	}
-	l.calendar.used = l.calendar.used || len(t.formats) > 0
 }
 
 func (l *loader) readTrackOrigin(e *entry) {

@@ -212,9 +212,7 @@ func (l *loader) run() {
 	case runnable && !l.sweeping:
 		warnings := l.runWarnings() // Setup may change the parameters.
 		if l.setUp(); l.count == 0 {
-			// The table of inputs has its own warnings, and may have used the start.
-			warnings = slices.DeleteFunc(warnings, func(w Problem) bool { return w.Field == "start" })
-			warnings = slices.Concat(warnings, l.warnings, l.unusedStart())
+			warnings = slices.Concat(warnings, l.warnings) // the table of inputs has its own
 			warnings = append(warnings, l.latePoints(l.scenario.Program.End)...)
 			warnings = append(warnings, l.setTracks(l.scenario.Program)...)
 		}

@@ -100,9 +100,6 @@ func (l *loader) readSweep() {
 	l.checkSeries("sweep.over_time", keys.OverTime)
 	before = l.count
 	l.readImpliedDesign(n)
-	if !l.sweeping && (keys.Table != "" || n.Present("fit").Present("observed") != nil) {
-		l.calendar.used = true // These tables, which a single run does not read, may have dates.
-	}
 	if l.readFit(n); l.count == before {
 		l.readDesign(n, keys.Points)
 	}

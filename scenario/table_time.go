@@ -80,7 +80,6 @@ func (t *tableReader) date(c *column, text string) (reflect.Value, *fault) {
 		return reflect.Value{}, faultf(quantity.DateHelp, "%s is not a date", quote(text))
 	}
 	if c.time == timeStamp && c.kind == durationField {
-		t.calendar.used = true
 		return reflect.ValueOf(sim.Duration(date.Sub(t.calendar.start))), nil
 	}
 	d, fault := t.calendar.since(date, text)
@@ -133,7 +132,6 @@ func (t *tableReader) findTimeline(i int) (timeline, bool) {
 			return tl, false // This is a date column beside a separate hour column.
 		case dated && t.calendar.known:
 			tl.dated, tl.origin = true, t.calendar.start
-			t.calendar.used = true
 		case dated:
 			tl.dated, tl.origin = true, midnight(date)
 		case cellNumeral(text).Rest == "" && unitTicks > t.field.step && t.repeats(tl.column):

@@ -32,7 +32,6 @@ func (c *calendar) startOfDay() sim.Duration {
 
 // until returns the time from the start to the next time that the clock shows d.
 func (c *calendar) until(d sim.Duration) sim.Duration {
-	c.used = true
 	if d -= c.startOfDay(); d < 0 {
 		d += sim.Day
 	}
@@ -78,19 +77,15 @@ func (c *calendar) assumption(f *field, text string) *fault {
 	return f.measure.Assumption(text)
 }
 
-// unusedStart warns of a start on which no value depends.
-func (l *loader) unusedStart() []Problem {
-	if !l.calendar.given || l.calendar.used {
-		return nil
-	}
-	help := "remove it, unless it is for the live view's clock"
+// ignoredStart warns of a start beside a time of day that the model takes from a default instead.
+func (l *loader) ignoredStart() (warnings []Problem) {
 	for _, f := range l.fields {
-		if f.time == timeOfDay {
-			help += "; the model takes its time of day from " + join("params", f.name)
+		if l.calendar.given && f.time == timeOfDay && l.whyUnused(f) == "" && l.root.Present("params").Get(f.name) == nil {
+			warnings = append(warnings, newWarning(l.place("start"), "start",
+				faultf("set "+join("params", f.name)+" too", "not used for the model's time of day")))
 		}
 	}
-	return []Problem{newWarning(l.place("start"), "start",
-		faultf(help, "not used, because no value is a date or a time with am or pm"))}
+	return warnings
 }
 
 // latePoints returns warnings for the points in time that are at or after end.

@@ -47,10 +47,10 @@ func (l *loader) runWarnings() []Problem {
 	return slices.Concat(l.warnings, l.unused(), l.modelWarnings(), l.rasterWarnings())
 }
 
-// unused returns warnings for an unused start, and for the parameters and columns that were given
+// unused returns warnings for an ignored start, and for the parameters and columns that were given
 // but whose conditions do not hold.
 func (l *loader) unused() []Problem {
-	warnings := l.unusedStart()
+	warnings := l.ignoredStart()
 	for _, f := range l.fields {
 		path := join("params", f.name)
 		if e := l.root.Present("params").Get(f.name); e != nil {
