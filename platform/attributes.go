@@ -51,8 +51,10 @@ func (t *template) attributes() []sim.Computed[core] {
 			switch name := s.name + "." + m.name; {
 			case m.args != nil:
 			case m.onDemand && !m.used:
-				first := len(l.list)
+				texts := annex.Of(t.world.builder).Texts
+				first, offered := len(l.list), texts[t.name]
 				l.add(name, m.expr(), started)
+				texts[t.name] = offered
 				for i := first; i < len(l.list); i++ {
 					l.list[i].Read, l.list[i].Withheld = nil, "the part keeps it only if a script of the template uses "+name
 				}

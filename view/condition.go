@@ -92,6 +92,11 @@ func (d *description) condition(text string, kinds sim.KindSet, ofBreakpoint boo
 		asText.Number = float64(index)
 		return asText, err
 	case found == nil:
+		for _, k := range d.prog.Kinds {
+			if reason := k.Withheld()[strings.ToLower(name)]; reason != "" {
+				return nil, errorf(Invalid, "a condition cannot use %s: %s", name, reason)
+			}
+		}
 		return nil, unknown(what, name, slices.DeleteFunc(known, func(n string) bool { return ofBreakpoint && n == "region" }))
 	case ofBreakpoint && slices.ContainsFunc(found, func(a sim.Attribute) bool { return a.Name == "region" && a.Read == nil }):
 		return nil, errorf(Invalid, "a condition cannot use the region, which differs between runs of a scenario: use a coordinate")

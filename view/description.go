@@ -71,6 +71,9 @@ func describe(source *Source) (*description, error) {
 			Side: s.Side, Ring: cmp.Or(s.Ring, p.Range(uint16(i))), Hidden: s.Hidden, Tiles: k.Tiles, Figures: k.HasFigures(),
 			Texts: annex.Of(p).Texts[k.Name], Units: map[string]string{},
 		})
+		if d.about.Recording { // its range is that of the model as a whole
+			d.about.Kinds[i].Ring = s.Ring
+		}
 		for _, a := range p.Attributes(uint16(i)) {
 			d.about.Kinds[i].Units[a.Name] = a.Unit
 		}
@@ -151,7 +154,7 @@ func (d *description) timeOf(text string) (sim.Time, error) {
 	case err != nil && bareNumber.MatchString(number):
 		return 0, errorf(Invalid, "cannot read the time %[1]q: it needs a unit, as in %[1]ss, %[1]smin or %[1]sh", clip(number))
 	case err != nil:
-		return 0, errorf(Invalid, "cannot read the time %q: expected one since the start, such as 90s, 1h30m or 14:00, a date, or start or end", clip(text))
+		return 0, errorf(Invalid, "cannot read the time %q: expected one such as 90s or 1h30m, a clock time such as 14:00, a date, or start or end", clip(text))
 	case t > d.prog.End:
 		return 0, errorf(Invalid, "%v is after the end of the run at %v", t, d.prog.End)
 	}

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -187,5 +188,18 @@ func TestOnlyTheLongestFixedFiguresAreThinned(t *testing.T) {
 	}
 	if n := len(figures[1].Points) / 2; n+6 > maxFixedPoints || n < maxFixedPoints/2 || ask[About](b, "about", "").Figures != 2 {
 		t.Errorf("the coast has %d points", n)
+	}
+}
+
+func TestARecordingHasNoRingsInPlaceOfFigures(t *testing.T) {
+	played := must(playing(t, recordingOf(t, example("exercise", scenario.Options{End: "1 s"}), 1)))(t)
+	for _, k := range ask[About](played, "about", "").Kinds {
+		if k.Ring != 0 {
+			t.Errorf("%s has a ring of %v m", k.Name, k.Ring)
+		}
+	}
+	played = must(playing(t, recordingOf(t, example("boids", scenario.Options{End: "1 s"}), 1)))(t)
+	if k := ask[About](played, "about", "").Kinds[0]; k.Ring == 0 {
+		t.Errorf("%s, which has no figures, has lost its ring", k.Name)
 	}
 }

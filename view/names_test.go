@@ -83,6 +83,28 @@ func TestConditionsTakeTexts(t *testing.T) {
 	}
 }
 
+func TestEveryAttributeThatIsOfferedIsAccepted(t *testing.T) {
+	for _, name := range []string{"city", "dispatch", "exercise", "grid-chain", "harbour", "lanchester", "pursuit", "radar", "rescue", "survey"} {
+		d := must(describe(&Source{Setup: example(name, scenario.Options{})}))(t)
+		for _, k := range d.about.Kinds {
+			for i, attribute := range slices.Concat(k.Attributes, k.Texts) {
+				condition := attribute + " = 0"
+				if i >= len(k.Attributes) {
+					condition = attribute + ` = ""`
+				}
+				_, err := d.condition(condition, sim.AnyKind, attribute != "region")
+				if _, ofFilter := d.filter([]string{condition}); err != nil || ofFilter != nil {
+					t.Errorf("%s: %s of %s: %.200v, %.200v", name, attribute, k.Name, err, ofFilter)
+				}
+			}
+		}
+	}
+	d := must(describe(&Source{Setup: example("radar", scenario.Options{})}))(t)
+	if _, err := d.filter([]string{"radar.nearest.name = x"}); err == nil || !strings.Contains(err.Error(), "only if a script") {
+		t.Errorf("what no script uses: %v", err)
+	}
+}
+
 func TestNamesAreNeverNumbers(t *testing.T) {
 	b := harbour(t)
 	b.goTo(seconds(100))

@@ -83,6 +83,9 @@ func NewWriter(out io.Writer, p *sim.Program, end sim.Time) *Writer {
 	for i, k := range p.Kinds {
 		w.Kinds = append(w.Kinds, kind{k.Name, k.Doc, k.Style, map[string]string{}})
 		w.Kinds[i].Style.Ring, w.Kinds[i].Style.Hidden = cmp.Or(k.Style.Ring, p.Range(uint16(i))), !p.Tracks.Kinds[i]
+		if k.HasFigures() { // without them, a ring would be taken for the coverage
+			w.Kinds[i].Style.Ring = 0
+		}
 	}
 	for _, s := range p.Series {
 		w.Series = append(w.Series, &sim.SeriesInfo{Name: s.Name, Unit: s.Unit, Doc: s.Doc, Kind: s.Kind})
