@@ -77,7 +77,9 @@ export function formatShare(share: number): string {
 /** formatField shortens long fractions and leaves all else as the model wrote it. */
 export function formatField(field: Field): string {
   const long = field.number !== undefined && /^-?\d+\.\d{4,}(e[-+]\d+)?$|^-?[\d.]+e[-+]\d+$/.test(field.value);
-  const text = long ? formatNumber(field.number!, 6) : (field.label ?? field.value);
+  // Due north is a course of 0, whatever rounding has left of it.
+  const number = field.unit === "deg" ? Number(field.number?.toFixed(8)) : Number(field.number);
+  const text = long ? formatNumber(number, 6) : (field.label ?? field.value);
   return field.unit && Number.isFinite(Number(field.value)) ? `${text} ${field.unit}` : text;
 }
 

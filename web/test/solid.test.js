@@ -8,12 +8,15 @@ import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 import { launch, serve, View } from "./harness.js";
 
-const modules = ["address", "map/projection", "solid/camera", "solid/ground", "solid/lines", "solid/terrain", "solid/volumes"];
+const modules = ["address", "map/frame", "map/outlines", "map/projection", "solid/camera", "solid/figures", "solid/fitting", "solid/ground",
+  "solid/lines", "solid/terrain", "solid/volumes"];
 const contents = modules.map((name) => `export * from "./${name}";`).join("");
 const resolveDir = fileURLToPath(new URL("../src", import.meta.url));
 const { outputFiles } = await build({ stdin: { contents, resolveDir }, bundle: true, format: "esm", minify: true, write: false });
-const { Camera, edgesOf, formatAddress, linesOf, meshLines, parseAddress, Projection, Relief } =
-  await import(`data:text/javascript,${encodeURIComponent(outputFiles[0].text)}`);
+const {
+  Altitudes, Camera, crowdOf, drawFigures, edgesOf, formatAddress, Frame, linesOf, meshLines, onEarth, parseAddress, Projection, Relief,
+  sectionsOf,
+} = await import(`data:text/javascript,${encodeURIComponent(outputFiles[0].text)}`);
 
 const earth = { kind: "earth", bounds: [-180, -90, 180, 90], periodic: [false, false] };
 const plane = { kind: "plane", bounds: [0, 0, 1000, 1000], periodic: [false, false] };
@@ -100,6 +103,84 @@ test("the rim of a volume comes closer where the terrain leaves nothing covered"
   const volume = { bearing_deg: 90, angle_deg: 180, distances_m: [0, 10, 20, 30], ceilings_m: [90, 90, 90, 90], floors_m };
   const [, top] = edgesOf(volume, [100, 100, 0], cameraAt(plane, [0, 0, 600], [0, 0]));
   near(top.flat(), [100, 130, 90, 120, 100, 90, 100, 70, 90]);
+});
+
+/** serveRidge has a sensor of 45 km between two ridges. A target is a bearing, a distance and an altitude. */
+async function serveRidge(t, round, targets) {
+  const at = ([bearing, far, z]) => {
+    const [lon, lat] = onEarth([0, 0], bearing * radians, far / radius).map((degrees) => degrees.toFixed(7));
+    const [x, y] = [Math.sin, Math.cos].map((of) => (far * of(bearing * radians)).toFixed(2));
+    return round ? `{lat: ${lat} deg, lon: ${lon} deg, alt: ${z} m}` : `[${x} m, ${y} m, ${z} m]`;
+  };
+  const [cell, row] = [round ? 0.09 : 10000, "0 0 0 0 1500 0 900 0 0 0 0\n"];
+  const head = `ncols 11\nnrows 11\nxllcenter ${-5 * cell}\nyllcenter ${-5 * cell}\ncellsize ${cell}\n`;
+  writeFileSync(join(scratch, "ridge.asc"), head + row.repeat(11));
+  writeFileSync(join(scratch, "ridge.yaml"), `
+model: platforms
+end: 1 min
+${round ? "space: {kind: earth}\nranges: slant" : ""}
+services: {ground: {is: grid, file: ridge.asc}}
+templates: {site: {parts: {eye: {is: sensor, range: 45 km, every: 10 s, height: 20 m, horizon: ${round}}}}, target: {}}
+platforms: [{template: site, at: ${at([0, 0, 0])}}, ${targets.map((target) => `{template: target, at: ${at(target)}}`)}]`);
+  const { url, stop } = await serve("run", join(scratch, "ridge.yaml"), "--paused");
+  t.after(stop);
+  return url;
+}
+
+/** frameAt steers a run without a page. */
+async function frameAt(url, seconds) {
+  const headers = { "Content-Type": "application/json" };
+  const post = (path, body) => fetch(new URL(path, url), { method: "POST", headers, body: JSON.stringify(body) });
+  const { jobs: [{ id }] } = await (await post("simnode.v1.Cluster/Status", {})).json();
+  assert.ok((await post(`jobs/${id}/view/control`, { action: "goto", to: `${seconds}s` })).ok);
+  const get = (call) => fetch(new URL(`jobs/${id}/view/${call}`, url));
+  for (let state; state?.phase !== "paused" || state.now.s !== seconds; ) state = await (await get("state")).json();
+  return new Frame(await (await get("frame?figures=1&heights=1&select=1")).arrayBuffer());
+}
+
+test("a volume is drawn around the targets that its sensor detects, and no others, also at its rim behind a ridge", async (t) => {
+  const targets = [0, 45, 90, 150, 210, 270].flatMap((bearing) => [25e3, 32e3, 43e3, 44.5e3, 44.85e3, 44.95e3].flatMap((far) => {
+    return [200, 1000, 2000, 3000, 4000, 4700, 5000].map((z) => [bearing, far, z]);
+  }));
+  for (const round of [true, false]) {
+    const { figures } = (await frameAt(await serveRidge(t, round, targets), 30)).header.figures.entities[0];
+    const sections = sectionsOf(figures.find(({ volume }) => volume).volume, [0, 0, 0], round);
+    const metres = round ? radius * radians : 1;
+    const cornersAt = (bearing) => sections[((bearing + 180) % 360) / 7.5].places.map(([x, y, z]) => [Math.hypot(x, y) * metres, z]);
+    const inside = (corners, far, z) => corners.filter(([d0, z0], i) => {
+      const [d1, z1] = corners.at(i - 1);
+      return d0 > far !== d1 > far && z0 + ((z1 - z0) * (far - d0)) / (d1 - d0) > z;
+    }).length % 2 === 1;
+    const detected = targets.map((_, i) => figures.some(({ to }) => to === String(i + 2)));
+    assert.ok(detected.filter(Boolean).length > 60 && detected.filter((is) => !is).length > 60);
+    for (const [i, [bearing, far, z]] of targets.entries()) {
+      // The volume is sampled, and so may be out by 1 % of the range.
+      const [corners, where] = [cornersAt(bearing), `${targets[i]}, ${round ? "earth" : "plane"}`];
+      const shifts = [0, -450].flatMap((out) => [-450, -10, 450].map((up) => [out, up]));
+      assert.ok(shifts.some(([out, up]) => inside(corners, far + out, z + up) === detected[i]), where);
+      // A wall without thickness holds no target, but would look as if it did.
+      if (far === 43e3 && !detected[i]) assert.ok(corners.every(([d, height]) => d < far || height > z - 450), `a wall at ${where}`);
+    }
+  }
+});
+
+test("the name of a volume is above its rims, and not on the aircraft between them", (t) => {
+  const volume = { bearing_deg: 0, angle_deg: 360, distances_m: [0, 100], ceilings_m: [70, 70], floors_m: [[0, 0]] };
+  const [camera, tops] = [cameraAt(plane, [0, 0, 600], [55, 0]), []];
+  const fillText = (_text, _left, top) => tops.push(top);
+  const g = new Proxy({}, { get: (_, key) => (key === "fillText" ? fillText : () => ({ width: 40 })), set: () => true });
+  globalThis.Path2D = class { moveTo() {} lineTo() {} closePath() {} };
+  t.after(() => { globalThis.Path2D = undefined; });
+  drawFigures(g, [{ figure: { shape: "sector", name: "eye", volume }, at: [0, 0, 70], colour: "#000000", named: true }], camera, {});
+  assert.ok(tops.length === 1 && tops[0] < camera.point(0, 100, 70)[1], `${tops}`);
+});
+
+test("the globe turns to where most entities are, and orbits out of sight leave the heights exaggerated", () => {
+  near(crowdOf({ x: [179, -179, 179, -179, 0], y: [40, 40, 40, 40, -40] }).map(Math.abs), [180, 40], 0.1);
+  assert.equal(crowdOf({ x: [0, 120, -120], y: [10, 10, 10] }), undefined);
+  const altitudes = new Altitudes();
+  for (const z of [0, 5000, 600e3, geostationary]) altitudes.add(z);
+  assert.deepEqual([altitudes.exaggeration(200e3), altitudes.exaggeration(200e3, 600e3), altitudes.exaggeration(700e3)], [4, 1, 1]);
 });
 
 test("the address keeps the angle, and mends a wrong one", () => {
@@ -192,6 +273,20 @@ test("a platform is shown at its altitude, and is selected, stepped, taken back,
   await view.address("3d=55,0,2");
   const [download] = await Promise.all([page.waitForEvent("download"), view.click("Save the map as a picture")]);
   assert.ok(readFileSync(await download.path()).length > 10_000);
+  assert.deepEqual(view.errors, []);
+});
+
+test("the flat map has the terrain, with a switch", async (t) => {
+  const view = await View.open(browser, `${await serveRidge(t, false, [[0, 0, 0]])}#look=0,0,50000`);
+  t.after(() => view.page.close());
+  const tinted = (wanted) => view.page.waitForFunction((wanted) => {
+    const canvas = document.querySelector(".map canvas");
+    const [red, green, blue, alpha] = canvas?.getContext("2d").getImageData(canvas.width / 2, canvas.height / 2, 1, 1).data ?? [];
+    return alpha && (green > red + 3 && green > blue + 3) === wanted;
+  }, wanted);
+  await tinted(true);
+  await view.page.getByRole("checkbox", { name: "terrain" }).uncheck();
+  await tinted(false);
   assert.deepEqual(view.errors, []);
 });
 

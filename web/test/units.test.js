@@ -4,14 +4,14 @@ import { test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 
-const modules = ["address", "format", "meter", "map/clock", "map/dots", "map/projection"];
+const modules = ["address", "format", "meter", "map/clock", "map/dots", "map/projection", "map/shapes"];
 const { outputFiles } = await build({
   stdin: { contents: modules.map((name) => `export * from "./${name}";`).join(""), resolveDir: fileURLToPath(new URL("../src", import.meta.url)) },
   bundle: true,
   format: "esm",
   write: false,
 });
-const { Clock, Dots, formatAddress, formatTime, Meter, parseAddress, parseSeconds, Projection } =
+const { Clock, Dots, formatAddress, formatField, formatTime, Meter, parseAddress, parseSeconds, Projection, shapeOf } =
   await import(`data:text/javascript,${encodeURIComponent(outputFiles[0].text)}`);
 
 const near = (got, want, within = 1e-6) => assert.ok(Math.abs(got - want) <= within, `got ${got}, want ${want}`);
@@ -30,6 +30,15 @@ test("times suit the length of the run", () => {
   assert.equal(formatTime(0.0015, 10), "0.0015 s");
   near(parseSeconds("1d2h3m4.5s"), 93784.5);
   near(parseSeconds("80ms"), 0.08);
+});
+
+test("an angle loses the error of rounding, which other numbers keep", () => {
+  const shown = (unit) => formatField({ value: "1.09678e-10", number: 1.09678e-10, unit });
+  assert.deepEqual([shown("deg"), shown("m")], ["0 deg", "1.09678e-10 m"]);
+});
+
+test("six kinds differ by shape, moving or not", () => {
+  assert.equal(new Set([0, 1, 2, 3, 4, 5].flatMap((rank) => [shapeOf(rank, false), shapeOf(rank, true)]).map(String)).size, 12);
 });
 
 test("the clock glides over uneven frames, not far beyond the last, and not while paused", () => {

@@ -7,6 +7,7 @@ import { useFeed } from "../feed";
 import { formatNumber, formatShort } from "../format";
 import { Check } from "../parts/controls";
 import type { Run } from "../run";
+import { tints } from "../solid/terrain";
 import { baseFlipName, baseInk } from "./base";
 import { flipName } from "./edges";
 import { FigureKeys } from "./FigureKeys";
@@ -50,6 +51,12 @@ export function Legend({ scene }: { scene: Scene }) {
           <span class="grow">{layer}</span>
         </Check>
       ))}
+      {about.terrain && (
+        <Check checked={scene.reliefShown} onChange={() => page.set({ flipped: toggled(page.address.flipped, baseFlipName("terrain")) })}>
+          <Swatch shape={square} colour={tints[Number(page.dark)][1]} size={1.6} />
+          <span class="grow">terrain</span>
+        </Check>
+      )}
       {dense && <Ramp title="Entities in a cell (log scale)" least={1} most={scene.density?.most ?? 1} dark={page.dark} />}
       {dense && <p class="muted">Zoom in to see single entities.</p>}
       {!dense && used(styling.colourScales).map((scale) => (

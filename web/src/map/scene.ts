@@ -1,5 +1,5 @@
 import { type Address, mostTilt } from "../address";
-import type { Box, Brief } from "../answers";
+import type { Box, Brief, Terrain } from "../answers";
 import { query } from "../client";
 import { type Theme, theme } from "../colours";
 import { Feed } from "../feed";
@@ -8,9 +8,9 @@ import { sum } from "../meter";
 import type { Run } from "../run";
 import type { Camera } from "../solid/camera";
 import type { Solid } from "../solid/solid";
-import type { Relief } from "../solid/terrain";
+import { Relief } from "../solid/terrain";
 import { Backdrop, resize } from "./backdrop";
-import { Base } from "./base";
+import { Base, baseFlipName } from "./base";
 import { fitBeside, uncovered } from "./beside";
 import { Clock } from "./clock";
 import { Density, Dots } from "./dots";
@@ -73,6 +73,7 @@ export class Scene {
   private readonly flatDots: Dots;
   private solidAsked = false;
   private readonly labels: Labels;
+  private readonly terrain: Feed<Relief>;
   private drawing = 0;
   /** box is the part of the space that is asked for. It follows the look once that has been steady for a moment. */
   private box = "";
@@ -84,6 +85,9 @@ export class Scene {
   constructor(readonly run: Run) {
     const { about, page } = run;
     this.base = new Base(run);
+    const earth = about.space.kind === "earth";
+    this.terrain = new Feed(async (call, signal) => new Relief(await run.get<Terrain>(call, signal), earth), () => page.changed(), () => 0);
+    if (about.terrain) this.terrain.want("terrain", "");
     this.flatDots = new Dots(about.kinds);
     this.edges = new EdgeLayer(about.networks);
     this.figures = new Figures(run, () => (this.widen(), page.changed()));
@@ -106,10 +110,19 @@ export class Scene {
     return this.solid?.dots ?? this.flatDots;
   }
 
+  get relief(): Relief | undefined {
+    return this.terrain.answer;
+  }
+
+  get reliefShown(): boolean {
+    return !this.run.page.address.flipped.includes(baseFlipName("terrain"));
+  }
+
   close(): void {
     this.closeSolid();
     this.unlisten();
     this.feed.stop();
+    this.terrain.stop();
     this.tracks.feed.stop();
     this.labels.close();
     for (const part of [this.figures, this.base, this.ground, this.edges.backdrop]) part.close();
@@ -444,11 +457,12 @@ export class Scene {
   }
 
   /** groundOf returns what decides the picture of the ground besides the look, and what paints it. */
-  groundOf({ earth, look, space }: Projection, colours: Theme, relief?: Relief): [unknown, (g: CanvasRenderingContext2D, p: Projection) => void] {
+  groundOf({ earth, look, space }: Projection, colours: Theme): [unknown, (g: CanvasRenderingContext2D, p: Projection) => void] {
     const { base, roads } = this.run.about;
     // The built-in coasts are right only to some kilometres, and would run across a city's own map.
     const local = earth ? (base > 0 || !!roads) && look.span < 1 : !!roads && space.kind === "plane";
-    return [[colours.dark, !this.earth, local, this.base.shown], (g, p) => {
+    const relief = this.reliefShown ? this.relief : undefined;
+    return [[colours.dark, !this.earth, !relief, local, this.base.shown], (g, p) => {
       drawGround(g, p, colours, this.earth, local);
       relief?.draw(g, p, colours.dark);
       this.base.draw(g, p, colours.dark);

@@ -41,8 +41,9 @@ export function drawFigures(g: CanvasRenderingContext2D, list: Standing[], camer
     if (!(ring && painted)) stroke(g, lines, { ...pen, dashes: isMark ? [] : pen.dashes });
     if (!named || !figure.name) continue;
     // The screen's y points down, and a name goes to the top of a ring.
-    const [left, height] = placeOfName(lines[0].map(([x, y]): Point => [x, -y]), ring);
-    const size = Math.max(...lines[0].map(([x, y]) => Math.hypot(x - left, y + height)));
+    const outline = figure.volume ? lines.flat() : lines[0];
+    const [left, height] = placeOfName(outline.map(([x, y]): Point => [x, -y]), ring);
+    const size = Math.max(...outline.map(([x, y]) => Math.hypot(x - left, y + height)));
     if (isMark) names.push({ name: figure.name, at: [lines[0][1][0], lines[0][0][1]], above: 14 });
     else if (size > 30) names.push({ name: figure.name, at: [left, -height], above: 9 });
   }

@@ -1,10 +1,8 @@
 // The map in three dimensions. WebGL draws only the ground and the volumes of sensors, and only when they change. All else is
 // projected onto the canvas of the flat map, which without a GPU is several times as fast.
 import type { Angle } from "../address";
-import type { Box, Terrain } from "../answers";
+import type { Box } from "../answers";
 import { alarm, grey, type Theme } from "../colours";
-import { Feed } from "../feed";
-import { clamp } from "../format";
 import type { Backdrop } from "../map/backdrop";
 import { type Density, Dots } from "../map/dots";
 import type { EdgeLayer } from "../map/edges";
@@ -20,10 +18,11 @@ import type { Run } from "../run";
 import { Camera, halfView } from "./camera";
 import { SolidDots } from "./dots";
 import { drawFigures, type Standing, stroke } from "./figures";
+import { Altitudes, crowdOf, orbit } from "./fitting";
 import { Ground, type Painter } from "./ground";
 import { linesOf } from "./lines";
 import { Renderer } from "./renderer";
-import { Relief } from "./terrain";
+import type { Relief } from "./terrain";
 import { Volumes } from "./volumes";
 
 /** Parts is what the Scene shares. */
@@ -31,6 +30,7 @@ interface Parts {
   run: Run;
   frame?: Frame;
   density?: Density;
+  relief?: Relief;
   styling: Styling;
   ground: Backdrop;
   edges: EdgeLayer;
@@ -40,11 +40,9 @@ interface Parts {
   networksShown: boolean[];
   covered: number;
   filteredOut(id: string): boolean;
-  groundOf(p: Projection, theme: Theme, relief?: Relief): [content: unknown, paint: (g: CanvasRenderingContext2D, p: Projection) => void];
+  groundOf(p: Projection, theme: Theme): [content: unknown, paint: (g: CanvasRenderingContext2D, p: Projection) => void];
 }
 
-/** Above this altitude in metres, something is in orbit, and heights are not exaggerated unless the user asks. */
-const orbit = 100e3;
 /** globes are the light and dark colours of the earth, whose sea must differ from the sky. */
 const globes = [
   { sky: "#F6F8FB", air: "#A9C8E6", outside: "#D6E5F2", inside: "#FFFFFF", coast: "#A9B6C4" },
@@ -56,10 +54,9 @@ export class Solid {
   private readonly renderer: Renderer;
   private readonly ground: Ground;
   private readonly volumes = new Volumes();
-  private readonly terrain: Feed<Terrain>;
-  private relief?: Relief;
-  /** highest is the greatest altitude that an entity has had. */
-  private highest = 0;
+  private readonly altitudes = new Altitudes();
+  /** crowd is kept for as long as the box that is fitted, so that the globe stays calm. */
+  private crowd?: { box: Box; at?: Point };
   private frames = 0;
   private readonly shells = { canvas: document.createElement("canvas"), content: "" };
   /** rest is the camera of the last picture, and the time from which it counts as being at rest. */
@@ -67,41 +64,38 @@ export class Solid {
   private timer?: number;
 
   constructor(private readonly scene: Parts, lost: () => void) {
-    const { run } = scene;
     this.renderer = new Renderer(lost);
     this.ground = new Ground(this.renderer.share < 1 ? 1 : 8);
-    this.dots = new SolidDots(run.about.kinds);
-    this.terrain = new Feed((call, signal) => run.get(call, signal), () => run.page.changed(), () => 0);
-    if (run.about.terrain) this.terrain.want("terrain", "");
+    this.dots = new SolidDots(scene.run.about.kinds);
   }
 
   close(): void {
     this.renderer.close();
-    this.terrain.stop();
   }
 
   take(frame: Frame): void {
     this.frames++;
-    this.highest = frame.z.reduce((most, z) => Math.max(most, z), this.highest);
+    for (const z of frame.z) this.altitudes.add(z);
   }
 
-  /** camera chooses the exaggeration, unless the angle has one, so that the highest thing rises nearly an eighth of the map. */
+  /** camera chooses the exaggeration, unless the angle has one. */
   camera(p: Projection, angle: Angle): Camera {
-    if (this.terrain.answer?.columns) this.relief ??= new Relief(this.terrain.answer, p.earth);
-    const top = Math.max(this.highest, this.relief?.highest ?? 0);
-    const fitting = top > 0 && top < orbit ? clamp((p.look.span * (p.earth ? metresPerDegree : 1)) / 8 / top - 1, 1, 30) : 1;
-    return new Camera(p, { ...angle, exaggeration: angle.exaggeration || Number(fitting.toPrecision(2)) }, this.relief, this.scene.covered);
+    const { relief, covered } = this.scene;
+    const fitting = this.altitudes.exaggeration(p.look.span * (p.earth ? metresPerDegree : 1), p.look.z, relief?.highest);
+    return new Camera(p, { ...angle, exaggeration: angle.exaggeration || fitting }, relief, covered);
   }
 
   /** fitted returns the look that shows a box and what is above it, or else the whole globe with its orbits. */
   fitted(box: Box, width: number, height: number): Look {
-    const { space } = this.scene.run.about;
+    const { altitudes: { highest }, scene: { frame, run: { about: { space } } } } = this;
     const free = width - this.scene.covered;
     const [look, narrow] = [fit(space, box, free, height), Math.min(width, height) / Math.min(free, height)];
-    if (space.kind !== "earth") return { ...look, span: narrow * Math.max(1.15 * look.span, 2.5 * this.highest) };
-    if (look.span < 80 && this.highest < orbit) return { ...look, span: narrow * look.span };
-    const distance = (1.08 * narrow * (earthRadius + this.highest)) / Math.sin(halfView) - earthRadius;
-    return { x: look.x, y: look.span < 80 ? look.y : 25, span: (2 * distance * Math.tan(halfView)) / metresPerDegree };
+    if (space.kind !== "earth") return { ...look, span: narrow * Math.max(1.15 * look.span, 2.5 * highest) };
+    if (look.span < 80 && highest < orbit) return { ...look, span: narrow * look.span };
+    const distance = (1.08 * narrow * (earthRadius + highest)) / Math.sin(halfView) - earthRadius;
+    if (frame && this.crowd?.box !== box) this.crowd = { box, at: crowdOf(frame) };
+    const [x, y] = look.span < 80 ? [look.x, look.y] : (this.crowd?.at ?? [look.x, 25]);
+    return { x, y, span: (2 * distance * Math.tan(halfView)) / metresPerDegree };
   }
 
   drawGround(theme: Theme): void {
@@ -126,12 +120,12 @@ export class Solid {
   /** painter paints all that lies flat on the ground. */
   private painter(camera: Camera, theme: Theme): Painter {
     const { frame, density, edges, figures, networksShown, run: { about, meter, page } } = this.scene;
-    const [content, paintGround] = this.scene.groundOf(camera.flat, theme, this.relief);
+    const [content, paintGround] = this.scene.groundOf(camera.flat, theme);
     const areas = figures.fixedShown.filter(({ figure }) => figure.shape === "area" || figure.shape === "sector");
     const cells = about.kinds.some((kind) => kind.field || kind.side_m);
     const regions = page.address.layers.includes("regions") && meter.regions.length > 1;
     const changing = cells || regions || density || frame?.edgeCount;
-    const all = JSON.stringify([content, !this.relief, areas.length, page.address.flipped, regions, changing && this.frames]);
+    const all = JSON.stringify([content, !camera.relief, areas.length, page.address.flipped, regions, changing && this.frames]);
     return { ground: JSON.stringify(content), content: all, paint: (g: CanvasRenderingContext2D, p: Projection, bare: boolean): void => {
       paintGround(g, p);
       if (bare) return;
@@ -152,7 +146,7 @@ export class Solid {
     if (!own) return;
     cells.drawPixels(own, frame, styling, p, theme);
     // The relief shows through.
-    g.globalAlpha = this.relief ? 0.7 : 1;
+    g.globalAlpha = this.scene.relief ? 0.7 : 1;
     g.drawImage(own.canvas, 0, 0);
     g.globalAlpha = 1;
   }

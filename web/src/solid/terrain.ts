@@ -5,7 +5,7 @@ import { clamp } from "../format";
 import { metresPerDegree, nearest, type Projection } from "../map/projection";
 
 /** tints are the light and dark colours of the lowest and the highest ground. They are pale, since hues stand for data. */
-const tints = [["#DDE8D3", "#F3E9D8"], ["#1F2C29", "#57524A"]];
+export const tints = [["#DDE8D3", "#F3E9D8"], ["#1F2C29", "#57524A"]];
 
 export class Relief {
   readonly box: Box;

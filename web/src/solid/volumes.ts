@@ -25,14 +25,24 @@ interface Shell { volume: Volume; at: Place; pen: Pen }
 /** Section is a volume along one bearing, outwards on the floor and back on the ceiling. open says where anything is covered. */
 interface Section { places: Place[]; open: boolean[] }
 
-function sectionsOf({ bearing_deg, angle_deg, distances_m, ceilings_m, floors_m }: Volume, [x, y]: Place, earth: boolean): Section[] {
+export function sectionsOf(volume: Volume, [x, y]: Place, earth: boolean): Section[] {
+  const { bearing_deg, angle_deg, distances_m, ceilings_m, floors_m } = volume;
   const rays = floors_m.length > 1 ? floors_m.length - 1 : Math.ceil(angle_deg / 6);
   return Array.from({ length: rays + 1 }, (_, ray) => {
     const [bearing, floors] = [(bearing_deg + angle_deg * (ray / rays - 0.5)) * radians, floors_m[ray] ?? floors_m[0]];
     const [east, north] = [Math.sin(bearing), Math.cos(bearing)];
-    const ground = distances_m.map((d) => (earth ? onEarth([x, y], bearing, d / earthRadius) : [x + d * east, y + d * north]));
-    const [floor, ceiling] = [floors, ceilings_m].map((heights) => heights.map((z, i): Place => [ground[i][0], ground[i][1], z]));
+    const place = (d: number, z: number): Place => {
+      return earth ? [...onEarth([x, y], bearing, d / earthRadius), z] : [x + d * east, y + d * north, z];
+    };
     const open = floors.map((z, i) => z < ceilings_m[i]);
+    const last = open.lastIndexOf(true);
+    // Beyond the last open ring, the ceiling may sink far into a shadow. The section ends where it meets the floor.
+    const tip = (): Place => {
+      if (last < 0 || ceilings_m[last + 1] >= floors[last]) return place(distances_m[last + 1], ceilings_m[last + 1]);
+      const share = (ceilings_m[last] - floors[last]) / (ceilings_m[last] - ceilings_m[last + 1]);
+      return place(distances_m[last] + share * (distances_m[last + 1] - distances_m[last]), floors[last]);
+    };
+    const [floor, ceiling] = [floors, ceilings_m].map((heights) => heights.map((z, i) => (i > last ? tip() : place(distances_m[i], z))));
     return { places: [...floor, ...ceiling.reverse()], open: [...open, ...open.toReversed()] };
   });
 }
