@@ -28,8 +28,8 @@ export class Page implements Host {
 
   constructor() {
     this.readAddress(location.hash);
-    // By the time of this event, the page may have written its own address again.
-    addEventListener("hashchange", (e) => this.readAddress(new URL(e.newURL).hash));
+    // By the time of "hashchange", the page may have written its old address over that entry of the history.
+    addEventListener("popstate", () => this.readAddress(location.hash));
     this.systemIsDark.addEventListener("change", () => this.changed());
   }
 
