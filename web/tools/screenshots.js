@@ -2,9 +2,9 @@
 // Its arguments are a directory and the names of some pictures; the default is all, in the manual.
 // For harbour-live, AIS_INPUTS is the full path of a table of inputs with real reports.
 import { execFileSync } from "node:child_process";
-import { mkdirSync } from "node:fs";
+import { mkdirSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { launch, servePaused, View } from "../test/harness.js";
+import { edit, launch, scenarios, servePaused, View } from "../test/harness.js";
 
 const directory = process.argv[2] ?? fileURLToPath(new URL("../../docs/images/view", import.meta.url));
 const only = process.argv.slice(3);
@@ -57,22 +57,38 @@ const pictures = [
   ["dispatch", "dispatch", "2025-03-05 11:00:00", "tab=plots"],
   ["radar", "radar", "780 s", "select=1"],
   ["grid-chain", "grid-chain", "5.3 s", "select=3"],
+  ["survey-3d", "survey", "720 s", "3d=55,20,0&select=2"],
+  ["radar-3d", "radar", "720 s", "3d=68,-30,0&look=-68.6,42,4.5&theme=dark"],
 ];
 
+async function photograph(view, name) {
+  await view.page.evaluate(() => document.activeElement.blur());
+  await view.page.waitForTimeout(1500); // for the panels
+  execFileSync("pngquant", ["--force", "--nofs", "--output", `${directory}/${name}.png`, "-"], { input: await view.page.screenshot() });
+  await view.page.close();
+}
+
+const viewport = { width: 1200, height: 720 };
 mkdirSync(directory, { recursive: true });
 const browser = await launch();
 for (const [name, example, time, address, then] of pictures) {
   if (only.length > 0 && !only.includes(name)) continue;
   const [scenario, ...flags] = example.split(" ");
   const server = await servePaused(`${scenario}.yaml`, ...flags, "--regions", example === "wolf-sheep" ? "1" : "4");
-  const view = await View.open(browser, `${server.url}#${address}`, { viewport: { width: 1200, height: 720 } });
+  const view = await View.open(browser, `${server.url}#${address}`, { viewport });
   await view.goTo(time);
   await view.drawn();
   await then?.(view);
-  await view.page.evaluate(() => document.activeElement.blur());
-  await view.page.waitForTimeout(1500); // for the panels
-  execFileSync("pngquant", ["--force", "--nofs", "--output", `${directory}/${name}.png`, "-"], { input: await view.page.screenshot() });
-  await view.page.close();
+  await photograph(view, name);
   await server.stop();
+}
+if (only.length === 0 || only.includes("editor")) {
+  const file = await edit(readFileSync(`${scenarios}/rescue.yaml`));
+  const view = await View.open(browser, file.url, { viewport });
+  await view.tab("Templates");
+  await view.click("drone");
+  await view.settled();
+  await photograph(view, "editor");
+  await file.stop();
 }
 await browser.close();
