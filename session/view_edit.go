@@ -35,7 +35,9 @@ func OpenEditor(address, file string, models []sim.Model) (*View, error) {
 		return nil, usage.Errorf("%s is a directory: name a file in it, such as %s", file, filepath.Join(file, "scenario.yaml"))
 	}
 	return openView(address, nil, func(v *View) api.Backend {
-		return editBackend{viewBackend{v: v}, &edit.File{Path: file, Models: models}}
+		b := editBackend{viewBackend{v: v}, &edit.File{Path: file, Models: models}}
+		go b.file.Survey() // while the browser starts; Close need not wait, as a survey only reads
+		return b
 	})
 }
 

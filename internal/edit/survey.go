@@ -57,6 +57,9 @@ func (f *File) Survey() *Survey {
 	s := new(Survey)
 	made := &sketch.Sketch{Opening: func(path string) { s.files, s.stamps = append(s.files, path), s.stamps+stamps(path) }}
 	problems := f.load(made)
+	if _, after, _ := f.read(); after != revision { // the setup may have read either text
+		revision = ""
+	}
 	s.Viewer = view.New(view.Source{Setup: func() (*sim.Program, error) { return cmp.Or(made.Program, new(sim.Program)), nil }})
 	about, _ := s.Viewer.Serve(context.Background(), view.Call{Name: "about"}) // only Setup could fail
 	_ = json.Unmarshal(about, &s.Answer)                                       // for space, base, credit and terrain

@@ -18,15 +18,18 @@ const cases = {
   listed: [`${head}${rows((name, x, y) => `  - {template: boat, name: ${name}, at: [${x} km, ${y} km]}`)}\n`],
 };
 
-/** measure starts a server of its own, which has not surveyed the file before. */
+/** measure counts the opening from the start of the program, with a browser that is already there. */
 async function measure(browser, text, files) {
-  const [file, view] = [await edit(text, files), new View(await browser.newPage({ viewport: { width: 1280, height: 760 } }))];
+  const view = new View(await browser.newPage({ viewport: { width: 1280, height: 760 } }));
+  const began = performance.now();
+  const file = await edit(text, files);
   const { page } = view;
   const painted = () => page.evaluate(() => new Promise((done) => requestAnimationFrame(() => done(performance.now()))));
   await page.goto(`${file.url}&look=-5000,50000,260000`);
   await view.settled();
   await page.getByText("Click to select").waitFor();
-  const opened = await painted();
+  await painted();
+  const opened = performance.now() - began;
   const { x, y, width, height } = await page.locator(".surface").boundingBox();
   await page.mouse.move(x + width / 2, y + height / 2);
   await page.mouse.down();
