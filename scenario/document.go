@@ -38,6 +38,7 @@ type Document struct {
 	file    string
 	files   *documentFiles
 	asTexts []string
+	//lint:ignore U1000 annex.Of reaches it through a promoted method.
 	sketchHolder
 
 	// mu guards the rest.

@@ -37,6 +37,7 @@ type Options struct {
 	// Tables supplies the large tables that a bundle names. If it is nil, such a bundle is refused.
 	Tables TableStore
 
+	//lint:ignore U1000 annex.Of reaches it through a promoted method.
 	sketchHolder
 }
 
