@@ -70,10 +70,12 @@ func (l *Log) store(entries []*raft.Log) error {
 	}
 	st.last = next + uint64(len(entries)) - 1
 	st.segment, st.end = tail.first, start+int64(len(buf))
-	if err := l.writeState(st); err != nil {
+	if err := l.saveState(&st); err != nil {
 		return err
 	}
+	// A reader must get the new last index and the offsets of its entries together.
 	l.mu.Lock()
+	l.st = st
 	if fresh {
 		l.segments = append(l.segments, tail)
 	}

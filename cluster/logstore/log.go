@@ -133,13 +133,21 @@ func (l *Log) find(index uint64) (s *segment, start, end int64) {
 
 // writeState stores st on disk, and then makes it the state in memory.
 func (l *Log) writeState(st state) error {
-	st.serial++
-	if err := writeState(l.stateFile, &st); err != nil {
-		return &syncError{err} // one of the copies may have been written
+	if err := l.saveState(&st); err != nil {
+		return err
 	}
 	l.mu.Lock()
 	l.st = st
 	l.mu.Unlock()
+	return nil
+}
+
+// saveState gives st the next serial number, and stores it on disk only.
+func (l *Log) saveState(st *state) error {
+	st.serial++
+	if err := writeState(l.stateFile, st); err != nil {
+		return &syncError{err} // one of the copies may have been written
+	}
 	return nil
 }
 
