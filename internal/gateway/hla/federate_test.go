@@ -179,8 +179,10 @@ func TestMoreAttributesThanOneRequestReads(t *testing.T) {
 	}
 	x := startWith(t, optionsFor(t, scenario), patient)
 	p := x.join("a")
-	p.watches("SimnodeEntity", "ID")
+	// The subclass comes first: an object keeps the class at which it is discovered, and the run
+	// registers objects at the first subscription.
 	last := p.watches("SimnodeEntity.t4", "Name", "v299")
+	p.watches("SimnodeEntity", "ID")
 	p.expect(p.goTo(3), "+Last; 1: Name=Last v299=299", last)
 	x.end(p)
 }
