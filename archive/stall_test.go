@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -45,21 +46,54 @@ func TestEveryCallToASilentStoreEnds(t *testing.T) {
 	all.Wait()
 }
 
+// pipes is a listener whose connections are in memory.
+type pipes chan net.Conn
+
+func (p pipes) Addr() net.Addr { return &net.UnixAddr{} }
+func (p pipes) Close() error   { close(p); return nil }
+
+func (p pipes) Accept() (net.Conn, error) {
+	if conn, ok := <-p; ok {
+		return conn, nil
+	}
+	return nil, net.ErrClosed
+}
+
+func (p pipes) dial(context.Context, string, string) (net.Conn, error) {
+	client, server := net.Pipe()
+	p <- server
+	return client, nil
+}
+
+// withFakeClock runs a test of an archive in which time passes only while all goroutines wait, so
+// that a busy machine does not look like a store that has stalled.
+func withFakeClock(t *testing.T, scheme string, handler http.HandlerFunc, test func(*testing.T, *Archive)) {
+	a := openMocked(t, scheme, "", http.NotFound)
+	synctest.Test(t, func(t *testing.T) {
+		listener, server := make(pipes), &http.Server{Handler: handler}
+		go server.Serve(listener)
+		defer server.Close()
+		clientOf(a).send = (&http.Transport{DialContext: listener.dial}).RoundTrip
+		test(t, a)
+		synctest.Wait() // for the dials of requests that were given up
+	})
+}
+
 func TestStalledMultipartUploadEnds(t *testing.T) {
-	released := make(chan struct{})
-	defer close(released)
 	for _, stallsAt := range []string{http.MethodPut, http.MethodPost} {
 		store := new(mockStore)
-		a := openMocked(t, "s3", "stall_timeout=50ms", func(w http.ResponseWriter, r *http.Request) {
+		withFakeClock(t, "s3", func(w http.ResponseWriter, r *http.Request) {
 			if r.URL.Query().Has("uploadId") && (r.Method == stallsAt || r.Method == http.MethodDelete) {
-				<-released
+				_, _ = io.Copy(io.Discard, r.Body) // or the server does not notice that the client has left
+				<-r.Context().Done()
 				return
 			}
 			store.ServeHTTP(w, r)
+		}, func(t *testing.T, a *Archive) {
+			if _, err := putInSmallParts(t, a, "x", writeBytes([]byte("0123456789"))); !errors.Is(err, ErrStalled) {
+				t.Errorf("at %s: %v", stallsAt, err)
+			}
 		})
-		if _, err := putInSmallParts(t, a, "x", writeBytes([]byte("0123456789"))); !errors.Is(err, ErrStalled) {
-			t.Errorf("at %s: %v", stallsAt, err)
-		}
 	}
 }
 
@@ -78,18 +112,16 @@ func serveHalf(w http.ResponseWriter, r *http.Request, content []byte, modified 
 }
 
 func TestDownloadContinuesWhereItStalledUnlessTheObjectChanged(t *testing.T) {
-	var all sync.WaitGroup
 	content := []byte("01234567")
 	for _, scheme := range schemes {
 		for _, changes := range []bool{false, true} {
 			var version atomic.Int64
-			a := openMocked(t, scheme, "stall_timeout=200ms", func(w http.ResponseWriter, r *http.Request) {
+			withFakeClock(t, scheme, func(w http.ResponseWriter, r *http.Request) {
 				if changes {
 					version.Add(1)
 				}
 				serveHalf(w, r, content, time.Unix(1+version.Load(), 0))
-			})
-			all.Go(func() {
+			}, func(t *testing.T, a *Archive) {
 				var got bytes.Buffer
 				err := a.Get(t.Context(), "x", &got)
 				if changes && !strings.Contains(fmt.Sprint(err), "was replaced") || !changes && (err != nil || !bytes.Equal(got.Bytes(), content)) {
@@ -98,28 +130,24 @@ func TestDownloadContinuesWhereItStalledUnlessTheObjectChanged(t *testing.T) {
 			})
 		}
 	}
-	all.Wait()
 }
 
 func TestSlowResponseOfEachStoreIsNotCutOff(t *testing.T) {
-	var all sync.WaitGroup
 	for scheme, listing := range map[string]string{"s3": "<ListBucketResult/>", "gs": "{}", "azblob": "<EnumerationResults><Blobs/></EnumerationResults>"} {
-		a := openMocked(t, scheme, "stall_timeout=400ms", func(w http.ResponseWriter, _ *http.Request) {
+		withFakeClock(t, scheme, func(w http.ResponseWriter, _ *http.Request) {
 			w.Header().Set("Content-Type", "application/xml")
 			for range 30 {
 				fmt.Fprint(w, " ")
 				w.(http.Flusher).Flush()
-				time.Sleep(20 * time.Millisecond)
+				time.Sleep(defaultStallTimeout / 2)
 			}
 			fmt.Fprint(w, listing)
-		})
-		all.Go(func() {
+		}, func(t *testing.T, a *Archive) {
 			if _, err := a.List(t.Context(), "d"); err != nil {
-				t.Error(err)
+				t.Errorf("%s: %v", scheme, err)
 			}
 		})
 	}
-	all.Wait()
 }
 
 // slowReader pauses before each byte.
