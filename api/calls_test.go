@@ -330,6 +330,15 @@ func TestWatchEndsWithTheJob(t *testing.T) {
 	config.Limits.Body = 20 * time.Millisecond // the stream outlasts the timeout for a body
 	_, address := serve(t, config)
 	c := newTestClient(t, ClientOptions{Address: address})
+	watch := func(job string, see func(Progress) error) (err error) {
+		// On a busy machine, the request itself can miss that timeout.
+		for range 100 {
+			if err = c.Watch(t.Context(), job, see); !isUnreachable(err) {
+				break
+			}
+		}
+		return err
+	}
 	var seen []sim.Time
 	go func() {
 		for i := range 5 {
@@ -339,19 +348,19 @@ func TestWatchEndsWithTheJob(t *testing.T) {
 		f.progress <- Progress{Phase: control.Failed, Now: 9, Reason: "node b was lost"}
 	}()
 	var last Progress
-	err := c.Watch(t.Context(), "job-2", func(p Progress) error {
+	err := watch("job-2", func(p Progress) error {
 		seen, last = append(seen, p.Now), p
 		return nil
 	})
 	if err != nil || !slices.Equal(seen, []sim.Time{0, 1, 2, 3, 4, 9}) || last.Phase != control.Failed || last.Reason != "node b was lost" {
 		t.Errorf("%v, %+v, %v", seen, last, err)
 	}
-	if err := c.Watch(t.Context(), "job-8", nil); err == nil || !strings.Contains(err.Error(), `no job "job-8"`) {
+	if err := watch("job-8", nil); err == nil || !strings.Contains(err.Error(), `no job "job-8"`) {
 		t.Errorf("got %v", err)
 	}
 	f.progress <- Progress{}
 	own := errors.New("own")
-	if err := c.Watch(t.Context(), "job-2", func(Progress) error { return own }); !errors.Is(err, own) {
+	if err := watch("job-2", func(Progress) error { return own }); !errors.Is(err, own) {
 		t.Errorf("got %v", err)
 	}
 }

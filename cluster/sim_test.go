@@ -444,7 +444,7 @@ func TestSeparatelyBootstrappedClustersDoNotMerge(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 0, nil)
 		defer tc.stop()
-		startTwoGroups(tc, 2)
+		startTwoGroups(tc, 2, nil)
 		a, b := leader(t, tc.nodes[:2]), leader(t, tc.nodes[2:])
 		apply(t, a, "a")
 		apply(t, b, "b")
@@ -467,19 +467,12 @@ func TestUnusedClusterYields(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		tc := memCluster(t, 0, nil)
 		defer tc.stop()
-		startTwoGroups(tc, 2)
 		// Each bootstrapping node is cut off before it has invited the other node of its group.
-		names := []string{"n0", "n1", "n2", "n3"}
-		eventually(t, "two foundings", func() bool {
-			done := 0
-			for _, i := range []int{0, 2} {
-				if tc.nodes[i].replica() != nil {
-					tc.net.isolate(names[i], names, true)
-					done++
-				}
-			}
-			return done == 2
+		startTwoGroups(tc, 2, func(c *Config, w network, s stores) (network, stores) {
+			c.Log = logged(c.Name, onLine{"is bootstrapping", func() { tc.net.isolate(c.Name, []string{"n0", "n1", "n2", "n3"}, true) }})
+			return w, s
 		})
+		eventually(t, "two foundings", func() bool { return tc.nodes[0].replica() != nil && tc.nodes[2].replica() != nil })
 		time.Sleep(20 * time.Second)
 		for _, i := range []int{0, 2} {
 			if m := tc.nodes[i].Metrics(); !m.Leads || m.Founded {
@@ -500,8 +493,21 @@ func TestUnusedClusterYields(t *testing.T) {
 	})
 }
 
+// onLine is a log that acts on each line with some text, before the node goes on.
+type onLine struct {
+	text string
+	act  func()
+}
+
+func (o onLine) Write(line []byte) (int, error) {
+	if strings.Contains(string(line), o.text) {
+		o.act()
+	}
+	return len(line), nil
+}
+
 // startTwoGroups starts two groups of n nodes that cannot see each other.
-func startTwoGroups(tc *testCluster, n int) {
+func startTwoGroups(tc *testCluster, n int, prepare func(*Config, network, stores) (network, stores)) {
 	for i := range 2 * n {
 		for j := range 2 * n {
 			tc.net.sever(fmt.Sprint("n", i), fmt.Sprint("n", j), i/n != j/n)
@@ -512,7 +518,7 @@ func startTwoGroups(tc *testCluster, n int) {
 		if i > 0 {
 			c.Join = []string{tc.nodes[0].addr.String(), tc.nodes[i/n*n%len(tc.nodes)].addr.String()}
 		}
-		tc.nodes = append(tc.nodes, &testNode{config: c, stores: newMemStores()})
+		tc.nodes = append(tc.nodes, &testNode{config: c, stores: newMemStores(), prepare: prepare})
 		tc.start(i)
 	}
 }

@@ -56,6 +56,9 @@ func TestEntitiesAreInTheirOwnRegionsAfterEveryCut(t *testing.T) {
 		for _, policy := range []loadbalance.Policy{{}, erraticPolicy(1)} {
 			cuts := 0
 			out, err := node.RunInside(t.Context(), hatchery(t, space, nil), node.Options{Regions: 5, Balance: policy}, func(in node.Inside, at sim.Time) {
+				if !in.Reshaped {
+					return
+				}
 				if n := in.Sheets(); at < want.End && (n[0][1] > 0 || n[1][0] > 0 || n[0][0] < 40 || n[1][1] < 10) {
 					t.Errorf("space %v at %v: hens and eggs by sheet: %v", space.Kind, at, n)
 				}

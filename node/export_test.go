@@ -15,7 +15,12 @@ func FoldEvent(h uint64, m *sim.Message, b *sim.Body) uint64 {
 }
 
 // Inside lets tests inspect owners and ghosts, at a cut or after a run.
-type Inside struct{ w *world }
+type Inside struct {
+	w *world
+	// Reshaped is set at a cut at which entities migrate. Others, which the wall clock decides, only
+	// serve a checkpoint or a review of the balance.
+	Reshaped bool
+}
 
 // RunInside is like Run, but calls watch, if not nil, at the end of every cut and once after the
 // run.
@@ -25,11 +30,11 @@ func RunInside(ctx context.Context, p *sim.Program, o Options, watch func(in Ins
 		return nil, err
 	}
 	if watch != nil {
-		c.w.atCut = func(t sim.Time) { watch(Inside{c.w}, t) }
+		c.w.atCut = func(t sim.Time) { watch(Inside{c.w, c.lastReshape == t}, t) }
 	}
 	out, err := c.runToEnd(ctx, o)
 	if watch != nil {
-		watch(Inside{c.w}, out.End)
+		watch(Inside{w: c.w}, out.End)
 	}
 	return out, err
 }

@@ -91,7 +91,8 @@ func BenchmarkTakeover(b *testing.B) {
 // loseCoordinators returns the sorted durations of the losses.
 func loseCoordinators(t testing.TB, s shippedScenario, n int, lose loss) (took []time.Duration) {
 	l := newLAN(t, 0, 0)
-	nodes := lanCluster(t, l, 3, nil)
+	// The digest of a stopped job needs all regions at one time, however long that takes.
+	nodes := lanCluster(t, l, 3, func(c *Config) { c.Control.Horizon = patience })
 	c := client(t, nodes[0])
 	job := submit(t, c, s.path, s.spec)
 	w := &watcher{t: t, nodes: nodes, job: job}

@@ -423,7 +423,8 @@ func TestLeaderChangesKeepResults(t *testing.T) {
 
 func TestPauseResumeStop(t *testing.T) {
 	t.Parallel()
-	nodes := testCluster(t, 2, nil)
+	// The digest of a stopped job needs all regions at one time, however long that takes.
+	nodes := testCluster(t, 2, func(c *Config) { c.Control.Horizon = patience })
 	c := client(t, nodes[0])
 	path, want := undisturbed(t)
 	job := submit(t, c, path, control.Spec{})

@@ -86,9 +86,9 @@ func TestResumedRunRepeatsWithoutItsPaceAndThenKeepsIt(t *testing.T) {
 	x.o.File, x.o.Out = "", ""
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
+	began := time.Now() // before the run's own clock starts
 	c, err = participant.Join(ctx, x.start(1).host().Run, "p")
 	must(t, err)
-	began := time.Now()
 	_, err = c.AdvanceTo(ctx, 3600*second+second/10, nil)
 	if must(t, err); time.Since(began) < 50*time.Millisecond {
 		t.Error("the run has lost its pace")
