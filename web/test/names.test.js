@@ -47,7 +47,9 @@ test("a run with a start is shown by its calendar, and its platforms by their na
   const { page } = view;
 
   await view.shows("paused", "2025-03-03 22:17:00");
-  await page.locator(".tick").getByText("2025-03-04", { exact: true }).waitFor();
+  const date = await page.locator(".tick").getByText("2025-03-04", { exact: true }).boundingBox();
+  const track = await page.locator(".timeline .track").boundingBox();
+  assert.ok(track.x + track.width + date.width / 2 <= page.viewportSize().width, "a date at the end of the timeline has room");
   for (const [typed, shown] of [["1:00", "04 01:00:00"], ["23:00:05.5", "03 23:00:05.5"], ["90 min", "03 23:47:00"], ["2025-03-04 02:00", "04 02:00:00"]]) {
     await view.enter("Go to", typed);
     await view.shows("paused", `2025-03-${shown}`);

@@ -31,7 +31,7 @@ export function Timeline({ run }: { run: Run }) {
     return clamp(Math.round((((e.clientX - left) / width) * length + run.origin) / step) * step - run.origin, 0, length);
   };
   return (
-    <div class="timeline">
+    <div class={run.about.start ? "timeline dated" : "timeline"}>
       <div ref={track} class="track" role="slider" tabIndex={0} aria-label="Timeline"
         aria-valuemin={0} aria-valuemax={length} aria-valuenow={state.now.s} aria-valuetext={run.time(state.now.s, 0)}
         onPointerMove={(e) => setPointed(timeAt(e))} onPointerLeave={() => setPointed(undefined)}
