@@ -20,6 +20,8 @@ func eachSeed(t *testing.T, f func(*testing.T, *rand.Rand)) {
 	seeds := uint64(4)
 	if long() {
 		seeds = 60
+	} else if testing.Short() {
+		seeds = 2
 	}
 	for seed := range seeds {
 		t.Run(fmt.Sprint("seed", seed), func(t *testing.T) {

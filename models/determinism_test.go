@@ -128,7 +128,7 @@ func TestOneAnswer(t *testing.T) {
 		for i, regions := range []int{1, 2, 3, 4, 8, 16} {
 			for j, workers := range []int{1, 2} {
 				for k, procs := range []int{1, 2, 8} {
-					if (i+j+k)%every != 0 {
+					if (i+j+k)%every != 0 || testing.Short() && regions != 4 {
 						continue
 					}
 					runtime.GOMAXPROCS(procs)

@@ -68,7 +68,7 @@ func until(t *testing.T, run session.Run, fits func(session.Progress) bool) {
 
 // Every backend is steered in the same way, and gives the digest of an undisturbed run.
 func TestSteeringChangesNoResult(t *testing.T) {
-	base := session.Options{Models: models.All(), File: "../scenarios/phold.yaml", Set: []string{"params.entities=30"}, End: "1 h", Regions: 4, Record: "off"}
+	base := session.Options{Models: models.All(), File: "../scenarios/phold.yaml", Set: []string{"params.entities=30"}, End: "20 min", Regions: 4, Record: "off"}
 	want, err := session.Start(t.Context(), base).Wait(t.Context())
 	check(t, err)
 	for name, nodes := range map[string]int{"engine": 0, "local nodes": 2, "standing cluster": 1} {

@@ -54,7 +54,11 @@ func TestAnyMixtureKeepsTheDigest(t *testing.T) {
 			t.Parallel()
 			s := example(name, o)
 			want := undisturbed(t, s, sim.Never).Digest
-			for range 2 {
+			rounds := 2
+			if testing.Short() {
+				rounds = 1
+			}
+			for range rounds {
 				seed := rand.Uint64()
 				r := rand.New(rand.NewPCG(seed, 0))
 				b := watch(t, s, 1+r.IntN(5))

@@ -117,7 +117,11 @@ func (b *bench) answerTo(call string) string {
 
 func TestARecordingShowsWhatTheRunDoes(t *testing.T) {
 	torus := sim.Space{Kind: sim.Torus, Dims: 2, Bounds: sim.Box{Max: sim.Vec{X: 180, Y: 80}}, Periodic: [3]bool{true, true}}
-	for _, space := range []sim.Space{pacificSpace(), torus} {
+	spaces := []sim.Space{pacificSpace(), torus}
+	if testing.Short() {
+		spaces = spaces[1:]
+	}
+	for _, space := range spaces {
 		s := pirates(space, 400, 30*sim.Second)
 		path := recordingOf(t, s, 1)
 		if !bytes.Equal(must(os.ReadFile(path))(t), must(os.ReadFile(recordingOf(t, s, 3)))(t)) {
