@@ -62,7 +62,7 @@ func TestPlanSaysWhatItAssumesOrRefuses(t *testing.T) {
 		want string
 	}{
 		{[]string{file}, Done, "sampled    the whole run, to 10s\n"},
-		{[]string{file, "--end", "10000d", "--sample", "200ms"}, Done, "stay as they are at the end of the sample"},
+		{[]string{file, "--end", "10000d", "--sample", "1s"}, Done, "stay as they are at the end of the sample"},
 		{[]string{file, "--set", "params.lookahead=0s"}, Done, "runs in one region only"},
 		{[]string{file, "--pace", "0.01"}, Done, "16.7 min"},
 		{[]string{sweep}, Done, "one run of a sweep, at params.entities=7"},
