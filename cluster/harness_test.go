@@ -21,6 +21,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/tier"
 )
 
 func TestMain(m *testing.M) {
@@ -29,16 +30,7 @@ func TestMain(m *testing.M) {
 	if err := flag.Set("test.parallel", "6"); err != nil {
 		panic(err)
 	}
-	code := m.Run()
-	// A memberlist probe that is in progress at shutdown takes seconds to end.
-	var err error
-	for end := time.Now().Add(10 * time.Second); time.Now().Before(end); {
-		if err = goleak.Find(); err == nil {
-			os.Exit(code)
-		}
-	}
-	fmt.Fprintln(os.Stderr, err)
-	os.Exit(1)
+	goleak.VerifyTestMain(tier.WithNodes{M: m})
 }
 
 // listFSM is an FSM that holds a list of commands and ignores duplicates.

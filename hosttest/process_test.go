@@ -39,7 +39,7 @@ func TestMain(m *testing.M) {
 	if err := errors.Join(err, os.Setenv(programEnv, self), flag.Set("test.parallel", parallel)); err != nil {
 		panic(err)
 	}
-	goleak.VerifyTestMain(m)
+	goleak.VerifyTestMain(tier.WithNodes{M: m})
 }
 
 func program() string { return os.Getenv(programEnv) }

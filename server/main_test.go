@@ -28,7 +28,7 @@ func TestMain(m *testing.M) {
 	if err != nil {
 		panic(err)
 	}
-	goleak.VerifyTestMain(m)
+	goleak.VerifyTestMain(tier.WithNodes{M: m})
 }
 
 // parallelTests returns how many tests run at once. Clusters mostly wait, for elections and for

@@ -14,6 +14,7 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/cli/light"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/models"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/server"
@@ -27,7 +28,7 @@ func TestMain(m *testing.M) {
 	if len(os.Args) > 1 && (os.Args[1] == "node" || os.Args[1] == "run") {
 		light.Main(append(models.All(), hoppers(new(atomic.Int64)))...)
 	}
-	goleak.VerifyTestMain(m)
+	goleak.VerifyTestMain(tier.WithNodes{M: m})
 }
 
 func check(t testing.TB, err error) {
