@@ -339,14 +339,16 @@ func TestTimeAxis(t *testing.T) {
 func TestTicksAreInRange(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		low := rapid.Float64Range(-1e12, 1e12).Draw(rt, "low")
-		high := low + rapid.Float64Range(1e-3, 1e12).Draw(rt, "span")
+		// Axis.fit widens what is narrower.
+		high := low + max(rapid.Float64Range(1e-3, 1e12).Draw(rt, "span"), math.Abs(low)*1e-12)
 		step := niceStep((high - low) / 6)
 		got := ticks(low, high, step)
 		if len(got) < 2 || len(got) > 8 {
 			rt.Fatalf("%d ticks in [%g, %g]", len(got), low, high)
 		}
+		rounding := step*1e-6 + math.Abs(low)*1e-15
 		for _, tick := range got {
-			if tick.Value < low-step*1e-6 || tick.Value > high+step*1e-6 || tick.Label == "" {
+			if tick.Value < low-rounding || tick.Value > high+rounding || tick.Label == "" {
 				rt.Fatalf("tick %+v outside [%g, %g]", tick, low, high)
 			}
 		}

@@ -63,7 +63,11 @@ func (p *plot) layOut(width, height float64) {
 	}
 	x.title = shortenTo(x.title, 2*(width-margin)-x.start-x.end)
 	x.shortenNames(x.spacing())
-	x.ticks = slices.DeleteFunc(x.ticks, func(t tick) bool { return x.pixel(t.Value) < textWidth(t.Label)/2 })
+	left := 0.0
+	if margin+textWidth(y.title) > y.start { // a long title reaches down to these labels
+		left = margin + textRow
+	}
+	x.ticks = slices.DeleteFunc(x.ticks, func(t tick) bool { return x.pixel(t.Value) < left+textWidth(t.Label)/2 })
 	if !x.named {
 		x.thin(func(label string) float64 { return textWidth(label) + numberGap })
 	}

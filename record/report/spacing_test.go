@@ -102,6 +102,11 @@ func TestLabelsOfAnAxisDifferAndDoNotOverlap(t *testing.T) {
 	}
 }
 
+func TestALongTitleIsNotCrossedByTheOtherAxis(t *testing.T) {
+	marks := []Mark{{X: 1, Y: -1}, {X: 1.5, Y: 1, Low: 1, High: 1}}
+	textsOf(t, Chart{X: Axis{Label: " "}, Y: Axis{Label: "WWWWWWWWWWWWWW", Log: true, Names: []string{}}, Curves: []Curve{{Marks: marks}}}.Figure())
+}
+
 func TestTextsOfAnyChartStayApartAndOnTheCanvas(t *testing.T) {
 	words := rapid.StringMatching(`[ -~]{0,70}|W{1,70}`)
 	axis := rapid.Custom(func(t *rapid.T) Axis {
