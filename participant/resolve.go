@@ -155,6 +155,8 @@ func valueOf(p *sim.Program, f *sim.InputField, given any) (sim.InputValue, erro
 		return scenario.ParseInputValue(p, f, strconv.FormatBool(v.Bool()))
 	case v.CanFloat() && f.Type == sim.NumberInput:
 		return sim.InputValue{Number: v.Float()}, nil
+	case v.CanFloat() && v.Float() == math.Trunc(v.Float()) && math.Abs(v.Float()) < 1e21:
+		number = strconv.FormatFloat(v.Float(), 'f', -1, 64) // as in JSON, so that it can be an ID
 	case v.CanFloat() && math.Abs(v.Float()) <= math.MaxFloat64:
 		number = strconv.FormatFloat(v.Float(), 'g', -1, 64)
 	case v.CanInt():

@@ -186,6 +186,13 @@ func TestNumberInJSONIsAnIDAndTextIsAName(t *testing.T) {
 }
 
 // A participant gets the same result from a run in its own process and from one behind the API.
+func TestALargeWholeFloatIsAnID(t *testing.T) {
+	in := steer(values{"after": float64(1 << 20)})
+	if got, err := in.Resolve(carts(t), 0); err != nil || got.Values[5].Whole != 1<<20 {
+		t.Errorf("%+v, %v", got, err)
+	}
+}
+
 func TestInputsMeanTheSameAfterJSON(t *testing.T) {
 	p := carts(t)
 	anything := rapid.OneOf(
