@@ -146,6 +146,7 @@ func (s *personState) fold(x uint64) { s.Hash = sim.Digest(s.Hash, x, s.Hash>>7)
 
 func randomModel() sim.Model {
 	return sim.Define(sim.Model{Name: "crowd", Summary: "does all that an entity may do"}, func(b *sim.Builder, p *randomParams) error {
+		b.AllowSpeculation()
 		if p.declare(b); p.onRing {
 			return p.placeOnRing(b)
 		}

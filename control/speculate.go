@@ -22,7 +22,7 @@ type Speculated struct {
 	Counts lbts.Speculation
 	// Reached is the time up to which rounds have committed anything. It may exceed all grants.
 	Reached sim.Time
-	// Promising is set if the model may gain from speculation.
+	// Promising is set if the model allows speculation, and may gain from it.
 	Promising bool
 }
 

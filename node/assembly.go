@@ -75,6 +75,7 @@ func (p *Part) summary(at sim.Time) ([]byte, error) {
 	if piece = append(piece, 0); p.speculative {
 		piece[len(piece)-1] = 1
 	}
+	piece = t.outlook.append(piece)
 	piece = le.AppendUint32(p.appendSpent(piece), uint32(len(p.own)))
 	for i, r := range p.own {
 		piece = appendLoad(piece, r.id, t.Regions[i])
@@ -228,6 +229,7 @@ func (a *Assembly) readSummary(from int, d *reader) {
 	o.Balanced.LongestPause = max(o.Balanced.LongestPause, time.Duration(d.Uint64()))
 	o.Speculation = o.Speculation.Beside(lbts.Speculation{Rounds: d.Uint64(), Kept: d.Uint64(), Undone: d.Uint64()})
 	o.Speculative = d.Uint8() != 0 || o.Speculative
+	o.outlook.add(d.outlook())
 	o.Spent[from] = d.spent()
 	for range d.count(minLoadSize) {
 		region := d.region(MaxRegions)

@@ -100,7 +100,7 @@ type work struct {
 func newChooser(p *sim.Program, o Options) *chooser {
 	ch := &chooser{most: o.Regions, workers: o.Workers}
 	ch.fixedRegions = !o.ChooseRegions
-	ch.maySpeculate = o.Sync == lbts.Auto && suitsSpeculation(p) && (o.Workers > 1 || ch.fixedRegions)
+	ch.maySpeculate = o.Sync == lbts.Auto && triesSpeculation(p) && (o.Workers > 1 || ch.fixedRegions)
 	if o.Regions == 1 || o.Sync == lbts.Speculative || ch.fixedRegions && !ch.maySpeculate {
 		return nil
 	}

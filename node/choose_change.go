@@ -27,7 +27,7 @@ func (c *localRun) changeRegions(ctx context.Context, o *Options) (*localRun, er
 
 	// Only a model's own encoding of its states can fail, or lose a part of them.
 	ownCodec := slices.ContainsFunc(c.w.prog.Kinds, hasOwnCodec)
-	load := c.totalLoad()
+	load, outlook := c.totalLoad(), c.w.outlook()
 	var next *localRun
 	image, err := c.image(t)
 	if err == nil {
@@ -43,6 +43,7 @@ func (c *localRun) changeRegions(ctx context.Context, o *Options) (*localRun, er
 		if ownCodec {
 			c.exchangeStates(next.w)
 		}
+		next.w.earlierOutlook = outlook
 		o.Regions, o.Workers = changed.Regions, changed.Workers
 		ch.Choice, ch.earlier = Choice{PerLookahead: ch.wantedFor, Changes: ch.Changes + 1, At: t}, load
 	case ownCodec:
@@ -118,6 +119,7 @@ func (c *localRun) image(t sim.Time) (*Image, error) {
 func (c *localRun) free() {
 	cost := c.w.changeCost()
 	c.w.rs, c.w.dir, c.own, c.spare, c.spareInbox = nil, nil, nil, nil, nil
+	c.rounds.all, c.rounds.byRegion = nil, nil
 	if cost >= collectFrom {
 		runtime.GC()
 	}

@@ -7,8 +7,9 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// With lbts.Auto, a run whose windows hold too little work for two regions tries speculation before
-// it falls back to one region. Whether rounds pay depends on the machine, so wall time decides.
+// With lbts.Auto, a run whose windows hold too little work for two regions tries speculation, if the
+// model allows that, before it falls back to one region. Whether rounds pay depends on the machine,
+// so wall time decides.
 
 // What speculation adds to the time for which regions are busy.
 const (
@@ -18,6 +19,8 @@ const (
 )
 
 const (
+	// windowTime is what conservative regions lose in a window that is almost empty.
+	windowTime = time.Microsecond
 	// leastLoss is the wall time that speculation may lose besides the cost of a change, so that one
 	// pause of a worker does not end it.
 	leastLoss = 10 * time.Millisecond
@@ -32,14 +35,17 @@ const (
 // suitsSpeculation reports whether speculation is worth a try. Phases never run speculatively.
 func suitsSpeculation(p *sim.Program) bool { return p.Steps.Every == 0 }
 
+// triesSpeculation reports whether a run with lbts.Auto may speculate.
+func triesSpeculation(p *sim.Program) bool { return p.AllowsSpeculation() && suitsSpeculation(p) }
+
 // speculativeRegions returns the best number of regions for rounds, in which every border counts
 // and no worker has to wait for a bound.
 func speculativeRegions(p *sim.Program, most, workers int) int {
 	return min(most, max(workers, len(p.Apart)+1))
 }
 
-// startingFor returns the options with the number of regions at the start. A run that is likely to
-// speculate saves a change by starting with the number for that.
+// startingFor returns the options with the number of regions at the start. A run whose lookaheads
+// are likely to be almost empty starts with the number for speculation, which saves a change.
 func (o Options) startingFor(p *sim.Program) Options {
 	likely := o.Sync == lbts.Auto && suitsSpeculation(p) && sim.Duration(p.End)/manyLookaheads >= p.Limits.Lookahead
 	if o.ChooseRegions && o.Workers > 1 && (likely || o.Sync == lbts.Speculative) {
@@ -70,6 +76,11 @@ type roundsWork struct {
 	savedBytes uint64
 }
 
+// savingSince estimates the time spent on saving states after an earlier value of k.
+func (k roundsWork) savingSince(before roundsWork) time.Duration {
+	return time.Duration(k.savedBytes-before.savedBytes) / 1000 * kilobyteTime
+}
+
 func (c *localRun) roundsWork() roundsWork {
 	k := roundsWork{Speculation: c.speculation, wall: c.roundsTime}
 	for _, s := range c.rounds.all {
@@ -85,7 +96,7 @@ func (c *localRun) reviewSync(t sim.Time, done work, sparse bool) bool {
 	switch {
 	case c.speculative && !sparse:
 		c.setSpeculative(false)
-	case c.speculative && !c.speculation.Since(ch.roundsBefore.Speculation).BeatsWaiting(done.events):
+	case c.speculative && !c.roundsBeatWaiting(done):
 		c.giveUpSpeculation()
 	case c.speculative && !ch.fixedRegions && !ch.stuck:
 		c.reviewRounds(t, done)
@@ -103,12 +114,20 @@ func (c *localRun) reviewSync(t sim.Time, done work, sparse bool) bool {
 	return true
 }
 
+// roundsBeatWaiting reports whether the same regions would have been slower in the period without
+// speculation. Saving states may take as long as the waits would, or a quarter of the regions' time.
+func (c *localRun) roundsBeatWaiting(done work) bool {
+	now, before := c.roundsWork(), c.chooser.roundsBefore
+	affordable := max(time.Duration(done.windows)*windowTime, done.busy/4)
+	return now.Since(before.Speculation).BeatsWaiting(done.events) && now.savingSince(before) <= affordable
+}
+
 // reviewRounds compares the rounds of a period with what one region would have taken.
 func (c *localRun) reviewRounds(t sim.Time, done work) {
 	ch, w, now := c.chooser, c.w, c.roundsWork()
 	counts, wall := now.Since(ch.roundsBefore.Speculation), now.wall-ch.roundsBefore.wall
 	useful := done.busy - time.Duration(counts.Rounds)*time.Duration(w.regions)*roundTime -
-		time.Duration(counts.Kept+counts.Undone)*logTime - time.Duration(now.savedBytes-ch.roundsBefore.savedBytes)/1000*kilobyteTime
+		time.Duration(counts.Kept+counts.Undone)*logTime - now.savingSince(ch.roundsBefore)
 	alone := time.Duration(float64(max(useful, 0)) * float64(done.events) / float64(done.events+counts.Undone))
 	best := speculativeRegions(w.prog, ch.most, ch.workers)
 	switch lost := wall - alone; {

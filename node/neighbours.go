@@ -78,8 +78,6 @@ func (r *region) Near(radius float64, kinds sim.KindSet) []sim.Seen {
 	return r.untag(r.view.scene.Near(q))
 }
 
-var _ exactsum.Gatherer[sim.KindSet] = (*region)(nil)
-
 // Gather implements exactsum.Gatherer.
 func (r *region) Gather(radius float64, kinds sim.KindSet, publicType uint16) []exactsum.Term {
 	if !r.world.tagged {

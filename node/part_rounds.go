@@ -69,7 +69,7 @@ func (p *Part) Speculate(end sim.Time) {
 func (p *Part) Speculated() control.Speculated {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return control.Speculated{Counts: p.speculation, Reached: p.committed, Promising: suitsSpeculation(p.w.prog)}
+	return control.Speculated{Counts: p.speculation, Reached: p.committed, Promising: triesSpeculation(p.w.prog)}
 }
 
 // inRounds implements grantSource.

@@ -114,11 +114,12 @@ func (r *region) stepPipeline() {
 
 // prefetchSlices prefetches what the log will save for the next event, beyond its receiver's state.
 func (s *speculator) prefetchSlices() {
-	m := s.queue.Ahead(0)
-	if m == nil || place(m.Dst).slot() >= s.ents.used {
+	r := s.region
+	m := r.queue.Ahead(0)
+	if m == nil || place(m.Dst).slot() >= r.ents.used {
 		return
 	}
-	if e := s.ents.at(place(m.Dst).slot()); e.flags&flagLive != 0 && s.copies[e.kind].layout != nil {
-		s.copies[e.kind].layout.Prefetch(s.kinds[e.kind].store.At(e.state))
+	if e := r.ents.at(place(m.Dst).slot()); e.flags&flagLive != 0 && s.copies[e.kind].layout != nil {
+		s.copies[e.kind].layout.Prefetch(r.kinds[e.kind].store.At(e.state))
 	}
 }

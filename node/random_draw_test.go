@@ -44,6 +44,8 @@ type recipe struct {
 	Apart uint64
 	// Buffers is true for the models of drawBufferRecipe.
 	Buffers bool
+	// Growth is 0 but for the models of drawGrowingRecipe.
+	Growth int64
 }
 
 // behaviour describes the behaviour of the entities of one kind.

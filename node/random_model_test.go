@@ -43,6 +43,8 @@ type rich struct {
 	Nested []struct{ Inner [2][]uint32 }
 	Line   sim.Queue[uint32]
 	Stock  stock
+	// Histograms is empty unless the recipe has Growth.
+	Histograms histograms
 }
 
 // coded is the state of a rich kind with a StateCodec.
@@ -165,6 +167,7 @@ func (m *randomModel) setUp(b *sim.Builder) (err error) {
 	}
 	b.SetSpace(p.Space)
 	b.SetLimits(p.Limits)
+	b.AllowSpeculation()
 	if p.StopEvery > 0 {
 		b.SetStopEvery(p.StopEvery)
 	}
@@ -452,6 +455,9 @@ func (a agent) doRich(what action) {
 	if what == request {
 		a.extras.request(uint32(a.Hash), int(r.IntN(3)), oneOf(r, 0, a.Step, sim.Forever))
 		return
+	}
+	if a.Growth > 0 {
+		a.grow()
 	}
 	inner := s.Nested[0].Inner[r.IntN(2)]
 	a.fold(uint64(s.List[0]) + uint64(inner[0]))

@@ -100,6 +100,8 @@ type region struct {
 	warnings  warnings
 	// failure is the region's earliest failure in event order, or nil.
 	failure *Failure
+	// roundCounter counts only if scheduler.countsRounds is set.
+	roundCounter roundCounter
 
 	// progressEvents is a copy of events for progress reports. Any goroutine may read it.
 	progressEvents atomic.Uint64

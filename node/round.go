@@ -143,7 +143,7 @@ func (s *speculator) settle(edge sim.Time) {
 
 func (s *speculator) takeArrived() {
 	if len(s.arrived) > 0 {
-		s.applyBatches(s.arrived)
+		s.region.applyBatches(s.arrived)
 		s.arrived = s.arrived[:0]
 	}
 }

@@ -86,12 +86,15 @@ func (c *scheduler) endRounds() {
 	x := &c.rounds
 	c.speculation = lbts.Speculation{Rounds: x.task.Load() / 2}
 	for _, s := range x.all {
-		if s.takeArrived(); s.view != nil {
-			s.view.advance(s.now)
+		r := s.region
+		s.takeArrived()
+		if r.view != nil {
+			r.view.advance(r.now)
 		}
-		s.seal()
-		s.progressEvents.Store(s.events)
-		c.busy[s.id], c.speculation = false, c.speculation.Plus(s.counts)
+		r.seal()
+		r.progressEvents.Store(r.events)
+		c.busy[r.id] = false
+		c.speculation = c.speculation.Plus(s.counts)
 	}
 	c.running--
 	c.changed()

@@ -114,6 +114,9 @@ type Outcome struct {
 	Speculation lbts.Speculation
 	// Speculative is set if the regions still speculated at the end.
 	Speculative bool
+	// SpeculationWouldPay is set if the model does not allow speculation, and would probably be
+	// faster if it did.
+	SpeculationWouldPay bool
 	// Map is the first map with the final number of regions, or nil without a space.
 	Map      *partition.Map
 	Balanced Balanced
@@ -359,11 +362,12 @@ func (c *localRun) outcome() (*Outcome, error) {
 type totals struct {
 	Outcome
 	warnings warnings
+	outlook  outlook
 }
 
 // totals adds up the local regions and the checkpoint that they resumed from, without the digest.
 func (w *world) totals() totals {
-	t := totals{Outcome{Events: w.past.events, Dropped: w.past.dropped, Map: w.firstMap}, w.past.warnings}
+	t := totals{Outcome{Events: w.past.events, Dropped: w.past.dropped, Map: w.firstMap}, w.past.warnings, w.outlook()}
 	for _, r := range w.local() {
 		t.Events += r.events
 		t.Dropped += r.dropped
@@ -381,6 +385,7 @@ func (t totals) outcome(p *sim.Program, end sim.Time, stopped bool) *Outcome {
 	o.prog, o.End, o.Stopped, o.Interrupted = p, end, stopped, !stopped && end < p.End
 	o.Entities -= len(p.Tiles)
 	o.Warnings = t.warnings.lines(p)
+	o.SpeculationWouldPay = t.outlook.isPromising(len(o.Regions))
 	return o
 }
 

@@ -138,6 +138,8 @@ type scheduler struct {
 	rounds rounds
 	// speculation holds the counts of the rounds as of their last time slice.
 	speculation lbts.Speculation
+	// countsRounds is set if the regions collect an outlook.
+	countsRounds bool
 }
 
 // pendingObs holds observations of one region that the collector has not received yet.
@@ -152,6 +154,7 @@ func newScheduler(w *world, workers int, p grantSource) *scheduler {
 		busy: make([]bool, w.regions), wanted: make([]bool, w.regions), inbox: make([][]*outbox, w.regions), spareInbox: make([][]*outbox, w.regions),
 		stats: make([]RegionStats, w.regions), finished: make(chan struct{}), full: make(chan struct{}, 1),
 	}
+	c.countsRounds = w.needsOutlook()
 	c.wake = sync.NewCond(&c.mu)
 	return c
 }
@@ -246,6 +249,7 @@ func (c *scheduler) runSlice(i int, bound sim.Time) {
 	}()
 
 	start := time.Now()
+	eventsBefore, busyBefore := r.events, r.busy
 	r.queue.FollowEvents(c.w.regions == 1 || speculates)
 	r.applyBatches(in)
 	r.run(bound, budget)
@@ -254,6 +258,9 @@ func (c *scheduler) runSlice(i int, bound sim.Time) {
 	}
 	if c.sliceEvents == 0 {
 		r.busy += int64(time.Since(start))
+	}
+	if c.countsRounds {
+		r.roundCounter.count(r, bound, r.events-eventsBefore, time.Duration(r.busy-busyBefore))
 	}
 }
 

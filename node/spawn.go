@@ -11,6 +11,7 @@ import (
 
 // Spawn implements sim.Engine.
 func (r *region) Spawn(kind uint16, pos sim.Vec) (sim.EntityID, unsafe.Pointer) {
+	r.roundCounter.irreversible = true
 	id := sim.ChildID(r.self.id, r.nextSeq())
 	w := r.world
 	lead, k := 0.0, &r.kinds[kind]
@@ -112,6 +113,7 @@ func (r *region) addEntity(id sim.EntityID, kind uint16, pos sim.Vec) uint32 {
 func (r *region) Remove() {
 	r.refuseTile("remove its tile: return the new value of the cell")
 	r.self.flags |= flagRemoving
+	r.roundCounter.irreversible = true
 }
 
 // remove deletes an entity and adds its digest to r.removedDigest.

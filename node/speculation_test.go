@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
+	"unsafe"
 
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/lbts"
@@ -38,7 +39,7 @@ func TestRandomModelsSpeculate(t *testing.T) {
 		r := new(sim.NewRand(seed, 8))
 		p := &recipe{}
 		for p.Limits.Lookahead == 0 || p.Layers != nil {
-			p = oneOf(r, drawRecipe, drawRecipe, drawReachRecipe)(r.Uint64() >> 1)
+			p = oneOf(r, drawRecipe, drawRecipe, drawReachRecipe, drawGrowingRecipe)(r.Uint64() >> 1)
 		}
 		p.Entities, p.End = min(p.Entities+1, 10), min(p.End, sim.Time(6*sim.Second))
 		answer := func(o node.Options) string {
@@ -101,6 +102,110 @@ func TestAHandlerThatFailsTooEarlyHasNotFailed(t *testing.T) {
 	}
 }
 
+// allowing adds the declaration to a setup.
+func allowing(setup func(*sim.Builder)) func(*sim.Builder) {
+	return func(b *sim.Builder) {
+		b.AllowSpeculation()
+		setup(b)
+	}
+}
+
+// holding returns a handler that changes one byte of a table.
+func holding(size int64) func(*sim.Context, *[]byte) {
+	return func(c *sim.Context, table *[]byte) {
+		if len(*table) == 0 {
+			*table = make([]byte, size)
+		}
+		(*table)[c.Rand().IntN(size)]++
+	}
+}
+
+// meters returns the setup of 1,000 entities that act at random, and then tell another entity with
+// the given probability.
+func meters[S any](tells float64, act func(*sim.Context, *S)) func(*sim.Builder) {
+	const count, pause = 1000, 200 * sim.Second
+	return func(b *sim.Builder) {
+		b.SetLimits(sim.Limits{Lookahead: sim.Microsecond})
+		k := sim.DefineKind[S](b, "meter", "")
+		call := sim.DefineEvent[sim.None](b, "call", sim.Planned)
+		ring := sim.DefineEvent[sim.None](b, "ring", sim.Planned)
+		sim.OnStart(k, func(c *sim.Context, _ *S) { call.Schedule(c, c.Rand().ExpDuration(pause), sim.None{}) })
+		sim.Handle(k, ring, func(*sim.Context, *S, sim.None) {})
+		sim.Handle(k, call, func(c *sim.Context, s *S, _ sim.None) {
+			act(c, s)
+			if c.Rand().Bernoulli(tells) {
+				ring.Send(c, sim.EntityID(1+c.Rand().IntN(count)), sim.Microsecond, sim.None{})
+			}
+			c.Again(c.Rand().ExpDuration(pause))
+		})
+		for range count {
+			sim.Add(k, sim.Vec{}, *new(S))
+		}
+	}
+}
+
+func TestUndoRestoresTheSpareCapacityOfASlice(t *testing.T) {
+	t.Parallel()
+	setup := meters(0.2, func(c *sim.Context, bySecond *[]int64) {
+		second := int64(c.Now().Seconds())
+		*bySecond = lengthen(*bySecond, second+1-int64(len(*bySecond)))
+		(*bySecond)[second]++
+	})
+	out := mustRun(t, loadProgram(t, sim.Hour, setup), node.Options{Regions: 2, Workers: 1, Sync: lbts.Speculative})
+	calls := int64(0)
+	out.States(func(_ sim.EntityID, _ uint16, state unsafe.Pointer) bool {
+		for _, n := range *(*[]int64)(state) {
+			calls += n
+		}
+		return true
+	})
+	if calls != 18_096 || out.Speculation.Undone == 0 {
+		t.Errorf("%d calls with %+v, want 18,096 and some undone events", calls, out.Speculation)
+	}
+}
+
+func TestAStateTooLargeToSaveNeverRunsTooEarly(t *testing.T) {
+	calls := func(o node.Options) (n int) {
+		setup := meters(0.2, func(c *sim.Context, table *[]byte) {
+			if len(*table) > 0 {
+				n++
+			} else if c.Self()%100 == 0 {
+				*table = make([]byte, 1, 1<<20)
+			}
+		})
+		mustRun(t, loadProgram(t, sim.Hour, setup), o)
+		return n
+	}
+	got := calls(node.Options{Regions: 2, Workers: 1, Sync: lbts.Speculative})
+	if want := calls(node.Options{}); got != want || want == 0 {
+		t.Errorf("%d calls with large states, want %d", got, want)
+	}
+}
+
+func TestAModelWithoutTheDeclarationOnlyLearnsWhetherSpeculationWouldPay(t *testing.T) {
+	for _, c := range []struct {
+		name  string
+		setup func(*sim.Builder)
+		end   sim.Duration
+		pays  bool
+	}{
+		{"rare messages", meters(0.005, drawOne), 3 * sim.Hour, true},
+		{"frequent messages", meters(1, drawOne), sim.Hour, false},
+		{"full lookaheads", tickers(1200, always, drawOne), sim.Minute, false},
+		{"nothing can be undone", meters(0, func(*sim.Context, *lossy) {}), sim.Hour, false},
+	} {
+		for _, chooses := range []bool{true, false} {
+			synctest.Test(t, func(t *testing.T) {
+				o := node.Options{Regions: 2, Workers: 2, Sync: lbts.Auto, ChooseRegions: chooses}
+				out := mustRun(t, loadProgram(t, c.end, c.setup), o)
+				if out.Speculation.Rounds > 0 || out.SpeculationWouldPay != c.pays {
+					t.Errorf("%s in %d regions: %+v; speculation would pay: %t", c.name, len(out.Regions), out.Speculation, out.SpeculationWouldPay)
+				}
+			})
+		}
+	}
+}
+
 func TestTheRunChoosesItsSynchronization(t *testing.T) {
 	chatter := func(c *sim.Context, _ *lossy) { c.Rand().Uint64() }
 	for _, c := range []struct {
@@ -115,12 +220,15 @@ func TestTheRunChoosesItsSynchronization(t *testing.T) {
 		{"shared instants", tickers(1200, always, drawOne), false, 2, false, false},
 		{"busy later", tickers(2000, func(s int64) bool { return s > 12 }, drawOne), true, 4, true, false},
 		{"nothing can be undone", tickers(2000, never, chatter), false, 1, true, false},
+		{"states that take long to save", tickers(200, never, holding(30<<10)), true, 4, true, false},
+		{"states too large to save", tickers(200, never, holding(100<<10)), true, 4, true, false},
 		{"turns", turns(400), false, 1, false, false},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			end, o := 60*sim.Second, choosing()
 			o.Sync, o.ChooseRegions, o.Bins = lbts.Auto, !c.fixed, 7
-			got, want := mustRun(t, loadProgram(t, end, c.setup), o), mustRun(t, loadProgram(t, end, c.setup), node.Options{Bins: o.Bins})
+			got := mustRun(t, loadProgram(t, end, allowing(c.setup)), o)
+			want := mustRun(t, loadProgram(t, end, c.setup), node.Options{Bins: o.Bins})
 			compareOutcomes(t, c.name, got, want)
 			if len(got.Regions) != c.regions || got.Speculation.Rounds > 0 != c.tried || got.Speculative != c.stays {
 				t.Errorf("%s: %d regions, %+v, speculative at the end: %t", c.name, len(got.Regions), got.Speculation, got.Speculative)

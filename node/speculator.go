@@ -4,8 +4,22 @@ import (
 	"slices"
 	"unsafe"
 
+	"github.com/simnode/simnode/internal/base/exactsum"
 	"github.com/simnode/simnode/internal/base/undo"
 	"github.com/simnode/simnode/sim"
+)
+
+// engine is all that a sim.Context may ask of a region.
+type engine interface {
+	sim.Engine
+	sim.TileEngine
+	sim.Logger
+	exactsum.Gatherer[sim.KindSet]
+}
+
+var (
+	_ engine = (*region)(nil)
+	_ engine = (*speculator)(nil)
 )
 
 // speculator is the sim.Engine of a region while the region runs beyond its bound. It logs each
@@ -13,12 +27,15 @@ import (
 // before the event, which is then safe in the next round.
 type speculator struct {
 	_ padding
-	*region
+	// region is not embedded, so that a new action does not compile until it has its undo here.
+	region *region
 	rounds *rounds
 	undoLog
 	// ownKinds is the region's table of kinds. guardedKinds replaces it during speculation, and
 	// postpones the events of kinds whose states cannot be saved.
 	ownKinds, guardedKinds []regionKind
+	// postponingKinds postpones the events of all kinds.
+	postponingKinds []regionKind
 	// unchecked is the largest ID to which an event goes straight into an outbox. It is 0 if events
 	// may need a check of their range, a large payload or an encoding.
 	unchecked uint64
@@ -41,10 +58,15 @@ func newSpeculator(r *region, x *rounds) *speculator {
 	}
 	postpone := func(*sim.Context, unsafe.Pointer, *sim.Message) { s.postpone() }
 	for i, k := range r.world.prog.Kinds {
+		postponing := r.kinds[i]
+		postponing.start = postpone
+		postponing.handlers = slices.Repeat([]sim.Handler{postpone}, len(k.Handlers))
+		s.postponingKinds = append(s.postponingKinds, postponing)
+
 		var how stateCopy
 		// A model's own encoding may lose something, and must not make results depend on speculation.
-		if guarded := &s.guardedKinds[i]; k.Tiles || k.HasStateCodec() {
-			guarded.start, guarded.handlers = postpone, slices.Repeat([]sim.Handler{postpone}, len(k.Handlers))
+		if k.Tiles || k.HasStateCodec() {
+			s.guardedKinds[i] = postponing
 		} else {
 			how = newStateCopy(r.undoContext.StateType(i), k.Leave != nil)
 		}
@@ -54,13 +76,13 @@ func newSpeculator(r *region, x *rounds) *speculator {
 }
 
 // postpone ends the round before the event being handled. The handler runs on, and is undone.
-func (s *speculator) postpone() { s.reaches(s.now) }
+func (s *speculator) postpone() { s.reaches(s.region.now) }
 
 // reaches ends the round no later than time t.
 func (s *speculator) reaches(t sim.Time) {
 	if t < s.seenEdge {
 		s.rounds.lowerEdge(t)
-		s.sliceEnd.Store(0)
+		s.region.sliceEnd.Store(0)
 	}
 }
 
@@ -108,13 +130,14 @@ func (s *speculator) send(to sim.EntityID, d sim.Duration, event uint16, p sim.P
 
 // Schedule implements sim.Engine.
 func (s *speculator) Schedule(d sim.Duration, event uint16, p sim.Priority, b sim.Body) sim.Ref {
-	s.Send(s.self.id, d, event, p, b)
-	return sim.Ref{At: s.now.Add(d), Key: sim.MakeKey(p, s.self.id), Seq: s.self.seq<<16 | uint64(event)}
+	r := s.region
+	s.Send(r.self.id, d, event, p, b)
+	return sim.Ref{At: r.now.Add(d), Key: sim.MakeKey(p, r.self.id), Seq: r.self.seq<<16 | uint64(event)}
 }
 
 // Again implements sim.Engine.
 func (s *speculator) Again(d sim.Duration) sim.Ref {
-	queued := s.queue.Len()
+	queued := s.region.queue.Len()
 	ref := s.region.Again(d)
 	s.logPush(queued, ref)
 	return ref
@@ -122,9 +145,10 @@ func (s *speculator) Again(d sim.Duration) sim.Ref {
 
 // Post implements sim.TileEngine.
 func (s *speculator) Post(to sim.EntityID, d sim.Duration, key uint64, event uint16, b sim.Body) uint64 {
-	queued := s.queue.Len()
-	seq := s.region.Post(to, d, key, event, b)
-	s.logPush(queued, sim.Ref{At: s.now.Add(d), Key: key, Seq: seq})
+	r := s.region
+	queued := r.queue.Len()
+	seq := r.Post(to, d, key, event, b)
+	s.logPush(queued, sim.Ref{At: r.now.Add(d), Key: key, Seq: seq})
 	return seq
 }
 
@@ -132,36 +156,39 @@ func (s *speculator) Post(to sim.EntityID, d sim.Duration, key uint64, event uin
 func (s *speculator) Cancel(ref sim.Ref) bool {
 	cancelled := s.region.Cancel(ref)
 	if cancelled {
-		s.onUndo(func() { s.queue.Uncancel(ref) })
+		s.onUndo(func() { s.region.queue.Uncancel(ref) })
 	}
 	return cancelled
 }
 
 // Publish implements sim.Engine.
 func (s *speculator) Publish(m sim.Motion, public sim.Body) {
-	if s.view == nil || !s.view.published(s.slot) {
+	r := s.region
+	if r.view == nil || !r.view.published(r.slot) {
 		s.postpone()
 		return
 	}
 	s.logPublication()
-	s.region.Publish(m, public)
+	r.Publish(m, public)
 }
 
 // Hide implements sim.Engine.
 func (s *speculator) Hide() {
-	if v := s.view; v != nil && v.published(s.slot) && v.marks[s.slot]&hidden == 0 {
+	r := s.region
+	if v := r.view; v != nil && v.published(r.slot) && v.marks[r.slot]&hidden == 0 {
 		s.logPublication()
 	}
-	s.region.Hide()
+	r.Hide()
 }
 
 // Spawn implements sim.Engine. The handler gets a state to fill, but no entity is added.
 func (s *speculator) Spawn(kind uint16, _ sim.Vec) (sim.EntityID, unsafe.Pointer) {
+	r := s.region
 	s.postpone()
-	store := s.kinds[kind].store
+	store := r.kinds[kind].store
 	state := store.Add()
 	s.onUndo(func() { store.Free(state) })
-	return sim.ChildID(s.self.id, s.nextSeq()), store.At(state)
+	return sim.ChildID(r.self.id, r.nextSeq()), store.At(state)
 }
 
 // Remove implements sim.Engine.
@@ -175,3 +202,12 @@ func (s *speculator) Change(*sim.Change) { s.postpone() }
 
 // Patch implements sim.TileEngine.
 func (s *speculator) Patch(sim.Patch) { s.postpone() }
+
+// Self implements sim.TileEngine. logEvent has saved the state and the place.
+func (s *speculator) Self() (kind uint16, state unsafe.Pointer, place *sim.Vec) {
+	return s.region.Self()
+}
+
+// TouchTile implements sim.TileEngine. It ends the handler before the tile changes. Like any
+// failure, that postpones the event.
+func (s *speculator) TouchTile(uint32) { s.region.breach("a write to a tile cannot be undone") }

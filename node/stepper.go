@@ -24,6 +24,8 @@ type Stepper struct {
 	// stopped is set if the watcher has asked to stop.
 	stopped bool
 	handled Handled
+	// repeater is nil unless Repeat was called.
+	repeater *speculator
 }
 
 // Watcher sees the events of a Stepper.
@@ -241,8 +243,13 @@ func (s *Stepper) run(until sim.Time, last uint64) error {
 		r.inputs.refresh(r.world.prog.Journal)
 	}
 	if r.next() < min(until, s.End()) {
-		r.sliceEnd.Store(last)
-		r.run(min(until, s.End(), lbts.NextMultiple(r.next(), r.world.prog.StopEvery)), last-r.events)
+		bound := min(until, s.End(), lbts.NextMultiple(r.next(), r.world.prog.StopEvery))
+		if s.repeater != nil {
+			s.repeater.runTwice(bound, last)
+		} else {
+			r.sliceEnd.Store(last)
+			r.run(bound, last-r.events)
+		}
 		if r.failure != nil {
 			s.c.collect.add(0, r.obs.obs) // they also stay in the batch, for Fatal
 			return s.deliver(r.failure.Time)

@@ -115,16 +115,26 @@ func (s *speculator) logEvent() {
 	}
 }
 
+// largestState is the size in bytes beyond which a state takes longer to save than a round takes.
+const largestState = 64 << 10
+
+// logLargeState saves a state that does not fit into a handledEvent. If the state is too large for
+// that too, the event is postponed without a call of its handler.
 func (s *speculator) logLargeState(how *stateCopy, state unsafe.Pointer) {
-	if s.largeStates.Save(how.layout, state); s.largeStates.Bytes() > s.rounds.allowed.bytes {
-		s.reaches(s.now + 1)
+	r := s.region
+	if !s.largeStates.Save(how.layout, state, largestState) {
+		r.kinds = s.postponingKinds
+		return
 	}
-	if s.ents.used >= pipelineFrom {
+	if s.largeStates.Bytes() > s.rounds.allowed.bytes {
+		s.reaches(r.now + 1)
+	}
+	if r.ents.used >= pipelineFrom {
 		s.prefetchSlices()
 	}
 	if how.onGrid {
-		slot, was := s.slot, s.view.places[s.slot]
-		s.onUndo(func() { s.view.places[slot] = was })
+		slot, was := r.slot, r.view.places[r.slot]
+		s.onUndo(func() { r.view.places[slot] = was })
 	}
 }
 
@@ -133,14 +143,14 @@ func (s *speculator) onUndo(f func()) { s.others.add(s.logTime, f) }
 
 // logPush logs an event if it has made the queue longer than it was before.
 func (s *speculator) logPush(before int, event sim.Ref) {
-	if s.queue.Len() != before {
+	if s.region.queue.Len() != before {
 		s.pushes = append(s.pushes, timed[sim.Ref]{s.logTime, event})
 	}
 }
 
 // logPost is called before an effect at time t goes into the outbox for a region, and returns it.
 func (s *speculator) logPost(region int, t sim.Time) *outbox {
-	o := s.outTo(region)
+	o := s.region.outTo(region)
 	s.posts = slices.Grow(s.posts, 1)[:len(s.posts)+1]
 	last := &s.posts[len(s.posts)-1]
 	n := &last.change
@@ -154,8 +164,8 @@ func (s *speculator) logPost(region int, t sim.Time) *outbox {
 func (s *speculator) logDiscard(m sim.Message, cancelled bool) {
 	s.logTime = m.Time
 	s.onUndo(func() {
-		if s.queue.Unpop(&m, cancelled); !cancelled {
-			s.dropped--
+		if s.region.queue.Unpop(&m, cancelled); !cancelled {
+			s.region.dropped--
 		}
 	})
 }

@@ -38,41 +38,44 @@ type ownerBefore struct {
 
 // logPublication is called before the current entity publishes again, or hides.
 func (s *speculator) logPublication() {
-	s.logOwner(s.slot, s.now)
-	for _, i := range s.view.ghostLists.at(s.slot).regions {
-		if i != s.id {
-			s.logPost(i, s.now.Add(s.world.visibility))
+	r := s.region
+	s.logOwner(r.slot, r.now)
+	for _, i := range r.view.ghostLists.at(r.slot).regions {
+		if i != r.id {
+			s.logPost(i, r.now.Add(r.world.visibility))
 		}
 	}
 }
 
 func (s *speculator) logOwner(slot uint32, at sim.Time) {
-	v := s.view
-	s.owners.add(at, ownerBefore{slot, v.marks[slot], *v.own(slot), v.lead(slot), v.aside[slot], v.sent.tail, s.warnings.hop, s.warnings.lead})
+	r := s.region
+	v := r.view
+	s.owners.add(at, ownerBefore{slot, v.marks[slot], *v.own(slot), v.lead(slot), v.aside[slot], v.sent.tail, r.warnings.hop, r.warnings.lead})
 }
 
 // showDue is view.showDue with a log. It runs before the handler, whose queries then find nothing due.
 func (s *speculator) showDue() {
-	v := s.view
+	r := s.region
+	v := r.view
 	if len(v.droppedGhosts) > 0 {
 		v.purge()
 	}
 	for {
 		own := v.sent.next()
 		switch v.due = min(own, v.remote.next()); {
-		case v.due > s.now:
+		case v.due > r.now:
 			return
 		case v.due == own:
 			p := v.sent.at(v.sent.head)
 			s.logShown(p, p.handle, true)
-			v.showSent(s.now)
+			v.showSent(r.now)
 		default:
 			p := v.remote.first()
 			s.logShown(p, v.scene.Enter(p.id), false)
 			if slot, ok := v.arrivedAt(p); ok {
 				s.logOwner(slot, p.visible)
 			}
-			v.showRemote(s.now)
+			v.showRemote(r.now)
 		}
 	}
 }
@@ -80,9 +83,9 @@ func (s *speculator) showDue() {
 // logShown is called before p becomes visible. A removed entity is only hidden until the commit,
 // so that it keeps its handle.
 func (s *speculator) logShown(p *publication, h spatial.Handle, isOwn bool) {
-	entry := shownPublication{publication: *p, inScene: h, isOwn: isOwn, wasVisible: s.view.scene.Visible(h)}
+	entry := shownPublication{publication: *p, inScene: h, isOwn: isOwn, wasVisible: s.region.view.scene.Visible(h)}
 	if h != 0 {
-		motion, kind, public := s.view.scene.Shown(h)
+		motion, kind, public := s.region.view.scene.Shown(h)
 		entry.was = seenEntity{motion, public, taggedKind(kind)}
 	}
 	s.shown.add(p.visible, entry)
@@ -91,7 +94,8 @@ func (s *speculator) logShown(p *publication, h spatial.Handle, isOwn bool) {
 
 // settleView undoes what has changed in the view from time edge on, and commits the rest.
 func (s *speculator) settleView(edge sim.Time) {
-	v := s.view
+	r := s.region
+	v := r.view
 	for i := range s.shown {
 		if x := &s.shown[i]; x.at < edge && x.change.final {
 			v.scene.Remove(x.change.inScene)
@@ -116,6 +120,6 @@ func (s *speculator) settleView(edge sim.Time) {
 		*v.own(x.slot) = x.own
 		v.setLead(x.slot, x.lead)
 		v.sent.truncate(x.sent)
-		s.warnings.hop, s.warnings.lead = x.longestHop, x.largestLead
+		r.warnings.hop, r.warnings.lead = x.longestHop, x.largestLead
 	})
 }

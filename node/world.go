@@ -103,6 +103,8 @@ type world struct {
 
 	// past holds the totals from the checkpoint that the run resumed from.
 	past counts
+	// earlierOutlook is the outlook from before the last change of regions.
+	earlierOutlook outlook
 	// atCut, if not nil, is called at the end of each cut. Only tests set it.
 	atCut func(t sim.Time)
 

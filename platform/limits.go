@@ -169,4 +169,7 @@ func (w *World) setLimits() {
 		}
 	}
 	w.builder.SetLimits(limits)
+	if !w.conservative {
+		w.builder.AllowSpeculation()
+	}
 }

@@ -138,6 +138,8 @@ type compilation struct {
 	ownPositions map[*script.Expr]bool
 	// later runs when all rules are compiled, and last after that.
 	later, last []func()
+	// conservative is set if a part or service in the scenario does not allow speculation.
+	conservative bool
 	// listsPlatforms is set unless the section platforms is empty.
 	listsPlatforms bool
 	// populations add the entities of services.

@@ -19,6 +19,9 @@ type About struct {
 	Version int
 	// Example is a typical use, such as "{is: store, capacity: 1 kWh}".
 	Example string
+	// AllowSpeculation declares that the part keeps the rules of sim.Builder.AllowSpeculation. A run
+	// speculates by choice only if all parts and services in its scenario declare that.
+	AllowSpeculation bool
 }
 
 // Part is a kind of part, or of service.

@@ -253,6 +253,9 @@ func (s *Slot) runInstall() {
 		}
 	}()
 	s.world.doc.DependsOn(fmt.Sprint(s.part.Name, " ", s.part.Version))
+	if !s.part.AllowSpeculation {
+		s.world.conservative = true
+	}
 	settings := s.readSettings()
 	if !s.part.service {
 		s.addSwitches()

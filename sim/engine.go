@@ -273,7 +273,10 @@ type Program struct {
 	again *setupInput
 	// reusable is set if Reseeded may copy it.
 	reusable bool
-	public   []reflect.Type
+	// allowsSpeculation is set by Builder.AllowSpeculation.
+	allowsSpeculation bool
+
+	public []reflect.Type
 	// totals is the number of totals.
 	totals      int
 	hasStencils bool

@@ -26,7 +26,7 @@ type Limit struct {
 	Shares
 	// Nodes is empty for a run in one process.
 	Nodes []NodeShares `json:"nodes,omitempty"`
-	// Sync is set if the run has speculated, or --sync was given.
+	// Sync is set if the run has speculated or would gain from that, or --sync was given.
 	Sync *Sync `json:"sync,omitempty"`
 }
 

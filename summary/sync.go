@@ -14,6 +14,23 @@ type Sync struct {
 	Rounds uint64 `json:"rounds"`
 	Kept   uint64 `json:"kept"`
 	Undone uint64 `json:"undone"`
+	// WouldPay is set if the model does not allow speculation, and would probably be faster if it did.
+	WouldPay bool `json:"speculation_would_pay,omitempty"`
+}
+
+// speculationAdvice explains Sync.WouldPay.
+const speculationAdvice = "speculation would probably be faster: if the handlers may run too early, " +
+	"declare that with AllowSpeculation in the model's setup, or in the About of your own parts"
+
+// sync returns nil if there is nothing to say about the synchronization.
+func (r Run) sync() *Sync {
+	s := newSync(r.Outcome)
+	waitsAnyway := r.Scenario.Pace > 0 || r.Scenario.Program.Journal.Live()
+	s.WouldPay = r.Outcome.SpeculationWouldPay && s.Rounds == 0 && !waitsAnyway
+	if r.ShowSync || s.Rounds > 0 || s.WouldPay {
+		return s
+	}
+	return nil
 }
 
 func newSync(out *node.Outcome) *Sync {
@@ -21,11 +38,14 @@ func newSync(out *node.Outcome) *Sync {
 	if counts.Rounds > 0 && out.Speculative {
 		mode = lbts.Speculative
 	}
-	return &Sync{mode.String(), counts.Rounds, counts.Kept, counts.Undone}
+	return &Sync{Mode: mode.String(), Rounds: counts.Rounds, Kept: counts.Kept, Undone: counts.Undone}
 }
 
 func (s *Sync) String() string {
 	text, ahead := s.Mode, s.Kept+s.Undone
+	if s.WouldPay {
+		return text + "; " + speculationAdvice
+	}
 	if s.Rounds == 0 {
 		return text
 	}

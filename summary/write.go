@@ -95,8 +95,8 @@ func (r Run) summary(results json.RawMessage, warnings []string, pictures []sim.
 	if out.Choice != nil {
 		s.Layout = describeChoice(out.Choice, r.Regions)
 	}
-	if s.Limit != nil && (r.ShowSync || out.Speculation.Rounds > 0) {
-		s.Limit.Sync = newSync(out)
+	if s.Limit != nil {
+		s.Limit.Sync = r.sync()
 	}
 	if r.ShowBalance {
 		s.Balance = newBalance(out.Balanced)

@@ -122,6 +122,7 @@ func newAirspace(b *sim.Builder, p *Params) (*airspace, error) {
 	if m.radar, err = airports.busiest(p.Radars); err != nil {
 		return nil, err
 	}
+	b.AllowSpeculation()
 	b.SetLimits(sim.Limits{
 		Lookahead: p.Lookahead,
 		Range:     math.Max(p.RadarRange, p.Separation),

@@ -20,6 +20,7 @@ type bird struct{ Heading sim.Vec }
 
 func setup(b *sim.Builder, p *Params) error {
 	b.SetSpace(sim.Space{Kind: sim.Torus, Dims: 2, Periodic: [3]bool{true, true}, Bounds: sim.Box{Max: sim.Vec{X: p.Side, Y: p.Side}}})
+	b.AllowSpeculation()
 	b.SetSteps(sim.Second, p.Activation)
 	b.SetLimits(sim.Limits{Range: p.Sight, Speed: 1})
 	birds, public := sim.DefineKind[bird](b, "bird", "flies a metre in each step"), sim.DefinePublic[bird](b)

@@ -60,6 +60,7 @@ func setup(b *sim.Builder, p *Params) error {
 		return sim.BadParam("params.gains", "%d numbers: give four, for x, speed, angle and spin", len(p.Gains))
 	}
 	b.SetEnd(sim.Time(500*step + 1))
+	b.AllowSpeculation()
 	b.SetLimits(sim.Limits{Lookahead: step})
 	b.SetReusable()
 	kind := sim.DefineKind[cart](b, "cart", "a cart with its pole")

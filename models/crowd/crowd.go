@@ -102,6 +102,7 @@ func setup(b *sim.Builder, p *Params) error {
 		return sim.BadParam("space", "the model makes its own space: leave space out and use params.width and params.height")
 	}
 	b.SetEnd(sim.Time(3 * sim.Minute))
+	b.AllowSpeculation()
 	b.SetLimits(sim.Limits{Lookahead: step, Range: p.Radius, Speed: p.Speed})
 
 	w := &crowd{Params: *p, public: sim.DefinePublic[heading](b), kind: sim.DefineKind[person](b, "person", "walks at a constant speed")}

@@ -58,6 +58,7 @@ func setup(b *sim.Builder, p *Params) error {
 	if err != nil {
 		return err
 	}
+	b.AllowSpeculation()
 	b.SetLimits(sim.Limits{Lookahead: p.Transit})
 	b.SetEnd(sim.Time(365 * sim.Day))
 	m := &model{

@@ -82,6 +82,7 @@ func setup(b *sim.Builder, p *Params) error {
 	if err != nil {
 		return err
 	}
+	b.AllowSpeculation()
 	b.SetLimits(sim.Limits{Lookahead: min(p.Latency, p.Islanding, p.Shedding)})
 	b.SetEnd(sim.Time(52 * 7 * sim.Day))
 	m := &model{

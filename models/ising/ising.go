@@ -34,6 +34,7 @@ type spin struct {
 func setup(b *sim.Builder, p *Params) error {
 	side := float64(p.Side)
 	b.SetSpace(sim.Space{Kind: sim.Torus, Dims: 2, Periodic: [3]bool{true, true}, Bounds: sim.Box{Max: sim.Vec{X: side, Y: side}}})
+	b.AllowSpeculation()
 	b.SetLimits(sim.Limits{Lookahead: p.Delay})
 	b.SetEnd(sim.Time(40 * sim.Second))
 

@@ -95,6 +95,7 @@ func newLife(b *sim.Builder, p *Params) (*grid, error) {
 	if b.Space() != g.space() {
 		return nil, sim.BadParam("space", "the grid defines its own space: omit space and use params.width, height and wrap")
 	}
+	b.AllowSpeculation()
 	b.SetLimits(sim.Limits{Lookahead: generation})
 	g.declare(b)
 	g.populate(b)

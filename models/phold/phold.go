@@ -52,6 +52,7 @@ func setup(b *sim.Builder, p *Params) error {
 	if p.Entities > maxInFlight/p.Population {
 		return sim.BadParam("params.population", "%d events in flight for each of %d entities are more than %d: lower population or entities", p.Population, p.Entities, maxInFlight)
 	}
+	b.AllowSpeculation()
 	b.SetLimits(sim.Limits{Lookahead: p.Lookahead})
 	b.SetEnd(sim.Time(60 * sim.Second))
 	pick := uniform(p.Entities)

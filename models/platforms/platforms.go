@@ -14,7 +14,7 @@ const author = "simnode"
 
 // Parts returns the built-in parts and services.
 func Parts() []platform.Part {
-	return []platform.Part{
+	parts := []platform.Part{
 		moverPart(), driverPart(), drifterPart(), reckonerPart(),
 		orbiterPart(), passesPart(),
 		sensorPart(), trackerPart(), kalmanPart(),
@@ -24,6 +24,10 @@ func Parts() []platform.Part {
 		trafficPart(), agentPart(),
 		gridService(), roadsService(), steadyService(), outcomePart(), interactionsService(),
 	}
+	for i := range parts {
+		parts[i].AllowSpeculation = true
+	}
+	return parts
 }
 
 // Model returns the model, with the built-in parts and services and any of a program's own. One of

@@ -90,6 +90,7 @@ func setup(b *sim.Builder, p *Params) error {
 	if err := p.checkStations(); err != nil {
 		return err
 	}
+	b.AllowSpeculation()
 	b.SetLimits(sim.Limits{Lookahead: p.Transit, LocalSends: true})
 	b.SetEnd(sim.Time(2 * sim.Hour))
 	m := &model{

@@ -17,6 +17,7 @@ type person struct {
 }
 
 func setup(b *sim.Builder, p *Params) error {
+	b.AllowSpeculation()
 	b.SetSteps(sim.Second, p.Activation)
 	b.SetLimits(sim.Limits{Range: float64(2 * p.Side)}) // a person may move anywhere
 	town := sim.DefineGrid[int8](b, "town", sim.Lattice{Width: p.Side, Height: p.Side}, sim.OnePerCell)

@@ -103,6 +103,7 @@ func setup(b *sim.Builder, p *Params) error {
 		return err
 	}
 	b.SetSteps(sim.Second, sim.AllAtOnce)
+	b.AllowSpeculation()
 	b.SetLimits(sim.Limits{Lookahead: lookahead, LocalSends: true})
 	t := &traffic{
 		Params: p, roads: r, routes: r.net.Routes(r.steps),

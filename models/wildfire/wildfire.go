@@ -82,6 +82,7 @@ func setup(b *sim.Builder, p *Params) (err error) {
 		annex.Of(b).Terrain = &annex.Terrain{Box: [4]float64{low.X, low.Y, high.X, high.Y}, Columns: cells.Width, Rows: cells.Height,
 			Height: func(x, y float64) float64 { return f.terrain.AtPosition(sim.Vec{X: x, Y: y}) }}
 	}
+	b.AllowSpeculation()
 	b.SetSteps(sim.Minute, sim.AllAtOnce)
 	b.SetStopEvery(10 * sim.Minute)
 	b.SetEnd(sim.Time(7 * sim.Day))

@@ -18,6 +18,7 @@ type Params struct {
 type animal struct{ Energy float64 }
 
 func setup(b *sim.Builder, p *Params) error {
+	b.AllowSpeculation()
 	b.SetSteps(sim.Second, p.Activation)
 	cells, r, grown := sim.Lattice{Width: p.Side, Height: p.Side}, b.Stream("world"), float64(p.Regrowth)
 	pasture := sim.DefineGrid[sim.None](b, "pasture", cells, sim.ManyPerCell)

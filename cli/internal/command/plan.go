@@ -223,6 +223,7 @@ func speculating(p *session.Plan, l forecast.Layout) (forecast.Layout, bool) {
 		l.Regions = min(l.Regions, max(l.Workers, len(p.Program.Apart)+1))
 	}
 	sync, _ := lbts.ParseSync(p.Spec.Sync) // Plan.Check has accepted it
-	chosen := sync == lbts.Auto && p.Program.Steps.Every == 0 && l.Nodes <= speculatingNodes
+	suits := p.Program.AllowsSpeculation() && p.Program.Steps.Every == 0
+	chosen := sync == lbts.Auto && suits && l.Nodes <= speculatingNodes
 	return l, (chosen || sync == lbts.Speculative) && l.Regions > 1 && (l.Nodes == 1 || p.Pace == 0)
 }

@@ -97,19 +97,28 @@ type sliceHeader struct {
 	len, cap uintptr
 }
 
-// spareBytes is the most unused capacity of a slice that is saved, since a model may reslice a buffer.
-const spareBytes = 1 << 10
-
 // Mark returns the position to which Restore goes back.
 func (g *Log) Mark() int { return len(g.blocks) }
 
-// Bytes returns the size of the saved contents.
-func (g *Log) Bytes() int { return len(g.data) }
+// Bytes returns the size of the log.
+func (g *Log) Bytes() int {
+	return len(g.data) + len(g.blocks)*int(unsafe.Sizeof(block{})) + len(g.pointers)*int(unsafe.Sizeof(pointer{}))
+}
 
-// Save saves the value at p, with the elements of its slices at any depth.
-func (g *Log) Save(l *Layout, p unsafe.Pointer) { g.save(l, p, 1) }
+// Save saves the value at p with its slices, at any depth. A slice is saved up to its capacity,
+// since a model may lengthen the slice in place.
+//
+// Save gives up and reports false if the value has more than limit bytes. The value must then not
+// change before the next Restore.
+func (g *Log) Save(l *Layout, p unsafe.Pointer, limit int) bool {
+	return g.save(l, p, 1, len(g.data)+limit)
+}
 
-func (g *Log) save(l *Layout, first unsafe.Pointer, n uintptr) {
+// save saves n adjacent values, unless g.data would become longer than end.
+func (g *Log) save(l *Layout, first unsafe.Pointer, n uintptr, end int) bool {
+	if len(g.data)+int(n*l.size) > end {
+		return false
+	}
 	g.blocks = append(g.blocks, block{first, len(g.data), len(g.pointers)})
 	g.data = append(g.data, unsafe.Slice((*byte)(first), n*l.size)...)
 	for _, k := range l.links {
@@ -119,13 +128,17 @@ func (g *Log) save(l *Layout, first unsafe.Pointer, n uintptr) {
 		}
 	}
 	for _, k := range l.links {
-		for i := uintptr(0); i < n && k.element != nil; i++ {
+		if k.element == nil || k.element.size == 0 {
+			continue
+		}
+		for i := range n {
 			s := (*sliceHeader)(unsafe.Add(first, i*l.size+k.offset))
-			if size := k.element.size; s.cap > 0 && size > 0 {
-				g.save(k.element, s.first, s.saved(size))
+			if s.cap > 0 && !g.save(k.element, s.first, s.cap, end) {
+				return false
 			}
 		}
 	}
+	return true
 }
 
 // Prefetch prefetches the start of each slice in the value at p, for a later Save.
@@ -139,14 +152,6 @@ func (l *Layout) Prefetch(p unsafe.Pointer) {
 			prefetch.Bytes(s.first, min(s.cap*k.element.size, most))
 		}
 	}
-}
-
-// saved returns how many elements of the given size to save.
-func (s *sliceHeader) saved(size uintptr) uintptr {
-	if (s.cap-s.len)*size <= spareBytes {
-		return s.cap
-	}
-	return s.len + spareBytes/size
 }
 
 // Restore gives all that was saved since a mark its earlier content, and drops it from the log.

@@ -37,18 +37,24 @@ func (s *state) change(r *rand.Rand) {
 	}
 }
 
-func (s *state) text() string { return fmt.Sprint(*s, s.Ring[:cap(s.Ring)], cap(s.Items)) }
+func (s *state) text() string {
+	return fmt.Sprintf("%v %v %v %d %x %d", s.Flag, s.Items, s.None, len(s.Ring), s.Ring[:cap(s.Ring)], cap(s.Items))
+}
 
 func TestRestoreGoesBackToAnyMark(t *testing.T) {
 	r, layout := rand.New(rand.NewPCG(1, 2)), LayoutOf(reflect.TypeFor[state]())
-	s, log := &state{Ring: make([]byte, 0, 8)}, new(Log)
+	s, log := &state{Ring: make([]byte, 0, 3000)}, new(Log)
 	for round := range 200 {
 		var marks []int
 		var texts []string
 		for range 1 + r.IntN(20) {
 			marks, texts = append(marks, log.Mark()), append(texts, s.text())
-			log.Save(layout, unsafe.Pointer(s))
-			s.change(r)
+			// The smaller limit ends some calls of Save halfway.
+			if limit := []int{1 << 20, 500}[r.IntN(2)]; log.Save(layout, unsafe.Pointer(s), limit) {
+				s.change(r)
+			} else if limit > 500 {
+				t.Fatal("a state within the limit was not saved")
+			}
 		}
 		if round%10 == 0 {
 			runtime.GC() // the log alone holds what was replaced

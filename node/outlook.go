@@ -1,0 +1,108 @@
+package node
+
+import (
+	"slices"
+	"time"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// The handlers of a model that does not allow speculation must never run too early, so its run
+// cannot try whether rounds would pay. Instead, its regions count the rounds that they would end.
+
+const (
+	// sparseEvents is the number of events between two waits below which a region mostly waits.
+	sparseEvents = 32
+	// waitsPerRound is the number of waits that a round must replace to be clearly faster.
+	waitsPerRound = 8
+	// roundEvents is the number of plain events that a round must hold to beat a single region.
+	roundEvents = 100
+)
+
+// outlook holds the counts from which a conservative run estimates the gain of speculation.
+type outlook struct {
+	events uint64
+	// waits counts the time slices that ran up to their bound.
+	waits uint64
+	// rounds counts the rounds that the events would have ended.
+	rounds uint64
+	// busy is the wall time that the events took.
+	busy time.Duration
+}
+
+func (o *outlook) add(other outlook) {
+	o.events += other.events
+	o.waits += other.waits
+	o.rounds += other.rounds
+	o.busy += other.busy
+}
+
+// isPromising reports whether rounds would probably be faster than a run that has ended up in so
+// many regions.
+func (o outlook) isPromising(regions int) bool {
+	if o.events < leastEvidence/2 || o.events >= sparseEvents*o.waits || o.waits < waitsPerRound*o.rounds {
+		return false
+	}
+	return regions > 1 || o.events >= roundEvents*o.rounds || o.busy >= regionBusy*time.Duration(o.rounds)
+}
+
+func (o outlook) append(dst []byte) []byte {
+	for _, n := range [...]uint64{o.events, o.waits, o.rounds, uint64(o.busy)} {
+		dst = le.AppendUint64(dst, n)
+	}
+	return dst
+}
+
+func (d *reader) outlook() outlook {
+	return outlook{events: d.Uint64(), waits: d.Uint64(), rounds: d.Uint64(), busy: time.Duration(d.Uint64())}
+}
+
+// needsOutlook reports whether the lack of a declaration is all that keeps a run from trying to
+// speculate.
+func (w *world) needsOutlook() bool {
+	p := w.prog
+	return w.regions > 1 && !p.AllowsSpeculation() && suitsSpeculation(p) && !slices.ContainsFunc(p.Kinds, hasOwnCodec)
+}
+
+// outlook adds up the outlooks of the local regions, and of the regions that they have replaced.
+func (w *world) outlook() outlook {
+	sum := w.earlierOutlook
+	for _, r := range w.local() {
+		sum.add(r.roundCounter.outlook)
+	}
+	return sum
+}
+
+// roundCounter collects the outlook of one region.
+type roundCounter struct {
+	outlook
+	// edge is the time at which the round that was counted last would end.
+	edge sim.Time
+	// irreversible is set if the time slice has spawned or removed an entity.
+	irreversible bool
+}
+
+// count adds a time slice that r has just run, before its outboxes are passed on.
+func (c *roundCounter) count(r *region, bound sim.Time, events uint64, busy time.Duration) {
+	effect := sim.Never
+	if c.irreversible || r.tiles.due != sim.Never { // a write to a tile ends a round too
+		effect, c.irreversible = r.now, false
+	}
+	if r.now == 0 {
+		return // the start events say nothing about the rest
+	}
+	c.events += events
+	c.busy += busy
+	if r.next() >= bound {
+		c.waits++
+	}
+	for _, j := range r.receivers {
+		effect = min(effect, r.out[j].earliest())
+	}
+	if r.now < c.edge {
+		c.edge = min(c.edge, effect)
+	} else if effect != sim.Never {
+		c.edge = effect
+		c.rounds++
+	}
+}

@@ -1,0 +1,51 @@
+package node
+
+import "github.com/simnode/simnode/sim"
+
+// repeatedEvents is the most events that a repeating Stepper undoes at once. With several, a handler
+// also meets what later events have left behind.
+const repeatedEvents = 16
+
+// Repeat makes the Stepper run each event that can be undone, undo the event, and run it again. That
+// tests whether a model may speculate, without calling a handler too early. The model's lookahead
+// must be above 0. Call Repeat once, before Run, and do not call Count.
+func (s *Stepper) Repeat() {
+	s.c.rounds.allowed = s.c.w.allowance()
+	s.repeater = newSpeculator(s.r, &s.c.rounds)
+}
+
+// runTwice runs a time slice of a repeating Stepper: the events before bound, until the region's
+// event count reaches last.
+func (s *speculator) runTwice(bound sim.Time, last uint64) {
+	r := s.region
+	s.rounds.preempted.Store(false)
+	for r.failure == nil && r.next() < bound && r.events < last {
+		if undone := s.runAndUndo(bound); undone > 0 {
+			r.sliceEnd.Store(r.events + undone)
+			r.run(bound, undone)
+		} else {
+			r.sliceEnd.Store(last)
+			r.run(r.next()+1, last-r.events)
+		}
+		if s.rounds.preempted.Load() || len(r.obs.obs) >= fullObservations {
+			return
+		}
+	}
+}
+
+// runAndUndo speculates on the next events before bound, undoes them all, and returns their number.
+func (s *speculator) runAndUndo(bound sim.Time) uint64 {
+	r := s.region
+	next := r.next()
+	if next == r.now && (r.world.prog.HasClaims || len(r.world.prog.Tiles) > 0) {
+		return 0 // an undo would make the context forget who has won the claims of this instant
+	}
+	r.applyWrites(next)
+	before := r.events
+	s.rounds.edge.Store(int64(bound))
+	s.speculate(repeatedEvents)
+	undone := r.events - before
+	r.failure = nil // a true failure happens again
+	s.endLog(0)
+	return undone
+}
