@@ -32,6 +32,8 @@ type Side struct {
 	Lines   []string `json:"lines"`
 	// Resumed is true for the run that is resumed from checkpoints along the way.
 	Resumed bool `json:"resumed,omitempty"`
+	// Repeated is true for the run that undoes its events and runs them again.
+	Repeated bool `json:"repeated,omitempty"`
 }
 
 func (d *Difference) Error() string {
@@ -46,10 +48,16 @@ func (d *Difference) Error() string {
 // publishes and records, and the state that it leaves. It returns the common Result without its
 // Series, or the first *Difference, or the failure that all runs share. A single number is compared
 // with itself. progress may be nil.
+//
+// A last run undoes and repeats its events. If only that run differs, and the model does not allow
+// speculation, the difference is one of the Result's warnings.
 func Compare(ctx context.Context, setup func() (*sim.Program, error), regions []int, progress func(node.Progress)) (Result, error) {
 	r, err := compare.Runs(ctx, setup, regions, progress)
 	if d, ok := errors.AsType[*compare.Difference](err); ok {
 		err = &Difference{d.Where, d.Time, d.Entity, d.Kind, d.Event, d.Source, [2]Side{Side(d.Runs[0]), Side(d.Runs[1])}, d.Cause}
+	}
+	if r.Unrepeatable != "" {
+		r.Warnings = append(r.Warnings, r.Unrepeatable)
 	}
 	return Result{End: r.End, Events: r.Events, Digest: r.Digest, Results: r.Results, Warnings: r.Warnings}, err
 }

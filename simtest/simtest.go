@@ -15,6 +15,9 @@ import (
 // resumes. It fails the test unless all runs agree. The message names the first event whose handler
 // did something else, what that was, and the likely cause. With one number or none, it compares two
 // equal runs.
+//
+// A last run undoes and repeats its events. If only that run differs, and the model does not allow
+// speculation, the message is logged and the test passes.
 func Same(t testing.TB, m sim.Model, file string, regions ...int) {
 	t.Helper()
 	setup := func() (*sim.Program, error) {
@@ -24,7 +27,11 @@ func Same(t testing.TB, m sim.Model, file string, regions ...int) {
 		}
 		return s.Program, nil
 	}
-	if _, err := compare.Runs(t.Context(), setup, regions, nil); err != nil {
+	result, err := compare.Runs(t.Context(), setup, regions, nil)
+	if err != nil {
 		t.Errorf("%s: %v", file, err)
+	}
+	if result.Unrepeatable != "" {
+		t.Logf("%s: %s", file, result.Unrepeatable)
 	}
 }

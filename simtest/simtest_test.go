@@ -1,6 +1,7 @@
 package simtest
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -90,8 +91,10 @@ func faulty(fault string) sim.Model {
 
 type listener struct {
 	testing.TB
-	said string
+	said, logged string
 }
+
+func (l *listener) Logf(format string, args ...any) { l.logged += fmt.Sprintf(format, args...) }
 
 func (l *listener) Errorf(format string, args ...any) { l.said += fmt.Sprintf(format, args...) }
 
@@ -123,8 +126,8 @@ func TestSameNamesTheFirstDifference(t *testing.T) {
 	} {
 		l := &listener{TB: t}
 		Same(l, faulty(fault), file, 1, 4, 8)
-		if want == nil && l.said != "" {
-			t.Errorf("a sound model: %s", l.said)
+		if want == nil && l.said+l.logged != "" {
+			t.Errorf("a sound model: %s%s", l.said, l.logged)
 		}
 		for _, text := range want {
 			if !strings.Contains(l.said, text) {
@@ -135,5 +138,50 @@ func TestSameNamesTheFirstDifference(t *testing.T) {
 	l := &listener{TB: t}
 	if Same(l, faulty("state"), file); !strings.Contains(l.said, event) {
 		t.Errorf("without regions: %s", l.said)
+	}
+}
+
+// caching returns a model in which entity 7 counts in a cache, from its third tick on. The cache is
+// rebuilt from the state after a resume, but no undo reaches it.
+func caching(allowsSpeculation bool) sim.Model {
+	return sim.Define(sim.Model{Name: "m"}, func(b *sim.Builder, _ *struct{}) error {
+		if allowsSpeculation {
+			b.AllowSpeculation()
+		}
+		b.SetLimits(sim.Limits{Lookahead: sim.Millisecond})
+		k := sim.DefineKind[state](b, "clock", "")
+		tick := sim.DefineEvent[sim.None](b, "tick", sim.Planned)
+		cached := int64(0)
+		sim.Handle(k, tick, func(c *sim.Context, s *state, _ sim.None) {
+			if c.Self() == 7 && s.Ticks >= 2 {
+				cached = cmp.Or(cached, s.Ticks) + 1
+				s.Ticks = cached
+			} else {
+				s.Ticks++
+			}
+			c.Again(sim.Second)
+		})
+		for range 20 {
+			tick.Init(b, sim.Add(k, sim.Vec{}, state{}), 0, sim.None{})
+		}
+		return nil
+	})
+}
+
+func TestSameNamesTheFirstEventThatCannotBeRepeated(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "s.yaml")
+	if err := os.WriteFile(file, []byte("model: m\nend: 6 s\n"), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	declared, undeclared := &listener{TB: t}, &listener{TB: t}
+	Same(declared, caching(true), file, 1, 4)
+	Same(undeclared, caching(false), file, 1, 4)
+	for _, text := range []string{"at 2s, when entity 7 of kind clock handles event tick", "{Ticks:3 ", "undone and repeated"} {
+		if !strings.Contains(declared.said, text) || !strings.Contains(undeclared.logged, text) {
+			t.Errorf("want %q in the failure:\n%s\nand in the log:\n%s", text, declared.said, undeclared.logged)
+		}
+	}
+	if undeclared.said != "" {
+		t.Errorf("a model that does not allow speculation fails: %s", undeclared.said)
 	}
 }

@@ -38,9 +38,12 @@ func (a *audit) run() {
 		return
 	}
 	var out *node.Outcome
-	if a.Resumed {
+	switch {
+	case a.Resumed:
 		out, a.err = a.runResuming()
-	} else {
+	case a.Repeated:
+		out, a.err = a.runRepeating()
+	default:
 		out, a.err = node.Run(a.ctx, a.prog, node.Options{Regions: a.Regions, Workers: 1, Sink: a, Progress: a.progress})
 	}
 	if a.err = cmp.Or(a.err, a.ctx.Err()); a.err != nil {

@@ -26,9 +26,10 @@ type Difference struct {
 
 // Side is one run's part of a Difference.
 type Side struct {
-	Regions int
-	Lines   []string
-	Resumed bool
+	Regions  int
+	Lines    []string
+	Resumed  bool
+	Repeated bool
 }
 
 func (d *Difference) Error() string {
@@ -43,6 +44,9 @@ func (d *Difference) Error() string {
 		if side.Resumed {
 			layout += ", after a checkpoint and a resume"
 		}
+		if side.Repeated {
+			layout += ", after events were undone and repeated"
+		}
 		fmt.Fprintf(&b, "\n  %s:\n    %s", layout, strings.Join(side.Lines, "\n    "))
 	}
 	return b.String() + "\n" + d.Cause
@@ -54,6 +58,8 @@ type Result struct {
 	Events, Digest uint64
 	Results        json.RawMessage
 	Warnings       []string
+	// Unrepeatable says where a model that does not allow speculation would go wrong with it.
+	Unrepeatable string
 }
 
 // Runs implements replicate.Compare.
@@ -70,6 +76,10 @@ func Runs(ctx context.Context, setup func() (*sim.Program, error), regions []int
 	}
 	c := &comparison{setup: setup, layouts: append(layouts, Side{Regions: 1, Resumed: true}), progress: progress}
 	result, err := c.run(ctx)
+	if err == nil && c.canSpeculate {
+		result.Unrepeatable, err = c.compareRepeated(ctx)
+		return result, err
+	}
 	d, ok := errors.AsType[*Difference](err)
 	if !ok {
 		return result, err
@@ -97,6 +107,9 @@ type comparison struct {
 	// From the given times on, their stateBudget is multiplied by zoom.
 	suspects map[sim.EntityID]sim.Time
 	zoom     int
+	// canSpeculate is set if the model has a lookahead, and so can have several regions.
+	canSpeculate      bool
+	allowsSpeculation bool
 }
 
 func (c *comparison) budget(id sim.EntityID, t sim.Time) int {
@@ -122,6 +135,8 @@ func (c *comparison) run(ctx context.Context) (Result, error) {
 			return Result{}, d
 		}
 	}
+	c.canSpeculate = runs[0].prog.Limits.Lookahead > 0
+	c.allowsSpeculation = runs[0].prog.AllowsSpeculation()
 	var group sync.WaitGroup
 	defer group.Wait()
 	running, stop := context.WithCancel(ctx)
@@ -251,7 +266,7 @@ func (d *Difference) between(runs [2]*audit, lines [2][]string) *Difference {
 		for k, line := range own {
 			own[k] = excerpt(line, lines[1-i])
 		}
-		d.Runs[i] = Side{runs[i].Regions, own, runs[i].Resumed}
+		d.Runs[i] = Side{runs[i].Regions, own, runs[i].Resumed, runs[i].Repeated}
 	}
 	return d
 }

@@ -1,0 +1,51 @@
+package compare
+
+import (
+	"context"
+	"errors"
+
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/sim"
+)
+
+// notUndone is the cause of a difference that only undoing brings about.
+const notUndone = "runs that undo nothing agree, so a handler changes something that is not undone, " +
+	"such as a cache or a variable outside its state: keep all that changes in the state"
+
+// compareRepeated compares a plain run with one that undoes and repeats its events. A difference is
+// an error if the model allows speculation, and otherwise a warning, since no rule is broken then.
+//
+// These runs come after all others, which could otherwise see what the repeated calls leave behind.
+func (c *comparison) compareRepeated(ctx context.Context) (warning string, err error) {
+	twice := &comparison{setup: c.setup, layouts: []Side{{Regions: 1}, {Regions: 1, Repeated: true}}, progress: c.progress}
+	_, err = twice.run(ctx)
+	d, ok := errors.AsType[*Difference](err)
+	if !ok {
+		return "", err
+	}
+	d = twice.narrow(ctx, d)
+	if ctx.Err() != nil {
+		return "", ctx.Err()
+	}
+	if c.allowsSpeculation {
+		d.Cause = notUndone + ", or remove AllowSpeculation"
+		return "", d
+	}
+	d.Cause = notUndone
+	return "the model must not run with --sync speculative: " + d.Error(), nil
+}
+
+// runRepeating runs each event, undoes it and runs it again.
+func (a *audit) runRepeating() (*node.Outcome, error) {
+	s, err := node.NewStepper(a.ctx, a.prog, nil, a)
+	if err != nil {
+		return nil, err
+	}
+	s.Repeat()
+	if err := stepTo(a.ctx, s, sim.Never, nil); err != nil {
+		return nil, err
+	}
+	out := s.Outcome()
+	out.Digest, err = s.Digest()
+	return out, err
+}
