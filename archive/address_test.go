@@ -3,20 +3,15 @@
 package archive
 
 import (
-	"context"
 	"fmt"
 	"io"
 	"net/http"
-	"net/url"
 	"os"
 	"path/filepath"
 	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
-
-	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
-	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
 )
 
 // describeRequest returns the URL and the headers of the request that writes an object, or the
@@ -29,7 +24,7 @@ func describeRequest(t *testing.T, where string) (described string) {
 	defer a.Close()
 	clientOf(a).send = func(r *http.Request) (*http.Response, error) {
 		described = fmt.Sprint(r.URL, " ", r.Header)
-		return &http.Response{StatusCode: http.StatusOK, Body: http.NoBody}, nil
+		return &http.Response{StatusCode: http.StatusCreated, Body: io.NopCloser(strings.NewReader("{}"))}, nil
 	}
 	if err := a.Put(t.Context(), "k", strings.NewReader("x"), 1); err != nil {
 		return err.Error()
@@ -145,26 +140,5 @@ func TestS3RetriesEndWithTheirBudget(t *testing.T) {
 	})
 	if err := a.Delete(t.Context(), "x"); err == nil || requests.Load() != 1 {
 		t.Errorf("%d requests: %v", requests.Load(), err)
-	}
-}
-
-// tokenSource is an identity of Azure whose tokens are numbered, and last as long as lives says.
-type tokenSource struct {
-	lives  []time.Duration
-	issued int
-}
-
-func (s *tokenSource) GetToken(context.Context, policy.TokenRequestOptions) (azcore.AccessToken, error) {
-	s.issued++
-	return azcore.AccessToken{Token: fmt.Sprint(s.issued), ExpiresOn: time.Now().Add(s.lives[s.issued-1])}, nil
-}
-
-func TestAzureTokenIsKeptUntilItNearlyExpires(t *testing.T) {
-	account := &azureAccount{identity: &tokenSource{lives: []time.Duration{time.Minute, time.Hour}}}
-	for _, want := range []string{"Bearer 1", "Bearer 2", "Bearer 2"} {
-		r := &http.Request{URL: &url.URL{Scheme: "https"}, Header: http.Header{}}
-		if must(t, account.authorize(r, nil)); r.Header.Get("Authorization") != want {
-			t.Errorf("got %v, want %s", r.Header, want)
-		}
 	}
 }

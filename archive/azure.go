@@ -11,7 +11,9 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"net/url"
 	"strconv"
+	"strings"
 )
 
 // azureStore speaks the API of Azure Blob Storage.
@@ -23,7 +25,16 @@ func (s azureStore) get(ctx context.Context, key string, offset int64) (*downloa
 
 func (s azureStore) put(ctx context.Context, to target, data []byte) error {
 	header := fields{"X-Ms-Blob-Type": "BlockBlob", "Content-Type": contentType, "If-None-Match": onlyIf(!to.replace, "*")}
-	return s.do(ctx, request{http.MethodPut, s.objectURL(to.key), nil, header, data})
+	return s.write(ctx, request{http.MethodPut, s.objectURL(to.key), nil, header, data})
+}
+
+// write sends a request of an upload. Any success but the status 201 does not come from Azure.
+func (s azureStore) write(ctx context.Context, q request) error {
+	response, _, err := s.call(ctx, q)
+	if err == nil && response.StatusCode != http.StatusCreated {
+		return garbled("its status is %d instead of 201", response.StatusCode)
+	}
+	return err
 }
 
 // begin starts a list of blocks. Azure itself removes blocks that never become part of an object.
@@ -34,29 +45,66 @@ func (s azureStore) begin(_ context.Context, to target) (*upload, error) {
 		send: func(ctx context.Context, p part) (string, error) {
 			// The IDs of all writers to an object must differ, but have one length: 64 in Azure's own library.
 			id := base64.StdEncoding.EncodeToString(fmt.Appendf(nil, "%32.32s%032d", writer, p.number))
-			return "<Latest>" + id + "</Latest>", s.do(ctx, request{http.MethodPut, address, fields{"comp": "block", "blockid": id}, nil, p.data})
+			return "<Latest>" + id + "</Latest>", s.write(ctx, request{http.MethodPut, address, fields{"comp": "block", "blockid": id}, nil, p.data})
 		},
 		finish: func(ctx context.Context, receipts string) error {
 			header := fields{"X-Ms-Blob-Content-Type": contentType, "Content-Type": "application/xml", "If-None-Match": onlyIf(!to.replace, "*")}
 			blocks := xml.Header + "<BlockList>" + receipts + "</BlockList>"
-			return s.do(ctx, request{http.MethodPut, address, fields{"comp": "blocklist"}, header, []byte(blocks)})
+			return s.write(ctx, request{http.MethodPut, address, fields{"comp": "blocklist"}, header, []byte(blocks)})
 		},
 	}, nil
 }
 
+// azureEntry is an entry of a listing.
+type azureEntry struct {
+	Name struct {
+		Text string `xml:",chardata"`
+		// Encoded is set for a name that XML cannot hold.
+		Encoded bool `xml:",attr"`
+	}
+	Size int64 `xml:"Properties>Content-Length"`
+	// Type or IsFolder marks a directory of a hierarchical namespace.
+	Type     string `xml:"Properties>ResourceType"`
+	IsFolder string `xml:"Metadata>hdi_isfolder"`
+}
+
+func (e azureEntry) key() string {
+	if decoded, err := url.QueryUnescape(e.Name.Text); e.Name.Encoded && err == nil {
+		return unescape(decoded)
+	}
+	return unescape(e.Name.Text)
+}
+
 func (s azureStore) list(ctx context.Context, l listing) (p page, err error) {
 	var answer struct {
-		XMLName xml.Name `xml:"EnumerationResults"`
-		Blobs   []struct {
-			Name string
-			Size int64 `xml:"Properties>Content-Length"`
-		} `xml:"Blobs>Blob"`
-		Dirs       []string `xml:"Blobs>BlobPrefix>Name"`
+		XMLName    xml.Name     `xml:"EnumerationResults"`
+		Blobs      []azureEntry `xml:"Blobs>Blob"`
+		Prefixes   []azureEntry `xml:"Blobs>BlobPrefix"`
 		NextMarker string
 	}
-	query := fields{"restype": "container", "comp": "list", "prefix": s.escape(l.prefix), "delimiter": l.delimiter, "marker": l.token, "maxresults": strconv.Itoa(l.limit)}
+	query := fields{
+		"restype":    "container",
+		"comp":       "list",
+		"include":    "metadata",
+		"prefix":     s.escape(l.prefix),
+		"delimiter":  l.delimiter,
+		"marker":     l.token,
+		"maxresults": strconv.Itoa(l.limit),
+	}
 	err = s.decode(ctx, request{method: http.MethodGet, url: s.base, query: query}, xml.Unmarshal, &answer)
-	return unescapedPage([]listedObject(answer.Blobs), answer.Dirs, answer.NextMarker), err
+	for _, entry := range answer.Blobs {
+		switch {
+		case entry.Type != "directory" && !strings.EqualFold(entry.IsFolder, "true"):
+			p.objects = append(p.objects, object{entry.key(), entry.Size})
+		case l.delimiter == "": // otherwise the directory is among the prefixes
+			p.dirs = append(p.dirs, entry.key()+"/")
+		}
+	}
+	for _, entry := range answer.Prefixes {
+		p.dirs = append(p.dirs, entry.key())
+	}
+	p.next = answer.NextMarker
+	return p, err
 }
 
 func explainAzure(e *storeError) *storeError {

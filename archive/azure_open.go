@@ -18,11 +18,9 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync/atomic"
 	"time"
 
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
-	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
 	"github.com/Azure/azure-sdk-for-go/sdk/azidentity"
 )
 
@@ -32,8 +30,6 @@ type azureAccount struct {
 	key            []byte
 	sas            string
 	identity       azcore.TokenCredential
-	// token is the identity's latest. Some identities would start a program for each request.
-	token atomic.Pointer[azcore.AccessToken]
 }
 
 // openAzure opens a container of Azure Blob Storage.
@@ -51,9 +47,17 @@ func openAzure(client *rest, container string, query url.Values) (store, error) 
 	if err != nil {
 		return nil, err
 	}
-	client.base, client.authorize, client.explain = strings.TrimRight(a.endpoint, "/")+"/"+url.PathEscape(container), a.authorize, explainAzure
+	return a.container(client, container), nil
+}
+
+// container returns one of the account's containers.
+func (a *azureAccount) container(client *rest, name string) azureStore {
+	client.base = strings.TrimRight(a.endpoint, "/") + "/" + url.PathEscape(name)
 	client.special = func(c byte) bool { return c < ' ' || strings.IndexByte("\"#%?\\\x7f", c) >= 0 }
-	return azureStore{client}, nil
+	client.authorize = a.authorize
+	client.explain = explainAzure
+	client.pipeline = newAzurePipeline(client, a.identity)
+	return azureStore{client}
 }
 
 // azureConnection returns the connection string, or "" if there is none. If the URL names an
@@ -143,6 +147,7 @@ func isLoopback(address string) bool {
 	return host == "localhost" || strings.HasSuffix(host, ".localhost") || net.ParseIP(host).IsLoopback()
 }
 
+// authorize adds the account's SAS token or signature. The pipeline adds the token of an identity.
 func (a *azureAccount) authorize(r *http.Request, _ []byte) error {
 	r.Header.Set("X-Ms-Version", "2021-12-02")
 	r.Header.Set("X-Ms-Date", time.Now().UTC().Format(http.TimeFormat))
@@ -153,15 +158,6 @@ func (a *azureAccount) authorize(r *http.Request, _ []byte) error {
 		r.Header.Set("Authorization", "SharedKey "+a.name+":"+a.signature(r))
 	case r.URL.Scheme != "https":
 		return credentialsError{errors.New("the token of an identity is not sent without TLS")}
-	default:
-		if old := a.token.Load(); old == nil || time.Until(old.ExpiresOn) < 2*time.Minute {
-			token, err := a.identity.GetToken(r.Context(), policy.TokenRequestOptions{Scopes: []string{"https://storage.azure.com/.default"}})
-			if err != nil {
-				return credentialsError{err}
-			}
-			a.token.Store(&token)
-		}
-		r.Header.Set("Authorization", "Bearer "+a.token.Load().Token)
 	}
 	return nil
 }

@@ -4,9 +4,8 @@ package archive
 
 import (
 	"context"
-	"errors"
-	"io"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 )
@@ -27,15 +26,6 @@ type store interface {
 	close() error
 }
 
-// download is the rest of an object.
-type download struct {
-	io.ReadCloser
-	// size is that of the whole object, or -1 if the store does not tell it.
-	size int64
-	// version changes when the object is replaced.
-	version string
-}
-
 // listing asks for a page of up to limit entries. token is empty for the first page.
 type listing struct {
 	prefix, delimiter, token string
@@ -45,7 +35,8 @@ type listing struct {
 // page is part of a listing. Even an empty page may have a next one.
 type page struct {
 	objects []object
-	// dirs are the prefixes that end with the delimiter.
+	// dirs are the prefixes that end with the delimiter. In a listing without a delimiter, they are
+	// the directories of a hierarchical namespace, each with a final slash.
 	dirs []string
 	// next is the token of the next page, or empty.
 	next string
@@ -74,80 +65,30 @@ func (b *cloudBucket) exists(ctx context.Context, key string) (bool, error) {
 	return err == nil, err
 }
 
-func (b *cloudBucket) open(ctx context.Context, key string) (io.ReadCloser, int64, error) {
-	var first *download
-	err := b.do(ctx, func() (err error) {
-		first, err = b.get(ctx, key, 0)
-		return err
-	})
-	if httpStatus(err) == http.StatusNotFound {
-		err = errMissing
-	}
-	if err != nil {
-		return nil, 0, err
-	}
-	return &cloudReader{ctx: ctx, bucket: b, key: key, size: first.size, version: first.version, body: first}, first.size, nil
-}
-
-// cloudReader reads an object. After a stall or a broken connection, it asks for the rest in
-// another request.
-type cloudReader struct {
-	ctx          context.Context
-	bucket       *cloudBucket
-	key, version string
-	size, offset int64
-	// body belongs to the current request. It is nil if there is none.
-	body *download
-}
-
-// reconnect requests the object from r.offset on.
-func (r *cloudReader) reconnect() (err error) {
-	r.body, err = r.bucket.get(r.ctx, r.key, r.offset)
-	if status := httpStatus(err); status == http.StatusNotFound || status == http.StatusRequestedRangeNotSatisfiable ||
-		err == nil && (r.body.size != r.size || r.body.version != r.version) {
-		_ = r.Close()
-		return errors.New("the object was replaced or removed while it was being read: try again")
-	}
-	return err
-}
-
-func (r *cloudReader) Read(p []byte) (n int, err error) {
-	err = r.bucket.do(r.ctx, func() (err error) {
-		if r.body == nil && r.size >= 0 && r.offset >= r.size {
-			return io.EOF
-		}
-		if r.body == nil {
-			if err := r.reconnect(); err != nil {
-				return err
-			}
-		}
-		n, err = r.body.Read(p)
-		if r.offset += int64(n); err == io.EOF && r.offset < r.size {
-			err = &storeError{transient: true, text: "the download has ended early"}
-		}
-		if isTransient(err) {
-			if _ = r.Close(); n > 0 {
-				return nil
-			}
-		}
-		return err
-	})
-	return n, err
-}
-
-// Close ends the current request.
-func (r *cloudReader) Close() (err error) {
-	if r.body != nil {
-		err, r.body = r.body.Close(), nil
-	}
-	return err
-}
-
 func (b *cloudBucket) remove(ctx context.Context, key string) error {
 	if err := b.do(ctx, func() error { return b.delete(ctx, key) }); httpStatus(err) != http.StatusNotFound {
 		return err
 	}
 	return nil
+}
+
+func (b *cloudBucket) removeEmptyDirs(ctx context.Context, prefix string, subdirs []string) {
+	if _, ok := b.store.(azureStore); !ok { // only Azure lists directories
+		return
+	}
+	all, err := b.allPages(ctx, strings.TrimSuffix(prefix, "/"), "")
+	if err != nil {
+		return
+	}
+	slices.Sort(all.dirs)
+	for _, dir := range slices.Backward(all.dirs) {
+		below, inside := strings.CutPrefix(dir, prefix)
+		subdir, _, _ := strings.Cut(below, "/")
+		if inside && (below == "" || slices.Contains(subdirs, subdir)) {
+			// Azure refuses to delete a directory that is not empty.
+			_ = b.retry(ctx, func() error { return b.delete(ctx, strings.TrimSuffix(dir, "/")) })
+		}
+	}
 }
 
 func (b *cloudBucket) list(ctx context.Context, prefix string) ([]object, error) {

@@ -3,19 +3,24 @@
 package archive
 
 import (
+	"bytes"
 	"cmp"
 	"crypto/tls"
 	"encoding/json"
 	"encoding/xml"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"net/http"
 	"regexp"
 	"strings"
 )
 
-const noSuchBucket = "no such bucket (create it first)"
+const (
+	noSuchBucket = "no such bucket (create it first)"
+	overloaded   = "the store is overloaded or failing; try again later"
+)
 
 // credentialsError means that no credentials could be had, so that the store was not asked.
 type credentialsError struct{ error }
@@ -43,15 +48,43 @@ func refusal(status int, header http.Header, body []byte) *storeError {
 	}
 	e := newStoreError(fmt.Errorf("HTTP status %d %s %s", status, said.Code, cmp.Or(said.Message, said.Error.Message)))
 	e.status, e.code = status, said.Code
+	e.retryAfter = retryAfter(header)
 	e.transient = status == http.StatusRequestTimeout || status == http.StatusTooManyRequests ||
 		status >= http.StatusInternalServerError && status != http.StatusNotImplemented && status != http.StatusInsufficientStorage
 	return e
 }
 
-// garbled returns the error for a successful response that makes no sense.
+// holdsError reports whether the body of a response is an error in XML or JSON.
+func holdsError(body []byte) bool {
+	var said struct{ Error any }
+	if json.Unmarshal(body, &said) == nil {
+		return said.Error != nil
+	}
+	return strings.EqualFold(rootElement(body), "Error")
+}
+
+// rootElement returns the name of the first element of XML or HTML, or "" if body has none.
+func rootElement(body []byte) string {
+	decoder := xml.NewDecoder(bytes.NewReader(body))
+	decoder.Strict = false
+	decoder.CharsetReader = func(_ string, r io.Reader) (io.Reader, error) { return r, nil }
+	for {
+		token, err := decoder.Token()
+		if err != nil {
+			return ""
+		}
+		if element, ok := token.(xml.StartElement); ok {
+			return element.Name.Local
+		}
+	}
+}
+
+// garbled returns the error for a successful response that makes no sense. The error is transient,
+// since a proxy may have cut the response short.
 func garbled(format string, args ...any) *storeError {
 	e := newStoreError(fmt.Errorf(format, args...))
 	e.advice = "the store's answer makes no sense; check the store's address, and any proxy on the way"
+	e.transient = true
 	return e
 }
 
@@ -66,7 +99,7 @@ func commonAdvice(e *storeError, credentials string) string {
 	case e.status == http.StatusConflict:
 		return "the store reports a conflict with another request; check that no other run writes here, and try again"
 	case e.status == http.StatusTooManyRequests || e.status >= http.StatusInternalServerError:
-		return "the store is overloaded or failing; try again later"
+		return overloaded
 	case errors.As(e, new(*tls.CertificateVerificationError)):
 		return "the store's certificate is not trusted; check the URL, or name its authority in SSL_CERT_FILE"
 	case errors.As(e, new(*net.OpError)), errors.As(e, new(*net.DNSError)):

@@ -10,6 +10,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -141,6 +142,25 @@ func (b *dirBucket) remove(_ context.Context, key string) error {
 		return err
 	}
 	return ignoreGone(os.Remove(name))
+}
+
+// removeEmptyDirs ignores errors: os.Remove is meant to fail for a directory that has files.
+func (b *dirBucket) removeEmptyDirs(_ context.Context, prefix string, subdirs []string) {
+	top := filepath.Join(b.dir, filepath.FromSlash(prefix))
+	all := []string{top}
+	for _, dir := range subdirs {
+		_ = filepath.WalkDir(filepath.Join(top, dir), func(name string, e fs.DirEntry, err error) error {
+			if err == nil && e.IsDir() {
+				all = append(all, name)
+			}
+			return nil
+		})
+	}
+	for _, dir := range slices.Backward(all) {
+		if info, err := os.Lstat(dir); err == nil && info.IsDir() {
+			_ = os.Remove(dir)
+		}
+	}
 }
 
 // list includes temporary files.

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"time"
 )
 
 var (
@@ -71,6 +72,10 @@ type storeError struct {
 	code string
 	// transient is set if the same request may succeed when it is sent again.
 	transient bool
+	// retryAfter is the pause that the store has asked for, or 0.
+	retryAfter time.Duration
+	// attempts is how often the request is worth trying, or 0 for the usual number.
+	attempts int
 	// advice says what is wrong and what to do, which the store's text seldom does. It may be empty.
 	advice string
 	// text replaces that of err, which may have many lines and contain secrets.

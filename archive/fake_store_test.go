@@ -113,7 +113,19 @@ func (s *fakeStore) create(w http.ResponseWriter, r *http.Request, key string, c
 		refuse(s.scheme, http.StatusPreconditionFailed, "PreconditionFailed")(w, r)
 	default:
 		s.objects[key] = content
+		confirm(s.scheme, w)
+	}
+}
+
+// confirm answers a write that has succeeded.
+func confirm(scheme string, w http.ResponseWriter) {
+	switch scheme {
+	case "s3":
 		fmt.Fprint(w, "<CompleteMultipartUploadResult/>")
+	case "gs":
+		fmt.Fprint(w, "{}")
+	default:
+		w.WriteHeader(http.StatusCreated)
 	}
 }
 
@@ -156,6 +168,7 @@ func (s *fakeStore) writeAzure(w http.ResponseWriter, r *http.Request, key strin
 	switch query := r.URL.Query(); query.Get("comp") {
 	case "block":
 		s.blocks[query.Get("blockid")] = body
+		confirm(s.scheme, w)
 		return
 	case "blocklist":
 		var listed struct{ Latest []string }

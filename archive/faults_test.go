@@ -45,6 +45,14 @@ func transientFaults(scheme string) map[string]func(http.ResponseWriter, *http.R
 	}
 	return map[string]func(http.ResponseWriter, *http.Request, http.HandlerFunc){
 		"429": status(429), "503": status(503),
+		"error with status 200": func(w http.ResponseWriter, r *http.Request, proceed http.HandlerFunc) {
+			isObject := r.Method == http.MethodGet && strings.Contains(r.URL.Path, "/d/")
+			if isObject || r.Method == http.MethodHead {
+				proceed(w, r)
+			} else {
+				refuse(scheme, http.StatusOK, "InternalError")(w, r)
+			}
+		},
 		"lost request": func(http.ResponseWriter, *http.Request, http.HandlerFunc) { panic(http.ErrAbortHandler) },
 		"lost response": func(_ http.ResponseWriter, r *http.Request, proceed http.HandlerFunc) {
 			proceed(httptest.NewRecorder(), r)
@@ -108,7 +116,7 @@ func TestATransientFaultInAnyRequestChangesNothing(t *testing.T) {
 	})
 }
 
-func TestAFailingRequestIsTriedThreeTimes(t *testing.T) {
+func TestAFailingRequestIsTriedAFewTimes(t *testing.T) {
 	forEachStore(t, func(t *testing.T, a *Archive, s *fakeStore) {
 		for name, call := range calls(t.Context(), a) {
 			s.with(func() {
@@ -116,9 +124,13 @@ func TestAFailingRequestIsTriedThreeTimes(t *testing.T) {
 					refuse(s.scheme, http.StatusInternalServerError, "InternalError")(w, r)
 				}
 			})
+			want := 3
+			if s.scheme == "gs" && name == "write" {
+				want = 6
+			}
 			err := call()
 			s.with(func() {
-				if s.requests != 3 || !strings.Contains(fmt.Sprint(err), "overloaded or failing") {
+				if s.requests != want || !strings.Contains(fmt.Sprint(err), "overloaded or failing") {
 					t.Errorf("%s: %d requests: %v", name, s.requests, err)
 				}
 			})

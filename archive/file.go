@@ -168,7 +168,7 @@ func (h pieceHeader) read(r *objectReader, from, to int64, w io.Writer) ([]byte,
 	if have != h {
 		return nil, fmt.Errorf("it has bytes %d to %d of file %s in epoch %d", have.From, have.To, have.Name, have.Epoch)
 	}
-	if want := length + h.To - h.From + sha256.Size; r.size != want {
+	if want := length + h.To - h.From + sha256.Size; r.size >= 0 && r.size != want {
 		return nil, fmt.Errorf("it has %d bytes instead of %d", r.size, want)
 	}
 	buf := make([]byte, min(h.To-h.From, 1<<18))

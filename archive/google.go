@@ -107,7 +107,7 @@ func (s googleStore) objectURL(key string) string {
 }
 
 func (s googleStore) head(ctx context.Context, key string) error {
-	return s.do(ctx, request{method: http.MethodGet, url: s.objectURL(key)})
+	return s.decode(ctx, request{method: http.MethodGet, url: s.objectURL(key)}, json.Unmarshal, new(struct{}))
 }
 
 func (s googleStore) get(ctx context.Context, key string, offset int64) (*download, error) {
@@ -127,16 +127,48 @@ func (s googleStore) create(kind string, to target, metadata fields) request {
 }
 
 func (s googleStore) put(ctx context.Context, to target, data []byte) error {
-	q := s.create("multipart", to, fields{"crc32c": addToSum(newCRC32C(), data)})
+	sum := addToSum(newCRC32C(), data)
+	q := s.create("multipart", to, fields{"crc32c": sum})
 	boundary := rand.Text()
 	head := fmt.Appendf(nil, "--%s\r\nContent-Type: application/json\r\n\r\n%s\r\n--%[1]s\r\nContent-Type: %[3]s\r\n\r\n", boundary, q.body, contentType)
 	q.header["Content-Type"], q.body = "multipart/related; boundary="+boundary, slices.Concat(head, data, []byte("\r\n--"+boundary+"--\r\n"))
-	return s.do(ctx, q)
+	_, body, err := s.write(ctx, q)
+	if err != nil {
+		return err
+	}
+	return checkCreated(body, sum)
+}
+
+// googleWriteAttempts lets a write outlast a failure of half a minute, as Google's own library does.
+// Google takes only one write to an object per second, and throttles a bucket whose load rises.
+const googleWriteAttempts = 6
+
+// write sends a request of an upload.
+func (s googleStore) write(ctx context.Context, q request) (*http.Response, []byte, error) {
+	response, body, err := s.call(ctx, q)
+	if e, ok := errors.AsType[*storeError](err); ok && !errors.Is(err, ErrStalled) {
+		e.attempts = googleWriteAttempts
+	}
+	return response, body, err
+}
+
+// checkCreated checks that the last response of an upload describes an object with the checksum sum.
+func checkCreated(body []byte, sum string) error {
+	var created struct{ CRC32C string }
+	if err := json.Unmarshal(body, &created); err != nil {
+		return garbled("it does not describe the new object: %v", err)
+	}
+	if created.CRC32C != "" && created.CRC32C != sum {
+		e := garbled("the new object's checksum is %s instead of %s", created.CRC32C, sum)
+		e.transient = false // another attempt would only find that the object exists
+		return e
+	}
+	return nil
 }
 
 // begin starts a resumable upload. An unfinished one costs nothing, and expires.
 func (s googleStore) begin(ctx context.Context, to target) (*upload, error) {
-	response, _, err := s.call(ctx, s.create("resumable", to, fields{}))
+	response, _, err := s.write(ctx, s.create("resumable", to, fields{}))
 	if err != nil {
 		return nil, err
 	}
@@ -161,12 +193,15 @@ func (s googleStore) sendPart(ctx context.Context, session string, p part, sum s
 	total := cmp.Or(onlyIf(p.last, strconv.FormatInt(end, 10)), "*")
 	for from := p.offset; ; {
 		header := fields{"Content-Range": fmt.Sprintf("bytes %d-%d/%s", from, end-1, total), "X-Goog-Hash": onlyIf(p.last, "crc32c="+sum)}
-		response, _, err := s.call(ctx, request{http.MethodPut, session, nil, header, p.data[from-p.offset:]})
+		response, body, err := s.write(ctx, request{http.MethodPut, session, nil, header, p.data[from-p.offset:]})
 		if status := httpStatus(err); status == http.StatusNotFound || status == http.StatusGone {
 			return &storeError{status: http.StatusConflict, text: "the store has lost the upload"}
 		}
-		if err != nil || p.last && response.StatusCode != http.StatusPermanentRedirect {
+		if err != nil {
 			return err
+		}
+		if p.last && response.StatusCode != http.StatusPermanentRedirect {
+			return checkCreated(body, sum)
 		}
 		lastKept := int64(-1)
 		_, _ = fmt.Sscanf(response.Header.Get("Range"), "bytes=0-%d", &lastKept) // the header is absent if nothing is kept

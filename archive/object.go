@@ -24,6 +24,8 @@ type bucket interface {
 	open(ctx context.Context, key string) (r io.ReadCloser, size int64, err error)
 	// remove deletes an object. A missing object is not an error.
 	remove(ctx context.Context, key string) error
+	// removeEmptyDirs is Archive.RemoveEmptyDirs for the location at prefix.
+	removeEmptyDirs(ctx context.Context, prefix string, subdirs []string)
 	// list returns all objects under a prefix, in any order.
 	list(ctx context.Context, prefix string) ([]object, error)
 	// subdirs returns the names of the subdirectories directly under a prefix.
@@ -110,6 +112,7 @@ func (a *Archive) open(ctx context.Context, key string) (*objectReader, error) {
 // objectReader records read errors, so that they can be told apart from damaged content.
 type objectReader struct {
 	io.ReadCloser
+	// size is -1 if the store does not tell it.
 	size int64
 	err  error
 }
@@ -172,11 +175,16 @@ func (a *Archive) readAll(ctx context.Context, key string, most int64) (data []b
 		}
 		var b bytes.Buffer // grows only as data arrives, in case the size is wrong
 		_, err := io.Copy(&b, io.LimitReader(r, most+1))
-		if err == nil && int64(b.Len()) != r.size {
-			err = fmt.Errorf("it has %d bytes instead of %d", b.Len(), r.size)
+		switch size := int64(b.Len()); {
+		case err != nil:
+			return err
+		case size > most:
+			return fmt.Errorf("it has more than the limit of %d bytes", most)
+		case r.size >= 0 && size != r.size:
+			return fmt.Errorf("it has %d bytes instead of %d", size, r.size)
 		}
 		data = b.Bytes()
-		return err
+		return nil
 	})
 	return data, err
 }

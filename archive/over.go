@@ -64,7 +64,7 @@ func (s blobStore) get(ctx context.Context, key string, offset int64) (*download
 	if err != nil {
 		return nil, blobError(ctx, err)
 	}
-	return &download{r, r.Size(), r.ModTime().UTC().String()}, nil
+	return &download{ReadCloser: r, size: r.Size(), version: r.ModTime().UTC().String()}, nil
 }
 
 func writerOptions(to target) *blob.WriterOptions {

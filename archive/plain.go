@@ -54,3 +54,10 @@ func (a *Archive) Delete(ctx context.Context, key string) error {
 	}
 	return nil
 }
+
+// RemoveEmptyDirs removes the empty directories in and below the given subdirectories, and then the
+// location itself if it is empty. Directories exist on a disk and in Azure's hierarchical namespace.
+// One that cannot be removed does no harm, so errors are ignored.
+func (a *Archive) RemoveEmptyDirs(ctx context.Context, subdirs []string) {
+	a.bucket.removeEmptyDirs(ctx, a.prefix, subdirs)
+}

@@ -127,14 +127,21 @@ func finishedKey(key string) string {
 // Clear removes a run with all its checkpoints. If it is interrupted, no checkpoint is left that
 // lacks its data.
 func (a *Archive) Clear(ctx context.Context) error {
-	for _, subdir := range []string{"checkpoints", "parts", "files", "segments", tablesDir} {
+	subdirs := []string{"checkpoints", "parts", "files", "segments", tablesDir}
+	for _, subdir := range subdirs {
 		if err := a.removeIf(ctx, subdir, func(string) bool { return true }); err != nil {
 			return err
 		}
 	}
-	if err := cmp.Or(a.Delete(ctx, bundleObject), a.Delete(ctx, runObject)); err != nil || a.dir == "" || a.prefix == "" {
+	if err := cmp.Or(a.Delete(ctx, bundleObject), a.Delete(ctx, runObject)); err != nil {
 		return err
 	}
 	// Only empty directories remain.
-	return os.RemoveAll(filepath.Join(a.dir, filepath.FromSlash(a.prefix)))
+	switch {
+	case a.dir == "":
+		a.RemoveEmptyDirs(ctx, subdirs)
+	case a.prefix != "":
+		return os.RemoveAll(filepath.Join(a.dir, filepath.FromSlash(a.prefix)))
+	}
+	return nil
 }

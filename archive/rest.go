@@ -6,13 +6,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"crypto/sha1"
-	"crypto/sha256"
-	"encoding/base64"
 	"fmt"
-	"hash"
-	"hash/crc32"
-	"hash/crc64"
 	"io"
 	"net/http"
 	"regexp"
@@ -34,6 +28,8 @@ type rest struct {
 	// explain adds advice to an error, and corrects its status to what the interface store promises.
 	explain func(*storeError) *storeError
 
+	// pipeline, if set, gets each request first, and passes it on to send.
+	pipeline     http.RoundTripper
 	send         func(*http.Request) (*http.Response, error)
 	transport    *http.Transport
 	stallTimeout time.Duration
@@ -106,6 +102,14 @@ func (c *rest) roundTrip(w *watch, q request) (*http.Response, error) {
 		}
 	}
 	r.Header.Set("Accept-Encoding", "identity") // not signed: Google's front end and some proxies rewrite it
+	if r.ContentLength > 0 {
+		ctx, stop := w.followUpload(r.ContentLength)
+		defer stop()
+		r = r.WithContext(ctx)
+	}
+	if c.pipeline != nil {
+		return c.pipeline.RoundTrip(r)
+	}
 	return c.send(r)
 }
 
@@ -124,12 +128,21 @@ func (c *rest) call(ctx context.Context, q request) (*http.Response, []byte, err
 		return nil, nil, err
 	}
 	body, err := readBody(response)
-	return response, body, err
+	switch {
+	case err != nil:
+		return nil, nil, err
+	case holdsError(body): // S3 may send the status 200 before it knows the outcome
+		return nil, nil, c.explain(refusal(http.StatusInternalServerError, response.Header, body))
+	}
+	return response, body, nil
 }
 
-// do sends a request of whose response only the status matters.
+// do sends a request whose response says no more than whether it has succeeded.
 func (c *rest) do(ctx context.Context, q request) error {
-	_, _, err := c.call(ctx, q)
+	_, body, err := c.call(ctx, q)
+	if strings.EqualFold(rootElement(body), "html") {
+		return garbled("it is a web page")
+	}
 	return err
 }
 
@@ -161,73 +174,6 @@ func (c *rest) delete(ctx context.Context, key string) error {
 func (c *rest) close() error {
 	c.transport.CloseIdleConnections()
 	return nil
-}
-
-// download gets the object at a URL from offset on.
-func (c *rest) download(ctx context.Context, address string, header fields, offset int64) (*download, error) {
-	header["Range"] = onlyIf(offset > 0, fmt.Sprintf("bytes=%d-", offset))
-	response, err := c.start(ctx, request{method: http.MethodGet, url: address, header: header})
-	if err != nil {
-		return nil, err
-	}
-	h := response.Header
-	d := &download{response.Body, response.ContentLength, h.Get("ETag") + h.Get("Last-Modified") + h.Get("X-Goog-Generation")}
-	if response.StatusCode == http.StatusPartialContent {
-		var from, to int64
-		if n, _ := fmt.Sscanf(h.Get("Content-Range"), "bytes %d-%d/%d", &from, &to, &d.size); n != 3 || from != offset {
-			err = garbled("it has the range %q instead of %q", h.Get("Content-Range"), header["Range"])
-		}
-	} else { // the whole object, also from a store that ignores ranges
-		d.ReadCloser = withChecksum(response)
-		if _, err = io.CopyN(io.Discard, d, offset); err == io.EOF {
-			err = &storeError{status: http.StatusRequestedRangeNotSatisfiable, text: "the object is too short"}
-		}
-	}
-	if err != nil {
-		_ = d.Close()
-		return nil, err
-	}
-	return d, nil
-}
-
-// withChecksum returns the body of a whole object, which is checked if the store has sent a checksum.
-func withChecksum(response *http.Response) io.ReadCloser {
-	h := response.Header
-	if _, sums, ok := strings.Cut(strings.Join(h.Values("X-Goog-Hash"), ","), "crc32c="); ok && h.Get("X-Goog-Stored-Content-Encoding") != "gzip" {
-		want, _, _ := strings.Cut(sums, ",")
-		return checkedBody{response.Body, newCRC32C(), want}
-	}
-	const nvme = 0x9a6c9329ac4bc9b5 // the polynomial of CRC-64/NVME
-	sums := []hash.Hash{crc32.NewIEEE(), newCRC32C(), crc64.New(crc64.MakeTable(nvme)), sha1.New(), sha256.New()}
-	for i, kind := range []string{"Crc32", "Crc32c", "Crc64nvme", "Sha1", "Sha256"} {
-		// With a dash, the value is a checksum of the parts' checksums.
-		if want := h.Get("X-Amz-Checksum-" + kind); want != "" && !strings.Contains(want, "-") {
-			return checkedBody{response.Body, sums[i], want}
-		}
-	}
-	return response.Body
-}
-
-type checkedBody struct {
-	io.ReadCloser
-	sum  hash.Hash
-	want string
-}
-
-func (b checkedBody) Read(p []byte) (int, error) {
-	n, err := b.ReadCloser.Read(p)
-	if b.sum.Write(p[:n]); err == io.EOF && addToSum(b.sum, nil) != b.want {
-		return 0, garbled("the object's checksum is %s instead of %s", addToSum(b.sum, nil), b.want)
-	}
-	return n, err
-}
-
-func newCRC32C() hash.Hash { return crc32.New(crc32.MakeTable(crc32.Castagnoli)) }
-
-// addToSum adds data to a checksum, and returns the checksum as the stores write it.
-func addToSum(sum hash.Hash, data []byte) string {
-	sum.Write(data)
-	return base64.StdEncoding.EncodeToString(sum.Sum(nil))
 }
 
 // escapeSequence matches a character in the form __0xHEX__, whose number has up to 31 bits.

@@ -3,11 +3,13 @@
 package archive
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"math/rand/v2"
 	"net/http"
+	"strconv"
 	"time"
 
 	"github.com/simnode/simnode/internal/base/wait"
@@ -18,6 +20,8 @@ const (
 	requestAttempts  = 3
 	// requestPause is the minimum before the first retry. The minimum doubles with each further retry.
 	requestPause = 500 * time.Millisecond
+	// maxRetryAfter limits the pause that a store can ask for.
+	maxRetryAfter = time.Minute
 )
 
 // do makes a call that is one request, with all retries.
@@ -44,16 +48,17 @@ func (b *cloudBucket) retry(ctx context.Context, request func() error) error {
 	var stalled error
 	for attempt, pause := 1, b.pause; ; attempt, pause = attempt+1, 2*pause {
 		err := request()
+		failure, _ := errors.AsType[*storeError](err)
 		switch {
 		case stalled != nil && errors.Is(err, context.DeadlineExceeded): // the stall has used up the caller's time
 			return fmt.Errorf("%w: %w", stalled, err)
 		case !isTransient(err):
 			return err
-		case attempt == requestAttempts:
+		case attempt >= cmp.Or(failure.attempts, requestAttempts):
 			return fmt.Errorf("%w, in each of %d attempts", err, attempt)
 		case errors.Is(err, ErrStalled): // the stall was the pause
 			stalled = err
-		case wait.Sleep(ctx, pause+rand.N(pause)) != nil:
+		case wait.Sleep(ctx, pauseAfter(failure, pause)) != nil:
 			return fmt.Errorf("%w: %w", err, ctx.Err())
 		}
 	}
@@ -62,4 +67,38 @@ func (b *cloudBucket) retry(ctx context.Context, request func() error) error {
 func isTransient(err error) bool {
 	e, ok := errors.AsType[*storeError](err)
 	return ok && e.transient
+}
+
+// pauseAfter returns how long to wait before the next attempt, which is at least minimum.
+func pauseAfter(failure *storeError, minimum time.Duration) time.Duration {
+	if failure.status != 0 { // an overloaded store needs longer than a broken connection
+		minimum *= 2
+	}
+	return max(minimum, failure.retryAfter) + rand.N(minimum)
+}
+
+// retryAfter returns the pause that the header of a response asks for, or 0.
+func retryAfter(header http.Header) time.Duration {
+	for _, field := range []struct {
+		name string
+		unit time.Duration
+	}{
+		{"Retry-After-Ms", time.Millisecond},
+		{"X-Ms-Retry-After-Ms", time.Millisecond},
+		{"X-Amz-Retry-After", time.Millisecond},
+		{"Retry-After", time.Second},
+	} {
+		if n, _ := strconv.ParseInt(header.Get(field.name), 10, 32); n > 0 {
+			return min(time.Duration(n)*field.unit, maxRetryAfter)
+		}
+	}
+	until, err := http.ParseTime(header.Get("Retry-After"))
+	if err != nil {
+		return 0
+	}
+	now, err := http.ParseTime(header.Get("Date")) // the store's clock may differ from this machine's
+	if err != nil {
+		now = time.Now()
+	}
+	return min(max(until.Sub(now), 0), maxRetryAfter)
 }

@@ -12,6 +12,8 @@ import (
 	"net/url"
 	"strconv"
 	"strings"
+
+	"github.com/aws/aws-sdk-go-v2/aws/retry"
 )
 
 // s3Store speaks the API of Amazon S3.
@@ -83,7 +85,7 @@ func (s *s3Store) complete(ctx context.Context, address string, to target, recei
 	header := fields{"Content-Type": "application/xml", "If-None-Match": onlyIf(!to.replace, "*")}
 	response, body, err := s.call(ctx, request{http.MethodPost, address, nil, header, []byte(parts)})
 	var answer struct{ XMLName xml.Name }
-	// S3 sends the status 200 before it knows the outcome.
+	// The status 200 comes first, and the response may end before the outcome.
 	if err == nil && (xml.Unmarshal(body, &answer) != nil || !strings.HasPrefix(answer.XMLName.Local, "CompleteMultipartUpload")) {
 		return s.explain(refusal(http.StatusInternalServerError, response.Header, body))
 	}
@@ -92,7 +94,7 @@ func (s *s3Store) complete(ctx context.Context, address string, to target, recei
 
 func (s *s3Store) list(ctx context.Context, l listing) (p page, err error) {
 	var answer struct {
-		XMLName  xml.Name `xml:"ListBucketResult"`
+		XMLName  xml.Name
 		Contents []struct {
 			Name string `xml:"Key"`
 			Size int64
@@ -103,6 +105,10 @@ func (s *s3Store) list(ctx context.Context, l listing) (p page, err error) {
 	}
 	query := fields{"list-type": "2", "prefix": s.escape(l.prefix), "delimiter": l.delimiter, "continuation-token": l.token, "max-keys": strconv.Itoa(l.limit)}
 	err = s.decode(ctx, request{method: http.MethodGet, url: s.base, query: query}, xml.Unmarshal, &answer)
+	// Some stores name the element after the call, ListObjectsV2.
+	if root := answer.XMLName.Local; err == nil && !strings.HasPrefix(root, "ListBucket") && !strings.HasPrefix(root, "ListObjects") {
+		err = garbled("it has <%s> instead of a listing", root)
+	}
 	if err == nil && answer.IsTruncated && answer.Next == "" && l.limit == pageSize {
 		err = garbled("the listing is incomplete, but names no next page")
 	}
@@ -119,7 +125,10 @@ func explainS3(e *storeError) *storeError {
 	case e.code == "ConditionalRequestConflict" || e.code == "NoSuchUpload": // an attempt whose response was lost may have ended the upload
 		e.status, e.transient = http.StatusConflict, false
 		e.advice = commonAdvice(e, credentials)
-	case e.code == "RequestTimeout":
+	case isThrottling(e.code):
+		e.transient = true
+		e.advice = overloaded
+	case e.code == "RequestTimeout", e.code == "RequestTimeoutException", e.code == "IncompleteBody", e.code == "BadDigest":
 		e.transient = true
 	case e.code == "NoSuchBucket":
 		e.advice = noSuchBucket
@@ -139,4 +148,10 @@ func explainS3(e *storeError) *storeError {
 		e.advice = commonAdvice(e, credentials)
 	}
 	return e
+}
+
+// isThrottling reports whether an error's code asks for fewer requests. Its status may be 400.
+func isThrottling(code string) bool {
+	_, ok := retry.DefaultThrottleErrorCodes[code]
+	return ok
 }

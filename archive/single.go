@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"math"
 	"net/url"
 	"path"
 	"strings"
@@ -32,9 +33,12 @@ func Download(ctx context.Context, where string, most int64) ([]byte, error) {
 	if r.size > most {
 		return nil, usage.Errorf("the object %q in %s has %d bytes, more than %d: check the URL", key, a, r.size, most)
 	}
-	data, err := io.ReadAll(io.LimitReader(r, most))
+	data, err := io.ReadAll(io.LimitReader(r, min(most, math.MaxInt64-1)+1))
 	if err != nil {
 		return nil, a.failed("read", key, err)
+	}
+	if int64(len(data)) > most {
+		return nil, usage.Errorf("the object %q in %s has more than %d bytes: check the URL", key, a, most)
 	}
 	return data, nil
 }

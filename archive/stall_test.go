@@ -206,3 +206,23 @@ func TestOnlyWaitingForTheStoreWithoutProgressCounts(t *testing.T) {
 		}
 	})
 }
+
+func TestALargeUploadGetsTimeToLeaveTheBuffersOnItsWay(t *testing.T) {
+	for _, scheme := range schemes {
+		for timeouts, want := range map[time.Duration]error{3: nil, 5: ErrStalled} {
+			withFakeClock(t, scheme, func(w http.ResponseWriter, r *http.Request) {
+				_, _ = io.Copy(io.Discard, r.Body)
+				select {
+				case <-time.After(timeouts * defaultStallTimeout):
+					confirm(scheme, w)
+				case <-r.Context().Done():
+				}
+			}, func(t *testing.T, a *Archive) {
+				const size = 2 << 20
+				if err := a.Put(t.Context(), "x", bytes.NewReader(make([]byte, size)), size); !errors.Is(err, want) {
+					t.Errorf("%s, a response after %d timeouts: %v", scheme, timeouts, err)
+				}
+			})
+		}
+	}
+}

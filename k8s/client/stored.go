@@ -11,7 +11,6 @@ import (
 	"maps"
 	"os"
 	"path"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -322,26 +321,6 @@ func ErasePlace(ctx context.Context, where string) (*Stored, error) {
 			return nil, fmt.Errorf("%w; the place is partly removed, and the same command goes on", err)
 		}
 	}
-	if !archive.IsURL(where) {
-		c.removeEmptyDirs()
-	}
+	c.RemoveEmptyDirs(ctx, c.dirs)
 	return s, nil
-}
-
-// removeEmptyDirs ignores errors: os.Remove is meant to fail for a directory that has files.
-func (c *content) removeEmptyDirs() {
-	all := []string{c.where}
-	for _, dir := range c.dirs {
-		_ = filepath.WalkDir(filepath.Join(c.where, dir), func(name string, e fs.DirEntry, err error) error {
-			if err == nil && e.IsDir() {
-				all = append(all, name)
-			}
-			return nil
-		})
-	}
-	for _, dir := range slices.Backward(all) {
-		if info, err := os.Lstat(dir); err == nil && info.IsDir() {
-			_ = os.Remove(dir)
-		}
-	}
 }
