@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/url"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -13,6 +12,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/simnode/simnode/internal/base/fileurl"
 	"github.com/simnode/simnode/stored"
 )
 
@@ -61,14 +61,11 @@ func Open(ctx context.Context, where string) (*Archive, error) {
 	case !isURL:
 		return openDir(where)
 	case scheme == "file":
-		if !strings.HasPrefix(rest, "/") {
-			return nil, fmt.Errorf("archive %s: a directory URL must be file:/// followed by an absolute path", where)
-		}
-		dir, err := url.PathUnescape(rest)
+		dir, err := fileurl.Path(where)
 		if err != nil {
 			return nil, fmt.Errorf("archive %s: %w", where, err)
 		}
-		return openDir(filepath.FromSlash(dir))
+		return openDir(dir)
 	case IsObjectStore(where):
 		return openObjectStore(ctx, where)
 	case scheme == "mem" && rest == "":

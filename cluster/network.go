@@ -9,11 +9,11 @@ import (
 	"net/netip"
 	"strconv"
 	"sync"
-	"syscall"
 	"time"
 
 	"github.com/simnode/simnode/cluster/link"
 	"github.com/simnode/simnode/cluster/transport"
+	"github.com/simnode/simnode/internal/base/oserror"
 )
 
 // Kinds of streams on the port.
@@ -119,7 +119,7 @@ func listenOnce(o transport.Options, c *Config) (*realNetwork, error) {
 // connection.
 func (w *realNetwork) event(e transport.Event) {
 	w.log.logEvent(e)
-	if e.What == transport.Unreachable && errors.Is(e.Err, syscall.ECONNREFUSED) {
+	if e.What == transport.Unreachable && oserror.IsRefused(e.Err) {
 		w.refused(e.Peer)
 	}
 }

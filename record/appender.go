@@ -1,12 +1,12 @@
 package record
 
 import (
-	"errors"
 	"io"
 	"os"
-	"syscall"
 
 	"github.com/cespare/xxhash/v2"
+
+	"github.com/simnode/simnode/internal/base/oserror"
 )
 
 // file is the part of *os.File that an appender uses.
@@ -74,7 +74,7 @@ func (a *appender) flush() error {
 
 // DiskFull reports whether err is caused by a lack of disk space or quota.
 func DiskFull(err error) bool {
-	return errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT)
+	return oserror.IsDiskFull(err)
 }
 
 // dropTornRow truncates a CSV file to its last whole row, so that a truncated number is not read as

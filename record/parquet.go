@@ -5,10 +5,11 @@ import (
 	"errors"
 	"math"
 	"slices"
-	"syscall"
 
 	"github.com/parquet-go/parquet-go"
 	"github.com/parquet-go/parquet-go/encoding/thrift"
+
+	"github.com/simnode/simnode/internal/base/oserror"
 )
 
 const (
@@ -191,7 +192,7 @@ func (p *parquetWriter) salvage() error {
 			if _, err = f.WriteAt(footer, end); err == nil {
 				return f.Truncate(end + int64(len(footer)))
 			}
-			if !DiskFull(err) && !errors.Is(err, syscall.EFBIG) {
+			if !DiskFull(err) && !oserror.IsFileTooLarge(err) {
 				return err
 			}
 		}

@@ -6,9 +6,9 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"syscall"
 
 	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/internal/base/oserror"
 	"github.com/simnode/simnode/internal/recovery/spotcheck"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
@@ -40,7 +40,7 @@ func (d *Dir) Finish(s *summary.Summary) error {
 	}
 	end := runEnd{s.End, string(data), d.sample}
 	err = d.write(endFile, end)
-	if errors.Is(err, syscall.ENOSPC) && d.closeStore() == nil && checkpoint.GiveSpace(d.file(checkpointsName)) == nil {
+	if oserror.IsDiskFull(err) && d.closeStore() == nil && checkpoint.GiveSpace(d.file(checkpointsName)) == nil {
 		err = d.write(endFile, end)
 	}
 	if err != nil {

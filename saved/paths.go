@@ -1,11 +1,11 @@
 package saved
 
 import (
-	"net/url"
 	"os"
 	"path/filepath"
 
 	"github.com/simnode/simnode/archive"
+	"github.com/simnode/simnode/internal/base/fileurl"
 	"github.com/simnode/simnode/usage"
 )
 
@@ -24,9 +24,7 @@ func isFile(path string) bool {
 func ResolveArchive(where, data string) (location string, err error) {
 	location, path := where, ""
 	if archive.IsURL(where) {
-		if u, err := url.Parse(where); err == nil && u.Scheme == "file" {
-			path = filepath.FromSlash(u.Path)
-		}
+		path, _ = fileurl.Path(where) // any other URL has no path on this machine
 	} else if where != "" {
 		location, err = filepath.Abs(where)
 		path = location

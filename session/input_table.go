@@ -177,8 +177,10 @@ func (t *liveTable) add(inputs []sim.Input) {
 		return
 	}
 	t.notify(fmt.Sprintf("%s lacks the latest inputs until the run ends: %v", t.file.Name(), err))
-	_ = t.file.Truncate(t.size) // a part of a row might be read as another input
+	// A part of a row might be read as another input. Windows cannot truncate a file through a
+	// handle that only appends.
 	t.close()
+	_ = os.Truncate(t.path, t.size)
 }
 
 func (t *liveTable) close() {

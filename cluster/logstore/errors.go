@@ -3,7 +3,8 @@ package logstore
 import (
 	"errors"
 	"fmt"
-	"syscall"
+
+	"github.com/simnode/simnode/internal/base/oserror"
 )
 
 // Errors of a Log.
@@ -47,5 +48,5 @@ func (e *syncError) Unwrap() error { return e.err }
 
 // IsFull reports whether err means that the disk is full or a quota is exceeded.
 func IsFull(err error) bool {
-	return errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT)
+	return oserror.IsDiskFull(err)
 }

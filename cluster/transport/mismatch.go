@@ -8,7 +8,8 @@ import (
 	"fmt"
 	"io"
 	"net"
-	"syscall"
+
+	"github.com/simnode/simnode/internal/base/oserror"
 )
 
 // When only one of two nodes uses TLS, the listening side recognizes the dialler's first bytes and
@@ -60,7 +61,7 @@ func (t *Transport) refuseMismatch(raw net.Conn, err error) {
 // explainHangUp adds a hint if the listening side closed the connection without a response, as
 // older releases do on a TLS mismatch.
 func explainHangUp(err error) error {
-	if errors.Is(err, io.EOF) || errors.Is(err, syscall.ECONNRESET) {
+	if errors.Is(err, io.EOF) || oserror.IsReset(err) {
 		return fmt.Errorf("%w (the other node may be stopping, or only one of the two uses TLS)", err)
 	}
 	return err

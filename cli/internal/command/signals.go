@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"golang.org/x/term"
+
+	"github.com/simnode/simnode/internal/base/oserror"
 )
 
 // untilSignal returns a context that is done at the first SIGINT, SIGTERM or SIGHUP. A second
@@ -87,7 +89,7 @@ func newDiscardingWriter(w io.Writer) *discardingWriter {
 // Write implements io.Writer.
 func (f *discardingWriter) Write(p []byte) (int, error) {
 	n, err := f.w.Write(p)
-	if errors.Is(err, syscall.EPIPE) || f.terminal && errors.Is(err, syscall.EIO) {
+	if oserror.IsBrokenPipe(err) || f.terminal && errors.Is(err, syscall.EIO) {
 		f.gone()
 		return len(p), nil
 	}

@@ -9,9 +9,9 @@ import (
 	"os"
 	"slices"
 	"sync"
-	"syscall"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/oserror"
 	"github.com/simnode/simnode/internal/base/wait"
 )
 
@@ -85,7 +85,7 @@ func (d *pipeDestination) write(ctx context.Context, lines []byte) (bool, error)
 	}()
 	select {
 	case err := <-done:
-		if errors.Is(err, syscall.EPIPE) || errors.Is(err, io.ErrClosedPipe) {
+		if oserror.IsBrokenPipe(err) || errors.Is(err, io.ErrClosedPipe) {
 			err = errUnread
 		}
 		return err == nil, err

@@ -7,9 +7,9 @@ import (
 	"net"
 	"os"
 	"sync"
-	"syscall"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/oserror"
 	"github.com/simnode/simnode/internal/base/wait"
 )
 
@@ -35,7 +35,7 @@ func openSocket(p *place) (s *socket, err error) {
 	if info, err := os.Lstat(p.address); p.network == "unix" && err == nil && info.Mode()&fs.ModeSocket != 0 {
 		if c, err := net.Dial(p.network, p.address); err == nil {
 			_ = c.Close()
-		} else if errors.Is(err, syscall.ECONNREFUSED) {
+		} else if oserror.IsRefused(err) {
 			_ = os.Remove(p.address) // Listen reports a socket that is still there
 		}
 	}

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import collections
 import contextlib
+import errno
 import io
 import itertools
 import json
@@ -126,7 +127,7 @@ class Connection:
                 self.requests += 1
                 self._pending = True
                 if len(request) <= self._whole_write:
-                    self._out.write(request)
+                    self._write(request)
                 else:
                     self._write_apart(bytes(request))
                 if into is None:
@@ -149,6 +150,14 @@ class Connection:
                 raise InputError(failure["message"], failure["refused"])
             raise type(exit_error("", failure["code"], ""))(failure["message"])
         return into
+
+    def _write(self, request: bytes | bytearray) -> None:
+        try:
+            self._out.write(request)
+        except OSError as error:
+            if error.errno == errno.EINVAL:  # Windows says so of a pipe whose reader has gone.
+                raise BrokenPipeError from error
+            raise
 
     def _write_apart(self, request: bytes) -> None:
         """Write on a thread that signals do not reach."""
@@ -183,7 +192,7 @@ class Connection:
         if self._writer is not None and self._writer.ident is not None:
             self._writer.join()
         mark, seen = frame(ECHO, os.urandom(16)), b""
-        self._out.write(mark)
+        self._write(mark)
         while not seen.endswith(mark):
             seen = seen[-len(mark) :] + (self._in.read(1 << 16) or self._lose("has ended"))
         self._pending = False
