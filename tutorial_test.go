@@ -78,7 +78,7 @@ func shell(t *testing.T, dir, command string) string {
 // A line "..." in shown stands for one or more lines.
 func matchesShown(got, shown string) bool {
 	if runtime.GOARCH != "amd64" {
-		return true // results are identical only within one architecture
+		return true // the tutorial's model is not written to be portable
 	}
 	measured := regexp.MustCompile(`(?m)^(wall|rate|peak RSS|limited by) .*|( runs in) [^;]*`)
 	mask := func(s string) string { return measured.ReplaceAllString(strings.TrimSpace(s), "$1$2") }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 
+	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/models/phold"
 	"github.com/simnode/simnode/sim"
 )
@@ -230,7 +231,7 @@ func (m *randomDefs) populate(b *sim.Builder) {
 		lo, hi := m.space.Bounds.Min, m.space.Bounds.Max
 		pos := sim.Vec{X: r.Uniform(lo.X, hi.X), Y: r.Uniform(lo.Y, hi.Y)}
 		if m.clustered && i%3 > 0 {
-			pos = sim.Vec{X: lo.X + (hi.X-lo.X)*(0.5+0.01*r.Float64()), Y: lo.Y + (hi.Y-lo.Y)*0.5}
+			pos = sim.Vec{X: lo.X + fp.Unfused((hi.X-lo.X)*(0.5+fp.Unfused(0.01*r.Float64()))), Y: lo.Y + fp.Unfused((hi.Y-lo.Y)*0.5)}
 		}
 		if i%7 == 3 {
 			sim.Add(m.post, pos, personState{})
@@ -376,7 +377,7 @@ func (m *randomDefs) move(c *sim.Context, s *personState) {
 			to.Vel = sim.Vec{X: r.Uniform(0, 360), Y: v, Z: r.Uniform(-1, 1)}
 		} else {
 			a := r.Uniform(0, 2*math.Pi)
-			to.Vel = sim.Vec{X: v * math.Cos(a), Y: v * math.Sin(a)}
+			to.Vel = sim.Vec{X: v * fp.Cos(a), Y: v * fp.Sin(a)}
 		}
 	}
 	if m.hops { // jump by at most one step's motion; only the first tick can come sooner

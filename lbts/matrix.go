@@ -325,7 +325,8 @@ func travel(gap, rng, slack, speed float64) sim.Duration {
 	}
 	// Floating point suffices unless its four rounding errors could change the tick.
 	perMetre := float64(sim.Second) / speed
-	ticks, doubt := (gap-rng-2*slack)*perMetre, (gap+2*slack)*perMetre*0x1p-50
+	ticks := float64((gap - rng - 2*slack) * perMetre)
+	doubt := float64((gap + 2*slack) * perMetre * 0x1p-50)
 	if whole := math.Floor(ticks - doubt); ticks+doubt < whole+1 {
 		return sim.Duration(max(whole, 0))
 	}

@@ -106,7 +106,7 @@ func (r *region) unpublish() {
 }
 
 // finite reports whether all components of v are finite. Only a finite number times 0 is 0.
-func finite(v sim.Vec) bool { return v.X*0+v.Y*0+v.Z*0 == 0 }
+func finite(v sim.Vec) bool { return float64(v.X*0)+float64(v.Y*0)+float64(v.Z*0) == 0 }
 
 // checkMotion rejects a motion that is not finite, starts in the future or exceeds the speed limit.
 func (r *region) checkMotion(m *sim.Motion, now sim.Time) {

@@ -3,9 +3,9 @@ package node
 import (
 	"context"
 	"math"
-	"runtime"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/recovery/arithmetic"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -30,11 +30,11 @@ func (w *world) shape(ctx context.Context) control.Shape {
 
 // computeDigest sets members.digest, a hash of the program and its partition by which members check
 // that they have set up the same run. It must run while all scenario entities are still present.
-// The digest includes the CPU architecture, since floating-point results may differ between
-// architectures.
+// The digest includes the label of the arithmetic, since a model's floating-point results may
+// differ between architectures.
 func (w *world) computeDigest(owner []uint16) {
 	p := w.prog
-	h := sim.DigestBytes(0, []byte(runtime.GOARCH+" "+p.Model.Name))
+	h := sim.DigestBytes(0, []byte(arithmetic.Of(p.Model)+" "+p.Model.Name))
 	h = sim.Digest(h, p.Seed, uint64(p.End))
 	h = sim.Digest(h, uint64(w.lookahead), uint64(p.StopEvery))
 	h = sim.Digest(h, math.Float64bits(w.limits.Range), math.Float64bits(w.limits.Speed))

@@ -39,6 +39,14 @@ func (*params) AddedSections() []string { return []string{"tables", "functions",
 
 func (p *params) Read(doc *scenario.Document) { p.doc = doc }
 
+// SetupFunctions adds the parts to sim.Model.SetupFunctions.
+func (p *params) SetupFunctions() (functions []any) {
+	for _, part := range p.catalogue {
+		functions = append(functions, part.defined)
+	}
+	return functions
+}
+
 // World is a scenario that has been set up for one run. It does not change during the run.
 type World struct {
 	doc       *scenario.Document

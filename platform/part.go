@@ -30,6 +30,8 @@ type Part struct {
 	service  bool
 	settings reflect.Type
 	install  func(s *Slot, settings any)
+	// defined is the install function as DefinePart was given it.
+	defined any
 }
 
 // DefinePart defines a kind of part.
@@ -47,7 +49,12 @@ type Part struct {
 //
 // The first Number with the unit "own" gives the part a unit that the user chooses.
 func DefinePart[S any](about About, install func(s *Slot, settings *S)) Part {
-	return Part{About: about, settings: reflect.TypeFor[S](), install: func(s *Slot, settings any) { install(s, settings.(*S)) }}
+	return Part{
+		About:    about,
+		settings: reflect.TypeFor[S](),
+		install:  func(s *Slot, settings any) { install(s, settings.(*S)) },
+		defined:  install,
+	}
 }
 
 // DefineService defines a service: a part of the scenario itself, which all platforms share. It has

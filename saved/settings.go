@@ -3,12 +3,12 @@ package saved
 import (
 	"cmp"
 	"encoding/hex"
-	"runtime"
 	"slices"
 	"time"
 
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/live/gate"
+	"github.com/simnode/simnode/internal/recovery/arithmetic"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/stored"
@@ -28,7 +28,8 @@ type Settings struct {
 	// Hash is the hash of the scenario with Seed, End and Set applied.
 	Hash string `json:"hash"`
 	// Bundle is the hash of the bundle.
-	Bundle  string   `json:"bundle"`
+	Bundle string `json:"bundle"`
+	// Arch is the architecture whose floating-point results the run has, wherever it ran.
 	Arch    string   `json:"arch"`
 	Seed    string   `json:"seed,omitempty"`
 	End     string   `json:"end,omitempty"`
@@ -66,10 +67,22 @@ func NewSettings(name string, s *scenario.Scenario, bundle []byte, spec control.
 	hash, packed := hex.EncodeToString(s.Hash[:]), stored.Hash(bundle)
 	return Settings{
 		Format: runFormat().Version(), ID: stored.Hash([]byte(hash + " " + packed)), Name: name,
-		Model: s.Program.Model.Name, ModelVersion: s.Program.Model.Version, Hash: hash, Bundle: packed, Arch: runtime.GOARCH,
+		Model: s.Program.Model.Name, ModelVersion: s.Program.Model.Version, Hash: hash, Bundle: packed,
+		Arch: arithmetic.Of(s.Program.Model),
 		Seed: spec.Seed, End: spec.End, Set: spec.Set, Record: spec.Record, Pace: spec.Pace, Balance: spec.Balance, Sync: spec.Sync,
 		Participants: spec.Participants, Out: resultsName, Policy: policy,
 	}
+}
+
+// CheckArch returns an error if this program may compute the run's model with other floating-point
+// results. A model that is missing from the list is left for setup to report.
+func (s *Settings) CheckArch(models []sim.Model) error {
+	for _, m := range models {
+		if m.Name == s.Model {
+			return arithmetic.Check(m, s.Arch)
+		}
+	}
+	return nil
 }
 
 // Spec returns the settings as a job's spec.

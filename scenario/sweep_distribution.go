@@ -100,9 +100,9 @@ func quantileOf(name string, args map[string]float64) (func(float64) float64, *f
 	case name == "lognormal":
 		return func(p float64) float64 { return size * fp.Exp(fp.Unfused(args["sigma"]*normal(p))) }, nil
 	case name == "exponential":
-		return func(p float64) float64 { return -size * math.Log(1-p) }, nil
+		return func(p float64) float64 { return -size * fp.Log(1-p) }, nil
 	case name == "weibull":
-		return func(p float64) float64 { return size * fp.Pow(-math.Log(1-p), 1/args["shape"]) }, nil
+		return func(p float64) float64 { return size * fp.Pow(-fp.Log(1-p), 1/args["shape"]) }, nil
 	case mode < from || mode > to:
 		return nil, faultf("expected a mode between from and to", "the mode is %v", mode)
 	}

@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/hex"
 	"errors"
-	"runtime"
 	"time"
 
 	"github.com/simnode/simnode/api"
@@ -138,8 +137,9 @@ func (b backend) origin(ctx context.Context, s *api.Submission) (from *control.O
 		return nil, nil, "", api.Errorf(api.Conflict, "archived run %s: %v", name, err)
 	case err != nil:
 		return nil, nil, "", api.Errorf(api.Unavailable, "the archive of node %s cannot be read: %v", b.config.Name, err)
-	case settings.Arch != runtime.GOARCH:
-		return nil, nil, "", api.Errorf(api.Conflict, "run %s started on architecture %s, but this machine is %s: floating-point results may differ, so resume it on %s", name, settings.Arch, runtime.GOARCH, settings.Arch)
+	}
+	if err := settings.CheckArch(b.config.Models); err != nil {
+		return nil, nil, "", api.Errorf(api.Conflict, "archived run %s: %v", name, err)
 	}
 	s.Name, s.Bundle = cmp.Or(s.Name, settings.Name), bundle
 	s.Spec.Seed, s.Spec.End, s.Spec.Set, s.Spec.Record = settings.Seed, settings.End, settings.Set, settings.Record

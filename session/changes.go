@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
-	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -67,8 +66,8 @@ func unpackSaved(ctx context.Context, d *saved.Dir, models []sim.Model, keep sim
 // settings in memory only.
 func replan(ctx context.Context, d *saved.Dir, o *Options) (p *Plan, err error) {
 	s := &d.Settings
-	if s.Arch != runtime.GOARCH {
-		return nil, d.Errorf("the run started on architecture %s, but this machine is %s: floating-point results may differ, so resume it on %s", s.Arch, runtime.GOARCH, s.Arch)
+	if err := s.CheckArch(o.Models); err != nil {
+		return nil, d.Errorf("%v", err)
 	}
 	if s.Policy, err = o.policy(s.Policy); err != nil {
 		return nil, err

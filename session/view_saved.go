@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -112,8 +111,8 @@ func (s *Stored) openRun(ctx context.Context, dir string) (*viewJob, error) {
 		return nil, err
 	}
 	defer d.Close()
-	if arch := d.Settings.Arch; arch != runtime.GOARCH {
-		return nil, d.Errorf("the run started on architecture %s, but this machine is %s: floating-point results may differ, so view it on %[1]s", arch, runtime.GOARCH)
+	if err := d.Settings.CheckArch(s.Models); err != nil {
+		return nil, d.Errorf("%v", err)
 	}
 	origins, err := d.Origins()
 	if errors.Is(err, checkpoint.ErrInUse) {

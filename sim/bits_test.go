@@ -2,11 +2,10 @@ package sim
 
 import (
 	"math"
-	"runtime"
 	"testing"
 )
 
-// The digests are those of a default build of release 9c528e1 on a processor with FMA.
+// The digest is that of a default build of release 9c528e1 on an amd64 processor with FMA.
 func TestDrawsStay(t *testing.T) {
 	r, h := NewRand(1, 1), uint64(0)
 	for i := range 20_000 {
@@ -19,7 +18,7 @@ func TestDrawsStay(t *testing.T) {
 			h = mix64(h ^ math.Float64bits(draw))
 		}
 	}
-	if want, known := map[string]uint64{"amd64": 0x70e40863b6d43e69, "arm64": 0x4895b95ac9f428b}[runtime.GOARCH]; known && h != want {
+	if want := uint64(0x70e40863b6d43e69); h != want {
 		t.Errorf("digest %#x, want %#x", h, want)
 	}
 }

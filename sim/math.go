@@ -1,14 +1,9 @@
 package sim
 
-import (
-	"math"
-
-	"github.com/simnode/simnode/fp"
-)
+import "github.com/simnode/simnode/fp"
 
 // Use these functions in a model instead of those of package math: they return the same bits on
-// every processor of an architecture and for every value of GOAMD64. Special cases are those of
-// package math.
+// every amd64 and arm64 processor. Special cases are those of package math.
 
 // Exp returns e**x.
 func Exp(x float64) float64 { return fp.Exp(x) }
@@ -17,7 +12,13 @@ func Exp(x float64) float64 { return fp.Exp(x) }
 func Pow(x, y float64) float64 { return fp.Pow(x, y) }
 
 // Log returns the natural logarithm of x.
-func Log(x float64) float64 { return math.Log(x) }
+func Log(x float64) float64 { return fp.Log(x) }
+
+// Log10 returns the decimal logarithm of x.
+func Log10(x float64) float64 { return fp.Log10(x) }
+
+// Hypot returns the length of the vector (x, y).
+func Hypot(x, y float64) float64 { return fp.Hypot(x, y) }
 
 // Sin returns the sine of x radians.
 func Sin(x float64) float64 { return fp.Sin(x) }

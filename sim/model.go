@@ -32,6 +32,8 @@ type Model struct {
 
 	params func() any
 	setup  func(b *Builder, params any) error
+	// defined is the setup function as Define was given it.
+	defined any
 }
 
 // Define completes the description of a model with its parameters and setup.
@@ -60,6 +62,7 @@ type Model struct {
 //
 // setup declares kinds, events, limits and entities. It must depend on its arguments alone.
 func Define[P any](m Model, setup func(b *Builder, p *P) error) Model {
+	m.defined = setup
 	m.params = func() any { return new(P) }
 	m.setup = func(b *Builder, params any) error {
 		p, ok := params.(*P)
@@ -81,6 +84,20 @@ func DefineWith[P any](m Model, initial P, setup func(b *Builder, p *P) error) M
 
 // NewParams returns a pointer to a new parameter struct; package scenario fills it.
 func (m Model) NewParams() any { return m.params() }
+
+// SetupFunctions returns the function given to Define, and those that the parameters list in a
+// method of the same name, such as the parts of platforms. They tell the engine whose code the
+// model runs.
+func (m Model) SetupFunctions() []any {
+	if m.defined == nil {
+		return nil
+	}
+	functions := []any{m.defined}
+	if params, ok := m.params().(interface{ SetupFunctions() []any }); ok {
+		functions = append(functions, params.SetupFunctions()...)
+	}
+	return functions
+}
 
 // File is a parameter that names a file relative to the scenario; the scenario package reads it.
 type File struct {

@@ -149,7 +149,7 @@ func panicBadParam(distribution, rule string, x float64) {
 // Exp returns an exponential number with the given mean of 0 or more, by inversion.
 func (r *Rand) Exp(mean float64) float64 {
 	requireParam(mean >= 0, "Exp", "the mean must be 0 or more", mean)
-	return fp.Unfused(-mean * logOfUniform(r.openFloat64()))
+	return fp.Unfused(-mean * fp.Log(r.openFloat64()))
 }
 
 // ExpDuration returns an exponential duration with the given mean of 0 or more, rounded to the
@@ -157,7 +157,7 @@ func (r *Rand) Exp(mean float64) float64 {
 func (r *Rand) ExpDuration(mean Duration) Duration {
 	requireParam(mean >= 0, "ExpDuration", "the mean must be 0 or more", float64(mean))
 	// The call of r.openFloat64 is inlined by hand.
-	x := fp.Unfused(-float64(mean) * logOfUniform(openUnit(r.pcg().Uint64()^uint64(r.mirror))))
+	x := fp.Unfused(-float64(mean) * fp.Log(openUnit(r.pcg().Uint64()^uint64(r.mirror))))
 	if x >= math.MaxInt64 {
 		return Forever
 	}
@@ -179,7 +179,7 @@ func (r *Rand) LogNormal(mu, sigma float64) float64 { return fp.Exp(r.Normal(mu,
 func (r *Rand) Weibull(scale, shape float64) float64 {
 	requireParam(scale >= 0, "Weibull", "the scale must be 0 or more", scale)
 	requireParam(shape > 0, "Weibull", "the shape must be positive", shape)
-	return scale * fp.Pow(-math.Log(r.openFloat64()), 1/shape)
+	return scale * fp.Pow(-fp.Log(r.openFloat64()), 1/shape)
 }
 
 // Triangular returns a triangular number on [a, b] with the given mode in it, by inversion.
@@ -210,7 +210,7 @@ func (r *Rand) Gamma(shape, scale float64) float64 {
 			continue
 		}
 		v = v * v * v
-		if math.Log(r.openFloat64()) < fp.Unfused(0.5*x*x)+d-fp.Unfused(d*v)+fp.Unfused(d*math.Log(v)) {
+		if fp.Log(r.openFloat64()) < fp.Unfused(0.5*x*x)+d-fp.Unfused(d*v)+fp.Unfused(d*fp.Log(v)) {
 			return d * v * scale
 		}
 	}
@@ -254,7 +254,7 @@ func (r *Rand) poissonPTRS(mean float64) int64 {
 		if k < 0 || (us < 0.013 && v > us) {
 			continue
 		}
-		if math.Log(v)+math.Log(invAlpha)-math.Log(a/(us*us)+b) <= fp.Unfused(k*math.Log(mean))-mean-fp.LogFactorial(k) {
+		if fp.Log(v)+fp.Log(invAlpha)-fp.Log(a/(us*us)+b) <= fp.Unfused(k*fp.Log(mean))-mean-fp.LogFactorial(k) {
 			return int64(k)
 		}
 	}

@@ -2,14 +2,12 @@ package spatial
 
 import (
 	"fmt"
-	"runtime"
 	"testing"
 
 	"github.com/simnode/simnode/sim"
 )
 
-// The digests are those of default builds of release 9c528e1. On arm64, inlining decides which of
-// two products is fused, so that even moving code can change the last bit.
+// The digest is that of a default build of release 9c528e1 for amd64.
 func TestGeometryStays(t *testing.T) {
 	r, h := sim.NewRand(1, 1), uint64(0)
 	point := func() sim.Vec { return sim.Vec{X: r.Uniform(-180, 180), Y: r.Uniform(-89, 89), Z: r.Uniform(0, 100)} }
@@ -31,7 +29,7 @@ func TestGeometryStays(t *testing.T) {
 				s.Position(m, m.Stop/3), s.Velocity(m, m.Stop/3), int64(s.NextEnter(m, box, 0)), int64(s.NextLeave(m, box, 0))))
 		}
 	}
-	if want, known := map[string]uint64{"amd64": 0x2af75a2bd6fecefa, "arm64": 0x5d32cde79d2177df}[runtime.GOARCH]; known && h != want {
+	if want := uint64(0x2af75a2bd6fecefa); h != want {
 		t.Errorf("digest %#x, want %#x", h, want)
 	}
 }

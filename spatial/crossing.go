@@ -243,7 +243,7 @@ func (c *crosser) sideCrossings(now float64, out []float64) []float64 {
 		}
 		out = append(out, now+rest/omega)
 	}
-	top, height := fp.Atan2(d.z, p.z), math.Hypot(p.z, d.z)
+	top, height := fp.Atan2(d.z, p.z), fp.Hypot(p.z, d.z)
 	add(top)
 	add(top + math.Pi)
 	for _, lat := range [...]float64{c.box.Min.Y, c.box.Max.Y} {
@@ -255,7 +255,7 @@ func (c *crosser) sideCrossings(now float64, out []float64) []float64 {
 	for _, lon := range [...]float64{c.spans[0].lo, c.spans[0].hi} {
 		sin, cos := sincosDegrees(lon)
 		a, b := fp.Unfused(p.y*cos)-fp.Unfused(p.x*sin), fp.Unfused(d.y*cos)-fp.Unfused(d.x*sin)
-		if math.Hypot(a, b) > 1e-12 {
+		if fp.Hypot(a, b) > 1e-12 {
 			add(fp.Atan2(-a, b))
 			add(fp.Atan2(-a, b) + math.Pi)
 		}

@@ -128,10 +128,7 @@ func (s *Space) Velocity(m sim.Motion, t sim.Time) sim.Vec {
 	sin, cos := fp.Sincos(k.omega * dt)
 	d := vec3{fp.Unfused(k.d0.x*cos) - fp.Unfused(k.p0.x*sin), fp.Unfused(k.d0.y*cos) - fp.Unfused(k.p0.y*sin), fp.Unfused(k.d0.z*cos) - fp.Unfused(k.p0.z*sin)}
 	_, east, north := frame(p.X, p.Y)
-	// Unlike dot, this says which product arm64 rounds; the compiler's choice varies, and stored
-	// runs depend on it.
-	along := func(e vec3) float64 { return float64(d.x*e.x) + fp.Unfused(d.y*e.y) + fp.Unfused(d.z*e.z) }
-	return sim.Vec{X: bearing(along(east), along(north)), Y: m.Vel.Y, Z: m.Vel.Z}
+	return sim.Vec{X: bearing(dot(d, east), dot(d, north)), Y: m.Vel.Y, Z: m.Vel.Z}
 }
 
 // bearing returns the course in [0, 360) degrees of a horizontal direction.

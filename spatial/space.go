@@ -282,7 +282,8 @@ func finite(x float64) bool { return !math.IsNaN(x) && !math.IsInf(x, 0) }
 
 func (s *Space) finiteMotion(m *sim.Motion) bool {
 	// Only a finite number times 0 is 0.
-	return m.From.X*0+m.From.Y*0+m.Vel.X*0+m.Vel.Y*0 == 0 && (s.spec.Dims == 2 || m.From.Z*0+m.Vel.Z*0 == 0)
+	return float64(m.From.X*0)+float64(m.From.Y*0)+float64(m.Vel.X*0)+float64(m.Vel.Y*0) == 0 &&
+		(s.spec.Dims == 2 || float64(m.From.Z*0)+float64(m.Vel.Z*0) == 0)
 }
 
 func axisName(i int) string { return [3]string{"x", "y", "z"}[i] }

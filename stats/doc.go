@@ -2,5 +2,5 @@
 // from independent replications ([Moments], [Wilson]) or from one long run ([MSER], [BatchMeans]).
 //
 // Results must not depend on the CPU. Products therefore pass through fp.Unfused before they are
-// added, which rules out fused multiply-add, and critical values are rounded to ten digits.
+// added, which rules out fused multiply-add.
 package stats

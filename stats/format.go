@@ -4,6 +4,8 @@ import (
 	"math"
 	"strconv"
 	"strings"
+
+	"github.com/simnode/simnode/fp"
 )
 
 // Format prints a mean and the ends of its interval with as many digits as the width of the
@@ -11,8 +13,8 @@ import (
 func Format(mean, low, high float64) (meanText, lowText, highText string) {
 	verb, digits := byte('g'), 8.0
 	if high > low && !math.IsInf(high-low, 0) {
-		size := math.Floor(math.Log10(max(math.Abs(low), math.Abs(high))))
-		decimals := 1 - math.Floor(math.Log10((high-low)/2))
+		size := math.Floor(fp.Log10(max(math.Abs(low), math.Abs(high))))
+		decimals := 1 - math.Floor(fp.Log10((high-low)/2))
 		if verb, digits = 'f', max(decimals, 0); size < -4 || size > 9 {
 			verb, digits = 'e', max(size+decimals, 1)
 		}

@@ -4,8 +4,6 @@ import (
 	"math"
 	"strconv"
 
-	"gonum.org/v1/gonum/mathext"
-
 	"github.com/simnode/simnode/fp"
 )
 
@@ -52,7 +50,7 @@ func Wilson(p, n, confidence float64) (low, high float64) {
 	if !(p >= 0 && p <= 1 && n > 0) {
 		return math.NaN(), math.NaN()
 	}
-	z := critical(mathext.NormalQuantile, confidence)
+	z := critical(normalQuantile, confidence)
 	k := z * z / (2 * n)
 	// This form of the lower root does not cancel, so the ends 0 and 1 are exact.
 	lower := func(p float64) float64 {
@@ -75,8 +73,7 @@ func Quantile(sorted []float64, p float64) float64 {
 	return sorted[i] + fp.Unfused(fraction*(sorted[i+1]-sorted[i]))
 }
 
-// critical returns the two-sided critical value of a symmetric distribution. It is rounded because
-// the last bits of gonum's quantiles depend on the CPU.
+// critical returns the two-sided critical value of a symmetric distribution, to ten digits.
 func critical(quantile func(p float64) float64, confidence float64) float64 {
 	if !(confidence > 0 && confidence < 1) {
 		return math.NaN()
@@ -84,14 +81,4 @@ func critical(quantile func(p float64) float64, confidence float64) float64 {
 	text := strconv.FormatFloat(quantile((1+confidence)/2), 'e', 9, 64)
 	x, _ := strconv.ParseFloat(text, 64) // FormatFloat's output always parses
 	return x
-}
-
-// studentQuantile returns the quantile function, for p in [0.5, 1], of Student's t distribution
-// with nu degrees of freedom. Gonum's distuv gives the same values, but would make every model
-// depend on LAPACK.
-func studentQuantile(nu float64) func(p float64) float64 {
-	return func(p float64) float64 {
-		t := mathext.InvRegIncBeta(nu/2, 0.5, 2*(1-p))
-		return math.Sqrt(nu * (1 - t) / t)
-	}
 }

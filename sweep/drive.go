@@ -12,6 +12,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"
@@ -283,7 +284,7 @@ func (d *Drive) Progress() Progress {
 	if begun := d.finished + len(d.active); begun > 0 && len(s.Until) > 0 {
 		each = total / float64(begun)
 	}
-	total += each * float64(cmp.Or(d.planned, s.Template.Points)-d.finished-len(d.active))
+	total += fp.Unfused(each * float64(cmp.Or(d.planned, s.Template.Points)-d.finished-len(d.active)))
 	p.Left = max(int(math.Round(total))-p.Done, 0)
 	return p
 }

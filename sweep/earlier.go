@@ -2,12 +2,14 @@ package sweep
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"maps"
 	"slices"
 	"strings"
 	"sync"
 
+	"github.com/simnode/simnode/internal/recovery/arithmetic"
 	"github.com/simnode/simnode/stored"
 )
 
@@ -94,6 +96,7 @@ func (e *execution) findEarlier(ctx context.Context, in []*earlierRuns, point in
 					continue
 				}
 				r.Point, r.At, r.Corrections = point, e.Template.Position(point), len(e.Template.Model.Corrections)
+				r.Arithmetic = cmp.Or(r.Arithmetic, arithmetic.Of(e.Template.Model))
 				if agrees, err := e.agreesWith(ctx, runs, r); err != nil {
 					return nil, err
 				} else if agrees {

@@ -42,7 +42,7 @@ func morrisStep(f scenario.Factor, span scenario.Span, from, to scenario.Value) 
 	case !finite(share): // Texts and booleans have no distance: any change spans their range.
 		share = 1
 	case f.Log:
-		share = math.Log(to.Number/from.Number) / math.Log(span.High/span.Low)
+		share = fp.Log(to.Number/from.Number) / fp.Log(span.High/span.Low)
 	}
 	if step := fp.Unfused(1.5 * share); math.Abs(step-1) > 1e-9 {
 		return step

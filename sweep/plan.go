@@ -8,6 +8,8 @@ import (
 	"runtime"
 	"slices"
 	"time"
+
+	"github.com/simnode/simnode/fp"
 )
 
 // Plan estimates the cost of a sweep. Its JSON is the output of "sweep plan", so the keys and their
@@ -64,7 +66,7 @@ func (s *Sweep) Plan(ctx context.Context, o Options, patience time.Duration) (*P
 	p.MostTime = p.RunTime * math.Ceil(float64(p.MostRuns)/float64(p.Workers))
 	if fit := s.Fit; fit != nil { // A round waits for the one before it.
 		turns := func(points int) float64 { return math.Ceil(float64(points*s.Most) / float64(p.Workers)) }
-		p.MostTime = p.RunTime * (turns(fit.Survey) + float64(fit.Rounds)*turns(fit.Starts))
+		p.MostTime = p.RunTime * (turns(fit.Survey) + fp.Unfused(float64(fit.Rounds)*turns(fit.Starts)))
 	}
 	return p, nil
 }

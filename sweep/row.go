@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/annex"
+	"github.com/simnode/simnode/internal/recovery/arithmetic"
 	"github.com/simnode/simnode/replicate"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -37,6 +38,9 @@ type Row struct {
 	Digest      string `json:"digest,omitempty"`
 	// Corrections is the length of the model's Corrections, in a row without an error.
 	Corrections int `json:"corrections,omitempty"`
+	// Arithmetic names the architecture whose floating-point results such a row has. Older rows
+	// name none.
+	Arithmetic string `json:"arithmetic,omitempty"`
 	// Key stands for the point's values and seeds, by which another design recognises a stored run.
 	Key string `json:"key,omitempty"`
 	// At is the position of a fit's point, which a worker cannot derive from its number.
@@ -181,6 +185,7 @@ func (r *replicator) run(ctx context.Context, row Row) Row {
 	}
 	row.Events, row.Digest = result.Events, fmt.Sprintf("%016x", result.Digest)
 	row.Corrections = len(r.Template.Model.Corrections)
+	row.Arithmetic = arithmetic.Of(r.Template.Model)
 	if r.setOutputs(&row, result); described != nil {
 		maps.Copy(row.Outputs, described.Absent)
 		if row.complete(r.wanted); row.Replication == 0 {

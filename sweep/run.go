@@ -17,6 +17,7 @@ import (
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/recovery/arithmetic"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/saved"
@@ -211,6 +212,10 @@ func (e *execution) verifyBuilds(ctx context.Context, d *Drive) error {
 		if build == e.build {
 			continue
 		}
+		if err := arithmetic.Check(e.Template.Model, was.Arithmetic); err != nil && was.Arithmetic != "" {
+			return usage.Errorf("%s has a run of another program: %v", e.Out, err)
+		}
+		uncorrected := e.uncorrected(was.Corrections, arithmetic.IsOld(was.Arithmetic))
 		switch now, same, err := e.repeat(ctx, *was); {
 		case err != nil:
 			return err
@@ -218,9 +223,9 @@ func (e *execution) verifyBuilds(ctx context.Context, d *Drive) error {
 			return usage.Errorf("%s has runs of another program, and replication %d of point %d, repeated to "+
 				"compare them, failed: %s; raise it, or %s",
 				e.Out, was.Replication, was.Point, now.Error, e.startOver())
-		case !same && e.uncorrected(was.Corrections) != "":
+		case !same && uncorrected != "":
 			agrees = false
-			e.Notify(e.Out + ": " + e.uncorrected(was.Corrections))
+			e.Notify(e.Out + ": " + uncorrected)
 		case !same:
 			return usage.Errorf("%s has runs of another program or architecture, for which this one gets other results (replication %d of point %d): use that program, or %s",
 				e.Out, was.Replication, was.Point, e.startOver())

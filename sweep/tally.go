@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/stats"
 )
@@ -79,7 +80,7 @@ func (m *outputStats) add(replication int, value any) {
 	if !m.paired {
 		m.units.Add(x)
 	} else if replication%2 == 1 && m.previous == replication-1 {
-		m.units.Add((m.last + x) / 2)
+		m.units.Add(fp.Unfused((m.last + x) / 2))
 	}
 	m.previous, m.last = replication, x
 }
@@ -151,7 +152,7 @@ func (t *tally) excess() (worst float64) {
 		case m.constant():
 			// The rule of three: after so many equal values, the share of other values is too
 			// small to matter, unless they differ by more than the mean.
-			stopWaiting := -math.Log(1-target.Confidence) * size / tolerance
+			stopWaiting := -fp.Log(1-target.Confidence) * size / tolerance
 			worst = max(worst, math.Sqrt(stopWaiting/float64(m.units.N)))
 		default:
 			worst = max(worst, half/tolerance)

@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 
+	"github.com/simnode/simnode/internal/recovery/arithmetic"
 	"github.com/simnode/simnode/internal/recovery/spotcheck"
 )
 
@@ -27,6 +28,8 @@ type summaryWarnings struct {
 	numbers           *regexp.Regexp
 	// corrections is the least Row.Corrections.
 	corrections int
+	// oldRounding is set if arithmetic.IsOld holds for a row.
+	oldRounding bool
 }
 
 // leftOut counts the values of an output that its statistics lack.
@@ -50,6 +53,7 @@ func newSummaryWarnings() summaryWarnings {
 func (d *summaryWarnings) addRow(r Row) {
 	if r.Error == "" {
 		d.corrections = min(d.corrections, r.Corrections)
+		d.oldRounding = d.oldRounding || arithmetic.IsOld(r.Arithmetic)
 	}
 	run := [2]int{r.Point, r.Replication}
 	for _, text := range r.Warnings {
@@ -89,8 +93,8 @@ func (d *summaryWarnings) addOutput(name string, o *Output, wanted bool) {
 }
 
 // uncorrected returns the warning about rows with the given Corrections, or "" if they lack none.
-func (s *Sweep) uncorrected(known int) string {
-	corrected := spotcheck.CorrectedSince(s.Template.Model, known)
+func (s *Sweep) uncorrected(known int, oldRounding bool) string {
+	corrected := spotcheck.CorrectedSince(s.Template.Model, known, oldRounding)
 	if corrected == "" {
 		return ""
 	}
@@ -105,7 +109,7 @@ func (w *writer) warnings() (list []string) {
 		add("these results are partial: the sweep ended early, with %d of %d points complete; "+
 			"runs that take long may be under-represented", w.finished, w.planned)
 	}
-	if text := w.Sweep.uncorrected(d.corrections); text != "" && !w.agrees {
+	if text := w.Sweep.uncorrected(d.corrections, d.oldRounding); text != "" && !w.agrees {
 		list = append(list, text)
 	}
 	list = append(list, w.Sweep.Template.Warnings...)

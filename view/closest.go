@@ -7,6 +7,7 @@ import (
 	"net/url"
 	"slices"
 
+	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
@@ -69,7 +70,7 @@ func (p pair) inSpace(space *spatial.Space) float64 {
 	if space.Spec().Kind != sim.Earth {
 		return p.distance
 	}
-	return math.Hypot(p.distance, p.a.Z-p.b.Z)
+	return fp.Hypot(p.distance, p.a.Z-p.b.Z)
 }
 
 func indexOf(space *spatial.Space, dots node.Dots) *spatial.Index {

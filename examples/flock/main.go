@@ -52,7 +52,7 @@ func setup(b *sim.Builder, p *params) error {
 	b.Results(func(f *sim.Final) (map[string]any, error) {
 		east, north := 0.0, 0.0
 		sim.Each(f, birds, func(_ sim.EntityID, s *bird) { east, north = east+sim.Sin(s.Heading), north+sim.Cos(s.Heading) })
-		return map[string]any{"order": math.Hypot(east, north) / float64(p.Birds)}, nil // 1 if all fly one way
+		return map[string]any{"order": sim.Hypot(east, north) / float64(p.Birds)}, nil // 1 if all fly one way
 	})
 	return nil
 }

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"io"
 	"math"
-	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -388,7 +387,7 @@ func TestScenario(t *testing.T) {
 		t.Errorf("digest %x with 4 regions, %x with one", digest, again)
 	}
 	// The digests are those of release 9c528e1.
-	if want, known := map[string]uint64{"amd64": 0xc3ea5e5529b7fdba, "arm64": 0xc3ea5e5529b7fdba}[runtime.GOARCH]; known && digest != want {
+	if want := uint64(0xc3ea5e5529b7fdba); digest != want {
 		t.Errorf("digest %#x, want %#x", digest, want)
 	}
 	if one.Events != f.Events {

@@ -136,11 +136,11 @@ func (d *drawing) tracks(f *sim.Final) {
 	if len(tracks) == 0 {
 		return
 	}
-	most := math.Log(float64(tracks[0].flights) + 1)
+	most := fp.Log(float64(tracks[0].flights) + 1)
 	last := -1
 	for i := len(tracks) - 1; i >= 0; i-- {
 		t := tracks[i]
-		class := min(int(classes*math.Log(float64(t.flights)+1)/most), classes-1)
+		class := min(int(classes*fp.Log(float64(t.flights)+1)/most), classes-1)
 		if class != last {
 			if last >= 0 {
 				d.svg.Gend()
@@ -231,7 +231,7 @@ func (d *drawing) legend(f *sim.Final, shown int) {
 func (d *drawing) scale(y int) {
 	const earthRadius = 6371008.8
 	metres := float64(worldmap.Width) / 8 / d.frame.Radius * earthRadius
-	round := sim.Pow(10, math.Floor(math.Log10(metres)))
+	round := sim.Pow(10, math.Floor(fp.Log10(metres)))
 	for _, f := range []float64{5, 2} {
 		if f*round <= metres {
 			round *= f

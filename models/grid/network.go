@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -47,7 +48,7 @@ type Fault struct {
 // shortage.
 type watts int64
 
-func fromMW(mw float64) watts { return watts(math.Round(mw * 1e6)) }
+func fromMW(mw float64) watts { return watts(fp.Int64(math.Round(mw * 1e6))) }
 
 func (w watts) mw() float64 { return float64(w) / 1e6 }
 

@@ -17,7 +17,7 @@ const (
 )
 
 func fromDecibels(x float64) float64 { return fp.Pow(10, x/10) }
-func toDecibels(x float64) float64   { return fp.Unfused(10 / math.Ln10 * math.Log(x)) }
+func toDecibels(x float64) float64   { return fp.Unfused(10 / math.Ln10 * fp.Log(x)) }
 
 type antennaSettings struct {
 	Power     float64 `unit:"W" above:"0 W" max:"1e15 W" optional:"yes" doc:"the peak power that it sends, as in 1 MW or 60 dBW"`

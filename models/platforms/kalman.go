@@ -78,7 +78,7 @@ func installKalman(slot *platform.Slot, set *kalmanSettings) {
 		confirmed: platform.DefineSignal[plotTrack](slot, "confirmed", "a track has had enough plots, and has got its number"),
 		updated:   platform.DefineSignal[plotTrack](slot, "updated", "a confirmed track has had another plot"),
 		dropped:   platform.DefineSignal[plotTrack](slot, "dropped", "a confirmed track has ended"),
-		gateSize:  -2 * math.Log(1-set.Gate)}
+		gateSize:  -2 * fp.Log(1-set.Gate)}
 	if set.OutOf = cmp.Or(set.OutOf, set.Confirm+1); set.OutOf < set.Confirm {
 		slot.Setting("out_of").Errorf("raise it, or lower confirm", "%d scans cannot bring %d plots", set.OutOf, set.Confirm)
 	}

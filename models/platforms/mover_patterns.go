@@ -206,7 +206,7 @@ func (m *mover) sweepWaypoint(t *moverTask) (sim.Vec, bool) {
 	c := m.chartOf(t)
 	n, edge := sweepStrips(&c, t)
 	for ; ; t.Step++ {
-		i, ok := t.Repeat.index(t.Step, 2*int64(n))
+		i, ok := t.Repeat.index(t.Step, 2*fp.Int64(n))
 		if !ok {
 			return sim.Vec{}, false
 		}

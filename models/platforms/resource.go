@@ -3,6 +3,7 @@ package platforms
 import (
 	"slices"
 
+	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -92,14 +93,14 @@ func installResource(slot *platform.Slot, set *resourceSettings) {
 		r.release(p, slices.IndexFunc(r.state.Of(p).Holdings, func(h holding) bool { return h.Number == number }))
 	})
 	resize := func(p *platform.Platform, capacity float64) {
-		if float64(int(capacity)) != capacity {
+		if float64(fp.Int64(capacity)) != capacity {
 			p.Decline("%s is given a capacity of %g, which is not a whole number: use round(...)", slot, capacity)
 			return
 		}
 		r.state.Of(p).Capacity = int(capacity)
 		r.line.changed(p)
 	}
-	if n, fixed := set.Capacity.Fixed(); fixed && float64(int(n)) != n {
+	if n, fixed := set.Capacity.Fixed(); fixed && float64(fp.Int64(n)) != n {
 		slot.Setting("capacity").Errorf("use round(...)", "%g is not a whole number", n)
 	}
 	slot.OnStart(func(p *platform.Platform) { resize(p, set.Capacity.Of(p)) })

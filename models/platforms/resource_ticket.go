@@ -3,6 +3,7 @@ package platforms
 import (
 	"slices"
 
+	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
@@ -152,7 +153,7 @@ func (t *ticket) request(p *platform.Platform, a resourceRequest) {
 	case state.Owner != 0:
 		p.Decline("%s: %s already waits for %s or holds it: release it first, or use a second ticket", t.slot.Setting("for").Where(), t.slot, t.For)
 		return
-	case a.Amount != float64(int(a.Amount)):
+	case a.Amount != float64(fp.Int64(a.Amount)):
 		p.Decline("%s asks for %g, which is not a whole number: use ceil(...)", t.slot, a.Amount)
 		return
 	case a.HasAt:

@@ -23,7 +23,7 @@ type detector struct {
 func newDetector(swerling, pulses int, falseAlarm float64) detector {
 	n := float64(pulses)
 	poisson := func(j int, mean float64) float64 {
-		return fp.Exp(fp.Unfused(float64(j)*math.Log(mean)) - mean - fp.LogFactorial(float64(j)))
+		return fp.Exp(fp.Unfused(float64(j)*fp.Log(mean)) - mean - fp.LogFactorial(float64(j)))
 	}
 	threshold := boundary(0, n+n+100, 60, func(t float64) bool {
 		above := 0.0

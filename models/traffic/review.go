@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -113,9 +114,9 @@ func (p *Params) shortRoad(r *review) []sim.ParamError {
 	}
 	for i, road := range p.Roads {
 		from, to := at[road.From], at[road.To]
-		length := math.Hypot(to.X-from.X, to.Y-from.Y)
+		length := fp.Hypot(to.X-from.X, to.Y-from.Y)
 		if len(p.EarthJunctions) > 0 {
-			length = metresPerDegree * math.Hypot(math.Remainder(to.X-from.X, 360)*sim.Cos(to.Y*math.Pi/180), to.Y-from.Y)
+			length = metresPerDegree * fp.Hypot(math.Remainder(to.X-from.X, 360)*sim.Cos(to.Y*math.Pi/180), to.Y-from.Y)
 		}
 		length = cmp.Or(road.Length, length)
 		longest = max(longest, length)

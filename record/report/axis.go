@@ -83,7 +83,7 @@ func niceStep(x float64) float64 {
 	if !(x > 0) || math.IsInf(x, 0) {
 		return 1
 	}
-	power := math.Pow(10, math.Floor(math.Log10(x)))
+	power := fp.Pow(10, math.Floor(fp.Log10(x)))
 	for _, m := range []float64{1, 2, 5} {
 		if m*power >= x*(1-1e-9) {
 			return m * power
@@ -97,7 +97,7 @@ func ticks(low, high, step float64) (out []tick) {
 	first := math.Ceil(low/step - 1e-9)
 	for i := range 100 {
 		v := (first + float64(i)) * step
-		if v > high+step*1e-9 {
+		if v > high+fp.Unfused(step*1e-9) {
 			break
 		}
 		out = append(out, tick{Value: v, Label: tickLabel(v, step)})
@@ -111,10 +111,10 @@ func tickLabel(v, step float64) string {
 		return "0"
 	}
 	if a := math.Abs(v); a >= 1e7 || step < 1e-4 {
-		digits := 1 + math.Floor(math.Log10(a)+1e-9) - math.Floor(math.Log10(step)+1e-9)
+		digits := 1 + math.Floor(fp.Log10(a)+1e-9) - math.Floor(fp.Log10(step)+1e-9)
 		return strconv.FormatFloat(v, 'g', int(max(4, min(digits, 16))), 64)
 	}
-	decimals := max(0, int(math.Ceil(-math.Log10(step)-1e-9)))
+	decimals := max(0, int(math.Ceil(-fp.Log10(step)-1e-9)))
 	return numeral.Group(strconv.FormatFloat(v, 'f', decimals, 64))
 }
 
@@ -130,7 +130,7 @@ type Axis struct {
 // Scale returns the position of v on the axis.
 func (a Axis) Scale(v float64) float64 {
 	if a.Log {
-		return math.Log10(v)
+		return fp.Log10(v)
 	}
 	return v
 }
@@ -172,11 +172,11 @@ func nameTicks(names []string) (out []tick) {
 // logTicks returns ticks at round numbers between 10^low and 10^high.
 func logTicks(low, high float64) (out []tick) {
 	add := func(v float64) {
-		if at := math.Log10(v); at >= low && at <= high {
+		if at := fp.Log10(v); at >= low && at <= high {
 			out = append(out, tick{Value: at, Label: Number(v)})
 		}
 	}
-	if from, to := math.Pow(10, low), math.Pow(10, high); high-low < 1 {
+	if from, to := fp.Pow(10, low), fp.Pow(10, high); high-low < 1 {
 		for _, t := range ticks(from, to, niceStep((to-from)/6)) {
 			add(t.Value)
 		}

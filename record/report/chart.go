@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/picture"
 	"github.com/simnode/simnode/sim"
 )
@@ -84,9 +85,9 @@ func (c Chart) plot() (*plot, error) {
 				m.Low, m.High = m.Y, m.Y
 			}
 			if c.X.Names != nil { // place the curves side by side within a category
-				m.X += (float64(i) - float64(len(c.Curves)-1)/2) / 12
+				m.X += (float64(i) - fp.Unfused(float64(len(c.Curves)-1)/2)) / 12
 			}
-			l.marks, xs, ys = append(l.marks, m), append(xs, m.X-m.Width/2, m.X+m.Width/2), append(ys, m.Y, m.Low, m.High)
+			l.marks, xs, ys = append(l.marks, m), append(xs, m.X-fp.Unfused(m.Width/2), m.X+fp.Unfused(m.Width/2)), append(ys, m.Y, m.Low, m.High)
 		}
 		p.layers = append(p.layers, l)
 	}

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/base/numeral"
 )
 
@@ -19,7 +20,7 @@ func Number(v float64) string {
 	case a >= 1e15 || a < 1e-4 || math.IsInf(v, 0):
 		return strconv.FormatFloat(v, 'g', 6, 64)
 	default:
-		digits := max(0, 5-int(math.Floor(math.Log10(a))))
+		digits := max(0, 5-int(math.Floor(fp.Log10(a))))
 		s := strconv.FormatFloat(v, 'f', digits, 64)
 		if strings.Contains(s, ".") {
 			s = strings.TrimRight(strings.TrimRight(s, "0"), ".")

@@ -5,6 +5,7 @@ import (
 	"html"
 	"strings"
 
+	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/picture"
 )
 
@@ -73,7 +74,7 @@ func (p *plot) draw(width, height float64, axisColour, gridColour string) string
 	}
 	labels += text((left+right)/2, height-margin-labelGap, p.x.title, "")
 	// A title that is longer than the vertical axis reaches down beside the horizontal one.
-	middle := max((top+bottom)/2, margin+textWidth(p.y.title)/2)
+	middle := max((top+bottom)/2, margin+fp.Unfused(textWidth(p.y.title)/2))
 	labels += text(-middle, margin+picture.TextSize, p.y.title, ` transform="rotate(-90)"`)
 
 	var b strings.Builder

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/picture"
 )
 
@@ -57,7 +58,7 @@ func (p *plot) layOut(width, height float64) {
 	x.start, x.end = margin+y.titleRow()+widest+labelGap+tickLength, width-4*margin
 	x.shortenNames(x.spacing())
 	for _, t := range x.ticks { // a long label near the right edge shortens the axis
-		if room := width - margin - textWidth(t.Label)/2; x.pixel(t.Value) > room {
+		if room := width - margin - fp.Unfused(textWidth(t.Label)/2); x.pixel(t.Value) > room {
 			x.end = x.start + (room-x.start)/x.share(t.Value)
 		}
 	}
@@ -67,7 +68,7 @@ func (p *plot) layOut(width, height float64) {
 	if margin+textWidth(y.title) > y.start { // a long title reaches down to these labels
 		left = margin + textRow
 	}
-	x.ticks = slices.DeleteFunc(x.ticks, func(t tick) bool { return x.pixel(t.Value) < left+textWidth(t.Label)/2 })
+	x.ticks = slices.DeleteFunc(x.ticks, func(t tick) bool { return x.pixel(t.Value) < left+fp.Unfused(textWidth(t.Label)/2) })
 	if !x.named {
 		x.thin(func(label string) float64 { return textWidth(label) + numberGap })
 	}

@@ -226,6 +226,7 @@ Exit codes: 0 done, 1 the run failed, 2 bad usage or scenario, 3 cluster unreach
 	root.PersistentPreRunE = expandPaths
 	root.SetFlagErrorFunc(e.flagError)
 	root.AddCommand(e.runCommand(), e.planCommand(), e.viewCommand(), e.editCommand(), e.sweepCommand(), e.nodeCommand(), e.validateCommand(), e.checkCommand(), e.examplesCommand(), e.modelsCommand(), e.partsCommand(), e.schemaCommand(), e.versionCommand(), e.completionCommand())
+	root.AddCommand(e.portableCommand())
 	root.AddCommand(e.clusterCommands()...)
 	root.AddCommand(e.steeringCommands()...)
 	root.AddCommand(e.certsCommand(), e.recoverCommand(), e.rejoinCommand(), e.serveCommand())

@@ -80,7 +80,7 @@ func (e ellipsoid) project(method string, p parameters) chain {
 	case "lcc":
 		n := fp.Sin(p.lat1)
 		if p.lat1 != p.lat2 {
-			n = math.Log(e.parallel(p.lat1)/e.parallel(p.lat2)) / (e.psi(p.lat2) - e.psi(p.lat1))
+			n = fp.Log(e.parallel(p.lat1)/e.parallel(p.lat2)) / (e.psi(p.lat2) - e.psi(p.lat1))
 		}
 		return e.conformalConic(n, p).from(p.lat0)
 	case "stereographic": // ESRI's differs from the oblique stereographic, except at a pole.
@@ -102,7 +102,7 @@ func (e ellipsoid) project(method string, p parameters) chain {
 
 func (e ellipsoid) projectBySphere(method string, p parameters) chain {
 	c, lat, radius := e.gauss(p.lat0)
-	radius *= p.k
+	radius = mul(radius, p.k)
 	switch method {
 	case "sterea":
 		return slices.Concat(c, chain{turn(lat-math.Pi/2, 0)}, cone(1, 2*radius))
@@ -182,7 +182,7 @@ func (e ellipsoid) azimuthalEqualArea(lat0 float64) chain {
 	return chain{e.authalic(),
 		ofLatitude(func(q float64) float64 { return atanh(q / pole) }, func(psi float64) float64 { sinh, cosh := sinhCosh(psi); return pole * sinh / cosh }),
 		turn(lat-math.Pi/2, 0),
-		ofLatitude(func(psi float64) float64 { return 2 / math.Sqrt(1+fp.Exp(2*min(psi, 50))) }, func(r float64) float64 { return math.Log(4/(r*r)-1) / 2 }),
+		ofLatitude(func(psi float64) float64 { return 2 / math.Sqrt(1+fp.Exp(2*min(psi, 50))) }, func(r float64) float64 { return fp.Log(4/(r*r)-1) / 2 }),
 		fan(1), linear(radius*stretch, radius/stretch, 0, 0)}
 }
 

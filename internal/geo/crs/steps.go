@@ -38,10 +38,10 @@ func (c chain) reversed() step { return step{c.inverse, c.forward} }
 // mul is a product that may feed an addition.
 func mul(a, b float64) float64 { return fp.Unfused(a * b) }
 
-func atanh(x float64) float64 { return mul(0.5, math.Log((1+x)/(1-x))) }
+func atanh(x float64) float64 { return mul(0.5, fp.Log((1+x)/(1-x))) }
 
 // asinhOf returns asinh(y/x) for a point of the unit circle, and is precise near the poles.
-func asinhOf(y, x float64) float64 { return math.Copysign(math.Log((1+math.Abs(y))/x), y) }
+func asinhOf(y, x float64) float64 { return math.Copysign(fp.Log((1+math.Abs(y))/x), y) }
 
 func sinhCosh(x float64) (sinh, cosh float64) {
 	const pole = 50
@@ -114,7 +114,7 @@ func fan(n float64) step {
 func cone(n, r float64) chain {
 	return chain{ofLatitude(
 		func(psi float64) float64 { return r * fp.Exp(-n*psi) },
-		func(radius float64) float64 { return math.Log(r/radius) / n }), fan(n)}
+		func(radius float64) float64 { return fp.Log(r/radius) / n }), fan(n)}
 }
 
 // ellipsoid has a semi-major axis in metres, and an eccentricity.
@@ -139,7 +139,7 @@ func (e ellipsoid) parallel(lat float64) float64 {
 
 func (e ellipsoid) psi(lat float64) float64 {
 	sin, cos := fp.Sincos(lat)
-	return asinhOf(sin, math.Abs(cos)) - mul(e.e, atanh(e.e*sin))
+	return asinhOf(sin, math.Abs(cos)) - mul(e.e, atanh(mul(e.e, sin)))
 }
 
 func (e ellipsoid) isometric() step {
@@ -157,7 +157,7 @@ func (e ellipsoid) q(sin float64) float64 {
 	if e.e == 0 {
 		return mul(2, sin)
 	}
-	return mul(e.w2(1), sin/e.w2(sin)+atanh(e.e*sin)/e.e)
+	return mul(e.w2(1), sin/e.w2(sin)+atanh(mul(e.e, sin))/e.e)
 }
 
 func (e ellipsoid) authalic() step {

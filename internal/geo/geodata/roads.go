@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/reading/flaw"
 	"github.com/simnode/simnode/sim"
 )
@@ -87,9 +88,9 @@ func (b *roadBuilder) addLine(line []sim.Vec, way int, limit float64) bool {
 func VertexKey(p sim.Vec, earth bool) [2]int64 {
 	if earth {
 		const turn = 360e7
-		return [2]int64{(int64(math.Round(p.X*1e7)) + turn) % turn, int64(math.Round(p.Y * 1e7))}
+		return [2]int64{(fp.Int64(math.Round(p.X*1e7)) + turn) % turn, fp.Int64(math.Round(p.Y * 1e7))}
 	}
-	return [2]int64{int64(math.Round(p.X * 1e3)), int64(math.Round(p.Y * 1e3))}
+	return [2]int64{fp.Int64(math.Round(p.X * 1e3)), fp.Int64(math.Round(p.Y * 1e3))}
 }
 
 // node returns the name of the node at p, which it adds if there is none.

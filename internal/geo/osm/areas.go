@@ -162,7 +162,7 @@ func nest(outlines, holes [][]sim.Vec) (polygons []Polygon) {
 	}
 	for _, hole := range holes {
 		// A hole may touch its outline at a vertex, but not along an edge.
-		at := sim.Vec{X: (hole[0].X + hole[1].X) / 2, Y: (hole[0].Y + hole[1].Y) / 2}
+		at := sim.Vec{X: fp.Unfused((hole[0].X + hole[1].X) / 2), Y: fp.Unfused((hole[0].Y + hole[1].Y) / 2)}
 		var around []int
 		index.Search([2]float64{at.X, at.Y}, [2]float64{at.X, at.Y}, func(_, _ [2]float64, i int) bool {
 			around = append(around, i)

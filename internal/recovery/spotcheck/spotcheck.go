@@ -12,6 +12,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"runtime"
 	"strings"
 	"time"
 
@@ -19,6 +20,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/recovery/arithmetic"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
@@ -51,6 +53,8 @@ type Sample struct {
 	Results      uint64 `json:"results,omitempty,string"`
 	// Corrections is the length of the model's Corrections.
 	Corrections int `json:"corrections,omitempty"`
+	// Arithmetic is the label of arithmetic.Of. Older samples have none.
+	Arithmetic string `json:"arithmetic,omitempty"`
 	// Mixed is the warning of a run that went on after a correction. Later samples inherit it.
 	Mixed string `json:"mixed,omitempty"`
 }
@@ -131,14 +135,20 @@ func (s *Sample) Compare(again *Sample, finished bool) (note string, err error) 
 // Follow is was.Compare for the sample that takes the place of was, which may be nil. It accepts a
 // difference if the model was corrected in between, and then adds a warning to s.Mixed.
 func (s *Sample) Follow(was *Sample, m sim.Model, finished bool) (note string, err error) {
+	s.Arithmetic = arithmetic.Of(m)
 	if was == nil {
 		return "", nil
 	}
+	if err := s.inheritArithmetic(was, m); err != nil && !finished {
+		return "", err
+	}
 	s.Mixed = was.Mixed
-	corrected := CorrectedSince(m, was.Corrections)
+	oldRounding := was.hasOldRounding()
+	corrected := CorrectedSince(m, was.Corrections, oldRounding)
 	// A correction of results may not reach what the run has recorded so far.
 	note, err = was.Compare(s, finished || corrected != "")
-	if err == nil || corrected == "" {
+	// Another rounding may show only after the sample.
+	if err == nil && !oldRounding || corrected == "" {
 		return s.Warning(note), err
 	}
 	outcome := "the run goes on, so its results mix both programs"
@@ -158,12 +168,20 @@ func (s *Sample) Warning(note string) string {
 	return s.Mixed + "; " + note
 }
 
-// CorrectedSince names a model's corrections after the first known ones, or returns "".
-func CorrectedSince(m sim.Model, known int) string {
-	if known < 0 || known >= len(m.Corrections) {
+// CorrectedSince names a model's corrections after the first known ones, or returns "". With
+// oldRounding, it adds the correction that arithmetic.IsOld describes.
+func CorrectedSince(m sim.Model, known int, oldRounding bool) string {
+	var corrections []string
+	if known >= 0 && known < len(m.Corrections) {
+		corrections = append(corrections, m.Corrections[known:]...)
+	}
+	if oldRounding {
+		corrections = append(corrections, "floating-point rounding on "+runtime.GOARCH)
+	}
+	if len(corrections) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("model %s was corrected since (%s)", m.Name, strings.Join(m.Corrections[known:], "; "))
+	return fmt.Sprintf("model %s was corrected since (%s)", m.Name, strings.Join(corrections, "; "))
 }
 
 // Unchecked returns the note for a sample that cannot be repeated here.

@@ -33,7 +33,7 @@ func Mathematics() []Builtin {
 		{"sqrt", "x", "the square root, also of the unit", root},
 		{"pow", "x, y", "x to the power y; if x has a unit, y is a fixed whole number", power},
 		{"exp", "x", "e to the power x", ofOne(plain, plain, fp.Exp)},
-		{"log", "x", "the natural logarithm", ofOne(plain, plain, math.Log)},
+		{"log", "x", "the natural logarithm", ofOne(plain, plain, fp.Log)},
 		{"log10", "x", "the logarithm to base 10", ofOne(plain, plain, log10)},
 		{"sin", "x", "the sine of an angle", ofOne(angle, plain, func(x float64) float64 { return fp.Sin(x * degree) })},
 		{"cos", "x", "the cosine of an angle", ofOne(angle, plain, func(x float64) float64 { return fp.Cos(x * degree) })},
@@ -97,7 +97,7 @@ func defined(c *Call, t Type, x *Expr, compute func(float64) float64) *Expr {
 
 // log10 is exact for a power of ten, so that floor(log10(1000)) is 3.
 func log10(x float64) float64 {
-	y := math.Log(x) / math.Ln10
+	y := fp.Log(x) / math.Ln10
 	if n := math.Round(y); math.Abs(n) < 300 && math.Pow10(int(n)) == x {
 		return n
 	}

@@ -59,6 +59,9 @@ func twoTo(k int) float64 { return math.Float64frombits(uint64(k+1023) << 52) }
 // Pow returns x**y.
 func Pow(x, y float64) float64 {
 	whole, fraction := math.Modf(math.Abs(y))
+	if x < 0 && x >= -math.MaxFloat64 && math.Abs(y) == 0.5 {
+		return math.Float64frombits(0xfff8 << 48) // the sign of a computed NaN varies
+	}
 	if !(fraction > 0 && x > 0 && x <= math.MaxFloat64) || math.Abs(y) == 0.5 {
 		return math.Pow(x, y) // these cases need no exponential
 	}
@@ -67,7 +70,7 @@ func Pow(x, y float64) float64 {
 		whole++
 	}
 	// The result is a * 2**ae. The whole power is multiplied in by repeated squaring.
-	a, ae := Exp(fraction*math.Log(x)), 0
+	a, ae := Exp(fraction*Log(x)), 0
 	x, xe := math.Frexp(x)
 	for i := int64(whole); i != 0; i >>= 1 {
 		if xe < -1<<12 || 1<<12 < xe {

@@ -29,7 +29,7 @@ func Erfinv(x float64) float64 {
 	if !(a < 1) {
 		return math.Erfinv(x) // infinite or NaN
 	}
-	r := math.Sqrt(math.Ln2 - math.Log(1-a))
+	r := math.Sqrt(math.Ln2 - Log(1-a))
 	if r <= 5 {
 		p := poly7(r-1.6,
 			7.74545014278341407640e-4, 2.27238449892691845833e-2, 2.41780725177450611770e-1, 1.27045825245236838258e0,
@@ -51,13 +51,21 @@ func Erfinv(x float64) float64 {
 // LogFactorial returns the natural logarithm of k! for a whole number k >= 0.
 func LogFactorial(k float64) float64 {
 	x := k + 1
-	if x < 8 || x >= 1<<58 {
-		lg, _ := math.Lgamma(x) // no polynomial contributes here
-		return lg
+	switch {
+	case x <= 0:
+		return math.Inf(1)
+	case x < 8:
+		factorial := 1.0
+		for i := 2.0; i < x; i++ {
+			factorial *= i
+		}
+		return Log(factorial)
+	case x >= 1<<58:
+		return x * (Log(x) - 1)
 	}
 	z := 1 / x
 	w := 4.18938533204672725052e-01 + float64(z*poly5(z*z,
 		-1.63092934096575273989e-03, 8.36339918996282139126e-04, -5.95187557450339963135e-04,
 		7.93650558643019558500e-04, -2.77777777728775536470e-03, 8.33333333333329678849e-02))
-	return float64((x-0.5)*(math.Log(x)-1)) + w
+	return float64((x-0.5)*(Log(x)-1)) + w
 }

@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"os/exec"
+	"runtime"
 	"testing"
 )
 
@@ -24,8 +25,9 @@ func functions() []function {
 	return []function{
 		{"Exp", unary(Exp), unary(math.Exp), 0x5c0008f06d287150},
 		{"Pow", Pow, math.Pow, 0xdba14eb4bf4b1021},
-		{"Log", unary(math.Log), unary(math.Log), 0x53f8818d60afddd1},
-		{"Hypot", math.Hypot, math.Hypot, 0x81bf27df9d771b35},
+		{"Log", unary(Log), unary(math.Log), 0x53f8818d60afddd1},
+		{"Log10", unary(Log10), unary(math.Log10), 0xdde1d37880e0a52f},
+		{"Hypot", Hypot, math.Hypot, 0x81bf27df9d771b35},
 		{"Sin", unary(Sin), unary(math.Sin), 0xd04958fa8b3b5947},
 		{"Cos", unary(Cos), unary(math.Cos), 0x67a9992d0a7e3818},
 		{"Asin", unary(Asin), unary(math.Asin), 0xda4d5158c2cbbd7f},
@@ -54,7 +56,7 @@ func digest(f func(x, y float64) float64) (h uint64) {
 		}
 	}
 	r := rand.NewPCG(1, 2)
-	unit := func() float64 { return float64(int64(r.Uint64())) / (1 << 63) }
+	unit := func() float64 { return Unfused(float64(int64(r.Uint64())) / (1 << 63)) }
 	for i := range 30_000 {
 		try(unit(), 10*unit())
 		try(10*unit(), math.Round(40*unit())/4)
@@ -74,10 +76,24 @@ func TestBitsStay(t *testing.T) {
 }
 
 func TestBitsStayWithoutFMA(t *testing.T) {
+	if runtime.GOARCH != "amd64" {
+		t.Skip("only amd64 has processors with and without FMA")
+	}
 	cmd := exec.Command(os.Args[0], "-test.run=^TestBitsStay$")
 	cmd.Env = append(os.Environ(), "GODEBUG=cpu.all=off")
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Errorf("%v\n%s", err, out)
+	}
+}
+
+func TestInt64StaysThatOfAmd64(t *testing.T) {
+	const least = math.MinInt64
+	for x, want := range map[float64]int64{
+		-1.9: -1, 1<<63 - 1024: 1<<63 - 1024, 1 << 63: least, -1e30: least, math.Inf(1): least, math.NaN(): least,
+	} {
+		if got := Int64(x); got != want {
+			t.Errorf("Int64(%v) is %d, want %d", x, got, want)
+		}
 	}
 }
 

@@ -1,0 +1,3 @@
+package arithmetic
+
+var IsBuiltIn = isBuiltIn

@@ -1,0 +1,91 @@
+package arithmetic
+
+import (
+	"bytes"
+	"encoding/binary"
+)
+
+// lineTable reads what package gosym leaves out: which calls were inlined. The layout is that of
+// Go 1.26 (runtime/symtab.go). It only serves to name the best line, so no verdict depends on it.
+type lineTable []byte
+
+// Offsets in the table's header, in the record of a function and in that of an inlined call.
+const (
+	headerCount     = 8
+	headerNames     = 32
+	headerValues    = 56
+	headerFunctions = 64
+
+	functionTableCount = 28
+	functionDataCount  = 40 // in the highest byte
+	functionTables     = 44
+
+	callName   = 4
+	callParent = 8
+	callSize   = 16
+)
+
+// The positions, among a function's tables and among its data, of those about inlining.
+const (
+	inliningTable = 2
+	inliningData  = 3
+)
+
+// from returns the bytes from an offset on, or none if the offset is out of range.
+func (t lineTable) from(offset int) []byte {
+	if offset < 0 || offset > len(t) {
+		return nil
+	}
+	return t[offset:]
+}
+
+func (t lineTable) word(offset int) int {
+	var word [4]byte
+	copy(word[:], t.from(offset))
+	return int(int32(binary.LittleEndian.Uint32(word[:])))
+}
+
+// record returns the offsets of a function's lists of tables and of data, and that of their end.
+func (t lineTable) record(function int) (tables, data, end int) {
+	functions := t.word(headerFunctions)
+	start := functions + t.word(functions+8*function+4)
+	tables = start + functionTables
+	data = tables + 4*t.word(start+functionTableCount)
+	return tables, data, data + 4*(t.word(start+functionDataCount)>>24)
+}
+
+// inlinedAt returns the function that was inlined at an offset in the code of the function with the
+// given index, and the offset of an instruction on the line of that call. The name is "" for none.
+func (t lineTable) inlinedAt(function, offset int) (name string, call int) {
+	tables, data, end := t.record(function)
+	if data-tables <= 4*inliningTable || end-data <= 4*inliningData {
+		return "", 0
+	}
+	table, calls := t.word(tables+4*inliningTable), t.word(data+4*inliningData)
+	index := t.valueAt(table, offset)
+	if table == 0 || calls < 0 || index < 0 {
+		return "", 0
+	}
+	// The data of all functions follows the last record, aligned to 16 bytes.
+	_, _, last := t.record(t.word(headerCount) - 1)
+	record := (last+15)&^15 + calls + index*callSize
+	text, _, _ := bytes.Cut(t.from(t.word(headerNames)+t.word(record+callName)), []byte{0})
+	return string(text), t.word(record + callParent)
+}
+
+// valueAt looks an offset up in a table, which lists pairs of a change of the value and the number
+// of instructions that have the new value. It returns -1 if the table is damaged.
+func (t lineTable) valueAt(table, offset int) int {
+	pairs := bytes.NewReader(t.from(t.word(headerValues) + table))
+	value := -1
+	for offset >= 0 {
+		change, _ := binary.ReadVarint(pairs) // At the end, the next read fails too.
+		instructions, err := binary.ReadUvarint(pairs)
+		if err != nil {
+			return -1
+		}
+		value += int(change)
+		offset -= int(instructions) * instructionSize
+	}
+	return value
+}

@@ -1,0 +1,30 @@
+package spotcheck
+
+import (
+	"cmp"
+	"runtime"
+	"strings"
+
+	"github.com/simnode/simnode/internal/recovery/arithmetic"
+	"github.com/simnode/simnode/sim"
+)
+
+// architecture returns the architecture that ends the version of the sample's program, or "".
+func (s *Sample) architecture() string {
+	platform := s.Program[strings.LastIndex(s.Program, " ")+1:]
+	_, architecture, _ := strings.Cut(platform, "/")
+	return architecture
+}
+
+// hasOldRounding reports whether the sample was taken on this architecture, before its rounding was
+// corrected.
+func (s *Sample) hasOldRounding() bool {
+	return arithmetic.IsOld(s.Arithmetic) && s.architecture() == runtime.GOARCH
+}
+
+// inheritArithmetic gives s the label of the run so far, and returns an error if this program may
+// not continue such a run.
+func (s *Sample) inheritArithmetic(was *Sample, m sim.Model) error {
+	s.Arithmetic = cmp.Or(was.Arithmetic, was.architecture(), s.Arithmetic)
+	return arithmetic.Check(m, s.Arithmetic)
+}
