@@ -36,6 +36,7 @@ func (w *world) checkTransition(before, after *control.State) {
 	}
 	w.checkNewEpoch(before, after)
 	w.checkCommit(before, after)
+	w.checkResumable(after)
 }
 
 // checkCommit checks that every part of a newly committed checkpoint is durable on both its member

@@ -133,7 +133,9 @@ func (e *executor) prepare(s *task, b *control.Bundle) (err error) {
 			return err
 		}
 	}
-	s.inputsSeen = len(s.job.Gate.Since(0))
+	if s.job.Gate != nil {
+		s.inputsSeen = s.prog.Journal.Extended()
+	}
 	s.truth.prepared(s)
 	e.follow()
 	return nil

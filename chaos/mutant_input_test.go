@@ -35,7 +35,7 @@ func inputMutants() []*Mutant {
 			c.Inputs = c.Inputs[:len(c.Inputs)/2]
 		}},
 		{Name: "the log takes a repeat for new inputs", take: func(c *gate.Change, p *gate.Participant) {
-			if c.Next != p.Next {
+			if c.Forget != 0 || c.Next != p.Next {
 				return
 			}
 			c.Inputs = slices.DeleteFunc(c.Inputs, func(in sim.Input) bool { return in.Time < p.Bound })
@@ -43,6 +43,7 @@ func inputMutants() []*Mutant {
 				c.Inputs[i].Sequence, c.Next = c.Next, c.Next+1
 			}
 		}},
+		{Name: "a roll-over loses its segment", take: func(c *gate.Change, _ *gate.Participant) { c.Segment = "" }},
 		{Name: "a coordinator grants beyond the fence", gate: func(*control.Job) *gate.State { return nil }},
 		{Name: "a coordinator does not wait for participants to leave", gate: func(j *control.Job) *gate.State {
 			if j.Gate != nil && !slices.ContainsFunc(j.Gate.Participants, func(p gate.Participant) bool { return p.Gone == "" && p.Bound < sim.Time(30*sim.Second) }) {

@@ -44,6 +44,7 @@ func (w *world) drawParticipants(r *stream, x *wanted) {
 		w.fail("%v", err)
 		return
 	}
+	x.segments = map[string]*gate.State{}
 	for _, s := range scripts {
 		p := &participant{script: s, w: w, r: r, job: x, calls: map[string]int{}}
 		p.every, p.lockstep, p.stubborn = pick(r, 5*time.Millisecond, 30*time.Millisecond, 150*time.Millisecond), r.Bernoulli(0.7), r.Bernoulli(0.7)

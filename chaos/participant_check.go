@@ -16,10 +16,16 @@ type InputCounts struct {
 	Released uint64
 	// Endings counts the complete runs that waited for participants to leave.
 	Endings uint64
+	// RollOvers counts how often a journal has rolled over.
+	RollOvers uint64
 }
 
 func (c *InputCounts) add(o InputCounts) {
-	*c = InputCounts{c.Accepted + o.Accepted, c.Repeats + o.Repeats, c.Released + o.Released, c.Endings + o.Endings}
+	c.Accepted += o.Accepted
+	c.Repeats += o.Repeats
+	c.Released += o.Released
+	c.Endings += o.Endings
+	c.RollOvers += o.RollOvers
 }
 
 // fence returns the job's committed fence, as the scripts of its participants give it.
@@ -72,17 +78,32 @@ func (w *world) referenceOf(x *wanted) (*reference, error) {
 	return w.references.of(x.program, x.trace)
 }
 
-// checkTake checks that the log holds exactly the inputs that it has acknowledged to a participant.
+// checkTake checks the log after its answer to a change of a gate.
 func (w *world) checkTake(c *control.Take, answer control.Answered) {
+	if c.Change.Forget != 0 {
+		w.checkRollOver(c, answer)
+		return
+	}
 	p := w.user.participant(c.Job, c.Change.Participant)
 	p.learned(&c.Change, answer)
-	g := w.log.last().Job(c.Job).Gate
+	w.checkInputs(p)
+}
+
+// checkInputs checks that the log and the segments hold exactly the inputs that the log has
+// acknowledged to a participant.
+func (w *world) checkInputs(p *participant) {
+	id := p.job.job
+	g, err := w.log.last().Job(id).Gate.Recall(0, p.job.segment)
+	if err != nil {
+		w.fail("the segments of %s: %v", id, err)
+		return
+	}
 	got := slices.DeleteFunc(g.Since(0), func(in sim.Input) bool { return in.Participant != p.name })
 	if want := p.upTo(0, p.committed).Inputs; len(got)+len(want) > 0 && !reflect.DeepEqual(got, want) {
-		w.fail("the log has %d inputs of %s in %s, which are not the %d that it has acknowledged", len(got), p.name, c.Job, len(want))
+		w.fail("the log has %d inputs of %s in %s, which are not the %d that it has acknowledged", len(got), p.name, id, len(want))
 	}
 	if g.Fence() != p.job.fence() {
-		w.fail("the fence of %s is at %v, where its participants have put it at %v", c.Job, g.Fence(), p.job.fence())
+		w.fail("the fence of %s is at %v, where its participants have put it at %v", id, g.Fence(), p.job.fence())
 	}
 }
 

@@ -15,7 +15,7 @@ func TestParticipantsInChaos(t *testing.T) {
 	}
 	r := Campaign(context.Background(), o)
 	check(t, r)
-	if c := r.Counts.Inputs; !testing.Short() && min(c.Accepted, c.Repeats, c.Released, c.Endings) == 0 {
+	if c := r.Counts.Inputs; !testing.Short() && min(c.Accepted, c.Repeats, c.Released, c.Endings, c.RollOvers) == 0 {
 		t.Errorf("the seeds do not bring about all of %+v", c)
 	}
 }
@@ -95,6 +95,7 @@ func TestInputMutantsAreCaught(t *testing.T) {
 		"a member moves its fence only with an input":           "nothing has gone on",
 		"the log acknowledges an input that it drops":           "that it has acknowledged",
 		"the log takes a repeat for new inputs":                 "that it has acknowledged",
+		"a roll-over loses its segment":                         "were not kept",
 		"a coordinator grants beyond the fence":                 "is granted a bound",
 		"a coordinator does not wait for participants to leave": "have not left",
 		"the floor at the fence is left out":                    "nothing has gone on",

@@ -41,6 +41,7 @@ const (
 	streamWindows
 	streamApart
 	streamRelays
+	streamRollOvers
 )
 
 func newStream(seed uint64, subsystem sim.EntityID) *stream {

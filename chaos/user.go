@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/stored"
 )
@@ -42,6 +43,10 @@ type wanted struct {
 	participants []*participant
 	// ownReference is the reference of a job with participants, which shares none with other seeds.
 	ownReference reference
+	// rolledAt is the time before which the log has agreed to forget the inputs.
+	rolledAt sim.Time
+	// segments holds the stored inputs that have left the journal, by name. It is never iterated.
+	segments map[string]*gate.State
 	// waitedAtEnd is set once the job has waited for its participants to leave.
 	waitedAtEnd bool
 }
@@ -62,6 +67,7 @@ func (u *user) begin() {
 			u.w.drawParticipants(r, x)
 		}
 	}
+	u.w.startRollOvers()
 	u.w.after(0, u.poll)
 }
 

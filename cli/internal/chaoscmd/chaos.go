@@ -129,10 +129,11 @@ type chaosCountsJSON struct {
 }
 
 type chaosInputsJSON struct {
-	Accepted uint64 `json:"accepted"`
-	Repeats  uint64 `json:"repeats"`
-	Released uint64 `json:"released"`
-	Endings  uint64 `json:"endings"`
+	Accepted  uint64 `json:"accepted"`
+	Repeats   uint64 `json:"repeats"`
+	Released  uint64 `json:"released"`
+	Endings   uint64 `json:"endings"`
+	RollOvers uint64 `json:"roll_overs"`
 }
 
 type chaosQueueJSON struct {
@@ -184,6 +185,7 @@ func printChaos(e *command.Env, r *chaos.Report, first uint64, asJSON bool) erro
 	if in := c.Inputs; in != (chaos.InputCounts{}) {
 		fmt.Fprintf(&b, "%d inputs accepted, %d changes repeated, %d participants released; %d complete runs waited for participants to leave\n",
 			in.Accepted, in.Repeats, in.Released, in.Endings)
+		fmt.Fprintf(&b, "%d roll-overs of journals\n", in.RollOvers)
 	}
 	printKills(&b, &c.Kills)
 	return e.Printf("%s", b.String())
