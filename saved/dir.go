@@ -127,6 +127,11 @@ func (d *Dir) Errorf(format string, args ...any) error {
 	return usage.Errorf("run directory %s: %s", d.Path, fmt.Sprintf(format, args...))
 }
 
+// damaged is Errorf for an error for which IsDamage holds.
+func (d *Dir) damaged(format string, args ...any) error {
+	return damagedFile{d.Errorf(format, args...)}
+}
+
 // archiveHint returns advice to append to a message about lost data, or "" without an archive.
 func (d *Dir) archiveHint() string {
 	if where := d.Settings.Policy.Archive; where != "" {
@@ -255,10 +260,10 @@ func (d *Dir) Begin(s Settings, bundle []byte) error {
 func (d *Dir) Bundle() ([]byte, error) {
 	data, err := os.ReadFile(d.file(scenarioFile))
 	if err != nil {
-		return nil, d.Errorf("the scenario cannot be read: %v", err)
+		return nil, d.damaged("the scenario cannot be read: %v", err)
 	}
 	if stored.Hash(data) != d.Settings.Bundle {
-		return nil, d.Errorf("file %s has been modified: restore it from a backup", scenarioFile)
+		return nil, d.damaged("file %s has been modified: restore it from a backup", scenarioFile)
 	}
 	return data, nil
 }
@@ -278,7 +283,7 @@ func (d *Dir) OpenStore(readOnly bool) (err error) {
 	}
 	o := d.storeOptions(readOnly)
 	if _, err := os.Stat(o.Dir); readOnly && errors.Is(err, fs.ErrNotExist) {
-		return d.Errorf("its checkpoints are missing from %s: restore them from a backup, or start over with run --fresh%s", checkpointsName, d.archiveHint())
+		return d.damaged("its checkpoints are missing from %s: restore them from a backup, or start over with run --fresh%s", checkpointsName, d.archiveHint())
 	}
 	d.store, err = checkpoint.Open(o)
 	for try := 0; errors.Is(err, checkpoint.ErrInUse) && d.lock != nil && try < tries; try++ {
@@ -321,7 +326,7 @@ func (d *Dir) read(name string, v any) error {
 		return usage.Errorf("run directory %s: %w", d.Path, err)
 	}
 	if err := stored.Unseal(header(name), data, v); err != nil {
-		return d.Errorf("file %s is damaged: %v: restore it from a backup", name, err)
+		return d.damaged("file %s is damaged: %v: restore it from a backup", name, err)
 	}
 	return nil
 }

@@ -24,7 +24,7 @@ type runEnd struct {
 	Sample *spotcheck.Sample `json:"sample,omitempty"`
 }
 
-// damagedFile reports that endFile or the copy of a large table cannot be read.
+// damagedFile reports damage to a file of a run, other than a checkpoint or a recorded file.
 type damagedFile struct{ error }
 
 func (e damagedFile) Unwrap() error { return e.error }

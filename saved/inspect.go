@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
@@ -135,104 +134,4 @@ func (d *Dir) Each(ctx context.Context, p *sim.Program, m *checkpoint.Manifest, 
 		}
 	}
 	return err
-}
-
-// Verdict reports whether a checkpoint is intact. It is the JSON output of "checkpoint verify", so
-// its keys and their order must not change.
-type Verdict struct {
-	Number   uint64   `json:"number"`
-	At       float64  `json:"at_s"`
-	Intact   bool     `json:"intact"`
-	Problems []string `json:"problems"`
-	// Time is At without rounding.
-	Time sim.Time `json:"-"`
-}
-
-func newVerdict(number uint64, at sim.Time, problems ...error) Verdict {
-	v := Verdict{Number: number, At: at.Seconds(), Problems: []string{}, Time: at}
-	for _, err := range problems {
-		if err != nil {
-			v.Problems = append(v.Problems, err.Error())
-		}
-	}
-	v.Intact = len(v.Problems) == 0
-	return v
-}
-
-// Verify reads each checkpoint, recomputes its digest and, unless it was abandoned or the run has
-// finished, checks the recorded files that it needs. Problems with a checkpoint go into its
-// Verdict. err reports a cancelled ctx or a damaged end file.
-func (d *Dir) Verify(ctx context.Context, p *sim.Program) (list []Verdict, err error) {
-	for _, m := range d.store.Manifests() {
-		list = append(list, newVerdict(m.Number, m.At, d.verifyDigests(ctx, p, m), d.verifyFiles(m)))
-		if ctx.Err() != nil {
-			return list, ctx.Err()
-		}
-	}
-	if d.Finished() {
-		_, err = d.Summary()
-	}
-	return list, err
-}
-
-func (d *Dir) verifyFiles(m *checkpoint.Manifest) error {
-	if d.Finished() || d.Settings.isAbandoned(m.Number) {
-		return nil
-	}
-	r, err := recordingOf(d.store, m)
-	if err != nil {
-		return err
-	}
-	return d.verifyRecording(r)
-}
-
-func (d *Dir) verifyDigests(ctx context.Context, p *sim.Program, m *checkpoint.Manifest) error {
-	about, err := metaOf(m)
-	if err != nil {
-		return err
-	}
-	regions, err := allRegions(d.store, m)
-	if err != nil {
-		return err
-	}
-	sum := uint64(0)
-	for _, g := range regions {
-		got, err := node.ReadSaved(ctx, p, m.At, g.Read, nil, nil)
-		switch {
-		case err != nil:
-			return fmt.Errorf("region %d: %w", g.Region, err)
-		case got.Digest != g.Digest || got.Entities != g.Entities:
-			return fmt.Errorf("region %d has digest %016x and %d entities, but was written with %016x and %d", g.Region, got.Digest, got.Entities, g.Digest, g.Entities)
-		}
-		sum += got.Digest
-	}
-	if digest := fmt.Sprintf("%016x", sum); digest != about.Digest {
-		return fmt.Errorf("the digest is %s, expected %s", digest, about.Digest)
-	}
-	return nil
-}
-
-// VerifyArchive verifies every checkpoint in an archive. Damage to a checkpoint goes into its
-// Verdict. Damage to the run object or the bundle is returned as the error.
-func VerifyArchive(ctx context.Context, where string) (list []Verdict, err error) {
-	a, _, err := openArchive(ctx, where)
-	if err != nil {
-		return nil, err
-	}
-	defer func() { err = cmp.Or(err, a.Close()) }()
-	var common error
-	err = a.Verify(ctx, func(v archive.Verdict) {
-		switch {
-		case v.Number == 0:
-			common = v.Damage
-		case v.Checkpoint == nil:
-			list = append(list, newVerdict(v.Number, 0, v.Damage))
-		default:
-			list = append(list, newVerdict(v.Number, v.Checkpoint.Manifest.At, v.Damage))
-		}
-	})
-	if IsDamage(err) {
-		err = nil
-	}
-	return list, cmp.Or(ctx.Err(), usage.Wrap(err), common)
 }

@@ -44,22 +44,18 @@ func (d *Dir) Gate(p Point) (*gate.State, error) {
 	if len(d.Settings.Participants) == 0 {
 		return nil, nil
 	}
-	data, err := os.ReadFile(d.file(journalFile))
-	if errors.Is(err, fs.ErrNotExist) {
+	state, err := d.storedGate()
+	if err != nil {
+		return nil, err
+	}
+	if state == nil {
 		if p.Recording.State == nil {
 			return gate.New(d.Settings.Participants, 0, nil), nil
 		}
 		return p.Recording.gate(d.Settings.Participants, p.At)
 	}
-	if err != nil {
-		return nil, d.Errorf("the journal cannot be read: %v", err)
-	}
-	state, err := readJournal(data)
-	if err == nil && state.Fence() < p.At {
-		err = fmt.Errorf("it ends at %v, before the checkpoint at %v", state.Fence(), p.At)
-	}
-	if err != nil {
-		return nil, d.Errorf("file %s is damaged: %v: restore it from a backup, or remove it to go on with the inputs that the checkpoint holds", journalFile, err)
+	if err := d.checkReaches(state, p.At); err != nil {
+		return nil, err
 	}
 	for _, terms := range d.Settings.Participants {
 		if p := state.Find(terms.Name); p != nil {
@@ -73,6 +69,35 @@ func (d *Dir) Gate(p Point) (*gate.State, error) {
 		return nil, d.Errorf("%v", cannotRecall(p.Manifest, err))
 	}
 	return state, nil
+}
+
+// storedGate returns the state in the journal file, or nil if there is no such file.
+func (d *Dir) storedGate() (*gate.State, error) {
+	data, err := os.ReadFile(d.file(journalFile))
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, d.damaged("the journal cannot be read: %v", err)
+	}
+	state, err := readJournal(data)
+	if err != nil {
+		return nil, d.damagedJournal(err)
+	}
+	return state, nil
+}
+
+// checkReaches returns an error if the journal's state ends before a checkpoint's time.
+func (d *Dir) checkReaches(state *gate.State, at sim.Time) error {
+	if state.Fence() < at {
+		return d.damagedJournal(fmt.Errorf("it ends at %v, before the checkpoint at %v", state.Fence(), at))
+	}
+	return nil
+}
+
+func (d *Dir) damagedJournal(why error) error {
+	return d.damaged("file %s is damaged: %v: restore it from a backup, "+
+		"or remove it to go on with the inputs that the checkpoint holds", journalFile, why)
 }
 
 // gate returns the state of the participants that a checkpoint at a time holds.

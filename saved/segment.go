@@ -105,19 +105,43 @@ func (d *Dir) archiveSegments(ctx context.Context, to *archive.Archive) error {
 	return err
 }
 
-// recall adds the inputs from t on to a state, if they fit into memory. get reads a segment.
-func recall(s *gate.State, t sim.Time, get func(name string) ([]byte, error)) (*gate.State, error) {
+// segmentSource returns the content of the segment with a name.
+type segmentSource func(name string) ([]byte, error)
+
+// readSegment is the segmentSource of a run directory.
+func (d *Dir) readSegment(name string) ([]byte, error) {
+	path := filepath.Join(d.file(segmentsName), name)
+	if !isFile(path) {
+		path += unarchived
+	}
+	return os.ReadFile(path)
+}
+
+func segmentsIn(ctx context.Context, a *archive.Archive) segmentSource {
+	return func(name string) ([]byte, error) {
+		var data bytes.Buffer
+		err := a.Get(ctx, segmentsName+"/"+name, &data)
+		return data.Bytes(), err
+	}
+}
+
+func unpackSegment(name string, get segmentSource) (*gate.State, error) {
+	data, err := get(filepath.Base(name))
+	if err != nil {
+		return nil, err
+	}
+	if !strings.HasSuffix(name, "-"+stored.Hash(data)+".json.gz") {
+		return nil, fmt.Errorf("%s/%s is damaged", segmentsName, name)
+	}
+	return gate.Unpack(data)
+}
+
+// recall adds the inputs from t on to a state, if they fit into memory. With an error it returns s.
+func recall(s *gate.State, t sim.Time, get segmentSource) (*gate.State, error) {
 	const copies = 4 // of each input, while the journal is put together and written
 	size := s.Size
 	return s.Recall(t, func(name string) (*gate.State, error) {
-		data, err := get(filepath.Base(name))
-		if err != nil {
-			return nil, err
-		}
-		if !strings.HasSuffix(name, "-"+stored.Hash(data)+".json.gz") {
-			return nil, fmt.Errorf("%s/%s is damaged", segmentsName, name)
-		}
-		segment, err := gate.Unpack(data)
+		segment, err := unpackSegment(name, get)
 		if err != nil {
 			return nil, err
 		}
@@ -130,13 +154,7 @@ func recall(s *gate.State, t sim.Time, get func(name string) ([]byte, error)) (*
 
 // Recall adds the inputs from t on to the state of the run's participants.
 func (d *Dir) Recall(s *gate.State, t sim.Time) (*gate.State, error) {
-	return recall(s, t, func(name string) ([]byte, error) {
-		path := filepath.Join(d.file(segmentsName), name)
-		if !isFile(path) {
-			path += unarchived
-		}
-		return os.ReadFile(path)
-	})
+	return recall(s, t, d.readSegment)
 }
 
 func cannotRecall(m *checkpoint.Manifest, why error) error {
@@ -147,36 +165,36 @@ func cannotRecall(m *checkpoint.Manifest, why error) error {
 // fetchJournal gives a directory that is restored from checkpoint m the later inputs, if the
 // archived run's journal has rolled over. The newest intact checkpoint holds the last of them.
 func (d *Dir) fetchJournal(ctx context.Context, a *archive.Archive, m *checkpoint.Manifest) error {
-	numbers, err := a.Numbers(ctx)
-	if err != nil || len(d.Settings.Participants) == 0 {
+	s, err := newestGate(ctx, a, m.Number, d.Settings.Participants, d.file(fetchedName))
+	if err != nil || s == nil || s.Forgotten.Before == 0 || s.Fence() < m.At {
 		return err
 	}
+	if s, err = recall(s, m.At, segmentsIn(ctx, a)); err != nil {
+		return cannotRecall(m, err)
+	}
+	j, err := d.OpenJournal(s)
+	if err != nil {
+		return err
+	}
+	return j.Close()
+}
+
+// newestGate returns the state of the participants in the newest intact checkpoint after a number,
+// or nil if there is none. It creates and removes the directory scratch.
+func newestGate(ctx context.Context, a *archive.Archive, after uint64, terms []gate.Terms, scratch string) (*gate.State, error) {
+	numbers, err := a.Numbers(ctx)
+	if err != nil || len(terms) == 0 {
+		return nil, err
+	}
 	for _, n := range slices.Backward(numbers) {
-		if n <= m.Number {
+		if n <= after {
 			break
 		}
-		s, err := ArchivedGate(ctx, a, n, d.Settings.Participants, checkpoint.Options{Dir: d.file(fetchedName)})
-		switch {
-		case IsDamage(err):
-			continue
-		case err != nil || s.Forgotten.Before == 0 || s.Fence() < m.At:
-			return err
+		if s, err := ArchivedGate(ctx, a, n, terms, checkpoint.Options{Dir: scratch}); !IsDamage(err) {
+			return s, err
 		}
-		s, err = recall(s, m.At, func(name string) ([]byte, error) {
-			var data bytes.Buffer
-			err := a.Get(ctx, segmentsName+"/"+name, &data)
-			return data.Bytes(), err
-		})
-		if err != nil {
-			return cannotRecall(m, err)
-		}
-		j, err := d.OpenJournal(s)
-		if err != nil {
-			return err
-		}
-		return j.Close()
 	}
-	return nil
+	return nil, nil
 }
 
 // ArchivedGate returns the state of the participants that an archived checkpoint holds. It fetches

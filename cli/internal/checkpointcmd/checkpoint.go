@@ -290,24 +290,21 @@ var errDamaged = command.Printed(errors.New("damaged data found"), command.Faile
 
 func (e *env) checkpointVerify() *cobra.Command {
 	cmd := &cobra.Command{
-		Use:   "verify DIR|WHERE [flags]",
+		Use:   "verify DIR|WHERE|FILE [flags]",
 		Short: "Verify the integrity of all checkpoints",
 		Long: `Reads every checkpoint of the run in DIR, verifies its checksums, recomputes each region's digest from its
-entities, and checks the recorded files that a resume needs.
+entities, and checks all else that a resume reads: the settings, the scenario and its tables, the recorded files,
+the journal and its segments, and the places of feeds. An exported FILE is checked in a temporary directory.
 
 For an archive WHERE (a directory or URL), verifies the checksum of every object that its checkpoints need,
-including recorded files.
+including recorded files, tables and the journal's segments.
 
 Exit codes: 0 all intact, 1 damaged data found, 2 bad usage.`,
 		Args: exactly(1),
 	}
 	format := command.FormatFlag(cmd)
 	cmd.RunE = e.WrapRun(func(cmd *cobra.Command, args []string) error {
-		verify := e.verify
-		if saved.IsArchive(args[0]) {
-			verify = saved.VerifyArchive
-		}
-		list, err := verify(cmd.Context(), args[0])
+		list, err := session.Verify(cmd.Context(), args[0], e.Models, e.Notify)
 		list = append([]saved.Verdict{}, list...) // never null in JSON
 		if saved.IsDamage(err) {
 			if format.Text == "json" {
@@ -349,13 +346,4 @@ func (e *env) printVerified(list []saved.Verdict, format string) error {
 		return errDamaged
 	}
 	return nil
-}
-
-// verify checks all checkpoints of a run.
-func (e *env) verify(ctx context.Context, dir string) (list []saved.Verdict, err error) {
-	err = e.decode(ctx, dir, func(d *saved.Dir, p *sim.Program) (err error) {
-		list, err = d.Verify(ctx, p)
-		return err
-	})
-	return list, err
 }

@@ -95,6 +95,10 @@ func TestRunsKeepTheirLargeTables(t *testing.T) {
 	wantFrom(t, dir, Failed, "tables/"+table, "checkpoint", "verify", "d")
 	alter(t, filepath.Join(dir, "a", "tables", table), 100)
 	wantFrom(t, dir, Failed, "tables/"+table, "checkpoint", "verify", "a")
+	if err := os.Remove(filepath.Join(dir, "a", "tables", table)); err != nil {
+		t.Fatal(err)
+	}
+	wantFrom(t, dir, Failed, "tables/"+table, "checkpoint", "verify", "a")
 }
 
 func TestClustersReadLargeTablesFromTheirArchive(t *testing.T) {

@@ -83,6 +83,9 @@ func HasLeft(err error) bool {
 
 const stateHeader = "simnode feed, state 1, sha256 "
 
+// CheckState returns the error that a feed or emitter would get for the file of its Host.State.
+func CheckState(path string) error { return readState(path, new(any)) }
+
 // readState leaves v as it is if there is no file.
 func readState(path string, v any) error {
 	data, err := os.ReadFile(path)

@@ -1,0 +1,40 @@
+package session
+
+import (
+	"cmp"
+	"context"
+	"os"
+
+	"github.com/simnode/simnode/record"
+	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/sim"
+)
+
+// Verify reads all that a resume would read from a run directory, an archive or an exported file,
+// and returns a verdict on each checkpoint. Damage that concerns the whole run is returned as an
+// error for which saved.IsDamage holds. notify receives messages for the user.
+func Verify(ctx context.Context, where string, models []sim.Model, notify func(string)) ([]saved.Verdict, error) {
+	if saved.IsArchive(where) {
+		return saved.VerifyArchive(ctx, where)
+	}
+	verifyDir := func(dir string) (list []saved.Verdict, err error) {
+		d, err := saved.Inspect(ctx, dir, false, notify)
+		if err != nil {
+			return nil, err
+		}
+		defer func() { err = cmp.Or(err, d.Close()) }()
+		plan, err := LoadSavedOutline(ctx, d, models)
+		if err != nil {
+			return nil, err
+		}
+		list, err = d.Verify(ctx, plan.Program)
+		if err == nil && !d.Finished() && plan.Level >= record.Summary {
+			err = d.VerifyOutput()
+		}
+		return list, err
+	}
+	if info, err := os.Stat(where); err == nil && info.Mode().IsRegular() {
+		return saved.VerifyExport(where, verifyDir)
+	}
+	return verifyDir(where)
+}
