@@ -57,7 +57,13 @@ func (c calls) Status(ctx context.Context, r *connect.Request[pb.StatusRequest])
 		out.Jobs = append(out.Jobs, described)
 	}
 	if r.Msg.Job != "" && len(out.Jobs) == 0 {
-		return nil, wireError(noJob(r.Msg.Job, jobs, stale))
+		j, p, err := c.archivedJob(ctx, r.Msg.Job, noJob(r.Msg.Job, jobs, stale))
+		if err != nil {
+			return nil, c.clientError("Status", err)
+		}
+		described := toJob(j, toProgress(p))
+		described.Foreign = name != "" && j.User != name && j.User != own
+		out.Jobs = append(out.Jobs, described)
 	}
 	return connect.NewResponse(out), nil
 }
@@ -230,7 +236,9 @@ func (s *Server) results(ctx context.Context, id string) (Results, error) {
 	j, stale, missing := s.job(ctx, id)
 	switch {
 	case missing != nil:
-		return Results{}, missing
+		if _, _, err := s.archivedJob(ctx, id, missing); err != nil {
+			return Results{}, err
+		}
 	case !j.Phase.Ended() && stale != "":
 		return Results{}, Errorf(Unavailable, "%s is %s according to this node, whose state may be stale: %s", id, j.Phase, stale)
 	case j.Phase == control.Suspended:

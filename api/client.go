@@ -66,6 +66,9 @@ type JobStatus struct {
 	// Foreign is set unless the job is one of the caller's. A caller without a name has all jobs,
 	// and one who owns none has those without an owner.
 	Foreign bool
+	// EndOrder is higher for a job that ended later. It is 0 if the job has not ended or the order
+	// is unknown.
+	EndOrder uint64
 }
 
 // CheckpointStatus is a committed checkpoint.

@@ -13,8 +13,8 @@
 //   - Resources are bounded: connections, the time to send headers and bodies, the size of a
 //     request before and after decompression, concurrent submissions, and the time that a slow
 //     reader may take.
-//   - No name from the network is used as a path. A job is looked up by its ID, and a file in the
-//     job's own list.
+//   - No name from the network is used as a path. A job is looked up by an ID that the cluster has
+//     assigned, and a file in the job's own list.
 //   - An Error reaches the client as a code and a sentence that says what to do. Any other error is
 //     logged, and reported as an internal error without its text.
 //

@@ -171,7 +171,7 @@ func toJob(j *control.Job, p *pb.Progress) *pb.Job {
 	out := &pb.Job{Id: j.ID, Name: j.Name, Phase: toPhase(j.Phase), Spec: toSpec(j.Spec), SubmittedMs: j.Submitted,
 		Members: j.Members, Regions: clampCount(len(j.Owner)), Epoch: j.Epoch, Reason: j.Reason, Progress: p,
 		Recoveries: clampCount(j.Recoveries), LastLoss: j.LastLoss, SaveAsked: j.Asked, Key: j.Key, Stops: j.Stops, LackingLabels: j.Lacking,
-		Owner: j.User, State: j.Status()}
+		Owner: j.User, State: j.Status(), EndOrder: j.EndOrder}
 	if n := j.Newest(); n != nil {
 		out.Checkpoint = toCheckpoint(n)
 	}
@@ -194,7 +194,7 @@ func fromJob(j *pb.Job) JobStatus {
 		Members: j.GetMembers(), Regions: int(j.GetRegions()), Epoch: j.GetEpoch(), Recorder: j.GetRecorder(), Reason: j.GetReason(),
 		SaveAsked: j.GetSaveAsked(), Recoveries: int(j.GetRecoveries()), LastLoss: j.GetLastLoss(), LackingLabels: j.GetLackingLabels(),
 		ArchiveTrouble: j.GetArchiveTrouble(), Archived: j.GetArchived(), From: j.GetFrom(), Key: j.GetKey(), Stops: j.GetStops(),
-		Owner: j.GetOwner(), Place: int(j.GetPlace()), Foreign: j.GetForeign()}
+		Owner: j.GetOwner(), Place: int(j.GetPlace()), Foreign: j.GetForeign(), EndOrder: j.GetEndOrder()}
 	out.State = cmp.Or(j.GetState(), string(out.Phase)) // an older node sends no state
 	if c := j.GetCheckpoint(); c != nil {
 		out.Checkpoint = fromCheckpoint(c)

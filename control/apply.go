@@ -32,6 +32,8 @@ func (s *State) Apply(cmd Command) (*State, Answered) {
 	job, err := next.apply(&cmd)
 	if err != nil {
 		next = *s
+	} else if ends(s.Job(job), next.Job(job)) {
+		next.retire(job, cmd.Unordered)
 	}
 	answer := Answered{Key: cmd.Key, Job: job}
 	if err != nil {
@@ -234,8 +236,7 @@ func (s *State) find(id string) (*Job, error) {
 	return &n, nil
 }
 
-// put replaces the job that has j's ID with j. If j has ended, put also drops j's rows, j's bundle
-// unless another job needs it, and the oldest ended jobs beyond KeptJobs.
+// put replaces the job that has j's ID with j.
 func (s *State) put(j *Job) {
 	s.Jobs = slices.Clone(s.Jobs)
 	for i := range s.Jobs {
@@ -243,22 +244,6 @@ func (s *State) put(j *Job) {
 			s.Jobs[i] = j
 		}
 	}
-	if !j.Phase.Ended() {
-		return
-	}
-	j.Rows = nil
-	s.dropGates()
-	if !s.needed(j.Bundle) {
-		s.dropBundle(j.Bundle)
-	}
-	ended := count(s.Jobs, func(x *Job) bool { return x.Phase.Ended() })
-	s.Jobs = slices.DeleteFunc(s.Jobs, func(x *Job) bool {
-		if ended <= KeptJobs || !x.Phase.Ended() {
-			return false
-		}
-		ended--
-		return true
-	})
 }
 
 func (s *State) start(c *Start) error {

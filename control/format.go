@@ -24,6 +24,7 @@ func logFormat() stored.Format[stored.Document] {
 		func(stored.Document) error { return nil }, // version 6 adds sets that are kept apart
 		func(stored.Document) error { return nil }, // version 7 adds the synchronization of a job
 		func(stored.Document) error { return nil }, // version 8 adds the roll-over of a journal, and blocks
+		markUnordered, // version 9 adds the order in which jobs end
 	}}
 }
 
@@ -36,6 +37,14 @@ func allowOutOfTurn(d stored.Document) (err error) {
 	fields["out_of_turn"] = json.RawMessage("true")
 	d.Fields["recover"], err = json.Marshal(fields)
 	return err
+}
+
+// markUnordered sets Command.Unordered in a command that can end a job.
+func markUnordered(d stored.Document) error {
+	if d.Fields["end"] != nil || d.Fields["move"] != nil {
+		d.Fields["unordered"] = json.RawMessage("true")
+	}
+	return nil
 }
 
 // The kinds of document in logFormat.

@@ -29,18 +29,19 @@ func (s *State) roomFor(j *Job) error {
 	return nil
 }
 
-// dropGates drops the gates of the ended jobs that do not fit into keptGates, the newest jobs
-// coming first. s.Jobs must not be shared.
+// dropGates drops the gates of the ended jobs that do not fit into keptGates, the jobs that ended
+// last coming first.
 func (s *State) dropGates() {
 	room := keptGates
-	for i, j := range slices.Backward(s.Jobs) {
+	for _, j := range slices.Backward(s.endedJobs()) {
 		switch {
-		case j.Gate == nil || !j.Phase.Ended():
+		case j.Gate == nil:
 		case j.Gate.Size <= room:
 			room -= j.Gate.Size
 		default:
 			without := *j
-			without.Gate, s.Jobs[i] = nil, &without
+			without.Gate = nil
+			s.put(&without)
 		}
 	}
 }

@@ -124,6 +124,9 @@ type Job struct {
 	// Gate holds the job's participants and their inputs. It is nil if there are none.
 	Gate *gate.State `json:"gate,omitempty"`
 
+	// EndOrder is higher for a job that ended later. It is 0 until the job ends, and if an Unordered
+	// command has ended the job.
+	EndOrder uint64 `json:"end_order,omitempty"`
 	// Reason says why the job failed, or why it was done without running to a result.
 	Reason string `json:"reason,omitempty"`
 	// Unreadable is set if the job failed because none of its checkpoints could be read, which is

@@ -13,7 +13,7 @@ type State struct {
 	NextJob uint64 `json:"next_job"`
 	// LastEpoch is the highest epoch of any job. It never decreases.
 	LastEpoch uint64 `json:"last_epoch"`
-	// Jobs holds all jobs that have not ended and the last KeptJobs that have, in order of
+	// Jobs holds all jobs that have not ended and the KeptJobs that ended last, in order of
 	// submission.
 	Jobs []*Job `json:"jobs"`
 	// Bundles holds the jobs' bundles, both complete and partly uploaded.
@@ -76,6 +76,9 @@ type Command struct {
 	Key string `json:"key"`
 	// At is the proposer's wall time in Unix milliseconds. It is for display only.
 	At int64 `json:"at,omitempty"`
+	// Unordered marks an End or Move from a log that dropped jobs in order of submission. A replay
+	// must drop the same jobs, because that frees their keys and so decides the IDs of later jobs.
+	Unordered bool `json:"unordered,omitempty"`
 
 	Found  *Found  `json:"found,omitempty"`
 	Upload *Upload `json:"upload,omitempty"`

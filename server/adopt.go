@@ -23,7 +23,7 @@ import (
 const adoptCopyTime = requestTimeout / 5
 
 // holder returns the name of a live node that stores want, the job's result in the Raft log. If it
-// finds no such node, it returns want.Recorder, which may be down.
+// finds no such node, it returns "".
 func (b backend) holder(ctx context.Context, job string, want *result) string {
 	for _, name := range append([]string{b.config.Name, want.Recorder}, b.nodes.names()...) {
 		if !b.nodes.isAlive(name) {
@@ -33,7 +33,7 @@ func (b backend) holder(ctx context.Context, job string, want *result) string {
 			return name
 		}
 	}
-	return want.Recorder
+	return ""
 }
 
 // is reports whether r is the logged result, and not that of an attempt that was never logged.
@@ -97,6 +97,7 @@ func (n *Node) adopt(ctx context.Context, from, job string) (done bool, err erro
 		return false, err
 	}
 	err = n.store.finish(job, r)
+	n.history.loop.Wake()
 	if n.drain.started() { // check for a drain last: one that starts later passes these results on
 		err = fmt.Errorf("node %s is draining too", n.config.Name)
 	}

@@ -37,7 +37,7 @@ func (b backend) Archives(ctx context.Context) (string, []api.ArchivedRun, error
 		return err
 	})
 	if err != nil {
-		return "", nil, api.Errorf(api.Unavailable, "the archive of node %s cannot be read: %v", b.config.Name, err)
+		return "", nil, b.unreadableArchive(err)
 	}
 	return where, runs, nil
 }
@@ -136,7 +136,7 @@ func (b backend) origin(ctx context.Context, s *api.Submission) (from *control.O
 	case errors.As(err, new(*archive.DamageError)), errors.As(err, new(*stored.FormatError)):
 		return nil, nil, "", api.Errorf(api.Conflict, "archived run %s: %v", name, err)
 	case err != nil:
-		return nil, nil, "", api.Errorf(api.Unavailable, "the archive of node %s cannot be read: %v", b.config.Name, err)
+		return nil, nil, "", b.unreadableArchive(err)
 	}
 	if err := settings.CheckArch(b.config.Models); err != nil {
 		return nil, nil, "", api.Errorf(api.Conflict, "archived run %s: %v", name, err)

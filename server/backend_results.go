@@ -3,7 +3,6 @@ package server
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 
@@ -11,25 +10,74 @@ import (
 	"github.com/simnode/simnode/control"
 )
 
-// Results implements api.Backend.
-func (b backend) Results(ctx context.Context, id string) (api.Results, error) {
+// ArchivedJob implements api.History.
+func (b backend) ArchivedJob(ctx context.Context, id string) (*control.Job, api.Progress, error) {
+	record, err := b.archivedRecord(ctx, id)
+	if record == nil {
+		return nil, api.Progress{}, err
+	}
+	job := displayedJob(record.Job)
+	return job, b.progressOf(ctx, job), nil
+}
+
+// loggedResult returns the result of a job that has left files, as the Raft log holds it.
+func loggedResult(job *control.Job) (*result, error) {
+	r, err := decodeResult(job)
+	if err == nil && (r == nil || r.Recorder == "") {
+		err = api.Errorf(api.NotFound, "%s has no results: %s", job.ID, cmp.Or(job.Reason, string(job.Phase)))
+	}
+	return r, err
+}
+
+// locateResults returns either the node to ask for a job's results or, if no live node has them and
+// the archive does, their record.
+func (b backend) locateResults(ctx context.Context, id string) (node string, _ *jobRecord, _ error) {
 	job := b.job(id)
 	if job == nil {
-		return api.Results{}, api.Errorf(api.NotFound, "no job %q", id)
+		record, err := b.archivedRecord(ctx, id)
+		if record == nil && err == nil {
+			err = api.Errorf(api.NotFound, "no job %q", id)
+		}
+		return "", record, err
 	}
-	r, err := decodeResult(job)
+	logged, err := loggedResult(job)
+	if err != nil {
+		return "", nil, err
+	}
+	if node := b.holder(ctx, id, logged); node != "" {
+		return node, nil, nil
+	}
+	record, err := b.archivedRecord(ctx, id)
+	if err != nil || record != nil && record.Result.is(logged) {
+		return "", record, err
+	}
+	return logged.Recorder, nil, nil // asking the recorder tells the user what has become of it
+}
+
+// Results implements api.Backend.
+func (b backend) Results(ctx context.Context, id string) (api.Results, error) {
+	r, err := b.wholeResult(ctx, id)
 	if err != nil {
 		return api.Results{}, err
 	}
-	if r == nil || r.Recorder == "" {
-		return api.Results{}, api.Errorf(api.NotFound, "%s has no results: %s", id, cmp.Or(job.Reason, string(job.Phase)))
-	}
-	if r.Summary == "" && job.Phase == control.Done {
-		if r, err = b.resultAt(ctx, b.holder(ctx, id, r), id); err != nil {
-			return api.Results{}, err
+	return api.Results{Summary: []byte(r.Summary), Files: r.Files}, nil
+}
+
+// wholeResult returns a job's result, with a summary that the Raft log may lack.
+func (b backend) wholeResult(ctx context.Context, id string) (*result, error) {
+	if job := b.job(id); job != nil {
+		if r, err := loggedResult(job); err != nil || r.Summary != "" || job.Phase != control.Done {
+			return r, err
 		}
 	}
-	return api.Results{Summary: []byte(r.Summary), Files: r.Files}, nil
+	node, record, err := b.locateResults(ctx, id)
+	switch {
+	case err != nil:
+		return nil, err
+	case record != nil:
+		return record.Result, nil
+	}
+	return b.resultAt(ctx, node, id)
 }
 
 // resultAt returns the result of a job that is stored on the given node.
@@ -46,17 +94,18 @@ func (b backend) resultAt(ctx context.Context, node, id string) (*result, error)
 
 // OpenFile implements api.Backend.
 func (b backend) OpenFile(ctx context.Context, id, name string) (io.ReadCloser, error) {
-	job := b.machine.state.Load().Job(id)
-	if job == nil {
-		return nil, api.Errorf(api.NotFound, "no job %q", id)
-	}
-	r, err := decodeResult(job)
-	if err != nil || r == nil || r.Recorder == "" {
-		return nil, errors.Join(err, api.Errorf(api.NotFound, "%s has no files", id))
-	}
-	holder := b.holder(ctx, id, r)
-	if holder == b.config.Name {
+	holder, record, err := b.locateResults(ctx, id)
+	switch {
+	case err != nil:
+		return nil, err
+	case record != nil:
+		return b.openArchived(ctx, record, name)
+	case holder == b.config.Name:
 		return b.store.open(id, name)
+	}
+	r, err := b.resultAt(ctx, holder, id)
+	if err != nil {
+		return nil, err
 	}
 	for _, f := range r.Files {
 		if f.Name == name {

@@ -30,7 +30,7 @@ import (
 )
 
 // Protocol is the version of the protocol between nodes. Nodes with another version are refused.
-const Protocol = 14
+const Protocol = 15
 
 // Node is a node of a cluster. Its methods may be called from any goroutine.
 type Node struct {
@@ -58,6 +58,7 @@ type Node struct {
 	refused        refusals
 	drain          *drain
 	sweeper        *sweeper
+	history        *history
 	currentWorkers currentWorkers
 	views          views
 	gates          gates
@@ -172,6 +173,7 @@ func (n *Node) startComponents(ctx context.Context) error {
 		n.bundles.remember(s)
 	})
 	n.exec.bundle = n.bundle
+	n.history = startHistory(n)
 
 	listener, err := net.Listen("tcp", c.API)
 	if err != nil {
@@ -415,16 +417,14 @@ func (n *Node) commitCommand(ctx context.Context, cmd control.Command) error {
 // the Raft log. If a command of the coordinator times out, the coordinator decides again.
 const proposeTimeout = 5 * time.Second
 
-// tidy removes the results of forgotten jobs and the checkpoints of ended ones, until the node
+// tidy hands the results of ended jobs to the history and removes their checkpoints, until the node
 // stops.
 func (n *Node) tidy() {
 	seen := uint64(0)
 	n.machine.await(n.ctx, func(state *control.State) bool {
-		if state.NextJob != seen {
-			seen = state.NextJob
-			if err := n.store.prune(state); err != nil {
-				n.log.Warn("results of old jobs cannot be removed", "error", err)
-			}
+		if ended := countEnded(state); ended != seen {
+			seen = ended
+			n.history.loop.Wake()
 		}
 		if err := n.exec.prune(state); err != nil {
 			n.log.Warn("checkpoints of finished jobs cannot be removed", "error", err)

@@ -137,7 +137,7 @@ func (r *rank) finish(ctx context.Context, b backend, job *control.Job) (*ending
 	if job.Phase == control.Failed || logged == nil || logged.Recorder == "" {
 		return &ending{Failure: job.Reason}, nil
 	}
-	holder := b.holder(ctx, job.ID, logged)
+	holder := cmp.Or(b.holder(ctx, job.ID, logged), logged.Recorder)
 	if !b.nodes.isAlive(holder) {
 		return nil, errResultsLost
 	}

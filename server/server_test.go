@@ -734,7 +734,9 @@ func TestPrune(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if err := s.prune(&control.State{NextJob: 2, Jobs: []*control.Job{{ID: "job-2"}}}); err != nil {
+	n := &Node{ctx: t.Context(), store: s, machine: newMachine(nil), exec: &executor{}}
+	n.machine.state.Store(&control.State{NextJob: 2, Jobs: []*control.Job{{ID: "job-2"}}})
+	if err := (&history{node: n}).catchUp(nil); err != nil {
 		t.Fatal(err)
 	}
 	entries, err := os.ReadDir(filepath.Join(s.dir, "jobs"))

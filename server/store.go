@@ -198,19 +198,11 @@ func (s store) read(id, name string, offset int64) ([]byte, error) {
 	return data[:n], err
 }
 
-// prune removes the results of jobs that are no longer in the replicated state.
-func (s store) prune(state *control.State) error {
+// jobs lists the names of the jobs' directories.
+func (s store) jobs() (ids []string, err error) {
 	entries, err := os.ReadDir(filepath.Join(s.dir, "jobs"))
-	if err != nil {
-		return err
-	}
 	for _, e := range entries {
-		if !wasAssigned(e.Name(), state) || state.Job(e.Name()) != nil {
-			continue
-		}
-		if err := s.remove(e.Name()); err != nil {
-			return err
-		}
+		ids = append(ids, e.Name())
 	}
-	return nil
+	return ids, err
 }

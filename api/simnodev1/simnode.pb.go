@@ -475,6 +475,8 @@ type Job struct {
 	Foreign bool `protobuf:"varint,24,opt,name=foreign,proto3" json:"foreign,omitempty"`
 	// Labels to which the scenario ties regions, and that none of the members has.
 	LackingLabels []string `protobuf:"bytes,25,rep,name=lacking_labels,json=lackingLabels,proto3" json:"lacking_labels,omitempty"`
+	// Higher for a job that ended later; 0 if the job has not ended or the order is unknown.
+	EndOrder      uint64 `protobuf:"varint,26,opt,name=end_order,json=endOrder,proto3" json:"end_order,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -682,6 +684,13 @@ func (x *Job) GetLackingLabels() []string {
 		return x.LackingLabels
 	}
 	return nil
+}
+
+func (x *Job) GetEndOrder() uint64 {
+	if x != nil {
+		return x.EndOrder
+	}
+	return 0
 }
 
 // Checkpoint is a committed checkpoint.
@@ -3279,7 +3288,7 @@ const file_simnode_proto_rawDesc = "" +
 	"\tkeep_last\x18\x03 \x01(\rR\bkeepLast\x12\x1d\n" +
 	"\n" +
 	"keep_every\x18\x04 \x01(\x04R\tkeepEvery\x12\x17\n" +
-	"\amtbf_ms\x18\x05 \x01(\x03R\x06mtbfMs\"\xe3\x05\n" +
+	"\amtbf_ms\x18\x05 \x01(\x03R\x06mtbfMs\"\x80\x06\n" +
 	"\x03Job\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12'\n" +
@@ -3311,7 +3320,8 @@ const file_simnode_proto_rawDesc = "" +
 	"\x05state\x18\x16 \x01(\tR\x05state\x12\x14\n" +
 	"\x05place\x18\x17 \x01(\rR\x05place\x12\x18\n" +
 	"\aforeign\x18\x18 \x01(\bR\aforeign\x12%\n" +
-	"\x0elacking_labels\x18\x19 \x03(\tR\rlackingLabels\"\xd8\x01\n" +
+	"\x0elacking_labels\x18\x19 \x03(\tR\rlackingLabels\x12\x1b\n" +
+	"\tend_order\x18\x1a \x01(\x04R\bendOrder\"\xd8\x01\n" +
 	"\n" +
 	"Checkpoint\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x12\x13\n" +

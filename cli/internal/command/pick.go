@@ -36,14 +36,15 @@ type ownJobs struct {
 func askOwnJobs(ctx context.Context, c *api.Client) (*ownJobs, error) {
 	k, jobs, err := c.Status(ctx, "")
 	own := &ownJobs{old: k.Old}
+	var lastOrder uint64
 	for _, j := range jobs {
 		switch {
 		case j.Foreign:
 			own.others = true
-		case j.Phase.Ended():
-			own.last = j.ID
-		default:
+		case !j.Phase.Ended():
 			own.live = append(own.live, j.ID)
+		case j.EndOrder >= lastOrder:
+			own.last, lastOrder = j.ID, j.EndOrder
 		}
 	}
 	return own, err

@@ -1,0 +1,27 @@
+package api
+
+import (
+	"context"
+
+	"github.com/simnode/simnode/control"
+)
+
+// History is a Backend whose results outlive its list of jobs.
+type History interface {
+	// ArchivedJob returns a job that has ended and that Jobs does not list, with its last progress.
+	// The job is nil if its results were not kept. Otherwise Results and OpenFile accept its ID.
+	ArchivedJob(ctx context.Context, id string) (*control.Job, Progress, error)
+}
+
+// archivedJob looks up a job that the backend does not list. If there is none, the error is missing.
+func (s *Server) archivedJob(ctx context.Context, id string, missing *Error) (*control.Job, Progress, error) {
+	history, ok := s.config.Backend.(History)
+	if !ok {
+		return nil, Progress{}, missing
+	}
+	job, progress, err := history.ArchivedJob(ctx, id)
+	if job == nil && err == nil {
+		err = missing
+	}
+	return job, progress, err
+}

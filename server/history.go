@@ -1,0 +1,124 @@
+package server
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+
+	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/wait"
+)
+
+// history looks after the results on a node's disk. It copies them to the archive, if there is one,
+// and only then removes those of jobs that the cluster has forgotten.
+type history struct {
+	node *Node
+	loop *wait.Loop
+	// settled holds, by job, the stored result that needs no further copy. Only the loop uses it.
+	settled map[string]*result
+}
+
+// startHistory starts a history, which works whenever its loop is woken, until the node stops.
+func startHistory(n *Node) *history {
+	h := &history{node: n, settled: map[string]*result{}}
+	pause := n.config.ArchiveTiming.withDefaults().Pause
+	h.loop = wait.Start(wait.Schedule{Backoff: pause, MaxBackoff: maxRetryDelay}, h.catchUp)
+	n.group.Go(func() {
+		<-n.ctx.Done()
+		<-h.loop.Stop()
+	})
+	return h
+}
+
+// catchUp deals with the results of every job that has ended. It returns the first error.
+func (h *history) catchUp(previous error) error {
+	n := h.node
+	state := n.machine.state.Load()
+	ids, first := n.store.jobs()
+	for _, id := range ids {
+		job := state.Job(id)
+		if !wasAssigned(id, state) || job != nil && !job.Phase.Ended() {
+			continue
+		}
+		err := h.archive(id, job)
+		if n.ctx.Err() != nil {
+			return nil
+		}
+		if err == nil && job == nil {
+			delete(h.settled, id)
+			err = n.store.remove(id)
+		}
+		if err != nil {
+			first = cmp.Or(first, fmt.Errorf("%s: %w", id, err))
+		}
+	}
+	if first != nil && (previous == nil || previous.Error() != first.Error()) {
+		n.log.Warn("results cannot be archived or removed; the node keeps them and will retry", "error", first)
+	}
+	return first
+}
+
+// archive copies the results of a job that has ended, if this node has them and the archive does
+// not. job is nil if the cluster has forgotten the job.
+func (h *history) archive(id string, job *control.Job) error {
+	n := h.node
+	if n.exec.archive == nil || n.config.disposable != nil { // ranks deliver their results themselves
+		return nil
+	}
+	own, err := n.store.load(id)
+	if own == nil || own.is(h.settled[id]) {
+		return err
+	}
+	if job != nil {
+		if logged, _ := decodeResult(job); !own.is(logged) {
+			h.settled[id] = own // it is left from an attempt that did not count
+			return nil
+		}
+	}
+	record, err := n.archivedRecord(n.ctx, id)
+	if err != nil {
+		return err
+	}
+	if record != nil && (job == nil || own.is(record.Result)) {
+		h.settled[id] = own
+		return nil
+	}
+	if job == nil {
+		if job, err = forgottenJob(id, own); err != nil {
+			return err
+		}
+	}
+	if err := n.putResults(n.ctx, *job, own); err != nil {
+		return err
+	}
+	h.settled[id] = own
+	n.log.Info("results archived", "job", id, "run", n.exec.runName(id))
+	return nil
+}
+
+// forgottenJob describes a job by its result alone. The cluster has forgotten the job while this
+// node or the archive was down.
+func forgottenJob(id string, r *result) (job *control.Job, err error) {
+	job = &control.Job{ID: id, Phase: control.Done}
+	job.Spec.Sweep = r.Sweep != api.SweepProgress{}
+	switch {
+	case r.Sweep.Left > 0:
+		job.Reason = "it ended with partial results"
+	case r.Summary == "" && !job.Spec.Sweep:
+		job.Phase, job.Reason = control.Failed, "the reason was not kept"
+	}
+	job.Result, err = json.Marshal(r)
+	return job, err
+}
+
+// countEnded returns the number of jobs that have ended, forgotten ones included.
+func countEnded(state *control.State) uint64 {
+	ended := state.NextJob
+	for _, job := range state.Jobs {
+		if !job.Phase.Ended() {
+			ended--
+		}
+	}
+	return ended
+}
