@@ -144,8 +144,9 @@ func testObjects(t *testing.T, root string) {
 		}
 		r, err := a.open(t.Context(), key)
 		must(t, err)
-		cut := r.ReadCloser.(*cloudReader) // as if its connection broke in the middle
-		_, cut.offset = cut.Close(), size/2
+		_, err = io.CopyN(io.Discard, r, size/2)
+		must(t, err)
+		must(t, r.Close()) // as if its connection broke in the middle
 		if rest, err := io.ReadAll(r); errors.Join(err, r.Close()) != nil || !bytes.Equal(rest, content[size/2:]) {
 			t.Errorf("the second half of %d bytes was read back changed: %v", size, err)
 		}
