@@ -19,9 +19,9 @@ const module = "github.com/simnode/simnode/"
 const layers = `
 internal/base/tier internal/base/atomicfile internal/base/bytesize internal/base/numeral internal/base/wire internal/base/exactsum internal/base/idmap internal/base/lots internal/base/spelling internal/base/label internal/base/latest internal/base/disksort internal/base/wait
 internal/base/units internal/reading/flaw internal/base/cutoff internal/base/annex internal/base/oserror internal/base/fileurl internal/base/block
-usage limits watchdog hugepages prefetch textfile fp stored web internal/base/version internal/base/stopwatch internal/base/cputime
+usage limits watchdog internal/recovery/stuck hugepages prefetch textfile fp stored web internal/base/version internal/base/stopwatch internal/base/cputime
 internal/reading/asciigrid internal/reading/geotiff internal/reading/csvtext stats picture k8s/image internal/outdir/asrun
-internal/outdir/inputs internal/geo/crs internal/geo/sidefiles internal/base/undo
+internal/recovery/oom internal/outdir/inputs internal/geo/crs internal/geo/sidefiles internal/base/undo
 sim/internal/codec internal/geo/raster
 sim
 internal/recovery/arithmetic

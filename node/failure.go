@@ -95,15 +95,19 @@ func (r *region) fail(f *Failure) {
 
 // currentFailure returns a Failure without a reason for the event being handled.
 func (r *region) currentFailure() *Failure {
-	name := ""
-	if nameOf := annex.Of(r.world.prog).Name; nameOf != nil && nameOf(uint64(r.self.id)) != fmt.Sprint(r.self.id) {
-		name = " (" + nameOf(uint64(r.self.id)) + ")"
-	}
 	return &Failure{
 		Entity: r.self.id, Kind: r.world.prog.Kinds[r.self.kind].Name,
 		Event: r.world.prog.EventName(r.msg.Event()), Source: r.msg.Source(), Time: r.msg.Time,
-		key: r.msg.Key, seq: r.msg.Seq, Where: modelLine(), name: name,
+		key: r.msg.Key, seq: r.msg.Seq, Where: modelLine(), name: r.world.nameOf(r.self.id),
 	}
+}
+
+// nameOf returns an entity's name in brackets, after a space, or "" if it has none.
+func (w *world) nameOf(id sim.EntityID) string {
+	if name := annex.Of(w.prog).Name; name != nil && name(uint64(id)) != fmt.Sprint(id) {
+		return " (" + name(uint64(id)) + ")"
+	}
+	return ""
 }
 
 // stopped reports whether a failed region has nothing left to run. It still runs the other events

@@ -7,6 +7,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/undo"
 	"github.com/simnode/simnode/internal/geo/places"
+	"github.com/simnode/simnode/internal/recovery/stuck"
 	"github.com/simnode/simnode/node/internal/eventqueue"
 	"github.com/simnode/simnode/sim"
 )
@@ -102,6 +103,8 @@ type region struct {
 	failure *Failure
 	// roundCounter counts only if scheduler.countsRounds is set.
 	roundCounter roundCounter
+	// probe lets another goroutine name a handler that does not return; see heldEvent.
+	probe stuck.Probe
 
 	// progressEvents is a copy of events for progress reports. Any goroutine may read it.
 	progressEvents atomic.Uint64
@@ -232,6 +235,8 @@ func (w *world) needsSlowPath() bool { return w.trace || w.large || w.prog.Defer
 // with very many events.
 func (r *region) run(bound sim.Time, budget uint64) {
 	defer r.recoverFailure()
+	r.probe.Enter()
+	defer r.probe.Leave()
 	r.ctx.Seal() // the patches of the last time slice may have gone to other regions
 	if r.inputs.at < bound {
 		r.runWithInputs(bound, budget)
@@ -265,6 +270,7 @@ func (r *region) runDays(bound sim.Time, budget uint64) {
 // handle runs the handlers of the events before end, until r.sliceEnd is reached. For a typical
 // event, all calls but the one to the handler are inlined.
 func (r *region) handle(end sim.Time) {
+	r.probe.AwaitReader() // the caller may have raised sliceEnd
 	for r.events < r.sliceEnd.Load() {
 		if r.pipeline.on {
 			r.stepPipeline()
@@ -314,6 +320,7 @@ func (r *region) handle(end sim.Time) {
 			r.freeBlob(r.msg)
 		}
 	}
+	r.probe.AwaitReader()
 }
 
 // slowPath does the work that only some events need: change tracking, the undo log, load bins,

@@ -90,6 +90,8 @@ func (o *outbox) earliest() sim.Time {
 func (s *speculator) speculate(events uint64) {
 	r := s.region
 	defer r.recoverFailure()
+	r.probe.Enter()
+	defer r.probe.Leave()
 	r.ctx.Seal()
 	s.beginLog(events)
 	for end := r.events + events; r.events < end && len(r.obs.obs) < fullObservations && !s.rounds.preempted.Load(); {

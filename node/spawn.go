@@ -133,5 +133,6 @@ func (r *region) remove(slot uint32, e *entity) {
 			r.deaths = append(r.deaths, e.id)
 		}
 	}
+	r.probe.AwaitReader()
 	r.ents.remove(slot)
 }

@@ -164,6 +164,7 @@ func (r *region) activate() {
 			r.finishTurn(queued)
 		}
 	}
+	r.probe.AwaitReader()
 	s.inTurn = false
 }
 

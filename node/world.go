@@ -208,6 +208,7 @@ func newWorld(ctx context.Context, p *sim.Program, o Options, m *members) (*worl
 			continue
 		}
 		w.rs[i] = newRegion(w, i, o.spare)
+		w.rs[i].probe.Attach(ctx, watchedRegion{w.rs[i]})
 		o.spare = nil
 		if w.space != nil {
 			w.rs[i].view = newView(w, i)

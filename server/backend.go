@@ -442,6 +442,9 @@ func (n *Node) serve(ctx context.Context, q *request) (*response, error) {
 		a := &response{}
 		a.Numbers, a.Trouble = n.exec.archived(q.Job, q.Epoch)
 		return a, nil
+	case askStuck:
+		n.stuckReport.put(q)
+		return &response{}, nil
 	case askKnows:
 		return &response{Knows: n.knows(q.Job, q.Number)}, nil
 	case askDrain, askRemove:

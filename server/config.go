@@ -13,6 +13,7 @@ import (
 	"github.com/simnode/simnode/cluster"
 	"github.com/simnode/simnode/cluster/certs"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/recovery/oom"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/saved"
@@ -65,7 +66,8 @@ type Config struct {
 	// ownTables is set for a rank, which reads large tables from the files of its scenario.
 	ownTables scenario.TableStore
 	// Grace is how long Shutdown waits for a final checkpoint and for the handover of the node's
-	// regions. If it is 0, the node requests neither.
+	// regions. If it is 0, the node requests neither. It is also how long a call of the model may
+	// hold up the stop or suspension of a job; for that, 0 means 30 s.
 	Grace time.Duration
 	// Certs holds the node's TLS certificates. If it is nil, traffic is not encrypted.
 	Certs *certs.Files
@@ -92,6 +94,11 @@ type Config struct {
 	// Failed is called when the node cannot continue because the disk of its Raft log or
 	// checkpoints hangs or fails; see cluster.Config. The default exits the process.
 	Failed func(error)
+	// KeepCrashOutput lets the node call debug.SetCrashOutput, so that its next process can tell
+	// whether the system has refused it memory.
+	KeepCrashOutput bool
+	// memory, if not nil, replaces the memory of the process in tests.
+	memory *oom.System
 	// disk replaces the disk operations of the checkpoint store in tests.
 	disk checkpoint.Disk
 	// hungAfter, if not 0, replaces the package's constant hungAfter in tests.

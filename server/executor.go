@@ -87,11 +87,9 @@ type executor struct {
 	archiver atomic.Pointer[archiver]
 	// group tracks the goroutines of all tasks.
 	group sync.WaitGroup
-	// written.end is closed when the latest recording on this node has stopped writing.
-	written struct {
-		sync.Mutex
-		end chan struct{}
-	}
+	// recordings holds, by job ID, a channel that is closed when the job's latest recording on this
+	// node has stopped writing. The entry is removed then.
+	recordings sync.Map
 	// published is the current task, or nil, for readers outside the loop.
 	published atomic.Pointer[task]
 	// backlog is the value of Collected.Backlog that Collect returned last, for detecting a change.
@@ -99,6 +97,7 @@ type executor struct {
 	// resigned is the reason why this node can no longer work, or nil while it can.
 	resigned atomic.Pointer[string]
 	journals journals
+	watches  modelWatches
 }
 
 var (
@@ -149,7 +148,9 @@ func (e *executor) Prepare(job *control.Job, me int) {
 		e.Drop("another job is starting")
 	}
 	s := &task{job: job, me: me, fetched: newFetched(e.store.dir, job.Epoch, e.log)}
-	s.ctx, s.cancel = context.WithCancel(context.Background())
+	watched, leave := e.watches.of(job.ID).Include(context.Background())
+	defer leave()
+	s.ctx, s.cancel = context.WithCancel(watched)
 	s.replicaStore = e.replicaStoreFor(job)
 	e.task, e.backlog = s, false
 	e.published.Store(s)
@@ -258,19 +259,20 @@ func (s *task) setUpShare(o *node.PartOptions) error {
 	return s.plan.SetUpShare(s.ctx, keep)
 }
 
-// claimRecording waits until the previous recording, possibly of the same job, has released its
-// files. It returns the function to call when this recording has released its own.
+// claimRecording waits until the job's previous recording has released its files.
+// It returns the function to call when this recording has released its own.
 func (e *executor) claimRecording(s *task) (func(), error) {
 	if e.parent != nil {
 		return e.parent.ClaimRecording(s.ctx)
 	}
 	ended := make(chan struct{})
-	end := func() { close(ended) }
-	e.written.Lock()
-	before := e.written.end
-	e.written.end = ended
-	e.written.Unlock()
-	if before == nil {
+	end := func() {
+		close(ended)
+		e.recordings.CompareAndDelete(s.job.ID, ended)
+	}
+	previous, _ := e.recordings.Swap(s.job.ID, ended)
+	before, writing := previous.(chan struct{})
+	if !writing {
 		return end, nil
 	}
 	select {
@@ -551,7 +553,8 @@ func (e *executor) resign(why string) {
 	e.wake()
 }
 
-// stop drops the job and waits until all of the executor's goroutines have ended or ctx is done.
+// stop drops the job and waits until all of the executor's goroutines have ended, ctx is done, or
+// a call of the model is stuck.
 func (e *executor) stop(ctx context.Context) error {
 	e.Drop("the node is shutting down")
 	e.stopArchiver()
@@ -561,8 +564,5 @@ func (e *executor) stop(ctx context.Context) error {
 		}
 		e.group.Wait()
 	})
-	if !wait.For(ctx, done) {
-		return fmt.Errorf("model code is still running: %w", ctx.Err())
-	}
-	return nil
+	return e.awaitUnlessStuck(ctx, done)
 }

@@ -89,6 +89,9 @@ func (e *executor) prune(state *control.State) error {
 	}
 	var errs []error
 	for _, entry := range entries {
+		if wasAborted(state.Job(entry.Name())) {
+			continue
+		}
 		// A job that state lacks counts as forgotten only if its ID was assigned. Otherwise this
 		// node may not have read the job from the Raft log yet.
 		if job := state.Job(entry.Name()); job != nil && job.Phase.Ended() || job == nil && wasAssigned(entry.Name(), state) {

@@ -31,6 +31,7 @@ const (
 // The checkpoint comes first, because the other nodes may be shutting down too. permanent is true
 // if the node will not come back with its disk.
 func (n *Node) windDown(ctx context.Context, permanent bool) {
+	n.windingDown.Store(true)
 	if n.config.Grace <= 0 {
 		return
 	}

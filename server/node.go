@@ -15,6 +15,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/gofrs/flock"
@@ -67,6 +68,9 @@ type Node struct {
 	adopting sync.Mutex
 	// unwatch stops watchDisk.
 	unwatch func()
+	// windingDown is set once the node has been told to end.
+	windingDown atomic.Bool
+	stuckReport stuckReport
 
 	cluster *cluster.Cluster
 	api     *api.Server
@@ -197,6 +201,8 @@ func (n *Node) startComponents(ctx context.Context) error {
 	}
 	n.group.Go(n.propose)
 	n.group.Go(n.tidy)
+	n.group.Go(n.watchModels)
+	n.group.Go(n.watchMemory)
 	n.group.Go(n.sweeper.run)
 	if isRemoved(c.Dir) {
 		n.group.Go(n.resumeRemoval)
@@ -382,7 +388,7 @@ func (n *Node) propose() {
 		}
 		cmd.At = time.Now().UnixMilli()
 		if cmd.End != nil {
-			cmd.End = n.withOutcome(n.keepReached(cmd.End))
+			cmd.End = n.withOutcome(n.keepReached(n.withMemoryNote(cmd.End)))
 		}
 		ctx, cancel := context.WithTimeout(n.ctx, proposeTimeout)
 		answer, err := n.apply(ctx, cmd)
@@ -492,7 +498,8 @@ func (n *Node) resign(ctx context.Context, why string) {
 	})
 }
 
-// Close stops the node at once, as a crash would, except that it waits for running handlers.
+// Close stops the node at once, as a crash would, except that it waits for running handlers that
+// are not known to be stuck.
 func (n *Node) Close() error {
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()

@@ -69,6 +69,7 @@ const (
 	askExchange = "exchange"
 	askRelay    = "relay"
 	askRows     = "rows"
+	askStuck    = "stuck"
 	// askCancel cancels the call with the same ID. It has no response.
 	askCancel = "cancel"
 )
@@ -95,8 +96,10 @@ type request struct {
 	Number uint64 `json:"number,omitempty"`
 	// Poll requests the status of a drain without starting one.
 	Poll bool `json:"poll,omitempty"`
-	// From is the node whose results are to be adopted.
+	// From is the node whose results are to be adopted, or that sends Warning.
 	From string `json:"from,omitempty"`
+	// Warning names a call of the model that has not returned, for askStuck.
+	Warning string `json:"warning,omitempty"`
 	// Block is work for a sweep.
 	Block block `json:"block,omitzero"`
 	// Call is a call to the job's viewer.

@@ -28,6 +28,7 @@ func (f *progressSource) own(job string) *progress {
 		if k := f.gates.keeper(job); k != nil {
 			p.Waits, p.Federation = k.Explain(p.Waits), api.FederationOf(k.Federates())
 		}
+		p.Waits = cmp.Or(f.stuckReport.about(job), p.Waits)
 	}
 	return p
 }

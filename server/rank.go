@@ -19,6 +19,7 @@ import (
 	"github.com/simnode/simnode/cluster"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/recovery/stuck"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/summary"
@@ -105,6 +106,12 @@ func (r *rank) execute(ctx context.Context, o session.Options) (end *ending, err
 		return nil, usage.Errorf("--job needs --archive: a directory or object store that all ranks share, for checkpoints and results")
 	}
 	o.Nodes = r.config.JobNodes
+	// The node has its own watch, so this one ends before the node starts.
+	watch := stuck.NewWatch()
+	ctx, leave := watch.Include(ctx)
+	defer leave()
+	endWatch := watch.Follow(ctx, func(warning string) { r.log.Warn(warning) }, func(*stuck.Timer) {})
+	defer endWatch()
 	var plan *session.Plan
 	switch r.run, plan, err = session.PrepareOutline(ctx, "", o); {
 	case usage.Is(err), errors.As(err, new(scenario.Problems)):
@@ -130,6 +137,7 @@ func (r *rank) execute(ctx context.Context, o session.Options) (end *ending, err
 		r.log.Info("the run has already finished", "results", end.Out)
 		return end, nil
 	}
+	endWatch()
 	dir, release, err := claimScratch(r.config)
 	if err != nil {
 		return nil, err
@@ -324,7 +332,7 @@ func (r *rank) leave(n *Node, v *rivals) (*ending, error) {
 		r.log.Info("leaving without the consent of the others", "reason", err)
 	}
 	n.CloseWithin(leaveTimeout)
-	return nil, r.stopped(safeUpTo(job))
+	return nil, r.stopped(safeUpTo(job) + n.exec.watches.note())
 }
 
 // safeUpTo describes a job's newest archived checkpoint for a message, or returns "" if there is

@@ -49,7 +49,7 @@ func SettingsOfNode() []Setting {
 		{Name: "join", Value: "HOST:PORT,...", Doc: "comma-separated nodes to join, retried periodically; all addresses of a DNS name are used"},
 		{Name: "data", Value: "DIR", Doc: "persistent directory for the Raft log, checkpoints and results (default simnode-data)"},
 		{Name: "archive", Value: "WHERE", Doc: "archive for job checkpoints, the same on all nodes: a shared directory, or an s3://, gs:// or azblob:// URL (default none)"},
-		{Name: "grace", Value: "T", Doc: "time to wait on shutdown for a final checkpoint and for other nodes to take the regions (default 30s)"},
+		{Name: "grace", Value: "T", Doc: "time to wait on shutdown for a final checkpoint and for other nodes to take the regions, and for a stuck handler when a job is to stop (default 30s)"},
 		{Name: "role", Value: "ROLE", Doc: "both, coordinator (votes and coordinates, owns no regions) or worker (only runs regions) (default both)"},
 		{Name: "workers", Value: "N", Doc: "number of regions to run in parallel (default: number of CPUs)"},
 		{Name: "capacity", Value: "X", Doc: "speed of one worker relative to those of other nodes, such as 0.5 for half as fast; 0 takes no regions (default: measured)"},

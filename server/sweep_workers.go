@@ -105,6 +105,7 @@ func (n *Node) startSweepWorkers(job *control.Job, id string) *sweepWorkers {
 		}
 		pool := s.NewPool(c.workers, job.Spec.Regions)
 		defer pool.Close()
+		pool.SetNotify(func(message string) { n.log.Warn(message, "job", job.ID) })
 		c.pool.Store(pool)
 		var group sync.WaitGroup
 		for range c.workers {

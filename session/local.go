@@ -65,8 +65,8 @@ type local struct {
 // Start starts a run on this machine and returns at once. Wait returns every error, including those
 // in the options. When ctx is done, the run stops as if Stop were called.
 //
-// No goroutine outlives the run, except for a model's setup that is interrupted, a handler that
-// outlasts the grace period, and calls to a disk that hangs.
+// No goroutine outlives the run, except for a model's setup that is interrupted, a call of the model
+// that outlasts the grace period, and calls to a disk that hangs.
 func Start(ctx context.Context, o Options) Run { return startIn(ctx, &workspace{Options: o}) }
 
 func startIn(ctx context.Context, w *workspace) *local {
@@ -86,13 +86,15 @@ func startIn(ctx context.Context, w *workspace) *local {
 	return r
 }
 
-// performUnlessHung performs the run, but abandons it if its disk hangs, because a call blocked on
-// a disk cannot be cancelled.
+// performUnlessHung performs the run, but abandons it if its disk hangs or its model holds up a
+// stop, because neither call can be cancelled.
 func (r *local) performUnlessHung(ctx context.Context, o Options) (*summary.Summary, error) {
 	hung := make(chan error, 1)
 	if o.Data != "" {
 		defer checkpoint.WatchDisk(o.Data, o.Disk, cmp.Or(o.HungAfter, time.Minute), func(err error) { hung <- err })()
 	}
+	ctx, overdue, endWatch := r.workspace.watchModel(ctx)
+	defer endWatch()
 	var s *summary.Summary
 	err := errors.New("the model's results exited their goroutine (runtime.Goexit): this is a bug in the model")
 	done := wait.Go(func() {
@@ -102,6 +104,8 @@ func (r *local) performUnlessHung(ctx context.Context, o Options) (*summary.Summ
 	select {
 	case <-done:
 		return s, err
+	case err := <-overdue:
+		return nil, err
 	case err := <-hung:
 		err = &HungError{err, o.resumeCommand()}
 		r.stop(err)
@@ -125,6 +129,7 @@ func (r *local) perform(ctx context.Context, w *workspace) (*summary.Summary, er
 	if err := r.openGate(w); err != nil {
 		return nil, err
 	}
+	w.model.grace.Store(int64(w.policy.Grace))
 	w.warn(w.plan, false)
 	if r.backend = newEngine(w, r.publish); w.plan.Spec.Nodes > 0 {
 		r.backend = &nodes{w: w, publish: r.publish}

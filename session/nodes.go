@@ -202,6 +202,7 @@ func (n *nodes) report(p Progress) {
 	if hint := n.waits.hint(p); hint != "" {
 		n.w.Notify(hint)
 	}
+	n.reportStuck(p)
 	n.last = p
 	n.steerable = n.steerable || !n.w.Paused || p.Phase == control.Paused && p.Pace == n.w.plan.Pace
 	// The session itself reports the start and the end.

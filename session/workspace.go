@@ -23,6 +23,7 @@ import (
 // directories and its starting point.
 type workspace struct {
 	Options
+	model modelWatch
 	// plan is nil for a run that had already finished.
 	plan   *Plan
 	policy saved.Policy
@@ -266,9 +267,13 @@ func (w *workspace) lockOutput() (err error) {
 
 // refused returns the error for a run that could not be opened, or was stopped meanwhile.
 func (w *workspace) refused(ctx context.Context, err error) error {
-	switch {
-	case ctx.Err() == nil:
+	if ctx.Err() == nil {
 		return err
+	}
+	if call := w.model.here.Load(); call != nil {
+		w.Notify("warning: " + call.String())
+	}
+	switch {
 	case w.Resume:
 		return &StoppedError{w.Program + ": stopped while setting up", "the same command"}
 	case w.dir != nil && saved.HoldsRun(w.Data):
@@ -328,7 +333,7 @@ func (w *workspace) conclude(s *summary.Summary, err error, grace time.Duration)
 	if newest != nil {
 		next = fmt.Sprintf("the newest checkpoint is %d at %v", newest.Number, newest.At)
 	}
-	return nil, &StoppedError{fmt.Sprintf("%v; %s", err, next), w.resumeCommand()}
+	return nil, &StoppedError{fmt.Sprintf("%v; %s", w.model.explain(err), next), w.resumeCommand()}
 }
 
 func (w *workspace) close() (err error) {

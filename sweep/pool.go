@@ -115,7 +115,7 @@ func (p *Pool) replicate(ctx context.Context, w **process, task Row) (r reply, e
 			case ctx.Err() != nil:
 				return r, ctx.Err()
 			case errors.Is(err, errTimeout):
-				r = reply{Row: task.timedOut(p.sweep.Timeout), Wall: p.sweep.Timeout}
+				r = reply{Row: task.timedOut(p.sweep.Timeout).heldUpBy(dead.stuck), Wall: p.sweep.Timeout}
 			case dead.starved.Load() && !alone:
 				p.guard.notify(fmt.Sprintf("replication %d of point %d was %s: repeating it alone", task.Replication, task.Point, dead.reason))
 				alone = true
@@ -187,6 +187,9 @@ type process struct {
 	run *runID
 	// starved is set if the process was killed for lack of memory.
 	starved atomic.Bool
+	// stuck describes a call of the model that has not returned in the current run, or is empty.
+	stuck  string
+	notify func(string)
 
 	ending sync.Once
 	ended  atomic.Bool
@@ -223,6 +226,7 @@ func (p *Pool) start(alone bool) (*process, error) {
 		return nil, fmt.Errorf("cannot start a worker process: %w", err)
 	}
 	w.in, w.out = json.NewEncoder(in), bufio.NewReader(out)
+	w.notify = p.guard.notify
 	p.guard.add(w)
 	return w, nil
 }
@@ -251,6 +255,7 @@ func (w *process) runTask(ctx context.Context, task Row, timeout time.Duration) 
 			}
 		}()
 	}
+	w.stuck = ""
 	err = cmp.Or(ctx.Err(), w.in.Encode(task))
 	for err == nil {
 		var line []byte
@@ -259,6 +264,7 @@ func (w *process) runTask(ctx context.Context, task Row, timeout time.Duration) 
 		if i := bytes.Index(line, []byte(`{"Row":`)); i >= 0 && err == nil {
 			return r, json.Unmarshal(line[i:], &r)
 		}
+		w.takeNote(line, task)
 	}
 	return r, cmp.Or(context.Cause(ctx), err)
 }

@@ -117,7 +117,7 @@ type execution struct {
 // directory against other writers.
 func (s *Sweep) run(ctx context.Context, o Options, sources []*outputStore, lock bool) (_ *Summary, err error) {
 	e := &execution{Sweep: s, Options: o, dir: o.Out, pool: s.NewPool(o.Workers, o.Regions), samples: map[string]*Row{}}
-	e.pool.guard.notify = o.Notify
+	e.pool.SetNotify(o.Notify)
 	defer e.pool.Close()
 	if archive.IsURL(o.Out) {
 		if e.dir, err = os.MkdirTemp("", "simnode-sweep-"); err != nil {

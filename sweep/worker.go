@@ -1,7 +1,6 @@
 package sweep
 
 import (
-	"context"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -71,13 +70,15 @@ func work(in *json.Decoder, out io.Writer, models []sim.Model) error {
 	// This ballast is never touched, so it takes no physical memory. It spares small runs a garbage
 	// collection every few megabytes.
 	defer runtime.KeepAlive(make([]byte, 16<<20))
-	r, replies := &replicator{Sweep: s, regions: g.Regions}, json.NewEncoder(out)
+	r, replies := &replicator{Sweep: s, regions: g.Regions}, &workerOutput{out: out}
+	ctx, endWatch := replies.watchModel()
+	defer endWatch()
 	for err == nil {
 		var row Row
 		if err = in.Decode(&row); err == nil {
 			began := time.Now()
-			row = r.run(context.Background(), row)
-			err = replies.Encode(reply{row, time.Since(began), summary.PeakRSS()})
+			row = r.run(ctx, row)
+			err = replies.send(reply{row, time.Since(began), summary.PeakRSS()})
 		}
 	}
 	return err

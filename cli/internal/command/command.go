@@ -58,7 +58,7 @@ func (x Extras) Main(models ...sim.Model) {
 	limits.KeepWithinMemory()
 	session.Init()
 	sweep.Init(models)
-	e := &Env{extras: x, Models: models, Stdout: os.Stdout, Stderr: os.Stderr, FirstLine: firstLine}
+	e := &Env{extras: x, Models: models, Stdout: os.Stdout, Stderr: os.Stderr, FirstLine: firstLine, ownsProcess: true}
 	var err error
 	if e.termination, err = limits.OpenTerminationLog(); err != nil {
 		fmt.Fprintln(e.Stderr, summary.Printable(err.Error()))
@@ -128,6 +128,8 @@ type Env struct {
 	hungAfter time.Duration
 	// viewIdle replaces defaultViewIdle in tests.
 	viewIdle time.Duration
+	// ownsProcess is set if the command line is all that the process does.
+	ownsProcess bool
 	// termination is nil unless the process has a termination log.
 	termination *limits.TerminationLog
 	// batch is set if the process is a rank or a part of a sweep. Its scheduler must replace such a
@@ -254,6 +256,7 @@ func (e *Env) WrapRun(run func(cmd *cobra.Command, args []string) error) func(*c
 		if err := cmp.Or(checkPlatform(runtime.GOOS, cmd), e.checkGateways(cmd), checkObjectStores(cmd, args)); err != nil {
 			return err
 		}
+		defer e.watchModel(cmd)()
 		return run(cmd, args)
 	}
 }

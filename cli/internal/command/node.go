@@ -259,6 +259,7 @@ func (e *Env) nodeConfig(flags *pflag.FlagSet, f *nodeFlags) (server.Config, err
 		return server.Config{}, err
 	}
 	config.Models, config.Version = e.Models, e.version()
+	config.KeepCrashOutput = e.ownsProcess && e.termination == nil // the termination log takes crashes
 	options := &slog.HandlerOptions{Level: config.Level}
 	config.Log = slog.NewTextHandler(e.Stderr, options)
 	if format == "json" {

@@ -21,6 +21,7 @@ import (
 	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/recovery/arithmetic"
+	"github.com/simnode/simnode/internal/recovery/stuck"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
@@ -67,6 +68,8 @@ func (s *Sample) IsOwn() bool { return s.Build != "" && s.Build == version.Build
 
 // Take uses up a program to take a sample. If the model fails or is too slow, the sample is empty.
 func Take(ctx context.Context, p *sim.Program) *Sample {
+	ctx, leave := stuck.Exclude(ctx) // a slow sample is left behind, and holds nothing up
+	defer leave()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	began := time.Now()

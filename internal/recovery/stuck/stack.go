@@ -1,0 +1,101 @@
+package stuck
+
+import (
+	"context"
+	"fmt"
+	"path"
+	"runtime/pprof"
+	"slices"
+	"strings"
+)
+
+const (
+	labelKey = "simnode"
+	// maxShownFrames limits the frames in a message, which omits those in the middle.
+	maxShownFrames = 12
+	// Module starts the names of simnode's own functions.
+	Module = "github.com/simnode/simnode/"
+)
+
+// Frame is a function on a stack.
+type Frame struct {
+	// Function is the name with its import path.
+	Function string
+	// Line is the source line, as path:number.
+	Line string
+}
+
+// Stack lists the frames of a goroutine, innermost first.
+type Stack []Frame
+
+// Inside returns the frames that the innermost call of one of simnode's functions has led to, and
+// reports whether there is such a call. The functions are named without Module.
+func (s Stack) Inside(functions ...string) (Stack, bool) {
+	for i, f := range s {
+		if name, own := strings.CutPrefix(f.Function, Module); own && slices.Contains(functions, name) {
+			return s[:i], true
+		}
+	}
+	return nil, false
+}
+
+func (s Stack) String() string {
+	var frames []string
+	for _, f := range s {
+		frames = append(frames, fmt.Sprintf("%s (%s)", path.Base(f.Function), path.Base(f.Line)))
+	}
+	if len(frames) > maxShownFrames {
+		frames = slices.Replace(frames, maxShownFrames/2, len(frames)-maxShownFrames/2, "...")
+	}
+	return strings.Join(frames, " < ")
+}
+
+func withLabel(ctx context.Context, label string) context.Context {
+	return pprof.WithLabels(ctx, pprof.Labels(labelKey, label))
+}
+
+// stacksByLabel returns the stacks of the goroutines that have a label, as of a moment at which the
+// runtime has stopped all goroutines.
+func stacksByLabel() map[string][]Stack {
+	var profile strings.Builder
+	_ = pprof.Lookup("goroutine").WriteTo(&profile, 1) // a Builder never fails
+	stacks := map[string][]Stack{}
+	for record := range strings.SplitSeq(profile.String(), "\n\n") {
+		_, rest, labelled := strings.Cut(record, `"`+labelKey+`":"`)
+		if labelled {
+			label, _, _ := strings.Cut(rest, `"`)
+			stacks[label] = append(stacks[label], parseStack(rest))
+		}
+	}
+	return stacks
+}
+
+// parseStack reads the lines "#  0x4a1  main.f+0x21  /src/main.go:12", whose gaps are tabs.
+func parseStack(record string) (s Stack) {
+	for line := range strings.SplitSeq(record, "\n") {
+		fields := strings.FieldsFunc(line, func(r rune) bool { return r == '\t' })
+		if len(fields) == 4 && fields[0] == "#" {
+			function, _, _ := strings.Cut(fields[2], "+0x")
+			s = append(s, Frame{function, fields[3]})
+		}
+	}
+	return s
+}
+
+// outsideCall returns a call of the model other than a handler, without its age.
+func outsideCall(stacks []Stack) Call {
+	for _, entry := range []struct{ caller, what string }{
+		{"sim.(*Builder).runSetup", "the model's setup"},
+		{"sim.(*Program).Results", "the model's results function"},
+		{"sim.(*Program).Pictures", "the model's pictures function"},
+		{"sim.(*Program).revisitKeeping", "the model's setup"},
+		{"summary.askModel", "the model's function for a file"},
+	} {
+		for _, stack := range stacks {
+			if frames, ok := stack.Inside(entry.caller); ok {
+				return Call{What: entry.what, Stack: frames.String()}
+			}
+		}
+	}
+	return Call{}
+}

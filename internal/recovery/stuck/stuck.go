@@ -1,0 +1,157 @@
+// Package stuck finds calls of a model's code that do not return: handlers, the setup, and the
+// functions that make results. Go cannot interrupt such a call, so the owner of a run warns of the
+// call, and leaves it behind when a stop is overdue.
+//
+// The model's goroutines report nothing for an event. A Watch looks at their stacks instead, and
+// tells them from the goroutines of other runs by a profiler label.
+package stuck
+
+import (
+	"context"
+	"crypto/rand"
+	"fmt"
+	"runtime/pprof"
+	"slices"
+	"sync"
+	"time"
+	"weak"
+)
+
+const (
+	// PollEvery is the interval at which a Watch is to be polled. Ages are counted in polls, so
+	// that no call ages while its process is suspended.
+	PollEvery = 500 * time.Millisecond
+	// DefaultGrace is how long a call may hold up a stop if no grace period is set.
+	DefaultGrace = 30 * time.Second
+
+	// A run that stands still has its stacks taken after firstLook, and at multiples of lookEvery.
+	firstLook = 2 * time.Second
+	lookEvery = 10 * time.Second
+	// FoundWithin is the time in which polls find a call even if none is urgent.
+	FoundWithin = lookEvery + 2*PollEvery
+)
+
+// Call is a call of a model's code that has not returned. The zero value means that there is none.
+type Call struct {
+	// What names the function and, for a handler, its entity and event.
+	What string
+	// Stack lists the frames on one line, innermost first.
+	Stack string
+	// Age is the least time for which the call has run.
+	Age       time.Duration
+	IsHandler bool
+}
+
+// Found reports whether there is a call.
+func (c Call) Found() bool { return c.What != "" }
+
+func (c Call) String() string { return fmt.Sprintf("%s %s; stack: %s", c.What, notReturned, c.Stack) }
+
+// Watch watches the model's code in one run. It is safe for concurrent use.
+type Watch struct {
+	// Eager makes all polls of Follow urgent, for a process that may be killed without notice.
+	Eager bool
+	label string
+
+	mu sync.Mutex
+	// probes is weak, so that the watch does not keep the regions of an earlier rollback in memory.
+	probes []weak.Pointer[Probe]
+	// attached counts all probes so far, and attachedBefore those up to the last poll.
+	attached, attachedBefore int
+	// outside is the call outside of regions that the last look has found.
+	outside Call
+	// standstill is the time since a region was set up or has run.
+	standstill time.Duration
+}
+
+// NewWatch returns a watch of nothing; see Watch.Include.
+func NewWatch() *Watch { return &Watch{label: rand.Text()} }
+
+type watchKey struct{}
+
+// Include adds the calling goroutine to the watch until leave is called, and for good those that
+// it starts meanwhile. The regions of a run are watched if it is set up with the returned context.
+func (w *Watch) Include(ctx context.Context) (_ context.Context, leave func()) {
+	inner := withLabel(context.WithValue(ctx, watchKey{}, w), w.label)
+	pprof.SetGoroutineLabels(inner)
+	return inner, func() { pprof.SetGoroutineLabels(ctx) }
+}
+
+// Exclude is the opposite of Watch.Include, for work that no run waits for.
+func Exclude(ctx context.Context) (_ context.Context, leave func()) {
+	return NewWatch().Include(ctx)
+}
+
+// Poll returns the oldest call that has lasted since the previous poll. Taking stacks costs time for
+// every goroutine of the process, and most runs that stand still merely wait. So unless the poll is
+// urgent, it may find a call, or the end of one that is no handler, some seconds late.
+func (w *Watch) Poll(urgent bool) (oldest Call) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	standing, advanced := w.survey()
+	w.standstill += PollEvery
+	if advanced {
+		w.standstill = 0
+		w.outside = Call{}
+	}
+	if w.outside.Found() {
+		w.outside.Age += PollEvery
+	}
+	longest := w.standstill
+	for _, p := range standing {
+		longest = max(longest, p.call.Age)
+	}
+	if longest > 0 && (urgent || longest == firstLook || longest%lookEvery == 0) {
+		w.look(standing)
+	}
+	if w.outside.Age > 0 {
+		oldest = w.outside
+	}
+	for _, p := range standing {
+		if p.call.Found() && p.call.Age > oldest.Age {
+			oldest = p.call
+		}
+	}
+	return oldest
+}
+
+// look updates the calls from the stacks of the process.
+func (w *Watch) look(standing []*Probe) {
+	for _, p := range standing {
+		p.hold()
+	}
+	stacks := stacksByLabel()
+	for _, p := range standing {
+		p.describe(stacks[p.label])
+		p.release()
+	}
+	outside := outsideCall(stacks[w.label])
+	if outside.What == w.outside.What {
+		outside.Age = w.outside.Age
+	}
+	w.outside = outside
+}
+
+// survey returns the probes that are in the same time slice as at the last poll, and reports
+// whether any region was set up or has run since.
+func (w *Watch) survey() (standing []*Probe, advanced bool) {
+	advanced = w.attached != w.attachedBefore
+	w.attachedBefore = w.attached
+	w.probes = slices.DeleteFunc(w.probes, func(p weak.Pointer[Probe]) bool { return p.Value() == nil })
+	for _, pointer := range w.probes {
+		p := pointer.Value()
+		if p == nil {
+			continue
+		}
+		switch crossings := p.crossings.Load(); {
+		case crossings != p.crossingsBefore:
+			p.crossingsBefore = crossings
+			p.call = Call{}
+			advanced = true
+		case crossings%2 == 1:
+			p.call.Age += PollEvery
+			standing = append(standing, p)
+		}
+	}
+	return standing, advanced
+}

@@ -1,0 +1,115 @@
+package server
+
+import (
+	"cmp"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/recovery/oom"
+)
+
+const (
+	// memoryFile is the file in the data directory for the note of an oom.Guard.
+	memoryFile = "memory"
+	// fatalDeaths is how often a node runs out of memory before the job fails. The first time may
+	// be due to another process, or to the regions of a lost node.
+	fatalDeaths = 2
+
+	ranOutOfMemory = "ran out of memory"
+	memoryRemedy   = "give the nodes more memory, use more nodes, or make the model smaller"
+)
+
+// watchMemory fails a job that does not fit into this node's memory, until the node stops.
+func (n *Node) watchMemory() {
+	guard, died := n.openMemoryGuard()
+	defer guard.Close()
+	for n.ctx.Err() == nil {
+		state, updated := n.machine.watch()
+		job := state.Current()
+		// The workers of a sweep have their own guard.
+		if job == nil || !job.Active() || job.Spec.Sweep {
+			guard.Rest()
+			wait.For(n.ctx, updated)
+			continue
+		}
+		key := memoryKey(job)
+		deaths := guard.Deaths(key)
+		if died && deaths > 0 {
+			died = false
+			n.noteStop(stopNote("node %s %s, and was started again", n.Name(), ranOutOfMemory))
+		}
+		switch {
+		case deaths >= fatalDeaths:
+			n.abort(job, fmt.Sprintf("%s %s, which has killed node %s %d times; %s",
+				job.ID, ranOutOfMemory, n.Name(), deaths, memoryRemedy))
+		case !slices.Contains(job.Members, n.Name()):
+			guard.Rest()
+			wait.For(n.ctx, updated)
+			continue
+		default:
+			if err := guard.Check(key); err != nil && n.isToBlame(job) {
+				n.abort(job, fmt.Sprintf("%s %s on node %s: %v; %s", job.ID, ranOutOfMemory, n.Name(), err, memoryRemedy))
+			}
+		}
+		n.awaitNextSample(job, guard)
+	}
+}
+
+// awaitNextSample waits for the guard's pause, or until the job's epoch is over.
+func (n *Node) awaitNextSample(job *control.Job, guard *oom.Guard) {
+	epoch, cancel := n.while(n.ctx, job.ID, func(j *control.Job) bool { return j.Active() && j.Epoch == job.Epoch })
+	defer cancel()
+	_ = wait.Sleep(epoch, guard.Pause())
+}
+
+func (n *Node) openMemoryGuard() (guard *oom.Guard, died bool) {
+	c := &n.config
+	path := filepath.Join(c.Dir, memoryFile)
+	if c.disposable != nil { // a rank empties its directory at each start
+		path = c.Dir + "." + memoryFile
+	}
+	guard, died = oom.Open(path, cmp.Or(c.memory, oom.ThisProcess()))
+	if died {
+		n.log.Warn("the previous process of this node " + ranOutOfMemory)
+	}
+	if c.KeepCrashOutput {
+		guard.KeepCrashOutput()
+	}
+	return guard, died
+}
+
+// memoryKey identifies a job across restarts of a node. Ranks may form a new cluster meanwhile.
+func memoryKey(job *control.Job) string {
+	if strings.HasPrefix(job.Key, rankKey) {
+		return job.Key
+	}
+	return fmt.Sprintf("%s/%d", job.ID, job.Submitted)
+}
+
+// isToBlame reports whether a job is the reason why the memory is full. Otherwise the job may fit
+// once a lost node is back, or once a restart has rid this node of an earlier job's stuck call.
+func (n *Node) isToBlame(job *control.Job) bool {
+	lacksNodes := job.Recoveries > 0 && len(job.Members) < max(job.Spec.Nodes, n.jobNodes())
+	return !lacksNodes && !n.exec.watches.leftBehind.Load()
+}
+
+// withMemoryNote returns an End whose reason also tells of a node that ran out of memory, if the
+// job fails after losses. The coordinator does not know why a node was lost.
+func (n *Node) withMemoryNote(end *control.End) *control.End {
+	job := n.machine.state.Load().Job(end.Job)
+	if job == nil || end.Phase != control.Failed || len(end.Result) > 0 {
+		return end
+	}
+	for _, stop := range slices.Backward(job.Stops) {
+		if strings.Contains(stop, ranOutOfMemory) {
+			noted := *end
+			noted.Reason = fmt.Sprintf("%.8000s; at %s", end.Reason, stop)
+			return &noted
+		}
+	}
+	return end
+}

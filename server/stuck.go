@@ -1,0 +1,235 @@
+package server
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/recovery/stuck"
+)
+
+// A member whose model does not return cannot take its part in ending the job. So the member logs
+// the end itself, and leaves the goroutine behind.
+
+const (
+	// makeWayFactor multiplies the grace period for a setup or results function that holds up a
+	// suspension. Those of large models take minutes, and nobody has asked for the job to end.
+	makeWayFactor = 10
+	// stuckReportLife is how long the leader shows a member's warning unless that is repeated.
+	stuckReportLife = 6 * stuck.PollEvery
+	// stuckAtExit is the age of a call from which a node ends without it.
+	stuckAtExit = 5 * time.Second
+	// stuckStopWait is how long a node with a stuck call waits for its other goroutines to end.
+	stuckStopWait = 2 * time.Second
+	// quietPolls is the number of polls without a call after which an ended job has left none.
+	quietPolls = int(stuck.FoundWithin / stuck.PollEvery)
+)
+
+// modelWatches holds the watches of the jobs whose code may be running on this node.
+type modelWatches struct {
+	mu    sync.Mutex
+	byJob map[string]*jobWatch
+	// current is the warning about the active job, or nil.
+	current atomic.Pointer[string]
+	// leftBehind is set while a call of a job that has lost the nodes is still running.
+	leftBehind atomic.Bool
+}
+
+// jobWatch covers all epochs of a job. Only Node.watchModels uses its fields.
+type jobWatch struct {
+	*stuck.Watch
+	timer stuck.Timer
+	// quiet counts the polls in a row at which the job had neither the nodes nor a call.
+	quiet int
+}
+
+// of returns the watch of a job, which it creates if necessary.
+func (m *modelWatches) of(job string) *stuck.Watch {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.byJob == nil {
+		m.byJob = map[string]*jobWatch{}
+	}
+	if m.byJob[job] == nil {
+		m.byJob[job] = &jobWatch{Watch: stuck.NewWatch()}
+	}
+	return m.byJob[job].Watch
+}
+
+func (m *modelWatches) all() map[string]*jobWatch {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return maps.Clone(m.byJob)
+}
+
+// prune drops the watches of ended jobs that have left nothing behind.
+func (m *modelWatches) prune(state *control.State) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	maps.DeleteFunc(m.byJob, func(id string, w *jobWatch) bool {
+		job := state.Job(id)
+		return w.quiet >= quietPolls && (job == nil || job.Phase.Ended())
+	})
+}
+
+// note returns the warning about the active job as a further clause of a message, or "".
+func (m *modelWatches) note() string {
+	if warning := m.current.Load(); warning != nil {
+		return "; " + *warning
+	}
+	return ""
+}
+
+// watchModels polls the watches until the node stops.
+func (n *Node) watchModels() {
+	watches := &n.exec.watches
+	for wait.Sleep(n.ctx, stuck.PollEvery) == nil {
+		state := n.machine.state.Load()
+		var current *string
+		leftBehind := false
+		watches.prune(state)
+		for id, w := range watches.all() {
+			if job := state.Job(id); job != nil && job.Active() {
+				current = n.pollActive(state, job, w)
+			} else if w.quiet < quietPolls && n.pollInactive(id, w) {
+				leftBehind = true
+			}
+		}
+		watches.current.Store(current)
+		watches.leftBehind.Store(leftBehind)
+	}
+}
+
+// pollInactive reports whether a job that does not have the nodes has left a call behind.
+func (n *Node) pollInactive(id string, w *jobWatch) bool {
+	if w.timer.Note(w.Poll(false), false) {
+		n.log.Warn("a call of an earlier job is still running; restart this node to free what it holds",
+			"job", id, "call", w.timer.Warning)
+	}
+	w.quiet++
+	if w.timer.Call.Found() {
+		w.quiet = 0
+	}
+	return w.quiet == 0
+}
+
+// pollActive returns the warning about the active job, or nil. It fails the job if a call has kept
+// the job from giving up the nodes for too long.
+func (n *Node) pollActive(state *control.State, job *control.Job, w *jobWatch) *string {
+	w.quiet = 0
+	demand := n.demandOn(state, job)
+	stopping := demand != "" || n.windingDown.Load()
+	if w.timer.Note(w.Poll(stopping), stopping) {
+		n.log.Warn(w.timer.Warning, "job", job.ID)
+	}
+	call := w.timer.Call
+	grace := cmp.Or(n.config.Grace, stuck.DefaultGrace)
+	if job.Phase != control.Stopping && !call.IsHandler {
+		grace *= makeWayFactor
+	}
+	// The parent of a local run has its own deadline for the final checkpoint.
+	enforced := demand != "" && (n.config.Parent == nil || job.Phase == control.Stopping)
+	if enforced && w.timer.Overdue(grace) {
+		n.abort(job, fmt.Sprintf("%s did not give up the nodes within %v (%s): on node %s, %v",
+			job.ID, grace, demand, n.Name(), call))
+	}
+	if w.timer.Warning == "" {
+		return nil
+	}
+	warning := fmt.Sprintf("on node %s, %s", n.Name(), w.timer.Warning)
+	ctx, cancel := context.WithTimeout(n.ctx, stuck.PollEvery)
+	defer cancel()
+	_, _ = n.askLeader(ctx, request{Ask: askStuck, Job: job.ID, From: n.Name(), Warning: warning}) // repeated
+	return &warning
+}
+
+// demandOn says why the active job is to give up the nodes, or returns "".
+func (n *Node) demandOn(state *control.State, job *control.Job) string {
+	switch job.Phase {
+	case control.Stopping, control.Suspending:
+		return cmp.Or(job.Explanation(), string(job.Phase))
+	case control.Initialising: // the coordinator suspends a job only once it runs
+		queue := control.Queue(state.Jobs)
+		if len(queue) > 0 && queue[0].Spec.Priority > job.Spec.Priority && n.obstacle(queue[0]) == "" {
+			outranked := control.Job{Cause: control.Outranked, By: queue[0].ID}
+			return outranked.Explanation()
+		}
+	}
+	return ""
+}
+
+// abort fails a job without waiting for its members, and keeps its checkpoints. If the log does not
+// take the command, the job stays active and the caller tries again.
+func (n *Node) abort(job *control.Job, reason string) {
+	if c := job.Newest(); c != nil && n.config.Parent == nil {
+		reason += fmt.Sprintf("; checkpoint %d at %v is kept", c.Number, c.At)
+	}
+	ctx, cancel := context.WithTimeout(n.ctx, proposeTimeout)
+	defer cancel()
+	p := backend{n}.progressOf(ctx, job)
+	reached := result{Reached: p.Now, End: p.End, Events: p.Events, Wall: p.Wall, Aborted: true}
+	end := &control.End{Job: job.ID, Epoch: job.Epoch, Phase: control.Failed, Reason: reason}
+	end.Result, _ = json.Marshal(reached) // never fails
+	if n.commitCommand(ctx, control.Command{End: n.withOutcome(end)}) == nil {
+		n.log.Error(reason, "job", job.ID)
+	}
+}
+
+// wasAborted reports whether Node.abort has ended a job, which may be nil.
+func wasAborted(job *control.Job) bool {
+	if job == nil || job.Phase != control.Failed {
+		return false
+	}
+	r, _ := decodeResult(job) // nil after an error
+	return r != nil && r.Aborted
+}
+
+// awaitUnlessStuck waits for done at the end of a node, when Node.watchModels has returned.
+func (e *executor) awaitUnlessStuck(ctx context.Context, done <-chan struct{}) error {
+	for waited := time.Duration(0); !wait.Within(ctx, stuck.PollEvery, done); waited += stuck.PollEvery {
+		if ctx.Err() != nil {
+			return fmt.Errorf("model code is still running: %w%s", ctx.Err(), e.watches.note())
+		}
+		for id, w := range e.watches.all() {
+			if call := w.Poll(false); call.Age >= stuckAtExit && waited >= stuckStopWait {
+				e.log.Warn(fmt.Sprint("the node ends although ", call), "job", id)
+				return nil
+			}
+		}
+	}
+	return nil
+}
+
+// stuckReport is the leader's copy of one member's warning.
+type stuckReport struct {
+	mu       sync.Mutex
+	latest   request
+	received time.Time
+}
+
+// put takes a request of the kind askStuck. The report stays with one member while that repeats it.
+func (r *stuckReport) put(q *request) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if q.From == r.latest.From || time.Since(r.received) > stuckReportLife {
+		r.latest = *q
+		r.received = time.Now()
+	}
+}
+
+// about returns the warning about a job, or "".
+func (r *stuckReport) about(job string) string {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.latest.Job != job || time.Since(r.received) > stuckReportLife {
+		return ""
+	}
+	return r.latest.Warning
+}
