@@ -24,7 +24,7 @@ type ImageChunk struct {
 }
 
 // Fork returns a Restore in which every entity starts a new random stream, from the seed of the
-// program.
+// program, and runs its handlers of sim.OnFork.
 func (m *Image) Fork() *Restore {
 	r := m.Restore()
 	r.reseed = true

@@ -201,8 +201,8 @@ func (w *world) restore(ctx context.Context, from *Restore) error {
 	}
 	w.finishRestore(from.At)
 	if from.reseed {
-		for _, r := range w.rs {
-			r.ents.each(func(_ uint32, e *entity) { e.rng = w.prog.Stream(e.id) })
+		if err := w.fork(from.At); err != nil {
+			return err
 		}
 	}
 	if w.past.stop {

@@ -271,6 +271,9 @@ func declareRichAs[S any](m *randomModel, b *sim.Builder, i int, template S, par
 		Renege: func(_ *sim.Context, s *S, job uint32) { richOf(s).Core.fold(uint64(job)) },
 	})
 	sim.Handle(k, m.served, func(c *sim.Context, s *S, _ uint32) { resource.Release(c, s) })
+	sim.OnFork(k, func(c *sim.Context, s *S) {
+		resource.RenewPatience(c, s, func(uint32) sim.Duration { return oneOf(c.Rand(), 0, m.Step, sim.Forever) })
+	})
 	sight := setRange(m, k, i)
 	handleAll(m, k, func(c *sim.Context, s *S) agent {
 		r, counts := parts(s)
@@ -310,6 +313,7 @@ func handleAll[S any](m *randomModel, k sim.Kind[S], as func(*sim.Context, *S) a
 		handleInputs(&m.outside, k, as)
 	}
 	sim.OnStart(k, func(c *sim.Context, s *S) { as(c, s).start() })
+	sim.OnFork(k, func(c *sim.Context, s *S) { as(c, s).onFork() })
 	sim.Handle(k, m.tick, func(c *sim.Context, s *S, _ sim.None) { as(c, s).onTick() })
 	sim.Handle(k, m.loop, func(c *sim.Context, _ *S, _ sim.None) { c.Again(0) })
 	for _, e := range m.notes {

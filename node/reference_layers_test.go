@@ -10,12 +10,12 @@ import (
 
 // The reference has one copy of each tile, and queues an event for each activation.
 
-// openPhase queues the activations of the next phase if all earlier events have run.
-func (r *reference) openPhase() {
+// openPhase queues the activations of the next phase before t if all earlier events have run.
+func (r *reference) openPhase(t sim.Time) {
 	steps := &r.prog.Steps
 	for {
 		phase, at := steps.NextPhase(r.phasesFrom)
-		if at >= r.end || len(r.queue) > 0 && r.queue[0].Time <= at {
+		if at >= min(t, r.end) || len(r.queue) > 0 && r.queue[0].Time <= at {
 			return
 		}
 		r.phasesFrom = at + 1

@@ -101,6 +101,12 @@ func tolerance(s sim.Space, l sim.Limits) float64 {
 }
 
 func runReference(p *sim.Program) refOutcome {
+	r := newReference(p)
+	r.runBefore(sim.Never)
+	return r.finish()
+}
+
+func newReference(p *sim.Program) *reference {
 	r := &reference{prog: p, ents: map[sim.EntityID]*refEntity{}}
 	r.ctx, r.end = sim.NewContext(r), p.End
 	if p.Space.Kind != sim.NoSpace {
@@ -121,9 +127,13 @@ func runReference(p *sim.Program) refOutcome {
 		r.post(ev.Entity, ev.At, ev.Event, p.Events[ev.Event].Priority, ev.Body)
 	}
 	r.queueInputs()
-	for r.openPhase(); len(r.queue) > 0 && r.queue[0].Time < r.end; r.openPhase() {
+	return r
+}
+
+func (r *reference) runBefore(t sim.Time) {
+	for r.openPhase(t); len(r.queue) > 0 && r.queue[0].Time < min(t, r.end); r.openPhase(t) {
 		// The other events at the time of a failure still run: one that fails too may come first.
-		if r.failure != nil && (r.queue[0].Time > r.failure.Time || p.Limits.Lookahead == 0) {
+		if r.failure != nil && (r.queue[0].Time > r.failure.Time || r.prog.Limits.Lookahead == 0) {
 			break
 		}
 		ev := r.queue[0]
@@ -133,7 +143,6 @@ func runReference(p *sim.Program) refOutcome {
 		r.applyWrites(ev.Time + 1)
 		r.handle(ev)
 	}
-	return r.finish()
 }
 
 func (r *reference) finish() refOutcome {

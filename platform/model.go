@@ -221,6 +221,7 @@ func setup(b *sim.Builder, p *params) error {
 	}
 	w.draw()
 	b.Results(results)
+	annex.Of(b).Fork.Planner = forkPlanner{w}
 	b.SetReusable()
 	w.warnOfUnused()
 	return nil
@@ -271,11 +272,17 @@ func (w *World) defineHandlers() {
 		return // only services have entities
 	}
 	w.public = sim.DefinePublic[public](w.builder)
-	w.wake = defineEvent(w, "condition", sim.State, func(p *Platform, _ sim.None) { p.template.ruling.Of(p).Wake = sim.Ref{} })
+	w.wake = defineEvent(w, "condition", sim.State, func(p *Platform, _ sim.None) {
+		// A fork adds such an event before the one that is awaited.
+		if state := p.template.ruling.Of(p); state.Wake.At <= p.Now() {
+			state.Wake = sim.Ref{}
+		}
+	})
 	w.defineRelations()
 	w.defineCarrying()
 	for _, t := range w.templates {
 		sim.OnStart(t.kind, t.start)
+		t.handleForks()
 		for _, set := range w.handlers {
 			set(t)
 		}

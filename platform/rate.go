@@ -10,7 +10,7 @@ import (
 
 // A rule with a rate is a Poisson process, drawn by thinning: candidates come at a ceiling of the
 // rate, and each is taken with the probability rate / ceiling. The wait for a candidate has no
-// memory, so it is drawn anew when an event changes the ceiling.
+// memory, so it is drawn anew when an event changes the ceiling, and in a fork.
 
 // arrivals is the state of such a rule.
 type arrivals struct {
@@ -58,6 +58,7 @@ func (r *rule) compileRate(t *template) {
 		}
 		Reschedule(p, candidate, &s.Next, next)
 	}
+	t.forked = append(t.forked, func(p *Platform) { Reschedule(p, candidate, &state.Of(p).Next, sim.Never) })
 	t.needRuling()
 	t.conditions = append(t.conditions, r)
 }

@@ -28,6 +28,10 @@ type rule struct {
 	await func(*Platform)
 	// fire runs the rule once it is triggered.
 	fire func(*Platform)
+	// period is the wait of every, or nil.
+	period *wait
+	// delays holds the wait of after for each trigger.
+	delays []*wait
 }
 
 // ruling is the state of the rules. Only a template with a when, a rate or a once has it.
@@ -93,6 +97,7 @@ func (r *rule) compile(t *template, misspelt bool) {
 		if w.compileTrigger(test, func() { r.compileTimer(t) }) {
 			r.at, r.every = nil, nil
 		}
+		r.addTimerWaits(t)
 		r.fire = r.compileBody(t, in, test, r.name)
 	}
 }
@@ -249,7 +254,7 @@ func (r *rule) compileBody(t *template, in *scope, test *script.Expr, name strin
 	w.compiler.Under(w.compiler.If(test, true), func() {
 		act = r.compileAction(t, in)
 		if node := r.node.Get("after"); node.Written() {
-			act = delayed(w, name+"-after", t.duration(node, in, `min:"0 s"`), in.it, act)
+			act = r.delayed(t, name+"-after", t.duration(node, in, `min:"0 s"`), in.it, act)
 		}
 	})
 	if node := r.node.Get("once"); node.Written() && w.flag(node) {
@@ -302,8 +307,9 @@ func (r *rule) compileAction(t *template, in *scope) func(*Platform) {
 }
 
 // delayed returns an action that runs act later, with a copy of the record.
-func delayed(w *World, name string, delay *script.Expr, it *script.Layout, act func(*Platform)) func(*Platform) {
+func (r *rule) delayed(t *template, name string, delay *script.Expr, it *script.Layout, act func(*Platform)) func(*Platform) {
 	type payload struct{ It []byte }
+	w := t.world
 	size, padding := uintptr(0), w.padding[it]
 	if it != nil {
 		size = it.Size
@@ -316,6 +322,7 @@ func delayed(w *World, name string, delay *script.Expr, it *script.Layout, act f
 		copy(unsafe.Slice((*byte)(p.frame.It), size), kept.It)
 		act(p)
 	})
+	r.delays = append(r.delays, t.addSingleWait(delay, moveAll(due)))
 	return func(p *Platform) {
 		switch d := sim.FromSeconds(delay.Number(&p.frame)); {
 		case d == 0:

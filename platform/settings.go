@@ -352,7 +352,8 @@ func (l limit) enforce(e *script.Expr, fail func(f *script.Frame, problem string
 	}
 	// The upper limit is no bound for Highest: it is usually far too high to derive limits from.
 	low, high := e.Range()
-	return (&script.Expr{Type: e.Type, Number: test, Drifts: e.Drifts}).Within(max(low, l.low), high)
+	tested := &script.Expr{Type: e.Type, Number: test, Drifts: e.Drifts, Memoryless: e.Memoryless}
+	return tested.Within(max(low, l.low), high)
 }
 
 func quantityText(x float64, t script.Type) string {

@@ -47,6 +47,10 @@ type Slot struct {
 	figures  []func(*Platform) []Figure
 	// failed and repaired are raised by SetFailed.
 	failed, repaired Signal[sim.None]
+	// adjustable names the settings that a fork may change.
+	adjustable []string
+	// waits holds what Retimes has declared, by setting.
+	waits map[string]*wait
 }
 
 type stage uint8

@@ -73,6 +73,9 @@ type template struct {
 	changed           []func(*Platform)
 	watchers          []*watcher
 	audience          audience
+	watches           []*Watch
+	// forked holds what its platforms do at a fork.
+	forked []func(*Platform)
 	// looks is the range, and glances holds those that scripts need.
 	looks   derived
 	glances []*derived

@@ -3,6 +3,7 @@ package platform
 import (
 	"math"
 	"regexp"
+	"slices"
 
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/scenario"
@@ -20,6 +21,8 @@ type variable struct {
 	// steady is set: all those values are known, and nothing changes it.
 	low, high float64
 	steady    bool
+	// tracked is set if a recorded track may change the variable, within those bounds.
+	tracked bool
 }
 
 func (t *template) variable(name string) *variable {
@@ -106,7 +109,9 @@ func (w *World) findSteadyVariables() {
 		}
 	}
 	for _, t := range w.templates {
+		tracked := slices.ContainsFunc(w.batches, func(b *batch) bool { return b.template == t && b.tracks != nil })
 		for _, v := range t.vars {
+			v.tracked = tracked
 			v.steady = v.Type.Kind == script.Number && !assigned[v.Name]
 		}
 	}
@@ -118,7 +123,9 @@ func (v *variable) expr() *script.Expr {
 	case v.Type.Kind == script.Invalid:
 		return script.Failed()
 	case v.steady:
-		return v.Variable().Within(v.low, v.high)
+		e := v.Variable()
+		e.Lasting = !v.tracked
+		return e.Within(v.low, v.high)
 	}
 	return v.Variable()
 }

@@ -177,6 +177,7 @@ func (s *Slot) Watch(z Zone) *Watch {
 	s.OnStart(w.restart)
 	s.OnSwitch(func(p *Platform, _ bool) { w.restart(p) })
 	s.OnChange(w.Refresh)
+	s.template.watches = append(s.template.watches, w)
 	return w
 }
 

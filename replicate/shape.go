@@ -9,7 +9,7 @@ import (
 
 // shape holds the properties of a program that a checkpoint's entities and events depend on.
 type shape struct {
-	kinds, events, layers []string
+	kinds, events, layers, series []string
 	// entities holds the kind of each initial entity; initial counts the initial events.
 	entities []uint16
 	initial  int
@@ -24,6 +24,9 @@ func shapeOf(p *sim.Program) shape {
 	}
 	for _, e := range p.Events {
 		s.events = append(s.events, e.Name)
+	}
+	for _, info := range p.Series {
+		s.series = append(s.series, fmt.Sprint(info.Name, info.Labels))
 	}
 	return s
 }
@@ -42,6 +45,8 @@ func (s shape) admits(now shape) error {
 		return changed("the list of event types", s.events, now.events)
 	case !slices.Equal(s.layers, now.layers):
 		return changed("the list of steps, grids, fields and totals", s.layers, now.layers)
+	case len(s.series) != len(now.series):
+		return changed("the number of series", len(s.series), len(now.series))
 	case len(s.entities) != len(now.entities):
 		return changed("the number of initial entities", len(s.entities), len(now.entities))
 	case s.initial != now.initial:
@@ -55,6 +60,11 @@ func (s shape) admits(now shape) error {
 	// Motions under way could exceed a lower speed limit.
 	case speed > 0 && (s.limits.Speed == 0 || speed < s.limits.Speed):
 		return changed("the speed limit in m/s", s.limits.Speed, speed)
+	}
+	for i, series := range s.series {
+		if series != now.series[i] {
+			return changed("a series with its labels", series, now.series[i])
+		}
 	}
 	for i, kind := range s.entities {
 		if kind != now.entities[i] {

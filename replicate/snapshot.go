@@ -33,7 +33,7 @@ type Snapshot struct {
 	// A checkpoint does not describe its program, so the original program is set up once, when the
 	// model is known.
 	once     sync.Once
-	original shape
+	original *original
 	err      error
 
 	replaying sync.Mutex
@@ -101,13 +101,13 @@ func (s *Snapshot) fits(p *sim.Program) error {
 	s.once.Do(func() {
 		var was *sim.Program
 		if was, s.err = s.originalProgram(p.Model); s.err == nil {
-			s.original = shapeOf(was)
+			s.original = newOriginal(was, s.At)
 		}
 	})
 	if s.err != nil {
 		return s.err
 	}
-	return s.original.admits(shapeOf(p))
+	return s.original.admit(p)
 }
 
 func (s *Snapshot) originalProgram(model sim.Model) (*sim.Program, error) {

@@ -72,6 +72,18 @@ func (v Node) read(as reflect.Type, limit int64, parse func(name string, data []
 	return f
 }
 
+// FileHash returns the SHA-256 of the file that v names, and false unless setup has read that file.
+func (v Node) FileHash() (sum [32]byte, isFile bool) {
+	if !v.IsText() {
+		return sum, false
+	}
+	name := v.fileName()
+	v.doc.mu.Lock()
+	defer v.doc.mu.Unlock()
+	sum, isFile = v.doc.inputs[name]
+	return sum, isFile
+}
+
 // fileName returns the name of the file that v names, relative to the scenario.
 func (v Node) fileName() string {
 	name := v.Text()

@@ -331,6 +331,8 @@ func (p *Program) Release() {
 	for _, k := range p.Kinds {
 		k.initial = nil
 	}
+	hooks := &annex.Of(p).Fork
+	hooks.Params, hooks.SetUp = nil, nil
 	if p.Tracks == nil {
 		p.again = nil
 	}

@@ -6,6 +6,8 @@ import (
 	"math"
 	"reflect"
 	"slices"
+
+	"github.com/simnode/simnode/internal/base/annex"
 )
 
 // Model is a model that can be run: its description for people, its parameters and its setup.
@@ -53,6 +55,8 @@ type Model struct {
 //	time:"point"       the Duration is a point in time; "of-day" if it counts from midnight
 //	step:"1 h"         the rows of the table are consecutive time steps of this length
 //	geo:"yes"          the File is read by package geo, and comes with its side files, such as .prj
+//	fork:"yes"         a fork may change it although it shapes initial states or events, since the
+//	                   handlers apply it; with "no", a fork may never change it; see OnFork
 //	doc:"..."          what it means
 //
 // Field types: bool, string, integers, float64, Duration (always with a unit), File, Table fields
@@ -329,6 +333,9 @@ func build(p *Program, params any, o omitter) (*Program, error) {
 	}
 	given := &setupInput{cloneParams(params), p.Space, p.End, p.Seed, p.Antithetic}
 	p.again = given
+	if !o.omits() {
+		given.keepForForks(p)
+	}
 	if err := b.runSetup(params); err != nil {
 		b.errs = append(b.errs, err)
 	}
@@ -377,6 +384,7 @@ func (p *Program) Rebuild() (*Program, error) {
 	}
 	q.Title, q.TraceDetails, q.End, q.Limits = p.Title, p.TraceDetails, p.End, p.Limits
 	q.Seed, q.Antithetic, q.Journal, q.Apart = p.Seed, p.Antithetic, p.Journal, p.Apart
+	annex.Of(q).Fork.Adapters = annex.Of(p).Fork.Adapters
 	if p.audit != nil {
 		p.audit(q)
 	}

@@ -78,7 +78,31 @@ func DefineResource[S, J any](b *Builder, k Kind[S], spec ResourceSpec[S, J]) *R
 		timeout: DefineEvent[uint64](b, spec.Name+"_timeout", Statistics),
 	}
 	Handle(k, r.timeout, r.renege)
+	OnFork(k, r.useAddedServers)
 	return r
+}
+
+// noTicket is the payload of a timeout at which no job reneges, and waiting jobs get free servers.
+const noTicket = 0
+
+func (r *Resource[S, J]) useAddedServers(c *Context, s *S) {
+	if q := r.spec.Queue(s); q != nil && len(q.waiting) > 0 && r.free(q) {
+		r.timeout.Schedule(c, 0, noTicket)
+	}
+}
+
+// RenewPatience gives each waiting job a new patience, which counts from now. Call it in a handler of
+// OnFork if patience is exponential.
+func (r *Resource[S, J]) RenewPatience(c *Context, s *S, patience func(job J) Duration) {
+	q := r.spec.Queue(s)
+	for i := range q.waiting {
+		w := &q.waiting[i]
+		c.Cancel(w.timeout)
+		w.timeout = Ref{}
+		if d := patience(w.job); c.Now().Add(d) != Never {
+			w.timeout = r.timeout.Schedule(c, d, w.ticket)
+		}
+	}
 }
 
 // Request asks for a server. Waiting jobs are served by priority, lowest number first, then in
@@ -137,6 +161,10 @@ func (r *Resource[S, J]) start(c *Context, s *S, q *Queue[J], job J, waited Dura
 
 func (r *Resource[S, J]) renege(c *Context, s *S, ticket uint64) {
 	q := r.spec.Queue(s)
+	if ticket == noTicket {
+		r.serve(c, s, q)
+		return
+	}
 	i := slices.IndexFunc(q.waiting, func(w waiter[J]) bool { return w.ticket == ticket })
 	if i < 0 {
 		panic(breach("resource %s: a waiting job is missing: do not replace a queue during the run", r.spec.Name))

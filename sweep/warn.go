@@ -18,6 +18,8 @@ const maxWarningsPerKind = 20
 type summaryWarnings struct {
 	// imprecise counts the points that have run out of replications.
 	imprecise int
+	// unreached lists the points of a splitting at which no trial has reached the last level.
+	unreached []unreachedLevel
 	// constant counts, by output, the points that stopped while all values of the output were
 	// equal.
 	constant map[string]int
@@ -83,6 +85,26 @@ func (d *summaryWarnings) addPrecision(t *tally) {
 	}
 }
 
+// unreachedLevel is the lowest level that no trial of a point is known to have reached.
+type unreachedLevel struct {
+	point int
+	level float64
+}
+
+// addSplit records a point of a splitting if all its estimates for some level are 0.
+func (d *summaryWarnings) addSplit(p *Point, levels []float64) {
+	for i, level := range levels {
+		name := fmt.Sprint("reached.", i)
+		if i == len(levels)-1 {
+			name = "probability"
+		}
+		if o := p.Outputs[name]; o != nil && o.N > 0 && o.Max == 0 {
+			d.unreached = append(d.unreached, unreachedLevel{p.Point, level})
+			return
+		}
+	}
+}
+
 // addOutput records any warnings about an output at a point. An output without a value at the point
 // has no statistics that could mislead, so it counts only if the user has named it.
 func (d *summaryWarnings) addOutput(name string, o *Output, wanted bool) {
@@ -119,6 +141,12 @@ func (w *writer) warnings() (list []string) {
 	}
 	if d.moreModelWarnings {
 		add("the model gave further warnings, which single runs show")
+	}
+	if len(d.unreached) > 0 {
+		add("at %d of %d points no trial of the splitting reached the last level (at point %d, none reached %g), "+
+			"so a probability of 0 and its interval only say that the event was too rare to find: "+
+			"raise sweep.split.effort, or add levels below that one",
+			len(d.unreached), len(s.Points), d.unreached[0].point, d.unreached[0].level)
 	}
 	if d.imprecise > 0 {
 		add("%d of %d points did not reach the precision asked for; raise sweep.most (%d) to continue",

@@ -254,6 +254,9 @@ func (w *writer) writePoint(ctx context.Context, index int) error {
 			return err
 		}
 	}
+	if s.Split != nil {
+		w.warned.addSplit(&p, s.Split.Levels)
+	}
 	for _, a := range w.analyses {
 		if err := a.addPoint(ctx, &p); err != nil {
 			return err

@@ -11,13 +11,13 @@ import (
 
 // Params are the parameters of the model.
 type Params struct {
-	Traffic        float64      `param:"traffic" default:"1" above:"0" max:"1000" doc:"scale factor of every departure rate"`
+	Traffic        float64      `param:"traffic" default:"1" above:"0" max:"1000" fork:"yes" doc:"scale factor of every departure rate"`
 	Radars         int          `param:"radars" default:"40" min:"0" doc:"number of radars, placed at the busiest airports; ties are broken by code"`
-	Profile        string       `param:"profile" default:"hourly" enum:"flat,hourly" doc:"flat: departures at an even rate; hourly: shaped by the local solar hour at the origin, with the same daily total"`
+	Profile        string       `param:"profile" default:"hourly" enum:"flat,hourly" fork:"yes" doc:"flat: departures at an even rate; hourly: shaped by the local solar hour at the origin, with the same daily total"`
 	Airports       []Airport    `param:"airports" table:"yes" default:"data/us-air/airports.csv" doc:"airports with their coordinates"`
 	Flights        []Pair       `param:"flights" table:"yes" default:"data/us-air/flights-airport.csv" doc:"flights per year for each airport pair"`
-	YearDays       float64      `param:"year_days" default:"366" above:"0" max:"366" doc:"number of days covered by the flights table; 2008 had 366"`
-	Speed          float64      `param:"speed" default:"230 m/s" unit:"m/s" min:"1 m/s" max:"1000 m/s" doc:"ground speed of every aircraft"`
+	YearDays       float64      `param:"year_days" default:"366" above:"0" max:"366" fork:"yes" doc:"number of days covered by the flights table; 2008 had 366"`
+	Speed          float64      `param:"speed" default:"230 m/s" unit:"m/s" min:"1 m/s" max:"1000 m/s" fork:"no" doc:"ground speed of every aircraft"`
 	RadarRange     float64      `param:"radar_range" default:"250 km" unit:"m" above:"0 m" max:"5000 km" needs:"radars" doc:"ground range of a radar; altitude is ignored"`
 	RadarPeriod    sim.Duration `param:"radar_period" default:"12 s" min:"100 ms" needs:"radars" doc:"time between two scans of a radar"`
 	LookPeriod     sim.Duration `param:"look_period" default:"10 s" min:"100 ms" doc:"time between an aircraft's separation checks"`
@@ -45,7 +45,7 @@ func Model() sim.Model {
 		Limits:  fmt.Sprintf("At most %d aircraft airborne on average, and %d departures per day.", maxAirborne, maxDepartures),
 		Version: 1,
 
-		Corrections: []string{"the minimum and maximum of gauges"},
+		Corrections: []string{"the minimum and maximum of gauges", "pending waits in forks and splitting"},
 	}, setup)
 }
 
@@ -148,6 +148,10 @@ func (m *airspace) declare(b *sim.Builder) {
 	m.aircraftKind = sim.DefineKind[flight](b, "aircraft", "a flight in the air")
 	m.radarKind = sim.DefineKind[radarState](b, "radar", "a radar at an airport")
 	sim.OnStart(m.routeKind, func(c *sim.Context, s *routeState) { m.scheduleDeparture(c, s) })
+	sim.OnFork(m.routeKind, func(c *sim.Context, s *routeState) {
+		m.depart.Withdraw(c)
+		m.scheduleDeparture(c, s)
+	})
 	sim.Handle(m.routeKind, m.depart, m.handleDepart)
 	sim.OnStart(m.aircraftKind, m.takeOff)
 	sim.Handle(m.aircraftKind, m.look, m.handleLook)

@@ -16,7 +16,7 @@ type Params struct {
 	People      int          `param:"people" default:"40000" min:"1" max:"10000000" doc:"number of people"`
 	Width       float64      `param:"width" default:"480 m" unit:"m" min:"1 m" max:"1000 km" doc:"width of the area, which wraps around"`
 	Height      float64      `param:"height" default:"360 m" unit:"m" min:"1 m" max:"1000 km" doc:"height of the area, which wraps around"`
-	Speed       float64      `param:"speed" default:"1.3 m/s" unit:"m/s" min:"0.001 m/s" max:"1000 m/s" doc:"speed of every person"`
+	Speed       float64      `param:"speed" default:"1.3 m/s" unit:"m/s" min:"0.001 m/s" max:"1000 m/s" fork:"yes" doc:"speed of every person"`
 	Radius      float64      `param:"radius" default:"3 m" unit:"m" min:"0.01 m" doc:"distance within which people align"`
 	Noise       float64      `param:"noise" default:"1" min:"0" max:"6.2832" doc:"width in radians of the uniform random turn at each step"`
 	Groups      int          `param:"groups" default:"5" min:"0" max:"1000" doc:"number of groups; 0 gives the plain Vicsek model"`

@@ -8,18 +8,18 @@ import (
 
 // Params are the parameters of the model.
 type Params struct {
-	Beta       float64      `param:"beta" default:"2" min:"0" max:"1000" doc:"contacts per day of an infectious person; each infects a susceptible one"`
-	Gamma      float64      `param:"gamma" default:"1" min:"0.0001" max:"1000" doc:"rate of recovery per day"`
-	Latent     sim.Duration `param:"latent" default:"0 d" min:"0 d" added:"yes" doc:"mean time from infection to being infectious; 0 means at once"`
+	Beta       float64      `param:"beta" default:"2" min:"0" max:"1000" fork:"yes" doc:"contacts per day of an infectious person; each infects a susceptible one"`
+	Gamma      float64      `param:"gamma" default:"1" min:"0.0001" max:"1000" fork:"yes" doc:"rate of recovery per day"`
+	Latent     sim.Duration `param:"latent" default:"0 d" min:"0 d" added:"yes" fork:"yes" doc:"mean time from infection to being infectious; 0 means at once"`
 	Infected   int64        `param:"infected" default:"1" min:"1" doc:"people who are infectious at the start"`
 	Population int64        `param:"population" default:"50" min:"1" max:"10000000000" unless:"towns" doc:"without a towns table: people in the only town"`
 	Towns      []Town       `param:"towns" table:"yes" default:"" doc:"the towns"`
 	Origin     string       `param:"origin" default:"" doc:"name of the town of the first cases; by default the first town"`
-	Travel     float64      `param:"travel" default:"0.001" min:"0" max:"1" needs:"towns>1" doc:"journeys per person and day if distance did not matter"`
+	Travel     float64      `param:"travel" default:"0.001" min:"0" max:"1" needs:"towns>1" fork:"yes" doc:"journeys per person and day if distance did not matter"`
 	Reach      float64      `param:"reach" default:"500 km" unit:"m" min:"1 m" needs:"towns>1,travel,decay" doc:"distance from which travel falls off"`
 	Decay      float64      `param:"decay" default:"2" min:"0" max:"10" needs:"towns>1,travel" doc:"exponent with which travel falls off"`
 	Transit    sim.Duration `param:"transit" default:"12 h" min:"0 s" needs:"towns>1,travel" doc:"duration of a journey; also how far regions may run apart"`
-	Exact      int64        `param:"exact" default:"1000" min:"50" doc:"a town with more infectious people than this advances in leaps, not case by case"`
+	Exact      int64        `param:"exact" default:"1000" min:"50" fork:"yes" doc:"a town with more infectious people than this advances in leaps, not case by case"`
 }
 
 // Model returns the model.
@@ -34,7 +34,7 @@ func Model() sim.Model {
 		Check:   "Agrees with the exact distribution of the final size; with beta 2 and gamma 1, a single case infects nobody in 1/3 of the runs.",
 		Version: 1,
 
-		Corrections: []string{"the minimum and maximum of gauges"},
+		Corrections: []string{"the minimum and maximum of gauges", "pending waits in forks and splitting"},
 	}, setup)
 }
 
@@ -216,6 +216,11 @@ func (m *model) onArrive(c *sim.Context, s residents) {
 		m.reached.Add(c, 1)
 		c.Logf("first case, a traveller from %s", m.towns[c.Source()-1].Name)
 	}
+	m.redraw(c, s)
+}
+
+// redraw draws the time of the next step anew.
+func (m *model) redraw(c *sim.Context, s residents) {
 	if s.Leaping {
 		return
 	}

@@ -53,6 +53,7 @@ func defineTowns[S any](b *sim.Builder, m *model, in func(*S) residents) {
 		sim.Add(kind, sim.Vec{}, first)
 	}
 	sim.OnStart(kind, func(c *sim.Context, s *S) { m.schedule(c, in(s)) })
+	sim.OnFork(kind, func(c *sim.Context, s *S) { m.redraw(c, in(s)) })
 	sim.Handle(kind, m.step, func(c *sim.Context, s *S, _ sim.None) { m.onStep(c, in(s)) })
 	sim.Handle(kind, m.leap, func(c *sim.Context, s *S, days float64) { m.onLeap(c, in(s), days) })
 	sim.Handle(kind, m.arrive, func(c *sim.Context, s *S, _ sim.None) { m.onArrive(c, in(s)) })

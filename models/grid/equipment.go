@@ -24,6 +24,10 @@ func (m *model) addUnits(b *sim.Builder) {
 		Colour:  "Down", Size: "mw",
 	})
 	sim.OnStart(units, m.startUnit)
+	sim.OnFork(units, func(c *sim.Context, s *unit) {
+		m.toggle.Withdraw(c)
+		m.scheduleToggle(c, s)
+	})
 	sim.Handle(units, m.toggle, m.onToggle)
 }
 

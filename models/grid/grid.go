@@ -14,9 +14,9 @@ type Params struct {
 	Units     []Unit       `param:"units" table:"yes" doc:"the generating units"`
 	Peak      float64      `param:"peak" unit:"MW" min:"0 MW" max:"10000 GW" doc:"peak load of the whole system"`
 	Load      []Hour       `param:"load" table:"yes" default:"" step:"1 h" doc:"the load of each hour, repeated at its end; without it the load stays at the peak"`
-	Buses     []Bus        `param:"buses" table:"yes" default:"" doc:"the buses; without them, all units and load are on one bus"`
-	Lines     []Line       `param:"lines" table:"yes" default:"" doc:"the lines between buses"`
-	Faults    []Fault      `param:"faults" table:"yes" default:"" doc:"faults of lines and agents at given times"`
+	Buses     []Bus        `param:"buses" table:"yes" default:"" fork:"no" doc:"the buses; without them, all units and load are on one bus"`
+	Lines     []Line       `param:"lines" table:"yes" default:"" fork:"no" doc:"the lines between buses"`
+	Faults    []Fault      `param:"faults" table:"yes" default:"" fork:"no" doc:"faults of lines and agents at given times"`
 	Breaker   sim.Duration `param:"breaker_delay" default:"80 ms" min:"0 s" needs:"faults.kind=line" doc:"time from a line fault until its breaker is open"`
 	Islanding sim.Duration `param:"islanding_delay" default:"120 ms" above:"0 s" needs:"faults.kind=line" doc:"time from a breaker's switching until the operator has formed the islands"`
 	Shedding  sim.Duration `param:"shedding_delay" default:"30 ms" above:"0 s" doc:"time from a shortage until the buses have shed load"`
@@ -46,7 +46,7 @@ func Model() sim.Model {
 		Check:   "The test system's loss-of-load expectation is 9.394 h a year, as its capacity outage table gives.",
 		Version: 1,
 
-		Corrections: []string{"the minimum and maximum of gauges"},
+		Corrections: []string{"the minimum and maximum of gauges", "pending waits in forks and splitting"},
 	}, setup)
 }
 

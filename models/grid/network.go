@@ -13,8 +13,8 @@ import (
 type Unit struct {
 	MW    float64      `col:"mw" unit:"MW" above:"0 MW" max:"1000 GW" doc:"capacity of one unit"`
 	Count int          `col:"count" default:"1" min:"0" max:"1000000" doc:"number of such units"`
-	MTTF  sim.Duration `col:"mttf" min:"0 s" doc:"mean time to failure; 0 means that the unit never fails"`
-	MTTR  sim.Duration `col:"mttr" min:"0 s" doc:"mean time to repair"`
+	MTTF  sim.Duration `col:"mttf" min:"0 s" fork:"yes" doc:"mean time to failure; 0 means that the unit never fails"`
+	MTTR  sim.Duration `col:"mttr" min:"0 s" fork:"yes" doc:"mean time to repair"`
 	Bus   string       `col:"bus" default:"" needs:"buses" doc:"with a buses table: the bus that the units feed"`
 }
 

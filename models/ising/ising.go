@@ -13,6 +13,8 @@ func Model() sim.Model {
 		Source:  "R. Glauber, Time-dependent statistics of the Ising model, Journal of Mathematical Physics 4, 1963.",
 		Check:   "The magnetisation agrees with Onsager's formula, which gives 0.9113 at a temperature of 2.",
 		Version: 1,
+
+		Corrections: []string{"pending waits in forks and splitting"},
 	}, setup)
 }
 
@@ -51,7 +53,12 @@ func setup(b *sim.Builder, p *Params) error {
 	}
 	site := func(x, y int) sim.EntityID { return sim.EntityID((y+p.Side)%p.Side*p.Side + (x+p.Side)%p.Side + 1) }
 
-	sim.OnStart(spins, func(c *sim.Context, _ *spin) { attempt.Schedule(c, c.Rand().ExpDuration(sim.Second), sim.None{}) })
+	wait := func(c *sim.Context, _ *spin) { attempt.Schedule(c, c.Rand().ExpDuration(sim.Second), sim.None{}) }
+	sim.OnStart(spins, wait)
+	sim.OnFork(spins, func(c *sim.Context, s *spin) {
+		attempt.Withdraw(c)
+		wait(c, s)
+	})
 	sim.Handle(spins, attempt, func(c *sim.Context, s *spin, _ sim.None) {
 		for range p.Work {
 			s.Noise = s.Noise*6364136223846793005 + 1

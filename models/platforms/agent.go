@@ -89,6 +89,7 @@ func installAgent(slot *platform.Slot, set *agentSettings) {
 		// The rules on ended have yet to run, and may give a prize.
 		p.AtEnd(func() { a.write(p, a.declared.End, values, reward+a.state.Of(p).tell()) })
 	})
+	a.declareForks()
 }
 
 func (a *agent) declareNames() {

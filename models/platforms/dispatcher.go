@@ -76,6 +76,7 @@ func dispatcherPart() platform.Part {
 }
 
 func installDispatcher(slot *platform.Slot, set *dispatcherSettings) {
+	slot.Adjustable("cost", "queue")
 	d := &dispatcher{dispatcherSettings: set, slot: slot, state: platform.DefineState[dispatcherState](slot),
 		dispatching: dispatchingOf(slot), roll: slot.Roll(),
 		assigned: platform.DefineSignal[taskNews](slot, "assigned", "it has given a task to a responder"),

@@ -136,6 +136,7 @@ func installEffector(slot *platform.Slot, set *effectorSettings) {
 		}
 		return nil
 	})
+	e.declareForks()
 }
 
 // lookaheads returns how many a use needs: there and back for the effect, and for a claim.

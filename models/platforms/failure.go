@@ -75,6 +75,7 @@ func installFailure(slot *platform.Slot, set *failureSettings) {
 		f.await(p, state.Left)
 	})
 	f.declareNames()
+	f.declareForks()
 }
 
 func (f *failure) declareNames() {

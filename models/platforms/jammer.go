@@ -21,6 +21,7 @@ func jammerPart() platform.Part {
 }
 
 func installJammer(slot *platform.Slot, set *jammerSettings) {
+	slot.Adjustable("power", "gain")
 	e := newEmitter(slot, antennaSettings{set.Power, set.Gain, set.Frequency, set.Bandwidth}, set.Height)
 	e.jams = true
 	slot.Later(func() {

@@ -74,6 +74,7 @@ func kalmanPart() platform.Part {
 }
 
 func installKalman(slot *platform.Slot, set *kalmanSettings) {
+	slot.Adjustable("max_speed", "process_noise", "gate", "confirm", "out_of", "lose_after")
 	k := &kalman{kalmanSettings: set, geometry: geometryOf(slot.World()), slot: slot, state: platform.DefineState[kalmanState](slot),
 		confirmed: platform.DefineSignal[plotTrack](slot, "confirmed", "a track has had enough plots, and has got its number"),
 		updated:   platform.DefineSignal[plotTrack](slot, "updated", "a confirmed track has had another plot"),

@@ -133,6 +133,7 @@ func moverPart() platform.Part {
 }
 
 func installMover(slot *platform.Slot, set *moverSettings) {
+	slot.Adjustable("pause")
 	m := &mover{slot: slot, set: set, geometry: geometryOf(slot.World()), state: platform.DefineState[moverState](slot),
 		arrived:  platform.DefineSignal[moverArrival](slot, "arrived", "it has reached its destination or target, or the end of its route or pattern"),
 		waypoint: platform.DefineSignal[moverWaypoint](slot, "waypoint", "it has reached a waypoint of follow, wander, sweep or square"),

@@ -50,6 +50,7 @@ func outcomePart() platform.Part {
 }
 
 func installOutcomes(slot *platform.Slot, set *outcomeSettings) {
+	slot.Adjustable("table", "otherwise")
 	o := &outcomeTable{slot: slot, otherwise: set.Otherwise}
 	if slot.Provide(o); set.Table.IsText() {
 		o.readFile(set.Table)

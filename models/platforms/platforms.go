@@ -46,7 +46,7 @@ func Model(own ...platform.Part) sim.Model {
 		Corrections: []string{
 			"the sides of areas from files", "drivers' detours", "missing values in tracks", "effectors that compete",
 			"agents' last rewards", "log10", "the minimum and maximum of gauges", "terrain whose .prj file names another system",
-			"features in feet, degrees or Web Mercator on a plane",
+			"features in feet, degrees or Web Mercator on a plane", "pending waits in forks and splitting",
 		},
 	}, slices.Concat(Parts(), own)...)
 }

@@ -123,6 +123,7 @@ func installRadio(slot *platform.Slot, set *radioSettings) {
 		}
 		return figures
 	})
+	r.declareForks()
 }
 
 func (r *radio) declareNames() {

@@ -95,6 +95,10 @@ func reckonerPart() platform.Part {
 }
 
 func installReckoner(slot *platform.Slot, set *reckonerSettings) {
+	slot.Adjustable("report_error", "drift", "sigmas")
+	if set.SpeedError.Given() || set.CourseError.Given() { // otherwise no draw is pending
+		slot.Adjustable("speed_error", "course_error")
+	}
 	r := &reckoner{slot: slot, set: set, geometry: geometryOf(slot.World()), state: platform.DefineState[reckonerState](slot),
 		reported: platform.DefineSignal[reckoning](slot, "reported", "a report has come, the first included"),
 		deviated: platform.DefineSignal[deviation](slot, "deviated", "a report is further from its prediction than their errors allow")}

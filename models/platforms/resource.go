@@ -89,9 +89,6 @@ func installResource(slot *platform.Slot, set *resourceSettings) {
 		lending: lendingOf(slot), roll: slot.Roll()}
 	r.line = newLine[loan](slot, set.lineSettings, r)
 	r.lending.resources = append(r.lending.resources, r)
-	r.end = platform.DefineEvent(slot, "end", sim.State, func(p *platform.Platform, number int) {
-		r.release(p, slices.IndexFunc(r.state.Of(p).Holdings, func(h holding) bool { return h.Number == number }))
-	})
 	resize := func(p *platform.Platform, capacity float64) {
 		if float64(fp.Int64(capacity)) != capacity {
 			p.Decline("%s is given a capacity of %g, which is not a whole number: use round(...)", slot, capacity)
@@ -100,6 +97,13 @@ func installResource(slot *platform.Slot, set *resourceSettings) {
 		r.state.Of(p).Capacity = int(capacity)
 		r.line.changed(p)
 	}
+	r.end = platform.DefineEvent(slot, "end", sim.State, func(p *platform.Platform, number int) {
+		if number == noHolding {
+			resize(p, set.Capacity.Of(p))
+			return
+		}
+		r.release(p, slices.IndexFunc(r.state.Of(p).Holdings, func(h holding) bool { return h.Number == number }))
+	})
 	if n, fixed := set.Capacity.Fixed(); fixed && float64(fp.Int64(n)) != n {
 		slot.Setting("capacity").Errorf("use round(...)", "%g is not a whole number", n)
 	}
@@ -107,7 +111,9 @@ func installResource(slot *platform.Slot, set *resourceSettings) {
 	type size struct {
 		Capacity float64 `param:"capacity" min:"0" max:"1e9"`
 	}
-	platform.Command(slot, "resize", "changes the capacity, as for a shift", func(p *platform.Platform, a size) { resize(p, a.Capacity) })
+	command := platform.Command(slot, "resize", "changes the capacity, as for a shift",
+		func(p *platform.Platform, a size) { resize(p, a.Capacity) })
+	r.declareForks(set.Capacity, command)
 	removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) {
 		for len(r.state.Of(p).Holdings) > 0 {
 			r.release(p, 0)

@@ -135,6 +135,7 @@ func installSensor(slot *platform.Slot, set *sensorSettings) {
 	} else {
 		s.installScans()
 	}
+	s.declareForks()
 }
 
 // rangeOf returns the range of one platform's sensor. That in the state may be from before a fork

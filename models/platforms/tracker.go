@@ -75,6 +75,7 @@ func trackerPart() platform.Part {
 }
 
 func installTracker(slot *platform.Slot, set *trackerSettings) {
+	slot.Adjustable("confirm", "memory")
 	t := &tracker{trackerSettings: set, slot: slot, state: platform.DefineState[trackerState](slot),
 		confirmed: platform.DefineSignal[track](slot, "confirmed", "a track has had enough hits"),
 		updated:   platform.DefineSignal[track](slot, "updated", "a confirmed track has had another hit"),

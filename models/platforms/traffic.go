@@ -96,6 +96,7 @@ func trafficPart() platform.Part {
 }
 
 func installTraffic(slot *platform.Slot, set *trafficSettings) {
+	slot.Adjustable("limit")
 	t := &traffic{slot: slot, set: set, state: platform.DefineState[trafficState](slot),
 		added:   platform.DefineSignal[trafficChange](slot, "added", "it has spawned a platform for a key"),
 		dropped: platform.DefineSignal[trafficChange](slot, "dropped", "the platform of a key is gone")}

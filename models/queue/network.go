@@ -14,7 +14,7 @@ type Station struct {
 	Name     string       `col:"name" key:"yes" doc:"name of the station"`
 	Service  sim.Duration `col:"service" default:"0 s" min:"0 s" doc:"mean service time, or the value of service in a service_time; needed unless that does not use it"`
 	Servers  int          `col:"servers" default:"1" min:"1" doc:"number of servers"`
-	Arrivals float64      `col:"arrival_rate" default:"0 1/s" unit:"1/s" min:"0 1/s" max:"1000000 1/s" doc:"rate of arrivals from outside"`
+	Arrivals float64      `col:"arrival_rate" default:"0 1/s" unit:"1/s" min:"0 1/s" max:"1000000 1/s" fork:"yes" doc:"rate of arrivals from outside"`
 	Patience sim.Duration `col:"patience" default:"0 s" min:"0 s" doc:"mean time until a waiting customer gives up; 0 means never"`
 
 	ServiceTime string `col:"service_time" default:"" added:"yes" doc:"distribution of the service time; replaces params.service_time"`

@@ -10,13 +10,13 @@ import (
 
 // Params are the parameters of the model.
 type Params struct {
-	Arrivals float64      `param:"arrival_rate" default:"0.8 1/s" unit:"1/s" min:"0 1/s" max:"1000000 1/s" unless:"stations" doc:"without a stations table: rate of arrivals"`
+	Arrivals float64      `param:"arrival_rate" default:"0.8 1/s" unit:"1/s" min:"0 1/s" max:"1000000 1/s" unless:"stations" fork:"yes" doc:"without a stations table: rate of arrivals"`
 	Service  sim.Duration `param:"service" default:"1 s" above:"0 s" unless:"stations" doc:"without a stations table: mean service time, or the value of service in service_time"`
 	Servers  int          `param:"servers" default:"1" min:"1" unless:"stations" doc:"without a stations table: number of servers"`
 	Patience sim.Duration `param:"patience" default:"0 s" min:"0 s" unless:"stations" doc:"without a stations table: mean time until a waiting customer gives up; 0 means never"`
 	Stations []Station    `param:"stations" table:"yes" default:"" doc:"the stations of a network"`
 	Routes   []Route      `param:"routes" table:"yes" default:"" doc:"where customers go after service; the rest leave"`
-	Traffic  float64      `param:"traffic" default:"1" min:"0" max:"100" doc:"scale factor of every arrival rate"`
+	Traffic  float64      `param:"traffic" default:"1" min:"0" max:"100" fork:"yes" doc:"scale factor of every arrival rate"`
 	Urgent   float64      `param:"urgent" default:"0" min:"0" max:"1" doc:"fraction of customers who are served first, without preemption"`
 	Transit  sim.Duration `param:"transit" default:"1 s" min:"0 s" doc:"travel time to a station; also how far regions may run apart"`
 	Warmup   sim.Duration `param:"warmup" time:"point" default:"10 min" min:"0 s" doc:"initial period that the results leave out"`
@@ -38,7 +38,7 @@ func Model() sim.Model {
 		Check:   "Agrees with the formulas for M/M/1, M/M/1/K, M/G/1, Erlang A, B and C, Cobham's priorities, Jackson networks and mean value analysis.",
 		Version: 1,
 
-		Corrections: []string{"the minimum and maximum of gauges"},
+		Corrections: []string{"the minimum and maximum of gauges", "pending waits in forks and splitting"},
 	}, setup)
 }
 
@@ -122,6 +122,8 @@ func setup(b *sim.Builder, p *Params) error {
 		m.served = sim.DefineLabeledCounter(b, "served", "", "services completed, after the warm-up", spec.Labels)
 	}
 	sim.OnStart(sources, m.scheduleEmit)
+	sim.OnFork(sources, m.redrawEmit)
+	sim.OnFork(stations, m.redrawStation)
 	sim.Handle(sources, m.emit, m.onEmit)
 	sim.Handle(stations, m.arrive, m.onArrive)
 	sim.Handle(stations, m.finish, m.onFinish)
@@ -191,11 +193,29 @@ func (m *model) onArrive(c *sim.Context, s *station, j customer) {
 		return
 	}
 	m.inSystem.Add(c, 1)
-	patience := sim.Forever
+	m.servers.Request(c, s, j, j.Class, m.drawPatience(c, s))
+}
+
+func (m *model) drawPatience(c *sim.Context, s *station) sim.Duration {
 	if mean := m.stations[s.Line.Label].Patience; mean > 0 {
-		patience = c.Rand().ExpDuration(mean)
+		return c.Rand().ExpDuration(mean)
 	}
-	m.servers.Request(c, s, j, j.Class, patience)
+	return sim.Forever
+}
+
+func (m *model) redrawEmit(c *sim.Context, s *source) {
+	m.emit.Withdraw(c)
+	m.scheduleEmit(c, s)
+}
+
+// redrawStation draws the waits without memory anew. Other services end as they were drawn.
+func (m *model) redrawStation(c *sim.Context, s *station) {
+	m.servers.RenewPatience(c, s, func(customer) sim.Duration { return m.drawPatience(c, s) })
+	if service := m.services[s.Line.Label]; service.formula == nil || service.formula.Memoryless {
+		for _, was := range m.finish.Withdraw(c) {
+			m.finish.Schedule(c, service.draw(c.Rand()), was.Payload)
+		}
+	}
 }
 
 func (m *model) onService(c *sim.Context, s *station, j customer, waited sim.Duration) {

@@ -9,7 +9,7 @@ import (
 
 // Params are the parameters of the model.
 type Params struct {
-	Roads          []Road          `table:"yes" default:"" doc:"the roads; a ring without them"`
+	Roads          []Road          `table:"yes" default:"" fork:"no" doc:"the roads; a ring without them"`
 	Junctions      []sim.Node      `table:"yes" default:"" needs:"roads" doc:"positions of the junctions, for the map and for missing lengths"`
 	EarthJunctions []sim.EarthNode `param:"earth_junctions" table:"yes" default:"" needs:"roads" added:"yes" doc:"instead of junctions: their latitudes and longitudes"`
 	Cells          int64           `default:"10000" min:"1" max:"100000000" unless:"roads|map" doc:"cells of the ring"`
@@ -20,7 +20,7 @@ type Params struct {
 	Destinations   int             `default:"200" min:"2" max:"1000000" needs:"roads|map" doc:"most junctions that are destinations, drawn at random"`
 	Patience       sim.Duration    `default:"30 s" min:"1 s" needs:"roads|map" doc:"wait at a junction after which a driver takes any road"`
 	Warmup         sim.Duration    `default:"0 s" min:"0 s" time:"point" doc:"start of the time that the results cover"`
-	Map            sim.File        `default:"" added:"yes" geo:"yes" doc:"instead of roads: OpenStreetMap, lines in GeoJSON, the edges of osmnx, or TNTP"`
+	Map            sim.File        `default:"" added:"yes" geo:"yes" fork:"no" doc:"instead of roads: OpenStreetMap, lines in GeoJSON, the edges of osmnx, or TNTP"`
 }
 
 // lookahead is the delay of every event between junctions. They arrive before the next step.

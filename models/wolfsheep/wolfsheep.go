@@ -9,8 +9,8 @@ type Params struct {
 	Sheep      int            `default:"1000" min:"0" max:"20000000" doc:"sheep at the start"`
 	Wolves     int            `default:"500" min:"0" max:"20000000" doc:"wolves at the start"`
 	Regrowth   int64          `default:"10" min:"1" max:"1000000" doc:"steps that eaten grass needs to grow again"`
-	SheepGain  int64          `param:"sheep_gain" default:"5" min:"1" max:"1000" doc:"energy that a sheep gets from a meal"`
-	WolfGain   int64          `param:"wolf_gain" default:"13" min:"1" max:"1000" doc:"energy that a wolf gets from a meal"`
+	SheepGain  int64          `param:"sheep_gain" default:"5" min:"1" max:"1000" fork:"yes" doc:"energy that a sheep gets from a meal"`
+	WolfGain   int64          `param:"wolf_gain" default:"13" min:"1" max:"1000" fork:"yes" doc:"energy that a wolf gets from a meal"`
 	SheepBirth float64        `param:"sheep_birth" default:"0.4" min:"0" max:"1" doc:"probability that a sheep breeds in a step"`
 	WolfBirth  float64        `param:"wolf_birth" default:"0.2" min:"0" max:"1" doc:"probability that a wolf breeds in a step"`
 }

@@ -9,6 +9,8 @@ import (
 	"reflect"
 	"strings"
 	"unsafe"
+
+	"github.com/simnode/simnode/internal/base/forking"
 )
 
 // Annex is what a model has declared. Only setup may change it.
@@ -38,6 +40,8 @@ type Annex[Figure, Network, Final, EdgeHistory, Field any] struct {
 	AllTexts func() []string
 	// Results is nil unless the scenario decides which results there are.
 	Results *Results
+	// Fork is also changed by a fork, before the program runs.
+	Fork forking.Hooks
 }
 
 // TextIndex names the unlisted attribute that is the index of a text attribute in AllTexts.

@@ -97,6 +97,7 @@ func (d distribution) compile(c *Call) *Expr {
 		return p
 	}
 	e := &Expr{Type: args[0].Type, Number: func(f *Frame) float64 { return d.draw(f.Rand, parameters(f)) }}
+	e.Memoryless = d.isExponential(args) && args[0].lasts()
 	switch d.support {
 	case notNegative:
 		e.Within(0, math.Inf(1))
@@ -113,6 +114,13 @@ func (d distribution) compile(c *Call) *Expr {
 		e.Number = func(f *Frame) float64 { return d.draw(f.Rand, p) }
 		return e
 	})
+}
+
+func (d distribution) isExponential(args []*Expr) bool {
+	if d.name == "weibull" || d.name == "gamma" {
+		return args[1].Const && args[1].Number(nil) == 1
+	}
+	return d.name == "exponential"
 }
 
 func chance(c *Call) *Expr {

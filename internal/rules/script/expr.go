@@ -115,6 +115,10 @@ type Expr struct {
 
 	// Const is set if the value is known before the run. Its function then accepts a nil Frame.
 	Const bool
+	// Lasting is set if the value never changes in one platform, although it is no constant.
+	Lasting bool
+	// Memoryless is set for an exponential draw whose mean never changes in one platform.
+	Memoryless bool
 	// Bounds, unless nil, holds the least and greatest value of a number, or of a position's Z.
 	Bounds *[2]float64
 	// Choices lists the values that a text can have, if they are known.
@@ -208,19 +212,22 @@ func NewFunction(call func(*Call) *Expr) *Expr { return &Expr{Type: Type{Kind: F
 // has failed, drifts if one drifts, and is computed at once if all are constant.
 func (e *Expr) From(operands ...*Expr) *Expr {
 	constant := true
-	e.closed = true
+	e.closed, e.Lasting = true, true
 	for _, o := range operands {
 		if !o.OK() {
 			return Failed()
 		}
 		constant, e.Drifts = constant && !o.varies(), e.Drifts || o.Drifts
 		e.closed = e.closed && (o.closed || !o.varies())
+		e.Lasting = e.Lasting && o.lasts()
 	}
 	if !constant {
 		return e
 	}
 	return e.attempt(e.computed)
 }
+
+func (e *Expr) lasts() bool { return e.Const || e.Lasting && !e.Drifts }
 
 func (e *Expr) computed() *Expr {
 	switch {

@@ -1,0 +1,122 @@
+package platforms
+
+import (
+	"github.com/simnode/simnode/platform"
+	"github.com/simnode/simnode/sim"
+)
+
+// This file has the parts whose states or pending events need work at a fork.
+
+func (f *failure) declareForks() {
+	moveWhile := func(down bool) func(*platform.Platform, platform.Retime) {
+		return func(p *platform.Platform, to platform.Retime) {
+			state := f.state.Of(p)
+			if state.Down != down {
+				return
+			}
+			due := p.Now().Add(state.Left)
+			if state.Next != (sim.Ref{}) {
+				due = state.Next.At
+			}
+			f.await(p, to(due).Sub(p.Now()))
+		}
+	}
+	f.slot.Retimes("after", f.set.After, moveWhile(false))
+	f.slot.Retimes("repair", f.set.Repair, moveWhile(true))
+}
+
+func (s *sensor) declareForks() {
+	s.slot.Adjustable("sees", "sector", "min_elevation", "max_elevation", "lose_after", "probability",
+		"sweep_width", "sweep_speed", "range_error", "bearing_error", "false_alarms",
+		"horizon", "height", "target_height", "pulses", "swerling", "pfa")
+	if s.hasEquation() {
+		s.slot.Adjustable(budgetSettings()...)
+	}
+	if _, fixed := s.Range.Fixed(); fixed { // see rangeOf
+		s.slot.Adjustable("range")
+	}
+	// Nothing tells a first scan from a later one, unless the first never waits.
+	if _, latest := s.First.Range(); latest > 0 {
+		return
+	}
+	s.slot.Retimes("every", s.Every, func(p *platform.Platform, to platform.Retime) {
+		if !s.state.Of(p).Scanning {
+			return
+		}
+		due := sim.Never
+		for _, was := range s.scan.Withdraw(p.Context()) {
+			due = was.At
+		}
+		s.scan.ScheduleAt(p.Context(), to(due), sim.None{})
+	})
+}
+
+// budgetSettings lists the settings of radars and radios that only decide whether a signal is strong
+// enough.
+func budgetSettings() []string {
+	return []string{"power", "gain", "noise_figure", "temperature", "losses", "threshold", "sensitivity"}
+}
+
+func (r *radio) declareForks() {
+	r.slot.Adjustable("delay", "loss", "hops")
+	if !r.wired() {
+		r.slot.Adjustable("range", "horizon", "antenna")
+	}
+	if r.hasPower() {
+		r.slot.Adjustable(budgetSettings()...)
+	}
+}
+
+func (e *effector) declareForks() {
+	e.slot.Adjustable("reach", "takes", "probability", "pick")
+	// The amount of a use that is under way must keep its meaning.
+	if e.Damage.Given() {
+		e.slot.Adjustable("damage")
+	}
+	if e.Gives.Given() {
+		e.slot.Adjustable("gives")
+	}
+	e.slot.Retimes("every", e.Every, func(p *platform.Platform, to platform.Retime) {
+		if e.slot.Working(p) {
+			retime(p, e.repeat, e.next.Of(p), to)
+		}
+	})
+}
+
+func (a *agent) declareForks() {
+	a.slot.Adjustable("reward", "done")
+	a.slot.Retimes("every", a.set.Every, func(p *platform.Platform, to platform.Retime) {
+		if s := a.state.Of(p); s.Next != (sim.Ref{}) && !s.Ending {
+			retime(p, a.turn, &s.Next, to)
+		}
+	})
+}
+
+// retime moves the event of ref, which is zero for a wait without an end.
+func retime(p *platform.Platform, e sim.Event[sim.None], ref *sim.Ref, to platform.Retime) {
+	due := sim.Never
+	if *ref != (sim.Ref{}) {
+		due = ref.At
+	}
+	platform.Reschedule(p, e, ref, to(due))
+}
+
+// noHolding is the number in an event end that ends no holding, and sets a fork's capacity instead.
+const noHolding = 0
+
+// declareForks lets a fork change a capacity that the setting alone decides.
+func (r *resource) declareForks(setting platform.Number, resize *platform.Member) {
+	r.slot.Adjustable("queue")
+	r.slot.Later(func() {
+		capacity, fixed := setting.Fixed()
+		if !fixed || resize.Used() {
+			return
+		}
+		r.slot.Adjustable("capacity")
+		r.slot.OnFork(func(p *platform.Platform) {
+			if float64(r.state.Of(p).Capacity) != capacity {
+				r.end.Schedule(p.Context(), 0, noHolding)
+			}
+		})
+	})
+}

@@ -1,0 +1,83 @@
+package node
+
+import (
+	"context"
+	"math"
+	"unsafe"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// Beginning is what the setup and the start handlers of a program make. A fork does not make it again.
+type Beginning struct {
+	// States is a hash of the states, positions, publications and observations.
+	States uint64
+	// Events counts the events that were scheduled or sent. The Body of a large payload is its hash.
+	Events map[sim.InitialEvent]int
+}
+
+// BeginningOf runs the start handlers of a program, and no others. It uses the program up.
+func BeginningOf(ctx context.Context, p *sim.Program) (*Beginning, error) {
+	var observed observationHash
+	s, err := NewStepper(ctx, p, nil, &observed)
+	if err != nil {
+		return nil, err
+	}
+	b, r := &Beginning{Events: map[sim.InitialEvent]int{}}, s.r
+	copy(r.kinds, withHandlers(r.kinds, func(t eventType, h sim.Handler) sim.Handler {
+		if t.event == sim.StartEvent {
+			return h
+		}
+		return func(c *sim.Context, _ unsafe.Pointer, m *sim.Message) { b.count(r, c.Self(), m) }
+	}))
+	for s.now == 0 && s.End() > 0 {
+		if _, err := s.Run(1, nil); err != nil {
+			return nil, err
+		}
+	}
+	r.queue.Extract(nil, func(m *sim.Message, cancelled bool) bool {
+		if slot := place(m.Dst).slot(); !cancelled && slot < r.ents.used {
+			b.count(r, r.ents.at(slot).id, m)
+		}
+		return true
+	})
+	// The image is to differ only by the states, and not by the events and draws that led to them.
+	r.events = 0
+	r.ents.each(func(_ uint32, e *entity) {
+		e.rng = p.Stream(e.id)
+		e.seq, e.digest = 0, 0
+	})
+	image, err := s.Image()
+	if err != nil {
+		return nil, err
+	}
+	b.States = observed.sum
+	for _, chunk := range image.Regions[0] {
+		b.States = sim.DigestBytes(b.States, chunk.Data)
+	}
+	for _, series := range p.Series {
+		b.States = sim.Digest(b.States, math.Float64bits(series.Start), 0)
+	}
+	return b, nil
+}
+
+func (b *Beginning) count(r *region, receiver sim.EntityID, m *sim.Message) {
+	if m.Priority() > sim.Statistics {
+		return // not an event of the model's own
+	}
+	e := sim.InitialEvent{At: m.Time, Entity: receiver, Event: m.Event(), Body: m.Body}
+	if r.isLarge(m) {
+		e.Body = sim.Body{A: r.digestBlob(m)}
+	}
+	b.Events[e]++
+}
+
+// observationHash is a sink that keeps only a hash.
+type observationHash struct{ sum uint64 }
+
+func (h *observationHash) Observe(obs []sim.Observation) error {
+	for _, o := range obs {
+		h.sum = sim.DigestBytes(sim.Digest(h.sum, uint64(o.Series), math.Float64bits(o.Value)), o.Row)
+	}
+	return nil
+}

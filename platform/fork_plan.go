@@ -1,0 +1,270 @@
+package platform
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"unsafe"
+
+	"github.com/simnode/simnode/internal/base/forking"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+)
+
+// A fork's scenario is compared with the original, value by value. A change is refused unless the
+// value is known to take effect, so that a new section, key or setting is safe without a word here.
+
+// effect is what a change of a value does in a fork. Of two, the lesser counts.
+type effect uint8
+
+const (
+	// noEffect: the checkpoint holds what was made of the value.
+	noEffect effect = iota
+	// ifRetimed: the change takes effect if the waits that are under way can be moved.
+	ifRetimed
+	// onSpawned: the value is read when a platform starts, and more of them may start.
+	onSpawned
+	// onNextUse: the value is read each time that it is needed.
+	onNextUse
+)
+
+// forkValue is a value of a scenario, as a fork sees it.
+type forkValue struct {
+	node   scenario.Node
+	effect effect
+	// waits holds those that have the value as their length, in the platforms of template.
+	waits    []*wait
+	template *template
+}
+
+// forkPlanner implements forking.Planner. It only reads its world, which runs may share.
+type forkPlanner struct{ world *World }
+
+func (f forkPlanner) Plan(original forking.Planner, at int64) (plan forking.Plan, _ error) {
+	was, now := original.(forkPlanner).world, f.world
+	before, after := was.forkValues(sim.Time(at)), now.forkValues(sim.Time(at))
+	addMissing(before, after)
+	addMissing(after, before)
+	compared := newComparison(was, now)
+	for _, path := range slices.Sorted(maps.Keys(after)) {
+		causes := compared.causes(before[path].node, after[path].node)
+		if len(causes) == 0 {
+			continue
+		}
+		plan.Changed = distinct(append(plan.Changed, causes...))
+		if err := planChange(&plan, changeName(causes, path), before[path], after[path]); err != nil {
+			return plan, err
+		}
+	}
+	if len(plan.Changed) == 0 {
+		return plan, nil
+	}
+	for i, t := range now.templates {
+		if i < len(was.templates) && !t.hasStateOf(was.templates[i]) {
+			return plan, fmt.Errorf("with the change of %s, the platforms of %s need other states than "+
+				"the checkpoint has: keep the scenario as it was, or sweep from the start",
+				strings.Join(plan.Changed, ", "), t.name)
+		}
+		for _, watch := range t.watches {
+			plan.Adapters = append(plan.Adapters, t.adapter(watch.reviewNow))
+		}
+	}
+	return plan, nil
+}
+
+// addMissing adds empty values for those that only the other scenario has, which then decides.
+func addMissing(values, other map[string]forkValue) {
+	for path := range other {
+		if _, ok := values[path]; !ok {
+			values[path] = forkValue{effect: onNextUse}
+		}
+	}
+}
+
+// changeName names the causes of a change, and the value at path if they are elsewhere.
+func changeName(causes []string, path string) string {
+	const shown = 5
+	name := strings.Join(causes[:min(len(causes), shown)], ", ")
+	if strings.HasPrefix(name, path) {
+		return name
+	}
+	return name + " (in " + path + ")"
+}
+
+// planChange adds to a plan what the change of one value needs.
+func planChange(plan *forking.Plan, name string, was, now forkValue) error {
+	retimed := 0
+	for i := range min(len(was.waits), len(now.waits)) {
+		if adapt := now.waits[i].adapterFrom(was.waits[i]); adapt != nil {
+			plan.Adapters = append(plan.Adapters, now.template.adapter(adapt))
+			retimed++
+		}
+	}
+	switch effect := min(was.effect, now.effect); {
+	case effect == noEffect:
+		return fmt.Errorf("a fork cannot change %s: the checkpoint holds what the run has made of the value: "+
+			"keep it, make the change in a rule at a later time, or sweep from the start", name)
+	case effect == ifRetimed && retimed == 0:
+		return fmt.Errorf("a fork cannot change %s: a wait that is under way can only become exponential, or "+
+			"go from one fixed and finite length to another: keep the value, or sweep from the start", name)
+	case effect == onSpawned:
+		plan.Warnings = append(plan.Warnings,
+			fmt.Sprintf("the change of %s applies only to the platforms that start after the fork", name))
+	}
+	return nil
+}
+
+func (t *template) adapter(adapt func(*Platform)) forking.Handler {
+	return forking.Handler{Kind: t.kind.Number(), Run: func(c any, state unsafe.Pointer) {
+		t.runAtFork(c.(*sim.Context), (*core)(state), adapt)
+	}}
+}
+
+// hasStateOf reports whether the states of another template have the same meaning in t.
+func (t *template) hasStateOf(other *template) bool {
+	sameName := func(a, b *Slot) bool { return a.name == b.name }
+	return t.stateType() == other.stateType() &&
+		slices.EqualFunc(t.slots, other.slots, sameName) &&
+		slices.EqualFunc(t.announced, other.announced, sameName)
+}
+
+// forkValues returns the values of the scenario by path, for a fork at a time.
+func (w *World) forkValues(at sim.Time) map[string]forkValue {
+	values := map[string]forkValue{}
+	for _, section := range append(keyNames(sectionKeys()), "start") {
+		switch section {
+		case "include", "tables", "functions": // these count where they are used
+		case "results":
+			values[section] = forkValue{node: w.doc.Section(section), effect: onNextUse}
+		case "services":
+			w.services.addSettings(values, section)
+		case "templates":
+			for _, t := range w.templates {
+				t.addValues(values, at)
+			}
+		default:
+			addEach(values, section, w.sections(section), noEffect)
+		}
+	}
+	return values
+}
+
+// addEach adds what several files, or several ancestors, have written for one key.
+func addEach(values map[string]forkValue, path string, nodes []scenario.Node, e effect) {
+	for _, node := range nodes {
+		if node.Exists() {
+			values[path] = forkValue{node: node, effect: e}
+			path += "'"
+		}
+	}
+}
+
+func (t *template) addValues(values map[string]forkValue, at sim.Time) {
+	for _, key := range keyNames(templateKeys()) {
+		path := "templates." + t.name + "." + key
+		var inherited []scenario.Node
+		for _, d := range t.line {
+			inherited = append(inherited, d.node.Get(key))
+		}
+		switch key {
+		case "doc", "extends": // what is inherited is compared instead
+		case "parts":
+			t.addSettings(values, path)
+		case "rules":
+			for i, r := range t.rules {
+				for _, e := range r.node.Entries() {
+					values[fmt.Sprintf("%s[%d].%s", path, i, e.Key)] = r.forkValue(t, e, at)
+				}
+			}
+		case "vars":
+			for _, e := range t.merged(key) {
+				values[path+"."+e.Key] = forkValue{node: e.Value, effect: t.effectOfVariable(e.Value)}
+			}
+		case "cross_section", "accepts":
+			addEach(values, path, inherited, onNextUse)
+		default:
+			addEach(values, path, inherited, noEffect)
+		}
+	}
+}
+
+// effectAtStart returns the effect of a value that is read when a platform starts.
+func (t *template) effectAtStart() effect {
+	if t.spawned && t.count == 0 {
+		return onSpawned
+	}
+	return noEffect
+}
+
+func (t *template) effectOfVariable(initial scenario.Node) effect {
+	if initial.IsText() {
+		return t.effectAtStart()
+	}
+	return noEffect // such as the order of a list
+}
+
+func (t *template) addSettings(values map[string]forkValue, path string) {
+	for _, s := range t.slots {
+		nodes := map[string]scenario.Node{"is": s.Setting("is"), "enabled": s.settingOr("enabled", "true")}
+		for _, f := range settingFields(s.part.settings) {
+			nodes[settingName(f)] = s.settingOr(settingName(f), f.Tag.Get("default"))
+		}
+		for name, node := range nodes {
+			v := forkValue{node: node, template: t}
+			if w := s.waits[name]; w != nil {
+				v.effect, v.waits = ifRetimed, []*wait{w}
+			}
+			if slices.Contains(s.adjustable, name) {
+				v.effect = onNextUse
+			}
+			values[path+"."+s.name+"."+name] = v
+		}
+	}
+}
+
+// settingOr returns a setting or, if it is missing, a default that is not empty.
+func (s *Slot) settingOr(name, otherwise string) scenario.Node {
+	node := s.Setting(name)
+	if node.Exists() || otherwise == "" {
+		return node
+	}
+	return node.With(otherwise)
+}
+
+// forkValue describes one key of the rule, for a fork at a time.
+func (r *rule) forkValue(t *template, key scenario.Entry, at sim.Time) forkValue {
+	v := forkValue{node: key.Value, template: t}
+	switch key.Key {
+	case "at":
+		if r.at != nil && r.at.Const && !r.repeatsAt(at) {
+			v.effect, v.waits = ifRetimed, []*wait{{length: r.at, move: moveAll(r.timer)}}
+		}
+	case "every":
+		if r.repeatsAt(at) || r.at.Const {
+			v.effect, v.waits = ifRetimed, []*wait{r.period}
+		}
+	case "after":
+		if v.effect = r.effectOfBody(t, at); v.effect == onNextUse {
+			v.waits = r.delays
+		}
+	case "on", "when", "rate", "if", "do", "record", "columns", "tolerance":
+		v.effect = r.effectOfBody(t, at)
+	}
+	return v
+}
+
+// effectOfBody tells whether the rule can still be triggered at or after a time.
+func (r *rule) effectOfBody(t *template, at sim.Time) effect {
+	hasTimer := r.node.Get("at").Written() || r.node.Get("every").Written()
+	switch {
+	case slices.Equal(r.node.Get("on").Words(), []string{"start"}):
+		return t.effectAtStart()
+	case hasTimer && cmp.Or(r.at, r.every) == nil: // compileTrigger has left the timer out
+		return noEffect
+	case hasTimer && r.every == nil && r.repeatsAt(at):
+		return noEffect
+	}
+	return onNextUse
+}

@@ -1,0 +1,279 @@
+package replicate
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"maps"
+	"reflect"
+	"strings"
+	"sync"
+
+	"github.com/simnode/simnode/internal/base/annex"
+	"github.com/simnode/simnode/internal/base/forking"
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/sim"
+)
+
+// A fork takes its states and events from the checkpoint, so whatever a parameter does in setup and
+// in start handlers is lost. A Go model does not tell where it reads a parameter. So it is set up
+// and started with the old and the new values, and the two beginnings are compared.
+
+// original is the program of the run that took a checkpoint. It is safe for concurrent use.
+type original struct {
+	shape shape
+	hooks forking.Hooks
+	// at is the time of the checkpoint.
+	at        sim.Time
+	beginning func() (*node.Beginning, error)
+	// plans holds a func() (forking.Plan, error) by the hash of the changed values.
+	plans sync.Map
+}
+
+func newOriginal(p *sim.Program, at sim.Time) *original {
+	o := &original{shape: shapeOf(p), hooks: annex.Of(p).Fork, at: at}
+	o.beginning = sync.OnceValues(func() (*node.Beginning, error) { return o.beginningWith(nil) })
+	return o
+}
+
+// admit prepares p to continue the original run, or names the changes that keep it from doing so.
+func (o *original) admit(p *sim.Program) error {
+	hooks := &annex.Of(p).Fork
+	plan, err := o.plan(hooks)
+	if err != nil {
+		return err
+	}
+	if err := o.shape.admits(shapeOf(p)); err != nil {
+		if len(plan.Changed) == 0 {
+			return err
+		}
+		return fmt.Errorf("with the change of %s, %w", strings.Join(plan.Changed, ", "), err)
+	}
+	hooks.Adapters = plan.Adapters
+	p.Warnings = append(p.Warnings, plan.Warnings...)
+	return nil
+}
+
+func (o *original) plan(hooks *forking.Hooks) (forking.Plan, error) {
+	if hooks.Planner != nil {
+		return hooks.Planner.Plan(o.hooks.Planner, int64(o.at))
+	}
+	changes := changesOf(o.hooks.Params, hooks.Params)
+	if len(changes) == 0 {
+		return forking.Plan{}, nil
+	}
+	hash := sha256.New()
+	for _, c := range changes {
+		fmt.Fprintf(hash, "%s=%#v;", c.field.Name, contentOf(c.now))
+	}
+	compute := sync.OnceValues(func() (forking.Plan, error) { return o.planChanges(changes) })
+	plan, _ := o.plans.LoadOrStore(string(hash.Sum(nil)), compute)
+	return plan.(func() (forking.Plan, error))()
+}
+
+func (o *original) planChanges(changes []change) (forking.Plan, error) {
+	plan := forking.Plan{Changed: namesOf(changes)}
+	var undeclared []change
+	for _, c := range changes {
+		if err := c.check(o.at); err != nil {
+			return plan, fmt.Errorf("a fork cannot change %s: %w", c.name(), err)
+		}
+		if rest, some := c.undeclared(); some {
+			undeclared = append(undeclared, rest)
+		}
+	}
+	if err := o.compareShapes(changes); err != nil {
+		return plan, fmt.Errorf("a fork cannot change %s: %w", blame(changes, o.compareShapes, err), err)
+	}
+	if len(undeclared) == 0 {
+		return plan, nil
+	}
+	err := o.compareBeginnings(undeclared)
+	if err == nil {
+		return plan, nil
+	}
+	names := blame(undeclared, o.compareBeginnings, err)
+	if errors.Is(err, errPastTimes) {
+		plan.Warnings = []string{fmt.Sprintf("the fork changes %s: %v, and pending events keep their times "+
+			"unless the model moves them with sim.OnFork; %s", names, err, declareHelp)}
+		return plan, nil
+	}
+	return plan, fmt.Errorf("a fork cannot change %s: %w: keep the value, or sweep from the start; %s",
+		names, err, declareHelp)
+}
+
+const declareHelp = `a model that applies the change says so with the tag fork:"yes"`
+
+// What a change does to the beginning of a run.
+var (
+	errStates    = errors.New("the value shapes the initial states, and a fork has those of its checkpoint")
+	errEvents    = errors.New("the value shapes the first events, and a fork has those of its checkpoint")
+	errPastTimes = errors.New("the value sets the times of events before the checkpoint")
+)
+
+// blame names the changes that each make compare fail with err or, if none does alone, all of them.
+func blame(changes []change, compare func([]change) error, err error) string {
+	var guilty []change
+	for i := 0; i < len(changes) && len(changes) > 1; i++ {
+		if own := compare(changes[i : i+1]); own != nil && own.Error() == err.Error() {
+			guilty = append(guilty, changes[i])
+		}
+	}
+	if len(guilty) == 0 {
+		guilty = changes
+	}
+	return strings.Join(namesOf(guilty), ", ")
+}
+
+// programWith sets the original scenario up with some changes.
+func (o *original) programWith(changes []change) (_ *sim.Program, err error) {
+	defer func() {
+		if v := recover(); v != nil {
+			err = fmt.Errorf("the model's setup panicked: %v", v)
+		}
+	}()
+	was := reflect.ValueOf(o.hooks.Params).Elem()
+	params := reflect.New(was.Type())
+	params.Elem().Set(was)
+	for _, c := range changes {
+		params.Elem().FieldByIndex(c.field.Index).Set(c.now)
+	}
+	p, err := o.hooks.SetUp(params.Interface())
+	return p.(*sim.Program), err
+}
+
+func (o *original) beginningWith(changes []change) (*node.Beginning, error) {
+	p, err := o.programWith(changes)
+	if err != nil {
+		return nil, err
+	}
+	return node.BeginningOf(context.Background(), p)
+}
+
+func (o *original) compareShapes(changes []change) error {
+	p, err := o.programWith(changes)
+	if err != nil {
+		return err
+	}
+	return o.shape.admits(shapeOf(p))
+}
+
+func (o *original) compareBeginnings(changes []change) error {
+	was, failed := o.beginning()
+	now, err := o.beginningWith(changes)
+	switch err = cmp.Or(failed, err); {
+	case err != nil:
+		return fmt.Errorf("the original run could not start with the value (%w)", err)
+	case was.States != now.States:
+		return errStates
+	case !maps.Equal(withoutPastTimes(was, o.at), withoutPastTimes(now, o.at)):
+		return errEvents
+	case !maps.Equal(was.Events, now.Events):
+		return errPastTimes
+	}
+	return nil
+}
+
+// withoutPastTimes counts the events of b as if all before a time were at time 0.
+func withoutPastTimes(b *node.Beginning, now sim.Time) map[sim.InitialEvent]int {
+	counts := make(map[sim.InitialEvent]int, len(b.Events))
+	for e, n := range b.Events {
+		if e.At < now {
+			e.At = 0
+		}
+		counts[e] += n
+	}
+	return counts
+}
+
+// change is a parameter of a Go model to which a fork gives another value.
+type change struct {
+	field    reflect.StructField
+	was, now reflect.Value
+}
+
+// changesOf compares two pointers to parameters.
+func changesOf(was, now any) (changes []change) {
+	if now == nil || reflect.TypeOf(was) != reflect.TypeOf(now) {
+		return nil
+	}
+	for field, value := range reflect.ValueOf(was).Elem().Fields() {
+		c := change{field, value, reflect.ValueOf(now).Elem().FieldByIndex(field.Index)}
+		if field.IsExported() && c.differs() {
+			changes = append(changes, c)
+		}
+	}
+	return changes
+}
+
+func namesOf(changes []change) (names []string) {
+	for _, c := range changes {
+		names = append(names, c.name())
+	}
+	return names
+}
+
+func (c change) name() string {
+	return "params." + cmp.Or(c.field.Tag.Get("param"), strings.ToLower(c.field.Name))
+}
+
+func (c change) differs() bool { return !reflect.DeepEqual(contentOf(c.was), contentOf(c.now)) }
+
+// streamed is a sim.Rows of any type.
+type streamed interface {
+	RowType() reflect.Type
+	Source() sim.RowSource
+}
+
+// contentOf returns the value of a parameter or, for a streamed table, a hash of its rows.
+func contentOf(param reflect.Value) any {
+	table, ok := param.Interface().(streamed)
+	if !ok || table.Source() == nil {
+		return param.Interface()
+	}
+	hash, row := sha256.New(), reflect.New(table.RowType())
+	err := table.Source().Each(row.Interface(), func() bool {
+		fmt.Fprintf(hash, "%#v", row.Elem())
+		return true
+	})
+	return fmt.Sprint(hash.Sum(nil), err)
+}
+
+// check returns an error if the tags of the parameter rule the change out.
+func (c change) check(at sim.Time) error {
+	switch c.field.Tag.Get("fork") {
+	case "yes":
+		return nil
+	case "no":
+		return errors.New("the model needs one value for the whole run: keep it, or sweep from the start")
+	}
+	if c.field.Tag.Get("time") == "point" && c.was.CanInt() {
+		if first := sim.Time(min(c.was.Int(), c.now.Int())); first < at {
+			return fmt.Errorf("the time %v has passed: keep the value, or choose an earlier checkpoint", first)
+		}
+	}
+	return nil
+}
+
+// undeclared returns the change without what is tagged fork:"yes", and whether anything is left.
+func (c change) undeclared() (rest change, some bool) {
+	if c.field.Tag.Get("fork") == "yes" {
+		return c, false
+	}
+	t := c.field.Type
+	if t.Kind() != reflect.Slice || t.Elem().Kind() != reflect.Struct || c.was.Len() != c.now.Len() {
+		return c, true
+	}
+	c.now = reflect.AppendSlice(reflect.Zero(t), c.now)
+	for column := range t.Elem().Fields() {
+		if !column.IsExported() || column.Tag.Get("fork") != "yes" {
+			continue
+		}
+		for row := range c.now.Len() {
+			c.now.Index(row).FieldByIndex(column.Index).Set(c.was.Index(row).FieldByIndex(column.Index))
+		}
+	}
+	return c, c.differs()
+}

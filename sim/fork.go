@@ -1,0 +1,77 @@
+package sim
+
+import (
+	"unsafe"
+
+	"github.com/simnode/simnode/internal/base/annex"
+	"github.com/simnode/simnode/internal/base/forking"
+)
+
+// OnFork adds to what each entity of kind k does when a run is forked with a new seed, as in a sweep
+// from a checkpoint and in splitting. Use it to draw waits without memory anew, which all forks
+// would share otherwise, and to apply parameters that the fork has changed.
+//
+// The handler runs before the events of the fork's time, with the entity's new random stream. It
+// may change the state, draw, and schedule, cancel and withdraw the entity's own events. For
+// anything else, it schedules an event with no delay. It does not run in a resume, nor in a fork at
+// time 0, where no entity has started.
+func OnFork[S any](k Kind[S], h func(c *Context, s *S)) {
+	k.b.mustBeInSetup("OnFork")
+	hooks := &annex.Of(k.b).Fork
+	hooks.Handlers = append(hooks.Handlers, forking.Handler{
+		Kind: k.id,
+		Run:  func(c any, state unsafe.Pointer) { h(c.(*Context), (*S)(state)) },
+	})
+}
+
+// Withdrawn is an event that Event.Withdraw has cancelled.
+type Withdrawn[P any] struct {
+	// At is the time at which the event was due.
+	At      Time
+	Payload P
+}
+
+// forkEngine is the Engine of a fork handler.
+type forkEngine interface {
+	// Scheduled returns the events that the entity has scheduled for itself and not yet handled, in
+	// their order. Cancelled ones may be among them.
+	Scheduled() []Message
+}
+
+// Withdraw cancels all events e that the entity has scheduled for itself, and returns them in the
+// order in which they would have run. Only a handler of OnFork may call it.
+func (e Event[P]) Withdraw(c *Context) []Withdrawn[P] {
+	engine, ok := c.eng.(forkEngine)
+	if !ok {
+		panic(breach("Withdraw may only be called in a handler of OnFork: " +
+			"elsewhere, keep the event's Ref and call Cancel"))
+	}
+	var list []Withdrawn[P]
+	for _, m := range engine.Scheduled() {
+		if m.Event() == e.id && c.Cancel(Ref{At: m.Time, Key: m.Key, Seq: m.Seq}) {
+			list = append(list, Withdrawn[P]{m.Time, e.payloadOf(c, &m)})
+		}
+	}
+	return list
+}
+
+func (e Event[P]) payloadOf(c *Context, m *Message) P {
+	info := c.shared.prog.Events[e.id]
+	if !info.Large() {
+		return *(*P)(unsafe.Pointer(&m.Body))
+	}
+	payload, err := info.Decode(c.eng.Payload(m))
+	if err != nil {
+		panic(breach("the payload is damaged: %v", err))
+	}
+	return *(*P)(payload)
+}
+
+// keepForForks lets a fork find out what its parameters change in the setup of p.
+func (in *setupInput) keepForForks(p *Program) {
+	model, hooks := p.Model, &annex.Of(p).Fork
+	hooks.Params = in.params
+	hooks.SetUp = func(params any) (any, error) {
+		return build(in.program(model), cloneParams(params), omitter{})
+	}
+}
