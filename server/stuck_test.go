@@ -168,8 +168,8 @@ func TestASlowHandlerOnlyGetsAWarning(t *testing.T) {
 }
 
 // Polls at any moment must neither race with the workers nor name an event that does not exist.
+// The test is not parallel, since each poll would take the stacks of all other tests.
 func TestPollsOfABusyRunNameTheRightEvent(t *testing.T) {
-	t.Parallel()
 	for _, sync := range []lbts.Sync{lbts.Conservative, lbts.Speculative} {
 		s, err := session.Unpack("s.yaml", packed(t, file(t, "model: probe\nparams: {pause: 1000}\n")), []sim.Model{probe()}, control.Spec{})
 		if err != nil {
