@@ -14,6 +14,8 @@ import (
 	"strings"
 
 	"github.com/gofrs/flock"
+
+	"github.com/simnode/simnode/internal/base/version"
 )
 
 // probeVariable is the environment variable that makes a process repair a directory and exit.
@@ -134,7 +136,7 @@ func removeEmpty(dir string) error {
 // like any other damage, gives a *DamageError. The caller must hold the directory's lock. memory is
 // as Options.Memory.
 func Probe(dir string, memory int64) error {
-	program, err := os.Executable()
+	cmd, err := version.Command()
 	if err != nil {
 		return fmt.Errorf("checkpoint directory %s was not closed cleanly and must be checked: %w", dir, err)
 	}
@@ -143,7 +145,7 @@ func Probe(dir string, memory int64) error {
 		return err
 	}
 	var stdout, stderr bytes.Buffer
-	cmd := exec.Command(program)
+	program := cmd.Args[0]
 	cmd.Env = append(os.Environ(), probeVariable+"="+string(request))
 	cmd.Stdout, cmd.Stderr = &stdout, &stderr
 	err = cmd.Run()

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/internal/base/version"
 )
 
 // Environment variables of the subprocess that repairs a checkpoint store: its task, which package
@@ -20,6 +21,7 @@ const (
 // does the work and exits. The subprocess exits with its parent, so that it never writes to a
 // directory that the next run has opened.
 func Init() {
+	version.RestoreName()
 	parent := os.Getenv(parentVariable)
 	if err := os.Setenv(parentVariable, strconv.Itoa(os.Getpid())); err != nil {
 		panic(err) // unreachable: the name is valid

@@ -18,6 +18,7 @@ import (
 	"golang.org/x/sync/errgroup"
 	"golang.org/x/sync/semaphore"
 
+	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/limits"
 )
 
@@ -200,14 +201,14 @@ type process struct {
 }
 
 func (p *Pool) start(alone bool) (*process, error) {
-	self, err := os.Executable()
+	cmd, err := version.Command("--sweep-worker")
 	if os.Getenv(workerVariable) != "" {
 		err = errors.New("this process should be a worker itself")
 	}
 	if err != nil {
 		return nil, fmt.Errorf("cannot start a worker process: %w", err)
 	}
-	w := &process{cmd: exec.Command(self, "--sweep-worker"), init: &workerInit{p.sweep.Spec, p.regions}, oomKills: limits.Kills(), alone: alone}
+	w := &process{cmd: cmd, init: &workerInit{p.sweep.Spec, p.regions}, oomKills: limits.Kills(), alone: alone}
 	sharers := cap(p.idle)
 	if alone {
 		sharers = 1

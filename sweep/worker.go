@@ -10,6 +10,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 )
@@ -41,6 +42,7 @@ func Init(models []sim.Model) {
 	if os.Getenv(workerVariable) == "" {
 		return
 	}
+	version.RestoreName()
 	// The parent process handles signals, and a worker ends when its parent does.
 	signal.Ignore(os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
 	in, out := os.Stdin, os.Stdout

@@ -26,6 +26,7 @@ import (
 	"github.com/gofrs/flock"
 
 	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/limits"
 )
 
@@ -173,11 +174,11 @@ func (p *Cluster) startNode(i, n int, bind, api string) (*child, error) {
 
 // startChild starts this program as node i of n.
 func (p *Cluster) startChild(i, n int, name string, args []string) (*child, error) {
-	self, err := os.Executable()
+	cmd, err := version.Command(args...)
 	if err != nil {
-		return nil, fmt.Errorf("cannot locate this executable to start the nodes: %w", err)
+		return nil, fmt.Errorf("%s cannot be started: %w", name, err)
 	}
-	c := &child{name: name, cmd: exec.Command(self, args...), output: &tail{}, announced: make(chan announcement, 1), ended: make(chan struct{}), began: time.Now()}
+	c := &child{name: name, cmd: cmd, output: &tail{}, announced: make(chan announcement, 1), ended: make(chan struct{}), began: time.Now()}
 	c.cmd.Env, c.cmd.Stderr = p.env, c.output
 	ownGroup(c.cmd) // Ctrl-C is for this process, which then stops the run in order.
 	stdin, err := c.cmd.StdinPipe()

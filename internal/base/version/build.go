@@ -4,21 +4,100 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
 	"sync"
 
 	"github.com/cespare/xxhash/v2"
 )
 
-// Build returns a hash of the running executable, or "" if it cannot be read.
-func Build() string { return build() }
+// procExecutable is the running executable on Linux, even after a rebuild has replaced its file.
+const procExecutable = "/proc/self/exe"
 
-var build = sync.OnceValue(func() string {
-	f, err := os.Open("/proc/self/exe") // This is the running one even after a rebuild.
-	if err != nil {
-		self, _ := os.Executable() // Without a path, Open fails.
-		if f, err = os.Open(self); err != nil {
-			return ""
+// running is found when the process starts, before a rebuild is likely to have replaced its file.
+var running = findRunning()
+
+// Build returns a hash of the running executable, or "" if it cannot be read.
+func Build() string { return running.build() }
+
+// Command returns a command that starts the running executable again. Where the system can start
+// it only by its path, and that has another build by now, Command returns an error.
+func Command(args ...string) (*exec.Cmd, error) { return running.command(args) }
+
+// RestoreName gives a process that Command has started the name of its program. Linux would
+// otherwise list the process as "exe".
+func RestoreName() {
+	const nameFile = "/proc/self/comm"
+	if name, _ := os.ReadFile(nameFile); string(name) == "exe\n" {
+		_ = os.WriteFile(nameFile, []byte(filepath.Base(os.Args[0])), 0) // only for display
+	}
+}
+
+// executable is the file of a running program.
+type executable struct {
+	// name is the path that users know.
+	name string
+	// path is where the file is read and started.
+	path string
+	// atStart describes the file when the program started. It is nil if there was none.
+	atStart os.FileInfo
+	build   func() string
+}
+
+func findRunning() *executable {
+	name, _ := os.Executable() // Without a path, command reports the error.
+	if _, err := os.Stat(procExecutable); err == nil && runtime.GOOS == "linux" {
+		return newExecutable(name, procExecutable)
+	}
+	return newExecutable(name, name)
+}
+
+func newExecutable(name, path string) *executable {
+	e := &executable{name: name, path: path}
+	e.atStart, _ = os.Stat(path)
+	e.build = sync.OnceValue(func() string {
+		hash := hashFile(path)
+		if !e.isReplaced() {
+			return hash
 		}
+		// The content is gone, but this program must not pass for its successor.
+		stamp := fmt.Sprint(e.atStart.Size(), e.atStart.ModTime().UnixNano())
+		return fmt.Sprintf("%016x", xxhash.Sum64String(stamp))
+	})
+	return e
+}
+
+// isReplaced reports whether the file has been written or removed since the program started.
+func (e *executable) isReplaced() bool {
+	if e.path == procExecutable || e.atStart == nil {
+		return false
+	}
+	now, err := os.Stat(e.path)
+	if err != nil || !os.SameFile(now, e.atStart) {
+		return true
+	}
+	return now.Size() != e.atStart.Size() || !now.ModTime().Equal(e.atStart.ModTime())
+}
+
+func (e *executable) command(args []string) (*exec.Cmd, error) {
+	if e.atStart == nil {
+		return nil, fmt.Errorf("this program cannot find its executable %q", e.name)
+	}
+	if e.isReplaced() && hashFile(e.path) != e.build() {
+		return nil, fmt.Errorf("the executable %s has changed since this program started: start the "+
+			"program again, from a copy if you rebuild it meanwhile", e.name)
+	}
+	cmd := exec.Command(e.path, args...)
+	cmd.Args[0] = e.name
+	return cmd, nil
+}
+
+// hashFile returns "" for a file that cannot be read.
+func hashFile(path string) string {
+	f, err := os.Open(path)
+	if err != nil {
+		return ""
 	}
 	defer f.Close()
 	hash := xxhash.New()
@@ -26,4 +105,4 @@ var build = sync.OnceValue(func() string {
 		return ""
 	}
 	return fmt.Sprintf("%016x", hash.Sum64())
-})
+}

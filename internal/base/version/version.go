@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"runtime"
 	"runtime/debug"
+	"slices"
+	"sync"
 )
 
 // release is set by the linker in release builds and never changes at run time. Other builds, such
@@ -19,6 +21,25 @@ func String() string { return describe(buildInfo()) }
 func Program() string {
 	info := buildInfo()
 	return cmp.Or(info.Path, "simnode") + " " + describe(info)
+}
+
+// Commit returns the commit that holds all of this program's models, or "" if none is known to. Only
+// simnode's own program has one: a user's may take its models from outside its repository.
+func Commit() string { return commit() }
+
+var commit = sync.OnceValue(func() string { return commitOf(buildInfo()) })
+
+func commitOf(info *debug.BuildInfo) string {
+	unmodified := slices.Contains(info.Settings, debug.BuildSetting{Key: "vcs.modified", Value: "false"})
+	if !unmodified || info.Path != "github.com/simnode/simnode/cmd/simnode" {
+		return ""
+	}
+	for _, s := range info.Settings {
+		if s.Key == "vcs.revision" {
+			return s.Value[:min(len(s.Value), 12)]
+		}
+	}
+	return ""
 }
 
 func buildInfo() *debug.BuildInfo {
