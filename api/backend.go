@@ -81,6 +81,9 @@ type (
 		// Key is an optional idempotency key. While the cluster keeps a job with this key, another
 		// submission with the key returns that job's ID and adds no job.
 		Key string
+		// Client describes the submitting program and its model. Package session sets it. If it is
+		// empty, the job runs whatever model of the scenario's name the nodes have.
+		Client string
 	}
 
 	// ArchivedRun is a run in an archive.

@@ -59,6 +59,9 @@ func (s *Server) logChanges(next connect.UnaryFunc) connect.UnaryFunc {
 			}
 			about = []any{"node", clip(q.Node)}
 		case *pb.SubmitRequest:
+			if err == nil && a.Any().(*pb.SubmitResponse).SampleWanted {
+				return a, nil
+			}
 			if about = []any{"name", clip(q.Name), "priority", q.Spec.GetPriority()}; err == nil {
 				about = append([]any{"job", a.Any().(*pb.SubmitResponse).Job}, about...)
 			}

@@ -3,6 +3,7 @@ package api
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -328,17 +329,26 @@ func contentType(name string) string {
 
 func (c calls) Submit(ctx context.Context, r *connect.Request[pb.SubmitRequest]) (*connect.Response[pb.SubmitResponse], error) {
 	s := Submission{Name: r.Msg.Name, Bundle: r.Msg.Bundle, Spec: fromSpec(r.Msg.Spec), From: r.Msg.From, Key: r.Msg.Key}
+	s.Client = r.Msg.Client
 	if err := checkSubmission(s); err != nil {
 		return nil, wireError(err)
 	}
 	job, err := c.config.Backend.Submit(ctx, s)
+	if errors.Is(err, ErrSampleWanted) {
+		return answer(&pb.SubmitResponse{SampleWanted: true}, nil)
+	}
 	return answer(&pb.SubmitResponse{Job: job}, c.clientError("Submit", err))
 }
+
+// ErrSampleWanted is the answer to a Submission whose Client is of another build than the node, and
+// has no sample for a spot check. No job was added.
+var ErrSampleWanted = errors.New("the node has another build, and needs a sample of the client's model")
 
 // Limits of a submission.
 const (
 	maxName   = 200
 	maxWord   = 200
+	maxClient = 8 << 10
 	maxSets   = 1000
 	maxSet    = 1 << 20
 	maxCounts = control.MaxRegions
@@ -360,6 +370,9 @@ func checkSubmission(s Submission) *Error {
 	}
 	if len(s.Key) > control.MaxKey || !printable(s.Key) {
 		return Errorf(Invalid, "key: expected at most %d bytes of printable text", control.MaxKey)
+	}
+	if len(s.Client) > maxClient {
+		return Errorf(Invalid, "client: %d bytes; at most %d are allowed", len(s.Client), maxClient)
 	}
 	if s.From != "" && !s.Spec.Sweep {
 		return checkFrom(s)

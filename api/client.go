@@ -331,7 +331,7 @@ func (c *Client) Nodes(ctx context.Context) ([]NodeStatus, error) {
 // the connection broke before the response. Status shows whether it does. A submission with a key
 // is safe to repeat.
 func (c *Client) Submit(ctx context.Context, s Submission) (job string, err error) {
-	q := &pb.SubmitRequest{Bundle: s.Bundle, Name: s.Name, Spec: toSpec(s.Spec), From: s.From, Key: s.Key}
+	q := &pb.SubmitRequest{Bundle: s.Bundle, Name: s.Name, Spec: toSpec(s.Spec), From: s.From, Key: s.Key, Client: s.Client}
 	a, err := call(ctx, c, writes, 20, q, func(node *endpoint, callCtx context.Context, r *connect.Request[pb.SubmitRequest]) (*connect.Response[pb.SubmitResponse], error) {
 		a, err := node.Submit(callCtx, r)
 		if err == nil || isDialError(err) || s.Key != "" {
@@ -343,6 +343,9 @@ func (c *Client) Submit(ctx context.Context, s Submission) (job string, err erro
 		}
 		return nil, final{err}
 	})
+	if a.GetSampleWanted() {
+		return "", ErrSampleWanted
+	}
 	return a.GetJob(), err
 }
 

@@ -74,6 +74,8 @@ func (s *State) apply(cmd *Command) (job string, err error) {
 		return cmd.SetPace.Job, s.setPace(cmd.SetPace)
 	case cmd.Rebalance != nil:
 		return cmd.Rebalance.Job, s.rebalance(cmd.Rebalance)
+	case cmd.SetSample != nil:
+		return cmd.SetSample.Job, s.setSample(cmd.SetSample)
 	case cmd.Sweep != nil:
 		return cmd.Sweep.Job, s.sweep(cmd.Sweep)
 	case cmd.NoteStop != nil:
@@ -212,7 +214,7 @@ func (s *State) submit(c *Submit, at int64) (string, error) {
 	s.NextJob++
 	j := &Job{
 		ID: fmt.Sprintf("job-%d", s.NextJob), Name: c.Name, User: c.User, Key: c.Key, Bundle: c.Bundle, Spec: c.Spec,
-		MostRegions: c.MostRegions, Apart: c.Apart, Pace: c.Pace, Submitted: at, Phase: Initialising,
+		MostRegions: c.MostRegions, Apart: c.Apart, Pace: c.Pace, Submitted: at, Phase: Initialising, Client: c.Client,
 	}
 	s.setOrigin(j, c.From)
 	j.Gate = gate.New(c.Spec.Participants, c.From.at(), nil)
@@ -301,7 +303,7 @@ func (c *Command) check() error {
 	n := 0
 	for _, set := range []bool{c.Found != nil, c.Upload != nil, c.Submit != nil, c.Start != nil, c.Move != nil, c.End != nil,
 		c.Begin != nil, c.Commit != nil, c.Save != nil, c.Recover != nil, c.Archived != nil, c.Rebalance != nil, c.SetPace != nil, c.Sweep != nil, c.NoteStop != nil,
-		c.Defer != nil, c.Spend != nil, c.Take != nil} {
+		c.Defer != nil, c.Spend != nil, c.Take != nil, c.SetSample != nil} {
 		if set {
 			n++
 		}
@@ -335,6 +337,8 @@ func (c *Command) check() error {
 		return c.SetPace.check()
 	case c.Rebalance != nil:
 		return c.Rebalance.check()
+	case c.SetSample != nil:
+		return c.SetSample.check()
 	case c.Sweep != nil:
 		return c.Sweep.check()
 	case c.NoteStop != nil:
@@ -387,6 +391,7 @@ func (c *Submit) check() error {
 		checkText("name of a scenario", c.Name, 0, 4096),
 		checkText("key of a job", c.Key, 0, MaxKey),
 		checkText("name of a user", c.User, 0, MaxUser),
+		checkText("description of a client", c.Client, 0, maxText),
 	); err != nil {
 		return err
 	}

@@ -49,6 +49,11 @@ type Job struct {
 	Bundle string `json:"bundle"`
 	// Spec holds the user's settings for the run.
 	Spec Spec `json:"spec"`
+	// Client describes the program that submitted the job, as the server encodes it. It may be empty.
+	Client string `json:"client,omitempty"`
+	// Sample is the spot check of a run with the builds that have passed it, as the server encodes
+	// it. It is empty until the first recorder has set the job up.
+	Sample string `json:"sample,omitempty"`
 	// MostRegions is the maximum number of regions that the program allows, or 0 for no limit. It
 	// is 1 if the lookahead is 0.
 	MostRegions int `json:"most_regions"`

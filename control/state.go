@@ -95,6 +95,7 @@ type Command struct {
 	Archived  *Archived  `json:"archived,omitempty"`
 	Rebalance *Rebalance `json:"rebalance,omitempty"`
 	SetPace   *SetPace   `json:"set_pace,omitempty"`
+	SetSample *SetSample `json:"set_sample,omitempty"`
 	Sweep     *Sweep     `json:"sweep,omitempty"`
 	NoteStop  *NoteStop  `json:"note_stop,omitempty"`
 	Defer     *Defer     `json:"defer,omitempty"`
@@ -133,6 +134,8 @@ type (
 		After uint64 `json:"after,omitempty"`
 		// User is who submits the job, or empty.
 		User string `json:"user,omitempty"`
+		// Client becomes Job.Client.
+		Client string `json:"client,omitempty"`
 		// Gate, unless empty, is the hash of a bundle with the packed gate of the run that the job
 		// resumes. It may be too large for a command.
 		Gate string `json:"gate,omitempty"`

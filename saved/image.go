@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/checkpoint"
+	"github.com/simnode/simnode/internal/recovery/spotcheck"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/usage"
@@ -26,6 +27,8 @@ type Image struct {
 	Seed   string   `json:"seed"`
 	End    string   `json:"end,omitempty"`
 	Set    []string `json:"set,omitempty"`
+	// Sample is Point.Sample. It is not encoded, since the encoding identifies a sweep.
+	Sample *spotcheck.Sample `json:"-"`
 }
 
 // ReadImage reads a checkpoint from an archive or a run directory, whose run may be going on.
@@ -84,6 +87,7 @@ func (d *Dir) image(ctx context.Context, number uint64) (*Image, error) {
 	image := &Image{
 		Number: m.Number, Image: node.Image{At: m.At, Regions: make([][]node.ImageChunk, len(regions))}, Recording: recording.State,
 		Model: s.Model, ModelVersion: s.ModelVersion, Bundle: bundle, Seed: m.Seed, End: s.End, Set: s.Set,
+		Sample: PointOf(m).Sample,
 	}
 	for i, g := range regions {
 		err := g.Read(func(number uint64, kind byte, data []byte) error {

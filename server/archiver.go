@@ -259,7 +259,7 @@ func (a *archiver) seal(ctx context.Context, c *control.Checkpoint) error {
 	a.mu.Lock()
 	wall := a.wall
 	a.mu.Unlock()
-	if err := a.copier.Commit(ctx, store, a.about.Manifest(c, wall), filesOf(dir)); err != nil {
+	if err := a.copier.Commit(ctx, store, a.e.withSample(a.about, a.job).Manifest(c, wall), filesOf(dir)); err != nil {
 		return err
 	}
 	if err := a.e.commitCommand(ctx, control.Command{Archived: &control.Archived{Job: a.job.ID, Number: c.Number}}); err != nil {

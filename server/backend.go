@@ -30,14 +30,17 @@ const watchEvery = 200 * time.Millisecond
 
 // Submit implements api.Backend.
 func (b backend) Submit(ctx context.Context, s api.Submission) (string, error) {
+	client, err := b.clientOf(s)
+	if err != nil {
+		return "", err
+	}
 	if s.Spec.Sweep {
-		return b.submitSweep(ctx, s)
+		return b.submitSweep(ctx, s, client)
 	}
 	var from *control.Origin
 	var manifest *checkpoint.Manifest
 	var hash string
 	if s.From != "" {
-		var err error
 		if from, manifest, hash, err = b.origin(ctx, &s); err != nil {
 			return "", err
 		}
@@ -50,12 +53,16 @@ func (b backend) Submit(ctx context.Context, s api.Submission) (string, error) {
 		if err := checkResumable(plan.Scenario, from, hash); err != nil {
 			return err
 		}
+		if err := plan.CheckClient(ctx, client); err != nil {
+			return err
+		}
 		return checkOrigin(ctx, plan, from, manifest)
 	})
 	if err != nil {
 		return "", err
 	}
 	job.Key, job.Name, job.Spec, job.From = s.Key, cmp.Or(s.Name, session.ScenarioName(path)), s.Spec, from
+	job.Client = accepted(client)
 	pace := job.Pace
 	if p := b.config.Parent; p != nil {
 		if job.After = p.After; p.Start != nil {

@@ -60,6 +60,8 @@ type executorHost struct {
 	job func(id string) *control.Job
 	// commitCommand appends a command to the Raft log.
 	commitCommand func(context.Context, control.Command) error
+	// readLog is Node.readLog.
+	readLog func(context.Context) error
 	// ask sends a request to another node and waits for the response.
 	ask func(ctx context.Context, node string, q request) (*response, error)
 	// room waits until the links can take another piece of a result or restored checkpoint.
@@ -193,8 +195,7 @@ func (e *executor) prepare(s *task, data []byte) error {
 	if s.ctx.Err() != nil {
 		return errDropped
 	}
-	sample, err := e.spotCheck(s)
-	if err != nil {
+	if err := e.spotCheck(s); err != nil {
 		return err
 	}
 	o := node.PartOptions{
@@ -210,7 +211,7 @@ func (e *executor) prepare(s *task, data []byte) error {
 		}
 	}
 	program, run := s.plan.Program, s.plan.Saved(saved.PolicyOf(spec.Checkpoints))
-	s.run, run.Sample = &run, sample
+	s.run = &run
 	o.Observe, o.Places = len(program.Series) > 0 || program.Tracks != nil, s.plan.Places()
 	if program.Tracks != nil && !s.records() {
 		program.Tracks.Added = nil

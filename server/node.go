@@ -24,6 +24,7 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/cluster"
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/nodeloop"
 	"github.com/simnode/simnode/saved"
@@ -159,6 +160,7 @@ func (n *Node) startComponents(ctx context.Context) error {
 		unpacker:      n.unpacker(),
 		job:           func(id string) *control.Job { return n.machine.state.Load().Job(id) },
 		commitCommand: n.commitCommand,
+		readLog:       n.readLog,
 		ask:           n.peers.ask,
 	}}
 	if c.Failed == nil {
@@ -218,6 +220,9 @@ func (n *Node) startComponents(ctx context.Context) error {
 		}
 	})
 	n.log.Info("node started", "node", c.Name, "cluster", c.Cluster, "role", c.Role, "address", n.Address(), "api", n.API(), "version", c.Version)
+	if c.Parent == nil {
+		n.log.Info("summaries name this program by its build", "build", version.Build())
+	}
 	return nil
 }
 

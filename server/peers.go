@@ -144,6 +144,8 @@ type response struct {
 	Data     []byte    `json:"data,omitempty"`
 	// Timing covers a sweep's runs on the node.
 	Timing sweep.Timing `json:"timing,omitzero"`
+	// Build is the hash of the executable that computes those runs.
+	Build string `json:"build,omitempty"`
 	// Lines holds log lines.
 	Lines []api.LogLine `json:"lines,omitempty"`
 	// After is the number of the last log line in Lines, to pass as After in the next request.

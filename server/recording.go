@@ -387,9 +387,13 @@ func (r *recording) conclude() ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+	note, err := r.buildsNote()
+	if err != nil {
+		return nil, err
+	}
 	var s *summary.Summary
 	failure := guard("computing the results", func() (err error) {
-		s, err = r.summarise(out)
+		s, err = r.summarise(out, note)
 		return err
 	})
 	if err := r.assembly.Err(); err != nil {
@@ -399,7 +403,7 @@ func (r *recording) conclude() ([]byte, error) {
 	return r.keep(s, finalLoad(out), failure)
 }
 
-func (r *recording) summarise(out *node.Outcome) (*summary.Summary, error) {
+func (r *recording) summarise(out *node.Outcome, note string) (*summary.Summary, error) {
 	job := r.task.job
 	out.Elapsed = r.task.clock.Elapsed()
 	// The recording may take a processor from one of this node's workers, for which all others wait.
@@ -414,9 +418,10 @@ func (r *recording) summarise(out *node.Outcome) (*summary.Summary, error) {
 		warned.Warnings, plan.Scenario = append(slices.Clip(warned.Warnings), "apart: "+untied), &warned
 	}
 	run := summary.Run{Path: r.dir, Regions: len(job.Owner), Workers: r.workersOf(job), Recorder: r.recorder, Outcome: out, Wall: out.Elapsed}
+	run.Note = note
 	if p := r.parent; p != nil {
 		plan.Name, run.Dir, run.From = p.Name, p.Out, p.At
-		run.Note, run.Repeats = p.Note, p.Repeats
+		run.Repeats = p.Repeats
 	}
 	return plan.Summarize(run)
 }

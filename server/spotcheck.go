@@ -2,35 +2,25 @@ package server
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/recovery/spotcheck"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/usage"
 )
 
-// spotCheck compares this program with the one that wrote the checkpoint that a task resumes from,
-// and returns the sample to store. If the programs compute differently, the error is a
-// *control.Unable. It also adds the checkpoint's wall time to the task's clock.
-func (e *executor) spotCheck(s *task) (*spotcheck.Sample, error) {
+// spotCheck returns an error if this program computes differently from the others of a task's job.
+// It also adds the wall time of the checkpoint that the task resumes from to the task's clock.
+func (e *executor) spotCheck(s *task) error {
 	from := e.startingPoint(s)
 	s.clock.Add(from.Wall)
-	if e.parent != nil { // the parent has made the check, and writes the manifests
-		return nil, nil
+	if e.parent != nil { // the parent has made the check, and all nodes are its executable
+		return nil
 	}
-	note, err := s.plan.SpotCheckOn(s.ctx, len(s.job.Members), from.Sample, false)
-	if usage.Is(err) {
-		return nil, &control.Unable{Err: fmt.Errorf("%w: restart the node with that program", err)}
-	}
-	if note != "" {
-		e.log.Warn(note, "job", s.job.ID)
-	}
-	return s.plan.Sample(), err
+	return e.admitBuild(s, from)
 }
 
 // startingPoint returns what this node can learn about the checkpoint that a task resumes from. A

@@ -16,6 +16,7 @@ import (
 	"github.com/simnode/simnode/api"
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/recovery/spotcheck"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/sweep"
@@ -177,11 +178,17 @@ func (w *sweeper) complete(ctx context.Context, job *control.Job) ([]byte, error
 	defer os.RemoveAll(dir)
 	files, closeFiles := sweep.NewScratchLedger(dir)
 	defer closeFiles()
-	if err := replayRows(ctx, job.Rows, files); err != nil {
+	client, err := spotcheck.Decode[spotcheck.Client](job.Client)
+	if err != nil {
+		return nil, err
+	}
+	builds := newSweepBuilds(client)
+	if err := replayRows(ctx, job.Rows, buildsLedger{files, builds}); err != nil {
 		return nil, fmt.Errorf("restoring finished runs from the cluster log: %w", err)
 	}
-	ledger, d := &loggedLedger{Ledger: files}, newDispatcher(w.Node, job, s)
+	ledger, d := &loggedLedger{Ledger: files}, newDispatcher(w.Node, job, s, builds)
 	drive := &sweep.Drive{Sweep: s, Ledger: ledger, Runner: d.run, Parallel: max(parallelPoints, 2*d.allWorkers()), Brief: true}
+	drive.Requester = client.Build()
 	run := &sweepRun{d, drive, time.Now()}
 	if job.Active() {
 		w.current.Store(run)
@@ -191,7 +198,7 @@ func (w *sweeper) complete(ctx context.Context, job *control.Job) ([]byte, error
 		return run.writeResults(ctx)
 	}
 	if ctx.Err() != nil || len(job.Rows) == 0 && drive.Progress().Done == 0 ||
-		!errors.As(err, new(*sweepStopped)) && !errors.As(err, new(*sweep.Failure)) {
+		!errors.As(err, new(*sweepStopped)) && !errors.As(err, new(*sweep.Failure)) && !errors.Is(err, errAllRefused) {
 		return nil, err
 	}
 	partial, unwritten := run.writeResults(ctx)
@@ -210,6 +217,8 @@ func (r *sweepRun) compute(ctx context.Context, ledger *loggedLedger) error {
 	defer endLogging()
 	driving, endDriving := r.while(ctx, r.job.ID, func(j *control.Job) bool { return j.Active() && j.Phase != control.Suspending })
 	defer endDriving()
+	driving, giveUp := context.WithCancelCause(driving)
+	group.Go(func() { giveUp(r.awaitAllRefused(driving)) })
 	group.Go(func() { r.feedNodes(driving) })
 	group.Go(func() {
 		err := ledger.replicate(logging, func(batch []byte) error {
@@ -222,6 +231,9 @@ func (r *sweepRun) compute(ctx context.Context, ledger *loggedLedger) error {
 	err := r.drive.Run(driving)
 	if !errors.Is(err, context.Canceled) || driving.Err() == nil {
 		return err
+	}
+	if cause := context.Cause(driving); errors.Is(cause, errAllRefused) {
+		return cause
 	}
 	if job := r.machine.state.Load().Job(r.job.ID); job != nil && job.Phase == control.Stopping {
 		return &sweepStopped{job.Explanation()}
@@ -281,10 +293,14 @@ func (r *sweepRun) progress() *progress {
 }
 
 // submitSweep checks a sweep and adds it to the queue.
-func (b backend) submitSweep(ctx context.Context, s api.Submission) (string, error) {
+func (b backend) submitSweep(ctx context.Context, s api.Submission, client *spotcheck.Client) (string, error) {
 	w, err := session.UnpackSweep(s.Bundle, b.config.Models)
+	if err == nil {
+		err = session.CheckSweepClient(ctx, w, client)
+	}
 	if err != nil {
 		return "", api.Errorf(api.Invalid, "%v", err)
 	}
-	return b.enqueue(ctx, &control.Submit{Key: s.Key, Name: cmp.Or(s.Name, session.ScenarioName(w.Spec.Name)), Spec: s.Spec}, s.Bundle)
+	name := cmp.Or(s.Name, session.ScenarioName(w.Spec.Name))
+	return b.enqueue(ctx, &control.Submit{Key: s.Key, Name: name, Spec: s.Spec, Client: accepted(client)}, s.Bundle)
 }

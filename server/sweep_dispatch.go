@@ -31,8 +31,9 @@ type runKey [2]int
 // lost.
 type dispatcher struct {
 	*Node
-	job   *control.Job
-	sweep *sweep.Sweep
+	job    *control.Job
+	sweep  *sweep.Sweep
+	builds *sweepBuilds
 
 	mu sync.Mutex
 	// wanted maps each unfinished replication to the channel for its row. Each is either in queue
@@ -47,10 +48,10 @@ type dispatcher struct {
 	timings map[string]sweep.Timing
 }
 
-func newDispatcher(n *Node, job *control.Job, s *sweep.Sweep) *dispatcher {
+func newDispatcher(n *Node, job *control.Job, s *sweep.Sweep, builds *sweepBuilds) *dispatcher {
 	return &dispatcher{
 		Node: n, job: job, sweep: s, wanted: map[runKey]chan<- sweep.Row{}, queued: make(chan struct{}),
-		problems: map[string]string{}, timings: map[string]sweep.Timing{},
+		problems: map[string]string{}, timings: map[string]sweep.Timing{}, builds: builds,
 	}
 }
 
@@ -129,10 +130,15 @@ func (d *dispatcher) feed(ctx context.Context, node control.Node) error {
 	held, workers := map[runKey]bool{}, runsAtOnce(d.job, node.Workers)
 	defer d.takeBack(held)
 	defer d.noteTiming(node.Name, sweep.Timing{})
+	defer d.builds.setNode(node, "")
+	b := block{Crew: rand.Text()}
+	if err := d.admit(ctx, node, b.Crew); err != nil {
+		return err
+	}
 	// busy is the workers' recent busy time in nanoseconds, and finished the number of runs that
 	// they completed in that time. The ratio gives the number of runs that fill blockTime.
 	var busy, finished float64
-	for b := (block{Crew: rand.Text(), First: true}); ctx.Err() == nil; b.First = false {
+	for first := true; ctx.Err() == nil; first = false {
 		depth := max(1, int(finished*float64(blockTime)/max(busy, 1)))
 		var queued <-chan struct{}
 		b.Runs, queued = d.handOut(held, workers, depth)
@@ -150,7 +156,7 @@ func (d *dispatcher) feed(ctx context.Context, node control.Node) error {
 		if finished += float64(before - len(held)); finished > float64(8*workers) {
 			busy, finished = busy/2, finished/2
 		}
-		if !b.First {
+		if !first {
 			d.noteProblem(node.Name, "")
 		}
 		if before == 0 {
@@ -208,6 +214,7 @@ func (d *dispatcher) collect(held map[runKey]bool, rows []byte) error {
 		if !held[key] {
 			return fmt.Errorf("it sent replication %d of point %d, which it does not hold", r.Replication, r.Point)
 		}
+		d.builds.addRow(r)
 		d.mu.Lock()
 		defer d.mu.Unlock()
 		d.wanted[key] <- r

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/session"
 	"github.com/simnode/simnode/sweep"
 )
@@ -84,7 +85,7 @@ func (n *Node) takeBlock(ctx context.Context, id string, b block) (*response, er
 		return nil, errors.New("its workers were restarted")
 	}
 	rows, err := c.exchange(ctx, b.Runs, b.At)
-	a := &response{Data: rows}
+	a := &response{Data: rows, Build: version.Build()}
 	if pool := c.pool.Load(); pool != nil {
 		a.Timing = pool.Timing()
 	}

@@ -44,11 +44,11 @@ func Attach(c *api.Client, id string) *Job {
 // there. The options for directories on this machine do not apply, and Workers is per node. An
 // empty name is derived from the scenario.
 func Submit(ctx context.Context, c *api.Client, name string, o Options) (*Job, error) {
-	s, _, err := PrepareOutline(ctx, name, o)
+	s, p, err := PrepareOutline(ctx, name, o)
 	if err != nil {
 		return nil, err
 	}
-	return submit(ctx, c, s, o)
+	return submit(ctx, c, s, modelOfRun(p), o)
 }
 
 // Prepare returns what Submit would send, and the plan of the scenario unless o.From is set.
@@ -79,7 +79,7 @@ func prepare(ctx context.Context, name string, o Options, keep sim.Keep) (s api.
 	return s, p, cmp.Or(err, p.Check(), p.CheckDownload(o.Out))
 }
 
-func submit(ctx context.Context, c *api.Client, s api.Submission, o Options) (*Job, error) {
+func submit(ctx context.Context, c *api.Client, s api.Submission, own *ownModel, o Options) (*Job, error) {
 	if o.Notify != nil {
 		defer explainWait(ctx, c, o.Notify)()
 	}
@@ -91,7 +91,7 @@ func submit(ctx context.Context, c *api.Client, s api.Submission, o Options) (*J
 	var id string
 	err := Patiently(ctx, o.Patience, o.Notify, func() (err error) {
 		if err = sendTables(ctx, c, s.Bundle); err == nil {
-			id, err = c.Submit(ctx, s)
+			id, err = own.submit(ctx, c, s)
 		}
 		return err
 	})

@@ -37,13 +37,19 @@ func (p *Plan) SpotCheck(ctx context.Context, was *spotcheck.Sample, finished bo
 // gets an empty sample in place of a new one.
 func (p *Plan) SpotCheckOn(ctx context.Context, nodes int, was *spotcheck.Sample, finished bool) (note string, err error) {
 	if was != nil && was.IsOwn() {
-		p.sample, p.note = was, was.Mixed
+		p.sample, p.note = was, was.Note("")
 		return p.note, nil
 	}
+	if was != nil {
+		if err := was.CheckVersion(p.Model); err != nil {
+			return "", usage.Wrap(&otherProgramError{err})
+		}
+	}
+	end := p.sampledEnd()
 	switch isNew := was == nil || was.At == 0; {
 	case isNew && (finished || nodes > 1 && isTooLargeToSample(p.Program) || p.checkRoom() != nil):
 		p.sample = spotcheck.Empty()
-		p.note, err = p.sample.Follow(was, p.Model, finished)
+		err = p.follow(was, end, finished)
 		return p.note, err
 	case isNew:
 		if err := p.setUpWhole(ctx, p.Program.End); err != nil {
@@ -52,7 +58,8 @@ func (p *Plan) SpotCheckOn(ctx context.Context, nodes int, was *spotcheck.Sample
 		p.sample = spotcheck.Take(ctx, p.Program)
 	default:
 		if why := p.checkRoom(); why != nil {
-			p.sample, p.note = was, was.Warning(was.Unchecked(why)) // a larger machine can still repeat it
+			p.sample = was.WithThisBuild() // a larger machine can still repeat it
+			p.note = was.Note(was.Unchecked(why))
 			return p.note, nil
 		}
 		if err := p.setUpWhole(ctx, was.End); err != nil {
@@ -62,10 +69,32 @@ func (p *Plan) SpotCheckOn(ctx context.Context, nodes int, was *spotcheck.Sample
 			return "", err
 		}
 	}
-	if p.note, err = p.sample.Follow(was, p.Model, finished); err != nil {
-		return "", usage.Wrap(&otherProgramError{err})
+	if err := p.follow(was, end, finished); err != nil {
+		return "", err
 	}
 	return p.note, p.setUpAgain(ctx, p.Spec, p.keep)
+}
+
+// follow makes the plan's sample the successor of was, which may be nil, and sets the plan's note.
+func (p *Plan) follow(was *spotcheck.Sample, end sim.Time, finished bool) (err error) {
+	if p.note, err = p.sample.Follow(was, p.Model, finished); err != nil {
+		return usage.Wrap(&otherProgramError{err})
+	}
+	p.sample.SetModel(p.Model)
+	p.sample.InheritBuilds(was, end)
+	if was != nil && was.MayDiffer && !finished { // The note names only the last build.
+		p.note = spotcheck.JoinNotes(p.note, p.sample.BuildsWarning(nil))
+	}
+	return nil
+}
+
+// sampledEnd returns the time that a sample must reach to have all of the run. No sample has the
+// inputs of participants.
+func (p *Plan) sampledEnd() sim.Time {
+	if len(p.Spec.Participants) > 0 {
+		return sim.Never
+	}
+	return p.Program.End
 }
 
 func isTooLargeToSample(p *sim.Program) bool {

@@ -38,7 +38,8 @@ func SubmitSweep(ctx context.Context, c *api.Client, name string, s *sweep.Sweep
 		return nil, usage.Errorf("the sweep packs to %d MiB with its inputs and checkpoint, and a cluster takes at most %d: use sweep --part instead", len(bundle)>>20, api.MaxBundle>>20)
 	}
 	spec := control.Spec{Sweep: true, Nodes: o.Nodes, Workers: o.Workers, Regions: o.Regions, Participants: o.Participants}
-	return submit(ctx, c, api.Submission{Name: cmp.Or(name, ScenarioName(s.Spec.Name)), Bundle: bundle, Spec: spec}, o)
+	submission := api.Submission{Name: cmp.Or(name, ScenarioName(s.Spec.Name)), Bundle: bundle, Spec: spec}
+	return submit(ctx, c, submission, modelOfSweep(s), o)
 }
 
 // UnpackSweep opens the bundle that SubmitSweep has sent.

@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/recovery/spotcheck"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/summary"
 	"github.com/simnode/simnode/usage"
@@ -45,6 +46,9 @@ type Drive struct {
 	Parallel int
 	// Brief has the same meaning as Options.Brief.
 	Brief bool
+	// Requester, unless nil, is the build whose model the user expects. The summary warns if other
+	// builds have computed the rows.
+	Requester *spotcheck.Build
 
 	// earlier, unless nil, finds runs that other designs have stored.
 	earlier func(ctx context.Context, point int, replications []int) (map[int]Row, error)

@@ -87,7 +87,7 @@ func (p *Pool) Run(ctx context.Context, point int, replications []int, done func
 			for i := range todo {
 				r, err := p.replicate(ctx, &w, Row{Point: point, Replication: i, At: p.sweep.Template.Position(point)})
 				if err == nil {
-					err = done(r.Row)
+					err = done(r.Row.ofThisBuild())
 				}
 				if err != nil {
 					return err

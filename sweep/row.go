@@ -14,6 +14,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/internal/recovery/arithmetic"
+	"github.com/simnode/simnode/internal/recovery/spotcheck"
 	"github.com/simnode/simnode/replicate"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -64,6 +65,13 @@ type Row struct {
 	Error    string   `json:"error,omitempty"`
 	// Timeout is the limit that the run has exceeded, if that is the error.
 	Timeout time.Duration `json:"timeout,omitempty"`
+	// Build is the hash of the executable that has computed the row. Older rows have none.
+	Build string `json:"build,omitempty"`
+	// Commit is the commit of that executable, if it is known to hold the model.
+	Commit string `json:"commit,omitempty"`
+
+	// combined has the builds of the rows that combine has merged into this one.
+	combined []spotcheck.Build
 }
 
 // output returns an output as a float64 that may be infinite, a bool, or nil.
@@ -98,6 +106,9 @@ func (r Row) combine(other Row) Row {
 	case r.Error == "" && other.Error == "":
 		if r.Outputs == nil {
 			r, other = other, r
+		}
+		if other.Build != r.Build || other.combined != nil {
+			r.combined = other.addBuilds(r.combined)
 		}
 		maps.Copy(r.Outputs, other.Outputs)
 		for name, c := range other.Curves {

@@ -18,6 +18,7 @@ import (
 	"github.com/simnode/simnode/internal/base/version"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/recovery/arithmetic"
+	"github.com/simnode/simnode/internal/recovery/spotcheck"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/saved"
@@ -240,12 +241,7 @@ func (e *execution) repeat(ctx context.Context, was Row) (now Row, same bool, _ 
 	w := <-e.pool.idle
 	defer func() { e.pool.idle <- w }()
 	r, err := e.pool.replicate(ctx, &w, Row{Point: was.Point, Replication: was.Replication, At: was.At})
-	same = r.Row.Digest == was.Digest
-	for name, v := range r.Row.Outputs {
-		old, had := was.Outputs[name]
-		same = same && (old == v || !had && slices.Contains(e.wanted, name))
-	}
-	return r.Row, same, err
+	return r.Row, e.sameResults(was, r.Row), err
 }
 
 // drive completes the ledger.
@@ -256,6 +252,9 @@ func (e *execution) drive(ctx context.Context, merging bool) (*Drive, error) {
 	}
 	e.pool.guard.keep(suspects)
 	d := &Drive{Sweep: e.Sweep, Ledger: e.ledger, Part: e.Part, Parallel: e.Workers, Brief: e.Brief}
+	if !merging {
+		d.Requester = new(spotcheck.ThisBuild())
+	}
 	verify := sync.OnceValue(func() error { return e.verifyBuilds(ctx, d) })
 	// Any machine can merge the rows of one executable, as long as it adds no rows.
 	if !merging || len(e.samples) > 1 {

@@ -45,6 +45,8 @@ type Spec struct {
 	From string `json:"from,omitempty"`
 	// Fork is that checkpoint, packed.
 	Fork []byte `json:"fork,omitempty"`
+	// ForkNote is the warning about a checkpoint that another program has written. Load sets it.
+	ForkNote string `json:"fork_note,omitempty"`
 }
 
 func (s *Spec) options(models []sim.Model) scenario.Options {
@@ -88,7 +90,7 @@ func Load(ctx context.Context, s Spec, models []sim.Model) (_ *Sweep, err error)
 		where = where[:i]
 	}
 	if s.From != "" {
-		if s.Fork, err = replicate.Pack(ctx, where, number); err != nil {
+		if s.Fork, s.ForkNote, err = replicate.PackChecked(ctx, where, number, models); err != nil {
 			return nil, err
 		}
 		if s.End, err = endAfter(s.Fork, s.End); err != nil {

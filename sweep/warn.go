@@ -20,6 +20,8 @@ type summaryWarnings struct {
 	imprecise int
 	// unreached lists the points of a splitting at which no trial has reached the last level.
 	unreached []unreachedLevel
+	// builds lists those that have computed the rows.
+	builds []spotcheck.Build
 	// constant counts, by output, the points that stopped while all values of the output were
 	// equal.
 	constant map[string]int
@@ -57,6 +59,7 @@ func (d *summaryWarnings) addRow(r Row) {
 		d.corrections = min(d.corrections, r.Corrections)
 		d.oldRounding = d.oldRounding || arithmetic.IsOld(r.Arithmetic)
 	}
+	d.builds = r.addBuilds(d.builds)
 	run := [2]int{r.Point, r.Replication}
 	for _, text := range r.Warnings {
 		pattern := d.numbers.ReplaceAllLiteralString(text, "0")
@@ -132,6 +135,12 @@ func (w *writer) warnings() (list []string) {
 			"runs that take long may be under-represented", w.finished, w.planned)
 	}
 	if text := w.Sweep.uncorrected(d.corrections, d.oldRounding); text != "" && !w.agrees {
+		list = append(list, text)
+	}
+	if text := spotcheck.BuildsWarning(d.builds, w.Requester); text != "" {
+		list = append(list, text)
+	}
+	if text := w.Sweep.Spec.ForkNote; text != "" {
 		list = append(list, text)
 	}
 	list = append(list, w.Sweep.Template.Warnings...)

@@ -2294,7 +2294,10 @@ type SubmitRequest struct {
 	From string `protobuf:"bytes,4,opt,name=from,proto3" json:"from,omitempty"`
 	// Makes the call idempotent: while the cluster keeps a job with this key, that job is the answer.
 	// At most 200 bytes.
-	Key           string `protobuf:"bytes,5,opt,name=key,proto3" json:"key,omitempty"`
+	Key string `protobuf:"bytes,5,opt,name=key,proto3" json:"key,omitempty"`
+	// The program and model of the client, as "simnode submit" describes them; at most 8 KiB. A node
+	// with another model refuses the job. If it is empty, the job runs the model that the nodes have.
+	Client        string `protobuf:"bytes,6,opt,name=client,proto3" json:"client,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2364,9 +2367,19 @@ func (x *SubmitRequest) GetKey() string {
 	return ""
 }
 
+func (x *SubmitRequest) GetClient() string {
+	if x != nil {
+		return x.Client
+	}
+	return ""
+}
+
 type SubmitResponse struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Job           string                 `protobuf:"bytes,1,opt,name=job,proto3" json:"job,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Job   string                 `protobuf:"bytes,1,opt,name=job,proto3" json:"job,omitempty"`
+	// Set in place of job if client describes another build than the node's: the node needs the
+	// request again, with a sample of what the client's model computes.
+	SampleWanted  bool `protobuf:"varint,2,opt,name=sample_wanted,json=sampleWanted,proto3" json:"sample_wanted,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2406,6 +2419,13 @@ func (x *SubmitResponse) GetJob() string {
 		return x.Job
 	}
 	return ""
+}
+
+func (x *SubmitResponse) GetSampleWanted() bool {
+	if x != nil {
+		return x.SampleWanted
+	}
+	return false
 }
 
 type PauseRequest struct {
@@ -3440,15 +3460,17 @@ const file_simnode_proto_rawDesc = "" +
 	"\x03job\x18\x01 \x01(\tR\x03job\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\"\"\n" +
 	"\fFileResponse\x12\x12\n" +
-	"\x04data\x18\x01 \x01(\fR\x04data\"\x87\x01\n" +
+	"\x04data\x18\x01 \x01(\fR\x04data\"\x9f\x01\n" +
 	"\rSubmitRequest\x12\x16\n" +
 	"\x06bundle\x18\x01 \x01(\fR\x06bundle\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12$\n" +
 	"\x04spec\x18\x03 \x01(\v2\x10.simnode.v1.SpecR\x04spec\x12\x12\n" +
 	"\x04from\x18\x04 \x01(\tR\x04from\x12\x10\n" +
-	"\x03key\x18\x05 \x01(\tR\x03key\"\"\n" +
+	"\x03key\x18\x05 \x01(\tR\x03key\x12\x16\n" +
+	"\x06client\x18\x06 \x01(\tR\x06client\"G\n" +
 	"\x0eSubmitResponse\x12\x10\n" +
-	"\x03job\x18\x01 \x01(\tR\x03job\" \n" +
+	"\x03job\x18\x01 \x01(\tR\x03job\x12#\n" +
+	"\rsample_wanted\x18\x02 \x01(\bR\fsampleWanted\" \n" +
 	"\fPauseRequest\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\tR\x03job\"\x0f\n" +
 	"\rPauseResponse\"!\n" +

@@ -3,6 +3,7 @@ package command
 import (
 	"context"
 	"errors"
+	"os"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -26,6 +27,11 @@ func FirstGiven(flags *pflag.FlagSet, names ...string) string {
 // submitJob submits a sweep if the flags ask for one, or if the scenario does and once is false.
 // Otherwise it submits a single run.
 func (e *Env) submitJob(cmd *cobra.Command, c *api.Client, name string, f *RunFlags, design *SweepFlags, once bool) (*session.Job, error) {
+	// A spot check runs handlers here, and what they print must not be taken for the job's ID.
+	if stdout := os.Stdout; e.Stdout == stdout {
+		os.Stdout = os.Stderr
+		defer func() { os.Stdout = stdout }()
+	}
 	flags, single := cmd.Flags(), once || f.From != ""
 	switch asked := FirstGiven(flags, "replications", "vary", "fork"); {
 	case single && asked != "":

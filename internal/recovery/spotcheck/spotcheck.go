@@ -4,6 +4,9 @@
 // A Sample is the start of the run, computed in memory and stored with its checkpoints and its end.
 // Another executable repeats the sample before it resumes the run or hands out its results. The
 // length of a sample depends on wall time; no result does.
+//
+// An edit that acts only after the sample passes. So a sample also lists the builds that have
+// computed its run, for the summary to name.
 package spotcheck
 
 import (
@@ -43,6 +46,15 @@ type Sample struct {
 	// Build is the hash of the executable, and Program its version.
 	Build   string `json:"build"`
 	Program string `json:"program"`
+	// Commit is version.Commit.
+	Commit string `json:"commit,omitempty"`
+	// Model is the name of the model. Older samples have none, and no ModelVersion.
+	Model        string `json:"model,omitempty"`
+	ModelVersion int    `json:"model_version,omitempty"`
+	// Others lists the other builds that have computed parts of the run.
+	Others []Build `json:"others,omitempty"`
+	// MayDiffer is set if one of the builds was not shown to compute all of the run like the others.
+	MayDiffer bool `json:"may_differ,omitempty"`
 	// End is the planned end of the run. The sample has all events before At; if that is 0, it
 	// only names the program.
 	End    sim.Time `json:"end,omitempty"`
@@ -61,7 +73,9 @@ type Sample struct {
 }
 
 // Empty returns a sample without events.
-func Empty() *Sample { return &Sample{Build: version.Build(), Program: version.Program()} }
+func Empty() *Sample {
+	return &Sample{Build: version.Build(), Program: version.Program(), Commit: version.Commit()}
+}
 
 // IsOwn reports whether this executable has taken the sample.
 func (s *Sample) IsOwn() bool { return s.Build != "" && s.Build == version.Build() }
@@ -117,22 +131,28 @@ func (s *Sample) Repeat(ctx context.Context, p *sim.Program) (*Sample, error) {
 // user. The model's results matter only for a finished run, since a resumed one computes its own.
 func (s *Sample) Compare(again *Sample, finished bool) (note string, err error) {
 	other := s.author()
-	what := ""
-	switch {
-	case s.At == 0:
+	if s.At == 0 {
 		return "the run is from " + other + ", and has no sample to compare this one with", nil
-	case again.At != s.At || again.Events != s.Events || again.Digest != s.Digest:
-		what = "events or states"
-	case again.Observations != s.Observations:
-		what = "recorded values"
-	case again.Results != s.Results && finished:
-		what = "results"
-	default:
-		return fmt.Sprintf("the run is from %s; this one agrees with it in a spot check of the "+
-			"first %s events", other, summary.Group(s.Events)), nil
 	}
-	return "", fmt.Errorf("the run is from %s, and this one gives other %s in the first %v",
-		other, what, s.At)
+	if what := s.difference(again, finished); what != "" {
+		return "", fmt.Errorf("the run is from %s, and this one gives other %s in the first %v",
+			other, what, s.At)
+	}
+	return fmt.Sprintf("the run is from %s; this one agrees with it in a spot check of the "+
+		"first %s events", other, summary.Group(s.Events)), nil
+}
+
+// difference names what differs in a repetition of the sample, or returns "".
+func (s *Sample) difference(again *Sample, withResults bool) string {
+	switch {
+	case again.At != s.At || again.Events != s.Events || again.Digest != s.Digest:
+		return "events or states"
+	case again.Observations != s.Observations:
+		return "recorded values"
+	case again.Results != s.Results && withResults:
+		return "results"
+	}
+	return ""
 }
 
 // Follow is was.Compare for the sample that takes the place of was, which may be nil. It accepts a

@@ -1,0 +1,127 @@
+package spotcheck
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/simnode/simnode/internal/base/version"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/summary"
+)
+
+// Build identifies an executable. The zero value is a release that did not identify itself.
+type Build struct {
+	// Hash is version.Build.
+	Hash string `json:"hash"`
+	// Commit is version.Commit.
+	Commit string `json:"commit,omitempty"`
+}
+
+// ThisBuild returns the build of the running program.
+func ThisBuild() Build { return Build{Hash: version.Build(), Commit: version.Commit()} }
+
+// String names the build. Builds with the same name have the same models.
+func (b Build) String() string {
+	switch {
+	case b.Commit != "":
+		return "the build of commit " + summary.OneLine(b.Commit)
+	case b.Hash != "":
+		return "build " + summary.OneLine(b.Hash)
+	}
+	return "the build of an earlier release"
+}
+
+// BuildsWarning returns the warning for results that several builds have computed, or that another
+// build has requested. It returns "" if all have one name. requester may be nil.
+func BuildsWarning(computed []Build, requester *Build) string {
+	var names []string
+	for _, b := range computed {
+		names = append(names, b.String())
+	}
+	slices.Sort(names)
+	names = slices.Compact(names)
+	text := "these results were computed by " + strings.Join(names, " and ")
+	if requester != nil && len(names) > 0 && !slices.Contains(names, requester.String()) {
+		text += fmt.Sprintf(", but requested by %v", requester)
+	} else if len(names) < 2 {
+		return ""
+	}
+	return text + ", and a spot check cannot show that these programs have the same model: if the " +
+		"model was edited, start over with one build"
+}
+
+// Builds returns the builds that have computed the run, with the sample's own last.
+func (s *Sample) Builds() []Build {
+	return append(slices.Clip(s.Others), s.ownBuild())
+}
+
+func (s *Sample) ownBuild() Build { return Build{Hash: s.Build, Commit: s.Commit} }
+
+// HasBuild reports whether the build with the given hash is among Builds.
+func (s *Sample) HasBuild(hash string) bool {
+	return slices.ContainsFunc(s.Builds(), func(b Build) bool { return b.Hash == hash })
+}
+
+// InheritBuilds adds the builds of was, which may be nil, to the sample that takes its place. end
+// is the end of the run, or sim.Never if the run has inputs that no sample has.
+func (s *Sample) InheritBuilds(was *Sample, end sim.Time) {
+	if was == nil {
+		return
+	}
+	s.Others = slices.DeleteFunc(was.Builds(), func(b Build) bool { return b.Hash == s.Build })
+	s.MayDiffer = was.MayDiffer || !was.showsSameRun(s, end)
+}
+
+// WithThisBuild returns a copy of the sample for a run that this program continues unchecked.
+func (s *Sample) WithThisBuild() *Sample {
+	next := *s
+	if !s.HasBuild(version.Build()) {
+		next.Others = append(slices.Clip(s.Others), ThisBuild())
+		next.MayDiffer = true
+	}
+	return &next
+}
+
+// showsSameRun reports whether the sample has all of a run with the given end, and its repetition
+// agrees in everything.
+func (s *Sample) showsSameRun(again *Sample, end sim.Time) bool {
+	return end != sim.Never && s.End == end && s.At >= end && s.difference(again, true) == ""
+}
+
+// BuildsWarning returns the warning that names the builds of the run, or "" if they are known to
+// have one model. client is nil unless the run is a job whose client has identified itself.
+func (s *Sample) BuildsWarning(client *Client) string {
+	if client != nil && !s.HasBuild(client.Sample.Build) && !(client.Same && s.HasBuild(client.CheckedBy)) {
+		return BuildsWarning(s.Builds(), client.Build())
+	}
+	if s.MayDiffer {
+		return BuildsWarning(s.Builds(), nil)
+	}
+	return ""
+}
+
+// Note returns all that a summary must say about the programs of the run so far, followed by more.
+func (s *Sample) Note(more string) string {
+	return JoinNotes(s.Mixed, s.BuildsWarning(nil), more)
+}
+
+// JoinNotes joins the notes that are not empty.
+func JoinNotes(notes ...string) string {
+	return strings.Join(slices.DeleteFunc(notes, func(note string) bool { return note == "" }), "; ")
+}
+
+// SetModel records which model the sample is of.
+func (s *Sample) SetModel(m sim.Model) {
+	s.Model = m.Name
+	s.ModelVersion = m.Version
+}
+
+// CheckVersion returns an error if m is another version of the sample's model.
+func (s *Sample) CheckVersion(m sim.Model) error {
+	if s.Model != m.Name || s.ModelVersion == m.Version {
+		return nil
+	}
+	return fmt.Errorf("the run is from %s with version %d of model %s, and this one has version %d",
+		s.author(), s.ModelVersion, m.Name, m.Version)
+}

@@ -1,0 +1,98 @@
+package spotcheck
+
+import (
+	"encoding/json"
+	"fmt"
+
+	"github.com/simnode/simnode/internal/base/version"
+	"github.com/simnode/simnode/internal/recovery/arithmetic"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/usage"
+)
+
+const clientRemedy = "restart the nodes with the client's program, or submit with theirs"
+
+// Client describes the program that has submitted a job. It computes nothing of the result, but
+// its user expects the model that it has.
+type Client struct {
+	// Sample only names the program and the model, unless a node has asked for more.
+	Sample Sample `json:"sample"`
+	// Sampled is set if the client has tried to take a sample.
+	Sampled bool `json:"sampled,omitempty"`
+	// CheckedBy is the hash of the build that has accepted the job.
+	CheckedBy string `json:"checked_by,omitempty"`
+	// Same is set if that build has computed the whole run just as the client has.
+	Same bool `json:"same,omitempty"`
+}
+
+// NewClient describes this program as the client of a job with model m. sample may be nil.
+func NewClient(m sim.Model, sample *Sample) *Client {
+	c := &Client{Sample: *Empty()}
+	if sample != nil {
+		c = &Client{Sample: *sample, Sampled: true}
+		c.Sample.Arithmetic = arithmetic.Of(m)
+	}
+	c.Sample.SetModel(m)
+	return c
+}
+
+// Build returns the client's build, or nil for a nil client.
+func (c *Client) Build() *Build {
+	if c == nil {
+		return nil
+	}
+	return new(c.Sample.ownBuild())
+}
+
+// CheckVersion returns a usage error if models has another version of the client's model.
+func (c *Client) CheckVersion(models []sim.Model) error {
+	for _, m := range models {
+		if c.Sample.CheckVersion(m) != nil {
+			return usage.Errorf("the client has version %d of model %s, but this node has version %d: %s",
+				c.Sample.ModelVersion, m.Name, m.Version, clientRemedy)
+		}
+	}
+	return nil
+}
+
+// NeedsRepeat reports whether this program has yet to repeat the client's sample. A client with
+// other arithmetic may submit, although its sample cannot be compared. c may be nil.
+func (c *Client) NeedsRepeat(m sim.Model) bool {
+	if c == nil || c.Sample.At <= 0 || c.Sample.IsOwn() || c.CheckedBy == version.Build() {
+		return false
+	}
+	return c.Sample.Arithmetic == arithmetic.Of(m)
+}
+
+// Compare returns a usage error if a repetition differs from the client's sample, unless the model
+// was corrected since the client was built. It sets Same; end is as for Sample.InheritBuilds.
+func (c *Client) Compare(again *Sample, m sim.Model, end sim.Time) error {
+	c.Same = c.Sample.showsSameRun(again, end)
+	what := c.Sample.difference(again, true)
+	if what == "" || c.Sample.Corrections < len(m.Corrections) {
+		return nil
+	}
+	return usage.Errorf("the client is %s, and model %s gives other %s in the first %v on this node "+
+		"(build %s): %s", c.Sample.author(), m.Name, what, c.Sample.At, version.Build(), clientRemedy)
+}
+
+// Encode returns the text in which a sample or a client is sent and logged. It is empty for nil.
+func Encode[T Sample | Client](v *T) string {
+	if v == nil {
+		return ""
+	}
+	text, _ := json.Marshal(v) // plain data
+	return string(text)
+}
+
+// Decode reads the result of Encode.
+func Decode[T Sample | Client](text string) (*T, error) {
+	if text == "" {
+		return nil, nil
+	}
+	v := new(T)
+	if err := json.Unmarshal([]byte(text), v); err != nil {
+		return nil, fmt.Errorf("the description of a program cannot be read: %w", err)
+	}
+	return v, nil
+}

@@ -1,0 +1,173 @@
+package server
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/version"
+	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/recovery/spotcheck"
+	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/usage"
+)
+
+// A run's sample is in the Raft log, with the builds that have passed it. The first recorder takes
+// the sample. A member of any other build repeats it, and logs its build before it runs an event.
+// That one rule covers the nodes that start a job, join it, or restart with another program.
+
+const (
+	// samplePoll is the interval at which a member looks for a change of its job's sample.
+	samplePoll = 2 * time.Millisecond
+	// sampleRetry is the pause after a member has failed to log a sample.
+	sampleRetry = 200 * time.Millisecond
+)
+
+// clientOf returns the client of a submission, or nil if it has not identified itself. It refuses
+// another version of the model, and asks another build for a sample.
+func (b backend) clientOf(s api.Submission) (*spotcheck.Client, error) {
+	sent, err := spotcheck.Decode[spotcheck.Client](s.Client)
+	if err != nil {
+		return nil, api.Errorf(api.Invalid, "client: %v; leave it empty, or use simnode submit", err)
+	}
+	if sent == nil {
+		return nil, nil
+	}
+	if err := sent.CheckVersion(b.config.Models); err != nil {
+		return nil, api.Errorf(api.Invalid, "%v", err)
+	}
+	if !sent.Sampled && !sent.Sample.IsOwn() {
+		return nil, api.ErrSampleWanted
+	}
+	return &spotcheck.Client{Sample: sent.Sample, Sampled: sent.Sampled}, nil
+}
+
+// accepted returns Job.Client for a client that this node has checked. client may be nil.
+func accepted(client *spotcheck.Client) string {
+	if client != nil {
+		client.CheckedBy = version.Build()
+	}
+	return spotcheck.Encode(client)
+}
+
+// admitBuild returns once the job's sample in the Raft log has this node's build. from is what the
+// task resumes from.
+func (e *executor) admitBuild(s *task, from saved.Point) error {
+	// command is kept between attempts, so that the check is repeated only for another sample.
+	var command *control.SetSample
+	for range wait.Poll(s.ctx, samplePoll) {
+		logged := e.loggedSample(s.job)
+		was, err := spotcheck.Decode[spotcheck.Sample](logged)
+		switch {
+		case err != nil:
+			return err
+		case was != nil && was.HasBuild(version.Build()):
+			return nil
+		case was == nil && !s.records():
+			// The recorder goes first, since it knows the sample of any checkpoint.
+		case command == nil || command.Was != logged:
+			if err := e.compareBuild(s, was, from); err != nil {
+				return refusal(s.job, err)
+			}
+			command = &control.SetSample{Job: s.job.ID, Was: logged, Sample: spotcheck.Encode(s.plan.Sample())}
+			// After an upgrade all members get here at once, and one command is enough.
+			_ = wait.Sleep(s.ctx, time.Duration(s.me)*time.Millisecond)
+		default:
+			if e.commitCommand(s.ctx, control.Command{SetSample: command}) == nil {
+				return nil
+			}
+			_ = wait.Sleep(s.ctx, sampleRetry) // the loop ends with the context
+		}
+	}
+	return errDropped
+}
+
+// compareBuild gives the task's plan the sample that follows was, or the job's first if was is nil.
+// It returns a usage error if this program has another model.
+func (e *executor) compareBuild(s *task, was *spotcheck.Sample, from saved.Point) error {
+	if was == nil {
+		if err := e.checkFirstBuild(s, from); err != nil {
+			return err
+		}
+		was = from.Sample
+	}
+	note, err := s.plan.SpotCheckOn(s.ctx, len(s.job.Members), was, false)
+	if note != "" {
+		e.log.Warn(note, "job", s.job.ID)
+	}
+	return err
+}
+
+// checkFirstBuild compares a job's first build with its checkpoint and its client. The node that
+// has accepted the job may have had another build.
+func (e *executor) checkFirstBuild(s *task, from saved.Point) error {
+	own := fmt.Sprintf("%s %d", s.plan.Model.Name, s.plan.Model.Version)
+	if m := from.Manifest; m != nil && m.Model != own {
+		return usage.Errorf("the run is from another program with model and version %q, and this one has %q",
+			m.Model, own)
+	}
+	client, err := spotcheck.Decode[spotcheck.Client](s.job.Client)
+	if client == nil {
+		return err
+	}
+	if err = client.CheckVersion(e.models); err == nil {
+		err = s.plan.CheckClient(s.ctx, client)
+	}
+	if err != nil {
+		return fmt.Errorf("%v", err) // It has its remedy, so refusal must add none.
+	}
+	return nil
+}
+
+// refusal returns the error of a member for which compareBuild has failed. A job that has not begun
+// fails, since nothing tells which of its nodes is right. Any other job goes on without the member.
+func refusal(job *control.Job, err error) error {
+	switch {
+	case !usage.Is(err):
+		return err
+	case job.Phase == control.Initialising && job.Restore == nil:
+		return fmt.Errorf("its model differs from that of another node: %w: run the same build on all nodes", err)
+	}
+	return &control.Unable{Err: fmt.Errorf("%w: restart the node with that program", err)}
+}
+
+// loggedSample returns the newest Job.Sample that this node has read.
+func (e *executorHost) loggedSample(job *control.Job) string {
+	if e.job != nil { // it is nil in some tests
+		if now := e.job(job.ID); now != nil {
+			return now.Sample
+		}
+	}
+	return job.Sample
+}
+
+// withSample returns a copy of run with the job's sample, for the manifest of a committed
+// checkpoint. The Raft log has the builds of all members before it has their checkpoint.
+func (e *executorHost) withSample(run *saved.Run, job *control.Job) *saved.Run {
+	sampled := *run
+	sampled.Sample, _ = spotcheck.Decode[spotcheck.Sample](e.loggedSample(job)) // admitBuild has read it
+	return &sampled
+}
+
+// buildsNote returns the summary's warning about the programs of a job that has ended, or "".
+func (r *recording) buildsNote() (string, error) {
+	if r.parent != nil {
+		return r.parent.Note, nil
+	}
+	// A short run can end before this node has read which builds have joined it.
+	if err := r.readLog(r.task.ctx); err != nil {
+		return "", errDropped
+	}
+	sample, err := spotcheck.Decode[spotcheck.Sample](r.loggedSample(r.task.job))
+	if sample == nil {
+		return "", err
+	}
+	client, err := spotcheck.Decode[spotcheck.Client](r.task.job.Client)
+	return sample.Warning(sample.BuildsWarning(client)), err
+}
+
+// readLog waits until this node has applied all that the Raft log has committed. It fails only when
+// ctx is done or the node stops.
+func (n *Node) readLog(ctx context.Context) error { return n.cluster.Fresh(ctx) }

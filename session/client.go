@@ -1,0 +1,113 @@
+package session
+
+import (
+	"context"
+	"errors"
+
+	"github.com/simnode/simnode/api"
+	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/recovery/spotcheck"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/sweep"
+)
+
+// ownModel is the model that the client of a job has. The zero value is that of a client which
+// resumes an archived run, and so needs none.
+type ownModel struct {
+	model sim.Model
+	// take takes a sample, which is empty if that fails.
+	take   func(context.Context) *spotcheck.Sample
+	sample *spotcheck.Sample
+}
+
+// submit sends a submission with a description of this program. Only a node of another build asks
+// for a sample, so a client usually runs no handler.
+func (m *ownModel) submit(ctx context.Context, c *api.Client, s api.Submission) (string, error) {
+	if m.take != nil {
+		s.Client = spotcheck.Encode(spotcheck.NewClient(m.model, m.sample))
+	}
+	id, err := c.Submit(ctx, s)
+	if errors.Is(err, api.ErrSampleWanted) && m.take != nil && m.sample == nil {
+		m.sample = m.take(ctx)
+		return m.submit(ctx, c, s)
+	}
+	return id, err
+}
+
+// modelOfRun returns the model of a plan, which may be nil. Its sample uses up the plan's program.
+func modelOfRun(p *Plan) *ownModel {
+	if p == nil {
+		return &ownModel{}
+	}
+	return &ownModel{model: p.Model, take: func(ctx context.Context) *spotcheck.Sample {
+		if isTooLargeToSample(p.Program) || p.checkRoom() != nil || p.setUpWhole(ctx, p.Program.End) != nil {
+			return spotcheck.Empty()
+		}
+		return spotcheck.Take(ctx, p.Program)
+	}}
+}
+
+func modelOfSweep(s *sweep.Sweep) *ownModel {
+	return &ownModel{model: s.Template.Model, take: func(ctx context.Context) *spotcheck.Sample {
+		p := firstProgram(ctx, s)
+		if p == nil || isTooLargeToSample(p) {
+			return spotcheck.Empty()
+		}
+		return spotcheck.Take(ctx, p)
+	}}
+}
+
+// firstProgram sets up the first replication of a sweep. It returns nil if that fails or exceeds
+// the sweep's timeout, which the replication itself will report.
+func firstProgram(ctx context.Context, s *sweep.Sweep) *sim.Program {
+	if s.Timeout > 0 {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, s.Timeout)
+		defer cancel()
+	}
+	var p *sim.Program
+	done := wait.Go(func() {
+		if setup, o, err := s.Replication(0, 0); err == nil {
+			p, _ = setup(o.Seed, o.Antithetic)
+		}
+	})
+	if !wait.For(ctx, done) {
+		return nil
+	}
+	return p
+}
+
+// CheckClient returns a usage error if the plan's model computes differently from that of a job's
+// client, which may be nil. Like SpotCheck, it replaces the plan's Program.
+func (p *Plan) CheckClient(ctx context.Context, client *spotcheck.Client) error {
+	if !client.NeedsRepeat(p.Model) || p.checkRoom() != nil {
+		return nil
+	}
+	if err := p.setUpWhole(ctx, p.Program.End); err != nil {
+		return err
+	}
+	again, err := client.Sample.Repeat(ctx, p.Program)
+	if err != nil {
+		return err
+	}
+	if err := client.Compare(again, p.Model, p.sampledEnd()); err != nil {
+		return err
+	}
+	return p.setUpAgain(ctx, p.Spec, p.keep)
+}
+
+// CheckSweepClient is Plan.CheckClient for a sweep.
+func CheckSweepClient(ctx context.Context, s *sweep.Sweep, client *spotcheck.Client) error {
+	if !client.NeedsRepeat(s.Template.Model) {
+		return nil
+	}
+	p := firstProgram(ctx, s)
+	if p == nil {
+		return ctx.Err()
+	}
+	again, err := client.Sample.Repeat(ctx, p)
+	if err != nil {
+		return err
+	}
+	return client.Compare(again, s.Template.Model, sim.Never)
+}

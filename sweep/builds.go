@@ -1,0 +1,61 @@
+package sweep
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/simnode/simnode/internal/recovery/arithmetic"
+	"github.com/simnode/simnode/internal/recovery/spotcheck"
+	"github.com/simnode/simnode/usage"
+)
+
+func (r Row) build() spotcheck.Build { return spotcheck.Build{Hash: r.Build, Commit: r.Commit} }
+
+// ofThisBuild returns the row as one that this executable has computed.
+func (r Row) ofThisBuild() Row {
+	this := spotcheck.ThisBuild()
+	r.Build = this.Hash
+	r.Commit = this.Commit
+	return r
+}
+
+// addBuilds appends the builds that have computed a row to a list, unless it has them.
+func (r Row) addBuilds(list []spotcheck.Build) []spotcheck.Build {
+	for _, b := range append([]spotcheck.Build{r.build()}, r.combined...) {
+		if !slices.Contains(list, b) {
+			list = append(list, b)
+		}
+	}
+	return list
+}
+
+// sameResults reports whether now, a repetition of the successful run was, has the same results.
+func (s *Sweep) sameResults(was, now Row) bool {
+	same := now.Digest == was.Digest
+	for name, v := range now.Outputs {
+		old, had := was.Outputs[name]
+		same = same && (old == v || !had && slices.Contains(s.wanted, name))
+	}
+	return same
+}
+
+// CheckRepetition compares a successful run with its repetition by another executable. It returns a
+// usage error if that executable must add no rows to the sweep, and any other error if the
+// repetition has shown nothing. A run from before a correction of the model may differ.
+func (s *Sweep) CheckRepetition(was, now Row) error {
+	run := fmt.Sprintf("replication %d of point %d", was.Replication, was.Point)
+	switch {
+	case now.Timeout > 0:
+		return fmt.Errorf("%s, repeated to compare two builds, failed: %s", run, now.Error)
+	case now.Error != "":
+		return usage.Errorf("its program (%v) fails in %s, unlike %v: %s; use that program",
+			now.build(), run, was.build(), now.Error)
+	case was.Arithmetic != "" && was.Arithmetic != now.Arithmetic:
+		return usage.Errorf("its program has the floating-point results of architecture %s, and the "+
+			"sweep those of %s: %s", now.Arithmetic, was.Arithmetic, arithmetic.Remedy)
+	case s.sameResults(was, now), was.Corrections < now.Corrections, arithmetic.IsOld(was.Arithmetic):
+		return nil
+	}
+	return usage.Errorf("its program (%v) gets other results in %s than %v: use that program",
+		now.build(), run, was.build())
+}
