@@ -24,7 +24,7 @@ func dataFormat() stored.Format[string] {
 		func(string) error { return nil }, // in version 6 it can hold sets that are kept apart
 		func(string) error { return nil }, // in version 7 it can hold the synchronization of a job
 		func(string) error { return nil }, // in version 8 it can hold the roll-over of a journal, and blocks
-		func(string) error { return nil }, // in version 9 it can hold the order in which jobs end
+		func(string) error { return nil }, // in version 9 it can hold the order in which jobs end, and samples
 	}}
 }
 

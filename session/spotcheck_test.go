@@ -34,3 +34,19 @@ func TestRunFromBeforeACorrectionGoesOnAndKeepsItsWarning(t *testing.T) {
 		t.Errorf("an edit after the last correction: %q, %v", note, err)
 	}
 }
+
+func TestLaterResumesStillNameAnEarlierBuild(t *testing.T) {
+	p := openedPlan(t, blocksOnNodes(t, 0, new(int)))
+	was := &spotcheck.Sample{Build: "earlier"}
+	for resume := range 3 {
+		if note, err := p.SpotCheck(t.Context(), was, false); err != nil || !strings.Contains(note, "build earlier") {
+			t.Errorf("resume %d: %q, %v", resume, note, err)
+		}
+		was = p.Sample()
+	}
+	was.Build = "next"
+	was.ModelVersion++
+	if note, err := p.SpotCheck(t.Context(), was, false); !usage.Is(err) {
+		t.Errorf("another version with an equal sample: %q, %v", note, err)
+	}
+}

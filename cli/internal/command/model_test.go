@@ -31,10 +31,13 @@ type probeRow struct {
 // of its version.
 const editedProbe = "TEST_EDITED_PROBE"
 
+// raisedProbe is an environment variable that raises the version of the probe model.
+const raisedProbe = "TEST_RAISED_PROBE"
+
 // probe returns a model whose entities count ticks and record them. From their third tick on, they
 // misbehave as the mode selects.
 func probe() sim.Model {
-	return sim.Define(sim.Model{Name: "probe", Summary: "counts <and> records", Doc: "A model for tests.", Source: "none", Check: "none", Version: 1},
+	return sim.Define(sim.Model{Name: "probe", Summary: "counts <and> records", Doc: "A model for tests.", Source: "none", Check: "none", Version: 1 + len(os.Getenv(raisedProbe))},
 		func(b *sim.Builder, p *probeParams) error {
 			if p.Mode == "setup-hang" {
 				if err := os.WriteFile("setup-began", []byte("x"), 0o666); err != nil {

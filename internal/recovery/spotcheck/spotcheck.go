@@ -184,12 +184,7 @@ func (s *Sample) Follow(was *Sample, m sim.Model, finished bool) (note string, e
 }
 
 // Warning returns s.Mixed followed by a note. Either may be empty.
-func (s *Sample) Warning(note string) string {
-	if s.Mixed == "" || note == "" {
-		return s.Mixed + note
-	}
-	return s.Mixed + "; " + note
-}
+func (s *Sample) Warning(note string) string { return JoinNotes(s.Mixed, note) }
 
 // CorrectedSince names a model's corrections after the first known ones, or returns "". With
 // oldRounding, it adds the correction that arithmetic.IsOld describes.

@@ -1,0 +1,187 @@
+package command
+
+import (
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/simnode/simnode/internal/base/version"
+)
+
+const (
+	otherEvents = "gives other events or states"
+	namesBuilds = "cannot show that these programs have the same model"
+	// A sample has only the start of a run with this setting, so it would miss a late edit.
+	longerThanSample = "params.mode=slow"
+)
+
+// node starts the copy as a node, and returns its log too.
+func (b rebuilt) node(edited bool, name string, args ...string) (*daemon, *lockedBuffer) {
+	b.t.Helper()
+	own := []string{"node", "--name", name, "--data", name, "-o", "json"}
+	cmd, log := b.command(edited, slices.Concat(own, onLoopback(args...))...)
+	stdout := new(lockedBuffer)
+	cmd.Stdout = stdout
+	if err := cmd.Start(); err != nil {
+		b.t.Fatal(err)
+	}
+	d := &daemon{name: name, cmd: cmd}
+	b.t.Cleanup(d.kill)
+	eventually(b.t, func() bool { return json.Unmarshal([]byte(stdout.String()), &d.at) == nil })
+	return d, log
+}
+
+// prints runs the unedited copy, and returns its standard output.
+func (b rebuilt) prints(args ...string) string {
+	b.t.Helper()
+	cmd, stderr := b.command(false, args...)
+	cmd.Stdout = nil
+	out, err := cmd.Output()
+	if err != nil {
+		b.t.Fatalf("%q: %v: %s", args, err, stderr)
+	}
+	return string(out)
+}
+
+func onLoopback(args ...string) []string {
+	return append([]string{"--bind", "127.0.0.1:0", "--api", "127.0.0.1:0", "--workers", "1"}, args...)
+}
+
+func wantBuildsNamed(t *testing.T, summary string, want bool) {
+	t.Helper()
+	if named := strings.Contains(summary, namesBuilds) && strings.Contains(summary, version.Build()); named != want {
+		t.Errorf("the builds are named: %t, expected %t: %s", named, want, summary)
+	}
+}
+
+// withTwoBuilds returns a second build and a scenario in its directory, and makes the test parallel.
+func withTwoBuilds(t *testing.T) (b rebuilt, scenario string) {
+	skipIfShort(t)
+	b = rebuild(t, tempDirWith(t, map[string]string{"s.yaml": "model: probe\nend: 3 s\n"}))
+	t.Parallel()
+	return b, filepath.Join(b.dir, "s.yaml")
+}
+
+func TestClientWithAnotherModelIsRefusedOrNamed(t *testing.T) {
+	b, scenario := withTwoBuilds(t)
+	d := daemonAt(t, b.dir, "a", onLoopback()...)
+	for _, kind := range []string{"--once", "--replications=2"} {
+		submit := []string{"submit", scenario, kind, "--cluster", d.at.API, "--wait=2m", "--watch", "-o", "json"}
+		b.says(true, BadUsage, otherEvents, submit...)
+
+		cmd, stderr := b.command(false, submit...)
+		cmd.Env = append(cmd.Env, raisedProbe+"=1")
+		if exitCode(cmd.Run()) != BadUsage || !strings.Contains(stderr.String(), "client has version 2 of model probe") {
+			t.Errorf("%s with a raised version: %s", kind, stderr)
+		}
+
+		wantBuildsNamed(t, b.prints(append(submit, "--set", longerThanSample)...), true)
+		wantBuildsNamed(t, succeeds(t, submit...), false)
+	}
+}
+
+func TestNodeWithAnotherModelComputesNothing(t *testing.T) {
+	b, scenario := withTwoBuilds(t)
+	a := daemonAt(t, b.dir, "a", onLoopback()...)
+	b.node(true, "b", "--role", "worker", "--join", a.at.Address)
+	submit := []string{"submit", scenario, "--cluster", a.at.API, "--wait=2m", "--nodes", "2", "--watch"}
+	if r := simnode(t.Context(), submit...); r.code == Done || !strings.Contains(r.stderr, otherEvents) {
+		t.Errorf("a run: exit %d: %s", r.code, r.stderr)
+	}
+
+	got, want := t.TempDir(), t.TempDir()
+	design := []string{"--replications", "6", "--set", longerThanSample}
+	succeeds(t, slices.Concat(submit, design, []string{"--out", got})...)
+	succeeds(t, append([]string{"sweep", scenario, "--out", want}, design...)...)
+	if read2(t, filepath.Join(got, "runs.parquet")) != read2(t, filepath.Join(want, "runs.parquet")) {
+		t.Error("the sweep has runs of the edited model")
+	}
+}
+
+func TestNodesThatJoinARunAreLeftOutOrNamed(t *testing.T) {
+	b, scenario := withTwoBuilds(t)
+	a := daemonAt(t, b.dir, "a", onLoopback()...)
+	cluster, join := "--cluster="+a.at.API, "--join="+a.at.Address
+	succeeds(t, "submit", scenario, cluster, "--wait=2m", "--set", longerThanSample, "--pace", "0.001")
+	eventually(t, func() bool { return strings.Contains(succeeds(t, "status", "job-1", cluster), "running") })
+
+	b.node(true, "edited", "--role", "worker", join)
+	eventually(t, func() bool { return strings.Contains(succeeds(t, "status", "job-1", cluster), otherEvents) })
+	_, log := b.node(false, "rebuilt", "--role", "worker", join)
+	waitFor(t, log, "agrees with it in a spot check")
+
+	succeeds(t, "pace", "none", cluster)
+	summary := succeeds(t, "watch", "job-1", cluster, "-o", "json")
+	wantBuildsNamed(t, summary, true)
+	if digest := digestOfRun(t, scenario); !strings.Contains(summary, digest) {
+		t.Errorf("expected digest %s: %s", digest, summary)
+	}
+}
+
+func TestSweepComparesTheBuildAfterARestart(t *testing.T) {
+	b, scenario := withTwoBuilds(t)
+	d := daemonAt(t, b.dir, "a", onLoopback()...)
+	status := func() string {
+		return simnode(t.Context(), "status", "job-1", "--cluster", d.at.API, "-o", "json").stdout
+	}
+	succeeds(t, "submit", scenario, "--cluster", d.at.API, "--wait=2m", "--replications", "100000", "--set", longerThanSample)
+	runs := func() (n int) {
+		_, count, _ := strings.Cut(status(), `"runs":`)
+		_ = json.NewDecoder(strings.NewReader(count)).Decode(&n) // none yet
+		return n
+	}
+	eventually(t, func() bool { return runs() > 0 })
+	succeeds(t, "suspend", "job-1", "--cluster", d.at.API) // this logs the rows
+	eventually(t, func() bool { return strings.Contains(status(), `"suspended"`) })
+	d.kill()
+
+	d, _ = b.node(true, "a")
+	eventually(t, func() bool { return simnode(t.Context(), "resume", "job-1", "--cluster", d.at.API).code == Done })
+	before := 0
+	eventually(t, func() bool {
+		before = runs()
+		return before > 0 && strings.Contains(status(), "gets other results")
+	})
+	d.kill()
+
+	d, _ = b.node(false, "a")
+	eventually(t, func() bool { return runs() > before })
+	succeeds(t, "stop", "job-1", "--cluster", d.at.API)
+	wantBuildsNamed(t, simnode(t.Context(), "watch", "job-1", "--cluster", d.at.API, "-o", "json").stdout, true)
+}
+
+func TestForksAndPartsOfAnotherBuildAreRefusedOrNamed(t *testing.T) {
+	b, scenario := withTwoBuilds(t)
+	data, parts := filepath.Join(b.dir, "data"), filepath.Join(b.dir, "parts")
+	until(t, hasCheckpoint(data), "run", scenario, "--data", data, "--out", t.TempDir(),
+		"--pace", "0.01", "--checkpoint-every", "20ms")
+	fork := []string{"sweep", scenario, "--from", data, "--replications", "2", "--out", "forks", "-o", "json"}
+	b.says(true, BadUsage, otherEvents, fork...)
+	if summary := b.prints(fork...); !strings.Contains(summary, "build "+version.Build()) {
+		t.Errorf("the summary does not name the checkpoint's build: %s", summary)
+	}
+
+	sweep := []string{"sweep", scenario, "--replications", "4", "--out", parts, "-o", "json"}
+	succeeds(t, append(sweep, "--part", "1/2")...)
+	b.prints(append(sweep, "--part", "2/2")...)
+	wantBuildsNamed(t, succeeds(t, "sweep", "merge", parts, "--out", t.TempDir(), "-o", "json"), true)
+}
+
+func TestChildrenAreTheRunningExecutableAfterARebuild(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip("only Linux can start an executable whose file was replaced")
+	}
+	b, scenario := withTwoBuilds(t)
+	d, _ := b.node(false, "a")
+	if err := os.Remove(b.path); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(b.path, []byte("#!/bin/sh\nexit 1\n"), 0o777); err != nil {
+		t.Fatal(err)
+	}
+	succeeds(t, "submit", scenario, "--replications", "2", "--cluster", d.at.API, "--wait=2m", "--time-limit", "2m", "--watch")
+}

@@ -1,0 +1,58 @@
+package spotcheck
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/simnode/simnode/sim"
+)
+
+func TestBuildsAreNamedUnlessShownToBeEqual(t *testing.T) {
+	whole, start := Sample{End: 10, At: 10}, Sample{End: 10, At: 1}
+	released := Sample{End: 10, At: 1, Commit: "abc"}
+	for name, c := range map[string]struct {
+		was, again Sample
+		end        sim.Time
+		named      bool
+	}{
+		"the whole run":    {whole, whole, 10, false},
+		"one commit":       {released, released, 10, false},
+		"only the start":   {start, start, 10, true},
+		"no sample":        {Sample{}, whole, 10, true},
+		"a later end":      {whole, whole, 20, true},
+		"participants":     {whole, whole, sim.Never, true},
+		"different result": {whole, Sample{End: 10, At: 10, Results: 1}, 10, true},
+	} {
+		c.was.Build, c.again.Build = "a", "b"
+		c.again.InheritBuilds(&c.was, c.end)
+		third := c.again
+		third.Build = "c"
+		third.InheritBuilds(&c.again, c.end)
+		note := third.Note("")
+		if (note != "") != c.named || c.named && !strings.Contains(note, "build a and build b and build c") {
+			t.Errorf("%s: %q", name, note)
+		}
+	}
+}
+
+func TestClientMayBeOlderThanACorrectionOrHaveOtherArithmetic(t *testing.T) {
+	m := sim.Model{Name: "m"}
+	client := NewClient(m, &Sample{Build: "client", End: 10, At: 10})
+	node := &Sample{Build: "node", End: 10, At: 10}
+	client.CheckedBy = node.Build
+	if err := client.Compare(node, m, 10); err != nil || node.BuildsWarning(client) != "" {
+		t.Errorf("an equal run: %v, %q", err, node.BuildsWarning(client))
+	}
+	node.Results++
+	if !client.NeedsRepeat(m) || client.Compare(node, m, 10) == nil {
+		t.Error("other results are accepted")
+	}
+	m.Corrections = []string{"tugs"}
+	if err := client.Compare(node, m, 10); err != nil || !strings.Contains(node.BuildsWarning(client), "by build client") {
+		t.Errorf("after a correction: %v, %q", err, node.BuildsWarning(client))
+	}
+	client.Sample.Arithmetic = "other"
+	if client.NeedsRepeat(m) {
+		t.Error("a sample with other arithmetic is compared")
+	}
+}
