@@ -100,7 +100,7 @@ func (c column) node(delta bool) (n parquet.Node) {
 	case float64s:
 		n = parquet.Leaf(parquet.DoubleType)
 	case text:
-		n = parquet.Encoded(parquet.String(), &parquet.RLEDictionary)
+		n = parquet.Encoded(parquet.String(), &dictionaryEncoding{})
 	}
 	if c.optional {
 		return parquet.Optional(n)

@@ -1,0 +1,44 @@
+package record
+
+import (
+	"math/bits"
+
+	"github.com/parquet-go/parquet-go/encoding/rle"
+)
+
+// dictionaryEncoding is the library's encoding of dictionary indexes, with the same bytes on every
+// processor. With AVX2, and only then, the library begins a new run at each group of eight indexes
+// that has the form aaaabbbb. This encoding does so everywhere.
+type dictionaryEncoding struct{ rle.DictionaryEncoding }
+
+// EncodeInt32 implements encoding.Encoding.
+func (*dictionaryEncoding) EncodeInt32(dst []byte, indexes []int32) (_ []byte, err error) {
+	var used int32
+	for _, index := range indexes {
+		used |= index
+	}
+	runs := rle.Encoding{BitWidth: bits.Len32(uint32(used))}
+	dst = append(dst[:0], byte(runs.BitWidth))
+	var piece []byte
+	for {
+		n := nextHalvedGroup(indexes)
+		piece, err = runs.EncodeInt32(piece, indexes[:n])
+		dst = append(dst, piece...)
+		indexes = indexes[n:]
+		if err != nil || len(indexes) == 0 {
+			return dst, err
+		}
+	}
+}
+
+// nextHalvedGroup returns the position of the next group aaaabbbb after the first group, or the
+// number of indexes if there is none.
+func nextHalvedGroup(indexes []int32) int {
+	for i := 8; i+8 <= len(indexes); i += 8 {
+		a, b := indexes[i], indexes[i+4]
+		if a != b && [8]int32(indexes[i:]) == [8]int32{a, a, a, a, b, b, b, b} {
+			return i
+		}
+	}
+	return len(indexes)
+}
