@@ -1,0 +1,2 @@
+model: tank
+end: 1 h
