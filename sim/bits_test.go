@@ -11,7 +11,8 @@ func TestDrawsStay(t *testing.T) {
 	for i := range 20_000 {
 		x := float64(i+1) / 997
 		for _, draw := range []float64{
-			r.Uniform(0.9*x, 1.1*x), x + r.Exp(x), float64(r.ExpDuration(1000 * Hour)), r.Normal(0.3*x, x), x + r.LogNormal(1, x),
+			r.Uniform(float64(0.9*x), float64(1.1*x)), x + r.Exp(x), float64(r.ExpDuration(1000 * Hour)),
+			r.Normal(float64(0.3*x), x), x + r.LogNormal(1, x),
 			x + r.Weibull(3, x), r.Triangular(0, x, 30), x + r.Gamma(x, 3), float64(r.Poisson(x)), float64(r.Poisson(x * 1e10)),
 			float64(r.Pick([]float64{x, 3})),
 		} {
