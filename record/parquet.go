@@ -100,7 +100,7 @@ func (c column) node(delta bool) (n parquet.Node) {
 	case float64s:
 		n = parquet.Leaf(parquet.DoubleType)
 	case text:
-		n = parquet.Encoded(parquet.String(), &dictionaryEncoding{})
+		n = parquet.Encoded(parquet.Leaf(textType{parquet.String().Type()}), &parquet.RLEDictionary)
 	}
 	if c.optional {
 		return parquet.Optional(n)

@@ -3,6 +3,8 @@ package record
 import (
 	"math/bits"
 
+	"github.com/parquet-go/parquet-go"
+	"github.com/parquet-go/parquet-go/encoding"
 	"github.com/parquet-go/parquet-go/encoding/rle"
 )
 
@@ -41,4 +43,32 @@ func nextHalvedGroup(indexes []int32) int {
 		}
 	}
 	return len(indexes)
+}
+
+// The library's writer replaces any dictionary encoding of a column with its own, but lets the type
+// of each page apply it. These wrappers lead from the type of a column to that of its pages.
+type (
+	textType       struct{ parquet.Type }
+	textDictionary struct{ parquet.Dictionary }
+	indexType      struct{ parquet.Type }
+	indexBuffer    struct{ parquet.ColumnBuffer }
+	indexPage      struct{ parquet.Page }
+)
+
+func (t textType) NewDictionary(column, size int, data encoding.Values) parquet.Dictionary {
+	return textDictionary{t.Type.NewDictionary(column, size, data)}
+}
+
+func (d textDictionary) Type() parquet.Type { return indexType{d.Dictionary.Type()} }
+
+func (t indexType) NewColumnBuffer(column, size int) parquet.ColumnBuffer {
+	return indexBuffer{t.Type.NewColumnBuffer(column, size)}
+}
+
+func (b indexBuffer) Page() parquet.Page { return indexPage{b.ColumnBuffer.Page()} }
+
+func (p indexPage) Type() parquet.Type { return indexType{p.Page.Type()} }
+
+func (t indexType) Encode(dst []byte, src encoding.Values, _ encoding.Encoding) ([]byte, error) {
+	return t.Type.Encode(dst, src, &dictionaryEncoding{})
 }
