@@ -23,7 +23,7 @@ type executable struct {
 	// goStart is the address of the first Go function, if a symbol gives it. C code may precede it.
 	goStart uint64
 	// lines is the runtime's table of functions and lines, which even a stripped program has.
-	lines []byte
+	lines lineTable
 	// data holds the sections in which the addresses of functions can be stored.
 	data []io.Reader
 }
@@ -49,7 +49,7 @@ func readELF(f *elf.File) (e *executable, err error) {
 			e.base = s.Addr
 			e.code, err = s.Data()
 		case strings.HasSuffix(s.Name, ".gopclntab"):
-			e.lines, err = s.Data()
+			e.lines.data, err = s.Data()
 		case s.Flags&elf.SHF_ALLOC != 0 && s.Type != elf.SHT_NOBITS:
 			e.data = append(e.data, s.Open())
 		}
@@ -74,7 +74,7 @@ func readMachO(f *macho.File) (e *executable, err error) {
 			e.base = s.Addr
 			e.code, err = s.Data()
 		case s.Name == "__gopclntab":
-			e.lines, err = s.Data()
+			e.lines.data, err = s.Data()
 		case s.Seg != "__DWARF" && s.Offset != 0:
 			e.data = append(e.data, s.Open())
 		}
@@ -108,7 +108,7 @@ func readPE(f *pe.File) (*executable, error) {
 	return &executable{
 		code:  code,
 		base:  header.ImageBase + uint64(text.VirtualAddress),
-		lines: constants[start:],
+		lines: lineTable{data: constants[start:], skew: start},
 		data:  []io.Reader{bytes.NewReader(constants[:start])},
 	}, nil
 }
@@ -116,10 +116,10 @@ func readPE(f *pe.File) (*executable, error) {
 // functions decodes the table of lines, and checks that all functions lie within the code.
 func (e *executable) functions() (*gosym.Table, error) {
 	// Package gosym allocates as many functions as the table's second word says.
-	if len(e.lines) < 16 || binary.LittleEndian.Uint64(e.lines[8:]) > uint64(len(e.lines)/8) {
+	if len(e.lines.data) < 16 || binary.LittleEndian.Uint64(e.lines.data[8:]) > uint64(len(e.lines.data)/8) {
 		return nil, errNotArm64
 	}
-	table, err := gosym.NewTable(nil, gosym.NewLineTable(e.lines, max(e.base, e.goStart)))
+	table, err := gosym.NewTable(nil, gosym.NewLineTable(e.lines.data, max(e.base, e.goStart)))
 	if err != nil {
 		return nil, err
 	}

@@ -7,7 +7,11 @@ import (
 
 // lineTable reads what package gosym leaves out: which calls were inlined. The layout is that of
 // Go 1.26 (runtime/symtab.go). It only serves to name the best line, so no verdict depends on it.
-type lineTable []byte
+type lineTable struct {
+	data []byte
+	// skew is how far into its section the table begins. Only sections are aligned.
+	skew int
+}
 
 // Offsets in the table's header, in the record of a function and in that of an inlined call.
 const (
@@ -33,10 +37,10 @@ const (
 
 // from returns the bytes from an offset on, or none if the offset is out of range.
 func (t lineTable) from(offset int) []byte {
-	if offset < 0 || offset > len(t) {
+	if offset < 0 || offset > len(t.data) {
 		return nil
 	}
-	return t[offset:]
+	return t.data[offset:]
 }
 
 func (t lineTable) word(offset int) int {
@@ -68,7 +72,7 @@ func (t lineTable) inlinedAt(function, offset int) (name string, call int) {
 	}
 	// The data of all functions follows the last record, aligned to 16 bytes.
 	_, _, last := t.record(t.word(headerCount) - 1)
-	record := (last+15)&^15 + calls + index*callSize
+	record := (t.skew+last+15)&^15 - t.skew + calls + index*callSize
 	text, _, _ := bytes.Cut(t.from(t.word(headerNames)+t.word(record+callName)), []byte{0})
 	return string(text), t.word(record + callParent)
 }

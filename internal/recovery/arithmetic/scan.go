@@ -128,7 +128,7 @@ func (s *scanner) frames(at site) (frames []frame) {
 	f := &s.table.Funcs[at.function]
 	for {
 		file, line, _ := s.table.PCToLine(f.Entry + uint64(at.offset))
-		inlined, call := lineTable(s.lines).inlinedAt(at.function, at.offset)
+		inlined, call := s.lines.inlinedAt(at.function, at.offset)
 		if inlined == "" || uint64(call) >= f.End-f.Entry || len(frames) == deepest {
 			return append(frames, frame{f.Name, file, line})
 		}
