@@ -18,9 +18,16 @@ const (
 	kilobyteTime = 100 * time.Nanosecond // of saved states
 )
 
+// What conservative regions lose in a window that is almost empty, and for each event in it.
 const (
-	// windowTime is what conservative regions lose in a window that is almost empty.
-	windowTime = time.Microsecond
+	windowTime       = time.Microsecond
+	waitingEventTime = 200 * time.Nanosecond
+)
+
+const (
+	// Saving states may always take 1/savingShare of the time for which regions are busy. That is
+	// little, since kilobyteTime is several times too low for states outside the cache.
+	savingShare = 32
 	// leastLoss is the wall time that speculation may lose besides the cost of a change, so that one
 	// pause of a worker does not end it.
 	leastLoss = 10 * time.Millisecond
@@ -115,11 +122,14 @@ func (c *localRun) reviewSync(t sim.Time, done work, sparse bool) bool {
 }
 
 // roundsBeatWaiting reports whether the same regions would have been slower in the period without
-// speculation. Saving states may take as long as the waits would, or a quarter of the regions' time.
+// speculation.
 func (c *localRun) roundsBeatWaiting(done work) bool {
 	now, before := c.roundsWork(), c.chooser.roundsBefore
-	affordable := max(time.Duration(done.windows)*windowTime, done.busy/4)
-	return now.Since(before.Speculation).BeatsWaiting(done.events) && now.savingSince(before) <= affordable
+	if !now.Since(before.Speculation).BeatsWaiting(done.events) {
+		return false
+	}
+	waiting := time.Duration(done.windows)*windowTime + time.Duration(done.events)*waitingEventTime
+	return now.savingSince(before) <= max(waiting, done.busy/savingShare)
 }
 
 // reviewRounds compares the rounds of a period with what one region would have taken.

@@ -1,11 +1,15 @@
 package command
 
 import (
+	"bytes"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/simnode/simnode/saved"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/summary"
 )
 
 func TestSyncIsUsedOrNamed(t *testing.T) {
@@ -39,5 +43,31 @@ func TestSyncReachesNodesAndIsRemembered(t *testing.T) {
 	}
 	if d, err := saved.Open(data, false); err != nil || d.Settings.Spec().Sync != "speculative" {
 		t.Errorf("stored %+v (%v)", d, err)
+	}
+}
+
+func TestTheSummarySaysWhenSpeculationWouldPay(t *testing.T) {
+	t.Parallel()
+	var calls atomic.Int64
+	model := sim.Define(sim.Model{Name: "clocks", Summary: "tick at random"}, func(b *sim.Builder, _ *struct{}) error {
+		b.SetLimits(sim.Limits{Lookahead: sim.Microsecond})
+		k := sim.DefineKind[sim.None](b, "clock", "")
+		tick := sim.DefineEvent[sim.None](b, "tick", sim.Planned)
+		sim.Handle(k, tick, func(c *sim.Context, _ *sim.None, _ sim.None) {
+			calls.Add(1)
+			c.Again(c.Rand().ExpDuration(sim.Second))
+		})
+		for range 1000 {
+			tick.Init(b, sim.Add(k, sim.Vec{}, sim.None{}), 0, sim.None{})
+		}
+		return nil
+	})
+	file := filepath.Join(tempDirWith(t, map[string]string{"s.yaml": "model: clocks\nend: 20 s\n"}), "s.yaml")
+	var stdout, stderr bytes.Buffer
+	code := Run(t.Context(), []string{"clocks", "run", file, "--record", "off", "--workers", "2"}, &stdout, &stderr, model)
+	for _, want := range []string{"conservative; speculation would probably be faster", summary.Group(uint64(calls.Load()))} {
+		if code != Done || !strings.Contains(stdout.String(), want) {
+			t.Errorf("exit %d, want %q in\n%s%s", code, want, &stdout, &stderr)
+		}
 	}
 }
