@@ -25,7 +25,7 @@ internal/recovery/oom internal/outdir/inputs internal/geo/crs internal/geo/sidef
 sim/internal/codec internal/geo/raster
 sim
 internal/recovery/arithmetic
-internal/edit/sketch internal/live/journal internal/orbit internal/reading/quantity spatial design internal/geo/osm internal/geo/netdraw internal/geo/places internal/geo/worldmap internal/rules/script internal/rules/manual internal/sizing/footprint
+internal/edit/sketch internal/live/feedstate internal/live/journal internal/orbit internal/reading/quantity spatial design internal/geo/osm internal/geo/netdraw internal/geo/places internal/geo/worldmap internal/rules/script internal/rules/manual internal/sizing/footprint
 partition internal/geo/tracks internal/geo/geodata
 internal/geo/streets
 geo internal/roads

@@ -12,7 +12,7 @@ import (
 
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/checkpoint"
-	"github.com/simnode/simnode/internal/live/feed"
+	"github.com/simnode/simnode/internal/live/feedstate"
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/node"
@@ -89,7 +89,7 @@ func (d *Dir) VerifyOutput() error {
 func (d *Dir) verifyFeeds() error {
 	var errs []error
 	for _, terms := range d.Settings.Participants {
-		if err := feed.CheckState(FeedFile(d.Path, terms.Name)); err != nil {
+		if err := feedstate.Check(FeedFile(d.Path, terms.Name)); err != nil {
 			errs = append(errs, damagedFile{err})
 		}
 	}

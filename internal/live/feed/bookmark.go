@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/simnode/simnode/internal/live/feedstate"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/stored"
 	"github.com/simnode/simnode/usage"
@@ -69,7 +70,7 @@ type mark struct {
 
 func (b *bookmark) open(path string, next uint64) error {
 	b.path, b.next = path, next
-	err := readState(path, &b.earlier)
+	err := feedstate.Read(path, &b.earlier)
 	if b.earlier.Sequence > next || next == 1 { // it is of another run
 		b.earlier = mark{}
 	}
@@ -105,7 +106,7 @@ func (b *bookmark) begin(p *player, text, header string, timed bool) *mark {
 func (b *bookmark) refuseSwapped(h *Host, m *mark) bool {
 	for _, name := range slices.Sorted(maps.Keys(h.OtherStates)) {
 		var other mark
-		if readState(h.OtherStates[name], &other) == nil && other.Head == m.Head {
+		if feedstate.Read(h.OtherStates[name], &other) == nil && other.Head == m.Head {
 			b.refusal = usage.Errorf("%s has read this file, so nothing was sent: repeat each --feed in its first order", name)
 			return true
 		}
@@ -187,7 +188,7 @@ func (b *bookmark) note() error {
 }
 
 func (b *bookmark) store() error {
-	if err := writeState(b.path, b.current); err != nil {
+	if err := feedstate.Write(b.path, b.current); err != nil {
 		return fmt.Errorf("the place in the file cannot be stored: %w", err)
 	}
 	return nil

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/wait"
+	"github.com/simnode/simnode/internal/live/feedstate"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
@@ -113,9 +114,9 @@ func (w *rowWriter) open(ctx context.Context) (err error) {
 		return usage.Wrap(err)
 	}
 	if resumed {
-		err = readState(w.host.State, &w.next)
+		err = feedstate.Read(w.host.State, &w.next)
 	} else {
-		err = writeState(w.host.State, w.next)
+		err = feedstate.Write(w.host.State, w.next)
 	}
 	switch {
 	case err != nil:
@@ -218,5 +219,5 @@ func (w *rowWriter) write(ctx context.Context, rows *record.Rows) error {
 		w.Unread += n
 	}
 	w.next = rows.First + n
-	return writeState(w.host.State, w.next)
+	return feedstate.Write(w.host.State, w.next)
 }

@@ -10,14 +10,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
-	"os"
-	"path/filepath"
 	"time"
 
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/participant"
-	"github.com/simnode/simnode/stored"
 )
 
 // Host is the run in which a feed, an emitter or a gateway takes part.
@@ -79,38 +75,4 @@ func (e *RunError) Unwrap() error { return e.error }
 func HasLeft(err error) bool {
 	e, ok := errors.AsType[*participant.Error](err)
 	return ok && gate.IsAbsence(e.Text)
-}
-
-const stateHeader = "simnode feed, state 1, sha256 "
-
-// CheckState returns the error that a feed or emitter would get for the file of its Host.State.
-func CheckState(path string) error { return readState(path, new(any)) }
-
-// readState leaves v as it is if there is no file.
-func readState(path string, v any) error {
-	data, err := os.ReadFile(path)
-	if path == "" || errors.Is(err, fs.ErrNotExist) {
-		return nil
-	}
-	if err == nil {
-		err = stored.Unseal(stateHeader, data, v)
-	}
-	if err != nil {
-		return fmt.Errorf("%s does not say how far the lines had come: %w: remove it, or name another with state=FILE", path, err)
-	}
-	return nil
-}
-
-func writeState(path string, v any) error {
-	if path == "" {
-		return nil
-	}
-	data, err := stored.Seal(stateHeader, v)
-	if err == nil {
-		err = os.MkdirAll(filepath.Dir(path), 0o700)
-	}
-	if err == nil {
-		err = stored.WriteFile(path, data)
-	}
-	return err
 }
