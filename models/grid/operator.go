@@ -146,9 +146,7 @@ func (m *model) balanceIsland(c *sim.Context, s *operator, is *island) watts {
 		return deficit
 	}
 	is.deficit, is.balanced = deficit, true
-	if deficit > 0 {
-		c.Logf("the island of bus %s lacks %.4g MW", m.buses[is.buses[0]].Name, deficit.mw())
-	}
+	ordered := false
 	for _, bus := range is.buses {
 		shed := 0.0
 		if deficit > 0 {
@@ -157,7 +155,12 @@ func (m *model) balanceIsland(c *sim.Context, s *operator, is *island) watts {
 		if shed != s.Buses[bus].Shed {
 			s.Buses[bus].Shed = shed
 			m.shed.Send(c, m.Entity(bus), m.Shedding, shedOrder{shed})
+			ordered = true
 		}
+	}
+	// A resume forgets is.balanced, so only new orders show that the deficit is news.
+	if ordered && deficit > 0 {
+		c.Logf("the island of bus %s lacks %.4g MW", m.buses[is.buses[0]].Name, deficit.mw())
 	}
 	return deficit
 }
