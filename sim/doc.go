@@ -22,7 +22,8 @@
 //     [Builder.SetStopEvery], [Builder.OnWallClock], [Clock].
 //   - Draw random numbers: [Context.Rand], [Rand], [Shuffle], [Builder.Stream], [Builder.Seed], [NewRand].
 //   - Draw waits anew in a fork: [OnFork], [Event.Withdraw], [Withdrawn].
-//   - Compute alike everywhere: [Exp], [Log], [Pow], [Sin], [Cos], [Sincos], [Asin], [Acos], [Atan2].
+//   - Compute alike everywhere: [Exp], [Log], [Log10], [Pow], [Hypot], [Sin], [Cos], [Sincos],
+//     [Asin], [Acos], [Atan2].
 //   - Move: [Builder.SetSpace], [Builder.Space], [Space], [SpaceKind], [Vec], [Box], [Motion], [At],
 //     [Context.Publish], [Context.Hide], [Context.Position], [DefinePublic], [Public].
 //   - Sum over neighbours: [DefineNearSum], [NearSum], [NearSum.Near], [Summed].
