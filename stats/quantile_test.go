@@ -26,6 +26,25 @@ func TestQuantilesAgreeWithGonum(t *testing.T) {
 	}
 }
 
+// The values are from mpmath, which has integrated the density with 40 digits.
+func TestQuantilesHaveTwelveDigitsForAnyDegreesOfFreedom(t *testing.T) {
+	for nu, want := range map[float64][3]float64{
+		3:     {0.27667066233268983, 3.1824463052837086, 47.927728376006705},
+		7.5:   {0.26250189880429464, 2.333039626864974, 9.440923217897762},
+		30:    {0.2556053649519127, 2.0422724563012378, 5.054032421448105},
+		999:   {0.2534145833303673, 1.9623414611334495, 4.2854583373882456},
+		2999:  {0.2533695791584453, 1.9607553192053149, 4.271722721816044},
+		3001:  {0.2533695641786327, 1.9607547916155343, 4.2717181622923395},
+		10000: {0.2533538434457268, 1.960201239890626, 4.266937665767679},
+		1e+06: {0.2533471705378416, 1.9599663568141066, 4.264911254070676},
+		1e+09: {0.25334710320320175, 1.959963986912325, 4.264890814383901},
+	} {
+		for i, p := range []float64{0.6, 0.975, 0.99999} {
+			wantQuantile(t, nu, p, studentQuantile(nu)(p), want[i], 1e-12)
+		}
+	}
+}
+
 func TestExtremeQuantiles(t *testing.T) {
 	for exponent := -53; exponent < -1; exponent++ {
 		small := math.Ldexp(1, exponent)
