@@ -46,6 +46,35 @@ func (s *Slot) Retimes(setting string, length Number, move func(p *Platform, to 
 	s.waits[setting] = s.template.addWait(length.expr, move)
 }
 
+// Redraws is for an argument of a command that is the length of a wait. If all uses of the command
+// draw the argument from one exponential distribution, Redraws returns its mean, and the part must
+// draw such waits anew in OnFork. Otherwise it returns 0. Call it in Slot.Later.
+func (s *Slot) Redraws(command *Member, argument string) (mean sim.Duration) {
+	for i, use := range command.uses {
+		length := use.values[argument]
+		if length == nil || length.Memoryless == nil {
+			return 0
+		}
+		own := sim.FromSeconds(length.Memoryless.Mean)
+		if own <= 0 || own == sim.Forever || i > 0 && own != mean {
+			return 0
+		}
+		mean = own
+	}
+	for _, use := range command.uses {
+		s.world.noteRedrawn(use.values[argument])
+	}
+	return mean
+}
+
+// noteRedrawn notes that forks draw the waits of a length without memory anew.
+func (w *World) noteRedrawn(length *script.Expr) {
+	if w.redrawn == nil {
+		w.redrawn = map[script.Place]bool{}
+	}
+	w.redrawn[length.Memoryless.Draw] = true
+}
+
 func (s *Slot) mustHaveSetting(name string) {
 	isNamed := func(f reflect.StructField) bool { return settingName(f) == name }
 	if s.part.settings == nil || !slices.ContainsFunc(settingFields(s.part.settings), isNamed) {
@@ -64,7 +93,8 @@ type wait struct {
 // addWait returns a wait, which every fork draws anew if it has no memory.
 func (t *template) addWait(length *script.Expr, move func(*Platform, Retime)) *wait {
 	w := &wait{length: length, move: move}
-	if length.Memoryless {
+	if length.Memoryless != nil {
+		t.world.noteRedrawn(length)
 		t.forked = append(t.forked, w.redraw)
 	}
 	return w
@@ -74,9 +104,10 @@ func (t *template) addWait(length *script.Expr, move func(*Platform, Retime)) *w
 // a fork finds are known to end, so a new draw that does not end must be rejected.
 func (t *template) addSingleWait(length *script.Expr, move func(*Platform, Retime)) *wait {
 	w := &wait{length: length, move: move, single: true}
-	if !length.Memoryless {
+	if length.Memoryless == nil {
 		return w
 	}
+	t.world.noteRedrawn(length)
 	t.forked = append(t.forked, func(p *Platform) {
 		move(p, func(due sim.Time) sim.Time {
 			if drawn := w.draw(p); drawn != sim.Never {
@@ -102,9 +133,9 @@ func (w *wait) adapterFrom(was *wait) func(*Platform) {
 	switch {
 	case w == nil || was == nil:
 		return nil
-	case w.length.Memoryless && w.single:
+	case w.length.Memoryless != nil && w.single:
 		return w.redraw
-	case w.length.Memoryless:
+	case w.length.Memoryless != nil:
 		return func(*Platform) {} // a second draw would spoil common random numbers
 	case !w.length.Const || !was.length.Const:
 		return nil
@@ -136,14 +167,22 @@ func moveAll[P any](e sim.Event[P]) func(*Platform, Retime) {
 func (r *rule) addTimerWaits(t *template) {
 	if r.every != nil {
 		r.period = t.addWait(r.every, r.movePeriod)
+		if r.atIsLikeEvery() {
+			t.world.noteRedrawn(r.at)
+		}
 	} else if r.at != nil {
 		t.addSingleWait(r.at, moveAll(r.timer))
 	}
 }
 
+// atIsLikeEvery reports whether the first wait has the exponential distribution of the later ones.
+func (r *rule) atIsLikeEvery() bool {
+	return r.at != nil && r.at.Memoryless != nil && r.node.Get("at").Text() == r.node.Get("every").Text()
+}
+
 // repeatsAt reports whether the timer that is pending at a time follows every, rather than at.
 func (r *rule) repeatsAt(now sim.Time) bool {
-	if r.at == nil || r.at.Memoryless && r.node.Get("at").Text() == r.node.Get("every").Text() {
+	if r.at == nil || r.atIsLikeEvery() {
 		return true
 	}
 	_, latest := r.at.Range()

@@ -47,6 +47,10 @@ func (f forkPlanner) Plan(original forking.Planner, at int64) (plan forking.Plan
 	before, after := was.forkValues(sim.Time(at)), now.forkValues(sim.Time(at))
 	addMissing(before, after)
 	addMissing(after, before)
+	if shared := was.sharedDraws(); len(shared) > 0 && at > 0 {
+		plan.Warnings = append(plan.Warnings, fmt.Sprintf("all forks share the exponential times that the run "+
+			"has drawn at %s, so they may spread too little: a rule with rate draws its wait anew", firstFew(shared)))
+	}
 	compared := newComparison(was, now)
 	for _, path := range slices.Sorted(maps.Keys(after)) {
 		causes := compared.causes(before[path].node, after[path].node)
@@ -74,6 +78,24 @@ func (f forkPlanner) Plan(original forking.Planner, at int64) (plan forking.Plan
 	return plan, nil
 }
 
+// sharedDraws names the places that draw an exponential time which no fork draws anew.
+func (w *World) sharedDraws() (names []string) {
+	for _, place := range w.compiler.ExponentialTimes {
+		if !w.redrawn[place] {
+			names = append(names, place.String())
+		}
+	}
+	return distinct(names)
+}
+
+func firstFew(names []string) string {
+	const shown = 5
+	if len(names) > shown {
+		return fmt.Sprintf("%s and %d more", strings.Join(names[:shown], ", "), len(names)-shown)
+	}
+	return strings.Join(names, ", ")
+}
+
 // addMissing adds empty values for those that only the other scenario has, which then decides.
 func addMissing(values, other map[string]forkValue) {
 	for path := range other {
@@ -85,8 +107,7 @@ func addMissing(values, other map[string]forkValue) {
 
 // changeName names the causes of a change, and the value at path if they are elsewhere.
 func changeName(causes []string, path string) string {
-	const shown = 5
-	name := strings.Join(causes[:min(len(causes), shown)], ", ")
+	name := firstFew(causes)
 	if strings.HasPrefix(name, path) {
 		return name
 	}

@@ -239,9 +239,7 @@ func (t *template) acceptCommand(a *acceptance, s *Slot, m *Member) {
 			Enum: []string{kind}, Default: &sim.InputValue{Text: kind}})
 	}
 	m.used = true
-	for _, told := range m.onUse {
-		told(use)
-	}
+	m.addUse(use)
 	if w.declined == nil {
 		w.declined = &series{name: declinedName, function: "count", typ: plainType(),
 			counter: sim.DefineCounter(w.builder, declinedName, "", "commands from outside that a part could not carry out")}

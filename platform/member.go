@@ -30,6 +30,7 @@ type Member struct {
 	cross   func(highest float64) func(*script.Frame, float64) sim.Time
 	choices []string
 	onUse   []func(Use)
+	uses    []Use
 	// makes is what Makes has set, or 0.
 	makes Template
 
@@ -167,6 +168,13 @@ func (m *Member) OnUse(f func(Use)) *Member {
 	return m
 }
 
+func (m *Member) addUse(use Use) {
+	m.uses = append(m.uses, use)
+	for _, f := range m.onUse {
+		f(use)
+	}
+}
+
 // OnDemand says that the part keeps what the attribute needs only if it is Used. The live view
 // leaves it out otherwise.
 func (m *Member) OnDemand() *Member {
@@ -237,9 +245,7 @@ func passed[A any](s *Slot, m *Member, c *script.Call) (compute func(*script.Fra
 			stores = append(stores, a.given.Store(memory, script.ConstantBool(true)))
 		}
 	}
-	for _, f := range m.onUse {
-		f(use)
-	}
+	m.addUse(use)
 	return func(f *script.Frame) *A {
 		for _, store := range stores {
 			store(f)

@@ -144,6 +144,8 @@ type compilation struct {
 	bodies map[string]string
 	// ownPositions holds the expressions that stand for the platform's position.
 	ownPositions map[*script.Expr]bool
+	// redrawn holds the exponential draws whose waits a fork draws anew.
+	redrawn map[script.Place]bool
 	// later runs when all rules are compiled, and last after that.
 	later, last []func()
 	// conservative is set if a part or service in the scenario does not allow speculation.

@@ -116,15 +116,60 @@ func TestForksDrawWaitsWithoutMemoryAnew(t *testing.T) {
 		`rules: [{on: x.down, FAULT}, {at: 2 s, do: x.switch_on()}],
 		   parts: {x: {is: failure, after: exponential(10 h), enabled: false}}`,
 		`rules: [{on: x.scanned, FAULT}], parts: {x: {is: sensor, range: 1 m, every: exponential(10 h)}}`,
+		`rules: [{on: start, do: x.request(hold=params.life)}, {on: x.released, FAULT}],
+		   parts: {r: {is: resource}, x: {is: ticket, for: r}}`,
+		`rules: [{on: start, do: x.request(hold=exponential(20 h) / 2)}, {at: 2 s, do: r.resize(1)}, {on: x.released, FAULT}],
+		   parts: {r: {is: resource, capacity: 0}, x: {is: ticket, for: r}}`,
+		`rules: [{on: start, do: x.request(patience=exponential(10) * 1 h)}, {on: x.refused, FAULT}],
+		   parts: {r: {is: resource, capacity: 0}, x: {is: ticket, for: r}}`,
+		`rules: [{on: start, do: "x.add(call(1), patience=exponential(10 h))"}, {on: x.refused, FAULT}],
+		   parts: {x: {is: dispatcher, task: call}, crew: {is: responder, task: call, enabled: false}}`,
 	} {
 		t.Run(pump, func(t *testing.T) {
 			pump = strings.NewReplacer("FAULT", "do: count(faults)", "\n\t\t", "").Replace(pump)
 			s := newStudy(t, "{model: platforms, end: 7 h, params: {life: exponential(10 h)}, "+
-				"platforms: [{template: pump}], templates: {pump: {"+pump+"}}}")
-			failed := func(r replicate.Result) float64 { return min(faults(r), 1) }
-			wantAbout(t, s.mean(100, replicate.Options{From: s.snapshot(sim.Second)}, failed), 0.503, 0.16)
+				"messages: {call: {n: number}}, platforms: [{template: pump}], templates: {pump: {"+pump+"}}}")
+			failed := func(r replicate.Result) float64 {
+				if warnsOfSharedTimes(r) {
+					t.Fatalf("got the warnings %q, want none about shared times", r.Warnings)
+				}
+				return min(faults(r), 1)
+			}
+			wantAbout(t, s.mean(100, replicate.Options{From: s.snapshot(1500 * sim.Millisecond)}, failed), 0.503, 0.16)
 		})
 	}
+}
+
+func warnsOfSharedTimes(r replicate.Result) bool {
+	return strings.Contains(fmt.Sprint(r.Warnings), "all forks share the exponential times")
+}
+
+func TestForksNameTheExponentialTimesThatTheyShare(t *testing.T) {
+	for _, rules := range []string{
+		`{on: start, do: x.request(hold=exponential(life))}`,
+		`{on: start, do: x.request(hold=exponential(9 h))}, {at: 998 h, do: x.request(hold=exponential(8 h))}`,
+		`{on: start, do: x.request(hold=9 h)}, {at: 998 h, do: x.request(hold=exponential(8 h))}`,
+		`{on: start, do: "life = exponential(9 h); x.request(hold=life)"}`,
+		`{on: start, do: x.request()}, {on: start, after: exponential(9 h + now), do: x.release()}`,
+	} {
+		s := newStudy(t, `{model: platforms, end: 999 h, platforms: [{template: pump}], templates: {pump: {
+  vars: {life: 9 h}, parts: {r: {is: resource}, x: {is: ticket, for: r}},
+  rules: [{on: x.released, once: true, do: "observe(faults, now)"}, `+rules+`]}}}`)
+		fork, err := s.fork(s.snapshot(sim.Second))
+		check(t, err)
+		want := faults(run(t, s.setup(), replicate.Options{Seed: 1}).Result)
+		if faults(fork) != want || !warnsOfSharedTimes(fork) {
+			t.Errorf("%s: got %g s and %q, want %g s and a warning", rules, faults(fork), fork.Warnings, want)
+		}
+	}
+}
+
+func TestATicketReleasesAHoldThatAForkHasDrawnAnew(t *testing.T) {
+	s := newStudy(t, `{model: platforms, end: 1 min, platforms: [{template: pump}], templates: {pump: {
+  parts: {r: {is: resource, capacity: 0}, x: {is: ticket, for: r}},
+  rules: [{on: start, do: x.request(hold=exponential(999 h))}, {at: 20 s, do: r.resize(1)},
+    {on: x.granted, do: x.release()}, {on: r.released, do: count(faults)}]}}}`)
+	wantAbout(t, s.mean(1, replicate.Options{From: s.snapshot(10 * sim.Second)}, faults), 1, 0)
 }
 
 func TestForksKeepWaitsWithMemory(t *testing.T) {

@@ -76,7 +76,6 @@ func dispatcherPart() platform.Part {
 }
 
 func installDispatcher(slot *platform.Slot, set *dispatcherSettings) {
-	slot.Adjustable("cost", "queue")
 	d := &dispatcher{dispatcherSettings: set, slot: slot, state: platform.DefineState[dispatcherState](slot),
 		dispatching: dispatchingOf(slot), roll: slot.Roll(),
 		assigned: platform.DefineSignal[taskNews](slot, "assigned", "it has given a task to a responder"),
@@ -88,7 +87,7 @@ func installDispatcher(slot *platform.Slot, set *dispatcherSettings) {
 		Task platform.Message `param:"task" unit:"own" doc:"the task, made by calling the name of its type"`
 		terms
 	}
-	platform.Command(slot, "add", "adds a task", func(p *platform.Platform, a addition) {
+	add := platform.Command(slot, "add", "adds a task", func(p *platform.Platform, a addition) {
 		if !p.Removed() {
 			d.line.add(p, a.Task, a.terms)
 		}
@@ -97,6 +96,7 @@ func installDispatcher(slot *platform.Slot, set *dispatcherSettings) {
 			u.Errorf("add a second dispatcher for it", "the tasks of %s have the type %s, not %s", slot, set.Task.Name, u.Message.Name)
 		}
 	})
+	d.declareForks(add)
 	if set.Task == nil {
 		return
 	}

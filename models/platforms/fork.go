@@ -120,3 +120,57 @@ func (r *resource) declareForks(setting platform.Number, resize *platform.Member
 		})
 	})
 }
+
+// declareForks has the ticket's resources draw its holds and patience anew.
+func (t *ticket) declareForks(request *platform.Member) {
+	isOwn := func(l *loan) bool { return l.Ticket == t.number }
+	hold := t.slot.Redraws(request, "hold")
+	patience := t.slot.Redraws(request, "patience")
+	for _, r := range t.resources {
+		if hold > 0 {
+			r.slot.OnFork(func(p *platform.Platform) { r.redrawHolds(p, hold, isOwn) })
+		}
+		if patience > 0 {
+			r.slot.OnFork(func(p *platform.Platform) { r.line.redrawPatience(p, patience, isOwn) })
+		}
+	}
+}
+
+// redrawHolds draws the holds of the chosen loans anew, whether those are granted or wait.
+func (r *resource) redrawHolds(p *platform.Platform, mean sim.Duration, chosen func(*loan) bool) {
+	random := p.Context().Rand()
+	holdings := r.state.Of(p).Holdings
+	for i := range holdings {
+		if chosen(&holdings[i].Loan) {
+			r.endAfter(p, &holdings[i], random.ExpDuration(mean))
+		}
+	}
+	jobs := r.line.jobs(p)
+	for i := range jobs {
+		if chosen(&jobs[i].What) {
+			jobs[i].What.Hold = random.ExpDuration(mean)
+		}
+	}
+}
+
+func (d *dispatcher) declareForks(add *platform.Member) {
+	d.slot.Adjustable("cost", "queue")
+	d.slot.Later(func() {
+		if patience := d.slot.Redraws(add, "patience"); patience > 0 {
+			all := func(*platform.Message) bool { return true }
+			d.slot.OnFork(func(p *platform.Platform) { d.line.redrawPatience(p, patience, all) })
+		}
+	})
+}
+
+// redrawPatience gives the chosen jobs new deadlines.
+func (l *line[T]) redrawPatience(p *platform.Platform, mean sim.Duration, chosen func(*T) bool) {
+	jobs := l.jobs(p)
+	for i := range jobs {
+		if j := &jobs[i]; chosen(&j.What) {
+			j.cancelExpiry(p)
+			j.Deadline = p.Now().Add(p.Context().Rand().ExpDuration(mean))
+			l.scheduleExpiry(p, j)
+		}
+	}
+}

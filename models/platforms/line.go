@@ -145,23 +145,31 @@ func (l *line[T]) add(p *platform.Platform, what T, t terms) {
 
 // insert gives a job its place, which is the old one if it has been taken before.
 func (l *line[T]) insert(p *platform.Platform, j job[T]) {
-	if j.Deadline != sim.Never {
-		j.Expiry = l.expire.ScheduleAt(p.Context(), max(j.Deadline, p.Now()), j.Arrival)
-	}
+	l.scheduleExpiry(p, &j)
 	state := l.state.Of(p)
 	at, _ := slices.BinarySearchFunc(state.Jobs, j, job[T].compare)
 	state.Jobs = slices.Insert(state.Jobs, at, j)
 	l.changed(p)
 }
 
-// remove takes a job out of the line.
-func (l *line[T]) remove(p *platform.Platform, at int) job[T] {
-	state := l.state.Of(p)
-	j := state.Jobs[at]
+func (l *line[T]) scheduleExpiry(p *platform.Platform, j *job[T]) {
+	if j.Deadline != sim.Never {
+		j.Expiry = l.expire.ScheduleAt(p.Context(), max(j.Deadline, p.Now()), j.Arrival)
+	}
+}
+
+func (j *job[T]) cancelExpiry(p *platform.Platform) {
 	if j.Expiry != (sim.Ref{}) {
 		p.Context().Cancel(j.Expiry)
 		j.Expiry = sim.Ref{}
 	}
+}
+
+// remove takes a job out of the line.
+func (l *line[T]) remove(p *platform.Platform, at int) job[T] {
+	state := l.state.Of(p)
+	j := state.Jobs[at]
+	j.cancelExpiry(p)
 	if at == 0 {
 		state.Jobs = state.Jobs[1:] // a long line is not moved for each job
 	} else {

@@ -22,6 +22,11 @@ type loan struct {
 	Hold            sim.Duration
 }
 
+// is reports whether two loans stem from one request. A fork may have changed the Hold of either.
+func (l loan) is(other loan) bool {
+	return l.User == other.User && l.Ticket == other.Ticket && l.Request == other.Request
+}
+
 // holding is a loan that has been granted.
 type holding struct {
 	Loan   loan
@@ -130,9 +135,9 @@ func installResource(slot *platform.Slot, set *resourceSettings) {
 func (r *resource) receive(p *platform.Platform, m ticketMessage) {
 	if !m.Ends {
 		r.line.add(p, m.Loan, m.Terms)
-	} else if at := slices.IndexFunc(r.state.Of(p).Holdings, func(h holding) bool { return h.Loan == m.Loan }); at >= 0 {
+	} else if at := slices.IndexFunc(r.state.Of(p).Holdings, func(h holding) bool { return h.Loan.is(m.Loan) }); at >= 0 {
 		r.release(p, at)
-	} else if at := slices.IndexFunc(r.line.jobs(p), func(j job[loan]) bool { return j.What == m.Loan }); at >= 0 {
+	} else if at := slices.IndexFunc(r.line.jobs(p), func(j job[loan]) bool { return j.What.is(m.Loan) }); at >= 0 {
 		r.line.remove(p, at)
 		r.line.changed(p)
 	}
@@ -151,11 +156,20 @@ func (r *resource) serve(p *platform.Platform) {
 		for h.Number <= len(state.Holdings) && state.Holdings[h.Number-1].Number == h.Number {
 			h.Number++
 		}
-		if p.Now().Add(h.Loan.Hold) != sim.Never {
-			h.End = r.end.Schedule(p.Context(), h.Loan.Hold, h.Number)
-		}
+		r.endAfter(p, &h, h.Loan.Hold)
 		state.Holdings, state.Busy = slices.Insert(state.Holdings, h.Number-1, h), state.Busy+h.Loan.Amount
 		r.tell(p, granted, h.Loan, resourceNews{Number: h.Number, Waited: waited})
+	}
+}
+
+// endAfter sets the time that is left of a holding.
+func (r *resource) endAfter(p *platform.Platform, h *holding, left sim.Duration) {
+	if h.End != (sim.Ref{}) {
+		p.Context().Cancel(h.End)
+		h.End = sim.Ref{}
+	}
+	if p.Now().Add(left) != sim.Never {
+		h.End = r.end.Schedule(p.Context(), left, h.Number)
 	}
 }
 
@@ -166,9 +180,7 @@ func (r *resource) refuse(p *platform.Platform, j *job[loan], reason platform.Te
 func (r *resource) release(p *platform.Platform, at int) {
 	state := r.state.Of(p)
 	h := state.Holdings[at]
-	if h.End != (sim.Ref{}) {
-		p.Context().Cancel(h.End)
-	}
+	r.endAfter(p, &h, sim.Forever)
 	state.Holdings, state.Busy = slices.Delete(state.Holdings, at, at+1), state.Busy-h.Loan.Amount
 	r.tell(p, released, h.Loan, resourceNews{Number: h.Number, Held: p.Now().Sub(h.Since)})
 	r.line.changed(p)

@@ -105,7 +105,7 @@ func installTicket(slot *platform.Slot, set *ticketSettings) {
 		}
 	})
 	slot.Later(t.findResources)
-	platform.Command(slot, "request", "asks for the resource", t.request).OnUse(func(u platform.Use) {
+	request := platform.Command(slot, "request", "asks for the resource", t.request).OnUse(func(u platform.Use) {
 		if !u.Has("at") {
 			slot.Later(func() {
 				if len(t.resources) > 0 && !t.isOwner() && (len(t.resources) > 1 || !t.resources[0].slot.Single()) {
@@ -114,6 +114,7 @@ func installTicket(slot *platform.Slot, set *ticketSettings) {
 			})
 		}
 	})
+	slot.Later(func() { t.declareForks(request) })
 	platform.Command(slot, "release", "releases what it holds, or stops waiting", func(p *platform.Platform, _ sim.None) { t.release(p) })
 	platform.Attribute(slot, "waits", "", "whether it waits", func(p *platform.Platform) bool {
 		return t.state.Of(p).Owner != 0 && t.state.Of(p).Number == 0
@@ -182,7 +183,7 @@ func (t *ticket) miss(p *platform.Platform) {
 
 func (t *ticket) receive(p *platform.Platform, a resourceAnswer) {
 	state := t.state.Of(p)
-	if state.Owner == 0 && a.News.Owner != 0 || a.Loan != state.Loan {
+	if state.Owner == 0 && a.News.Owner != 0 || !a.Loan.is(state.Loan) {
 		return // the request was released while the answer was on its way
 	}
 	if t.cancelCheck(p); a.What == granted {

@@ -211,7 +211,7 @@ func (m *model) redrawEmit(c *sim.Context, s *source) {
 // redrawStation draws the waits without memory anew. Other services end as they were drawn.
 func (m *model) redrawStation(c *sim.Context, s *station) {
 	m.servers.RenewPatience(c, s, func(customer) sim.Duration { return m.drawPatience(c, s) })
-	if service := m.services[s.Line.Label]; service.formula == nil || service.formula.Memoryless {
+	if service := m.services[s.Line.Label]; service.formula == nil || service.formula.Memoryless != nil {
 		for _, was := range m.finish.Withdraw(c) {
 			m.finish.Schedule(c, service.draw(c.Rand()), was.Payload)
 		}

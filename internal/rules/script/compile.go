@@ -66,6 +66,8 @@ type Compiler struct {
 	Slots int
 	// Guard applies to the code that is being compiled.
 	Guard Guard
+	// ExponentialTimes lists the calls that draw a duration from an exponential distribution.
+	ExponentialTimes []Place
 	// excused counts the constants that have failed under guards.
 	excused int
 	// work counts towards maxWork.

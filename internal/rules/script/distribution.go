@@ -97,7 +97,9 @@ func (d distribution) compile(c *Call) *Expr {
 		return p
 	}
 	e := &Expr{Type: args[0].Type, Number: func(f *Frame) float64 { return d.draw(f.Rand, parameters(f)) }}
-	e.Memoryless = d.isExponential(args) && args[0].lasts()
+	if d.isExponential(args) {
+		e.Memoryless = exponentialDraw(c, args[0])
+	}
 	switch d.support {
 	case notNegative:
 		e.Within(0, math.Inf(1))

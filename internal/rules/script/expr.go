@@ -117,8 +117,8 @@ type Expr struct {
 	Const bool
 	// Lasting is set if the value never changes in one platform, although it is no constant.
 	Lasting bool
-	// Memoryless is set for an exponential draw whose mean never changes in one platform.
-	Memoryless bool
+	// Memoryless is nil unless the value is an exponential draw whose mean lasts.
+	Memoryless *Memoryless
 	// Bounds, unless nil, holds the least and greatest value of a number, or of a position's Z.
 	Bounds *[2]float64
 	// Choices lists the values that a text can have, if they are known.

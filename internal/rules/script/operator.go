@@ -1,6 +1,7 @@
 package script
 
 import (
+	"cmp"
 	"math"
 
 	"go.starlark.net/syntax"
@@ -217,12 +218,12 @@ func arithmetic(at Place, op syntax.Token, a, b *Expr) *Expr {
 		e.Within(aLow-bHigh, aHigh-bLow)
 	case syntax.STAR:
 		e.Type.Dim, possible = a.Type.Dim.Times(b.Type.Dim, 1)
-		e.Memoryless = a.Memoryless && b.lasts() || b.Memoryless && a.lasts()
+		e.Memoryless = cmp.Or(a.Memoryless.times(b), b.Memoryless.times(a))
 		e.Number = func(f *Frame) float64 { return fp.Unfused(x(f) * y(f)) }
 		e.spanning(aLow*bLow, aLow*bHigh, aHigh*bLow, aHigh*bHigh)
 	case syntax.SLASH:
 		e.Type.Dim, possible = a.Type.Dim.Times(b.Type.Dim, -1)
-		e.Memoryless = a.Memoryless && b.lasts()
+		e.Memoryless = a.Memoryless.over(b)
 		y = nonZero(at, b)
 		if e.Number = func(f *Frame) float64 { return x(f) / y(f) }; bLow > 0 || bHigh < 0 {
 			e.spanning(aLow/bLow, aLow/bHigh, aHigh/bLow, aHigh/bHigh)
