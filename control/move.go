@@ -69,6 +69,8 @@ func (s *State) move(c *Move) error {
 	switch {
 	case c.To == Stopping:
 		s.stop(j, c)
+	case c.To == Suspended && j.Phase == Initialising:
+		j.Away = true
 	case c.To == Suspended && j.Cause == Outranked:
 		j.Phase, j.Away, j.Cause, j.By = Running, true, "", ""
 	case c.To == Suspended:
@@ -126,6 +128,9 @@ func movable(j *Job, c *Move) bool {
 	case Suspending:
 		return j.Phase == Running || j.Phase == Paused || j.Phase == Suspending && j.Cause == Outranked
 	case Suspended:
+		if c.Overdue {
+			return j.Active() && c.Epoch == j.Epoch && (j.Phase == Suspending || j.Phase == Initialising)
+		}
 		return j.Phase == Suspending && (j.Spec.Sweep || c.Epoch != 0 && c.Epoch == j.Epoch && (len(j.Checkpoints) > 0 || j.Gate != nil))
 	}
 	return false

@@ -158,6 +158,7 @@ type (
 	//   - to Stopping from any other phase that is not final;
 	//   - to Suspending from Running or Paused, or by a user while the job is Outranked;
 	//   - to Suspended from Suspending, by the coordinator. An Outranked job is resumed at once.
+	//   - to Suspended by a member, if the move is Overdue.
 	//
 	// A job that is stopped while no node runs it is done at once. So is a sweep, unless the stop
 	// has a Cause and there may be rows to write results from.
@@ -170,6 +171,9 @@ type (
 		// Cause and By become those of the job.
 		Cause Cause  `json:"cause,omitempty"`
 		By    string `json:"by,omitempty"`
+		// Overdue is set for a suspension without a final checkpoint, because a call of the model has
+		// not returned. It also returns a job to the queue that is still being set up.
+		Overdue bool `json:"overdue,omitempty"`
 	}
 	// End moves a job to Done or Failed. Unreadable is set if the job fails because none of its
 	// checkpoints can be read; Damaged then lists the newly found bad copies. An End with

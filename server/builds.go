@@ -121,8 +121,8 @@ func (e *executor) checkFirstBuild(s *task, from saved.Point) error {
 	return nil
 }
 
-// refusal returns the error of a member for which compareBuild has failed. A job that has not begun
-// fails, since nothing tells which of its nodes is right. Any other job goes on without the member.
+// refusal returns the error of a member for which compareBuild has failed. A new job fails, since
+// nothing tells which of its nodes is right. Any other job continues without the member.
 func refusal(job *control.Job, err error) error {
 	switch {
 	case !usage.Is(err):

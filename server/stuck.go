@@ -3,6 +3,7 @@ package server
 import (
 	"cmp"
 	"context"
+	"crypto/rand"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -15,12 +16,12 @@ import (
 	"github.com/simnode/simnode/internal/recovery/stuck"
 )
 
-// A member whose model does not return cannot take its part in ending the job. So the member logs
-// the end itself, and leaves the goroutine behind.
+// A member whose model does not return cannot take its part in ending or suspending the job. So the
+// member logs that step itself, and leaves the goroutine behind.
 
 const (
-	// makeWayFactor multiplies the grace period for a setup or results function that holds up a
-	// suspension. Those of large models take minutes, and nobody has asked for the job to end.
+	// makeWayFactor multiplies the grace period for a call that holds up a suspension. Nobody has
+	// asked for the job to end, and giving up loses the work since its newest checkpoint.
 	makeWayFactor = 10
 	// stuckReportLife is how long the leader shows a member's warning unless that is repeated.
 	stuckReportLife = 6 * stuck.PollEvery
@@ -120,8 +121,8 @@ func (n *Node) pollInactive(id string, w *jobWatch) bool {
 	return w.quiet == 0
 }
 
-// pollActive returns the warning about the active job, or nil. It fails the job if a call has kept
-// the job from giving up the nodes for too long.
+// pollActive returns the warning about the active job, or nil. It takes the nodes from the job if a
+// call has kept the job from giving them up for too long.
 func (n *Node) pollActive(state *control.State, job *control.Job, w *jobWatch) *string {
 	w.quiet = 0
 	demand := n.demandOn(state, job)
@@ -131,14 +132,19 @@ func (n *Node) pollActive(state *control.State, job *control.Job, w *jobWatch) *
 	}
 	call := w.timer.Call
 	grace := cmp.Or(n.config.Grace, stuck.DefaultGrace)
-	if job.Phase != control.Stopping && !call.IsHandler {
+	if job.Phase != control.Stopping {
 		grace *= makeWayFactor
 	}
 	// The parent of a local run has its own deadline for the final checkpoint.
 	enforced := demand != "" && (n.config.Parent == nil || job.Phase == control.Stopping)
 	if enforced && w.timer.Overdue(grace) {
-		n.abort(job, fmt.Sprintf("%s did not give up the nodes within %v (%s): on node %s, %v",
-			job.ID, grace, demand, n.Name(), call))
+		reason := fmt.Sprintf("%s did not give up the nodes within %v (%s): on node %s, %v",
+			job.ID, grace, demand, n.Name(), call)
+		if job.Phase == control.Stopping {
+			n.abort(job, reason)
+		} else {
+			n.suspendOverdue(job, reason)
+		}
 	}
 	if w.timer.Warning == "" {
 		return nil
@@ -163,6 +169,20 @@ func (n *Node) demandOn(state *control.State, job *control.Job) string {
 		}
 	}
 	return ""
+}
+
+// suspendOverdue suspends a job without a final checkpoint, so that it resumes as after a loss. If
+// the log does not take the command, the job stays active and the caller tries again.
+func (n *Node) suspendOverdue(job *control.Job, reason string) {
+	ctx, cancel := context.WithTimeout(n.ctx, proposeTimeout)
+	defer cancel()
+	move := &control.Move{Job: job.ID, To: control.Suspended, Epoch: job.Epoch, Overdue: true}
+	if n.commitCommand(ctx, control.Command{Move: move}) != nil {
+		return
+	}
+	n.log.Warn(reason, "job", job.ID)
+	note := &control.NoteStop{Job: job.ID, Text: stopNote("suspended without a final checkpoint: %s", reason)}
+	n.commandQueue.put(control.Command{Key: rand.Text(), NoteStop: note})
 }
 
 // abort fails a job without waiting for its members, and keeps its checkpoints. If the log does not

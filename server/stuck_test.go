@@ -20,7 +20,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// trap is a model that blocks in one place until the test ends, once it is armed.
+// trap is a model that blocks in one place while it is armed.
 type trap struct {
 	t              *testing.T
 	where          string
@@ -30,9 +30,9 @@ type trap struct {
 const trappedHandler = "the handler of entity 8 of kind till for event sell at simulated time "
 
 func (p *trap) pass(where string) {
-	if where == p.where && p.armed.Load() {
+	for where == p.where && p.armed.Load() && p.t.Context().Err() == nil {
 		p.entered.Store(true)
-		<-p.t.Context().Done()
+		time.Sleep(10 * time.Millisecond)
 	}
 }
 
@@ -59,7 +59,7 @@ func (p *trap) model() sim.Model {
 	})
 }
 
-const shop = "model: shop\nend: 1 d\npace: 20\n"
+const shop = "model: shop\nend: 1 h\npace: 20\n"
 
 func (p *trap) configure(c *Config) {
 	c.Models = append(c.Models, p.model())
@@ -95,20 +95,13 @@ func wantParts(t *testing.T, text string, parts ...string) {
 	}
 }
 
-func TestAStuckJobMakesWayAndKeepsItsCheckpoints(t *testing.T) {
+func TestAStuckJobFailsAtAStopAndKeepsItsCheckpoints(t *testing.T) {
 	t.Parallel()
-	for i, c := range []struct {
-		where string
-		// to is empty if only the priority of the next job ends the turn.
-		to        control.Phase
-		why, what string
-	}{
-		{"handler", control.Stopping, "stopped by a user", "on node b, " + trappedHandler},
-		{"handler", control.Suspending, "suspending", trappedHandler},
-		{"handler", "", "making way for job-2", trappedHandler},
-		{"results", control.Stopping, "stopped by a user", "the model's results function"},
+	for i, c := range []struct{ where, what string }{
+		{"handler", "on node b, " + trappedHandler},
+		{"results", "the model's results function"},
 	} {
-		t.Run(c.where+" "+c.why, func(t *testing.T) {
+		t.Run(c.where, func(t *testing.T) {
 			if i > 0 {
 				variant(t)
 			}
@@ -120,18 +113,57 @@ func TestAStuckJobMakesWayAndKeepsItsCheckpoints(t *testing.T) {
 			job := p.submit(user, spec)
 			committed(t, nodes[0], job, 1)
 			p.arm()
-			if c.to != "" {
-				if err := user.Move(t.Context(), job, c.to); err != nil {
-					t.Fatal(err)
-				}
+			if err := user.Move(t.Context(), job, control.Stopping); err != nil {
+				t.Fatal(err)
 			}
 			spec.Priority = 1
 			inState(t, user, submit(t, user, file(t, "model: probe\n"), spec), "done")
-			wantParts(t, inState(t, user, job, "failed").Reason, c.why, c.what, "(*trap).pass (stuck_test.go:", "is kept")
+			wantParts(t, inState(t, user, job, "failed").Reason, "stopped by a user", c.what, "(*trap).pass (stuck_test.go:", "is kept")
 			if _, err := os.Stat(filepath.Join(nodes[0].config.Dir, checkpointsDir, job)); err != nil {
 				t.Error(err)
 			}
 		})
+	}
+}
+
+// finish waits for the note about an overdue suspension, frees the model, and returns the digest of
+// the job.
+func (p *trap) finish(user *api.Client, job, what string) string {
+	t := p.t
+	eventually(t, "the note about the suspension", func() bool {
+		_, jobs, err := user.Status(t.Context(), job)
+		return err == nil && strings.Contains(strings.Join(jobs[0].Stops, "\n"), what)
+	})
+	p.armed.Store(false)
+	inState(t, user, job, "running")
+	if err := user.SetPace(t.Context(), job, 0); err != nil {
+		t.Fatal(err)
+	}
+	return p.digest(user, job)
+}
+
+func (p *trap) digest(user *api.Client, job string) string {
+	inState(p.t, user, job, "done")
+	return fetch(p.t, user, job).summary.Digest
+}
+
+func TestAJobWithASlowHandlerMakesWayAndFinishesLater(t *testing.T) {
+	t.Parallel()
+	for _, every := range []sim.Duration{0, 30 * sim.Second} {
+		p := &trap{t: t, where: "handler"}
+		nodes := testCluster(t, 2, p.configure)
+		user := client(t, nodes[0])
+		job := p.submit(user, control.Spec{Checkpoints: control.Checkpoints{EverySim: every}})
+		inState(t, user, job, "running")
+		if every > 0 {
+			committed(t, nodes[0], job, 1)
+		}
+		p.arm()
+		inState(t, user, submit(t, user, file(t, "model: probe\n"), control.Spec{Priority: 1}), "done")
+		got := p.finish(user, job, trappedHandler)
+		if want := p.digest(user, p.submit(user, control.Spec{Pace: "none"})); got != want {
+			t.Errorf("checkpoints every %v: got the digest %s, want %s", every, got, want)
+		}
 	}
 }
 
@@ -150,6 +182,10 @@ func TestAStuckSetupMakesWay(t *testing.T) {
 		}
 		eventually(t, "the setup to block", p.entered.Load)
 		inState(t, user, submit(t, user, path, control.Spec{}), "done")
+		if spec.TimeLimit == 0 {
+			p.finish(user, job, why)
+			continue
+		}
 		wantParts(t, inState(t, user, job, "failed").Reason, why, "the model's setup", "(*trap).pass")
 	}
 }

@@ -32,7 +32,7 @@ func (e *Env) watchModel(cmd *cobra.Command) (end func()) {
 
 func callsModel(cmd *cobra.Command) bool {
 	switch cmd.Name() {
-	case "check", "plan", "validate", "submit", "sweep":
+	case "check", "plan", "validate", "submit", "sweep", "serve":
 		return true
 	}
 	return false
