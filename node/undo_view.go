@@ -50,7 +50,16 @@ func (s *speculator) logPublication() {
 func (s *speculator) logOwner(slot uint32, at sim.Time) {
 	r := s.region
 	v := r.view
-	s.owners.add(at, ownerBefore{slot, v.marks[slot], *v.own(slot), v.lead(slot), v.aside[slot], v.sent.tail, r.warnings.hop, r.warnings.lead})
+	s.owners.add(at, ownerBefore{
+		slot:        slot,
+		marks:       v.marks[slot],
+		own:         *v.own(slot),
+		lead:        v.lead(slot),
+		aside:       v.aside[slot],
+		sent:        v.sent.tail,
+		longestHop:  r.warnings.hop,
+		largestLead: r.warnings.lead,
+	})
 }
 
 // showDue is view.showDue with a log. It runs before the handler, whose queries then find nothing due.

@@ -182,7 +182,10 @@ func (e ellipsoid) azimuthalEqualArea(lat0 float64) chain {
 	return chain{e.authalic(),
 		ofLatitude(func(q float64) float64 { return atanh(q / pole) }, func(psi float64) float64 { sinh, cosh := sinhCosh(psi); return pole * sinh / cosh }),
 		turn(lat-math.Pi/2, 0),
-		ofLatitude(func(psi float64) float64 { return 2 / math.Sqrt(1+fp.Exp(2*min(psi, 50))) }, func(r float64) float64 { return fp.Log(4/(r*r)-1) / 2 }),
+		ofLatitude(
+			func(psi float64) float64 { return 2 / math.Sqrt(1+fp.Exp(2*min(psi, 50))) },
+			func(r float64) float64 { return fp.Log(4/(r*r)-1) / 2 },
+		),
 		fan(1), linear(radius*stretch, radius/stretch, 0, 0)}
 }
 

@@ -33,7 +33,7 @@ func Of(m sim.Model) string {
 }
 
 // Check returns an error unless this program may continue a run with the given label. A run can
-// always go on where its label says; a spot check decides whether the model is the same.
+// always continue where its label says; a spot check decides whether the model is the same.
 func Check(m sim.Model, label string) error {
 	if label == runtime.GOARCH {
 		return nil
@@ -51,7 +51,7 @@ func Check(m sim.Model, label string) error {
 
 // IsOld reports whether a program that stored the label on this architecture rounded differently.
 // The releases that stored none let the compiler fuse simnode's own code everywhere but on amd64.
-// Their runs go on as after a correction of the model.
+// Their runs continue as after a correction of the model.
 func IsOld(label string) bool { return label == "" && runtime.GOARCH != Reference }
 
 // obstacle returns the reason why a model may not give the results of amd64 here, or nil.

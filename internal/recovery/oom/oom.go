@@ -78,7 +78,7 @@ type Guard struct {
 }
 
 // Check takes a sample while a job is running. It returns an error if the memory is full without
-// any garbage, and the process still grows. A job that merely fits tightly may go on.
+// any garbage, and the process still grows. A job that merely fits tightly may continue.
 func (g *Guard) Check(job string) error {
 	s := g.system.Read()
 	g.record(job, s)

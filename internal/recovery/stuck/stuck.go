@@ -69,8 +69,9 @@ func NewWatch() *Watch { return &Watch{label: rand.Text()} }
 
 type watchKey struct{}
 
-// Include adds the calling goroutine to the watch until leave is called, and for good those that
-// it starts meanwhile. The regions of a run are watched if it is set up with the returned context.
+// Include adds the calling goroutine to the watch until leave is called. Goroutines that it starts
+// meanwhile stay in the watch. The regions of a run are watched if it is set up with the returned
+// context.
 func (w *Watch) Include(ctx context.Context) (_ context.Context, leave func()) {
 	inner := withLabel(context.WithValue(ctx, watchKey{}, w), w.label)
 	pprof.SetGoroutineLabels(inner)
