@@ -24,6 +24,7 @@ func TestShippedScenariosAgree(t *testing.T) {
 		"traffic":          {"--end", "20 s", "--set", "params.warmup=0s"},
 		"traffic-town":     {"--end", "1 min", "--set", "params.warmup=0s"},
 		"cartpole":         {"--set", "params.carts=20", "--set", "params.controller=random"},
+		"city":             {"--set", "params.mornings=2", "--set", "params.demand=0.05"},
 		"wildfire":         {"--end", "20 min"},
 		"wolf-sheep":       {"--end", "5 s", "--set", "params.activation=all-at-once"},
 		"crowd":            {"--end", "20 s", "--set", "params.people=1000", "--balance", "every=3s"},
@@ -53,7 +54,7 @@ func TestShippedScenariosAgree(t *testing.T) {
 	counts := []int{1, 2, 3, 4, 8}
 	// To save time.
 	threeOnly := []string{"boids", "epidemic-town", "epidemic-world", "exercise", "grid-chain", "grid-fault", "grid-rts79", "harbour", "harbour-live", "pursuit", "rescue", "survey",
-		"cartpole", "dispatch", "ising", "lanchester", "radar", "schelling", "traffic", "traffic-town", "wildfire", "wolf-sheep"}
+		"cartpole", "city", "dispatch", "ising", "lanchester", "radar", "schelling", "traffic", "traffic-town", "wildfire", "wolf-sheep"}
 	if tier.IsLong() {
 		threeOnly = nil
 		for name := range short {

@@ -178,7 +178,14 @@ func (p *Cluster) startChild(i, n int, name string, args []string) (*child, erro
 	if err != nil {
 		return nil, fmt.Errorf("%s cannot be started: %w", name, err)
 	}
-	c := &child{name: name, cmd: cmd, output: &tail{}, announced: make(chan announcement, 1), ended: make(chan struct{}), began: time.Now()}
+	c := &child{
+		name:      name,
+		cmd:       cmd,
+		output:    &tail{},
+		announced: make(chan announcement, 1),
+		ended:     make(chan struct{}),
+		began:     time.Now(),
+	}
 	c.cmd.Env, c.cmd.Stderr = p.env, c.output
 	ownGroup(c.cmd) // Ctrl-C is for this process, which then stops the run in order.
 	stdin, err := c.cmd.StdinPipe()
