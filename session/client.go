@@ -11,8 +11,7 @@ import (
 	"github.com/simnode/simnode/sweep"
 )
 
-// ownModel is the model that the client of a job has. The zero value is that of a client which
-// resumes an archived run, and so needs none.
+// ownModel is the model that the client of a job has.
 type ownModel struct {
 	model sim.Model
 	// take takes a sample, which is empty if that fails.
@@ -23,11 +22,9 @@ type ownModel struct {
 // submit sends a submission with a description of this program. Only a node of another build asks
 // for a sample, so a client usually runs no handler.
 func (m *ownModel) submit(ctx context.Context, c *api.Client, s api.Submission) (string, error) {
-	if m.take != nil {
-		s.Client = spotcheck.Encode(spotcheck.NewClient(m.model, m.sample))
-	}
+	s.Client = spotcheck.Encode(spotcheck.NewClient(m.model, m.sample))
 	id, err := c.Submit(ctx, s)
-	if errors.Is(err, api.ErrSampleWanted) && m.take != nil && m.sample == nil {
+	if errors.Is(err, api.ErrSampleWanted) && m.sample == nil {
 		m.sample = m.take(ctx)
 		return m.submit(ctx, c, s)
 	}
@@ -37,13 +34,13 @@ func (m *ownModel) submit(ctx context.Context, c *api.Client, s api.Submission) 
 // modelOfRun returns the model of a plan, which may be nil. Its sample uses up the plan's program.
 func modelOfRun(p *Plan) *ownModel {
 	if p == nil {
-		return &ownModel{}
+		return &ownModel{sample: spotcheck.Empty()} // the client of an archived run is only named
 	}
 	return &ownModel{model: p.Model, take: func(ctx context.Context) *spotcheck.Sample {
 		if isTooLargeToSample(p.Program) || p.checkRoom() != nil || p.setUpWhole(ctx, p.Program.End) != nil {
 			return spotcheck.Empty()
 		}
-		return spotcheck.Take(ctx, p.Program)
+		return p.takeSample(ctx)
 	}}
 }
 
@@ -53,7 +50,7 @@ func modelOfSweep(s *sweep.Sweep) *ownModel {
 		if p == nil || isTooLargeToSample(p) {
 			return spotcheck.Empty()
 		}
-		return spotcheck.Take(ctx, p)
+		return spotcheck.Take(ctx, p, func() *sim.Program { return firstProgram(ctx, s) })
 	}}
 }
 

@@ -55,7 +55,7 @@ func (p *Plan) SpotCheckOn(ctx context.Context, nodes int, was *spotcheck.Sample
 		if err := p.setUpWhole(ctx, p.Program.End); err != nil {
 			return "", err
 		}
-		p.sample = spotcheck.Take(ctx, p.Program)
+		p.sample = p.takeSample(ctx)
 	default:
 		if why := p.checkRoom(); why != nil {
 			p.sample = was.WithThisBuild() // a larger machine can still repeat it
@@ -73,6 +73,19 @@ func (p *Plan) SpotCheckOn(ctx context.Context, nodes int, was *spotcheck.Sample
 		return "", err
 	}
 	return p.note, p.setUpAgain(ctx, p.Spec, p.keep)
+}
+
+// takeSample uses up the plan's program, which must be whole.
+func (p *Plan) takeSample(ctx context.Context) *spotcheck.Sample {
+	return spotcheck.Take(ctx, p.Program, func() *sim.Program {
+		again, err := interruptibly(ctx, p.Name, func() (*Plan, error) {
+			return Unpacker{p.tables}.unpackSized(p.Name, p.Bundle, []sim.Model{p.Model}, p.Spec, nil, 0)
+		})
+		if err != nil {
+			return nil
+		}
+		return again.Program
+	})
 }
 
 // follow makes the plan's sample the successor of was, which may be nil, and sets the plan's note.

@@ -71,6 +71,7 @@ func (s *Sample) InheritBuilds(was *Sample, end sim.Time) {
 	}
 	s.Others = slices.DeleteFunc(was.Builds(), func(b Build) bool { return b.Hash == s.Build })
 	s.MayDiffer = was.MayDiffer || !was.showsSameRun(s, end)
+	s.Skipped = was.Skipped || was.At == 0
 }
 
 // WithThisBuild returns a copy of the sample for a run that this program continues unchecked.
@@ -79,6 +80,7 @@ func (s *Sample) WithThisBuild() *Sample {
 	if !s.HasBuild(version.Build()) {
 		next.Others = append(slices.Clip(s.Others), ThisBuild())
 		next.MayDiffer = true
+		next.Skipped = true
 	}
 	return &next
 }
@@ -93,12 +95,19 @@ func (s *Sample) showsSameRun(again *Sample, end sim.Time) bool {
 // have one model. client is nil unless the run is a job whose client has identified itself.
 func (s *Sample) BuildsWarning(client *Client) string {
 	if client != nil && !s.HasBuild(client.Sample.Build) && !(client.Same && s.HasBuild(client.CheckedBy)) {
-		return BuildsWarning(s.Builds(), client.Build())
+		return noteSkipped(BuildsWarning(s.Builds(), client.Build()), s.Skipped || client.Sample.At == 0)
 	}
 	if s.MayDiffer {
-		return BuildsWarning(s.Builds(), nil)
+		return noteSkipped(BuildsWarning(s.Builds(), nil), s.Skipped)
 	}
 	return ""
+}
+
+func noteSkipped(warning string, skipped bool) string {
+	if warning == "" || !skipped {
+		return warning
+	}
+	return JoinNotes(warning, "not even the start of the run was compared, for lack of a sample")
 }
 
 // Note returns all that a summary must say about the programs of the run so far, followed by more.

@@ -17,6 +17,7 @@ import (
 	"math"
 	"runtime"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/cespare/xxhash/v2"
@@ -55,6 +56,8 @@ type Sample struct {
 	Others []Build `json:"others,omitempty"`
 	// MayDiffer is set if one of the builds was not shown to compute all of the run like the others.
 	MayDiffer bool `json:"may_differ,omitempty"`
+	// Skipped is set if one of the builds was not compared at all.
+	Skipped bool `json:"skipped,omitempty"`
 	// End is the planned end of the run. The sample has all events before At; if that is 0, it
 	// only names the program.
 	End    sim.Time `json:"end,omitempty"`
@@ -80,35 +83,59 @@ func Empty() *Sample {
 // IsOwn reports whether this executable has taken the sample.
 func (s *Sample) IsOwn() bool { return s.Build != "" && s.Build == version.Build() }
 
-// Take uses up a program to take a sample. If the model fails or is too slow, the sample is empty.
-func Take(ctx context.Context, p *sim.Program) *Sample {
+// Take uses up a program to take a sample. If a handler takes too long, the sample ends before that
+// handler, for which setUpAgain must return another program, or nil. If the model fails or is slow from
+// its start, the sample is empty.
+func Take(ctx context.Context, p *sim.Program, setUpAgain func() *sim.Program) *Sample {
 	ctx, leave := stuck.Exclude(ctx) // a slow sample is left behind, and holds nothing up
 	defer leave()
+	s, shorter := takeUntil(ctx, p, p.End)
+	if shorter > 0 && ctx.Err() == nil {
+		if again := setUpAgain(); again != nil {
+			s, _ = takeUntil(ctx, again, shorter)
+		}
+	}
+	return s
+}
+
+// takeUntil takes a sample that ends no later than end. If that takes too long, the sample is empty,
+// and shorter is an end that was reached in time.
+func takeUntil(ctx context.Context, p *sim.Program, end sim.Time) (_ *Sample, shorter sim.Time) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	began := time.Now()
 	r, err := newRun(ctx, p)
 	if err != nil {
-		return Empty()
+		return Empty(), 0
 	}
 	limit := max(mostWall, 2*time.Since(began))
 	defer time.AfterFunc(overtime*limit, cancel).Stop()
 	began = time.Now()
-	s, err := await(ctx, func() (*Sample, error) {
-		err := r.advance(ctx, p.End, func(now sim.Time) bool {
-			took := time.Since(began)
-			return took > limit || took > leastWall && now >= p.End/share
-		})
-		if err != nil {
-			return nil, err
-		}
-		now, _ := r.Now()
-		return r.sample(ctx, min(now, p.End-1)+1, math.MaxUint64)
-	})
-	if err != nil {
-		return Empty()
+	enough := func(now sim.Time) bool {
+		took := time.Since(began)
+		return took > limit || took > leastWall && now >= p.End/share
 	}
-	return s
+	var reached atomic.Int64
+	s, err := await(ctx, func() (*Sample, error) {
+		now := sim.Time(0)
+		for now < min(end, r.End()) && !enough(now) {
+			// Steps that double lose at most half of the sample to a slow handler.
+			if err := r.advance(ctx, min(now.Add(sim.Duration(now)+1), end), enough); err != nil {
+				return nil, err
+			}
+			if now, _ = r.Now(); time.Since(began) <= limit {
+				reached.Store(int64(now))
+			}
+		}
+		return r.sample(ctx, min(now, end-1)+1, math.MaxUint64)
+	})
+	switch {
+	case err == nil:
+		return s, 0
+	case ctx.Err() != nil:
+		return Empty(), sim.Time(reached.Load())
+	}
+	return Empty(), 0
 }
 
 // Repeat uses up a program, which must end at s.End, to compute the sample again. If the model

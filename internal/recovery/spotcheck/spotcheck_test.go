@@ -3,6 +3,8 @@ package spotcheck
 import (
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/simnode/simnode/sim"
 )
@@ -11,6 +13,8 @@ import (
 type edit struct {
 	state, observed, result float64
 	panics                  bool
+	// slowAt is the time of an event that takes a minute.
+	slowAt sim.Time
 }
 
 func program(t *testing.T, e edit, end sim.Time) *sim.Program {
@@ -23,6 +27,9 @@ func program(t *testing.T, e edit, end sim.Time) *sim.Program {
 		sim.Handle(kind, tick, func(c *sim.Context, s *struct{ X float64 }, _ sim.None) {
 			if e.panics {
 				panic("edited")
+			}
+			if c.Now() == e.slowAt && c.Self() == 1 {
+				time.Sleep(time.Minute)
 			}
 			s.X += e.state
 			seen.Observe(c, e.observed)
@@ -43,7 +50,7 @@ func program(t *testing.T, e edit, end sim.Time) *sim.Program {
 
 func TestSampleTellsChangedModelsFromRebuiltOnes(t *testing.T) {
 	for _, end := range []sim.Time{sim.Time(5 * sim.Second), sim.Time(1000 * sim.Hour)} {
-		was := Take(t.Context(), program(t, edit{}, end))
+		was := Take(t.Context(), program(t, edit{}, end), noProgram)
 		if !was.IsOwn() || was.At == 0 || was.At > sim.Time(100*sim.Hour) {
 			t.Fatalf("sample of a run until %v: %+v", end, was)
 		}
@@ -76,8 +83,38 @@ func TestSampleTellsChangedModelsFromRebuiltOnes(t *testing.T) {
 }
 
 func TestFailingModelGivesAnEmptySample(t *testing.T) {
-	s := Take(t.Context(), program(t, edit{panics: true}, sim.Time(sim.Hour)))
+	s := Take(t.Context(), program(t, edit{panics: true}, sim.Time(sim.Hour)), noProgram)
 	if note, err := s.Compare(nil, true); err != nil || !strings.Contains(note, "no sample") {
 		t.Errorf("%+v: %q, %v", s, note, err)
+	}
+}
+
+func noProgram() *sim.Program { return nil }
+
+func TestASampleEndsBeforeASlowHandler(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const slowAt, end = sim.Time(9 * sim.Second), sim.Time(10 * sim.Second)
+		setUp := func() *sim.Program { return program(t, edit{slowAt: slowAt}, end) }
+		was := Take(t.Context(), setUp(), setUp)
+		if was.At < slowAt/2 || was.At > slowAt {
+			t.Errorf("the sample ends at %v, want shortly before %v", was.At, slowAt)
+		}
+		for _, e := range []edit{{}, {state: 1}} {
+			again, _ := was.Repeat(t.Context(), program(t, e, end))
+			if _, err := was.Compare(again, false); (err == nil) != (e == edit{}) {
+				t.Errorf("with the edit %+v, got the error %v", e, err)
+			}
+		}
+		time.Sleep(time.Hour) // for the handler that was left behind
+	})
+}
+
+func TestTheWarningSaysIfNothingWasCompared(t *testing.T) {
+	for _, at := range []sim.Time{0, 5} {
+		s := &Sample{Build: "b", At: 5}
+		s.InheritBuilds(&Sample{Build: "a", At: at}, 10)
+		if got := s.BuildsWarning(nil); strings.Contains(got, "lack of a sample") != (at == 0) {
+			t.Errorf("after a sample up to %v, got %q", at, got)
+		}
 	}
 }
