@@ -49,8 +49,22 @@ func (s *Slot) Retimes(setting string, length Number, move func(p *Platform, to 
 // Redraws is for an argument of a command that is the length of a wait. If all uses of the command
 // draw the argument from one exponential distribution, Redraws returns its mean, and the part must
 // draw such waits anew in OnFork. Otherwise it returns 0. Call it in Slot.Later.
-func (s *Slot) Redraws(command *Member, argument string) (mean sim.Duration) {
-	for i, use := range command.uses {
+func (s *Slot) Redraws(command *Member, argument string) sim.Duration {
+	mean := commonMean(command.uses, argument)
+	for _, use := range command.uses {
+		switch {
+		case mean > 0:
+			s.world.noteRedrawn(use.values[argument])
+		case use.rule != nil && use.Has(argument):
+			use.rule.passesKeptWait = true
+		}
+	}
+	return mean
+}
+
+// commonMean returns the mean of an argument that has one exponential distribution in all uses, or 0.
+func commonMean(uses []Use, argument string) (mean sim.Duration) {
+	for i, use := range uses {
 		length := use.values[argument]
 		if length == nil || length.Memoryless == nil {
 			return 0
@@ -60,9 +74,6 @@ func (s *Slot) Redraws(command *Member, argument string) (mean sim.Duration) {
 			return 0
 		}
 		mean = own
-	}
-	for _, use := range command.uses {
-		s.world.noteRedrawn(use.values[argument])
 	}
 	return mean
 }

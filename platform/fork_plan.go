@@ -37,7 +37,15 @@ type forkValue struct {
 	// waits holds those that have the value as their length, in the platforms of template.
 	waits    []*wait
 	template *template
+	// caveats name what a change does not reach, although it takes effect.
+	caveats []string
 }
+
+const (
+	keepsWaits = "waits that are under way end as they began"
+	keepsSpent = "the rule does not run again where it has run once"
+	keepsStart = "platforms that started before the fork keep the old value, except in waits that are drawn anew"
+)
 
 // forkPlanner implements forking.Planner. It only reads its world, which runs may share.
 type forkPlanner struct{ world *World }
@@ -49,7 +57,8 @@ func (f forkPlanner) Plan(original forking.Planner, at int64) (plan forking.Plan
 	addMissing(after, before)
 	if shared := was.sharedDraws(); len(shared) > 0 && at > 0 {
 		plan.Warnings = append(plan.Warnings, fmt.Sprintf("all forks share the exponential times that the run "+
-			"has drawn at %s, so they may spread too little: a rule with rate draws its wait anew", firstFew(shared)))
+			"has drawn at %s, so they may spread too little: write exponential(FIXED MEAN) directly as the wait, "+
+			"or use a rule with rate", firstFew(shared)))
 	}
 	compared := newComparison(was, now)
 	for _, path := range slices.Sorted(maps.Keys(after)) {
@@ -123,16 +132,23 @@ func planChange(plan *forking.Plan, name string, was, now forkValue) error {
 			retimed++
 		}
 	}
+	caveats := slices.Concat(was.caveats, now.caveats)
+	if retimed < len(was.waits) && was.effect == onNextUse {
+		caveats = append(caveats, keepsWaits)
+	}
 	switch effect := min(was.effect, now.effect); {
 	case effect == noEffect:
-		return fmt.Errorf("a fork cannot change %s: the checkpoint holds what the run has made of the value: "+
+		return fmt.Errorf("a fork cannot change %s: the states in the checkpoint were computed from the old value: "+
 			"keep it, make the change in a rule at a later time, or sweep from the start", name)
 	case effect == ifRetimed && retimed == 0:
 		return fmt.Errorf("a fork cannot change %s: a wait that is under way can only become exponential, or "+
 			"go from one fixed and finite length to another: keep the value, or sweep from the start", name)
 	case effect == onSpawned:
+		caveats = append(caveats, keepsStart)
+	}
+	if len(caveats) > 0 {
 		plan.Warnings = append(plan.Warnings,
-			fmt.Sprintf("the change of %s applies only to the platforms that start after the fork", name))
+			fmt.Sprintf("the change of %s applies only in part: %s", name, strings.Join(distinct(caveats), "; ")))
 	}
 	return nil
 }
@@ -272,6 +288,12 @@ func (r *rule) forkValue(t *template, key scenario.Entry, at sim.Time) forkValue
 		}
 	case "on", "when", "rate", "if", "do", "record", "columns", "tolerance":
 		v.effect = r.effectOfBody(t, at)
+		if r.once {
+			v.caveats = append(v.caveats, keepsSpent)
+		}
+		if r.passesKeptWait && key.Key == "do" {
+			v.caveats = append(v.caveats, keepsWaits)
+		}
 	}
 	return v
 }

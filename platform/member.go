@@ -55,6 +55,8 @@ type Use struct {
 	values  map[string]*script.Expr
 	report  func(help, format string, args ...any)
 	has     func(argument string) bool
+	// rule is nil unless the use is in a rule.
+	rule *rule
 	// boundHelp says how to bound an argument by a value.
 	boundHelp func(argument, example string) string
 }
@@ -224,6 +226,7 @@ func passed[A any](s *Slot, m *Member, c *script.Call) (compute func(*script.Fra
 	c.Takes(namesOf(m.args, func(a argument) string { return a.Name })...)
 	// Only this call writes to its memory, so an argument that is left out stays zero.
 	memory, use := c.Reserve(int(unsafe.Sizeof(*new(A))+7)/8), Use{name: c.Name, values: map[string]*script.Expr{}, has: c.Has}
+	use.rule = s.world.currentRule
 	use.report = func(help, format string, args ...any) { c.Report(help, format, args...) }
 	use.boundHelp = func(_, example string) string { return "bound it, as in min(..., " + example + ")" }
 	var stores []func(*script.Frame)

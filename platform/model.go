@@ -144,6 +144,8 @@ type compilation struct {
 	bodies map[string]string
 	// ownPositions holds the expressions that stand for the platform's position.
 	ownPositions map[*script.Expr]bool
+	// currentRule is the rule that is being compiled, or nil.
+	currentRule *rule
 	// redrawn holds the exponential draws whose waits a fork draws anew.
 	redrawn map[script.Place]bool
 	// later runs when all rules are compiled, and last after that.

@@ -32,6 +32,9 @@ type rule struct {
 	period *wait
 	// delays holds the wait of after for each trigger.
 	delays []*wait
+	once   bool
+	// passesKeptWait is set if the rule gives a command the length of a wait that no fork draws anew.
+	passesKeptWait bool
 }
 
 // ruling is the state of the rules. Only a template with a when, a rate or a once has it.
@@ -64,7 +67,9 @@ func (t *template) compileRules() {
 			t.rules = append(t.rules, r)
 			before := t.world.doc.Problems()
 			if node.Known(keyNames(ruleKeys())...); node.IsMapping() || !node.Exists() {
+				t.world.currentRule = r
 				r.compile(t, t.world.doc.Problems() > before)
+				t.world.currentRule = nil
 			}
 		}
 	}
@@ -258,6 +263,7 @@ func (r *rule) compileBody(t *template, in *scope, test *script.Expr, name strin
 		}
 	})
 	if node := r.node.Get("once"); node.Written() && w.flag(node) {
+		r.once = true
 		always := act
 		t.needRuling()
 		act = func(p *Platform) {

@@ -53,6 +53,10 @@ func (o *original) admit(p *sim.Program) error {
 	}
 	hooks.Adapters = plan.Adapters
 	p.Warnings = append(p.Warnings, plan.Warnings...)
+	if hooks.Planner == nil && len(hooks.Handlers) == 0 && p.Steps.Every == 0 && o.at > 0 {
+		p.Warnings = append(p.Warnings, fmt.Sprintf("all forks share the waits that are under way at %v, and spread too "+
+			"little if those are random: model %s has no handler of sim.OnFork to draw them anew", o.at, p.Model.Name))
+	}
 	return nil
 }
 
@@ -92,6 +96,9 @@ func (o *original) planChanges(changes []change) (forking.Plan, error) {
 	}
 	err := o.compareBeginnings(undeclared)
 	if err == nil {
+		plan.Warnings = []string{fmt.Sprintf("the change of %s applies only where handlers read it after the "+
+			"fork: waits that are under way, and states, stay as the old value made them; %s",
+			strings.Join(namesOf(undeclared), ", "), declareHelp)}
 		return plan, nil
 	}
 	names := blame(undeclared, o.compareBeginnings, err)

@@ -75,8 +75,11 @@ func TestAForkNamesTheParamsOfAGoModelThatShapeItsBeginning(t *testing.T) {
 		wantError(t, from.Check(s.with("params."+set).setup()), "a fork cannot change params."+name+":")
 	}
 	r, err := s.fork(from)
-	if err != nil || faults(r) != 2*59 || len(r.Warnings) > 0 {
-		t.Errorf("%g faults, want 118 (%v, %q)", faults(r), err, r.Warnings)
+	if err != nil || faults(r) != 2*59 || !strings.Contains(fmt.Sprint(r.Warnings), "change of params.handled applies") {
+		t.Errorf("%g faults, want 118 and a warning about params.handled (%v, %q)", faults(r), err, r.Warnings)
+	}
+	if r, err = s.with("params.handled=1").fork(from); err != nil || len(r.Warnings) > 0 {
+		t.Errorf("got %v and %q, want no warning about a declared change", err, r.Warnings)
 	}
 	r, err = s.with("params.past=2").fork(from)
 	if err != nil || !strings.Contains(fmt.Sprint(r.Warnings), "changes params.past:") {
@@ -138,7 +141,7 @@ func changeEachNumber(t *testing.T, s study) {
 		switch r, err := changed.fork(from); {
 		case err != nil:
 			wantError(t, err, "a fork cannot change "+param.Path+":")
-		case strings.Contains(fmt.Sprint(r.Warnings), param.Path):
+		case strings.Contains(fmt.Sprint(r.Warnings), "the fork changes "+param.Path):
 		case describe(changed, from) == forked && describe(changed, nil) != whole:
 			t.Errorf("%s changes a whole run, and a fork ignores it", param.Path)
 		}
@@ -188,4 +191,12 @@ func TestAForkChangesOnlyTheDeclaredColumnsOfATable(t *testing.T) {
 	r, err := grid("5 MW,1 h,1 h").fork(from)
 	check(t, err)
 	wantAbout(t, r.Series["capacity"].Mean, 2.5, 0.6)
+}
+
+func TestAForkOfAModelWithoutForkHandlersSaysWhatItShares(t *testing.T) {
+	s := newStudy(t, "{model: phold, end: 2 s, params: {entities: 4}}")
+	r, err := s.fork(s.snapshot(sim.Second))
+	if err != nil || !strings.Contains(fmt.Sprint(r.Warnings), "all forks share the waits") {
+		t.Errorf("got %v and %q, want a warning about shared waits", err, r.Warnings)
+	}
 }

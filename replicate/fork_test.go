@@ -301,3 +301,22 @@ func TestAForkNamesAChangeThatOnlyNewPlatformsGet(t *testing.T) {
 		t.Errorf("%g faults with the warnings %q, want 54 and params.x", faults(r), r.Warnings)
 	}
 }
+
+func TestAForkNamesAChangeThatAppliesOnlyInPart(t *testing.T) {
+	for rule, want := range map[string]string{
+		`after: "weibull(params.x, 2)", do: count(faults)`: "waits that are under way",
+		`do: x.request(hold=params.x)`:                     "waits that are under way",
+		`once: true, do: "observe(faults, params.x)"`:      "has run once",
+		`do: x.request(hold=exponential(params.x))`:        "",
+		`after: params.x, do: count(faults)`:               "",
+	} {
+		pump := "parts: {r: {is: resource}, x: {is: ticket, for: r}}, rules: [{when: now > 1 min, " + rule + "}]"
+		s := newStudy(t, fmt.Sprintf(changeable, "100 h", pump, ""))
+		r, err := s.with("params.x=2 h").fork(s.snapshot(sim.Hour))
+		check(t, err)
+		_, got, warned := strings.Cut(fmt.Sprint(r.Warnings), "the change of params.x")
+		if warned != (want != "") || !strings.Contains(got, want) {
+			t.Errorf("%s: got the warnings %q, want %q", rule, r.Warnings, want)
+		}
+	}
+}
