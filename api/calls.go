@@ -544,6 +544,9 @@ func (s *Server) move(ctx context.Context, id string, to control.Phase) error {
 			b.Steer(ctx, id, to)
 		}
 		return nil
+	case j.Phase == control.Failed && to == control.Running && !j.Spec.Sweep:
+		return wireError(Errorf(Conflict, "%s has ended (%s) and cannot be %s; if the archive has its checkpoints, "+
+			"submit --from continues from them", id, j.Phase, verb))
 	case j.Phase.Ended():
 		return wireError(Errorf(Conflict, "%s has ended (%s) and cannot be %s", id, j.Phase, verb))
 	case to == control.Running && j.Phase != control.Paused && j.Phase != control.Suspended,

@@ -132,7 +132,8 @@ func modelLine() string {
 	for more := true; more; {
 		var f runtime.Frame
 		if f, more = frames.Next(); strings.HasSuffix(f.Function, ".(*region).handle") ||
-			strings.HasSuffix(f.Function, ".(*region).activate") {
+			strings.HasSuffix(f.Function, ".(*region).activate") ||
+			strings.HasSuffix(f.Function, ".(*region).runForkHandlers") {
 			break
 		}
 		if f.Function != "" && !engineFrame(f.Function, f.File) {

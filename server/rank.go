@@ -202,7 +202,8 @@ func (r *rank) runNode(ctx context.Context) (*ending, error) {
 		job := rankJob(state)
 		if job != nil && !r.store.isOwn(job) {
 			n.CloseWithin(leaveTimeout)
-			return nil, usage.Errorf("the other ranks run another scenario: give all of them the same --job, input files, seed, end and overrides")
+			return nil, usage.Errorf("the other ranks run another scenario or version of the model: " +
+				"give all of them the same program, --job, input files, seed, end and overrides")
 		}
 		r.store.noteWork(job)
 		leader, _ := n.cluster.Leader()

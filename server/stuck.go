@@ -47,6 +47,8 @@ type modelWatches struct {
 type jobWatch struct {
 	*stuck.Watch
 	timer stuck.Timer
+	// epoch is the one that timer belongs to. Each epoch gets the whole grace period.
+	epoch uint64
 	// quiet counts the polls in a row at which the job had neither the nodes nor a call.
 	quiet int
 }
@@ -125,6 +127,10 @@ func (n *Node) pollInactive(id string, w *jobWatch) bool {
 // call has kept the job from giving them up for too long.
 func (n *Node) pollActive(state *control.State, job *control.Job, w *jobWatch) *string {
 	w.quiet = 0
+	if w.epoch != job.Epoch {
+		w.epoch = job.Epoch
+		w.timer = stuck.Timer{}
+	}
 	demand := n.demandOn(state, job)
 	stopping := demand != "" || n.windingDown.Load()
 	if w.timer.Note(w.Poll(stopping), stopping) {

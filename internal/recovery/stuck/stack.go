@@ -89,6 +89,7 @@ func outsideCall(stacks []Stack) Call {
 		{"sim.(*Program).Results", "the model's results function"},
 		{"sim.(*Program).Pictures", "the model's pictures function"},
 		{"sim.(*Program).revisitKeeping", "the model's setup"},
+		{"node.(*region).runForkHandlers", "a fork handler of the model"},
 		{"summary.askModel", "the model's function for a file"},
 	} {
 		for _, stack := range stacks {
