@@ -114,8 +114,11 @@ func (c *localRun) reviewSync(t sim.Time, done work, sparse bool) bool {
 		}
 	case w.regions > 1:
 		c.setSpeculative(true)
-	case c.repaysChange(t, done.busy/4) && !ch.stuck:
+	case c.repaysChange(t, done.busy/4) && !ch.stuck && w.savesCheaply(done.events, done.busy):
 		ch.wanted, ch.speculative = speculativeRegions(w.prog, ch.most, ch.workers), true
+		// A try that fails should end soon, so the reviews start with a short interval again.
+		enough := t.Sub(ch.since) / sim.Duration(done.events/leastEvidence+1)
+		ch.interval = min(ch.interval, max(enough, w.lookahead))
 	}
 	c.startPeriod(t)
 	return true
@@ -130,6 +133,13 @@ func (c *localRun) roundsBeatWaiting(done work) bool {
 	}
 	waiting := time.Duration(done.windows)*windowTime + time.Duration(done.events)*waitingEventTime
 	return now.savingSince(before) <= max(waiting, done.busy/savingShare)
+}
+
+// savesCheaply reports whether speculation could beat one region, in which so many events took the
+// given time, although it must save a state for each.
+func (w *world) savesCheaply(events uint64, busy time.Duration) bool {
+	saving := time.Duration(events) * time.Duration(w.stateKilobytes()) * kilobyteTime
+	return saving <= max(time.Duration(events)*waitingEventTime, busy/4)
 }
 
 // reviewRounds compares the rounds of a period with what one region would have taken.

@@ -70,6 +70,9 @@ func (w *world) outlook() outlook {
 	for _, r := range w.local() {
 		sum.add(r.roundCounter.outlook)
 	}
+	if sum.events > 0 && !w.savesCheaply(sum.events, sum.busy) {
+		return outlook{}
+	}
 	return sum
 }
 

@@ -94,9 +94,13 @@ func (s *speculator) speculate(events uint64) {
 	defer r.probe.Leave()
 	r.ctx.Seal()
 	s.beginLog(events)
+	slow := sim.Never
+	if s.slowAt >= r.next() {
+		slow = s.slowAt
+	}
 	for end := r.events + events; r.events < end && len(r.obs.obs) < fullObservations && !s.rounds.preempted.Load(); {
 		s.seenEdge = s.rounds.readEdge()
-		bound := min(s.seenEdge, r.inputs.at, r.steps.at, r.tiles.due)
+		bound := min(s.seenEdge, r.inputs.at, r.steps.at, r.tiles.due, slow)
 		if r.queue.Peek() >= bound {
 			break
 		}
@@ -116,7 +120,11 @@ func (s *speculator) endAdvance(started time.Duration) {
 		}
 	}
 	if x.timed {
-		r.busy += int64(time.Since(x.created) - started)
+		took := time.Since(x.created) - started
+		r.busy += int64(took)
+		if took > preemptAfter && r.speculating != nil { // preemption has made the slow event the last
+			s.slowAt = r.now
+		}
 	}
 }
 

@@ -2,6 +2,7 @@ package node_test
 
 import (
 	"fmt"
+	"maps"
 	"math"
 	"runtime"
 	"slices"
@@ -9,6 +10,7 @@ import (
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
+	"time"
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/base/tier"
@@ -190,6 +192,7 @@ func TestAModelWithoutTheDeclarationOnlyLearnsWhetherSpeculationWouldPay(t *test
 		pays  bool
 	}{
 		{"rare messages", meters(0.005, drawOne), 3 * sim.Hour, true},
+		{"large states", meters(0.005, holding(20<<10)), 3 * sim.Hour, false},
 		{"frequent messages", meters(1, drawOne), sim.Hour, false},
 		{"full lookaheads", tickers(1200, always, drawOne), sim.Minute, false},
 		{"nothing can be undone", meters(0, func(*sim.Context, *lossy) {}), sim.Hour, false},
@@ -221,6 +224,7 @@ func TestTheRunChoosesItsSynchronization(t *testing.T) {
 		{"busy later", tickers(2000, func(s int64) bool { return s > 12 }, drawOne), true, 4, true, false},
 		{"nothing can be undone", tickers(2000, never, chatter), false, 1, true, false},
 		{"states that take long to save", tickers(200, never, holding(30<<10)), true, 4, true, false},
+		{"such states in chosen regions", tickers(400, never, holding(30<<10)), false, 1, true, false},
 		{"states too large to save", tickers(200, never, holding(100<<10)), true, 4, true, false},
 		{"turns", turns(400), false, 1, false, false},
 	} {
@@ -254,4 +258,20 @@ func TestLargeRegionsSpeculate(t *testing.T) {
 	if compareOutcomes(t, "PHOLD", got, mustRun(t, program(), node.Options{})); got.Speculation.Kept < got.Events/2 {
 		t.Errorf("%+v of %d events", got.Speculation, got.Events)
 	}
+}
+
+func TestASlowEventIsUndoneAtMostOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		calls := map[sim.Time]int{}
+		setup := meters(1, func(c *sim.Context, _ *int) {
+			if c.Self() == 1 || c.Self() == 51 {
+				calls[c.Now()]++
+				time.Sleep(time.Second)
+			}
+		})
+		mustRun(t, loadProgram(t, 5*sim.Minute, setup), node.Options{Regions: 20, Workers: 1, Sync: lbts.Speculative})
+		if most := slices.Max(slices.Collect(maps.Values(calls))); most != 2 {
+			t.Errorf("a slow event ran %d times, want 2", most)
+		}
+	})
 }

@@ -41,6 +41,9 @@ type speculator struct {
 	unchecked uint64
 	// seenEdge is the round's edge when the region last read it.
 	seenEdge sim.Time
+	// slowAt is the time of the last event that took long in speculation. If that event was undone, it
+	// waits until it is safe.
+	slowAt sim.Time
 	// usualKept is a moving mean of the events kept in a round.
 	usualKept uint64
 	// spareOut holds, by receiving region, the outbox of the round before.
@@ -53,6 +56,7 @@ func (r *region) UseContext(c undo.Context) { r.undoContext = c }
 
 func newSpeculator(r *region, x *rounds) *speculator {
 	s := &speculator{region: r, rounds: x, ownKinds: r.kinds, guardedKinds: slices.Clone(r.kinds), spareOut: make([]*outbox, len(r.out))}
+	s.slowAt = -1
 	if w := r.world; !w.localSends && !w.large && !w.hasOtherMembers() {
 		s.unchecked = uint64(w.scenarioEntities)
 	}

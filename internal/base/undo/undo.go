@@ -73,6 +73,20 @@ func (l *Layout) include(part *Layout, offset uintptr) {
 // IsFlat reports whether a copy of a value's bytes is a complete copy.
 func (l *Layout) IsFlat() bool { return len(l.links) == 0 }
 
+// Size returns the number of bytes that Log.Save copies of the value at p.
+func (l *Layout) Size(p unsafe.Pointer) uintptr { return l.sizeOf(p, 1) }
+
+func (l *Layout) sizeOf(first unsafe.Pointer, n uintptr) uintptr {
+	size := n * l.size
+	for _, k := range l.links {
+		for i := uintptr(0); i < n && k.element != nil; i++ {
+			s := (*sliceHeader)(unsafe.Add(first, i*l.size+k.offset))
+			size += k.element.sizeOf(s.first, s.cap)
+		}
+	}
+	return size
+}
+
 // Log holds earlier contents of memory. The zero value is empty.
 type Log struct {
 	blocks []block
