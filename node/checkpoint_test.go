@@ -119,7 +119,8 @@ func TestCheckpointsResumeToTheSameEnd(t *testing.T) {
 		seeds = 5
 	}
 	taken, resumed, later := 0, 0, 0
-	for seed := range uint64(seeds) {
+	// On a busy machine, a run may end before its first checkpoint is written.
+	for seed := uint64(0); seed < uint64(seeds) || later == 0 && seed < 500; seed++ {
 		want := runReference(tameProgram(t, seed))
 		draw := sim.NewRand(seed, 5)
 		o := node.Options{Regions: []int{1, 2, 3, 8}[draw.IntN(4)], Workers: 2, Trace: true}

@@ -20,6 +20,7 @@ func TestCheckpointsThatCannotBeStored(t *testing.T) {
 	writeFile(t, blocked, "no directory")
 	c := client(t, nodes[1])
 	job := submit(t, c, path, slower(4000))
+	_, term := nodes[0].cluster.Leader()
 	troubled := func(j *api.JobStatus) bool { return j.Progress != nil && j.Progress.CheckpointTrouble != "" }
 	s := await(t, c, job, "trouble", troubled)
 	if text := s.Progress.CheckpointTrouble; !strings.Contains(text, "node b cannot store its part") || !strings.Contains(text, blocked) {
@@ -43,7 +44,8 @@ func TestCheckpointsThatCannotBeStored(t *testing.T) {
 	if !fresh {
 		t.Fatal("timed out waiting for a fresh status")
 	}
-	if s.Checkpoint == nil {
+	// A new coordinator does not know of the trouble.
+	if _, now := nodes[0].cluster.Leader(); s.Checkpoint == nil && now == term {
 		t.Errorf("the trouble is over without a checkpoint: %+v", s)
 	}
 	if p := waitForEnd(t, c, job); p.Phase != control.Done {

@@ -153,7 +153,8 @@ func TestRolledRunStaysSmallAndKeepsItsDigest(t *testing.T) {
 			check(t, err)
 			state, _ := gateIn(t, o.Data)
 			segments, _ := os.ReadDir(filepath.Join(o.Data, "segments"))
-			if state.Size > smallJournal || state.Forgotten.Before < atSecond(20) || len(segments) > 0 || after.Size() != before.Size() {
+			// A roll-over that comes before the older checkpoint is removed keeps a segment until the next.
+			if state.Size > smallJournal || state.Forgotten.Before < atSecond(20) || len(segments) > 1 || after.Size() != before.Size() {
 				t.Errorf("%d bytes from %v on, segments %v, a spool of %d and then %d bytes", state.Size, state.Forgotten.Before, segments, before.Size(), after.Size())
 			}
 			if got := finish(t, session.StartWithJournal(t.Context(), resume, smallJournal)); got != want {
