@@ -39,6 +39,16 @@ func Build(s *spatial.Space, points []Point, regions int) (*Map, error) {
 // Cut is like Build, but modifies and reorders the points instead of copying them. It returns an
 // error if ctx is done. The name refers to splitting space, not to a cut of a run.
 func Cut(ctx context.Context, s *spatial.Space, points []Point, regions int) (*Map, error) {
+	return CutWith(ctx, s, points, regions, func(n int, split func(i int)) {
+		for i := range n {
+			split(i)
+		}
+	})
+}
+
+// CutWith is like Cut, but leaves the n splits of each level of the tree to the function each, which
+// may run them in parallel.
+func CutWith(ctx context.Context, s *spatial.Space, points []Point, regions int, each func(n int, split func(i int))) (*Map, error) {
 	if regions < 1 || regions > MaxRegions {
 		return nil, fmt.Errorf("%d regions: must be from 1 to %d", regions, MaxRegions)
 	}
@@ -60,7 +70,11 @@ func Cut(ctx context.Context, s *spatial.Space, points []Point, regions int) (*M
 	quantizeWeights(points, heaviest)
 	b := builder{space: s, m: &Map{space: s, version: 1}}
 	b.axes = b.m.Axes()
-	if err := b.split(ctx, points, s.Everywhere(), regions); err != nil {
+	root := &subtree{points: points, box: s.Everywhere(), regions: regions}
+	for level := []*subtree{root}; len(level) > 0; level = childrenOf(level) {
+		each(len(level), func(i int) { level[i].err = b.split(ctx, level[i]) })
+	}
+	if err := b.appendNodes(root); err != nil {
 		return nil, fmt.Errorf("%d regions: %w", regions, err)
 	}
 	if err := b.m.finish(); err != nil {
@@ -85,33 +99,62 @@ type builder struct {
 	axes  int
 }
 
-// split appends the subtree that divides box, which holds the points, into the given number of
-// regions.
-func (b *builder) split(ctx context.Context, points []Point, box sim.Box, regions int) error {
-	if regions == 1 {
-		b.m.nodes = append(b.m.nodes, node{axis: leaf})
+// subtree divides a box, which holds the points, into a number of regions.
+type subtree struct {
+	points  []Point
+	box     sim.Box
+	regions int
+
+	// The rest is the outcome of builder.split.
+	node     node
+	children []*subtree
+	err      error
+}
+
+func childrenOf(level []*subtree) (children []*subtree) {
+	for _, t := range level {
+		children = append(children, t.children...)
+	}
+	return children
+}
+
+// split sets the node and the children of t.
+func (b *builder) split(ctx context.Context, t *subtree) error {
+	if t.regions == 1 {
+		t.node = node{axis: leaf}
 		return nil
 	}
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	lower := regions / 2
-	share := float64(lower) / float64(regions)
-	c, ok := b.splitPoints(points, box, share)
+	lower := t.regions / 2
+	share := float64(lower) / float64(t.regions)
+	c, ok := b.splitPoints(t.points, t.box, share)
 	if !ok {
-		c, ok = b.splitSpace(points, box, share)
+		c, ok = b.splitSpace(t.points, t.box, share)
 	}
 	if !ok {
-		return fmt.Errorf("too many splits in the range from %v to %v: use fewer regions", box.Min, box.Max)
+		return fmt.Errorf("too many splits in the range from %v to %v: use fewer regions", t.box.Min, t.box.Max)
 	}
-	i := len(b.m.nodes)
-	b.m.nodes = append(b.m.nodes, node{axis: int8(c.axis), at: c.at})
-	below, _ := moveBelow(points, c.axis, c.at)
-	low, high := splitBox(box, &b.m.nodes[i])
-	if err := b.split(ctx, points[:below], low, lower); err != nil {
-		return err
+	t.node = node{axis: int8(c.axis), at: c.at}
+	below, _ := moveBelow(t.points, c.axis, c.at)
+	low, high := splitBox(t.box, &t.node)
+	t.children = []*subtree{
+		{points: t.points[:below], box: low, regions: lower},
+		{points: t.points[below:], box: high, regions: t.regions - lower},
 	}
-	return b.split(ctx, points[below:], high, regions-lower)
+	return nil
+}
+
+// appendNodes appends the nodes of t to the map, each before its children.
+func (b *builder) appendNodes(t *subtree) error {
+	b.m.nodes = append(b.m.nodes, t.node)
+	for _, child := range t.children {
+		if err := b.appendNodes(child); err != nil {
+			return err
+		}
+	}
+	return t.err
 }
 
 // candidate is a possible split. off is the fraction of the total weight by which its lower side

@@ -15,7 +15,14 @@ type prefetchState struct {
 
 // Large reports whether the scene is too large for the processor's cache, so that prefetching with
 // the Expect methods pays off.
-func (sc *Scene) Large() bool { return sc.count > 4096 }
+func (sc *Scene) Large() bool { return int(sc.count)+sc.cacheTaken > largeScene }
+
+// largeScene is the number of entities that fill the cache of one processor.
+const largeScene = 4096
+
+// ShareCache says that one processor serves n such scenes in turn, so that each is Large sooner. A few
+// hundred entities are never Large, since their queries are too short to repay prefetches.
+func (sc *Scene) ShareCache(n int) { sc.cacheTaken = largeScene - largeScene/min(max(n, 1), 8) }
 
 // Expect prefetches the records of entities that will be used soon. It affects only speed, as do
 // ExpectShow and ExpectNear, which are best called a little later.

@@ -15,6 +15,8 @@ type Scene struct {
 	space *Space
 	chart chart
 	now   sim.Time // the latest time passed to any call
+	// cacheTaken is the part of the cache, in entities, that other scenes use.
+	cacheTaken int
 
 	// A visible entity is in exactly one of these three. Waiting entities are inserted at the next
 	// query, so a scene without queries pays nothing for indexing.

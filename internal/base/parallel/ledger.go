@@ -1,0 +1,205 @@
+package parallel
+
+import (
+	"context"
+	"math"
+	"slices"
+	"time"
+)
+
+// Stage is a kind of work in a run.
+type Stage int
+
+// The stages, in the order in which they are shown.
+const (
+	Setup Stage = iota
+	Partition
+	Events
+	Scheduler
+	Cuts
+	Merging
+	Recording
+	Files
+	Report
+	Garbage
+	Stages
+)
+
+func (s Stage) String() string {
+	return [...]string{
+		"reading and setup", "partition", "time slices", "scheduler's lock", "cuts",
+		"merging", "recording", "files", "results and report", "garbage collection",
+	}[s]
+}
+
+// Unlimited is the number of cores on which a run takes as long as its critical path.
+const Unlimited = math.MaxInt32
+
+// Ledger takes the times of a run that does one thing at a time. All work counts as serial, except
+// the tasks of a Team and the time slices of a window. It is not safe for concurrent use.
+type Ledger struct {
+	// estimates begins with that for one core, and ends with that for Unlimited.
+	estimates []Estimate
+	stage     Stage
+	// since is the time up to which work has been booked.
+	since time.Time
+	// slices holds, by region, the time of its slices in the current window.
+	slices []time.Duration
+	// locked is the time of the stage Scheduler in the current window.
+	locked time.Duration
+}
+
+// Estimate is the computed time of a run on a number of cores.
+type Estimate struct {
+	Cores int
+	// Times holds how much each stage adds to the time of the run.
+	Times [Stages]time.Duration
+}
+
+// Total returns the time of the run.
+func (e *Estimate) Total() time.Duration { return sum(e.Times[:]) }
+
+// NewLedger starts a ledger in the stage Setup. It computes times for a number of cores, and for
+// the powers of two below that.
+func NewLedger(cores int) *Ledger {
+	l := &Ledger{since: time.Now()}
+	for n := 1; n < cores; n *= 2 {
+		l.estimates = append(l.estimates, Estimate{Cores: n})
+	}
+	l.estimates = append(l.estimates, Estimate{Cores: cores}, Estimate{Cores: Unlimited})
+	return l
+}
+
+// Cores returns the number that NewLedger was given.
+func (l *Ledger) Cores() int { return l.estimates[len(l.estimates)-2].Cores }
+
+type ledgerKey struct{}
+
+// WithLedger returns the context of a run that is timed by l.
+func WithLedger(ctx context.Context, l *Ledger) context.Context {
+	return context.WithValue(ctx, ledgerKey{}, l)
+}
+
+// LedgerOf returns the ledger of a context, or nil.
+func LedgerOf(ctx context.Context) *Ledger {
+	l, _ := ctx.Value(ledgerKey{}).(*Ledger)
+	return l
+}
+
+// Enter starts a stage, and returns the one that has ended. The ledger may be nil.
+func (l *Ledger) Enter(stage Stage) (previous Stage) {
+	if l == nil {
+		return stage
+	}
+	l.bookSerial()
+	previous, l.stage = l.stage, stage
+	return previous
+}
+
+// lap returns the time that has not been booked yet.
+func (l *Ledger) lap() time.Duration {
+	took := time.Since(l.since)
+	l.since = l.since.Add(took)
+	return took
+}
+
+func (l *Ledger) bookSerial() {
+	took := l.lap()
+	if l.stage == Scheduler {
+		l.locked += took
+		return
+	}
+	for i := range l.estimates {
+		l.estimates[i].Times[l.stage] += took
+	}
+}
+
+func (l *Ledger) timeEach(n int, task func(i int)) {
+	l.bookSerial()
+	tasks := make([]time.Duration, n)
+	for i := range tasks {
+		task(i)
+		tasks[i] = l.lap()
+	}
+	for i, e := range l.estimates {
+		l.estimates[i].Times[l.stage] += makespan(tasks, e.Cores)
+	}
+	l.lap() // the ledger's own work does not count
+}
+
+// EndSlice books the time since the stage Events was entered as a time slice of a region, and enters
+// the stage Scheduler. The ledger may be nil.
+func (l *Ledger) EndSlice(region int) {
+	if l == nil {
+		return
+	}
+	for len(l.slices) <= region {
+		l.slices = append(l.slices, 0)
+	}
+	l.slices[region] += l.lap()
+	l.stage = Scheduler
+}
+
+// EndWindow ends a window: a period in which no region's time slices have depended on another's.
+// The ledger may be nil.
+func (l *Ledger) EndWindow() {
+	if l == nil {
+		return
+	}
+	l.bookSerial()
+	for i := range l.estimates {
+		e := &l.estimates[i]
+		events := makespan(l.slices, e.Cores)
+		e.Times[Events] += events
+		// One worker has the lock at a time, while others may run their time slices.
+		e.Times[Scheduler] += max(l.locked/time.Duration(e.Cores), l.locked-events)
+	}
+	clear(l.slices)
+	l.locked = 0
+	l.lap()
+}
+
+// Close returns the estimates. garbage is the time that the garbage collector has spent on other
+// cores meanwhile.
+func (l *Ledger) Close(garbage time.Duration) []Estimate {
+	l.EndWindow()
+	work := l.estimates[0].Times
+	for i := range l.estimates {
+		times, cores := &l.estimates[i].Times, time.Duration(l.estimates[i].Cores)
+		times[Garbage] = garbage / cores
+		// Observations are delivered while events run. Unless that takes longer than the events, it
+		// costs only its share of the cores.
+		meanwhile := times[Events] + times[Scheduler]
+		for _, stage := range []Stage{Recording, Merging} {
+			hidden := min(times[stage]-work[stage]/cores, meanwhile)
+			times[stage] -= hidden
+			meanwhile -= hidden
+		}
+	}
+	return l.estimates
+}
+
+// makespan returns how long tasks take if each core takes the next one as soon as it is free.
+func makespan(tasks []time.Duration, cores int) time.Duration {
+	if len(tasks) == 0 {
+		return 0
+	}
+	if cores >= len(tasks) {
+		return slices.Max(tasks)
+	}
+	ends := make([]time.Duration, cores) // ascending
+	for _, task := range tasks {
+		end := ends[0] + task
+		at, _ := slices.BinarySearch(ends[1:], end)
+		copy(ends, ends[1:at+1])
+		ends[at] = end
+	}
+	return ends[cores-1]
+}
+
+func sum(times []time.Duration) (total time.Duration) {
+	for _, t := range times {
+		total += t
+	}
+	return total
+}

@@ -1,0 +1,99 @@
+package parallel
+
+import (
+	"runtime"
+	"slices"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"pgregory.net/rapid"
+)
+
+func TestRangesCoverEachIndexOnce(t *testing.T) {
+	for _, team := range []Team{{}, {Workers: 3}, {Workers: 64}, {Ledger: NewLedger(4)}} {
+		for _, n := range []int{0, 1, 7, 100} {
+			calls := make([]int, n)
+			team.Ranges(n, 7, func(from, to int) {
+				for i := from; i < to; i++ {
+					calls[i]++
+				}
+			})
+			if !slices.Equal(calls, slices.Repeat([]int{1}, n)) {
+				t.Errorf("%d workers: got the calls %v, want one of each", team.Workers, calls)
+			}
+		}
+	}
+}
+
+func TestEachEndsAsItsTaskDoes(t *testing.T) {
+	for want, abort := range map[any]func(){"broken": func() { panic("broken") }, nil: runtime.Goexit} {
+		for aborting := range 3 {
+			var caller, started sync.WaitGroup
+			started.Add(3)
+			caller.Go(func() {
+				defer func() {
+					if got := recover(); got != want {
+						t.Errorf("recovered %v, want %v", got, want)
+					}
+				}()
+				Team{Workers: 3}.Each(3, func(i int) {
+					started.Done()
+					started.Wait() // so that each task has its own goroutine
+					if i == aborting {
+						abort()
+					}
+				})
+				t.Error("Each has returned")
+			})
+			caller.Wait()
+		}
+	}
+}
+
+func TestALedgerComputesTheTimeOfATeam(t *testing.T) {
+	rapid.Check(t, func(r *rapid.T) {
+		tasks := rapid.SliceOf(rapid.IntRange(0, 50)).Draw(r, "tasks")
+		cores := rapid.IntRange(1, 9).Draw(r, "cores")
+		var got, want time.Duration
+		synctest.Test(t, func(*testing.T) {
+			work := func(team Team) {
+				time.Sleep(7)
+				team.Each(len(tasks), func(i int) { time.Sleep(time.Duration(tasks[i])) })
+			}
+			began := time.Now()
+			work(Team{Workers: cores})
+			want = time.Since(began)
+			ledger := NewLedger(cores)
+			work(Team{Ledger: ledger})
+			estimates := ledger.Close(0)
+			got = estimates[len(estimates)-2].Total()
+		})
+		if got != want {
+			r.Errorf("computed %v, but the team took %v", got, want)
+		}
+	})
+}
+
+func TestTheLockAndTheRecorderLimitARun(t *testing.T) {
+	for _, serial := range []Stage{Scheduler, Recording} {
+		synctest.Test(t, func(t *testing.T) {
+			ledger := NewLedger(8)
+			for region := range 8 {
+				ledger.Enter(Events)
+				time.Sleep(3 * time.Second)
+				ledger.EndSlice(region)
+				ledger.Enter(serial)
+				time.Sleep(time.Second)
+			}
+			var got []float64
+			for _, e := range ledger.Close(0) {
+				got = append(got, e.Total().Seconds())
+			}
+			if want := []float64{32, 16, 8, 8, 8}; !slices.Equal(got, want) {
+				t.Errorf("%v: got %v s, want %v s", serial, got, want)
+			}
+		})
+	}
+}
