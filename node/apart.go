@@ -116,7 +116,7 @@ func (w *world) divide(ctx context.Context, space *spatial.Space, position func(
 			}
 		}
 		var err error
-		if maps[sheet], err = partition.Cut(ctx, space, points, regions); err != nil {
+		if maps[sheet], err = partition.CutWith(ctx, space, points, regions, w.team.Each); err != nil {
 			return nil, err
 		}
 	}
@@ -151,18 +151,16 @@ func (w *world) migrateStrays(out []*parcel) (migrated int) {
 	if s.ofKind == nil {
 		return 0
 	}
+	leaving := make([][]migrant, w.regions)
 	for _, r := range w.local() {
-		var leaving []migrant
 		slices.Sort(s.strays[r.id])
 		for _, slot := range slices.Compact(s.strays[r.id]) {
 			// The child may be gone, and another entity in its slot.
 			if e := r.ents.at(slot); e.flags&flagLive != 0 && s.of(e.id, e.kind) != s.ofRegion[r.id] {
-				leaving = append(leaving, migrant{slot, r.regionFor(slot, w.line.place(e.id))})
+				leaving[r.id] = append(leaving[r.id], migrant{slot, r.regionFor(slot, w.line.place(e.id))})
 			}
 		}
 		s.strays[r.id] = s.strays[r.id][:0]
-		migrated += len(leaving)
-		w.migrate(r, leaving, r.takeEvents(leaving), out)
 	}
-	return migrated
+	return w.migrate(leaving, out)
 }

@@ -55,7 +55,7 @@ func (c *localRun) newBalancer(p loadbalance.Policy, t sim.Time) *loadbalance.Ba
 	if w.pmap == nil || w.regions == 1 {
 		p = loadbalance.Policy{}
 	}
-	b := loadbalance.New(p.AtLeast(w.lookahead), []loadbalance.Node{{Regions: w.regions, Workers: c.workers}}, w.margin, t)
+	b := loadbalance.New(p.AtLeast(w.lookahead), []loadbalance.Node{{Regions: w.regions, Workers: min(w.team.Size(), w.regions)}}, w.margin, t)
 	c.recount()
 	b.Observe(0, t, c.counters())
 	return b

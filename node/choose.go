@@ -13,7 +13,7 @@ import (
 // costs a dense model nothing, reviews their load at cuts, and changes to the number that fits.
 //
 // The times of the reviews and what they count follow from the events alone. Wall time matters only
-// if handlers are so slow that a few events are worth a region, and for speculation (choose_sync.go).
+// if fewer events than usual are worth a region, and for speculation (choose_sync.go).
 
 const (
 	// regionEvents is the number of plain events in a window that are worth a region.
@@ -26,6 +26,9 @@ const (
 	slowEvent = 8 * time.Microsecond
 	// regionBusy is the wall time of slow events in a window that is worth a region.
 	regionBusy = 100 * time.Microsecond
+	// leastRegionEvents is the number of events in a window from which others are weighed by their
+	// wall time too. That of fewer is mostly the cost of their time slice.
+	leastRegionEvents = 32
 	// leastEvidence is the smallest number of events from which a review concludes anything.
 	leastEvidence = 4096
 	// reviews is the number of reviews in a run, after the intervals have grown to their longest.
@@ -224,7 +227,7 @@ func (k work) shares(w *world) uint64 {
 	if uint64(k.busy/slowEvent) > k.events {
 		return min(uint64(k.busy/regionBusy), k.events)
 	}
-	return plain / regionEvents
+	return max(plain/regionEvents, min(uint64(k.busy/regionBusy), k.events/leastRegionEvents))
 }
 
 // regionsFor returns the number of regions for the given shares per window: the most, or a half, a

@@ -2,8 +2,8 @@ package node
 
 import (
 	"slices"
-	"sync"
 
+	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/sim"
 )
@@ -19,9 +19,13 @@ func (c *localRun) cut(t sim.Time) {
 	c.delays.beginCut()
 	defer c.delays.endCut()
 	w := c.w
-	for _, r := range w.rs {
-		c.takeInbox(r)
+	ledger := w.team.Ledger
+	ledger.EndWindow()
+	defer ledger.Enter(ledger.Enter(parallel.Cuts))
+	if c.spin {
+		c.crew.wakeAll() // they block on the lock, and so leave their processors to the team
 	}
+	c.takeInboxes()
 	if !c.rebalance(t) && (t >= c.lastReshape.Add(w.cutEvery) || t >= c.stopAt) {
 		c.reshape(t)
 		c.check(c.solver.Reopen(t, nil, c.nextTimes()))
@@ -34,6 +38,14 @@ func (c *localRun) cut(t sim.Time) {
 	}
 	c.setCut(t)
 	c.changed()
+}
+
+// takeInboxes is takeInbox for all local regions.
+func (c *scheduler) takeInboxes() {
+	c.w.eachRegion(func(_ int, r *region) { r.applyBatches(c.inbox[r.id]) })
+	for _, r := range c.own {
+		c.emptyInbox(r)
+	}
 }
 
 // reshape migrates entities at the cut at time t and returns their number.
@@ -81,12 +93,11 @@ func (w *world) reshape(t sim.Time) (migrated int, out []*parcel) {
 	if w.space == nil {
 		return w.migrateStrays(out), out
 	}
-	// Survey all regions before migrating, so that no entity is surveyed twice.
-	leaving, renewals := make([][]migrant, w.regions), make([][]ghostListChange, w.regions)
-	events := make([][]pendingEvent, w.regions)
+	departures := make([]transit, w.regions)
 	w.eachView(t, func(_ int, r *region) {
-		leaving[r.id], renewals[r.id] = r.survey(t)
-		events[r.id] = r.takeEvents(leaving[r.id])
+		leaving, renewals := r.survey(t)
+		ghosts := r.renewGhostLists(renewals)
+		departures[r.id] = transit{ghosts, r.depart(leaving)}
 	})
 	if w.remapped {
 		w.remapped = false
@@ -96,182 +107,47 @@ func (w *world) reshape(t sim.Time) (migrated int, out []*parcel) {
 			p.remnants = remnants
 		}
 	}
-	for _, r := range w.local() {
-		waiting := r.pendingOf(renewals[r.id])
-		for _, n := range renewals[r.id] {
-			w.setGhostList(r, n.slot, n.ghostList, waiting, t, out)
-		}
-	}
-	for _, r := range w.local() {
-		migrated += len(leaving[r.id])
-		w.migrate(r, leaving[r.id], events[r.id], out)
-	}
-	return migrated, out
+	return w.exchange(departures, t, out), out
 }
 
-// concurrentFrom is the number of entities from which a region's share of a cut is worth a goroutine.
-const concurrentFrom = 256
+// concurrentFrom is the number of entities and ghosts from which a step of a cut is worth several
+// goroutines.
+const concurrentFrom = 512
 
-// eachView advances the view of each local region to time t, and calls f with the region and its
-// index among the local regions. All but small regions are processed concurrently.
+// regionWeight is the number of entities that cost a cut as much as an empty region.
+const regionWeight = 16
+
+// eachRegion calls f in parallel with each local region and its index among those.
+func (w *world) eachRegion(f func(k int, r *region)) {
+	local, team := w.local(), w.team
+	if !holdMany(local) {
+		team = parallel.Team{}
+	}
+	team.Each(len(local), func(k int) { f(k, local[k]) })
+}
+
+func holdMany(regions []*region) bool {
+	n := 0
+	for _, r := range regions {
+		n += regionWeight + r.ents.len()
+		if r.view != nil {
+			n += r.view.ghosts()
+		}
+		if n >= concurrentFrom {
+			return true
+		}
+	}
+	return false
+}
+
+// eachView is eachRegion, but first advances the region's view to time t.
 func (w *world) eachView(t sim.Time, f func(k int, r *region)) {
-	var group sync.WaitGroup
-	for k, r := range w.local() {
-		if r.view == nil {
-			f(k, r)
-			continue
-		}
-		do := func() {
-			r.view.advance(t)
-			f(k, r)
-		}
-		// During a capture, advance may encode states. Call it on this goroutine, so that a panic
-		// of the model reaches the caller.
-		if r.due != nil {
+	w.eachRegion(func(k int, r *region) {
+		if r.view != nil {
 			r.view.advance(t)
 		}
-		if r.ents.used >= concurrentFrom || r.view.scene.Large() {
-			group.Go(do)
-		} else {
-			do()
-		}
-	}
-	group.Wait()
-}
-
-// migrant is an entity that must migrate, because it or the region's border has moved.
-type migrant struct {
-	slot uint32
-	to   int
-}
-
-// takeEvents removes the pending events of the leaving entities from the queue, and returns them.
-// Their large payloads stay in r.blobs.
-func (r *region) takeEvents(leaving []migrant) (events []pendingEvent) {
-	if len(leaving) == 0 {
-		return nil
-	}
-	leaves := newSlotSet(r.ents.used)
-	for _, l := range leaving {
-		leaves.add(l.slot)
-	}
-	events = make([]pendingEvent, 0, len(leaving))
-	mayLeave := func(m *sim.Message) bool { return leaves.has(place(m.Dst).slot()) }
-	r.queue.Extract(mayLeave, func(m *sim.Message, cancelled bool) bool {
-		slot := place(m.Dst).slot()
-		take := leaves.has(slot) && r.ents.at(slot).gen == place(m.Dst).gen()
-		if take {
-			events = append(events, pendingEvent{*m, cancelled, nil})
-		}
-		return take
+		f(k, r)
 	})
-	return events
-}
-
-// migrate moves the entities that leave r to their new regions, with the events from takeEvents.
-func (w *world) migrate(r *region, leaving []migrant, events []pendingEvent, out []*parcel) {
-	if len(leaving) == 0 {
-		return
-	}
-	to := make(map[uint32]*destination, len(leaving)) // looked up, never iterated
-	for _, l := range leaving {
-		to[l.slot] = w.migrateEntity(r, l, out)
-	}
-	if r.view != nil {
-		r.view.disown(leaving)
-	}
-	for i := range events {
-		e := &events[i]
-		r.forward(&e.msg, to[place(e.msg.Dst).slot()], e.cancelled)
-	}
-	for _, l := range leaving {
-		r.vacate(l.slot)
-	}
-}
-
-// destination is where a migrating entity goes: a place in a local region, or a record in a parcel.
-type destination struct {
-	at     place
-	packed *packedEntity
-}
-
-// migrateEntity copies a migrating entity to its new region or into a parcel, and records the move
-// for the other members. The old slot stays in use until its events have been forwarded.
-func (w *world) migrateEntity(r *region, l migrant, out []*parcel) *destination {
-	r.touch(l.slot)
-	id := r.ents.at(l.slot).id
-	if w.hasOtherMembers() {
-		own := out[w.members.me]
-		own.moves = append(own.moves, move{id, l.to})
-	}
-	if w.isLocal(l.to) {
-		return &destination{at: r.copyEntityTo(l.slot, w.rs[l.to])}
-	}
-	p, a := out[w.members.owner[l.to]], r.pack(l.slot, l.to)
-	p.arrivals = append(p.arrivals, a)
-	w.dir.set(id, makePlace(l.to, 0, 0))
-	return &destination{packed: a}
-}
-
-// copyEntityTo copies an entity with its state and publication to another local region, and returns
-// its new place. The old slot stays in use until its events have been forwarded.
-func (r *region) copyEntityTo(slot uint32, to *region) place {
-	e := r.ents.at(slot)
-	there := to.addEntity(e.id, e.kind, sim.Vec{})
-	n := to.ents.at(there)
-	gen := n.gen
-	*n = *e
-	n.gen = gen
-	n.state = to.kinds[e.kind].store.Take(r.kinds[e.kind].store, e.state)
-	if r.view != nil {
-		r.view.copyTo(slot, e.id, to.view, there)
-	}
-	at := makePlace(to.id, there, gen)
-	r.world.dir.set(e.id, at)
-	return at
-}
-
-// copyTo copies an entity's position or publication to a slot of another region.
-func (v *view) copyTo(slot uint32, id sim.EntityID, to *view, there uint32) {
-	to.places[there] = v.places[slot]
-	to.setLead(there, v.lead(slot))
-	if v.published(slot) {
-		m := v.latest(slot)
-		to.adopt(there, id, &m, v.own(slot).at, v.marks[slot])
-		to.ghostLists.set(there, v.ghostList(slot))
-	}
-}
-
-// forward moves a pending event to its receiver's destination. Cancelled events move too, so that a
-// second Cancel gives the same answer in the new region.
-func (r *region) forward(m *sim.Message, d *destination, cancelled bool) {
-	if d.packed != nil {
-		a := d.packed
-		a.events = append(a.events, pendingEvent{*m, cancelled, nil})
-		if r.blobs.used > 0 && r.isLarge(m) {
-			a.events[len(a.events)-1].blob = r.blobs.take(m.Body.A)
-		}
-		return
-	}
-	to := r.world.rs[d.at.region()]
-	n := *m
-	n.Dst = uint64(d.at)
-	if r.blobs.used > 0 && r.isLarge(m) {
-		n.Body.A = to.blobs.put(r.blobs.take(m.Body.A))
-	}
-	to.queue.PushPending(&n, cancelled)
-}
-
-// vacate frees the slot of an entity that has migrated. If the entity's ghost list includes r, it
-// stays in r's view as a ghost.
-func (r *region) vacate(slot uint32) {
-	if r.view != nil && r.view.published(slot) {
-		if !r.view.ghostList(slot).has(r.id) {
-			r.view.dropGhost(r.ents.at(slot).id)
-		}
-		r.view.drop(slot)
-	}
-	r.ents.remove(slot)
 }
 
 // ghostListChange is an entity whose ghost list must change, with the new list.
@@ -361,29 +237,30 @@ func (r *region) pendingOf(renewals []ghostListChange) map[sim.EntityID][]public
 	return lists
 }
 
-// setGhostList sets an entity's ghost list to want, and adds and removes ghosts to match: directly
-// in local regions, and through the parcels in out for the others.
-func (w *world) setGhostList(r *region, slot uint32, want regionSet, waiting map[sim.EntityID][]publication, t sim.Time, out []*parcel) {
-	id, list := r.ents.at(slot).id, r.view.ghostList(slot)
-	g := ghost{id: id, waiting: waiting[id]}
-	g.seen, g.visible = r.view.seen(id)
-	var room [16]int
-	for _, i := range want.appendWithout(room[:0], list) {
-		if w.isLocal(i) {
-			w.rs[i].view.addGhost(&g, t)
-		} else {
-			out[w.members.owner[i]].ghost(i, true, &g)
+// renewGhostLists gives entities their new ghost lists, and returns the ghosts that other regions
+// must add and remove.
+func (r *region) renewGhostLists(renewals []ghostListChange) []ghostChange {
+	waiting := r.pendingOf(renewals)
+	ghosts := make([]ghost, len(renewals))
+	changes := make([]ghostChange, 0, 2*len(renewals))
+	for k, renewal := range renewals {
+		g := &ghosts[k]
+		g.id = r.ents.at(renewal.slot).id
+		g.waiting = waiting[g.id]
+		g.seen, g.visible = r.view.seen(g.id)
+		had, wanted := r.view.ghostList(renewal.slot), renewal.ghostList
+		var room [16]int
+		for _, i := range wanted.appendWithout(room[:0], had) {
+			changes = append(changes, ghostChange{region: i, comes: true, ghost: g})
 		}
-	}
-	for _, i := range list.appendWithout(room[:0], want) {
-		if !w.isLocal(i) {
-			out[w.members.owner[i]].ghost(i, false, &g)
-		} else if i != r.id {
-			// r is excepted because it needs the entity until it has migrated; see vacate.
-			w.rs[i].view.dropGhost(g.id)
+		for _, i := range had.appendWithout(room[:0], wanted) {
+			if i != r.id { // r needs the entity until it has departed; see vacate
+				changes = append(changes, ghostChange{region: i, ghost: g})
+			}
 		}
+		r.view.ghostLists.set(renewal.slot, wanted)
 	}
-	r.view.ghostLists.set(slot, want)
+	return changes
 }
 
 // ghost holds what a region needs to create a ghost: the entity's visible state and its pending

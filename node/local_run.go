@@ -23,6 +23,10 @@ type localRun struct {
 	goal    sim.Time
 	pace    lbts.Pace
 	horizon lbts.Horizon
+	// horizonFloor is the floor that the horizon was told last.
+	horizonFloor sim.Time
+	// windowEnd is used only by a run with a ledger; see timedWindow.
+	windowEnd sim.Time
 	// created and started are the wall times before and after setup.
 	created, started time.Time
 	// speed is the most recently requested speed.
@@ -70,7 +74,8 @@ type localRun struct {
 func newLocalRun(ctx context.Context, w *world, o Options, t sim.Time) (*localRun, error) {
 	c := &localRun{saver: newSaver(o.Checkpoints, t), lastReshape: t, created: time.Now(), until: w.prog.End, rested: -1}
 	c.scheduler = newScheduler(w, o.Workers, c)
-	if w.regions > 1 {
+	c.collect.team = w.team
+	if w.regions > 1 && w.team.Ledger == nil {
 		c.speculative = o.Sync == lbts.Speculative
 		c.horizon = lbts.NewHorizon(horizonSpan, o.Workers, t, 0)
 	}
@@ -128,8 +133,17 @@ func (c *localRun) report(r *region, next sim.Time) {
 	c.updateCap()
 }
 
-// eager implements grantSource. If no region is running, waiting cannot produce a higher bound.
-func (c *localRun) eager(*region) bool { return c.running == 0 }
+// dueRegions implements grantSource.
+func (c *localRun) dueRegions(list []int) []int { return c.solver.Due(list) }
+
+// await implements grantSource.
+func (c *localRun) await(i int, bound sim.Time) { c.solver.Await(i, bound-1) }
+
+// isPatient implements grantSource. If no region is running, waiting cannot produce a higher bound.
+func (c *localRun) isPatient() bool { return c.running > 0 }
+
+// eager implements grantSource.
+func (c *localRun) eager(*region) bool { return true }
 
 // held implements grantSource. With no region running, it sets the time of the cut that an
 // interrupt, checkpoint, new map or change of speed needs, and clears the hold flag.
@@ -140,6 +154,7 @@ func (c *localRun) held() {
 		c.applySpeed()
 	}
 	c.hold = false
+	c.changed()
 }
 
 // setCut schedules the next cut after the one at time t.
@@ -262,10 +277,7 @@ func (c *localRun) observe(pending []pendingObs, floor sim.Time) error {
 	if c.w.sink == nil {
 		return nil
 	}
-	for _, p := range pending {
-		c.collect.add(p.region, p.obs)
-		c.w.rs[p.region].obs.recycle(p.obs)
-	}
+	c.collect.addPending(pending, c.w.rs)
 	_, err := c.collect.take(floor, c.w.sink)
 	if c.w.kept.Wants() {
 		c.w.kept.Until.Store(int64(floor))

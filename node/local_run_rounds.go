@@ -51,7 +51,7 @@ func (c *localRun) reportAll() {
 	}
 	c.check(c.solver.ReportAll(reports))
 	for _, r := range c.own {
-		c.finishSlice(r)
+		c.finishSlice(r, new(r.endSlice()))
 	}
 }
 

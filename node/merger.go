@@ -3,6 +3,7 @@ package node
 import (
 	"fmt"
 
+	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -25,7 +26,9 @@ type Merger struct {
 
 // NewMerger returns a Merger for the given number of members.
 func NewMerger(p *sim.Program, members int, sink sim.Sink) *Merger {
-	return &Merger{prog: p, sink: sink, received: make([]uint64, members)}
+	m := &Merger{prog: p, sink: sink, received: make([]uint64, members)}
+	m.collect.team.Workers = limits.Processors()
+	return m
 }
 
 // Take adds observation frame n of a member. A member's frames must arrive in order. Take retains

@@ -136,11 +136,7 @@ func (w *world) migrateAlongLine(out []*parcel) (migrated int) {
 			w.dir.set(id, removed)
 		}
 	}
-	for _, r := range w.local() {
-		migrated += len(leaving[r.id])
-		w.migrate(r, leaving[r.id], r.takeEvents(leaving[r.id]), out)
-	}
-	return migrated
+	return w.migrate(leaving, out)
 }
 
 // neighbour is a node that an arc leads to, with the arc's delay.

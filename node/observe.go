@@ -2,7 +2,6 @@ package node
 
 import (
 	"slices"
-	"sort"
 	"sync"
 
 	"github.com/simnode/simnode/internal/geo/places"
@@ -110,102 +109,4 @@ func withRoom(list []sim.Observation, n int) []sim.Observation {
 		return slices.Grow(list, max(n, len(list)))
 	}
 	return list
-}
-
-// collector merges the observations of all regions into event order and passes them to the sink.
-// The order depends neither on the region of an observation nor on when it arrived.
-type collector struct {
-	// waiting holds, by region and in time order, the observations not yet passed to the sink.
-	waiting [][]sim.Observation
-	ready   []sim.Observation
-	// heads and ends delimit, by region, the range of waiting that take has yet to merge.
-	heads, ends []int
-}
-
-func compareObs(a, b sim.Observation) int {
-	if obsLess(&a, &b) {
-		return -1
-	}
-	return 1
-}
-
-func obsLess(a, b *sim.Observation) bool {
-	switch {
-	case a.Time != b.Time:
-		return a.Time < b.Time
-	case a.Key != b.Key:
-		return a.Key < b.Key
-	case a.Seq != b.Seq:
-		return a.Seq < b.Seq
-	}
-	return a.Index < b.Index
-}
-
-// add appends a region's observations. They are in time order, but zero-delay events may have run
-// out of event order within one time.
-func (c *collector) add(region int, obs []sim.Observation) { copy(c.extend(region, len(obs)), obs) }
-
-// extend is add for n observations that the caller writes into the result.
-func (c *collector) extend(region, n int) []sim.Observation {
-	for len(c.waiting) <= region {
-		c.waiting = append(c.waiting, nil)
-		c.heads, c.ends = append(c.heads, 0), append(c.ends, 0)
-	}
-	had := len(c.waiting[region])
-	c.waiting[region] = withRoom(c.waiting[region], n)[:had+n]
-	return c.waiting[region][had:]
-}
-
-// retract undoes extend.
-func (c *collector) retract(region, n int) {
-	c.waiting[region] = c.waiting[region][:len(c.waiting[region])-n]
-}
-
-// take removes the observations before floor, passes them to sink in order, and returns their
-// number. At the sink's first error, it discards the rest of them and returns the error.
-func (c *collector) take(floor sim.Time, sink sim.Sink) (n int, err error) {
-	for i, w := range c.waiting {
-		part := w[:sort.Search(len(w), func(k int) bool { return w[k].Time >= floor })]
-		for k := 1; k < len(part); k++ {
-			if obsLess(&part[k], &part[k-1]) {
-				slices.SortFunc(part, compareObs)
-				break
-			}
-		}
-		c.heads[i], c.ends[i] = 0, len(part)
-		n += len(part)
-	}
-	for left := n; left > 0 && err == nil; {
-		obs := c.merge(left)
-		left -= len(obs)
-		err = sink.Observe(obs)
-	}
-	for i, end := range c.ends {
-		c.waiting[i] = slices.Delete(c.waiting[i], 0, end)
-	}
-	return n, err
-}
-
-// merge returns, in event order, the next batch of the observations between heads and ends; left is
-// how many remain there. The batch is small enough to stay in the cache, unless all remaining
-// observations are from one region and need no copy.
-func (c *collector) merge(left int) []sim.Observation {
-	for i, end := range c.ends {
-		if end-c.heads[i] == left {
-			return c.waiting[i][c.heads[i]:end]
-		}
-	}
-	c.ready = c.ready[:0]
-	for range min(left, 1024) {
-		var first *sim.Observation
-		region := 0
-		for i, end := range c.ends {
-			if h := c.heads[i]; h < end && (first == nil || obsLess(&c.waiting[i][h], first)) {
-				first, region = &c.waiting[i][h], i
-			}
-		}
-		c.ready = append(c.ready, *first)
-		c.heads[region]++
-	}
-	return c.ready
 }

@@ -94,7 +94,10 @@ func (c *localRun) reached() sim.Time { return min(c.solver.Floor(), c.pace.Line
 
 // updateCap sets the cap to the minimum of the next cut, the pace, the horizon and the fence.
 func (c *localRun) updateCap() {
-	c.horizon.Move(time.Since(c.created), c.solver.Floor())
-	c.cap = min(c.goal, c.pace.Line(), c.horizon.Line(), c.w.fence())
+	if floor := c.solver.Floor(); floor != c.horizonFloor { // spares most reports the clock
+		c.horizonFloor = floor
+		c.horizon.Move(time.Since(c.created), floor)
+	}
+	c.cap = min(c.goal, c.pace.Line(), c.horizon.Line(), c.w.fence(), c.timedWindow())
 	c.solver.Cap(c.cap)
 }

@@ -40,12 +40,13 @@ type goneFrom struct {
 	id     sim.EntityID
 }
 
-// packedEntity is an entity that migrates to a region of another member.
+// packedEntity is an entity that migrates.
 type packedEntity struct {
 	to     int
 	header entity
-	state  []byte
-	lead   float64
+	// state is set only if the entity goes to another member.
+	state []byte
+	lead  float64
 	// If the entity has published, motion is its latest motion, published at time anchorAt from
 	// position anchor. Otherwise only anchor is set, to the entity's position.
 	marks     marks
@@ -73,12 +74,14 @@ func (p *parcel) ghost(region int, comes bool, g *ghost) {
 	p.gone = append(p.gone, goneFrom{region, g.id})
 }
 
-// pack copies an entity with its state and publication for a parcel, and frees the state.
+// pack copies an entity with its publication. For another member, it encodes and frees the state.
 func (r *region) pack(slot uint32, to int) *packedEntity {
 	e := r.ents.at(slot)
 	a := &packedEntity{to: to, header: *e}
-	a.state = r.kinds[e.kind].store.Append(nil, e.state)
-	r.kinds[e.kind].store.Free(e.state)
+	if !r.world.isLocal(to) {
+		a.state = r.kinds[e.kind].store.Append(nil, e.state)
+		r.kinds[e.kind].store.Free(e.state)
+	}
 	if r.view == nil {
 		return a
 	}

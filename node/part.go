@@ -67,6 +67,10 @@ type PartOptions struct {
 // boundWait is how long workers wait for a higher bound when no grant covers a whole bucket.
 const boundWait = 300 * time.Microsecond
 
+// fewRegions is the number of regions up to which a Part looks at all before each time slice. The
+// one that is farthest behind then runs first, and its promise lets other members continue.
+const fewRegions = 8
+
 // Part runs the regions that one member of a cluster owns, under grants from the coordinator and
 // promises from its neighbours. It has the methods of control.Executor, control.Promiser and
 // control.Speculator. They may be called while workers run, from one goroutine at a time.
@@ -333,6 +337,20 @@ func (p *Part) idle() bool {
 
 // held implements grantSource.
 func (p *Part) held() { p.options.Wake() }
+
+// await implements grantSource. Any grant, frame or report may raise any bound of a Part.
+func (p *Part) await(int, sim.Time) {}
+
+// dueRegions implements grantSource. Of many regions, it lists all only when a worker lacks work.
+func (p *Part) dueRegions(list []int) []int {
+	if p.ready.count > len(p.crew.idle) && len(p.own) > fewRegions {
+		return list
+	}
+	return p.appendOwn(list)
+}
+
+// isPatient implements grantSource.
+func (p *Part) isPatient() bool { return false }
 
 // eager implements grantSource. Adding an event to an open bucket is more expensive than adding it
 // beforehand, and a higher bound is usually on its way, so a Part waits briefly for one. If buckets

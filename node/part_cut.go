@@ -24,8 +24,8 @@ func (p *Part) Cut(t sim.Time) ([][]byte, error) {
 		if p.next[r.id] < t {
 			return nil, fmt.Errorf("internal error: cut at %v while region %d is at %v", t, r.id, p.next[r.id])
 		}
-		p.takeInbox(r)
 	}
+	p.takeInboxes()
 	// Migrating entities take their events to members that may have stated a floor already.
 	p.cutting, p.exchanges.end, p.exchanges.leastSent = t, 0, min(p.exchanges.leastSent, t)
 	p.delays.beginCut()
@@ -37,6 +37,10 @@ func (p *Part) Cut(t sim.Time) ([][]byte, error) {
 // takeInbox applies the batches in r's inbox and empties it.
 func (c *scheduler) takeInbox(r *region) {
 	r.applyBatches(c.inbox[r.id])
+	c.emptyInbox(r)
+}
+
+func (c *scheduler) emptyInbox(r *region) {
 	c.spare = append(c.spare, c.inbox[r.id]...)
 	c.inbox[r.id] = c.inbox[r.id][:0]
 }

@@ -183,6 +183,6 @@ func (p *Part) settleAt(edge sim.Time) {
 	p.exchanges.holdsRegions, p.committed = false, p.rounds.reached
 	p.endRounds()
 	for _, r := range p.own {
-		p.finishSlice(r)
+		p.finishSlice(r, new(r.endSlice()))
 	}
 }

@@ -184,6 +184,10 @@ func (h *publicationHeap) push(p *publication) {
 			}
 		}
 	}
+	h.pushHeap(r)
+}
+
+func (h *publicationHeap) pushHeap(r ref) {
 	h.heap = append(h.heap, r)
 	i := len(h.heap) - 1
 	for ; i > 0 && h.less(r, h.heap[(i-1)/2]); i = (i - 1) / 2 {
@@ -242,5 +246,18 @@ func (h *publicationHeap) each(f func(p *publication)) {
 	}
 	for _, r := range h.heap {
 		f(&h.list[r.i])
+	}
+}
+
+func (h *publicationHeap) removeIf(unwanted func(p *publication) bool) {
+	all := append(h.heap, h.front...)
+	h.front = nil
+	h.heap = all[:0]
+	for _, r := range all {
+		if unwanted(&h.list[r.i]) {
+			h.free = append(h.free, r.i)
+		} else {
+			h.pushHeap(r)
+		}
 	}
 }

@@ -17,13 +17,28 @@ const prefetchFrom = 20_000
 // prefetchBatch is the most upcoming events whose receivers are prefetched at once.
 const prefetchBatch = 128
 
+// shareCaches tells the regions how many of them take turns on one processor. Many small regions miss
+// its cache as often as one large region does.
+func (w *world) shareCaches() {
+	local := w.local()
+	w.regionsPerWorker = max(len(local)/max(w.team.Workers, 1), 1)
+	for _, r := range local {
+		if r.view != nil {
+			r.view.scene.ShareCache(w.regionsPerWorker)
+		}
+	}
+}
+
+// inCache estimates the number of entities that compete for the cache of the region's processor.
+func (r *region) inCache() int { return int(r.ents.used) * r.world.regionsPerWorker }
+
 // prefetch loads the headers, then the states, then the positions of the receivers of upcoming
 // events. Nothing depends on these reads, so the processor overlaps their cache misses, which the
 // handlers would suffer one by one. It returns the number of events after which to call it again.
 func (r *region) prefetch(refs []eventqueue.Ref) (n int) {
 	v := r.view
 	placed := v != nil && v.scene.Large()
-	if r.startPipeline(placed) || r.ents.used < prefetchFrom && !placed {
+	if r.startPipeline(placed) || r.inCache() < prefetchFrom && !placed {
 		return len(refs)
 	}
 	n = min(len(refs), prefetchBatch)
@@ -84,7 +99,7 @@ type pipeline struct {
 
 // startPipeline turns the pipeline on if the region has many entities, and all states are small.
 func (r *region) startPipeline(placed bool) bool {
-	on := !placed && r.ents.used >= pipelineFrom
+	on := !placed && r.inCache() >= pipelineFrom
 	for i := 0; on && i < len(r.kinds); i++ {
 		on = r.kinds[i].store.Size() <= largeState
 	}

@@ -28,6 +28,28 @@ func TestRandomModelsEqualReferenceWithLayers(t *testing.T) { compareSeeds(t, 15
 // TestRandomModelsEqualReferenceWithReach does the same with what a reachRecipe adds.
 func TestRandomModelsEqualReferenceWithReach(t *testing.T) { compareSeeds(t, 200, drawReachRecipe) }
 
+// TestRandomModelsEqualReferenceOnManyWorkers has enough regions for cuts to run in parallel.
+func TestRandomModelsEqualReferenceOnManyWorkers(t *testing.T) {
+	t.Parallel()
+	first, end := tier.Seeds(24)
+	for seed := first; seed < end; seed++ {
+		p := []func(uint64) *recipe{drawRecipe, drawLayeredRecipe, drawReachRecipe}[seed%3](seed)
+		if p.Limits.Lookahead == 0 {
+			continue
+		}
+		x := &trial{t: t, recipe: p, rand: new(sim.NewRand(seed, 7)), met: map[string]int{}, got: &tape{}}
+		x.sync = lbts.Conservative
+		want := runReference(p.program(t))
+		one := x.inOneProcess(1, &memoryStore{})
+		x.rewind(nil)
+		x.moreWorkers = 63
+		got := x.inOneProcess(70, &memoryStore{})
+		if err := x.compare(got, one, &want); err != nil {
+			t.Errorf("seed %d, %s: %v", seed, got.layout, err)
+		}
+	}
+}
+
 func compareSeeds(t *testing.T, usual uint64, draw func(seed uint64) *recipe) {
 	t.Parallel()
 	first, end := tier.Seeds(usual)
@@ -59,6 +81,8 @@ type trial struct {
 	got *tape
 	// sync is that of the next layout.
 	sync lbts.Sync
+	// moreWorkers is added to the few workers of a layout in one process.
+	moreWorkers int
 }
 
 // ending is the result of one layout: an outcome, or the message of a failure.
@@ -181,7 +205,7 @@ func (x *trial) rewind(to *memoryCheckpoint) {
 
 func (x *trial) inOneProcess(regions int, taken *memoryStore) ending {
 	r := x.rand
-	o := node.Options{Regions: regions, Sync: x.sync, Workers: 1 + int(r.IntN(3)), Sink: x.got, Trace: true, ChainLimit: chainLimit}
+	o := node.Options{Regions: regions, Sync: x.sync, Workers: 1 + int(r.IntN(3)) + x.moreWorkers, Sink: x.got, Trace: true, ChainLimit: chainLimit}
 	if r.Bernoulli(0.4) {
 		o.Balance = erraticPolicy(r.Uint64())
 		o.Balance.Every *= sim.Duration(1 + r.IntN(10))

@@ -38,8 +38,12 @@ type region struct {
 
 	// out holds, by receiving region, what was sent since the last report. See outTo.
 	out []*outbox
-	// receivers lists, in order, the regions that have an outbox. Among thousands they are few.
+	// receivers lists, in order, the regions that have an outbox. A report ends those of local regions.
 	receivers []int
+	// spareOut holds empty outboxes.
+	spareOut []*outbox
+	// arrivals is empty except during a cut.
+	arrivals transit
 	// pieces holds the encoded output for each other member. It is unused in a single process.
 	pieces []*piece
 	// sealed lists the members whose piece is not empty.

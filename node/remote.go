@@ -60,7 +60,13 @@ func (r *region) outTo(region int) *outbox {
 
 func (r *region) addReceiver(region int) {
 	at, _ := slices.BinarySearch(r.receivers, region)
-	r.out[region], r.receivers = newOutbox(), slices.Insert(r.receivers, at, region)
+	r.receivers = slices.Insert(r.receivers, at, region)
+	if last := len(r.spareOut) - 1; last >= 0 {
+		r.out[region] = r.spareOut[last]
+		r.spareOut = r.spareOut[:last]
+	} else {
+		r.out[region] = newOutbox()
+	}
 }
 
 func (o *outbox) publish(p *publication) { o.pubs = append(o.pubs, *p) }

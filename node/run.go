@@ -10,6 +10,7 @@ import (
 	"time"
 	"unsafe"
 
+	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/live/journal"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/limits"
@@ -192,6 +193,10 @@ func (o Options) withDefaults() Options {
 //
 // An error of type *Failure is the model's fault; the outcome then shows how far the run got.
 func Run(ctx context.Context, p *sim.Program, o Options) (*Outcome, error) {
+	if ledger := parallel.LedgerOf(ctx); ledger != nil {
+		ledger.Enter(parallel.Partition)
+		o.Workers, o.Sync = 1, lbts.Conservative
+	}
 	c, err := prepare(ctx, p, o)
 	if err != nil {
 		return nil, err
@@ -259,6 +264,7 @@ func (c *localRun) runToEnd(ctx context.Context, o Options) (*Outcome, error) {
 		err = c.executeTimed(ctx, o, &spent)
 	}
 	elapsed := time.Since(start)
+	c.w.team.Ledger.Enter(parallel.Report)
 	out, broken := c.outcome()
 	out.Elapsed, out.Spent = elapsed, spent.within(elapsed)
 	return out, cmp.Or(err, broken)
@@ -277,11 +283,15 @@ func (c *localRun) execute(ctx context.Context, o Options) error {
 	defer c.watchFence(c.updateCap)()
 	c.mu.Lock()
 	c.updateCap() // the fence may have risen since the setup
+	ledger := c.w.team.Ledger
+	ledger.Enter(parallel.Scheduler)
 	c.mu.Unlock()
 	c.start(&workers)
 	err := c.eventLoop(ctx, o)
 	c.stop()
 	workers.Wait()
+	ledger.EndWindow()
+	ledger.Enter(parallel.Cuts) // a change of regions or a rollback may follow
 	if err == nil {
 		err = c.deliverTimed()
 	}
@@ -324,6 +334,9 @@ func (c *localRun) eventLoop(ctx context.Context, o Options) error {
 			c.watchLoad()
 			if o.Progress != nil {
 				o.Progress(c.progress())
+			}
+			if c.w.team.Ledger != nil {
+				continue // many workers would have made many more observations by now
 			}
 		}
 		if err := c.deliverTimed(); err != nil {
@@ -401,11 +414,7 @@ func (w *world) outcome(end sim.Time, stopped bool) *Outcome {
 func (w *world) digest() (uint64, error) {
 	regions := w.local()
 	digests, broken := make([]uint64, len(regions)), make([]error, len(regions))
-	var group sync.WaitGroup
-	for i, r := range regions {
-		group.Go(func() { digests[i], broken[i] = r.digest() })
-	}
-	group.Wait()
+	w.team.Each(len(regions), func(i int) { digests[i], broken[i] = regions[i].digest() })
 	sum := w.past.removedDigest
 	for _, d := range digests {
 		sum += d

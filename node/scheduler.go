@@ -3,9 +3,9 @@ package node
 import (
 	"runtime"
 	"sync"
-	"sync/atomic"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/sim"
@@ -16,6 +16,8 @@ const (
 	// report. It is long compared with a report, and short compared with running one lookahead of
 	// events.
 	minSliceTime = 20 * time.Microsecond
+	// sliceTimePerWorker raises that minimum, so that many workers seldom meet at the lock.
+	sliceTimePerWorker = 5 * time.Microsecond
 	// maxSliceTime is the target maximum duration of a time slice in a run with several regions.
 	maxSliceTime = 2 * time.Millisecond
 	// minBudget and maxBudget bound the event budget that is derived from minSliceTime.
@@ -28,7 +30,7 @@ const (
 	// fullObservations is the number of pending observations that wakes the goroutine that delivers
 	// them. Workers block at four times this number.
 	fullObservations = 1 << 16
-	// idleSpins is the number of times that an idle worker polls for work before it sleeps.
+	// idleSpins is the number of times that an idle worker yields its processor before it sleeps.
 	idleSpins = 20000
 )
 
@@ -49,8 +51,15 @@ type grantSource interface {
 	// idle is called when no region is running and none can run. It reports whether the worker
 	// should wait for a change.
 	idle() bool
-	// eager reports whether r should run although its bound ends inside a bucket. Regions that can
-	// run a whole bucket still take precedence.
+	// await asks dueRegions to list region i once the region may have the given bound.
+	await(i int, bound sim.Time)
+	// dueRegions appends the regions whose wait has ended, or whose next event has changed. It may
+	// append others.
+	dueRegions(list []int) []int
+	// isPatient reports whether all regions should wait until their bounds cover a whole bucket.
+	isPatient() bool
+	// eager reports whether r should run although its bound ends inside a bucket. It is asked only if
+	// no region is ready, and isPatient is false.
 	eager(r *region) bool
 	// held is called when the hold flag is set and no region is running.
 	held()
@@ -68,7 +77,6 @@ type grantSource interface {
 type scheduler struct {
 	w      *world
 	mu     sync.Mutex
-	wake   *sync.Cond
 	grants grantSource
 
 	// own lists the local regions, those of this process.
@@ -96,8 +104,14 @@ type scheduler struct {
 	// spareInbox holds, by region, the previous inbox slice, whose capacity is reused.
 	spareInbox [][]*outbox
 	spare      []*outbox
-	// version counts changes that may give a waiting worker something to do.
-	version atomic.Uint64
+	ready      readyQueues
+	// due is the memory for the regions that choose looks at.
+	due []int
+	// rescan makes choose look at all regions, after a change that the grantSource does not track.
+	rescan bool
+	crew   crew
+	// wake is for those that wait for something other than a ready region, and waiting counts them.
+	wake    *sync.Cond
 	waiting int
 	// hold keeps workers from starting time slices.
 	hold bool
@@ -120,6 +134,8 @@ type scheduler struct {
 	balanced Balanced
 	delays   delays
 
+	// origin lets a time slice read only the monotonic clock.
+	origin time.Time
 	// timeSlices counts the time slices run.
 	timeSlices int
 	// spunInVain is the value of timeSlices when a worker last went to sleep. No worker busy-waits
@@ -150,12 +166,15 @@ type pendingObs struct {
 
 func newScheduler(w *world, workers int, p grantSource) *scheduler {
 	c := &scheduler{
-		w: w, grants: p, own: w.local(), workers: workers, spin: limits.Processors() >= workers,
+		w: w, grants: p, own: w.local(), workers: workers, spin: limits.Processors() >= workers && w.team.Ledger == nil,
 		busy: make([]bool, w.regions), wanted: make([]bool, w.regions), inbox: make([][]*outbox, w.regions), spareInbox: make([][]*outbox, w.regions),
 		stats: make([]RegionStats, w.regions), finished: make(chan struct{}), full: make(chan struct{}, 1),
 	}
+	c.origin = time.Now()
 	c.countsRounds = w.needsOutlook()
 	c.wake = sync.NewCond(&c.mu)
+	c.ready = newReadyQueues(c.own, w.regions, workers)
+	c.crew = newCrew(workers, &c.mu)
 	return c
 }
 
@@ -181,7 +200,7 @@ func (c *scheduler) work(id int, done *bool) {
 			continue
 		}
 		if c.running+c.reserved+c.wants+c.looking > 0 || c.grants.idle() {
-			c.wait()
+			c.wait(id)
 		}
 	}
 	*done = true
@@ -235,20 +254,25 @@ func (c *scheduler) runSlice(i int, bound sim.Time) {
 	budget, limit := c.budget(r)
 	speculates := c.speculative
 	r.sliceEnd.Store(r.events + limit)
+	ledger := c.w.team.Ledger
+	ledger.Enter(parallel.Events)
 	c.mu.Unlock()
 	// This is deferred because a handler may exit the goroutine.
 	defer func() {
 		r.seal()
+		report := r.endSlice()
 		c.mu.Lock()
+		ledger.EndSlice(i)
 		c.running--
 		c.busy[i] = false
 		c.spare = append(c.spare, in...)
 		c.spareInbox[i] = in
-		c.finishSlice(r)
-		c.changed()
+		c.finishSlice(r, &report)
+		c.enqueueIfReady(i)
+		c.wakeSleepers()
 	}()
 
-	start := time.Now()
+	start := time.Since(c.origin)
 	eventsBefore, busyBefore := r.events, r.busy
 	r.queue.FollowEvents(c.w.regions == 1 || speculates)
 	r.applyBatches(in)
@@ -257,7 +281,7 @@ func (c *scheduler) runSlice(i int, bound sim.Time) {
 		r.view.advance(r.now)
 	}
 	if c.sliceEvents == 0 {
-		r.busy += int64(time.Since(start))
+		r.busy += int64(time.Since(c.origin) - start)
 	}
 	if c.countsRounds {
 		r.roundCounter.count(r, bound, r.events-eventsBefore, time.Duration(r.busy-busyBefore))
@@ -278,38 +302,66 @@ func (c *scheduler) budget(r *region) (least, limit uint64) {
 		return singleRegionBudget, overrun * singleRegionBudget
 	}
 	each := r.busy/int64(r.events+1) + 1
-	least = uint64(min(max(int64(minSliceTime)/each, minBudget), maxBudget))
+	limit = uint64(int64(maxSliceTime)/each + 1)
+	if c.w.team.Size() == 1 && !c.w.hasOtherMembers() { // nobody waits for the report
+		return limit, limit
+	}
+	wanted := max(minSliceTime, sliceTimePerWorker*time.Duration(c.w.team.Size()))
+	least = uint64(min(max(int64(wanted)/each, minBudget), maxBudget))
 	// A single worker has no other to report to in the middle of a bucket.
-	if limit = uint64(int64(maxSliceTime)/each + 1); r.inLockstep() || c.workers == 1 {
+	if r.inLockstep() || c.workers == 1 {
 		return least, limit
 	}
 	return least, min(overrun*least, limit)
 }
 
-// finishSlice moves r's outboxes to their receivers' inboxes, reports to the grantSource, and
-// queues r's observations.
-func (c *scheduler) finishSlice(r *region) {
+// sliceReport is what a region tells the scheduler after a time slice.
+type sliceReport struct {
+	next  sim.Time
+	stats RegionStats
+	obs   []sim.Observation
+}
+
+// endSlice does the part of a report that needs no lock.
+func (r *region) endSlice() sliceReport {
+	return sliceReport{next: r.next(), stats: r.stats(), obs: r.obs.take()}
+}
+
+// passBatches moves r's outboxes for local regions to their inboxes, and gives r as many spare ones.
+func (c *scheduler) passBatches(r *region) {
+	remote := r.receivers[:0]
 	for _, j := range r.receivers {
-		o := r.out[j]
-		if o.isEmpty() {
+		if !c.w.isLocal(j) {
+			remote = append(remote, j)
 			continue
 		}
+		o := r.out[j]
+		r.out[j] = nil
 		if len(o.msgs) > 0 {
 			c.grants.delivered(r.id, j, o.least)
 		}
-		c.inbox[j] = append(c.inbox[j], o)
-		r.out[j] = c.newOutbox()
+		if !o.isEmpty() {
+			c.inbox[j] = append(c.inbox[j], o)
+			o = c.newOutbox()
+		}
+		r.spareOut = append(r.spareOut, o)
 	}
-	next := r.next()
+	r.receivers = remote
+}
+
+// finishSlice passes r's batches on, reports to the grantSource, and queues r's observations.
+func (c *scheduler) finishSlice(r *region, report *sliceReport) {
+	c.passBatches(r)
+	next := report.next
 	for _, o := range c.inbox[r.id] {
 		next = min(next, o.least)
 	}
 	if r.failure != nil && (c.failure == nil || r.failure.before(c.failure)) {
 		c.failure = r.failure
 	}
-	c.stats[r.id] = r.stats()
+	c.stats[r.id] = report.stats
 	c.grants.report(r, next)
-	if obs := r.obs.take(); len(obs) > 0 {
+	if obs := report.obs; len(obs) > 0 {
 		c.pending = append(c.pending, pendingObs{r.id, obs})
 		if c.npending += len(obs); c.npending > fullObservations {
 			c.notifyFull()
@@ -324,54 +376,6 @@ func (c *scheduler) newOutbox() *outbox {
 		return o
 	}
 	return newOutbox()
-}
-
-// choose returns the region that worker id should run and its bound, or -1 if there is none. It
-// prefers a region whose grant covers the whole bucket of its next event, and among those the
-// worker's own regions. A region whose grant ends inside that bucket is chosen only if the
-// grantSource is eager. Ties go to the region that is farthest behind.
-func (c *scheduler) choose(id int) (int, sim.Time) {
-	if c.hold || c.looking > 0 || c.grants.inRounds() {
-		return -1, 0
-	}
-	best, bestBound, bestRank, bestNext, fence := -1, sim.Time(0), 0, sim.Never, c.w.fence()
-	for k, r := range c.own {
-		i := r.id
-		if c.busy[i] || c.wanted[i] || r.failure != nil && r.stopped() {
-			continue
-		}
-		next := c.grants.effective(i)
-		if c.failure != nil && next > c.failure.Time {
-			continue
-		}
-		bound := min(c.grants.bound(i), fence)
-		if c.failure != nil {
-			bound = min(bound, c.failure.Time.Add(1))
-		}
-		if next >= bound {
-			continue
-		}
-		rank := c.rank(r, k%c.workers == id, bound, min(r.queue.Worthwhile(next), fence))
-		if rank > bestRank || rank == bestRank && rank > 0 && next < bestNext {
-			best, bestBound, bestRank, bestNext = i, bound, rank, next
-		}
-	}
-	return best, bestBound
-}
-
-// rank returns a worker's preference for running r: higher is better, and 0 means not at all. whole
-// is the bound that r needs to run a whole bucket, and mine says that r is one of the worker's own
-// regions.
-func (c *scheduler) rank(r *region, mine bool, bound, whole sim.Time) int {
-	switch {
-	case bound >= min(whole, c.cap) && mine:
-		return 3
-	case bound >= min(whole, c.cap):
-		return 2
-	case c.grants.eager(r):
-		return 1
-	}
-	return 0
 }
 
 // end ends the run, and records fault unless an earlier one is recorded. The caller holds mu.
@@ -395,34 +399,32 @@ func (c *scheduler) stop() {
 	c.mu.Unlock()
 }
 
-// changed wakes the waiting workers.
+// changed is called after anything but a time slice has changed what may run. It wakes one worker,
+// which wakes others if it finds work for them.
 func (c *scheduler) changed() {
-	c.version.Add(1)
+	c.rescan = true
+	if c.over || c.rounds.wantsHelp.Load() {
+		c.crew.wakeAll()
+	} else {
+		c.crew.wakeFor(1)
+	}
+	c.wakeSleepers()
+}
+
+// wait blocks a worker until it may have work. If c.spin is set, it spins before it sleeps, since work
+// comes soon while other workers are running.
+func (c *scheduler) wait(worker int) {
+	ran := c.timeSlices
+	c.crew.wait(worker, c.spin && ran != c.spunInVain, func() { c.spunInVain = ran })
+}
+
+func (c *scheduler) wakeSleepers() {
 	if c.waiting > 0 {
 		c.wake.Broadcast()
 	}
 }
 
-// wait blocks until the next call of changed. If c.spin is set, it spins before it sleeps, since a
-// change comes soon while other workers are running.
-func (c *scheduler) wait() {
-	seen, ran := c.version.Load(), c.timeSlices
-	if c.spin && ran != c.spunInVain {
-		c.mu.Unlock()
-		for range idleSpins {
-			if c.version.Load() != seen {
-				break
-			}
-			runtime.Gosched()
-		}
-		c.mu.Lock()
-	}
-	if c.version.Load() == seen {
-		c.spunInVain = ran
-		c.sleep()
-	}
-}
-
+// sleep blocks until the next change, or the end of a time slice.
 func (c *scheduler) sleep() {
 	c.waiting++
 	c.wake.Wait()

@@ -53,6 +53,7 @@ func (c *scheduler) awaitRecording() {
 
 // deliverTimed is deliver, and notes its time. Once the run is over, all workers wait for it.
 func (c *localRun) deliverTimed() error {
+	defer c.stopForLedger()()
 	began := time.Now()
 	err := c.deliver()
 	took := time.Since(began)

@@ -171,13 +171,7 @@ func (v *view) dropGhost(id sim.EntityID) {
 
 // purge drops the pending publications of dropped ghosts.
 func (v *view) purge() {
-	all := v.remote
-	v.remote = publicationHeap{}
-	all.each(func(p *publication) {
-		if !v.droppedGhosts[p.id] {
-			v.remote.push(p)
-		}
-	})
+	v.remote.removeIf(func(p *publication) bool { return v.droppedGhosts[p.id] })
 	clear(v.droppedGhosts)
 }
 

@@ -6,7 +6,7 @@ import (
 	"runtime"
 	"slices"
 
-	"github.com/simnode/simnode/hugepages"
+	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/geo/tracks"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/partition"
@@ -22,6 +22,10 @@ type world struct {
 	// rs holds the regions by number. The entries for other members' regions are nil.
 	rs      []*region
 	regions int
+	// team does the work outside of time slices.
+	team parallel.Team
+	// regionsPerWorker is the number of regions that share the cache of a processor.
+	regionsPerWorker int
 	// members describes the cluster. It is nil in a single-process run.
 	members *members
 	dir     *directory
@@ -156,6 +160,7 @@ func partitioned(ctx context.Context, p *sim.Program, o Options, m *members) (*w
 		cutEvery: sim.Forever, buffers: make([][]byte, o.Regions),
 		tagged: p.PublicTypes() > 1, maxLead: math.Inf(1), sight: make([]float64, o.Regions),
 	}
+	w.team = parallel.Team{Workers: o.Workers, Ledger: parallel.LedgerOf(ctx)}
 	w.visibility = max(p.Limits.Visibility, w.lookahead)
 	if w.kept, _ = o.Sink.(*tracks.Memory); o.Sink != nil {
 		w.tracks, w.places = o.Tracks, o.Places && p.Space.Kind != sim.NoSpace
@@ -214,6 +219,7 @@ func newWorld(ctx context.Context, p *sim.Program, o Options, m *members) (*worl
 			w.rs[i].view = newView(w, i)
 		}
 	}
+	w.shareCaches()
 	if o.Restore != nil {
 		w.prepareRestore()
 	} else if err := w.populate(ctx, owner); err != nil {
@@ -271,9 +277,11 @@ func (w *world) assign(ctx context.Context) ([]uint16, error) {
 	}
 	w.pmap = m
 	if w.regions > 1 {
-		for i := range owner {
-			owner[i] = uint16(w.regionAt(sim.EntityID(i+1), 0, position(i)))
-		}
+		w.team.Ranges(len(owner), 4096, func(from, to int) {
+			for i := from; i < to; i++ {
+				owner[i] = uint16(w.regionAt(sim.EntityID(i+1), 0, position(i)))
+			}
+		})
 	}
 	return owner, nil
 }
@@ -298,119 +306,6 @@ func (w *world) assignByID(owner []uint16) {
 		}
 		owner[i] = uint16(min(int(share*float64(w.regions)), w.regions-1))
 		sum += w.weight(i)
-	}
-}
-
-// populate adds the scenario's entities and initial events to the local regions. It stops early if
-// ctx is done.
-func (w *world) populate(ctx context.Context, owner []uint16) error {
-	p := w.prog
-	moved := w.makeStores(owner)
-	if err := w.copyInitialTiles(); err != nil {
-		return err
-	}
-	own, err := w.takeRoster(owner)
-	if err != nil {
-		return err
-	}
-	w.reservePlaces(owner)
-	next := 0
-	for i := range owner {
-		if i&(1<<16-1) == 0 && ctx.Err() != nil {
-			return ctx.Err()
-		}
-		r := w.rs[owner[i]]
-		if r == nil {
-			w.dir.set(sim.EntityID(i+1), makePlace(int(owner[i]), 0, 0))
-			continue
-		}
-		id, kind := sim.EntityID(i+1), own.kinds[next]
-		var pos sim.Vec
-		if w.space != nil {
-			pos = w.space.Wrap(own.positions[next])
-		}
-		slot := r.addEntity(id, kind, pos)
-		e := r.ents.at(slot)
-		e.state = own.states[next]
-		next++
-		if moved>>kind&1 != 0 {
-			e.state = r.kinds[kind].store.Take(p.Kinds[kind].InitialStore(), e.state)
-		}
-		at := makePlace(r.id, slot, 0)
-		w.dir.set(id, at)
-		if p.Kinds[kind].Start != nil {
-			r.queue.Push(startMessage(0, at, id))
-		}
-	}
-	w.queueInitialEvents()
-	w.linkTiles()
-	return nil
-}
-
-// unmovedState is the size in bytes from which a state spans enough cache lines to stay where it is.
-const unmovedState = 512
-
-// makeStores gives the local regions their stores, and returns the kinds whose states must move
-// there. Moving keeps the states of a region together, but briefly takes their memory twice. Large
-// states gain nothing by it, so they stay where setup put them, unless it kept foreign ones too.
-func (w *world) makeStores(owner []uint16) (moved sim.KindSet) {
-	p := w.prog
-	for k, kind := range p.Kinds {
-		if w.regions > 1 && (kind.Tiles || kind.InitialStore().Size() < unmovedState) {
-			moved |= 1 << k
-		}
-	}
-	for i := 0; w.hasOtherMembers() && i < len(owner); i++ {
-		if !w.isLocal(int(owner[i])) && p.HasState(sim.EntityID(i+1)) {
-			moved |= 1 << p.EntityKind[i]
-		}
-	}
-	for _, r := range w.local() {
-		for k, kind := range p.Kinds {
-			switch {
-			case w.regions == 1:
-				r.kinds[k].store = kind.InitialStore()
-			case moved>>k&1 != 0:
-				r.kinds[k].store = kind.NewStore()
-			default:
-				r.kinds[k].store = kind.InitialStore().Alias()
-			}
-		}
-	}
-	return moved
-}
-
-// queueInitialEvents queues the scenario's first events.
-func (w *world) queueInitialEvents() {
-	p := w.prog
-	for _, ev := range p.Initial {
-		at := w.dir.find(ev.Entity)
-		r := w.rs[at.region()]
-		if r == nil {
-			continue
-		}
-		e := r.ents.at(at.slot())
-		e.seq++
-		if ev.At != sim.Never {
-			r.queue.Push(&sim.Message{
-				Time: ev.At, Key: sim.MakeKey(p.Events[ev.Event].Priority, ev.Entity),
-				Seq: e.seq<<16 | uint64(ev.Event), Dst: uint64(at), Body: ev.Body,
-			})
-		}
-	}
-}
-
-// reservePlaces preallocates each local region's places for its initial entities.
-func (w *world) reservePlaces(owner []uint16) {
-	if w.space == nil {
-		return
-	}
-	counts := make([]int, w.regions)
-	for _, i := range owner {
-		counts[i]++
-	}
-	for _, r := range w.local() {
-		r.view.places = hugepages.Resize(r.view.places, counts[r.id])
 	}
 }
 

@@ -1,0 +1,255 @@
+package node
+
+import (
+	"slices"
+	"sort"
+
+	"github.com/simnode/simnode/internal/base/parallel"
+	"github.com/simnode/simnode/sim"
+)
+
+const (
+	// mergeBatch is the usual number of observations that one task merges. They fit into the cache.
+	mergeBatch = 2048
+	// samplesPerBatch is the number of observations by which the end of a batch is estimated.
+	samplesPerBatch = 8
+)
+
+// collector merges the observations of all regions into event order and passes them to the sink.
+// The order depends neither on the region of an observation nor on when it arrived.
+type collector struct {
+	team parallel.Team
+	// waiting holds, by region and in time order, the observations not yet passed to the sink.
+	waiting [][]sim.Observation
+	// due holds, by region, the start of waiting that take passes on.
+	due [][]sim.Observation
+	// batches holds the memory of the batches that are merged at the same time.
+	batches []mergedBatch
+}
+
+func compareObs(a, b sim.Observation) int {
+	if obsLess(&a, &b) {
+		return -1
+	}
+	return 1
+}
+
+func obsLess(a, b *sim.Observation) bool {
+	switch {
+	case a.Time != b.Time:
+		return a.Time < b.Time
+	case a.Key != b.Key:
+		return a.Key < b.Key
+	case a.Seq != b.Seq:
+		return a.Seq < b.Seq
+	}
+	return a.Index < b.Index
+}
+
+// teamFor returns the team for work on so many observations.
+func (c *collector) teamFor(observations int) parallel.Team {
+	if observations < mergeBatch {
+		return parallel.Team{}
+	}
+	return c.team
+}
+
+// add appends a region's observations. They are in time order, but zero-delay events may have run
+// out of event order within one time.
+func (c *collector) add(region int, obs []sim.Observation) { copy(c.extend(region, len(obs)), obs) }
+
+// addPending is add for the time slices of the local regions, which get their memory back.
+func (c *collector) addPending(pending []pendingObs, regions []*region) {
+	if len(pending) == 0 {
+		return
+	}
+	c.makeRoom(len(regions))
+	byRegion, n := make([][]*pendingObs, len(regions)), 0
+	for i, p := range pending {
+		byRegion[p.region] = append(byRegion[p.region], &pending[i])
+		n += len(p.obs)
+	}
+	c.teamFor(n).Each(len(regions), func(region int) {
+		for _, p := range byRegion[region] {
+			c.add(region, p.obs)
+			regions[region].obs.recycle(p.obs)
+		}
+	})
+}
+
+func (c *collector) makeRoom(regions int) {
+	for len(c.waiting) < regions {
+		c.waiting = append(c.waiting, nil)
+		c.due = append(c.due, nil)
+	}
+}
+
+// extend is add for n observations that the caller writes into the result.
+func (c *collector) extend(region, n int) []sim.Observation {
+	c.makeRoom(region + 1)
+	had := len(c.waiting[region])
+	c.waiting[region] = withRoom(c.waiting[region], n)[:had+n]
+	return c.waiting[region][had:]
+}
+
+// retract undoes extend.
+func (c *collector) retract(region, n int) {
+	c.waiting[region] = c.waiting[region][:len(c.waiting[region])-n]
+}
+
+// take removes the observations before floor, passes them to sink in order, and returns their
+// number. At the sink's first error, it discards the rest of them and returns the error.
+func (c *collector) take(floor sim.Time, sink sim.Sink) (n int, err error) {
+	last := 0
+	for i, list := range c.waiting {
+		c.due[i] = list[:sort.Search(len(list), func(k int) bool { return list[k].Time >= floor })]
+		if len(c.due[i]) > 0 {
+			n += len(c.due[i])
+			last = i
+		}
+	}
+	switch {
+	case n == 0:
+	case n == len(c.due[last]):
+		c.sortDue(last)
+		err = c.pass(c.due[last], sink)
+		c.dropDue(last)
+	default:
+		team := c.teamFor(n)
+		team.Each(len(c.due), c.sortDue)
+		err = c.mergeDue(team, sink)
+		team.Each(len(c.due), c.dropDue)
+	}
+	return n, err
+}
+
+func (c *collector) sortDue(region int) {
+	list := c.due[region]
+	for k := 1; k < len(list); k++ {
+		if obsLess(&list[k], &list[k-1]) {
+			slices.SortFunc(list, compareObs)
+			return
+		}
+	}
+}
+
+func (c *collector) dropDue(region int) {
+	c.waiting[region] = slices.Delete(c.waiting[region], 0, len(c.due[region]))
+	c.due[region] = nil
+}
+
+func (c *collector) pass(obs []sim.Observation, sink sim.Sink) error {
+	ledger := c.team.Ledger
+	defer ledger.Enter(ledger.Enter(parallel.Recording))
+	return sink.Observe(obs)
+}
+
+// mergeDue divides the event order into batches. It merges as many at a time as the team has
+// workers, and passes them on in order.
+func (c *collector) mergeDue(team parallel.Team, sink sim.Sink) error {
+	for limits := c.batchLimits(); len(limits) > 1; {
+		n := min(team.Size(), len(limits)-1)
+		for len(c.batches) < n {
+			c.batches = append(c.batches, mergedBatch{})
+		}
+		team.Each(n, func(k int) { c.batches[k].merge(c.due, limits[k], limits[k+1]) })
+		for k := range n {
+			if err := c.pass(c.batches[k].obs, sink); err != nil {
+				return err
+			}
+		}
+		limits = limits[n:]
+	}
+	return nil
+}
+
+// batchLimits returns the observations with which the batches start, and one beyond the last batch.
+func (c *collector) batchLimits() []*sim.Observation {
+	var samples []*sim.Observation
+	next := 0
+	for _, list := range c.due {
+		for ; next < len(list); next += mergeBatch / samplesPerBatch {
+			samples = append(samples, &list[next])
+		}
+		next -= len(list)
+	}
+	slices.SortFunc(samples, func(a, b *sim.Observation) int { return compareObs(*a, *b) })
+	limits := []*sim.Observation{{Time: -1}}
+	for k := samplesPerBatch; k < len(samples); k += samplesPerBatch {
+		limits = append(limits, samples[k])
+	}
+	return append(limits, &sim.Observation{Time: sim.Never})
+}
+
+// mergedBatch is a range of the event order.
+type mergedBatch struct {
+	_   padding
+	obs []sim.Observation
+	// rest holds what has yet to be merged of each region that has observations in the range.
+	rest [][]sim.Observation
+	// heads is a binary heap of the first observations in rest.
+	heads []mergeHead
+}
+
+// mergeHead repeats the fields of an observation that decide most comparisons.
+type mergeHead struct {
+	time sim.Time
+	key  uint64
+	list int
+}
+
+// merge fills the batch with the observations of sorted lists from one up to another.
+func (b *mergedBatch) merge(lists [][]sim.Observation, from, to *sim.Observation) {
+	b.obs = b.obs[:0]
+	b.rest = b.rest[:0]
+	for _, list := range lists {
+		if list = list[countBefore(list, from):countBefore(list, to)]; len(list) > 0 {
+			b.heads = append(b.heads, mergeHead{list[0].Time, list[0].Key, len(b.rest)})
+			b.rest = append(b.rest, list)
+		}
+	}
+	for i := len(b.heads)/2 - 1; i >= 0; i-- {
+		b.siftDown(i)
+	}
+	for len(b.heads) > 0 {
+		head := &b.heads[0]
+		list := b.rest[head.list]
+		b.obs = append(b.obs, list[0])
+		b.rest[head.list] = list[1:]
+		if len(list) > 1 {
+			head.time, head.key = list[1].Time, list[1].Key
+		} else {
+			*head = b.heads[len(b.heads)-1]
+			b.heads = b.heads[:len(b.heads)-1]
+		}
+		b.siftDown(0)
+	}
+}
+
+func countBefore(sorted []sim.Observation, limit *sim.Observation) int {
+	return sort.Search(len(sorted), func(k int) bool { return !obsLess(&sorted[k], limit) })
+}
+
+func (b *mergedBatch) siftDown(i int) {
+	heads := b.heads
+	for child := 2*i + 1; child < len(heads); i, child = child, 2*child+1 {
+		if child+1 < len(heads) && b.less(&heads[child+1], &heads[child]) {
+			child++
+		}
+		if !b.less(&heads[child], &heads[i]) {
+			return
+		}
+		heads[i], heads[child] = heads[child], heads[i]
+	}
+}
+
+func (b *mergedBatch) less(x, y *mergeHead) bool {
+	return x.time < y.time || x.time == y.time && b.lessAtOneTime(x, y)
+}
+
+func (b *mergedBatch) lessAtOneTime(x, y *mergeHead) bool {
+	if x.key != y.key {
+		return x.key < y.key
+	}
+	return obsLess(&b.rest[x.list][0], &b.rest[y.list][0])
+}

@@ -1,0 +1,85 @@
+package node
+
+import (
+	"runtime"
+	"sync"
+	"sync/atomic"
+)
+
+// pollsPerSpin is how often an idle worker polls before it offers its processor to other goroutines.
+// An offer takes a lock of the runtime, which many workers would fight for.
+const pollsPerSpin = 100
+
+// crew lets idle workers wait, and wakes only as many as have work. Its methods are called with the
+// scheduler's lock held.
+type crew struct {
+	seats []seat
+	// idle lists the workers that wait and have not been woken.
+	idle []int
+	// woken counts the workers that have been woken, and do not have the lock yet.
+	woken int
+}
+
+// seat is where one worker waits.
+type seat struct {
+	_       padding
+	waiting atomic.Bool
+	bell    sync.Cond
+	// place is the worker's index in crew.idle, while it waits.
+	place int
+}
+
+func newCrew(workers int, lock sync.Locker) crew {
+	c := crew{seats: make([]seat, workers)}
+	for i := range c.seats {
+		c.seats[i].bell.L = lock
+	}
+	return c
+}
+
+// wait releases the lock until the worker is woken. With spin, the worker polls before it sleeps.
+// beforeSleep is called with the lock held.
+func (c *crew) wait(worker int, spin bool, beforeSleep func()) {
+	s := &c.seats[worker]
+	s.waiting.Store(true)
+	s.place = len(c.idle)
+	c.idle = append(c.idle, worker)
+	if spin {
+		s.bell.L.Unlock()
+		for polls := 0; polls < idleSpins*pollsPerSpin && s.waiting.Load(); polls++ {
+			if polls%pollsPerSpin == 0 {
+				runtime.Gosched()
+			}
+		}
+		s.bell.L.Lock()
+	}
+	for s.waiting.Load() {
+		beforeSleep()
+		s.bell.Wait()
+	}
+	c.woken--
+}
+
+// wake wakes a worker if it waits.
+func (c *crew) wake(worker int) {
+	s := &c.seats[worker]
+	if !s.waiting.Load() {
+		return
+	}
+	last := c.idle[len(c.idle)-1]
+	c.idle[s.place] = last
+	c.seats[last].place = s.place
+	c.idle = c.idle[:len(c.idle)-1]
+	c.woken++
+	s.waiting.Store(false)
+	s.bell.Signal()
+}
+
+// wakeFor sees to it that a worker is on its way for each of n tasks, as far as workers are idle.
+func (c *crew) wakeFor(n int) {
+	for c.woken < n && len(c.idle) > 0 {
+		c.wake(c.idle[len(c.idle)-1])
+	}
+}
+
+func (c *crew) wakeAll() { c.wakeFor(len(c.seats)) }

@@ -1,0 +1,190 @@
+package node
+
+import (
+	"math/bits"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// This file decides which region a worker runs next. A region is running, ready in the queue of
+// its worker, or waiting for a higher bound. The grantSource names the waiting regions whose bounds
+// have risen, so a time slice need not look at the others.
+
+// choose returns the region that a worker should run and its bound, or -1 if there is none. It wakes
+// other workers for the remaining regions that are ready.
+func (c *scheduler) choose(worker int) (int, sim.Time) {
+	if c.hold || c.looking > 0 || c.grants.inRounds() {
+		return -1, 0
+	}
+	c.due = c.grants.dueRegions(c.due[:0])
+	if c.rescan {
+		c.rescan = false
+		c.due = c.appendOwn(c.due[:0])
+	}
+	for _, i := range c.due {
+		c.enqueueIfReady(i)
+	}
+	for c.ready.count > 0 {
+		i := c.ready.take(worker)
+		// The cap may have fallen since the region was queued, or a capture may have taken it.
+		if next, bound := c.reach(i); next < bound {
+			c.crew.wakeFor(c.ready.count)
+			return i, bound
+		}
+		c.enqueueIfReady(i)
+	}
+	return c.chooseEagerly()
+}
+
+// appendOwn appends the numbers of the local regions.
+func (c *scheduler) appendOwn(list []int) []int {
+	for _, r := range c.own {
+		list = append(list, r.id)
+	}
+	return list
+}
+
+// reach returns the time of region i's next event, and the bound of a time slice. The first is Never
+// if no bound would let the region run now.
+func (c *scheduler) reach(i int) (next, bound sim.Time) {
+	if c.busy[i] || c.wanted[i] {
+		return sim.Never, 0
+	}
+	next = c.grants.effective(i)
+	limit := c.w.fence()
+	if c.failure != nil {
+		if r := c.w.rs[i]; next > c.failure.Time || r.failure != nil && r.stopped() {
+			return sim.Never, 0
+		}
+		limit = min(limit, c.failure.Time.Add(1))
+	}
+	return next, min(c.grants.bound(i), limit)
+}
+
+// enqueueIfReady queues region i if its bound covers the whole bucket of its next event. Otherwise it
+// has the region wait for such a bound.
+func (c *scheduler) enqueueIfReady(i int) {
+	if c.ready.queued[i] {
+		return
+	}
+	next, bound := c.reach(i)
+	if next == sim.Never {
+		return
+	}
+	needed := max(min(c.w.rs[i].queue.Worthwhile(next), c.w.fence(), c.cap), next+1)
+	if bound < needed {
+		c.grants.await(i, needed)
+		return
+	}
+	c.ready.add(i, next)
+	c.crew.wake(c.ready.home[i])
+}
+
+// chooseEagerly is choose for regions whose bounds end inside a bucket. It takes the one that is
+// farthest behind.
+func (c *scheduler) chooseEagerly() (best int, bestBound sim.Time) {
+	best = -1
+	if c.grants.isPatient() {
+		return best, 0
+	}
+	bestNext, candidates := sim.Never, 0
+	for _, r := range c.own {
+		next, bound := c.reach(r.id)
+		if next >= bound || !c.grants.eager(r) {
+			continue
+		}
+		candidates++
+		if next < bestNext {
+			best = r.id
+			bestNext, bestBound = next, bound
+		}
+	}
+	c.crew.wakeFor(candidates - 1)
+	return best, bestBound
+}
+
+// readyQueues holds the regions that can run, in a queue for each worker. A region always joins
+// the same queue, so that its memory stays in the cache of one processor.
+type readyQueues struct {
+	queues []timeHeap
+	// filled has a bit for each queue that holds a region.
+	filled []uint64
+	// home holds the worker of each region.
+	home []int
+	// queued marks the regions that are in a queue.
+	queued []bool
+	count  int
+}
+
+func newReadyQueues(own []*region, regions, workers int) readyQueues {
+	q := readyQueues{
+		queues: make([]timeHeap, workers),
+		filled: make([]uint64, (workers+63)/64),
+		home:   make([]int, regions),
+		queued: make([]bool, regions),
+	}
+	for k, r := range own {
+		q.home[r.id] = k % workers
+	}
+	return q
+}
+
+func (q *readyQueues) add(region int, next sim.Time) {
+	worker := q.home[region]
+	q.queues[worker].push(timedRegion{next, region})
+	q.filled[worker/64] |= 1 << (worker % 64)
+	q.queued[region] = true
+	q.count++
+}
+
+// take removes the region that is farthest behind from the worker's queue. If that is empty, it
+// steals from another queue, of which one must hold a region.
+func (q *readyQueues) take(worker int) int {
+	for word := 0; len(q.queues[worker]) == 0; word++ {
+		if q.filled[word] != 0 {
+			worker = 64*word + bits.TrailingZeros64(q.filled[word])
+		}
+	}
+	region := q.queues[worker].pop().region
+	if len(q.queues[worker]) == 0 {
+		q.filled[worker/64] &^= 1 << (worker % 64)
+	}
+	q.queued[region] = false
+	q.count--
+	return region
+}
+
+type timedRegion struct {
+	next   sim.Time
+	region int
+}
+
+// timeHeap is a binary heap with the earliest region first. Package heap would allocate at each push.
+type timeHeap []timedRegion
+
+func (h *timeHeap) push(x timedRegion) {
+	list := append(*h, x)
+	i := len(list) - 1
+	for ; i > 0 && x.next < list[(i-1)/2].next; i = (i - 1) / 2 {
+		list[i] = list[(i-1)/2]
+	}
+	list[i] = x
+	*h = list
+}
+
+func (h *timeHeap) pop() timedRegion {
+	list, last := *h, len(*h)-1
+	first, i := list[0], 0
+	for child := 1; child < last; i, child = child, 2*child+1 {
+		if child+1 < last && list[child+1].next < list[child].next {
+			child++
+		}
+		if list[child].next >= list[last].next {
+			break
+		}
+		list[i] = list[child]
+	}
+	list[i] = list[last]
+	*h = list[:last]
+	return first
+}
