@@ -28,17 +28,21 @@ func speedCases(t *testing.T) []speedCase {
 	if runtime.NumCPU() < 2 {
 		t.Skip("needs two cores")
 	}
+	return []speedCase{
+		{"air", program(), "airspace-us", nil},
+		flockCase(t),
+		{"air-x10", program(), "airspace-us", strings.Fields("--set params.traffic=10 --set params.utc_start=14h --end 6h --record off")},
+	}
+}
+
+func flockCase(t testing.TB) speedCase {
 	c := &cluster{t: t, dir: t.TempDir()}
 	flock := filepath.Join(c.dir, "flock")
 	if _, err := run(t.Context(), ".", "go", "build", "-o", flock, "../examples/flock"); err != nil {
 		t.Fatal(err)
 	}
 	birds := c.scenario("model: flock\nend: 12 s\nparams: {birds: 400000, side: 20 km, sight: 56.42 m, noise: 90 deg}\n")
-	return []speedCase{
-		{"air", program(), "airspace-us", nil},
-		{"flock", flock, filepath.Join(c.dir, birds), nil},
-		{"air-x10", program(), "airspace-us", strings.Fields("--set params.traffic=10 --set params.utc_start=14h --end 6h --record off")},
-	}
+	return speedCase{"flock", flock, filepath.Join(c.dir, birds), nil}
 }
 
 // inTurn runs each of several ways in turn, for speedRounds, and checks that all give one digest. It
@@ -88,7 +92,12 @@ func TestSpeedWithTinyLookaheads(t *testing.T) {
 // within an hour, and go up to 30 links along each axis.
 func TestSpeedOfRoadTraffic(t *testing.T) {
 	long(t, "three minutes")
-	const side, trips, reach = 159, 1_000_000, 30
+	onTwoCores(t, []speedCase{{"grid", program(), roadGrid(t, 1_000_000), nil}})
+}
+
+// roadGrid writes the grid with so many trips, and returns the path of its scenario.
+func roadGrid(t testing.TB, trips int) string {
+	const side, reach = 159, 30
 	inside := func(x, y int) bool { return min(x, y) >= 0 && max(x, y) < side }
 	nodes, links, table := []byte("name,x (m),y (m)\n"), []byte("from,to,speed_limit (km/h),capacity\n"), []byte("depart (s),from,to\n")
 	for j := range side * side {
@@ -104,7 +113,7 @@ func TestSpeedOfRoadTraffic(t *testing.T) {
 	for i := 0; i < trips; {
 		from, east, north := r.IntN(side*side), r.IntN(2*reach+1)-reach, r.IntN(2*reach+1)-reach
 		if to := from + east + side*north; inside(from%side+east, from/side+north) && to != from {
-			table, i = fmt.Appendf(table, "%.4f,%d,%d\n", float64(i)*3600/trips, from, to), i+1
+			table, i = fmt.Appendf(table, "%.4f,%d,%d\n", float64(i)*3600/float64(trips), from, to), i+1
 		}
 	}
 	dir, scenario := t.TempDir(), "model: platforms\nservices: {city: {is: roads, file: links.csv, nodes: nodes.csv, trips: trips.csv}}\n"
@@ -113,7 +122,7 @@ func TestSpeedOfRoadTraffic(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	onTwoCores(t, []speedCase{{"grid", program(), filepath.Join(dir, "grid.yaml"), nil}})
+	return filepath.Join(dir, "grid.yaml")
 }
 
 func onTwoCores(t *testing.T, cases []speedCase) {

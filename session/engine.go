@@ -5,14 +5,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
-	"runtime/pprof"
 	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/base/stopwatch"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/geo/tracks"
@@ -89,9 +88,12 @@ func (e *engine) execute(ctx context.Context) (*summary.Summary, error) {
 	case err == nil && out.Interrupted && w.dir != nil:
 		return nil, errors.Join(errSuspended, e.recorder.Close())
 	}
+	ledger := parallel.LedgerOf(ctx)
+	ledger.Enter(parallel.Files)
 	if err := errors.Join(err, e.recorder.Finish(out.End)); err != nil {
 		return nil, err
 	}
+	ledger.Enter(parallel.Report)
 	regions := len(out.Regions)
 	return w.plan.Summarize(summary.Run{Dir: w.out, Regions: regions, Workers: min(o.Workers, regions), Recorder: e.recorder, Outcome: out, Wall: wall, From: w.start.At})
 }
@@ -104,6 +106,10 @@ func (e *engine) prepare(ctx context.Context) (o node.Options, err error) {
 		o.Lens, o.Paused = &e.lens, w.Paused
 	}
 	o.Regions, o.Workers = regionsAndWorkers(p.Spec, p.Program)
+	if w.Scaling > 0 {
+		o.Regions, _ = regionsAndWorkers(control.Spec{Regions: p.Spec.Regions, Workers: w.Scaling}, p.Program)
+		o.Workers = 1
+	}
 	o.ChooseRegions = p.Spec.Regions == 0
 	if o.Balance, err = loadbalance.ParsePolicy(p.Spec.Balance); err != nil {
 		return o, err
@@ -175,10 +181,9 @@ func (e *engine) runWithinGrace(ctx context.Context, o node.Options) (*node.Outc
 	var out *node.Outcome
 	done := make(chan error, 1)
 	go func() {
-		done <- profiled(e.w.Profile, func() (err error) {
-			out, err = node.Run(ctx, e.w.plan.Program, o)
-			return err
-		})
+		var err error
+		out, err = node.Run(ctx, e.w.plan.Program, o)
+		done <- err
 	}()
 	var expired <-chan time.Time
 	for stopping := ctx.Done(); ; {
@@ -194,23 +199,6 @@ func (e *engine) runWithinGrace(ctx context.Context, o node.Options) (*node.Outc
 			return nil, unsavedError{fmt.Errorf("stopped; the final checkpoint was not written within %v", e.w.policy.Grace)}
 		}
 	}
-}
-
-// profiled calls run and, unless name is empty, writes its CPU profile to that file.
-func profiled(name string, run func() error) (err error) {
-	if name == "" {
-		return run()
-	}
-	f, err := os.Create(name)
-	if err == nil {
-		defer func() { err = cmp.Or(err, f.Close()) }()
-		err = pprof.StartCPUProfile(f)
-	}
-	if err != nil {
-		return fmt.Errorf("--cpuprofile: %w", err)
-	}
-	defer pprof.StopCPUProfile()
-	return run()
 }
 
 func (e *engine) report(n node.Progress) {

@@ -99,7 +99,7 @@ func (r *local) performUnlessHung(ctx context.Context, o Options) (*summary.Summ
 	err := errors.New("the model's results exited their goroutine (runtime.Goexit): this is a bug in the model")
 	done := wait.Go(func() {
 		defer func() { err = cmp.Or(err, r.workspace.close()) }()
-		s, err = r.perform(ctx, r.workspace)
+		s, err = r.performMeasured(ctx, r.workspace)
 	})
 	select {
 	case <-done:

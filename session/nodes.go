@@ -116,8 +116,8 @@ func (n *nodes) run(ctx context.Context, recordIn string) (s *summary.Summary, e
 		return nil, err
 	}
 	defer service.Close()
-	// Before the start and after the results, the nodes have nothing to finish.
-	defer func() { n.cluster.Stop(err == nil || errors.Is(err, ErrNotStarted)) }()
+	// Before the start and after the results, the nodes have nothing to finish but their profiles.
+	defer func() { n.cluster.Stop(err == nil && n.w.Profile == "" || errors.Is(err, ErrNotStarted)) }()
 	spec := p.Spec
 	spec.Checkpoints = n.w.policy.Job()
 	spec.Workers = (cmp.Or(spec.Workers, limits.Processors()) + spec.Nodes - 1) / spec.Nodes
@@ -128,6 +128,7 @@ func (n *nodes) run(ctx context.Context, recordIn string) (s *summary.Summary, e
 	}
 	options := supervisor.Options{
 		Nodes: spec.Nodes, Workers: spec.Workers, Paced: p.Pace > 0, Ticket: service.Ticket(), Labels: strings.Join(labels, " "),
+		Profile: n.w.Profile,
 	}
 	if err = n.cluster.Start(ctx, options); err == nil {
 		s, err = n.supervise(ctx, api.Submission{Name: "run", Bundle: p.Bundle, Spec: spec})

@@ -81,8 +81,12 @@ type Options struct {
 	Accept func(*Plan) error
 	// Program is the command that messages suggest; the default is "simnode".
 	Program string
-	// Profile is a file for a CPU profile of the run.
+	// Profile is a file for a CPU profile of the run, from reading the scenario to writing the report.
+	// Each node writes its own, to this name with a dot and the node's name after it.
 	Profile string
+	// Scaling, if not 0, is a number of cores. The run has the regions for so many but one worker, and
+	// measures its work and critical path; see summary.Scaling.
+	Scaling int
 	// HungAfter is how long the disk of Data may complete no write before the run is aborted; the
 	// default is a minute.
 	HungAfter time.Duration
@@ -110,8 +114,6 @@ func (o *Options) check() error {
 		return usage.Errorf("HungAfter is %v: use a positive duration, or 0 for the default", o.HungAfter)
 	case o.Nodes < 0 || o.Nodes > supervisor.MaxNodes:
 		return usage.Errorf("%d nodes: use from 1 to %d, or 0 for this process alone", o.Nodes, supervisor.MaxNodes)
-	case o.Nodes > 0 && o.Profile != "":
-		return usage.Errorf("--cpuprofile profiles a single process and cannot be used with --nodes")
 	}
 	return usage.Wrap(gate.CheckTerms(o.Participants))
 }

@@ -52,6 +52,8 @@ type Summary struct {
 	OwnResults []string `json:"own_results,omitempty"`
 	// Units holds the units of a scenario's results, by paths such as wait.mean.
 	Units map[string]string `json:"units,omitempty"`
+	// Scaling is set only with --scaling. It covers the writing of summary.json, which therefore lacks it.
+	Scaling *Scaling `json:"scaling,omitempty"`
 
 	// End is EndTime in ticks.
 	End sim.Time `json:"-"`
@@ -184,6 +186,9 @@ func (s *Summary) Text() ([]byte, error) {
 	}
 	printList(&b, "warnings", warnings)
 	printList(&b, "outputs", s.Outputs)
+	if s.Scaling != nil {
+		s.Scaling.print(&b)
+	}
 	return b.Bytes(), nil
 }
 

@@ -9,11 +9,16 @@ type Orders struct {
 	Join []string `json:"join"`
 	// Spin is set if the node shares its processors with no other, and the run has no pace.
 	Spin bool `json:"spin"`
+	// Profile is the file for the node's CPU profile, or empty.
+	Profile string `json:"profile,omitempty"`
 }
 
 // order tells a new process to join the other nodes whose addresses are known.
 func (p *Cluster) order(c *child) {
 	o := Orders{Spin: p.spin}
+	if p.profile != "" {
+		o.Profile = p.profile + "." + c.name
+	}
 	for _, other := range p.children {
 		if other != c && other.at.Address != "" {
 			o.Join = append(o.Join, other.at.Address)

@@ -55,6 +55,8 @@ type Cluster struct {
 	letSleep func()
 	// spin is Orders.Spin.
 	spin bool
+	// profile is Options.Profile.
+	profile string
 
 	// mu guards children and closed. A child that exits is replaced, unless closed is set.
 	mu       sync.Mutex
@@ -93,6 +95,8 @@ type Options struct {
 	Ticket string
 	// Labels holds the labels of each node, separated by commas, with a space between two nodes.
 	Labels string
+	// Profile, unless empty, starts the names of the nodes' CPU profiles. A killed node writes none.
+	Profile string
 }
 
 // Address is what a node prints when it has started.
@@ -124,6 +128,7 @@ func (p *Cluster) Start(ctx context.Context, o Options) error {
 	p.env = append(os.Environ(), TicketVariable+"="+o.Ticket, limits.SharedBy(o.Nodes),
 		"SIMNODE_GOSSIP_KEY="+base64.StdEncoding.EncodeToString(key[:]), "SIMNODE_CLUSTER_NAME=run-"+strings.ToLower(rand.Text()))
 	n := o.Nodes
+	p.profile = o.Profile
 	p.labels = strings.Split(o.Labels, " ")
 	if !o.Paced {
 		p.letSleep, p.spin = stayAwake(n), n <= limits.Processors()

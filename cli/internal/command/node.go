@@ -10,6 +10,7 @@ import (
 	"log/slog"
 	"os"
 	"os/signal"
+	"runtime/pprof"
 	"sync"
 	"syscall"
 	"time"
@@ -160,6 +161,7 @@ func (e *Env) node(ctx context.Context, flags *pflag.FlagSet, f *nodeFlags) erro
 	case <-n.Drained():
 	case <-ctx.Done():
 	}
+	pprof.StopCPUProfile() // in case the orders have started one
 	// Close the node first. A goroutine that still writes would recreate files, or would exit the
 	// process on finding its directory gone.
 	n.CloseWithin(3 * time.Second)
@@ -188,7 +190,14 @@ func joinLocalRun(config *server.Config, ticket string) (err error) {
 		config.Timing = cluster.Loopback()
 		config.Timing.Settle = time.Nanosecond // there is no earlier cluster to hear of
 	}
-	return nil
+	if orders.Profile == "" {
+		return nil
+	}
+	file, err := os.Create(orders.Profile) // it stays open until the process exits
+	if err != nil {
+		return fmt.Errorf("--cpuprofile: %w", err)
+	}
+	return pprof.StartCPUProfile(file)
 }
 
 // serialWriter lets a node's log and its other messages share a writer. It is not a terminal, so

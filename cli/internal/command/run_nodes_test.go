@@ -228,7 +228,7 @@ func TestRunNodesRefuses(t *testing.T) {
 	for args, want := range map[string]string{
 		"--nodes 0":                                       "from 1 to 64",
 		"--nodes 65":                                      "from 1 to 64",
-		"--nodes 2 --cpuprofile x":                        "cannot be used with --nodes",
+		"--nodes 2 --scaling 4":                           "on one worker",
 		"--nodes 2 --record everything":                   "allowed: off",
 		"--nodes 2 --mtbf 1h":                             "--checkpoint-every auto",
 		"--nodes 2 --checkpoint-every none --data x":      "requires --nodes without --data",

@@ -1,0 +1,87 @@
+package session
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"runtime/metrics"
+	"runtime/pprof"
+	"time"
+
+	"github.com/simnode/simnode/internal/base/parallel"
+	"github.com/simnode/simnode/lbts"
+	"github.com/simnode/simnode/node"
+	"github.com/simnode/simnode/summary"
+	"github.com/simnode/simnode/usage"
+)
+
+// performMeasured is perform with the measurements of Options.Profile and Options.Scaling.
+func (r *local) performMeasured(ctx context.Context, w *workspace) (_ *summary.Summary, err error) {
+	if w.Profile != "" {
+		var profile bytes.Buffer
+		if err := pprof.StartCPUProfile(&profile); err != nil {
+			return nil, fmt.Errorf("--cpuprofile: %w", err)
+		}
+		defer func() {
+			pprof.StopCPUProfile()
+			if r.backend != nil { // the file of a refused run may belong to another
+				err = cmp.Or(err, os.WriteFile(w.Profile, profile.Bytes(), 0o666))
+			}
+		}()
+	}
+	if w.Scaling == 0 {
+		return r.perform(ctx, w)
+	}
+	if err := w.checkScaling(); err != nil {
+		return nil, err
+	}
+	w.Pace = "none"
+	ledger, collected := parallel.NewLedger(w.Scaling), collectorTime()
+	s, err := r.perform(parallel.WithLedger(ctx, ledger), w)
+	if err == nil {
+		s.Scaling = scalingOf(ledger.Close(collectorTime() - collected))
+	}
+	return s, err
+}
+
+func (o *Options) checkScaling() error {
+	sync, _ := lbts.ParseSync(o.Sync) // Plan.Check reports a wrong one
+	waits := o.View != nil || len(o.Participants) > 0 || o.Pace != "" && o.Pace != "none"
+	switch {
+	case o.Scaling < 0 || o.Scaling > node.MaxRegions:
+		return usage.Errorf("--scaling %d: use a number of cores from 1 to %d", o.Scaling, node.MaxRegions)
+	case o.Workers > 1 || o.Nodes > 0 || sync == lbts.Speculative:
+		return usage.Errorf("--scaling times a conservative run on one worker: leave out --workers, --nodes and --sync")
+	case waits || o.Data != "":
+		return usage.Errorf("--scaling times a run that waits for nothing: leave out --data, --pace, --view and participants")
+	}
+	return nil
+}
+
+// collectorTime returns the processor time of the garbage collector's own goroutines so far.
+func collectorTime() time.Duration {
+	samples := []metrics.Sample{
+		{Name: "/cpu/classes/gc/mark/dedicated:cpu-seconds"},
+		{Name: "/cpu/classes/gc/mark/idle:cpu-seconds"},
+	}
+	metrics.Read(samples)
+	return time.Duration((samples[0].Value.Float64() + samples[1].Value.Float64()) * float64(time.Second))
+}
+
+func scalingOf(estimates []parallel.Estimate) *summary.Scaling {
+	limited, unlimited := estimates[:len(estimates)-1], estimates[len(estimates)-1]
+	s := &summary.Scaling{Total: summary.StageTimes{Name: "total", CriticalPath: unlimited.Total().Seconds()}}
+	for stage := range parallel.Stages {
+		s.Stages = append(s.Stages, summary.StageTimes{Name: stage.String(), CriticalPath: unlimited.Times[stage].Seconds()})
+	}
+	for _, e := range limited {
+		s.Cores = append(s.Cores, e.Cores)
+		s.Total.Computed = append(s.Total.Computed, e.Total().Seconds())
+		for stage, t := range e.Times {
+			s.Stages[stage].Computed = append(s.Stages[stage].Computed, t.Seconds())
+		}
+	}
+	return s
+}

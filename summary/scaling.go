@@ -1,0 +1,44 @@
+package summary
+
+import (
+	"bytes"
+	"fmt"
+)
+
+// Scaling holds the times that a run would take on several numbers of cores. They are computed from
+// its work and critical path on one worker, and leave out what cores lose by sharing memory.
+type Scaling struct {
+	// Cores starts with 1, for which the time is the measured work.
+	Cores  []int        `json:"cores"`
+	Stages []StageTimes `json:"stages"`
+	Total  StageTimes   `json:"total"`
+}
+
+// StageTimes holds the seconds that a stage adds to a run.
+type StageTimes struct {
+	Name string `json:"name"`
+	// Computed has a time for each entry of Scaling.Cores.
+	Computed []float64 `json:"computed_s"`
+	// CriticalPath is the time on any number of cores.
+	CriticalPath float64 `json:"critical_path_s"`
+}
+
+func (s *Scaling) print(b *bytes.Buffer) {
+	fmt.Fprintf(b, "computed seconds\n  %-18s", "cores")
+	for _, cores := range s.Cores {
+		fmt.Fprintf(b, " %7d", cores)
+	}
+	fmt.Fprintln(b, "  critical path")
+	for _, stage := range s.Stages {
+		stage.print(b)
+	}
+	s.Total.print(b)
+}
+
+func (t *StageTimes) print(b *bytes.Buffer) {
+	fmt.Fprintf(b, "  %-18s", t.Name)
+	for _, seconds := range t.Computed {
+		fmt.Fprintf(b, " %7.3f", seconds)
+	}
+	fmt.Fprintf(b, " %14.3f\n", t.CriticalPath)
+}
