@@ -424,12 +424,13 @@ func (q *Queue) popAny(bound sim.Time) *sim.Message {
 
 // prefetchAhead prefetches for the upcoming events.
 func (q *Queue) prefetchAhead() {
+	q.prefetched = len(q.refs)
 	if len(q.refs) > burst {
 		q.recycle()
+		q.prefetched = min(q.prefetched, q.next+bucketTarget) // so that the next call comes soon
 	}
-	q.prefetched = len(q.refs)
 	if q.Prefetch != nil {
-		q.prefetched = q.next + q.Prefetch(q.refs[q.next:])
+		q.prefetched = q.next + q.Prefetch(q.refs[q.next:q.prefetched])
 	}
 }
 
