@@ -237,9 +237,10 @@ func installPasses(slot *platform.Slot, set *passesSettings) {
 // update raises the events that are due, and waits for the next.
 func (w *passes) update(p *platform.Platform) {
 	s, next := w.state.Of(p), sim.Never
+	turned := s.Motion != p.Motion()
 	for i := range s.Sky {
 		f := &s.Sky[i]
-		if f.Stretch.Until <= p.Now() || s.Motion != p.Motion() {
+		if f.Stretch.Until <= p.Now() || turned {
 			w.follow(p, f, s.Motion)
 		}
 		passing := false
