@@ -109,7 +109,7 @@ func (s *scope) own(name string) *script.Expr {
 	case name == "it" && s.unknownIt:
 		return script.Failed()
 	case name == "it" && s.it != nil:
-		return &script.Expr{Type: script.Type{Kind: script.Record, Layout: s.it}, Record: func(f *script.Frame) unsafe.Pointer { return f.It }}
+		return script.It(s.it)
 	case name == "it" && s.element.Kind != script.Invalid:
 		return script.Field{Type: s.element}.Load(func(f *script.Frame) unsafe.Pointer { return f.It })
 	case s.template == nil:

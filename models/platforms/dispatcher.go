@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math"
 	"slices"
+	"sync"
 
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
@@ -59,6 +60,10 @@ type dispatcher struct {
 	roll        *platform.Roll
 	// place is nil if a task has no position.
 	place func(*platform.Message) *sim.Vec
+	// veto is that of the cost, or nil.
+	veto *platform.Veto[candidate]
+	// mismatches caches the last mismatch of each platform, by ID.
+	mismatches sync.Map
 
 	assigned, finished, returned, refused platform.Signal[taskNews]
 }
@@ -83,6 +88,8 @@ func installDispatcher(slot *platform.Slot, set *dispatcherSettings) {
 		returned: platform.DefineSignal[taskNews](slot, "returned", "a task has come back unfinished, and waits again"),
 		refused:  platform.DefineSignal[taskNews](slot, "refused", "a task has left the queue without a responder")}
 	d.line = newLine[platform.Message](slot, set.lineSettings, d)
+	d.veto = set.Cost.Veto()
+	removal(slot).Listen(slot, func(p *platform.Platform, _ *sim.None) { d.mismatches.Delete(p.ID()) })
 	type addition struct {
 		Task platform.Message `param:"task" unit:"own" doc:"the task, made by calling the name of its type"`
 		terms
@@ -115,9 +122,18 @@ func (d *dispatcher) load(p *platform.Platform) (busy, capacity int) {
 
 func (d *dispatcher) serve(p *platform.Platform) {
 	state := d.state.Of(p)
+	var backlog *sieve // nil until a task is passed over
 	for at := 0; at < len(d.line.jobs(p)) && state.Busy < len(state.Members); {
-		m := d.best(p, &d.line.jobs(p)[at].What)
+		task := &d.line.jobs(p)[at].What
+		if backlog != nil && backlog.rejects(p, task) {
+			at++
+			continue
+		}
+		m := d.best(p, task)
 		if m == nil {
+			if backlog == nil && d.veto != nil && len(d.line.jobs(p))-at > shortBacklog {
+				backlog = d.newSieve(p)
+			}
 			at++
 			continue
 		}
@@ -128,20 +144,37 @@ func (d *dispatcher) serve(p *platform.Platform) {
 		d.assigned.Raise(p, newsOf(p, &m.Job, m.Last.Self.ID))
 		d.dispatching.order.Send(p.Context(), m.Last.Self.ID, p.World().Lookahead(), order{m.Job.What, m.Order})
 	}
+	if backlog != nil {
+		d.mismatches.Store(p.ID(), backlog.found)
+	}
+}
+
+// candidate returns the responder as it is now, without a task.
+func (m *member) candidate(p *platform.Platform) candidate {
+	c := candidate{Contact: m.Last.Self, Rating: m.Last.Rating, Idle: p.Now().Sub(m.Since)}
+	c.Time = p.Now()
+	c.Position = p.World().Space().Position(c.Motion, p.Now())
+	return c
+}
+
+// offer completes a candidate with a task.
+func (d *dispatcher) offer(p *platform.Platform, c *candidate, task *platform.Message) {
+	c.Task = *task
+	if d.place != nil {
+		c.Distance = p.World().Space().Distance(c.Position, *d.place(task))
+	}
 }
 
 // best returns the free responder that has the least cost for a task, or nil.
 func (d *dispatcher) best(p *platform.Platform, task *platform.Message) (best *member) {
-	space, members, least := p.World().Space(), d.state.Of(p).Members, math.Inf(1)
+	members, least := d.state.Of(p).Members, math.Inf(1)
 	for i := range members {
 		m := &members[i]
 		if m.Busy {
 			continue
 		}
-		c := candidate{Contact: m.Last.Self, Rating: m.Last.Rating, Idle: p.Now().Sub(m.Since), Task: *task}
-		if c.Time, c.Position = p.Now(), space.Position(c.Motion, p.Now()); d.place != nil {
-			c.Distance = space.Distance(c.Position, *d.place(task))
-		}
+		c := m.candidate(p)
+		d.offer(p, &c, task)
 		if cost := d.Cost.Of(p, c); cost < least || cost == least && best != nil && m.Since < best.Since {
 			best, least = m, cost
 		}

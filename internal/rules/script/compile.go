@@ -351,7 +351,7 @@ func (u *unit) members(e *Expr, at Place) []Member {
 	case Record:
 		var list []Member
 		for _, f := range e.Type.Layout.Fields {
-			list = append(list, Member{f.Name, func() *Expr { return f.Load(e.Record) }})
+			list = append(list, Member{f.Name, func() *Expr { return e.field(f) }})
 		}
 		for _, d := range e.Type.Layout.Derived {
 			list = append(list, Member{d.Name, func() *Expr { return d.Get(e.Record) }})
@@ -433,6 +433,7 @@ func choose(at Place, test, a, b *Expr) *Expr {
 		aLow, aHigh := a.Range()
 		bLow, bHigh := b.Range()
 		e.Number = either(is, a.Number, b.Number)
+		e.Veto = vetoOfChoice(test, a, b)
 		e.Within(min(aLow, bLow), max(aHigh, bHigh))
 	default:
 		return at.Report("use an if statement", "%v cannot be chosen", a.Type)

@@ -119,6 +119,8 @@ type Expr struct {
 	Lasting bool
 	// Memoryless is nil unless the value is an exponential draw whose mean lasts.
 	Memoryless *Memoryless
+	// Veto, unless nil, tells of some records for which a number is inf.
+	Veto *Veto
 	// Bounds, unless nil, holds the least and greatest value of a number, or of a position's Z.
 	Bounds *[2]float64
 	// Choices lists the values that a text can have, if they are known.
@@ -143,6 +145,10 @@ type Expr struct {
 	variable *ListVariable
 	// closed is set if the value depends only on constants and locals.
 	closed bool
+	// reads is nil unless the value depends only on constants and these parts of Frame.It.
+	reads []Span
+	// inIt is set if the value is what the one span of reads holds.
+	inIt bool
 	// work is that of compiling an argument, which each use of its parameter repeats in the run.
 	work int
 	// fails is set for what would be a constant if it could be computed.
@@ -222,6 +228,7 @@ func (e *Expr) From(operands ...*Expr) *Expr {
 		e.Lasting = e.Lasting && o.lasts()
 	}
 	if !constant {
+		e.reads = readsOf(operands)
 		return e
 	}
 	return e.attempt(e.computed)

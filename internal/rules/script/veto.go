@@ -1,0 +1,81 @@
+package script
+
+import (
+	"math"
+	"slices"
+	"unsafe"
+)
+
+// Span is a range of the bytes of Frame.It.
+type Span struct{ From, To uintptr }
+
+// Veto is a condition under which a number is inf, as in "it.distance if it.able else inf". Where
+// it holds, computing the number draws nothing.
+type Veto struct {
+	Holds func(*Frame) bool
+	// Reads is all that Holds depends on.
+	Reads []Span
+}
+
+// It compiles the record at Frame.It.
+func It(l *Layout) *Expr {
+	return &Expr{
+		Type:   Type{Kind: Record, Layout: l},
+		Record: func(f *Frame) unsafe.Pointer { return f.It },
+		reads:  []Span{{0, l.Size}},
+		inIt:   true,
+	}
+}
+
+// field compiles the reading of a field of the record e.
+func (e *Expr) field(f Field) *Expr {
+	value := f.Load(e.Record)
+	if e.inIt {
+		record := e.reads[0]
+		from := record.From + f.Offset
+		value.reads = []Span{{from, min(from+8*uintptr(f.Type.Words()), record.To)}}
+		value.inIt = true
+	}
+	return value
+}
+
+// readsOf returns Expr.reads for a value that depends on nothing but its operands.
+func readsOf(operands []*Expr) (reads []Span) {
+	for _, o := range operands {
+		if o.reads == nil && !o.Const {
+			return nil
+		}
+		reads = withSpans(reads, o.reads)
+	}
+	return reads
+}
+
+func withSpans(spans []Span, more ...[]Span) []Span {
+	for _, span := range slices.Concat(more...) {
+		if !slices.Contains(spans, span) {
+			spans = append(spans, span)
+		}
+	}
+	return spans
+}
+
+// vetoOfChoice returns the veto of the number "a if test else b", or nil.
+func vetoOfChoice(test, a, b *Expr) *Veto {
+	first, inFirst := vetoOfBranch(a)
+	second, inSecond := vetoOfBranch(b)
+	if test.reads == nil && !test.Const || !inFirst && !inSecond {
+		return nil
+	}
+	return &Veto{
+		Holds: either(test.Bool, first.Holds, second.Holds),
+		Reads: withSpans(nil, test.reads, first.Reads, second.Reads),
+	}
+}
+
+func vetoOfBranch(e *Expr) (v *Veto, canHold bool) {
+	if e.Veto != nil {
+		return e.Veto, true
+	}
+	infinite := e.Const && math.IsInf(e.Number(nil), 1)
+	return &Veto{Holds: ConstantBool(infinite).Bool}, infinite
+}
