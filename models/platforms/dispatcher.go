@@ -60,6 +60,9 @@ type dispatcher struct {
 	roll        *platform.Roll
 	// place is nil if a task has no position.
 	place func(*platform.Message) *sim.Vec
+	// nearest is set if the cost is the distance to that place.
+	nearest  bool
+	geometry geometry
 	// veto is that of the cost, or nil.
 	veto *platform.Veto[candidate]
 	// mismatches caches the last mismatch of each platform, by ID.
@@ -112,6 +115,9 @@ func installDispatcher(slot *platform.Slot, set *dispatcherSettings) {
 			d.place = place
 		}
 	}
+	cost := slot.Setting("cost")
+	d.nearest = d.place != nil && (!cost.Exists() || cost.IsText() && cost.Text() == "it.distance")
+	d.geometry = geometryOf(slot.World())
 	d.dispatching.addDispatcher(d)
 }
 
@@ -168,18 +174,30 @@ func (d *dispatcher) offer(p *platform.Platform, c *candidate, task *platform.Me
 // best returns the free responder that has the least cost for a task, or nil.
 func (d *dispatcher) best(p *platform.Platform, task *platform.Message) (best *member) {
 	members, least := d.state.Of(p).Members, math.Inf(1)
+	near := vicinity{wholeAxis(), wholeAxis()}
 	for i := range members {
 		m := &members[i]
-		if m.Busy {
+		if m.Busy || d.nearest && m.isOutside(p, &near) {
 			continue
 		}
 		c := m.candidate(p)
 		d.offer(p, &c, task)
 		if cost := d.Cost.Of(p, c); cost < least || cost == least && best != nil && m.Since < best.Since {
 			best, least = m, cost
+			if d.nearest {
+				near = d.geometry.vicinity(*d.place(task), least)
+			}
 		}
 	}
 	return best
+}
+
+func (m *member) isOutside(p *platform.Platform, v *vicinity) bool {
+	last := &m.Last.Self
+	if last.Time >= last.Motion.Stop || last.Motion.Vel == (sim.Vec{}) {
+		return v.excludes(last.Position)
+	}
+	return v.excludes(p.World().Space().Position(last.Motion, p.Now()))
 }
 
 func (d *dispatcher) refuse(p *platform.Platform, j *job[platform.Message], reason platform.Text) {
