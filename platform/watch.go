@@ -44,7 +44,11 @@ func (v *watcher) derive(w *World, speed float64) {
 		return
 	}
 	late := fp.Unfused(2 * w.lookahead.Seconds())
-	period := min(max(v.radius/speed/4, minReview.Seconds()), fp.Unfused((w.everywhere-v.radius)/speed/2)-late)
+	usual := max(v.radius/speed/4, minReview.Seconds())
+	period := min(usual, fp.Unfused((w.everywhere-v.radius)/speed/2)-late)
+	if w.earth && period < minReview.Seconds() {
+		period = usual // the reach covers the whole earth, so nobody can come from beyond it
+	}
 	if period < w.lookahead.Seconds() && w.space.Spec().Kind == sim.Torus {
 		v.at.Errorf("make the space larger, or the distance or the lookahead smaller",
 			"a distance of %g m cannot be watched on so small a torus at %g m/s", v.radius, speed)

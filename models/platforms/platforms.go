@@ -47,6 +47,7 @@ func Model(own ...platform.Part) sim.Model {
 			"the sides of areas from files", "drivers' detours", "missing values in tracks", "effectors that compete",
 			"agents' last rewards", "log10", "the minimum and maximum of gauges", "terrain whose .prj file names another system",
 			"features in feet, degrees or Web Mercator on a plane", "pending waits in forks and splitting",
+			"needless events of sensors that reach around the earth",
 		},
 	}, slices.Concat(Parts(), own)...)
 }
