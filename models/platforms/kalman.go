@@ -172,10 +172,8 @@ type pairing struct {
 }
 
 // gate returns the tracks as predicted to now, and their pairings in the order of cost. No plot's
-// noise has a greater trace than widest.
+// noise has a greater trace than widest, and the plots are ordered by X.
 func (k *kalman) gate(p *platform.Platform, r plotErrors, plots []plot, widest float64) (predictions []estimate, pairs []pairing) {
-	// Off a torus, the difference in Y alone rules out most pairs. The factor allows for rounding.
-	perMetre, wraps := 1.001/k.space.Distance(sim.Vec{}, sim.Vec{Y: 1}), !math.IsInf(k.period, 1)
 	for i, t := range k.state.Of(p).Tracks {
 		e, handicap := t.Estimate, 0.0
 		e.predict(&k.geometry, p.Now(), k.ProcessNoise)
@@ -183,9 +181,11 @@ func (k *kalman) gate(p *platform.Platform, r plotErrors, plots []plot, widest f
 			handicap = 2 * k.gateSize // confirmed tracks choose first
 		}
 		expected, better := r.levelled(&k.geometry, p.Position(), e.Position).expected(k.level(e.Position, p.Position()), e.PP)
-		band := perMetre * math.Sqrt(k.gateSize*(e.PP.trace()+max(widest, expected.trace())))
-		for j := range plots {
-			if math.Abs(plots[j].Position.Y-e.Position.Y) > band && !wraps {
+		radius := math.Sqrt(k.gateSize * (e.PP.trace() + max(widest, expected.trace())))
+		near := k.vicinity(e.Position, radius)
+		first, end := near.x.among(len(plots), func(j int) float64 { return plots[j].Position.X })
+		for j := first; j < end; j++ {
+			if near.y.excludes(plots[j].Position.Y) {
 				continue
 			}
 			plot := plots[j]

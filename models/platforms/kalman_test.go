@@ -245,7 +245,7 @@ func TestAKalmanTrackerNamesWhatItLacks(t *testing.T) {
 	}
 }
 
-// On a torus, no pair of a track and a plot is ruled out by its difference in Y.
+// The site is on the seam of the torus, where near plots differ most in Y.
 func TestSkippingFarPlotsChangesNoTrack(t *testing.T) {
 	var got []string
 	for _, space := range []string{"", "space: {kind: torus, size: [400 km, 400 km]}"} {
@@ -257,7 +257,7 @@ templates:
       radar: {is: sensor, range: 50 km, every: 4 s, range_error: 30 m, bearing_error: 1 deg, false_alarms: 100}
       log: {is: kalman, max_speed: 350 m/s}
     rules: [{on: [log.confirmed, log.updated], do: "observe(hits, it.hits * it.number)"}]
-platforms: [{template: site, at: [200 km, 200 km]}]
+platforms: [{template: site, at: [200 km, 0 km]}]
 `).Run()
 		got = append(got, fmt.Sprint(r.Number("hits.count"), r.Number("hits.sum")))
 	}
