@@ -56,6 +56,7 @@ func (r refFork) Scheduled() (own []sim.Message) {
 func runReferenceFork(p *sim.Program, at sim.Time) refOutcome {
 	r := newReference(p)
 	r.runBefore(at)
+	r.applyWrites(at) // their lots are those of the old seed
 	p.Seed++
 	c := sim.NewContext(refFork{r})
 	c.Bind(p, nil)
@@ -88,6 +89,13 @@ func TestRandomModelsEqualReferenceInForks(t *testing.T) {
 	}
 	if met["forks"] < int(end-first)/4 {
 		t.Errorf("too few models have come to their fork: %v", met)
+	}
+}
+
+// In this model, writes become visible between the last event and the fork.
+func TestAForkKeepsTheOrderOfEarlierWrites(t *testing.T) {
+	if err := compareForks(t, drawReachRecipe(272), map[string]int{}); err != nil {
+		t.Error(err)
 	}
 }
 
