@@ -370,19 +370,6 @@ func TestCPUProfile(t *testing.T) {
 	}
 }
 
-func TestCPUProfileOfEachNode(t *testing.T) {
-	file, out := probeFile(t, "")
-	profile := filepath.Join(filepath.Dir(file), "cpu.prof")
-	if r := simnode(t.Context(), "run", file, "--out", out, "--nodes", "2", "--cpuprofile", profile); r.code != Done {
-		t.Fatal(r.stderr)
-	}
-	for _, name := range []string{profile, profile + ".n1", profile + ".n2"} {
-		if info, err := os.Stat(name); err != nil || info.Size() == 0 {
-			t.Errorf("%s holds no profile: %v", name, err)
-		}
-	}
-}
-
 func TestRecordOffRemovesTheEarlierRun(t *testing.T) {
 	file, out := probeFile(t, "")
 	for _, level := range []string{"raw", "off"} {

@@ -223,6 +223,19 @@ func TestRunNodesKilled(t *testing.T) {
 	checkClean(t, filepath.Join(dir, "o"))
 }
 
+func TestCPUProfileOfEachNode(t *testing.T) {
+	dir := tempDirWith(t, map[string]string{"s.yaml": "model: probe\n"})
+	cmd, _, errs := process(t, dir, nil, "run", "s.yaml", "--nodes", "2", "--cpuprofile", "cpu")
+	if err := cmd.Run(); err != nil {
+		t.Fatalf("%v: %s", err, errs)
+	}
+	for _, name := range []string{"cpu", "cpu.node-1", "cpu.node-2"} {
+		if sizeOf(filepath.Join(dir, name)) <= 0 {
+			t.Errorf("%s holds no profile", name)
+		}
+	}
+}
+
 func TestRunNodesRefuses(t *testing.T) {
 	file, out := probeFile(t, "")
 	for args, want := range map[string]string{
