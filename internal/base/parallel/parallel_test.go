@@ -59,7 +59,7 @@ func TestALedgerComputesTheTimeOfATeam(t *testing.T) {
 		var got, want time.Duration
 		synctest.Test(t, func(*testing.T) {
 			work := func(team Team) {
-				time.Sleep(7)
+				time.Sleep(time.Second)
 				team.Each(len(tasks), func(i int) { time.Sleep(time.Duration(tasks[i])) })
 			}
 			began := time.Now()
