@@ -29,8 +29,9 @@ internal/edit/sketch internal/live/feedstate internal/live/journal internal/orbi
 partition internal/geo/tracks internal/geo/geodata
 internal/geo/streets
 geo internal/roads
-lbts loadbalance internal/live/gate internal/sizing/forecast
-checkpoint
+lbts loadbalance internal/live/gate
+internal/sizing/choice
+checkpoint internal/sizing/forecast
 archive
 control cluster/link cluster/logstore cluster/certs internal/recovery/attempts
 cluster/transport nodeloop

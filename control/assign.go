@@ -5,6 +5,8 @@ import (
 	"math"
 	"slices"
 	"strings"
+
+	"github.com/simnode/simnode/internal/sizing/choice"
 )
 
 // Able reports whether the node can own regions. A draining node can, but gets them only as a last
@@ -66,7 +68,7 @@ func (j *Job) regionsFor(nodes []Node) int {
 		slowest = min(slowest, n.speed())
 	}
 	for _, n := range nodes {
-		regions += int(math.Round(2 * j.workersAt(n) * min(n.speed()/slowest, 4)))
+		regions += int(math.Round(choice.RegionsPerWorker * j.workersAt(n) * min(n.speed()/slowest, 4)))
 	}
 	return min(cmp.Or(j.Spec.Regions, regions), j.RegionLimit())
 }

@@ -124,6 +124,10 @@ type member struct {
 	lastKind byte
 	// pinged is when the member was last pinged.
 	pinged time.Duration
+	// roundTrip is the shortest time in which the member has answered a Ping.
+	roundTrip time.Duration
+	// pongs counts those answers.
+	pongs int
 	// silenceWarned is set after the warning about the member's current silence.
 	silenceWarned bool
 	// busy is the activity from the member's last Pong.
@@ -191,6 +195,7 @@ func (c *Coordinator) handleMessage(h Heard) {
 	}
 	if pong, ok := h.Message.(*Pong); ok {
 		m.busy = pong.Busy
+		c.timePong(i)
 		return
 	}
 	if head.Term != c.term {
@@ -501,6 +506,9 @@ func (c *Coordinator) startSolver() {
 		return
 	}
 	r.startSync()
+	for i := range r.members {
+		c.probeLink(i)
+	}
 	// A later checkpoint must not precede what is already recorded, so the pace must not cap the
 	// run before the recorder's floor. Nor before the last cut, which can lie beyond all grants.
 	least := max(r.maxGranted(), r.cutAt, r.members[r.job.Recorder].frozen.Floor)

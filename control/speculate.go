@@ -1,12 +1,15 @@
 package control
 
 import (
+	"time"
+
+	"github.com/simnode/simnode/internal/sizing/choice"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/sim"
 )
 
-// This file decides whether a job's windows are speculative. The members run the rounds among
-// themselves, and report only what they have committed.
+// This file measures a job for a choice.Chooser, which decides whether its windows are speculative.
+// The members run the rounds among themselves, and report only what they have committed.
 
 // Speculator is an Executor that can speculate in rounds with the other members.
 type Speculator interface {
@@ -26,79 +29,104 @@ type Speculated struct {
 	Promising bool
 }
 
-const (
-	// mostSpeculating is the most members that speculate by choice. Each talks to all in every round.
-	mostSpeculating = 16
-	// sparseEvents is the number of events in a lookahead, for each member, below which they try.
-	sparseEvents = 32
-	// reviewEvents and reviewRounds are the least numbers from which a review concludes anything.
-	reviewEvents, reviewRounds = 256, 64
-	// speculativeWindows is the least number of speculative windows in a run.
-	speculativeWindows = 64
-)
+// speculativeWindows is the least number of speculative windows in a run.
+const speculativeWindows = 64
 
 // synchronization is the coordinator's choice. A new coordinator chooses anew.
 type synchronization struct {
 	speculative bool
-	// chooses is set if reviews may change the choice.
-	chooses bool
-	// floor, events and counts are those at the last review.
-	floor  sim.Time
-	events uint64
-	counts lbts.Speculation
-	// tries counts how often speculation has been given up. Each time, the next try waits longer.
-	tries int
+	chooser     choice.Chooser
+	// floor is the time of the last review.
+	floor sim.Time
+	// before holds the counts at that time.
+	before choice.Period
 }
 
 // startSync makes the first choice, once the solver has started.
 func (r *run) startSync() {
 	wanted, _ := lbts.ParseSync(r.job.Spec.Sync) // checked at submission
-	s := synchronization{floor: r.solver.Floor()}
-	if len(r.job.Owner) > 1 {
-		s.speculative = wanted == lbts.Speculative
-		s.chooses = wanted == lbts.Auto && len(r.members) <= mostSpeculating
-	}
+	regions, nodes := len(r.job.Owner), len(r.members)
+	chooses := wanted == lbts.Auto && regions > 1 && nodes <= choice.MostSpeculating
 	for i := range r.members {
 		m := &r.members[i].status.Speculated
-		s.chooses = s.chooses && m.Promising
+		chooses = chooses && m.Promising
 		r.solver.Reserve(m.Reached)
 	}
-	s.events, s.counts = r.speculationCounts()
-	r.sync = s
+	r.sync = synchronization{
+		speculative: wanted == lbts.Speculative && regions > 1,
+		chooser:     choice.Chooser{Costs: choice.Usual(0), Nodes: nodes, MostRegions: regions, MaySpeculate: chooses},
+		floor:       r.solver.Floor(),
+		before:      r.countsSince(choice.Period{}),
+	}
 }
 
-func (r *run) speculationCounts() (events uint64, counts lbts.Speculation) {
+// countsSince returns how much the members' counters have grown since an earlier reading.
+func (r *run) countsSince(before choice.Period) (p choice.Period) {
 	for i := range r.members {
 		status := &r.members[i].status
-		events, counts = events+status.Events, counts.Beside(status.Speculated.Counts)
+		p.AllEvents += status.Events
+		p.Speculation = p.Speculation.Beside(status.Speculated.Counts)
+		for _, region := range status.Counters {
+			p.Busy += region.Busy
+		}
 	}
-	return events, counts
+	p.Events = p.AllEvents - before.AllEvents
+	p.Speculation = p.Speculation.Since(before.Speculation)
+	p.Busy = max(p.Busy-before.Busy, 0)
+	return p
+}
+
+// linkProbes is the number of pings that measure a link. The fastest answer counts, since the
+// others have also waited for a busy member.
+const linkProbes = 32
+
+// probeLink pings member i if the choice still needs a measurement of its link.
+func (c *Coordinator) probeLink(i int) {
+	if m := &c.run.members[i]; c.run.sync.chooser.MaySpeculate && m.pongs < linkProbes {
+		m.pinged = c.clock.now
+		c.send(i, &Ping{c.header()})
+	}
+}
+
+// timePong notes that member i has answered its last Ping.
+func (c *Coordinator) timePong(i int) {
+	m := &c.run.members[i]
+	if took := c.clock.now - m.pinged; m.pongs == 0 || took < m.roundTrip {
+		m.roundTrip = took
+	}
+	m.pongs++
+	c.probeLink(i)
+}
+
+// roundTrip returns the round trip of the slowest link that has been measured.
+func (r *run) roundTrip() (longest time.Duration) {
+	for i := range r.members {
+		if m := &r.members[i]; m.pongs >= linkProbes {
+			longest = max(longest, m.roundTrip)
+		}
+	}
+	return longest
 }
 
 // reviewSync judges the time since the last review if that has had enough events, and reports
 // whether the choice has changed.
 func (r *run) reviewSync() bool {
 	s, floor := &r.sync, r.solver.Floor()
-	if !s.chooses || floor <= s.floor {
+	if !s.chooser.MaySpeculate || floor <= s.floor {
 		return false
 	}
-	total, counts := r.speculationCounts()
-	events, rounds, was := total-s.events, counts.Since(s.counts), s.speculative
-	switch {
-	case was && rounds.Rounds < reviewRounds, !was && events < reviewEvents<<(2*s.tries):
+	p := r.countsSince(s.before)
+	p.Layout = choice.Layout{Regions: len(r.job.Owner), Speculative: s.speculative}
+	// Members do not count windows, so the events are taken to be spread evenly.
+	lookaheads := floor.Sub(s.floor) / max(r.solver.Lookahead(0), 1)
+	p.Windows = min(uint64(lookaheads), max(p.Events, 1))
+	if !s.chooser.HasEvidence(p) {
 		return false
-	case was:
-		if s.speculative = rounds.BeatsWaiting(events); !s.speculative {
-			s.tries = min(s.tries+1, 10)
-		} else {
-			s.tries = max(s.tries-1, 0)
-		}
-	default:
-		lookaheads := floor.Sub(s.floor) / max(r.solver.Lookahead(0), 1)
-		s.speculative = events/uint64(sparseEvents*len(r.members)) < uint64(lookaheads)
 	}
-	s.floor, s.events, s.counts = floor, total, counts
-	return s.speculative != was
+	s.chooser.Costs.SetRoundTrip(r.roundTrip())
+	s.speculative = s.chooser.Review(p).Speculative
+	s.floor, s.before = floor, r.countsSince(choice.Period{})
+	return s.speculative != p.Speculative
 }
 
 // speculativeWidth returns the width of the next speculative window. A stop or a checkpoint waits

@@ -3,49 +3,19 @@ package node
 import (
 	"time"
 
+	"github.com/simnode/simnode/internal/sizing/choice"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/sim"
 )
 
-// Regions wait for each other once in each window: a lookahead that starts with an event. They pay
-// only if a window holds enough work for each of them. Only running tells how much it holds, and
-// that may change. So a run that chooses its regions starts with the most that it may have, which
-// costs a dense model nothing, reviews their load at cuts, and changes to the number that fits.
-//
-// The times of the reviews and what they count follow from the events alone. Wall time matters only
-// if fewer events than usual are worth a region, and for speculation (choose_sync.go).
+// This file measures the periods of a single-process run for a choice.Chooser, and follows its
+// verdicts. The times of the reviews follow from the events alone.
 
 const (
-	// regionEvents is the number of plain events in a window that are worth a region.
-	regionEvents = 256
-	// queryWeight is how many plain events an event counts for if the model searches for
-	// neighbours. Reading them from a grid is cheap.
-	queryWeight = 8
-	// slowEvent is the mean wall time above which events are weighed by that time. It is several
-	// times that of usual handlers, so that noise rarely decides.
-	slowEvent = 8 * time.Microsecond
-	// regionBusy is the wall time of slow events in a window that is worth a region.
-	regionBusy = 100 * time.Microsecond
-	// leastRegionEvents is the number of events in a window from which others are weighed by their
-	// wall time too. That of fewer is mostly the cost of their time slice.
-	leastRegionEvents = 32
-	// leastEvidence is the smallest number of events from which a review concludes anything.
-	leastEvidence = 4096
 	// reviews is the number of reviews in a run, after the intervals have grown to their longest.
 	reviews = 64
-)
-
-// Rough costs, in units of moving one entity or pending event to new regions: about a microsecond.
-const (
-	// tileCost is the cost of moving a tile.
+	// tileCost is the number of entities that take as long to move to new regions as a tile.
 	tileCost = 64
-	// waitCost is what a region too many loses in a window, unless the window is nearly empty.
-	waitCost = 8
-	// crossingEvents is the number of events in which too many regions lose one unit, by sending
-	// events, ghosts and writes across their borders.
-	crossingEvents = 16
-	// shareGain is what more regions gain for each share of work that is worth a region.
-	shareGain = 16
 )
 
 // Choice describes how a run chose its number of regions. See Options.ChooseRegions.
@@ -63,11 +33,15 @@ type Choice struct {
 // While the run executes, it is guarded by scheduler.mu.
 type chooser struct {
 	Choice
-	syncChooser
+	choice.Chooser
+	// speculative is the chosen synchronization, which the next localRun takes over.
+	speculative bool
+	// fixedRegions is set if only the synchronization is chosen.
+	fixedRegions bool
 	// prog is the program without its initial states and events. It can still be partitioned.
 	prog sim.Program
-	// most and workers are the numbers of regions and workers at the start.
-	most, workers int
+	// workers is the number of workers at the start.
+	workers int
 	// lookahead is the shortest between two regions, from when there last were several.
 	lookahead sim.Duration
 
@@ -76,8 +50,8 @@ type chooser struct {
 	interval sim.Duration
 	// since is the start of the period that the next review judges.
 	since sim.Time
-	// before holds the counts of each region at that time. It is nil until the first review.
-	before []work
+	// before holds the counts at that time. It is nil until the first review.
+	before *choice.Period
 
 	// wanted is the number of regions to change to, or 0.
 	wanted int
@@ -93,18 +67,26 @@ type chooser struct {
 	pick func() int
 }
 
-// work holds the counts of a region, or of all regions in a period.
-type work struct {
-	events, windows uint64
-	busy            time.Duration
+// startingFor returns the options with the number of regions at the start. A run whose lookaheads
+// are likely to be almost empty starts with the number for speculation, which saves a change.
+func (o Options) startingFor(p *sim.Program) Options {
+	likely := o.Sync == lbts.Speculative || o.Sync == lbts.Auto && choice.IsLikelySparse(p)
+	if o.ChooseRegions && o.Workers > 1 && likely {
+		o.Regions = choice.SpeculativeRegions(p, o.Regions, o.Workers)
+	}
+	return o
 }
 
 // newChooser returns nil if there is nothing to choose. p must not have been taken yet.
 func newChooser(p *sim.Program, o Options) *chooser {
-	ch := &chooser{most: o.Regions, workers: o.Workers}
-	ch.fixedRegions = !o.ChooseRegions
-	ch.maySpeculate = o.Sync == lbts.Auto && triesSpeculation(p) && (o.Workers > 1 || ch.fixedRegions)
-	if o.Regions == 1 || o.Sync == lbts.Speculative || ch.fixedRegions && !ch.maySpeculate {
+	ch := &chooser{workers: o.Workers, fixedRegions: !o.ChooseRegions}
+	ch.Chooser = choice.Chooser{
+		Costs:              choice.Usual(0),
+		MostRegions:        o.Regions,
+		SpeculativeRegions: choice.SpeculativeRegions(p, o.Regions, o.Workers),
+		MaySpeculate:       o.Sync == lbts.Auto && choice.MaySpeculate(p) && (o.Workers > 1 || ch.fixedRegions),
+	}
+	if o.Regions == 1 || o.Sync == lbts.Speculative || ch.fixedRegions && !ch.MaySpeculate {
 		return nil
 	}
 	if o.ChooseRegions {
@@ -144,42 +126,42 @@ func (c *localRun) review(t sim.Time) {
 	}
 	if ch.pick != nil {
 		ch.wanted = ch.pick()
-		c.setSpeculative(ch.maySpeculate && !c.speculative && w.regions > 1)
+		c.setSpeculative(ch.MaySpeculate && !c.speculative && w.regions > 1)
 		return
 	}
-	done := c.period(t)
-	if done.events+done.windows < leastEvidence || done.windows == 0 {
-		return
-	}
-	ch.wanted = 0
-	shares, per := done.shares(w), max(done.events/done.windows, 1)
-	regions := ch.regionsFor(shares/done.windows, w.regions)
-	if c.reviewSync(t, done, regions == 1) {
-		ch.PerLookahead, ch.wantedFor = per, per
-		return
-	}
-	if regions == w.regions {
-		ch.PerLookahead = per
-		c.startPeriod(t)
-		return
-	}
-	// The period goes on until it has lost as much as a change costs, which bounds the loss whatever
-	// comes next. Each change doubles that wait, so that there are few.
-	lost, cost := shareGain*shares, w.changeCost()
-	if regions < w.regions {
-		waits := waitCost * uint64(w.regions-regions) * done.windows
-		lost = min(waits, 2*(done.events+done.windows)) + done.events/crossingEvents
-	}
-	toLose := float64(lost) * w.prog.End.Sub(t).Seconds() / t.Sub(ch.since).Seconds()
-	if lost>>ch.Changes >= cost && toLose >= 2*float64(cost) && !ch.stuck {
-		ch.wanted, ch.wantedFor = regions, per
+	if p := c.period(t); ch.HasEvidence(p) {
+		c.follow(ch.Review(p), p, t)
 	}
 }
+
+// follow acts on the verdict on the period that ends at time t.
+func (c *localRun) follow(v choice.Verdict, p choice.Period, t sim.Time) {
+	ch := c.chooser
+	ch.wanted, ch.wantedFor = 0, max(p.Events/p.Windows, 1)
+	if v.Regions != p.Regions {
+		ch.wanted = v.Regions
+	}
+	if v.Settled || p.Speculative {
+		ch.PerLookahead = ch.wantedFor
+	}
+	ch.speculative = v.Speculative
+	c.speculative = v.Speculative && p.Regions > 1
+	if v.Speculative && p.Regions == 1 {
+		// A try that fails should end soon, so the reviews start with a short interval again.
+		enough := t.Sub(ch.since) / sim.Duration(p.Events/choice.LeastEvidence+1)
+		ch.interval = min(ch.interval, max(enough, c.w.lookahead))
+	}
+	if v.Settled {
+		c.startPeriod(t)
+	}
+}
+
+func (c *localRun) setSpeculative(on bool) { c.speculative, c.chooser.speculative = on, on }
 
 // startPeriod starts to count the work of each region at the cut at time t.
 func (c *localRun) startPeriod(t sim.Time) {
 	ch, w := c.chooser, c.w
-	ch.since, ch.before, ch.roundsBefore = t, make([]work, w.regions), c.roundsWork()
+	ch.since, ch.before = t, new(c.countsSince(choice.Period{}))
 	if w.regions > 1 {
 		ch.lookahead = sim.Forever
 	}
@@ -190,23 +172,55 @@ func (c *localRun) startPeriod(t sim.Time) {
 			ch.lookahead = min(ch.lookahead, window)
 		}
 		r.load.countWindows(window)
-		ch.before[i] = work{events: r.events, busy: time.Duration(r.busy)}
 	}
 }
 
-// period returns the work of all regions in the period that ends at time t. The region with the
-// most windows sets the pace for the others.
-func (c *localRun) period(t sim.Time) (all work) {
-	ch := c.chooser
-	if steps := &c.w.prog.Steps; steps.Every > 0 { // regions also wait after a phase without turns
-		all.windows = uint64(t.Sub(ch.since)/steps.Every) * uint64(len(steps.Phases))
+// countsSince returns how much the run's counters have grown since an earlier reading.
+func (c *localRun) countsSince(before choice.Period) (p choice.Period) {
+	for _, r := range c.w.rs {
+		p.Busy += time.Duration(r.busy)
 	}
-	for i, r := range c.w.rs {
-		all.events += r.events - ch.before[i].events
-		all.busy += time.Duration(r.busy) - ch.before[i].busy
-		all.windows = max(all.windows, r.load.windows)
+	for _, s := range c.rounds.all {
+		p.SavedBytes += s.savedBytes
 	}
-	return all
+	p.Busy -= before.Busy
+	p.SavedBytes -= before.SavedBytes
+	p.AllEvents = c.w.eventCount()
+	p.Events = p.AllEvents - before.AllEvents
+	p.Speculation = c.speculation.Since(before.Speculation)
+	p.InRounds = c.roundsTime - before.InRounds
+	return p
+}
+
+// period describes the period that ends at time t.
+func (c *localRun) period(t sim.Time) choice.Period {
+	ch, w := c.chooser, c.w
+	p, length := c.countsSince(*ch.before), t.Sub(ch.since)
+	if steps := &w.prog.Steps; steps.Every > 0 { // regions also wait after a phase without turns
+		p.Windows = uint64(length/steps.Every) * uint64(len(steps.Phases))
+	}
+	for _, r := range w.rs {
+		p.Windows = max(p.Windows, r.load.windows)
+	}
+	p.Layout = choice.Layout{Regions: w.regions, Speculative: c.speculative}
+	p.Searches = choice.Searches(w.prog)
+	p.Size = w.changeCost()
+	p.Movable = !ch.fixedRegions && !ch.stuck
+	p.Changes = ch.Changes
+	p.Rest = w.prog.End.Sub(t).Seconds() / length.Seconds()
+	p.StateBytes = w.usualStateBytes
+	return p
+}
+
+func (w *world) usualStateBytes() uint64 { return 1000 * uint64(w.stateKilobytes()) }
+
+// eventCount returns the number of events that the run has handled. No region may be running.
+func (w *world) eventCount() uint64 {
+	n := w.past.events
+	for _, r := range w.rs {
+		n += r.events
+	}
+	return n
 }
 
 // changeCost returns the cost of moving all of the state to new regions.
@@ -216,29 +230,6 @@ func (w *world) changeCost() uint64 {
 		n += r.ents.len() + r.queue.Len()
 	}
 	return uint64(n)
-}
-
-// shares returns how many times the work would be worth a region, if it all fell into one window.
-func (k work) shares(w *world) uint64 {
-	plain := k.events
-	if w.limits.Range > 0 && !w.hasGrid {
-		plain *= queryWeight
-	}
-	if uint64(k.busy/slowEvent) > k.events {
-		return min(uint64(k.busy/regionBusy), k.events)
-	}
-	return max(plain/regionEvents, min(uint64(k.busy/regionBusy), k.events/leastRegionEvents))
-}
-
-// regionsFor returns the number of regions for the given shares per window: the most, or a half, a
-// quarter and so on of it. More regions than now must have work to spare, so that a load near the
-// threshold does not change them back and forth.
-func (ch *chooser) regionsFor(shares uint64, now int) int {
-	n := ch.most
-	for n > 1 && (uint64(n) > shares || n > now && uint64(n+n/2) > shares) {
-		n = (n + 1) / 2
-	}
-	return n
 }
 
 // isChangeDue reports whether the run should end at this cut to change its regions. A checkpoint

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/simnode/simnode/internal/sizing/choice"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -40,10 +41,10 @@ func (o *outlook) add(other outlook) {
 // isPromising reports whether rounds would probably be faster than a run that has ended up in so
 // many regions.
 func (o outlook) isPromising(regions int) bool {
-	if o.events < leastEvidence/2 || o.events >= sparseEvents*o.waits || o.waits < waitsPerRound*o.rounds {
+	if o.events < choice.LeastEvidence/2 || o.events >= sparseEvents*o.waits || o.waits < waitsPerRound*o.rounds {
 		return false
 	}
-	return regions > 1 || o.events >= roundEvents*o.rounds || o.busy >= regionBusy*time.Duration(o.rounds)
+	return regions > 1 || o.events >= roundEvents*o.rounds || o.busy >= choice.ShareTime*time.Duration(o.rounds)
 }
 
 func (o outlook) append(dst []byte) []byte {
@@ -61,7 +62,7 @@ func (d *reader) outlook() outlook {
 // speculate.
 func (w *world) needsOutlook() bool {
 	p := w.prog
-	return w.regions > 1 && !p.AllowsSpeculation() && suitsSpeculation(p) && !slices.ContainsFunc(p.Kinds, hasOwnCodec)
+	return w.regions > 1 && !p.AllowsSpeculation() && choice.SuitsSpeculation(p) && !slices.ContainsFunc(p.Kinds, hasOwnCodec)
 }
 
 // outlook adds up the outlooks of the local regions, and of the regions that they have replaced.
@@ -70,7 +71,8 @@ func (w *world) outlook() outlook {
 	for _, r := range w.local() {
 		sum.add(r.roundCounter.outlook)
 	}
-	if sum.events > 0 && !w.savesCheaply(sum.events, sum.busy) {
+	work := choice.Work{Events: sum.events, Busy: sum.busy}
+	if sum.events > 0 && !choice.Usual(0).SavesCheaply(work, w.usualStateBytes()) {
 		return outlook{}
 	}
 	return sum

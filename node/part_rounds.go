@@ -4,6 +4,7 @@ import (
 	"runtime"
 
 	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/sizing/choice"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -69,7 +70,7 @@ func (p *Part) Speculate(end sim.Time) {
 func (p *Part) Speculated() control.Speculated {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return control.Speculated{Counts: p.speculation, Reached: p.committed, Promising: triesSpeculation(p.w.prog)}
+	return control.Speculated{Counts: p.speculation, Reached: p.committed, Promising: choice.MaySpeculate(p.w.prog)}
 }
 
 // inRounds implements grantSource.

@@ -44,12 +44,15 @@ type Sampler struct {
 	probes [][]probe
 	open   []probe
 	habits map[eventType]*habit
+	start  trialStart
 }
 
 // NewSampler sets a program up. Of the options it uses Sink, Trace and Tracks.
 func NewSampler(ctx context.Context, p *sim.Program, o Options) (*Sampler, error) {
 	s := &Sampler{prog: *p, sink: timedSink{Sink: o.Sink}, stride: 1, habits: map[eventType]*habit{}}
-	s.prog.EntityState, s.prog.EntityPos, s.prog.Initial = nil, nil, nil
+	s.prog.EntityState, s.prog.Initial = nil, nil
+	s.start.prog = s.prog
+	s.prog.EntityPos = nil
 	for _, kind := range p.EntityKind {
 		if p.Kinds[kind].Start != nil {
 			s.starts++
@@ -129,7 +132,7 @@ func (s *Sampler) hasEnded() bool { return s.sample.Reached() >= s.sample.End }
 func (s *Sampler) runFor(ctx context.Context, from, until sim.Time, wall time.Duration) error {
 	began, events := time.Now(), s.r.events
 	err := s.runPeriod(ctx, until, func() sim.Time {
-		if s.r.events > events && time.Since(began) >= wall {
+		if s.r.events > events && (time.Since(began) >= wall || s.isTrialStartDue()) {
 			return min(until, s.r.now.Add(1))
 		}
 		return until
@@ -143,6 +146,9 @@ func (s *Sampler) runFor(ctx context.Context, from, until sim.Time, wall time.Du
 	p.Windows = min(p.Windows, length/s.r.load.window.Seconds())
 	if steps := &prog.Steps; steps.Every > 0 { // regions also wait after a phase without turns
 		p.Windows = max(p.Windows, length/steps.Every.Seconds()*float64(len(steps.Phases)))
+	}
+	if s.isTrialStartDue() {
+		s.takeTrialStart()
 	}
 	return nil
 }

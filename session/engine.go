@@ -15,6 +15,7 @@ import (
 	"github.com/simnode/simnode/internal/base/stopwatch"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/geo/tracks"
+	"github.com/simnode/simnode/internal/sizing/choice"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/loadbalance"
@@ -146,19 +147,8 @@ func (r engineRun) Moves() *tracks.Memory { return r.engine.moves.Load() }
 // regionsAndWorkers returns the numbers of regions and workers at the start, with defaults applied.
 func regionsAndWorkers(spec control.Spec, p *sim.Program) (regions, workers int) {
 	regions, workers = spec.Regions, cmp.Or(spec.Workers, limits.Processors())
-	switch {
-	case regions > 0:
-	case p.Limits.Lookahead == 0 || workers == 1:
-		regions = 1
-	case len(p.Steps.Phases) > 0:
-		// All regions wait after each phase, so more of them would only repeat more writes.
-		regions = min(workers, node.MaxRegions)
-	default:
-		// So that a worker has another region when one must wait.
-		regions = min(2*workers, node.MaxRegions)
-	}
-	if spec.Regions == 0 && regions > 1 {
-		regions = max(regions, len(p.Apart)+1)
+	if regions == 0 {
+		regions = min(choice.FirstRegions(p, 1, workers), node.MaxRegions)
 	}
 	return regions, min(workers, regions)
 }

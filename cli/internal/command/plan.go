@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/simnode/simnode/internal/base/cputime"
+	"github.com/simnode/simnode/internal/sizing/choice"
 	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/internal/sizing/forecast"
 	"github.com/simnode/simnode/lbts"
@@ -103,6 +104,8 @@ type sampledRun struct {
 	layouts []forecast.Layout
 	memory  forecast.Memory
 	setup   time.Duration
+	// trial is nil if the engine's own costs could not be measured.
+	trial *forecast.Trial
 	// sweep describes the sweep of which this is one run, if any.
 	sweep string
 	// tooLarge says why there is no sample, if the model does not fit into this process.
@@ -136,8 +139,10 @@ func (e *Env) plan(ctx context.Context, f planFlags) (*planJSON, error) {
 			r.sample.Periods[i].Rows = 0 // no file has them
 		}
 	}
-	r.memory.Peak = uint64(summary.PeakRSS())
+	peak := uint64(summary.PeakRSS())
+	r.memory.Peak = peak - min(r.sample.ImageBytes, peak)
 	r.layouts = layoutsOf(r.plan, most, workers)
+	process := r.chooseRegions()
 	for _, l := range r.layouts {
 		err := sampler.Divide(ctx, l)
 		if other, ok := speculating(r.plan, l); err == nil && ok && other != l {
@@ -147,7 +152,53 @@ func (e *Env) plan(ctx context.Context, f planFlags) (*planJSON, error) {
 			return nil, err
 		}
 	}
-	return r.describe(forecast.Usual(f.latency)), nil
+	if err := r.try(ctx, sampler, process, f.sample); err != nil {
+		return nil, err
+	}
+	costs := choice.Usual(f.latency)
+	if r.trial != nil {
+		costs = r.sample.Measured(costs, r.trial)
+	}
+	return r.describe(costs), nil
+}
+
+// chooseRegions gives the largest layout of one process the conservative regions that a run would
+// choose for the sampled work, unless that is one region. It returns that layout.
+func (r *sampledRun) chooseRegions() forecast.Layout {
+	if len(r.layouts) == 1 || r.layouts[1].Nodes > 1 {
+		return r.layouts[0]
+	}
+	l, work := &r.layouts[1], r.sample.Work()
+	work.Searches = choice.Searches(r.plan.Program)
+	chooses := r.plan.Spec.Regions == 0 && r.plan.Spec.Sync != lbts.Speculative.String()
+	if best := work.BestRegions(l.Regions, l.Regions); chooses && best > 1 {
+		l.Regions = best
+	}
+	return *l
+}
+
+// try makes the trial, if the layout has several regions.
+func (r *sampledRun) try(ctx context.Context, s *node.Sampler, l forecast.Layout, sample time.Duration) error {
+	if l.Regions == 1 {
+		return nil
+	}
+	options, err := r.options()
+	if err != nil {
+		return err
+	}
+	// Several regions may be far slower than one, and a small run should be planned quickly.
+	r.trial = s.Try(ctx, l, options, min(sample/4, 2*time.Second+r.sample.Work().Busy))
+	return ctx.Err()
+}
+
+// options returns the options of a sample or a trial, with a recorder that writes no files.
+func (r *sampledRun) options() (o node.Options, err error) {
+	p := r.plan.Program
+	o = node.Options{Trace: r.plan.Traces(), Tracks: p.Tracks}
+	if o.Trace || o.Tracks != nil || len(p.Series) > 0 {
+		o.Sink, err = record.New(p, record.Options{})
+	}
+	return o, err
 }
 
 // setUp loads the scenario, or the first point of its sweep. It returns no sampler if it sets
@@ -184,14 +235,11 @@ func (r *sampledRun) setUp(ctx context.Context, o session.Options) (_ *node.Samp
 			return nil, err
 		}
 	}
-	p := r.plan.Program
-	options := node.Options{Trace: r.plan.Traces(), Tracks: p.Tracks}
-	if options.Trace || options.Tracks != nil || len(p.Series) > 0 {
-		if options.Sink, err = record.New(p, record.Options{}); err != nil {
-			return nil, err
-		}
+	options, err := r.options()
+	if err != nil {
+		return nil, err
 	}
-	sampler, err := node.NewSampler(ctx, p, options)
+	sampler, err := node.NewSampler(ctx, r.plan.Program, options)
 	_, r.setup = cputime.Since(mark)
 	return sampler, err
 }
@@ -208,22 +256,18 @@ func layoutsOf(p *session.Plan, most, workers int) []forecast.Layout {
 	most = min(most, cmp.Or(p.Spec.Regions, most))
 	for nodes := 1; nodes < most; {
 		nodes = min(2*nodes, most)
-		regions := cmp.Or(p.Spec.Regions, min(2*nodes*workers, node.MaxRegions))
+		regions := cmp.Or(p.Spec.Regions, min(choice.RegionsPerWorker*nodes*workers, node.MaxRegions))
 		layouts = append(layouts, forecast.Layout{Nodes: nodes, Workers: min(workers, (regions+nodes-1)/nodes), Regions: regions})
 	}
 	return layouts
 }
 
-// speculatingNodes is the number of nodes up to which a job chooses to speculate.
-const speculatingNodes = 16
-
 // speculating returns the layout that a run has instead of l if it speculates, and whether it may.
 func speculating(p *session.Plan, l forecast.Layout) (forecast.Layout, bool) {
 	if l.Nodes == 1 && p.Spec.Regions == 0 {
-		l.Regions = min(l.Regions, max(l.Workers, len(p.Program.Apart)+1))
+		l.Regions = choice.SpeculativeRegions(p.Program, l.Regions, l.Workers)
 	}
 	sync, _ := lbts.ParseSync(p.Spec.Sync) // Plan.Check has accepted it
-	suits := p.Program.AllowsSpeculation() && p.Program.Steps.Every == 0
-	chosen := sync == lbts.Auto && suits && l.Nodes <= speculatingNodes
+	chosen := sync == lbts.Auto && choice.MaySpeculate(p.Program) && l.Nodes <= choice.MostSpeculating
 	return l, (chosen || sync == lbts.Speculative) && l.Regions > 1 && (l.Nodes == 1 || p.Pace == 0)
 }

@@ -11,6 +11,7 @@ import (
 	"text/tabwriter"
 
 	"github.com/simnode/simnode/internal/base/bytesize"
+	"github.com/simnode/simnode/internal/sizing/choice"
 	"github.com/simnode/simnode/internal/sizing/forecast"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/sim"
@@ -47,6 +48,8 @@ type layoutJSON struct {
 	Workers int     `json:"workers"`
 	Regions int     `json:"regions"`
 	Wall    float64 `json:"wall_s"`
+	// Setup is the time before the first event, which Wall does not include.
+	Setup float64 `json:"setup_s"`
 	// Memory is that of one node, or 0 if it is unknown.
 	Memory uint64        `json:"memory_bytes"`
 	Time   forecast.Time `json:"time"`
@@ -56,7 +59,7 @@ type layoutJSON struct {
 	EventsPerRound float64 `json:"events_per_round,omitempty"`
 }
 
-func (r *sampledRun) describe(costs forecast.Costs) *planJSON {
+func (r *sampledRun) describe(costs choice.Costs) *planJSON {
 	s, program := r.sample, r.plan.Program
 	p := &planJSON{
 		Scenario: r.plan.Name, Model: program.Model.Name, EndTime: s.End.Seconds(), Sampled: s.Covered().Seconds(), Reached: s.Reached().Seconds(),
@@ -91,7 +94,11 @@ func (r *sampledRun) describe(costs forecast.Costs) *planJSON {
 		if row.Wall = row.Time.Total(); r.memory.Peak > 0 {
 			row.Memory = s.PerNode(l, r.memory)
 		}
-		p.Layouts, totals = append(p.Layouts, row), append(totals, p.Setup+row.Wall)
+		row.Setup = p.Setup
+		if l.Nodes > 1 {
+			row.Setup *= 2 // the nodes set the run up after the command has
+		}
+		p.Layouts, totals = append(p.Layouts, row), append(totals, row.Setup+row.Wall)
 	}
 	// The workers of one process cost no more than one does.
 	first := 0
@@ -136,6 +143,11 @@ func (r *sampledRun) assumptions() (list []string) {
 	}
 	if r.plan.Spec.Sync == lbts.Speculative.String() {
 		add("--sync speculative is not used in one region, nor on nodes at a pace.")
+	}
+	if r.trial != nil {
+		add("Time slices, the scheduler's lock, cuts and merging cost what they did in a trial in %d regions.", r.trial.Layout.Regions)
+	} else if len(r.layouts) > 1 {
+		add("Time slices, the scheduler's lock and cuts have their usual costs: no trial has measured them.")
 	}
 	if len(r.layouts) > 1 {
 		add("Each worker has a processor to itself, as fast as the one here. Checkpoints and results take no time.")
@@ -215,11 +227,12 @@ func (p *planJSON) print(w io.Writer) error {
 	}
 	for _, fact := range [][2]string{
 		{"scenario", p.Scenario}, {"model", p.Model}, {"sampled", p.sampled()}, {"entities", summary.Group(uint64(p.Entities))},
-		{"events", events}, {"setup", roughly(p.Setup) + ", in addition to each time below"},
+		{"events", events}, {"setup", roughly(p.Setup) + ", in addition to each time below; twice that on nodes"},
 		{"latency", sim.FromSeconds(p.Latency).String() + " for a round trip"},
 	} {
 		fmt.Fprintf(&b, "%-10s %s\n", fact[0], summary.OneLine(fact[1]))
 	}
+	fmt.Fprint(&b, "\nComputed for the whole run:")
 	table := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(table, "\nNODES\tWORKERS EACH\tTIME\tMEMORY EACH\tSYNC\tMOSTLY")
 	for _, l := range p.Layouts {

@@ -133,3 +133,14 @@ func TestPlanSpeculatesWhereALookaheadHoldsFewEvents(t *testing.T) {
 		}
 	}
 }
+
+func TestPlanMeasuresTheEngineInATrial(t *testing.T) {
+	skipIfShort(t)
+	p := planOf(t, strings.Fields("phold --set params.entities=4096 --end 60s --sample 1h --workers 8 --regions 16 --nodes 1 --sync conservative")...)
+	if p.Sampled != 60 || p.Layouts[1].Time.Lock <= 0 {
+		t.Errorf("got %+v", p)
+	}
+	if said := strings.Join(p.Assumptions, "\n"); !strings.Contains(said, "a trial in 16 regions") {
+		t.Errorf("it assumes: %s", said)
+	}
+}

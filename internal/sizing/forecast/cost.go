@@ -5,70 +5,19 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/sizing/choice"
 	"github.com/simnode/simnode/sim"
 )
 
-// Costs holds what the engine's own work takes, which a sample in one region cannot show.
-type Costs struct {
-	// Latency is the round trip between two hosts.
-	Latency time.Duration
-	// Message is the time from sending a small message until a worker can act on it, besides the
-	// latency.
-	Message time.Duration
-	// Report is the time to take in one node's report or promise, in each lookahead.
-	Report time.Duration
-	// Meeting is what the workers of one process lose by waiting for each other in a lookahead.
-	Meeting time.Duration
-	// Round is what they lose in a round of speculation.
-	Round time.Duration
-	// Log is the time to log an event so that it can be undone, besides Copy.
-	Log time.Duration
-	// Copy is the time to copy 1,000 bytes of state.
-	Copy time.Duration
-	// Item is the time to encode, carry and decode one event, publication or observation.
-	Item time.Duration
-	// Ghost is the time to apply one publication to a ghost.
-	Ghost time.Duration
-	// Survey is the time that a cut takes for each entity that has published, besides
-	// Division.Locating.
-	Survey time.Duration
-	// Row is the time to write one row of a file.
-	Row time.Duration
-	// Crowding is the share by which handlers are slower in several regions, whose time slices are
-	// short and whose processors share caches.
-	Crowding float64
-}
-
-// Usual returns the costs on an ordinary server. docs/commands/plan.md gives their sources.
-func Usual(latency time.Duration) Costs {
-	return Costs{
-		Latency: latency, Message: 140 * time.Microsecond, Report: 10 * time.Microsecond, Meeting: 8 * time.Microsecond,
-		Item: 400 * time.Nanosecond, Ghost: 250 * time.Nanosecond, Survey: 250 * time.Nanosecond, Row: 600 * time.Nanosecond,
-		Crowding: 0.2, Round: 10 * time.Microsecond, Log: 40 * time.Nanosecond, Copy: 100 * time.Nanosecond,
-	}
-}
-
 const (
-	// promisingNodes is the number of nodes up to which all are neighbours that advance on promises.
-	promisingNodes = 7
-	// cutMessages is that number at a cut: a report, the order to cut, the parcels and the report
-	// that they have been applied.
+	// cutMessages is the number of messages in turn at a cut: a report, the order to cut, the parcels
+	// and the report that they have been applied.
 	cutMessages = 4
+	// regionWeight is the number of entities that cost a cut as much as an empty region.
+	regionWeight = 16
 )
 
-// exchange returns the seconds for which nodes wait in each lookahead: for their neighbours'
-// promises, or else for a report to the coordinator and its grant, as in each round.
-func (c Costs) exchange(nodes int, speculative bool) float64 {
-	messages := time.Duration(2)
-	if nodes <= promisingNodes && !speculative {
-		messages = 1
-	}
-	return (messages*c.oneWay() + time.Duration(nodes)*c.Report).Seconds()
-}
-
-func (c Costs) oneWay() time.Duration { return c.Message + c.Latency/2 }
-
-// Time divides the expected wall time of a run, in seconds.
+// Time divides the computed wall time of a run, in seconds.
 type Time struct {
 	// Handlers is the time of the handlers if it were divided evenly.
 	Handlers float64 `json:"handlers_s"`
@@ -76,6 +25,8 @@ type Time struct {
 	Imbalance float64 `json:"imbalance_s"`
 	// Waiting is the time of the meetings or exchanges, one in each lookahead.
 	Waiting float64 `json:"waiting_s"`
+	// Lock is the time that the scheduler's lock adds.
+	Lock float64 `json:"lock_s"`
 	// Messages is the time for events and publications that go to other nodes.
 	Messages  float64 `json:"messages_s"`
 	Ghosts    float64 `json:"ghosts_s"`
@@ -93,7 +44,7 @@ type Term struct {
 func (t *Time) Terms() []Term {
 	return []Term{
 		{"handlers", &t.Handlers}, {"imbalance", &t.Imbalance}, {"waiting", &t.Waiting}, {"messages", &t.Messages},
-		{"ghosts", &t.Ghosts}, {"cuts", &t.Cuts}, {"recording", &t.Recording},
+		{"ghosts", &t.Ghosts}, {"cuts", &t.Cuts}, {"recording", &t.Recording}, {"lock", &t.Lock},
 	}
 }
 
@@ -105,14 +56,14 @@ func (t Time) Total() (sum float64) {
 	return sum
 }
 
-// Time returns the expected time of the whole run, if each worker has a processor to itself.
-func (s *Sample) Time(l Layout, c Costs) Time { return s.time(l, c, false) }
+// Time returns the computed time of the whole run, if each worker has a processor to itself.
+func (s *Sample) Time(l Layout, c choice.Costs) Time { return s.time(l, c, false) }
 
 // SpeculativeTime is Time for regions that speculate. Imbalance includes what is undone, since a
 // region runs too far only while it would otherwise wait.
-func (s *Sample) SpeculativeTime(l Layout, c Costs) Time { return s.time(l, c, true) }
+func (s *Sample) SpeculativeTime(l Layout, c choice.Costs) Time { return s.time(l, c, true) }
 
-func (s *Sample) time(l Layout, c Costs, speculative bool) (all Time) {
+func (s *Sample) time(l Layout, c choice.Costs, speculative bool) (all Time) {
 	for i, weight := range s.weights() {
 		t := s.Periods[i].time(l, c, speculative)
 		for k, term := range t.Terms() {
@@ -122,48 +73,75 @@ func (s *Sample) time(l Layout, c Costs, speculative bool) (all Time) {
 	return all
 }
 
+// inSlices returns the time for which the busiest workers run time slices.
+func (t Time) inSlices() float64 { return t.Handlers + t.Ghosts + t.Imbalance }
+
 // time is the cost model: the wall time of one period in a layout.
-func (p *Period) time(l Layout, c Costs, speculative bool) (t Time) {
+func (p *Period) time(l Layout, c choice.Costs, speculative bool) (t Time) {
+	handlers := p.Handlers.Seconds()
+	recording := p.Recording.Seconds() + each(float64(p.Rows), c.Row)
+	if l.Regions == 1 {
+		return Time{Handlers: handlers, Recording: recording}
+	}
 	d, workers := p.Divisions[l], float64(l.parallel())
 	events, publications := float64(p.Events), float64(p.Publications)
-	each := func(n float64, cost time.Duration) float64 { return fp.Unfused(n * cost.Seconds()) }
-
-	handlers := p.Handlers.Seconds()
-	if l.Regions > 1 {
-		handlers += fp.Unfused(c.Crowding * handlers)
-	}
+	handlers += fp.Unfused(c.Crowding * handlers)
 	windows, meeting := p.windows(d), c.Meeting
+	slices := p.slices(l, windows)
 	if speculative {
 		handlers += each(events, c.Log) + each(events*p.StateBytes/1000, c.Copy)
 		// Rounds that are hardly longer than a lookahead save nothing.
 		if rounds := p.rounds(d); 2*rounds <= windows {
 			windows, meeting = rounds, c.Round
+			slices = 0 // rounds do without the scheduler
 		}
 	}
+	handlers += each(slices, c.Slice)
 	t.Handlers = handlers / workers
 	t.Ghosts = each(publications*d.Ghosts, c.Ghost) / workers
 	if workers > 1 {
 		// The probes of an even load also seem uneven, by chance.
-		uneven := max(d.Busiest-busiest(float64(p.Probes), workers), 0)
-		t.Imbalance = (min(busiest(events/windows, workers)+uneven, 1) - 1/workers) * handlers
+		uneven := max(d.Busiest-busiest(float64(p.Probes), workers), 0) + c.Straggling/workers
+		t.Imbalance = fp.Unfused((min(busiest(events/windows, workers)+uneven, 1) - 1/workers) * handlers)
 		t.Waiting = each(windows, meeting)
 	}
+	// One worker of a node has the lock at a time, while the others run time slices.
+	lock := each(slices, c.Lock) / float64(l.Nodes)
+	t.Lock = max(lock/float64(l.Workers), lock-t.inSlices())
 	cuts := 0.0
-	if l.Regions > 1 && d.CutEvery > 0 && d.CutEvery != sim.Forever {
+	if d.CutEvery > 0 && d.CutEvery != sim.Forever {
 		cuts = p.seconds() / d.CutEvery.Seconds()
-		t.Cuts = each(cuts*float64(p.Published), c.Survey+d.Locating) / float64(l.Nodes)
+		work := each(cuts*p.surveyed(l), c.Survey+d.Locating) / float64(l.Nodes)
+		t.Cuts = onWorkers(work, c.ParallelCuts, l.Workers)
 	}
-	recording := p.Recording.Seconds() + each(float64(p.Rows), c.Row)
+	recording += each(float64(p.Observations), c.Merge)
 	if l.Nodes > 1 {
-		t.Waiting = windows * c.exchange(l.Nodes, speculative)
+		t.Waiting = each(windows, c.Exchange(l.Nodes, speculative))
 		t.Messages = each(fp.Unfused(events*d.RemoteEvents)+fp.Unfused(publications*d.RemoteGhosts), c.Item) / workers
-		t.Cuts += each(cuts, cutMessages*c.oneWay())
+		t.Cuts += each(cuts, cutMessages*c.OneWay())
 		recording += each(float64(p.Observations), c.Item)
 	}
-	// One goroutine records. It shares the processors of one node, and no worker can outrun it.
-	t.Recording = max(recording/float64(l.Workers), recording-t.Total())
+	// The recorder shares the processors of one node, and no worker can outrun it.
+	recorder := onWorkers(recording, c.ParallelRecording, l.Workers)
+	t.Recording = max(recording/float64(l.Workers), recorder-t.Total())
 	return t
 }
+
+// each returns the seconds for n things of the given cost.
+func each(n float64, cost time.Duration) float64 { return fp.Unfused(n * cost.Seconds()) }
+
+// onWorkers returns the time of some work of which a share divides among workers: Amdahl's law.
+func onWorkers(work, share float64, workers int) float64 {
+	return fp.Unfused(work * (1 - share + share/float64(workers)))
+}
+
+// slices returns the number of time slices: one for each region and window, if there is an event.
+func (p *Period) slices(l Layout, windows float64) float64 {
+	return min(windows*float64(l.Regions), float64(p.Events))
+}
+
+// surveyed returns the size of a cut, in entities.
+func (p *Period) surveyed(l Layout) float64 { return float64(p.Published + regionWeight*l.Regions) }
 
 // busiest returns the expected share of the busiest of some workers, if each of n events falls to
 // one of them at random. It takes their loads to be normal, and the largest of k such values to lie

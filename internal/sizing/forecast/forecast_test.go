@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/parallel"
+	"github.com/simnode/simnode/internal/sizing/choice"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -35,7 +37,7 @@ func TestWhatWasNotSampledIsLikeWhatIsNextToIt(t *testing.T) {
 	} {
 		s := Sample{End: second(100), Periods: c.periods}
 		events, perLookahead := s.Events()
-		took := s.Time(Layout{1, 1, 1}, Usual(time.Second)).Total()
+		took := s.Time(Layout{1, 1, 1}, choice.Usual(time.Second)).Total()
 		if !near(events, c.want, 1e-9) || !near(perLookahead, c.want/100, 1e-9) || !near(took, c.want/1e6, 1e-9) {
 			t.Errorf("%s: %v events, %v per lookahead, %v s; want %v events", name, events, perLookahead, took, c.want)
 		}
@@ -55,22 +57,26 @@ func TestGrowthComparesTheLastTwoThirds(t *testing.T) {
 func TestEachCostGoesIntoItsTerm(t *testing.T) {
 	l := Layout{Nodes: 4, Workers: 2, Regions: 16}
 	p := period(0, 100, 1e6)
-	p.Publications, p.Observations, p.Rows, p.Published, p.Probes = 8e6, 8e6, 16e6, 4e6, 1000
+	p.Publications, p.Observations, p.Rows, p.Published, p.Probes = 8e6, 8e6, 16e6, 4e6-16*regionWeight, 1000
 	p.Divisions = map[Layout]Division{l: {Busiest: 0.125, Ghosts: 2, RemoteGhosts: 1, RemoteEvents: 0.08, CutEvery: 10 * sim.Second}}
 	const us = time.Microsecond
 	for _, c := range []struct {
-		costs Costs
+		costs choice.Costs
 		want  Time
 	}{
-		{Costs{Meeting: us}, Time{}},
-		{Costs{Latency: 1000 * us}, Time{Waiting: 0.05, Cuts: 0.005 * cutMessages}},
-		{Costs{Message: 1000 * us}, Time{Waiting: 0.1, Cuts: 0.01 * cutMessages}},
-		{Costs{Report: 1000 * us}, Time{Waiting: 0.4}},
-		{Costs{Item: us}, Time{Messages: 2, Recording: 4}},
-		{Costs{Ghost: us}, Time{Ghosts: 2}},
-		{Costs{Survey: us}, Time{Cuts: 10}},
-		{Costs{Row: us / 2}, Time{Recording: 4}},
-		{Costs{Crowding: 0.2}, Time{Handlers: 2.5}},
+		{choice.Costs{Meeting: us}, Time{}},
+		{choice.Costs{Latency: 1000 * us}, Time{Waiting: 0.05, Cuts: 0.005 * cutMessages}},
+		{choice.Costs{Message: 1000 * us}, Time{Waiting: 0.1, Cuts: 0.01 * cutMessages}},
+		{choice.Costs{Report: 1000 * us}, Time{Waiting: 0.4}},
+		{choice.Costs{Item: us}, Time{Messages: 2, Recording: 4}},
+		{choice.Costs{Ghost: us}, Time{Ghosts: 2}},
+		{choice.Costs{Survey: us}, Time{Cuts: 10}},
+		{choice.Costs{Survey: us, ParallelCuts: 0.5}, Time{Cuts: 7.5}},
+		{choice.Costs{Lock: 1000 * us}, Time{Lock: 0.2}},
+		{choice.Costs{Slice: 1000 * us}, Time{Handlers: 0.2}},
+		{choice.Costs{Merge: us}, Time{Recording: 4}},
+		{choice.Costs{Row: us / 2}, Time{Recording: 4}},
+		{choice.Costs{Crowding: 0.2}, Time{Handlers: 2.5}},
 	} {
 		got := p.time(l, c.costs, false)
 		c.want.Handlers, c.want.Imbalance = c.want.Handlers+12.5, got.Imbalance
@@ -81,7 +87,7 @@ func TestEachCostGoesIntoItsTerm(t *testing.T) {
 			}
 		}
 	}
-	if got := p.time(l, Costs{Row: 10 * us}, false).Total(); !near(got, 160, 1e-9) {
+	if got := p.time(l, choice.Costs{Row: 10 * us}, false).Total(); !near(got, 160, 1e-9) {
 		t.Errorf("%v s, although the recorder takes 160", got)
 	}
 }
@@ -91,7 +97,7 @@ func TestWorkThatCannotBeDividedGainsNothing(t *testing.T) {
 	sparse, lopsided := period(0, 1e6, 1), period(0, 1, 1e6)
 	lopsided.Probes, lopsided.Divisions = 1e6, map[Layout]Division{l: {Busiest: 1}}
 	for _, p := range []Period{sparse, lopsided} {
-		if got := p.time(l, Costs{}, false).Total(); !near(got, 1, 0.01) {
+		if got := p.time(l, choice.Costs{}, false).Total(); !near(got, 1, 0.01) {
 			t.Errorf("%v s for 1 s of %+v", got, p)
 		}
 	}
@@ -99,9 +105,9 @@ func TestWorkThatCannotBeDividedGainsNothing(t *testing.T) {
 
 func TestALongerLookaheadBetweenRegionsSavesExchanges(t *testing.T) {
 	l, p := Layout{Nodes: 2, Workers: 1, Regions: 4}, period(0, 100, 1000)
-	usual := p.time(l, Usual(0), false).Waiting
+	usual := p.time(l, choice.Usual(0), false).Waiting
 	p.Divisions = map[Layout]Division{l: {Lookahead: 10 * sim.Second}}
-	if got := p.time(l, Usual(0), false).Waiting; !near(got, usual/10, 1e-9) {
+	if got := p.time(l, choice.Usual(0), false).Waiting; !near(got, usual/10, 1e-9) {
 		t.Errorf("waiting %v s, want a tenth of %v", got, usual)
 	}
 }
@@ -159,9 +165,34 @@ func TestARoundLastsUntilTheFirstCrossingArrives(t *testing.T) {
 			d.RoundEnds = append(d.RoundEnds, delay)
 		}
 		s := Sample{End: second(1), Periods: []Period{{To: second(1), Events: 1e5, Windows: 1e5, Probes: 1000, Divisions: map[Layout]Division{l: d}}}}
-		per, waiting := s.EventsPerRound(l), s.SpeculativeTime(l, Usual(0)).Waiting
+		per, waiting := s.EventsPerRound(l), s.SpeculativeTime(l, choice.Usual(0)).Waiting
 		if !near(per, want, 0.01) || !near(waiting, 1e5/want*10e-6, 0.01) {
 			t.Errorf("every tenth event crosses after %v: %v events per round, %v s of waiting", delay, per, waiting)
+		}
+	}
+}
+
+func TestARunLikeItsTrialTakesWhatTheLedgerHasComputed(t *testing.T) {
+	l := Layout{Nodes: 1, Workers: 64, Regions: 128}
+	p := period(0, 10_000, 1000)
+	p.Published, p.Observations = 1000, 1e6
+	p.Divisions = map[Layout]Division{l: {CutEvery: 10 * sim.Second}}
+	s := Sample{End: p.To, Periods: []Period{p}}
+	// The trial has a tenth of the run, and half of a processor.
+	trial := &Trial{Layout: l, Length: 1000 * sim.Second, Events: 1e6, Cuts: 100, Processor: 0.5}
+	for stage, milliseconds := range map[parallel.Stage][2]time.Duration{
+		parallel.Events:    {6000, 400},
+		parallel.Scheduler: {1000, 600},
+		parallel.Cuts:      {2000, 200},
+		parallel.Merging:   {640, 10},
+	} {
+		trial.Work.Times[stage] = milliseconds[0] * time.Millisecond
+		trial.Computed.Times[stage] = milliseconds[1] * time.Millisecond
+	}
+	got := s.Time(l, s.Measured(choice.Usual(0), trial))
+	for want, seconds := range map[float64]float64{2: got.inSlices(), 3: got.Lock, 1: got.Cuts, 0.05: got.Recording} {
+		if !near(seconds, want, 0.01) {
+			t.Errorf("got %v s for %v in %+v", seconds, want, got)
 		}
 	}
 }

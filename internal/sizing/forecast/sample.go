@@ -5,6 +5,7 @@ package forecast
 import (
 	"time"
 
+	"github.com/simnode/simnode/internal/sizing/choice"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -28,6 +29,8 @@ type Sample struct {
 	Periods []Period
 	// Skipped names the events that were left out in the gaps.
 	Skipped []string
+	// ImageBytes is the memory of the state that is kept for a trial.
+	ImageBytes uint64
 }
 
 // Period is a stretch of simulated time in which all events were run. That of the start events
@@ -134,6 +137,18 @@ func (s *Sample) Events() (all, perLookahead float64) {
 		windows += float64(weight * s.Periods[i].Windows)
 	}
 	return all, all / max(windows, 1)
+}
+
+// Work returns the work of all periods.
+func (s *Sample) Work() (w choice.Work) {
+	windows := 0.0
+	for _, p := range s.Periods {
+		w.Events += p.Events
+		w.Busy += p.Handlers
+		windows += p.Windows
+	}
+	w.Windows = uint64(windows)
+	return w
 }
 
 // Growth returns the processor time of a simulated second in the last third of the sample's

@@ -1,0 +1,29 @@
+package control
+
+import (
+	"testing"
+	"time"
+
+	"github.com/simnode/simnode/lbts"
+)
+
+func TestTheSlowestLinkDecidesWhetherAJobSpeculates(t *testing.T) {
+	for trip, want := range map[time.Duration]bool{100 * time.Microsecond: false, 20 * time.Millisecond: true} {
+		g := newBenchCluster(t, 2, 1, false)
+		r := g.c.run
+		r.sync.chooser.MaySpeculate = true
+		for k := range time.Duration(linkProbes) {
+			g.now += trip + k%3*20*time.Millisecond // a busy member is late
+			g.hear(1, &Pong{Header: g.c.header()})
+		}
+		// Ten lookaheads hold 2,000 events each.
+		for m := range 2 {
+			report := &Report{Header: g.c.header(), Regions: []lbts.Report{{Region: m, Next: 11 * benchGap}}}
+			report.Events = 10_000
+			g.hear(m, report)
+		}
+		if r.sync.speculative != want || r.sync.before.Events == 0 {
+			t.Errorf("with a round trip of %v: %+v", trip, r.sync)
+		}
+	}
+}

@@ -1,0 +1,220 @@
+package choice
+
+import (
+	"time"
+
+	"github.com/simnode/simnode/lbts"
+)
+
+// A run whose windows hold too little work tries speculation, if the model allows that, before it
+// falls back to one region. Whether rounds pay depends on the machine, so wall time decides.
+
+const (
+	// LeastEvidence is the number of events from which a review in one process concludes anything.
+	LeastEvidence = 4096
+	// leastNodeEvents is that number on nodes, where each event may cost an exchange.
+	leastNodeEvents = 256
+	// leastNodeRounds is the number of rounds from which nodes judge their speculation.
+	leastNodeRounds = 64
+	// retryEvents is the number of events, for each unit of Period.Size, after which one process
+	// tries speculation again. It doubles with each try.
+	retryEvents = 128
+	// mostTries limits the growth of the pause between tries.
+	mostTries = 10
+	// waitsPerWork is how many times as long as they work nodes must wait to try speculation.
+	waitsPerWork = 4
+	// Saving states may always take 1/savingShare of the time for which regions are busy. That is
+	// little, since Costs.Copy is several times too low for states outside the cache.
+	savingShare = 32
+)
+
+// Rough times from which a review estimates what another layout would have taken.
+const (
+	// moveTime is the time to move one entity or pending event to new regions.
+	moveTime = time.Microsecond
+	// crossingTime is what too many regions lose for each event, by sending events, ghosts and
+	// writes across their borders.
+	crossingTime = time.Microsecond / 16
+	// shareGain is what more regions gain for each share.
+	shareGain = 16 * time.Microsecond
+	// windowTime is what conservative regions lose in a window that is almost empty.
+	windowTime = time.Microsecond
+	// waitingEventTime is what they lose for each event in such a window.
+	waitingEventTime = 200 * time.Nanosecond
+	// roundTime is what a round adds to the time for which a region is busy.
+	roundTime = 4 * time.Microsecond
+	// leastLoss is the wall time that speculation may lose besides the cost of a change, so that one
+	// pause of a worker does not end it.
+	leastLoss = 10 * time.Millisecond
+)
+
+// Chooser reviews the periods of one run.
+type Chooser struct {
+	Costs Costs
+	// Nodes is the number of a job's members, or 0 in one process.
+	Nodes int
+	// MostRegions is the largest number of regions.
+	MostRegions int
+	// SpeculativeRegions is the result of the function of that name.
+	SpeculativeRegions int
+	// MaySpeculate is set if the run may choose to speculate.
+	MaySpeculate bool
+
+	// tries counts how often speculation has been given up.
+	tries int
+	// retryAt is the run's event count from which it may speculate again.
+	retryAt uint64
+}
+
+// Layout is what a Chooser chooses.
+type Layout struct {
+	Regions     int
+	Speculative bool
+}
+
+// Period is what a run has measured since the last settled Verdict.
+type Period struct {
+	Layout
+	Work
+	Speculation lbts.Speculation
+	// SavedBytes is the size of the large states that rounds have saved.
+	SavedBytes uint64
+	// AllEvents counts the events since the start of the run.
+	AllEvents uint64
+	// Size is the number of entities and pending events, which a change of regions must move.
+	Size uint64
+
+	// Movable is set if the number of regions can change. The other fields are needed only then.
+	Movable bool
+	// Changes counts the changes of that number so far.
+	Changes int
+	// Rest is the simulated time that is left, as a multiple of the period.
+	Rest float64
+	// InRounds is the wall time of the rounds.
+	InRounds time.Duration
+	// StateBytes returns the usual size of a state, which takes time to find.
+	StateBytes func() uint64
+}
+
+// Verdict is the layout in which a run should go on.
+type Verdict struct {
+	Layout
+	// Settled is set if a new period starts. Otherwise the period goes on, so that its losses add up.
+	Settled bool
+}
+
+// HasEvidence reports whether a period is long enough for Review.
+func (c *Chooser) HasEvidence(p Period) bool {
+	switch {
+	case p.Windows == 0:
+		return false
+	case c.Nodes == 0:
+		return p.Events+p.Windows >= LeastEvidence
+	case p.Speculative:
+		return p.Speculation.Rounds >= leastNodeRounds
+	}
+	return p.Events >= leastNodeEvents
+}
+
+// Review judges a period.
+func (c *Chooser) Review(p Period) Verdict {
+	v := Verdict{Layout: p.Layout, Settled: true}
+	switch sparse := c.isSparse(p); {
+	case p.Speculative && !sparse:
+		v.Speculative = false
+	case p.Speculative && !c.roundsBeatWaiting(p):
+		v.Speculative = false
+		c.giveUp(p)
+	case p.Speculative && p.Movable:
+		return c.reviewRounds(p)
+	case p.Speculative:
+		c.tries = max(c.tries-1, 0)
+	case !sparse || !c.MaySpeculate || p.AllEvents < c.retryAt:
+		return c.reviewRegions(p)
+	case p.Regions > 1:
+		v.Speculative = true
+	case p.Movable && p.repays(p.Busy/4) && c.Costs.SavesCheaply(p.Work, p.StateBytes()):
+		v.Layout = Layout{Regions: c.SpeculativeRegions, Speculative: true}
+	}
+	return v
+}
+
+// isSparse reports whether conservative regions would mostly wait: for each other, or for the links
+// between their nodes.
+func (c *Chooser) isSparse(p Period) bool {
+	work := time.Duration(p.shares()) * ShareTime / time.Duration(p.Windows)
+	waiting := time.Duration(c.Nodes) * c.Costs.Exchange(c.Nodes, false)
+	return p.BestRegions(c.MostRegions, p.Regions) == 1 || waitsPerWork*work < waiting
+}
+
+// reviewRegions judges the number of conservative regions.
+func (c *Chooser) reviewRegions(p Period) Verdict {
+	best := p.BestRegions(c.MostRegions, p.Regions)
+	if best == p.Regions || !p.Movable {
+		return Verdict{Layout: p.Layout, Settled: true}
+	}
+	lost := time.Duration(p.shares()) * shareGain
+	if surplus := p.Regions - best; surplus > 0 {
+		events, windows := time.Duration(p.Events), time.Duration(p.Windows)
+		waits := time.Duration(surplus) * windows * c.Costs.Meeting
+		lost = min(waits, 2*(events+windows)*windowTime) + events*crossingTime
+	}
+	// The period goes on until it has lost as much as a change costs, which bounds the loss whatever
+	// comes next. Each change doubles that wait, so that there are few.
+	if cost := p.changeTime(); lost>>p.Changes < cost || float64(lost)*p.Rest < float64(2*cost) {
+		return Verdict{Layout: p.Layout}
+	}
+	return Verdict{Layout: Layout{Regions: best}}
+}
+
+// roundsBeatWaiting reports whether the same regions would have been slower without speculation.
+func (c *Chooser) roundsBeatWaiting(p Period) bool {
+	waiting := time.Duration(p.Windows)*windowTime + time.Duration(p.Events)*waitingEventTime
+	savesCheaply := c.Costs.saving(p.SavedBytes) <= max(waiting, p.Busy/savingShare)
+	return savesCheaply && p.Speculation.BeatsWaiting(p.Events)
+}
+
+// reviewRounds compares the rounds of a period with what one region would have taken.
+func (c *Chooser) reviewRounds(p Period) Verdict {
+	v, alone := Verdict{Layout: p.Layout}, c.timeAlone(p)
+	switch lost := p.InRounds - alone; {
+	case v.Regions > c.SpeculativeRegions && 2*alone > p.InRounds && p.repays(p.InRounds/5):
+		v.Regions = c.SpeculativeRegions
+	case lost <= 0:
+		v.Settled = true
+	case lost >= leastLoss+p.changeTime() && p.repays(lost):
+		v.Regions = min(v.Regions, c.SpeculativeRegions) / 2
+		if v.Regions <= 1 || 2*alone < p.InRounds {
+			v.Layout = Layout{Regions: 1}
+			c.giveUp(p)
+		}
+	}
+	return v
+}
+
+// timeAlone estimates how long one region would have taken for a speculative period.
+func (c *Chooser) timeAlone(p Period) time.Duration {
+	s := p.Speculation
+	rounds := time.Duration(s.Rounds) * time.Duration(p.Regions) * roundTime
+	logging := time.Duration(s.Kept+s.Undone)*c.Costs.Log + c.Costs.saving(p.SavedBytes)
+	handlers := max(p.Busy-rounds-logging, 0)
+	return time.Duration(float64(handlers) * float64(p.Events) / float64(p.Events+s.Undone))
+}
+
+// giveUp notes that speculation has not paid. Each time, the next try waits longer.
+func (c *Chooser) giveUp(p Period) {
+	pause := retryEvents * (p.Size + LeastEvidence) << c.tries
+	c.tries = min(c.tries+1, mostTries)
+	if c.Nodes > 0 {
+		pause = leastNodeEvents << (2 * c.tries)
+	}
+	c.retryAt = p.AllEvents + pause
+}
+
+func (p Period) changeTime() time.Duration { return time.Duration(p.Size) * moveTime }
+
+// repays reports whether the rest of the run would repay a change of regions twice, if the change
+// would have saved the given time in the period.
+func (p Period) repays(saved time.Duration) bool {
+	return float64(saved)*p.Rest >= float64(2*(p.changeTime()+LeastEvidence*moveTime))
+}

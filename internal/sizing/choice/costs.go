@@ -1,0 +1,98 @@
+// Package choice decides how many regions a run has, and whether they speculate. One process, the
+// coordinator of a cluster and plan all use it. It is pure: its callers measure the run.
+package choice
+
+import "time"
+
+// Costs holds what the engine's own work takes.
+type Costs struct {
+	// Latency is the round trip between two hosts.
+	Latency time.Duration
+	// Message is the time from sending a small message until a worker can act on it, besides the
+	// latency.
+	Message time.Duration
+	// Report is the time to take in one node's report or promise, in each window.
+	Report time.Duration
+	// Meeting is what the workers of one process lose by waiting for each other in a window.
+	Meeting time.Duration
+	// Round is what they lose in a round of speculation.
+	Round time.Duration
+	// Log is the time to log an event so that it can be undone, besides Copy.
+	Log time.Duration
+	// Copy is the time to copy 1,000 bytes of state.
+	Copy time.Duration
+	// Item is the time to encode, carry and decode one event, publication or observation.
+	Item time.Duration
+	// Ghost is the time to apply one publication to a ghost.
+	Ghost time.Duration
+	// Slice is what a time slice takes besides its events and Lock.
+	Slice time.Duration
+	// Lock is the time for which a time slice holds the scheduler's lock.
+	Lock time.Duration
+	// Survey is the time that a cut takes for each entity that has published, besides the time to
+	// locate the entity.
+	Survey time.Duration
+	// Merge is what an observation takes more if there are several regions.
+	Merge time.Duration
+	// Row is the time to write one row of a file.
+	Row time.Duration
+	// Crowding is the share by which handlers are slower in several regions, whose time slices are
+	// short and whose processors share caches.
+	Crowding float64
+	// Straggling is the share by which the slowest worker of a window exceeds the mean, beyond what
+	// its number of events explains.
+	Straggling float64
+	// ParallelCuts is the share of a cut that divides among the workers of a process.
+	ParallelCuts float64
+	// ParallelRecording is that share of merging and recording.
+	ParallelRecording float64
+}
+
+// Usual returns the costs on an ordinary server. They stand for whatever has not been measured.
+func Usual(latency time.Duration) Costs {
+	return Costs{
+		Latency:      latency,
+		Message:      140 * time.Microsecond,
+		Report:       10 * time.Microsecond,
+		Meeting:      8 * time.Microsecond,
+		Round:        10 * time.Microsecond,
+		Log:          30 * time.Nanosecond,
+		Copy:         100 * time.Nanosecond,
+		Item:         400 * time.Nanosecond,
+		Ghost:        250 * time.Nanosecond,
+		Lock:         time.Microsecond,
+		Survey:       250 * time.Nanosecond,
+		Row:          600 * time.Nanosecond,
+		Crowding:     0.2,
+		ParallelCuts: 0.75,
+	}
+}
+
+// SetRoundTrip sets the latency from the measured time between a request and its answer.
+func (c *Costs) SetRoundTrip(took time.Duration) { c.Latency = max(took-2*c.Message, 0) }
+
+// OneWay returns the time that a small message takes between two nodes.
+func (c Costs) OneWay() time.Duration { return c.Message + c.Latency/2 }
+
+// promisingNodes is the number of nodes up to which all are neighbours that advance on promises.
+const promisingNodes = 7
+
+// Exchange returns the time for which nodes wait in each window: for their neighbours' promises,
+// or else for a report to the coordinator and its grant, as in each round.
+func (c Costs) Exchange(nodes int, speculative bool) time.Duration {
+	messages := time.Duration(2)
+	if nodes <= promisingNodes && !speculative {
+		messages = 1
+	}
+	return messages*c.OneWay() + time.Duration(nodes)*c.Report
+}
+
+// saving returns the time to save so many bytes of states.
+func (c Costs) saving(bytes uint64) time.Duration { return time.Duration(bytes/1000) * c.Copy }
+
+// SavesCheaply reports whether speculation could beat one region that has done the given work,
+// although it must save a state for each event.
+func (c Costs) SavesCheaply(w Work, stateBytes uint64) bool {
+	waiting := time.Duration(w.Events) * waitingEventTime
+	return c.saving(w.Events*stateBytes) <= max(waiting, w.Busy/4)
+}

@@ -1,0 +1,112 @@
+package choice
+
+import (
+	"slices"
+	"time"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// Regions wait for each other once in each window: a lookahead that starts with an event. They pay
+// only if a window holds enough work for each of them. Only running tells how much it holds, and
+// that may change. So a run starts with the most regions that it may have, which costs a dense
+// model nothing, and a Chooser reviews their load.
+
+const (
+	// RegionsPerWorker gives a worker another region to run when one must wait.
+	RegionsPerWorker = 2
+	// MostSpeculating is the most nodes that speculate by choice. Each talks to all in every round.
+	MostSpeculating = 16
+	// manyLookaheads is the length of a run, in lookaheads, from which most of them are likely to be
+	// almost empty.
+	manyLookaheads = 200_000
+)
+
+// FirstRegions returns the number of regions with which a program starts on nodes that have so many
+// workers each. One process is one node. The caller applies the engine's limit.
+func FirstRegions(p *sim.Program, nodes, workers int) int {
+	each := RegionsPerWorker
+	switch {
+	case p.Limits.Lookahead == 0 || nodes*workers == 1:
+		return 1
+	case workers == 1:
+		each = 1 // a second region would give a single worker only more ghosts
+	case len(p.Steps.Phases) > 0:
+		each = 1 // all regions wait after each phase, so more would only repeat more writes
+	}
+	return max(each*nodes*workers, len(p.Apart)+1)
+}
+
+// SpeculativeRegions returns the best number of regions for rounds, in which every border counts
+// and no worker has to wait for a bound.
+func SpeculativeRegions(p *sim.Program, most, workers int) int {
+	return min(most, max(workers, len(p.Apart)+1))
+}
+
+// SuitsSpeculation reports whether speculation is worth a try. Phases never run speculatively.
+func SuitsSpeculation(p *sim.Program) bool { return p.Steps.Every == 0 }
+
+// MaySpeculate reports whether a run may choose to speculate.
+func MaySpeculate(p *sim.Program) bool { return p.AllowsSpeculation() && SuitsSpeculation(p) }
+
+// IsLikelySparse reports whether most windows of a program are likely to be almost empty.
+func IsLikelySparse(p *sim.Program) bool {
+	return SuitsSpeculation(p) && sim.Duration(p.End)/manyLookaheads >= p.Limits.Lookahead
+}
+
+// Searches reports whether a model searches for neighbours. Reading them from a grid is no search.
+func Searches(p *sim.Program) bool {
+	onGrid := func(k *sim.KindInfo) bool { return k.Leave != nil }
+	return p.Limits.Range > 0 && !slices.ContainsFunc(p.Kinds, onGrid)
+}
+
+// A share is the work in a window that is worth a region in one process. Wall time counts only
+// where it makes fewer events than usual a share, so that noise rarely decides.
+const (
+	// ShareTime is the wall time of a share.
+	ShareTime = 100 * time.Microsecond
+	// shareEvents is the number of plain events in a share.
+	shareEvents = 256
+	// searchWeight is how many plain events an event counts for if the model searches.
+	searchWeight = 8
+	// slowEvent is the mean wall time above which events are weighed by that time alone.
+	slowEvent = 8 * time.Microsecond
+	// leastShareEvents is the least number of other events in a share. The wall time of fewer is
+	// mostly the cost of their time slice.
+	leastShareEvents = 32
+)
+
+// Work is what all regions have done in some simulated time.
+type Work struct {
+	Events uint64
+	// Windows is the number of windows of the region that had most.
+	Windows uint64
+	// Busy is the sum of the wall times for which the regions ran.
+	Busy time.Duration
+	// Searches is the result of the function Searches.
+	Searches bool
+}
+
+// shares returns the number of shares in all windows together.
+func (w Work) shares() uint64 {
+	timed := uint64(w.Busy / ShareTime)
+	if uint64(w.Busy/slowEvent) > w.Events {
+		return min(timed, w.Events)
+	}
+	plain := w.Events
+	if w.Searches {
+		plain *= searchWeight
+	}
+	return max(plain/shareEvents, min(timed, w.Events/leastShareEvents))
+}
+
+// BestRegions returns the number of conservative regions that suits the work: the most, or a half, a
+// quarter and so on of it. More regions than now must have work to spare, so that a load near the
+// threshold does not change them back and forth.
+func (w Work) BestRegions(most, now int) int {
+	n, shares := most, w.shares()/max(w.Windows, 1)
+	for n > 1 && (uint64(n) > shares || n > now && uint64(n+n/2) > shares) {
+		n = (n + 1) / 2
+	}
+	return n
+}

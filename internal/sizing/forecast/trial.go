@@ -1,0 +1,110 @@
+package forecast
+
+import (
+	"time"
+
+	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/base/parallel"
+	"github.com/simnode/simnode/internal/sizing/choice"
+	"github.com/simnode/simnode/sim"
+)
+
+// Trial is what was measured of a short stretch of the run in several regions.
+type Trial struct {
+	Layout Layout
+	// After is the index of the period at whose end the trial has started.
+	After  int
+	Length sim.Duration
+	Events uint64
+	Cuts   int
+	// Work holds the wall times on one core.
+	Work parallel.Estimate
+	// Computed holds the times on the layout's workers.
+	Computed parallel.Estimate
+	// Processor is the share of the wall time in which the trial has had a processor.
+	Processor float64
+}
+
+// longestSlice is the most that a time slice is taken to cost. Further time grows with the events.
+const longestSlice = 5 * time.Microsecond
+
+// Measured returns c with the costs that a trial has shown.
+func (s *Sample) Measured(c choice.Costs, t *Trial) choice.Costs {
+	p, l := s.periodLike(t), t.Layout
+	if p.Handlers <= 0 || p.Windows <= 0 {
+		return c
+	}
+	d := p.Divisions[l]
+	slices := p.slices(l, p.windows(d))
+	c.Lock = per(t.work(parallel.Scheduler), slices)
+
+	usual := p.time(l, c, false)
+	excess := t.work(parallel.Events) - fp.Unfused((usual.Handlers+usual.Ghosts)*float64(l.parallel()))
+	c.Slice = min(per(excess, slices), longestSlice)
+	c.Crowding += max(excess-each(slices, c.Slice), 0) / p.Handlers.Seconds()
+
+	even := p.time(l, c, false)
+	c.Straggling = max(t.computed(parallel.Events)-even.inSlices(), 0) / even.Handlers
+
+	if t.Cuts > 0 {
+		work := t.work(parallel.Cuts)
+		c.Survey = max(per(work, float64(t.Cuts)*p.surveyed(l))-d.Locating, 0)
+		c.ParallelCuts = parallelShare(work, t.computed(parallel.Cuts), l.Workers)
+	}
+	if p.Observations > 0 {
+		work := t.work(parallel.Merging, parallel.Recording)
+		c.Merge = per(work-p.Recording.Seconds(), float64(p.Observations))
+		// The ledger gives only the time by which recording outlasts the time slices.
+		longest := t.computed(parallel.Merging, parallel.Recording, parallel.Events, parallel.Scheduler)
+		c.ParallelRecording = parallelShare(work, longest, l.Workers)
+	}
+	return c
+}
+
+// periodLike returns what one region would have measured in place of a trial. It scales the last
+// period that began before the middle of the trial.
+func (s *Sample) periodLike(t *Trial) Period {
+	from := s.Periods[t.After].To
+	p := s.Periods[t.After]
+	for _, later := range s.Periods[t.After+1:] {
+		if later.From < from.Add(t.Length/2) {
+			p = later
+		}
+	}
+	if p.Events == 0 || p.To == p.From {
+		return Period{}
+	}
+	scale := float64(t.Events) / float64(p.Events)
+	p.Windows *= t.Length.Seconds() / p.seconds()
+	p.From, p.To = from, from.Add(t.Length)
+	p.Events = t.Events
+	p.Handlers = time.Duration(scale * float64(p.Handlers))
+	p.Recording = time.Duration(scale * float64(p.Recording))
+	p.Publications = uint64(scale * float64(p.Publications))
+	p.Observations = uint64(scale * float64(p.Observations))
+	return p
+}
+
+func (t *Trial) work(stages ...parallel.Stage) float64     { return t.seconds(t.Work, stages) }
+func (t *Trial) computed(stages ...parallel.Stage) float64 { return t.seconds(t.Computed, stages) }
+
+func (t *Trial) seconds(e parallel.Estimate, stages []parallel.Stage) float64 {
+	var sum time.Duration
+	for _, stage := range stages {
+		sum += e.Times[stage]
+	}
+	return each(t.Processor, sum)
+}
+
+// per returns the cost of one of n things that took so many seconds together, and at least 0.
+func per(seconds, n float64) time.Duration {
+	return time.Duration(max(seconds, 0) / max(n, 1) * float64(time.Second))
+}
+
+// parallelShare is the inverse of onWorkers.
+func parallelShare(work, took float64, workers int) float64 {
+	if workers == 1 || took >= work {
+		return 0
+	}
+	return min((1-took/work)/(1-1/float64(workers)), 1)
+}
