@@ -39,6 +39,17 @@ func (o *PartOptions) Share(ctx context.Context, p *sim.Program) (sim.Keep, erro
 	return func(id sim.EntityID, _ uintptr) bool { return own.has(uint32(id - 1)) }, nil
 }
 
+// RegionsOfEntities returns the region in which each entity of the scenario starts, in the order of
+// IDs. p may be partial, and is left as it is.
+func RegionsOfEntities(ctx context.Context, p *sim.Program, regions int) ([]uint16, error) {
+	o := Options{Regions: regions}
+	if err := Check(p, o); err != nil {
+		return nil, err
+	}
+	_, owner, err := partitioned(ctx, p, o.withDefaults(), nil)
+	return owner, err
+}
+
 // roster lists the scenario's entities of the local regions, in the order of IDs.
 type roster struct {
 	kinds  []uint16

@@ -86,6 +86,9 @@ type Brief struct {
 	Pace        float64
 	// Tables is the absolute path of the directory that has the large tables; see scenario.TablesIn.
 	Tables string
+	// RegionsIn is the absolute path of a directory that says in which region each entity starts, or
+	// empty. It spares the nodes a second setup.
+	RegionsIn string
 }
 
 // Service lets other processes on this machine use a Writer.

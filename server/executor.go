@@ -188,8 +188,12 @@ func (e *executor) Prepare(job *control.Job, me int) {
 // prepare sets up a task. It may take a long time.
 func (e *executor) prepare(s *task, data []byte) error {
 	spec := s.job.Spec
+	member := session.Member{Job: s.job, Index: s.me}
+	if e.parent != nil {
+		member.RegionsIn = e.parent.RegionsIn
+	}
 	var err error
-	if s.plan, err = e.unpacker.UnpackOutline(s.job.Name, data, e.models, spec); err != nil {
+	if s.plan, err = e.unpacker.UnpackFor(member, data, e.models); err != nil {
 		return err
 	}
 	if s.ctx.Err() != nil {
@@ -247,8 +251,8 @@ func (e *executor) prepare(s *task, data []byte) error {
 	return nil
 }
 
-// setUpShare gives a partial program the states of this member's entities. A restore takes them
-// from the checkpoint instead.
+// setUpShare gives a partial program the states of this member's entities, if it lacks any. A
+// restore takes them from the checkpoint instead.
 func (s *task) setUpShare(o *node.PartOptions) error {
 	if !s.plan.Program.IsPartial() || s.job.Restore != nil {
 		return nil
@@ -257,7 +261,12 @@ func (s *task) setUpShare(o *node.PartOptions) error {
 	if err != nil {
 		return err
 	}
-	return s.plan.SetUpShare(s.ctx, keep)
+	for i := range len(s.plan.Program.EntityKind) {
+		if id := sim.EntityID(i + 1); keep(id, 0) && !s.plan.Program.HasState(id) {
+			return s.plan.SetUpShare(s.ctx, keep)
+		}
+	}
+	return nil
 }
 
 // claimRecording waits until the job's previous recording has released its files.

@@ -16,6 +16,7 @@ import (
 	"github.com/simnode/simnode/internal/base/label"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/live/gate"
+	"github.com/simnode/simnode/internal/sizing/choice"
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/saved"
@@ -98,6 +99,13 @@ func (n *nodes) run(ctx context.Context, recordIn string) (s *summary.Summary, e
 		brief.MostRegions = 0 // so that the leader reads the sets from the scenario
 	}
 	labels := label.Deal(control.Labels(control.ApartOf(p.Program)), p.Spec.Nodes)
+	spec := n.spec()
+	if p.Program.IsPartial() && spec.Regions > 0 && n.w.start.Manifest == nil {
+		// Without the file the nodes only take longer, and they report any fault of the program.
+		if writeRegions(ctx, p.Program, n.cluster.Dir(), spec.Regions) == nil {
+			brief.RegionsIn, _ = filepath.Abs(n.cluster.Dir())
+		}
+	}
 	p.Program = nil // free the program, since the nodes set the scenario up themselves
 	brief.Note, brief.Repeats = p.note, p.repeats
 	if brief.Gate, err = n.w.gate.packed(); err != nil {
@@ -118,14 +126,6 @@ func (n *nodes) run(ctx context.Context, recordIn string) (s *summary.Summary, e
 	defer service.Close()
 	// Before the start and after the results, the nodes have nothing to finish but their profiles.
 	defer func() { n.cluster.Stop(err == nil && n.w.Profile == "" || errors.Is(err, ErrNotStarted)) }()
-	spec := p.Spec
-	spec.Checkpoints = n.w.policy.Job()
-	spec.Workers = (cmp.Or(spec.Workers, limits.Processors()) + spec.Nodes - 1) / spec.Nodes
-	if spec.Regions == 0 && spec.Workers == 1 && brief.MostRegions >= spec.Nodes {
-		// A second region gives a single worker only more ghosts. A standing cluster has it so that
-		// regions divide among the survivors of a loss, but here a lost node is restarted.
-		spec.Regions = spec.Nodes
-	}
 	options := supervisor.Options{
 		Nodes: spec.Nodes, Workers: spec.Workers, Paced: p.Pace > 0, Ticket: service.Ticket(), Labels: strings.Join(labels, " "),
 		Profile: n.w.Profile,
@@ -137,6 +137,19 @@ func (n *nodes) run(ctx context.Context, recordIn string) (s *summary.Summary, e
 		err = ErrNotStarted
 	}
 	return s, err
+}
+
+// spec returns the settings of the job. It fixes the number of regions, since a lost node is
+// restarted, unless the coordinator must add some for entities that are kept apart.
+func (n *nodes) spec() control.Spec {
+	p := n.w.plan
+	spec := p.Spec
+	spec.Checkpoints = n.w.policy.Job()
+	spec.Workers = (cmp.Or(spec.Workers, limits.Processors()) + spec.Nodes - 1) / spec.Nodes
+	if spec.Regions == 0 && len(p.Program.Apart) == 0 && p.MostRegions() >= spec.Nodes {
+		spec.Regions = min(choice.FirstRegions(p.Program, spec.Nodes, spec.Workers), p.MostRegions())
+	}
+	return spec
 }
 
 // supervise submits the job and follows it to its end, while nodes that exit are restarted.

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -35,5 +36,32 @@ func TestAShareMustRepeatTheSetupOfItsOutline(t *testing.T) {
 	last++
 	if err := p.SetUpShare(t.Context(), few); err == nil || !strings.Contains(err.Error(), "a second setup gave other states") {
 		t.Errorf("with a change in a state that is left out: %v", err)
+	}
+}
+
+func TestTheFirstSetupOfAMemberHasItsShare(t *testing.T) {
+	o, dir := blocksOnNodes(t, outlineBytes, new(int)), t.TempDir()
+	parent, err := PackOutline(t.Context(), o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := writeRegions(t.Context(), parent.Program, dir, 2); err != nil {
+		t.Fatal(err)
+	}
+	last := sim.EntityID(len(parent.Program.EntityKind))
+	for name, c := range map[string]struct {
+		job               control.Job
+		hasFirst, hasLast bool
+	}{
+		"the parent's regions": {control.Job{Owner: []int{0, 1}}, false, true},
+		"other regions":        {control.Job{Owner: []int{0, 0, 1}}, true, true},
+	} {
+		p, err := Unpacker{}.UnpackFor(Member{Job: &c.job, Index: 1, RegionsIn: dir}, parent.Bundle, o.Models)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if p.Program.HasState(1) != c.hasFirst || p.Program.HasState(last) != c.hasLast {
+			t.Errorf("%s: first state %t, last %t", name, p.Program.HasState(1), p.Program.HasState(last))
+		}
 	}
 }

@@ -2,6 +2,7 @@ package command
 
 import (
 	"fmt"
+	"os"
 	"path/filepath"
 	"syscall"
 	"testing"
@@ -9,6 +10,9 @@ import (
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/summary"
 )
+
+// setupsIn is the variable that names a directory, in which each setup of bulky leaves an entry.
+const setupsIn = "BULKY_SETUPS"
 
 // bulky is a model whose entities have 1 KB of state each, all of which reaches the result.
 func bulky() sim.Model {
@@ -18,6 +22,11 @@ func bulky() sim.Model {
 	}
 	type state struct{ Words [128]uint64 }
 	return sim.Define(sim.Model{Name: "bulky", Version: 1}, func(b *sim.Builder, p *params) error {
+		if dir := os.Getenv(setupsIn); dir != "" {
+			if _, err := os.MkdirTemp(dir, ""); err != nil {
+				return err
+			}
+		}
 		b.SetLimits(sim.Limits{Lookahead: sim.Second})
 		if p.Placed {
 			b.SetSpace(sim.Space{Kind: sim.Plane, Dims: 2, Bounds: sim.Box{Max: sim.Vec{X: 1, Y: 1}}})
@@ -78,6 +87,20 @@ func TestNodesWithTheirShareOfTheStates(t *testing.T) {
 	}
 	measured(t, dir, "resume", "d", "--nodes", "3", "--pace", "none")
 	equalRuns(t, "stopped and resumed", ranIn(t, filepath.Join(dir, "o")), ranIn(t, filepath.Join(dir, "ref")))
+}
+
+func TestEachProcessSetsALargeRunUpOnce(t *testing.T) {
+	skipIfShort(t)
+	t.Parallel()
+	dir := tempDirWith(t, map[string]string{"s.yaml": "model: bulky\nend: 1 ms\nparams: {entities: 12000, placed: true}\n"})
+	setups := t.TempDir()
+	cmd, _, stderr := process(t, dir, []string{setupsIn + "=" + setups}, "run", "s.yaml", "--nodes", "4", "--regions", "7")
+	if err := cmd.Run(); err != nil {
+		t.Fatalf("%v: %s", err, stderr)
+	}
+	if got := len(names(t, setups)); got != 5 {
+		t.Errorf("the parent and four nodes made %d setups: %s", got, stderr)
+	}
 }
 
 // BenchmarkPeakMemory compares the largest of 16 nodes with one process. What a run of 1,000

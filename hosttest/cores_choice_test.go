@@ -1,0 +1,56 @@
+//go:build linux
+
+package hosttest
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// timedPair makes the same run in two layouts.
+func timedPair(b *testing.B, scenario, flags, first, second string) (x, y timedRun) {
+	if testing.Short() {
+		b.Skip("takes minutes")
+	}
+	c := speedCase{program: program(), scenario: scenario}
+	x = c.timed(b, flags+" "+first)
+	y = c.timed(b, flags+" "+second)
+	if x.Digest != y.Digest {
+		b.Errorf("got the digest %s with %q, and %s with %q", x.Digest, first, y.Digest, second)
+	}
+	return x, y
+}
+
+// BenchmarkManyCoresOnNodes compares whole commands on nodes with those in one process.
+func BenchmarkManyCoresOnNodes(b *testing.B) {
+	b.Run("first-minute", func(b *testing.B) {
+		process, nodes := timedPair(b, roadGrid(b, 100_000), "--end 1min", "", "--nodes 4")
+		b.ReportMetric(nodes.processor/process.processor, "cost-of-4-nodes")
+	})
+	b.Run("million-trips", func(b *testing.B) {
+		one, nodes := timedPair(b, roadGrid(b, 1_000_000), "", "--regions 1", "--nodes 2 --workers 2")
+		b.ReportMetric(one.elapsed/nodes.elapsed, "speedup-on-2-nodes")
+	})
+}
+
+// BenchmarkManyCoresWithoutFlags compares the layout that a run chooses with one region.
+func BenchmarkManyCoresWithoutFlags(b *testing.B) {
+	b.Run("phold-1us", func(b *testing.B) {
+		const flags = "--set params.lookahead=1us --set params.entities=16384 --end 400s"
+		one, two := timedPair(b, "phold", flags, "--regions 1", "--workers 2")
+		b.ReportMetric(one.elapsed/two.elapsed, "speedup-on-2")
+	})
+	files, err := filepath.Glob("../scenarios/*.yaml")
+	if err != nil {
+		b.Fatal(err)
+	}
+	for _, file := range files {
+		name := strings.TrimSuffix(filepath.Base(file), ".yaml")
+		b.Run(name, func(b *testing.B) {
+			one, chosen := timedPair(b, name, "--pace none", "--regions 1", "")
+			b.ReportMetric(one.elapsed, "s-in-one-region")
+			b.ReportMetric(chosen.elapsed/one.elapsed, "times-as-long")
+		})
+	}
+}
