@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/simnode/simnode/internal/base/annex"
+	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/edit/sketch"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/sim"
@@ -44,6 +45,7 @@ type Document struct {
 	// mu guards the rest.
 	mu       sync.Mutex
 	closed   bool
+	team     parallel.Team
 	problems problemList
 	// reported holds what was reported, since a value may be read for several uses.
 	reported map[Problem]bool
@@ -90,6 +92,14 @@ func LoadText(name string, text []byte, o Options) (*Scenario, error) {
 
 // Section returns the value of a top-level key.
 func (d *Document) Section(key string) Node { return Node{doc: d, node: d.root}.Get(key) }
+
+// Team returns Options.Team, for use by the goroutine of the setup until that returns. A repeated
+// setup may run beside other work, and gets a team of one.
+func (d *Document) Team() parallel.Team {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.team
+}
 
 // Failed reports whether a problem has been reported.
 func (d *Document) Failed() bool { return d.Problems() > 0 }
@@ -207,7 +217,7 @@ func (l *loader) setUpVariedLibraries() {
 // newDocument returns the document of the loader's tree, and parameters that have read it.
 func (l *loader) newDocument() (*Document, Reader) {
 	d := &Document{root: l.root, file: l.file, files: l.documentFiles, calendar: l.calendar, asTexts: l.asTexts,
-		reported: map[Problem]bool{}, inputs: map[string][32]byte{}}
+		reported: map[Problem]bool{}, inputs: map[string][32]byte{}, team: l.options.Team}
 	if s := *annex.Of(&l.options); s != nil {
 		*annex.Of(d) = &sketch.Sketch{Opening: s.Opening, Start: s.Start, Lists: map[string][]any{}}
 	}
@@ -233,6 +243,7 @@ func (l *loader) closeDocument(d *Document) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.closed = true
+	d.team = parallel.Team{}
 	l.list, l.count = slices.Concat(l.list, d.problems.list), l.count+d.problems.count
 	l.warnings = slices.Concat(l.warnings, d.problems.warnings)
 	l.calendar, l.document = d.calendar, d

@@ -159,8 +159,9 @@ func (v Node) table(row reflect.Type, recorded bool) (Table, bool) {
 		var problems problemList
 		defer d.adopt(&problems)
 		d.update(func() { f.calendar = d.calendar })
-		r := newTableReader(declared, v.path, d.files.shown(name), bytes.NewReader(data), &problems)
+		r := newTableReader(declared, v.path, d.files.shown(name), memoryFile{bytes.NewReader(data)}, &problems)
 		r.calendar, r.recorded = &f.calendar, recorded
+		r.team = d.Team()
 		rows := r.read()
 		f.value = Table{Rows: rows, file: r.tableFile()}
 		return problems.count == 0

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 
 	"github.com/simnode/simnode/internal/base/annex"
+	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/sim"
@@ -36,6 +37,9 @@ type Options struct {
 	Entities int
 	// Tables supplies the large tables that a bundle names. If it is nil, such a bundle is refused.
 	Tables TableStore
+	// Team reads tables and builds networks on up to Team.Workers goroutines; by default on one. The
+	// scenario, its problems and its warnings do not depend on the team.
+	Team parallel.Team
 
 	//lint:ignore U1000 annex.Of reaches it through a promoted method.
 	sketchHolder

@@ -2,10 +2,12 @@ package scenario
 
 import (
 	"io"
+	"math"
 	"reflect"
 	"slices"
 	"strings"
 
+	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/reading/csvtext"
 	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/scenario/internal/parquettext"
@@ -72,6 +74,7 @@ func (l *loader) openTable(f *field, path string, n *node) (*tableReader, io.Clo
 	}
 	r := newTableReader(f, path, l.files.shown(n.Text), file, &l.problemList)
 	r.calendar = &l.calendar
+	r.team = l.options.Team
 	return r, file
 }
 
@@ -103,8 +106,11 @@ type tableReader struct {
 	ofPoints bool
 	// recorded is set for a recording; see Node.Recording.
 	recorded bool
-	// oddRows counts the rows of a recording that cannot be read.
-	oddRows oddCells
+	// team reads blocks of about blockBytes in parallel.
+	team       parallel.Team
+	blockBytes int
+	// isDraft is set in a reader of one block; see newDraft.
+	isDraft bool
 	// stream is the text of a streamed table, which is read in place of input.
 	stream *textStream
 	// problemCount counts the table's problems, listed or not.
@@ -123,15 +129,24 @@ type tableReader struct {
 	body csvtext.Scanner
 	// width is the number of cells in the first row.
 	width int
-	// count is the number of data rows so far, good or bad.
-	count int
 	// nextLine is the line after the previous row.
 	nextLine int
-	lines    rowLines
 	// proven holds the decimal marks that the table's numbers prove. It is valid once surveyed is
 	// set.
 	proven   quantity.Marks
 	surveyed bool
+	rowFindings
+}
+
+// rowFindings is what the rows so far have shown. tableReader.adopt joins those of two blocks.
+type rowFindings struct {
+	// count is the number of data rows, good or bad.
+	count int
+	lines rowLines
+	// oddRows counts the rows of a recording that cannot be read.
+	oddRows oddCells
+	// usedSums is set once a row has been compared with the sums of the rows above it.
+	usedSums bool
 	// hasValues records, for each column of the header, whether any row has a value in it.
 	hasValues []bool
 	// gaps counts the empty rows above data rows.
@@ -139,7 +154,10 @@ type tableReader struct {
 }
 
 func newTableReader(f *field, path, file string, r io.Reader, to *problemList) *tableReader {
-	return &tableReader{field: f, path: path, file: file, input: r, problems: to, spellings: spellings{}, calendar: &calendar{}}
+	return &tableReader{
+		field: f, path: path, file: file, input: r, problems: to,
+		spellings: spellings{}, calendar: &calendar{}, blockBytes: blockBytes,
+	}
 }
 
 func tooLargeTable() *fault { return csvtext.TooLarge(maxTable) }
@@ -169,25 +187,34 @@ func (t *tableReader) readText() (string, *fault) {
 
 // read returns the rows as a slice. Rows with problems are left out.
 func (t *tableReader) read() reflect.Value {
-	rows := reflect.MakeSlice(t.field.typ, 0, 0)
 	if !t.begin() {
-		return rows
+		return reflect.MakeSlice(t.field.typ, 0, 0)
 	}
 	t.findDates()
-	t.readRows(t.field.typ.Elem(), func(row reflect.Value) { rows = reflect.Append(rows, row) })
+	rows := t.concat(t.readBlocks())
+	t.finish()
 	return rows
 }
 
-// readRows passes each row that has no problem to take, in a value that the next row replaces.
-func (t *tableReader) readRows(typ reflect.Type, take func(reflect.Value)) {
+// endOfTable is an offset after all rows.
+const endOfTable = math.MaxInt64
+
+// readRows consumes the rows up to an offset. It passes each row that has no problem to take, in a
+// value that the next row replaces.
+func (t *tableReader) readRows(typ reflect.Type, end int64, take func(reflect.Value)) {
 	value := reflect.New(typ).Elem()
-	t.eachRow(func(row []cell) bool {
+	t.eachRowUntil(end, func(row []cell) bool {
 		ok := t.recorded && t.readRecorded(row, value) || !t.recorded && !t.isSummary(row) && t.readRow(row, value)
 		if ok {
 			take(value)
 		}
 		return ok
 	})
+}
+
+// finish reports what is known only after the last row.
+func (t *tableReader) finish() {
+	t.reportUnlisted()
 	if t.reportOdd(); t.problemCount == 0 {
 		t.warnOfTable()
 	}
@@ -205,8 +232,13 @@ func (t *tableReader) begin() bool {
 
 // eachRow consumes the rows below the header. read reports whether it has taken a row as data.
 func (t *tableReader) eachRow(read func([]cell) bool) {
+	t.eachRowUntil(endOfTable, read)
+	t.reportUnlisted()
+}
+
+func (t *tableReader) eachRowUntil(end int64, read func([]cell) bool) {
 	buffer := make([]cell, 0, len(t.header)+1)
-	for {
+	for t.scanner.Offset() < end {
 		t.nextLine = t.scanner.Line
 		row, err := t.scanner.Next(buffer)
 		// A misplaced quote that takes further lines with it is more than one odd row.
@@ -228,6 +260,10 @@ func (t *tableReader) eachRow(read func([]cell) bool) {
 			t.lines.add(row[0].Line)
 		}
 	}
+}
+
+// reportUnlisted reports the number of problems that were only counted.
+func (t *tableReader) reportUnlisted() {
 	if more := t.problemCount - maxTableProblems; more > 0 {
 		t.problems.add(t.last, t.path, faultf("fix these first", "and %d more problems in this table", more))
 	}
@@ -235,12 +271,17 @@ func (t *tableReader) eachRow(read func([]cell) bool) {
 
 // rows iterates over the well-formed rows below the header without consuming them.
 func (t *tableReader) rows(yield func([]cell) bool) {
-	buffer := make([]cell, 0, len(t.header)+1)
 	s := t.body
 	if t.stream != nil {
 		s.More = t.stream.from(s.Passed + int64(len(s.Text)))
 	}
-	for s.Fill() {
+	t.scanRows(&s, endOfTable, yield)
+}
+
+// scanRows advances a scanner to an offset, and yields the well-formed rows on the way.
+func (t *tableReader) scanRows(s *csvtext.Scanner, end int64, yield func([]cell) bool) {
+	buffer := make([]cell, 0, len(t.header)+1)
+	for s.Offset() < end && s.Fill() {
 		if row, _ := s.Next(buffer); row != nil && !t.isDecoration(row) && !yield(row) {
 			return
 		}
@@ -329,7 +370,7 @@ func (t *tableReader) parseCell(c *column, row []cell) (_ reflect.Value, at cell
 	if i := strings.IndexByte(at.Text, '"'); i >= 0 && !at.Quoted && t.scanner.Separator != '\t' && c.measure.Dimension != quantity.Angle {
 		return reflect.Value{}, cell{Line: at.Line, Column: at.Column + i}, csvtext.MisplacedQuote()
 	}
-	v, fault := t.value(c, at.Text)
+	v, fault := t.cachedValue(c, at.Text)
 	if fault == nil {
 		fault = c.unique(v, at, row[0].Line, t.scanner.LineWord())
 	}
@@ -337,8 +378,10 @@ func (t *tableReader) parseCell(c *column, row []cell) (_ reflect.Value, at cell
 		return reflect.Value{}, at, fault
 	}
 	if v.IsValid() && !c.isMissing(at.Text) {
-		c.total += magnitude(v)
-		c.subtotal += magnitude(v)
+		if t.isDraft && c.numeric() {
+			c.addends = append(c.addends, magnitude(v))
+		}
+		c.addToSums(magnitude(v))
 		t.noteAssumptions(c, at, v)
 	}
 	return v, at, nil

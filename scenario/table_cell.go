@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"fmt"
+	"iter"
 	"reflect"
 	"slices"
 	"strings"
@@ -24,6 +25,26 @@ type column struct {
 	// unitAssumed is set if neither the header nor the column's name gives the unit of bare
 	// numbers.
 	unitAssumed bool
+	// osmSpeed is set for the column maxspeed of OpenStreetMap, which also holds lists and words.
+	osmSpeed bool
+	// dated is set if the cells are dates.
+	dated bool
+	// utc is set if the header says that the column's dates are in UTC.
+	utc bool
+	// suspects, unless nil, holds the hashes of the only values that may occur twice; see
+	// findSuspects.
+	suspects map[uint64]bool
+	// proven are the decimal marks that its cells prove; see surveyMarks.
+	proven quantity.Marks
+	// parsedDefault is the value of an empty cell, once there has been one.
+	parsedDefault reflect.Value
+	// applies, unless nil, selects the rows that have the column.
+	applies func(row []cell) bool
+	cellFindings
+}
+
+// cellFindings is what the cells of a column have shown so far. adopt joins those of two blocks.
+type cellFindings struct {
 	// bare counts the cells that were read in the assumed unit.
 	bare warnedCells
 	// assumed counts the cells that needed another assumption.
@@ -38,27 +59,28 @@ type column struct {
 	notAvailable warnedCells
 	// missing lists the rows of a recording that have no value in the column.
 	missing []int
-	// osmSpeed is set for the column maxspeed of OpenStreetMap, which also holds lists and words.
-	osmSpeed bool
-	// dated is set if the cells are dates.
-	dated bool
-	// utc is set if the header says that the column's dates are in UTC.
-	utc bool
 	// seen holds the line of each value of a key column.
 	seen map[any]int
-	// suspects, unless nil, holds the hashes of the only values that may occur twice; see
-	// findSuspects.
-	suspects map[uint64]bool
-	// proven are the decimal marks that its cells prove; see surveyMarks.
-	proven quantity.Marks
 	// total is the sum of the column so far.
 	total float64
 	// subtotal is the sum since the last totals row.
 	subtotal float64
-	// parsedDefault is the value of an empty cell, once there has been one.
-	parsedDefault reflect.Value
-	// applies, unless nil, selects the rows that have the column.
-	applies func(row []cell) bool
+	// addends holds the numbers that a draft has read, so that the sums are rounded in row order.
+	addends []float64
+	// converted holds the values of some cells by their text; see cachedValue.
+	converted map[string]reflect.Value
+}
+
+func (c *cellFindings) addToSums(x float64) {
+	c.total += x
+	c.subtotal += x
+}
+
+func (c *cellFindings) noteKey(key any, line int) {
+	if c.seen == nil {
+		c.seen = map[any]int{}
+	}
+	c.seen[key] = line
 }
 
 // in returns the column's cell, which is empty if the row has none.
@@ -101,6 +123,23 @@ func cellNumeral(text string) quantity.Numeral {
 		return quantity.Numeral{Rest: text}
 	}
 	return n
+}
+
+// cachedValue is value with a cache for columns whose unit is converted. Exact conversion is slow,
+// and many such columns, like speed limits, have few different values.
+func (t *tableReader) cachedValue(c *column, text string) (reflect.Value, *fault) {
+	const maxCached = 32
+	if v, known := c.converted[text]; known {
+		return v, nil
+	}
+	v, fault := t.value(c, text)
+	if fault == nil && c.converts() && len(c.converted) < maxCached {
+		if c.converted == nil {
+			c.converted = map[string]reflect.Value{}
+		}
+		c.converted[strings.Clone(text)] = v
+	}
+	return v, fault
 }
 
 // value parses one cell. It returns an invalid reflect.Value if the field keeps its zero value.
@@ -226,30 +265,44 @@ func (t *tableReader) decimalMark(c *column, n quantity.Numeral) quantity.Marks 
 // surveyMarks finds, once, which decimal marks the numbers of each column prove, and returns them
 // all.
 func (t *tableReader) surveyMarks() quantity.Marks {
-	if t.surveyed {
-		return t.proven
+	if !t.surveyed {
+		t.addMarks(t.marksIn(t.rows))
+		t.surveyed = true
 	}
-	t.surveyed = true
+	return t.proven
+}
+
+// columnMarks holds the decimal marks that some rows prove, in the order of tableReader.columns.
+type columnMarks []quantity.Marks
+
+func (t *tableReader) addMarks(proven columnMarks) {
+	for i, c := range t.columns {
+		c.proven |= proven[i]
+		t.proven |= proven[i]
+	}
+}
+
+func (t *tableReader) marksIn(rows iter.Seq[[]cell]) columnMarks {
+	proven := make(columnMarks, len(t.columns))
 	// Spreadsheets separate with semicolons where the comma is the decimal mark.
 	usual := quantity.DecimalPoint
 	if t.scanner.Separator == ';' {
 		usual = quantity.DecimalComma
 	}
-	for row := range t.rows {
-		for _, c := range t.columns {
-			if !c.numeric() {
+	for row := range rows {
+		for i, c := range t.columns {
+			if text := c.in(row).Text; !c.numeric() || quantity.Digits(text) == len(text) {
 				continue
 			}
 			n := cellNumeral(c.in(row).Text)
 			if m := n.ValidMarks(); m != quantity.EitherMark {
-				c.proven |= m
+				proven[i] |= m
 			} else if c.mustBeWhole(n) && !c.converts() && n.AsDecimal() != usual && !strings.HasSuffix(n.Body, "000") {
-				c.proven |= usual // 9,847 is a whole number in one reading only.
+				proven[i] |= usual // 9,847 is a whole number in one reading only.
 			}
-			t.proven |= c.proven
 		}
 	}
-	return t.proven
+	return proven
 }
 
 // unique returns a fault if an earlier row has the same value in a key column.
@@ -261,6 +314,6 @@ func (c *column) unique(v reflect.Value, at cell, line int, lineWord string) *fa
 	if first, is := c.seen[key]; is {
 		return faultf("keep one", "duplicate %s: %ss %d and %d", quote(at.Text), lineWord, first, line)
 	}
-	c.seen[key] = line
+	c.noteKey(key, line)
 	return nil
 }

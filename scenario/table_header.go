@@ -35,7 +35,13 @@ func (t *tableReader) findHeader(start csvtext.Scanner) (above [][]cell, _ *csvt
 		t.header = header
 		return nil, err
 	}
-	best := -1
+	type candidate struct {
+		row   []cell
+		above [][]cell
+		after csvtext.Scanner
+		score int
+	}
+	var candidates []candidate
 	var broken *csvtext.Error
 	for i, separator := range []byte(separators(start.Text)) {
 		s := start
@@ -46,10 +52,18 @@ func (t *tableReader) findHeader(start csvtext.Scanner) (above [][]cell, _ *csvt
 			if i == 0 && len(rows) == 0 {
 				broken = err
 			}
-			if score := t.score(row); row != nil && score > best {
-				best, t.header, t.scanner, above = score, row, s, rows
+			if row != nil {
+				candidates = append(candidates, candidate{row: row, above: rows, after: s})
 			}
 			rows = append(rows, row)
+		}
+	}
+	t.team.Each(len(candidates), func(i int) { candidates[i].score = t.score(candidates[i].row) })
+	best := -1
+	for _, c := range candidates {
+		if c.score > best {
+			best, above = c.score, c.above
+			t.header, t.scanner = c.row, c.after
 		}
 	}
 	if best > 0 {
@@ -170,7 +184,7 @@ func (t *tableReader) isColumnWithCommas() bool {
 }
 
 func (t *tableReader) findColumn(f *field) *column {
-	c := &column{field: f, at: -1, seen: map[any]int{}}
+	c := &column{field: f, at: -1}
 	found, as, _ := t.headings(f, t.header)
 	if len(found) == 0 {
 		return c

@@ -19,6 +19,16 @@ func (r *rowLines) add(line int) {
 	r.count++
 }
 
+// extend adds later rows.
+func (r *rowLines) extend(later rowLines) {
+	first := r.count
+	for _, jump := range later.jumps {
+		r.count = first + jump.row
+		r.add(jump.line)
+	}
+	r.count = first + later.count
+}
+
 // of returns the line of a row, counted from 0.
 func (r *rowLines) of(row int) int {
 	j := r.jumps[sort.Search(len(r.jumps), func(i int) bool { return r.jumps[i].row > row })-1]

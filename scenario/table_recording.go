@@ -23,6 +23,14 @@ func (o *oddCells) note(at cell, f *fault) {
 	}
 }
 
+// extend adds the cells of later rows.
+func (o *oddCells) extend(later oddCells) {
+	if o.count == 0 {
+		o.fault = later.fault
+	}
+	o.warnedCells.extend(later.warnedCells)
+}
+
 // readRecorded is readRow for a recording.
 func (t *tableReader) readRecorded(row []cell, to reflect.Value) bool {
 	if f := t.countRow(row); f != nil {

@@ -124,6 +124,7 @@ func (t *tableReader) holdsSum(c *column, row []cell) bool {
 	if !c.numeric() || text == "" {
 		return false
 	}
+	t.usedSums = true
 	t.surveyMarks()
 	// A sum may be out of the range of a single value.
 	unbounded, f := *c, *c.field

@@ -114,7 +114,7 @@ func (t *tableReader) check(file *io.SectionReader, row reflect.Type) (_ *stream
 	for _, c := range t.columns {
 		h.text(c.name)
 	}
-	t.readRows(row, func(v reflect.Value) {
+	t.readRows(row, endOfTable, func(v reflect.Value) {
 		for _, c := range t.columns {
 			cell := v.FieldByIndex(c.path)
 			if h.value(cell); c.time == pointInTime {
@@ -122,6 +122,7 @@ func (t *tableReader) check(file *io.SectionReader, row reflect.Type) (_ *stream
 			}
 		}
 	})
+	t.finish()
 	s.sum, t.scanner.Text = h.sum(), ""
 	return s, t.stream.failure
 }

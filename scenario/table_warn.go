@@ -29,6 +29,14 @@ func (d *warnedCells) note(at cell) {
 	}
 }
 
+// extend adds the cells of later rows.
+func (d *warnedCells) extend(later warnedCells) {
+	if d.count == 0 {
+		d.first = later.first
+	}
+	d.count += later.count
+}
+
 func (t *tableReader) warn(at cell, name string, f *fault) {
 	path := t.path
 	if name != "" {

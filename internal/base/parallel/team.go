@@ -39,6 +39,11 @@ func (t Team) Each(n int, task func(i int)) {
 	}
 }
 
+// Do is Each for a list of tasks.
+func (t Team) Do(tasks ...func()) {
+	t.Each(len(tasks), func(i int) { tasks[i]() })
+}
+
 // Ranges divides 0 to n-1 into ranges of at most size, and is Each for those.
 func (t Team) Ranges(n, size int, task func(from, to int)) {
 	t.Each((n+size-1)/size, func(i int) { task(i*size, min((i+1)*size, n)) })

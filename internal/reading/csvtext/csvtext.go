@@ -131,6 +131,26 @@ func (s *Scanner) Next(buffer []Cell) ([]Cell, *Error) {
 	return nil, nil
 }
 
+// Skip passes about n bytes of a text that is not streamed, and at least one row. It stops where
+// repeated calls of Next would also stop. n must be less than MaxRow.
+func (s *Scanner) Skip(n int) {
+	end := min(s.at+n, len(s.Text))
+	// Before the first quote, each line break ends a row.
+	plain, _, _ := strings.Cut(s.Text[s.at:end], `"`)
+	if last := strings.LastIndexByte(plain, '\n'); last >= 0 {
+		s.Line += strings.Count(plain, "\n")
+		s.at += last + 1
+		s.start = s.at
+	}
+	row, _ := s.Next(nil)
+	for s.at < end {
+		row, _ = s.Next(row)
+	}
+}
+
+// LinesUntil returns the number of line breaks up to an offset in a text that is not streamed.
+func (s *Scanner) LinesUntil(end int64) int { return strings.Count(s.Text[s.at:end], "\n") }
+
 // Offset returns the position of the next byte in the whole text.
 func (s *Scanner) Offset() int64 { return s.Passed + int64(s.at) }
 

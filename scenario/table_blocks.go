@@ -1,0 +1,190 @@
+package scenario
+
+import (
+	"maps"
+	"reflect"
+	"slices"
+
+	"github.com/simnode/simnode/internal/reading/csvtext"
+)
+
+// A table is read in blocks of rows. With several workers, each block is first read by a draft: a
+// copy of the reader that knows nothing of the blocks above. The reader then adopts the drafts in
+// order. If a block has a problem, or its meaning depends on the rows above, the reader reads that
+// block itself. So rows, problems and warnings are the same for any number of workers.
+
+const (
+	// blockBytes is the usual size of a block's text.
+	blockBytes = 8 << 10
+	// draftsPerWorker bounds the drafts that are in memory at once.
+	draftsPerWorker = 32
+	// leadingRows is the number of data rows to which special rules apply. No draft reads them.
+	leadingRows = 2
+)
+
+// block is a run of whole rows.
+type block struct {
+	start csvtext.Scanner
+	// end is the offset after the last row.
+	end int64
+}
+
+// blocksFrom divides the rest of a scanner's text.
+func (t *tableReader) blocksFrom(s csvtext.Scanner) (blocks []block) {
+	for s.Fill() {
+		start := s
+		s.Skip(t.blockBytes)
+		blocks = append(blocks, block{start, s.Offset()})
+	}
+	return blocks
+}
+
+// readBlocks consumes the rows below the header, and returns them in several slices.
+func (t *tableReader) readBlocks() (parts []reflect.Value) {
+	for t.count < leadingRows && t.scanner.Fill() {
+		parts = append(parts, t.readUntil(t.scanner.Offset()+1))
+	}
+	for blocks := range slices.Chunk(t.blocksFrom(t.scanner), draftsPerWorker*t.team.Size()) {
+		drafts := make([]*tableReader, len(blocks))
+		rows := make([]reflect.Value, len(blocks))
+		if t.team.Size() > 1 && len(blocks) > 1 && t.problemCount == 0 {
+			t.surveyBlocks()
+			t.team.Each(len(blocks), func(i int) {
+				drafts[i] = t.newDraft(blocks[i])
+				rows[i] = drafts[i].readUntil(blocks[i].end)
+			})
+		}
+		for i, draft := range drafts {
+			if draft != nil && t.canAdopt(draft) {
+				t.adopt(draft)
+			} else {
+				rows[i] = t.readUntil(blocks[i].end)
+			}
+		}
+		parts = append(parts, rows...)
+	}
+	return parts
+}
+
+// readUntil consumes the rows up to an offset, and returns those without problems as a slice.
+func (t *tableReader) readUntil(end int64) reflect.Value {
+	rows := reflect.New(t.field.typ).Elem()
+	rows.Grow(min(t.scanner.LinesUntil(end), t.blockBytes))
+	t.readRows(t.field.typ.Elem(), end, func(row reflect.Value) {
+		n := rows.Len()
+		rows.Grow(1)
+		rows.SetLen(n + 1)
+		rows.Index(n).Set(row)
+	})
+	return rows
+}
+
+// concat joins slices of rows.
+func (t *tableReader) concat(parts []reflect.Value) reflect.Value {
+	starts := make([]int, len(parts))
+	count := 0
+	for i, part := range parts {
+		starts[i] = count
+		count += part.Len()
+	}
+	rows := reflect.MakeSlice(t.field.typ, count, count)
+	const partsPerTask = 4
+	t.team.Ranges(len(parts), partsPerTask, func(from, to int) {
+		for i := from; i < to; i++ {
+			reflect.Copy(rows.Slice(starts[i], count), parts[i])
+		}
+	})
+	return rows
+}
+
+// surveyBlocks is surveyMarks in parallel. Each draft would otherwise survey the whole table.
+func (t *tableReader) surveyBlocks() {
+	if t.surveyed {
+		return
+	}
+	blocks := t.blocksFrom(t.body)
+	found := make([]columnMarks, len(blocks))
+	t.team.Each(len(blocks), func(i int) {
+		b := blocks[i]
+		found[i] = t.marksIn(func(yield func([]cell) bool) { t.scanRows(&b.start, b.end, yield) })
+	})
+	for _, marks := range found {
+		t.addMarks(marks)
+	}
+	t.surveyed = true
+}
+
+// newDraft returns a reader of one block. A draft changes nothing that it shares with t.
+func (t *tableReader) newDraft(b block) *tableReader {
+	draft := *t
+	draft.isDraft = true
+	draft.scanner = b.start
+	draft.problems = &problemList{}
+	draft.problemCount = maxTableProblems // Further problems are only counted.
+	draft.rowFindings = rowFindings{count: leadingRows, hasValues: make([]bool, len(t.hasValues))}
+	if t.spellings != nil {
+		draft.spellings = spellings{}
+	}
+	draft.columns = make([]*column, len(t.columns))
+	for i, c := range t.columns {
+		own := *c
+		own.cellFindings = cellFindings{}
+		draft.columns[i] = &own
+	}
+	return &draft
+}
+
+// canAdopt reports whether t would read its next block just as the draft has.
+func (t *tableReader) canAdopt(draft *tableReader) bool {
+	if draft.problemCount > maxTableProblems || draft.usedSums {
+		return false
+	}
+	for normal, spelling := range draft.spellings {
+		if first, known := t.spellings[normal]; known && first != spelling {
+			return false
+		}
+	}
+	for i, c := range t.columns {
+		for key := range draft.columns[i].seen {
+			if _, duplicate := c.seen[key]; duplicate {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// adopt leaves t as if it had read the draft's block.
+func (t *tableReader) adopt(draft *tableReader) {
+	t.scanner = draft.scanner
+	maps.Copy(t.spellings, draft.spellings)
+	for i, c := range t.columns {
+		c.adopt(&draft.columns[i].cellFindings, t.lines.count)
+	}
+	t.count += draft.count - leadingRows
+	t.lines.extend(draft.lines)
+	t.gaps.extend(draft.gaps)
+	t.oddRows.extend(draft.oddRows)
+	for i, has := range draft.hasValues {
+		t.hasValues[i] = t.hasValues[i] || has
+	}
+}
+
+// adopt adds the findings in a block that starts with the given row of the table.
+func (c *cellFindings) adopt(draft *cellFindings, firstRow int) {
+	c.bare.extend(draft.bare)
+	c.assumed.extend(draft.assumed)
+	c.percents.extend(draft.percents)
+	c.nonPercents.extend(draft.nonPercents)
+	c.odd.extend(draft.odd)
+	c.notAvailable.extend(draft.notAvailable)
+	for _, row := range draft.missing {
+		c.missing = append(c.missing, firstRow+row)
+	}
+	for key, line := range draft.seen {
+		c.noteKey(key, line)
+	}
+	for _, x := range draft.addends {
+		c.addToSums(x)
+	}
+}
