@@ -89,12 +89,17 @@ func (b *Builder) growLists() {
 	if room <= n {
 		room = n + n/2
 	}
+	b.resizeLists(room)
+	if n >= longLists {
+		debug.FreeOSMemory()
+	}
+}
+
+func (b *Builder) resizeLists(room int) {
+	p := b.prog
 	p.EntityKind, p.EntityState = withRoom(p.EntityKind, room), withRoom(p.EntityState, room)
 	if p.Space.Kind != NoSpace {
 		p.EntityPos = withRoom(p.EntityPos, room)
-	}
-	if n >= longLists {
-		debug.FreeOSMemory()
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/hugepages"
+	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/sim/internal/codec"
 )
 
@@ -54,11 +55,40 @@ func (s *Store) Add() uint32 {
 		s.free = s.free[:n-1]
 		return i
 	}
-	if s.used&(pageSize-1) == 0 {
+	if int(s.used) == len(s.pages)*pageSize {
 		s.pages = append(s.pages, s.memory.Next(s.size*pageSize, s.kind.newPages))
 	}
 	s.used++
 	return s.used - 1
+}
+
+// Reserve prepares the memory for n entities that setup is about to add, and affects only speed.
+// Most of the time of adding a large state goes into page faults, which a team takes in parallel.
+// It is for package platform; a model has no team.
+func (k Kind[S]) Reserve(n int, team parallel.Team) {
+	if !k.b.omits() && team.Size() > 1 {
+		k.b.prog.Kinds[k.id].initial.reserve(n, team)
+	}
+}
+
+func (s *Store) reserve(n int, team parallel.Team) {
+	const systemPage, bytesPerTask = 4 << 10, 2 << 20
+	bytes := s.size * pageSize
+	before := len(s.pages)
+	for len(s.pages)*pageSize < int(s.used)+n {
+		s.pages = append(s.pages, s.memory.Next(bytes, s.kind.newPages))
+	}
+	added := s.pages[before:]
+	if len(added) < 2 {
+		return
+	}
+	team.Ranges(len(added), 1+bytesPerTask/int(bytes+1), func(from, to int) {
+		for _, page := range added[from:to] {
+			for offset := uintptr(0); offset < bytes; offset += systemPage {
+				*(*byte)(unsafe.Add(page, offset)) = 0
+			}
+		}
+	})
 }
 
 // Free gives the index back and clears the state.

@@ -11,8 +11,10 @@ import (
 // DefineKindOf is DefineKind for a state whose type t is made at run time, by reflect.StructOf.
 // The first field of t is an S, to which handlers get a pointer; the other fields follow it in
 // memory. Add and Spawn leave those zero, and AddWith and SpawnWith can set them.
+// t may also be S itself, so that AddWith spares setup the copies of slices that Add makes.
 func DefineKindOf[S any](b *Builder, name, doc string, t reflect.Type) Kind[S] {
-	if t.Kind() != reflect.Struct || t.NumField() == 0 || t.Field(0).Type != reflect.TypeFor[S]() {
+	startsWithS := t.Kind() == reflect.Struct && t.NumField() > 0 && t.Field(0).Type == reflect.TypeFor[S]()
+	if !startsWithS && t != reflect.TypeFor[S]() {
 		b.faultf("kind %s: state %v must be a struct whose first field is a %v", name, t, reflect.TypeFor[S]())
 		t = reflect.TypeFor[S]()
 	}
@@ -31,7 +33,12 @@ func AddWith[S any](k Kind[S], pos Vec, fill func(s *S)) EntityID {
 	if info.needsAdd {
 		panic(breach("kind %s was not declared with DefineKindOf: call Add instead of AddWith", info.Name))
 	}
-	id, _ := addState(k, pos, new(S))
+	if info.HasStateCodec() || k.b.done {
+		addState(k, pos, new(S))
+	} else {
+		k.b.add(k.id, pos) // A new state is zero, and has nothing to copy.
+	}
+	id := EntityID(len(k.b.prog.EntityKind))
 	state := info.initial.At(k.b.prog.EntityState[id-1])
 	if fill((*S)(state)); k.b.omits() {
 		copyable := true

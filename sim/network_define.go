@@ -89,6 +89,8 @@ func DefineNetwork(b *Builder, spec NetworkSpec) (*Network, error) {
 	if err := n.addNodes(&spec); err != nil {
 		return nil, err
 	}
+	n.edges = slices.Grow(n.edges, len(spec.Edges))
+	n.arcs = slices.Grow(n.arcs, len(spec.Edges))
 	for i := range spec.Edges {
 		if err := n.addEdge(&spec, i); err != nil {
 			return nil, err

@@ -6,6 +6,7 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/base/annex"
+	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/sim/internal/codec"
 )
 
@@ -213,6 +214,8 @@ type Final struct {
 	Positions func(id EntityID) (Vec, bool)
 	// Measured holds what was observed.
 	Measured Measured
+	// Team has the run's workers, among which results and files may divide their work.
+	Team parallel.Team
 }
 
 // Measured is what was observed in a run.
