@@ -38,15 +38,27 @@ func (r *region) inCache() int { return int(r.ents.used) * r.world.regionsPerWor
 func (r *region) prefetch(refs []eventqueue.Ref) (n int) {
 	v := r.view
 	placed := v != nil && v.scene.Large()
-	if r.startPipeline(placed) || r.inCache() < prefetchFrom && !placed {
+	pipelined := r.startPipeline(placed)
+	// Among many small regions, the events often end before a pipeline has filled.
+	if pipelined && len(refs) <= shortPipeline && r.world.regionsPerWorker > 1 {
+		r.pipeline.on = false
+		r.prefetchReceivers(refs, false)
+		return len(refs)
+	}
+	if pipelined || r.inCache() < prefetchFrom && !placed {
 		return len(refs)
 	}
 	n = min(len(refs), prefetchBatch)
 	if placed {
 		n = min(n, prefetchBatch/4) // each spatial event uses much of the cache
 	}
+	r.prefetchReceivers(refs[:n], placed)
+	return max(1, n-2) // expectNear looks two ahead
+}
+
+func (r *region) prefetchReceivers(refs []eventqueue.Ref, placed bool) {
 	slots := make([]uint32, 0, prefetchBatch)
-	for _, ref := range refs[:n] {
+	for _, ref := range refs {
 		if slot := place(r.queue.At(ref).Dst).slot(); slot < r.ents.used {
 			slots = append(slots, slot)
 		}
@@ -70,10 +82,9 @@ func (r *region) prefetch(refs []eventqueue.Ref) (n int) {
 		}
 	}
 	if placed {
-		sum += v.prefetch(slots)
+		sum += r.view.prefetch(slots)
 	}
 	r.prefetchSum = sum
-	return max(1, n-2) // expectNear looks two ahead
 }
 
 // A state of more than largeState bytes is prefetched whole, up to mostPrefetched.
@@ -84,6 +95,9 @@ const (
 
 // pipelineFrom is the number of entities from which a pipeline pays.
 const pipelineFrom = 6000
+
+// shortPipeline is the number of events up to which one batch does better than a pipeline.
+const shortPipeline = 32
 
 // pipeline prefetches one step with each event, so that the cache misses overlap with the handlers.
 // An event leads to its receiver's header, and the header to the state.

@@ -16,6 +16,7 @@ import (
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/partition"
+	"github.com/simnode/simnode/prefetch"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -440,6 +441,7 @@ func (w *world) states(yield func(id sim.EntityID, kind uint16, state unsafe.Poi
 	}
 	last := sim.EntityID(w.scenarioEntities)
 	for id := sim.EntityID(1); id <= last; id++ {
+		w.prefetchAfter(id, last)
 		if !visit(id, w.dir.find(id)) {
 			return
 		}
@@ -456,6 +458,25 @@ func (w *world) states(yield func(id sim.EntityID, kind uint16, state unsafe.Poi
 	for _, x := range spawned {
 		if !visit(x.id, x.at) {
 			return
+		}
+	}
+}
+
+// prefetchAfter prefetches what states will need soon after an entity. Consecutive IDs are in
+// different regions, so that each would cost two cache misses.
+func (w *world) prefetchAfter(id, last sim.EntityID) {
+	const stateAhead, entityAhead = 8, 16
+	if id+entityAhead > last {
+		return
+	}
+	at := w.dir.find(id + entityAhead)
+	if r := w.rs[at.region()]; at.slot() < r.ents.used {
+		prefetch.Value(r.ents.at(at.slot()))
+	}
+	at = w.dir.find(id + stateAhead)
+	if r := w.rs[at.region()]; at.slot() < r.ents.used {
+		if e := r.ents.at(at.slot()); e.id == id+stateAhead {
+			prefetch.Value((*byte)(r.kinds[e.kind].store.At(e.state)))
 		}
 	}
 }
