@@ -267,6 +267,7 @@ func (w *World) readValues(b *batch) {
 
 func (w *World) addPlatforms() {
 	for _, b := range w.batches {
+		b.template.kind.Reserve(len(b.positions), w.Team())
 		w.duringSetup(b, func(f *script.Frame) {
 			for i, at := range b.positions {
 				id := sim.AddWith(b.template.kind, at, func(state *core) {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/simnode/simnode/geo"
 	"github.com/simnode/simnode/internal/base/annex"
+	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/edit/sketch"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/scenario"
@@ -362,3 +363,6 @@ func (w *World) entries(section string) (list []scenario.Entry) {
 
 // Space returns the geometry of the run.
 func (w *World) Space() *spatial.Space { return w.space }
+
+// Team returns the workers among which setup may divide its work; see scenario.Document.Team.
+func (w *World) Team() parallel.Team { return w.doc.Team() }

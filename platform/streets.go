@@ -52,7 +52,9 @@ func (w *World) ReadStreets(file, nodes scenario.Node, profile string) (*geo.Str
 			return nil, false
 		}
 	}
-	read, ok := w.streetReader(file, f, key.Options, places)
+	options := key.Options
+	options.Team = w.Team()
+	read, ok := w.streetReader(file, f, options, places)
 	if !ok {
 		return nil, false
 	}
@@ -150,7 +152,7 @@ func (w *World) readJunctions(node scenario.Node) (*streetFile, *streets.Places,
 	case []sim.EarthNode:
 		names, positions = sim.NodesOf(rows)
 	}
-	places := &streets.Places{}
+	places := &streets.Places{Junctions: make([]streets.Junction, 0, len(names))}
 	for i, name := range names {
 		places.Junctions = append(places.Junctions, streets.Junction{Name: name, At: positions[i]})
 	}

@@ -14,7 +14,7 @@ import (
 const (
 	// ClosingTime is how long before the next iteration the roads are cleared and the delays sent.
 	ClosingTime = 3 * Reaction
-	// tripsForPlanner and maxPlanners decide the number of planners.
+	// tripsForPlanner and maxPlanners decide the default number of planners.
 	tripsForPlanner, maxPlanners = 2000, 32
 	// maxNews is the most numbers in one event.
 	maxNews = 100_000
@@ -100,7 +100,7 @@ func (t *Traffic) addPlanners() {
 	sim.OnStart(planners, func(c *sim.Context, _ *planner) {
 		share.ScheduleAt(c, t.startOf(1)-sim.Time(2*Reaction), sim.None{})
 	})
-	t.planned = make([][]int32, min(len(t.trips)/tripsForPlanner+1, maxPlanners))
+	t.planned = make([][]int32, cmp.Or(t.Planners, min(len(t.trips)/tripsForPlanner+1, maxPlanners)))
 	for i := range t.trips {
 		t.planned[i%len(t.planned)] = append(t.planned[i%len(t.planned)], int32(i))
 	}

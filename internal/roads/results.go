@@ -2,6 +2,8 @@ package roads
 
 import (
 	"bufio"
+	"bytes"
+	"cmp"
 	"encoding/json"
 	"io"
 	"math"
@@ -44,7 +46,8 @@ func (t *Traffic) Results() []Result {
 		}})
 }
 
-// tallies returns those of each link at the end of the run, and the most that any has.
+// tallies returns those of each link at the end of the run, and the most that any has. They must
+// not be changed.
 func (t *Traffic) tallies(f *sim.Final) (byLink [][]tally, intervals int) {
 	byLink = make([][]tally, len(t.links))
 	sim.Each(f, t.junctions, func(id sim.EntityID, s *junction) {
@@ -52,8 +55,9 @@ func (t *Traffic) tallies(f *sim.Final) (byLink [][]tally, intervals int) {
 			return
 		}
 		for k, link := range t.router.entries[t.junctionOf(id)] {
-			q := queue{Tallies: slices.Clone(s.Queues[k].Tallies)}
+			q := queue{Tallies: s.Queues[k].Tallies}
 			if p := *s.port(int32(k)); p.Passed > 0 { // the run has ended within an interval
+				q.Tallies = slices.Clone(q.Tallies)
 				q.tally(t.intervalAt(s, f.End-1)).addPassed(&p, p.Passed)
 			}
 			byLink[link], intervals = q.Tallies, max(intervals, len(q.Tallies))
@@ -72,8 +76,14 @@ func sum(tallies []tally) (all tally) {
 // distance returns the metres that all vehicles have driven.
 func (t *Traffic) distance(f *sim.Final) (metres float64) {
 	byLink, _ := t.tallies(f)
-	for i, tallies := range byLink {
-		metres += fp.Unfused(float64(sum(tallies).Left) * t.Network.Links[i].Length)
+	driven := make([]float64, len(byLink))
+	f.Team.Ranges(len(byLink), linksPerTask, func(from, to int) {
+		for i := from; i < to; i++ {
+			driven[i] = fp.Unfused(float64(sum(byLink[i]).Left) * t.Network.Links[i].Length)
+		}
+	})
+	for _, onLink := range driven {
+		metres += onLink
 	}
 	return metres
 }
@@ -106,15 +116,16 @@ func (t *Traffic) Draw(net *sim.Network, linkOf []int32) {
 	net.MapHistory(func(f *sim.Final) sim.EdgeHistory {
 		byLink, intervals := t.tallies(f)
 		history := sim.EdgeHistory{Name: "load", Every: t.Interval}
-		for i := range intervals {
-			values := make([]float32, len(linkOf))
-			for e, link := range linkOf {
-				if i < len(byLink[link]) {
-					values[e] = float32(t.load(link, t.meanQueue(byLink[link][i])))
+		for range intervals {
+			history.Values = append(history.Values, make([]float32, len(linkOf)))
+		}
+		f.Team.Ranges(len(linkOf), linksPerTask, func(from, to int) {
+			for e := from; e < to; e++ {
+				for i, one := range byLink[linkOf[e]] {
+					history.Values[i][e] = float32(t.load(linkOf[e], t.meanQueue(one)))
 				}
 			}
-			history.Values = append(history.Values, values)
-		}
+		})
 		return history
 	})
 	t.builder.File(strings.Map(inFileName, strings.ToLower(t.Name))+"_links.geojson", t.writeGeoJSON)
@@ -198,14 +209,47 @@ func (t *Traffic) writeGeoJSON(f *sim.Final, to io.Writer) error {
 	credit, _ := json.Marshal(t.Network.Credit)
 	w.WriteString(`{"type":"FeatureCollection","attribution":` + string(credit) + `,"features":[` + "\n")
 	byLink, intervals := t.tallies(f)
-	encoder, feature := json.NewEncoder(w), linkFeature{Type: "Feature"}
-	feature.Geometry.Type = "LineString"
-	for i, tallies := range byLink {
-		if i > 0 {
-			w.WriteByte(',')
+	// A piece has about 100 kB of text. One task writes a round's pieces while the others encode the next.
+	linksPerPiece := 1 + 10_000/(intervals+40)
+	ready := make([]bytes.Buffer, 2*f.Team.Size()-1)
+	next := make([]bytes.Buffer, len(ready))
+	writeReady := func() {
+		for i := range ready {
+			w.Write(ready[i].Bytes())
+			ready[i].Reset()
 		}
-		feature.Properties, feature.Geometry.Coordinates = t.properties(i, tallies, intervals), feature.Geometry.Coordinates[:0]
-		for _, at := range t.Network.Links[i].Shape {
+	}
+	for first := 0; first < len(byLink); first += len(next) * linksPerPiece {
+		errs := make([]error, len(next))
+		tasks := []func(){writeReady}
+		for i := range next {
+			from := min(first+i*linksPerPiece, len(byLink))
+			piece := byLink[from:min(from+linksPerPiece, len(byLink))]
+			tasks = append(tasks, func() { errs[i] = t.encodeLinks(&next[i], from, piece, intervals) })
+		}
+		f.Team.Do(tasks...)
+		if err := cmp.Or(errs...); err != nil {
+			return err
+		}
+		ready, next = next, ready
+	}
+	writeReady()
+	w.WriteString("]}\n")
+	return w.Flush()
+}
+
+// encodeLinks appends the features of the links from first on, whose tallies are given.
+func (t *Traffic) encodeLinks(to *bytes.Buffer, first int, byLink [][]tally, intervals int) error {
+	encoder, feature := json.NewEncoder(to), linkFeature{Type: "Feature"}
+	feature.Geometry.Type = "LineString"
+	for k, tallies := range byLink {
+		link := first + k
+		if link > 0 {
+			to.WriteByte(',')
+		}
+		feature.Properties = t.properties(link, tallies, intervals)
+		feature.Geometry.Coordinates = feature.Geometry.Coordinates[:0]
+		for _, at := range t.Network.Links[link].Shape {
 			x, y, _ := streets.ConversionOf(t.Network).OnEarth(at.X, at.Y)
 			feature.Geometry.Coordinates = append(feature.Geometry.Coordinates, [2]float64{x, y})
 		}
@@ -213,6 +257,5 @@ func (t *Traffic) writeGeoJSON(f *sim.Final, to io.Writer) error {
 			return err
 		}
 	}
-	w.WriteString("]}\n")
-	return w.Flush()
+	return nil
 }

@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/simnode/simnode/hugepages"
+	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/geo/streets"
 	"github.com/simnode/simnode/prefetch"
 )
@@ -40,17 +41,29 @@ const (
 // bearing holds the costs from each landmark to a junction, and then the negated costs back.
 type bearing [2 * landmarks]int32
 
-// NewRouter returns a router for the given cost of each link, which counts to a thousandth.
-func NewRouter(net *streets.Network, cost func(link int) float64) *Router {
-	n := len(net.Junctions)
-	r := &Router{net: net, steps: hugepages.Resize[step](nil, len(net.Links)), exits: make([][]int32, n), entries: make([][]int32, n)}
-	for i := range net.Links {
-		l := &net.Links[i]
-		r.steps[i] = step{to: l.To, cost: int32(min(math.Round(cost(i)*1000), unreachable)), turns: int32(len(l.Next))}
-		copy(r.steps[i].next[:], l.Next)
-		r.exits[l.From], r.entries[l.To] = append(r.exits[l.From], int32(i)), append(r.entries[l.To], int32(i))
-	}
-	r.placeLandmarks()
+// linksPerTask is the number of links that a worker takes at once.
+const linksPerTask = 1024
+
+// NewRouter returns a router for the given cost of each link, which counts to a thousandth. The
+// team's workers call cost concurrently.
+func NewRouter(team parallel.Team, net *streets.Network, cost func(link int) float64) *Router {
+	r := &Router{net: net, steps: hugepages.Resize[step](nil, len(net.Links))}
+	team.Ranges(len(net.Links), linksPerTask, func(from, to int) {
+		for i := from; i < to; i++ {
+			l := &net.Links[i]
+			r.steps[i] = step{to: l.To, cost: int32(min(math.Round(cost(i)*1000), unreachable)), turns: int32(len(l.Next))}
+			copy(r.steps[i].next[:], l.Next)
+		}
+	})
+	var forth, back graph
+	team.Do(func() {
+		r.exits = streets.Exits(net)
+		forth = r.newGraph(r.exits, func(link int32) int32 { return r.steps[link].to })
+	}, func() {
+		r.entries = streets.Entries(net)
+		back = r.newGraph(r.entries, func(link int32) int32 { return net.Links[link].From })
+	})
+	r.placeLandmarks(team, forth, back)
 	r.scratch.New = func() any { return &search{labels: make([]label, len(r.steps))} }
 	return r
 }
@@ -63,15 +76,13 @@ func (r *Router) next(link int32) []int32 {
 }
 
 // placeLandmarks puts each landmark as far as it can be from those before it.
-func (r *Router) placeLandmarks() {
-	net := r.net
-	r.bearings = hugepages.Resize[bearing](nil, len(net.Junctions))
-	forth := func(link int32) int32 { return net.Links[link].To }
-	back := func(link int32) int32 { return net.Links[link].From }
-	nearest := r.spread(net.Links[0].From, r.exits, forth)
+func (r *Router) placeLandmarks(team parallel.Team, forth, back graph) {
+	r.bearings = hugepages.Resize[bearing](nil, len(r.net.Junctions))
+	nearest := forth.spread(r.net.Links[0].From)
 	for k := range landmarks {
 		mark := int32(slices.Index(nearest, slices.Max(nearest)))
-		from, to := r.spread(mark, r.exits, forth), r.spread(mark, r.entries, back)
+		var from, to []int32
+		team.Do(func() { from = forth.spread(mark) }, func() { to = back.spread(mark) })
 		for j := range r.bearings {
 			r.bearings[j][k], r.bearings[j][landmarks+k] = from[j], -to[j]
 			if away := min(from[j], to[j]); k == 0 || away < nearest[j] {
@@ -81,19 +92,40 @@ func (r *Router) placeLandmarks() {
 	}
 }
 
-// spread returns the cost from a junction to all others along some links, whatever the turns.
-func (r *Router) spread(source int32, links [][]int32, farEnd func(link int32) int32) []int32 {
-	costs := slices.Repeat([]int32{unreachable}, len(links))
+// graph is a network without its turns, compact enough to be searched in the processor's cache.
+type graph struct {
+	// The arcs of junction j start at first[j].
+	first []int32
+	arcs  []arc
+}
+
+type arc struct{ to, cost int32 }
+
+// newGraph returns the graph in which each junction has the given links.
+func (r *Router) newGraph(links [][]int32, farEnd func(link int32) int32) graph {
+	g := graph{first: make([]int32, len(links)+1), arcs: make([]arc, 0, len(r.steps))}
+	for j, list := range links {
+		for _, link := range list {
+			g.arcs = append(g.arcs, arc{farEnd(link), r.steps[link].cost})
+		}
+		g.first[j+1] = int32(len(g.arcs))
+	}
+	return g
+}
+
+// spread returns the cost from a junction to all others.
+func (g graph) spread(source int32) []int32 {
+	costs := slices.Repeat([]int32{unreachable}, len(g.first)-1)
 	costs[source] = 0
 	for frontier := (heap{{0, source}}); len(frontier) > 0; {
 		e := frontier.pop()
 		if e.key != uint64(costs[e.item]) {
 			continue
 		}
-		for _, link := range links[e.item] {
-			if j, cost := farEnd(link), costs[e.item]+r.steps[link].cost; cost < costs[j] {
-				costs[j] = cost
-				frontier.push(entry{uint64(cost), j})
+		for _, a := range g.arcs[g.first[e.item]:g.first[e.item+1]] {
+			if cost := costs[e.item] + a.cost; cost < costs[a.to] {
+				costs[a.to] = cost
+				frontier.push(entry{uint64(cost), a.to})
 			}
 		}
 	}

@@ -9,10 +9,12 @@ package roads
 import (
 	"cmp"
 	"math"
+	"reflect"
 	"slices"
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/hugepages"
+	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/geo/streets"
 	"github.com/simnode/simnode/sim"
 )
@@ -45,6 +47,10 @@ type Options struct {
 	// Iterations follow each other, and each takes Period.
 	Iterations int
 	Period     sim.Duration
+	// Planners is the number of entities that choose routes, or 0 for a number that suits the trips.
+	Planners int
+	// Team does the work of setup.
+	Team parallel.Team
 }
 
 // Traffic is the traffic of one run. It does not change once Add has been called.
@@ -113,7 +119,7 @@ func New(o Options, trips []Trip, assigned *Assignment) *Traffic {
 			l.signal = &o.Signals[i]
 		}
 	}
-	t.router = NewRouter(net, func(i int) float64 { return t.DrivingTime(i) + t.MeanWait(i) })
+	t.router = NewRouter(o.Team, net, func(i int) float64 { return t.DrivingTime(i) + t.MeanWait(i) })
 	t.orderTrips()
 	return t
 }
@@ -166,7 +172,8 @@ func (t *Traffic) isLast(iteration int32) bool { return int(iteration) == t.Iter
 // Add declares the kinds, events and series, and adds the entities. The run must have its end.
 func (t *Traffic) Add(b *sim.Builder, lookahead sim.Duration) {
 	t.builder, t.end, t.lookahead = b, b.End(), lookahead
-	t.junctions = sim.DefineKind[junction](b, t.Name+".junction", "holds the queues of the roads that end there")
+	t.junctions = sim.DefineKindOf[junction](b, t.Name+".junction", "holds the queues of the roads that end there",
+		reflect.TypeFor[junction]())
 	t.arrival, t.departure = defineJourneyEvent(t, "arrive", t.arrive), defineJourneyEvent(t, "depart", t.depart)
 	t.vacated = defineEvent(t, t.junctions, "room", sim.Interaction, t.takeVacancy)
 	t.wake = defineEvent(t, t.junctions, "serve", sim.State, t.takeWake)
@@ -190,7 +197,7 @@ func (t *Traffic) Add(b *sim.Builder, lookahead sim.Duration) {
 		for k, link := range exits {
 			s.port(int32(k)).Room = t.links[link].room
 		}
-		if id := sim.Add(t.junctions, at.At, s); j == 0 {
+		if id := sim.AddWith(t.junctions, at.At, func(own *junction) { *own = s }); j == 0 {
 			t.first = id
 		}
 	}
@@ -240,10 +247,11 @@ func (t *Traffic) queryOf(index int32) query {
 // WithoutRoute returns a trip that no route serves, among a sample of the trips.
 func (t *Traffic) WithoutRoute() (trip Trip, found bool) {
 	const sample = 200
-	for i := 0; i < len(t.trips); i += len(t.trips)/sample + 1 {
-		if _, ok := t.firstJourney(int32(i)); !ok {
-			return t.trips[i], true
-		}
+	stride := len(t.trips)/sample + 1
+	routed := make([]bool, (len(t.trips)+stride-1)/stride)
+	t.Team.Each(len(routed), func(i int) { _, routed[i] = t.firstJourney(int32(i * stride)) })
+	if i := slices.Index(routed, false); i >= 0 {
+		return t.trips[i*stride], true
 	}
 	return trip, false
 }

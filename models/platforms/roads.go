@@ -148,9 +148,11 @@ func newRoadMap(slot *platform.Slot, node scenario.Node, roads *platform.Roads, 
 		node.Errorf("", "%v", err)
 		return nil
 	}
+	m.limits = make([]float64, len(spec.Edges))
+	m.oneWay = make([]bool, len(spec.Edges))
 	for i, e := range m.net.Edges() {
-		limit := cmp.Or(roads.Limits[i], math.Inf(1))
-		m.limits, m.oneWay = append(m.limits, limit), append(m.oneWay, spec.Edges[i].OneWay)
+		m.limits[i] = cmp.Or(roads.Limits[i], math.Inf(1))
+		m.oneWay[i] = spec.Edges[i].OneWay
 		if e.Length > 0 {
 			m.shortcut = max(m.shortcut, space.Distance(spec.Positions[e.From], spec.Positions[e.To])/e.Length)
 		}
@@ -306,7 +308,7 @@ type roadWays struct {
 
 func (m *roadMap) ways(cost func(edge int) float64) roadWays {
 	if m.streets != nil {
-		return roadWays{roadMap: m, router: m.streets.router(cost), cost: cost}
+		return roadWays{roadMap: m, router: m.streets.router(m.world.Team(), cost), cost: cost}
 	}
 	return roadWays{roadMap: m, routes: m.net.Routes(func(a sim.Arc) float64 { return cost(a.Edge) }), cost: cost}
 }

@@ -263,9 +263,23 @@ func (r *demandReader) readTrips() {
 		}
 		return r.all[j : j+1]
 	}
+	// Known names are looked up in parallel. All other ends may need a report, and are taken in order.
+	known := make([][2][]int32, len(rows))
+	r.slot.World().Team().Ranges(len(rows), roadItemsPerTask, func(from, to int) {
+		for i := from; i < to; i++ {
+			if t := &rows[i]; t.From != "" && t.To != "" {
+				known[i] = [2][]int32{r.ends[t.From], r.ends[t.To]}
+			}
+		}
+	})
+	r.demand.Trips = slices.Grow(r.demand.Trips, len(rows))
 	for i := 0; i < len(rows) && !r.failed; i++ {
 		t := &rows[i]
-		from, to := end(i, "from", t.From, sim.Vec{X: t.FromX, Y: t.FromY}), end(i, "to", t.To, sim.Vec{X: t.ToX, Y: t.ToY})
+		from, to := known[i][0], known[i][1]
+		if from == nil || to == nil {
+			from = end(i, "from", t.From, sim.Vec{X: t.FromX, Y: t.FromY})
+			to = end(i, "to", t.To, sim.Vec{X: t.ToX, Y: t.ToY})
+		}
 		r.add(r.Trips, from, to, 1, sim.Time(t.Depart))
 	}
 }

@@ -9,10 +9,12 @@ import (
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/geo"
+	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/roads"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/spatial"
 )
 
 // streetMap ties the edges of a roadMap to links. Each edge is one straight piece of a link.
@@ -33,31 +35,26 @@ func holdsStreets(file scenario.Node) bool {
 // newStreetMap returns the map of some links, each of which takes so many seconds, or nil after a
 // problem. The first nodes of its network are the junctions.
 func newStreetMap(slot *platform.Slot, node scenario.Node, streets *geo.Streets, seconds func(link int) float64, terrain platform.Terrain) *roadMap {
-	pieces, s, space := &platform.Roads{}, &streetMap{Streets: streets}, slot.World().Space()
-	spec := &pieces.Spec
-	for _, j := range streets.Junctions {
-		spec.Nodes, spec.Positions = append(spec.Nodes, j.Name), append(spec.Positions, j.At)
-	}
+	s := &streetMap{Streets: streets, firstEdge: make([]int32, len(streets.Links)+1)}
 	for i := range streets.Links {
-		l, first, drawn := &streets.Links[i], len(spec.Edges), 0.0
-		from := spec.Nodes[l.From]
-		for k, at := range l.Shape[1:] {
-			to := spec.Nodes[l.To]
-			if k < len(l.Shape)-2 {
-				to = "bend " + strconv.Itoa(k+1) + " of link " + strconv.Itoa(i+1)
-				spec.Nodes, spec.Positions = append(spec.Nodes, to), append(spec.Positions, at)
-			}
-			length := max(space.Distance(l.Shape[k], at), atNode)
-			spec.Edges, from, drawn = append(spec.Edges, sim.Edge{From: from, To: to, Length: length, OneWay: true}), to, drawn+length
-		}
-		length := max(l.Length, atNode)
-		for e := first; e < len(spec.Edges); e++ {
-			spec.Edges[e].Length *= length / drawn
-			pieces.Limits, s.linkOf = append(pieces.Limits, length/seconds(i)), append(s.linkOf, int32(i))
-		}
-		s.firstEdge = append(s.firstEdge, int32(first))
+		s.firstEdge[i+1] = s.firstEdge[i] + int32(len(streets.Links[i].Shape)-1)
 	}
-	s.firstEdge = append(s.firstEdge, int32(len(spec.Edges)))
+	edges := int(s.firstEdge[len(streets.Links)])
+	nodes := s.firstBend(len(streets.Links))
+	s.linkOf = make([]int32, edges)
+	pieces := &platform.Roads{Limits: make([]float64, edges)}
+	pieces.Spec.Edges = make([]sim.Edge, edges)
+	pieces.Spec.Nodes = make([]string, nodes)
+	pieces.Spec.Positions = make([]sim.Vec, nodes)
+	for i, j := range streets.Junctions {
+		pieces.Spec.Nodes[i], pieces.Spec.Positions[i] = j.Name, j.At
+	}
+	space := slot.World().Space()
+	slot.World().Team().Ranges(len(streets.Links), roadItemsPerTask, func(from, to int) {
+		for link := from; link < to; link++ {
+			s.cutLink(link, seconds(link), space, pieces)
+		}
+	})
 	m := newRoadMap(slot, node, pieces, terrain)
 	if m != nil {
 		m.streets = s
@@ -66,9 +63,40 @@ func newStreetMap(slot *platform.Slot, node scenario.Node, streets *geo.Streets,
 	return m
 }
 
+// roadItemsPerTask is the number of links or trips that a worker takes at once.
+const roadItemsPerTask = 1024
+
+// firstBend returns the node at which the bends of a link start.
+func (s *streetMap) firstBend(link int) int { return len(s.Junctions) + int(s.firstEdge[link]) - link }
+
+// cutLink fills in the edges and bends of a link that takes so many seconds.
+func (s *streetMap) cutLink(link int, seconds float64, space *spatial.Space, pieces *platform.Roads) {
+	l, spec := &s.Links[link], &pieces.Spec
+	first, end := int(s.firstEdge[link]), int(s.firstEdge[link+1])
+	from, drawn := spec.Nodes[l.From], 0.0
+	for k, at := range l.Shape[1:] {
+		to := spec.Nodes[l.To]
+		if k < len(l.Shape)-2 {
+			to = "bend " + strconv.Itoa(k+1) + " of link " + strconv.Itoa(link+1)
+			bend := s.firstBend(link) + k
+			spec.Nodes[bend], spec.Positions[bend] = to, at
+		}
+		length := max(space.Distance(l.Shape[k], at), atNode)
+		spec.Edges[first+k] = sim.Edge{From: from, To: to, Length: length, OneWay: true}
+		from = to
+		drawn += length
+	}
+	length := max(l.Length, atNode)
+	for e := first; e < end; e++ {
+		spec.Edges[e].Length *= length / drawn
+		pieces.Limits[e] = length / seconds
+		s.linkOf[e] = int32(link)
+	}
+}
+
 // router returns the router for a cost of each edge.
-func (s *streetMap) router(cost func(edge int) float64) *roads.Router {
-	return roads.NewRouter(s.Streets, func(link int) (sum float64) {
+func (s *streetMap) router(team parallel.Team, cost func(edge int) float64) *roads.Router {
+	return roads.NewRouter(team, s.Streets, func(link int) (sum float64) {
 		for e := s.firstEdge[link]; e < s.firstEdge[link+1]; e++ {
 			sum += cost(int(e))
 		}

@@ -22,6 +22,7 @@ type roadsSettings struct {
 	Spacing    float64       `default:"7.5 m" unit:"m" min:"0.1 m" doc:"the length of a lane that a vehicle takes in a jam"`
 	Patience   sim.Duration  `default:"10 s" min:"1 s" doc:"how long the first vehicle of a link waits for room, before the run looks for a gridlock there"`
 	Iterations int           `default:"1" min:"1" max:"200" doc:"how often the demand is repeated, with routes by the times of the iteration before"`
+	Planners   int           `optional:"yes" min:"1" max:"512" doc:"with iterations, how many entities choose routes, and so on how many cores; by default one for every 2,000 trips, up to 32"`
 	Period     sim.Duration  `optional:"yes" min:"1 min" max:"100 d" doc:"the length of an iteration; by default the whole hours of the demand, and one more"`
 	Interval   sim.Duration  `default:"15 min" min:"1 s" max:"100 d" doc:"the time for which the traffic of a link is counted"`
 	Delays     string        `default:"queues" enum:"queues,functions" doc:"where delays come from: queues, or the links' travel-time functions at their equilibrium"`
@@ -91,6 +92,8 @@ func installRoads(slot *platform.Slot, set *roadsSettings) {
 func newTraffic(slot *platform.Slot, set *roadsSettings, reader *demandReader) *roads.Traffic {
 	net := reader.roads.streets.Streets
 	o := roads.Options{Name: slot.Name(), Network: net, Spacing: set.Spacing, Patience: set.Patience, Interval: set.Interval, Iterations: set.Iterations}
+	o.Planners = set.Planners
+	o.Team = slot.World().Team()
 	demand := reader.read()
 	if demand == nil {
 		return nil
@@ -111,6 +114,9 @@ func newTraffic(slot *platform.Slot, set *roadsSettings, reader *demandReader) *
 	}
 	if !fitToRun(slot, &o, demand) {
 		return nil
+	}
+	if o.Iterations == 1 {
+		warnOfUnused(slot, "there is only one iteration", "planners")
 	}
 	traffic := roads.New(o, demand.Trips, assigned)
 	if trip, found := traffic.WithoutRoute(); found {

@@ -26,6 +26,36 @@ type Network struct {
 // ConversionOf returns what has brought a network's positions into the space, or nil.
 func ConversionOf(n *Network) *crs.Conversion { return n.conversion }
 
+// Exits lists, by junction, the links that start there, in ascending order.
+func Exits(n *Network) [][]int32 {
+	return group(len(n.Junctions), len(n.Links), func(link int) int32 { return n.Links[link].From })
+}
+
+// Entries is like Exits for the links that end at each junction.
+func Entries(n *Network) [][]int32 {
+	return group(len(n.Junctions), len(n.Links), func(link int) int32 { return n.Links[link].To })
+}
+
+// group sorts the numbers from 0 to items-1 into groups, which share one allocation.
+func group(groups, items int, groupOf func(item int) int32) [][]int32 {
+	sizes := make([]int32, groups)
+	owners := make([]int32, items)
+	for i := range owners {
+		owners[i] = groupOf(i)
+		sizes[owners[i]]++
+	}
+	lists := make([][]int32, groups)
+	room := make([]int32, items)
+	for g, size := range sizes {
+		lists[g] = room[:0:size]
+		room = room[size:]
+	}
+	for i, g := range owners {
+		lists[g] = append(lists[g], int32(i))
+	}
+	return lists
+}
+
 // Junction is a place where links meet or end.
 type Junction struct {
 	// Name is unique: the ID in the file, or else a number from 1.

@@ -48,7 +48,7 @@ func extract(objects ...string) []byte {
 
 func read(t testing.TB, profile string, data []byte) *Network {
 	t.Helper()
-	n, err := Options{profile, true}.Read(data, nil)
+	n, err := Options{Profile: profile, Earth: true}.Read(data, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -189,7 +189,7 @@ func TestAnExtractKeepsItsLargestPartAndSaysSo(t *testing.T) {
 		t.Errorf("a ring gives %+v", ring.Links)
 	}
 	for want, data := range map[string][]byte{"none leads back": extract("way 11 12 highway=motorway"), "no roads for cars": extract("way 11 12 highway=steps")} {
-		if _, err := (Options{Cars, true}).Read(data, nil); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := (Options{Profile: Cars, Earth: true}).Read(data, nil); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %s", err, want)
 		}
 	}
@@ -222,7 +222,7 @@ func TestEveryLinkOfARandomExtractReachesEveryOther(t *testing.T) {
 		for i := 0; i < 20 && !twoWay; i++ {
 			objects = append(objects, fmt.Sprintf("relation from:w%d via:n%d to:w%d restriction=%s_turn", 2+r.IntN(9), node(), 2+r.IntN(9), []string{"no", "only"}[r.IntN(2)]))
 		}
-		n, err := Options{Cars, true}.Read(extract(objects...), nil)
+		n, err := Options{Profile: Cars, Earth: true}.Read(extract(objects...), nil)
 		if err != nil && strings.Contains(err.Error(), "none leads back") && !twoWay {
 			continue
 		} else if err != nil {
@@ -244,7 +244,7 @@ func TestHelsinkiIsTheSameOnTheEarthAndOnAPlane(t *testing.T) {
 		t.Fatal(err)
 	}
 	n, layers := read(t, Cars, data), map[string]int{}
-	plane, err := Options{Cars, false}.Read(data, nil)
+	plane, err := Options{Profile: Cars, Earth: false}.Read(data, nil)
 	if err != nil || len(n.Links) != 606 || len(plane.Links) != 606 {
 		t.Fatal(err, n.Notes)
 	}

@@ -112,7 +112,7 @@ func BenchmarkReadExtract(b *testing.B) {
 				}
 				b.ReportAllocs()
 				for b.Loop() {
-					if _, err := (Options{Cars, true}).Read(data, nil); err != nil {
+					if _, err := (Options{Profile: Cars, Earth: true}).Read(data, nil); err != nil {
 						b.Fatal(err)
 					}
 				}

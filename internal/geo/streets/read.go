@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/internal/reading/flaw"
 	"github.com/simnode/simnode/sim"
@@ -20,6 +21,9 @@ const (
 	// MaxTurns bounds the pairs of links that meet at a junction.
 	MaxTurns = 50_000_000
 
+	// linksPerTask is the number of links that a worker takes at once.
+	linksPerTask = 1024
+
 	cutHelp = "cut the file to the area of the scenario"
 )
 
@@ -29,6 +33,8 @@ type Options struct {
 	Profile string
 	// Earth is set for a run on the earth, rather than on a plane.
 	Earth bool
+	// Team builds the network, which does not depend on the team.
+	Team parallel.Team
 }
 
 // builder holds a network while it is made.

@@ -58,10 +58,14 @@ func (b *builder) place(places *Places, line func(link int) int) error {
 	for _, j := range places.Junctions {
 		known[j.Name] = j.At
 	}
-	for i, l := range b.Links {
-		for _, end := range []int32{l.From, l.To} {
-			j, ok := &b.Junctions[end], false
-			if j.At, ok = known[j.Name]; !ok {
+	placed := make([]bool, len(b.Junctions))
+	for i := range b.Links {
+		for _, end := range []int32{b.Links[i].From, b.Links[i].To} {
+			if placed[end] {
+				continue
+			}
+			j := &b.Junctions[end]
+			if j.At, placed[end] = known[j.Name]; !placed[end] {
 				return problemf(line(i), "add it there, or correct the name", "the file of nodes has no junction %s", flaw.Quote(j.Name))
 			}
 		}
@@ -79,7 +83,8 @@ func (b *builder) misplaced(points ...sim.Vec) error {
 	return nil
 }
 
-func (b *builder) positions() (list []sim.Vec) {
+func (b *builder) positions() []sim.Vec {
+	list := make([]sim.Vec, 0, len(b.Junctions))
 	for _, j := range b.Junctions {
 		list = append(list, j.At)
 	}
@@ -118,70 +123,109 @@ func (b *builder) rescale() {
 
 // straighten gives the links that have no shape a straight one, and ends all at their junctions.
 func (b *builder) straighten() {
-	for i := range b.Links {
-		l := &b.Links[i]
+	b.eachLink(func(_ int, l *Link) {
 		if l.Shape == nil {
 			l.Shape = make([]sim.Vec, 2)
 		}
 		l.Shape[0], l.Shape[len(l.Shape)-1] = b.Junctions[l.From].At, b.Junctions[l.To].At
-	}
+	})
+}
+
+// eachLink visits the links in parallel.
+func (b *builder) eachLink(visit func(i int, l *Link)) {
+	b.Team.Ranges(len(b.Links), linksPerTask, func(from, to int) {
+		for i := from; i < to; i++ {
+			visit(i, &b.Links[i])
+		}
+	})
 }
 
 // lanesFor returns the lanes that a capacity in vehicles a second needs.
 func lanesFor(capacity float64) float64 { return min(max(math.Round(capacity/laneCapacity), 1), 1e6) }
 
-// twins returns a test of whether a two-way row is listed in reverse too, with its length to 1%.
-func twins(rows []Row) func(Row) bool {
+// twins reports for each row whether a two-way row lists it in reverse, with its length to 1%.
+func (b *builder) twins(rows []Row, ends [][2]int32) []bool {
 	const mostParallel = 16
-	lengths := map[[2]string][]float64{}
-	for _, r := range rows {
-		if ends := [2]string{r.From, r.To}; !r.OneWay && len(lengths[ends]) < mostParallel {
-			lengths[ends] = append(lengths[ends], r.Length)
+	leaving := group(len(b.Junctions), len(rows), func(row int) int32 { return ends[row][0] })
+	compareEnd := func(row, end int32) int { return cmp.Compare(ends[row][1], end) }
+	for j, list := range leaving {
+		leaving[j] = slices.DeleteFunc(list, func(row int32) bool { return rows[row].OneWay })
+		slices.SortStableFunc(leaving[j], func(x, y int32) int { return compareEnd(x, ends[y][1]) })
+	}
+	twinned := make([]bool, len(rows))
+	for i := range rows {
+		from, back := ends[i][0], leaving[ends[i][1]]
+		first, _ := slices.BinarySearchFunc(back, from, compareEnd)
+		back = back[first:min(first+mostParallel, len(back))]
+		twinned[i] = slices.ContainsFunc(back, func(row int32) bool {
+			return ends[row][1] == from && math.Abs(rows[row].Length-rows[i].Length) <= rows[row].Length/100
+		})
+	}
+	return twinned
+}
+
+// addRows adds the junctions and links of a table, and returns the row of each link.
+func (b *builder) addRows(rows []Row) (rowOf []int) {
+	junction := b.addJunctions()
+	ends := make([][2]int32, len(rows))
+	for i := range rows {
+		ends[i] = [2]int32{junction(rows[i].From), junction(rows[i].To)}
+	}
+	twinned := b.twins(rows, ends)
+	rowOf = make([]int, 0, 2*len(rows))
+	for i := range rows {
+		rowOf = append(rowOf, i)
+		if !rows[i].OneWay && !twinned[i] {
+			rowOf = append(rowOf, i)
 		}
 	}
-	return func(r Row) bool {
-		return slices.ContainsFunc(lengths[[2]string{r.To, r.From}], func(length float64) bool { return math.Abs(length-r.Length) <= length/100 })
-	}
+	b.Links = make([]Link, len(rowOf))
+	b.eachLink(func(i int, l *Link) {
+		r := &rows[rowOf[i]]
+		*l = Link{Name: r.Name, Length: r.Length, FreeTime: r.FreeTime, Signal: r.Signal, B: r.B, Power: r.Power}
+		l.From, l.To = ends[rowOf[i]][0], ends[rowOf[i]][1]
+		if i > 0 && rowOf[i-1] == rowOf[i] {
+			l.From, l.To = l.To, l.From
+		}
+		l.Lanes = max(cmp.Or(r.Lanes, lanesFor(r.Capacity/hour)), 1)
+		l.Capacity = cmp.Or(r.Capacity/hour, l.Lanes*laneCapacity)
+	})
+	return rowOf
 }
 
 // FromRows makes a network of a table. places may be nil. The Line of an error is a row, from 1.
 // A street that is listed once for each direction gets one link for each.
 func (o Options) FromRows(rows []Row, places *Places) (*Network, error) {
 	return o.build(func(b *builder) error {
-		junction, twinned := b.addJunctions(), twins(rows)
-		var rowOf []int
-		for i, r := range rows {
-			l := Link{From: junction(r.From), To: junction(r.To), Name: r.Name, Length: r.Length, FreeTime: r.FreeTime, Signal: r.Signal, B: r.B, Power: r.Power}
-			l.Lanes = max(cmp.Or(r.Lanes, lanesFor(r.Capacity/hour)), 1)
-			l.Capacity = cmp.Or(r.Capacity/hour, l.Lanes*laneCapacity)
-			if b.Links, rowOf = append(b.Links, l), append(rowOf, i); !r.OneWay && !twinned(r) {
-				l.From, l.To = l.To, l.From
-				b.Links, rowOf = append(b.Links, l), append(rowOf, i)
-			}
-		}
+		rowOf := b.addRows(rows)
 		if places != nil {
 			if err := cmp.Or(b.place(places, func(link int) int { return rowOf[link] + 1 }), b.misplaced(b.positions()...)); err != nil {
 				return err
 			}
 			b.straighten()
 		}
-		for i := range b.Links {
-			l, r := &b.Links[i], rows[rowOf[i]]
-			speed := cmp.Or(r.Limit, usualSpeed)
-			switch l.Length = cmp.Or(l.Length, b.length(l.Shape...)); {
-			case l.FreeTime != noTime:
-				l.Length = cmp.Or(l.Length, l.FreeTime*min(speed, noTime))
-			case l.Length > 0 || places != nil:
-				l.FreeTime = l.Length / max(speed, 1e-3)
-			default:
-				return problemf(rowOf[i]+1, "give it a length or a free_time, or name a table of nodes", "the road from %s to %s has no length and no time", flaw.Quote(r.From), flaw.Quote(r.To))
+		for i := 0; places == nil && i < len(rows); i++ {
+			if r := &rows[i]; r.FreeTime == noTime && r.Length == 0 {
+				return problemf(i+1, "give it a length or a free_time, or name a table of nodes", "the road from %s to %s has no length and no time", flaw.Quote(r.From), flaw.Quote(r.To))
 			}
 		}
+		tooShort := make([]bool, len(b.Links))
+		b.eachLink(func(i int, l *Link) {
+			speed := cmp.Or(rows[rowOf[i]].Limit, usualSpeed)
+			drawn := b.length(l.Shape...)
+			l.Length = cmp.Or(l.Length, drawn)
+			if l.FreeTime == noTime {
+				l.FreeTime = l.Length / max(speed, 1e-3)
+			} else {
+				l.Length = cmp.Or(l.Length, l.FreeTime*min(speed, noTime))
+			}
+			tooShort[i] = l.Length > 0 && drawn > 100*l.Length
+		})
 		if places == nil && len(rows) > 0 {
 			b.arrange()
 			b.straighten()
 		}
-		if slices.ContainsFunc(b.Links, func(l Link) bool { return l.Length > 0 && b.length(l.Shape...) > 100*l.Length }) && places != nil {
+		if slices.Contains(tooShort, true) {
 			b.Warnings = append(b.Warnings, problemf(0, "are the lengths in degrees or kilometres? convert them, or leave them out", "the ends of a road are over 100 times as far apart as its length in metres"))
 		}
 		return b.finish(false)

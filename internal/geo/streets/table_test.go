@@ -51,7 +51,7 @@ func readWith(t testing.TB, earth bool, links, nodes string) (n *Network, err er
 			return nil, err
 		}
 	}
-	if n, err = (Options{Cars, earth}).Read([]byte(links), places); err == nil {
+	if n, err = (Options{Profile: Cars, Earth: earth}).Read([]byte(links), places); err == nil {
 		check(t, n)
 	}
 	return n, err

@@ -31,40 +31,37 @@ func (b *builder) finish(extract bool) error {
 	if len(b.Links) == 0 {
 		return problemf(0, "was a filter on, or is another profile meant?", "the file has no roads for %s", b.Profile)
 	}
-	exits, turns := make([][]int32, len(b.Junctions)), 0
-	for i, l := range b.Links {
-		exits[l.From] = append(exits[l.From], int32(i))
-	}
-	for _, l := range b.Links {
+	exits, turns := Exits(&b.Network), 0
+	for i := range b.Links {
+		l := &b.Links[i]
 		if turns += len(exits[l.To]) * (1 + len(b.bans[l.To])); turns > MaxTurns {
 			return problemf(0, cutHelp, "the junctions have more than %d turns", MaxTurns)
 		}
 	}
-	var uTurns [][2]int32
-	for i := range int32(len(b.Links)) {
-		l := &b.Links[i]
-		for _, next := range exits[l.To] {
-			if b.banned(i, next) {
-				continue
-			} else if isBack(l, &b.Links[next]) {
-				uTurns = append(uTurns, [2]int32{i, next})
-			} else {
-				l.Next = append(l.Next, next)
-			}
+	b.eachLink(func(i int, l *Link) {
+		l.Next = slices.Grow(l.Next, len(exits[l.To]))
+		b.allow(i, exits[l.To], func(next int32) bool { return !isBack(l, &b.Links[next]) })
+		// Dead ends get their U-turns first, since those make most others needless.
+		if len(l.Next) == 0 {
+			b.allow(i, exits[l.To], func(int32) bool { return true })
 		}
-	}
-	// Dead ends get their U-turns first, since those make most others needless.
-	b.allow(uTurns, func(from, _ int32) bool { return len(b.Links[from].Next) == 0 })
+	})
 	parts := components(b.Links)
-	b.allow(uTurns, func(from, to int32) bool { return parts[from] != parts[to] })
-	return b.keepLargest(extract)
+	if slices.Min(parts) != slices.Max(parts) {
+		b.eachLink(func(i int, l *Link) {
+			b.allow(i, exits[l.To], func(next int32) bool { return parts[i] != parts[next] })
+		})
+		parts = components(b.Links)
+	}
+	return b.keepLargest(parts, extract)
 }
 
-// allow adds the turns that are needed.
-func (b *builder) allow(turns [][2]int32, needed func(from, to int32) bool) {
-	for _, t := range slices.DeleteFunc(slices.Clone(turns), func(t [2]int32) bool { return !needed(t[0], t[1]) }) {
-		if k, has := slices.BinarySearch(b.Links[t[0]].Next, t[1]); !has {
-			b.Links[t[0]].Next = slices.Insert(b.Links[t[0]].Next, k, t[1])
+// allow gives a link the turns into those exits that are needed and not banned.
+func (b *builder) allow(link int, exits []int32, needed func(next int32) bool) {
+	l := &b.Links[link]
+	for _, next := range exits {
+		if k, has := slices.BinarySearch(l.Next, next); !has && needed(next) && !b.banned(int32(link), next) {
+			l.Next = slices.Insert(l.Next, k, next)
 		}
 	}
 }
@@ -73,8 +70,8 @@ func (b *builder) allow(turns [][2]int32, needed func(from, to int32) bool) {
 func components(links []Link) []int32 {
 	type visit struct{ link, next, order int32 }
 	parts, low := make([]int32, len(links)), make([]int32, len(links))
-	var path []visit
-	var open []int32
+	path := make([]visit, 0, len(links))
+	open := make([]int32, 0, len(links))
 	var order int32
 	enter := func(link int32) {
 		order++
@@ -103,8 +100,8 @@ func components(links []Link) []int32 {
 }
 
 // keepLargest notes what lies outside the longest component, and drops it from an extract.
-func (b *builder) keepLargest(extract bool) error {
-	parts, metres := components(b.Links), make([]float64, len(b.Links)+1)
+func (b *builder) keepLargest(parts []int32, extract bool) error {
+	metres := make([]float64, len(b.Links)+1)
 	best := int32(0)
 	for i, l := range b.Links {
 		// A single link is a component even if it does not lead back to itself.
@@ -115,9 +112,9 @@ func (b *builder) keepLargest(extract bool) error {
 		}
 	}
 	var outside []Link
-	for i, l := range b.Links {
-		if parts[i] != best {
-			outside = append(outside, l)
+	for i, part := range parts {
+		if part != best {
+			outside = append(outside, b.Links[i])
 		}
 	}
 	if extract && best == 0 {
