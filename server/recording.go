@@ -15,6 +15,7 @@ import (
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/base/latest"
 	"github.com/simnode/simnode/internal/base/stopwatch"
+	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/saved"
@@ -419,6 +420,7 @@ func (r *recording) summarise(out *node.Outcome, note string) (*summary.Summary,
 	}
 	run := summary.Run{Path: r.dir, Regions: len(job.Owner), Workers: r.workersOf(job), Recorder: r.recorder, Outcome: out, Wall: out.Elapsed}
 	run.Note = note
+	run.Team.Workers = min(cmp.Or(job.Spec.Workers, r.workers), limits.Processors())
 	if p := r.parent; p != nil {
 		plan.Name, run.Dir, run.From = p.Name, p.Out, p.At
 		run.Repeats = p.Repeats

@@ -10,6 +10,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/simnode/simnode/control"
+	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/live/gate"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
@@ -19,17 +21,17 @@ import (
 // LoadSaved sets up the scenario of a run directory. It fails if the model version or the
 // scenario's hash differs from that of the program that started the run.
 func LoadSaved(ctx context.Context, d *saved.Dir, models []sim.Model) (*Plan, error) {
-	return loadSaved(ctx, d, models, nil)
+	return loadSaved(ctx, d, models, nil, parallel.Team{})
 }
 
 // LoadSavedOutline is LoadSaved with a plan like that of Unpacker.UnpackOutline.
 func LoadSavedOutline(ctx context.Context, d *saved.Dir, models []sim.Model) (*Plan, error) {
-	return loadSaved(ctx, d, models, outline)
+	return loadSaved(ctx, d, models, outline, parallel.Team{})
 }
 
-func loadSaved(ctx context.Context, d *saved.Dir, models []sim.Model, keep sim.Keep) (*Plan, error) {
+func loadSaved(ctx context.Context, d *saved.Dir, models []sim.Model, keep sim.Keep, team parallel.Team) (*Plan, error) {
 	s := &d.Settings
-	p, err := unpackSaved(ctx, d, models, keep)
+	p, err := unpackSaved(ctx, d, models, keep, team)
 	corrected := slices.IndexFunc(models, func(m sim.Model) bool { return m.Name == s.Model && len(m.Corrections) > 0 })
 	if corrected >= 0 && errors.As(err, new(scenario.Problems)) {
 		return nil, d.Errorf("this program refuses the run's scenario, and model %s has been corrected (%s): resume with the program "+
@@ -47,14 +49,16 @@ func loadSaved(ctx context.Context, d *saved.Dir, models []sim.Model, keep sim.K
 	return p, nil
 }
 
-func unpackSaved(ctx context.Context, d *saved.Dir, models []sim.Model, keep sim.Keep) (*Plan, error) {
+func unpackSaved(ctx context.Context, d *saved.Dir, models []sim.Model, keep sim.Keep, team parallel.Team) (*Plan, error) {
 	bundle, err := d.Bundle()
 	if err != nil {
 		return nil, err
 	}
 	name, spec, from := d.Settings.Name, d.Settings.Spec(), Unpacker{d.Tables()}
+	options := overrides(models, spec)
+	options.Keep, options.Team = keep, team
 	return interruptibly(ctx, name, func() (*Plan, error) {
-		p, err := from.unpack(name, bundle, models, spec, keep)
+		p, err := from.unpackWith(name, bundle, spec, options)
 		if err != nil { // it would blame the user's file for a damaged copy
 			return nil, cmp.Or(d.VerifyTables(bundle), err)
 		}
@@ -89,10 +93,11 @@ func replan(ctx context.Context, d *saved.Dir, o *Options) (p *Plan, err error) 
 	if nodes > 0 {
 		keep = outline
 	}
+	team := teamFor(ctx, control.Spec{Workers: cmp.Or(o.Workers, s.Workers), Regions: cmp.Or(o.Regions, s.Regions)})
 	// An override may have moved into the file.
-	if p, err = loadSaved(ctx, d, o.Models, keep); err != nil && o.File != "" {
+	if p, err = loadSaved(ctx, d, o.Models, keep, team); err != nil && o.File != "" {
 		s.Seed, s.End, s.Set = before.Seed, before.End, before.Set
-		p, err = loadSaved(ctx, d, o.Models, keep)
+		p, err = loadSaved(ctx, d, o.Models, keep, team)
 	}
 	if err != nil {
 		return nil, err
@@ -100,7 +105,7 @@ func replan(ctx context.Context, d *saved.Dir, o *Options) (p *Plan, err error) 
 	if o.File == "" && (o.changesResults() || o.Pace != "") {
 		was := p
 		override(s, o)
-		if p, err = unpackSaved(ctx, d, o.Models, keep); err != nil {
+		if p, err = unpackSaved(ctx, d, o.Models, keep, team); err != nil {
 			return nil, err
 		}
 		if err := sameRun(was.Scenario, p.Scenario); err != nil {

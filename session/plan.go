@@ -17,6 +17,7 @@ import (
 	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/internal/recovery/spotcheck"
 	"github.com/simnode/simnode/lbts"
+	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
@@ -113,6 +114,7 @@ func IsSweep(ctx context.Context, o Options) bool {
 // store.
 func (o *Options) fetch(ctx context.Context) (options scenario.Options, err error) {
 	options = overrides(o.Models, o.spec())
+	options.Team = teamFor(ctx, o.spec())
 	if archive.IsObjectStore(o.File) {
 		options.Packed, err = archive.Download(ctx, o.File, scenario.MaxPacked)
 	}
@@ -151,13 +153,20 @@ func (u Unpacker) unpack(name string, bundle []byte, models []sim.Model, spec co
 // unpackSized is unpack with scenario.Options.Entities.
 func (u Unpacker) unpackSized(name string, bundle []byte, models []sim.Model, spec control.Spec, keep sim.Keep, entities int) (*Plan, error) {
 	options := overrides(models, spec)
-	options.Keep, options.Entities, options.Tables = keep, entities, u.Tables
+	options.Keep, options.Entities = keep, entities
+	// Without a number in the job, the limit is a node's own, which is not known here.
+	options.Team.Workers = min(spec.Workers, limits.Processors())
+	return u.unpackWith(name, bundle, spec, options)
+}
+
+func (u Unpacker) unpackWith(name string, bundle []byte, spec control.Spec, options scenario.Options) (*Plan, error) {
+	options.Tables = u.Tables
 	s, err := scenario.LoadBundle(bundle, options)
 	if err != nil {
 		return nil, err
 	}
 	p, err := newPlan(name, s, bundle, spec)
-	p.keep, p.tables = keep, u.Tables
+	p.keep, p.tables = options.Keep, u.Tables
 	return p, err
 }
 

@@ -31,48 +31,75 @@ func (d *drawings) files() []sim.Picture { return slices.Concat(d.pictures, d.pe
 // draw asks the model for its pictures and, if there will be a report, draws its maps.
 func (r Run) draw(f *sim.Final) (d *drawings, err error) {
 	d = &drawings{}
-	if r.Level < record.Summary || !r.Scenario.Record.Report {
-		d.pictures, err = modelPictures(f)
+	d.pictures, err = modelPictures(f)
+	if err != nil || r.Level < record.Summary || !r.Scenario.Record.Report {
 		return d, err
 	}
-	// The map of observations needs none of the model's code, so it need not lengthen the run.
+	// The model's code is called in order. The maps need none of it, and are drawn in parallel.
 	var observed drawings
-	done := make(chan error)
-	go func() { done <- r.addObservations(&observed) }()
-	d.pictures, err = modelPictures(f)
+	var observedErr error
+	var networks []*networkMap
+	tasks := []func(){func() { observedErr = r.addObservations(&observed) }}
 	for i, n := range f.Program.DrawnNetworks() {
-		if err == nil {
-			err = d.addNetwork(f, n, fmt.Sprint("network-", i))
+		if !n.HasPositions() {
+			continue
 		}
+		history, err := historyOf(f, n)
+		if err != nil {
+			return nil, err
+		}
+		m := &networkMap{title: n.Title}
+		networks = append(networks, m)
+		tasks = append(tasks, func() {
+			m.onPage, m.peak, m.err = mapdraw.Network(f.Program, n, history, fmt.Sprint("network-", i))
+		})
 	}
-	err = cmp.Or(err, <-done)
+	r.Team.Do(tasks...)
+	for _, m := range networks {
+		if m.err != nil {
+			return nil, m.err
+		}
+		d.addNetwork(m.title, m.onPage, m.peak)
+	}
 	d.maps = append(d.maps, observed.maps...)
-	return d, err
+	return d, observedErr
+}
+
+// networkMap is what mapdraw.Network has made of a network.
+type networkMap struct {
+	title  string
+	onPage report.Map
+	peak   sim.Picture
+	err    error
+}
+
+// historyOf asks the model for the history of a network, which is empty if there is none.
+func historyOf(f *sim.Final, n sim.DrawnNetwork) (h sim.EdgeHistory, err error) {
+	read := annex.Of(f.Program).Histories[n.Network]
+	if read == nil {
+		return h, nil
+	}
+	err = askModel(f, "history of network "+n.Title, func() error {
+		h = read(f)
+		ragged := slices.ContainsFunc(h.Values, func(values []float32) bool { return len(values) != len(n.Edges()) })
+		if ragged || len(h.Values) > 0 && (h.Every <= 0 || h.Start < 0 || !(h.Max >= 0) || math.IsInf(h.Max, 0)) {
+			return fmt.Errorf("it needs an Every above 0, a finite Start and Max of 0 or more, and %d values for each interval", len(n.Edges()))
+		}
+		return nil
+	})
+	// The model may use the same memory for the next network.
+	h.Values = slices.Clone(h.Values)
+	for i := 0; len(annex.Of(f.Program).Histories) > 1 && i < len(h.Values); i++ {
+		h.Values[i] = slices.Clone(h.Values[i])
+	}
+	return h, err
 }
 
 var notInName = regexp.MustCompile(`[^a-z0-9]+`)
 
-func (d *drawings) addNetwork(f *sim.Final, n sim.DrawnNetwork, id string) error {
-	if !n.HasPositions() {
-		return nil
-	}
-	var h sim.EdgeHistory
-	if read := annex.Of(f.Program).Histories[n.Network]; read != nil {
-		err := askModel(f, "history of network "+n.Title, func() error {
-			h = read(f)
-			ragged := slices.ContainsFunc(h.Values, func(values []float32) bool { return len(values) != len(n.Edges()) })
-			if ragged || len(h.Values) > 0 && (h.Every <= 0 || h.Start < 0 || !(h.Max >= 0) || math.IsInf(h.Max, 0)) {
-				return fmt.Errorf("it needs an Every above 0, a finite Start and Max of 0 or more, and %d values for each interval", len(n.Edges()))
-			}
-			return nil
-		})
-		if err != nil {
-			return err
-		}
-	}
-	m, peak, err := mapdraw.Network(f.Program, n, h, id)
+func (d *drawings) addNetwork(title string, m report.Map, peak sim.Picture) {
 	if peak.SVG != nil {
-		peak.Name = cmp.Or(strings.Trim(notInName.ReplaceAllString(strings.ToLower(fmt.Sprintf("%.100s", n.Title)), "-"), "-"), "network")
+		peak.Name = cmp.Or(strings.Trim(notInName.ReplaceAllString(strings.ToLower(fmt.Sprintf("%.100s", title)), "-"), "-"), "network")
 		for slices.ContainsFunc(d.files(), func(p sim.Picture) bool { return p.Name == peak.Name }) {
 			peak.Name += "-map"
 		}
@@ -80,7 +107,6 @@ func (d *drawings) addNetwork(f *sim.Final, n sim.DrawnNetwork, id string) error
 		d.peaks = append(d.peaks, peak)
 	}
 	d.maps = append(d.maps, m)
-	return err
 }
 
 // addObservations maps the series with the most observations.

@@ -14,6 +14,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/internal/base/atomicfile"
+	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
@@ -58,12 +59,15 @@ type Run struct {
 	Repeats string
 	// Inputs is the name of the table of inputs that the output directory holds, if any.
 	Inputs string
+	// Team draws the maps, and becomes sim.Final.Team. No file depends on the team.
+	Team parallel.Team
 }
 
 // Write asks the model for its results and pictures, writes the remaining files of the output
 // directory if Level calls for any, and returns the summary.
 func (r Run) Write() (*Summary, error) {
 	final := r.Outcome.Final(r.Recorder)
+	final.Team = r.Team
 	results, warnings, err := Results(final)
 	if err != nil {
 		return nil, err

@@ -42,7 +42,8 @@ func (s *sheet) trace(strokes []stroke, points []sim.Vec, edge int) []stroke {
 	return strokes
 }
 
-func (s *sheet) edges(n *sim.Network) (strokes []stroke) {
+func (s *sheet) edges(n *sim.Network) []stroke {
+	strokes := make([]stroke, 0, len(n.Edges()))
 	for i, e := range n.Edges() {
 		strokes = s.trace(strokes, s.way([]sim.Vec{n.Position(e.From), n.Position(e.To)}), i)
 	}
@@ -60,8 +61,8 @@ func (s *sheet) widthFor(strokes []stroke) float64 {
 
 // lines draws strokes of one colour, as pixels if they are many.
 func (s *sheet) lines(strokes []stroke, ink picture.Colour, width float64) string {
-	if svg := paths([][]stroke{strokes}, []picture.Colour{ink}, width); len(svg) <= lineBudget {
-		return svg
+	if svg := appendPath(nil, strokes, ink, width, lineBudget); len(svg) <= lineBudget {
+		return string(svg)
 	}
 	return s.pixels([][]stroke{strokes}, []picture.Colour{ink}, width)
 }
@@ -70,25 +71,33 @@ func (s *sheet) lines(strokes []stroke, ink picture.Colour, width float64) strin
 func paths(lists [][]stroke, inks []picture.Colour, width float64) string {
 	var b []byte
 	for i, list := range lists {
-		if len(list) == 0 {
-			continue
-		}
-		b = fmt.Appendf(b, `<path fill="none" stroke-linecap="round" stroke-linejoin="round" %s stroke-width="%.1f" d="`, inks[i].Stroke(), width/10)
-		x, y := 0, 0
-		for j, k := range list {
-			near := func(toX, toY float64) bool { return max(math.Abs(toX-float64(x)), math.Abs(toY-float64(y))) < 6 }
-			if j == 0 || !near(k.x0, k.y0) {
-				b = fmt.Appendf(b, "m%d% dl", int(k.x0)-x, int(k.y0)-y)
-				x, y = int(k.x0), int(k.y0)
-			} else if near(k.x1, k.y1) {
-				continue
-			}
-			b = fmt.Appendf(b, "% d% d", int(k.x1)-x, int(k.y1)-y)
-			x, y = int(k.x1), int(k.y1)
-		}
-		b = append(b, `"/>`...)
+		b = appendPath(b, list, inks[i], width, math.MaxInt)
 	}
 	return string(b)
+}
+
+// appendPath appends the path of some strokes, and gives up once b has more than limit bytes.
+func appendPath(b []byte, strokes []stroke, ink picture.Colour, width float64, limit int) []byte {
+	if len(strokes) == 0 {
+		return b
+	}
+	b = fmt.Appendf(b, `<path fill="none" stroke-linecap="round" stroke-linejoin="round" %s stroke-width="%.1f" d="`, ink.Stroke(), width/10)
+	x, y := 0, 0
+	for j, k := range strokes {
+		if len(b) > limit {
+			break
+		}
+		near := func(toX, toY float64) bool { return max(math.Abs(toX-float64(x)), math.Abs(toY-float64(y))) < 6 }
+		if j == 0 || !near(k.x0, k.y0) {
+			b = fmt.Appendf(b, "m%d% dl", int(k.x0)-x, int(k.y0)-y)
+			x, y = int(k.x0), int(k.y0)
+		} else if near(k.x1, k.y1) {
+			continue
+		}
+		b = fmt.Appendf(b, "% d% d", int(k.x1)-x, int(k.y1)-y)
+		x, y = int(k.x1), int(k.y1)
+	}
+	return append(b, `"/>`...)
 }
 
 // pixels is like paths, but makes an image, whose size does not grow with the strokes.
