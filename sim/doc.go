@@ -52,6 +52,7 @@
 //     [Tone], [DrawDetails], [DetailGroup], [Field], [Items], [NumberField], [EntityField].
 //   - Make types at run time: [DefineKindOf], [AddWith], [SpawnWith], [DefineColumnTable], [ColumnTable],
 //     [Column], [DefineInputOf], [DefineAgentOf], [InputField], [InputType], [InputValue], [InputColumns].
+//   - Add many large states faster: [Kind.Reserve].
 //   - Read a model's errors: [Fault] in setup, [Breach] in a run.
 //
 // # Names that a model can ignore

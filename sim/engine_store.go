@@ -64,7 +64,7 @@ func (s *Store) Add() uint32 {
 
 // Reserve prepares the memory for n entities that setup is about to add, and affects only speed.
 // Most of the time of adding a large state goes into page faults, which a team takes in parallel.
-// It is for package platform; a model has no team.
+// A model with sections of its own gets the team from scenario.Document.Team.
 func (k Kind[S]) Reserve(n int, team parallel.Team) {
 	if !k.b.omits() && team.Size() > 1 {
 		k.b.prog.Kinds[k.id].initial.reserve(n, team)
