@@ -59,6 +59,26 @@ func BenchmarkSeries(b *testing.B) {
 	}
 }
 
+// BenchmarkSample measures the serial part of recording a flock.
+func BenchmarkSample(b *testing.B) {
+	r, err := New(program(b, 1e15), Options{})
+	if err != nil {
+		b.Fatal(err)
+	}
+	obs := make([]sim.Observation, 1<<16)
+	for i := range obs {
+		obs[i] = sim.Observation{Series: wait, Op: sim.OpSet, Value: float64(i * i % 23)}
+	}
+	var batch sifted
+	r.sift(&batch, obs)
+	for b.Loop() {
+		if err := r.takeBatch(&batch, obs); err != nil {
+			b.Fatal(err)
+		}
+	}
+	b.ReportMetric(float64(b.Elapsed())/float64(b.N*len(obs)), "ns/observation")
+}
+
 // BenchmarkSave saves 1,000 new rows in a recording that already has a million.
 func BenchmarkSave(b *testing.B) {
 	r, err := New(program(b, 1e15), Options{Level: Raw, CSV: true, Resumable: true, Dir: b.TempDir()})

@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/simnode/simnode/sim"
 )
 
 // traced reports whether events were recorded, now or before the level was lowered.
@@ -128,10 +130,9 @@ func (r *Recorder) catchUp(fresh []*output) error {
 		}
 		return list
 	}
-	events := among(r.events)
-	tables := make([]table, len(r.series))
+	tables := map[uint16]table{sim.TraceSeries: among(r.events)}
 	for i, s := range r.series {
-		tables[i] = among(s.table)
+		tables[uint16(i)] = among(s.table)
 	}
-	return r.unspool(tables, events)
+	return r.unspool(func(series uint16) table { return tables[series] })
 }

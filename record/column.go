@@ -172,6 +172,9 @@ func trimText(b []byte) []byte {
 }
 
 func littleEndian(b []byte) uint64 {
+	if len(b) == 8 {
+		return binary.LittleEndian.Uint64(b)
+	}
 	var word [8]byte
 	copy(word[:], b)
 	return binary.LittleEndian.Uint64(word[:])

@@ -5,6 +5,8 @@ import (
 	"io"
 	"math"
 	"strconv"
+
+	"github.com/simnode/simnode/internal/base/parallel"
 )
 
 // csvWriter writes rows as CSV (RFC 4180, but lines end in a line feed). It replaces encoding/csv,
@@ -12,39 +14,57 @@ import (
 type csvWriter struct {
 	out     io.Writer
 	columns []column
-	line    []byte
+	tasks   []csvTask
+}
+
+// csvTask is the memory in which one task formats its rows.
+type csvTask struct {
+	lines []byte
+	row   rowBuffer
 }
 
 // newCSV writes the header line and returns an unbuffered writer.
 func newCSV(w io.Writer, columns []column) (*csvWriter, error) {
-	c := &csvWriter{out: w, columns: columns}
+	var line []byte
 	for i, col := range columns {
-		c.separate(i)
-		c.line = appendText(c.line, []byte(col.name))
+		if i > 0 {
+			line = append(line, ',')
+		}
+		line = appendText(line, []byte(col.name))
 	}
-	return c, c.endLine()
+	_, err := w.Write(append(line, '\n'))
+	return &csvWriter{out: w, columns: columns}, err
 }
 
-func (c *csvWriter) separate(i int) {
-	if i > 0 {
-		c.line = append(c.line, ',')
-	}
-}
-
-func (c *csvWriter) endLine() error {
-	_, err := c.out.Write(append(c.line, '\n'))
-	c.line = c.line[:0]
-	return err
-}
-
-func (c *csvWriter) write(row []cell) error {
-	for i, v := range row {
-		c.separate(i)
-		if !v.null {
-			c.line = v.appendCSV(c.line, c.columns[i].typ)
+func (c *csvWriter) write(team parallel.Team, rows rowSource, n int) error {
+	c.tasks = tasksFor(c.tasks, n)
+	formatAll(team, c, rows, n)
+	for i := range c.tasks {
+		if _, err := c.out.Write(c.tasks[i].lines); err != nil {
+			return err
 		}
 	}
-	return c.endLine()
+	return nil
+}
+
+func (c *csvWriter) format(rows rowSource, from, to int) {
+	task := &c.tasks[from/taskRows]
+	task.lines = task.lines[:0]
+	for i := from; i < to; i++ {
+		task.lines = c.appendLine(task.lines, rows.row(i, &task.row))
+	}
+}
+
+func (c *csvWriter) appendLine(dst []byte, row []cell) []byte {
+	for i := range row {
+		if i > 0 {
+			dst = append(dst, ',')
+		}
+		if !row[i].null {
+			dst = row[i].appendCSV(dst, c.columns[i].typ)
+		}
+	}
+	return append(dst, '\n')
 }
 
 func (c *csvWriter) close() error { return nil }
@@ -79,9 +99,22 @@ func isFormula(s []byte) bool {
 	return s[0] == '=' || s[0] == '@'
 }
 
+// isPlainWord is a quick test for the usual text, which needs neither quotes nor an apostrophe.
+func isPlainWord(s []byte) bool {
+	for _, b := range s {
+		if b <= ',' { // so are white space, the quote and the plus sign
+			return false
+		}
+	}
+	return len(s) > 0 && s[0] != '-' && s[0] != '=' && s[0] != '@'
+}
+
 // appendText appends a text field, quoted if necessary. Empty text is quoted to distinguish it from
 // a missing value. A leading apostrophe keeps a spreadsheet from evaluating text as a formula.
 func appendText(dst, s []byte) []byte {
+	if isPlainWord(s) {
+		return append(dst, s...)
+	}
 	if isFormula(s) {
 		s = append([]byte{'\''}, s...)
 	}

@@ -31,29 +31,24 @@ func (r *Recorder) trace(o *sim.Observation) error {
 			return err
 		}
 	}
-	if r.events == nil {
-		return nil
+	if r.events != nil {
+		r.queue.add(o)
 	}
-	return r.events.write(r.eventRow(o))
+	return nil
 }
 
-func (r *Recorder) eventRow(o *sim.Observation) []cell {
+func (r *Recorder) eventRow(o *sim.Observation, b *rowBuffer) {
 	m := sim.Message{Key: o.Key, Seq: o.Seq}
-	r.names.text = r.names.text[:0]
-	r.row = append(r.row[:0], intCell(int64(o.Time)), r.names.cell(m.Class()), uintCell(uint64(m.Source())),
-		uintCell(o.Seq>>16), uintCell(uint64(o.Entity)), r.names.cell(r.kindName(o.Kind)), r.names.cell(r.prog.EventName(m.Event())))
+	b.add(intCell(int64(o.Time)))
+	b.addText(m.Class())
+	b.add(uintCell(uint64(m.Source())))
+	b.add(uintCell(o.Seq >> 16))
+	b.add(uintCell(uint64(o.Entity)))
+	b.addText(r.kindName(o.Kind))
+	b.addText(r.prog.EventName(m.Event()))
 	if r.prog.TraceDetails {
 		payload, log := o.Details()
-		r.row = append(r.row, textOrNull(payload), textOrNull(log))
+		b.add(textOrNull(payload))
+		b.add(textOrNull(log))
 	}
-	return r.row
-}
-
-// arena is a reusable buffer for the names in an event's row, which avoids allocations.
-type arena struct{ text []byte }
-
-func (a *arena) cell(s string) cell {
-	at := len(a.text)
-	a.text = append(a.text, s...)
-	return textCell(a.text[at:len(a.text):len(a.text)])
 }

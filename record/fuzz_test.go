@@ -25,7 +25,7 @@ func FuzzText(f *testing.F) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := w.write([]cell{textCell(data), textCell([]byte("end"))}); err != nil {
+		if err := (table{{rows: w}}).write([]cell{textCell(data), textCell([]byte("end"))}); err != nil {
 			t.Fatal(err)
 		}
 		if err := w.close(); err != nil {

@@ -42,13 +42,18 @@ type counter struct {
 }
 
 func (c *counter) observe(o *sim.Observation, bin int) {
-	c.count++
-	if c.rows {
-		c.bins[bin]++
+	if !c.rows {
+		c.add(o.Value, bin)
 		return
 	}
-	c.total.add(o.Value)
-	c.bins[bin] += o.Value
+	c.count++
+	c.bins[bin]++
+}
+
+func (c *counter) add(v float64, bin int) {
+	c.count++
+	c.total.add(v)
+	c.bins[bin] += v
 }
 
 func (c *counter) stats(sim.Time) sim.Stats {
@@ -66,12 +71,14 @@ type sample struct {
 	counts    []int64
 }
 
-func (s *sample) observe(o *sim.Observation, bin int) {
-	s.moments.add(o.Value, 1)
-	s.total.add(o.Value)
-	s.quantiles.add(o.Value)
-	s.last = o.Value
-	s.sums[bin] += o.Value
+func (s *sample) observe(o *sim.Observation, bin int) { s.add(o.Value, bin) }
+
+func (s *sample) add(v float64, bin int) {
+	s.moments.add(v, 1)
+	s.total.add(v)
+	s.quantiles.add(v)
+	s.last = v
+	s.sums[bin] += v
 	s.counts[bin]++
 }
 

@@ -8,11 +8,14 @@ import (
 	"strings"
 
 	"github.com/cespare/xxhash/v2"
+
+	"github.com/simnode/simnode/internal/base/parallel"
 )
 
 // rowWriter encodes rows in one file format.
 type rowWriter interface {
-	write(row []cell) error
+	// write adds n rows, at least one. The bytes depend neither on the team nor on n.
+	write(team parallel.Team, rows rowSource, n int) error
 	close() error
 }
 
@@ -119,18 +122,6 @@ func (o *output) close() error {
 		return errors.Join(o.out.dropTornRow(), o.out.file.Close())
 	}
 	return o.out.file.Close()
-}
-
-// table is one set of rows, with an output for each requested format.
-type table []*output
-
-func (t table) write(row []cell) error {
-	for _, o := range t {
-		if err := o.rows.write(row); err != nil {
-			return o.fail(err)
-		}
-	}
-	return nil
 }
 
 const (

@@ -10,11 +10,13 @@ import (
 	"github.com/parquet-go/parquet-go/encoding/thrift"
 
 	"github.com/simnode/simnode/internal/base/oserror"
+	"github.com/simnode/simnode/internal/base/parallel"
 )
 
 const (
-	// batchRows is the number of rows passed to the Parquet library at once.
-	batchRows = 256
+	// batchRows is the number of values of a column that are passed to the Parquet library at once.
+	// A page can end only after a batch, so the bytes of a file depend on this number.
+	batchRows = 64
 	// groupRows is the number of rows in a row group, which the library holds in memory until it is
 	// written.
 	groupRows = 1 << 16
@@ -26,9 +28,27 @@ type parquetWriter struct {
 	out     *parquet.GenericWriter[any]
 	file    *parquetFile
 	columns []column
-	rows    []parquet.Row
-	// text holds copies of the pending rows' text, because the caller reuses its buffers.
-	text []byte
+	// values holds, by column, the pending rows: those that the library has not received yet.
+	values  [][]parquet.Value
+	pending int
+	// grouped is the number of rows that the library has in its current row group.
+	grouped int
+	tasks   []parquetTask
+}
+
+// parquetTask is the memory in which one task converts its rows.
+type parquetTask struct {
+	// texts holds copies of the rows' text. Pending values point into it, so it is never overwritten.
+	texts []byte
+	row   rowBuffer
+}
+
+func (t *parquetTask) keep(text []byte) []byte {
+	if cap(t.texts)-len(t.texts) < len(text) {
+		t.texts = make([]byte, 0, max(len(text), 4096))
+	}
+	t.texts = append(t.texts, text...)
+	return t.texts[len(t.texts)-len(text):]
 }
 
 // parquetFile hides write errors from the library. After an error, the library would not return the
@@ -53,8 +73,10 @@ func (f *parquetFile) Write(p []byte) (int, error) {
 func newParquet(to *appender, columns []column, delta bool) *parquetWriter {
 	w := &parquetFile{to: to}
 	schema := parquet.NewSchema("row", newRoot(columns, delta))
-	return &parquetWriter{file: w, columns: columns, out: parquet.NewGenericWriter[any](w, schema,
-		parquet.Compression(&parquet.Snappy), parquet.MaxRowsPerRowGroup(groupRows), parquet.CreatedBy("simnode", "1", ""))}
+	out := parquet.NewGenericWriter[any](w, schema, parquet.Compression(&parquet.Snappy),
+		parquet.MaxRowsPerRowGroup(groupRows), parquet.CreatedBy("simnode", "1", ""))
+	values := make([][]parquet.Value, len(columns))
+	return &parquetWriter{out: out, file: w, columns: columns, values: values}
 }
 
 // root is a group whose fields stay in the order of the columns; parquet.Group sorts them by name.
@@ -108,22 +130,32 @@ func (c column) node(delta bool) (n parquet.Node) {
 	return n
 }
 
-func (p *parquetWriter) write(row []cell) error {
-	n := len(p.rows)
-	if n < cap(p.rows) {
-		p.rows = p.rows[:n+1]
-	} else {
-		p.rows = append(p.rows, nil)
+func (p *parquetWriter) write(team parallel.Team, rows rowSource, n int) error {
+	for k, values := range p.values {
+		p.values[k] = slices.Grow(values, n)[:p.pending+n]
 	}
-	values := p.rows[n][:0]
-	for i, v := range row {
-		values = append(values, p.value(v, i))
+	p.tasks = tasksFor(p.tasks, n)
+	formatAll(team, p, rows, n)
+	p.pending += n
+	for p.pending >= batchRows {
+		whole := p.pending - p.pending%batchRows
+		if err := p.encode(team, min(whole, groupRows-p.grouped)); err != nil {
+			return err
+		}
 	}
-	p.rows[n] = values
-	if len(p.rows) < batchRows {
-		return nil
+	return nil
+}
+
+func (p *parquetWriter) format(rows rowSource, from, to int) {
+	task := &p.tasks[from/taskRows]
+	for i := from; i < to; i++ {
+		for k, v := range rows.row(i, &task.row) {
+			if len(v.text) > 0 {
+				v.text = task.keep(v.text)
+			}
+			p.values[k][p.pending+i] = p.value(v, k)
+		}
 	}
-	return p.flush()
 }
 
 func (p *parquetWriter) value(v cell, i int) parquet.Value {
@@ -149,19 +181,40 @@ func (p *parquetWriter) plain(v cell, c column) parquet.Value {
 	case float64s:
 		return parquet.DoubleValue(math.Float64frombits(v.bits))
 	}
-	at := len(p.text)
-	p.text = append(p.text, v.text...)
-	return parquet.ByteArrayValue(p.text[at:])
+	return parquet.ByteArrayValue(v.text)
 }
 
-func (p *parquetWriter) flush() error {
-	_, err := p.out.WriteRows(p.rows)
-	p.rows, p.text = p.rows[:0], p.text[:0]
-	return errors.Join(err, p.file.err)
+// encode passes n pending rows, which must fit into the row group, to the library. Each column is
+// encoded and compressed by a task of its own.
+func (p *parquetWriter) encode(team parallel.Team, n int) error {
+	p.pending -= n
+	p.grouped += n
+	errs := make([]error, len(p.columns))
+	team.Each(len(p.columns), func(k int) {
+		errs[k] = p.encodeColumn(p.out.ColumnWriters()[k], p.values[k][:n])
+		p.values[k] = slices.Delete(p.values[k], 0, n)
+	})
+	if p.grouped == groupRows {
+		p.grouped = 0
+		errs = append(errs, p.out.Flush())
+	}
+	return errors.Join(append(errs, p.file.err)...)
+}
+
+func (p *parquetWriter) encodeColumn(w *parquet.ColumnWriter, values []parquet.Value) error {
+	for batch := range slices.Chunk(values, batchRows) {
+		if _, err := w.WriteRowValues(batch); err != nil {
+			return err
+		}
+	}
+	if p.grouped == groupRows {
+		return w.Flush()
+	}
+	return nil
 }
 
 func (p *parquetWriter) close() error {
-	err := errors.Join(p.flush(), p.out.Close())
+	err := errors.Join(p.encode(parallel.Team{}, p.pending), p.out.Close())
 	if p.file.err != nil {
 		return errors.Join(p.file.err, p.salvage())
 	}

@@ -20,6 +20,15 @@ func (r *Recorder) Places(series int) (sample []sim.Vec, since sim.Time) {
 	return sample, r.placedSince
 }
 
+// LeastRank returns the rank below which no further place of a series joins its sample. It
+// implements node.Reducer.
+func (r *Recorder) LeastRank(series int) uint8 {
+	if series < 0 || series >= len(r.places) {
+		return 0
+	}
+	return r.places[series].Least
+}
+
 func (r *Recorder) place(o *sim.Observation) {
 	if int(o.Series) < len(r.places) {
 		r.places[o.Series].Add(places.Place{Rank: places.Rank(o), Bits: math.Float64bits(o.Value)})

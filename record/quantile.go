@@ -35,7 +35,9 @@ func (q *quantiles) add(v float64) {
 	if q.n == 0 {
 		q.min, q.max = v, v
 	}
-	q.min, q.max = min(q.min, v), max(q.max, v)
+	if v < q.min || v > q.max {
+		q.min, q.max = min(q.min, v), max(q.max, v)
+	}
 	q.n++
 	if q.counts != nil {
 		q.count(bucket(v), 1)

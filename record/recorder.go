@@ -2,6 +2,7 @@ package record
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"math"
@@ -10,6 +11,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/simnode/simnode/internal/base/annex"
+	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/geo/places"
 	"github.com/simnode/simnode/internal/live/journal"
 	"github.com/simnode/simnode/sim"
@@ -44,8 +46,13 @@ type Recorder struct {
 	finished bool
 	complete []string
 	warnings []string
-	row      []cell
-	names    arena
+	team     parallel.Team
+	// queue is empty between calls.
+	queue rowQueue
+	// batches is the memory of takeSifted.
+	batches []sifted
+	// tallies is the memory of Reduce, by region.
+	tallies []regionTallies
 	// delta is set for a Parquet recording that an earlier release started. It keeps that release's
 	// encoding, so that the files match those of an uninterrupted run.
 	delta bool
@@ -72,6 +79,10 @@ type series struct {
 	fields []field
 	size   int
 	kept   rows
+	// bare is set for a counter or sample without labels, whose values never go to the spool.
+	bare bool
+	// texts are the fields that hold text.
+	texts []field
 	// name is nil unless the table's files have a column of names for each column of entities.
 	name func(id uint64) string
 	// unknowns is set for a table that a scenario declares, in which NaN is a missing value.
@@ -136,7 +147,13 @@ func prepare(p *sim.Program, o Options) (*Recorder, error) {
 			return nil, fmt.Errorf("gauge %s: sample times must be in ascending order", info.Name)
 		}
 		s := &series{info: info, meter: newMeter(info, g)}
+		s.bare = !s.takesRows() && info.Kind != sim.GaugeSeries && !o.Rebin
 		s.fields = tableFields(info)
+		for _, f := range s.fields {
+			if f.cellType() == text {
+				s.texts = append(s.texts, f)
+			}
+		}
 		s.size = rowSize(s.fields)
 		if s.hasLabels() {
 			s.size = sim.LabeledSize
@@ -270,6 +287,12 @@ func (r *Recorder) Close() (err error) {
 	return err
 }
 
+// SetWorkers lets the recorder sum, format and compress on up to n goroutines, for the run that has
+// the context ctx. The default is one. Files and statistics do not depend on the number.
+func (r *Recorder) SetWorkers(ctx context.Context, n int) {
+	r.team = parallel.Team{Workers: n, Ledger: parallel.LedgerOf(ctx)}
+}
+
 // Observe records the next observations. It implements sim.Sink.
 func (r *Recorder) Observe(obs []sim.Observation) error {
 	if r.finished {
@@ -280,7 +303,14 @@ func (r *Recorder) Observe(obs []sim.Observation) error {
 	if r.live && journal.Gone(r.prog.Journal).Before > 0 {
 		r.rolled, r.late = true, true
 	}
-	err := r.take(obs)
+	var err error
+	if r.team.Size() > 1 && len(obs) > 2*siftBatch {
+		err = r.takeSifted(obs)
+	} else {
+		err = r.take(obs)
+	}
+	// The rows before a rejected observation are written too.
+	err = cmp.Or(r.writeQueue(r.growingTable), err)
 	r.failed = cmp.Or(r.failed, err)
 	return err
 }
@@ -291,15 +321,13 @@ func (r *Recorder) take(obs []sim.Observation) error {
 		if o.Time < r.now {
 			return r.reject(o, fmt.Sprintf("it comes after one at %v: the engine must deliver observations in order", r.now))
 		}
-		if r.now = o.Time; o.Op == places.Op {
-			r.place(o)
+		r.now = o.Time
+		if r.isBareValue(o) {
+			r.series[o.Series].addValue(o.Value, r.cursor.at(o.Time))
 			continue
 		}
-		if o.Series == sim.TraceSeries {
-			if err := r.trace(o); err != nil {
-				return err
-			}
-			continue
+		if reason := r.check(o); reason != "" {
+			return r.reject(o, reason)
 		}
 		if err := r.observe(o); err != nil {
 			return err
@@ -308,14 +336,27 @@ func (r *Recorder) take(obs []sim.Observation) error {
 	return nil
 }
 
+// check describes what is wrong with an observation, or returns "".
+func (r *Recorder) check(o *sim.Observation) string {
+	switch {
+	case o.Op == places.Op, o.Series == sim.TraceSeries:
+		return ""
+	case int(o.Series) >= len(r.series):
+		return fmt.Sprintf("the model declares only %d series", len(r.series))
+	}
+	return r.series[o.Series].check(o)
+}
+
+// observe records an observation that has been checked.
 func (r *Recorder) observe(o *sim.Observation) error {
-	if int(o.Series) >= len(r.series) {
-		return r.reject(o, fmt.Sprintf("the model declares only %d series", len(r.series)))
+	if o.Op == places.Op {
+		r.place(o)
+		return nil
+	}
+	if o.Series == sim.TraceSeries {
+		return r.trace(o)
 	}
 	s := r.series[o.Series]
-	if reason := s.check(o); reason != "" {
-		return r.reject(o, reason)
-	}
 	r.measure(s, o)
 	if r.spool != nil && r.spools(s) {
 		if err := r.spool.add(o); err != nil {
@@ -328,10 +369,10 @@ func (r *Recorder) observe(o *sim.Observation) error {
 	if s.kept.add(o); r.live {
 		s.recent.add(o)
 	}
-	if s.table == nil {
-		return nil
+	if s.table != nil {
+		r.queue.add(o)
 	}
-	return s.table.write(r.tableRow(s, o))
+	return nil
 }
 
 // spools reports whether the next observation of s goes into the spool.
@@ -340,27 +381,6 @@ func (r *Recorder) spools(s *series) bool {
 		return r.options.Rebin && (!r.rolled || s.info.Kind == sim.TableSeries)
 	}
 	return s.info.Kind == sim.TableSeries && (s.late != nil || len(s.kept.times) < keptRows)
-}
-
-func (r *Recorder) tableRow(s *series, o *sim.Observation) []cell {
-	r.row = append(r.row[:0], floatCell(o.Time.Seconds()), intCell(int64(o.Time)), uintCell(uint64(o.Entity)))
-	for _, f := range s.fields {
-		c := f.cell(o.Row)
-		if s.unknowns && f.cellType() == float64s {
-			c = floatOrNull(math.Float64frombits(c.bits))
-		}
-		r.row = append(r.row, c)
-	}
-	if s.name == nil {
-		return r.row
-	}
-	r.row = append(r.row, textCell([]byte(s.name(uint64(o.Entity)))))
-	for i, f := range s.fields {
-		if holdsEntities(s.info.Columns[i]) {
-			r.row = append(r.row, textCell([]byte(s.name(f.cell(o.Row).bits))))
-		}
-	}
-	return r.row
 }
 
 // takesRows reports whether the observations of the series are rows.
@@ -379,8 +399,8 @@ func (s *series) check(o *sim.Observation) string {
 	case s.hasLabels():
 		return s.checkLabeled(o)
 	}
-	for _, f := range s.fields {
-		if f.cellType() == text && !utf8.Valid(f.cell(o.Row).text) {
+	for _, f := range s.texts {
+		if !utf8.Valid(f.cell(o.Row).text) {
 			return fmt.Sprintf("column %s is not valid UTF-8: %q: truncate text at a character boundary", f.name, f.cell(o.Row).text)
 		}
 	}
@@ -409,9 +429,11 @@ func (k *rows) add(o *sim.Observation) {
 	if len(k.times) == keptRows {
 		return
 	}
-	if k.times == nil { // a short episode would spend much of its time on growing them
-		const room = 32
-		k.times, k.entities, k.data = make([]sim.Time, 0, room), make([]sim.EntityID, 0, room), make([]byte, 0, room*len(o.Row))
+	if n := len(k.times); n == cap(k.times) { // append alone would grow them by a quarter
+		room := min(max(32, 2*n), keptRows-n)
+		k.times = slices.Grow(k.times, room)
+		k.entities = slices.Grow(k.entities, room)
+		k.data = slices.Grow(k.data, (cap(k.times)-n)*len(o.Row))
 	}
 	k.times = append(k.times, o.Time)
 	k.entities = append(k.entities, o.Entity)
@@ -508,25 +530,7 @@ func (r *Recorder) fill(late []*output) error {
 			return err
 		}
 	}
-	tables := make([]table, len(r.series))
-	for i, s := range r.series {
-		tables[i] = s.late
-	}
-	return r.unspool(tables, r.lateEvents)
-}
-
-// unspool writes the spooled rows to tables, which is indexed by series, and the events to events.
-func (r *Recorder) unspool(tables []table, events table) error {
-	return r.spool.read(r.series, func(o *sim.Observation) (bool, error) {
-		switch {
-		case o.Op == sim.OpMove:
-		case o.Series == sim.TraceSeries:
-			return true, events.write(r.eventRow(o))
-		case tables[o.Series] != nil:
-			return true, tables[o.Series].write(r.tableRow(r.series[o.Series], o))
-		}
-		return true, nil
-	})
+	return r.unspool(r.lateTable)
 }
 
 // measure adds an observation to the statistics of its series.
