@@ -5,6 +5,7 @@ import (
 	"sort"
 
 	"github.com/simnode/simnode/internal/base/parallel"
+	"github.com/simnode/simnode/prefetch"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -15,16 +16,33 @@ const (
 	samplesPerBatch = 8
 )
 
+// Reducer takes the observations that need no order, so that they need not be merged. A
+// *record.Recorder is one.
+type Reducer interface {
+	// Reduce is given the observations of a period, by region and in time order. It may remove some
+	// by shortening the lists in place. The sink receives the rest next, on the same goroutine.
+	// Periods with few observations or only one region go to the sink directly.
+	Reduce(regions [][]sim.Observation)
+	// LeastRank returns the rank below which the sink needs no further places of a series; see
+	// Options.Places. It is called on the sink's goroutine.
+	LeastRank(series int) uint8
+}
+
 // collector merges the observations of all regions into event order and passes them to the sink.
 // The order depends neither on the region of an observation nor on when it arrived.
 type collector struct {
 	team parallel.Team
+	// reducer is nil if the sink receives every observation.
+	reducer Reducer
 	// waiting holds, by region and in time order, the observations not yet passed to the sink.
 	waiting [][]sim.Observation
 	// due holds, by region, the start of waiting that take passes on.
 	due [][]sim.Observation
-	// batches holds the memory of the batches that are merged at the same time.
-	batches []mergedBatch
+	// dueCounts holds the lengths of due before the reducer has shortened them.
+	dueCounts []int
+	// batches holds the memory for merging several batches at the same time, and merged the result.
+	batches []batchMerger
+	merged  []sim.Observation
 }
 
 func compareObs(a, b sim.Observation) int {
@@ -81,6 +99,7 @@ func (c *collector) makeRoom(regions int) {
 	for len(c.waiting) < regions {
 		c.waiting = append(c.waiting, nil)
 		c.due = append(c.due, nil)
+		c.dueCounts = append(c.dueCounts, 0)
 	}
 }
 
@@ -103,6 +122,7 @@ func (c *collector) take(floor sim.Time, sink sim.Sink) (n int, err error) {
 	last := 0
 	for i, list := range c.waiting {
 		c.due[i] = list[:sort.Search(len(list), func(k int) bool { return list[k].Time >= floor })]
+		c.dueCounts[i] = len(c.due[i])
 		if len(c.due[i]) > 0 {
 			n += len(c.due[i])
 			last = i
@@ -116,6 +136,9 @@ func (c *collector) take(floor sim.Time, sink sim.Sink) (n int, err error) {
 		c.dropDue(last)
 	default:
 		team := c.teamFor(n)
+		if c.reducer != nil && n >= mergeBatch {
+			c.reducer.Reduce(c.due)
+		}
 		team.Each(len(c.due), c.sortDue)
 		err = c.mergeDue(team, sink)
 		team.Each(len(c.due), c.dropDue)
@@ -123,8 +146,32 @@ func (c *collector) take(floor sim.Time, sink sim.Sink) (n int, err error) {
 	return n, err
 }
 
-func (c *collector) sortDue(region int) {
-	list := c.due[region]
+// passAlone passes time slices of the only region to the sink without copying them, until one
+// shares a time with another or reaches the floor. It returns the time slices that are left.
+func (c *collector) passAlone(
+	pending []pendingObs, r *region, floor sim.Time, sink sim.Sink,
+) ([]pendingObs, error) {
+	c.makeRoom(1)
+	for ; len(pending) > 0; pending = pending[1:] {
+		obs, next := pending[0].obs, floor
+		if len(pending) > 1 {
+			next = min(floor, pending[1].obs[0].Time)
+		}
+		if len(c.waiting[0]) > 0 || obs[len(obs)-1].Time >= next {
+			break
+		}
+		sortObservations(obs)
+		if err := c.pass(obs, sink); err != nil {
+			return nil, err
+		}
+		r.obs.recycle(obs)
+	}
+	return pending, nil
+}
+
+func (c *collector) sortDue(region int) { sortObservations(c.due[region]) }
+
+func sortObservations(list []sim.Observation) {
 	for k := 1; k < len(list); k++ {
 		if obsLess(&list[k], &list[k-1]) {
 			slices.SortFunc(list, compareObs)
@@ -134,7 +181,7 @@ func (c *collector) sortDue(region int) {
 }
 
 func (c *collector) dropDue(region int) {
-	c.waiting[region] = slices.Delete(c.waiting[region], 0, len(c.due[region]))
+	c.waiting[region] = slices.Delete(c.waiting[region], 0, c.dueCounts[region])
 	c.due[region] = nil
 }
 
@@ -147,17 +194,28 @@ func (c *collector) pass(obs []sim.Observation, sink sim.Sink) error {
 // mergeDue divides the event order into batches. It merges as many at a time as the team has
 // workers, and passes them on in order.
 func (c *collector) mergeDue(team parallel.Team, sink sim.Sink) error {
+	passed := 0
 	for limits := c.batchLimits(); len(limits) > 1; {
 		n := min(team.Size(), len(limits)-1)
 		for len(c.batches) < n {
-			c.batches = append(c.batches, mergedBatch{})
+			c.batches = append(c.batches, batchMerger{})
 		}
-		team.Each(n, func(k int) { c.batches[k].merge(c.due, limits[k], limits[k+1]) })
-		for k := range n {
-			if err := c.pass(c.batches[k].obs, sink); err != nil {
-				return err
-			}
+		size := -passed
+		for _, list := range c.due {
+			size += countBefore(list, limits[n])
 		}
+		if cap(c.merged) < size {
+			c.merged = make([]sim.Observation, 2*size)
+		}
+		c.merged = c.merged[:size]
+		team.Each(n, func(k int) {
+			earlier := c.batches[k].begin(c.due, limits[k], limits[k+1])
+			c.batches[k].merge(c.merged[earlier-passed:])
+		})
+		if err := c.pass(c.merged, sink); err != nil {
+			return err
+		}
+		passed += size
 		limits = limits[n:]
 	}
 	return nil
@@ -181,10 +239,9 @@ func (c *collector) batchLimits() []*sim.Observation {
 	return append(limits, &sim.Observation{Time: sim.Never})
 }
 
-// mergedBatch is a range of the event order.
-type mergedBatch struct {
-	_   padding
-	obs []sim.Observation
+// batchMerger merges a range of the event order.
+type batchMerger struct {
+	_ padding
 	// rest holds what has yet to be merged of each region that has observations in the range.
 	rest [][]sim.Observation
 	// heads is a binary heap of the first observations in rest.
@@ -198,12 +255,15 @@ type mergeHead struct {
 	list int
 }
 
-// merge fills the batch with the observations of sorted lists from one up to another.
-func (b *mergedBatch) merge(lists [][]sim.Observation, from, to *sim.Observation) {
-	b.obs = b.obs[:0]
+// begin selects the observations of sorted lists from one up to another, and returns the number of
+// those before.
+func (b *batchMerger) begin(lists [][]sim.Observation, from, to *sim.Observation) (earlier int) {
 	b.rest = b.rest[:0]
 	for _, list := range lists {
-		if list = list[countBefore(list, from):countBefore(list, to)]; len(list) > 0 {
+		start := countBefore(list, from)
+		earlier += start
+		list = list[start:]
+		if list = list[:countBefore(list, to)]; len(list) > 0 {
 			b.heads = append(b.heads, mergeHead{list[0].Time, list[0].Key, len(b.rest)})
 			b.rest = append(b.rest, list)
 		}
@@ -211,11 +271,19 @@ func (b *mergedBatch) merge(lists [][]sim.Observation, from, to *sim.Observation
 	for i := len(b.heads)/2 - 1; i >= 0; i-- {
 		b.siftDown(i)
 	}
-	for len(b.heads) > 0 {
+	return earlier
+}
+
+// merge writes the selected observations to the start of dst, in order.
+func (b *batchMerger) merge(dst []sim.Observation) {
+	for i := 0; len(b.heads) > 0; i++ {
 		head := &b.heads[0]
 		list := b.rest[head.list]
-		b.obs = append(b.obs, list[0])
+		dst[i] = list[0]
 		b.rest[head.list] = list[1:]
+		if len(list) > 2 {
+			prefetch.Value(&list[2]) // the processor cannot follow so many lists by itself
+		}
 		if len(list) > 1 {
 			head.time, head.key = list[1].Time, list[1].Key
 		} else {
@@ -230,11 +298,16 @@ func countBefore(sorted []sim.Observation, limit *sim.Observation) int {
 	return sort.Search(len(sorted), func(k int) bool { return !obsLess(&sorted[k], limit) })
 }
 
-func (b *mergedBatch) siftDown(i int) {
+func (b *batchMerger) siftDown(i int) {
 	heads := b.heads
 	for child := 2*i + 1; child < len(heads); i, child = child, 2*child+1 {
-		if child+1 < len(heads) && b.less(&heads[child+1], &heads[child]) {
-			child++
+		if child+1 < len(heads) {
+			left, right := &heads[child], &heads[child+1]
+			// The sign of the difference replaces a branch that would be mispredicted half the time.
+			child += int(uint64(right.time-left.time) >> 63)
+			if right.time == left.time && b.lessAtOneTime(right, left) {
+				child++
+			}
 		}
 		if !b.less(&heads[child], &heads[i]) {
 			return
@@ -243,11 +316,11 @@ func (b *mergedBatch) siftDown(i int) {
 	}
 }
 
-func (b *mergedBatch) less(x, y *mergeHead) bool {
+func (b *batchMerger) less(x, y *mergeHead) bool {
 	return x.time < y.time || x.time == y.time && b.lessAtOneTime(x, y)
 }
 
-func (b *mergedBatch) lessAtOneTime(x, y *mergeHead) bool {
+func (b *batchMerger) lessAtOneTime(x, y *mergeHead) bool {
 	if x.key != y.key {
 		return x.key < y.key
 	}

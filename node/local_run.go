@@ -75,6 +75,7 @@ func newLocalRun(ctx context.Context, w *world, o Options, t sim.Time) (*localRu
 	c := &localRun{saver: newSaver(o.Checkpoints, t), lastReshape: t, created: time.Now(), until: w.prog.End, rested: -1}
 	c.scheduler = newScheduler(w, o.Workers, c)
 	c.collect.team = w.team
+	c.collect.reducer = o.Reducer
 	if w.regions > 1 && w.team.Ledger == nil {
 		c.speculative = o.Sync == lbts.Speculative
 		c.horizon = lbts.NewHorizon(horizonSpan, o.Workers, t, 0)
@@ -273,12 +274,18 @@ func (c *localRun) deliver() error {
 }
 
 // observe adds pending to the collector and passes the observations before floor to the sink.
-func (c *localRun) observe(pending []pendingObs, floor sim.Time) error {
+func (c *localRun) observe(pending []pendingObs, floor sim.Time) (err error) {
 	if c.w.sink == nil {
 		return nil
 	}
+	if len(c.w.rs) == 1 {
+		if pending, err = c.collect.passAlone(pending, c.w.rs[0], floor, c.w.sink); err != nil {
+			return err
+		}
+	}
 	c.collect.addPending(pending, c.w.rs)
-	_, err := c.collect.take(floor, c.w.sink)
+	_, err = c.collect.take(floor, c.w.sink)
+	c.w.raiseLeastRanks(c.collect.reducer)
 	if c.w.kept.Wants() {
 		c.w.kept.Until.Store(int64(floor))
 	}

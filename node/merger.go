@@ -2,6 +2,7 @@ package node
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/sim"
@@ -31,30 +32,101 @@ func NewMerger(p *sim.Program, members int, sink sim.Sink) *Merger {
 	return m
 }
 
+// SetReducer lets r take observations in place of the sink.
+func (m *Merger) SetReducer(r Reducer) { m.collect.reducer = r }
+
+// ObservationFrame is the content of control.Collected.Observations.
+type ObservationFrame struct {
+	// From is the member that has sent the frame.
+	From int
+	// Number counts the member's frames from 1.
+	Number uint64
+	Data   []byte
+}
+
+// frameBlock is the part of a frame that holds a time slice of a region.
+type frameBlock struct {
+	member, region int
+	data           []byte
+	// start and count locate the observations among those that are waiting for the region.
+	start, count int
+	err          error
+}
+
 // Take adds observation frame n of a member. A member's frames must arrive in order. Take retains
 // data.
 func (m *Merger) Take(from int, n uint64, data []byte) error {
-	if from < 0 || from >= len(m.received) {
-		return fmt.Errorf("observations of member %d of %d", from, len(m.received))
-	}
-	if want := m.received[from] + 1; n != want {
-		return fmt.Errorf("observation frame %d of member %d, but %d is next: a frame was lost or came twice", n, from, want)
-	}
-	d := newReader(data)
-	for d.Len() > 0 {
-		region, n := d.region(MaxRegions), d.count(minObservationSize)
-		obs := m.collect.extend(region, n)
-		if d.observations(m.prog, obs, m.done); d.Err() != nil {
-			m.collect.retract(region, n)
-			break
+	return m.TakeAll([]ObservationFrame{{from, n, data}})
+}
+
+// TakeAll is Take for several frames, which it decodes in parallel. If a frame is invalid, it adds
+// none.
+func (m *Merger) TakeAll(frames []ObservationFrame) (err error) {
+	var blocks []frameBlock
+	for i, f := range frames {
+		if blocks, err = m.appendBlocks(blocks, f); err != nil {
+			m.forget(frames[:i])
+			return err
 		}
-		m.waiting += n
+		m.received[f.From]++
+	}
+	if err := m.decode(blocks); err != nil {
+		m.forget(frames)
+		return err
+	}
+	return m.deliver()
+}
+
+// forget undoes the counting of frames.
+func (m *Merger) forget(frames []ObservationFrame) {
+	for _, f := range frames {
+		m.received[f.From]--
+	}
+}
+
+// appendBlocks checks that f is its member's next frame, and splits it.
+func (m *Merger) appendBlocks(blocks []frameBlock, f ObservationFrame) ([]frameBlock, error) {
+	if f.From < 0 || f.From >= len(m.received) {
+		return nil, fmt.Errorf("observations of member %d of %d", f.From, len(m.received))
+	}
+	if want := m.received[f.From] + 1; f.Number != want {
+		return nil, fmt.Errorf("observation frame %d of member %d, but %d is next: "+
+			"a frame was lost or came twice", f.Number, f.From, want)
+	}
+	d := newReader(f.Data)
+	for d.Len() > 0 && d.Err() == nil {
+		b := frameBlock{member: f.From}
+		b.region, b.count, b.data = d.observationBlock()
+		blocks = append(blocks, b)
 	}
 	if err := d.done(); err != nil {
-		return fmt.Errorf("observations of member %d: %w", from, err)
+		return nil, fmt.Errorf("observations of member %d: %w", f.From, err)
 	}
-	m.received[from] = n
-	return m.deliver()
+	return blocks, nil
+}
+
+// decode adds the observations of all blocks to the collector, or none.
+func (m *Merger) decode(blocks []frameBlock) error {
+	c, count := &m.collect, 0
+	for i, b := range blocks {
+		c.extend(b.region, b.count)
+		blocks[i].start = len(c.waiting[b.region]) - b.count
+		count += b.count
+	}
+	c.teamFor(count).Each(len(blocks), func(i int) {
+		b := &blocks[i]
+		d := newReader(b.data)
+		d.observations(m.prog, c.waiting[b.region][b.start:][:b.count], m.done)
+		b.err = d.done()
+	})
+	if bad := slices.IndexFunc(blocks, func(b frameBlock) bool { return b.err != nil }); bad >= 0 {
+		for _, b := range blocks {
+			c.retract(b.region, b.count)
+		}
+		return fmt.Errorf("observations of member %d: %w", blocks[bad].member, blocks[bad].err)
+	}
+	m.waiting += count
+	return nil
 }
 
 // Floor announces that all events before at have run, and that their observations are in the first

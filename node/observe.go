@@ -5,6 +5,7 @@ import (
 	"sync"
 
 	"github.com/simnode/simnode/internal/geo/places"
+	"github.com/simnode/simnode/prefetch"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -75,18 +76,46 @@ func (b *obsBatch) newRow(size int) []byte {
 	return b.rows[n : n+size : n+size]
 }
 
+// next appends an observation, of which the caller must set every field.
+func (b *obsBatch) next() *sim.Observation {
+	n := len(b.obs)
+	if n == cap(b.obs) {
+		b.obs = withRoom(b.obs, 1)
+	}
+	if room := b.obs[n:cap(b.obs)]; len(room) > 2 {
+		prefetch.Value(&room[2])
+	}
+	b.obs = b.obs[:n+1]
+	return &b.obs[n]
+}
+
 func (r *region) observe(series uint16, op sim.Op, v float64, row []byte) {
 	m := r.msg
-	r.obs.obs = append(withRoom(r.obs.obs, 1), sim.Observation{})
-	o := &r.obs.obs[len(r.obs.obs)-1]
+	o := r.obs.next()
 	o.Time, o.Key, o.Seq, o.Entity, o.Value, o.Row = m.Time, m.Key, m.Seq, r.self.id, v, row
 	o.Index, o.Series, o.Kind, o.Op = r.observed, series, r.self.kind, op
 	r.observed++
-	if sieves := r.obs.sieves; int(series) < len(sieves) && places.Rank(o) >= sieves[series].Least {
+	if int(series) < len(r.obs.sieves) && places.Rank(o) >= r.leastRank(series) {
 		r.observePlace(o)
 	}
 	if len(r.obs.obs) >= fullObservations {
 		r.sliceEnd.Store(0)
+	}
+}
+
+// leastRank returns the rank from which an observation may be in the sample of places.
+func (r *region) leastRank(series uint16) uint8 {
+	return max(r.obs.sieves[series].Least, uint8(r.world.leastRanks[series].Load()))
+}
+
+// raiseLeastRanks tells the regions which places are too common for the sample of the whole run.
+// Otherwise each region would send a sample of the same size.
+func (w *world) raiseLeastRanks(reducer Reducer) {
+	if reducer == nil || !w.places {
+		return
+	}
+	for series := range w.leastRanks {
+		w.leastRanks[series].Store(uint32(reducer.LeastRank(series)))
 	}
 }
 

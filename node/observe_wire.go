@@ -10,20 +10,28 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// An observation frame is a sequence of blocks, each with a region number, a count and that many
-// observations. All of a run's observations pass through one member, so they are kept short. Each
-// starts with these flags, which name the parts that it has.
+// An observation frame is a sequence of blocks, each with a region number, a count, a length and
+// that many observations. All of a run's observations pass through one member, so each holds only
+// what the one before it in the block does not predict. It starts with these flags, which name the
+// parts that follow.
 const (
-	// obsSeries is set if the index, series, kind or operation differs from the observation before.
-	obsSeries byte = 1 << iota
+	// obsEvent is set if the event differs. The time and the entity follow, as differences.
+	obsEvent byte = 1 << iota
+	// obsKey is set if the key differs otherwise than the entity does. It is not set while entities
+	// send events of one priority to themselves.
+	obsKey
+	obsSeq
+	// obsIndex is set unless the index is 0 in another event, or the next one in the same.
+	obsIndex
+	obsSeries
+	// obsKind is set if the kind or the operation differs.
+	obsKind
+	obsValue
 	obsRow
 )
 
-// The least and the usual size of an encoded observation without its row, in bytes.
-const (
-	minObservationSize   = 1 + 8 + 4
-	usualObservationSize = 20
-)
+// usualObservationSize is the usual size of an encoded observation without its row, in bytes.
+const usualObservationSize = 16
 
 func appendObservations(dst []byte, pending []pendingObs) []byte {
 	n := 0
@@ -34,33 +42,109 @@ func appendObservations(dst []byte, pending []pendingObs) []byte {
 	for _, p := range pending {
 		dst = le.AppendUint16(dst, uint16(p.region))
 		dst = le.AppendUint32(dst, uint32(len(p.obs)))
-		before := new(sim.Observation)
+		dst = le.AppendUint32(dst, 0)
+		start, before := len(dst), new(sim.Observation)
 		for i := range p.obs {
 			dst, before = appendObservation(dst, &p.obs[i], before), &p.obs[i]
 		}
+		le.PutUint32(dst[start-4:], uint32(len(dst)-start))
 	}
 	return dst
 }
 
+// predictedKey returns the key that o has unless obsKey is set.
+func predictedKey(o, before *sim.Observation) uint64 {
+	return before.Key ^ uint64(before.Entity^o.Entity)
+}
+
 func appendObservation(dst []byte, o, before *sim.Observation) []byte {
-	flags := len(dst)
-	dst = le.AppendUint64(append(dst, 0), o.Key)
-	dst = binary.AppendUvarint(dst, uint64(o.Time-before.Time))
-	dst = binary.AppendUvarint(dst, o.Seq)
-	dst = binary.AppendUvarint(dst, uint64(o.Entity))
-	// The low bytes of a count are 0.
-	dst = binary.AppendUvarint(dst, bits.ReverseBytes64(math.Float64bits(o.Value)))
-	if o.Index != before.Index || o.Series != before.Series || o.Kind != before.Kind || o.Op != before.Op {
-		dst[flags] |= obsSeries
-		dst = le.AppendUint32(dst, o.Index)
-		dst = le.AppendUint16(dst, o.Series)
+	start, index := len(dst), before.Index+1
+	dst = append(dst, 0)
+	var flags byte
+	if o.Time != before.Time || o.Entity != before.Entity || o.Index == 0 {
+		flags |= obsEvent
+		dst = binary.AppendUvarint(dst, uint64(o.Time-before.Time))
+		dst = binary.AppendUvarint(dst, uint64(o.Entity^before.Entity))
+		index = 0
+	}
+	if o.Key != predictedKey(o, before) {
+		flags |= obsKey
+		dst = le.AppendUint64(dst, o.Key)
+	}
+	if o.Seq != before.Seq {
+		flags |= obsSeq
+		dst = binary.AppendUvarint(dst, o.Seq)
+	}
+	if o.Index != index {
+		flags |= obsIndex
+		dst = binary.AppendUvarint(dst, uint64(o.Index))
+	}
+	if o.Series != before.Series {
+		flags |= obsSeries
+		dst = binary.AppendUvarint(dst, uint64(o.Series))
+	}
+	if o.Kind != before.Kind || o.Op != before.Op {
+		flags |= obsKind
 		dst = append(le.AppendUint16(dst, o.Kind), byte(o.Op))
 	}
+	if value := math.Float64bits(o.Value); value != math.Float64bits(before.Value) {
+		flags |= obsValue
+		// The low bytes of a count are 0.
+		dst = binary.AppendUvarint(dst, bits.ReverseBytes64(value))
+	}
 	if len(o.Row) > 0 {
-		dst[flags] |= obsRow
+		flags |= obsRow
 		dst = appendBytes(dst, o.Row)
 	}
+	dst[start] = flags
 	return dst
+}
+
+// observationBlock reads a block, without decoding its observations.
+func (d *reader) observationBlock() (region, count int, data []byte) {
+	region = d.region(MaxRegions)
+	count = d.count(1)
+	data = d.blob()
+	if count > len(data) {
+		d.fail("%d observations in %d bytes", count, len(data))
+	}
+	return region, count, data
+}
+
+// observation is the reverse of appendObservation.
+func (d *reader) observation(o, before *sim.Observation, kinds int) {
+	flags := d.Uint8()
+	*o = *before
+	o.Index++
+	o.Row = nil
+	if flags&obsEvent != 0 {
+		o.Time += sim.Time(d.Uvarint())
+		o.Entity ^= sim.EntityID(d.Uvarint())
+		o.Key = predictedKey(o, before)
+		o.Index = 0
+	}
+	if flags&obsKey != 0 {
+		o.Key = d.Uint64()
+	}
+	if flags&obsSeq != 0 {
+		o.Seq = d.Uvarint()
+	}
+	if flags&obsIndex != 0 {
+		o.Index = uint32(d.Uvarint())
+	}
+	if flags&obsSeries != 0 {
+		o.Series = uint16(d.Uvarint())
+	}
+	if flags&obsKind != 0 {
+		o.Kind = d.kind(kinds)
+		o.Op = sim.Op(d.Uint8())
+	}
+	if flags&obsValue != 0 {
+		o.Value = math.Float64frombits(bits.ReverseBytes64(d.Uvarint()))
+	}
+	if flags&obsRow != 0 {
+		o.Row = d.blob()
+	}
 }
 
 // observations fills list with a block's observations of program p, of which none may be before
@@ -68,26 +152,14 @@ func appendObservation(dst []byte, o, before *sim.Observation) []byte {
 func (d *reader) observations(p *sim.Program, list []sim.Observation, done sim.Time) {
 	before := new(sim.Observation)
 	for i := range list {
-		o, flags := &list[i], d.Uint8()
-		o.Key = d.Uint64()
-		o.Time = before.Time + sim.Time(d.Uvarint())
-		o.Seq = d.Uvarint()
-		o.Entity = sim.EntityID(d.Uvarint())
-		o.Value = math.Float64frombits(bits.ReverseBytes64(d.Uvarint()))
-		if flags&obsSeries != 0 {
-			o.Index, o.Series, o.Kind, o.Op = d.Uint32(), d.Uint16(), d.kind(len(p.Kinds)), sim.Op(d.Uint8())
-		} else {
-			o.Index, o.Series, o.Kind, o.Op = before.Index, before.Series, before.Kind, before.Op
-		}
-		if o.Row = nil; flags&obsRow != 0 {
-			o.Row = d.blob()
-		}
+		o := &list[i]
+		d.observation(o, before, len(p.Kinds))
 		valid := int(o.Series) < len(p.Series) && (o.Op <= sim.OpRow || o.Op == places.Op) || o.Series == sim.TraceSeries && o.Op <= sim.OpMove
 		switch {
 		case d.Err() != nil:
 			return
-		case !valid || flags > obsSeries|obsRow:
-			d.fail("observation of series %d (of %d) with operation %d and flags %d", o.Series, len(p.Series), o.Op, flags)
+		case !valid:
+			d.fail("observation of series %d (of %d) with operation %d", o.Series, len(p.Series), o.Op)
 		case o.Time < done:
 			d.fail("observation at %v, but all below %v has been handed on", o.Time, done)
 		}

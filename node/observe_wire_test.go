@@ -40,3 +40,92 @@ func TestObservationsSurviveAFrame(t *testing.T) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 }
+
+// timerObservations returns a region's observations of events that entities send to themselves.
+// Each event observes a value in each of some series.
+func timerObservations(region, events, series int, value func() float64) (obs []sim.Observation) {
+	random := rand.New(rand.NewPCG(uint64(region), 0))
+	var o sim.Observation
+	for range events {
+		o.Time += sim.Time(1 + random.IntN(4000))
+		o.Entity = sim.EntityID(region<<20 + random.IntN(1<<20))
+		o.Key = sim.MakeKey(sim.Planned, o.Entity)
+		o.Seq = random.Uint64N(30) << 16
+		for i := range series {
+			o.Index = uint32(i)
+			o.Series = uint16(i)
+			o.Value = value()
+			obs = append(obs, o)
+		}
+	}
+	return obs
+}
+
+func programWithSeries(n int) *sim.Program {
+	return &sim.Program{Kinds: make([]*sim.KindInfo, 1), Series: make([]*sim.SeriesInfo, n)}
+}
+
+func TestFramesOfIncrementsAreShortAndDecodeTogether(t *testing.T) {
+	var frames []ObservationFrame
+	var got, want listSink
+	for member := range 3 {
+		obs := timerObservations(member, 400, 5, func() float64 { return 1 })
+		want = append(want, obs...)
+		for i, half := range [][]sim.Observation{obs[:1002], obs[1002:]} {
+			data := appendObservations(nil, []pendingObs{{member, half[:7]}, {member, half[7:]}})
+			if len(data) > 4*len(half) {
+				t.Errorf("%d increments take %d bytes", len(half), len(data))
+			}
+			frames = append(frames, ObservationFrame{member, uint64(i + 1), data})
+		}
+	}
+	m := NewMerger(programWithSeries(5), 3, &got)
+	m.collect.team.Workers = 4
+	if err := m.Floor(sim.Never, []uint64{2, 2, 2}); err != nil {
+		t.Fatal(err)
+	}
+	unknownSeries := appendObservations(nil, []pendingObs{{0, []sim.Observation{{Series: 5}}}})
+	for _, bad := range []ObservationFrame{frames[0], {0, 3, unknownSeries}} {
+		if m.TakeAll(append(slices.Clone(frames), bad)) == nil {
+			t.Fatalf("frame %d is accepted", bad.Number)
+		}
+	}
+	if err := m.TakeAll(frames); err != nil {
+		t.Fatal(err)
+	}
+	slices.SortFunc(want, compareObs)
+	if !reflect.DeepEqual(got, want) {
+		t.Errorf("got %d observations, want %d in event order", len(got), len(want))
+	}
+}
+
+// BenchmarkObservationFrames measures the way of a flock's observations from 128 regions to a sink.
+func BenchmarkObservationFrames(b *testing.B) {
+	const regions, each = 128, 2000
+	var pending []pendingObs
+	for region := range regions {
+		obs := timerObservations(region, each, 1, func() float64 { return float64(rand.IntN(20)) })
+		pending = append(pending, pendingObs{region, obs})
+	}
+	frame := appendObservations(nil, pending)
+	report := func(b *testing.B) {
+		b.ReportMetric(float64(b.Elapsed())/float64(b.N*regions*each), "ns/observation")
+		b.ReportMetric(float64(len(frame))/(regions*each), "B/observation")
+	}
+	b.Run("encode", func(b *testing.B) {
+		for b.Loop() {
+			frame = appendObservations(frame[:0], pending)
+		}
+		report(b)
+	})
+	b.Run("merge", func(b *testing.B) {
+		m := NewMerger(programWithSeries(1), 1, discard{})
+		for n := uint64(1); b.Loop(); n++ {
+			if err := m.Take(0, n, frame); err != nil {
+				b.Fatal(err)
+			}
+			_, _ = m.collect.take(sim.Never, m.sink)
+		}
+		report(b)
+	})
+}

@@ -33,6 +33,8 @@ type Options struct {
 	Workers int
 	// Sink receives the observations in event order. If it is nil, none are collected.
 	Sink sim.Sink
+	// Reducer, if not nil, may take observations in place of Sink.
+	Reducer Reducer
 	// Trace adds an observation for every event handled.
 	Trace bool
 	// Tracks, if not nil, adds an observation with sim.OpMove for every publication, hiding and

@@ -5,6 +5,7 @@ import (
 	"math"
 	"runtime"
 	"slices"
+	"sync/atomic"
 
 	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/geo/tracks"
@@ -50,6 +51,8 @@ type world struct {
 	tracks *sim.Tracks
 	// kept is the sink, if that keeps moves for a view.
 	kept *tracks.Memory
+	// leastRanks holds the results of Reducer.LeastRank by series, if places is set.
+	leastRanks []atomic.Uint32
 	// places is Options.Places, or false without a sink or a space.
 	places bool
 	// large is set if some event type has a payload that is too large for a message.
@@ -164,6 +167,9 @@ func partitioned(ctx context.Context, p *sim.Program, o Options, m *members) (*w
 	w.visibility = max(p.Limits.Visibility, w.lookahead)
 	if w.kept, _ = o.Sink.(*tracks.Memory); o.Sink != nil {
 		w.tracks, w.places = o.Tracks, o.Places && p.Space.Kind != sim.NoSpace
+	}
+	if w.places {
+		w.leastRanks = make([]atomic.Uint32, len(p.Series))
 	}
 	w.hop, w.large = max(w.declaredHop(), o.hop), slices.ContainsFunc(p.Events, (*sim.EventInfo).Large)
 	for i, k := range p.Kinds {

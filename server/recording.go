@@ -109,7 +109,9 @@ func newRecording(o executorHost, s *task, dir string) (r *recording, err error)
 	if r.recorder, err = s.plan.OpenRecorder(options, s.start); err != nil {
 		return nil, err
 	}
+	r.recorder.SetWorkers(s.ctx, o.workers)
 	r.merger = node.NewMerger(program, members, r.recorder)
+	r.merger.SetReducer(r.recorder)
 	// A local run that records nothing has no directory for files.
 	r.assembly = node.NewAssemblyIn(cmp.Or(dir, o.store.dir), program, members)
 	return r, nil
@@ -232,7 +234,15 @@ func (r *recording) processQueue() ([]byte, error) {
 			return nil, err
 		}
 		r.working.Start()
-		for i := range list {
+		for i := 0; i < len(list); i++ {
+			if list[i].kind == frameWork {
+				taken, err := r.takeFrames(list[i:])
+				if err != nil {
+					return nil, err
+				}
+				i += taken - 1
+				continue
+			}
 			if list[i].kind == finishWork {
 				collector.Go(func() { collectOften(ctx) })
 			}
@@ -280,15 +290,32 @@ func (r *recording) done(n int) {
 	}
 }
 
+// maxDecodedAtOnce is the number of bytes from which takeFrames adds no further frame.
+const maxDecodedAtOnce = 1 << 20
+
+// takeFrames merges the observation frames at the start of list, and returns their number. Frames
+// that have queued up are decoded in parallel.
+func (r *recording) takeFrames(list []work) (int, error) {
+	var frames []node.ObservationFrame
+	bytes := 0
+	for i := 0; i < len(list) && list[i].kind == frameWork && bytes < maxDecodedAtOnce; i++ {
+		w := &list[i]
+		frames = append(frames, node.ObservationFrame{From: w.from, Number: w.n, Data: w.data})
+		r.frames[w.from] = w.n
+		bytes += len(w.data)
+		w.data = nil
+	}
+	defer r.done(bytes)
+	if err := r.merger.TakeAll(frames); err != nil {
+		return 0, err
+	}
+	return len(frames), r.saveIfDue()
+}
+
+// do does any work but frameWork.
 func (r *recording) do(w *work) error {
 	defer r.done(len(w.data))
 	switch w.kind {
-	case frameWork:
-		r.frames[w.from] = w.n
-		if err := r.merger.Take(w.from, w.n, w.data); err != nil {
-			return err
-		}
-		return r.saveIfDue()
 	case saveWork:
 		return r.beginSave(w)
 	case floorWork:

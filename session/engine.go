@@ -123,6 +123,8 @@ func (e *engine) prepare(ctx context.Context) (o node.Options, err error) {
 	if e.recorder, err = p.OpenRecorder(p.RecordOptions(w.out, w.dir != nil), w.start.Recording); err != nil {
 		return o, usage.Wrap(err)
 	}
+	e.recorder.SetWorkers(ctx, o.Workers)
+	o.Reducer = e.recorder
 	if o.Trace || o.Tracks != nil || len(p.Program.Series) > 0 {
 		o.Sink = e.recorder
 	}

@@ -93,6 +93,7 @@ func (c *Case) Try(o node.Options) (*Result, error) {
 		c.t.Fatal(err)
 	}
 	o.Sink = recorder
+	o.Reducer = recorder
 	out, err := node.Run(c.t.Context(), p, o)
 	if err != nil {
 		return nil, err
