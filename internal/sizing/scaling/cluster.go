@@ -36,6 +36,7 @@ type Flock struct {
 // Setting describes a simulated cluster.
 type Setting struct {
 	Flock
+	Recording Recording
 	// Nodes is the number of members: 2, or a square from 9 on.
 	Nodes int
 	// Latency is the time from the end of sending a message to its arrival.
@@ -60,6 +61,8 @@ type Setting struct {
 type Result struct {
 	// Efficiency is the speed of the whole flock against that of one node's birds in one region.
 	Efficiency float64
+	// Unhindered is the efficiency if the members never had to wait for the recorder.
+	Unhindered float64
 	// Second is the time of one simulated second between cuts, and Pause that of a cut.
 	Second, Pause time.Duration
 	// Start is the time from the election of the coordinator until all members run.
@@ -67,6 +70,8 @@ type Result struct {
 	// Messages is the number of messages that the coordinator receives and sends in one second
 	// between cuts, and Busy the share of its core that they take.
 	Messages, Busy float64
+	// Recording is the time that the recorder needs for one simulated second.
+	Recording time.Duration
 }
 
 const (
@@ -108,7 +113,9 @@ type cluster struct {
 	inbox  nodeloop.Inbox
 	state  *control.State
 	passed [milestones]passage
-	err    error
+	// recorded counts the observations that the recorder has received.
+	recorded uint64
+	err      error
 }
 
 // Run simulates a cluster until all members have resumed after its first cut.
@@ -188,7 +195,13 @@ func (c *cluster) result() Result {
 		Second: time.Duration(float64(took) / c.cutAt().Sub(c.warmAt()).Seconds()), Pause: c.passed[resumed].at - to.at, Start: c.passed[started].at,
 		Messages: float64(to.messages-from.messages) / took.Seconds(), Busy: float64(to.busy-from.busy) / float64(took),
 	}
-	r.Efficiency = c.Alone.Seconds() / (r.Second.Seconds() + r.Pause.Seconds()/c.CutEvery.Seconds())
+	r.Recording = c.recordingTime(float64(c.recorded) / c.cutAt().Seconds())
+	efficiency := func(second time.Duration) float64 {
+		return c.Alone.Seconds() / (second.Seconds() + r.Pause.Seconds()/c.CutEvery.Seconds())
+	}
+	r.Unhindered = efficiency(r.Second)
+	r.Second = max(r.Second, r.Recording)
+	r.Efficiency = efficiency(r.Second)
 	return r
 }
 

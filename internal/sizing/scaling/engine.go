@@ -147,6 +147,7 @@ func (e *engine) Collect() control.Collected {
 	c := control.Collected{Changed: e.changed}
 	published := e.at > e.flushedAt
 	if published {
+		c.Observations = e.observationFrame()
 		e.h.chargeBytes(int(e.at.Sub(e.flushedAt).Seconds() * e.c.FrameBytes))
 		for k := range e.peers {
 			p := &e.peers[k]

@@ -19,6 +19,7 @@ import (
 //	go test ./examples/flock -run XXX -bench Member -benchtime 1x      # the engine
 //	go test ./cluster/transport -run XXX -bench RoundTrip/TLS -cpu 1   # four ends of messages
 //	go test ./node -run XXX -bench 'BenchmarkMove$'
+//	go test ./node ./record -run XXX -bench 'ObservationFrames|Sample$' -cpu 1
 func measured(nodes int) Setting {
 	// The cut was measured after 5 s. It counts twice, for the birds that stray in the time left.
 	// Moves are as many as if all birds flew straight. The deviation between nodes is assumed. The
@@ -37,9 +38,14 @@ func measured(nodes int) Setting {
 		f.Alone, f.StepDeviation = 3786*time.Millisecond, 0.07555
 		f.Cut, f.Moves = 2*652*time.Millisecond, 20_000
 	}
+	// Each turn of a bird is one value of a sample.
+	recording := Recording{
+		Observations: 1e6, Bytes: 10.65, Cores: 16,
+		Encode: 51 * time.Nanosecond, Merge: 304 * time.Nanosecond, Measure: 23 * time.Nanosecond,
+	}
 	return Setting{
 		Flock: f, Nodes: nodes, Latency: 100 * time.Microsecond, Message: 11600 * time.Nanosecond, Byte: 1.4,
-		ReportEvery: control.ReportEvery(nodes), Steps: 10, Seed: 1,
+		ReportEvery: control.ReportEvery(nodes), Steps: 10, Seed: 1, Recording: recording,
 	}
 }
 
@@ -74,6 +80,25 @@ func TestEachCostLowersTheEfficiencyAsExpected(t *testing.T) {
 		c.change(&s)
 		if got := run(t, s).Efficiency; math.Abs(got-c.want) > 0.03 {
 			t.Errorf("%s: efficiency %.3f, expected %v", name, got, c.want)
+		}
+	}
+}
+
+func TestRecordingLowersTheEfficiencyAsExpected(t *testing.T) {
+	const each = 100 * time.Microsecond // as long as the event that makes the observation
+	for costs, want := range map[Recording]float64{
+		{Encode: each}:             0.5,
+		{Measure: each / 10}:       1,
+		{Measure: each, Cores: 3}:  1.0 / 9,
+		{Merge: each, Cores: 3}:    3.0 / 9,
+		{Bytes: 100_000, Cores: 3}: 3.0 / 9,
+	} {
+		s := ideal(9)
+		s.Byte = 1
+		s.Recording = costs
+		s.Recording.Observations = 1000
+		if got := run(t, s).Efficiency; math.Abs(got/want-1) > 0.05 {
+			t.Errorf("%+v: efficiency %.3f, expected %.3f", costs, got, want)
 		}
 	}
 }
@@ -123,14 +148,15 @@ func TestRelaysRelieveABusyCoordinator(t *testing.T) {
 //
 //	go test ./internal/sizing/scaling -run XXX -bench Flock -benchtime 1x
 //
-// Nodes advance on grants alone, and nothing is recorded or balanced. Each row is of one seed:
+// Nodes advance on grants alone, and nothing is balanced. Each row is of one seed:
 //
-//	nodes  efficiency  a cut, s  coordinator busy
-//	2      0.86        0.9       1%
-//	64     0.68        1.5       58%
-//	256    0.67        2.1       65%
-//	1,024  0.65        4.5       57%
-//	4,096  0.68        14        65%
+//	nodes  efficiency  unhindered  recording, s/s  a cut, s  coordinator busy
+//	2      0.85        0.85        0.09            0.9       1%
+//	64     0.67        0.67        2.7             1.5       59%
+//	256    0.38        0.66        11              2.1       66%
+//	1,024  0.09        0.65        44              4.5       49%
+//
+// The recorder's time grows with the nodes, and sets the speed from about 150 on.
 //
 // At 1,024 nodes, a member with its ghosts takes 1.2 times as long as one region (BenchmarkMember
 // in examples/flock). The protocol, cuts and variation leave 0.78 of that speed. A message costs
@@ -156,7 +182,9 @@ func BenchmarkFlock(b *testing.B) {
 			}
 			b.ReportMetric(0, "ns/op")
 			b.ReportMetric(r.Efficiency, "efficiency")
-			b.ReportMetric(r.Efficiency*s.Slowdown, "of-the-engine's")
+			b.ReportMetric(r.Unhindered, "unhindered")
+			b.ReportMetric(r.Recording.Seconds(), "recording-s/s")
+			b.ReportMetric(r.Unhindered*s.Slowdown, "of-the-engine's")
 			b.ReportMetric(r.Second.Seconds(), "s/s")
 			b.ReportMetric(r.Pause.Seconds(), "s/cut")
 			b.ReportMetric(r.Start.Seconds(), "s/start")
