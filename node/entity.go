@@ -57,6 +57,8 @@ type table struct {
 	// byKind holds the slots in use by kind. It is nil until the first phase or read; see
 	// indexKinds.
 	byKind []slotSet
+	// memos holds, by slot, what shortcut.Memo keeps.
+	memos map[uint32]map[any]any
 }
 
 // at returns the entity in a slot. It uses pointer arithmetic because the nil check of an index
@@ -91,6 +93,9 @@ func (t *table) remove(slot uint32) {
 	e := t.at(slot)
 	if t.byKind != nil {
 		t.byKind[e.kind].clear(slot)
+	}
+	if t.memos != nil {
+		delete(t.memos, slot)
 	}
 	*e = entity{gen: (e.gen + 1) & genMask}
 	t.free = append(t.free, slot)

@@ -129,8 +129,14 @@ func NewContext(e Engine) *Context {
 		_    [128]byte
 	}{Context: Context{eng: e}, rest: shared{period: new(Space).period()}}
 	padded.shared = &padded.rest
+	*annex.Of(&padded.Context) = e
 	return &padded.Context
 }
+
+// engineHolder gives package shortcut the engine that a Context was made for.
+//
+//lint:ignore U1000 Context embeds it.
+type engineHolder = annex.Holder[Engine]
 
 // Begin points the context at an event that is about to be handled.
 func (c *Context) Begin(now Time, self EntityID, rng *Rand, m *Message) {

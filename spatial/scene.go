@@ -30,6 +30,11 @@ type Scene struct {
 	candidates candidates
 	results    resultBuffers
 	prefetched prefetchState
+
+	// revisions counts changes by kind. It is nil until Revision is called.
+	revisions *[64]uint64
+	// shortlists is nil until NearPassing has met a crowd.
+	shortlists map[search]*shortlist
 }
 
 // Handle stands for an entity of a Scene until it is removed. 0 is no entity.
@@ -76,6 +81,9 @@ func (sc *Scene) Enter(id sim.EntityID) Handle {
 func (sc *Scene) Show(h Handle, m *sim.Motion, kind uint16, public *sim.Body, now sim.Time) {
 	sc.now = max(sc.now, now)
 	sc.tuning.treeSavings -= boxCost
+	if sc.revisions != nil {
+		sc.revise(h, m, kind, public)
+	}
 	r := sc.at(h)
 	sc.set(h, r, m, kind, public)
 	if sc.speeds.known {
@@ -93,7 +101,12 @@ func (sc *Scene) Show(h Handle, m *sim.Motion, kind uint16, public *sim.Body, no
 }
 
 // Hide makes an entity invisible to queries until the next Show. Its motion is kept.
-func (sc *Scene) Hide(h Handle) { sc.unindex(sc.at(h)) }
+func (sc *Scene) Hide(h Handle) {
+	if sc.revisions != nil {
+		sc.revisions[sc.at(h).kind&63]++
+	}
+	sc.unindex(sc.at(h))
+}
 
 // Remove removes an entity. It does nothing if h is 0.
 func (sc *Scene) Remove(h Handle) {

@@ -94,5 +94,5 @@ func (h *Holder[A]) annex() *A { return &h.held }
 // Of returns the Annex of a *sim.Program, or of the *sim.Builder that makes it, and the Roll of a
 // *sim.Journal.
 // Of a *sim.SeriesInfo, it returns the function that names the keys, and of a figure the function
-// of its Volume.
+// of its Volume. Of a *sim.Context, it returns the engine.
 func Of[A any](program interface{ annex() *A }) *A { return program.annex() }

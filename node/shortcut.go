@@ -1,0 +1,39 @@
+package node
+
+import (
+	"github.com/simnode/simnode/internal/shortcut"
+	"github.com/simnode/simnode/sim"
+)
+
+// A region serves shortcuts itself, even while it speculates.
+var _ shortcut.Engine = (*region)(nil)
+
+// NearPassing implements shortcut.Engine.
+func (r *region) NearPassing(radius float64, kinds sim.KindSet, f shortcut.Filter) []sim.Seen {
+	q := r.queryNear(radius, kinds)
+	return r.untag(r.view.scene.NearPassing(q, f))
+}
+
+// Revision implements shortcut.Engine.
+func (r *region) Revision(kinds sim.KindSet) uint64 {
+	r.needSpace("See")
+	r.view.advance(r.msg.Time)
+	return r.view.scene.Revision(kinds)
+}
+
+// Memos implements shortcut.Engine.
+func (r *region) Memos() map[any]any {
+	t, slot := &r.ents, r.slot
+	if r.speculating != nil {
+		r.speculating.onUndo(func() { delete(t.memos, slot) })
+	}
+	if t.memos == nil {
+		t.memos = map[uint32]map[any]any{}
+	}
+	memos := t.memos[slot]
+	if memos == nil {
+		memos = map[any]any{}
+		t.memos[slot] = memos
+	}
+	return memos
+}

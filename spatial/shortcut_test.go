@@ -1,0 +1,51 @@
+package spatial
+
+import (
+	"math/rand/v2"
+	"slices"
+	"testing"
+
+	"github.com/simnode/simnode/internal/shortcut"
+	"github.com/simnode/simnode/sim"
+)
+
+func TestNearPassingEqualsAFilteredNearWhileTheFewChange(t *testing.T) {
+	space, err := New(sim.Space{Kind: sim.Earth, Dims: 3})
+	if err != nil {
+		t.Fatal(err)
+	}
+	r, sc := rand.New(rand.NewPCG(1, 2)), NewScene(space)
+	show := func(id sim.EntityID, kind uint16, membership uint64, now sim.Time) {
+		m := space.Toward(sim.Vec{X: r.Float64(), Y: r.Float64()}, sim.Vec{}, 50, now)
+		sc.Show(sc.Enter(id), &m, kind, &sim.Body{D: membership}, now)
+	}
+	for id := range sim.EntityID(300) {
+		show(id+1, 1, 0, 0)
+	}
+	filters, shortlisted := []shortcut.Filter{{NotSides: 1}, {Groups: 2}}, 0
+	for now := sim.Time(0); now < sim.Time(2000*sim.Second); now = now.Add(sim.Second) {
+		id := sim.EntityID(1 + r.IntN(8))
+		switch r.IntN(100) {
+		case 0:
+			sc.Remove(sc.Find(id))
+		case 1:
+			sc.Hide(sc.Enter(id))
+		case 2, 3, 4, 5, 6:
+			show(id, uint16(r.IntN(2)), r.Uint64N(2)<<32|r.Uint64N(2)<<1, now)
+		}
+		f := filters[r.IntN(2)]
+		q := &Query{Now: now, Radius: 7e4 + 6e4*r.Float64(), Kinds: 2, Self: sc.Find(id)}
+		want := slices.DeleteFunc(slices.Clone(sc.Near(q)), func(s sim.Seen) bool { return !f.Passes(s.Public.D) })
+		if list := sc.shortlists[searchOf(q, f)]; list != nil && list.uses > 0 && list.revision == sc.Revision(2) {
+			shortlisted++
+		}
+		same := func(a, b sim.Seen) bool { return a.ID == b.ID && a.Distance == b.Distance }
+		if got := sc.NearPassing(q, f); !slices.EqualFunc(got, want, same) {
+			t.Fatalf("at %v: %v, want %v", now, got, want)
+		}
+		sc.Release()
+	}
+	if shortlisted < 500 {
+		t.Errorf("a shortlist has answered only %d queries", shortlisted)
+	}
+}
