@@ -8,6 +8,7 @@ import (
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/internal/shortcut"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -185,8 +186,16 @@ func (p *Platform) Near(radius float64, whom Selection) []sim.Seen {
 	if kinds == 0 {
 		return nil
 	}
-	near := p.context.Near(min(radius, p.world.everywhere), kinds)
-	if s := whom.selection; (s == nil || s.sides|s.groups|s.relations == 0) && p.world.boarding == nil {
+	radius = min(radius, p.world.everywhere)
+	var near []sim.Seen
+	s := whom.selection
+	byKindAlone := s == nil || s.sides|s.groups|s.relations == 0
+	if byKindAlone && kinds == p.world.allKinds {
+		near = p.context.Near(radius, kinds)
+	} else {
+		near = shortcut.Near(p.context, radius, kinds, p.filter(s))
+	}
+	if byKindAlone && p.world.boarding == nil {
 		return near
 	}
 	n := 0
@@ -197,6 +206,22 @@ func (p *Platform) Near(radius float64, whom Selection) []sim.Seen {
 		}
 	}
 	return near[:n]
+}
+
+// filter returns a filter that all platforms pass which a selection chooses now.
+func (p *Platform) filter(s *selection) shortcut.Filter {
+	f := shortcut.Filter{Groups: s.groups}
+	if s.sides != 0 {
+		f.NotSides = ^s.sides
+	}
+	if s.relations != 0 {
+		for side := range len(p.world.sides.names) + 1 {
+			if s.relations>>p.Relation(Side(side))&1 == 0 {
+				f.NotSides |= 1 << side
+			}
+		}
+	}
+	return f
 }
 
 // See returns a platform as Near would, if it is within the longest radius that the template has

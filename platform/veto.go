@@ -27,6 +27,12 @@ func (v *Veto[T]) Holds(p *Platform, it *T) bool {
 	return holds
 }
 
+// Otherwise returns the offset in T of the field that the formula equals wherever the veto does not
+// hold, if there is such a field.
+func (v *Veto[T]) Otherwise() (offset uintptr, ok bool) {
+	return v.veto.Otherwise.From, v.veto.Otherwise != script.Span{}
+}
+
 // AppendKey appends the bytes of a record on which Holds depends.
 func (v *Veto[T]) AppendKey(key []byte, it *T) []byte {
 	record := unsafe.Slice((*byte)(unsafe.Pointer(it)), unsafe.Sizeof(*it))

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/shortcut"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -88,7 +89,7 @@ func (p *Platform) tellWatchers() {
 		}
 	}
 	if a.kinds != 0 {
-		for _, s := range p.context.Near(a.reach, a.kinds) {
+		for _, s := range shortcut.Near(p.context, a.reach, a.kinds, shortcut.Filter{}) {
 			w.told.Send(p.context, s.ID, w.lookahead, sim.None{})
 		}
 	}
@@ -170,6 +171,14 @@ type watched struct {
 	Inside bool
 }
 
+func (o watched) isOutForGood() bool { return !o.Inside && o.Until == sim.Never }
+
+func (s *watching) find(id sim.EntityID) (at int, known bool) {
+	return slices.BinarySearchFunc(s.Others, id, func(o watched, id sim.EntityID) int {
+		return cmp.Compare(o.ID, id)
+	})
+}
+
 // Watch declares a zone. The part has at most one.
 func (s *Slot) Watch(z Zone) *Watch {
 	w := &Watch{zone: z, slot: s, state: DefineState[watching](s)}
@@ -224,6 +233,7 @@ func (w *Watch) restart(p *Platform) {
 // Refresh tests all platforms anew. Call it when the zone has changed.
 func (w *Watch) Refresh(p *Platform) {
 	s := w.state.Of(p)
+	w.dropAgenda(p, s)
 	var near []sim.Seen
 	if s.Review = sim.Never; w.slot.Working(p) {
 		near, s.Review = p.Near(w.watcher.reach, w.zone.Whom), w.watcher.nextReview(p.Now(), s.Since)
@@ -243,7 +253,7 @@ func (w *Watch) woken(p *Platform, _ sim.None) {
 		w.Refresh(p)
 		return
 	}
-	w.retest(p, s)
+	w.retestDue(p, s, 0)
 }
 
 func (w *Watch) told(p *Platform, other sim.EntityID) {
@@ -251,7 +261,7 @@ func (w *Watch) told(p *Platform, other sim.EntityID) {
 	if seen, stays := w.look(p, s, other); stays && w.zone.Changed != nil {
 		w.zone.Changed(p, &seen)
 	}
-	w.retest(p, s)
+	w.retestDue(p, s, other)
 }
 
 // retest tests those whose time has come, forgets those that are out for good, and waits for the
@@ -264,7 +274,7 @@ func (w *Watch) retest(p *Platform, s *watching) {
 		}
 		next = min(next, s.Others[i].Until)
 	}
-	s.Others = slices.DeleteFunc(s.Others, func(o watched) bool { return !o.Inside && o.Until == sim.Never })
+	s.Others = slices.DeleteFunc(s.Others, watched.isOutForGood)
 	Reschedule(p, w.wake, &s.Wake, next)
 }
 
@@ -283,7 +293,7 @@ func (w *Watch) test(p *Platform, s *watching, id sim.EntityID, other *sim.Seen)
 		now.Inside, now.Until = w.zone.Test(p, other)
 		now.Until = max(now.Until, p.Now()+1)
 	}
-	i, known := slices.BinarySearchFunc(s.Others, id, func(o watched, id sim.EntityID) int { return cmp.Compare(o.ID, id) })
+	i, known := s.find(id)
 	was := known && s.Others[i].Inside
 	if known {
 		s.Others[i] = now

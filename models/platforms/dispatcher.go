@@ -1,11 +1,13 @@
 package platforms
 
 import (
-	"cmp"
 	"math"
 	"slices"
+	"sort"
 	"sync"
+	"unsafe"
 
+	"github.com/simnode/simnode/internal/shortcut"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -51,6 +53,11 @@ type dispatcherState struct {
 	Orders  int64
 }
 
+func (s *dispatcherState) find(id sim.EntityID) (at int, known bool) {
+	at = sort.Search(len(s.Members), func(i int) bool { return s.Members[i].Last.Self.ID >= id })
+	return at, at < len(s.Members) && s.Members[at].Last.Self.ID == id
+}
+
 type dispatcher struct {
 	*dispatcherSettings
 	slot        *platform.Slot
@@ -60,9 +67,10 @@ type dispatcher struct {
 	roll        *platform.Roll
 	// place is nil if a task has no position.
 	place func(*platform.Message) *sim.Vec
-	// nearest is set if the cost is the distance to that place.
-	nearest  bool
-	geometry geometry
+	// nearest is set if the cost is the distance to the task, wherever the cost is not inf.
+	nearest bool
+	// inTurn is set if the task goes to the able responder that has been free longest.
+	inTurn bool
 	// veto is that of the cost, or nil.
 	veto *platform.Veto[candidate]
 	// mismatches caches the last mismatch of each platform, by ID.
@@ -116,8 +124,12 @@ func installDispatcher(slot *platform.Slot, set *dispatcherSettings) {
 		}
 	}
 	cost := slot.Setting("cost")
-	d.nearest = d.place != nil && (!cost.Exists() || cost.IsText() && cost.Text() == "it.distance")
-	d.geometry = geometryOf(slot.World())
+	d.nearest = !cost.Exists() || cost.IsText() && cost.Text() == "it.distance"
+	if d.veto != nil {
+		field, ok := d.veto.Otherwise()
+		d.nearest = ok && field == unsafe.Offsetof(candidate{}.Distance)
+	}
+	d.inTurn = d.nearest && d.place == nil || cost.IsText() && cost.Text() == "-it.idle"
 	d.dispatching.addDispatcher(d)
 }
 
@@ -143,6 +155,7 @@ func (d *dispatcher) serve(p *platform.Platform) {
 			at++
 			continue
 		}
+		d.fleet(p).remove(m)
 		state.Busy++
 		state.Orders++
 		m.Job, _ = d.line.take(p, at)
@@ -172,32 +185,33 @@ func (d *dispatcher) offer(p *platform.Platform, c *candidate, task *platform.Me
 }
 
 // best returns the free responder that has the least cost for a task, or nil.
-func (d *dispatcher) best(p *platform.Platform, task *platform.Message) (best *member) {
+func (d *dispatcher) best(p *platform.Platform, task *platform.Message) *member {
+	if fleet := d.fleet(p); fleet != nil {
+		return d.bestNear(p, fleet, task)
+	}
+	return d.bestOfAll(p, task)
+}
+
+// bestOfAll is best for any cost.
+func (d *dispatcher) bestOfAll(p *platform.Platform, task *platform.Message) (best *member) {
 	members, least := d.state.Of(p).Members, math.Inf(1)
-	near := vicinity{wholeAxis(), wholeAxis()}
 	for i := range members {
 		m := &members[i]
-		if m.Busy || d.nearest && m.isOutside(p, &near) {
+		if m.Busy {
 			continue
 		}
-		c := m.candidate(p)
-		d.offer(p, &c, task)
-		if cost := d.Cost.Of(p, c); cost < least || cost == least && best != nil && m.Since < best.Since {
+		cost := d.costOf(p, m, task)
+		if cost < least || cost == least && best != nil && m.Since < best.Since {
 			best, least = m, cost
-			if d.nearest {
-				near = d.geometry.vicinity(*d.place(task), least)
-			}
 		}
 	}
 	return best
 }
 
-func (m *member) isOutside(p *platform.Platform, v *vicinity) bool {
-	last := &m.Last.Self
-	if last.Time >= last.Motion.Stop || last.Motion.Vel == (sim.Vec{}) {
-		return v.excludes(last.Position)
-	}
-	return v.excludes(p.World().Space().Position(last.Motion, p.Now()))
+func (d *dispatcher) costOf(p *platform.Platform, m *member, task *platform.Message) float64 {
+	c := m.candidate(p)
+	d.offer(p, &c, task)
+	return d.Cost.Of(p, c)
 }
 
 func (d *dispatcher) refuse(p *platform.Platform, j *job[platform.Message], reason platform.Text) {
@@ -213,8 +227,11 @@ func newsOf(p *platform.Platform, j *job[platform.Message], responder sim.Entity
 // receive handles the report of a responder.
 func (d *dispatcher) receive(p *platform.Platform, r responderReport) {
 	state := d.state.Of(p)
-	at, known := slices.BinarySearchFunc(state.Members, r.Self.ID, func(m member, id sim.EntityID) int { return cmp.Compare(m.Last.Self.ID, id) })
-	if !known {
+	fleet := d.fleet(p)
+	at, known := state.find(r.Self.ID)
+	if known {
+		fleet.remove(&state.Members[at])
+	} else {
 		state.Members = slices.Insert(state.Members, at, member{Since: p.Now()})
 	}
 	m := &state.Members[at]
@@ -230,7 +247,12 @@ func (d *dispatcher) receive(p *platform.Platform, r responderReport) {
 		*m = member{Last: r, Since: p.Now()}
 	}
 	if !m.Busy && !r.Free {
-		state.Members = slices.Delete(state.Members, at, at+1)
+		state.Members = deleteAt(state.Members, at)
+	} else {
+		fleet.add(m, p.Now())
+	}
+	if fleet != nil && len(state.Members) < largeFleet {
+		shortcut.Forget(p.Context(), d)
 	}
 	d.line.changed(p)
 }

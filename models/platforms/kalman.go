@@ -309,6 +309,16 @@ func (state *kalmanState) find(number int) *filteredTrack {
 	return nil
 }
 
+func (k *kalman) count(p *platform.Platform) (confirmed int) {
+	tracks := k.state.Of(p).Tracks
+	for i := range tracks {
+		if tracks[i].Facts.Number > 0 {
+			confirmed++
+		}
+	}
+	return confirmed
+}
+
 func (k *kalman) list(p *platform.Platform) (list []plotTrack) {
 	for _, t := range k.state.Of(p).Tracks {
 		if t.Facts.Number > 0 {
@@ -325,7 +335,7 @@ func (k *kalman) declareNames() {
 		Template platform.Template `param:"template" optional:"yes"`
 	}
 	const ifNone = "; if there is none, its number is 0 and its distance inf"
-	platform.Attribute(k.slot, "count", "", "how many confirmed tracks it has", func(p *platform.Platform) int { return len(k.list(p)) })
+	platform.Attribute(k.slot, "count", "", "how many confirmed tracks it has", k.count)
 	platform.Attribute(k.slot, "tracks", "", "its confirmed tracks, the oldest first", k.list).Drifts()
 	platform.Attribute(k.slot, "nearest", "", "the nearest of those"+ifNone, func(p *platform.Platform) plotTrack {
 		best := k.shown(p, nil)

@@ -3,6 +3,7 @@ package platforms
 import (
 	"cmp"
 	"slices"
+	"sort"
 
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
@@ -33,6 +34,43 @@ type job[T any] struct {
 
 func (j job[T]) compare(o job[T]) int {
 	return cmp.Or(cmp.Compare(j.Priority, o.Priority), cmp.Compare(j.Arrival, o.Arrival))
+}
+
+// endOfPriority returns the index after the last job that has the priority of jobs[first]. Its steps
+// double, so that it is fast for few priorities and for many.
+func endOfPriority[T any](jobs []job[T], first int) int {
+	differs := func(ahead int) bool {
+		return first+ahead >= len(jobs) || cmp.Less(jobs[first].Priority, jobs[first+ahead].Priority)
+	}
+	ahead := 1
+	for !differs(ahead) {
+		ahead *= 2
+	}
+	return first + sort.Search(ahead, differs)
+}
+
+// latestOf returns the index of the job that has come last.
+func latestOf[T any](jobs []job[T]) (latest int) {
+	for end := 0; end < len(jobs); {
+		end = endOfPriority(jobs, end)
+		if jobs[end-1].Arrival > jobs[latest].Arrival {
+			latest = end - 1
+		}
+	}
+	return latest
+}
+
+// indexOfArrival returns the index of the job with an Arrival, or -1.
+func indexOfArrival[T any](jobs []job[T], arrival int64) int {
+	for first := 0; first < len(jobs); {
+		equals := jobs[first:endOfPriority(jobs, first)]
+		at := sort.Search(len(equals), func(i int) bool { return equals[i].Arrival >= arrival })
+		if at < len(equals) && equals[at].Arrival == arrival {
+			return first + at
+		}
+		first += len(equals)
+	}
+	return -1
 }
 
 type lineState[T any] struct {
@@ -80,7 +118,7 @@ func newLine[T any](slot *platform.Slot, set lineSettings, s server[T]) *line[T]
 	l.full = w.Text("full")
 	l.review = platform.DefineEvent(slot, "review", sim.Planned, func(p *platform.Platform, _ sim.None) { l.serve(p) })
 	l.expire = platform.DefineEvent(slot, "expire", sim.Statistics, func(p *platform.Platform, arrival int64) {
-		l.refuse(p, slices.IndexFunc(l.jobs(p), func(j job[T]) bool { return j.Arrival == arrival }), tooLate)
+		l.refuse(p, indexOfArrival(l.jobs(p), arrival), tooLate)
 		l.changed(p)
 	})
 	platform.Attribute(slot, "waiting", "", "how many wait", func(p *platform.Platform) int { return len(l.jobs(p)) })
@@ -170,11 +208,7 @@ func (l *line[T]) remove(p *platform.Platform, at int) job[T] {
 	state := l.state.Of(p)
 	j := state.Jobs[at]
 	j.cancelExpiry(p)
-	if at == 0 {
-		state.Jobs = state.Jobs[1:] // a long line is not moved for each job
-	} else {
-		state.Jobs = slices.Delete(state.Jobs, at, at+1)
-	}
+	state.Jobs = deleteAt(state.Jobs, at)
 	return j
 }
 
@@ -213,13 +247,7 @@ func (l *line[T]) serve(p *platform.Platform) {
 		l.server.serve(p)
 	}
 	for l.Queue.Word() == "" && float64(len(l.jobs(p))) > l.Queue.Of(p) {
-		jobs, latest := l.jobs(p), 0
-		for i := range jobs {
-			if jobs[i].Arrival > jobs[latest].Arrival {
-				latest = i
-			}
-		}
-		l.refuse(p, latest, l.full)
+		l.refuse(p, latestOf(l.jobs(p)), l.full)
 	}
 	l.state.Of(p).Due = false
 	l.gauge(p, l.levels(p))

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/orbit"
+	"github.com/simnode/simnode/internal/shortcut"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -236,22 +237,38 @@ func installPasses(slot *platform.Slot, set *passesSettings) {
 
 // update raises the events that are due, and waits for the next.
 func (w *passes) update(p *platform.Platform) {
-	s, next := w.state.Of(p), sim.Never
+	s, working := w.state.Of(p), w.slot.Working(p)
+	index := shortcut.Memo[skyIndex](p.Context(), w)
 	turned := s.Motion != p.Motion()
-	for i := range s.Sky {
+	if turned {
+		index.complete = false
+	}
+	anew := !index.complete
+	due := index.takeDue(p, len(s.Sky), working)
+	next := index.ends.Next(func(i int) sim.Time { return s.Sky[i].Stretch.Until })
+	for _, i := range due {
 		f := &s.Sky[i]
-		if f.Stretch.Until <= p.Now() || turned {
+		oldEnd := f.Stretch.Until
+		if oldEnd <= p.Now() || turned {
 			w.follow(p, f, s.Motion)
 		}
-		passing := false
-		if next = min(next, f.Stretch.Until); f.Stretch.InView && w.slot.Working(p) {
-			seen, exists := p.See(f.ID)
-			passing, next = exists && p.Matches(w.set.Sees, &seen), min(next, nextMultiple(p.Now(), sim.Minute))
-		}
-		if passing != f.Passing {
+		next = min(next, f.Stretch.Until)
+		inView := f.Stretch.InView
+		index.setInView(i, inView)
+		if passing := inView && working && index.isChosen(p, f.ID, w.set.Sees); passing != f.Passing {
 			w.toggle(p, s, f)
 		}
+		if anew || f.Stretch.Until != oldEnd {
+			index.ends.Add(i, f.Stretch.Until)
+		}
+		if f.Stretch.InView != inView { // toggle has come less than a tick after a rise or set
+			index.complete = false
+		}
 	}
+	if working && len(index.inView) > 0 {
+		next = min(next, nextMultiple(p.Now(), sim.Minute))
+	}
+	index.outlook = index.outlookNow(p, working)
 	s.Motion = p.Motion()
 	platform.Reschedule(p, w.wake, &s.Wake, next)
 }

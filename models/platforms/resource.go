@@ -2,6 +2,7 @@ package platforms
 
 import (
 	"slices"
+	"sort"
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/platform"
@@ -107,7 +108,8 @@ func installResource(slot *platform.Slot, set *resourceSettings) {
 			resize(p, set.Capacity.Of(p))
 			return
 		}
-		r.release(p, slices.IndexFunc(r.state.Of(p).Holdings, func(h holding) bool { return h.Number == number }))
+		held := r.state.Of(p).Holdings
+		r.release(p, sort.Search(len(held), func(i int) bool { return held[i].Number >= number }))
 	})
 	if n, fixed := set.Capacity.Fixed(); fixed && float64(fp.Int64(n)) != n {
 		slot.Setting("capacity").Errorf("use round(...)", "%g is not a whole number", n)
@@ -152,10 +154,8 @@ func (r *resource) serve(p *platform.Platform) {
 	state := r.state.Of(p)
 	for len(r.line.jobs(p)) > 0 && state.Busy+r.line.jobs(p)[0].What.Amount <= state.Capacity {
 		j, waited := r.line.take(p, 0)
-		h := holding{Loan: j.What, Number: 1, Since: p.Now()}
-		for h.Number <= len(state.Holdings) && state.Holdings[h.Number-1].Number == h.Number {
-			h.Number++
-		}
+		gap := sort.Search(len(state.Holdings), func(i int) bool { return state.Holdings[i].Number > i+1 })
+		h := holding{Loan: j.What, Number: gap + 1, Since: p.Now()}
 		r.endAfter(p, &h, h.Loan.Hold)
 		state.Holdings, state.Busy = slices.Insert(state.Holdings, h.Number-1, h), state.Busy+h.Loan.Amount
 		r.tell(p, granted, h.Loan, resourceNews{Number: h.Number, Waited: waited})

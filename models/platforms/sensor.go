@@ -272,12 +272,12 @@ func (state *sensorState) findLast(id sim.EntityID) (at int, kept bool) {
 	if len(state.Last) == len(state.Held) {
 		return at, at < len(state.Last) && state.Last[at].ID == id
 	}
-	// A fork has added the first rule that reads them.
+	// A scan has fresh contacts, or a fork has added the first rule that reads contacts.
 	return slices.BinarySearchFunc(state.Last, id, func(c platform.Contact, id sim.EntityID) int { return cmp.Compare(c.ID, id) })
 }
 
-// detect notes a detection, and raises its signals.
-func (s *sensor) detect(p *platform.Platform, state *sensorState, other *sim.Seen) {
+// detect notes a detection, and raises its signals. For fresh, see keep.
+func (s *sensor) detect(p *platform.Platform, state *sensorState, other *sim.Seen, fresh *[]platform.Contact) {
 	at, held := state.find(other.ID)
 	keeps := s.contacts.Used() || s.nearest.Used() || s.lost.Heard(p.Template()) || s.equation != nil
 	if blurs := s.RangeError > 0 || s.BearingError > 0; keeps || blurs {
@@ -289,7 +289,7 @@ func (s *sensor) detect(p *platform.Platform, state *sensorState, other *sim.See
 			s.found.raise(p, c, at)
 		}
 		if s.detected.raise(p, c, at); keeps {
-			state.keep(c)
+			state.keep(c, fresh)
 		}
 	} else {
 		if !held {
@@ -313,12 +313,20 @@ func withRoom(held []heldContact) []heldContact {
 	return append(make([]heldContact, 0, len(held)+len(held)/4+2), held...)
 }
 
-func (state *sensorState) keep(c platform.Contact) {
+// keep stores a contact. Unless fresh is nil, a new contact waits there for keepAll.
+func (state *sensorState) keep(c platform.Contact, fresh *[]platform.Contact) {
 	if at, kept := state.findLast(c.ID); kept {
 		state.Last[at] = c
+	} else if fresh != nil {
+		*fresh = append(*fresh, c)
 	} else {
 		state.Last = slices.Insert(state.Last, at, c)
 	}
+}
+
+func (state *sensorState) keepAll(fresh []platform.Contact) {
+	slices.SortFunc(fresh, func(a, b platform.Contact) int { return cmp.Compare(a.ID, b.ID) })
+	state.Last = mergeByID(state.Last, fresh, func(c *platform.Contact) sim.EntityID { return c.ID })
 }
 
 // blur adds the errors of measurement to a contact.

@@ -22,7 +22,7 @@ const (
 )
 
 func (s *sensor) installWatch(reach float64) {
-	detect := func(p *platform.Platform, other *sim.Seen) { s.detect(p, s.state.Of(p), other) }
+	detect := func(p *platform.Platform, other *sim.Seen) { s.detect(p, s.state.Of(p), other, nil) }
 	s.watch = s.slot.Watch(platform.Zone{Whom: s.Sees, Radius: reach, Test: s.inCover, Entered: detect, Changed: detect,
 		Left: func(p *platform.Platform, id sim.EntityID, _ *sim.Seen) {
 			state := s.state.Of(p)

@@ -162,7 +162,7 @@ func (s *sensor) gainFor(e *emitter) float64 {
 }
 
 // measure detects a platform that Near has found, if the signal-to-noise ratio has it so.
-func (s *sensor) measure(p *platform.Platform, other *sim.Seen, reach float64, jams []jam) {
+func (s *sensor) measure(p *platform.Platform, other *sim.Seen, reach float64, jams []jam, fresh *[]platform.Contact) {
 	q, state := s.equation, s.state.Of(p)
 	if !s.covers(p, state, other, reach) {
 		return
@@ -193,7 +193,7 @@ func (s *sensor) measure(p *platform.Platform, other *sim.Seen, reach float64, j
 			*list = slices.Insert(*list, at, 0)
 		}
 		(*list)[at] = toDecibels(snr)
-		s.detect(p, state, other)
+		s.detect(p, state, other, fresh)
 	}
 }
 

@@ -70,12 +70,20 @@ func (s *sensor) scanned(p *platform.Platform, _ sim.None) {
 	for i := range state.Held {
 		state.Held[i].Missed++
 	}
+	// The formula of the probability may read the contacts in the middle of a scan.
+	var fresh *[]platform.Contact
+	if len(near) >= longList && !(s.Probability.Given() && (s.contacts.Used() || s.nearest.Used())) {
+		fresh = new([]platform.Contact)
+	}
 	for i := range near {
 		if other := &near[i]; s.equation != nil {
-			s.measure(p, other, reach, jams)
+			s.measure(p, other, reach, jams, fresh)
 		} else if plain || s.covers(p, state, other, reach) && (!chancy || p.Rand().Bernoulli(s.chance(p, other, period))) {
-			s.detect(p, state, other)
+			s.detect(p, state, other, fresh)
 		}
+	}
+	if fresh != nil {
+		state.keepAll(*fresh)
 	}
 	switch {
 	case len(state.Held) == 0 || s.LoseAfter.Word() != "":

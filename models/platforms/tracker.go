@@ -1,9 +1,9 @@
 package platforms
 
 import (
-	"cmp"
 	"math"
 	"slices"
+	"sort"
 
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
@@ -103,13 +103,19 @@ func installTracker(slot *platform.Slot, set *trackerSettings) {
 
 func (t *tracker) listenTo(s platform.Sensor, bit uint32) {
 	if f, ok := s.(Follower); !ok || !f.Follows() {
-		s.Detected().Listen(t.slot, func(p *platform.Platform, c *platform.Contact) { t.hit(p, c, 0, (*track).describe) })
+		scanner, builtIn := s.(*sensor)
+		s.Detected().Listen(t.slot, func(p *platform.Platform, c *platform.Contact) {
+			if builtIn {
+				t.reserve(p, c.ID, scanner.state.Of(p).Held)
+			}
+			t.hit(p, c, 0, (*track).describe)
+		})
 		return
 	}
 	s.Detected().Listen(t.slot, func(p *platform.Platform, c *platform.Contact) { t.hit(p, c, bit, (*track).describe) })
 	s.Lost().Listen(t.slot, func(p *platform.Platform, c *platform.Contact) {
 		state := t.state.Of(p)
-		if at, known := state.find(c.ID); known {
+		if at, known := state.find(c.ID); known && !state.Tracks[at].isBlank() {
 			k := &state.Tracks[at]
 			k.Followers, k.Track.Time = k.Followers&^bit, p.Now()
 			if t.await(p, k); !k.Confirmed {
@@ -118,6 +124,31 @@ func (t *tracker) listenTo(s platform.Sensor, bit uint32) {
 		}
 	})
 }
+
+// reserve adds a blank for each new track of a large scan, when it meets the first of them. To insert
+// the tracks one by one would move the whole list for each.
+func (t *tracker) reserve(p *platform.Platform, detected sim.EntityID, held []heldContact) {
+	if len(held) < longList || !t.slot.Working(p) {
+		return
+	}
+	state := t.state.Of(p)
+	if _, known := state.find(detected); known {
+		return
+	}
+	var blanks []keptTrack
+	for _, h := range held {
+		if _, known := state.find(h.ID); !known && h.Missed == 0 {
+			blanks = append(blanks, keptTrack{Track: track{Contact: platform.Contact{ID: h.ID}}})
+		}
+	}
+	state.Tracks = mergeByID(state.Tracks, blanks, func(k *keptTrack) sim.EntityID { return k.Track.ID })
+	p.AtEnd(func() {
+		state.Tracks = slices.DeleteFunc(state.Tracks, func(k keptTrack) bool { return k.isBlank() })
+	})
+}
+
+// isBlank reports whether k only keeps a place for a track. No blank outlasts its event.
+func (k *keptTrack) isBlank() bool { return k.Track.Hits == 0 }
 
 // describe takes over all that a sensor tells of a platform, besides where and when.
 func (k *track) describe(c *platform.Contact) {
@@ -188,7 +219,8 @@ func (state *trackerState) confirmed(yield func(*keptTrack) bool) {
 }
 
 func (state *trackerState) find(id sim.EntityID) (at int, known bool) {
-	return slices.BinarySearchFunc(state.Tracks, id, func(k keptTrack, id sim.EntityID) int { return cmp.Compare(k.Track.ID, id) })
+	at = sort.Search(len(state.Tracks), func(i int) bool { return state.Tracks[i].Track.ID >= id })
+	return at, at < len(state.Tracks) && state.Tracks[at].Track.ID == id
 }
 
 // untold returns a track of which nothing has been told yet.
@@ -219,11 +251,14 @@ func (t *tracker) hit(p *platform.Platform, c *platform.Contact, follower uint32
 	}
 	at, known := state.find(c.ID)
 	if !known {
-		first := track{Contact: platform.Contact{ID: c.ID, Time: c.Time, Motion: sim.At(c.Position)}, Began: c.Time}
-		state.Tracks = slices.Insert(state.Tracks, at, keptTrack{Track: t.untold(first)})
-		state.Tracks[at].Track.Motion = first.Motion
+		state.Tracks = slices.Insert(state.Tracks, at, keptTrack{})
 	}
 	k := &state.Tracks[at]
+	if k.isBlank() {
+		first := track{Contact: platform.Contact{ID: c.ID, Time: c.Time, Motion: sim.At(c.Position)}, Began: c.Time}
+		k.Track = t.untold(first)
+		k.Track.Motion = first.Motion
+	}
 	if c.Time >= k.Track.Time {
 		describe(&k.Track, c)
 	}
@@ -268,7 +303,7 @@ func (t *tracker) sweep(p *platform.Platform) {
 		if k.Followers != 0 {
 			due = sim.Never
 		}
-		alive := working && due > p.Now()
+		alive := working && due > p.Now() && !k.isBlank()
 		switch {
 		case k.Confirmed && !alive:
 			k.Confirmed = false
@@ -278,7 +313,10 @@ func (t *tracker) sweep(p *platform.Platform) {
 			t.raise(p, t.confirmed, k)
 		}
 		if alive || k.Followers != 0 {
-			state.Tracks[kept], next = *k, min(next, due)
+			if kept != i {
+				state.Tracks[kept] = *k
+			}
+			next = min(next, due)
 			kept++
 		}
 	}

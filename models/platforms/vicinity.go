@@ -49,8 +49,6 @@ func (g *geometry) vicinity(centre sim.Vec, radius float64) vicinity {
 	return v
 }
 
-func (v *vicinity) excludes(at sim.Vec) bool { return v.x.excludes(at.X) || v.y.excludes(at.Y) }
-
 // among returns the range of the indices that it does not exclude, of n ascending coordinates.
 func (i interval) among(n int, coordinate func(int) float64) (first, end int) {
 	first = sort.Search(n, func(j int) bool { return !(coordinate(j) < i.low) })

@@ -34,10 +34,10 @@ func TestAVicinityHoldsAllWithinItsRadiusAndFewOthers(t *testing.T) {
 			for i, at := range points {
 				v := g.vicinity(centre, space.Distance(centre, at))
 				first, end := v.x.among(len(points), func(j int) float64 { return points[j].X })
-				if v.excludes(at) || i < first || i >= end {
+				if v.y.excludes(at.Y) || v.x.excludes(at.X) || i < first || i >= end {
 					t.Fatalf("%v: %v around %v lacks %v", spec.Kind, v, centre, at)
 				}
-				if !small.excludes(at) {
+				if !small.x.excludes(at.X) && !small.y.excludes(at.Y) {
 					kept++
 				}
 			}

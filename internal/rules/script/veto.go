@@ -15,6 +15,11 @@ type Veto struct {
 	Holds func(*Frame) bool
 	// Reads is all that Holds depends on.
 	Reads []Span
+	// Otherwise is the field that the number equals wherever Holds is false. It is zero if there is
+	// no such field.
+	Otherwise Span
+	// always is set for the constant inf.
+	always bool
 }
 
 // It compiles the record at Frame.It.
@@ -66,10 +71,17 @@ func vetoOfChoice(test, a, b *Expr) *Veto {
 	if test.reads == nil && !test.Const || !inFirst && !inSecond {
 		return nil
 	}
-	return &Veto{
+	v := &Veto{
 		Holds: either(test.Bool, first.Holds, second.Holds),
 		Reads: withSpans(nil, test.reads, first.Reads, second.Reads),
 	}
+	switch {
+	case first.always:
+		v.Otherwise = second.Otherwise
+	case second.always || first.Otherwise == second.Otherwise:
+		v.Otherwise = first.Otherwise
+	}
+	return v
 }
 
 func vetoOfBranch(e *Expr) (v *Veto, canHold bool) {
@@ -77,5 +89,9 @@ func vetoOfBranch(e *Expr) (v *Veto, canHold bool) {
 		return e.Veto, true
 	}
 	infinite := e.Const && math.IsInf(e.Number(nil), 1)
-	return &Veto{Holds: ConstantBool(infinite).Bool}, infinite
+	v = &Veto{Holds: ConstantBool(infinite).Bool, always: infinite}
+	if e.inIt {
+		v.Otherwise = e.reads[0]
+	}
+	return v, infinite
 }

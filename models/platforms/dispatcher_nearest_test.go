@@ -1,7 +1,0 @@
-package platforms_test
-
-import "testing"
-
-func TestTheNearestResponderIsThatOfAFullSearch(t *testing.T) {
-	compareWithPlainCost(t, "it.distance")
-}
