@@ -10,7 +10,8 @@ import (
 )
 
 func TestNearPassingEqualsAFilteredNearWhileTheFewChange(t *testing.T) {
-	space, err := New(sim.Space{Kind: sim.Earth, Dims: 3})
+	globe := sim.Box{Min: sim.Vec{X: -180, Y: -90}, Max: sim.Vec{X: 180, Y: 90, Z: 1}}
+	space, err := New(sim.Space{Kind: sim.Earth, Dims: 3, Bounds: globe})
 	if err != nil {
 		t.Fatal(err)
 	}
