@@ -188,7 +188,7 @@ func (e *executor) Prepare(job *control.Job, me int) {
 // prepare sets up a task. It may take a long time.
 func (e *executor) prepare(s *task, data []byte) error {
 	spec := s.job.Spec
-	member := session.Member{Job: s.job, Index: s.me}
+	member := session.Member{Job: s.job, Index: s.me, Workers: e.workers}
 	if e.parent != nil {
 		member.RegionsIn = e.parent.RegionsIn
 	}

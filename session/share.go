@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"fmt"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/simnode/simnode/control"
 	"github.com/simnode/simnode/internal/sizing/footprint"
+	"github.com/simnode/simnode/limits"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )
@@ -42,12 +44,16 @@ type Member struct {
 	Index int
 	// RegionsIn is saved.Brief.RegionsIn, or empty without a parent.
 	RegionsIn string
+	// Workers is the number of workers of the member's node, unless the job overrides it.
+	Workers int
 }
 
 // UnpackFor is UnpackOutline, but the program is likely to have the states that the member needs.
 func (u Unpacker) UnpackFor(m Member, bundle []byte, models []sim.Model) (*Plan, error) {
-	keep, entities := m.likelyShare()
-	return u.unpackSized(m.Job.Name, bundle, models, m.Job.Spec, keep, entities)
+	options := overrides(models, m.Job.Spec)
+	options.Keep, options.Entities = m.likelyShare()
+	options.Team.Workers = min(cmp.Or(m.Job.Spec.Workers, m.Workers), limits.Processors())
+	return u.unpackWith(m.Job.Name, bundle, m.Job.Spec, options)
 }
 
 // likelyShare returns the states to keep in the first setup, and the number of all entities or 0.
