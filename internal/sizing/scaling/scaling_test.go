@@ -155,6 +155,7 @@ func TestRelaysRelieveABusyCoordinator(t *testing.T) {
 //	64     0.67        0.67        2.7             1.5       59%
 //	256    0.38        0.66        11              2.1       66%
 //	1,024  0.09        0.65        44              4.5       49%
+//	4,096  0.02        0.64        176             14        55%
 //
 // The recorder's time grows with the nodes, and sets the speed from about 150 on.
 //
