@@ -2,6 +2,7 @@ package node
 
 import (
 	"github.com/simnode/simnode/internal/base/parallel"
+	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -18,10 +19,34 @@ func (c *localRun) timedWindow() sim.Time {
 		return sim.Never
 	}
 	if floor := c.solver.Floor(); floor >= c.windowEnd {
-		ledger.EndWindow()
+		if floor.Sub(c.windowEnd) < c.w.apart {
+			ledger.NextWindow()
+		} else {
+			ledger.EndWindow() // after so long a gap, a distant region's last window may matter
+		}
 		c.windowEnd = floor.Add(c.w.apart)
 	}
 	return c.windowEnd
+}
+
+// setNeighbours tells the ledger, if there is one, which regions depend on each other's recent
+// windows. A window and the gap after it last for less than twice the least lookahead.
+func (w *world) setNeighbours(lookahead *lbts.Matrix) {
+	if w.team.Ledger == nil {
+		return
+	}
+	var neighbours [][]int
+	if w.hasLocalLookahead() {
+		neighbours = make([][]int, w.regions)
+	}
+	for to := range neighbours {
+		for from := range w.regions {
+			if lookahead.At(from, to) < w.apart.Mul(2*parallel.Lag) {
+				neighbours[to] = append(neighbours[to], from)
+			}
+		}
+	}
+	w.team.Ledger.SetNeighbours(neighbours)
 }
 
 // stopForLedger stops the worker of a run with a ledger, so that the caller can deliver

@@ -63,6 +63,7 @@ func (w *world) solver(ctx context.Context) (*lbts.Solver, error) {
 	if err != nil {
 		return nil, err
 	}
+	w.setNeighbours(m)
 	return lbts.New(m)
 }
 

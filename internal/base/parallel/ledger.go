@@ -3,7 +3,6 @@ package parallel
 import (
 	"context"
 	"math"
-	"slices"
 	"time"
 )
 
@@ -40,7 +39,11 @@ const Unlimited = math.MaxInt32
 type Ledger struct {
 	// estimates begins with that for one core, and ends with that for Unlimited.
 	estimates []Estimate
-	stage     Stage
+	// timelines holds one for each estimate.
+	timelines []timeline
+	// neighbours is the argument of SetNeighbours.
+	neighbours [][]int
+	stage      Stage
 	// since is the time up to which work has been booked.
 	since time.Time
 	// slices holds, by region, the time of its slices in the current window.
@@ -67,6 +70,9 @@ func NewLedger(cores int) *Ledger {
 		l.estimates = append(l.estimates, Estimate{Cores: n})
 	}
 	l.estimates = append(l.estimates, Estimate{Cores: cores}, Estimate{Cores: Unlimited})
+	for _, e := range l.estimates {
+		l.timelines = append(l.timelines, timeline{cores: e.Cores})
+	}
 	return l
 }
 
@@ -140,16 +146,27 @@ func (l *Ledger) EndSlice(region int) {
 	l.stage = Scheduler
 }
 
-// EndWindow ends a window: a period in which no region's time slices have depended on another's.
-// The ledger may be nil.
+// SetNeighbours lists, by region, the regions that it must wait for after each window. At first, and
+// with nil, those are all. It must follow EndWindow, with no time slice in between.
+func (l *Ledger) SetNeighbours(neighbours [][]int) { l.neighbours = neighbours }
+
+// EndWindow is NextWindow where all regions wait for each other, as at a cut. The ledger may be nil.
 func (l *Ledger) EndWindow() {
 	if l == nil {
 		return
 	}
+	l.NextWindow()
+	for i := range l.timelines {
+		l.timelines[i].join()
+	}
+}
+
+// NextWindow ends a window: a period in which no region's time slices have depended on another's.
+func (l *Ledger) NextWindow() {
 	l.bookSerial()
 	for i := range l.estimates {
 		e := &l.estimates[i]
-		events := makespan(l.slices, e.Cores)
+		events := l.timelines[i].place(l.slices, l.neighbours)
 		e.Times[Events] += events
 		// One worker has the lock at a time, while others may run their time slices.
 		e.Times[Scheduler] += max(l.locked/time.Duration(e.Cores), l.locked-events)
@@ -177,24 +194,6 @@ func (l *Ledger) Close(garbage time.Duration) []Estimate {
 		}
 	}
 	return l.estimates
-}
-
-// makespan returns how long tasks take if each core takes the next one as soon as it is free.
-func makespan(tasks []time.Duration, cores int) time.Duration {
-	if len(tasks) == 0 {
-		return 0
-	}
-	if cores >= len(tasks) {
-		return slices.Max(tasks)
-	}
-	ends := make([]time.Duration, cores) // ascending
-	for _, task := range tasks {
-		end := ends[0] + task
-		at, _ := slices.BinarySearch(ends[1:], end)
-		copy(ends, ends[1:at+1])
-		ends[at] = end
-	}
-	return ends[cores-1]
 }
 
 func sum(times []time.Duration) (total time.Duration) {

@@ -97,3 +97,41 @@ func TestTheLockAndTheRecorderLimitARun(t *testing.T) {
 		})
 	}
 }
+
+// Region 0 is slow in the first window, and region 1 in a later one.
+func TestRegionsWaitOnlyForThoseTheyDependOn(t *testing.T) {
+	strangers := [][]int{{}, {}}
+	for name, c := range map[string]struct {
+		neighbours [][]int
+		later      int
+		endWindow  func(*Ledger)
+		want       float64
+	}{
+		"all are neighbours": {nil, 1, (*Ledger).NextWindow, 2},
+		"1 waits for 0":      {[][]int{{}, {0}}, 1, (*Ledger).NextWindow, 2},
+		"0 waits for 1":      {[][]int{{1}, {}}, 1, (*Ledger).NextWindow, 1},
+		"within the lag":     {strangers, Lag - 1, (*Ledger).NextWindow, 1},
+		"beyond the lag":     {strangers, Lag, (*Ledger).NextWindow, 2},
+		"a cut between":      {strangers, 1, (*Ledger).EndWindow, 2},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			ledger := NewLedger(2)
+			ledger.SetNeighbours(c.neighbours)
+			for region := range 2 {
+				ledger.Enter(Events)
+				time.Sleep(time.Second)
+				ledger.EndSlice(region)
+				for range c.later {
+					c.endWindow(ledger)
+				}
+			}
+			var got []float64
+			for _, e := range ledger.Close(0) {
+				got = append(got, e.Total().Seconds())
+			}
+			if want := []float64{2, c.want, c.want}; !slices.Equal(got, want) {
+				t.Errorf("%s: got %v s, want %v s", name, got, want)
+			}
+		})
+	}
+}
