@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io/fs"
 	"strings"
+	"sync"
 
 	"github.com/simnode/simnode/picture"
 	"github.com/simnode/simnode/sim"
@@ -36,7 +37,10 @@ func (m *Map) Begin(name string) (string, error) {
 // in hundredths of a degree from the point before.
 type earth struct{ Land, Borders [][]int }
 
-func readEarth() (e earth, err error) {
+// readEarth returns lines that must not be changed.
+var readEarth = sync.OnceValues(decodeEarth)
+
+func decodeEarth() (e earth, err error) {
 	data, err := fs.ReadFile(web.Files(), "assets/earth.json")
 	if err == nil {
 		err = json.Unmarshal(data, &e)
