@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"runtime"
@@ -106,13 +107,16 @@ func (c *localRun) image(t sim.Time) (*Image, error) {
 		return nil, err
 	}
 	defer k.Abandon()
-	k.final = true
 	m := &Image{At: t, Regions: make([][]ImageChunk, c.w.regions)}
-	_, err = k.Write(func(region int, kind byte, data []byte) error {
-		m.Regions[region] = append(m.Regions[region], ImageChunk{k.number, kind, data})
-		return nil
+	errs := make([]error, len(k.regions))
+	c.w.eachRegion(func(i int, _ *region) {
+		one := Capture{scheduler: k.scheduler, number: k.number, at: t, regions: k.regions[i : i+1], final: true}
+		_, errs[i] = one.Write(func(region int, kind byte, data []byte) error {
+			m.Regions[region] = append(m.Regions[region], ImageChunk{k.number, kind, data})
+			return nil
+		})
 	})
-	return m, err
+	return m, cmp.Or(errs...)
 }
 
 // free drops the regions, so that a large model does not take its memory twice.
