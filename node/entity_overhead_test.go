@@ -54,6 +54,41 @@ func heldBy(t *testing.T, entities int, space sim.Space, regions int) int {
 	return held
 }
 
+// A run's peak memory is at most what it allocates, whenever the garbage collector runs.
+func TestBytesAllocatedForEachEntity(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a million entities")
+	}
+	const entities = 1 << 20
+	m := sim.Define(sim.Model{Name: "many"}, func(b *sim.Builder, _ *struct{}) error {
+		b.SetLimits(sim.Limits{Lookahead: 100 * sim.Millisecond})
+		k := sim.DefineKind[uint64](b, "one", "")
+		wake := sim.DefineEvent[sim.None](b, "wake", sim.Planned)
+		sim.Handle(k, wake, func(*sim.Context, *uint64, sim.None) {})
+		sim.OnStart(k, func(c *sim.Context, _ *uint64) {
+			wake.Schedule(c, sim.Second+c.Rand().ExpDuration(sim.Second), sim.None{})
+		})
+		for range entities {
+			sim.Add(k, sim.Vec{}, 0)
+		}
+		return nil
+	})
+	p, err := sim.NewProgram(m, &struct{}{}, sim.Space{}, 1, sim.Time(sim.Millisecond))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	if _, err := Run(t.Context(), p, Options{}); err != nil {
+		t.Fatal(err)
+	}
+	runtime.ReadMemStats(&after)
+	// A header and an event take 64 bytes each, and sorting the start events 16.
+	if got := (after.TotalAlloc - before.TotalAlloc) / entities; got > 160 {
+		t.Errorf("the run has allocated %d bytes for each entity, want at most 160", got)
+	}
+}
+
 func heapInUse() uint64 {
 	runtime.GC()
 	runtime.GC()
