@@ -10,7 +10,9 @@ import (
 // compression sends fewer bytes.
 func TestCompressedLinks(t *testing.T) {
 	t.Parallel()
-	path := file(t, phold)
+	// Each lookahead has so many events that their frames are worth compressing, and outweigh the
+	// messages whose number depends on timing.
+	path := file(t, "model: phold\nend: 1 s\nparams: {entities: 20000}\nrecord: {level: raw}\n")
 	want, err := local(t, path, control.Spec{})
 	if err != nil {
 		t.Fatal(err)
