@@ -137,6 +137,8 @@ func (b *Balancer) Plan(now time.Duration, t sim.Time, m *partition.Map, counter
 		b.threshold = max(b.threshold, b.cost(c.Moved))
 	default:
 		b.follow = followCuts
+		// Waste that no map can avert, as in regions that are as thin as allowed, must not hasten plans.
+		b.averted = min(b.averted, max(1-c.After/c.Before, tolerance))
 		return c
 	}
 	return nil

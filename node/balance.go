@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/loadbalance"
 	"github.com/simnode/simnode/partition"
 	"github.com/simnode/simnode/sim"
@@ -57,7 +58,7 @@ func (c *localRun) newBalancer(p loadbalance.Policy, t sim.Time) *loadbalance.Ba
 	}
 	b := loadbalance.New(p.AtLeast(w.lookahead), []loadbalance.Node{{Regions: w.regions, Workers: min(w.team.Size(), w.regions)}}, w.margin, t)
 	c.recount()
-	b.Observe(0, t, c.counters())
+	b.Observe(c.balancerTime(), t, c.counters())
 	return b
 }
 
@@ -65,7 +66,7 @@ func (c *localRun) newBalancer(p loadbalance.Policy, t sim.Time) *loadbalance.Ba
 func (c *localRun) watchLoad() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.balancer.Observe(time.Since(c.created), c.reached(), c.counters())
+	c.balancer.Observe(c.balancerTime(), c.reached(), c.counters())
 	if c.balancer.Urgent() && !c.interrupted && !c.over {
 		c.setHold(true)
 	}
@@ -74,11 +75,11 @@ func (c *localRun) watchLoad() {
 // rebalance adopts a new map at the cut at time t, if balancing is due and finds a better map. It
 // reports whether the map changed.
 func (c *localRun) rebalance(t sim.Time) bool {
-	if !c.balancer.Due(time.Since(c.created), t) {
+	if !c.balancer.Due(c.balancerTime(), t) {
 		return false
 	}
-	w, started := c.w, time.Now()
-	change := c.balancer.Plan(time.Since(c.created), t, w.pmap, c.counters(), w.samples(t))
+	w, started := c.w, c.balancerTime()
+	change := c.balancer.Plan(started, t, w.pmap, c.counters(), w.samples(t))
 	if change == nil {
 		return false
 	}
@@ -86,8 +87,10 @@ func (c *localRun) rebalance(t sim.Time) bool {
 	moved := c.reshape(t)
 	c.check(c.resetSolver(context.Background(), t))
 	c.recount()
-	c.balanced.add(moved, time.Since(started))
-	c.balancer.Adopted(time.Since(c.created), time.Since(started), c.counters())
+	w.team.Ledger.Enter(parallel.Cuts) // books the time so far
+	pause := c.balancerTime() - started
+	c.balanced.add(moved, pause)
+	c.balancer.Adopted(started+pause, pause, c.counters())
 	return true
 }
 

@@ -1,6 +1,8 @@
 package node
 
 import (
+	"time"
+
 	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/sim"
@@ -47,6 +49,15 @@ func (w *world) setNeighbours(lookahead *lbts.Matrix) {
 		}
 	}
 	w.team.Ledger.SetNeighbours(neighbours)
+}
+
+// balancerTime returns the wall time by which the balancer weighs the cost of a new map. With a ledger
+// that is the computed time, so that the map changes as often as it would on many cores.
+func (c *localRun) balancerTime() time.Duration {
+	if ledger := c.w.team.Ledger; ledger != nil {
+		return ledger.Elapsed(parallel.Events, parallel.Scheduler, parallel.Cuts)
+	}
+	return time.Since(c.created)
 }
 
 // stopForLedger stops the worker of a run with a ledger, so that the caller can deliver

@@ -28,15 +28,29 @@ func (w *world) matrix(ctx context.Context) *lbts.Matrix {
 	if w.line != nil {
 		return w.cutEdges()
 	}
-	gap := func(i, j int) float64 {
-		if ctx.Err() != nil {
-			return 0
+	// SetSpatial asks for the gaps to one region after another. On the earth they take long.
+	gaps, gapsTo := make([]float64, w.regions), -1
+	gap := func(from, to int) float64 {
+		if to != gapsTo && ctx.Err() == nil {
+			w.measureGaps(to, gaps)
+			gapsTo = to
 		}
-		return w.pmap.Gap(i, j) - (max(w.sight[i], w.sight[j]) - w.usualSight)
+		return gaps[from]
 	}
 	m := w.distantMatrix()
 	m.SetSpatial(w.lookahead, gap, w.margin, 0, w.limits.Speed)
 	return m
+}
+
+// measureGaps sets, for each region, its distance to region to, less what either sees beyond the
+// usual range.
+func (w *world) measureGaps(to int, gaps []float64) {
+	const perTask = 32
+	w.team.Ranges(len(gaps), perTask, func(first, end int) {
+		for from := first; from < end; from++ {
+			gaps[from] = w.pmap.Gap(from, to) - (max(w.sight[from], w.sight[to]) - w.usualSight)
+		}
+	})
 }
 
 // distantMatrix returns the lookahead that distant sends leave between all regions.

@@ -79,6 +79,14 @@ func NewLedger(cores int) *Ledger {
 // Cores returns the number that NewLedger was given.
 func (l *Ledger) Cores() int { return l.estimates[len(l.estimates)-2].Cores }
 
+// Elapsed returns the computed time of the work booked so far in some stages, on Cores cores.
+func (l *Ledger) Elapsed(stages ...Stage) (total time.Duration) {
+	for _, stage := range stages {
+		total += l.estimates[len(l.estimates)-2].Times[stage]
+	}
+	return total
+}
+
 type ledgerKey struct{}
 
 // WithLedger returns the context of a run that is timed by l.
