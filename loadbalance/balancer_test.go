@@ -22,6 +22,8 @@ type rig struct {
 	now      time.Duration
 	at       sim.Time
 	plans    int
+	// pause is the time that a change takes, if above a millisecond.
+	pause time.Duration
 }
 
 func newRig(t *testing.T, policy string, nodes []Node, speed []float64, points []Point) *rig {
@@ -53,7 +55,7 @@ func (r *rig) step() {
 	}
 	if c := r.Plan(r.now, r.at, r.m, r.counters, samples); c != nil {
 		r.m = c.Map
-		r.Adopted(r.now, time.Millisecond, r.counters)
+		r.Adopted(r.now, max(r.pause, time.Millisecond), r.counters)
 	}
 }
 
@@ -92,6 +94,22 @@ func TestWhenPlansAreMade(t *testing.T) {
 		if r.plans < c.least || r.plans > c.most {
 			t.Errorf("%s: %d plans", name, r.plans)
 		}
+	}
+}
+
+// Every plan finds a slightly better map, but none can divide the heap that limits the run.
+func TestWasteThatNoMapAvertsDoesNotHastenPlans(t *testing.T) {
+	points, drift := drifting(1)
+	copy(points[28_000:], scatter(2, 12_000, 7, 7, 7, 7))
+	r := newRig(t, "auto", []Node{{8, 8, 0}}, equal(8), points)
+	r.pause = 200 * time.Millisecond
+	const steps = 60
+	for range steps {
+		drift()
+		r.step()
+	}
+	if r.plans > steps/4 {
+		t.Errorf("got %d plans in %d steps, want at most a quarter as many", r.plans, steps)
 	}
 }
 
