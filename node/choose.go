@@ -104,6 +104,7 @@ func (c *localRun) chooseWith(ch *chooser, t sim.Time) {
 	if ch.drawn == nil {
 		ch.drawn = boxes(c.w.firstMap)
 	}
+	ch.Workers = max(ch.Workers, c.w.team.Size())
 	// The first review only starts a period, since the start events say nothing about the rest.
 	ch.before, ch.wanted = nil, 0
 	c.setSpeculative(ch.speculative && c.w.regions > 1)

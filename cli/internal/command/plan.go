@@ -171,7 +171,8 @@ func (r *sampledRun) chooseRegions() forecast.Layout {
 	l, work := &r.layouts[1], r.sample.Work()
 	work.Searches = choice.Searches(r.plan.Program)
 	chooses := r.plan.Spec.Regions == 0 && r.plan.Spec.Sync != lbts.Speculative.String()
-	if best := work.BestRegions(l.Regions, l.Regions); chooses && best > 1 {
+	chooser := choice.Chooser{Costs: choice.Usual(0), Workers: l.Workers, MostRegions: l.Regions}
+	if best := chooser.BestRegions(work, l.Regions); chooses && best > 1 {
 		l.Regions = best
 	}
 	return *l

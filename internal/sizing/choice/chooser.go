@@ -26,6 +26,10 @@ const (
 	// Saving states may always take 1/savingShare of the time for which regions are busy. That is
 	// little, since Costs.Copy is several times too low for states outside the cache.
 	savingShare = 32
+	// contention is how many times as long the lock is taken to be held if many workers use it.
+	contention = 2
+	// leastSliceEvents is the least number of events in a window for a region without a share.
+	leastSliceEvents = 8
 )
 
 // Rough times from which a review estimates what another layout would have taken.
@@ -53,6 +57,8 @@ type Chooser struct {
 	Costs Costs
 	// Nodes is the number of a job's members, or 0 in one process.
 	Nodes int
+	// Workers is the number of workers in one process.
+	Workers int
 	// MostRegions is the largest number of regions.
 	MostRegions int
 	// SpeculativeRegions is the result of the function of that name.
@@ -144,12 +150,12 @@ func (c *Chooser) Review(p Period) Verdict {
 func (c *Chooser) isSparse(p Period) bool {
 	work := time.Duration(p.shares()) * ShareTime / time.Duration(p.Windows)
 	waiting := time.Duration(c.Nodes) * c.Costs.Exchange(c.Nodes, false)
-	return p.BestRegions(c.MostRegions, p.Regions) == 1 || waitsPerWork*work < waiting
+	return c.BestRegions(p.Work, p.Regions) == 1 || waitsPerWork*work < waiting
 }
 
 // reviewRegions judges the number of conservative regions.
 func (c *Chooser) reviewRegions(p Period) Verdict {
-	best := p.BestRegions(c.MostRegions, p.Regions)
+	best := c.BestRegions(p.Work, p.Regions)
 	if best == p.Regions || !p.Movable {
 		return Verdict{Layout: p.Layout, Settled: true}
 	}
@@ -158,6 +164,7 @@ func (c *Chooser) reviewRegions(p Period) Verdict {
 		events, windows := time.Duration(p.Events), time.Duration(p.Windows)
 		waits := time.Duration(surplus) * windows * c.Costs.Meeting
 		lost = min(waits, 2*(events+windows)*windowTime) + events*crossingTime
+		lost /= time.Duration(max(min(c.Workers, best)/2, 1)) // those times are for two workers
 	}
 	// The period goes on until it has lost as much as a change costs, which bounds the loss whatever
 	// comes next. Each change doubles that wait, so that there are few.
@@ -165,6 +172,30 @@ func (c *Chooser) reviewRegions(p Period) Verdict {
 		return Verdict{Layout: p.Layout}
 	}
 	return Verdict{Layout: Layout{Regions: best}}
+}
+
+// BestRegions returns the number of conservative regions for work that now has the given number.
+// Regions that wait for each other anyway need no whole share. So they are halved while a worker is
+// left without one, and the time that the halves save exceeds their turns at the lock.
+func (c *Chooser) BestRegions(w Work, now int) int {
+	regions, windows := w.regionsWithShares(c.MostRegions, now), max(w.Windows, 1)
+	busy, events := w.Busy/time.Duration(windows), w.Events/windows
+	for regions > 1 && regions < c.Workers {
+		more := c.MostRegions
+		for (more+1)/2 > regions {
+			more = (more + 1) / 2
+		}
+		saved := busy/time.Duration(regions) - busy/time.Duration(more)
+		locked := time.Duration(more-regions) * contention * c.Costs.Lock
+		if more > now {
+			locked += locked / 2 // as in regionsWithShares
+		}
+		if saved <= locked || events < leastSliceEvents*uint64(more) {
+			break
+		}
+		regions = more
+	}
+	return regions
 }
 
 // roundsBeatWaiting reports whether the same regions would have been slower without speculation.

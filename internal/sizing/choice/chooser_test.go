@@ -54,3 +54,27 @@ func TestSpeculationThatFailsIsSeldomTriedAgain(t *testing.T) {
 		}
 	}
 }
+
+func TestIdleWorkersGetRegionsWhileThoseRepayTheLock(t *testing.T) {
+	for _, c := range []struct {
+		workers int
+		events  uint64
+		want    int
+	}{
+		{2, 250, 2},
+		{4, 250, 4},
+		{64, 250, 8},
+		{64, 1600, 32},
+		{48, 1600, 24},
+		{64, 100, 1},
+	} {
+		chooser := Chooser{Costs: Usual(0), Workers: c.workers, MostRegions: 2 * c.workers}
+		p := windowsOf(c.events, time.Microsecond)
+		p.Regions, p.Movable, p.Rest = chooser.MostRegions, true, 1
+		for range 3 { // the choice is stable
+			if p.Layout = chooser.Review(p).Layout; p.Regions != c.want {
+				t.Errorf("%d workers, %d events: got %d regions, want %d", c.workers, c.events, p.Regions, c.want)
+			}
+		}
+	}
+}

@@ -100,10 +100,10 @@ func (w Work) shares() uint64 {
 	return max(plain/shareEvents, min(timed, w.Events/leastShareEvents))
 }
 
-// BestRegions returns the number of conservative regions that suits the work: the most, or a half, a
+// regionsWithShares returns the number of regions that have a share each: the most, or a half, a
 // quarter and so on of it. More regions than now must have work to spare, so that a load near the
 // threshold does not change them back and forth.
-func (w Work) BestRegions(most, now int) int {
+func (w Work) regionsWithShares(most, now int) int {
 	n, shares := most, w.shares()/max(w.Windows, 1)
 	for n > 1 && (uint64(n) > shares || n > now && uint64(n+n/2) > shares) {
 		n = (n + 1) / 2
