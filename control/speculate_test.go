@@ -16,10 +16,10 @@ func TestTheSlowestLinkDecidesWhetherAJobSpeculates(t *testing.T) {
 			g.now += trip + k%3*20*time.Millisecond // a busy member is late
 			g.hear(1, &Pong{Header: g.c.header()})
 		}
-		// Ten lookaheads hold 2,000 events each.
+		// A hundred lookaheads hold 2,000 events each.
 		for m := range 2 {
-			report := &Report{Header: g.c.header(), Regions: []lbts.Report{{Region: m, Next: 11 * benchGap}}}
-			report.Events = 10_000
+			report := &Report{Header: g.c.header(), Regions: []lbts.Report{{Region: m, Next: 101 * benchGap}}}
+			report.Events = 100_000
 			g.hear(m, report)
 		}
 		if r.sync.speculative != want || r.sync.before.Events == 0 {

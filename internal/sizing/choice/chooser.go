@@ -14,8 +14,9 @@ const (
 	LeastEvidence = 4096
 	// leastNodeEvents is that number on nodes, where each event may cost an exchange.
 	leastNodeEvents = 256
-	// leastNodeRounds is the number of rounds from which nodes judge their speculation.
-	leastNodeRounds = 64
+	// leastNodeWaits is the number of windows or rounds that a review on nodes needs. Members report
+	// at different moments, which distorts the counts of fewer.
+	leastNodeWaits = 64
 	// retryEvents is the number of events, for each unit of Period.Size, after which one process
 	// tries speculation again. It doubles with each try.
 	retryEvents = 128
@@ -117,9 +118,9 @@ func (c *Chooser) HasEvidence(p Period) bool {
 	case c.Nodes == 0:
 		return p.Events+p.Windows >= LeastEvidence
 	case p.Speculative:
-		return p.Speculation.Rounds >= leastNodeRounds
+		return p.Speculation.Rounds >= leastNodeWaits
 	}
-	return p.Events >= leastNodeEvents
+	return p.Events >= leastNodeEvents && p.Windows >= leastNodeWaits
 }
 
 // Review judges a period.
