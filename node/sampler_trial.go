@@ -68,8 +68,9 @@ func (s *Sampler) takeTrialStart() {
 }
 
 // Try measures the engine's own work in one process of the given layout, for about the wall time
-// limit. It may be called once, after Run. Of the options it uses those that NewSampler does. It
-// returns nil if the sample is too small or cannot be continued, or as soon as ctx is done.
+// limit. It may be called once, after Run. ctx must have a new ledger for the layout's workers. Of
+// the options it uses Reducer and those that NewSampler does. It returns nil if the sample is too
+// small or cannot be continued, or as soon as ctx is done.
 func (s *Sampler) Try(ctx context.Context, l forecast.Layout, o Options, limit time.Duration) *forecast.Trial {
 	var trial *forecast.Trial
 	if !wait.For(ctx, wait.Go(func() { trial = s.try(ctx, l, o, limit) })) {
@@ -87,11 +88,10 @@ func (s *Sampler) try(ctx context.Context, l forecast.Layout, o Options, limit t
 		return nil
 	}
 	o = Options{
-		Sink: o.Sink, Trace: o.Trace, Tracks: o.Tracks,
+		Sink: o.Sink, Reducer: o.Reducer, Trace: o.Trace, Tracks: o.Tracks,
 		Regions: l.Regions, Workers: 1, Restore: from.image.Restore(), StopWait: limit,
 	}
-	ledger := parallel.NewLedger(l.Workers)
-	c, err := prepare(parallel.WithLedger(ctx, ledger), &from.prog, o)
+	c, err := prepare(ctx, &from.prog, o)
 	if err != nil {
 		return nil
 	}
@@ -100,7 +100,7 @@ func (s *Sampler) try(ctx context.Context, l forecast.Layout, o Options, limit t
 	mark := cputime.Now()
 	err = c.execute(ctx, o)
 	wall, alone := cputime.Since(mark)
-	estimates, reached := ledger.Close(0), c.progress().Now
+	estimates, reached := parallel.LedgerOf(ctx).Close(0), c.progress().Now
 	events := c.w.eventCount() - from.events
 	if err != nil || reached <= from.image.At || events == 0 {
 		return nil

@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/simnode/simnode/internal/base/cputime"
+	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/sizing/choice"
 	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/internal/sizing/forecast"
@@ -183,7 +184,8 @@ func (r *sampledRun) try(ctx context.Context, s *node.Sampler, l forecast.Layout
 	if l.Regions == 1 {
 		return nil
 	}
-	options, err := r.options()
+	ctx = parallel.WithLedger(ctx, parallel.NewLedger(l.Workers))
+	options, err := r.options(ctx)
 	if err != nil {
 		return err
 	}
@@ -193,13 +195,19 @@ func (r *sampledRun) try(ctx context.Context, s *node.Sampler, l forecast.Layout
 }
 
 // options returns the options of a sample or a trial, with a recorder that writes no files.
-func (r *sampledRun) options() (o node.Options, err error) {
+func (r *sampledRun) options(ctx context.Context) (node.Options, error) {
 	p := r.plan.Program
-	o = node.Options{Trace: r.plan.Traces(), Tracks: p.Tracks}
-	if o.Trace || o.Tracks != nil || len(p.Series) > 0 {
-		o.Sink, err = record.New(p, record.Options{})
+	o := node.Options{Trace: r.plan.Traces(), Tracks: p.Tracks}
+	if !o.Trace && o.Tracks == nil && len(p.Series) == 0 {
+		return o, nil
 	}
-	return o, err
+	recorder, err := record.New(p, record.Options{})
+	if err != nil {
+		return o, err
+	}
+	recorder.SetWorkers(ctx, 1)
+	o.Sink, o.Reducer = recorder, recorder
+	return o, nil
 }
 
 // setUp loads the scenario, or the first point of its sweep. It returns no sampler if it sets
@@ -236,7 +244,7 @@ func (r *sampledRun) setUp(ctx context.Context, o session.Options) (_ *node.Samp
 			return nil, err
 		}
 	}
-	options, err := r.options()
+	options, err := r.options(ctx)
 	if err != nil {
 		return nil, err
 	}
