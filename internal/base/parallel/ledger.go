@@ -3,6 +3,7 @@ package parallel
 import (
 	"context"
 	"math"
+	"runtime"
 	"time"
 )
 
@@ -46,6 +47,8 @@ type Ledger struct {
 	stage      Stage
 	// since is the time up to which work has been booked.
 	since time.Time
+	// yielded is when endTask last yielded.
+	yielded time.Time
 	// slices holds, by region, the time of its slices in the current window.
 	slices []time.Duration
 	// locked is the time of the stage Scheduler in the current window.
@@ -117,6 +120,19 @@ func (l *Ledger) lap() time.Duration {
 	return took
 }
 
+// endTask is lap for a task. It also yields the processor before the runtime would take it away, so
+// that the runtime's work and the garbage collector's do not lengthen a later task.
+func (l *Ledger) endTask() time.Duration {
+	const yieldEvery = 5 * time.Millisecond
+	took := l.lap()
+	if l.since.Sub(l.yielded) > yieldEvery {
+		runtime.Gosched()
+		l.lap()
+		l.yielded = l.since
+	}
+	return took
+}
+
 func (l *Ledger) bookSerial() {
 	took := l.lap()
 	if l.stage == Scheduler {
@@ -133,7 +149,7 @@ func (l *Ledger) timeEach(n int, task func(i int)) {
 	tasks := make([]time.Duration, n)
 	for i := range tasks {
 		task(i)
-		tasks[i] = l.lap()
+		tasks[i] = l.endTask()
 	}
 	for i, e := range l.estimates {
 		l.estimates[i].Times[l.stage] += makespan(tasks, e.Cores)
@@ -150,7 +166,7 @@ func (l *Ledger) EndSlice(region int) {
 	for len(l.slices) <= region {
 		l.slices = append(l.slices, 0)
 	}
-	l.slices[region] += l.lap()
+	l.slices[region] += l.endTask()
 	l.stage = Scheduler
 }
 
