@@ -19,11 +19,17 @@ type line struct {
 }
 
 func newLine(axis partition.Split, points []Point, box sim.Box, margin float64) *line {
-	slices.SortFunc(points, func(a, b Point) int { return cmp.Compare(axis.Coordinate(a.Pos), axis.Coordinate(b.Pos)) })
+	type projected struct{ at, weight, ties float64 }
+	sorted := make([]projected, len(points))
+	for i := range points {
+		p := &points[i]
+		sorted[i] = projected{axis.Coordinate(p.Pos), p.Weight, p.Ties}
+	}
+	slices.SortFunc(sorted, func(a, b projected) int { return cmp.Compare(a.at, b.at) })
 	n := len(points)
 	l := &line{axis.Coordinate(box.Min), axis.Coordinate(box.Max), margin, make([]float64, n), make([]float64, n+1), make([]float64, n+1)}
-	for i, p := range points {
-		l.at[i], l.weight[i+1], l.ties[i+1] = axis.Coordinate(p.Pos), l.weight[i]+p.Weight, l.ties[i]+p.Ties
+	for i, p := range sorted {
+		l.at[i], l.weight[i+1], l.ties[i+1] = p.at, l.weight[i]+p.weight, l.ties[i]+p.ties
 	}
 	return l
 }
