@@ -70,7 +70,9 @@ func BenchmarkManyCores(b *testing.B) {
 			b.ReportMetric(one.elapsed, "s-in-one-region")
 			many := with("--workers 1 --sync conservative --regions " + c.manyRegions)
 			b.ReportMetric(many.processor/one.processor, "cost-of-many-regions")
-			b.ReportMetric(one.elapsed/with("--workers 2").elapsed, "speedup-on-2")
+			two := with("--workers 2")
+			b.ReportMetric(one.elapsed/two.elapsed, "speedup-on-2")
+			b.ReportMetric(one.Wall/two.Wall, "events-speedup-on-2")
 			for _, cores := range []string{"2", "16", "64"} {
 				computed := with("--scaling " + cores).Scaling.Total.Computed
 				b.ReportMetric(one.elapsed/computed[len(computed)-1], "computed-on-"+cores)
