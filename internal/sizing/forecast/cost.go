@@ -93,7 +93,7 @@ func (p *Period) time(l Layout, c choice.Costs, speculative bool) (t Time) {
 		// Rounds that are hardly longer than a lookahead save nothing.
 		if rounds := p.rounds(d); 2*rounds <= windows {
 			windows, meeting = rounds, c.Round
-			slices = 0 // rounds do without the scheduler
+			slices = p.slices(l, 2*rounds) // each region advances, and then settles
 		}
 	}
 	handlers += each(slices, c.Slice)
