@@ -303,8 +303,8 @@ func (c *scheduler) budget(r *region) (least, limit uint64) {
 	}
 	each := r.busy/int64(r.events+1) + 1
 	limit = uint64(int64(maxSliceTime)/each + 1)
-	// Nobody waits for the report while each other worker has a region that is ready.
-	if c.ready.count >= c.w.team.Size()-1 && !c.w.hasOtherMembers() {
+	// Nobody waits for the report while there is a ready region for each worker.
+	if workers := c.w.team.Size(); (workers == 1 || c.ready.count >= workers) && !c.w.hasOtherMembers() {
 		return limit, limit
 	}
 	wanted := max(minSliceTime, sliceTimePerWorker*time.Duration(c.w.team.Size()))
