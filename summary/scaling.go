@@ -33,6 +33,8 @@ func (s *Scaling) print(b *bytes.Buffer) {
 		stage.print(b)
 	}
 	s.Total.print(b)
+	fmt.Fprintln(b, "  The times are for the whole command, without speculation. Regions add work, so take")
+	fmt.Fprintln(b, "  a speedup against a run with --regions 1, and not against the column for one core.")
 }
 
 func (t *StageTimes) print(b *bytes.Buffer) {
