@@ -160,6 +160,9 @@ func (p *planJSON) advice() string {
 	last := p.Layouts[len(p.Layouts)-1]
 	best := slices.MinFunc(p.Layouts, func(a, b layoutJSON) int { return cmp.Compare(a.Wall, b.Wall) })
 	text := "Use " + chosen.name() + "."
+	if speedup := p.Layouts[0].Wall / chosen.Wall; 4*speedup < float64(chosen.Nodes*chosen.Workers) {
+		text += fmt.Sprintf(" That is only %.1f times as fast as one worker, so fewer may do.", speedup)
+	}
 	if chosen.EventsPerRound > 0 {
 		text += fmt.Sprintf(" With --sync speculative, a round holds about %s.", Counted(int(chosen.EventsPerRound), "event"))
 	}

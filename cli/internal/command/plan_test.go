@@ -144,3 +144,13 @@ func TestPlanMeasuresTheEngineInATrial(t *testing.T) {
 		t.Errorf("it assumes: %s", said)
 	}
 }
+
+func TestPlanSaysWhenManyWorkersGainLittle(t *testing.T) {
+	for wall, want := range map[float64]bool{8: true, 1: false} {
+		layouts := []layoutJSON{{Nodes: 1, Workers: 1, Wall: 12}, {Nodes: 1, Workers: 32, Wall: wall}}
+		p := planJSON{Lookahead: 1, Layouts: layouts, Recommended: 1}
+		if got := p.advice(); strings.Contains(got, "fewer may do") != want {
+			t.Errorf("for %v s: %s", wall, got)
+		}
+	}
+}
