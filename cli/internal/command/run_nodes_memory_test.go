@@ -103,6 +103,26 @@ func TestEachProcessSetsALargeRunUpOnce(t *testing.T) {
 	}
 }
 
+// With entities kept apart the parent cannot name a node's share, and the states are too large to
+// keep them all.
+func TestANodeThatLacksStatesSetsUpAgain(t *testing.T) {
+	skipIfShort(t)
+	t.Parallel()
+	dir := tempDirWith(t, map[string]string{
+		"s.yaml": "model: bulky\nend: 1 ms\nparams: {entities: 130000, placed: true}\napart: [{entities: [1]}]\n",
+	})
+	measured(t, dir, "run", "s.yaml", "--out", "ref")
+	setups := t.TempDir()
+	cmd, _, stderr := process(t, dir, []string{setupsIn + "=" + setups}, "run", "s.yaml", "--nodes", "2", "--out", "o")
+	if err := cmd.Run(); err != nil {
+		t.Fatalf("%v: %s", err, stderr)
+	}
+	if got := len(names(t, setups)); got <= 3 {
+		t.Errorf("the parent and two nodes made only %d setups", got)
+	}
+	equalRuns(t, "on nodes", ranIn(t, filepath.Join(dir, "o")), ranIn(t, filepath.Join(dir, "ref")))
+}
+
 // BenchmarkPeakMemory compares the largest of 16 nodes with one process. What a run of 1,000
 // entities takes on as many nodes counts as the memory of an empty node.
 func BenchmarkPeakMemory(b *testing.B) {
