@@ -7,6 +7,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
 )
@@ -238,6 +239,9 @@ func (m *randomModel) declare(b *sim.Builder) {
 
 func (m *randomModel) declarePlain(b *sim.Builder, i int) {
 	k := sim.DefineKind[core](b, fmt.Sprint("plain", i), "")
+	if m.Seed%4 == 1 {
+		k.Reserve(3000, parallel.Team{Workers: 2})
+	}
 	sight := setRange(m, k, i)
 	handleAll(m, k, func(c *sim.Context, s *core) agent {
 		return agent{m, s, c, c.Rand(), &m.Kinds[i], nil, nil, false, sight}
