@@ -54,3 +54,13 @@ func BenchmarkManyCoresWithoutFlags(b *testing.B) {
 		})
 	}
 }
+
+// BenchmarkManyCoresMemory prints the peak memory of 4 million entities in one region.
+func BenchmarkManyCoresMemory(b *testing.B) {
+	if testing.Short() {
+		b.Skip("takes most of a gigabyte")
+	}
+	c := speedCase{program: program(), scenario: "phold"}
+	r := c.timed(b, "--set params.entities=4000000 --end 10ms --regions 1")
+	b.ReportMetric(r.Peak/(1<<20), "MiB")
+}

@@ -15,6 +15,7 @@ import (
 // timedRun is a whole command: its summary, and its times in seconds.
 type timedRun struct {
 	summary
+	Peak    float64 `json:"peak_rss_bytes"`
 	Scaling struct {
 		Total struct {
 			Computed []float64 `json:"computed_s"`
