@@ -1,12 +1,16 @@
 package node
 
 import (
+	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/internal/shortcut"
 	"github.com/simnode/simnode/sim"
 )
 
-// A region serves shortcuts itself, even while it speculates.
-var _ shortcut.Engine = (*region)(nil)
+// redirect sends the actions of the region's handlers to e, shortcuts included.
+func (r *region) redirect(e engine) {
+	r.undoContext.Redirect(e)
+	*annex.Of(r.ctx) = e
+}
 
 // NearPassing implements shortcut.Engine.
 func (r *region) NearPassing(radius float64, kinds sim.KindSet, f shortcut.Filter) []sim.Seen {
@@ -24,9 +28,6 @@ func (r *region) Revision(kinds sim.KindSet) uint64 {
 // Memos implements shortcut.Engine.
 func (r *region) Memos() map[any]any {
 	t, slot := &r.ents, r.slot
-	if r.speculating != nil {
-		r.speculating.onUndo(func() { delete(t.memos, slot) })
-	}
 	if t.memos == nil {
 		t.memos = map[uint32]map[any]any{}
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/simnode/simnode/internal/base/exactsum"
 	"github.com/simnode/simnode/internal/base/undo"
+	"github.com/simnode/simnode/internal/shortcut"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -14,6 +15,7 @@ type engine interface {
 	sim.Engine
 	sim.TileEngine
 	sim.Logger
+	shortcut.Engine
 	exactsum.Gatherer[sim.KindSet]
 }
 
@@ -215,3 +217,10 @@ func (s *speculator) Self() (kind uint16, state unsafe.Pointer, place *sim.Vec) 
 // TouchTile implements sim.TileEngine. It ends the handler before the tile changes. Like any
 // failure, that postpones the event.
 func (s *speculator) TouchTile(uint32) { s.region.breach("a write to a tile cannot be undone") }
+
+// Memos implements shortcut.Engine. Undo drops the entity's memos, which are then derived anew.
+func (s *speculator) Memos() map[any]any {
+	r, slot := s.region, s.region.slot
+	s.onUndo(func() { delete(r.ents.memos, slot) })
+	return r.Memos()
+}

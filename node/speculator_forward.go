@@ -2,6 +2,7 @@ package node
 
 import (
 	"github.com/simnode/simnode/internal/base/exactsum"
+	"github.com/simnode/simnode/internal/shortcut"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -30,6 +31,12 @@ func (s *speculator) Within(box sim.Box, kinds sim.KindSet) []sim.Seen {
 func (s *speculator) Gather(radius float64, kinds sim.KindSet, publicType uint16) []exactsum.Term {
 	return s.region.Gather(radius, kinds, publicType)
 }
+
+func (s *speculator) NearPassing(radius float64, kinds sim.KindSet, f shortcut.Filter) []sim.Seen {
+	return s.region.NearPassing(radius, kinds, f)
+}
+
+func (s *speculator) Revision(kinds sim.KindSet) uint64 { return s.region.Revision(kinds) }
 
 func (s *speculator) MissTile(tile uint32) { s.region.MissTile(tile) }
 

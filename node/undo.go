@@ -177,7 +177,7 @@ func (s *speculator) beginLog(events uint64) {
 	s.handled = slices.Grow(s.handled, int(events))
 	r.speculating, r.blobs.log, r.kinds = s, &s.undoLog, s.guardedKinds
 	r.needsSlowPath, r.load.next = true, sim.Never
-	r.undoContext.Redirect(s)
+	r.redirect(s)
 }
 
 // endLog undoes the events from time edge on, and commits the earlier ones.
@@ -185,7 +185,7 @@ func (s *speculator) endLog(edge sim.Time) {
 	r := s.region
 	r.speculating, r.blobs.log, r.kinds = nil, nil, s.ownKinds
 	r.needsSlowPath, r.load.next = r.world.needsSlowPath(), min(r.load.binEnd, r.load.windowEnd)
-	r.undoContext.Redirect(r)
+	r.redirect(r)
 	s.savedBytes += uint64(s.largeStates.Bytes())
 	s.undoEvents(edge)
 	s.others.settle(edge, func(undo *func()) { (*undo)() })

@@ -133,7 +133,7 @@ func NewContext(e Engine) *Context {
 	return &padded.Context
 }
 
-// engineHolder gives package shortcut the engine that a Context was made for.
+// engineHolder gives package shortcut the engine of a Context.
 //
 //lint:ignore U1000 Context embeds it.
 type engineHolder = annex.Holder[Engine]
