@@ -7,6 +7,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"go/token"
 	"io"
 	"os"
 	"slices"
@@ -168,13 +169,12 @@ func (s *scanner) blame(at site, callee string) {
 // it. stored has the addresses of the functions that are used as values.
 func (s *scanner) findHiddenCalls(stored map[uint64]bool) {
 	for i, f := range s.table.Funcs {
-		isMath := s.varies[i] && (f.PackageName() == "math" || f.PackageName() == "math/cmplx")
 		start := func() frame {
 			file, line, _ := s.table.PCToLine(f.Entry)
 			return frame{f.Name, file, line}
 		}
 		switch {
-		case isMath && stored[f.Entry]:
+		case s.varies[i] && isExportedMath(f.Name) && stored[f.Entry]:
 			s.report(start(), "is used as a value, and its results vary")
 		case strings.Contains(f.Name, "._Cfunc_") && s.roles.of(start()) == checked:
 			s.report(start(), "calls C code, which cannot be checked")
@@ -185,6 +185,13 @@ func (s *scanner) findHiddenCalls(stored map[uint64]bool) {
 			s.report(frame{"gonum", file, 1}, "has other code for amd64, which sums in another order")
 		}
 	}
+}
+
+// isExportedMath reports whether a model could use a function of math or math/cmplx as a value. The
+// address of any other occurs in the data only by chance, for example as the length of a string.
+func isExportedMath(function string) bool {
+	path, name, _ := strings.Cut(function, ".")
+	return (path == "math" || path == "math/cmplx") && token.IsExported(name)
 }
 
 func (s *scanner) report(at frame, problem string) {
