@@ -96,9 +96,16 @@ func (e *engine) execute(ctx context.Context) (*summary.Summary, error) {
 	}
 	ledger.Enter(parallel.Report)
 	regions := len(out.Regions)
-	run := summary.Run{Dir: w.out, Regions: regions, Workers: min(o.Workers, regions), Recorder: e.recorder, Outcome: out, Wall: wall, From: w.start.At}
-	run.Team = teamFor(ctx, w.plan.Spec)
-	return w.plan.Summarize(run)
+	return w.plan.Summarize(summary.Run{
+		Dir:      w.out,
+		Regions:  regions,
+		Workers:  min(o.Workers, regions),
+		Recorder: e.recorder,
+		Outcome:  out,
+		Wall:     wall,
+		From:     w.start.At,
+		Team:     teamFor(ctx, w.plan.Spec),
+	})
 }
 
 // prepare opens the recording and returns the engine's options.

@@ -8,7 +8,7 @@ import (
 	"github.com/simnode/simnode/sim"
 )
 
-// skyIndex is the memo by which a site looks only at the satellites whose passes may have begun or
+// skyIndex is the memo by which a site checks only the satellites whose passes may have begun or
 // ended. It knows satellites by their indices in passesState.Sky.
 type skyIndex struct {
 	// complete is set while ends and inView cover the whole sky.
@@ -20,7 +20,7 @@ type skyIndex struct {
 	// due is the memory of what takeDue returns.
 	due []int
 
-	// A satellite in view goes on passing, or not passing, while the remaining fields stay true.
+	// Whether a satellite in view is passing cannot change while the remaining fields stay true.
 	outlook outlook
 	// kinds holds the kinds of the satellites that the site has looked for.
 	kinds sim.KindSet

@@ -103,10 +103,10 @@ type Period struct {
 	StateBytes func() uint64
 }
 
-// Verdict is the layout in which a run should go on.
+// Verdict is the layout in which a run should continue.
 type Verdict struct {
 	Layout
-	// Settled is set if a new period starts. Otherwise the period goes on, so that its losses add up.
+	// Settled is set if a new period starts. Otherwise the period continues, so that its losses add up.
 	Settled bool
 }
 
@@ -167,7 +167,7 @@ func (c *Chooser) reviewRegions(p Period) Verdict {
 		lost = min(waits, 2*(events+windows)*windowTime) + events*crossingTime
 		lost /= time.Duration(max(min(c.Workers, best)/2, 1)) // those times are for two workers
 	}
-	// The period goes on until it has lost as much as a change costs, which bounds the loss whatever
+	// The period continues until it has lost as much as a change costs, which bounds the loss whatever
 	// comes next. Each change doubles that wait, so that there are few.
 	if cost := p.changeTime(); lost>>p.Changes < cost || float64(lost)*p.Rest < float64(2*cost) {
 		return Verdict{Layout: p.Layout}
