@@ -14,8 +14,8 @@ import (
 
 const module = "github.com/simnode/simnode/"
 
-// layers lists the packages from the bottom up, as in docs/ARCHITECTURE.md. A package may import
-// packages on earlier lines. On its own line, it may import only packages under the same entry.
+// layers lists the packages from the bottom up, as in docs/internals/packages.md. A package may
+// import packages on earlier lines and, on its own line, only packages under the same entry.
 const layers = `
 internal/base/tier internal/base/atomicfile internal/base/bytesize internal/base/numeral internal/base/wire internal/base/exactsum internal/base/idmap internal/base/lots internal/base/spelling internal/base/label internal/base/latest internal/base/disksort internal/base/wait internal/base/forking internal/base/parallel
 internal/base/units internal/reading/flaw internal/base/cutoff internal/base/annex internal/base/oserror internal/base/fileurl internal/base/block
