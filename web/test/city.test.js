@@ -8,7 +8,11 @@ import { after, before, test } from "node:test";
 import { pathToFileURL } from "node:url";
 import { launch, serve, simnode, View } from "./harness.js";
 
-const [water, free, full] = [[0xcf, 0xe3, 0xf3], [0xb8, 0xbe, 0xc6], [0x7f, 0, 0]];
+const [water, free, full] = [
+  [0xcf, 0xe3, 0xf3],
+  [0xb8, 0xbe, 0xc6],
+  [0x7f, 0, 0],
+];
 const oneMorning = ["run", "city", "--set", "params.mornings=1"];
 let browser;
 
@@ -54,7 +58,9 @@ test("the report shows one interval at a time, without scripts", async (t) => {
   const out = mkdtempSync(join(tmpdir(), "simnode-web-"));
   t.after(() => rmSync(out, { recursive: true }));
   execFileSync(simnode(), [...oneMorning, "--out", out], { stdio: "ignore" });
-  const { page } = await View.open(browser, pathToFileURL(join(out, "report.html")).href, { javaScriptEnabled: false });
+  const { page } = await View.open(browser, pathToFileURL(join(out, "report.html")).href, {
+    javaScriptEnabled: false,
+  });
   const shown = () => page.locator(".film input + svg:visible").allTextContents();
   assert.deepEqual(await shown(), [await page.locator(".film :checked").getAttribute("title")]);
   await page.locator(".film input").first().check();

@@ -30,7 +30,12 @@ class Disk {
     } else if (new URLSearchParams(path.split("?")[1]).get("known") === `r${this.text}`) {
       await new Promise((wake) => this.waiting.push(wake));
     }
-    return Response.json({ name: "s.yaml", exists: true, text: this.text, revision: `r${this.text}` });
+    return Response.json({
+      name: "s.yaml",
+      exists: true,
+      text: this.text,
+      revision: `r${this.text}`,
+    });
   }
 }
 
@@ -38,12 +43,17 @@ async function open(t, client) {
   let check = () => {};
   const draft = new Draft(client, () => check());
   t.after(() => draft.close());
-  const until = (holds) => new Promise((resolve) => {
-    check = () => holds() && resolve();
-    check();
-  });
+  const until = (holds) =>
+    new Promise((resolve) => {
+      check = () => holds() && resolve();
+      check();
+    });
   await draft.saved();
-  return { draft, until, shows: (text) => until(() => draft.text === text && draft.status === "saved") };
+  return {
+    draft,
+    until,
+    shows: (text) => until(() => draft.text === text && draft.status === "saved"),
+  };
 }
 
 async function mocked(t, text) {
@@ -55,7 +65,11 @@ async function served(t, text) {
   const server = await edit(text);
   t.after(server.stop);
   const send = async (path, body, signal) => {
-    const post = body && { method: "POST", body: JSON.stringify(body), headers: { "Content-Type": "application/json" } };
+    const post = body && {
+      method: "POST",
+      body: JSON.stringify(body),
+      headers: { "Content-Type": "application/json" },
+    };
     const response = await fetch(new URL(path, server.url), { ...post, signal });
     if (!response.ok) throw new Refusal(response.status, await response.text());
     return response;
@@ -68,19 +82,37 @@ const moveB = { set: ["platforms", 1, "at"], to: "5" };
 const moved = (text) => text.replace("b, at: 2", "b, at: 5");
 
 test("keys, sources and places are those of the file", async (t) => {
-  const { draft } = await mocked(t, "m: {10: a, 2: b, __proto__: c}\nt:\n  rules:\n    # why\n    - {do: 🚤, if: x} # so\n");
+  const { draft } = await mocked(
+    t,
+    "m: {10: a, 2: b, __proto__: c}\nt:\n  rules:\n    # why\n    - {do: 🚤, if: x} # so\n",
+  );
   assert.deepEqual(draft.keys(["m"]), ["10", "2", "__proto__"]);
-  assert.deepEqual([draft.get(["m", "__proto__"]), draft.get(["m", "constructor"])], ["c", undefined]);
+  assert.deepEqual(
+    [draft.get(["m", "__proto__"]), draft.get(["m", "constructor"])],
+    ["c", undefined],
+  );
   assert.equal(draft.source(["t", "rules"]), "# why\n- {do: 🚤, if: x} # so");
-  assert.deepEqual([draft.pathAt(5, 15), draft.pathAt(3, 3)], [["t", "rules", 0, "if"], ["t", "rules"]]);
+  assert.deepEqual(
+    [draft.pathAt(5, 15), draft.pathAt(3, 3)],
+    [
+      ["t", "rules", 0, "if"],
+      ["t", "rules"],
+    ],
+  );
 });
 
 test("the inverse edit restores quotes, aliases, comments and missing sections", async (t) => {
   const text = "a: &x {k: 1}\nb: *x\nc: word # why\nd:\n";
   const { draft } = await mocked(t, text);
   for (const [edit, inverse] of [
-    [{ set: ["c"], to: "a: b" }, { set: ["c"], to: "word" }],
-    [{ set: ["b", "k"], to: "2" }, { set: ["b", "k"], to: "1" }],
+    [
+      { set: ["c"], to: "a: b" },
+      { set: ["c"], to: "word" },
+    ],
+    [
+      { set: ["b", "k"], to: "2" },
+      { set: ["b", "k"], to: "1" },
+    ],
     [{ remove: ["c"] }, { set: ["c"], to: "word" }],
     [{ set: ["d", "e"], to: "1" }, { remove: ["d", "e"] }],
     [{ append: ["routes", "r"], value: "1" }, { remove: ["routes", "r", 0] }],
@@ -94,7 +126,10 @@ test("an edit that meets another program's change follows its entry, or is dropp
   const first = list.replace("platforms:\n", "platforms:\n  - {name: c, at: 2}\n");
   for (const [theirs, want] of [
     [first, moved(first)],
-    [list.replace("  - {name: a, at: 1}\n", "# gone\n"), moved(list.replace("  - {name: a, at: 1}\n", "# gone\n"))],
+    [
+      list.replace("  - {name: a, at: 1}\n", "# gone\n"),
+      moved(list.replace("  - {name: a, at: 1}\n", "# gone\n")),
+    ],
     [list.replace("at: 2", "at: 3")],
     [list.replace("  - {name: b, at: 2}\n", "")],
     [list.replace("platforms", "others")],
@@ -104,7 +139,10 @@ test("an edit that meets another program's change follows its entry, or is dropp
     disk.text = theirs;
     draft.apply(moveB);
     await draft.saved();
-    assert.deepEqual([disk.text, draft.text, /dropped/.test(draft.notice), draft.canUndo], [want ?? theirs, want ?? theirs, !want, true]);
+    assert.deepEqual(
+      [disk.text, draft.text, /dropped/.test(draft.notice), draft.canUndo],
+      [want ?? theirs, want ?? theirs, !want, true],
+    );
   }
 });
 
@@ -129,7 +167,10 @@ test("undo and redo leave another program's changes alone", async (t) => {
   const { disk, draft, shows } = await mocked(t, list);
   draft.apply(moveB, { set: ["end"], to: "2 h" });
   await draft.saved();
-  const theirs = (text) => text.replace("platforms:\n", "platforms:\n  # new\n  - {name: c}\n").replace("name: b", "name: d");
+  const theirs = (text) =>
+    text
+      .replace("platforms:\n", "platforms:\n  # new\n  - {name: c}\n")
+      .replace("name: b", "name: d");
   const both = theirs(disk.text);
   disk.announce(both);
   await shows(both);
@@ -160,17 +201,22 @@ test("edits that an old buffer has overwritten can be had back", async (t) => {
 });
 
 test("a failed save is shown and tried again, and a lost answer makes no edit twice", async (t) => {
-  await Promise.all(["gone", "no answer"].map(async (fault) => {
-    const { disk, draft, shows } = await mocked(t, list);
-    disk.fault = fault;
-    draft.apply({ append: ["platforms"], value: { name: "c" } });
-    await draft.saved();
-    assert.deepEqual([draft.status, draft.notice], ["failed", "Your edits are not saved yet. The server does not answer."]);
-    draft.apply({ append: ["platforms"], value: { name: "d" } });
-    disk.fault = "";
-    await shows(`${list}  - {name: c}\n  - {name: d}\n`);
-    assert.deepEqual([disk.text, draft.notice], [draft.text, ""]);
-  }));
+  await Promise.all(
+    ["gone", "no answer"].map(async (fault) => {
+      const { disk, draft, shows } = await mocked(t, list);
+      disk.fault = fault;
+      draft.apply({ append: ["platforms"], value: { name: "c" } });
+      await draft.saved();
+      assert.deepEqual(
+        [draft.status, draft.notice],
+        ["failed", "Your edits are not saved yet. The server does not answer."],
+      );
+      draft.apply({ append: ["platforms"], value: { name: "d" } });
+      disk.fault = "";
+      await shows(`${list}  - {name: c}\n  - {name: d}\n`);
+      assert.deepEqual([disk.text, draft.notice], [draft.text, ""]);
+    }),
+  );
 });
 
 test("closing the tab warns only while an edit is not saved", async (t) => {
@@ -190,9 +236,18 @@ test("every scenario is opened, changed and changed back, and is equal on the di
   for (const [name, text] of Object.entries({ ...shipped, ...variants })) {
     writeFileSync(server.path, text);
     await shows(text);
-    const scalars = walk(draft.get([])).filter(([, value]) => typeof value === "string").filter((_, i, all) => i % 9 === 0 || !all[i + 1]);
-    const [change, back] = ["a, b: c", undefined].map((to) => () => draft.apply(...scalars.map(([set, old]) => ({ set, to: to ?? old }))));
-    for (const [step, equal] of [[change, false], [back, true], [() => draft.undo(), false], [() => draft.undo(), true]]) {
+    const scalars = walk(draft.get([]))
+      .filter(([, value]) => typeof value === "string")
+      .filter((_, i, all) => i % 9 === 0 || !all[i + 1]);
+    const [change, back] = ["a, b: c", undefined].map(
+      (to) => () => draft.apply(...scalars.map(([set, old]) => ({ set, to: to ?? old }))),
+    );
+    for (const [step, equal] of [
+      [change, false],
+      [back, true],
+      [() => draft.undo(), false],
+      [() => draft.undo(), true],
+    ]) {
       step();
       await draft.saved();
       assert.deepEqual([draft.notice, server.read() === text], ["", equal], name);
@@ -203,22 +258,48 @@ test("every scenario is opened, changed and changed back, and is equal on the di
 test("edits and a text editor's changes both reach the file", async (t) => {
   const { server, draft } = await served(t, rescue);
   for (let i = 0; i < 5; i++) {
-    writeFileSync(server.path, server.read().replace("platforms:\n", `platforms:\n  - {template: raft, name: outside${i}}\n`));
+    writeFileSync(
+      server.path,
+      server
+        .read()
+        .replace("platforms:\n", `platforms:\n  - {template: raft, name: outside${i}}\n`),
+    );
     draft.apply({ set: ["platforms", i, "name"], to: `inside${i}` });
     await draft.saved();
   }
-  assert.deepEqual(server.read().match(/\w+side\d/g), ["outside4", "outside3", "outside2", "outside1", "outside0", "inside4"]);
+  assert.deepEqual(server.read().match(/\w+side\d/g), [
+    "outside4",
+    "outside3",
+    "outside2",
+    "outside1",
+    "outside0",
+    "inside4",
+  ]);
 });
 
 test("simnode reads hostile texts as they were typed", async (t) => {
-  const { server, draft } = await served(t, "model: platforms\nend: 1 s\ntemplates:\n  plain:\n    doc: x\n");
+  const { server, draft } = await served(
+    t,
+    "model: platforms\nend: 1 s\ntemplates:\n  plain:\n    doc: x\n",
+  );
   const texts = hostile.map((text, i) => [`t${i}`, text]);
   for (const style of ["{doc: x}", "doc: x", "doc: 'x'", "doc: |\n  x"]) {
-    assert.ok(draft.apply(...texts.map(([name], i) => ({ source: ["templates", name], to: `${style}\n`.replace("x", `x${i}`) }))));
+    assert.ok(
+      draft.apply(
+        ...texts.map(([name], i) => ({
+          source: ["templates", name],
+          to: `${style}\n`.replace("x", `x${i}`),
+        })),
+      ),
+    );
     assert.ok(draft.apply(...texts.map(([name, to]) => ({ set: ["templates", name, "doc"], to }))));
     await draft.saved();
     const { templates } = await (await fetch(new URL("edit/survey", server.url))).json();
-    assert.deepEqual(templates.slice(1).map(({ name, doc }) => [name, doc]), texts, style);
+    assert.deepEqual(
+      templates.slice(1).map(({ name, doc }) => [name, doc]),
+      texts,
+      style,
+    );
   }
 });
 
@@ -227,7 +308,9 @@ test("the variants of the rescue have its digest", async (t) => {
   const digests = [rescue, variants.anchors, variants["flow style"]].map((text) => {
     writeFileSync(server.path, text);
     const options = { cwd: dirname(server.path), stdio: "pipe" };
-    return JSON.parse(execFileSync(simnode(), ["run", server.path, "--end=20min", "-o", "json"], options)).digest;
+    return JSON.parse(
+      execFileSync(simnode(), ["run", server.path, "--end=20min", "-o", "json"], options),
+    ).digest;
   });
   assert.ok(digests[0]);
   assert.equal(new Set(digests).size, 1);

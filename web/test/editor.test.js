@@ -49,21 +49,37 @@ class Editing extends View {
 
   /** inked waits until something is drawn at a point above the ground, or nothing. */
   inked(point, wanted = true) {
-    return this.page.waitForFunction(([[right, down], wanted]) => {
-      const canvas = document.querySelector(".surface canvas:last-child");
-      return canvas.getContext("2d").getImageData(canvas.width / 2 + right, canvas.height / 2 + down, 1, 1).data[3] > 0 === wanted;
-    }, [point, wanted]);
+    return this.page.waitForFunction(
+      ([[right, down], wanted]) => {
+        const canvas = document.querySelector(".surface canvas:last-child");
+        return (
+          canvas
+            .getContext("2d")
+            .getImageData(canvas.width / 2 + right, canvas.height / 2 + down, 1, 1).data[3] >
+            0 ===
+          wanted
+        );
+      },
+      [point, wanted],
+    );
   }
 
   /** lines returns those of the file that have a text. */
   lines(text) {
-    return this.file.read().split("\n").filter((line) => line.includes(text)).map((line) => line.trim());
+    return this.file
+      .read()
+      .split("\n")
+      .filter((line) => line.includes(text))
+      .map((line) => line.trim());
   }
 }
 
 /** open looks at a centre with so many units to a pixel, whatever size the fonts leave for the map. */
 async function open(t, text, { centre = "0,0", pixel = 100, files } = {}) {
-  const [file, view] = [await edit(text, files), new Editing(await browser.newPage({ viewport: { width: 1280, height: 760 } }))];
+  const [file, view] = [
+    await edit(text, files),
+    new Editing(await browser.newPage({ viewport: { width: 1280, height: 760 } })),
+  ];
   view.file = file;
   t.after(async () => {
     await view.page.close();
@@ -121,7 +137,9 @@ test("a scenario is made from nothing by pointing, runs, and is found again as i
   await view.point([-103, 0], [50, 0]);
   await page.getByRole("spinbutton", { name: "How many" }).fill("7");
   await view.point([150, 150]);
-  assert.equal(view.file.read(), `model: platforms
+  assert.equal(
+    view.file.read(),
+    `model: platforms
 end: 1 h
 space: {kind: earth}
 places:
@@ -138,7 +156,8 @@ platforms:
   - {template: unit, name: unit1, at: place1}
   - {template: unit, name: unit2, at: {lat: 0 deg, lon: 20.5 deg}}
   - {template: unit, count: 7, in: area1}
-`);
+`,
+  );
   await photograph(page, "editor-made", ".editor");
   await view.click("Run");
   await view.shows("running");
@@ -160,7 +179,9 @@ platforms:
 test("moving, copying and deleting change only their lines, keep units and heights, and are undone", async (t) => {
   const view = await open(t, plane);
   await view.drag([0, 0], [0, -37], () => view.inked([0, -37]));
-  assert.deepEqual(view.lines("Ada"), ["- {template: boat, name: Ada, at: {x: 0 NM, y: 2 NM, z: 5 m}}  # the flagship"]);
+  assert.deepEqual(view.lines("Ada"), [
+    "- {template: boat, name: Ada, at: {x: 0 NM, y: 2 NM, z: 5 m}}  # the flagship",
+  ]);
   await view.drag([100, -100], [-98, 2]);
   assert.deepEqual(view.lines("Bo"), ["- {template: boat, name: Bo, at: port}"]);
   await view.drag([-100, 0], [-100, -100]);
@@ -178,7 +199,9 @@ test("moving, copying and deleting change only their lines, keep units and heigh
 
   await view.point([150, 150]);
   await view.drag([200, 100], [250, 100]);
-  assert.deepEqual(view.lines("field"), ["field: {west: 10 km, east: 25000 m, south: -20 km, north: -10 km}  # the pasture"]);
+  assert.deepEqual(view.lines("field"), [
+    "field: {west: 10 km, east: 25000 m, south: -20 km, north: -10 km}  # the pasture",
+  ]);
   const rest = ["- [-20 km, -15 km, 300 m]", "- [-10 km, -20 km, 300 m]  # last"];
   await view.point([-250, 200]);
   await view.drag([-200, 200], [-200, 150]);
@@ -195,7 +218,10 @@ test("moving, copying and deleting change only their lines, keep units and heigh
   assert.deepEqual(view.lines("port"), ["places: {port: [-10 km, -5 km]}"]);
   assert.deepEqual(view.lines("Bo1"), ["- {template: boat, name: Bo1, at: [-7.4 km, 2.6 km]}"]);
   await view.press("Delete");
-  assert.deepEqual([...view.lines("port"), ...view.lines("Bo")], ["- {template: boat, name: Bo2, at: [20 km, 5 km]}"]);
+  assert.deepEqual(
+    [...view.lines("port"), ...view.lines("Bo")],
+    ["- {template: boat, name: Bo2, at: [20 km, 5 km]}"],
+  );
   const edited = view.file.read();
   await view.press(...Array(11).fill("Control+z"));
   assert.equal(view.file.read(), plane);
@@ -204,15 +230,25 @@ test("moving, copying and deleting change only their lines, keep units and heigh
 });
 
 test("shapes cross the antimeridian the short way, and the page goes to a position and takes a token", async (t) => {
-  const view = await open(t, "model: platforms\nspace: {kind: earth}\n", { centre: "180,0", pixel: 0.01 });
+  const view = await open(t, "model: platforms\nspace: {kind: earth}\n", {
+    centre: "180,0",
+    pixel: 0.01,
+  });
   await view.click("Box");
   await view.drag([-100, -100], [100, 100]);
   await view.drag([100, 100], [150, 100]);
   await view.drag([0, 0], [50, 0]);
-  assert.deepEqual(view.lines("area1"), ["area1: {west: 179.5 deg, east: -178 deg, south: -1 deg, north: 1 deg}"]);
+  assert.deepEqual(view.lines("area1"), [
+    "area1: {west: 179.5 deg, east: -178 deg, south: -1 deg, north: 1 deg}",
+  ]);
   await view.enter("Go to", "33.9 S, 151.2 E");
   await view.address("look=151.2,-33.9,");
-  const positions = { "36:00:00n 14:30:00e": "14.5,36,", "36°15'S 14°30'36\"W": "-14.51,-36.25,", "10° 20°": "20,10,", "5E 6N": "5,6,4" };
+  const positions = {
+    "36:00:00n 14:30:00e": "14.5,36,",
+    "36°15'S 14°30'36\"W": "-14.51,-36.25,",
+    "10° 20°": "20,10,",
+    "5E 6N": "5,6,4",
+  };
   for (const [text, look] of Object.entries(positions)) {
     await view.enter("Go to", text);
     await view.address(`look=${look}`);
@@ -222,7 +258,9 @@ test("shapes cross the antimeridian the short way, and the page goes to a positi
 
   // The browser stands in for a server that wants a token from now on.
   const signed = (route) => route.request().headers().authorization === "Bearer a+b";
-  await view.page.route(/\/edit\//, (route) => (signed(route) ? route.continue() : route.fulfill({ status: 401 })));
+  await view.page.route(/\/edit\//, (route) =>
+    signed(route) ? route.continue() : route.fulfill({ status: 401 }),
+  );
   await view.page.reload();
   await view.page.getByLabel("Token").waitFor();
   await view.page.evaluate(() => (location.hash = "edit&token=a+b"));
@@ -265,8 +303,19 @@ platforms:
   - {template: boat, count: 3, in: spot}
   - {template: boat, table: boats.csv}
 `;
-  const view = await open(t, text, { files: { "more.yaml": "places: {port: [-10 km, 0 km]}\n", "boats.csv": "name,x,y\nCy,0,10000\n" } });
-  const reasons = [[100, 0, "params.far"], [200, 0, "point(20 km"], [0, 100, "scattered"], [0, -100, "table"], [-100, 0, "included"]];
+  const view = await open(t, text, {
+    files: {
+      "more.yaml": "places: {port: [-10 km, 0 km]}\n",
+      "boats.csv": "name,x,y\nCy,0,10000\n",
+    },
+  });
+  const reasons = [
+    [100, 0, "params.far"],
+    [200, 0, "point(20 km"],
+    [0, 100, "scattered"],
+    [0, -100, "table"],
+    [-100, 0, "included"],
+  ];
   for (const [right, down, reason] of reasons) {
     await view.drag([right, down], [right + 30, down + 30]);
     await view.alerts(reason);
@@ -288,7 +337,9 @@ test("a change from outside shows, with coverage and problems at their platform,
   await view.inked([130, -100]);
 
   const name = "<img src=x onerror=alert(1)> #: ";
-  const changed = plane.replace("name: Bo,", `name: "${name}", side: nobodys,`).replace("[10 km, 10 km]", "[20 km, 10 km]");
+  const changed = plane
+    .replace("name: Bo,", `name: "${name}", side: nobodys,`)
+    .replace("[10 km, 10 km]", "[20 km, 10 km]");
   writeFileSync(view.file.path, changed);
   await view.tells([200, -100], name.trim());
   await view.tells([206, -106], "nobodys");

@@ -6,13 +6,18 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { launch, serve, View } from "./harness.js";
 
-const [red, blue] = [[0xd5, 0x5e, 0], [0, 0x72, 0xb2]];
+const [red, blue] = [
+  [0xd5, 0x5e, 0],
+  [0, 0x72, 0xb2],
+];
 const scratch = mkdtempSync(join(tmpdir(), "simnode-web-"));
 const file = join(scratch, "yard.yaml");
 let browser;
 
 before(async () => {
-  writeFileSync(file, `model: platforms
+  writeFileSync(
+    file,
+    `model: platforms
 end: 1 min
 sides: [blue, red]
 areas: {yard: {west: 0 m, east: 400 m, south: 0 m, north: 400 m}}
@@ -24,7 +29,8 @@ templates:
     rules: [{at: 10 s, do: "side = red; tank.fail()"}]
   shed: {side: blue}
 platforms: [{template: van, at: [600 m, 200 m]}, {template: shed, name: hut, at: [900 m, 200 m]}]
-`);
+`,
+  );
   browser = await launch();
 });
 after(() => {
@@ -52,10 +58,19 @@ function paints({ page }, x, y, colour) {
   const check = ([x, y, colour]) => {
     const map = document.querySelector('.map[aria-busy="false"] canvas:last-child');
     if (!map) return false;
-    const [copy, scale] = [new OffscreenCanvas(1, 1).getContext("2d"), Math.min(map.width, map.height) / 1000];
-    copy.drawImage(map, -Math.round(map.width / 2 + (x - 500) * scale), -Math.round(map.height / 2 - (y - 200) * scale));
+    const [copy, scale] = [
+      new OffscreenCanvas(1, 1).getContext("2d"),
+      Math.min(map.width, map.height) / 1000,
+    ];
+    copy.drawImage(
+      map,
+      -Math.round(map.width / 2 + (x - 500) * scale),
+      -Math.round(map.height / 2 - (y - 200) * scale),
+    );
     const pixel = copy.getImageData(0, 0, 1, 1).data;
-    return Array.isArray(colour) ? colour.every((v, i) => Math.abs(pixel[i] - v) < 20) : pixel[3] > 0 === colour;
+    return Array.isArray(colour)
+      ? colour.every((v, i) => Math.abs(pixel[i] - v) < 20)
+      : pixel[3] > 0 === colour;
   };
   return page.waitForFunction(check, [x, y, colour], { polling: 50 });
 }
@@ -73,7 +88,9 @@ test("platforms show their sides, areas and parts on nodes, and in a replay", as
   await paints(view, 900, 200, blue);
   await view.address("time=20s");
   await page.evaluate(() => location.assign(`${location.hash}&select=1`));
-  const tank = page.locator("details").filter({ has: page.locator("summary", { hasText: "tank" }) });
+  const tank = page
+    .locator("details")
+    .filter({ has: page.locator("summary", { hasText: "tank" }) });
   await tank.getByText("false (failed)").waitFor();
   await view.goTo("4 s");
   await paints(view, 600, 200, blue);
@@ -85,10 +102,21 @@ test("platforms show their sides, areas and parts on nodes, and in a replay", as
 
 /** withSector adds a figure to the server's answers, so that the test depends on no sensor. */
 async function withSector(page) {
-  const figures = [{ shape: "sector", layer: "<i>sight", points: [], radius_m: 150, angle_deg: 90, bearing_deg: 90 }];
+  const figures = [
+    {
+      shape: "sector",
+      layer: "<i>sight",
+      points: [],
+      radius_m: 150,
+      angle_deg: 90,
+      bearing_deg: 90,
+    },
+  ];
   await page.route(/\/about$/, async (route) => {
     const about = await (await route.fetch()).json();
-    await route.fulfill({ json: { ...about, kinds: about.kinds.map((kind) => ({ ...kind, figures: true })) } });
+    await route.fulfill({
+      json: { ...about, kinds: about.kinds.map((kind) => ({ ...kind, figures: true })) },
+    });
   });
   await page.route(/\/frame\?/, async (route) => {
     const frame = await (await route.fetch()).body();

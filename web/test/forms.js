@@ -32,7 +32,9 @@ export class Forms {
   }
 
   pick(label, option) {
-    return this.scope.getByRole("combobox", { name: `Choose ${label}`, exact: true }).selectOption(option);
+    return this.scope
+      .getByRole("combobox", { name: `Choose ${label}`, exact: true })
+      .selectOption(option);
   }
 
   /** reveal adds a setting that the form does not show at first. */
@@ -72,6 +74,8 @@ export class Forms {
 
   /** problemsAt are those that stand at a field. */
   problemsAt(label) {
-    return this.scope.locator(".field", { has: this.view.page.getByRole("textbox", { name: label, exact: true }) }).locator(".problem");
+    return this.scope
+      .locator(".field", { has: this.view.page.getByRole("textbox", { name: label, exact: true }) })
+      .locator(".problem");
   }
 }

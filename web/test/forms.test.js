@@ -55,7 +55,8 @@ async function saved() {
   return file.read();
 }
 
-const warnsOfLeaving = () => view.page.evaluate(() => !dispatchEvent(new Event("beforeunload", { cancelable: true })));
+const warnsOfLeaving = () =>
+  view.page.evaluate(() => !dispatchEvent(new Event("beforeunload", { cancelable: true })));
 const focused = (label) => forms.box(label).and(view.page.locator(":focus")).waitFor();
 
 test("a problem stands at its field, marks what holds it, and leads there from the list", async () => {
@@ -80,7 +81,10 @@ test("a bare number keeps its unit or asks for one, an empty field goes, and wha
   await eye.enter("every", "5");
   assert.doesNotMatch(await saved(), /every/);
   await forms.click("‹ All templates");
-  assert.match(await view.page.getByRole("status", { name: "Saving" }).innerText(), /^Not saved: every/);
+  assert.match(
+    await view.page.getByRole("status", { name: "Saving" }).innerText(),
+    /^Not saved: every/,
+  );
   assert.ok(await warnsOfLeaving());
   await view.click("Run");
   await focused("every");
@@ -97,11 +101,17 @@ test("a bare number keeps its unit or asks for one, an empty field goes, and wha
   assert.equal(await move.box("speed").getAttribute("placeholder"), "9 kt");
   await move.enter("speed", "12 kt");
   const { parts } = parse(await saved()).templates.boat;
-  assert.deepEqual(parts, { eye: { is: "sensor", range: "4 km", every: "5 min" }, move: { speed: "12 kt" } });
+  assert.deepEqual(parts, {
+    eye: { is: "sensor", range: "4 km", every: "5 min" },
+    move: { speed: "12 kt" },
+  });
   await forms.click("‹ All templates");
   await forms.click("dinghy");
   await (await forms.unfold("move")).enter("current", "1 kt");
-  assert.deepEqual(parse(await saved()).templates.dinghy.parts.move, { is: "drifter", current: "1 kt" });
+  assert.deepEqual(parse(await saved()).templates.dinghy.parts.move, {
+    is: "drifter",
+    current: "1 kt",
+  });
 });
 
 test("a new name reaches its plain references and nothing else", async () => {
@@ -110,7 +120,10 @@ test("a new name reaches its plain references and nothing else", async () => {
   await forms.scope.getByRole("alert").waitFor();
   await forms.enter("Name of dinghy", "skiff");
   await view.tab("Places");
-  for (const [from, to] of [["port", "quay"], ["bay", "cove"]]) {
+  for (const [from, to] of [
+    ["port", "quay"],
+    ["bay", "cove"],
+  ]) {
     await forms.click(from);
     await forms.enter(`Name of ${from}`, to);
     await forms.click("‹ All places");
@@ -118,7 +131,10 @@ test("a new name reaches its plain references and nothing else", async () => {
   await view.tab("Scenario");
   await (await forms.unfold("sides")).enter("Name of red", "green");
   const names = { dinghy: "skiff", port: "quay", bay: "cove", red: "green" };
-  assert.equal(await saved(), scenario.replace(/\b(dinghy|port|bay|red)\b/g, (name) => names[name]));
+  assert.equal(
+    await saved(),
+    scenario.replace(/\b(dinghy|port|bay|red)\b/g, (name) => names[name]),
+  );
 });
 
 test("a new name reaches scripts, triggers and expressions, in one step of undo", async () => {
@@ -159,22 +175,39 @@ sweep: {vary: {params.@far: [1 km]}}
   await fresh("Places", "port", marked.replaceAll("@", ""));
   await forms.enter("Name of port", "port2");
   await view.tab("Scenario");
-  for (const [section, name] of Object.entries({ params: "far", sides: "red", messages: "found" })) {
+  for (const [section, name] of Object.entries({
+    params: "far",
+    sides: "red",
+    messages: "found",
+  })) {
     await (await forms.unfold(section)).enter(`Name of ${name}`, `${name}2`);
   }
   await view.tab("Templates");
   await forms.click("boat");
-  assert.deepEqual(await forms.scope.getByLabel("Choose extends").getByRole("option").allTextContents(), ["other"]);
+  assert.deepEqual(
+    await forms.scope.getByLabel("Choose extends").getByRole("option").allTextContents(),
+    ["other"],
+  );
   await forms.enter("Name of boat", "boat2");
   await (await forms.unfold("eye")).enter("Name of eye", "eye2");
-  assert.equal(await saved(), marked.replace(/@(\w+)/g, (_, name) => `${name}2`));
+  assert.equal(
+    await saved(),
+    marked.replace(/@(\w+)/g, (_, name) => `${name}2`),
+  );
   await view.click("Undo");
-  assert.equal(await saved(), marked.replace(/@(\w+)/g, (_, name) => (name === "eye" ? name : `${name}2`)));
+  assert.equal(
+    await saved(),
+    marked.replace(/@(\w+)/g, (_, name) => (name === "eye" ? name : `${name}2`)),
+  );
 });
 
 test("the last member takes its section along unless that has a comment, and a broken file has no next step", async () => {
   const rest = "model: platforms\nspace: {kind: earth}\nareas: # mine\n";
-  await fresh("Places", "port", `${rest}  bay: {centre: port, radius: 1 km}\nplaces:\n  port: {lat: 1 deg, lon: 2 deg}\n`);
+  await fresh(
+    "Places",
+    "port",
+    `${rest}  bay: {centre: port, radius: 1 km}\nplaces:\n  port: {lat: 1 deg, lon: 2 deg}\n`,
+  );
   await forms.enter("alt", "30 m");
   assert.match(await saved(), /lon: 2 deg, alt: 30 m/);
   await photograph(view.page, "forms-altitude");
@@ -194,7 +227,14 @@ test("the last member takes its section along unless that has a comment, and a b
 
 test("hostile text stays text in the page and in the file", async () => {
   await fresh("Scenario");
-  const hostile = ['<img src=x onerror="alert(1)">', "a: b # c", "{x: [1}", "*alias", "!!binary &a '", "__proto__"];
+  const hostile = [
+    '<img src=x onerror="alert(1)">',
+    "a: b # c",
+    "{x: [1}",
+    "*alias",
+    "!!binary &a '",
+    "__proto__",
+  ];
   const params = await forms.unfold("params");
   for (const text of hostile) {
     await forms.enter("title", text);
@@ -213,7 +253,10 @@ test("typing survives changes from outside, and lands on the entry at which it b
   await forms.box("count").fill("7");
   writeFileSync(file.path, "platforms: [");
   await forms.scope.getByText("The forms return when").waitFor();
-  const shifted = scenario.replace("platforms:\n  -", "platforms:\n  - {template: boat, name: new}\n  -");
+  const shifted = scenario.replace(
+    "platforms:\n  -",
+    "platforms:\n  - {template: boat, name: new}\n  -",
+  );
   writeFileSync(file.path, shifted);
   await forms.scope.getByText("The forms return when").waitFor({ state: "detached" });
   await focused("count");
@@ -222,9 +265,14 @@ test("typing survives changes from outside, and lands on the entry at which it b
   assert.equal(await saved(), shifted.replace("count: 2", "count: 70"));
 
   await forms.box("count").fill("8");
-  const replaced = shifted.replace("{template: dinghy, count: 2, in: bay}", "{template: boat, name: other}");
+  const replaced = shifted.replace(
+    "{template: dinghy, count: 2, in: bay}",
+    "{template: boat, name: other}",
+  );
   writeFileSync(file.path, replaced);
-  await view.page.waitForFunction(() => document.querySelector('[aria-label="name"]').value === "other");
+  await view.page.waitForFunction(
+    () => document.querySelector('[aria-label="name"]').value === "other",
+  );
   await view.page.keyboard.press("Enter");
   await forms.scope.getByRole("alert").waitFor();
   assert.equal(await saved(), replaced);

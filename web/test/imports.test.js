@@ -10,11 +10,15 @@ function importsOfSources() {
   const src = fileURLToPath(new URL("../src", import.meta.url));
   const bare = (path) => path.replace(/\.tsx?$/, "");
   const files = readdirSync(src, { recursive: true }).filter((file) => /\.tsx?$/.test(file));
-  return new Map(files.map((file) => {
-    const name = bare(file.replaceAll(sep, "/"));
-    const found = readFileSync(join(src, file), "utf8").matchAll(/\b(?:from|import)\s*\(?"(\.[^"]+)"/g);
-    return [name, [...found].map(([, path]) => bare(posix.join(posix.dirname(name), path)))];
-  }));
+  return new Map(
+    files.map((file) => {
+      const name = bare(file.replaceAll(sep, "/"));
+      const found = readFileSync(join(src, file), "utf8").matchAll(
+        /\b(?:from|import)\s*\(?"(\.[^"]+)"/g,
+      );
+      return [name, [...found].map(([, path]) => bare(posix.join(posix.dirname(name), path)))];
+    }),
+  );
 }
 
 /** circles returns a circle for each import that closes one. */

@@ -40,7 +40,10 @@ function paints({ page }, canvas, present, absent = []) {
   return page.waitForFunction(check, [canvas, present, absent], { polling: 50 });
 }
 
-for (const layout of [["--regions", "3"], ["--nodes", "2"]]) {
+for (const layout of [
+  ["--regions", "3"],
+  ["--nodes", "2"],
+]) {
   test(`the split of a grid is seen, and undone by going back, with ${layout.join(" ")}`, async (t) => {
     const view = await open(t, "grid-fault.yaml", ...layout);
     const broken = view.page.locator(".legend").getByText("broken");
@@ -62,8 +65,15 @@ test("routes are coloured by their flow, from one end of the scale to the other"
   const view = await open(t, "queue-network.yaml");
   await view.goTo("2d 00:00:00");
   await view.page.getByText("expected flow (1/h)").waitFor();
-  const ramp = await view.page.locator(".legend .ramp").first().evaluate((element) => element.style.background);
-  const hex = (rgb) => `#${rgb.match(/\d+/g).map((channel) => Number(channel).toString(16).padStart(2, "0")).join("")}`;
+  const ramp = await view.page
+    .locator(".legend .ramp")
+    .first()
+    .evaluate((element) => element.style.background);
+  const hex = (rgb) =>
+    `#${rgb
+      .match(/\d+/g)
+      .map((channel) => Number(channel).toString(16).padStart(2, "0"))
+      .join("")}`;
   const stops = ramp.match(/rgb\(.*?\)/g).map(hex);
   await paints(view, edgeCanvas, [stops[0], stops.at(-1)], [grey]);
 });
@@ -75,7 +85,14 @@ test("animals keep their colours above their grass", async (t) => {
 });
 
 test("a field too large for its cells has the model's colours, and the pointer names them", async (t) => {
-  const view = await open(t, "wildfire.yaml", "--set", "params.side=500", "--set", "params.density=1");
+  const view = await open(
+    t,
+    "wildfire.yaml",
+    "--set",
+    "params.side=500",
+    "--set",
+    "params.density=1",
+  );
   await view.goTo("0d 00:06:00");
   await paints(view, entityCanvas, [green, red, grey]);
   await view.page.getByRole("application").hover();

@@ -11,10 +11,24 @@ test("the folder of a run on two nodes plays elsewhere, without its scenario", a
   const folder = mkdtempSync(join(tmpdir(), "simnode-web-"));
   t.after(() => rmSync(folder, { recursive: true, force: true }));
   const [out, sent] = [join(folder, "out"), join(folder, "sent")];
-  const run = ["run", join(scenarios, "exercise.yaml"), "--end", "20 min", "--nodes", "2", "--tracks", "play", "--out", out, "-o", "json"];
+  const run = [
+    "run",
+    join(scenarios, "exercise.yaml"),
+    "--end",
+    "20 min",
+    "--nodes",
+    "2",
+    "--tracks",
+    "play",
+    "--out",
+    out,
+    "-o",
+    "json",
+  ];
   const { digest } = JSON.parse(execFileSync(simnode(), run, { cwd: folder, stdio: "pipe" }));
   mkdirSync(sent);
-  for (const name of ["summary.json", "tracks.play"]) copyFileSync(join(out, name), join(sent, name));
+  for (const name of ["summary.json", "tracks.play"])
+    copyFileSync(join(out, name), join(sent, name));
   rmSync(out, { recursive: true });
 
   const browser = await launch();
@@ -25,7 +39,12 @@ test("the folder of a run on two nodes plays elsewhere, without its scenario", a
   const { page } = view;
   await view.shows("paused · from a recording");
   await view.drawn();
-  assert.deepEqual(await page.getByRole("tab").allTextContents(), ["Inspect", "Closest pairs", "Plots", "Results"]);
+  assert.deepEqual(await page.getByRole("tab").allTextContents(), [
+    "Inspect",
+    "Closest pairs",
+    "Plots",
+    "Results",
+  ]);
   await photograph(page, "playing", "body");
 
   await view.goTo("600 s");

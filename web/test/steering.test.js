@@ -11,7 +11,17 @@ let page;
 
 before(async () => {
   browser = await launch();
-  server = await servePaused("airspace-us.yaml", "--set", "params.traffic=0.3", "--set", "params.radars=0", "--end", "1h", "--regions", "2");
+  server = await servePaused(
+    "airspace-us.yaml",
+    "--set",
+    "params.traffic=0.3",
+    "--set",
+    "params.radars=0",
+    "--end",
+    "1h",
+    "--regions",
+    "2",
+  );
   view = await View.open(browser, `${server.url}#plot=flights`);
   page = view.page;
   // This is within the last interval of the series.
@@ -71,7 +81,10 @@ test("a plot enlarges, zooms, leaves out an unfinished count and is saved", asyn
 });
 
 test("the mark of a conflict selects both aircraft, and a step keeps them", async () => {
-  const mark = await page.getByTitle(/^conflicts at/).first().elementHandle();
+  const mark = await page
+    .getByTitle(/^conflicts at/)
+    .first()
+    .elementHandle();
   const [, a, b] = (await mark.getAttribute("title")).match(/\na: (\d+)\nb: (\d+)/);
   await mark.dispatchEvent("click");
   await view.address(`select=${a},${b}&`);

@@ -6,9 +6,13 @@ import { build } from "esbuild";
 import { launch, photograph, servePaused, View } from "./harness.js";
 
 test("rows fold where they repeat, alone or in whole cycles", async () => {
-  const { outputFiles } = await build({ entryPoints: [fileURLToPath(new URL("../src/why/fold.ts", import.meta.url))], write: false });
+  const { outputFiles } = await build({
+    entryPoints: [fileURLToPath(new URL("../src/why/fold.ts", import.meta.url))],
+    write: false,
+  });
   const { fold } = await import(`data:text/javascript,${encodeURIComponent(outputFiles[0].text)}`);
-  const text = ({ rows, period }) => (period ? `(${rows.map((row) => row.log).join("")})` : rows[0].log);
+  const text = ({ rows, period }) =>
+    period ? `(${rows.map((row) => row.log).join("")})` : rows[0].log;
   for (const want of ["", "aaa", "a(aaa)b", "xab(abab)ay", "abc(abc)d(ddd)"]) {
     const rows = [...want.replace(/[()]/g, "")].map((line) => ({ log: [line], did: [] }));
     assert.equal(fold(rows).map(text).join(""), want);
@@ -25,7 +29,10 @@ test("the page tells why the grid sheds load", async (t) => {
   const why = (within) => within.getByRole("button", { name: "Why?" }).first().click();
   const chain = async () => {
     await page.getByText("The scenario scheduled that").waitFor();
-    return page.getByRole("list", { name: "Causes" }).getByTitle("Go to just after").allTextContents();
+    return page
+      .getByRole("list", { name: "Causes" })
+      .getByTitle("Go to just after")
+      .allTextContents();
   };
   const times = ["5.23 s", "5.2 s", "5.08 s", "5 s"];
 
@@ -37,7 +44,10 @@ test("the page tells why the grid sheds load", async (t) => {
   await photograph(page, "table");
   const folded = await table.locator("tr").count();
   await table.getByTitle("Unfold").first().click();
-  await table.locator("tr").nth(folded + 1).waitFor();
+  await table
+    .locator("tr")
+    .nth(folded + 1)
+    .waitFor();
   await view.enter("Text", "SHED");
   await page.getByText(/^\d events from/).waitFor();
   await why(table);
@@ -59,7 +69,10 @@ test("the page tells why the grid sheds load", async (t) => {
   assert.deepEqual(await chain(), times.slice(2));
   await view.click("All events");
   await view.click("Sequence");
-  const shed = page.getByRole("figure", { name: "Sequence chart" }).getByRole("button", { name: "shed", exact: true }).first();
+  const shed = page
+    .getByRole("figure", { name: "Sequence chart" })
+    .getByRole("button", { name: "shed", exact: true })
+    .first();
   await shed.scrollIntoViewIfNeeded();
   await photograph(page, "sequence");
   await shed.click();

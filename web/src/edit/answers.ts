@@ -52,7 +52,14 @@ export interface Survey {
 }
 
 /** Template has, if it is included, its place as "file:line:column" and its YAML with every scalar as a text. */
-export interface Template { name: string; doc: string; side: string; included: boolean; file?: string; value?: unknown }
+export interface Template {
+  name: string;
+  doc: string;
+  side: string;
+  included: boolean;
+  file?: string;
+  value?: unknown;
+}
 
 /** Shape is a place, area or route. */
 export interface Shape {
@@ -84,4 +91,6 @@ export interface Platforms {
 export type Coverage = Figured[];
 
 /** Started answers a post to "run", which starts the saved file, paused, as a job of the live view. */
-export interface Started { job: string }
+export interface Started {
+  job: string;
+}

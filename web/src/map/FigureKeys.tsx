@@ -16,30 +16,66 @@ const samples: Record<Figure["shape"], string> = {
 const tones = ["active", "off", "failed"] as const;
 
 /** FigureKeys has the switch of each layer of figures, and explains the tones that the map shows. */
-export function FigureKeys({ scene: { figures, frame, run: { page } } }: { scene: Scene }): JSX.Element {
+export function FigureKeys({
+  scene: {
+    figures,
+    frame,
+    run: { page },
+  },
+}: {
+  scene: Scene;
+}): JSX.Element {
   const shown = frame?.header.figures;
-  const used = tones.filter((tone) => shown?.entities.some((entity) => entity.figures.some((figure) => figure.tone === tone)));
+  const used = tones.filter((tone) =>
+    shown?.entities.some((entity) => entity.figures.some((figure) => figure.tone === tone)),
+  );
   return (
     <>
-      {[...figures.layers].sort(([a], [b]) => a.localeCompare(b)).map(([layer, figure]) => (
-        <Check key={layer} checked={figures.shown(layer)} onChange={() => page.set({ flipped: toggled(page.address.flipped, layerFlipName(layer)) })}>
-          <Sample figure={{ ...figure, tone: undefined }} />
-          <span class="grow">{layer}</span>
-        </Check>
-      ))}
+      {[...figures.layers]
+        .sort(([a], [b]) => a.localeCompare(b))
+        .map(([layer, figure]) => (
+          <Check
+            key={layer}
+            checked={figures.shown(layer)}
+            onChange={() =>
+              page.set({ flipped: toggled(page.address.flipped, layerFlipName(layer)) })
+            }
+          >
+            <Sample figure={{ ...figure, tone: undefined }} />
+            <span class="grow">{layer}</span>
+          </Check>
+        ))}
       {used.length > 0 && (
-        <div class="key categories">{used.map((tone) => <span key={tone}><Sample figure={{ shape: "link", tone }} />{tone}</span>)}</div>
+        <div class="key categories">
+          {used.map((tone) => (
+            <span key={tone}>
+              <Sample figure={{ shape: "link", tone }} />
+              {tone}
+            </span>
+          ))}
+        </div>
       )}
       {shown?.too_many && <p class="muted">Zoom in or select an entity to see its figures.</p>}
     </>
   );
 }
 
-function Sample({ figure }: { figure: Pick<Figure, "shape" | "tone" | "colour" | "dotted"> }): JSX.Element {
+function Sample({
+  figure,
+}: {
+  figure: Pick<Figure, "shape" | "tone" | "colour" | "dotted">;
+}): JSX.Element {
   const { colour, width, dashes, fill } = penOf(figure, grey);
   return (
     <svg class="swatch" viewBox="0 0 16 16" aria-hidden="true">
-      <path d={samples[figure.shape]} stroke={colour} stroke-width={width} stroke-dasharray={dashes.join(" ")} fill={colour} fill-opacity={2 * fill} />
+      <path
+        d={samples[figure.shape]}
+        stroke={colour}
+        stroke-width={width}
+        stroke-dasharray={dashes.join(" ")}
+        fill={colour}
+        fill-opacity={2 * fill}
+      />
     </svg>
   );
 }

@@ -10,7 +10,15 @@ import type { Scene } from "./scene";
 import { attributesOf } from "./styling";
 import { isText, useValues } from "./values";
 
-const operators = { "=": "is", "!=": "is not", ">=": "at least", "<=": "at most", ">": "above", "<": "below", between: "between" };
+const operators = {
+  "=": "is",
+  "!=": "is not",
+  ">=": "at least",
+  "<=": "at most",
+  ">": "above",
+  "<": "below",
+  between: "between",
+};
 
 /** Filter lists the conditions that the entities on the map meet, and adds others. */
 export function Filter({ scene: { run, frame, feed } }: { scene: Scene }): JSX.Element {
@@ -19,8 +27,14 @@ export function Filter({ scene: { run, frame, feed } }: { scene: Scene }): JSX.E
   const counts = where.length > 0 && !feed.error && frame?.header.filtered;
   return (
     <>
-      {counts && <div class="key"><b>{`${formatNumber(counts.passed)} of ${formatNumber(counts.tested)} shown`}</b></div>}
-      {where.map((text) => <Condition key={text} run={run} text={text} />)}
+      {counts && (
+        <div class="key">
+          <b>{`${formatNumber(counts.passed)} of ${formatNumber(counts.tested)} shown`}</b>
+        </div>
+      )}
+      {where.map((text) => (
+        <Condition key={text} run={run} text={text} />
+      ))}
       <details onToggle={(e) => setOpen(e.currentTarget.open)}>
         <summary>Filter</summary>
         {open && <ConditionForm run={run} />}
@@ -33,17 +47,26 @@ function Condition({ run, text }: { run: Run; text: string }): JSX.Element {
   const [, attribute = "", operator, value] = text.match(/^(.*?) *([<>=!]+) *(.*)$/) ?? [];
   const { unit, names } = useValues(run, attribute);
   const missingUnit = Number.isNaN(Number(value)) ? "" : unit;
-  const shown = attribute ? `${attribute} ${operator} ${names.get(Number(value)) ?? value} ${missingUnit}`.trim() : text;
+  const shown = attribute
+    ? `${attribute} ${operator} ${names.get(Number(value)) ?? value} ${missingUnit}`.trim()
+    : text;
   return (
     <div class="row condition">
       <span class="grow">{shown}</span>
-      <IconButton icon="close" label={`Remove ${shown}`} onClick={() => run.page.set({ where: toggled(run.page.address.where, text) })} />
+      <IconButton
+        icon="close"
+        label={`Remove ${shown}`}
+        onClick={() => run.page.set({ where: toggled(run.page.address.where, text) })}
+      />
     </div>
   );
 }
 
 function ConditionForm({ run }: { run: Run }): JSX.Element {
-  const attributes = attributesOf(run.about.kinds.filter((kind) => !kind.tiles), run.about.recording);
+  const attributes = attributesOf(
+    run.about.kinds.filter((kind) => !kind.tiles),
+    run.about.recording,
+  );
   const [attribute, setAttribute] = useState(attributes[0] ?? "");
   const [chosen, setOperator] = useState("=");
   const [problem, setProblem] = useState("");
@@ -53,19 +76,27 @@ function ConditionForm({ run }: { run: Run }): JSX.Element {
   const offered = [...names.values(), ...texts.map((text) => text || '""')];
   const read = (typed: FormDataEntryValue): string => {
     const text = texts.includes(String(typed)) ? String(typed) : String(typed).trim();
-    if (isText(run, attribute)) return /^(["']).*\1$/.test(text) && !texts.includes(text) ? text : `"${text}"`;
+    if (isText(run, attribute))
+      return /^(["']).*\1$/.test(text) && !texts.includes(text) ? text : `"${text}"`;
     const named = [...names].find(([, name]) => name.toLowerCase() === text.toLowerCase());
     if (named) return String(named[0]);
-    const ungrouped = text.replace(/^-?[1-9]\d{0,2}(,\d{3})+(?![\d,])/, (digits) => digits.replaceAll(",", ""));
+    const ungrouped = text.replace(/^-?[1-9]\d{0,2}(,\d{3})+(?![\d,])/, (digits) =>
+      digits.replaceAll(",", ""),
+    );
     // The server converts any other unit.
     const bare = unit && ungrouped.endsWith(unit) ? ungrouped.slice(0, -unit.length).trim() : "";
     return bare && !Number.isNaN(Number(bare)) ? bare : ungrouped;
   };
   const add = async (e: JSX.TargetedSubmitEvent<HTMLFormElement>): Promise<void> => {
     e.preventDefault();
-    const [first, second] = new FormData(e.currentTarget).getAll("value").map(read).sort((a, b) => Number(a) - Number(b));
+    const [first, second] = new FormData(e.currentTarget)
+      .getAll("value")
+      .map(read)
+      .sort((a, b) => Number(a) - Number(b));
     const added = operator === "between" ? [`>=${first}`, `<=${second}`] : [operator + first];
-    const where = [...new Set([...run.page.address.where, ...added.map((test) => attribute + test)])];
+    const where = [
+      ...new Set([...run.page.address.where, ...added.map((test) => attribute + test)]),
+    ];
     try {
       // A frame of no kinds has the server check the conditions before the map depends on them.
       await run.send(filtered("frame?kinds=", where));
@@ -77,19 +108,48 @@ function ConditionForm({ run }: { run: Run }): JSX.Element {
   };
   return (
     <form class="conditions" onSubmit={add}>
-      <select aria-label="Attribute" value={attribute} onChange={(e) => setAttribute(e.currentTarget.value)}>
-        {attributes.map((name) => <option key={name} value={name}>{name}</option>)}
+      <select
+        aria-label="Attribute"
+        value={attribute}
+        onChange={(e) => setAttribute(e.currentTarget.value)}
+      >
+        {attributes.map((name) => (
+          <option key={name} value={name}>
+            {name}
+          </option>
+        ))}
       </select>
-      <select aria-label="Comparison" value={operator} onChange={(e) => setOperator(e.currentTarget.value)}>
-        {comparisons.map(([sign, words]) => <option key={sign} value={sign}>{words}</option>)}
+      <select
+        aria-label="Comparison"
+        value={operator}
+        onChange={(e) => setOperator(e.currentTarget.value)}
+      >
+        {comparisons.map(([sign, words]) => (
+          <option key={sign} value={sign}>
+            {words}
+          </option>
+        ))}
       </select>
       <div class="row" key={attribute}>
         {(operator === "between" ? ["Least", "Most"] : ["Value"]).map((label) => (
-          <input key={label} class="grow" name="value" aria-label={label} placeholder={offered.join(", ")} list="value-names" autocomplete="off" required />
+          <input
+            key={label}
+            class="grow"
+            name="value"
+            aria-label={label}
+            placeholder={offered.join(", ")}
+            list="value-names"
+            autocomplete="off"
+            required
+          />
         ))}
         {unit}
       </div>
-      <datalist id="value-names">{offered.map((name) => <option key={name} value={name} />)}</datalist>
+      <datalist id="value-names">
+        {offered.map((name) => (
+          <option key={name} value={name} />
+        ))}
+      </datalist>
       <button type="submit">Add condition</button>
       {problem && <p role="alert">{problem}</p>}
     </form>

@@ -6,7 +6,9 @@ const quick = 25;
 /** resize takes CSS pixels. Every pixel is written for each picture, so huge screens get fewer than they could show. */
 export function resize(canvas: HTMLCanvasElement, width: number, height: number): void {
   const ratio = Math.min(devicePixelRatio, Math.max(1, Math.sqrt(4e6 / (width * height))));
-  Object.assign(canvas, { width: Math.round(width * ratio), height: Math.round(height * ratio) }).getContext("2d")?.scale(ratio, ratio);
+  Object.assign(canvas, { width: Math.round(width * ratio), height: Math.round(height * ratio) })
+    .getContext("2d")
+    ?.scale(ratio, ratio);
 }
 
 /** Backdrop is a canvas that is drawn only when it changes. While the map moves, a slow one is shifted and stretched instead. */
@@ -36,13 +38,16 @@ export class Backdrop {
     };
     if (drawn?.content !== wanted) {
       now();
-    } else if (JSON.stringify([drawn.p.look, drawn.p.anchorX]) === JSON.stringify([p.look, p.anchorX])) {
+    } else if (
+      JSON.stringify([drawn.p.look, drawn.p.anchorX]) === JSON.stringify([p.look, p.anchorX])
+    ) {
       canvas.style.transform = "";
     } else {
       const { look, kx, ky } = drawn.p;
       const [right, down] = [p.left(look.x) - p.width / 2, p.top(look.y) - p.height / 2];
       canvas.style.transform = `translate(${right}px, ${down}px) scale(${p.kx / kx}, ${p.ky / ky})`;
-      if (drawn.took < quick || Math.abs(right) > p.width / 3 || Math.abs(down) > p.height / 3) now();
+      if (drawn.took < quick || Math.abs(right) > p.width / 3 || Math.abs(down) > p.height / 3)
+        now();
       else this.timer = setTimeout(now, 150);
     }
   }

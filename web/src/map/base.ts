@@ -15,7 +15,8 @@ const inks = new Map([
   ["railways", ["#D3CDDB", "#3B3848"]],
 ]);
 
-export const baseInk = (layer: string, dark: boolean): string => (inks.get(layer) ?? inks.get("") ?? [])[Number(dark)];
+export const baseInk = (layer: string, dark: boolean): string =>
+  (inks.get(layer) ?? inks.get("") ?? [])[Number(dark)];
 
 /** baseFlipName is the name of a layer among the kinds that the user has switched. */
 export const baseFlipName = (layer: string): string => `base:${layer}`;
@@ -29,7 +30,11 @@ export class Base {
   private readonly feed: Feed<Figure[]>;
 
   constructor(private readonly run: Source) {
-    this.feed = new Feed((call, signal) => run.get(call, signal), () => this.take(), () => 0);
+    this.feed = new Feed(
+      (call, signal) => run.get(call, signal),
+      () => this.take(),
+      () => 0,
+    );
     if (run.about.base) this.feed.want("base", "");
   }
 
@@ -39,15 +44,21 @@ export class Base {
 
   /** shown names the layers that are switched on. */
   get shown(): string[] {
-    return [...this.layers.keys()].filter((layer) => !this.run.page.address.flipped.includes(baseFlipName(layer)));
+    return [...this.layers.keys()].filter(
+      (layer) => !this.run.page.address.flipped.includes(baseFlipName(layer)),
+    );
   }
 
   private take(): void {
     const order = [...inks.keys()];
     this.layers = new Map();
-    for (const figure of (this.feed.answer ?? []).toSorted((a, b) => order.indexOf(a.layer) - order.indexOf(b.layer))) {
+    for (const figure of (this.feed.answer ?? []).toSorted(
+      (a, b) => order.indexOf(a.layer) - order.indexOf(b.layer),
+    )) {
       if (!this.layers.has(figure.layer)) this.layers.set(figure.layer, []);
-      this.layers.get(figure.layer)?.push({ area: figure.shape === "area", outline: outlineOf(figure, this.run.about.space) });
+      this.layers
+        .get(figure.layer)
+        ?.push({ area: figure.shape === "area", outline: outlineOf(figure, this.run.about.space) });
     }
     // The answer can be large, and is not asked for again.
     this.feed.answer = undefined;
@@ -59,10 +70,16 @@ export class Base {
     for (const layer of this.shown) {
       g.fillStyle = baseInk(layer, dark);
       g.strokeStyle = g.fillStyle;
-      for (const { area, outline: { lines, box } } of this.layers.get(layer) ?? []) {
+      for (const {
+        area,
+        outline: { lines, box },
+      } of this.layers.get(layer) ?? []) {
         if ((box[2] - box[0]) * p.kx + (box[3] - box[1]) * p.ky < (area ? 4 : 0.1)) continue;
         for (const shift of shifts(box, p)) {
-          const path = traced(new Path2D(), lines.map((line) => onScreen(area ? enclosed(line, p.space) : line, shift, p, area)));
+          const path = traced(
+            new Path2D(),
+            lines.map((line) => onScreen(area ? enclosed(line, p.space) : line, shift, p, area)),
+          );
           if (area) g.fill(path, "evenodd");
           else g.stroke(path);
         }

@@ -5,18 +5,36 @@ import { turnTowards } from "./longitudes";
 import { fit, type Look, Projection } from "./projection";
 
 /** uncovered widens a box on the earth to the remote entities that would lie behind the legend. */
-export function uncovered(space: Space, box: Box, { x, y }: Frame, width: number, height: number, covered: number): Box {
+export function uncovered(
+  space: Space,
+  box: Box,
+  { x, y }: Frame,
+  width: number,
+  height: number,
+  covered: number,
+): Box {
   let wider = box;
   // A wider map may bring others there.
   for (let round = 0, found = true; found && round < 20; round++) {
-    const p = new Projection(space, fitBeside(space, wider, width, height, covered), width, height, covered);
+    const p = new Projection(
+      space,
+      fitBeside(space, wider, width, height, covered),
+      width,
+      height,
+      covered,
+    );
     const middle = (wider[0] + wider[2]) / 2;
     found = false;
     for (let i = 0; i < x.length; i++) {
       const [left, top] = p.point(x[i], y[i]);
       if (left >= covered || !p.shows(left, top)) continue;
       const east = x[i] + turnTowards(x[i], middle);
-      wider = [Math.min(wider[0], east), Math.min(wider[1], y[i]), Math.max(wider[2], east), Math.max(wider[3], y[i])];
+      wider = [
+        Math.min(wider[0], east),
+        Math.min(wider[1], y[i]),
+        Math.max(wider[2], east),
+        Math.max(wider[3], y[i]),
+      ];
       found = true;
     }
   }
@@ -24,7 +42,13 @@ export function uncovered(space: Space, box: Box, { x, y }: Frame, width: number
 }
 
 /** fitBeside is fit for a map whose left is covered by so many pixels. */
-export function fitBeside(space: Space, box: Box, width: number, height: number, covered: number): Look {
+export function fitBeside(
+  space: Space,
+  box: Box,
+  width: number,
+  height: number,
+  covered: number,
+): Look {
   const free = width - covered;
   const look = fit(space, box, free, height);
   look.span *= Math.min(width, height) / Math.min(free, height);

@@ -38,12 +38,16 @@ export class EdgeLayer {
   }
 
   resetScales(): void {
-    this.scales = this.networks.map(({ value, unit }) => new Scale(unit ? `${value} (${unit})` : value, true));
+    this.scales = this.networks.map(
+      ({ value, unit }) => new Scale(unit ? `${value} (${unit})` : value, true),
+    );
   }
 
   take(frame: Frame): void {
     this.frame = frame;
-    this.anyBroken = frame.edges.map(({ flags }) => flags.some((flag) => flag & (brokenForwards | brokenBackwards)));
+    this.anyBroken = frame.edges.map(({ flags }) =>
+      flags.some((flag) => flag & (brokenForwards | brokenBackwards)),
+    );
     frame.edges.forEach(({ forwards, backwards }, n) => {
       for (const value of forwards) this.scales[n].add(value);
       for (const value of backwards) this.scales[n].add(value);
@@ -94,27 +98,40 @@ function pointAt({ left, top, right, down, bend }: Curve, along: number): [numbe
 
 /** pointsAlong returns points of the edges on the screen, closer together than a line of text is high. */
 export function pointsAlong(edges: Edges, p: Projection): [number, number][] {
-  return Array.from(edges.flags, (_, i) => curvesOf(edges, i, p)).flat().flatMap((curve) => {
-    const count = Math.min(Math.ceil(Math.hypot(curve.right, curve.down) / 8), 200);
-    return Array.from({ length: count }, (_, i) => pointAt(curve, i / count));
-  });
+  return Array.from(edges.flags, (_, i) => curvesOf(edges, i, p))
+    .flat()
+    .flatMap((curve) => {
+      const count = Math.min(Math.ceil(Math.hypot(curve.right, curve.down) / 8), 200);
+      return Array.from({ length: count }, (_, i) => pointAt(curve, i / count));
+    });
 }
 
-function drawNetwork(g: CanvasRenderingContext2D, edges: Edges, scale: Scale, p: Projection, theme: Theme): void {
+function drawNetwork(
+  g: CanvasRenderingContext2D,
+  edges: Edges,
+  scale: Scale,
+  p: Projection,
+  theme: Theme,
+): void {
   const curves = Array.from(edges.flags, (_, i) => curvesOf(edges, i, p));
   const inSight = curves.reduce((count, list) => count + list.length, 0);
   const width = inSight > 5000 ? 1 : inSight > 300 ? 1.5 : inSight > 60 || scale.empty ? 2 : 3;
-  const inkOf = (value: number, isBroken: number) => (isBroken ? broken : Number.isFinite(value) ? scale.paletteIndex(value) : plain);
+  const inkOf = (value: number, isBroken: number) =>
+    isBroken ? broken : Number.isFinite(value) ? scale.paletteIndex(value) : plain;
   // A canvas is quickest with one path for each colour.
   const lines = Array.from({ length: broken + 1 }, () => new Path2D());
   const heads = lines.map(() => new Path2D());
   edges.flags.forEach((flags, i) => {
     const forwards = inkOf(edges.forwards[i], flags & brokenForwards);
-    const backwards = flags & oneWay ? forwards : inkOf(edges.backwards[i], flags & brokenBackwards);
+    const backwards =
+      flags & oneWay ? forwards : inkOf(edges.backwards[i], flags & brokenBackwards);
     for (const curve of curves[i]) {
       if (edges.x0[i] === edges.x1[i] && edges.y0[i] === edges.y1[i]) {
         addLoop(lines[forwards], curve, width);
-      } else if (flags & oneWay || (forwards === backwards && (forwards === broken || forwards === plain))) {
+      } else if (
+        flags & oneWay ||
+        (forwards === backwards && (forwards === broken || forwards === plain))
+      ) {
         addCurve(lines[forwards], curve, 0);
         if (flags & oneWay) addHead(heads[forwards], curve, width);
       } else {
@@ -122,7 +139,8 @@ function drawNetwork(g: CanvasRenderingContext2D, edges: Edges, scale: Scale, p:
         addCurve(lines[backwards], curve, -width / 2);
         // Where only one direction has a quantity, an arrowhead says which.
         if (backwards === plain && forwards < shades) addHead(heads[forwards], curve, width);
-        if (forwards === plain && backwards < shades) addHead(heads[backwards], reversed(curve), width);
+        if (forwards === plain && backwards < shades)
+          addHead(heads[backwards], reversed(curve), width);
       }
     }
   });
@@ -142,7 +160,13 @@ function addCurve(path: Path2D, { left, top, right, down, bend }: Curve, shift: 
   const share = shift && shift / Math.hypot(right, down);
   const [x, y] = [left - down * share, top + right * share];
   path.moveTo(x, y);
-  if (bend) path.quadraticCurveTo(x + right / 2 + 2 * bend * down, y + down / 2 - 2 * bend * right, x + right, y + down);
+  if (bend)
+    path.quadraticCurveTo(
+      x + right / 2 + 2 * bend * down,
+      y + down / 2 - 2 * bend * right,
+      x + right,
+      y + down,
+    );
   else path.lineTo(x + right, y + down);
 }
 

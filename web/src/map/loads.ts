@@ -5,26 +5,40 @@ import { nearest, type Projection } from "./projection";
 
 /** loadInks are the colours of the fifths of the scale. The report has the light ones too. */
 export function loadInks(dark: boolean): string[] {
-  return dark ? ["#59626F", "#A08A3F", "#D67F20", "#FA4632", "#FF8FA8"] : ["#B8BEC6", "#F2C14E", "#F08A24", "#D7301F", "#7F0000"];
+  return dark
+    ? ["#59626F", "#A08A3F", "#D67F20", "#FA4632", "#FF8FA8"]
+    : ["#B8BEC6", "#F2C14E", "#F08A24", "#D7301F", "#7F0000"];
 }
 
 /** batch is the most lines of one path, since a canvas is slow with long ones. */
 const batch = 200;
 
 /** drawLoads draws each direction on its right side. */
-export function drawLoads(g: CanvasRenderingContext2D, edges: Edges, max: number, p: Projection, dark: boolean, broken: string): void {
+export function drawLoads(
+  g: CanvasRenderingContext2D,
+  edges: Edges,
+  max: number,
+  p: Projection,
+  dark: boolean,
+  broken: string,
+): void {
   const inks = [...loadInks(dark), broken];
   const lines: number[][] = inks.map(() => []);
-  const inkOf = (value: number, isBroken: number) => (isBroken ? inks.length - 1 : clamp(Math.floor((5 * value) / max) || 0, 0, 4));
+  const inkOf = (value: number, isBroken: number) =>
+    isBroken ? inks.length - 1 : clamp(Math.floor((5 * value) / max) || 0, 0, 4);
   let length = 1;
   for (let i = 0; i < edges.flags.length; i++) {
     const [left, top] = p.point(edges.x0[i], edges.y0[i]);
-    const [right, down] = [nearest(edges.x1[i] - edges.x0[i], p.periodX) * p.kx, -nearest(edges.y1[i] - edges.y0[i], p.periodY) * p.ky];
+    const [right, down] = [
+      nearest(edges.x1[i] - edges.x0[i], p.periodX) * p.kx,
+      -nearest(edges.y1[i] - edges.y0[i], p.periodY) * p.ky,
+    ];
     const [size, flags] = [Math.abs(right) + Math.abs(down), edges.flags[i]];
     if (!size || !p.shows(left, top, size + 10)) continue;
     length += Math.min(size, p.width);
     lines[inkOf(edges.forwards[i], flags & 2)].push(left, top, right, down);
-    if (!(flags & 1)) lines[inkOf(edges.backwards[i], flags & 4)].push(left + right, top + down, -right, -down);
+    if (!(flags & 1))
+      lines[inkOf(edges.backwards[i], flags & 4)].push(left + right, top + down, -right, -down);
   }
   // Where roads are dense they are thin, and leave most of the map free.
   const width = clamp((0.12 * p.width * p.height) / length, 0.7, 5);

@@ -4,12 +4,19 @@
 export function paintedLegend(legend: Element, map: HTMLCanvasElement): HTMLCanvasElement {
   const sheet = document.createElement("div");
   sheet.className = "legend-sheet";
-  sheet.append(...[...legend.querySelectorAll(":scope > :is(.key, .condition, .check:has(:checked))")].map((key) => key.cloneNode(true)));
+  sheet.append(
+    ...[...legend.querySelectorAll(":scope > :is(.key, .condition, .check:has(:checked))")].map(
+      (key) => key.cloneNode(true),
+    ),
+  );
   for (const control of sheet.querySelectorAll("input, button")) control.remove();
   legend.after(sheet);
 
   const [box, ratio] = [sheet.getBoundingClientRect(), map.width / map.clientWidth];
-  const canvas = Object.assign(document.createElement("canvas"), { width: map.width, height: Math.ceil(box.height * ratio) });
+  const canvas = Object.assign(document.createElement("canvas"), {
+    width: map.width,
+    height: Math.ceil(box.height * ratio),
+  });
   const g = canvas.getContext("2d");
   if (g) {
     g.scale(ratio, ratio);
@@ -41,7 +48,8 @@ function paintText(g: CanvasRenderingContext2D, text: Text, style: CSSStyleDecla
     const { left, letters } = lines.get(box.top) ?? { left: box.left, letters: "" };
     lines.set(box.top, { left, letters: letters + text.data[i] });
   }
-  for (const [top, { left, letters }] of lines) g.fillText(letters, left, top + g.measureText(letters).fontBoundingBoxAscent);
+  for (const [top, { left, letters }] of lines)
+    g.fillText(letters, left, top + g.measureText(letters).fontBoundingBoxAscent);
 }
 
 function paintShape(g: CanvasRenderingContext2D, shape: SVGGeometryElement): void {

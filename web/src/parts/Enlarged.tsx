@@ -2,7 +2,12 @@ import type { ComponentChildren, JSX } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { IconButton } from "./Icon";
 
-interface Props { title: string; onSave: (canvas: HTMLCanvasElement) => void; onClose: () => void; children: ComponentChildren }
+interface Props {
+  title: string;
+  onSave: (canvas: HTMLCanvasElement) => void;
+  onClose: () => void;
+  children: ComponentChildren;
+}
 
 /** Enlarged shows a chart across the window. */
 export function Enlarged({ title, onSave, onClose, children }: Props): JSX.Element {

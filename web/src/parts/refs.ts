@@ -7,7 +7,10 @@ export function foldRefs(fields: Field[]): Field[] {
     const [at, key, serial] = fields.slice(i, i + 3);
     const prefix = at.name.match(/^(.*\.|)At$/)?.[1];
     if (prefix !== undefined && key?.name === `${prefix}Key` && serial?.name === `${prefix}Seq`) {
-      folded.push({ name: prefix.slice(0, -1), value: key.value === "0" && serial.value === "0" ? "no event" : `event at ${at.value}` });
+      folded.push({
+        name: prefix.slice(0, -1),
+        value: key.value === "0" && serial.value === "0" ? "no event" : `event at ${at.value}`,
+      });
       i += 2;
     } else folded.push(at);
   }

@@ -7,18 +7,44 @@ import { Poll } from "../poll";
 import { viewPath } from "../run";
 
 /** Parameter mirrors scenario.Parameter. */
-export interface Parameter { path: string; value: string; type: string; default?: string; unit?: string; allowed?: string; doc?: string; file?: boolean }
+export interface Parameter {
+  path: string;
+  value: string;
+  type: string;
+  default?: string;
+  unit?: string;
+  allowed?: string;
+  doc?: string;
+  file?: boolean;
+}
 
 /** Recipe mirrors api.Parameters. */
-export interface Recipe { parameters: Parameter[]; fixed?: string; command?: string; origin?: string }
+export interface Recipe {
+  parameters: Parameter[];
+  fixed?: string;
+  command?: string;
+  origin?: string;
+}
 
 /** Summary is the part of summary.json that the page shows. */
 export interface Summary {
-  results: unknown; own_results?: string[]; units?: Record<string, string>;
-  warnings?: string[]; interrupted?: boolean; end_time_s: number; events: number; digest: string;
+  results: unknown;
+  own_results?: string[];
+  units?: Record<string, string>;
+  warnings?: string[];
+  interrupted?: boolean;
+  end_time_s: number;
+  events: number;
+  digest: string;
 }
 
-export interface Outcome { id: string; recipe?: Recipe; state?: State; summary?: Summary; problem?: string }
+export interface Outcome {
+  id: string;
+  recipe?: Recipe;
+  state?: State;
+  summary?: Summary;
+  problem?: string;
+}
 
 /** useOutcome follows a job until it has its summary. */
 export function useOutcome(page: Host, id: string): Outcome {
@@ -27,13 +53,16 @@ export function useOutcome(page: Host, id: string): Outcome {
     if (!id) return;
     const known: Outcome = { id };
     const abort = new AbortController();
-    const ask = async <T>(path: string, body?: object): Promise<T> => (await page.client.send(path, body, abort.signal)).json();
+    const ask = async <T>(path: string, body?: object): Promise<T> =>
+      (await page.client.send(path, body, abort.signal)).json();
     const poll = new Poll(async () => {
       try {
         known.recipe ??= await ask<Recipe>(viewPath(id, "parameters"));
         known.state = await ask<State>(viewPath(id, "state"));
         if (!known.state.live && !known.state.failure) {
-          known.summary = JSON.parse((await ask<{ summary: string }>("simnode.v1.Cluster/Results", { job: id })).summary);
+          known.summary = JSON.parse(
+            (await ask<{ summary: string }>("simnode.v1.Cluster/Results", { job: id })).summary,
+          );
         }
         known.problem = known.state.failure && `The run has failed: ${known.state.failure}`;
       } catch (error) {
@@ -53,7 +82,8 @@ export function useOutcome(page: Host, id: string): Outcome {
 
 /** flatten names each single value as a sweep does, such as queues.2.wait_s. */
 export function flatten(value: unknown, path: string[] = []): [string, unknown][] {
-  if (typeof value !== "object" || value === null) return path.length ? [[path.join("."), value]] : [];
+  if (typeof value !== "object" || value === null)
+    return path.length ? [[path.join("."), value]] : [];
   return Object.entries(value).flatMap(([key, inner]) => flatten(inner, [...path, key]));
 }
 

@@ -13,7 +13,13 @@ export function stayWhileHidden(run: Run): () => void {
     const { signal } = abort;
     while (document.hidden && !signal.aborted) {
       // A cluster has no such call, and needs none.
-      if (await run.send("stay", signal).then(() => false, (error) => !refusal(error).passing)) return;
+      if (
+        await run.send("stay", signal).then(
+          () => false,
+          (error) => !refusal(error).passing,
+        )
+      )
+        return;
       await new Promise((resolve) => setTimeout(resolve, 3000));
     }
   };

@@ -28,10 +28,23 @@ export class Altitudes {
 }
 
 /** crowdOf returns the mean place of the entities on the globe, unless they are spread all around it. */
-export function crowdOf({ x: longitudes, y: latitudes }: Pick<Frame, "x" | "y">): Point | undefined {
+export function crowdOf({
+  x: longitudes,
+  y: latitudes,
+}: Pick<Frame, "x" | "y">): Point | undefined {
   const mean = (of: (longitude: number, latitude: number) => number) => {
-    return sum(Array.from(longitudes, (longitude, i) => of(longitude * radians, latitudes[i] * radians))) / longitudes.length;
+    return (
+      sum(
+        Array.from(longitudes, (longitude, i) => of(longitude * radians, latitudes[i] * radians)),
+      ) / longitudes.length
+    );
   };
-  const [x, y, z] = [mean((a, b) => Math.cos(a) * Math.cos(b)), mean((a, b) => Math.sin(a) * Math.cos(b)), mean((_, b) => Math.sin(b))];
-  return Math.hypot(x, y, z) > 0.3 ? [Math.atan2(y, x) / radians, Math.atan2(z, Math.hypot(x, y)) / radians] : undefined;
+  const [x, y, z] = [
+    mean((a, b) => Math.cos(a) * Math.cos(b)),
+    mean((a, b) => Math.sin(a) * Math.cos(b)),
+    mean((_, b) => Math.sin(b)),
+  ];
+  return Math.hypot(x, y, z) > 0.3
+    ? [Math.atan2(y, x) / radians, Math.atan2(z, Math.hypot(x, y)) / radians]
+    : undefined;
 }

@@ -12,7 +12,10 @@ export class Renderer {
   /** The constructor throws if the browser has no WebGL. */
   constructor(lost: () => void) {
     const context = this.gl.getContext();
-    const name = context.getParameter(context.getExtension("WEBGL_debug_renderer_info")?.UNMASKED_RENDERER_WEBGL ?? context.RENDERER);
+    const name = context.getParameter(
+      context.getExtension("WEBGL_debug_renderer_info")?.UNMASKED_RENDERER_WEBGL ??
+        context.RENDERER,
+    );
     this.share = /swiftshader|llvmpipe|software|basic render/i.test(name) ? 0.5 : 1;
     this.gl.domElement.addEventListener("webglcontextlost", lost, { signal: this.closed.signal });
   }
@@ -25,21 +28,45 @@ export class Renderer {
 
   /** draw adds objects to a canvas, with a share of its pixels in each direction. */
   draw(g: CanvasRenderingContext2D, camera: Camera, objects: Object3D[], share: number): void {
-    const [width, height] = [g.canvas.width, g.canvas.height].map((side) => Math.ceil(side * share));
-    if (this.gl.domElement.width !== width || this.gl.domElement.height !== height) this.gl.setSize(width, height, false);
+    const [width, height] = [g.canvas.width, g.canvas.height].map((side) =>
+      Math.ceil(side * share),
+    );
+    if (this.gl.domElement.width !== width || this.gl.domElement.height !== height)
+      this.gl.setSize(width, height, false);
     this.gl.render(new Scene().add(...objects), this.lensOf(camera));
     g.drawImage(this.gl.domElement, 0, 0, camera.flat.width, camera.flat.height);
   }
 
   private lensOf(camera: Camera): PerspectiveCamera {
-    const { eye, right, up, forward, focal, distance, middle: [left, top], flat: { width, height } } = camera;
+    const {
+      eye,
+      right,
+      up,
+      forward,
+      focal,
+      distance,
+      middle: [left, top],
+      flat: { width, height },
+    } = camera;
     const lens = new PerspectiveCamera();
     lens.position.copy(eye);
-    lens.quaternion.setFromRotationMatrix(lens.matrix.makeBasis(right, up, forward.clone().negate()));
+    lens.quaternion.setFromRotationMatrix(
+      lens.matrix.makeBasis(right, up, forward.clone().negate()),
+    );
     const altitude = camera.earth ? eye.length() - earthRadius : eye.z;
-    const [near, far] = [Math.max(distance / 100, altitude / 1000), 100 * distance + (camera.earth ? 2 * eye.length() : altitude)];
+    const [near, far] = [
+      Math.max(distance / 100, altitude / 1000),
+      100 * distance + (camera.earth ? 2 * eye.length() : altitude),
+    ];
     const pixel = near / focal;
-    lens.projectionMatrix.makePerspective(-left * pixel, (width - left) * pixel, top * pixel, (top - height) * pixel, near, far);
+    lens.projectionMatrix.makePerspective(
+      -left * pixel,
+      (width - left) * pixel,
+      top * pixel,
+      (top - height) * pixel,
+      near,
+      far,
+    );
     return lens;
   }
 }

@@ -31,9 +31,16 @@ export function Chain({ run, why }: { run: Run; why: string }): JSX.Element {
     <>
       <div class="row">
         <h2 class="grow">{stamp ? "Why is this about to happen?" : "Why did this happen?"}</h2>
-        <button type="button" ref={back} onClick={() => inquire(run, {})}>All events</button>
+        <button type="button" ref={back} onClick={() => inquire(run, {})}>
+          All events
+        </button>
       </div>
-      {due && <p><b>{name.join()}</b> at <EntityLink run={run} id={entity} /> is due at {run.time(Number(due))}</p>}
+      {due && (
+        <p>
+          <b>{name.join()}</b> at <EntityLink run={run} id={entity} /> is due at{" "}
+          {run.time(Number(due))}
+        </p>
+      )}
       <Replayed<Causes> run={run} call={query("causes", { time, done, stamp })} version={version}>
         {(causes) => <Links run={run} causes={causes} pending={!!stamp} />}
       </Replayed>
@@ -41,7 +48,15 @@ export function Chain({ run, why }: { run: Run; why: string }): JSX.Element {
   );
 }
 
-function Links({ run, causes: { events, root }, pending }: { run: Run; causes: Causes; pending: boolean }): JSX.Element {
+function Links({
+  run,
+  causes: { events, root },
+  pending,
+}: {
+  run: Run;
+  causes: Causes;
+  pending: boolean;
+}): JSX.Element {
   const entities = [...new Set(events.map(({ entity }) => entity))];
   const show = (view: string): void => {
     run.page.select(entities);
@@ -50,30 +65,51 @@ function Links({ run, causes: { events, root }, pending }: { run: Run; causes: C
   const lead = (event: Occurrence): string => {
     const effect = events[events.indexOf(event) + 1];
     if (!effect) return pending ? "because of" : "";
-    return effect.time.s > event.time.s ? `because, ${formatDuration(effect.time.s - event.time.s)} earlier` : "because, at the same time";
+    return effect.time.s > event.time.s
+      ? `because, ${formatDuration(effect.time.s - event.time.s)} earlier`
+      : "because, at the same time";
   };
   return (
     <>
       <ol class="chain" aria-label="Causes">
-        {useFolded(run, events, true).map(({ key, event, unfold }) => unfold ? <li key={key}>{unfold}</li> : (
-          <li key={key}>
-            <div class="muted">{lead(event)}</div>
-            <div class="row">
-              <span class="grow"><b>{event.event}</b> at <EntityLink run={run} id={event.entity}>{ownerOf(event)}</EntityLink></span>
-              <When run={run} event={event} />
-            </div>
-            <Payload run={run} fields={event.payload} />
-            <Log event={event} />
-            {event.did.length + event.changes.length > 0 && <Section title="What it did"><Deeds run={run} {...event} /></Section>}
-          </li>
-        ))}
+        {useFolded(run, events, true).map(({ key, event, unfold }) =>
+          unfold ? (
+            <li key={key}>{unfold}</li>
+          ) : (
+            <li key={key}>
+              <div class="muted">{lead(event)}</div>
+              <div class="row">
+                <span class="grow">
+                  <b>{event.event}</b> at{" "}
+                  <EntityLink run={run} id={event.entity}>
+                    {ownerOf(event)}
+                  </EntityLink>
+                </span>
+                <When run={run} event={event} />
+              </div>
+              <Payload run={run} fields={event.payload} />
+              <Log event={event} />
+              {event.did.length + event.changes.length > 0 && (
+                <Section title="What it did">
+                  <Deeds run={run} {...event} />
+                </Section>
+              )}
+            </li>
+          ),
+        )}
       </ol>
-      <p>{roots[root]} {root === "more" && <Link onClick={() => inquire(run, { why: placeOf(events[0]) })}>Earlier causes</Link>}</p>
+      <p>
+        {roots[root]}{" "}
+        {root === "more" && (
+          <Link onClick={() => inquire(run, { why: placeOf(events[0]) })}>Earlier causes</Link>
+        )}
+      </p>
       {entities.length > 1 && <Sequence run={run} events={events} chosen={[]} />}
       {entities.length > 0 && (
         <p class="muted">
-          What a handler does also depends on its state. See <Link onClick={() => show("states")}>the states</Link>{" "}
-          or <Link onClick={() => show("sequence")}>all messages</Link> of these entities.
+          What a handler does also depends on its state. See{" "}
+          <Link onClick={() => show("states")}>the states</Link> or{" "}
+          <Link onClick={() => show("sequence")}>all messages</Link> of these entities.
         </p>
       )}
     </>

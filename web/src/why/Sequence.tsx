@@ -10,10 +10,23 @@ const rowHeight = 30;
 const fewColumns = 4;
 
 /** Sequence draws entities as columns and events as rows, with an arrow from each cause to its event. */
-export function Sequence({ run, events, chosen }: { run: Run; events: Occurrence[]; chosen: string[] }): JSX.Element {
+export function Sequence({
+  run,
+  events,
+  chosen,
+}: {
+  run: Run;
+  events: Occurrence[];
+  chosen: string[];
+}): JSX.Element {
   const rows = useFolded(run, events);
-  const involved = [...new Set([...chosen, ...events.flatMap((event) => [event.source, event.entity])])].filter((id) => id !== "0");
-  const columns = involved.length <= fewColumns ? involved : involved.slice(0, Math.max(chosen.length, fewColumns - 1));
+  const involved = [
+    ...new Set([...chosen, ...events.flatMap((event) => [event.source, event.entity])]),
+  ].filter((id) => id !== "0");
+  const columns =
+    involved.length <= fewColumns
+      ? involved
+      : involved.slice(0, Math.max(chosen.length, fewColumns - 1));
   const name = (id: string): string => {
     const own = events.findLast(({ entity }) => entity === id);
     return own ? ownerOf(own) : nameOf(run.known.get(id) ?? { id, kind: "entity" });
@@ -21,40 +34,88 @@ export function Sequence({ run, events, chosen }: { run: Run; events: Occurrence
   const heads = columns.length < involved.length ? [...columns, "others"] : columns;
   const margin = 8 + 7 * Math.max(4, ...events.map((event) => run.time(event.time.s).length));
   const width = Math.max(72, (396 - margin) / heads.length);
-  const x = (id: string): number => margin + width * ((columns.includes(id) ? columns.indexOf(id) : columns.length) + 0.5);
+  const x = (id: string): number =>
+    margin + width * ((columns.includes(id) ? columns.indexOf(id) : columns.length) + 0.5);
   const y = (row: number): number => rowHeight * (row + 0.75);
   const size = { width: margin + width * heads.length, height: rowHeight * rows.length + 4 };
 
   const arrow = (event: Occurrence, row: number): string | undefined => {
     const cause = event.cause === undefined ? undefined : events[event.cause];
-    const [source, from] = [cause?.entity ?? event.source, rows.findIndex((other) => !other.unfold && other.event === cause)];
+    const [source, from] = [
+      cause?.entity ?? event.source,
+      rows.findIndex((other) => !other.unfold && other.event === cause),
+    ];
     const [x0, x1, y1] = [x(source), x(event.entity), y(row)];
     if (source === "0" || (x0 === x1 && from < 0)) return undefined;
     // A message whose sending is not among the rows is drawn level.
-    return x0 === x1 ? `M${x0},${y(from)}C${x0 - 34},${y(from)} ${x1 - 34},${y1} ${x1},${y1}` : `M${x0},${from < 0 ? y1 : y(from)}L${x1},${y1}`;
+    return x0 === x1
+      ? `M${x0},${y(from)}C${x0 - 34},${y(from)} ${x1 - 34},${y1} ${x1},${y1}`
+      : `M${x0},${from < 0 ? y1 : y(from)}L${x1},${y1}`;
   };
   return (
     <figure class="sequence" aria-label="Sequence chart">
       <div class="heads" style={{ width: `${size.width}px`, paddingLeft: `${margin}px` }}>
-        {heads.map((id) => id === "others" ? <b key={id}>others</b> : <b key={id} title={name(id)}>{name(id)}</b>)}
+        {heads.map((id) =>
+          id === "others" ? (
+            <b key={id}>others</b>
+          ) : (
+            <b key={id} title={name(id)}>
+              {name(id)}
+            </b>
+          ),
+        )}
       </div>
       <div class="sheet" style={{ width: `${size.width}px` }}>
         <svg {...size} aria-hidden="true">
-          <marker id="arrowhead" markerUnits="userSpaceOnUse" markerWidth="8" markerHeight="8" refX="11" refY="4" orient="auto"><path d="M0,0L8,4L0,8z" /></marker>
-          {heads.map((id) => <path key={id} class="lifeline" d={`M${x(id)},0V${size.height}`} />)}
-          {rows.map(({ key, event, unfold }, row) => !unfold && (
-            <g key={key}>
-              <path class={event.source === event.entity ? "timer" : "message"} d={arrow(event, row)} marker-end="url(#arrowhead)" />
-              <circle class={event.log.length || event.failure ? "logged" : ""} cx={x(event.entity)} cy={y(row)} r="3.5" />
-            </g>
+          <marker
+            id="arrowhead"
+            markerUnits="userSpaceOnUse"
+            markerWidth="8"
+            markerHeight="8"
+            refX="11"
+            refY="4"
+            orient="auto"
+          >
+            <path d="M0,0L8,4L0,8z" />
+          </marker>
+          {heads.map((id) => (
+            <path key={id} class="lifeline" d={`M${x(id)},0V${size.height}`} />
           ))}
+          {rows.map(
+            ({ key, event, unfold }, row) =>
+              !unfold && (
+                <g key={key}>
+                  <path
+                    class={event.source === event.entity ? "timer" : "message"}
+                    d={arrow(event, row)}
+                    marker-end="url(#arrowhead)"
+                  />
+                  <circle
+                    class={event.log.length || event.failure ? "logged" : ""}
+                    cx={x(event.entity)}
+                    cy={y(row)}
+                    r="3.5"
+                  />
+                </g>
+              ),
+          )}
         </svg>
         {rows.map(({ key, event, unfold }, row) => (
-          <div key={key} class={unfold ? "moment folded" : "moment"} style={{ top: `${rowHeight * row}px` }}>
+          <div
+            key={key}
+            class={unfold ? "moment folded" : "moment"}
+            style={{ top: `${rowHeight * row}px` }}
+          >
             {unfold ?? (
               <>
                 <span class="muted">{run.time(event.time.s)}</span>
-                <button type="button" class="link named" style={{ left: `${x(event.entity)}px`, maxWidth: `${width + 12}px` }} title={summary(event)} onClick={() => inquire(run, { why: key })}>
+                <button
+                  type="button"
+                  class="link named"
+                  style={{ left: `${x(event.entity)}px`, maxWidth: `${width + 12}px` }}
+                  title={summary(event)}
+                  onClick={() => inquire(run, { why: key })}
+                >
                   {event.event}
                 </button>
               </>
@@ -68,5 +129,7 @@ export function Sequence({ run, events, chosen }: { run: Run; events: Occurrence
 
 function summary(event: Occurrence): string {
   const fields = event.payload.map((field) => `${field.name} ${formatField(field)}`);
-  return [`${event.event} at ${ownerOf(event)}`, ...fields, ...event.log, "Click to see why."].join("\n");
+  return [`${event.event} at ${ownerOf(event)}`, ...fields, ...event.log, "Click to see why."].join(
+    "\n",
+  );
 }

@@ -12,10 +12,38 @@ export interface Occurrence extends Event {
   failure?: string;
 }
 
-export interface Occurrences { events: Occurrence[]; linked: Brief[] }
-export interface Causes extends Occurrences { root: "setup" | "start" | "phase" | "input" | "fork" | "more" }
-export interface Events extends Occurrences { from: Moment; to: Moment; count: number }
-export interface Lanes { from: Moment; to: Moment; entities: EntityLanes[] }
-export interface EntityLanes { id: string; kind: string; label?: string; until: Moment; lanes: Lane[]; more: boolean }
-export interface Lane { name: string; count: number; spans: Span[] }
-export interface Span { time: Moment; done: number; field: Field }
+export interface Occurrences {
+  events: Occurrence[];
+  linked: Brief[];
+}
+export interface Causes extends Occurrences {
+  root: "setup" | "start" | "phase" | "input" | "fork" | "more";
+}
+export interface Events extends Occurrences {
+  from: Moment;
+  to: Moment;
+  count: number;
+}
+export interface Lanes {
+  from: Moment;
+  to: Moment;
+  entities: EntityLanes[];
+}
+export interface EntityLanes {
+  id: string;
+  kind: string;
+  label?: string;
+  until: Moment;
+  lanes: Lane[];
+  more: boolean;
+}
+export interface Lane {
+  name: string;
+  count: number;
+  spans: Span[];
+}
+export interface Span {
+  time: Moment;
+  done: number;
+  field: Field;
+}

@@ -1,16 +1,24 @@
 // Finds rows that repeat, alone or in a cycle.
 import type { Occurrence } from "./answers";
 
-export type Foldable = Pick<Occurrence, "time" | "done" | "entity" | "event" | "source" | "payload" | "log" | "did" | "failure">;
+export type Foldable = Pick<
+  Occurrence,
+  "time" | "done" | "entity" | "event" | "source" | "payload" | "log" | "did" | "failure"
+>;
 
 /** Stretch is one row or, if it has a period, rows that repeat so many rows before them. */
-export interface Stretch<T> { rows: T[]; period: number }
+export interface Stretch<T> {
+  rows: T[];
+  period: number;
+}
 
 const longestPeriod = 24;
 const fewestFolded = 3;
 
 export function fold<T extends Foldable>(rows: T[]): Stretch<T>[] {
-  const looks = rows.map((e) => JSON.stringify([e.entity, e.event, e.source, e.payload, e.log, e.did.length, e.failure]));
+  const looks = rows.map((e) =>
+    JSON.stringify([e.entity, e.event, e.source, e.payload, e.log, e.did.length, e.failure]),
+  );
   const stretches: Stretch<T>[] = [];
   // visible counts the rows since the last fold: only those can be referred to.
   for (let i = 0, visible = 0; i < rows.length; ) {

@@ -9,23 +9,45 @@ import { usesRenamed } from "./rename";
 export const tabs = ["templates", "platforms", "places", "scenario", "problems", "text"];
 export const shapeSections = ["places", "areas", "routes"];
 export const tabOf = ([section]: Path): string =>
-  section === "templates" || section === "platforms" ? section : shapeSections.includes(String(section)) ? "places" : "scenario";
+  section === "templates" || section === "platforms"
+    ? section
+    : shapeSections.includes(String(section))
+      ? "places"
+      : "scenario";
 
 /** Objection is why a text was not saved. Each of its choices would be. */
-export interface Objection { text: string; choices?: string[] }
+export interface Objection {
+  text: string;
+  choices?: string[];
+}
 /** Typed is a text that is not saved yet, with the field, the file and the saved text at which it was begun. */
-export interface Typed { text: string; label: string; path: Path; root?: Value; from: string; objection?: Objection }
+export interface Typed {
+  text: string;
+  label: string;
+  path: Path;
+  root?: Value;
+  from: string;
+  objection?: Objection;
+}
 
 /** followed finds a path again after a change of the file, which may have removed its owner or shifted the items of lists. */
 export function followed(path: Path, before?: Value, after?: Value): Path | undefined {
   const found = [...path];
   for (const [depth, step] of path.entries()) {
-    const [was, is] = [valueAt(before, path.slice(0, depth)), valueAt(after, found.slice(0, depth))];
+    const [was, is] = [
+      valueAt(before, path.slice(0, depth)),
+      valueAt(after, found.slice(0, depth)),
+    ];
     if (depth >= 2 && was !== undefined && is === undefined) return undefined;
     if (typeof step === "string" || !Array.isArray(was) || !Array.isArray(is)) continue;
     const name = (item: Value) => valueAt(item, ["name"]);
-    if (is.length === was.length && is.every((item, i) => (i === step ? name(item) === name(was[i]) : same(item, was[i])))) continue;
-    const twins = (list: Value[]) => list.flatMap((item, i) => (same(name(item) ?? item, name(was[step]) ?? was[step]) ? i : []));
+    if (
+      is.length === was.length &&
+      is.every((item, i) => (i === step ? name(item) === name(was[i]) : same(item, was[i])))
+    )
+      continue;
+    const twins = (list: Value[]) =>
+      list.flatMap((item, i) => (same(name(item) ?? item, name(was[step]) ?? was[step]) ? i : []));
     found[depth] = twins(is)[twins(was).indexOf(step)];
     if (found[depth] === undefined) return undefined;
   }
@@ -47,7 +69,11 @@ export class Panel {
   private selection = "[]";
   private root?: Value;
 
-  constructor(readonly editor: Editor, reference: Reference, readonly draft = editor.draft) {
+  constructor(
+    readonly editor: Editor,
+    reference: Reference,
+    readonly draft = editor.draft,
+  ) {
     this.book = new Book(editor, reference);
     this.guided = !draft.get(["platforms"]);
     this.tab = this.guided ? "templates" : "platforms";
@@ -70,7 +96,9 @@ export class Panel {
       this.visits++;
       if (editor.selected.length && this.tab !== "text") this.tab = tabOf(editor.selected[0]);
     } else if (editor.selected.length === 1 && this.root !== draft.get([])) {
-      editor.selected = [followed(editor.selected[0], this.root, draft.get([])) ?? editor.selected[0]];
+      editor.selected = [
+        followed(editor.selected[0], this.root, draft.get([])) ?? editor.selected[0],
+      ];
     }
     [this.selection, this.root] = [JSON.stringify(editor.selected), draft.get([])];
   }
@@ -89,15 +117,24 @@ export class Panel {
   /** put sets or removes a value. A part that the file gives by its kind alone gets its long form. */
   put(path: Path, to?: Value): Objection | undefined {
     const [above, is] = [path.slice(0, -1), this.draft.get(path.slice(0, -1))];
-    const long = typeof is === "string" && this.book.kind(above) ? [{ set: above, to: { is } }] : [];
-    return this.apply(...long, ...(to === undefined ? this.editor.removals([path]) : [{ set: path, to }]));
+    const long =
+      typeof is === "string" && this.book.kind(above) ? [{ set: above, to: { is } }] : [];
+    return this.apply(
+      ...long,
+      ...(to === undefined ? this.editor.removals([path]) : [{ set: path, to }]),
+    );
   }
 
   rename(path: Path, to: string): Objection | undefined {
     const section = String(path[0]);
-    if (!to || (path.length === 2 && this.book.names(section).includes(to))) return { text: "It needs a name that is not in use." };
-    const objection = this.apply(...usesRenamed(this.book, this.draft, path, to), { rename: path, to });
-    for (const typed of objection ? [] : this.typed) if (within(typed.path, path)) typed.path = typed.path.with(path.length - 1, to);
+    if (!to || (path.length === 2 && this.book.names(section).includes(to)))
+      return { text: "It needs a name that is not in use." };
+    const objection = this.apply(...usesRenamed(this.book, this.draft, path, to), {
+      rename: path,
+      to,
+    });
+    for (const typed of objection ? [] : this.typed)
+      if (within(typed.path, path)) typed.path = typed.path.with(path.length - 1, to);
     if (objection || JSON.stringify([path]) !== this.selection) return objection;
     this.selection = JSON.stringify([[section, to]]); // The forms stay, and with them the focus.
     this.editor.select([[section, to]]);
