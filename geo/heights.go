@@ -3,7 +3,6 @@ package geo
 import (
 	"fmt"
 
-	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/sim"
 )
@@ -20,9 +19,7 @@ func ReadHeights(b *sim.Builder, file sim.File) (Heights, error) {
 		return Heights{}, fmt.Errorf("%s: %w", file.Name, err)
 	}
 	warnOf(b, file, grid.Warnings)
-	if a := annex.Of(b); a.Terrain == nil {
-		a.Terrain = grid.Terrain()
-	}
+	grid.Draw(b)
 	return Heights{grid}, nil
 }
 

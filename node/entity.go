@@ -57,7 +57,7 @@ type table struct {
 	// byKind holds the slots in use by kind. It is nil until the first phase or read; see
 	// indexKinds.
 	byKind []slotSet
-	// memos holds, by slot, what shortcut.Memo keeps.
+	// memos holds, by slot, what sim.Memo keeps.
 	memos map[uint32]map[any]any
 }
 

@@ -6,7 +6,6 @@ import (
 	"runtime"
 	"strings"
 
-	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -104,8 +103,8 @@ func (r *region) currentFailure() *Failure {
 
 // nameOf returns an entity's name in brackets, after a space, or "" if it has none.
 func (w *world) nameOf(id sim.EntityID) string {
-	if name := annex.Of(w.prog).Name; name != nil && name(uint64(id)) != fmt.Sprint(id) {
-		return " (" + name(uint64(id)) + ")"
+	if name := w.prog.EntityName; name != nil && name(id) != fmt.Sprint(id) {
+		return " (" + name(id) + ")"
 	}
 	return ""
 }

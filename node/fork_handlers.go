@@ -6,8 +6,6 @@ import (
 	"sync"
 	"unsafe"
 
-	"github.com/simnode/simnode/internal/base/annex"
-	"github.com/simnode/simnode/internal/base/forking"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -23,7 +21,7 @@ func (w *world) fork(at sim.Time) error {
 	for _, r := range w.rs {
 		r.ents.each(func(_ uint32, e *entity) { e.rng = w.prog.Stream(e.id) })
 	}
-	hooks := &annex.Of(w.prog).Fork
+	hooks := &w.prog.Fork
 	handlers := slices.Concat(hooks.Handlers, hooks.Adapters)
 	if len(handlers) == 0 || at == 0 {
 		return nil
@@ -46,9 +44,9 @@ func (w *world) fork(at sim.Time) error {
 }
 
 // runForkHandlers goes through the entities by ID, so that every layout reports the same failure.
-func (r *region) runForkHandlers(handlers []forking.Handler, at sim.Time) {
+func (r *region) runForkHandlers(handlers []sim.ForkHandler, at sim.Time) {
 	defer r.recoverFailure()
-	byKind := make([][]forking.Handler, len(r.kinds))
+	byKind := make([][]sim.ForkHandler, len(r.kinds))
 	for _, h := range handlers {
 		byKind[h.Kind] = append(byKind[h.Kind], h)
 	}

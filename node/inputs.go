@@ -45,7 +45,7 @@ func (c *inputCursor) refresh(j *sim.Journal) {
 // journal has left behind stays where it is, and so holds its region rather than skip inputs.
 func (c *inputCursor) read(j *sim.Journal) {
 	final, fence := j.Final()
-	if c.at < journal.Gone(j).Before {
+	if c.at < j.Forgotten().Before {
 		return
 	}
 	c.final, c.fence = final, fence

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -32,7 +31,7 @@ type Figured struct {
 	Selected bool
 	Figures  []sim.Figure
 	// Volumes is indexed like Figures.
-	Volumes map[int]*annex.Volume `json:",omitempty"`
+	Volumes map[int]*sim.Volume `json:",omitempty"`
 }
 
 // TooMany reports whether Entities holds only the selection.
@@ -71,13 +70,13 @@ func (r *region) figured(slot uint32, t sim.Time, volumes bool) Figured {
 		if f.Relative {
 			f.Bearing, f.Relative = f.Bearing+r.course(slot, t), false
 		}
-		if volume := *annex.Of(f); volume != nil && volumes {
+		if f.Volume != nil && volumes {
 			if x.Volumes == nil {
-				x.Volumes = map[int]*annex.Volume{}
+				x.Volumes = map[int]*sim.Volume{}
 			}
-			x.Volumes[i] = volume()
+			x.Volumes[i] = f.Volume()
 		}
-		*annex.Of(f) = nil
+		f.Volume = nil
 	}
 	return x
 }

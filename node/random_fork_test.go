@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/internal/base/tier"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
@@ -67,7 +66,7 @@ func runReferenceFork(p *sim.Program, at sim.Time) refOutcome {
 		e.rng, e.chain = p.Stream(e.id), 0
 		r.self, r.msg = e, sim.Message{Time: at}
 		c.Begin(at, e.id, &e.rng, &r.msg)
-		for _, h := range annex.Of(p).Fork.Handlers {
+		for _, h := range p.Fork.Handlers {
 			if h.Kind == e.kind {
 				h.Run(c, e.state.At(0))
 			}

@@ -3,6 +3,7 @@ package node
 import (
 	"math/bits"
 
+	"github.com/simnode/simnode/internal/base/timeheap"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -106,7 +107,7 @@ func (c *scheduler) chooseEagerly() (best int, bestBound sim.Time) {
 // readyQueues holds the regions that can run, in a queue for each worker. A region always joins
 // the same queue, so that its memory stays in the cache of one processor.
 type readyQueues struct {
-	queues []timeHeap
+	queues []timeheap.Heap[sim.Time, int]
 	// filled has a bit for each queue that holds a region.
 	filled []uint64
 	// home holds the worker of each region.
@@ -118,7 +119,7 @@ type readyQueues struct {
 
 func newReadyQueues(own []*region, regions, workers int) readyQueues {
 	q := readyQueues{
-		queues: make([]timeHeap, workers),
+		queues: make([]timeheap.Heap[sim.Time, int], workers),
 		filled: make([]uint64, (workers+63)/64),
 		home:   make([]int, regions),
 		queued: make([]bool, regions),
@@ -131,7 +132,7 @@ func newReadyQueues(own []*region, regions, workers int) readyQueues {
 
 func (q *readyQueues) add(region int, next sim.Time) {
 	worker := q.home[region]
-	q.queues[worker].push(timedRegion{next, region})
+	q.queues[worker].Push(next, region)
 	q.filled[worker/64] |= 1 << (worker % 64)
 	q.queued[region] = true
 	q.count++
@@ -145,46 +146,11 @@ func (q *readyQueues) take(worker int) int {
 			worker = 64*word + bits.TrailingZeros64(q.filled[word])
 		}
 	}
-	region := q.queues[worker].pop().region
+	region := q.queues[worker].Pop()
 	if len(q.queues[worker]) == 0 {
 		q.filled[worker/64] &^= 1 << (worker % 64)
 	}
 	q.queued[region] = false
 	q.count--
 	return region
-}
-
-type timedRegion struct {
-	next   sim.Time
-	region int
-}
-
-// timeHeap is a binary heap with the earliest region first. Package heap would allocate at each push.
-type timeHeap []timedRegion
-
-func (h *timeHeap) push(x timedRegion) {
-	list := append(*h, x)
-	i := len(list) - 1
-	for ; i > 0 && x.next < list[(i-1)/2].next; i = (i - 1) / 2 {
-		list[i] = list[(i-1)/2]
-	}
-	list[i] = x
-	*h = list
-}
-
-func (h *timeHeap) pop() timedRegion {
-	list, last := *h, len(*h)-1
-	first, i := list[0], 0
-	for child := 1; child < last; i, child = child, 2*child+1 {
-		if child+1 < last && list[child+1].next < list[child].next {
-			child++
-		}
-		if list[child].next >= list[last].next {
-			break
-		}
-		list[i] = list[child]
-	}
-	list[i] = list[last]
-	*h = list[:last]
-	return first
 }

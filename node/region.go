@@ -5,7 +5,6 @@ import (
 	"math/bits"
 	"sync/atomic"
 
-	"github.com/simnode/simnode/internal/base/undo"
 	"github.com/simnode/simnode/internal/geo/places"
 	"github.com/simnode/simnode/internal/recovery/stuck"
 	"github.com/simnode/simnode/node/internal/eventqueue"
@@ -64,7 +63,6 @@ type region struct {
 	needsSlowPath bool
 	// speculating is nil unless the region has run beyond its bound, and has not settled yet.
 	speculating *speculator
-	undoContext undo.Context
 	// digested holds the hash of the current event's large payload, and replaces the event's body
 	// in the digest.
 	digested sim.Body

@@ -1,31 +1,21 @@
 package node
 
-import (
-	"github.com/simnode/simnode/internal/base/annex"
-	"github.com/simnode/simnode/internal/shortcut"
-	"github.com/simnode/simnode/sim"
-)
+import "github.com/simnode/simnode/sim"
 
-// redirect sends the actions of the region's handlers to e, shortcuts included.
-func (r *region) redirect(e engine) {
-	r.undoContext.Redirect(e)
-	*annex.Of(r.ctx) = e
-}
-
-// NearPassing implements shortcut.Engine.
-func (r *region) NearPassing(radius float64, kinds sim.KindSet, f shortcut.Filter) []sim.Seen {
+// NearPassing implements sim.ShortcutEngine.
+func (r *region) NearPassing(radius float64, kinds sim.KindSet, f sim.Filter) []sim.Seen {
 	q := r.queryNear(radius, kinds)
 	return r.untag(r.view.scene.NearPassing(q, f))
 }
 
-// Revision implements shortcut.Engine.
+// Revision implements sim.ShortcutEngine.
 func (r *region) Revision(kinds sim.KindSet) uint64 {
 	r.needSpace("See")
 	r.view.advance(r.msg.Time)
 	return r.view.scene.Revision(kinds)
 }
 
-// Memos implements shortcut.Engine.
+// Memos implements sim.ShortcutEngine.
 func (r *region) Memos() map[any]any {
 	t, slot := &r.ents, r.slot
 	if t.memos == nil {

@@ -5,8 +5,6 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/internal/base/exactsum"
-	"github.com/simnode/simnode/internal/base/undo"
-	"github.com/simnode/simnode/internal/shortcut"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -15,7 +13,7 @@ type engine interface {
 	sim.Engine
 	sim.TileEngine
 	sim.Logger
-	shortcut.Engine
+	sim.ShortcutEngine
 	exactsum.Gatherer[sim.KindSet]
 }
 
@@ -53,9 +51,6 @@ type speculator struct {
 	share
 }
 
-// UseContext implements undo.Engine.
-func (r *region) UseContext(c undo.Context) { r.undoContext = c }
-
 func newSpeculator(r *region, x *rounds) *speculator {
 	s := &speculator{region: r, rounds: x, ownKinds: r.kinds, guardedKinds: slices.Clone(r.kinds), spareOut: make([]*outbox, len(r.out))}
 	s.slowAt = -1
@@ -74,7 +69,7 @@ func newSpeculator(r *region, x *rounds) *speculator {
 		if k.Tiles || k.HasStateCodec() {
 			s.guardedKinds[i] = postponing
 		} else {
-			how = newStateCopy(r.undoContext.StateType(i), k.Leave != nil)
+			how = newStateCopy(k.StateType(), k.Leave != nil)
 		}
 		s.copies = append(s.copies, how)
 	}
@@ -218,7 +213,7 @@ func (s *speculator) Self() (kind uint16, state unsafe.Pointer, place *sim.Vec) 
 // failure, that postpones the event.
 func (s *speculator) TouchTile(uint32) { s.region.breach("a write to a tile cannot be undone") }
 
-// Memos implements shortcut.Engine. Undo drops the entity's memos, which are then derived anew.
+// Memos implements sim.ShortcutEngine. Undo drops the entity's memos, which are then derived anew.
 func (s *speculator) Memos() map[any]any {
 	r, slot := s.region, s.region.slot
 	s.onUndo(func() { delete(r.ents.memos, slot) })

@@ -2,7 +2,6 @@ package node
 
 import (
 	"github.com/simnode/simnode/internal/base/exactsum"
-	"github.com/simnode/simnode/internal/shortcut"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -32,7 +31,7 @@ func (s *speculator) Gather(radius float64, kinds sim.KindSet, publicType uint16
 	return s.region.Gather(radius, kinds, publicType)
 }
 
-func (s *speculator) NearPassing(radius float64, kinds sim.KindSet, f shortcut.Filter) []sim.Seen {
+func (s *speculator) NearPassing(radius float64, kinds sim.KindSet, f sim.Filter) []sim.Seen {
 	return s.region.NearPassing(radius, kinds, f)
 }
 

@@ -24,7 +24,7 @@ func (w *world) stateKilobytes() int {
 				continue
 			}
 			if layouts[e.kind] == nil {
-				layouts[e.kind] = undo.LayoutOf(r.undoContext.StateType(int(e.kind)))
+				layouts[e.kind] = undo.LayoutOf(w.prog.Kinds[e.kind].StateType())
 			}
 			bytes += layouts[e.kind].Size(r.kinds[e.kind].store.At(e.state))
 		}

@@ -177,7 +177,7 @@ func (s *speculator) beginLog(events uint64) {
 	s.handled = slices.Grow(s.handled, int(events))
 	r.speculating, r.blobs.log, r.kinds = s, &s.undoLog, s.guardedKinds
 	r.needsSlowPath, r.load.next = true, sim.Never
-	r.redirect(s)
+	r.ctx.Redirect(s)
 }
 
 // endLog undoes the events from time edge on, and commits the earlier ones.
@@ -185,7 +185,7 @@ func (s *speculator) endLog(edge sim.Time) {
 	r := s.region
 	r.speculating, r.blobs.log, r.kinds = nil, nil, s.ownKinds
 	r.needsSlowPath, r.load.next = r.world.needsSlowPath(), min(r.load.binEnd, r.load.windowEnd)
-	r.redirect(r)
+	r.ctx.Redirect(r)
 	s.savedBytes += uint64(s.largeStates.Bytes())
 	s.undoEvents(edge)
 	s.others.settle(edge, func(undo *func()) { (*undo)() })
@@ -228,7 +228,7 @@ func (s *speculator) undoEvents(edge sim.Time) {
 	}
 	if undone := uint64(len(s.handled) - n); undone > 0 {
 		r.events, s.counts.Undone, s.handled = r.events-undone, s.counts.Undone+undone, s.handled[:n]
-		r.undoContext.Forget()
+		r.ctx.ForgetUndone()
 	}
 }
 

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"unsafe"
 
-	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/sim"
 )
@@ -51,12 +50,11 @@ func (t *template) attributes() []sim.Computed[core] {
 			switch name := s.name + "." + m.name; {
 			case m.args != nil:
 			case m.onDemand && !m.used:
-				texts := annex.Of(t.world.builder).Texts
-				first, offered := len(l.list), texts[t.name]
+				first := len(l.list)
 				l.add(name, m.expr(), started)
-				texts[t.name] = offered
 				for i := first; i < len(l.list); i++ {
-					l.list[i].Read, l.list[i].Withheld = nil, "the part keeps it only if a script of the template uses "+name
+					l.list[i].Read, l.list[i].Text = nil, nil
+					l.list[i].Withheld = "the part keeps it only if a script of the template uses " + name
 				}
 			case s.hasAttributes(m.choices):
 				l.withhold(name, "it is a text: read the attribute of each value, such as "+s.name+"."+m.choices[0]+", which is 1 or 0")
@@ -140,22 +138,21 @@ func (l *attributeList) add(name string, e *script.Expr, has func(*core) bool) {
 	}
 }
 
-// addText offers a text to the view alone, as its index among all texts.
+// addText offers a text to the view alone.
 func (l *attributeList) addText(name string, e *script.Expr, has func(*core) bool) {
-	w, held := l.template.world, annex.Of(l.template.world.builder)
-	held.Texts[l.template.name] = append(held.Texts[l.template.name], name)
-	l.offer(annex.TextIndex(name), "", has, func(f *script.Frame) float64 {
-		if index, known := slices.BinarySearch(held.AllTexts(), w.valueText(e, f)); known {
-			return float64(index)
+	t := l.template
+	read := func(id sim.EntityID, state *core, now sim.Time) (text string, ok bool) {
+		if !has(state) {
+			return "", false
 		}
-		return math.NaN()
-	})
-	l.list[len(l.list)-1].Unlisted = true
+		t.look(id, state, now, func(p *Platform) { text = t.world.valueText(e, &p.frame) })
+		return text, true
+	}
+	l.list = append(l.list, sim.Computed[core]{Name: name, Text: read})
 }
 
 func (w *World) allTexts() []string {
-	all := slices.AppendSeq(slices.Clone(w.globalNames), maps.Values(w.texts))
-	return slices.Compact(slices.Sorted(slices.Values(all)))
+	return slices.AppendSeq(slices.Clone(w.globalNames), maps.Values(w.texts))
 }
 
 func (l *attributeList) offer(name, unit string, has func(*core) bool, get func(*script.Frame) float64) {

@@ -3,11 +3,10 @@ package platform
 import (
 	"cmp"
 	"fmt"
+	"reflect"
 	"slices"
-	"sync"
 	"unsafe"
 
-	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/sim"
 )
@@ -33,11 +32,13 @@ type Figure struct {
 	// Side, unless nil, gives it the colour of that side instead, and grey for none.
 	Side *Side
 
-	//lint:ignore U1000 annex.Of reaches it through a promoted method.
-	volumeHolder
+	// Volume, unless nil, gives the figure a body in three dimensions. The function is called only
+	// for such a view, when the Platform is no longer valid. It may return nil.
+	Volume func() *sim.Volume
 }
 
-type volumeHolder = annex.VolumeHolder
+// entityName returns the name by which tables, errors and the live view show a platform.
+func (w *World) entityName(id sim.EntityID) string { return w.handleText(platformName, uint64(id)) }
 
 // Draw adds figures to the live view. The function is called only while somebody watches, from any
 // goroutine, with a platform that has started and has no Context. It must change nothing.
@@ -46,9 +47,12 @@ func (s *Slot) Draw(figures func(p *Platform) []Figure) { s.figures = append(s.f
 // draw tells the live view how to show the scenario.
 func (w *World) draw() {
 	var style sim.Style[core]
-	held := annex.Of(w.builder)
-	held.Label = func(id uint64) string { return w.handleText(platformName, id) }
-	held.WithNames, held.Texts, held.AllTexts = w.withNames, map[string][]string{}, sync.OnceValue(w.allTexts)
+	w.builder.DrawEntityLabels(w.entityName)
+	w.builder.DrawValues(func(fields []sim.Field, value any) []sim.Field {
+		pointer := reflect.ValueOf(value)
+		return w.withNames(fields, "", pointer.Type().Elem(), pointer.UnsafePointer())
+	})
+	w.builder.DefineTexts(w.allTexts)
 	if len(w.sides.names) > 0 {
 		style.Colour = sideName
 		w.builder.DrawCategories(sideName, sideColours(w.sides.names)...)
@@ -61,13 +65,13 @@ func (w *World) draw() {
 			return w.String(Text(state.Public.Name))
 		}
 		if t.spawned { // tables and errors then need names too
-			held.Name = held.Label
+			w.builder.NameEntities(w.entityName)
 		}
 		sim.Draw(t.kind, style)
 		sim.DefineAttributes(t.kind, t.attributes()...)
 		details := t.details()
 		sim.DrawDetails(t.kind, details)
-		held.Show["kind "+t.name] = func(child unsafe.Pointer) []sim.Field { return details(0, (*core)(child), 0)[0].Fields }
+		sim.DrawChild(t.kind, func(child *core) []sim.Field { return details(0, child, 0)[0].Fields })
 		if slices.ContainsFunc(t.slots, func(s *Slot) bool { return s.figures != nil }) {
 			sim.DrawFigures(t.kind, t.drawFigures)
 		}
@@ -154,8 +158,7 @@ func (t *template) drawFigures(id sim.EntityID, state *core, now sim.Time, draw 
 
 // figure returns what the view draws for a figure of the part. It has no shape if that is nothing.
 func (s *Slot) figure(p *Platform, f Figure) sim.Figure {
-	shown := sim.Figure{Layer: cmp.Or(f.Layer, s.name)}
-	*annex.Of(&shown) = *annex.Of(&f)
+	shown := sim.Figure{Layer: cmp.Or(f.Layer, s.name), Volume: f.Volume}
 	switch {
 	case len(f.Points) > 0:
 		shown.Shape, shown.Points, shown.FromEntity = sim.LineFigure, f.Points, true

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"unsafe"
 
-	"github.com/simnode/simnode/internal/base/forking"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -47,12 +46,12 @@ const (
 	keepsStart = "platforms that started before the fork keep the old value, except in waits that are drawn anew"
 )
 
-// forkPlanner implements forking.Planner. It only reads its world, which runs may share.
+// forkPlanner implements sim.ForkPlanner. It only reads its world, which runs may share.
 type forkPlanner struct{ world *World }
 
-func (f forkPlanner) Plan(original forking.Planner, at int64) (plan forking.Plan, _ error) {
+func (f forkPlanner) Plan(original sim.ForkPlanner, at sim.Time) (plan sim.ForkPlan, _ error) {
 	was, now := original.(forkPlanner).world, f.world
-	before, after := was.forkValues(sim.Time(at)), now.forkValues(sim.Time(at))
+	before, after := was.forkValues(at), now.forkValues(at)
 	addMissing(before, after)
 	addMissing(after, before)
 	if shared := was.sharedDraws(); len(shared) > 0 && at > 0 {
@@ -124,7 +123,7 @@ func changeName(causes []string, path string) string {
 }
 
 // planChange adds to a plan what the change of one value needs.
-func planChange(plan *forking.Plan, name string, was, now forkValue) error {
+func planChange(plan *sim.ForkPlan, name string, was, now forkValue) error {
 	retimed := 0
 	for i := range min(len(was.waits), len(now.waits)) {
 		if adapt := now.waits[i].adapterFrom(was.waits[i]); adapt != nil {
@@ -153,9 +152,9 @@ func planChange(plan *forking.Plan, name string, was, now forkValue) error {
 	return nil
 }
 
-func (t *template) adapter(adapt func(*Platform)) forking.Handler {
-	return forking.Handler{Kind: t.kind.Number(), Run: func(c any, state unsafe.Pointer) {
-		t.runAtFork(c.(*sim.Context), (*core)(state), adapt)
+func (t *template) adapter(adapt func(*Platform)) sim.ForkHandler {
+	return sim.ForkHandler{Kind: t.kind.Number(), Run: func(c *sim.Context, state unsafe.Pointer) {
+		t.runAtFork(c, (*core)(state), adapt)
 	}}
 }
 

@@ -1,7 +1,6 @@
 package platform
 
 import (
-	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/internal/geo/geodata"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -27,9 +26,7 @@ func (w *World) ReadHeights(node scenario.Node) (Heights, bool) {
 	if w.warnOfFile(node, grid.Warnings...); w.known && !grid.Meets(w.extent) {
 		w.resolved(node).Warnf("are both in the same coordinates?", "no platform, area or route of the scenario is on this grid")
 	}
-	if a := annex.Of(w.builder); a.Terrain == nil {
-		a.Terrain = grid.Terrain()
-	}
+	grid.Draw(w.builder)
 	return Heights{grid}, true
 }
 

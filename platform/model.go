@@ -5,11 +5,9 @@ import (
 	"reflect"
 	"slices"
 	"sync"
-	"unsafe"
 
 	"github.com/simnode/simnode/geo"
 	"github.com/simnode/simnode/internal/base/annex"
-	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/edit/sketch"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/scenario"
@@ -166,7 +164,6 @@ type compilation struct {
 
 func newWorld(b *sim.Builder, p *params) *World {
 	w := &World{doc: p.doc, builder: b, catalogue: p.catalogue, texts: map[Text]string{0: ""}, named: map[sim.EntityID]*named{}}
-	annex.Of(b).Show = map[string]func(unsafe.Pointer) []sim.Field{}
 	w.compilation = compilation{
 		layouts: map[layoutKey]*script.Layout{}, globals: map[string][]*script.Expr{}, usedParams: map[string]bool{},
 		openParams: map[string]bool{}, shared: map[reflect.Type]any{}, sentByParts: map[*MessageType]bool{},
@@ -226,7 +223,7 @@ func setup(b *sim.Builder, p *params) error {
 	}
 	w.draw()
 	b.Results(results)
-	annex.Of(b).Fork.Planner = forkPlanner{w}
+	b.SetForkPlanner(forkPlanner{w})
 	b.SetReusable()
 	w.warnOfUnused()
 	return nil
@@ -365,4 +362,4 @@ func (w *World) entries(section string) (list []scenario.Entry) {
 func (w *World) Space() *spatial.Space { return w.space }
 
 // Team returns the workers among which setup may divide its work; see scenario.Document.Team.
-func (w *World) Team() parallel.Team { return w.doc.Team() }
+func (w *World) Team() sim.Team { return w.doc.Team() }

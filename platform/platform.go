@@ -31,7 +31,7 @@ type core struct {
 	Generation uint8
 }
 
-// public is what others see of a platform besides its motion. shortcut.Membership relies on the
+// public is what others see of a platform besides its motion. sim.Body.Membership relies on the
 // places of Groups and Side.
 type public struct {
 	Strength, Signature float64

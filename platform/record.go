@@ -10,7 +10,6 @@ import (
 	"strings"
 	"unsafe"
 
-	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/scenario"
@@ -112,7 +111,7 @@ func (w *World) tableFor(node scenario.Node, row script.Layout) *table {
 func DefineTable[R any](s *Slot, name string) func(p *Platform, row R) {
 	w := s.world
 	t := w.tableFor(s.at.Key().With(name), *s.layoutOf(reflect.TypeFor[R]()))
-	annex.Of(w.builder).Name = func(id uint64) string { return w.handleText(platformName, id) }
+	w.builder.NameEntities(w.entityName)
 	return func(p *Platform, row R) { t.write(p, unsafe.Slice((*uint64)(unsafe.Pointer(&row)), t.row.Size/8)) }
 }
 

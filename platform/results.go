@@ -11,7 +11,7 @@ import (
 	"strings"
 	"unsafe"
 
-	"github.com/simnode/simnode/internal/base/annex"
+	"github.com/simnode/simnode/internal/base/resultpath"
 	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/base/units"
 	"github.com/simnode/simnode/internal/rules/script"
@@ -70,7 +70,7 @@ func (s *Slot) Outcome(name, unit string, of func(p *Platform, end sim.Time) flo
 		}
 		return c.Report("write its name", "the platform must be known before the run")
 	})
-	w.outcomes = append(w.outcomes, script.Member{Name: path + "." + annex.ByLabel, Get: func() *script.Expr { return ofOne }})
+	w.outcomes = append(w.outcomes, script.Member{Name: path + "." + resultpath.ByLabel, Get: func() *script.Expr { return ofOne }})
 }
 
 // resultScope is the scope of the section results. Its Frame.Self is a *sim.Final.
@@ -196,7 +196,7 @@ func (w *World) readResults() func(*sim.Final) (map[string]any, error) {
 		}
 		own[e.Key], unitOf[e.Key], names = value, unit, append(names, e.Key)
 	}
-	annex.Of(w.builder).Results = w.describeResults(names, unitOf)
+	w.builder.DescribeResults(w.describeResults(names, unitOf))
 	return func(f *sim.Final) (map[string]any, error) {
 		results := w.standardResults(f)
 		for _, o := range w.series {
@@ -225,7 +225,7 @@ func putResult(results map[string]any, path string, value any) {
 }
 
 // describeResults tells summaries and sweeps about the results. unitOf has the units of the user's.
-func (w *World) describeResults(own []string, unitOf map[string]string) *annex.Results {
+func (w *World) describeResults(own []string, unitOf map[string]string) sim.ResultsInfo {
 	for _, g := range w.figures {
 		unitOf[g.name] = g.typ.Dim.Unit()
 	}
@@ -234,13 +234,13 @@ func (w *World) describeResults(own []string, unitOf map[string]string) *annex.R
 		for _, s := range o.statistics() {
 			suffix := strings.TrimSuffix("."+s.name, ".")
 			if unitOf[o.name+suffix] = s.typ.Dim.Unit(); o.labeled() {
-				path := o.name + "." + annex.ByLabel + "." + annex.AnyLabel + suffix
+				path := o.name + "." + resultpath.ByLabel + "." + resultpath.AnyLabel + suffix
 				unitOf[path], absent[path] = s.typ.Dim.Unit(), orNull(s.of(sim.Stats{}))
 			}
 		}
 	}
 	maps.DeleteFunc(unitOf, func(_, unit string) bool { return unit == "" })
-	return &annex.Results{Own: own, Units: unitOf, Absent: absent}
+	return sim.ResultsInfo{Own: own, Units: unitOf, Absent: absent}
 }
 
 func orNull(x float64) any {

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"unsafe"
 
-	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/scenario"
@@ -319,15 +318,17 @@ func (r *rule) delayed(t *template, name string, delay *script.Expr, it *script.
 	size, padding := uintptr(0), w.padding[it]
 	if it != nil {
 		size = it.Size
-		annex.Of(w.builder).Show[name] = func(v unsafe.Pointer) []sim.Field {
-			return w.recordFields("it.", it.Fields, unsafe.Pointer(unsafe.SliceData((*payload)(v).It)))
-		}
 	}
 	due := defineEvent(w, name, sim.Planned, func(p *Platform, kept payload) {
 		p.frame.It = p.reserve(size)
 		copy(unsafe.Slice((*byte)(p.frame.It), size), kept.It)
 		act(p)
 	})
+	if it != nil {
+		sim.DrawPayload(w.builder, due, func(kept *payload) []sim.Field {
+			return w.recordFields("it.", it.Fields, unsafe.Pointer(unsafe.SliceData(kept.It)))
+		})
+	}
 	r.delays = append(r.delays, t.addSingleWait(delay, moveAll(due)))
 	return func(p *Platform) {
 		switch d := sim.FromSeconds(delay.Number(&p.frame)); {

@@ -8,7 +8,6 @@ import (
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/internal/base/spelling"
 	"github.com/simnode/simnode/internal/rules/script"
-	"github.com/simnode/simnode/internal/shortcut"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -193,7 +192,7 @@ func (p *Platform) Near(radius float64, whom Selection) []sim.Seen {
 	if byKindAlone && kinds == p.world.allKinds {
 		near = p.context.Near(radius, kinds)
 	} else {
-		near = shortcut.Near(p.context, radius, kinds, p.filter(s))
+		near = p.context.NearPassing(radius, kinds, p.filter(s))
 	}
 	if byKindAlone && p.world.boarding == nil {
 		return near
@@ -209,8 +208,8 @@ func (p *Platform) Near(radius float64, whom Selection) []sim.Seen {
 }
 
 // filter returns a filter that all platforms pass which a selection chooses now.
-func (p *Platform) filter(s *selection) shortcut.Filter {
-	f := shortcut.Filter{Groups: s.groups}
+func (p *Platform) filter(s *selection) sim.Filter {
+	f := sim.Filter{Groups: s.groups}
 	if s.sides != 0 {
 		f.NotSides = ^s.sides
 	}

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/simnode/simnode/internal/base/annex"
+	"github.com/simnode/simnode/internal/base/resultpath"
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/sim"
 )
@@ -76,7 +76,7 @@ func (w *World) results(o *series, f *sim.Final) any {
 	for _, each := range st.ByLabel {
 		labels[w.labelText(o.label, each.Key)] = o.values(each)
 	}
-	all[annex.ByLabel] = labels
+	all[resultpath.ByLabel] = labels
 	return all
 }
 
@@ -158,7 +158,7 @@ func (s selected) expr(w *World) *script.Expr {
 	}
 	if s.labeled() && s.key == nil {
 		of := script.NewFunction(func(c *script.Call) *script.Expr { return s.ofLabel(w, c) })
-		e.Members = append(e.Members, script.Member{Name: annex.ByLabel, Get: func() *script.Expr { return of }})
+		e.Members = append(e.Members, script.Member{Name: resultpath.ByLabel, Get: func() *script.Expr { return of }})
 	}
 	if s.function == "observe" {
 		e.Members = append(e.Members, script.Member{Name: "quantile", Get: func() *script.Expr { return script.NewFunction(s.anyQuantile) }})

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/internal/shortcut"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -89,7 +88,7 @@ func (p *Platform) tellWatchers() {
 		}
 	}
 	if a.kinds != 0 {
-		for _, s := range shortcut.Near(p.context, a.reach, a.kinds, shortcut.Filter{}) {
+		for _, s := range p.context.NearPassing(a.reach, a.kinds, sim.Filter{}) {
 			w.told.Send(p.context, s.ID, w.lookahead, sim.None{})
 		}
 	}

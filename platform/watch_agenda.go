@@ -3,7 +3,6 @@ package platform
 import (
 	"slices"
 
-	"github.com/simnode/simnode/internal/shortcut"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -18,7 +17,7 @@ func (w *Watch) retestDue(p *Platform, s *watching, changed sim.EntityID) {
 		w.retest(p, s)
 		return
 	}
-	agenda := shortcut.Memo[shortcut.Agenda[sim.EntityID]](p.context, w)
+	agenda := sim.Memo[sim.Agenda[sim.EntityID]](p.context, w)
 	if agenda.Len() == 0 || agenda.Len() > 2*len(s.Others) {
 		agenda.Clear()
 		for _, o := range s.Others {
@@ -43,14 +42,14 @@ func (w *Watch) retestDue(p *Platform, s *watching, changed sim.EntityID) {
 	}
 	Reschedule(p, w.wake, &s.Wake, min(s.Review, agenda.Next(s.until)))
 	if len(s.Others) < longWatch {
-		shortcut.Forget(p.context, w)
+		sim.ForgetMemo(p.context, w)
 	}
 }
 
 // dropAgenda is called before all entries change.
 func (w *Watch) dropAgenda(p *Platform, s *watching) {
 	if len(s.Others) >= longWatch {
-		shortcut.Forget(p.context, w)
+		sim.ForgetMemo(p.context, w)
 	}
 }
 

@@ -9,7 +9,6 @@ import (
 	"reflect"
 	"testing"
 
-	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -39,7 +38,7 @@ func resumed(t *testing.T, before, after *sim.Program, obs []sim.Observation, cu
 func keyedProgram(end sim.Duration) *sim.Program {
 	p := labeledProgram(end)
 	for _, s := range p.Series {
-		*annex.Of(s) = func(key uint64) string { return fmt.Sprint("k", key>>60) }
+		s.KeyName = func(key uint64) string { return fmt.Sprint("k", key>>60) }
 	}
 	return p
 }
@@ -83,7 +82,7 @@ func TestATableKeepsTheColumnsOfNamesThatItBeganWith(t *testing.T) {
 		p := &sim.Program{End: sim.Time(sim.Second), Series: []*sim.SeriesInfo{
 			{Name: "seen", Kind: sim.TableSeries, Columns: []sim.Column{{Name: "target", Type: reflect.TypeFor[sim.EntityID]()}}}}}
 		if named {
-			annex.Of(p).Name = func(id uint64) string { return fmt.Sprint("=n", id) }
+			p.EntityName = func(id sim.EntityID) string { return fmt.Sprint("=n", uint64(id)) }
 		}
 		return p
 	}

@@ -6,7 +6,6 @@ import (
 	"math"
 	"slices"
 
-	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -48,7 +47,7 @@ func newLabeled(info *sim.SeriesInfo, g grid) *labeled {
 	return l
 }
 
-func isKeyed(info *sim.SeriesInfo) bool { return *annex.Of(info) != nil }
+func isKeyed(info *sim.SeriesInfo) bool { return info.KeyName != nil }
 
 func keyOf(o *sim.Observation) uint64 { return binary.LittleEndian.Uint64(o.Row[sim.LabeledSize:]) }
 
@@ -159,7 +158,7 @@ func (s *series) hasLabels() bool { return len(s.info.Labels) > 0 || isKeyed(s.i
 // labelName returns the name of a label, by its index if it is declared and by its key if not.
 func (s *series) labelName(label int, key uint64) string {
 	if isKeyed(s.info) {
-		return (*annex.Of(s.info))(key)
+		return s.info.KeyName(key)
 	}
 	return s.info.Labels[label]
 }

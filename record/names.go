@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/internal/geo/tracks"
 	"github.com/simnode/simnode/sim"
 )
@@ -35,7 +34,7 @@ func Names(p *sim.Program, o Options) (names []string) {
 			names = append(names, base+ext)
 		}
 	}
-	for _, f := range annex.Of(p).Files {
+	for _, f := range p.OutputFiles() {
 		names = append(names, f.Name)
 	}
 	return names
@@ -43,7 +42,7 @@ func Names(p *sim.Program, o Options) (names []string) {
 
 // checkModelFiles refuses a file of the model that has the name of a table's file in any format.
 func checkModelFiles(p *sim.Program) error {
-	for _, f := range annex.Of(p).Files {
+	for _, f := range p.OutputFiles() {
 		names := Names(p, Options{Level: Statistical, CSV: true, Parquet: true})
 		if slices.Contains(names[slices.Index(names, f.Name)+1:], f.Name) {
 			return fmt.Errorf("model %s: file %q would replace the file of a table: choose another name", p.Model.Name, f.Name)

@@ -75,7 +75,7 @@ func Inputs(state []byte) ([]sim.Input, error) {
 }
 
 // Journal is Inputs, and also describes the inputs that had left the journal, but for their count.
-func Journal(state []byte) (inputs []sim.Input, gone journal.Forgotten, err error) {
+func Journal(state []byte) (inputs []sim.Input, gone sim.ForgottenInputs, err error) {
 	r, err := openState(state)
 	if err == nil {
 		_, err = readFiles(r)
@@ -96,7 +96,7 @@ func Journal(state []byte) (inputs []sim.Input, gone journal.Forgotten, err erro
 // a block, which earlier versions would misread.
 func appendJournal(b []byte, j *sim.Journal) []byte {
 	sent := j.Sent()
-	gone := journal.Gone(j) // second, since the journal may roll over in between
+	gone := j.Forgotten() // second, since the journal may roll over in between
 	if gone.Before > 0 || slices.ContainsFunc(sent, func(in sim.Input) bool { return journal.IsBlock(&in) }) {
 		b[len(stateMagic)] += rolledStep
 		b = appendString(binary.AppendUvarint(b, uint64(gone.Before)), gone.Segment)
@@ -108,9 +108,9 @@ func appendJournal(b []byte, j *sim.Journal) []byte {
 	return appendInputs(b, slices.DeleteFunc(sent, func(in sim.Input) bool { return in.Time < gone.Before }))
 }
 
-func readJournal(r *reader, state []byte) (_ []sim.Input, gone journal.Forgotten) {
+func readJournal(r *reader, state []byte) (_ []sim.Input, gone sim.ForgottenInputs) {
 	if state[len(stateMagic)] > rolledStep {
-		gone = journal.Forgotten{Before: sim.Time(r.integer(math.MaxInt64 - 1)), Segment: r.string(), Next: map[string]uint64{}}
+		gone = sim.ForgottenInputs{Before: sim.Time(r.integer(math.MaxInt64 - 1)), Segment: r.string(), Next: map[string]uint64{}}
 		for n := r.count(); n > 0 && r.Err() == nil; n-- {
 			name := r.string()
 			gone.Next[name] = r.Uvarint()

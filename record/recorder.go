@@ -10,10 +10,8 @@ import (
 	"sync"
 	"unicode/utf8"
 
-	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/geo/places"
-	"github.com/simnode/simnode/internal/live/journal"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/stored"
 )
@@ -84,7 +82,7 @@ type series struct {
 	// texts are the fields that hold text.
 	texts []field
 	// name is nil unless the table's files have a column of names for each column of entities.
-	name func(id uint64) string
+	name func(id sim.EntityID) string
 	// unknowns is set for a table that a scenario declares, in which NaN is a missing value.
 	unknowns bool
 	// recent is empty unless the run has participants.
@@ -162,7 +160,7 @@ func prepare(p *sim.Program, o Options) (*Recorder, error) {
 			s.size += 8
 		}
 		if info.Kind == sim.TableSeries {
-			s.name, s.unknowns = annex.Of(p).Name, annex.Of(p).Results != nil
+			s.name, s.unknowns = p.EntityName, p.ResultsInfo() != nil
 		}
 		r.series = append(r.series, s)
 	}
@@ -300,7 +298,7 @@ func (r *Recorder) Observe(obs []sim.Observation) error {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.live && journal.Gone(r.prog.Journal).Before > 0 {
+	if r.live && r.prog.Journal.Forgotten().Before > 0 {
 		r.rolled, r.late = true, true
 	}
 	var err error

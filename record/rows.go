@@ -163,10 +163,10 @@ func (s *series) tableRow(o *sim.Observation, b *rowBuffer) {
 	if s.name == nil {
 		return
 	}
-	b.addText(s.name(uint64(o.Entity)))
+	b.addText(s.name(o.Entity))
 	for i, f := range s.fields {
 		if holdsEntities(s.info.Columns[i]) {
-			b.addText(s.name(f.cell(o.Row).bits))
+			b.addText(s.name(sim.EntityID(f.cell(o.Row).bits)))
 		}
 	}
 }

@@ -11,8 +11,6 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/simnode/simnode/internal/base/annex"
-	"github.com/simnode/simnode/internal/base/forking"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )
@@ -24,23 +22,23 @@ import (
 // original is the program of the run that took a checkpoint. It is safe for concurrent use.
 type original struct {
 	shape shape
-	hooks forking.Hooks
+	hooks sim.ForkHooks
 	// at is the time of the checkpoint.
 	at        sim.Time
 	beginning func() (*node.Beginning, error)
-	// plans holds a func() (forking.Plan, error) by the hash of the changed values.
+	// plans holds a func() (sim.ForkPlan, error) by the hash of the changed values.
 	plans sync.Map
 }
 
 func newOriginal(p *sim.Program, at sim.Time) *original {
-	o := &original{shape: shapeOf(p), hooks: annex.Of(p).Fork, at: at}
+	o := &original{shape: shapeOf(p), hooks: p.Fork, at: at}
 	o.beginning = sync.OnceValues(func() (*node.Beginning, error) { return o.beginningWith(nil) })
 	return o
 }
 
 // admit prepares p to continue the original run, or names the changes that keep it from doing so.
 func (o *original) admit(p *sim.Program) error {
-	hooks := &annex.Of(p).Fork
+	hooks := &p.Fork
 	plan, err := o.plan(hooks)
 	if err != nil {
 		return err
@@ -60,25 +58,25 @@ func (o *original) admit(p *sim.Program) error {
 	return nil
 }
 
-func (o *original) plan(hooks *forking.Hooks) (forking.Plan, error) {
+func (o *original) plan(hooks *sim.ForkHooks) (sim.ForkPlan, error) {
 	if hooks.Planner != nil {
-		return hooks.Planner.Plan(o.hooks.Planner, int64(o.at))
+		return hooks.Planner.Plan(o.hooks.Planner, o.at)
 	}
 	changes := changesOf(o.hooks.Params, hooks.Params)
 	if len(changes) == 0 {
-		return forking.Plan{}, nil
+		return sim.ForkPlan{}, nil
 	}
 	hash := sha256.New()
 	for _, c := range changes {
 		fmt.Fprintf(hash, "%s=%#v;", c.field.Name, contentOf(c.now))
 	}
-	compute := sync.OnceValues(func() (forking.Plan, error) { return o.planChanges(changes) })
+	compute := sync.OnceValues(func() (sim.ForkPlan, error) { return o.planChanges(changes) })
 	plan, _ := o.plans.LoadOrStore(string(hash.Sum(nil)), compute)
-	return plan.(func() (forking.Plan, error))()
+	return plan.(func() (sim.ForkPlan, error))()
 }
 
-func (o *original) planChanges(changes []change) (forking.Plan, error) {
-	plan := forking.Plan{Changed: namesOf(changes)}
+func (o *original) planChanges(changes []change) (sim.ForkPlan, error) {
+	plan := sim.ForkPlan{Changed: namesOf(changes)}
 	var undeclared []change
 	for _, c := range changes {
 		if err := c.check(o.at); err != nil {
@@ -147,8 +145,7 @@ func (o *original) programWith(changes []change) (_ *sim.Program, err error) {
 	for _, c := range changes {
 		params.Elem().FieldByIndex(c.field.Index).Set(c.now)
 	}
-	p, err := o.hooks.SetUp(params.Interface())
-	return p.(*sim.Program), err
+	return o.hooks.SetUp(params.Interface())
 }
 
 func (o *original) beginningWith(changes []change) (*node.Beginning, error) {

@@ -6,7 +6,6 @@ import (
 	"strconv"
 	"sync"
 
-	"github.com/simnode/simnode/internal/live/journal"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/saved"
 	"github.com/simnode/simnode/scenario"
@@ -28,7 +27,7 @@ type Snapshot struct {
 	// sent holds the inputs that its participants had sent, in order.
 	sent []sim.Input
 	// gone describes the earlier ones, if the run's journal had rolled over.
-	gone journal.Forgotten
+	gone sim.ForgottenInputs
 
 	// A checkpoint does not describe its program, so the original program is set up once, when the
 	// model is known.

@@ -95,7 +95,7 @@ func (d *Document) Section(key string) Node { return Node{doc: d, node: d.root}.
 
 // Team returns Options.Team, for use by the goroutine of the setup until that returns. A repeated
 // setup may run beside other work, and gets a team of one.
-func (d *Document) Team() parallel.Team {
+func (d *Document) Team() sim.Team {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.team

@@ -9,7 +9,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/simnode/simnode/internal/live/journal"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/sim"
 )
@@ -82,11 +81,11 @@ func (l *loader) readInputs(p *sim.Program) {
 	}
 	defer file.Close()
 	table := bufio.NewReader(file)
-	gone := journal.Forgotten{Before: rolledBefore(table)}
+	gone := sim.ForgottenInputs{Before: rolledBefore(table)}
 	r := newTableReader(nil, inputsKey, l.files.shown(name), table, &l.problemList)
 	r.calendar = &l.calendar
 	p.Journal = sim.NewJournal(readInputTable(r, p))
-	journal.Forget(p.Journal, gone)
+	p.Journal.Forget(gone)
 	if l.lastTable != nil && r.problemCount == 0 {
 		l.lastTable.Store(&readTable{p.Inputs, p.Names, slices.Clone(p.EntityKind), p.Journal})
 	}

@@ -51,7 +51,7 @@ type InputWriter struct {
 // NewInputWriter writes the header of a table of inputs.
 func NewInputWriter(w io.Writer, p *sim.Program) (*InputWriter, error) {
 	t := &InputWriter{out: w, program: p, names: map[sim.EntityID]string{}}
-	if before := journal.Gone(p.Journal).Before; before > 0 {
+	if before := p.Journal.Forgotten().Before; before > 0 {
 		t.buffer = fmt.Appendf(t.buffer, rolledLine+"\n", int64(before))
 	}
 	t.buffer = append(t.buffer, strings.Join(sim.InputColumns(), ",")...)

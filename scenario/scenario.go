@@ -8,7 +8,6 @@ import (
 	"sync/atomic"
 
 	"github.com/simnode/simnode/internal/base/annex"
-	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/scenario/internal/yamltree"
 	"github.com/simnode/simnode/sim"
@@ -39,7 +38,7 @@ type Options struct {
 	Tables TableStore
 	// Team reads tables and builds networks on up to Team.Workers goroutines; by default on one. The
 	// scenario, its problems and its warnings do not depend on the team.
-	Team parallel.Team
+	Team sim.Team
 
 	//lint:ignore U1000 annex.Of reaches it through a promoted method.
 	sketchHolder

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/archive"
-	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/internal/outdir/inputs"
 	"github.com/simnode/simnode/record"
@@ -58,7 +57,7 @@ func (p *Plan) checkFiles(dir string, stored, keeps bool) error {
 	}
 	if p.Level >= record.Summary && p.Record.Report {
 		names = append(names, summary.Page)
-		draws := p.Program.HasPictures() || len(annex.Of(p.Program).Histories) > 0
+		draws := p.Program.HasPictures() || p.Program.HasEdgeHistories()
 		for _, e := range entries { // the names of pictures are known only at the end
 			if draws && filepath.Ext(e.Name()) == ".svg" {
 				names = append(names, e.Name())

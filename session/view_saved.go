@@ -15,10 +15,7 @@ import (
 	"github.com/simnode/simnode/archive"
 	"github.com/simnode/simnode/checkpoint"
 	"github.com/simnode/simnode/control"
-	"github.com/simnode/simnode/internal/base/annex"
-	"github.com/simnode/simnode/internal/geo/playback"
 	"github.com/simnode/simnode/internal/geo/tracks"
-	"github.com/simnode/simnode/internal/live/journal"
 	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
@@ -138,7 +135,7 @@ func (s *Stored) openRun(ctx context.Context, dir string) (*viewJob, error) {
 			}
 		}
 		p.Program.Journal = p.Program.Journal.With(participants.Since(0))
-		journal.Forget(p.Program.Journal, participants.Forgotten)
+		p.Program.Journal.Forget(participants.Forgotten)
 	}
 	j, source := &viewJob{spec: p.Spec, out: d.Out(), recipe: recipeOf(p)}, sourceOf(p, s.Models)
 	source.Checkpoints = func(context.Context) ([]view.Checkpoint, error) { return origins, nil }
@@ -171,12 +168,12 @@ func (s *Stored) openRun(ctx context.Context, dir string) (*viewJob, error) {
 
 // openRecording plays an output directory without its scenario.
 func (s *Stored) openRecording(dir string, stored *summary.Summary) (_ *viewJob, err error) {
-	var source view.Source
-	if *annex.Of(&source), err = playback.Open(filepath.Join(dir, tracks.FileName(tracks.Play))); err != nil {
+	viewer, err := view.OpenRecording(filepath.Join(dir, tracks.FileName(tracks.Play)))
+	if err != nil {
 		return nil, usage.Wrap(err)
 	}
 	s.Notify(fmt.Sprintf("playing the recording in %s; for events, states and breakpoints, add --replay", dir))
-	viewer, made := view.New(source), recipe{parameters: []scenario.Parameter{}, fixed: "it is a recording; open it with view --replay"}
+	made := recipe{parameters: []scenario.Parameter{}, fixed: "it is a recording; open it with view --replay"}
 	return &viewJob{out: dir, recipe: made, run: endedRun(Progress{End: stored.End}, stored, nil), viewer: func() *view.Viewer { return viewer }}, nil
 }
 

@@ -25,7 +25,7 @@ type sliceLog struct {
 	pages [][]addedSlice
 	// adding holds the slices of the entity that is being added.
 	adding []addedSlice
-	// buffers holds what is known of buffers, by the first element of each array that they had.
+	// buffers holds the signs that setup reuses a buffer, by the address of each of its arrays.
 	buffers map[unsafe.Pointer]*signs
 	places  map[slicePlace]*placeHistory
 	// rings is indexed by the type of the elements.
@@ -57,7 +57,7 @@ type recentSlice struct {
 	capacity int
 }
 
-// memoryBlock names the 512 bytes of memory from 512 x number on, as a kind uses them.
+// memoryBlock identifies a kind and the 512 bytes of memory that start at address 512 * number.
 type memoryBlock struct{ kind, number uint64 }
 
 func (l *sliceLog) all(yield func(*addedSlice) bool) {
@@ -70,15 +70,17 @@ func (l *sliceLog) all(yield func(*addedSlice) bool) {
 	}
 }
 
-// noteSlice takes a slice of the entity that is being added, and compares it with those before it.
+// noteSlice logs a slice of the entity that is being added, and compares it with earlier slices.
 // A partial program thus learns of most buffers without the states that it leaves out.
 func (b *Builder) noteSlice(copied codec.CopiedSlice, index, capacity int) {
 	p, l := b.prog, &b.slices
 	id := len(p.EntityKind)
 	s := recentSlice{addedSlice{CopiedSlice: copied, id: uint32(id), kind: p.EntityKind[id-1]}, capacity}
-	l.adding, p.sliced = append(l.adding, s.addedSlice), p.sliced|1<<s.kind
+	l.adding = append(l.adding, s.addedSlice)
+	p.sliced |= 1 << s.kind
 	history := l.historyOf(slicePlace{s.Field, index})
-	last, ring, slot := &history.last, history.ring, 0
+	last, ring := &history.last, history.ring
+	slot := 0
 	for slot < len(ring.recent) && ring.recent[slot].Source != s.Source {
 		slot++
 	}
@@ -94,7 +96,8 @@ func (b *Builder) noteSlice(copied codec.CopiedSlice, index, capacity int) {
 		}
 	}
 	if isNew {
-		slot, ring.oldest = ring.oldest, (ring.oldest+1)%len(ring.recent)
+		slot = ring.oldest
+		ring.oldest = (ring.oldest + 1) % len(ring.recent)
 	}
 	*last, ring.recent[slot] = s, s
 }
@@ -104,8 +107,10 @@ func (l *sliceLog) historyOf(place slicePlace) *placeHistory {
 		return history
 	}
 	if l.places == nil {
-		l.places, l.rings = map[slicePlace]*placeHistory{}, map[reflect.Type]*sliceRing{}
-		l.buffers, l.leftOut = map[unsafe.Pointer]*signs{}, map[memoryBlock]uint64{}
+		l.places = map[slicePlace]*placeHistory{}
+		l.rings = map[reflect.Type]*sliceRing{}
+		l.buffers = map[unsafe.Pointer]*signs{}
+		l.leftOut = map[memoryBlock]uint64{}
 	}
 	element := place.field.Type.Elem()
 	l.rings[element] = cmp.Or(l.rings[element], new(sliceRing))
@@ -119,7 +124,7 @@ func (l *sliceLog) isReused(array unsafe.Pointer) bool {
 }
 
 // joinIfGrown joins two slices if values were written to the array of s, and append then seems to
-// have moved those to next for lack of room. With anyOrder, next may have been sorted since.
+// have moved the values to next for lack of room. With anyOrder, next may have been sorted since.
 func (l *sliceLog) joinIfGrown(s, next *recentSlice, anyOrder bool) {
 	if s.Len == 0 || next.Len <= s.capacity || next.capacity < s.capacity+min(s.capacity, 256) {
 		return
@@ -128,7 +133,8 @@ func (l *sliceLog) joinIfGrown(s, next *recentSlice, anyOrder bool) {
 		return
 	}
 	then, now, moved := s.Then(), s.Now(), next.Then()
-	change, size := s.Compare(then, now), len(now)/s.Len
+	change := s.Compare(then, now)
+	size := len(now) / s.Len
 	if change == codec.Unchanged || slices.Max(moved) == 0 { // a new array may follow a cleared one
 		return
 	}
@@ -144,7 +150,8 @@ func (l *sliceLog) joinIfGrown(s, next *recentSlice, anyOrder bool) {
 		return false
 	}
 	first, last := now[:size], now[len(now)-size:]
-	if s.Compare(now, moved) == codec.Unchanged || anyOrder && slices.Max(last) != 0 && isMoved(last) && isMoved(first) {
+	if s.Compare(now, moved) == codec.Unchanged ||
+		anyOrder && slices.Max(last) != 0 && isMoved(last) && isMoved(first) {
 		l.join(s, next, change)
 	}
 }
@@ -158,10 +165,12 @@ func (l *sliceLog) join(earlier, later *recentSlice, change codec.Change) {
 	if known == nil {
 		known = new(signs)
 	}
-	if *known |= several | varied; change == codec.Overwritten {
+	*known |= several | varied
+	if change == codec.Overwritten {
 		*known |= overwritten
 	}
-	if l.buffers[earlier.Source] = known; l.buffers[later.Source] == nil {
+	l.buffers[earlier.Source] = known
+	if l.buffers[later.Source] == nil {
 		l.buffers[later.Source] = known
 	}
 }
@@ -170,7 +179,9 @@ func (l *sliceLog) join(earlier, later *recentSlice, change codec.Change) {
 func (l *sliceLog) finishEntity(kept bool) {
 	for _, s := range l.adding {
 		if !kept {
-			eachBlock(s.Extent(), func(number, bits uint64) { l.leftOut[memoryBlock{uint64(s.kind), number}] |= bits })
+			eachBlock(s.Extent(), func(number, bits uint64) {
+				l.leftOut[memoryBlock{uint64(s.kind), number}] |= bits
+			})
 			continue
 		}
 		if n := len(l.pages); n == 0 || len(l.pages[n-1]) == pageSize {
@@ -181,7 +192,7 @@ func (l *sliceLog) finishEntity(kept bool) {
 	l.adding = l.adding[:0]
 }
 
-// leftOutAt returns those of the given kinds whose missing states may have had a slice in e.
+// leftOutAt returns the subset of kinds whose omitted states may have had a slice in e.
 func (l *sliceLog) leftOutAt(e codec.Extent, kinds KindSet) (found KindSet) {
 	for kind := uint64(0); kinds>>kind != 0; kind++ {
 		eachBlock(e, func(number, bits uint64) {
@@ -193,7 +204,7 @@ func (l *sliceLog) leftOutAt(e codec.Extent, kinds KindSet) (found KindSet) {
 	return found
 }
 
-// eachBlock yields the blocks of memory that e touches, with a bit for each 8 bytes that it does.
+// eachBlock yields the blocks of memory that e touches, with a bit for each 8 bytes touched.
 func eachBlock(e codec.Extent, yield func(number, bits uint64)) {
 	for at, end := uint64(e.First)/8, (uint64(e.End)+7)/8; at < end; at += 64 - at%64 {
 		yield(at/64, (1<<(end-at)-1)<<(at%64))

@@ -7,8 +7,6 @@ import (
 	"reflect"
 	"slices"
 	"unsafe"
-
-	"github.com/simnode/simnode/internal/base/cutoff"
 )
 
 // AgentInfo is a declared type of agent.
@@ -25,10 +23,15 @@ type AgentInfo struct {
 	// Series is the index of its table in Program.Series.
 	Series int `json:"series"`
 
-	cutOffs
+	// cutOffs holds the functions that OnCutOff was given, by kind.
+	cutOffs map[uint16]CutOffHandler
 }
 
-type cutOffs = cutoff.Handlers
+// CutOffHandler returns the last row of an agent's table for an entity. It is for engines.
+type CutOffHandler func(c *Context, state unsafe.Pointer, asked bool) (row []byte)
+
+// CutOff returns the handler that OnCutOff has set for a kind, or nil.
+func (a *AgentInfo) CutOff(kind uint16) CutOffHandler { return a.cutOffs[kind] }
 
 // Agent is a type of entity that an outside controller steers, as in reinforcement learning. Such
 // an entity asks whenever it needs a decision, with what it observes and the reward since it last
@@ -78,7 +81,7 @@ func DefineAgentOf[A any](b *Builder, name, doc string, observations []InputFiel
 
 func (b *Builder) defineAgent(name, doc string, observations []InputField, action uint16) *AgentInfo {
 	info := &AgentInfo{Name: name, Doc: doc, Observations: slices.Clone(observations), Action: b.inputOf(action, "DefineAgent").Name}
-	info.cutOffs = cutoff.New()
+	info.cutOffs = map[uint16]CutOffHandler{}
 	var columns []Column
 	for i, f := range observations {
 		info.Observations[i].Type = NumberInput
@@ -112,8 +115,8 @@ func (a Agent[O]) End(c *Context, observation O, reward float64) { a.write(c, ob
 // asked. asked is set if that was at the last instant, so that no further step has begun. f is no
 // event of the run: it may look around and draw random numbers, but must change nothing.
 func OnCutOff[S, O any](k Kind[S], a Agent[O], f func(c *Context, s *S, asked bool) (O, float64)) {
-	cutoff.Of(a.info)[k.id] = func(c any, state unsafe.Pointer, asked bool) []byte {
-		observation, reward := f(c.(*Context), (*S)(state), asked)
+	a.info.cutOffs[k.id] = func(c *Context, state unsafe.Pointer, asked bool) []byte {
+		observation, reward := f(c, (*S)(state), asked)
 		row := make([]byte, a.rowSize())
 		a.fill(row, observation, reward, 0)
 		return row

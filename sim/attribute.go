@@ -19,12 +19,17 @@ type Computed[S any] struct {
 	Unit string
 	// Unlisted keeps it out of all lists, so that only those who know its name read it.
 	Unlisted bool
+	// Text, in place of Read, makes the attribute a text, which only the live view offers. It
+	// returns one of the texts of Builder.DefineTexts, or false if the entity has no value.
+	Text func(id EntityID, s *S, now Time) (string, bool)
 }
 
 type computed struct {
 	name, withheld, unit string
 	unlisted             bool
 	read                 func(id EntityID, state unsafe.Pointer, now Time) float64
+	// textName is the name of the text attribute whose index this attribute is, or empty.
+	textName string
 }
 
 // DefineAttributes gives a kind these attributes instead of the fields of its state and what it
@@ -34,6 +39,10 @@ func DefineAttributes[S any](k Kind[S], list ...Computed[S]) {
 	info := k.b.prog.Kinds[k.id]
 	info.Style.computed = make([]computed, len(list))
 	for i, a := range list {
+		if a.Text != nil {
+			info.Style.computed[i] = textIndexOf(k, a)
+			continue
+		}
 		c, read := computed{name: a.Name, withheld: a.Withheld, unit: a.Unit, unlisted: a.Unlisted}, a.Read
 		if a.Name == "" || (read == nil) == (a.Withheld == "") {
 			k.b.faultf("attribute %q of kind %s needs a name, and either Read or Withheld", a.Name, info.Name)

@@ -25,8 +25,6 @@ type Context struct {
 	// public is the type of the attributes in the last call of Engine.Publish.
 	public uint16
 	shared *shared
-	//lint:ignore U1000 annex.Of reaches it through a promoted method.
-	engineHolder
 }
 
 // Ref names a scheduled event, for Cancel. It is plain data and may be kept in the state; the zero

@@ -50,9 +50,13 @@
 //     [Category], [Colours], [DrawField], [DrawEdges], [EdgeStyle], [DefineAttributes], [Computed].
 //   - Add figures and details: [Builder.Draw], [Builder.DrawBase], [DrawFigures], [Figure], [FigureShape],
 //     [Tone], [DrawDetails], [DetailGroup], [Field], [Items], [NumberField], [EntityField].
+//   - Draw in three dimensions: [Builder.DrawTerrain], [Terrain], [Volume].
+//   - Show names and texts: [Builder.NameEntities], [Builder.DrawEntityLabels], [Builder.DrawValues],
+//     [DrawPayload], [DrawChild], [Builder.DefineTexts].
 //   - Make types at run time: [DefineKindOf], [AddWith], [SpawnWith], [DefineColumnTable], [ColumnTable],
 //     [Column], [DefineInputOf], [DefineAgentOf], [InputField], [InputType], [InputValue], [InputColumns].
-//   - Add many large states faster: [Kind.Reserve].
+//   - Keep an index beside the state: [Memo], [ForgetMemo], [Agenda], [Context.Revision].
+//   - Use all workers in setup and for results: [Team], [Kind.Reserve].
 //   - Read a model's errors: [Fault] in setup, [Breach] in a run.
 //
 // # Names that a model can ignore
@@ -60,5 +64,5 @@
 // Whatever the index omits of the package and of [Context] is the engine's side of this API, such as
 // [Program], [KindInfo], [Engine], [Message], [Store], [Journal] and [Observation]. So is every method
 // or field that takes or gives one of the engine's types. The members and constants of an indexed
-// type are otherwise for models. The engine's names stay compatible, and no new ones are added.
+// type are otherwise for models. The engine's names stay compatible too.
 package sim

@@ -56,6 +56,11 @@ type Layout struct {
 	edgeStyles map[*Network]*NetworkStyle
 	figures    []Figure
 	named      []NamedAttribute
+	baseMap    BaseMap
+	terrain    *Terrain
+	values     valueStyle
+	// texts returns the sorted list of Builder.DefineTexts. It is nil without that call.
+	texts func() []string
 }
 
 // DrawIn makes the live view draw each entity at the given position instead of by ID or on its

@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"unsafe"
-
-	"github.com/simnode/simnode/internal/base/annex"
 )
 
 // FigureShape is the shape of a Figure.
@@ -74,11 +72,49 @@ type Figure struct {
 
 	To EntityID `json:"to,omitempty,string"`
 
-	//lint:ignore U1000 annex.Of reaches it through a promoted method.
-	volumeHolder
+	// Volume, unless nil, gives an entity's figure a body in three dimensions. The function is
+	// called only for such a view, after all of the entity's figures are drawn. It may return nil.
+	Volume func() *Volume `json:"-"`
 }
 
-type volumeHolder = annex.VolumeHolder
+// Volume is a space around an entity, such as the coverage of a sensor. At each of some distances,
+// it reaches from a floor up to a ceiling. It is empty where the two are equal.
+type Volume struct {
+	// Bearing is the middle of the volume's sector, in degrees clockwise from north.
+	Bearing float64 `json:"bearing_deg"`
+	// Angle is the width of the sector in degrees, which is 360 for a whole circle.
+	Angle float64 `json:"angle_deg"`
+	// Distances are measured from the entity over the ground, in metres and in ascending order.
+	Distances []float32 `json:"distances_m"`
+	// Ceilings holds an altitude in metres for each distance.
+	Ceilings []float32 `json:"ceilings_m"`
+	// Floors holds rows like Ceilings: either one row for all bearings, or rows at equal steps
+	// from one edge of the sector to the other, clockwise.
+	Floors [][]float32 `json:"floors_m"`
+}
+
+// checked returns v, or nil if v has a number that is not finite. It panics if the lengths of the
+// lists differ, which only the code of the kind can have caused.
+func (v *Volume) checked(kind string) *Volume {
+	if v == nil {
+		return nil
+	}
+	rows := append([][]float32{v.Distances, v.Ceilings}, v.Floors...)
+	allFinite := finite(v.Bearing) && finite(v.Angle)
+	for _, row := range rows {
+		if len(v.Floors) == 0 || len(row) != len(v.Distances) {
+			panic(fmt.Sprintf("kind %s: a volume has %d Distances: give it as many Ceilings, "+
+				"and one or more rows of as many Floors", kind, len(v.Distances)))
+		}
+		for _, x := range row {
+			allFinite = allFinite && finite(float64(x))
+		}
+	}
+	if !allFinite {
+		return nil
+	}
+	return v
+}
 
 const (
 	// maxLinePoints is the most points of one line or ring of an entity that are drawn.
@@ -103,7 +139,7 @@ func (b *Builder) checkFixedFigure(f Figure) bool {
 	switch err := f.check(); {
 	case err != nil:
 		b.faultf("%v", err)
-	case f.Shape == LinkFigure || f.FromEntity || f.Relative:
+	case f.Shape == LinkFigure || f.FromEntity || f.Relative || f.Volume != nil:
 		b.faultf("%s depends on an entity: draw it with DrawFigures", f.title())
 	case len(f.Points) < least:
 		b.errorf("%s has %d points, and needs at least %d", f.title(), len(f.Points), least)
@@ -148,6 +184,9 @@ func (k *KindInfo) Figures(id EntityID, state unsafe.Pointer, now Time) (list []
 		}
 		if room <= 0 {
 			return
+		}
+		if volume := f.Volume; volume != nil {
+			f.Volume = func() *Volume { return volume().checked(k.Name) }
 		}
 		if f = f.Thinned(maxLinePoints); f.drawable() {
 			list, room = append(list, f), room-f.Weight()

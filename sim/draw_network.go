@@ -3,8 +3,6 @@ package sim
 import (
 	"math"
 	"unsafe"
-
-	"github.com/simnode/simnode/internal/base/annex"
 )
 
 // EdgeStyle says how the live view shows the state of a network's edges. Each direction of an edge
@@ -32,7 +30,7 @@ func DrawEdges[S any](n *Network, k Kind[S], s EdgeStyle[S]) {
 	if k.b.mustBeInSetup("DrawEdges"); n == nil {
 		k.b.faultf("DrawEdges has no network: call it after DefineNetwork")
 	}
-	style := &NetworkStyle{Name: s.Name, Unit: s.Unit, Kind: k.id, entity: s.Entity}
+	style := &NetworkStyle{Name: s.Name, Unit: s.Unit, Max: s.Max, Kind: k.id, entity: s.Entity}
 	if s.Value != nil {
 		style.value = func(a Arc, state unsafe.Pointer) float64 { return s.Value(a, (*S)(state)) }
 	}
@@ -42,16 +40,17 @@ func DrawEdges[S any](n *Network, k Kind[S], s EdgeStyle[S]) {
 	if !(s.Max >= 0 && finite(s.Max)) {
 		k.b.errorf("DrawEdges: Max is %g, and must be 0 or more, and finite", s.Max)
 	}
-	layout, a := &k.b.prog.Layout, annex.Of(k.b.prog)
+	layout := &k.b.prog.Layout
 	if layout.edgeStyles == nil {
-		layout.edgeStyles, a.Max = map[*Network]*NetworkStyle{}, map[*Network]float64{}
+		layout.edgeStyles = map[*Network]*NetworkStyle{}
 	}
-	layout.edgeStyles[n], a.Max[n] = style, s.Max
+	layout.edgeStyles[n] = style
 }
 
 // NetworkStyle is an EdgeStyle without its type. It is for engines.
 type NetworkStyle struct {
 	Name, Unit string
+	Max        float64
 	Kind       uint16
 
 	entity func(Arc) EntityID

@@ -7,7 +7,6 @@ import (
 	"reflect"
 	"unsafe"
 
-	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/sim/internal/codec"
 )
 
@@ -129,14 +128,8 @@ func NewContext(e Engine) *Context {
 		_    [128]byte
 	}{Context: Context{eng: e}, rest: shared{period: new(Space).period()}}
 	padded.shared = &padded.rest
-	*annex.Of(&padded.Context) = e
 	return &padded.Context
 }
-
-// engineHolder gives package shortcut the engine of a Context.
-//
-//lint:ignore U1000 Context embeds it.
-type engineHolder = annex.Holder[Engine]
 
 // Begin points the context at an event that is about to be handled.
 func (c *Context) Begin(now Time, self EntityID, rng *Rand, m *Message) {
@@ -251,6 +244,10 @@ type Program struct {
 	Agents []*AgentInfo
 	// Journal holds the inputs of the run. It is nil if there are none.
 	Journal *Journal
+	// EntityName is the function that Builder.NameEntities was given, or nil.
+	EntityName func(id EntityID) string
+	// Fork is the part of the program that only a fork uses.
+	Fork ForkHooks
 	// Warnings name what setup did that is allowed but probably not meant, one line each.
 	Warnings []string
 
@@ -294,12 +291,10 @@ type Program struct {
 	audit    func(*Program)
 	results  func(*Final) (map[string]any, error)
 	pictures func(*Final) ([]Picture, error)
-	//lint:ignore U1000 annex.Of reaches it through a promoted method.
-	annexHolder
+	// resultsInfo is nil unless setup has called DescribeResults.
+	resultsInfo *ResultsInfo
+	outputFiles []OutputFile
 }
-
-//lint:ignore U1000 Program embeds it.
-type annexHolder = annex.Holder[annex.Annex[Figure, Network, Final, EdgeHistory, Field]]
 
 // Range returns how far the entities of a kind can look, in metres.
 func (p *Program) Range(kind uint16) float64 {
@@ -337,8 +332,7 @@ func (p *Program) Release() {
 	for _, k := range p.Kinds {
 		k.initial = nil
 	}
-	hooks := &annex.Of(p).Fork
-	hooks.Params, hooks.SetUp = nil, nil
+	p.Fork.Params, p.Fork.SetUp = nil, nil
 	if p.Tracks == nil {
 		p.again = nil
 	}
@@ -358,8 +352,7 @@ func (p *Program) EventName(e uint16) string {
 // ReadsStates reports whether the model makes results, pictures, histories of edges or files, for
 // which it may look at final states.
 func (p *Program) ReadsStates() bool {
-	a := annex.Of(p)
-	return p.results != nil || p.pictures != nil || len(a.Histories)+len(a.Files) > 0
+	return p.results != nil || p.pictures != nil || p.HasEdgeHistories() || len(p.outputFiles) > 0
 }
 
 // HasPictures reports whether the model draws any.

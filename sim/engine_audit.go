@@ -12,7 +12,6 @@ import (
 	"sync"
 	"unsafe"
 
-	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/sim/internal/codec"
 )
 
@@ -291,15 +290,15 @@ func (p *Program) Handling(account []byte) Handling {
 		case tag == entryStream:
 		case tag == entryPayload:
 			if len(data) > 0 {
-				h.Payload = p.decodedFields(p.EventName(which), p.Events[which].codec, data)
+				h.Payload = p.decodedFields(p.Layout.values.payloads[which], p.Events[which].codec, data)
 			}
 		case tag == entryLog:
 			h.Log = append(h.Log, clipped(string(data)))
 		case tag == entryState && word(data) == 0:
-			h.State = append(h.State, p.decodedFields("", p.Kinds[which].codec, data[8:])...)
+			h.State = append(h.State, p.decodedFields(nil, p.Kinds[which].codec, data[8:])...)
 		default:
 			text := p.entryText(tag, which, data)
-			if e := p.effect(tag, which, data); annex.Of(p).WithNames != nil && e.Fields != nil {
+			if e := p.effect(tag, which, data); p.Layout.values.rewrite != nil && e.Fields != nil {
 				text = strings.Replace(fmt.Sprintf("%s to entity %d %s", e.Text, e.To, fieldsText(e.Fields)), " to entity 0", "", 1)
 			}
 			h.Effects = append(h.Effects, clipped(text))
@@ -374,7 +373,7 @@ func (p *Program) publicText(publicType uint16, public Body) string {
 
 func (p *Program) rowText(s *SeriesInfo, row []byte) string {
 	if s.Kind == TableSeries {
-		return fmt.Sprintf("writes %s to %s", fieldsText(p.decodedFields("", s.codec, row)), s.Name)
+		return fmt.Sprintf("writes %s to %s", fieldsText(p.decodedFields(nil, s.codec, row)), s.Name)
 	}
 	label, op, v := s.labelOf(row)
 	if op == OpAdd {

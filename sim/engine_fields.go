@@ -8,7 +8,6 @@ import (
 	"strings"
 	"unsafe"
 
-	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/sim/internal/codec"
 )
 
@@ -126,13 +125,13 @@ func (p *Program) PayloadFields(event uint16, payload unsafe.Pointer) []Field {
 	if int(event) >= len(p.Events) {
 		return nil
 	}
-	return p.namedFields(p.Events[event].Name, p.Events[event].codec.Type, payload)
+	return p.shownFields(p.Layout.values.payloads[event], p.Events[event].codec.Type, payload)
 }
 
 // PublicFields shows published attributes, read as each type that the model declares for them.
 func (p *Program) PublicFields(public *Body) (list []Field) {
 	for _, t := range p.public {
-		list = append(list, p.namedFields("", t, unsafe.Pointer(public))...)
+		list = append(list, p.shownFields(nil, t, unsafe.Pointer(public))...)
 	}
 	return list
 }
@@ -142,7 +141,7 @@ func (p *Program) PublicFieldsOf(publicType uint16, public *Body) []Field {
 	if publicType == 0 {
 		return p.PublicFields(public)
 	}
-	return p.namedFields("", p.public[publicType-1], unsafe.Pointer(public))
+	return p.shownFields(nil, p.public[publicType-1], unsafe.Pointer(public))
 }
 
 // PublicReaders returns the functions that read a published attribute, indexed by Seen.PublicType.
@@ -171,23 +170,13 @@ func (s *SeriesInfo) RowFields(row []byte) (list []Field) {
 	return list
 }
 
-// decodedFields shows an encoded value.
-func (p *Program) decodedFields(of string, c *codec.Codec, data []byte) []Field {
+// decodedFields is shownFields for an encoded value.
+func (p *Program) decodedFields(own showFunc, c *codec.Codec, data []byte) []Field {
 	v, err := c.Decode(data)
 	if err != nil {
 		return []Field{{Name: "value", Value: clipped(fmt.Sprintf("%x", data))}}
 	}
-	return p.namedFields(of, c.Type, v)
-}
-
-// namedFields is fieldsOf with the names that the model has for its numbers.
-func (p *Program) namedFields(of string, t reflect.Type, v unsafe.Pointer) []Field {
-	if held := annex.Of(p); held.Show[of] != nil {
-		return held.Show[of](v)
-	} else if held.WithNames != nil {
-		return held.WithNames(fieldsOf(t, v), "", t, v)
-	}
-	return fieldsOf(t, v)
+	return p.shownFields(own, c.Type, v)
 }
 
 func fieldsOf(t reflect.Type, v unsafe.Pointer) (list []Field) {

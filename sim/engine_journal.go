@@ -7,7 +7,6 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/internal/base/block"
 )
 
@@ -17,8 +16,8 @@ import (
 type Journal struct {
 	fence atomic.Int64
 	live  bool
-	//lint:ignore U1000 annex.Of reaches it through a promoted method.
-	rollHolder
+	// forgotten is nil until the journal has rolled over.
+	forgotten atomic.Pointer[ForgottenInputs]
 
 	mu sync.Mutex
 	// final holds the inputs before the fence, in order. Its elements never change.
@@ -30,9 +29,6 @@ type Journal struct {
 	watchers []*func()
 }
 
-//lint:ignore U1000 Journal embeds it.
-type rollHolder = annex.Holder[annex.Roll[Time]]
-
 // NewJournal returns the journal of a run whose inputs are all in a table. It takes over the slice.
 func NewJournal(table []Input) *Journal {
 	for i := range table {
@@ -40,7 +36,6 @@ func NewJournal(table []Input) *Journal {
 	}
 	slices.SortStableFunc(table, compareInputs)
 	j := &Journal{final: table}
-	annex.Of(j).Forget = j.forget
 	j.fence.Store(int64(Never))
 	return j
 }
@@ -48,14 +43,13 @@ func NewJournal(table []Input) *Journal {
 // Open returns a copy of the journal whose fence is at t, so that inputs can be added from then on.
 func (j *Journal) Open(t Time) *Journal {
 	open := &Journal{live: true}
-	annex.Of(open).Forget = open.forget
 	open.fence.Store(int64(t))
 	if j == nil {
 		return open
 	}
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	annex.Of(open).Forgotten.Store(annex.Of(j).Forgotten.Load())
+	open.forgotten.Store(j.forgotten.Load())
 	all := j.final
 	if t > j.Fence() {
 		all = j.all()
@@ -154,11 +148,40 @@ func (j *Journal) insert(inputs []Input) {
 	}
 }
 
-// forget drops the inputs of participants before a time.
-func (j *Journal) forget(f annex.Forgotten[Time]) {
+// ForgottenInputs describes the inputs of participants that left a journal when it rolled over.
+type ForgottenInputs struct {
+	// Before is the time before which the inputs are gone, or 0.
+	Before Time `json:"before"`
+	// Count is how many of the inputs that Journal.Extend was given are gone.
+	Count int `json:"count"`
+	// Next holds, for each participant, a sequence number above those of its forgotten inputs.
+	Next map[string]uint64 `json:"next,omitempty"`
+	// Segment names the stored copy of the inputs that left last, or is empty if there is none.
+	Segment string `json:"segment,omitempty"`
+}
+
+// Forgotten describes the inputs that Forget has dropped. The caller must not change the map.
+func (j *Journal) Forgotten() ForgottenInputs {
+	if j != nil {
+		if f := j.forgotten.Load(); f != nil {
+			return *f
+		}
+	}
+	return ForgottenInputs{}
+}
+
+// Forget drops the inputs that f describes, unless later ones are gone already. If participants
+// have inputs before f.Before, or may still send any, the fence must have reached that time.
+func (j *Journal) Forget(f ForgottenInputs) {
+	if f.Before > j.Forgotten().Before {
+		j.forget(f)
+	}
+}
+
+func (j *Journal) forget(f ForgottenInputs) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	annex.Of(j).Forgotten.Store(&f)
+	j.forgotten.Store(&f)
 	j.sent = max(j.sent, f.Count)
 	// Readers still have the old list, so it is not changed.
 	n := countBefore(j.final, f.Before)

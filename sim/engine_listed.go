@@ -20,9 +20,10 @@ func putListed(e Engine, body *Body, values []InputValue) {
 	b := binary.LittleEndian.AppendUint64(e.NewPayload(body, size)[:0], uint64(len(values)))
 	for i := range values {
 		v := &values[i]
-		b = binary.LittleEndian.AppendUint64(b, math.Float64bits(v.Number+0))
+		b = binary.LittleEndian.AppendUint64(b, math.Float64bits(v.Number+0)) // turns -0 into 0
 		b = binary.LittleEndian.AppendUint64(b, uint64(v.Whole))
-		b = append(binary.LittleEndian.AppendUint64(b, uint64(len(v.Text))), v.Text...)
+		b = binary.LittleEndian.AppendUint64(b, uint64(len(v.Text)))
+		b = append(b, v.Text...)
 	}
 }
 
@@ -34,7 +35,8 @@ func readListed(payload []byte) (values []InputValue) {
 	}
 	for i := range values {
 		v := &values[i]
-		v.Number, v.Whole = math.Float64frombits(r.Uint64()), int64(r.Uint64())
+		v.Number = math.Float64frombits(r.Uint64())
+		v.Whole = int64(r.Uint64())
 		if n := r.Uint64(); n > 0 {
 			v.Text = string(r.Bytes(int(n)))
 		}

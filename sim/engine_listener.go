@@ -72,7 +72,7 @@ func (p *Program) effect(tag byte, which uint16, data []byte) Effect {
 	event := func(verb string, to EntityID, rest []byte) Effect {
 		e := Effect{Text: fmt.Sprintf("%s %s after %v", verb, p.EventName(which), Duration(word(rest))), To: to}
 		if len(rest) > 8 {
-			e.Fields = p.decodedFields(p.EventName(which), p.Events[which].codec, rest[8:])
+			e.Fields = p.decodedFields(p.Layout.values.payloads[which], p.Events[which].codec, rest[8:])
 		}
 		return e
 	}
@@ -98,7 +98,7 @@ func (p *Program) effect(tag byte, which uint16, data []byte) Effect {
 		label, op, v := s.labelOf(data)
 		return observed(clipped(s.Name+" for "+label), op, v)
 	case entryState:
-		return Effect{Text: "gives a child the state", Fields: p.decodedFields("kind "+p.Kinds[which].Name, p.Kinds[which].codec, data[8:])}
+		return Effect{Text: "gives a child the state", Fields: p.decodedFields(p.Layout.values.children[which], p.Kinds[which].codec, data[8:])}
 	case entrySpawn:
 		return Effect{Text: "spawns a " + p.Kinds[which].Name, Fields: p.vectorFields(data, false)}
 	case entryPublish:

@@ -190,7 +190,7 @@ func (p *Program) revisit(kinds KindSet, visit func(id EntityID, kind uint16, st
 
 func (p *Program) revisitKeeping(whole, kinds KindSet, visit func(id EntityID, kind uint16, state unsafe.Pointer)) error {
 	q := p.again.program(p.Model)
-	b := &Builder{prog: q, omitter: omitter{whole: whole}, annexHolder: &q.annexHolder}
+	b := &Builder{prog: q, omitter: omitter{whole: whole}}
 	b.visit = func(id EntityID, state unsafe.Pointer) {
 		if kind := q.EntityKind[id-1]; kinds>>kind&1 != 0 {
 			visit(id, kind, state)

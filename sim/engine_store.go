@@ -7,7 +7,6 @@ import (
 	"unsafe"
 
 	"github.com/simnode/simnode/hugepages"
-	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/sim/internal/codec"
 )
 
@@ -65,13 +64,13 @@ func (s *Store) Add() uint32 {
 // Reserve prepares the memory for n entities that setup is about to add, and affects only speed.
 // Most of the time of adding a large state goes into page faults, which a team takes in parallel.
 // A model with sections of its own gets the team from scenario.Document.Team.
-func (k Kind[S]) Reserve(n int, team parallel.Team) {
+func (k Kind[S]) Reserve(n int, team Team) {
 	if !k.b.omits() && team.Size() > 1 {
 		k.b.prog.Kinds[k.id].initial.reserve(n, team)
 	}
 }
 
-func (s *Store) reserve(n int, team parallel.Team) {
+func (s *Store) reserve(n int, team Team) {
 	const systemPage, bytesPerTask = 4 << 10, 2 << 20
 	bytes := s.size * pageSize
 	before := len(s.pages)

@@ -8,7 +8,6 @@ import (
 	"github.com/simnode/simnode/hugepages"
 	"github.com/simnode/simnode/internal/base/idmap"
 	"github.com/simnode/simnode/internal/base/lots"
-	"github.com/simnode/simnode/internal/base/undo"
 	"github.com/simnode/simnode/prefetch"
 )
 
@@ -189,9 +188,6 @@ func (c *Context) Bind(p *Program, e TileEngine) (tiles []unsafe.Pointer) {
 		if k.grid != nil {
 			c.shared.grid = k.grid
 		}
-	}
-	if engine, ok := e.(undo.Engine); ok {
-		engine.UseContext(undoContext{c})
 	}
 	return c.shared.tiles
 }

@@ -2,19 +2,23 @@ package sim
 
 import "reflect"
 
-// undoContext implements undo.Context.
-type undoContext struct{ context *Context }
+// StateType returns the type of the kind's states.
+func (k *KindInfo) StateType() reflect.Type { return k.codec.Type }
 
-func (u undoContext) StateType(kind int) reflect.Type {
-	return u.context.shared.prog.Kinds[kind].codec.Type
+// Redirect sends the actions of handlers to another engine, such as one that can undo them.
+func (c *Context) Redirect(e interface {
+	Engine
+	TileEngine
+}) {
+	c.eng = e
+	c.shared.engine = e
 }
 
-func (u undoContext) Redirect(engine any) {
-	u.context.eng, u.context.shared.engine = engine.(Engine), engine.(TileEngine)
-}
-
-func (u undoContext) Forget() {
-	s := u.context.shared
-	s.markedAt, s.removed, s.hasReserved = -1, 0, false
-	u.context.Seal()
+// ForgetUndone drops what the context has noted during events that the engine has undone.
+func (c *Context) ForgetUndone() {
+	s := c.shared
+	s.markedAt = -1
+	s.removed = 0
+	s.hasReserved = false
+	c.Seal()
 }

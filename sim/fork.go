@@ -1,15 +1,10 @@
 package sim
 
-import (
-	"unsafe"
+import "unsafe"
 
-	"github.com/simnode/simnode/internal/base/annex"
-	"github.com/simnode/simnode/internal/base/forking"
-)
-
-// OnFork adds to what each entity of kind k does when a run is forked with a new seed, as in a sweep
-// from a checkpoint and in splitting. Use it to draw waits without memory anew, which all forks
-// would share otherwise, and to apply parameters that the fork has changed.
+// OnFork adds a handler that each entity of kind k runs when a run is forked with a new seed, as in
+// a sweep from a checkpoint and in splitting. Use it to redraw memoryless waits, which all forks
+// would otherwise share, and to apply parameters that the fork has changed.
 //
 // The handler runs before the events of the fork's time, with the entity's new random stream. It
 // may change the state, draw, and schedule, cancel and withdraw the entity's own events. For
@@ -17,10 +12,10 @@ import (
 // time 0, where no entity has started.
 func OnFork[S any](k Kind[S], h func(c *Context, s *S)) {
 	k.b.mustBeInSetup("OnFork")
-	hooks := &annex.Of(k.b).Fork
-	hooks.Handlers = append(hooks.Handlers, forking.Handler{
+	hooks := &k.b.prog.Fork
+	hooks.Handlers = append(hooks.Handlers, ForkHandler{
 		Kind: k.id,
-		Run:  func(c any, state unsafe.Pointer) { h(c.(*Context), (*S)(state)) },
+		Run:  func(c *Context, state unsafe.Pointer) { h(c, (*S)(state)) },
 	})
 }
 
@@ -65,13 +60,4 @@ func (e Event[P]) payloadOf(c *Context, m *Message) P {
 		panic(breach("the payload is damaged: %v", err))
 	}
 	return *(*P)(payload)
-}
-
-// keepForForks lets a fork find out what its parameters change in the setup of p.
-func (in *setupInput) keepForForks(p *Program) {
-	model, hooks := p.Model, &annex.Of(p).Fork
-	hooks.Params = in.params
-	hooks.SetUp = func(params any) (any, error) {
-		return build(in.program(model), cloneParams(params), omitter{})
-	}
 }

@@ -45,24 +45,24 @@ func (all exports) forUsers(name string, index []string) bool {
 	return slices.Contains(index, e.owner)
 }
 
-func TestEveryExportIsIndexedForUsersOrOnTheClosedListOfTheEngine(t *testing.T) {
+func TestEveryExportIsIndexedForUsersOrListedForTheEngine(t *testing.T) {
 	all, index := parseExports(t, sources(t)), indexedNames(t)
 	text, err := os.ReadFile("testdata/engine-names.txt")
 	if err != nil {
 		t.Fatal(err)
 	}
-	closed := strings.Fields(regexp.MustCompile(`(?m)^#.*`).ReplaceAllString(string(text), ""))
+	listed := strings.Fields(regexp.MustCompile(`(?m)^#.*`).ReplaceAllString(string(text), ""))
 	for _, name := range slices.Sorted(maps.Keys(all)) {
-		if !all.forUsers(name, index) && !slices.Contains(closed, name) {
-			t.Errorf("%s is a new export: link it in the index in doc.go if models use it, or else put it into a package under internal/", name)
+		if !all.forUsers(name, index) && !slices.Contains(listed, name) {
+			t.Errorf("%s is a new export: link it in the index in doc.go if models use it, or else list it in testdata/engine-names.txt", name)
 		}
 	}
-	for _, name := range closed {
+	for _, name := range listed {
 		if slices.Contains(index, name) {
 			t.Errorf("%s is in the index for users: take it off testdata/engine-names.txt", name)
 		}
 	}
-	for _, name := range slices.Concat(index, closed) {
+	for _, name := range slices.Concat(index, listed) {
 		if _, ok := all[name]; !ok {
 			t.Errorf("doc.go or testdata/engine-names.txt names %s, which is not exported", name)
 		}

@@ -5,8 +5,6 @@ import (
 	"math"
 	"slices"
 	"unicode/utf8"
-
-	"github.com/simnode/simnode/internal/base/annex"
 )
 
 // LabeledCounter is one Counter for each of a list of labels.
@@ -104,8 +102,7 @@ func DefineKeyedSeries(b *Builder, kind SeriesKind, name, unit, doc string, labe
 	if kind >= TableSeries || label == nil {
 		b.faultf("series %s by key: it must be a counter, gauge or sample, and have a function that names its keys", name)
 	}
-	s := SeriesInfo{Name: name, Unit: unit, Doc: doc, Kind: kind}
-	*annex.Of(&s) = label
+	s := SeriesInfo{Name: name, Unit: unit, Doc: doc, Kind: kind, KeyName: label}
 	return KeyedSeries{b.series(s)}
 }
 
@@ -130,8 +127,8 @@ func (s KeyedSeries) observe(c *Context, key uint64, op Op, v float64) {
 // labelOf decodes a row of a series by label or by key.
 func (s *SeriesInfo) labelOf(row []byte) (label string, op Op, v float64) {
 	i, op, v := (&Observation{Row: row}).Labeled()
-	if name := *annex.Of(s); name != nil {
-		return name(binary.LittleEndian.Uint64(row[LabeledSize:])), op, v
+	if s.KeyName != nil {
+		return s.KeyName(binary.LittleEndian.Uint64(row[LabeledSize:])), op, v
 	}
 	return s.Labels[i], op, v
 }

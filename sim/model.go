@@ -6,8 +6,6 @@ import (
 	"math"
 	"reflect"
 	"slices"
-
-	"github.com/simnode/simnode/internal/base/annex"
 )
 
 // Model is a model that can be run: its description for people, its parameters and its setup.
@@ -167,8 +165,6 @@ type Builder struct {
 	refill KindSet
 	slices sliceLog
 	omitter
-	// annexHolder is that of prog.
-	*annexHolder
 }
 
 // Seed returns the seed of the run. To draw initial conditions, use Stream.
@@ -327,7 +323,7 @@ func NewAntitheticProgram(m Model, params any, space Space, seed uint64, end Tim
 }
 
 func build(p *Program, params any, o omitter) (*Program, error) {
-	b := &Builder{prog: p, omitter: o, annexHolder: &p.annexHolder}
+	b := &Builder{prog: p, omitter: o}
 	if p.Model.setup == nil {
 		return b.prog, fmt.Errorf("model %q has no setup: create it with sim.Define", p.Model.Name)
 	}
@@ -384,7 +380,7 @@ func (p *Program) Rebuild() (*Program, error) {
 	}
 	q.Title, q.TraceDetails, q.End, q.Limits = p.Title, p.TraceDetails, p.End, p.Limits
 	q.Seed, q.Antithetic, q.Journal, q.Apart = p.Seed, p.Antithetic, p.Journal, p.Apart
-	annex.Of(q).Fork.Adapters = annex.Of(p).Fork.Adapters
+	q.Fork.Adapters = p.Fork.Adapters
 	if p.audit != nil {
 		p.audit(q)
 	}

@@ -48,8 +48,8 @@ func onlyFloats(t reflect.Type) bool {
 	return t.Kind() == reflect.Float64
 }
 
-// Near returns the sum of all that Context.Near(radius, kinds) would return, and the sum of those
-// among them that are closer than innerRadius, which may be 0.
+// Near returns the sum of the neighbours that Context.Near(radius, kinds) would return, and the sum
+// of the neighbours that are closer than innerRadius, which may be 0.
 func (n NearSum[A]) Near(c *Context, radius, innerRadius float64, kinds KindSet) (all, inner Summed[A]) {
 	terms := c.gather(radius, kinds, n.public.id)
 	all.set(terms)
@@ -84,7 +84,11 @@ func (c *Context) gather(radius float64, kinds KindSet, publicType uint16) (term
 	}
 	at := c.Position()
 	for _, s := range c.Near(radius, kinds) {
-		terms = append(terms, exactsum.Term{Offset: c.Offset(at, s.Position), Distance: s.Distance, Public: Public[Body]{id: publicType}.Of(&s)})
+		terms = append(terms, exactsum.Term{
+			Offset:   c.Offset(at, s.Position),
+			Distance: s.Distance,
+			Public:   Public[Body]{id: publicType}.Of(&s),
+		})
 	}
 	return terms
 }

@@ -27,6 +27,8 @@ type Network struct {
 	entities []EntityID
 	// homes holds, by ID - 1, the node of each entity plus 1, or 0. It may lack the last entities.
 	homes []int32
+	// history is the function that MapHistory was given, or nil.
+	history func(*Final) EdgeHistory
 }
 
 // Nodes returns the number of nodes.

@@ -5,8 +5,6 @@ import (
 	"reflect"
 	"unsafe"
 
-	"github.com/simnode/simnode/internal/base/annex"
-	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/sim/internal/codec"
 )
 
@@ -49,15 +47,11 @@ type SeriesInfo struct {
 	// Labels holds the labels of a labeled series, whose observations are rows: see
 	// Observation.Labeled.
 	Labels []string
+	// KeyName returns the label of a key of a KeyedSeries. It is nil for any other series.
+	KeyName func(key uint64) string `json:"-"`
 
-	// keyNames holds the function that names the labels of a KeyedSeries, and nil for any other.
-	//lint:ignore U1000 annex.Of reaches it through a promoted method.
-	keyNames
 	codec *codec.Codec
 }
-
-//lint:ignore U1000 SeriesInfo embeds it.
-type keyNames = annex.Holder[func(key uint64) string]
 
 // Column is a column of a table.
 type Column struct {
@@ -215,7 +209,7 @@ type Final struct {
 	// Measured holds what was observed.
 	Measured Measured
 	// Team has the run's workers, among which results and files may divide their work.
-	Team parallel.Team
+	Team Team
 }
 
 // Measured is what was observed in a run.

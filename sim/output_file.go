@@ -4,8 +4,6 @@ import (
 	"io"
 	"slices"
 	"strings"
-
-	"github.com/simnode/simnode/internal/base/annex"
 )
 
 // File adds a file, such as "links.geojson", to the output directory. write is called at the end of
@@ -20,17 +18,28 @@ func (b *Builder) File(name string, write func(f *Final, w io.Writer) error) {
 		reserved   = "summary inputs series timeline events tracks"
 	)
 	b.mustBeInSetup("File")
-	a := annex.Of(b.prog)
-	switch stem, extension, _ := strings.Cut(name, "."); {
+	stem, extension, _ := strings.Cut(name, ".")
+	validStem := stem != "" && len(stem) <= longest && strings.Trim(stem, letters) == ""
+	switch {
 	case write == nil:
 		b.faultf("file %q has no function to write it", name)
-	case stem == "" || len(stem) > longest || strings.Trim(stem, letters) != "" || !slices.Contains(strings.Fields(extensions), extension):
-		b.faultf("file %q: use up to %d of a-z, 0-9, dashes and underscores, a dot, and one of: %s", name, longest, extensions)
+	case !validStem || !slices.Contains(strings.Fields(extensions), extension):
+		b.faultf("file %q: use up to %d of a-z, 0-9, dashes and underscores, a dot, and one of: %s",
+			name, longest, extensions)
 	case slices.Contains(strings.Fields(reserved), stem):
 		b.faultf("file %q: a run writes files named %s itself: choose another name", name, stem)
-	case slices.ContainsFunc(a.Files, func(f annex.File[Final]) bool { return f.Name == name }):
+	case slices.ContainsFunc(b.prog.outputFiles, func(f OutputFile) bool { return f.Name == name }):
 		b.faultf("file %q is declared twice", name)
 	default:
-		a.Files = append(a.Files, annex.File[Final]{Name: name, Write: write})
+		b.prog.outputFiles = append(b.prog.outputFiles, OutputFile{Name: name, Write: write})
 	}
 }
+
+// OutputFile is a file that Builder.File has declared. It is for engines.
+type OutputFile struct {
+	Name  string
+	Write func(*Final, io.Writer) error
+}
+
+// OutputFiles returns the model's own files, in the order in which they were declared.
+func (p *Program) OutputFiles() []OutputFile { return p.outputFiles }

@@ -4,13 +4,12 @@ import (
 	"math"
 	"math/bits"
 
-	"github.com/simnode/simnode/internal/shortcut"
 	"github.com/simnode/simnode/sim"
 )
 
 // NearPassing is Near for the entities that pass a filter. The others are neither located nor
 // sorted. It is for the engine.
-func (sc *Scene) NearPassing(q *Query, f shortcut.Filter) []sim.Seen {
+func (sc *Scene) NearPassing(q *Query, f sim.Filter) []sim.Seen {
 	var list *shortlist
 	if sc.shortlists != nil {
 		list = sc.shortlists[searchOf(q, f)]
@@ -43,12 +42,12 @@ func (sc *Scene) NearPassing(q *Query, f shortcut.Filter) []sim.Seen {
 // search stands for queries that are alike.
 type search struct {
 	kinds  sim.KindSet
-	filter shortcut.Filter
+	filter sim.Filter
 	// scale is the binary exponent of the radius.
 	scale uint64
 }
 
-func searchOf(q *Query, f shortcut.Filter) search {
+func searchOf(q *Query, f sim.Filter) search {
 	return search{q.Kinds, f, math.Float64bits(q.Radius) >> 52}
 }
 
@@ -122,7 +121,7 @@ func (rs *records) membership(h Handle, r *record) uint64 {
 	if r.has&hasPublic == 0 {
 		return 0
 	}
-	return shortcut.Membership(rs.publics.at(h))
+	return rs.publics.at(h).Membership()
 }
 
 // Revision returns a number that grows whenever an entity of some kinds appears, disappears or
@@ -141,7 +140,7 @@ func (sc *Scene) Revision(kinds sim.KindSet) (sum uint64) {
 func (sc *Scene) revise(h Handle, m *sim.Motion, kind uint16, public *sim.Body) {
 	r := sc.at(h)
 	staysVisible := sc.Visible(h) && sc.space.finiteMotion(m)
-	if !staysVisible || r.kind != kind || sc.membership(h, r) != shortcut.Membership(public) {
+	if !staysVisible || r.kind != kind || sc.membership(h, r) != public.Membership() {
 		sc.revisions[kind&63]++
 	}
 	if sc.Visible(h) && r.kind != kind {

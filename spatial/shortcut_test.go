@@ -5,7 +5,6 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/simnode/simnode/internal/shortcut"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -23,7 +22,7 @@ func TestNearPassingEqualsAFilteredNearWhileTheFewChange(t *testing.T) {
 	for id := range sim.EntityID(300) {
 		show(id+1, 1, 0, 0)
 	}
-	filters, shortlisted := []shortcut.Filter{{NotSides: 1}, {Groups: 2}}, 0
+	filters, shortlisted := []sim.Filter{{NotSides: 1}, {Groups: 2}}, 0
 	for now := sim.Time(0); now < sim.Time(2000*sim.Second); now = now.Add(sim.Second) {
 		id := sim.EntityID(1 + r.IntN(8))
 		switch r.IntN(100) {

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/internal/geo/mapdraw"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/record/report"
@@ -75,7 +74,7 @@ type networkMap struct {
 
 // historyOf asks the model for the history of a network, which is empty if there is none.
 func historyOf(f *sim.Final, n sim.DrawnNetwork) (h sim.EdgeHistory, err error) {
-	read := annex.Of(f.Program).Histories[n.Network]
+	read := n.History()
 	if read == nil {
 		return h, nil
 	}
@@ -89,7 +88,7 @@ func historyOf(f *sim.Final, n sim.DrawnNetwork) (h sim.EdgeHistory, err error) 
 	})
 	// The model may use the same memory for the next network.
 	h.Values = slices.Clone(h.Values)
-	for i := 0; len(annex.Of(f.Program).Histories) > 1 && i < len(h.Values); i++ {
+	for i := 0; len(f.Program.Networks) > 1 && i < len(h.Values); i++ {
 		h.Values[i] = slices.Clone(h.Values[i])
 	}
 	return h, err

@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/internal/geo/netdraw"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record/report"
@@ -25,7 +24,7 @@ func (r Run) page(s *Summary, drawn *drawings) ([]byte, error) {
 		return nil, err
 	}
 	title := program.Model.Name + ": " + program.Model.Summary
-	if annex.Of(program).Results != nil { // The model says little about what is simulated.
+	if program.ResultsInfo() != nil { // The model says little about what is simulated.
 		title = strings.TrimSuffix(filepath.Base(s.Scenario), filepath.Ext(s.Scenario))
 	}
 	doc := report.Report{

@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/internal/base/numeral"
+	"github.com/simnode/simnode/internal/base/resultpath"
 )
 
 // shownEntries is the number of entries of a list or map that the text shows. The JSON has all.
@@ -30,7 +30,7 @@ func printTree(b *bytes.Buffer, indent string, m map[string]any, labels bool) {
 		}
 		if sub, ok := m[k].(map[string]any); ok && len(sub) > 0 && !labels {
 			fmt.Fprintf(b, "%s%s\n", indent, oneLine(k))
-			printTree(b, indent+"  ", sub, k == annex.ByLabel)
+			printTree(b, indent+"  ", sub, k == resultpath.ByLabel)
 			continue
 		}
 		fmt.Fprintf(b, "%s%-*s  %s\n", indent, width, oneLine(k), oneLine(inline(m[k])))

@@ -6,8 +6,9 @@ import (
 	"math"
 	"strings"
 
-	"github.com/simnode/simnode/internal/base/annex"
+	"github.com/simnode/simnode/internal/base/resultpath"
 	"github.com/simnode/simnode/record/report"
+	"github.com/simnode/simnode/sim"
 )
 
 // decoded returns the results as maps, in which replace has replaced each value that is no map.
@@ -32,10 +33,10 @@ func (s *Summary) decoded(replace func(path string, value any) any) (map[string]
 }
 
 // describe sets OwnResults and Units.
-func (s *Summary) describe(results *annex.Results) {
+func (s *Summary) describe(results *sim.ResultsInfo) {
 	s.OwnResults, s.Units = results.Own, map[string]string{}
 	_, _ = s.decoded(func(path string, value any) any { // Results has just been encoded
-		if key, found := annex.Find(results.Units, path); found {
+		if key, found := resultpath.Find(results.Units, path); found {
 			s.Units[path] = results.Units[key]
 		}
 		return value

@@ -5,13 +5,13 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/internal/base/annex"
+	"github.com/simnode/simnode/sim"
 )
 
 func TestASummaryBeginsWithTheOwnResultsAndHasUnits(t *testing.T) {
 	const results = `{"a":null,"wait":{"count":2,"mean":754,"of":{"x.y":{"count":1,"mean":9000}}},"z":12.5}`
 	s := &Summary{Results: json.RawMessage(results)}
-	s.describe(&annex.Results{Own: []string{"z", "a"}, Units: map[string]string{"z": "%", "a": "m", "wait.mean": "s", "wait.of.(any).mean": "s"}})
+	s.describe(&sim.ResultsInfo{Own: []string{"z", "a"}, Units: map[string]string{"z": "%", "a": "m", "wait.mean": "s", "wait.of.(any).mean": "s"}})
 	data, err := s.JSON()
 	if err == nil {
 		s, err = Parse(data) // as it comes from a cluster

@@ -12,9 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/internal/base/atomicfile"
-	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/outdir/asrun"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
@@ -60,7 +58,7 @@ type Run struct {
 	// Inputs is the name of the table of inputs that the output directory holds, if any.
 	Inputs string
 	// Team draws the maps, and becomes sim.Final.Team. No file depends on the team.
-	Team parallel.Team
+	Team sim.Team
 }
 
 // Write asks the model for its results and pictures, writes the remaining files of the output
@@ -93,7 +91,7 @@ func (r Run) summary(results json.RawMessage, warnings []string, pictures []sim.
 		Dropped: out.Dropped, Warnings: slices.Concat(r.Scenario.Warnings, out.Warnings, r.Recorder.Warnings(), warnings),
 	}
 	s.Warnings = append(s.Warnings, r.programWarnings(s.Digest)...)
-	if described := annex.Of(program).Results; described != nil {
+	if described := program.ResultsInfo(); described != nil {
 		s.describe(described)
 	}
 	if out.Choice != nil {
@@ -154,11 +152,11 @@ func (r Run) fileNames(pictures []sim.Picture) []string {
 }
 
 // modelFiles returns the model's own files, if the level calls for them.
-func (r Run) modelFiles() []annex.File[sim.Final] {
+func (r Run) modelFiles() []sim.OutputFile {
 	if r.Level < record.Statistical {
 		return nil
 	}
-	return annex.Of(r.Scenario.Program).Files
+	return r.Scenario.Program.OutputFiles()
 }
 
 // writeFiles writes the model's files, the pictures, the report and finally the summary. A file

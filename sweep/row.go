@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/simnode/simnode/internal/base/annex"
+	"github.com/simnode/simnode/internal/base/resultpath"
 	"github.com/simnode/simnode/internal/recovery/arithmetic"
 	"github.com/simnode/simnode/internal/recovery/spotcheck"
 	"github.com/simnode/simnode/replicate"
@@ -52,9 +52,9 @@ type Row struct {
 	Infinite map[string]int `json:"infinite,omitempty"`
 	// NullBooleans names the outputs that are nil, but are booleans when they have a value.
 	NullBooleans []string `json:"null_booleans,omitempty"`
-	// Units is annex.Results.Units, in the first replication of a point.
+	// Units is sim.ResultsInfo.Units, in the first replication of a point.
 	Units map[string]string `json:"units,omitempty"`
-	// Own is annex.Results.Own, likewise.
+	// Own is sim.ResultsInfo.Own, likewise.
 	Own []string `json:"own,omitempty"`
 	// Curves has the series that the sweep follows over time.
 	Curves map[string]Curve `json:"curves,omitempty"`
@@ -79,14 +79,14 @@ func (r Row) output(name string) any {
 	if sign := r.Infinite[name]; sign != 0 {
 		return math.Inf(sign)
 	}
-	key, _ := annex.Find(r.Outputs, name)
+	key, _ := resultpath.Find(r.Outputs, name)
 	return r.Outputs[key]
 }
 
 // complete adds the named outputs that are about a label which has not occurred in the run.
 func (r Row) complete(names []string) {
 	for _, name := range names {
-		if key, found := annex.Find(r.Outputs, name); found && key != name {
+		if key, found := resultpath.Find(r.Outputs, name); found && key != name {
 			r.Outputs[name] = r.Outputs[key]
 		}
 	}
@@ -183,11 +183,11 @@ func (r *replicator) run(ctx context.Context, row Row) Row {
 	}
 	o := r.runOptions(row.Point, row.Replication)
 	o.Regions = r.regions
-	var described *annex.Results
+	var described *sim.ResultsInfo
 	result, err := replicate.Run(ctx, func(seed uint64, antithetic bool) (*sim.Program, error) {
 		p, err := r.variant.Program(seed, antithetic)
 		if err == nil && o.Split == nil {
-			described = annex.Of(p).Results
+			described = p.ResultsInfo()
 		}
 		return p, err
 	}, o)
@@ -269,7 +269,7 @@ func flatten(to map[string]any, name string, value any) {
 
 // shows reports whether an output belongs in the tables.
 func (s *Sweep) shows(name string) bool {
-	hidden := strings.HasPrefix(name, seriesPrefix) || strings.Contains(name, annex.ByLabel+"."+annex.AnyLabel)
+	hidden := strings.HasPrefix(name, seriesPrefix) || strings.Contains(name, resultpath.ByLabel+"."+resultpath.AnyLabel)
 	return len(s.Outputs) == 0 && !hidden || slices.Contains(s.wanted, name)
 }
 

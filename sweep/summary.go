@@ -11,7 +11,7 @@ import (
 	"strings"
 	"text/tabwriter"
 
-	"github.com/simnode/simnode/internal/base/annex"
+	"github.com/simnode/simnode/internal/base/resultpath"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/stats"
 	"github.com/simnode/simnode/summary"
@@ -60,7 +60,7 @@ type Summary struct {
 
 // withUnit returns the name of an output and, if it is known, its unit.
 func (s *Summary) withUnit(name string) string {
-	if key, found := annex.Find(s.units, name); found {
+	if key, found := resultpath.Find(s.units, name); found {
 		return name + " (" + s.units[key] + ")"
 	}
 	return name

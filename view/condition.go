@@ -9,7 +9,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/internal/base/units"
 	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/node"
@@ -72,7 +71,7 @@ func (d *description) condition(text string, kinds sim.KindSet, ofBreakpoint boo
 	}
 	var found []sim.Attribute
 	asText := &condition{Condition: c.Condition, attribute: make([]node.Gauge, len(d.prog.Kinds))}
-	asText.Attribute, c.attribute = annex.TextIndex(name), make([]node.Gauge, len(d.prog.Kinds))
+	asText.Attribute, c.attribute = sim.TextIndex(name), make([]node.Gauge, len(d.prog.Kinds))
 	for i, k := range d.about.Kinds {
 		if kinds&(1<<i) == 0 {
 			continue
@@ -88,7 +87,7 @@ func (d *description) condition(text string, kinds sim.KindSet, ofBreakpoint boo
 	}
 	switch isText := slices.ContainsFunc(asText.attribute, func(g node.Gauge) bool { return g != nil }); {
 	case isText && (found == nil || err != nil):
-		index, err := find("text", unquoted, annex.Of(d.prog).AllTexts())
+		index, err := find("text", unquoted, d.prog.Texts())
 		asText.Number = float64(index)
 		return asText, err
 	case found == nil:

@@ -9,8 +9,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/internal/geo/netdraw"
+	"github.com/simnode/simnode/internal/geo/relief"
 	"github.com/simnode/simnode/internal/reading/quantity"
 	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/node"
@@ -51,16 +51,19 @@ func describe(source *Source) (*description, error) {
 		Title: cmp.Or(p.Title, p.Model.Name), Model: p.Model.Name, Seed: p.Seed, End: moment(p.End), Start: p.Start,
 		Lookahead: moment(sim.Time(p.Limits.Lookahead)), Range: p.Limits.Range, Pictures: p.HasPictures(),
 		Events: []string{}, Series: []SeriesInfo{}, Plots: list(p.Plots), Networks: []Network{},
-		Figures: len(p.DrawnFigures()), Named: list(p.NamedAttributes()), Recording: *annex.Of(source) != nil,
-		Base: len(annex.Of(p).Base), Credit: strings.Join(annex.Of(p).Credits, " · "),
+		Figures: len(p.DrawnFigures()), Named: list(p.NamedAttributes()), Recording: source.recording != nil,
+		Base: len(p.BaseMap().Figures), Credit: strings.Join(p.BaseMap().Credits, " · "),
 	}
-	if ground := annex.Of(p).Terrain; ground != nil {
-		d.about.Terrain = new(Box(ground.Box))
+	if ground := p.Terrain(); ground != nil {
+		d.about.Terrain = new(Box(relief.BoxOf(ground)))
+	} else if f := source.recording; f != nil && f.Terrain != nil {
+		d.about.Terrain = new(Box(f.Terrain.Box))
 	}
 	for _, n := range p.DrawnNetworks() {
-		network := Network{Name: n.Title, Nodes: n.Nodes(), Edges: len(n.Edges()), Max: annex.Of(p).Max[n.Network]}
+		network := Network{Name: n.Title, Nodes: n.Nodes(), Edges: len(n.Edges())}
 		if n.Style != nil {
 			network.Value, network.Unit = n.Style.Name, n.Style.Unit
+			network.Max = n.Style.Max
 		}
 		d.about.Networks = append(d.about.Networks, network)
 	}
@@ -69,7 +72,7 @@ func describe(source *Source) (*description, error) {
 		d.about.Kinds = append(d.about.Kinds, Kind{
 			Name: k.Name, Doc: k.Doc, Attributes: node.Attributes(p, uint16(i)), Colour: s.Colour, Size: s.Size,
 			Side: s.Side, Ring: cmp.Or(s.Ring, p.Range(uint16(i))), Hidden: s.Hidden, Tiles: k.Tiles, Figures: k.HasFigures(),
-			Texts: annex.Of(p).Texts[k.Name], Units: map[string]string{},
+			Texts: k.TextAttributes(), Units: map[string]string{},
 		})
 		if d.about.Recording { // its range is that of the model as a whole
 			d.about.Kinds[i].Ring = s.Ring

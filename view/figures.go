@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/simnode/simnode/internal/base/annex"
+	"github.com/simnode/simnode/internal/geo/relief"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )
@@ -32,7 +32,7 @@ type Figure struct {
 	Heights []float64 `json:"heights,omitempty"`
 	// Volume answers heights=1 for the coverage of a sensor. With more than 100 entities that can
 	// have figures in the box, only the selected ones have volumes.
-	Volume *annex.Volume `json:"volume,omitempty"`
+	Volume *sim.Volume `json:"volume,omitempty"`
 }
 
 // Figured is an entity with its figures.
@@ -95,8 +95,8 @@ func fixedFigures(figures []sim.Figure, limit int, heights bool) []Figure {
 }
 
 // terrainOf returns the answer to "terrain". ground may be nil.
-func terrainOf(ground *annex.Terrain) Terrain {
-	t := cmp.Or(ground.Sampled(), new(annex.Terrain))
+func terrainOf(ground *relief.Grid) Terrain {
+	t := cmp.Or(ground, new(relief.Grid))
 	return Terrain{t.Box, t.Columns, t.Rows, list(t.Heights)}
 }
 

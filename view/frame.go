@@ -11,7 +11,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/sim"
 )
@@ -80,7 +79,7 @@ func (d *description) attributes(name string, style func(Kind) string) (names []
 		if name == "style" {
 			names = append(names, style(k))
 		} else if slices.Contains(k.Texts, name) {
-			exists, names = true, append(names, annex.TextIndex(name))
+			exists, names = true, append(names, sim.TextIndex(name))
 		} else {
 			names = append(names, name)
 		}
@@ -93,10 +92,10 @@ func (d *description) attributes(name string, style func(Kind) string) (names []
 
 // textsOf returns FrameHeader.Texts. colours holds the attribute of each kind.
 func (d *description) textsOf(dots node.Dots, colours []string) map[int]string {
-	texts, suffix := map[int]string{}, annex.TextIndex("")
+	texts, suffix := map[int]string{}, sim.TextIndex("")
 	for _, dot := range dots {
 		if len(texts) < 100 && dot.Colour >= 0 && strings.HasSuffix(colours[dot.Kind], suffix) {
-			texts[int(dot.Colour)] = annex.Of(d.prog).AllTexts()[int(dot.Colour)]
+			texts[int(dot.Colour)] = d.prog.Texts()[int(dot.Colour)]
 		}
 	}
 	return texts

@@ -9,7 +9,6 @@ import (
 	"strconv"
 	"sync"
 
-	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
@@ -93,8 +92,8 @@ func (v *Viewer) marks(ctx context.Context, d *description, q url.Values) (*Mark
 			table := TableMarks{Name: info.Name, Count: t.Count, Rows: []Row{}}
 			for _, row := range t.Rows {
 				for i, f := range row.Row {
-					if id, _ := strconv.ParseUint(f.Value, 10, 64); f.Entity && annex.Of(d.prog).Label != nil {
-						row.Row[i].Label = annex.Of(d.prog).Label(id)
+					if id, _ := strconv.ParseUint(f.Value, 10, 64); f.Entity {
+						row.Row[i].Label = d.prog.EntityLabel(sim.EntityID(id))
 					}
 				}
 				table.Rows = append(table.Rows, Row{moment(row.Time), row.Entity, list(row.Row)})

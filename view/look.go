@@ -57,9 +57,9 @@ func (v *Viewer) spaced(ctx context.Context, look func() error) error {
 
 // look queries the run or replay that is shown. If the run is gone, it starts a replay instead.
 func (v *Viewer) look(ctx context.Context, q node.Question) (a *node.Answer, err error) {
-	if v.recording != nil {
+	if v.source.recording != nil {
 		q.At = sim.Time(v.played.Load())
-		return v.recording.Look(q)
+		return v.source.recording.Look(q)
 	}
 	for {
 		if r := v.shownReplay(); r != nil {
@@ -153,7 +153,7 @@ func (v *Viewer) entity(ctx context.Context, d *description, q url.Values) (*Ent
 		return nil, err
 	}
 	x := a.Entity
-	if x == nil && v.recording != nil {
+	if x == nil && v.source.recording != nil {
 		return nil, errorf(NotFound, "entity %d is not on the map at %v: it is hidden, has been removed or is yet to appear", id, a.At)
 	} else if x == nil {
 		return nil, errorf(NotFound, "entity %d does not exist at %v: it has been removed or is yet to be spawned", id, a.At)
@@ -180,7 +180,7 @@ func (v *Viewer) entity(ctx context.Context, d *description, q url.Values) (*Ent
 		n.Label = names[n.ID].Label
 		e.Sees = append(e.Sees, Neighbour{d.brief(n.Brief), n.Distance})
 	}
-	if v.shownReplay() != nil || v.recording != nil {
+	if v.shownReplay() != nil || v.source.recording != nil {
 		e.Region = nil
 		if run, err := v.lookAtRun(ctx, node.Question{Entity: id}); err == nil && run.Entity != nil {
 			e.Region, e.Node = &run.Entity.Region, run.Entity.Node

@@ -83,7 +83,7 @@ func (v *Viewer) goTo(ctx context.Context, to sim.Time) error {
 }
 
 func (v *Viewer) moveTo(ctx context.Context, to sim.Time, seek seeker) error {
-	if v.recording != nil {
+	if v.source.recording != nil {
 		v.played.Store(int64(to))
 		return nil
 	}
@@ -244,7 +244,7 @@ func (v *Viewer) stepEvents(ctx context.Context, count int) error {
 
 // play advances the view until a breakpoint or the end, or until the run can continue by itself.
 func (v *Viewer) play(ctx context.Context) error {
-	if v.recording != nil {
+	if v.source.recording != nil {
 		return v.playRecording(ctx)
 	}
 	var breakpoints []*breakpoint

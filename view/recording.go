@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/geo/playback"
 	"github.com/simnode/simnode/record"
@@ -16,21 +15,34 @@ import (
 
 // This file plays a recording, which takes the place of both the run and its replays.
 
-// recordingHolder is embedded in Source, whose other fields are then empty.
-type recordingHolder = annex.Holder[*playback.File]
-
-// openRecording sets a pace at which the run takes two minutes, but no less than real time.
-func (v *Viewer) openRecording(f *playback.File) {
-	v.recording, v.source.Reached, v.pace = f, f.End, max(1, math.Floor(f.End.Seconds()/120))
-	v.source.Setup = func() (*sim.Program, error) { return f.Program, nil }
-	v.source.Records = func(_ context.Context, q record.Query) (*record.Glance, error) {
-		g := new(record.Glance)
-		err := json.Unmarshal(f.Records, g)
-		for i, t := range g.Tables {
-			g.Tables[i].Rows = slices.DeleteFunc(t.Rows, func(r sim.Row[[]sim.Field]) bool { return r.Time < q.From || r.Time > q.To })
-		}
-		return g, err
+// OpenRecording returns a viewer, which must be closed, that plays a file such as tracks.play. At
+// the initial pace the run takes two minutes, unless real time is faster.
+func OpenRecording(path string) (*Viewer, error) {
+	f, err := playback.Open(path)
+	if err != nil {
+		return nil, err
 	}
+	v := New(Source{
+		recording: f,
+		Reached:   f.End,
+		Setup:     func() (*sim.Program, error) { return f.Program, nil },
+		Records: func(_ context.Context, q record.Query) (*record.Glance, error) {
+			return recordsOf(f, q)
+		},
+	})
+	v.pace = max(1, math.Floor(f.End.Seconds()/120))
+	return v, nil
+}
+
+// recordsOf returns the series of a recording, and its rows within the times of a query.
+func recordsOf(f *playback.File, q record.Query) (*record.Glance, error) {
+	g := new(record.Glance)
+	err := json.Unmarshal(f.Records, g)
+	outside := func(r sim.Row[[]sim.Field]) bool { return r.Time < q.From || r.Time > q.To }
+	for i, t := range g.Tables {
+		g.Tables[i].Rows = slices.DeleteFunc(t.Rows, outside)
+	}
+	return g, err
 }
 
 func needsModel() error {
@@ -39,7 +51,7 @@ func needsModel() error {
 
 func (v *Viewer) playRecording(ctx context.Context) error {
 	v.locked(func() { v.phase = Running })
-	clock, end := &player{Viewer: v}, v.recording.End
+	clock, end := &player{Viewer: v}, v.source.recording.End
 	for range wait.Poll(ctx, tick) {
 		now := min(clock.goal(sim.Time(v.played.Load()), Status{Over: true}), end)
 		if v.played.Store(int64(now)); now == end {
@@ -53,7 +65,7 @@ func (v *Viewer) playRecording(ctx context.Context) error {
 func (v *Viewer) readTracks(wanted []*tracked, to position) error {
 	for _, e := range wanted {
 		for started := time.Now(); e.lacks(to) && time.Since(started) < trackWork; {
-			moves, reached, err := v.recording.Moves(e.id, e.reached.time, to.time)
+			moves, reached, err := v.source.recording.Moves(e.id, e.reached.time, to.time)
 			if err != nil {
 				return err
 			}

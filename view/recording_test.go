@@ -14,8 +14,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/simnode/simnode/internal/base/annex"
-	"github.com/simnode/simnode/internal/geo/playback"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
@@ -36,8 +34,13 @@ func pirates(space sim.Space, count int, end sim.Duration) setup {
 		sim.Draw(ships, sim.Style[flag]{Colour: "public.Side", Label: func(id sim.EntityID, _ *flag) string { return fmt.Sprint("<b>", id%1000) }})
 		b.DrawCategories("Side", sim.Category{Value: 1, Name: "navy", Colour: "blue"}, sim.Category{Value: 2, Name: "rogue", Colour: "red"})
 		b.Draw(sim.Figure{Shape: sim.LineFigure, Layer: "routes", Points: []sim.Vec{{X: 178, Z: 5}, {X: 179, Y: 2}}})
-		annex.Of(b).Base = []sim.Figure{{Shape: sim.AreaFigure, Layer: "water", Points: []sim.Vec{{X: 1}, {X: 2}, {Y: 3}}}}
-		annex.Of(b).Terrain = &annex.Terrain{Box: [4]float64{170, 0, 180, 5}, Columns: 4, Rows: 3, Height: func(x, y float64) float64 { return x * y }}
+		b.DrawBase("", sim.Figure{Shape: sim.AreaFigure, Layer: "water", Points: []sim.Vec{{X: 1}, {X: 2}, {Y: 3}}})
+		b.DrawTerrain(sim.Terrain{
+			Bounds:  sim.Box{Min: sim.Vec{X: 170}, Max: sim.Vec{X: 180, Y: 5}},
+			Columns: 4,
+			Rows:    3,
+			Height:  func(at sim.Vec) float64 { return at.X * at.Y },
+		})
 		turns, tick := sim.DefineCounter(b, "turns", "", ""), sim.DefineEvent[sim.None](b, "tick", sim.Planned)
 		sail := func(c *sim.Context, s *flag) {
 			r := c.Rand()
@@ -90,12 +93,11 @@ func recordingOf(t testing.TB, s setup, regions int) string {
 }
 
 func playing(t testing.TB, path string) (*bench, error) {
-	var source Source
-	f, err := playback.Open(path)
-	if *annex.Of(&source) = f; err != nil {
+	v, err := OpenRecording(path)
+	if err != nil {
 		return nil, err
 	}
-	b := &bench{Viewer: New(source), t: t, prog: f.Program}
+	b := &bench{Viewer: v, t: t, prog: v.source.recording.Program}
 	t.Cleanup(b.Close)
 	return b, nil
 }
@@ -128,7 +130,7 @@ func TestARecordingShowsWhatTheRunDoes(t *testing.T) {
 			t.Error("the file depends on the regions")
 		}
 		run, played := watch(t, s, 2), must(playing(t, path))(t)
-		chunks := played.recording.Chunks
+		chunks := played.source.recording.Chunks
 		if len(chunks) < 2 {
 			t.Fatalf("the chunks start at %v", chunks)
 		}

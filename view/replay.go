@@ -7,7 +7,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/simnode/simnode/internal/live/journal"
 	"github.com/simnode/simnode/internal/sizing/footprint"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
@@ -87,9 +86,9 @@ func (l *library) origins(ctx context.Context, t sim.Time) []Checkpoint {
 
 // checkInputs refuses a replay from t on if the journal has rolled over since.
 func (l *library) checkInputs(t sim.Time) error {
-	if d, err := l.program(); err == nil && t < journal.Gone(d.prog.Journal).Before {
+	if d, err := l.program(); err == nil && t < d.prog.Journal.Forgotten().Before {
 		return errorf(Refused, "the run's journal has rolled over, so the view cannot repeat what came before %v: "+
-			"go to a later time", journal.Gone(d.prog.Journal).Before)
+			"go to a later time", d.prog.Journal.Forgotten().Before)
 	}
 	return nil
 }

@@ -8,9 +8,9 @@ import (
 	"net/url"
 	"strconv"
 
-	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/internal/base/wait"
 	"github.com/simnode/simnode/internal/geo/playback"
+	"github.com/simnode/simnode/internal/geo/relief"
 	"github.com/simnode/simnode/node"
 )
 
@@ -72,9 +72,12 @@ func (v *Viewer) answer(ctx context.Context, c Call) (any, error) {
 	case "figures":
 		return fixedFigures(d.prog.DrawnFigures(), maxFixedPoints, q.Get("heights") == "1"), nil
 	case "base":
-		return fixedFigures(annex.Of(d.prog).Base, maxBasePoints, false), nil
+		return fixedFigures(d.prog.BaseMap().Figures, maxBasePoints, false), nil
 	case "terrain":
-		return terrainOf(annex.Of(d.prog).Terrain), nil
+		if f := v.source.recording; f != nil {
+			return terrainOf(f.Terrain), nil
+		}
+		return terrainOf(relief.Sample(d.prog.Terrain())), nil
 	case "entity":
 		return v.entity(ctx, d, q)
 	case "trace":

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/simnode/simnode/internal/geo/playback"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
 	"github.com/simnode/simnode/sim"
@@ -32,8 +33,8 @@ type Source struct {
 	// no limit.
 	MostEntities int
 
-	//lint:ignore U1000 annex.Of reaches it through a promoted method.
-	recordingHolder
+	// recording is nil unless the viewer comes from OpenRecording.
+	recording *playback.File
 }
 
 // Checkpoint is a stored checkpoint.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/simnode/simnode/internal/base/annex"
+	"github.com/simnode/simnode/internal/geo/relief"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
@@ -32,7 +32,7 @@ func TestAFrameHasHeightsOnlyOnRequest(t *testing.T) {
 func TestClimbsAndVolumesSurviveTheWayBetweenNodes(t *testing.T) {
 	all := &node.Answer{}
 	for id := range sim.EntityID(2) {
-		figured := node.Figured{ID: id, Selected: id == 0, Volumes: map[int]*annex.Volume{0: {Angle: 90}}}
+		figured := node.Figured{ID: id, Selected: id == 0, Volumes: map[int]*sim.Volume{0: {Angle: 90}}}
 		sent := node.Answer{Frame: &node.Frame{Dots: node.Dots{{ID: id}}, Limit: 9, Climbs: map[sim.EntityID]float64{id: 4},
 			Figures: &node.Figures{Entities: []node.Figured{figured}, Count: 60}}}
 		var got node.Answer
@@ -48,8 +48,13 @@ func TestClimbsAndVolumesSurviveTheWayBetweenNodes(t *testing.T) {
 }
 
 func TestTheTerrainIsSampledUpToALimit(t *testing.T) {
-	slope := &annex.Terrain{Box: [4]float64{10, 20, 521, 22}, Columns: 5000, Rows: 3, Height: func(x, y float64) float64 { return x + 1000*y }}
-	if got := terrainOf(slope); got.Columns != 512 || got.Rows != 3 || got.Heights[1] != 20011 || got.Heights[3*512-1] != 22521 {
+	slope := &sim.Terrain{
+		Bounds:  sim.Box{Min: sim.Vec{X: 10, Y: 20}, Max: sim.Vec{X: 521, Y: 22}},
+		Columns: 5000,
+		Rows:    3,
+		Height:  func(at sim.Vec) float64 { return at.X + 1000*at.Y },
+	}
+	if got := terrainOf(relief.Sample(slope)); got.Columns != 512 || got.Rows != 3 || got.Heights[1] != 20011 || got.Heights[3*512-1] != 22521 {
 		t.Errorf("%d by %d, %v", got.Columns, got.Rows, got.Heights[:3])
 	}
 	b := watch(t, example("survey", scenario.Options{End: "1 s"}), 1)

@@ -167,7 +167,7 @@ func (t *tracker) want(ids []sim.EntityID, space *spatial.Space, start sim.Time)
 
 // replayTracks brings tracks nearer to a position.
 func (v *Viewer) replayTracks(ctx context.Context, wanted []*tracked, to position) error {
-	if v.recording != nil {
+	if v.source.recording != nil {
 		return v.readTracks(wanted, to)
 	}
 	t, from := &v.tracker, position{time: sim.Never}

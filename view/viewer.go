@@ -8,8 +8,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/simnode/simnode/internal/base/annex"
-	"github.com/simnode/simnode/internal/geo/playback"
 	"github.com/simnode/simnode/lbts"
 	"github.com/simnode/simnode/node"
 	"github.com/simnode/simnode/record"
@@ -28,9 +26,8 @@ type Viewer struct {
 	// program returns the description of the model. That program never runs.
 	program func() (*description, error)
 	made    time.Time
-	// recording is nil unless the viewer plays one, and played is then the time shown.
-	recording *playback.File
-	played    atomic.Int64
+	// played is the time shown of a recording.
+	played atomic.Int64
 
 	// closed is cancelled by Close, which ends all work.
 	closed context.Context
@@ -86,9 +83,6 @@ func New(source Source) *Viewer {
 	v.library.source, v.library.program = &v.source, v.program
 	v.tracker.gate = make(chan struct{}, 1)
 	v.closed, v.close = context.WithCancel(context.Background())
-	if f := *annex.Of(&source); f != nil {
-		v.openRecording(f)
-	}
 	if source.Run == nil {
 		v.source.Run = endedRun{Status{Now: v.source.Reached, Digest: source.Digest, Over: true}}
 	}
@@ -109,8 +103,8 @@ func (v *Viewer) Close() {
 	v.mu.Lock()
 	v.close()
 	v.mu.Unlock()
-	if v.working.Wait(); v.recording != nil {
-		_ = v.recording.Close() // it was only read
+	if v.working.Wait(); v.source.recording != nil {
+		_ = v.source.recording.Close() // it was only read
 	}
 }
 
@@ -189,7 +183,7 @@ func (v *Viewer) where(ctx context.Context) (position, Status, error) {
 	if r := v.shownReplay(); r != nil {
 		now, done := r.now()
 		return position{now, done}, st, err
-	} else if v.recording != nil {
+	} else if v.source.recording != nil {
 		return position{time: sim.Time(v.played.Load())}, st, err
 	}
 	return position{time: st.Now}, st, err
@@ -257,7 +251,7 @@ func (v *Viewer) idlePhase(now sim.Time, st Status, d *description) Phase {
 		return Paused
 	}
 	switch {
-	case v.recording != nil && now < st.Now:
+	case v.source.recording != nil && now < st.Now:
 		return Paused
 	case st.Over:
 		return Ended
@@ -310,7 +304,7 @@ func (v *Viewer) command(c Command, d *description, st Status) error {
 		}
 		return v.enqueue(order{do: do}, false)
 	case "break", "unbreak":
-		if v.recording != nil {
+		if v.source.recording != nil {
 			return needsModel()
 		}
 		if err := v.changeBreakpoints(c, d); err != nil {

@@ -6,9 +6,9 @@ import (
 	"sync"
 
 	"github.com/simnode/simnode/hugepages"
-	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/geo/streets"
 	"github.com/simnode/simnode/prefetch"
+	"github.com/simnode/simnode/sim"
 )
 
 // Router finds the cheapest routes along the allowed turns of a network. It is A* with landmarks
@@ -46,7 +46,7 @@ const linksPerTask = 1024
 
 // NewRouter returns a router for the given cost of each link, which counts to a thousandth. The
 // team's workers call cost concurrently.
-func NewRouter(team parallel.Team, net *streets.Network, cost func(link int) float64) *Router {
+func NewRouter(team sim.Team, net *streets.Network, cost func(link int) float64) *Router {
 	r := &Router{net: net, steps: hugepages.Resize[step](nil, len(net.Links))}
 	team.Ranges(len(net.Links), linksPerTask, func(from, to int) {
 		for i := from; i < to; i++ {
@@ -76,7 +76,7 @@ func (r *Router) next(link int32) []int32 {
 }
 
 // placeLandmarks puts each landmark as far as it can be from those before it.
-func (r *Router) placeLandmarks(team parallel.Team, forth, back graph) {
+func (r *Router) placeLandmarks(team sim.Team, forth, back graph) {
 	r.bearings = hugepages.Resize[bearing](nil, len(r.net.Junctions))
 	nearest := forth.spread(r.net.Links[0].From)
 	for k := range landmarks {

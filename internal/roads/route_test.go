@@ -6,7 +6,6 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/geo/streets"
 	"github.com/simnode/simnode/sim"
 )
@@ -71,7 +70,7 @@ func TestRoutesAreCheapest(t *testing.T) {
 		r := rand.New(rand.NewPCG(seed, 1))
 		net := randomNetwork(r)
 		cost := func(link int) float64 { return net.Links[link].FreeTime }
-		router, n := NewRouter(parallel.Team{Workers: 2}, net, cost), int32(len(net.Junctions))
+		router, n := NewRouter(sim.Team{Workers: 2}, net, cost), int32(len(net.Junctions))
 		for range 20 {
 			from, to, got := r.Int32N(n), r.Int32N(n), math.Inf(1)
 			q := query{first: router.exits[from], to: to, onto: noLink, salt: r.Uint32()}
@@ -93,7 +92,7 @@ func TestJourneysKeepTheirRoutes(t *testing.T) {
 	for seed := range uint64(500) {
 		r := rand.New(rand.NewPCG(seed, 2))
 		net := randomNetwork(r)
-		router := NewRouter(parallel.Team{}, net, func(int) float64 { return 1 })
+		router := NewRouter(sim.Team{}, net, func(int) float64 { return 1 })
 		route := []int32{r.Int32N(int32(len(net.Links)))}
 		for range r.IntN(400) {
 			if next := net.Links[route[len(route)-1]].Next; len(next) > 0 {

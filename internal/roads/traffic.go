@@ -14,7 +14,6 @@ import (
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/hugepages"
-	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/geo/streets"
 	"github.com/simnode/simnode/sim"
 )
@@ -50,7 +49,7 @@ type Options struct {
 	// Planners is the number of entities that choose routes, or 0 for a number that suits the trips.
 	Planners int
 	// Team does the work of setup.
-	Team parallel.Team
+	Team sim.Team
 }
 
 // Traffic is the traffic of one run. It does not change once Add has been called.

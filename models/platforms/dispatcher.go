@@ -7,7 +7,6 @@ import (
 	"sync"
 	"unsafe"
 
-	"github.com/simnode/simnode/internal/shortcut"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -252,7 +251,7 @@ func (d *dispatcher) receive(p *platform.Platform, r responderReport) {
 		fleet.add(m, p.Now())
 	}
 	if fleet != nil && len(state.Members) < largeFleet {
-		shortcut.Forget(p.Context(), d)
+		sim.ForgetMemo(p.Context(), d)
 	}
 	d.line.changed(p)
 }

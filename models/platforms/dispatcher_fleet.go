@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/internal/shortcut"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
@@ -55,7 +54,7 @@ func (d *dispatcher) fleet(p *platform.Platform) *fleetIndex {
 	if !d.nearest && !d.inTurn || len(members) < largeFleet {
 		return nil
 	}
-	f := shortcut.Memo[fleetIndex](p.Context(), d)
+	f := sim.Memo[fleetIndex](p.Context(), d)
 	if f.places == nil {
 		*f = fleetIndex{
 			space:     p.World().Space(),

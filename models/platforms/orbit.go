@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/internal/orbit"
-	"github.com/simnode/simnode/internal/shortcut"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -238,7 +237,7 @@ func installPasses(slot *platform.Slot, set *passesSettings) {
 // update raises the events that are due, and waits for the next.
 func (w *passes) update(p *platform.Platform) {
 	s, working := w.state.Of(p), w.slot.Working(p)
-	index := shortcut.Memo[skyIndex](p.Context(), w)
+	index := sim.Memo[skyIndex](p.Context(), w)
 	turned := s.Motion != p.Motion()
 	if turned {
 		index.complete = false

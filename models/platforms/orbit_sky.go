@@ -3,7 +3,6 @@ package platforms
 import (
 	"slices"
 
-	"github.com/simnode/simnode/internal/shortcut"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 )
@@ -14,7 +13,7 @@ type skyIndex struct {
 	// complete is set while ends and inView cover the whole sky.
 	complete bool
 	// ends has the ends of the stretches.
-	ends shortcut.Agenda[int]
+	ends sim.Agenda[int]
 	// inView is in ascending order.
 	inView []int
 	// due is the memory of what takeDue returns.
@@ -44,7 +43,7 @@ func (x *skyIndex) outlookNow(p *platform.Platform, working bool) outlook {
 	return outlook{
 		working:  working,
 		early:    p.Now() < sim.Time(p.World().Lookahead()),
-		revision: shortcut.RevisionOf(p.Context(), x.kinds),
+		revision: p.Context().Revision(x.kinds),
 	}
 }
 

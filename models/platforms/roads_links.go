@@ -9,7 +9,6 @@ import (
 
 	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/geo"
-	"github.com/simnode/simnode/internal/base/parallel"
 	"github.com/simnode/simnode/internal/roads"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/scenario"
@@ -95,7 +94,7 @@ func (s *streetMap) cutLink(link int, seconds float64, space *spatial.Space, pie
 }
 
 // router returns the router for a cost of each edge.
-func (s *streetMap) router(team parallel.Team, cost func(edge int) float64) *roads.Router {
+func (s *streetMap) router(team sim.Team, cost func(edge int) float64) *roads.Router {
 	return roads.NewRouter(team, s.Streets, func(link int) (sum float64) {
 		for e := s.firstEdge[link]; e < s.firstEdge[link+1]; e++ {
 			sum += cost(int(e))

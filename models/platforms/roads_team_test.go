@@ -55,7 +55,7 @@ func writeGridCity(t *testing.T) string {
 }
 
 // outputWith sets a scenario up and writes its results with a team. It returns the output by name.
-func outputWith(t *testing.T, path string, team parallel.Team) map[string][]byte {
+func outputWith(t *testing.T, path string, team sim.Team) map[string][]byte {
 	check := func(err error) {
 		t.Helper()
 		if err != nil {
@@ -84,7 +84,7 @@ func outputWith(t *testing.T, path string, team parallel.Team) map[string][]byte
 
 func TestSetupAndResultsDoNotDependOnTheTeam(t *testing.T) {
 	path := writeGridCity(t)
-	want := outputWith(t, path, parallel.Team{})
+	want := outputWith(t, path, sim.Team{})
 	var links struct {
 		Features []struct{ Properties struct{ Link int } }
 	}
@@ -96,7 +96,7 @@ func TestSetupAndResultsDoNotDependOnTheTeam(t *testing.T) {
 			t.Fatalf("feature %d is link %d", i, f.Properties.Link)
 		}
 	}
-	for _, team := range []parallel.Team{{Workers: 3}, {Ledger: parallel.NewLedger(64)}} {
+	for _, team := range []sim.Team{{Workers: 3}, {Ledger: parallel.NewLedger(64)}} {
 		for name, got := range outputWith(t, path, team) {
 			if !bytes.Equal(got, want[name]) {
 				t.Errorf("%s differs for a team of %d", name, team.Size())

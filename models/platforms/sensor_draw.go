@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/platform"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
@@ -38,7 +37,7 @@ func (s *sensor) figures(p *platform.Platform) (figures []platform.Figure) {
 		}
 	}
 	if cover.Radius = reach; s.drawn == nil {
-		*annex.Of(&cover) = s.volume(p, cover, reach)
+		cover.Volume = s.volume(p, cover, reach)
 		figures = append(figures, cover)
 	}
 	var reaches []float64 // of the figures that have a volume
@@ -56,8 +55,10 @@ func (s *sensor) figures(p *platform.Platform) (figures []platform.Figure) {
 		if !slices.ContainsFunc(figures, func(f platform.Figure) bool {
 			return math.Abs(f.Radius-cover.Radius) <= 0.02*f.Radius && slices.Equal(f.Outline, cover.Outline)
 		}) {
-			if *annex.Of(&cover) = nil; cover.Radius > 0 && !slices.Contains(reaches, far) {
-				*annex.Of(&cover), reaches = s.volume(p, cover, far), append(reaches, far)
+			cover.Volume = nil
+			if cover.Radius > 0 && !slices.Contains(reaches, far) {
+				cover.Volume = s.volume(p, cover, far)
+				reaches = append(reaches, far)
 			}
 			figures = append(figures, cover)
 		}
@@ -122,12 +123,12 @@ const volumeRings, volumeRays = 16, 48
 
 // volume returns the function that computes the space within a reach that the sensor covers. The
 // space ends at the greatest altitude that the sensor or one of its targets is known to have.
-func (s *sensor) volume(p *platform.Platform, cover platform.Figure, reach float64) func() *annex.Volume {
+func (s *sensor) volume(p *platform.Platform, cover platform.Figure, reach float64) func() *sim.Volume {
 	w, own, bearing := p.World(), p.Position(), cover.Bearing
 	if cover.Relative {
 		bearing += w.Course(p.Motion(), p.Now())
 	}
-	return func() *annex.Volume {
+	return func() *sim.Volume {
 		span := func(ground float64) (floor, ceiling float64) { return s.altitudesSeen(w, own, ground, reach) }
 		far := outermost(min(s.sight.groundReach(reach), math.Pi*spatial.EarthRadius), 16, func(ground float64) bool {
 			floor, ceiling := span(ground)
@@ -136,7 +137,7 @@ func (s *sensor) volume(p *platform.Platform, cover platform.Figure, reach float
 		if far == 0 {
 			return nil
 		}
-		v := &annex.Volume{Bearing: bearing, Angle: s.Sector, Floors: [][]float32{nil}}
+		v := &sim.Volume{Bearing: bearing, Angle: s.Sector, Floors: [][]float32{nil}}
 		for i := range volumeRings + 1 {
 			// The rings are closer at the rim, where a dome is steep.
 			ground := far * fp.Sin(math.Pi/2*float64(i)/volumeRings)
@@ -174,7 +175,7 @@ func (s *sensor) altitudesSeen(w *platform.World, own sim.Vec, ground, reach flo
 
 // shadowedFloors returns the floors of a volume along each ray, raised out of the terrain and its
 // shadows.
-func (s *sensor) shadowedFloors(w *platform.World, own sim.Vec, v *annex.Volume) (floors [][]float32) {
+func (s *sensor) shadowedFloors(w *platform.World, own sim.Vec, v *sim.Volume) (floors [][]float32) {
 	antenna, terrain := s.sight.raised(own, s.Height), s.sight.terrain
 	for ray := range volumeRays + 1 {
 		row := make([]float32, len(v.Distances))

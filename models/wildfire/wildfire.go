@@ -6,7 +6,6 @@ import (
 	"math"
 
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -79,8 +78,12 @@ func setup(b *sim.Builder, p *Params) (err error) {
 		}
 		cells = f.terrain.Lattice
 		low, high := cells.Centre(sim.Cell{}), cells.Centre(sim.Cell{X: cells.Width - 1, Y: cells.Height - 1})
-		annex.Of(b).Terrain = &annex.Terrain{Box: [4]float64{low.X, low.Y, high.X, high.Y}, Columns: cells.Width, Rows: cells.Height,
-			Height: func(x, y float64) float64 { return f.terrain.AtPosition(sim.Vec{X: x, Y: y}) }}
+		b.DrawTerrain(sim.Terrain{
+			Bounds:  sim.Box{Min: low, Max: high},
+			Columns: cells.Width,
+			Rows:    cells.Height,
+			Height:  f.terrain.AtPosition,
+		})
 	}
 	b.AllowSpeculation()
 	b.SetSteps(sim.Minute, sim.AllAtOnce)

@@ -8,8 +8,8 @@ import (
 	"maps"
 	"strings"
 
-	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/internal/base/numeral"
+	"github.com/simnode/simnode/internal/base/resultpath"
 )
 
 // These limits on a single list or map leave room for the other results.
@@ -76,7 +76,7 @@ func (b *budget) buildTree(v any) *tree {
 				break
 			}
 			b.spend(0, clip(name))
-			if labels, ok := v[name].(map[string]any); ok && name == annex.ByLabel {
+			if labels, ok := v[name].(map[string]any); ok && name == resultpath.ByLabel {
 				v[name] = labelRows(labels)
 			}
 			t.Parts = append(t.Parts, part{clip(name), b.buildTree(v[name])})

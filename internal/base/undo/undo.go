@@ -1,5 +1,4 @@
 // Package undo saves the states of entities before speculative events, and restores them in place.
-// It also connects the engine to a sim.Context, so that package sim needs no exported name for that.
 package undo
 
 import (
@@ -9,19 +8,6 @@ import (
 
 	"github.com/simnode/simnode/prefetch"
 )
-
-// Context is what an engine needs of a sim.Context in order to speculate.
-type Context interface {
-	// StateType returns the type of a kind's state.
-	StateType(kind int) reflect.Type
-	// Redirect sends the actions of handlers to an engine, which is a sim.Engine and sim.TileEngine.
-	Redirect(engine any)
-	// Forget drops what the context has noted during events that were undone.
-	Forget()
-}
-
-// Engine is an engine that gets a Context from sim.Context.Bind.
-type Engine interface{ UseContext(Context) }
 
 // Layout says where the values of a type point to other memory.
 type Layout struct {

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/spatial"
 )
@@ -79,18 +78,24 @@ func (g *Grid) Height(p sim.Vec) float64 {
 	return g.patchAt(s).height(s)
 }
 
-// Terrain describes the grid for the live view. It is nil if the grid has no area, or a corner
-// cannot be converted.
-func (g *Grid) Terrain() *annex.Terrain {
-	box := [4]float64{math.Inf(1), math.Inf(1), math.Inf(-1), math.Inf(-1)}
-	for _, corner := range [][2]int{{0, 0}, {g.columns - 1, 0}, {0, g.rows - 1}, {g.columns - 1, g.rows - 1}} {
-		x, y := g.Conversion.Forward(g.west+fp.Unfused(float64(corner[0])*g.dx), g.south+fp.Unfused(float64(corner[1])*g.dy))
-		box = [4]float64{min(box[0], x), min(box[1], y), max(box[2], x), max(box[3], y)}
+// Draw shows the grid as the terrain of the live view, unless the grid has no area or one of its
+// corners cannot be converted.
+func (g *Grid) Draw(b *sim.Builder) {
+	low := sim.Vec{X: math.Inf(1), Y: math.Inf(1)}
+	high := sim.Vec{X: math.Inf(-1), Y: math.Inf(-1)}
+	east := g.west + fp.Unfused(float64(g.columns-1)*g.dx)
+	north := g.south + fp.Unfused(float64(g.rows-1)*g.dy)
+	corners := [][2]float64{{g.west, g.south}, {east, g.south}, {g.west, north}, {east, north}}
+	for _, corner := range corners {
+		x, y := g.Conversion.Forward(corner[0], corner[1])
+		low = sim.Vec{X: min(low.X, x), Y: min(low.Y, y)}
+		high = sim.Vec{X: max(high.X, x), Y: max(high.Y, y)}
 	}
-	if area := (box[2] - box[0]) * (box[3] - box[1]); !(area > 0) || math.IsInf(area, 0) {
-		return nil
+	if area := (high.X - low.X) * (high.Y - low.Y); !(area > 0) || math.IsInf(area, 0) {
+		return
 	}
-	return &annex.Terrain{Box: box, Columns: g.columns, Rows: g.rows, Height: func(x, y float64) float64 { return g.Height(sim.Vec{X: x, Y: y}) }}
+	bounds := sim.Box{Min: low, Max: high}
+	b.DrawTerrain(sim.Terrain{Bounds: bounds, Columns: g.columns, Rows: g.rows, Height: g.Height})
 }
 
 // patch is the bilinear ground between four centres.

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/picture"
 	"github.com/simnode/simnode/record/report"
 	"github.com/simnode/simnode/sim"
@@ -78,8 +77,18 @@ func newFilm(s *sheet, n *sim.Network, h sim.EdgeHistory) *film {
 			}
 		}
 	}
-	f.Max = cmp.Or(h.Max, annex.Of(s.prog).Max[n], most, 1)
+	f.Max = cmp.Or(h.Max, s.styleMax(n), most, 1)
 	return f
+}
+
+// styleMax returns the sim.EdgeStyle.Max of a network, or 0 if the network has no style.
+func (s *sheet) styleMax(n *sim.Network) float64 {
+	for _, drawn := range s.prog.DrawnNetworks() {
+		if drawn.Network == n && drawn.Style != nil {
+			return drawn.Style.Max
+		}
+	}
+	return 0
 }
 
 // frames joins neighbouring intervals until all fit the budget, as paths or else as pixels.

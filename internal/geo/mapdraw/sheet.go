@@ -11,7 +11,6 @@ import (
 	"strings"
 
 	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/internal/geo/worldmap"
 	"github.com/simnode/simnode/picture"
 	"github.com/simnode/simnode/record/report"
@@ -81,7 +80,7 @@ func (s *sheet) ground(name string, budget int) (string, error) {
 	}
 	layers, inks := baseInks()
 	byInk := make([][]sim.Figure, 1+len(layers))
-	for _, f := range annex.Of(s.prog).Base {
+	for _, f := range s.prog.BaseMap().Figures {
 		i := 1 + slices.Index(layers, f.Layer)
 		byInk[i] = append(byInk[i], f)
 	}
@@ -182,7 +181,7 @@ func (s *sheet) way(points []sim.Vec) []sim.Vec {
 // document completes a picture whose body, in tenths of a pixel, has the given height. Its maps are
 // drawn at a share of their full size.
 func (s *sheet) document(body string, height int, share float64, legend string) []byte {
-	top, credits := height/10, slices.Clone(annex.Of(s.prog).Credits)
+	top, credits := height/10, slices.Clone(s.prog.BaseMap().Credits)
 	if s.hasCoasts() {
 		credits = append(credits, worldmap.Credit)
 	}

@@ -13,7 +13,6 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/internal/base/wire"
 	"github.com/simnode/simnode/internal/geo/tracks"
 	"github.com/simnode/simnode/node"
@@ -108,7 +107,10 @@ func (f *File) setUp(b *sim.Builder, _ *sim.None) error {
 	}
 	b.SetLimits(f.Limits)
 	b.Draw(f.Figures...)
-	annex.Of(b).Base, annex.Of(b).Credits, annex.Of(b).Terrain = f.Base, f.Credits, f.Terrain
+	b.DrawBase("", f.Base...)
+	for _, credit := range f.Credits {
+		b.DrawBase(credit)
+	}
 	return nil
 }
 

@@ -16,7 +16,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/simnode/simnode/internal/base/annex"
+	"github.com/simnode/simnode/internal/geo/relief"
 	"github.com/simnode/simnode/internal/geo/tracks"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/stored"
@@ -43,7 +43,7 @@ type header struct {
 	Plots               []sim.Plot
 	Figures, Base       []sim.Figure
 	Credits             []string
-	Terrain             *annex.Terrain
+	Terrain             *relief.Grid
 	// Records holds the values of the series, in the recorder's own form.
 	Records json.RawMessage
 	// Chunks holds the time at which each chunk starts. The first is 0.
@@ -78,7 +78,7 @@ func NewWriter(out io.Writer, p *sim.Program, end sim.Time) *Writer {
 	w.header = header{
 		Title: p.Title, Model: p.Model.Name, Start: p.Start, Seed: p.Seed, End: end, Space: p.Space, Chunks: []sim.Time{0},
 		Limits: sim.Limits{Lookahead: p.Limits.Lookahead, Range: p.Limits.Range}, Named: p.NamedAttributes(), Plots: p.Plots,
-		Figures: p.DrawnFigures(), Base: annex.Of(p).Base, Credits: annex.Of(p).Credits, Terrain: annex.Of(p).Terrain.Sampled(),
+		Figures: p.DrawnFigures(), Base: p.BaseMap().Figures, Credits: p.BaseMap().Credits, Terrain: relief.Sample(p.Terrain()),
 	}
 	for i, k := range p.Kinds {
 		w.Kinds = append(w.Kinds, kind{k.Name, k.Doc, k.Style, map[string]string{}})

@@ -91,7 +91,7 @@ type State struct {
 	Pages [][]sim.Input `json:"pages,omitempty"`
 	Size  int           `json:"size,omitempty"`
 	// Forgotten describes the inputs that Pages has lost; see roll.go.
-	Forgotten journal.Forgotten `json:"forgotten,omitzero"`
+	Forgotten sim.ForgottenInputs `json:"forgotten,omitzero"`
 }
 
 const pageSize = 128
@@ -335,7 +335,7 @@ func (s *State) Journal(table *sim.Journal) *sim.Journal {
 		return table
 	}
 	j := table.Open(0)
-	journal.Forget(j, s.Forgotten)
+	j.Forget(s.Forgotten)
 	s.Update(j)
 	return j
 }
@@ -343,9 +343,9 @@ func (s *State) Journal(table *sim.Journal) *sim.Journal {
 // Update brings a journal that an earlier state has made up to this one. Calls for one journal must
 // not be concurrent. A journal that has missed inputs which are forgotten stays as it is.
 func (s *State) Update(j *sim.Journal) {
-	if s == nil || s.Forgotten.Before > max(j.Fence(), journal.Gone(j).Before) {
+	if s == nil || s.Forgotten.Before > max(j.Fence(), j.Forgotten().Before) {
 		return
 	}
-	journal.Forget(j, s.Forgotten)
+	j.Forget(s.Forgotten)
 	j.Extend(s.Since(j.Extended()), s.Fence())
 }

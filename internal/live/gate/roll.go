@@ -6,7 +6,6 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/simnode/simnode/internal/live/journal"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -41,7 +40,7 @@ func (s *State) forget(c Change) (*State, error) {
 	case c.Forget <= s.Forgotten.Before:
 		return s, nil
 	}
-	gone := journal.Forgotten{Before: c.Forget, Count: s.Forgotten.Count, Next: map[string]uint64{}, Segment: c.Segment}
+	gone := sim.ForgottenInputs{Before: c.Forget, Count: s.Forgotten.Count, Next: map[string]uint64{}, Segment: c.Segment}
 	maps.Copy(gone.Next, s.Forgotten.Next)
 	var rest []sim.Input
 	for _, in := range s.Since(0) {
@@ -58,7 +57,7 @@ func (s *State) forget(c Change) (*State, error) {
 }
 
 // Restored is New for a checkpoint of a run whose journal may have rolled over.
-func Restored(terms []Terms, at sim.Time, sent []sim.Input, gone journal.Forgotten) *State {
+func Restored(terms []Terms, at sim.Time, sent []sim.Input, gone sim.ForgottenInputs) *State {
 	s := New(terms, at, sent)
 	if s == nil {
 		return nil

@@ -1,12 +1,11 @@
 // Package journal holds what the engine does with a sim.Journal besides its exported methods: it
-// reads and makes blocks of inputs, and rolls the journal over.
+// reads and makes blocks of inputs, and checks that a journal reaches back far enough.
 package journal
 
 import (
 	"fmt"
 	"iter"
 
-	"github.com/simnode/simnode/internal/base/annex"
 	"github.com/simnode/simnode/internal/base/block"
 	"github.com/simnode/simnode/sim"
 )
@@ -47,30 +46,9 @@ func Rows(in *sim.Input) iter.Seq[*sim.Input] {
 	}
 }
 
-// Forgotten describes the inputs of participants that have left a journal when it rolled over.
-type Forgotten = annex.Forgotten[sim.Time]
-
-// Forget drops the inputs that f describes, unless later ones are gone already. The fence must not
-// be before f.Before while the journal has or will get inputs of participants for earlier times.
-func Forget(j *sim.Journal, f Forgotten) {
-	if f.Before > Gone(j).Before {
-		annex.Of(j).Forget(f)
-	}
-}
-
-// Gone returns what Forget was given last. The caller must not change its map.
-func Gone(j *sim.Journal) Forgotten {
-	if j != nil {
-		if f := annex.Of(j).Forgotten.Load(); f != nil {
-			return *f
-		}
-	}
-	return Forgotten{}
-}
-
 // CheckFrom returns an error if a journal lacks inputs that a run from t on needs.
 func CheckFrom(j *sim.Journal, t sim.Time) error {
-	if before := Gone(j).Before; t < before {
+	if before := j.Forgotten().Before; t < before {
 		return fmt.Errorf("the run's journal has rolled over and lacks the inputs before %v, so the run cannot be "+
 			"repeated from %v: start from a checkpoint, with resume --at or sweep --from", before, t)
 	}

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"unsafe"
 
-	"github.com/simnode/simnode/internal/base/cutoff"
 	"github.com/simnode/simnode/sim"
 	"github.com/simnode/simnode/usage"
 )
@@ -167,7 +166,7 @@ func (m *memory) awaitAgents(last bool) error {
 
 // cutOff takes the last observations and reward of an agent that has not ended its episode.
 func (m *memory) cutOff(a *agent, kind uint16) error {
-	handler := cutoff.Of(a.info)[kind]
+	handler := a.info.CutOff(kind)
 	if handler == nil {
 		return nil
 	}

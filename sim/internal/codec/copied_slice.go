@@ -16,7 +16,7 @@ type CopiedSlice struct {
 	Len    int
 	// own is the first element of the copy.
 	own unsafe.Pointer
-	// then is like own, but the slices in its elements are still the originals.
+	// then is the first element of a shallow copy, whose inner slices are still the originals.
 	then unsafe.Pointer
 }
 

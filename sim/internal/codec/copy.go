@@ -12,8 +12,8 @@ import (
 // immutable and stay shared. Detach reports false if a part with hooks could not be copied.
 func (c *Codec) Detach(p unsafe.Pointer) bool { return c.detach(p, 0, nil) }
 
-// Note is told of a slice that was copied and is not empty. index is that of the element that holds
-// the slice in an outer one, or 0, and capacity is that of the original.
+// Note is called for each slice that was copied and is not empty. If an element of an outer slice
+// holds the slice, index is the index of that element, and otherwise 0. capacity is the original's.
 type Note func(s CopiedSlice, index, capacity int)
 
 // DetachNoting is Detach, and calls note for each slice that has no hooks around it.
@@ -60,7 +60,14 @@ func (f *Field) detach(p unsafe.Pointer, index int, note Note) bool {
 			then = reflect.MakeSlice(f.Type, v.Len(), v.Len())
 			reflect.Copy(then, v)
 		}
-		note(CopiedSlice{f, v.UnsafePointer(), v.Len(), own.UnsafePointer(), then.UnsafePointer()}, index, v.Cap())
+		copied := CopiedSlice{
+			Field:  f,
+			Source: v.UnsafePointer(),
+			Len:    v.Len(),
+			own:    own.UnsafePointer(),
+			then:   then.UnsafePointer(),
+		}
+		note(copied, index, v.Cap())
 	}
 	v.Set(own)
 	all := true
@@ -103,7 +110,8 @@ func (c *Codec) Reload(p unsafe.Pointer) (own reflect.Value, whole bool) {
 	if _, err := c.Load(own.Addr().UnsafePointer(), data); err != nil {
 		return own, false
 	}
-	return own, bytes.Equal(data, c.Append(nil, own.Addr().UnsafePointer())) && keepsFields(own, Value(c.Type, p))
+	sameEncoding := bytes.Equal(data, c.Append(nil, own.Addr().UnsafePointer()))
+	return own, sameEncoding && keepsFields(own, Value(c.Type, p))
 }
 
 // keepsFields reports whether a copy has every field of the original. It follows no pointers.
@@ -123,8 +131,10 @@ func keepsFields(copied, original reflect.Value) bool {
 			}
 		}
 		return true
-	case reflect.Slice, reflect.Map:
-		return copied.Len() == original.Len() && (original.Kind() == reflect.Slice || original.IsNil() || !copied.IsNil())
+	case reflect.Slice:
+		return copied.Len() == original.Len()
+	case reflect.Map:
+		return copied.Len() == original.Len() && (original.IsNil() || !copied.IsNil())
 	}
 	return copied.IsZero() == original.IsZero()
 }

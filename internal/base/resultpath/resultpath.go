@@ -1,0 +1,30 @@
+// Package resultpath looks up results by their paths. A path joins the keys of a result with dots,
+// as in wait.of.red.mean.
+package resultpath
+
+import "strings"
+
+const (
+	// ByLabel is the key under which a series holds the results of each label.
+	ByLabel = "of"
+	// AnyLabel takes the place of the label in a path that applies to every label.
+	AnyLabel = "(any)"
+)
+
+// Find returns the key of a map that applies to a path: the path itself, or else the path with
+// AnyLabel in place of its label.
+func Find[T any](in map[string]T, path string) (key string, found bool) {
+	const separator = "." + ByLabel + "."
+	series, _, hasLabel := strings.Cut(path, separator)
+	if _, found = in[path]; found || !hasLabel {
+		return path, found
+	}
+	key = series + separator + AnyLabel
+	if _, found = in[key]; found {
+		return key, true
+	}
+	// A label may contain dots, so only the last word can be the name of a statistic.
+	key += path[strings.LastIndex(path, "."):]
+	_, found = in[key]
+	return key, found
+}

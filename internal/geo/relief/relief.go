@@ -1,0 +1,51 @@
+// Package relief samples a model's terrain for the live view and for recordings.
+package relief
+
+import (
+	"math"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// maxSide is the largest number of columns, and of rows.
+const maxSide = 512
+
+// Grid holds heights at evenly spaced points. Recordings store it as JSON.
+type Grid struct {
+	// Box holds the least x and y of the points, and then the greatest.
+	Box           [4]float64
+	Columns, Rows int
+	// Heights holds the rows, from the least y. The heights are in metres, with one decimal.
+	Heights []float32
+}
+
+// BoxOf returns the Grid.Box of a terrain.
+func BoxOf(t *sim.Terrain) [4]float64 {
+	return [4]float64{t.Bounds.Min.X, t.Bounds.Min.Y, t.Bounds.Max.X, t.Bounds.Max.Y}
+}
+
+// Sample returns the heights of a terrain, or nil if t is nil. The points are the centres of the
+// terrain's cells, unless those are too many. A height that is not finite becomes 0.
+func Sample(t *sim.Terrain) *Grid {
+	if t == nil {
+		return nil
+	}
+	g := &Grid{
+		Box:     BoxOf(t),
+		Columns: min(max(t.Columns, 2), maxSide),
+		Rows:    min(max(t.Rows, 2), maxSide),
+	}
+	low, high := t.Bounds.Min, t.Bounds.Max
+	for row := range g.Rows {
+		y := low.Y + (high.Y-low.Y)*float64(row)/float64(g.Rows-1)
+		for column := range g.Columns {
+			x := low.X + (high.X-low.X)*float64(column)/float64(g.Columns-1)
+			height := t.Height(sim.Vec{X: x, Y: y})
+			if math.IsNaN(height) || math.Abs(height) > math.MaxFloat32 {
+				height = 0
+			}
+			g.Heights = append(g.Heights, float32(math.Round(10*height)/10))
+		}
+	}
+	return g
+}

@@ -1,0 +1,57 @@
+package sim
+
+import "unsafe"
+
+// ForkHooks is the part of a Program that only a fork uses.
+type ForkHooks struct {
+	// Handlers holds the functions that OnFork was given, in order.
+	Handlers []ForkHandler
+	// Adapters run after Handlers. The fork sets them from its ForkPlan, before the program runs.
+	Adapters []ForkHandler
+	// Params points to the parameters as they were before setup. It is nil in a partial program,
+	// and once the program runs.
+	Params any
+	// SetUp returns the program for other parameters. It is nil if Params is nil.
+	SetUp func(params any) (*Program, error)
+	// Planner is what Builder.SetForkPlanner was given, or nil.
+	Planner ForkPlanner
+}
+
+// ForkHandler prepares the entities of one kind for a fork.
+type ForkHandler struct {
+	Kind uint16
+	Run  func(c *Context, state unsafe.Pointer)
+}
+
+// ForkPlanner knows which changes to its scenario a fork can apply. It is safe for concurrent use.
+type ForkPlanner interface {
+	// Plan says how the scenario continues, from a time on, a run of the original scenario. Both
+	// have the same model. The error names a change that cannot take effect.
+	Plan(original ForkPlanner, at Time) (ForkPlan, error)
+}
+
+// ForkPlan says how a fork applies the changes to its scenario.
+type ForkPlan struct {
+	// Changed names the parameters and other values that have changed.
+	Changed []string
+	// Adapters bring pending events into line with the changes.
+	Adapters []ForkHandler
+	// Warnings names the changes that may apply only in part.
+	Warnings []string
+}
+
+// SetForkPlanner lets the model judge the changes of a fork itself. Without a planner, the engine
+// compares how the model starts with the old and the new parameters. It is for package platform.
+func (b *Builder) SetForkPlanner(planner ForkPlanner) {
+	b.mustBeInSetup("SetForkPlanner")
+	b.prog.Fork.Planner = planner
+}
+
+// keepForForks lets a fork find out what its parameters change in the setup of p.
+func (in *setupInput) keepForForks(p *Program) {
+	model := p.Model
+	p.Fork.Params = in.params
+	p.Fork.SetUp = func(params any) (*Program, error) {
+		return build(in.program(model), cloneParams(params), omitter{})
+	}
+}

@@ -1,0 +1,23 @@
+package sim
+
+// ResultsInfo describes results that the scenario defines, rather than the model's code. The path
+// of a result joins its keys with dots, as in wait.of.red.mean. The label "(any)" in a path stands
+// for every label.
+type ResultsInfo struct {
+	// Own names the results that the user has defined, in the order written.
+	Own []string
+	// Units holds the units of results by path.
+	Units map[string]string
+	// Absent holds, by path, the results for a label that has not occurred in a run.
+	Absent map[string]any
+}
+
+// DescribeResults declares that the scenario defines the model's results and tables, and describes
+// the results to summaries and sweeps. It is for package platform.
+func (b *Builder) DescribeResults(info ResultsInfo) {
+	b.mustBeInSetup("DescribeResults")
+	b.prog.resultsInfo = &info
+}
+
+// ResultsInfo returns what Builder.DescribeResults was given, or nil.
+func (p *Program) ResultsInfo() *ResultsInfo { return p.resultsInfo }

@@ -1,0 +1,55 @@
+package sim
+
+// ShortcutEngine is a TileEngine with services that save time and change no result. Its methods
+// are about the current event. A Context also works with an engine that lacks the services.
+type ShortcutEngine interface {
+	// NearPassing is Engine.Near for the entities that pass a filter.
+	NearPassing(radius float64, kinds KindSet, f Filter) []Seen
+	// Revision serves Context.Revision.
+	Revision(kinds KindSet) uint64
+	// Memos returns the entity's memos by their owners. The caller may change the map.
+	Memos() map[any]any
+}
+
+// shortcuts asks the engine of Bind rather than c.eng, which an audit or a trace may have wrapped.
+func (c *Context) shortcuts() (ShortcutEngine, bool) {
+	e, ok := c.shared.engine.(ShortcutEngine)
+	return e, ok
+}
+
+// Membership returns the word of published attributes that a Filter reads. Its low half has a bit
+// for each group of the entity, and the next byte holds the entity's side.
+func (b *Body) Membership() uint64 { return b.D }
+
+// Filter rules out entities by their Body.Membership. All entities pass the zero Filter.
+type Filter struct {
+	// NotSides has a bit for each side that does not pass.
+	NotSides uint32
+	// Groups, unless 0, has a bit for each group that passes.
+	Groups uint32
+}
+
+// Passes reports whether an entity with the given membership passes.
+func (f Filter) Passes(membership uint64) bool {
+	side, groups := uint8(membership>>32), uint32(membership)
+	return f.NotSides>>side&1 == 0 && (f.Groups == 0 || f.Groups&groups != 0)
+}
+
+// NearPassing is Near, but may leave out the entities that do not pass a filter. Parts reach it
+// through platform.Platform.Near.
+func (c *Context) NearPassing(radius float64, kinds KindSet, f Filter) []Seen {
+	if e, ok := c.shortcuts(); ok {
+		return e.NearPassing(radius, kinds, f)
+	}
+	return c.Near(radius, kinds)
+}
+
+// Revision returns a number that grows whenever an entity of the given kinds appears or disappears,
+// or a platform among them changes its side or groups. The number depends on the region, so it may
+// serve only to tell whether a Memo is still valid.
+func (c *Context) Revision(kinds KindSet) uint64 {
+	if e, ok := c.shortcuts(); ok {
+		return e.Revision(kinds)
+	}
+	return 0 // such an engine keeps no memos either
+}
