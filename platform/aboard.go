@@ -3,7 +3,6 @@ package platform
 import (
 	"cmp"
 	"math"
-	"reflect"
 	"slices"
 	"unsafe"
 
@@ -43,14 +42,6 @@ type ride struct {
 const aboardBit = 1 << (sideBits - 1)
 
 func seenAboard(s *sim.Seen) bool { return (*public)(unsafe.Pointer(&s.Public)).Side&aboardBit != 0 }
-
-// Carries declares that platforms of a template can be aboard others, as Platform.Stow needs.
-func (s *Slot) Carries(of Template) {
-	s.world.needBoarding()
-	if t := s.world.templates[of-1]; t.ride.template == nil {
-		t.ride, t.moves = State[ride]{t, t.addField("ride", reflect.TypeFor[ride]())}, true
-	}
-}
 
 // rideIn returns nil if the platform can never be aboard.
 func (t *template) rideIn(state *core) *ride {
@@ -121,7 +112,7 @@ func (p *Platform) released(r *ride, order release) {
 }
 
 // closingSpeed is how much faster than any platform a passenger may catch up, in m/s.
-func (w *World) closingSpeed() float64 { return max(w.speed.value, 10) }
+func (w *World) closingSpeed() float64 { return max(w.topSpeed, 10) }
 
 // follow puts the platform onto its carrier's motion. The engine allows a short jump, and only to
 // where the speed limit could have led since the last publication. Any other gap is travelled.
@@ -129,7 +120,7 @@ func (p *Platform) follow(r *ride, stage rideStage, m sim.Motion) {
 	const touching, spare = 1e-6, 1.01 // metres, and a factor for rounding
 	p.setStage(r, stage)
 	w, space, now := p.world, p.world.space, p.Now()
-	from, to, limit := p.Position(), space.Position(m, now), w.speed.value+w.closingSpeed()
+	from, to, limit := p.Position(), space.Position(m, now), w.topSpeed+w.closingSpeed()
 	gap, next := space.Distance(from, to), sim.Never
 	if w.earth { // where distances and speeds are over the ground, unless the way is vertical
 		gap = fp.Norm(gap, to.Z-from.Z)
@@ -228,55 +219,6 @@ type release struct {
 
 type carrierNews struct {
 	Carrier sim.EntityID `param:"carrier" doc:"the carrier"`
-}
-
-func (w *World) needBoarding() {
-	if w.boarding != nil {
-		return
-	}
-	b := &boarding{}
-	w.boarding = b
-	b.boarded = DefineCommonSignal[carrierNews](w.common, "boarded", "it has gone aboard a carrier")
-	b.launched = DefineCommonSignal[carrierNews](w.common, "launched", "it has left its carrier")
-	b.refused = DefineCommonSignal[carrierNews](w.common, "refused", "a carrier that it has tried to board is full, or gone")
-	b.departed = DefineCommonSignal[recovery](w.common, "departed", "a platform aboard it was launched or removed")
-
-	b.request = defineEvent(w, "request-berth", sim.Interaction, (*Platform).admit)
-	b.report = fromPassenger(w, "passenger-changed", func(p *Platform, i int, shown public) { p.berths()[i].Public = shown })
-	b.quit = fromPassenger(w, "disembark", func(p *Platform, i int, _ sim.None) { p.release(i, func(*core) {}) })
-	b.vanish = fromPassenger(w, "passenger-gone", func(p *Platform, i int, _ sim.None) { p.vacate(i) })
-	// The first motion is the carrier's consent.
-	b.carry = fromCarrier(w, "carrier-moved", func(p *Platform, r *ride, m sim.Motion) { p.follow(r, rideAboard, m) })
-	b.refuse = fromCarrier(w, "no-berth", (*Platform).turnedAway)
-	b.release = fromCarrier(w, "launch", (*Platform).released)
-	b.lose = fromCarrier(w, "carrier-lost", func(p *Platform, _ *ride, _ sim.None) { p.Remove() })
-	// Its class lets it follow an answer at the same time.
-	b.wake = defineEvent(w, "ride", sim.State, func(p *Platform, _ sim.None) {
-		r := p.ride()
-		if r.Wake = (sim.Ref{}); r.Stage == rideAsking {
-			p.turnedAway(r, sim.None{})
-			return
-		}
-		p.follow(r, r.Stage, r.Carried)
-	})
-}
-
-// fromPassenger declares an event that counts only while its source has a berth.
-func fromPassenger[P any](w *World, name string, h func(p *Platform, berth int, payload P)) sim.Event[P] {
-	return defineEvent(w, name, sim.Interaction, func(p *Platform, payload P) {
-		if i := p.berthOf(p.context.Source()); i >= 0 {
-			h(p, i, payload)
-		}
-	})
-}
-
-// fromCarrier declares an event that counts only while its source is the carrier.
-func fromCarrier[P any](w *World, name string, h func(p *Platform, r *ride, payload P)) sim.Event[P] {
-	return defineEvent(w, name, sim.Interaction, func(p *Platform, payload P) {
-		if r := p.ride(); r.Carrier == p.context.Source() && r.Stage != rideStowed {
-			h(p, r, payload)
-		}
-	})
 }
 
 func (p *Platform) berths() []berth {

@@ -25,7 +25,7 @@ func (p *params) Manual() (topics []manual.Topic) {
 	blank := DefinePart(About{Name: "blank"}, func(*Slot, *struct{}) {})
 	standard := tryOut([]Part{blank}, blank, blank.Name)
 	for _, part := range p.catalogue {
-		topics = append(topics, p.describe(part, len(standard.world.common.signals)))
+		topics = append(topics, p.describe(part, len(standard.compiler.common.signals)))
 	}
 	slices.SortStableFunc(topics, func(a, b manual.Topic) int { return strings.Compare(a.Kind, b.Kind) })
 	return append(topics, otherTopics(standard)...)
@@ -82,7 +82,7 @@ func (p *params) describe(part Part, common int) manual.Topic {
 		return t
 	}
 	s.describeNames(&t, false)
-	t.CommonEvents = describeSignals(s.world.common.signals[common:], false)
+	t.CommonEvents = describeSignals(s.compiler.common.signals[common:], false)
 	if plain != nil && !plain.broken {
 		var without manual.Topic
 		plain.describeNames(&without, false)
@@ -163,7 +163,7 @@ func otherTopics(standard *Slot) []manual.Topic {
 	standard.describeNames(&part, true)
 	platform := topic("every-platform", "the attributes, functions and events that every platform has",
 		"A position has x, y and z, or on the earth lat, lon and alt. The value nobody is no platform.")
-	standard.world.describePlatform(&platform)
+	standard.compiler.describePlatform(&platform)
 	return []manual.Topic{
 		keys("sections", "the top-level keys of a scenario, besides those of every model", sectionKeys()),
 		keys("templates", "the keys of a template", templateKeys()),
@@ -177,16 +177,16 @@ func otherTopics(standard *Slot) []manual.Topic {
 	}
 }
 
-func (w *World) describePlatform(t *manual.Topic) {
+func (c *compiler) describePlatform(t *manual.Topic) {
 	for _, a := range append(ownAttributes(), boardingAttributes()...) {
-		t.Attributes = append(t.Attributes, describeValue(a.name, a.doc, a.compile(w).Type))
+		t.Attributes = append(t.Attributes, describeValue(a.name, a.doc, a.compile(c).Type))
 	}
 	t.Attributes = append(t.Attributes, manual.Entry{Name: "PLATFORM", Type: platformName,
-		Doc: "any platform that a name, variable or field holds", Fields: describeFields(w.common.layoutOf(contactType()))})
+		Doc: "any platform that a name, variable or field holds", Fields: describeFields(c.common.layoutOf(contactType()))})
 	for _, f := range functions() {
 		t.Functions = append(t.Functions, manual.Entry{Name: f.name, Call: f.name + "(" + f.args + ")", Doc: f.doc})
 	}
-	w.needBoarding()
-	w.reportSignal() // only a scenario with recorded tracks has declared it
-	t.Events = describeSignals(w.common.signals, false)
+	c.needBoarding()
+	c.reportSignal() // only a scenario with recorded tracks has declared it
+	t.Events = describeSignals(c.common.signals, false)
 }

@@ -39,4 +39,10 @@
 // Signals wait until the running handler or rule has ended. Each then goes to the parts that listen
 // and after them to the rules, both in the order of the scenario. When none is left, the platform
 // publishes what has changed, and its conditions are tested. All of that is one event.
+//
+// # Files
+//
+// The files compile*.go turn a scenario into a World; compile.go lists the steps. The files slot*.go
+// have what a part declares meanwhile, and describe*.go and schema.go make the manual from that. The
+// other files are the run, which does not use the compiler.
 package platform

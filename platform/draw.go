@@ -2,8 +2,6 @@ package platform
 
 import (
 	"cmp"
-	"fmt"
-	"reflect"
 	"slices"
 	"unsafe"
 
@@ -44,41 +42,6 @@ func (w *World) entityName(id sim.EntityID) string { return w.handleText(platfor
 // goroutine, with a platform that has started and has no Context. It must change nothing.
 func (s *Slot) Draw(figures func(p *Platform) []Figure) { s.figures = append(s.figures, figures) }
 
-// draw tells the live view how to show the scenario.
-func (w *World) draw() {
-	var style sim.Style[core]
-	w.builder.DrawEntityLabels(w.entityName)
-	w.builder.DrawValues(func(fields []sim.Field, value any) []sim.Field {
-		pointer := reflect.ValueOf(value)
-		return w.withNames(fields, "", pointer.Type().Elem(), pointer.UnsafePointer())
-	})
-	w.builder.DefineTexts(w.allTexts)
-	if len(w.sides.names) > 0 {
-		style.Colour = sideName
-		w.builder.DrawCategories(sideName, sideColours(w.sides.names)...)
-	}
-	for _, t := range w.templates {
-		style.Label = func(id sim.EntityID, state *core) string {
-			if id >= firstSpawnedID && state.Public.Name == 0 {
-				return t.name + " " + spawnedName(uint64(id))
-			}
-			return w.String(Text(state.Public.Name))
-		}
-		if t.spawned { // tables and errors then need names too
-			w.builder.NameEntities(w.entityName)
-		}
-		sim.Draw(t.kind, style)
-		sim.DefineAttributes(t.kind, t.attributes()...)
-		details := t.details()
-		sim.DrawDetails(t.kind, details)
-		sim.DrawChild(t.kind, func(child *core) []sim.Field { return details(0, child, 0)[0].Fields })
-		if slices.ContainsFunc(t.slots, func(s *Slot) bool { return s.figures != nil }) {
-			sim.DrawFigures(t.kind, t.drawFigures)
-		}
-	}
-	w.drawPlaces()
-}
-
 // sideColours gives a side that is called "red" or "blue" that colour, and the others in turn those
 // that are left. Grey is that of platforms without a side.
 func sideColours(names []string) (sides []sim.Category) {
@@ -94,39 +57,6 @@ func sideColours(names []string) (sides []sim.Category) {
 		sides = append(sides, sim.Category{Value: float64(i + 1), Name: name, Colour: colour})
 	}
 	return sides
-}
-
-// drawPlaces draws the areas, routes and places of the scenario.
-func (w *World) drawPlaces() {
-	drawn := map[[2]string]bool{}
-	draw := func(name string, f sim.Figure) {
-		// One that is written where it is used has its path for a name, and is read again for each
-		// template that inherits it.
-		if isScriptName(name) {
-			f.Name = name
-		}
-		if key := [2]string{f.Layer, fmt.Sprint(name, f.Points[0])}; !drawn[key] {
-			drawn[key] = true
-			w.builder.Draw(f)
-		}
-	}
-	for _, a := range w.areas {
-		if a.name != everywhereName && len(a.outline) > 0 {
-			draw(a.name, sim.Figure{Shape: sim.AreaFigure, Layer: "areas", Points: a.outline[0], Holes: a.outline[1:]})
-		}
-	}
-	for _, r := range w.routes {
-		if len(r.points) > 1 {
-			draw(r.name, sim.Figure{Shape: sim.LineFigure, Layer: "routes", Points: r.points})
-		} else if len(r.points) == 1 {
-			draw(r.name, sim.Figure{Shape: sim.PointFigure, Layer: "routes", Points: r.points})
-		}
-	}
-	for _, name := range w.globalNames {
-		if e := w.global(name, positionType()); e.Type == positionType() && e.Const {
-			draw(name, sim.Figure{Shape: sim.PointFigure, Layer: "places", Points: []sim.Vec{e.Vec(nil)}})
-		}
-	}
 }
 
 // look calls read with a platform outside its events. It has no random stream, so that looking can
@@ -169,11 +99,11 @@ func (s *Slot) figure(p *Platform, f Figure) sim.Figure {
 	case f.Radius > 0:
 		shown.Shape, shown.Name, shown.Radius, shown.Angle, shown.Bearing = sim.SectorFigure, s.name, f.Radius, f.Width, f.Bearing
 		if f.Relative {
-			shown.Bearing += s.world.Course(p.Motion(), p.Now())
+			shown.Bearing += p.world.Course(p.Motion(), p.Now())
 		}
 	}
 	if f.Side != nil {
-		shown.Colour = slices.Insert(sideColours(s.world.sides.names), 0, sim.Category{Colour: "grey"})[*f.Side].Colour
+		shown.Colour = slices.Insert(sideColours(p.world.sides.names), 0, sim.Category{Colour: "grey"})[*f.Side].Colour
 	}
 	if s.Failed(p) {
 		shown.Tone = sim.FailedTone

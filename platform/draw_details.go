@@ -17,53 +17,28 @@ import (
 // maxListed is how many elements of a list are shown.
 const maxListed = 10
 
+// inspector turns values into the fields that people see, with names in place of handles.
+type inspector struct{ world *World }
+
 // detail is a name of a script, compiled.
 type detail struct {
 	name string
 	expr *script.Expr
 }
 
-// details compiles the function of sim.DrawDetails. It has a group for the platform, and one for
-// each part.
-func (t *template) details() func(sim.EntityID, *core, sim.Time) []sim.DetailGroup {
-	var own []detail
-	for _, a := range t.ownAttributes() {
-		if !slices.Contains([]string{"now", "self", "name"}, a.name) {
-			own = append(own, detail{a.name, a.compile(t.world)})
-		}
-	}
-	attributes := make([][]detail, len(t.slots))
-	for i, s := range t.slots {
-		for _, m := range s.members {
-			if m.args == nil && !m.standard && (m.used || !m.onDemand) {
-				attributes[i] = append(attributes[i], detail{m.name, m.expr()})
-			}
-		}
-	}
-	return func(id sim.EntityID, state *core, now sim.Time) (groups []sim.DetailGroup) {
-		t.look(id, state, now, func(p *Platform) {
-			groups = append(groups, sim.DetailGroup{Fields: t.ownFields(p, own)})
-			for i, s := range t.slots {
-				groups = append(groups, sim.DetailGroup{Name: s.name, Fields: s.fields(p, attributes[i])})
-			}
-		})
-		return groups
-	}
-}
-
 func (t *template) ownFields(p *Platform, own []detail) (fields []sim.Field) {
 	w := t.world
 	for _, d := range own {
 		if d.expr.Type.Kind != script.Handle || d.expr.Handle(&p.frame) != 0 {
-			fields = w.appendFields(fields, d, &p.frame)
+			fields = inspector{w}.appendFields(fields, d, &p.frame)
 		}
 	}
 	if groups := p.core.Public.Groups; groups != 0 {
-		fields = append(fields, sim.Field{Name: "group", Value: w.groupNames(groups)})
+		fields = append(fields, sim.Field{Name: "group", Value: inspector{w}.groupNames(groups)})
 	}
 	for _, v := range t.vars {
 		if p.core.Started || p.core.Given&v.bit != 0 {
-			fields = w.appendFields(fields, detail{v.Name, v.Variable()}, &p.frame)
+			fields = inspector{w}.appendFields(fields, detail{v.Name, v.Variable()}, &p.frame)
 		}
 	}
 	for _, c := range t.carries {
@@ -76,9 +51,9 @@ func (t *template) ownFields(p *Platform, own []detail) (fields []sim.Field) {
 	return fields
 }
 
-func (w *World) groupNames(bits uint32) string {
-	outside := func(name string) bool { return bits>>slices.Index(w.groups, name)&1 == 0 }
-	return strings.Join(slices.DeleteFunc(slices.Clone(w.groups), outside), ", ")
+func (in inspector) groupNames(bits uint32) string {
+	outside := func(name string) bool { return bits>>slices.Index(in.world.groups, name)&1 == 0 }
+	return strings.Join(slices.DeleteFunc(slices.Clone(in.world.groups), outside), ", ")
 }
 
 // fields says why a part is not working. Its attributes have no meaning before it has started.
@@ -96,7 +71,7 @@ func (s *Slot) fields(p *Platform, attributes []detail) []sim.Field {
 	}
 	fields := []sim.Field{{Name: "is", Value: s.part.Name}, working}
 	for _, d := range attributes {
-		fields = s.world.appendFields(fields, d, &p.frame)
+		fields = inspector{p.world}.appendFields(fields, d, &p.frame)
 	}
 	return fields
 }
@@ -110,36 +85,36 @@ func boolField(name string, is bool) sim.Field {
 }
 
 // appendFields computes a value, and appends it or the fields of a record.
-func (w *World) appendFields(fields []sim.Field, d detail, f *script.Frame) []sim.Field {
+func (in inspector) appendFields(fields []sim.Field, d detail, f *script.Frame) []sim.Field {
 	switch e := d.expr; {
 	case e.Type.Kind == script.Bool:
 		return append(fields, boolField(d.name, e.Bool(f)))
 	case e.Type.Kind == script.Number:
 		return append(fields, sim.NumberField(d.name, e.Number(f), e.Type.Dim.Unit()))
 	case e.Type == platformType() && e.Handle(f) != 0:
-		return append(fields, sim.Field{Name: d.name, Value: fmt.Sprint(e.Handle(f)), Entity: true, Label: w.valueText(e, f)})
+		return append(fields, sim.Field{Name: d.name, Value: fmt.Sprint(e.Handle(f)), Entity: true, Label: in.world.valueText(e, f)})
 	case e.Type.Kind == script.List:
-		return w.appendList(fields, d, f)
+		return in.appendList(fields, d, f)
 	case e.Type.Kind == script.Record:
 		// The other fields of a record about nobody, such as a missing contact, mean nothing.
 		if id, ok := e.Type.Layout.Field("id"); ok && id.Type == platformType() && id.Load(e.Record).Handle(f) == 0 {
-			return w.appendFields(fields, detail{d.name + ".id", id.Load(e.Record)}, f)
+			return in.appendFields(fields, detail{d.name + ".id", id.Load(e.Record)}, f)
 		}
-		return append(fields, w.recordFields(d.name+".", e.Type.Layout.Fields, e.Record(f))...)
+		return append(fields, in.recordFields(d.name+".", e.Type.Layout.Fields, e.Record(f))...)
 	}
-	return append(fields, sim.Field{Name: d.name, Value: cmp.Or(w.valueText(d.expr, f), "none")})
+	return append(fields, sim.Field{Name: d.name, Value: cmp.Or(in.world.valueText(d.expr, f), "none")})
 }
 
-func (w *World) recordFields(path string, of []script.Field, record unsafe.Pointer) (fields []sim.Field) {
+func (in inspector) recordFields(path string, of []script.Field, record unsafe.Pointer) (fields []sim.Field) {
 	for _, f := range of {
-		fields = w.appendFields(fields, detail{path + f.Name, f.Load(func(*script.Frame) unsafe.Pointer { return record })}, nil)
+		fields = in.appendFields(fields, detail{path + f.Name, f.Load(func(*script.Frame) unsafe.Pointer { return record })}, nil)
 	}
 	return fields
 }
 
 // withNames puts names in place of the handles in the fields that show a value. The path to the value
 // is empty, or ends with a dot.
-func (w *World) withNames(fields []sim.Field, path string, t reflect.Type, v unsafe.Pointer) []sim.Field {
+func (in inspector) withNames(fields []sim.Field, path string, t reflect.Type, v unsafe.Pointer) []sim.Field {
 	replace := func(name string, with ...sim.Field) {
 		if i := slices.IndexFunc(fields, func(f sim.Field) bool { return f.Name == name }); i >= 0 {
 			fields = slices.Replace(fields, i, i+1, with...)
@@ -148,28 +123,28 @@ func (w *World) withNames(fields []sim.Field, path string, t reflect.Type, v uns
 	write := func(name, text string) { replace(name, sim.Field{Name: name, Value: cmp.Or(text, "none")}) }
 	if t.Kind() == reflect.Struct {
 		for f := range t.Fields() {
-			fields = w.withNames(fields, path+f.Name+".", f.Type, unsafe.Add(v, f.Offset))
+			fields = in.withNames(fields, path+f.Name+".", f.Type, unsafe.Add(v, f.Offset))
 		}
 	}
 	switch name := cmp.Or(strings.TrimSuffix(path, "."), "value"); {
 	case handleName(t) != "":
-		replace(name, w.recordFields(name, []script.Field{w.common.fieldOf(t, "")}, v)...)
+		replace(name, in.recordFields(name, []script.Field{{Type: script.HandleOf(handleName(t))}}, v)...)
 	case t == reflect.TypeFor[public]():
-		write(path+"Name", w.String(Text((*public)(v).Name)))
-		write(path+"Status", w.String(Text((*public)(v).Status)))
-		write(path+"Groups", w.groupNames((*public)(v).Groups))
-		write(path+"Side", w.handleText(sideName, uint64((*public)(v).side())))
-	case t == reflect.TypeFor[Message]() && len(w.messages) > 0:
-		of := w.messages[(*Message)(v).Type]
+		write(path+"Name", in.world.String(Text((*public)(v).Name)))
+		write(path+"Status", in.world.String(Text((*public)(v).Status)))
+		write(path+"Groups", in.groupNames((*public)(v).Groups))
+		write(path+"Side", in.world.handleText(sideName, uint64((*public)(v).side())))
+	case t == reflect.TypeFor[Message]() && len(in.world.messages) > 0:
+		of := in.world.messages[(*Message)(v).Type]
 		write(path+"Type", of.Name) // the words of a part's own message have no layout, and are left out
-		replace(path+"Words", w.recordFields(path, of.layout.Fields[min(standardFields, len(of.layout.Fields)):], v)...)
+		replace(path+"Words", in.recordFields(path, of.layout.Fields[min(standardFields, len(of.layout.Fields)):], v)...)
 	}
 	return fields
 }
 
 // appendList appends the length of a list and, for each of its first records, links to its
 // platforms and one line with the rest.
-func (w *World) appendList(fields []sim.Field, d detail, f *script.Frame) []sim.Field {
+func (in inspector) appendList(fields []sim.Field, d detail, f *script.Frame) []sim.Field {
 	first, n := d.expr.List(f)
 	element, size := d.expr.Type.Element()
 	layout := element.Layout
@@ -178,18 +153,18 @@ func (w *World) appendList(fields []sim.Field, d detail, f *script.Frame) []sim.
 		name := fmt.Sprintf("%s[%d]", d.name, i)
 		record := func(*script.Frame) unsafe.Pointer { return unsafe.Add(first, uintptr(i)*size) }
 		if layout == nil {
-			fields = w.appendFields(fields, detail{name, script.Field{Type: element}.Load(record)}, f)
+			fields = in.appendFields(fields, detail{name, script.Field{Type: element}.Load(record)}, f)
 			continue
 		}
 		var rest []string
 		for _, field := range layout.Fields {
 			switch e := field.Load(record); {
 			case e.Type == platformType():
-				fields = w.appendFields(fields, detail{name + "." + field.Name, e}, f)
+				fields = in.appendFields(fields, detail{name + "." + field.Name, e}, f)
 			case e.Type.Kind == script.Number:
 				rest = append(rest, strings.TrimSpace(fmt.Sprintf("%s: %.6g %s", field.Name, e.Number(f), e.Type.Dim.Unit())))
-			case w.valueText(e, f) != "":
-				rest = append(rest, field.Name+": "+w.valueText(e, f))
+			case in.world.valueText(e, f) != "":
+				rest = append(rest, field.Name+": "+in.world.valueText(e, f))
 			}
 		}
 		if rest != nil {

@@ -20,23 +20,23 @@ type comparison struct {
 // referents holds what values can refer to: params as "params.NAME", functions and tables by name.
 type referents map[string]scenario.Node
 
-func newComparison(was, now *World) *comparison {
+func newComparison(was, now *sources) *comparison {
 	return &comparison{was: was.referents(), now: now.referents(), known: map[string][]string{}}
 }
 
-func (w *World) referents() referents {
+func (src *sources) referents() referents {
 	all := referents{}
-	for _, e := range w.doc.Section("params").Entries() {
+	for _, e := range src.doc.Section("params").Entries() {
 		all["params."+e.Key] = e.Value
 	}
-	for _, e := range slices.Concat(w.entries("functions"), w.entries("tables")) {
+	for _, e := range slices.Concat(src.entries("functions"), src.entries("tables")) {
 		name, _, _ := strings.Cut(e.Key, "(")
 		all[strings.TrimSpace(name)] = e.Value
 	}
 	return all
 }
 
-// resolved is World.resolved for a single value, without noting the use.
+// resolved is sources.resolved for a single value, without noting the use.
 func (r referents) resolved(node scenario.Node) scenario.Node {
 	if value, ok := r[node.Text()]; ok && strings.HasPrefix(node.Text(), "params.") {
 		return value

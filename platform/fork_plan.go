@@ -46,20 +46,26 @@ const (
 	keepsStart = "platforms that started before the fork keep the old value, except in waits that are drawn anew"
 )
 
-// forkPlanner implements sim.ForkPlanner. It only reads its world, which runs may share.
-type forkPlanner struct{ world *World }
+// forkPlanner implements sim.ForkPlanner. It changes nothing, since runs may share it.
+type forkPlanner struct {
+	source    *sources
+	templates []*template
+	services  *template
+	// sharedDraws names the places that draw an exponential time which no fork draws anew.
+	sharedDraws []string
+}
 
-func (f forkPlanner) Plan(original sim.ForkPlanner, at sim.Time) (plan sim.ForkPlan, _ error) {
-	was, now := original.(forkPlanner).world, f.world
+func (f *forkPlanner) Plan(original sim.ForkPlanner, at sim.Time) (plan sim.ForkPlan, _ error) {
+	was, now := original.(*forkPlanner), f
 	before, after := was.forkValues(at), now.forkValues(at)
 	addMissing(before, after)
 	addMissing(after, before)
-	if shared := was.sharedDraws(); len(shared) > 0 && at > 0 {
+	if shared := was.sharedDraws; len(shared) > 0 && at > 0 {
 		plan.Warnings = append(plan.Warnings, fmt.Sprintf("all forks share the exponential times that the run "+
 			"has drawn at %s, so they may spread too little: write exponential(FIXED MEAN) directly as the wait, "+
 			"or use a rule with rate", firstFew(shared)))
 	}
-	compared := newComparison(was, now)
+	compared := newComparison(was.source, now.source)
 	for _, path := range slices.Sorted(maps.Keys(after)) {
 		causes := compared.causes(before[path].node, after[path].node)
 		if len(causes) == 0 {
@@ -84,16 +90,6 @@ func (f forkPlanner) Plan(original sim.ForkPlanner, at sim.Time) (plan sim.ForkP
 		}
 	}
 	return plan, nil
-}
-
-// sharedDraws names the places that draw an exponential time which no fork draws anew.
-func (w *World) sharedDraws() (names []string) {
-	for _, place := range w.compiler.ExponentialTimes {
-		if !w.redrawn[place] {
-			names = append(names, place.String())
-		}
-	}
-	return distinct(names)
 }
 
 func firstFew(names []string) string {
@@ -167,21 +163,21 @@ func (t *template) hasStateOf(other *template) bool {
 }
 
 // forkValues returns the values of the scenario by path, for a fork at a time.
-func (w *World) forkValues(at sim.Time) map[string]forkValue {
+func (f *forkPlanner) forkValues(at sim.Time) map[string]forkValue {
 	values := map[string]forkValue{}
 	for _, section := range append(keyNames(sectionKeys()), "start") {
 		switch section {
 		case "include", "tables", "functions": // these count where they are used
 		case "results":
-			values[section] = forkValue{node: w.doc.Section(section), effect: onNextUse}
+			values[section] = forkValue{node: f.source.doc.Section(section), effect: onNextUse}
 		case "services":
-			w.services.addSettings(values, section)
+			f.services.addSettings(values, section)
 		case "templates":
-			for _, t := range w.templates {
+			for _, t := range f.templates {
 				t.addValues(values, at)
 			}
 		default:
-			addEach(values, section, w.sections(section), noEffect)
+			addEach(values, section, f.source.sections(section), noEffect)
 		}
 	}
 	return values

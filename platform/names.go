@@ -2,7 +2,6 @@ package platform
 
 import (
 	"fmt"
-	"hash/fnv"
 	"slices"
 	"strings"
 	"unsafe"
@@ -10,28 +9,6 @@ import (
 	"github.com/simnode/simnode/internal/rules/script"
 	"github.com/simnode/simnode/sim"
 )
-
-// Text returns the handle of a text. It is for setup. The handle is a hash, so that the states of a
-// checkpoint keep their meaning in a fork with other texts.
-func (w *World) Text(s string) Text {
-	t := w.intern(s)
-	w.given[t] = true
-	return t
-}
-
-func (w *World) intern(s string) Text {
-	if s == "" {
-		return 0
-	}
-	h := fnv.New32a()
-	h.Write([]byte(s))
-	for sum := h.Sum32(); ; sum++ {
-		if known, taken := w.texts[Text(sum)]; !taken || known == s {
-			w.texts[Text(sum)] = s
-			return Text(sum)
-		}
-	}
-}
 
 // String returns the text of a handle.
 func (w *World) String(t Text) string { return w.texts[t] }

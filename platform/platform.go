@@ -310,3 +310,6 @@ func (p *Platform) spawn(t *template, at sim.Vec, complete func(child *core)) si
 		complete(child)
 	})
 }
+
+// Since returns when the platform started, or was last hidden or shown.
+func (p *Platform) Since() sim.Time { return p.core.Shown }

@@ -44,43 +44,6 @@ func (r *recorded) gapAfter(report int) bool {
 	return report >= 0 && report < len(r.Reports)-1 && r.rules.IsGap(r.Reports[report], r.Reports[report+1])
 }
 
-// defineReplay declares the events of recorded tracks, once.
-func (w *World) defineReplay() *replay {
-	if w.replay != nil {
-		return w.replay
-	}
-	r := &replay{appear: sim.DefineEvent[sim.None](w.builder, "appear", sim.System)}
-	r.report = defineEvent(w, "recorded-position", sim.System, r.reach)
-	r.reported = w.reportSignal()
-	w.handlers = append(w.handlers, func(t *template) {
-		sim.Handle(t.kind, r.appear, func(c *sim.Context, state *core, _ sim.None) {
-			state.Absent, state.Hidden = false, false
-			t.start(c, state)
-		})
-	})
-	w.replay = r
-	return r
-}
-
-// prepare completes the initial state of a track's platform, in which its rules start.
-func (r *recorded) prepare(state *core, f *script.Frame) {
-	late := r.Reports[0].At > 0
-	state.Motion, state.Absent, state.Hidden = r.motion(0), late, late
-	for _, set := range r.columns {
-		set(r.Reports[0].Row, f)
-	}
-}
-
-// begin schedules the first events of a track's platform.
-func (r *replay) begin(b *sim.Builder, id sim.EntityID, track *recorded) {
-	first := track.Reports[0].At
-	if first > 0 {
-		r.appear.Init(b, id, first, sim.None{})
-	}
-	r.report.Init(b, id, first, reportNumber{Track: int32(len(r.tracks))})
-	r.tracks = append(r.tracks, track)
-}
-
 // reach handles a report.
 func (r *replay) reach(p *Platform, n reportNumber) {
 	i := int(n.Report)
@@ -104,8 +67,4 @@ func (r *replay) reach(p *Platform, n reportNumber) {
 	} else {
 		p.Remove()
 	}
-}
-
-func (w *World) reportSignal() Signal[sim.None] {
-	return DefineCommonSignal[sim.None](w.common, "position_reported", "it is at a report of its recorded track")
 }

@@ -5,10 +5,6 @@ import (
 	"slices"
 	"unsafe"
 
-	"github.com/simnode/simnode/fp"
-	"github.com/simnode/simnode/internal/base/spelling"
-	"github.com/simnode/simnode/internal/rules/script"
-	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
 
@@ -66,33 +62,6 @@ func (p *Platform) describe(s *sim.Seen, c *Contact) {
 // TemplateOf returns the template of a platform that Near or See has found.
 func (w *World) TemplateOf(s *sim.Seen) Template { return w.byKind[s.Kind].handle }
 
-func (w *World) addContactMembers(l *script.Layout, offset uintptr) {
-	add := func(name, doc string, compile func(contact func(*script.Frame) *Contact) *script.Expr) {
-		l.Derived = append(l.Derived, script.Derived{Name: name, Doc: doc, Get: func(record script.Memory) *script.Expr {
-			return compile(func(f *script.Frame) *Contact { return (*Contact)(unsafe.Add(record(f), offset)) })
-		}})
-	}
-	number := func(name, unit, doc string, get func(p *Platform, c *Contact) float64) {
-		add(name, doc, func(contact func(*script.Frame) *Contact) *script.Expr {
-			return &script.Expr{Type: script.NumberOf(unit), Number: func(f *script.Frame) float64 { return get(platformOf(f), contact(f)) }}
-		})
-	}
-	number("speed", "m/s", "its speed", func(_ *Platform, c *Contact) float64 { return w.Speed(c.Motion, c.Time) })
-	number("course", "deg", "its course", func(_ *Platform, c *Contact) float64 { return w.Course(c.Motion, c.Time) })
-	number("bearing", "deg", "the direction to that position", func(p *Platform, c *Contact) float64 { return w.Bearing(p.Position(), c.Position) })
-	number("elevation", "deg", "the angle of that position above the level", func(p *Platform, c *Contact) float64 {
-		_, elevation := w.Sight(p.Position(), c.Position)
-		return elevation
-	})
-	number("range_rate", "m/s", "how fast the straight line to it grows", (*Platform).rangeRate)
-	number("aspect", "deg", "from where it is seen: 0 deg is from ahead, 180 deg from behind", (*Platform).aspect)
-	add("relation", "how the own side regards its side", func(contact func(*script.Frame) *Contact) *script.Expr {
-		return &script.Expr{Type: script.HandleOf(relationName), Handle: func(f *script.Frame) uint64 {
-			return uint64(platformOf(f).Relation(contact(f).Side))
-		}}
-	})
-}
-
 // Selection chooses platforms by templates, sides, groups and relations. A platform must match one
 // name of each sort that is listed. The zero Selection chooses all.
 type Selection struct{ *selection }
@@ -106,46 +75,6 @@ type selection struct {
 	aboard                   bool
 	// idle is set for the default of a setting, unless a zone uses it.
 	idle bool
-}
-
-func (w *World) selection(node scenario.Node) Selection {
-	s := &selection{}
-	for _, item := range node.Items() {
-		name := w.resolved(item).Text()
-		is := func(typeName string) (uint64, bool) {
-			if e := w.global(name, script.HandleOf(typeName)); e != nil && e.Type == script.HandleOf(typeName) {
-				return e.Handle(nil), true
-			}
-			return 0, false
-		}
-		if w.definition(name) != nil {
-			s.templates = append(s.templates, name)
-		} else if side, ok := is(sideName); ok {
-			s.sides |= 1 << side
-		} else if group, ok := is(groupName); ok {
-			s.groups |= Group(group).bit()
-		} else if relation, ok := is(relationName); ok {
-			s.relations |= 1 << relation
-			w.later = append(w.later, func() {
-				if !s.idle {
-					w.checkRelation(item, Relation(relation))
-				}
-			})
-		} else if item.IsText() {
-			names := slices.Concat(w.definitionNames(), w.sides.names, w.groups, relationNames())
-			item.Errorf(spelling.Help(name, "", names), "%q is no template, side, group or relation", name)
-		}
-	}
-	w.selections = append(w.selections, s)
-	return Selection{s}
-}
-
-func (s *selection) resolve(w *World) {
-	for _, t := range w.templates {
-		if s.templates == nil || slices.ContainsFunc(s.templates, t.is) {
-			s.kinds |= t.kind.Set()
-		}
-	}
 }
 
 func (s Selection) kindsIn(w *World) sim.KindSet {
@@ -243,42 +172,22 @@ func (p *Platform) See(id sim.EntityID) (sim.Seen, bool) {
 	return s, true
 }
 
-// Speed returns the speed of a motion at a time, in m/s.
-func (w *World) Speed(m sim.Motion, t sim.Time) float64 {
-	if t < m.Start || t >= m.Stop {
-		return 0
+// seeAny is See for any platform, this one included.
+func (p *Platform) seeAny(id sim.EntityID) (sim.Seen, bool) {
+	if id != p.ID() {
+		return p.See(id)
 	}
-	return w.space.Speed(m)
+	return p.seeHere(berth{id, p.Template(), p.core.Public}), true
 }
 
-// Course returns the direction of a motion at a time, in degrees clockwise from north, which is the
-// y axis of a plane. After the motion has stopped, it is the last one.
-func (w *World) Course(m sim.Motion, t sim.Time) float64 {
-	v := w.space.Velocity(m, max(m.Start, min(t, m.Stop-1)))
-	if w.earth {
-		return v.X
-	}
-	return compass(v.X, v.Y)
+// rangeRate returns how fast the straight line from the platform to a contact grows, in m/s.
+func (p *Platform) rangeRate(c *Contact) float64 {
+	w, own := p.world, p.Position()
+	return -w.approach(own, c.Position, w.space.Velocity(p.core.Motion, p.Now())) -
+		w.approach(c.Position, own, w.space.Velocity(c.Motion, c.Time))
 }
 
-const degree = math.Pi / 180
-
-func compass(east, north float64) float64 { return math.Mod(fp.Atan2(east, north)/degree+360, 360) }
-
-// Bearing returns the direction from one position to another, as a course.
-func (w *World) Bearing(from, to sim.Vec) float64 { return w.Course(w.space.Toward(from, to, 1, 0), 0) }
-
-// Heading returns a level motion along a course that never stops.
-func (w *World) Heading(from sim.Vec, course, speed float64, start sim.Time) sim.Motion {
-	m := sim.Motion{Start: start, Stop: sim.Never, From: from, Vel: sim.Vec{X: math.Mod(math.Mod(course, 360)+360, 360), Y: speed}}
-	if !w.earth {
-		sin, cos := fp.Sincos(course * degree)
-		m.Vel = sim.Vec{X: speed * sin, Y: speed * cos}
-	}
-	return m
-}
-
-// Ahead returns the position at a distance along a course.
-func (w *World) Ahead(from sim.Vec, course, distance float64) sim.Vec {
-	return w.space.Position(w.Heading(from, course, distance, 0), sim.Time(sim.Second))
+// aspect returns the angle between a contact's course and its direction to the platform.
+func (p *Platform) aspect(c *Contact) float64 {
+	return math.Abs(math.Remainder(p.world.Bearing(c.Position, p.Position())-p.world.Course(c.Motion, c.Time), 360))
 }

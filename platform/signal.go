@@ -1,7 +1,6 @@
 package platform
 
 import (
-	"reflect"
 	"slices"
 	"unsafe"
 
@@ -37,39 +36,8 @@ func (s *signal) listen(t *template, l listener) {
 // Signal is an event within a platform. It comes with a record T, which rules know as "it".
 type Signal[T any] struct{ s *signal }
 
-// DefineSignal declares a signal of the part, for rules such as "on: eye.found".
-func DefineSignal[T any](s *Slot, name, doc string) Signal[T] {
-	s.mustBePart("DefineSignal")
-	return Signal[T]{s.addSignal(name, doc, s.layoutOf(reflect.TypeFor[T]()))}
-}
-
 // NewSignal returns a signal that rules do not know, for other parts to listen to.
 func NewSignal[T any]() Signal[T] { return Signal[T]{&signal{}} }
-
-func (s *Slot) addSignal(name, doc string, layout *script.Layout) *signal {
-	if slices.ContainsFunc(s.signals, func(o *signal) bool { return o.name == name }) {
-		s.Errorf("choose another name", "%s has two events called %q", s, name)
-	}
-	s.signals = append(s.signals, &signal{name: name, doc: doc, layout: layout})
-	return s.signals[len(s.signals)-1]
-}
-
-// DefineCommonSignal declares a signal that a platform of any template can raise, for rules such as
-// "on: rescued". Parts that declare the same name get the same signal.
-func DefineCommonSignal[T any](s *Slot, name, doc string) Signal[T] {
-	layout, common := s.layoutOf(reflect.TypeFor[T]()), s.world.common
-	for _, o := range common.signals {
-		if o.name == name && o.layout == layout {
-			return Signal[T]{o}
-		}
-		if o.name == name {
-			s.Errorf("rename this part or, if a setting such as effect names the event, change that",
-				"the platform or another part has an event called %q, with other fields or units", name)
-			return Signal[T]{&signal{}}
-		}
-	}
-	return Signal[T]{common.addSignal(name, doc, layout)}
-}
 
 // Raise queues the signal, if anything listens to it.
 func (s Signal[T]) Raise(p *Platform, it T) {

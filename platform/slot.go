@@ -16,7 +16,7 @@ import (
 
 // Slot is one named part of one template. During setup, the part declares itself through it.
 type Slot struct {
-	world    *World
+	compiler *compiler
 	template *template
 	name     string
 	part     Part
@@ -71,11 +71,11 @@ func (s *Slot) About() About { return s.part.About }
 func (s *Slot) Template() Template { return s.template.handle }
 
 // World returns the scenario.
-func (s *Slot) World() *World { return s.world }
+func (s *Slot) World() *World { return s.compiler.world }
 
 // Builder returns the builder of the run, for series, networks and groups. Limits are declared by
 // this package, and so are kinds, but see Slot.Populate.
-func (s *Slot) Builder() *sim.Builder { return s.world.builder }
+func (s *Slot) Builder() *sim.Builder { return s.compiler.builder }
 
 // Unit returns the base unit that "own" stands for.
 func (s *Slot) Unit() string { return s.own.Unit() }
@@ -96,16 +96,18 @@ func (s *Slot) Errorf(help, format string, args ...any) { s.at.Key().Errorf(help
 
 // Note adds a line to what validate says of the scenario.
 func (s *Slot) Note(format string, args ...any) {
-	s.world.doc.Note("%s: %s", s, fmt.Sprintf(format, args...))
+	s.compiler.doc.Note("%s: %s", s, fmt.Sprintf(format, args...))
 }
 
 // Later calls f when all parts and rules of all templates are known.
-func (s *Slot) Later(f func()) { s.world.later = append(s.world.later, f) }
+func (s *Slot) Later(f func()) { s.compiler.deferred.later = append(s.compiler.deferred.later, f) }
 
 // Populate lets a service have entities of its own, which are no platforms and must not publish. It
 // calls add to declare and add them, unless the scenario has problems. The platforms have been added
 // by then, and the lookahead is known.
-func (s *Slot) Populate(add func()) { s.world.populations = append(s.world.populations, add) }
+func (s *Slot) Populate(add func()) {
+	s.compiler.deferred.populations = append(s.compiler.deferred.populations, add)
+}
 
 // OnStart calls f when a platform starts, before its rules and in the order of the parts.
 func (s *Slot) OnStart(f func(p *Platform)) { s.start = append(s.start, f) }
@@ -131,8 +133,8 @@ func Find[T any](s *Slot, role, setting string) (provided T, ok bool) {
 
 // Need is like Find, but reports a problem if there is none.
 func Need[T any](s *Slot, role, setting string) (provided T, ok bool) {
-	before := s.world.doc.Problems()
-	if provided, ok = Find[T](s, role, setting); !ok && s.world.doc.Problems() == before {
+	before := s.compiler.doc.Problems()
+	if provided, ok = Find[T](s, role, setting); !ok && s.compiler.doc.Problems() == before {
 		s.Lacks(role)
 	}
 	return provided, ok
@@ -145,7 +147,7 @@ func (s *Slot) Lacks(role string) {
 	}
 	var names []string
 	where := "the parts of " + s.template.name
-	for _, part := range s.world.catalogue {
+	for _, part := range s.compiler.catalogue {
 		if part.Role == role {
 			if names = append(names, part.Name); part.service {
 				where = "services"
@@ -161,14 +163,14 @@ func (s *Slot) Lacks(role string) {
 
 // mayHave reports whether a part with a problem, such as a misspelt kind, may be meant for a role.
 func (s *Slot) mayHave(role string) bool {
-	names := namesOf(s.world.catalogue, func(part Part) string { return part.Name })
-	meant := slices.Index(names, spelling.Nearest(s.world.resolved(s.Setting("is")).Text(), names))
-	return meant < 0 || s.world.catalogue[meant].Role == role
+	names := namesOf(s.compiler.catalogue, func(part Part) string { return part.Name })
+	meant := slices.Index(names, spelling.Nearest(s.compiler.source.resolved(s.Setting("is")).Text(), names))
+	return meant < 0 || s.compiler.catalogue[meant].Role == role
 }
 
 // FindAll is like Find for all parts that the setting names or, without it, that have the role.
 func FindAll[T any](s *Slot, role, setting string) (all []T) {
-	others := slices.Clone(s.world.services.slots)
+	others := slices.Clone(s.compiler.services.slots)
 	if !s.part.service {
 		others = slices.Concat(s.template.slots, others)
 	}
@@ -183,7 +185,7 @@ func FindAll[T any](s *Slot, role, setting string) (all []T) {
 		if provided, ok := o.provided.(T); ok {
 			o.found = true
 			all = append(all, provided)
-		} else if !s.world.doc.Failed() {
+		} else if !s.compiler.doc.Failed() {
 			s.Errorf("this is a bug in one of the two", "%s is a %s, but does not provide a %v", o, role, reflect.TypeFor[T]())
 		}
 	}
@@ -202,7 +204,7 @@ func (s *Slot) Parts(setting string) []*Slot {
 func (s *Slot) named(list scenario.Node, what string, among []*Slot) (found []*Slot) {
 	names := namesOf(among, (*Slot).Name)
 	for _, item := range list.Items() {
-		name := s.world.resolved(item).Text()
+		name := s.compiler.source.resolved(item).Text()
 		if i := slices.Index(names, name); i >= 0 {
 			found = append(found, among[i])
 		} else if o := s.template.slot(name); o == nil || !o.broken {
@@ -214,7 +216,7 @@ func (s *Slot) named(list scenario.Node, what string, among []*Slot) (found []*S
 
 // WarnIfIdle gives a warning with a remedy if no other part and no rule makes use of the part.
 func (s *Slot) WarnIfIdle(help string) {
-	s.world.last = append(s.world.last, func() {
+	s.compiler.deferred.last = append(s.compiler.deferred.last, func() {
 		used := func(m *Member) bool { return m.used }
 		heard := func(sig *signal) bool { return len(sig.listeners[s.template.number]) > 0 }
 		if !s.found && !slices.ContainsFunc(s.members, used) && !slices.ContainsFunc(s.signals, heard) {
@@ -227,10 +229,10 @@ func (s *Slot) WarnIfIdle(help string) {
 // can find each other during setup.
 func Shared[T any](s *Slot) *T {
 	t := reflect.TypeFor[T]()
-	if s.world.shared[t] == nil {
-		s.world.shared[t] = new(T)
+	if s.compiler.shared[t] == nil {
+		s.compiler.shared[t] = new(T)
 	}
-	return s.world.shared[t].(*T)
+	return s.compiler.shared[t].(*T)
 }
 
 // install installs the part unless that is done, and reports whether it can be used by what is
@@ -242,7 +244,7 @@ func (s *Slot) install(user scenario.Node) bool {
 		return false
 	case s.stage == declared && !s.broken:
 		s.stage = installing
-		s.world.compiler.Under(script.Unguarded, s.runInstall) // the user may be under a guard
+		s.compiler.scripts.Under(script.Unguarded, s.runInstall) // the user may be under a guard
 		s.stage = installed
 	}
 	return !s.broken
@@ -251,14 +253,14 @@ func (s *Slot) install(user scenario.Node) bool {
 func (s *Slot) runInstall() {
 	defer func() {
 		if r := recover(); r != nil {
-			if s.broken = true; !s.world.doc.Failed() {
+			if s.broken = true; !s.compiler.doc.Failed() {
 				s.Errorf("this is a bug in the part", "%s cannot be installed: %v", s.part.Name, r)
 			}
 		}
 	}()
-	s.world.doc.DependsOn(fmt.Sprint(s.part.Name, " ", s.part.Version))
+	s.compiler.doc.DependsOn(fmt.Sprint(s.part.Name, " ", s.part.Version))
 	if !s.part.AllowSpeculation {
-		s.world.conservative = true
+		s.compiler.limits.conservative = true
 	}
 	settings := s.readSettings()
 	if !s.part.service {
@@ -297,12 +299,12 @@ func (s *Slot) mustBePart(function string) {
 // A platform of any template can handle it.
 func DefineEvent[P any](s *Slot, name string, class sim.Priority, h func(p *Platform, payload P)) sim.Event[P] {
 	s.mustBePart("DefineEvent")
-	return defineEvent(s.world, s.String()+"."+name, class, h)
+	return defineEvent(s.compiler, s.String()+"."+name, class, h)
 }
 
-func defineEvent[P any](w *World, name string, class sim.Priority, h func(p *Platform, payload P)) sim.Event[P] {
-	e := sim.DefineEvent[P](w.builder, name, class)
-	w.handlers = append(w.handlers, func(t *template) { handleIn(t, e, h) })
+func defineEvent[P any](c *compiler, name string, class sim.Priority, h func(p *Platform, payload P)) sim.Event[P] {
+	e := sim.DefineEvent[P](c.builder, name, class)
+	c.deferred.handlers = append(c.deferred.handlers, func(t *template) { handleIn(t, e, h) })
 	return e
 }
 
@@ -321,7 +323,7 @@ func handleIn[P any](t *template, e sim.Event[P], h func(p *Platform, payload P)
 // what idle holds.
 func OnCutOff[O any](s *Slot, a sim.Agent[O], idle O, f func(p *Platform, asked bool) (O, float64)) {
 	t := s.template
-	s.world.handlers = append(s.world.handlers, func(of *template) {
+	s.compiler.deferred.handlers = append(s.compiler.deferred.handlers, func(of *template) {
 		if of != t {
 			return
 		}
@@ -339,9 +341,9 @@ func OnCutOff[O any](s *Slot, a sim.Agent[O], idle O, f func(p *Platform, asked 
 // DefineClaim declares a claim whose name is unique in the scenario. A platform of any template can
 // make it, and can be its target; see sim.OnClaim and sim.OnAnswer.
 func DefineClaim(s *Slot, name string, decide func(target *Platform) bool, answer func(p *Platform, a sim.Answer)) *sim.Claim {
-	claim := sim.DefineClaim(s.world.builder, name)
-	s.world.claims = append(s.world.claims, claim)
-	s.world.handlers = append(s.world.handlers, func(t *template) {
+	claim := sim.DefineClaim(s.compiler.builder, name)
+	s.compiler.limits.claims = append(s.compiler.limits.claims, claim)
+	s.compiler.deferred.handlers = append(s.compiler.deferred.handlers, func(t *template) {
 		sim.OnClaim(t.kind, claim, func(c *sim.Context, state *core) bool {
 			if state.Absent {
 				return false

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/simnode/simnode/fp"
 	"github.com/simnode/simnode/scenario"
 	"github.com/simnode/simnode/sim"
 )
@@ -24,37 +23,6 @@ type watcher struct {
 	// reach and period follow from the radius and the speed limit.
 	reach  float64
 	period sim.Duration
-}
-
-// minReview is the shortest time between two reviews, unless a small torus needs a shorter one.
-const minReview = 10 * sim.Second
-
-func (w *World) addWatcher(v *watcher) *watcher {
-	if v.whom.selection != nil {
-		v.whom.idle = false
-	}
-	v.template.watchers = append(v.template.watchers, v)
-	return v
-}
-
-// derive sets reach and period. Others are seen a lookahead late, and are told a lookahead late.
-func (v *watcher) derive(w *World, speed float64) {
-	v.reach, v.period = min(v.radius, w.everywhere), sim.Forever
-	if speed == 0 || v.radius > w.everywhere {
-		return
-	}
-	late := fp.Unfused(2 * w.lookahead.Seconds())
-	usual := max(v.radius/speed/4, minReview.Seconds())
-	period := min(usual, fp.Unfused((w.everywhere-v.radius)/speed/2)-late)
-	if w.earth && period < minReview.Seconds() {
-		period = usual // the reach covers the whole earth, so nobody can come from beyond it
-	}
-	if period < w.lookahead.Seconds() && w.space.Spec().Kind == sim.Torus {
-		v.at.Errorf("make the space larger, or the distance or the lookahead smaller",
-			"a distance of %g m cannot be watched on so small a torus at %g m/s", v.radius, speed)
-	}
-	period = max(period, w.lookahead.Seconds())
-	v.period, v.reach = sim.FromSeconds(period), min(v.radius+fp.Unfused(2*speed*(period+late)), w.everywhere)
 }
 
 // nextReview returns when a watcher that has been visible since a time must look again. Until two
@@ -92,41 +60,6 @@ func (p *Platform) tellWatchers() {
 			w.told.Send(p.context, s.ID, w.lookahead, sim.None{})
 		}
 	}
-}
-
-// joinWatchers gives each template its audience, and both sides the range that they need.
-func (w *World) joinWatchers(speed float64) {
-	for _, t := range w.templates {
-		for _, v := range t.watchers {
-			v.derive(w, speed)
-			t.looks.raise(v.reach, v.at.Path())
-			for _, seen := range w.templates {
-				if w.Includes(v.whom, seen.handle) {
-					seen.addAudience(v)
-				}
-			}
-		}
-	}
-	if slices.ContainsFunc(w.templates, func(t *template) bool { return t.watchers != nil }) {
-		w.told = defineEvent(w, "changed-nearby", sim.System, func(p *Platform, _ sim.None) {
-			for _, v := range p.template.watchers {
-				v.told(p, p.context.Source())
-			}
-		})
-	}
-}
-
-func (t *template) addAudience(v *watcher) {
-	a, by := &t.audience, v.template
-	a.reach = max(a.reach, v.reach)
-	t.looks.raise(v.reach, v.at.Path())
-	if by.spawned || by.count > maxFew {
-		a.kinds |= by.kind.Set()
-		return
-	}
-	a.few = append(a.few, by.ids...)
-	slices.Sort(a.few)
-	a.few = slices.Compact(a.few)
 }
 
 // Zone is a moving part of the space around a platform, such as the cover of a sensor.
@@ -184,7 +117,7 @@ func (s *Slot) Watch(z Zone) *Watch {
 	if z.Test == nil {
 		w.zone.Test = func(p *Platform, other *sim.Seen) (bool, sim.Time) { return p.Within(other, z.Radius) }
 	}
-	w.watcher = s.world.addWatcher(&watcher{template: s.template, at: s.at.Key(), whom: z.Whom, radius: z.Radius, told: w.told})
+	w.watcher = addWatcher(&watcher{template: s.template, at: s.at.Key(), whom: z.Whom, radius: z.Radius, told: w.told})
 	w.wake = DefineEvent(s, "crossing", sim.Interaction, w.woken)
 	s.OnStart(w.restart)
 	s.OnSwitch(func(p *Platform, _ bool) { w.restart(p) })

@@ -1,0 +1,255 @@
+package platform
+
+import (
+	"reflect"
+
+	"github.com/simnode/simnode/internal/base/annex"
+	"github.com/simnode/simnode/internal/edit/sketch"
+	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+)
+
+// compilation is what the components of a compiler share: the scenario that they read, the means
+// to compile its values, and the world and the builder that they fill.
+type compilation struct {
+	doc    *scenario.Document
+	source *sources
+
+	names   *symbols
+	scripts script.Compiler
+	values  *valueCompiler
+
+	world   *World
+	builder *sim.Builder
+	// extent holds every position that the scenario has.
+	extent extent
+	// sketch is nil unless the editor asks for the setup.
+	sketch *sketch.Sketch
+}
+
+// compiler turns a scenario into a World, and declares its kinds, events and platforms to the
+// engine. It reports problems to the document and goes on, so that one pass finds them all.
+type compiler struct {
+	*compilation
+	catalogue []Part
+
+	// Each of these components owns one subject.
+	records     records
+	files       *geoFiles
+	places      *placeReader
+	messages    *messageTypes
+	definitions *definitions
+	roster      *roster
+	outputs     *outputs
+	limits      *engineLimits
+	survey      *survey
+	deferred    deferred
+
+	// services is a template without platforms, whose parts are the services.
+	services *template
+	// common is the slot of the signals that all templates have.
+	common *Slot
+	// shared holds the values of Shared.
+	shared     map[reflect.Type]any
+	selections []*selection
+	inputs     []*input
+	// ownPositions holds the expressions that stand for the platform's position.
+	ownPositions map[*script.Expr]bool
+	// currentRule is the rule that is being compiled, or nil.
+	currentRule *rule
+	// redrawn holds the exponential draws whose waits a fork draws anew.
+	redrawn map[script.Place]bool
+}
+
+// deferred holds the work that must wait for a later step, in the order of those steps.
+type deferred struct {
+	// later runs when all rules are compiled, and may grow meanwhile.
+	later []func()
+	// last runs after later.
+	last []func()
+	// handlers set the handlers of a template, once it has a kind.
+	handlers []func(t *template)
+	// populations add the entities of services, after the platforms.
+	populations []func()
+}
+
+func newCompiler(b *sim.Builder, doc *scenario.Document, catalogue []Part) *compiler {
+	w := &World{texts: map[Text]string{0: ""}, named: map[sim.EntityID]*named{}}
+	w.spare.New = func() any { return w.newPlatform(w.frameSlots) }
+	base := &compilation{
+		doc:     doc,
+		source:  &sources{doc: doc, usedParams: map[string]bool{}},
+		names:   newSymbols(w),
+		world:   w,
+		builder: b,
+		sketch:  *annex.Of(doc),
+	}
+	c := &compiler{
+		compilation:  base,
+		catalogue:    catalogue,
+		records:      newRecords(),
+		files:        &geoFiles{compilation: base},
+		messages:     &messageTypes{compilation: base, sentByParts: map[*MessageType]bool{}},
+		definitions:  &definitions{source: base.source},
+		outputs:      &outputs{compilation: base},
+		limits:       &engineLimits{compilation: base},
+		shared:       map[reflect.Type]any{},
+		ownPositions: map[*script.Expr]bool{},
+	}
+	c.values = &valueCompiler{compilation: base, compiler: c, openParams: map[string]bool{}}
+	c.services = &template{world: w, compiler: c}
+	c.common = &Slot{compiler: c, template: c.services, at: doc.Section("model")}
+	c.places = &placeReader{compilation: base, files: c.files}
+	c.roster = &roster{compilation: base, compiler: c, files: c.files, places: c.places}
+	c.survey = &survey{world: w, roster: c.roster, services: c.services}
+	w.compiler = c
+	return c
+}
+
+// compile runs all steps. Keep their order: the engine numbers events, series and fields as they
+// are declared, and those numbers reach digests and checkpoints.
+func (c *compiler) compile() (*World, error) {
+	c.defineCommonSignals()
+	if err := c.places.readSpace(); err != nil {
+		return nil, err
+	}
+	c.readDeclarations()
+	c.places.setSpace()
+	if c.sketch != nil {
+		c.sketchTemplates()
+		c.sketchPlatforms()
+	}
+	c.assemble()
+	results := c.outputs.readResults()
+	c.defineKinds()
+	if c.doc.Failed() && (c.sketch == nil || c.sketch.Start == nil) {
+		return nil, errReported
+	}
+
+	c.defineHandlers()
+	c.outputs.defineTables()
+	c.roster.addPlatforms()
+	for _, add := range c.deferred.populations {
+		add()
+	}
+	c.draw()
+	c.builder.Results(results)
+	c.builder.SetForkPlanner(c.forkPlanner())
+	c.builder.SetReusable()
+	c.warnOfUnused()
+	c.world.frameSlots = c.scripts.Slots
+	return c.world, nil
+}
+
+// defineCommonSignals declares the signals that every scenario has.
+func (c *compiler) defineCommonSignals() {
+	w := c.world
+	w.started = DefineCommonSignal[sim.None](c.common, "start", "the platform starts")
+	w.removed = DefineCommonSignal[sim.None](c.common, "removed", "the platform leaves the run")
+	w.sides.signal = DefineCommonSignal[relationChange](c.common, "relation_changed",
+		"a side has changed a relation")
+	w.recovered = DefineCommonSignal[recovery](c.common, "recovered", "a platform has come aboard")
+}
+
+// readDeclarations reads the sections that declare names. Each may use the names before it.
+func (c *compiler) readDeclarations() {
+	c.source.readLibraries(c.doc.Section("include"), nil)
+	c.readFunctions()
+	c.places.readRanges()
+	c.readLookups()
+	c.readSides()
+	c.readGroups()
+	c.messages.read()
+	c.places.read()
+	c.readTemplates()
+	c.roster.read()
+	c.findSteadyVariables()
+}
+
+// assemble installs all parts and compiles all rules. A rule may use any part's common signals.
+func (c *compiler) assemble() {
+	w := c.world
+	c.readServices()
+	for _, t := range w.templates {
+		t.readAccepts()
+	}
+	for _, t := range append([]*template{c.services}, w.templates...) {
+		for _, s := range t.slots {
+			s.install(s.at)
+		}
+	}
+	for _, t := range w.templates {
+		t.checkMovers()
+		t.acceptCommands()
+	}
+	for _, t := range w.templates {
+		t.compileRules()
+	}
+	for i := 0; i < len(c.deferred.later); i++ {
+		c.deferred.later[i]()
+	}
+	for _, f := range c.deferred.last {
+		f()
+	}
+	c.messages.check()
+	c.checkCrossSections()
+	c.roster.checkPopulated()
+}
+
+func (c *compiler) defineKinds() {
+	w := c.world
+	for _, t := range w.templates {
+		t.kind = sim.DefineKindOf[core](c.builder, t.name, t.doc, t.stateType())
+		w.byKind[t.kind.Number()], w.allKinds = t, w.allKinds|t.kind.Set()
+	}
+	for _, s := range c.selections {
+		s.resolve(w)
+	}
+	c.limits.deriveLookahead()
+	c.joinWatchers(c.limits.speed.value)
+	c.limits.set()
+}
+
+func (c *compiler) defineHandlers() {
+	w := c.world
+	if len(w.templates) == 0 {
+		return // only services have entities
+	}
+	w.public = sim.DefinePublic[public](c.builder)
+	w.wake = defineEvent(c, "condition", sim.State, func(p *Platform, _ sim.None) {
+		// A fork adds such an event before the one that is awaited.
+		if state := p.template.ruling.Of(p); state.Wake.At <= p.Now() {
+			state.Wake = sim.Ref{}
+		}
+	})
+	c.defineRelations()
+	c.defineCarrying()
+	for _, t := range w.templates {
+		sim.OnStart(t.kind, t.start)
+		t.handleForks()
+		for _, set := range c.deferred.handlers {
+			set(t)
+		}
+	}
+}
+
+func (c *compiler) warnOfUnused() {
+	for _, name := range c.names.declared {
+		if at, ok := c.names.uncalled[name]; ok {
+			at.Warnf("call it as "+name+"(...), or remove it", "not used")
+		}
+	}
+	if section := c.doc.Section("params"); section.IsMapping() {
+		for _, e := range section.Entries() {
+			if !c.source.usedParams[e.Key] {
+				e.Value.Key().Warnf("use it as params."+e.Key+", or remove it", "not used")
+			}
+		}
+	}
+	for _, t := range c.world.templates {
+		if t.count == 0 && !t.spawned && !t.listed {
+			t.at.Warnf("list it under platforms, or remove it", "no platform is made of this template")
+		}
+	}
+}

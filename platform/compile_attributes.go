@@ -1,0 +1,166 @@
+package platform
+
+import (
+	"math"
+	"slices"
+	"unsafe"
+
+	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/sim"
+)
+
+// This file offers what scripts can read of a platform as the attributes of its kind: to
+// participants, to the colours of the live view and to breakpoints.
+
+// attributeList collects the attributes of a template.
+type attributeList struct {
+	template *template
+	list     []sim.Computed[core]
+}
+
+// attributes lists the platform's own attributes, its variables, and the attributes of its parts
+// and of the services.
+func (t *template) attributes() []sim.Computed[core] {
+	l := attributeList{template: t}
+	always := func(*core) bool { return true }
+	started := func(state *core) bool { return state.Started }
+	for _, a := range t.ownAttributes() {
+		if a.name != "now" && t.variable(a.name) == nil {
+			l.add(a.name, a.compile(t.compiler), always)
+		}
+	}
+	for _, v := range t.vars {
+		l.addVariable(v)
+	}
+	if t.world.replay != nil { // by this, the HLA gateway knows at time 0 which tracks begin later
+		absent := func(f *script.Frame) bool { return platformOf(f).core.Absent }
+		l.add("pending(track)", &script.Expr{Type: boolType(), Bool: absent}, always)
+		l.list[len(l.list)-1].Unlisted = true
+	}
+	for _, c := range t.carries {
+		aboard := func(f *script.Frame) float64 { return float64(*c.aboard(platformOf(f))) }
+		l.add("aboard("+t.world.TemplateName(c.of)+")", &script.Expr{Type: plainType(), Number: aboard}, started)
+	}
+	for _, s := range slices.Concat(t.slots, t.compiler.services.slots) {
+		if s.template != t && (t.slot(s.name) != nil || t.variable(s.name) != nil) {
+			continue // scripts mean the platform's own
+		}
+		for _, m := range s.members {
+			switch name := s.name + "." + m.name; {
+			case m.args != nil:
+			case m.onDemand && !m.used:
+				first := len(l.list)
+				l.add(name, m.expr(), started)
+				for i := first; i < len(l.list); i++ {
+					l.list[i].Read, l.list[i].Text = nil, nil
+					l.list[i].Withheld = "the part keeps it only if a script of the template uses " + name
+				}
+			case s.hasAttributes(m.choices):
+				l.withhold(name, "it is a text: read the attribute of each value, such as "+s.name+"."+m.choices[0]+", which is 1 or 0")
+				l.addText(name, m.expr(), started)
+			default:
+				l.add(name, m.expr(), started)
+			}
+		}
+	}
+	return l.list
+}
+
+// addVariable reads a number without a Platform, since a participant may read it of thousands of
+// platforms at every step.
+func (l *attributeList) addVariable(v *variable) {
+	has := func(state *core) bool { return state.Started || state.Given&v.bit != 0 }
+	if l.add(v.Name, v.Variable(), has); v.Type.Kind != script.Number {
+		return
+	}
+	l.list[len(l.list)-1].Read = func(_ sim.EntityID, state *core, _ sim.Time) float64 {
+		if !has(state) {
+			return math.NaN()
+		}
+		return *(*float64)(unsafe.Add(unsafe.Pointer(state), v.Offset))
+	}
+}
+
+// hasAttributes reports whether there are names, and each is that of an attribute of the part.
+func (s *Slot) hasAttributes(names []string) bool {
+	for _, name := range names {
+		if !slices.ContainsFunc(s.members, func(m *Member) bool { return m.name == name && m.args == nil }) {
+			return false
+		}
+	}
+	return len(names) > 0
+}
+
+// add adds a value, or the numbers that it consists of. They are NaN unless the state has them.
+func (l *attributeList) add(name string, e *script.Expr, has func(*core) bool) {
+	w := l.template.world
+	if isText(e.Type) && name != sideName {
+		l.addText(name, e, has)
+	}
+	switch {
+	case e.Type.Kind == script.Number:
+		l.offer(name, e.Type.Dim.Unit(), has, e.Number)
+	case e.Type.Kind == script.Bool:
+		l.offer(name, "", has, func(f *script.Frame) float64 {
+			if e.Bool(f) {
+				return 1
+			}
+			return 0
+		})
+	case e.Type == script.HandleOf(sideName):
+		l.offer(name, "", has, func(f *script.Frame) float64 { return float64(e.Handle(f)) })
+	case e.Type.Kind == script.Position:
+		l.withhold(name, "it is a position: read its coordinates, such as "+name+"."+w.axisNames()[0])
+		for axis, coordinate := range w.axisNames() {
+			unit := "m"
+			if w.earth && axis < 2 {
+				unit = "deg"
+			}
+			l.offer(name+"."+coordinate, unit, has, func(f *script.Frame) float64 {
+				v := e.Vec(f)
+				return [...]float64{v.X, v.Y, v.Z}[axis]
+			})
+		}
+	case e.Type.Kind == script.Record:
+		l.withhold(name, "it is a record: read its fields, as "+name+".FIELD")
+		for _, field := range e.Type.Layout.Fields {
+			l.add(name+"."+field.Name, field.Load(e.Record), has)
+		}
+		for _, d := range e.Type.Layout.Derived {
+			l.add(name+"."+d.Name, d.Get(e.Record), has)
+		}
+	case e.Type.Kind == script.List:
+		l.withhold(name, "it is a list: let a rule keep what you need of it in variables")
+	default:
+		// The ID of a spawned platform has more digits than a float64.
+		l.withhold(name, "it is "+e.Type.String()+", and attributes are numbers: let a rule record it in a table, and read that")
+	}
+}
+
+// addText offers a text to the view alone.
+func (l *attributeList) addText(name string, e *script.Expr, has func(*core) bool) {
+	t := l.template
+	read := func(id sim.EntityID, state *core, now sim.Time) (text string, ok bool) {
+		if !has(state) {
+			return "", false
+		}
+		t.look(id, state, now, func(p *Platform) { text = t.world.valueText(e, &p.frame) })
+		return text, true
+	}
+	l.list = append(l.list, sim.Computed[core]{Name: name, Text: read})
+}
+
+func (l *attributeList) offer(name, unit string, has func(*core) bool, get func(*script.Frame) float64) {
+	t := l.template
+	l.list = append(l.list, sim.Computed[core]{Name: name, Unit: unit, Read: func(id sim.EntityID, state *core, now sim.Time) float64 {
+		x := math.NaN()
+		if has(state) {
+			t.look(id, state, now, func(p *Platform) { x = get(&p.frame) })
+		}
+		return x
+	}})
+}
+
+func (l *attributeList) withhold(name, reason string) {
+	l.list = append(l.list, sim.Computed[core]{Name: name, Withheld: reason})
+}

@@ -1,0 +1,70 @@
+package platform
+
+import (
+	"slices"
+
+	"github.com/simnode/simnode/internal/base/spelling"
+	"github.com/simnode/simnode/scenario"
+)
+
+// definitions holds all templates as they were written, and finds their ancestors.
+type definitions struct {
+	source *sources
+	list   []*definition
+}
+
+// definition is a template as it was written.
+type definition struct {
+	name string
+	node scenario.Node
+	// line holds its ancestors, each after its own, and then itself. It is nil until it is known.
+	line     []*definition
+	visiting bool
+	extended bool
+	// orphan is set if a problem has hidden an ancestor.
+	orphan bool
+}
+
+func (defs *definitions) named(name string) *definition {
+	return firstWith(defs.list, func(d *definition) bool { return d.name == name })
+}
+
+func (defs *definitions) names() []string {
+	return namesOf(defs.list, func(d *definition) string { return d.name })
+}
+
+// namedAt returns the definition that a node names, or nil.
+func (defs *definitions) namedAt(node scenario.Node) *definition {
+	name := defs.source.resolved(node).Text()
+	d := defs.named(name)
+	if d == nil && node.IsText() {
+		node.Errorf(spelling.Help(name, "templates", defs.names()), "unknown template %q", name)
+	}
+	return d
+}
+
+// trace finds the ancestors of a definition.
+func (defs *definitions) trace(d *definition) {
+	if d.line != nil {
+		return
+	}
+	d.visiting = true
+	var line []*definition
+	for _, item := range d.node.Get("extends").Items() {
+		parent := defs.namedAt(item)
+		if parent != nil && parent.visiting {
+			item.Errorf("remove one extends", "%s extends itself", parent.name)
+		}
+		if parent == nil || parent.visiting {
+			d.orphan = true
+			continue
+		}
+		defs.trace(parent)
+		parent.extended = true
+		if line = append(line, slices.DeleteFunc(slices.Clone(parent.line), func(a *definition) bool { return slices.Contains(line, a) })...); len(line) > maxAncestors {
+			item.Errorf("merge some", "a template has at most %d ancestors", maxAncestors)
+			line = nil
+		}
+	}
+	d.line, d.visiting = append(line, d), false
+}

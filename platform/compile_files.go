@@ -1,0 +1,295 @@
+package platform
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/simnode/simnode/geo"
+	"github.com/simnode/simnode/internal/base/spelling"
+	"github.com/simnode/simnode/internal/geo/crs"
+	"github.com/simnode/simnode/internal/geo/geodata"
+	"github.com/simnode/simnode/internal/geo/osm"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+)
+
+// This file reads the geographic files that a scenario names.
+
+// geoFiles reads features, heights and road networks. It remembers the files that it has read, to
+// give each note once and to warn of coordinate systems that differ.
+type geoFiles struct {
+	*compilation
+	placed []placedFile
+	// networks holds the road networks whose notes have been given.
+	networks []*geo.Streets
+}
+
+// parsed is what was made of a file. Files are kept by their name and the type of their content,
+// and a sweep may vary the space, so S tells the earth from the plane.
+type parsed[T, S any] struct {
+	content T
+	err     error
+}
+
+// readGeographic returns what read makes of the file that a node names, and reports its problem.
+func readGeographic[T any](gf *geoFiles, node scenario.Node, read func(data []byte, earth bool) (T, error)) (T, bool) {
+	type earth struct{}
+	if gf.world.earth {
+		return readFor[T, earth](gf, node, read)
+	}
+	return readFor[T, sim.None](gf, node, read)
+}
+
+func readFor[T, S any](gf *geoFiles, node scenario.Node, read func(data []byte, earth bool) (T, error)) (T, bool) {
+	file, ok := scenario.ReadGeographic(gf.source.resolved(node), func(data []byte) (parsed[T, S], error) {
+		content, err := read(data, gf.world.earth)
+		return parsed[T, S]{content, err}, nil
+	})
+	return file.content, ok && gf.accepted(node, file.err)
+}
+
+// accepted reports the error of a file, if there is one.
+func (gf *geoFiles) accepted(file scenario.Node, err error) bool {
+	if p, ok := errors.AsType[*geodata.Problem](err); ok {
+		gf.source.resolved(file).Errorf(p.Help, "%s", gf.inFile(file, p))
+	}
+	return err == nil
+}
+
+func (gf *geoFiles) warn(file scenario.Node, warnings ...*geodata.Problem) {
+	for _, p := range warnings {
+		gf.source.resolved(file).Warnf(p.Help, "%s", gf.inFile(file, p))
+	}
+}
+
+// placedFile is a geographic file, and how its coordinates were brought into the space.
+type placedFile struct {
+	name       string
+	conversion *crs.Conversion
+}
+
+// noteSystem says once how a file was converted, and warns if it does not fit the files before it.
+func (gf *geoFiles) noteSystem(file scenario.Node, c *crs.Conversion) {
+	name := gf.source.resolved(file).Text()
+	if c == nil || slices.ContainsFunc(gf.placed, func(f placedFile) bool { return f.name == name }) {
+		return
+	}
+	if c.Note != "" {
+		gf.doc.Note("%s: %s", name, c.Note)
+	}
+	if i := slices.IndexFunc(gf.placed, func(f placedFile) bool { return !c.Agrees(f.conversion) }); i >= 0 {
+		gf.source.resolved(file).Warnf("set space: {kind: earth}, or convert both to one system with ogr2ogr -t_srs or gdalwarp -t_srs",
+			"%s is in metres of %s, but %s in those of %s, so they do not line up", name, c.Plane, gf.placed[i].name, gf.placed[i].conversion.Plane)
+	}
+	gf.placed = append(gf.placed, placedFile{name, c})
+}
+
+func (gf *geoFiles) inFile(file scenario.Node, p *geodata.Problem) string {
+	if p.Line == 0 {
+		return fmt.Sprintf("%s: %s", gf.source.resolved(file).Text(), p.Text)
+	}
+	return fmt.Sprintf("%s:%d: %s", gf.source.resolved(file).Text(), p.Line, p.Text)
+}
+
+// sortOfFeature is what a scenario wants from a file.
+type sortOfFeature struct {
+	noun string
+	in   func(f *geodata.Feature) bool
+}
+
+// features returns the file of a node that namesFeatures, and those of its features that are of a
+// sort and have the name and properties that the node asks for. There are none after a problem.
+func (gf *geoFiles) features(node scenario.Node, sort sortOfFeature) (file scenario.Node, found []*geodata.Feature) {
+	if file = node; node.IsMapping() {
+		node.Known("file", "feature", "where")
+		if file = node.Get("file"); !file.Exists() {
+			file.Errorf("name a file of features, such as GeoJSON", "missing")
+			return file, nil
+		}
+	}
+	content, ok := readGeographic(gf, file, geodata.Read)
+	if !ok {
+		return file, nil
+	}
+	gf.noteSystem(file, content.Conversion)
+	wanted, where := node.Get("feature"), node.Get("where")
+	if !wanted.Written() && !where.Written() {
+		gf.warn(file, content.Warnings...)
+	}
+	var others []*geodata.Feature
+	for i := range content.Features {
+		if f := &content.Features[i]; sort.in(f) {
+			found = append(found, f)
+		} else {
+			others = append(others, f)
+		}
+	}
+	switch {
+	case len(found) == 0:
+		file.Errorf("draw one, or name another file", "%s has no %s", gf.source.resolved(file).Text(), sort.noun)
+	case wanted.Written() || where.Written():
+		found = gf.withProperties(where, found, gf.source.resolved(file).Text()+" has no "+sort.noun)
+		if wanted.Written() && len(found) > 0 {
+			name, help := gf.source.resolved(wanted).Text(), featureHelp(gf.source.resolved(wanted).Text(), found)
+			if found = slices.DeleteFunc(found, func(f *geodata.Feature) bool { return f.Name != name }); len(found) == 0 {
+				wanted.Errorf(help, "%s has no %s called %q", gf.source.resolved(file).Text(), sort.noun, name)
+			}
+		}
+		gf.warn(file, content.WarningsOf(found)...)
+	case len(others) > 0:
+		gf.warn(file, others[0].Problemf("write {file: ..., feature: NAME} to choose what is used",
+			"it is no %s, and is not used here (%d in all)", sort.noun, len(others)))
+	}
+	return file, found
+}
+
+// withProperties keeps the features that meet all conditions of a key where. Its problems begin
+// with none, such as "a.shp has no point".
+func (gf *geoFiles) withProperties(where scenario.Node, features []*geodata.Feature, none string) []*geodata.Feature {
+	if where.Written() && !where.IsMapping() {
+		where.Errorf("write, for example, {natural: water}, {amenity: [hospital, clinic]} or {building: any}", "expected properties with their values")
+		return nil
+	}
+	for _, e := range where.Entries() {
+		items, values := []scenario.Node{e.Value}, []string{}
+		if e.Value.IsList() && len(e.Value.Items()) > 0 {
+			items = e.Value.Items()
+		}
+		for _, item := range items {
+			values = append(values, gf.source.resolved(item).Text())
+		}
+		asked := strings.Join(values, " or ")
+		if asked == "any" && !e.Value.IsList() {
+			values = nil
+		}
+		kept := slices.DeleteFunc(slices.Clone(features), func(f *geodata.Feature) bool { return !f.Has(e.Key, values...) })
+		if len(kept) == 0 {
+			e.Value.Errorf(propertyHelp(strings.ToLower(e.Key), asked, features), "%s with %s: %s", none, e.Key, asked)
+			return nil
+		}
+		for _, value := range values {
+			if !slices.ContainsFunc(kept, func(f *geodata.Feature) bool { return f.Has(e.Key, value) }) {
+				e.Value.Warnf(propertyHelp(strings.ToLower(e.Key), value, features), "%s with %s: %s", none, e.Key, value)
+			}
+		}
+		features, none = kept, fmt.Sprintf("%s with %s: %s and", none, e.Key, asked)
+	}
+	return features
+}
+
+// propertyHelp suggests a value of a property among some features or, if none has it, a property.
+func propertyHelp(key, value string, features []*geodata.Feature) string {
+	keys, values := map[string]bool{}, map[string]bool{}
+	for _, f := range features {
+		for k, v := range f.Properties {
+			if keys[k] = true; k == key {
+				values[v] = true
+			}
+		}
+	}
+	if len(values) > 0 {
+		return suggest(value, "values", slices.Sorted(maps.Keys(values)))
+	}
+	return suggest(key, "properties", slices.Sorted(maps.Keys(keys)))
+}
+
+// featureHelp suggests a name among those of some features.
+func featureHelp(got string, features []*geodata.Feature) string {
+	var names []string
+	for _, f := range features {
+		if f.Name != "" {
+			names = append(names, f.Name)
+		}
+	}
+	if len(names) == 0 {
+		return "give the features a property called name"
+	}
+	return suggest(got, "names", names)
+}
+
+func suggest(got, noun string, known []string) string {
+	const listed = 20
+	if near := spelling.Nearest(got, known); near != "" {
+		return fmt.Sprintf("did you mean %q?", near)
+	} else if len(known) > listed {
+		return fmt.Sprintf("the first %s are %q", noun, known[:listed])
+	}
+	return fmt.Sprintf("the %s are %q", noun, known)
+}
+
+// oneFeature is features where only one will do. It returns nil after a problem.
+func (gf *geoFiles) oneFeature(node scenario.Node, sort sortOfFeature) (scenario.Node, *geodata.Feature) {
+	file, found := gf.features(node, sort)
+	if len(found) > 1 {
+		file.Errorf("choose one with {file: ..., feature: NAME}; "+featureHelp("", found),
+			"%s has %d features that could be this %s", gf.source.resolved(file).Text(), len(found), sort.noun)
+	}
+	if len(found) != 1 {
+		return file, nil
+	}
+	return file, found[0]
+}
+
+// pointsOf is the sort of the features that give positions. With where, polygons count too.
+func pointsOf(node scenario.Node) sortOfFeature {
+	if node.Get("where").Written() {
+		return sortOfFeature{"point or polygon", func(f *geodata.Feature) bool { return len(f.Spots()) > 0 }}
+	}
+	return sortOfFeature{"point", func(f *geodata.Feature) bool { return len(f.Points) > 0 }}
+}
+
+// Roads is the graph of the lines in a file. It is shared, and must not be changed.
+type Roads struct {
+	// Spec has the nodes, their positions and the edges, for sim.DefineNetwork.
+	Spec sim.NetworkSpec
+	// Limits holds the speed limit of each edge in m/s, or 0 if it has none.
+	Limits     []float64
+	warnings   []*geodata.Problem
+	conversion *crs.Conversion
+}
+
+// readRoads implements World.ReadRoads.
+func (gf *geoFiles) readRoads(node scenario.Node) (*Roads, bool) {
+	roads, ok := readGeographic(gf, node, func(data []byte, earth bool) (*Roads, error) {
+		if osm.Is(data) {
+			return roadsOf(data, earth)
+		}
+		file, err := geodata.Read(data, earth)
+		if err != nil {
+			return nil, err
+		}
+		graph, err := file.Roads()
+		if err != nil {
+			return nil, err
+		}
+		return &Roads{graph.Spec, graph.Limits, slices.Concat(file.Warnings, graph.Warnings), file.Conversion}, nil
+	})
+	if ok {
+		gf.noteSystem(node, roads.conversion)
+		gf.warn(node, roads.warnings...)
+	}
+	return roads, ok
+}
+
+// readHeights implements World.ReadHeights.
+func (gf *geoFiles) readHeights(node scenario.Node) (Heights, bool) {
+	prj := gf.source.resolved(node).Projection()
+	grid, ok := readGeographic(gf, node, func(data []byte, earth bool) (*geodata.Grid, error) {
+		return geodata.ReadGrid(gf.source.resolved(node).Text(), data, prj, earth)
+	})
+	if !ok {
+		return Heights{}, false
+	}
+	if grid.UsesPrj {
+		gf.doc.DependsOn(string(prj))
+	}
+	gf.noteSystem(node, grid.Conversion)
+	if gf.warn(node, grid.Warnings...); gf.extent.known && !grid.Meets(gf.extent.box) {
+		gf.source.resolved(node).Warnf("are both in the same coordinates?", "no platform, area or route of the scenario is on this grid")
+	}
+	grid.Draw(gf.builder)
+	return Heights{grid}, true
+}

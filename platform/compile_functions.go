@@ -1,0 +1,187 @@
+package platform
+
+import (
+	"math"
+	"strings"
+
+	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/sim"
+)
+
+// function is a function that the scripts of every platform can call.
+type function struct {
+	name, args, doc string
+	// anywhere is set if it needs no platform.
+	anywhere bool
+	compile  func(s *scope, c *script.Call) *script.Expr
+}
+
+func functions() []function {
+	return []function{
+		{"distance", "to[, other]", "the distance to a position or platform, or between two; inf to a platform that is gone", false, (*scope).distance},
+		{"bearing", "to[, other]", "the direction to a position or platform, or from the first to the second", false, (*scope).bearing},
+		{"exists", "platform", "whether it is in the run and not hidden", false, (*scope).exists},
+		{"inside", "area[, position]", "whether the platform, or a position, is in an area", false, (*scope).inside},
+		{"anywhere", "area", "a random position in an area", true, (*scope).anywhere},
+		{"point", "x, y[, z]", "a position; on the earth, point(lat, lon[, alt])", true, (*scope).point},
+		{"ahead", "start, course, distance", "the position at a distance along a course", true, (*scope).ahead},
+		{"relation", "side", "how the platform's side regards another", false, (*scope).relation},
+		{"set_relation", "side, relation", "changes that for the whole side, but not how the other regards it", false, (*scope).setRelation},
+		{"join", "group", "joins a group", false, func(s *scope, c *script.Call) *script.Expr { return membership(c, true) }},
+		{"leave", "group", "leaves a group", false, func(s *scope, c *script.Call) *script.Expr { return membership(c, false) }},
+		{"in_group", "group", "whether the platform is in a group", false, (*scope).inGroup},
+		{"spawn", "template[, at=position][, variable=value, ...]", "adds a platform where this one is, or at a position", false, (*scope).spawn},
+		{"launch", "template[, which=platform][, variable=value, ...]", "launches the one that has been aboard longest, or a certain one, if it is aboard", false, (*scope).launch},
+		{"aboard", "template", "how many it has aboard", false, (*scope).aboard},
+		{"board", "carrier", "asks a carrier to take it aboard, however far away that is", false, (*scope).board},
+		{"disembark", "", "asks its carrier to launch it", false, (*scope).disembark},
+		{"remove", "", "takes the platform out of the run when the event ends", false, (*scope).remove},
+		{"count", "name[, n][, label=value]", "adds 1, or a whole number, to a counter", false, (*scope).count},
+		{"observe", "name, value[, label=value]", "adds a value to a sample", false, (*scope).observe},
+		{"gauge", "name, value[, label=value]", "sets a gauge; with by=change instead of the value, changes it", false, (*scope).gauge},
+		{"print", "a, b, ...", "writes a line to the trace of the event", false, (*scope).print},
+		{"stop", "", "ends the run, at the next thousandth of its length", false, (*scope).stop},
+	}
+}
+
+func (s *scope) point(c *script.Call) *script.Expr {
+	w := s.compiler.world
+	names, order := w.axisNames(), []int{0, 1, 2}
+	if w.earth {
+		order = []int{1, 0, 2}
+	}
+	c.Takes(names[order[0]], names[order[1]], names[2])
+	axes := [3]*script.Expr{c.Arg(names[0], w.axisType(0)), c.Arg(names[1], w.axisType(1)), script.Constant(metresType(), 0)}
+	if c.Has(names[2]) {
+		axes[2] = c.Arg(names[2], metresType())
+	}
+	e := &script.Expr{Type: positionType(), Vec: func(f *script.Frame) sim.Vec {
+		return w.checked(c, f, sim.Vec{X: axes[0].Number(f), Y: axes[1].Number(f), Z: axes[2].Number(f)})
+	}}
+	return e.Within(axes[2].Range()).From(axes[:]...)
+}
+
+func (s *scope) ahead(c *script.Call) *script.Expr {
+	c.Takes("start", "course", "distance")
+	w := s.compiler.world
+	from, course, distance := c.Arg("start", positionType()), c.Arg("course", script.NumberOf("deg")), c.Arg("distance", metresType())
+	e := &script.Expr{Type: positionType(), Vec: func(f *script.Frame) sim.Vec {
+		return w.checked(c, f, w.Ahead(from.Vec(f), course.Number(f), distance.Number(f)))
+	}}
+	return e.From(from, course, distance)
+}
+
+func (s *scope) bearing(c *script.Call) *script.Expr {
+	c.Takes("to", "other")
+	w := s.compiler.world
+	from, to := s.compiler.ownPosition(), c.Arg("to", positionType())
+	if c.Has("other") {
+		from, to = to, c.Arg("other", positionType())
+	}
+	e := &script.Expr{Type: script.NumberOf("deg"), Number: func(f *script.Frame) float64 { return w.Bearing(from.Vec(f), to.Vec(f)) }}
+	return e.From(from, to)
+}
+
+func (s *scope) inside(call *script.Call) *script.Expr {
+	call.Takes("area", "position")
+	c := s.compiler
+	w := c.world
+	area, at := call.Arg("area", script.HandleOf(areaName)), c.ownPosition()
+	if call.Has("position") {
+		at = call.Arg("position", positionType())
+	}
+	e := &script.Expr{Type: boolType(), Bool: func(f *script.Frame) bool { return w.Contains(Area(area.Handle(f)), at.Vec(f)) }}
+	if c.ownPositions[at] && !area.Drifts {
+		e.Next = func(f *script.Frame) sim.Time {
+			return w.NextCrossing(Area(area.Handle(f)), platformOf(f).core.Motion, f.Now)
+		}
+	}
+	return e.From(area, at)
+}
+
+func (s *scope) anywhere(c *script.Call) *script.Expr {
+	c.Takes("area")
+	c.Draws()
+	w := s.compiler.world
+	area := c.Arg("area", script.HandleOf(areaName)).Handle
+	return &script.Expr{Type: positionType(), Vec: func(f *script.Frame) sim.Vec {
+		at, ok := w.Anywhere(Area(area(f)), f.Rand)
+		if !ok {
+			c.Fail(f, "%s", tooThin)
+		}
+		return at
+	}}
+}
+
+func (s *scope) relation(c *script.Call) *script.Expr {
+	c.Takes("side")
+	side := c.Arg("side", script.HandleOf(sideName))
+	return &script.Expr{Type: script.HandleOf(relationName), Drifts: side.Drifts, Handle: func(f *script.Frame) uint64 {
+		return uint64(platformOf(f).Relation(Side(side.Handle(f))))
+	}}
+}
+
+func membership(c *script.Call, member bool) *script.Expr {
+	c.Takes("group")
+	group := c.Arg("group", script.HandleOf(groupName)).Handle
+	return script.NewAction(func(f *script.Frame) {
+		p, bit := platformOf(f), Group(group(f)).bit()
+		groups := p.core.Public.Groups &^ bit
+		if member {
+			groups |= bit
+		}
+		setPublic(p, &p.core.Public.Groups, groups)
+	})
+}
+
+func (s *scope) inGroup(c *script.Call) *script.Expr {
+	c.Takes("group")
+	group := c.Arg("group", script.HandleOf(groupName)).Handle
+	return &script.Expr{Type: boolType(), Bool: func(f *script.Frame) bool { return platformOf(f).In(Group(group(f))) }}
+}
+
+func (s *scope) remove(c *script.Call) *script.Expr {
+	c.Takes()
+	return script.NewAction(func(f *script.Frame) { platformOf(f).Remove() })
+}
+
+func (s *scope) stop(c *script.Call) *script.Expr {
+	c.Takes()
+	b := s.compiler.builder
+	b.SetStopEvery(max(sim.Duration(b.End())/1000, 1))
+	return script.NewAction(func(f *script.Frame) { platformOf(f).context.Stop() })
+}
+
+func (s *scope) print(c *script.Call) *script.Expr {
+	var values []*script.Expr
+	for _, name := range c.TakesMany(1) {
+		values = append(values, c.Arg(name, script.Type{}))
+	}
+	return script.NewAction(func(f *script.Frame) {
+		// The values are computed even if nothing is traced, since they may draw random numbers.
+		texts := make([]string, len(values))
+		for i, e := range values {
+			texts[i] = platformOf(f).world.valueText(e, f)
+		}
+		platformOf(f).context.Logf("%s", strings.Join(texts, " "))
+	})
+}
+
+// known compiles the function of that name. An unknown number or position is NaN, and a handle 0.
+func known(c *script.Call) *script.Expr {
+	c.Takes("value")
+	value, e := c.Any("value", script.Type{}), &script.Expr{Type: boolType()}
+	switch value.Type.Kind {
+	case script.Invalid:
+		return value
+	case script.Number:
+		e.Bool = func(f *script.Frame) bool { return !math.IsNaN(value.Number(f)) }
+	case script.Position:
+		e.Bool = func(f *script.Frame) bool { return !math.IsNaN(value.Vec(f).X) }
+	case script.Handle:
+		e.Bool = func(f *script.Frame) bool { return value.Handle(f) != 0 }
+	default:
+		return c.Report("write, for example, known(it.speed)", "known needs a number, a position or a name, not %v", value.Type)
+	}
+	return e.From(value)
+}

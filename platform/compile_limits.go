@@ -1,0 +1,152 @@
+package platform
+
+import (
+	"fmt"
+
+	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/spatial"
+)
+
+// engineLimits collects what parts and rules need of the engine, and derives its sim.Limits.
+type engineLimits struct {
+	*compilation
+	speed, spawnRadius derived
+	// allowed is the longest lookahead that the parts allow.
+	allowed leastDelay
+	// fastest is the least delay of any event for another platform.
+	fastest leastDelay
+	claims  []*sim.Claim
+	// conservative is set if a part or service in the scenario does not allow speculation.
+	conservative bool
+}
+
+// defaultLookahead is how late platforms see each other, unless a part needs less.
+const defaultLookahead = 100 * sim.Millisecond
+
+// anyDistance is more than that between any two positions, in metres.
+const anyDistance = 1e12
+
+// derived is a limit of the engine, with what has set it.
+type derived struct {
+	value float64
+	by    string
+}
+
+func (d *derived) raise(value float64, by string) {
+	if value > d.value {
+		*d = derived{value, by}
+	}
+}
+
+func (d derived) text(unit string) string {
+	return fmt.Sprintf("%.6g %s, set by %s", d.value, unit, d.by)
+}
+
+// leastDelay is the shortest of some delays, with the part that has it. It is zero if there is none.
+type leastDelay struct {
+	value sim.Duration
+	by    string
+}
+
+func (l *leastDelay) lower(d sim.Duration, by string) {
+	if d > 0 && (l.value == 0 || d < l.value) {
+		*l = leastDelay{d, by}
+	}
+}
+
+func (l leastDelay) isBelow(d sim.Duration) bool { return l.value > 0 && l.value < d }
+
+// farthest returns the longest range that a space allows or needs.
+func farthest(space sim.Space) float64 {
+	if space.Kind == sim.Earth {
+		return 4 * spatial.EarthRadius
+	}
+	longest := anyDistance
+	low, high := space.Bounds.Min, space.Bounds.Max
+	for i, size := range []float64{high.X - low.X, high.Y - low.Y, high.Z - low.Z} {
+		if space.Kind == sim.Torus && space.Periodic[i] && i < space.Dims {
+			longest = min(longest, size/2)
+		}
+	}
+	return longest
+}
+
+func (lim *engineLimits) deriveLookahead() {
+	w := lim.world
+	by := "default"
+	if w.lookahead = defaultLookahead; len(w.templates) == 0 && lim.fastest.value > 0 {
+		w.lookahead, by = lim.fastest.value, lim.fastest.by // nobody sees anybody
+	} else if lim.fastest.isBelow(defaultLookahead) {
+		w.lookahead, by = lim.fastest.value, lim.fastest.by
+		longest := lim.allowed
+		if longest.lower(defaultLookahead, ""); longest.value > w.lookahead {
+			by += fmt.Sprintf("; with \"lookahead: %v\" only messages are that fast, which can run better in parallel", longest.value)
+		}
+	}
+	if node := lim.doc.Section("lookahead"); node.Exists() {
+		if e := lim.values.fixed(node, script.Want{Type: secondsType()}); e.OK() {
+			switch d := sim.FromSeconds(e.Number(nil)); {
+			case d <= 0 || d > 365*24*sim.Hour:
+				node.Errorf("expected 1 ns to a year", "%v is out of range", d)
+			case lim.allowed.isBelow(d):
+				node.Errorf("shorten it, or make that part slower", "%v is more than the %v that %s allows", d, lim.allowed.value, lim.allowed.by)
+			default:
+				w.lookahead, by = d, "the key lookahead"
+			}
+		}
+	}
+	lim.doc.Note("lookahead: %v, set by %s", w.lookahead, by)
+	if lim.fastest.lower(w.lookahead, by); lim.fastest.isBelow(w.lookahead) {
+		lim.doc.Note("fastest message: %v, set by %s", lim.fastest.value, lim.fastest.by)
+	}
+}
+
+// set gives the engine its limits, once the lookahead and the ranges of watchers are known.
+func (lim *engineLimits) set() {
+	w := lim.world
+	w.topSpeed = lim.speed.value
+	w.leastDelay = lim.fastest.value
+	// The margin allows for rounding. A speed of 0 would tell the engine that positions may jump.
+	const margin, leastSpeed = 1 + 1e-6, 1e-6
+	limits := sim.Limits{Lookahead: w.lookahead, Speed: max(lim.speed.value*margin, leastSpeed), SpawnRadius: fp.Unfused(lim.spawnRadius.value * margin)}
+	if w.boarding != nil { // a passenger catches up, and may spawn before it has published a jump
+		limits.Speed += fp.Unfused(w.closingSpeed() * margin)
+		limits.SpawnRadius += fp.Unfused(limits.Speed * w.lookahead.Seconds())
+	}
+	if lim.fastest.isBelow(w.lookahead) {
+		limits.Lookahead, limits.Visibility = lim.fastest.value, w.lookahead
+		for _, claim := range lim.claims {
+			claim.SetDelay(w.lookahead)
+		}
+	}
+	if lim.speed.by != "" {
+		lim.doc.Note("speed: %s", lim.speed.text("m/s"))
+	}
+	if lim.spawnRadius.value == anyDistance {
+		lim.doc.Note("spawn radius: the whole space, set by %s", lim.spawnRadius.by)
+	} else if lim.spawnRadius.by != "" {
+		lim.doc.Note("spawn radius: %s", lim.spawnRadius.text("m"))
+	}
+	for _, t := range w.templates {
+		for _, g := range t.glances {
+			t.looks.raise(g.value, g.by)
+		}
+		reach := min(t.looks.value, w.everywhere)
+		t.kind.SetRange(reach)
+		// Only a range that stays in its region can be longer than that of the model at no cost.
+		if t.moves || t.spawned {
+			limits.Range = max(limits.Range, reach)
+		}
+		if reach == w.everywhere {
+			lim.doc.Note("range of %s: the whole space, set by %s", t.name, t.looks.by)
+		} else if reach > 0 {
+			lim.doc.Note("range of %s: %s", t.name, t.looks.text("m"))
+		}
+	}
+	lim.builder.SetLimits(limits)
+	if !lim.conservative {
+		lim.builder.AllowSpeculation()
+	}
+}

@@ -1,0 +1,262 @@
+package platform
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/simnode/simnode/internal/base/units"
+	"github.com/simnode/simnode/internal/reading/quantity"
+	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+)
+
+const week = 7 * sim.Day
+
+// lookup reads an entry of the section tables.
+type lookup struct {
+	script.Table
+	compiler *compiler
+	node     scenario.Node
+	// daily is set if the table repeats after whole days, so that its times are times of day.
+	// weekly is set if it repeats after seven.
+	daily, weekly bool
+	// placeOf returns the place of a row.
+	placeOf func(line int) scenario.Node
+}
+
+func (c *compiler) readLookups() {
+	for _, e := range c.source.entries("tables") {
+		l, before := &lookup{Table: script.Table{NameOf: c.world.handleText}, compiler: c, node: e.Value}, c.doc.Problems()
+		l.read()
+		compile := l.Compile
+		if c.doc.Problems() > before || l.Rows == nil {
+			compile = func(*script.Call) *script.Expr { return script.Failed() }
+		}
+		c.names.declareCallable(e.Key, e.Value.Key(), compile)
+	}
+}
+
+var signaturePattern = regexp.MustCompile(`^([^()]*)(?:\(([^()]*)\))?$`)
+
+// readFunctions reads the section functions, whose keys are written like calls.
+func (c *compiler) readFunctions() {
+	for _, e := range c.source.entries("functions") {
+		g := signaturePattern.FindStringSubmatch(e.Key)
+		if g == nil || !e.Value.IsText() {
+			e.Value.Key().Errorf("write \"eta(to, pace): distance(to) / pace\" on a line of its own, or a script below \"eta(to, pace): |\"",
+				"expected a name with its parameters, and an expression or a script")
+			continue
+		}
+		d := &script.Definition{Params: words(g[2]), Body: source(e.Value)}
+		for i, name := range d.Params {
+			if ValidName(name, e.Value.Key()) && slices.Contains(d.Params[:i], name) {
+				e.Value.Key().Errorf("rename one", "two parameters are called %s", name)
+			}
+		}
+		c.names.bodies[strings.TrimSpace(g[1])] = d.Body.Text
+		c.names.declareCallable(strings.TrimSpace(g[1]), e.Value.Key(), d.Compile)
+	}
+}
+
+func (l *lookup) read() {
+	c := l.compiler
+	get, before := l.node.Get, l.compiler.doc.Problems()
+	if l.node.Known(keyNames(lookupKeys())...); get("repeat").Written() {
+		period := c.values.fixed(get("repeat"), script.Want{})
+		l.daily = period.Type == secondsType() && math.Mod(period.Number(nil), sim.Day.Seconds()) == 0
+		l.weekly = l.daily && period.Number(nil) == week.Seconds()
+	}
+	switch {
+	case c.doc.Problems() > before:
+	case get("file").Exists() && len(get("columns").Entries()) == 2 && !get("rows").Written():
+		l.readFile(get("columns").Entries())
+	case len(get("rows").Entries()) > 0 && !get("file").Written() && !get("columns").Written():
+		l.readRows(get("rows").Entries())
+	default:
+		l.node.Errorf("write \"rows: {0 km: 1, 5 km: 0.5}\", or \"file: NAME.csv\" with \"columns: {range: km, share: number}\"",
+			"a table has either rows, or a file and two columns")
+	}
+	if c.doc.Problems() > before || l.Key.Kind == script.Invalid || l.Value.Kind == script.Invalid {
+		l.Rows = nil
+		return
+	}
+	if l.daily {
+		// The last second of the day is never before the start, which would bring a warning.
+		untilLast, _ := l.node.With("11:59:59 pm").Time()
+		l.Shift = (sim.Day - sim.Second - sim.Duration(untilLast)).Seconds()
+	}
+	if l.weekly && l.Key == textType() && !l.readWeekdays() {
+		return
+	}
+	l.readManner()
+	l.checkTimes()
+	if line, help, problem := l.Complete(); problem != "" {
+		l.placeOf(line).Errorf(help, "%s", problem)
+	}
+}
+
+// readWeekdays turns keys such as "Fri 18:00" into times, and reports whether all are such.
+func (l *lookup) readWeekdays() bool {
+	if !l.compiler.doc.Section("start").Exists() {
+		l.placeOf(0).Errorf(`give the scenario a date, as in "start: 2025-01-06"`, "days of the week need a start")
+		return false
+	}
+	// Only a date that is read as text has the start's zone. This one is after the start in any.
+	since, _ := l.compiler.doc.Since(time.Unix(0, 0))
+	date := time.Unix(0, 0).UTC().Add(-since).AddDate(0, 0, 2)
+	midnight, _ := l.node.With(date.Format(time.DateOnly)).Time()
+	for i, row := range l.Rows {
+		name, clock, _ := strings.Cut(strings.ToLower(row.Name), " ")
+		day := slices.IndexFunc(strings.Fields("sunday monday tuesday wednesday thursday friday saturday"),
+			func(full string) bool { return len(name) >= 3 && strings.HasPrefix(full, name) })
+		at, _, isClock := quantity.ReadClock(cmp.Or(strings.TrimSpace(clock), "0:00"))
+		if day < 0 || !isClock {
+			l.placeOf(i).Errorf(`write all keys like Mon or "Fri 18:00", or all as durations`, "%q is no time of the week", row.Name)
+			return false
+		}
+		at += sim.Duration(midnight) + sim.FromSeconds(l.Shift) + sim.Duration(7+day-int(date.Weekday()))*sim.Day
+		l.Rows[i].Name, l.Rows[i].Key = "", (at % week).Seconds()
+	}
+	l.Key = secondsType()
+	return true
+}
+
+// checkTimes reports keys that were meant as hours, or for every day.
+func (l *lookup) checkTimes() {
+	columns := l.node.Get("columns").Entries()
+	last, clocks := 0.0, l.Key == secondsType() && l.Period == 0 && l.Otherwise == nil
+	for i, row := range l.Rows {
+		_, _, isClock := quantity.ReadClock(l.placeOf(i).Text())
+		if len(columns) > 0 { // the text of a cell is not kept
+			isClock = columns[0].Value.Text() == "time" && row.Key >= 0 && row.Key <= sim.Day.Seconds()
+		}
+		last, clocks = max(last, row.Key), clocks && isClock
+	}
+	if len(columns) > 0 && l.daily && last > 0 && last*3600 <= l.Period {
+		columns[0].Value.Errorf(`if they are hours, write "`+columns[0].Key+`: h"`, "the keys are read as seconds, and end at %g s after midnight", last)
+	} else if clocks && last >= sim.Hour.Seconds() && l.compiler.builder.End() > sim.Time(sim.Day) {
+		l.node.Key().Warnf(`add "repeat: 1 d", or give the keys a unit such as h`, "the keys look like times of day, but the last value holds from the first day on")
+	}
+}
+
+// readManner reads what the table gives between and beyond its keys.
+func (l *lookup) readManner() {
+	c := l.compiler
+	get := l.node.Get
+	if node := get("otherwise"); node.IsText() && c.source.resolved(node).Text() == "fail" {
+		l.Otherwise = new(math.NaN())
+	} else if node.Written() {
+		l.Otherwise = new(c.values.number("", node, l.Value))
+	}
+	l.Linear = get("between").Written() && c.source.choice(get("between"), []string{"step", "linear"}) == "linear"
+	if l.Key.Kind != script.Number && (l.Linear || get("repeat").Written()) {
+		l.node.Errorf(`remove between and repeat, or correct the keys; days of the week need "repeat: 1 week"`, "the keys are names, and have nothing between them")
+	} else if get("repeat").Written() {
+		l.Period = c.values.number(`above:"0" max:"1e15 `+reflect.StructTag(l.Key.Dim.Unit())+`"`, get("repeat"), l.Key)
+	}
+}
+
+// readRows reads {KEY: VALUE}. The keys are numbers, unless one is a name.
+func (l *lookup) readRows(entries []scenario.Entry) {
+	l.placeOf = func(line int) scenario.Node { return entries[line].Value.Key().With(entries[line].Key) }
+	named := slices.ContainsFunc(entries, func(e scenario.Entry) bool {
+		return !startsNumber.MatchString(e.Key) && !strings.Contains(e.Key, "params.")
+	})
+	var key, value script.Want
+	for i, e := range entries {
+		if e.Value.IsText() && strings.Contains(e.Value.Text(), ": ") {
+			l.placeOf(i).Errorf("put the key in quotes, as in {\"7:00\": 4/h}", "inside { }, YAML ends a key at its first colon")
+			return
+		}
+		row := script.Row{Line: i, Value: alike(e.Value, l.compiler.values.fixed(e.Value, value), &value, &l.Value)}
+		if named {
+			row.Name, l.Key = e.Key, textType()
+		} else {
+			row.Key = alike(l.placeOf(i), l.readKey(l.placeOf(i), key), &key, &l.Key)
+		}
+		l.Rows = append(l.Rows, row)
+	}
+}
+
+// readKey reads a number, a time of day or a date.
+func (l *lookup) readKey(key scenario.Node, want script.Want) *script.Expr {
+	text := l.compiler.source.resolved(key).Text()
+	if d, _, isClock := quantity.ReadClock(text); isClock && l.daily {
+		return script.Constant(secondsType(), d.Seconds())
+	} else if !strings.Contains(text, ":") && !quantity.LooksLikeDate(text) {
+		return l.compiler.values.fixed(key, want)
+	}
+	at, ok := l.compiler.source.resolved(key).Time()
+	if l.daily && quantity.LooksLikeDate(text) {
+		key.Errorf(`write a time of day such as 7:30 or, with "repeat: 1 week", a day such as Mon`, "a table that repeats after whole days has no dates")
+	} else if !ok {
+		key.Errorf("write a time of day such as 7:30, a date or a duration", "%q is no time", text)
+	}
+	return script.Constant(secondsType(), at.Seconds())
+}
+
+// alike returns a number of a column, whose type it sets. The first unit is wanted from then on.
+func alike(node scenario.Node, e *script.Expr, want *script.Want, t *script.Type) float64 {
+	if *t = e.Type; !e.OK() {
+		return 0
+	} else if t.Kind != script.Number || want.Type.Kind != script.Invalid && want.Type != *t || math.IsInf(e.Number(nil), 0) {
+		node.Errorf("give all one unit; a function can return other values", "expected a finite number like the others, not %v", *t)
+		return 0
+	}
+	if !script.FitsAnyUnit(e) {
+		want.Type = *t
+	}
+	return e.Number(nil)
+}
+
+// readFile reads the rows of a file, given the columns of the key and the value.
+func (l *lookup) readFile(columns []scenario.Entry) {
+	l.Key, l.Value = fieldType(columns[0].Value), fieldType(columns[1].Value)
+	if l.Key.Kind != script.Number && l.Key.Kind != script.Handle || l.Value.Kind != script.Number {
+		l.node.Get("columns").Errorf("give each a unit, a dimension, number or, for the key, text", "a table cannot have these columns")
+		return
+	}
+	key, keyFactor := lookupField("Key", columns[0], l.Key)
+	value, factor := lookupField("Value", columns[1], l.Value)
+	if l.Key.Kind == script.Handle {
+		key.Type = reflect.TypeFor[string]()
+	} else if l.Key == secondsType() {
+		key.Type = reflect.TypeFor[sim.Duration]()
+		key.Tag += map[bool]reflect.StructTag{false: ` time:"stamp"`, true: ` time:"of-day"`}[l.daily]
+	}
+	table, ok := l.compiler.source.resolved(l.node.Get("file")).Table(reflect.StructOf([]reflect.StructField{key, value}))
+	if ok && table.Rows.Len() == 0 {
+		l.node.Get("file").Errorf("add some", "the table has no rows")
+	}
+	for i := 0; ok && i < table.Rows.Len(); i++ {
+		row := script.Row{Line: i, Value: table.Rows.Index(i).Field(1).Float() * factor}
+		switch cell := table.Rows.Index(i).Field(0).Interface().(type) {
+		case string:
+			row.Name = cell
+		case sim.Duration:
+			row.Key = cell.Seconds()
+		case float64:
+			row.Key = cell * keyFactor
+		}
+		l.Rows = append(l.Rows, row)
+	}
+	l.placeOf = func(line int) scenario.Node { return table.Cell(line, columns[0].Key, "") }
+}
+
+// lookupField returns the field for a column of numbers, and the factor to its base unit.
+func lookupField(name string, column scenario.Entry, t script.Type) (reflect.StructField, float64) {
+	unit, factor := t.Dim.Unit(), 1.0
+	if ratio, _, isUnit := units.Parse(column.Value.Text()); isUnit {
+		unit = column.Value.Text()
+		factor, _ = ratio.Float64()
+	}
+	tag := reflect.StructTag(fmt.Sprintf("col:%q unit:%q", column.Key, unit))
+	return reflect.StructField{Name: name, Type: reflect.TypeFor[float64](), Tag: tag}, factor
+}

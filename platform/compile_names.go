@@ -1,0 +1,165 @@
+package platform
+
+import (
+	"hash/fnv"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/simnode/simnode/internal/base/spelling"
+	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/scenario"
+)
+
+// symbols holds the names that all scripts of a scenario know, and gives texts their handles.
+type symbols struct {
+	world *World
+	// globals holds the meanings of each name, at most one of each type.
+	globals map[string][]*script.Expr
+	// declared holds the keys of globals in the order of their declaration.
+	declared []string
+	// uncalled holds the scenario's tables and functions that no script has called.
+	uncalled map[string]scenario.Node
+	// bodies holds the text of each function.
+	bodies map[string]string
+	// givenTexts holds the texts that a value can have, but not those that are only compared.
+	givenTexts map[Text]bool
+}
+
+func newSymbols(w *World) *symbols {
+	return &symbols{
+		world:      w,
+		globals:    map[string][]*script.Expr{},
+		uncalled:   map[string]scenario.Node{},
+		bodies:     map[string]string{},
+		givenTexts: map[Text]bool{},
+	}
+}
+
+// text implements World.Text.
+func (sym *symbols) text(s string) Text {
+	t := sym.intern(s)
+	sym.givenTexts[t] = true
+	return t
+}
+
+func (sym *symbols) intern(s string) Text {
+	if s == "" {
+		return 0
+	}
+	h := fnv.New32a()
+	h.Write([]byte(s))
+	for sum := h.Sum32(); ; sum++ {
+		if known, taken := sym.world.texts[Text(sum)]; !taken || known == s {
+			sym.world.texts[Text(sum)] = s
+			return Text(sum)
+		}
+	}
+}
+
+// isScriptName reports whether a script can use text as a name. A pattern that counted the letters
+// would take milliseconds to compile, at every start of the program.
+func isScriptName(text string) bool {
+	return utf8.RuneCountInString(text) <= 60 && wordPattern.MatchString(text)
+}
+
+var wordPattern = regexp.MustCompile(`^[\pL_][\pL\d_]*$`)
+
+// help lists the names of a type, unless there are many.
+func (sym *symbols) help(got string, t script.Type) string {
+	var names []string
+	for _, name := range sym.declared {
+		if slices.ContainsFunc(sym.globals[name], func(e *script.Expr) bool { return e.Type == t }) {
+			names = append(names, name)
+		}
+	}
+	const listed = 30
+	switch near := spelling.Nearest(got, names); {
+	case len(names) == 0:
+		return "declare it under " + t.Name + "s"
+	case len(names) > listed && near != "":
+		return "did you mean \"" + near + "\"?"
+	case len(names) > listed:
+		return ""
+	}
+	return spelling.Help(got, "", names)
+}
+
+// ValidName reports whether a name can be used in scripts, and reports a problem if not.
+func ValidName(name string, at scenario.Node) bool {
+	if !isScriptName(name) || script.IsKeyword(name) {
+		at.Errorf("use up to 60 letters, digits and _, starting with a letter, and no word of the script language", "%q cannot be a name", name)
+		return false
+	}
+	return true
+}
+
+// declare gives a name a constant meaning in all scripts. It may have one of each type.
+func (sym *symbols) declare(name string, at scenario.Node, e *script.Expr) {
+	if slices.ContainsFunc(sym.globals[name], func(o *script.Expr) bool { return o.Type == e.Type }) {
+		at.Errorf("choose another name", "there is already %v called %q", e.Type, name)
+		return
+	}
+	if sym.globals[name] == nil {
+		sym.declared = append(sym.declared, name)
+	}
+	sym.globals[name] = append(sym.globals[name], e)
+}
+
+func (sym *symbols) declareHandle(typeName, name string, at scenario.Node, handle int) {
+	sym.declare(name, at, script.ConstantHandle(script.HandleOf(typeName), uint64(handle)))
+}
+
+// global returns the meaning of a name of the scenario that fits a type best, or nil.
+func (sym *symbols) global(name string, want script.Type) *script.Expr {
+	meanings := sym.globals[name]
+	for _, t := range []script.Type{want, positionType(), platformType()} {
+		if e := firstWith(meanings, func(e *script.Expr) bool { return e.Type == t }); e != nil {
+			return e
+		}
+	}
+	if meanings == nil {
+		return nil
+	}
+	return meanings[0]
+}
+
+func (sym *symbols) allTexts() []string {
+	return slices.AppendSeq(slices.Clone(sym.declared), maps.Values(sym.world.texts))
+}
+
+func (sym *symbols) isPlatform(name string) bool {
+	e := sym.global(name, platformType())
+	return e != nil && e.Type == platformType()
+}
+
+var callPattern = regexp.MustCompile(`([\pL_][\pL\d_]*)\s*\(`)
+
+// scriptsOf returns the text of the rules of a definition, and of the functions that they may call.
+func (sym *symbols) scriptsOf(d *definition) string {
+	texts, added := d.node.Get("rules").Words(), map[string]bool{}
+	for i := 0; i < len(texts) && len(sym.bodies) > 0; i++ {
+		for _, g := range callPattern.FindAllStringSubmatch(texts[i], -1) {
+			if !added[g[1]] {
+				texts, added[g[1]] = append(texts, sym.bodies[g[1]]), true
+			}
+		}
+	}
+	return strings.Join(texts, "\n")
+}
+
+// declareCallable declares a table or a function, and warns later if no script calls it.
+func (sym *symbols) declareCallable(name string, at scenario.Node, compile func(*script.Call) *script.Expr) {
+	if ValidName(name, at) && slices.ContainsFunc(functions(), func(f function) bool { return f.name == name }) {
+		at.Errorf("choose another name", "every platform has the function %s already", name)
+	}
+	if !at.Included() {
+		sym.uncalled[name] = at
+	}
+	sym.declare(name, at, script.NewFunction(func(c *script.Call) *script.Expr {
+		delete(sym.uncalled, name)
+		return compile(c)
+	}))
+}

@@ -1,0 +1,176 @@
+package platform
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"math/big"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/simnode/simnode/internal/base/resultpath"
+	"github.com/simnode/simnode/internal/base/spelling"
+	"github.com/simnode/simnode/internal/base/units"
+	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+)
+
+// outputs declares the series, tables and results of a run, whose names must all differ.
+type outputs struct {
+	*compilation
+	tables []*table
+	// outcomes holds the functions that give an outcome of one platform.
+	outcomes []script.Member
+	// brokenSeries names the series that a problem has kept from being declared.
+	brokenSeries []string
+}
+
+// resultScope is the scope of the section results. Its Frame.Self is a *sim.Final.
+type resultScope struct{ *scope }
+
+func (g figure) expr() *script.Expr {
+	return &script.Expr{Type: g.typ, Number: func(f *script.Frame) float64 { return g.of((*sim.Final)(f.Self)) }}
+}
+
+func objectOf(members []script.Member) *script.Expr {
+	return &script.Expr{Type: script.Type{Kind: script.Object, Name: "group of results"}, Members: members}
+}
+
+// nested groups members whose names have dots by their first word.
+func nested(names []script.Member) (members []script.Member) {
+	groups := map[string][]script.Member{}
+	for _, n := range names {
+		first, rest, isGroup := strings.Cut(n.Name, ".")
+		if !isGroup {
+			members = append(members, n)
+			continue
+		}
+		if groups[first] = append(groups[first], script.Member{Name: rest, Get: n.Get}); len(groups[first]) == 1 {
+			members = append(members, script.Member{Name: first, Get: func() *script.Expr { return objectOf(nested(groups[first])) }})
+		}
+	}
+	return members
+}
+
+// names lists what the section results can use besides params.
+func (s resultScope) names() []script.Member {
+	c := s.compiler
+	w := c.world
+	var names []script.Member
+	add := func(path string, t script.Type, of func(*sim.Final) float64) {
+		names = append(names, script.Member{Name: path, Get: figure{typ: t, of: of}.expr})
+	}
+	addSeries := func(list []*series) {
+		for _, o := range list {
+			names = append(names, script.Member{Name: o.name, Get: func() *script.Expr { return selected{series: o}.expr(c) }})
+		}
+	}
+	addSeries(w.series)
+	add("end", secondsType(), func(f *sim.Final) float64 { return f.End.Seconds() })
+	for _, t := range w.templates {
+		for _, slot := range t.slots {
+			addSeries(slot.gauges)
+		}
+	}
+	for _, g := range w.figures {
+		add(g.name, g.typ, g.of)
+	}
+	for _, t := range w.templates {
+		add("platforms."+t.name, plainType(), func(f *sim.Final) float64 { return float64(w.takeCensus(f).counts[t.number]) })
+	}
+	for i, name := range w.sides.names {
+		add("strength."+name, plainType(), func(f *sim.Final) float64 { return w.takeCensus(f).strengths[i+1] })
+	}
+	return nested(append(names, c.outputs.outcomes...))
+}
+
+func (s resultScope) Names() []string {
+	return append([]string{"params"}, namesOf(s.names(), func(m script.Member) string { return m.Name })...)
+}
+
+func (s resultScope) Lookup(name string, want script.Type) *script.Expr {
+	for _, m := range s.names() {
+		if m.Name == name {
+			return m.Get()
+		}
+	}
+	if slices.Contains(s.compiler.outputs.brokenSeries, name) {
+		return script.Failed()
+	}
+	return s.scope.Lookup(name, want)
+}
+
+func (s resultScope) Help(name string) string {
+	if help := s.scope.Help(name); help != "" {
+		return help
+	}
+	return spelling.Help(name, "names", s.Names())
+}
+
+// inUnitPattern matches a result that ends with the unit in which it is wanted.
+var inUnitPattern = regexp.MustCompile(`(?s)^(.*\S)\s+in\s+([^\s().]+)\s*$`)
+
+// readResult compiles an entry of the section results, and returns it with its unit.
+func (out *outputs) readResult(node scenario.Node) (value *script.Expr, unit string) {
+	if value = out.values.literal(node, boolType()); value != nil {
+		return value, ""
+	}
+	text, want, size := source(node), script.Want{}, big.NewRat(1, 1)
+	if match := inUnitPattern.FindStringSubmatch(text.Text); match != nil {
+		var known bool
+		text.Text, unit, want.Type = match[1], match[2], plainType()
+		if size, want.Type.Dim, known = units.Parse(unit); unit == "%" {
+			size = big.NewRat(1, 100)
+		} else if !known {
+			node.Errorf(fmt.Sprintf("write, for example, %q", "in "+cmp.Or(units.Meant(unit), "min")), "unknown unit %q", unit)
+			return script.Failed(), ""
+		}
+	}
+	// A result that fails is null, and refuses no run.
+	out.scripts.Under(script.Undecided, func() { value = out.scripts.Steady(text, resultScope{out.values.globalScope(node)}, want) })
+	if unit == "" || !value.OK() {
+		return value, value.Type.Dim.Unit()
+	}
+	base := value.Number
+	divisor, _ := size.Float64()
+	return &script.Expr{Type: value.Type, Number: func(f *script.Frame) float64 { return base(f) / divisor }}, unit
+}
+
+// readResults compiles the section results, and returns the function that makes all results.
+func (out *outputs) readResults() func(*sim.Final) (map[string]any, error) {
+	w := out.world
+	own, names, unitOf := map[string]*script.Expr{}, []string{}, map[string]string{}
+	for _, e := range out.doc.Section("results").Entries() {
+		if ValidName(e.Key, e.Value.Key()) && out.isResult(e.Key) {
+			e.Value.Key().Errorf("choose another name", "there is already a result called %s", e.Key)
+		}
+		value, unit := out.readResult(e.Value)
+		if value.OK() && value.Type.Kind != script.Number && value.Type.Kind != script.Bool {
+			e.Value.Errorf("", "expected a number or true or false, not %v", value.Type)
+		}
+		own[e.Key], unitOf[e.Key], names = value, unit, append(names, e.Key)
+	}
+	out.builder.DescribeResults(out.describeResults(names, unitOf))
+	return func(f *sim.Final) (map[string]any, error) { return w.allResults(f, own), nil }
+}
+
+// describeResults tells summaries and sweeps about the results. unitOf has the units of the user's.
+func (out *outputs) describeResults(own []string, unitOf map[string]string) sim.ResultsInfo {
+	for _, g := range out.world.figures {
+		unitOf[g.name] = g.typ.Dim.Unit()
+	}
+	absent := map[string]any{}
+	for _, o := range out.world.series {
+		for _, s := range o.statistics() {
+			suffix := strings.TrimSuffix("."+s.name, ".")
+			if unitOf[o.name+suffix] = s.typ.Dim.Unit(); o.labeled() {
+				path := o.name + "." + resultpath.ByLabel + "." + resultpath.AnyLabel + suffix
+				unitOf[path], absent[path] = s.typ.Dim.Unit(), orNull(s.of(sim.Stats{}))
+			}
+		}
+	}
+	maps.DeleteFunc(unitOf, func(_, unit string) bool { return unit == "" })
+	return sim.ResultsInfo{Own: own, Units: unitOf, Absent: absent}
+}

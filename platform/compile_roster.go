@@ -1,0 +1,332 @@
+package platform
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+	"unsafe"
+
+	"github.com/simnode/simnode/internal/base/spelling"
+	"github.com/simnode/simnode/internal/orbit"
+	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+)
+
+// roster reads the section platforms, and holds the platforms until they are added to the run.
+type roster struct {
+	*compilation
+	compiler *compiler
+	files    *geoFiles
+	places   *placeReader
+
+	batches []*batch
+	// listsPlatforms is set unless the section is empty.
+	listsPlatforms bool
+	// keepsApart is set if the scenario has the key apart.
+	keepsApart bool
+}
+
+// maxPlatforms limits the platforms at the start.
+const maxPlatforms = 10_000_000
+
+// batch is the platforms of one entry of the section platforms.
+type batch struct {
+	node     scenario.Node
+	template *template
+	// index is that of the entry.
+	index int
+	// unplaced is set if a problem has left the positions at the origin.
+	unplaced bool
+	// first is the ID of the first.
+	first     sim.EntityID
+	positions []sim.Vec
+	// public is that of all, unless each has its own in publics.
+	public  public
+	publics []public
+	// values set the variables that the entry gives, in the state that is Frame.Self.
+	values []func(i int, f *script.Frame)
+	random *sim.Rand
+	// tracks holds the recorded track of each platform, if they have any.
+	tracks []*recorded
+}
+
+// read reads the section platforms and the variables of the templates. The initial value
+// of a variable may be a named platform, and the columns of a table depend on the variables. So
+// platforms from files come after the others.
+func (ros *roster) read() {
+	section := ros.doc.Section("platforms")
+	entries := section.Items()
+	ros.listsPlatforms = len(entries) > 0 || section.IsMapping()
+	ros.keepsApart = ros.doc.Section("apart").Exists()
+	*Shared[orbit.Fleet](ros.compiler.common) = orbit.Fleet{}
+	var fromFiles, walkers []*batch
+	keys := keyNames(entryKeys())
+	for i, node := range entries {
+		b := ros.newBatch(i, node, keys)
+		switch {
+		case b == nil:
+		case node.Get("walker").Written(): // any start will do for these, so the dates of files choose it
+			walkers = append(walkers, b)
+		case node.Get("table").Written() || node.Get("tracks").Written() || node.Get("elements").Written():
+			fromFiles = append(fromFiles, b)
+		default:
+			ros.place(b)
+			ros.addBatch(b)
+		}
+	}
+	for _, t := range ros.world.templates {
+		t.readVariables()
+	}
+	for _, b := range append(fromFiles, walkers...) {
+		switch {
+		case b.node.Get("elements").Written():
+			ros.readElements(b)
+		case b.node.Get("walker").Written():
+			ros.readWalker(b)
+		case b.node.Get("tracks").Written():
+			ros.readTracks(b)
+		default:
+			ros.readTable(b)
+		}
+		ros.addBatch(b)
+	}
+	for _, b := range ros.batches {
+		ros.readValues(b)
+	}
+}
+
+// checkPopulated reports a scenario in which nothing could happen.
+func (ros *roster) checkPopulated() {
+	if !ros.listsPlatforms && ros.compiler.deferred.populations == nil {
+		ros.doc.Section("platforms").Errorf("list some, such as \"platforms: [{template: NAME, count: 10, in: AREA}]\"", "there are no platforms")
+	}
+}
+
+func (ros *roster) newBatch(index int, node scenario.Node, keys []string) *batch {
+	before := ros.doc.Problems()
+	if node.Known(keys...); !node.Get("template").Exists() && ros.doc.Problems() == before {
+		node.Errorf("add \"template: NAME\"", "it does not say what the platforms are made of")
+	}
+	t := ros.compiler.use(ros.compiler.definitions.namedAt(node.Get("template")))
+	if t == nil {
+		if name := node.Get("name"); name.IsText() {
+			ros.names.declare(name.Text(), name, script.Failed())
+		}
+		return nil
+	}
+	for _, key := range keyNames(trackKeys()) {
+		if node.Get(key).Written() && !node.Get("tracks").Written() {
+			node.Get(key).Key().Errorf("remove it", "only an entry with tracks has %s", key)
+		}
+	}
+	b := &batch{node: node, index: index, template: t, public: t.public, random: ros.builder.Stream(fmt.Sprint("platforms ", index))}
+	if given := node.Get("elements").Written() || node.Get("walker").Written(); given && !t.orbits() && !t.incomplete() {
+		node.Errorf("give it \"parts: {orbit: {is: orbiter}}\"", "%s has no part that moves a satellite", t.name)
+	} else if t.orbits() && !given {
+		node.Errorf("add elements or walker", "%s has an orbiter, but the entry gives no orbits", t.name)
+	}
+	ros.compiler.readPublic(node, &b.public)
+	return b
+}
+
+// exclude reports the keys of an entry that make no sense beside another.
+func (b *batch) exclude(key string, others ...string) {
+	for _, other := range others {
+		if b.node.Get(key).Written() && b.node.Get(other).Written() {
+			b.node.Get(other).Key().Errorf("keep one", "an entry cannot have both %s and %s", key, other)
+		}
+	}
+}
+
+// place finds the positions of an entry that has a count or a name.
+func (ros *roster) place(b *batch) {
+	b.exclude("name", "count")
+	n := 1
+	if node := b.node.Get("count"); node.Written() {
+		limits := reflect.StructTag(fmt.Sprintf(`min:"0" max:"%d"`, maxPlatforms-ros.world.count))
+		n = whole(node, ros.values.number(limits, node, plainType()))
+	}
+	if node := b.node.Get("name"); node.Written() {
+		b.public.Name = uint32(ros.values.handle(node, script.Text))
+	}
+	if ros.source.namesFeatures(b.node.Get("at")) {
+		ros.placeFromPoints(b, n)
+		return
+	}
+	b.positions = make([]sim.Vec, ros.sampled(n))
+	ros.locate(b)
+}
+
+// locate sets the positions of a batch by its keys at and in. Without them, they are the origin.
+func (ros *roster) locate(b *batch) {
+	b.exclude("at", "in")
+	draw := func(*script.Frame) sim.Vec { return sim.Vec{} }
+	if node := b.node.Get("at"); node.Written() {
+		draw = ros.values.expression(node, ros.values.globalScope(node), script.Want{Type: positionType()}).Vec
+	} else if node := b.node.Get("in"); node.Written() {
+		draw = ros.drawIn(node)
+	}
+	if b.unplaced = draw == nil; draw != nil {
+		ros.duringSetup(b, func(f *script.Frame) {
+			for i := range b.positions {
+				b.positions[i], f.Steps = draw(f), 0
+			}
+		})
+	}
+}
+
+func (ros *roster) drawIn(node scenario.Node) func(*script.Frame) sim.Vec {
+	w := ros.world
+	a := ros.places.areaOf(node)
+	if w.area(a) == nil {
+		return nil
+	}
+	return func(f *script.Frame) sim.Vec {
+		at, ok := w.Anywhere(a, f.Rand)
+		if !ok {
+			panic(&sim.Breach{Reason: tooThin})
+		}
+		return at
+	}
+}
+
+// duringSetup runs compiled code with the random stream of a batch, and reports its failure.
+func (ros *roster) duringSetup(b *batch, run func(f *script.Frame)) {
+	defer func() {
+		if r := recover(); r != nil {
+			breach, ok := r.(*sim.Breach)
+			if !ok {
+				panic(r)
+			}
+			b.node.Errorf("", "%s", breach.Reason)
+		}
+	}()
+	frame := &ros.world.newPlatform(ros.scripts.Slots).frame
+	frame.Rand = b.random
+	run(frame)
+}
+
+func (b *batch) publicOf(i int) public {
+	if b.publics != nil {
+		return b.publics[i]
+	}
+	return b.public
+}
+
+// addBatch gives the platforms their IDs, and declares their names.
+func (ros *roster) addBatch(b *batch) {
+	w := ros.world
+	if len(b.positions) > maxPlatforms-w.count {
+		b.node.Errorf("", "a scenario starts with at most %d platforms", maxPlatforms)
+		return
+	}
+	ros.warnIfSwapped(b)
+	t := b.template
+	b.first, ros.batches = sim.EntityID(w.count+1), append(ros.batches, b)
+	w.count, t.count = w.count+len(b.positions), t.count+len(b.positions)
+	for i, at := range b.positions {
+		id, public := b.first+sim.EntityID(i), b.publicOf(i)
+		if ros.extent.extend(at); len(t.ids) < maxFew {
+			t.ids = append(t.ids, id)
+		}
+		if public.Name != 0 {
+			w.named[id] = &named{t, sim.At(at), public, b.tracks != nil && b.tracks[i].Reports[0].At > 0}
+			ros.names.declareHandle(platformName, w.String(Text(public.Name)), b.node.Get("name"), int(id))
+		}
+	}
+}
+
+// warnIfSwapped warns of a position that is within the bounds of the space only if its latitude is
+// taken for its longitude.
+func (ros *roster) warnIfSwapped(b *batch) {
+	for i := 0; ros.world.earth && !b.template.orbits() && i < len(b.positions); i++ {
+		at := b.positions[i]
+		if everywhere := Area(1); !ros.world.Contains(everywhere, at) && ros.world.Contains(everywhere, sim.Vec{X: at.Y, Y: at.X}) {
+			b.node.Warnf("are its latitude and longitude swapped?", "a platform starts at lat %g, lon %g, outside the space", at.Y, at.X)
+			return
+		}
+	}
+}
+
+// readValues compiles the values that an entry gives to variables. Those of a table's columns win.
+func (ros *roster) readValues(b *batch) {
+	var values []func(int, *script.Frame)
+	for _, e := range b.node.Get("vars").Entries() {
+		v := b.template.variable(e.Key)
+		if v == nil {
+			e.Value.Key().Errorf("declare it under the template's vars; "+spelling.Help(e.Key, "variables", b.template.variableNames()),
+				"%s has no variable %q", b.template.name, e.Key)
+		}
+		if v == nil || v.Type.Kind == script.Invalid {
+			continue
+		}
+		if value := ros.values.textOrExpression(e.Value, ros.values.globalScope(e.Value), v.Type); value.OK() {
+			set := v.Variable().Assign(value)
+			v.mayStartWith(value)
+			values = append(values, func(_ int, f *script.Frame) {
+				set(f)
+				(*core)(f.Self).Given |= v.bit
+			})
+		}
+	}
+	b.values = append(values, b.values...)
+}
+
+func (ros *roster) addPlatforms() {
+	w := ros.world
+	for _, b := range ros.batches {
+		b.template.kind.Reserve(len(b.positions), ros.doc.Team())
+		ros.duringSetup(b, func(f *script.Frame) {
+			for i, at := range b.positions {
+				id := sim.AddWith(b.template.kind, at, func(state *core) {
+					*state = b.template.newCore(at)
+					state.Public, f.Self, f.Steps = b.publicOf(i), unsafe.Pointer(state), 0
+					for _, set := range b.values {
+						set(i, f)
+					}
+					if b.tracks != nil {
+						b.tracks[i].prepare(state, f)
+					}
+					if ros.sketch != nil && ros.sketch.Start != nil && !slices.Contains(ros.sketch.Start, fmt.Sprint(int(b.first)+i)) {
+						state.Absent = true
+					}
+				})
+				ros.nameFor(id, b.template, Text(b.publicOf(i).Name))
+				if b.tracks != nil {
+					w.replay.begin(ros.builder, id, b.tracks[i])
+				}
+			}
+		})
+	}
+	ros.batches = nil
+}
+
+// placeFromPoints puts some platforms of a batch at each point that its key at chooses.
+func (ros *roster) placeFromPoints(b *batch, each int) {
+	b.exclude("at", "in")
+	node := b.node.Get("at")
+	_, found := ros.files.features(node, pointsOf(node))
+	for _, f := range found {
+		for _, at := range f.Spots() {
+			if len(b.positions) <= maxPlatforms { // addBatch refuses more.
+				b.positions = append(b.positions, slices.Repeat([]sim.Vec{ros.world.fitted(at)}, each)...)
+			}
+		}
+	}
+	if name := b.node.Get("name"); name.Written() && len(b.positions) > 1 {
+		name.Errorf("remove it, or choose one with feature: NAME", "there are %d points, whose platforms cannot have one name", len(b.positions))
+		b.positions = b.positions[:1]
+	}
+}
+
+// nameFor tells the builder and the parts of a platform of the scenario. Names serve only to
+// address inputs and to keep platforms apart, so any other scenario saves their memory.
+func (ros *roster) nameFor(id sim.EntityID, t *template, name Text) {
+	if name != 0 && (ros.compiler.inputs != nil || ros.keepsApart) {
+		ros.builder.SetName(id, ros.world.String(name))
+	}
+	for _, f := range t.added {
+		f(id, ros.world.String(name))
+	}
+}

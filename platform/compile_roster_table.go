@@ -1,0 +1,162 @@
+package platform
+
+import (
+	"fmt"
+	"math"
+	"reflect"
+	"slices"
+	"strconv"
+	"unsafe"
+
+	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+)
+
+// column is a column that a table of platforms may have.
+type column struct {
+	name string
+	typ  script.Type
+	// tag holds further tags of its field.
+	tag string
+	// variable is the one that it sets, if any.
+	variable *variable
+}
+
+// optionalTag is the tag of a column that a table may lack.
+const optionalTag = `optional:"yes"`
+
+// byDefault returns the tag of a column that has a default.
+func byDefault(x float64) string {
+	return fmt.Sprintf("default:%q", strconv.FormatFloat(x, 'g', -1, 64))
+}
+
+func (ros *roster) tableColumns(b *batch) []column {
+	w := ros.world
+	columns := []column{{"name", textType(), optionalTag, nil}, {"side", textType(), optionalTag, nil}, {"group", textType(), optionalTag, nil},
+		{"status", textType(), optionalTag, nil}, {"strength", plainType(), byDefault(b.public.Strength) + ` min:"0"`, nil},
+		{"signature", plainType(), byDefault(b.public.Signature) + ` min:"0"`, nil}}
+	for axis, name := range w.axisNames() {
+		tag := fmt.Sprintf("%s also:%q", w.axisLimits(axis), w.axisHeadings()[axis])
+		if axis == 2 || !w.earth || b.node.Get("in").Written() || b.node.Get("at").Written() {
+			tag += " " + optionalTag
+		}
+		columns = append(columns, column{name, w.axisType(axis), tag, nil})
+	}
+	return b.template.withVariableColumns(columns)
+}
+
+// withVariableColumns adds a column for each variable whose name is free.
+func (t *template) withVariableColumns(columns []column) []column {
+	for _, v := range t.vars {
+		c := column{v.Name, v.Type, optionalTag, v}
+		switch {
+		case v.Type.Words() == 0 || v.Type.Kind == script.Record || slices.ContainsFunc(columns, func(o column) bool { return o.name == v.Name }):
+			continue
+		case v.initial.Const && v.Type.Kind == script.Number && !math.IsInf(v.initial.Number(nil), 0):
+			c.tag = byDefault(v.initial.Number(nil))
+		case v.initial.Const && v.Type.Kind == script.Bool:
+			c.tag = fmt.Sprintf(`default:"%t"`, v.initial.Bool(nil))
+		}
+		columns = append(columns, c)
+	}
+	return columns
+}
+
+// rowType returns the type of the rows of a table. What is no number or bool is written as a name.
+func rowType(columns []column) reflect.Type {
+	fields := make([]reflect.StructField, len(columns))
+	for i, c := range columns {
+		tag := fmt.Sprintf("col:%q unit:%q %s", c.name, c.typ.Dim.Unit(), c.tag)
+		fields[i] = reflect.StructField{Name: fmt.Sprint("Column", i), Type: goType(c.typ), Tag: reflect.StructTag(tag)}
+		if c.typ.Kind != script.Number && c.typ.Kind != script.Bool {
+			fields[i].Type = reflect.TypeFor[string]()
+		} else if fields[i].Tag.Get("time") != "" {
+			fields[i].Type = reflect.TypeFor[sim.Duration]()
+		}
+	}
+	return reflect.StructOf(fields)
+}
+
+// readTable makes a platform of each row of a table.
+func (ros *roster) readTable(b *batch) {
+	b.exclude("table", "name", "count")
+	if node := b.node.Get("table"); ros.source.namesFeatures(node) && !ros.source.hasExtension(node, ".zip") {
+		node.Errorf("for a platform at each point, write at in place of table; or export the layer as CSV with its coordinates, as with ogr2ogr -f CSV -lco GEOMETRY=AS_XY, and name the columns "+
+			ros.world.axisNames()[0]+" and "+ros.world.axisNames()[1], "a table of platforms is a CSV or Parquet file")
+		return
+	}
+	columns := ros.tableColumns(b)
+	table, ok := ros.source.resolved(b.node.Get("table")).Table(rowType(columns))
+	if !ok {
+		return
+	}
+	b.positions, b.publics = make([]sim.Vec, table.Rows.Len()), make([]public, table.Rows.Len())
+	ros.locate(b)
+	names := map[string]bool{}
+	for i := range b.positions {
+		row, p := table.Rows.Index(i), &b.publics[i]
+		*p = b.public
+		p.Strength, p.Signature = row.Field(4).Float(), row.Field(5).Float()
+		for axis, to := range []*float64{&b.positions[i].X, &b.positions[i].Y, &b.positions[i].Z} {
+			if table.Has(ros.world.axisNames()[axis]) {
+				*to = row.Field(6 + axis).Float()
+			}
+		}
+		cell := func(k int) (scenario.Node, bool) {
+			text := row.Field(k).String()
+			return table.Cell(i, columns[k].name, text), text != ""
+		}
+		if node, ok := cell(0); ok && (names[node.Text()] || ros.names.isPlatform(node.Text())) {
+			node.Errorf("give each its own name", "there is already a platform called %q", node.Text())
+		} else if ok {
+			p.Name, names[node.Text()] = uint32(ros.names.text(node.Text())), true
+		}
+		if node, ok := cell(1); ok {
+			p.Side = uint32(ros.values.handle(node, sideName))
+		}
+		if node, ok := cell(2); ok {
+			p.Groups |= ros.compiler.group(node).bit()
+		}
+		if node, ok := cell(3); ok {
+			p.Status = uint32(ros.names.text(node.Text()))
+		}
+	}
+	for k, c := range columns {
+		if c.variable != nil && table.Has(c.name) {
+			b.values = append(b.values, ros.columnValues(table, k, c.variable))
+		}
+	}
+}
+
+// columnValues returns what sets a variable from a column. Names in it are looked up later, since
+// they may be those of any platform.
+func (ros *roster) columnValues(table scenario.Table, k int, v *variable) func(int, *script.Frame) {
+	for i := 0; v.Type.Kind == script.Number && i < table.Rows.Len(); i++ {
+		x := table.Rows.Index(i).Field(k).Float()
+		v.mayHold(x, x)
+	}
+	var byName map[string]func(*script.Frame)
+	if v.Type.Kind == script.Handle || v.Type.Kind == script.Position {
+		byName = map[string]func(*script.Frame){"": nil}
+		ros.compiler.deferred.later = append(ros.compiler.deferred.later, func() {
+			for i := range table.Rows.Len() {
+				text := table.Rows.Index(i).Field(k).String()
+				if _, known := byName[text]; !known {
+					byName[text] = v.Variable().Assign(ros.values.cellValue(table.Cell(i, v.Name, text), v.Type))
+				}
+			}
+		})
+	}
+	return func(i int, f *script.Frame) {
+		switch cell := table.Rows.Index(i).Field(k); {
+		case byName == nil:
+			reflect.NewAt(cell.Type(), unsafe.Add(f.Self, v.Offset)).Elem().Set(cell)
+		case cell.String() == "":
+			return
+		default:
+			byName[cell.String()](f)
+		}
+		(*core)(f.Self).Given |= v.bit
+	}
+}

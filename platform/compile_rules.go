@@ -1,0 +1,291 @@
+package platform
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+	"unsafe"
+
+	"github.com/simnode/simnode/internal/base/spelling"
+	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+)
+
+func (t *template) needRuling() {
+	if t.ruling.template == nil {
+		t.ruling = State[ruling]{t, t.addField("rules", reflect.TypeFor[ruling]())}
+	}
+}
+
+func (t *template) compileRules() {
+	for _, d := range t.line {
+		for _, node := range d.node.Get("rules").Items() {
+			if len(t.rules) == maxRules {
+				node.Errorf("merge some", "a template has at most %d rules", maxRules)
+				return
+			}
+			r := &rule{node: node, name: fmt.Sprintf("%s.rule-%d", t.name, len(t.rules)+1), bit: 1 << len(t.rules)}
+			t.rules = append(t.rules, r)
+			before := t.compiler.doc.Problems()
+			if node.Known(keyNames(ruleKeys())...); node.IsMapping() || !node.Exists() {
+				t.compiler.currentRule = r
+				r.compile(t, t.compiler.doc.Problems() > before)
+				t.compiler.currentRule = nil
+			}
+		}
+	}
+}
+
+// compile compiles the rule. If it has unknown keys, those that are missing go unreported.
+func (r *rule) compile(t *template, misspelt bool) {
+	has := func(key string) bool { return r.node.Get(key).Written() }
+	triggers := slices.DeleteFunc([]string{"on", "when", "rate", "at", "every"}, func(key string) bool { return !has(key) })
+	if !has("do") && !has("record") && !misspelt {
+		r.node.Errorf("add do, or record", "the rule does nothing")
+	}
+	switch {
+	case len(triggers) == 0 && !misspelt:
+		r.node.Errorf("add on, at, every, rate or when", "nothing triggers the rule")
+	case len(triggers) > 1 && triggers[0] != "at":
+		r.node.Get(triggers[1]).Key().Errorf("for a further condition, write if", "the rule has both %s and %s", triggers[0], triggers[1])
+	}
+	switch {
+	case has("on"):
+		r.compileOn(t)
+	case has("when"):
+		r.compileWhen(t)
+	case has("rate"):
+		r.compileRate(t)
+	default:
+		in := t.scope()
+		in.unknownIt = len(triggers) == 0
+		test := r.compileIf(in)
+		if t.compiler.compileTrigger(test, func() { r.compileTimer(t) }) {
+			r.at, r.every = nil, nil
+		}
+		r.addTimerWaits(t)
+		r.fire = r.compileBody(t, in, test, r.name)
+	}
+}
+
+func (r *rule) compileIf(in *scope) *script.Expr {
+	if node := r.node.Get("if"); node.Written() {
+		return in.compiler.values.expression(node, in, script.Want{Type: boolType()})
+	}
+	return script.ConstantBool(true)
+}
+
+// compileTrigger compiles the trigger of a rule whose if is test. It reports whether to leave the
+// trigger out, because it cannot be computed and the test is never true.
+func (c *compiler) compileTrigger(test *script.Expr, compile func()) (void bool) {
+	if c.scripts.If(test, true) == script.Unreachable {
+		return c.scripts.Under(script.Unreachable, compile)
+	}
+	compile()
+	return false
+}
+
+func (r *rule) compileWhen(t *template) {
+	c := t.compiler
+	in := t.scope()
+	var test *script.Expr
+	c.scripts.Under(script.Undecided, func() { test = r.compileIf(t.scope()) })
+	if in.at = r.node.Get("when"); c.values.literal(in.at, boolType()) != nil ||
+		c.compileTrigger(test, func() { r.when = c.scripts.Condition(source(in.at), in) }) {
+		r.when = script.ConstantBool(false)
+	}
+	t.needRuling()
+	c.scripts.Under(c.scripts.If(r.when, true), func() { r.fire = r.compileBody(t, t.scope(), test, r.name) })
+	t.conditions = append(t.conditions, r)
+}
+
+// compileOn compiles the rule once for each of its signals, since their records differ.
+func (r *rule) compileOn(t *template) {
+	on := r.node.Get("on")
+	if !on.Exists() || on.IsList() && len(on.Items()) == 0 {
+		on.Errorf("write, for example, \"on: start\"", "no event is named")
+	}
+	for i, item := range on.Items() {
+		in, s := t.scope(), t.signal(item)
+		if in.unknownIt = s == nil; s != nil {
+			in.it = s.layout
+		}
+		if fire := r.compileBody(t, in, r.compileIf(in), fmt.Sprint(r.name, strings.Repeat("'", i))); s != nil {
+			s.listen(t, listener{ruleRank, fire})
+		}
+	}
+}
+
+// signal returns the signal that a node names, or nil after a problem.
+func (t *template) signal(node scenario.Node) *signal {
+	name := node.Text()
+	var names, ofPart, meant []string
+	part, _, _ := strings.Cut(name, ".")
+	slots := append([]*Slot{t.compiler.common}, t.slots...)
+	if t.outside != nil {
+		slots = append(slots, t.outside)
+	}
+	for _, s := range slots {
+		for _, sig := range s.signals {
+			full := strings.TrimPrefix(s.name+"."+sig.name, ".")
+			if full == name {
+				return sig
+			}
+			if sig.name == name {
+				meant = append(meant, full)
+			}
+			if s.name == part {
+				ofPart = append(ofPart, full)
+			} else if !sig.standard {
+				names = append(names, full)
+			}
+		}
+	}
+	if s := t.slot(part); s != nil && s.broken || !node.IsText() || t.incomplete() {
+		return nil
+	}
+	if ofPart != nil {
+		names = ofPart
+	}
+	help := spelling.Help(name, "events", names)
+	if meant != nil {
+		help = fmt.Sprintf("did you mean %q?", meant[0])
+	}
+	if name == "end" {
+		help = "no rule runs at the end; the section results has a gauge's last value, and a site's longest_gap"
+	}
+	if m := t.compiler.messages.named(strings.TrimPrefix(name, outsideName+".")); m != nil && part == outsideName {
+		help = fmt.Sprintf("add \"accepts: [%s]\" to it", m.Name)
+	}
+	for _, m := range t.world.messages {
+		m.heard = m.heard || strings.HasSuffix("."+name, "."+m.Name) // one problem is enough
+	}
+	node.Errorf(help, "%s has no event %q", t.name, name)
+	return nil
+}
+
+func (r *rule) compileTimer(t *template) {
+	c := t.compiler
+	if node := r.node.Get("at"); node.Written() {
+		if at, ok := c.source.resolved(node).Time(); ok && !c.source.isLength(node) {
+			r.at = script.Constant(secondsType(), at.Seconds())
+		} else {
+			r.at = t.duration(node, t.scope(), `min:"0 s"`)
+		}
+		if end := c.builder.End(); r.at.Const && sim.Time(sim.FromSeconds(r.at.Number(nil))) >= end {
+			node.Warnf("correct it, or end", "this is not before the end at %v, so the rule never runs", end)
+		}
+	}
+	if node := r.node.Get("every"); node.Written() {
+		r.every = t.duration(node, t.scope(), `above:"0 s"`)
+	}
+	r.timer = defineEvent(c, r.name, sim.Planned, func(p *Platform, _ sim.None) {
+		if r.fire(p); r.every != nil && !r.spent(p) {
+			r.repeat(p)
+		}
+	})
+}
+
+func (t *template) duration(node scenario.Node, in *scope, limits reflect.StructTag) *script.Expr {
+	e := t.compiler.values.expression(node, in, script.Want{Type: secondsType()})
+	if !e.OK() {
+		return e
+	}
+	l, _ := t.compiler.common.limitOf(limits, e.Type)
+	return t.compiler.common.limited(limits, node, l.postponed(e, t.compiler.scripts.Start(source(node))))
+}
+
+// compileBody compiles what happens once the rule is triggered. Its if is test.
+func (r *rule) compileBody(t *template, in *scope, test *script.Expr, name string) (act func(*Platform)) {
+	c := t.compiler
+	c.scripts.Under(c.scripts.If(test, true), func() {
+		act = r.compileAction(t, in)
+		if node := r.node.Get("after"); node.Written() {
+			act = r.delayed(t, name+"-after", t.duration(node, in, `min:"0 s"`), in.it, act)
+		}
+	})
+	if node := r.node.Get("once"); node.Written() && c.values.flag(node) {
+		r.once = true
+		always := act
+		t.needRuling()
+		act = func(p *Platform) {
+			if !r.spent(p) {
+				t.ruling.Of(p).Spent |= r.bit
+				always(p)
+			}
+		}
+	}
+	if !r.node.Get("if").Written() {
+		return act
+	}
+	holds, then := test.Bool, act
+	return func(p *Platform) {
+		if holds(&p.frame) {
+			then(p)
+		}
+	}
+}
+
+func (r *rule) compileAction(t *template, in *scope) func(*Platform) {
+	var steps []func(*script.Frame)
+	do := r.node.Get("do")
+	if do.IsMapping() {
+		do.Errorf("put the script in quotes, or below \"do: |\"", "YAML reads the \": \" in this script as the end of a key")
+		return nil
+	}
+	if do.Written() && !do.Exists() {
+		do.Errorf("write a script, or remove the line", "has no value")
+	}
+	for _, node := range do.Items() {
+		in.at = node
+		steps = append(steps, t.compiler.scripts.Script(source(node), in))
+	}
+	if record := t.compileRecord(r.node, in); record != nil {
+		steps = append(steps, record)
+	}
+	if len(steps) == 1 {
+		step := steps[0]
+		return func(p *Platform) { step(&p.frame) }
+	}
+	return func(p *Platform) {
+		for _, step := range steps {
+			step(&p.frame)
+		}
+	}
+}
+
+// delayed returns an action that runs act later, with a copy of the record.
+func (r *rule) delayed(t *template, name string, delay *script.Expr, it *script.Layout, act func(*Platform)) func(*Platform) {
+	type payload struct{ It []byte }
+	c := t.compiler
+	w := c.world
+	size, padding := uintptr(0), c.records.padding[it]
+	if it != nil {
+		size = it.Size
+	}
+	due := defineEvent(c, name, sim.Planned, func(p *Platform, kept payload) {
+		p.frame.It = p.reserve(size)
+		copy(unsafe.Slice((*byte)(p.frame.It), size), kept.It)
+		act(p)
+	})
+	if it != nil {
+		sim.DrawPayload(c.builder, due, func(kept *payload) []sim.Field {
+			return inspector{w}.recordFields("it.", it.Fields, unsafe.Pointer(unsafe.SliceData(kept.It)))
+		})
+	}
+	r.delays = append(r.delays, t.addSingleWait(delay, moveAll(due)))
+	return func(p *Platform) {
+		switch d := sim.FromSeconds(delay.Number(&p.frame)); {
+		case d == 0:
+			act(p)
+		case p.Now().Add(d) != sim.Never:
+			record := unsafe.Slice((*byte)(p.frame.It), size)
+			for _, i := range padding {
+				record[i] = 0 // it is arbitrary, and payloads are part of the digest
+			}
+			due.Schedule(p.context, d, payload{record})
+		}
+	}
+}

@@ -1,0 +1,334 @@
+package platform
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"unsafe"
+
+	"github.com/simnode/simnode/internal/base/spelling"
+	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+)
+
+// scope is the script.Scope of one value or rule.
+type scope struct {
+	compiler *compiler
+	// template is nil in a value that belongs to no platform.
+	template *template
+	// at is the value that is being compiled.
+	at scenario.Node
+	// it is the record of the rule, if any. With unknownIt, a problem has hidden what it is.
+	it        *script.Layout
+	unknownIt bool
+	// element is the type of "it" in the order of a list.
+	element script.Type
+	// withoutParts is set for what is computed before the parts start.
+	withoutParts bool
+}
+
+func (t *template) scope() *scope {
+	if t == t.compiler.services {
+		return &scope{compiler: t.compiler}
+	}
+	return &scope{compiler: t.compiler, template: t}
+}
+
+func (s *scope) Text(text string) uint64 { return uint64(s.compiler.names.text(text)) }
+
+// Compared warns of a text that nothing else in the scenario has, and that no value can equal.
+func (s *scope) Compared(text string, at script.Place) uint64 {
+	c := s.compiler
+	w := c.world
+	handle := c.names.intern(text)
+	c.deferred.later = append(c.deferred.later, func() {
+		if c.names.givenTexts[handle] || text == "" || c.names.globals[text] != nil {
+			return
+		}
+		var texts []string
+		for other := range c.names.givenTexts {
+			texts = append(texts, w.texts[other])
+		}
+		slices.Sort(texts)
+		help := "check its spelling"
+		if near := spelling.Nearest(text, texts); near != "" {
+			help = fmt.Sprintf("did you mean %q?", near)
+		}
+		at.Warn(help, "nothing in the scenario has or sets the text %q", text)
+	})
+	return uint64(handle)
+}
+
+func (s *scope) Help(name string) string {
+	switch it := cmp.Or(s.it, s.element.Layout); {
+	case it != nil && (slices.ContainsFunc(it.Fields, func(f script.Field) bool { return f.Name == name }) ||
+		slices.ContainsFunc(it.Derived, func(d script.Derived) bool { return d.Name == name })):
+		return "write it." + name
+	case s.compiler.doc.Section("params").Get(name).Written():
+		return "write params." + name
+	case name == "it" && s.template != nil:
+		return "only a rule with on has it, and the settings whose description says so"
+	case s.template == nil && isOwnName(name):
+		return "this value belongs to no platform"
+	case s.template != nil && s.template.lacks(name):
+		return "it needs the key aboard or room in the carrier's template"
+	}
+	return ""
+}
+
+func (s *scope) Lookup(name string, want script.Type) *script.Expr {
+	if want.Kind == script.Function {
+		if e := s.function(name); e != nil {
+			return e
+		}
+		if name == "known" { // only as a call, and last, so that scenarios may use the word
+			return script.NewFunction(known)
+		}
+	}
+	global := s.compiler.names.global(name, want)
+	if own := s.own(name); own != nil && (global == nil || global.Type != want || own.Type == want || !own.OK()) {
+		return own
+	}
+	if global != nil {
+		return global
+	}
+	if e := s.function(name); e != nil || s.template == nil || !s.template.incomplete() || script.IsBuiltin(name) {
+		return e
+	}
+	return script.Failed()
+}
+
+// own returns what a name means in the platform or the rule, or nil.
+func (s *scope) own(name string) *script.Expr {
+	switch {
+	case name == "params":
+		return s.compiler.values.params()
+	case name == "nobody" || name == "None":
+		return script.ConstantHandle(platformType(), 0)
+	case name == "it" && s.unknownIt:
+		return script.Failed()
+	case name == "it" && s.it != nil:
+		return script.It(s.it)
+	case name == "it" && s.element.Kind != script.Invalid:
+		return script.Field{Type: s.element}.Load(func(f *script.Frame) unsafe.Pointer { return f.It })
+	case s.template == nil:
+		return nil
+	}
+	if v := s.template.variable(name); v != nil {
+		return v.expr()
+	}
+	for _, t := range []*template{s.template, s.compiler.services} {
+		if slot := t.slot(name); slot != nil && !s.withoutParts {
+			return slot.object(s.at)
+		}
+	}
+	for _, a := range s.template.ownAttributes() {
+		if a.name == name {
+			return a.compile(s.compiler)
+		}
+	}
+	return nil
+}
+
+// object compiles the name of a part.
+func (s *Slot) object(user scenario.Node) *script.Expr {
+	if !s.install(user) {
+		return script.Failed()
+	}
+	e := &script.Expr{Type: script.Type{Kind: script.Object, Name: "part"}}
+	for _, m := range s.members {
+		e.Members = append(e.Members, script.Member{Name: m.name, Get: func() *script.Expr {
+			m.used = true
+			return m.expr()
+		}})
+	}
+	return e
+}
+
+func (s *scope) function(name string) *script.Expr {
+	for _, f := range functions() {
+		if f.name == name && (f.anywhere || s.template != nil && (name == "aboard" || !s.template.lacks(name))) {
+			return script.NewFunction(func(c *script.Call) *script.Expr { return f.compile(s, c) })
+		}
+	}
+	if e := s.compiler.names.global(name, script.Type{Kind: script.Function}); e != nil && e.Call != nil {
+		return e
+	}
+	return nil
+}
+
+func (s *scope) Names() []string {
+	var names []string
+	if t := s.template; t != nil {
+		names = t.variableNames()
+		for _, slot := range slices.Concat(t.slots, s.compiler.services.slots) {
+			names = append(names, slot.name)
+		}
+		for _, a := range t.ownAttributes() {
+			names = append(names, a.name)
+		}
+	}
+	for _, f := range functions() {
+		if s.template != nil || f.anywhere {
+			names = append(names, f.name)
+		}
+	}
+	return slices.Concat(names, []string{"params", "nobody"}, s.compiler.names.declared)
+}
+
+// Convert lets a record stand for its platform or its position, a platform for its position, and a
+// fixed text for what it names.
+func (s *scope) Convert(e *script.Expr, to script.Type, at script.Place) *script.Expr {
+	switch m := s.compiler.messages.ofType(e.Type); {
+	case m != nil && to.Kind == script.Record && to.Layout == m.layout: // from outside, with bounds
+		return &script.Expr{Type: to, Record: e.Record}
+	case e.Type.Kind == script.Record && (to == platformType() || to == positionType()):
+		fields := slices.DeleteFunc(slices.Clone(e.Type.Layout.Fields), func(f script.Field) bool { return f.Type != to })
+		for _, f := range fields {
+			if len(fields) == 1 || f.Name == "id" || f.Name == "position" {
+				return ofSomebody(e, f, at)
+			}
+		}
+	case e.Type == platformType() && to == positionType() && s.template != nil:
+		return s.positionOf(e, at)
+	case e.Type == textType() && e.Const:
+		if named := s.compiler.names.global(s.compiler.world.String(Text(e.Handle(nil))), to); named != nil && named.Type == to {
+			return named
+		}
+	}
+	return nil
+}
+
+// ofSomebody compiles a field that a record stands for. A missing contact has no position.
+func ofSomebody(record *script.Expr, field script.Field, at script.Place) *script.Expr {
+	id, ok := record.Type.Layout.Field("id")
+	if field.Type != positionType() {
+		return field.Load(record.Record)
+	}
+	hasID := ok && id.Type == platformType()
+	return field.Load(func(f *script.Frame) unsafe.Pointer {
+		memory := record.Record(f)
+		if math.IsNaN(*(*float64)(unsafe.Add(memory, field.Offset))) {
+			at.Fail(f, "the position is unknown: test it with known(...) first")
+		}
+		if hasID && *(*sim.EntityID)(unsafe.Add(memory, id.Offset)) == 0 {
+			at.Fail(f, "there is no such contact, so it has no position: test its id against nobody first; "+
+				"no sensor has one at the start")
+		}
+		return memory
+	})
+}
+
+func (s *scope) Members(of *script.Expr, at script.Place) (list []script.Member) {
+	switch {
+	case of.Type == positionType():
+		return s.coordinates(of)
+	case of.Type != platformType() || s.template == nil:
+		return nil
+	}
+	layout := s.compiler.common.layoutOf(contactType())
+	field := func(get func(script.Memory) *script.Expr) func() *script.Expr {
+		return func() *script.Expr {
+			e := get(s.contact(of, at))
+			e.Drifts = true // it changes with the other's events
+			return e
+		}
+	}
+	for _, f := range layout.Fields {
+		get := field(f.Load)
+		if f.Name == "position" {
+			get = func() *script.Expr { return s.positionOf(of, at) }
+		}
+		list = append(list, script.Member{Name: f.Name, Get: get})
+	}
+	for _, d := range layout.Derived {
+		list = append(list, script.Member{Name: d.Name, Get: field(d.Get)})
+	}
+	return list
+}
+
+// coordinates lists the members of a position.
+func (s *scope) coordinates(of *script.Expr) (list []script.Member) {
+	w := s.compiler.world
+	for axis, name := range w.axisNames() {
+		pick := func(v sim.Vec) float64 { return [...]float64{v.X, v.Y, v.Z}[axis] }
+		list = append(list, script.Member{Name: name, Get: func() *script.Expr {
+			e := &script.Expr{Type: w.axisType(axis), Number: func(f *script.Frame) float64 { return pick(of.Vec(f)) }}
+			if s.compiler.ownPositions[of] && (axis == 2 || w.space.Spec().Kind == sim.Plane) {
+				e.Rate = func(f *script.Frame) float64 { return pick(w.space.Velocity(platformOf(f).core.Motion, f.Now)) }
+			}
+			return e.From(of)
+		}})
+	}
+	return list
+}
+
+// attribute is a name that every platform has.
+type attribute struct {
+	name, doc string
+	compile   func(c *compiler) *script.Expr
+}
+
+func isOwnName(name string) bool {
+	return name == "nobody" || slices.ContainsFunc(ownAttributes(), func(a attribute) bool { return a.name == name })
+}
+
+func ownAttributes() []attribute {
+	number := func(unit string, get func(p *Platform) float64) func(*compiler) *script.Expr {
+		return func(*compiler) *script.Expr {
+			return &script.Expr{Type: script.NumberOf(unit), Number: func(f *script.Frame) float64 { return get(platformOf(f)) }}
+		}
+	}
+	handle := func(typeName string, get func(p *Platform) uint64) func(*compiler) *script.Expr {
+		return func(*compiler) *script.Expr {
+			return &script.Expr{Type: script.HandleOf(typeName), Handle: func(f *script.Frame) uint64 { return get(platformOf(f)) }}
+		}
+	}
+	return []attribute{
+		{"now", "the time since the start", func(*compiler) *script.Expr {
+			return &script.Expr{Type: secondsType(), Drifts: true, Rate: func(*script.Frame) float64 { return 1 },
+				Number: func(f *script.Frame) float64 { return f.Now.Seconds() }}
+		}},
+		{"self", "the platform", handle(platformName, func(p *Platform) uint64 { return uint64(p.ID()) })},
+		{"parent", "the platform that has launched or spawned it, or nobody", handle(platformName, func(p *Platform) uint64 { return uint64(p.Parent()) })},
+		{"name", "its name", handle(script.Text, func(p *Platform) uint64 { return uint64(p.Name()) })},
+		{"position", "where it is", (*compiler).ownPosition},
+		{"speed", "its speed", number("m/s", func(p *Platform) float64 { return p.world.Speed(p.core.Motion, p.Now()) })},
+		{"course", "its direction, clockwise from north", func(c *compiler) *script.Expr {
+			e := number("deg", func(p *Platform) float64 { return p.world.Course(p.core.Motion, p.Now()) })(c)
+			e.Drifts = c.world.earth
+			return e
+		}},
+		{"side", "its side; can be set", publicHandle(sideName, func(p *Platform) *uint32 { return &p.core.Public.Side })},
+		{"status", "a text that others see; can be set", publicHandle(script.Text, func(p *Platform) *uint32 { return &p.core.Public.Status })},
+		{"strength", "how many units it stands for, at least 0; can be set", publicNumber(func(p *Platform) *float64 { return &p.core.Public.Strength })},
+		{"signature", "a number that others see, for the probability of a sensor; at least 0; can be set", publicNumber(func(p *Platform) *float64 { return &p.core.Public.Signature })},
+	}
+}
+
+func (c *compiler) ownPosition() *script.Expr {
+	e := &script.Expr{Type: positionType(), Drifts: true, Vec: func(f *script.Frame) sim.Vec { return platformOf(f).Position() }}
+	c.ownPositions[e] = true
+	return e
+}
+
+func publicHandle(typeName string, field func(*Platform) *uint32) func(*compiler) *script.Expr {
+	return func(*compiler) *script.Expr {
+		return &script.Expr{Type: script.HandleOf(typeName), Handle: func(f *script.Frame) uint64 { return uint64(*field(platformOf(f))) },
+			Assign: func(value *script.Expr) func(*script.Frame) {
+				return func(f *script.Frame) { setPublic(platformOf(f), field(platformOf(f)), uint32(value.Handle(f))) }
+			}}
+	}
+}
+
+func publicNumber(field func(*Platform) *float64) func(*compiler) *script.Expr {
+	return func(*compiler) *script.Expr {
+		e := &script.Expr{Type: plainType(), Number: func(f *script.Frame) float64 { return *field(platformOf(f)) },
+			Assign: func(value *script.Expr) func(*script.Frame) {
+				return func(f *script.Frame) { setPublic(platformOf(f), field(platformOf(f)), math.Max(value.Number(f), 0)) }
+			}}
+		return e.Within(0, math.Inf(1))
+	}
+}

@@ -1,0 +1,148 @@
+package platform
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/sim"
+)
+
+const maxSeries = 500
+
+// defineSeries declares a series to the engine.
+func (out *outputs) defineSeries(o *series, doc string) *series {
+	w := out.world
+	kind, unit := sim.SeriesKind(slices.Index(seriesFunctions(), o.function)), o.typ.Dim.Unit()
+	switch {
+	case o.labeled():
+		o.keyed = sim.DefineKeyedSeries(out.builder, kind, o.name, unit, doc, func(key uint64) string { return w.labelText(o.label, key) })
+	case kind == sim.CounterSeries:
+		o.counter = sim.DefineCounter(out.builder, o.name, unit, doc)
+	case kind == sim.SampleSeries:
+		o.sample = sim.DefineSample(out.builder, o.name, unit, doc)
+	default:
+		o.gauge = sim.DefineGauge(out.builder, o.name, unit, doc, 0)
+	}
+	return o
+}
+
+// labelKey compiles the key of a label. It returns nil after a problem.
+func labelKey(c *script.Call, label *script.Expr) func(*script.Frame) uint64 {
+	switch {
+	case label.Type.Kind == script.Handle:
+		return label.Handle
+	case label.Type.Kind == script.Bool:
+		return func(f *script.Frame) uint64 {
+			if label.Bool(f) {
+				return 1
+			}
+			return 0
+		}
+	case label.Type == plainType():
+		return func(f *script.Frame) uint64 {
+			x := label.Number(f)
+			if x != math.Trunc(x) || math.Abs(x) > 1<<53 {
+				c.Fail(f, "the label is %g, which is not a whole number: use floor(...) or round(...)", x)
+			}
+			return uint64(int64(x))
+		}
+	case label.OK():
+		c.Report("use a text, a name such as a side, a platform, true or false, or a whole number such as floor(now / (1 h))",
+			"%v cannot be a label", label.Type)
+	}
+	return nil
+}
+
+// seriesOf returns the series that a call names, and the key of its label. They must not be used
+// after a problem.
+func (s *scope) seriesOf(call *script.Call, value *script.Expr) (*series, func(*script.Frame) uint64) {
+	c := s.compiler
+	w := c.world
+	name := call.Word("name")
+	label, key := script.Type{}, func(*script.Frame) uint64 { return 0 }
+	if call.Has("label") {
+		e := call.Arg("label", script.Type{})
+		if label, key = e.Type, labelKey(call, e); key != nil && e.Const {
+			key(nil) // reports a fraction
+		}
+	}
+	if name == "" || !value.OK() || key == nil {
+		c.outputs.brokenSeries = append(c.outputs.brokenSeries, name)
+		return nil, nil
+	}
+	if e := s.own(name); e != nil && e.Type.Kind == script.Handle && !call.Has("label") {
+		call.Warn("choose another name; for results by "+name+", add label="+name, "this is one series called %s, whatever the value of %[1]s", name)
+	}
+	if o := firstWith(w.series, func(o *series) bool { return o.name == name }); o != nil {
+		switch {
+		case o.function != call.Name || o.typ != value.Type && !script.FitsAnyUnit(value):
+			call.Report("choose another name, or check the units", "%s is given %v by %s at %v", name, o.typ, o.function, o.first)
+		case o.label != label:
+			call.Report("give it a label of one type everywhere, or none", "%s is labelled differently at %v", name, o.first)
+		}
+		return o, key
+	}
+	if !isScriptName(name) || c.outputs.isResult(name) || len(w.series) == maxSeries {
+		call.Report(fmt.Sprintf("use letters, digits and _, and at most %d names; platforms, strength and those of other results are taken", maxSeries),
+			"%q cannot name a series", name)
+		return nil, nil
+	}
+	o := c.outputs.defineSeries(&series{name: name, function: call.Name, typ: value.Type, label: label, first: call.Place}, "")
+	w.series = append(w.series, o)
+	return o, key
+}
+
+// isResult reports whether a name is taken among the results and tables.
+func (out *outputs) isResult(name string) bool {
+	return name == "platforms" || name == "strength" || out.table(name) != nil ||
+		slices.ContainsFunc(out.world.figures, func(g figure) bool { return strings.HasPrefix(g.name, name+".") }) ||
+		slices.ContainsFunc(out.world.series, func(o *series) bool { return o.name == name || strings.HasPrefix(o.name, name+".") })
+}
+
+func (s *scope) count(c *script.Call) *script.Expr {
+	c.Takes("name", "n", "label")
+	n := script.Constant(plainType(), 1)
+	if c.Has("n") {
+		n = c.Arg("n", plainType())
+	}
+	o, key := s.seriesOf(c, n)
+	return script.NewAction(func(f *script.Frame) {
+		x := n.Number(f)
+		if x != math.Trunc(x) || math.Abs(x) > 1<<53 {
+			c.Fail(f, "count is given %g, which is not a whole number: use observe, and take the sum", x)
+		}
+		o.write(platformOf(f).context, sim.OpAdd, key(f), x)
+	})
+}
+
+func (s *scope) observe(c *script.Call) *script.Expr {
+	c.Takes("name", "value", "label")
+	return s.write(c, "value", sim.OpSet)
+}
+
+func (s *scope) gauge(c *script.Call) *script.Expr {
+	c.Takes("name", "value", "by", "label")
+	switch {
+	case !c.Has("by"):
+		return s.write(c, "value", sim.OpSet)
+	case c.Has("value"):
+		return c.Report("keep one; a label is written label=...", "gauge has both a value and by")
+	}
+	return s.write(c, "by", sim.OpAdd)
+}
+
+// write compiles a call that gives the number in one of its arguments to a series.
+func (s *scope) write(c *script.Call, param string, op sim.Op) *script.Expr {
+	value := c.Number(param)
+	o, key := s.seriesOf(c, value)
+	return script.NewAction(func(f *script.Frame) {
+		x := value.Number(f)
+		if math.IsInf(x, 0) {
+			c.Fail(f, "%s is given %g, which is not finite: test the value first", c.Name, x)
+		}
+		o.write(platformOf(f).context, op, key(f), x)
+	})
+}

@@ -1,0 +1,148 @@
+package platform
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+)
+
+func (c *compiler) readSides() {
+	for i, name := range relationNames() {
+		c.names.declareHandle(relationName, name, scenario.Node{}, i)
+	}
+	var entries []scenario.Entry
+	for _, section := range c.source.sections("sides") {
+		if section.IsMapping() {
+			entries = append(entries, section.Entries()...)
+			continue
+		}
+		for _, item := range section.Items() {
+			entries = append(entries, scenario.Entry{Key: item.Text(), Value: item.Key()})
+		}
+	}
+	if len(entries) > maxSides {
+		entries[maxSides].Value.Key().Errorf("tell platforms apart by groups", "a scenario has at most %d sides", maxSides)
+		entries = entries[:maxSides]
+	}
+	for i, e := range entries {
+		ValidName(e.Key, e.Value.Key())
+		c.world.sides.names, c.world.sides.initial[i+1][i+1] = append(c.world.sides.names, e.Key), Friendly
+		c.names.declareHandle(sideName, e.Key, e.Value.Key(), i+1)
+	}
+	c.readRelations(entries)
+}
+
+// readRelations reads how the sides regard each other. A relation is mutual unless both state one.
+func (c *compiler) readRelations(entries []scenario.Entry) {
+	var stated [maxSides + 1][maxSides + 1]bool
+	for i, e := range entries {
+		e.Value.Known(relationNames()...)
+		for relation, name := range relationNames() {
+			for _, item := range e.Value.Get(name).Items() {
+				own, other := i+1, c.values.handle(item, sideName)
+				if other == 0 {
+					continue
+				}
+				if stated[own][other] {
+					item.Errorf("keep one", "%s has two relations to %s", e.Key, item.Text())
+				}
+				stated[own][other], c.world.sides.initial[own][other] = true, Relation(relation)
+				if !stated[other][own] {
+					c.world.sides.initial[other][own] = Relation(relation)
+				}
+			}
+		}
+	}
+}
+
+// checkRelation warns of a selection by a relation that no side can have.
+func (c *compiler) checkRelation(at scenario.Node, r Relation) {
+	has := func(row [maxSides + 1]Relation) bool { return slices.Contains(row[:], r) }
+	if c.world.sides.changes == nil && !slices.ContainsFunc(c.world.sides.initial[:], has) {
+		name := relationNames()[r]
+		at.Warnf("say who is, as in \"sides: {blue: {"+name+": [red]}, red: {}}\"", "no side is %s, so this chooses nobody", name)
+	}
+}
+
+// setRelation compiles set_relation.
+func (s *scope) setRelation(c *script.Call) *script.Expr {
+	c.Takes("side", "relation")
+	w, sides := s.compiler.world, &s.compiler.world.sides
+	side, relation := c.Arg("side", script.HandleOf(sideName)).Handle, c.Arg("relation", script.HandleOf(relationName)).Handle
+	if sides.changes == nil {
+		sides.changes = new([maxSides + 1][maxSides + 1]*sim.Total)
+	}
+	return script.NewAction(func(f *script.Frame) {
+		p := platformOf(f)
+		change := relationChange{p.Side(), Side(side(f)), Relation(relation(f))}
+		total := sides.changes[change.Side][change.Toward]
+		if total == nil {
+			c.Fail(f, "a platform without a side has no relations: give both platforms one")
+		}
+		if p.Relation(change.Toward) != change.Relation {
+			total.Add(p.context, float64(4*(total.Read(p.context).Count+1)+int64(change.Relation)))
+			// The news must arrive just when the total shows the change.
+			sides.changed.Broadcast(p.context, sides.listeners, w.leastDelay, change)
+			sides.changed.Schedule(p.context, w.leastDelay, change)
+		}
+	})
+}
+
+// defineRelations declares what changes of relations need, if a rule makes any.
+func (c *compiler) defineRelations() {
+	w := c.world
+	s := &w.sides
+	if s.changes == nil {
+		return
+	}
+	for i, own := range s.names {
+		for k, other := range s.names {
+			s.changes[i+1][k+1] = sim.DefineTotal(c.builder, fmt.Sprintf("%s toward %s", own, other), "", "")
+		}
+	}
+	var kinds sim.KindSet
+	for _, t := range w.templates {
+		if t.watchers != nil || t.conditions != nil || s.signal.Heard(t.handle) {
+			kinds |= t.kind.Set()
+		}
+	}
+	s.listeners = sim.DefineGroup(c.builder, "relations", kinds)
+	s.changed = defineEvent(c, "relation-changed", sim.System, func(p *Platform, change relationChange) {
+		s.signal.Raise(p, change)
+		if change.Side == p.Side() {
+			for _, f := range p.template.changed {
+				f(p)
+			}
+		}
+	})
+}
+
+// readGroups reads the list of groups, which only those without members at the start need.
+func (c *compiler) readGroups() {
+	for _, section := range c.source.sections("groups") {
+		for _, item := range section.Items() {
+			c.group(item)
+		}
+	}
+}
+
+// group returns the group of a name, which exists by being mentioned.
+func (c *compiler) group(node scenario.Node) Group {
+	w := c.world
+	name := c.source.resolved(node).Text()
+	switch i := slices.Index(w.groups, name); {
+	case i >= 0:
+		return Group(i + 1)
+	case !node.IsText() || !ValidName(name, node):
+		return 0
+	case len(w.groups) == maxGroups:
+		node.Errorf("keep the rest in a variable, or in the status", "a scenario has at most %d groups", maxGroups)
+		return 0
+	}
+	w.groups = append(w.groups, name)
+	c.names.declareHandle(groupName, name, node, len(w.groups))
+	return Group(len(w.groups))
+}

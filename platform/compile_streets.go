@@ -1,0 +1,157 @@
+package platform
+
+import (
+	"errors"
+	"reflect"
+	"slices"
+	"strconv"
+	"sync"
+
+	"github.com/simnode/simnode/geo"
+	"github.com/simnode/simnode/internal/geo/geodata"
+	"github.com/simnode/simnode/internal/geo/streets"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+)
+
+// streetFile is a file of roads or of nodes. The runs of a sweep share it.
+type streetFile struct {
+	data   []byte
+	format streets.Format
+	// made holds a function that returns the network, by its streetKey.
+	made sync.Map
+}
+
+// streetKey is what a network depends on besides its file of roads.
+type streetKey struct {
+	streets.Options
+	nodes *streetFile
+}
+
+func (gf *geoFiles) streetFile(node scenario.Node) (*streetFile, bool) {
+	return scenario.ReadGeographic(gf.source.resolved(node), func(data []byte) (*streetFile, error) {
+		return &streetFile{data: data, format: streets.FormatOf(data)}, nil
+	})
+}
+
+// readStreets implements World.ReadStreets.
+func (gf *geoFiles) readStreets(file, nodes scenario.Node, profile string) (*geo.Streets, bool) {
+	f, ok := gf.streetFile(file)
+	if !ok {
+		return nil, false
+	}
+	key := streetKey{Options: streets.Options{Profile: profile, Earth: gf.world.earth}}
+	var places *streets.Places
+	if nodes.Exists() && (f.format == streets.OSM || f.format == streets.Features) {
+		nodes.Warnf("remove it", "not used, because %s has the positions", gf.source.resolved(file).Text())
+	} else if nodes.Exists() {
+		if key.nodes, places, ok = gf.readJunctions(nodes); !ok {
+			return nil, false
+		}
+	}
+	options := key.Options
+	options.Team = gf.doc.Team()
+	read, ok := gf.streetReader(file, f, options, places)
+	if !ok {
+		return nil, false
+	}
+	made, _ := f.made.LoadOrStore(key, sync.OnceValues(read))
+	network, err := made.(func() (*geo.Streets, error))()
+	if !gf.streetsAccepted(file, f, err) {
+		return nil, false
+	}
+	if !slices.Contains(gf.networks, network) {
+		gf.networks = append(gf.networks, network)
+		gf.noteSystem(file, streets.ConversionOf(network))
+		gf.warn(file, network.Warnings...)
+		gf.noteSystem(file, streets.ConversionOf(network))
+		for _, note := range network.Notes {
+			gf.doc.Note("%s: %s", gf.source.resolved(file).Text(), note)
+		}
+		for _, l := range network.Links {
+			for _, at := range l.Shape {
+				gf.extent.extend(gf.world.fitted(at))
+			}
+		}
+	}
+	return network, true
+}
+
+// roadsOf returns the roads for cars in OpenStreetMap as a graph of one-way edges.
+func roadsOf(data []byte, earth bool) (*Roads, error) {
+	network, err := streets.Options{Profile: streets.Cars, Earth: earth}.Read(data, nil)
+	if err != nil {
+		return nil, err
+	}
+	roads, names := &Roads{warnings: network.Warnings, conversion: streets.ConversionOf(network)}, map[sim.Vec]string{}
+	node := func(at sim.Vec) string {
+		if names[at] == "" {
+			names[at] = strconv.Itoa(len(names) + 1)
+			roads.Spec.Nodes, roads.Spec.Positions = append(roads.Spec.Nodes, names[at]), append(roads.Spec.Positions, at)
+		}
+		return names[at]
+	}
+	for _, l := range network.Links {
+		for i, at := range l.Shape[1:] {
+			if at != l.Shape[i] {
+				roads.Spec.Edges = append(roads.Spec.Edges, sim.Edge{From: node(l.Shape[i]), To: node(at), OneWay: true})
+				roads.Limits = append(roads.Limits, l.Length/l.FreeTime)
+			}
+		}
+	}
+	return roads, nil
+}
+
+// streetReader reads what only a scenario can read, and returns the function that does the rest.
+func (gf *geoFiles) streetReader(file scenario.Node, f *streetFile, o streets.Options, places *streets.Places) (func() (*geo.Streets, error), bool) {
+	switch f.format {
+	case streets.Table:
+		table, ok := gf.source.resolved(file).Table(reflect.TypeFor[streets.Row]())
+		return func() (*geo.Streets, error) { return o.FromRows(table.Rows.Interface().([]streets.Row), places) }, ok
+	case streets.Features:
+		lines, ok := readGeographic(gf, file, geodata.Read)
+		return func() (*geo.Streets, error) { return o.FromLines(lines) }, ok
+	}
+	return func() (*geo.Streets, error) { return o.Read(f.data, places) }, true
+}
+
+// streetsAccepted is fileAccepted, but finds the line of a table's row.
+func (gf *geoFiles) streetsAccepted(file scenario.Node, f *streetFile, err error) bool {
+	if p, ok := errors.AsType[*geodata.Problem](err); ok && f.format == streets.Table && p.Line > 0 {
+		table, _ := gf.source.resolved(file).Table(reflect.TypeFor[streets.Row]())
+		table.Cell(p.Line-1, "from", "").Errorf(p.Help, "%s", p.Text)
+		return false
+	}
+	return gf.accepted(file, err)
+}
+
+func (gf *geoFiles) readJunctions(node scenario.Node) (*streetFile, *streets.Places, bool) {
+	f, ok := gf.streetFile(node)
+	if !ok {
+		return nil, nil, false
+	} else if f.format != streets.Table {
+		places, ok := readGeographic(gf, node, func(data []byte, _ bool) (*streets.Places, error) { return streets.ReadPlaces(data) })
+		return f, places, ok
+	}
+	row := reflect.TypeFor[sim.Node]()
+	if gf.world.earth {
+		row = reflect.TypeFor[sim.EarthNode]()
+	}
+	table, ok := gf.source.resolved(node).Table(row)
+	if !ok {
+		return nil, nil, false
+	}
+	var names []string
+	var positions []sim.Vec
+	switch rows := table.Rows.Interface().(type) {
+	case []sim.Node:
+		names, positions = sim.NodesOf(rows)
+	case []sim.EarthNode:
+		names, positions = sim.NodesOf(rows)
+	}
+	places := &streets.Places{Junctions: make([]streets.Junction, 0, len(names))}
+	for i, name := range names {
+		places.Junctions = append(places.Junctions, streets.Junction{Name: name, At: positions[i]})
+	}
+	return f, places, true
+}

@@ -1,0 +1,138 @@
+package platform
+
+import (
+	"math"
+	"sync"
+
+	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/sim"
+)
+
+// survey completes the prospects of all templates, once, if a part asks for them.
+type survey struct {
+	world    *World
+	roster   *roster
+	services *template
+	// inheritances pass prospects on to the templates that are spawned.
+	inheritances []func()
+	once         sync.Once
+}
+
+// prospect is what the scenario says before the run about the platforms of a template. It is only
+// for warnings, and leaves out what scripts compute and what comes from outside.
+type prospect struct {
+	// altitudes holds the least and the greatest, or nothing.
+	altitudes []float64
+	// sides and groups have a bit for each that a platform starts with.
+	sides, groups uint32
+}
+
+func (p *prospect) addAltitudes(altitudes ...float64) {
+	const unbounded = 1e9 // the limit of a mover's altitude, in metres
+	for _, z := range altitudes {
+		if p.altitudes == nil && math.Abs(z) < unbounded {
+			p.altitudes = []float64{z, z}
+		} else if math.Abs(z) < unbounded {
+			p.altitudes[0], p.altitudes[1] = min(p.altitudes[0], z), max(p.altitudes[1], z)
+		}
+	}
+}
+
+// sendTo notes the altitudes of a length, position or route to which a script sends platforms.
+func (t *template) sendTo(e *script.Expr) {
+	switch {
+	case e == nil || t.compiler.scripts.Guard == script.Unreachable:
+	case e.Const && e.Type.Kind == script.Position:
+		t.prospect.addAltitudes(e.Vec(nil).Z)
+	case e.Const && e.Type == script.HandleOf(routeName):
+		for _, at := range t.world.Points(Route(e.Handle(nil))) {
+			t.prospect.addAltitudes(at.Z)
+		}
+	case e.Type.Kind == script.Number || e.Type.Kind == script.Position:
+		t.prospect.addAltitudes(e.Range())
+	}
+}
+
+// Climbs declares altitudes, in metres, to which the part takes its platform.
+func (s *Slot) Climbs(altitudes ...float64) { s.template.prospect.addAltitudes(altitudes...) }
+
+// Climbs is Slot.Climbs for an argument that is an altitude, a position or a route.
+func (u Use) Climbs(s *Slot, argument string) { s.template.sendTo(u.values[argument]) }
+
+// Meets calls f at the end of setup for each template whose platforms a selection may choose as
+// they start. The known altitudes of the two templates differ by least to most metres.
+func (s *Slot) Meets(whom Selection, f func(other Template, least, most float64)) {
+	c := s.compiler
+	w := c.world
+	own := &s.template.prospect
+	c.deferred.last = append(c.deferred.last, func() {
+		c.survey.once.Do(c.survey.complete)
+		for _, t := range w.templates {
+			switch a, b := own.altitudes, t.prospect.altitudes; {
+			case !w.Includes(whom, t.handle) || !c.survey.mayChoose(whom, own, &t.prospect) || t == s.template && s.Single():
+			case a == nil || b == nil:
+				f(t.handle, 0, 0)
+			default:
+				f(t.handle, max(a[0]-b[1], b[0]-a[1], 0), max(a[1]-b[0], b[1]-a[0]))
+			}
+		}
+	})
+}
+
+// mayChoose is Platform.Matches for the sides and groups of two templates.
+func (sv *survey) mayChoose(s Selection, own, other *prospect) bool {
+	for from, row := range sv.world.sides.initial {
+		for to, relation := range row {
+			if own.sides>>from&1 != 0 && other.sides>>to&1 != 0 &&
+				(s.selection == nil || s.admits(uint32(to), other.groups) && (s.relations == 0 || s.relations>>relation&1 != 0)) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// complete completes the prospects with starts, tracks and what spawned platforms inherit.
+func (sv *survey) complete() {
+	altitude := func(at sim.Vec) float64 { return at.Z }
+	for _, s := range sv.services.slots {
+		if terrain, ok := s.provided.(Terrain); ok && sv.world.earth {
+			altitude = func(at sim.Vec) float64 { return max(at.Z, terrain.Height(at)) }
+		}
+	}
+	for _, b := range sv.roster.batches {
+		p := &b.template.prospect
+		for i, at := range b.positions {
+			p.addAltitudes(altitude(at))
+			p.sides, p.groups = p.sides|1<<b.publicOf(i).Side, p.groups|b.publicOf(i).Groups
+		}
+		for _, track := range b.tracks {
+			for _, report := range track.Reports {
+				p.addAltitudes(altitude(report.Position))
+			}
+		}
+	}
+	for range sv.world.templates { // each round reaches one more generation
+		for _, inherit := range sv.inheritances {
+			inherit()
+		}
+	}
+}
+
+// spawnedBy notes that a script of another template spawns t at a position.
+func (t *template) spawnedBy(parent *template, at *script.Expr) {
+	c := t.compiler
+	p := &t.prospect
+	if t.sendTo(at); c.scripts.Guard == script.Unreachable {
+		return
+	}
+	c.survey.inheritances = append(c.survey.inheritances, func() {
+		sides := parent.prospect.sides
+		if t.public.Side != 0 && sides != 0 {
+			sides = 1 << t.public.Side
+		}
+		if p.sides, p.groups = p.sides|sides, p.groups|t.public.Groups|parent.prospect.groups; c.ownPositions[at] {
+			p.addAltitudes(parent.prospect.altitudes...)
+		}
+	})
+}

@@ -1,0 +1,132 @@
+package platform
+
+import (
+	"math"
+	"regexp"
+	"slices"
+
+	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/scenario"
+)
+
+// variable is one of a template's vars.
+type variable struct {
+	script.Field
+	// list is nil unless it is one.
+	list    *script.ListVariable
+	bit     uint64
+	initial *script.Expr
+	set     func(*script.Frame)
+	// low and high bound the values that a number starts with. They are bounds of the variable if
+	// steady is set: all those values are known, and nothing changes it.
+	low, high float64
+	steady    bool
+	// tracked is set if a recorded track may change the variable, within those bounds.
+	tracked bool
+}
+
+func (t *template) variable(name string) *variable {
+	return firstWith(t.vars, func(v *variable) bool { return v.Name == name })
+}
+
+func (t *template) variableNames() []string {
+	return namesOf(t.vars, func(v *variable) string { return v.Name })
+}
+
+// readVariables declares the variables. Each has the type of its initial value, which may use
+// earlier ones.
+func (t *template) readVariables() {
+	for _, e := range t.merged("vars") {
+		if len(t.vars) == maxVariables {
+			e.Value.Key().Errorf("", "a template has at most %d variables", maxVariables)
+			break
+		}
+		if t.checkName(e.Key, e.Value.Key()); t.slot(e.Key) != nil {
+			e.Value.Key().Errorf("choose another name", "%s has a part called %q", t.name, e.Key)
+		}
+		in := t.scope()
+		in.withoutParts = true
+		list, value := t.firstValue(e, in)
+		v := &variable{Field: script.Field{Name: e.Key, Type: value.Type}, list: list, bit: 1 << len(t.vars), initial: value}
+		if value.OK() {
+			if v.Offset = t.addField(e.Key, goType(v.Type)); list != nil {
+				list.Field = v.Field
+			}
+			v.set = v.Variable().Assign(value)
+			v.low, v.high = math.Inf(1), math.Inf(-1)
+			v.mayStartWith(value)
+		}
+		t.vars = append(t.vars, v)
+	}
+	t.readCargo()
+}
+
+// firstValue compiles the initial value of a variable, and describes it if it is a list.
+func (t *template) firstValue(e scenario.Entry, in *scope) (*script.ListVariable, *script.Expr) {
+	c := t.compiler
+	switch {
+	case e.Value.Get("list").Written():
+		return c.values.readList(e.Value, in)
+	case e.Value.Get("message").Written():
+		return nil, c.values.blankMessage(e.Value)
+	case e.Value.IsList():
+		e.Value.Errorf("write a list as {list: number, max: 10, values: [1, 2]}, and a position as {x: ..., y: ...}", "the type is not known")
+		return nil, script.Failed()
+	}
+	value := c.values.textOrExpression(e.Value, in, script.Type{})
+	if value.OK() && (value.Type.Words() == 0 || value.Type.Kind == script.Record) {
+		e.Value.Errorf("write {list: TYPE, max: 10}, or {message: NAME}", "a variable cannot start as %v", value.Type)
+		value = script.Failed()
+	}
+	return nil, value
+}
+
+// Variable compiles the variable, which scripts can read and assign.
+func (v *variable) Variable() *script.Expr {
+	if v.list != nil && v.initial.OK() {
+		return v.list.Expr()
+	}
+	return v.Field.Variable()
+}
+
+func (v *variable) mayStartWith(value *script.Expr) {
+	if v.Type.Kind == script.Number {
+		v.mayHold(value.Range())
+	}
+}
+
+func (v *variable) mayHold(low, high float64) { v.low, v.high = min(v.low, low), max(v.high, high) }
+
+// assignmentPattern matches an assignment, and an argument of spawn or launch.
+var assignmentPattern = regexp.MustCompile(`([\pL_][\pL\d_]*)[\s)\\]*[-+*/%]*=(?:[^=]|$)`)
+
+// findSteadyVariables lets a setting such as a speed take its bounds from a variable. Parts are
+// installed before rules are compiled, so the rules are only searched.
+func (c *compiler) findSteadyVariables() {
+	assigned := map[string]bool{}
+	for _, d := range c.definitions.list {
+		for _, g := range assignmentPattern.FindAllStringSubmatch(c.names.scriptsOf(d), -1) {
+			assigned[g[1]] = true
+		}
+	}
+	for _, t := range c.world.templates {
+		tracked := slices.ContainsFunc(c.roster.batches, func(b *batch) bool { return b.template == t && b.tracks != nil })
+		for _, v := range t.vars {
+			v.tracked = tracked
+			v.steady = v.Type.Kind == script.Number && !assigned[v.Name]
+		}
+	}
+}
+
+// expr compiles the variable's name.
+func (v *variable) expr() *script.Expr {
+	switch {
+	case v.Type.Kind == script.Invalid:
+		return script.Failed()
+	case v.steady:
+		e := v.Variable()
+		e.Lasting = !v.tracked
+		return e.Within(v.low, v.high)
+	}
+	return v.Variable()
+}

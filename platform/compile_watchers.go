@@ -1,0 +1,75 @@
+package platform
+
+import (
+	"slices"
+
+	"github.com/simnode/simnode/fp"
+	"github.com/simnode/simnode/sim"
+)
+
+// minReview is the shortest time between two reviews, unless a small torus needs a shorter one.
+const minReview = 10 * sim.Second
+
+func addWatcher(v *watcher) *watcher {
+	if v.whom.selection != nil {
+		v.whom.idle = false
+	}
+	v.template.watchers = append(v.template.watchers, v)
+	return v
+}
+
+// derive sets reach and period. Others are seen a lookahead late, and are told a lookahead late.
+func (v *watcher) derive(w *World, speed float64) {
+	v.reach, v.period = min(v.radius, w.everywhere), sim.Forever
+	if speed == 0 || v.radius > w.everywhere {
+		return
+	}
+	late := fp.Unfused(2 * w.lookahead.Seconds())
+	usual := max(v.radius/speed/4, minReview.Seconds())
+	period := min(usual, fp.Unfused((w.everywhere-v.radius)/speed/2)-late)
+	if w.earth && period < minReview.Seconds() {
+		period = usual // the reach covers the whole earth, so nobody can come from beyond it
+	}
+	if period < w.lookahead.Seconds() && w.space.Spec().Kind == sim.Torus {
+		v.at.Errorf("make the space larger, or the distance or the lookahead smaller",
+			"a distance of %g m cannot be watched on so small a torus at %g m/s", v.radius, speed)
+	}
+	period = max(period, w.lookahead.Seconds())
+	v.period, v.reach = sim.FromSeconds(period), min(v.radius+fp.Unfused(2*speed*(period+late)), w.everywhere)
+}
+
+// joinWatchers gives each template its audience, and both sides the range that they need.
+func (c *compiler) joinWatchers(speed float64) {
+	w := c.world
+	for _, t := range w.templates {
+		for _, v := range t.watchers {
+			v.derive(w, speed)
+			t.looks.raise(v.reach, v.at.Path())
+			for _, seen := range w.templates {
+				if w.Includes(v.whom, seen.handle) {
+					seen.addAudience(v)
+				}
+			}
+		}
+	}
+	if slices.ContainsFunc(w.templates, func(t *template) bool { return t.watchers != nil }) {
+		w.told = defineEvent(c, "changed-nearby", sim.System, func(p *Platform, _ sim.None) {
+			for _, v := range p.template.watchers {
+				v.told(p, p.context.Source())
+			}
+		})
+	}
+}
+
+func (t *template) addAudience(v *watcher) {
+	a, by := &t.audience, v.template
+	a.reach = max(a.reach, v.reach)
+	t.looks.raise(v.reach, v.at.Path())
+	if by.spawned || by.count > maxFew {
+		a.kinds |= by.kind.Set()
+		return
+	}
+	a.few = append(a.few, by.ids...)
+	slices.Sort(a.few)
+	a.few = slices.Compact(a.few)
+}

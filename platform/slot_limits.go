@@ -1,0 +1,41 @@
+package platform
+
+import (
+	"math"
+
+	"github.com/simnode/simnode/sim"
+)
+
+// Moves declares the highest speed at which the part moves its platform, in m/s.
+func (s *Slot) Moves(speed float64) {
+	s.moves, s.template.moves = true, true
+	s.compiler.limits.speed.raise(speed, s.at.Path())
+}
+
+// Looks declares how far the part looks with Platform.Near and Platform.See, in metres. Infinity
+// stands for the whole space, and makes every region hold a copy of every platform.
+func (s *Slot) Looks(radius float64) {
+	w := s.compiler.world
+	if radius > w.everywhere && !math.IsInf(radius, 1) && w.space.Spec().Kind == sim.Torus {
+		s.Errorf("make the space larger or the range smaller", "a range of %g m is more than half of the torus", radius)
+	}
+	s.template.looks.raise(radius, s.at.Path())
+}
+
+// Spawns declares how far from its platform the part spawns others, in metres. Infinity stands for
+// the whole space.
+func (s *Slot) Spawns(radius float64) {
+	s.compiler.limits.spawnRadius.raise(min(radius, anyDistance), s.at.Path())
+}
+
+// Delays declares that the part needs a lookahead of at most d, which must be above 0: it sends
+// events with that delay, or needs the answer to a claim within twice that.
+func (s *Slot) Delays(d sim.Duration) {
+	s.compiler.limits.allowed.lower(d, s.at.Path())
+	s.Transmits(d)
+}
+
+// Transmits declares that the part sends events with a delay of d or more, which must be above 0.
+// Unlike Delays it lets the scenario set a longer lookahead, so its events may arrive before their
+// sender can be seen.
+func (s *Slot) Transmits(d sim.Duration) { s.compiler.limits.fastest.lower(d, s.at.Path()) }

@@ -1,0 +1,291 @@
+package platform
+
+import (
+	"fmt"
+	"math"
+	"reflect"
+	"slices"
+	"strings"
+	"unsafe"
+
+	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/sim"
+)
+
+// Member is an attribute, function or command of a part: a name that scripts write after its dot.
+type Member struct {
+	name, doc string
+	// result is the type of the value; its kind is Action for a command.
+	result script.Type
+	// args is nil for an attribute.
+	args    []argument
+	compile func(c *script.Call) *script.Expr
+	// standard is set if every part has the member.
+	standard bool
+	// used is set if a script names it, and onDemand if it has a value only then.
+	used, onDemand bool
+
+	drifts  bool
+	rate    func(*script.Frame) float64
+	cross   func(highest float64) func(*script.Frame, float64) sim.Time
+	choices []string
+	onUse   []func(Use)
+	uses    []Use
+	// makes is what Makes has set, or 0.
+	makes Template
+
+	// run carries out a command, whose arguments have size bytes. It is nil for other members.
+	run  func(p *Platform, args unsafe.Pointer)
+	size uintptr
+}
+
+// argument is a parameter of a command or function.
+type argument struct {
+	script.Field
+	tag reflect.StructTag
+	// given is the bool that tells whether it was written, or nil.
+	given *script.Field
+}
+
+// Use is a place where a script uses a member, or a template accepts a command from outside.
+type Use struct {
+	// Message is the type of the argument that is a Message, if there is one.
+	Message *MessageType
+	name    string
+	values  map[string]*script.Expr
+	report  func(help, format string, args ...any)
+	has     func(argument string) bool
+	// rule is nil unless the use is in a rule.
+	rule *rule
+	// boundHelp says how to bound an argument by a value.
+	boundHelp func(argument, example string) string
+}
+
+// Errorf reports a problem at the call.
+func (u Use) Errorf(help, format string, args ...any) { u.report(help, format, args...) }
+
+// Has reports whether the call has an argument.
+func (u Use) Has(argument string) bool { return u.has(argument) }
+
+// Highest is Number.Highest for an argument that is a number. It is 0 for one that was left out.
+func (u Use) Highest(argument string) float64 {
+	value := u.values[argument]
+	if value == nil {
+		return 0
+	}
+	_, high := value.Range()
+	if math.IsInf(high, 1) {
+		u.Errorf(u.boundHelp(argument, value.Type.Dim.Example()),
+			"the greatest %s of %s must be known before the run", argument, u.name)
+		return 0
+	}
+	return high
+}
+
+func (s *Slot) addMember(m *Member) *Member {
+	if slices.ContainsFunc(s.members, func(o *Member) bool { return o.name == m.name }) {
+		s.Errorf("choose another name", "%s has two attributes or commands called %q", s, m.name)
+	}
+	s.members = append(s.members, m)
+	return m
+}
+
+// Attribute declares a value that scripts can read. T is a value or a slice of records, and unit is
+// that of a float64. The live view and participants call get too, without a Context.
+//
+// If the value changes between events, say so with Linear, Steps or Drifts, and take the time from
+// Platform.Now.
+func Attribute[T any](s *Slot, name, unit, doc string, get func(p *Platform) T) *Member {
+	read := func(*script.Call) *script.Expr {
+		return computed(s, unit, func(f *script.Frame) T { return get(platformOf(f)) })
+	}
+	return s.addMember(&Member{name: name, doc: doc, result: read(nil).Type, compile: read})
+}
+
+// Function declares a value that has arguments: a record A, as the package comment describes. It
+// changes nothing.
+func Function[A, T any](s *Slot, name, unit, doc string, get func(p *Platform, args A) T) *Member {
+	m := &Member{name: name, doc: doc, args: s.arguments(reflect.TypeFor[A]()), result: computed[T](s, unit, nil).Type}
+	m.compile = func(c *script.Call) *script.Expr {
+		args, drifts := passed[A](s, m, c)
+		e := computed(s, unit, func(f *script.Frame) T { return get(platformOf(f), *args(f)) })
+		e.Drifts = drifts
+		return e
+	}
+	return s.addMember(m)
+}
+
+// Command declares something that scripts can make the part do, and inputs if a template accepts
+// it. Its tags should allow only what it can take; see also Platform.Decline.
+func Command[A any](s *Slot, name, doc string, run func(p *Platform, args A)) *Member {
+	m := &Member{name: name, doc: doc, args: s.arguments(reflect.TypeFor[A]()), result: script.Type{Kind: script.Action}}
+	m.compile = func(c *script.Call) *script.Expr {
+		args, _ := passed[A](s, m, c)
+		return script.NewAction(func(f *script.Frame) { run(platformOf(f), *args(f)) })
+	}
+	m.run, m.size = func(p *Platform, args unsafe.Pointer) { run(p, *(*A)(args)) }, unsafe.Sizeof(*new(A))
+	return s.addMember(m)
+}
+
+// Linear says that the attribute changes by rate in a second, until the platform's next event.
+// Conditions can then wait for it to pass a level.
+func (m *Member) Linear(rate func(p *Platform) float64) *Member {
+	m.drifts, m.rate = true, func(f *script.Frame) float64 { return rate(platformOf(f)) }
+	return m
+}
+
+// Steps says that the number keeps its value until the time that next returns, which may be
+// sim.Never. Conditions can then wait for it to pass a level.
+func (m *Member) Steps(next func(p *Platform) sim.Time) *Member {
+	m.drifts, m.cross = true, func(float64) func(*script.Frame, float64) sim.Time {
+		return func(f *script.Frame, _ float64) sim.Time { return next(platformOf(f)) }
+	}
+	return m
+}
+
+// Drifts says that the value changes between events, so that no condition can wait for it.
+func (m *Member) Drifts() *Member {
+	m.drifts = true
+	return m
+}
+
+// Choices lists the values of a Text: that of an attribute, or the first argument of a command.
+// Scripts may write them without quotes, and any other is a problem.
+func (m *Member) Choices(texts ...string) *Member {
+	m.choices = texts
+	return m
+}
+
+// Makes says that the command keeps platforms of a template. Its input then has the field kind,
+// with that name as its only value, from which other simulators learn what the input is for.
+func (m *Member) Makes(of Template) *Member {
+	m.makes = of
+	return m
+}
+
+// OnUse calls f during setup for each call of the command or function in a script, and for each
+// template that accepts the command.
+func (m *Member) OnUse(f func(Use)) *Member {
+	m.onUse = append(m.onUse, f)
+	return m
+}
+
+func (m *Member) addUse(use Use) {
+	m.uses = append(m.uses, use)
+	for _, f := range m.onUse {
+		f(use)
+	}
+}
+
+// OnDemand says that the part keeps what the attribute needs only if it is Used. The live view
+// leaves it out otherwise.
+func (m *Member) OnDemand() *Member {
+	m.onDemand = true
+	return m
+}
+
+// Used reports whether a script names the member. It is for handlers.
+func (m *Member) Used() bool { return m.used }
+
+// expr compiles the member's name.
+func (m *Member) expr() *script.Expr {
+	complete := func(c *script.Call) *script.Expr {
+		e := m.compile(c)
+		if e.Drifts = e.Drifts || m.drifts; c == nil {
+			e.Rate, e.Cross, e.Choices = m.rate, m.cross, m.choices
+		}
+		return e
+	}
+	if m.args == nil {
+		return complete(nil)
+	}
+	return script.NewFunction(complete)
+}
+
+func (s *Slot) arguments(t reflect.Type) []argument {
+	layout, args := s.layoutOf(t), []argument{}
+	eachField(t, 0, func(sf reflect.StructField) {
+		if f, ok := layout.Field(sf.Tag.Get("param")); ok {
+			args = append(args, argument{Field: f, tag: sf.Tag})
+		}
+	})
+	eachField(t, 0, func(sf reflect.StructField) {
+		if name := sf.Tag.Get("given"); name != "" {
+			i := slices.IndexFunc(args, func(a argument) bool { return a.Name == name })
+			if i < 0 || sf.Type.Kind() != reflect.Bool {
+				panic(fmt.Sprintf("field %s of %v must be a bool, and its tag given must name an argument", sf.Name, t))
+			}
+			args[i].given = &script.Field{Type: boolType(), Offset: sf.Offset}
+		}
+	})
+	return args
+}
+
+// passed compiles the arguments of a call, and reports whether one of them drifts.
+func passed[A any](s *Slot, m *Member, c *script.Call) (compute func(*script.Frame) *A, drifts bool) {
+	c.Takes(namesOf(m.args, func(a argument) string { return a.Name })...)
+	// Only this call writes to its memory, so an argument that is left out stays zero.
+	memory, use := c.Reserve(int(unsafe.Sizeof(*new(A))+7)/8), Use{name: c.Name, values: map[string]*script.Expr{}, has: c.Has}
+	use.rule = s.compiler.currentRule
+	use.report = func(help, format string, args ...any) { c.Report(help, format, args...) }
+	use.boundHelp = func(_, example string) string { return "bound it, as in min(..., " + example + ")" }
+	var stores []func(*script.Frame)
+	for i, a := range m.args {
+		value := s.argument(c, a, &use, i == 0, m.choices)
+		if value == nil || !value.OK() {
+			continue
+		}
+		use.values[a.Name] = value
+		stores, drifts = append(stores, a.Store(memory, value)), drifts || value.Drifts
+		if a.Type == positionType() {
+			stores = append(stores, func(f *script.Frame) {
+				if math.IsNaN((*sim.Vec)(unsafe.Add(memory(f), a.Offset)).X) {
+					c.Fail(f, "the position is unknown: test it with known(...) first")
+				}
+			})
+		}
+		if a.given != nil && c.Has(a.Name) {
+			stores = append(stores, a.given.Store(memory, script.ConstantBool(true)))
+		}
+	}
+	m.addUse(use)
+	return func(f *script.Frame) *A {
+		for _, store := range stores {
+			store(f)
+		}
+		return (*A)(memory(f))
+	}, drifts
+}
+
+// argument compiles one argument. It returns nil for an optional one that is left out.
+func (s *Slot) argument(c *script.Call, a argument, use *Use, first bool, choices []string) *script.Expr {
+	text, hasDefault := a.tag.Lookup("default")
+	if !first || choices == nil {
+		choices = words(a.tag.Get("enum"))
+	}
+	switch {
+	case !c.Has(a.Name) && hasDefault:
+		return s.compiler.values.fixed(s.at.With(text), script.Want{Type: a.Type, Choices: choices})
+	case !c.Has(a.Name) && a.tag.Get("optional") == "yes":
+		return nil
+	case a.Type.Layout != nil && a.Type.Layout == s.layoutOf(reflect.TypeFor[Message]()):
+		value := c.Any(a.Name, a.Type)
+		if use.Message = s.compiler.messages.ofType(value.Type); use.Message == nil && value.OK() {
+			return c.Report("make one by calling its name; declare it under messages", "%s needs a message, not %v", c.Name, value.Type)
+		}
+		return value
+	}
+	value := c.Arg(a.Name, a.Type, choices...)
+	if limit, bounded := s.limitOf(a.tag, a.Type); bounded && value.OK() {
+		return limit.enforce(limit.postponed(value, c.Place), func(f *script.Frame, problem string) { c.Fail(f, "%s of %s: %s", a.Name, c.Name, problem) })
+	}
+	return value
+}
+
+// words splits the value of a tag at its commas.
+func words(list string) []string {
+	if list == "" {
+		return nil
+	}
+	return strings.Split(strings.ReplaceAll(list, " ", ""), ",")
+}

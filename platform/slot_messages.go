@@ -1,0 +1,72 @@
+package platform
+
+import (
+	"reflect"
+	"slices"
+	"unsafe"
+
+	"github.com/simnode/simnode/internal/base/spelling"
+	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/scenario"
+)
+
+// DefineMessage declares a type of message that parts exchange through any Radio, and that scripts
+// do not know. Its Words are theirs to fill. Parts that declare the same name get the same type.
+func DefineMessage(s *Slot, name string) *MessageType {
+	w := s.compiler.world
+	if i := slices.IndexFunc(w.messages, func(t *MessageType) bool { return t.ofParts && t.Name == name }); i >= 0 {
+		return w.messages[i]
+	}
+	t := &MessageType{Name: name, index: len(w.messages), layout: &script.Layout{Name: name}, at: s.at.Key(), ofParts: true}
+	w.messages = append(w.messages, t)
+	for _, in := range s.compiler.messages.inboxes {
+		in.add(t)
+	}
+	return t
+}
+
+// Sends declares that the part makes messages of a type.
+func (s *Slot) Sends(t *MessageType) { s.compiler.messages.sentByParts[t] = true }
+
+// MessageField returns the place of a field in the messages of a type, if they have one of that
+// name that holds a T. T is bool, float64 in a base unit, sim.Vec or a handle.
+func MessageField[T any](s *Slot, t *MessageType, name, unit string) (func(m *Message) *T, bool) {
+	want := s.fieldOf(reflect.TypeFor[T](), unit)
+	f, ok := t.layout.Field(name)
+	if !ok || f.Type != want.Type || f.Held != want.Held {
+		return nil, false
+	}
+	return func(m *Message) *T { return (*T)(unsafe.Add(unsafe.Pointer(m), f.Offset)) }, true
+}
+
+// chooseMessage reads a setting that names a type of message, which counts as received. It returns
+// nil after a problem.
+func (s *Slot) chooseMessage(node scenario.Node) *MessageType {
+	name := s.compiler.source.resolved(node).Text()
+	declared := slices.DeleteFunc(slices.Clone(s.compiler.world.messages), func(t *MessageType) bool { return t.ofParts })
+	if s.message = firstWith(declared, func(t *MessageType) bool { return t.Name == name }); s.message == nil {
+		names := namesOf(declared, func(t *MessageType) string { return t.Name })
+		node.Errorf("declare it, as in \"messages: {call: {at: position}}\"; "+spelling.Help(name, "messages", names), "%q is no type of message", name)
+		return nil
+	}
+	s.message.heard = true
+	return s.message
+}
+
+// Inbox declares those signals.
+func (s *Slot) Inbox() *Inbox {
+	in := &Inbox{slot: s}
+	for _, t := range s.compiler.world.messages {
+		in.add(t)
+	}
+	s.compiler.messages.inboxes = append(s.compiler.messages.inboxes, in)
+	return in
+}
+
+func (in *Inbox) add(t *MessageType) {
+	arrived := &signal{}
+	if !t.ofParts {
+		arrived = in.slot.addSignal(t.Name, "this message has arrived", t.layout)
+	}
+	in.signals = append(in.signals, Signal[Message]{arrived})
+}

@@ -1,0 +1,104 @@
+package platform
+
+import (
+	"math"
+	"reflect"
+	"unsafe"
+
+	"github.com/simnode/simnode/internal/base/resultpath"
+	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/sim"
+	"github.com/simnode/simnode/stats"
+)
+
+// Result adds a number in a base unit to the results, as SERVICE.NAME. It is null where of returns
+// NaN. The section results can use it.
+func (s *Slot) Result(name, unit string, of func(f *sim.Final) float64) {
+	if !s.part.service {
+		panic("only a service can call Result")
+	}
+	s.compiler.world.figures = append(s.compiler.world.figures, figure{s.name + "." + name, s.numberType(unit), of})
+}
+
+// Outcome adds the mean, min and max of a number over the template's platforms that exist at the
+// end to the results, as TEMPLATE.PART.NAME. The section results has that of one platform too. No
+// event is being handled, so the function of can only read states.
+func (s *Slot) Outcome(name, unit string, of func(p *Platform, end sim.Time) float64) {
+	s.mustBePart("Outcome")
+	c := s.compiler
+	w := c.world
+	path, typ := s.String()+"."+name, s.numberType(unit)
+	over := func(only sim.EntityID, pick func(stats.Moments) float64) func(*sim.Final) float64 {
+		return func(f *sim.Final) float64 {
+			var all stats.Moments
+			sim.Each(f, s.template.kind, func(id sim.EntityID, state *core) {
+				if state.Started && (only == 0 || id == only) {
+					all.Add(of(&Platform{world: w, template: s.template, core: state}, f.End))
+				}
+			})
+			if all.N == 0 {
+				return math.NaN()
+			}
+			return pick(all)
+		}
+	}
+	mean := func(m stats.Moments) float64 { return m.Mean }
+	w.figures = append(w.figures, figure{path + ".mean", typ, over(0, mean)},
+		figure{path + ".min", typ, over(0, func(m stats.Moments) float64 { return m.Min })},
+		figure{path + ".max", typ, over(0, func(m stats.Moments) float64 { return m.Max })})
+	ofOne := script.NewFunction(func(call *script.Call) *script.Expr {
+		call.Takes("platform")
+		switch one := call.Arg("platform", platformType()); {
+		case !one.OK():
+			return one
+		case one.Const && one.Handle(nil) != 0:
+			return figure{typ: typ, of: over(sim.EntityID(one.Handle(nil)), mean)}.expr()
+		}
+		return call.Report("write its name", "the platform must be known before the run")
+	})
+	c.outputs.outcomes = append(c.outputs.outcomes, script.Member{Name: path + "." + resultpath.ByLabel, Get: func() *script.Expr { return ofOne }})
+}
+
+// Gauges declares gauges called TEMPLATE.PART.NAME, which are plotted together. The section results
+// can use them.
+func (s *Slot) Gauges(doc string, names ...string) (gauges []sim.Gauge) {
+	var plotted []string
+	for _, name := range names {
+		o := s.compiler.outputs.defineSeries(&series{name: s.String() + "." + name, function: "gauge", typ: plainType()}, doc)
+		s.gauges, gauges, plotted = append(s.gauges, o), append(gauges, o.gauge), append(plotted, o.name)
+	}
+	s.compiler.builder.Plot(s.String(), plotted...)
+	return gauges
+}
+
+// Series is a counter, gauge or sample of a part or service, with labels of type L.
+type Series[L sim.None | int | ~uint64] struct{ of *series }
+
+// DefineSeries declares a series that is among the results like those of scripts, as
+// TEMPLATE.PART.NAME or SERVICE.NAME. The unit is a base unit, or "own". L is sim.None for a series
+// without labels, int, sim.EntityID, or a handle such as Text or Side.
+func DefineSeries[L sim.None | int | ~uint64](s *Slot, kind sim.SeriesKind, name, unit, doc string) Series[L] {
+	o := &series{name: s.String() + "." + name, function: seriesFunctions()[kind], typ: s.numberType(unit)}
+	if t := reflect.TypeFor[L](); t != reflect.TypeFor[sim.None]() {
+		o.label = s.fieldOf(t, "").Type
+	}
+	s.compiler.world.series = append(s.compiler.world.series, s.compiler.outputs.defineSeries(o, doc))
+	return Series[L]{o}
+}
+
+// Add adds a whole number to a counter, or changes the level of a gauge.
+func (s Series[L]) Add(c *sim.Context, label L, x float64) { s.of.write(c, sim.OpAdd, s.key(label), x) }
+
+// Set gives a sample a value, or sets the level of a gauge. The total of a gauge is the sum of the
+// levels of its labels.
+func (s Series[L]) Set(c *sim.Context, label L, x float64) { s.of.write(c, sim.OpSet, s.key(label), x) }
+
+// Of returns the statistics of all labels together.
+func (s Series[L]) Of(f *sim.Final) sim.Stats { return f.Measured.Stats(s.of.index(f)) }
+
+func (s Series[L]) key(label L) uint64 {
+	if !s.of.labeled() {
+		return 0
+	}
+	return *(*uint64)(unsafe.Pointer(&label)) // fieldOf has checked the size
+}

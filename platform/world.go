@@ -1,0 +1,78 @@
+package platform
+
+import (
+	"sync"
+
+	"github.com/simnode/simnode/internal/rules/script"
+	"github.com/simnode/simnode/sim"
+)
+
+// World is a scenario that has been set up for one run. It does not change during the run.
+type World struct {
+	geometry
+
+	// These hold what handles stand for.
+	areas    []*area
+	routes   []*route
+	sides    sides
+	groups   []string
+	messages []*MessageType
+	texts    map[Text]string
+	named    map[sim.EntityID]*named
+
+	// templates holds the templates of which there can be platforms, and byKind the same by kind.
+	templates []*template
+	byKind    [64]*template
+	allKinds  sim.KindSet
+	// count is the number of platforms at the start.
+	count int
+
+	lookahead sim.Duration
+	// leastDelay is the least delay of any event for another platform: the engine's lookahead.
+	leastDelay sim.Duration
+	// topSpeed is the highest speed that a part or a recorded track has, in m/s.
+	topSpeed float64
+
+	public           sim.Public[public]
+	started, removed Signal[sim.None]
+	told, wake       sim.Event[sim.None]
+	carrying
+	// boarding is nil unless platforms can live aboard others.
+	boarding *boarding
+	// replay is nil unless there are recorded tracks.
+	replay *replay
+
+	series []*series
+	// figures are the results of services, and the outcomes of parts.
+	figures []figure
+	// declined is nil unless a template accepts a command.
+	declined *series
+
+	// frameSlots is the number of words that scripts need for their intermediate values.
+	frameSlots int
+	// spare holds values of *Platform.
+	spare sync.Pool
+
+	// compiler serves only the methods in world_setup.go.
+	compiler *compiler
+}
+
+func (w *World) newPlatform(frameSlots int) *Platform {
+	return &Platform{world: w, frame: script.Frame{Slots: make([]uint64, frameSlots)}}
+}
+
+// StrengthOf returns the strength that a template gives its platforms.
+func (w *World) StrengthOf(t Template) float64 { return w.templates[t-1].public.Strength }
+
+// named is a platform of the scenario that has a name, as it starts.
+type named struct {
+	template *template
+	motion   sim.Motion
+	public   public
+	// absent is set if its recorded track begins later.
+	absent bool
+}
+
+// Lookahead returns how late platforms see each other. It is also the least delay of an effect on
+// another platform, but see Slot.Transmits. It is known once the run has started.
+func (w *World) Lookahead() sim.Duration { return w.lookahead }

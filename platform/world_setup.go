@@ -1,0 +1,76 @@
+package platform
+
+import (
+	"github.com/simnode/simnode/geo"
+	"github.com/simnode/simnode/scenario"
+	"github.com/simnode/simnode/sim"
+)
+
+// This file holds the methods of World that parts call during setup. The compiler does their work.
+
+// Team returns the workers among which setup may divide its work; see scenario.Document.Team.
+func (w *World) Team() sim.Team { return w.compiler.doc.Team() }
+
+// ReadDistricts returns each polygon of the file that a setting names, and reports its problems.
+// property holds their names; it may be empty for the usual ones. isFeatures is false if the setting
+// names no file of features, as for a table.
+func (w *World) ReadDistricts(node scenario.Node, property string) (districts []District, isFeatures bool) {
+	return w.compiler.files.readDistricts(node, property)
+}
+
+// ReadRoads reads the GeoJSON or GPX file that a setting names, and reports its problems. Lines are
+// joined where they share a vertex, and their properties are read as those of OpenStreetMap. The
+// same file gives the same pointer.
+func (w *World) ReadRoads(node scenario.Node) (*Roads, bool) {
+	return w.compiler.files.readRoads(node)
+}
+
+// Family returns the template that a node names and those that extend it, as far as there can be
+// platforms of them. It reports an unknown name.
+func (w *World) Family(name scenario.Node) (family []Template) {
+	return w.compiler.family(name)
+}
+
+// ReadHeights reads the GeoTIFF file, tile of SRTM or ESRI ASCII grid that a setting names, and
+// reports its problems.
+func (w *World) ReadHeights(node scenario.Node) (Heights, bool) {
+	return w.compiler.files.readHeights(node)
+}
+
+// Heard reports whether any part or rule listens to a type of message. It is for Slot.Later.
+func (w *World) Heard(t *MessageType) bool {
+	return w.compiler.messages.heard(t)
+}
+
+// Text returns the handle of a text. It is for setup. The handle is a hash, so that the states of a
+// checkpoint keep their meaning in a fork with other texts.
+func (w *World) Text(s string) Text {
+	return w.compiler.names.text(s)
+}
+
+// Position reads a position during setup: coordinates, the name of a place, or an expression.
+func (w *World) Position(node scenario.Node) (sim.Vec, bool) {
+	return w.compiler.places.position(node)
+}
+
+// Select returns the Selection of some templates, and of those that extend them. It is for setup.
+// Unlike one from a setting, it also chooses platforms that are aboard others.
+func (w *World) Select(templates ...Template) Selection {
+	return w.compiler.selectTemplates(templates...)
+}
+
+// ReadStreets reads the road network that a setting names, for the profile "cars", "bicycles" or
+// "walking", and reports its problems. The file is OpenStreetMap, lines as in GeoJSON, TNTP, or a
+// table of links. For the last two, nodes may name the positions of the junctions. The same files
+// and profile give the same pointer.
+func (w *World) ReadStreets(file, nodes scenario.Node, profile string) (*geo.Streets, bool) {
+	return w.compiler.files.readStreets(file, nodes, profile)
+}
+
+// Ceiling returns the greatest altitude of a template that is known. It is for Slot.Meets.
+func (w *World) Ceiling(t Template) (altitude float64, known bool) {
+	if a := w.templates[t-1].prospect.altitudes; a != nil {
+		return a[1], true
+	}
+	return 0, false
+}
