@@ -69,7 +69,8 @@ func (p *Platform) OwnMotion() sim.Motion {
 
 func (p *Platform) setStage(r *ride, stage rideStage) {
 	was, signal := p.Aboard(), p.world.boarding.boarded
-	if r.Stage = stage; p.Aboard() == was {
+	r.Stage = stage
+	if p.Aboard() == was {
 		return
 	}
 	for _, s := range p.template.slots {
@@ -77,7 +78,8 @@ func (p *Platform) setStage(r *ride, stage rideStage) {
 			s.tellSwitch(p, was)
 		}
 	}
-	if p.changed = true; was {
+	p.changed = true
+	if was {
 		signal = p.world.boarding.launched
 	}
 	signal.Raise(p, carrierNews{r.Carrier})
@@ -89,7 +91,8 @@ func (p *Platform) ask(carrier sim.EntityID) {
 	if r.Stage != rideFree || p.core.Hidden || p.removed {
 		return
 	}
-	if r.Stage, r.Carrier, r.Shown = rideAsking, carrier, p.core.Public; carrier != 0 && carrier != p.ID() {
+	r.Stage, r.Carrier, r.Shown = rideAsking, carrier, p.core.Public
+	if carrier != 0 && carrier != p.ID() {
 		w.boarding.request.Send(p.context, carrier, w.lookahead, berth{p.ID(), p.Template(), r.Shown})
 	}
 	Reschedule(p, w.boarding.wake, &r.Wake, p.Now().Add(2*w.lookahead))
@@ -105,7 +108,8 @@ func (p *Platform) released(r *ride, order release) {
 	values := unsafe.Pointer(&order.State[0])
 	for _, v := range p.template.vars {
 		if (*core)(values).Given&v.bit != 0 {
-			script.Copy(unsafe.Add(unsafe.Pointer(p.core), v.Offset), unsafe.Add(values, v.Offset), goType(v.Type).Size())
+			script.Copy(unsafe.Add(unsafe.Pointer(p.core), v.Offset), unsafe.Add(values, v.Offset),
+				goType(v.Type).Size())
 		}
 	}
 	p.follow(r, rideLeaving, order.Motion)
@@ -126,7 +130,8 @@ func (p *Platform) follow(r *ride, stage rideStage, m sim.Motion) {
 		gap = fp.Norm(gap, to.Z-from.Z)
 	}
 	reachable := space.Distance(r.Anchor, to) <= limit*now.Sub(r.Published).Seconds()
-	switch r.Carried = m; {
+	r.Carried = m
+	switch {
 	case gap > touching && (gap > limit*w.lookahead.Seconds() || !reachable):
 		next = now.Add(sim.FromSeconds(fp.Unfused(spare*gap)/w.closingSpeed()) + 1)
 		to = space.Position(m, next)
@@ -137,7 +142,8 @@ func (p *Platform) follow(r *ride, stage rideStage, m sim.Motion) {
 		p.Alight()
 		return
 	case m.Moving() && m.Stop > now:
-		if next = m.Stop; m.Start == 0 { // the engine would take that start for a forgotten one
+		next = m.Stop
+		if m.Start == 0 { // the engine would take that start for a forgotten one
 			m.From, m.Vel, m.Start = to, space.Velocity(m, now), now
 		}
 	}
@@ -179,7 +185,8 @@ func (p *Platform) publishRide() public {
 		if r.Shown != p.core.Public {
 			tellCarrier(p, p.world.boarding.report, p.core.Public)
 		}
-		if r.Anchor, r.Published, r.Shown = p.Position(), p.Now(), p.core.Public; p.Aboard() {
+		r.Anchor, r.Published, r.Shown = p.Position(), p.Now(), p.core.Public
+		if p.Aboard() {
 			shown.Side |= aboardBit
 		}
 	}
@@ -234,7 +241,12 @@ func (p *Platform) berthOf(id sim.EntityID) int {
 
 // seeHere is See for the platform itself, or for a passenger, which is always where it is.
 func (p *Platform) seeHere(b berth) sim.Seen {
-	s := sim.Seen{ID: b.ID, Position: p.Position(), Motion: &p.core.Motion, Kind: p.world.templates[b.Template-1].kind.Number()}
+	s := sim.Seen{
+		ID:       b.ID,
+		Position: p.Position(),
+		Motion:   &p.core.Motion,
+		Kind:     p.world.templates[b.Template-1].kind.Number(),
+	}
 	*(*public)(unsafe.Pointer(&s.Public)) = b.Public
 	return s
 }
@@ -253,7 +265,12 @@ func (p *Platform) stock(c cargo) {
 	for range c.initial {
 		b := berth{Template: c.of}
 		b.ID = p.spawn(t, p.Position(), func(child *core) {
-			b.Public, *t.rideIn(child) = child.Public, ride{Carrier: p.ID(), Carried: child.Motion, Shown: child.Public, Stage: rideAboard}
+			b.Public, *t.rideIn(child) = child.Public, ride{
+				Carrier: p.ID(),
+				Carried: child.Motion,
+				Shown:   child.Public,
+				Stage:   rideAboard,
+			}
 		})
 		d.Berths = append(d.Berths, b)
 	}

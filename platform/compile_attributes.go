@@ -39,7 +39,8 @@ func (t *template) attributes() []sim.Computed[core] {
 	}
 	for _, c := range t.carries {
 		aboard := func(f *script.Frame) float64 { return float64(*c.aboard(platformOf(f))) }
-		l.add("aboard("+t.world.TemplateName(c.of)+")", &script.Expr{Type: plainType(), Number: aboard}, started)
+		l.add("aboard("+t.world.TemplateName(c.of)+")",
+			&script.Expr{Type: plainType(), Number: aboard}, started)
 	}
 	for _, s := range slices.Concat(t.slots, t.compiler.services.slots) {
 		if s.template != t && (t.slot(s.name) != nil || t.variable(s.name) != nil) {
@@ -70,7 +71,8 @@ func (t *template) attributes() []sim.Computed[core] {
 // platforms at every step.
 func (l *attributeList) addVariable(v *variable) {
 	has := func(state *core) bool { return state.Started || state.Given&v.bit != 0 }
-	if l.add(v.Name, v.Variable(), has); v.Type.Kind != script.Number {
+	l.add(v.Name, v.Variable(), has)
+	if v.Type.Kind != script.Number {
 		return
 	}
 	l.list[len(l.list)-1].Read = func(_ sim.EntityID, state *core, _ sim.Time) float64 {
@@ -84,7 +86,8 @@ func (l *attributeList) addVariable(v *variable) {
 // hasAttributes reports whether there are names, and each is that of an attribute of the part.
 func (s *Slot) hasAttributes(names []string) bool {
 	for _, name := range names {
-		if !slices.ContainsFunc(s.members, func(m *Member) bool { return m.name == name && m.args == nil }) {
+		if !slices.ContainsFunc(s.members,
+			func(m *Member) bool { return m.name == name && m.args == nil }) {
 			return false
 		}
 	}
@@ -152,13 +155,15 @@ func (l *attributeList) addText(name string, e *script.Expr, has func(*core) boo
 
 func (l *attributeList) offer(name, unit string, has func(*core) bool, get func(*script.Frame) float64) {
 	t := l.template
-	l.list = append(l.list, sim.Computed[core]{Name: name, Unit: unit, Read: func(id sim.EntityID, state *core, now sim.Time) float64 {
-		x := math.NaN()
-		if has(state) {
-			t.look(id, state, now, func(p *Platform) { x = get(&p.frame) })
-		}
-		return x
-	}})
+	l.list = append(l.list,
+		sim.Computed[core]{Name: name, Unit: unit,
+			Read: func(id sim.EntityID, state *core, now sim.Time) float64 {
+				x := math.NaN()
+				if has(state) {
+					t.look(id, state, now, func(p *Platform) { x = get(&p.frame) })
+				}
+				return x
+			}})
 }
 
 func (l *attributeList) withhold(name, reason string) {

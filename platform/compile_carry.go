@@ -16,7 +16,11 @@ func (t *template) readCargo() {
 	for _, e := range t.merged("carries") {
 		of := Template(c.values.handle(e.Value.Key().With(e.Key), templateName))
 		n := whole(e.Value, c.values.number(`min:"0" max:"1000000"`, e.Value, plainType()))
-		t.carries = append(t.carries, cargo{of: of, initial: int64(n), offset: t.addField(e.Key+"_aboard", reflect.TypeFor[int64]())})
+		t.carries = append(t.carries, cargo{
+			of:      of,
+			initial: int64(n),
+			offset:  t.addField(e.Key+"_aboard", reflect.TypeFor[int64]()),
+		})
 		c.spawns(of)
 	}
 }
@@ -28,7 +32,11 @@ func (t *template) readLivingCargo(e scenario.Entry) {
 	number := func(n scenario.Node) int64 {
 		return int64(whole(n, c.values.number(`min:"0" max:"10000"`, n, plainType())))
 	}
-	load := cargo{of: Template(c.values.handle(e.Value.Key().With(e.Key), templateName)), lives: true, room: number(e.Value)}
+	load := cargo{
+		of:    Template(c.values.handle(e.Value.Key().With(e.Key), templateName)),
+		lives: true,
+		room:  number(e.Value),
+	}
 	for _, start := range t.merged("aboard") {
 		if start.Key == e.Key {
 			load.initial = number(start.Value)
@@ -40,23 +48,28 @@ func (t *template) readLivingCargo(e scenario.Entry) {
 	case slices.ContainsFunc(t.merged("carries"), func(o scenario.Entry) bool { return o.Key == e.Key }):
 		e.Value.Key().Errorf("remove it from carries", "%s has %s under carries too", t.name, e.Key)
 	case load.initial > load.room:
-		e.Value.Errorf("raise it", "%s starts with %d aboard, which is more than this room", t.name, load.initial)
+		e.Value.Errorf("raise it",
+			"%s starts with %d aboard, which is more than this room", t.name, load.initial)
 	case load.initial > 0 && w.templates[load.of-1].startsWith(t):
 		e.Value.Key().Errorf("give "+t.name+" \"aboard: {"+e.Key+": 0}\", which also overrides a template that it extends",
-			"every %s would start with another %[1]s aboard, without end, because it starts with %s", t.name, e.Key)
+			"every %s would start with another %[1]s aboard, without end, because it starts with %s",
+			t.name, e.Key)
 	case load.initial > 0:
 		c.spawns(load.of)
 		w.templates[load.of-1].spawnedBy(t, c.ownPosition())
 	}
-	if c.common.Carries(load.of); t.deck.template == nil {
+	c.common.Carries(load.of)
+	if t.deck.template == nil {
 		t.deck = State[deck]{t, t.addField("deck", reflect.TypeFor[deck]())}
 	}
 	load.offset = t.addField(e.Key+"_aboard", reflect.TypeFor[int64]())
 	t.carries = append(t.carries, load)
 	c.common.Later(func() {
 		of := w.templates[load.of-1]
-		if load.room > 0 && (of.orbits() || slices.ContainsFunc(c.roster.batches, func(b *batch) bool { return b.template == of && b.tracks != nil })) {
-			e.Value.Key().Errorf("carry another template", "%s follows a recorded track or an orbit, so it cannot be carried", of.name)
+		if load.room > 0 && (of.orbits() || slices.ContainsFunc(c.roster.batches,
+			func(b *batch) bool { return b.template == of && b.tracks != nil })) {
+			e.Value.Key().Errorf("carry another template",
+				"%s follows a recorded track or an orbit, so it cannot be carried", of.name)
 		}
 	})
 }
@@ -86,11 +99,13 @@ func (c *compiler) defineCarrying() {
 // templateArgument returns the template that a call names, or nil after a problem.
 func (s *scope) templateArgument(c *script.Call) *template {
 	name := c.Word("template")
-	if e := s.compiler.names.global(name, script.HandleOf(templateName)); e != nil && e.Type == script.HandleOf(templateName) {
+	e := s.compiler.names.global(name, script.HandleOf(templateName))
+	if e != nil && e.Type == script.HandleOf(templateName) {
 		return s.compiler.world.templates[e.Handle(nil)-1]
 	}
 	if name != "" {
-		c.Report(spelling.Help(name, "templates", s.compiler.definitions.names()), "%q is no template of which there are platforms", name)
+		c.Report(spelling.Help(name, "templates", s.compiler.definitions.names()),
+			"%q is no template of which there are platforms", name)
 	}
 	return nil
 }
@@ -100,7 +115,8 @@ func (s *scope) carried(c *script.Call, t *template) (cargo cargo, ok bool) {
 	if t == nil {
 		return cargo, false
 	}
-	if cargo, ok = s.template.cargo(t.handle); !ok {
+	cargo, ok = s.template.cargo(t.handle)
+	if !ok {
 		c.Report("add \"aboard: {"+t.name+": 1}\" to it", "%s carries no %s", s.template.name, t.name)
 	}
 	return cargo, ok
@@ -109,7 +125,9 @@ func (s *scope) carried(c *script.Call, t *template) (cargo cargo, ok bool) {
 func (s *scope) aboard(c *script.Call) *script.Expr {
 	c.Takes("template")
 	cargo, _ := s.carried(c, s.templateArgument(c))
-	return &script.Expr{Type: plainType(), Number: func(f *script.Frame) float64 { return float64(*cargo.aboard(platformOf(f))) }}
+	return &script.Expr{Type: plainType(), Number: func(f *script.Frame) float64 {
+		return float64(*cargo.aboard(platformOf(f)))
+	}}
 }
 
 func (s *scope) launch(c *script.Call) *script.Expr {
@@ -121,7 +139,9 @@ func (s *scope) launch(c *script.Call) *script.Expr {
 	}
 	return script.NewAction(func(f *script.Frame) {
 		p := platformOf(f)
-		chosen := func(b berth) bool { return b.Template == cargo.of && (which == nil || which.Handle(f) == uint64(b.ID)) }
+		chosen := func(b berth) bool {
+			return b.Template == cargo.of && (which == nil || which.Handle(f) == uint64(b.ID))
+		}
 		if n := cargo.aboard(p); *n > 0 && !cargo.lives {
 			*n--
 			spawn(f)
@@ -147,9 +167,14 @@ func (s *scope) disembark(c *script.Call) *script.Expr {
 
 func boardingAttributes() []attribute {
 	return []attribute{
-		{"aboard", "whether it is aboard another; only in a scenario with room for any", attributeOf((*Platform).Aboard)},
-		{"carrier", "the platform that it is aboard or is boarding, or nobody", attributeOf(func(p *Platform) sim.EntityID { return p.ride().Carrier })},
-		{"passengers", "those aboard it, if it has room for any; the longest aboard first", attributeOf((*Platform).passengers)},
+		{"aboard", "whether it is aboard another; only in a scenario with room for any",
+			attributeOf((*Platform).Aboard)},
+		{"carrier", "the platform that it is aboard or is boarding, or nobody",
+			attributeOf(func(p *Platform) sim.EntityID {
+				return p.ride().Carrier
+			})},
+		{"passengers", "those aboard it, if it has room for any; the longest aboard first",
+			attributeOf((*Platform).passengers)},
 	}
 }
 
@@ -169,11 +194,14 @@ func (t *template) lacks(name string) bool {
 		return false
 	}
 	global := t.compiler.names.global(name, script.Type{})
-	return !applies || t.variable(name) != nil || t.slot(name) != nil || global != nil && global.Type != script.HandleOf(templateName)
+	return !applies || t.variable(name) != nil || t.slot(name) != nil ||
+		global != nil && global.Type != script.HandleOf(templateName)
 }
 
 func (t *template) ownAttributes() []attribute {
-	return append(ownAttributes(), slices.DeleteFunc(boardingAttributes(), func(a attribute) bool { return t.lacks(a.name) })...)
+	return append(ownAttributes(), slices.DeleteFunc(boardingAttributes(), func(a attribute) bool {
+		return t.lacks(a.name)
+	})...)
 }
 
 func (s *scope) spawn(c *script.Call) *script.Expr {
@@ -182,10 +210,13 @@ func (s *scope) spawn(c *script.Call) *script.Expr {
 }
 
 // spawning compiles a call that names a template, and values for its variables, which set stores.
-func (s *scope) spawning(c *script.Call) (t *template, spawn func(*script.Frame), set func(*script.Frame, *core)) {
+func (s *scope) spawning(
+	c *script.Call,
+) (t *template, spawn func(*script.Frame), set func(*script.Frame, *core)) {
 	names := slices.DeleteFunc(c.Keywords(), func(name string) bool { return name == "template" })
 	c.Takes(append([]string{"template"}, names...)...)
-	if t = s.templateArgument(c); t == nil {
+	t = s.templateArgument(c)
+	if t == nil {
 		return nil, nil, nil
 	}
 	t.spawned = true
@@ -198,11 +229,13 @@ func (s *scope) spawning(c *script.Call) (t *template, spawn func(*script.Frame)
 			s.compiler.limits.spawnRadius.raise(anyDistance, s.at.Path())
 			continue
 		}
-		if cargo, _ := s.template.cargo(t.handle); v == nil && cargo.lives && c.Name == "launch" && name == "which" {
+		cargo, _ := s.template.cargo(t.handle)
+		if v == nil && cargo.lives && c.Name == "launch" && name == "which" {
 			continue
 		}
 		if v == nil {
-			c.Report(spelling.Help(name, "variables", t.variableNames()), "%s has no variable %q", t.name, name)
+			c.Report(spelling.Help(name, "variables", t.variableNames()),
+				"%s has no variable %q", t.name, name)
 			continue
 		}
 		if v.list != nil {
@@ -223,7 +256,9 @@ func (s *scope) spawning(c *script.Call) (t *template, spawn func(*script.Frame)
 			store(f, child)
 		}
 	}
-	return t, func(f *script.Frame) { platformOf(f).spawn(t, where.Vec(f), func(child *core) { set(f, child) }) }, set
+	return t, func(f *script.Frame) {
+		platformOf(f).spawn(t, where.Vec(f), func(child *core) { set(f, child) })
+	}, set
 }
 
 // Carries declares that platforms of a template can be aboard others, as Platform.Stow needs.
@@ -243,22 +278,31 @@ func (c *compiler) needBoarding() {
 	w.boarding = b
 	b.boarded = DefineCommonSignal[carrierNews](c.common, "boarded", "it has gone aboard a carrier")
 	b.launched = DefineCommonSignal[carrierNews](c.common, "launched", "it has left its carrier")
-	b.refused = DefineCommonSignal[carrierNews](c.common, "refused", "a carrier that it has tried to board is full, or gone")
-	b.departed = DefineCommonSignal[recovery](c.common, "departed", "a platform aboard it was launched or removed")
+	b.refused = DefineCommonSignal[carrierNews](c.common, "refused",
+		"a carrier that it has tried to board is full, or gone")
+	b.departed = DefineCommonSignal[recovery](c.common, "departed",
+		"a platform aboard it was launched or removed")
 
 	b.request = defineEvent(c, "request-berth", sim.Interaction, (*Platform).admit)
-	b.report = fromPassenger(c, "passenger-changed", func(p *Platform, i int, shown public) { p.berths()[i].Public = shown })
-	b.quit = fromPassenger(c, "disembark", func(p *Platform, i int, _ sim.None) { p.release(i, func(*core) {}) })
+	b.report = fromPassenger(c, "passenger-changed", func(p *Platform, i int, shown public) {
+		p.berths()[i].Public = shown
+	})
+	b.quit = fromPassenger(c, "disembark", func(p *Platform, i int, _ sim.None) {
+		p.release(i, func(*core) {})
+	})
 	b.vanish = fromPassenger(c, "passenger-gone", func(p *Platform, i int, _ sim.None) { p.vacate(i) })
 	// The first motion is the carrier's consent.
-	b.carry = fromCarrier(c, "carrier-moved", func(p *Platform, r *ride, m sim.Motion) { p.follow(r, rideAboard, m) })
+	b.carry = fromCarrier(c, "carrier-moved", func(p *Platform, r *ride, m sim.Motion) {
+		p.follow(r, rideAboard, m)
+	})
 	b.refuse = fromCarrier(c, "no-berth", (*Platform).turnedAway)
 	b.release = fromCarrier(c, "launch", (*Platform).released)
 	b.lose = fromCarrier(c, "carrier-lost", func(p *Platform, _ *ride, _ sim.None) { p.Remove() })
 	// Its class lets it follow an answer at the same time.
 	b.wake = defineEvent(c, "ride", sim.State, func(p *Platform, _ sim.None) {
 		r := p.ride()
-		if r.Wake = (sim.Ref{}); r.Stage == rideAsking {
+		r.Wake = sim.Ref{}
+		if r.Stage == rideAsking {
 			p.turnedAway(r, sim.None{})
 			return
 		}
@@ -267,7 +311,9 @@ func (c *compiler) needBoarding() {
 }
 
 // fromPassenger declares an event that counts only while its source has a berth.
-func fromPassenger[P any](c *compiler, name string, h func(p *Platform, berth int, payload P)) sim.Event[P] {
+func fromPassenger[P any](
+	c *compiler, name string, h func(p *Platform, berth int, payload P),
+) sim.Event[P] {
 	return defineEvent(c, name, sim.Interaction, func(p *Platform, payload P) {
 		if i := p.berthOf(p.context.Source()); i >= 0 {
 			h(p, i, payload)

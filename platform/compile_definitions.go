@@ -61,7 +61,10 @@ func (defs *definitions) trace(d *definition) {
 		}
 		defs.trace(parent)
 		parent.extended = true
-		if line = append(line, slices.DeleteFunc(slices.Clone(parent.line), func(a *definition) bool { return slices.Contains(line, a) })...); len(line) > maxAncestors {
+		line = append(line, slices.DeleteFunc(slices.Clone(parent.line), func(a *definition) bool {
+			return slices.Contains(line, a)
+		})...)
+		if len(line) > maxAncestors {
 			item.Errorf("merge some", "a template has at most %d ancestors", maxAncestors)
 			line = nil
 		}

@@ -22,15 +22,20 @@ type District struct {
 // Contains reports whether a position is in the district.
 func (d *District) Contains(at sim.Vec) bool {
 	low, high := d.Bounds.Min, d.Bounds.Max
-	return at.Y >= low.Y && at.Y <= high.Y && (at.X >= low.X && at.X <= high.X || high.X > 180) && d.area.Contains(level(at))
+	return at.Y >= low.Y && at.Y <= high.Y && (at.X >= low.X && at.X <= high.X || high.X > 180) &&
+		d.area.Contains(level(at))
 }
 
 // readDistricts implements World.ReadDistricts.
-func (gf *geoFiles) readDistricts(node scenario.Node, property string) (districts []District, isFeatures bool) {
+func (gf *geoFiles) readDistricts(
+	node scenario.Node, property string,
+) (districts []District, isFeatures bool) {
 	if !gf.source.namesFeatures(node) {
 		return nil, false
 	}
-	file, found := gf.features(node, sortOfFeature{"polygon", func(f *geodata.Feature) bool { return len(f.Polygons) > 0 }})
+	file, found := gf.features(node, sortOfFeature{"polygon", func(f *geodata.Feature) bool {
+		return len(f.Polygons) > 0
+	}})
 	for _, f := range found {
 		union, err := geodata.Unite(gf.world.space, []*geodata.Feature{f})
 		if !gf.accepted(file, err) {

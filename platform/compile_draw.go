@@ -60,7 +60,12 @@ func (c *compiler) drawPlaces() {
 	}
 	for _, a := range c.world.areas {
 		if a.name != everywhereName && len(a.outline) > 0 {
-			draw(a.name, sim.Figure{Shape: sim.AreaFigure, Layer: "areas", Points: a.outline[0], Holes: a.outline[1:]})
+			draw(a.name, sim.Figure{
+				Shape:  sim.AreaFigure,
+				Layer:  "areas",
+				Points: a.outline[0],
+				Holes:  a.outline[1:],
+			})
 		}
 	}
 	for _, r := range c.world.routes {

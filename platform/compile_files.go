@@ -35,7 +35,9 @@ type parsed[T, S any] struct {
 }
 
 // readGeographic returns what read makes of the file that a node names, and reports its problem.
-func readGeographic[T any](gf *geoFiles, node scenario.Node, read func(data []byte, earth bool) (T, error)) (T, bool) {
+func readGeographic[T any](
+	gf *geoFiles, node scenario.Node, read func(data []byte, earth bool) (T, error),
+) (T, bool) {
 	type earth struct{}
 	if gf.world.earth {
 		return readFor[T, earth](gf, node, read)
@@ -43,7 +45,9 @@ func readGeographic[T any](gf *geoFiles, node scenario.Node, read func(data []by
 	return readFor[T, sim.None](gf, node, read)
 }
 
-func readFor[T, S any](gf *geoFiles, node scenario.Node, read func(data []byte, earth bool) (T, error)) (T, bool) {
+func readFor[T, S any](
+	gf *geoFiles, node scenario.Node, read func(data []byte, earth bool) (T, error),
+) (T, bool) {
 	file, ok := scenario.ReadGeographic(gf.source.resolved(node), func(data []byte) (parsed[T, S], error) {
 		content, err := read(data, gf.world.earth)
 		return parsed[T, S]{content, err}, nil
@@ -80,9 +84,11 @@ func (gf *geoFiles) noteSystem(file scenario.Node, c *crs.Conversion) {
 	if c.Note != "" {
 		gf.doc.Note("%s: %s", name, c.Note)
 	}
-	if i := slices.IndexFunc(gf.placed, func(f placedFile) bool { return !c.Agrees(f.conversion) }); i >= 0 {
+	i := slices.IndexFunc(gf.placed, func(f placedFile) bool { return !c.Agrees(f.conversion) })
+	if i >= 0 {
 		gf.source.resolved(file).Warnf("set space: {kind: earth}, or convert both to one system with ogr2ogr -t_srs or gdalwarp -t_srs",
-			"%s is in metres of %s, but %s in those of %s, so they do not line up", name, c.Plane, gf.placed[i].name, gf.placed[i].conversion.Plane)
+			"%s is in metres of %s, but %s in those of %s, so they do not line up", name, c.Plane,
+			gf.placed[i].name, gf.placed[i].conversion.Plane)
 	}
 	gf.placed = append(gf.placed, placedFile{name, c})
 }
@@ -102,10 +108,14 @@ type sortOfFeature struct {
 
 // features returns the file of a node that namesFeatures, and those of its features that are of a
 // sort and have the name and properties that the node asks for. There are none after a problem.
-func (gf *geoFiles) features(node scenario.Node, sort sortOfFeature) (file scenario.Node, found []*geodata.Feature) {
-	if file = node; node.IsMapping() {
+func (gf *geoFiles) features(
+	node scenario.Node, sort sortOfFeature,
+) (file scenario.Node, found []*geodata.Feature) {
+	file = node
+	if node.IsMapping() {
 		node.Known("file", "feature", "where")
-		if file = node.Get("file"); !file.Exists() {
+		file = node.Get("file")
+		if !file.Exists() {
 			file.Errorf("name a file of features, such as GeoJSON", "missing")
 			return file, nil
 		}
@@ -129,13 +139,17 @@ func (gf *geoFiles) features(node scenario.Node, sort sortOfFeature) (file scena
 	}
 	switch {
 	case len(found) == 0:
-		file.Errorf("draw one, or name another file", "%s has no %s", gf.source.resolved(file).Text(), sort.noun)
+		file.Errorf("draw one, or name another file",
+			"%s has no %s", gf.source.resolved(file).Text(), sort.noun)
 	case wanted.Written() || where.Written():
 		found = gf.withProperties(where, found, gf.source.resolved(file).Text()+" has no "+sort.noun)
 		if wanted.Written() && len(found) > 0 {
-			name, help := gf.source.resolved(wanted).Text(), featureHelp(gf.source.resolved(wanted).Text(), found)
-			if found = slices.DeleteFunc(found, func(f *geodata.Feature) bool { return f.Name != name }); len(found) == 0 {
-				wanted.Errorf(help, "%s has no %s called %q", gf.source.resolved(file).Text(), sort.noun, name)
+			name := gf.source.resolved(wanted).Text()
+			help := featureHelp(gf.source.resolved(wanted).Text(), found)
+			found = slices.DeleteFunc(found, func(f *geodata.Feature) bool { return f.Name != name })
+			if len(found) == 0 {
+				wanted.Errorf(help,
+					"%s has no %s called %q", gf.source.resolved(file).Text(), sort.noun, name)
 			}
 		}
 		gf.warn(file, content.WarningsOf(found)...)
@@ -148,9 +162,12 @@ func (gf *geoFiles) features(node scenario.Node, sort sortOfFeature) (file scena
 
 // withProperties keeps the features that meet all conditions of a key where. Its problems begin
 // with none, such as "a.shp has no point".
-func (gf *geoFiles) withProperties(where scenario.Node, features []*geodata.Feature, none string) []*geodata.Feature {
+func (gf *geoFiles) withProperties(
+	where scenario.Node, features []*geodata.Feature, none string,
+) []*geodata.Feature {
 	if where.Written() && !where.IsMapping() {
-		where.Errorf("write, for example, {natural: water}, {amenity: [hospital, clinic]} or {building: any}", "expected properties with their values")
+		where.Errorf("write, for example, {natural: water}, {amenity: [hospital, clinic]} or {building: any}",
+			"expected properties with their values")
 		return nil
 	}
 	for _, e := range where.Entries() {
@@ -165,14 +182,18 @@ func (gf *geoFiles) withProperties(where scenario.Node, features []*geodata.Feat
 		if asked == "any" && !e.Value.IsList() {
 			values = nil
 		}
-		kept := slices.DeleteFunc(slices.Clone(features), func(f *geodata.Feature) bool { return !f.Has(e.Key, values...) })
+		kept := slices.DeleteFunc(slices.Clone(features), func(f *geodata.Feature) bool {
+			return !f.Has(e.Key, values...)
+		})
 		if len(kept) == 0 {
-			e.Value.Errorf(propertyHelp(strings.ToLower(e.Key), asked, features), "%s with %s: %s", none, e.Key, asked)
+			e.Value.Errorf(propertyHelp(strings.ToLower(e.Key), asked, features),
+				"%s with %s: %s", none, e.Key, asked)
 			return nil
 		}
 		for _, value := range values {
 			if !slices.ContainsFunc(kept, func(f *geodata.Feature) bool { return f.Has(e.Key, value) }) {
-				e.Value.Warnf(propertyHelp(strings.ToLower(e.Key), value, features), "%s with %s: %s", none, e.Key, value)
+				e.Value.Warnf(propertyHelp(strings.ToLower(e.Key), value, features),
+					"%s with %s: %s", none, e.Key, value)
 			}
 		}
 		features, none = kept, fmt.Sprintf("%s with %s: %s and", none, e.Key, asked)
@@ -185,7 +206,8 @@ func propertyHelp(key, value string, features []*geodata.Feature) string {
 	keys, values := map[string]bool{}, map[string]bool{}
 	for _, f := range features {
 		for k, v := range f.Properties {
-			if keys[k] = true; k == key {
+			keys[k] = true
+			if k == key {
 				values[v] = true
 			}
 		}
@@ -225,7 +247,8 @@ func (gf *geoFiles) oneFeature(node scenario.Node, sort sortOfFeature) (scenario
 	file, found := gf.features(node, sort)
 	if len(found) > 1 {
 		file.Errorf("choose one with {file: ..., feature: NAME}; "+featureHelp("", found),
-			"%s has %d features that could be this %s", gf.source.resolved(file).Text(), len(found), sort.noun)
+			"%s has %d features that could be this %s", gf.source.resolved(file).Text(), len(found),
+			sort.noun)
 	}
 	if len(found) != 1 {
 		return file, nil
@@ -236,7 +259,9 @@ func (gf *geoFiles) oneFeature(node scenario.Node, sort sortOfFeature) (scenario
 // pointsOf is the sort of the features that give positions. With where, polygons count too.
 func pointsOf(node scenario.Node) sortOfFeature {
 	if node.Get("where").Written() {
-		return sortOfFeature{"point or polygon", func(f *geodata.Feature) bool { return len(f.Spots()) > 0 }}
+		return sortOfFeature{"point or polygon", func(f *geodata.Feature) bool {
+			return len(f.Spots()) > 0
+		}}
 	}
 	return sortOfFeature{"point", func(f *geodata.Feature) bool { return len(f.Points) > 0 }}
 }
@@ -265,7 +290,8 @@ func (gf *geoFiles) readRoads(node scenario.Node) (*Roads, bool) {
 		if err != nil {
 			return nil, err
 		}
-		return &Roads{graph.Spec, graph.Limits, slices.Concat(file.Warnings, graph.Warnings), file.Conversion}, nil
+		return &Roads{graph.Spec, graph.Limits, slices.Concat(file.Warnings, graph.Warnings),
+			file.Conversion}, nil
 	})
 	if ok {
 		gf.noteSystem(node, roads.conversion)
@@ -287,8 +313,10 @@ func (gf *geoFiles) readHeights(node scenario.Node) (Heights, bool) {
 		gf.doc.DependsOn(string(prj))
 	}
 	gf.noteSystem(node, grid.Conversion)
-	if gf.warn(node, grid.Warnings...); gf.extent.known && !grid.Meets(gf.extent.box) {
-		gf.source.resolved(node).Warnf("are both in the same coordinates?", "no platform, area or route of the scenario is on this grid")
+	gf.warn(node, grid.Warnings...)
+	if gf.extent.known && !grid.Meets(gf.extent.box) {
+		gf.source.resolved(node).Warnf("are both in the same coordinates?",
+			"no platform, area or route of the scenario is on this grid")
 	}
 	grid.Draw(gf.builder)
 	return Heights{grid}, true

@@ -18,27 +18,45 @@ type function struct {
 
 func functions() []function {
 	return []function{
-		{"distance", "to[, other]", "the distance to a position or platform, or between two; inf to a platform that is gone", false, (*scope).distance},
-		{"bearing", "to[, other]", "the direction to a position or platform, or from the first to the second", false, (*scope).bearing},
+		{"distance", "to[, other]",
+			"the distance to a position or platform, or between two; inf to a platform that is gone",
+			false, (*scope).distance},
+		{"bearing", "to[, other]",
+			"the direction to a position or platform, or from the first to the second", false,
+			(*scope).bearing},
 		{"exists", "platform", "whether it is in the run and not hidden", false, (*scope).exists},
-		{"inside", "area[, position]", "whether the platform, or a position, is in an area", false, (*scope).inside},
+		{"inside", "area[, position]",
+			"whether the platform, or a position, is in an area", false, (*scope).inside},
 		{"anywhere", "area", "a random position in an area", true, (*scope).anywhere},
 		{"point", "x, y[, z]", "a position; on the earth, point(lat, lon[, alt])", true, (*scope).point},
-		{"ahead", "start, course, distance", "the position at a distance along a course", true, (*scope).ahead},
+		{"ahead", "start, course, distance",
+			"the position at a distance along a course", true, (*scope).ahead},
 		{"relation", "side", "how the platform's side regards another", false, (*scope).relation},
-		{"set_relation", "side, relation", "changes that for the whole side, but not how the other regards it", false, (*scope).setRelation},
-		{"join", "group", "joins a group", false, func(s *scope, c *script.Call) *script.Expr { return membership(c, true) }},
-		{"leave", "group", "leaves a group", false, func(s *scope, c *script.Call) *script.Expr { return membership(c, false) }},
+		{"set_relation", "side, relation",
+			"changes that for the whole side, but not how the other regards it", false,
+			(*scope).setRelation},
+		{"join", "group", "joins a group", false, func(s *scope, c *script.Call) *script.Expr {
+			return membership(c, true)
+		}},
+		{"leave", "group", "leaves a group", false, func(s *scope, c *script.Call) *script.Expr {
+			return membership(c, false)
+		}},
 		{"in_group", "group", "whether the platform is in a group", false, (*scope).inGroup},
-		{"spawn", "template[, at=position][, variable=value, ...]", "adds a platform where this one is, or at a position", false, (*scope).spawn},
-		{"launch", "template[, which=platform][, variable=value, ...]", "launches the one that has been aboard longest, or a certain one, if it is aboard", false, (*scope).launch},
+		{"spawn", "template[, at=position][, variable=value, ...]",
+			"adds a platform where this one is, or at a position", false, (*scope).spawn},
+		{"launch", "template[, which=platform][, variable=value, ...]",
+			"launches the one that has been aboard longest, or a certain one, if it is aboard",
+			false, (*scope).launch},
 		{"aboard", "template", "how many it has aboard", false, (*scope).aboard},
-		{"board", "carrier", "asks a carrier to take it aboard, however far away that is", false, (*scope).board},
+		{"board", "carrier",
+			"asks a carrier to take it aboard, however far away that is", false, (*scope).board},
 		{"disembark", "", "asks its carrier to launch it", false, (*scope).disembark},
 		{"remove", "", "takes the platform out of the run when the event ends", false, (*scope).remove},
-		{"count", "name[, n][, label=value]", "adds 1, or a whole number, to a counter", false, (*scope).count},
+		{"count", "name[, n][, label=value]",
+			"adds 1, or a whole number, to a counter", false, (*scope).count},
 		{"observe", "name, value[, label=value]", "adds a value to a sample", false, (*scope).observe},
-		{"gauge", "name, value[, label=value]", "sets a gauge; with by=change instead of the value, changes it", false, (*scope).gauge},
+		{"gauge", "name, value[, label=value]",
+			"sets a gauge; with by=change instead of the value, changes it", false, (*scope).gauge},
 		{"print", "a, b, ...", "writes a line to the trace of the event", false, (*scope).print},
 		{"stop", "", "ends the run, at the next thousandth of its length", false, (*scope).stop},
 	}
@@ -51,7 +69,8 @@ func (s *scope) point(c *script.Call) *script.Expr {
 		order = []int{1, 0, 2}
 	}
 	c.Takes(names[order[0]], names[order[1]], names[2])
-	axes := [3]*script.Expr{c.Arg(names[0], w.axisType(0)), c.Arg(names[1], w.axisType(1)), script.Constant(metresType(), 0)}
+	axes := [3]*script.Expr{c.Arg(names[0], w.axisType(0)), c.Arg(names[1], w.axisType(1)),
+		script.Constant(metresType(), 0)}
 	if c.Has(names[2]) {
 		axes[2] = c.Arg(names[2], metresType())
 	}
@@ -78,7 +97,9 @@ func (s *scope) bearing(c *script.Call) *script.Expr {
 	if c.Has("other") {
 		from, to = to, c.Arg("other", positionType())
 	}
-	e := &script.Expr{Type: script.NumberOf("deg"), Number: func(f *script.Frame) float64 { return w.Bearing(from.Vec(f), to.Vec(f)) }}
+	e := &script.Expr{Type: script.NumberOf("deg"), Number: func(f *script.Frame) float64 {
+		return w.Bearing(from.Vec(f), to.Vec(f))
+	}}
 	return e.From(from, to)
 }
 
@@ -90,7 +111,9 @@ func (s *scope) inside(call *script.Call) *script.Expr {
 	if call.Has("position") {
 		at = call.Arg("position", positionType())
 	}
-	e := &script.Expr{Type: boolType(), Bool: func(f *script.Frame) bool { return w.Contains(Area(area.Handle(f)), at.Vec(f)) }}
+	e := &script.Expr{Type: boolType(), Bool: func(f *script.Frame) bool {
+		return w.Contains(Area(area.Handle(f)), at.Vec(f))
+	}}
 	if c.ownPositions[at] && !area.Drifts {
 		e.Next = func(f *script.Frame) sim.Time {
 			return w.NextCrossing(Area(area.Handle(f)), platformOf(f).core.Motion, f.Now)
@@ -116,9 +139,10 @@ func (s *scope) anywhere(c *script.Call) *script.Expr {
 func (s *scope) relation(c *script.Call) *script.Expr {
 	c.Takes("side")
 	side := c.Arg("side", script.HandleOf(sideName))
-	return &script.Expr{Type: script.HandleOf(relationName), Drifts: side.Drifts, Handle: func(f *script.Frame) uint64 {
-		return uint64(platformOf(f).Relation(Side(side.Handle(f))))
-	}}
+	return &script.Expr{Type: script.HandleOf(relationName), Drifts: side.Drifts,
+		Handle: func(f *script.Frame) uint64 {
+			return uint64(platformOf(f).Relation(Side(side.Handle(f))))
+		}}
 }
 
 func membership(c *script.Call, member bool) *script.Expr {
@@ -137,7 +161,9 @@ func membership(c *script.Call, member bool) *script.Expr {
 func (s *scope) inGroup(c *script.Call) *script.Expr {
 	c.Takes("group")
 	group := c.Arg("group", script.HandleOf(groupName)).Handle
-	return &script.Expr{Type: boolType(), Bool: func(f *script.Frame) bool { return platformOf(f).In(Group(group(f))) }}
+	return &script.Expr{Type: boolType(), Bool: func(f *script.Frame) bool {
+		return platformOf(f).In(Group(group(f)))
+	}}
 }
 
 func (s *scope) remove(c *script.Call) *script.Expr {
@@ -181,7 +207,8 @@ func known(c *script.Call) *script.Expr {
 	case script.Handle:
 		e.Bool = func(f *script.Frame) bool { return value.Handle(f) != 0 }
 	default:
-		return c.Report("write, for example, known(it.speed)", "known needs a number, a position or a name, not %v", value.Type)
+		return c.Report("write, for example, known(it.speed)",
+			"known needs a number, a position or a name, not %v", value.Type)
 	}
 	return e.From(value)
 }

@@ -58,7 +58,9 @@ func (s *scope) positionOf(of *script.Expr, at script.Place) *script.Expr {
 		return place
 	}
 	contact := s.contact(of, at)
-	return &script.Expr{Type: positionType(), Drifts: true, Vec: func(f *script.Frame) sim.Vec { return (*Contact)(contact(f)).Position }}
+	return &script.Expr{Type: positionType(), Drifts: true, Vec: func(f *script.Frame) sim.Vec {
+		return (*Contact)(contact(f)).Position
+	}}
 }
 
 func (s *scope) exists(c *script.Call) *script.Expr {
@@ -83,9 +85,13 @@ type end struct {
 func (s *scope) end(e *script.Expr) end {
 	switch {
 	case s.compiler.ownPositions[e]:
-		return end{expr: e, motion: func(f *script.Frame) (sim.Motion, bool) { return platformOf(f).core.Motion, true }}
+		return end{expr: e, motion: func(f *script.Frame) (sim.Motion, bool) {
+			return platformOf(f).core.Motion, true
+		}}
 	case e.Type != platformType():
-		return end{expr: e, motion: func(f *script.Frame) (sim.Motion, bool) { return sim.At(e.Vec(f)), true }}
+		return end{expr: e, motion: func(f *script.Frame) (sim.Motion, bool) {
+			return sim.At(e.Vec(f)), true
+		}}
 	case s.fixture(e) != nil:
 		return s.end(s.fixture(e))
 	}
@@ -124,10 +130,14 @@ func (s *scope) distance(call *script.Call) *script.Expr {
 		}
 		return w.space.Distance(w.space.Position(from, f.Now), w.space.Position(to, f.Now))
 	}}
-	if e.Within(0, math.Inf(1)); c.ownPositions[a.expr] && !b.expr.Drifts {
-		e.Cross = func(highest float64) func(*script.Frame, float64) sim.Time { return s.crossing(b, highest) }
+	e.Within(0, math.Inf(1))
+	if c.ownPositions[a.expr] && !b.expr.Drifts {
+		e.Cross = func(highest float64) func(*script.Frame, float64) sim.Time {
+			return s.crossing(b, highest)
+		}
 	}
-	if e.Drifts = a.glance != nil || b.glance != nil; e.Drifts && a.expr.OK() && b.expr.OK() {
+	e.Drifts = a.glance != nil || b.glance != nil
+	if e.Drifts && a.expr.OK() && b.expr.OK() {
 		return e
 	}
 	return e.From(a.expr, b.expr)
@@ -139,9 +149,16 @@ func (s *scope) crossing(to end, highest float64) func(*script.Frame, float64) s
 	var v *watcher
 	if to.glance != nil {
 		to.glance.value = max(highest, 0)
-		v = addWatcher(&watcher{template: s.template, at: s.at, radius: max(highest, 0), told: func(*Platform, sim.EntityID) {}})
+		v = addWatcher(&watcher{
+			template: s.template,
+			at:       s.at,
+			radius:   max(highest, 0),
+			told:     func(*Platform, sim.EntityID) {},
+		})
 		if to.expr.Const && w.named[sim.EntityID(to.expr.Handle(nil))] != nil {
-			v.whom.selection = &selection{templates: []string{w.named[sim.EntityID(to.expr.Handle(nil))].template.name}}
+			v.whom.selection = &selection{
+				templates: []string{w.named[sim.EntityID(to.expr.Handle(nil))].template.name},
+			}
 		}
 	}
 	return func(f *script.Frame, level float64) sim.Time {

@@ -60,7 +60,8 @@ func (s *Slot) Accepted(setting string) (Accepted, bool) {
 	case s.compiler.messages.named(name) == nil:
 		node.Errorf(s.compiler.messages.help(name, nil), "unknown message %q", name)
 	case i < 0:
-		node.Errorf(fmt.Sprintf("add \"accepts: [%s]\" to it", name), "%s does not accept %s from outside", t.name, name)
+		node.Errorf(fmt.Sprintf("add \"accepts: [%s]\" to it", name),
+			"%s does not accept %s from outside", t.name, name)
 	case t.accepts[i].message != nil:
 		return *t.accepts[i].message, true
 	}
@@ -92,7 +93,8 @@ func (t *template) readAccepts() {
 		}
 		for _, item := range node.Items() {
 			if !item.IsText() {
-				item.Errorf("for bounds, write all of accepts as {NAME: {FIELD: {min: ..., max: ...}}, OTHER: {}}", "expected a name")
+				item.Errorf("for bounds, write all of accepts as {NAME: {FIELD: {min: ..., max: ...}}, OTHER: {}}",
+					"expected a name")
 				continue
 			}
 			add(&acceptance{name: item.Text(), at: item, limits: item.Get("")})
@@ -110,7 +112,8 @@ func (t *template) acceptMessage(a *acceptance, m *MessageType) {
 	if t.outside == nil {
 		t.outside = &Slot{compiler: c, template: t, name: outsideName, at: a.at}
 		if s := t.slot(outsideName); s != nil {
-			s.Errorf("choose another name", "%q stands for the messages that %s accepts", outsideName, t.name)
+			s.Errorf("choose another name",
+				"%q stands for the messages that %s accepts", outsideName, t.name)
 		}
 	}
 	f := newForm(c.common, a)
@@ -124,7 +127,8 @@ func (t *template) acceptMessage(a *acceptance, m *MessageType) {
 	arrived := Signal[Message]{t.outside.addSignal(m.Name, "this message has come from outside", &layout)}
 	c.deferred.last = append(c.deferred.last, func() {
 		if !arrived.Heard(t.handle) && !c.doc.Failed() {
-			a.at.Errorf(fmt.Sprintf("add a rule such as \"on: %s.%s\"", outsideName, m.Name), "%s does nothing with this message", t.name)
+			a.at.Errorf(fmt.Sprintf("add a rule such as \"on: %s.%s\"", outsideName, m.Name),
+				"%s does nothing with this message", t.name)
 		}
 	})
 	in := t.defineInput(a, "the message "+m.Name, f, func(p *Platform, values []sim.InputValue) {
@@ -193,7 +197,8 @@ func (t *template) acceptCommand(a *acceptance, s *Slot, m *Member) {
 	}
 	for i, arg := range m.args {
 		if arg.Type.Kind == script.Record {
-			a.at.Errorf("accept a message, and call "+a.name+" in a rule on it", "the argument %s cannot come from outside", arg.Name)
+			a.at.Errorf("accept a message, and call "+a.name+" in a rule on it",
+				"the argument %s cannot come from outside", arg.Name)
 			return
 		}
 		choices := words(arg.tag.Get("enum"))
@@ -201,19 +206,22 @@ func (t *template) acceptCommand(a *acceptance, s *Slot, m *Member) {
 			choices = m.choices
 		}
 		if allowed := f.add(arg, choices); arg.Type.Kind == script.Number {
-			use.values[arg.Name] = (&script.Expr{Type: arg.Type}).Within(min(allowed.low, allowed.high), allowed.high)
+			use.values[arg.Name] = (&script.Expr{Type: arg.Type}).Within(min(allowed.low, allowed.high),
+				allowed.high)
 		}
 	}
 	if m.makes != 0 {
 		kind := w.TemplateName(m.makes)
-		f.fields = append(f.fields, sim.InputField{Name: "kind", Doc: "the template of the platform", Type: sim.TextInput,
-			Enum: []string{kind}, Default: &sim.InputValue{Text: kind}})
+		f.fields = append(f.fields,
+			sim.InputField{Name: "kind", Doc: "the template of the platform", Type: sim.TextInput,
+				Enum: []string{kind}, Default: &sim.InputValue{Text: kind}})
 	}
 	m.used = true
 	m.addUse(use)
 	if w.declined == nil {
 		w.declined = &series{name: declinedName, function: "count", typ: plainType(),
-			counter: sim.DefineCounter(t.compiler.builder, declinedName, "", "commands from outside that a part could not carry out")}
+			counter: sim.DefineCounter(t.compiler.builder, declinedName, "",
+				"commands from outside that a part could not carry out")}
 		w.series = append(w.series, w.declined)
 	}
 	t.defineInput(a, m.doc, f, func(p *Platform, values []sim.InputValue) {
@@ -224,7 +232,9 @@ func (t *template) acceptCommand(a *acceptance, s *Slot, m *Member) {
 }
 
 // defineInput makes the template handle an input. It returns nil after a problem.
-func (t *template) defineInput(a *acceptance, doc string, f *form, handle func(*Platform, []sim.InputValue)) *input {
+func (t *template) defineInput(
+	a *acceptance, doc string, f *form, handle func(*Platform, []sim.InputValue),
+) *input {
 	c := t.compiler
 	name := a.name
 	if node := a.limits.Get(renameKey); node.Written() {
@@ -243,9 +253,12 @@ func (t *template) defineInput(a *acceptance, doc string, f *form, handle func(*
 		i, c.inputs = len(c.inputs), append(c.inputs, in)
 	}
 	in := c.inputs[i]
-	if slices.Contains(t.inputs, in) || !reflect.DeepEqual(in.form.fields, f.fields) || !slices.Equal(in.form.hidden, f.hidden) {
-		other := map[bool]string{false: "with other fields or bounds", true: "already"}[slices.Contains(t.inputs, in)]
-		a.at.Errorf(fmt.Sprintf("give it a name of its own, as in \"accepts: {%s: {%s: NAME}}\"", a.name, renameKey),
+	if slices.Contains(t.inputs, in) || !reflect.DeepEqual(in.form.fields, f.fields) ||
+		!slices.Equal(in.form.hidden, f.hidden) {
+		other := map[bool]string{false: "with other fields or bounds",
+			true: "already"}[slices.Contains(t.inputs, in)]
+		a.at.Errorf(fmt.Sprintf("give it a name of its own, as in \"accepts: {%s: {%s: NAME}}\"",
+			a.name, renameKey),
 			"%s accepts an input called %s %s", in.by.name, name, other)
 		return nil
 	}

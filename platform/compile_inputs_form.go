@@ -60,7 +60,8 @@ func (f *form) complete() bool {
 	for _, field := range f.fields {
 		same := func(name string) bool { return strings.EqualFold(name, field.Name) }
 		if slices.ContainsFunc(sim.InputColumns(), same) || slices.ContainsFunc(names[1:], same) {
-			f.entry.at.Errorf("rename the field", "a table of inputs has another column called %s", strings.ToLower(field.Name))
+			f.entry.at.Errorf("rename the field",
+				"a table of inputs has another column called %s", strings.ToLower(field.Name))
 		}
 		names = append(names, field.Name)
 	}
@@ -171,7 +172,8 @@ func (f *form) addName(a argument, names []string) []string {
 	if names == nil && a.Type != textType() && isOptional(a) && !limits.Written() {
 		return nil // it can only be left out, so it needs no field
 	} else if names == nil && a.Type != textType() {
-		f.entry.at.Errorf("declare one under "+a.Type.Name+"s", "%s is %v, and the scenario names none", a.Name, a.Type)
+		f.entry.at.Errorf("declare one under "+a.Type.Name+"s",
+			"%s is %v, and the scenario names none", a.Name, a.Type)
 	} else if items := limits.Get("values").Items(); items != nil {
 		all := names
 		names = nil
@@ -179,7 +181,8 @@ func (f *form) addName(a argument, names []string) []string {
 			names = append(names, c.source.choice(item, all))
 		}
 	} else if names == nil {
-		f.entry.at.Errorf(fmt.Sprintf("list them, as in \"accepts: {%s: {%s: {values: [a, b]}}}\"", f.entry.name, a.Name),
+		f.entry.at.Errorf(fmt.Sprintf("list them, as in \"accepts: {%s: {%s: {values: [a, b]}}}\"",
+			f.entry.name, a.Name),
 			"the texts that %s can be must be known before the run", a.Name)
 	}
 	handles := map[string]uint64{}
@@ -189,8 +192,10 @@ func (f *form) addName(a argument, names []string) []string {
 	field := sim.InputField{Name: a.Name, Doc: a.Doc, Type: sim.TextInput, Enum: slices.Clone(names)}
 	switch node := f.defaultOf(a); {
 	case limits.Get("default").Written():
-		if field.Default = (&sim.InputValue{Text: c.source.resolved(node).Text()}); !slices.Contains(names, field.Default.Text) {
-			node.Errorf(spelling.Help(field.Default.Text, "values", names), "%q is not one of the allowed values", field.Default.Text)
+		field.Default = &sim.InputValue{Text: c.source.resolved(node).Text()}
+		if !slices.Contains(names, field.Default.Text) {
+			node.Errorf(spelling.Help(field.Default.Text, "values", names),
+				"%q is not one of the allowed values", field.Default.Text)
 		}
 	case node.Written() && slices.Contains(names, node.Text()):
 		field.Default = &sim.InputValue{Text: node.Text()}
@@ -214,7 +219,8 @@ type number struct {
 }
 
 func (n number) of(values []sim.InputValue) (x float64, given bool) {
-	if x = values[n.index].Number; n.optional && x == n.absent {
+	x = values[n.index].Number
+	if n.optional && x == n.absent {
 		return 0, false
 	}
 	return x, true
@@ -245,19 +251,24 @@ func (f *form) addBounded(a argument, l limit) (number, allowed) {
 	case limits.Get("default").Written():
 		field.Default = &sim.InputValue{Number: read(node)}
 	case node.Written():
-		field.Default = &sim.InputValue{Number: max(l.low, min(f.slot.fixedNumber("", node, a.Type), l.high))}
+		field.Default = &sim.InputValue{
+			Number: max(l.low, min(f.slot.fixedNumber("", node, a.Type), l.high)),
+		}
 	case isOptional(a):
 		// An input has a value for every field, so one that the argument cannot have stands for
 		// none.
-		if n.optional = true; a.given != nil {
+		n.optional = true
+		if a.given != nil {
 			n.absent = map[bool]float64{true: -1, false: -10 * greatestArgument}[l.low > -1]
 			field.Doc = strings.TrimPrefix(fmt.Sprintf("%s; %g stands for none", a.Doc, n.absent), "; ")
 		}
-		field.Default, f.hidden = &sim.InputValue{Number: n.absent}, append(f.hidden, limit{low: l.low, high: l.high})
+		field.Default = &sim.InputValue{Number: n.absent}
+		f.hidden = append(f.hidden, limit{low: l.low, high: l.high})
 		shown.low, shown.high = min(l.low, n.absent), max(l.high, n.absent)
 		f.checks = append(f.checks, func(values []sim.InputValue) error {
 			if x, given := n.of(values); given && (x < l.low || x > l.high) {
-				return fmt.Errorf("%s: %s is out of range: expected %s", a.Name, quantityText(x, a.Type), boundsText(l, a.Type))
+				return fmt.Errorf("%s: %s is out of range: expected %s", a.Name,
+					quantityText(x, a.Type), boundsText(l, a.Type))
 			}
 			return nil
 		})
@@ -310,7 +321,8 @@ func (f *form) addPosition(a argument) {
 		}
 		coordinate := a
 		coordinate.Name, coordinate.Type = a.Name+"."+name, w.axisType(axis)
-		if coordinate.tag = ""; axis == 2 {
+		coordinate.tag = ""
+		if axis == 2 {
 			coordinate.tag = `default:"0 m"`
 		} else if isOptional(a) {
 			coordinate.tag, coordinate.given = `optional:"yes"`, cmp.Or(a.given, &script.Field{})
@@ -320,7 +332,8 @@ func (f *form) addPosition(a argument) {
 	}
 	position := func(values []sim.InputValue) (at sim.Vec, hasX, hasY bool) {
 		at.X, hasX = axes[0].of(values)
-		if at.Y, hasY = axes[1].of(values); len(axes) > 2 {
+		at.Y, hasY = axes[1].of(values)
+		if len(axes) > 2 {
 			at.Z, _ = axes[2].of(values)
 		}
 		return at, hasX, hasY
@@ -329,9 +342,11 @@ func (f *form) addPosition(a argument) {
 	f.checks = append(f.checks, func(values []sim.InputValue) error {
 		switch at, hasX, hasY := position(values); {
 		case hasX != hasY:
-			return fmt.Errorf("%s: give both %s and %s, or neither", a.Name, f.fields[axes[0].index].Name, f.fields[axes[1].index].Name)
+			return fmt.Errorf("%s: give both %s and %s, or neither", a.Name,
+				f.fields[axes[0].index].Name, f.fields[axes[1].index].Name)
 		case hasX && w.earth && at.X < b.Min.X && at.X > b.Max.X:
-			return fmt.Errorf("%s.lon: %g deg is outside the space: expected from %g deg east to %g deg", a.Name, at.X, b.Min.X, b.Max.X)
+			return fmt.Errorf("%s.lon: %g deg is outside the space: expected from %g deg east to %g deg",
+				a.Name, at.X, b.Min.X, b.Max.X)
 		}
 		return nil
 	})

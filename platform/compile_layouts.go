@@ -35,35 +35,50 @@ func newRecords() records {
 
 func addContactMembers(w *World, l *script.Layout, offset uintptr) {
 	add := func(name, doc string, compile func(contact func(*script.Frame) *Contact) *script.Expr) {
-		l.Derived = append(l.Derived, script.Derived{Name: name, Doc: doc, Get: func(record script.Memory) *script.Expr {
-			return compile(func(f *script.Frame) *Contact { return (*Contact)(unsafe.Add(record(f), offset)) })
-		}})
+		l.Derived = append(l.Derived,
+			script.Derived{Name: name, Doc: doc, Get: func(record script.Memory) *script.Expr {
+				return compile(func(f *script.Frame) *Contact {
+					return (*Contact)(unsafe.Add(record(f), offset))
+				})
+			}})
 	}
 	number := func(name, unit, doc string, get func(p *Platform, c *Contact) float64) {
 		add(name, doc, func(contact func(*script.Frame) *Contact) *script.Expr {
-			return &script.Expr{Type: script.NumberOf(unit), Number: func(f *script.Frame) float64 { return get(platformOf(f), contact(f)) }}
+			return &script.Expr{Type: script.NumberOf(unit), Number: func(f *script.Frame) float64 {
+				return get(platformOf(f), contact(f))
+			}}
 		})
 	}
-	number("speed", "m/s", "its speed", func(_ *Platform, c *Contact) float64 { return w.Speed(c.Motion, c.Time) })
-	number("course", "deg", "its course", func(_ *Platform, c *Contact) float64 { return w.Course(c.Motion, c.Time) })
-	number("bearing", "deg", "the direction to that position", func(p *Platform, c *Contact) float64 { return w.Bearing(p.Position(), c.Position) })
-	number("elevation", "deg", "the angle of that position above the level", func(p *Platform, c *Contact) float64 {
-		_, elevation := w.Sight(p.Position(), c.Position)
-		return elevation
+	number("speed", "m/s", "its speed", func(_ *Platform, c *Contact) float64 {
+		return w.Speed(c.Motion, c.Time)
 	})
+	number("course", "deg", "its course", func(_ *Platform, c *Contact) float64 {
+		return w.Course(c.Motion, c.Time)
+	})
+	number("bearing", "deg", "the direction to that position", func(p *Platform, c *Contact) float64 {
+		return w.Bearing(p.Position(), c.Position)
+	})
+	number("elevation", "deg", "the angle of that position above the level",
+		func(p *Platform, c *Contact) float64 {
+			_, elevation := w.Sight(p.Position(), c.Position)
+			return elevation
+		})
 	number("range_rate", "m/s", "how fast the straight line to it grows", (*Platform).rangeRate)
-	number("aspect", "deg", "from where it is seen: 0 deg is from ahead, 180 deg from behind", (*Platform).aspect)
-	add("relation", "how the own side regards its side", func(contact func(*script.Frame) *Contact) *script.Expr {
-		return &script.Expr{Type: script.HandleOf(relationName), Handle: func(f *script.Frame) uint64 {
-			return uint64(platformOf(f).Relation(contact(f).Side))
-		}}
-	})
+	number("aspect", "deg",
+		"from where it is seen: 0 deg is from ahead, 180 deg from behind", (*Platform).aspect)
+	add("relation", "how the own side regards its side",
+		func(contact func(*script.Frame) *Contact) *script.Expr {
+			return &script.Expr{Type: script.HandleOf(relationName), Handle: func(f *script.Frame) uint64 {
+				return uint64(platformOf(f).Relation(contact(f).Side))
+			}}
+		})
 }
 
 // numberType returns the type of numbers in a unit, in which "own" is the part's.
 func (s *Slot) numberType(unit string) script.Type {
 	rest, isOwn := strings.CutPrefix(unit, "own")
-	if unit = rest; isOwn && rest != "" {
+	unit = rest
+	if isOwn && rest != "" {
 		unit = "1" + rest
 	}
 	factor, dim, ok := units.Parse(unit)
@@ -153,7 +168,8 @@ func usesOwn(t reflect.Type) bool {
 func eachField(t reflect.Type, base uintptr, yield func(reflect.StructField)) {
 	for f := range t.Fields() {
 		f.Offset += base
-		if yield(f); f.Anonymous && f.Type.Kind() == reflect.Struct {
+		yield(f)
+		if f.Anonymous && f.Type.Kind() == reflect.Struct {
 			eachField(f.Type, f.Offset, yield)
 		}
 	}
@@ -200,11 +216,12 @@ func hasPointers(t reflect.Type) bool {
 func computed[T any](s *Slot, unit string, get func(*script.Frame) T) *script.Expr {
 	t := reflect.TypeFor[T]()
 	if t.Kind() == reflect.Slice {
-		return &script.Expr{Type: script.Type{Kind: script.List, Layout: s.layoutOf(t.Elem())}, List: func(f *script.Frame) (unsafe.Pointer, int) {
-			list := get(f)
-			elements := *(*[]byte)(unsafe.Pointer(&list)) // all slices have one header
-			return unsafe.Pointer(unsafe.SliceData(elements)), len(elements)
-		}}
+		return &script.Expr{Type: script.Type{Kind: script.List, Layout: s.layoutOf(t.Elem())},
+			List: func(f *script.Frame) (unsafe.Pointer, int) {
+				list := get(f)
+				elements := *(*[]byte)(unsafe.Pointer(&list)) // all slices have one header
+				return unsafe.Pointer(unsafe.SliceData(elements)), len(elements)
+			}}
 	}
 	field := s.fieldOf(t, unit)
 	switch get := any(get).(type) {

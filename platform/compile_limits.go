@@ -76,13 +76,16 @@ func farthest(space sim.Space) float64 {
 func (lim *engineLimits) deriveLookahead() {
 	w := lim.world
 	by := "default"
-	if w.lookahead = defaultLookahead; len(w.templates) == 0 && lim.fastest.value > 0 {
+	w.lookahead = defaultLookahead
+	if len(w.templates) == 0 && lim.fastest.value > 0 {
 		w.lookahead, by = lim.fastest.value, lim.fastest.by // nobody sees anybody
 	} else if lim.fastest.isBelow(defaultLookahead) {
 		w.lookahead, by = lim.fastest.value, lim.fastest.by
 		longest := lim.allowed
-		if longest.lower(defaultLookahead, ""); longest.value > w.lookahead {
-			by += fmt.Sprintf("; with \"lookahead: %v\" only messages are that fast, which can run better in parallel", longest.value)
+		longest.lower(defaultLookahead, "")
+		if longest.value > w.lookahead {
+			by += fmt.Sprintf("; with \"lookahead: %v\" only messages are that fast, which can run better in parallel",
+				longest.value)
 		}
 	}
 	if node := lim.doc.Section("lookahead"); node.Exists() {
@@ -91,14 +94,16 @@ func (lim *engineLimits) deriveLookahead() {
 			case d <= 0 || d > 365*24*sim.Hour:
 				node.Errorf("expected 1 ns to a year", "%v is out of range", d)
 			case lim.allowed.isBelow(d):
-				node.Errorf("shorten it, or make that part slower", "%v is more than the %v that %s allows", d, lim.allowed.value, lim.allowed.by)
+				node.Errorf("shorten it, or make that part slower",
+					"%v is more than the %v that %s allows", d, lim.allowed.value, lim.allowed.by)
 			default:
 				w.lookahead, by = d, "the key lookahead"
 			}
 		}
 	}
 	lim.doc.Note("lookahead: %v, set by %s", w.lookahead, by)
-	if lim.fastest.lower(w.lookahead, by); lim.fastest.isBelow(w.lookahead) {
+	lim.fastest.lower(w.lookahead, by)
+	if lim.fastest.isBelow(w.lookahead) {
 		lim.doc.Note("fastest message: %v, set by %s", lim.fastest.value, lim.fastest.by)
 	}
 }
@@ -110,7 +115,11 @@ func (lim *engineLimits) set() {
 	w.leastDelay = lim.fastest.value
 	// The margin allows for rounding. A speed of 0 would tell the engine that positions may jump.
 	const margin, leastSpeed = 1 + 1e-6, 1e-6
-	limits := sim.Limits{Lookahead: w.lookahead, Speed: max(lim.speed.value*margin, leastSpeed), SpawnRadius: fp.Unfused(lim.spawnRadius.value * margin)}
+	limits := sim.Limits{
+		Lookahead:   w.lookahead,
+		Speed:       max(lim.speed.value*margin, leastSpeed),
+		SpawnRadius: fp.Unfused(lim.spawnRadius.value * margin),
+	}
 	if w.boarding != nil { // a passenger catches up, and may spawn before it has published a jump
 		limits.Speed += fp.Unfused(w.closingSpeed() * margin)
 		limits.SpawnRadius += fp.Unfused(limits.Speed * w.lookahead.Seconds())

@@ -22,7 +22,9 @@ func (vc *valueCompiler) blankMessage(node scenario.Node) *script.Expr {
 	t := vc.declaredType(node.Get("message"))
 	if m := vc.compiler.messages.ofType(t); m != nil {
 		blank := &Message{Type: uint64(m.index)}
-		return &script.Expr{Type: t, Record: func(*script.Frame) unsafe.Pointer { return unsafe.Pointer(blank) }}
+		return &script.Expr{Type: t, Record: func(*script.Frame) unsafe.Pointer {
+			return unsafe.Pointer(blank)
+		}}
 	} else if t.Kind != script.Invalid {
 		node.Errorf("give the variable its first value", "%v is no message", t)
 	}
@@ -43,9 +45,11 @@ func (vc *valueCompiler) readList(node scenario.Node, in *scope) (*script.ListVa
 	l := &script.ListVariable{At: vc.scripts.Start(source(node.Key())),
 		Max: whole(get("max"), vc.number(`min:"0" max:"100000"`, get("max"), plainType()))}
 	for _, node := range get("by").Items() {
-		key := vc.scripts.Steady(source(node), &scope{compiler: vc.compiler, at: node, element: element}, script.Want{})
+		key := vc.scripts.Steady(source(node),
+			&scope{compiler: vc.compiler, at: node, element: element}, script.Want{})
 		if key.OK() && key.Type.Kind != script.Number {
-			node.Errorf("write, for example, it.priority, or 0 if it.urgent else 1", "expected a number, not %v", key.Type)
+			node.Errorf("write, for example, it.priority, or 0 if it.urgent else 1",
+				"expected a number, not %v", key.Type)
 		}
 		l.Order = append(l.Order, key)
 	}

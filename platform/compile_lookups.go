@@ -33,7 +33,8 @@ type lookup struct {
 
 func (c *compiler) readLookups() {
 	for _, e := range c.source.entries("tables") {
-		l, before := &lookup{Table: script.Table{NameOf: c.world.handleText}, compiler: c, node: e.Value}, c.doc.Problems()
+		l, before := &lookup{Table: script.Table{NameOf: c.world.handleText}, compiler: c, node: e.Value},
+			c.doc.Problems()
 		l.read()
 		compile := l.Compile
 		if c.doc.Problems() > before || l.Rows == nil {
@@ -68,7 +69,8 @@ func (c *compiler) readFunctions() {
 func (l *lookup) read() {
 	c := l.compiler
 	get, before := l.node.Get, l.compiler.doc.Problems()
-	if l.node.Known(keyNames(lookupKeys())...); get("repeat").Written() {
+	l.node.Known(keyNames(lookupKeys())...)
+	if get("repeat").Written() {
 		period := c.values.fixed(get("repeat"), script.Want{})
 		l.daily = period.Type == secondsType() && math.Mod(period.Number(nil), sim.Day.Seconds()) == 0
 		l.weekly = l.daily && period.Number(nil) == week.Seconds()
@@ -105,7 +107,8 @@ func (l *lookup) read() {
 // readWeekdays turns keys such as "Fri 18:00" into times, and reports whether all are such.
 func (l *lookup) readWeekdays() bool {
 	if !l.compiler.doc.Section("start").Exists() {
-		l.placeOf(0).Errorf(`give the scenario a date, as in "start: 2025-01-06"`, "days of the week need a start")
+		l.placeOf(0).Errorf(`give the scenario a date, as in "start: 2025-01-06"`,
+			"days of the week need a start")
 		return false
 	}
 	// Only a date that is read as text has the start's zone. This one is after the start in any.
@@ -118,7 +121,8 @@ func (l *lookup) readWeekdays() bool {
 			func(full string) bool { return len(name) >= 3 && strings.HasPrefix(full, name) })
 		at, _, isClock := quantity.ReadClock(cmp.Or(strings.TrimSpace(clock), "0:00"))
 		if day < 0 || !isClock {
-			l.placeOf(i).Errorf(`write all keys like Mon or "Fri 18:00", or all as durations`, "%q is no time of the week", row.Name)
+			l.placeOf(i).Errorf(`write all keys like Mon or "Fri 18:00", or all as durations`,
+				"%q is no time of the week", row.Name)
 			return false
 		}
 		at += sim.Duration(midnight) + sim.FromSeconds(l.Shift) + sim.Duration(7+day-int(date.Weekday()))*sim.Day
@@ -140,9 +144,11 @@ func (l *lookup) checkTimes() {
 		last, clocks = max(last, row.Key), clocks && isClock
 	}
 	if len(columns) > 0 && l.daily && last > 0 && last*3600 <= l.Period {
-		columns[0].Value.Errorf(`if they are hours, write "`+columns[0].Key+`: h"`, "the keys are read as seconds, and end at %g s after midnight", last)
+		columns[0].Value.Errorf(`if they are hours, write "`+columns[0].Key+`: h"`,
+			"the keys are read as seconds, and end at %g s after midnight", last)
 	} else if clocks && last >= sim.Hour.Seconds() && l.compiler.builder.End() > sim.Time(sim.Day) {
-		l.node.Key().Warnf(`add "repeat: 1 d", or give the keys a unit such as h`, "the keys look like times of day, but the last value holds from the first day on")
+		l.node.Key().Warnf(`add "repeat: 1 d", or give the keys a unit such as h`,
+			"the keys look like times of day, but the last value holds from the first day on")
 	}
 }
 
@@ -155,11 +161,14 @@ func (l *lookup) readManner() {
 	} else if node.Written() {
 		l.Otherwise = new(c.values.number("", node, l.Value))
 	}
-	l.Linear = get("between").Written() && c.source.choice(get("between"), []string{"step", "linear"}) == "linear"
+	l.Linear = get("between").Written() &&
+		c.source.choice(get("between"), []string{"step", "linear"}) == "linear"
 	if l.Key.Kind != script.Number && (l.Linear || get("repeat").Written()) {
-		l.node.Errorf(`remove between and repeat, or correct the keys; days of the week need "repeat: 1 week"`, "the keys are names, and have nothing between them")
+		l.node.Errorf(`remove between and repeat, or correct the keys; days of the week need "repeat: 1 week"`,
+			"the keys are names, and have nothing between them")
 	} else if get("repeat").Written() {
-		l.Period = c.values.number(`above:"0" max:"1e15 `+reflect.StructTag(l.Key.Dim.Unit())+`"`, get("repeat"), l.Key)
+		l.Period = c.values.number(`above:"0" max:"1e15 `+reflect.StructTag(l.Key.Dim.Unit())+`"`,
+			get("repeat"), l.Key)
 	}
 }
 
@@ -172,10 +181,14 @@ func (l *lookup) readRows(entries []scenario.Entry) {
 	var key, value script.Want
 	for i, e := range entries {
 		if e.Value.IsText() && strings.Contains(e.Value.Text(), ": ") {
-			l.placeOf(i).Errorf("put the key in quotes, as in {\"7:00\": 4/h}", "inside { }, YAML ends a key at its first colon")
+			l.placeOf(i).Errorf("put the key in quotes, as in {\"7:00\": 4/h}",
+				"inside { }, YAML ends a key at its first colon")
 			return
 		}
-		row := script.Row{Line: i, Value: alike(e.Value, l.compiler.values.fixed(e.Value, value), &value, &l.Value)}
+		row := script.Row{
+			Line:  i,
+			Value: alike(e.Value, l.compiler.values.fixed(e.Value, value), &value, &l.Value),
+		}
 		if named {
 			row.Name, l.Key = e.Key, textType()
 		} else {
@@ -195,7 +208,8 @@ func (l *lookup) readKey(key scenario.Node, want script.Want) *script.Expr {
 	}
 	at, ok := l.compiler.source.resolved(key).Time()
 	if l.daily && quantity.LooksLikeDate(text) {
-		key.Errorf(`write a time of day such as 7:30 or, with "repeat: 1 week", a day such as Mon`, "a table that repeats after whole days has no dates")
+		key.Errorf(`write a time of day such as 7:30 or, with "repeat: 1 week", a day such as Mon`,
+			"a table that repeats after whole days has no dates")
 	} else if !ok {
 		key.Errorf("write a time of day such as 7:30, a date or a duration", "%q is no time", text)
 	}
@@ -204,10 +218,13 @@ func (l *lookup) readKey(key scenario.Node, want script.Want) *script.Expr {
 
 // alike returns a number of a column, whose type it sets. The first unit is wanted from then on.
 func alike(node scenario.Node, e *script.Expr, want *script.Want, t *script.Type) float64 {
-	if *t = e.Type; !e.OK() {
+	*t = e.Type
+	if !e.OK() {
 		return 0
-	} else if t.Kind != script.Number || want.Type.Kind != script.Invalid && want.Type != *t || math.IsInf(e.Number(nil), 0) {
-		node.Errorf("give all one unit; a function can return other values", "expected a finite number like the others, not %v", *t)
+	} else if t.Kind != script.Number || want.Type.Kind != script.Invalid && want.Type != *t ||
+		math.IsInf(e.Number(nil), 0) {
+		node.Errorf("give all one unit; a function can return other values",
+			"expected a finite number like the others, not %v", *t)
 		return 0
 	}
 	if !script.FitsAnyUnit(e) {
@@ -220,7 +237,8 @@ func alike(node scenario.Node, e *script.Expr, want *script.Want, t *script.Type
 func (l *lookup) readFile(columns []scenario.Entry) {
 	l.Key, l.Value = fieldType(columns[0].Value), fieldType(columns[1].Value)
 	if l.Key.Kind != script.Number && l.Key.Kind != script.Handle || l.Value.Kind != script.Number {
-		l.node.Get("columns").Errorf("give each a unit, a dimension, number or, for the key, text", "a table cannot have these columns")
+		l.node.Get("columns").Errorf("give each a unit, a dimension, number or, for the key, text",
+			"a table cannot have these columns")
 		return
 	}
 	key, keyFactor := lookupField("Key", columns[0], l.Key)
@@ -231,7 +249,8 @@ func (l *lookup) readFile(columns []scenario.Entry) {
 		key.Type = reflect.TypeFor[sim.Duration]()
 		key.Tag += map[bool]reflect.StructTag{false: ` time:"stamp"`, true: ` time:"of-day"`}[l.daily]
 	}
-	table, ok := l.compiler.source.resolved(l.node.Get("file")).Table(reflect.StructOf([]reflect.StructField{key, value}))
+	table, ok := l.compiler.source.resolved(l.node.Get("file")).Table(reflect.StructOf([]reflect.StructField{key,
+		value}))
 	if ok && table.Rows.Len() == 0 {
 		l.node.Get("file").Errorf("add some", "the table has no rows")
 	}

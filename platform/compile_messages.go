@@ -27,15 +27,27 @@ func (mt *messageTypes) read() {
 	for _, e := range mt.source.entries("messages") {
 		ValidName(e.Key, e.Value.Key())
 		l := &script.Layout{Name: e.Key, Size: unsafe.Offsetof(Message{}.Words), Fields: []script.Field{
-			{Name: "sender", Doc: "the platform that has made it", Type: platformType(), Offset: unsafe.Offsetof(Message{}.Sender)},
-			{Name: "sent", Doc: "when it was made", Type: secondsType(), Offset: unsafe.Offsetof(Message{}.Sent), Held: script.AsTicks},
+			{
+				Name:   "sender",
+				Doc:    "the platform that has made it",
+				Type:   platformType(),
+				Offset: unsafe.Offsetof(Message{}.Sender),
+			},
+			{
+				Name:   "sent",
+				Doc:    "when it was made",
+				Type:   secondsType(),
+				Offset: unsafe.Offsetof(Message{}.Sent),
+				Held:   script.AsTicks,
+			},
 		}}
 		for _, f := range e.Value.Entries() {
 			t := fieldType(f.Value)
 			if _, taken := l.Field(f.Key); taken {
 				f.Value.Key().Errorf("remove it", "every message has the field %s", f.Key)
 			} else if l.Size+8*uintptr(t.Words()) > unsafe.Sizeof(Message{}) {
-				f.Value.Key().Errorf("split it", "a message holds at most %d values, of which a position takes 3", messageWords)
+				f.Value.Key().Errorf("split it",
+					"a message holds at most %d values, of which a position takes 3", messageWords)
 			} else if ValidName(f.Key, f.Value.Key()) {
 				l.Add(f.Key, t)
 			}
@@ -49,10 +61,12 @@ func (mt *messageTypes) read() {
 
 // fieldType reads the type of a field of a message. Further names are only for suggestions.
 func fieldType(node scenario.Node, further ...string) script.Type {
-	handles := []string{platformName, script.Text, sideName, relationName, groupName, templateName, areaName, routeName}
+	handles := []string{platformName, script.Text, sideName, relationName, groupName, templateName,
+		areaName, routeName}
 	names, word := append([]string{"number", "bool", "position", "time"}, handles...), node.Text()
 	for _, q := range units.Quantities() {
-		if names = append(names, q.Name); word == q.Name {
+		names = append(names, q.Name)
+		if word == q.Name {
 			return script.Type{Kind: script.Number, Dim: q.Dim}
 		}
 	}
@@ -69,7 +83,8 @@ func fieldType(node scenario.Node, further ...string) script.Type {
 	case slices.Contains(handles, word):
 		return script.HandleOf(word)
 	case word != "number" && (!isUnit || word == ""):
-		node.Errorf(spelling.Help(word, "", append(further, names...))+", or a unit", "unknown type %q", word)
+		node.Errorf(spelling.Help(word, "", append(further, names...))+", or a unit",
+			"unknown type %q", word)
 		return script.Type{}
 	}
 	return script.Type{Kind: script.Number, Dim: dim}
@@ -87,14 +102,15 @@ func (t *MessageType) compile(c *script.Call) *script.Expr {
 			stores = append(stores, f.Store(memory, value))
 		}
 	}
-	return &script.Expr{Type: script.Type{Kind: script.Record, Layout: t.layout}, Record: func(f *script.Frame) unsafe.Pointer {
-		m := (*Message)(memory(f))
-		m.Type, m.Sender, m.Sent = uint64(t.index), platformOf(f).ID(), f.Now
-		for _, store := range stores {
-			store(f)
-		}
-		return unsafe.Pointer(m)
-	}}
+	return &script.Expr{Type: script.Type{Kind: script.Record, Layout: t.layout},
+		Record: func(f *script.Frame) unsafe.Pointer {
+			m := (*Message)(memory(f))
+			m.Type, m.Sender, m.Sent = uint64(t.index), platformOf(f).ID(), f.Now
+			for _, store := range stores {
+				store(f)
+			}
+			return unsafe.Pointer(m)
+		}}
 }
 
 func (mt *messageTypes) ofType(t script.Type) *MessageType {
@@ -106,10 +122,12 @@ func (mt *messageTypes) ofType(t script.Type) *MessageType {
 // check reports the messages that nobody receives, and warns of those that nobody sends.
 func (mt *messageTypes) check() {
 	for _, t := range mt.world.messages {
-		switch t.heard = t.heard || mt.heard(t); {
+		t.heard = t.heard || mt.heard(t)
+		switch {
 		case t.ofParts:
 		case t.made != nil && !t.heard:
-			t.made[0].Report("give the receiver a radio and a rule such as \"on: radio."+t.Name+"\"", "nobody receives the message %s", t.Name)
+			t.made[0].Report("give the receiver a radio and a rule such as \"on: radio."+t.Name+"\"",
+				"nobody receives the message %s", t.Name)
 		case t.made == nil && !mt.sentByParts[t] && (t.heard || !t.at.Included()):
 			t.at.Warnf("send it in a rule, or remove it", "nobody sends this message")
 		}

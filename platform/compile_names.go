@@ -90,7 +90,8 @@ func (sym *symbols) help(got string, t script.Type) string {
 // ValidName reports whether a name can be used in scripts, and reports a problem if not.
 func ValidName(name string, at scenario.Node) bool {
 	if !isScriptName(name) || script.IsKeyword(name) {
-		at.Errorf("use up to 60 letters, digits and _, starting with a letter, and no word of the script language", "%q cannot be a name", name)
+		at.Errorf("use up to 60 letters, digits and _, starting with a letter, and no word of the script language",
+			"%q cannot be a name", name)
 		return false
 	}
 	return true
@@ -151,8 +152,11 @@ func (sym *symbols) scriptsOf(d *definition) string {
 }
 
 // declareCallable declares a table or a function, and warns later if no script calls it.
-func (sym *symbols) declareCallable(name string, at scenario.Node, compile func(*script.Call) *script.Expr) {
-	if ValidName(name, at) && slices.ContainsFunc(functions(), func(f function) bool { return f.name == name }) {
+func (sym *symbols) declareCallable(
+	name string, at scenario.Node, compile func(*script.Call) *script.Expr,
+) {
+	if ValidName(name, at) && slices.ContainsFunc(functions(),
+		func(f function) bool { return f.name == name }) {
 		at.Errorf("choose another name", "every platform has the function %s already", name)
 	}
 	if !at.Included() {

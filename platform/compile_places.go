@@ -22,11 +22,13 @@ type placeReader struct {
 func (pr *placeReader) readSpace() (err error) {
 	w := pr.world
 	space := pr.builder.Space()
-	if w.unbounded = space.Kind == sim.NoSpace; w.unbounded {
+	w.unbounded = space.Kind == sim.NoSpace
+	if w.unbounded {
 		space = sim.Space{Kind: sim.Plane, Dims: 3, Bounds: sim.Box{Max: sim.Vec{X: 1, Y: 1, Z: 1}}}
 	}
 	w.earth, w.everywhere = space.Kind == sim.Earth, farthest(space)
-	if w.space, err = spatial.New(space); err != nil {
+	w.space, err = spatial.New(space)
+	if err != nil {
 		return sim.BadParam("space", "%v", err)
 	}
 	return nil
@@ -40,7 +42,8 @@ func (pr *placeReader) setSpace() {
 	size := pr.extent.box.Max.Plus(pr.extent.box.Min.Times(-1))
 	room := max(size.X, size.Y, 1000) / 20
 	pr.builder.SetSpace(sim.Space{Kind: sim.Plane, Dims: 3, Bounds: sim.Box{
-		Min: pr.extent.box.Min.Plus(sim.Vec{X: -room, Y: -room}), Max: pr.extent.box.Max.Plus(sim.Vec{X: room, Y: room, Z: 1})}})
+		Min: pr.extent.box.Min.Plus(sim.Vec{X: -room, Y: -room}),
+		Max: pr.extent.box.Max.Plus(sim.Vec{X: room, Y: room, Z: 1})}})
 }
 
 // position implements World.Position.
@@ -123,7 +126,8 @@ func (pr *placeReader) addRoute(name string, node scenario.Node) Route {
 	case node.IsList() && len(node.Items()) > 0:
 		r.points = pr.positions(node)
 	default:
-		node.Errorf("list its positions, or name a GeoJSON or GPX file", "a route needs at least one position")
+		node.Errorf("list its positions, or name a GeoJSON or GPX file",
+			"a route needs at least one position")
 	}
 	pr.world.routes = append(pr.world.routes, r)
 	return Route(len(pr.world.routes))
@@ -143,7 +147,8 @@ func (pr *placeReader) addArea(name string, node scenario.Node) Area {
 	case node.Get("radius").Written() || node.Get("centre").Written():
 		node.Known("centre", "radius")
 		centre, _ := pr.position(node.Get("centre"))
-		if radius := pr.values.number(`above:"0 m" max:"1e11 m"`, node.Get("radius"), metresType()); pr.doc.Problems() == before {
+		radius := pr.values.number(`above:"0 m" max:"1e11 m"`, node.Get("radius"), metresType())
+		if pr.doc.Problems() == before {
 			a, err = circleArea(w, centre, radius)
 		}
 	case node.IsMapping():
@@ -151,7 +156,8 @@ func (pr *placeReader) addArea(name string, node scenario.Node) Area {
 			a, pr.handles = boxArea(w, box), [][2]float64{{box.Min.X, box.Min.Y}, {box.Max.X, box.Max.Y}}
 		}
 	default:
-		node.Errorf("write {centre: ..., radius: ...}, {west: ..., east: ..., south: ..., north: ...}, a list of corners or a GeoJSON file", "this is no area")
+		node.Errorf("write {centre: ..., radius: ...}, {west: ..., east: ..., south: ..., north: ...}, a list of corners or a GeoJSON file",
+			"this is no area")
 	}
 	if err != nil {
 		node.Errorf("", "%v", err)
@@ -167,14 +173,19 @@ func (pr *placeReader) addArea(name string, node scenario.Node) Area {
 
 func (pr *placeReader) readBox(node scenario.Node) sim.Box {
 	before := pr.doc.Problems()
-	if node.Known("west", "east", "south", "north", "centre", "radius"); pr.doc.Problems() > before {
+	node.Known("west", "east", "south", "north", "centre", "radius")
+	if pr.doc.Problems() > before {
 		return sim.Box{}
 	}
 	side := func(name string, axis int) float64 {
 		return pr.values.number(pr.world.axisLimits(axis), node.Get(name), pr.world.axisType(axis))
 	}
-	b := sim.Box{Min: sim.Vec{X: side("west", 0), Y: side("south", 1)}, Max: sim.Vec{X: side("east", 0), Y: side("north", 1)}}
-	if pr.doc.Problems() == before && (b.Min.Y >= b.Max.Y || b.Min.X == b.Max.X || b.Min.X > b.Max.X && !pr.world.earth) {
+	b := sim.Box{
+		Min: sim.Vec{X: side("west", 0), Y: side("south", 1)},
+		Max: sim.Vec{X: side("east", 0), Y: side("north", 1)},
+	}
+	if pr.doc.Problems() == before &&
+		(b.Min.Y >= b.Max.Y || b.Min.X == b.Max.X || b.Min.X > b.Max.X && !pr.world.earth) {
 		node.Errorf("west must be less than east, and south less than north", "the area is empty")
 	}
 	return b
@@ -182,7 +193,8 @@ func (pr *placeReader) readBox(node scenario.Node) sim.Box {
 
 func (pr *placeReader) placeFromFile(node scenario.Node) (sim.Vec, bool) {
 	file, f := pr.files.oneFeature(node, pointsOf(node))
-	if f == nil || len(f.Points) > 1 && !pr.files.accepted(file, f.Problemf("make each a feature with a name", "it has %d points, not one", len(f.Points))) {
+	if f == nil || len(f.Points) > 1 && !pr.files.accepted(file,
+		f.Problemf("make each a feature with a name", "it has %d points, not one", len(f.Points))) {
 		return sim.Vec{}, false
 	}
 	at := pr.world.fitted(f.Spots()[0])
@@ -192,7 +204,9 @@ func (pr *placeReader) placeFromFile(node scenario.Node) (sim.Vec, bool) {
 
 // routeFromFile joins the lines of a feature, such as the segments of a track, in their order.
 func (pr *placeReader) routeFromFile(node scenario.Node) (points []sim.Vec) {
-	_, f := pr.files.oneFeature(node, sortOfFeature{"line", func(f *geodata.Feature) bool { return len(f.Lines) > 0 }})
+	_, f := pr.files.oneFeature(node, sortOfFeature{"line", func(f *geodata.Feature) bool {
+		return len(f.Lines) > 0
+	}})
 	if f == nil {
 		return nil
 	}
@@ -206,7 +220,9 @@ func (pr *placeReader) routeFromFile(node scenario.Node) (points []sim.Vec) {
 // areaFromFile unites all the polygons that a node chooses.
 func (pr *placeReader) areaFromFile(node scenario.Node) *area {
 	w := pr.world
-	file, found := pr.files.features(node, sortOfFeature{"polygon", func(f *geodata.Feature) bool { return len(f.Polygons) > 0 }})
+	file, found := pr.files.features(node, sortOfFeature{"polygon", func(f *geodata.Feature) bool {
+		return len(f.Polygons) > 0
+	}})
 	unite := geodata.Unite
 	if node.Get("where").Written() {
 		unite = geodata.UniteValid

@@ -24,7 +24,8 @@ func (r *rule) compileRate(t *template) {
 	in, node := t.scope(), r.node.Get("rate")
 	want, test := script.Want{Type: script.NumberOf("1/s")}, r.compileIf(t.scope())
 	rate := c.values.literal(node, want.Type)
-	if in.at = node; rate == nil && c.compileTrigger(test, func() { rate = c.scripts.Steady(source(node), in, want) }) {
+	in.at = node
+	if rate == nil && c.compileTrigger(test, func() { rate = c.scripts.Steady(source(node), in, want) }) {
 		rate = script.Constant(want.Type, 0)
 	}
 	r.fire = r.compileBody(t, t.scope(), test, r.name)
@@ -35,13 +36,15 @@ func (r *rule) compileRate(t *template) {
 	if !rate.Drifts {
 		highest = 0 // it is its own ceiling
 	} else if math.IsInf(highest, 1) {
-		node.Errorf("bound it, as in min(..., 20/h), or take it from a table", "the rate changes between events, so its greatest value must be known")
+		node.Errorf("bound it, as in min(..., 20/h), or take it from a table",
+			"the rate changes between events, so its greatest value must be known")
 	}
 	rate = c.common.limited(`min:"0 Hz" max:"1e9 Hz"`, node, rate)
 	state := State[arrivals]{t, t.addField("arrivals", reflect.TypeFor[arrivals]())}
 	candidate := defineEvent(c, r.name, sim.Planned, func(p *Platform, _ sim.None) {
 		s := state.Of(p)
-		if s.Next = (sim.Ref{}); p.Rand().Bernoulli(rate.Number(&p.frame) / s.Ceiling) {
+		s.Next = sim.Ref{}
+		if p.Rand().Bernoulli(rate.Number(&p.frame) / s.Ceiling) {
 			r.fire(p)
 		}
 	})
@@ -54,12 +57,15 @@ func (r *rule) compileRate(t *template) {
 		if most == s.Ceiling && s.Next != (sim.Ref{}) {
 			return
 		}
-		if s.Ceiling = most; !math.IsInf(1/most, 0) {
+		s.Ceiling = most
+		if !math.IsInf(1/most, 0) {
 			next = p.Now().Add(max(sim.FromSeconds(p.Rand().Exp(1/most)), 1))
 		}
 		Reschedule(p, candidate, &s.Next, next)
 	}
-	t.forked = append(t.forked, func(p *Platform) { Reschedule(p, candidate, &state.Of(p).Next, sim.Never) })
+	t.forked = append(t.forked, func(p *Platform) {
+		Reschedule(p, candidate, &state.Of(p).Next, sim.Never)
+	})
 	t.needRuling()
 	t.conditions = append(t.conditions, r)
 }

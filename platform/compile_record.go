@@ -57,11 +57,13 @@ func (t *template) compileRecord(rule scenario.Node, in *scope) func(*script.Fra
 func (out *outputs) readColumns(node scenario.Node, in *scope) (row script.Layout, values []*script.Expr) {
 	entries := node.Entries()
 	if len(entries) == 0 && (node.IsMapping() || !node.Exists()) || len(entries) > maxColumns {
-		node.Errorf("write, for example, \"columns: {fuel: tank.level}\"", "a table has 1 to %d columns", maxColumns)
+		node.Errorf("write, for example, \"columns: {fuel: tank.level}\"",
+			"a table has 1 to %d columns", maxColumns)
 		return row, nil
 	}
 	for _, e := range entries {
-		if ValidName(e.Key, e.Value.Key()) && slices.Contains([]string{"time", "time_s", "time_ns", "entity"}, e.Key) {
+		if ValidName(e.Key, e.Value.Key()) &&
+			slices.Contains([]string{"time", "time_s", "time_ns", "entity"}, e.Key) {
 			e.Value.Key().Errorf("choose another name", "every table has the time and the entity")
 		}
 		value := out.values.expression(e.Value, in, script.Want{})
@@ -81,10 +83,13 @@ func (out *outputs) tableFor(node scenario.Node, row script.Layout) *table {
 	t := out.table(name)
 	switch {
 	case t != nil && !slices.Equal(t.row.Fields, row.Fields) && !out.doc.Failed():
-		node.Errorf("give it the same columns, in the same order and units", "table %s has other columns at %s", name, t.at.Where())
+		node.Errorf("give it the same columns, in the same order and units",
+			"table %s has other columns at %s", name, t.at.Where())
 	case t != nil:
-	case !tableNamePattern.MatchString(name) || out.isResult(name) || slices.Contains([]string{"series", "timeline", "events", "tracks", "summary", "report"}, name):
-		node.Errorf("use a-z, digits and _, and no name of a series or of another output file", "%q cannot name a table", name)
+	case !tableNamePattern.MatchString(name) || out.isResult(name) ||
+		slices.Contains([]string{"series", "timeline", "events", "tracks", "summary", "report"}, name):
+		node.Errorf("use a-z, digits and _, and no name of a series or of another output file",
+			"%q cannot name a table", name)
 	}
 	if t == nil {
 		t = &table{name: name, at: node, row: row}
@@ -100,7 +105,9 @@ func DefineTable[R any](s *Slot, name string) func(p *Platform, row R) {
 	w := c.world
 	t := c.outputs.tableFor(s.at.Key().With(name), *s.layoutOf(reflect.TypeFor[R]()))
 	c.builder.NameEntities(w.entityName)
-	return func(p *Platform, row R) { t.write(p, unsafe.Slice((*uint64)(unsafe.Pointer(&row)), t.row.Size/8)) }
+	return func(p *Platform, row R) {
+		t.write(p, unsafe.Slice((*uint64)(unsafe.Pointer(&row)), t.row.Size/8))
+	}
 }
 
 // maxCell is the most bytes of a text that a table keeps.
@@ -121,7 +128,11 @@ func (out *outputs) defineTables() {
 			switch {
 			case f.Type.Kind == script.Position:
 				for axis, name := range out.world.axisNames() {
-					t.columns = append(t.columns, sim.Column{Name: f.Name + "." + name, Unit: out.world.axisType(axis).Dim.Unit(), Type: reflect.TypeFor[float64]()})
+					t.columns = append(t.columns, sim.Column{
+						Name: f.Name + "." + name,
+						Unit: out.world.axisType(axis).Dim.Unit(),
+						Type: reflect.TypeFor[float64](),
+					})
 				}
 				continue
 			case isText(f.Type):
@@ -131,7 +142,8 @@ func (out *outputs) defineTables() {
 		}
 		for i, c := range t.columns {
 			t.size += int(c.Type.Size())
-			if name := strings.ReplaceAll(c.Name, ".", "_"); !slices.ContainsFunc(t.columns, func(o sim.Column) bool { return o.Name == name }) {
+			if name := strings.ReplaceAll(c.Name, ".", "_"); !slices.ContainsFunc(t.columns,
+				func(o sim.Column) bool { return o.Name == name }) {
 				t.columns[i].Name = name
 			}
 		}
@@ -142,7 +154,9 @@ func (out *outputs) defineTables() {
 // thinning compiles the test whether a row differs enough from the last one written, or returns nil
 // if there is no tolerance. Rows are compared with the last about the same platform, which is that
 // in the first such column. A number or position without a tolerance is ignored.
-func (t *template) thinning(node scenario.Node, name string, row script.Layout) func(p *Platform, words []uint64) bool {
+func (t *template) thinning(
+	node scenario.Node, name string, row script.Layout,
+) func(p *Platform, words []uint64) bool {
 	if !node.Written() {
 		return nil
 	}
@@ -156,9 +170,11 @@ func (t *template) thinning(node scenario.Node, name string, row script.Layout) 
 	}
 	for _, e := range node.Entries() {
 		if f, _ := row.Field(e.Key); slices.Contains(names, e.Key) {
-			tolerances[e.Key] = c.values.number(`min:"0"`, e.Value, cmp.Or(map[script.Kind]script.Type{script.Position: metresType()}[f.Type.Kind], f.Type))
+			tolerances[e.Key] = c.values.number(`min:"0"`, e.Value,
+				cmp.Or(map[script.Kind]script.Type{script.Position: metresType()}[f.Type.Kind], f.Type))
 		} else if !c.doc.Failed() {
-			e.Value.Key().Errorf(spelling.Help(e.Key, "such columns", names), "there is no column of numbers or positions called %q", e.Key)
+			e.Value.Key().Errorf(spelling.Help(e.Key, "such columns", names),
+				"there is no column of numbers or positions called %q", e.Key)
 		}
 	}
 	var tests []func(old, now []uint64) bool
@@ -177,13 +193,16 @@ func (t *template) thinning(node scenario.Node, name string, row script.Layout) 
 		if about >= 0 {
 			key = words[about]
 		}
-		i, known := slices.BinarySearchFunc(*list, key, func(o written, key uint64) int { return cmp.Compare(o.About, key) })
+		i, known := slices.BinarySearchFunc(*list, key, func(o written, key uint64) int {
+			return cmp.Compare(o.About, key)
+		})
 		if !known {
 			*list = slices.Insert(*list, i, written{key, slices.Clone(words)})
 			return true
 		}
 		last := (*list)[i].Words
-		if !slices.ContainsFunc(tests, func(differs func(old, now []uint64) bool) bool { return differs(last, words) }) {
+		if !slices.ContainsFunc(tests,
+			func(differs func(old, now []uint64) bool) bool { return differs(last, words) }) {
 			return false
 		}
 		copy(last, words)

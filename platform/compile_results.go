@@ -31,7 +31,9 @@ type outputs struct {
 type resultScope struct{ *scope }
 
 func (g figure) expr() *script.Expr {
-	return &script.Expr{Type: g.typ, Number: func(f *script.Frame) float64 { return g.of((*sim.Final)(f.Self)) }}
+	return &script.Expr{Type: g.typ, Number: func(f *script.Frame) float64 {
+		return g.of((*sim.Final)(f.Self))
+	}}
 }
 
 func objectOf(members []script.Member) *script.Expr {
@@ -47,8 +49,11 @@ func nested(names []script.Member) (members []script.Member) {
 			members = append(members, n)
 			continue
 		}
-		if groups[first] = append(groups[first], script.Member{Name: rest, Get: n.Get}); len(groups[first]) == 1 {
-			members = append(members, script.Member{Name: first, Get: func() *script.Expr { return objectOf(nested(groups[first])) }})
+		groups[first] = append(groups[first], script.Member{Name: rest, Get: n.Get})
+		if len(groups[first]) == 1 {
+			members = append(members, script.Member{Name: first, Get: func() *script.Expr {
+				return objectOf(nested(groups[first]))
+			}})
 		}
 	}
 	return members
@@ -64,7 +69,9 @@ func (s resultScope) names() []script.Member {
 	}
 	addSeries := func(list []*series) {
 		for _, o := range list {
-			names = append(names, script.Member{Name: o.name, Get: func() *script.Expr { return selected{series: o}.expr(c) }})
+			names = append(names, script.Member{Name: o.name, Get: func() *script.Expr {
+				return selected{series: o}.expr(c)
+			}})
 		}
 	}
 	addSeries(w.series)
@@ -78,10 +85,14 @@ func (s resultScope) names() []script.Member {
 		add(g.name, g.typ, g.of)
 	}
 	for _, t := range w.templates {
-		add("platforms."+t.name, plainType(), func(f *sim.Final) float64 { return float64(w.takeCensus(f).counts[t.number]) })
+		add("platforms."+t.name, plainType(), func(f *sim.Final) float64 {
+			return float64(w.takeCensus(f).counts[t.number])
+		})
 	}
 	for i, name := range w.sides.names {
-		add("strength."+name, plainType(), func(f *sim.Final) float64 { return w.takeCensus(f).strengths[i+1] })
+		add("strength."+name, plainType(), func(f *sim.Final) float64 {
+			return w.takeCensus(f).strengths[i+1]
+		})
 	}
 	return nested(append(names, c.outputs.outcomes...))
 }
@@ -114,28 +125,34 @@ var inUnitPattern = regexp.MustCompile(`(?s)^(.*\S)\s+in\s+([^\s().]+)\s*$`)
 
 // readResult compiles an entry of the section results, and returns it with its unit.
 func (out *outputs) readResult(node scenario.Node) (value *script.Expr, unit string) {
-	if value = out.values.literal(node, boolType()); value != nil {
+	value = out.values.literal(node, boolType())
+	if value != nil {
 		return value, ""
 	}
 	text, want, size := source(node), script.Want{}, big.NewRat(1, 1)
 	if match := inUnitPattern.FindStringSubmatch(text.Text); match != nil {
 		var known bool
 		text.Text, unit, want.Type = match[1], match[2], plainType()
-		if size, want.Type.Dim, known = units.Parse(unit); unit == "%" {
+		size, want.Type.Dim, known = units.Parse(unit)
+		if unit == "%" {
 			size = big.NewRat(1, 100)
 		} else if !known {
-			node.Errorf(fmt.Sprintf("write, for example, %q", "in "+cmp.Or(units.Meant(unit), "min")), "unknown unit %q", unit)
+			node.Errorf(fmt.Sprintf("write, for example, %q", "in "+cmp.Or(units.Meant(unit), "min")),
+				"unknown unit %q", unit)
 			return script.Failed(), ""
 		}
 	}
 	// A result that fails is null, and refuses no run.
-	out.scripts.Under(script.Undecided, func() { value = out.scripts.Steady(text, resultScope{out.values.globalScope(node)}, want) })
+	out.scripts.Under(script.Undecided, func() {
+		value = out.scripts.Steady(text, resultScope{out.values.globalScope(node)}, want)
+	})
 	if unit == "" || !value.OK() {
 		return value, value.Type.Dim.Unit()
 	}
 	base := value.Number
 	divisor, _ := size.Float64()
-	return &script.Expr{Type: value.Type, Number: func(f *script.Frame) float64 { return base(f) / divisor }}, unit
+	return &script.Expr{Type: value.Type,
+		Number: func(f *script.Frame) float64 { return base(f) / divisor }}, unit
 }
 
 // readResults compiles the section results, and returns the function that makes all results.
@@ -165,7 +182,8 @@ func (out *outputs) describeResults(own []string, unitOf map[string]string) sim.
 	for _, o := range out.world.series {
 		for _, s := range o.statistics() {
 			suffix := strings.TrimSuffix("."+s.name, ".")
-			if unitOf[o.name+suffix] = s.typ.Dim.Unit(); o.labeled() {
+			unitOf[o.name+suffix] = s.typ.Dim.Unit()
+			if o.labeled() {
 				path := o.name + "." + resultpath.ByLabel + "." + resultpath.AnyLabel + suffix
 				unitOf[path], absent[path] = s.typ.Dim.Unit(), orNull(s.of(sim.Stats{}))
 			}

@@ -99,13 +99,15 @@ func (ros *roster) read() {
 // checkPopulated reports a scenario in which nothing could happen.
 func (ros *roster) checkPopulated() {
 	if !ros.listsPlatforms && ros.compiler.deferred.populations == nil {
-		ros.doc.Section("platforms").Errorf("list some, such as \"platforms: [{template: NAME, count: 10, in: AREA}]\"", "there are no platforms")
+		ros.doc.Section("platforms").Errorf("list some, such as \"platforms: [{template: NAME, count: 10, in: AREA}]\"",
+			"there are no platforms")
 	}
 }
 
 func (ros *roster) newBatch(index int, node scenario.Node, keys []string) *batch {
 	before := ros.doc.Problems()
-	if node.Known(keys...); !node.Get("template").Exists() && ros.doc.Problems() == before {
+	node.Known(keys...)
+	if !node.Get("template").Exists() && ros.doc.Problems() == before {
 		node.Errorf("add \"template: NAME\"", "it does not say what the platforms are made of")
 	}
 	t := ros.compiler.use(ros.compiler.definitions.namedAt(node.Get("template")))
@@ -120,9 +122,17 @@ func (ros *roster) newBatch(index int, node scenario.Node, keys []string) *batch
 			node.Get(key).Key().Errorf("remove it", "only an entry with tracks has %s", key)
 		}
 	}
-	b := &batch{node: node, index: index, template: t, public: t.public, random: ros.builder.Stream(fmt.Sprint("platforms ", index))}
-	if given := node.Get("elements").Written() || node.Get("walker").Written(); given && !t.orbits() && !t.incomplete() {
-		node.Errorf("give it \"parts: {orbit: {is: orbiter}}\"", "%s has no part that moves a satellite", t.name)
+	b := &batch{
+		node:     node,
+		index:    index,
+		template: t,
+		public:   t.public,
+		random:   ros.builder.Stream(fmt.Sprint("platforms ", index)),
+	}
+	given := node.Get("elements").Written() || node.Get("walker").Written()
+	if given && !t.orbits() && !t.incomplete() {
+		node.Errorf("give it \"parts: {orbit: {is: orbiter}}\"",
+			"%s has no part that moves a satellite", t.name)
 	} else if t.orbits() && !given {
 		node.Errorf("add elements or walker", "%s has an orbiter, but the entry gives no orbits", t.name)
 	}
@@ -163,11 +173,13 @@ func (ros *roster) locate(b *batch) {
 	b.exclude("at", "in")
 	draw := func(*script.Frame) sim.Vec { return sim.Vec{} }
 	if node := b.node.Get("at"); node.Written() {
-		draw = ros.values.expression(node, ros.values.globalScope(node), script.Want{Type: positionType()}).Vec
+		draw = ros.values.expression(node, ros.values.globalScope(node),
+			script.Want{Type: positionType()}).Vec
 	} else if node := b.node.Get("in"); node.Written() {
 		draw = ros.drawIn(node)
 	}
-	if b.unplaced = draw == nil; draw != nil {
+	b.unplaced = draw == nil
+	if draw != nil {
 		ros.duringSetup(b, func(f *script.Frame) {
 			for i := range b.positions {
 				b.positions[i], f.Steps = draw(f), 0
@@ -227,7 +239,8 @@ func (ros *roster) addBatch(b *batch) {
 	w.count, t.count = w.count+len(b.positions), t.count+len(b.positions)
 	for i, at := range b.positions {
 		id, public := b.first+sim.EntityID(i), b.publicOf(i)
-		if ros.extent.extend(at); len(t.ids) < maxFew {
+		ros.extent.extend(at)
+		if len(t.ids) < maxFew {
 			t.ids = append(t.ids, id)
 		}
 		if public.Name != 0 {
@@ -242,8 +255,11 @@ func (ros *roster) addBatch(b *batch) {
 func (ros *roster) warnIfSwapped(b *batch) {
 	for i := 0; ros.world.earth && !b.template.orbits() && i < len(b.positions); i++ {
 		at := b.positions[i]
-		if everywhere := Area(1); !ros.world.Contains(everywhere, at) && ros.world.Contains(everywhere, sim.Vec{X: at.Y, Y: at.X}) {
-			b.node.Warnf("are its latitude and longitude swapped?", "a platform starts at lat %g, lon %g, outside the space", at.Y, at.X)
+		everywhere := Area(1)
+		if !ros.world.Contains(everywhere, at) &&
+			ros.world.Contains(everywhere, sim.Vec{X: at.Y, Y: at.X}) {
+			b.node.Warnf("are its latitude and longitude swapped?",
+				"a platform starts at lat %g, lon %g, outside the space", at.Y, at.X)
 			return
 		}
 	}
@@ -255,13 +271,15 @@ func (ros *roster) readValues(b *batch) {
 	for _, e := range b.node.Get("vars").Entries() {
 		v := b.template.variable(e.Key)
 		if v == nil {
-			e.Value.Key().Errorf("declare it under the template's vars; "+spelling.Help(e.Key, "variables", b.template.variableNames()),
+			e.Value.Key().Errorf("declare it under the template's vars; "+spelling.Help(e.Key,
+				"variables", b.template.variableNames()),
 				"%s has no variable %q", b.template.name, e.Key)
 		}
 		if v == nil || v.Type.Kind == script.Invalid {
 			continue
 		}
-		if value := ros.values.textOrExpression(e.Value, ros.values.globalScope(e.Value), v.Type); value.OK() {
+		value := ros.values.textOrExpression(e.Value, ros.values.globalScope(e.Value), v.Type)
+		if value.OK() {
 			set := v.Variable().Assign(value)
 			v.mayStartWith(value)
 			values = append(values, func(_ int, f *script.Frame) {
@@ -288,7 +306,8 @@ func (ros *roster) addPlatforms() {
 					if b.tracks != nil {
 						b.tracks[i].prepare(state, f)
 					}
-					if ros.sketch != nil && ros.sketch.Start != nil && !slices.Contains(ros.sketch.Start, fmt.Sprint(int(b.first)+i)) {
+					if ros.sketch != nil && ros.sketch.Start != nil &&
+						!slices.Contains(ros.sketch.Start, fmt.Sprint(int(b.first)+i)) {
 						state.Absent = true
 					}
 				})
@@ -315,7 +334,8 @@ func (ros *roster) placeFromPoints(b *batch, each int) {
 		}
 	}
 	if name := b.node.Get("name"); name.Written() && len(b.positions) > 1 {
-		name.Errorf("remove it, or choose one with feature: NAME", "there are %d points, whose platforms cannot have one name", len(b.positions))
+		name.Errorf("remove it, or choose one with feature: NAME",
+			"there are %d points, whose platforms cannot have one name", len(b.positions))
 		b.positions = b.positions[:1]
 	}
 }

@@ -35,9 +35,11 @@ func (ros *roster) readElements(b *batch) {
 	for _, warning := range file.Warnings {
 		node.Warnf("", "%s", warning)
 	}
-	start, assumed := ros.startDate(slices.MaxFunc(file.Sets, func(a, b orbit.Elements) int { return a.Epoch.Compare(b.Epoch) }).Epoch)
+	start, assumed := ros.startDate(slices.MaxFunc(file.Sets,
+		func(a, b orbit.Elements) int { return a.Epoch.Compare(b.Epoch) }).Epoch)
 	if assumed {
-		node.Warnf("set start in the scenario to the date at time 0", "the run starts on the day of the latest epoch, at %s UTC", start.Format(time.DateTime))
+		node.Warnf("set start in the scenario to the date at time 0",
+			"the run starts on the day of the latest epoch, at %s UTC", start.Format(time.DateTime))
 	}
 	days := func(el orbit.Elements) float64 { return math.Abs(el.Epoch.Sub(start).Hours()) / 24 }
 	var sets []orbit.Elements
@@ -50,16 +52,20 @@ func (ros *roster) readElements(b *batch) {
 		}
 	}
 	if n := len(file.Sets) - len(sets); n > 0 {
-		node.Warnf("each satellite takes the set whose epoch is nearest to the start", "%d sets repeat the number of another, and are not used", n)
+		node.Warnf("each satellite takes the set whose epoch is nearest to the start",
+			"%d sets repeat the number of another, and are not used", n)
 	}
-	if oldest := slices.MaxFunc(sets, func(a, b orbit.Elements) int { return cmp.Compare(days(a), days(b)) }); days(oldest) > 30 {
+	oldest := slices.MaxFunc(sets, func(a, b orbit.Elements) int { return cmp.Compare(days(a), days(b)) })
+	if days(oldest) > 30 {
 		node.Warnf("positions grow wrong by kilometres a day: take elements of that time, or change start",
-			"the epoch of satellite %s, %s, is %.0f days from the start", oldest.Number, oldest.Epoch.Format(time.DateOnly), days(oldest))
+			"the epoch of satellite %s, %s, is %.0f days from the start", oldest.Number,
+			oldest.Epoch.Format(time.DateOnly), days(oldest))
 	}
 	if name := b.node.Get("name"); name.Written() && len(sets) == 1 {
 		sets[0].Name = ros.source.resolved(name).Text()
 	} else if name.Written() {
-		name.Errorf("remove it; the elements name them", "there are %d satellites, which cannot have one name", len(sets))
+		name.Errorf("remove it; the elements name them",
+			"there are %d satellites, which cannot have one name", len(sets))
 	}
 	ros.addSatellites(b, sets, start)
 }
@@ -83,17 +89,25 @@ func readElementsAt(node scenario.Node) *orbit.File {
 func (ros *roster) readWalker(b *batch) {
 	b.exclude("walker", "tracks", "table", "count", "at", "in")
 	node, before := b.node.Get("walker"), ros.doc.Problems()
-	keys := &Slot{compiler: ros.compiler, template: ros.compiler.services, at: node, settings: node.Entries(), part: DefineService[orbit.Walker](About{Name: "walker"}, nil)}
+	keys := &Slot{
+		compiler: ros.compiler,
+		template: ros.compiler.services,
+		at:       node,
+		settings: node.Entries(),
+		part:     DefineService[orbit.Walker](About{Name: "walker"}, nil),
+	}
 	c := keys.readSettings().(*orbit.Walker)
 	if ros.doc.Problems() > before {
 		return
 	}
 	if c.Satellites%c.Planes != 0 {
-		node.Get("satellites").Errorf("it is the number in all planes together", "%d satellites cannot be shared among %d planes", c.Satellites, c.Planes)
+		node.Get("satellites").Errorf("it is the number in all planes together",
+			"%d satellites cannot be shared among %d planes", c.Satellites, c.Planes)
 		return
 	}
 	start, _ := ros.startDate(time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC))
-	ros.addSatellites(b, c.Elements(cmp.Or(ros.source.resolved(b.node.Get("name")).Text(), b.template.name), start), start)
+	ros.addSatellites(b,
+		c.Elements(cmp.Or(ros.source.resolved(b.node.Get("name")).Text(), b.template.name), start), start)
 }
 
 func (ros *roster) addSatellites(b *batch, sets []orbit.Elements, start time.Time) {
@@ -106,10 +120,15 @@ func (ros *roster) addSatellites(b *batch, sets []orbit.Elements, start time.Tim
 		}
 		at, err := satellite.Position(0)
 		if err != nil {
-			b.node.Warnf("it is removed at once", "satellite %s has no position at the start: %v", name, err)
+			b.node.Warnf("it is removed at once",
+				"satellite %s has no position at the start: %v", name, err)
 		}
 		public.Name, taken[name] = uint32(ros.names.text(name)), true
 		b.publics, b.positions = append(b.publics, public), append(b.positions, at)
-		fleet[sim.EntityID(id)] = orbit.Member{Satellite: satellite, Template: uint64(b.template.handle), Name: uint64(public.Name)}
+		fleet[sim.EntityID(id)] = orbit.Member{
+			Satellite: satellite,
+			Template:  uint64(b.template.handle),
+			Name:      uint64(public.Name),
+		}
 	}
 }

@@ -33,8 +33,10 @@ func byDefault(x float64) string {
 
 func (ros *roster) tableColumns(b *batch) []column {
 	w := ros.world
-	columns := []column{{"name", textType(), optionalTag, nil}, {"side", textType(), optionalTag, nil}, {"group", textType(), optionalTag, nil},
-		{"status", textType(), optionalTag, nil}, {"strength", plainType(), byDefault(b.public.Strength) + ` min:"0"`, nil},
+	columns := []column{{"name", textType(), optionalTag, nil},
+		{"side", textType(), optionalTag, nil}, {"group", textType(), optionalTag, nil},
+		{"status", textType(), optionalTag, nil},
+		{"strength", plainType(), byDefault(b.public.Strength) + ` min:"0"`, nil},
 		{"signature", plainType(), byDefault(b.public.Signature) + ` min:"0"`, nil}}
 	for axis, name := range w.axisNames() {
 		tag := fmt.Sprintf("%s also:%q", w.axisLimits(axis), w.axisHeadings()[axis])
@@ -51,7 +53,8 @@ func (t *template) withVariableColumns(columns []column) []column {
 	for _, v := range t.vars {
 		c := column{v.Name, v.Type, optionalTag, v}
 		switch {
-		case v.Type.Words() == 0 || v.Type.Kind == script.Record || slices.ContainsFunc(columns, func(o column) bool { return o.name == v.Name }):
+		case v.Type.Words() == 0 || v.Type.Kind == script.Record ||
+			slices.ContainsFunc(columns, func(o column) bool { return o.name == v.Name }):
 			continue
 		case v.initial.Const && v.Type.Kind == script.Number && !math.IsInf(v.initial.Number(nil), 0):
 			c.tag = byDefault(v.initial.Number(nil))
@@ -68,7 +71,11 @@ func rowType(columns []column) reflect.Type {
 	fields := make([]reflect.StructField, len(columns))
 	for i, c := range columns {
 		tag := fmt.Sprintf("col:%q unit:%q %s", c.name, c.typ.Dim.Unit(), c.tag)
-		fields[i] = reflect.StructField{Name: fmt.Sprint("Column", i), Type: goType(c.typ), Tag: reflect.StructTag(tag)}
+		fields[i] = reflect.StructField{
+			Name: fmt.Sprint("Column", i),
+			Type: goType(c.typ),
+			Tag:  reflect.StructTag(tag),
+		}
 		if c.typ.Kind != script.Number && c.typ.Kind != script.Bool {
 			fields[i].Type = reflect.TypeFor[string]()
 		} else if fields[i].Tag.Get("time") != "" {
@@ -81,9 +88,11 @@ func rowType(columns []column) reflect.Type {
 // readTable makes a platform of each row of a table.
 func (ros *roster) readTable(b *batch) {
 	b.exclude("table", "name", "count")
-	if node := b.node.Get("table"); ros.source.namesFeatures(node) && !ros.source.hasExtension(node, ".zip") {
+	node := b.node.Get("table")
+	if ros.source.namesFeatures(node) && !ros.source.hasExtension(node, ".zip") {
 		node.Errorf("for a platform at each point, write at in place of table; or export the layer as CSV with its coordinates, as with ogr2ogr -f CSV -lco GEOMETRY=AS_XY, and name the columns "+
-			ros.world.axisNames()[0]+" and "+ros.world.axisNames()[1], "a table of platforms is a CSV or Parquet file")
+			ros.world.axisNames()[0]+" and "+ros.world.axisNames()[1],
+			"a table of platforms is a CSV or Parquet file")
 		return
 	}
 	columns := ros.tableColumns(b)
@@ -143,7 +152,8 @@ func (ros *roster) columnValues(table scenario.Table, k int, v *variable) func(i
 			for i := range table.Rows.Len() {
 				text := table.Rows.Index(i).Field(k).String()
 				if _, known := byName[text]; !known {
-					byName[text] = v.Variable().Assign(ros.values.cellValue(table.Cell(i, v.Name, text), v.Type))
+					byName[text] = v.Variable().Assign(ros.values.cellValue(table.Cell(i, v.Name, text),
+						v.Type))
 				}
 			}
 		})

@@ -37,7 +37,8 @@ func (ros *roster) readTracks(b *batch) {
 	b.exclude("tracks", "table", "count", "at", "in")
 	node, t, before := b.node.Get("tracks"), b.template, ros.doc.Problems()
 	if i := slices.IndexFunc(t.slots, func(s *Slot) bool { return s.part.Role == MoverRole }); i >= 0 {
-		node.Errorf(fmt.Sprintf("use a template that extends it and has \"parts: {%s: none}\"", t.slots[i].name),
+		node.Errorf(fmt.Sprintf("use a template that extends it and has \"parts: {%s: none}\"",
+			t.slots[i].name),
 			"%s has a mover, but the tracks say how these platforms move", t.name)
 	}
 	ros.compiler.defineReplay()
@@ -63,7 +64,8 @@ func (ros *roster) trackLimit(node scenario.Node, otherwise, unit string) float6
 	if !node.Written() {
 		node = node.With(otherwise)
 	}
-	return ros.values.number(reflect.StructTag(`above:"0 `+unit+`"`), node, ros.compiler.common.numberType(unit))
+	return ros.values.number(reflect.StructTag(`above:"0 `+unit+`"`), node,
+		ros.compiler.common.numberType(unit))
 }
 
 // addTracks gives the batch a platform for each track that has a part in the run.
@@ -72,7 +74,8 @@ func (ros *roster) addTracks(b *batch, file trackFile, shared *recording) {
 	if name := b.node.Get("name"); name.Written() && len(file.tracks) == 1 {
 		file.names[0] = ros.source.resolved(name).Text()
 	} else if name.Written() {
-		name.Errorf("remove it; the file names them", "there are %d tracks, which cannot have one name", len(file.tracks))
+		name.Errorf("remove it; the file names them",
+			"there are %d tracks, which cannot have one name", len(file.tracks))
 	}
 	for i, track := range file.tracks {
 		if len(track.Reports) == 0 {
@@ -80,7 +83,8 @@ func (ros *roster) addTracks(b *batch, file trackFile, shared *recording) {
 		}
 		name := cmp.Or(file.names[i], track.ID)
 		for n, base := 1, name; taken[name] || ros.names.isPlatform(name); n++ {
-			if name = fmt.Sprintf("%s (%d)", base, n); n == 1 {
+			name = fmt.Sprintf("%s (%d)", base, n)
+			if n == 1 {
 				name = fmt.Sprintf("%s (%s)", base, track.ID)
 			}
 		}
@@ -92,8 +96,10 @@ func (ros *roster) addTracks(b *batch, file trackFile, shared *recording) {
 			ros.compiler.limits.speed.raise(ros.world.space.Speed(r.motion(k)), node.Path())
 		}
 	}
-	if b.template.moves = true; len(b.tracks) == 0 {
-		node.Errorf("set start and end to the time of the recording", "no track has a position between the start and the end of the run")
+	b.template.moves = true
+	if len(b.tracks) == 0 {
+		node.Errorf("set start and end to the time of the recording",
+			"no track has a position between the start and the end of the run")
 	}
 }
 
@@ -102,9 +108,10 @@ func (ros *roster) tracksOfGPX(b *batch) (f trackFile) {
 	if columns := b.node.Get("columns"); columns.Written() {
 		columns.Errorf("remove it", "only a table has columns")
 	}
-	node, found := ros.files.features(b.node.Get("tracks"), sortOfFeature{"GPX track with times", func(f *geodata.Feature) bool {
-		return slices.ContainsFunc(slices.Concat(f.Times...), func(t time.Time) bool { return !t.IsZero() })
-	}})
+	node, found := ros.files.features(b.node.Get("tracks"),
+		sortOfFeature{"GPX track with times", func(f *geodata.Feature) bool {
+			return slices.ContainsFunc(slices.Concat(f.Times...), func(t time.Time) bool { return !t.IsZero() })
+		}})
 	if len(found) == 0 {
 		return f
 	}
@@ -112,20 +119,27 @@ func (ros *roster) tracksOfGPX(b *batch) (f trackFile) {
 	anyAltitude := slices.ContainsFunc(found, func(f *geodata.Feature) bool { return f.HasAltitude })
 	var earliest time.Time
 	for _, feature := range found {
-		earliest = slices.MinFunc(slices.DeleteFunc(append(slices.Concat(feature.Times...), earliest), time.Time.IsZero), time.Time.Compare)
+		earliest = slices.MinFunc(slices.DeleteFunc(append(slices.Concat(feature.Times...), earliest),
+			time.Time.IsZero), time.Time.Compare)
 	}
 	if _, assumed := ros.doc.Since(earliest); assumed {
-		node.Warnf("set start in the scenario to the date at time 0", "dates are read as the time since %s 00:00:00", earliest.Format(time.DateOnly))
+		node.Warnf("set start in the scenario to the date at time 0",
+			"dates are read as the time since %s 00:00:00", earliest.Format(time.DateOnly))
 	}
 	for _, feature := range found {
-		track, times := geodata.Track{ID: cmp.Or(feature.Name, fmt.Sprint("track ", feature.Number))}, slices.Concat(feature.Times...)
+		track := geodata.Track{ID: cmp.Or(feature.Name, fmt.Sprint("track ", feature.Number))}
+		times := slices.Concat(feature.Times...)
 		for i, at := range slices.Concat(feature.Lines...) {
 			if !feature.HasAltitude && anyAltitude {
 				at.Z = math.NaN()
 			}
 			if !times[i].IsZero() {
 				since, _ := ros.doc.Since(times[i])
-				track.Reports = append(track.Reports, geodata.Report{At: sim.Time(since), Position: ros.world.fitted(at), Row: feature.Line})
+				track.Reports = append(track.Reports, geodata.Report{
+					At:       sim.Time(since),
+					Position: ros.world.fitted(at),
+					Row:      feature.Line,
+				})
 			}
 		}
 		if n := len(times) - len(track.Reports); n > 0 {
@@ -148,7 +162,8 @@ func (ros *roster) trackColumns(b *batch) []column {
 	columns := []column{
 		{"id", textType(), id, nil},
 		{"name", textType(), optionalTag + also("vessel_name,ship_name,callsign"), nil},
-		{"time", secondsType(), `time:"stamp"` + also("timestamp,base_date_time,date_time,time_utc,utc,t"), nil},
+		{"time", secondsType(),
+			`time:"stamp"` + also("timestamp,base_date_time,date_time,time_utc,utc,t"), nil},
 	}
 	axes := w.axisNames()
 	for axis, name := range axes[:w.space.Spec().Dims] {
@@ -172,7 +187,8 @@ func (ros *roster) withHeadings(node scenario.Node, columns []column) (kept []co
 		given := node.Get(c.name)
 		switch heading := ros.source.resolved(given).Text(); {
 		case !given.Written():
-		case heading == noColumn && (c.variable != nil || c.name == "name" || c.name == ros.world.axisNames()[2]):
+		case heading == noColumn &&
+			(c.variable != nil || c.name == "name" || c.name == ros.world.axisNames()[2]):
 			continue
 		default:
 			c.tag += fmt.Sprintf(" heading:%q", heading)
@@ -193,7 +209,8 @@ func (ros *roster) tracksOfTable(b *batch, shared *recording) (f trackFile) {
 	}
 	f.warn = func(p *geodata.Problem) { table.Cell(p.Line, "time", "").Warnf(p.Help, "%s", p.Text) }
 	field := func(row int, name string) reflect.Value {
-		if k := slices.IndexFunc(columns, func(c column) bool { return c.name == name && c.variable == nil }); k >= 0 {
+		k := slices.IndexFunc(columns, func(c column) bool { return c.name == name && c.variable == nil })
+		if k >= 0 {
 			return table.Rows.Index(row).Field(k)
 		}
 		return reflect.Value{}
@@ -203,9 +220,13 @@ func (ros *roster) tracksOfTable(b *batch, shared *recording) (f trackFile) {
 		hasIDs = !isNoLabel(field(row, "id").String())
 	}
 	for row := range table.Rows.Len() {
-		id, at := field(row, "id").String(), sim.Vec{X: field(row, axes[0]).Float(), Y: field(row, axes[1]).Float()}
+		id, at := field(row, "id").String(), sim.Vec{
+			X: field(row, axes[0]).Float(),
+			Y: field(row, axes[1]).Float(),
+		}
 		// AIS reports an unknown position as 181 and 91. Such a row must not decide the tracks' order.
-		if table.Missing(row, axes[0]) || table.Missing(row, axes[1]) || w.earth && at.X == 181 && at.Y == 91 || hasIDs && isNoLabel(id) {
+		if table.Missing(row, axes[0]) || table.Missing(row, axes[1]) ||
+			w.earth && at.X == 181 && at.Y == 91 || hasIDs && isNoLabel(id) {
 			skipped = append(skipped, row)
 			continue
 		}
@@ -217,15 +238,21 @@ func (ros *roster) tracksOfTable(b *batch, shared *recording) (f trackFile) {
 		n, known := numbers[id]
 		if !known {
 			n, numbers[id] = len(f.tracks), len(f.tracks)
-			f.tracks, f.names = append(f.tracks, geodata.Track{ID: cmp.Or(id, "track")}), append(f.names, "")
+			f.tracks = append(f.tracks, geodata.Track{ID: cmp.Or(id, "track")})
+			f.names = append(f.names, "")
 		}
 		if name := field(row, "name"); name.IsValid() && f.names[n] == "" && !isNoLabel(name.String()) {
 			f.names[n] = strings.TrimSpace(name.String())
 		}
-		f.tracks[n].Reports = append(f.tracks[n].Reports, geodata.Report{At: sim.Time(field(row, "time").Int()), Position: at, Row: row})
+		f.tracks[n].Reports = append(f.tracks[n].Reports, geodata.Report{
+			At:       sim.Time(field(row, "time").Int()),
+			Position: at,
+			Row:      row,
+		})
 	}
 	if len(skipped) > 0 {
-		table.Cell(skipped[0], axes[0], "").Warnf("", "this row has no ID or no position, and is not used (%d in all)", len(skipped))
+		table.Cell(skipped[0], axes[0], "").Warnf("",
+			"this row has no ID or no position, and is not used (%d in all)", len(skipped))
 	}
 	warnings, refusal := geodata.Sift(f.tracks, w.earth)
 	if refusal != nil {
@@ -237,7 +264,8 @@ func (ros *roster) tracksOfTable(b *batch, shared *recording) (f trackFile) {
 	}
 	for _, track := range f.tracks {
 		for i, r := range track.Reports {
-			if track.Reports[i].Position = w.fitted(r.Position); math.IsNaN(r.Position.Z) {
+			track.Reports[i].Position = w.fitted(r.Position)
+			if math.IsNaN(r.Position.Z) {
 				track.Reports[i].Position.Z = r.Position.Z
 			}
 		}
@@ -252,12 +280,15 @@ func (ros *roster) tracksOfTable(b *batch, shared *recording) (f trackFile) {
 
 // isNoLabel reports whether an ID or a name is missing. Case counts: a ship may be called NAN.
 func isNoLabel(text string) bool {
-	return slices.Contains([]string{"", "NA", "N/A", "n/a", "<NA>", "NULL", "null", `\N`, "NaN", "nan", "None", "-"}, strings.TrimSpace(text))
+	return slices.Contains([]string{"", "NA", "N/A", "n/a", "<NA>", "NULL", "null", `\N`, "NaN",
+		"nan", "None", "-"}, strings.TrimSpace(text))
 }
 
 // heldValues is columnValues for tracks. A report without a value leaves the variable as it is,
 // and a platform starts with the last value so far.
-func (ros *roster) heldValues(table scenario.Table, k int, c column, tracks []geodata.Track) func(int, *script.Frame) {
+func (ros *roster) heldValues(
+	table scenario.Table, k int, c column, tracks []geodata.Track,
+) func(int, *script.Frame) {
 	set, source := ros.columnValues(table, k, c.variable), make([]int32, table.Rows.Len())
 	for _, track := range tracks {
 		last := int32(-1)
@@ -314,5 +345,6 @@ func (r *replay) begin(b *sim.Builder, id sim.EntityID, track *recorded) {
 }
 
 func (c *compiler) reportSignal() Signal[sim.None] {
-	return DefineCommonSignal[sim.None](c.common, "position_reported", "it is at a report of its recorded track")
+	return DefineCommonSignal[sim.None](c.common, "position_reported",
+		"it is at a report of its recorded track")
 }

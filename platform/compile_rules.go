@@ -26,10 +26,15 @@ func (t *template) compileRules() {
 				node.Errorf("merge some", "a template has at most %d rules", maxRules)
 				return
 			}
-			r := &rule{node: node, name: fmt.Sprintf("%s.rule-%d", t.name, len(t.rules)+1), bit: 1 << len(t.rules)}
+			r := &rule{
+				node: node,
+				name: fmt.Sprintf("%s.rule-%d", t.name, len(t.rules)+1),
+				bit:  1 << len(t.rules),
+			}
 			t.rules = append(t.rules, r)
 			before := t.compiler.doc.Problems()
-			if node.Known(keyNames(ruleKeys())...); node.IsMapping() || !node.Exists() {
+			node.Known(keyNames(ruleKeys())...)
+			if node.IsMapping() || !node.Exists() {
 				t.compiler.currentRule = r
 				r.compile(t, t.compiler.doc.Problems() > before)
 				t.compiler.currentRule = nil
@@ -41,7 +46,9 @@ func (t *template) compileRules() {
 // compile compiles the rule. If it has unknown keys, those that are missing go unreported.
 func (r *rule) compile(t *template, misspelt bool) {
 	has := func(key string) bool { return r.node.Get(key).Written() }
-	triggers := slices.DeleteFunc([]string{"on", "when", "rate", "at", "every"}, func(key string) bool { return !has(key) })
+	triggers := slices.DeleteFunc([]string{"on", "when", "rate", "at", "every"}, func(key string) bool {
+		return !has(key)
+	})
 	if !has("do") && !has("record") && !misspelt {
 		r.node.Errorf("add do, or record", "the rule does nothing")
 	}
@@ -49,7 +56,8 @@ func (r *rule) compile(t *template, misspelt bool) {
 	case len(triggers) == 0 && !misspelt:
 		r.node.Errorf("add on, at, every, rate or when", "nothing triggers the rule")
 	case len(triggers) > 1 && triggers[0] != "at":
-		r.node.Get(triggers[1]).Key().Errorf("for a further condition, write if", "the rule has both %s and %s", triggers[0], triggers[1])
+		r.node.Get(triggers[1]).Key().Errorf("for a further condition, write if",
+			"the rule has both %s and %s", triggers[0], triggers[1])
 	}
 	switch {
 	case has("on"):
@@ -92,12 +100,15 @@ func (r *rule) compileWhen(t *template) {
 	in := t.scope()
 	var test *script.Expr
 	c.scripts.Under(script.Undecided, func() { test = r.compileIf(t.scope()) })
-	if in.at = r.node.Get("when"); c.values.literal(in.at, boolType()) != nil ||
+	in.at = r.node.Get("when")
+	if c.values.literal(in.at, boolType()) != nil ||
 		c.compileTrigger(test, func() { r.when = c.scripts.Condition(source(in.at), in) }) {
 		r.when = script.ConstantBool(false)
 	}
 	t.needRuling()
-	c.scripts.Under(c.scripts.If(r.when, true), func() { r.fire = r.compileBody(t, t.scope(), test, r.name) })
+	c.scripts.Under(c.scripts.If(r.when, true), func() {
+		r.fire = r.compileBody(t, t.scope(), test, r.name)
+	})
 	t.conditions = append(t.conditions, r)
 }
 
@@ -109,10 +120,12 @@ func (r *rule) compileOn(t *template) {
 	}
 	for i, item := range on.Items() {
 		in, s := t.scope(), t.signal(item)
-		if in.unknownIt = s == nil; s != nil {
+		in.unknownIt = s == nil
+		if s != nil {
 			in.it = s.layout
 		}
-		if fire := r.compileBody(t, in, r.compileIf(in), fmt.Sprint(r.name, strings.Repeat("'", i))); s != nil {
+		fire := r.compileBody(t, in, r.compileIf(in), fmt.Sprint(r.name, strings.Repeat("'", i)))
+		if s != nil {
 			s.listen(t, listener{ruleRank, fire})
 		}
 	}
@@ -156,7 +169,8 @@ func (t *template) signal(node scenario.Node) *signal {
 	if name == "end" {
 		help = "no rule runs at the end; the section results has a gauge's last value, and a site's longest_gap"
 	}
-	if m := t.compiler.messages.named(strings.TrimPrefix(name, outsideName+".")); m != nil && part == outsideName {
+	m := t.compiler.messages.named(strings.TrimPrefix(name, outsideName+"."))
+	if m != nil && part == outsideName {
 		help = fmt.Sprintf("add \"accepts: [%s]\" to it", m.Name)
 	}
 	for _, m := range t.world.messages {
@@ -175,14 +189,16 @@ func (r *rule) compileTimer(t *template) {
 			r.at = t.duration(node, t.scope(), `min:"0 s"`)
 		}
 		if end := c.builder.End(); r.at.Const && sim.Time(sim.FromSeconds(r.at.Number(nil))) >= end {
-			node.Warnf("correct it, or end", "this is not before the end at %v, so the rule never runs", end)
+			node.Warnf("correct it, or end",
+				"this is not before the end at %v, so the rule never runs", end)
 		}
 	}
 	if node := r.node.Get("every"); node.Written() {
 		r.every = t.duration(node, t.scope(), `above:"0 s"`)
 	}
 	r.timer = defineEvent(c, r.name, sim.Planned, func(p *Platform, _ sim.None) {
-		if r.fire(p); r.every != nil && !r.spent(p) {
+		r.fire(p)
+		if r.every != nil && !r.spent(p) {
 			r.repeat(p)
 		}
 	})
@@ -232,7 +248,8 @@ func (r *rule) compileAction(t *template, in *scope) func(*Platform) {
 	var steps []func(*script.Frame)
 	do := r.node.Get("do")
 	if do.IsMapping() {
-		do.Errorf("put the script in quotes, or below \"do: |\"", "YAML reads the \": \" in this script as the end of a key")
+		do.Errorf("put the script in quotes, or below \"do: |\"",
+			"YAML reads the \": \" in this script as the end of a key")
 		return nil
 	}
 	if do.Written() && !do.Exists() {
@@ -257,7 +274,9 @@ func (r *rule) compileAction(t *template, in *scope) func(*Platform) {
 }
 
 // delayed returns an action that runs act later, with a copy of the record.
-func (r *rule) delayed(t *template, name string, delay *script.Expr, it *script.Layout, act func(*Platform)) func(*Platform) {
+func (r *rule) delayed(
+	t *template, name string, delay *script.Expr, it *script.Layout, act func(*Platform),
+) func(*Platform) {
 	type payload struct{ It []byte }
 	c := t.compiler
 	w := c.world

@@ -63,7 +63,8 @@ func (s *scope) Compared(text string, at script.Place) uint64 {
 
 func (s *scope) Help(name string) string {
 	switch it := cmp.Or(s.it, s.element.Layout); {
-	case it != nil && (slices.ContainsFunc(it.Fields, func(f script.Field) bool { return f.Name == name }) ||
+	case it != nil && (slices.ContainsFunc(it.Fields,
+		func(f script.Field) bool { return f.Name == name }) ||
 		slices.ContainsFunc(it.Derived, func(d script.Derived) bool { return d.Name == name })):
 		return "write it." + name
 	case s.compiler.doc.Section("params").Get(name).Written():
@@ -88,13 +89,15 @@ func (s *scope) Lookup(name string, want script.Type) *script.Expr {
 		}
 	}
 	global := s.compiler.names.global(name, want)
-	if own := s.own(name); own != nil && (global == nil || global.Type != want || own.Type == want || !own.OK()) {
+	own := s.own(name)
+	if own != nil && (global == nil || global.Type != want || own.Type == want || !own.OK()) {
 		return own
 	}
 	if global != nil {
 		return global
 	}
-	if e := s.function(name); e != nil || s.template == nil || !s.template.incomplete() || script.IsBuiltin(name) {
+	if e := s.function(name); e != nil || s.template == nil || !s.template.incomplete() ||
+		script.IsBuiltin(name) {
 		return e
 	}
 	return script.Failed()
@@ -149,7 +152,8 @@ func (s *Slot) object(user scenario.Node) *script.Expr {
 
 func (s *scope) function(name string) *script.Expr {
 	for _, f := range functions() {
-		if f.name == name && (f.anywhere || s.template != nil && (name == "aboard" || !s.template.lacks(name))) {
+		if f.name == name &&
+			(f.anywhere || s.template != nil && (name == "aboard" || !s.template.lacks(name))) {
 			return script.NewFunction(func(c *script.Call) *script.Expr { return f.compile(s, c) })
 		}
 	}
@@ -185,7 +189,9 @@ func (s *scope) Convert(e *script.Expr, to script.Type, at script.Place) *script
 	case m != nil && to.Kind == script.Record && to.Layout == m.layout: // from outside, with bounds
 		return &script.Expr{Type: to, Record: e.Record}
 	case e.Type.Kind == script.Record && (to == platformType() || to == positionType()):
-		fields := slices.DeleteFunc(slices.Clone(e.Type.Layout.Fields), func(f script.Field) bool { return f.Type != to })
+		fields := slices.DeleteFunc(slices.Clone(e.Type.Layout.Fields), func(f script.Field) bool {
+			return f.Type != to
+		})
 		for _, f := range fields {
 			if len(fields) == 1 || f.Name == "id" || f.Name == "position" {
 				return ofSomebody(e, f, at)
@@ -194,7 +200,8 @@ func (s *scope) Convert(e *script.Expr, to script.Type, at script.Place) *script
 	case e.Type == platformType() && to == positionType() && s.template != nil:
 		return s.positionOf(e, at)
 	case e.Type == textType() && e.Const:
-		if named := s.compiler.names.global(s.compiler.world.String(Text(e.Handle(nil))), to); named != nil && named.Type == to {
+		named := s.compiler.names.global(s.compiler.world.String(Text(e.Handle(nil))), to)
+		if named != nil && named.Type == to {
 			return named
 		}
 	}
@@ -255,9 +262,13 @@ func (s *scope) coordinates(of *script.Expr) (list []script.Member) {
 	for axis, name := range w.axisNames() {
 		pick := func(v sim.Vec) float64 { return [...]float64{v.X, v.Y, v.Z}[axis] }
 		list = append(list, script.Member{Name: name, Get: func() *script.Expr {
-			e := &script.Expr{Type: w.axisType(axis), Number: func(f *script.Frame) float64 { return pick(of.Vec(f)) }}
+			e := &script.Expr{Type: w.axisType(axis), Number: func(f *script.Frame) float64 {
+				return pick(of.Vec(f))
+			}}
 			if s.compiler.ownPositions[of] && (axis == 2 || w.space.Spec().Kind == sim.Plane) {
-				e.Rate = func(f *script.Frame) float64 { return pick(w.space.Velocity(platformOf(f).core.Motion, f.Now)) }
+				e.Rate = func(f *script.Frame) float64 {
+					return pick(w.space.Velocity(platformOf(f).core.Motion, f.Now))
+				}
 			}
 			return e.From(of)
 		}})
@@ -272,62 +283,96 @@ type attribute struct {
 }
 
 func isOwnName(name string) bool {
-	return name == "nobody" || slices.ContainsFunc(ownAttributes(), func(a attribute) bool { return a.name == name })
+	return name == "nobody" || slices.ContainsFunc(ownAttributes(), func(a attribute) bool {
+		return a.name == name
+	})
 }
 
 func ownAttributes() []attribute {
 	number := func(unit string, get func(p *Platform) float64) func(*compiler) *script.Expr {
 		return func(*compiler) *script.Expr {
-			return &script.Expr{Type: script.NumberOf(unit), Number: func(f *script.Frame) float64 { return get(platformOf(f)) }}
+			return &script.Expr{Type: script.NumberOf(unit), Number: func(f *script.Frame) float64 {
+				return get(platformOf(f))
+			}}
 		}
 	}
 	handle := func(typeName string, get func(p *Platform) uint64) func(*compiler) *script.Expr {
 		return func(*compiler) *script.Expr {
-			return &script.Expr{Type: script.HandleOf(typeName), Handle: func(f *script.Frame) uint64 { return get(platformOf(f)) }}
+			return &script.Expr{
+				Type:   script.HandleOf(typeName),
+				Handle: func(f *script.Frame) uint64 { return get(platformOf(f)) },
+			}
 		}
 	}
 	return []attribute{
 		{"now", "the time since the start", func(*compiler) *script.Expr {
-			return &script.Expr{Type: secondsType(), Drifts: true, Rate: func(*script.Frame) float64 { return 1 },
+			return &script.Expr{Type: secondsType(), Drifts: true,
+				Rate:   func(*script.Frame) float64 { return 1 },
 				Number: func(f *script.Frame) float64 { return f.Now.Seconds() }}
 		}},
 		{"self", "the platform", handle(platformName, func(p *Platform) uint64 { return uint64(p.ID()) })},
-		{"parent", "the platform that has launched or spawned it, or nobody", handle(platformName, func(p *Platform) uint64 { return uint64(p.Parent()) })},
+		{"parent", "the platform that has launched or spawned it, or nobody",
+			handle(platformName, func(p *Platform) uint64 {
+				return uint64(p.Parent())
+			})},
 		{"name", "its name", handle(script.Text, func(p *Platform) uint64 { return uint64(p.Name()) })},
 		{"position", "where it is", (*compiler).ownPosition},
-		{"speed", "its speed", number("m/s", func(p *Platform) float64 { return p.world.Speed(p.core.Motion, p.Now()) })},
+		{"speed", "its speed", number("m/s", func(p *Platform) float64 {
+			return p.world.Speed(p.core.Motion, p.Now())
+		})},
 		{"course", "its direction, clockwise from north", func(c *compiler) *script.Expr {
-			e := number("deg", func(p *Platform) float64 { return p.world.Course(p.core.Motion, p.Now()) })(c)
+			e := number("deg", func(p *Platform) float64 {
+				return p.world.Course(p.core.Motion, p.Now())
+			})(c)
 			e.Drifts = c.world.earth
 			return e
 		}},
-		{"side", "its side; can be set", publicHandle(sideName, func(p *Platform) *uint32 { return &p.core.Public.Side })},
-		{"status", "a text that others see; can be set", publicHandle(script.Text, func(p *Platform) *uint32 { return &p.core.Public.Status })},
-		{"strength", "how many units it stands for, at least 0; can be set", publicNumber(func(p *Platform) *float64 { return &p.core.Public.Strength })},
-		{"signature", "a number that others see, for the probability of a sensor; at least 0; can be set", publicNumber(func(p *Platform) *float64 { return &p.core.Public.Signature })},
+		{"side", "its side; can be set", publicHandle(sideName, func(p *Platform) *uint32 {
+			return &p.core.Public.Side
+		})},
+		{"status", "a text that others see; can be set",
+			publicHandle(script.Text, func(p *Platform) *uint32 {
+				return &p.core.Public.Status
+			})},
+		{"strength", "how many units it stands for, at least 0; can be set",
+			publicNumber(func(p *Platform) *float64 {
+				return &p.core.Public.Strength
+			})},
+		{"signature", "a number that others see, for the probability of a sensor; at least 0; can be set",
+			publicNumber(func(p *Platform) *float64 {
+				return &p.core.Public.Signature
+			})},
 	}
 }
 
 func (c *compiler) ownPosition() *script.Expr {
-	e := &script.Expr{Type: positionType(), Drifts: true, Vec: func(f *script.Frame) sim.Vec { return platformOf(f).Position() }}
+	e := &script.Expr{Type: positionType(), Drifts: true, Vec: func(f *script.Frame) sim.Vec {
+		return platformOf(f).Position()
+	}}
 	c.ownPositions[e] = true
 	return e
 }
 
 func publicHandle(typeName string, field func(*Platform) *uint32) func(*compiler) *script.Expr {
 	return func(*compiler) *script.Expr {
-		return &script.Expr{Type: script.HandleOf(typeName), Handle: func(f *script.Frame) uint64 { return uint64(*field(platformOf(f))) },
+		return &script.Expr{Type: script.HandleOf(typeName),
+			Handle: func(f *script.Frame) uint64 { return uint64(*field(platformOf(f))) },
 			Assign: func(value *script.Expr) func(*script.Frame) {
-				return func(f *script.Frame) { setPublic(platformOf(f), field(platformOf(f)), uint32(value.Handle(f))) }
+				return func(f *script.Frame) {
+					setPublic(platformOf(f), field(platformOf(f)), uint32(value.Handle(f)))
+				}
 			}}
 	}
 }
 
 func publicNumber(field func(*Platform) *float64) func(*compiler) *script.Expr {
 	return func(*compiler) *script.Expr {
-		e := &script.Expr{Type: plainType(), Number: func(f *script.Frame) float64 { return *field(platformOf(f)) },
+		e := &script.Expr{Type: plainType(),
+			Number: func(f *script.Frame) float64 { return *field(platformOf(f)) },
 			Assign: func(value *script.Expr) func(*script.Frame) {
-				return func(f *script.Frame) { setPublic(platformOf(f), field(platformOf(f)), math.Max(value.Number(f), 0)) }
+				return func(f *script.Frame) {
+					setPublic(platformOf(f), field(platformOf(f)), math.Max(value.Number(f), 0))
+				}
 			}}
 		return e.Within(0, math.Inf(1))
 	}

@@ -23,7 +23,8 @@ func (c *compiler) selection(node scenario.Node) Selection {
 	for _, item := range node.Items() {
 		name := c.source.resolved(item).Text()
 		is := func(typeName string) (uint64, bool) {
-			if e := c.names.global(name, script.HandleOf(typeName)); e != nil && e.Type == script.HandleOf(typeName) {
+			e := c.names.global(name, script.HandleOf(typeName))
+			if e != nil && e.Type == script.HandleOf(typeName) {
 				return e.Handle(nil), true
 			}
 			return 0, false
@@ -42,7 +43,8 @@ func (c *compiler) selection(node scenario.Node) Selection {
 				}
 			})
 		} else if item.IsText() {
-			names := slices.Concat(c.definitions.names(), c.world.sides.names, c.world.groups, relationNames())
+			names := slices.Concat(c.definitions.names(), c.world.sides.names, c.world.groups,
+				relationNames())
 			item.Errorf(spelling.Help(name, "", names), "%q is no template, side, group or relation", name)
 		}
 	}

@@ -18,7 +18,9 @@ func (out *outputs) defineSeries(o *series, doc string) *series {
 	kind, unit := sim.SeriesKind(slices.Index(seriesFunctions(), o.function)), o.typ.Dim.Unit()
 	switch {
 	case o.labeled():
-		o.keyed = sim.DefineKeyedSeries(out.builder, kind, o.name, unit, doc, func(key uint64) string { return w.labelText(o.label, key) })
+		o.keyed = sim.DefineKeyedSeries(out.builder, kind, o.name, unit, doc, func(key uint64) string {
+			return w.labelText(o.label, key)
+		})
 	case kind == sim.CounterSeries:
 		o.counter = sim.DefineCounter(out.builder, o.name, unit, doc)
 	case kind == sim.SampleSeries:
@@ -65,7 +67,8 @@ func (s *scope) seriesOf(call *script.Call, value *script.Expr) (*series, func(*
 	label, key := script.Type{}, func(*script.Frame) uint64 { return 0 }
 	if call.Has("label") {
 		e := call.Arg("label", script.Type{})
-		if label, key = e.Type, labelKey(call, e); key != nil && e.Const {
+		label, key = e.Type, labelKey(call, e)
+		if key != nil && e.Const {
 			key(nil) // reports a fraction
 		}
 	}
@@ -74,23 +77,28 @@ func (s *scope) seriesOf(call *script.Call, value *script.Expr) (*series, func(*
 		return nil, nil
 	}
 	if e := s.own(name); e != nil && e.Type.Kind == script.Handle && !call.Has("label") {
-		call.Warn("choose another name; for results by "+name+", add label="+name, "this is one series called %s, whatever the value of %[1]s", name)
+		call.Warn("choose another name; for results by "+name+", add label="+name,
+			"this is one series called %s, whatever the value of %[1]s", name)
 	}
 	if o := firstWith(w.series, func(o *series) bool { return o.name == name }); o != nil {
 		switch {
 		case o.function != call.Name || o.typ != value.Type && !script.FitsAnyUnit(value):
-			call.Report("choose another name, or check the units", "%s is given %v by %s at %v", name, o.typ, o.function, o.first)
+			call.Report("choose another name, or check the units",
+				"%s is given %v by %s at %v", name, o.typ, o.function, o.first)
 		case o.label != label:
-			call.Report("give it a label of one type everywhere, or none", "%s is labelled differently at %v", name, o.first)
+			call.Report("give it a label of one type everywhere, or none",
+				"%s is labelled differently at %v", name, o.first)
 		}
 		return o, key
 	}
 	if !isScriptName(name) || c.outputs.isResult(name) || len(w.series) == maxSeries {
-		call.Report(fmt.Sprintf("use letters, digits and _, and at most %d names; platforms, strength and those of other results are taken", maxSeries),
+		call.Report(fmt.Sprintf("use letters, digits and _, and at most %d names; platforms, strength and those of other results are taken",
+			maxSeries),
 			"%q cannot name a series", name)
 		return nil, nil
 	}
-	o := c.outputs.defineSeries(&series{name: name, function: call.Name, typ: value.Type, label: label, first: call.Place}, "")
+	o := c.outputs.defineSeries(&series{name: name, function: call.Name, typ: value.Type,
+		label: label, first: call.Place}, "")
 	w.series = append(w.series, o)
 	return o, key
 }
@@ -98,8 +106,12 @@ func (s *scope) seriesOf(call *script.Call, value *script.Expr) (*series, func(*
 // isResult reports whether a name is taken among the results and tables.
 func (out *outputs) isResult(name string) bool {
 	return name == "platforms" || name == "strength" || out.table(name) != nil ||
-		slices.ContainsFunc(out.world.figures, func(g figure) bool { return strings.HasPrefix(g.name, name+".") }) ||
-		slices.ContainsFunc(out.world.series, func(o *series) bool { return o.name == name || strings.HasPrefix(o.name, name+".") })
+		slices.ContainsFunc(out.world.figures, func(g figure) bool {
+			return strings.HasPrefix(g.name, name+".")
+		}) ||
+		slices.ContainsFunc(out.world.series, func(o *series) bool {
+			return o.name == name || strings.HasPrefix(o.name, name+".")
+		})
 }
 
 func (s *scope) count(c *script.Call) *script.Expr {

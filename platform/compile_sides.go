@@ -24,7 +24,8 @@ func (c *compiler) readSides() {
 		}
 	}
 	if len(entries) > maxSides {
-		entries[maxSides].Value.Key().Errorf("tell platforms apart by groups", "a scenario has at most %d sides", maxSides)
+		entries[maxSides].Value.Key().Errorf("tell platforms apart by groups",
+			"a scenario has at most %d sides", maxSides)
 		entries = entries[:maxSides]
 	}
 	for i, e := range entries {
@@ -63,7 +64,8 @@ func (c *compiler) checkRelation(at scenario.Node, r Relation) {
 	has := func(row [maxSides + 1]Relation) bool { return slices.Contains(row[:], r) }
 	if c.world.sides.changes == nil && !slices.ContainsFunc(c.world.sides.initial[:], has) {
 		name := relationNames()[r]
-		at.Warnf("say who is, as in \"sides: {blue: {"+name+": [red]}, red: {}}\"", "no side is %s, so this chooses nobody", name)
+		at.Warnf("say who is, as in \"sides: {blue: {"+name+": [red]}, red: {}}\"",
+			"no side is %s, so this chooses nobody", name)
 	}
 }
 
@@ -71,7 +73,8 @@ func (c *compiler) checkRelation(at scenario.Node, r Relation) {
 func (s *scope) setRelation(c *script.Call) *script.Expr {
 	c.Takes("side", "relation")
 	w, sides := s.compiler.world, &s.compiler.world.sides
-	side, relation := c.Arg("side", script.HandleOf(sideName)).Handle, c.Arg("relation", script.HandleOf(relationName)).Handle
+	side := c.Arg("side", script.HandleOf(sideName)).Handle
+	relation := c.Arg("relation", script.HandleOf(relationName)).Handle
 	if sides.changes == nil {
 		sides.changes = new([maxSides + 1][maxSides + 1]*sim.Total)
 	}
@@ -100,7 +103,8 @@ func (c *compiler) defineRelations() {
 	}
 	for i, own := range s.names {
 		for k, other := range s.names {
-			s.changes[i+1][k+1] = sim.DefineTotal(c.builder, fmt.Sprintf("%s toward %s", own, other), "", "")
+			s.changes[i+1][k+1] = sim.DefineTotal(c.builder, fmt.Sprintf("%s toward %s", own, other),
+				"", "")
 		}
 	}
 	var kinds sim.KindSet
@@ -139,7 +143,8 @@ func (c *compiler) group(node scenario.Node) Group {
 	case !node.IsText() || !ValidName(name, node):
 		return 0
 	case len(w.groups) == maxGroups:
-		node.Errorf("keep the rest in a variable, or in the status", "a scenario has at most %d groups", maxGroups)
+		node.Errorf("keep the rest in a variable, or in the status",
+			"a scenario has at most %d groups", maxGroups)
 		return 0
 	}
 	w.groups = append(w.groups, name)

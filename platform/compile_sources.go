@@ -30,7 +30,8 @@ func (src *sources) readLibraries(list scenario.Node, open []scenario.Node) {
 		switch {
 		case !file.Exists() || slices.Contains(src.libraries, file) || slices.Contains(open, file):
 		case len(open) == maxIncludeDepth:
-			item.Errorf("include it from the scenario", "files are included more than %d deep", maxIncludeDepth)
+			item.Errorf("include it from the scenario",
+				"files are included more than %d deep", maxIncludeDepth)
 		case len(src.libraries)+len(open) >= maxLibraries:
 			item.Errorf("merge some", "a scenario includes at most %d files", maxLibraries)
 		default:
@@ -54,7 +55,8 @@ func (src *sources) entries(section string) (list []scenario.Entry) {
 	for _, node := range src.sections(section) {
 		for _, e := range node.Entries() {
 			if i := slices.IndexFunc(list, func(o scenario.Entry) bool { return o.Key == e.Key }); i >= 0 {
-				e.Value.Key().Errorf("choose another name", "%s is already declared at %s", e.Key, list[i].Value.Key().Where())
+				e.Value.Key().Errorf("choose another name",
+					"%s is already declared at %s", e.Key, list[i].Value.Key().Where())
 				continue
 			}
 			list = append(list, e)
@@ -76,7 +78,8 @@ func (src *sources) hasExtension(node scenario.Node, extensions ...string) bool 
 // that cannot be read count too, so that the problem says how to convert them.
 func (src *sources) namesFeatures(node scenario.Node) bool {
 	return node.Get("file").Written() || node.Get("feature").Written() || node.Get("where").Written() ||
-		src.hasExtension(node, ".geojson", ".geojsonl", ".geojsons", ".json", ".gpx", ".kml", ".kmz", ".shp", ".zip", ".osm", ".pbf", ".gpkg")
+		src.hasExtension(node, ".geojson", ".geojsonl", ".geojsons", ".json", ".gpx", ".kml",
+			".kmz", ".shp", ".zip", ".osm", ".pbf", ".gpkg")
 }
 
 // resolved returns the value of the parameter that a node names as params.NAME, or else the node.

@@ -19,7 +19,9 @@ type selected struct {
 
 // place returns the index of the key among the labels that have occurred, or -1.
 func (s selected) place(all sim.Stats) int {
-	return slices.IndexFunc(all.ByLabel, func(each sim.Stats) bool { return s.key != nil && each.Key == *s.key })
+	return slices.IndexFunc(all.ByLabel, func(each sim.Stats) bool {
+		return s.key != nil && each.Key == *s.key
+	})
 }
 
 // find returns the statistics, which are zero for a label that has not occurred.
@@ -66,7 +68,8 @@ func (s selected) anyQuantile(c *script.Call) *script.Expr {
 	case p.Const && p.Number(nil) >= 0 && p.Number(nil) <= 1:
 		return s.quantile(p.Number(nil))
 	}
-	return c.Report("write, for example, quantile(0.975)", "expected a probability from 0 to 1 that is known before the run")
+	return c.Report("write, for example, quantile(0.975)",
+		"expected a probability from 0 to 1 that is known before the run")
 }
 
 // expr compiles the name of a series in the section results.
@@ -89,11 +92,18 @@ func (s selected) expr(c *compiler) *script.Expr {
 	}
 	if s.labeled() && s.key == nil {
 		of := script.NewFunction(func(call *script.Call) *script.Expr { return s.ofLabel(c, call) })
-		e.Members = append(e.Members, script.Member{Name: resultpath.ByLabel, Get: func() *script.Expr { return of }})
+		e.Members = append(e.Members, script.Member{
+			Name: resultpath.ByLabel,
+			Get:  func() *script.Expr { return of },
+		})
 	}
 	if s.function == "observe" {
-		e.Members = append(e.Members, script.Member{Name: "quantile", Get: func() *script.Expr { return script.NewFunction(s.anyQuantile) }})
-		e.Members = append(e.Members, script.Member{Name: "median", Get: func() *script.Expr { return s.quantile(0.5) }})
+		e.Members = append(e.Members, script.Member{Name: "quantile", Get: func() *script.Expr {
+			return script.NewFunction(s.anyQuantile)
+		}})
+		e.Members = append(e.Members, script.Member{Name: "median", Get: func() *script.Expr {
+			return s.quantile(0.5)
+		}})
 		e.Unlisted = s.percentile
 	}
 	return e
@@ -113,11 +123,14 @@ func (o *series) ofLabel(c *compiler, call *script.Call) *script.Expr {
 	case !label.OK():
 		return label
 	case !label.Const:
-		return call.Report("write a value, or an expression of params", "the label must be known before the run")
+		return call.Report("write a value, or an expression of params",
+			"the label must be known before the run")
 	}
 	key := labelKey(call, label)(nil)
-	if o.label == textType() && len(c.names.givenTexts) > texts && c.names.globals[c.world.String(Text(key))] == nil {
-		call.Warn("check its spelling", "nothing in the scenario has or sets the text %q", c.world.String(Text(key)))
+	if o.label == textType() && len(c.names.givenTexts) > texts &&
+		c.names.globals[c.world.String(Text(key))] == nil {
+		call.Warn("check its spelling",
+			"nothing in the scenario has or sets the text %q", c.world.String(Text(key)))
 	}
 	return selected{o, &key}.expr(c)
 }

@@ -45,7 +45,8 @@ func (gf *geoFiles) readStreets(file, nodes scenario.Node, profile string) (*geo
 	if nodes.Exists() && (f.format == streets.OSM || f.format == streets.Features) {
 		nodes.Warnf("remove it", "not used, because %s has the positions", gf.source.resolved(file).Text())
 	} else if nodes.Exists() {
-		if key.nodes, places, ok = gf.readJunctions(nodes); !ok {
+		key.nodes, places, ok = gf.readJunctions(nodes)
+		if !ok {
 			return nil, false
 		}
 	}
@@ -83,18 +84,21 @@ func roadsOf(data []byte, earth bool) (*Roads, error) {
 	if err != nil {
 		return nil, err
 	}
-	roads, names := &Roads{warnings: network.Warnings, conversion: streets.ConversionOf(network)}, map[sim.Vec]string{}
+	roads := &Roads{warnings: network.Warnings, conversion: streets.ConversionOf(network)}
+	names := map[sim.Vec]string{}
 	node := func(at sim.Vec) string {
 		if names[at] == "" {
 			names[at] = strconv.Itoa(len(names) + 1)
-			roads.Spec.Nodes, roads.Spec.Positions = append(roads.Spec.Nodes, names[at]), append(roads.Spec.Positions, at)
+			roads.Spec.Nodes = append(roads.Spec.Nodes, names[at])
+			roads.Spec.Positions = append(roads.Spec.Positions, at)
 		}
 		return names[at]
 	}
 	for _, l := range network.Links {
 		for i, at := range l.Shape[1:] {
 			if at != l.Shape[i] {
-				roads.Spec.Edges = append(roads.Spec.Edges, sim.Edge{From: node(l.Shape[i]), To: node(at), OneWay: true})
+				roads.Spec.Edges = append(roads.Spec.Edges,
+					sim.Edge{From: node(l.Shape[i]), To: node(at), OneWay: true})
 				roads.Limits = append(roads.Limits, l.Length/l.FreeTime)
 			}
 		}
@@ -103,11 +107,15 @@ func roadsOf(data []byte, earth bool) (*Roads, error) {
 }
 
 // streetReader reads what only a scenario can read, and returns the function that does the rest.
-func (gf *geoFiles) streetReader(file scenario.Node, f *streetFile, o streets.Options, places *streets.Places) (func() (*geo.Streets, error), bool) {
+func (gf *geoFiles) streetReader(
+	file scenario.Node, f *streetFile, o streets.Options, places *streets.Places,
+) (func() (*geo.Streets, error), bool) {
 	switch f.format {
 	case streets.Table:
 		table, ok := gf.source.resolved(file).Table(reflect.TypeFor[streets.Row]())
-		return func() (*geo.Streets, error) { return o.FromRows(table.Rows.Interface().([]streets.Row), places) }, ok
+		return func() (*geo.Streets, error) {
+			return o.FromRows(table.Rows.Interface().([]streets.Row), places)
+		}, ok
 	case streets.Features:
 		lines, ok := readGeographic(gf, file, geodata.Read)
 		return func() (*geo.Streets, error) { return o.FromLines(lines) }, ok
@@ -130,7 +138,9 @@ func (gf *geoFiles) readJunctions(node scenario.Node) (*streetFile, *streets.Pla
 	if !ok {
 		return nil, nil, false
 	} else if f.format != streets.Table {
-		places, ok := readGeographic(gf, node, func(data []byte, _ bool) (*streets.Places, error) { return streets.ReadPlaces(data) })
+		places, ok := readGeographic(gf, node, func(data []byte, _ bool) (*streets.Places, error) {
+			return streets.ReadPlaces(data)
+		})
 		return f, places, ok
 	}
 	row := reflect.TypeFor[sim.Node]()

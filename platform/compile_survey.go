@@ -69,7 +69,8 @@ func (s *Slot) Meets(whom Selection, f func(other Template, least, most float64)
 		c.survey.once.Do(c.survey.complete)
 		for _, t := range w.templates {
 			switch a, b := own.altitudes, t.prospect.altitudes; {
-			case !w.Includes(whom, t.handle) || !c.survey.mayChoose(whom, own, &t.prospect) || t == s.template && s.Single():
+			case !w.Includes(whom, t.handle) || !c.survey.mayChoose(whom, own, &t.prospect) ||
+				t == s.template && s.Single():
 			case a == nil || b == nil:
 				f(t.handle, 0, 0)
 			default:
@@ -84,7 +85,9 @@ func (sv *survey) mayChoose(s Selection, own, other *prospect) bool {
 	for from, row := range sv.world.sides.initial {
 		for to, relation := range row {
 			if own.sides>>from&1 != 0 && other.sides>>to&1 != 0 &&
-				(s.selection == nil || s.admits(uint32(to), other.groups) && (s.relations == 0 || s.relations>>relation&1 != 0)) {
+				(s.selection == nil ||
+					s.admits(uint32(to), other.groups) &&
+						(s.relations == 0 || s.relations>>relation&1 != 0)) {
 				return true
 			}
 		}
@@ -123,7 +126,8 @@ func (sv *survey) complete() {
 func (t *template) spawnedBy(parent *template, at *script.Expr) {
 	c := t.compiler
 	p := &t.prospect
-	if t.sendTo(at); c.scripts.Guard == script.Unreachable {
+	t.sendTo(at)
+	if c.scripts.Guard == script.Unreachable {
 		return
 	}
 	c.survey.inheritances = append(c.survey.inheritances, func() {
@@ -131,7 +135,8 @@ func (t *template) spawnedBy(parent *template, at *script.Expr) {
 		if t.public.Side != 0 && sides != 0 {
 			sides = 1 << t.public.Side
 		}
-		if p.sides, p.groups = p.sides|sides, p.groups|t.public.Groups|parent.prospect.groups; c.ownPositions[at] {
+		p.sides, p.groups = p.sides|sides, p.groups|t.public.Groups|parent.prospect.groups
+		if c.ownPositions[at] {
 			p.addAltitudes(parent.prospect.altitudes...)
 		}
 	})

@@ -52,10 +52,19 @@ func (c *compiler) use(d *definition) *template {
 		return w.templates[i]
 	}
 	if len(w.templates) == maxTemplates {
-		d.node.Key().Errorf("let variables tell platforms apart", "a scenario has platforms of at most %d templates", maxTemplates)
+		d.node.Key().Errorf("let variables tell platforms apart",
+			"a scenario has platforms of at most %d templates", maxTemplates)
 		return nil
 	}
-	t := &template{compiler: c, world: w, name: d.name, at: d.node.Key(), line: d.line, number: len(w.templates), doc: d.node.Get("doc").Text()}
+	t := &template{
+		compiler: c,
+		world:    w,
+		name:     d.name,
+		at:       d.node.Key(),
+		line:     d.line,
+		number:   len(w.templates),
+		doc:      d.node.Get("doc").Text(),
+	}
 	t.handle, t.size, t.public = Template(t.number+1), reflect.TypeFor[core]().Size(), public{Strength: 1, Signature: 1}
 	w.templates = append(w.templates, t)
 	c.names.declareHandle(templateName, t.name, t.at, t.number+1)
@@ -158,7 +167,8 @@ func (t *template) addParts(entries []scenario.Entry) {
 		case is.Exists() && is.Text() != s.Setting("is").Text():
 			s.settings = nil
 		}
-		if s.at = e.Value; e.Value.IsText() {
+		s.at = e.Value
+		if e.Value.IsText() {
 			s.settings = []scenario.Entry{{Key: "is", Value: e.Value}}
 			continue
 		}
@@ -187,11 +197,14 @@ func (t *template) findParts() {
 		t.checkName(s.name, s.at.Key())
 		switch {
 		case !is.Exists():
-			s.Errorf("add \"is: NAME\"; "+spelling.Help(s.name, what+"s", names), "it does not say what kind of %s it is", what)
+			s.Errorf("add \"is: NAME\"; "+spelling.Help(s.name, what+"s", names),
+				"it does not say what kind of %s it is", what)
 		case s.broken:
 			is.Errorf(spelling.Help(name, what+"s", names), "unknown %s %q", what, name)
 		default:
-			s.part = c.catalogue[slices.IndexFunc(c.catalogue, func(p Part) bool { return p.Name == name && p.service == (t == c.services) })]
+			s.part = c.catalogue[slices.IndexFunc(c.catalogue, func(p Part) bool {
+				return p.Name == name && p.service == (t == c.services)
+			})]
 		}
 	}
 }
@@ -202,9 +215,12 @@ func (c *compiler) readServices() {
 }
 
 func (t *template) checkMovers() {
-	movers := slices.DeleteFunc(slices.Clone(t.slots), func(s *Slot) bool { return s.part.Role != MoverRole })
+	movers := slices.DeleteFunc(slices.Clone(t.slots), func(s *Slot) bool {
+		return s.part.Role != MoverRole
+	})
 	if len(movers) > 1 {
-		movers[1].Errorf("give it the name "+movers[0].name+" to replace that one", "%s has a mover already", t.name)
+		movers[1].Errorf("give it the name "+movers[0].name+" to replace that one",
+			"%s has a mover already", t.name)
 	}
 }
 
@@ -220,7 +236,8 @@ func (t *template) addField(name string, of reflect.Type) uintptr {
 	if !token.IsIdentifier(name) {
 		name = "field"
 	}
-	for n, base := 2, name; slices.ContainsFunc(t.fields, func(f reflect.StructField) bool { return f.Name == name }) || name == "core" || name == "_"; n++ {
+	for n, base := 2, name; slices.ContainsFunc(t.fields,
+		func(f reflect.StructField) bool { return f.Name == name }) || name == "core" || name == "_"; n++ {
 		name = fmt.Sprint(base, "_", n)
 	}
 	field := reflect.StructField{Name: name, Type: of}

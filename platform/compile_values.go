@@ -52,12 +52,14 @@ func (vc *valueCompiler) literal(node scenario.Node, want script.Type) *script.E
 	case want.Kind == script.Invalid && node.IsMapping():
 		return vc.literal(node, positionType())
 	case !node.IsText():
-		if node.Text(); !node.Exists() {
+		node.Text()
+		if !node.Exists() {
 			node.Errorf("set a value, or remove the line", "has no value")
 		}
 		return script.Failed()
 	case want.Kind == script.Number:
-		if x, ok := vc.source.resolved(node).Quantity(want.Dim.Unit()); ok && (want != secondsType() || !vc.source.isLength(node)) {
+		if x, ok := vc.source.resolved(node).Quantity(want.Dim.Unit()); ok &&
+			(want != secondsType() || !vc.source.isLength(node)) {
 			return script.Constant(want, x)
 		}
 	case want.Kind == script.Handle:
@@ -81,7 +83,9 @@ func (vc *valueCompiler) expression(node scenario.Node, in *scope, want script.W
 func (vc *valueCompiler) fixed(node scenario.Node, want script.Want) *script.Expr {
 	e := vc.literal(node, want.Type)
 	if e == nil {
-		vc.scripts.Under(script.Unguarded, func() { e = vc.scripts.Steady(source(node), vc.globalScope(node), want) })
+		vc.scripts.Under(script.Unguarded, func() {
+			e = vc.scripts.Steady(source(node), vc.globalScope(node), want)
+		})
 	}
 	if e.OK() && !e.Const {
 		node.Errorf("write a value, or an expression of params", "this must be known before the run")
@@ -98,8 +102,10 @@ func (vc *valueCompiler) textOrExpression(node scenario.Node, in *scope, want sc
 	}
 	if node.IsText() && (want == textType() || want.Kind == script.Invalid) {
 		text := vc.source.resolved(node).Text()
-		isWords := !strings.ContainsAny(text, `()."'+*/<>=`) && (text == "" || isScriptName(strings.Fields(text + " x")[0]))
-		if known := in.Lookup(text, want) != nil || script.IsBuiltin(text); isWords && (want == textType() || !known && !strings.Contains(text, " - ")) {
+		isWords := !strings.ContainsAny(text, `()."'+*/<>=`) &&
+			(text == "" || isScriptName(strings.Fields(text + " x")[0]))
+		known := in.Lookup(text, want) != nil || script.IsBuiltin(text)
+		if isWords && (want == textType() || !known && !strings.Contains(text, " - ")) {
 			return script.ConstantHandle(textType(), uint64(vc.names.text(text)))
 		}
 	}
@@ -138,7 +144,9 @@ func (vc *valueCompiler) params() *script.Expr {
 	e := &script.Expr{Type: script.Type{Kind: script.Object, Name: "list of params"}}
 	if section := vc.doc.Section("params"); section.IsMapping() {
 		for _, p := range section.Entries() {
-			e.Members = append(e.Members, script.Member{Name: p.Key, Get: func() *script.Expr { return vc.param(p.Key, p.Value) }})
+			e.Members = append(e.Members, script.Member{Name: p.Key, Get: func() *script.Expr {
+				return vc.param(p.Key, p.Value)
+			}})
 		}
 	}
 	return e
@@ -161,7 +169,8 @@ func (vc *valueCompiler) param(name string, node scenario.Node) *script.Expr {
 		}
 	}
 	text := node.Text()
-	if !strings.Contains(text, "(") && !strings.Contains(text, "params.") && !startsNumber.MatchString(text) {
+	if !strings.Contains(text, "(") && !strings.Contains(text,
+		"params.") && !startsNumber.MatchString(text) {
 		if lower := strings.ToLower(text); lower == "true" || lower == "false" {
 			return script.ConstantBool(lower == "true")
 		}
@@ -169,8 +178,10 @@ func (vc *valueCompiler) param(name string, node scenario.Node) *script.Expr {
 	}
 	vc.openParams[name] = true
 	defer delete(vc.openParams, name)
-	if vc.paramUses++; vc.paramUses > maxParamUses {
-		node.Errorf("write their values out", "params are computed from one another more than %d times", maxParamUses)
+	vc.paramUses++
+	if vc.paramUses > maxParamUses {
+		node.Errorf("write their values out",
+			"params are computed from one another more than %d times", maxParamUses)
 		return script.Failed()
 	}
 	return vc.scripts.Expression(source(node), vc.globalScope(node), script.Want{})

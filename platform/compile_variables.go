@@ -41,15 +41,22 @@ func (t *template) readVariables() {
 			e.Value.Key().Errorf("", "a template has at most %d variables", maxVariables)
 			break
 		}
-		if t.checkName(e.Key, e.Value.Key()); t.slot(e.Key) != nil {
+		t.checkName(e.Key, e.Value.Key())
+		if t.slot(e.Key) != nil {
 			e.Value.Key().Errorf("choose another name", "%s has a part called %q", t.name, e.Key)
 		}
 		in := t.scope()
 		in.withoutParts = true
 		list, value := t.firstValue(e, in)
-		v := &variable{Field: script.Field{Name: e.Key, Type: value.Type}, list: list, bit: 1 << len(t.vars), initial: value}
+		v := &variable{
+			Field:   script.Field{Name: e.Key, Type: value.Type},
+			list:    list,
+			bit:     1 << len(t.vars),
+			initial: value,
+		}
 		if value.OK() {
-			if v.Offset = t.addField(e.Key, goType(v.Type)); list != nil {
+			v.Offset = t.addField(e.Key, goType(v.Type))
+			if list != nil {
 				list.Field = v.Field
 			}
 			v.set = v.Variable().Assign(value)
@@ -70,12 +77,14 @@ func (t *template) firstValue(e scenario.Entry, in *scope) (*script.ListVariable
 	case e.Value.Get("message").Written():
 		return nil, c.values.blankMessage(e.Value)
 	case e.Value.IsList():
-		e.Value.Errorf("write a list as {list: number, max: 10, values: [1, 2]}, and a position as {x: ..., y: ...}", "the type is not known")
+		e.Value.Errorf("write a list as {list: number, max: 10, values: [1, 2]}, and a position as {x: ..., y: ...}",
+			"the type is not known")
 		return nil, script.Failed()
 	}
 	value := c.values.textOrExpression(e.Value, in, script.Type{})
 	if value.OK() && (value.Type.Words() == 0 || value.Type.Kind == script.Record) {
-		e.Value.Errorf("write {list: TYPE, max: 10}, or {message: NAME}", "a variable cannot start as %v", value.Type)
+		e.Value.Errorf("write {list: TYPE, max: 10}, or {message: NAME}",
+			"a variable cannot start as %v", value.Type)
 		value = script.Failed()
 	}
 	return nil, value
@@ -110,7 +119,9 @@ func (c *compiler) findSteadyVariables() {
 		}
 	}
 	for _, t := range c.world.templates {
-		tracked := slices.ContainsFunc(c.roster.batches, func(b *batch) bool { return b.template == t && b.tracks != nil })
+		tracked := slices.ContainsFunc(c.roster.batches, func(b *batch) bool {
+			return b.template == t && b.tracks != nil
+		})
 		for _, v := range t.vars {
 			v.tracked = tracked
 			v.steady = v.Type.Kind == script.Number && !assigned[v.Name]

@@ -35,7 +35,8 @@ func (v *watcher) derive(w *World, speed float64) {
 			"a distance of %g m cannot be watched on so small a torus at %g m/s", v.radius, speed)
 	}
 	period = max(period, w.lookahead.Seconds())
-	v.period, v.reach = sim.FromSeconds(period), min(v.radius+fp.Unfused(2*speed*(period+late)), w.everywhere)
+	v.period, v.reach = sim.FromSeconds(period),
+		min(v.radius+fp.Unfused(2*speed*(period+late)), w.everywhere)
 }
 
 // joinWatchers gives each template its audience, and both sides the range that they need.

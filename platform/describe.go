@@ -55,7 +55,8 @@ func tryOut(catalogue []Part, part Part, text string) *Slot {
 // describe installs a part with the settings of its example and without any. What differs depends
 // on the settings. The first common signals are those of every scenario.
 func (p *params) describe(part Part, common int) manual.Topic {
-	t := manual.Topic{Name: part.Name, Kind: manual.Part, Role: part.Role, Summary: part.Summary, Doc: part.Doc,
+	t := manual.Topic{Name: part.Name, Kind: manual.Part, Role: part.Role, Summary: part.Summary,
+		Doc:     part.Doc,
 		Version: part.Version, Author: part.Author, Example: part.Example}
 	if part.service {
 		t.Kind = manual.Service
@@ -76,7 +77,8 @@ func (p *params) describe(part Part, common int) manual.Topic {
 		t.Settings = append(t.Settings, e)
 	}
 	if i := slices.IndexFunc(t.Settings, func(e manual.Entry) bool { return e.Unit == ownUnit }); i >= 0 {
-		t.Doc = strings.TrimSpace(fmt.Sprintf("%s %s is the unit in which %s is given.", t.Doc, ownUnit, t.Settings[i].Name))
+		t.Doc = strings.TrimSpace(fmt.Sprintf("%s %s is the unit in which %s is given.", t.Doc,
+			ownUnit, t.Settings[i].Name))
 	}
 	if s == nil {
 		return t
@@ -151,7 +153,8 @@ func otherTopics(standard *Slot) []manual.Topic {
 	builtins := func(name, summary, doc string, list []script.Builtin) manual.Topic {
 		t := topic(name, summary, doc)
 		for _, b := range list {
-			t.Functions = append(t.Functions, manual.Entry{Name: b.Name, Call: b.Name + "(" + b.Args + ")", Doc: b.Doc})
+			t.Functions = append(t.Functions,
+				manual.Entry{Name: b.Name, Call: b.Name + "(" + b.Args + ")", Doc: b.Doc})
 		}
 		return t
 	}
@@ -168,12 +171,15 @@ func otherTopics(standard *Slot) []manual.Topic {
 		keys("sections", "the top-level keys of a scenario, besides those of every model", sectionKeys()),
 		keys("templates", "the keys of a template", templateKeys()),
 		keys("rules", "the keys of a rule", ruleKeys()),
-		keys("lists", "the keys of a variable that is a list; its methods are append, pop, remove, index and clear", listKeys()),
+		keys("lists", "the keys of a variable that is a list; its methods are append, pop, remove, index and clear",
+			listKeys()),
 		keys("tables", "the keys of a table", lookupKeys()),
 		keys("platforms", "the keys of an entry of the section platforms", entryKeys()),
 		part, platform,
-		builtins("mathematics", "the mathematical functions of scripts", "The constants are pi, inf, true and false.", script.Mathematics()),
-		builtins("distributions", "the functions that draw random values", "Each platform has its own random stream.", script.Distributions()),
+		builtins("mathematics", "the mathematical functions of scripts",
+			"The constants are pi, inf, true and false.", script.Mathematics()),
+		builtins("distributions", "the functions that draw random values",
+			"Each platform has its own random stream.", script.Distributions()),
 	}
 }
 
@@ -182,9 +188,11 @@ func (c *compiler) describePlatform(t *manual.Topic) {
 		t.Attributes = append(t.Attributes, describeValue(a.name, a.doc, a.compile(c).Type))
 	}
 	t.Attributes = append(t.Attributes, manual.Entry{Name: "PLATFORM", Type: platformName,
-		Doc: "any platform that a name, variable or field holds", Fields: describeFields(c.common.layoutOf(contactType()))})
+		Doc:    "any platform that a name, variable or field holds",
+		Fields: describeFields(c.common.layoutOf(contactType()))})
 	for _, f := range functions() {
-		t.Functions = append(t.Functions, manual.Entry{Name: f.name, Call: f.name + "(" + f.args + ")", Doc: f.doc})
+		t.Functions = append(t.Functions,
+			manual.Entry{Name: f.name, Call: f.name + "(" + f.args + ")", Doc: f.doc})
 	}
 	c.needBoarding()
 	c.reportSignal() // only a scenario with recorded tracks has declared it

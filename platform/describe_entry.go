@@ -16,8 +16,10 @@ func describeSetting(f reflect.StructField) manual.Entry {
 	switch reflect.New(f.Type).Interface().(type) {
 	case formula:
 		e.Type, e.Unit = numberIn(f.Tag.Get("unit"))
-		if e.Note = "may vary"; f.Tag.Get("enum") != "" {
-			e.Allowed = strings.TrimPrefix(rangeText(f.Tag)+", or ", ", ") + alternatives(words(f.Tag.Get("enum")))
+		e.Note = "may vary"
+		if f.Tag.Get("enum") != "" {
+			e.Allowed = strings.TrimPrefix(rangeText(f.Tag)+", or ",
+				", ") + alternatives(words(f.Tag.Get("enum")))
 		}
 	case *float64:
 		e.Type, e.Unit = numberIn(f.Tag.Get("unit"))
@@ -45,7 +47,8 @@ func describeSetting(f reflect.StructField) manual.Entry {
 func describeTag(e *manual.Entry, tag reflect.StructTag) {
 	text, hasDefault := tag.Lookup("default")
 	e.Default, e.Required = text, !hasDefault && tag.Get("optional") != "yes"
-	if e.Allowed = rangeText(tag); tag.Get("enum") != "" {
+	e.Allowed = rangeText(tag)
+	if tag.Get("enum") != "" {
 		e.Allowed = alternatives(words(tag.Get("enum")))
 	}
 }
@@ -99,7 +102,8 @@ func describeValue(name, doc string, t script.Type) manual.Entry {
 	case script.List:
 		e.Type, e.Fields = "list of records", describeFields(t.Layout)
 	case script.Record:
-		if e.Type, e.Fields = "record", describeFields(t.Layout); t.Layout.Name == reflect.TypeFor[Message]().Name() {
+		e.Type, e.Fields = "record", describeFields(t.Layout)
+		if t.Layout.Name == reflect.TypeFor[Message]().Name() {
 			e.Type = "message"
 		}
 	}
@@ -123,7 +127,8 @@ func describeSignals(signals []*signal, standard bool) (events []manual.Entry) {
 			e.Note = "one for each type under messages"
 		}
 		if s.layout.Name == anyMessage {
-			e.Fields = append(e.Fields, manual.Entry{Name: "FIELD", Doc: "each field that the type declares"})
+			e.Fields = append(e.Fields,
+				manual.Entry{Name: "FIELD", Doc: "each field that the type declares"})
 		}
 		if s.standard == standard {
 			events = append(events, e)
@@ -147,7 +152,8 @@ func (m *Member) describe() manual.Entry {
 	var list string
 	for i, a := range m.args {
 		arg, written := describeValue(a.Name, a.Doc, a.Type), a.Name
-		if describeTag(&arg, a.tag); i == 0 && m.choices != nil {
+		describeTag(&arg, a.tag)
+		if i == 0 && m.choices != nil {
 			arg.Allowed = alternatives(m.choices)
 		}
 		if i > 0 {

@@ -45,7 +45,9 @@ func (s *Slot) Draw(figures func(p *Platform) []Figure) { s.figures = append(s.f
 // sideColours gives a side that is called "red" or "blue" that colour, and the others in turn those
 // that are left. Grey is that of platforms without a side.
 func sideColours(names []string) (sides []sim.Category) {
-	free := slices.DeleteFunc(sim.Colours(), func(c string) bool { return c == "grey" || slices.Contains(names, c) })
+	free := slices.DeleteFunc(sim.Colours(), func(c string) bool {
+		return c == "grey" || slices.Contains(names, c)
+	})
 	for i, name := range names {
 		colour := name
 		if !slices.Contains(sim.Colours(), name) {
@@ -103,7 +105,8 @@ func (s *Slot) figure(p *Platform, f Figure) sim.Figure {
 		}
 	}
 	if f.Side != nil {
-		shown.Colour = slices.Insert(sideColours(p.world.sides.names), 0, sim.Category{Colour: "grey"})[*f.Side].Colour
+		shown.Colour = slices.Insert(sideColours(p.world.sides.names), 0,
+			sim.Category{Colour: "grey"})[*f.Side].Colour
 	}
 	if s.Failed(p) {
 		shown.Tone = sim.FailedTone

@@ -78,7 +78,8 @@ func (s *Slot) fields(p *Platform, attributes []detail) []sim.Field {
 
 func boolField(name string, is bool) sim.Field {
 	field := sim.NumberField(name, 0, "")
-	if field.Value = fmt.Sprint(is); is {
+	field.Value = fmt.Sprint(is)
+	if is {
 		*field.Number = 1
 	}
 	return field
@@ -92,12 +93,18 @@ func (in inspector) appendFields(fields []sim.Field, d detail, f *script.Frame) 
 	case e.Type.Kind == script.Number:
 		return append(fields, sim.NumberField(d.name, e.Number(f), e.Type.Dim.Unit()))
 	case e.Type == platformType() && e.Handle(f) != 0:
-		return append(fields, sim.Field{Name: d.name, Value: fmt.Sprint(e.Handle(f)), Entity: true, Label: in.world.valueText(e, f)})
+		return append(fields, sim.Field{
+			Name:   d.name,
+			Value:  fmt.Sprint(e.Handle(f)),
+			Entity: true,
+			Label:  in.world.valueText(e, f),
+		})
 	case e.Type.Kind == script.List:
 		return in.appendList(fields, d, f)
 	case e.Type.Kind == script.Record:
 		// The other fields of a record about nobody, such as a missing contact, mean nothing.
-		if id, ok := e.Type.Layout.Field("id"); ok && id.Type == platformType() && id.Load(e.Record).Handle(f) == 0 {
+		id, ok := e.Type.Layout.Field("id")
+		if ok && id.Type == platformType() && id.Load(e.Record).Handle(f) == 0 {
 			return in.appendFields(fields, detail{d.name + ".id", id.Load(e.Record)}, f)
 		}
 		return append(fields, in.recordFields(d.name+".", e.Type.Layout.Fields, e.Record(f))...)
@@ -105,16 +112,21 @@ func (in inspector) appendFields(fields []sim.Field, d detail, f *script.Frame) 
 	return append(fields, sim.Field{Name: d.name, Value: cmp.Or(in.world.valueText(d.expr, f), "none")})
 }
 
-func (in inspector) recordFields(path string, of []script.Field, record unsafe.Pointer) (fields []sim.Field) {
+func (in inspector) recordFields(
+	path string, of []script.Field, record unsafe.Pointer,
+) (fields []sim.Field) {
 	for _, f := range of {
-		fields = in.appendFields(fields, detail{path + f.Name, f.Load(func(*script.Frame) unsafe.Pointer { return record })}, nil)
+		fields = in.appendFields(fields,
+			detail{path + f.Name, f.Load(func(*script.Frame) unsafe.Pointer { return record })}, nil)
 	}
 	return fields
 }
 
 // withNames puts names in place of the handles in the fields that show a value. The path to the value
 // is empty, or ends with a dot.
-func (in inspector) withNames(fields []sim.Field, path string, t reflect.Type, v unsafe.Pointer) []sim.Field {
+func (in inspector) withNames(
+	fields []sim.Field, path string, t reflect.Type, v unsafe.Pointer,
+) []sim.Field {
 	replace := func(name string, with ...sim.Field) {
 		if i := slices.IndexFunc(fields, func(f sim.Field) bool { return f.Name == name }); i >= 0 {
 			fields = slices.Replace(fields, i, i+1, with...)
@@ -137,7 +149,8 @@ func (in inspector) withNames(fields []sim.Field, path string, t reflect.Type, v
 	case t == reflect.TypeFor[Message]() && len(in.world.messages) > 0:
 		of := in.world.messages[(*Message)(v).Type]
 		write(path+"Type", of.Name) // the words of a part's own message have no layout, and are left out
-		replace(path+"Words", in.recordFields(path, of.layout.Fields[min(standardFields, len(of.layout.Fields)):], v)...)
+		replace(path+"Words",
+			in.recordFields(path, of.layout.Fields[min(standardFields, len(of.layout.Fields)):], v)...)
 	}
 	return fields
 }
@@ -162,7 +175,9 @@ func (in inspector) appendList(fields []sim.Field, d detail, f *script.Frame) []
 			case e.Type == platformType():
 				fields = in.appendFields(fields, detail{name + "." + field.Name, e}, f)
 			case e.Type.Kind == script.Number:
-				rest = append(rest, strings.TrimSpace(fmt.Sprintf("%s: %.6g %s", field.Name, e.Number(f), e.Type.Dim.Unit())))
+				rest = append(rest,
+					strings.TrimSpace(fmt.Sprintf("%s: %.6g %s", field.Name, e.Number(f),
+						e.Type.Dim.Unit())))
 			case in.world.valueText(e, f) != "":
 				rest = append(rest, field.Name+": "+in.world.valueText(e, f))
 			}

@@ -61,9 +61,10 @@ func (f *forkPlanner) Plan(original sim.ForkPlanner, at sim.Time) (plan sim.Fork
 	addMissing(before, after)
 	addMissing(after, before)
 	if shared := was.sharedDraws; len(shared) > 0 && at > 0 {
-		plan.Warnings = append(plan.Warnings, fmt.Sprintf("all forks share the exponential times that the run "+
-			"has drawn at %s, so they may spread too little: write exponential(FIXED MEAN) directly as the wait, "+
-			"or use a rule with rate", firstFew(shared)))
+		plan.Warnings = append(plan.Warnings,
+			fmt.Sprintf("all forks share the exponential times that the run "+
+				"has drawn at %s, so they may spread too little: write exponential(FIXED MEAN) directly as the wait, "+
+				"or use a rule with rate", firstFew(shared)))
 	}
 	compared := newComparison(was.source, now.source)
 	for _, path := range slices.Sorted(maps.Keys(after)) {
@@ -143,7 +144,8 @@ func planChange(plan *sim.ForkPlan, name string, was, now forkValue) error {
 	}
 	if len(caveats) > 0 {
 		plan.Warnings = append(plan.Warnings,
-			fmt.Sprintf("the change of %s applies only in part: %s", name, strings.Join(distinct(caveats), "; ")))
+			fmt.Sprintf("the change of %s applies only in part: %s", name,
+				strings.Join(distinct(caveats), "; ")))
 	}
 	return nil
 }
@@ -278,7 +280,8 @@ func (r *rule) forkValue(t *template, key scenario.Entry, at sim.Time) forkValue
 			v.effect, v.waits = ifRetimed, []*wait{r.period}
 		}
 	case "after":
-		if v.effect = r.effectOfBody(t, at); v.effect == onNextUse {
+		v.effect = r.effectOfBody(t, at)
+		if v.effect == onNextUse {
 			v.waits = r.delays
 		}
 	case "on", "when", "rate", "if", "do", "record", "columns", "tolerance":

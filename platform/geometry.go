@@ -51,7 +51,12 @@ func (g *geometry) Bearing(from, to sim.Vec) float64 {
 
 // Heading returns a level motion along a course that never stops.
 func (g *geometry) Heading(from sim.Vec, course, speed float64, start sim.Time) sim.Motion {
-	m := sim.Motion{Start: start, Stop: sim.Never, From: from, Vel: sim.Vec{X: math.Mod(math.Mod(course, 360)+360, 360), Y: speed}}
+	m := sim.Motion{
+		Start: start,
+		Stop:  sim.Never,
+		From:  from,
+		Vel:   sim.Vec{X: math.Mod(math.Mod(course, 360)+360, 360), Y: speed},
+	}
 	if !g.earth {
 		sin, cos := fp.Sincos(course * degree)
 		m.Vel = sim.Vec{X: speed * sin, Y: speed * cos}
@@ -76,7 +81,8 @@ func (g *geometry) fitted(at sim.Vec) sim.Vec {
 func (g *geometry) levelled(ring []sim.Vec) []sim.Vec {
 	corners := make([]sim.Vec, len(ring))
 	for i, at := range ring {
-		if corners[i] = level(at); g.earth {
+		corners[i] = level(at)
+		if g.earth {
 			corners[i] = g.space.Wrap(corners[i])
 		}
 	}
@@ -94,7 +100,10 @@ func (g *geometry) checked(c *script.Call, f *script.Frame, at sim.Vec) sim.Vec 
 // axisRange returns the range of a coordinate from outside.
 func (g *geometry) axisRange(axis int) limit {
 	b := g.space.Spec().Bounds
-	l := limit{low: [...]float64{b.Min.X, b.Min.Y, b.Min.Z}[axis], high: [...]float64{b.Max.X, b.Max.Y, b.Max.Z}[axis]}
+	l := limit{
+		low:  [...]float64{b.Min.X, b.Min.Y, b.Min.Z}[axis],
+		high: [...]float64{b.Max.X, b.Max.Y, b.Max.Z}[axis],
+	}
 	switch {
 	case g.unbounded || g.earth && axis == 2:
 		return limit{low: -farthestCoordinate, high: farthestCoordinate}
@@ -117,7 +126,8 @@ func (g *geometry) axisNames() [3]string {
 // axisHeadings returns what else a table may call each coordinate.
 func (g *geometry) axisHeadings() [3]string {
 	if g.earth {
-		return [3]string{"longitude,lng,long", "latitude", "altitude,geo_altitude,baro_altitude,elevation,ele"}
+		return [3]string{"longitude,lng,long", "latitude",
+			"altitude,geo_altitude,baro_altitude,elevation,ele"}
 	}
 	return [3]string{"easting", "northing", "altitude"}
 }

@@ -14,7 +14,8 @@ import (
 func NewModel(m sim.Model, parts ...Part) sim.Model {
 	var catalogue []Part
 	for _, part := range parts {
-		catalogue = append(slices.DeleteFunc(catalogue, func(o Part) bool { return o.Name == part.Name && o.service == part.service }), part)
+		catalogue = append(slices.DeleteFunc(catalogue,
+			func(o Part) bool { return o.Name == part.Name && o.service == part.service }), part)
 	}
 	return sim.DefineWith(m, params{catalogue: catalogue}, setup)
 }

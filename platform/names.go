@@ -90,7 +90,9 @@ func (w *World) valueText(e *script.Expr, f *script.Frame) string {
 	var fields []string
 	record := e.Record(f) // only once, since it may be a pop
 	for _, field := range e.Type.Layout.Fields {
-		fields = append(fields, field.Name+": "+w.valueText(field.Load(func(*script.Frame) unsafe.Pointer { return record }), f))
+		fields = append(fields, field.Name+": "+w.valueText(field.Load(func(*script.Frame) unsafe.Pointer {
+			return record
+		}), f))
 	}
 	return "{" + strings.Join(fields, ", ") + "}"
 }

@@ -154,7 +154,8 @@ func (p *Platform) AtEnd(f func()) {
 }
 
 func (p *Platform) deepen(from int) {
-	if p.depth = from + 1; p.depth > maxChain {
+	p.depth = from + 1
+	if p.depth > maxChain {
 		p.Fail("the rules of %s trigger each other more than %d times at one instant: break the circle, "+
 			"or give one of them a delay with after", p.template.name, maxChain)
 	}
@@ -163,7 +164,8 @@ func (p *Platform) deepen(from int) {
 // enqueue queues a signal, and returns memory for its record.
 func (p *Platform) enqueue(to []listener, size uintptr) unsafe.Pointer {
 	if len(p.queue) == maxSignals {
-		p.Fail("the parts and rules of %s raise more than %d events at one instant", p.template.name, maxSignals)
+		p.Fail("the parts and rules of %s raise more than %d events at one instant",
+			p.template.name, maxSignals)
 	}
 	it := p.reserve(size)
 	p.queue = append(p.queue, queued{to, it, p.depth})
@@ -262,7 +264,8 @@ func (p *Platform) Position() sim.Vec { return p.world.space.Position(p.core.Mot
 // declared. If it stops, the part must have an event at that time. Aboard, it sets only OwnMotion.
 func (p *Platform) Move(m sim.Motion) {
 	if r := p.ride(); r != nil {
-		if r.Own = m; p.Aboard() {
+		r.Own = m
+		if p.Aboard() {
 			return
 		}
 	}
@@ -298,9 +301,11 @@ func (p *Platform) spawn(t *template, at sim.Vec, complete func(child *core)) si
 	if p.core.Shown == p.Now() {
 		generation = p.core.Generation
 	}
-	if p.spawns++; p.spawns > maxSpawns>>(7*generation) {
+	p.spawns++
+	if p.spawns > maxSpawns>>(7*generation) {
 		p.Fail("%s: %s spawns too many platforms at one instant, at which %d of its ancestors have started too: "+
-			"spread them over time, with after or every", p.template.at.Where(), p.template.name, generation)
+			"spread them over time, with after or every", p.template.at.Where(), p.template.name,
+			generation)
 	}
 	return sim.SpawnWith(p.context, t.kind, at, func(child *core) {
 		*child = t.newCore(at)

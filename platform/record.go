@@ -69,7 +69,8 @@ func differs(w *World, f script.Field, tolerance float64) func(old, now []uint64
 	case script.Position:
 		return func(old, now []uint64) bool {
 			a, b := *(*sim.Vec)(unsafe.Pointer(&old[i])), *(*sim.Vec)(unsafe.Pointer(&now[i]))
-			return w.space.Distance(a, b) > tolerance || math.Abs(a.Z-b.Z) > tolerance || math.IsNaN(a.X) != math.IsNaN(b.X)
+			return w.space.Distance(a, b) > tolerance || math.Abs(a.Z-b.Z) > tolerance ||
+				math.IsNaN(a.X) != math.IsNaN(b.X)
 		}
 	}
 	return func(old, now []uint64) bool { return old[i] != now[i] }

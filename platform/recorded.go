@@ -47,7 +47,8 @@ func (r *recorded) gapAfter(report int) bool {
 // reach handles a report.
 func (r *replay) reach(p *Platform, n reportNumber) {
 	i := int(n.Report)
-	if int(n.Track) >= len(r.tracks) || i >= len(r.tracks[n.Track].Reports) || r.tracks[n.Track].Reports[i].At != p.Now() {
+	if int(n.Track) >= len(r.tracks) || i >= len(r.tracks[n.Track].Reports) ||
+		r.tracks[n.Track].Reports[i].At != p.Now() {
 		p.Fail("the recorded tracks are not those with which the run began: keep their files, start, max_gap and max_speed, " +
 			"or start over if the model was corrected since")
 	}
@@ -62,7 +63,8 @@ func (r *replay) reach(p *Platform, n reportNumber) {
 		p.Show()
 	}
 	r.reported.Raise(p, sim.None{})
-	if n.Report++; int(n.Report) < len(track.Reports) {
+	n.Report++
+	if int(n.Report) < len(track.Reports) {
 		r.report.ScheduleAt(p.context, track.Reports[n.Report].At, n)
 	} else {
 		p.Remove()

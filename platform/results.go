@@ -61,7 +61,8 @@ func (w *World) result(e *script.Expr, f *sim.Final) (value any) {
 		}
 	}()
 	frame := &w.newPlatform(w.frameSlots).frame
-	if frame.Self = unsafe.Pointer(f); e.Type.Kind == script.Bool {
+	frame.Self = unsafe.Pointer(f)
+	if e.Type.Kind == script.Bool {
 		value = (*bool)(nil) // If the expression fails, a sweep still knows the type.
 		return e.Bool(frame)
 	}
@@ -76,7 +77,8 @@ type census struct {
 
 func (w *World) takeCensus(f *sim.Final) (c census) {
 	f.States(func(_ sim.EntityID, kind uint16, state unsafe.Pointer) bool {
-		if t := w.byKind[kind]; t != nil && (t.ride.template == nil || t.rideIn((*core)(state)).Stage != rideStowed) {
+		t := w.byKind[kind]
+		if t != nil && (t.ride.template == nil || t.rideIn((*core)(state)).Stage != rideStowed) {
 			public := (*core)(state).Public
 			c.strengths[public.Side] += public.Strength
 			c.counts[t.number]++

@@ -28,7 +28,11 @@ func mappingOf(value object) object {
 
 // only returns the schema of a mapping that has no other keys.
 func only(properties object) object {
-	return object{"type": []string{"object", "null"}, "additionalProperties": false, "properties": properties}
+	return object{
+		"type":                 []string{"object", "null"},
+		"additionalProperties": false,
+		"properties":           properties,
+	}
 }
 
 func sameFor(shape object, names ...string) object {
@@ -40,8 +44,10 @@ func sameFor(shape object, names ...string) object {
 }
 
 func positionShape(otherKeys ...string) object {
-	return object{"type": []string{"string", "array", "object", "null"}, "items": single(), "minItems": 2, "maxItems": 3,
-		"additionalProperties": false, "properties": sameFor(single(), append(otherKeys, "x", "y", "z", "lat", "lon", "alt")...)}
+	return object{"type": []string{"string", "array", "object", "null"}, "items": single(),
+		"minItems": 2, "maxItems": 3,
+		"additionalProperties": false,
+		"properties":           sameFor(single(), append(otherKeys, "x", "y", "z", "lat", "lon", "alt")...)}
 }
 
 // pointsShape is a position, or the points of a file.
@@ -59,8 +65,10 @@ func sidesShape() object {
 func acceptsShape() object {
 	limits := sameFor(single(), "min", "max", "default")
 	limits["values"] = oneOrMore()
-	return object{"type": []string{"string", "array", "object", "null"}, "items": single(), "additionalProperties": object{
-		"type": []string{"string", "object", "null"}, "properties": object{renameKey: single()}, "additionalProperties": only(limits)}}
+	return object{"type": []string{"string", "array", "object", "null"}, "items": single(),
+		"additionalProperties": object{
+			"type": []string{"string", "object", "null"}, "properties": object{renameKey: single()},
+			"additionalProperties": only(limits)}}
 }
 
 // choiceOf allows the given words, and a parameter that holds one.
@@ -96,7 +104,8 @@ func (p *params) Schema() map[string]any {
 	template := only(shapesOf(templateKeys(), map[string]object{
 		"parts": mappingOf(p.slotSchema(false)), "rules": listOf(only(shapesOf(ruleKeys(), nil)))}))
 	return shapesOf(sectionKeys(), map[string]object{
-		"services": mappingOf(p.slotSchema(true)), "templates": mappingOf(template), "platforms": listOf(entry)})
+		"services": mappingOf(p.slotSchema(true)), "templates": mappingOf(template),
+		"platforms": listOf(entry)})
 }
 
 // slotSchema returns the schema of a part or a service, whose settings depend on "is". None is
@@ -108,7 +117,11 @@ func (p *params) slotSchema(service bool) object {
 		if part.service == service {
 			names = append(names, part.Name)
 			rules = append(rules, object{
-				"if":   object{"type": "object", "required": []string{"is"}, "properties": object{"is": object{"const": part.Name}}},
+				"if": object{
+					"type":       "object",
+					"required":   []string{"is"},
+					"properties": object{"is": object{"const": part.Name}},
+				},
 				"then": part.schema()})
 		}
 	}
@@ -117,7 +130,11 @@ func (p *params) slotSchema(service bool) object {
 		names = append(names, "none")
 	}
 	rules = append(rules, object{"if": object{"type": "string"}, "then": choiceOf(names)})
-	return object{"type": []string{"string", "object", "null"}, "properties": object{"is": is}, "allOf": rules}
+	return object{
+		"type":       []string{"string", "object", "null"},
+		"properties": object{"is": is},
+		"allOf":      rules,
+	}
 }
 
 func (p Part) schema() object {
@@ -128,7 +145,8 @@ func (p Part) schema() object {
 	for _, f := range settingFields(p.settings) {
 		e := describeSetting(f)
 		shape := described(settingShape(f), strings.TrimSpace(e.Doc+" ("+e.Facts()+")"))
-		if properties[e.Name] = shape; e.Default != "" {
+		properties[e.Name] = shape
+		if e.Default != "" {
 			shape["default"] = e.Default
 		}
 	}

@@ -34,7 +34,8 @@ func circleArea(w *World, centre sim.Vec, radius float64) (*area, error) {
 	}
 	ring := make([]sim.Vec, corners)
 	for i := range ring {
-		if ring[i] = w.Ahead(level(centre), float64(i*360/corners), radius); !w.earth {
+		ring[i] = w.Ahead(level(centre), float64(i*360/corners), radius)
+		if !w.earth {
 			ring[i] = level(centre).Plus(w.Heading(centre, float64(i*360/corners), radius, 0).Vel) // not wrapped
 		}
 	}
@@ -76,13 +77,16 @@ func surroundOf(w *World, corners []sim.Vec) surround {
 		reach = max(reach, w.space.Distance(corners[0], corner))
 	}
 	if b := around.box; !w.earth {
-		return surround{(b.Max.X - b.Min.X) * (b.Max.Y - b.Min.Y), inBox(w, b), boxArea(w, b).shape.Contains}
+		return surround{(b.Max.X - b.Min.X) * (b.Max.Y - b.Min.Y), inBox(w, b),
+			boxArea(w, b).shape.Contains}
 	}
 	if reach > spatial.EarthRadius { // a larger circle would not hold the sides
 		reach = math.Inf(1)
 	}
 	chord := fp.Sin(min(reach/(2*spatial.EarthRadius), math.Pi/2))
-	return surround{chord * chord, inCircle(w, corners[0], reach), func(at sim.Vec) bool { return w.space.Distance(corners[0], at) <= reach }}
+	return surround{chord * chord, inCircle(w, corners[0], reach), func(at sim.Vec) bool {
+		return w.space.Distance(corners[0], at) <= reach
+	}}
 }
 
 // aroundPolygons returns the draw of an area of polygons, however far apart they are. It chooses a
@@ -100,7 +104,8 @@ func aroundPolygons(w *World, outlines [][]sim.Vec) func(*sim.Rand) sim.Vec {
 	return func(r *sim.Rand) sim.Vec {
 		for {
 			i, _ := slices.BinarySearch(sums[:len(sums)-1], r.Uniform(0, sum))
-			if at := all[i].draw(r); !slices.ContainsFunc(all[:i], func(s surround) bool { return s.contains(at) }) {
+			at := all[i].draw(r)
+			if !slices.ContainsFunc(all[:i], func(s surround) bool { return s.contains(at) }) {
 				return at
 			}
 		}
@@ -151,6 +156,9 @@ func inBox(w *World, b sim.Box) func(*sim.Rand) sim.Vec {
 		if !w.earth {
 			return w.space.Wrap(sim.Vec{X: x, Y: r.Uniform(b.Min.Y, b.Max.Y)})
 		}
-		return w.space.Wrap(sim.Vec{X: x, Y: fp.Asin(r.Uniform(fp.Sin(b.Min.Y*degree), fp.Sin(b.Max.Y*degree))) / degree})
+		return w.space.Wrap(sim.Vec{
+			X: x,
+			Y: fp.Asin(r.Uniform(fp.Sin(b.Min.Y*degree), fp.Sin(b.Max.Y*degree))) / degree,
+		})
 	}
 }

@@ -28,7 +28,8 @@ type Contact struct {
 
 // Contact returns the record of a platform that Near or See has found.
 func (p *Platform) Contact(s *sim.Seen) (c Contact) {
-	if p.describe(s, &c); p.world.slant {
+	p.describe(s, &c)
+	if p.world.slant {
 		c.Distance = p.world.Range(p.Position(), s.Position)
 	}
 	return c
@@ -166,8 +167,9 @@ func (p *Platform) See(id sim.EntityID) (sim.Seen, bool) {
 	if n == nil || n.template == nil || n.absent || id == p.ID() {
 		return sim.Seen{}, false
 	}
-	s := sim.Seen{ID: id, Distance: p.world.space.Distance(p.Position(), n.motion.From), Position: n.motion.From,
-		Motion: &n.motion, Kind: n.template.kind.Number()}
+	s := sim.Seen{ID: id, Distance: p.world.space.Distance(p.Position(), n.motion.From),
+		Position: n.motion.From,
+		Motion:   &n.motion, Kind: n.template.kind.Number()}
 	*(*public)(unsafe.Pointer(&s.Public)) = n.public
 	return s, true
 }
@@ -189,5 +191,6 @@ func (p *Platform) rangeRate(c *Contact) float64 {
 
 // aspect returns the angle between a contact's course and its direction to the platform.
 func (p *Platform) aspect(c *Contact) float64 {
-	return math.Abs(math.Remainder(p.world.Bearing(c.Position, p.Position())-p.world.Course(c.Motion, c.Time), 360))
+	return math.Abs(math.Remainder(p.world.Bearing(c.Position, p.Position())-p.world.Course(c.Motion,
+		c.Time), 360))
 }

@@ -48,7 +48,8 @@ func (s Signal[T]) Raise(p *Platform, it T) {
 
 // Heard reports whether a part or rule of a template listens. It is for handlers and Slot.Later.
 func (s Signal[T]) Heard(t Template) bool {
-	return t > 0 && t <= maxTemplates && len(s.s.listeners[t-1]) > 0 && s.s.listeners[t-1][0].rank < overhearRank
+	return t > 0 && t <= maxTemplates && len(s.s.listeners[t-1]) > 0 &&
+		s.s.listeners[t-1][0].rank < overhearRank
 }
 
 // Listen makes a part listen to a signal of its platform. The record is valid during the call.

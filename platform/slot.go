@@ -123,7 +123,8 @@ func (s *Slot) Provide(role any) { s.provided = role }
 func Find[T any](s *Slot, role, setting string) (provided T, ok bool) {
 	all := FindAll[T](s, role, setting)
 	if len(all) > 1 {
-		s.Setting(setting).Errorf(fmt.Sprintf("name one with %q", setting+": NAME"), "%s can use only one %s, and there are %d", s, role, len(all))
+		s.Setting(setting).Errorf(fmt.Sprintf("name one with %q", setting+": NAME"),
+			"%s can use only one %s, and there are %d", s, role, len(all))
 	}
 	if len(all) != 1 {
 		return provided, false
@@ -134,7 +135,8 @@ func Find[T any](s *Slot, role, setting string) (provided T, ok bool) {
 // Need is like Find, but reports a problem if there is none.
 func Need[T any](s *Slot, role, setting string) (provided T, ok bool) {
 	before := s.compiler.doc.Problems()
-	if provided, ok = Find[T](s, role, setting); !ok && s.compiler.doc.Problems() == before {
+	provided, ok = Find[T](s, role, setting)
+	if !ok && s.compiler.doc.Problems() == before {
 		s.Lacks(role)
 	}
 	return provided, ok
@@ -149,7 +151,8 @@ func (s *Slot) Lacks(role string) {
 	where := "the parts of " + s.template.name
 	for _, part := range s.compiler.catalogue {
 		if part.Role == role {
-			if names = append(names, part.Name); part.service {
+			names = append(names, part.Name)
+			if part.service {
 				where = "services"
 			}
 		}
@@ -164,7 +167,8 @@ func (s *Slot) Lacks(role string) {
 // mayHave reports whether a part with a problem, such as a misspelt kind, may be meant for a role.
 func (s *Slot) mayHave(role string) bool {
 	names := namesOf(s.compiler.catalogue, func(part Part) string { return part.Name })
-	meant := slices.Index(names, spelling.Nearest(s.compiler.source.resolved(s.Setting("is")).Text(), names))
+	meant := slices.Index(names,
+		spelling.Nearest(s.compiler.source.resolved(s.Setting("is")).Text(), names))
 	return meant < 0 || s.compiler.catalogue[meant].Role == role
 }
 
@@ -186,7 +190,8 @@ func FindAll[T any](s *Slot, role, setting string) (all []T) {
 			o.found = true
 			all = append(all, provided)
 		} else if !s.compiler.doc.Failed() {
-			s.Errorf("this is a bug in one of the two", "%s is a %s, but does not provide a %v", o, role, reflect.TypeFor[T]())
+			s.Errorf("this is a bug in one of the two",
+				"%s is a %s, but does not provide a %v", o, role, reflect.TypeFor[T]())
 		}
 	}
 	return all
@@ -208,7 +213,8 @@ func (s *Slot) named(list scenario.Node, what string, among []*Slot) (found []*S
 		if i := slices.Index(names, name); i >= 0 {
 			found = append(found, among[i])
 		} else if o := s.template.slot(name); o == nil || !o.broken {
-			item.Errorf(spelling.Help(name, what, names), "%q is not among the %s of %s", name, what, s.template.name)
+			item.Errorf(spelling.Help(name, what, names),
+				"%q is not among the %s of %s", name, what, s.template.name)
 		}
 	}
 	return found
@@ -240,7 +246,8 @@ func Shared[T any](s *Slot) *T {
 func (s *Slot) install(user scenario.Node) bool {
 	switch {
 	case s.stage == installing:
-		user.Errorf("use a variable, and set it in a rule", "the settings of %s depend on the part itself", s)
+		user.Errorf("use a variable, and set it in a rule",
+			"the settings of %s depend on the part itself", s)
 		return false
 	case s.stage == declared && !s.broken:
 		s.stage = installing
@@ -253,7 +260,8 @@ func (s *Slot) install(user scenario.Node) bool {
 func (s *Slot) runInstall() {
 	defer func() {
 		if r := recover(); r != nil {
-			if s.broken = true; !s.compiler.doc.Failed() {
+			s.broken = true
+			if !s.compiler.doc.Failed() {
 				s.Errorf("this is a bug in the part", "%s cannot be installed: %v", s.part.Name, r)
 			}
 		}
@@ -297,12 +305,16 @@ func (s *Slot) mustBePart(function string) {
 
 // DefineEvent declares an event of the part, which it schedules or sends through Platform.Context.
 // A platform of any template can handle it.
-func DefineEvent[P any](s *Slot, name string, class sim.Priority, h func(p *Platform, payload P)) sim.Event[P] {
+func DefineEvent[P any](
+	s *Slot, name string, class sim.Priority, h func(p *Platform, payload P),
+) sim.Event[P] {
 	s.mustBePart("DefineEvent")
 	return defineEvent(s.compiler, s.String()+"."+name, class, h)
 }
 
-func defineEvent[P any](c *compiler, name string, class sim.Priority, h func(p *Platform, payload P)) sim.Event[P] {
+func defineEvent[P any](
+	c *compiler, name string, class sim.Priority, h func(p *Platform, payload P),
+) sim.Event[P] {
 	e := sim.DefineEvent[P](c.builder, name, class)
 	c.deferred.handlers = append(c.deferred.handlers, func(t *template) { handleIn(t, e, h) })
 	return e
@@ -340,7 +352,9 @@ func OnCutOff[O any](s *Slot, a sim.Agent[O], idle O, f func(p *Platform, asked 
 
 // DefineClaim declares a claim whose name is unique in the scenario. A platform of any template can
 // make it, and can be its target; see sim.OnClaim and sim.OnAnswer.
-func DefineClaim(s *Slot, name string, decide func(target *Platform) bool, answer func(p *Platform, a sim.Answer)) *sim.Claim {
+func DefineClaim(
+	s *Slot, name string, decide func(target *Platform) bool, answer func(p *Platform, a sim.Answer),
+) *sim.Claim {
 	claim := sim.DefineClaim(s.compiler.builder, name)
 	s.compiler.limits.claims = append(s.compiler.limits.claims, claim)
 	s.compiler.deferred.handlers = append(s.compiler.deferred.handlers, func(t *template) {

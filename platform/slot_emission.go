@@ -14,7 +14,8 @@ import (
 func (s *Slot) Announce() (working func(other *sim.Seen) bool) {
 	t := s.template
 	if !slices.Contains(t.announced, s) {
-		if t.announced = append(t.announced, s); len(t.announced) > maxAnnounced {
+		t.announced = append(t.announced, s)
+		if len(t.announced) > maxAnnounced {
 			s.Errorf("put some on another platform", "a template has at most %d emitters", maxAnnounced)
 		}
 		s.OnSwitch(func(p *Platform, _ bool) { p.changed = true })
@@ -44,9 +45,12 @@ func (t *template) readCrossSection() float64 {
 		if node := d.node.Get("cross_section"); node.Exists() && n.node == nil {
 			it := *c.common.layoutOf(contactType())
 			it.Fields = slices.Clone(it.Fields)
-			it.Fields[slices.IndexFunc(it.Fields, func(f script.Field) bool { return f.Name == "signature" })].Bounds = &[2]float64{0, signature}
+			it.Fields[slices.IndexFunc(it.Fields, func(f script.Field) bool { return f.Name == "signature" })].Bounds = &[2]float64{0,
+				signature}
 			n.node = &node
-			if e := c.values.expression(node, &scope{compiler: c, it: &it}, script.Want{Type: script.NumberOf("m2")}); e.OK() {
+			e := c.values.expression(node, &scope{compiler: c, it: &it},
+				script.Want{Type: script.NumberOf("m2")})
+			if e.OK() {
 				n.expr = c.common.limited(`min:"0 m2"`, node, e)
 				n.low, n.high = n.expr.Range()
 			}
@@ -61,7 +65,8 @@ func (t *template) readCrossSection() float64 {
 // greatestSignature is infinite if a rule may set a signature.
 func (t *template) greatestSignature() float64 {
 	for _, d := range t.line {
-		for _, g := range assignmentPattern.FindAllStringSubmatch(strings.Join(d.node.Get("rules").Words(), "\n"), -1) {
+		for _, g := range assignmentPattern.FindAllStringSubmatch(strings.Join(d.node.Get("rules").Words(),
+			"\n"), -1) {
 			if g[1] == "signature" {
 				return math.Inf(1)
 			}
@@ -79,8 +84,10 @@ func (t *template) greatestSignature() float64 {
 // checkCrossSections warns of those that no radar uses.
 func (c *compiler) checkCrossSections() {
 	for _, t := range c.world.templates {
-		if node := t.line[len(t.line)-1].node.Get("cross_section"); node.Exists() && t.crossSection.number.node == nil {
-			if t.readCrossSection(); !node.Included() {
+		node := t.line[len(t.line)-1].node.Get("cross_section")
+		if node.Exists() && t.crossSection.number.node == nil {
+			t.readCrossSection()
+			if !node.Included() {
 				node.Key().Warnf("give a sensor that sees it a power, or remove it", "not used")
 			}
 		}

@@ -11,8 +11,16 @@ import "github.com/simnode/simnode/sim"
 func (s *Slot) Guests(name string, install func(guest *Slot)) {
 	s.Later(func() {
 		for _, t := range s.compiler.world.templates {
-			guest := &Slot{compiler: s.compiler, template: t, name: name, part: Part{About: s.part.About}, at: s.at, stage: installed}
-			if install(guest); guest.start != nil || guest.switched != nil {
+			guest := &Slot{
+				compiler: s.compiler,
+				template: t,
+				name:     name,
+				part:     Part{About: s.part.About},
+				at:       s.at,
+				stage:    installed,
+			}
+			install(guest)
+			if guest.start != nil || guest.switched != nil {
 				t.guests = append(t.guests, guest)
 			}
 		}

@@ -17,7 +17,8 @@ func (s *Slot) Moves(speed float64) {
 func (s *Slot) Looks(radius float64) {
 	w := s.compiler.world
 	if radius > w.everywhere && !math.IsInf(radius, 1) && w.space.Spec().Kind == sim.Torus {
-		s.Errorf("make the space larger or the range smaller", "a range of %g m is more than half of the torus", radius)
+		s.Errorf("make the space larger or the range smaller",
+			"a range of %g m is more than half of the torus", radius)
 	}
 	s.template.looks.raise(radius, s.at.Path())
 }

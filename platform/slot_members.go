@@ -105,7 +105,12 @@ func Attribute[T any](s *Slot, name, unit, doc string, get func(p *Platform) T) 
 // Function declares a value that has arguments: a record A, as the package comment describes. It
 // changes nothing.
 func Function[A, T any](s *Slot, name, unit, doc string, get func(p *Platform, args A) T) *Member {
-	m := &Member{name: name, doc: doc, args: s.arguments(reflect.TypeFor[A]()), result: computed[T](s, unit, nil).Type}
+	m := &Member{
+		name:   name,
+		doc:    doc,
+		args:   s.arguments(reflect.TypeFor[A]()),
+		result: computed[T](s, unit, nil).Type,
+	}
 	m.compile = func(c *script.Call) *script.Expr {
 		args, drifts := passed[A](s, m, c)
 		e := computed(s, unit, func(f *script.Frame) T { return get(platformOf(f), *args(f)) })
@@ -118,7 +123,12 @@ func Function[A, T any](s *Slot, name, unit, doc string, get func(p *Platform, a
 // Command declares something that scripts can make the part do, and inputs if a template accepts
 // it. Its tags should allow only what it can take; see also Platform.Decline.
 func Command[A any](s *Slot, name, doc string, run func(p *Platform, args A)) *Member {
-	m := &Member{name: name, doc: doc, args: s.arguments(reflect.TypeFor[A]()), result: script.Type{Kind: script.Action}}
+	m := &Member{
+		name:   name,
+		doc:    doc,
+		args:   s.arguments(reflect.TypeFor[A]()),
+		result: script.Type{Kind: script.Action},
+	}
 	m.compile = func(c *script.Call) *script.Expr {
 		args, _ := passed[A](s, m, c)
 		return script.NewAction(func(f *script.Frame) { run(platformOf(f), *args(f)) })
@@ -191,7 +201,8 @@ func (m *Member) Used() bool { return m.used }
 func (m *Member) expr() *script.Expr {
 	complete := func(c *script.Call) *script.Expr {
 		e := m.compile(c)
-		if e.Drifts = e.Drifts || m.drifts; c == nil {
+		e.Drifts = e.Drifts || m.drifts
+		if c == nil {
 			e.Rate, e.Cross, e.Choices = m.rate, m.cross, m.choices
 		}
 		return e
@@ -213,7 +224,8 @@ func (s *Slot) arguments(t reflect.Type) []argument {
 		if name := sf.Tag.Get("given"); name != "" {
 			i := slices.IndexFunc(args, func(a argument) bool { return a.Name == name })
 			if i < 0 || sf.Type.Kind() != reflect.Bool {
-				panic(fmt.Sprintf("field %s of %v must be a bool, and its tag given must name an argument", sf.Name, t))
+				panic(fmt.Sprintf("field %s of %v must be a bool, and its tag given must name an argument",
+					sf.Name, t))
 			}
 			args[i].given = &script.Field{Type: boolType(), Offset: sf.Offset}
 		}
@@ -225,7 +237,8 @@ func (s *Slot) arguments(t reflect.Type) []argument {
 func passed[A any](s *Slot, m *Member, c *script.Call) (compute func(*script.Frame) *A, drifts bool) {
 	c.Takes(namesOf(m.args, func(a argument) string { return a.Name })...)
 	// Only this call writes to its memory, so an argument that is left out stays zero.
-	memory, use := c.Reserve(int(unsafe.Sizeof(*new(A))+7)/8), Use{name: c.Name, values: map[string]*script.Expr{}, has: c.Has}
+	memory := c.Reserve(int(unsafe.Sizeof(*new(A))+7) / 8)
+	use := Use{name: c.Name, values: map[string]*script.Expr{}, has: c.Has}
 	use.rule = s.compiler.currentRule
 	use.report = func(help, format string, args ...any) { c.Report(help, format, args...) }
 	use.boundHelp = func(_, example string) string { return "bound it, as in min(..., " + example + ")" }
@@ -270,14 +283,18 @@ func (s *Slot) argument(c *script.Call, a argument, use *Use, first bool, choice
 		return nil
 	case a.Type.Layout != nil && a.Type.Layout == s.layoutOf(reflect.TypeFor[Message]()):
 		value := c.Any(a.Name, a.Type)
-		if use.Message = s.compiler.messages.ofType(value.Type); use.Message == nil && value.OK() {
-			return c.Report("make one by calling its name; declare it under messages", "%s needs a message, not %v", c.Name, value.Type)
+		use.Message = s.compiler.messages.ofType(value.Type)
+		if use.Message == nil && value.OK() {
+			return c.Report("make one by calling its name; declare it under messages",
+				"%s needs a message, not %v", c.Name, value.Type)
 		}
 		return value
 	}
 	value := c.Arg(a.Name, a.Type, choices...)
 	if limit, bounded := s.limitOf(a.tag, a.Type); bounded && value.OK() {
-		return limit.enforce(limit.postponed(value, c.Place), func(f *script.Frame, problem string) { c.Fail(f, "%s of %s: %s", a.Name, c.Name, problem) })
+		return limit.enforce(limit.postponed(value, c.Place), func(f *script.Frame, problem string) {
+			c.Fail(f, "%s of %s: %s", a.Name, c.Name, problem)
+		})
 	}
 	return value
 }

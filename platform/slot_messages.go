@@ -14,10 +14,17 @@ import (
 // do not know. Its Words are theirs to fill. Parts that declare the same name get the same type.
 func DefineMessage(s *Slot, name string) *MessageType {
 	w := s.compiler.world
-	if i := slices.IndexFunc(w.messages, func(t *MessageType) bool { return t.ofParts && t.Name == name }); i >= 0 {
+	i := slices.IndexFunc(w.messages, func(t *MessageType) bool { return t.ofParts && t.Name == name })
+	if i >= 0 {
 		return w.messages[i]
 	}
-	t := &MessageType{Name: name, index: len(w.messages), layout: &script.Layout{Name: name}, at: s.at.Key(), ofParts: true}
+	t := &MessageType{
+		Name:    name,
+		index:   len(w.messages),
+		layout:  &script.Layout{Name: name},
+		at:      s.at.Key(),
+		ofParts: true,
+	}
 	w.messages = append(w.messages, t)
 	for _, in := range s.compiler.messages.inboxes {
 		in.add(t)
@@ -43,10 +50,14 @@ func MessageField[T any](s *Slot, t *MessageType, name, unit string) (func(m *Me
 // nil after a problem.
 func (s *Slot) chooseMessage(node scenario.Node) *MessageType {
 	name := s.compiler.source.resolved(node).Text()
-	declared := slices.DeleteFunc(slices.Clone(s.compiler.world.messages), func(t *MessageType) bool { return t.ofParts })
-	if s.message = firstWith(declared, func(t *MessageType) bool { return t.Name == name }); s.message == nil {
+	declared := slices.DeleteFunc(slices.Clone(s.compiler.world.messages), func(t *MessageType) bool {
+		return t.ofParts
+	})
+	s.message = firstWith(declared, func(t *MessageType) bool { return t.Name == name })
+	if s.message == nil {
 		names := namesOf(declared, func(t *MessageType) string { return t.Name })
-		node.Errorf("declare it, as in \"messages: {call: {at: position}}\"; "+spelling.Help(name, "messages", names), "%q is no type of message", name)
+		node.Errorf("declare it, as in \"messages: {call: {at: position}}\"; "+spelling.Help(name,
+			"messages", names), "%q is no type of message", name)
 		return nil
 	}
 	s.message.heard = true

@@ -17,7 +17,8 @@ func (s *Slot) Result(name, unit string, of func(f *sim.Final) float64) {
 	if !s.part.service {
 		panic("only a service can call Result")
 	}
-	s.compiler.world.figures = append(s.compiler.world.figures, figure{s.name + "." + name, s.numberType(unit), of})
+	s.compiler.world.figures = append(s.compiler.world.figures,
+		figure{s.name + "." + name, s.numberType(unit), of})
 }
 
 // Outcome adds the mean, min and max of a number over the template's platforms that exist at the
@@ -56,7 +57,10 @@ func (s *Slot) Outcome(name, unit string, of func(p *Platform, end sim.Time) flo
 		}
 		return call.Report("write its name", "the platform must be known before the run")
 	})
-	c.outputs.outcomes = append(c.outputs.outcomes, script.Member{Name: path + "." + resultpath.ByLabel, Get: func() *script.Expr { return ofOne }})
+	c.outputs.outcomes = append(c.outputs.outcomes, script.Member{
+		Name: path + "." + resultpath.ByLabel,
+		Get:  func() *script.Expr { return ofOne },
+	})
 }
 
 // Gauges declares gauges called TEMPLATE.PART.NAME, which are plotted together. The section results
@@ -64,7 +68,8 @@ func (s *Slot) Outcome(name, unit string, of func(p *Platform, end sim.Time) flo
 func (s *Slot) Gauges(doc string, names ...string) (gauges []sim.Gauge) {
 	var plotted []string
 	for _, name := range names {
-		o := s.compiler.outputs.defineSeries(&series{name: s.String() + "." + name, function: "gauge", typ: plainType()}, doc)
+		o := s.compiler.outputs.defineSeries(&series{name: s.String() + "." + name,
+			function: "gauge", typ: plainType()}, doc)
 		s.gauges, gauges, plotted = append(s.gauges, o), append(gauges, o.gauge), append(plotted, o.name)
 	}
 	s.compiler.builder.Plot(s.String(), plotted...)
@@ -77,7 +82,9 @@ type Series[L sim.None | int | ~uint64] struct{ of *series }
 // DefineSeries declares a series that is among the results like those of scripts, as
 // TEMPLATE.PART.NAME or SERVICE.NAME. The unit is a base unit, or "own". L is sim.None for a series
 // without labels, int, sim.EntityID, or a handle such as Text or Side.
-func DefineSeries[L sim.None | int | ~uint64](s *Slot, kind sim.SeriesKind, name, unit, doc string) Series[L] {
+func DefineSeries[L sim.None | int | ~uint64](
+	s *Slot, kind sim.SeriesKind, name, unit, doc string,
+) Series[L] {
 	o := &series{name: s.String() + "." + name, function: seriesFunctions()[kind], typ: s.numberType(unit)}
 	if t := reflect.TypeFor[L](); t != reflect.TypeFor[sim.None]() {
 		o.label = s.fieldOf(t, "").Type

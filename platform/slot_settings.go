@@ -100,7 +100,9 @@ func settingName(f reflect.StructField) string {
 
 // settingFields lists the settings in a struct, and those in the structs that it embeds.
 func settingFields(t reflect.Type) []reflect.StructField {
-	return slices.DeleteFunc(reflect.VisibleFields(t), func(f reflect.StructField) bool { return !f.IsExported() || f.Anonymous })
+	return slices.DeleteFunc(reflect.VisibleFields(t), func(f reflect.StructField) bool {
+		return !f.IsExported() || f.Anonymous
+	})
 }
 
 // readSettings returns a pointer to the part's settings.
@@ -127,7 +129,8 @@ func (s *Slot) readSettings() any {
 	}
 	for _, e := range s.settings {
 		if !slices.Contains(names, e.Key) {
-			e.Value.Key().Errorf(spelling.Help(e.Key, "settings", names[1:]), "a %s has no such setting", s.part.Name)
+			e.Value.Key().Errorf(spelling.Help(e.Key, "settings", names[1:]),
+				"a %s has no such setting", s.part.Name)
 		}
 	}
 	return to.Interface()
@@ -193,7 +196,8 @@ func (s *Slot) readSetting(f reflect.StructField, node scenario.Node, to any) {
 func (s *Slot) readNumber(tag reflect.StructTag, node scenario.Node, to formula) {
 	n, it := to.parts()
 	n.node = &node
-	if word := s.compiler.source.resolved(node); word.IsText() && slices.Contains(words(tag.Get("enum")), word.Text()) {
+	word := s.compiler.source.resolved(node)
+	if word.IsText() && slices.Contains(words(tag.Get("enum")), word.Text()) {
 		n.word = word.Text()
 		return
 	}
@@ -241,7 +245,8 @@ func (s *Slot) Measure(node scenario.Node) (n Number, unit string) {
 	}
 	if e.Type.Kind != script.Number {
 		if e.OK() {
-			node.Errorf("take a number from it, such as a coordinate or a distance", "expected a number or true or false, not %v", e.Type)
+			node.Errorf("take a number from it, such as a coordinate or a distance",
+				"expected a number or true or false, not %v", e.Type)
 		}
 		return n, ""
 	}
@@ -262,7 +267,8 @@ func (s *Slot) Condition(node scenario.Node) func(p *Platform) bool {
 
 func (s *Slot) fixedNumber(tag reflect.StructTag, node scenario.Node, t script.Type) float64 {
 	if e := s.compiler.values.fixed(node, script.Want{Type: t}); e.OK() {
-		if e = s.limited(tag, node, e); e.Const {
+		e = s.limited(tag, node, e)
+		if e.Const {
 			return e.Number(nil)
 		}
 	}
@@ -277,7 +283,8 @@ func (s *Slot) limited(tag reflect.StructTag, node scenario.Node, e *script.Expr
 			node.Errorf("", "%s", problem)
 			return
 		}
-		platformOf(f).Fail("%s: %s: %s; bound it with clamp, min or max", node.Where(), node.Path(), problem)
+		platformOf(f).Fail("%s: %s: %s; bound it with clamp, min or max", node.Where(), node.Path(),
+			problem)
 	})
 }
 
@@ -308,7 +315,8 @@ func (s *Slot) limitOf(tag reflect.StructTag, t script.Type) (l limit, bounded b
 		if !e.OK() {
 			panic(fmt.Sprintf("its tag %s:%q is not %v", key[0], text, t))
 		}
-		switch said = append(said, key[1]+text); key[0] {
+		said = append(said, key[1]+text)
+		switch key[0] {
 		case "above":
 			l.low = math.Nextafter(e.Number(nil), l.high)
 		case "min":
@@ -317,7 +325,8 @@ func (s *Slot) limitOf(tag reflect.StructTag, t script.Type) (l limit, bounded b
 			l.high = e.Number(nil)
 		}
 	}
-	if l.text = cmp.Or(strings.Join(said, " and "), "a number"); said != nil {
+	l.text = cmp.Or(strings.Join(said, " and "), "a number")
+	if said != nil {
 		s.compiler.records.limits[limitKey{tag, t}] = l
 	}
 	return l, said != nil

@@ -32,7 +32,8 @@ func (o *series) statistics() []statistic {
 	if o.function == "gauge" {
 		return append(list, statistic{"last", o.typ, func(s sim.Stats) float64 { return s.Last }})
 	}
-	return append(list, statistic{"count", plainType(), func(s sim.Stats) float64 { return float64(s.Count) }}, statistic{"sum", o.typ, sum})
+	return append(list, statistic{"count", plainType(),
+		func(s sim.Stats) float64 { return float64(s.Count) }}, statistic{"sum", o.typ, sum})
 }
 
 // needing returns a statistic that is NaN for a sample of fewer than n values.

@@ -25,7 +25,8 @@ func (s *Slot) SetFailed(p *Platform, failed bool) {
 	if s.Failed(p) == failed {
 		return
 	}
-	if s.setBit(p, &p.core.Failed, failed); failed {
+	s.setBit(p, &p.core.Failed, failed)
+	if failed {
 		s.failed.Raise(p, sim.None{})
 	} else {
 		s.repaired.Raise(p, sim.None{})
@@ -34,7 +35,8 @@ func (s *Slot) SetFailed(p *Platform, failed bool) {
 
 func (s *Slot) setBit(p *Platform, bits *uint32, set bool) {
 	worked := s.Working(p)
-	if *bits &^= s.bit; set {
+	*bits &^= s.bit
+	if set {
 		*bits |= s.bit
 	}
 	if s.Working(p) != worked {

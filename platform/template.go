@@ -83,7 +83,11 @@ func (t *template) slot(name string) *Slot {
 }
 
 func (t *template) stateType() reflect.Type {
-	first := reflect.StructField{Name: "core", Type: reflect.TypeFor[core](), PkgPath: reflect.TypeFor[core]().PkgPath()}
+	first := reflect.StructField{
+		Name:    "core",
+		Type:    reflect.TypeFor[core](),
+		PkgPath: reflect.TypeFor[core]().PkgPath(),
+	}
 	return reflect.StructOf(append([]reflect.StructField{first}, t.fields...))
 }
 
@@ -103,7 +107,8 @@ func (t *template) start(c *sim.Context, state *core) {
 		}
 	}
 	for _, cargo := range t.carries {
-		if *cargo.aboard(p) = cargo.initial; cargo.lives {
+		*cargo.aboard(p) = cargo.initial
+		if cargo.lives {
 			p.stock(cargo)
 		}
 	}

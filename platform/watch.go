@@ -115,9 +115,17 @@ func (s *watching) find(id sim.EntityID) (at int, known bool) {
 func (s *Slot) Watch(z Zone) *Watch {
 	w := &Watch{zone: z, slot: s, state: DefineState[watching](s)}
 	if z.Test == nil {
-		w.zone.Test = func(p *Platform, other *sim.Seen) (bool, sim.Time) { return p.Within(other, z.Radius) }
+		w.zone.Test = func(p *Platform, other *sim.Seen) (bool, sim.Time) {
+			return p.Within(other, z.Radius)
+		}
 	}
-	w.watcher = addWatcher(&watcher{template: s.template, at: s.at.Key(), whom: z.Whom, radius: z.Radius, told: w.told})
+	w.watcher = addWatcher(&watcher{
+		template: s.template,
+		at:       s.at.Key(),
+		whom:     z.Whom,
+		radius:   z.Radius,
+		told:     w.told,
+	})
 	w.wake = DefineEvent(s, "crossing", sim.Interaction, w.woken)
 	s.OnStart(w.restart)
 	s.OnSwitch(func(p *Platform, _ bool) { w.restart(p) })
@@ -140,7 +148,8 @@ func (p *Platform) within(its sim.Motion, radius float64) (inside bool, until si
 	}
 	space, own, end := p.world.space, p.core.Motion, p.Now().Add(cmp.Or(period, sim.Forever)).Add(1)
 	own.Stop, its.Stop = min(own.Stop, end), min(its.Stop, end)
-	if until = space.NextWithin(own, its, radius, p.Now()); until > p.Now() {
+	until = space.NextWithin(own, its, radius, p.Now())
+	if until > p.Now() {
 		return false, min(until, end)
 	}
 	return true, min(space.NextBeyond(own, its, radius, p.Now()), end)
@@ -167,7 +176,8 @@ func (w *Watch) Refresh(p *Platform) {
 	s := w.state.Of(p)
 	w.dropAgenda(p, s)
 	var near []sim.Seen
-	if s.Review = sim.Never; w.slot.Working(p) {
+	s.Review = sim.Never
+	if w.slot.Working(p) {
 		near, s.Review = p.Near(w.watcher.reach, w.zone.Whom), w.watcher.nextReview(p.Now(), s.Since)
 	}
 	for i := range s.Others {
@@ -181,7 +191,8 @@ func (w *Watch) Refresh(p *Platform) {
 
 func (w *Watch) woken(p *Platform, _ sim.None) {
 	s := w.state.Of(p)
-	if s.Wake = (sim.Ref{}); p.Now() >= s.Review {
+	s.Wake = sim.Ref{}
+	if p.Now() >= s.Review {
 		w.Refresh(p)
 		return
 	}
@@ -250,7 +261,8 @@ func Reschedule(p *Platform, e sim.Event[sim.None], ref *sim.Ref, at sim.Time) {
 		}
 		p.context.Cancel(*ref)
 	}
-	if *ref = (sim.Ref{}); at != sim.Never {
+	*ref = sim.Ref{}
+	if at != sim.Never {
 		*ref = e.ScheduleAt(p.context, at, sim.None{})
 	}
 }
